@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
-	"regexp"
 	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/status"
 )
@@ -161,7 +161,8 @@ func TestP30_RepairsRequest_IsDoubtedOnResuming(t *testing.T) {
 		`+regexp.MustCompile(`url = .*`).FindString(textOfFile(t, m.config))), 0o600))
 	args := []string{"repair", path, "--nothing-sent", "--accept", "doubt:checked-provider"}
 	m.run(args...)
-	m.want(exitDone, "--config", path, "replay", "approve", "lost.rows-1", "--accept", "doubt:checked-provider")
+	m.want(exitDone, "--config", path, "replay", "approve", "lost.rows-1", "--accept", "doubt:checked-provider",
+		"--accept", "ledger.margin", "--accept", "ledger.sweep_age")
 	m.replay("night", "2:2", "--apply")
 	stopped := m.run(append(args, "--yes")...)
 	wantPhrases(t, stopped.out+stopped.errout, "doubt:sent-by-replay")
@@ -174,8 +175,8 @@ func TestP30_RepairedRows_InADeploysFinding(t *testing.T) {
 	m.pass()
 	m.lowerTwoFees(lowerFee)
 	m.deploy(feeText + feeResult)
-	found := m.pass(status.Change)[0]
-	wantPhrases(t, m.want(exitDone, strings.Fields(found.Command)[1:]...).out, "override add P-1 P-2", "--accept repair")
+	m.want(exitPartial, "run", "--once")
+	wantPhrases(t, m.want(exitDone, "change", "show").out, "override add P-1 P-2", "--accept repair")
 }
 
 func TestP30_RepairedRows_InARepairOfEvents(t *testing.T) {

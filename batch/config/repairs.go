@@ -76,7 +76,8 @@ func (c *Config) HasState() bool {
 
 // eachTable visits the table of each handler that has one. It goes on after an error.
 func (c *Config) eachTable(ctx context.Context, q db.Querier, visit func(handler string,
-	table *state.Table) error) error {
+	table *state.Table) error,
+) error {
 	var failures []error
 	for _, name := range slices.Sorted(maps.Keys(c.Handlers())) {
 		h := c.Handlers()[name]

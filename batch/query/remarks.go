@@ -57,9 +57,11 @@ const (
 		from reprocessamento simulation
 		join reparo_escrita written on written.manipulador = simulation.manipulador
 		cross join lateral (
-			select * from reprocessamento_diff where execucao_id = simulation.id and pedido_id = written.chave offset 0) diff
+			select * from reprocessamento_diff
+			where execucao_id = simulation.id and pedido_id = written.chave offset 0) diff
 		cross join reparo_autor(written.manipulador, written.chave,
-			simulation.significado ->> ('handlers.' || simulation.manipulador || '.state') like '%"Fold":true%',
+			simulation.significado ->> ('handlers.' || simulation.manipulador || '.state')
+				like '%"Fold":true%',
 			diff.antes, diff.antes_estado, diff.antes_versao, diff.depois_estado, diff.depois_versao) author
 		where simulation.id = @simulation and author is not null
 			and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)`

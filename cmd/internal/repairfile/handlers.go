@@ -2,15 +2,15 @@ package repairfile
 
 import (
 	"context"
+	"maps"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"maps"
 	"reprise.dev/reprise/batch/config"
-	"slices"
-	"strings"
 )
 
 // Main returns the main configuration, whose handlers work beside the repair.

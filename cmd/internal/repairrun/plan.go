@@ -267,8 +267,10 @@ func (r *repairing) showPlan(ctx context.Context, simulation replay.Replay) (pla
 	if simulation.State != replay.Done && simulation.State != replay.Partial {
 		return plan, r.EndedEarly(ctx, simulation)
 	}
-	approval := replay.Approval{Simulation: simulation.ID, Limits: &replay.Limits{Effects: r.Canary},
-		Accepted: r.Accepted}
+	approval := replay.Approval{
+		Simulation: simulation.ID, Limits: &replay.Limits{Effects: r.Canary},
+		Accepted: r.Accepted,
+	}
 	err = db.LongTx(ctx, r.Pool, func(tx pgx.Tx) (err error) {
 		approval.LeftOut, err = r.history.LastingExclusion(ctx, tx, simulation)
 		return err
@@ -407,7 +409,8 @@ func (r *repairing) refuseEmptyPlan(simulation replay.Replay) error {
 // withoutRepairedRows ends the exclusion of the rows that a repair file has written, once a person accepts to rewrite
 // them. Each earlier approval has left them out without being asked.
 func (r *repairing) withoutRepairedRows(ctx context.Context, simulation replay.Replay, keys []string) ([]string,
-	error) {
+	error,
+) {
 	if len(keys) == 0 || !slices.Contains(r.Accepted, replay.AcceptRepair) {
 		return keys, nil
 	}

@@ -35,8 +35,10 @@ func (r *repairing) approve(ctx context.Context) error {
 		return err
 	}
 	apply, err := service.Service{Store: r.Opened, App: r.App}.ApproveAs(ctx,
-		replay.Approval{Simulation: plan.Simulation.ID, Limits: &plan.Limits, LeftOut: plan.LeftOut,
-			Accepted: r.Accepted})
+		replay.Approval{
+			Simulation: plan.Simulation.ID, Limits: &plan.Limits, LeftOut: plan.LeftOut,
+			Accepted: r.Accepted,
+		})
 	if err != nil {
 		return err
 	}

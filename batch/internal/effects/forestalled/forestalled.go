@@ -61,7 +61,8 @@ func NoteCommonValues(ctx context.Context, pool *pgxpool.Pool, kind string, want
 
 // NoteRequests records the addresses and ids of some steps, by their keys in the ledger. Call it before they leave.
 func NoteRequests(ctx context.Context, pool *pgxpool.Pool, destination string, plannedAt time.Time,
-	steps Contents) error {
+	steps Contents,
+) error {
 	_, err := pool.Exec(ctx, `
 		select reparo_anota_chamadas($1, coalesce(nullif($2::timestamptz, '0001-01-01Z'), now()), $3::text[], $4::text[])`,
 		destination, plannedAt, steps.Keys, steps.Texts)
