@@ -1,9 +1,13 @@
 package cmd
 
 import (
+	"strings"
 	"testing"
 
+	"reprise.dev/reprise/batch/config"
+	"reprise.dev/reprise/cmd/internal/upgrade"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema"
 )
 
 // TestP26_RoleSettings_HoldCorrections: the mail is older than the first migration after release 0.5.0.
@@ -29,6 +33,7 @@ provider = "p"`)
 	s.want(exitDone, "replay", "run", "before")
 	s.exec(`update reprise_migracao set tstamp = clock_timestamp() at time zone 'UTC' where version_id = 89;
 		do $$ begin execute format('alter database %I set datestyle = ''SQL, DMY''', current_database()); end $$`)
+	s.wantUpgradeNote(88, "this role's DateStyle may change what these handlers compute: h")
 	queue("again", "--apply")
 	s.want(exitPartial, "replay", "run", "again")
 	s.prints("DateStyle", exitDone, "replay", "show", "again")
@@ -56,4 +61,17 @@ func TestP25_Correction_MayInsertANotice(t *testing.T) {
 	s.want(exitDone, "replay", "resume", "fix")
 	s.want(exitDone, "replay", "run", "fix")
 	s.wantText(`select count(*)::text from notes`, "12")
+}
+
+// wantUpgradeNote looks at what "reprise migrate" says after an upgrade from a version of the schema.
+func (s *site) wantUpgradeNote(from int64, want string) {
+	s.t.Helper()
+	settings, err := config.Load(s.config)
+	s.must(err)
+	pool, err := schema.Open(s.t.Context(), s.url, schema.Options{})
+	s.must(err)
+	defer pool.Close()
+	var said strings.Builder
+	s.must(upgrade.Finish(s.t.Context(), pool, from, &settings, func(note error) { said.WriteString(note.Error()) }))
+	wantPhrases(s.t, said.String(), want)
 }

@@ -103,7 +103,7 @@ func examples() []Message {
 		OtherValue("run.x", "1", "2"), valueOf(""),
 		NoHostMeans([]Message{OtherValue("run.x", "1", "2")}), OtherMeaning([]Message{OtherValue("run.x", "1", "2")}),
 		LeftToOthers(),
-		SourceRejectedAnyKey("shop"), RowOfRepair("promise"),
+		SourceRejectedAnyKey("shop"), RowOfRepair("promise"), CallRateUsedUp(1), CallRateUsedUp(20),
 		Owed(1), Owed(4), RepeatsBooking("refund-fix", "refund"),
 		Missed(), Late(Queued("fix-1"), time.Minute), Queued("fix-1"), QueuedBefore("fix-1"),
 		Sweep{Moved: 1, Settled: 2, Deferred: 3, LookedUp: 4, Unknown: 5, NoEvent: 6, OldestFor: time.Hour}.Message(),
