@@ -3,6 +3,7 @@ package engine_test
 import (
 	"context"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 
@@ -21,8 +22,9 @@ type readings struct {
 }
 
 func (r readings) TraceQueryStart(ctx context.Context, c *pgx.Conn, d pgx.TraceQueryStartData) context.Context {
+	readsLedger := strings.Contains(d.SQL, "efeito_aplicado")
 	for _, arg := range d.Args {
-		if kinds, ok := arg.([]string); ok && slices.Contains(kinds, r.kind) {
+		if kinds, ok := arg.([]string); ok && readsLedger && slices.Contains(kinds, r.kind) {
 			r.hear(d.SQL)
 		}
 	}
