@@ -3,6 +3,7 @@ package send
 import (
 	"context"
 	"slices"
+	"strconv"
 	"sync"
 
 	"reprise.dev/reprise/batch/internal/effects/forestalled"
@@ -19,12 +20,32 @@ type sharedProvider interface {
 // sampledContents is how many wanted effects of a kind help to tell which values most of them share.
 const sampledContents = 200
 
-// destinationNotes is what a sender has told the ledger for its present run.
-type destinationNotes struct {
+// runNotes is what a sender has told the ledger for one run.
+type runNotes struct {
 	sync.Mutex
-	run string
-	// samples has wanted effects of each kind whose destination a repair file has used.
+	// samples has wanted effects of each kind whose destination a repair file has used. It is nil until the ledger
+	// knows the destinations.
 	samples map[string]*forestalled.Contents
+}
+
+// destinationNotes has those of the latest runs.
+type destinationNotes struct {
+	lock  sync.Mutex
+	byRun map[string]*runNotes
+}
+
+func (d *destinationNotes) of(run *Run) *runNotes {
+	const mostRuns = 100
+	d.lock.Lock()
+	defer d.lock.Unlock()
+	name := run.Execution + " " + strconv.FormatInt(run.CreatedAt.UnixMicro(), 10)
+	if d.byRun[name] == nil {
+		if d.byRun == nil || len(d.byRun) >= mostRuns {
+			d.byRun = map[string]*runNotes{}
+		}
+		d.byRun[name] = &runNotes{}
+	}
+	return d.byRun[name]
 }
 
 // noteDestinations tells the ledger where this host's kinds go, once for each run. If a repair file has sent something
@@ -33,15 +54,14 @@ func (s *Sender) noteDestinations(ctx context.Context, work *chunkWork) error {
 	if len(work.tasks) == 0 {
 		return nil
 	}
-	notes := &s.destinationNotes
+	notes := s.destinationNotes.of(work.Run)
 	notes.Lock()
 	defer notes.Unlock()
-	if run := work.Execution + work.CreatedAt.String(); notes.run != run {
+	if notes.samples == nil {
 		sharedKinds, err := forestalled.NoteDestinations(ctx, s.Pool, s.destinationsByKind())
 		if err != nil {
 			return err
 		}
-		notes.run = run
 		notes.samples = map[string]*forestalled.Contents{}
 		for _, kind := range sharedKinds {
 			notes.samples[kind] = &forestalled.Contents{}
