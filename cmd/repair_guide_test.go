@@ -184,6 +184,17 @@ func TestRepair_LostCanary(t *testing.T) {
 	s.wantText(balancesSQL, rightBalances)
 }
 
+func TestRepair_CanaryTriesEachProvider(t *testing.T) {
+	t.Parallel()
+	g := followGuide(t)
+	type report struct{ Answers []struct{ Key string } }
+	answers := decode[report](t, g.want(exitDone, append(g.send, "--canary", "2", "--json")...).out).Answers
+	if len(answers) != 2 || strings.Count(fmt.Sprint(answers), ":tax-refund") != 1 {
+		t.Errorf("the canary has %v, want a statement and a text", answers)
+	}
+	g.wantRepaired()
+}
+
 // TestRepair_QueryReadsWhatItChanges: the canary shows it, and the payload still has what the effects need.
 func TestRepair_QueryReadsWhatItChanges(t *testing.T) {
 	t.Parallel()

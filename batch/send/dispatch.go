@@ -33,6 +33,7 @@ type callDispatcher struct {
 	stoppedKinds        map[string]string
 	tooOldKeys          map[string]bool
 	ageRefuser          ageRefuser
+	beganAt             time.Time
 
 	// mu guards the fields below it, and also the work and its tasks.
 	mu    sync.Mutex
@@ -76,7 +77,7 @@ func (s *Sender) dispatch(ctx context.Context, work *chunkWork, ready []*effectT
 	d := &callDispatcher{
 		Sender: s, work: work, acquireCtx: acquireCtx, callCtx: callCtx, goroutines: newGoroutinePool(),
 		stoppedKinds: stoppedKinds, tooOldKeys: tooOldKeys, ageRefuser: make(ageRefuser, refusalsAtOnce),
-		lanes: map[string]*providerLane{},
+		lanes: map[string]*providerLane{}, beganAt: time.Now(),
 	}
 	for _, name := range work.providerNames() {
 		d.lanes[name] = &providerLane{name: name}

@@ -192,6 +192,7 @@ func (d *callDispatcher) assignLanes(ready []*effectTask) {
 // startNextCall waits until the provider has room, and starts the call for the first task of its lane.
 func (d *callDispatcher) startNextCall(lane *providerLane, provider Provider) {
 	work := d.work
+	d.awaitOtherProviders(lane)
 
 	// Guard 13: The apply's throttle must allow the statement or the request. The provider's concurrency, rate,
 	// sending hours and circuit breaker must allow a call.
@@ -225,6 +226,9 @@ func (d *callDispatcher) startNextCall(lane *providerLane, provider Provider) {
 		release()
 		d.endDispatch(&Blocked{Why: message.Limit(work.Limits.Effects), Limited: true}, err)
 		return
+	}
+	if work.Limits.Effects > 0 {
+		d.canaryShares.Store(d.shareOf(lane), shareTaken{})
 	}
 	d.callInBackground(lane, next.task, call, release)
 }

@@ -3,6 +3,9 @@ package send
 import (
 	"context"
 	"fmt"
+	"time"
+
+	"reprise.dev/reprise/ledger/sleep"
 )
 
 const (
@@ -39,4 +42,47 @@ func (s *Sender) returnPermit(ctx context.Context, run *Run, call *effectCall) e
 		return fmt.Errorf("limit of effects of %s: %w", run.Execution, err)
 	}
 	return nil
+}
+
+// canaryShare names the part of a limited apply that goes to one provider.
+type canaryShare struct{ execution, provider string }
+
+// shareTaken says that a provider has had a call of a limited apply. Until then its share belongs to the lane that is
+// about to make that call.
+type shareTaken struct{}
+
+// awaitOtherProviders keeps the quickest provider from using up a canary, which would then show nothing of the others.
+// Each provider with a ready effect gets one call before any gets a second, unless it keeps them waiting.
+func (d *callDispatcher) awaitOtherProviders(lane *providerLane) {
+	const (
+		longestWait = 2 * time.Second
+		poll        = 2 * time.Millisecond
+	)
+	if d.work.Limits.Effects == 0 {
+		return
+	}
+	if holder, _ := d.canaryShares.LoadOrStore(d.shareOf(lane), lane); holder == lane {
+		return
+	}
+	for time.Since(d.beganAt) < longestWait && d.isAnotherShareOpen(lane) {
+		if !sleep.For(d.acquireCtx, poll) {
+			return
+		}
+	}
+}
+
+func (d *callDispatcher) shareOf(lane *providerLane) canaryShare {
+	return canaryShare{d.work.Execution, lane.name}
+}
+
+func (d *callDispatcher) isAnotherShareOpen(own *providerLane) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, lane := range d.lanes {
+		holder, _ := d.canaryShares.Load(d.shareOf(lane))
+		if lane != own && lane.hasFeeder && holder != (shareTaken{}) {
+			return !d.work.hasEnded()
+		}
+	}
+	return false
 }

@@ -63,6 +63,8 @@ type Sender struct {
 	closures sync.Map
 	// blockerScans remembers how far each queue has been searched for effects whose blockers are gone.
 	blockerScans sync.Map
+	// canaryShares maps each [canaryShare] to a lane, or to [shareTaken].
+	canaryShares sync.Map
 	// pacers has a pacer for each [pacedWork].
 	pacers sync.Map
 	// statements has the parsed statement of each provider that has sent a correction.
