@@ -8,7 +8,7 @@
 //	replays            replay, store, engine, pace, internal/replays
 //	rows               state, write, internal/rows
 //	effects            send, provider, slips, internal/effects
-//	what left before   seed, internal/seeding
+//	what left before   seed, match, internal/seeding
 //	the judge          verify, change, remedy, internal/judge, internal/accepted
 //	running            runner, schedule, process, clock, trace
 //	what people read   query, facts, account, status, explain, compare, report, notify, export, message

@@ -150,12 +150,16 @@ func TestP28_OneCause_FoldCarriesAnEdit(t *testing.T) {
 	wantPhrases(t, m.pass(status.Check)[0].Subject, m.date(4))
 }
 
-// The repair ends partial, because an erased key cannot be folded. It has overruled the bug all the same.
+// The repair ends partial, because the new event of an erased key cannot be folded. It has overruled the bug all the
+// same.
 func TestP21_Change_OverruledByACancelledRepair(t *testing.T) {
 	m := newFoldTeam(t)
 	m.deploy(feeBug + feeFold)
 	m.trade(3, 3)
 	m.run("purge", "--key", "P-2", "--apply")
+	m.archiveNext("P-2", 3)
+	m.exec(`update evento_arquivado set ocorrido_em = ocorrido_em + interval '4 minutes' where posicao = 4`)
+	m.trade(3, 1)
 	m.pass()
 	m.deploy(feeRule + feeFold)
 	m.answer(m.pass(status.Change)[0], remedy.Repair)

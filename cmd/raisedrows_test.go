@@ -163,15 +163,18 @@ func TestP16_Check_RaisedIntegerRow(t *testing.T) {
 	m.pass(status.Check)
 }
 
-// The application may have changed the row for the event, so nothing shows that its value is wrong.
+// The application may have changed the row for the event, so nothing shows that its value is wrong. That holds for a
+// type that never gives a state; [TestP16_SkippedEvents_AreFindings] has the other case.
 func TestP16_OneAnswer_RowOfAnEventWithoutAState(t *testing.T) {
 	m := newRaisingTeam(t)
+	m.configure(`events = ["paid"]`, `events = ["paid", "noted"]`)
 	m.raiseRow("P-1", 3, idlePayload)
+	m.exec(`update evento_arquivado set tipo = 'noted' where posicao = 3`)
 	m.exec(`update fees set fee = 0 where id = 'P-1'`)
 	day := m.wantFaultyRows(0)
 	const named = "1 order whose last event gives no state"
 	m.answers("replay show "+day, exitDone, named)
-	m.answers("verify", exitDone, named)
+	m.answers("verify --fail-on-difference", exitDone, named)
 	m.replay("mend", "1:3", "--apply")
 	m.wantFee("P-1", 0)
 }

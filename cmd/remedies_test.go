@@ -30,11 +30,12 @@ func TestRemedy_OfAPartialApply(t *testing.T) {
 		m.want(exitDone, "replay", "approve", "sim", "--limit-effects", "1")
 		m.wantRemedy("resume it with a higher --limit-effects, or cancel it")
 	})
-	t.Run("an erased key of a fold", func(t *testing.T) {
+	t.Run("a new event of an erased key of a fold", func(t *testing.T) {
 		m := newFoldTeam(t)
 		m.trade(3, 2)
 		m.want(exitDone, "purge", "--key", "P-2", "--apply")
-		m.want(exitDone, "replay", "queue", "--positions", "1:2", "--handler", "fees", "--apply")
+		m.archiveNext("P-2", 3)
+		m.want(exitDone, "replay", "queue", "--positions", "1:3", "--handler", "fees", "--apply")
 		m.wantRemedy("no replay can process its failed events: cancel it")
 	})
 }

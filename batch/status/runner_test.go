@@ -12,7 +12,8 @@ import (
 func TestKinds_ForRunners(t *testing.T) {
 	t.Parallel()
 	counted := strings.Fields(`interrupted stopped archive source live-lag process-gone versions settings clock uncertain
-		refused abandoned live-poison replay paused waits stalled gaps slots reports check change override owed rotation`)
+		refused abandoned live-poison replay paused waits stalled gaps slots reports check change override owed rotation
+		put-off`)
 	leftOut := []string{"no-runner", "pass"}
 	for _, kind := range status.Kinds {
 		counts := len(status.Status{Needs: []status.Finding{{Kind: kind}}}.RunnerNeeds()) == 1

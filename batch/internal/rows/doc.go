@@ -4,7 +4,8 @@
 //     only raised. Start at followed.go.
 //   - giveway: keeps a batch short, and out of the way of the application's locks.
 //   - recheck: how an apply goes on if a provider is asked about each row first.
-//   - throttle: rows a second and replica lag.
+//   - repaired: which rows a repair file has written.
+//   - throttle: rows or calls a second, and replica lag.
 //   - stepwise: deletions, refused rows and reverts in a team's table. Start at write.go.
 //   - tablesql: fills the templates of statements that read a handler's table.
 //   - numbered: lets such statements name the parameters that they take by number.

@@ -167,7 +167,7 @@ func behind(f status.Finding) (to screen.Go, leads bool) {
 	case status.NoRunner, status.ProcessGone, status.Versions, status.Settings, status.Slots, status.Check, status.Pass:
 		return screen.Go{Screen: screen.Schedule}, true
 	case status.Interrupted, status.Clock, status.Reports, status.Source, status.Archive, status.LiveLag,
-		status.Stopped, status.Change, status.Override, status.Rotation:
+		status.Stopped, status.Change, status.Override, status.Rotation, status.PutOff:
 	}
 	return screen.Go{}, false
 }
@@ -193,7 +193,8 @@ var words = map[status.Kind]text.Text{
 	status.Reports: text.ShortReports, status.Check: text.ShortCheck, status.Source: text.ShortSource,
 	status.Pass: text.ShortPass, status.Archive: text.ShortArchive, status.LiveLag: text.ShortLiveLag,
 	status.Stopped: text.ShortStopped, status.Change: text.ShortChange, status.Override: text.ShortOverride,
-	status.Owed: {"owed effects", "efeitos devidos"}, status.Rotation: {"rows compared", "linhas comparadas"},
+	status.Owed: {"owed effects", "efeitos devidos"}, status.Rotation: {"old rows not compared", "linhas antigas não comparadas"},
+	status.PutOff: {"findings put off", "achados adiados"},
 }
 
 // Words returns the short names of the findings that need a person, most urgent first.
