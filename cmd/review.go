@@ -63,13 +63,8 @@ func newReviewList(a *app.App) *cobra.Command {
 			}
 			defer tellLimit(a, len(list), q.Limit)
 			out := a.Sheet()
-			if len(list) == 0 && !a.JSON && filters.areGiven() {
-				out.Line(noneMatches)
-				return nil
-			}
 			if len(list) == 0 && !a.JSON {
-				out.Line(text.Text{"the review queue is empty", "a fila de revisão está vazia"})
-				return nil
+				return filters.tellOfNone(cmd.Context(), a, l)
 			}
 			keys := make([]string, len(list))
 			for i, e := range list {

@@ -52,9 +52,31 @@ func (q *queueFilters) resolve(ctx context.Context, a *app.App) (resolved ledger
 	return resolved, err
 }
 
-var noneMatches = text.Text{
-	"no uncertain effect matches; the whole queue: reprise review list",
-	"nenhum efeito incerto corresponde; a fila inteira: reprise review list",
+// tellOfNone says that no uncertain effect was found. It names the refused ones, which the dashboard's queue has too.
+func (q *queueFilters) tellOfNone(ctx context.Context, a *app.App, l *ledger.Ledger) error {
+	ofRefused, err := q.resolve(ctx, a)
+	if err != nil {
+		return err
+	}
+	ofRefused.Set = ledger.OnlyRefused
+	ofRefused.Limit = 1
+	refused, err := l.Uncertain(ctx, ofRefused)
+	switch {
+	case err != nil:
+	case len(refused) > 0:
+		a.Sheet().Line(text.Text{
+			"no uncertain effect matches, but refused ones wait: reprise effects --outcome refused",
+			"nenhum efeito incerto corresponde, mas há recusados à espera: reprise effects --outcome refused",
+		})
+	case q.areGiven():
+		a.Sheet().Line(text.Text{
+			"no uncertain effect matches; the whole queue: reprise review list",
+			"nenhum efeito incerto corresponde; a fila inteira: reprise review list",
+		})
+	default:
+		a.Sheet().Line(text.Text{"the review queue is empty", "a fila de revisão está vazia"})
+	}
+	return err
 }
 
 // manyDecisions is "review decide" for all uncertain effects that some filters select.
@@ -122,6 +144,11 @@ func (m *manyDecisions) run(ctx context.Context, a *app.App, decision ledger.Dec
 	selected, err := m.selection(ctx, data)
 	if err != nil {
 		return err
+	}
+	if len(selected) == 0 && !a.JSON {
+		if err := m.tellOfNone(ctx, a, data.Ledger); err != nil {
+			return err
+		}
 	}
 	needsReceipt, err := data.ReceiptNeeds(ctx)
 	if err != nil {
@@ -225,9 +252,6 @@ func (m *manyDecisions) print(out sheet.Sheet, verdict ledger.Verdict, sums fact
 		said = text.Text{"uncertain effects selected: %s; nothing changed", "efeitos incertos selecionados: %s; nada mudou"}
 	}
 	out.Line(said, m.Decided)
-	if m.Decided+m.Requested == 0 && len(m.Failed) == 0 {
-		out.Line(noneMatches)
-	}
 	if len(sums) > 0 {
 		out.Line(text.Text{"In all: %s", "No total: %s"}, out.SumsByCurrency(sums))
 	}

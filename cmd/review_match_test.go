@@ -259,3 +259,28 @@ func TestP29_RepairList_SaysWhereARepairStands(t *testing.T) {
 	s.run(s.args()...)
 	stands(status.RepairNeedsPerson, "reprise repair coupon.toml")
 }
+
+func TestP29_RepairList_CountsNoUndoneMoney(t *testing.T) {
+	s := newOutageShop(t, 3, 0, 0, 0)
+	s.must(os.WriteFile(s.path, []byte(`rows = "select id, cents from orders where refund_id is null"
+[[step]]
+name = "book"
+statement = "update orders set refund_id = @cents::text where id = @id"
+undo = "update orders set refund_id = null where id = @id"
+timeout = "5s"`), 0o600))
+	s.want(exitDone, s.repairArguments()...)
+	s.want(exitDone, "repair", s.path, "--undo", "--where", "id <= 2", "--yes")
+	s.answers("repair --list coupon", exitDone, "book 1 done, 2 undone cents 103")
+	s.run("repair", s.path)
+	s.want(exitDone, s.repairArguments()...)
+	s.answers("repair --list coupon", exitDone, "complete, 3 rows")
+	s.answers("repair --list coupon", exitDone, "book 3 done, 2 undone cents 306")
+}
+
+func TestP11_ReviewList_IsNotEmptyBesideRefusals(t *testing.T) {
+	s := newOutageShop(t, 3, 0, 0, 1)
+	s.want(exitPartial, s.repairArguments()...)
+	s.answers("review list", exitDone, "refused ones wait")
+	s.answers("review decide discard --search funds --note late", exitRefused, "refused ones wait")
+	s.answers("review list --search nobody", exitDone, "the whole queue")
+}

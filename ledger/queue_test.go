@@ -21,7 +21,7 @@ func TestReviewQueue_HasRefusedEffectsOnRequest(t *testing.T) {
 			('u1', 1, 'incerto', 'resposta-500', null, null, '{"id": 99999, "cents": 70, "to": "Ann@example.com"}'),
 			('r1', 2, 'concluido', null, 'recusado', '{"motivo": "resposta-402", "resposta": {"error": {"code": "no_funds"}}}', '{"cents": 500}'),
 			('u2', 3, 'incerto', 'sem-resposta', null, null, '{"zip": 88888, "items": 9000, "total": "12.50", "to": "bob@example.com"}'),
-			('r2', 4, 'concluido', null, 'recusado', '{"motivo": "resposta-402", "resposta": "ch_12 is disputed"}', '{"cents": 90000}'),
+			('r2', 4, 'concluido', null, 'recusado', '{"motivo": "resposta-402", "resposta": "ch_12 is disputed"}', '{"rows": [{"cents": 300}, {"cents": 400}]}'),
 			('r3', 5, 'concluido', null, 'recusado', '{"motivo": "resposta-402", "resposta": "ch_77 is disputed"}', '[]'),
 			('gone', 6, 'concluido', 'retirado', 'recusado', '{"motivo": "resposta-402"}', '{}')
 		) given(id, place, state, reason, outcome, answer, content)`)

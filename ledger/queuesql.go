@@ -84,12 +84,15 @@ func (s queueSet) filter() string {
 }
 
 // unnamedAmount is the amount of a content whose handler names none. A name that speaks of money goes before the size.
+// The amount of a group is the sum of its rows.
 const unnamedAmount = `coalesce((
-    select abs(number::numeric)
-    from jsonb_each_text(case when jsonb_typeof(conteudo) = 'object' then conteudo end) member(name, number)
+    select abs(sum(number::numeric))
+    from jsonb_array_elements(case when jsonb_typeof(conteudo -> 'rows') = 'array'
+            then conteudo -> 'rows' else jsonb_build_array(conteudo) end) item(cells),
+        jsonb_each_text(case when jsonb_typeof(cells) = 'object' then cells end) member(name, number)
     where number ~ '^-?[0-9]{1,40}(\.[0-9]{1,20})?$' and name !~* '` + IdentifierName + `' and name !~ '[a-z]I[dD]$'
-        and (jsonb_typeof(conteudo -> name) = 'number' or number like '%.%' or name ~* '` + AmountName + `')
-    order by name ~* '` + AmountName + `' desc, 1 desc limit 1), 0)`
+        and (jsonb_typeof(cells -> name) = 'number' or number like '%.%' or name ~* '` + AmountName + `')
+    group by name order by name ~* '` + AmountName + `' desc, 1 desc limit 1), 0)`
 
 // pageSQL returns the statement for the page that follows a row.
 func (q *UncertainQuery) pageSQL() string {

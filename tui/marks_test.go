@@ -74,6 +74,15 @@ func TestP11_Marks_ConfirmationTakesEachReceipt(t *testing.T) {
 	}
 }
 
+func TestP11_Marks_NoReceiptServesTwoRows(t *testing.T) {
+	r, decisions := openNotedQueue(t, 80, 24, true)
+	r.press(" ", " ", "c", `"in the log"`, "enter", `"re_1"`, "enter", `"re_1"`, "ctrl+s")
+	r.sees("Another effect has this receipt")
+	if len(*decisions) > 0 {
+		t.Errorf("decided %+v", *decisions)
+	}
+}
+
 func TestP11_Marks_ManyGoWithoutReceiptsOnlyByChoice(t *testing.T) {
 	r, decisions := openNotedQueue(t, 80, 24, true)
 	r.press(slices.Repeat([]string{" "}, 11)...)

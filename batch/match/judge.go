@@ -52,6 +52,7 @@ type judge struct {
 	// strays has the lines that no done effect explains, by their clues. blankLines are those without any value.
 	strays     map[int64][]*line
 	blankLines []*line
+	strangers  []*line
 }
 
 // arrayItem matches the path of a member inside an array.
@@ -90,6 +91,7 @@ func newJudge(sheet *list, known []*effect, found *fit, o *Options) (j *judge, e
 	j.placeDoneEffects()
 	j.findForeignKinds()
 	j.indexStrays()
+	j.strangers = j.findStrangers()
 	return j, nil
 }
 

@@ -255,8 +255,8 @@ func (f *fit) checkAgreement(sheet *list, known []*effect) error {
 			agreeing = append(agreeing, other)
 		case main.isNumeric || !other.isNumeric:
 			return refuse(
-				"the list fits in two ways: column %q has the effects' %s, column %q has their %s, and the two tell of different effects; remove the wrong column",
-				"a lista serve de duas maneiras: a coluna %q tem %s dos efeitos, a coluna %q tem %s, e as duas falam de efeitos diferentes; remova a coluna errada",
+				"the list fits in two ways: column %q has the effects' %s, column %q has their %s, and the two tell of different effects; if it is the right list, remove the wrong column",
+				"a lista serve de duas maneiras: a coluna %q tem %s dos efeitos, a coluna %q tem %s, e as duas falam de efeitos diferentes; se é a lista certa, remova a coluna errada",
 				sheet.columns[main.column], main.member, sheet.columns[other.column], other.member)
 		}
 	}

@@ -53,6 +53,10 @@ func TestP1_Match_Rules(t *testing.T) {
 	sibling := func(name string) attempt {
 		return attempt{event: name, content: strings.Replace(refundOfA.content, "ch_a", "ch_"+name, 1), after: refundOfA.after}
 	}
+	refundedA := with(refundOfA, func(a *attempt) { a.receipt = "re_a" })
+	undoOfA := attempt{
+		event: "a", kind: "undo", content: `{"charge": "ch_a", "refund_receipt": "re_a"}`, after: 15 * time.Second,
+	}
 	alwaysNeeded := func(string) bool { return true }
 	for name, c := range map[string]struct {
 		edits    []string
@@ -159,6 +163,19 @@ func TestP1_Match_Rules(t *testing.T) {
 			attempts: []attempt{doneRefund, refundOfA, cancelOfA, {event: "d", kind: "cancel", content: doneRefund.content, receipt: "none"}},
 			edits:    []string{"re_", "txn_"}, options: match.Options{Kind: "refund"}, want: "a shared-line",
 		},
+		"it is the list of the step whose receipt it quotes": {
+			attempts: []attempt{refundedA, undoOfA}, want: "receipts of other effects",
+		},
+		"naming the kind does not make it its list": {
+			attempts: []attempt{refundedA, undoOfA}, options: match.Options{Kind: "undo"}, want: "receipts of other effects",
+		},
+		"its own list quotes a receipt of the day before": {
+			attempts: []attempt{with(refundedA, func(a *attempt) { a.after = -20 * time.Hour }), undoOfA}, want: "a arrived",
+		},
+		"its value is shortened":             {more: "re_b,c...b,7.00,{21s},succeeded", want: arrived + "similar-line"},
+		"its amount stands under another id": {more: "re_b,pi_77,2.00,{21s},succeeded", want: arrived + "similar-line"},
+		"another amount is somebody else's":  {more: "re_b,pi_77,7.00,{21s},succeeded", want: arrived + "absent"},
+		"so is its amount at another time":   {more: "re_b,pi_77,2.00,{30m},succeeded", want: arrived + "absent"},
 		"an amount identifies nothing": {
 			attempts: []attempt{refundOfA}, edits: []string{"ch_a,1.00", "ch_q,100"}, want: "no line has a key",
 		},

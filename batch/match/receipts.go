@@ -37,17 +37,39 @@ func (j *judge) findOwners() (proofs map[int]int) {
 		for _, one := range j.list.lines {
 			// A provider that gives each request the same answer gives no receipts.
 			if holders := byReceipt[one.value(column)]; len(holders) == 1 && j.mayOwn(holders[0], one) {
-				j.owners[one] = holders[0]
-				j.provenLines[one] = true
-				j.provenEffects[holders[0]] = true
-				j.provenKinds[holders[0].kind] = true
+				j.prove(one, holders[0])
 				if holders[0].kind == j.kind {
 					proofs[column]++
 				}
 			}
 		}
 	}
+	if len(proofs) == 0 {
+		j.findQuotedOwners(byReceipt)
+	}
 	return proofs
+}
+
+func (j *judge) prove(one *line, owner *effect) {
+	j.owners[one] = owner
+	j.provenLines[one] = true
+	j.provenEffects[owner] = true
+	j.provenKinds[owner.kind] = true
+}
+
+// findQuotedOwners is for a list that no receipt has shown to be of its kind. A mail or an undo quotes the receipt of
+// its refund, so the list of refunds has its values too. A line with that receipt, of the refund's time, is the refund's.
+func (j *judge) findQuotedOwners(byReceipt map[string][]*effect) {
+	for _, l := range j.links {
+		for _, one := range j.list.lines {
+			for _, holder := range byReceipt[one.value(l.column)] {
+				isOfItsTime := func(read *timing) bool { return holder.isInTime(read.of(one)) }
+				if holder.kind != j.kind && slices.ContainsFunc(j.list.timings, isOfItsTime) {
+					j.prove(one, holder)
+				}
+			}
+		}
+	}
 }
 
 // chooseReceiptColumn returns -1 if the list shows none.

@@ -200,6 +200,8 @@ func (j *judge) judgeAbsence(v *verdict) {
 	}
 	if at := slices.IndexFunc(j.blankLines, j.isInTimeOf(e)); at >= 0 {
 		v.doubt(SimilarLine, j.blankLines[at])
+	} else if stranger := j.strangerLike(e); stranger != nil {
+		v.doubt(SimilarLine, stranger)
 	} else if cause := j.whySilenceSaysNothing(e); cause != "" {
 		v.doubt(cause, nil)
 	} else {

@@ -18,12 +18,20 @@ import (
 
 // This file reads the values of a repair file's rows: their sums, and the rows one by one.
 
+// isUndoneSQL is true for an "entry" that its undo has taken back. The event of that undo has the key's next version.
+const isUndoneSQL = `(entry.tipo_efeito = any(@undone_kinds::text[]) and exists (
+	select from evento_arquivado event, lateral (
+		select id from evento_arquivado where pedido_id = event.pedido_id and versao = event.versao + 1 offset 0) next,
+		lateral (select * from efeito_aplicado where chave = next.id || ':' || entry.tipo_efeito || '.undo' offset 0) undo
+	where event.id = entry.evento_id and undo.desfecho in ('aplicado', 'confirmado')))`
+
 // stepSumsSQL adds up each number of the done steps' rows. It keeps apart whatever may name a currency, and leaves it
 // to [facts.CurrencyOf] to say which does.
 const stepSumsSQL = `
 	select done.tipo_efeito as kind, member.key as member, coalesce(currencies, '{}') as currencies,
 		sum(member.value::numeric)::text as total
-	from (select entry.tipo_efeito, conteudo from ` + doneStepsSQL + ` and ` + outcomeOfEntrySQL + ` = 'done') done,
+	from (select entry.tipo_efeito, conteudo from ` + doneStepsSQL + ` and ` + outcomeOfEntrySQL + ` = 'done'
+			and not ` + isUndoneSQL + `) done,
 		jsonb_array_elements(case when jsonb_typeof(conteudo -> 'rows') = 'array' then conteudo -> 'rows'
 			else jsonb_build_array(conteudo) end) planned(cells),
 		lateral (select case when jsonb_typeof(cells) = 'object' then cells end) checked(object),
@@ -37,7 +45,14 @@ func (r *Repair) readSums(ctx context.Context, tx pgx.Tx) error {
 		Kind, Member, Total string
 		Currencies          map[string]any
 	}
-	sums, err := db.Collect(ctx, tx, pgx.RowToStructByName[stepSum], stepSumsSQL, pgx.StrictNamedArgs{"kinds": r.kinds()})
+	undoneKinds := []string{}
+	for _, step := range r.Steps {
+		if step.Undone > 0 {
+			undoneKinds = append(undoneKinds, step.Kind)
+		}
+	}
+	sums, err := db.Collect(ctx, tx, pgx.RowToStructByName[stepSum], stepSumsSQL,
+		pgx.StrictNamedArgs{"kinds": r.kinds(), "undone_kinds": undoneKinds})
 	if err != nil {
 		return fmt.Errorf("add up the steps of repair %s: %w", r.Name, err)
 	}

@@ -70,6 +70,8 @@ type RepairStep struct {
 	MayGrow bool `json:",omitempty"`
 	// Unended counts the effects that are in flight, or wait for another attempt.
 	Done, Uncertain, Refused, GivenUp, Unended int64
+	// Undone counts the effects that an undo has taken back. Done lacks them.
+	Undone int64 `json:",omitempty"`
 	// Sums has the planned values of what is done. Only [ReadRepair] sets it.
 	Sums facts.Sums `json:",omitempty"`
 
@@ -77,7 +79,7 @@ type RepairStep struct {
 }
 
 // Ended counts the effects that need neither a run nor a decision.
-func (s RepairStep) Ended() int64 { return s.Done + s.GivenUp }
+func (s RepairStep) Ended() int64 { return s.Done + s.Undone + s.GivenUp }
 
 func (s RepairStep) inLedger() int64 { return s.Ended() + s.Uncertain + s.Refused + s.Unended }
 
@@ -122,7 +124,9 @@ const (
 
 	repairsSQL = `
 		select nome as name, criado_em as created_at, passos as steps,
-			coalesce((listas #>> '{rows,Events}')::bigint, 0) as rows,
+			-- A row has a further event for each time that it was undone or redone, with a higher version.
+			(select count(*) from evento_arquivado where versao = 1
+				and posicao between primeira and primeira + (listas #>> '{rows,Events}')::bigint - 1) as rows,
 			array(select step ->> 'name' from jsonb_path_query(plan.arquivo, '$.step[*]') step) as sequence
 		from reparo left join lateral (
 			select arquivo from reparo_plano where reparo = nome || '.rows' and arquivo is not null
@@ -259,6 +263,13 @@ func (r *Repair) read(ctx context.Context, tx pgx.Tx) (err error) {
 	})
 	if err != nil {
 		return err
+	}
+	for _, undo := range r.Steps {
+		if kind := strings.TrimSuffix(undo.Kind, ".undo"); undo.IsUndo && slices.Contains(r.kinds(), kind) {
+			step := r.step(kind)
+			step.Undone = min(undo.Done, step.Done)
+			step.Done -= step.Undone
+		}
 	}
 	if err := r.judge(ctx, tx); err != nil {
 		return err

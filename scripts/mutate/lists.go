@@ -15,6 +15,8 @@ var listMutants = []mutant{
 	{"list: an older line is not the attempt's", matchEffects, " && !at.Before(e.from.Add(-skew))", ""},
 	{"list: a later failure is no doubt of an answer", matchVerdicts, "case !isDoubtOfAnswer(e):", "case false:"},
 	{"list: a shared line", matchVerdicts, "{ return j.isShared(v.of, one) }", "{ return false }"},
+	{"list: a quoted receipt is its owner's", matchReceipts, "if len(proofs) == 0 {", "if false {"},
+	{"list: a stranger may be its line", matchVerdicts, "stranger != nil {", "false {"},
 	{"list: several lines", matchVerdicts, "case slices.ContainsFunc(inTime, isOfOtherMessage):", "case isOfOtherMessage == nil:"},
 	{"list: a line has succeeded", matchVerdicts, "case !j.hasSucceeded(v.of, id):", "case false:"},
 	{"list: a message from before", matchVerdicts, "case j.beganEarlier(v.of, id):", "case false:"},

@@ -25,6 +25,7 @@ func (p *Printer) StepOutcomes(step status.RepairStep) string {
 		phrase  Text
 	}{
 		{step.Done, Text{"%s done", "%s {feito|feitos}"}},
+		{step.Undone, Text{"%s undone", "%s {desfeito|desfeitos}"}},
 		{step.Uncertain, Text{"%s uncertain", "%s {incerto|incertos}"}},
 		{step.Refused, Text{"%s refused", "%s {recusado|recusados}"}},
 		{step.GivenUp, Text{"%s given up", "%s {descartado|descartados}"}},

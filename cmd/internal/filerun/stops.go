@@ -116,8 +116,8 @@ func (p *listPass) stopAtFailedRows(ctx context.Context) error {
 		return p.stopAtReplacedSteps()
 	}
 	return p.session.Stop("simulation", failed, "reprise replay show "+p.simulation.ID, text.Text{
-		"Some steps cannot be sent, so nothing was. Mend the file, or repair the rest on a terminal.",
-		"Alguns passos não podem ser enviados, por isso nada foi. Corrija o arquivo, ou repare o resto num terminal.",
+		"Some steps cannot be sent, so nothing was. Mend what fails, or repair the rest on a terminal.",
+		"Alguns passos não podem ser enviados, por isso nada foi. Corrija o que falha, ou repare o resto num terminal.",
 	})
 }
 

@@ -97,6 +97,7 @@ func (m *Model) decideMany(v ledger.Verdict) tea.Cmd {
 		Fields: append([]form.Field{noteField(e)}, receiptFields...),
 		Submit: e.S(w.button),
 		Danger: true,
+		Check:  func(values form.Values) (field, problem string) { return m.findRepeatedReceipt(all, values) },
 		Do: func(values form.Values) (func() (tea.Msg, error), string) {
 			b := &bulk{total: n}
 			for _, mk := range all {

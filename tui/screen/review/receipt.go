@@ -77,3 +77,19 @@ func (m *Model) receiptFieldsOfMarks(verdict ledger.Verdict, all []mark) (fields
 		},
 	}}
 }
+
+// findRepeatedReceipt catches a receipt that was pasted twice, which a later step would write into both rows.
+func (m *Model) findRepeatedReceipt(all []mark, values form.Values) (field, problem string) {
+	isGiven := map[string]bool{}
+	for _, row := range all {
+		field := receiptFieldName(row.Key)
+		if values[field] != "" && isGiven[values[field]] {
+			return field, m.env.S(text.Text{
+				"Another effect has this receipt. If both do, confirm them one by one.",
+				"Outro efeito tem este recibo. Se é de ambos, confirme um por um.",
+			})
+		}
+		isGiven[values[field]] = true
+	}
+	return "", ""
+}

@@ -3,6 +3,7 @@ package review
 import (
 	"cmp"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/tidwall/gjson"
@@ -43,7 +44,7 @@ func (s *contentStake) add(name string, value gjson.Result) {
 	case value.Type == gjson.Number && text.NamesIdentifier(name):
 	case value.Type == gjson.Number, decimalText.MatchString(value.Str):
 		s.numbers = append(s.numbers, strings.TrimSpace(cmp.Or(value.Str, value.Raw)+" "+name))
-	case address.MatchString(value.Str):
+	case address.MatchString(value.Str) && !slices.Contains(s.addresses, value.Str):
 		s.addresses = append(s.addresses, value.Str)
 	}
 }
