@@ -37,9 +37,12 @@ type Transactor struct {
 }
 
 // A transaction holds the application's rows until it commits. So groups shrink while it takes longer than briefly.
+// Beyond the usual size a group gains little, so it has to be quicker still.
 const (
 	briefly      = 100 * time.Millisecond
-	largestGroup = 64
+	usualGroup   = 64
+	veryBriefly  = 25 * time.Millisecond
+	largestGroup = 512
 )
 
 // TransactorOptions say what a [Write] needs of its transactions. The zero value is fine.
@@ -49,6 +52,19 @@ type TransactorOptions struct {
 	// OneAtATime gives each effect a transaction of its own. A write needs that if it notifies, or keeps
 	// anything else until its transaction ends.
 	OneAtATime bool
+	// LargeGroups lets hundreds of effects share a transaction while that stays brief. The write may then get an effect
+	// that another process is writing too. One of the two transactions is rolled back.
+	LargeGroups bool
+}
+
+func (o TransactorOptions) mostEffects() int64 {
+	switch {
+	case o.OneAtATime:
+		return 1
+	case o.LargeGroups:
+		return largestGroup
+	}
+	return usualGroup
 }
 
 // Transactor returns a transactor for one way of writing.
@@ -68,9 +84,12 @@ func (l *Ledger) TransactorWith(write Write, options TransactorOptions) *Transac
 type transacting struct {
 	*reserving
 	of      *Transactor
+	key     string
 	body    json.RawMessage
 	outcome Outcome
 	mixed   bool // see errMixed
+	// lacksRow says that the present transaction has not reserved it, and records it by [insertDoneSQL].
+	lacksRow bool
 	// conflicts counts the transactions of this effect alone that have lost against another.
 	conflicts int
 	// unconfirmed is the outcome of an attempt whose commit got no reply.
@@ -89,7 +108,7 @@ func (t *Transactor) Do(ctx context.Context, e Effect, body json.RawMessage) (Ou
 	if err != nil {
 		return Outcome{}, err
 	}
-	q := &transacting{reserving: reserving, of: t, body: body}
+	q := &transacting{reserving: reserving, of: t, key: e.Key(), body: body}
 	t.groups.Add(q) // never closed: the ledger waits for each call of Do
 	t.groups.Arrived()
 	if err = t.groups.Await(ctx, q, q.done); err == nil {
@@ -110,14 +129,23 @@ func (t *Transactor) transactGroup(requests []*transacting) {
 		}
 		began := time.Now()
 		t.persist(requests[:n])
-		switch took := time.Since(began); {
-		case took > briefly:
-			t.most.Store(int64(max(n/2, 1)))
-		case took < briefly/2 && !t.how.OneAtATime:
-			t.most.Store(max(t.most.Load(), min(2*int64(n), largestGroup)))
-		}
+		t.most.Store(min(nextGroupSize(t.most.Load(), int64(n), time.Since(began)), t.how.mostEffects()))
 		requests = requests[n:]
 	}
+}
+
+// nextGroupSize returns the most effects of a transaction, after one with so many has taken some time.
+func nextGroupSize(most, effects int64, took time.Duration) int64 {
+	inTime := max(usualGroup, effects*int64(veryBriefly)/int64(max(took, 1)))
+	switch {
+	case took > briefly:
+		return max(min(effects/2, inTime), 1)
+	case took >= briefly/2:
+		return min(most, inTime)
+	case took > veryBriefly:
+		return min(max(most, 2*effects), inTime)
+	}
+	return max(most, min(2*effects, inTime))
 }
 
 // errMixed ends the transaction of a group in which the write has failed for some effect, or which has met a conflict.
@@ -134,10 +162,20 @@ func (q *transacting) Finish(err error) {
 
 // persist finishes each request. It halves a group whose write fails, until the effects that cause it stand alone.
 func (t *Transactor) persist(part []*transacting) {
+	part = slices.DeleteFunc(slices.Clone(part), (*transacting).endsUntried)
 	final := func(err error) bool { return interrupted(err) || errors.Is(err, errMixed) }
 	group.Persist(t.ledger.Logger, final, part, t.transactOnce)
 	if left := slices.DeleteFunc(slices.Clone(part), func(q *transacting) bool { return !q.mixed }); len(left) > 0 {
 		t.persist(left[:len(left)/2])
 		t.persist(left[len(left)/2:])
 	}
+}
+
+// endsUntried finishes a request whose caller has stopped waiting, unless a commit may have written it.
+func (q *transacting) endsUntried() bool {
+	hasGivenUp := q.ctx.Err() != nil && q.unconfirmed == nil
+	if hasGivenUp {
+		q.Finish(q.ctx.Err())
+	}
+	return hasGivenUp
 }

@@ -26,7 +26,7 @@ func (t *Transactor) transactOnce(part []*transacting) error {
 	var mine []*transacting
 	failpoint.Hit(failpoint.BeforeReserve)
 	err := pgx.BeginTxFunc(ctx, l.pool, pgx.TxOptions{IsoLevel: t.how.Isolation}, func(tx pgx.Tx) (err error) {
-		if unreserved, err = t.reserve(ctx, tx, part); err != nil {
+		if unreserved, err = t.admit(ctx, tx, part); err != nil {
 			return err
 		}
 		for _, q := range part {
@@ -151,20 +151,33 @@ func (t *Transactor) carryOut(ctx context.Context, tx pgx.Tx, mine []*transactin
 }
 
 func (t *Transactor) conclude(ctx context.Context, tx pgx.Tx, written []*transacting, answers []json.RawMessage) error {
-	keys, tokens, stored := make([]string, len(written)), make([]string, len(written)), make([]*string, len(written))
+	var keys, tokens []string
+	var stored []*string
+	var withoutRows []*transacting
 	for i, q := range written {
 		q.outcome = q.r.success(answers[i])
-		keys[i], tokens[i], stored[i] = q.r.Key(), q.r.token, canonical.Answer(answers[i])
+		if q.lacksRow {
+			withoutRows = append(withoutRows, q)
+			continue
+		}
+		keys = append(keys, q.key)
+		tokens = append(tokens, q.r.token)
+		stored = append(stored, canonical.Answer(answers[i]))
 	}
 	var batch pgx.Batch
 	batch.Queue(relayingSQL)
 	batch.Queue(succeedSQL, keys, tokens, stored).Exec(func(tag pgconn.CommandTag) error {
-		if tag.RowsAffected() != int64(len(written)) {
+		if tag.RowsAffected() != int64(len(keys)) {
 			return errRowsChanged
 		}
 		return nil
 	})
-	return tx.SendBatch(ctx, &batch).Close()
+	queueDoneRows(&batch, withoutRows)
+	err := tx.SendBatch(ctx, &batch).Close()
+	if len(withoutRows) > 0 && isKeyTaken(err) {
+		return errMixed
+	}
+	return err
 }
 
 var errRowsChanged = fmt.Errorf("the write has changed the ledger's own rows: %w", ErrLostOwnership)
