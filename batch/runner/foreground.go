@@ -45,7 +45,10 @@ func (r *Runner) Replay(ctx context.Context, id string, watch func(replay.Progre
 	}
 	var lost error
 	renewed := time.Now()
-	queues := map[string]river.QueueConfig{store.ReplayQueue(id): {MaxWorkers: r.engine.Options().Workers}}
+	queues := map[string]river.QueueConfig{store.ReplayQueue(id): {
+		// Each stage of a small replay is shorter than the usual pause between two fetches.
+		MaxWorkers: r.engine.Options().Workers, FetchCooldown: river.FetchCooldownMin,
+	}}
 	defer r.appear(ctx, "replay")()
 	err = r.work(ctx, queues, func(ctx context.Context, end func()) {
 		if lost == nil && time.Since(renewed) > holdFor/5 { // a look may follow the end, and must not forget the loss

@@ -10,13 +10,27 @@ import (
 
 // driver is River's own, but receives only notifications of new jobs. PostgreSQL lets every role that may connect
 // notify any channel, and River's other channels pause queues, cancel jobs, and make a process give up its leadership.
-type driver struct{ *riverpgxv5.Driver }
+type driver struct {
+	*riverpgxv5.Driver
+	listeners *pgxpool.Pool
+}
 
-func newDriver(pool *pgxpool.Pool) driver { return driver{riverpgxv5.New(pool)} }
+func newDriver(pool, listeners *pgxpool.Pool) driver { return driver{riverpgxv5.New(pool), listeners} }
+
+// openListeners returns a pool for connections that only listen. A listener keeps its connection, and closes it at the
+// end. From the usual pool it would take the one that has prepared the most statements, for each replay of a repair.
+func openListeners(ctx context.Context, beside *pgxpool.Pool) (*pgxpool.Pool, error) {
+	config := beside.Config()
+	config.MinConns = 0
+	config.MinIdleConns = 0
+	config.AfterConnect = nil
+	config.PrepareConn = nil
+	return pgxpool.NewWithConfig(context.WithoutCancel(ctx), config)
+}
 
 // GetListener implements [riverdriver.Driver].
 func (d driver) GetListener(params *riverdriver.GetListenenerParams) riverdriver.Listener {
-	return jobListener{d.Driver.GetListener(params)}
+	return jobListener{riverpgxv5.New(d.listeners).GetListener(params)}
 }
 
 type jobListener struct{ riverdriver.Listener }

@@ -25,7 +25,7 @@ func (r *Runner) Live(ctx context.Context, handler replay.Handler, from *int64, 
 	wake := make(chan struct{}, 1)
 	var group sync.WaitGroup
 	listening, cancel := context.WithCancel(ctx)
-	group.Go(func() { r.listen(listening, "evento_arquivado", wake) })
+	group.Go(func() { r.listen(listening, r.pool, "evento_arquivado", wake) })
 	defer func() { cancel(); group.Wait() }()
 	defer r.appear(ctx, liveRole)()
 	r.tellSystemd(daemon.SdNotifyReady)

@@ -116,7 +116,12 @@ func (r *Runner) work(
 	if err != nil {
 		return err
 	}
-	if r.client, err = r.newClient(ctx, queues); err != nil {
+	listeners, err := openListeners(ctx, r.pool)
+	if err != nil {
+		return err
+	}
+	defer listeners.Close()
+	if r.client, err = r.newClient(ctx, listeners, queues); err != nil {
 		return err
 	}
 	if err := r.client.Start(context.WithoutCancel(ctx)); err != nil {
@@ -125,7 +130,7 @@ func (r *Runner) work(
 	r.tellSystemd(daemon.SdNotifyReady)
 	working, end := context.WithCancel(ctx)
 	defer end()
-	r.watch(working, func(ctx context.Context) {
+	r.watch(working, listeners, func(ctx context.Context) {
 		if r.outdated.Load() || r.queueHasMoved.Load() {
 			end()
 			return

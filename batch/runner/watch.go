@@ -7,6 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgxlisten"
 	"github.com/riverqueue/river"
 
@@ -18,10 +19,10 @@ const lookFor = 30 * time.Second
 
 // watch calls changed after each change of a replay, after jobs of this process have ended, and at the poll interval,
 // until ctx ends. A lost notification (or a pooler in between) only costs latency.
-func (r *Runner) watch(ctx context.Context, changed func(context.Context)) {
+func (r *Runner) watch(ctx context.Context, listeners *pgxpool.Pool, changed func(context.Context)) {
 	wake := make(chan struct{}, 1)
 	var listener sync.WaitGroup
-	listener.Go(func() { r.listen(ctx, "reprocessamento", wake) })
+	listener.Go(func() { r.listen(ctx, listeners, "reprocessamento", wake) })
 	defer listener.Wait()
 	// River records the end of a replay's last job after the replay's notification, and only then is a pass idle.
 	completed, unsubscribe := r.client.Subscribe(river.EventKindJobCompleted)
@@ -73,14 +74,14 @@ func (p poke) HandleBacklog(context.Context, string, *pgx.Conn) error {
 
 // listen receives notifications of a channel until ctx ends, and reconnects after a failure. Behind a pooler it returns
 // at once: the LISTEN would stay on a connection that others use.
-func (r *Runner) listen(ctx context.Context, channel string, wake chan<- struct{}) {
+func (r *Runner) listen(ctx context.Context, from *pgxpool.Pool, channel string, wake chan<- struct{}) {
 	if schema.BehindPooler(r.pool) {
 		return
 	}
 	listener := &pgxlisten.Listener{
 		// The listener closes the connection: returned to the pool, it would keep its LISTEN.
 		Connect: func(ctx context.Context) (*pgx.Conn, error) {
-			pooled, err := r.pool.Acquire(ctx)
+			pooled, err := from.Acquire(ctx)
 			if err != nil {
 				return nil, err
 			}

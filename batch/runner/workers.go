@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/riverqueue/river"
 
 	"reprise.dev/reprise/batch/store"
@@ -16,7 +17,8 @@ import (
 )
 
 // newClient returns River's client for this process. Queues of replays are added and removed at run time.
-func (r *Runner) newClient(ctx context.Context, queues map[string]river.QueueConfig) (*river.Client[pgx.Tx], error) {
+func (r *Runner) newClient(ctx context.Context, listeners *pgxpool.Pool, queues map[string]river.QueueConfig,
+) (*river.Client[pgx.Tx], error) {
 	place, err := r.queueSchema(ctx)
 	if err != nil {
 		return nil, err
@@ -30,7 +32,7 @@ func (r *Runner) newClient(ctx context.Context, queues map[string]river.QueueCon
 	river.AddWorker(workers, &worker[store.ResendArgs]{runner: r, work: r.resend})
 	river.AddWorker(workers, &worker[store.LookUpArgs]{runner: r, work: r.lookUp, timeout: longJob})
 	river.AddWorker(workers, &worker[store.ReportArgs]{runner: r, work: r.report, timeout: longJob, retry: reportAgain})
-	client, err := river.NewClient(newDriver(r.pool), &river.Config{
+	client, err := river.NewClient(newDriver(r.pool, listeners), &river.Config{
 		// store.JobIsAlive reads the host, and the trigger reprise_tarefa_tomada the version.
 		ID:     fmt.Sprintf("%.80s-%08x-v%d", r.engine.Host(), rand.Uint32(), schema.Version()),
 		Schema: place, Workers: workers, Queues: queues, Logger: warningsOnly(r.log),
