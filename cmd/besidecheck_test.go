@@ -300,6 +300,7 @@ func TestP30_RepairedRows_ProtectNoLaterFault(t *testing.T) {
 	m.lowerTwoFees(lowerFee)
 	m.repairWith("back", `select id from fees where id = 'P-2' and fee = 450`, `statement = "update fees set fee = 500 where id = @id"`)
 	m.archiveNext("P-1", 2)
+	m.exec(`update reparo_escrita set escrita_em = escrita_em - interval '4 days'`) // The event has to be the later one.
 	m.exec(`update fees set text = 'spoiled' where id = 'P-2'`)
 	m.check(2)
 	found := m.pass(status.Check)[0]

@@ -125,6 +125,23 @@ func TestP28_Rotation_StandsStillForThreeNights(t *testing.T) {
 	m.pass(status.Rotation)
 	m.want(exitDone, "change", "acknowledge", "--trust", "--note", "the new wording")
 	m.pass()
+	m.answers("status", exitDone, "its differences were left")
+}
+
+func TestP28_PutOff_ADeployCanStillBeAccepted(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(2, 2)
+	m.pass()
+	m.deploy(feeText + feeResult)
+	m.answer(m.pass(status.Change)[0], remedy.Later)
+	m.pass()
+	m.answers("change show", exitDone, "reprise change accept")
+	m.want(exitDone, "change", "accept", "--note", "the new wording")
+	m.quietNight()
+	m.want(exitDone, "verify", "--fail-on-difference")
+	if notes := m.notesOfKind(status.PutOff); len(notes) > 0 {
+		t.Errorf("it still counts as put off: %+v", notes)
+	}
 }
 
 // TestP28_PutOff_ComesBackWhenAFoldNeedsIt: the consumer has skipped an event of one key on each of two days.

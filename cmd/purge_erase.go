@@ -9,6 +9,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
@@ -28,7 +29,7 @@ func eraseKeys(a *app.App, cmd *cobra.Command, e purge.Erasure, apply bool) erro
 		return err
 	}
 	e.Folded, e.Origin = purge.Folded(a.Config.Handlers()), app.Origin(a.Version)
-	if e.Began, err = catchUpToErase(a, cmd); err != nil {
+	if e.Began, err = service.CatchUp(cmd.Context(), a, a.Config); err != nil {
 		return err
 	}
 	line.Show(out.Say(text.Text{"counting, in the whole ledger", "contando, no ledger inteiro"}))

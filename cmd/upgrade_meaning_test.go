@@ -63,6 +63,18 @@ func TestP25_Correction_MayInsertANotice(t *testing.T) {
 	s.wantText(`select count(*)::text from notes`, "12")
 }
 
+func TestP25_Correction_NoNoticeAddsToABalance(t *testing.T) {
+	s := newRefunding(t)
+	s.repairs(exitDone, "", sends...)
+	const balancesSQL = `select sum(balance)::text from accounts`
+	before := s.text(balancesSQL)
+	s.configure("t.cents)", "t.cents + 5)", `provider = "books"`,
+		"provider = \"books\"\ncorrection = \"fix\"\n[effects.fix]\nnotice = true\nmode = \"apply\"\nprovider = 'books'")
+	s.want(exitDone, "replay", "queue", "--id", "fix", "--apply", "--from", "2026-10-14", "--to", "2026-10-15")
+	s.want(exitPartial, "replay", "run", "fix")
+	s.wantText(balancesSQL, before)
+}
+
 // wantUpgradeNote looks at what "reprise migrate" says after an upgrade from a version of the schema.
 func (s *site) wantUpgradeNote(from int64, want string) {
 	s.t.Helper()

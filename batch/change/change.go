@@ -81,7 +81,8 @@ func (c Change) NeedsPerson() bool {
 
 // Acceptable reports whether the change can be accepted from now on.
 func (c Change) Acceptable() bool {
-	return (c.State == Open && c.Differences.Acceptable() > 0) || c.MayDifferEarlier()
+	isUndecided := c.State == Open || (c.State == Acknowledged && c.Doubted)
+	return (isUndecided && c.Differences.Acceptable() > 0) || c.MayDifferEarlier()
 }
 
 // MayDifferEarlier reports whether a harmless deploy gives other values for some columns, which are then the members of

@@ -240,7 +240,7 @@ func Parse(text string) (Config, error) {
 	slices.Sort(c.withoutPolicy)
 	for name, p := range c.Providers {
 		fill(&p, provider.Default(), func(key string) bool { return meta.IsDefined("providers", name, key) })
-		if p.Like != "" {
+		if p.Like != "" || p.Statement != "" {
 			p.OwnKeys = keysOfTable(meta, "providers", name)
 		}
 		c.Providers[name] = p

@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/rows/recheck"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send"
@@ -37,6 +38,10 @@ func (e *Engine) nextChunkSize(events, bytes int, took time.Duration) int {
 	return min(max(size, 1), e.opts.Chunk)
 }
 
+func (run *sliceRun) hasSlowQuery() bool {
+	return run.Mode == replay.Apply && recheck.IsSlow(run.Handler)
+}
+
 // workChunk sends the effects of a chunk, and moves the checkpoint over the events whose effects are finished or wait
 // in the queue. The results are stored in the same transaction as the checkpoint, so each event is counted exactly
 // once.
@@ -48,6 +53,11 @@ func (e *Engine) workChunk(ctx context.Context, run *sliceRun, lease *partitionL
 			return nil, err
 		}
 	}
+	sendingBegan := time.Now()
+	hasSlowQuery := run.hasSlowQuery()
+	if hasSlowQuery {
+		run.Deadline = sendingBegan.Add(recheck.FreshFor)
+	}
 	run.lastRead = lease.LastPosition
 	if !isLastChunk {
 		run.lastRead = chunk[len(chunk)-1].Position
@@ -58,6 +68,10 @@ func (e *Engine) workChunk(ctx context.Context, run *sliceRun, lease *partitionL
 	if err != nil {
 		// The checkpoint stays where it was. The next slice reads the chunk again, and the ledger shows what was sent.
 		return nil, err
+	}
+	if hasSlowQuery {
+		wide := recheck.WideChunk(int64(settled.Events), time.Since(sendingBegan))
+		e.wideChunks.Store(run.Execution, min(max(wide, smallestChunk), e.opts.Chunk))
 	}
 	reachedEnd := isLastChunk && settled.Events == len(chunk)
 	passed := chunk[:settled.Events]

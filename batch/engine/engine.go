@@ -36,6 +36,9 @@ type Engine struct {
 	stopOnce sync.Once
 	// nextRetryIn has, by partition name, the time until the partition's next effect is due. [Engine.Rest] reads it.
 	nextRetryIn sync.Map
+
+	// wideChunks has the size of the next chunk for each apply with a slow query.
+	wideChunks sync.Map
 }
 
 // Options configure an [Engine]. Zero values take the defaults of [Defaults].

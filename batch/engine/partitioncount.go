@@ -5,6 +5,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/internal/rows/recheck"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -25,6 +26,14 @@ func (e *Engine) choosePartitionCount(ctx context.Context, tx pgx.Tx, r replay.R
 	var runners int
 	if err := tx.QueryRow(ctx, adjustableSQL, r.ID).Scan(&isAdjustable, &runners); err != nil || !isAdjustable {
 		return r.Partitions, err
+	}
+	// The steps of a repair file cost nothing to compute, and one chunk keeps their providers busy.
+	if r.Scope.IsOfRepairFile() && events <= int64(min(smallestChunk, e.opts.Chunk)) {
+		return 1, nil
+	}
+	// Each partition would run a slow query of its own.
+	if r.Mode == replay.Apply && recheck.IsSlow(e.opts.Handlers[r.Handler]) {
+		return 1, nil
 	}
 	return min(partitionsForWorkers(events, e.opts.Workers*max(runners, 1)), r.Partitions), nil
 }

@@ -130,8 +130,12 @@ func (e *Engine) sendPartition(ctx context.Context, run *sliceRun, lease *partit
 		if err != nil || resumed.Blocked != nil {
 			return e.endBlockedSlice(ctx, run, resumed.Blocked, err)
 		}
-		if run.Halted() {
+		// After a slow query a chunk has a time of its own, so a slice has only one.
+		if run.Halted() || (round > 0 && run.hasSlowQuery()) {
 			return SliceYield, nil
+		}
+		if wide, isKnown := e.wideChunks.Load(run.Execution); isKnown && run.hasSlowQuery() {
+			chunkSize = wide.(int)
 		}
 		if run.Mode == replay.Apply {
 			chunkSize = recheck.AtOnce(run.Handler, chunkSize)

@@ -24,7 +24,8 @@ import (
 type database struct {
 	transactors sync.Map // by [transactorKey]
 	// rows has the number of rows that the statement has touched for each effect, until its commit has ended.
-	rows sync.Map
+	rows  sync.Map
+	width statementWidth
 }
 
 type transactorKey struct {
@@ -71,8 +72,7 @@ func (p *Provider) Commit(ctx context.Context, l *ledger.Ledger, pool *pgxpool.P
 	}
 	done, err := p.limits.breaker.allow(e.Key(), deferral.Of(ctx).Again)
 	if err != nil {
-		notSent := ledger.Status{Standing: ledger.Absent, Reason: ledger.ReasonNotSent}
-		return ledger.Outcome{Status: notSent, Did: ledger.DidWait, Err: err}, nil //nolint:nilerr // the provider's
+		return withoutTurn(err), nil
 	}
 	key := transactorKey{l, options}
 	shared, known := own.transactors.Load(key)
@@ -80,7 +80,11 @@ func (p *Provider) Commit(ctx context.Context, l *ledger.Ledger, pool *pgxpool.P
 		shared, _ = own.transactors.LoadOrStore(key, l.TransactorWith(p.write(pool, own), options))
 	}
 	ctx, ended := p.observe(ctx, e.Kind, ledger.Attempt{Key: e.Key(), Number: 1})
-	out, err := shared.(*ledger.Transactor).Do(ctx, e, body)
+	transact := func(ctx context.Context) (ledger.Outcome, error) { return shared.(*ledger.Transactor).Do(ctx, e, body) }
+	if !p.hasSetConcurrency() {
+		transact = own.width.around(transact, p.limits, options.LargeGroups)
+	}
+	out, err := transact(ctx)
 	if rows, hasRun := own.rows.LoadAndDelete(e.Key()); hasRun && out.Did == ledger.DidApply {
 		statement.AddRows(ctx, rows.(int64))
 	}
@@ -94,6 +98,12 @@ func (p *Provider) Commit(ctx context.Context, l *ledger.Ledger, pool *pgxpool.P
 		return out, rolledBack
 	}
 	return out, err
+}
+
+// withoutTurn is the outcome of an effect that is to be tried later.
+func withoutTurn(why error) ledger.Outcome {
+	notSent := ledger.Status{Standing: ledger.Absent, Reason: ledger.ReasonNotSent}
+	return ledger.Outcome{Status: notSent, Did: ledger.DidWait, Err: why}
 }
 
 // write runs the statement for a group of effects, and returns their answers as the ledger stores them.

@@ -48,6 +48,13 @@ func newPlaces(all, sharers int, patience time.Duration) *places {
 	return &places{all: max(all, 1), sharers: max(sharers, 1), patience: patience, holders: map[string]*holder{}}
 }
 
+// resize takes effect when the next place is asked for or given back.
+func (p *places) resize(all int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.all = all
+}
+
 // take waits for a place.
 func (p *places) take(ctx context.Context, name string) (giveBack func(), err error) {
 	p.mu.Lock()
@@ -115,7 +122,7 @@ func (p *places) grant() {
 // give grants free places, up to a maximum for each holder.
 func (p *places) give(most func(*holder) int) {
 	p.queue = slices.DeleteFunc(p.queue, func(a *applicant) bool {
-		if p.taken == p.all || a.has >= most(a.holder) {
+		if p.taken >= p.all || a.has >= most(a.holder) {
 			return false
 		}
 		a.has++

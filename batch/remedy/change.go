@@ -32,7 +32,7 @@ func ForChange(c change.Change) Ways {
 	case c.NeedsPerson():
 		return slices.Concat(Ways{fixCause(c)}, repairPast(c), declareChangeRight(c), Ways{acknowledgeChange(c)})
 	case c.Doubted:
-		return append(Ways{fixCause(c), trustCode(c)}, acceptChange(c)...)
+		return slices.Concat(Ways{fixCause(c)}, acceptChange(c), Ways{trustCode(c)})
 	}
 	return acceptChange(c)
 }

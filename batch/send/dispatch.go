@@ -145,7 +145,7 @@ func (d *callDispatcher) yieldIfSlow(ctx context.Context) bool {
 	if anyIsFast || !anyIsIdle || work.Queue == nil || work.isStopped() || work.keepsSequenceOfRows() {
 		return false
 	}
-	if recheck.AsksProvider(work.Handler) {
+	if recheck.AsksProvider(work.Handler) || recheck.IsSlow(work.Handler) {
 		return false // Each row in the queue would have to be asked for again.
 	}
 	queueMayHaveMore := work.isResumed() && anyHasFinished

@@ -17,7 +17,7 @@ func (s *Sender) barRepeatedBookings(ctx context.Context, work *chunkWork) error
 			continue
 		}
 		correcting := s.statementOf(task.rule.Provider)
-		if correcting == nil || s.Rules[task.effect.Kind].IsNotice {
+		if correcting == nil {
 			continue
 		}
 		_, originalKind, _ := ledger.SplitKey(task.correction.Of)
@@ -26,7 +26,8 @@ func (s *Sender) barRepeatedBookings(ctx context.Context, work *chunkWork) error
 		if err != nil {
 			return err
 		}
-		if repeats {
+		isNotice := s.Rules[task.effect.Kind].IsNotice && !correcting.AddsToColumn()
+		if repeats && !isNotice {
 			task.bar(message.NewError(message.RepeatsBooking(task.effect.Kind, originalKind)))
 		}
 	}

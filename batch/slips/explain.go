@@ -76,8 +76,8 @@ var explanations = map[Name]error{
 		"a step goes where a checked effect goes; to send lost ones, repair the check of their day instead",
 		"um passo vai para onde vai um efeito verificado; para enviar os perdidos, repare a verificação do dia deles"),
 	SentByReplay: bilingual.New(
-		"a handler's replay has lately sent something to the same addresses or ids",
-		"um replay de um manipulador enviou há pouco algo para os mesmos endereços ou ids"),
+		"a handler's replay, or a consumer that caught up, has lately sent something to the same addresses or ids",
+		"um replay de um manipulador, ou um consumidor atrasado, enviou há pouco algo para os mesmos endereços ou ids"),
 	OtherRepair: bilingual.New(
 		"another repair may have done the same work", "outro reparo pode ter feito o mesmo trabalho"),
 }

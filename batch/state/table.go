@@ -137,6 +137,15 @@ func (t *Table) Tables() []string {
 	return names
 }
 
+// UsedColumns returns the names of the columns on which a comparison of a row depends.
+func (t *Table) UsedColumns() []string {
+	names, _ := t.KeyParts()
+	for _, column := range t.Columns {
+		names = append(names, column.Name)
+	}
+	return append(names, t.Version.Name, t.described.Deleted)
+}
+
 // HasColumn reports whether the handler's state has a column or a list of child rows with this name.
 func (t *Table) HasColumn(name string) bool {
 	return slices.ContainsFunc(t.Columns, func(c stateColumn) bool { return c.Name == name })

@@ -20,7 +20,8 @@ const putOffSQL = `
 		select verdict.execucao_id as name, 'reprise replay show ' || verdict.execucao_id as command,
 			verdict.fechada_em as since, remaining."Missing"
 				+ greatest(remaining."Wrong" + remaining."Absent" - kept.rows, 0)
-				+ greatest(remaining."OtherValue" + coalesce(remaining."Unwanted", 0) - kept.effects, 0) as faults
+				+ greatest(remaining."OtherValue" + coalesce(remaining."Unwanted", 0) - kept.effects, 0) as faults,
+			false as is_doubted
 		from verificacao verdict
 		cross join jsonb_to_record(verdict.restante)
 			remaining("Missing" bigint, "OtherValue" bigint, "Unwanted" bigint, "Wrong" bigint, "Absent" bigint)
@@ -44,8 +45,10 @@ const putOffSQL = `
 				and newer.julgada_em is not null
 				and (checked.manipulador, checked.pedidos) = (simulation.manipulador, simulation.pedidos))
 		union all
-		select 'change-' || numero, 'reprise change show change-' || numero, decidida_em, null from mudanca
-		where substituida_em is null and estado = 'reconhecida' and duvidosa) put_off
+		select 'change-' || numero, 'reprise change show change-' || numero, decidida_em, null, duvidosa from mudanca
+		where substituida_em is null and estado = 'reconhecida' and (duvidosa or (aberta_em is not null and not exists (
+			select from reprocessamento apply
+			where apply.simulacao_id = mudanca.execucao_id and apply.estado = 'concluido' offset 0)))) put_off
 	where faults is distinct from 0 order by since`
 
 // putOff notes the findings to which a person has answered "later".
@@ -54,7 +57,8 @@ func (r *reader) putOff(ctx context.Context) error {
 		Name, Command string
 		Since         *time.Time
 		// Faults is nil for a deploy.
-		Faults *int64
+		Faults    *int64
+		IsDoubted bool
 	}
 	all, err := db.Collect(ctx, r.from, pgx.RowToStructByName[finding], putOffSQL)
 	if err != nil {
@@ -72,6 +76,9 @@ func (r *reader) putOff(ctx context.Context) error {
 		said := bilingual.Errorf("%s: its code is still in doubt", "%s: o código continua em dúvida", one.Name)
 		if one.Faults != nil {
 			said = bilingual.Errorf("%s: faults left: %d", "%s: falhas restantes: %d", one.Name, *one.Faults)
+		} else if !one.IsDoubted {
+			said = bilingual.Errorf("%s: its differences were left; reprise verify shows those that remain",
+				"%s: as diferenças ficaram; reprise verify mostra as que restam", one.Name)
 		}
 		note.Details = append(note.Details, message.Of(said))
 	}

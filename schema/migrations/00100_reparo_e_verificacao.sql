@@ -20,6 +20,7 @@ create table reparo_transacao (
     transacoes bigint[] not null default '{}',
     tabelas oid[] not null default '{}',
     apagou_de oid[] not null default '{}',
+    colunas text[],
     lida_por text[] not null default '{}',
     criada_em timestamptz not null default clock_timestamp()
 );
@@ -282,7 +283,7 @@ $$;
 revoke execute on function ESQUEMA.reparo_anota_chamadas(text, timestamptz, text[], text[]) from public;
 
 -- Source: functions/repair/reparo_anota_transacao.sql
-create or replace function ESQUEMA.reparo_anota_transacao(p_chaves text[]) returns void
+create or replace function ESQUEMA.reparo_anota_transacao(p_chaves text[], p_colunas text[]) returns void
     language plpgsql set search_path = pg_catalog, pg_temp set jit = off as $$
 declare
     primeira bigint := pg_current_xact_id()::text::bigint;
@@ -291,14 +292,14 @@ declare
     distancia bigint;
 begin
     begin
-        insert into ESQUEMA.reparo_transacao (chaves) values (p_chaves)
+        insert into ESQUEMA.reparo_transacao (chaves, colunas) values ('{}', p_colunas)
         returning numero, (xmin::text::bigint - primeira % volta + volta) % volta into anotada, distancia;
     exception when unique_violation then
         raise;
     end;
     with trava as materialized (select pid = pg_backend_pid() as minha, relation, mode, transactionid from pg_locks),
         escrita as (select relation from trava where minha and mode = 'RowExclusiveLock' and relation is not null)
-    update ESQUEMA.reparo_transacao set tabelas = array(select relation from escrita),
+    update ESQUEMA.reparo_transacao set chaves = p_chaves, tabelas = array(select relation from escrita),
         apagou_de = array(select relation from escrita where pg_stat_get_xact_tuples_deleted(relation) > 0),
         transacoes = array(
             select n % volta from generate_series(primeira, primeira + distancia) n
@@ -352,7 +353,8 @@ create or replace function ESQUEMA.reparo_autor(p_manipulador text, p_chave text
         -- Nobody has chosen to take the repair back.
         and not exists (select from ESQUEMA.reprocessamento r
             where r.id = escrita.reescrita_por and r.estado <> 'cancelado' and r.revertido_em is null)
-        and (p_dobra or p_comparada <= versao)
+        and (p_dobra or p_comparada <= versao or exists (select from ESQUEMA.evento_arquivado e
+            where e.pedido_id = p_chave and e.versao = p_comparada and e.ocorrido_em < escrita.escrita_em))
         and case when resumos is null then p_antes_versao is null
             when p_dobra and p_antes_versao > versao then true
             else exists (
@@ -360,7 +362,12 @@ create or replace function ESQUEMA.reparo_autor(p_manipulador text, p_chave text
                 where (coluna.value::bigint = hashtextextended(coalesce(p_antes_estado -> coluna.key, to_jsonb(p_antes))::text, 0)
                         -- A list may still have the repair's child row beside one that was edited.
                         or jsonb_typeof(p_antes_estado -> coluna.key) = 'array')
-                    and (p_antes_estado is null or p_antes_estado -> coluna.key is distinct from p_depois_estado -> coluna.key))
+                    and (p_antes_estado is null or p_antes_estado -> coluna.key is distinct from p_depois_estado -> coluna.key)
+                    -- A fold goes on from a value that a person has kept, so the wanted state has it already.
+                    and not (p_dobra and exists (
+                        select from ESQUEMA.excecao_valor v join ESQUEMA.excecao x on x.numero = v.excecao
+                        where v.chave = p_chave and x.manipulador = p_manipulador and v.valores ? coluna.key
+                            and x.vigente_em > escrita.escrita_em and x.suspensa_em is null)))
             end
 $$;
 
@@ -420,6 +427,62 @@ create or replace function ESQUEMA.reparo_valores(p_conteudo jsonb) returns tabl
             'saldo|sum|tax|total|valor|versao|version)_'))
     group by 1
 $$;
+
+-- Source: functions/replay/mudanca_decide.sql
+create or replace function ESQUEMA.mudanca_decide() returns trigger language plpgsql
+    security definer set search_path = pg_catalog, pg_temp as $$
+declare
+    aceita boolean;
+    acrescidos jsonb;
+    so_confia boolean;
+    aceitavel boolean;
+    decidivel boolean;
+begin
+    if tg_relid <> 'ESQUEMA.mudanca'::regclass then
+        raise exception 'this function serves mudanca alone' using errcode = 'insufficient_privilege';
+    end if;
+    if tg_op = 'INSERT' then
+        raise exception 'a new change of code has no decision' using errcode = 'insufficient_privilege';
+    end if;
+    aceita := (new.aceito, new.aceito_ate, new.aceita_em) is distinct from (old.aceito, old.aceito_ate, old.aceita_em);
+    acrescidos := (
+        select jsonb_object_agg(tipo, nomes) from (
+            select tipo, jsonb_agg(nome) as nomes from jsonb_each(new.aceito) m(tipo, lista), jsonb_array_elements_text(lista) nome
+            where (old.aceito->tipo ? nome) is not true group by tipo) m);
+    if new.manipulador <> old.manipulador
+            or aceita and old.aceito is not null and (acrescidos is null or not new.aceito @> old.aceito) then
+        raise exception 'what was accepted of change % does not change', old.numero using errcode = 'insufficient_privilege';
+    end if;
+    so_confia := old.duvidosa and new.confiada and not old.confiada;
+    -- A deploy that is harmless to the compared days may have changed a column, in which older rows then differ.
+    aceitavel := old.estado = 'aberta' or (old.estado = 'igual' and old.restante->'Members'->0 is not null)
+        -- A finding that was put off is undecided while its code is in doubt.
+        or (old.estado = 'reconhecida' and old.duvidosa);
+    decidivel := case when aceita then aceitavel else old.estado in ('aberta', 'falhou', 'comparando') or so_confia end;
+    if not decidivel or old.substituida_em is not null then
+        raise exception 'change % has no open finding', old.numero using errcode = 'check_violation';
+    end if;
+    new.decidida_por := session_user;
+    new.decidida_em := clock_timestamp();
+    if aceita then
+        new.aceita_em := new.decidida_em;
+        new.aceito_ate := (select coalesce(max(posicao), 0) from ESQUEMA.evento_arquivado);
+        insert into ESQUEMA.excecao (manipulador, mudanca, membros, ate, alcancado, nota, decidida_em, vigente_em)
+        values (old.manipulador, old.numero, coalesce(acrescidos, '{}'), new.aceito_ate,
+            (select ultima_posicao from ESQUEMA.reprocessamento_checkpoint
+                where execucao_id = case old.manipulador when 'comissao' then 'ao-vivo' else 'ao-vivo/' || old.manipulador end),
+            new.nota, new.aceita_em, new.aceita_em);
+    end if;
+    perform ESQUEMA.efeito_revisao_acrescenta('change-' || old.numero, 'reconhecer',
+        coalesce(current_setting('reprise.origem', true), ''), new.nota, false, old.estado,
+        jsonb_strip_nulls(jsonb_build_object('handler', old.manipulador, 'found', old.restante - '{Examples,Hours}'::text[],
+            'accepted', case when aceita then new.aceito end, 'up_to', case when aceita then new.aceito_ate end,
+            'trusted', case when new.confiada then true end))::text,
+        old.vista_em);
+    return new;
+end
+$$;
+revoke execute on function ESQUEMA.mudanca_decide() from public;
 
 reset check_function_bodies;
 -- End of the copies.

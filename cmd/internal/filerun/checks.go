@@ -9,6 +9,7 @@ import (
 	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/repairfile"
 	"reprise.dev/reprise/cmd/internal/repairplan"
+	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -36,6 +37,7 @@ func (p *listPass) warnOfChecks(ctx context.Context) error {
 		}
 	}
 	for _, handler := range slices.Sorted(maps.Keys(tables)) {
+		p.run.catchUpWithHandlers(ctx)
 		p.session.Out.Fact(text.Text{"checked", "verificada"}, text.Text{
 			"handler %s checks the table %s. A row that differs from its events afterwards is a finding, and no replay " +
 				`rewrites it unasked; "reprise override add KEY" keeps it for good`,
@@ -54,11 +56,9 @@ func (p *listPass) doubtCheckedProvider(ctx context.Context, step *repairfile.St
 	}
 	p.doubt(slips.CheckedProvider, text.Text{
 		`step %s goes where the checked effect %s goes. If it makes up for lost ones, "reprise repair %s-DAY" is simpler. ` +
-			"After this file, a missing one with the same address or id goes to review, provided that its event is " +
-			`archived: if your consumer lags, run "reprise source pull" first`,
+			"After this file, a missing one with the same address or id goes to review, provided that its event is archived",
 		`o passo %s vai para onde vai o efeito verificado %s. Se ele repõe os perdidos, "reprise repair %s-DIA" é mais simples. ` +
-			"Depois deste arquivo, um que falte com o mesmo endereço ou id vai para revisão, desde que o evento esteja " +
-			`arquivado: se o seu consumidor está atrasado, execute antes "reprise source pull"`,
+			"Depois deste arquivo, um que falte com o mesmo endereço ou id vai para revisão, desde que o evento esteja arquivado",
 	}, step.Name, kind, schedule)
 	return p.doubtRepeats(ctx, p.simulation.ID, step)
 }
@@ -78,18 +78,31 @@ func (r *fileRun) settleRepeats(ctx context.Context, list repairplan.List, apply
 }
 
 func (p *listPass) doubtRepeats(ctx context.Context, plan string, step *repairfile.Step) error {
+	p.run.catchUpWithHandlers(ctx)
 	main := p.run.file.Main()
 	repeats, apply, err := main.SentByReplays(ctx, p.session.Pool, plan, step.Kind,
 		step.Provider.Destinations())
 	if repeats > 0 {
 		p.doubt(slips.SentByReplay, text.Text{
-			"%s {row|rows} of step %s {has|have} the address or id of an effect that a replay has sent there in the last " +
+			"%s {row|rows} of step %s {has|have} the address or id of an effect that a replay or a late consumer has sent there in the last " +
 				`30 days, and may get it twice; see "reprise effects --replay %s"`,
-			"%s {linha|linhas} do passo %s {tem|têm} o endereço ou id de um efeito que um replay enviou para lá nos últimos " +
+			"%s {linha|linhas} do passo %s {tem|têm} o endereço ou id de um efeito que um replay ou um consumidor atrasado enviou para lá nos últimos " +
 				`30 dias, e {pode|podem} recebê-lo duas vezes; veja "reprise effects --replay %s"`,
 		}, repeats, step.Name, apply)
 	}
 	return err
+}
+
+// catchUpWithHandlers reads their sources, once in a run. The ledger connects a step only with an archived event, and a
+// consumer that lags may reach the others before the next pass does.
+func (r *fileRun) catchUpWithHandlers(ctx context.Context) {
+	if r.hasCaughtUp || len(r.file.Main().Sources) == 0 {
+		return
+	}
+	r.hasCaughtUp = true
+	if _, err := service.CatchUp(ctx, r.session.App, r.file.Main()); err != nil && ctx.Err() == nil {
+		r.session.Warn(text.Text{"the sources cannot be read: %s", "as fontes não podem ser lidas: %s"}, err)
+	}
 }
 
 // collectWrittenRows makes up for the scans that an apply has left out at its end, and forgets the rows that are right.

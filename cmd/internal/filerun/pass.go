@@ -276,6 +276,7 @@ func (p *listPass) showAndJudge(ctx context.Context) (err error) {
 	if err := p.warnOfChecks(ctx); err != nil {
 		return err
 	}
+	p.warnOfSlowQuery()
 	p.warnOfLackingSecrets()
 	p.warnOfDoubts()
 	if err := p.warnOfUnfinishedTwins(ctx); err != nil {

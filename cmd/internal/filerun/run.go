@@ -42,6 +42,8 @@ type fileRun struct {
 	hasAgreedToRows bool
 	// hasSent says that this run has worked an apply.
 	hasSent bool
+	// hasCaughtUp says that this run has read the sources of the main configuration.
+	hasCaughtUp bool
 	// matchedList is the list with which this run has matched its export, as that list was at matchedAt.
 	matchedList repairplan.List
 	matchedAt   time.Time

@@ -3,6 +3,7 @@ package filerun
 import (
 	"context"
 	"regexp"
+	"time"
 
 	"github.com/tidwall/gjson"
 
@@ -249,3 +250,21 @@ func (p *listPass) showValueChanges(changes []repairplan.ValueChange) {
 }
 
 func someKeys(keys repair.Keys) string { return sheet.SomeKeys(keys.First, keys.Count) }
+
+// warnOfSlowQuery is silent for a plan that a single reading covers.
+func (p *listPass) warnOfSlowQuery() {
+	const rowsOfOneReading = 256
+	took := p.run.file.SlowAsking()
+	if took == 0 || p.tally.Work <= rowsOfOneReading {
+		return
+	}
+	cost := text.Text{
+		"rows takes %s even for a few ids. It runs again after every 5 seconds of sending, or every %s rows",
+		"rows leva %s mesmo para poucos ids. Ela é repetida a cada 5 segundos de envio, ou a cada %s linhas",
+	}
+	rows := p.session.Config.Run.Chunk
+	if atOnce, _ := p.run.handler.RecheckLimits(); atOnce > 0 {
+		rows = min(rows, atOnce)
+	}
+	p.session.Out.Fact(text.Text{"cost", "custo"}, cost, took.Round(10*time.Millisecond).String(), rows)
+}

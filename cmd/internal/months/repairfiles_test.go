@@ -12,14 +12,14 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// runRepairFile runs a file with one step for the row of a key, and returns its name and its output.
-func (m *month) runRepairFile(key, step string) (name, output string) {
+// runRepairFile runs a file with one step for one row, and returns its name and its output.
+func (m *month) runRepairFile(row, step string) (name, output string) {
 	m.repairCount++
 	name = fmt.Sprint("file", m.repairCount)
 	path := filepath.Join(filepath.Dir(m.configPath), name+".toml")
-	text := fmt.Sprintf("rows = \"select '%s'::text as id\"\n[[step]]\nname = 'step'\n%s\n", key, step)
+	text := fmt.Sprintf("rows = \"%s\"\n[[step]]\nname = 'step'\n%s\n", row, step)
 	must(m.t, os.WriteFile(path, []byte(text), 0o600))
-	m.say("  the file %s has for %s: %s", name, key, step)
+	m.say("  the file %s has for %s: %s", name, row, step)
 	m.run("repair", path, "--nothing-sent", "--yes")
 	return name, m.lastOutput
 }
@@ -34,10 +34,14 @@ func (m *month) setByRepairFile(key string, column member, value int) (name stri
 			function, column, value))
 		statement = "select " + function + "(@id)"
 	}
-	name, output := m.runRepairFile(key, fmt.Sprintf("statement = %q", statement))
+	name, output := m.runRepairFile("select '"+key+"'::text as id", fmt.Sprintf("statement = %q", statement))
 	if !strings.Contains(output, "checks the table accounts") {
 		m.fail("the jobs do not know of each other", "the plan does not say that the table is checked")
 	}
+	// The month dates its events back, so it has to do the same with the repair.
+	m.exec(`update reparo_escrita written set escrita_em = (
+		select ocorrido_em from evento_arquivado where (pedido_id, versao) = (written.chave, written.versao))
+		where chave = $1 and not $2`, key, m.intended.fold)
 	written := row{m.rows[key].version, maps.Clone(m.rows[key].columns)}
 	written.columns[column] = value
 	m.rows[key] = written
@@ -118,7 +122,9 @@ func (m *month) repairFileSendsMail() {
 	m.consume(unlucky, skipsMail)
 	day := m.archiveDay()
 	m.catchUp()
-	name, _ := m.runRepairFile(unlucky.key, "provider = 'post'")
+	// A second file with the same step for the same id would rightly be stopped.
+	lostMail := fmt.Sprintf("select 'lost-%s'::text as id, '%s'::text as account", unlucky.id, unlucky.key)
+	name, _ := m.runRepairFile(lostMail, "provider = 'post'")
 	if sent := m.provider.takeDeliveries(); len(sent) != 1 {
 		m.fail("false message", "%s has sent %d mails", name, len(sent))
 	}

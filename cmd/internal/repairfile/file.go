@@ -19,6 +19,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/BurntSushi/toml"
 
@@ -48,6 +49,8 @@ type File struct {
 	main  *config.Config
 	tree  map[string]any
 	lines map[string]int
+	// quickestAsking is a duration.
+	quickestAsking atomic.Int64
 }
 
 // Names become parts of kinds of effect, and of the ids of replays.

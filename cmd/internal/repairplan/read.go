@@ -28,6 +28,10 @@ const (
 		from unnest($1::bigint[]) with ordinality wanted(position, place),
 			lateral (select * from evento_arquivado where posicao = wanted.position offset 0) event` + withMarksSQL + `
 		order by wanted.place`
+	// inUnmarkedRangeSQL finds nothing if any of the rows has a mark, and spares the others a search for theirs.
+	inUnmarkedRangeSQL = selectEventSQL + `
+		from evento_arquivado event left join reparo_linha line on false where event.posicao between $1 and $2
+			and not exists (select from reparo_linha where posicao between $1 and $2) order by event.posicao`
 	withIDsSQL = selectEventSQL + `
 		from unnest($1::text[]) wanted(id), lateral (select * from evento_arquivado where id = wanted.id offset 0) event` +
 		withMarksSQL
@@ -167,7 +171,24 @@ func (r reader) at(ctx context.Context, positions []int64) ([]*event, error) {
 	if len(positions) == 0 {
 		return nil, nil
 	}
+	if isLongRun(positions) {
+		events, err := r.read(ctx, inUnmarkedRangeSQL, positions[0], positions[len(positions)-1])
+		if err != nil || len(events) > 0 {
+			return events, err
+		}
+	}
 	return r.read(ctx, atPositionsSQL, positions)
+}
+
+// isLongRun reports whether many positions follow each other, so that one scan is quicker than a search for each.
+func isLongRun(positions []int64) bool {
+	const fewest = 100
+	for i, position := range positions {
+		if position != positions[0]+int64(i) {
+			return false
+		}
+	}
+	return len(positions) >= fewest
 }
 
 // newest returns, by key, the newest event that a list has for some keys. If that is a redo which was undone, and

@@ -17,6 +17,9 @@ func (h *Handler) FindLeft(ctx context.Context, positions []int64, asksTables bo
 	return h.findLeft(ctx, positions, asksTables, len(h.File.Reads) > 0)
 }
 
+// HasSlowQuery makes an apply ask for more rows at a time.
+func (h *Handler) HasSlowQuery() bool { return h.File.SlowAsking() > 0 }
+
 // findLeft compares only the columns of the query unless it asks the providers. A row without an answer is left too.
 func (h *Handler) findLeft(ctx context.Context, positions []int64, asksTables, asksProviders bool) (
 	map[int64]bool, error,
@@ -46,7 +49,7 @@ func (h *Handler) findLeft(ctx context.Context, positions []int64, asksTables, a
 	for _, asked := range questions {
 		ids = append(ids, asked.id)
 	}
-	today, err := h.File.Rows.Again(ctx, pool, ids)
+	today, err := h.File.AskAgain(ctx, pool, ids)
 	if _, longest := h.RecheckLimits(); err == nil && asksProviders {
 		today, err = askAgain(ctx, h.Asker, pool, today, longest)
 	}

@@ -194,7 +194,7 @@ func (r *Repair) checkSteady(ctx context.Context, sample []foundRow) error {
 	ids := slices.Collect(maps.Keys(earlier))
 	suspects := r.queryColumns
 	for range 2 {
-		later, err := r.File.Rows.Again(ctx, r.Tables, ids)
+		later, err := r.File.AskAgain(ctx, r.Tables, ids)
 		if err != nil {
 			return r.blameRows(err)
 		}

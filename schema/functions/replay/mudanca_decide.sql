@@ -26,7 +26,9 @@ begin
     end if;
     so_confia := old.duvidosa and new.confiada and not old.confiada;
     -- A deploy that is harmless to the compared days may have changed a column, in which older rows then differ.
-    aceitavel := old.estado = 'aberta' or (old.estado = 'igual' and old.restante->'Members'->0 is not null);
+    aceitavel := old.estado = 'aberta' or (old.estado = 'igual' and old.restante->'Members'->0 is not null)
+        -- A finding that was put off is undecided while its code is in doubt.
+        or (old.estado = 'reconhecida' and old.duvidosa);
     decidivel := case when aceita then aceitavel else old.estado in ('aberta', 'falhou', 'comparando') or so_confia end;
     if not decidivel or old.substituida_em is not null then
         raise exception 'change % has no open finding', old.numero using errcode = 'check_violation';

@@ -96,19 +96,23 @@ func InSimulation(ctx context.Context, q db.Querier, simulation string) (replay.
 	return found[0], nil
 }
 
-// sentByReplaysSQL looks at the newest effects only, because a plan waits for it. What a live consumer has sent is left
-// out: a repair often tells the same customers something new.
+// sentByReplaysSQL looks at the newest effects only, because a plan waits for it. A repair often tells the same
+// customers something new. So a live consumer's effect counts only if it has caught up: it has left since the repair's
+// first plan, for an event from before that.
 const sentByReplaysSQL = `
 	with replayed as materialized (
 		select distinct found.valor, effect.execucao_id
 		from efeito_destino kind
 		cross join lateral (
 			select * from (
-				select execucao_id, conteudo from efeito_aplicado
+				select execucao_id, evento_id, atualizado_em, conteudo from efeito_aplicado
 				where starts_with(estado, 'concluido') and tipo_efeito = kind.tipo_efeito and expurgo = ''
 					and atualizado_em > now() - interval '30 days' and desfecho in ('aplicado', 'confirmado')
 				order by atualizado_em desc limit 100000) newest
-			where exists (select from reprocessamento where id = execucao_id offset 0) limit 20000) effect
+			where exists (select from reprocessamento where id = execucao_id offset 0) or exists (
+				select from reparo where nome = split_part(@step, '.', 1) and newest.atualizado_em > reparo.criado_em
+					and not exists (select from evento_arquivado where id = evento_id and ocorrido_em > reparo.criado_em))
+			limit 20000) effect
 		cross join reparo_valores(effect.conteudo) found
 		where kind.destino = any(@destinations::text[]) and not found.palavra
 			and found.valor <> all(coalesce(kind.comuns, '{}')))

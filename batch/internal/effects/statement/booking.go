@@ -53,6 +53,12 @@ func (s *Statement) RepeatsBooking(ctx context.Context, q db.Querier, original *
 	return style.accumulates || (booksItsNumbers && s.takesChangedNumber(sides, booked)), err
 }
 
+// AddsToColumn reports whether [Statement.RepeatsBooking] has found a sum with a given value, which no notice needs.
+func (s *Statement) AddsToColumn() bool {
+	style := s.style.Load()
+	return style != nil && (style.accumulates || (style.onlyAdds && !style.appends))
+}
+
 // plainWords returns the statement's tokens without what leaves its meaning for a retraction as it is: the case of
 // letters, casts, and "told" before the name of a parameter.
 func (s *Statement) plainWords() (words []string) {

@@ -86,16 +86,18 @@ func (s *Statement) Run(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, atte
 	return results, s.noteTransaction(ctx, tx, attempts)
 }
 
-// noteTransaction lets package repaired find the rows that a step has written.
+// noteTransaction lets package repaired find the rows that a step has written. A team may set up its first check
+// only after the repair, so every step does this.
 func (s *Statement) noteTransaction(ctx context.Context, tx pgx.Tx, attempts []ledger.Attempt) error {
-	if !s.environment.isBesideHandlers.Load() {
+	if s.Step == nil {
 		return nil
 	}
 	keys := make([]string, len(attempts))
 	for i, attempt := range attempts {
 		keys[i] = attempt.Key
 	}
-	_, err := tx.Exec(ctx, `select reparo_anota_transacao($1::text[])`, keys)
+	_, err := tx.Exec(ctx, `select reparo_anota_transacao($1::text[], $2::text[])`, keys,
+		s.environment.reach.Load().assignedNames)
 	return err
 }
 

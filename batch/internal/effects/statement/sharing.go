@@ -63,13 +63,22 @@ var (
 	anyQuotedName = regexp.MustCompile(`"([^"]+)"`)
 )
 
-// needsOwnTransaction reports whether the statement can reach code with one of the [transactionWords], or code
-// that changes a setting.
-func (s *Statement) needsOwnTransaction(ctx context.Context, q db.Querier) (bool, error) {
-	code, err := s.reachedCode(ctx, q)
+// needsOwnTransaction reports whether some code has one of the [transactionWords], or changes a setting.
+func needsOwnTransaction(code []string) bool {
 	isTransactionWord := func(name string) bool { return slices.Contains(transactionWords, name) }
 	hasWord := slices.ContainsFunc(possibleNames(strings.Join(code, "\n")), isTransactionWord)
-	return hasWord || slices.ContainsFunc(code, hasSetCommand), err
+	return hasWord || slices.ContainsFunc(code, hasSetCommand)
+}
+
+// suitsLargeGroups is false for code that catches errors, because more than 64 subtransactions slow every session of
+// the server. It is also false where an effect's rows are known only as an average, in which too many would vanish.
+func (s *Statement) suitsLargeGroups(code []string) bool {
+	catchesErrors := slices.Contains(possibleNames(strings.Join(code, "\n")), "exception")
+	return s.isCountedByTag() && !catchesErrors
+}
+
+func (s *Statement) isCountedByTag() bool {
+	return s.tokens.At(0).Is("insert", "update", "delete", "merge")
 }
 
 // reachedCode returns the statement's own text, and those to which its names lead.

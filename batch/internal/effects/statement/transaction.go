@@ -8,7 +8,6 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/internal/teamcode/teamsql"
 	"reprise.dev/reprise/ledger"
 )
@@ -25,27 +24,19 @@ type environment struct {
 	// typed and reach are set for the statement of a repair file.
 	typed atomic.Pointer[string]
 	reach atomic.Pointer[reach]
-	// isBesideHandlers says that the statement is a step, and that this host knows a handler, or the archive has a log.
-	isBesideHandlers atomic.Bool
 }
 
 // runningSQL is the numbered SQL, with the casts that its parameters have got.
 func (s *Statement) runningSQL() string { return *cmp.Or(s.environment.typed.Load(), &s.sql) }
 
-func (s *Statement) describeStep(ctx context.Context, pool *pgxpool.Pool) error {
+func (s *Statement) describeStep(ctx context.Context, pool *pgxpool.Pool, code []string) error {
 	typed, err := s.typedSQL(ctx, pool)
 	if err != nil {
 		return err
 	}
-	hasHandlers := s.Step.CollectRows != nil
-	if !hasHandlers {
-		if err := pool.QueryRow(ctx, `select exists (select from`+logrange.View+`)`).Scan(&hasHandlers); err != nil {
-			return err
-		}
-	}
-	s.environment.isBesideHandlers.Store(hasHandlers)
 	tables, err := s.readReach(ctx, pool)
 	if err == nil {
+		tables.assignedNames = s.assignedNames(code[1:])
 		s.environment.typed.Store(&typed)
 		s.environment.reach.Store(tables)
 	}
@@ -63,14 +54,17 @@ func (s *Statement) Transactions(ctx context.Context, pool *pgxpool.Pool) (ledge
 	known.renewing.Lock()
 	defer known.renewing.Unlock()
 	if known.session.Load() != session {
-		isAlone, err := s.needsOwnTransaction(ctx, pool)
+		code, err := s.reachedCode(ctx, pool)
 		if err == nil && s.Step != nil {
-			err = s.describeStep(ctx, pool)
+			err = s.describeStep(ctx, pool, code)
 		}
 		if err != nil {
 			return ledger.TransactorOptions{}, err
 		}
-		known.options = ledger.TransactorOptions{Isolation: session.Isolation, OneAtATime: isAlone}
+		isAlone := needsOwnTransaction(code)
+		known.options = ledger.TransactorOptions{
+			Isolation: session.Isolation, OneAtATime: isAlone, LargeGroups: !isAlone && s.suitsLargeGroups(code),
+		}
 		known.mayLeaveTraces.Store(isAlone)
 		known.session.Store(session)
 	}

@@ -48,6 +48,8 @@ type watch struct {
 type reach struct {
 	written, read []string
 	mayWriteAny   bool
+	// assignedNames is the result of [Statement.assignedNames].
+	assignedNames []string
 	// tableOfID is 0 for an id that the query computes.
 	tableOfID uint32
 	// isCountedByTag says that the server's reply tells how many rows the statement itself has written.
@@ -55,7 +57,7 @@ type reach struct {
 }
 
 func (s *Statement) readReach(ctx context.Context, pool *pgxpool.Pool) (found *reach, err error) {
-	found = &reach{isCountedByTag: s.tokens.At(0).Is("insert", "update", "delete", "merge")}
+	found = &reach{isCountedByTag: s.isCountedByTag()}
 	isUpdate := func(token teamsql.Token) bool { return token.Is("update") }
 	found.onlyInserts = s.tokens.At(0).Is("insert") && !slices.ContainsFunc(s.tokens, isUpdate)
 	found.written, found.mayWriteAny, err = s.WrittenTables(ctx, pool)

@@ -3,6 +3,8 @@ package statement
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -61,4 +63,31 @@ func bareTableAt(all teamsql.Tokens, at int) string {
 		at += 2
 	}
 	return all.At(at).Name()
+}
+
+// assignedNames returns the names of a plain update up to its condition, and all words of the code that it reaches. No
+// other column of its table can change. The result is nil for any other statement, which may write whole rows.
+func (s *Statement) assignedNames(reached []string) []string {
+	names := possibleNames(strings.Join(reached, "\n"))
+	writesWholeRows := func(name string) bool {
+		return slices.Contains([]string{"insert", "delete", "merge", "execute", "into"}, name) ||
+			strings.HasSuffix(name, "populate_record")
+	}
+	if !s.tokens.At(0).Is("update") || slices.ContainsFunc(names, writesWholeRows) {
+		return nil
+	}
+	depth := 0
+	for _, token := range s.tokens {
+		switch {
+		case token.Is("("):
+			depth++
+		case token.Is(")"):
+			depth--
+		case depth == 0 && token.Is("where"):
+			return names
+		case token.Kind != teamsql.NamedParameter && token.Name() != "":
+			names = append(names, token.Name())
+		}
+	}
+	return names
 }

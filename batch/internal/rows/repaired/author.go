@@ -97,8 +97,8 @@ const (
 )
 
 // Among returns those of some keys whose rows a repair has written.
-func Among(ctx context.Context, tx pgx.Tx, handler string, keys []string) (map[string]bool, error) {
-	return db.Pairs[string, bool](ctx, tx, knownKeysSQL, handler, keys)
+func Among(ctx context.Context, q db.Querier, handler string, keys []string) (map[string]bool, error) {
+	return db.Pairs[string, bool](ctx, q, knownKeysSQL, handler, keys)
 }
 
 // Authors returns, by key, the repairs whose rows some states would rewrite.
@@ -131,7 +131,8 @@ const (
 			where manipulador = @handler and escrita_em > @queued and exists (
 				select from reprocessamento_diff where execucao_id = @simulation and pedido_id = written.chave
 					and (antes, antes_estado) is distinct from (depois, depois_estado) offset 0))`
-	keysOfRepairSQL = `select chave from reparo_escrita where manipulador = $1 and reparo = $2 order by chave`
+	keysOfRepairSQL = `
+		select chave from reparo_escrita where manipulador = $1 and reparo in ($2, $2 || '` + undoSuffix + `') order by chave`
 
 	// lastWriteSQL leaves out what an apply has rewritten since.
 	lastWriteSQL = `

@@ -36,9 +36,15 @@ const (
 			union select inhrelid, is_child from pg_inherits join family on inhparent = relation)
 		select numero as number, apagou_de && array(select relation from family where not is_child) as has_deleted,
 			apagou_de && array(select relation from family where is_child) as has_deleted_children
-		from reparo_transacao where tabelas && array(select relation from family) and @handler <> all(lida_por)`
+		from reparo_transacao where tabelas && array(select relation from family) and @handler <> all(lida_por)
+			-- An update of the team's own columns gives a row its xmin too, and is not why that row differs.
+			and (not colunas && @checked_columns::text[] and cardinality(@tables::text[]) = 1
+				and (select relname::text from pg_class where oid = (@tables::text[])[1]::regclass) = any(colunas)) is not true`
 
-	repairOfStepsSQL = `split_part(substring(chaves[1] from '[^:]*$'), '.', 1)`
+	// undoSuffix keeps "take the repair back" from meaning its opposite for a row that an undo has written.
+	undoSuffix       = " (undo)"
+	repairOfStepsSQL = `split_part(substring(chaves[1] from '[^:]*$'), '.', 1)
+		|| case when chaves[1] ~ ':[^:]+[.][^:]+[.]undo$' then '` + undoSuffix + `' else '' end`
 
 	digestsSQL = `(
 		select jsonb_object_agg(key, hashtextextended(value::text, 0)) from jsonb_each({{.ImageStored "stored"}}))`
@@ -105,7 +111,7 @@ func collect(ctx context.Context, tx pgx.Tx, handler string, table *state.Table,
 		HasDeleted, HasDeletedChildren bool
 	}
 	unread, err := db.Collect(ctx, tx, pgx.RowToStructByName[transaction], unreadSQL,
-		pgx.StrictNamedArgs{"handler": handler, "tables": table.Tables()})
+		pgx.StrictNamedArgs{"handler": handler, "tables": table.Tables(), "checked_columns": table.UsedColumns()})
 	if err != nil || len(unread) == 0 {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/internal/judge/past"
+	"reprise.dev/reprise/batch/internal/rows/repaired"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
@@ -44,8 +45,14 @@ func (s Service) rowsToOverride(ctx context.Context, handler replay.Handler, key
 		if err != nil {
 			return nil, nil, fmt.Errorf("read the rows: %w", err)
 		}
+		isRepaired, err := repaired.Among(ctx, s.Pool, handler.Name(), some)
+		if err != nil {
+			return nil, nil, fmt.Errorf("read which rows a repair has written: %w", err)
+		}
 		for _, key := range some {
-			row, refusal := keyFactsOf(key, table, &found, stored).toOverride(columns)
+			facts := keyFactsOf(key, table, &found, stored)
+			facts.isRepaired = isRepaired[key]
+			row, refusal := facts.toOverride(columns)
 			if versions[key] == state.MarkedVersion {
 				why := message.About(message.Text(key), message.StateMarked(table.Name))
 				refusal = agreementError{message.NewError(why)}
@@ -106,6 +113,8 @@ type keyFacts struct {
 	// diff is nil if the row is the expected one, lags, or cannot be compared.
 	diff *replay.DiffRow
 	lags bool
+	// isRepaired says that a repair file has written the row.
+	isRepaired bool
 	// told has, by effect, the members that were sent with other values.
 	told map[string][]string
 
@@ -145,8 +154,10 @@ func isAgreement(err error) bool { return errors.As(err, new(agreementError)) }
 // toOverride returns the values to store for the key, or why there are none.
 func (f keyFacts) toOverride(columns []string) (row change.OverriddenRow, err error) {
 	// A row of version 0 is from before its consumer wrote versions. The person says that it holds all archived events.
-	holdsNewestEvent := f.diff != nil &&
-		(f.stored == nil || f.stored.Version == *f.diff.AfterVersion || f.stored.Version == 0)
+	// So they do of a repair's row, unless a fold has yet to add an event to it.
+	isBehind := f.diff != nil && f.stored != nil && f.stored.Version < *f.diff.AfterVersion
+	standsForAll := f.stored == nil || f.stored.Version == 0 || (isBehind && f.isRepaired && !f.table.Folds())
+	holdsNewestEvent := f.diff != nil && (standsForAll || f.stored.Version == *f.diff.AfterVersion)
 	row.Key = f.key
 	switch {
 	case holdsNewestEvent:

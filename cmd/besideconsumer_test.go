@@ -1,0 +1,109 @@
+package cmd
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/status"
+)
+
+// These tests have a repair file beside a consumer that lags or errs, and an archive that is not up to date.
+
+func TestP30_RepairsRequest_MayRepeatALateConsumer(t *testing.T) {
+	m := newTeamWithLostMails(t)
+	path := filepath.Join(filepath.Dir(m.config), "lost.toml")
+	m.must(os.WriteFile(path, []byte(`strict = true
+		rows = "select n as id, 'P-' || n || '@example.com' as email from generate_series(1, 3) n"
+		[[step]]
+		name = "mail"
+		provider = "p"`), 0o600))
+	args := []string{"repair", path, "--nothing-sent", "--accept", "doubt:checked-provider"}
+	m.run(args...)
+	m.exec(`update evento_arquivado set ocorrido_em = clock_timestamp() where id = 'ev-3'`)
+	m.wantReservation(2, "minha")
+	m.wantReservation(3, "minha")
+	m.prints("doubt:sent-by-replay: 1 row of", exitPartial, append(args, "--yes")...)
+	m.wantDeliveries(0)
+}
+
+func TestP30_RepairFile_ReadsTheSourcesFirst(t *testing.T) {
+	m := newBillingTeam(t)
+	m.exec(`insert into outbox values (default, 'P-2', 'paid', '{"cents": 7}', now()); insert into fees values ('P-2', 2, 7, '')`)
+	m.repairWith("close", `select id from fees where id = 'P-2'`, `statement = "delete from fees where id = @id"`)
+	m.answers("explain P-2", exitDone, "repair close has deleted its row")
+}
+
+func TestP30_RepairedRows_OutlastAnOlderEvent(t *testing.T) {
+	m := newTeam(t, "")
+	m.lowerTwoFees(lowerFee)
+	m.archiveNext("P-1", 2)
+	check := m.check(2)
+	found := m.pass(status.Check)[0]
+	m.want(exitDone, "replay", "approve", check)
+	m.pass(status.Check)
+	m.wantAllFees("450 450 500 500")
+
+	m.want(exitDone, strings.Fields(found.Ways[0].Command)[1:]...)
+	m.answer(m.pass(status.Check)[0], remedy.Repair) // The message of that event is still missing.
+	m.pass()
+	m.wantAllFees("450 450 500 500")
+	m.want(exitDone, "verify", "--fail-on-difference")
+}
+
+func TestP30_RepairedRows_OfAFoldTakeAMissedEventOnceKept(t *testing.T) {
+	m := newFoldTeam(t)
+	m.lowerTwoFees(lowerFee)
+	m.archiveNext("P-1", 2)
+	m.want(exitDone, "override", "add", "P-1", "P-2", "--member", "fee", "--note", "promised")
+	check := m.check(2)
+	m.pass(status.Check)
+	m.want(exitDone, "replay", "approve", check)
+	m.pass()
+	m.wantAllFees("460 450 500 500")
+}
+
+func TestP30_RepairedRows_FromBeforeTheFirstCheck(t *testing.T) {
+	m := newTeam(t, "")
+	m.exec(`insert into fees values ('P-1', 1, 500, 'fee')`)
+	withHandler := m.configText()
+	m.must(os.WriteFile(m.config, nil, 0o600))
+	m.repairWith("promise", `select id from fees where fee = 500`, lowerFee)
+	m.must(os.WriteFile(m.config, []byte(withHandler), 0o600))
+	m.sell(2, 1)
+	check := m.check(2)
+	m.pass(status.Check)
+	m.answers("replay show "+check, exitDone, "written by repair promise")
+}
+
+func TestP30_RepairedRows_AreThoseWithACheckedColumn(t *testing.T) {
+	t.Parallel()
+	for trigger, isBlamed := range map[string]bool{"new.note := upper(new.note)": false, "new.fee := 450": true} {
+		t.Run(trigger, func(t *testing.T) {
+			m := newTeam(t, "")
+			m.trade(2, 2)
+			m.exec(`alter table fees add note text; update fees set fee = 999999 where id = 'P-1';
+				create function noted() returns trigger language plpgsql as $$ begin ` + trigger + `; return new; end $$;
+				create trigger noted before update of note on fees for each row execute function noted()`)
+			m.repairWith("tag", `select id from fees where note is null`,
+				`statement = "update fees set note = 'seen' where id = @id and fee > 0"`)
+			check := m.check(2)
+			m.pass(status.Check)
+			if rows := m.verdict(check).Left.Repaired; (rows != nil) != isBlamed {
+				t.Errorf("the repair is blamed for %+v", rows)
+			}
+		})
+	}
+}
+
+func TestP30_RepairedRows_OfAnUndoAreCalledSo(t *testing.T) {
+	m := newTeam(t, "")
+	m.lowerTwoFees(lowerFee + "\nundo = 'update fees set fee = 500 where id = @id'")
+	m.want(exitDone, "override", "add", "P-1", "--note", "promised")
+	m.want(exitDone, "repair", filepath.Join(filepath.Dir(m.config), "promise.toml"), "--undo", "--yes")
+	check := m.check(2)
+	m.pass(status.Check)
+	m.answers("replay show "+check, exitDone, "written by repair promise (undo): 1")
+}
