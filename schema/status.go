@@ -93,10 +93,8 @@ func ReadStatus(ctx context.Context, pool *pgxpool.Pool) (Status, error) {
 	versions := migrator.AllVersions()
 	status.QueueProgram = int64(versions[len(versions)-1].Version)
 
-	if status.Database, err = versionOf(ctx, pool, ownVersion); err != nil {
-		return status, err
-	}
-	queue, err := findQueue(ctx, pool)
+	var queue queuePlace
+	status.Database, queue, err = versionAndQueue(ctx, pool)
 	if err != nil || !queue.isInstalled(status.Database) { // A team's own River does not count.
 		return status, err
 	}
@@ -104,9 +102,19 @@ func ReadStatus(ctx context.Context, pool *pgxpool.Pool) (Status, error) {
 	return status, err
 }
 
+// versionAndQueue takes one round trip in a database that has Reprise's tables, because every command begins with it.
+func versionAndQueue(ctx context.Context, pool *pgxpool.Pool) (version int64, queue queuePlace, err error) {
+	version, err = versionOf(ctx, pool, `select (`+ownVersion+`), (`+markedQueueSQL+`)`, &queue.schema)
+	queue.isMarked = queue.schema != ""
+	if err == nil && !queue.isMarked {
+		queue, err = findQueue(ctx, pool)
+	}
+	return version, queue, err
+}
+
 // versionOf runs one of the queries above; a missing table is version 0.
-func versionOf(ctx context.Context, pool *pgxpool.Pool, query string) (version int64, err error) {
-	err = pool.QueryRow(ctx, query, pgx.QueryExecModeExec).Scan(&version)
+func versionOf(ctx context.Context, pool *pgxpool.Pool, query string, more ...any) (version int64, err error) {
+	err = pool.QueryRow(ctx, query, pgx.QueryExecModeExec).Scan(append([]any{&version}, more...)...)
 	var pgErr *pgconn.PgError
 	if errors.As(err, &pgErr) && (pgErr.Code == pgerrcode.UndefinedTable || pgErr.Code == pgerrcode.InvalidSchemaName) {
 		return 0, nil

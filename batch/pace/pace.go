@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/support/roundtrip"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -30,7 +31,7 @@ const insertSQL = `
 
 // Record samples the running replays that are due. Several processes may call it concurrently.
 func Record(ctx context.Context, pool *pgxpool.Pool) error {
-	due, err := db.Collect(ctx, pool, pgx.RowTo[string], dueSQL)
+	due, err := db.Collect(ctx, roundtrip.Unprepared(pool), pgx.RowTo[string], dueSQL)
 	if err != nil {
 		return fmt.Errorf("sample the progress: %w", err)
 	}

@@ -67,7 +67,7 @@ func (r *Runner) queueSchema(ctx context.Context) (string, error) {
 func (r *Runner) execOnJobs(ctx context.Context, sql string, args ...any) error {
 	place, err := r.queueSchema(ctx)
 	if err == nil {
-		_, err = r.pool.Exec(ctx, jobqueue.In(place, sql), args...)
+		_, err = r.pool.Exec(ctx, jobqueue.In(place, sql), append([]any{pgx.QueryExecModeExec}, args...)...)
 	}
 	return err
 }
@@ -76,7 +76,7 @@ func (r *Runner) execOnJobs(ctx context.Context, sql string, args ...any) error 
 func (r *Runner) askJobs(ctx context.Context, sql string, args ...any) (yes bool, err error) {
 	place, err := r.queueSchema(ctx)
 	if err == nil {
-		err = r.pool.QueryRow(ctx, jobqueue.In(place, sql), args...).Scan(&yes)
+		err = roundtrip.Unprepared(r.pool).QueryRow(ctx, jobqueue.In(place, sql), args...).Scan(&yes)
 	}
 	return yes, err
 }

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"text/template"
 
 	"reprise.dev/reprise/batch/internal/rows/numbered"
@@ -21,20 +22,25 @@ import (
 // Their own columns are Portuguese, like the stored ones. "antes" and "depois" are before and after. "grava" says that
 // a row is to be written, "igual" that it is right already, and "superado" that it must be left alone. "resto" has the
 // columns that the handler does not write.
-var statementTemplates = template.Must(template.New("").Funcs(fragmentFuncs).Funcs(approvedFuncs).Parse(
-	statementParameters.In(templatesSQL)))
+var statementTemplates = sync.OnceValue(func() *template.Template {
+	return template.Must(template.New("").Funcs(fragmentFuncs).Funcs(approvedFuncs).Parse(
+		statementParameters.In(templatesSQL)))
+})
 
 const templatesSQL = wantedSQL + compareSQL + writeSQL + stepwiseSQL + revertSQL + historySQL + childrenSQL + locksSQL +
 	approvedSQL + addressSQL
 
 // expressionNames has the name of each common table expression of the templates, without a child's number.
-var expressionNames = regexp.MustCompile(`(\w+)(?:\{\{[^}]*\}\})? as (?:(?:not )?materialized )?\(`).
-	FindAllStringSubmatch(templatesSQL, -1)
+var expressionNames = sync.OnceValue(func() [][]string {
+	return regexp.MustCompile(`(\w+)(?:\{\{[^}]*\}\})? as (?:(?:not )?materialized )?\(`).
+		FindAllStringSubmatch(templatesSQL, -1)
+})
 
 // relationName adds its schema to a table of the team that one of those expressions would hide.
 func relationName(schema, name string) string {
 	stem := strings.TrimRight(name, "0123456789")
-	if slices.ContainsFunc(expressionNames, func(found []string) bool { return found[1] == stem }) {
+	isIt := func(found []string) bool { return found[1] == stem }
+	if strings.Contains(templatesSQL, stem) && slices.ContainsFunc(expressionNames(), isIt) {
 		return schema + "." + name
 	}
 	return name
@@ -96,7 +102,7 @@ type diffTemplate struct {
 func (t *Table) generateStatements() (err error) {
 	build := func(name string, of any) string {
 		var sql strings.Builder
-		if failed := statementTemplates.ExecuteTemplate(&sql, name, of); failed != nil {
+		if failed := statementTemplates().ExecuteTemplate(&sql, name, of); failed != nil {
 			err = fmt.Errorf("statement %s for %s: %w", name, t.Name, failed)
 		}
 		return sql.String()

@@ -39,7 +39,7 @@ func TestCost_StatusIsOneBatch(t *testing.T) {
 	if _, err := status.Read(t.Context(), pool, status.Query{}); err != nil {
 		t.Fatal(err)
 	}
-	const most = 5 // begin, a setting, the clock, the live consumer's backlog, commit
+	const most = 5 // begin, the queue's place, the clock, the live consumer's backlog, commit
 	if len(sent) > most {
 		t.Errorf("%d statements took a round trip of their own, want at most %d: %.60q", len(sent), most, sent)
 	}

@@ -17,6 +17,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/schema"
 )
 
 // Status is the overview.
@@ -179,8 +180,9 @@ func Read(ctx context.Context, pool *pgxpool.Pool, q Query) (Status, error) {
 	r := reader{Status: Status{Since: q.Since}, limits: q.Limits, configured: q.Sources}
 	err := db.Snapshot(ctx, pool, func(tx pgx.Tx) error {
 		r.tx, r.from = tx, roundtrip.Unprepared(tx)
-		if err := r.setUp(ctx); err != nil {
-			return err
+		var err error
+		if r.queueSchema, err = schema.FindQueue(ctx, r.from); err != nil {
+			return fmt.Errorf("read the status: %w", err)
 		}
 		if err := r.clock(ctx); err != nil {
 			return err
@@ -192,7 +194,6 @@ func Read(ctx context.Context, pool *pgxpool.Pool, q Query) (Status, error) {
 			r.Next = q.Next(r.At)
 		}
 		r.unreached(q.Unreached)
-		var err error
 		if r.from, err = roundtrip.Prefetch(ctx, tx, func(empty db.Querier) { r.rehearse(ctx, empty) }); err != nil {
 			return fmt.Errorf("read the status: %w", err)
 		}

@@ -89,7 +89,7 @@ func (b *bench) dropDatabases() {
 // Tables are found by pattern, because each build has others.
 const (
 	ofReplays  = `^reprocessamento|^mudanca|^excecao|^verificacao|^rodizio|^ao_vivo_rastro`
-	everything = ofReplays + `|^team_|^(comissao|efeito_(aplicado|ocorrencia|espera))$`
+	everything = ofReplays + `|^team_|^reparo|^(comissao|efeito_(aplicado|ocorrencia|espera))$`
 )
 
 func emptySQL(tables string) string {

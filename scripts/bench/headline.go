@@ -45,6 +45,7 @@ func (b *bench) headline(ctx context.Context) error {
 		{"verify, built-in", b.events, right, beside(compareSQL, b.verifies(builtIn))},
 		{"verify, Node", b.events, right, beside(compareSQL, b.verifies(node))},
 		{"check", b.events, right, beside(compareSQL, b.checks(builtIn))},
+		{"check without the rotation", b.events, right, b.checksWithoutRotation(builtIn)},
 		{"deploy", b.events, right, beside(compareSQL, b.deployed(builtIn))},
 		{"far status", b.events, right, b.fromAfar(node, "status")},
 		{"far idle pass", b.events, right, b.fromAfar(node, "run", "--once")},

@@ -41,8 +41,8 @@ type bench struct {
 var suites = map[string]func(*bench, context.Context) error{
 	"effects": (*bench).send, "slow": (*bench).sendSlowly, "peers": (*bench).peers, "kills": (*bench).killed,
 	"simulate": (*bench).simulate, "state": (*bench).writeState, "scale": (*bench).scale, "compare": (*bench).compare,
-	"rotation": (*bench).rotation,
-	"repair":   (*bench).repair, "verify": (*bench).verify, "lines": (*bench).writeLines, "node": (*bench).withNode,
+	"rotation": (*bench).rotation, "loop": (*bench).repairBesideLoop,
+	"repair": (*bench).repair, "verify": (*bench).verify, "lines": (*bench).writeLines, "node": (*bench).withNode,
 	"query": (*bench).simulateQuery, "statements": (*bench).bookByStatements, headlineSuite: (*bench).headline,
 }
 

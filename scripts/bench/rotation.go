@@ -20,7 +20,7 @@ const olderEventsSQL = `
 func (b *bench) rotation(ctx context.Context) error {
 	defer b.dropDatabases() // The other contests must not find the older events.
 	config := simulating("") + checked
-	without := b.checks(config + "rotate_events = -1")[0]
+	without := b.checksWithoutRotation(config)[0]
 	without.name = "without the rotation"
 	with := b.checks(config)[0]
 	with.after = requires(`select exists (select from rodizio where comparadas > 0 and diferentes = 0)
@@ -33,4 +33,22 @@ func (b *bench) rotation(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// checksWithoutRotation leaves the configuration as it is for a release that has no rotation, and would refuse its key.
+func (b *bench) checksWithoutRotation(config string) []side {
+	plain := b.checks(config)[0]
+	switchedOff := b.checks(config + "rotate_events = -1")[0]
+	either := plain
+	either.before = func(ctx context.Context, t *trial) error {
+		var hasRotation bool
+		if err := t.Pool.QueryRow(ctx, `select to_regclass('rodizio') is not null`).Scan(&hasRotation); err != nil {
+			return err
+		}
+		if hasRotation {
+			return switchedOff.before(ctx, t)
+		}
+		return plain.before(ctx, t)
+	}
+	return b.builds(either)
 }

@@ -259,6 +259,16 @@ func (r *Repair) eachFoundWithEvent(ctx context.Context, events reader, visit fu
 
 // each visits the events of a list in pages. It spares those that skipped has, which may be nil.
 func (r reader) each(ctx context.Context, list List, skipped *positionSet, visit func([]*event) error) error {
+	return r.eachPageOfPositions(list, skipped, func(positions []int64) error {
+		events, err := r.at(ctx, positions)
+		if err != nil {
+			return err
+		}
+		return visit(events)
+	})
+}
+
+func (r reader) eachPageOfPositions(list List, skipped *positionSet, visit func([]int64) error) error {
 	size := pageOfRows
 	if list.isOfGroups() {
 		size = pageOfGroups
@@ -273,11 +283,7 @@ func (r reader) each(ctx context.Context, list List, skipped *positionSet, visit
 		if len(positions) < size && position < end-1 {
 			continue
 		}
-		events, err := r.at(ctx, positions)
-		if err == nil {
-			err = visit(events)
-		}
-		if err != nil {
+		if err := visit(positions); err != nil {
 			return err
 		}
 		positions = positions[:0]

@@ -111,7 +111,7 @@ func (r *Repair) Count(ctx context.Context, list List, o Counting) (*Tally, erro
 	c := r.newCounter(list, o)
 	return c.tally, withReader(ctx, r.Pool, r.record, func(events reader) error {
 		return c.count(ctx, events, func(visit func([]*event) error) error {
-			return events.each(ctx, list, nil, visit)
+			return events.eachAhead(ctx, r.Pool, list, visit)
 		})
 	})
 }

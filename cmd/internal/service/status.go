@@ -15,7 +15,12 @@ import (
 )
 
 func Status(ctx context.Context, a *app.App, since string) (status.Status, error) {
-	from, err := Since(ctx, a, "--since", since)
+	var from time.Time
+	_, err := a.Store(ctx)
+	// The status goes back one day by itself, which spares a round trip for the database's time.
+	if err == nil && since != "24h" {
+		from, err = Since(ctx, a, "--since", since)
+	}
 	if err != nil {
 		return status.Status{}, err
 	}

@@ -20,7 +20,9 @@ create or replace function ESQUEMA.reparo_repetidos(p_nome text, p_posicoes bigi
         where r.modo = 'aplicar' and r.estado in ('enfileirado', 'executando', 'pausado') and lista.destino = 'applied'
             and (r.manipulador, lista.tipo_efeito) in (select nome, anterior from gemeo where nome <> p_nome))
     select distinct pedido.posicao, gemeo.tipo, gemeo.anterior, gemeo.igual
-    from gemeo join unnest(p_posicoes, p_tipos) pedido(posicao, tipo) on pedido.tipo = gemeo.tipo
+    -- Most repairs have no twin, and the planner would read each of their rows before it noticed.
+    from gemeo join (
+        select * from unnest(p_posicoes, p_tipos) where exists (select from gemeo) offset 0) pedido(posicao, tipo) on pedido.tipo = gemeo.tipo
     cross join lateral (select pedido_id from ESQUEMA.evento_arquivado e where e.posicao = pedido.posicao offset 0) meu
     cross join lateral (
         -- Odd versions are the row or group itself, and even ones its undo.

@@ -120,5 +120,7 @@ func (o options) measure(ctx context.Context, server *rig.Rig, name, program str
 			rows = append(rows, measured)
 		}
 	}
-	return rows, nil
+	measured, err := o.measureRepairFile(ctx, r)
+	measured.Build = name
+	return append(rows, measured), err
 }
