@@ -107,3 +107,36 @@ func TestP30_RepairedRows_OfAnUndoAreCalledSo(t *testing.T) {
 	m.pass(status.Check)
 	m.answers("replay show "+check, exitDone, "written by repair promise (undo): 1")
 }
+
+func TestP30_RepairFile_WarnsOfAnUnreadSource(t *testing.T) {
+	m := newBillingTeam(t)
+	m.exec(`drop table outbox`)
+	wantPhrases(t, m.repairWith("promise", `select id from fees where fee = 108`, lowerFee), "not every source is read")
+}
+
+func TestP30_RepairedRows_ThatHaveMovedToAnotherKey(t *testing.T) {
+	m := newTeam(t, "")
+	m.lowerTwoFees(`statement = "update fees set id = replace(id, 'P', 'Q') where id = @id"`)
+	m.want(exitDone, "replay", "queue", "--id", "unapproved", "--positions", "1:4", "--handler", "fees", "--apply")
+	m.want(exitPartial, "replay", "run", "unapproved")
+	m.wantText(`select string_agg(id, ' ' order by id) from fees`, "P-3 P-4 Q-1 Q-2")
+}
+
+func TestP30_RepairedRows_WithChildRows(t *testing.T) {
+	m := newTeam(t, "")
+	m.exec(`create table lines (parent text, item text, memo text); create index on lines (parent)`)
+	m.configure(`measure = "fee"`,
+		`measure = "fee", children = { lines = { table = "lines", parent = "parent", columns = { item = "" } } }`)
+	m.deploy(`{state: {fee: 500, text: "", lines: [{item: .key}]}}`)
+	m.trade(2, 3)
+	m.exec(`update lines set item = 'spoiled' where parent = 'P-3'`)
+	m.repairWith("tag", `select item as id from lines where memo is null`,
+		`statement = "update lines set memo = 'seen' where item = @id"`)
+	m.repairWith("move", `select parent as id from lines where parent = 'P-1'`,
+		`statement = "update lines set parent = 'P-2' where parent = @id"`)
+	check := m.check(2)
+	m.pass(status.Check)
+	m.want(exitDone, "replay", "approve", check)
+	m.pass(status.Check)
+	m.wantText(`select string_agg(parent || '/' || item, ' ' order by item) from lines`, "P-2/P-1 P-2/P-2 P-3/P-3")
+}

@@ -42,7 +42,7 @@ const (
 	briefly      = 100 * time.Millisecond
 	usualGroup   = 64
 	veryBriefly  = 25 * time.Millisecond
-	largestGroup = 512
+	largestGroup = 256
 )
 
 // TransactorOptions say what a [Write] needs of its transactions. The zero value is fine.

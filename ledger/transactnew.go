@@ -28,7 +28,8 @@ const (
 	// areNewSQL also spells the contexts as a reservation would return them.
 	areNewSQL = `
 		select coalesce(current_setting('reprise.portao', true), '') <> '' and not exists (
-				select from unnest($1::text[]) key, lateral (select from efeito_aplicado where chave = key offset 0) entry),
+				select from unnest($1::text[]) key,
+					lateral (select from efeito_aplicado where chave = key offset 0) entry),
 			$2::text[]::jsonb[]::text[]`
 
 	// insertDoneSQL leaves the rows that [reserveNewSQL] and [succeedSQL] would.

@@ -73,7 +73,8 @@ func TestP1_LargeGroup_YieldsATakenKey(t *testing.T) {
 			takeKey()
 			return nil
 		})
-		doTogether(t, l.TransactorWith(write, inLargeGroups), effects, map[ledger.Did]int{ledger.DidApply: 39, ledger.DidFind: 1})
+		doTogether(t, l.TransactorWith(write, inLargeGroups), effects,
+			map[ledger.Did]int{ledger.DidApply: 39, ledger.DidFind: 1})
 		if booked := count(t, pool, `select count(*) from booked having count(distinct key) = 40`); booked != 40 {
 			t.Errorf("%d bookings, want 40", booked)
 		}

@@ -50,9 +50,10 @@ type judge struct {
 	// lateness is how far the provider's clock may be ahead: no matching line follows its attempt more closely.
 	lateness time.Duration
 	// strays has the lines that no done effect explains, by their clues. blankLines are those without any value.
-	strays     map[int64][]*line
-	blankLines []*line
-	strangers  []*line
+	strays        map[int64][]*line
+	blankLines    []*line
+	strangers     []*line
+	usualLikeness int
 }
 
 // arrayItem matches the path of a member inside an array.
@@ -92,6 +93,7 @@ func newJudge(sheet *list, known []*effect, found *fit, o *Options) (j *judge, e
 	j.findForeignKinds()
 	j.indexStrays()
 	j.strangers = j.findStrangers()
+	j.usualLikeness = j.findUsualLikeness()
 	return j, nil
 }
 

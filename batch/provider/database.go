@@ -80,7 +80,9 @@ func (p *Provider) Commit(ctx context.Context, l *ledger.Ledger, pool *pgxpool.P
 		shared, _ = own.transactors.LoadOrStore(key, l.TransactorWith(p.write(pool, own), options))
 	}
 	ctx, ended := p.observe(ctx, e.Kind, ledger.Attempt{Key: e.Key(), Number: 1})
-	transact := func(ctx context.Context) (ledger.Outcome, error) { return shared.(*ledger.Transactor).Do(ctx, e, body) }
+	transact := func(ctx context.Context) (ledger.Outcome, error) {
+		return shared.(*ledger.Transactor).Do(ctx, e, body)
+	}
 	if !p.hasSetConcurrency() {
 		transact = own.width.around(transact, p.limits, options.LargeGroups)
 	}

@@ -14,11 +14,11 @@ import (
 
 const (
 	// widestStatements lets one full transaction wait while another runs.
-	widestStatements = 1024
+	widestStatements = 512
 	// quickStatement is the time, with that of the wait for its turn, within which a statement earns another place.
 	quickStatement = 100 * time.Millisecond
-	// longestExtraWait is how long an effect in an added place waits for its turn. It then goes back to its run, so that
-	// a sudden lock or slow rows keep no more effects in flight than the default concurrency would.
+	// longestExtraWait is how long an effect in an added place waits for its turn. It then goes back to its run, so
+	// that a sudden lock or slow rows keep no more effects in flight than the default concurrency would.
 	longestExtraWait = 2 * time.Second
 )
 

@@ -137,11 +137,14 @@ func (t *Table) Tables() []string {
 	return names
 }
 
-// UsedColumns returns the names of the columns on which a comparison of a row depends.
+// UsedColumns returns the names of the columns on which a comparison of a row depends, also in its child tables.
 func (t *Table) UsedColumns() []string {
 	names, _ := t.KeyParts()
-	for _, column := range t.Columns {
+	for _, column := range t.Columns[:len(t.Columns)-len(t.Children)] {
 		names = append(names, column.Name)
+	}
+	for _, child := range t.Children {
+		names = append(names, child.UsedColumns()...)
 	}
 	return append(names, t.Version.Name, t.described.Deleted)
 }

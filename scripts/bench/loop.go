@@ -40,7 +40,8 @@ url = "%[1]s/notify"`
 
 // repairBesideLoop compares a repair file with the loop that it replaces, and times a small repair.
 func (b *bench) repairBesideLoop(ctx context.Context) error {
-	const manyRows, fewRows = 50_000, 40
+	const manyRows = 50_000
+	const fewRows = 40
 	defer b.dropDatabases() // The other contests need the events that this one removes.
 	folder, err := os.MkdirTemp("", "reprise-bench-")
 	if err != nil {

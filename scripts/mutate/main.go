@@ -263,6 +263,7 @@ var likely = map[string]string{
 	erasedEffects:    "TestErase_",
 	valuesFirst:      "TestRelease_AcceptedFold",
 	"relay.go":       "TestP1_Relay_|TestP5_Relay_|TestRelay_|TestP1_Reserve_Durable",
+	transactsNew:     "TestP1_LargeGroup|TestP20_LargeGroup",
 	transacts:        "TestP1_Transact_|TestModel_Is",
 	"entry.go":       "TestLook_",
 	rowStatements:    "TestP7_Delete|TestP8_Table_Trigger",

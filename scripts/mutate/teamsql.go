@@ -1,6 +1,7 @@
 package main
 
 const (
+	transactsNew    = "transactnew.go"
 	transacts       = "transactonce.go"
 	statementRuns   = "../batch/internal/effects/statement/run.go"
 	statementValues = "../batch/internal/effects/statement/statement.go"
@@ -17,6 +18,9 @@ var teamSQLFiles = []string{
 
 var teamSQL = []mutant{
 	{"transact: not after a restore", transacts, "l.place.check(&batch)", ""},
+	{"large group: the gate holds nothing", transactsNew, "coalesce(current_setting('reprise.portao', true), '') <> ''", "true"},
+	{"large group: its keys are new", transactsNew, "where chave = key offset 0", "where false"},
+	{"large group: a taken key rolls it back", transactsNew, "instant order by key", "instant order by key on conflict do nothing"},
 	{"transact: not after another provider", transacts, "q.r.Attempt > 1 && !q.r.Resend;", "false;"},
 	{"transact: after a person's resend", transacts, "q.r.Attempt > 1 && !q.r.Resend;", "q.r.Attempt > 1;"},
 	{"transact: a failed write is taken back", transacts, "rollback to savepoint", "release savepoint"},

@@ -7,6 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repairfile"
 	"reprise.dev/reprise/cmd/internal/repairplan"
 	"reprise.dev/reprise/cmd/internal/service"
@@ -100,8 +101,16 @@ func (r *fileRun) catchUpWithHandlers(ctx context.Context) {
 		return
 	}
 	r.hasCaughtUp = true
-	if _, err := service.CatchUp(ctx, r.session.App, r.file.Main()); err != nil && ctx.Err() == nil {
-		r.session.Warn(text.Text{"the sources cannot be read: %s", "as fontes não podem ser lidas: %s"}, err)
+	began, err := service.CatchUp(ctx, r.session.App, r.file.Main())
+	unread := slices.Sorted(maps.Keys(r.file.Main().Sources))
+	if err == nil {
+		unread, err = repair.UnreadSources(ctx, r.session.Pool, unread, began)
+	}
+	if (err != nil || len(unread) > 0) && ctx.Err() == nil {
+		r.session.Warn(text.Text{
+			`not every source is read to its end, so a consumer that lags may repeat this repair's messages; run "reprise source pull" first`,
+			`nem toda fonte foi lida até o fim, e um consumidor atrasado pode repetir as mensagens deste reparo; execute antes "reprise source pull"`,
+		})
 	}
 }
 

@@ -7,8 +7,8 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// eachAhead is [reader.each] for a visitor that writes nothing which a later page has. The server reads the next page of
-// a long list while the visitor works. That connection goes back after each page, because the visitor may need one too.
+// eachAhead is [reader.each] for a visitor that writes nothing which a later page has. The server reads the next page
+// of a long list meanwhile. That connection goes back after each page, because the visitor may need one too.
 func (r reader) eachAhead(ctx context.Context, pool *pgxpool.Pool, list List, visit func([]*event) error) error {
 	if r.Lists[list].Events <= pageOfRows {
 		return r.each(ctx, list, nil, visit)

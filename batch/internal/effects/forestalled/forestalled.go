@@ -111,7 +111,8 @@ const sentByReplaysSQL = `
 				order by atualizado_em desc limit 100000) newest
 			where exists (select from reprocessamento where id = execucao_id offset 0) or exists (
 				select from reparo where nome = split_part(@step, '.', 1) and newest.atualizado_em > reparo.criado_em
-					and not exists (select from evento_arquivado where id = evento_id and ocorrido_em > reparo.criado_em))
+					and not exists (
+						select from evento_arquivado where id = evento_id and ocorrido_em > reparo.criado_em))
 			limit 20000) effect
 		cross join reparo_valores(effect.conteudo) found
 		where kind.destino = any(@destinations::text[]) and not found.palavra

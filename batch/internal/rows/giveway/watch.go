@@ -43,17 +43,28 @@ const triggersSQL = `
 const blockedSQL = `select cardinality(pg_blocking_pids($1)) > 0`
 
 // cancelSQL spares a process that no longer waits: its transaction gives way all the same when its statement ends.
-const cancelSQL = `select pg_cancel_backend($1) where cardinality(pg_blocking_pids($1)) > 0`
+// $2 says that it is overdue.
+const cancelSQL = `select pg_cancel_backend($1) where $2::boolean or cardinality(pg_blocking_pids($1)) > 0`
 
 // blindFor is how long a look may take, for instance for want of a connection. A transaction that cannot be watched
 // gives way too, before anybody's deadlock_timeout of a second is over.
 const blindFor = 500 * time.Millisecond
 
+// A large group was sized by the items before it. If its own are far slower, it must not hold its rows for all of them.
+const (
+	largestUntimedGroup = 16
+	longestLargeGroup   = 500 * time.Millisecond
+)
+
 // watch is the look-out for one transaction.
 type watch struct {
 	stopped chan struct{}
 	ended   chan error // errCancelled if the transaction has waited, or the error of a look
+	// dueAt is zero for a transaction that may take any time.
+	dueAt time.Time
 }
+
+func (w *watch) isOverdue() bool { return !w.dueAt.IsZero() && time.Now().After(w.dueAt) }
 
 // sighting is the result of one look.
 type sighting struct {
@@ -68,13 +79,23 @@ func Watch(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, pid int32, items 
 	if items == 1 {
 		patience = firstRowWait
 	}
-	w := startWatch(ctx, pool, tx, pid, patience)
+	var dueAt time.Time
+	if items > largestUntimedGroup {
+		dueAt = time.Now().Add(longestLargeGroup)
+	}
+	w := startWatchUntil(ctx, pool, tx, pid, patience, dueAt)
 	err := run()
 	return cmp.Or(w.stop(), err)
 }
 
 func startWatch(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, pid int32, patience time.Duration) *watch {
-	w := &watch{stopped: make(chan struct{}), ended: make(chan error, 1)}
+	return startWatchUntil(ctx, pool, tx, pid, patience, time.Time{})
+}
+
+func startWatchUntil(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, pid int32, patience time.Duration,
+	dueAt time.Time,
+) *watch {
+	w := &watch{stopped: make(chan struct{}), ended: make(chan error, 1), dueAt: dueAt}
 	session := tx.Conn().PgConn()
 	go func() {
 		err := w.awaitLock(ctx, pool, pid, patience)
@@ -97,7 +118,7 @@ func (w *watch) cancel(ctx context.Context, pool *pgxpool.Pool, session *pgconn.
 	if err == nil {
 		waiting, stopWaiting := context.WithTimeout(ctx, blindFor/2)
 		defer stopWaiting()
-		_, err = conn.Exec(waiting, cancelSQL, pid)
+		_, err = conn.Exec(waiting, cancelSQL, pid, w.isOverdue())
 		conn.Release()
 	}
 	if err != nil {
@@ -127,7 +148,7 @@ func (w *watch) awaitLock(ctx context.Context, pool *pgxpool.Pool, pid int32, pa
 				return s.err
 			}
 			// One sighting may be a moment's wait for another session that extends a file.
-			if s.blocked && wasBlocked {
+			if (s.blocked && wasBlocked) || w.isOverdue() {
 				return errCancelled
 			}
 			wasBlocked = s.blocked

@@ -34,12 +34,16 @@ const (
 		with recursive family(relation, is_child) as (
 			select name::regclass::oid, place > 1 from unnest(@tables::text[]) with ordinality listed(name, place)
 			union select inhrelid, is_child from pg_inherits join family on inhparent = relation)
-		select numero as number, apagou_de && array(select relation from family where not is_child) as has_deleted,
-			apagou_de && array(select relation from family where is_child) as has_deleted_children
+		-- An update of a key takes a row away from its former one, as a deletion would.
+		select numero as number,
+			case when colunas && @key_columns::text[] then tabelas else apagou_de end
+				&& array(select relation from family where not is_child) as has_deleted,
+			case when colunas && @parent_columns::text[] then tabelas else apagou_de end
+				&& array(select relation from family where is_child) as has_deleted_children
 		from reparo_transacao where tabelas && array(select relation from family) and @handler <> all(lida_por)
 			-- An update of the team's own columns gives a row its xmin too, and is not why that row differs.
-			and (not colunas && @checked_columns::text[] and cardinality(@tables::text[]) = 1
-				and (select relname::text from pg_class where oid = (@tables::text[])[1]::regclass) = any(colunas)) is not true`
+			and (not colunas && @checked_columns::text[]
+				and colunas && array(select relname::text from family join pg_class on oid = relation)) is not true`
 
 	// undoSuffix keeps "take the repair back" from meaning its opposite for a row that an undo has written.
 	undoSuffix       = " (undo)"
@@ -110,8 +114,16 @@ func collect(ctx context.Context, tx pgx.Tx, handler string, table *state.Table,
 		Number                         int64
 		HasDeleted, HasDeletedChildren bool
 	}
-	unread, err := db.Collect(ctx, tx, pgx.RowToStructByName[transaction], unreadSQL,
-		pgx.StrictNamedArgs{"handler": handler, "tables": table.Tables(), "checked_columns": table.UsedColumns()})
+	keyColumns, _ := table.KeyParts()
+	var parentColumns []string
+	for _, child := range table.Children {
+		columns, _ := child.KeyParts()
+		parentColumns = append(parentColumns, columns...)
+	}
+	unread, err := db.Collect(ctx, tx, pgx.RowToStructByName[transaction], unreadSQL, pgx.StrictNamedArgs{
+		"handler": handler, "tables": table.Tables(), "checked_columns": table.UsedColumns(),
+		"key_columns": keyColumns, "parent_columns": parentColumns,
+	})
 	if err != nil || len(unread) == 0 {
 		return err
 	}

@@ -1,0 +1,17 @@
+package match
+
+import "testing"
+
+func TestP1_Match_ShortenedValues(t *testing.T) {
+	t.Parallel()
+	for written, want := range map[string]struct{ alone, besideAmount bool }{
+		"ch_e4da…": {true, true}, "ch_XXXXXX7fbb": {true, true}, "ch_e47fbb": {true, true}, "py_e4da3b7fbb": {true, true},
+		"ch_e4d": {false, true}, "ch_e4da3b7fbc": {false, true}, "pi_9": {false, true},
+		"ch_c51ce410c1": {false, false}, "ch_c51c...": {false, false},
+	} {
+		const value = "ch_e4da3b7fbb"
+		if mayStandFor(written, value, 0, false) != want.alone || mayStandFor(written, value, 0, true) != want.besideAmount {
+			t.Errorf("%s: want %+v", written, want)
+		}
+	}
+}
