@@ -120,7 +120,9 @@ func (o *outage) drawRefunds() {
 		-2 * time.Hour, 3 * time.Second, 3 * time.Minute, 310 * time.Second,
 		2 * time.Hour,
 	} {
-		stray := o.book(strconv.Itoa(9000+i), fmt.Sprintf("other%d@example.com", i), 1+o.IntN(60), after)
+		// Under another sort of id, a line with an effect's amount and time might be that effect's.
+		form := map[string]string{"charge": "ch_z%dz", "order": "%d", "key": "other-%d:refund"}[o.style]
+		stray := o.book(fmt.Sprintf(form, 9000+i), fmt.Sprintf("other%d@example.com", i), 1+o.IntN(60), after)
 		o.bookings = append(o.bookings, stray)
 		o.earlierStep = append(o.earlierStep, stray)
 	}
