@@ -40,6 +40,20 @@ func TestP1_RepairFile_RefusesOneRowOfLargeTransactions(t *testing.T) {
 	s.wantEachBookedOnce()
 }
 
+// One slow row keeps the effects behind it waiting for longer than the added places allow.
+func TestP24_RepairFile_BlamesNoRowThatOnlyWaited(t *testing.T) {
+	s := newShopWithBookings(t, 3000, "", "")
+	s.exec(`create function dawdle() returns trigger language plpgsql as $$ begin perform pg_sleep(2.5); return new; end $$;
+		create trigger dawdle before update on orders for each row when (new.id = 400) execute function dawdle();
+		create table waited (reason text);
+		create function note_wait() returns trigger language plpgsql as $$
+		begin insert into waited values (new.motivo); return new; end $$;
+		create trigger note_wait after insert on efeito_espera for each row execute function note_wait()`)
+	s.want(exitDone, s.repairArguments()...)
+	s.wantEachBookedOnce()
+	s.wantText(`select count(*)::text from waited where reason = 'nao-enviado'`, "0")
+}
+
 func TestRepairFile_RunsASlowQueryForManyRowsAtOnce(t *testing.T) {
 	// After a chunk of that time, the next one would not grow.
 	s := newShopWithBookings(t, 3000, " and (select pg_sleep(0.5)::text) = ''", "")

@@ -10,7 +10,8 @@ func TestP1_Match_ShortenedValues(t *testing.T) {
 		"ch_c51ce410c1": {false, false}, "ch_c51c...": {false, false},
 	} {
 		const value = "ch_e4da3b7fbb"
-		if mayStandFor(written, value, 0, false) != want.alone || mayStandFor(written, value, 0, true) != want.besideAmount {
+		if mayStandFor(written, value, 0, false) != want.alone ||
+			mayStandFor(written, value, 0, true) != want.besideAmount {
 			t.Errorf("%s: want %+v", written, want)
 		}
 	}

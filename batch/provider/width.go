@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"reprise.dev/reprise/batch/internal/effects/statement"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -52,7 +53,7 @@ func (w *statementWidth) around(call statementCall, of *limits, mayGrow bool) st
 		leave(mayGrow && out.Did == ledger.DidApply)
 		hasWaitedTooLong := waiting.Err() != nil && ctx.Err() == nil
 		if hasWaitedTooLong && errors.Is(err, context.DeadlineExceeded) {
-			return withoutTurn(err), nil
+			return withoutTurn(statement.ErrNoTurn), nil
 		}
 		return out, err
 	}

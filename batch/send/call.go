@@ -99,6 +99,10 @@ func (e giveBackError) Unwrap() []error { return []error{e.signal, e.cause} }
 
 func (s *Sender) handleLedgerResult(ctx context.Context, run *Run, call *effectCall, result ledger.Outcome) error {
 	task := &call.task
+	if errors.Is(result.Err, statement.ErrNoTurn) {
+		task.outcome = outcomeUnsent // The gate's next round takes it again.
+		return s.returnPermit(ctx, run, call)
+	}
 	task.status = result.Status
 	switch result.Did {
 	case ledger.DidApply:

@@ -29,6 +29,9 @@ var (
 	ErrFaulty   = errors.New("the statement is faulty")
 )
 
+// ErrNoTurn says that an effect has only waited behind others. It has not failed, so nothing may delay its next try.
+var ErrNoTurn = errors.New("the statement has not had its turn")
+
 // Result is what a statement did for one effect.
 type Result struct {
 	Rows    int64           // that it touched
