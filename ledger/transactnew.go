@@ -28,9 +28,9 @@ const (
 	// areNewSQL also spells the contexts as a reservation would return them.
 	areNewSQL = `
 		select coalesce(current_setting('reprise.portao', true), '') <> '' and not exists (
-				select from unnest($1::text[]) key,
+				select from unnest(@keys::text[]) key,
 					lateral (select from efeito_aplicado where chave = key offset 0) entry),
-			$2::text[]::jsonb[]::text[]`
+			@contexts::text[]::jsonb[]::text[]`
 
 	// insertDoneSQL leaves the rows that [reserveNewSQL] and [succeedSQL] would.
 	insertDoneSQL = `
@@ -66,7 +66,8 @@ func (t *Transactor) admit(ctx context.Context, tx pgx.Tx, part []*transacting) 
 	// The plan is kept, so one that was made for a small ledger must not scan it. The write gets the planner as it was.
 	batch.Queue(`savepoint reprise_search`)
 	batch.Queue(relayingSQL)
-	batch.Queue(areNewSQL, keys, contexts).QueryRow(func(row pgx.Row) error { return row.Scan(&areNew, &contexts) })
+	batch.Queue(areNewSQL, pgx.StrictNamedArgs{"keys": keys, "contexts": contexts}).
+		QueryRow(func(row pgx.Row) error { return row.Scan(&areNew, &contexts) })
 	batch.Queue(`rollback to reprise_search`)
 	batch.Queue(`release reprise_search`)
 	if err := tx.SendBatch(ctx, &batch).Close(); err != nil {
