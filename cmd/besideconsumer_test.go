@@ -65,6 +65,19 @@ func TestP30_RepairedRows_OfAFoldTakeAMissedEventOnceKept(t *testing.T) {
 	m.wantAllFees("460 450 500 500")
 }
 
+func TestP30_RepairedRows_OfAFoldProtectNoFaultOnceKept(t *testing.T) {
+	m := newFoldTeam(t)
+	m.lowerTwoFees(lowerFee)
+	m.want(exitDone, "override", "add", "P-1", "P-2", "--note", "promised")
+	m.archiveNext("P-1", 2)
+	m.exec(`update fees set fee = 999, version = 2 where id = 'P-1'`)
+	check := m.check(2)
+	m.pass(status.Check)
+	m.want(exitDone, "replay", "approve", check)
+	m.pass()
+	m.wantAllFees("460 450 500 500")
+}
+
 func TestP30_RepairedRows_FromBeforeTheFirstCheck(t *testing.T) {
 	m := newTeam(t, "")
 	m.exec(`insert into fees values ('P-1', 1, 500, 'fee')`)

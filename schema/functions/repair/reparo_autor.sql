@@ -12,7 +12,11 @@ create or replace function ESQUEMA.reparo_autor(p_manipulador text, p_chave text
         and (p_dobra or p_comparada <= versao or exists (select from ESQUEMA.evento_arquivado e
             where e.pedido_id = p_chave and e.versao = p_comparada and e.ocorrido_em < escrita.escrita_em))
         and case when resumos is null then p_antes_versao is null
-            when p_dobra and p_antes_versao > versao then true
+            -- No column shows the repair's value any more. Whoever has overridden the row since has said what is to stay.
+            when p_dobra and p_antes_versao > versao then not exists (
+                select from ESQUEMA.excecao_valor v join ESQUEMA.excecao x on x.numero = v.excecao
+                where v.chave = p_chave and x.manipulador = p_manipulador and x.mudanca is null
+                    and escrita.escrita_em < x.vigente_em and x.suspensa_em is null)
             else exists (
                 select from jsonb_each(resumos) coluna
                 where (coluna.value::bigint = hashtextextended(coalesce(p_antes_estado -> coluna.key, to_jsonb(p_antes))::text, 0)
