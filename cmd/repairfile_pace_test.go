@@ -3,6 +3,8 @@ package cmd
 import (
 	"os"
 	"testing"
+
+	"reprise.dev/reprise/schema/failpoint"
 )
 
 // newShopWithBookings has a file that adds to each of so many orders, so that a second booking would show.
@@ -28,6 +30,26 @@ func TestP24_RepairFile_KeepsASetConcurrency(t *testing.T) {
 	s.want(exitDone, s.repairArguments()...)
 	s.wantEachBookedOnce()
 	s.wantText(`select count(*)::text from reparo_transacao where cardinality(chaves) > 16`, "0")
+}
+
+// The thirtieth transaction comes when the groups have grown.
+func TestP1_P8_RepairFile_KilledInLargeTransactions(t *testing.T) {
+	t.Parallel()
+	for _, step := range []string{failpoint.AfterReserve, failpoint.AfterCall, failpoint.AfterRecord} {
+		t.Run(step, func(t *testing.T) {
+			skipUnlessDrawn(t, step == failpoint.AfterCall)
+			s := newShopWithBookings(t, 8000, "", "")
+			s.env = []string{"REPRISE_FAILPOINT=" + step + ":30"}
+			s.want(-1, s.repairArguments()...)
+			s.env = nil
+			s.wantText(`select ((select count(refund_id) from orders) - count(*))::text from efeito_aplicado`, "0")
+			if open := s.int(openEffectsSQL); open != 0 {
+				t.Errorf("%d effects are open after the kill", open)
+			}
+			s.want(exitDone, s.repairArguments()...)
+			s.wantEachBookedOnce()
+		})
+	}
 }
 
 func TestP1_RepairFile_RefusesOneRowOfLargeTransactions(t *testing.T) {

@@ -93,7 +93,7 @@ provider = "p"
 [providers.p]
 %s
 timeout = %q
-concurrency = %d
+%s
 rate = %d.0
 burst = %d
 breaker_after = %d
@@ -103,6 +103,6 @@ name = "sweep"
 spec = "@every %s"
 task = "sweep"
 `, h.zone, h.rowRate, h.workers, h.slice, h.chunk, h.gapWait, sweepAge, h.divisor, s.Ordered, notify, s.Policy,
-		s.transport(), callTimeout, h.concurrency, h.rate, h.burst, h.breaker, h.breakerWait, h.sweepPeriod)
+		s.transport(), callTimeout, s.concurrencyLine(h), h.rate, h.burst, h.breaker, h.breakerWait, h.sweepPeriod)
 	return os.WriteFile(path, []byte(text), 0o600)
 }

@@ -58,3 +58,12 @@ func (s *site) auditBooks(ctx context.Context, a *audit) error {
 	}
 	return err
 }
+
+// concurrencyLine leaves the key out for a statement on most hosts, because only then do its transactions grow.
+func (s *site) concurrencyLine(h host) string {
+	const largestSetConcurrency = 6
+	if s.Statement && h.concurrency > largestSetConcurrency {
+		return ""
+	}
+	return fmt.Sprintf("concurrency = %d", h.concurrency)
+}
