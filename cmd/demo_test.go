@@ -47,6 +47,24 @@ func TestDemo_Story(t *testing.T) {
 	wantPhrases(t, initSite(t, s.url).want(exitUsage, "init").errout, "has no tables")
 }
 
+func TestDemo_PlaysTheRepairOfTheReadme(t *testing.T) {
+	fullOnly(t, "a server of its own")
+	t.Parallel()
+	readme := textOfFile(t, "../README.md")
+	if played := textOfFile(t, "internal/demo/coupon.toml"); played != blocksOf(readme, "toml")[0] {
+		t.Errorf("the README has another file than the demo:\n%s", played)
+	}
+	r := demoSite(t).want(exitDone, "demo", "--repair")
+	story := regexp.MustCompile(`(?s)stopped at fault:missing-member.*This is only the plan.*28 done, 2 uncertain` +
+		`.*confirmed: 1; to be sent again: 1.*The repair is complete.*40 refunds, 30 mails, and 0 repeats`)
+	if !story.MatchString(r.out) {
+		t.Errorf("%s%s", r.out, r.errout)
+	}
+	address := regexp.MustCompile(`https?://[\w.:]+`)
+	plan := address.ReplaceAllString(strings.TrimSpace(blocksOf(readme, "text")[0]), "URL")
+	wantPhrases(t, address.ReplaceAllString(r.out, "URL"), strings.Split(plan, "\n")...)
+}
+
 func TestDemo_NamesThePackage(t *testing.T) {
 	t.Parallel()
 	s := demoSite(t)

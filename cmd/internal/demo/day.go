@@ -55,12 +55,8 @@ compare_days = 3
 
 // configure deploys a divisor. A rate slows the calls down for a person to watch.
 func (d *demo) configure(divisor, rate int) error {
-	language := "en"
 	spec := fmt.Sprintf("0 %d * * *", (d.began.Hour()+12)%24) // no slot comes during the demo
-	if d.out.Language == text.Portuguese {
-		language = "pt"
-	}
-	return d.Configure(fmt.Sprintf(demoConfig, language, d.Program, d.Provider.URL, divisor, rate, spec))
+	return d.Configure(fmt.Sprintf(demoConfig, d.languageCode(), d.Program, d.Provider.URL, divisor, rate, spec))
 }
 
 // history has the live consumer process some days with the right code, up to yesterday's noon.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"time"
 
@@ -31,8 +32,7 @@ type demo struct {
 	finding  change.Change // the newest
 }
 
-// Run plays the story on a temporary database, and removes that afterwards.
-func Run(ctx context.Context, a *app.App) (err error) {
+func newDemo(a *app.App) *demo {
 	console.OutliveReaders() // "| head" must not leave a server behind
 	a.Tell = func(error) {}  // of the user's configuration only the language counts
 	d := &demo{out: a.Sheet(), attended: a.Attended(), began: time.Now().UTC()}
@@ -40,6 +40,12 @@ func Run(ctx context.Context, a *app.App) (err error) {
 	if a.JSON {
 		d.out.Writer = console.Stderr()
 	}
+	return d
+}
+
+// Run plays the story on a temporary database, and removes that afterwards.
+func Run(ctx context.Context, a *app.App) (err error) {
+	d := newDemo(a)
 	defer func() { err = errors.Join(err, d.Close(ctx)) }()
 	if err := d.play(ctx); err != nil || !a.JSON {
 		return err
@@ -48,15 +54,19 @@ func Run(ctx context.Context, a *app.App) (err error) {
 }
 
 func (d *demo) play(ctx context.Context) error {
+	if d.attended {
+		return d.playScenes(ctx, d.history, d.bug, d.fix, d.handOver, d.count)
+	}
+	return d.playScenes(ctx, d.history, d.bug, d.fix, d.repair, d.review, d.count)
+}
+
+// playScenes opens the sandbox first.
+func (d *demo) playScenes(ctx context.Context, scenes ...func(context.Context) error) error {
 	d.out.Line(text.Text{
 		"Starting a temporary PostgreSQL. No database of yours is touched.",
 		"Iniciando um PostgreSQL temporário. Nenhum banco seu é tocado.",
 	})
-	scenes := []func(context.Context) error{d.Open, d.history, d.bug, d.fix, d.repair, d.review, d.count}
-	if d.attended {
-		scenes = []func(context.Context) error{d.Open, d.history, d.bug, d.fix, d.handOver, d.count}
-	}
-	for _, scene := range scenes {
+	for _, scene := range slices.Insert(scenes, 0, d.Open) {
 		if err := scene(ctx); ctx.Err() != nil {
 			return ctx.Err()
 		} else if err != nil {
@@ -240,10 +250,22 @@ func (d *demo) echo(args ...string) {
 func (d *demo) show(ctx context.Context, args ...string) error {
 	d.echo(args...)
 	out, err := d.Run(ctx, sandbox.Operator, args...)
-	for line := range strings.Lines(out) {
+	d.printIndented(out)
+	return err
+}
+
+func (d *demo) printIndented(lines string) {
+	for line := range strings.Lines(lines) {
 		fmt.Fprint(d.out.Writer, "  "+line)
 	}
-	return err
+}
+
+// languageCode is the reader's language, as a configuration names it.
+func (d *demo) languageCode() string {
+	if d.out.Language == text.Portuguese {
+		return "pt"
+	}
+	return "en"
 }
 
 // work runs a runner in silence.

@@ -26,6 +26,7 @@ func (s *Sandbox) config() string { return filepath.Join(s.Dir, "reprise.toml") 
 // Command prepares this program. The end of ctx stops it in good order.
 func (s *Sandbox) Command(ctx context.Context, role string, args ...string) *exec.Cmd {
 	c := exec.CommandContext(ctx, s.Program, args...)
+	c.Dir = s.Dir
 	c.Env = append(os.Environ(), mark+"=1", "REPRISE_CONFIG="+s.config(), "XDG_STATE_HOME="+s.Dir,
 		"REPRISE_DATABASE_URL="+s.server.URL(database)+"&user="+role)
 	c.Cancel = func() error { return c.Process.Signal(syscall.SIGTERM) }
