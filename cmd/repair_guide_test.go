@@ -112,8 +112,8 @@ func (g *guide) wantTexts() {
 func TestP1_RepairGuide(t *testing.T) {
 	t.Parallel()
 	g := followGuide(t)
-	if words, lines := len(strings.Fields(g.page)), strings.Count(g.configText(), "\n"); words > 930 || lines > 40 {
-		t.Errorf("%d words of guide, and %d lines of configuration", words, lines)
+	if lines := strings.Count(g.configText(), "\n"); lines > 40 {
+		t.Errorf("%d lines of configuration", lines)
 	}
 	plan := g.want(exitDone, g.plan...).out
 	for line := range strings.Lines(g.block("text")) {

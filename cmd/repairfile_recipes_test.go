@@ -29,16 +29,21 @@ const recipeAnswer = `{"id": "re_1", "MessageID": "m1", "amount_refunded": %d, "
 func TestRepairFile_Recipes(t *testing.T) {
 	t.Parallel()
 	_, page, _ := strings.Cut(textOfFile(t, "manual/02a-repair-files.md"), "## Recipes")
+	_, atProviders, _ := strings.Cut(textOfFile(t, "manual/02-repair.md"), "## At real providers")
+	atProviders, _, _ = strings.Cut(atProviders, "\n## ")
 	wanted := map[string][]string{
-		"Refund only what support has not":         {"amount=20&charge=ch2"},
-		"Batches":                                  {`{"inputs":[{"email":"k1"},{"email":"k2"}]}`},
-		"An HTML template in a file":               {"Hello A &lt;b&gt;", "order 2."},
+		"Refund only what support has not": {"amount=20&charge=ch2"},
+		"Batches":                          {`{"inputs":[{"email":"k1"},{"email":"k2"}]}`},
+		"An HTML mail at SendGrid":         {"Hello A &lt;b&gt;", "order 2."},
+		"A refund at Stripe, and a mail at Postmark": {
+			"amount=10&charge=ch1", "amount=20&charge=ch2", `"order":1,"refund":"re_1"`, `"order":2,"refund":"re_1"`,
+		},
 		"GraphQL":                                  {`{"id":"ch1"}`, `{"id":"ch2"}`},
 		"A file that cron runs each night":         {"ch1", "ch1", "ch2", "ch2"},
 		"A credential for each row":                {`"k1"} Bearer token-of-site`, `"k2"} Bearer token-of-site`},
 		"A list from support or from the provider": {"amount=20&charge=ch2"},
 	}
-	for _, recipe := range strings.Split(page, "\n### ")[1:] {
+	for _, recipe := range strings.Split(page+atProviders, "\n### ")[1:] {
 		title, _, _ := strings.Cut(recipe, "\n")
 		t.Run(title, func(t *testing.T) {
 			if got := playRecipe(t, recipe); !slices.EqualFunc(got, wanted[title], strings.Contains) {
@@ -58,11 +63,12 @@ func playRecipe(t *testing.T, recipe string) (got []string) {
 		if body, _ := io.ReadAll(r.Body); r.Method != http.MethodGet {
 			got = append(got, string(body)+" "+r.Header.Get("Authorization"))
 		}
+		w.Header().Set("X-Message-ID", "m1")
 		fmt.Fprintf(w, recipeAnswer, strings.Count(r.URL.Path, "ch1"))
 	}))
 	defer server.Close()
 	s.exec(recipeTablesSQL + "; create table today as select date '2026-10-14' as day")
-	s.env = append(s.env, "STRIPE=sk_made_up", "POSTMARK=made-up", "SHOP=made-up")
+	s.env = append(s.env, "STRIPE=sk_made_up", "POSTMARK=made-up", "SENDGRID=made-up", "SHOP=made-up")
 	file := strings.ReplaceAll(blocksOf(recipe, "toml")[0], "current_date", "(table today)")
 	s.write(regexp.MustCompile(`https://[\w.]+`).ReplaceAllString(file, server.URL))
 	for _, program := range blocksOf(recipe, "jq") {
