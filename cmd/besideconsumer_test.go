@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/status"
@@ -109,6 +110,59 @@ func TestP30_RepairedRows_AreThoseWithACheckedColumn(t *testing.T) {
 			}
 		})
 	}
+}
+
+const noteFee = `statement = "update fees set note = 'seen' where id = @id"`
+
+func (m *team) wantTwoFeesLeftByAnApply() {
+	m.t.Helper()
+	m.want(exitDone, "replay", "queue", "--id", "unapproved", "--positions", "1:4", "--handler", "fees", "--apply")
+	m.want(exitPartial, "replay", "run", "unapproved")
+	m.wantAllFees("450 450 500 500")
+}
+
+func TestP30_RepairedRows_OutlastAStepForAnotherColumn(t *testing.T) {
+	m := newTeam(t, "")
+	m.exec(`alter table fees add note text`)
+	m.lowerTwoFees(lowerFee + "\n[[step]]\nname = 'note'\n" + noteFee)
+	// This is how things stand if the first step's rows were looked for just after the second step had committed.
+	m.exec(`delete from reparo_escrita; update reparo_transacao set lida_por = '{}' where 'note' = any(colunas)`)
+	m.wantTwoFeesLeftByAnApply()
+}
+
+func TestP30_RepairedRows_OutlastARepairOfAnotherColumn(t *testing.T) {
+	m := newTeam(t, "")
+	m.exec(`alter table fees add note text`)
+	m.trade(2, 4)
+	withHandler := m.configText()
+	m.must(os.WriteFile(m.config, nil, 0o600))
+	m.repairWith("promise", `select id from fees where id <= 'P-2' and fee = 500`, lowerFee)
+	m.repairWith("tag", `select id from fees where note is null`, noteFee)
+	m.must(os.WriteFile(m.config, []byte(withHandler), 0o600))
+	m.wantTwoFeesLeftByAnApply()
+}
+
+// A lock holds the apply after it has looked for new steps, and before it writes. The repair runs meanwhile.
+func TestP30_RepairedRows_OutlastAnApplyThatIsUnderWay(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(2, 4)
+	m.repairWith("first", `select id from fees where id = 'P-4'`, `statement = "update fees set fee = 500 where id = @id"`)
+	m.want(exitDone, "replay", "queue", "--id", "unapproved", "--positions", "1:4", "--handler", "fees", "--apply")
+	hold, err := m.pool.Begin(t.Context())
+	m.must(err)
+	defer func() { _ = hold.Rollback(t.Context()) }()
+	_, err = hold.Exec(t.Context(), `lock table reparo_escrita`)
+	m.must(err)
+	apply := m.background("replay", "run", "unapproved")
+	m.until(`exists (select from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'
+		and starts_with(query, 'select chave, true from reparo_escrita'))`)
+	m.must(os.WriteFile(m.config, nil, 0o600)) // Without the handler, the repair does not need the locked table.
+	m.repairWith("promise", `select id from fees where id <= 'P-2' and fee = 500`, lowerFee)
+	m.must(hold.Rollback(t.Context()))
+	if code := apply.wait(time.Minute); code != exitPartial {
+		t.Errorf("the apply has ended with %d: %s", code, apply.out)
+	}
+	m.wantAllFees("450 450 500 500")
 }
 
 func TestP30_RepairedRows_OfAnUndoAreCalledSo(t *testing.T) {

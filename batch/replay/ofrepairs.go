@@ -31,8 +31,8 @@ func (o OfRepairs) OrNil() *OfRepairs {
 // AsRows describes rows that differ because a repair has written them.
 func (o OfRepairs) AsRows() message.Message {
 	return message.Of(bilingual.Errorf(
-		"rows that are as written by repair %s: %d. An apply leaves them alone, unless it is approved with --accept repair",
-		"linhas que estão como gravadas pelo reparo %s: %d. Uma aplicação não as toca, a menos que seja aprovada com --accept repair",
+		"rows that have, or build on, what was written by repair %s: %d. An apply leaves them alone, unless it is approved with --accept repair",
+		"linhas que têm, ou partem de, valores gravados pelo reparo %s: %d. Uma aplicação não as toca, a menos que seja aprovada com --accept repair",
 		strings.Join(o.Repairs, ", "), o.Count))
 }
 

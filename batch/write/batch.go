@@ -34,6 +34,10 @@ type keyBatch struct {
 	history stepwise.History
 	guard   giveway.Guard
 
+	hasRepairFiles bool
+	// repairSteps counts the transactions of repair files in the table, before the batch looks for their rows.
+	repairSteps int64
+
 	// busy has the keys that are left out because of a lock.
 	busy []string
 	// leftOut has the busy keys, and those that are left to the last shard.
@@ -84,16 +88,19 @@ func (t *writerTurn) writeBatch(ctx context.Context, shard *heldShard, offered k
 	var batch keyBatch
 	var next heldShard
 	transaction := func(write func(context.Context, pgx.Tx, *heldShard, *keyBatch) error) error {
-		return giveway.InTx(ctx, t.pool, t.target.Table, offered.way, func(tx pgx.Tx, guard giveway.Guard) error {
+		return giveway.InTx(ctx, t.pool, t.target.Table, offered.way, func(tx pgx.Tx, guard giveway.Guard) (err error) {
 			batch = offered
 			batch.guard = guard
-			if err := t.holdShard(ctx, tx, shard); err != nil {
+			if batch.hasRepairFiles, err = t.holdShard(ctx, tx, shard); err != nil {
 				return err
 			}
 			if err := db.DisableSeqScan(ctx, tx); err != nil {
 				return err
 			}
 			if err := write(ctx, tx, shard, &batch); err != nil {
+				return err
+			}
+			if err := t.giveWayToRepair(ctx, tx, &batch); err != nil {
 				return err
 			}
 			if err := t.failOutrun(ctx, tx, &batch); err != nil {

@@ -18,8 +18,7 @@ import (
 // written stepwise.
 
 // simulationSQL also says whether the site has repair files.
-const simulationSQL = `
-	select coalesce((select simulacao_id from reprocessamento where id = $1), ''), exists (select from reparo)`
+const simulationSQL = `select coalesce((select simulacao_id from reprocessamento where id = $1), '')`
 
 // approvedSimulations returns the simulation from which the apply was approved, if there is one.
 func (t *writerTurn) approvedSimulations() []string {

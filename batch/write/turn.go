@@ -61,8 +61,7 @@ type writerTurn struct {
 	needsSteps bool
 
 	// simulation is the one from which the apply was approved, or "".
-	simulation     string
-	hasRepairFiles bool
+	simulation string
 }
 
 // validNamePrefix returns the beginning of the names of all valid jobs.
@@ -86,7 +85,7 @@ func (w *Writer) WriteShards(ctx context.Context, target *Target, job Turn) (Tur
 		var err error
 		turn.gaps, err = readSourceGaps(ctx, w.pool, target.Execution)
 		if err == nil {
-			err = w.pool.QueryRow(ctx, simulationSQL, target.Execution).Scan(&turn.simulation, &turn.hasRepairFiles)
+			err = w.pool.QueryRow(ctx, simulationSQL, target.Execution).Scan(&turn.simulation)
 		}
 		if err != nil {
 			return Held, fmt.Errorf("write the state of %s: %w", target.Execution, err)

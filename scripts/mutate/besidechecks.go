@@ -6,9 +6,10 @@ const (
 	besideAuthors    = functionFolder + "repair/reparo_autor.sql"
 	besideNotes      = functionFolder + "repair/reparo_anota_transacao.sql"
 	besideWrites     = "../batch/write/repaired.go"
+	besideCollects   = "../batch/internal/rows/repaired/collect.go"
 )
 
-var besideFiles = []string{besideForestalls, besideHolds, besideAuthors, besideNotes, besideWrites}
+var besideFiles = []string{besideForestalls, besideHolds, besideAuthors, besideNotes, besideWrites, besideCollects}
 
 // besideChecks take away the guards by which a repair file and a check know of each other.
 var besideChecks = []mutant{
@@ -23,4 +24,8 @@ var besideChecks = []mutant{
 	{"beside: a fold builds on the row", besideAuthors, "p_dobra and p_antes_versao > versao", "false"},
 	{"beside: a subtransaction writes", besideNotes, "primeira + distancia", "primeira"},
 	{"beside: an apply leaves the row", besideWrites, `repair != ""`, `repair == "none"`},
+	{"beside: an apply gives way to a step", besideWrites, "steps != batch.repairSteps", "steps < 0"},
+	{"beside: a later step hides a row", besideCollects, "repair in (select repair from step where may_write_checked)", "false"},
+	{"beside: a later repair hides a row", besideCollects, "where may_write_checked and is_unread", "where false"},
+	{"beside: an override ends the claim on a fold", besideAuthors, "escrita.escrita_em < x.vigente_em", "false"},
 }

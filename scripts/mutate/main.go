@@ -166,6 +166,7 @@ var likely = map[string]string{
 	eraseTargets: "TestErase", eraseTraces: "TestErase", eraseCovers: "TestErase", eraseNeeds: "TestErase",
 	besideForestalls: "TestP30_RepairsRequest", besideHolds: "TestP30_RepairsRequest",
 	besideAuthors: "TestP30_RepairedRows", besideNotes: "TestP30_RepairedRows", besideWrites: "TestP30_RepairedRows",
+	besideCollects: "TestP30_RepairedRows",
 	tableCleanUp:  "TestP18_Table_CleanUps|TestP18_Table_NoFalse|TestP18_Table_Always",
 	tableRead:     "TestP18_Table_Numbers|TestP18_Table_NoFalse",
 	sourceHold:    "TestP18_Reject_|TestP18_Table_Restored",

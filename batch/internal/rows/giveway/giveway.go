@@ -52,6 +52,9 @@ type Guard func(t *state.Table, keys []string) (busy []string, err error)
 // errCancelled ends a transaction whose watch has seen it wait.
 var errCancelled = errors.New("the transaction gave way to a lock")
 
+// ErrOvertaken ends a transaction that may have overwritten what another has written meanwhile. It counts as a lock.
+var ErrOvertaken = errors.New("the transaction gave way to another write")
+
 // InTx runs a transaction that writes a table, and gives way: once it has called its guard, a lock ends it with an
 // error that [Met] knows. Its statements that write the table go through [teamsql.Writer].
 func InTx(ctx context.Context, pool *pgxpool.Pool, table *state.Table, way Way, write func(pgx.Tx, Guard) error) error {
@@ -129,7 +132,7 @@ func (g *guarded) limitWait(ctx context.Context, most time.Duration) error {
 func Met(err error) bool {
 	var pg *pgconn.PgError
 	if !errors.As(err, &pg) {
-		return errors.Is(err, errCancelled)
+		return errors.Is(err, errCancelled) || errors.Is(err, ErrOvertaken)
 	}
 	hasMetLock := pg.Code == pgerrcode.LockNotAvailable && pg.Routine != "exec_stmt_raise"
 	return hasMetLock || teamsql.IsConflict(err)

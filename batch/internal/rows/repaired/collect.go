@@ -29,21 +29,34 @@ import (
 const MayExistSQL = `(exists (select from reparo_escrita) or exists (select from reparo_transacao))`
 
 const (
-	// unreadSQL takes the tables' partitions and heirs too, because a statement may name one of those.
-	unreadSQL = `
+	// familySQL takes the tables' partitions and heirs too, because a statement may name one of those.
+	familySQL = `
 		with recursive family(relation, is_child) as (
 			select name::regclass::oid, place > 1 from unnest(@tables::text[]) with ordinality listed(name, place)
-			union select inhrelid, is_child from pg_inherits join family on inhparent = relation)
+			union select inhrelid, is_child from pg_inherits join family on inhparent = relation)`
+
+	unreadSQL = familySQL + `,
+		step as not materialized (
+			select *, @handler <> all(lida_por) as is_unread, ` + repairOfStepsSQL + ` as repair,
+				(not colunas && @checked_columns::text[]
+					and colunas && array(select relname::text from family join pg_class on oid = relation)) is not true
+					as may_write_checked
+			from reparo_transacao where tabelas && array(select relation from family))
 		-- An update of a key takes a row away from its former one, as a deletion would.
 		select numero as number,
 			case when colunas && @key_columns::text[] then tabelas else apagou_de end
 				&& array(select relation from family where not is_child) as has_deleted,
 			case when colunas && @parent_columns::text[] then tabelas else apagou_de end
 				&& array(select relation from family where is_child) as has_deleted_children
-		from reparo_transacao where tabelas && array(select relation from family) and @handler <> all(lida_por)
-			-- An update of the team's own columns gives a row its xmin too, and is not why that row differs.
-			and (not colunas && @checked_columns::text[]
-				and colunas && array(select relname::text from family join pg_class on oid = relation)) is not true`
+		-- An update of the team's own columns is not why a row differs. But it gives the row its xmin, and so may hide
+		-- another step of its repair, or an earlier step whose rows are still to be found.
+		from step where is_unread and (may_write_checked or repair in (select repair from step where may_write_checked)
+			or numero > (select min(numero) from step where may_write_checked and is_unread))`
+
+	// recentStepsSQL never counts fewer within one transaction, because only old steps are removed.
+	recentStepsSQL = familySQL + `
+		select count(*) from reparo_transacao
+		where tabelas && array(select relation from family) and criada_em > now() - interval '1 day'`
 
 	// undoSuffix keeps "take the repair back" from meaning its opposite for a row that an undo has written.
 	undoSuffix       = " (undo)"
@@ -158,6 +171,13 @@ func collect(ctx context.Context, tx pgx.Tx, handler string, table *state.Table,
 		_, err = tx.Exec(ctx, markReadSQL, pgx.StrictNamedArgs{"handler": handler, "numbers": numbers})
 	}
 	return err
+}
+
+// CountRecentSteps counts the transactions of steps that have lately written a table. A transaction that gets two
+// different counts knows that a step has committed in between.
+func CountRecentSteps(ctx context.Context, tx pgx.Tx, table *state.Table) (count int64, err error) {
+	err = tx.QueryRow(ctx, recentStepsSQL, pgx.StrictNamedArgs{"tables": table.Tables()}).Scan(&count)
+	return count, err
 }
 
 // IsAmong reports whether some bare names of tables include the table, or one of its child tables.
