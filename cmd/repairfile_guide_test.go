@@ -31,7 +31,7 @@ func newWinterShop(t *testing.T, page string) *couponShop {
 	t.Parallel()
 	s := &couponShop{site: repairSite(t, winterSQL), cashier: newCashier(t), path: filepath.Join(t.TempDir(), "coupon.toml")}
 	s.config = ""
-	s.env = append(s.env, "PAYMENTS_AUTHORIZATION=Bearer secret", "XDG_CONFIG_HOME="+t.TempDir())
+	s.env = append(s.env, "STRIPE_KEY=sk_made_up", "XDG_CONFIG_HOME="+t.TempDir())
 	s.write(regexp.MustCompile(`https://\w+.example.com`).ReplaceAllString(blocksOf(page, "toml")[0], "URL"))
 	return s
 }

@@ -104,7 +104,10 @@ func (r *repairDemo) showSlip(ctx context.Context) error {
 }
 
 func (r *repairDemo) send(ctx context.Context) error {
-	r.demo.say(text.Text{"The author mends the file, and reads the plan:", "O autor corrige o arquivo, e lê o plano:"})
+	r.demo.say(text.Text{
+		"The author writes amount: .content.cents, and reads the plan again:",
+		"O autor escreve amount: .content.cents, e lê o plano de novo:",
+	})
 	if err := r.writeFile(couponFileName, r.withMockProviders(couponFile)); err != nil {
 		return err
 	}
