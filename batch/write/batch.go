@@ -91,7 +91,8 @@ func (t *writerTurn) writeBatch(ctx context.Context, shard *heldShard, offered k
 		return giveway.InTx(ctx, t.pool, t.target.Table, offered.way, func(tx pgx.Tx, guard giveway.Guard) (err error) {
 			batch = offered
 			batch.guard = guard
-			if batch.hasRepairFiles, err = t.holdShard(ctx, tx, shard); err != nil {
+			batch.hasRepairFiles, err = t.holdShard(ctx, tx, shard)
+			if err != nil {
 				return err
 			}
 			if err := db.DisableSeqScan(ctx, tx); err != nil {

@@ -17,7 +17,8 @@ func (t *writerTurn) leaveRepaired(ctx context.Context, tx pgx.Tx, batch *keyBat
 	if !batch.hasRepairFiles {
 		return nil
 	}
-	if batch.repairSteps, err = repaired.CountRecentSteps(ctx, tx, t.target.Table); err != nil {
+	batch.repairSteps, err = repaired.CountRecentSteps(ctx, tx, t.target.Table)
+	if err != nil {
 		return err
 	}
 	states := slices.DeleteFunc(slices.Clone(batch.states), func(final *projection.Event) bool {

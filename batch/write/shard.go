@@ -97,16 +97,18 @@ func (s *heldShard) afterBatch(batch *keyBatch, retried bool) heldShard {
 }
 
 const holdShardSQL = `
-	select exists (select from reparo)
-	from reprocessamento_parte where execucao_id = $1 and parte = $2 and escritor = $3 and lotes = $4
-		and ($5::int = 0 or exists (select from reprocessamento where id = $1 and estado = 'executando'))
+	select exists (select from reparo) from reprocessamento_parte
+	where execucao_id = @execution and parte = @part and escritor = @writer and lotes = @batches
+		and (@generation::int = 0 or exists (select from reprocessamento where id = @execution and estado = 'executando'))
 	for no key update`
 
 // holdShard locks the shard's row for a batch, or returns errTaken. The same round trip tells whether the site
 // has repair files, because the first one may begin at any time.
 func (t *writerTurn) holdShard(ctx context.Context, tx pgx.Tx, s *heldShard) (hasRepairFiles bool, err error) {
-	err = tx.QueryRow(ctx, holdShardSQL, t.target.Execution, s.Part, t.writerName(), s.Batches, t.Generation).
-		Scan(&hasRepairFiles)
+	err = tx.QueryRow(ctx, holdShardSQL, pgx.StrictNamedArgs{
+		"execution": t.target.Execution, "part": s.Part, "writer": t.writerName(), "batches": s.Batches,
+		"generation": t.Generation,
+	}).Scan(&hasRepairFiles)
 	if db.IsNoRows(err) {
 		return false, errTaken
 	}
