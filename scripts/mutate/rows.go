@@ -66,7 +66,7 @@ var rows = []mutant{
 	{"rows: a trigger cannot catch the end of a wait", rowGiveWay, "if g.reachesTrigger {", "if false {"},
 	{"rows: a cancelled transaction rolls back", rowGiveWay, "cmp.Or(g.watch.stop(), err)", "cmp.Or(err, []error{g.watch.stop(), nil}[1])"},
 	{"rows: a busy key is remembered", rowShard, "slices.Concat(next.Busy, batch.busy)", "slices.Concat(next.Busy)"},
-	{"rows: a batch is counted once", rowShard, "and lotes = $4", "and $4::bigint >= 0"},
+	{"rows: a batch is counted once", rowShard, "and lotes = @batches", "and @batches::bigint >= 0"},
 	{
 		"rows: a shard stays with its job", rowShard,
 		"starts_with(escritor, @valid_prefix) is not true", "@valid_prefix::text <> ''",
