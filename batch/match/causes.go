@@ -66,8 +66,8 @@ var explanations = map[Cause]*bilingual.Error{
 		"ele não tem linha, mas um reenvio teria um conteúdo desatualizado"),
 	NoZone: bilingual.New("it has no line, but the list's times have no zone; name it with --zone",
 		"ele não tem linha, mas os horários da lista não têm fuso; informe-o com --zone"),
-	BeginsLate: bilingual.New("it has no line, but no line is older than its attempt; export from an earlier time",
-		"ele não tem linha, mas nenhuma é anterior à tentativa; exporte desde um horário anterior"),
+	BeginsLate: bilingual.New("it has no line, but no line is a minute older than its attempt; export from an earlier time",
+		"ele não tem linha, mas nenhuma é um minuto anterior à tentativa; exporte desde um horário anterior"),
 	EndsEarly: bilingual.New(
 		"it has no line, but the list's last line is from a time when it could still arrive; export again later",
 		"ele não tem linha, mas a última da lista é de quando ele ainda podia chegar; exporte de novo mais tarde"),

@@ -89,6 +89,7 @@ func TestP1_Match_Rules(t *testing.T) {
 			attempts: []attempt{refundOfA, with(refundOfB, func(a *attempt) { a.after = -3 * time.Hour })},
 			want:     arrived + "begins-late",
 		},
+		"the first line is older only if the clocks agree": {edits: []string{"{-2h}", "{1s}"}, want: arrived + "begins-late"},
 		"the first line is rounded, and the clock behind": {
 			attempts: []attempt{
 				with(refundOfA, func(a *attempt) { a.after = 30 * time.Second }),

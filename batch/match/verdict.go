@@ -239,7 +239,7 @@ func (j *judge) whySilenceSaysNothing(e *effect) Cause {
 		return LacksPage
 	case len(j.doneWithoutLine) > 0:
 		return LacksDone
-	case !j.coverage.BeginsBefore(e.firstAttempt.UnixMicro()):
+	case !j.coverage.BeginsBefore(e.firstAttempt.Add(-skew).UnixMicro()): // The provider's clock may be behind.
 		return BeginsLate
 	case !j.coverage.LastsUntil(e.until.Add(j.lateness).UnixMicro()):
 		return EndsEarly

@@ -26,7 +26,7 @@ var listMutants = []mutant{
 	{"list: a damaged line", matchVerdicts, "case j.damage != nil:", "case false:"},
 	{"list: a further page", matchVerdicts, "case j.list.lacksPage:", "case false:"},
 	{"list: the done effects", matchVerdicts, "case len(j.doneWithoutLine) > 0:", "case false:"},
-	{"list: its beginning", matchVerdicts, "case !j.coverage.BeginsBefore(e.firstAttempt.UnixMicro()):", "case false:"},
+	{"list: its beginning", matchVerdicts, "!j.coverage.BeginsBefore(e.firstAttempt.Add(-skew).UnixMicro())", "false"},
 	{"list: the provider's clock is ahead", matchVerdicts, "e.until.Add(j.lateness).UnixMicro()", "e.until.UnixMicro()"},
 	{"list: rounded times", matchJudge, "lead += rounding + j.lateness", "lead = max(lead, rounding)"},
 	{"list: another amount", matchJudge, "(!hasOtherValue && !hasOtherAmount)", "(!hasOtherValue || hasOtherAmount)"},
