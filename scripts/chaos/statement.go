@@ -21,7 +21,9 @@ const (
 			full join efeito_aplicado on evento_id = evento
 		where n is distinct from 1 or desfecho is distinct from 'aplicado'`
 
-	booksCountSQL = `select (select count(*) from chaos_livro), count(*) from efeito_revisao where chave <> '*'`
+	// booksCountSQL leaves out the chain's records of approvals and stops, whose keys are not those of effects.
+	booksCountSQL = `
+		select (select count(*) from chaos_livro), count(*) from efeito_revisao join efeito_aplicado using (chave)`
 )
 
 // transport returns the keys of the provider that depend on its transport.
