@@ -18,7 +18,8 @@
 //   - A batch is written with one statement if possible, and otherwise *stepwise*, with several. A key whose row
 //     depends on other rows then moves to a last shard (stepwise.go).
 //   - An apply leaves a row that may hold more than the archive (ahead.go).
-//   - It leaves a row that is as a repair file has written it, and gives way to one that is writing (repaired.go).
+//   - It leaves a row that is as a repair file has written it. If a repair writes the table during a batch, that batch
+//     is tried again (repaired.go).
 //   - It moves no row of a fold past an event that a team's consumer has yet to process (unreached.go).
 //   - It does not bring back a row that this consumer has deleted (deleted.go).
 //   - An approved apply does repair a wrong row whose version only events without a state have raised (raised.go).

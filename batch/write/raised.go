@@ -17,7 +17,6 @@ import (
 // run while rows are locked. So a batch that is written at once rolls back if it has met such a row, and is then
 // written stepwise.
 
-// simulationSQL also says whether the site has repair files.
 const simulationSQL = `select coalesce((select simulacao_id from reprocessamento where id = $1), '')`
 
 // approvedSimulations returns the simulation from which the apply was approved, if there is one.

@@ -34,7 +34,7 @@ func (t *writerTurn) leaveRepaired(ctx context.Context, tx pgx.Tx, batch *keyBat
 	return err
 }
 
-// giveWayToRepair takes a batch's write back if a repair file has written the table since
+// giveWayToRepair rolls a batch back if a repair file has written the table since
 // [writerTurn.leaveRepaired] looked. No row was locked then, so the write may have replaced the repair's value.
 func (t *writerTurn) giveWayToRepair(ctx context.Context, tx pgx.Tx, batch *keyBatch) error {
 	isWritten := func(final *projection.Event) bool { return final != nil && final.Fate == projection.Written }
