@@ -37,12 +37,13 @@ type Transactor struct {
 }
 
 // A transaction holds the application's rows until it commits. So groups shrink while it takes longer than briefly.
-// Beyond the usual size a group gains little, so it has to be quicker still.
+// Beyond the usual size a group gains little, so it has to be quicker still. Twice the last two limits gain about an
+// eighth in speed, but raise the 99th percentile of an application that writes the same table.
 const (
 	briefly      = 100 * time.Millisecond
 	usualGroup   = 64
-	veryBriefly  = 25 * time.Millisecond
-	largestGroup = 256
+	veryBriefly  = 12 * time.Millisecond
+	largestGroup = 128
 )
 
 // TransactorOptions say what a [Write] needs of its transactions. The zero value is fine.
@@ -52,7 +53,7 @@ type TransactorOptions struct {
 	// OneAtATime gives each effect a transaction of its own. A write needs that if it notifies, or keeps
 	// anything else until its transaction ends.
 	OneAtATime bool
-	// LargeGroups lets hundreds of effects share a transaction while that stays brief. The write may then get an effect
+	// LargeGroups lets more effects share a transaction while that stays very brief. The write may then get an effect
 	// that another process is writing too. One of the two transactions is rolled back.
 	LargeGroups bool
 }

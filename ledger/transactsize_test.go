@@ -37,11 +37,12 @@ func TestP24_Transact_GroupsAreSizedByTime(t *testing.T) {
 		{16, 16, 150, 8},
 		{1, 1, 5000, 1},
 		{128, 128, 5, 256},
-		{256, 256, 20, 320},
-		{512, 3, 2, 512},
-		{512, 512, 40, 320},
-		{512, 512, 80, 160},
-		{512, 512, 3000, 64},
+		{64, 64, 8, 96},
+		{128, 3, 2, 128},
+		{128, 128, 16, 96},
+		{128, 128, 25, 64},
+		{128, 128, 80, 64},
+		{256, 256, 3000, 64},
 	} {
 		if got := nextGroupSize(c.most, c.effects, time.Duration(c.milliseconds)*time.Millisecond); got != c.want {
 			t.Errorf("%+v: got %d", c, got)

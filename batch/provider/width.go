@@ -15,7 +15,7 @@ import (
 
 const (
 	// widestStatements lets one full transaction wait while another runs.
-	widestStatements = 512
+	widestStatements = 256
 	// quickStatement is the time, with that of the wait for its turn, within which a statement earns another place.
 	quickStatement = 100 * time.Millisecond
 	// longestExtraWait is how long an effect in an added place waits for its turn. It then goes back to its run, so

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"text/tabwriter"
 	"time"
 
@@ -27,6 +28,7 @@ type row struct {
 
 type options struct {
 	orders  int
+	rounds  int
 	hold    time.Duration
 	against string
 }
@@ -34,6 +36,7 @@ type options struct {
 func main() {
 	var o options
 	flag.IntVar(&o.orders, "orders", 300_000, "orders that the apply changes")
+	flag.IntVar(&o.rounds, "rounds", 1, "runs of each build, in turns")
 	flag.DurationVar(&o.hold, "hold", 45*time.Second, "how long the application holds one row")
 	flag.StringVar(&o.against, "against", "", "also measure this `program`, another build of Reprise")
 	rig.Measure("beside", func(ctx context.Context, server *rig.Rig) (rows []row, err error) {
@@ -45,7 +48,7 @@ func main() {
 				return nil, err
 			}
 		}
-		for _, name := range names {
+		for _, name := range slices.Repeat(names, max(o.rounds, 1)) {
 			measured, err := o.measure(ctx, server, name, programs[name])
 			if err != nil {
 				return nil, fmt.Errorf("%s: %w", name, err)
