@@ -22,6 +22,13 @@ type bill struct {
 
 func (b bill) onTime() bool { return -time.Minute <= b.delay && b.delay <= 61*time.Minute }
 
+// looksLikeBounceOf reports whether a bill's line is a failure too late for its own event. Without receipts, that
+// cannot be told from the bounce of a message that its recipient was sent in the four days before.
+func (b bill) looksLikeBounceOf(earlier bill) bool {
+	after := b.at + b.delay - earlier.at - earlier.delay
+	return !b.sent && !b.onTime() && earlier.sent && 0 <= after && after <= 4*24*time.Hour
+}
+
 // TestP1_Seed_DrawnLogs judges the matching by the truth of drawn histories. No effect that was sent is left to a
 // replay, none is recorded with another one's line, and an effect with no neighbour needs no person.
 func TestP1_Seed_DrawnLogs(t *testing.T) {
@@ -64,7 +71,7 @@ func TestP1_Seed_DrawnLogs(t *testing.T) {
 			recorded, doubted := slices.Contains(ledger, fmt.Sprintf("%s=%q", b.name, b.name)), slices.Contains(ledger, b.name+"?")
 			known := slices.ContainsFunc(ledger, func(row string) bool { return strings.HasPrefix(row, b.name) })
 			alone := !slices.ContainsFunc(bills, func(o bill) bool {
-				return o.name != b.name && o.to == b.to && (o.at-b.at).Abs() < 48*time.Hour
+				return o.name != b.name && o.to == b.to && ((o.at-b.at).Abs() < 48*time.Hour || o.looksLikeBounceOf(b))
 			})
 			switch {
 			case b.sent && !known:
