@@ -199,8 +199,10 @@ func (h *history) decide(rt *rapid.T) {
 	}
 	reopens := before.refused && d.Verdict == ledger.Resend
 	givenBack := before.state == string(ledger.Reserved) && before.token == ""
-	givesUp := d.Verdict == ledger.Discard && (before.refused || givenBack)
-	if !d.Seen.Equal(before.version) || before.state != string(ledger.Uncertain) && !reopens && !givesUp {
+	givesUp := d.Verdict == ledger.Discard && givenBack
+	// A refused effect takes each verdict. A person confirms it after doing its work by hand.
+	takesVerdict := before.state == string(ledger.Uncertain) || before.refused || givesUp
+	if !d.Seen.Equal(before.version) || !takesVerdict {
 		rt.Fatalf("P11: decided on another row than %+v", before)
 	}
 	for _, p := range h.processes {

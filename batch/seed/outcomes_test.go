@@ -191,11 +191,14 @@ func TestP1_Seed_AnyColumnName(t *testing.T) {
 		{"relayed", "pending", "pending"},
 		{"SM1", "", ""},
 	}
+	// The letter q keeps a name apart from those of the other columns, but not from those of statuses. A name must not
+	// hold "ID", which [texts.logged] replaces.
+	names := rapid.StringMatching(`[A-Za-zçã]{0,6}q[a-z0-9]{0,4}([ _-](at|ok|sent|error|status|[a-z]{1,5}))?`).
+		Filter(func(name string) bool { return !strings.Contains(name, "ID") })
 	x := newTexts(t)
 	rapid.Check(t, func(t *rapid.T) {
 		var (
-			// The letter q keeps a name apart from those of the other columns, but not from those of statuses.
-			name   = rapid.StringMatching(`[A-Za-zçã]{0,6}q[a-z0-9]{0,4}([ _-](at|ok|sent|error|status|[a-z]{1,5}))?`).Draw(t, "name")
+			name   = names.Draw(t, "name")
 			f      = rapid.SampledFrom(forms).Draw(t, "form")
 			layout = rapid.SampledFrom([]string{"table", "lines", "nested", "sparse"}).Draw(t, "layout")
 			unsent = rapid.SampledFrom([]string{"a", "b", "c"}).Draw(t, "unsent")
