@@ -35,6 +35,12 @@ func (i *authorIncident) followAdvice() (hasEnded bool) {
 
 func repeatsRows(n need) bool { return n.Kind == "equal-step" && !strings.Contains(n.Next, ".groups-") }
 
+// hasLostItsResend is true for an order that was paid by hand before the resend of its refused refund could leave. The
+// steps that waited behind that refund were approved, so a person must give them up.
+func (p *purchase) hasLostItsResend() bool {
+	return p.wasResent && p.wasPaidByHand && len(p.refunds) == 0
+}
+
 // settle follows the needs that are about effects and applies. It reports whether that may change which rows are named.
 func (i *authorIncident) settle(said authorReport) (hasDecided bool) {
 	for _, n := range said.Needs {
@@ -54,11 +60,11 @@ func (i *authorIncident) settle(said authorReport) (hasDecided bool) {
 				i.command("--config", i.write(i.present), "replay", "approve", next[len(next)-1], "--yes")
 			}
 		case "owed", "no-effects":
-			if !said.needs("no-effects") {
-				i.fail("unknown need", "%v are owed", n.Keys)
-			}
 			for _, key := range n.Keys {
-				i.command("review", "discard", "--owed", key, "--note", "another name has repaired it")
+				if !said.needs("no-effects") && !i.purchaseAt(key).hasLostItsResend() {
+					i.fail("unknown need", "%s is owed", key)
+				}
+				i.command("review", "discard", "--owed", key, "--note", "it was repaired in another way")
 			}
 		case "simulation":
 			if !slices.Contains(next, "approve") {
@@ -264,6 +270,7 @@ func (i *authorIncident) discard(p *purchase, args ...string) {
 func (i *authorIncident) resend(key string, namesFile bool) {
 	p := i.purchaseAt(key)
 	p.refusedKey = ""
+	p.wasResent = true
 	i.books.block(p.id, false)
 	args := []string{"review", "resend", key, "--note", "the card works again"}
 	if p.plannedCents != 0 && !p.wasBack && !i.oneIn(4) {

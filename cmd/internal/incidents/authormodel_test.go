@@ -34,7 +34,7 @@ type purchase struct {
 	// setValue is the value of the column that a reviewer has given to a refused step.
 	setValue int
 
-	wasPaidByHand, wasErased, wasNarrowedOut bool
+	wasPaidByHand, wasResent, wasErased, wasNarrowedOut bool
 	// mayHaveBegun says that a run may have fixed the order's values, and wasInterrupted that a killed one may have.
 	mayHaveBegun, wasInterrupted        bool
 	isBeingUndone, wasUndone, wasRedone bool
