@@ -283,6 +283,16 @@ func TestP30_RepairedRows_AreKeptByTheFirstAnswer(t *testing.T) {
 	}
 }
 
+func TestP30_RepairedRows_OutlastTheRevertOfAnEarlierApply(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(2, 4)
+	m.exec(`update fees set fee = 9`)
+	m.replay("night", "1:4", "--apply")
+	m.repairWith("promise", `select id from fees where id <= 'P-2' and fee = 500`, lowerFee)
+	m.answers("replay revert night --confirm night", exitDone, "2 orders are as before night; 2 stay")
+	m.wantAllFees("450 450 9 9")
+}
+
 func TestP30_RepairedRows_OutlastTheNextEventOfAFold(t *testing.T) {
 	m := newFoldTeam(t)
 	m.lowerTwoFees(lowerFee)
