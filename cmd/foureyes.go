@@ -52,13 +52,23 @@ func newFourEyes(a *app.App) *cobra.Command {
 				out.Line(text.Text{"nothing needs two people", "nada precisa de duas pessoas"})
 			}
 			for _, r := range rules {
-				out.Fact(text.Text{r.Action, r.Action}, text.Text{
+				out.Fact(text.Text{typedAction(r.Action), r.Action}, text.Text{
 					"needs two people, set by %s %s", "precisa de duas pessoas, definido por %s %s",
 				}, r.SetBy, r.SetAt)
 			}
 			return nil
 		},
 	}
+}
+
+// typedAction returns the name that the command line has for a stored action.
+func typedAction(stored string) string {
+	for typed, action := range roles.Actions {
+		if action == stored {
+			return typed
+		}
+	}
+	return stored
 }
 
 func oneOrAll(_ *cobra.Command, args []string) error {

@@ -71,6 +71,8 @@ type listFacts struct {
 	// These are known once it is shown.
 	isShown, mayRepeat, isOutOfSequence, hasUnseenSteps bool
 	isIncomplete, departs, needsSecondPerson            bool
+	// hasColleaguesCanary says that another role has asked for a canary of this plan.
+	hasColleaguesCanary bool
 
 	// hasFaults and hasDoubts count only what nobody has accepted.
 	isStrict, hasFaults, hasDoubts bool
@@ -78,6 +80,18 @@ type listFacts struct {
 	// wantsCanary is false under --canary 0. A canary of an earlier run may be good, bad, or neither.
 	wantsCanary, exceedsCanary, hasGoodCanary, hasBadCanary bool
 	isSent                                                  bool
+}
+
+// isCanaryNext reports whether the next approval is that of a canary.
+func (f listFacts) isCanaryNext() bool {
+	return f.wantsCanary && f.exceedsCanary && !f.hasGoodCanary && !f.hasBadCanary
+}
+
+// awaitsSecondPerson goes by what is approved next. If the author of a plan did not approve a colleague's canary,
+// each of the two would wait for the other.
+func (f listFacts) awaitsSecondPerson() bool {
+	mayApproveCanary := f.isCanaryNext() && f.hasColleaguesCanary
+	return f.needsSecondPerson && !mayApproveCanary
 }
 
 // actionForList goes by the first case that holds. A person at a terminal may overrule what only stops --yes, because
@@ -108,7 +122,7 @@ func actionForList(f listFacts) action {
 		return stopAtFailedRows
 	case f.departs && f.saysYes:
 		return stopAtNewPlan
-	case f.needsSecondPerson:
+	case f.awaitsSecondPerson():
 		return stopForApprover
 	case !f.saysYes && !f.isAsked:
 		return endAtPlan

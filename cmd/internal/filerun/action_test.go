@@ -45,6 +45,19 @@ func TestP29_ActionForList(t *testing.T) {
 		"it is out of sequence": {func(f *listFacts) { f.isOutOfSequence = true }, always(stopAtSequence)},
 		"a step is unseen":      {func(f *listFacts) { f.hasUnseenSteps = true }, always(stopAtUnseenSteps)},
 		"it needs two people":   {func(f *listFacts) { f.needsSecondPerson = true }, always(stopForApprover)},
+		"a colleague has asked for its canary": {
+			func(f *listFacts) {
+				f.needsSecondPerson = true
+				f.hasColleaguesCanary = true
+			}, once(sendCanary),
+		},
+		"a colleague's canary was good": {
+			func(f *listFacts) {
+				f.needsSecondPerson = true
+				f.hasColleaguesCanary = true
+				f.hasGoodCanary = true
+			}, always(stopForApprover),
+		},
 		"an export is lacking": {
 			func(f *listFacts) {
 				f.lacksExport = true

@@ -295,6 +295,8 @@ func (p *listPass) showAndJudge(ctx context.Context) (err error) {
 	facts.isIncomplete = p.simulation.State != replay.Done
 	facts.hasUnseenSteps = len(p.unseenSteps()) > 0
 	facts.needsSecondPerson = p.session.NeedsSecondPerson(p.simulation)
+	canary := p.currentCanary()
+	facts.hasColleaguesCanary = canary != nil && canary.RequestedBy != p.session.Role.Name
 	facts.isOutOfSequence = p.list == repairplan.Rows && planner.IsOutOfSequence()
 	facts.mayRepeat, err = p.nameRepeats(ctx)
 	if err != nil {

@@ -106,6 +106,16 @@ func (p *listPass) sendCanary(ctx context.Context) error {
 	return err
 }
 
+// currentCanary returns the canary that an earlier run has simulated, or nil if that does not fit the shown plan.
+func (p *listPass) currentCanary() *replay.Replay {
+	earlier := p.past.canaries.Simulation
+	isCurrent := p.run.isCurrent(earlier, p.past.canaries, p.run.planner.ChangedAt(p.list))
+	if !isCurrent || earlier.Partitions != p.simulation.Partitions {
+		return nil
+	}
+	return earlier
+}
+
 // planCanary returns a simulation of the canary's rows. Its apply takes each through all its steps, which a limit of
 // effects could not promise.
 func (p *listPass) planCanary(ctx context.Context) (simulation replay.Replay, err error) {
@@ -117,10 +127,7 @@ func (p *listPass) planCanary(ctx context.Context) (simulation replay.Replay, er
 	if len(keys) == 0 {
 		return simulation, p.stopAtLeftCanary(ctx)
 	}
-	earlier := p.past.canaries.Simulation
-	isReusable := p.run.isCurrent(earlier, p.past.canaries, planner.ChangedAt(p.list)) &&
-		slices.Equal(earlier.Scope.Orders, keys) && earlier.Partitions == p.simulation.Partitions
-	if isReusable {
+	if earlier := p.currentCanary(); earlier != nil && slices.Equal(earlier.Scope.Orders, keys) {
 		simulation = *earlier
 	} else {
 		scope := p.simulation.Scope

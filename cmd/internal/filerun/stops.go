@@ -166,9 +166,11 @@ func (p *listPass) stopForApprover(ctx context.Context) error {
 	if p.facts.wantsCanary && p.facts.exceedsCanary && !p.facts.hasGoodCanary {
 		_, err = p.planCanary(ctx)
 	}
+	if err == nil && (p.facts.hasGoodCanary || p.facts.hasBadCanary) {
+		p.showEarlierCanary()
+	}
 	// The second person may lack the secret to go on, and would then never tell of a refusal.
 	if err == nil && p.facts.hasBadCanary {
-		p.showEarlierCanary()
 		err = p.nameUndecided(ctx, p.canary.Rows)
 	}
 	return cmp.Or(err, p.stopForOtherRole())

@@ -79,8 +79,10 @@ func (s *Session) EndedEarly(ctx context.Context, one replay.Replay) error {
 
 func (s *Session) StopUntilRunner(command string) error {
 	return s.Stop("runner", 0, command, text.Text{
-		"Role %s may not send. Have a runner work the apply, then run this command again.",
-		"O papel %s não pode enviar. Faça um executor processar a aplicação, e depois repita este comando.",
+		"Role %s may not send. Have somebody whose role may send run this same command. Or have a runner work the " +
+			"apply, and then run this command again.",
+		"O papel %s não pode enviar. Peça a alguém cujo papel possa enviar que execute este mesmo comando. Ou faça um " +
+			"executor processar a aplicação, e depois repita este comando.",
 	}, s.Role.Name)
 }
 
