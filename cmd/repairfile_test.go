@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 
@@ -240,15 +241,21 @@ func TestP25_RepairFile_JoinedTableIsEmpty(t *testing.T) {
 // TestP1_P8_RepairFile_Killed kills the canary, the rest and the groups. A person decides by what the provider counted.
 func TestP1_P8_RepairFile_Killed(t *testing.T) {
 	t.Parallel()
+	// Statements may share a transaction and its record, so the twenty effects are sure of only fourteen records.
+	const afterLateRecord = failpoint.AfterRecord + ":14"
+	const beforeGroupsCheckpoint = failpoint.BeforeCheckpoint + ":7"
+	representatives := []string{
+		failpoint.AfterCall + ":9", failpoint.RequestWritten + ":10", afterLateRecord, beforeGroupsCheckpoint,
+	}
 	for _, step := range []string{
 		failpoint.AfterPlan, failpoint.AfterPlan + ":3", failpoint.AfterPlan + ":4", failpoint.AfterPlan + ":7",
 		failpoint.BeforeReserve, failpoint.AfterReserve, failpoint.AfterReserve + ":9", failpoint.RequestWritten + ":5",
 		failpoint.AfterCall, failpoint.AfterCall + ":9", failpoint.RequestWritten + ":10", failpoint.AfterRecord + ":2",
-		failpoint.AfterRecord + ":18", failpoint.BeforeCheckpoint + ":12", failpoint.BeforeConclude + ":3",
+		afterLateRecord, failpoint.BeforeCheckpoint + ":4", beforeGroupsCheckpoint, failpoint.BeforeConclude + ":3",
 		failpoint.BeforeConclude + ":4",
 	} {
 		t.Run(step, func(t *testing.T) {
-			matrixCase(t, step == failpoint.AfterCall+":9" || step == failpoint.RequestWritten+":10")
+			matrixCase(t, slices.Contains(representatives, step))
 			s := couponShopOn(newStorySite(t, ledger.Keep, ""))
 			s.env = []string{"REPRISE_FAILPOINT=" + step}
 			s.want(-1, s.args("--yes")...)
