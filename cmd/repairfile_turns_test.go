@@ -11,6 +11,8 @@ type twoPeople struct {
 	*couponShop
 	ana, bob *couponShop
 	runner   *site
+	// flagsOf has what each of the two adds to the command.
+	flagsOf map[*couponShop][]string
 }
 
 func newTwoPeople(t *testing.T) *twoPeople {
@@ -34,10 +36,10 @@ func (p *twoPeople) needTwo() {
 // one too, because that person may find the canary unplanned. A third in a row has nothing new to ask for.
 func (p *twoPeople) takeTurns(first, second *couponShop) {
 	p.t.Helper()
-	const mostTurns = 12
+	const mostTurns = 16
 	handOvers := 0
 	for range mostTurns {
-		ended := first.run(p.args("--yes", "--json")...)
+		ended := first.run(append(p.args("--yes", "--json"), p.flagsOf[first]...)...)
 		if ended.code == exitDone {
 			p.wantRepaired()
 			return
@@ -80,6 +82,24 @@ func TestP14_RepairFile_TwoPeopleNeverWaitForEachOther(t *testing.T) {
 		p.bob.run(p.args()...)
 		p.takeTurns(p.ana, p.bob)
 	})
+	for _, sizes := range [][2]string{{"6", "1"}, {"1", "6"}, {"0", "3"}, {"3", "0"}, {"20", "3"}} {
+		t.Run("with canaries of "+sizes[0]+" and "+sizes[1], func(t *testing.T) {
+			p := newTwoPeople(t)
+			p.needTwo()
+			p.flagsOf = map[*couponShop][]string{p.ana: {"--canary", sizes[0]}, p.bob: {"--canary", sizes[1]}}
+			p.takeTurns(p.ana, p.bob)
+		})
+	}
+	t.Run("after the canary's rows have left the query for a while", func(t *testing.T) {
+		p := newTwoPeople(t)
+		p.needTwo()
+		p.ana.repairs(exitPartial, "second-person")
+		p.exec(`update orders set refund_id = 'by hand' where id <= 3`)
+		p.run(p.args("--yes")...)
+		p.wantSent("", "")
+		p.exec(`update orders set refund_id = null`)
+		p.takeTurns(p.bob, p.ana)
+	})
 	t.Run("after the resend of a refused canary", func(t *testing.T) {
 		p := newTwoPeople(t)
 		p.needTwo()
@@ -101,14 +121,41 @@ func TestP14_RepairFile_TwoPeopleNeverWaitForEachOther(t *testing.T) {
 // The author of a plan may approve the canary that a colleague has asked for, but never the plan itself.
 func TestP14_RepairFile_AuthorApprovesOnlyAColleaguesCanary(t *testing.T) {
 	p := newTwoPeople(t)
-	p.repairs(exitDone, "")
 	p.needTwo()
-	p.bob.repairs(exitPartial, "second-person", "--yes")
-	p.repairs(exitPartial, "second-person", "--yes", "--canary", "0")
+	p.repairs(exitPartial, "second-person", "--canary", "6")
+	p.bob.repairs(exitPartial, "second-person", "--yes", "--canary", "2")
 	p.wantSent("", "")
-	p.repairs(exitPartial, "second-person", "--yes")
-	p.wantSent("1:10 2:20 3:30", "")
-	wantPhrases(t, p.want(exitPartial, p.args("--yes")...).out, "== Canary", "re_1", "This needs two people")
-	p.wantSent("1:10 2:20 3:30", "")
+	shown := p.repairsAtTerminal(exitPartial, "y", p.args("--canary", "6")...)
+	wantPhrases(t, shown, "a canary of 2 of the 8", "This needs two people")
+	p.wantSent("1:10 2:20", "")
+	wantPhrases(t, p.want(exitPartial, p.args("--yes", "--canary", "0")...).out, "== Canary", "re_1", "This needs two people")
+	p.wantSent("1:10 2:20", "")
+	p.bob.repairs(exitPartial, "runner", "--yes")
+	wantPhrases(t, p.want(exitPartial, p.args()...).out, "is approved by", "and has not begun")
+	p.runner.run("run", "--once")
 	p.takeTurns(p.bob, p.ana)
+}
+
+func TestP14_RepairFile_WithdrawnPlanIsNoApproval(t *testing.T) {
+	p := newTwoPeople(t)
+	p.needTwo()
+	p.bob.repairs(exitPartial, "second-person")
+	wantPhrases(t, p.bob.want(exitDone, "replay", "list").out, "coupon.rows-1", "coupon.rows.canary-1")
+	p.bob.want(exitDone, "replay", "delete", "coupon.rows-1")
+	p.bob.want(exitDone, "replay", "delete", "coupon.rows.canary-1")
+	for range 2 {
+		p.want(exitPartial, p.args("--yes")...)
+	}
+	p.wantSent("", "")
+	p.takeTurns(p.bob, p.ana)
+}
+
+// A colleague who has looked at an earlier plan has not asked for a canary of this one.
+func TestP14_RepairFile_CanaryOfAnEarlierPlanIsNoApproval(t *testing.T) {
+	p := newTwoPeople(t)
+	p.needTwo()
+	p.bob.repairs(exitPartial, "second-person")
+	p.repairs(exitPartial, "second-person")
+	p.repairs(exitPartial, "second-person", "--yes")
+	p.wantSent("", "")
 }

@@ -54,6 +54,7 @@ const (
 	askAboutDoubts      action = "ask about what the plan has warned of"
 	stopAtDoubts        action = "stop: nobody has accepted a doubt of a strict file"
 	stopAtBadCanary     action = "stop: the canary has not gone well"
+	approveCanary       action = "ask, and send the canary that another role has asked for"
 	sendRest            action = "ask, and send what the canary has left"
 	sendCanary          action = "ask, and send a canary"
 	sendAll             action = "ask, and send all"
@@ -71,7 +72,8 @@ type listFacts struct {
 	// These are known once it is shown.
 	isShown, mayRepeat, isOutOfSequence, hasUnseenSteps bool
 	isIncomplete, departs, needsSecondPerson            bool
-	// hasColleaguesCanary says that another role has asked for a canary of this plan.
+	// hasColleaguesCanary says that another role has asked for a canary of this plan, and for no more rows than this
+	// run would send first.
 	hasColleaguesCanary bool
 
 	// hasFaults and hasDoubts count only what nobody has accepted.
@@ -82,16 +84,11 @@ type listFacts struct {
 	isSent                                                  bool
 }
 
-// isCanaryNext reports whether the next approval is that of a canary.
-func (f listFacts) isCanaryNext() bool {
-	return f.wantsCanary && f.exceedsCanary && !f.hasGoodCanary && !f.hasBadCanary
-}
-
-// awaitsSecondPerson goes by what is approved next. If the author of a plan did not approve a colleague's canary,
-// each of the two would wait for the other.
-func (f listFacts) awaitsSecondPerson() bool {
-	mayApproveCanary := f.isCanaryNext() && f.hasColleaguesCanary
-	return f.needsSecondPerson && !mayApproveCanary
+// takesColleaguesCanary reports whether the next approval is that of the canary which another role has asked for. Even
+// the author of the plan gives it, whatever --canary says, because each of the two would otherwise wait for the other.
+func (f listFacts) takesColleaguesCanary() bool {
+	isCanaryOpen := !f.hasGoodCanary && !f.hasBadCanary
+	return f.hasColleaguesCanary && isCanaryOpen && (f.needsSecondPerson || (f.wantsCanary && f.exceedsCanary))
 }
 
 // actionForList goes by the first case that holds. A person at a terminal may overrule what only stops --yes, because
@@ -122,7 +119,7 @@ func actionForList(f listFacts) action {
 		return stopAtFailedRows
 	case f.departs && f.saysYes:
 		return stopAtNewPlan
-	case f.awaitsSecondPerson():
+	case f.needsSecondPerson && !f.takesColleaguesCanary():
 		return stopForApprover
 	case !f.saysYes && !f.isAsked:
 		return endAtPlan
@@ -132,6 +129,8 @@ func actionForList(f listFacts) action {
 		return askAboutDoubts
 	case f.hasDoubts && f.isStrict:
 		return stopAtDoubts
+	case f.takesColleaguesCanary():
+		return approveCanary
 	case !f.wantsCanary:
 		return sendAll
 	case f.hasBadCanary:

@@ -49,7 +49,15 @@ func TestP29_ActionForList(t *testing.T) {
 			func(f *listFacts) {
 				f.needsSecondPerson = true
 				f.hasColleaguesCanary = true
-			}, once(sendCanary),
+				f.wantsCanary = false
+			}, once(approveCanary),
+		},
+		"its author has asked for a canary": {func(f *listFacts) { f.hasColleaguesCanary = true }, once(approveCanary)},
+		"only its author wants a canary": {
+			func(f *listFacts) {
+				f.hasColleaguesCanary = true
+				f.wantsCanary = false
+			}, once(sendAll),
 		},
 		"a colleague's canary was good": {
 			func(f *listFacts) {

@@ -66,6 +66,16 @@ func (h histories) openCanary() *replay.Replay {
 	return canary
 }
 
+// waitingCanary returns the simulation of a plan's canary while nobody has approved it. That of an earlier plan does not
+// count, because whoever asked for it has not seen this plan.
+func (h histories) waitingCanary(plan replay.Replay) *replay.Replay {
+	canary := h.canaries.Simulation
+	if canary == nil || !canary.CreatedAt.After(plan.CreatedAt) {
+		return nil
+	}
+	return canary
+}
+
 // hasSameFile reports whether a replay of a history has the file and its functions as they are now.
 func (r *fileRun) hasSameFile(of repair.History, one replay.Replay) bool {
 	plan := cmp.Or(one.Simulation, one.ID)

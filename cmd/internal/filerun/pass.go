@@ -64,6 +64,7 @@ func (p *listPass) carryOut(ctx context.Context) error {
 		stopAtDoubts:        p.stopAtFindings,
 		askAboutDoubts:      p.askAboutDoubts,
 		stopAtBadCanary:     p.stopAtBadCanary,
+		approveCanary:       p.approveCanary,
 		sendRest:            p.sendRest,
 		sendCanary:          p.sendCanary,
 		sendAll:             p.sendAll,
@@ -128,8 +129,8 @@ func (p *listPass) readPast(ctx context.Context) (err error) {
 // goesBy reports whether this run takes a plan that was shown and not approved, in place of a new one. Whoever only
 // looks gets a new plan. --yes and a second person agree to the one that was shown. keys are those to which the plan
 // has to be limited.
-func (p *listPass) goesBy(of repair.History, list repairplan.List, keys []string) bool {
-	session := p.session
+func (p *listPass) goesBy(past histories, list repairplan.List, keys []string) bool {
+	session, of := p.session, past.plans
 	shown := of.Simulation
 	if !p.run.isCurrent(shown, of, p.run.planner.ChangedAt(list)) || of.Unapproved() != shown.ID {
 		return false
@@ -137,9 +138,15 @@ func (p *listPass) goesBy(of repair.History, list repairplan.List, keys []string
 	if !haveSameKeys(shown.Scope.Orders, keys) || (p.keepsSequence() && shown.Partitions != 1) {
 		return false
 	}
-	isSecondPerson := session.Attended() && session.HasFourEyes() && shown.RequestedBy != session.Role.Name
+	isAskedByColleague := p.isOfColleague(shown) || p.isOfColleague(past.waitingCanary(*shown))
+	isSecondPerson := session.Attended() && isAskedByColleague
 	cannotPlan := p.run.handler.Asker.Check() != nil && !list.IsUndo()
 	return session.Yes || isSecondPerson || p.hasResumedCanary || cannotPlan
+}
+
+// isOfColleague reports whether two people are needed, and the other one has asked for a simulation, which may be nil.
+func (p *listPass) isOfColleague(simulation *replay.Replay) bool {
+	return simulation != nil && p.session.HasFourEyes() && !p.session.NeedsSecondPerson(*simulation)
 }
 
 func (p *listPass) keepsSequence() bool {
@@ -183,7 +190,7 @@ func (p *listPass) keepsStoredRows(ctx context.Context) (bool, error) {
 	if p.run.options.Redo {
 		return true, nil
 	}
-	if p.goesBy(p.past.plans, repairplan.Rows, nil) {
+	if p.goesBy(p.past, repairplan.Rows, nil) {
 		return p.past.openCanary() == nil || p.canary.IsGood, nil
 	}
 	// Without the secret of a read, the plan of the groups can be looked at as well.
@@ -192,7 +199,7 @@ func (p *listPass) keepsStoredRows(ctx context.Context) (bool, error) {
 	}
 	groups, err := p.run.readHistories(ctx, repairplan.Groups)
 	mayKeepCanary := groups.openCanary() == nil || p.run.handler.Asker.Check() != nil
-	return err == nil && mayKeepCanary && p.goesBy(groups.plans, repairplan.Rows, nil), err
+	return err == nil && mayKeepCanary && p.goesBy(groups, repairplan.Rows, nil), err
 }
 
 func (p *listPass) count(ctx context.Context) error {
@@ -253,7 +260,7 @@ func (p *listPass) showAndJudge(ctx context.Context) (err error) {
 	if err := p.storeFindings(ctx); err != nil {
 		return err
 	}
-	if p.goesBy(p.past.plans, p.list, p.tally.KeysWithWork) {
+	if p.goesBy(p.past, p.list, p.tally.KeysWithWork) {
 		p.simulation = *p.past.plans.Simulation
 	} else {
 		facts.departs, err = p.departs(ctx)
@@ -295,8 +302,7 @@ func (p *listPass) showAndJudge(ctx context.Context) (err error) {
 	facts.isIncomplete = p.simulation.State != replay.Done
 	facts.hasUnseenSteps = len(p.unseenSteps()) > 0
 	facts.needsSecondPerson = p.session.NeedsSecondPerson(p.simulation)
-	canary := p.currentCanary()
-	facts.hasColleaguesCanary = canary != nil && canary.RequestedBy != p.session.Role.Name
+	facts.hasColleaguesCanary = p.hasColleaguesCanary()
 	facts.isOutOfSequence = p.list == repairplan.Rows && planner.IsOutOfSequence()
 	facts.mayRepeat, err = p.nameRepeats(ctx)
 	if err != nil {

@@ -69,11 +69,9 @@ func (r *fileRun) readApplyFacts(ctx context.Context, list repairplan.List, of h
 func (r *fileRun) resume(ctx context.Context, list repairplan.List, of histories, apply replay.Replay) error {
 	session := r.session
 	session.Heading(text.Text{"Unfinished", "Inacabado"})
-	progress, err := session.Opened.Progress(ctx, apply.ID)
-	if err != nil {
+	if err := r.showProgress(ctx, apply); err != nil {
 		return err
 	}
-	session.Out.Line(sheet.AsIs, session.Out.ProgressLine(progress))
 	session.Out.Differences(text.Text{}, session.Opened.Differences(apply))
 	facts, err := r.readApplyFacts(ctx, list, of, apply)
 	if err != nil {
@@ -135,6 +133,21 @@ func (r *fileRun) resume(ctx context.Context, list repairplan.List, of histories
 		return err
 	}
 	return r.workApply(ctx, apply)
+}
+
+// showProgress says how far an apply is. One that waits for its first run has no counts yet, and is not stalled.
+func (r *fileRun) showProgress(ctx context.Context, apply replay.Replay) error {
+	out := r.session.Out
+	if apply.State == replay.Queued && apply.StartedAt == nil {
+		out.Line(text.Text{"%s is approved by %s, and has not begun.", "%s foi aprovado por %s, e não começou."},
+			apply.ID, apply.ApprovedBy)
+		return nil
+	}
+	progress, err := r.session.Opened.Progress(ctx, apply.ID)
+	if err == nil {
+		out.Line(sheet.AsIs, out.ProgressLine(progress))
+	}
+	return err
 }
 
 // settleUnconfirmedRows asks the providers about the rows that an interrupted apply would send without asking. Support

@@ -85,10 +85,13 @@ func (p *listPass) showEarlierCanary() {
 	}
 }
 
+func (p *listPass) askForCanary(ctx context.Context, rows int64) error {
+	return p.askToBegin(ctx, text.Text{"Begin with a canary of %s of the %s?", "Começar com um canário de %s de %s?"},
+		rows, p.counted(p.tally.Work))
+}
+
 func (p *listPass) sendCanary(ctx context.Context) error {
-	err := p.askToBegin(ctx, text.Text{"Begin with a canary of %s of the %s?", "Começar com um canário de %s de %s?"},
-		p.session.Canary, p.counted(p.tally.Work))
-	if err != nil {
+	if err := p.askForCanary(ctx, p.session.Canary); err != nil {
 		return err
 	}
 	simulation, err := p.planCanary(ctx)
@@ -98,7 +101,27 @@ func (p *listPass) sendCanary(ctx context.Context) error {
 	if p.session.NeedsSecondPerson(simulation) {
 		return p.stopForOtherRole()
 	}
-	err = p.watchRows(ctx, simulation.Scope.Orders, func() error {
+	return p.watchCanary(ctx, simulation)
+}
+
+// hasColleaguesCanary lets the smaller canary win if the two roles have given different sizes.
+func (p *listPass) hasColleaguesCanary() bool {
+	canary := p.currentCanary()
+	return p.isOfColleague(canary) && (!p.facts.wantsCanary || int64(len(canary.Scope.Orders)) <= p.session.Canary)
+}
+
+// approveCanary sends the canary that another role has asked for.
+func (p *listPass) approveCanary(ctx context.Context) error {
+	canary := *p.currentCanary()
+	if err := p.askForCanary(ctx, int64(len(canary.Scope.Orders))); err != nil {
+		return err
+	}
+	return p.watchCanary(ctx, canary)
+}
+
+// watchCanary approves the simulation of a canary, and notes how it has gone.
+func (p *listPass) watchCanary(ctx context.Context, simulation replay.Replay) error {
+	err := p.watchRows(ctx, simulation.Scope.Orders, func() error {
 		return p.approve(ctx, simulation, replay.Exclusion{Kinds: p.past.leftOut().Kinds})
 	})
 	p.facts.hasGoodCanary = p.canary.IsGood
@@ -108,7 +131,7 @@ func (p *listPass) sendCanary(ctx context.Context) error {
 
 // currentCanary returns the canary that an earlier run has simulated, or nil if that does not fit the shown plan.
 func (p *listPass) currentCanary() *replay.Replay {
-	earlier := p.past.canaries.Simulation
+	earlier := p.past.waitingCanary(p.simulation)
 	isCurrent := p.run.isCurrent(earlier, p.past.canaries, p.run.planner.ChangedAt(p.list))
 	if !isCurrent || earlier.Partitions != p.simulation.Partitions {
 		return nil

@@ -178,8 +178,10 @@ func (p *listPass) stopForApprover(ctx context.Context) error {
 
 func (p *listPass) stopForOtherRole() error {
 	return p.session.Stop("second-person", 0, "", text.Text{
-		"This needs two people. Another role than %s runs the same command, and agrees to this plan.",
-		"Isto exige duas pessoas. Outro papel que não %s executa o mesmo comando, e aceita este plano.",
+		"This needs two people. Another role than %s runs the same command, and agrees to this plan. That yes is " +
+			"enough to send it.",
+		"Isto exige duas pessoas. Outro papel que não %s executa o mesmo comando, e aceita este plano. Esse sim " +
+			"basta para enviá-lo.",
 	}, p.session.Role.Name)
 }
 
