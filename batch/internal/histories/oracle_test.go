@@ -199,6 +199,8 @@ func (w *world) judgeOvertaken(r *request) {
 		switch {
 		case r.reviewed || later.key != r.key || later.event.version <= r.event.version || later.at < since:
 		case later.by == outsider || !w.sameSince(later):
+		case slices.Contains([]string{r.kind, r.sort}, w.runs[later.by].withoutKind):
+			// A person has approved the later one without this kind, so it does not wait for whoever sends that.
 		case supersedable && (later.version > r.event.version || later.at < w.reverted):
 		case later.by != r.by && later.at < w.runs[r.by].resumed && w.mayBeHeld(r):
 		case r.sort != r.kind && w.lastOf(r.thread) != nil && w.lastOf(r.thread).at > later.at:
