@@ -178,10 +178,10 @@ func (p *listPass) stopForApprover(ctx context.Context) error {
 
 func (p *listPass) stopForOtherRole() error {
 	return p.session.Stop("second-person", 0, "", text.Text{
-		"This needs two people. Another role than %s runs the same command, and agrees to this plan. That yes is " +
-			"enough to send it.",
-		"Isto exige duas pessoas. Outro papel que não %s executa o mesmo comando, e aceita este plano. Esse sim " +
-			"basta para enviá-lo.",
+		"This needs two people. Another role than %s runs the same command, and agrees to this plan. This run counts " +
+			"as your own agreement. To withdraw that, remove your plan and its canary with reprise replay delete ID.",
+		"Isto exige duas pessoas. Outro papel que não %s executa o mesmo comando, e aceita este plano. Esta execução " +
+			"conta como o seu próprio aceite. Para retirá-lo, remova o seu plano e o canário dele com reprise replay delete ID.",
 	}, p.session.Role.Name)
 }
 
