@@ -165,6 +165,10 @@ func TestP16_Check_CarriedGapIsNotAccepted(t *testing.T) {
 			consume(m)
 			m.deploy(doubledFee + silentFold)
 			m.pass(status.Change, status.Check)
+			// The new values may be those of the deploy, so the row counts as before until that is decided.
+			if left := m.verdict(day).Left; left.Absent != 1 || left.Wrong != 0 {
+				t.Errorf("want one row that is behind, and none that is wrong: %+v", left)
+			}
 			m.answers("change accept --note doubled", exitRefused, day)
 			m.want(exitDone, "replay", "acknowledge", day, "--note", "the consumer has caught up")
 			m.want(exitDone, "change", "accept", "--note", "doubled")
