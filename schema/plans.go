@@ -3,6 +3,7 @@ package schema
 import (
 	"context"
 	"errors"
+	"strings"
 	"sync/atomic"
 
 	"github.com/jackc/pgerrcode"
@@ -49,6 +50,11 @@ func (s *stalePlans) note(err error) {
 // retry succeeds.
 func StalePlan(err error) bool {
 	var refused *pgconn.PgError
-	return errors.As(err, &refused) && refused.Code == pgerrcode.FeatureNotSupported &&
-		refused.Routine == "RevalidateCachedQuery"
+	if !errors.As(err, &refused) {
+		return false
+	}
+	isOfStatement := refused.Code == pgerrcode.FeatureNotSupported && refused.Routine == "RevalidateCachedQuery"
+	// A function in PL/pgSQL, such as a trigger, keeps its plans until its connection is replaced.
+	isOfFunction := refused.Code == pgerrcode.DatatypeMismatch && strings.HasPrefix(refused.Routine, "plpgsql_param_eval")
+	return isOfStatement || isOfFunction
 }

@@ -73,3 +73,35 @@ func testAChangedTypeIsFoundOutOnce(t *testing.T, read func(*pgxpool.Conn) error
 		t.Errorf("%d statements were refused", refused)
 	}
 }
+
+// A function in PL/pgSQL keeps its plans for the whole session, so only another connection gets past this error.
+func TestPlans_ChangedTypeInsideAFunction(t *testing.T) {
+	t.Parallel()
+	pool := pgtest.New(t)
+	connection, err := pool.Acquire(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer connection.Release()
+	const insertSQL = `insert into notes values ('a')`
+	_, err = connection.Exec(t.Context(), `
+		create table notes (body text);
+		create function check_note() returns trigger language plpgsql as $$
+		begin perform length(new.body); return new; end $$;
+		create trigger check_note before insert on notes for each row execute function check_note();
+		`+insertSQL+`;
+		alter table notes alter column body type varchar;
+		commit;
+		`+insertSQL)
+	if !schema.StalePlan(err) {
+		t.Fatalf("want an obsolete plan: %#v", err)
+	}
+	connection.Release()
+	if kept := pool.Stat().IdleConns(); kept > 0 {
+		t.Errorf("the pool has kept %d connections", kept)
+	}
+	_, err = pool.Exec(t.Context(), `select from notes where 1`)
+	if err == nil || schema.StalePlan(err) {
+		t.Errorf("another mismatch of types counts as an obsolete plan: %v", err)
+	}
+}
