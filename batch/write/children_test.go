@@ -10,6 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/write"
+	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -103,6 +104,9 @@ func TestP7_Children_BesideAConsumer(t *testing.T) {
 	t.Parallel()
 	for _, steps := range []bool{false, true} {
 		s := withLines(t, "sku")
+		if schema.BehindPooler(s.pool) {
+			t.Skip("behind a pooler Reprise refuses every table with policies, and this test needs one for its delay")
+		}
 		s.wantFailed(s.live(s.event("A", 1, lines("a1"))))
 		if steps {
 			s.wantFailed(s.live(s.event("Z", 1, remove)))
