@@ -92,7 +92,23 @@ func prepare(t *testing.T) map[string]string {
 		role.Name = "%s"
 		_, urls[person] = pgtest.Role(t, owner, strings.ReplaceAll(roles.SQL(place, "", []roles.Role{role}), `"%s"`, `%s`))
 	}
+	if schema.BehindPooler(owner) {
+		keepReadCommitted(t, owner, urls)
+	}
 	return urls
+}
+
+// keepReadCommitted follows the manual for a pooler: the roles keep the level of isolation that Reprise's own SQL
+// needs, whatever a history gives the database.
+func keepReadCommitted(t *testing.T, owner *pgxpool.Pool, urls map[string]string) {
+	for _, url := range urls {
+		login := must(pgx.ParseConfig(url))
+		sql := "alter role " + login.User + " in database " + login.Database +
+			" set default_transaction_isolation = 'read committed'"
+		if _, err := owner.Exec(t.Context(), sql); err != nil {
+			t.Fatal(err)
+		}
+	}
 }
 
 // site is a database that one worker uses for one history after the other.
