@@ -130,7 +130,8 @@ func (p *listPass) readPast(ctx context.Context) (err error) {
 // looks gets a new plan. --yes and a second person agree to the one that was shown. keys are those to which the plan
 // has to be limited.
 func (p *listPass) goesBy(past histories, list repairplan.List, keys []string) bool {
-	session, of := p.session, past.plans
+	session := p.session
+	of := past.plans
 	shown := of.Simulation
 	if !p.run.isCurrent(shown, of, p.run.planner.ChangedAt(list)) || of.Unapproved() != shown.ID {
 		return false
