@@ -128,7 +128,8 @@ func TestP14_RepairFile_AuthorApprovesOnlyAColleaguesCanary(t *testing.T) {
 	shown := p.repairsAtTerminal(exitPartial, "y", p.args("--canary", "6")...)
 	wantPhrases(t, shown, "a canary of 2 of the 8", "This needs two people")
 	p.wantSent("1:10 2:20", "")
-	wantPhrases(t, p.want(exitPartial, p.args("--yes", "--canary", "0")...).out, "== Canary", "re_1", "This needs two people")
+	shown = p.want(exitPartial, p.args("--yes", "--canary", "0")...).out
+	wantPhrases(t, shown, "== Canary", "re_1", "This needs two people")
 	p.wantSent("1:10 2:20", "")
 	p.bob.repairs(exitPartial, "runner", "--yes")
 	wantPhrases(t, p.want(exitPartial, p.args()...).out, "is approved by", "and has not begun")

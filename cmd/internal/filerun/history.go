@@ -66,8 +66,8 @@ func (h histories) openCanary() *replay.Replay {
 	return canary
 }
 
-// waitingCanary returns the simulation of a plan's canary while nobody has approved it. That of an earlier plan does not
-// count, because whoever asked for it has not seen this plan.
+// waitingCanary returns the simulation of a plan's canary while nobody has approved it. The canary of an earlier plan
+// does not count, because whoever asked for it has not seen this plan.
 func (h histories) waitingCanary(plan replay.Replay) *replay.Replay {
 	canary := h.canaries.Simulation
 	if canary == nil || !canary.CreatedAt.After(plan.CreatedAt) {

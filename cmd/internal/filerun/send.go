@@ -104,7 +104,8 @@ func (p *listPass) sendCanary(ctx context.Context) error {
 	return p.watchCanary(ctx, simulation)
 }
 
-// hasColleaguesCanary lets the smaller canary win if the two roles have given different sizes.
+// hasColleaguesCanary reports whether the other role has asked for a canary that this run may approve. One that is
+// larger than this run's --canary does not count, so the smaller of two sizes wins.
 func (p *listPass) hasColleaguesCanary() bool {
 	canary := p.currentCanary()
 	return p.isOfColleague(canary) && (!p.facts.wantsCanary || int64(len(canary.Scope.Orders)) <= p.session.Canary)

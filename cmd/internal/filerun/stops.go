@@ -181,7 +181,8 @@ func (p *listPass) stopForOtherRole() error {
 		"This needs two people. Another role than %s runs the same command, and agrees to this plan. This run counts " +
 			"as your own agreement. To withdraw that, remove your plan and its canary with reprise replay delete ID.",
 		"Isto exige duas pessoas. Outro papel que não %s executa o mesmo comando, e aceita este plano. Esta execução " +
-			"conta como o seu próprio aceite. Para retirá-lo, remova o seu plano e o canário dele com reprise replay delete ID.",
+			"conta como o seu próprio aceite. Para retirá-lo, remova o seu plano e o canário dele com " +
+			"reprise replay delete ID.",
 	}, p.session.Role.Name)
 }
 
