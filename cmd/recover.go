@@ -212,8 +212,10 @@ func recoverFrom(a *app.App, cmd *cobra.Command, said statement) error {
 	out.Uncovered(r, covered)
 	if !said.nothingLost {
 		out.Line(text.Text{
-			"The restore has undone every erasure, stop, cancellation and decision of the lost time: repeat them.",
-			"A restauração desfez todo apagamento, parada, cancelamento e decisão do tempo perdido: repita-os.",
+			"The restore has undone every erasure, stop, cancellation and decision of the lost time: repeat them. " +
+				"But repeat no resend before you have asked the provider again, because it may have been carried out.",
+			"A restauração desfez todo apagamento, parada, cancelamento e decisão do tempo perdido: repita-os. " +
+				"Mas não repita um reenvio antes de consultar o provedor de novo, porque ele pode ter sido feito.",
 		})
 	}
 	switch {

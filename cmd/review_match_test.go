@@ -100,10 +100,15 @@ func newOutageShop(t *testing.T, orders, lost, dropped, refused int) *outageShop
 	}
 	server := httptest.NewServer(s)
 	t.Cleanup(server.Close)
-	s.exec(`create table orders (id int primary key, email text, charge text, cents int, refund_id text)`)
-	s.exec(`insert into orders select g, 'k' || (g + 1) / 2 || '@example.com', 'ch_x' || g, 100 + g from generate_series(1, $1) g`, orders)
+	s.createOrders(orders)
 	s.must(os.WriteFile(s.path, []byte(strings.ReplaceAll(outageFile, "URL", server.URL)), 0o600))
 	return s
+}
+
+func (s *outageShop) createOrders(orders int) {
+	s.t.Helper()
+	s.exec(`create table orders (id int primary key, email text, charge text, cents int, refund_id text)`)
+	s.exec(`insert into orders select g, 'k' || (g + 1) / 2 || '@example.com', 'ch_x' || g, 100 + g from generate_series(1, $1) g`, orders)
 }
 
 func (s *outageShop) repairArguments() []string {

@@ -119,8 +119,8 @@ func reserves(t *testing.T, pool *pgxpool.Pool, key, event, kind string) bool {
 	return tag.RowsAffected() == 1
 }
 
-// TestP1_Doubt_Reservations: released and abandoned effects may have been sent in the lost time; a call that may be in
-// flight keeps its owner. If nothing was lost, nothing changes.
+// TestP1_Doubt_Reservations: released, abandoned and uncertain effects may have been sent in the lost time; a call that
+// may be in flight keeps its owner. If nothing was lost, nothing changes.
 func TestP1_Doubt_Reservations(t *testing.T) {
 	t.Parallel()
 	for _, lost := range []bool{false, true} {
@@ -141,7 +141,7 @@ func TestP1_Doubt_Reservations(t *testing.T) {
 		exec(t, pool, `select efeito_recupera(case when $1 then now() end, 'restored', 'test')`, lost)
 		want := ""
 		if lost {
-			want = "abandoned; abandoned, plain; given back"
+			want = "abandoned; abandoned, plain; given back; in doubt before"
 		}
 		if got := query[string](t, pool, `select coalesce(string_agg(chave, '; ' order by chave collate "C"), '')
 			from efeito_aplicado where estado = 'incerto' and motivo = 'restaurado'`); got != want {

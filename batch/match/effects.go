@@ -67,6 +67,7 @@ type effect struct {
 	version        time.Time
 	quarantineLeft time.Duration
 	content        []byte
+	hasFailedLater bool
 }
 
 func (e *effect) isInTime(at time.Time) bool {
@@ -88,7 +89,7 @@ const effectsSQL = `
 			when estado = 'reservado' and not livre then clock_timestamp()
 			else greatest(quarentena_ate, coalesce(tentativa_em, known.first_attempt) + interval '5 minutes') end as until,
 		clock_timestamp() as now, conteudo::text as content, contexto::text as context, resultado::text as answer,
-		coalesce(step ->> 'Receipt', '') as receipt_sign
+		coalesce(step ->> 'Receipt', '') as receipt_sign, efeito_falhou_depois(chave, motivo) is true as has_failed_later
 	from chosen left join lateral (select passos -> tipo_efeito from reparo
 			where nome = split_part(tipo_efeito, '.', 1)) recorded(step) on true,
 		lateral (select coalesce(primeira_tentativa_em, tentativa_em, case when execucao_id <> 'recuperacao'
@@ -122,6 +123,7 @@ type effectRow struct {
 	FirstAttempt, LastAttempt, Until *time.Time
 	Content, Context, Answer         []byte
 	ReceiptSign                      provider.Sign
+	HasFailedLater                   bool
 }
 
 // readEffects returns all uncertain and resent effects, and the others that were attempted around those of the list's
@@ -202,6 +204,7 @@ func (r effectRow) effect(contract provider.Config) *effect {
 	if e.standing == isUncertain {
 		e.version = r.Version
 		e.content = r.Content
+		e.hasFailedLater = r.HasFailedLater
 		e.quarantineLeft = max(0, r.Until.Sub(r.Now))
 	} else if e.wasSent() {
 		e.receipt = receiptIn(contract, r.Answer)

@@ -31,7 +31,7 @@ func (v *verdict) doubt(cause Cause, about *line) {
 // isDoubtOfAnswer is false for an effect that an export has shown to have failed since. Its line of success proves
 // nothing.
 func isDoubtOfAnswer(e *effect) bool {
-	return !e.firstAttempt.IsZero() && !slices.Contains([]string{"falhou-depois", "pode-ter-falhado", "falhou-corrigido"}, e.reason)
+	return !e.firstAttempt.IsZero() && !e.hasFailedLater
 }
 
 // judgeAll finds the arrived effects first, because their lines then need no other explanation.

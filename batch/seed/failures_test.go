@@ -68,6 +68,19 @@ func TestP27_Seed_LateFailures(t *testing.T) {
 	}
 }
 
+// TestP27_Seed_FailureOutlastsARestore: an older export shows as sent what has failed since, and must not settle it.
+func TestP27_Seed_FailureOutlastsARestore(t *testing.T) {
+	t.Parallel()
+	const sent = "key,sent_at,status\n#a:sms,@50h,sent\n"
+	x := newTexts(t)
+	o := x.begin(exportCase{events: oneEvent})
+	o.SkipRejected = true
+	x.attempt("a", 50*time.Hour)
+	x.wantInReview(t, o, sent+"#a:sms,@51h,bounced", "a!")
+	must(x.pool.Exec(t.Context(), `select efeito_interrompe(); select efeito_recupera(now(), 'restored', 'test')`))
+	x.wantInReview(t, o, sent, "a?")
+}
+
 // TestP27_Seed_Reopens calls the database's function as any client could.
 func TestP27_Seed_Reopens(t *testing.T) {
 	t.Parallel()

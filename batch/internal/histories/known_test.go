@@ -55,6 +55,17 @@ func TestP20_Histories_Rare(t *testing.T) {
 			{action: "sweep", weather: weatherFor("A1:pay", 1, refused)},
 			{action: "change", b: 2},
 		}},
+		// The ledger must not build a correction on the content that has bounced.
+		"a lost resend of a message that has bounced": {config{corrections: true}, []step{
+			{action: "events"},
+			{action: "replay"},
+			{action: "bounce"},
+			{action: "change"},
+			{action: "backup"},
+			{action: "decide"},
+			{action: "sweep"},
+			{action: "restore", b: 1},
+		}},
 		// Nobody has accepted what the new code tells, so the fix reaches the part that left and the one that waits.
 		"a fix of effects begun after an acceptance": {config{live: true, parts: true, corrections: true}, []step{
 			{action: "events"},

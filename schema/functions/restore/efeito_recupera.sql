@@ -28,6 +28,15 @@ begin
         set estado = 'incerto', desfecho = null, motivo = 'restaurado', dono = null, conteudo = null, conteudo_hash = null,
             contexto = null, resultado = null, reaberto = true, quarentena_ate = clock_timestamp(), atualizado_em = clock_timestamp()
         where desfecho = 'recusado' and conteudo is distinct from ESQUEMA.expurgo_marca();
+        -- So may what waited for review, by a resend that is lost. Its former reason would invite that resend again. If
+        -- nothing of it stood at the provider, the resend was free to have another content.
+        update ESQUEMA.efeito_aplicado
+        set motivo = 'restaurado', atualizado_em = clock_timestamp(), pode_ter_saido = true, tentativas = greatest(tentativas, 1),
+            conteudo = case when pode_ter_saido or conteudo = ESQUEMA.expurgo_marca() then conteudo end,
+            conteudo_hash = case when pode_ter_saido then conteudo_hash end,
+            contexto = case when pode_ter_saido then contexto end,
+            resultado = case when pode_ter_saido then resultado end
+        where estado = 'incerto' and motivo is distinct from 'restaurado';
         -- So may what waited in a queue, however old its event is.
         insert into ESQUEMA.efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo, quarentena_ate)
         select w.chave, substring(w.chave from '^(.*):'), w.tipo_efeito, 'incerto', 'recuperacao', 'restaurado', clock_timestamp()

@@ -6,7 +6,7 @@ create or replace function ESQUEMA.efeito_consulta(p_chaves text[], p_tipos text
         update ESQUEMA.efeito_aplicado e set consultar_em = clock_timestamp()
         where e.chave = any(p_chaves) and e.estado = 'incerto'
             -- The provider knows the key of a message that has failed later, so its answer would settle nothing.
-            and (motivo in ('falhou-depois', 'pode-ter-falhado', 'falhou-corrigido')) is not true
+            and ESQUEMA.efeito_falhou_depois(e.chave, e.motivo) is not true
           and (e.ao_falhar = 'consultar' or e.ao_falhar is null and e.tipo_efeito = any(p_tipos))
         returning e.chave, e.execucao_id
     ), registro as (

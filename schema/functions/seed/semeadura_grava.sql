@@ -17,7 +17,7 @@ begin
     with lote as materialized (
         select n.*, e.estado,
             -- An older export still shows a message as sent that a newer one has shown as failed.
-            (e.motivo in ('falhou-depois', 'pode-ter-falhado', 'falhou-corrigido')) is not true and
+            ESQUEMA.efeito_falhou_depois(e.chave, e.motivo) is not true and
             coalesce(e.estado = 'incerto' and coalesce(e.quarentena_ate, e.atualizado_em + interval '5 minutes') <= clock_timestamp() or e.estado = 'reservado' and e.livre and not e.reenvio, false) as aberto,
             e.estado = 'concluido' and coalesce(e.desfecho, 'aplicado') in ('aplicado', 'confirmado')
                 and coalesce(nullif(e.conteudo, ESQUEMA.expurgo_marca()) = n.conteudo::jsonb, e.conteudo_hash = sha256(convert_to(n.conteudo, 'UTF8')), true) as igual,
