@@ -148,7 +148,7 @@ var judging = []mutant{
 	{"judge: a rewrite ends what is right", judgeRewrites, "new.estado in ('concluido', 'parcial')", "false"},
 	{"judge: accept takes the last deploy alone", changeKeeps, " && !member.NeedsNaming()", ""},
 	{"judge: accept keeps no fault of a verdict", judgeEarlier, "lifted, checked,", "lifted, checked[:0],"},
-	{"judge: accept keeps no fault of a fix", judgeEarlier, "met, fixed)", "met)"},
+	{"judge: accept keeps no fault of a fix", judgeEarlier, "met, fixed)", "met, fixed[:0])"},
 	{"judge: a waiver excuses no whole day", judgeEarlier, "placed.Tally.Count() <= placed.Waived", "0 < placed.Waived"},
 	{"judge: a waiver excuses no other member", judgeWaivers, "others += count", "_ = count"},
 	{"judge: a waiver excuses no other row", judgeWaivers, "if !w.listsAllRows() {", "if true {"},
