@@ -56,9 +56,9 @@ func TestP20_StopOfAKindThatOnlyRunnersKnow(t *testing.T) {
 }
 
 // restored plays a restore of a backup that is a minute old, and returns the command that recovers from it.
-func (m *team) restored() string {
-	m.t.Helper()
-	m.want(exitPartial, "recover", "--snapshot")
+func (s *site) restored() string {
+	s.t.Helper()
+	s.want(exitPartial, "recover", "--snapshot")
 	return "recover --note restored --backup " + time.Now().UTC().Add(-time.Minute).Format(time.RFC3339)
 }
 

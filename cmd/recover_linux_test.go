@@ -224,7 +224,7 @@ func TestP1_Recover_WaitingEffects(t *testing.T) {
 	s.want(exitDone, "run", "--once")
 	promote()
 
-	if r := s.want(exitPartial, "recover", "--backup", lagsSince, "--note", "fail-over"); !strings.Contains(r.out, "3 effects") {
+	if r := s.want(exitPartial, "recover", "--backup", lagsSince, "--note", "fail-over"); !strings.Contains(r.out, "4 effects") {
 		t.Error(r.out)
 	}
 	confirm(1)

@@ -35,4 +35,7 @@ func TestP1_Recover_LostResendOfAnUncertainEffect(t *testing.T) {
 	shop.lock.Unlock()
 	inDoubt := shop.want(exitDone, "review", "list", "--reason", "database restored").out
 	wantPhrases(t, inDoubt, "coupon/2:coupon.refund", "coupon/3:coupon.refund")
+
+	// The list has confirmed the first refund. The two others and the three notes count after a second restore too.
+	shop.answers(shop.restored(), exitPartial, "in doubt now: 5 effects")
 }

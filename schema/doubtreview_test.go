@@ -37,3 +37,22 @@ func TestP1_Doubt_WhatWaitedForReview(t *testing.T) {
 		}
 	}
 }
+
+// TestP1_Doubt_RequestForAResend: the backup has the first of two people's decisions, about an effect that an earlier
+// restore has put in doubt. The second person may have decided in the lost time.
+func TestP1_Doubt_RequestForAResend(t *testing.T) {
+	t.Parallel()
+	pool := pgtest.New(t)
+	exec(t, pool, `insert into quatro_olhos (acao) values ('reenviar')`)
+	exec(t, pool, `insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo, quarentena_ate)
+		values ('ev:x', 'ev', 'x', 'incerto', 'x', 'restaurado', 'epoch')`)
+	const decideSQL = `select situacao from efeito_aplicado, efeito_decide(chave, 'reenviar', 'n', atualizado_em, false, '', '0')`
+	if got := query[string](t, pool, decideSQL); got != "pedido" {
+		t.Fatalf("the first decision gives %q", got)
+	}
+	exec(t, pool, `select efeito_interrompe()`)
+	exec(t, pool, `select efeito_recupera(now(), 'restored', 'test')`)
+	if got := query[string](t, pool, decideSQL); got != "pedido" {
+		t.Errorf("the request from before the restore still stands: the same decision gives %q", got)
+	}
+}

@@ -33,7 +33,8 @@ func (s *shop) wantInDoubt(r store.Recovery, want string) {
 	}
 }
 
-// TestP1_Recover_WhatWasOwed: however old their events are, effects that waited or were given back may have left since.
+// TestP1_Recover_WhatWasOwed: however old their events are, effects that waited, were given back or were uncertain may
+// have left since.
 func TestP1_Recover_WhatWasOwed(t *testing.T) {
 	for _, flag := range []string{"since", "backup"} {
 		t.Run(flag, func(t *testing.T) {
@@ -58,7 +59,7 @@ func TestP1_Recover_WhatWasOwed(t *testing.T) {
 			if flag == "backup" {
 				r = store.Recovery{Backup: &at}
 			}
-			s.wantInDoubt(r, "A2:pay~x B2:pay D1:pay E1:pay F1:pay")
+			s.wantInDoubt(r, "A1:pay A2:pay~x B2:pay D1:pay E1:pay F1:pay")
 		})
 	}
 }

@@ -129,6 +129,12 @@ const (
 				and failure.saida between date_trunc('second', suspect.sent_at) and success.saida end
 		on conflict do nothing`
 
+	// doubtRestoredSQL takes no failure for sure if a restore has come since the effect's last record. The failure may
+	// have been reported and made up for in the time that the restore has lost.
+	doubtRestoredSQL = `
+		update semeadura_reaberta set is_sure = false
+		where is_sure and version < (select max(criado_em) from efeito_revisao where decisao = 'recuperar')`
+
 	reopenedPageSQL = `
 		select json_agg(page order by chave)::text, max(chave)
 		from (select chave, version as vista, is_sure as certa, saida,
@@ -162,8 +168,12 @@ func (m *matcher) findFailures(ctx context.Context) (hasSuspects bool, err error
 		`drop table semeadura_suspeito, semeadura_indicio, semeadura_recibado`)
 }
 
-// countFailures tells the report how many done effects go back to review.
-func (s *stage) countFailures(ctx context.Context, report *Report) error {
+// judgeFailures settles which of the staged failures are sure, and tells the report how many done effects go back to
+// review.
+func (s *stage) judgeFailures(ctx context.Context, report *Report) error {
+	if _, err := s.tx.Exec(ctx, doubtRestoredSQL); err != nil {
+		return err
+	}
 	const countSQL = `select count(*) filter (where is_sure), count(*) filter (where not is_sure) from semeadura_reaberta`
 	return s.tx.QueryRow(ctx, countSQL).Scan(&report.FailedLater, &report.MayHaveFailed)
 }

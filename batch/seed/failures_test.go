@@ -81,6 +81,21 @@ func TestP27_Seed_FailureOutlastsARestore(t *testing.T) {
 	x.wantInReview(t, o, sent, "a?")
 }
 
+// TestP27_Seed_FailureFromBeforeARestore: the lost time may have seen the same export, and a resend.
+func TestP27_Seed_FailureFromBeforeARestore(t *testing.T) {
+	t.Parallel()
+	x := newTexts(t)
+	o := x.begin(exportCase{events: "a 0s a;b 0s b;c 0s c"})
+	o.SkipRejected = true
+	const recoverSQL = `select efeito_interrompe(); select efeito_recupera(%s, 'restored', 'test')`
+	x.attempt("a", 50*time.Hour)
+	must(x.pool.Exec(t.Context(), fmt.Sprintf(recoverSQL, "now()")))
+	x.attempt("b", 50*time.Hour)
+	must(x.pool.Exec(t.Context(), fmt.Sprintf(recoverSQL, "null"))) // This time nothing was lost.
+	x.attempt("c", 50*time.Hour)
+	x.wantInReview(t, o, "key,sent_at,status\n#a:sms,@51h,bounced\n#b:sms,@51h,bounced\n#c:sms,@51h,bounced", "a~ b! c!")
+}
+
 // TestP27_Seed_Reopens calls the database's function as any client could.
 func TestP27_Seed_Reopens(t *testing.T) {
 	t.Parallel()

@@ -307,7 +307,7 @@ func (o *Options) compare(ctx context.Context, pool *pgxpool.Pool, s *stage, rep
 	if err := o.matchLogs(ctx, pool, s, report); err != nil {
 		return err
 	}
-	if err := s.countFailures(ctx, report); err != nil {
+	if err := s.judgeFailures(ctx, report); err != nil {
 		return err
 	}
 	return o.refuseRejects(report)

@@ -45,8 +45,8 @@ func (r Recovery) Scopes() []replay.Scope {
 }
 
 // Recover allows effects to be sent again. First it puts the effects into review that may have left without a record:
-// those that the statement names, those that waited or were refused, and those of open applies. watch receives their
-// number so far. An interrupted call may be repeated.
+// those that the statement names, those that waited, were refused or were uncertain, and those of open applies. watch
+// receives their number so far. An interrupted call may be repeated.
 //
 // It fails with [replay.ErrState] if nothing is in doubt, or if Since alone is given
 // and a running apply covers earlier events.

@@ -38,7 +38,11 @@ begin
             conteudo_hash = case when pode_ter_saido then conteudo_hash end,
             contexto = case when pode_ter_saido then contexto end,
             resultado = case when pode_ter_saido then resultado end
-        where estado = 'incerto' and motivo is distinct from 'restaurado';
+        where estado = 'incerto' and (motivo is distinct from 'restaurado'
+            -- A first person's request for a decision must not outlast the restore. Other rows with this reason stay
+            -- untouched, because there may be millions.
+            or exists (select from ESQUEMA.efeito_revisao r
+                where r.chave = efeito_aplicado.chave and r.versao_vista = efeito_aplicado.atualizado_em));
         -- So may what waited in a queue, however old its event is.
         insert into ESQUEMA.efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo, quarentena_ate)
         select w.chave, substring(w.chave from '^(.*):'), w.tipo_efeito, 'incerto', 'recuperacao', 'restaurado', clock_timestamp()

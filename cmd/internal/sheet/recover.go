@@ -59,8 +59,10 @@ func (s Sheet) Coverage(r store.Recovery, c store.Coverage, scheduled []store.Lo
 			"%s: sem checkpoint, por isso também os eventos de %s antes do backup",
 		}, handler, store.BlindLag)
 	}
-	s.Fact(text.Text{"queues", "filas"},
-		text.Text{"the effects that waited or were given back", "os efeitos que esperavam ou foram devolvidos"})
+	s.Fact(text.Text{"queues", "filas"}, text.Text{
+		"the effects that waited, were given back or were in review",
+		"os efeitos que esperavam, foram devolvidos ou estavam em revisão",
+	})
 	s.Fact(text.Text{"applies", "abertas"}, AsIs,
 		cmp.Or(strings.Join(c.Applies, ", "), s.S(text.Text{"none was open", "nenhuma aplicação estava aberta"})))
 	for _, lost := range scheduled {

@@ -58,8 +58,8 @@ func (s Sheet) PrintSeed(r seed.Report) {
 		"são conhecidos de outra forma (recusados, descartados ou enviados com outro conteúdo) e ficam como estão",
 	})
 	count(r.Left, text.Text{
-		"may be on their way just now, or are to be sent again by a decision, and stay as they are",
-		"podem estar a caminho agora, ou serão reenviados por decisão, e ficam como estão",
+		"may be on their way just now, are to be sent again by a decision, or need a reviewer, and stay as they are",
+		"podem estar a caminho agora, serão reenviados por decisão ou precisam de um revisor, e ficam como estão",
 	})
 	for _, key := range r.Keys {
 		fmt.Fprintf(s.Writer, "%12s  %s\n", "", console.Printable(key))

@@ -70,8 +70,8 @@ const (
 )
 
 // Recover allows effects to be sent again. First it puts the effects into review that may have left without a record:
-// those that the statement names, those that waited or were refused, and those of open applies. watch receives their
-// number so far. An interrupted call may be repeated.
+// those that the statement names, those that waited, were refused or were uncertain, and those of open applies. watch
+// receives their number so far. An interrupted call may be repeated.
 //
 // It fails with [replay.ErrState] if nothing is in doubt, or if Since alone is given
 // and a running apply covers earlier events.
@@ -86,20 +86,19 @@ func (s Service) Recover(ctx context.Context, loss Recovery, watch func(marked i
 			return 0, err
 		}
 	}
-	var before, after int64
-	err = s.Pool.QueryRow(ctx, inDoubtSQL).Scan(&before)
-	if err == nil && from != nil {
+	if from != nil {
 		err = s.markDoubts(ctx, loss, watch)
 	}
 	if err == nil {
 		err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
-			if _, err := tx.Exec(ctx, recoverSQL, from, loss.Note, s.Origin); err != nil {
+			if _, err := tx.Exec(ctx, recoverSQL, from, loss.Note, s.Origin); err != nil || from == nil {
 				return err
 			}
-			return tx.QueryRow(ctx, inDoubtSQL).Scan(&after)
+			// What an earlier restore has put in doubt counts too, because it may have been resent in this lost time.
+			return tx.QueryRow(ctx, inDoubtSQL).Scan(&marked)
 		})
 	}
-	return max(0, after-before), refusedRecovery(err)
+	return marked, refusedRecovery(err)
 }
 
 // coversUnfinished refuses an instant after the first event of an unfinished apply: that apply may have continued in
