@@ -23,6 +23,12 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
+const reasonRestored = "restaurado"
+
+var errLostWrite = bilingual.New(
+	"it is an SQL statement, and the restore has undone whatever it wrote: resend it, or confirm it with --kind if it must not run",
+	"é um comando SQL, e a restauração desfez o que ele gravou: reenvie-o, ou confirme-o com --kind se ele não deve ser executado")
+
 // queueFilters are the flags that select uncertain effects. "review list" shows what "review decide" takes with them.
 type queueFilters struct {
 	query  ledger.UncertainQuery
@@ -154,6 +160,10 @@ func (m *manyDecisions) run(ctx context.Context, a *app.App, decision ledger.Dec
 	if err != nil {
 		return err
 	}
+	isStatement, err := data.StatementKinds(ctx)
+	if err != nil {
+		return err
+	}
 	m.Failed = []notDecided{}
 	out := a.Sheet()
 	line := a.StatusLine()
@@ -166,6 +176,11 @@ func (m *manyDecisions) run(ctx context.Context, a *app.App, decision ledger.Dec
 		refusal, err = whyOnlyByKey(ctx, data, decision, effect, needsReceipt)
 		if err != nil {
 			break
+		}
+		// What a provider's records show says nothing about a statement, so a person must have meant its kind.
+		isLostWrite := effect.Reason == reasonRestored && isStatement(effect.Kind)
+		if decision.Verdict == ledger.Confirm && isLostWrite && m.query.Kind == "" {
+			refusal = errLostWrite
 		}
 		var record ledger.DecisionRecord
 		if refusal == nil && !m.DryRun {

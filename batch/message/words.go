@@ -341,8 +341,8 @@ var explanations = map[Word]Words{
 		"nenhum resultado foi gravado, como após uma queda ou sem o banco; a chamada pode bem ter chegado",
 	},
 	"restaurado": {
-		"it may have been sent before the database was restored or failed over; what an SQL statement wrote then is lost",
-		"pode ter sido enviado antes de o banco ser restaurado ou trocado; o que um comando SQL gravou então se perdeu",
+		"it may have been sent before the database was restored or failed over",
+		"pode ter sido enviado antes de o banco ser restaurado ou trocado",
 	},
 	"sem-registro": {
 		"nothing says whether it was sent before there was a ledger",

@@ -79,4 +79,10 @@ func (s Sheet) Coverage(r store.Recovery, c store.Coverage, scheduled []store.Lo
 			"acima, repita este comando com --snapshot e --replayed antes de reprocessar os eventos dela. " +
 			"O Reprise não pode listar as correções de uma aplicação dessas: procure-as nos registros do provedor.",
 	})
+	s.Line(text.Text{
+		"Nor can Reprise know of a repair file that was first run after the backup. Run such a file again only with " +
+			"the provider's export as --sent, or it repeats all its requests.",
+		"O Reprise também não tem como saber de um arquivo de reparo executado pela primeira vez depois do backup. " +
+			"Só o execute de novo com a exportação do provedor em --sent, ou ele repete todas as chamadas.",
+	})
 }
