@@ -170,11 +170,23 @@ func (w *world) replayAgain(needs []status.Finding) (did bool) {
 				w.cancel(f.Subject)
 			}
 		}
+		w.repeatWithoutPurgedKey(w.runs[f.Subject])
 	}
 	if did {
 		w.replayAll(1, len(w.events))
 	}
 	return did
+}
+
+// repeatWithoutPurgedKey repeats an apply that has left out the key of a purged event. Only one replay of its whole
+// scope ends its finding, and [world.replayAll] would split that scope.
+func (w *world) repeatWithoutPurgedKey(r run) {
+	isLeftOut := func(e *event) bool {
+		return w.purged[e.id] && e.key == r.withoutKey && r.first <= e.position && e.position <= r.last
+	}
+	if r.stopped == 0 && slices.ContainsFunc(w.events, isLeftOut) {
+		w.approveAs(run{simulation: w.simulate(r.first, r.last), withoutKey: r.withoutKey})
+	}
 }
 
 // replayAll simulates and approves the events between two positions, around the purged ones.
