@@ -14,7 +14,7 @@ const (
 )
 
 var (
-	providerFiles = []string{blameBreaker, blameHolds, blameMail, blameLists, blameSender}
+	providerFiles = []string{blameBreaker, blameHolds, blameMail, blameLists, blameSender, likeRequest}
 	queueFiles    = []string{blameQueue, blameCall, blameDue, blameParks, blameOutlook}
 )
 

@@ -127,7 +127,7 @@ func home(file string) string {
 	if slices.Contains(ofCommands, file) {
 		return commands
 	}
-	if slices.Contains([]string{judgeTypes, judgeContents, changeEvidence, statedVersions}, file) ||
+	if slices.Contains([]string{judgeTypes, judgeContents, changeEvidence, statedVersions, likeSentKey}, file) ||
 		slices.Contains(teamSQLFiles, file) || file == fileActions || file == fileCompletion {
 		return "./" + path.Dir(strings.TrimPrefix(file, "../"))
 	}

@@ -75,6 +75,27 @@ func TestLikely_NamesTests(t *testing.T) {
 	}
 }
 
+// TestCatchers_AreTried fails if a mutant's known tests are gone, or are in a package that is not tried for its file.
+// The mutant would then survive, but only a long run would show that.
+func TestCatchers_AreTried(t *testing.T) {
+	testsByPackage := map[string]string{}
+	for _, m := range mutants {
+		known := knownToCatch(m)
+		isTried := false
+		for _, pkg := range packagesToTry(m) {
+			if testsByPackage[pkg] == "" {
+				testsByPackage[pkg] = testsOf(t, filepath.Join("..", "..", pkg))
+			}
+			for _, name := range known {
+				isTried = isTried || strings.Contains(testsByPackage[pkg], "\nfunc "+name+"(")
+			}
+		}
+		if len(known) > 0 && !isTried {
+			t.Errorf("%s: none of %v is in %v", m.name, known, packagesToTry(m))
+		}
+	}
+}
+
 func testsOf(t *testing.T, dir string) string {
 	files, err := filepath.Glob(filepath.Join(dir, "*_test.go"))
 	if err != nil || len(files) == 0 {

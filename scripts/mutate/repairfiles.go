@@ -20,9 +20,21 @@ const (
 	fileRewrites  = functionFolder + "repair/reparo_regrava.sql"
 	fileRepeats   = functionFolder + "repair/reparo_repetidos.sql"
 
-	slipWatch = "../batch/internal/effects/statement/watch.go"
-	slipTrial = "../batch/internal/effects/statement/trial.go"
-	slipTypes = "../batch/internal/effects/statement/types.go"
+	slipWatch    = "../batch/internal/effects/statement/watch.go"
+	slipTrial    = "../batch/internal/effects/statement/trial.go"
+	slipTypes    = "../batch/internal/effects/statement/types.go"
+	slipNulls    = "../batch/internal/effects/examine/nulls.go"
+	slipReplaced = "../cmd/internal/repairplan/replaced.go"
+	slipWarnings = "../cmd/internal/filerun/warnings.go"
+
+	readSurvey  = "../cmd/internal/repairplan/surveyreads.go"
+	readShared  = "../cmd/internal/repairplan/askingshared.go"
+	readMembers = "../cmd/internal/repairreads/members.go"
+	readResumed = "../cmd/internal/filerun/resume.go"
+
+	likeKeyMark = "../cmd/internal/repairplan/keymark.go"
+	likeSentKey = "../batch/internal/effects/sentkey/sentkey.go"
+	likeRequest = "../batch/provider/request.go"
 
 	fileActions    = "../cmd/internal/filerun/action.go"
 	fileCompletion = "../batch/account/account.go"
@@ -32,7 +44,8 @@ const (
 var repairFileSources = []string{
 	fileRecheck, fileGroups, fileSurvey, fileReturned, fileEarlier, fileVanished, fileUndo, fileExport, fileApprovals,
 	fileReader, fileResends, fileSequence, fileRewrites, fileRepeats, fileStale, fileUndecided, fileVerdicts, fileRedo,
-	slipWatch, slipTrial, slipTypes,
+	slipWatch, slipTrial, slipTypes, slipNulls, slipReplaced, slipWarnings,
+	readSurvey, readShared, readMembers, readResumed, likeKeyMark,
 }
 
 var repairFiles = []mutant{
@@ -115,7 +128,7 @@ var repairTables = []mutant{
 	{"slip: the first row stands for a canary", slipWatch, "s.ShowChanges != nil || !w.hasPassed", "s.ShowChanges != nil"},
 	{"slip: a parameter keeps its type beside an untyped one", slipTypes, "tryCast(at, cast)\n", "_, _ = at, cast\n"},
 	{
-		"slip: a member of JSON may be optional", "../batch/internal/effects/examine/nulls.go",
+		"slip: a member of JSON may be optional", slipNulls,
 		"return slips.AbsentMember", "return slips.MissingMember",
 	},
 	{"slip: an approval meets the doubts", fileApprovals, "err = acceptSlips(ctx, tx, apply, accepted)", ""},
@@ -133,11 +146,11 @@ var repairTables = []mutant{
 		"asksTables, len(h.File.Reads) > 0)", "asksTables, false)",
 	},
 	{
-		"read: a failure is named", "../cmd/internal/repairplan/surveyreads.go",
+		"read: a failure is named", readSurvey,
 		"s.nameUnread(row, found[i])", "",
 	},
 	{
-		"read: an own step may hide a row", "../cmd/internal/repairplan/askingshared.go",
+		"read: an own step may hide a row", readShared,
 		"hasBegun[request] || isActedOn", "false && isActedOn",
 	},
 	{
@@ -145,31 +158,31 @@ var repairTables = []mutant{
 		"if reads == today {", "if true {",
 	},
 	{
-		"like: a step that has sent keeps its keys", "../cmd/internal/repairplan/keymark.go",
+		"like: a step that has sent keeps its keys", likeKeyMark,
 		"!hasApply && !r.HasRun(step)", "true",
 	},
 	{
-		"like: a doubt keeps the key", "../batch/internal/effects/sentkey/sentkey.go",
+		"like: a doubt keeps the key", likeSentKey,
 		"if h.MayHaveActed {", "if false {",
 	},
 	{
-		"like: a request is held to its route", "../batch/provider/request.go",
+		"like: a request is held to its route", likeRequest,
 		"err = s.checkRoute(r)", "",
 	},
 	{
-		"read: a foreign answer is none", "../cmd/internal/repairreads/members.go",
+		"read: a foreign answer is none", readMembers,
 		"len(expected) == 0 ||", "true ||",
 	},
 	{
-		"read: a resumed retry is asked for", "../cmd/internal/filerun/resume.go",
+		"read: a resumed retry is asked for", readResumed,
 		"len(r.file.Reads) == 0 {", "true {",
 	},
 	{
-		"slip: a group may replace a step", "../cmd/internal/repairplan/replaced.go",
+		"slip: a group may replace a step", slipReplaced,
 		"if c.list == Groups {", "if false {",
 	},
 	{
-		"slip: the id may have changed", "../cmd/internal/filerun/warnings.go",
+		"slip: the id may have changed", slipWarnings,
 		"if hasChangedID {", "if hasChangedID && false {",
 	},
 	{"table: a fault stops", fileActions, "case f.hasFaults:", "case false:"},

@@ -58,8 +58,8 @@ func commandTestsFor(m mutant) string {
 	return strings.Trim(likely[m.file]+"|"+strings.Join(knownToCatch(m), "|"), "|")
 }
 
-// try returns the tests that fail.
-func (t *trial) try(m mutant) (caught []string, err error) {
+// packagesToTry returns the packages whose tests may catch a mutant.
+func packagesToTry(m mutant) []string {
 	packages := []string{home(m.file)}
 	if m.inDatabase() && packages[0] != "./scripts/clients" {
 		packages = append(packages, cmp.Or(map[string]string{"./schema": "./ledger"}[packages[0]], "./schema"))
@@ -70,8 +70,13 @@ func (t *trial) try(m mutant) (caught []string, err error) {
 	if m.file == judgeRevisits { // Only a test inside the program can make two transactions overlap.
 		packages = append(packages, "./batch/internal/judge/check")
 	}
+	return packages
+}
+
+// try returns the tests that fail.
+func (t *trial) try(m mutant) (caught []string, err error) {
 	var tests []test
-	for _, pkg := range packages {
+	for _, pkg := range packagesToTry(m) {
 		more, err := t.build(m, pkg)
 		if err != nil {
 			return nil, err
