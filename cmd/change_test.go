@@ -509,8 +509,7 @@ func TestP21_Change_NoResultsNoAgreement(t *testing.T) {
 	m.trade(2, 2)
 	m.deploy(fmt.Sprintf(skipsFirst, feeBug+feeResult))
 	m.pass(status.Change)
-	c := m.wantChange(change.Open, 4)
-	if !c.Doubted || len(c.Versions) != 1 || c.Versions[0].Stance != change.Unknown {
-		t.Errorf("want a doubt, and a predecessor that neither agrees nor contradicts: %+v", c)
+	if c := m.wantChange(change.Open, 4); !c.Doubted {
+		t.Errorf("%+v", c)
 	}
 }

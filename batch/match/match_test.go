@@ -93,7 +93,7 @@ func TestP1_Match_Rules(t *testing.T) {
 		"the first line is rounded, and the clock behind": {
 			attempts: []attempt{
 				with(refundOfA, func(a *attempt) { a.after = 30 * time.Second }),
-				with(refundOfB, func(a *attempt) { a.after = 75 * time.Second }),
+				with(refundOfB, func(a *attempt) { a.after = 135 * time.Second }),
 			},
 			edits: []string{"{-2h}", "{1s}"}, layout: "2006-01-02 15:04 -0700", want: arrived + "begins-late",
 		},

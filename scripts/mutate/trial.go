@@ -70,6 +70,9 @@ func packagesToTry(m mutant) []string {
 	if m.file == judgeRevisits { // Only a test inside the program can make two transactions overlap.
 		packages = append(packages, "./batch/internal/judge/check")
 	}
+	if m.file == changeLikeness { // In the commands, other guards doubt the same code.
+		packages = slices.Insert(packages, 0, "./batch/internal/judge/past")
+	}
 	return packages
 }
 

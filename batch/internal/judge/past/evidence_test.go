@@ -25,5 +25,8 @@ func TestP21_Evidence_NeedsResults(t *testing.T) {
 		if got := evidence.Clears(IDOf("mail", "text"), false); got != want {
 			t.Errorf("with %d effects: got %t for whether the text is shown unchanged, want %t", len(effects), got, want)
 		}
+		if stance := stanceOf([]Likeness{result.Likeness(stored[0])}); (stance == change.Agrees) != want {
+			t.Errorf("with %d effects: the earlier version's stance is %q", len(effects), stance)
+		}
 	}
 }
