@@ -11,8 +11,8 @@ func TestP1_Doubt_WhatWaitedForReview(t *testing.T) {
 	t.Parallel()
 	pool := pgtest.New(t)
 	exec(t, pool, `
-		insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo, pode_ter_saido, conteudo,
-			conteudo_hash, contexto, resultado, atualizado_em, quarentena_ate)
+		insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo, pode_ter_saido,
+			conteudo, conteudo_hash, contexto, resultado, atualizado_em, quarentena_ate)
 		select key, 'ev', 'x', 'incerto', 'x', reason, may_have_left, content, sha256('1'), '{}', '{}', 'epoch', 'infinity'
 		from (values ('bounced', 'falhou-depois', false, '1'), ('erased', 'aguardava', false, expurgo_marca()),
 			('unanswered', 'sem-resposta', true, '1'), ('unexplained', null, true, '1')) given(key, reason, may_have_left, content)`)
