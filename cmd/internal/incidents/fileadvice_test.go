@@ -18,6 +18,11 @@ func (i *fileIncident) followAdvice(flags ...string) {
 		for _, n := range r.Needs {
 			i.met = append(i.met, "need "+n.Kind)
 			i.follow(n)
+			// A finished undo outdates the other advice about its rows. "--is-right" would then give up a row whose
+			// read has failed, and no longer accept a partial undo.
+			if n.Kind == "unfinished-undo" {
+				break
+			}
 		}
 	}
 	i.fail("advice goes in a circle", "after %d rounds", mostRounds)
