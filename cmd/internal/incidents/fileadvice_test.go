@@ -18,6 +18,10 @@ func (i *fileIncident) followAdvice(flags ...string) {
 		for _, n := range r.Needs {
 			i.met = append(i.met, "need "+n.Kind)
 			i.follow(n)
+			// An undo of chosen rows names the other rows whose undo is open, and says to run --undo for those.
+			if n.Kind == "unfinished" && slices.Contains(flags, "--order") {
+				flags = append(orderFlags(n.Keys), flags...)
+			}
 			// A finished undo outdates the other advice about its rows. "--is-right" would then give up a row whose
 			// read has failed, and no longer accept a partial undo.
 			if n.Kind == "unfinished-undo" {
@@ -26,6 +30,13 @@ func (i *fileIncident) followAdvice(flags ...string) {
 		}
 	}
 	i.fail("advice goes in a circle", "after %d rounds", mostRounds)
+}
+
+func orderFlags(ids []string) (flags []string) {
+	for _, id := range ids {
+		flags = append(flags, "--order", id)
+	}
+	return flags
 }
 
 func (i *fileIncident) follow(n need) {
@@ -39,11 +50,7 @@ func (i *fileIncident) follow(n need) {
 	case "unread-rows":
 		i.counter.endOutages()
 	case "unfinished-undo":
-		var flags []string
-		for _, id := range n.Keys {
-			flags = append(flags, "--order", id)
-		}
-		i.followAdvice(append(flags, "--undo")...)
+		i.followAdvice(append(orderFlags(n.Keys), "--undo")...)
 	case "unended-rows":
 		i.followAdvice()
 	case "refused":
