@@ -23,11 +23,14 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
+// reasonRestored is the stored reason of an effect that a restore has put in doubt.
 const reasonRestored = "restaurado"
 
 var errLostWrite = bilingual.New(
-	"it is an SQL statement, and the restore has undone whatever it wrote: resend it, or confirm it with --kind if it must not run",
-	"é um comando SQL, e a restauração desfez o que ele gravou: reenvie-o, ou confirme-o com --kind se ele não deve ser executado")
+	"it is an SQL statement, and the restore has undone whatever it wrote: "+
+		"resend it, or confirm it with --kind if it must not run",
+	"é um comando SQL, e a restauração desfez o que ele gravou: "+
+		"reenvie-o, ou confirme-o com --kind se ele não deve ser executado")
 
 // queueFilters are the flags that select uncertain effects. "review list" shows what "review decide" takes with them.
 type queueFilters struct {
@@ -177,7 +180,8 @@ func (m *manyDecisions) run(ctx context.Context, a *app.App, decision ledger.Dec
 		if err != nil {
 			break
 		}
-		// What a provider's records show says nothing about a statement, so a person must have meant its kind.
+		// A reviewer who confirms by a provider's records has learnt nothing about SQL statements. So a statement is
+		// confirmed in bulk only if the reviewer has named its kind.
 		isLostWrite := effect.Reason == reasonRestored && isStatement(effect.Kind)
 		if decision.Verdict == ledger.Confirm && isLostWrite && m.query.Kind == "" {
 			refusal = errLostWrite
