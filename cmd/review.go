@@ -66,11 +66,7 @@ func newReviewList(a *app.App) *cobra.Command {
 			if len(list) == 0 && !a.JSON {
 				return filters.tellOfNone(cmd.Context(), a, l)
 			}
-			keys := make([]string, len(list))
-			for i, e := range list {
-				keys[i] = e.Key
-			}
-			about, err := service.Service{Store: st, App: a}.About(cmd.Context(), keys)
+			about, err := service.Service{Store: st, App: a}.About(cmd.Context(), keysOfEffects(list))
 			if err != nil {
 				return err
 			}
@@ -104,6 +100,7 @@ func newReviewList(a *app.App) *cobra.Command {
 				"Ask the provider, then: reprise review decide EFFECT confirm|resend|discard --note TEXT",
 				"Pergunte ao provedor, e então: reprise review decide EFEITO confirm|resend|discard --note TEXTO",
 			})
+			out.LostWrites(about)
 			if len(list) > 1 {
 				out.Line(text.Text{
 					"For many at once: reprise review match FILE, or review decide with this list's filters",
@@ -121,6 +118,14 @@ func newReviewList(a *app.App) *cobra.Command {
 	f.IntVar(&filters.query.Limit, "limit", 100, "maximum `number` of effects")
 	f.BoolVar(&counts, "counts", false, "count the matching effects by kind and reason")
 	return c
+}
+
+func keysOfEffects(effects []ledger.UncertainEffect) []string {
+	keys := make([]string, len(effects))
+	for i, effect := range effects {
+		keys[i] = effect.Key
+	}
+	return keys
 }
 
 func printCounts(a *app.App, cmd *cobra.Command, l *ledger.Ledger, q ledger.UncertainQuery) error {
@@ -178,7 +183,7 @@ func newReviewShow(a *app.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			about, err := store.About(ctx, []string{key})
+			about, err := service.Service{Store: store, App: a}.About(ctx, []string{key})
 			if err != nil {
 				return err
 			}
@@ -200,6 +205,9 @@ func newReviewShow(a *app.App) *cobra.Command {
 			} else {
 				out.Line(text.Text{"%s is not uncertain", "%s não está incerto"}, key)
 				out.Indent = "  "
+			}
+			if about[0].IsLostWrite {
+				out.Fact(text.Text{"warning", "atenção"}, text.LostWrite)
 			}
 			if found && unclear != nil {
 				out.Fact(text.Text{"log", "log"}, sheet.AsIs, unclear.Why)

@@ -95,7 +95,8 @@ func newReviewDecide(a *app.App) *cobra.Command {
 					))
 				}
 			}
-			about, err := store.About(cmd.Context(), []string{d.Key})
+			data := service.Service{Store: store, Ledger: l, App: a}
+			about, err := data.About(cmd.Context(), []string{d.Key})
 			if err != nil {
 				return err
 			}
@@ -113,6 +114,9 @@ func newReviewDecide(a *app.App) *cobra.Command {
 			out := a.Sheet()
 			out.Line(text.Text{"decision %s by %s: %s %s", "decisão %s de %s: %s %s"}, sheet.Digits(rec.ID), rec.Reviewer,
 				rec.Verdict, rec.Key)
+			if verdict == ledger.Confirm && about[0].IsLostWrite {
+				out.ConfirmedLostWrite(rec)
+			}
 			if rec.Requested {
 				out.Line(text.Text{
 					"nothing happens yet: a second person must decide the same",
@@ -145,7 +149,7 @@ func newReviewDecide(a *app.App) *cobra.Command {
 				out.Line(runnerGoesOn)
 			}
 			if verdict == ledger.Confirm && d.Receipt == "" {
-				return warnOfReceipt(cmd.Context(), service.Service{Store: store, Ledger: l, App: a}, d.Key)
+				return warnOfReceipt(cmd.Context(), data, d.Key)
 			}
 			return nil
 		},

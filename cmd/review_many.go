@@ -23,9 +23,6 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-// reasonRestored is the stored reason of an effect that a restore has put in doubt.
-const reasonRestored = "restaurado"
-
 var errLostWrite = bilingual.New(
 	"it is an SQL statement, and the restore has undone whatever it wrote: "+
 		"resend it, or confirm it with --kind if it must not run",
@@ -163,7 +160,7 @@ func (m *manyDecisions) run(ctx context.Context, a *app.App, decision ledger.Dec
 	if err != nil {
 		return err
 	}
-	isStatement, err := data.StatementKinds(ctx)
+	isLostWrite, err := data.LostWrites(ctx, keysOfEffects(selected))
 	if err != nil {
 		return err
 	}
@@ -180,10 +177,8 @@ func (m *manyDecisions) run(ctx context.Context, a *app.App, decision ledger.Dec
 		if err != nil {
 			break
 		}
-		// A reviewer who confirms by a provider's records has learnt nothing about SQL statements. So a statement is
-		// confirmed in bulk only if the reviewer has named its kind.
-		isLostWrite := effect.Reason == reasonRestored && isStatement(effect.Kind)
-		if decision.Verdict == ledger.Confirm && isLostWrite && m.query.Kind == "" {
+		// Only a reviewer who names the kind has shown that the confirmation is meant for statements.
+		if decision.Verdict == ledger.Confirm && isLostWrite[effect.Key] && m.query.Kind == "" {
 			refusal = errLostWrite
 		}
 		var record ledger.DecisionRecord

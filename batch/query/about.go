@@ -27,6 +27,9 @@ type About struct {
 
 	// SentKey is the key as the provider knows it. It is empty if that is Key, or if the provider is not configured.
 	SentKey string `json:",omitempty"`
+	// IsLostWrite says that the effect is an SQL statement which a restore has put in doubt. Like SentKey, it needs the
+	// host's configuration, so a store alone leaves it false.
+	IsLostWrite bool `json:",omitempty"`
 
 	same bool // the effect itself has the correct content
 }

@@ -66,10 +66,15 @@ func (d Service) Acknowledge(ctx context.Context, id, note string, seen *replay.
 	return d.App.Noted(ctx, func() error { return d.Store.Acknowledge(ctx, id, note, seen) })
 }
 
-// About adds the key under which a reviewer finds each effect in its provider's log.
+// About adds the key under which a reviewer finds each effect in its provider's log, and marks the lost writes.
 func (d Service) About(ctx context.Context, keys []string) ([]query.About, error) {
 	list, err := d.Store.About(ctx, keys)
+	if err != nil {
+		return nil, err
+	}
+	isLostWrite, err := d.LostWrites(ctx, keys)
 	for i, about := range list {
+		list[i].IsLostWrite = isLostWrite[about.Key]
 		if sent := d.App.ContractOf(about.Key).SentKey(about.Key); sent != about.Key && about.SentKey == "" {
 			list[i].SentKey = sent
 		}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
-	"sync/atomic"
 	"time"
 
 	tea "github.com/charmbracelet/bubbletea"
@@ -73,14 +72,14 @@ func (m *Model) decideMany(v ledger.Verdict) tea.Cmd {
 	if hasRefused && v == ledger.Resend {
 		what = e.S(text.RefusedWhat)
 	}
-	var outdated atomic.Int64
+	var counts countsOfMarks
 	sums := m.sumsOfMarks(all)
 	receiptFields := m.receiptFieldsOfMarks(v, all)
 	spec := form.Spec{
 		Title: e.N(w.titleMany, int64(n)),
 		Body: func(_ form.Values, width int) layout.Block {
 			body := slices.Concat(m.breakdown(all, width), e.Paragraph(sums, e.Theme.Bold, width), layout.Block{""})
-			for _, warning := range m.warningsOfMarks(v, all, outdated.Load()) {
+			for _, warning := range m.warningsOfMarks(v, all, &counts) {
 				body = append(body, e.Paragraph(warning, e.Theme.Warn, width)...)
 			}
 			body = append(body, e.Paragraph(what, e.Theme.Text, width)...)
@@ -106,14 +105,19 @@ func (m *Model) decideMany(v ledger.Verdict) tea.Cmd {
 					Origin: m.origin, Receipt: values[receiptFieldName(mk.Key)],
 				}})
 			}
-			return func() (tea.Msg, error) { return screen.Changed{Then: startBulk{b}}, nil }, ""
+			return func() (tea.Msg, error) {
+				if err := m.refuseLostWrites(v, all); err != nil {
+					return nil, err
+				}
+				return screen.Changed{Then: startBulk{b}}, nil
+			}, ""
 		},
 	}
 	if waiting, _ := until(all, e.Now()); waiting > 0 {
 		spec.Fields = append(spec.Fields, forceField(e))
 	}
 	spec.Fields = append(spec.Fields, numberField(e, n)...)
-	return tea.Batch(e.Form(spec), m.countOutdated(all, &outdated))
+	return tea.Batch(e.Form(spec), m.countMarks(all, &counts))
 }
 
 // numberField makes the reviewer type the number of effects, if they are many.

@@ -60,11 +60,13 @@ func (m *Model) sumsOfMarks(all []mark) string {
 	return m.env.S(text.Text{"In all: %s", "No total: %s"}, said)
 }
 
-// warningsOfMarks has what the dialog of one of these rows would have warned of. outdated counts those whose content is
-// not the correct one any more.
-func (m *Model) warningsOfMarks(verdict ledger.Verdict, all []mark, outdated int64) (warnings []string) {
+// warningsOfMarks has what the dialog of one of these rows would have warned of.
+func (m *Model) warningsOfMarks(verdict ledger.Verdict, all []mark, counts *countsOfMarks) (warnings []string) {
 	e := m.env
-	var elsewhere, unwanted int64
+	var elsewhere, unwanted, lostWrites int64
+	if verdict == ledger.Confirm {
+		lostWrites = counts.lostWrites.Load()
+	}
 	for _, row := range all {
 		if row.Under != m.by && !m.by.none() {
 			elsewhere++
@@ -79,7 +81,10 @@ func (m *Model) warningsOfMarks(verdict ledger.Verdict, all []mark, outdated int
 	}{
 		{elsewhere, text.Text{"Marked under another filter, and decided too: %s.", "Marcados com outro filtro, e decididos também: %s."}},
 		{unwanted, text.Text{"No longer wanted, and sent all the same: %s.", "Não mais desejados, e enviados mesmo assim: %s."}},
-		{outdated, text.Text{"With a content that is not the correct one any more: %s.", "Com um conteúdo que não é mais o correto: %s."}},
+		{counts.outdated.Load(), text.Text{
+			"With a content that is not the correct one any more: %s.", "Com um conteúdo que não é mais o correto: %s.",
+		}},
+		{lostWrites, lostWritesAreMarked},
 	} {
 		if warning.rows > 0 {
 			warnings = append(warnings, e.Theme.Warning+" "+e.S(warning.says, e.Int(warning.rows)))
@@ -88,23 +93,37 @@ func (m *Model) warningsOfMarks(verdict ledger.Verdict, all []mark, outdated int
 	return warnings
 }
 
-// outdatedCounted makes the open dialog draw its new count.
-type outdatedCounted struct{}
+// countsOfMarks is what only the source can tell about the marked rows.
+type countsOfMarks struct {
+	// outdated counts the rows whose content is not the correct one any more.
+	outdated   atomic.Int64
+	lostWrites atomic.Int64
+}
 
-// countOutdated reads in the background, so that the dialog opens at once.
-func (m *Model) countOutdated(all []mark, count *atomic.Int64) tea.Cmd {
+func (c *countsOfMarks) read(ctx context.Context, source Source, all []mark) error {
+	keys := make([]string, len(all))
+	for i, row := range all {
+		keys[i] = row.Key
+	}
+	about, err := source.About(ctx, keys)
+	for _, one := range about {
+		if one.Instead() != nil {
+			c.outdated.Add(1)
+		}
+		if one.IsLostWrite {
+			c.lostWrites.Add(1)
+		}
+	}
+	return err
+}
+
+// marksCounted makes the open dialog draw its new counts.
+type marksCounted struct{}
+
+// countMarks reads in the background, so that the dialog opens at once.
+func (m *Model) countMarks(all []mark, counts *countsOfMarks) tea.Cmd {
 	source := m.source
 	return m.env.Call(screen.Long, func(ctx context.Context) (tea.Msg, error) {
-		keys := make([]string, len(all))
-		for i, row := range all {
-			keys[i] = row.Key
-		}
-		about, err := source.About(ctx, keys)
-		for _, one := range about {
-			if one.Instead() != nil {
-				count.Add(1)
-			}
-		}
-		return outdatedCounted{}, err
+		return marksCounted{}, counts.read(ctx, source, all)
 	})
 }

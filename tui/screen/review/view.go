@@ -182,6 +182,9 @@ func (m *Model) detail(it item, w int) layout.Block {
 	for _, warning := range e.Warnings(it.EventID) {
 		out = append(out, e.Paragraph(t.Warning+" "+warning, t.Warn, w)...)
 	}
+	if it.Gone == "" {
+		out = append(out, m.lostWriteWarning(it.Key, w)...)
+	}
 	v := m.evidence.Value
 	known := v.Effect.Key == it.Key
 	row := it.UncertainEffect

@@ -1,0 +1,71 @@
+package tui
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/tuitest"
+)
+
+const (
+	lostWriteKey    = "ev-1042:notificar-vendedor"
+	lostWriteNotice = "is an SQL statement"
+)
+
+// restoredSource is a source whose first effect is a lost write.
+type restoredSource struct{ *tuitest.Store }
+
+func (s restoredSource) About(ctx context.Context, keys []string) ([]query.About, error) {
+	list, err := s.Store.About(ctx, keys)
+	for i := range list {
+		list[i].IsLostWrite = list[i].Key == lostWriteKey
+	}
+	return list, err
+}
+
+func newRestoredRig(t *testing.T, width, height int) *rig {
+	t.Helper()
+	r := newRig(t, rigOptions{w: width, h: height, data: func(s *tuitest.Store) Data { return restoredSource{s} }})
+	r.open(screen.Review, "")
+	r.advance(time.Second)
+	return r
+}
+
+func TestDecide_LostWriteWarns(t *testing.T) {
+	r := newRestoredRig(t, 200, 50)
+	r.sees(lostWriteNotice)
+	r.press("down")
+	r.advance(time.Second)
+	r.seesNot(lostWriteNotice)
+
+	r = newRestoredRig(t, 80, 24) // This screen has no room for the evidence, so only the dialog can warn.
+	r.seesNot(lostWriteNotice)
+	r.press("c")
+	r.sees(lostWriteNotice)
+	t.Log("\n" + r.frame())
+	r.press(`"the job has run"`, "enter", "enter")
+	if len(r.decisions(lostWriteKey)) != 1 {
+		t.Error("a reviewer who has read the warning cannot confirm the effect")
+	}
+}
+
+func TestBulk_ConfirmsNoLostWrite(t *testing.T) {
+	r := newRestoredRig(t, 80, 24)
+	r.press(" ", " ", "c")
+	r.sees("Marked SQL statements")
+	r.press(`"listed"`, "enter", "enter")
+	r.advance(time.Second)
+	r.sees("Nothing was confirmed")
+	t.Log("\n" + r.frame())
+	if len(r.decisions(lostWriteKey))+len(r.decisions("ev-1043:notificar-vendedor")) > 0 {
+		t.Fatal("marked effects were confirmed")
+	}
+	r.press("esc", "r")
+	r.seesNot("Marked SQL statements")
+	r.press(`"missing"`, "enter", "enter")
+	r.advance(time.Second)
+	r.sees("2 decided")
+}

@@ -1,0 +1,51 @@
+package review
+
+import (
+	"context"
+	"errors"
+
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/tui/layout"
+	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/text"
+)
+
+// A lost write is an SQL statement that a restore has put in doubt. A confirmed one never runs, so its table would lack
+// the write for good.
+
+var lostWritesAreMarked = text.Text{
+	"Marked SQL statements whose writes the restore has undone: %s. Unmark them, or confirm them one by one.",
+	"Comandos SQL marcados cujas gravações a restauração desfez: %s. Desmarque-os, ou confirme um por um.",
+}
+
+var nothingWasConfirmed = text.Text{
+	"Nothing was confirmed, because some marked effects are SQL statements whose writes the restore has undone.",
+	"Nada foi confirmado, pois alguns efeitos marcados são comandos SQL cujas gravações a restauração desfez.",
+}
+
+// lostWriteWarning is empty for any other effect.
+func (m *Model) lostWriteWarning(key string, width int) layout.Block {
+	if !m.about.Value[key].IsLostWrite {
+		return nil
+	}
+	e := m.env
+	return e.Paragraph(e.Theme.Warning+" "+e.S(text.LostWrite), e.Theme.Warn, width)
+}
+
+// refuseLostWrites keeps lost writes from being confirmed in bulk. It asks the source itself, because a quick reviewer
+// may submit the dialog before its counts have arrived.
+func (m *Model) refuseLostWrites(verdict ledger.Verdict, all []mark) error {
+	if verdict != ledger.Confirm {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(m.env.Ctx, screen.Long)
+	defer cancel()
+	var counts countsOfMarks
+	if err := counts.read(ctx, m.source, all); err != nil {
+		return err
+	}
+	if counts.lostWrites.Load() > 0 {
+		return errors.New(m.env.S(nothingWasConfirmed))
+	}
+	return nil
+}
