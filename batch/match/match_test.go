@@ -34,6 +34,14 @@ func with(a attempt, change func(*attempt)) attempt {
 	return a
 }
 
+// withTimes replaces each offset of a list, such as {90s}, with its time.
+func (w *world) withTimes(list, layout string) string {
+	return regexp.MustCompile(`\{.*?\}`).ReplaceAllStringFunc(list, func(offset string) string {
+		after, _ := time.ParseDuration(strings.Trim(offset, "{}"))
+		return w.began.Add(after).Format(layout)
+	})
+}
+
 func summary(p match.Preview) string {
 	var said []string
 	for _, effect := range slices.Concat(p.Arrived.Effects, p.Absent.Effects, p.Unclear.Effects) {
@@ -186,11 +194,7 @@ func TestP1_Match_Rules(t *testing.T) {
 			c.attempts = []attempt{doneRefund, refundOfA, refundOfB}
 		}
 		w.tried(c.attempts...)
-		list := strings.NewReplacer(c.edits...).Replace(usualList) + c.more
-		list = regexp.MustCompile(`\{.*?\}`).ReplaceAllStringFunc(list, func(offset string) string {
-			after, _ := time.ParseDuration(strings.Trim(offset, "{}"))
-			return w.began.Add(after).Format(cmp.Or(c.layout, time.RFC3339))
-		})
+		list := w.withTimes(strings.NewReplacer(c.edits...).Replace(usualList)+c.more, cmp.Or(c.layout, time.RFC3339))
 		preview, err := w.match("list.csv", list, c.options)
 		if got := summary(preview); err == nil && got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
@@ -217,4 +221,26 @@ func TestP1_Match_APageIsNoWholeList(t *testing.T) {
 			t.Errorf("with has_more %v: got %q (%v), want %q", hasMore, got, err, want)
 		}
 	}
+}
+
+// The list's line is that of the refund which failed later. It says nothing of a resend that a restore has lost.
+func TestP1_Match_ARestoreHidesNoLaterFailure(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	restoredA := with(refundOfA, func(a *attempt) { a.reason = "restaurado" })
+	w.tried(doneRefund, restoredA, refundOfB)
+	list := w.withTimes(usualList, time.RFC3339)
+	wantSummary := func(want string) {
+		t.Helper()
+		preview, err := w.match("list.csv", list, match.Options{})
+		if got := summary(preview); err != nil || got != want {
+			t.Errorf("got %q (%v), want %q", got, err, want)
+		}
+	}
+	wantSummary("a arrived re_a; b absent")
+	const failureSQL = `insert into efeito_ocorrencia (chave, execucao_id, tipo) values ($1, 'fix', 'falhou-depois')`
+	if _, err := w.pool.Exec(t.Context(), failureSQL, restoredA.key()); err != nil {
+		t.Fatal(err)
+	}
+	wantSummary("a no-attempt; b absent")
 }
