@@ -1,6 +1,8 @@
 package cmd
 
 import (
+	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -54,18 +56,101 @@ func TestP1_Recover_LostResendOfAnUncertainEffect(t *testing.T) {
 	shop.wantEachRefundedOnce()
 }
 
-// Only a statement that a restore has put in doubt is held back. One that is uncertain for another reason is not.
-func TestP1_Recover_BulkConfirmationSkipsStatements(t *testing.T) {
-	m := newTeam(t, "[effects.job]\nmode = \"aplicar\"\nprovider = \"queue\"\n[providers.queue]\nstatement = 'insert into jobs values (@fee)'")
+// newTeamWithLostWrite has three uncertain effects. Only ev-1:job is both a statement and in doubt after a restore.
+func newTeamWithLostWrite(t *testing.T) *team {
+	t.Helper()
+	m := newTeam(t, "[effects.job]\nmode = \"aplicar\"\nprovider = \"queue\"\n"+
+		"[providers.queue]\nstatement = 'insert into jobs values (@fee)'")
 	m.configure(`effects = ["notificar-vendedor"]`, `effects = ["notificar-vendedor", "job"]`)
 	m.exec(`create table jobs (fee int)`)
 	m.exec(`insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo, quarentena_ate)
 		select event || ':' || kind, event, kind, 'incerto', 'recuperacao', reason, 'epoch'
-		from (values ('ev-1', 'job', 'restaurado'), ('ev-2', 'job', 'sem-registro'), ('ev-3', $1, 'restaurado')) given(event, kind, reason)`,
-		notify)
+		from (values ('ev-1', 'job', 'restaurado'), ('ev-2', 'job', 'sem-registro'), ('ev-3', $1, 'restaurado'))
+			given(event, kind, reason)`, notify)
+	return m
+}
+
+const uncertainKeysSQL = `
+	select coalesce(string_agg(chave, ' ' order by chave), '') from efeito_aplicado where estado = 'incerto'`
+
+func TestP1_Recover_BulkConfirmationSkipsStatements(t *testing.T) {
+	m := newTeamWithLostWrite(t)
 	m.answers("review decide --all confirm --note listed", exitPartial, "the restore has undone whatever it wrote")
-	if held := m.int(`select count(*) from efeito_aplicado where (estado = 'incerto') = (chave = 'ev-1:job')`); held != 3 {
-		t.Error("want only ev-1:job left in review")
-	}
+	m.wantText(uncertainKeysSQL, "ev-1:job")
 	m.answers("review decide --kind job confirm --note done", exitDone, "confirmed: 1")
+}
+
+func TestP1_Recover_DashboardConfirmsNoStatementInBulk(t *testing.T) {
+	m := newTeamWithLostWrite(t)
+	r := m.openDashboard()
+	r.presses("4")
+	r.sees("3 to decide")
+	r.presses("A")
+	r.sees("3 marked")
+	r.presses("c")
+	r.sees("Marked SQL statements whose writes the restore has undone: 1")
+	r.writes("listed")
+	r.sees("listed")
+	r.presses("\r")
+	r.sees("[ ")
+	r.presses("\r")
+	r.sees("Nothing was confirmed")
+	m.wantText(uncertainKeysSQL, "ev-1:job ev-2:job ev-3:"+notify)
+}
+
+func TestP1_Recover_ReviewerIsToldOfLostWrites(t *testing.T) {
+	m := newTeamWithLostWrite(t)
+	const warning = "the restore has undone"
+	m.answers("review list", exitDone, "the effects of job are SQL statements")
+	m.answers("review show ev-1:job", exitDone, warning)
+	for _, arguments := range []string{
+		"review list --reason sem-registro", "review list --kind " + notify, "review show ev-2:job",
+		"review show ev-3:" + notify, "review decide ev-2:job confirm --note seen",
+	} {
+		if said := m.want(exitDone, strings.Fields(arguments)...).out; strings.Contains(said, warning) {
+			t.Errorf("%s warns of a lost write:\n%s", arguments, said)
+		}
+	}
+
+	said := m.want(exitDone, "review", "decide", "ev-1:job", "confirm", "--note", "hurried").out
+	advice := regexp.MustCompile(`reprise (review undo \d+ --note TEXT)`).FindStringSubmatch(said)
+	if advice == nil {
+		t.Fatalf("the confirmation does not say how to take it back:\n%s", said)
+	}
+	m.want(exitDone, strings.Fields(advice[1])...)
+	m.answers("review show ev-1:job", exitDone, warning)
+	said = m.want(exitDone, "review", "decide", "ev-1:job", "resend", "--note", "missing").out
+	if strings.Contains(said, warning) {
+		t.Errorf("a resend warns of a lost write:\n%s", said)
+	}
+}
+
+const forgottenRuns = "has forgotten what ran after that backup"
+
+// wantForgottenRuns checks whether a repair's plan warns that a restore may have made --nothing-sent wrong.
+func (s *site) wantForgottenRuns(isWanted bool, arguments ...string) {
+	s.t.Helper()
+	said := s.want(exitDone, arguments...).out
+	if strings.Contains(strings.Join(strings.Fields(said), " "), forgottenRuns) != isWanted {
+		s.t.Errorf("%v: want the warning: %v\n%s", arguments, isWanted, said)
+	}
+}
+
+func TestP1_Recover_RepairFileWarnsOfForgottenRuns(t *testing.T) {
+	s := newCouponShop(t)
+	s.run("recover", "--snapshot", "--backup", time.Now().UTC().Format(time.RFC3339), "--note", "restored")
+	s.wantForgottenRuns(true, s.args()...)
+	s.must(pgtest.Unguarded(t.Context(), s.pool, `update efeito_revisao set criado_em = criado_em - interval '31 days'`))
+	s.wantForgottenRuns(false, s.args()...)
+}
+
+func TestP1_Recover_RepairOfEventsWarnsOfForgottenRuns(t *testing.T) {
+	s := newOwing(t, "")
+	s.want(exitDone, "recover", "--snapshot", "--nothing-lost", "--note", "moved")
+	s.wantForgottenRuns(false, repairArgs("--nothing-sent")...)
+	s.run("recover", "--snapshot", "--backup", time.Now().UTC().Format(time.RFC3339), "--note", "restored")
+	s.wantForgottenRuns(true, repairArgs("--nothing-sent")...)
+	if said := s.run(repairArgs()...).out; strings.Contains(strings.Join(strings.Fields(said), " "), forgottenRuns) {
+		t.Errorf("a command without --nothing-sent is warned of it:\n%s", said)
+	}
 }

@@ -123,7 +123,7 @@ const commands = "./cmd"
 // home returns the package whose tests run first.
 func home(file string) string {
 	ofCommands := slices.Concat(changeFiles, judgeFiles, doubtFiles, earlierFiles, raisedFiles, approvedFiles,
-		eraseFiles, tableFiles, psqlFiles, debtFiles, repairFileSources, coverageFiles, besideFiles)
+		eraseFiles, tableFiles, psqlFiles, debtFiles, repairFileSources, coverageFiles, besideFiles, lostWorkFiles)
 	if slices.Contains(ofCommands, file) {
 		return commands
 	}

@@ -95,11 +95,15 @@ func (p *listPass) unseenSteps() (unseen []*repairplan.StepCount) {
 		needsNoExport := step.Effect.Log == nil && !p.lacksExport(count)
 		wasAgreedWithRows := step.Per != "" && p.run.hasAgreedToRows
 		wasSaid := needsNoExport && (p.run.planner.HasRun(step) || wasAgreedWithRows)
-		if count.Work() > 0 && !step.IsStatement() && !isSeeded && !willBeSeeded && !wasSaid {
+		if hasRequestsToSend(count) && !isSeeded && !willBeSeeded && !wasSaid {
 			unseen = append(unseen, count)
 		}
 	}
 	return unseen
+}
+
+func hasRequestsToSend(count *repairplan.StepCount) bool {
+	return count.Work() > 0 && !count.Step.IsStatement()
 }
 
 // lacksExport reports whether an earlier run has contradicted --nothing-sent, with an export that this one needs too.

@@ -31,6 +31,11 @@ func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) 
 		NeedsSecondPerson: r.NeedsSecondPerson(simulation),
 	}
 	r.warnOfCopy()
+	if len(plan.Sends) > 0 {
+		if err := r.WarnOfForgottenRuns(ctx); err != nil {
+			return nil, err
+		}
+	}
 	err := db.LongTx(ctx, r.Pool, func(tx pgx.Tx) error {
 		dropsEffects, err := r.warnOfDropped(ctx, tx, plan)
 		if err != nil {

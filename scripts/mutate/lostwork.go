@@ -1,0 +1,21 @@
+package main
+
+const (
+	lostWrites       = "../cmd/internal/service/lostwrites.go"
+	lostWritesMarked = "../tui/screen/review/lostwrites.go"
+	lostRuns         = "../cmd/internal/repairsession/restore.go"
+)
+
+// lostWorkFiles are tested through the commands.
+var lostWorkFiles = []string{lostWrites, lostWritesMarked, lostRuns}
+
+// lostWork has the conditions under which a person is told of work that a restore has lost.
+var lostWork = []mutant{
+	{"lost: only after a restore", lostWrites, " and motivo = 'restaurado'", ""},
+	{"lost: only a statement", lostWrites, "= slices.Contains(", "= true || slices.Contains("},
+	{"lost: a step of a repair file", lostWrites, `'{"IsStatement": true}'`, `'{"IsStatement": 0}'`},
+	{"lost: the dashboard confirms none in bulk", lostWritesMarked, "counts.lostWrites.Load() > 0", "false"},
+	{"lost: a run only under --nothing-sent", lostRuns, "if !s.NothingSent {", "if false {"},
+	{"lost: a run only if something was lost", lostRuns, "decisao = 'recuperar' and ", ""},
+	{"lost: a run only for a month", lostRuns, " and criado_em > now() - interval '30 days'", ""},
+}
