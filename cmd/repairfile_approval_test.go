@@ -42,6 +42,18 @@ func TestP1_RepairFile_OpenApplyCountsAsSent(t *testing.T) {
 	copied.prints("goes to the same URL as coupon.refund", exitDone, copied.args()...)
 }
 
+// A request that is only spelled differently is no equal step. Only the doubt then stands before a second refund.
+func TestP1_RepairFile_StrictStopsARespelledCopy(t *testing.T) {
+	s := newCouponShop(t)
+	s.onlyRefunds()
+	copied := s.copyAs("copy")
+	s.repairs(exitDone, "", "--yes", "--canary", "0")
+	copied.edit(".content.cents", ".content.cents + 0")
+	copied.edit("rows =", "strict = true\nrows =")
+	copied.prints("doubt:other-repair", exitPartial, copied.args("--yes")...)
+	s.wantGot("/refund", allRefunds)
+}
+
 // TestP1_RepairFile_ResendLooksForRepeats: a copy has done the step that the original's reviewer now resends.
 func TestP1_RepairFile_ResendLooksForRepeats(t *testing.T) {
 	s := newCouponShop(t, "is null", "is null and id = 1")

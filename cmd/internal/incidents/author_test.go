@@ -51,6 +51,7 @@ type authorIncident struct {
 	// former is the file from before the last change of its meaning, which a runner may still have.
 	former          actor
 	namesThatRan    []string
+	filesThatRan    []actor
 	hasEditedColumn bool
 	// hasWaivedSequence says that a person has approved a plan whose rows are out of sequence.
 	hasWaivedSequence bool

@@ -13,6 +13,7 @@ import (
 type authorReport struct {
 	report
 	Planned []json.RawMessage
+	Doubts  []struct{ Name, Example string }
 	Steps   []struct {
 		Kind string
 		Done []struct {
@@ -91,14 +92,42 @@ func (i *authorIncident) repairArgs(by actor, flags ...string) []string {
 	return append([]string{"repair", i.write(by), "--nothing-sent", "--canary", i.canary}, flags...)
 }
 
-func (i *authorIncident) noteRun(name string) {
-	if !slices.Contains(i.namesThatRan, name) {
-		i.namesThatRan = append(i.namesThatRan, name)
+func (i *authorIncident) noteRun(by actor) {
+	i.filesThatRan = append(i.filesThatRan, by)
+	if !slices.Contains(i.namesThatRan, by.name) {
+		i.namesThatRan = append(i.namesThatRan, by.name)
 	}
+}
+
+// heedsOtherRepair is for a file whose refund has run under another name and with another text. The program only warns
+// of that, because the two may be different repairs. So the author reads the plan first, and sends nothing if it warns.
+func (i *authorIncident) heedsOtherRepair() (look authorReport, isWarned bool) {
+	isRespelledTwin := func(other actor) bool {
+		return other.name != i.present.name && other.request() != i.present.request()
+	}
+	if !slices.ContainsFunc(i.filesThatRan, isRespelledTwin) {
+		return look, false
+	}
+	look = i.repair("")
+	for _, doubt := range look.Doubts {
+		if doubt.Name == "doubt:other-repair" && strings.Contains(doubt.Example, "same URL") {
+			i.say("      the author heeds the warning: %s", doubt.Example)
+			i.met = append(i.met, "heeded other-repair")
+			// The answer is that to an equal step: go back to the other name.
+			look.Needs = []need{{Kind: "equal-step"}}
+			return look, true
+		}
+	}
+	return look, false
 }
 
 // repair runs the present file, and judges what it does and says by the model.
 func (i *authorIncident) repair(killedAt string, flags ...string) (said authorReport) {
+	if slices.Equal(flags, []string{"--yes"}) {
+		if look, isWarned := i.heedsOtherRepair(); isWarned {
+			return look
+		}
+	}
 	by := i.present
 	exitCode, stdout := i.run(call{args: append(i.repairArgs(by, flags...), "--json"), killedAt: killedAt})
 	if exitCode == exitKilled {
@@ -110,7 +139,7 @@ func (i *authorIncident) repair(killedAt string, flags ...string) (said authorRe
 	}
 	i.requireOnlySelected(flags, i.observe(by, exitCode == exitKilled), rowsBefore)
 	if slices.Contains(flags, "--yes") {
-		i.noteRun(by.name)
+		i.noteRun(by)
 	}
 	for _, p := range i.purchases {
 		p.awaitsFile = false

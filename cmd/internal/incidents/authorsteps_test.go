@@ -249,7 +249,7 @@ func (i *authorIncident) approveEarlierPlan() {
 	case i.isReplaced(shown):
 		i.fail("approved under a replaced file", "%s has %+v", plan[1], shown.meaning)
 	default:
-		i.noteRun(shown.name)
+		i.noteRun(shown)
 		i.runWith(shown, "run", "--once")
 	}
 }
