@@ -24,11 +24,12 @@ func TestP1_Recover(t *testing.T) {
 	for name, bringBack := range map[string]func(*site, *devserver.Server) (then func()){
 		"an earlier moment, on a new timeline": earlierMoment,
 		"a dump, in another server":            dumpedElsewhere,
+		"a dump, over the same database":       dumpedInPlace,
 		"a standby that was behind":            standbyBehind,
 		"a snapshot of the same disk":          diskSnapshot,
 	} {
 		t.Run(name, func(t *testing.T) {
-			wholeMatrixCase(t, name == "a dump, in another server")
+			wholeMatrixCase(t, strings.HasPrefix(name, "a dump"))
 			s := newSite(t, ledger.Keep, "")
 			server := pgtest.Server(t)
 			s.moveTo(server.URL(pgtest.Database))
@@ -126,6 +127,18 @@ func dumpedElsewhere(s *site, server *devserver.Server) func() {
 		s.must(inTime(server.Stop))
 		url := pgtest.NewEmptyURL(s.t)
 		s.program(filepath.Join(programs, "psql"), "-q", "-v", "ON_ERROR_STOP=1", "-f", dump, url)
+		s.moveTo(url)
+	}
+}
+
+// dumpedInPlace dumps the database now, and later loads that over it, so that server and database stay the same.
+func dumpedInPlace(s *site, server *devserver.Server) func() {
+	s.t.Helper()
+	programs, dump := s.programs(server), filepath.Join(s.t.TempDir(), "backup.dump")
+	url := server.URL(pgtest.Database)
+	s.program(filepath.Join(programs, "pg_dump"), "--format=custom", "-f", dump, url)
+	return func() {
+		s.program(filepath.Join(programs, "pg_restore"), "--clean", "--if-exists", "--exit-on-error", "-d", url, dump)
 		s.moveTo(url)
 	}
 }
