@@ -68,9 +68,26 @@ func (i *fileIncident) follow(n need) {
 			flags = append(flags, "--is-right", id)
 		}
 		i.repair("", "coupon", flags...)
+	case "hidden-rows":
+		i.answerHiddenRows(n)
 	default:
 		i.fail("unexpected need", "%+v", n)
 	}
+}
+
+// answerHiddenRows expects only an order that support has refunded at the bank after an undo. Its mail was not undone,
+// so the repair cannot rule out that the read skips the order for one of its own steps.
+func (i *fileIncident) answerHiddenRows(n need) {
+	for _, id := range n.Keys {
+		o := i.orderAt(id)
+		tellsOfOrder := func(mail []repayment) bool {
+			return slices.ContainsFunc(mail, func(told repayment) bool { return told.ID == o.id })
+		}
+		if i.counter == nil || !o.wasPaidByHand || !slices.ContainsFunc(i.mailsTo(o.email), tellsOfOrder) {
+			i.fail("false alarm", "order %s is not hidden by the repair", id)
+		}
+	}
+	i.repair("", "coupon", flagsFor("--is-right", n.Keys)...)
 }
 
 // orderAt takes an order's id, or the key of one of its effects. It returns an empty order for a mail.

@@ -88,7 +88,8 @@ func (s *site) exec(statement string, args ...any) {
 	}
 }
 
-// outliveKilledProcess waits for the sessions of a killed process to end, and lets its reservations run out.
+// outliveKilledProcess waits for the sessions of a killed process to end, and lets its reservations and its
+// heartbeat run out.
 func (s *site) outliveKilledProcess() {
 	const busySQL = `select exists (select from pg_stat_activity
 		where datname = current_database() and pid <> pg_backend_pid() and xact_start is not null
@@ -99,6 +100,7 @@ func (s *site) outliveKilledProcess() {
 	s.exec(`update efeito_aplicado set atualizado_em = atualizado_em - interval '10 minutes',
 		tentativa_em = tentativa_em - interval '10 minutes', reservada_ate = reservada_ate - interval '10 minutes',
 		quarentena_ate = quarentena_ate - interval '10 minutes' where estado = 'reservado'`)
+	s.exec(`update executor set visto_em = visto_em - interval '10 minutes'`)
 }
 
 func (s *site) say(format string, args ...any) {
