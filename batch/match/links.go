@@ -105,6 +105,14 @@ func errNoFit(kinds []string, missed *missedTime) error {
 				"mostra que nenhum chegou: confira os dias da exportação, e compare a grafia dela com reprise review list",
 			strings.Join(kinds, ", "))
 	}
+	if missed.effect.firstAttempt.IsZero() {
+		return refuse(
+			"line %d has a value of %s, but the ledger has no attempt of that effect, as after a restore, so a list cannot "+
+				`settle it here. Decide with "reprise review decide", or give a repair file this export with --sent`,
+			"a linha %d tem um valor de %s, mas o ledger não tem tentativa desse efeito, como após uma restauração, e uma lista "+
+				`não o resolve aqui. Decida com "reprise review decide", ou dê esta exportação a um arquivo de reparo com --sent`,
+			missed.line.number, missed.effect.key)
+	}
 	advice := bilingual.New("check the export's days and its time zone", "confira os dias da exportação e o fuso horário")
 	if !missed.timing.hasZone {
 		advice = bilingual.New("the list's times have no zone, so name it with --zone",

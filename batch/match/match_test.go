@@ -223,6 +223,18 @@ func TestP1_Match_APageIsNoWholeList(t *testing.T) {
 	}
 }
 
+func TestP1_Match_SaysThatAnEffectHasNoAttempt(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.tried(with(refundOfA, func(a *attempt) { a.reason = "restaurado" }))
+	const execution, firstAttempt, lastAttempt = 4, 10, 11
+	w.rows[0][execution], w.rows[0][firstAttempt], w.rows[0][lastAttempt] = "recuperacao", nil, nil
+	_, err := w.match("list.csv", w.withTimes(usualList, time.RFC3339), match.Options{})
+	if !errors.Is(err, replay.ErrUsage) || !strings.Contains(err.Error(), "has no attempt of that effect") {
+		t.Errorf("got %v", err)
+	}
+}
+
 // The list's line is that of the refund which failed later. It says nothing of a resend that a restore has lost.
 func TestP1_Match_ARestoreHidesNoLaterFailure(t *testing.T) {
 	t.Parallel()
