@@ -1,7 +1,6 @@
 package cmd
 
 import (
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -73,11 +72,16 @@ func newTeamWithLostWrite(t *testing.T) *team {
 const uncertainKeysSQL = `
 	select coalesce(string_agg(chave, ' ' order by chave), '') from efeito_aplicado where estado = 'incerto'`
 
+const lostWritesDecided = "SQL statements in this decision: 1."
+
 func TestP1_Recover_BulkConfirmationSkipsStatements(t *testing.T) {
 	m := newTeamWithLostWrite(t)
 	m.answers("review decide --all confirm --note listed", exitPartial, "the restore has undone whatever it wrote")
 	m.wantText(uncertainKeysSQL, "ev-1:job")
-	m.answers("review decide --kind job confirm --note done", exitDone, "confirmed: 1")
+	m.answers("review decide --kind job confirm --dry-run --json", exitDone, lostWritesDecided)
+	m.answers("review decide --kind job discard --dry-run", exitDone, lostWritesDecided)
+	said := m.want(exitDone, "review", "decide", "--kind", "job", "confirm", "--note", "done")
+	wantPhrases(t, said.out+said.errout, "confirmed: 1", lostWritesDecided)
 }
 
 func TestP1_Recover_DashboardConfirmsNoStatementInBulk(t *testing.T) {
@@ -100,57 +104,92 @@ func TestP1_Recover_DashboardConfirmsNoStatementInBulk(t *testing.T) {
 
 func TestP1_Recover_ReviewerIsToldOfLostWrites(t *testing.T) {
 	m := newTeamWithLostWrite(t)
-	const warning = "the restore has undone"
+	const warning = "restore has undone"
+	wantNoWarning := func(arguments ...string) {
+		t.Helper()
+		if said := m.want(exitDone, arguments...); strings.Contains(said.out+said.errout, warning) {
+			t.Errorf("%v warns of a lost write:\n%s%s", arguments, said.out, said.errout)
+		}
+	}
 	m.answers("review list", exitDone, "the effects of job are SQL statements")
 	m.answers("review show ev-1:job", exitDone, warning)
 	for _, arguments := range []string{
 		"review list --reason sem-registro", "review list --kind " + notify, "review show ev-2:job",
 		"review show ev-3:" + notify, "review decide ev-2:job confirm --note seen",
 	} {
-		if said := m.want(exitDone, strings.Fields(arguments)...).out; strings.Contains(said, warning) {
-			t.Errorf("%s warns of a lost write:\n%s", arguments, said)
-		}
+		wantNoWarning(strings.Fields(arguments)...)
 	}
-
-	said := m.want(exitDone, "review", "decide", "ev-1:job", "confirm", "--note", "hurried").out
-	advice := regexp.MustCompile(`reprise (review undo \d+ --note TEXT)`).FindStringSubmatch(said)
-	if advice == nil {
-		t.Fatalf("the confirmation does not say how to take it back:\n%s", said)
+	for _, decision := range []string{"confirm", "confirm --json", "discard"} {
+		m.answers("review decide ev-1:job --note hurried "+decision, exitDone, lostWritesDecided)
+		m.want(exitDone, "review", "undo", "ev-1:job", "--note", "the job is missing")
 	}
-	m.want(exitDone, strings.Fields(advice[1])...)
-	m.answers("review show ev-1:job", exitDone, warning)
-	said = m.want(exitDone, "review", "decide", "ev-1:job", "resend", "--note", "missing").out
-	if strings.Contains(said, warning) {
-		t.Errorf("a resend warns of a lost write:\n%s", said)
-	}
+	wantNoWarning("review", "decide", "ev-1:job", "resend", "--note", "missing")
 }
 
-const forgottenRuns = "has forgotten what ran after that backup"
+// The backup has a repair whose statements had not run yet. The repair must not send its reviewer to a provider.
+func TestP1_Recover_RepairNamesItsStatementsInDoubt(t *testing.T) {
+	const orders = 4
+	shop := newOutageShop(t, orders, 1, 1, 0)
+	const advice = "coupon.note is an SQL statement"
+	if said := shop.want(exitPartial, shop.repairArguments()...).out; strings.Contains(said, advice) {
+		t.Errorf("no statement is uncertain yet:\n%s", said)
+	}
+	shop.answers(shop.restored(), exitPartial, "in doubt now")
+	shop.answers(strings.Join(shop.repairArguments(), " "), exitPartial, advice)
+}
 
 // wantForgottenRuns checks whether a repair's plan warns that a restore may have made --nothing-sent wrong.
 func (s *site) wantForgottenRuns(isWanted bool, arguments ...string) {
 	s.t.Helper()
-	said := s.want(exitDone, arguments...).out
-	if strings.Contains(strings.Join(strings.Fields(said), " "), forgottenRuns) != isWanted {
-		s.t.Errorf("%v: want the warning: %v\n%s", arguments, isWanted, said)
+	said := strings.Join(strings.Fields(s.run(arguments...).out), " ")
+	if !strings.Contains(said, "== Plan") || strings.Contains(said, "--nothing-sent is wrong") != isWanted {
+		s.t.Errorf("%v: want a plan; want the warning: %v\n%s", arguments, isWanted, said)
 	}
 }
 
-func TestP1_Recover_RepairFileWarnsOfForgottenRuns(t *testing.T) {
-	s := newCouponShop(t)
+func (s *site) recoverFromNow() {
+	s.t.Helper()
 	s.run("recover", "--snapshot", "--backup", time.Now().UTC().Format(time.RFC3339), "--note", "restored")
+}
+
+func TestP1_Recover_RepairFileDoubtsForgottenRuns(t *testing.T) {
+	s := newCouponShop(t)
+	s.recoverFromNow()
 	s.wantForgottenRuns(true, s.args()...)
+	s.edit("rows =", "strict = true\nrows =")
+	s.repairs(exitDone, "")
+	s.repairs(exitPartial, "doubt:forgotten-run", "--yes")
+	s.wantSent("", "")
+	said := s.want(exitDone, s.args("--yes", "--accept", "doubt:forgotten-run")...).out
+	if warnings := strings.Count(said, "doubt:forgotten-run"); warnings != 1 {
+		t.Errorf("the run warns %d times:\n%s", warnings, said)
+	}
+	s.wantGot("/refund", allRefunds)
+}
+
+func TestP1_Recover_ForgottenRunsAreDoubtedForAMonth(t *testing.T) {
+	s := newCouponShop(t)
+	s.recoverFromNow()
 	s.must(pgtest.Unguarded(t.Context(), s.pool, `update efeito_revisao set criado_em = criado_em - interval '31 days'`))
 	s.wantForgottenRuns(false, s.args()...)
 }
 
+// The requests of a file that the backup knows go to review, but a step that was added in the lost time does not.
+func TestP1_Recover_KnownStepsNeedNoDoubt(t *testing.T) {
+	s := newCouponShop(t)
+	s.repairs(exitDone, "")
+	s.recoverFromNow()
+	s.wantForgottenRuns(false, s.args()...)
+	s.edit(`name = "mail"`, `name = "letter"`)
+	s.answers(strings.Join(s.args(), " "), exitDone, "--nothing-sent is wrong and repeats letter.")
+}
+
 func TestP1_Recover_RepairOfEventsWarnsOfForgottenRuns(t *testing.T) {
 	s := newOwing(t, "")
+	s.answers("recover --nothing-lost --note moved", exitRefused, "add --snapshot")
 	s.want(exitDone, "recover", "--snapshot", "--nothing-lost", "--note", "moved")
 	s.wantForgottenRuns(false, repairArgs("--nothing-sent")...)
-	s.run("recover", "--snapshot", "--backup", time.Now().UTC().Format(time.RFC3339), "--note", "restored")
+	s.recoverFromNow()
 	s.wantForgottenRuns(true, repairArgs("--nothing-sent")...)
-	if said := s.run(repairArgs()...).out; strings.Contains(strings.Join(strings.Fields(said), " "), forgottenRuns) {
-		t.Errorf("a command without --nothing-sent is warned of it:\n%s", said)
-	}
+	s.wantForgottenRuns(false, repairArgs()...)
 }

@@ -108,15 +108,15 @@ func newReviewDecide(a *app.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if about[0].IsLostWrite {
+				warnOfLostWrites(a, verdict, 1)
+			}
 			if a.JSON {
 				return console.PrintJSON(cmd.OutOrStdout(), rec)
 			}
 			out := a.Sheet()
 			out.Line(text.Text{"decision %s by %s: %s %s", "decisão %s de %s: %s %s"}, sheet.Digits(rec.ID), rec.Reviewer,
 				rec.Verdict, rec.Key)
-			if verdict == ledger.Confirm && about[0].IsLostWrite {
-				out.ConfirmedLostWrite(rec)
-			}
 			if rec.Requested {
 				out.Line(text.Text{
 					"nothing happens yet: a second person must decide the same",

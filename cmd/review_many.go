@@ -23,12 +23,6 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-var errLostWrite = bilingual.New(
-	"it is an SQL statement, and the restore has undone whatever it wrote: "+
-		"resend it, or confirm it with --kind if it must not run",
-	"é um comando SQL, e a restauração desfez o que ele gravou: "+
-		"reenvie-o, ou confirme-o com --kind se ele não deve ser executado")
-
 // queueFilters are the flags that select uncertain effects. "review list" shows what "review decide" takes with them.
 type queueFilters struct {
 	query  ledger.UncertainQuery
@@ -168,6 +162,7 @@ func (m *manyDecisions) run(ctx context.Context, a *app.App, decision ledger.Dec
 	out := a.Sheet()
 	line := a.StatusLine()
 	var sums facts.Sums
+	var lostWrites int
 	for i, effect := range selected {
 		line.Show(out.Say(decidingProgress, i, len(selected)))
 		decision.Key = effect.Key
@@ -189,6 +184,9 @@ func (m *manyDecisions) run(ctx context.Context, a *app.App, decision ledger.Dec
 				break
 			}
 		}
+		if refusal == nil && isLostWrite[effect.Key] {
+			lostWrites++
+		}
 		switch {
 		case refusal != nil:
 			m.Failed = append(m.Failed, notDecided{effect.Key, message.Of(refusal)})
@@ -203,6 +201,7 @@ func (m *manyDecisions) run(ctx context.Context, a *app.App, decision ledger.Dec
 		}
 	}
 	line.Done()
+	warnOfLostWrites(a, decision.Verdict, lostWrites)
 	return cmp.Or(adviseRole(err, "reviewer"), m.report(a, decision.Verdict, sums)) // Decisions before an error stand.
 }
 

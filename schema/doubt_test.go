@@ -222,3 +222,22 @@ func TestP1_Doubt_CopyOnTheSameServer(t *testing.T) {
 		t.Errorf("the copy is at turn %d", got)
 	}
 }
+
+// TestP1_Doubt_TablesLoadedAnew: a dump that is loaded over the same database creates the tables anew, with their
+// former rows. Each such load needs its own recovery.
+func TestP1_Doubt_TablesLoadedAnew(t *testing.T) {
+	t.Parallel()
+	pool := pgtest.New(t)
+	const ask = `select vez from efeito_continua(0, 0)`
+	exec(t, pool, `vacuum full efeito_continuidade`) // A rewrite keeps the table's id.
+	for turn := range 2 {
+		if got := query[int](t, pool, ask); got != turn {
+			t.Fatalf("turn %d, want %d", got, turn)
+		}
+		exec(t, pool, `create table loaded as table efeito_continuidade;
+			drop table efeito_continuidade; alter table loaded rename to efeito_continuidade`)
+		pool.Reset()
+		refused(t, pool, interrupted, ask)
+		exec(t, pool, `select efeito_recupera(null, 'nothing ran after the dump', '')`)
+	}
+}

@@ -110,8 +110,10 @@ var refusals = catalogue{
 	atWork: says("it is worked by {quem} since {desde}", "está sendo executada por {quem} desde {desde}"),
 	heldBy: says("it is in use by {quem} since {desde}", "está com {quem} desde {desde}"),
 	nothingLost: says(
-		"nothing is in doubt: the database was neither restored nor moved",
-		"nada está em dúvida: o banco está onde estava",
+		"nothing is in doubt: Reprise has noticed no restore or move of the database. It cannot notice every one: "+
+			"if you did go back to a backup, add --snapshot",
+		"nada está em dúvida: o Reprise não notou restauração nem troca do banco. Ele não nota todas: "+
+			"se você voltou a um backup, acrescente --snapshot",
 	),
 	unfinishedOne: says(
 		"the apply {replay} was not finished, and may have continued in the lost time: it covers events since {desde}; "+

@@ -78,6 +78,9 @@ var explanations = map[Name]error{
 	SentByReplay: bilingual.New(
 		"a handler's replay, or a consumer that caught up, has lately sent something to the same addresses or ids",
 		"um replay de um manipulador, ou um consumidor atrasado, enviou há pouco algo para os mesmos endereços ou ids"),
+	ForgottenRun: bilingual.New(
+		"a restore may have lost a run of this repair, which --nothing-sent would repeat",
+		"uma restauração pode ter perdido uma execução deste reparo, que --nothing-sent repetiria"),
 	OtherRepair: bilingual.New(
 		"another repair may have done the same work", "outro reparo pode ter feito o mesmo trabalho"),
 }

@@ -49,6 +49,7 @@ const (
 	ReplacedStep   Name = "doubt:replaced-step"
 	EmptyGroups    Name = "doubt:empty-groups"
 	ConvertedValue Name = "doubt:converted-value"
+	ForgottenRun   Name = "doubt:forgotten-run"
 
 	CheckedProvider Name = "doubt:checked-provider"
 	SentByReplay    Name = "doubt:sent-by-replay"

@@ -4,10 +4,11 @@ const (
 	lostWrites       = "../cmd/internal/service/lostwrites.go"
 	lostWritesMarked = "../tui/screen/review/lostwrites.go"
 	lostRuns         = "../cmd/internal/repairsession/restore.go"
+	lostRunsOfFile   = "../cmd/internal/filerun/restore.go"
 )
 
 // lostWorkFiles are tested through the commands.
-var lostWorkFiles = []string{lostWrites, lostWritesMarked, lostRuns}
+var lostWorkFiles = []string{lostWrites, lostWritesMarked, lostRuns, lostRunsOfFile}
 
 // lostWork has the conditions under which a person is told of work that a restore has lost.
 var lostWork = []mutant{
@@ -18,4 +19,11 @@ var lostWork = []mutant{
 	{"lost: a run only under --nothing-sent", lostRuns, "if !s.NothingSent {", "if false {"},
 	{"lost: a run only if something was lost", lostRuns, "decisao = 'recuperar' and ", ""},
 	{"lost: a run only for a month", lostRuns, " and criado_em > now() - interval '30 days'", ""},
+	{"lost: no doubt of a step in review", lostRunsOfFile, " && !slices.Contains(kindsInDoubt, count.Kind)", ""},
+	{
+		"lost: a doubt of a step that the backup lacks", lostRunsOfFile,
+		"!slices.Contains(kindsInDoubt, count.Kind)", "len(kindsInDoubt) == 0",
+	},
+	{"lost: a repair names only uncertain statements", lostRunsOfFile, "Uncertain] > 0", "Uncertain] >= 0"},
+	{"lost: a dump loaded in place", function("restore/efeito_servidor"), "if aqui.recarregada", "if false"},
 }

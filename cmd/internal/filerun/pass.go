@@ -284,10 +284,8 @@ func (p *listPass) showAndJudge(ctx context.Context) (err error) {
 	if err := p.warnOfChecks(ctx); err != nil {
 		return err
 	}
-	if slices.ContainsFunc(p.tally.Steps, hasRequestsToSend) && !p.run.options.Undo && !p.run.options.Redo {
-		if err := p.session.WarnOfForgottenRuns(ctx); err != nil {
-			return err
-		}
+	if err := p.doubtForgottenRuns(ctx); err != nil {
+		return err
 	}
 	p.warnOfSlowQuery()
 	p.warnOfLackingSecrets()

@@ -89,17 +89,23 @@ func (p *listPass) unseenSteps() (unseen []*repairplan.StepCount) {
 		if session.NothingSent && !p.lacksExport(count) {
 			continue
 		}
-		isSeeded := session.Report.Seed != nil && slices.Contains(session.Report.Seed.Kinds, step.Kind)
-		willBeSeeded := len(session.Sent) > 0 && step.Effect.Log != nil && step.Per != "" && p.list == repairplan.Rows
 		// A log is matched only with the rows of its time, so an earlier run says nothing of these.
 		needsNoExport := step.Effect.Log == nil && !p.lacksExport(count)
 		wasAgreedWithRows := step.Per != "" && p.run.hasAgreedToRows
 		wasSaid := needsNoExport && (p.run.planner.HasRun(step) || wasAgreedWithRows)
-		if hasRequestsToSend(count) && !isSeeded && !willBeSeeded && !wasSaid {
+		if hasRequestsToSend(count) && !p.isCoveredByExport(count) && !wasSaid {
 			unseen = append(unseen, count)
 		}
 	}
 	return unseen
+}
+
+// isCoveredByExport reports whether this run has matched an export with a step, or will before that step sends.
+func (p *listPass) isCoveredByExport(count *repairplan.StepCount) bool {
+	session, step := p.session, count.Step
+	isSeeded := session.Report.Seed != nil && slices.Contains(session.Report.Seed.Kinds, step.Kind)
+	willBeSeeded := len(session.Sent) > 0 && step.Effect.Log != nil && step.Per != "" && p.list == repairplan.Rows
+	return isSeeded || willBeSeeded
 }
 
 func hasRequestsToSend(count *repairplan.StepCount) bool {

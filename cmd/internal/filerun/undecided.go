@@ -18,7 +18,7 @@ import (
 func (r *fileRun) nameUndecided(tally *repairplan.Tally) {
 	r.warnOfUnlistedStatuses(tally)
 	r.nameRefused(tally.Refused)
-	r.nameUncertain(tally.Uncertain)
+	r.nameUncertain(tally)
 	r.session.NeedKeys("overtaken-rows", tally.Overtaken, "", text.Text{
 		"For %s of those rows the query no longer finds what was planned, or the file no longer wants the step: %s. So a " +
 			"resend would not leave. If the step has not happened, discard it.",
@@ -81,12 +81,14 @@ func reviewOfFirst(verb string, effects repair.Keys) string {
 }
 
 // nameUncertain has one need for all such steps, because each begins with a question to the provider.
-func (r *fileRun) nameUncertain(uncertain repairplan.Undecided) {
-	r.session.NeedKeys("uncertain", uncertain.All, "reprise review list", repairsession.WithMatchAdvice(uncertain.All.Count, text.Text{
+func (r *fileRun) nameUncertain(tally *repairplan.Tally) {
+	uncertain := tally.Uncertain
+	advice := repairsession.WithMatchAdvice(uncertain.All.Count, text.Text{
 		`%s {step|steps} may have been sent: %s. Ask the provider, decide with "reprise review decide", and run this command again.`,
 		`%s {passo pode ter sido enviado|passos podem ter sido enviados}: %s. Pergunte ao provedor, decida com "reprise ` +
 			`review decide", e repita este comando.`,
-	}))
+	})
+	r.session.NeedKeys("uncertain", uncertain.All, "reprise review list", withStatementAdvice(tally, advice))
 	r.session.NeedKeys("redo-before-resend", uncertain.HiddenRows, r.commandFor("--redo", uncertain.HiddenRows), text.Text{
 		"The repair's own writes may have hidden %s of those rows: %s. If the step has not happened and is still owed, " +
 			"say so with --redo before you resend it.",

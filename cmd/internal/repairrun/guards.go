@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -31,10 +32,8 @@ func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) 
 		NeedsSecondPerson: r.NeedsSecondPerson(simulation),
 	}
 	r.warnOfCopy()
-	if len(plan.Sends) > 0 {
-		if err := r.WarnOfForgottenRuns(ctx); err != nil {
-			return nil, err
-		}
+	if err := r.warnOfForgottenRuns(ctx, plan); err != nil {
+		return nil, err
 	}
 	err := db.LongTx(ctx, r.Pool, func(tx pgx.Tx) error {
 		dropsEffects, err := r.warnOfDropped(ctx, tx, plan)
@@ -56,6 +55,20 @@ func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) 
 		return err
 	})
 	return facts, err
+}
+
+// warnOfForgottenRuns only warns, because the database cannot tell whether this repair ran in the time that it has lost.
+func (r *repairing) warnOfForgottenRuns(ctx context.Context, plan replay.ApprovalPreview) error {
+	recoveredAt, err := r.RecoveryAgainstNothingSent(ctx)
+	if err != nil || recoveredAt == nil || len(plan.Sends) == 0 {
+		return err
+	}
+	kinds := make([]string, len(plan.Sends))
+	for i, toSend := range plan.Sends {
+		kinds[i] = toSend.Kind
+	}
+	r.Warn(repairsession.ForgottenRuns, *recoveredAt, strings.Join(kinds, ", "))
+	return nil
 }
 
 // hasWork reports whether an apply of the plan would do anything. An effect that is too old is not among those to send,

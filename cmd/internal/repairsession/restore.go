@@ -7,26 +7,26 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-// recentRestoreSQL finds the last recovery that lost something. After a month, a repair of the lost time is hardly run
+// recentRecoverySQL finds the last recovery that lost something. After a month, a repair of the lost time is hardly run
 // again, and the warning would only teach people to overlook warnings.
-const recentRestoreSQL = `
+const recentRecoverySQL = `
 	select max(criado_em) from efeito_revisao where decisao = 'recuperar' and criado_em > now() - interval '30 days'`
 
-// WarnOfForgottenRuns is for a plan that has something to send. --nothing-sent may have been true when the command was
-// first typed, and false after a restore has lost that run. The database cannot tell, so it only warns.
-func (s *Session) WarnOfForgottenRuns(ctx context.Context) error {
+// ForgottenRuns takes the time of [Session.RecoveryAgainstNothingSent], and the kinds or steps that may be repeated.
+var ForgottenRuns = text.Text{
+	`"reprise recover" ran at %s, so the database has forgotten what ran after its backup. If this repair ran then, ` +
+		"--nothing-sent is wrong and repeats %s. In that case give each a log, and the provider's export with --sent FILE",
+	`"reprise recover" rodou em %s, por isso o banco esqueceu o que rodou depois do backup. Se este reparo rodou ` +
+		"então, --nothing-sent está errado e repete %s. Nesse caso dê a cada um o seu log, e informe a exportação do " +
+		"provedor com --sent ARQUIVO",
+}
+
+// RecoveryAgainstNothingSent returns the time of a recovery that may have made --nothing-sent wrong, or nil. The flag
+// may have been true when the command was first typed, and false after a restore has lost that run.
+func (s *Session) RecoveryAgainstNothingSent(ctx context.Context) (recoveredAt *time.Time, err error) {
 	if !s.NothingSent {
-		return nil
+		return nil, nil
 	}
-	var recoveredAt *time.Time
-	if err := s.Pool.QueryRow(ctx, recentRestoreSQL).Scan(&recoveredAt); err != nil || recoveredAt == nil {
-		return err
-	}
-	s.Warn(text.Text{
-		"the database was recovered from a backup at %s, and has forgotten what ran after that backup. If this repair " +
-			"ran then, --nothing-sent is wrong and repeats what it sent: give the provider's export with --sent FILE",
-		"o banco foi recuperado de um backup em %s, e esqueceu o que rodou depois desse backup. Se este reparo rodou " +
-			"então, --nothing-sent está errado e repete o que ele enviou: informe a exportação do provedor com --sent ARQUIVO",
-	}, *recoveredAt)
-	return nil
+	err = s.Pool.QueryRow(ctx, recentRecoverySQL).Scan(&recoveredAt)
+	return recoveredAt, err
 }

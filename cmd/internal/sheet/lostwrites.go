@@ -27,15 +27,3 @@ func (s Sheet) LostWrites(listed []query.About) {
 			"Para esses, olhe a sua tabela, e reenvie-os se as gravações faltam.",
 	}, strings.Join(kinds, ", "))
 }
-
-// ConfirmedLostWrite follows the confirmation of an SQL statement that a restore has put in doubt.
-func (s Sheet) ConfirmedLostWrite(decision ledger.DecisionRecord) {
-	s.Line(text.Text{
-		"warning: this effect is an SQL statement, and the restore has undone whatever it wrote after the backup. " +
-			"Once confirmed, it never runs. If your table lacks its write, take the decision back now: " +
-			"reprise review undo %s --note TEXT",
-		"atenção: este efeito é um comando SQL, e a restauração desfez o que ele gravou depois do backup. " +
-			"Confirmado, ele nunca é executado. Se a gravação falta na sua tabela, desfaça a decisão agora: " +
-			"reprise review undo %s --note TEXTO",
-	}, Digits(decision.ID))
-}
