@@ -113,6 +113,8 @@ func TestP1_Recover_ReviewerIsToldOfLostWrites(t *testing.T) {
 	}
 	m.answers("review list", exitDone, "the effects of job are SQL statements")
 	m.answers("review show ev-1:job", exitDone, warning)
+	m.answers("review list --json", exitDone, `"IsLostWrite": true`)
+	m.answers("review show ev-1:job --json", exitDone, `"lost_write": true`)
 	for _, arguments := range []string{
 		"review list --reason sem-registro", "review list --kind " + notify, "review show ev-2:job",
 		"review show ev-3:" + notify, "review decide ev-2:job confirm --note seen",

@@ -196,7 +196,7 @@ func newReviewShow(a *app.App) *cobra.Command {
 					"uncertain": found, "effect": e, "event": event, "occurrences": occurrences,
 					"answer": thread.Exchanges[key].Answer, "context": thread.Exchanges[key].Context,
 					"decisions": decisions, "thread": thread, "refused": standing.Refused, "sent_key": sentKey,
-					"standing": standing, "log": unclear, "readings": readings,
+					"standing": standing, "log": unclear, "readings": readings, "lost_write": about[0].IsLostWrite,
 				})
 			}
 			out := a.Sheet()

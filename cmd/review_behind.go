@@ -18,12 +18,14 @@ type holding struct {
 	ledger.UncertainEffect
 	Behind  int64  `json:",omitempty"`
 	SentKey string `json:",omitempty"`
+	// IsLostWrite marks an SQL statement that a restore has put in doubt.
+	IsLostWrite bool `json:",omitempty"`
 }
 
 func withBehind(list []ledger.UncertainEffect, about []query.About) []holding {
 	rows := make([]holding, len(list))
 	for i, e := range list {
-		rows[i] = holding{e, about[i].Behind, about[i].SentKey}
+		rows[i] = holding{e, about[i].Behind, about[i].SentKey, about[i].IsLostWrite}
 	}
 	return rows
 }

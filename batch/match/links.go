@@ -78,10 +78,27 @@ func findFits(sheet *list, known []*effect, o *Options) ([]*fit, error) {
 			fits = append(fits, best)
 		}
 	}
-	if len(fits) == 0 {
-		return nil, errNoFit(kinds, nearMiss)
+	wasTried := func(e *effect) bool {
+		return e.isOpen() && slices.Contains(kinds, e.kind) && !e.firstAttempt.IsZero()
 	}
-	return fits, nil
+	switch {
+	case len(fits) > 0:
+		return fits, nil
+	case !slices.ContainsFunc(known, wasTried):
+		return nil, errNoAttempt(kinds)
+	}
+	return nil, errNoFit(kinds, nearMiss)
+}
+
+func errNoAttempt(kinds []string) error {
+	return refuse(
+		"the ledger has no attempt of any uncertain effect of %s, as after a restore, so it has no time to compare a "+
+			`line with. Decide with "reprise review decide". For a repair file, you can instead give the step a log, `+
+			"and run the repair with this export as --sent",
+		"o ledger não tem tentativa de nenhum efeito incerto de %s, como após uma restauração, por isso não tem "+
+			`horário com que comparar uma linha. Decida com "reprise review decide". Num arquivo de reparo, você `+
+			"também pode dar ao passo um log, e executar o reparo com esta exportação em --sent",
+		strings.Join(kinds, ", "))
 }
 
 func errTwoKinds(one, other string) error {
@@ -104,14 +121,6 @@ func errNoFit(kinds []string, missed *missedTime) error {
 			"nenhuma linha tem, em uma célula própria, uma chave, uma referência ou um endereço de um efeito incerto de %s. Isso não "+
 				"mostra que nenhum chegou: confira os dias da exportação, e compare a grafia dela com reprise review list",
 			strings.Join(kinds, ", "))
-	}
-	if missed.effect.firstAttempt.IsZero() {
-		return refuse(
-			"line %d has a value of %s, but the ledger has no attempt of that effect, as after a restore, so a list cannot "+
-				`settle it here. Decide with "reprise review decide", or give a repair file this export with --sent`,
-			"a linha %d tem um valor de %s, mas o ledger não tem tentativa desse efeito, como após uma restauração, e uma lista "+
-				`não o resolve aqui. Decida com "reprise review decide", ou dê esta exportação a um arquivo de reparo com --sent`,
-			missed.line.number, missed.effect.key)
 	}
 	advice := bilingual.New("check the export's days and its time zone", "confira os dias da exportação e o fuso horário")
 	if !missed.timing.hasZone {
@@ -166,7 +175,8 @@ func (l *list) findLinks(holders map[string][]holder, read *timing) (links []lin
 			for _, held := range holders[value] {
 				isLong := !isBareNumber(value) || len(value) >= shortestLongNumber
 				if !held.effect.isInTime(read.of(one)) {
-					if missed == nil && isLong && held.effect.standing == isUncertain && !read.of(one).IsZero() {
+					isUncertainAttempt := held.effect.standing == isUncertain && !held.effect.firstAttempt.IsZero()
+					if missed == nil && isLong && isUncertainAttempt && !read.of(one).IsZero() {
 						missed = &missedTime{one, read, held.effect}
 					}
 					continue

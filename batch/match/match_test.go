@@ -229,10 +229,16 @@ func TestP1_Match_SaysThatAnEffectHasNoAttempt(t *testing.T) {
 	w.tried(with(refundOfA, func(a *attempt) { a.reason = "restaurado" }))
 	const execution, firstAttempt, lastAttempt = 4, 10, 11
 	w.rows[0][execution], w.rows[0][firstAttempt], w.rows[0][lastAttempt] = "recuperacao", nil, nil
-	_, err := w.match("list.csv", w.withTimes(usualList, time.RFC3339), match.Options{})
-	if !errors.Is(err, replay.ErrUsage) || !strings.Contains(err.Error(), "has no attempt of that effect") {
-		t.Errorf("got %v", err)
+	wantRefusal := func(want string) {
+		t.Helper()
+		_, err := w.match("list.csv", w.withTimes(usualList, time.RFC3339), match.Options{})
+		if !errors.Is(err, replay.ErrUsage) || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
 	}
+	wantRefusal("has no attempt of any uncertain effect")
+	w.tried(refundOfB)
+	wantRefusal("no line has a key") // The line of ch_a is not blamed for its time.
 }
 
 // The list's line is that of the refund which failed later. It says nothing of a resend that a restore has lost.

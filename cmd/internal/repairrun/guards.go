@@ -60,14 +60,18 @@ func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) 
 // warnOfForgottenRuns only warns, because the database cannot tell whether this repair ran in the time that it has lost.
 func (r *repairing) warnOfForgottenRuns(ctx context.Context, plan replay.ApprovalPreview) error {
 	recoveredAt, err := r.RecoveryAgainstNothingSent(ctx)
-	if err != nil || recoveredAt == nil || len(plan.Sends) == 0 {
+	if err != nil || recoveredAt == nil {
 		return err
 	}
-	kinds := make([]string, len(plan.Sends))
-	for i, toSend := range plan.Sends {
-		kinds[i] = toSend.Kind
+	var kinds []string
+	for _, toSend := range plan.Sends {
+		if !r.isStatement(plan.Rules[toSend.Kind].Provider) { // The restore has undone what a statement wrote.
+			kinds = append(kinds, toSend.Kind)
+		}
 	}
-	r.Warn(repairsession.ForgottenRuns, *recoveredAt, strings.Join(kinds, ", "))
+	if kinds != nil {
+		r.Warn(repairsession.ForgottenRuns, *recoveredAt, strings.Join(kinds, ", "))
+	}
 	return nil
 }
 

@@ -15,10 +15,11 @@ const recentRecoverySQL = `
 // ForgottenRuns takes the time of [Session.RecoveryAgainstNothingSent], and the kinds or steps that may be repeated.
 var ForgottenRuns = text.Text{
 	`"reprise recover" ran at %s, so the database has forgotten what ran after its backup. If this repair ran then, ` +
-		"--nothing-sent is wrong and repeats %s. In that case give each a log, and the provider's export with --sent FILE",
+		"--nothing-sent is wrong and repeats %s. In that case give the provider's export with --sent FILE, as " +
+		"the manual tells under Restore",
 	`"reprise recover" rodou em %s, por isso o banco esqueceu o que rodou depois do backup. Se este reparo rodou ` +
-		"então, --nothing-sent está errado e repete %s. Nesse caso dê a cada um o seu log, e informe a exportação do " +
-		"provedor com --sent ARQUIVO",
+		"então, --nothing-sent está errado e repete %s. Nesse caso informe a exportação do provedor com --sent " +
+		"ARQUIVO, como o manual explica em Restore",
 }
 
 // RecoveryAgainstNothingSent returns the time of a recovery that may have made --nothing-sent wrong, or nil. The flag
