@@ -24,8 +24,8 @@ func warnOfLostWrites(a *app.App, verdict ledger.Verdict, lostWrites int) {
 		"warning: SQL statements in this decision: %d. The restore has undone whatever they wrote after the backup, "+
 			"and after confirm or discard they never run. If your table lacks such a write, take the decision back "+
 			`with "reprise review undo". If that comes too late, make the write by hand`,
-		"atenção: comandos SQL nesta decisão: %d. A restauração desfez o que eles gravaram depois do backup, e depois "+
-			"de confirm ou discard eles nunca são executados. Se uma gravação dessas falta na sua tabela, desfaça a "+
-			`decisão com "reprise review undo". Se for tarde demais, faça a gravação à mão`,
+		"atenção: comandos SQL nesta decisão: %d. A restauração desfez o que eles gravaram depois do backup, "+
+			"e depois de confirm ou discard eles nunca são executados. Se uma gravação dessas falta na sua tabela, "+
+			`desfaça a decisão com "reprise review undo". Se for tarde demais, faça a gravação à mão`,
 		lostWrites))
 }

@@ -108,9 +108,11 @@ var (
 	}
 	LostWrite = Text{
 		"This effect is an SQL statement, and the restore has undone whatever it wrote after the backup. Look at " +
-			"your table, not at a provider. If the write is missing, resend it, unless your application has acted on it.",
+			"your table, not at a provider. If the write is missing, resend it, " +
+			"unless your application has acted on it.",
 		"Este efeito é um comando SQL, e a restauração desfez o que ele gravou depois do backup. Olhe a sua " +
-			"tabela, não um provedor. Se a gravação falta, reenvie-o, a menos que a sua aplicação já tenha agido com ela.",
+			"tabela, não um provedor. Se a gravação falta, reenvie-o, " +
+			"a menos que a sua aplicação já tenha agido com ela.",
 	}
 	ConfirmButton = Text{"Confirm", "Confirmar"}
 	ConfirmDone   = Text{"%s confirmed.", "%s confirmado."}

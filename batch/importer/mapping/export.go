@@ -87,7 +87,8 @@ func (x *export) bind(names []string) error {
 			"A log without them needs [effects.KIND.log] in the configuration, or log in the step of a repair file. "+
 			"If that line is no header, give one (--columns event_id,kind,part)",
 		"nenhum efeito encontrado: não há chave nem evento_id entre as colunas %s; um mapeamento diz onde estão. "+
-			"Um log sem eles precisa de [effects.TIPO.log] na configuração, ou de log no passo de um arquivo de reparo. "+
+			"Um log sem eles precisa de [effects.TIPO.log] na configuração, "+
+			"ou de log no passo de um arquivo de reparo. "+
 			"Se essa linha não é um cabeçalho, informe um (--columns evento_id,tipo_efeito,parte)", listed(names))
 }
 

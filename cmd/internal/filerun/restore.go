@@ -48,10 +48,10 @@ func (p *listPass) doubtForgottenRuns(ctx context.Context) error {
 func withStatementAdvice(tally *repairplan.Tally, advice text.Text) text.Text {
 	for _, count := range tally.Steps {
 		if count.Step.IsStatement() && count.Outcomes[repairplan.Uncertain] > 0 {
-			advice[0] += " But " + count.Kind + " is an SQL statement, whose writes a restore undoes: look at your table, " +
-				"and resend it where its write is missing."
-			advice[1] += " Mas " + count.Kind + " é um comando SQL, cujas gravações uma restauração desfaz: olhe a sua " +
-				"tabela, e reenvie-o onde a gravação falta."
+			advice[0] += " But " + count.Kind + " is an SQL statement, whose writes a restore undoes: " +
+				"look at your table, and resend it where its write is missing."
+			advice[1] += " Mas " + count.Kind + " é um comando SQL, cujas gravações uma restauração desfaz: " +
+				"olhe a sua tabela, e reenvie-o onde a gravação falta."
 		}
 	}
 	return advice

@@ -57,7 +57,7 @@ func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) 
 	return facts, err
 }
 
-// warnOfForgottenRuns only warns, because the database cannot tell whether this repair ran in the time that it has lost.
+// warnOfForgottenRuns only warns, because the database cannot tell whether this repair ran in the lost time.
 func (r *repairing) warnOfForgottenRuns(ctx context.Context, plan replay.ApprovalPreview) error {
 	recoveredAt, err := r.RecoveryAgainstNothingSent(ctx)
 	if err != nil || recoveredAt == nil {

@@ -82,7 +82,8 @@ func (m *Model) warningsOfMarks(verdict ledger.Verdict, all []mark, counts *coun
 		{elsewhere, text.Text{"Marked under another filter, and decided too: %s.", "Marcados com outro filtro, e decididos também: %s."}},
 		{unwanted, text.Text{"No longer wanted, and sent all the same: %s.", "Não mais desejados, e enviados mesmo assim: %s."}},
 		{counts.outdated.Load(), text.Text{
-			"With a content that is not the correct one any more: %s.", "Com um conteúdo que não é mais o correto: %s.",
+			"With a content that is not the correct one any more: %s.",
+			"Com um conteúdo que não é mais o correto: %s.",
 		}},
 		{lostWrites, lostWritesAreMarked},
 	} {
