@@ -24,7 +24,8 @@ func (p *listPass) doubtForgottenRuns(ctx context.Context) error {
 		return err
 	}
 	var kindsInDoubt []string
-	if err := session.Pool.QueryRow(ctx, kindsInDoubtSQL, p.run.file.Name, recoveredAt).Scan(&kindsInDoubt); err != nil {
+	err = session.Pool.QueryRow(ctx, kindsInDoubtSQL, p.run.file.Name, recoveredAt).Scan(&kindsInDoubt)
+	if err != nil {
 		return err
 	}
 	var steps []string
