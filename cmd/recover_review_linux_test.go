@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -64,8 +66,8 @@ func newTeamWithLostWrite(t *testing.T) *team {
 	m.exec(`create table jobs (fee int)`)
 	m.exec(`insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo, quarentena_ate)
 		select event || ':' || kind, event, kind, 'incerto', 'recuperacao', reason, 'epoch'
-		from (values ('ev-1', 'job', 'restaurado'), ('ev-2', 'job', 'sem-registro'), ('ev-3', $1, 'restaurado'))
-			given(event, kind, reason)`, notify)
+		from (values ('ev-1', 'job', 'restaurado'), ('ev-2', 'job', 'sem-registro'), ('ev-3', @mail, 'restaurado'))
+			given(event, kind, reason)`, pgx.StrictNamedArgs{"mail": notify})
 	return m
 }
 

@@ -227,8 +227,14 @@ func TestP1_Match_SaysThatAnEffectHasNoAttempt(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.tried(with(refundOfA, func(a *attempt) { a.reason = "restaurado" }))
-	const execution, firstAttempt, lastAttempt = 4, 10, 11
-	w.rows[0][execution], w.rows[0][firstAttempt], w.rows[0][lastAttempt] = "recuperacao", nil, nil
+	const (
+		execution    = 4
+		firstAttempt = 10
+		lastAttempt  = 11
+	)
+	w.rows[0][execution] = "recuperacao"
+	w.rows[0][firstAttempt] = nil
+	w.rows[0][lastAttempt] = nil
 	wantRefusal := func(want string) {
 		t.Helper()
 		_, err := w.match("list.csv", w.withTimes(usualList, time.RFC3339), match.Options{})

@@ -102,7 +102,8 @@ func (p *listPass) unseenSteps() (unseen []*repairplan.StepCount) {
 
 // isCoveredByExport reports whether this run has matched an export with a step, or will before that step sends.
 func (p *listPass) isCoveredByExport(count *repairplan.StepCount) bool {
-	session, step := p.session, count.Step
+	session := p.session
+	step := count.Step
 	isSeeded := session.Report.Seed != nil && slices.Contains(session.Report.Seed.Kinds, step.Kind)
 	willBeSeeded := len(session.Sent) > 0 && step.Effect.Log != nil && step.Per != "" && p.list == repairplan.Rows
 	return isSeeded || willBeSeeded
