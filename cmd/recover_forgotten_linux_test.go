@@ -40,7 +40,8 @@ func TestP1_Recover_RepairFileDoubtsForgottenRuns(t *testing.T) {
 func TestP1_Recover_ForgottenRunsAreDoubtedForAMonth(t *testing.T) {
 	s := newCouponShop(t)
 	s.recoverFromNow()
-	s.must(pgtest.Unguarded(t.Context(), s.pool, `update efeito_revisao set criado_em = criado_em - interval '31 days'`))
+	s.must(pgtest.Unguarded(t.Context(), s.pool,
+		`update efeito_revisao set criado_em = criado_em - interval '31 days'`))
 	s.wantForgottenRuns(false, s.args()...)
 }
 

@@ -50,7 +50,8 @@ func TestP1_Recover_LostResendOfAnUncertainEffect(t *testing.T) {
 		shop.lock.Lock()
 		receipt := shop.refunds["ch_x"+order][0]
 		shop.lock.Unlock()
-		shop.want(exitDone, "review", "decide", "coupon/"+order+":coupon.refund", "confirm", "--receipt", receipt, "--note", "listed")
+		shop.want(exitDone, "review", "decide", "coupon/"+order+":coupon.refund", "confirm",
+			"--receipt", receipt, "--note", "listed")
 	}
 	shop.want(exitPartial, shop.repairArguments()...) // The mails of the lost time are in doubt now.
 	shop.want(exitDone, "review", "decide", "--all", "confirm", "--note", "listed")

@@ -223,7 +223,7 @@ func whyOnlyByKey(ctx context.Context, data service.Service, decision ledger.Dec
 	if err != nil {
 		return nil, err
 	}
-	about, err := data.About(ctx, []string{effect.Key})
+	about, err := data.Store.About(ctx, []string{effect.Key})
 	if err != nil {
 		return nil, err
 	}

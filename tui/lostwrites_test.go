@@ -2,6 +2,7 @@ package tui
 
 import (
 	"context"
+	"errors"
 	"testing"
 	"time"
 
@@ -63,9 +64,29 @@ func TestBulk_ConfirmsNoLostWrite(t *testing.T) {
 	if len(r.decisions(lostWriteKey))+len(r.decisions("ev-1043:notificar-vendedor")) > 0 {
 		t.Fatal("marked effects were confirmed")
 	}
+	r.press("esc", "d")
+	r.sees("Marked SQL statements", "would lack those writes")
 	r.press("esc", "r")
 	r.seesNot("Marked SQL statements")
 	r.press(`"missing"`, "enter", "enter")
 	r.advance(time.Second)
 	r.sees("2 decided")
+}
+
+// unsureSource cannot tell which effects are lost writes.
+type unsureSource struct{ *tuitest.Store }
+
+func (unsureSource) About(context.Context, []string) ([]query.About, error) {
+	return nil, errors.New("the ledger is out of reach")
+}
+
+func TestBulk_ConfirmsNothingWithoutKnowingOfLostWrites(t *testing.T) {
+	r := newRig(t, rigOptions{data: func(s *tuitest.Store) Data { return unsureSource{s} }})
+	r.open(screen.Review, "")
+	r.press(" ", " ", "c", `"listed"`, "enter", "enter")
+	r.advance(time.Second)
+	r.sees("Confirm that 2 effects arrived?", "the ledger is out of reach")
+	if len(r.decisions(lostWriteKey)) > 0 {
+		t.Error("a marked effect was confirmed")
+	}
 }

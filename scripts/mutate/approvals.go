@@ -160,8 +160,14 @@ var approvals = []mutant{
 		"restored: reservations keep their quarantine", function("restore/efeito_recupera"), "greatest(reservada_ate, clock_timestamp())",
 		"clock_timestamp()",
 	},
-	{"restored: what waited for review", function("restore/efeito_recupera"), "where estado = 'incerto' and (motivo", "where false and (motivo"},
-	{"restored: a request does not outlast it", function("restore/efeito_recupera"), "or exists (select from ESQUEMA.efeito_revisao r", "or false and exists (select from ESQUEMA.efeito_revisao r"},
+	{
+		"restored: what waited for review", function("restore/efeito_recupera"),
+		"where estado = 'incerto' and (motivo", "where false and (motivo",
+	},
+	{
+		"restored: a request does not outlast it", function("restore/efeito_recupera"),
+		"or exists (select from ESQUEMA.efeito_revisao r", "or false and exists (select from ESQUEMA.efeito_revisao r",
+	},
 	{"restored: also without a reason", function("restore/efeito_recupera"), "motivo is distinct from 'restaurado'", "motivo <> 'restaurado'"},
 	{"restored: nobody has seen the new doubt", function("restore/efeito_recupera"), "set motivo = 'restaurado', atualizado_em = clock_timestamp(),", "set motivo = 'restaurado',"},
 	{"restored: a resend may have left", function("restore/efeito_recupera"), "clock_timestamp(), pode_ter_saido = true,", "clock_timestamp(),"},

@@ -10,12 +10,18 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-// A lost write is an SQL statement that a restore has put in doubt. A confirmed one never runs, so its table would lack
-// the write for good.
+// A lost write is an SQL statement that a restore has put in doubt. Once confirmed or discarded it never runs, so its
+// table would lack the write for good.
 
-var lostWritesAreMarked = text.Text{
-	"Marked SQL statements whose writes the restore has undone: %s. Unmark them, or confirm them one by one.",
-	"Comandos SQL marcados cujas gravações a restauração desfez: %s. Desmarque-os, ou confirme um por um.",
+var lostWritesAreMarked = map[ledger.Verdict]text.Text{
+	ledger.Confirm: {
+		"Marked SQL statements whose writes the restore has undone: %s. Unmark them, or confirm them one by one.",
+		"Comandos SQL marcados cujas gravações a restauração desfez: %s. Desmarque-os, ou confirme um por um.",
+	},
+	ledger.Discard: {
+		"Marked SQL statements whose writes the restore has undone: %s. Your table would lack those writes for good.",
+		"Comandos SQL marcados cujas gravações a restauração desfez: %s. A sua tabela ficaria sem elas para sempre.",
+	},
 }
 
 var nothingWasConfirmed = text.Text{

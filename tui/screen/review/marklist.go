@@ -64,7 +64,7 @@ func (m *Model) sumsOfMarks(all []mark) string {
 func (m *Model) warningsOfMarks(verdict ledger.Verdict, all []mark, counts *countsOfMarks) (warnings []string) {
 	e := m.env
 	var elsewhere, unwanted, lostWrites int64
-	if verdict == ledger.Confirm {
+	if verdict != ledger.Resend {
 		lostWrites = counts.lostWrites.Load()
 	}
 	for _, row := range all {
@@ -85,7 +85,7 @@ func (m *Model) warningsOfMarks(verdict ledger.Verdict, all []mark, counts *coun
 			"With a content that is not the correct one any more: %s.",
 			"Com um conteúdo que não é mais o correto: %s.",
 		}},
-		{lostWrites, lostWritesAreMarked},
+		{lostWrites, lostWritesAreMarked[verdict]},
 	} {
 		if warning.rows > 0 {
 			warnings = append(warnings, e.Theme.Warning+" "+e.S(warning.says, e.Int(warning.rows)))
