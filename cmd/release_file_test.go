@@ -212,17 +212,17 @@ func inheritFiles(t *testing.T, folder string) *story {
 	s.enterOwnSchema()
 	s.continueInPlace()
 	s.migrateWhole(filesStoredSQL)
-	for name := range storyFiles {
-		then := s.meaningOfFile(name, s.providerOf(folder))
-		now := s.meaningOfFile(name, s.provider.URL)
+	for name, text := range storyFiles {
+		then := s.meaningOfFile(name, text, s.providerOf(folder))
+		now := s.meaningOfFile(name, text, s.provider.URL)
 		s.moveMeaning(then, now)
 	}
 	return s
 }
 
 // meaningOfFile leaves the file with that address.
-func (s *story) meaningOfFile(name, address string) replay.Meaning {
-	s.writeRepairFile(name, storyFiles[name], address)
+func (s *story) meaningOfFile(name, text, address string) replay.Meaning {
+	s.writeRepairFile(name, text, address)
 	main := config.Default()
 	file, err := repairfile.Load(filepath.Join(s.dir, name+repairfile.Suffix), &main)
 	s.must(err)
@@ -284,10 +284,10 @@ func (s *story) wantFinanceList(folder, name string) {
 	then := s.readCSV(textOfFile(s.t, filepath.Join(folder, name+".csv")))
 	now := s.readCSV(s.financeList(name))
 	for i, row := range now {
-		// The release gave an undone step the time of its undo, which now has a column of its own.
+		// Release 0.6.0 gave an undone step the time of its undo, which now has a column of its own.
 		for at, title := range then[0] {
 			step, isOutcome := strings.CutSuffix(title, " outcome")
-			if !isOutcome || row[at] != "undone" {
+			if !isOutcome || row[at] != "undone" || slices.Contains(then[0], step+" undo time") {
 				continue
 			}
 			timeAt := slices.Index(then[0], step+" time")

@@ -36,6 +36,10 @@ func (s *story) record(folder string, shop *story) {
 	files.release = s.release
 	files.seen = s.seen
 	files.tellFiles()
+	strict := newStrictStory(s.t)
+	strict.release = s.release
+	strict.seen = s.seen
+	strict.tellStrictFiles()
 	s.readHelp("")
 	example, err := os.ReadFile(filepath.Join(folder, "config.example.toml"))
 	s.must(err)
@@ -52,6 +56,7 @@ func (s *story) record(folder string, shop *story) {
 	decided.store(filepath.Join(s.dir, "decided"))
 	repairs.store(filepath.Join(s.dir, "repairs"))
 	files.storeFiles(filepath.Join(s.dir, "files"))
+	strict.store(filepath.Join(s.dir, "strict"))
 	s.write("surface.txt", strings.Join(slices.Sorted(maps.Keys(s.seen)), "\n")+"\n")
 }
 

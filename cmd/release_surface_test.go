@@ -187,6 +187,9 @@ func TestRelease_Surface(t *testing.T) {
 	files := newFileStory(t)
 	files.seen = s.seen
 	files.tellFiles()
+	strict := newStrictStory(t)
+	strict.seen = s.seen
+	strict.tellStrictFiles()
 	s.seen.checkUnreleased(t)
 	root := newRoot()
 	root.InitDefaultHelpCmd()
