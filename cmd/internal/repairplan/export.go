@@ -84,7 +84,11 @@ func (x *exporter) writeHead(ctx context.Context) error {
 		}
 	}
 	// Later columns stand at the end, so that a program finds the earlier ones in their places.
-	x.out.Text("account", "new values")
+	standing := "account"
+	if slices.Contains(x.columns, standing) {
+		standing = "row standing" // A reader that goes by names would otherwise lose the query's column.
+	}
+	x.out.Text(standing, "new values")
 	for _, step := range x.steps {
 		if x.hasUndo(step) {
 			x.out.Text(step.Name+" undo outcome", step.Name+" undo receipt", step.Name+" undo time")
