@@ -271,6 +271,9 @@ func (r *Repair) read(ctx context.Context, tx pgx.Tx) (err error) {
 			step.Done -= step.Undone
 		}
 	}
+	if err := r.assumeAccount(ctx, tx); err != nil {
+		return err
+	}
 	if err := r.judge(ctx, tx); err != nil {
 		return err
 	}
