@@ -241,6 +241,9 @@ func TestRelease_Files(t *testing.T) {
 			s.wantFinanceList(folder, name)
 		}
 		s.abandonCallsInFlight()
+		s.expect(exitDone, "repair --list finished", "finished: complete")
+		s.wantText(`select string_agg(distinct sem_tipos::text, ' ') from reparo`,
+			fmt.Sprint(strings.Contains(folder, "53a7395")))
 
 		s.expect(exitDone, finishedFile+" --yes", "The repair is complete")
 		s.wantRequests(map[string]int{})

@@ -28,7 +28,7 @@ func newRepairCommand(a *app.App) *cobra.Command {
 			"--is-right. Any other command works with the repair if --config names its file.\n\n" +
 			"The plan and the first statements are examined for slips. A fault, such as statements for different rows " +
 			"that write the same rows, always stops the repair. A terminal asks about a doubt, such as a null for an " +
-			"amount. With strict = true in the file a doubt also stops --yes, until --accept names it.\n\n" +
+			"amount. With strict = \"all\" in the file a doubt also stops --yes, until --accept names it.\n\n" +
 			"A [[read]] in the file asks a provider about each row, and adds columns to it or skips it. With like = " +
 			"\"stripe\", or the name of another known provider, a step or a read knows how that provider answers. " +
 			"A secret is needed only to send or to read.\n\n" +

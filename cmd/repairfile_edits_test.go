@@ -162,8 +162,8 @@ func TestP29_RepairFile_FormerFileSendsNothing(t *testing.T) {
 	s.answer("2:2000", http.StatusOK)
 	s.edit(" * 100", "")
 
-	s.review("resend", keyOfStep(1, "refund"))
-	former.withFile().run("sweep")
+	former.withFile().sweepsAfter(func() { s.review("resend", keyOfStep(1, "refund")) })
+	s.withFile().run("sweep")
 	s.wantSent("", "")
 
 	s.repairs(exitDone, "")

@@ -81,10 +81,10 @@ func TestP26_RepairFile_SharedRowsInTheUndoOfOne(t *testing.T) {
 func TestP26_RepairFile_SharedRowsOfOneCustomer(t *testing.T) {
 	s := newCouponShop(t)
 	s.exec(`update orders set email = 'k' || id % 2`)
-	s.bookWith("", "id, email", "update orders set cents = cents + 1 where email = @email")
-	s.repairs(exitPartial, "fault:shared-rows", "--yes")
+	s.bookWith(strictKey, "id, email", "update orders set cents = cents + 1 where email = @email")
+	s.repairs(exitPartial, "fault:shared-rows", "--yes", "--accept", "doubt:equal-requests")
 	s.wantCents("360")
-	s.edit("cents + 1", "(select count(*) from orders where email = @email)")
+	s.edit(strictKey, "", "cents + 1", "(select count(*) from orders where email = @email)")
 	s.looksAndRepairs(exitDone, "")
 	s.wantCents("32")
 }

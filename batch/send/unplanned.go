@@ -3,6 +3,7 @@ package send
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -75,12 +76,17 @@ func (s *Sender) admitSweptSteps(ctx context.Context, work *chunkWork, steps []*
 			return err
 		}
 	}
+	olderDecisions, err := s.findDecidedBeforeReading(ctx, steps)
+	if err != nil {
+		return err
+	}
 	var admittedKeys []string
 	for i, task := range steps {
 		reservation := work.swept.byKey[task.effect.Key()]
-		// A reviewer who had no file at hand has not said under which one the step is to leave. Only a plan
-		// compares its values with the query, which a strict file asks for.
-		needsPlan := reservation.ResentUnder == nil || reservation.HasNewValues || records[kinds[i]].IsStrict
+		// A reviewer who had no file at hand may have mended it first, which a runner knows only if it has read the
+		// file since. Only a plan compares a step's values with the query, which a strict file asks for.
+		mayHaveOldFile := reservation.ResentUnder == nil && !olderDecisions[task.effect.Key()]
+		needsPlan := mayHaveOldFile || reservation.HasNewValues || records[kinds[i]].IsStrict
 		isInDoubt := reservation.Resend && len(records[kinds[i]].Stopping()) > 0
 		mayBeInExport := reservation.Resend && slices.Contains(kindsInDoubt, kinds[i])
 		switch {
@@ -96,4 +102,23 @@ func (s *Sender) admitSweptSteps(ctx context.Context, work *chunkWork, steps []*
 		return nil
 	}
 	return binding.NoteFile(ctx, s.Pool, work.Execution, repair, admittedKeys, s.Reader.StoredMeanings())
+}
+
+const decidedBeforeSQL = `
+	select chave, max(criado_em) < @read_at from efeito_revisao
+	where chave = any(@keys::text[]) and decisao = 'reenviar' group by chave`
+
+// findDecidedBeforeReading says of some steps whether a reviewer had resent them before this process read their file.
+func (s *Sender) findDecidedBeforeReading(ctx context.Context, steps []*effectTask) (map[string]bool, error) {
+	var keys []string
+	for _, task := range steps {
+		keys = append(keys, task.effect.Key())
+	}
+	var now time.Time
+	if err := s.Pool.QueryRow(ctx, `select clock_timestamp()`).Scan(&now); err != nil {
+		return nil, err
+	}
+	// The clocks of host and database may differ, so the reading is dated by its age. Any delay makes it seem earlier.
+	readAt := now.Add(-time.Since(s.Rules[steps[0].effect.Kind].ReadAt))
+	return db.Pairs[string, bool](ctx, s.Pool, decidedBeforeSQL, pgx.StrictNamedArgs{"keys": keys, "read_at": readAt})
 }

@@ -14,15 +14,17 @@ import (
 // Record is what the newest plan with a step has found, so that approvals and runners meet it too. It has no example,
 // because that may quote personal data.
 type Record struct {
-	IsStrict bool      `json:",omitempty"`
-	Found    []Finding `json:",omitempty"`
+	// IsStrict and IsAllStrict are those of the [Step].
+	IsStrict, IsAllStrict bool      `json:",omitempty"`
+	Found                 []Finding `json:",omitempty"`
 	// Accepted are the names that the newest approval of that plan has accepted.
 	Accepted []string `json:",omitempty"`
 }
 
 // Stopping returns the findings that keep the step from being sent.
 func (r Record) Stopping() []Finding {
-	passes := func(found Finding) bool { return !found.Name.Stops(r.IsStrict, r.Accepted) }
+	strictness := strictnessOf(r.IsStrict, r.IsAllStrict)
+	passes := func(found Finding) bool { return !found.Name.StopsUnder(strictness, r.Accepted) }
 	return slices.DeleteFunc(slices.Clone(r.Found), passes)
 }
 

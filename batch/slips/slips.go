@@ -1,7 +1,7 @@
 // Package slips names the signs of a mistake in a repair file, and decides which of them stop a run.
 //
 // A fault shows that the file cannot do what its plan says, and always stops it. A doubt may be meant. It stops a file
-// with "strict = true" until somebody accepts it by its name, and is a warning for any other.
+// of enough [Strictness] until somebody accepts it by its name, and is a warning for any other.
 //
 // The plan finds most of them in the requests that it computes. A statement shows the others when it runs, and is then
 // rolled back.
@@ -10,7 +10,6 @@ package slips
 import (
 	"context"
 	"encoding/json"
-	"maps"
 	"slices"
 	"strings"
 
@@ -23,7 +22,7 @@ import (
 // Name is what a person writes after --accept.
 type Name string
 
-// The faults, and the doubts.
+// The faults and the doubts of release 0.7.0. A later doubt has no constant, so its detector spells its name.
 const (
 	SharedRows    Name = "fault:shared-rows"
 	MissingMember Name = "fault:missing-member"
@@ -55,19 +54,56 @@ const (
 	SentByReplay    Name = "doubt:sent-by-replay"
 )
 
+// Strictness is the key "strict" of a repair file.
+type Strictness int
+
+// Each strictness stops at all that the one before it does.
+const (
+	Lenient   Strictness = iota // The file lacks the key, so only faults stop it.
+	Strict                      // It has strict = true, so the doubts of release 0.7.0 stop it too.
+	StrictAll                   // It has strict = "all", so every doubt stops it.
+)
+
+func strictnessOf(isStrict, isAllStrict bool) Strictness {
+	switch {
+	case isAllStrict:
+		return StrictAll
+	case isStrict:
+		return Strict
+	}
+	return Lenient
+}
+
+// slip returns the name's line of the table. A name without one was stored by a later release.
+func (n Name) slip() slip {
+	if at := slices.IndexFunc(table, func(line slip) bool { return line.name == n }); at >= 0 {
+		return table[at]
+	}
+	return slip{n, StrictAll, "this release has no explanation for it", "esta versão não tem explicação para isso"}
+}
+
 // Acceptable returns the names that a person can accept. A missing member is not one, because a default says it better.
-func Acceptable() []Name {
-	all := slices.Sorted(maps.Keys(explanations))
-	return slices.DeleteFunc(all, func(name Name) bool { return name == MissingMember })
+func Acceptable() (names []Name) {
+	for _, line := range table {
+		if line.name != MissingMember {
+			names = append(names, line.name)
+		}
+	}
+	return slices.Sorted(slices.Values(names))
 }
 
 // IsFault reports whether the name is that of a fault.
 func (n Name) IsFault() bool { return strings.HasPrefix(string(n), "fault:") }
 
-// Stops reports whether nothing may be sent, given the file's key "strict" and what a person has accepted.
-func (n Name) Stops(isStrict bool, accepted []string) bool {
+// StopsUnder reports whether nothing may be sent, given the file's strictness and what a person has accepted.
+func (n Name) StopsUnder(strictness Strictness, accepted []string) bool {
 	isAccepted := n != MissingMember && slices.Contains(accepted, string(n))
-	return (n.IsFault() || isStrict) && !isAccepted
+	return (n.IsFault() || strictness >= n.slip().stopsFrom) && !isAccepted
+}
+
+// Stops is [Name.StopsUnder] for a file with or without strict = true.
+func (n Name) Stops(isStrict bool, accepted []string) bool {
+	return n.StopsUnder(strictnessOf(isStrict, false), accepted)
 }
 
 // Finding is a fault or a doubt with its evidence.
@@ -79,6 +115,24 @@ type Finding struct {
 	Count   int64  `json:",omitempty"`
 	Row     string `json:",omitempty"`
 	Example string `json:",omitempty"`
+}
+
+// Explain returns the finding's name, cause, cure and example, in both languages.
+func (f Finding) Explain() error {
+	line := f.Name.slip()
+	said := bilingual.New(line.english, line.portuguese)
+	if _, step, hasStep := strings.Cut(f.Kind, "."); hasStep {
+		said = bilingual.Errorf("in step %s, %w", "no passo %s, %w", step, said)
+	}
+	switch {
+	case f.Row != "" && f.Count > 1:
+		said = bilingual.Errorf("%w. For %s and %d more: %s", "%w. Para %s e mais %d: %s", said, f.Row, f.Count-1, f.Example)
+	case f.Row != "":
+		said = bilingual.Errorf("%w. For %s: %s", "%w. Para %s: %s", said, f.Row, f.Example)
+	case f.Example != "":
+		said = bilingual.Errorf("%w. Found: %s", "%w. Encontrado: %s", said, f.Example)
+	}
+	return bilingual.Errorf("%s: %w", "%s: %w", f.Name, said)
 }
 
 // RolledBackError ends a run whose statement has shown a finding that stops it.
@@ -97,8 +151,12 @@ func (e RolledBackError) Unwrap() error {
 type Step struct {
 	// Rows is the file's query, and Per the column of the step's groups, if it has one.
 	Rows, Per string
-	// IsStrict is that key of the file, and HasOnlyGroups says that all its steps have "per".
-	IsStrict, HasOnlyGroups bool
+	// Repair is the name of the repair.
+	Repair string
+	// IsStrict holds for both values of that key of the file, and IsAllStrict for "all".
+	IsStrict, IsAllStrict bool
+	// HasOnlyGroups says that all steps of the file have "per".
+	HasOnlyGroups bool
 	// Peers returns what the step would get for some other planned rows than that of an effect.
 	Peers func(ctx context.Context, tx pgx.Tx, key string) (contents []json.RawMessage, err error)
 	// TypedRows is nil unless the file has reads. It returns a query that also has their columns, for its types alone.
@@ -113,3 +171,6 @@ type Step struct {
 	// Report gets what the statement has shown, unless it is nil. It is called concurrently.
 	Report func(Finding)
 }
+
+// Strictness returns that of the file.
+func (s *Step) Strictness() Strictness { return strictnessOf(s.IsStrict, s.IsAllStrict) }

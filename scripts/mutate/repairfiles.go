@@ -23,6 +23,7 @@ const (
 	slipWatch    = "../batch/internal/effects/statement/watch.go"
 	slipTrial    = "../batch/internal/effects/statement/trial.go"
 	slipTypes    = "../batch/internal/effects/statement/types.go"
+	slipShared   = "../batch/internal/effects/statement/sharedrows.go"
 	slipNulls    = "../batch/internal/effects/examine/nulls.go"
 	slipReplaced = "../cmd/internal/repairplan/replaced.go"
 	slipWarnings = "../cmd/internal/filerun/warnings.go"
@@ -44,7 +45,7 @@ const (
 var repairFileSources = []string{
 	fileRecheck, fileGroups, fileSurvey, fileReturned, fileEarlier, fileVanished, fileUndo, fileExport, fileApprovals,
 	fileReader, fileResends, fileSequence, fileRewrites, fileRepeats, fileStale, fileUndecided, fileVerdicts, fileRedo,
-	slipWatch, slipTrial, slipTypes, slipNulls, slipReplaced, slipWarnings,
+	slipWatch, slipTrial, slipTypes, slipShared, slipNulls, slipReplaced, slipWarnings,
 	readSurvey, readShared, readMembers, readResumed, likeKeyMark,
 }
 
@@ -131,6 +132,12 @@ var repairTables = []mutant{
 		"slip: a member of JSON may be optional", slipNulls,
 		"return slips.AbsentMember", "return slips.MissingMember",
 	},
+	{"slip: an old repair stays untyped", slipTypes, "!prefersUntyped || !server", "true || !server"},
+	{"slip: only a lost condition stops a lenient file", slipShared, "!shared.isLostCondition && ", "false && "},
+	{"slip: an overlap stops a strict file", slipShared, " && !s.Step.IsStrict", ""},
+	{"slip: equal values hide no lost condition", slipShared, "takesAllRows || len(s.parameters) == 0", "takesAllRows && false"},
+	{"account: a runner's file is older than a resend", fileResends, "&& !olderDecisions[", "&& false && olderDecisions["},
+	{"account: a runner's file is newer than a resend", fileResends, " && !olderDecisions[task.effect.Key()]", " && olderDecisions != nil"},
 	{"slip: an approval meets the doubts", fileApprovals, "err = acceptSlips(ctx, tx, apply, accepted)", ""},
 	{"slip: a strict resend awaits its plan", fileResends, " || records[kinds[i]].IsStrict", ""},
 	{
@@ -186,7 +193,7 @@ var repairTables = []mutant{
 		"if hasChangedID {", "if hasChangedID && false {",
 	},
 	{"table: a fault stops", fileActions, "case f.hasFaults:", "case false:"},
-	{"table: a doubt stops a strict file", fileActions, "f.hasDoubts && f.isStrict", "false"},
+	{"table: a doubt stops a strict file", fileActions, "case f.hasStoppingDoubts:", "case false:"},
 	{"table: no canary is forced", fileActions, "case !f.wantsCanary:", "case false:"},
 	{"table: a bad canary stops", fileActions, "case f.hasBadCanary:", "case false:"},
 	{"table: a good canary is not repeated", fileActions, "case f.hasGoodCanary:", "case false:"},

@@ -76,8 +76,8 @@ type listFacts struct {
 	// run would send first.
 	hasColleaguesCanary bool
 
-	// hasFaults and hasDoubts count only what nobody has accepted.
-	isStrict, hasFaults, hasDoubts bool
+	// hasFaults and hasDoubts count only what nobody has accepted. The file's strictness says which doubts stop it.
+	hasFaults, hasDoubts, hasStoppingDoubts bool
 
 	// wantsCanary is false under --canary 0. A canary of an earlier run may be good, bad, or neither.
 	wantsCanary, exceedsCanary, hasGoodCanary, hasBadCanary bool
@@ -127,7 +127,7 @@ func actionForList(f listFacts) action {
 		return stopAtLackingSecret
 	case f.hasDoubts && f.isAsked:
 		return askAboutDoubts
-	case f.hasDoubts && f.isStrict:
+	case f.hasStoppingDoubts:
 		return stopAtDoubts
 	case f.takesColleaguesCanary():
 		return approveCanary

@@ -84,10 +84,9 @@ func TestP29_ActionForList(t *testing.T) {
 		"a strict file has doubts": {
 			func(f *listFacts) {
 				f.hasDoubts = true
-				f.isStrict = true
+				f.hasStoppingDoubts = true
 			}, [3]action{stopAtDoubts, askAboutDoubts, endAtPlan},
 		},
-		"it is only strict":     {func(f *listFacts) { f.isStrict = true }, once(sendCanary)},
 		"it has a fault":        {func(f *listFacts) { f.hasFaults = true }, always(stopAtFaults)},
 		"nothing is in the way": {func(*listFacts) {}, once(sendCanary)},
 		"it is small":           {func(f *listFacts) { f.exceedsCanary = false }, once(sendAll)},

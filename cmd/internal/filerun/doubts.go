@@ -35,7 +35,8 @@ func (p *listPass) showFindings() {
 func (p *listPass) storeFindings(ctx context.Context) error {
 	return db.InTx(ctx, p.session.Pool, func(tx pgx.Tx) error {
 		for _, count := range p.tally.Steps {
-			record := slips.Record{IsStrict: p.session.IsStrict}
+			ofFile := count.Step.Provider.Step
+			record := slips.Record{IsStrict: ofFile.IsStrict, IsAllStrict: ofFile.IsAllStrict}
 			for _, found := range p.findings {
 				record.Found = append(record.Found, slips.Finding{Name: found.Name, Kind: found.Kind})
 			}
@@ -52,6 +53,7 @@ func (p *listPass) judgeFindings() {
 	open := p.session.OpenNames(p.findings)
 	p.facts.hasFaults = slices.ContainsFunc(open, slips.Name.IsFault)
 	p.facts.hasDoubts = len(open) > 0
+	p.facts.hasStoppingDoubts = p.session.IsStoppedBy(open)
 }
 
 func (p *listPass) askAboutDoubts(ctx context.Context) error {
@@ -98,7 +100,7 @@ func (r *fileRun) stopAtRollback(ctx context.Context) error {
 	session := r.session
 	open := session.OpenNames(r.showStatementFindings())
 	hasFault := slices.ContainsFunc(open, slips.Name.IsFault)
-	if len(open) == 0 || (!hasFault && !session.IsStrict) {
+	if !session.IsStoppedBy(open) {
 		return nil
 	}
 	session.Out.Line(text.Text{

@@ -43,7 +43,7 @@ func (r *fileRun) readFile(path string) error {
 	if err != nil {
 		return exit.AsUsage(err)
 	}
-	session.IsStrict = r.file.IsStrict
+	session.Strictness = r.file.Strictness
 	r.allowLackingSecrets()
 	for _, step := range r.file.AllSteps() {
 		step.Provider.Step.Report = r.ofStatements.add

@@ -39,7 +39,7 @@ func (r *fileRun) newPass(list repairplan.List) *listPass {
 	session := r.session
 	facts := listFacts{
 		saysYes: session.Yes, isAsked: session.Attended() && !session.Yes, wantsCanary: session.Canary > 0,
-		isStrict: session.IsStrict, lacksSecret: r.lackingSecrets() != nil,
+		lacksSecret: r.lackingSecrets() != nil,
 	}
 	return &listPass{run: r, session: session, list: list, facts: facts}
 }

@@ -20,6 +20,7 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"github.com/BurntSushi/toml"
 
@@ -27,6 +28,7 @@ import (
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/rowquery"
 	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -41,14 +43,15 @@ type File struct {
 	Rows  rowquery.Query
 	Reads []*Read
 	Steps []*Step
-	// IsStrict makes a doubt stop the repair until somebody accepts it.
-	IsStrict bool
+	// Strictness says which doubts stop the repair until somebody accepts them.
+	Strictness slips.Strictness
 	// Warnings are settings that are valid but risky.
 	Warnings []error
 
-	main  *config.Config
-	tree  map[string]any
-	lines map[string]int
+	main   *config.Config
+	readAt time.Time
+	tree   map[string]any
+	lines  map[string]int
 	// quickestAsking is a duration.
 	quickestAsking atomic.Int64
 }
@@ -81,6 +84,7 @@ func Load(path string, main *config.Config) (*File, error) {
 		return nil, bilingual.Errorf("%s is larger than %d MB: load a long list into a table, and select from that",
 			"%s tem mais de %d MB: carregue uma lista longa em uma tabela, e selecione dela", path, mostBytes>>20)
 	}
+	readAt := time.Now()
 	text, err := secret.ReadTrusted(path)
 	if err != nil {
 		return nil, err
@@ -89,7 +93,7 @@ func Load(path string, main *config.Config) (*File, error) {
 	if err := cmp.Or(err, refuseSingleBrackets(entries)); err != nil {
 		return nil, bilingual.Errorf("%s, %w", "%s, %w", path, err)
 	}
-	f := &File{Path: path, main: main}
+	f := &File{Path: path, main: main, readAt: readAt}
 	if _, err := toml.Decode(text, &f.tree); err != nil {
 		// Package config words a syntax error without the line's value, which may be a secret.
 		_, err = config.Parse(text)
@@ -119,11 +123,15 @@ func (f *File) readHead() error {
 	if err := checkName(f.Name); err != nil {
 		problems = append(problems, f.errorAt("name", err))
 	}
-	isStrict, isBoolean := f.tree["strict"].(bool)
-	f.IsStrict = isStrict
-	if f.tree["strict"] != nil && !isBoolean {
-		problems = append(problems, f.errorAt("strict", bilingual.New("write strict = true or strict = false, without quotes",
-			"escreva strict = true ou strict = false, sem aspas")))
+	switch f.tree["strict"] {
+	case nil, false:
+	case true:
+		f.Strictness = slips.Strict
+	case "all":
+		f.Strictness = slips.StrictAll
+	default:
+		problems = append(problems, f.errorAt("strict", bilingual.New(`write strict = "all", or true or false without quotes`,
+			`escreva strict = "all", ou true ou false sem aspas`)))
 	}
 	rows, _ := f.tree["rows"].(string)
 	f.Rows = rowquery.Query(rows)

@@ -33,11 +33,16 @@ func (s *Session) ShowFinding(found slips.Finding) {
 // OpenNames returns the names of those findings that nobody has accepted.
 func (s *Session) OpenNames(findings []slips.Finding) (names []slips.Name) {
 	for _, found := range findings {
-		if found.Name.Stops(true, s.Accepted) && !slices.Contains(names, found.Name) {
+		if found.Name.StopsUnder(slips.StrictAll, s.Accepted) && !slices.Contains(names, found.Name) {
 			names = append(names, found.Name)
 		}
 	}
 	return names
+}
+
+// IsStoppedBy reports whether any of some names stops this file, even under --yes.
+func (s *Session) IsStoppedBy(names []slips.Name) bool {
+	return slices.ContainsFunc(names, func(name slips.Name) bool { return name.StopsUnder(s.Strictness, s.Accepted) })
 }
 
 // AskAboutDoubts accepts some doubts for this run if a person agrees.
@@ -57,7 +62,7 @@ func (s *Session) AskAboutDoubts(ctx context.Context, names []slips.Name) error 
 func (s *Session) StopAtFindings(names []slips.Name) error {
 	for _, name := range names {
 		switch {
-		case !name.Stops(s.IsStrict, s.Accepted):
+		case !name.StopsUnder(s.Strictness, s.Accepted):
 		case !slices.Contains(slips.Acceptable(), name):
 			s.Need(string(name), 0, "", text.Text{
 				"The repair has stopped at %s. Mend the file, and run this command again.",
@@ -92,7 +97,7 @@ func (s *Session) SettleDoubts(ctx context.Context, findings []slips.Finding) er
 	switch open := s.OpenNames(findings); {
 	case open != nil && s.Attended() && !s.Yes:
 		return s.AskAboutDoubts(ctx, open)
-	case open != nil && s.IsStrict:
+	case s.IsStoppedBy(open):
 		return s.StopAtFindings(open)
 	}
 	return nil

@@ -57,8 +57,8 @@ type Session struct {
 	Name string
 	// IsOfFile says that no runner goes on with an interrupted apply, because it lacks the file.
 	IsOfFile bool
-	// IsStrict is that key of the file.
-	IsStrict bool
+	// Strictness is that of the file.
+	Strictness slips.Strictness
 
 	// shownPlan is the simulation that this run has shown last.
 	shownPlan string

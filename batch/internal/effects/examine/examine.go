@@ -97,14 +97,16 @@ func (x *Examiner) addStatement(ctx context.Context, row string, content json.Ra
 	if name != "" {
 		x.note(slips.JSONText, row, name)
 	}
-	// Parameters once went as the texts of their JSON. A file with "strict" is younger than that, and cannot rely on it.
-	mayRelyOnJSON := x.step.Statement.Step != nil && !x.step.Statement.Step.IsStrict
-	if err != nil || !mayRelyOnJSON || !x.takesSample() {
+	if err != nil || x.step.Statement.Step == nil || !x.takesSample() {
 		return err
 	}
-	conversion, err := x.step.Statement.LossyConversion(ctx, x.pool, attempt)
-	if conversion != "" {
-		x.note(slips.ConvertedValue, row, conversion)
+	found, err := x.step.Statement.FindConversions(ctx, x.pool, attempt)
+	// The casts are neither cut nor counted, because they hold for all rows.
+	if found.Example != "" && x.findings[found.Name] == nil {
+		found.Kind = x.step.Kind
+		found.Row = row
+		found.Count = 1
+		x.findings[found.Name] = &found
 	}
 	return err
 }

@@ -4,81 +4,175 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/internal/teamcode/teamsql"
+	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/ledger"
 )
 
-// A parameter that has its column's type may reach another type as another value than its JSON would give. A time loses
-// its "T" on the way into a text, and a real loses digits on the way into a numeric.
+// A parameter that has its column's type may give another result than an untyped one, in two ways. Its value may
+// change: a time loses its "T" on the way into a text. Or the server chooses another operator: a numeric times a float
+// is a float, which is rounded in another way.
 
-// conversion is the way of a parameter from its column's type to the one that its place in the statement asks for.
+// conversion is a parameter whose column has another type than its place in the statement asks for.
 type conversion struct {
 	parameter parameter
 	from, to  string
+	// isOperand says that the parameter's type chooses an operator or a function, because it is neither cast nor
+	// assigned as it is.
+	isOperand bool
+	// isUntyped says that the statement runs without casts.
+	isUntyped bool
 }
 
-const typeNamesSQL = `select pg_catalog.format_type($1::oid, -1), pg_catalog.format_type($2::oid, -1)`
+// typeNamesSQL looks beneath a domain, because that has the operators of its type.
+const typeNamesSQL = `
+	select pg_catalog.format_type($1::oid, -1),
+		(select pg_catalog.format_type(coalesce(nullif(typbasetype, 0), oid), -1) from pg_catalog.pg_type where oid = $2::oid)`
 
-// LossyConversion describes a parameter whose value for an effect depends on its column's type in that way, or
-// returns "".
-func (s *Statement) LossyConversion(ctx context.Context, pool *pgxpool.Pool, a ledger.Attempt) (string, error) {
-	conversions, err := s.findConversions(ctx, pool)
+var (
+	integerTypes = []string{"smallint", "integer", "bigint"}
+	numberTypes  = slices.Concat(integerTypes, []string{"numeric", "real", "double precision"})
+	timeTypes    = []string{"timestamp with time zone", "timestamp without time zone"}
+)
+
+// changesValue holds for the types whose values nearly always change, even if those of the first rows do not.
+func (c conversion) changesValue() bool {
+	isListAsText := strings.HasSuffix(c.from, "[]") && !strings.HasSuffix(c.to, "[]")
+	return c.from == "real" || isListAsText
+}
+
+// changesOperator is false for the pairs of types whose operators are known to agree.
+func (c conversion) changesOperator(hasDivision bool) bool {
+	from := strings.TrimSuffix(c.from, "[]")
+	to := strings.TrimSuffix(c.to, "[]")
+	switch {
+	case !c.isOperand || from == to:
+		return false
+	case to == "text":
+		return c.parameter.isCompared
+	case slices.Contains(integerTypes, from):
+		return !slices.Contains(numberTypes, to)
+	case from == "numeric" && slices.Contains(integerTypes, to):
+		return hasDivision
+	case from == "date" || slices.Contains(timeTypes, from):
+		return !slices.Contains(timeTypes, to)
+	}
+	return true
+}
+
+// advice returns the cast that gives the parameter the result which it does not have now.
+func (c conversion) advice(changesValue bool) string {
+	switch name := "@" + c.parameter.name; {
+	case c.isUntyped:
+		return name + "::" + c.from
+	case changesValue && c.to == "text":
+		return "(to_json(" + name + ") #>> '{}')"
+	case changesValue:
+		return "(to_json(" + name + ") #>> '{}')::" + c.to
+	default:
+		return name + "::" + c.to
+	}
+}
+
+// FindConversions returns a doubt about the parameters whose results for an effect may depend on their types. Its
+// example has the cast for each, and is empty if there is none.
+func (s *Statement) FindConversions(ctx context.Context, pool *pgxpool.Pool, a ledger.Attempt) (slips.Finding, error) {
+	conversions, err := s.readConversions(ctx, pool)
+	hasDivision := slices.ContainsFunc(s.tokens, func(token teamsql.Token) bool { return token.Is("/") })
+	found := slips.Finding{Name: slips.ConvertedValue}
+	var casts []string
 	for _, way := range conversions {
-		value, _ := s.valueOf(way.parameter, a) // The simulation names a value that is lacking.
-		if value.Raw == "" || value.Raw == "null" {
-			continue
+		if way.isUntyped {
+			found.Name = "doubt:untyped-parameter"
+		} else if s.Step.IsStrict {
+			break // A file with "strict" is younger than untyped parameters, and cannot rely on them.
 		}
-		var converted, direct string
-		err := teamsql.Rehearse(ctx, pool, func(_ *teamsql.Session, tx pgx.Tx) error {
-			sql := fmt.Sprintf("select $1::text::%s::%s::text, $1::text::%[2]s::text", way.from, way.to)
-			return tx.QueryRow(ctx, sql, pgx.QueryExecModeExec, teamsql.Text(value)).Scan(&converted, &direct)
-		})
-		// A value that cannot go both ways has only one meaning.
-		if err != nil && !teamsql.AboutSQL(err) && !teamsql.AboutValues(err) {
-			return "", err
+		change, err := s.describeChange(ctx, pool, way, a)
+		if err != nil {
+			return found, err
 		}
-		if converted != direct {
-			return fmt.Sprintf("@%s %s → %s", way.parameter.name, direct, converted), nil
+		changesValue := change != "" || way.changesValue()
+		cast := way.advice(changesValue) + change
+		if (changesValue || way.changesOperator(hasDivision)) && !slices.Contains(casts, cast) {
+			casts = append(casts, cast)
 		}
 	}
-	return "", err
+	found.Example = strings.Join(casts, "; ")
+	return found, err
 }
 
-func (s *Statement) findConversions(ctx context.Context, pool *pgxpool.Pool) (conversions []conversion, err error) {
+// describeChange returns "" unless an effect's value comes out differently with and without its column's type.
+func (s *Statement) describeChange(ctx context.Context, pool *pgxpool.Pool, way conversion, a ledger.Attempt) (
+	string, error,
+) {
+	value, _ := s.valueOf(way.parameter, a) // The simulation names a value that is lacking.
+	if value.Raw == "" || value.Raw == "null" {
+		return "", nil
+	}
+	var converted, direct string
+	err := teamsql.Rehearse(ctx, pool, func(_ *teamsql.Session, tx pgx.Tx) error {
+		sql := fmt.Sprintf("select $1::text::%s::%s::text, $1::text::%[2]s::text", way.from, way.to)
+		return tx.QueryRow(ctx, sql, pgx.QueryExecModeExec, teamsql.Text(value)).Scan(&converted, &direct)
+	})
+	// A value that cannot go both ways has only one meaning.
+	if teamsql.AboutSQL(err) || teamsql.AboutValues(err) || (err == nil && converted == direct) {
+		return "", nil
+	}
+	return fmt.Sprintf(" (@%s %s → %s)", way.parameter.name, direct, converted), err
+}
+
+func (s *Statement) readConversions(ctx context.Context, pool *pgxpool.Pool) (conversions []conversion, err error) {
 	if known := s.conversions.Load(); known != nil {
 		return *known, nil
 	}
-	typedSQL, err := s.typedSQL(ctx, pool)
+	isUntyped, err := s.keepsUntypedSQL(ctx, pool)
+	if err != nil {
+		return nil, err
+	}
+	typedSQL, err := s.chooseSQL(ctx, pool, false)
 	if err != nil {
 		return nil, err
 	}
 	err = teamsql.Rehearse(ctx, pool, func(_ *teamsql.Session, tx pgx.Tx) error {
-		typed := &parser{conn: tx.Conn().PgConn()}
-		untyped := &parser{conn: typed.conn}
-		if !typed.takes(ctx, typedSQL) || !untyped.takes(ctx, s.sql) {
-			return cmp.Or(typed.failure, untyped.failure)
+		server := &parser{conn: tx.Conn().PgConn()}
+		if !server.takes(ctx, typedSQL) {
+			return server.failure
 		}
+		ofColumns := server.types
+		if !server.takes(ctx, s.sql) {
+			return server.failure
+		}
+		ofPlaces := server.types
 		for at, p := range s.parameters {
-			if typed.types[at] == untyped.types[at] {
+			if ofColumns[at] == ofPlaces[at] {
 				continue
 			}
-			way := conversion{parameter: p}
-			err := tx.QueryRow(ctx, typeNamesSQL, pgx.QueryExecModeExec,
-				int64(typed.types[at]), int64(untyped.types[at])).Scan(&way.from, &way.to)
-			if err != nil {
+			way := conversion{parameter: p, isUntyped: isUntyped, isOperand: s.isOperand(ctx, server, at, ofPlaces)}
+			err := tx.QueryRow(ctx, typeNamesSQL, pgx.QueryExecModeExec, int64(ofColumns[at]), int64(ofPlaces[at])).
+				Scan(&way.from, &way.to)
+			if err := cmp.Or(server.failure, err); err != nil {
 				return err
 			}
 			conversions = append(conversions, way)
 		}
 		return nil
 	})
-	if err != nil {
-		return nil, err
+	if err == nil {
+		s.conversions.Store(&conversions)
 	}
-	s.conversions.Store(&conversions)
-	return conversions, nil
+	return conversions, err
+}
+
+// isOperand asks the server, which takes the word "default" only in the place of a whole assigned value.
+func (s *Statement) isOperand(ctx context.Context, server *parser, parameter int, types []uint32) bool {
+	tokens := teamsql.Lex(s.sql)
+	at := slices.IndexFunc(tokens, func(token teamsql.Token) bool { return token.Text == fmt.Sprint("$", parameter+1) })
+	isCast := tokens.At(at+1).Is(":") || (tokens.At(at-2).Is("cast") && tokens.At(at+1).Is("as"))
+	return !isCast && !server.takes(ctx, s.sql[:tokens[at].Start]+"default"+s.sql[tokens[at].End():], types...)
 }

@@ -28,52 +28,81 @@ func (s *Statement) judgeSharedRows(ctx context.Context, tx pgx.Tx, a ledger.Att
 		return err
 	}
 	shared, err := s.findShared(ctx, tx, values, own, peers)
-	if err != nil || shared == "" {
+	if err != nil || shared.rows == "" {
 		return err
 	}
-	return s.judge(ctx, tx, s.findingAt(slips.SharedRows, a, shared))
+	// Running balances overlap on purpose. A file without "strict" may be older than this trial, so it is only warned.
+	if !shared.isLostCondition && !s.Step.IsStrict {
+		return s.judge(ctx, tx, s.findingAt("doubt:shared-rows", a, shared.rows))
+	}
+	return s.judge(ctx, tx, s.findingAt(slips.SharedRows, a, shared.rows))
 }
 
-// findShared describes the rows that a statement shares with those of its peers, or returns "".
+// sharedRows is what a trial has found.
+type sharedRows struct {
+	// rows describes them, and is empty if there are none.
+	rows string
+	// isLostCondition says that the statement's values have no say in which rows it writes.
+	isLostCondition bool
+}
+
+// findShared compares the rows of a statement with those of its peers.
 func (s *Statement) findShared(ctx context.Context, tx pgx.Tx, values []gjson.Result, own []tableWrites,
 	peers [][]gjson.Result,
-) (string, error) {
+) (found sharedRows, err error) {
 	tables := s.environment.reach.Load()
+	takesAllRows, err := changesWholeTable(ctx, tx, own, tables.fewestShared)
+	if err != nil {
+		return found, err
+	}
+	mayLackCondition := takesAllRows || len(s.parameters) == 0
 	var hasEvidence, goesByValues bool
 	for _, peer := range peers {
 		other, err := s.rehearse(ctx, tx, peer, own)
-		shared := tables.describeShared(own, other)
+		shared, isSame := tables.describeShared(own, other)
+		hasEqualValues := areEqual(peer, values)
 		// Each order of a customer may compute that customer's total anew. The plan has a doubt about that.
-		isHarmless := shared != "" && goesByValues && areEqual(peer, values)
+		isHarmless := shared != "" && hasEqualValues && (goesByValues || !mayLackCondition)
 		if err == nil && isHarmless {
 			isHarmless, err = s.isIdempotent(ctx, tx, values, own)
 		}
 		if err == nil && shared != "" && !isHarmless {
 			isHarmless, err = s.takesFromPool(ctx, tx, values, peer, own)
 		}
-		if err != nil || (shared != "" && !isHarmless) {
-			return shared, err
+		if shared != "" && !isHarmless {
+			ignoresValues := isSame && !hasEqualValues
+			lacksCounterexample := mayLackCondition && hasEqualValues && !goesByValues
+			found = sharedRows{shared, ignoresValues || lacksCounterexample}
+		}
+		if err != nil || found.isLostCondition {
+			return found, err
 		}
 		hasEvidence = hasEvidence || len(other) > 0
-		goesByValues = goesByValues || !areEqual(peer, values)
+		goesByValues = goesByValues || !hasEqualValues
 	}
 	if hasEvidence || s.Step.Per != "" {
-		return "", nil
+		return found, nil
 	}
 	// Peers that write nothing clear no statement that changes a whole table, or many rows beside the one it was given.
 	for _, table := range own {
-		isSuspect := table.Changed >= manyRows && table.RootOID == tables.tableOfID
-		if table.Changed >= manyRows && !isSuspect && table.IsSearchable {
-			err := tx.QueryRow(ctx, fmt.Sprintf(hasAtMostSQL, table.Name), table.Changed).Scan(&isSuspect)
-			if err != nil {
-				return "", err
-			}
-		}
-		if isSuspect {
-			return table.describe(table.Changed), nil
+		isWhole, err := changesWholeTable(ctx, tx, []tableWrites{table}, func(...string) int64 { return manyRows })
+		if err != nil || isWhole || (table.Changed >= manyRows && table.RootOID == tables.tableOfID) {
+			return sharedRows{table.describe(table.Changed), mayLackCondition}, err
 		}
 	}
-	return "", nil
+	return found, nil
+}
+
+// changesWholeTable reports whether a statement has changed all rows of a table, and at least so many.
+func changesWholeTable(ctx context.Context, tx pgx.Tx, own []tableWrites, fewest func(...string) int64) (
+	isWhole bool, err error,
+) {
+	for _, table := range own {
+		if err == nil && !isWhole && table.IsSearchable && table.Changed >= fewest(table.Bare) {
+			err = tx.QueryRow(ctx, fmt.Sprintf(hasAtMostSQL, table.Name), table.Changed).Scan(&isWhole)
+		}
+	}
+	return isWhole, err
 }
 
 // takesFromPool reports whether a peer that runs after the statement changes about as many other rows. Statements that
@@ -90,7 +119,8 @@ func (s *Statement) takesFromPool(ctx context.Context, tx pgx.Tx, values, peer [
 	}
 	later, err := s.executeAndUndo(ctx, tx, peer, written)
 	hasRunDry := func(table tableWrites) bool { return 2*writesIn(later, table.Name).Changed <= table.Changed }
-	return !slices.ContainsFunc(own, hasRunDry) && s.environment.reach.Load().describeShared(own, later) == "", err
+	shared, _ := s.environment.reach.Load().describeShared(own, later)
+	return !slices.ContainsFunc(own, hasRunDry) && shared == "", err
 }
 
 // isIdempotent reports whether a second run of the statement leaves the rows of some tables as the first has.
@@ -119,19 +149,24 @@ func (t tableWrites) describe(rows int64) string {
 	return fmt.Sprintf("%d × %s", rows, strings.TrimPrefix(t.Root, "public."))
 }
 
-// describeShared returns "" unless two statements share too many rows of a table. In one that cannot be searched, many
-// rows count as the same ones if their numbers are equal, or differ only by the statement's own row.
-func (r *reach) describeShared(own, other []tableWrites) string {
+// describeShared returns "" unless two statements share too many rows of a table. isSame says that neither writes any
+// other there. In a table that cannot be searched, many rows count as shared if their numbers are equal, or differ only
+// by the statement's own row.
+func (r *reach) describeShared(own, other []tableWrites) (described string, isSame bool) {
 	sharedByRoot := map[string]int64{}
 	for _, table := range other {
-		sharedByRoot[table.Root] += int64(len(table.addresses))
-		difference := table.Changed - writesIn(own, table.Name).Changed
-		if !table.IsSearchable && table.Changed >= manyRows && max(difference, -difference) <= 1 {
-			sharedByRoot[table.Root] += table.Changed
+		ofOwn := writesIn(own, table.Name)
+		shared := int64(len(table.addresses))
+		hasEqualCount := max(table.Changed-ofOwn.Changed, ofOwn.Changed-table.Changed) <= 1
+		if !table.IsSearchable && table.Changed >= manyRows && hasEqualCount {
+			shared = table.Changed
 		}
-		if shared := sharedByRoot[table.Root]; shared >= r.fewestShared(table.Bare) {
-			return table.describe(shared)
+		sharedByRoot[table.Root] += shared
+		if inRoot := sharedByRoot[table.Root]; inRoot >= r.fewestShared(table.Bare) {
+			// A search keeps only the first addresses of a large table, so only those are compared.
+			hasAllOfOwn := !table.IsSearchable || shared == int64(len(ofOwn.addresses))
+			return table.describe(inRoot), table.Changed == ofOwn.Changed && hasAllOfOwn
 		}
 	}
-	return ""
+	return "", false
 }

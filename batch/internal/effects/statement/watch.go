@@ -227,7 +227,7 @@ func (s *Statement) judge(ctx context.Context, tx pgx.Tx, found slips.Finding) e
 	if s.Step.Report != nil {
 		s.Step.Report(found)
 	}
-	if !found.Name.Stops(s.Step.IsStrict, record.Accepted) {
+	if !found.Name.StopsUnder(s.Step.Strictness(), record.Accepted) {
 		return nil
 	}
 	s.watch.stopping = &found

@@ -1,0 +1,155 @@
+package slips
+
+// slip is a line of the table.
+type slip struct {
+	name Name
+	// stopsFrom is the least strictness of a file that the slip stops.
+	stopsFrom Strictness
+	// The explanation has the cause and the cure.
+	english, portuguese string
+}
+
+// table has every fault and doubt. A new one needs its line here, its detector, and its paragraph in the manual. It is
+// a doubt that stops from [StrictAll], because any other would stop a file that a release has run.
+var table = []slip{
+	{
+		SharedRows, Lenient,
+		"the statements for different rows write the same rows of a table; look for a lost @ or condition, as in where id = @id",
+		"os comandos de linhas diferentes gravam as mesmas linhas de uma tabela; procure um @ ou uma condição que falta, como em where id = @id",
+	},
+	{
+		MissingMember, Lenient,
+		`the request reads a member that no planned row has, and would send null; write it as .content.COLUMN, or give it a default such as "// null"`,
+		`a chamada lê um membro que nenhuma linha planejada tem, e enviaria null; escreva-o como .content.COLUNA, ou dê-lhe um padrão como "// null"`,
+	},
+	{
+		NullNumber, Strict,
+		"a null would leave in the place of a number, and a provider may then take the whole amount; leave such rows out, or use coalesce",
+		"um nulo sairia no lugar de um número, e um provedor pode então usar o valor inteiro; deixe essas linhas de fora, ou use coalesce",
+	},
+	{
+		AbsentMember, Strict,
+		`the request reads a member that no planned row has at that place, and would send null or its default; write a column as .content.COLUMN, and give an optional member of JSON a default such as "// null"`,
+		`a chamada lê um membro que nenhuma linha planejada tem nesse lugar, e enviaria null ou o padrão; escreva uma coluna como .content.COLUNA, e dê a um membro opcional de JSON um padrão como "// null"`,
+	},
+	{
+		EqualRequests, Strict,
+		"different rows would send the very same thing; look for a join that finds one thing several times",
+		"linhas diferentes enviariam exatamente a mesma coisa; procure um join que encontra a mesma coisa várias vezes",
+	},
+	{
+		NoChange, Strict,
+		"the statement changes nothing; look for a lost @, as in set cents = @cents",
+		"o comando não muda nada; procure um @ que falta, como em set cents = @cents",
+	},
+	{
+		ManyRows, Strict,
+		"the statement writes far more rows than it was given; check its conditions",
+		"o comando grava muito mais linhas do que recebeu; confira as condições dele",
+	},
+	{
+		UnstableID, Strict,
+		"the id may name another row at the next reading, so rows would be lost or repeated; select the table's key, as in a || '/' || b as id",
+		"o id pode indicar outra linha na próxima leitura, e linhas seriam perdidas ou repetidas; selecione a chave da tabela, como em a || '/' || b as id",
+	},
+	{
+		Placeholder, Strict,
+		`a placeholder would leave as it is typed; a request takes "\(.content.id)", also in its path, and a statement takes @id outside quotes`,
+		`um marcador sairia como foi digitado; uma chamada usa "\(.content.id)", também em path, e um comando usa @id fora das aspas`,
+	},
+	{
+		PathValue, Strict,
+		`a value changes the request's path; write "\(.content.id | @uri)", and leave out rows where it is empty`,
+		`um valor muda o caminho da chamada; escreva "\(.content.id | @uri)", e deixe de fora as linhas em que ele é vazio`,
+	},
+	{
+		JSONText, Strict,
+		"a text that holds a JSON object or list would be stored as one JSON string; write @name::text::jsonb to parse it",
+		"um texto que contém um objeto ou lista JSON seria gravado como uma só string JSON; escreva @nome::text::jsonb para interpretá-lo",
+	},
+	{
+		ChangedValues, Strict,
+		"rows that have begun would go on with planned values that the query no longer has",
+		"linhas que já começaram continuariam com valores planejados que a consulta não tem mais",
+	},
+	{
+		ExportColumn, Strict,
+		"a column splits the export's lines by a few words, by signs or by lacking values, and all count as sent; name any that were not with --not-sent COLUMN=VALUE",
+		"uma coluna divide as linhas da exportação por poucas palavras, por sinais ou por valores ausentes, e todas contam como enviadas; indique as que não foram com --not-sent COLUNA=VALOR",
+	},
+	{
+		AddedStep, Strict,
+		"rows get an added step, although the query no longer finds them",
+		"linhas recebem um passo acrescentado, embora a consulta não as encontre mais",
+	},
+	{
+		LateRow, Strict,
+		"rows would leave after later ones that have gone already",
+		"linhas sairiam depois de outras posteriores que já saíram",
+	},
+	{
+		AnswerMember, Strict,
+		`a read takes a member that no answer has, and so goes by null; check its spelling and the URL, or give it a default such as "// null"`,
+		`uma leitura usa um membro que nenhuma resposta tem, e por isso vale null; confira a grafia e a URL, ou dê-lhe um padrão como "// null"`,
+	},
+	{
+		ChangedReading, Strict,
+		"rows that have begun would get a request, although the reads no longer confirm them",
+		"linhas que já começaram receberiam uma chamada, embora as leituras não as confirmem mais",
+	},
+	{
+		ChangedID, Strict,
+		"the id has changed since steps have run, so repaired rows may come back as new ones",
+		"o id mudou desde que passos foram executados, e linhas reparadas podem voltar como novas",
+	},
+	{
+		ReplacedStep, Strict,
+		"rows have had a step that the file no longer gives them, so the one in its place may pay them twice",
+		"linhas tiveram um passo que o arquivo não lhes dá mais, e o que o substitui pode pagá-las duas vezes",
+	},
+	{
+		EmptyGroups, Strict,
+		"a step for groups lacks rows for which its when is true, because those skip every step without per",
+		"um passo de grupos não tem linhas para as quais o when dele é verdadeiro, pois elas pulam todos os passos sem per",
+	},
+	{
+		ConvertedValue, Strict,
+		"a parameter has its column's type as in psql, which may give another result than the plan's value in quotes, and than release 0.6.0; for that result, write the cast that is shown",
+		"um parâmetro tem o tipo da sua coluna como no psql, o que pode dar um resultado diferente do valor do plano entre aspas, e do da versão 0.6.0; para esse resultado, escreva a conversão mostrada",
+	},
+	{
+		UndoneGroup, Strict,
+		"undone groups get their steps again",
+		"grupos desfeitos recebem os passos de novo",
+	},
+	{
+		CheckedProvider, Strict,
+		"a step goes where a checked effect goes; to send lost ones, repair the check of their day instead",
+		"um passo vai para onde vai um efeito verificado; para enviar os perdidos, repare a verificação do dia deles",
+	},
+	{
+		SentByReplay, Strict,
+		"a handler's replay, or a consumer that caught up, has lately sent something to the same addresses or ids",
+		"um replay de um manipulador, ou um consumidor atrasado, enviou há pouco algo para os mesmos endereços ou ids",
+	},
+	{
+		ForgottenRun, Strict,
+		"a restore may have lost a run of this repair, which --nothing-sent would repeat",
+		"uma restauração pode ter perdido uma execução deste reparo, que --nothing-sent repetiria",
+	},
+	{
+		OtherRepair, Strict,
+		"another repair may have done the same work",
+		"outro reparo pode ter feito o mesmo trabalho",
+	},
+	{
+		"doubt:shared-rows", StrictAll,
+		"the statements for different rows write some of the same rows of a table; unless that is meant, check their conditions",
+		"os comandos de linhas diferentes gravam algumas das mesmas linhas de uma tabela; se não é de propósito, confira as condições deles",
+	},
+	{
+		"doubt:untyped-parameter", StrictAll,
+		"release 0.6.0 has planned this repair, so a parameter acts as its value in quotes, which may give another result than its column's type; for that of the type, write the cast that is shown",
+		"a versão 0.6.0 planejou este reparo, por isso um parâmetro age como seu valor entre aspas, o que pode dar um resultado diferente do tipo da sua coluna; para o do tipo, escreva a conversão mostrada",
+	},
+}

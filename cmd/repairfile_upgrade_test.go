@@ -1,0 +1,187 @@
+package cmd
+
+import (
+	"encoding/csv"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+)
+
+// The files of these tests were right for release 0.6.0, and have no key "strict".
+
+// markAsUntyped leaves the repair as the migration leaves one of that release.
+func (s *couponShop) markAsUntyped() {
+	s.t.Helper()
+	s.want(exitDone, s.args()...)
+	s.exec(`update reparo set sem_tipos = true`)
+}
+
+func TestRepairFile_Upgrade_NamesTheCastForTheFormerResult(t *testing.T) {
+	t.Parallel()
+	for name, row := range map[string]struct{ column, statement, cast, former, typed string }{
+		"a float is rounded": {
+			"0.25::float8", "update results set said = round(amount * @x)", "@x::numeric", "263", "262",
+		},
+		"a time meets a day": {
+			"placed_at", "update results set said = day >= @x", "@x::date", "true", "false",
+		},
+		"a real loses digits": {
+			"12345.67::real", "update results set amount = @x, said = null", "(to_json(@x) #>> '{}')::numeric",
+			"12345.67", "12345.70",
+		},
+		"a list becomes a text": {
+			"array['x']", "update results set said = @x", "(to_json(@x) #>> '{}')", `["x"]`, "{x}",
+		},
+		"a numeric is divided": {
+			"5::numeric", "update results set said = (@x / 2)::int", "@x::integer", "2", "3",
+		},
+	} {
+		for way, want := range map[string]string{"new": row.typed, "advised": row.former, "begun before": row.former} {
+			t.Run(name+"/"+way, func(t *testing.T) {
+				s := newCouponShop(t)
+				s.exec(`delete from orders where id > 1; create table results (said text, amount numeric(12, 2), day date);
+					insert into results values (null, 1050, '2026-10-14')`)
+				s.bookWith("", "id, "+row.column+" as x", row.statement)
+				wantPhrases(t, s.want(exitDone, s.args()...).out, "doubt:converted-value", row.cast)
+				switch way {
+				case "advised":
+					s.edit("@x", row.cast)
+					if plan := s.want(exitDone, s.args()...).out; strings.Contains(plan, "doubt:") {
+						t.Errorf("the advised statement has a doubt:\n%s", plan)
+					}
+				case "begun before":
+					s.markAsUntyped()
+				}
+				s.repairs(exitDone, "", "--yes")
+				s.wantText(`select coalesce(said, amount::text) from results`, want)
+			})
+		}
+	}
+}
+
+func TestRepairFile_Upgrade_NamesNoCastWhereResultsAgree(t *testing.T) {
+	s := newCouponShop(t)
+	s.exec(`alter table orders add day date, add fee numeric`)
+	s.bookWith("", "id::bigint, cents::numeric, placed_at, placed_at::date as day, 0.25::float8 as rate",
+		"update orders set cents = cents + @cents, day = @placed_at, fee = @rate, refund_id = 'r' || @id "+
+			"where id = @id and placed_at >= @day")
+	if plan := s.want(exitDone, s.args()...).out; strings.Contains(plan, "doubt:") {
+		t.Errorf("the plan has a doubt:\n%s", plan)
+	}
+}
+
+func TestP26_RepairFile_LaterDoubtStopsOnlyAll(t *testing.T) {
+	s := newCouponShop(t)
+	s.bookWith(`strict = "all"`+"\n", "id, cents as paid, 100 as due",
+		"update orders set by_card = @paid >= @due, refund_id = @id::text where id = @id")
+	s.markAsUntyped()
+	s.prints("@paid::integer; @due::integer", exitDone, s.args()...)
+	s.repairs(exitPartial, "doubt:untyped-parameter", "--yes")
+	s.withFile().prints("doubt:untyped-parameter", exitRefused, "replay", "approve", "coupon.rows-2", "--yes")
+	s.wantText(`select count(*)::text from efeito_aplicado where tipo_efeito = 'coupon.book'`, "0")
+
+	s.edit(`"all"`, `"every"`)
+	s.prints(`write strict = "all"`, exitUsage, s.args()...)
+	s.edit(`"every"`, "true")
+	s.prints("doubt:untyped-parameter", exitDone, s.args("--yes")...)
+	s.wantText(`select count(*)::text from efeito_aplicado where tipo_efeito = 'coupon.book'`, "8")
+}
+
+func TestRepairFile_Upgrade_RunningBalanceOnlyWarns(t *testing.T) {
+	s := newCouponShop(t)
+	s.bookWith(strictKey, "id", "update orders set cents = cents + 1 where id >= @id")
+	s.repairs(exitPartial, "fault:shared-rows", "--yes")
+	s.wantCents("360")
+	s.edit(strictKey, "")
+	s.prints("doubt:shared-rows", exitDone, s.args("--yes")...)
+	s.wantCents("396")
+}
+
+func TestRepairFile_Upgrade_TotalOfOneBillIsComputedAnew(t *testing.T) {
+	s := newCouponShop(t)
+	s.exec(`update orders set email = 'k' || id % 2, refund_id = nullif(id % 2, 0)`)
+	s.bookWith("", "id, email", "update orders set cents = 4 where email = @email")
+	if said := s.want(exitDone, s.args("--yes")...).out; strings.Contains(said, "shared-rows") {
+		t.Errorf("the rows are called shared:\n%s", said)
+	}
+	s.wantCents("176")
+}
+
+// TestP26_RepairFile_EqualValuesHideNoLostCondition: no peer has other values, and a second run changes nothing.
+func TestP26_RepairFile_EqualValuesHideNoLostCondition(t *testing.T) {
+	s := newCouponShop(t)
+	for _, statement := range []string{"update orders set cents = @none where id = id", "update orders set cents = 0 where id > 1"} {
+		s.bookWith("", "id, 0 as none", statement)
+		s.looksAndRepairs(exitPartial, "fault:shared-rows")
+		s.wantCents("360")
+	}
+}
+
+func TestRepairFile_Upgrade_ExportKeepsAColumnNamedAccount(t *testing.T) {
+	s := newCouponShop(t)
+	for columns, want := range map[string]string{"id, 700 + id as account": "701 done", "id": "done"} {
+		s.path = strings.Replace(s.path, ".toml", "x.toml", 1)
+		s.bookWith("", columns, fmt.Sprintf("update orders set cents = %d where id = @id", len(columns)))
+		s.repairs(exitDone, "", "--yes")
+		lines, err := csv.NewReader(strings.NewReader(s.want(exitDone, "repair", s.path, "--export", "csv").out)).ReadAll()
+		s.must(err)
+		var cells []string
+		for at, name := range lines[0] {
+			if name == "account" || name == "row standing" {
+				cells = append(cells, lines[1][at])
+			}
+		}
+		if got := strings.Join(cells, " "); got != want || len(slices.Compact(slices.Sorted(slices.Values(lines[0])))) < len(lines[0]) {
+			t.Errorf("the export of %s has the columns %v with %q, want %q and no name twice", columns, lines[0], got, want)
+		}
+	}
+}
+
+// sweepsAfter has a sweep read its configuration, and then holds it until something has been done.
+func (s *site) sweepsAfter(do func()) {
+	s.t.Helper()
+	tx, err := s.pool.Begin(s.t.Context())
+	s.must(err)
+	defer tx.Rollback(s.t.Context())
+	_, err = tx.Exec(s.t.Context(), `lock table reprise_migracao`)
+	s.must(err)
+	sweep, _, _ := s.start("sweep")
+	s.until(`select exists (select from pg_locks where relation = 'reprise_migracao'::regclass and not granted)`)
+	s.must(sweep.Process.Signal(syscall.SIGSTOP))
+	s.must(tx.Rollback(s.t.Context()))
+	do()
+	s.must(sweep.Process.Signal(syscall.SIGCONT))
+	_ = sweep.Wait() // The caller judges by what was sent.
+}
+
+func TestRepairFile_Upgrade_PassSendsAResendWithoutTheFile(t *testing.T) {
+	s := newCouponShop(t, "is null", "is null and id = 1")
+	s.answer("1:10", http.StatusUnprocessableEntity)
+	s.want(exitPartial, s.args("--yes")...)
+	s.answer("1:10", http.StatusOK)
+	s.withFile().sweepsAfter(func() { s.review("resend", keyOfStep(1, "refund")) })
+	s.wantSent("", "")
+	s.withFile().run("run", "--once")
+	s.wantGot("/refund", "1:10")
+}
+
+func TestRepairFile_Upgrade_EmptyErrorsAreNoFailure(t *testing.T) {
+	answers := []string{
+		`{"updated": 1, "error": {"code": 0, "message": "OK"}}`, `{"ok": true, "errors": {"email": ["odd"]}}`,
+		`{"errors": {"email": []}}`, `{"error": null, "errors": 0}`,
+		`{"error": {"code": 7}}`, `{"errors": {"email": ["taken"]}}`, `{"ok": true, "success": false}`, `{"error": "no"}`,
+	}
+	s := newCouponShop(t)
+	provider := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprint(w, answers[r.URL.Path[1]-'1'])
+	}))
+	defer provider.Close()
+	s.write(`rows = "select id from orders"` + "\n[[step]]\nname = 'tag'\nrequest = '{path: \"/\\(.content.id)\"}'\nurl = '" + provider.URL + "'")
+	s.want(exitPartial, s.args("--yes", "--canary", "0")...)
+	s.wantText(`select string_agg(evento_id, ' ' order by evento_id) from efeito_aplicado where estado = 'incerto'`,
+		"coupon/5 coupon/6 coupon/7 coupon/8")
+}
