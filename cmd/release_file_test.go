@@ -16,8 +16,8 @@ import (
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/faultprovider"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/cmd/internal/repairfile"
-	"reprise.dev/reprise/cmd/internal/repairplan"
+	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/planner"
 )
 
 // overpaidOrdersSQL gives each repair orders of its own, two for each customer. The cents to refund are ten times the
@@ -104,7 +104,7 @@ func newFileStory(t *testing.T) *story {
 
 func (s *story) writeRepairFile(name, text, address string) {
 	s.t.Helper()
-	s.write(name+repairfile.Suffix, strings.NewReplacer("NAME", name, "URL", address).Replace(text))
+	s.write(name+file.Suffix, strings.NewReplacer("NAME", name, "URL", address).Replace(text))
 }
 
 // namedByData matches the members of the objects whose names are steps, settings, columns, texts or a provider's.
@@ -224,10 +224,10 @@ func inheritFiles(t *testing.T, folder string) *story {
 func (s *story) meaningOfFile(name, text, address string) replay.Meaning {
 	s.writeRepairFile(name, text, address)
 	main := config.Default()
-	file, err := repairfile.Load(filepath.Join(s.dir, name+repairfile.Suffix), &main)
+	file, err := file.Load(filepath.Join(s.dir, name+file.Suffix), &main)
 	s.must(err)
 	c := file.Config()
-	s.must(c.Add(&repairplan.Handler{File: file}))
+	s.must(c.Add(&planner.Handler{File: file}))
 	return c.Meanings()[name]
 }
 

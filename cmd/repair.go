@@ -7,15 +7,15 @@ import (
 
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
-	"reprise.dev/reprise/cmd/internal/filerun"
-	"reprise.dev/reprise/cmd/internal/repairrun"
-	"reprise.dev/reprise/cmd/internal/repairsession"
+	"reprise.dev/reprise/cmd/internal/repair/runevents"
+	"reprise.dev/reprise/cmd/internal/repair/runfile"
+	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
 func newRepairCommand(a *app.App) *cobra.Command {
-	var r repairsession.Options
-	var ofFile filerun.Options
+	var r session.Options
+	var ofFile runfile.Options
 	var lists bool
 	c := &cobra.Command{
 		Use:   "repair [FILE.toml | FINDING]",
@@ -77,9 +77,9 @@ func newRepairCommand(a *app.App) *cobra.Command {
 				return exit.AsUsage(bilingual.New("--where needs a condition", "--where precisa de uma condição"))
 			}
 			if ofFile.AreMeant(r.Finding) {
-				return filerun.Run(cmd.Context(), a, r, ofFile)
+				return runfile.Run(cmd.Context(), a, r, ofFile)
 			}
-			return repairrun.Run(cmd.Context(), a, r)
+			return runevents.Run(cmd.Context(), a, r)
 		},
 	}
 	r.Scope.Define(c, &r.Request)
@@ -105,7 +105,7 @@ func newRepairCommand(a *app.App) *cobra.Command {
 	return c
 }
 
-func defineFileOptions(o *filerun.Options, c *cobra.Command) {
+func defineFileOptions(o *runfile.Options, c *cobra.Command) {
 	f := c.Flags()
 	f.StringVar(&o.NewName, "new", "", "write a commented repair file of this `name`")
 	f.BoolVar(&o.Undo, "undo", false, "run the undo of a file's steps, once; with --order ID or --where, only for those rows")

@@ -11,7 +11,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
-	"reprise.dev/reprise/cmd/internal/repairfile"
+	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
@@ -33,7 +33,7 @@ func listRepairs(cmd *cobra.Command, a *app.App, args []string) error {
 		return err
 	}
 	if len(args) > 0 {
-		repair, err := status.ReadRepair(ctx, a.Pool, strings.TrimSuffix(filepath.Base(args[0]), repairfile.Suffix))
+		repair, err := status.ReadRepair(ctx, a.Pool, strings.TrimSuffix(filepath.Base(args[0]), file.Suffix))
 		if err != nil {
 			return err
 		}

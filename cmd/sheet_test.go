@@ -79,7 +79,7 @@ func TestErrors_BothLanguages(t *testing.T) {
 	sentence := regexp.MustCompile(`(?:errors\.New|fmt\.Errorf)\(\s*"[^"]*[a-z]{3,} [a-z]{2,}.*`)
 	for _, folder := range []string{
 		".", "help", "../batch/config", "internal/app", "internal/daemon", "internal/demo", "internal/doctor",
-		"internal/flags", "internal/filerun", "internal/repairrun", "internal/repairsession",
+		"internal/flags", "internal/repair/runfile", "internal/repair/runevents", "internal/repair/session",
 		"internal/service", "internal/sheet",
 	} {
 		files, err := filepath.Glob(filepath.Join(folder, "*.go"))

@@ -3,8 +3,8 @@ package main
 const (
 	lostWrites       = "../cmd/internal/service/lostwrites.go"
 	lostWritesMarked = "../tui/screen/review/lostwrites.go"
-	lostRuns         = "../cmd/internal/repairsession/restore.go"
-	lostRunsOfFile   = "../cmd/internal/filerun/restore.go"
+	lostRuns         = "../cmd/internal/repair/session/restore.go"
+	lostRunsOfFile   = "../cmd/internal/repair/runfile/restore.go"
 )
 
 // lostWorkFiles are tested through the commands.

@@ -1,19 +1,19 @@
 package main
 
 const (
-	fileRecheck   = "../cmd/internal/repairplan/recheck.go"
-	fileGroups    = "../cmd/internal/repairplan/groups.go"
-	fileSurvey    = "../cmd/internal/repairplan/surveyledger.go"
-	fileReturned  = "../cmd/internal/repairplan/returned.go"
-	fileVerdicts  = "../cmd/internal/repairplan/surveyfile.go"
-	fileRedo      = "../cmd/internal/repairplan/redo.go"
-	fileStale     = "../cmd/internal/repairplan/stale.go"
-	fileUndecided = "../cmd/internal/repairplan/undecided.go"
-	fileEarlier   = "../cmd/internal/repairplan/earlier.go"
-	fileVanished  = "../cmd/internal/repairplan/vanished.go"
-	fileReader    = "../cmd/internal/repairplan/read.go"
-	fileUndo      = "../cmd/internal/repairplan/undo.go"
-	fileExport    = "../cmd/internal/repairsession/seed.go"
+	fileRecheck   = "../cmd/internal/repair/planner/recheck.go"
+	fileGroups    = "../cmd/internal/repair/planner/groups.go"
+	fileSurvey    = "../cmd/internal/repair/planner/surveyledger.go"
+	fileReturned  = "../cmd/internal/repair/planner/returned.go"
+	fileVerdicts  = "../cmd/internal/repair/planner/surveyfile.go"
+	fileRedo      = "../cmd/internal/repair/planner/redo.go"
+	fileStale     = "../cmd/internal/repair/planner/stale.go"
+	fileUndecided = "../cmd/internal/repair/planner/undecided.go"
+	fileEarlier   = "../cmd/internal/repair/planner/earlier.go"
+	fileVanished  = "../cmd/internal/repair/planner/vanished.go"
+	fileReader    = "../cmd/internal/repair/planner/read.go"
+	fileUndo      = "../cmd/internal/repair/planner/undo.go"
+	fileExport    = "../cmd/internal/repair/session/seed.go"
 	fileApprovals = "../batch/store/internal/approval/guard.go"
 	fileResends   = "../batch/send/unplanned.go"
 	fileSequence  = "../batch/send/rowsequence.go"
@@ -25,19 +25,19 @@ const (
 	slipTypes    = "../batch/internal/effects/statement/types.go"
 	slipShared   = "../batch/internal/effects/statement/sharedrows.go"
 	slipNulls    = "../batch/internal/effects/examine/nulls.go"
-	slipReplaced = "../cmd/internal/repairplan/replaced.go"
-	slipWarnings = "../cmd/internal/filerun/warnings.go"
+	slipReplaced = "../cmd/internal/repair/planner/replaced.go"
+	slipWarnings = "../cmd/internal/repair/runfile/warnings.go"
 
-	readSurvey  = "../cmd/internal/repairplan/surveyreads.go"
-	readShared  = "../cmd/internal/repairplan/askingshared.go"
-	readMembers = "../cmd/internal/repairreads/members.go"
-	readResumed = "../cmd/internal/filerun/resume.go"
+	readSurvey  = "../cmd/internal/repair/planner/surveyreads.go"
+	readShared  = "../cmd/internal/repair/planner/askingshared.go"
+	readMembers = "../cmd/internal/repair/reads/members.go"
+	readResumed = "../cmd/internal/repair/runfile/resume.go"
 
-	likeKeyMark = "../cmd/internal/repairplan/keymark.go"
+	likeKeyMark = "../cmd/internal/repair/planner/keymark.go"
 	likeSentKey = "../batch/internal/effects/sentkey/sentkey.go"
 	likeRequest = "../batch/provider/request.go"
 
-	fileActions    = "../cmd/internal/filerun/action.go"
+	fileActions    = "../cmd/internal/repair/runfile/action.go"
 	fileCompletion = "../batch/account/account.go"
 )
 
@@ -149,7 +149,7 @@ var repairTables = []mutant{
 		"case f.lacksSecret:", "case false:",
 	},
 	{
-		"read: a row is asked for at its turn", "../cmd/internal/repairplan/recheck.go",
+		"read: a row is asked for at its turn", "../cmd/internal/repair/planner/recheck.go",
 		"asksTables, len(h.File.Reads) > 0)", "asksTables, false)",
 	},
 	{
@@ -161,7 +161,7 @@ var repairTables = []mutant{
 		"hasBegun[request] || isActedOn", "false && isActedOn",
 	},
 	{
-		"read: an edit names the past", "../cmd/internal/repairplan/earlier.go",
+		"read: an edit names the past", "../cmd/internal/repair/planner/earlier.go",
 		"if reads == today {", "if true {",
 	},
 	{

@@ -19,7 +19,7 @@ import (
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
-	"reprise.dev/reprise/cmd/internal/repairfile"
+	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
@@ -69,7 +69,7 @@ func (a *App) Settings() (*config.Config, error) {
 
 // Load reads a configuration, and adds what this program has in Go.
 func (a *App) Load(path string) (*config.Config, error) {
-	if repairfile.IsAt(path) {
+	if file.IsAt(path) {
 		return a.loadRepairFile(path)
 	}
 	c, err := config.Load(path)

@@ -4,29 +4,29 @@ import (
 	"os"
 
 	"reprise.dev/reprise/batch/config"
-	"reprise.dev/reprise/cmd/internal/repairfile"
-	"reprise.dev/reprise/cmd/internal/repairplan"
+	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-func (a *App) ConfigOf(file *repairfile.File) (*config.Config, *repairplan.Handler, error) {
+func (a *App) ConfigOf(file *file.File) (*config.Config, *planner.Handler, error) {
 	c := file.Config()
 	addTransports(c)
-	handler := repairplan.NewHandler(file, a.QueryPool)
+	handler := planner.NewHandler(file, a.QueryPool)
 	return c, handler, c.Add(handler)
 }
 
 // loadRepairFile serves any command whose --config names a repair file. The main configuration is in its usual place.
 func (a *App) loadRepairFile(path string) (*config.Config, error) {
 	main, err := config.Load("")
-	if repairfile.IsAt(os.Getenv("REPRISE_CONFIG")) {
+	if file.IsAt(os.Getenv("REPRISE_CONFIG")) {
 		err = bilingual.New("REPRISE_CONFIG is for the main configuration; name a repair file with --config",
 			"REPRISE_CONFIG é para a configuração principal; indique um arquivo de reparo com --config")
 	}
 	if err != nil {
 		return nil, err
 	}
-	file, err := repairfile.Load(path, &main)
+	file, err := file.Load(path, &main)
 	if err != nil {
 		return nil, err
 	}
@@ -35,9 +35,9 @@ func (a *App) loadRepairFile(path string) (*config.Config, error) {
 }
 
 // RepairHandler returns nil unless --config names a repair file.
-func (a *App) RepairHandler() *repairplan.Handler {
+func (a *App) RepairHandler() *planner.Handler {
 	for _, handler := range a.Config.Handlers() {
-		if ofFile, isOfFile := handler.(*repairplan.Handler); isOfFile {
+		if ofFile, isOfFile := handler.(*planner.Handler); isOfFile {
 			return ofFile
 		}
 	}

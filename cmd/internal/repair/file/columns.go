@@ -1,0 +1,162 @@
+package file
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"reprise.dev/reprise/batch/rowquery"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+// A member that a content lacks is null in jq, so a misspelt column would leave in a request without a word. These
+// find the plain ways to read one.
+var (
+	contentMember = regexp.MustCompile(`\.content\.([A-Za-z_]\w*)`)
+	rowMember     = regexp.MustCompile(`\.content\.rows\[\d*\]\.([A-Za-z_]\w*)`)
+)
+
+// generalParameters are those that any statement may have.
+var generalParameters = []string{"event_id", "event_key"}
+
+// CheckColumns refuses columns of the query that cannot name rows, and steps that read what no column or step gives.
+// The steps of a file with reads are left to [File.CheckColumnsOfSteps], because only answers show all its columns.
+func (f *File) CheckColumns(columns []rowquery.Column) error {
+	byName := map[string]rowquery.Column{}
+	for _, column := range columns {
+		if _, isRepeated := byName[column.Name]; isRepeated || slices.Contains(namesOf(f.Steps), column.Name) {
+			return f.ErrorInRows(bilingual.Errorf(
+				`another column, or a value of a step, has the name %q too: rename this one with "as"`,
+				`outra coluna, ou um valor de um passo, também se chama %q: renomeie esta com "as"`, column.Name))
+		}
+		byName[column.Name] = column
+	}
+	if _, hasID := byName["id"]; !hasID {
+		return f.ErrorInRows(bilingual.New(
+			`there is no column "id"; it names each row for good, so select the table's key as id`,
+			`não há coluna "id"; ela identifica cada linha para sempre, então selecione a chave da tabela como id`))
+	}
+	if byName["id"].HasParts {
+		return f.ErrorInRows(bilingual.New(
+			"the id must be one value, not a record or an array: join the parts of the key, as in a || '/' || b as id",
+			"o id deve ser um só valor, e não um registro ou array: junte as partes da chave, como em a || '/' || b as id"))
+	}
+	if len(f.Reads) > 0 {
+		return f.CheckColumnsOfReads(columns, nil)
+	}
+	return f.CheckColumnsOfSteps(columns)
+}
+
+// CheckColumnsOfSteps takes the columns of the query, and those that reads have given.
+func (f *File) CheckColumnsOfSteps(columns []rowquery.Column) error {
+	byName := map[string]rowquery.Column{}
+	// A read may be meant for none of today's rows.
+	for _, name := range namesInReads(f.Reads) {
+		byName[name] = rowquery.Column{Name: name, IsBoolean: true}
+	}
+	for _, column := range columns {
+		byName[column.Name] = column
+	}
+	var problems []error
+	for _, step := range f.AllSteps() {
+		problems = append(problems, f.checkOwnKeys(step, byName), f.checkReadNames(step, byName))
+	}
+	return errors.Join(problems...)
+}
+
+func (f *File) checkOwnKeys(step *Step, columns map[string]rowquery.Column) error {
+	names := slices.Sorted(maps.Keys(columns))
+	switch {
+	case step.When != "" && !slices.Contains(names, step.When):
+		return f.errorAt(step.path+".when", unknownName(step.When, names))
+	case step.When != "" && !columns[step.When].IsBoolean:
+		return f.errorAt(step.path+".when", bilingual.Errorf(
+			"column %s is not true or false; select a condition, as in: cents > 0 as is_owed",
+			"a coluna %s não é verdadeiro ou falso; selecione uma condição, como em: cents > 0 as is_owed", step.When))
+	case step.Per != "" && !slices.Contains(names, step.Per):
+		return f.errorAt(step.path+".per", unknownName(step.Per, names))
+	case step.NeedsTime() && !columns["time"].IsTime:
+		return f.errorAt(step.path+".log", bilingual.New(
+			`log and max_age go by the time of each row: select a timestamp as "time"`,
+			`log e max_age usam o horário de cada linha: selecione um timestamp como "time"`))
+	}
+	return nil
+}
+
+// NeedsTime reports whether the step goes by the column "time".
+func (s *Step) NeedsTime() bool { return s.Effect.Log != nil || s.Effect.MaxAge > 0 }
+
+func (f *File) checkReadNames(step *Step, columns map[string]rowquery.Column) error {
+	ofRow := slices.Sorted(maps.Keys(columns))
+	ofContent := ofRow
+	if step.Per != "" {
+		ofContent = []string{step.Per, "rows"}
+		ofRow = slices.Concat(ofRow, namesOf(slices.DeleteFunc(slices.Clone(f.Steps), isOfGroup)))
+	}
+	ofParameters := slices.Concat(ofContent, step.Provider.OfEarlierSteps, generalParameters)
+	if step.Effect.After != "" {
+		ofParameters = append(ofParameters, "after"+Receipt, "after"+Answer, "after"+Key)
+	}
+	var logged []string
+	if log := step.Effect.Log; log != nil {
+		for _, path := range slices.Concat(slices.Sorted(maps.Keys(log.Match)), slices.Sorted(maps.Keys(log.Told))) {
+			member, _, _ := strings.Cut(path, ".")
+			logged = append(logged, member)
+		}
+	}
+	for _, use := range []struct {
+		key         string
+		read, known []string
+	}{
+		{"statement", rowquery.Parameters(step.Provider.Statement), ofParameters},
+		{"recipient", rowquery.Parameters(step.Effect.Recipient), slices.Concat(ofContent, generalParameters)},
+		{"request", membersIn(contentMember, step.Provider.Request), ofContent},
+		{"request", membersIn(rowMember, step.Provider.Request), ofRow},
+		{"log", logged, ofContent},
+	} {
+		for _, name := range use.read {
+			if !slices.Contains(use.known, name) {
+				cause := cmp.Or(f.refuseHyphenatedName(step.Provider.Statement), unknownName(name, use.known))
+				return f.errorAt(step.path+"."+use.key, withOddSpace(cause, step.Provider.Statement))
+			}
+		}
+	}
+	return f.checkReceipts(step)
+}
+
+func isOfGroup(step *Step) bool { return step.Per != "" }
+
+func membersIn(pattern *regexp.Regexp, program string) (names []string) {
+	for _, found := range pattern.FindAllStringSubmatch(program, -1) {
+		names = append(names, found[1])
+	}
+	return names
+}
+
+var returnsRow = regexp.MustCompile(`(?i)\b(returning|select)\b`)
+
+// checkReceipts refuses a step that reads a receipt which no answer can give. Otherwise only the canary would show
+// that, after its first step has left.
+func (f *File) checkReceipts(reader *Step) error {
+	for _, step := range f.Steps {
+		contract := step.Provider
+		isPlainRequest := strings.HasPrefix(contract.URL, "http") && !contract.Contract().HasReceipt &&
+			contract.Answer == ""
+		isPlainStatement := step.IsStatement() && !returnsRow.MatchString(contract.Statement)
+		if (isPlainRequest || isPlainStatement) && reader.Mentions(step.Name+Receipt) {
+			return f.errorAt(step.path, bilingual.Errorf(
+				`%s is used, but this step has no receipt: name its place in the answer, as in receipt = "id", or end `+
+					`a statement with "returning id"`,
+				`%s é usado, mas este passo não tem recibo: diga onde ele fica na resposta, como em receipt = "id", ou `+
+					`termine um comando com "returning id"`, step.Name+Receipt))
+		}
+	}
+	return nil
+}
+
+func unknownName(name string, known []string) error {
+	return bilingual.Errorf("there is no %q here, only: %s", "não há %q aqui, só: %s", name, strings.Join(known, ", "))
+}

@@ -1,0 +1,140 @@
+package planner
+
+import (
+	"context"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/cmd/internal/repair/reads"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+// Two planned orders may have one charge. Once the first is refunded, the read of the second says "refunded already",
+// or gives less. The repair's own step has then hidden that row, as a statement may hide one from the query.
+
+// SharedReading is the cause of a failure that no further reading ends.
+const SharedReading = "shared"
+
+var errSharedReading = bilingual.New(
+	"the read skips it now, perhaps for a step of this repair: one for another row, or one that a restore has lost",
+	"a leitura agora a pula, talvez por um passo deste reparo: o de outra linha, ou um que uma restauração perdeu")
+
+// wasRestoredSQL also holds before "reprise recover". After a restore, any changed answer may come from a step that the
+// ledger has lost.
+const wasRestoredSQL = `
+	select exists (select from efeito_revisao where decisao = 'recuperar' and criado_em > $1)
+		or (sistema, linha) <> (select * from efeito_servidor())
+	from efeito_continuidade`
+
+// markOwnDoing marks the planned rows whose answers have changed after a row with an equal request has begun, and the
+// new rows that such a request skips. It takes the marks of absence off those that are as planned, and skips those of
+// which a person has said that they need nothing.
+func (p *askingPass) markOwnDoing(ctx context.Context, events reader, page []foundRow) error {
+	planned, err := events.eventsOf(ctx, page)
+	if err != nil {
+		return err
+	}
+	isCalledRight, err := events.needingNothing(ctx, planned)
+	if err != nil {
+		return err
+	}
+	var back, hidden []int64
+	requestsOf := map[int][]string{}
+	for i, row := range planned {
+		isOpen := row != nil && row.Reading != nil && row.isUntouched() && !p.isFixed(row)
+		switch {
+		case row != nil && isCalledRight[row.Position] && !p.isFixed(row):
+			page[i].IsAsked = true
+			page[i].Reading = &reads.Reading{IsSkipped: true, Reason: "--is-right"}
+		case row == nil && page[i].IsAsked && page[i].Reading.IsSkipped:
+			requestsOf[i] = page[i].Reading.Requests
+		case !isOpen || !page[i].IsAsked || page[i].Reading.HasFailed():
+		case page[i].departsFrom(row):
+			requestsOf[i] = slices.Concat(row.Reading.Requests, page[i].Reading.Requests)
+		case row.marks.Absence != "" && page[i].Reading.IsWanted() && p.isInSameGroups(row.Values, page[i].Values):
+			back = append(back, row.Position)
+		}
+	}
+	hasBegun, err := p.begunRequests(ctx, events, requestsOf)
+	var wasRestored bool
+	if err == nil && len(requestsOf) > 0 {
+		err = events.tx.QueryRow(ctx, wasRestoredSQL, events.CreatedAt).Scan(&wasRestored)
+	}
+	if err != nil {
+		return err
+	}
+	for i, requests := range requestsOf {
+		isShared := slices.ContainsFunc(requests, func(request string) bool { return hasBegun[request] })
+		mayBeOwnDoing := isShared || wasRestored
+		today := page[i].Reading
+		switch row := planned[i]; {
+		case row == nil && !isShared:
+		case row == nil:
+			page[i].blameOwnStep()
+		case !mayBeOwnDoing && row.isHidden() && today.IsWanted() && p.isInSameGroups(row.Values, page[i].Values):
+			back = append(back, row.Position)
+		case !mayBeOwnDoing || row.marks.Absence == lostByOthers:
+		case row.Values == nil:
+			page[i].blameOwnStep()
+		case row.isHidden():
+			today.IsSkipped = true
+		default:
+			today.IsSkipped = true
+			hidden = append(hidden, row.Position)
+		}
+	}
+	if err := events.markAbsence(ctx, back, "", ""); err != nil {
+		return err
+	}
+	return events.markAbsence(ctx, hidden, mayBeHidden, events.Lists[Rows].Query)
+}
+
+// blameOwnStep is for a row that has no planned values, so that no redo could send it.
+func (f foundRow) blameOwnStep() {
+	f.Reading.IsSkipped = false
+	f.Reading.Failure = reads.NewFailure(SharedReading, errSharedReading)
+}
+
+// departsFrom reports whether today's answers drop a row that the plan had not skipped, or give it other columns. An
+// edit of the reads explains other columns.
+func (f foundRow) departsFrom(row *event) bool {
+	if f.Reading.IsSkipped {
+		return !row.Reading.IsSkipped
+	}
+	isOfRead := func(column string) bool { return slices.Contains(row.Reading.Columns, column) }
+	return row.Reading.Under == f.Reading.Under && slices.ContainsFunc(differingColumns(row.Values, f.Values), isOfRead)
+}
+
+const rowsWithRequestsSQL = `
+	select posicao from evento_arquivado where posicao between $1 and $2 and payload -> 'reading' -> 'requests' ?| $3`
+
+// begunRequests returns those of some requests that a row has which has begun.
+func (p *askingPass) begunRequests(ctx context.Context, events reader, requestsOf map[int][]string) (
+	map[string]bool, error,
+) {
+	hasBegun := map[string]bool{}
+	var wanted []string
+	for _, requests := range requestsOf {
+		wanted = append(wanted, requests...)
+	}
+	if len(wanted) == 0 {
+		return hasBegun, nil
+	}
+	positions, err := db.Collect(ctx, events.tx, pgx.RowTo[int64], rowsWithRequestsSQL,
+		events.First, events.First+MostRows, wanted)
+	for page := range slices.Chunk(positions, pageOfRows) {
+		rows, err := events.at(ctx, page)
+		if err != nil {
+			return nil, err
+		}
+		for _, row := range rows {
+			isActedOn := (row.hasBegun() && !row.isClosed()) || p.told.has(row.Position)
+			for _, request := range row.Reading.Requests {
+				hasBegun[request] = hasBegun[request] || isActedOn
+			}
+		}
+	}
+	return hasBegun, err
+}

@@ -1,0 +1,258 @@
+package planner
+
+import (
+	"context"
+	"encoding/json"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/cmd/internal/repair/file"
+)
+
+// PlanGroups makes the groups whose rows have all ended the plan for the steps with "per".
+func (r *Repair) PlanGroups(ctx context.Context) (Changes, error) {
+	survey, err := r.surveyForGroups(ctx)
+	if err != nil {
+		return Changes{}, err
+	}
+	rowsAt := r.ChangedAt(Rows)
+	return r.store(ctx, Groups, func(w *writer) error {
+		if !w.Lists[Rows].ChangedAt.Equal(rowsAt) {
+			return r.errNewerPlan()
+		}
+		w.isFixed = (*event).wasTold
+		return r.eachEndedGroup(ctx, w.reader, survey, func(page []wantedEvent) error { return w.put(ctx, page) })
+	})
+}
+
+// surveyForGroups asks the providers about the rows that would hold a group, because they may need nothing any more.
+func (r *Repair) surveyForGroups(ctx context.Context) (survey *Survey, err error) {
+	if r.Asker.Check() != nil {
+		return r.Survey(ctx, nil)
+	}
+	mayHoldGroup := func(row *event, isFixed bool) bool {
+		if row == nil || row.Reading == nil {
+			return !isFixed
+		}
+		return !isFixed && (row.isWhollyUndone() || hasOutcome(row.states(r.File), Outcome.isWork))
+	}
+	err = (&askingPass{Repair: r, asksFor: mayHoldGroup}).run(ctx, func() (err error) {
+		survey, err = r.Survey(ctx, nil)
+		return err
+	})
+	return survey, err
+}
+
+// group collects the rows with one value of a column.
+type group struct {
+	key  string
+	rows []*event // These are the rows behind its members.
+	// waiting has the positions of the rows that hold it.
+	waiting []int64
+	at      time.Time
+	payload
+	// isHeld says that it waits for a row, and awaitsGroups that it waits for the groups of an earlier column.
+	isHeld, awaitsGroups bool
+}
+
+// byValueSQL lets the database sort, because a list may have more rows than this process should hold.
+const byValueSQL = `
+	select posicao from evento_arquivado,
+		coalesce(payload -> 'set' -> '' -> @column::text, payload -> 'values' -> @column::text) own(value)
+	where posicao between @first and @last and payload ? 'values'
+	order by coalesce(@spellings::jsonb ->> value::text, value #>> '{}') collate "C", posicao`
+
+// eachEndedGroup visits the groups that can be told, in pages. It notes the others in the survey.
+func (r *Repair) eachEndedGroup(ctx context.Context, events reader, s *Survey, visit func([]wantedEvent) error) error {
+	for _, column := range r.File.GroupColumns() {
+		first := events.firstOf(Rows)
+		positions, err := db.Collect(ctx, events.tx, pgx.RowTo[int64], byValueSQL, pgx.StrictNamedArgs{
+			"first": first, "last": first + events.Lists[Rows].Events - 1, "column": column,
+			"spellings": db.JSON(r.groupSpellings[column]),
+		})
+		if err != nil {
+			return err
+		}
+		steps := r.stepsPer(column)
+		quoted := quotesOf(r.File, steps)
+		var groups []*group
+		for page := range slices.Chunk(positions, pageOfRows) {
+			rows, err := events.at(ctx, page)
+			if err != nil {
+				return err
+			}
+			for _, row := range rows {
+				groups = r.addToGroups(groups, s, row, steps, quoted)
+			}
+			// The next page may have more rows of the last group.
+			whole := max(len(groups)-1, 0)
+			if err := r.judgeGroups(ctx, events, s, groups[:whole], visit); err != nil {
+				return err
+			}
+			groups = slices.Clone(groups[whole:])
+		}
+		if err := r.judgeGroups(ctx, events, s, groups, visit); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *Repair) stepsPer(column string) []*file.Step {
+	return slices.DeleteFunc(slices.Clone(r.File.Steps), func(step *file.Step) bool { return step.Per != column })
+}
+
+// asMember returns a row as its group would have it, and whether any of the group's steps would tell of it.
+func (r *Repair) asMember(row *event, states []StepState, steps []*file.Step) (member, bool) {
+	joined := member{Position: row.Position, Values: row.withNewValues().Values}
+	// Nothing has happened for such a row, so no message may speak of it.
+	hasSkippedAll := r.File.Steps[0].Per == "" && len(states) == 0
+	isVoid := row.Values == nil || hasSkippedAll || row.isClosed() || hasOutcome(states, isDiscarded)
+	return joined, !isVoid && slices.ContainsFunc(steps, joined.isToldBy)
+}
+
+// awaitsEarlierGroups says how a row stands with the steps for other columns that come before those for this one.
+func (r *Repair) awaitsEarlierGroups(s *Survey, row *event, states []StepState, column string) (waits, isGivenUp bool) {
+	for _, earlier := range r.File.GroupColumns() {
+		if earlier == column {
+			break
+		}
+		if _, isMember := r.asMember(row, states, r.stepsPer(earlier)); isMember {
+			waits = waits || !s.groups.ended[earlier].has(row.Position)
+			isGivenUp = isGivenUp || s.groups.void[earlier].has(row.Position)
+		}
+	}
+	return waits, isGivenUp
+}
+
+// addToGroups adds a row to the last group, or begins a new one. Rows come sorted by their value.
+func (r *Repair) addToGroups(
+	groups []*group, s *Survey, row *event, steps []*file.Step, quoted []quote,
+) []*group {
+	column := steps[0].Per
+	states := row.states(r.File)
+	joined, isTold := r.asMember(row, states, steps)
+	value := r.groupValue(joined.Values, column)
+	if s.groups.toldBy[column].has(row.Position) {
+		return groups
+	}
+	if column != r.File.GroupColumns()[0] && s.groups.told.has(row.Position) {
+		// What a reviewer has given the row in an earlier group holds for the later ones.
+		given := maps.Clone(s.groups.newValues[row.Position])
+		delete(given, column)
+		joined.Values = replaced(joined.Values, given)
+		joined.IsOwed = true
+	}
+	isGone := s.isLeft(row) && !s.foundChanged.has(row.Position) && !s.holdsGroup(row)
+	waits, isGivenUp := r.awaitsEarlierGroups(s, row, states, column)
+	if !isTold || isGone || isGivenUp || value.Type == gjson.Null {
+		return groups
+	}
+	if key := keyOfGroup(r.File.Name, column, value); len(groups) == 0 || groups[len(groups)-1].key != key {
+		values, _ := json.Marshal(answers{column: json.RawMessage(value.Raw)}) // The database has written the value.
+		groups = append(groups, &group{key: key, at: row.At, payload: payload{Per: column, Values: values}})
+	}
+	current := groups[len(groups)-1]
+	if isOpen := s.isLeft(row) || !row.hasEnded(states) || s.holdsGroup(row); isOpen || waits {
+		current.isHeld = current.isHeld || isOpen
+		current.awaitsGroups = current.awaitsGroups || waits
+		current.waiting = append(current.waiting, row.Position)
+		return groups
+	}
+	var lacking string
+	joined.Answers, lacking = row.answersFor(r.File, quoted)
+	if lacking != "" {
+		note(&s.LackingReceipts, lacking)
+		current.isHeld = true
+	}
+	if row.At.Before(current.at) {
+		current.at = row.At
+	}
+	current.Members = append(current.Members, joined)
+	current.rows = append(current.rows, row)
+	return groups
+}
+
+// judgeGroups visits those of some whole groups that can be told. A group that was told is never told again, so each
+// row that it lacked is named.
+func (r *Repair) judgeGroups(ctx context.Context, events reader, s *Survey, groups []*group,
+	visit func([]wantedEvent) error,
+) error {
+	var keys []string
+	for _, one := range groups {
+		keys = append(keys, one.key)
+	}
+	known, err := events.newest(ctx, Groups, keys)
+	if err != nil {
+		return err
+	}
+	var page []wantedEvent
+	for _, one := range groups {
+		earlier := known[one.key]
+		label := cell(one.Values, one.Per).String()
+		isHeldByRows := one.isHeld || s.openGroups[one.key] || s.holdsAllGroups
+		switch {
+		case earlier != nil && earlier.IsErased:
+			s.judgeErasedGroup(earlier, one)
+		case earlier != nil && earlier.wasTold() && !earlier.isWhollyUndone():
+			isMember := map[int64]bool{}
+			for _, told := range earlier.Members {
+				isMember[told.Position] = true
+			}
+			for _, row := range one.rows {
+				if !isMember[row.Position] {
+					s.noteLate(row, one.Per)
+				}
+			}
+		case isHeldByRows || one.awaitsGroups:
+			s.hasGroupsHeldByRows = s.hasGroupsHeldByRows || isHeldByRows
+			s.noteToTell(one)
+			note(&s.HeldGroups, label)
+		default:
+			s.noteToTell(one)
+			if earlier == nil || !earlier.awaitsReview() {
+				note(&s.UntoldGroups, label)
+			}
+			page = append(page, wantedEvent{key: one.key, payload: one.payload, version: 1, at: one.at})
+		}
+	}
+	return visit(page)
+}
+
+// judgeErasedGroup goes by time, because the group's list of rows is gone. It cannot have had a row that began later.
+func (s *Survey) judgeErasedGroup(erased *event, today *group) {
+	for _, row := range today.rows {
+		switch {
+		case !erased.wasTold(), erased.isWhollyUndone(), row.beganAt().After(erased.beganAt()):
+			s.noteLate(row, today.Per)
+		case erased.hasEntryWith(Discarded):
+			s.groups.void.add(today.Per, row.Position)
+		default:
+			s.groups.ended.add(today.Per, row.Position)
+		}
+	}
+}
+
+// noteLate names a row that its group's message lacked. Once it is called right, the steps for later columns go on.
+func (s *Survey) noteLate(row *event, column string) {
+	if s.isAnswered(row, verdictOn(row, "late", []byte(column))) {
+		s.groups.ended.add(column, row.Position)
+	} else {
+		s.name(&s.Late, account.Late, row)
+	}
+}
+
+func (s *Survey) noteToTell(untold *group) {
+	for _, position := range untold.waiting {
+		s.groups.toTell.add(position)
+	}
+	for _, row := range untold.rows {
+		s.groups.toTell.add(row.Position)
+	}
+}

@@ -1,0 +1,165 @@
+package planner
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/reads"
+)
+
+// Handler is the [replay.Handler] over the events of a repair. Its results depend on their payloads and the file alone.
+type Handler struct {
+	File *file.File
+	// Connect returns the pool for the file's query.
+	Connect func(context.Context) (*pgxpool.Pool, error)
+	Asker   *reads.Asker
+
+	keepsSequence bool
+}
+
+// NewHandler returns the handler of a file.
+func NewHandler(file *file.File, connect func(context.Context) (*pgxpool.Pool, error)) *Handler {
+	h := &Handler{File: file, Connect: connect, Asker: reads.NewAsker(file), keepsSequence: file.KeepsSequence()}
+	for _, step := range file.AllSteps() {
+		step.Provider.Step.Peers = h.findPeers
+		if len(file.Reads) > 0 {
+			step.Provider.Step.TypedRows = h.typedRows
+		}
+	}
+	return h
+}
+
+// Name is the repair's.
+func (h *Handler) Name() string { return h.File.Name }
+
+// State is nil, because a repair changes tables only by its statements.
+func (*Handler) State() *replay.Table { return nil }
+
+// Types has one for each list.
+func (h *Handler) Types() (types []string) {
+	for _, list := range Lists {
+		types = append(types, h.File.Name+"."+string(list))
+	}
+	return types
+}
+
+// Kinds has one for each step and each undo.
+func (h *Handler) Kinds() (kinds []string) {
+	for _, step := range h.File.AllSteps() {
+		kinds = append(kinds, step.Kind)
+	}
+	return kinds
+}
+
+const meaningOfReads = "repair_reads"
+
+// Meaning has what the kinds and their providers do not say.
+func (h *Handler) Meaning() map[string]string {
+	meaning := map[string]string{"repair_rows": string(h.File.Rows)}
+	for _, step := range h.File.Steps {
+		meaning[step.Name+".when"] = step.When
+		meaning[step.Name+".per"] = step.Per
+	}
+	for _, read := range h.File.Reads {
+		meaning[meaningOfReads] = h.File.DigestOfReads()
+		lists := read.Provider
+		meaning[read.Name] = fmt.Sprint(lists.Like, lists.DoneStatuses, lists.NotSentStatuses, lists.RefusedStatuses,
+			lists.NotSentAnswers, lists.RefusedAnswers, lists.UncertainAnswers)
+	}
+	return meaning
+}
+
+// Relations returns what the query reads, so that roles get the right to.
+func (h *Handler) Relations(ctx context.Context, pool *pgxpool.Pool) ([]uint32, error) {
+	return h.File.Rows.Relations(ctx, pool)
+}
+
+// KeepsSequence reports whether the engine has to take the events of a type one after the other.
+func (h *Handler) KeepsSequence(eventType string) bool {
+	return h.keepsSequence && eventType == h.File.Name+"."+string(Rows)
+}
+
+// Project returns the steps of each event as its effects.
+func (h *Handler) Project(_ context.Context, events []replay.Event) ([]replay.Result, error) {
+	return replay.Each(events, func(e replay.Event) (result replay.Result) {
+		list := List(e.Type[len(h.File.Name)+1:])
+		planned, err := parsePayload(list, string(e.Payload))
+		if err != nil {
+			return replay.Result{Err: err}
+		}
+		for _, wanted := range wantedSteps(h.File, list, planned) {
+			result.Effects = append(result.Effects, replay.Wanted{Kind: wanted.Step.Kind, Content: wanted.Content})
+		}
+		return result
+	})
+}
+
+// wantedSteps returns the steps for an event in their sequence, without outcomes.
+func wantedSteps(file *file.File, list List, planned payload) (wanted []StepState) {
+	planned = planned.withNewValues()
+	for _, step := range file.Steps {
+		if planned.Values == nil || step.Per != planned.Per {
+			continue
+		}
+		if list.IsUndo() {
+			if step.Undo != nil && slices.Contains(planned.Done, step.Name) {
+				content := withMembers(contentOf(step, planned), planned.Answers)
+				wanted = slices.Insert(wanted, 0, StepState{Step: step.Undo, Content: content})
+			}
+		} else if isMeantFor(step, planned) {
+			wanted = append(wanted, StepState{Step: step, Content: contentOf(step, planned)})
+		}
+	}
+	return wanted
+}
+
+func isMeantFor(step *file.Step, planned payload) bool {
+	if planned.Kept[step.Kind] != nil {
+		return true
+	}
+	if step.Per != "" {
+		return slices.ContainsFunc(planned.Members, func(row member) bool { return row.isToldBy(step) })
+	}
+	return step.When == "" || cell(planned.Values, step.When).Bool()
+}
+
+// isToldBy reports whether a step for a group has this row.
+func (m member) isToldBy(step *file.Step) bool {
+	return step.When == "" || cell(m.Values, step.When).Bool()
+}
+
+// contentOf takes a payload that has its new values.
+func contentOf(step *file.Step, planned payload) json.RawMessage {
+	if kept := planned.Kept[step.Kind]; kept != nil {
+		return kept
+	}
+	if step.Per == "" {
+		return planned.Values
+	}
+	var rows [][]byte
+	for _, row := range planned.Members {
+		if row.isToldBy(step) {
+			rows = append(rows, withMembers(row.Values, row.Answers))
+		}
+	}
+	list := slices.Concat([]byte("["), bytes.Join(rows, []byte(",")), []byte("]"))
+	return withMembers(planned.Values, answers{"rows": list})
+}
+
+// withMembers adds members to an object that is not empty. It leaves the object's numbers as they are written.
+func withMembers(object json.RawMessage, more answers) json.RawMessage {
+	joined := slices.Clone(object[:len(object)-1])
+	for _, name := range slices.Sorted(maps.Keys(more)) {
+		quoted, _ := json.Marshal(name) // Encoding a string cannot fail.
+		joined = slices.Concat(joined, []byte(","), quoted, []byte(":"), more[name])
+	}
+	return append(joined, '}')
+}

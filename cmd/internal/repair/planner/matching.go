@@ -1,0 +1,87 @@
+package planner
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/cmd/internal/repair/file"
+)
+
+// The ledger records only those lines of a provider's export that have met an event. So a row or group that a later plan
+// adds needs that export again.
+
+const noteMatchSQL = `
+	update reparo set passos = jsonb_set(passos, array[@kind::text, 'MatchedAt'], @matched_at::jsonb)
+	where nome = @name and (@has_met::boolean or not passos -> @kind::text ? 'MatchedAt')`
+
+func listOf(step *file.Step) List {
+	if step.Per != "" {
+		return Groups
+	}
+	return Rows
+}
+
+// NoteExport records that an export was given for the file's logs, and has met the present events of a list.
+func (r *Repair) NoteExport(ctx context.Context, list List) error {
+	return r.noteMatch(ctx, func(step *file.Step) bool { return listOf(step) == list }, r.GrownAt(list))
+}
+
+// NoteUnreadExport records that an export has messages of the file's steps, of which the ledger has nothing.
+func (r *Repair) NoteUnreadExport(ctx context.Context) error {
+	return r.noteMatch(ctx, func(*file.Step) bool { return true }, time.Time{})
+}
+
+func (r *Repair) noteMatch(ctx context.Context, meets func(*file.Step) bool, grownAt time.Time) error {
+	for _, step := range r.File.Steps {
+		if step.Effect.Log == nil {
+			continue
+		}
+		hasMet := meets(step)
+		var matchedAt time.Time
+		if hasMet {
+			matchedAt = grownAt
+		}
+		_, err := r.Pool.Exec(ctx, noteMatchSQL, pgx.StrictNamedArgs{
+			"name": r.File.Name, "kind": step.Kind, "has_met": hasMet, "matched_at": db.JSON(matchedAt),
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// hasHadExport reports whether any run was given an export for the steps of rows.
+func (r *Repair) hasHadExport() bool {
+	return slices.ContainsFunc(r.File.Steps, func(step *file.Step) bool {
+		return listOf(step) == Rows && r.record.Steps[step.Kind].MatchedAt != nil
+	})
+}
+
+// HasUnreadExport reports whether an export has shown steps of rows as sent, and no run has recorded it since.
+func (r *Repair) HasUnreadExport() bool {
+	return slices.ContainsFunc(r.File.Steps, func(step *file.Step) bool {
+		matchedAt := r.record.Steps[step.Kind].MatchedAt
+		return listOf(step) == Rows && matchedAt != nil && matchedAt.IsZero()
+	})
+}
+
+// NeedsExportAgain reports whether an export was given for a step, and has not met all that a plan of a list has for
+// it. A step that has not run may be the one of that export under another name.
+func (r *Repair) NeedsExportAgain(step *file.Step, list List) bool {
+	for kind, recorded := range r.record.Steps {
+		isGone := !slices.ContainsFunc(r.File.Steps, func(other *file.Step) bool { return other.Kind == kind })
+		mayBeRenamed := isGone && !r.HasRun(step) && (recorded.Per == "") == (step.Per == "")
+		if recorded.MatchedAt == nil || (kind != step.Kind && !mayBeRenamed) {
+			continue
+		}
+		if listOf(step) != list || !recorded.MatchedAt.Equal(r.GrownAt(list)) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,161 @@
+package planner
+
+import (
+	"bytes"
+	"encoding/json"
+	"maps"
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/cmd/internal/repair/reads"
+	"reprise.dev/reprise/ledger/canonical"
+)
+
+// payload is that of any event of a repair. An event that the newest plan does not have is an empty object.
+type payload struct {
+	// Values are the columns of a row. A group has only its own column here.
+	Values json.RawMessage `json:"values,omitempty"`
+	// Reading is nil unless the file has reads. A row that one has skipped or failed for has nothing else.
+	Reading *reads.Reading `json:"reading,omitempty"`
+	// Per and Members belong to a group.
+	Per     string   `json:"per,omitempty"`
+	Members []member `json:"members,omitempty"`
+	// Done has the names of the steps that an undo takes back, and Answers what those have left in the ledger.
+	Done    []string `json:"done,omitempty"`
+	Answers answers  `json:"answers,omitempty"`
+	// Set has the values that a reviewer has given in place of the planned ones. Those under "" are for the whole event,
+	// and the others for the member with that id.
+	Set map[string]answers `json:"set,omitempty"`
+	// Kept has, by kind, the contents of the steps that had begun by then.
+	Kept answers `json:"kept,omitempty"`
+	// Unset is for the database, which takes the values back together with their resend.
+	Unset json.RawMessage `json:"unset,omitempty"`
+}
+
+// answers has values by their names, such as "refund_receipt".
+type answers map[string]json.RawMessage
+
+// member is a row of a group.
+type member struct {
+	Position int64           `json:"position"`
+	Values   json.RawMessage `json:"values"`
+	Answers  answers         `json:"answers,omitempty"`
+	// IsOwed says that the row has begun with the group of an earlier column, so the query is not asked about it again.
+	IsOwed bool `json:"owed,omitempty"`
+}
+
+const (
+	emptyPayload = "{}"
+	// plainRowStart begins the payload of a row that has nothing but its values, as the database prints it.
+	plainRowStart = `{"values": `
+)
+
+// parsePayload takes a row's values as they stand, because decoding a million rows would take longer than reading them.
+func parsePayload(list List, text string) (parsed payload, err error) {
+	if list == Rows {
+		values := gjson.Get(text, "values").Raw
+		if isPlain := values != "" && len(text) == len(plainRowStart)+len(values)+len("}"); isPlain {
+			return payload{Values: json.RawMessage(values)}, nil
+		}
+	}
+	err = json.Unmarshal([]byte(text), &parsed)
+	return parsed, err
+}
+
+func (p payload) text() string {
+	isPlainRow := p.Values != nil && p.Per == "" && p.Done == nil && p.Set == nil && p.Reading == nil
+	if isPlainRow {
+		return plainRowStart + string(p.Values) + "}"
+	}
+	text, _ := json.Marshal(p) // The database has written every value, so each is valid JSON.
+	return string(text)
+}
+
+// withNewValues returns the payload with a reviewer's values in the places of the planned ones.
+func (p payload) withNewValues() payload {
+	if p.Set == nil {
+		return p
+	}
+	p.Values = replaced(p.Values, p.Set[""])
+	p.Members = slices.Clone(p.Members)
+	for i := range p.Members {
+		row := &p.Members[i]
+		row.Values = replaced(row.Values, p.newValuesOf(*row))
+	}
+	return p
+}
+
+// newValuesOf returns what a reviewer has given to a row of the group.
+func (p payload) newValuesOf(row member) answers {
+	given := answers{}
+	maps.Copy(given, p.Set[""])
+	maps.Copy(given, p.Set[row.id()])
+	return given
+}
+
+func (m member) id() string { return cell(m.Values, "id").String() }
+
+// replaced gives other values to some members of an object. It adds none.
+func replaced(object json.RawMessage, values answers) json.RawMessage {
+	if len(values) == 0 || object == nil {
+		return object
+	}
+	var members [][]byte
+	gjson.ParseBytes(object).ForEach(func(name, value gjson.Result) bool {
+		if given, isGiven := values[name.Str]; isGiven {
+			value.Raw = string(given)
+		}
+		members = append(members, []byte(name.Raw+": "+value.Raw))
+		return true
+	})
+	return slices.Concat([]byte("{"), bytes.Join(members, []byte(", ")), []byte("}"))
+}
+
+func cell(values []byte, column string) gjson.Result {
+	return gjson.GetBytes(values, gjson.Escape(column))
+}
+
+// isSameText tells 4.90 from 4.900, because a request may print them.
+func isSameText(a, b json.RawMessage) bool {
+	if bytes.Equal(a, b) {
+		return true
+	}
+	a, errA := canonical.JSON(a)
+	b, errB := canonical.JSON(b)
+	return errA == nil && errB == nil && bytes.Equal(a, b)
+}
+
+// hasSameValues is [isSameText] for two readings of a row, whose roles may have different time zones.
+func hasSameValues(a, b json.RawMessage) bool {
+	return isSameText(a, b) || isSameText(inUTC(a), inUTC(b))
+}
+
+// zonedTime is a timestamptz as JSON has it, or as the text of a range does.
+var zonedTime = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?[+-]\d\d(:\d\d)?`)
+
+func inUTC(values []byte) []byte {
+	return zonedTime.ReplaceAllFunc(values, func(written []byte) []byte {
+		for _, layout := range []string{time.RFC3339, time.DateTime + "Z07:00", time.DateTime + "Z07"} {
+			if at, err := time.Parse(layout, string(written)); err == nil {
+				return []byte(at.UTC().Format(time.RFC3339Nano))
+			}
+		}
+		return written
+	})
+}
+
+// differingColumns compares only the columns that both have, so that a file may select a further one.
+func differingColumns(planned, found json.RawMessage) (columns []string) {
+	today := gjson.ParseBytes(found).Map()
+	gjson.ParseBytes(planned).ForEach(func(column, value gjson.Result) bool {
+		now, isShared := today[column.Str]
+		if isShared && value.Raw != now.Raw && !canonical.Equal(inUTC([]byte(value.Raw)), inUTC([]byte(now.Raw))) {
+			columns = append(columns, column.Str)
+		}
+		return true
+	})
+	return columns
+}

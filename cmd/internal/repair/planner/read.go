@@ -1,0 +1,343 @@
+package planner
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"reprise.dev/reprise/batch/db"
+)
+
+// A page has at most so many events. Groups come in smaller pages, because each holds its rows.
+const (
+	pageOfRows   = 5000
+	pageOfGroups = 500
+)
+
+const (
+	selectEventSQL = `
+		select event.posicao, event.versao, event.pedido_id, event.ocorrido_em, event.payload::text,
+			(event.metadados_origem ? 'apagado') is true, coalesce(line.situacao, ''), line.saiu_de,
+			coalesce(line.ausencia, ''), coalesce(line.consulta, ''), line.refaz is true, line.refeita is true`
+	withMarksSQL = `
+		left join lateral (select * from reparo_linha where posicao = event.posicao offset 0) line on true`
+	atPositionsSQL = selectEventSQL + `
+		from unnest($1::bigint[]) with ordinality wanted(position, place),
+			lateral (select * from evento_arquivado where posicao = wanted.position offset 0) event` + withMarksSQL + `
+		order by wanted.place`
+	// inUnmarkedRangeSQL finds nothing if any of the rows has a mark, and spares the others a search for theirs.
+	inUnmarkedRangeSQL = selectEventSQL + `
+		from evento_arquivado event left join reparo_linha line on false where event.posicao between $1 and $2
+			and not exists (select from reparo_linha where posicao between $1 and $2) order by event.posicao`
+	withIDsSQL = selectEventSQL + `
+		from unnest($1::text[]) wanted(id), lateral (select * from evento_arquivado where id = wanted.id offset 0) event` +
+		withMarksSQL
+	// newestOfKeysSQL tests the position as a sum, so that the planner goes by the key.
+	newestOfKeysSQL = selectEventSQL + `
+		from unnest(@keys::text[]) wanted(key), lateral (
+			select * from evento_arquivado where pedido_id = wanted.key and posicao + 0 between @first and @last
+			order by versao desc limit 1) event` + withMarksSQL
+	roundsOfKeysSQL = selectEventSQL + `
+		from unnest(@keys::text[]) wanted(key), lateral (
+			select * from evento_arquivado where pedido_id = wanted.key and posicao + 0 between @first and @last
+			offset 0) event` + withMarksSQL + `
+		order by event.versao`
+
+	entriesSQL = `
+		select wanted.place, case
+				when entry.estado = 'incerto' then 'uncertain'
+				when entry.estado = 'reservado' and entry.livre then 'unsent'
+				when entry.estado = 'reservado' then 'in-flight'
+				when entry.desfecho = 'recusado' then 'refused'
+				when entry.desfecho = 'descartado' then 'discarded'
+				when starts_with(entry.execucao_id, 'semeadura/') then 'sent-before'
+				else 'done' end,
+			has_begun, coalesce(entry.motivo, ''), entry.estado = 'reservado' and entry.livre and entry.reenvio,
+			entry.estado = 'incerto' and not entry.pode_ter_saido,
+			case when entry.estado = 'incerto' then (select resposta from efeito_ocorrencia
+				where chave = entry.chave and tipo = 'falha-ambigua' order by id desc limit 1) else entry.resultado end::text,
+			coalesce(case when entry.desfecho in ('aplicado', 'confirmado') or entry.estado = 'incerto'
+				then coalesce(entry.tentativa_em, entry.primeira_tentativa_em) end, entry.atualizado_em),
+			entry.execucao_id,
+			case when entry.ao_falhar = 'liberar' and entry.tentativas > 1 and entry.reaberto is not true
+				then entry.primeira_tentativa_em end,
+			case when @with_contents then entry.conteudo::text end,
+			case when @with_contents then entry.contexto::text end, coalesce(entry.contexto ->> 'sent as', '')
+		from unnest(@keys::text[]) with ordinality wanted(key, place), lateral (
+			select found.*, reparo_iniciou(execucao_id, estado, desfecho, livre, pode_ter_saido) as has_begun
+			from efeito_aplicado found where chave = wanted.key offset 0) entry`
+
+	// byIndexSQL keeps the planner from scanning a table that was empty when it was last analyzed.
+	byIndexSQL = `select set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true)`
+)
+
+// reader reads the events of a repair in one transaction. It needs no file, so it serves for other repairs too.
+type reader struct {
+	tx pgx.Tx
+	record
+	// readsContents gives each entry the content with which it was sent.
+	readsContents bool
+}
+
+// withReader lends a reader whose statements see what has been committed when each begins.
+func withReader(ctx context.Context, pool *pgxpool.Pool, of record, read func(reader) error) error {
+	return db.LongTx(ctx, pool, func(tx pgx.Tx) error {
+		// The transaction waits for the team's query, or for whoever reads an export.
+		_, err := tx.Exec(ctx, byIndexSQL+`, set_config('idle_in_transaction_session_timeout', '0', true)`)
+		if err != nil {
+			return err
+		}
+		return read(reader{tx: tx, record: of})
+	})
+}
+
+func (r reader) read(ctx context.Context, sql string, args ...any) ([]*event, error) {
+	events, err := db.Collect(ctx, r.tx, func(row pgx.CollectableRow) (*event, error) {
+		e := new(event)
+		err := row.Scan(&e.Position, &e.Version, &e.Key, &e.At, &e.Text, &e.IsErased,
+			&e.marks.Standing, &e.marks.LeftQueries, &e.marks.Absence, &e.marks.Query,
+			&e.marks.IsOfRedo, &e.marks.IsRedone)
+		if err == nil {
+			e.list = r.listAt(e.Position)
+			e.payload, err = parsePayload(e.list, e.Text)
+		}
+		return e, err
+	}, sql, args...)
+	if err == nil {
+		err = r.addEntries(ctx, events)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read the rows of repair %s: %w", r.Name, err)
+	}
+	return events, nil
+}
+
+func (r reader) addEntries(ctx context.Context, events []*event) error {
+	type place struct {
+		event *event
+		kind  string
+	}
+	var keys []string
+	var places []place
+	hasUndo := r.Lists[UndoOfRows].Events+r.Lists[UndoOfGroups].Events > 0
+	for _, e := range events {
+		forward := e.Version - 1 + e.Version%2
+		for kind, step := range r.Steps {
+			version := forward
+			if step.IsUndo {
+				version++
+			}
+			if (step.Per != "") == e.list.isOfGroups() && (hasUndo || !step.IsUndo) {
+				keys = append(keys, idOfEvent(r.Name, e.Key, version)+":"+kind)
+				places = append(places, place{e, kind})
+			}
+		}
+	}
+	if len(keys) == 0 {
+		return nil
+	}
+	rows, err := r.tx.Query(ctx, entriesSQL, pgx.StrictNamedArgs{"keys": keys, "with_contents": r.readsContents})
+	if err != nil {
+		return err
+	}
+	var number int
+	var found entry
+	var answer, content, requestContext []byte
+	cells := []any{
+		&number, &found.Outcome, &found.HasBegun, &found.Reason, &found.IsResent, &found.TakesNewValues,
+		&answer, &found.At, &found.Execution, &found.RetriedSince, &content, &requestContext, &found.SentKey,
+	}
+	_, err = pgx.ForEachRow(rows, cells, func() error {
+		at := places[number-1]
+		if at.event.entries == nil {
+			at.event.entries = map[string]entry{}
+		}
+		found.IsUndo = r.Steps[at.kind].IsUndo
+		found.IsWithdrawn = found.Reason == "retirado"
+		found.Answer = answer
+		found.Content = content
+		found.Context = requestContext
+		at.event.entries[at.kind] = found
+		return nil
+	})
+	return err
+}
+
+// at returns the events at some positions, in that sequence.
+func (r reader) at(ctx context.Context, positions []int64) ([]*event, error) {
+	if len(positions) == 0 {
+		return nil, nil
+	}
+	if isLongRun(positions) {
+		events, err := r.read(ctx, inUnmarkedRangeSQL, positions[0], positions[len(positions)-1])
+		if err != nil || len(events) > 0 {
+			return events, err
+		}
+	}
+	return r.read(ctx, atPositionsSQL, positions)
+}
+
+// isLongRun reports whether many positions follow each other, so that one scan is quicker than a search for each.
+func isLongRun(positions []int64) bool {
+	const fewest = 100
+	for i, position := range positions {
+		if position != positions[0]+int64(i) {
+			return false
+		}
+	}
+	return len(positions) >= fewest
+}
+
+// newest returns, by key, the newest event that a list has for some keys. If that is a redo which was undone, and
+// something is left of an earlier round, it returns that round. Otherwise the row would pass for an untouched one.
+func (r reader) newest(ctx context.Context, list List, keys []string) (map[string]*event, error) {
+	byKey := make(map[string]*event, len(keys))
+	if r.Lists[list].Events == 0 || len(keys) == 0 {
+		return byKey, nil
+	}
+	first := r.firstOf(list)
+	events, err := r.read(ctx, newestOfKeysSQL, pgx.StrictNamedArgs{"keys": keys, "first": first, "last": first + MostRows})
+	var undoneRedos []string
+	for _, e := range events {
+		byKey[e.Key] = e
+		if e.Version > 1 && e.isWhollyUndone() {
+			undoneRedos = append(undoneRedos, e.Key)
+		}
+	}
+	if err != nil || len(undoneRedos) == 0 {
+		return byKey, err
+	}
+	rounds, err := r.read(ctx, roundsOfKeysSQL, pgx.StrictNamedArgs{
+		"keys": undoneRedos, "first": first, "last": first + MostRows,
+	})
+	for _, round := range rounds {
+		if round.hasBegun() && !round.isWhollyUndone() {
+			byKey[round.Key] = round
+		}
+	}
+	return byKey, err
+}
+
+// eventsOf returns the newest event of each of some rows, or nil.
+func (r reader) eventsOf(ctx context.Context, found []foundRow) ([]*event, error) {
+	keys := make([]string, len(found))
+	for i, row := range found {
+		keys[i] = keyOfRow(r.Name, *row.ID)
+	}
+	known, err := r.newest(ctx, Rows, keys)
+	planned := make([]*event, len(found))
+	for i, key := range keys {
+		planned[i] = known[key]
+	}
+	return planned, err
+}
+
+// withEvents returns a visitor of found rows that adds the newest event of each, or nil.
+func (r *Repair) withEvents(ctx context.Context, events reader, visit func([]foundRow, []*event) error,
+) func([]foundRow) error {
+	return func(found []foundRow) error {
+		planned, err := events.eventsOf(ctx, found)
+		if err != nil {
+			return err
+		}
+		if r.hasReads() {
+			for i, row := range planned {
+				found[i] = found[i].withStoredReading(row)
+			}
+		}
+		return visit(found, planned)
+	}
+}
+
+// eachFoundWithEvent visits the rows of the query in pages, each with its newest event or nil.
+func (r *Repair) eachFoundWithEvent(ctx context.Context, events reader, visit func([]foundRow, []*event) error) error {
+	return r.eachFound(ctx, r.withEvents(ctx, events, visit))
+}
+
+// each visits the events of a list in pages. It spares those that skipped has, which may be nil.
+func (r reader) each(ctx context.Context, list List, skipped *positionSet, visit func([]*event) error) error {
+	return r.eachPageOfPositions(list, skipped, func(positions []int64) error {
+		events, err := r.at(ctx, positions)
+		if err != nil {
+			return err
+		}
+		return visit(events)
+	})
+}
+
+func (r reader) eachPageOfPositions(list List, skipped *positionSet, visit func([]int64) error) error {
+	size := pageOfRows
+	if list.isOfGroups() {
+		size = pageOfGroups
+	}
+	first := r.firstOf(list)
+	end := first + r.Lists[list].Events
+	var positions []int64
+	for position := first; position < end; position++ {
+		if !skipped.has(position) {
+			positions = append(positions, position)
+		}
+		if len(positions) < size && position < end-1 {
+			continue
+		}
+		if err := visit(positions); err != nil {
+			return err
+		}
+		positions = positions[:0]
+	}
+	return nil
+}
+
+// toldRows returns the rows that a group was told about. Their values are fixed even if they have no step of their own.
+func (r reader) toldRows(ctx context.Context) (*positionSet, error) {
+	told := newPositionSet(r.firstOf(Rows))
+	return told, r.each(ctx, Groups, nil, func(groups []*event) error {
+		for _, group := range groups {
+			if group.wasTold() && !group.isWhollyUndone() {
+				for _, row := range group.Members {
+					told.add(row.Position)
+				}
+			}
+		}
+		return nil
+	})
+}
+
+// positionSet has one bit for each event of a list, so that millions of rows take little memory.
+type positionSet struct {
+	first int64
+	words []uint64
+}
+
+func newPositionSet(first int64) *positionSet { return &positionSet{first: first} }
+
+func (s *positionSet) add(position int64) {
+	offset := int(position - s.first)
+	if lacking := offset/64 + 1 - len(s.words); lacking > 0 {
+		s.words = slices.Grow(s.words, lacking)[:len(s.words)+lacking]
+	}
+	s.words[offset/64] |= 1 << (offset % 64)
+}
+
+func (s *positionSet) has(position int64) bool {
+	if s == nil || position < s.first {
+		return false
+	}
+	offset := int(position - s.first)
+	return offset/64 < len(s.words) && s.words[offset/64]&(1<<(offset%64)) != 0
+}
+
+// positionSets has a set for each of some names, such as standings. A name without positions needs no entry.
+type positionSets[Name comparable] map[Name]*positionSet
+
+func (sets positionSets[Name]) add(name Name, position int64) {
+	if sets[name] == nil {
+		// Each list begins at a multiple of its length, and positions are negative.
+		offset := (position%positionsOfList + positionsOfList) % positionsOfList
+		sets[name] = newPositionSet(position - offset)
+	}
+	sets[name].add(position)
+}

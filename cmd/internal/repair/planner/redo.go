@@ -1,0 +1,223 @@
+package planner
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/cmd/internal/repair"
+)
+
+// Redo is the plan to take named rows through their steps. A hidden row gets them for the first time, with its planned
+// values. Any other row gets a new event with the values that the query has now, and so new keys in the ledger.
+//
+// Nothing of it is stored until somebody agrees, so no other run can send it by mistake. From then on its rows are
+// ordinary ones, which are not named any more.
+type Redo struct {
+	// Tally counts the rows that the redo would add.
+	Tally *Tally
+	// Repeated counts those of them that have been through their steps before.
+	Repeated int64
+	// RedoneBefore has those of them that an earlier redo has taken through their steps.
+	RedoneBefore repair.Keys
+	// Rows has their keys, and those of the chosen rows of earlier redos.
+	Rows Selection
+	// DepartsFromShown says that the redo that was shown last had other rows, values or another file. A row
+	// that was redone before has to be shown in any case, or the command that did so would pay at each repetition.
+	DepartsFromShown bool
+
+	repair string
+	added  []*event
+	digest string
+}
+
+// Added counts the rows that the redo would add to the plan.
+func (r *Redo) Added() int64 { return int64(len(r.added)) }
+
+// Has reports whether the row with an id belongs to the redo.
+func (r *Redo) Has(id string) bool { return r.Rows[keyOfRow(r.repair, id)] }
+
+// mayRedo reports whether a redo takes a row. One whose values are in doubt is taken only if a person has chosen it,
+// because a redo would pay it again.
+func (s *Survey) mayRedo(row *event, isChosen bool) bool {
+	switch {
+	case s.beyondRedo.has(row.Position), row.marks.IsRedone:
+		return false
+	case s.isNamed(row, account.Hidden):
+		return true
+	case s.isNamed(row, account.Erased):
+		// The new event has new keys, so it would repeat a step that an export has shown, or could not match.
+		mayBeSent := row.hasEntryWith(Seeded) || s.repair.hasHadExport()
+		return s.isFound(row) && s.hasGotNothing(row) && !mayBeSent
+	}
+	isRepaired := !row.isTakenBack() && row.hasEnded(row.states(s.repair.File))
+	isChosenInDoubt := isChosen && s.isNamed(row, account.OtherValues, account.EarlierFile)
+	isOffered := s.isNamed(row, account.Returned) || isChosenInDoubt
+	return isRepaired && isOffered && s.isFound(row)
+}
+
+// PlanRedo finds the rows of a redo.
+func (r *Repair) PlanRedo(ctx context.Context, choice Choice, canary int) (redo *Redo, err error) {
+	err = r.WhileAsking(ctx, func() (err error) {
+		redo, err = r.findRedo(ctx, choice, canary)
+		return err
+	})
+	return redo, err
+}
+
+func (r *Repair) findRedo(ctx context.Context, choice Choice, canary int) (*Redo, error) {
+	survey, err := r.Survey(ctx, nil)
+	if err != nil {
+		return nil, err
+	}
+	redo := &Redo{Rows: Selection{}, repair: r.File.Name}
+	counter := r.newCounter(Rows, Counting{Canary: canary, Only: redo.Rows})
+	redo.Tally = counter.tally
+	err = withReader(ctx, r.Pool, r.record, func(events reader) error {
+		if err := r.findRowsToRedo(ctx, events, survey, choice, redo); err != nil {
+			return err
+		}
+		return counter.count(ctx, events, func(visit func([]*event) error) error { return visit(redo.added) })
+	})
+	sum := sha256.New()
+	fmt.Fprintln(sum, survey.history.present.digest)
+	for _, row := range slices.SortedFunc(slices.Values(redo.added), comparePositions) {
+		fmt.Fprintln(sum, row.Key, row.Version, string(row.Values))
+	}
+	redo.digest = fmt.Sprintf("%x", sum.Sum(nil)[:12])
+	shown := r.record.Lists[Rows].ShownRedo
+	needsShownPlan := shown != "" || redo.RedoneBefore.Count > 0
+	redo.DepartsFromShown = needsShownPlan && shown != redo.digest
+	return redo, err
+}
+
+func comparePositions(a, b *event) int { return int(a.Position - b.Position) }
+
+func (r *Repair) findRowsToRedo(ctx context.Context, events reader, survey *Survey, choice Choice, redo *Redo) error {
+	take := func(rows []*event, isNew bool) error {
+		chosen, err := r.choose(ctx, choice, rows)
+		for _, row := range rows {
+			if !chosen[row] {
+				continue
+			}
+			redo.Rows[row.Key] = true
+			if isNew {
+				redo.added = append(redo.added, row)
+			}
+		}
+		return err
+	}
+	// The new event of a redo loses its own mark if the query loses it. The round before it keeps that of being redone.
+	followsRedone := map[string]bool{}
+	isOfRedo := newPositionSet(events.firstOf(Rows))
+	err := events.each(ctx, Rows, nil, func(rows []*event) error {
+		var hidden, earlier []*event
+		for _, row := range rows {
+			if row.marks.IsOfRedo || followsRedone[row.Key] {
+				isOfRedo.add(row.Position)
+			}
+			delete(followsRedone, row.Key)
+			if row.marks.IsRedone {
+				followsRedone[row.Key] = true
+			}
+			if row.isHidden() && survey.mayRedo(row, choice.IsGiven()) {
+				row.marks.IsOfRedo = true
+				hidden = append(hidden, row)
+			} else if isOfRedo.has(row.Position) && row.Values != nil {
+				earlier = append(earlier, row)
+			}
+		}
+		if err := take(hidden, true); err != nil {
+			return err
+		}
+		return take(earlier, false)
+	})
+	if err != nil {
+		return err
+	}
+	isRepeated := map[string]bool{}
+	wasRedone := map[string]bool{}
+	err = r.eachFoundWithEvent(ctx, events, func(found []foundRow, planned []*event) error {
+		var renewed []*event
+		for i, row := range planned {
+			if row == nil || row.isHidden() || !survey.mayRedo(row, choice.IsGiven()) {
+				continue
+			}
+			// The new event has the position of the one that it follows until it is stored.
+			next := events.eventOfRow(found[i], row.Version+2)
+			renewed = append(renewed, &event{
+				list: Rows, Position: row.Position, Version: next.version, Key: next.key, At: next.at,
+				payload: next.payload,
+			})
+			isRepeated[row.Key] = survey.hasBegun(row)
+			wasRedone[row.Key] = isOfRedo.has(row.Position) && survey.hasBegun(row)
+		}
+		return take(renewed, true)
+	})
+	for _, row := range redo.added {
+		if isRepeated[row.Key] {
+			redo.Repeated++
+		}
+		if wasRedone[row.Key] {
+			note(&redo.RedoneBefore, row.label())
+		}
+	}
+	return err
+}
+
+// NoteShownRedo lets a later --yes tell whether it agrees to this redo.
+func (r *Repair) NoteShownRedo(ctx context.Context, redo *Redo) error {
+	_, err := r.Pool.Exec(ctx, noteOfListSQL, pgx.StrictNamedArgs{
+		"name": r.File.Name, "list": string(Rows), "note": db.JSON(map[string]string{"ShownRedo": redo.digest}),
+	})
+	return err
+}
+
+// markRedoSQL affects no row that another run has taken into a redo meanwhile.
+const markRedoSQL = `
+	insert into reparo_linha as line (posicao, refaz, refeita)
+	select unnest(@positions::bigint[]), not @is_redone, @is_redone
+	on conflict (posicao) do update set refaz = line.refaz or excluded.refaz, refeita = excluded.refeita
+	where not line.refeita and (excluded.refeita or not line.refaz)`
+
+// StoreRedo makes the rows of a redo that somebody has agreed to part of the plan.
+func (r *Repair) StoreRedo(ctx context.Context, redo *Redo) error {
+	_, err := r.store(ctx, Rows, func(w *writer) error {
+		w.keepsOthers = true
+		var owed, redone []int64
+		var renewed []wantedEvent
+		next := w.firstOf(Rows) + w.Lists[Rows].Events
+		for _, row := range redo.added {
+			if row.marks.isPinned() {
+				owed = append(owed, row.Position)
+				w.changes.Changed++
+				continue
+			}
+			owed = append(owed, next+int64(len(renewed)))
+			redone = append(redone, row.Position)
+			renewed = append(renewed, wantedEvent{key: row.Key, version: row.Version, at: row.At, payload: row.payload})
+		}
+		for isRedone, positions := range map[bool][]int64{false: owed, true: redone} {
+			marked, err := w.tx.Exec(ctx, markRedoSQL, pgx.StrictNamedArgs{"positions": positions, "is_redone": isRedone})
+			if err != nil {
+				return err
+			}
+			if marked.RowsAffected() != int64(len(positions)) {
+				return r.errNewerPlan()
+			}
+		}
+		if err := w.append(ctx, renewed); err != nil {
+			return err
+		}
+		return w.noteOfList(ctx, map[string]any{"ShownRedo": ""})
+	})
+	if err != nil {
+		return err
+	}
+	return r.SetAtRest(ctx, false)
+}

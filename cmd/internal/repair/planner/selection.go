@@ -1,0 +1,130 @@
+package planner
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+// Choice is what a command line says about the rows of an undo or a redo. A row has to meet both parts.
+type Choice struct {
+	IDs []string
+	// Condition is SQL over the planned columns.
+	Condition string
+}
+
+// IsGiven reports whether the choice may leave out any row.
+func (c Choice) IsGiven() bool { return len(c.IDs) > 0 || c.Condition != "" }
+
+// Selection has the keys of some rows or groups. A nil one has all.
+type Selection map[string]bool
+
+func (s Selection) has(key string) bool { return s == nil || s[key] }
+
+// Select returns the planned rows of a choice.
+func (r *Repair) Select(ctx context.Context, choice Choice) (Selection, error) {
+	if !choice.IsGiven() {
+		return nil, nil
+	}
+	selected := Selection{}
+	return selected, withReader(ctx, r.Pool, r.record, func(events reader) error {
+		return events.each(ctx, Rows, nil, func(rows []*event) error {
+			// A row that was undone and repaired again is chosen by its newest values, which come later in the list.
+			rows = slices.DeleteFunc(rows, func(row *event) bool { return row.Values == nil && !row.IsErased })
+			chosen, err := r.choose(ctx, choice, rows)
+			for _, row := range rows {
+				if chosen[row] {
+					selected[row.Key] = true
+				} else {
+					delete(selected, row.Key)
+				}
+			}
+			return err
+		})
+	})
+}
+
+func (r *Repair) choose(ctx context.Context, choice Choice, rows []*event) (map[*event]bool, error) {
+	isNamed := map[string]bool{}
+	for _, id := range choice.IDs {
+		isNamed[id] = true
+	}
+	var named []*event
+	var values []json.RawMessage
+	chosen := map[*event]bool{}
+	for _, row := range rows {
+		switch {
+		case len(choice.IDs) > 0 && !isNamed[row.label()]:
+		case row.IsErased: // No condition can rule it out, so the undo has to say that it lacks this row.
+			chosen[row] = true
+		default:
+			named = append(named, row)
+			values = append(values, row.withNewValues().Values)
+			chosen[row] = choice.Condition == ""
+		}
+	}
+	if choice.Condition == "" {
+		return chosen, nil
+	}
+	indexes, err := r.File.Rows.WithNulls(r.typesBeyondQuery()).Matching(ctx, r.Tables, choice.Condition, values)
+	if errors.Is(err, replay.ErrUsage) {
+		return nil, bilingual.Errorf("--where: %w", "--where: %w", err)
+	}
+	for _, index := range indexes {
+		chosen[named[index]] = true
+	}
+	return chosen, err
+}
+
+// GroupsOf returns the planned groups that have one of some rows.
+func (r *Repair) GroupsOf(ctx context.Context, rows Selection) (Selection, error) {
+	if rows == nil {
+		return nil, nil
+	}
+	selected := Selection{}
+	return selected, withReader(ctx, r.Pool, r.record, func(events reader) error {
+		return events.each(ctx, Groups, nil, func(groups []*event) error {
+			var positions []int64
+			keyOfGroupAt := map[int64][]string{}
+			for _, group := range groups {
+				for _, row := range group.Members {
+					positions = append(positions, row.Position)
+					keyOfGroupAt[row.Position] = append(keyOfGroupAt[row.Position], group.Key)
+				}
+			}
+			members, err := events.at(ctx, positions)
+			for _, row := range members {
+				for _, key := range keyOfGroupAt[row.Position] {
+					selected[key] = selected[key] || rows[row.Key]
+				}
+			}
+			return err
+		})
+	})
+}
+
+// HasWorkBeyond reports whether an apply would still send something for a row or group outside a selection.
+func (r *Repair) HasWorkBeyond(ctx context.Context, list List, apply replay.Replay, only Selection) (bool, error) {
+	if only == nil {
+		return false, nil
+	}
+	isInScope := map[string]bool{}
+	for _, key := range apply.Scope.Orders {
+		isInScope[key] = true
+	}
+	hasWork := false
+	err := withReader(ctx, r.Pool, r.record, func(events reader) error {
+		return events.each(ctx, list, nil, func(page []*event) error {
+			for _, e := range page {
+				isOfApply := e.Position <= *apply.Scope.LastPos && (len(isInScope) == 0 || isInScope[e.Key])
+				hasWork = hasWork || (isOfApply && !only.has(e.Key) && hasOutcome(e.states(r.File), Outcome.isWork))
+			}
+			return nil
+		})
+	})
+	return hasWork, err
+}

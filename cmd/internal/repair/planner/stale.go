@@ -1,0 +1,60 @@
+package planner
+
+import (
+	"context"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+)
+
+// A redo sends a hidden row with its planned values, because the query has no others for it. Those values are stale
+// once an edit computes them in another way. No redo sends them then, and the query has to find the row again.
+
+// hasStaleValues judges a hidden row. Nothing records under which views it was planned, so any change of one counts.
+func (j *pastJudge) hasStaleValues(ctx context.Context, row *event) (bool, error) {
+	hasOtherDefinitions := func(apply *fileVersion) bool { return len(j.repair.changedDefinitions(apply)) > 0 }
+	changed, err := j.changedColumnsOf(ctx, row.marks.Query, row, row.states(j.repair.File))
+	plannedUnder := ""
+	if row.Reading != nil {
+		plannedUnder = row.Reading.Under
+	}
+	changed = append(changed, j.changedReads(plannedUnder)...)
+	return len(changed) > 0 || slices.ContainsFunc(j.history.applies, hasOtherDefinitions), err
+}
+
+const pinnedRowsSQL = `
+	select posicao from reparo_linha where posicao between $1 and $2 and ausencia = 'suspeita' and refaz`
+
+// unpinStaleRows takes the rows out of a redo whose values have become stale before anything has happened for them.
+// They are hidden again. told has the rows of which a group was told.
+func (j *pastJudge) unpinStaleRows(ctx context.Context, events reader, told *positionSet) error {
+	if !j.history.isEdited {
+		return nil
+	}
+	pinned, err := db.Collect(ctx, events.tx, pgx.RowTo[int64], pinnedRowsSQL, events.First, events.First+MostRows)
+	if err != nil {
+		return err
+	}
+	var stale []int64
+	for page := range slices.Chunk(slices.DeleteFunc(pinned, told.has), pageOfRows) {
+		rows, err := events.at(ctx, page)
+		if err != nil {
+			return err
+		}
+		for _, row := range slices.DeleteFunc(rows, (*event).mayHaveHappened) {
+			isStale, err := j.hasStaleValues(ctx, row)
+			if err != nil {
+				return err
+			}
+			if isStale {
+				stale = append(stale, row.Position)
+			}
+		}
+	}
+	if len(stale) > 0 {
+		_, err = events.tx.Exec(ctx, `update reparo_linha set refaz = false where posicao = any($1)`, stale)
+	}
+	return err
+}

@@ -1,0 +1,123 @@
+package planner
+
+import (
+	"cmp"
+	"encoding/json"
+	"math/big"
+	"slices"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/batch/facts"
+	"reprise.dev/reprise/batch/rowquery"
+	"reprise.dev/reprise/cmd/internal/repair/file"
+)
+
+// Sum is the exact sum of a column.
+type Sum struct {
+	Column string
+	total  big.Rat
+	places int
+	// Nulls counts the rows without a value.
+	Nulls int64
+
+	least, greatest gjson.Result
+	// ByCurrency has the sum for each value of currencyColumn, if the query has such a column.
+	ByCurrency     map[string]*Sum
+	currencyColumn string
+}
+
+// Range returns the least and the greatest value. Both are empty if there was none.
+func (s *Sum) Range() (least, greatest json.Number) {
+	return json.Number(s.least.Raw), json.Number(s.greatest.Raw)
+}
+
+func (s *Sum) add(value gjson.Result) {
+	exact, isNumber := new(big.Rat).SetString(value.Raw)
+	if !isNumber {
+		return
+	}
+	_, fraction, _ := strings.Cut(value.Raw, ".")
+	s.places = max(s.places, len(fraction))
+	s.total.Add(&s.total, exact)
+	if s.least.Raw == "" || value.Num < s.least.Num {
+		s.least = value
+	}
+	if s.greatest.Raw == "" || value.Num > s.greatest.Num {
+		s.greatest = value
+	}
+}
+
+// currencyOf returns the column with the currency of an amount, or "".
+func (r *Repair) currencyOf(amount string) string {
+	var names []string
+	for _, column := range r.columns {
+		names = append(names, column.Name)
+	}
+	return facts.CurrencyOf(amount, names)
+}
+
+func isAmount(column rowquery.Column) bool {
+	return column.IsNumber && !column.IsKey && column.Name != "id"
+}
+
+// HasFraction reports whether any value had decimal places.
+func (s *Sum) HasFraction() bool { return s.places > 0 }
+
+// Total has as many decimal places as the longest value had.
+func (s *Sum) Total() string { return s.total.FloatString(s.places) }
+
+// MarshalJSON writes the total as a number.
+func (s *Sum) MarshalJSON() ([]byte, error) {
+	least, greatest := s.Range()
+	return json.Marshal(struct {
+		Column          string
+		Total           json.Number
+		Least, Greatest json.Number     `json:",omitempty"`
+		ByCurrency      map[string]*Sum `json:",omitempty"`
+	}{s.Column, json.Number(s.Total()), least, greatest, s.ByCurrency})
+}
+
+// sumsOf returns empty sums for the numbers that a step uses. Keys are numbers too, but their sums say nothing.
+// Of a step that the file no longer has, nothing says which they were.
+func (r *Repair) sumsOf(step *file.Step) (sums []*Sum) {
+	if !slices.Contains(r.File.AllSteps(), step) {
+		return nil
+	}
+	for _, column := range r.columns {
+		if isAmount(column) && column.Name != step.Per && step.Uses(column.Name) {
+			sums = append(sums, &Sum{
+				Column: column.Name, currencyColumn: r.currencyOf(column.Name), ByCurrency: map[string]*Sum{},
+			})
+		}
+	}
+	return sums
+}
+
+func addRow(sums []*Sum, values []byte) {
+	for _, sum := range sums {
+		value := cell(values, sum.Column)
+		if value.Type != gjson.Number {
+			sum.Nulls++
+			continue
+		}
+		sum.add(value)
+		if sum.currencyColumn != "" {
+			currency := cell(values, sum.currencyColumn).String()
+			sum.ByCurrency[currency] = cmp.Or(sum.ByCurrency[currency], &Sum{Column: sum.Column})
+			sum.ByCurrency[currency].add(value)
+		}
+	}
+}
+
+// addContent adds a row, or each row of a group.
+func addContent(sums []*Sum, state StepState) {
+	if state.Step.Per == "" {
+		addRow(sums, state.Content)
+		return
+	}
+	for _, row := range gjson.GetBytes(state.Content, "rows").Array() {
+		addRow(sums, []byte(row.Raw))
+	}
+}

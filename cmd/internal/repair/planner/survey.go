@@ -1,0 +1,205 @@
+package planner
+
+import (
+	"context"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/repair"
+)
+
+// Survey compares the plan with what the query finds now, and what has happened with today's file. It is the proof's
+// second source beside the ledger, and names the rows that need a person's answer.
+type Survey struct {
+	// StillFound counts the repaired rows that the query finds as they were planned.
+	StillFound int64
+	// Unplanned are rows that no plan has.
+	Unplanned repair.Keys
+	// These rows are named, each for the standing of the same name in package account.
+	OtherValues, PartlyUndone, Late       repair.Keys
+	EarlierFile, Returned, Hidden, Erased repair.Keys
+	// Stale has those of the hidden rows whose planned values an edit has put in doubt, so that no redo takes them.
+	Stale repair.Keys `json:"-"`
+	// ToldBefore has the keys of the rows that would get their first step, although a group has had them whose step
+	// has changed since.
+	ToldBefore repair.Keys `json:"-"`
+	// Restated has the effects that ran under another statement. Their rows are not among those of EarlierFile.
+	Restated []replay.Restated `json:"-"`
+	// Undoable has those named rows that an undo would take back whole, and Redoable those that a redo would take.
+	Undoable, Redoable map[account.Standing]*repair.Keys `json:"-"`
+	// Accepted are the rows of which this run has recorded that they are right.
+	Accepted repair.Keys
+	// HeldGroups wait for a row, and UntoldGroups only for a run.
+	HeldGroups, UntoldGroups repair.Keys
+	// LackingReceipts are the keys of effects whose receipt or answer a group needs.
+	LackingReceipts repair.Keys
+
+	Reads ReadCount `json:",omitzero"`
+
+	// confirmed has the rows that have begun, and that a read now skips.
+	confirmed *positionSet
+	// back has the repaired rows that had left the query, and are found again.
+	back *positionSet
+	// beyondRedo has the rows for which a redo would send stale values, or nothing at all.
+	beyondRedo *positionSet
+	repair     *Repair
+	history    *fileHistory
+	// foundAsPlanned and foundChanged together are the planned rows that the query finds.
+	foundAsPlanned, foundChanged *positionSet
+	named                        positionSets[account.Standing]
+	calledRight, accepted        *positionSet
+	// unplannedEvents counts those of Unplanned that an earlier plan has had and lost.
+	unplannedEvents int64
+	// earlierSteps has, by kind, the events for which that step was something else than today's file says.
+	earlierSteps positionSets[string]
+	// isRestated has the keys of the effects in Restated, because each row of a group meets the same one.
+	isRestated map[string]bool
+	groups     toldGroups
+	// openGroups has the keys of groups for which the query has a row that the plan lacks.
+	openGroups          map[string]bool
+	holdsAllGroups      bool
+	hasGroupsHeldByRows bool
+	verdicts            verdicts
+}
+
+// HasGroupsHeldByRows is false if the held groups wait only for other groups.
+func (s *Survey) HasGroupsHeldByRows() bool { return s.hasGroupsHeldByRows }
+
+func (s *Survey) isFound(row *event) bool {
+	return s.foundAsPlanned.has(row.Position) || s.foundChanged.has(row.Position)
+}
+
+// hasBegun reports whether a step of the row, or of a group that has it, may have left.
+func (s *Survey) hasBegun(row *event) bool { return row.hasBegun() || s.groups.told.has(row.Position) }
+
+// hasGotNothing reports whether the repair has done nothing for a row, or has taken all of it back.
+func (s *Survey) hasGotNothing(row *event) bool { return row.isWhollyUndone() || !s.hasBegun(row) }
+
+// isNamed reports whether the survey has named a row for any of some standings.
+func (s *Survey) isNamed(row *event, standings ...account.Standing) bool {
+	return slices.ContainsFunc(standings, func(standing account.Standing) bool {
+		return s.named[standing].has(row.Position)
+	})
+}
+
+// isFixed reports whether a row keeps its planned values.
+func (s *Survey) isFixed(row *event) bool { return s.hasBegun(row) || row.marks.isPinned() }
+
+// isLeft reports whether a row that has not begun is no longer what was planned.
+func (s *Survey) isLeft(row *event) bool {
+	return !s.isFixed(row) && !s.foundAsPlanned.has(row.Position)
+}
+
+// holdsGroup reports whether a named row may not be told of yet, because nobody knows what it has got or will get.
+func (s *Survey) holdsGroup(row *event) bool {
+	return s.isNamed(row, account.EarlierFile, account.Hidden)
+}
+
+// Survey reads the query once more. isRight says for which ids a person now settles what would need one; it may be nil.
+func (r *Repair) Survey(ctx context.Context, isRight func(id string) bool) (*Survey, error) {
+	if err := r.NoteVanishedRows(ctx); err != nil {
+		return nil, err
+	}
+	if err := db.InTx(ctx, r.Pool, func(tx pgx.Tx) error { return r.storeTexts(ctx, tx) }); err != nil {
+		return nil, err
+	}
+	history, err := r.readHistory(ctx)
+	if err != nil {
+		return nil, err
+	}
+	first := r.record.firstOf(Rows)
+	s := &Survey{
+		Undoable: map[account.Standing]*repair.Keys{}, Redoable: map[account.Standing]*repair.Keys{},
+		repair: r, history: history, foundAsPlanned: newPositionSet(first), foundChanged: newPositionSet(first),
+		named: positionSets[account.Standing]{}, calledRight: newPositionSet(first), accepted: newPositionSet(first),
+		earlierSteps: positionSets[string]{}, isRestated: map[string]bool{}, openGroups: map[string]bool{},
+		back: newPositionSet(first), beyondRedo: newPositionSet(first), confirmed: newPositionSet(first),
+	}
+	judge := r.newPastJudge(history)
+	return s, withReader(ctx, r.Pool, r.record, func(events reader) (err error) {
+		s.verdicts, err = readVerdicts(ctx, events, isRight)
+		if err == nil {
+			err = r.readSpellings(ctx, events)
+		}
+		if err != nil {
+			return err
+		}
+		withContents := events
+		withContents.readsContents = history.isEdited
+		if err := s.readGroups(ctx, withContents, judge); err != nil {
+			return err
+		}
+		err = r.eachFoundWithEvent(ctx, events, func(found []foundRow, planned []*event) error {
+			return s.compareWithQuery(ctx, events, found, planned)
+		})
+		if err != nil {
+			return err
+		}
+		if err := s.compareWithLedger(ctx, withContents, judge); err != nil {
+			return err
+		}
+		if err := r.eachEndedGroup(ctx, events, s, func([]wantedEvent) error { return nil }); err != nil {
+			return err
+		}
+		return s.verdicts.store(ctx, events.tx)
+	})
+}
+
+// IsEdited reports whether anything may have happened under another file than today's.
+func (r *Repair) IsEdited(ctx context.Context) (bool, error) {
+	history, err := r.readHistory(ctx)
+	return err == nil && history.isEdited, err
+}
+
+// isAnswered reports whether a person has given all of some verdicts on a row, or gives them now.
+func (s *Survey) isAnswered(row *event, reasons ...verdict) bool {
+	open := slices.DeleteFunc(reasons, func(reason verdict) bool { return s.verdicts.known[reason] })
+	if len(open) > 0 {
+		return s.accepts(row, open...)
+	}
+	s.calledRight.add(row.Position)
+	return true
+}
+
+// accepts records some verdicts on a row if this run calls it right. Earlier verdicts do not count here.
+func (s *Survey) accepts(row *event, reasons ...verdict) bool {
+	if s.verdicts.isRight == nil || !s.verdicts.isRight(row.label()) {
+		return false
+	}
+	s.verdicts.added = append(s.verdicts.added, reasons...)
+	if row.Reading != nil && s.hasGotNothing(row) {
+		s.verdicts.added = append(s.verdicts.added, needsNothing(row))
+	}
+	if !s.accepted.has(row.Position) {
+		note(&s.Accepted, row.label())
+	}
+	s.accepted.add(row.Position)
+	s.calledRight.add(row.Position)
+	return true
+}
+
+// name gives a row a standing that needs a person, and notes which answers could work for it. keys may be nil.
+func (s *Survey) name(keys *repair.Keys, standing account.Standing, row *event) {
+	s.named.add(standing, row.Position)
+	if keys == nil {
+		return
+	}
+	note(keys, row.label())
+	noteIn := func(byStanding map[account.Standing]*repair.Keys) {
+		if byStanding[standing] == nil {
+			byStanding[standing] = new(repair.Keys)
+		}
+		note(byStanding[standing], row.label())
+	}
+	// Somebody has reverted what the steps wrote in a row that is back, so an undo that checks for it would be refused.
+	if s.repair.canUndoAlone(row) && !s.back.has(row.Position) {
+		noteIn(s.Undoable)
+	}
+	if s.mayRedo(row, true) {
+		noteIn(s.Redoable)
+	}
+}

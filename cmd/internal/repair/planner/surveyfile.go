@@ -1,0 +1,126 @@
+package planner
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/repair"
+)
+
+// compareWithFile names a row if it, or a group that was told of it, has got something else than today's file gives.
+func (s *Survey) compareWithFile(ctx context.Context, judge *pastJudge, row *event) error {
+	if !s.history.isEdited {
+		return nil
+	}
+	departures, err := judge.departuresOf(ctx, row)
+	if err != nil {
+		return err
+	}
+	s.noteEarlierSteps(row, departures)
+	isInChangedGroup := len(s.groups.departures[row.Position]) > 0
+	if isInChangedGroup && row.isUntouched() && hasOutcome(row.states(s.repair.File), Outcome.isWork) {
+		note(&s.ToldBefore, row.Key)
+	}
+	// A message cannot be taken back with its row, so it asks for nothing once the row is undone.
+	if !row.isWhollyUndone() {
+		departures = append(departures, s.groups.departures[row.Position]...)
+	}
+	if len(departures) == 0 {
+		return nil
+	}
+	var restated, others []departure
+	for _, found := range departures {
+		switch {
+		case found.restatedIn == nil:
+			others = append(others, found)
+		case !found.restatedIn.IsAcknowledged && !s.verdicts.known[verdictOnDepartures(row, "", found)]:
+			restated = append(restated, found)
+		}
+	}
+	areOthersSettled, err := s.wereCalledRight(ctx, judge, row, others)
+	if err != nil {
+		return err
+	}
+	var reasons []verdict
+	var keys *repair.Keys
+	if !areOthersSettled {
+		reasons = append(reasons, verdictOnDepartures(row, s.history.present.query, others...))
+		keys = &s.EarlierFile
+	}
+	for _, found := range restated {
+		reasons = append(reasons, verdictOnDepartures(row, "", found))
+	}
+	if s.isAnswered(row, reasons...) {
+		return nil
+	}
+	for _, found := range restated {
+		s.noteRestated(found)
+	}
+	s.name(keys, account.EarlierFile, row)
+	return nil
+}
+
+// verdictOnDepartures is the word of a person who has compared a row with one file, whose query has this digest. It
+// says nothing of a later edit that would give the row something else again.
+func verdictOnDepartures(row *event, query string, departures ...departure) verdict {
+	var facts []string
+	for _, found := range departures {
+		facts = withText(facts, fmt.Sprintf("%q %q %q", found.kind, found.column, found.today))
+	}
+	slices.Sort(facts)
+	return verdictOn(row, "earlier "+query, []byte(strings.Join(facts, "\n")))
+}
+
+// wereCalledRight looks for a verdict under any query that computes the row's columns as today's does.
+func (s *Survey) wereCalledRight(ctx context.Context, judge *pastJudge, row *event, departures []departure) (
+	bool, error,
+) {
+	if len(departures) == 0 || len(s.verdicts.known) == 0 {
+		return len(departures) == 0, nil
+	}
+	for query := range s.history.texts {
+		if !s.verdicts.known[verdictOnDepartures(row, query, departures...)] {
+			continue
+		}
+		changed, err := judge.changedColumnsOf(ctx, query, row, row.states(s.repair.File))
+		if err != nil || len(changed) == 0 {
+			return err == nil, err
+		}
+	}
+	return false, nil
+}
+
+// noteEarlierSteps sets apart the steps whose sums today's file would get wrong. A changed column concerns all.
+func (s *Survey) noteEarlierSteps(e *event, departures []departure) {
+	for _, found := range departures {
+		for kind := range e.entries {
+			if found.kind == kind || found.kind == "" {
+				s.earlierSteps.add(kind, e.Position)
+			}
+		}
+	}
+}
+
+func (s *Survey) noteRestated(found departure) {
+	const mostKeys = 20
+	if s.isRestated[found.key] {
+		return
+	}
+	s.isRestated[found.key] = true
+	at := slices.IndexFunc(s.Restated, func(restated replay.Restated) bool {
+		return restated.Apply == found.restatedIn.Apply && restated.Kind == found.kind
+	})
+	if at < 0 {
+		at = len(s.Restated)
+		s.Restated = append(s.Restated, replay.Restated{Apply: found.restatedIn.Apply, Kind: found.kind})
+	}
+	restated := &s.Restated[at]
+	restated.Effects++
+	if len(restated.Keys) < mostKeys {
+		restated.Keys = append(restated.Keys, found.key)
+	}
+}

@@ -1,0 +1,107 @@
+package planner
+
+import (
+	"context"
+	"slices"
+
+	"reprise.dev/reprise/batch/account"
+)
+
+// compareWithQuery takes note of some found rows. planned has the newest event of each, or nil.
+func (s *Survey) compareWithQuery(ctx context.Context, events reader, found []foundRow, planned []*event) error {
+	if s.repair.hasReads() {
+		found, planned = s.keepWanted(found, planned)
+	}
+	isBack, err := s.findReturned(ctx, planned)
+	if err != nil {
+		return err
+	}
+	var settled []int64
+	for i, row := range planned {
+		isNew := row == nil || (!row.IsErased && (row.Values == nil || row.isWhollyUndone()))
+		if row != nil && hasSameValues(row.Values, found[i].Values) {
+			s.foundAsPlanned.add(row.Position)
+		} else if row != nil {
+			s.foundChanged.add(row.Position)
+		}
+		holdsGroups := true
+		switch {
+		case isNew:
+			note(&s.Unplanned, *found[i].ID)
+			if row != nil && row.Values == nil {
+				s.unplannedEvents++
+			}
+		case row.IsErased && s.hasGotNothing(row):
+			holdsGroups = !s.isAnswered(row, verdictOn(row, "erased", nil))
+			if holdsGroups {
+				s.name(&s.Erased, account.Erased, row)
+			}
+		case row.isTakenBack():
+			holdsGroups = false
+		case s.isFixed(row):
+			holdsGroups = false
+			if s.compareRepaired(row, found[i], isBack[row.Position]) {
+				settled = append(settled, row.Position)
+			}
+		default:
+			holdsGroups = s.foundChanged.has(row.Position)
+		}
+		if holdsGroups {
+			s.holdGroupsOf(found[i])
+		}
+	}
+	if len(settled) > 0 {
+		// Such a row is named again only after it has left the query once more.
+		_, err = events.tx.Exec(ctx, `update reparo_linha set saiu_de = '{}' where posicao = any($1)`, settled)
+	}
+	return err
+}
+
+// holdGroupsOf makes a row's groups wait for it. If a failed read was to name its group, all groups wait.
+func (s *Survey) holdGroupsOf(found foundRow) {
+	for _, column := range s.repair.File.GroupColumns() {
+		value := s.repair.groupValue(found.Values, column)
+		s.openGroups[keyOfGroup(s.repair.File.Name, column, value)] = true
+		if !value.Exists() && found.Reading.HasFailed() {
+			s.holdsAllGroups = true
+		}
+	}
+}
+
+// compareRepaired judges a row that has begun and is found. It reports whether a person has now accepted its return.
+func (s *Survey) compareRepaired(row *event, found foundRow, isBack bool) (isReturnAccepted bool) {
+	states := row.states(s.repair.File)
+	if !row.hasEnded(states) {
+		return false
+	}
+	if isBack {
+		s.back.add(row.Position)
+	}
+	// No group is told twice, so a row without steps of its own can get nothing more in the same groups.
+	if s.repair.File.Steps[0].Per != "" && s.repair.isInSameGroups(row.Values, found.Values) {
+		s.beyondRedo.add(row.Position)
+	}
+	differing := differingColumns(row.Values, found.Values)
+	// A column that has the value which a reviewer gave it is as it was sent.
+	hasOtherValues := slices.ContainsFunc(differing, func(column string) bool {
+		given := s.groups.newValues[row.Position][column]
+		if own := row.Set[""][column]; given == nil {
+			given = own
+		}
+		return given == nil || !isSameText(given, []byte(cell(found.Values, column).Raw))
+	})
+	// A hidden row was sent with its planned values just because the query has others.
+	hasOtherValues = hasOtherValues && (!row.marks.isPinned() || isBack)
+	onValues := verdictOn(row, "values", found.Values)
+	switch {
+	case isBack && s.accepts(row, onValues):
+		return true
+	case hasOtherValues && (isBack || !s.isAnswered(row, onValues)):
+		s.name(&s.OtherValues, account.OtherValues, row)
+	case isBack:
+		s.name(&s.Returned, account.Returned, row)
+	case !hasOtherValues && !row.hasEntryWith(Discarded):
+		s.StillFound++
+	}
+	return false
+}

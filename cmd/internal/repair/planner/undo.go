@@ -1,0 +1,135 @@
+package planner
+
+import (
+	"context"
+	"slices"
+
+	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/file"
+)
+
+// Obstacles has what an undo cannot take back yet.
+type Obstacles struct {
+	// Unended are rows or groups with a step that is still open. It might happen after the undo.
+	Unended repair.Keys
+	// UnsentStep is the key of the first such step that has not left and that no reviewer has before them, or "".
+	UnsentStep string
+	// LackingReceipts are the keys of effects whose receipt or answer an undo needs.
+	LackingReceipts repair.Keys
+	// SentBefore are the steps with an undo that somebody else has done. They stand.
+	SentBefore repair.Keys
+	// Erased are the keys of the effects that stand because the values for their undo are erased.
+	Erased repair.Keys
+}
+
+// PlanUndo makes a plan that takes back the steps of groups or of rows. only has the keys of the rows; nil are all.
+func (r *Repair) PlanUndo(ctx context.Context, list List, only Selection) (changes Changes, held Obstacles, err error) {
+	done := Rows
+	if list == UndoOfGroups {
+		done = Groups
+	}
+	var undos []*file.Step
+	for _, step := range r.File.Steps {
+		if step.Undo != nil && (step.Per != "") == list.isOfGroups() {
+			undos = append(undos, step.Undo)
+		}
+	}
+	quoted := quotesOf(r.File, undos)
+	changes, err = r.store(ctx, list, func(w *writer) error {
+		return w.each(ctx, done, nil, func(events []*event) error {
+			var page []wantedEvent
+			for _, e := range events {
+				if e.IsErased && only.has(e.Key) {
+					r.noteErasedSteps(e, &held)
+				}
+				if e.Values == nil || e.isWhollyUndone() || !only.has(e.Key) {
+					continue
+				}
+				undo, isWanted := r.undoOf(e, quoted, &held)
+				if !isWanted {
+					continue
+				}
+				page = append(page, wantedEvent{key: e.Key, payload: undo, version: e.Version + 1, at: w.CreatedAt})
+			}
+			return w.put(ctx, page)
+		})
+	})
+	return changes, held, err
+}
+
+func (r *Repair) noteErasedSteps(e *event, held *Obstacles) {
+	for _, step := range r.File.Steps {
+		if step.Undo != nil && e.stands(step.Kind) {
+			note(&held.Erased, idOfEvent(r.File.Name, e.Key, e.Version)+":"+step.Kind)
+		}
+	}
+}
+
+// undoOf returns the payload that takes an event back. What an export has shown was not done by the repair, and stays.
+func (r *Repair) undoOf(e *event, quoted []quote, held *Obstacles) (undo payload, isWanted bool) {
+	undo = e.payload
+	undo.Unset = nil
+	mayBeWanted := false
+	for _, step := range r.File.Steps {
+		found := e.entries[step.Kind]
+		if found.Outcome == Done {
+			undo.Done = append(undo.Done, step.Name)
+		}
+		if step.Undo != nil && found.Outcome == Seeded {
+			note(&held.SentBefore, e.label()+" "+step.Name)
+		}
+		isWanted = isWanted || (step.Undo != nil && found.Outcome == Done)
+		mayBeWanted = mayBeWanted || (step.Undo != nil && found.HasBegun && found.Outcome.isOpen())
+	}
+	if states := e.states(r.File); (isWanted || mayBeWanted) && !e.hasEnded(states) {
+		note(&held.Unended, e.label())
+		firstOpen := slices.IndexFunc(states, func(state StepState) bool { return state.Outcome.isOpen() })
+		if held.UnsentStep == "" && firstOpen >= 0 && states[firstOpen].Outcome == Unsent {
+			held.UnsentStep = idOfEvent(r.File.Name, e.Key, e.Version) + ":" + states[firstOpen].Step.Kind
+		}
+		return undo, false
+	}
+	var lacking string
+	undo.Answers, lacking = e.answersFor(r.File, quoted)
+	if isWanted && lacking != "" {
+		note(&held.LackingReceipts, lacking)
+		return undo, false
+	}
+	return undo, isWanted
+}
+
+// canUndoAlone reports whether "--undo --order" would take back all that has happened for a row.
+func (r *Repair) canUndoAlone(row *event) bool {
+	if r.File.UndoesGroups() || row.Values == nil {
+		return false
+	}
+	hasStanding := false
+	for kind, found := range row.entries {
+		hasUndo := func(step *file.Step) bool { return step.Kind == kind && step.Undo != nil }
+		mayUndo := slices.ContainsFunc(r.File.Steps, hasUndo) && row.entries[kind+".undo"].Outcome != Discarded
+		isLasting := found.Outcome == Seeded || (row.stands(kind) && !mayUndo)
+		if !found.IsUndo && isLasting {
+			return false
+		}
+		hasStanding = hasStanding || (!found.IsUndo && row.stands(kind))
+	}
+	return hasStanding
+}
+
+// UnknownRows returns those of some ids that no plan of the repair has had.
+func (r *Repair) UnknownRows(ctx context.Context, ids []string) (unknown []string, err error) {
+	var keys []string
+	for _, id := range ids {
+		keys = append(keys, keyOfRow(r.File.Name, id))
+	}
+	err = withReader(ctx, r.Pool, r.record, func(events reader) error {
+		known, err := events.newest(ctx, Rows, keys)
+		for i, key := range keys {
+			if known[key] == nil {
+				unknown = append(unknown, ids[i])
+			}
+		}
+		return err
+	})
+	return unknown, err
+}

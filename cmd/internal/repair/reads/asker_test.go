@@ -1,0 +1,106 @@
+package reads
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"reprise.dev/reprise/batch/config"
+	"reprise.dev/reprise/cmd/internal/repair/file"
+)
+
+func askerOf(tb testing.TB, provider http.HandlerFunc) *Asker {
+	tb.Helper()
+	return askerWith(tb, "{cents: .body.cents}", provider)
+}
+
+func askerWith(tb testing.TB, columns string, provider http.HandlerFunc) *Asker {
+	tb.Helper()
+	server := httptest.NewServer(provider)
+	tb.Cleanup(server.Close)
+	path := filepath.Join(tb.TempDir(), "asked.toml")
+	text := fmt.Sprintf(`rows = "select 1 as id"
+		read = [{url = %q, columns = %q}]
+		step = [{name = "note", statement = "select @cents"}]`, server.URL, columns)
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		tb.Fatal(err)
+	}
+	file, err := file.Load(path, new(config.Default()))
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return NewAsker(file)
+}
+
+func TestAsk_TriesAgain(t *testing.T) {
+	var requests atomic.Int64
+	asker := askerOf(t, func(w http.ResponseWriter, _ *http.Request) {
+		if requests.Add(1) == 1 {
+			w.WriteHeader(http.StatusTooManyRequests)
+		}
+		fmt.Fprint(w, `{"cents": 12345678901234567.80}`)
+	})
+	results, err := asker.Ask(t.Context(), []json.RawMessage{[]byte(`{"id": 1}`)}, func(Result) {})
+	if err != nil || string(results[0].Values) != `{"id": 1,"cents":12345678901234567.80}` || requests.Load() != 2 {
+		t.Errorf("got %+v and %v after %d requests", results, err, requests.Load())
+	}
+}
+
+func TestP26_Ask_MembersThatTheAnswerLacks(t *testing.T) {
+	const list = `{"data": [{"amount": 5}]}`
+	const greeting = `{"message": "Internal server error"}`
+	for _, row := range []struct{ condition, body, want string }{
+		{`.body.data | length > 0`, greeting, "failed"},
+		{`.body as $answer | $answer.data | length > 0`, greeting, "failed"},
+		{`.body | .data | length > 0`, greeting, "failed"},
+		{`.body | .data | length > 0`, `{"data": []}`, ""},
+		{`any(.body[]; .amount > 0)`, `[]`, ".amount"},
+		{`any((.body.data // [])[]; .amount > 0)`, `{}`, ".amount"},
+		{`.body.deleted // false`, greeting, ""},
+		{`any(.body.data[]; .amount == .cents)`, list, ".cents"},
+		{`.content as $row | any(.body.data[]; .amount == $row.cents)`, list, ""},
+		{`(.content | .cents) == .body.data[0].amount`, list, ""},
+	} {
+		asker := askerWith(t, "if "+row.condition+` then "refunded" else {} end`,
+			func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, row.body) })
+		values := []json.RawMessage{[]byte(`{"id": 1, "cents": 5}`)}
+		results, err := asker.Ask(t.Context(), values, func(Result) {})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := strings.Join(asker.UnseenMembers(), " ")
+		if results[0].HasFailed() {
+			got = "failed"
+		}
+		if got != row.want {
+			t.Errorf("%s on %s: got %q, want %q", row.condition, row.body, got, row.want)
+		}
+	}
+}
+
+// BenchmarkAsk reports the reads a second as a share of what 16 places allow at 50 ms an answer.
+func BenchmarkAsk(b *testing.B) {
+	const latency = 50 * time.Millisecond
+	const concurrency = 16
+	asker := askerOf(b, func(w http.ResponseWriter, _ *http.Request) {
+		time.Sleep(latency)
+		fmt.Fprintf(w, `{"cents": 5, "description": "%020000d"}`, 0)
+	})
+	page := slices.Repeat([]json.RawMessage{[]byte(`{"id": 1}`)}, 1024)
+	hasFailed := func(result Result) bool { return !result.IsWanted() }
+	for b.Loop() {
+		results, err := asker.Ask(b.Context(), page, func(Result) {})
+		if err != nil || slices.ContainsFunc(results, hasFailed) {
+			b.Fatal("a read has failed:", err)
+		}
+	}
+	b.ReportMetric(float64(b.N*len(page))/b.Elapsed().Seconds()/(concurrency/latency.Seconds()), "of-ceiling")
+}

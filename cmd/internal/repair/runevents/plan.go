@@ -1,0 +1,419 @@
+package runevents
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/session"
+	"reprise.dev/reprise/cmd/internal/service"
+	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/tui/text"
+)
+
+// A plan has this many rows, and requests of each kind. Without --verbose it prints one of those requests.
+const planExamples = 3
+
+// readRecord finds out what earlier runs have left. An unfinished apply whose plan no longer holds stays as it is,
+// until somebody agrees to the plan that replaces it.
+func (r *repairing) readRecord(ctx context.Context) (err error) {
+	r.facts = repair.Facts{SaysYes: r.Yes, IsAsked: r.Attended() && !r.Yes, MaySend: r.Role.Sends}
+	if r.history, err = repair.Read(ctx, r.Pool, r.Name); err != nil {
+		return err
+	}
+	r.Report.Record = r.history.Record
+	statements := map[string]string{}
+	for kind, rule := range r.Config.Rules() {
+		if r.isStatement(rule.Provider) {
+			statements[kind] = r.Config.Providers[rule.Provider].Statement
+		}
+	}
+	if r.functions, err = repair.ReadFunctions(ctx, r.Pool, statements); err != nil {
+		return err
+	}
+	var apply *replay.Replay
+	unfinished := r.history.Unfinished
+	if len(unfinished) > 0 && unfinished[len(unfinished)-1].ID == r.history.Last.ID {
+		apply = r.history.Last
+	}
+	isOutdated, err := r.tellIfOutdated(ctx, cmp.Or(apply, r.history.Simulation), apply)
+	if !isOutdated {
+		r.setApply(apply)
+	} else if apply != nil {
+		r.Out.Way(text.Text{
+			"That apply stays in force until somebody agrees to the new plan. To end it now:",
+			"Essa aplicação continua valendo até que alguém aceite o novo plano. Para encerrá-la agora:",
+		}, "reprise replay cancel "+apply.ID)
+	}
+	return err
+}
+
+func (r *repairing) setApply(apply *replay.Replay) { r.facts.Apply, r.Report.Apply = apply, apply }
+
+// tellIfOutdated says why the plan of an earlier replay no longer holds. apply is that replay again, if it is an apply.
+func (r *repairing) tellIfOutdated(ctx context.Context, earlier, apply *replay.Replay) (isOutdated bool, err error) {
+	if earlier == nil {
+		return false, nil
+	}
+	hasUnplanned, err := r.hasUnplannedEvents(ctx, apply)
+	if err != nil {
+		return false, err
+	}
+	decided, err := repair.DecidedSince(ctx, r.Pool, *earlier)
+	if err != nil {
+		return false, err
+	}
+	// The failure of an edited row stays with its apply, so such a canary would never become a good one.
+	hasFailedCanary := apply != nil && r.Canary > 0 && repair.IsAtCanary(*apply) &&
+		session.FailedEvents(*apply) > 0
+	warnedOfRows := func(entry repair.Entry) bool { return entry.Apply == earlier.ID && entry.HadOutdatedRows }
+	switch moved := r.Opened.Differences(*earlier); {
+	case len(moved) > 0:
+		r.Out.Line(text.Text{"The configuration has changed since %s:", "A configuração mudou desde %s:"}, earlier.ID)
+		r.Out.Differences(text.Text{}, moved)
+	case r.history.HasOtherFunctions(cmp.Or(earlier.Simulation, earlier.ID), r.functions):
+		r.Out.Line(text.Text{
+			"A function that a statement calls has changed since the plan of %s.",
+			"Uma função que um comando chama mudou desde o plano de %s.",
+		}, earlier.ID)
+	case earlier.State == replay.Partial && earlier.Summary != nil && earlier.Summary.AllEffects().Held > 0:
+		r.Out.Line(text.Text{
+			"The handler now gives other effects than the plan of %s showed.",
+			"O manipulador agora dá outros efeitos que os do plano de %s.",
+		}, earlier.ID)
+	case apply != nil && r.copyAge.Outdated.Count > 0 && !slices.ContainsFunc(r.history.Record, warnedOfRows):
+		r.Out.Line(text.Text{
+			"Rows have changed since the plan of %s.", "Linhas mudaram desde o plano de %s.",
+		}, earlier.ID)
+	case hasFailedCanary && decided.HasOverride:
+		r.Out.Line(text.Text{
+			"Rows were overridden since the canary of %s.", "Linhas ganharam exceções desde o canário de %s.",
+		}, earlier.ID)
+	case hasUnplanned:
+		r.Out.Line(text.Text{
+			"The scope has gained events since the plan of %s.", "O escopo ganhou eventos desde o plano de %s.",
+		}, earlier.ID)
+	default:
+		return false, nil
+	}
+	return true, nil
+}
+
+// cancelReplaced cancels the unfinished applies of other plans than the one that is carried out now.
+func (r *repairing) cancelReplaced(ctx context.Context, plan replay.Replay) error {
+	for _, apply := range r.history.Unfinished {
+		if apply.Simulation == plan.ID {
+			continue
+		}
+		err := db.LongTx(ctx, r.Pool, func(tx pgx.Tx) error {
+			return repair.KeepDropped(ctx, tx, apply, plan, r.history.LeftOut)
+		})
+		if err == nil {
+			err = r.Cancel(ctx, apply.ID)
+		}
+		switch {
+		case errors.Is(err, replay.ErrState): // It has ended by itself meanwhile.
+		case err != nil:
+			return err
+		default:
+			r.Out.Line(text.Text{"%s is cancelled; what it did stays", "%s foi cancelado; o que ele fez permanece"}, apply.ID)
+		}
+	}
+	return nil
+}
+
+// plan simulates, shows the plan, and records that.
+func (r *repairing) plan(ctx context.Context) error {
+	simulation, err := r.simulate(ctx, r.history)
+	if err != nil {
+		return err
+	}
+	plan, err := r.showPlan(ctx, simulation)
+	if err != nil {
+		return err
+	}
+	if r.facts.Plan, err = r.judgePlan(ctx, plan); err != nil {
+		return err
+	}
+	return db.InTx(ctx, r.Pool, func(tx pgx.Tx) error {
+		return r.NoteShown(ctx, tx, simulation.ID, r.copyAge, r.functions)
+	})
+}
+
+// endWithoutApply proves a scope whose plan is empty.
+func (r *repairing) endWithoutApply(ctx context.Context) error {
+	simulation := r.Report.Plan.Simulation
+	if r.Finding == "" && r.history.Last == nil && r.wantsNothing(simulation) && !r.copyAge.LacksEffects() {
+		return r.refuseEmptyPlan(simulation)
+	}
+	if r.facts.SaysYes {
+		if err := r.cancelReplaced(ctx, simulation); err != nil {
+			return err
+		}
+	} else if len(r.history.Unfinished) > 0 {
+		apply := r.history.Unfinished[0]
+		r.Need("unfinished", 0, "reprise replay cancel "+apply.ID, text.Text{
+			"%s is unfinished, and has another plan. If nobody goes on with it, cancel it.",
+			"%s está inacabado, e tem outro plano. Se ninguém vai continuá-lo, cancele.",
+		}, apply.ID)
+	}
+	r.Report.Outcome = "nothing-to-do"
+	r.Out.Line(text.Text{"There is nothing to write or send.", "Não há nada a gravar nem a enviar."})
+	return r.prove(ctx, simulation)
+}
+
+// hasUnplannedEvents reports whether an unfinished apply would take in events that its approval does not bind.
+func (r *repairing) hasUnplannedEvents(ctx context.Context, apply *replay.Replay) (bool, error) {
+	if apply == nil {
+		return false, nil
+	}
+	plan, err := r.Opened.Replay(ctx, apply.Simulation)
+	return err == nil && plan.Summary != nil && r.events > plan.Summary.Events, err
+}
+
+// simulate returns an ended simulation: the earlier one if that serves, or else a new one.
+func (r *repairing) simulate(ctx context.Context, past repair.History) (replay.Replay, error) {
+	if earlier := past.Simulation; earlier != nil {
+		serves, err := r.serves(ctx, *earlier)
+		switch {
+		case err != nil:
+			return *earlier, err
+		case serves:
+			return r.Work(ctx, *earlier)
+		case repair.IsAttended(*earlier): // A colleague is waiting for that plan.
+		case earlier.State != replay.Done: // It would stay in the queue, or among the problems of the status.
+			if err := r.Cancel(ctx, earlier.ID); err != nil {
+				return *earlier, err
+			}
+		}
+	}
+	r.Request.ID = past.NextID
+	var queued replay.Replay
+	err := r.Noted(ctx, func() (err error) { queued, err = r.Opened.Queue(ctx, r.Request); return err })
+	if err != nil {
+		return queued, err
+	}
+	return r.Work(ctx, queued)
+}
+
+// serves reports whether a run goes on with an earlier simulation. Whoever looks at a plan gets a new one, because a
+// handler may read tables that have changed. --yes and a second person go by the plan that was shown.
+func (r *repairing) serves(ctx context.Context, earlier replay.Replay) (bool, error) {
+	switch earlier.State {
+	case replay.Queued, replay.Running, replay.Paused:
+	case replay.Done:
+		isSecondPerson := r.Attended() && r.HasFourEyes() && earlier.RequestedBy != r.Role.Name
+		goesByShownPlan := r.Yes || isSecondPerson
+		// An empty plan was never approved, so it would serve for ever.
+		if !goesByShownPlan || isEmptyPlan(earlier) || earlier.Summary.Events != r.events {
+			return false, nil
+		}
+	default:
+		return false, nil
+	}
+	if len(r.Opened.Differences(earlier)) > 0 || r.history.HasOtherFunctions(earlier.ID, r.functions) {
+		return false, nil
+	}
+	var moved bool
+	err := db.LongTx(ctx, r.Pool, func(tx pgx.Tx) (err error) {
+		moved, err = repair.HasLedgerMoved(ctx, tx, earlier)
+		if err == nil && !moved && earlier.State == replay.Done {
+			moved, err = repair.WasPurged(ctx, tx, earlier)
+		}
+		if err == nil && !moved && earlier.State == replay.Done {
+			moved, err = r.isDeadEnd(ctx, tx, earlier)
+		}
+		return err
+	})
+	return !moved, err
+}
+
+// isDeadEnd reports whether a repair would stop at a shown plan, whatever has been mended since.
+func (r *repairing) isDeadEnd(ctx context.Context, tx pgx.Tx, shown replay.Replay) (bool, error) {
+	decided, err := repair.DecidedSince(ctx, tx, shown)
+	if err != nil || (decided.HasAcceptance && !r.Request.Rewrite) {
+		return true, err
+	}
+	h, err := r.Handler(shown.Handler)
+	if err != nil {
+		return false, err
+	}
+	if groupsEvents, err := repair.ReadsOtherEvents(ctx, h); err != nil || !groupsEvents {
+		return false, err
+	}
+	moved, err := repair.MovedToOtherEvents(ctx, tx, shown, r.history.LeftOut)
+	return moved.Count > 0, err
+}
+
+func isEmptyPlan(simulation replay.Replay) bool {
+	return simulation.Summary.AllEffects().Applied == 0 && simulation.Summary.Changed == 0
+}
+
+// showPlan prints what an approval of the simulation would do, with examples.
+func (r *repairing) showPlan(ctx context.Context, simulation replay.Replay) (plan replay.ApprovalPreview, err error) {
+	r.Heading(text.Text{"Plan %s", "Plano %s"}, simulation.ID)
+	if simulation.State != replay.Done && simulation.State != replay.Partial {
+		return plan, r.EndedEarly(ctx, simulation)
+	}
+	approval := replay.Approval{
+		Simulation: simulation.ID, Limits: &replay.Limits{Effects: r.Canary},
+		Accepted: r.Accepted,
+	}
+	err = db.LongTx(ctx, r.Pool, func(tx pgx.Tx) (err error) {
+		approval.LeftOut, err = r.history.LastingExclusion(ctx, tx, simulation)
+		return err
+	})
+	if err != nil {
+		return plan, err
+	}
+	if approval.LeftOut.Orders, err = r.withoutRepairedRows(ctx, simulation, approval.LeftOut.Orders); err != nil {
+		return plan, err
+	}
+	if plan, err = service.ApprovalPreview(ctx, r.App, r.Opened, approval); err != nil {
+		return plan, err
+	}
+	r.Report.Plan = &plan
+	r.Out.Fact(text.Text{"database", "banco"}, sheet.AsIs, r.Database.Name())
+	r.Out.Planned(plan, text.Text{"canary", "canário"})
+	r.showRecord()
+	for _, warning := range plan.Warnings {
+		// For a kind that the ledger has never seen, a repair has a rule instead of a warning.
+		if warning.Code() != message.KindUnseen("", 0).Code() {
+			r.Out.Fact(text.Text{"warning", "aviso"}, sheet.AsIs, warning)
+		}
+	}
+	if plan.Totals.New+plan.Totals.Changed > 0 {
+		rows, err := r.Opened.Diff(ctx, replay.DiffQuery{
+			Execution: simulation.ID, ChangedOnly: plan.Totals.Changed > 0,
+			Limit: planExamples + len(plan.LeftOut.Orders),
+		})
+		if err != nil {
+			return plan, err
+		}
+		isLeftOut := func(row replay.DiffRow) bool { return slices.Contains(plan.LeftOut.Orders, row.OrderID) }
+		rows = slices.DeleteFunc(rows, isLeftOut)
+		rows = rows[:min(len(rows), planExamples)]
+		r.Out.Fact(text.Text{"rows", "linhas"}, text.Text{"%s; all: %s", "%s; todas: %s"}, r.Out.SomeRows(plan.Totals.Shape, rows),
+			"reprise replay diff "+simulation.ID)
+	}
+	if err := r.showRequests(ctx, plan); err != nil {
+		return plan, err
+	}
+	return plan, service.NameFailures(ctx, r.App, simulation)
+}
+
+// showRecord prints the earlier approvals of the repair.
+func (r *repairing) showRecord() {
+	for _, entry := range r.history.Record {
+		if entry.Apply == "" {
+			continue
+		}
+		r.Out.Fact(text.Text{"earlier", "antes"}, text.Text{
+			"%s was shown to %s at %s, and %s agreed", "%s foi mostrado a %s em %s, e %s concordou",
+		}, entry.Plan, entry.ShownTo, entry.ShownAt, entry.AgreedBy)
+		if !entry.LeftOut.IsZero() {
+			r.Out.Under(text.Text{"without %s", "sem %s"},
+				strings.Join(slices.Concat(entry.LeftOut.Orders, entry.LeftOut.Kinds), ", "))
+		}
+	}
+}
+
+// showRequests prints the first requests of each kind, as they would leave.
+func (r *repairing) showRequests(ctx context.Context, plan replay.ApprovalPreview) error {
+	if len(plan.Sends) > 0 {
+		r.Out.Line(text.Text{"Requests, of all in %s:", "Chamadas, de todas em %s:"},
+			"reprise effects --outcome applied --replay "+plan.Simulation.ID)
+	}
+	for _, k := range plan.Sends {
+		effects, err := r.Opened.Effects(ctx, query.Effects{
+			Outcome: "applied", Execution: plan.Simulation.ID, Kind: k.Kind, Limit: planExamples,
+		})
+		if err != nil {
+			return err
+		}
+		isKindShown := false
+		for _, e := range effects {
+			if slices.Contains(plan.LeftOut.Orders, e.Order) {
+				continue
+			}
+			event, _, _ := ledger.SplitKey(e.Key)
+			if e.Content, err = repair.Body(ctx, r.Effects, plan.Rules, e.Key, e.Content); err != nil {
+				return err
+			}
+			result, err := json.Marshal(map[string]any{"effects": []any{
+				map[string]any{"kind": k.Kind, "part": ledger.PartOf(e.Key), "content": e.Content},
+			}})
+			if err != nil {
+				return err
+			}
+			// A provider without a program gets the content.
+			request := service.TriedRequest{Effect: e.Key, Request: e.Content}
+			if built := service.RequestsOf(ctx, r.App, event, result); len(built) > 0 {
+				request = built[0]
+			}
+			r.Report.Requests = append(r.Report.Requests, request)
+			if isKindShown && !r.Verbose && request.Error.IsZero() {
+				continue
+			}
+			isKindShown = true
+			if request.Needs == "" {
+				request.Print(r.Out)
+				continue
+			}
+			r.Out.Line(text.Text{
+				"    %s has the content %s; its request also takes %s, when it is sent",
+				"    %s tem o conteúdo %s; a chamada também recebe %s, na hora do envio",
+			}, e.Key, string(e.Content), request.Needs)
+		}
+	}
+	return nil
+}
+
+// wantsNothing reports whether a handler without state has returned no effect that is ever sent.
+func (r *repairing) wantsNothing(simulation replay.Replay) bool {
+	effects := simulation.Summary.AllEffects()
+	effects.Suppressed = 0
+	h, err := r.Handler(simulation.Handler)
+	return err == nil && h.State() == nil && effects == replay.EffectCounters{}
+}
+
+// refuseEmptyPlan keeps a query that finds nothing from passing for a repair that is complete.
+func (r *repairing) refuseEmptyPlan(simulation replay.Replay) error {
+	if n := simulation.Summary.AllEffects().Suppressed; n > 0 {
+		r.Need("no-effects", n, "", text.Text{
+			`The handler's %s {effect is|effects are} suppressed, so nothing is repaired. Give the kind mode = "apply".`,
+			`%s {efeito do manipulador está suprimido|efeitos do manipulador estão suprimidos}, e nada é reparado. ` +
+				`Dê ao tipo mode = "apply".`,
+		}, n)
+	} else {
+		r.Need("no-effects", 0, "", text.Text{
+			"The handler returns no effect for these events, so nothing is repaired. Check its query, and the scope.",
+			"O manipulador não devolve nenhum efeito para estes eventos, e nada é reparado. Confira a consulta e o escopo.",
+		})
+	}
+	return exit.Silent(exit.Usage)
+}
+
+// withoutRepairedRows ends the exclusion of the rows that a repair file has written, once a person accepts to rewrite
+// them. Each earlier approval has left them out without being asked.
+func (r *repairing) withoutRepairedRows(ctx context.Context, simulation replay.Replay, keys []string) ([]string,
+	error,
+) {
+	if len(keys) == 0 || !slices.Contains(r.Accepted, replay.AcceptRepair) {
+		return keys, nil
+	}
+	plain, err := r.Opened.PreviewOf(ctx, replay.Approval{Simulation: simulation.ID})
+	return slices.DeleteFunc(keys, func(key string) bool { return slices.Contains(plain.LeftOut.Orders, key) }), err
+}

@@ -1,0 +1,144 @@
+package runfile
+
+// action is what a run does next.
+type action string
+
+// The actions for an apply that an earlier run has left.
+const (
+	stopAtEditedFile   action = "stop: the file has changed since the approval"
+	stopAtOtherCommand action = "stop: another command has begun it"
+	stopAtWiderApply   action = "stop: it has rows that the command line lacks"
+	stopAtPause        action = "stop: it is paused"
+	stopAtOpenApply    action = "stop: nobody can agree to go on"
+	resumeApply        action = "go on with it"
+)
+
+// applyFacts is what a run knows of such an apply.
+type applyFacts struct {
+	mayAct                                            bool
+	hasOtherFile, isOfOtherCommand, isWider, isPaused bool
+}
+
+func actionForApply(f applyFacts) action {
+	switch {
+	case f.hasOtherFile:
+		return stopAtEditedFile
+	case f.isOfOtherCommand:
+		return stopAtOtherCommand
+	case f.isWider:
+		return stopAtWiderApply
+	case f.isPaused:
+		return stopAtPause
+	case !f.mayAct:
+		return stopAtOpenApply
+	}
+	return resumeApply
+}
+
+// The actions for a list.
+const (
+	storePlan           action = "store the plan, and count it"
+	stopAtLackingColumn action = "stop: a row has begun without a column"
+	finishList          action = "nothing is left to send"
+	stopAtOpenUndo      action = "stop: its writes may hide a row whose undo is open"
+	stopAtUnseenSteps   action = "stop: nobody has said what left before"
+	showPlan            action = "simulate, and show the plan"
+	stopAtFaults        action = "stop: the file cannot do what its plan says"
+	stopAtRepeats       action = "stop: it may repeat steps under other names"
+	stopAtSequence      action = "stop: its rows are out of sequence"
+	stopAtFailedRows    action = "stop: some steps cannot be sent"
+	stopAtNewPlan       action = "stop: it is not the plan that was shown"
+	stopForApprover     action = "stop: a second person has to agree"
+	endAtPlan           action = "end: nobody can agree"
+	stopAtLackingSecret action = "stop: this process could not send"
+	askAboutDoubts      action = "ask about what the plan has warned of"
+	stopAtDoubts        action = "stop: nobody has accepted a doubt of a strict file"
+	stopAtBadCanary     action = "stop: the canary has not gone well"
+	approveCanary       action = "ask, and send the canary that another role has asked for"
+	sendRest            action = "ask, and send what the canary has left"
+	sendCanary          action = "ask, and send a canary"
+	sendAll             action = "ask, and send all"
+)
+
+// listFacts is what a pass knows of its list. Each action adds to it.
+type listFacts struct {
+	// saysYes is set by --yes, and isAsked says that a person answers at a terminal instead.
+	saysYes, isAsked bool
+	lacksSecret      bool
+
+	// These are known once the plan is stored.
+	isCounted, hasWork, lacksColumn, lacksExport, awaitsUndo bool
+
+	// These are known once it is shown.
+	isShown, mayRepeat, isOutOfSequence, hasUnseenSteps bool
+	isIncomplete, departs, needsSecondPerson            bool
+	// hasColleaguesCanary says that another role has asked for a canary of this plan, and for no more rows than this
+	// run would send first.
+	hasColleaguesCanary bool
+
+	// hasFaults and hasDoubts count only what nobody has accepted. The file's strictness says which doubts stop it.
+	hasFaults, hasDoubts, hasStoppingDoubts bool
+
+	// wantsCanary is false under --canary 0. A canary of an earlier run may be good, bad, or neither.
+	wantsCanary, exceedsCanary, hasGoodCanary, hasBadCanary bool
+	isSent                                                  bool
+}
+
+// takesColleaguesCanary reports whether the next approval is that of the canary which another role has asked for. Even
+// the author of the plan gives it, whatever --canary says, because each of the two would otherwise wait for the other.
+func (f listFacts) takesColleaguesCanary() bool {
+	isCanaryOpen := !f.hasGoodCanary && !f.hasBadCanary
+	return f.hasColleaguesCanary && isCanaryOpen && (f.needsSecondPerson || (f.wantsCanary && f.exceedsCanary))
+}
+
+// actionForList goes by the first case that holds. A person at a terminal may overrule what only stops --yes, because
+// that person has just read the plan.
+func actionForList(f listFacts) action {
+	switch {
+	case !f.isCounted:
+		return storePlan
+	case f.lacksColumn:
+		return stopAtLackingColumn
+	case !f.hasWork || f.isSent:
+		return finishList
+	case f.awaitsUndo:
+		return stopAtOpenUndo
+	case f.lacksExport: // No simulation is made, because somebody could approve it by hand.
+		return stopAtUnseenSteps
+	case !f.isShown:
+		return showPlan
+	case f.mayRepeat:
+		return stopAtRepeats
+	case f.hasFaults:
+		return stopAtFaults
+	case f.isOutOfSequence:
+		return stopAtSequence
+	case f.hasUnseenSteps:
+		return stopAtUnseenSteps
+	case f.isIncomplete && !f.isAsked:
+		return stopAtFailedRows
+	case f.departs && f.saysYes:
+		return stopAtNewPlan
+	case f.needsSecondPerson && !f.takesColleaguesCanary():
+		return stopForApprover
+	case !f.saysYes && !f.isAsked:
+		return endAtPlan
+	case f.lacksSecret:
+		return stopAtLackingSecret
+	case f.hasDoubts && f.isAsked:
+		return askAboutDoubts
+	case f.hasStoppingDoubts:
+		return stopAtDoubts
+	case f.takesColleaguesCanary():
+		return approveCanary
+	case !f.wantsCanary:
+		return sendAll
+	case f.hasBadCanary:
+		return stopAtBadCanary
+	case f.hasGoodCanary:
+		return sendRest
+	case f.exceedsCanary:
+		return sendCanary
+	}
+	return sendAll
+}

@@ -1,0 +1,117 @@
+package runfile
+
+import "testing"
+
+func TestP29_ActionForApply(t *testing.T) {
+	t.Parallel()
+	// Each row takes one obstacle away, so the rows also state which of them is told first.
+	facts := applyFacts{hasOtherFile: true, isOfOtherCommand: true, isWider: true, isPaused: true}
+	for _, row := range []struct {
+		change func()
+		want   action
+	}{
+		{func() {}, stopAtEditedFile},
+		{func() { facts.hasOtherFile = false }, stopAtOtherCommand},
+		{func() { facts.isOfOtherCommand = false }, stopAtWiderApply},
+		{func() { facts.isWider = false }, stopAtPause},
+		{func() { facts.isPaused = false }, stopAtOpenApply},
+		{func() { facts.mayAct = true }, resumeApply},
+	} {
+		row.change()
+		if got := actionForApply(facts); got != row.want {
+			t.Errorf("%+v: got %q, want %q", facts, got, row.want)
+		}
+	}
+}
+
+func TestP29_ActionForList(t *testing.T) {
+	t.Parallel()
+	type change = func(*listFacts)
+	// The actions of each row are those for --yes, for a terminal, and for a script that only looks.
+	always := func(want action) [3]action { return [3]action{want, want, want} }
+	once := func(want action) [3]action { return [3]action{want, want, endAtPlan} }
+	for name, row := range map[string]struct {
+		change change
+		want   [3]action
+	}{
+		"nothing is known":      {func(f *listFacts) { *f = listFacts{} }, always(storePlan)},
+		"a column is lacking":   {func(f *listFacts) { f.lacksColumn = true }, always(stopAtLackingColumn)},
+		"an undo is open":       {func(f *listFacts) { f.awaitsUndo = true }, always(stopAtOpenUndo)},
+		"a secret is lacking":   {func(f *listFacts) { f.lacksSecret = true }, once(stopAtLackingSecret)},
+		"there is no work":      {func(f *listFacts) { f.hasWork = false }, always(finishList)},
+		"all is sent":           {func(f *listFacts) { f.isSent = true }, always(finishList)},
+		"it is not shown":       {func(f *listFacts) { f.isShown = false }, always(showPlan)},
+		"it may repeat":         {func(f *listFacts) { f.mayRepeat = true }, always(stopAtRepeats)},
+		"it is out of sequence": {func(f *listFacts) { f.isOutOfSequence = true }, always(stopAtSequence)},
+		"a step is unseen":      {func(f *listFacts) { f.hasUnseenSteps = true }, always(stopAtUnseenSteps)},
+		"it needs two people":   {func(f *listFacts) { f.needsSecondPerson = true }, always(stopForApprover)},
+		"a colleague has asked for its canary": {
+			func(f *listFacts) {
+				f.needsSecondPerson = true
+				f.hasColleaguesCanary = true
+				f.wantsCanary = false
+			}, once(approveCanary),
+		},
+		"its author has asked for a canary": {func(f *listFacts) { f.hasColleaguesCanary = true }, once(approveCanary)},
+		"only its author wants a canary": {
+			func(f *listFacts) {
+				f.hasColleaguesCanary = true
+				f.wantsCanary = false
+			}, once(sendAll),
+		},
+		"a colleague's canary was good": {
+			func(f *listFacts) {
+				f.needsSecondPerson = true
+				f.hasColleaguesCanary = true
+				f.hasGoodCanary = true
+			}, always(stopForApprover),
+		},
+		"an export is lacking": {
+			func(f *listFacts) {
+				f.lacksExport = true
+				f.isShown = false
+			}, always(stopAtUnseenSteps),
+		},
+		"some rows fail": {
+			func(f *listFacts) { f.isIncomplete = true }, [3]action{stopAtFailedRows, sendCanary, stopAtFailedRows},
+		},
+		"it was not shown before": {
+			func(f *listFacts) { f.departs = true }, [3]action{stopAtNewPlan, sendCanary, endAtPlan},
+		},
+		"it has warnings": {
+			func(f *listFacts) { f.hasDoubts = true }, [3]action{sendCanary, askAboutDoubts, endAtPlan},
+		},
+		"a strict file has doubts": {
+			func(f *listFacts) {
+				f.hasDoubts = true
+				f.hasStoppingDoubts = true
+			}, [3]action{stopAtDoubts, askAboutDoubts, endAtPlan},
+		},
+		"it has a fault":        {func(f *listFacts) { f.hasFaults = true }, always(stopAtFaults)},
+		"nothing is in the way": {func(*listFacts) {}, once(sendCanary)},
+		"it is small":           {func(f *listFacts) { f.exceedsCanary = false }, once(sendAll)},
+		"its canary was good":   {func(f *listFacts) { f.hasGoodCanary = true }, once(sendRest)},
+		"its canary has a refusal": {
+			func(f *listFacts) {
+				f.hasBadCanary = true
+				f.hasGoodCanary = true
+			}, once(stopAtBadCanary),
+		},
+		"nobody wants a canary": {
+			func(f *listFacts) {
+				f.wantsCanary = false
+				f.hasBadCanary = true
+			}, once(sendAll),
+		},
+	} {
+		for i, want := range row.want {
+			facts := listFacts{isCounted: true, hasWork: true, isShown: true, wantsCanary: true, exceedsCanary: true}
+			row.change(&facts)
+			facts.saysYes = i == 0
+			facts.isAsked = i == 1
+			if got := actionForList(facts); got != want {
+				t.Errorf("%s, with %+v: got %q, want %q", name, facts, got, want)
+			}
+		}
+	}
+}

@@ -1,0 +1,120 @@
+package runfile
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/text"
+)
+
+// doubt prints and notes a doubt about the whole plan, for which the run has better words than its name alone.
+func (p *listPass) doubt(name slips.Name, what text.Text, args ...any) {
+	found := slips.Finding{Name: name, Example: p.session.Out.Say(what, args...)}
+	p.session.Warn(text.Text{"%s: %s", "%s: %s"}, string(name), found.Example)
+	p.session.Report.Doubts = append(p.session.Report.Doubts, found)
+	p.findings = append(p.findings, found)
+}
+
+// showFindings prints those of the tally. The plan of the rows may have shown some of the groups' already.
+func (p *listPass) showFindings() {
+	for _, found := range p.tally.Findings {
+		if !slices.Contains(p.session.Report.Doubts, found) {
+			p.session.ShowFinding(found)
+		}
+	}
+}
+
+// storeFindings binds every approval of the plan. A finding about a step for groups also holds the rows, because a
+// repair should not begin what it cannot end.
+func (p *listPass) storeFindings(ctx context.Context) error {
+	return db.InTx(ctx, p.session.Pool, func(tx pgx.Tx) error {
+		for _, count := range p.tally.Steps {
+			ofFile := count.Step.Provider.Step
+			record := slips.Record{IsStrict: ofFile.IsStrict, IsAllStrict: ofFile.IsAllStrict}
+			for _, found := range p.findings {
+				record.Found = append(record.Found, slips.Finding{Name: found.Name, Kind: found.Kind})
+			}
+			if err := record.Store(ctx, tx, count.Kind); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// judgeFindings tells the table what nobody has accepted yet.
+func (p *listPass) judgeFindings() {
+	open := p.session.OpenNames(p.findings)
+	p.facts.hasFaults = slices.ContainsFunc(open, slips.Name.IsFault)
+	p.facts.hasDoubts = len(open) > 0
+	p.facts.hasStoppingDoubts = p.session.IsStoppedBy(open)
+}
+
+func (p *listPass) askAboutDoubts(ctx context.Context) error {
+	defer p.judgeFindings()
+	return p.session.AskAboutDoubts(ctx, p.session.OpenNames(p.findings))
+}
+
+func (p *listPass) stopAtFindings(context.Context) error {
+	return p.session.StopAtFindings(p.session.OpenNames(p.findings))
+}
+
+// statementFindings collects what the statements of an apply show, one finding for each step and name.
+type statementFindings struct {
+	lock  sync.Mutex
+	found []slips.Finding
+	shown int
+}
+
+func (s *statementFindings) add(found slips.Finding) {
+	s.lock.Lock()
+	defer s.lock.Unlock()
+	isLike := func(known slips.Finding) bool { return known.Name == found.Name && known.Kind == found.Kind }
+	if !slices.ContainsFunc(s.found, isLike) {
+		s.found = append(s.found, found)
+	}
+}
+
+// showStatementFindings prints the new ones, and returns all of this run.
+func (r *fileRun) showStatementFindings() []slips.Finding {
+	s := &r.ofStatements
+	s.lock.Lock()
+	defer s.lock.Unlock()
+	for ; s.shown < len(s.found); s.shown++ {
+		r.session.ShowFinding(s.found[s.shown])
+	}
+	return slices.Clone(s.found)
+}
+
+// errDoubtAccepted makes a run plan anew, because a person has accepted the doubt that has ended its apply.
+var errDoubtAccepted = bilingual.New("a doubt was accepted", "uma dúvida foi aceita")
+
+// stopAtRollback returns nil unless a finding of a statement has ended an apply.
+func (r *fileRun) stopAtRollback(ctx context.Context) error {
+	session := r.session
+	open := session.OpenNames(r.showStatementFindings())
+	hasFault := slices.ContainsFunc(open, slips.Name.IsFault)
+	if !session.IsStoppedBy(open) {
+		return nil
+	}
+	session.Out.Line(text.Text{
+		"That statement was rolled back, and nothing more is sent. The steps that had happened by then stand: %s",
+		"Esse comando foi desfeito, e nada mais é enviado. Os passos que já tinham acontecido permanecem: %s",
+	}, r.command("--export", "csv"))
+	if err := r.planner.Read(ctx); err != nil {
+		return err
+	}
+	if hasFault || session.Yes {
+		return session.StopAtFindings(open)
+	}
+	if err := session.AskAboutDoubts(ctx, open); err != nil {
+		return err
+	}
+	return errDoubtAccepted
+}

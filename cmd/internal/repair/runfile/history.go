@@ -1,0 +1,93 @@
+package runfile
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/planner"
+)
+
+// histories are the replays of one list. A canary has replays of its own, over some rows of the plan.
+type histories struct{ plans, canaries repair.History }
+
+func (r *fileRun) readHistories(ctx context.Context, list planner.List) (h histories, err error) {
+	pool := r.session.Pool
+	h.plans, err = repair.Read(ctx, pool, r.planner.NameOf(list))
+	if err != nil {
+		return h, err
+	}
+	h.canaries, err = repair.Read(ctx, pool, r.nameOfCanary(list))
+	if err != nil {
+		return h, err
+	}
+	for _, of := range []*repair.History{&h.plans, &h.canaries} {
+		if of.Simulation == nil || of.Simulation.State != replay.Done {
+			continue
+		}
+		// A purge may have taken the list that would bind an approval.
+		hasList, err := query.Binds(ctx, pool, *of.Simulation)
+		if err != nil {
+			return h, err
+		}
+		if !hasList {
+			of.Simulation = nil
+		}
+	}
+	return h, nil
+}
+
+func (r *fileRun) nameOfCanary(list planner.List) string {
+	return r.planner.NameOf(list) + ".canary"
+}
+
+func (h histories) unfinished() []replay.Replay {
+	return slices.Concat(h.canaries.Unfinished, h.plans.Unfinished)
+}
+
+// leftOut returns what the newest approvals have left out.
+func (h histories) leftOut() replay.Exclusion {
+	return replay.Exclusion{
+		Orders: slices.Concat(h.plans.LeftOut.Orders, h.canaries.LeftOut.Orders),
+		Kinds:  slices.Concat(h.plans.LeftOut.Kinds, h.canaries.LeftOut.Kinds),
+	}
+}
+
+// openCanary returns the newest canary, unless the rest has followed it.
+func (h histories) openCanary() *replay.Replay {
+	canary := h.canaries.Last
+	if canary == nil || (h.plans.Last != nil && h.plans.Last.CreatedAt.After(canary.CreatedAt)) {
+		return nil
+	}
+	return canary
+}
+
+// waitingCanary returns the simulation of a plan's canary while nobody has approved it. The canary of an earlier plan
+// does not count, because whoever asked for it has not seen this plan.
+func (h histories) waitingCanary(plan replay.Replay) *replay.Replay {
+	canary := h.canaries.Simulation
+	if canary == nil || !canary.CreatedAt.After(plan.CreatedAt) {
+		return nil
+	}
+	return canary
+}
+
+// hasSameFile reports whether a replay of a history has the file and its functions as they are now.
+func (r *fileRun) hasSameFile(of repair.History, one replay.Replay) bool {
+	plan := cmp.Or(one.Simulation, one.ID)
+	return len(r.session.Opened.Differences(one)) == 0 && !of.HasOtherFunctions(plan, r.planner.Functions)
+}
+
+// isCurrent reports whether a finished simulation has the file as it is now, and is newer than a change of its events.
+func (r *fileRun) isCurrent(simulation *replay.Replay, of repair.History, changedAt time.Time) bool {
+	return simulation != nil && simulation.State == replay.Done && simulation.CreatedAt.After(changedAt) &&
+		r.hasSameFile(of, *simulation)
+}
+
+func haveSameKeys(a, b []string) bool {
+	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
+}

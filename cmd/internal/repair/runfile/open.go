@@ -1,0 +1,169 @@
+package runfile
+
+import (
+	"context"
+	"errors"
+
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/schema"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/text"
+)
+
+func (r *fileRun) writeTemplate() error {
+	session := r.session
+	path, err := file.WriteTemplate(r.options.NewName, session.Printer().Language)
+	if err != nil {
+		return exit.AsUsage(err)
+	}
+	if session.JSON {
+		return console.PrintJSON(session.Stdout, struct{ Path string }{path})
+	}
+	out := session.Sheet()
+	out.Way(text.Text{"The file is written. Edit it, then look at its plan:", "O arquivo foi gravado. Edite-o, e depois veja o plano:"},
+		"reprise repair "+console.ShellWord(path)+" --nothing-sent")
+	return nil
+}
+
+// readFile puts the file's configuration in the place of the main one.
+func (r *fileRun) readFile(path string) error {
+	session := r.session
+	main, err := session.Settings()
+	if err != nil {
+		return err
+	}
+	session.Printer() // The file's errors are told in the main configuration's language.
+	r.file, err = file.Load(path, main)
+	if err == nil {
+		session.Config, r.handler, err = session.ConfigOf(r.file)
+	}
+	if err != nil {
+		return exit.AsUsage(err)
+	}
+	session.Strictness = r.file.Strictness
+	r.allowLackingSecrets()
+	for _, step := range r.file.AllSteps() {
+		step.Provider.Step.Report = r.ofStatements.add
+	}
+	for _, warning := range r.file.Warnings {
+		session.Tell(warning)
+	}
+	return nil
+}
+
+// open checks the file against the database before it offers to install anything.
+func (r *fileRun) open(ctx context.Context) error {
+	session := r.session
+	if err := r.chooseSchema(ctx); err != nil {
+		return err
+	}
+	tables, err := session.QueryPool(ctx)
+	if err != nil {
+		return err
+	}
+	r.planner = &planner.Repair{
+		File: r.file, Tables: tables, Progress: func(int64) {}, Meaning: session.Config.Meanings()[r.file.Name],
+		Asker: r.handler.Asker, NeedsReceipt: session.Config.NeedsReceipt,
+	}
+	if err := r.planner.CheckQuery(ctx); err != nil {
+		return err
+	}
+	r.awaitReads(len(r.file.Reads) > 0)
+	if err := session.OpenDatabase(ctx); err != nil {
+		return r.withLines(err)
+	}
+	r.awaitReads(false)
+	r.leaveSendingToOthers()
+	r.planner.Pool = session.Pool
+	if err := r.planner.Read(ctx); err != nil {
+		return err
+	}
+	if err := r.planner.CheckRecord(ctx); err != nil {
+		return err
+	}
+	if r.options.jobs() > 0 && !r.planner.WasPlanned() {
+		return r.errNeverPlanned()
+	}
+	r.wasAtRest, err = r.planner.IsAtRest(ctx)
+	if err != nil {
+		return err
+	}
+	if err := r.planner.ReadFunctions(ctx); err != nil {
+		return err
+	}
+	return r.checkChoice(ctx)
+}
+
+// awaitReads puts off the check of statements, which needs the types of the columns that the plan is about to read.
+func (r *fileRun) awaitReads(awaits bool) {
+	for _, step := range r.file.AllSteps() {
+		step.Provider.Step.AwaitsReads = awaits
+	}
+}
+
+// withLines gives the file's lines to an error about its steps.
+func (r *fileRun) withLines(err error) error {
+	if usage, isUsage := errors.AsType[exit.UsageError](err); isUsage {
+		return exit.AsUsage(r.file.Locate(usage.Unwrap()))
+	}
+	return err
+}
+
+// checkStatements makes up for what [fileRun.awaitReads] has put off.
+func (r *fileRun) checkStatements(ctx context.Context) error {
+	if err := r.session.Config.CheckStatements(ctx, r.session.Pool); err != nil {
+		return exit.AsUsage(r.file.Locate(err))
+	}
+	return nil
+}
+
+// chooseSchema keeps a new installation apart from the application's tables, unless somebody has named a schema.
+func (r *fileRun) chooseSchema(ctx context.Context) error {
+	session := r.session
+	if session.Schema != "" || session.Config.Schema != "" {
+		return nil
+	}
+	pool, err := session.Connect(ctx, schema.Options{MaxConns: 1})
+	if err != nil {
+		return err
+	}
+	defer pool.Close()
+	installed, err := schema.Installed(ctx, pool)
+	if err != nil {
+		return err
+	}
+	inUse, err := schema.InUse(ctx, pool)
+	switch {
+	case installed == "" || installed == schema.UsualOwnSchema:
+		session.Config.Schema = schema.UsualOwnSchema
+	case installed != inUse:
+		session.Config.Schema = installed
+	}
+	return err
+}
+
+func (r *fileRun) errNeverPlanned() error {
+	return exit.AsUsage(bilingual.Errorf("this database has no repair named %s", "este banco não tem um reparo chamado %s", r.file.Name))
+}
+
+// exportRows needs neither the team's tables nor the providers' secrets.
+func (r *fileRun) exportRows(ctx context.Context) error {
+	if err := r.chooseSchema(ctx); err != nil {
+		return err
+	}
+	pool, err := r.session.Migrated(ctx)
+	if err != nil {
+		return err
+	}
+	planner := &planner.Repair{File: r.file, Pool: pool}
+	if err := planner.Read(ctx); err != nil {
+		return err
+	}
+	if !planner.WasPlanned() {
+		return r.errNeverPlanned()
+	}
+	return planner.Export(ctx, r.options.Export, r.session.Stdout)
+}

@@ -1,0 +1,308 @@
+package runfile
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/batch/jq"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/session"
+	"reprise.dev/reprise/cmd/internal/service"
+	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/tui/text"
+)
+
+// A cell of a table, and a request, are cut to so many columns.
+const (
+	widestCell    = 32
+	widestRequest = 600
+	// A longer statement is printed as it is written.
+	widestStatement = 100
+)
+
+var (
+	labelRows = text.Text{"rows", "linhas"}
+	labelStep = text.Text{"step", "passo"}
+)
+
+// counted says a number of the list's rows or groups.
+func (p *listPass) counted(n int64) string {
+	if p.list == planner.Groups || p.list == planner.UndoOfGroups {
+		return p.session.Out.Say(text.Text{"%s {group|groups}", "%s {grupo|grupos}"}, n)
+	}
+	return p.session.Out.Say(text.Text{"%s {row|rows}", "%s {linha|linhas}"}, n)
+}
+
+// nameFailedRows prints why the first steps of a replay cannot be sent.
+func (r *fileRun) nameFailedRows(ctx context.Context, of replay.Replay) error {
+	const most = 10
+	if session.FailedEvents(of) == 0 {
+		return nil
+	}
+	failures, err := r.session.Opened.Failures(ctx, of.ID, nil, most+1)
+	for _, failure := range failures[:min(len(failures), most)] {
+		r.session.Out.Fact(text.Text{"fails", "falha"}, text.Text{"%s: %s", "%s: %s"}, failure.OrderID, failure.Reason)
+	}
+	if len(failures) > most {
+		r.session.Out.Line(text.Text{"there are more: %s", "há mais: %s"}, "reprise replay show "+of.ID)
+	}
+	return err
+}
+
+// showPlan leaves out what a person has just agreed to under another plan.
+func (p *listPass) showPlan(ctx context.Context) error {
+	session := p.session
+	p.run.report.Planned = p.tally.Steps
+	differing := p.simulation.Summary.AllEffects().Differs
+	isAsShown := len(session.Sent) == 0 && p.simulation.State == replay.Done && differing == 0
+	isRedone := p.isAgreed() && p.list == planner.Rows
+	if p.isAgreed() && isAsShown && (isRedone || (!session.Verbose && !session.JSON)) {
+		return nil
+	}
+	if err := p.showWork(ctx, p.simulation.ID); err != nil {
+		return err
+	}
+	if differing > 0 {
+		session.Warn(text.Text{
+			"%s {step was|steps were} done with other values than this plan has, and {is|are} not done again",
+			"%s {passo foi feito|passos foram feitos} com outros valores que os deste plano, e não se {repete|repetem}",
+		}, differing)
+	}
+	return p.run.nameFailedRows(ctx, p.simulation)
+}
+
+// showWork prints what the tally would send.
+func (p *listPass) showWork(ctx context.Context, title string) error {
+	session := p.session
+	session.Heading(text.Text{"Plan %s", "Plano %s"}, title)
+	isFirstPlan := !p.run.hasAgreedToRows
+	if isFirstPlan {
+		session.Out.Fact(text.Text{"database", "banco"}, sheet.AsIs, session.Database.Name())
+		p.showRowCounts()
+		p.showGone()
+		if err := p.showReads(ctx); err != nil {
+			return err
+		}
+	}
+	if err := p.showStepsToDo(); err != nil {
+		return err
+	}
+	if err := p.showExampleRows(); err != nil {
+		return err
+	}
+	for _, count := range p.tally.Steps {
+		if count.Example != nil {
+			p.showRequest(ctx, count.Step, *count.Example)
+		}
+	}
+	if isFirstPlan {
+		p.showLastingSteps()
+		p.warnOfContracts()
+	}
+	if p.list == planner.UndoOfGroups {
+		session.Out.Line(text.Text{"The rows have a plan of their own afterwards.", "As linhas têm depois um plano próprio."})
+	}
+	if p.run.options.Redo && p.list == planner.Rows && len(p.run.file.GroupColumns()) > 0 {
+		session.Out.Line(text.Text{
+			"Groups that were not told yet have a plan of their own afterwards.",
+			"Os grupos ainda não avisados têm depois um plano próprio.",
+		})
+	}
+	p.warnOfUnreadExport()
+	p.warnOfNumbers()
+	p.warnOfStandingSteps()
+	return nil
+}
+
+func (p *listPass) showRowCounts() {
+	work := p.counted(p.tally.Work)
+	switch changes := p.run.report.Changes; {
+	case p.run.options.Undo:
+		p.session.Out.Fact(labelRows, text.Text{"%s to undo", "%s a desfazer"}, work)
+	case p.run.options.Redo:
+		p.session.Out.Fact(labelRows, text.Text{"%s to redo", "%s a refazer"}, work)
+	case changes == nil:
+		p.session.Out.Fact(labelRows, text.Text{"%s to go, of the plan that was shown", "%s a fazer, do plano que foi mostrado"}, work)
+	default:
+		said := p.session.Out.Say(text.Text{"%s found", "%s {encontrada|encontradas}"}, changes.Found)
+		since := p.session.Out.Counted(sheet.CountOf(changes.New, "%s new", "%s {nova|novas}"),
+			sheet.CountOf(changes.Changed, "%s changed", "%s {alterada|alteradas}"))
+		if since != "" && (len(p.past.plans.Record) > 0 || p.session.Verbose) {
+			said += p.session.Out.Say(text.Text{", %s since the last plan", ", %s desde o último plano"}, since)
+		}
+		p.session.Out.Fact(labelRows, text.Text{"%s; %s to go", "%s; %s a fazer"}, said, work)
+	}
+}
+
+func (p *listPass) showGone() {
+	if p.list == planner.Rows && p.changes != nil && p.changes.Gone.Count > 0 {
+		gone := p.changes.Gone
+		p.session.Out.Fact(text.Text{"gone", "sumiram"}, text.Text{
+			"%s {row|rows} of the last plan {is|are} no longer found, and {is|are} left alone: %s",
+			"%s {linha do último plano não é mais encontrada, e fica|linhas do último plano não são mais encontradas, e ficam} de fora: %s",
+		}, gone.Count, sheet.SomeKeys(gone.First, gone.Count))
+	}
+}
+
+func (p *listPass) showStepsToDo() error {
+	var rows [][]any
+	for _, count := range p.tally.Steps {
+		way := p.session.Out.Say(text.Text{"statement", "comando"})
+		if !count.Step.IsStatement() {
+			way = count.Step.Destination()
+		}
+		if count.Step.Per != "" {
+			way += p.session.Out.Say(text.Text{", once per %s", ", uma vez por %s"}, count.Step.Per)
+		}
+		before := maps.Clone(count.Outcomes)
+		delete(before, planner.Unsent)
+		sums := p.run.sumsWithRanges(count.ToDo)
+		row := []any{p.run.titleOf(count.Step), count.Work(), sums, way, p.run.outcomes(before)}
+		if !p.session.Out.Shows(count.Work()) {
+			row[1] = text.None
+			row[2] = ""
+		}
+		rows = append(rows, row)
+	}
+	return p.session.Out.Table([]text.Text{labelStep, {"to do", "a fazer"}, {"sums", "somas"}, {"by", "por"}, {"so far", "até agora"}}, rows)
+}
+
+func (r *fileRun) titleOf(step *file.Step) string {
+	if !step.IsUndo() {
+		return step.Name
+	}
+	return r.session.Out.Say(text.Text{"undo of %s", "undo de %s"}, step.Name)
+}
+
+// accepted is printed for a step that is done, and whose outcome the provider decides later.
+const accepted planner.Outcome = "accepted"
+
+var stepOutcomes = []struct {
+	outcome planner.Outcome
+	word    text.Text
+}{
+	{planner.Done, text.Text{"done", "feito"}},
+	{accepted, text.Text{"accepted", "aceito"}},
+	{planner.Seeded, text.Text{"sent before", "enviado antes"}},
+	{planner.Undone, text.Text{"undone", "desfeito"}},
+	{planner.Left, text.Text{"left alone", "deixado de fora"}},
+	{planner.Discarded, text.Text{"discarded", "descartado"}},
+	{planner.Refused, text.Text{"refused", "recusado"}},
+	{planner.Uncertain, text.Text{"uncertain", "incerto"}},
+	{planner.Waiting, text.Text{"waiting", "em espera"}},
+	{planner.InFlight, text.Text{"in flight", "em curso"}},
+	{planner.Unsent, text.Text{"not sent", "não enviado"}},
+}
+
+func (r *fileRun) outcomes(counts map[planner.Outcome]int64) string {
+	var said []string
+	for _, known := range stepOutcomes {
+		if n := counts[known.outcome]; n > 0 {
+			said = append(said, r.session.Out.Say(text.Text{"%[1]s %[2]s", "%[2]s: %[1]s"}, n, known.word))
+		}
+	}
+	return strings.Join(said, ", ")
+}
+
+func (p *listPass) showExampleRows() error {
+	// Under --yes nobody reads the rows before they leave, and the requests below show one of them.
+	if len(p.tally.Examples) == 0 || (p.session.Yes && !p.session.Verbose) {
+		return nil
+	}
+	var titles []text.Text
+	rows := make([][]any, len(p.tally.Examples))
+	for _, column := range p.run.planner.Columns() {
+		// A title is a format, and a column's name is the team's text.
+		title := strings.NewReplacer("%", "%%", "{", "(", "}", ")").Replace(text.CleanLine(column.Name))
+		titles = append(titles, text.Text{title, title})
+		for i, values := range p.tally.Examples {
+			rows[i] = append(rows[i], asCell(gjson.GetBytes(values, gjson.Escape(column.Name))))
+		}
+	}
+	err := p.session.Out.Table(titles, rows)
+	switch more := p.tally.Work - int64(len(rows)); {
+	case more > 0 && p.run.options.Redo:
+		p.session.Out.Line(text.Text{"and %s more", "e mais %s"}, more)
+	case more > 0:
+		p.session.Out.Line(text.Text{"and %s more; all are in: %s", "e mais %s; todas estão em: %s"}, more, p.run.command("--export", "csv"))
+	}
+	return err
+}
+
+func asCell(value gjson.Result) string {
+	said := value.Raw
+	if value.Type == gjson.String {
+		said = value.Str
+	}
+	return text.Truncate(text.CleanLine(said), widestCell)
+}
+
+// showRequest prints one effect of a step as it would leave. A receipt that is still to come stands there by its name.
+func (p *listPass) showRequest(ctx context.Context, step *file.Step, example planner.Example) {
+	future := map[string]string{}
+	if step.Provider.StoresKeys() {
+		future["sent as"] = "(key)"
+	}
+	for _, name := range step.Provider.OfEarlierSteps {
+		if !p.run.options.Undo && !strings.HasSuffix(name, file.Answer) {
+			future[name] = "(" + name + ")"
+		}
+	}
+	given, _ := json.Marshal(future) // Strings always have a JSON form.
+	effect := ledger.Effect{EventID: example.EventID, Kind: step.Kind, Content: example.Content, Context: given}
+	request, err := step.Provider.Asked(ctx, effect)
+	if request == nil {
+		request = example.Content
+	}
+	shown := service.TriedRequest{Effect: effect.Key(), Request: request}
+	said := text.Truncate(string(request), widestRequest)
+	statement := strings.Join(strings.Fields(step.Provider.Statement), " ")
+	hasOwnLines := len(statement) > widestStatement || strings.Contains(statement, "--")
+	if !hasOwnLines {
+		said = strings.TrimSpace(statement + step.Route(request) + "  " + said)
+	}
+	awaited := slices.IndexFunc(step.Provider.OfEarlierSteps, func(name string) bool {
+		return err != nil && strings.Contains(err.Error(), "("+name+")")
+	})
+	if awaited >= 0 { // The program has failed on the name that stands for a receipt.
+		err = &jq.AbsentError{Name: step.Provider.OfEarlierSteps[awaited]}
+	}
+	if absent, isAbsent := errors.AsType[*jq.AbsentError](err); isAbsent {
+		shown.Needs = absent.Name
+		said += p.session.Out.Say(text.Text{"; it also takes %s, when it is sent", "; também recebe %s, na hora do envio"}, absent.Name)
+	} else if err != nil {
+		shown.Error = message.Of(err)
+		said = p.session.Out.Say(sheet.AsIs, shown.Error)
+	}
+	p.session.Report.Requests = append(p.session.Report.Requests, shown)
+	p.session.Out.Line(text.Text{"%s for %s: %s", "%s para %s: %s"}, p.run.titleOf(step), example.Label, said)
+	if hasOwnLines {
+		for line := range strings.Lines(strings.Trim(step.Provider.Statement, "\r\n")) {
+			line = strings.ReplaceAll(strings.TrimRight(line, " \t\r\n"), "\t", "  ")
+			p.session.Out.Line(text.Text{"    %s", "    %s"}, line)
+		}
+	}
+}
+
+// showLastingSteps names the steps that have no undo, among them those that have run and that the file has lost.
+func (p *listPass) showLastingSteps() {
+	names := p.run.planner.FormerSteps()
+	for _, step := range p.run.file.Steps {
+		if step.Undo == nil {
+			names = append(names, step.Name)
+		}
+	}
+	if len(names) > 0 {
+		p.session.Out.Line(text.Text{"Cannot be undone: %s.", "Não pode ser desfeito: %s."}, strings.Join(names, ", "))
+	}
+}

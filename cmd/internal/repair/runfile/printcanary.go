@@ -1,0 +1,136 @@
+package runfile
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/tui/text"
+)
+
+func (p *listPass) showCanary(results []planner.Result) {
+	p.run.report.Canary = append(p.run.report.Canary, results...)
+	isUnusual := func(result planner.Result) bool { return result.Outcome != planner.Done }
+	// A person who is asked reads every answer. Otherwise one of each step stands for a canary that went well.
+	isBrief := !p.session.Verbose && (p.session.Yes || p.isAgreedWithRows()) && !slices.ContainsFunc(results, isUnusual)
+	title := p.session.Out.S(text.Text{"Canary", "Canário"})
+	if p.run.options.Undo {
+		title += p.session.Out.S(text.Text{" of the undo", " do undo"})
+	}
+	if isBrief {
+		title += p.session.Out.S(text.Text{", one answer of each step", ", uma resposta de cada passo"})
+	}
+	if !isBrief || !p.isAgreedWithRows() {
+		p.session.Heading(sheet.AsIs, title)
+	}
+	shownSteps := map[string]bool{}
+	for _, result := range results {
+		if isBrief && shownSteps[result.Step] {
+			continue
+		}
+		shownSteps[result.Step] = true
+		said := result.Row + " " + result.Step + ": "
+		outcome := result.Outcome
+		if result.IsOnlyAccepted {
+			outcome = accepted
+		}
+		for _, known := range stepOutcomes {
+			if known.outcome == outcome {
+				said += p.session.Out.S(known.word)
+			}
+		}
+		if name, meaning := p.session.Out.Reason(result.Reason); result.Reason != "" {
+			said += " (" + strings.TrimSuffix(name+": "+meaning, ": ") + ")"
+		}
+		isStatement := p.session.Config.Providers[ledgerKind(result.Key)].Statement != ""
+		switch rule := gjson.GetBytes(result.Answer, "resposta.regra").Str; {
+		case isStatement && result.Outcome == planner.Refused && rule != "":
+			said += p.session.Out.Say(text.Text{
+				"; rule %s runs in its place, and its rows may not count: write the rule's own statement",
+				"; a regra %s roda no lugar dele, e as linhas dela podem não contar: escreva o comando da própria regra",
+			}, rule)
+		case result.Receipt != nil && result.Outcome == planner.Done:
+			said += p.session.Out.Say(text.Text{", receipt %s", ", recibo %s"}, string(result.Receipt))
+		case len(result.Answer) > 0 && (!isStatement || result.Outcome != planner.Done):
+			said += ", " + text.Truncate(p.session.Out.Value(result.Answer), widestRequest)
+		}
+		p.session.Out.Line(sheet.AsIs, said)
+		p.showChangedRows(result.Changes)
+	}
+}
+
+func ledgerKind(key string) string {
+	_, kind, _ := ledger.SplitKey(key)
+	return kind
+}
+
+// describeChange names the changed members of a JSON object, because its beginning may be the same or look like a loss.
+func describeChange(name string, before, after gjson.Result) (said []string) {
+	if !before.IsObject() || !after.IsObject() {
+		return []string{name + " " + cmp.Or(asCell(before), text.None) + " → " + cmp.Or(asCell(after), text.None)}
+	}
+	earlier := before.Map()
+	later := after.Map()
+	all := maps.Clone(earlier)
+	maps.Copy(all, later)
+	for _, member := range slices.Sorted(maps.Keys(all)) {
+		if earlier[member].Raw != later[member].Raw {
+			said = append(said, describeChange(name+"."+member, earlier[member], later[member])...)
+		}
+	}
+	return said
+}
+
+// showChangedRows prints the columns that a statement has changed, and the other tables that it has written.
+func (p *listPass) showChangedRows(changes json.RawMessage) {
+	changed := gjson.ParseBytes(changes)
+	for _, row := range changed.Get("Rows").Array() {
+		before := row.Get("Before")
+		after := row.Get("After")
+		whole := after
+		if !after.IsObject() {
+			whole = before
+		}
+		var said []string
+		whole.ForEach(func(column, value gjson.Result) bool {
+			switch earlier := before.Get(gjson.Escape(column.Str)); {
+			case !before.IsObject() || !after.IsObject():
+				said = append(said, column.Str+" "+asCell(value))
+			case earlier.Raw != value.Raw:
+				said = append(said, describeChange(column.Str, earlier, value)...)
+			}
+			return true
+		})
+		what := text.Text{"    %s: %s", "    %s: %s"}
+		switch {
+		case !after.IsObject():
+			what = text.Text{"    %s, deleted: %s", "    %s, apagada: %s"}
+		case !before.IsObject():
+			what = text.Text{"    %s, now: %s", "    %s, agora: %s"}
+		case len(said) == 0:
+			said = []string{p.session.Out.Say(text.Text{"no column has changed", "nenhuma coluna mudou"})}
+		}
+		p.session.Out.Line(what, changed.Get("Table").Str, strings.Join(said, ", "))
+	}
+	table := changed.Get("Table").Str
+	switch more := changed.Get("MoreRows").Int(); {
+	case more > 0 && changed.Get("Rows.0").Exists():
+		p.session.Out.Line(text.Text{"    and %s more {row|rows}", "    e mais %s {linha|linhas}"}, more)
+	case more > 0 && table != "":
+		p.session.Out.Line(text.Text{"    %s: %s {row|rows}", "    %s: %s {linha|linhas}"}, table, more)
+	}
+	var written []string
+	for _, table := range changed.Get("Written").Array() {
+		written = append(written, table.Str)
+	}
+	if len(written) > 0 {
+		p.session.Out.Line(text.Text{"    also written: %s", "    também gravou: %s"}, strings.Join(written, ", "))
+	}
+}

@@ -1,0 +1,132 @@
+package runfile
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/session"
+	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/tui/text"
+)
+
+var labelReads = text.Text{"reads", "leituras"}
+
+// showReads prints what the reads have made of the plan's rows, and what they will still cost.
+func (p *listPass) showReads(ctx context.Context) (err error) {
+	run := p.run
+	tally := p.tally
+	switch {
+	case len(run.file.Reads) == 0 || run.options.Undo:
+		return nil
+	case p.list != planner.Rows:
+		tally, err = run.planner.Count(ctx, planner.Rows, planner.Counting{})
+		if err != nil {
+			return err
+		}
+	}
+	reads := tally.Reads
+	run.report.Reads = &reads
+	said := p.session.Out.Say(text.Text{
+		"about %s more {request|requests} before the rows leave, and up to %s for the proof",
+		"cerca de %s {chamada|chamadas} a mais antes de as linhas saírem, e até %s para a prova",
+	}, reads.RequestsToSend, reads.RequestsToProve)
+	if rate := run.file.Reads[0].Provider.Rate; rate > 0 {
+		seconds := float64(reads.RequestsToSend+reads.RequestsToProve) / rate
+		said += p.session.Out.Say(text.Text{"; %s at their rate", "; %s no ritmo delas"}, time.Duration(seconds+1)*time.Second)
+	}
+	p.session.Out.Fact(labelReads, sheet.AsIs, said)
+	run.showSkipped(reads)
+	if reads.Unread.Count > 0 {
+		p.session.Warn(text.Text{
+			"a read has failed for %s {row|rows}, which this plan lacks: %s. For %s, %s",
+			"uma leitura falhou para %s {linha|linhas}, que este plano não tem: %s. Para %s, %s",
+		}, reads.Unread.Count, someKeys(reads.Unread), reads.Unread.First[0], reads.FirstFailure.Err())
+	}
+	return nil
+}
+
+func (r *fileRun) showSkipped(reads planner.ReadCount) {
+	out := r.session.Out
+	var said []string
+	for _, reason := range slices.Sorted(maps.Keys(reads.Skipped)) {
+		shown := cmp.Or(text.Truncate(reason, widestStatement), out.S(text.Text{"by a read", "por uma leitura"}))
+		said = append(said, out.Say(text.Text{"%s {row|rows}: %s", "%s {linha|linhas}: %s"}, reads.Skipped[reason], shown))
+	}
+	if len(said) > 0 {
+		out.Fact(text.Text{"skipped", "puladas"}, sheet.AsIs, strings.Join(said, "; "))
+	}
+}
+
+// showProofOfReads claims of the repaired rows only what was asked.
+func (r *fileRun) showProofOfReads(survey *planner.Survey) {
+	r.showSkipped(survey.Reads)
+	r.session.Out.Fact(labelReads, text.Text{
+		"of the repaired rows, the provider confirms %s; still found: %s; not asked, because they have left the query: %s",
+		"das linhas reparadas, o provedor confirma %s; ainda encontradas: %s; não consultadas, pois saíram da consulta: %s",
+	}, survey.Reads.Confirmed, survey.StillFound, survey.Reads.NotAsked)
+}
+
+func (r *fileRun) nameUnread(reads planner.ReadCount) {
+	if reads.Unread.Count == 0 {
+		return
+	}
+	r.session.NeedKeys("unread-rows", reads.Unread, r.command(), text.Text{
+		"A read has failed for %s {row|rows}, so nobody knows what {it needs|they need}: %s.",
+		"Uma leitura falhou para %s {linha|linhas}, e ninguém sabe de que {ela precisa|elas precisam}: %s.",
+	})
+	cure := text.Text{"For %s, %s. Mend the cause, and run the repair again.", "Para %s, %s. Corrija a causa, e repita o reparo."}
+	if reads.FirstFailure.Cause == planner.SharedReading {
+		cure = text.Text{
+			"For %s, %s. If it is still owed, mend it by hand, or make the read tell it from the other rows and run the repair again.",
+			"Para %s, %s. Se ainda é devida, corrija-a à mão, ou faça a leitura distingui-la das outras linhas e repita o reparo.",
+		}
+	}
+	r.session.Report.Needs[len(r.session.Report.Needs)-1].Ways = []session.Way{
+		{Command: r.command(), What: r.session.Out.Say(cure, reads.Unread.First[0], reads.FirstFailure.Err())},
+		{Command: r.command("--is-right", "ID"), What: r.session.Out.S(text.Text{
+			"If a row needs nothing, or you have mended it by hand, say that it is right. This repair then never takes it.",
+			"Se uma linha não precisa de nada, ou você a corrigiu à mão, diga que está certa. Este reparo então nunca a pega.",
+		})},
+	}
+}
+
+// showTodaysReadings puts the provider's word beside the uncertain steps.
+func (r *fileRun) showTodaysReadings(ctx context.Context, uncertain repair.Keys) error {
+	if uncertain.Count == 0 || len(r.file.Reads) == 0 || r.handler.Asker.Check() != nil {
+		return nil //nolint:nilerr // Without the secret there is nothing to show.
+	}
+	readings, err := r.handler.ReadToday(ctx, r.session.Pool, uncertain.First...)
+	r.report.Readings = append(r.report.Readings, readings...)
+	ShowReadings(r.session.Out, readings)
+	r.session.Out.Line(text.Text{"To ask again: %s", "Para consultar de novo: %s"},
+		r.withFile("review show "+console.ShellWord(uncertain.First[0])))
+	return err
+}
+
+// ShowReadings prints what the reads say of some rows today.
+func ShowReadings(out sheet.Sheet, readings []planner.TodaysReading) {
+	label := text.Text{"reading", "leitura"}
+	for _, reading := range readings {
+		switch {
+		case reading.Failure != nil:
+			out.Fact(label, text.Text{"row %s has no answer today: %s", "a linha %s não tem resposta hoje: %s"},
+				reading.Row, reading.Failure.Err())
+		case reading.IsSkipped:
+			out.Fact(label, text.Text{"row %s would be skipped today: %s", "a linha %s seria pulada hoje: %s"},
+				reading.Row, cmp.Or(reading.Reason, out.S(text.Text{"the read gives nothing", "a leitura não dá nada"})))
+		default:
+			out.Fact(label, text.Text{
+				"row %s is still found today, with %s; it was planned with %s",
+				"a linha %s ainda é encontrada hoje, com %s; foi planejada com %s",
+			}, reading.Row, text.Truncate(string(reading.Today), widestRequest),
+				text.Truncate(string(reading.Planned), widestRequest))
+		}
+	}
+}

@@ -1,0 +1,58 @@
+package runfile
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/session"
+	"reprise.dev/reprise/tui/text"
+)
+
+// kindsInDoubtSQL has the steps that a recovery knew of. Their requests go to review, so they need no doubt.
+const kindsInDoubtSQL = `
+	select array(select unnest(efeitos) from efeito_duvida
+		where motivo = 'restaurado' and exists (select from reparo where nome = $1 and criado_em < $2))`
+
+// doubtForgottenRuns names the requests that may have left in a run which a restore has lost together with its plan.
+func (p *listPass) doubtForgottenRuns(ctx context.Context) error {
+	recoveredAt, err := p.session.RecoveryAgainstNothingSent(ctx)
+	if err != nil || recoveredAt == nil || p.run.options.Undo || p.run.options.Redo {
+		return err
+	}
+	var kindsInDoubt []string
+	err = p.session.Pool.QueryRow(ctx, kindsInDoubtSQL, p.run.file.Name, recoveredAt).Scan(&kindsInDoubt)
+	if err != nil {
+		return err
+	}
+	var steps []string
+	for _, count := range p.tally.Steps {
+		if hasRequestsToSend(count) && !p.isCoveredByExport(count) && !slices.Contains(kindsInDoubt, count.Kind) {
+			steps = append(steps, count.Step.Name)
+		}
+	}
+	isShown := func(found slips.Finding) bool { return found.Name == slips.ForgottenRun }
+	switch {
+	case steps == nil:
+	case slices.ContainsFunc(p.session.Report.Doubts, isShown): // The plan of the rows has named the groups' steps too.
+		p.findings = append(p.findings, slips.Finding{Name: slips.ForgottenRun})
+	default:
+		p.doubt(slips.ForgottenRun, session.ForgottenRuns, *recoveredAt, strings.Join(steps, ", "))
+	}
+	return nil
+}
+
+// withStatementAdvice adds to the advice about uncertain steps that some of them are none of a provider's business.
+func withStatementAdvice(tally *planner.Tally, advice text.Text) text.Text {
+	for _, count := range tally.Steps {
+		if count.Step.IsStatement() && count.Outcomes[planner.Uncertain] > 0 {
+			advice[0] += " But " + count.Kind + " is an SQL statement, whose writes a restore undoes: " +
+				"look at your table, and resend it where its write is missing."
+			advice[1] += " Mas " + count.Kind + " é um comando SQL, cujas gravações uma restauração desfaz: " +
+				"olhe a sua tabela, e reenvie-o onde a gravação falta."
+		}
+	}
+	return advice
+}

@@ -1,0 +1,206 @@
+package runfile
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/session"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/text"
+)
+
+// fileRun is one run of "reprise repair FILE".
+type fileRun struct {
+	session *session.Session
+	options Options
+	report  fileReport
+
+	file    *file.File
+	handler *planner.Handler
+	planner *planner.Repair
+
+	// choice is what --order and --where say. chosenRows are the rows to which it, or a redo, limits the run.
+	choice     planner.Choice
+	chosenRows planner.Selection
+	obstacles  planner.Obstacles
+	// erasedSteps has, for each list of an undo, the steps that it cannot take back.
+	erasedSteps []repair.Keys
+	// wasAtRest says that the repair had nothing to do when this run began.
+	wasAtRest bool
+	// hasAgreedToRedo says that somebody has agreed to the plan of a redo in this run.
+	hasAgreedToRedo bool
+	// hasAgreedToRows says that this run has sent for the rows, whose plan has shown the steps for groups too.
+	hasAgreedToRows bool
+	// hasSent says that this run has worked an apply.
+	hasSent bool
+	// hasCaughtUp says that this run has read the sources of the main configuration.
+	hasCaughtUp bool
+	// matchedList is the list with which this run has matched its export, as that list was at matchedAt.
+	matchedList planner.List
+	matchedAt   time.Time
+
+	ofStatements statementFindings
+}
+
+// fileReport is what a repair file adds to the JSON of a repair.
+type fileReport struct {
+	Changes *planner.Changes     `json:",omitempty"` // This is how the rows differ from those of the last plan.
+	Planned []*planner.StepCount `json:",omitempty"`
+	Canary  []planner.Result     `json:",omitempty"`
+	Steps   []*planner.StepCount `json:",omitempty"` // This and the next two are the proof.
+	Survey  *planner.Survey      `json:",omitempty"`
+	Account *account.Account     `json:",omitempty"`
+	// Reads is that of the plan, and Readings are today's for the rows of uncertain steps.
+	Reads    *planner.ReadCount      `json:",omitempty"`
+	Readings []planner.TodaysReading `json:",omitempty"`
+}
+
+// errOnlyShown ends a run that nobody can answer, once it has shown a plan.
+var errOnlyShown = bilingual.New("only the plan was shown", "só o plano foi mostrado")
+
+// Run does what a command line asks of a repair file.
+func Run(ctx context.Context, a *app.App, shared session.Options, options Options) error {
+	r := &fileRun{
+		session: &session.Session{App: a, Options: shared, IsOfFile: true}, options: options,
+		choice: planner.Choice{IDs: shared.Request.Scope.Orders, Condition: options.Condition},
+	}
+	if err := r.checkFlags(); err != nil {
+		return err
+	}
+	if options.NewName != "" {
+		return r.writeTemplate()
+	}
+	if err := r.readFile(shared.Finding); err != nil {
+		return err
+	}
+	defer r.file.Main().Close()
+	if options.Export != "" {
+		return r.exportRows(ctx)
+	}
+	if err := r.checkExport(); err != nil {
+		return err
+	}
+	wholeReport := struct {
+		*session.Report
+		*fileReport
+	}{&r.session.Report, &r.report}
+	return r.session.RunAndReport(ctx, r.carryOn, wholeReport)
+}
+
+// carryOn does what is left of the repair, of its undo or of its redo.
+func (r *fileRun) carryOn(ctx context.Context) error {
+	r.session.Out = r.session.SheetOf(r.file.Name)
+	if err := r.open(ctx); err != nil {
+		return err
+	}
+	var err error
+	if len(r.options.RightRows) == 0 {
+		err = r.sendLists(ctx)
+	}
+	for errors.Is(err, errDoubtAccepted) {
+		err = r.sendLists(ctx)
+	}
+	r.showStatementFindings()
+	_, isStopped := errors.AsType[exit.Silent](err)
+	switch {
+	case err == nil:
+		return r.prove(ctx)
+	case errors.Is(err, errOnlyShown):
+		return cmp.Or(r.storeAccountAtStop(ctx), r.session.EndAtPlan(ctx))
+	case isStopped && ctx.Err() == nil:
+		return cmp.Or(r.storeAccountAtStop(ctx), err)
+	}
+	return err
+}
+
+func (r *fileRun) sendLists(ctx context.Context) (err error) {
+	var redo *planner.Redo
+	if r.options.Redo {
+		redo, err = r.planRedo(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	resumed, err := r.finishActiveApply(ctx)
+	if err == nil && redo != nil {
+		err = r.agreeToRedo(ctx, redo)
+	}
+	if err != nil {
+		return err
+	}
+	passes := r.passes()
+	// The list of an undo has only the rows that its last plan chose and could take, so it is always planned anew.
+	if at := slices.Index(passes, resumed.list); at >= 0 && resumed.isWholeList && !r.options.Undo {
+		passes = slices.Delete(passes, at, at+1)
+	}
+	for _, list := range passes {
+		if waits, err := r.awaitsExport(ctx, list); err != nil || waits {
+			return err
+		}
+		pass := r.newPass(list)
+		pass.hasResumedCanary = list == resumed.list && resumed.isCanary
+		if err := pass.carryOut(ctx); err != nil {
+			return err
+		}
+		// The rows of a group are undone after that group.
+		awaitsUndoOfGroups := list == planner.UndoOfGroups && pass.isStillOpen
+		hasToldAllGroups := list == planner.Groups && !pass.facts.isSent
+		if awaitsUndoOfGroups || hasToldAllGroups {
+			break
+		}
+	}
+	return nil
+}
+
+// lists returns the lists that this run is about, in their sequence.
+func (r *fileRun) lists() []planner.List {
+	switch {
+	case r.options.Undo && r.file.UndoesGroups():
+		return []planner.List{planner.UndoOfGroups, planner.UndoOfRows}
+	case r.options.Undo:
+		return []planner.List{planner.UndoOfRows}
+	case len(r.file.GroupColumns()) > 0:
+		return []planner.List{planner.Rows, planner.Groups}
+	}
+	return []planner.List{planner.Rows}
+}
+
+// passes has the groups once for each of their columns, because those of one column wait for those of the one before.
+func (r *fileRun) passes() []planner.List {
+	passes := r.lists()
+	for range len(r.file.GroupColumns()) - 1 {
+		if !r.options.Undo {
+			passes = append(passes, planner.Groups)
+		}
+	}
+	return passes
+}
+
+// withProgress shows how many rows a long reading has passed.
+func (r *fileRun) withProgress(read func() error) error {
+	line := r.session.StatusLine()
+	defer line.Done()
+	r.planner.Progress = func(rows int64) {
+		line.Show(r.session.Out.Say(text.Text{"%s: %s {row|rows} read", "%s: %s {linha lida|linhas lidas}"}, r.file.Name, rows))
+	}
+	r.planner.AskingProgress = func(progress planner.AskingProgress) {
+		line.Show(r.session.Out.Say(text.Text{
+			"%s: the provider was asked about %s of %s rows; failed: %s",
+			"%s: o provedor foi consultado sobre %s de %s linhas; falhas: %s",
+		}, r.file.Name, progress.Asked, progress.Rows, progress.Failed))
+	}
+	defer func() {
+		r.planner.Progress = func(int64) {}
+		r.planner.AskingProgress = nil
+	}()
+	return read()
+}

@@ -1,0 +1,119 @@
+package runfile
+
+import (
+	"context"
+	"os"
+	"slices"
+
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/planner"
+)
+
+// checkExport finds a mistake in the flags before any step happens, because an export for groups is read only later.
+func (r *fileRun) checkExport() error {
+	session := r.session
+	for _, step := range r.file.Steps {
+		if step.Name == session.Reading.Kind {
+			session.Reading.Kind = step.Kind
+		}
+	}
+	for _, path := range session.Sent {
+		if _, err := os.Stat(path); err != nil {
+			return exit.AsUsage(err)
+		}
+	}
+	_, err := session.SeedOptions()
+	return err
+}
+
+func (r *fileRun) hasGroupLog() bool {
+	isLoggedGroup := func(step *file.Step) bool { return step.Per != "" && step.Effect.Log != nil }
+	return slices.ContainsFunc(r.file.Steps, isLoggedGroup)
+}
+
+// awaitsExport reports whether an export for groups cannot be read yet. The lines of a held group would match nothing,
+// and a redo takes no export at all.
+func (r *fileRun) awaitsExport(ctx context.Context, list planner.List) (bool, error) {
+	if list != planner.Groups || !r.hasGroupLog() {
+		return false, nil
+	}
+	if r.options.Redo || len(r.session.Sent) == 0 {
+		return r.options.Redo, nil
+	}
+	survey, err := r.planner.Survey(ctx, nil)
+	return err == nil && survey.HasGroupsHeldByRows(), err
+}
+
+// matchExport matches the files of --sent with the events of a list. Groups exist only once their rows have ended, so a
+// step with "per" is matched then.
+func (r *fileRun) matchExport(ctx context.Context, list planner.List) error {
+	session := r.session
+	isMatchedAlready := r.matchedList == list && r.matchedAt.Equal(r.planner.GrownAt(list))
+	if len(session.Sent) == 0 || isMatchedAlready {
+		return nil
+	}
+	session.Name = r.planner.NameOf(list)
+	if scope, isEmpty := r.planner.ScopeOf(list); !isEmpty && r.hasGroupLog() == (list == planner.Groups) {
+		// Leaving the export out must be no way around its question.
+		session.NoteUnreadExport = r.planner.NoteUnreadExport
+		if err := session.SeedScope(ctx, scope); err != nil {
+			return err
+		}
+	}
+	if err := r.planner.NoteExport(ctx, list); err != nil {
+		return err
+	}
+	r.matchedList = list
+	r.matchedAt = r.planner.GrownAt(list)
+	return r.planner.Read(ctx)
+}
+
+// commandForExport returns "" unless this run is a redo, which takes no export itself.
+func (r *fileRun) commandForExport() string {
+	if r.options.Redo {
+		return r.command("--sent", "FILE")
+	}
+	return ""
+}
+
+// unseenSteps returns the requests of which neither the ledger nor the command line says whether they have left before.
+// Whoever asks for an undo or a redo has said that its requests are to leave.
+func (p *listPass) unseenSteps() (unseen []*planner.StepCount) {
+	session := p.session
+	if p.run.options.Undo || p.run.options.Redo {
+		return nil
+	}
+	for _, count := range p.tally.Steps {
+		step := count.Step
+		if session.NothingSent && !p.lacksExport(count) {
+			continue
+		}
+		// A log is matched only with the rows of its time, so an earlier run says nothing of these.
+		needsNoExport := step.Effect.Log == nil && !p.lacksExport(count)
+		wasAgreedWithRows := step.Per != "" && p.run.hasAgreedToRows
+		wasSaid := needsNoExport && (p.run.planner.HasRun(step) || wasAgreedWithRows)
+		if hasRequestsToSend(count) && !p.isCoveredByExport(count) && !wasSaid {
+			unseen = append(unseen, count)
+		}
+	}
+	return unseen
+}
+
+// isCoveredByExport reports whether this run has matched an export with a step, or will before that step sends.
+func (p *listPass) isCoveredByExport(count *planner.StepCount) bool {
+	session := p.session
+	step := count.Step
+	isSeeded := session.Report.Seed != nil && slices.Contains(session.Report.Seed.Kinds, step.Kind)
+	willBeSeeded := len(session.Sent) > 0 && step.Effect.Log != nil && step.Per != "" && p.list == planner.Rows
+	return isSeeded || willBeSeeded
+}
+
+func hasRequestsToSend(count *planner.StepCount) bool {
+	return count.Work() > 0 && !count.Step.IsStatement()
+}
+
+// lacksExport reports whether an earlier run has contradicted --nothing-sent, with an export that this one needs too.
+func (p *listPass) lacksExport(count *planner.StepCount) bool {
+	return len(p.session.Sent) == 0 && p.run.planner.NeedsExportAgain(count.Step, p.list)
+}

@@ -1,0 +1,201 @@
+package runfile
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"sync"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/service"
+	"reprise.dev/reprise/tui/text"
+)
+
+// approve makes sure that the events are still those that this run has shown, and works their apply.
+func (p *listPass) approve(ctx context.Context, simulation replay.Replay, leftOut replay.Exclusion) error {
+	planner := p.run.planner
+	if err := planner.NoteVanishedRows(ctx); err != nil {
+		return err
+	}
+	if err := planner.CheckUnchanged(ctx, p.list); err != nil {
+		return err
+	}
+	isGone := func(kind string) bool { return simulation.Rules[kind].Mode != replay.ModeApply }
+	leftOut.Kinds = slices.DeleteFunc(leftOut.Kinds, isGone)
+	if scope := simulation.Scope.Orders; len(scope) > 0 {
+		leftOut.Orders = slices.DeleteFunc(leftOut.Orders, func(key string) bool {
+			return !slices.Contains(scope, key)
+		})
+	}
+	apply, err := service.Service{Store: p.session.Opened, App: p.session.App}.ApproveAs(ctx,
+		replay.Approval{Simulation: simulation.ID, LeftOut: leftOut, Accepted: p.session.Accepted})
+	if err != nil {
+		return err
+	}
+	return p.run.workApply(ctx, apply)
+}
+
+// approvePlan sends all that the shown plan has.
+func (p *listPass) approvePlan(ctx context.Context) error {
+	p.facts.isSent = true
+	p.run.hasAgreedToRows = p.run.hasAgreedToRows || (p.list == planner.Rows && !p.run.options.Redo)
+	return p.approve(ctx, p.simulation, p.past.leftOut())
+}
+
+// askToBegin is silent for work that somebody has agreed to in this run.
+func (p *listPass) askToBegin(ctx context.Context, question text.Text, args ...any) error {
+	if p.isAgreed() {
+		return nil
+	}
+	return p.session.Confirm(ctx, exit.Refused, question, args...)
+}
+
+// sendAll sends a plan without a canary. One that is no larger than a canary is shown like one.
+func (p *listPass) sendAll(ctx context.Context) error {
+	err := p.askToBegin(ctx, text.Text{"Carry this out for %s?", "Executar isto para %s?"}, p.counted(p.tally.Work))
+	if err != nil {
+		return err
+	}
+	if p.facts.exceedsCanary {
+		return p.approvePlan(ctx)
+	}
+	return p.watchRows(ctx, p.tally.Candidates(), func() error { return p.approvePlan(ctx) })
+}
+
+func (p *listPass) sendRest(ctx context.Context) error {
+	p.showEarlierCanary()
+	if !p.isAgreedWithRows() {
+		if err := p.session.Confirm(ctx, exit.Partial, text.Text{"Go on with the rest?", "Continuar com o resto?"}); err != nil {
+			return err
+		}
+	}
+	return p.approvePlan(ctx)
+}
+
+// showEarlierCanary repeats the answers to a canary that another run has sent.
+func (p *listPass) showEarlierCanary() {
+	if !p.hasShownCanary {
+		p.showCanary(p.canary.Results)
+	}
+}
+
+func (p *listPass) askForCanary(ctx context.Context, rows int64) error {
+	return p.askToBegin(ctx, text.Text{"Begin with a canary of %s of the %s?", "Começar com um canário de %s de %s?"},
+		rows, p.counted(p.tally.Work))
+}
+
+func (p *listPass) sendCanary(ctx context.Context) error {
+	if err := p.askForCanary(ctx, p.session.Canary); err != nil {
+		return err
+	}
+	simulation, err := p.planCanary(ctx)
+	if err != nil {
+		return err
+	}
+	if p.session.NeedsSecondPerson(simulation) {
+		return p.stopForOtherRole()
+	}
+	return p.watchCanary(ctx, simulation)
+}
+
+// hasColleaguesCanary reports whether the other role has asked for a canary that this run may approve. One that is
+// larger than this run's --canary does not count, so the smaller of two sizes wins.
+func (p *listPass) hasColleaguesCanary() bool {
+	canary := p.currentCanary()
+	return p.isOfColleague(canary) && (!p.facts.wantsCanary || int64(len(canary.Scope.Orders)) <= p.session.Canary)
+}
+
+// approveCanary sends the canary that another role has asked for.
+func (p *listPass) approveCanary(ctx context.Context) error {
+	canary := *p.currentCanary()
+	if err := p.askForCanary(ctx, int64(len(canary.Scope.Orders))); err != nil {
+		return err
+	}
+	return p.watchCanary(ctx, canary)
+}
+
+// watchCanary approves the simulation of a canary, and notes how it has gone.
+func (p *listPass) watchCanary(ctx context.Context, simulation replay.Replay) error {
+	err := p.watchRows(ctx, simulation.Scope.Orders, func() error {
+		return p.approve(ctx, simulation, replay.Exclusion{Kinds: p.past.leftOut().Kinds})
+	})
+	p.facts.hasGoodCanary = p.canary.IsGood
+	p.facts.hasBadCanary = !p.canary.IsGood
+	return err
+}
+
+// currentCanary returns the canary that an earlier run has simulated, or nil if that does not fit the shown plan.
+func (p *listPass) currentCanary() *replay.Replay {
+	earlier := p.past.waitingCanary(p.simulation)
+	isCurrent := p.run.isCurrent(earlier, p.past.canaries, p.run.planner.ChangedAt(p.list))
+	if !isCurrent || earlier.Partitions != p.simulation.Partitions {
+		return nil
+	}
+	return earlier
+}
+
+// planCanary returns a simulation of the canary's rows. Its apply takes each through all its steps, which a limit of
+// effects could not promise.
+func (p *listPass) planCanary(ctx context.Context) (simulation replay.Replay, err error) {
+	planner := p.run.planner
+	keys, err := p.tally.ChooseCanary(ctx, p.run.handler, int(p.session.Canary))
+	if err != nil {
+		return simulation, err
+	}
+	if len(keys) == 0 {
+		return simulation, p.stopAtLeftCanary(ctx)
+	}
+	if earlier := p.currentCanary(); earlier != nil && slices.Equal(earlier.Scope.Orders, keys) {
+		simulation = *earlier
+	} else {
+		scope := p.simulation.Scope
+		scope.Orders = keys
+		simulation, err = p.simulate(ctx, p.past.canaries, scope)
+	}
+	if err != nil {
+		return simulation, err
+	}
+	return simulation, db.InTx(ctx, p.session.Pool, func(tx pgx.Tx) error {
+		err := repair.NoteShown(ctx, tx, p.run.nameOfCanary(p.list), simulation.ID, repair.CopyAge{}, planner.Functions)
+		if err != nil {
+			return err
+		}
+		return planner.NoteFile(ctx, tx, simulation.ID)
+	})
+}
+
+// watchRows sends some rows, and shows what each step has done for them.
+func (p *listPass) watchRows(ctx context.Context, keys []string, send func() error) (err error) {
+	var changes sync.Map
+	p.run.showChanges(func(key string, changed json.RawMessage) { changes.Store(key, changed) })
+	defer p.run.showChanges(nil)
+	if err := send(); err != nil {
+		return err
+	}
+	p.canary, err = p.run.planner.JudgeCanary(ctx, p.list, keys)
+	for i, result := range p.canary.Results {
+		if changed, isKnown := changes.Load(result.Key); isKnown && result.Outcome == planner.Done {
+			p.canary.Results[i].Changes = changed.(json.RawMessage)
+		}
+	}
+	p.showCanary(p.canary.Results)
+	p.hasShownCanary = true
+	p.findings = append(p.findings, p.run.showStatementFindings()...)
+	p.judgeFindings()
+	return err
+}
+
+// showChanges takes effect with the next replay, because each opens the providers anew.
+func (r *fileRun) showChanges(show func(key string, changes json.RawMessage)) {
+	providers := r.session.Config.Providers
+	for name, contract := range providers {
+		contract.ShowChanges = show
+		providers[name] = contract
+	}
+}

@@ -1,0 +1,211 @@
+package runfile
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/session"
+	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/tui/text"
+)
+
+// nameRepeats notes the steps that may have happened under another name.
+func (p *listPass) nameRepeats(ctx context.Context) (mayRepeat bool, err error) {
+	session := p.session
+	repeats, err := p.run.planner.FindRepeats(ctx, p.simulation.ID)
+	if err != nil {
+		return false, err
+	}
+	approval := p.run.withFile("replay approve " + p.simulation.ID)
+	for _, repeat := range repeats {
+		if !repeat.IsEqual {
+			p.doubt(slips.OtherRepair, text.Text{
+				"%s goes to the same URL as %s, which has run for %s of the same ids: %s",
+				"%s vai para a mesma URL que %s, que foi executado para %s dos mesmos ids: %s",
+			}, repeat.Step, repeat.Earlier, repeat.Rows.Count, someKeys(repeat.Rows))
+			continue
+		}
+		mayRepeat = true
+		session.Need("equal-step", repeat.Rows.Count, approval, text.Text{
+			"%s is equal to %s, which has run or may have for %s of the same ids: %s. Nothing was sent. If it is the same " +
+				"repair, give it its former names. If it really has to happen again, approve the plan, and run this command again.",
+			"%s é igual a %s, que foi ou pode ter sido executado para %s dos mesmos ids: %s. Nada foi enviado. Se é o mesmo " +
+				"reparo, devolva-lhe os nomes anteriores. Se de fato precisa acontecer de novo, aprove o plano, e repita este comando.",
+		}, repeat.Step, repeat.Earlier, repeat.Rows.Count, someKeys(repeat.Rows))
+		need := &session.Report.Needs[len(session.Report.Needs)-1]
+		need.Step = repeat.Step
+		need.Earlier = repeat.Earlier
+	}
+	isNew := func(count *planner.StepCount) bool { return count.Work() > 0 && !p.run.planner.HasRun(count.Step) }
+	former := p.run.planner.FormerSteps()
+	mayBeRenamed := !p.run.options.Undo && len(former) > 0 && slices.ContainsFunc(p.tally.Steps, isNew)
+	if mayBeRenamed && !mayRepeat {
+		session.Need("renamed-step", 0, approval, text.Text{
+			"The file no longer has %s, which has run, and has a new step. Nothing was sent. A renamed step would happen " +
+				"again, so give it its former name. If it really is another, approve the plan, and run this command again.",
+			"O arquivo não tem mais %s, que foi executado, e tem um passo novo. Nada foi enviado. Um passo renomeado " +
+				"aconteceria de novo; devolva-lhe o nome. Se de fato é outro, aprove o plano, e repita este comando.",
+		}, strings.Join(former, ", "))
+	}
+	return mayRepeat || mayBeRenamed, nil
+}
+
+func (p *listPass) stopAtUnseenSteps(context.Context) error {
+	for _, count := range p.unseenSteps() {
+		if p.lacksExport(count) {
+			p.session.Need("unseen-kind", count.Work(), "", text.Text{
+				"An earlier run had an export that may concern %s, and was not matched with all of these %s. Give it again " +
+					"with --sent FILE, for which the step needs its log.",
+				"Uma execução anterior tinha uma exportação que pode ser de %s, e não foi comparada com todos estes %s. " +
+					"Informe-a de novo com --sent ARQUIVO, para o que o passo precisa do seu log.",
+			}, count.Step.Name, count.Work())
+			continue
+		}
+		p.session.Need("unseen-kind", count.Work(), "", text.Text{
+			"For %s, the ledger cannot tell which of these %s left before. Say --nothing-sent, or give the step a log and " +
+				"the provider's export with --sent FILE.",
+			"De %s, o ledger não sabe quais destes %s já saíram. Diga --nothing-sent, ou dê ao passo um log e informe a " +
+				"exportação do provedor com --sent ARQUIVO.",
+		}, count.Step.Name, count.Work())
+	}
+	return exit.Silent(exit.Usage)
+}
+
+func (p *listPass) stopAtOpenUndo(ctx context.Context) error {
+	if err := p.run.nameOpenUndos(ctx); err != nil {
+		return err
+	}
+	return p.session.Stop("open-undo", 0, "", text.Text{
+		"Nothing was sent, because the steps for other rows could take a row out of the query while its undo is open. " +
+			"End that undo, and run this command again.",
+		"Nada foi enviado, pois os passos de outras linhas poderiam tirar da consulta uma linha cujo undo está em aberto. " +
+			"Encerre esse undo, e repita este comando.",
+	})
+}
+
+func (p *listPass) stopAtSequence(context.Context) error {
+	return p.session.Stop("out-of-sequence", 0, p.run.withFile("replay approve "+p.simulation.ID), text.Text{
+		"Rows leave in the sequence in which they were first planned, and the query now has them in another. Nothing was " +
+			"sent. Narrow rows to those that have to go first, and widen it afterwards. If the sequence does not matter, " +
+			"approve the plan, and run this command again.",
+		"As linhas saem na ordem em que foram planejadas pela primeira vez, e a consulta agora as tem em outra. Nada foi " +
+			"enviado. Restrinja rows às que precisam sair primeiro, e amplie depois. Se a ordem não importa, aprove o " +
+			"plano, e repita este comando.",
+	})
+}
+
+func (p *listPass) stopAtFailedRows(ctx context.Context) error {
+	failed := session.FailedEvents(p.simulation)
+	if failed == 0 {
+		for _, reason := range p.simulation.Summary.Missing {
+			p.session.Out.Fact(session.LabelWarning, sheet.AsIs, reason)
+		}
+		if err := p.nameUndecided(ctx, nil); err != nil {
+			return err
+		}
+	}
+	if failed == 0 && len(p.simulation.Summary.Orphans) > 0 {
+		return p.stopAtReplacedSteps()
+	}
+	return p.session.Stop("simulation", failed, "reprise replay show "+p.simulation.ID, text.Text{
+		"Some steps cannot be sent, so nothing was. Mend what fails, or repair the rest on a terminal.",
+		"Alguns passos não podem ser enviados, por isso nada foi. Corrija o que falha, ou repare o resto num terminal.",
+	})
+}
+
+// approvalWithout returns the command that leaves some rows or groups out. A list that is too long for it ends with a
+// word that the command refuses, so that nobody takes it for whole.
+func (p *listPass) approvalWithout(keys repair.Keys, flags string) string {
+	approval := "replay approve " + p.simulation.ID + flags
+	for _, key := range keys.First {
+		approval += " --without-order " + console.ShellWord(key)
+	}
+	if keys.Count > int64(len(keys.First)) {
+		approval += " …"
+	}
+	return p.run.withFile(approval)
+}
+
+func (p *listPass) stopAtReplacedSteps() error {
+	return p.session.Stop("simulation", 0, p.approvalWithout(p.tally.KeysOfReplaced, ""), text.Text{
+		"Some rows have had a step that the file no longer gives them, and would now get another. Nothing was sent. " +
+			"Approve the plan, with --without-order for each row that it would pay twice, and run this command again.",
+		"Algumas linhas tiveram um passo que o arquivo não lhes dá mais, e agora receberiam outro. Nada foi enviado. " +
+			"Aprove o plano, com --without-order para cada linha que ele pagaria duas vezes, e repita este comando.",
+	})
+}
+
+func (p *listPass) stopAtNewPlan(context.Context) error {
+	return p.session.Stop("new-plan", 0, "", text.Text{
+		"This plan is not the one that was shown last, so nothing of it was sent. If it is right, run the same command again.",
+		"Este plano não é o último que foi mostrado, por isso nada dele foi enviado. Se estiver certo, repita o comando.",
+	})
+}
+
+func (p *listPass) stopAtLackingColumn(context.Context) error {
+	p.session.NeedKeys("lacking-column", p.tally.Outdated, "", text.Text{
+		"%s {row has|rows have} begun without a column that a step now needs, and {keeps|keep} the planned values: %s. " +
+			"Nothing was sent. Give the column its former name, or put the new step into a repair of its own.",
+		"%s {linha começou|linhas começaram} sem uma coluna de que um passo agora precisa, e {mantém|mantêm} os valores " +
+			"planejados: %s. Nada foi enviado. Devolva à coluna o nome anterior, ou ponha o passo novo em um reparo próprio.",
+	})
+	return exit.Silent(exit.Partial)
+}
+
+// stopForApprover prepares the canary too, because the second person may only approve what the first has asked for.
+func (p *listPass) stopForApprover(ctx context.Context) error {
+	var err error
+	if p.facts.wantsCanary && p.facts.exceedsCanary && !p.facts.hasGoodCanary {
+		_, err = p.planCanary(ctx)
+	}
+	if err == nil && (p.facts.hasGoodCanary || p.facts.hasBadCanary) {
+		p.showEarlierCanary()
+	}
+	// The second person may lack the secret to go on, and would then never tell of a refusal.
+	if err == nil && p.facts.hasBadCanary {
+		err = p.nameUndecided(ctx, p.canary.Rows)
+	}
+	return cmp.Or(err, p.stopForOtherRole())
+}
+
+func (p *listPass) stopForOtherRole() error {
+	return p.session.Stop("second-person", 0, "", text.Text{
+		"This needs two people. Another role than %s runs the same command, and agrees to this plan. This run counts " +
+			"as your own agreement. To withdraw that, remove your plan and its canary with reprise replay delete ID.",
+		"Isto exige duas pessoas. Outro papel que não %s executa o mesmo comando, e aceita este plano. Esta execução " +
+			"conta como o seu próprio aceite. Para retirá-lo, remova o seu plano e o canário dele com " +
+			"reprise replay delete ID.",
+	}, p.session.Role.Name)
+}
+
+func (p *listPass) stopAtBadCanary(ctx context.Context) error {
+	p.showEarlierCanary()
+	if err := p.nameUndecided(ctx, p.canary.Rows); err != nil {
+		return err
+	}
+	return p.session.Stop("canary", 0, "", text.Text{
+		"The canary did not go well, so the rest was not sent. Settle it and run this command again, or add " +
+			"--canary 0 to send the rest anyway.",
+		"O canário não foi bem, por isso o resto não foi enviado. Resolva isso e repita este comando, ou " +
+			"acrescente --canary 0 para enviar o resto mesmo assim.",
+	})
+}
+
+// stopAtLeftCanary reads the query anew, so that the next run does not go by the same plan again.
+func (p *listPass) stopAtLeftCanary(ctx context.Context) error {
+	if _, err := p.run.planner.PlanRows(ctx); err != nil {
+		return err
+	}
+	return p.session.Stop("left-rows", 0, "", text.Text{
+		"The first rows of this plan have all changed since it was made, so nothing was sent. Run this command again for a new plan.",
+		"As primeiras linhas deste plano mudaram todas desde que ele foi feito, por isso nada foi enviado. Repita este " +
+			"comando para obter um plano novo.",
+	})
+}

@@ -1,0 +1,104 @@
+package session
+
+import (
+	"context"
+	"slices"
+
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/seed"
+	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/text"
+)
+
+func (s *Session) checkAccepted() error {
+	for _, name := range s.Accepted {
+		if name != replay.AcceptRepair && !slices.Contains(slips.Acceptable(), slips.Name(name)) {
+			return exit.AsUsage(bilingual.Errorf("--accept %q: write one of %v", "--accept %q: escreva um de %v",
+				name, slips.Acceptable()))
+		}
+	}
+	return nil
+}
+
+// ShowFinding prints a fault or a doubt, and adds it to the report.
+func (s *Session) ShowFinding(found slips.Finding) {
+	s.Report.Doubts = append(s.Report.Doubts, found)
+	s.Warn(sheet.AsIs, message.Of(found.Explain()))
+}
+
+// OpenNames returns the names of those findings that nobody has accepted.
+func (s *Session) OpenNames(findings []slips.Finding) (names []slips.Name) {
+	for _, found := range findings {
+		if found.Name.StopsUnder(slips.StrictAll, s.Accepted) && !slices.Contains(names, found.Name) {
+			names = append(names, found.Name)
+		}
+	}
+	return names
+}
+
+// IsStoppedBy reports whether any of some names stops this file, even under --yes.
+func (s *Session) IsStoppedBy(names []slips.Name) bool {
+	return slices.ContainsFunc(names, func(name slips.Name) bool { return name.StopsUnder(s.Strictness, s.Accepted) })
+}
+
+// AskAboutDoubts accepts some doubts for this run if a person agrees.
+func (s *Session) AskAboutDoubts(ctx context.Context, names []slips.Name) error {
+	declined := exit.Silent(exit.Refused)
+	if s.Report.Apply != nil {
+		declined = exit.Partial
+	}
+	err := s.Confirm(ctx, declined, text.Text{"Go on in spite of these warnings?", "Continuar apesar destes avisos?"})
+	for i := 0; err == nil && i < len(names); i++ {
+		s.Accepted = append(s.Accepted, string(names[i]))
+	}
+	return err
+}
+
+// StopAtFindings ends the run with a need for each name that stops it.
+func (s *Session) StopAtFindings(names []slips.Name) error {
+	for _, name := range names {
+		switch {
+		case !name.StopsUnder(s.Strictness, s.Accepted):
+		case !slices.Contains(slips.Acceptable(), name):
+			s.Need(string(name), 0, "", text.Text{
+				"The repair has stopped at %s. Mend the file, and run this command again.",
+				"O reparo parou em %s. Corrija o arquivo, e repita este comando.",
+			}, string(name))
+		default:
+			s.Need(string(name), 0, "", text.Text{
+				"The repair has stopped at %s. Mend what its warning names, and run this command again. If it is meant, add --accept %[1]s.",
+				"O reparo parou em %s. Corrija o que o aviso aponta, e repita este comando. Se é de propósito, acrescente --accept %[1]s.",
+			}, string(name))
+		}
+	}
+	return exit.Silent(exit.Partial)
+}
+
+// settleExportColumns comes before anything is recorded, because a list of all orders may pass for one of refunds.
+func (s *Session) settleExportColumns(ctx context.Context, export seed.Report) error {
+	if export.New+export.Settled == 0 {
+		return nil
+	}
+	var findings []slips.Finding
+	for _, column := range export.Splitting {
+		found := slips.Finding{Name: slips.ExportColumn, Example: column.Counts()}
+		s.ShowFinding(found)
+		findings = append(findings, found)
+	}
+	return s.SettleDoubts(ctx, findings)
+}
+
+// SettleDoubts asks about some doubts that were shown outside a plan, or stops a strict file at them.
+func (s *Session) SettleDoubts(ctx context.Context, findings []slips.Finding) error {
+	switch open := s.OpenNames(findings); {
+	case open != nil && s.Attended() && !s.Yes:
+		return s.AskAboutDoubts(ctx, open)
+	case s.IsStoppedBy(open):
+		return s.StopAtFindings(open)
+	}
+	return nil
+}

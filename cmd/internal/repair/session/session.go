@@ -1,0 +1,167 @@
+// Package session has what the two forms of "reprise repair" share: the command line, the questions, the needs,
+// a provider's export, and the work on one replay. It decides nothing. Package runevents drives a repair of archived
+// events, and package runfile that of a file.
+package session
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+
+	"reprise.dev/reprise/batch/importer/mapping"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/seed"
+	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/source"
+	"reprise.dev/reprise/batch/verify"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/flags"
+	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/service"
+	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/text"
+)
+
+// Options are what the command line says about a repair.
+type Options struct {
+	Request     replay.Request
+	Scope       flags.Scope
+	Finding     string // It names a change, a check or a repair file.
+	Sent        []string
+	SentZone    string
+	Meanings    mapping.Meanings
+	Reading     flags.Export
+	NothingSent bool
+	Yes         bool
+	Canary      int64
+	Throttle    flags.Throttle
+	// Accepted has the names of the doubts that a person has accepted, by a flag or by an answer.
+	Accepted []string
+
+	IsSentComplete bool // a person vouches for the files where they have no message
+}
+
+// Session is one run of "reprise repair".
+type Session struct {
+	*app.App
+	Options
+	Out    sheet.Sheet
+	Role   repair.Role
+	Report Report
+	// Name is that of the repair, or of the part that it works on. Its simulations are named after it.
+	Name string
+	// IsOfFile says that no runner goes on with an interrupted apply, because it lacks the file.
+	IsOfFile bool
+	// Strictness is that of the file.
+	Strictness slips.Strictness
+
+	// shownPlan is the simulation that this run has shown last.
+	shownPlan string
+	// NoteUnreadExport may be nil. It is called once an export shows effects that the ledger lacks, and before any
+	// question about it, at which the process may be killed.
+	NoteUnreadExport func(context.Context) error
+}
+
+// Report is what a repair prints as JSON. It has the parts that the run has reached.
+type Report struct {
+	Outcome  string                  // "planned", "done", "nothing-to-do" or "stopped"
+	Sources  []source.Report         `json:",omitempty"`
+	Seed     *seed.Report            `json:",omitempty"`
+	Plan     *replay.ApprovalPreview `json:",omitempty"`
+	Requests []service.TriedRequest  `json:",omitempty"`
+	Apply    *replay.Replay          `json:",omitempty"`
+	Answers  []repair.Answer         `json:",omitempty"` // to the canary
+	Proof    *verify.Report          `json:",omitempty"`
+	Warnings []string                `json:",omitempty"` // beside those of the plan
+	Record   []repair.Entry          `json:",omitempty"` // of the runs before this one
+	Doubts   []slips.Finding         `json:",omitempty"` // and faults
+	Needs    []Need
+}
+
+// RunAndReport runs a repair, and ends with what needs a person, or with its JSON. report is what is printed
+// as JSON, and has the session's own [Report] in it.
+func (s *Session) RunAndReport(ctx context.Context, run func(context.Context) error, report any) error {
+	if err := s.Throttle.Overrule(s.App); err != nil {
+		return err
+	}
+	stdout := s.Stdout
+	if s.JSON {
+		s.Stdout = io.Discard
+	}
+	s.Out = s.Sheet()
+	s.Report = Report{Outcome: "stopped", Needs: []Need{}}
+	err := run(ctx)
+	if failure := s.noteStops(ctx); failure != nil {
+		return failure
+	}
+	err = s.end(ctx, err)
+	if _, isTold := errors.AsType[exit.Silent](err); s.JSON && (err == nil || isTold) {
+		if err := console.PrintJSON(stdout, report); err != nil {
+			return err
+		}
+	}
+	return err
+}
+
+func (s *Session) CheckCommonFlags() error {
+	switch {
+	case s.Canary < 0:
+		return message.Refuse(message.BadLimit(s.Canary), replay.ErrUsage)
+	case len(s.Sent) == 0 && len(s.Meanings.Sent)+len(s.Meanings.NotSent) > 0:
+		return exit.AsUsage(bilingual.New("--sent-if and --not-sent explain the files of --sent: name one",
+			"--sent-if e --not-sent explicam os arquivos de --sent: informe um"))
+	case len(s.Sent) == 0 && (s.IsSentComplete || s.Reading != flags.Export{}):
+		return exit.AsUsage(bilingual.New("flags such as --sent-is-complete, --kind and --dates are about the files of --sent: name one",
+			"opções como --sent-is-complete, --kind e --dates tratam dos arquivos de --sent: informe um"))
+	}
+	return cmp.Or(s.checkAccepted(), flags.CheckMeanings(s.Meanings, sentIfFlag))
+}
+
+// sentIfFlag is the seed's --sent, which in a repair names the files.
+const sentIfFlag = "--sent-if"
+
+// MayAct reports whether questions get an answer.
+func (s *Session) MayAct() bool { return s.Yes || s.Attended() }
+
+// Confirm asks a question, and fails with an exit code unless the answer is yes.
+func (s *Session) Confirm(ctx context.Context, declined exit.Silent, question text.Text, args ...any) error {
+	if s.Yes {
+		return nil
+	}
+	asked := s.Out.Say(question, args...)
+	agrees, err := s.Out.Agrees(ctx, text.Text{asked + " (y/n)", asked + " (s/n)"})
+	if err != nil || agrees {
+		return err
+	}
+	s.Out.Line(text.Text{
+		"Stopped. The same command goes on from here.", "Parado. O mesmo comando continua daqui.",
+	})
+	return declined
+}
+
+// Heading begins a step.
+func (s *Session) Heading(title text.Text, args ...any) {
+	if s.Verbose {
+		s.Out.Line(text.Text{})
+	}
+	s.Out.Line(text.Text{"== %s", "== %s"}, s.Out.Say(title, args...))
+}
+
+var LabelWarning = text.Text{"warning", "aviso"}
+
+// Warn prints a warning of the plan, and adds it to the report.
+func (s *Session) Warn(what text.Text, args ...any) {
+	s.Out.Fact(LabelWarning, what, args...)
+	s.Report.Warnings = append(s.Report.Warnings, s.Out.Say(what, args...))
+}
+
+func (s *Session) HasFourEyes() bool { return s.Role.FourEyes || s.Config.Review.FourEyes }
+
+func (s *Session) NeedsSecondPerson(of replay.Replay) bool {
+	return s.HasFourEyes() && of.RequestedBy == s.Role.Name
+}

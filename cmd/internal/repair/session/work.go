@@ -1,0 +1,76 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/ledger/sleep"
+	"reprise.dev/reprise/tui/text"
+)
+
+// Poll is how often a repair looks at what another process holds.
+const Poll = time.Second / 2
+
+// Work runs a replay to its end, with progress. If a runner has taken it up first, it watches that one.
+func (s *Session) Work(ctx context.Context, one replay.Replay) (replay.Replay, error) {
+	if one.State == replay.Done {
+		return one, nil
+	}
+	// An engine stops with its replay, so each replay gets a new one.
+	runner, _, err := s.Runner(ctx)
+	if err != nil {
+		return one, err
+	}
+	runner.Sources(s.Config.OpenSources(s.Pool, s.Log))
+	line := s.StatusLine()
+	defer line.Done()
+	watch := func(p replay.Progress) { line.Show(s.Out.ProgressLine(p)) }
+	for {
+		ended, refusal := runner.Replay(ctx, one.ID, watch)
+		if refusal == nil {
+			return ended, nil
+		}
+		if !errors.Is(refusal, replay.ErrHeld) {
+			return one, refusal
+		}
+		if !sleep.For(ctx, Poll) {
+			return one, ctx.Err()
+		}
+		p, err := s.Opened.Progress(ctx, one.ID)
+		switch {
+		case err != nil:
+			return one, err
+		case p.Replay.Holder != "" || one.FinishedAt != nil: // It is another person's, or overlaps another apply.
+			return one, refusal
+		case p.Replay.FinishedAt != nil:
+			return p.Replay, nil
+		}
+		watch(p)
+	}
+}
+
+func (s *Session) Cancel(ctx context.Context, id string) error {
+	return s.Noted(ctx, func() error { _, err := s.Opened.Cancel(ctx, id); return err })
+}
+
+func (s *Session) TellOfOpenCalls(reserved repair.Reservations) {
+	if reserved.Open > 0 {
+		s.Out.Line(text.Text{
+			"%s {call has|calls have} no recorded result, as after a crash. The repair waits for the lease, at most " +
+				"until %s. What cannot be repeated safely then goes to review.",
+			"%s {chamada está|chamadas estão} sem resultado registrado, como após uma queda. O reparo espera a reserva " +
+				"vencer, no máximo até %s. O que não pode ser repetido com segurança vai então para a revisão.",
+		}, reserved.Open, reserved.Until)
+	}
+}
+
+// FailedEvents counts what a replay lists as failures.
+func FailedEvents(of replay.Replay) int64 {
+	if of.Summary == nil {
+		return 0
+	}
+	return of.Summary.Poison + of.Summary.AllEffects().Barred
+}
