@@ -170,7 +170,7 @@ func (c *CopyCheck) noteUnarchived(ctx context.Context, sourceName string, rows 
 	missed := c.Age.Unarchived[sourceName]
 	for i, row := range rows {
 		if eachCounts || len(wanted[i]) > 0 {
-			missed.add(row.ID)
+			missed.Add(row.ID)
 		}
 	}
 	if missed.Count == 0 {
@@ -233,22 +233,14 @@ func (c *CopyCheck) compareEffects(ctx context.Context, events editedEvents) err
 			isOutdated := !isBegun && !canonical.Equal(planned, now[i][key])
 			switch {
 			case standings[key] == refusedOrGivenBack && isPlanned && isOutdated:
-				c.Age.Outdated.add(key)
+				c.Age.Outdated.Add(key)
 			case standings[key] != "":
 			case !isPlanned:
-				c.Age.Unplanned.add(key)
+				c.Age.Unplanned.Add(key)
 			case isOutdated:
-				c.Age.Outdated.add(key)
+				c.Age.Outdated.Add(key)
 			}
 		}
 	}
 	return nil
-}
-
-func (k *Keys) add(key string) {
-	const mostNamed = 20
-	if k.Count < mostNamed {
-		k.First = append(k.First, key)
-	}
-	k.Count++
 }

@@ -18,6 +18,15 @@ type Keys struct {
 	First []string
 }
 
+// Add counts one more.
+func (k *Keys) Add(key string) {
+	const mostNamed = 20
+	if k.Count < mostNamed {
+		k.First = append(k.First, key)
+	}
+	k.Count++
+}
+
 // asKeysSQL sums up the column "chave" of the relation "found" as [Keys].
 const asKeysSQL = `
 	select count(distinct chave) as count, coalesce((array_agg(distinct chave))[1:20], '{}') as first from found`

@@ -26,6 +26,7 @@ import (
 
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/provider"
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rowquery"
 	"reprise.dev/reprise/batch/secret"
 	"reprise.dev/reprise/batch/slips"
@@ -156,6 +157,14 @@ func checkName(name string) error {
 // ErrorInRows gives a fault of the query, or of a row that it has found, the query's line.
 func (f *File) ErrorInRows(err error) error {
 	return f.errorAt("rows", bilingual.Errorf("rows: %w", "rows: %w", withOddSpace(err, string(f.Rows))))
+}
+
+// BlameRows gives an error the query's line, if the query is at fault.
+func (f *File) BlameRows(err error) error {
+	if errors.Is(err, replay.ErrUsage) {
+		return f.ErrorInRows(err)
+	}
+	return err
 }
 
 // AllSteps returns the steps, each followed by its undo if it has one.

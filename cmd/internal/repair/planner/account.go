@@ -11,7 +11,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/account"
-	"reprise.dev/reprise/batch/db"
 )
 
 // rowFacts is what decides the standing of a row in the account.
@@ -79,18 +78,8 @@ type accountLine struct {
 	ranUnder, leftQueries []string
 }
 
-// wasReleased reports whether a person has said that a hidden or unread row needs nothing, and it is not found.
-func (s *Survey) wasReleased(row *event) bool {
-	if len(s.verdicts.known)+len(s.verdicts.added) == 0 || s.isFound(row) || s.isFixed(row) {
-		return false
-	}
-	known := s.verdicts.known
-	return s.accepted.has(row.Position) || known[verdictOn(row, "hidden", nil)] || known[needsNothing(row)]
-}
-
-// lineOf takes the states as [counter.add] has left them.
-func (c *counter) lineOf(row *event, states []StepState) *accountLine {
-	s := c.Counting.Survey
+// lineOf takes the states as the count has left them.
+func (s *Survey) lineOf(row *event, states []StepState) *accountLine {
 	var results []stepResult
 	for _, state := range states {
 		results = append(results, s.resultOf(row, state.Step.Name, state.Step.Kind, state.Outcome))
@@ -103,7 +92,7 @@ func (c *counter) lineOf(row *event, states []StepState) *accountLine {
 		if found.Outcome == Done && !row.stands(kind) {
 			found.Outcome = Undone
 		}
-		results = append(results, s.resultOf(row, strings.TrimPrefix(kind, c.File.Name+"."), kind, found.Outcome))
+		results = append(results, s.resultOf(row, strings.TrimPrefix(kind, s.repair.File.Name+"."), kind, found.Outcome))
 	}
 	for result, rows := range s.groups.results {
 		// A group that has not left may be out of date. Whether the row still waits for one is known from the survey.
@@ -113,10 +102,10 @@ func (c *counter) lineOf(row *event, states []StepState) *accountLine {
 	}
 	facts := rowFacts{
 		hasBegun: s.hasBegun(row), isWhollyUndone: row.isWhollyUndone(), isRedone: row.marks.IsRedone,
-		isCalledRight: s.calledRight.has(row.Position) || s.wasReleased(row),
+		isCalledRight: s.calledRight.has(row.Position) || s.WasReleased(row),
 		hasNoValues:   row.Values == nil && row.Reading == nil,
-		isFoundAnew:   s.isLeft(row) && s.foundChanged.has(row.Position) && !row.IsErased,
-		isLeftOut:     c.isLeftOut(row, states), awaitsGroup: s.groups.toTell.has(row.Position),
+		isFoundAnew:   s.IsLeft(row) && s.foundChanged.has(row.Position) && !row.IsErased,
+		isLeftOut:     isLeftOut(row, states), awaitsGroup: s.groups.toTell.has(row.Position),
 	}
 	for _, standing := range namedStandings {
 		if s.named[standing].has(row.Position) {
@@ -144,7 +133,7 @@ func (c *counter) lineOf(row *event, states []StepState) *accountLine {
 }
 
 // isLeftOut relies on this: without an undecided step or a mark, only an approval makes a step wait.
-func (c *counter) isLeftOut(row *event, states []StepState) bool {
+func isLeftOut(row *event, states []StepState) bool {
 	isWaiting := func(outcome Outcome) bool { return outcome == Waiting }
 	return hasOutcome(states, isWaiting) && !hasOutcome(states, Outcome.needsPerson) && !row.isHidden()
 }
@@ -161,15 +150,14 @@ const storeLinesSQL = `
 	where (line.situacao, line.desfechos, line.arquivos) <> (excluded.situacao, excluded.desfechos, excluded.arquivos)
 		or not line.saiu_de @> excluded.saiu_de`
 
-func (c *counter) storeLines(ctx context.Context, events reader, lines []*accountLine) error {
-	if len(lines) == 0 {
-		return nil
+// StoreLines stores the line of each of some rows.
+func (s *Survey) StoreLines(ctx context.Context, events reader, rows []*event, states [][]StepState) error {
+	lines := make([]*accountLine, len(rows))
+	for i, row := range rows {
+		lines[i] = s.lineOf(row, states[i])
 	}
-	if err := c.Counting.Survey.noteLeftQueries(ctx, lines); err != nil {
+	if err := s.noteLeftQueries(ctx, lines); err != nil {
 		return err
-	}
-	if c.tally.Standings == nil {
-		c.tally.Standings = map[account.Standing]int64{}
 	}
 	var positions []int64
 	var standings, outcomes, files, leftQueries []string
@@ -178,7 +166,7 @@ func (c *counter) storeLines(ctx context.Context, events reader, lines []*accoun
 		return string(text)
 	}
 	for _, line := range lines {
-		c.tally.Standings[line.standing]++
+		s.standings[line.standing]++
 		positions = append(positions, line.row.Position)
 		standings = append(standings, string(line.standing))
 		outcomes = append(outcomes, asText(line.outcomes))
@@ -190,62 +178,16 @@ func (c *counter) storeLines(ctx context.Context, events reader, lines []*accoun
 		"left_queries": leftQueries,
 	})
 	if err != nil {
-		return fmt.Errorf("store the account of repair %s: %w", c.File.Name, err)
+		return fmt.Errorf("store the account of repair %s: %w", s.repair.File.Name, err)
 	}
 	return nil
 }
 
-// CountRows returns the rows of the account by their standing. rows is the tally that was counted with this survey.
-func (s *Survey) CountRows(rows *Tally) map[account.Standing]int64 {
-	counts := map[account.Standing]int64{}
-	maps.Copy(counts, rows.Standings)
+// CountRows returns the rows of the account by their standing. Count the rows with this survey first.
+func (s *Survey) CountRows() map[account.Standing]int64 {
+	byStanding := maps.Clone(s.standings)
 	if withoutLine := s.Unplanned.Count - s.unplannedEvents; withoutLine > 0 {
-		counts[account.Unplanned] += withoutLine
+		byStanding[account.Unplanned] += withoutLine
 	}
-	return counts
-}
-
-// StoreAccount stores the sum of the lines, and what else the run has left open. A complete repair comes to rest. One
-// at rest stays so beside new rows, because nobody has begun with those, but not beside a named row.
-func (r *Repair) StoreAccount(ctx context.Context, stored account.Account) error {
-	_, err := r.Pool.Exec(ctx, `update reparo set conta = $2::jsonb, conta_em = clock_timestamp() where nome = $1`,
-		r.File.Name, db.JSON(stored))
-	if err != nil {
-		return fmt.Errorf("store the account of repair %s: %w", r.File.Name, err)
-	}
-	hasNamedRows := false
-	for standing := range stored.Rows {
-		hasNamedRows = hasNamedRows || standing.IsNamed()
-	}
-	if stored.IsComplete() || hasNamedRows {
-		return r.SetAtRest(ctx, stored.IsComplete())
-	}
-	return nil
-}
-
-// restSQL keeps the time at which a repair came to rest, so that a run which only looks does not put a purge off.
-const restSQL = `
-	update reparo set repousa_desde = case when @is_at_rest then greatest(coalesce(repousa_desde, clock_timestamp()),
-		(select max(criado_em) from reprocessamento where manipulador = @name and modo = 'aplicar')) end
-	where nome = @name`
-
-const isAtRestSQL = `
-	select coalesce(repousa_desde >= all (
-		select criado_em from reprocessamento where manipulador = @name and modo = 'aplicar'), false)
-	from reparo where nome = @name`
-
-// IsAtRest reports whether a run has found the repair complete, and no apply has come since. One that has never had
-// an apply is at rest too.
-func (r *Repair) IsAtRest(ctx context.Context) (isAtRest bool, err error) {
-	err = r.Pool.QueryRow(ctx, isAtRestSQL, pgx.StrictNamedArgs{"name": r.File.Name}).Scan(&isAtRest)
-	if db.IsNoRows(err) {
-		return true, nil
-	}
-	return isAtRest, err
-}
-
-// SetAtRest records whether the repair has nothing left to do. A purge by age spares the rows of any other.
-func (r *Repair) SetAtRest(ctx context.Context, isAtRest bool) error {
-	_, err := r.Pool.Exec(ctx, restSQL, pgx.StrictNamedArgs{"name": r.File.Name, "is_at_rest": isAtRest})
-	return err
+	return byStanding
 }

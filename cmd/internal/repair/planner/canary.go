@@ -110,9 +110,9 @@ type Canary struct {
 }
 
 // JudgeCanary reads from the ledger how the rows with some keys stand now.
-func (r *Repair) JudgeCanary(ctx context.Context, list List, keys []string) (canary Canary, err error) {
+func JudgeCanary(ctx context.Context, r *Repair, list List, keys []string) (canary Canary, err error) {
 	canary.Rows = Selection{}
-	err = withReader(ctx, r.Pool, r.record, func(events reader) error {
+	err = r.withReader(ctx, func(events reader) error {
 		known, err := events.newest(ctx, list, keys)
 		var hasDone, hasOpen bool
 		for _, key := range keys {
@@ -123,7 +123,7 @@ func (r *Repair) JudgeCanary(ctx context.Context, list List, keys []string) (can
 			}
 			for _, state := range e.states(r.File) {
 				result := Result{
-					Key: idOfEvent(r.File.Name, e.Key, e.Version) + ":" + state.Step.Kind, Row: e.label(),
+					Key: e.keyOf(state.Step.Kind), Row: e.label(),
 					Step: state.Step.Name, Outcome: state.Outcome, Answer: e.entries[state.Step.Kind].Answer,
 				}
 				if state.Outcome != Uncertain {

@@ -7,9 +7,11 @@ import (
 	"strings"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/file"
 )
 
 // The text of the query may stay the same while a view or a function beneath it is replaced. So a plan stores a digest
@@ -34,24 +36,24 @@ const definitionsSQL = `
 			and not exists (select from pg_depend where classid = used.class and objid = used.id and deptype = 'e'))
 	select @prefix || name, encode(sha256(convert_to(code, 'UTF8')), 'hex') from reached where name <> ''`
 
-// ReadFunctions notes what the file's statements call now, and what its query uses.
-func (r *Repair) ReadFunctions(ctx context.Context) error {
-	called, err := repair.ReadFunctions(ctx, r.Pool, r.File.Statements())
+// ReadFunctions returns what a file's statements call now, and what its query uses.
+func ReadFunctions(ctx context.Context, pool *pgxpool.Pool, f *file.File) (repair.Functions, error) {
+	called, err := repair.ReadFunctions(ctx, pool, f.Statements())
 	if err != nil {
-		return err
+		return nil, err
 	}
-	r.Functions, err = db.Pairs[string, string](ctx, r.Pool, definitionsSQL,
-		pgx.StrictNamedArgs{"query": string(r.File.Rows), "prefix": definitionPrefix})
+	used, err := db.Pairs[string, string](ctx, pool, definitionsSQL,
+		pgx.StrictNamedArgs{"query": string(f.Rows), "prefix": definitionPrefix})
 	if err != nil {
-		return fmt.Errorf("read the views and functions of the query: %w", err)
+		return nil, fmt.Errorf("read the views and functions of the query: %w", err)
 	}
-	maps.Copy(r.Functions, called)
-	return nil
+	maps.Copy(used, called)
+	return used, nil
 }
 
 // changedDefinitions returns the views and functions of the query that were others when a version of the file ran.
-func (r *Repair) changedDefinitions(version *fileVersion) (names []string) {
-	for _, name := range (repair.Entry{Functions: version.Functions}).ChangedKinds(r.Functions) {
+func (h *History) changedDefinitions(version *fileVersion) (names []string) {
+	for _, name := range (repair.Entry{Functions: version.Functions}).ChangedKinds(h.Functions) {
 		if strings.HasPrefix(name, definitionPrefix) {
 			names = append(names, name)
 		}

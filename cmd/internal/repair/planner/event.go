@@ -1,18 +1,15 @@
 package planner
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/cmd/internal/repair/file"
 )
 
 // The key of a row is "coupon/12", and that of a group "coupon#email/" with a digest of its value. The first event of a
@@ -30,11 +27,12 @@ func keyOfGroup(repair, column string, value gjson.Result) string {
 }
 
 // idOfEvent puts a later version after the repair's name, where no id of a row can have it.
-func idOfEvent(repair, key string, version int64) string {
+func idOfEvent(key string, version int64) string {
 	if version == 1 {
 		return key
 	}
-	return fmt.Sprint(repair, "@", version, strings.TrimPrefix(key, repair))
+	endOfName := strings.IndexAny(key, "/#")
+	return fmt.Sprint(key[:endOfName], "@", version, key[endOfName:])
 }
 
 // event is a row, a group or an undo, with what the ledger has for it.
@@ -52,6 +50,11 @@ type event struct {
 	marks rowMarks
 }
 
+func (e *event) id() string { return idOfEvent(e.Key, e.Version) }
+
+// keyOf returns the ledger's key for the event's step of a kind.
+func (e *event) keyOf(kind string) string { return e.id() + ":" + kind }
+
 // Outcome says what has become of a step for a row.
 type Outcome string
 
@@ -67,6 +70,7 @@ const (
 	Done      Outcome = "done"
 	Seeded    Outcome = "sent-before" // An export has shown that somebody else did it.
 	Undone    Outcome = "undone"
+	Left      Outcome = "left" // The row was gone, or had other values, when its turn came.
 )
 
 func (o Outcome) hasHappened() bool { return o == Done || o == Seeded }
@@ -192,101 +196,10 @@ func (e *event) label() string {
 	return id
 }
 
-// StepState is a step that an event wants.
-type StepState struct {
-	Step    *file.Step
-	Content json.RawMessage
-	Outcome Outcome
-}
-
-// states returns the steps that an event wants, in their sequence, each with its outcome.
-func (e *event) states(file *file.File) []StepState {
-	states := wantedSteps(file, e.list, e.payload)
-	ofFollowers := Unsent
-	if e.isClosed() {
-		ofFollowers = Skipped
+// mayBeLeft reports whether the query is asked before the event goes on. A group is, only until it has begun.
+func (e *event) mayBeLeft() bool {
+	if e.list == Rows {
+		return !e.mayHaveHappened() && !e.marks.isPinned()
 	}
-	for i := range states {
-		state := &states[i]
-		found, isKnown := e.entries[state.Step.Kind]
-		state.Outcome = found.Outcome
-		switch {
-		case !isKnown || found.Outcome == Unsent:
-			state.Outcome = ofFollowers
-		case found.Outcome == Done && e.entries[state.Step.Kind+".undo"].Outcome == Done:
-			state.Outcome = Undone
-		case found.Outcome == Discarded:
-			ofFollowers = Discarded
-		case found.Outcome.needsPerson() && ofFollowers == Unsent:
-			ofFollowers = Waiting
-		}
-	}
-	return states
-}
-
-func hasOutcome(states []StepState, matches func(Outcome) bool) bool {
-	for _, state := range states {
-		if matches(state.Outcome) {
-			return true
-		}
-	}
-	return false
-}
-
-func hasStep(states []StepState, kind string) bool {
-	return slices.ContainsFunc(states, func(state StepState) bool { return state.Step.Kind == kind })
-}
-
-func isDiscarded(outcome Outcome) bool { return outcome == Discarded }
-
-// hasEnded also looks at the steps that the file no longer has.
-func (e *event) hasEnded(states []StepState) bool {
-	return !hasOutcome(states, Outcome.isOpen) && !e.awaitsReview()
-}
-
-// answersFor returns what some steps read of those that were done for the event. lacking is the key of an effect whose
-// receipt or answer is needed and not stored, as after a confirmation without one.
-func (e *event) answersFor(repairFile *file.File, quoted []quote) (found answers, lacking string) {
-	found = answers{}
-	for _, quote := range quoted {
-		done := e.entries[quote.step.Kind]
-		if !done.Outcome.hasHappened() {
-			continue
-		}
-		key := idOfEvent(repairFile.Name, e.Key, e.Version) + ":" + quote.step.Kind
-		answer, receipt := quote.step.Provider.ReadStored(done.Answer)
-		sentKey, _ := json.Marshal(cmp.Or(done.SentKey, quote.step.Provider.SentKey(key))) // It is a string.
-		value := map[string]json.RawMessage{
-			file.Receipt: receipt, file.Answer: answer, file.Key: sentKey,
-		}[quote.suffix]
-		if value != nil {
-			found[quote.step.Name+quote.suffix] = value
-		} else if quote.isNeeded {
-			lacking = key
-		}
-	}
-	return found, lacking
-}
-
-// quote is a value of a step that goes into the content of a group or an undo.
-type quote struct {
-	step     *file.Step
-	suffix   string
-	isNeeded bool
-}
-
-// quotesOf returns the values that some steps mention. A receipt is passed on anyway, if there is one.
-func quotesOf(repairFile *file.File, readers []*file.Step) (quoted []quote) {
-	for _, step := range repairFile.Steps {
-		for _, suffix := range []string{file.Receipt, file.Answer, file.Key} {
-			isNeeded := false
-			for _, reader := range readers {
-				isNeeded = isNeeded || reader.Mentions(step.Name+suffix)
-			}
-			if isNeeded || suffix == file.Receipt {
-				quoted = append(quoted, quote{step, suffix, isNeeded})
-			}
-		}
-	}
-	return quoted
+	return e.list == Groups && !e.hasBegun()
 }

@@ -14,7 +14,7 @@ import (
 // openExaminers prepares the count of a plan to look for slips.
 func (c *counter) openExaminers() (err error) {
 	var columns, amounts []string
-	for _, column := range c.columns {
+	for _, column := range c.Columns {
 		columns = append(columns, column.Name)
 		if isAmount(column) {
 			amounts = append(amounts, column.Name)

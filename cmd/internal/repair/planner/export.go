@@ -45,8 +45,8 @@ type exporter struct {
 
 // Export writes a line for each row that a plan has had: its values, the outcome, receipt and time of each step,
 // its standing in the account, and the receipt and time of each undo. Times are in UTC. It needs only Reprise's tables.
-func (r *Repair) Export(ctx context.Context, format string, w io.Writer) error {
-	return withReader(ctx, r.Pool, r.record, func(events reader) error {
+func Export(ctx context.Context, r *Repair, format string, w io.Writer) error {
+	return r.withReader(ctx, func(events reader) error {
 		x := exporter{Repair: r, events: events, out: export.NewCSVAs(w, format), groupsOf: map[int64][]int64{}}
 		if err := x.writeHead(ctx); err != nil {
 			return err
@@ -165,13 +165,6 @@ func (x *exporter) writeEarlierRounds(step *file.Step, row, newest *event, group
 	x.out.Text(strings.Join(movements, "; "))
 }
 
-// tellsOf reports whether a step of a group has a row.
-func (e *event) tellsOf(row *event, step *file.Step) bool {
-	return slices.ContainsFunc(e.Members, func(told member) bool {
-		return told.Position == row.Position && told.isToldBy(step)
-	})
-}
-
 func (x *exporter) writePage(ctx context.Context, rows []*event) error {
 	var positions []int64
 	for _, row := range rows {
@@ -263,7 +256,7 @@ func (x *exporter) sentKeyOf(step *file.Step, e *event) string {
 	}
 	found, isKnown := e.entries[step.Kind]
 	if hasOwnKey := isKnown && found.Outcome != Seeded && x.record.Steps[step.Kind].KeyMark == ""; hasOwnKey {
-		return cmp.Or(found.SentKey, step.Provider.SentKey(idOfEvent(x.File.Name, e.Key, e.Version)+":"+step.Kind))
+		return cmp.Or(found.SentKey, step.Provider.SentKey(e.keyOf(step.Kind)))
 	}
 	return found.SentKey
 }

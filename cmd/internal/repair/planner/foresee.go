@@ -72,5 +72,5 @@ func (c *counter) noteWithoutGroup(step *file.Step, row *event) {
 		c.tally.WithoutGroup = map[string]*repair.Keys{}
 	}
 	c.tally.WithoutGroup[step.Kind] = cmp.Or(c.tally.WithoutGroup[step.Kind], new(repair.Keys))
-	note(c.tally.WithoutGroup[step.Kind], row.label())
+	c.tally.WithoutGroup[step.Kind].Add(row.label())
 }

@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/reads"
 )
 
 // A row that has begun keeps its planned values, because its own steps may have changed it. A resend or an added step
@@ -27,15 +28,6 @@ type FrozenValues struct {
 	Given []ValueChange
 }
 
-// ValueChange is a column that would leave with its planned value.
-type ValueChange struct {
-	Row, Step, Column string
-	Planned, Found    json.RawMessage
-	// Resend is the key of the effect if a reviewer could give it the found value, and IsOfGroup says whose it is.
-	Resend    string
-	IsOfGroup bool
-}
-
 const mostValueChanges = 10
 
 // frozenStep is a step that would leave with the planned values of a row.
@@ -52,19 +44,18 @@ func (c *counter) frozenSteps(e *event, states []StepState) (frozen []frozenStep
 	if e.list.IsUndo() || len(e.entries) == 0 || (e.list == Rows && !e.mayHaveHappened()) {
 		return nil
 	}
-	eventID := idOfEvent(c.File.Name, e.Key, e.Version)
 	planned := e.withNewValues()
 	isAfterResend := false
 	for _, state := range states {
 		found, hasEntry := e.entries[state.Step.Kind]
 		isAfterResend = isAfterResend || found.IsResent
-		isAdded := state.Outcome == Unsent && !hasEntry && c.wasAdded(e, state.Step)
+		isAdded := state.Outcome == Unsent && !hasEntry && c.history.wasAdded(e, state.Step)
 		if state.Outcome != Unsent || (!isAfterResend && !isAdded) {
 			continue
 		}
 		one := frozenStep{id: e.label(), values: planned.Values, step: state.Step, isAdded: isAdded}
 		if found.IsResent && !found.HasBegun {
-			one.resend = eventID + ":" + state.Step.Kind
+			one.resend = e.keyOf(state.Step.Kind)
 		}
 		if e.list == Rows {
 			frozen = append(frozen, one)
@@ -78,42 +69,6 @@ func (c *counter) frozenSteps(e *event, states []StepState) (frozen []frozenStep
 	return frozen
 }
 
-// givenValues returns the values that a reviewer has set for a row or group, each beside the planned one.
-func (e *event) givenValues() (changes []ValueChange) {
-	add := func(label string, planned json.RawMessage, given answers) {
-		for _, column := range slices.Sorted(maps.Keys(given)) {
-			if earlier := cell(planned, column); earlier.Exists() {
-				changes = append(changes, ValueChange{
-					Row: label, Column: column, Planned: []byte(earlier.Raw), Found: given[column],
-				})
-			}
-		}
-	}
-	add(e.label(), e.Values, e.Set[""])
-	for _, row := range e.Members {
-		given := e.newValuesOf(row)
-		delete(given, e.Per)
-		add(row.id(), row.Values, given)
-	}
-	return changes
-}
-
-// wasAdded reports whether an event has begun under a file that did not have a step, or had it for other rows.
-func (c *counter) wasAdded(e *event, step *file.Step) bool {
-	condition := "handlers." + c.File.Name + "." + step.Name + ".when"
-	for kind, found := range e.entries {
-		if !found.HasBegun {
-			continue
-		}
-		for _, version := range c.history.versionsOf(idOfEvent(c.File.Name, e.Key, e.Version)+":"+kind, found) {
-			if then, hadStep := version.Meaning[condition]; !hadStep || then != c.Meaning[condition] {
-				return true
-			}
-		}
-	}
-	return false
-}
-
 func (c *counter) compareFrozen(ctx context.Context, frozen []frozenStep) error {
 	if len(frozen) == 0 {
 		return nil
@@ -124,11 +79,11 @@ func (c *counter) compareFrozen(ctx context.Context, frozen []frozenStep) error 
 	}
 	today, err := c.File.Rows.Again(ctx, c.Tables, ids)
 	if err != nil {
-		return c.blameRows(err)
+		return c.File.BlameRows(err)
 	}
 	if c.hasReads() && c.Asker.Check() == nil {
 		// A read usually skips a row that has begun. That one is compared by the query alone.
-		wanted, err := askAgain(ctx, c.Asker, c.Pool, today, time.Hour)
+		wanted, err := c.Asker.AskAgain(ctx, c.Pool, today, time.Hour)
 		if err != nil {
 			return err
 		}
@@ -147,16 +102,88 @@ func (c *counter) compareFrozen(ctx context.Context, frozen []frozenStep) error 
 		}
 		isNoted[one.id] = true
 		if isLacking {
-			note(&shown.Lacking, one.id)
+			shown.Lacking.Add(one.id)
 			continue
 		}
-		note(&shown.Changed, one.id)
+		shown.Changed.Add(one.id)
 		for _, column := range columns[:min(len(columns), mostValueChanges-len(shown.Examples))] {
 			shown.Examples = append(shown.Examples, ValueChange{
 				Row: one.id, Step: one.step.Name, Column: column, Resend: one.resend,
 				IsOfGroup: one.step.Per != "" && column != one.step.Per,
 				Planned:   []byte(cell(one.values, column).Raw), Found: []byte(cell(found, column).Raw),
 			})
+		}
+	}
+	return nil
+}
+
+// A row that has begun is not asked for at its turn. But if it began with a statement, and its refund is still to come,
+// support may have refunded it meanwhile. So its next plan asks, and raises a doubt. The same holds for a refund that
+// an earlier run has left to be retried, because its key protects it only from itself.
+
+// awaitsFirstRequest reports whether a row has begun, and has no step at a host of its reads that would explain another
+// answer. One that is to be sent again may not have acted, so it explains nothing.
+func (c *counter) awaitsFirstRequest(e *event, states []StepState) (awaits bool) {
+	if !c.IsOfPlan || !c.hasReads() || e.list != Rows || !e.mayHaveHappened() || e.marks.isPinned() {
+		return false
+	}
+	for _, state := range states {
+		found := e.entries[state.Step.Kind]
+		asksItsHost := func(read *file.Read) bool { return read.Destination() == state.Step.Destination() }
+		mayHaveActed := found.Outcome == Seeded || (found.HasBegun && found.Outcome != Unsent)
+		if mayHaveActed && slices.ContainsFunc(c.File.Reads, asksItsHost) {
+			return false
+		}
+		awaits = awaits || (state.Outcome == Unsent && !state.Step.IsStatement())
+	}
+	return awaits
+}
+
+// compareReadings notes the rows that the reads do not confirm. A process that cannot ask confirms none.
+func (c *counter) compareReadings(ctx context.Context, rows []*event) error {
+	var results []reads.Result
+	var ofQuery []json.RawMessage
+	for _, row := range rows {
+		ofQuery = append(ofQuery, withoutColumns(row.withNewValues().Values, row.readColumns()))
+	}
+	if len(rows) > 0 {
+		results, _ = c.Asker.Ask(ctx, ofQuery, func(reads.Result) {}) // It fails only for a lacking secret.
+	}
+	for i, row := range rows {
+		isWanted := i < len(results) && results[i].IsWanted()
+		if !isWanted || len(differingColumns(row.withNewValues().Values, results[i].Values)) > 0 {
+			c.tally.Frozen.Unconfirmed.Add(row.label())
+		}
+	}
+	return ctx.Err()
+}
+
+// The ledger keeps a step from happening twice for one id. An edit can get around that in two ways: it gives a row
+// another step in the place of one that stands, or it gives the row another id.
+
+// noteReplaced takes some rows or groups with work, and notes those that have a row which has lost a step.
+func (c *counter) noteReplaced(ctx context.Context, events reader, withWork []*event) error {
+	for _, subject := range withWork {
+		rows := []*event{subject}
+		if c.list == Groups {
+			var positions []int64
+			for _, row := range subject.Members {
+				positions = append(positions, row.Position)
+			}
+			members, err := events.at(ctx, positions)
+			if err != nil {
+				return err
+			}
+			rows = members
+		}
+		before := c.tally.Replaced.Count
+		for _, row := range rows {
+			if row.Values != nil && row.hasLostStep(row.states(c.File)) {
+				c.tally.Replaced.Add(row.label())
+			}
+		}
+		if c.tally.Replaced.Count > before {
+			c.tally.KeysOfReplaced.Add(subject.Key)
 		}
 	}
 	return nil

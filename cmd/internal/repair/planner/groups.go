@@ -16,8 +16,8 @@ import (
 )
 
 // PlanGroups makes the groups whose rows have all ended the plan for the steps with "per".
-func (r *Repair) PlanGroups(ctx context.Context) (Changes, error) {
-	survey, err := r.surveyForGroups(ctx)
+func PlanGroups(ctx context.Context, r *Repair) (Changes, error) {
+	survey, err := surveyForGroups(ctx, r)
 	if err != nil {
 		return Changes{}, err
 	}
@@ -27,14 +27,14 @@ func (r *Repair) PlanGroups(ctx context.Context) (Changes, error) {
 			return r.errNewerPlan()
 		}
 		w.isFixed = (*event).wasTold
-		return r.eachEndedGroup(ctx, w.reader, survey, func(page []wantedEvent) error { return w.put(ctx, page) })
+		return survey.eachEndedGroup(ctx, w.reader, func(page []wantedEvent) error { return w.put(ctx, page) })
 	})
 }
 
 // surveyForGroups asks the providers about the rows that would hold a group, because they may need nothing any more.
-func (r *Repair) surveyForGroups(ctx context.Context) (survey *Survey, err error) {
+func surveyForGroups(ctx context.Context, r *Repair) (survey *Survey, err error) {
 	if r.Asker.Check() != nil {
-		return r.Survey(ctx, nil)
+		return NewSurvey(ctx, r, nil)
 	}
 	mayHoldGroup := func(row *event, isFixed bool) bool {
 		if row == nil || row.Reading == nil {
@@ -42,8 +42,8 @@ func (r *Repair) surveyForGroups(ctx context.Context) (survey *Survey, err error
 		}
 		return !isFixed && (row.isWhollyUndone() || hasOutcome(row.states(r.File), Outcome.isWork))
 	}
-	err = (&askingPass{Repair: r, asksFor: mayHoldGroup}).run(ctx, func() (err error) {
-		survey, err = r.Survey(ctx, nil)
+	err = r.WhileAsking(ctx, mayHoldGroup, func() (err error) {
+		survey, err = NewSurvey(ctx, r, nil)
 		return err
 	})
 	return survey, err
@@ -69,18 +69,18 @@ const byValueSQL = `
 	order by coalesce(@spellings::jsonb ->> value::text, value #>> '{}') collate "C", posicao`
 
 // eachEndedGroup visits the groups that can be told, in pages. It notes the others in the survey.
-func (r *Repair) eachEndedGroup(ctx context.Context, events reader, s *Survey, visit func([]wantedEvent) error) error {
-	for _, column := range r.File.GroupColumns() {
+func (s *Survey) eachEndedGroup(ctx context.Context, events reader, visit func([]wantedEvent) error) error {
+	for _, column := range s.repair.File.GroupColumns() {
 		first := events.firstOf(Rows)
 		positions, err := db.Collect(ctx, events.tx, pgx.RowTo[int64], byValueSQL, pgx.StrictNamedArgs{
 			"first": first, "last": first + events.Lists[Rows].Events - 1, "column": column,
-			"spellings": db.JSON(r.groupSpellings[column]),
+			"spellings": db.JSON(s.repair.groupSpellings[column]),
 		})
 		if err != nil {
 			return err
 		}
-		steps := r.stepsPer(column)
-		quoted := quotesOf(r.File, steps)
+		steps := s.repair.stepsPer(column)
+		quoted := quotesOf(s.repair.File, steps)
 		var groups []*group
 		for page := range slices.Chunk(positions, pageOfRows) {
 			rows, err := events.at(ctx, page)
@@ -88,42 +88,29 @@ func (r *Repair) eachEndedGroup(ctx context.Context, events reader, s *Survey, v
 				return err
 			}
 			for _, row := range rows {
-				groups = r.addToGroups(groups, s, row, steps, quoted)
+				groups = s.addToGroups(groups, row, steps, quoted)
 			}
 			// The next page may have more rows of the last group.
 			whole := max(len(groups)-1, 0)
-			if err := r.judgeGroups(ctx, events, s, groups[:whole], visit); err != nil {
+			if err := s.judgeGroups(ctx, events, groups[:whole], visit); err != nil {
 				return err
 			}
 			groups = slices.Clone(groups[whole:])
 		}
-		if err := r.judgeGroups(ctx, events, s, groups, visit); err != nil {
+		if err := s.judgeGroups(ctx, events, groups, visit); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (r *Repair) stepsPer(column string) []*file.Step {
-	return slices.DeleteFunc(slices.Clone(r.File.Steps), func(step *file.Step) bool { return step.Per != column })
-}
-
-// asMember returns a row as its group would have it, and whether any of the group's steps would tell of it.
-func (r *Repair) asMember(row *event, states []StepState, steps []*file.Step) (member, bool) {
-	joined := member{Position: row.Position, Values: row.withNewValues().Values}
-	// Nothing has happened for such a row, so no message may speak of it.
-	hasSkippedAll := r.File.Steps[0].Per == "" && len(states) == 0
-	isVoid := row.Values == nil || hasSkippedAll || row.isClosed() || hasOutcome(states, isDiscarded)
-	return joined, !isVoid && slices.ContainsFunc(steps, joined.isToldBy)
-}
-
 // awaitsEarlierGroups says how a row stands with the steps for other columns that come before those for this one.
-func (r *Repair) awaitsEarlierGroups(s *Survey, row *event, states []StepState, column string) (waits, isGivenUp bool) {
-	for _, earlier := range r.File.GroupColumns() {
+func (s *Survey) awaitsEarlierGroups(row *event, states []StepState, column string) (waits, isGivenUp bool) {
+	for _, earlier := range s.repair.File.GroupColumns() {
 		if earlier == column {
 			break
 		}
-		if _, isMember := r.asMember(row, states, r.stepsPer(earlier)); isMember {
+		if _, isMember := s.repair.asMember(row, states, s.repair.stepsPer(earlier)); isMember {
 			waits = waits || !s.groups.ended[earlier].has(row.Position)
 			isGivenUp = isGivenUp || s.groups.void[earlier].has(row.Position)
 		}
@@ -132,43 +119,41 @@ func (r *Repair) awaitsEarlierGroups(s *Survey, row *event, states []StepState, 
 }
 
 // addToGroups adds a row to the last group, or begins a new one. Rows come sorted by their value.
-func (r *Repair) addToGroups(
-	groups []*group, s *Survey, row *event, steps []*file.Step, quoted []quote,
-) []*group {
+func (s *Survey) addToGroups(groups []*group, row *event, steps []*file.Step, quoted []quote) []*group {
 	column := steps[0].Per
-	states := row.states(r.File)
-	joined, isTold := r.asMember(row, states, steps)
-	value := r.groupValue(joined.Values, column)
+	states := row.states(s.repair.File)
+	joined, isTold := s.repair.asMember(row, states, steps)
+	value := s.repair.groupValue(joined.Values, column)
 	if s.groups.toldBy[column].has(row.Position) {
 		return groups
 	}
-	if column != r.File.GroupColumns()[0] && s.groups.told.has(row.Position) {
+	if column != s.repair.File.GroupColumns()[0] && s.groups.told.has(row.Position) {
 		// What a reviewer has given the row in an earlier group holds for the later ones.
 		given := maps.Clone(s.groups.newValues[row.Position])
 		delete(given, column)
 		joined.Values = replaced(joined.Values, given)
 		joined.IsOwed = true
 	}
-	isGone := s.isLeft(row) && !s.foundChanged.has(row.Position) && !s.holdsGroup(row)
-	waits, isGivenUp := r.awaitsEarlierGroups(s, row, states, column)
+	isGone := s.IsLeft(row) && !s.foundChanged.has(row.Position) && !s.holdsGroup(row)
+	waits, isGivenUp := s.awaitsEarlierGroups(row, states, column)
 	if !isTold || isGone || isGivenUp || value.Type == gjson.Null {
 		return groups
 	}
-	if key := keyOfGroup(r.File.Name, column, value); len(groups) == 0 || groups[len(groups)-1].key != key {
+	if key := keyOfGroup(s.repair.File.Name, column, value); len(groups) == 0 || groups[len(groups)-1].key != key {
 		values, _ := json.Marshal(answers{column: json.RawMessage(value.Raw)}) // The database has written the value.
 		groups = append(groups, &group{key: key, at: row.At, payload: payload{Per: column, Values: values}})
 	}
 	current := groups[len(groups)-1]
-	if isOpen := s.isLeft(row) || !row.hasEnded(states) || s.holdsGroup(row); isOpen || waits {
+	if isOpen := s.IsLeft(row) || !row.hasEnded(states) || s.holdsGroup(row); isOpen || waits {
 		current.isHeld = current.isHeld || isOpen
 		current.awaitsGroups = current.awaitsGroups || waits
 		current.waiting = append(current.waiting, row.Position)
 		return groups
 	}
 	var lacking string
-	joined.Answers, lacking = row.answersFor(r.File, quoted)
+	joined.Answers, lacking = row.answersFor(quoted)
 	if lacking != "" {
-		note(&s.LackingReceipts, lacking)
+		s.LackingReceipts.Add(lacking)
 		current.isHeld = true
 	}
 	if row.At.Before(current.at) {
@@ -181,7 +166,7 @@ func (r *Repair) addToGroups(
 
 // judgeGroups visits those of some whole groups that can be told. A group that was told is never told again, so each
 // row that it lacked is named.
-func (r *Repair) judgeGroups(ctx context.Context, events reader, s *Survey, groups []*group,
+func (s *Survey) judgeGroups(ctx context.Context, events reader, groups []*group,
 	visit func([]wantedEvent) error,
 ) error {
 	var keys []string
@@ -213,11 +198,11 @@ func (r *Repair) judgeGroups(ctx context.Context, events reader, s *Survey, grou
 		case isHeldByRows || one.awaitsGroups:
 			s.hasGroupsHeldByRows = s.hasGroupsHeldByRows || isHeldByRows
 			s.noteToTell(one)
-			note(&s.HeldGroups, label)
+			s.HeldGroups.Add(label)
 		default:
 			s.noteToTell(one)
 			if earlier == nil || !earlier.awaitsReview() {
-				note(&s.UntoldGroups, label)
+				s.UntoldGroups.Add(label)
 			}
 			page = append(page, wantedEvent{key: one.key, payload: one.payload, version: 1, at: one.at})
 		}

@@ -1,12 +1,8 @@
 package planner
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
-	"maps"
-	"slices"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
@@ -59,8 +55,6 @@ func (h *Handler) Kinds() (kinds []string) {
 	return kinds
 }
 
-const meaningOfReads = "repair_reads"
-
 // Meaning has what the kinds and their providers do not say.
 func (h *Handler) Meaning() map[string]string {
 	meaning := map[string]string{"repair_rows": string(h.File.Rows)}
@@ -100,66 +94,4 @@ func (h *Handler) Project(_ context.Context, events []replay.Event) ([]replay.Re
 		}
 		return result
 	})
-}
-
-// wantedSteps returns the steps for an event in their sequence, without outcomes.
-func wantedSteps(file *file.File, list List, planned payload) (wanted []StepState) {
-	planned = planned.withNewValues()
-	for _, step := range file.Steps {
-		if planned.Values == nil || step.Per != planned.Per {
-			continue
-		}
-		if list.IsUndo() {
-			if step.Undo != nil && slices.Contains(planned.Done, step.Name) {
-				content := withMembers(contentOf(step, planned), planned.Answers)
-				wanted = slices.Insert(wanted, 0, StepState{Step: step.Undo, Content: content})
-			}
-		} else if isMeantFor(step, planned) {
-			wanted = append(wanted, StepState{Step: step, Content: contentOf(step, planned)})
-		}
-	}
-	return wanted
-}
-
-func isMeantFor(step *file.Step, planned payload) bool {
-	if planned.Kept[step.Kind] != nil {
-		return true
-	}
-	if step.Per != "" {
-		return slices.ContainsFunc(planned.Members, func(row member) bool { return row.isToldBy(step) })
-	}
-	return step.When == "" || cell(planned.Values, step.When).Bool()
-}
-
-// isToldBy reports whether a step for a group has this row.
-func (m member) isToldBy(step *file.Step) bool {
-	return step.When == "" || cell(m.Values, step.When).Bool()
-}
-
-// contentOf takes a payload that has its new values.
-func contentOf(step *file.Step, planned payload) json.RawMessage {
-	if kept := planned.Kept[step.Kind]; kept != nil {
-		return kept
-	}
-	if step.Per == "" {
-		return planned.Values
-	}
-	var rows [][]byte
-	for _, row := range planned.Members {
-		if row.isToldBy(step) {
-			rows = append(rows, withMembers(row.Values, row.Answers))
-		}
-	}
-	list := slices.Concat([]byte("["), bytes.Join(rows, []byte(",")), []byte("]"))
-	return withMembers(planned.Values, answers{"rows": list})
-}
-
-// withMembers adds members to an object that is not empty. It leaves the object's numbers as they are written.
-func withMembers(object json.RawMessage, more answers) json.RawMessage {
-	joined := slices.Clone(object[:len(object)-1])
-	for _, name := range slices.Sorted(maps.Keys(more)) {
-		quoted, _ := json.Marshal(name) // Encoding a string cannot fail.
-		joined = slices.Concat(joined, []byte(","), quoted, []byte(":"), more[name])
-	}
-	return append(joined, '}')
 }

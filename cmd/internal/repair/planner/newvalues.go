@@ -11,7 +11,6 @@ import (
 	"github.com/jackc/pgerrcode"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
-	"github.com/jackc/pgx/v5/pgtype"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/tidwall/gjson"
 
@@ -132,20 +131,6 @@ func valueLike(earlier gjson.Result, text string) (value json.RawMessage, isVali
 	return json.RawMessage(text), isJSON && (isSameSort || earlier.Type == gjson.Null)
 }
 
-// builtInTypes leaves out the types of a team or an extension, whose numbers change when a dump is restored. It also
-// leaves out JSON, because a text in such a column is given without its quotes.
-func (r *Repair) builtInTypes() map[string]uint32 {
-	const firstUnstableOID = 10000
-	types := map[string]uint32{}
-	for _, column := range r.columns {
-		isJSON := column.TypeOID == pgtype.JSONOID || column.TypeOID == pgtype.JSONBOID
-		if column.TypeOID < firstUnstableOID && !isJSON {
-			types[column.Name] = column.TypeOID
-		}
-	}
-	return types
-}
-
 // readAsType lets the server read a text as a value of a column. So 12.50 cannot pass for whole cents.
 func readAsType(ctx context.Context, pool *pgxpool.Pool, column, text string, typeOID uint32) (json.RawMessage, error) {
 	var value json.RawMessage
@@ -178,4 +163,33 @@ func (v NewValues) Store(ctx context.Context, pool *pgxpool.Pool) error {
 			Because(replay.ErrState)
 	}
 	return err
+}
+
+// ValueChange is a column that would leave with its planned value.
+type ValueChange struct {
+	Row, Step, Column string
+	Planned, Found    json.RawMessage
+	// Resend is the key of the effect if a reviewer could give it the found value, and IsOfGroup says whose it is.
+	Resend    string
+	IsOfGroup bool
+}
+
+// givenValues returns the values that a reviewer has set for a row or group, each beside the planned one.
+func (e *event) givenValues() (changes []ValueChange) {
+	add := func(label string, planned json.RawMessage, given answers) {
+		for _, column := range slices.Sorted(maps.Keys(given)) {
+			if earlier := cell(planned, column); earlier.Exists() {
+				changes = append(changes, ValueChange{
+					Row: label, Column: column, Planned: []byte(earlier.Raw), Found: given[column],
+				})
+			}
+		}
+	}
+	add(e.label(), e.Values, e.Set[""])
+	for _, row := range e.Members {
+		given := e.newValuesOf(row)
+		delete(given, e.Per)
+		add(row.id(), row.Values, given)
+	}
+	return changes
 }

@@ -159,3 +159,40 @@ func differingColumns(planned, found json.RawMessage) (columns []string) {
 	})
 	return columns
 }
+
+// withMembers adds members to an object that is not empty. It leaves the object's numbers as they are written.
+func withMembers(object json.RawMessage, more answers) json.RawMessage {
+	joined := slices.Clone(object[:len(object)-1])
+	for _, name := range slices.Sorted(maps.Keys(more)) {
+		quoted, _ := json.Marshal(name) // Encoding a string cannot fail.
+		joined = slices.Concat(joined, []byte(","), quoted, []byte(":"), more[name])
+	}
+	return append(joined, '}')
+}
+
+func (p payload) readColumns() []string {
+	if p.Reading == nil {
+		return nil
+	}
+	return p.Reading.Columns
+}
+
+// withoutColumns returns an object without some members.
+func withoutColumns(values json.RawMessage, columns []string) json.RawMessage {
+	return keptColumns(values, func(name string) bool { return !slices.Contains(columns, name) })
+}
+
+func onlyColumns(values json.RawMessage, columns []string) json.RawMessage {
+	return keptColumns(values, func(name string) bool { return slices.Contains(columns, name) })
+}
+
+func keptColumns(values json.RawMessage, isKept func(name string) bool) json.RawMessage {
+	kept := answers{}
+	for name, value := range gjson.ParseBytes(values).Map() {
+		if isKept(name) {
+			kept[name] = json.RawMessage(value.Raw)
+		}
+	}
+	object, _ := json.Marshal(kept) // Its members come from valid JSON.
+	return object
+}

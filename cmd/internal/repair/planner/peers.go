@@ -21,9 +21,9 @@ func (h *Handler) findPeers(ctx context.Context, tx pgx.Tx, key string) (content
 	of.Steps = nil // The ledger is not needed.
 	events := reader{tx: tx, record: of}
 	id, kind, _ := ledger.SplitKey(key)
-	own, err := events.read(ctx, withIDsSQL, []string{id})
+	own, err := events.withIDs(ctx, id)
 	if len(own) > 0 && own[0].list.IsUndo() {
-		own, err = events.read(ctx, withIDsSQL, []string{idOfEvent(of.Name, own[0].Key, own[0].Version-1)})
+		own, err = events.withIDs(ctx, idOfEvent(own[0].Key, own[0].Version-1))
 	}
 	if err != nil || len(own) == 0 {
 		return nil, err

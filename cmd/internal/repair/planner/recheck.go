@@ -39,7 +39,7 @@ func (h *Handler) findLeft(ctx context.Context, positions []int64, asksTables, a
 	isLeft := map[int64]bool{}
 	var questions []question
 	err = withReader(ctx, pool, of, func(r reader) (err error) {
-		questions, err = r.findQuestions(ctx, positions, isLeft)
+		questions, err = findQuestions(ctx, r, positions, isLeft)
 		return err
 	})
 	if err != nil || !asksTables || len(questions) == 0 {
@@ -51,7 +51,7 @@ func (h *Handler) findLeft(ctx context.Context, positions []int64, asksTables, a
 	}
 	today, err := h.File.AskAgain(ctx, pool, ids)
 	if _, longest := h.RecheckLimits(); err == nil && asksProviders {
-		today, err = askAgain(ctx, h.Asker, pool, today, longest)
+		today, err = h.Asker.AskAgain(ctx, pool, today, longest)
 	}
 	if err != nil {
 		return nil, err
@@ -78,14 +78,6 @@ func (h *Handler) findLeft(ctx context.Context, positions []int64, asksTables, a
 	})
 }
 
-// mayBeLeft reports whether the query is asked before the event goes on. A group is, only until it has begun.
-func (e *event) mayBeLeft() bool {
-	if e.list == Rows {
-		return !e.mayHaveHappened() && !e.marks.isPinned()
-	}
-	return e.list == Groups && !e.hasBegun()
-}
-
 // question is a row that the query must still find, for the event at a position.
 type question struct {
 	position int64
@@ -96,7 +88,7 @@ type question struct {
 }
 
 // findQuestions also notes the events that an undo or a redo has overtaken.
-func (r reader) findQuestions(ctx context.Context, positions []int64, isLeft map[int64]bool) ([]question, error) {
+func findQuestions(ctx context.Context, r reader, positions []int64, isLeft map[int64]bool) ([]question, error) {
 	events, err := r.at(ctx, positions)
 	if err != nil {
 		return nil, err

@@ -9,7 +9,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/account"
-	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/cmd/internal/repair"
 )
 
@@ -37,14 +36,14 @@ type Redo struct {
 }
 
 // Added counts the rows that the redo would add to the plan.
-func (r *Redo) Added() int64 { return int64(len(r.added)) }
+func (redo *Redo) Added() int64 { return int64(len(redo.added)) }
 
 // Has reports whether the row with an id belongs to the redo.
-func (r *Redo) Has(id string) bool { return r.Rows[keyOfRow(r.repair, id)] }
+func (redo *Redo) Has(id string) bool { return redo.Rows[keyOfRow(redo.repair, id)] }
 
-// mayRedo reports whether a redo takes a row. One whose values are in doubt is taken only if a person has chosen it,
+// MayRedo reports whether a redo takes a row. One whose values are in doubt is taken only if a person has chosen it,
 // because a redo would pay it again.
-func (s *Survey) mayRedo(row *event, isChosen bool) bool {
+func (s *Survey) MayRedo(row *event, isChosen bool) bool {
 	switch {
 	case s.beyondRedo.has(row.Position), row.marks.IsRedone:
 		return false
@@ -62,27 +61,26 @@ func (s *Survey) mayRedo(row *event, isChosen bool) bool {
 }
 
 // PlanRedo finds the rows of a redo.
-func (r *Repair) PlanRedo(ctx context.Context, choice Choice, canary int) (redo *Redo, err error) {
-	err = r.WhileAsking(ctx, func() (err error) {
-		redo, err = r.findRedo(ctx, choice, canary)
+func PlanRedo(ctx context.Context, r *Repair, choice Choice, canary int) (redo *Redo, err error) {
+	err = r.WhileAsking(ctx, nil, func() (err error) {
+		redo, err = findRedo(ctx, r, choice, canary)
 		return err
 	})
 	return redo, err
 }
 
-func (r *Repair) findRedo(ctx context.Context, choice Choice, canary int) (*Redo, error) {
-	survey, err := r.Survey(ctx, nil)
+func findRedo(ctx context.Context, r *Repair, choice Choice, canary int) (*Redo, error) {
+	survey, err := NewSurvey(ctx, r, nil)
 	if err != nil {
 		return nil, err
 	}
 	redo := &Redo{Rows: Selection{}, repair: r.File.Name}
-	counter := r.newCounter(Rows, Counting{Canary: canary, Only: redo.Rows})
-	redo.Tally = counter.tally
-	err = withReader(ctx, r.Pool, r.record, func(events reader) error {
-		if err := r.findRowsToRedo(ctx, events, survey, choice, redo); err != nil {
+	err = r.withReader(ctx, func(events reader) (err error) {
+		if err := survey.findRowsToRedo(ctx, events, choice, redo); err != nil {
 			return err
 		}
-		return counter.count(ctx, events, func(visit func([]*event) error) error { return visit(redo.added) })
+		redo.Tally, err = CountUnstored(ctx, r, events, redo.added, Counting{Canary: canary, Only: redo.Rows})
+		return err
 	})
 	sum := sha256.New()
 	fmt.Fprintln(sum, survey.history.present.digest)
@@ -98,7 +96,8 @@ func (r *Repair) findRedo(ctx context.Context, choice Choice, canary int) (*Redo
 
 func comparePositions(a, b *event) int { return int(a.Position - b.Position) }
 
-func (r *Repair) findRowsToRedo(ctx context.Context, events reader, survey *Survey, choice Choice, redo *Redo) error {
+func (s *Survey) findRowsToRedo(ctx context.Context, events reader, choice Choice, redo *Redo) error {
+	r := s.repair
 	take := func(rows []*event, isNew bool) error {
 		chosen, err := r.choose(ctx, choice, rows)
 		for _, row := range rows {
@@ -125,7 +124,7 @@ func (r *Repair) findRowsToRedo(ctx context.Context, events reader, survey *Surv
 			if row.marks.IsRedone {
 				followsRedone[row.Key] = true
 			}
-			if row.isHidden() && survey.mayRedo(row, choice.IsGiven()) {
+			if row.isHidden() && s.MayRedo(row, choice.IsGiven()) {
 				row.marks.IsOfRedo = true
 				hidden = append(hidden, row)
 			} else if isOfRedo.has(row.Position) && row.Values != nil {
@@ -145,17 +144,17 @@ func (r *Repair) findRowsToRedo(ctx context.Context, events reader, survey *Surv
 	err = r.eachFoundWithEvent(ctx, events, func(found []foundRow, planned []*event) error {
 		var renewed []*event
 		for i, row := range planned {
-			if row == nil || row.isHidden() || !survey.mayRedo(row, choice.IsGiven()) {
+			if row == nil || row.isHidden() || !s.MayRedo(row, choice.IsGiven()) {
 				continue
 			}
 			// The new event has the position of the one that it follows until it is stored.
-			next := events.eventOfRow(found[i], row.Version+2)
+			next := r.eventOfRow(found[i], row.Version+2)
 			renewed = append(renewed, &event{
 				list: Rows, Position: row.Position, Version: next.version, Key: next.key, At: next.at,
 				payload: next.payload,
 			})
-			isRepeated[row.Key] = survey.hasBegun(row)
-			wasRedone[row.Key] = isOfRedo.has(row.Position) && survey.hasBegun(row)
+			isRepeated[row.Key] = s.hasBegun(row)
+			wasRedone[row.Key] = isOfRedo.has(row.Position) && s.hasBegun(row)
 		}
 		return take(renewed, true)
 	})
@@ -164,18 +163,17 @@ func (r *Repair) findRowsToRedo(ctx context.Context, events reader, survey *Surv
 			redo.Repeated++
 		}
 		if wasRedone[row.Key] {
-			note(&redo.RedoneBefore, row.label())
+			redo.RedoneBefore.Add(row.label())
 		}
 	}
 	return err
 }
 
-// NoteShownRedo lets a later --yes tell whether it agrees to this redo.
-func (r *Repair) NoteShownRedo(ctx context.Context, redo *Redo) error {
-	_, err := r.Pool.Exec(ctx, noteOfListSQL, pgx.StrictNamedArgs{
-		"name": r.File.Name, "list": string(Rows), "note": db.JSON(map[string]string{"ShownRedo": redo.digest}),
+// NoteShown lets a later --yes tell whether it agrees to this redo.
+func (redo *Redo) NoteShown(ctx context.Context, r *Repair) error {
+	return r.withReader(ctx, func(events reader) error {
+		return events.noteOfRows(ctx, map[string]any{"ShownRedo": redo.digest})
 	})
-	return err
 }
 
 // markRedoSQL affects no row that another run has taken into a redo meanwhile.
@@ -185,8 +183,8 @@ const markRedoSQL = `
 	on conflict (posicao) do update set refaz = line.refaz or excluded.refaz, refeita = excluded.refeita
 	where not line.refeita and (excluded.refeita or not line.refaz)`
 
-// StoreRedo makes the rows of a redo that somebody has agreed to part of the plan.
-func (r *Repair) StoreRedo(ctx context.Context, redo *Redo) error {
+// Store makes the rows of a redo that somebody has agreed to part of the plan.
+func (redo *Redo) Store(ctx context.Context, r *Repair) error {
 	_, err := r.store(ctx, Rows, func(w *writer) error {
 		w.keepsOthers = true
 		var owed, redone []int64
@@ -214,7 +212,7 @@ func (r *Repair) StoreRedo(ctx context.Context, redo *Redo) error {
 		if err := w.append(ctx, renewed); err != nil {
 			return err
 		}
-		return w.noteOfList(ctx, map[string]any{"ShownRedo": ""})
+		return w.noteOfRows(ctx, map[string]any{"ShownRedo": ""})
 	})
 	if err != nil {
 		return err

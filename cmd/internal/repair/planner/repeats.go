@@ -70,9 +70,9 @@ func (r *Repair) UnfinishedTwins(ctx context.Context) ([]string, error) {
 
 // FormerSteps returns the names of the steps that have run, and that the file no longer has.
 func (r *Repair) FormerSteps() (names []string) {
-	kinds := (&Handler{File: r.File}).Kinds()
 	for _, kind := range r.begunKinds {
-		if !slices.Contains(kinds, kind) && !r.record.Steps[kind].IsUndo {
+		isOfKind := func(step *file.Step) bool { return step.Kind == kind }
+		if !slices.ContainsFunc(r.File.Steps, isOfKind) && !r.record.Steps[kind].IsUndo {
 			names = append(names, strings.TrimPrefix(kind, r.File.Name+"."))
 		}
 	}

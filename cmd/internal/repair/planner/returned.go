@@ -29,7 +29,7 @@ func (s *Survey) noteLeftQueries(ctx context.Context, lines []*accountLine) erro
 		}
 	}
 	for query, rows := range rowsByQuery {
-		found, hasAnswer, err := s.repair.askEarlierQuery(ctx, s.history, query, rows)
+		found, hasAnswer, err := s.history.askEarlierQuery(ctx, query, rows)
 		if err != nil {
 			return err
 		}
@@ -65,7 +65,7 @@ func (s *Survey) findReturned(ctx context.Context, planned []*event) (map[int64]
 		var found answers
 		if query != s.history.present.query {
 			var err error
-			found, hasAnswer, err = s.repair.askEarlierQuery(ctx, s.history, query, rows)
+			found, hasAnswer, err = s.history.askEarlierQuery(ctx, query, rows)
 			if err != nil {
 				return nil, err
 			}

@@ -31,7 +31,7 @@ func (r *Repair) Select(ctx context.Context, choice Choice) (Selection, error) {
 		return nil, nil
 	}
 	selected := Selection{}
-	return selected, withReader(ctx, r.Pool, r.record, func(events reader) error {
+	return selected, r.withReader(ctx, func(events reader) error {
 		return events.each(ctx, Rows, nil, func(rows []*event) error {
 			// A row that was undone and repaired again is chosen by its newest values, which come later in the list.
 			rows = slices.DeleteFunc(rows, func(row *event) bool { return row.Values == nil && !row.IsErased })
@@ -86,7 +86,7 @@ func (r *Repair) GroupsOf(ctx context.Context, rows Selection) (Selection, error
 		return nil, nil
 	}
 	selected := Selection{}
-	return selected, withReader(ctx, r.Pool, r.record, func(events reader) error {
+	return selected, r.withReader(ctx, func(events reader) error {
 		return events.each(ctx, Groups, nil, func(groups []*event) error {
 			var positions []int64
 			keyOfGroupAt := map[int64][]string{}
@@ -117,7 +117,7 @@ func (r *Repair) HasWorkBeyond(ctx context.Context, list List, apply replay.Repl
 		isInScope[key] = true
 	}
 	hasWork := false
-	err := withReader(ctx, r.Pool, r.record, func(events reader) error {
+	err := r.withReader(ctx, func(events reader) error {
 		return events.each(ctx, list, nil, func(page []*event) error {
 			for _, e := range page {
 				isOfApply := e.Position <= *apply.Scope.LastPos && (len(isInScope) == 0 || isInScope[e.Key])

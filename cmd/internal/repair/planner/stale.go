@@ -13,15 +13,15 @@ import (
 // once an edit computes them in another way. No redo sends them then, and the query has to find the row again.
 
 // hasStaleValues judges a hidden row. Nothing records under which views it was planned, so any change of one counts.
-func (j *pastJudge) hasStaleValues(ctx context.Context, row *event) (bool, error) {
-	hasOtherDefinitions := func(apply *fileVersion) bool { return len(j.repair.changedDefinitions(apply)) > 0 }
-	changed, err := j.changedColumnsOf(ctx, row.marks.Query, row, row.states(j.repair.File))
+func (h *History) hasStaleValues(ctx context.Context, row *event) (bool, error) {
+	hasOtherDefinitions := func(apply *fileVersion) bool { return len(h.changedDefinitions(apply)) > 0 }
+	changed, err := h.changedColumnsOf(ctx, row.marks.Query, row, row.states(h.File))
 	plannedUnder := ""
 	if row.Reading != nil {
 		plannedUnder = row.Reading.Under
 	}
-	changed = append(changed, j.changedReads(plannedUnder)...)
-	return len(changed) > 0 || slices.ContainsFunc(j.history.applies, hasOtherDefinitions), err
+	changed = append(changed, h.changedReads(plannedUnder)...)
+	return len(changed) > 0 || slices.ContainsFunc(h.applies, hasOtherDefinitions), err
 }
 
 const pinnedRowsSQL = `
@@ -29,8 +29,8 @@ const pinnedRowsSQL = `
 
 // unpinStaleRows takes the rows out of a redo whose values have become stale before anything has happened for them.
 // They are hidden again. told has the rows of which a group was told.
-func (j *pastJudge) unpinStaleRows(ctx context.Context, events reader, told *positionSet) error {
-	if !j.history.isEdited {
+func (h *History) unpinStaleRows(ctx context.Context, events reader, told *positionSet) error {
+	if !h.IsEdited {
 		return nil
 	}
 	pinned, err := db.Collect(ctx, events.tx, pgx.RowTo[int64], pinnedRowsSQL, events.First, events.First+MostRows)
@@ -44,7 +44,7 @@ func (j *pastJudge) unpinStaleRows(ctx context.Context, events reader, told *pos
 			return err
 		}
 		for _, row := range slices.DeleteFunc(rows, (*event).mayHaveHappened) {
-			isStale, err := j.hasStaleValues(ctx, row)
+			isStale, err := h.hasStaleValues(ctx, row)
 			if err != nil {
 				return err
 			}

@@ -1,10 +1,11 @@
 package planner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"time"
+	"maps"
 
 	"github.com/jackc/pgerrcode"
 	"github.com/jackc/pgx/v5"
@@ -12,80 +13,19 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/batch/rowquery"
+	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/schema/bilingual"
 )
-
-// Changes says how a plan differs from the one before it.
-type Changes struct {
-	Found, New, Changed int64
-	// Gone are those that the last plan had, that have not begun, and that this one lacks.
-	Gone repair.Keys
-}
-
-// note counts a row, and keeps the names of the first twenty.
-func note(keys *repair.Keys, name string) {
-	keys.Count++
-	if len(keys.First) < 20 {
-		keys.First = append(keys.First, name)
-	}
-}
-
-// wantedEvent is an event that a plan should have.
-type wantedEvent struct {
-	key     string
-	version int64
-	at      time.Time
-	payload payload
-	// keepsStored says that no provider was asked about the row, so that its payload is incomplete.
-	keepsStored bool
-}
-
-// writer brings a list into line with a plan, in one transaction.
-type writer struct {
-	reader
-	list List
-	// isFixed says whether an event keeps its values.
-	isFixed func(*event) bool
-	wanted  *positionSet
-	changes Changes
-	// visitPlaced gets the position of each event that is not fixed, in the sequence of the plan. It may be nil.
-	visitPlaced func(position int64)
-	// keepsOthers says that the plan only adds to the list.
-	keepsOthers bool
-	// hasWritten is also true if only rows without values have changed, which changes does not count.
-	hasWritten bool
-}
-
-// repeatedKeyError says that a plan has a key twice.
-type repeatedKeyError string
-
-func (e repeatedKeyError) Error() string { return "repeated key " + string(e) }
 
 const (
 	createRecordSQL = `insert into reparo (nome) select $1 where not exists (select from reparo where nome = $1) on conflict do nothing`
 	// storeFileSQL makes the file the only one under which steps may leave.
-	storeFileSQL  = `update reparo set passos = @steps::jsonb, significado = @meaning::jsonb where nome = @name`
-	noteOfListSQL = `
-		update reparo set listas = listas || jsonb_build_object(@list::text, coalesce(listas -> @list::text, '{}') || @note::jsonb)
-		where nome = @name`
-	storeListSQL = `
-		update reparo set repousa_desde = case when repousa_desde >= (
-				select coalesce(max(criado_em), '-infinity') from reprocessamento where manipulador = @name and modo = 'aplicar')
-				then clock_timestamp() end,
-			listas = listas || jsonb_build_object(@list::text, coalesce(listas -> @list::text, '{}') ||
-				jsonb_build_object('Events', @events::bigint, 'ChangedAt', clock_timestamp(), 'GrownAt',
-					case when @has_grown::boolean then to_jsonb(clock_timestamp()) else listas -> @list::text -> 'GrownAt' end))
-		where nome = @name`
-	appendSQL = `
-		insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em, historico)
-		select @first + place - 1, id, @type, key, version, payload::jsonb, at, true
-		from unnest(@ids::text[], @keys::text[], @versions::bigint[], @payloads::text[], @times::timestamptz[])
-			with ordinality added(id, key, version, payload, at, place)`
+	storeFileSQL = `update reparo set passos = @steps::jsonb, significado = @meaning::jsonb where nome = @name`
 )
 
-// store lets a plan put its events into a list, and empties the others that have not begun. The lock on the record
-// makes other runs of the repair wait.
+// store makes the file the repair's newest, and lets a plan put its events into a list. The lock on the record makes
+// other runs of the repair wait.
 func (r *Repair) store(ctx context.Context, list List, plan func(*writer) error) (changes Changes, err error) {
 	name := r.File.Name
 	err = withReader(ctx, r.Pool, record{}, func(base reader) (err error) {
@@ -106,26 +46,12 @@ func (r *Repair) store(ctx context.Context, list List, plan func(*writer) error)
 			"name": name, "steps": db.JSON(r.record.Steps), "meaning": db.JSON(r.Meaning),
 		})
 		if err == nil {
-			err = r.storeTexts(ctx, tx)
+			err = storeTexts(ctx, tx, r.File)
 		}
 		if err != nil {
 			return err
 		}
-		w := &writer{reader: reader{tx: tx, record: r.record}, list: list, isFixed: (*event).hasBegun}
-		w.wanted = newPositionSet(w.firstOf(list))
-		if err := plan(w); err != nil {
-			return err
-		}
-		if err := w.emptyOthers(ctx); err != nil {
-			return err
-		}
-		changes = w.changes
-		if changes.New+changes.Changed+changes.Gone.Count > 0 || w.hasWritten {
-			_, err = tx.Exec(ctx, storeListSQL, pgx.StrictNamedArgs{
-				"name": name, "list": string(list), "events": w.Lists[list].Events,
-				"has_grown": changes.New+changes.Changed > 0,
-			})
-		}
+		changes, err = write(ctx, reader{tx: tx, record: r.record}, list, plan)
 		if err == nil {
 			r.record, err = readRecord(ctx, tx, name, "")
 		}
@@ -148,180 +74,70 @@ func (r *Repair) NoteNewestFile(ctx context.Context) error {
 	return err
 }
 
-// noteOfList stores some members of the list's [recordedList].
-func (w *writer) noteOfList(ctx context.Context, note map[string]any) error {
-	_, err := w.tx.Exec(ctx, noteOfListSQL,
-		pgx.StrictNamedArgs{"name": w.Name, "list": string(w.list), "note": db.JSON(note)})
+// recordedSteps returns the steps of the record, together with those that the file has now.
+func (r *Repair) recordedSteps() map[string]recordedStep {
+	all := map[string]recordedStep{}
+	maps.Copy(all, r.record.Steps)
+	for _, step := range r.File.AllSteps() {
+		earlier := all[step.Kind]
+		all[step.Kind] = recordedStep{
+			Per: step.Per, IsStatement: step.IsStatement(), IsUndo: step.IsUndo(), MatchedAt: earlier.MatchedAt,
+			Signature: step.Signature(), Signatures: withText(earlier.Signatures, step.Signature()),
+			Address: step.Address(), Addresses: withText(earlier.Addresses, step.Address()),
+			Receipt: cmp.Or(step.Provider.Receipt, earlier.Receipt), Slips: earlier.Slips,
+			KeyMark: earlier.KeyMark, RenewsKeys: step.Provider.Contract().StoresRefusals,
+			Unsummed: r.unsummedColumns(step), IsReceiptUnused: r.NeedsReceipt != nil && !r.NeedsReceipt(step.Kind),
+		}
+	}
+	return all
+}
+
+func (r *Repair) unsummedColumns(step *file.Step) (names []string) {
+	for _, column := range r.Columns {
+		if column.IsNumber && !isSummed(column, step) {
+			names = append(names, column.Name)
+		}
+	}
+	return names
+}
+
+// isSummed reports whether a column is an amount that a step uses.
+func isSummed(column rowquery.Column, step *file.Step) bool {
+	return isAmount(column) && column.Name != step.Per && step.Uses(column.Name)
+}
+
+// isAmount is false for keys, which are numbers too, but whose sums say nothing.
+func isAmount(column rowquery.Column) bool {
+	return column.IsNumber && !column.IsKey && column.Name != "id"
+}
+
+// NoteFile adds the file to the record of a plan.
+func (r *Repair) NoteFile(ctx context.Context, tx pgx.Tx, plan string) error {
+	_, err := tx.Exec(ctx, `update reparo_plano set arquivo = $2::jsonb where simulacao_id = $1`, plan, db.JSON(r.File.Stored()))
 	return err
 }
 
-// readKnown returns the event that the list has for each of a page, or nil. An undo belongs to one version of its row,
-// and anything else to the newest.
-func (w *writer) readKnown(ctx context.Context, page []wantedEvent) ([]*event, error) {
-	names := make([]string, len(page))
-	for i, wanted := range page {
-		names[i] = wanted.key
-		if w.list.IsUndo() {
-			names[i] = idOfEvent(w.Name, wanted.key, wanted.version)
-		}
-	}
-	byName := map[string]*event{}
-	var err error
-	if w.list.IsUndo() {
-		var undos []*event
-		undos, err = w.read(ctx, withIDsSQL, names)
-		for _, undo := range undos {
-			byName[idOfEvent(w.Name, undo.Key, undo.Version)] = undo
-		}
-	} else {
-		byName, err = w.newest(ctx, w.list, names)
-	}
-	known := make([]*event, len(page))
-	for i, name := range names {
-		known[i] = byName[name]
-	}
-	return known, err
-}
+// keyMarkSQL adds the database's name, because tenants are often copies of one template. A restore under the same name
+// gives the same mark, even if it has lost the whole repair.
+const keyMarkSQL = `
+	select left(encode(sha256(convert_to(marca || ' ' || current_database(), 'UTF8')), 'hex'), 32),
+		exists (select from reprocessamento where manipulador = $1 and modo = 'aplicar')
+	from efeito_continuidade`
 
-// put adds the events of a page that are new, and gives those that have not begun their present values.
-func (w *writer) put(ctx context.Context, page []wantedEvent) error {
-	known, err := w.readKnown(ctx, page)
-	if err != nil {
-		return err
-	}
-	var added, changed []wantedEvent
-	var changedPositions []int64
-	isInPage := make(map[string]bool, len(page))
-	for i, wanted := range page {
-		e := known[i]
-		isRepeated := isInPage[wanted.key] || (e != nil && w.wanted.has(e.Position))
-		if isRepeated && !w.list.IsUndo() {
-			return repeatedKeyError(wanted.key)
-		}
-		isInPage[wanted.key] = true
-		isWanted := wanted.payload.Reading.IsWanted()
-		if isWanted {
-			w.changes.Found++
-		}
-		mayBeginAnew := isWanted && !wanted.keepsStored && !w.list.IsUndo()
-		if e != nil && e.isWhollyUndone() && !e.IsErased && mayBeginAnew {
-			wanted.version = e.Version + 2
-		}
-		if e == nil || e.Version < wanted.version {
-			w.place(w.firstOf(w.list) + w.Lists[w.list].Events + int64(len(added)))
-			added = append(added, wanted)
+// markKeys gives the installation's mark to each step with "like" of which nothing can have left under its bare key.
+func (r *Repair) markKeys(ctx context.Context, tx pgx.Tx, steps map[string]recordedStep) error {
+	for _, step := range r.File.AllSteps() {
+		recorded := steps[step.Kind]
+		if !step.Provider.StoresKeys() || recorded.KeyMark != "" {
 			continue
 		}
-		w.wanted.add(e.Position)
-		isKeptForReview := !isWanted && e.awaitsReview()
-		if e.IsErased || w.isFixed(e) || wanted.keepsStored || isKeptForReview {
-			continue
+		var hasApply bool
+		if err := tx.QueryRow(ctx, keyMarkSQL, r.File.Name).Scan(&recorded.KeyMark, &hasApply); err != nil {
+			return fmt.Errorf("read the mark of this installation: %w", err)
 		}
-		w.place(e.Position)
-		if !w.list.IsUndo() {
-			// A reviewer's values outlast a new plan.
-			wanted.payload.Set = e.Set
-			wanted.payload.Unset = e.Unset
+		if _, wasPlanned := r.record.Steps[step.Kind]; !wasPlanned || (!hasApply && !r.HasRun(step)) {
+			steps[step.Kind] = recorded
 		}
-		if isSameText([]byte(e.Text), []byte(wanted.payload.text())) {
-			continue
-		}
-		changed = append(changed, wanted)
-		changedPositions = append(changedPositions, e.Position)
-		w.countChange(e, wanted)
-	}
-	w.hasWritten = w.hasWritten || len(changed)+len(added) > 0
-	if err := w.rewrite(ctx, changedPositions, changed); err != nil {
-		return err
-	}
-	return w.append(ctx, added)
-}
-
-func (w *writer) countChange(e *event, wanted wantedEvent) {
-	switch today := wanted.payload.Reading; {
-	case today.IsWanted() && e.Values == nil:
-		w.changes.New++
-	case today.IsWanted():
-		w.changes.Changed++
-	case today.IsSkipped && e.Values != nil:
-		note(&w.changes.Gone, e.label())
-	}
-}
-
-func (w *writer) place(position int64) {
-	if w.visitPlaced != nil {
-		w.visitPlaced(position)
-	}
-}
-
-func (w *writer) append(ctx context.Context, added []wantedEvent) error {
-	if len(added) == 0 {
-		return nil
-	}
-	list := w.Lists[w.list]
-	first := w.firstOf(w.list) + list.Events
-	list.Events += int64(len(added))
-	if list.Events > MostRows {
-		return bilingual.Errorf("a repair holds at most %d rows: divide them among files with different names",
-			"um reparo comporta no máximo %d linhas: divida-as entre arquivos com nomes diferentes", MostRows).
-			Because(replay.ErrUsage)
-	}
-	w.Lists[w.list] = list
-	var ids, keys, payloads []string
-	var versions []int64
-	var times []time.Time
-	for i, wanted := range added {
-		if wanted.payload.Reading.IsWanted() {
-			w.changes.New++
-		}
-		w.wanted.add(first + int64(i))
-		ids = append(ids, idOfEvent(w.Name, wanted.key, wanted.version))
-		keys = append(keys, wanted.key)
-		versions = append(versions, wanted.version)
-		payloads = append(payloads, wanted.payload.text())
-		times = append(times, wanted.at)
-	}
-	_, err := w.tx.Exec(ctx, appendSQL, pgx.StrictNamedArgs{
-		"first": first, "type": w.Name + "." + string(w.list), "ids": ids, "keys": keys, "versions": versions,
-		"payloads": payloads, "times": times,
-	})
-	if err != nil {
-		return fmt.Errorf("store the rows of repair %s: %w", w.Name, err)
 	}
 	return nil
-}
-
-func (w *writer) rewrite(ctx context.Context, positions []int64, changed []wantedEvent) error {
-	if len(positions) == 0 {
-		return nil
-	}
-	var payloads []string
-	var times []time.Time
-	for _, wanted := range changed {
-		payloads = append(payloads, wanted.payload.text())
-		times = append(times, wanted.at)
-	}
-	_, err := w.tx.Exec(ctx, `select reparo_regrava($1, $2::bigint[], $3::text[], $4::timestamptz[])`,
-		w.Name, positions, payloads, times)
-	return err
-}
-
-func (w *writer) emptyOthers(ctx context.Context) error {
-	if w.keepsOthers {
-		return nil
-	}
-	return w.each(ctx, w.list, w.wanted, func(events []*event) error {
-		var positions []int64
-		var emptied []wantedEvent
-		for _, e := range events {
-			// A row keeps the reason for which a read has skipped it.
-			isEmpty := e.Text == emptyPayload || (e.Reading != nil && e.Reading.IsSkipped)
-			if !isEmpty && !e.IsErased && !w.isFixed(e) && !e.awaitsReview() {
-				note(&w.changes.Gone, e.label())
-				positions = append(positions, e.Position)
-				emptied = append(emptied, wantedEvent{at: e.At})
-			}
-		}
-		return w.rewrite(ctx, positions, emptied)
-	})
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/facts"
-	"reprise.dev/reprise/batch/rowquery"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 )
 
@@ -49,19 +48,6 @@ func (s *Sum) add(value gjson.Result) {
 	}
 }
 
-// currencyOf returns the column with the currency of an amount, or "".
-func (r *Repair) currencyOf(amount string) string {
-	var names []string
-	for _, column := range r.columns {
-		names = append(names, column.Name)
-	}
-	return facts.CurrencyOf(amount, names)
-}
-
-func isAmount(column rowquery.Column) bool {
-	return column.IsNumber && !column.IsKey && column.Name != "id"
-}
-
 // HasFraction reports whether any value had decimal places.
 func (s *Sum) HasFraction() bool { return s.places > 0 }
 
@@ -79,16 +65,17 @@ func (s *Sum) MarshalJSON() ([]byte, error) {
 	}{s.Column, json.Number(s.Total()), least, greatest, s.ByCurrency})
 }
 
-// sumsOf returns empty sums for the numbers that a step uses. Keys are numbers too, but their sums say nothing.
-// Of a step that the file no longer has, nothing says which they were.
-func (r *Repair) sumsOf(step *file.Step) (sums []*Sum) {
-	if !slices.Contains(r.File.AllSteps(), step) {
-		return nil
+// sumsOf returns empty sums for the amounts that a step uses. Of a step that the file no longer has, nothing says which
+// they were.
+func (c *counter) sumsOf(step *file.Step) (sums []*Sum) {
+	var names []string
+	for _, column := range c.Columns {
+		names = append(names, column.Name)
 	}
-	for _, column := range r.columns {
-		if isAmount(column) && column.Name != step.Per && step.Uses(column.Name) {
+	for _, column := range c.Columns {
+		if slices.Contains(c.File.AllSteps(), step) && isSummed(column, step) {
 			sums = append(sums, &Sum{
-				Column: column.Name, currencyColumn: r.currencyOf(column.Name), ByCurrency: map[string]*Sum{},
+				Column: column.Name, currencyColumn: facts.CurrencyOf(column.Name, names), ByCurrency: map[string]*Sum{},
 			})
 		}
 	}

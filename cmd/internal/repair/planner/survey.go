@@ -47,7 +47,7 @@ type Survey struct {
 	// beyondRedo has the rows for which a redo would send stale values, or nothing at all.
 	beyondRedo *positionSet
 	repair     *Repair
-	history    *fileHistory
+	history    *History
 	// foundAsPlanned and foundChanged together are the planned rows that the query finds.
 	foundAsPlanned, foundChanged *positionSet
 	named                        positionSets[account.Standing]
@@ -64,6 +64,8 @@ type Survey struct {
 	holdsAllGroups      bool
 	hasGroupsHeldByRows bool
 	verdicts            verdicts
+	// standings counts the stored lines.
+	standings map[account.Standing]int64
 }
 
 // HasGroupsHeldByRows is false if the held groups wait only for other groups.
@@ -72,6 +74,14 @@ func (s *Survey) HasGroupsHeldByRows() bool { return s.hasGroupsHeldByRows }
 func (s *Survey) isFound(row *event) bool {
 	return s.foundAsPlanned.has(row.Position) || s.foundChanged.has(row.Position)
 }
+
+// Finds reports whether the query has a row with its planned values, or with others.
+func (s *Survey) Finds(row *event) (isAsPlanned, isChanged bool) {
+	return s.foundAsPlanned.has(row.Position), s.foundChanged.has(row.Position)
+}
+
+// RanEarlier reports whether a step was something else for an event than today's file says.
+func (s *Survey) RanEarlier(e *event, kind string) bool { return s.earlierSteps[kind].has(e.Position) }
 
 // hasBegun reports whether a step of the row, or of a group that has it, may have left.
 func (s *Survey) hasBegun(row *event) bool { return row.hasBegun() || s.groups.told.has(row.Position) }
@@ -89,8 +99,8 @@ func (s *Survey) isNamed(row *event, standings ...account.Standing) bool {
 // isFixed reports whether a row keeps its planned values.
 func (s *Survey) isFixed(row *event) bool { return s.hasBegun(row) || row.marks.isPinned() }
 
-// isLeft reports whether a row that has not begun is no longer what was planned.
-func (s *Survey) isLeft(row *event) bool {
+// IsLeft reports whether a row that has not begun is no longer what was planned.
+func (s *Survey) IsLeft(row *event) bool {
 	return !s.isFixed(row) && !s.foundAsPlanned.has(row.Position)
 }
 
@@ -99,15 +109,16 @@ func (s *Survey) holdsGroup(row *event) bool {
 	return s.isNamed(row, account.EarlierFile, account.Hidden)
 }
 
-// Survey reads the query once more. isRight says for which ids a person now settles what would need one; it may be nil.
-func (r *Repair) Survey(ctx context.Context, isRight func(id string) bool) (*Survey, error) {
+// NewSurvey reads the query once more. isRight, which may be nil, says for which ids a person now settles what would
+// need one.
+func NewSurvey(ctx context.Context, r *Repair, isRight func(id string) bool) (*Survey, error) {
 	if err := r.NoteVanishedRows(ctx); err != nil {
 		return nil, err
 	}
-	if err := db.InTx(ctx, r.Pool, func(tx pgx.Tx) error { return r.storeTexts(ctx, tx) }); err != nil {
+	if err := db.InTx(ctx, r.Pool, func(tx pgx.Tx) error { return storeTexts(ctx, tx, r.File) }); err != nil {
 		return nil, err
 	}
-	history, err := r.readHistory(ctx)
+	history, err := r.ReadHistory(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -117,10 +128,10 @@ func (r *Repair) Survey(ctx context.Context, isRight func(id string) bool) (*Sur
 		repair: r, history: history, foundAsPlanned: newPositionSet(first), foundChanged: newPositionSet(first),
 		named: positionSets[account.Standing]{}, calledRight: newPositionSet(first), accepted: newPositionSet(first),
 		earlierSteps: positionSets[string]{}, isRestated: map[string]bool{}, openGroups: map[string]bool{},
-		back: newPositionSet(first), beyondRedo: newPositionSet(first), confirmed: newPositionSet(first),
+		standings: map[account.Standing]int64{},
+		back:      newPositionSet(first), beyondRedo: newPositionSet(first), confirmed: newPositionSet(first),
 	}
-	judge := r.newPastJudge(history)
-	return s, withReader(ctx, r.Pool, r.record, func(events reader) (err error) {
+	return s, r.withReader(ctx, func(events reader) (err error) {
 		s.verdicts, err = readVerdicts(ctx, events, isRight)
 		if err == nil {
 			err = r.readSpellings(ctx, events)
@@ -129,8 +140,8 @@ func (r *Repair) Survey(ctx context.Context, isRight func(id string) bool) (*Sur
 			return err
 		}
 		withContents := events
-		withContents.readsContents = history.isEdited
-		if err := s.readGroups(ctx, withContents, judge); err != nil {
+		withContents.readsContents = history.IsEdited
+		if err := s.readGroups(ctx, withContents); err != nil {
 			return err
 		}
 		err = r.eachFoundWithEvent(ctx, events, func(found []foundRow, planned []*event) error {
@@ -139,47 +150,14 @@ func (r *Repair) Survey(ctx context.Context, isRight func(id string) bool) (*Sur
 		if err != nil {
 			return err
 		}
-		if err := s.compareWithLedger(ctx, withContents, judge); err != nil {
+		if err := s.compareWithLedger(ctx, withContents); err != nil {
 			return err
 		}
-		if err := r.eachEndedGroup(ctx, events, s, func([]wantedEvent) error { return nil }); err != nil {
+		if err := s.eachEndedGroup(ctx, events, func([]wantedEvent) error { return nil }); err != nil {
 			return err
 		}
 		return s.verdicts.store(ctx, events.tx)
 	})
-}
-
-// IsEdited reports whether anything may have happened under another file than today's.
-func (r *Repair) IsEdited(ctx context.Context) (bool, error) {
-	history, err := r.readHistory(ctx)
-	return err == nil && history.isEdited, err
-}
-
-// isAnswered reports whether a person has given all of some verdicts on a row, or gives them now.
-func (s *Survey) isAnswered(row *event, reasons ...verdict) bool {
-	open := slices.DeleteFunc(reasons, func(reason verdict) bool { return s.verdicts.known[reason] })
-	if len(open) > 0 {
-		return s.accepts(row, open...)
-	}
-	s.calledRight.add(row.Position)
-	return true
-}
-
-// accepts records some verdicts on a row if this run calls it right. Earlier verdicts do not count here.
-func (s *Survey) accepts(row *event, reasons ...verdict) bool {
-	if s.verdicts.isRight == nil || !s.verdicts.isRight(row.label()) {
-		return false
-	}
-	s.verdicts.added = append(s.verdicts.added, reasons...)
-	if row.Reading != nil && s.hasGotNothing(row) {
-		s.verdicts.added = append(s.verdicts.added, needsNothing(row))
-	}
-	if !s.accepted.has(row.Position) {
-		note(&s.Accepted, row.label())
-	}
-	s.accepted.add(row.Position)
-	s.calledRight.add(row.Position)
-	return true
 }
 
 // name gives a row a standing that needs a person, and notes which answers could work for it. keys may be nil.
@@ -188,18 +166,18 @@ func (s *Survey) name(keys *repair.Keys, standing account.Standing, row *event) 
 	if keys == nil {
 		return
 	}
-	note(keys, row.label())
+	keys.Add(row.label())
 	noteIn := func(byStanding map[account.Standing]*repair.Keys) {
 		if byStanding[standing] == nil {
 			byStanding[standing] = new(repair.Keys)
 		}
-		note(byStanding[standing], row.label())
+		byStanding[standing].Add(row.label())
 	}
 	// Somebody has reverted what the steps wrote in a row that is back, so an undo that checks for it would be refused.
 	if s.repair.canUndoAlone(row) && !s.back.has(row.Position) {
 		noteIn(s.Undoable)
 	}
-	if s.mayRedo(row, true) {
+	if s.MayRedo(row, true) {
 		noteIn(s.Redoable)
 	}
 }

@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"context"
 	"maps"
 	"slices"
 
@@ -39,24 +40,24 @@ func (c *counter) noteUndecided(e *event, states []StepState) {
 		if found.Outcome == Refused {
 			undecided = &c.tally.Refused
 		}
-		key := idOfEvent(c.File.Name, e.Key, e.Version) + ":" + kind
-		note(&undecided.All, key)
+		key := e.keyOf(kind)
+		undecided.All.Add(key)
 		c.noteUnlisted(kind, found)
 		isWanted := hasStep(states, kind) && !e.isClosed()
-		mayBeRedone := e.isHidden() && c.Counting.Survey != nil && c.Counting.Survey.mayRedo(e, true)
+		mayBeRedone := e.isHidden() && c.Survey != nil && c.Survey.MayRedo(e, true)
 		switch {
 		case isWanted && mayBeRedone:
-			note(&undecided.Hidden, key)
-			note(&undecided.HiddenRows, e.label())
+			undecided.Hidden.Add(key)
+			undecided.HiddenRows.Add(e.label())
 		case isWanted && !c.wouldBeLeft(e, found):
-			note(&undecided.Resendable, key)
+			undecided.Resendable.Add(key)
 		default:
-			note(&undecided.Futile, key)
+			undecided.Futile.Add(key)
 			isOvertaken = isOvertaken || found.Outcome == Uncertain
 		}
 	}
 	if isOvertaken {
-		note(&c.tally.Overtaken, e.label())
+		c.tally.Overtaken.Add(e.label())
 	}
 }
 
@@ -73,13 +74,25 @@ func (c *counter) noteUnlisted(kind string, found entry) {
 
 // wouldBeLeft reports whether the query would be asked before the resend of a step, and would not confirm its row.
 func (c *counter) wouldBeLeft(e *event, resent entry) bool {
-	survey := c.Counting.Survey
+	survey := c.Survey
 	// A first step that has failed later may have followers that are done. Such a row is not asked for again.
 	isAsked := e.list == Rows && e.isUntouched() && !e.marks.isPinned()
 	if survey == nil || !isAsked {
 		return false
 	}
 	takesNewValues := resent.Outcome == Refused || resent.TakesNewValues
-	isPlannedAnew := takesNewValues && survey.foundChanged.has(e.Position)
-	return !survey.foundAsPlanned.has(e.Position) && !isPlannedAnew
+	isAsPlanned, isChanged := survey.Finds(e)
+	isPlannedAnew := takesNewValues && isChanged
+	return !isAsPlanned && !isPlannedAnew
+}
+
+// MayHideOpenUndo reports whether the steps could hide a row whose undo has begun and not ended. No plan has such a row
+// yet, so nothing would miss it.
+func MayHideOpenUndo(ctx context.Context, r *Repair) (bool, error) {
+	mayHideRows := r.mayHideRows || r.hasReads()
+	if !mayHideRows || r.record.Lists[UndoOfRows].Events == 0 {
+		return false, nil
+	}
+	undos, err := Count(ctx, r, UndoOfRows, Counting{})
+	return undos.HalfDone.Count+undos.Uncertain.All.Count+undos.Refused.All.Count > 0, err
 }

@@ -60,7 +60,7 @@ func (r *Repair) PlanUndo(ctx context.Context, list List, only Selection) (chang
 func (r *Repair) noteErasedSteps(e *event, held *Obstacles) {
 	for _, step := range r.File.Steps {
 		if step.Undo != nil && e.stands(step.Kind) {
-			note(&held.Erased, idOfEvent(r.File.Name, e.Key, e.Version)+":"+step.Kind)
+			held.Erased.Add(e.keyOf(step.Kind))
 		}
 	}
 }
@@ -76,23 +76,23 @@ func (r *Repair) undoOf(e *event, quoted []quote, held *Obstacles) (undo payload
 			undo.Done = append(undo.Done, step.Name)
 		}
 		if step.Undo != nil && found.Outcome == Seeded {
-			note(&held.SentBefore, e.label()+" "+step.Name)
+			held.SentBefore.Add(e.label() + " " + step.Name)
 		}
 		isWanted = isWanted || (step.Undo != nil && found.Outcome == Done)
 		mayBeWanted = mayBeWanted || (step.Undo != nil && found.HasBegun && found.Outcome.isOpen())
 	}
 	if states := e.states(r.File); (isWanted || mayBeWanted) && !e.hasEnded(states) {
-		note(&held.Unended, e.label())
+		held.Unended.Add(e.label())
 		firstOpen := slices.IndexFunc(states, func(state StepState) bool { return state.Outcome.isOpen() })
 		if held.UnsentStep == "" && firstOpen >= 0 && states[firstOpen].Outcome == Unsent {
-			held.UnsentStep = idOfEvent(r.File.Name, e.Key, e.Version) + ":" + states[firstOpen].Step.Kind
+			held.UnsentStep = e.keyOf(states[firstOpen].Step.Kind)
 		}
 		return undo, false
 	}
 	var lacking string
-	undo.Answers, lacking = e.answersFor(r.File, quoted)
+	undo.Answers, lacking = e.answersFor(quoted)
 	if isWanted && lacking != "" {
-		note(&held.LackingReceipts, lacking)
+		held.LackingReceipts.Add(lacking)
 		return undo, false
 	}
 	return undo, isWanted
@@ -122,7 +122,7 @@ func (r *Repair) UnknownRows(ctx context.Context, ids []string) (unknown []strin
 	for _, id := range ids {
 		keys = append(keys, keyOfRow(r.File.Name, id))
 	}
-	err = withReader(ctx, r.Pool, r.record, func(events reader) error {
+	err = r.withReader(ctx, func(events reader) error {
 		known, err := events.newest(ctx, Rows, keys)
 		for i, key := range keys {
 			if known[key] == nil {

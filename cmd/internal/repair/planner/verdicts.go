@@ -2,22 +2,13 @@ package planner
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
 )
-
-// verdict is a person's word that a row is right. It holds for one reason and one set of values.
-type verdict struct{ Position, Digest int64 }
-
-func verdictOn(row *event, reason string, values []byte) verdict {
-	sum := sha256.Sum256(append([]byte(reason), values...))
-	return verdict{row.Position, int64(binary.BigEndian.Uint64(sum[:]))}
-}
 
 type verdicts struct {
 	known map[verdict]bool
@@ -53,21 +44,38 @@ func (v verdicts) store(ctx context.Context, tx pgx.Tx) error {
 	return nil
 }
 
-// needsNothing is the verdict on a row with reads that has got nothing. Somebody may have mended it in a way that no
-// read sees, so it holds whatever the reads say later.
-func needsNothing(row *event) verdict { return verdictOn(row, "needs nothing", nil) }
+// isAnswered reports whether a person has given all of some verdicts on a row, or gives them now.
+func (s *Survey) isAnswered(row *event, reasons ...verdict) bool {
+	open := slices.DeleteFunc(reasons, func(reason verdict) bool { return s.verdicts.known[reason] })
+	if len(open) > 0 {
+		return s.accepts(row, open...)
+	}
+	s.calledRight.add(row.Position)
+	return true
+}
 
-// needingNothing returns the positions of those of some rows that have this verdict. A row may be nil.
-func (r reader) needingNothing(ctx context.Context, rows []*event) (map[int64]bool, error) {
-	var positions []int64
-	for _, row := range rows {
-		if row != nil && row.Reading != nil {
-			positions = append(positions, row.Position)
-		}
+// accepts records some verdicts on a row if this run calls it right. Earlier verdicts do not count here.
+func (s *Survey) accepts(row *event, reasons ...verdict) bool {
+	if s.verdicts.isRight == nil || !s.verdicts.isRight(row.label()) {
+		return false
 	}
-	if len(positions) == 0 {
-		return map[int64]bool{}, nil
+	s.verdicts.added = append(s.verdicts.added, reasons...)
+	if row.Reading != nil && s.hasGotNothing(row) {
+		s.verdicts.added = append(s.verdicts.added, needsNothing(row))
 	}
-	return db.Pairs[int64, bool](ctx, r.tx, `select posicao, true from reparo_aceite where posicao = any($1) and resumo = $2`,
-		positions, needsNothing(new(event)).Digest)
+	if !s.accepted.has(row.Position) {
+		s.Accepted.Add(row.label())
+	}
+	s.accepted.add(row.Position)
+	s.calledRight.add(row.Position)
+	return true
+}
+
+// WasReleased reports whether a person has said that a hidden or unread row needs nothing, and it is not found.
+func (s *Survey) WasReleased(row *event) bool {
+	if len(s.verdicts.known)+len(s.verdicts.added) == 0 || s.isFound(row) || s.isFixed(row) {
+		return false
+	}
+	known := s.verdicts.known
+	return s.accepted.has(row.Position) || known[verdictOn(row, "hidden", nil)] || known[needsNothing(row)]
 }

@@ -22,9 +22,9 @@ import (
 )
 
 // judgePlan finds what stands between a shown plan and its approval, and warns of it.
-func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) (*repair.PlanFacts, error) {
+func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) (*PlanFacts, error) {
 	simulation := plan.Simulation
-	facts := &repair.PlanFacts{
+	facts := &PlanFacts{
 		HasUnseenKinds:    len(r.unseenKinds(plan)) > 0,
 		IsIncomplete:      simulation.State != replay.Done,
 		IsDoubted:         slices.ContainsFunc(plan.Drift, message.CodeInDoubt(simulation.Handler).Equal),
@@ -111,7 +111,7 @@ func (r *repairing) warnOfDropped(ctx context.Context, tx pgx.Tx, plan replay.Ap
 // judgeReversal warns of a plan that takes back what a repair has done. With the same configuration that follows by
 // itself when somebody mends the rows in which a query has found the bug, so no repeated --yes agrees to it. After a
 // change of the configuration, --yes agrees to it once the plan has been shown.
-func (r *repairing) judgeReversal(ctx context.Context, tx pgx.Tx, simulation replay.Replay, facts *repair.PlanFacts,
+func (r *repairing) judgeReversal(ctx context.Context, tx pgx.Tx, simulation replay.Replay, facts *PlanFacts,
 ) error {
 	reversed, err := repair.Reversed(ctx, tx, simulation)
 	if err != nil || len(reversed) == 0 {

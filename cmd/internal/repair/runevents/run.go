@@ -36,7 +36,7 @@ type repairing struct {
 	history   repair.History
 	copyAge   repair.CopyAge
 	functions repair.Functions
-	facts     repair.Facts
+	facts     Facts
 }
 
 // checkFlags refuses a wrong command line before anything is migrated or pulled.
@@ -56,7 +56,7 @@ func (r *repairing) checkFlags(scope flags.Scope) error {
 	return r.CheckCommonFlags()
 }
 
-// run does what is left of the repair. Package repair says which state it is in, and each state has a step.
+// run does what is left of the repair. The table says which state it is in, and each state has a step.
 func (r *repairing) run(ctx context.Context) error {
 	preparation := []func(context.Context) error{
 		r.OpenDatabase, r.pullSources, r.findScope, r.seed, r.compareCopy, r.readRecord,
@@ -67,26 +67,26 @@ func (r *repairing) run(ctx context.Context) error {
 		}
 	}
 	// These steps change the facts, and so lead to another state.
-	advancing := map[repair.State]func(context.Context) error{
-		repair.Unplanned: r.plan, repair.Planned: r.approve, repair.Unfinished: r.goOn, repair.Sending: r.send,
-		repair.AtCanary: r.passCanary,
+	advancing := map[State]func(context.Context) error{
+		Unplanned: r.plan, Planned: r.approve, Unfinished: r.goOn, Sending: r.send,
+		AtCanary: r.passCanary,
 	}
-	final := map[repair.State]func(context.Context) error{
-		repair.NothingToDo:    r.endWithoutApply,
-		repair.UnseenKinds:    r.stopAtUnseenKinds,
-		repair.Incomplete:     r.stopAtFailedEvents,
-		repair.DoubtedCode:    r.stopAtDoubtedCode,
-		repair.MayRepeat:      func(context.Context) error { return exit.Silent(exit.Partial) }, // They are named.
-		repair.StaleCopy:      r.stopAtStaleCopy,
-		repair.Replaced:       r.stopAtNewPlan,
-		repair.AwaitsApprover: r.stopForApprover,
-		repair.Reversal:       r.stopAtReversal,
-		repair.ShownOnly:      r.EndAtPlan,
-		repair.AwaitsRunner:   r.stopForRunner,
-		repair.Ended:          r.showResult,
+	final := map[State]func(context.Context) error{
+		NothingToDo:    r.endWithoutApply,
+		UnseenKinds:    r.stopAtUnseenKinds,
+		Incomplete:     r.stopAtFailedEvents,
+		DoubtedCode:    r.stopAtDoubtedCode,
+		MayRepeat:      func(context.Context) error { return exit.Silent(exit.Partial) }, // They are named.
+		StaleCopy:      r.stopAtStaleCopy,
+		Replaced:       r.stopAtNewPlan,
+		AwaitsApprover: r.stopForApprover,
+		Reversal:       r.stopAtReversal,
+		ShownOnly:      r.EndAtPlan,
+		AwaitsRunner:   r.stopForRunner,
+		Ended:          r.showResult,
 	}
 	for {
-		state := repair.StateOf(r.facts)
+		state := StateOf(r.facts)
 		if step, isFinal := final[state]; isFinal {
 			return step(ctx)
 		}

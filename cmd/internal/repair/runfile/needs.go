@@ -86,7 +86,7 @@ func (r *fileRun) nameOpenUndos(ctx context.Context) error {
 		if _, isEmpty := r.planner.ScopeOf(list); isEmpty || r.options.Undo {
 			continue
 		}
-		tally, err := r.planner.Count(ctx, list, planner.Counting{})
+		tally, err := planner.Count(ctx, r.planner, list, planner.Counting{})
 		if err != nil {
 			return err
 		}

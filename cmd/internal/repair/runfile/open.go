@@ -91,7 +91,8 @@ func (r *fileRun) open(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := r.planner.ReadFunctions(ctx); err != nil {
+	r.planner.Functions, err = planner.ReadFunctions(ctx, r.session.Pool, r.file)
+	if err != nil {
 		return err
 	}
 	return r.checkChoice(ctx)
@@ -158,12 +159,12 @@ func (r *fileRun) exportRows(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	planner := &planner.Repair{File: r.file, Pool: pool}
-	if err := planner.Read(ctx); err != nil {
+	r.planner = &planner.Repair{File: r.file, Pool: pool}
+	if err := r.planner.Read(ctx); err != nil {
 		return err
 	}
-	if !planner.WasPlanned() {
+	if !r.planner.WasPlanned() {
 		return r.errNeverPlanned()
 	}
-	return planner.Export(ctx, r.options.Export, r.session.Stdout)
+	return planner.Export(ctx, r.planner, r.options.Export, r.session.Stdout)
 }

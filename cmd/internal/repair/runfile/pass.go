@@ -103,7 +103,7 @@ func (p *listPass) storeAndCount(ctx context.Context) error {
 	facts.exceedsCanary = p.tally.Work > p.session.Canary
 	if facts.hasWork && p.list == planner.Rows {
 		var err error
-		facts.awaitsUndo, err = p.run.planner.MayHideOpenUndo(ctx)
+		facts.awaitsUndo, err = planner.MayHideOpenUndo(ctx, p.run.planner)
 		if err != nil {
 			return err
 		}
@@ -120,7 +120,7 @@ func (p *listPass) readPast(ctx context.Context) (err error) {
 	if err != nil || open == nil {
 		return err
 	}
-	p.canary, err = p.run.planner.JudgeCanary(ctx, p.list, open.Scope.Orders)
+	p.canary, err = planner.JudgeCanary(ctx, p.run.planner, p.list, open.Scope.Orders)
 	p.facts.hasBadCanary = p.canary.NeedsPerson
 	p.facts.hasGoodCanary = p.canary.IsGood && p.run.hasSameFile(p.past.canaries, *open)
 	return err
@@ -174,7 +174,7 @@ func (p *listPass) storePlan(ctx context.Context) error {
 				err = p.run.checkStatements(ctx)
 			}
 		case planner.Groups:
-			changes, err = p.run.planner.PlanGroups(ctx)
+			changes, err = planner.PlanGroups(ctx, p.run.planner)
 		default:
 			changes, p.run.obstacles, err = p.run.planner.PlanUndo(ctx, p.list, p.run.chosenRows)
 			p.run.erasedSteps = append(p.run.erasedSteps, p.run.obstacles.Erased)
@@ -208,7 +208,7 @@ func (p *listPass) count(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		p.tally, err = p.run.planner.Count(ctx, p.list,
+		p.tally, err = planner.Count(ctx, p.run.planner, p.list,
 			planner.Counting{LeftOut: p.past.leftOut(), Canary: p.run.canaryRows(), Only: only, IsOfPlan: true})
 		return err
 	})

@@ -221,7 +221,7 @@ func (p *listPass) showExampleRows() error {
 	}
 	var titles []text.Text
 	rows := make([][]any, len(p.tally.Examples))
-	for _, column := range p.run.planner.Columns() {
+	for _, column := range p.run.planner.Columns {
 		// A title is a format, and a column's name is the team's text.
 		title := strings.NewReplacer("%", "%%", "{", "(", "}", ")").Replace(text.CleanLine(column.Name))
 		titles = append(titles, text.Text{title, title})

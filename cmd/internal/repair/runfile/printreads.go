@@ -26,7 +26,7 @@ func (p *listPass) showReads(ctx context.Context) (err error) {
 	case len(run.file.Reads) == 0 || run.options.Undo:
 		return nil
 	case p.list != planner.Rows:
-		tally, err = run.planner.Count(ctx, planner.Rows, planner.Counting{})
+		tally, err = planner.Count(ctx, run.planner, planner.Rows, planner.Counting{})
 		if err != nil {
 			return err
 		}

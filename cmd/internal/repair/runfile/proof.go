@@ -37,7 +37,7 @@ func (r *fileRun) prove(ctx context.Context) error {
 		if r.options.Undo {
 			return count() // An undo needs no read.
 		}
-		return r.planner.WhileAsking(ctx, count)
+		return r.planner.WhileAsking(ctx, nil, count)
 	})
 	if err != nil {
 		return err
@@ -147,7 +147,7 @@ func (r *fileRun) countRows(ctx context.Context) (*planner.Survey, *planner.Tall
 	for _, id := range r.options.RightRows {
 		isRight[id] = true
 	}
-	survey, err := r.planner.Survey(ctx, func(id string) bool { return isRight[id] || isRight["all"] })
+	survey, err := planner.NewSurvey(ctx, r.planner, func(id string) bool { return isRight[id] || isRight["all"] })
 	if err != nil {
 		return nil, nil, err
 	}
@@ -162,7 +162,11 @@ func (r *fileRun) countList(ctx context.Context, list planner.List, survey *plan
 	if err != nil {
 		return nil, err
 	}
-	return r.planner.Count(ctx, list, planner.Counting{LeftOut: of.leftOut(), Survey: survey})
+	counting := planner.Counting{LeftOut: of.leftOut()}
+	if survey != nil {
+		counting.Survey = survey
+	}
+	return planner.Count(ctx, r.planner, list, counting)
 }
 
 // countAll returns a tally for each list of the run, and the rows of the account.
@@ -171,7 +175,7 @@ func (r *fileRun) countAll(ctx context.Context) ([]*planner.Tally, map[account.S
 	var rows map[account.Standing]int64
 	switch {
 	case err == nil:
-		rows = survey.CountRows(ofRows)
+		rows = survey.CountRows()
 	case r.options.Undo && errors.Is(err, replay.ErrUsage):
 		// An undo needs no query, and may be the very answer to one that has gone wrong.
 		r.session.Warn(text.Text{"the account was not renewed: %s", "a conta não foi renovada: %s"}, err)
@@ -237,7 +241,7 @@ func (r *fileRun) closeUndoneApplies(ctx context.Context) error {
 	if err != nil || len(of.unfinished()) == 0 {
 		return err
 	}
-	tally, err := r.planner.Count(ctx, planner.Rows, planner.Counting{LeftOut: of.leftOut()})
+	tally, err := planner.Count(ctx, r.planner, planner.Rows, planner.Counting{LeftOut: of.leftOut()})
 	if err != nil || tally.IsOpen() {
 		return err
 	}
@@ -307,7 +311,7 @@ func (r *fileRun) storeAccountAtStop(ctx context.Context) error {
 		return err
 	}
 	return r.withProgress(func() error {
-		survey, tally, err := r.countRows(ctx)
+		survey, _, err := r.countRows(ctx)
 		if errors.Is(err, replay.ErrUsage) {
 			return nil // The run has its own reason to stop, and the next one meets this fault of the query.
 		}
@@ -315,7 +319,7 @@ func (r *fileRun) storeAccountAtStop(ctx context.Context) error {
 			return err
 		}
 		// Only a proof looks at all that may be open, so no other account may be complete.
-		return r.storeAccount(ctx, account.Account{Rows: survey.CountRows(tally), Needs: []string{"proof"}})
+		return r.storeAccount(ctx, account.Account{Rows: survey.CountRows(), Needs: []string{"proof"}})
 	})
 }
 

@@ -18,7 +18,7 @@ func (r *fileRun) planRedo(ctx context.Context) (redo *planner.Redo, err error) 
 		})
 	}
 	err = r.withProgress(func() (err error) {
-		redo, err = r.planner.PlanRedo(ctx, r.choice, r.canaryRows())
+		redo, err = planner.PlanRedo(ctx, r.planner, r.choice, r.canaryRows())
 		return err
 	})
 	if err != nil {
@@ -72,7 +72,7 @@ func (r *fileRun) agreeToRedo(ctx context.Context, redo *planner.Redo) error {
 			"um --redo anterior já terminou para %s destas, e este é mais um: %s",
 		}, before.Count, someKeys(before))
 	}
-	if err := r.planner.NoteShownRedo(ctx, redo); err != nil {
+	if err := redo.NoteShown(ctx, r.planner); err != nil {
 		return err
 	}
 	switch {
@@ -86,5 +86,5 @@ func (r *fileRun) agreeToRedo(ctx context.Context, redo *planner.Redo) error {
 		return err
 	}
 	r.hasAgreedToRedo = true
-	return r.planner.StoreRedo(ctx, redo)
+	return redo.Store(ctx, r.planner)
 }

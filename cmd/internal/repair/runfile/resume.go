@@ -158,7 +158,7 @@ func (r *fileRun) settleUnconfirmedRows(ctx context.Context, list planner.List) 
 	}
 	pass := r.newPass(list)
 	err := r.withProgress(func() (err error) {
-		pass.tally, err = r.planner.Count(ctx, list, planner.Counting{IsOfPlan: true})
+		pass.tally, err = planner.Count(ctx, r.planner, list, planner.Counting{IsOfPlan: true})
 		return err
 	})
 	if err != nil {

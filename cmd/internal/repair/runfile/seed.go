@@ -41,7 +41,7 @@ func (r *fileRun) awaitsExport(ctx context.Context, list planner.List) (bool, er
 	if r.options.Redo || len(r.session.Sent) == 0 {
 		return r.options.Redo, nil
 	}
-	survey, err := r.planner.Survey(ctx, nil)
+	survey, err := planner.NewSurvey(ctx, r.planner, nil)
 	return err == nil && survey.HasGroupsHeldByRows(), err
 }
 

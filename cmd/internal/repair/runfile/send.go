@@ -178,7 +178,7 @@ func (p *listPass) watchRows(ctx context.Context, keys []string, send func() err
 	if err := send(); err != nil {
 		return err
 	}
-	p.canary, err = p.run.planner.JudgeCanary(ctx, p.list, keys)
+	p.canary, err = planner.JudgeCanary(ctx, p.run.planner, p.list, keys)
 	for i, result := range p.canary.Results {
 		if changed, isKnown := changes.Load(result.Key); isKnown && result.Outcome == planner.Done {
 			p.canary.Results[i].Changes = changed.(json.RawMessage)

@@ -32,12 +32,12 @@ func (p *listPass) nameUndecided(ctx context.Context, only planner.Selection) er
 	return p.run.withProgress(func() (err error) {
 		counting := planner.Counting{LeftOut: p.past.leftOut(), Only: only}
 		if p.list == planner.Rows {
-			counting.Survey, err = p.run.planner.Survey(ctx, nil)
+			counting.Survey, err = planner.NewSurvey(ctx, p.run.planner, nil)
 		}
 		if err != nil {
 			return err
 		}
-		tally, err := p.run.planner.Count(ctx, p.list, counting)
+		tally, err := planner.Count(ctx, p.run.planner, p.list, counting)
 		if err != nil {
 			return err
 		}

@@ -91,11 +91,11 @@ func (p *listPass) warnOfEarlierRows(ctx context.Context) error {
 	if p.list != planner.Rows || p.run.options.Redo {
 		return nil
 	}
-	isEdited, err := p.run.planner.IsEdited(ctx)
-	if err != nil || !isEdited {
+	history, err := p.run.planner.ReadHistory(ctx)
+	if err != nil || !history.IsEdited {
 		return err
 	}
-	hasChangedID, err := p.run.planner.HasChangedID(ctx)
+	hasChangedID, err := history.HasChangedID(ctx)
 	if err != nil {
 		return err
 	}
@@ -107,7 +107,7 @@ func (p *listPass) warnOfEarlierRows(ctx context.Context) error {
 				"recebe de novo. Selecione o id anterior, ou deixe essas linhas de fora",
 		})
 	}
-	survey, err := p.run.planner.Survey(ctx, nil)
+	survey, err := planner.NewSurvey(ctx, p.run.planner, nil)
 	if err == nil && survey.EarlierFile.Count > 0 {
 		p.session.Warn(text.Text{
 			"%s {row|rows} ran under an earlier file, and this plan does not mend {it|them}; the proof will name {it|them}: %s",

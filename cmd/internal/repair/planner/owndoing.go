@@ -32,7 +32,7 @@ const wasRestoredSQL = `
 // new rows that such a request skips. It takes the marks of absence off those that are as planned, and skips those of
 // which a person has said that they need nothing.
 func (p *askingPass) markOwnDoing(ctx context.Context, events reader, page []foundRow) error {
-	planned, err := events.eventsOf(ctx, page)
+	planned, err := eventsOf(ctx, events, page)
 	if err != nil {
 		return err
 	}

@@ -41,7 +41,7 @@ func (s *Survey) resultOf(e *event, step, kind string, outcome Outcome) stepResu
 	if found.Execution == "" || found.Outcome == Seeded {
 		return result
 	}
-	key := idOfEvent(s.repair.File.Name, e.Key, e.Version) + ":" + kind
+	key := e.keyOf(kind)
 	if versions := s.history.versionsOf(key, found); len(versions) > 0 && versions[0].Apply == found.Execution {
 		result.file = versions[0].digest
 		result.query = versions[0].query
@@ -49,7 +49,7 @@ func (s *Survey) resultOf(e *event, step, kind string, outcome Outcome) stepResu
 	return result
 }
 
-func (s *Survey) readGroups(ctx context.Context, events reader, judge *pastJudge) error {
+func (s *Survey) readGroups(ctx context.Context, events reader) error {
 	first := events.firstOf(Rows)
 	s.groups = toldGroups{
 		told: newPositionSet(first), toldBy: positionSets[string]{}, ended: positionSets[string]{},
@@ -59,8 +59,8 @@ func (s *Survey) readGroups(ctx context.Context, events reader, judge *pastJudge
 	return events.each(ctx, Groups, nil, func(groups []*event) (err error) {
 		for _, group := range groups {
 			var departures []departure
-			if s.history.isEdited {
-				departures, err = judge.departuresOf(ctx, group)
+			if s.history.IsEdited {
+				departures, err = s.history.departuresOf(ctx, group)
 			}
 			if err != nil {
 				return err
@@ -136,13 +136,13 @@ func (s *Survey) isErasedWhileOpen(row *event) bool {
 }
 
 // compareWithLedger names the rows that need a person whether or not the query finds them.
-func (s *Survey) compareWithLedger(ctx context.Context, events reader, judge *pastJudge) error {
+func (s *Survey) compareWithLedger(ctx context.Context, events reader) error {
 	var hasMarkedRows bool
 	err := events.tx.QueryRow(ctx, markedRowsSQL, events.First, events.First+MostRows).Scan(&hasMarkedRows)
 	if err != nil {
 		return err
 	}
-	if !s.history.isEdited && !hasMarkedRows && events.Lists[UndoOfRows].Events == 0 {
+	if !s.history.IsEdited && !hasMarkedRows && events.Lists[UndoOfRows].Events == 0 {
 		return nil
 	}
 	var erased []*event
@@ -159,14 +159,14 @@ func (s *Survey) compareWithLedger(ctx context.Context, events reader, judge *pa
 			case row.isHidden() && s.accepts(row, verdictOn(row, "hidden", nil)):
 				released = append(released, row.Position)
 			case row.isHidden():
-				if err := s.nameHidden(ctx, judge, row); err != nil {
+				if err := s.nameHidden(ctx, row); err != nil {
 					return err
 				}
 			}
-			if err := s.compareWithFile(ctx, judge, row); err != nil {
+			if err := s.compareWithFile(ctx, row); err != nil {
 				return err
 			}
-			if row.IsErased && s.history.isEdited {
+			if row.IsErased && s.history.IsEdited {
 				erased = append(erased, row)
 			} else if s.isNamed(row, account.EarlierFile) {
 				for _, file := range s.earlierFilesOf(row) {
@@ -201,11 +201,11 @@ func (s *Survey) nameErasedOf(departingFiles map[string]bool, erased []*event) {
 	}
 }
 
-func (s *Survey) nameHidden(ctx context.Context, judge *pastJudge, row *event) error {
-	isStale, err := judge.hasStaleValues(ctx, row)
+func (s *Survey) nameHidden(ctx context.Context, row *event) error {
+	isStale, err := s.history.hasStaleValues(ctx, row)
 	if isStale {
 		s.beyondRedo.add(row.Position)
-		note(&s.Stale, row.label())
+		s.Stale.Add(row.label())
 	}
 	s.name(&s.Hidden, account.Hidden, row)
 	return err

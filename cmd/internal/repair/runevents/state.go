@@ -1,11 +1,8 @@
-package repair
+package runevents
 
 import (
-	"slices"
-
-	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/process"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/repair"
 )
 
 // State says how far a repair has come, and so what its run does next.
@@ -70,9 +67,9 @@ var table = []struct {
 	holds func(Facts) bool
 }{
 	{Unfinished, func(f Facts) bool { return f.Apply != nil && !f.IsAgreed }},
-	{AwaitsRunner, func(f Facts) bool { return f.Apply != nil && !f.MaySend && !HasMetLimit(*f.Apply) }},
-	{Sending, func(f Facts) bool { return f.Apply != nil && !f.IsWorked && !HasMetLimit(*f.Apply) }},
-	{AtCanary, func(f Facts) bool { return f.Apply != nil && IsAtCanary(*f.Apply) }},
+	{AwaitsRunner, func(f Facts) bool { return f.Apply != nil && !f.MaySend && !repair.HasMetLimit(*f.Apply) }},
+	{Sending, func(f Facts) bool { return f.Apply != nil && !f.IsWorked && !repair.HasMetLimit(*f.Apply) }},
+	{AtCanary, func(f Facts) bool { return f.Apply != nil && repair.IsAtCanary(*f.Apply) }},
 	{Ended, func(f Facts) bool { return f.Apply != nil }},
 
 	{Unplanned, func(f Facts) bool { return f.Plan == nil }},
@@ -96,30 +93,4 @@ func StateOf(facts Facts) State {
 		}
 	}
 	return Planned
-}
-
-// IsUnfinished reports whether running an apply again may do more. One that lacks only decisions, or has events that
-// failed, is finished: what follows from those needs a new simulation.
-func IsUnfinished(r replay.Replay) bool {
-	switch {
-	case r.State == replay.Done || r.State == replay.Cancelled || r.RevertedAt != nil || r.Repaired:
-		return false
-	case r.State != replay.Partial || r.Summary == nil:
-		return true
-	}
-	effects := r.Summary.AllEffects()
-	return effects.Pending > effects.Barred || slices.ContainsFunc(r.Summary.Missing, message.Message.EndsRun)
-}
-
-// IsAttended reports whether a process works a replay in the foreground.
-func IsAttended(r replay.Replay) bool { return r.Holder != "" && !process.IsDead(r.Holder) }
-
-// IsAtCanary reports whether an apply with a limit has ended, and has more to send.
-func IsAtCanary(apply replay.Replay) bool {
-	return apply.Limits.Effects > 0 && apply.State == replay.Partial && IsUnfinished(apply)
-}
-
-// HasMetLimit reports whether running a canary again would begin no further effect.
-func HasMetLimit(apply replay.Replay) bool {
-	return IsAtCanary(apply) && slices.ContainsFunc(apply.Summary.Missing, message.Message.IsLimit)
 }

@@ -11,11 +11,13 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rowquery"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/file"
 )
 
 // Each apply stores the file under which it sends, and so does a sweep that sends in an apply's name. This file reads
@@ -35,7 +37,7 @@ type fileVersion struct {
 	IsAcknowledged bool
 
 	// digest stands for the whole file, and query for its rows.
-	digest, query string
+	digest, query string `db:"-"`
 }
 
 const (
@@ -73,8 +75,22 @@ type shownFunctions struct {
 	Functions repair.Functions
 }
 
-// fileHistory has the versions of the file under which anything may have happened.
-type fileHistory struct {
+// meaningOfReads is the key under which a replay stores the digest of a file's reads.
+const meaningOfReads = "repair_reads"
+
+// Today is the file as it is now, with the database in which it is compared with its earlier versions.
+type Today struct {
+	File *file.File
+	// Pool is Reprise's own, and Tables has the connections for the file's query.
+	Pool, Tables *pgxpool.Pool
+	Meaning      replay.Meaning
+	Functions    repair.Functions
+	Columns      []rowquery.Column
+}
+
+// History has the versions of the file under which anything may have happened.
+type History struct {
+	Today
 	present *fileVersion
 	// applies has the oldest first.
 	applies []*fileVersion
@@ -82,14 +98,16 @@ type fileHistory struct {
 	plans   []shownFunctions
 	// texts has each query and request by its digest.
 	texts map[string]string
-	// isEdited says that some version, or a function that one has called, is not today's.
-	isEdited bool
+	// IsEdited says that some version, or a function that one has called, is not today's.
+	IsEdited bool
+	// usersOfChanges has, for each earlier query, its changed columns with the steps to which they matter.
+	usersOfChanges map[string]map[string][]*file.Step
 }
 
-// texts returns those that a later file is compared with.
-func (r *Repair) texts() []string {
-	texts := []string{string(r.File.Rows)}
-	for _, step := range r.File.Steps {
+// textsOf returns those that a later file is compared with.
+func textsOf(f *file.File) []string {
+	texts := []string{string(f.Rows)}
+	for _, step := range f.Steps {
 		texts = withText(texts, step.Provider.Request)
 	}
 	return texts
@@ -100,41 +118,43 @@ const storeTextsSQL = `
 	where nome = $1 and not textos @> $2::jsonb`
 
 // storeTexts keeps today's texts, because a replay, a verdict and a line of the account have only their digests.
-func (r *Repair) storeTexts(ctx context.Context, tx pgx.Tx) error {
-	_, err := tx.Exec(ctx, storeTextsSQL, r.File.Name, db.JSON(r.texts()))
+func storeTexts(ctx context.Context, tx pgx.Tx, f *file.File) error {
+	_, err := tx.Exec(ctx, storeTextsSQL, f.Name, db.JSON(textsOf(f)))
 	return err
 }
 
-func (r *Repair) readHistory(ctx context.Context) (*fileHistory, error) {
-	name := r.File.Name
-	versions, err := db.Collect(ctx, r.Pool, pgx.RowToAddrOfStructByName[fileVersion], versionsSQL,
+// ReadHistory compares the stored versions with today's.
+func ReadHistory(ctx context.Context, today Today) (*History, error) {
+	name := today.File.Name
+	versions, err := db.Collect(ctx, today.Pool, pgx.RowToAddrOfStructByName[fileVersion], versionsSQL,
 		pgx.StrictNamedArgs{"name": name})
 	if err != nil {
 		return nil, fmt.Errorf("read the earlier files of repair %s: %w", name, err)
 	}
-	h := &fileHistory{
+	h := &History{
+		Today: today, usersOfChanges: map[string]map[string][]*file.Step{},
 		present: &fileVersion{
-			Meaning: r.Meaning, Functions: r.Functions, digest: digestOfFile(r.Meaning),
-			query: r.digestOfQuery(r.Meaning),
+			Meaning: today.Meaning, Functions: today.Functions, digest: digestOfFile(today.Meaning),
+			query: digestOfQuery(name, today.Meaning),
 		},
 		byName: map[string]*fileVersion{}, texts: map[string]string{},
 	}
 	for _, version := range versions {
 		version.digest = digestOfFile(version.Meaning)
-		version.query = r.digestOfQuery(version.Meaning)
+		version.query = digestOfQuery(name, version.Meaning)
 		h.byName[version.Name] = version
 		if version.Name == version.Apply {
 			h.applies = append(h.applies, version)
 		}
-		hasOtherFunctions := len(repair.Entry{Functions: version.Functions}.ChangedKinds(r.Functions)) > 0
-		h.isEdited = h.isEdited || version.digest != h.present.digest || version.Statement != nil || hasOtherFunctions
+		hasOtherFunctions := len(repair.Entry{Functions: version.Functions}.ChangedKinds(today.Functions)) > 0
+		h.IsEdited = h.IsEdited || version.digest != h.present.digest || version.Statement != nil || hasOtherFunctions
 	}
-	h.plans, err = db.Collect(ctx, r.Pool, pgx.RowToStructByPos[shownFunctions], shownFunctionsSQL, name)
+	h.plans, err = db.Collect(ctx, today.Pool, pgx.RowToStructByPos[shownFunctions], shownFunctionsSQL, name)
 	if err != nil {
 		return nil, err
 	}
-	texts, err := db.Collect(ctx, r.Pool, pgx.RowTo[string], textsSQL, pgx.StrictNamedArgs{"name": name})
-	for _, text := range append(texts, r.texts()...) {
+	texts, err := db.Collect(ctx, today.Pool, pgx.RowTo[string], textsSQL, pgx.StrictNamedArgs{"name": name})
+	for _, text := range append(texts, textsOf(today.File)...) {
 		// A configuration means the same with either kind of line end.
 		for _, form := range []string{text, strings.ReplaceAll(text, "\r\n", "\n")} {
 			h.texts[digestOfText(form)] = form
@@ -172,7 +192,7 @@ func digestOfSetting(setting string) string {
 }
 
 // textOf returns the whole text for which a setting stands, if it is still known.
-func (h *fileHistory) textOf(setting string) (text string, isKnown bool) {
+func (h *History) textOf(setting string) (text string, isKnown bool) {
 	if !shortenedText.MatchString(setting) {
 		return setting, true
 	}
@@ -180,13 +200,13 @@ func (h *fileHistory) textOf(setting string) (text string, isKnown bool) {
 	return text, isKnown
 }
 
-func (r *Repair) digestOfQuery(meaning replay.Meaning) string {
-	return digestOfSetting(meaning["handlers."+r.File.Name+".repair_rows"])
+func digestOfQuery(name string, meaning replay.Meaning) string {
+	return digestOfSetting(meaning["handlers."+name+".repair_rows"])
 }
 
 // versionsOf returns the files under which an effect may have happened. The first one is that of its last attempt. An
 // effect that a restore has put into the ledger belongs to no apply, and may have left under any.
-func (h *fileHistory) versionsOf(key string, found entry) []*fileVersion {
+func (h *History) versionsOf(key string, found entry) []*fileVersion {
 	last := h.byName[key]
 	if last == nil || last.Apply != found.Execution {
 		last = h.byName[found.Execution]
@@ -201,48 +221,4 @@ func (h *fileHistory) versionsOf(key string, found entry) []*fileVersion {
 		}
 	}
 	return versions
-}
-
-// columnChanges is how the columns of an earlier query differ from those of a later one.
-type columnChanges struct {
-	// Later is the digest of the later query.
-	Later string
-	rowquery.ColumnChanges
-}
-
-func (c columnChanges) all() []string { return slices.Concat(c.ByExpression, c.ByValues) }
-
-// changedColumns returns the columns that an earlier query computed in another way than today's. Rows that both queries
-// find are evidence, and the repair uses them up. So what they have shown is stored, and holds for further edits while
-// there is no new evidence.
-func (r *Repair) changedColumns(ctx context.Context, h *fileHistory, earlier string) ([]string, error) {
-	present := h.present.query
-	if earlier == present {
-		return nil, nil
-	}
-	var known columnChanges
-	err := r.Pool.QueryRow(ctx, `select coalesce(colunas -> $2::text, '{}') from reparo where nome = $1`,
-		r.File.Name, earlier).Scan(&known)
-	if err != nil || known.Later == present {
-		return known.all(), err
-	}
-	text, isKnown := h.texts[earlier]
-	if !isKnown {
-		var all []string
-		for _, column := range r.columns {
-			all = append(all, column.Name)
-		}
-		return all, nil
-	}
-	found := columnChanges{Later: present}
-	found.ColumnChanges, err = r.File.Rows.ChangedColumns(ctx, r.Tables, rowquery.Query(text))
-	if err != nil {
-		return nil, r.blameRows(err)
-	}
-	if !found.HasCommonRows {
-		found.ByValues = known.ByValues
-	}
-	_, err = r.Pool.Exec(ctx, `update reparo set colunas = colunas || $2::jsonb where nome = $1`,
-		r.File.Name, db.JSON(map[string]columnChanges{earlier: found}))
-	return found.all(), err
 }

@@ -3,10 +3,10 @@ package planner
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
+	"golang.org/x/sync/errgroup"
 
 	"reprise.dev/reprise/batch/db"
 )
@@ -131,7 +131,7 @@ func (r reader) addEntries(ctx context.Context, events []*event) error {
 				version++
 			}
 			if (step.Per != "") == e.list.isOfGroups() && (hasUndo || !step.IsUndo) {
-				keys = append(keys, idOfEvent(r.Name, e.Key, version)+":"+kind)
+				keys = append(keys, idOfEvent(e.Key, version)+":"+kind)
 				places = append(places, place{e, kind})
 			}
 		}
@@ -180,6 +180,10 @@ func (r reader) at(ctx context.Context, positions []int64) ([]*event, error) {
 	return r.read(ctx, atPositionsSQL, positions)
 }
 
+func (r reader) withIDs(ctx context.Context, ids ...string) ([]*event, error) {
+	return r.read(ctx, withIDsSQL, ids)
+}
+
 // isLongRun reports whether many positions follow each other, so that one scan is quicker than a search for each.
 func isLongRun(positions []int64) bool {
 	const fewest = 100
@@ -219,42 +223,6 @@ func (r reader) newest(ctx context.Context, list List, keys []string) (map[strin
 		}
 	}
 	return byKey, err
-}
-
-// eventsOf returns the newest event of each of some rows, or nil.
-func (r reader) eventsOf(ctx context.Context, found []foundRow) ([]*event, error) {
-	keys := make([]string, len(found))
-	for i, row := range found {
-		keys[i] = keyOfRow(r.Name, *row.ID)
-	}
-	known, err := r.newest(ctx, Rows, keys)
-	planned := make([]*event, len(found))
-	for i, key := range keys {
-		planned[i] = known[key]
-	}
-	return planned, err
-}
-
-// withEvents returns a visitor of found rows that adds the newest event of each, or nil.
-func (r *Repair) withEvents(ctx context.Context, events reader, visit func([]foundRow, []*event) error,
-) func([]foundRow) error {
-	return func(found []foundRow) error {
-		planned, err := events.eventsOf(ctx, found)
-		if err != nil {
-			return err
-		}
-		if r.hasReads() {
-			for i, row := range planned {
-				found[i] = found[i].withStoredReading(row)
-			}
-		}
-		return visit(found, planned)
-	}
-}
-
-// eachFoundWithEvent visits the rows of the query in pages, each with its newest event or nil.
-func (r *Repair) eachFoundWithEvent(ctx context.Context, events reader, visit func([]foundRow, []*event) error) error {
-	return r.eachFound(ctx, r.withEvents(ctx, events, visit))
 }
 
 // each visits the events of a list in pages. It spares those that skipped has, which may be nil.
@@ -306,38 +274,31 @@ func (r reader) toldRows(ctx context.Context) (*positionSet, error) {
 	})
 }
 
-// positionSet has one bit for each event of a list, so that millions of rows take little memory.
-type positionSet struct {
-	first int64
-	words []uint64
-}
-
-func newPositionSet(first int64) *positionSet { return &positionSet{first: first} }
-
-func (s *positionSet) add(position int64) {
-	offset := int(position - s.first)
-	if lacking := offset/64 + 1 - len(s.words); lacking > 0 {
-		s.words = slices.Grow(s.words, lacking)[:len(s.words)+lacking]
+// eachAhead is [reader.each] for a visitor that writes nothing which a later page has. The server reads the next page
+// of a long list meanwhile. That connection goes back after each page, because the visitor may need one too.
+func (r reader) eachAhead(ctx context.Context, pool *pgxpool.Pool, list List, visit func([]*event) error) error {
+	if r.Lists[list].Events <= pageOfRows {
+		return r.each(ctx, list, nil, visit)
 	}
-	s.words[offset/64] |= 1 << (offset % 64)
-}
-
-func (s *positionSet) has(position int64) bool {
-	if s == nil || position < s.first {
-		return false
+	var page []*event
+	err := r.eachPageOfPositions(list, nil, func(positions []int64) error {
+		var next []*event
+		var both errgroup.Group
+		both.Go(func() error {
+			return withReader(ctx, pool, r.record, func(ahead reader) (err error) {
+				next, err = ahead.at(ctx, positions)
+				return err
+			})
+		})
+		if page != nil {
+			both.Go(func() error { return visit(page) })
+		}
+		err := both.Wait()
+		page = next
+		return err
+	})
+	if err != nil {
+		return err
 	}
-	offset := int(position - s.first)
-	return offset/64 < len(s.words) && s.words[offset/64]&(1<<(offset%64)) != 0
-}
-
-// positionSets has a set for each of some names, such as standings. A name without positions needs no entry.
-type positionSets[Name comparable] map[Name]*positionSet
-
-func (sets positionSets[Name]) add(name Name, position int64) {
-	if sets[name] == nil {
-		// Each list begins at a multiple of its length, and positions are negative.
-		offset := (position%positionsOfList + positionsOfList) % positionsOfList
-		sets[name] = newPositionSet(position - offset)
-	}
-	sets[name].add(position)
+	return visit(page)
 }

@@ -23,7 +23,8 @@ func (h *Handler) RecheckLimits() (rows int, longest time.Duration) {
 	if h.File.Steps[0].Per != "" {
 		return 1, 3 * time.Minute // Each row of the group is asked for.
 	}
-	rows = pageOfReads
+	const mostRowsAtOnce = 1024
+	rows = mostRowsAtOnce
 	longest = 10 * time.Second
 	limit := func(rate float64, concurrency int) {
 		rows = min(rows, 4*concurrency)
@@ -44,33 +45,6 @@ func (h *Handler) RecheckLimits() (rows int, longest time.Duration) {
 		}
 	}
 	return rows, longest
-}
-
-// askAgain takes rows as the query has them now, and returns those that the reads want, with their columns.
-func askAgain(ctx context.Context, asker *reads.Asker, pool *pgxpool.Pool, found answers, longest time.Duration) (
-	answers, error,
-) {
-	var ids []string
-	var rows []json.RawMessage
-	for id, values := range found {
-		if values != nil {
-			ids = append(ids, id)
-			rows = append(rows, values)
-		}
-	}
-	inTime, cancel := context.WithTimeout(ctx, longest)
-	defer cancel()
-	results, err := asker.Ask(inTime, rows, func(reads.Result) {})
-	if err == nil {
-		err = spellAsStored(ctx, pool, results)
-	}
-	wanted := answers{}
-	for i, result := range results {
-		if result.IsWanted() {
-			wanted[ids[i]] = result.Values
-		}
-	}
-	return wanted, err
 }
 
 // TodaysReading is what the reads say of a planned row now.
@@ -99,7 +73,7 @@ func (h *Handler) ReadToday(ctx context.Context, pool *pgxpool.Pool, keys ...str
 	}
 	var rows []*event
 	err = withReader(ctx, pool, of, func(events reader) error {
-		subjects, err := events.read(ctx, withIDsSQL, ids)
+		subjects, err := events.withIDs(ctx, ids...)
 		var positions []int64
 		for _, subject := range subjects {
 			positions = append(positions, subject.Position)
@@ -135,18 +109,12 @@ func (h *Handler) ReadToday(ctx context.Context, pool *pgxpool.Pool, keys ...str
 	return readings, err
 }
 
-func (p payload) readColumns() []string {
-	if p.Reading == nil {
-		return nil
+// typedRows gives a statement the types of the columns that the newest plan has read.
+func (h *Handler) typedRows(ctx context.Context) (string, error) {
+	pool, err := h.Connect(ctx)
+	if err != nil {
+		return "", err
 	}
-	return p.Reading.Columns
-}
-
-func onlyColumns(values json.RawMessage, columns []string) json.RawMessage {
-	kept := answers{}
-	for _, column := range columns {
-		kept[column] = json.RawMessage(cell(values, column).Raw)
-	}
-	object, _ := json.Marshal(kept) // Its members come from valid JSON.
-	return object
+	of, err := readRecord(ctx, pool, h.File.Name, "")
+	return string(h.File.Rows.WithNulls(withTextForNulls(of.Lists[Rows].ReadColumns))), err
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/cmd/internal/repair/file"
 )
 
 // A group's key comes from the bytes of its value, but a column may take other bytes for the same value, as a citext
@@ -64,4 +65,27 @@ func (r *Repair) groupValue(values json.RawMessage, column string) gjson.Result 
 		return gjson.ParseBytes(first)
 	}
 	return value
+}
+
+func (r *Repair) stepsPer(column string) []*file.Step {
+	return slices.DeleteFunc(slices.Clone(r.File.Steps), func(step *file.Step) bool { return step.Per != column })
+}
+
+// asMember returns a row as its group would have it, and whether any of the group's steps would tell of it.
+func (r *Repair) asMember(row *event, states []StepState, steps []*file.Step) (member, bool) {
+	joined := member{Position: row.Position, Values: row.withNewValues().Values}
+	// Nothing has happened for such a row, so no message may speak of it.
+	hasSkippedAll := r.File.Steps[0].Per == "" && len(states) == 0
+	isVoid := row.Values == nil || hasSkippedAll || row.isClosed() || hasOutcome(states, isDiscarded)
+	return joined, !isVoid && slices.ContainsFunc(steps, joined.isToldBy)
+}
+
+// isInSameGroups is false for a row that has slid into another batch, as it does under row_number().
+func (r *Repair) isInSameGroups(planned, found json.RawMessage) bool {
+	for _, column := range r.File.GroupColumns() {
+		if then := cell(planned, column); found == nil || (then.Exists() && then.Raw != cell(found, column).Raw) {
+			return false
+		}
+	}
+	return found != nil
 }

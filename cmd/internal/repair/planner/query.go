@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -27,7 +28,7 @@ func (s *Survey) compareWithQuery(ctx context.Context, events reader, found []fo
 		holdsGroups := true
 		switch {
 		case isNew:
-			note(&s.Unplanned, *found[i].ID)
+			s.Unplanned.Add(*found[i].ID)
 			if row != nil && row.Values == nil {
 				s.unplannedEvents++
 			}
@@ -104,4 +105,51 @@ func (s *Survey) compareRepaired(row *event, found foundRow, isBack bool) (isRet
 		s.StillFound++
 	}
 	return false
+}
+
+// keepWanted takes note of the rows that a read has skipped or failed for, and returns the others with their events.
+func (s *Survey) keepWanted(found []foundRow, planned []*event) (wanted []foundRow, ofWanted []*event) {
+	for i, row := range planned {
+		switch today := found[i].Reading; {
+		case today.IsWanted() || (today.HasFailed() && row == nil):
+			wanted = append(wanted, found[i])
+			ofWanted = append(ofWanted, row)
+		case today.HasFailed():
+			s.nameUnread(row, found[i])
+		case row != nil && s.hasBegun(row):
+			s.confirmed.add(row.Position)
+		case row == nil || !row.isHidden():
+			s.Reads.noteSkipped(today.Reason)
+		}
+	}
+	return wanted, ofWanted
+}
+
+// nameUnread keeps a failed read from passing for a row that is gone.
+func (s *Survey) nameUnread(row *event, found foundRow) {
+	failure := found.Reading.Failure
+	isAnswered := s.isAnswered(row, verdictOn(row, "unread", []byte(failure.Cause)))
+	if s.isFixed(row) || (row.Values != nil && !isAnswered) {
+		s.foundAsPlanned.add(row.Position)
+	}
+	s.beyondRedo.add(row.Position)
+	if isAnswered {
+		return
+	}
+	s.name(&s.Reads.Unread, account.Unread, row)
+	s.Reads.FirstFailure = cmp.Or(s.Reads.FirstFailure, failure)
+	if s.hasGotNothing(row) {
+		s.holdGroupsOf(found)
+	}
+}
+
+// countRepaired notes what the proof can claim of a repaired row.
+func (s *Survey) countRepaired(row *event) {
+	switch {
+	case !s.repair.hasReads() || row.marks.IsRedone:
+	case s.confirmed.has(row.Position):
+		s.Reads.Confirmed++
+	case !s.isFound(row):
+		s.Reads.NotAsked++
+	}
 }

@@ -12,18 +12,18 @@ import (
 )
 
 // compareWithFile names a row if it, or a group that was told of it, has got something else than today's file gives.
-func (s *Survey) compareWithFile(ctx context.Context, judge *pastJudge, row *event) error {
-	if !s.history.isEdited {
+func (s *Survey) compareWithFile(ctx context.Context, row *event) error {
+	if !s.history.IsEdited {
 		return nil
 	}
-	departures, err := judge.departuresOf(ctx, row)
+	departures, err := s.history.departuresOf(ctx, row)
 	if err != nil {
 		return err
 	}
 	s.noteEarlierSteps(row, departures)
 	isInChangedGroup := len(s.groups.departures[row.Position]) > 0
 	if isInChangedGroup && row.isUntouched() && hasOutcome(row.states(s.repair.File), Outcome.isWork) {
-		note(&s.ToldBefore, row.Key)
+		s.ToldBefore.Add(row.Key)
 	}
 	// A message cannot be taken back with its row, so it asks for nothing once the row is undone.
 	if !row.isWhollyUndone() {
@@ -41,7 +41,7 @@ func (s *Survey) compareWithFile(ctx context.Context, judge *pastJudge, row *eve
 			restated = append(restated, found)
 		}
 	}
-	areOthersSettled, err := s.wereCalledRight(ctx, judge, row, others)
+	areOthersSettled, err := s.wereCalledRight(ctx, row, others)
 	if err != nil {
 		return err
 	}
@@ -76,7 +76,7 @@ func verdictOnDepartures(row *event, query string, departures ...departure) verd
 }
 
 // wereCalledRight looks for a verdict under any query that computes the row's columns as today's does.
-func (s *Survey) wereCalledRight(ctx context.Context, judge *pastJudge, row *event, departures []departure) (
+func (s *Survey) wereCalledRight(ctx context.Context, row *event, departures []departure) (
 	bool, error,
 ) {
 	if len(departures) == 0 || len(s.verdicts.known) == 0 {
@@ -86,7 +86,7 @@ func (s *Survey) wereCalledRight(ctx context.Context, judge *pastJudge, row *eve
 		if !s.verdicts.known[verdictOnDepartures(row, query, departures...)] {
 			continue
 		}
-		changed, err := judge.changedColumnsOf(ctx, query, row, row.states(s.repair.File))
+		changed, err := s.history.changedColumnsOf(ctx, query, row, row.states(s.repair.File))
 		if err != nil || len(changed) == 0 {
 			return err == nil, err
 		}

@@ -123,19 +123,19 @@ func (p *planOfReads) checkSteps() error {
 	}
 	p.setReadColumns(p.types)
 	given := slices.AppendSeq([]string{}, maps.Keys(p.types))
-	return cmp.Or(p.File.CheckColumnsOfReads(p.queryColumns, given), p.File.CheckColumnsOfSteps(p.columns))
+	return cmp.Or(p.File.CheckColumnsOfReads(p.queryColumns, given), p.File.CheckColumnsOfSteps(p.Columns))
 }
 
 // setReadColumns puts the columns of the reads behind those of the query.
 func (r *Repair) setReadColumns(types map[string]columnType) {
 	r.readColumns = types
-	r.columns = slices.Clone(r.queryColumns)
+	r.Columns = slices.Clone(r.queryColumns)
 	for _, name := range slices.Sorted(maps.Keys(r.typesBeyondQuery())) {
 		sort := types[name]
 		typeOID := map[columnType]uint32{
 			typeOfNumbers: pgtype.NumericOID, typeOfBooleans: pgtype.BoolOID, typeOfTexts: pgtype.TextOID,
 		}[sort]
-		r.columns = append(r.columns, rowquery.Column{
+		r.Columns = append(r.Columns, rowquery.Column{
 			Name: name, IsNumber: sort == typeOfNumbers, IsBoolean: sort == typeOfBooleans || sort == typeOfNulls,
 			TypeOID: cmp.Or(typeOID, pgtype.JSONBOID),
 		})
@@ -149,22 +149,4 @@ func (r *Repair) typesBeyondQuery() map[string]columnType {
 		delete(types, column.Name)
 	}
 	return types
-}
-
-func withTextForNulls(types map[string]columnType) map[string]columnType {
-	known := map[string]columnType{}
-	for name, sort := range types {
-		known[name] = cmp.Or(sort, typeOfTexts)
-	}
-	return known
-}
-
-// typedRows gives a statement the types of the columns that the newest plan has read.
-func (h *Handler) typedRows(ctx context.Context) (string, error) {
-	pool, err := h.Connect(ctx)
-	if err != nil {
-		return "", err
-	}
-	of, err := readRecord(ctx, pool, h.File.Name, "")
-	return string(h.File.Rows.WithNulls(withTextForNulls(of.Lists[Rows].ReadColumns))), err
 }

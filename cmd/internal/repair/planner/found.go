@@ -1,0 +1,144 @@
+package planner
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/rowquery"
+	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/reads"
+)
+
+// This file reads the rows of the query, and finds the event of each.
+
+// foundRow is a row of the query, with what the file's reads have made of it.
+type foundRow struct {
+	rowquery.Row
+	// Reading is nil if there is none. IsAsked says that it is today's.
+	Reading *reads.Reading
+	IsAsked bool
+}
+
+// withStoredReading returns a row for which nobody was asked, as its plan and the last proof know it.
+func (f foundRow) withStoredReading(row *event) foundRow {
+	if f.IsAsked || row == nil || row.Reading == nil {
+		return f
+	}
+	added := answers{}
+	for _, column := range row.Reading.Columns {
+		if value := cell(row.Values, column); value.Exists() && !cell(f.Values, column).Exists() {
+			added[column] = json.RawMessage(value.Raw)
+		}
+	}
+	f.Values = withMembers(f.Values, added)
+	f.Reading = row.Reading
+	isBack := row.marks.Standing == account.Returned || row.marks.Standing == account.OtherValues
+	wasConfirmed := len(row.marks.LeftQueries) > 0 && !isBack && !row.isWhollyUndone()
+	if wasConfirmed || row.isHidden() {
+		f.Reading = &reads.Reading{IsSkipped: true}
+	}
+	return f
+}
+
+// eachFound visits the rows of the query, with today's readings if providers have just been asked.
+func (r *Repair) eachFound(ctx context.Context, visit func([]foundRow) error) error {
+	if r.askedRows != nil {
+		return r.askedRows.each(visit)
+	}
+	return r.eachOfQuery(ctx, visit)
+}
+
+// eachOfQuery visits the rows of the query, once it has checked them.
+func (r *Repair) eachOfQuery(ctx context.Context, visit func([]foundRow) error) error {
+	var read int64
+	var visitErr error
+	err := r.File.Rows.Each(ctx, r.Tables, r.queryColumns, func(rows []rowquery.Row) error {
+		found := make([]foundRow, len(rows))
+		for i, row := range rows {
+			found[i].Row = row
+			visitErr = cmp.Or(visitErr, r.checkRow(found[i]))
+		}
+		if visitErr == nil {
+			visitErr = visit(found)
+		}
+		read += int64(len(found))
+		r.Progress(read)
+		return visitErr
+	})
+	return cmp.Or(visitErr, r.File.BlameRows(err))
+}
+
+func (r *Repair) checkRow(row foundRow) error {
+	if row.ID == nil || *row.ID == "" || len(*row.ID) > longestID {
+		return r.refuseRows("a row's id is null, empty, or longer than %d bytes", "o id de uma linha é nulo, vazio, ou tem mais de %d bytes",
+			longestID)
+	}
+	for _, step := range r.File.Steps {
+		if step.NeedsTime() && row.Time.IsZero() {
+			return r.refuseRows("row %q has no time, which step %s needs", "a linha %q não tem time, de que o passo %s precisa",
+				*row.ID, step.Name)
+		}
+	}
+	if r.hasReads() {
+		return nil // A read may still give the row its group, or skip it.
+	}
+	return r.checkGroupsOf(row)
+}
+
+func (r *Repair) checkGroupsOf(row foundRow) error {
+	for _, step := range r.File.Steps {
+		if lacksGroup(step, row.Values) {
+			return r.refuseRows(`%s is null in row %q, so it has no group: leave the row out, or give step %s a "when"`,
+				`%s é nulo na linha %q, que assim não tem grupo: deixe a linha de fora, ou dê um "when" ao passo %s`,
+				step.Per, *row.ID, step.Name)
+		}
+	}
+	return nil
+}
+
+func lacksGroup(step *file.Step, values json.RawMessage) bool {
+	return step.Per != "" && cell(values, step.Per).Type == gjson.Null && member{Values: values}.isToldBy(step)
+}
+
+// longestID leaves room for the repair's name in the id of an event.
+const longestID = 400
+
+// eventsOf returns the newest event of each of some rows, or nil.
+func eventsOf(ctx context.Context, events reader, found []foundRow) ([]*event, error) {
+	keys := make([]string, len(found))
+	for i, row := range found {
+		keys[i] = keyOfRow(events.Name, *row.ID)
+	}
+	known, err := events.newest(ctx, Rows, keys)
+	planned := make([]*event, len(found))
+	for i, key := range keys {
+		planned[i] = known[key]
+	}
+	return planned, err
+}
+
+// withEvents returns a visitor of found rows that adds the newest event of each, or nil.
+func (r *Repair) withEvents(ctx context.Context, events reader, visit func([]foundRow, []*event) error,
+) func([]foundRow) error {
+	return func(found []foundRow) error {
+		planned, err := eventsOf(ctx, events, found)
+		if err != nil {
+			return err
+		}
+		if r.hasReads() {
+			for i, row := range planned {
+				found[i] = found[i].withStoredReading(row)
+			}
+		}
+		return visit(found, planned)
+	}
+}
+
+// eachFoundWithEvent visits the rows of the query in pages, each with its newest event or nil.
+func (r *Repair) eachFoundWithEvent(ctx context.Context, events reader, visit func([]foundRow, []*event) error) error {
+	return r.eachFound(ctx, r.withEvents(ctx, events, visit))
+}

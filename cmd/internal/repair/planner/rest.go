@@ -1,0 +1,56 @@
+package planner
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/db"
+)
+
+// StoreAccount stores the sum of the lines, and what else the run has left open. A complete repair comes to rest. One
+// at rest stays so beside new rows, because nobody has begun with those, but not beside a named row.
+func (r *Repair) StoreAccount(ctx context.Context, stored account.Account) error {
+	_, err := r.Pool.Exec(ctx, `update reparo set conta = $2::jsonb, conta_em = clock_timestamp() where nome = $1`,
+		r.File.Name, db.JSON(stored))
+	if err != nil {
+		return fmt.Errorf("store the account of repair %s: %w", r.File.Name, err)
+	}
+	hasNamedRows := false
+	for standing := range stored.Rows {
+		hasNamedRows = hasNamedRows || standing.IsNamed()
+	}
+	if stored.IsComplete() || hasNamedRows {
+		return r.SetAtRest(ctx, stored.IsComplete())
+	}
+	return nil
+}
+
+// restSQL keeps the time at which a repair came to rest, so that a run which only looks does not put a purge off.
+const restSQL = `
+	update reparo set repousa_desde = case when @is_at_rest then greatest(coalesce(repousa_desde, clock_timestamp()),
+		(select max(criado_em) from reprocessamento where manipulador = @name and modo = 'aplicar')) end
+	where nome = @name`
+
+const isAtRestSQL = `
+	select coalesce(repousa_desde >= all (
+		select criado_em from reprocessamento where manipulador = @name and modo = 'aplicar'), false)
+	from reparo where nome = @name`
+
+// IsAtRest reports whether a run has found the repair complete, and no apply has come since. One that has never had
+// an apply is at rest too.
+func (r *Repair) IsAtRest(ctx context.Context) (isAtRest bool, err error) {
+	err = r.Pool.QueryRow(ctx, isAtRestSQL, pgx.StrictNamedArgs{"name": r.File.Name}).Scan(&isAtRest)
+	if db.IsNoRows(err) {
+		return true, nil
+	}
+	return isAtRest, err
+}
+
+// SetAtRest records whether the repair has nothing left to do. A purge by age spares the rows of any other.
+func (r *Repair) SetAtRest(ctx context.Context, isAtRest bool) error {
+	_, err := r.Pool.Exec(ctx, restSQL, pgx.StrictNamedArgs{"name": r.File.Name, "is_at_rest": isAtRest})
+	return err
+}
