@@ -69,7 +69,7 @@ func (f rowFacts) standing() account.Standing {
 
 // accountLine is a row of the table reparo_linha.
 type accountLine struct {
-	row             *event
+	row             *Event
 	standing        account.Standing
 	outcomes, files map[string]string
 	// isRepaired says that the row has got all its own steps, and that they stand.
@@ -79,53 +79,53 @@ type accountLine struct {
 }
 
 // lineOf takes the states as the count has left them.
-func (s *Survey) lineOf(row *event, states []StepState) *accountLine {
+func (s *Survey) lineOf(row *Event, states []StepState) *accountLine {
 	var results []stepResult
 	for _, state := range states {
 		results = append(results, s.resultOf(row, state.Step.Name, state.Step.Kind, state.Outcome))
 	}
-	for kind, found := range row.entries {
+	for kind, found := range row.Entries {
 		isVoid := found.Outcome == Unsent || (found.IsWithdrawn && row.Values == nil)
-		if found.IsUndo || hasStep(states, kind) || isVoid {
+		if found.IsUndo || HasStep(states, kind) || isVoid {
 			continue
 		}
-		if found.Outcome == Done && !row.stands(kind) {
+		if found.Outcome == Done && !row.Stands(kind) {
 			found.Outcome = Undone
 		}
 		results = append(results, s.resultOf(row, strings.TrimPrefix(kind, s.repair.File.Name+"."), kind, found.Outcome))
 	}
 	for result, rows := range s.groups.results {
 		// A group that has not left may be out of date. Whether the row still waits for one is known from the survey.
-		if rows.has(row.Position) && (result.outcome != Unsent || s.groups.told.has(row.Position)) {
+		if rows.Has(row.Position) && (result.outcome != Unsent || s.groups.told.Has(row.Position)) {
 			results = append(results, result)
 		}
 	}
 	facts := rowFacts{
-		hasBegun: s.hasBegun(row), isWhollyUndone: row.isWhollyUndone(), isRedone: row.marks.IsRedone,
-		isCalledRight: s.calledRight.has(row.Position) || s.WasReleased(row),
+		hasBegun: s.hasBegun(row), isWhollyUndone: row.IsWhollyUndone(), isRedone: row.Marks.IsRedone,
+		isCalledRight: s.calledRight.Has(row.Position) || s.WasReleased(row),
 		hasNoValues:   row.Values == nil && row.Reading == nil,
-		isFoundAnew:   s.IsLeft(row) && s.foundChanged.has(row.Position) && !row.IsErased,
-		isLeftOut:     isLeftOut(row, states), awaitsGroup: s.groups.toTell.has(row.Position),
+		isFoundAnew:   s.IsLeft(row) && s.foundChanged.Has(row.Position) && !row.IsErased,
+		isLeftOut:     isLeftOut(row, states), awaitsGroup: s.groups.toTell.Has(row.Position),
 	}
 	for _, standing := range namedStandings {
-		if s.named[standing].has(row.Position) {
+		if s.named[standing].Has(row.Position) {
 			facts.namedAs = append(facts.namedAs, standing)
 		}
 	}
 	line := &accountLine{row: row, outcomes: map[string]string{}, files: map[string]string{}}
-	if row.marks.isPinned() {
-		line.ranUnder = withText(line.ranUnder, row.marks.Query)
+	if row.Marks.IsPinned() {
+		line.ranUnder = WithText(line.ranUnder, row.Marks.Query)
 	}
 	for _, result := range results {
 		facts.outcomes = append(facts.outcomes, result.outcome)
 		line.outcomes[result.step] = string(result.outcome)
 		if result.file != "" {
 			line.files[result.step] = result.file
-			line.ranUnder = withText(line.ranUnder, result.query)
+			line.ranUnder = WithText(line.ranUnder, result.query)
 		}
 	}
 	line.standing = facts.standing()
-	line.isRepaired = facts.hasBegun && row.hasEnded(states) && !hasOutcome(states, isDiscarded) && !row.isTakenBack()
+	line.isRepaired = facts.hasBegun && row.HasEnded(states) && !HasOutcome(states, IsDiscarded) && !row.IsTakenBack()
 	if line.isRepaired {
 		s.countRepaired(row)
 	}
@@ -133,9 +133,9 @@ func (s *Survey) lineOf(row *event, states []StepState) *accountLine {
 }
 
 // isLeftOut relies on this: without an undecided step or a mark, only an approval makes a step wait.
-func isLeftOut(row *event, states []StepState) bool {
+func isLeftOut(row *Event, states []StepState) bool {
 	isWaiting := func(outcome Outcome) bool { return outcome == Waiting }
-	return hasOutcome(states, isWaiting) && !hasOutcome(states, Outcome.needsPerson) && !row.isHidden()
+	return HasOutcome(states, isWaiting) && !HasOutcome(states, Outcome.NeedsPerson) && !row.IsHidden()
 }
 
 // storeLinesSQL writes only the lines that have changed, because most runs change few.
@@ -151,7 +151,7 @@ const storeLinesSQL = `
 		or not line.saiu_de @> excluded.saiu_de`
 
 // StoreLines stores the line of each of some rows.
-func (s *Survey) StoreLines(ctx context.Context, events reader, rows []*event, states [][]StepState) error {
+func (s *Survey) StoreLines(ctx context.Context, events Reader, rows []*Event, states [][]StepState) error {
 	lines := make([]*accountLine, len(rows))
 	for i, row := range rows {
 		lines[i] = s.lineOf(row, states[i])
@@ -173,7 +173,7 @@ func (s *Survey) StoreLines(ctx context.Context, events reader, rows []*event, s
 		files = append(files, asText(line.files))
 		leftQueries = append(leftQueries, strings.Join(line.leftQueries, " "))
 	}
-	_, err := events.tx.Exec(ctx, storeLinesSQL, pgx.StrictNamedArgs{
+	_, err := events.Tx.Exec(ctx, storeLinesSQL, pgx.StrictNamedArgs{
 		"positions": positions, "standings": standings, "outcomes": outcomes, "files": files,
 		"left_queries": leftQueries,
 	})

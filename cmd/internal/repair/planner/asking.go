@@ -20,11 +20,11 @@ type AskingProgress struct{ Rows, Asked, Failed int64 }
 type askingPass struct {
 	*Repair
 	// asksFor chooses the rows. An event is nil for a new row, and fixed if no plan gives it other values any more.
-	asksFor func(row *event, isFixed bool) bool
+	asksFor func(row *Event, isFixed bool) bool
 	// inspect may be nil. It gets the results of each page, and may end the pass.
 	inspect func(context.Context, []reads.Result) error
 
-	told     *positionSet
+	told     *PositionSet
 	lock     sync.Mutex
 	progress AskingProgress
 }
@@ -35,16 +35,16 @@ const (
 	pageOfReads      = 1024
 )
 
-func (r *Repair) hasReads() bool { return len(r.File.Reads) > 0 }
+func (r *Repair) HasReads() bool { return len(r.File.Reads) > 0 }
 
 // WhileAsking asks the providers about the rows that asksFor chooses, or about all if it is nil. Whoever reads the query
 // meanwhile goes by those answers.
-func (r *Repair) WhileAsking(ctx context.Context, asksFor func(row *event, isFixed bool) bool, use func() error) error {
+func (r *Repair) WhileAsking(ctx context.Context, asksFor func(row *Event, isFixed bool) bool, use func() error) error {
 	return (&askingPass{Repair: r, asksFor: asksFor}).run(ctx, use)
 }
 
 func (p *askingPass) run(ctx context.Context, use func() error) error {
-	if !p.hasReads() {
+	if !p.HasReads() {
 		return use()
 	}
 	if err := p.Asker.Check(); err != nil {
@@ -63,7 +63,7 @@ func (p *askingPass) run(ctx context.Context, use func() error) error {
 	if err := p.chooseRows(ctx, unasked); err != nil {
 		return err
 	}
-	err = unasked.each(func(page []foundRow) error {
+	err = unasked.each(func(page []FoundRow) error {
 		if err := p.askPage(ctx, page); err != nil {
 			return err
 		}
@@ -79,13 +79,13 @@ func (p *askingPass) run(ctx context.Context, use func() error) error {
 
 // chooseRows reads the whole query, and marks the rows to ask for.
 func (p *askingPass) chooseRows(ctx context.Context, spool *rowSpool) error {
-	return p.withReader(ctx, func(events reader) (err error) {
-		p.told, err = events.toldRows(ctx)
+	return p.WithReader(ctx, func(events Reader) (err error) {
+		p.told, err = events.ToldRows(ctx)
 		if err != nil {
 			return err
 		}
 		size := firstPageOfReads
-		return p.eachOfQuery(ctx, func(found []foundRow) error {
+		return p.eachOfQuery(ctx, func(found []FoundRow) error {
 			planned, err := eventsOf(ctx, events, found)
 			for i, row := range planned {
 				found[i].IsAsked = p.asksFor == nil || p.asksFor(row, p.isFixed(row))
@@ -103,12 +103,12 @@ func (p *askingPass) chooseRows(ctx context.Context, spool *rowSpool) error {
 	})
 }
 
-func (p *askingPass) isFixed(row *event) bool {
-	return row != nil && !row.isWhollyUndone() && (row.isOwed() || p.told.has(row.Position))
+func (p *askingPass) isFixed(row *Event) bool {
+	return row != nil && !row.IsWhollyUndone() && (row.IsOwed() || p.told.Has(row.Position))
 }
 
-func (p *askingPass) askPage(ctx context.Context, page []foundRow) error {
-	var chosen []*foundRow
+func (p *askingPass) askPage(ctx context.Context, page []FoundRow) error {
+	var chosen []*FoundRow
 	var values []json.RawMessage
 	for i := range page {
 		if page[i].IsAsked {
@@ -135,7 +135,7 @@ func (p *askingPass) askPage(ctx context.Context, page []foundRow) error {
 		row.Values = results[i].Values
 		row.Reading = &results[i].Reading
 	}
-	return p.withReader(ctx, func(events reader) error { return p.markOwnDoing(ctx, events, page) })
+	return p.WithReader(ctx, func(events Reader) error { return p.markOwnDoing(ctx, events, page) })
 }
 
 func (p *askingPass) count(result reads.Result) {

@@ -46,7 +46,7 @@ func (t *Tally) ChooseCanary(ctx context.Context, h *Handler, rows int) ([]strin
 	for _, offered := range t.candidates {
 		positions = append(positions, offered.position)
 	}
-	isLeft, err := h.findLeft(ctx, positions, true, false)
+	isLeft, err := h.FindLeftBy(ctx, positions, true, false)
 	if err != nil {
 		return nil, err
 	}
@@ -58,7 +58,7 @@ func (t *Tally) ChooseCanary(ctx context.Context, h *Handler, rows int) ([]strin
 		func(offered candidate) bool { return offered.hasBegun }, addsStep, func(candidate) bool { return true },
 	}
 	candidates := t.candidates
-	if h.keepsSequence {
+	if h.IsSequential {
 		preferences = preferences[2:]
 		candidates = candidates[:min(len(candidates), rows+spareCandidates)]
 	}
@@ -112,8 +112,8 @@ type Canary struct {
 // JudgeCanary reads from the ledger how the rows with some keys stand now.
 func JudgeCanary(ctx context.Context, r *Repair, list List, keys []string) (canary Canary, err error) {
 	canary.Rows = Selection{}
-	err = r.withReader(ctx, func(events reader) error {
-		known, err := events.newest(ctx, list, keys)
+	err = r.WithReader(ctx, func(events Reader) error {
+		known, err := events.Newest(ctx, list, keys)
 		var hasDone, hasOpen bool
 		for _, key := range keys {
 			canary.Rows[key] = true
@@ -121,22 +121,22 @@ func JudgeCanary(ctx context.Context, r *Repair, list List, keys []string) (cana
 			if e == nil {
 				continue
 			}
-			for _, state := range e.states(r.File) {
+			for _, state := range e.States(r.File) {
 				result := Result{
-					Key: e.keyOf(state.Step.Kind), Row: e.label(),
-					Step: state.Step.Name, Outcome: state.Outcome, Answer: e.entries[state.Step.Kind].Answer,
+					Key: e.KeyOf(state.Step.Kind), Row: e.Label(),
+					Step: state.Step.Name, Outcome: state.Outcome, Answer: e.Entries[state.Step.Kind].Answer,
 				}
 				if state.Outcome != Uncertain {
 					_, result.Receipt = state.Step.Provider.ReadStored(result.Answer)
 				}
 				result.IsOnlyAccepted = state.Outcome == Done && state.Step.Provider.IsOnlyAccepted(result.Answer)
-				if state.Outcome.needsPerson() {
-					result.Reason = e.entries[state.Step.Kind].Reason
+				if state.Outcome.NeedsPerson() {
+					result.Reason = e.Entries[state.Step.Kind].Reason
 				}
 				canary.Results = append(canary.Results, result)
-				canary.NeedsPerson = canary.NeedsPerson || state.Outcome.needsPerson()
+				canary.NeedsPerson = canary.NeedsPerson || state.Outcome.NeedsPerson()
 				hasDone = hasDone || state.Outcome == Done
-				hasOpen = hasOpen || (state.Outcome.isOpen() && len(e.entries) > 0)
+				hasOpen = hasOpen || (state.Outcome.IsOpen() && len(e.Entries) > 0)
 			}
 		}
 		canary.IsGood = hasDone && !hasOpen

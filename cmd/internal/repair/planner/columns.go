@@ -26,7 +26,7 @@ func (c columnChanges) all() []string { return slices.Concat(c.ByExpression, c.B
 // find are evidence, and the repair uses them up. So what they have shown is stored, and holds for further edits while
 // there is no new evidence.
 func (h *History) changedColumns(ctx context.Context, earlier string) ([]string, error) {
-	present := h.present.query
+	present := h.Present.Query
 	if earlier == present {
 		return nil, nil
 	}
@@ -36,7 +36,7 @@ func (h *History) changedColumns(ctx context.Context, earlier string) ([]string,
 	if err != nil || known.Later == present {
 		return known.all(), err
 	}
-	text, isKnown := h.texts[earlier]
+	text, isKnown := h.Texts[earlier]
 	if !isKnown {
 		var all []string
 		for _, column := range h.Columns {
@@ -57,9 +57,9 @@ func (h *History) changedColumns(ctx context.Context, earlier string) ([]string,
 	return found.all(), err
 }
 
-// changedColumnsOf returns the columns that an earlier query computed in another way, and that matter to the event.
-func (h *History) changedColumnsOf(ctx context.Context, query string, e *event, states []StepState) (
-	found []departure, err error,
+// ChangedColumnsOf returns the columns that an earlier query computed in another way, and that matter to the event.
+func (h *History) ChangedColumnsOf(ctx context.Context, query string, e *Event, states []StepState) (
+	found []Departure, err error,
 ) {
 	users, isKnown := h.usersOfChanges[query]
 	if !isKnown {
@@ -87,7 +87,7 @@ func (h *History) usersOf(columns []string) map[string][]*file.Step {
 	return users
 }
 
-func departuresByColumns(users map[string][]*file.Step, e *event, states []StepState) (found []departure) {
+func departuresByColumns(users map[string][]*file.Step, e *Event, states []StepState) (found []Departure) {
 	values := e.Values
 	if len(e.Members) > 0 {
 		values = e.Members[0].Values
@@ -96,10 +96,10 @@ func departuresByColumns(users map[string][]*file.Step, e *event, states []StepS
 		matters := func(step *file.Step) bool {
 			isWanted := slices.ContainsFunc(states, func(state StepState) bool { return state.Step == step })
 			// A row passes its planned values on to its group.
-			return isWanted || (e.list == Rows && (step.Per != "" || step.When == column))
+			return isWanted || (e.List == Rows && (step.Per != "" || step.When == column))
 		}
-		if cell(values, column).Exists() && slices.ContainsFunc(users[column], matters) {
-			found = append(found, departure{column: column})
+		if Cell(values, column).Exists() && slices.ContainsFunc(users[column], matters) {
+			found = append(found, Departure{Column: column})
 		}
 	}
 	return found
@@ -108,7 +108,7 @@ func departuresByColumns(users map[string][]*file.Step, e *event, states []StepS
 // HasChangedID reports whether any apply has run under a query that computed the id in another way than today's.
 func (h *History) HasChangedID(ctx context.Context) (bool, error) {
 	for _, apply := range h.applies {
-		columns, err := h.changedColumns(ctx, apply.query)
+		columns, err := h.changedColumns(ctx, apply.Query)
 		if err != nil || slices.Contains(columns, "id") {
 			return err == nil, err
 		}
@@ -116,18 +116,18 @@ func (h *History) HasChangedID(ctx context.Context) (bool, error) {
 	return false, nil
 }
 
-// askEarlierQuery returns the values with which an earlier text of the query finds some rows now. It has no answer if
+// AskEarlierQuery returns the values with which an earlier text of the query finds some rows now. It has no answer if
 // that text is unknown, or no longer fits the tables.
-func (h *History) askEarlierQuery(ctx context.Context, query string, rows []*event) (
+func (h *History) AskEarlierQuery(ctx context.Context, query string, rows []*Event) (
 	found map[string]json.RawMessage, hasAnswer bool, err error,
 ) {
-	text, isKnown := h.texts[query]
+	text, isKnown := h.Texts[query]
 	if !isKnown || len(rows) == 0 {
 		return nil, false, nil
 	}
 	var ids []string
 	for _, row := range rows {
-		ids = append(ids, row.label())
+		ids = append(ids, row.Label())
 	}
 	found, err = rowquery.Query(text).Again(ctx, h.Tables, ids)
 	if errors.Is(err, replay.ErrUsage) {

@@ -14,15 +14,15 @@ import (
 type Surveyor interface {
 	// IsLeft reports whether a row that has not begun is no longer what was planned, and WasReleased whether a person
 	// has said that such a row needs nothing.
-	IsLeft(row *event) bool
-	WasReleased(row *event) bool
+	IsLeft(row *Event) bool
+	WasReleased(row *Event) bool
 	// Finds reports whether the query has a row with its planned values, or with others.
-	Finds(row *event) (isAsPlanned, isChanged bool)
+	Finds(row *Event) (isAsPlanned, isChanged bool)
 	// RanEarlier reports whether a step was something else for an event than today's file says.
-	RanEarlier(e *event, kind string) bool
-	MayRedo(row *event, isChosen bool) bool
+	RanEarlier(e *Event, kind string) bool
+	MayRedo(row *Event, isChosen bool) bool
 	// StoreLines gets each page of rows, with the states that the count has given their steps.
-	StoreLines(ctx context.Context, events reader, rows []*event, states [][]StepState) error
+	StoreLines(ctx context.Context, events Reader, rows []*Event, states [][]StepState) error
 }
 
 // Counting has the options of [Count].
@@ -42,17 +42,17 @@ type Counting struct {
 // Count reads a whole list. With a survey it also stores each row's line of the account.
 func Count(ctx context.Context, r *Repair, list List, o Counting) (*Tally, error) {
 	c := newCounter(r, list, o)
-	return c.tally, r.withReader(ctx, func(events reader) error {
-		return c.count(ctx, events, func(visit func([]*event) error) error {
-			return events.eachAhead(ctx, r.Pool, list, visit)
+	return c.tally, r.WithReader(ctx, func(events Reader) error {
+		return c.count(ctx, events, func(visit func([]*Event) error) error {
+			return events.EachAhead(ctx, r.Pool, list, visit)
 		})
 	})
 }
 
 // CountUnstored counts some rows that no plan has yet.
-func CountUnstored(ctx context.Context, r *Repair, events reader, rows []*event, o Counting) (*Tally, error) {
+func CountUnstored(ctx context.Context, r *Repair, events Reader, rows []*Event, o Counting) (*Tally, error) {
 	c := newCounter(r, Rows, o)
-	return c.tally, c.count(ctx, events, func(visit func([]*event) error) error { return visit(rows) })
+	return c.tally, c.count(ctx, events, func(visit func([]*Event) error) error { return visit(rows) })
 }
 
 func newCounter(r *Repair, list List, o Counting) *counter {
@@ -62,10 +62,10 @@ func newCounter(r *Repair, list List, o Counting) *counter {
 	}
 	steps := r.File.Steps
 	if o.Survey != nil {
-		steps = r.stepsWithFormer()
+		steps = r.StepsWithFormer()
 	}
 	for _, step := range steps {
-		isOfList := (step.Per != "") == list.isOfGroups() || c.foreseesGroups
+		isOfList := (step.Per != "") == list.IsOfGroups() || c.foreseesGroups
 		switch {
 		case isOfList && !list.IsUndo():
 			c.tally.Steps = append(c.tally.Steps, c.newCount(step))
@@ -77,7 +77,7 @@ func newCounter(r *Repair, list List, o Counting) *counter {
 }
 
 // count takes the events that eachPage hands over.
-func (c *counter) count(ctx context.Context, events reader, eachPage func(visit func([]*event) error) error,
+func (c *counter) count(ctx context.Context, events Reader, eachPage func(visit func([]*Event) error) error,
 ) (err error) {
 	c.history, err = c.ReadHistory(ctx)
 	if err == nil && c.foreseesGroups {
@@ -91,16 +91,16 @@ func (c *counter) count(ctx context.Context, events reader, eachPage func(visit 
 	}
 	isEdited := c.IsOfPlan && !c.list.IsUndo() && c.history.IsEdited
 	defer c.complete()
-	err = eachPage(func(page []*event) error {
+	err = eachPage(func(page []*Event) error {
 		var surveyedStates [][]StepState
 		var frozen []frozenStep
-		var surveyed, toConfirm, withWork []*event
+		var surveyed, toConfirm, withWork []*Event
 		for _, e := range page {
-			states := e.states(c.File)
-			hasWork := hasOutcome(states, Outcome.isWork)
+			states := e.States(c.File)
+			hasWork := HasOutcome(states, Outcome.IsWork)
 			// The plan of an undo has always counted the earlier undos, and programs read that.
 			isEarlierUndo := c.list.IsUndo() && !hasWork
-			if !c.Only.has(e.Key) && !isEarlierUndo {
+			if !c.Only.Has(e.Key) && !isEarlierUndo {
 				c.hasOtherWork = c.hasOtherWork || hasWork
 				continue
 			}
@@ -115,13 +115,13 @@ func (c *counter) count(ctx context.Context, events reader, eachPage func(visit 
 				surveyed = append(surveyed, e)
 				surveyedStates = append(surveyedStates, states)
 			}
-			if isEdited && hasOutcome(states, Outcome.isWork) {
+			if isEdited && HasOutcome(states, Outcome.IsWork) {
 				withWork = append(withWork, e)
 			}
 			if c.awaitsFirstRequest(e, states) {
 				toConfirm = append(toConfirm, e)
 			}
-			if c.foreseesGroups && !e.isHidden() && !e.marks.IsRedone {
+			if c.foreseesGroups && !e.IsHidden() && !e.Marks.IsRedone {
 				c.foresee(e, states)
 			}
 		}
@@ -158,7 +158,7 @@ type counter struct {
 	neededColumns map[string][]string
 	// foreseen has the effects for groups that are counted, or that have happened already.
 	foreseen     map[string]bool
-	exampleGroup map[string]*payload
+	exampleGroup map[string]*Payload
 	examiners    map[string]provider.Examiner
 }
 
@@ -179,17 +179,17 @@ func (c *counter) newCount(step *file.Step) *StepCount {
 }
 
 // add counts an event. It gives its states the outcomes that only the survey and the approvals know.
-func (c *counter) add(e *event, states []StepState) {
+func (c *counter) add(e *Event, states []StepState) {
 	survey := c.Survey
-	isHidden := e.isHidden()
-	isLeft := e.list == Rows && survey != nil && survey.IsLeft(e)
+	isHidden := e.IsHidden()
+	isLeft := e.List == Rows && survey != nil && survey.IsLeft(e)
 	isLeftOut := slices.Contains(c.LeftOut.Orders, e.Key)
 	var work []string
 	var wasLeft, wasLeftOut bool
 	for i := range states {
 		state := &states[i]
 		count := c.byKind[state.Step.Kind]
-		isLeftOut = isLeftOut || (state.Outcome.isOpen() && slices.Contains(c.LeftOut.Kinds, state.Step.Kind))
+		isLeftOut = isLeftOut || (state.Outcome.IsOpen() && slices.Contains(c.LeftOut.Kinds, state.Step.Kind))
 		switch {
 		case state.Outcome == Unsent && isHidden:
 			state.Outcome = Waiting
@@ -199,11 +199,11 @@ func (c *counter) add(e *event, states []StepState) {
 		case state.Outcome == Unsent && isLeftOut:
 			state.Outcome = Waiting
 			wasLeftOut = true
-		case state.Outcome.isWork():
+		case state.Outcome.IsWork():
 			work = append(work, state.Step.Kind)
 			addContent(count.ToDo, *state)
 			if count.Example == nil {
-				count.Example = &Example{e.id(), e.label(), state.Content}
+				count.Example = &Example{e.ID(), e.Label(), state.Content}
 			}
 		case state.Outcome == Done:
 			c.addDone(e, *state)
@@ -220,41 +220,41 @@ func (c *counter) add(e *event, states []StepState) {
 		{&c.tally.Left, wasLeft},
 		{&c.tally.LeftOut, wasLeftOut},
 		{&c.tally.Unsent, len(work) > 0},
-		{&c.tally.HalfDone, len(work) > 0 && e.hasBegun()},
-		{&c.tally.Retold, len(work) > 0 && e.list == Groups && e.Version > 1},
-		{&c.tally.GivenUp, hasOutcome(states, isDiscarded)},
+		{&c.tally.HalfDone, len(work) > 0 && e.HasBegun()},
+		{&c.tally.Retold, len(work) > 0 && e.List == Groups && e.Version > 1},
+		{&c.tally.GivenUp, HasOutcome(states, IsDiscarded)},
 		{&c.tally.Outdated, c.isOutdated(e)},
 	} {
 		if found.has {
-			found.keys.Add(e.label())
+			found.keys.Add(e.Label())
 		}
 	}
 	if len(work) > 0 {
 		c.addWork(e, work)
-	} else if !e.isUntouched() {
+	} else if !e.IsUntouched() {
 		c.tally.Overdue = c.tally.Unsent
 	}
 }
 
-func (c *counter) addWork(e *event, kinds []string) {
+func (c *counter) addWork(e *Event, kinds []string) {
 	c.tally.Work++
-	c.tally.offer(candidate{e.Key, e.Position, e.hasBegun(), kinds}, c.Canary)
+	c.tally.offer(candidate{e.Key, e.Position, e.HasBegun(), kinds}, c.Canary)
 	if c.Only != nil {
 		c.tally.KeysWithWork = append(c.tally.KeysWithWork, e.Key)
 	}
-	if given := &c.tally.Frozen.Given; e.Set != nil && !e.list.IsUndo() && len(*given) < mostValueChanges {
-		*given = append(*given, e.givenValues()...)
+	if given := &c.tally.Frozen.Given; e.Set != nil && !e.List.IsUndo() && len(*given) < mostValueChanges {
+		*given = append(*given, e.GivenValues()...)
 	}
-	if len(c.tally.Examples) < examples && !e.list.isOfGroups() {
-		c.tally.Examples = append(c.tally.Examples, e.withNewValues().Values)
+	if len(c.tally.Examples) < examples && !e.List.IsOfGroups() {
+		c.tally.Examples = append(c.tally.Examples, e.WithNewValues().Values)
 	}
 }
 
-func (c *counter) addDone(e *event, state StepState) {
+func (c *counter) addDone(e *Event, state StepState) {
 	count := c.byKind[state.Step.Kind]
 	if survey := c.Survey; survey == nil || !survey.RanEarlier(e, state.Step.Kind) {
 		addContent(count.Done, state)
-		if state.Step.Provider.IsOnlyAccepted(e.entries[state.Step.Kind].Answer) {
+		if state.Step.Provider.IsOnlyAccepted(e.Entries[state.Step.Kind].Answer) {
 			count.Accepted++
 		}
 		return
@@ -267,36 +267,36 @@ func (c *counter) addDone(e *event, state StepState) {
 }
 
 // addUnwanted counts what has happened although today's file does not want it, or although its values are erased.
-func (c *counter) addUnwanted(e *event, states []StepState) {
-	if c.Survey == nil || len(e.entries) == 0 {
+func (c *counter) addUnwanted(e *Event, states []StepState) {
+	if c.Survey == nil || len(e.Entries) == 0 {
 		return
 	}
 	for kind, count := range c.byKind {
-		if hasStep(states, kind) || !e.stands(kind) {
+		if HasStep(states, kind) || !e.Stands(kind) {
 			continue
 		}
 		count.Outcomes[Done]++
 		if e.Values == nil {
 			count.DoneErased++
 		} else {
-			c.addDone(e, StepState{Step: count.Step, Content: contentOf(count.Step, e.withNewValues())})
+			c.addDone(e, StepState{Step: count.Step, Content: ContentOf(count.Step, e.WithNewValues())})
 		}
 	}
 }
 
 // isOutdated finds a step that would read a missing column as null, or be skipped for it.
-func (c *counter) isOutdated(e *event) bool {
-	if e.list.isOfGroups() || e.Values == nil || len(e.entries) == 0 || e.isClosed() {
+func (c *counter) isOutdated(e *Event) bool {
+	if e.List.IsOfGroups() || e.Values == nil || len(e.Entries) == 0 || e.IsClosed() {
 		return false
 	}
 	for _, count := range c.tally.Steps {
 		step := count.Step
-		_, hasEntry := e.entries[step.Kind]
-		isUnwantedUndo := e.list.IsUndo() && !slices.Contains(e.Done, step.Name)
-		isSkipped := step.When != "" && cell(e.Values, step.When).Exists() && !cell(e.Values, step.When).Bool()
+		_, hasEntry := e.Entries[step.Kind]
+		isUnwantedUndo := e.List.IsUndo() && !slices.Contains(e.Done, step.Name)
+		isSkipped := step.When != "" && Cell(e.Values, step.When).Exists() && !Cell(e.Values, step.When).Bool()
 		isTold := step.Per != "" &&
-			c.foreseen[keyOfGroup(c.File.Name, step.Per, c.groupValue(e.Values, step.Per))+":told"]
-		lacks := func(column string) bool { return !cell(e.Values, column).Exists() && !c.isNotGivenByReads(e, column) }
+			c.foreseen[KeyOfGroup(c.File.Name, step.Per, c.GroupValue(e.Values, step.Per))+":told"]
+		lacks := func(column string) bool { return !Cell(e.Values, column).Exists() && !c.isNotGivenByReads(e, column) }
 		isToCome := !hasEntry && !isUnwantedUndo && !isSkipped && !isTold
 		if isToCome && slices.ContainsFunc(c.neededColumns[step.Kind], lacks) {
 			return true
@@ -306,8 +306,8 @@ func (c *counter) isOutdated(e *event) bool {
 }
 
 // isNotGivenByReads reports whether today's reads have seen a row, and have not given it a column that others get.
-func (c *counter) isNotGivenByReads(e *event, column string) bool {
-	_, isOfRead := c.typesBeyondQuery()[column]
+func (c *counter) isNotGivenByReads(e *Event, column string) bool {
+	_, isOfRead := c.TypesBeyondQuery()[column]
 	return isOfRead && e.Reading != nil && e.Reading.Under == c.File.DigestOfReads()
 }
 
@@ -317,6 +317,6 @@ func (c *counter) complete() {
 	}
 	for kind, example := range c.exampleGroup {
 		count := c.byKind[kind]
-		count.Example.Content = contentOf(count.Step, *example)
+		count.Example.Content = ContentOf(count.Step, *example)
 	}
 }

@@ -14,54 +14,54 @@ import (
 	"reprise.dev/reprise/ledger/canonical"
 )
 
-// departure is a way in which what has happened for a row or group differs from what today's file would do.
-type departure struct {
-	// kind is the step that was something else. It is empty if the planned value of column was, or any value
+// Departure is a way in which what has happened for a row or group differs from what today's file would do.
+type Departure struct {
+	// Kind is the step that was something else. It is empty if the planned value of column was, or any value
 	// that came through the view or function which column then names.
-	kind, column string
-	// today is what today's file has in its place. It is empty for a column of the query.
-	today string
-	// restatedIn is the apply that has run another statement for the effect with this key. It is nil for a request.
-	restatedIn *fileVersion
-	key        string
+	Kind, Column string
+	// Today is what today's file has in its place. It is empty for a column of the query.
+	Today string
+	// RestatedIn is the apply that has run another statement for the effect with this key. It is nil for a request.
+	RestatedIn *fileVersion
+	Key        string
 }
 
-// departuresOf returns nothing for what was undone, and for what somebody else has sent.
-func (h *History) departuresOf(ctx context.Context, e *event) (found []departure, err error) {
+// DeparturesOf returns nothing for what was undone, and for what somebody else has sent.
+func (h *History) DeparturesOf(ctx context.Context, e *Event) (found []Departure, err error) {
 	if e.Values == nil {
 		return nil, nil
 	}
 	var queries []string
-	if e.marks.isPinned() {
-		queries = withText(queries, e.marks.Query)
+	if e.Marks.IsPinned() {
+		queries = WithText(queries, e.Marks.Query)
 	}
-	states := e.states(h.File)
+	states := e.States(h.File)
 	found = stepsLostToRedo(e, states)
 	hasResult := len(found) > 0
-	for _, kind := range slices.Sorted(maps.Keys(e.entries)) {
-		done := e.entries[kind]
-		isUnderWay := done.HasBegun && done.Outcome.isOpen()
-		if done.IsUndo || (!e.stands(kind) && !isUnderWay) {
+	for _, kind := range slices.Sorted(maps.Keys(e.Entries)) {
+		done := e.Entries[kind]
+		isUnderWay := done.HasBegun && done.Outcome.IsOpen()
+		if done.IsUndo || (!e.Stands(kind) && !isUnderWay) {
 			continue
 		}
 		hasResult = true
-		key := e.keyOf(kind)
+		key := e.KeyOf(kind)
 		at := slices.IndexFunc(h.File.Steps, func(step *file.Step) bool { return step.Kind == kind })
-		for _, version := range h.versionsOf(key, done) {
-			queries = withText(queries, version.query)
-			reads := version.Meaning["handlers."+h.File.Name+"."+meaningOfReads]
+		for _, version := range h.VersionsOf(key, done) {
+			queries = WithText(queries, version.Query)
+			reads := version.Meaning["handlers."+h.File.Name+"."+MeaningOfReads]
 			found = append(found, h.changedReads(reads)...)
 			for _, name := range h.changedDefinitions(version) {
-				found = append(found, departure{column: name, today: h.Functions[name]})
+				found = append(found, Departure{Column: name, Today: h.Functions[name]})
 			}
 			switch {
 			case at < 0 || isUnderWay:
 			case h.isRestated(version, kind, done):
 				today := h.todaysStatement(kind)
-				found = append(found, departure{kind: kind, today: today, restatedIn: version, key: key})
+				found = append(found, Departure{Kind: kind, Today: today, RestatedIn: version, Key: key})
 			case h.hasOtherResult(ctx, version, h.File.Steps[at], e, states):
 				today := h.todaysResult(ctx, h.File.Steps[at], e, states)
-				found = append(found, departure{kind: kind, today: today})
+				found = append(found, Departure{Kind: kind, Today: today})
 			}
 		}
 	}
@@ -69,7 +69,7 @@ func (h *History) departuresOf(ctx context.Context, e *event) (found []departure
 		return nil, ctx.Err()
 	}
 	for _, query := range queries {
-		columns, err := h.changedColumnsOf(ctx, query, e, states)
+		columns, err := h.ChangedColumnsOf(ctx, query, e, states)
 		if err != nil {
 			return nil, err
 		}
@@ -80,22 +80,22 @@ func (h *History) departuresOf(ctx context.Context, e *event) (found []departure
 
 // stepsLostToRedo returns the steps that today's file adds to a round which a redo has followed. Only the newest round
 // gets them, and only a person knows whether the row is owed them once for each round.
-func stepsLostToRedo(e *event, states []StepState) (lost []departure) {
+func stepsLostToRedo(e *Event, states []StepState) (lost []Departure) {
 	for _, state := range states {
-		if state.Outcome == Skipped && !e.isTakenBack() {
-			lost = append(lost, departure{kind: state.Step.Kind, today: string(Unsent)})
+		if state.Outcome == Skipped && !e.IsTakenBack() {
+			lost = append(lost, Departure{Kind: state.Step.Kind, Today: string(Unsent)})
 		}
 	}
 	return lost
 }
 
 // isRestated reports whether an effect ran under another text of its statement, or of a function that this calls.
-func (h *History) isRestated(version *fileVersion, kind string, done entry) bool {
+func (h *History) isRestated(version *fileVersion, kind string, done Entry) bool {
 	ran := version.Meaning["providers."+kind+".statement"]
 	if version.Statement != nil {
 		ran = *version.Statement
 	}
-	present := h.present
+	present := h.Present
 	if ran != "" && ran != present.Meaning["providers."+kind+".statement"] {
 		return true
 	}
@@ -117,10 +117,10 @@ var addressKeys = []string{"url", "command", "transport", "from"}
 
 // hasOtherResult computes a step's request under an earlier file and under today's, from the values that were stored
 // with it. A request that cannot be computed counts as another.
-func (h *History) hasOtherResult(ctx context.Context, version *fileVersion, step *file.Step, e *event,
+func (h *History) hasOtherResult(ctx context.Context, version *fileVersion, step *file.Step, e *Event,
 	states []StepState,
 ) bool {
-	differs := func(key string) bool { return version.Meaning[key] != h.present.Meaning[key] }
+	differs := func(key string) bool { return version.Meaning[key] != h.Present.Meaning[key] }
 	ofProvider := "providers." + step.Kind + "."
 	hasOtherAddress := slices.ContainsFunc(addressKeys, func(key string) bool { return differs(ofProvider + key) })
 	if hasOtherAddress || differs("effects."+step.Kind+".recipient") {
@@ -137,7 +137,7 @@ func (h *History) hasOtherResult(ctx context.Context, version *fileVersion, step
 	if !isKnown {
 		return true
 	}
-	done := e.entries[step.Kind]
+	done := e.Entries[step.Kind]
 	sent := today
 	if done.Content != nil {
 		sent.Content = done.Content
@@ -150,20 +150,20 @@ func (h *History) hasOtherResult(ctx context.Context, version *fileVersion, step
 	return errThen != nil || errNow != nil || !canonical.Equal(then, now)
 }
 
-func (h *History) todaysEffect(step *file.Step, e *event, states []StepState) (_ ledger.Effect, isWanted bool) {
+func (h *History) todaysEffect(step *file.Step, e *Event, states []StepState) (_ ledger.Effect, isWanted bool) {
 	at := slices.IndexFunc(states, func(state StepState) bool { return state.Step == step })
 	if at < 0 {
 		return ledger.Effect{}, false
 	}
 	return ledger.Effect{
-		EventID: e.id(), Kind: step.Kind, Content: states[at].Content,
-		Context: e.entries[step.Kind].Context,
+		EventID: e.ID(), Kind: step.Kind, Content: states[at].Content,
+		Context: e.Entries[step.Kind].Context,
 	}, true
 }
 
 // todaysResult describes where today's file would send a step, and what. The program stands in for a request that
 // cannot be computed.
-func (h *History) todaysResult(ctx context.Context, step *file.Step, e *event, states []StepState) string {
+func (h *History) todaysResult(ctx context.Context, step *file.Step, e *Event, states []StepState) string {
 	effect, isWanted := h.todaysEffect(step, e, states)
 	if !isWanted {
 		return string(Skipped)
@@ -182,29 +182,29 @@ func (h *History) todaysResult(ctx context.Context, step *file.Step, e *event, s
 func requestOf(ctx context.Context, contract provider.Config, effect ledger.Effect) (json.RawMessage, error) {
 	request, err := contract.Asked(ctx, effect)
 	if request == nil && err == nil {
-		return json.Marshal(answers{"body": effect.Content})
+		return json.Marshal(Answers{"body": effect.Content})
 	}
 	return request, err
 }
 
 // changedReads names every event that was planned under other reads than today's. No answer is stored, so nothing can
 // show that today's would have given it the same values, or would have taken it at all.
-func (h *History) changedReads(reads string) []departure {
+func (h *History) changedReads(reads string) []Departure {
 	today := h.File.DigestOfReads()
 	if reads == today {
 		return nil
 	}
-	return []departure{{column: meaningOfReads, today: today}}
+	return []Departure{{Column: MeaningOfReads, Today: today}}
 }
 
-// wasAdded reports whether an event has begun under a file that did not have a step, or had it for other rows.
-func (h *History) wasAdded(e *event, step *file.Step) bool {
+// WasAdded reports whether an event has begun under a file that did not have a step, or had it for other rows.
+func (h *History) WasAdded(e *Event, step *file.Step) bool {
 	condition := "handlers." + h.File.Name + "." + step.Name + ".when"
-	for kind, found := range e.entries {
+	for kind, found := range e.Entries {
 		if !found.HasBegun {
 			continue
 		}
-		for _, version := range h.versionsOf(e.keyOf(kind), found) {
+		for _, version := range h.VersionsOf(e.KeyOf(kind), found) {
 			if then, hadStep := version.Meaning[condition]; !hadStep || then != h.Meaning[condition] {
 				return true
 			}

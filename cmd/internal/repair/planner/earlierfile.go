@@ -12,32 +12,32 @@ import (
 )
 
 // compareWithFile names a row if it, or a group that was told of it, has got something else than today's file gives.
-func (s *Survey) compareWithFile(ctx context.Context, row *event) error {
+func (s *Survey) compareWithFile(ctx context.Context, row *Event) error {
 	if !s.history.IsEdited {
 		return nil
 	}
-	departures, err := s.history.departuresOf(ctx, row)
+	departures, err := s.history.DeparturesOf(ctx, row)
 	if err != nil {
 		return err
 	}
 	s.noteEarlierSteps(row, departures)
 	isInChangedGroup := len(s.groups.departures[row.Position]) > 0
-	if isInChangedGroup && row.isUntouched() && hasOutcome(row.states(s.repair.File), Outcome.isWork) {
+	if isInChangedGroup && row.IsUntouched() && HasOutcome(row.States(s.repair.File), Outcome.IsWork) {
 		s.ToldBefore.Add(row.Key)
 	}
 	// A message cannot be taken back with its row, so it asks for nothing once the row is undone.
-	if !row.isWhollyUndone() {
+	if !row.IsWhollyUndone() {
 		departures = append(departures, s.groups.departures[row.Position]...)
 	}
 	if len(departures) == 0 {
 		return nil
 	}
-	var restated, others []departure
+	var restated, others []Departure
 	for _, found := range departures {
 		switch {
-		case found.restatedIn == nil:
+		case found.RestatedIn == nil:
 			others = append(others, found)
-		case !found.restatedIn.IsAcknowledged && !s.verdicts.known[verdictOnDepartures(row, "", found)]:
+		case !found.RestatedIn.IsAcknowledged && !s.verdicts.known[verdictOnDepartures(row, "", found)]:
 			restated = append(restated, found)
 		}
 	}
@@ -45,10 +45,10 @@ func (s *Survey) compareWithFile(ctx context.Context, row *event) error {
 	if err != nil {
 		return err
 	}
-	var reasons []verdict
+	var reasons []Verdict
 	var keys *repair.Keys
 	if !areOthersSettled {
-		reasons = append(reasons, verdictOnDepartures(row, s.history.present.query, others...))
+		reasons = append(reasons, verdictOnDepartures(row, s.history.Present.Query, others...))
 		keys = &s.EarlierFile
 	}
 	for _, found := range restated {
@@ -66,27 +66,27 @@ func (s *Survey) compareWithFile(ctx context.Context, row *event) error {
 
 // verdictOnDepartures is the word of a person who has compared a row with one file, whose query has this digest. It
 // says nothing of a later edit that would give the row something else again.
-func verdictOnDepartures(row *event, query string, departures ...departure) verdict {
+func verdictOnDepartures(row *Event, query string, departures ...Departure) Verdict {
 	var facts []string
 	for _, found := range departures {
-		facts = withText(facts, fmt.Sprintf("%q %q %q", found.kind, found.column, found.today))
+		facts = WithText(facts, fmt.Sprintf("%q %q %q", found.Kind, found.Column, found.Today))
 	}
 	slices.Sort(facts)
-	return verdictOn(row, "earlier "+query, []byte(strings.Join(facts, "\n")))
+	return VerdictOn(row, "earlier "+query, []byte(strings.Join(facts, "\n")))
 }
 
 // wereCalledRight looks for a verdict under any query that computes the row's columns as today's does.
-func (s *Survey) wereCalledRight(ctx context.Context, row *event, departures []departure) (
+func (s *Survey) wereCalledRight(ctx context.Context, row *Event, departures []Departure) (
 	bool, error,
 ) {
 	if len(departures) == 0 || len(s.verdicts.known) == 0 {
 		return len(departures) == 0, nil
 	}
-	for query := range s.history.texts {
+	for query := range s.history.Texts {
 		if !s.verdicts.known[verdictOnDepartures(row, query, departures...)] {
 			continue
 		}
-		changed, err := s.history.changedColumnsOf(ctx, query, row, row.states(s.repair.File))
+		changed, err := s.history.ChangedColumnsOf(ctx, query, row, row.States(s.repair.File))
 		if err != nil || len(changed) == 0 {
 			return err == nil, err
 		}
@@ -95,32 +95,32 @@ func (s *Survey) wereCalledRight(ctx context.Context, row *event, departures []d
 }
 
 // noteEarlierSteps sets apart the steps whose sums today's file would get wrong. A changed column concerns all.
-func (s *Survey) noteEarlierSteps(e *event, departures []departure) {
+func (s *Survey) noteEarlierSteps(e *Event, departures []Departure) {
 	for _, found := range departures {
-		for kind := range e.entries {
-			if found.kind == kind || found.kind == "" {
-				s.earlierSteps.add(kind, e.Position)
+		for kind := range e.Entries {
+			if found.Kind == kind || found.Kind == "" {
+				s.earlierSteps.Add(kind, e.Position)
 			}
 		}
 	}
 }
 
-func (s *Survey) noteRestated(found departure) {
+func (s *Survey) noteRestated(found Departure) {
 	const mostKeys = 20
-	if s.isRestated[found.key] {
+	if s.isRestated[found.Key] {
 		return
 	}
-	s.isRestated[found.key] = true
+	s.isRestated[found.Key] = true
 	at := slices.IndexFunc(s.Restated, func(restated replay.Restated) bool {
-		return restated.Apply == found.restatedIn.Apply && restated.Kind == found.kind
+		return restated.Apply == found.RestatedIn.Apply && restated.Kind == found.Kind
 	})
 	if at < 0 {
 		at = len(s.Restated)
-		s.Restated = append(s.Restated, replay.Restated{Apply: found.restatedIn.Apply, Kind: found.kind})
+		s.Restated = append(s.Restated, replay.Restated{Apply: found.RestatedIn.Apply, Kind: found.Kind})
 	}
 	restated := &s.Restated[at]
 	restated.Effects++
 	if len(restated.Keys) < mostKeys {
-		restated.Keys = append(restated.Keys, found.key)
+		restated.Keys = append(restated.Keys, found.Key)
 	}
 }

@@ -15,9 +15,9 @@ import (
 // The key of a row is "coupon/12", and that of a group "coupon#email/" with a digest of its value. The first event of a
 // key has version 1, and the key as its id. Its undo has version 2. A row that is repaired again goes on with 3 and 4.
 
-func keyOfRow(repair, id string) string { return repair + "/" + id }
+func KeyOfRow(repair, id string) string { return repair + "/" + id }
 
-func keyOfGroup(repair, column string, value gjson.Result) string {
+func KeyOfGroup(repair, column string, value gjson.Result) string {
 	text := value.Raw
 	if value.Type == gjson.String {
 		text = value.Str
@@ -26,8 +26,8 @@ func keyOfGroup(repair, column string, value gjson.Result) string {
 	return fmt.Sprintf("%s#%s/%x", repair, column, sum[:12])
 }
 
-// idOfEvent puts a later version after the repair's name, where no id of a row can have it.
-func idOfEvent(key string, version int64) string {
+// IDOfEvent puts a later version after the repair's name, where no id of a row can have it.
+func IDOfEvent(key string, version int64) string {
 	if version == 1 {
 		return key
 	}
@@ -35,25 +35,25 @@ func idOfEvent(key string, version int64) string {
 	return fmt.Sprint(key[:endOfName], "@", version, key[endOfName:])
 }
 
-// event is a row, a group or an undo, with what the ledger has for it.
-type event struct {
-	list              List
+// Event is a row, a group or an undo, with what the ledger has for it.
+type Event struct {
+	List              List
 	Position, Version int64
 	Key               string
 	At                time.Time
 	Text              string
 	IsErased          bool
-	payload
-	// entries has the effects of the row or group and those of its undo, by their kinds.
-	entries map[string]entry
-	// marks is what earlier runs have noted of a row.
-	marks rowMarks
+	Payload
+	// Entries has the effects of the row or group and those of its undo, by their kinds.
+	Entries map[string]Entry
+	// Marks is what earlier runs have noted of a row.
+	Marks rowMarks
 }
 
-func (e *event) id() string { return idOfEvent(e.Key, e.Version) }
+func (e *Event) ID() string { return IDOfEvent(e.Key, e.Version) }
 
-// keyOf returns the ledger's key for the event's step of a kind.
-func (e *event) keyOf(kind string) string { return e.id() + ":" + kind }
+// KeyOf returns the ledger's key for the event's step of a kind.
+func (e *Event) KeyOf(kind string) string { return e.ID() + ":" + kind }
 
 // Outcome says what has become of a step for a row.
 type Outcome string
@@ -73,17 +73,17 @@ const (
 	Left      Outcome = "left" // The row was gone, or had other values, when its turn came.
 )
 
-func (o Outcome) hasHappened() bool { return o == Done || o == Seeded }
+func (o Outcome) HasHappened() bool { return o == Done || o == Seeded }
 
-func (o Outcome) needsPerson() bool { return o == Uncertain || o == Refused }
+func (o Outcome) NeedsPerson() bool { return o == Uncertain || o == Refused }
 
-// isWork includes a call in flight, because an apply waits for it, and settles it if its process has died.
-func (o Outcome) isWork() bool { return o == Unsent || o == InFlight }
+// IsWork includes a call in flight, because an apply waits for it, and settles it if its process has died.
+func (o Outcome) IsWork() bool { return o == Unsent || o == InFlight }
 
-func (o Outcome) isOpen() bool { return o.isWork() || o.needsPerson() || o == Waiting }
+func (o Outcome) IsOpen() bool { return o.IsWork() || o.NeedsPerson() || o == Waiting }
 
-// entry is an effect's row in the ledger.
-type entry struct {
+// Entry is an effect's row in the ledger.
+type Entry struct {
 	Outcome     Outcome
 	HasBegun    bool
 	IsUndo      bool
@@ -107,8 +107,8 @@ type entry struct {
 	Content, Context json.RawMessage
 }
 
-func (e *event) hasEntry(matches func(entry) bool) bool {
-	for _, found := range e.entries {
+func (e *Event) HasEntry(matches func(Entry) bool) bool {
+	for _, found := range e.Entries {
 		if matches(found) {
 			return true
 		}
@@ -116,18 +116,18 @@ func (e *event) hasEntry(matches func(entry) bool) bool {
 	return false
 }
 
-func (e *event) hasEntryWith(outcome Outcome) bool {
-	return e.hasEntry(func(found entry) bool { return found.Outcome == outcome })
+func (e *Event) HasEntryWith(outcome Outcome) bool {
+	return e.HasEntry(func(found Entry) bool { return found.Outcome == outcome })
 }
 
-// hasBegun reports whether the event's values are fixed.
-func (e *event) hasBegun() bool {
-	return e.hasEntry(func(found entry) bool { return found.HasBegun && found.IsUndo == e.list.IsUndo() })
+// HasBegun reports whether the event's values are fixed.
+func (e *Event) HasBegun() bool {
+	return e.HasEntry(func(found Entry) bool { return found.HasBegun && found.IsUndo == e.List.IsUndo() })
 }
 
-// beganAt returns the time of the event's first effect, or zero.
-func (e *event) beganAt() (first time.Time) {
-	for _, found := range e.entries {
+// BeganAt returns the time of the event's first effect, or zero.
+func (e *Event) BeganAt() (first time.Time) {
+	for _, found := range e.Entries {
 		if first.IsZero() || found.At.Before(first) {
 			first = found.At
 		}
@@ -135,71 +135,71 @@ func (e *event) beganAt() (first time.Time) {
 	return first
 }
 
-// isOwed reports whether a row gets its steps whatever the query says, because it has begun or a person has said so.
-func (e *event) isOwed() bool { return e.hasBegun() || e.marks.isPinned() }
+// IsOwed reports whether a row gets its steps whatever the query says, because it has begun or a person has said so.
+func (e *Event) IsOwed() bool { return e.HasBegun() || e.Marks.IsPinned() }
 
-// isUntouched reports whether no step of the row is known to have happened, and none was given up.
-func (e *event) isUntouched() bool {
-	return !e.hasEntry(func(found entry) bool { return found.Outcome == Done || found.Outcome == Discarded })
+// IsUntouched reports whether no step of the row is known to have happened, and none was given up.
+func (e *Event) IsUntouched() bool {
+	return !e.HasEntry(func(found Entry) bool { return found.Outcome == Done || found.Outcome == Discarded })
 }
 
-// stands reports whether the repair has done a step for the event, and has not taken it back.
-func (e *event) stands(kind string) bool {
-	return e.entries[kind].Outcome == Done && e.entries[kind+".undo"].Outcome != Done
+// Stands reports whether the repair has done a step for the event, and has not taken it back.
+func (e *Event) Stands(kind string) bool {
+	return e.Entries[kind].Outcome == Done && e.Entries[kind+".undo"].Outcome != Done
 }
 
-// mayHaveHappened is like hasBegun, but a reviewer who resends an effect has said that it did not happen.
-func (e *event) mayHaveHappened() bool {
-	return e.hasEntry(func(found entry) bool { return found.HasBegun && !found.IsUndo && !found.IsResent })
+// MayHaveHappened is like hasBegun, but a reviewer who resends an effect has said that it did not happen.
+func (e *Event) MayHaveHappened() bool {
+	return e.HasEntry(func(found Entry) bool { return found.HasBegun && !found.IsUndo && !found.IsResent })
 }
 
-func (e *event) isPurged() bool { return replay.IsPurged([]byte(e.Text)) }
+func (e *Event) IsPurged() bool { return replay.IsPurged([]byte(e.Text)) }
 
-// wasTold reports whether a group's message may have left, by whatever hand.
-func (e *event) wasTold() bool {
-	mayBeTold := func(found entry) bool { return found.Outcome == Seeded || found.Outcome == Uncertain }
-	return e.hasBegun() || e.hasEntry(mayBeTold)
+// WasTold reports whether a group's message may have left, by whatever hand.
+func (e *Event) WasTold() bool {
+	mayBeTold := func(found Entry) bool { return found.Outcome == Seeded || found.Outcome == Uncertain }
+	return e.HasBegun() || e.HasEntry(mayBeTold)
 }
 
-// awaitsReview reports whether a reviewer still needs the event's values.
-func (e *event) awaitsReview() bool {
-	return e.hasEntry(func(found entry) bool {
-		return found.Outcome.isOpen() && !found.IsWithdrawn && found.IsUndo == e.list.IsUndo()
+// AwaitsReview reports whether a reviewer still needs the event's values.
+func (e *Event) AwaitsReview() bool {
+	return e.HasEntry(func(found Entry) bool {
+		return found.Outcome.IsOpen() && !found.IsWithdrawn && found.IsUndo == e.List.IsUndo()
 	})
 }
 
-// isTakenBack reports whether the undo of a row or group has begun. None of its steps happens after that.
-func (e *event) isTakenBack() bool {
-	return !e.list.IsUndo() && e.hasEntry(func(found entry) bool { return found.HasBegun && found.IsUndo })
+// IsTakenBack reports whether the undo of a row or group has begun. None of its steps happens after that.
+func (e *Event) IsTakenBack() bool {
+	return !e.List.IsUndo() && e.HasEntry(func(found Entry) bool { return found.HasBegun && found.IsUndo })
 }
 
-// isClosed reports whether the event gets no further step. A redo has given its row a later event, which gets them.
-func (e *event) isClosed() bool { return e.isTakenBack() || e.marks.IsRedone }
+// IsClosed reports whether the event gets no further step. A redo has given its row a later event, which gets them.
+func (e *Event) IsClosed() bool { return e.IsTakenBack() || e.Marks.IsRedone }
 
-// isWhollyUndone reports whether nothing is left of a row or group, so that it can be repaired again.
-func (e *event) isWhollyUndone() bool {
-	for kind, found := range e.entries {
-		isLeft := found.Outcome.hasHappened() && e.entries[kind+".undo"].Outcome != Done
-		if !found.IsUndo && (isLeft || found.Outcome.isOpen()) {
+// IsWhollyUndone reports whether nothing is left of a row or group, so that it can be repaired again.
+func (e *Event) IsWhollyUndone() bool {
+	for kind, found := range e.Entries {
+		isLeft := found.Outcome.HasHappened() && e.Entries[kind+".undo"].Outcome != Done
+		if !found.IsUndo && (isLeft || found.Outcome.IsOpen()) {
 			return false
 		}
 	}
-	return e.isTakenBack()
+	return e.IsTakenBack()
 }
 
-// label names the event for a person: a row by its id, and a group by its value.
-func (e *event) label() string {
+// Label names the event for a person: a row by its id, and a group by its value.
+func (e *Event) Label() string {
 	if e.Per != "" {
-		return cell(e.Values, e.Per).String()
+		return Cell(e.Values, e.Per).String()
 	}
 	_, id, _ := strings.Cut(e.Key, "/")
 	return id
 }
 
-// mayBeLeft reports whether the query is asked before the event goes on. A group is, only until it has begun.
-func (e *event) mayBeLeft() bool {
-	if e.list == Rows {
-		return !e.mayHaveHappened() && !e.marks.isPinned()
+// MayBeLeft reports whether the query is asked before the event goes on. A group is, only until it has begun.
+func (e *Event) MayBeLeft() bool {
+	if e.List == Rows {
+		return !e.MayHaveHappened() && !e.Marks.IsPinned()
 	}
-	return e.list == Groups && !e.hasBegun()
+	return e.List == Groups && !e.HasBegun()
 }

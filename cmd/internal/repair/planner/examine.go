@@ -16,7 +16,7 @@ func (c *counter) openExaminers() (err error) {
 	var columns, amounts []string
 	for _, column := range c.Columns {
 		columns = append(columns, column.Name)
-		if isAmount(column) {
+		if IsAmount(column) {
 			amounts = append(amounts, column.Name)
 		}
 	}
@@ -32,15 +32,15 @@ func (c *counter) openExaminers() (err error) {
 
 // examine takes the states as [counter.add] has left them. A step that has happened counts too, because the twin of a
 // canary's row may be among the rest.
-func (c *counter) examine(ctx context.Context, e *event, states []StepState) error {
+func (c *counter) examine(ctx context.Context, e *Event, states []StepState) error {
 	for _, state := range states {
 		examiner := c.examiners[state.Step.Kind]
 		// An undo that has ended may be that of the same row's earlier round.
-		isCompared := !e.isClosed() && !e.list.IsUndo() && (state.Outcome.hasHappened() || state.Outcome == Uncertain)
+		isCompared := !e.IsClosed() && !e.List.IsUndo() && (state.Outcome.HasHappened() || state.Outcome == Uncertain)
 		switch {
 		case examiner == nil:
-		case state.Outcome.isWork() || isCompared:
-			if err := examiner.Add(ctx, e.label(), state.Content, state.Outcome.isWork()); err != nil {
+		case state.Outcome.IsWork() || isCompared:
+			if err := examiner.Add(ctx, e.Label(), state.Content, state.Outcome.IsWork()); err != nil {
 				return err
 			}
 		default:
@@ -51,7 +51,7 @@ func (c *counter) examine(ctx context.Context, e *event, states []StepState) err
 }
 
 // foreseeMembers lets the first group stand for all, without taking for missing what only later rows have.
-func (c *counter) foreseeMembers(step *file.Step, row member) {
+func (c *counter) foreseeMembers(step *file.Step, row Member) {
 	if examiner := c.examiners[step.Kind]; examiner != nil && step.Provider.Request != "" {
 		examiner.Learn(slices.Concat([]byte(`{"rows": [`), row.Values, []byte("]}")))
 	}
@@ -59,17 +59,17 @@ func (c *counter) foreseeMembers(step *file.Step, row member) {
 
 // examineFirstGroup finds a slip in a step for groups before any row has left. The steps of its rows are still to come,
 // so their values are made up.
-func (c *counter) examineFirstGroup(ctx context.Context, count *StepCount, group payload) error {
-	future := answers{}
-	for _, quoted := range quotesOf(c.File, []*file.Step{count.Step}) {
-		name := quoted.step.Name + quoted.suffix
+func (c *counter) examineFirstGroup(ctx context.Context, count *StepCount, group Payload) error {
+	future := Answers{}
+	for _, quoted := range QuotesOf(c.File, []*file.Step{count.Step}) {
+		name := quoted.Step.Name + quoted.Suffix
 		future[name] = json.RawMessage(`"(` + name + `)"`)
 	}
 	group.Members = slices.Clone(group.Members)
 	for i := range group.Members {
 		group.Members[i].Answers = future
 	}
-	return c.examiners[count.Kind].Add(ctx, count.Example.Label, contentOf(count.Step, group), true)
+	return c.examiners[count.Kind].Add(ctx, count.Example.Label, ContentOf(count.Step, group), true)
 }
 
 func (c *counter) collectFindings(ctx context.Context) error {
@@ -86,12 +86,12 @@ func (c *counter) collectFindings(ctx context.Context) error {
 			c.tally.Findings = append(c.tally.Findings, c.examiners[count.Kind].Findings(ctx)...)
 		}
 	}
-	if unseen := c.record.Lists[Rows].UnseenMembers; len(unseen) > 0 && !c.list.IsUndo() {
+	if unseen := c.Record.Lists[Rows].UnseenMembers; len(unseen) > 0 && !c.list.IsUndo() {
 		found := slips.Finding{Name: slips.AnswerMember, Example: strings.Join(unseen, ", ")}
 		c.tally.Findings = append(c.tally.Findings, found)
 	}
-	if c.unstableID != "" && !c.list.IsUndo() {
-		c.tally.Findings = append(c.tally.Findings, slips.Finding{Name: slips.UnstableID, Example: c.unstableID})
+	if c.UnstableID != "" && !c.list.IsUndo() {
+		c.tally.Findings = append(c.tally.Findings, slips.Finding{Name: slips.UnstableID, Example: c.UnstableID})
 	}
 	return ctx.Err()
 }

@@ -34,7 +34,7 @@ const storedColumnsSQL = `
 // exporter writes who got what.
 type exporter struct {
 	*Repair
-	events  reader
+	events  Reader
 	out     *export.CSV
 	columns []string
 	steps   []*file.Step
@@ -46,14 +46,14 @@ type exporter struct {
 // Export writes a line for each row that a plan has had: its values, the outcome, receipt and time of each step,
 // its standing in the account, and the receipt and time of each undo. Times are in UTC. It needs only Reprise's tables.
 func Export(ctx context.Context, r *Repair, format string, w io.Writer) error {
-	return r.withReader(ctx, func(events reader) error {
+	return r.WithReader(ctx, func(events Reader) error {
 		x := exporter{Repair: r, events: events, out: export.NewCSVAs(w, format), groupsOf: map[int64][]int64{}}
 		if err := x.writeHead(ctx); err != nil {
 			return err
 		}
-		err := events.each(ctx, Groups, nil, func(groups []*event) error {
+		err := events.Each(ctx, Groups, nil, func(groups []*Event) error {
 			for _, one := range groups {
-				x.hasPurgedGroup = x.hasPurgedGroup || one.isPurged()
+				x.hasPurgedGroup = x.hasPurgedGroup || one.IsPurged()
 				for _, row := range one.Members {
 					x.groupsOf[row.Position] = append(x.groupsOf[row.Position], one.Position)
 				}
@@ -61,20 +61,20 @@ func Export(ctx context.Context, r *Repair, format string, w io.Writer) error {
 			return nil
 		})
 		if err == nil {
-			err = events.each(ctx, Rows, nil, func(rows []*event) error { return x.writePage(ctx, rows) })
+			err = events.Each(ctx, Rows, nil, func(rows []*Event) error { return x.writePage(ctx, rows) })
 		}
 		return cmp.Or(err, x.out.Flush())
 	})
 }
 
 func (x *exporter) writeHead(ctx context.Context) error {
-	stored, err := db.Collect(ctx, x.events.tx, pgx.RowTo[string], storedColumnsSQL,
+	stored, err := db.Collect(ctx, x.events.Tx, pgx.RowTo[string], storedColumnsSQL,
 		x.events.First, x.events.First+MostRows)
 	if err != nil {
 		return err
 	}
 	x.columns = slices.DeleteFunc(stored, func(column string) bool { return column == "id" })
-	x.steps = x.stepsWithFormer()
+	x.steps = x.StepsWithFormer()
 	x.out.Text("id")
 	x.out.Text(x.columns...)
 	for _, step := range x.steps {
@@ -102,21 +102,21 @@ func (x *exporter) writeHead(ctx context.Context) error {
 			x.out.Text(step.Name + " key")
 		}
 	}
-	if x.hasReads() {
+	if x.HasReads() {
 		x.out.Text("read outcome")
 	}
 	return x.out.End()
 }
 
 func (x *exporter) hasUndo(step *file.Step) bool {
-	return step.Undo != nil || slices.Contains(x.begunKinds, step.Kind+".undo")
+	return step.Undo != nil || slices.Contains(x.BegunKinds, step.Kind+".undo")
 }
 
 // writeUndo takes the row or group for which the step has happened, or nil.
-func (x *exporter) writeUndo(step *file.Step, e *event) {
-	var undo entry
+func (x *exporter) writeUndo(step *file.Step, e *Event) {
+	var undo Entry
 	if e != nil {
-		undo = e.entries[step.Kind+".undo"]
+		undo = e.Entries[step.Kind+".undo"]
 	}
 	x.out.Text(string(undo.Outcome))
 	if undo.Outcome != Done {
@@ -128,12 +128,12 @@ func (x *exporter) writeUndo(step *file.Step, e *event) {
 }
 
 // receiptOf goes by the record for a step or an undo that the file no longer has.
-func (x *exporter) receiptOf(e *event, kind string) gjson.Result {
-	found := e.entries[kind]
-	if !found.Outcome.hasHappened() {
+func (x *exporter) receiptOf(e *Event, kind string) gjson.Result {
+	found := e.Entries[kind]
+	if !found.Outcome.HasHappened() {
 		return gjson.Result{}
 	}
-	contract := provider.Config{Receipt: x.record.Steps[kind].Receipt}
+	contract := provider.Config{Receipt: x.Record.Steps[kind].Receipt}
 	for _, step := range x.File.AllSteps() {
 		if step.Kind == kind {
 			contract = step.Provider
@@ -145,15 +145,15 @@ func (x *exporter) receiptOf(e *event, kind string) gjson.Result {
 
 // writeEarlierRounds lists what a row's earlier groups have got, and its undo. A group that is told again after its
 // undo may have the same rows, and the step's other columns show only the newest one.
-func (x *exporter) writeEarlierRounds(step *file.Step, row, newest *event, groupAt map[int64]*event) {
+func (x *exporter) writeEarlierRounds(step *file.Step, row, newest *Event, groupAt map[int64]*Event) {
 	var movements []string
 	for _, position := range x.groupsOf[row.Position] {
 		earlier := groupAt[position]
-		if earlier == newest || !earlier.tellsOf(row, step) {
+		if earlier == newest || !earlier.TellsOf(row, step) {
 			continue
 		}
 		list := func(kind string, outcome Outcome) {
-			if found := earlier.entries[kind]; found.Outcome == Done {
+			if found := earlier.Entries[kind]; found.Outcome == Done {
 				sentAt := found.At.UTC().Format(time.RFC3339)
 				words := []string{string(outcome), sentAt, x.receiptOf(earlier, kind).String()}
 				movements = append(movements, strings.TrimSpace(strings.Join(words, " ")))
@@ -165,24 +165,24 @@ func (x *exporter) writeEarlierRounds(step *file.Step, row, newest *event, group
 	x.out.Text(strings.Join(movements, "; "))
 }
 
-func (x *exporter) writePage(ctx context.Context, rows []*event) error {
+func (x *exporter) writePage(ctx context.Context, rows []*Event) error {
 	var positions []int64
 	for _, row := range rows {
 		positions = append(positions, x.groupsOf[row.Position]...)
 	}
-	groups, err := x.events.at(ctx, slices.Compact(slices.Sorted(slices.Values(positions))))
+	groups, err := x.events.At(ctx, slices.Compact(slices.Sorted(slices.Values(positions))))
 	if err != nil {
 		return err
 	}
-	groupAt := map[int64]*event{}
+	groupAt := map[int64]*Event{}
 	statesAt := map[int64][]StepState{}
 	for _, one := range slices.Concat(groups, rows) {
 		groupAt[one.Position] = one
-		statesAt[one.Position] = one.states(x.File)
+		statesAt[one.Position] = one.States(x.File)
 	}
 	for _, row := range rows {
 		// Each step has happened for the row itself, or for one of its groups.
-		subjects := make([]*event, len(x.steps))
+		subjects := make([]*Event, len(x.steps))
 		for i, step := range x.steps {
 			if step.Per == "" {
 				subjects[i] = row
@@ -200,18 +200,18 @@ func (x *exporter) writePage(ctx context.Context, rows []*event) error {
 	return nil
 }
 
-func (x *exporter) writeRow(row *event, subjects []*event, groupAt map[int64]*event, statesAt map[int64][]StepState,
+func (x *exporter) writeRow(row *Event, subjects []*Event, groupAt map[int64]*Event, statesAt map[int64][]StepState,
 ) error {
-	x.out.Text(row.label())
-	given := answers{}
-	for _, subject := range slices.Concat([]*event{row}, subjects) {
+	x.out.Text(row.Label())
+	given := Answers{}
+	for _, subject := range slices.Concat([]*Event{row}, subjects) {
 		if subject != nil && subject.Set != nil {
-			maps.Copy(given, subject.newValuesOf(member{Values: row.Values}))
+			maps.Copy(given, subject.NewValuesOf(Member{Values: row.Values}))
 		}
 	}
 	var changes []string
 	for _, column := range x.columns {
-		value := cell(row.Values, column)
+		value := Cell(row.Values, column)
 		if given[column] != nil {
 			changes = append(changes, column+": "+value.Raw+" → "+string(given[column]))
 			value = x.sentValue(row, subjects, column, gjson.ParseBytes(given[column]))
@@ -225,7 +225,7 @@ func (x *exporter) writeRow(row *event, subjects []*event, groupAt map[int64]*ev
 			x.writeGroupStep(step, row, subjects[i], statesAt)
 		}
 	}
-	x.out.Text(string(row.marks.Standing), strings.Join(changes, "; "))
+	x.out.Text(string(row.Marks.Standing), strings.Join(changes, "; "))
 	for i, step := range x.steps {
 		if x.hasUndo(step) {
 			x.writeUndo(step, subjects[i])
@@ -239,24 +239,24 @@ func (x *exporter) writeRow(row *event, subjects []*event, groupAt map[int64]*ev
 			x.out.Text(x.sentKeyOf(step, subjects[i]))
 		}
 	}
-	if x.hasReads() {
+	if x.HasReads() {
 		x.out.Text(outcomeOfReading(row.Reading))
 	}
 	return x.out.End()
 }
 
 func (x *exporter) storesKeys(step *file.Step) bool {
-	return step.Provider.StoresKeys() || x.record.Steps[step.Kind].KeyMark != ""
+	return step.Provider.StoresKeys() || x.Record.Steps[step.Kind].KeyMark != ""
 }
 
 // sentKeyOf takes the row or group for which the step has happened, or nil.
-func (x *exporter) sentKeyOf(step *file.Step, e *event) string {
+func (x *exporter) sentKeyOf(step *file.Step, e *Event) string {
 	if e == nil {
 		return ""
 	}
-	found, isKnown := e.entries[step.Kind]
-	if hasOwnKey := isKnown && found.Outcome != Seeded && x.record.Steps[step.Kind].KeyMark == ""; hasOwnKey {
-		return cmp.Or(found.SentKey, step.Provider.SentKey(e.keyOf(step.Kind)))
+	found, isKnown := e.Entries[step.Kind]
+	if hasOwnKey := isKnown && found.Outcome != Seeded && x.Record.Steps[step.Kind].KeyMark == ""; hasOwnKey {
+		return cmp.Or(found.SentKey, step.Provider.SentKey(e.KeyOf(step.Kind)))
 	}
 	return found.SentKey
 }
@@ -273,32 +273,32 @@ func outcomeOfReading(reading *reads.Reading) string {
 
 // sentValue returns a column that a reviewer has changed, as the first request that uses it had it. Without such a
 // request it goes by the first statement.
-func (x *exporter) sentValue(row *event, subjects []*event, column string, given gjson.Result) gjson.Result {
+func (x *exporter) sentValue(row *Event, subjects []*Event, column string, given gjson.Result) gjson.Result {
 	for _, isStatement := range []bool{false, true} {
 		for i, step := range x.File.Steps {
 			subject := subjects[i]
-			hasBegun := subject != nil && subject.entries[step.Kind].HasBegun
+			hasBegun := subject != nil && subject.Entries[step.Kind].HasBegun
 			if !hasBegun || step.IsStatement() != isStatement || !step.Uses(column) {
 				continue
 			}
-			content := contentOf(step, subject.withNewValues())
+			content := ContentOf(step, subject.WithNewValues())
 			for _, told := range gjson.GetBytes(content, "rows").Array() {
-				if step.Per != "" && told.Get("id").Raw == cell(row.Values, "id").Raw {
+				if step.Per != "" && told.Get("id").Raw == Cell(row.Values, "id").Raw {
 					content = []byte(told.Raw)
 				}
 			}
-			return cell(content, column)
+			return Cell(content, column)
 		}
 	}
 	return given
 }
 
-func (x *exporter) writeGroupStep(step *file.Step, row, telling *event, statesAt map[int64][]StepState) {
+func (x *exporter) writeGroupStep(step *file.Step, row, telling *Event, statesAt map[int64][]StepState) {
 	if telling == nil && x.hasPurgedGroup {
 		x.out.Text(string(Purged), "", "", "")
 		return
 	}
-	if telling == nil || !telling.tellsOf(row, step) {
+	if telling == nil || !telling.TellsOf(row, step) {
 		x.out.Text(string(NotTold), "", "", "")
 		return
 	}
@@ -308,19 +308,19 @@ func (x *exporter) writeGroupStep(step *file.Step, row, telling *event, statesAt
 
 // writeStep goes by the ledger where the file does not want a step, so that it also serves a row whose values are
 // purged.
-func (x *exporter) writeStep(step *file.Step, e *event, states []StepState) {
-	found, isKnown := e.entries[step.Kind]
+func (x *exporter) writeStep(step *file.Step, e *Event, states []StepState) {
+	found, isKnown := e.Entries[step.Kind]
 	outcome := cmp.Or(found.Outcome, Skipped)
 	if i := slices.IndexFunc(states, func(state StepState) bool { return state.Step == step }); i >= 0 {
 		outcome = states[i].Outcome
-	} else if !isKnown && e.Text == emptyPayload {
+	} else if !isKnown && e.Text == EmptyPayload {
 		outcome = Left
 	} else if !isKnown && e.Reading.HasFailed() {
 		outcome = Unsent
-	} else if !isKnown && e.isPurged() {
+	} else if !isKnown && e.IsPurged() {
 		outcome = Purged
 	}
-	if e.entries[step.Kind+".undo"].Outcome == Done {
+	if e.Entries[step.Kind+".undo"].Outcome == Done {
 		outcome = Undone
 	}
 	x.out.Text(string(outcome))

@@ -13,18 +13,18 @@ import (
 
 // The plan of the rows also shows the steps for groups, as they will be if all rows are repaired.
 
-func (c *counter) readToldGroups(ctx context.Context, events reader) error {
-	c.exampleGroup = map[string]*payload{}
-	if err := c.readSpellings(ctx, events); err != nil {
+func (c *counter) readToldGroups(ctx context.Context, events Reader) error {
+	c.exampleGroup = map[string]*Payload{}
+	if err := c.ReadSpellings(ctx, events); err != nil {
 		return err
 	}
-	return events.each(ctx, Groups, nil, func(groups []*event) error {
+	return events.Each(ctx, Groups, nil, func(groups []*Event) error {
 		for _, one := range groups {
-			if !one.wasTold() || one.isWhollyUndone() {
+			if !one.WasTold() || one.IsWhollyUndone() {
 				continue
 			}
 			c.foreseen[one.Key+":told"] = true
-			for _, state := range one.states(c.File) {
+			for _, state := range one.States(c.File) {
 				c.byKind[state.Step.Kind].Outcomes[state.Outcome]++
 			}
 		}
@@ -33,17 +33,17 @@ func (c *counter) readToldGroups(ctx context.Context, events reader) error {
 }
 
 // foresee counts a row for the groups that will be told of it.
-func (c *counter) foresee(row *event, states []StepState) {
+func (c *counter) foresee(row *Event, states []StepState) {
 	for _, step := range c.File.Steps {
 		if step.Per == "" {
 			continue
 		}
-		joined, isTold := c.asMember(row, states, []*file.Step{step})
-		value := c.groupValue(joined.Values, step.Per)
-		key := keyOfGroup(c.File.Name, step.Per, value)
+		joined, isTold := c.AsMember(row, states, []*file.Step{step})
+		value := c.GroupValue(joined.Values, step.Per)
+		key := KeyOfGroup(c.File.Name, step.Per, value)
 		if isTold {
 			c.foreseeMembers(step, joined)
-		} else if len(states) == 0 && !row.isClosed() && step.When != "" && joined.isToldBy(step) {
+		} else if len(states) == 0 && !row.IsClosed() && step.When != "" && joined.IsToldBy(step) {
 			c.noteWithoutGroup(step, row)
 		}
 		if !isTold || value.Type == gjson.Null || c.foreseen[key+":told"] {
@@ -57,8 +57,8 @@ func (c *counter) foresee(row *event, states []StepState) {
 		addRow(count.ToDo, joined.Values)
 		if count.Example == nil {
 			// The database has written the value, so it is valid JSON.
-			values, _ := json.Marshal(answers{step.Per: json.RawMessage(value.Raw)})
-			c.exampleGroup[step.Kind] = &payload{Per: step.Per, Values: values}
+			values, _ := json.Marshal(Answers{step.Per: json.RawMessage(value.Raw)})
+			c.exampleGroup[step.Kind] = &Payload{Per: step.Per, Values: values}
 			count.Example = &Example{EventID: key, Label: value.String()}
 		}
 		if example := c.exampleGroup[step.Kind]; count.Example.EventID == key {
@@ -67,10 +67,10 @@ func (c *counter) foresee(row *event, states []StepState) {
 	}
 }
 
-func (c *counter) noteWithoutGroup(step *file.Step, row *event) {
+func (c *counter) noteWithoutGroup(step *file.Step, row *Event) {
 	if c.tally.WithoutGroup == nil {
 		c.tally.WithoutGroup = map[string]*repair.Keys{}
 	}
 	c.tally.WithoutGroup[step.Kind] = cmp.Or(c.tally.WithoutGroup[step.Kind], new(repair.Keys))
-	c.tally.WithoutGroup[step.Kind].Add(row.label())
+	c.tally.WithoutGroup[step.Kind].Add(row.Label())
 }

@@ -15,8 +15,8 @@ import (
 
 // This file reads the rows of the query, and finds the event of each.
 
-// foundRow is a row of the query, with what the file's reads have made of it.
-type foundRow struct {
+// FoundRow is a row of the query, with what the file's reads have made of it.
+type FoundRow struct {
 	rowquery.Row
 	// Reading is nil if there is none. IsAsked says that it is today's.
 	Reading *reads.Reading
@@ -24,28 +24,28 @@ type foundRow struct {
 }
 
 // withStoredReading returns a row for which nobody was asked, as its plan and the last proof know it.
-func (f foundRow) withStoredReading(row *event) foundRow {
+func (f FoundRow) withStoredReading(row *Event) FoundRow {
 	if f.IsAsked || row == nil || row.Reading == nil {
 		return f
 	}
-	added := answers{}
+	added := Answers{}
 	for _, column := range row.Reading.Columns {
-		if value := cell(row.Values, column); value.Exists() && !cell(f.Values, column).Exists() {
+		if value := Cell(row.Values, column); value.Exists() && !Cell(f.Values, column).Exists() {
 			added[column] = json.RawMessage(value.Raw)
 		}
 	}
-	f.Values = withMembers(f.Values, added)
+	f.Values = WithMembers(f.Values, added)
 	f.Reading = row.Reading
-	isBack := row.marks.Standing == account.Returned || row.marks.Standing == account.OtherValues
-	wasConfirmed := len(row.marks.LeftQueries) > 0 && !isBack && !row.isWhollyUndone()
-	if wasConfirmed || row.isHidden() {
+	isBack := row.Marks.Standing == account.Returned || row.Marks.Standing == account.OtherValues
+	wasConfirmed := len(row.Marks.LeftQueries) > 0 && !isBack && !row.IsWhollyUndone()
+	if wasConfirmed || row.IsHidden() {
 		f.Reading = &reads.Reading{IsSkipped: true}
 	}
 	return f
 }
 
 // eachFound visits the rows of the query, with today's readings if providers have just been asked.
-func (r *Repair) eachFound(ctx context.Context, visit func([]foundRow) error) error {
+func (r *Repair) eachFound(ctx context.Context, visit func([]FoundRow) error) error {
 	if r.askedRows != nil {
 		return r.askedRows.each(visit)
 	}
@@ -53,11 +53,11 @@ func (r *Repair) eachFound(ctx context.Context, visit func([]foundRow) error) er
 }
 
 // eachOfQuery visits the rows of the query, once it has checked them.
-func (r *Repair) eachOfQuery(ctx context.Context, visit func([]foundRow) error) error {
+func (r *Repair) eachOfQuery(ctx context.Context, visit func([]FoundRow) error) error {
 	var read int64
 	var visitErr error
 	err := r.File.Rows.Each(ctx, r.Tables, r.queryColumns, func(rows []rowquery.Row) error {
-		found := make([]foundRow, len(rows))
+		found := make([]FoundRow, len(rows))
 		for i, row := range rows {
 			found[i].Row = row
 			visitErr = cmp.Or(visitErr, r.checkRow(found[i]))
@@ -72,7 +72,7 @@ func (r *Repair) eachOfQuery(ctx context.Context, visit func([]foundRow) error) 
 	return cmp.Or(visitErr, r.File.BlameRows(err))
 }
 
-func (r *Repair) checkRow(row foundRow) error {
+func (r *Repair) checkRow(row FoundRow) error {
 	if row.ID == nil || *row.ID == "" || len(*row.ID) > longestID {
 		return r.refuseRows("a row's id is null, empty, or longer than %d bytes", "o id de uma linha é nulo, vazio, ou tem mais de %d bytes",
 			longestID)
@@ -83,13 +83,13 @@ func (r *Repair) checkRow(row foundRow) error {
 				*row.ID, step.Name)
 		}
 	}
-	if r.hasReads() {
+	if r.HasReads() {
 		return nil // A read may still give the row its group, or skip it.
 	}
 	return r.checkGroupsOf(row)
 }
 
-func (r *Repair) checkGroupsOf(row foundRow) error {
+func (r *Repair) checkGroupsOf(row FoundRow) error {
 	for _, step := range r.File.Steps {
 		if lacksGroup(step, row.Values) {
 			return r.refuseRows(`%s is null in row %q, so it has no group: leave the row out, or give step %s a "when"`,
@@ -101,20 +101,20 @@ func (r *Repair) checkGroupsOf(row foundRow) error {
 }
 
 func lacksGroup(step *file.Step, values json.RawMessage) bool {
-	return step.Per != "" && cell(values, step.Per).Type == gjson.Null && member{Values: values}.isToldBy(step)
+	return step.Per != "" && Cell(values, step.Per).Type == gjson.Null && Member{Values: values}.IsToldBy(step)
 }
 
 // longestID leaves room for the repair's name in the id of an event.
 const longestID = 400
 
 // eventsOf returns the newest event of each of some rows, or nil.
-func eventsOf(ctx context.Context, events reader, found []foundRow) ([]*event, error) {
+func eventsOf(ctx context.Context, events Reader, found []FoundRow) ([]*Event, error) {
 	keys := make([]string, len(found))
 	for i, row := range found {
-		keys[i] = keyOfRow(events.Name, *row.ID)
+		keys[i] = KeyOfRow(events.Name, *row.ID)
 	}
-	known, err := events.newest(ctx, Rows, keys)
-	planned := make([]*event, len(found))
+	known, err := events.Newest(ctx, Rows, keys)
+	planned := make([]*Event, len(found))
 	for i, key := range keys {
 		planned[i] = known[key]
 	}
@@ -122,14 +122,14 @@ func eventsOf(ctx context.Context, events reader, found []foundRow) ([]*event, e
 }
 
 // withEvents returns a visitor of found rows that adds the newest event of each, or nil.
-func (r *Repair) withEvents(ctx context.Context, events reader, visit func([]foundRow, []*event) error,
-) func([]foundRow) error {
-	return func(found []foundRow) error {
+func (r *Repair) withEvents(ctx context.Context, events Reader, visit func([]FoundRow, []*Event) error,
+) func([]FoundRow) error {
+	return func(found []FoundRow) error {
 		planned, err := eventsOf(ctx, events, found)
 		if err != nil {
 			return err
 		}
-		if r.hasReads() {
+		if r.HasReads() {
 			for i, row := range planned {
 				found[i] = found[i].withStoredReading(row)
 			}
@@ -138,7 +138,7 @@ func (r *Repair) withEvents(ctx context.Context, events reader, visit func([]fou
 	}
 }
 
-// eachFoundWithEvent visits the rows of the query in pages, each with its newest event or nil.
-func (r *Repair) eachFoundWithEvent(ctx context.Context, events reader, visit func([]foundRow, []*event) error) error {
+// EachFoundWithEvent visits the rows of the query in pages, each with its newest event or nil.
+func (r *Repair) EachFoundWithEvent(ctx context.Context, events Reader, visit func([]FoundRow, []*Event) error) error {
 	return r.eachFound(ctx, r.withEvents(ctx, events, visit))
 }

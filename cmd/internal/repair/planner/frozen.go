@@ -39,29 +39,29 @@ type frozenStep struct {
 	isAdded bool
 }
 
-func (c *counter) frozenSteps(e *event, states []StepState) (frozen []frozenStep) {
+func (c *counter) frozenSteps(e *Event, states []StepState) (frozen []frozenStep) {
 	// A row of which nothing has happened is asked for again at its turn.
-	if e.list.IsUndo() || len(e.entries) == 0 || (e.list == Rows && !e.mayHaveHappened()) {
+	if e.List.IsUndo() || len(e.Entries) == 0 || (e.List == Rows && !e.MayHaveHappened()) {
 		return nil
 	}
-	planned := e.withNewValues()
+	planned := e.WithNewValues()
 	isAfterResend := false
 	for _, state := range states {
-		found, hasEntry := e.entries[state.Step.Kind]
+		found, hasEntry := e.Entries[state.Step.Kind]
 		isAfterResend = isAfterResend || found.IsResent
-		isAdded := state.Outcome == Unsent && !hasEntry && c.history.wasAdded(e, state.Step)
+		isAdded := state.Outcome == Unsent && !hasEntry && c.history.WasAdded(e, state.Step)
 		if state.Outcome != Unsent || (!isAfterResend && !isAdded) {
 			continue
 		}
-		one := frozenStep{id: e.label(), values: planned.Values, step: state.Step, isAdded: isAdded}
+		one := frozenStep{id: e.Label(), values: planned.Values, step: state.Step, isAdded: isAdded}
 		if found.IsResent && !found.HasBegun {
-			one.resend = e.keyOf(state.Step.Kind)
+			one.resend = e.KeyOf(state.Step.Kind)
 		}
-		if e.list == Rows {
+		if e.List == Rows {
 			frozen = append(frozen, one)
 		}
 		for _, row := range planned.Members {
-			one.id = row.id()
+			one.id = row.ID()
 			one.values = row.Values
 			frozen = append(frozen, one)
 		}
@@ -81,7 +81,7 @@ func (c *counter) compareFrozen(ctx context.Context, frozen []frozenStep) error 
 	if err != nil {
 		return c.File.BlameRows(err)
 	}
-	if c.hasReads() && c.Asker.Check() == nil {
+	if c.HasReads() && c.Asker.Check() == nil {
 		// A read usually skips a row that has begun. That one is compared by the query alone.
 		wanted, err := c.Asker.AskAgain(ctx, c.Pool, today, time.Hour)
 		if err != nil {
@@ -93,7 +93,7 @@ func (c *counter) compareFrozen(ctx context.Context, frozen []frozenStep) error 
 	isNoted := map[string]bool{}
 	for _, one := range frozen {
 		found := today[one.id]
-		columns := slices.DeleteFunc(differingColumns(one.values, found), func(column string) bool {
+		columns := slices.DeleteFunc(DifferingColumns(one.values, found), func(column string) bool {
 			return column != one.step.Per && !one.step.Uses(column)
 		})
 		isLacking := found == nil && one.isAdded
@@ -110,7 +110,7 @@ func (c *counter) compareFrozen(ctx context.Context, frozen []frozenStep) error 
 			shown.Examples = append(shown.Examples, ValueChange{
 				Row: one.id, Step: one.step.Name, Column: column, Resend: one.resend,
 				IsOfGroup: one.step.Per != "" && column != one.step.Per,
-				Planned:   []byte(cell(one.values, column).Raw), Found: []byte(cell(found, column).Raw),
+				Planned:   []byte(Cell(one.values, column).Raw), Found: []byte(Cell(found, column).Raw),
 			})
 		}
 	}
@@ -123,12 +123,12 @@ func (c *counter) compareFrozen(ctx context.Context, frozen []frozenStep) error 
 
 // awaitsFirstRequest reports whether a row has begun, and has no step at a host of its reads that would explain another
 // answer. One that is to be sent again may not have acted, so it explains nothing.
-func (c *counter) awaitsFirstRequest(e *event, states []StepState) (awaits bool) {
-	if !c.IsOfPlan || !c.hasReads() || e.list != Rows || !e.mayHaveHappened() || e.marks.isPinned() {
+func (c *counter) awaitsFirstRequest(e *Event, states []StepState) (awaits bool) {
+	if !c.IsOfPlan || !c.HasReads() || e.List != Rows || !e.MayHaveHappened() || e.Marks.IsPinned() {
 		return false
 	}
 	for _, state := range states {
-		found := e.entries[state.Step.Kind]
+		found := e.Entries[state.Step.Kind]
 		asksItsHost := func(read *file.Read) bool { return read.Destination() == state.Step.Destination() }
 		mayHaveActed := found.Outcome == Seeded || (found.HasBegun && found.Outcome != Unsent)
 		if mayHaveActed && slices.ContainsFunc(c.File.Reads, asksItsHost) {
@@ -140,19 +140,19 @@ func (c *counter) awaitsFirstRequest(e *event, states []StepState) (awaits bool)
 }
 
 // compareReadings notes the rows that the reads do not confirm. A process that cannot ask confirms none.
-func (c *counter) compareReadings(ctx context.Context, rows []*event) error {
+func (c *counter) compareReadings(ctx context.Context, rows []*Event) error {
 	var results []reads.Result
 	var ofQuery []json.RawMessage
 	for _, row := range rows {
-		ofQuery = append(ofQuery, withoutColumns(row.withNewValues().Values, row.readColumns()))
+		ofQuery = append(ofQuery, WithoutColumns(row.WithNewValues().Values, row.ReadColumns()))
 	}
 	if len(rows) > 0 {
 		results, _ = c.Asker.Ask(ctx, ofQuery, func(reads.Result) {}) // It fails only for a lacking secret.
 	}
 	for i, row := range rows {
 		isWanted := i < len(results) && results[i].IsWanted()
-		if !isWanted || len(differingColumns(row.withNewValues().Values, results[i].Values)) > 0 {
-			c.tally.Frozen.Unconfirmed.Add(row.label())
+		if !isWanted || len(DifferingColumns(row.WithNewValues().Values, results[i].Values)) > 0 {
+			c.tally.Frozen.Unconfirmed.Add(row.Label())
 		}
 	}
 	return ctx.Err()
@@ -162,15 +162,15 @@ func (c *counter) compareReadings(ctx context.Context, rows []*event) error {
 // another step in the place of one that stands, or it gives the row another id.
 
 // noteReplaced takes some rows or groups with work, and notes those that have a row which has lost a step.
-func (c *counter) noteReplaced(ctx context.Context, events reader, withWork []*event) error {
+func (c *counter) noteReplaced(ctx context.Context, events Reader, withWork []*Event) error {
 	for _, subject := range withWork {
-		rows := []*event{subject}
+		rows := []*Event{subject}
 		if c.list == Groups {
 			var positions []int64
 			for _, row := range subject.Members {
 				positions = append(positions, row.Position)
 			}
-			members, err := events.at(ctx, positions)
+			members, err := events.At(ctx, positions)
 			if err != nil {
 				return err
 			}
@@ -178,8 +178,8 @@ func (c *counter) noteReplaced(ctx context.Context, events reader, withWork []*e
 		}
 		before := c.tally.Replaced.Count
 		for _, row := range rows {
-			if row.Values != nil && row.hasLostStep(row.states(c.File)) {
-				c.tally.Replaced.Add(row.label())
+			if row.Values != nil && row.HasLostStep(row.States(c.File)) {
+				c.tally.Replaced.Add(row.Label())
 			}
 		}
 		if c.tally.Replaced.Count > before {

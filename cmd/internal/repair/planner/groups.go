@@ -22,12 +22,12 @@ func PlanGroups(ctx context.Context, r *Repair) (Changes, error) {
 		return Changes{}, err
 	}
 	rowsAt := r.ChangedAt(Rows)
-	return r.store(ctx, Groups, func(w *writer) error {
+	return r.Store(ctx, Groups, func(w *Writer) error {
 		if !w.Lists[Rows].ChangedAt.Equal(rowsAt) {
-			return r.errNewerPlan()
+			return r.ErrNewerPlan()
 		}
-		w.isFixed = (*event).wasTold
-		return survey.eachEndedGroup(ctx, w.reader, func(page []wantedEvent) error { return w.put(ctx, page) })
+		w.IsFixed = (*Event).WasTold
+		return survey.eachEndedGroup(ctx, w.Reader, func(page []WantedEvent) error { return w.Put(ctx, page) })
 	})
 }
 
@@ -36,11 +36,11 @@ func surveyForGroups(ctx context.Context, r *Repair) (survey *Survey, err error)
 	if r.Asker.Check() != nil {
 		return NewSurvey(ctx, r, nil)
 	}
-	mayHoldGroup := func(row *event, isFixed bool) bool {
+	mayHoldGroup := func(row *Event, isFixed bool) bool {
 		if row == nil || row.Reading == nil {
 			return !isFixed
 		}
-		return !isFixed && (row.isWhollyUndone() || hasOutcome(row.states(r.File), Outcome.isWork))
+		return !isFixed && (row.IsWhollyUndone() || HasOutcome(row.States(r.File), Outcome.IsWork))
 	}
 	err = r.WhileAsking(ctx, mayHoldGroup, func() (err error) {
 		survey, err = NewSurvey(ctx, r, nil)
@@ -52,11 +52,11 @@ func surveyForGroups(ctx context.Context, r *Repair) (survey *Survey, err error)
 // group collects the rows with one value of a column.
 type group struct {
 	key  string
-	rows []*event // These are the rows behind its members.
+	rows []*Event // These are the rows behind its members.
 	// waiting has the positions of the rows that hold it.
 	waiting []int64
 	at      time.Time
-	payload
+	Payload
 	// isHeld says that it waits for a row, and awaitsGroups that it waits for the groups of an earlier column.
 	isHeld, awaitsGroups bool
 }
@@ -69,21 +69,21 @@ const byValueSQL = `
 	order by coalesce(@spellings::jsonb ->> value::text, value #>> '{}') collate "C", posicao`
 
 // eachEndedGroup visits the groups that can be told, in pages. It notes the others in the survey.
-func (s *Survey) eachEndedGroup(ctx context.Context, events reader, visit func([]wantedEvent) error) error {
+func (s *Survey) eachEndedGroup(ctx context.Context, events Reader, visit func([]WantedEvent) error) error {
 	for _, column := range s.repair.File.GroupColumns() {
-		first := events.firstOf(Rows)
-		positions, err := db.Collect(ctx, events.tx, pgx.RowTo[int64], byValueSQL, pgx.StrictNamedArgs{
+		first := events.FirstOf(Rows)
+		positions, err := db.Collect(ctx, events.Tx, pgx.RowTo[int64], byValueSQL, pgx.StrictNamedArgs{
 			"first": first, "last": first + events.Lists[Rows].Events - 1, "column": column,
-			"spellings": db.JSON(s.repair.groupSpellings[column]),
+			"spellings": db.JSON(s.repair.GroupSpellings[column]),
 		})
 		if err != nil {
 			return err
 		}
-		steps := s.repair.stepsPer(column)
-		quoted := quotesOf(s.repair.File, steps)
+		steps := s.repair.StepsPer(column)
+		quoted := QuotesOf(s.repair.File, steps)
 		var groups []*group
-		for page := range slices.Chunk(positions, pageOfRows) {
-			rows, err := events.at(ctx, page)
+		for page := range slices.Chunk(positions, PageOfRows) {
+			rows, err := events.At(ctx, page)
 			if err != nil {
 				return err
 			}
@@ -105,53 +105,53 @@ func (s *Survey) eachEndedGroup(ctx context.Context, events reader, visit func([
 }
 
 // awaitsEarlierGroups says how a row stands with the steps for other columns that come before those for this one.
-func (s *Survey) awaitsEarlierGroups(row *event, states []StepState, column string) (waits, isGivenUp bool) {
+func (s *Survey) awaitsEarlierGroups(row *Event, states []StepState, column string) (waits, isGivenUp bool) {
 	for _, earlier := range s.repair.File.GroupColumns() {
 		if earlier == column {
 			break
 		}
-		if _, isMember := s.repair.asMember(row, states, s.repair.stepsPer(earlier)); isMember {
-			waits = waits || !s.groups.ended[earlier].has(row.Position)
-			isGivenUp = isGivenUp || s.groups.void[earlier].has(row.Position)
+		if _, isMember := s.repair.AsMember(row, states, s.repair.StepsPer(earlier)); isMember {
+			waits = waits || !s.groups.ended[earlier].Has(row.Position)
+			isGivenUp = isGivenUp || s.groups.void[earlier].Has(row.Position)
 		}
 	}
 	return waits, isGivenUp
 }
 
 // addToGroups adds a row to the last group, or begins a new one. Rows come sorted by their value.
-func (s *Survey) addToGroups(groups []*group, row *event, steps []*file.Step, quoted []quote) []*group {
+func (s *Survey) addToGroups(groups []*group, row *Event, steps []*file.Step, quoted []Quote) []*group {
 	column := steps[0].Per
-	states := row.states(s.repair.File)
-	joined, isTold := s.repair.asMember(row, states, steps)
-	value := s.repair.groupValue(joined.Values, column)
-	if s.groups.toldBy[column].has(row.Position) {
+	states := row.States(s.repair.File)
+	joined, isTold := s.repair.AsMember(row, states, steps)
+	value := s.repair.GroupValue(joined.Values, column)
+	if s.groups.toldBy[column].Has(row.Position) {
 		return groups
 	}
-	if column != s.repair.File.GroupColumns()[0] && s.groups.told.has(row.Position) {
+	if column != s.repair.File.GroupColumns()[0] && s.groups.told.Has(row.Position) {
 		// What a reviewer has given the row in an earlier group holds for the later ones.
 		given := maps.Clone(s.groups.newValues[row.Position])
 		delete(given, column)
-		joined.Values = replaced(joined.Values, given)
+		joined.Values = WithValues(joined.Values, given)
 		joined.IsOwed = true
 	}
-	isGone := s.IsLeft(row) && !s.foundChanged.has(row.Position) && !s.holdsGroup(row)
+	isGone := s.IsLeft(row) && !s.foundChanged.Has(row.Position) && !s.holdsGroup(row)
 	waits, isGivenUp := s.awaitsEarlierGroups(row, states, column)
 	if !isTold || isGone || isGivenUp || value.Type == gjson.Null {
 		return groups
 	}
-	if key := keyOfGroup(s.repair.File.Name, column, value); len(groups) == 0 || groups[len(groups)-1].key != key {
-		values, _ := json.Marshal(answers{column: json.RawMessage(value.Raw)}) // The database has written the value.
-		groups = append(groups, &group{key: key, at: row.At, payload: payload{Per: column, Values: values}})
+	if key := KeyOfGroup(s.repair.File.Name, column, value); len(groups) == 0 || groups[len(groups)-1].key != key {
+		values, _ := json.Marshal(Answers{column: json.RawMessage(value.Raw)}) // The database has written the value.
+		groups = append(groups, &group{key: key, at: row.At, Payload: Payload{Per: column, Values: values}})
 	}
 	current := groups[len(groups)-1]
-	if isOpen := s.IsLeft(row) || !row.hasEnded(states) || s.holdsGroup(row); isOpen || waits {
+	if isOpen := s.IsLeft(row) || !row.HasEnded(states) || s.holdsGroup(row); isOpen || waits {
 		current.isHeld = current.isHeld || isOpen
 		current.awaitsGroups = current.awaitsGroups || waits
 		current.waiting = append(current.waiting, row.Position)
 		return groups
 	}
 	var lacking string
-	joined.Answers, lacking = row.answersFor(quoted)
+	joined.Answers, lacking = row.AnswersFor(quoted)
 	if lacking != "" {
 		s.LackingReceipts.Add(lacking)
 		current.isHeld = true
@@ -166,26 +166,26 @@ func (s *Survey) addToGroups(groups []*group, row *event, steps []*file.Step, qu
 
 // judgeGroups visits those of some whole groups that can be told. A group that was told is never told again, so each
 // row that it lacked is named.
-func (s *Survey) judgeGroups(ctx context.Context, events reader, groups []*group,
-	visit func([]wantedEvent) error,
+func (s *Survey) judgeGroups(ctx context.Context, events Reader, groups []*group,
+	visit func([]WantedEvent) error,
 ) error {
 	var keys []string
 	for _, one := range groups {
 		keys = append(keys, one.key)
 	}
-	known, err := events.newest(ctx, Groups, keys)
+	known, err := events.Newest(ctx, Groups, keys)
 	if err != nil {
 		return err
 	}
-	var page []wantedEvent
+	var page []WantedEvent
 	for _, one := range groups {
 		earlier := known[one.key]
-		label := cell(one.Values, one.Per).String()
+		label := Cell(one.Values, one.Per).String()
 		isHeldByRows := one.isHeld || s.openGroups[one.key] || s.holdsAllGroups
 		switch {
 		case earlier != nil && earlier.IsErased:
 			s.judgeErasedGroup(earlier, one)
-		case earlier != nil && earlier.wasTold() && !earlier.isWhollyUndone():
+		case earlier != nil && earlier.WasTold() && !earlier.IsWhollyUndone():
 			isMember := map[int64]bool{}
 			for _, told := range earlier.Members {
 				isMember[told.Position] = true
@@ -201,33 +201,33 @@ func (s *Survey) judgeGroups(ctx context.Context, events reader, groups []*group
 			s.HeldGroups.Add(label)
 		default:
 			s.noteToTell(one)
-			if earlier == nil || !earlier.awaitsReview() {
+			if earlier == nil || !earlier.AwaitsReview() {
 				s.UntoldGroups.Add(label)
 			}
-			page = append(page, wantedEvent{key: one.key, payload: one.payload, version: 1, at: one.at})
+			page = append(page, WantedEvent{Key: one.key, Payload: one.Payload, Version: 1, At: one.at})
 		}
 	}
 	return visit(page)
 }
 
 // judgeErasedGroup goes by time, because the group's list of rows is gone. It cannot have had a row that began later.
-func (s *Survey) judgeErasedGroup(erased *event, today *group) {
+func (s *Survey) judgeErasedGroup(erased *Event, today *group) {
 	for _, row := range today.rows {
 		switch {
-		case !erased.wasTold(), erased.isWhollyUndone(), row.beganAt().After(erased.beganAt()):
+		case !erased.WasTold(), erased.IsWhollyUndone(), row.BeganAt().After(erased.BeganAt()):
 			s.noteLate(row, today.Per)
-		case erased.hasEntryWith(Discarded):
-			s.groups.void.add(today.Per, row.Position)
+		case erased.HasEntryWith(Discarded):
+			s.groups.void.Add(today.Per, row.Position)
 		default:
-			s.groups.ended.add(today.Per, row.Position)
+			s.groups.ended.Add(today.Per, row.Position)
 		}
 	}
 }
 
 // noteLate names a row that its group's message lacked. Once it is called right, the steps for later columns go on.
-func (s *Survey) noteLate(row *event, column string) {
-	if s.isAnswered(row, verdictOn(row, "late", []byte(column))) {
-		s.groups.ended.add(column, row.Position)
+func (s *Survey) noteLate(row *Event, column string) {
+	if s.isAnswered(row, VerdictOn(row, "late", []byte(column))) {
+		s.groups.ended.Add(column, row.Position)
 	} else {
 		s.name(&s.Late, account.Late, row)
 	}
@@ -235,9 +235,9 @@ func (s *Survey) noteLate(row *event, column string) {
 
 func (s *Survey) noteToTell(untold *group) {
 	for _, position := range untold.waiting {
-		s.groups.toTell.add(position)
+		s.groups.toTell.Add(position)
 	}
 	for _, row := range untold.rows {
-		s.groups.toTell.add(row.Position)
+		s.groups.toTell.Add(row.Position)
 	}
 }

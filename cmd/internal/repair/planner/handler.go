@@ -18,12 +18,12 @@ type Handler struct {
 	Connect func(context.Context) (*pgxpool.Pool, error)
 	Asker   *reads.Asker
 
-	keepsSequence bool
+	IsSequential bool
 }
 
 // NewHandler returns the handler of a file.
 func NewHandler(file *file.File, connect func(context.Context) (*pgxpool.Pool, error)) *Handler {
-	h := &Handler{File: file, Connect: connect, Asker: reads.NewAsker(file), keepsSequence: file.KeepsSequence()}
+	h := &Handler{File: file, Connect: connect, Asker: reads.NewAsker(file), IsSequential: file.KeepsSequence()}
 	for _, step := range file.AllSteps() {
 		step.Provider.Step.Peers = h.findPeers
 		if len(file.Reads) > 0 {
@@ -63,7 +63,7 @@ func (h *Handler) Meaning() map[string]string {
 		meaning[step.Name+".per"] = step.Per
 	}
 	for _, read := range h.File.Reads {
-		meaning[meaningOfReads] = h.File.DigestOfReads()
+		meaning[MeaningOfReads] = h.File.DigestOfReads()
 		lists := read.Provider
 		meaning[read.Name] = fmt.Sprint(lists.Like, lists.DoneStatuses, lists.NotSentStatuses, lists.RefusedStatuses,
 			lists.NotSentAnswers, lists.RefusedAnswers, lists.UncertainAnswers)
@@ -78,18 +78,18 @@ func (h *Handler) Relations(ctx context.Context, pool *pgxpool.Pool) ([]uint32, 
 
 // KeepsSequence reports whether the engine has to take the events of a type one after the other.
 func (h *Handler) KeepsSequence(eventType string) bool {
-	return h.keepsSequence && eventType == h.File.Name+"."+string(Rows)
+	return h.IsSequential && eventType == h.File.Name+"."+string(Rows)
 }
 
 // Project returns the steps of each event as its effects.
 func (h *Handler) Project(_ context.Context, events []replay.Event) ([]replay.Result, error) {
 	return replay.Each(events, func(e replay.Event) (result replay.Result) {
 		list := List(e.Type[len(h.File.Name)+1:])
-		planned, err := parsePayload(list, string(e.Payload))
+		planned, err := ParsePayload(list, string(e.Payload))
 		if err != nil {
 			return replay.Result{Err: err}
 		}
-		for _, wanted := range wantedSteps(h.File, list, planned) {
+		for _, wanted := range WantedSteps(h.File, list, planned) {
 			result.Effects = append(result.Effects, replay.Wanted{Kind: wanted.Step.Kind, Content: wanted.Content})
 		}
 		return result

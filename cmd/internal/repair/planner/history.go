@@ -36,8 +36,8 @@ type fileVersion struct {
 	// IsAcknowledged says that a person has accepted what the apply's statements did.
 	IsAcknowledged bool
 
-	// digest stands for the whole file, and query for its rows.
-	digest, query string `db:"-"`
+	// Digest stands for the whole file, and query for its rows.
+	Digest, Query string `db:"-"`
 }
 
 const (
@@ -75,8 +75,8 @@ type shownFunctions struct {
 	Functions repair.Functions
 }
 
-// meaningOfReads is the key under which a replay stores the digest of a file's reads.
-const meaningOfReads = "repair_reads"
+// MeaningOfReads is the key under which a replay stores the digest of a file's reads.
+const MeaningOfReads = "repair_reads"
 
 // Today is the file as it is now, with the database in which it is compared with its earlier versions.
 type Today struct {
@@ -91,13 +91,13 @@ type Today struct {
 // History has the versions of the file under which anything may have happened.
 type History struct {
 	Today
-	present *fileVersion
+	Present *fileVersion
 	// applies has the oldest first.
 	applies []*fileVersion
 	byName  map[string]*fileVersion
 	plans   []shownFunctions
-	// texts has each query and request by its digest.
-	texts map[string]string
+	// Texts has each query and request by its digest.
+	Texts map[string]string
 	// IsEdited says that some version, or a function that one has called, is not today's.
 	IsEdited bool
 	// usersOfChanges has, for each earlier query, its changed columns with the steps to which they matter.
@@ -108,7 +108,7 @@ type History struct {
 func textsOf(f *file.File) []string {
 	texts := []string{string(f.Rows)}
 	for _, step := range f.Steps {
-		texts = withText(texts, step.Provider.Request)
+		texts = WithText(texts, step.Provider.Request)
 	}
 	return texts
 }
@@ -117,8 +117,8 @@ const storeTextsSQL = `
 	update reparo set textos = (select jsonb_agg(distinct text) from jsonb_array_elements(textos || $2::jsonb) text)
 	where nome = $1 and not textos @> $2::jsonb`
 
-// storeTexts keeps today's texts, because a replay, a verdict and a line of the account have only their digests.
-func storeTexts(ctx context.Context, tx pgx.Tx, f *file.File) error {
+// StoreTexts keeps today's texts, because a replay, a verdict and a line of the account have only their digests.
+func StoreTexts(ctx context.Context, tx pgx.Tx, f *file.File) error {
 	_, err := tx.Exec(ctx, storeTextsSQL, f.Name, db.JSON(textsOf(f)))
 	return err
 }
@@ -133,21 +133,21 @@ func ReadHistory(ctx context.Context, today Today) (*History, error) {
 	}
 	h := &History{
 		Today: today, usersOfChanges: map[string]map[string][]*file.Step{},
-		present: &fileVersion{
-			Meaning: today.Meaning, Functions: today.Functions, digest: digestOfFile(today.Meaning),
-			query: digestOfQuery(name, today.Meaning),
+		Present: &fileVersion{
+			Meaning: today.Meaning, Functions: today.Functions, Digest: digestOfFile(today.Meaning),
+			Query: DigestOfQuery(name, today.Meaning),
 		},
-		byName: map[string]*fileVersion{}, texts: map[string]string{},
+		byName: map[string]*fileVersion{}, Texts: map[string]string{},
 	}
 	for _, version := range versions {
-		version.digest = digestOfFile(version.Meaning)
-		version.query = digestOfQuery(name, version.Meaning)
+		version.Digest = digestOfFile(version.Meaning)
+		version.Query = DigestOfQuery(name, version.Meaning)
 		h.byName[version.Name] = version
 		if version.Name == version.Apply {
 			h.applies = append(h.applies, version)
 		}
 		hasOtherFunctions := len(repair.Entry{Functions: version.Functions}.ChangedKinds(today.Functions)) > 0
-		h.IsEdited = h.IsEdited || version.digest != h.present.digest || version.Statement != nil || hasOtherFunctions
+		h.IsEdited = h.IsEdited || version.Digest != h.Present.Digest || version.Statement != nil || hasOtherFunctions
 	}
 	h.plans, err = db.Collect(ctx, today.Pool, pgx.RowToStructByPos[shownFunctions], shownFunctionsSQL, name)
 	if err != nil {
@@ -157,7 +157,7 @@ func ReadHistory(ctx context.Context, today Today) (*History, error) {
 	for _, text := range append(texts, textsOf(today.File)...) {
 		// A configuration means the same with either kind of line end.
 		for _, form := range []string{text, strings.ReplaceAll(text, "\r\n", "\n")} {
-			h.texts[digestOfText(form)] = form
+			h.Texts[digestOfText(form)] = form
 		}
 	}
 	return h, err
@@ -196,17 +196,17 @@ func (h *History) textOf(setting string) (text string, isKnown bool) {
 	if !shortenedText.MatchString(setting) {
 		return setting, true
 	}
-	text, isKnown = h.texts[digestOfSetting(setting)]
+	text, isKnown = h.Texts[digestOfSetting(setting)]
 	return text, isKnown
 }
 
-func digestOfQuery(name string, meaning replay.Meaning) string {
+func DigestOfQuery(name string, meaning replay.Meaning) string {
 	return digestOfSetting(meaning["handlers."+name+".repair_rows"])
 }
 
-// versionsOf returns the files under which an effect may have happened. The first one is that of its last attempt. An
+// VersionsOf returns the files under which an effect may have happened. The first one is that of its last attempt. An
 // effect that a restore has put into the ledger belongs to no apply, and may have left under any.
-func (h *History) versionsOf(key string, found entry) []*fileVersion {
+func (h *History) VersionsOf(key string, found Entry) []*fileVersion {
 	last := h.byName[key]
 	if last == nil || last.Apply != found.Execution {
 		last = h.byName[found.Execution]

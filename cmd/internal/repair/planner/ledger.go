@@ -11,22 +11,22 @@ import (
 // toldGroups is what the stored groups say of their rows.
 type toldGroups struct {
 	// told has the rows of which a message may have left.
-	told *positionSet
+	told *PositionSet
 	// undone has the rows of the groups that were wholly taken back.
-	undone *positionSet
+	undone *PositionSet
 	// toldBy has those rows by the column of the group.
-	toldBy positionSets[string]
+	toldBy PositionSets[string]
 	// hasErased says that some group's rows are no longer known.
 	hasErased bool
 	// ended has, by column, the rows whose group has got all its steps. void has those whose group was given up.
-	ended, void positionSets[string]
+	ended, void PositionSets[string]
 	// toTell has the rows that wait for a group of theirs.
-	toTell *positionSet
+	toTell *PositionSet
 	// results has the rows by what has become of a step for their group.
-	results positionSets[stepResult]
+	results PositionSets[stepResult]
 	// departures and newValues are those of each row's groups.
-	departures map[int64][]departure
-	newValues  map[int64]answers
+	departures map[int64][]Departure
+	newValues  map[int64]Answers
 }
 
 // stepResult is the outcome of a step, with the digests of the file and the query under which it came about.
@@ -35,74 +35,74 @@ type stepResult struct {
 	outcome           Outcome
 }
 
-func (s *Survey) resultOf(e *event, step, kind string, outcome Outcome) stepResult {
+func (s *Survey) resultOf(e *Event, step, kind string, outcome Outcome) stepResult {
 	result := stepResult{step: step, outcome: outcome}
-	found := e.entries[kind]
+	found := e.Entries[kind]
 	if found.Execution == "" || found.Outcome == Seeded {
 		return result
 	}
-	key := e.keyOf(kind)
-	if versions := s.history.versionsOf(key, found); len(versions) > 0 && versions[0].Apply == found.Execution {
-		result.file = versions[0].digest
-		result.query = versions[0].query
+	key := e.KeyOf(kind)
+	if versions := s.history.VersionsOf(key, found); len(versions) > 0 && versions[0].Apply == found.Execution {
+		result.file = versions[0].Digest
+		result.query = versions[0].Query
 	}
 	return result
 }
 
-func (s *Survey) readGroups(ctx context.Context, events reader) error {
-	first := events.firstOf(Rows)
+func (s *Survey) readGroups(ctx context.Context, events Reader) error {
+	first := events.FirstOf(Rows)
 	s.groups = toldGroups{
-		told: newPositionSet(first), toldBy: positionSets[string]{}, ended: positionSets[string]{},
-		void: positionSets[string]{}, toTell: newPositionSet(first), results: positionSets[stepResult]{},
-		departures: map[int64][]departure{}, newValues: map[int64]answers{}, undone: newPositionSet(first),
+		told: NewPositionSet(first), toldBy: PositionSets[string]{}, ended: PositionSets[string]{},
+		void: PositionSets[string]{}, toTell: NewPositionSet(first), results: PositionSets[stepResult]{},
+		departures: map[int64][]Departure{}, newValues: map[int64]Answers{}, undone: NewPositionSet(first),
 	}
-	return events.each(ctx, Groups, nil, func(groups []*event) (err error) {
+	return events.Each(ctx, Groups, nil, func(groups []*Event) (err error) {
 		for _, group := range groups {
-			var departures []departure
+			var departures []Departure
 			if s.history.IsEdited {
-				departures, err = s.history.departuresOf(ctx, group)
+				departures, err = s.history.DeparturesOf(ctx, group)
 			}
 			if err != nil {
 				return err
 			}
 			s.noteEarlierSteps(group, departures)
 			s.groups.hasErased = s.groups.hasErased || group.IsErased
-			if !group.isWhollyUndone() {
+			if !group.IsWhollyUndone() {
 				s.noteGroup(group, departures)
 				continue
 			}
 			for _, row := range group.Members {
-				s.groups.undone.add(row.Position)
+				s.groups.undone.Add(row.Position)
 			}
 		}
 		return nil
 	})
 }
 
-func (s *Survey) noteGroup(group *event, departures []departure) {
-	states := group.states(s.repair.File)
+func (s *Survey) noteGroup(group *Event, departures []Departure) {
+	states := group.States(s.repair.File)
 	for _, row := range group.Members {
-		if group.wasTold() {
-			s.groups.told.add(row.Position)
-			s.groups.toldBy.add(group.Per, row.Position)
+		if group.WasTold() {
+			s.groups.told.Add(row.Position)
+			s.groups.toldBy.Add(group.Per, row.Position)
 		}
-		if hasOutcome(states, isDiscarded) || group.isTakenBack() {
-			s.groups.void.add(group.Per, row.Position)
-		} else if group.wasTold() && group.hasEnded(states) {
-			s.groups.ended.add(group.Per, row.Position)
+		if HasOutcome(states, IsDiscarded) || group.IsTakenBack() {
+			s.groups.void.Add(group.Per, row.Position)
+		} else if group.WasTold() && group.HasEnded(states) {
+			s.groups.ended.Add(group.Per, row.Position)
 		}
 		for _, state := range states {
-			if row.isToldBy(state.Step) {
-				s.groups.results.add(s.resultOf(group, state.Step.Name, state.Step.Kind, state.Outcome), row.Position)
+			if row.IsToldBy(state.Step) {
+				s.groups.results.Add(s.resultOf(group, state.Step.Name, state.Step.Kind, state.Outcome), row.Position)
 			}
 		}
 		if len(departures) > 0 {
 			s.groups.departures[row.Position] = append(s.groups.departures[row.Position], departures...)
 		}
 		if group.Set != nil {
-			given := answers{}
+			given := Answers{}
 			maps.Copy(given, s.groups.newValues[row.Position])
-			maps.Copy(given, group.newValuesOf(row))
+			maps.Copy(given, group.NewValuesOf(row))
 			s.groups.newValues[row.Position] = given
 		}
 	}
@@ -114,51 +114,51 @@ const markedRowsSQL = `
 
 // isErasedUntold reports whether a row was erased between its own steps and those of its group. That group's message
 // lacks it, and nothing tells any more which group that is.
-func (s *Survey) isErasedUntold(row *event) bool {
-	isRepaired := row.IsErased && row.hasBegun() && !row.isClosed()
-	wasSettled := row.marks.Standing.IsSettled() || (row.marks.Standing == "" && s.groups.hasErased)
+func (s *Survey) isErasedUntold(row *Event) bool {
+	isRepaired := row.IsErased && row.HasBegun() && !row.IsClosed()
+	wasSettled := row.Marks.Standing.IsSettled() || (row.Marks.Standing == "" && s.groups.hasErased)
 	hasGroups := len(s.repair.File.GroupColumns()) > 0
-	return isRepaired && hasGroups && !wasSettled && !s.groups.told.has(row.Position)
+	return isRepaired && hasGroups && !wasSettled && !s.groups.told.Has(row.Position)
 }
 
 // isErasedWhileOpen reports whether an erasure has taken the values by which a row was named, or would be. That answers
 // no question about it. A row that the query has named needs no second name.
-func (s *Survey) isErasedWhileOpen(row *event) bool {
+func (s *Survey) isErasedWhileOpen(row *Event) bool {
 	if !row.IsErased || s.isNamed(row, namedStandings...) {
 		return false
 	}
-	isReplacedByRedo := row.marks.IsRedone && s.hasGotNothing(row)
-	wasHidden := row.marks.Absence == mayBeHidden && !s.hasBegun(row)
+	isReplacedByRedo := row.Marks.IsRedone && s.hasGotNothing(row)
+	wasHidden := row.Marks.Absence == MayBeHidden && !s.hasBegun(row)
 	// The undo of its group has taken back its share too, and no later group can have it.
-	hasLostShare := s.groups.undone.has(row.Position) && !s.groups.told.has(row.Position) && !row.isWhollyUndone()
-	isOpen := row.marks.Standing.IsNamed() || wasHidden || hasLostShare
+	hasLostShare := s.groups.undone.Has(row.Position) && !s.groups.told.Has(row.Position) && !row.IsWhollyUndone()
+	isOpen := row.Marks.Standing.IsNamed() || wasHidden || hasLostShare
 	return s.isErasedUntold(row) || (isOpen && !isReplacedByRedo)
 }
 
 // compareWithLedger names the rows that need a person whether or not the query finds them.
-func (s *Survey) compareWithLedger(ctx context.Context, events reader) error {
+func (s *Survey) compareWithLedger(ctx context.Context, events Reader) error {
 	var hasMarkedRows bool
-	err := events.tx.QueryRow(ctx, markedRowsSQL, events.First, events.First+MostRows).Scan(&hasMarkedRows)
+	err := events.Tx.QueryRow(ctx, markedRowsSQL, events.First, events.First+MostRows).Scan(&hasMarkedRows)
 	if err != nil {
 		return err
 	}
 	if !s.history.IsEdited && !hasMarkedRows && events.Lists[UndoOfRows].Events == 0 {
 		return nil
 	}
-	var erased []*event
+	var erased []*Event
 	departingFiles := map[string]bool{}
-	err = events.each(ctx, Rows, nil, func(rows []*event) error {
+	err = events.Each(ctx, Rows, nil, func(rows []*Event) error {
 		var released []int64
 		for _, row := range rows {
-			isPartlyUndone := row.isTakenBack() && !row.isWhollyUndone() && !row.IsErased
+			isPartlyUndone := row.IsTakenBack() && !row.IsWhollyUndone() && !row.IsErased
 			switch {
-			case isPartlyUndone && !s.isAnswered(row, verdictOn(row, "undone", nil)):
+			case isPartlyUndone && !s.isAnswered(row, VerdictOn(row, "undone", nil)):
 				s.name(&s.PartlyUndone, account.PartlyUndone, row)
-			case s.isErasedWhileOpen(row) && !s.isAnswered(row, verdictOn(row, "erased", nil)):
+			case s.isErasedWhileOpen(row) && !s.isAnswered(row, VerdictOn(row, "erased", nil)):
 				s.name(&s.Erased, account.Erased, row)
-			case row.isHidden() && s.accepts(row, verdictOn(row, "hidden", nil)):
+			case row.IsHidden() && s.accepts(row, VerdictOn(row, "hidden", nil)):
 				released = append(released, row.Position)
-			case row.isHidden():
+			case row.IsHidden():
 				if err := s.nameHidden(ctx, row); err != nil {
 					return err
 				}
@@ -174,38 +174,38 @@ func (s *Survey) compareWithLedger(ctx context.Context, events reader) error {
 				}
 			}
 		}
-		return events.markAbsence(ctx, released, lostByOthers, "")
+		return events.MarkAbsence(ctx, released, LostByOthers, "")
 	})
 	s.nameErasedOf(departingFiles, erased)
 	return err
 }
 
 // earlierFilesOf returns the digests of the files, other than today's, under which a row's standing steps ran.
-func (s *Survey) earlierFilesOf(row *event) (files []string) {
-	for kind := range row.entries {
-		if file := s.resultOf(row, "", kind, Done).file; row.stands(kind) && file != s.history.present.digest {
-			files = withText(files, file)
+func (s *Survey) earlierFilesOf(row *Event) (files []string) {
+	for kind := range row.Entries {
+		if file := s.resultOf(row, "", kind, Done).file; row.Stands(kind) && file != s.history.Present.Digest {
+			files = WithText(files, file)
 		}
 	}
 	return files
 }
 
 // nameErasedOf judges erased rows by the others of their file, because they have no values left to compare.
-func (s *Survey) nameErasedOf(departingFiles map[string]bool, erased []*event) {
+func (s *Survey) nameErasedOf(departingFiles map[string]bool, erased []*Event) {
 	for _, row := range erased {
 		mayDepart := slices.ContainsFunc(s.earlierFilesOf(row), func(file string) bool { return departingFiles[file] })
-		isOpen := mayDepart && !row.isWhollyUndone() && !s.isNamed(row, namedStandings...)
-		if isOpen && !s.isAnswered(row, verdictOn(row, "erased", nil)) {
+		isOpen := mayDepart && !row.IsWhollyUndone() && !s.isNamed(row, namedStandings...)
+		if isOpen && !s.isAnswered(row, VerdictOn(row, "erased", nil)) {
 			s.name(&s.Erased, account.Erased, row)
 		}
 	}
 }
 
-func (s *Survey) nameHidden(ctx context.Context, row *event) error {
-	isStale, err := s.history.hasStaleValues(ctx, row)
+func (s *Survey) nameHidden(ctx context.Context, row *Event) error {
+	isStale, err := s.history.HasStaleValues(ctx, row)
 	if isStale {
-		s.beyondRedo.add(row.Position)
-		s.Stale.Add(row.label())
+		s.beyondRedo.Add(row.Position)
+		s.Stale.Add(row.Label())
 	}
 	s.name(&s.Hidden, account.Hidden, row)
 	return err

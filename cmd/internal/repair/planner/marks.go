@@ -27,15 +27,15 @@ type rowMarks struct {
 
 // The values of [rowMarks.Absence].
 const (
-	lostByOthers = "alheia"
-	mayBeHidden  = "suspeita"
+	LostByOthers = "alheia"
+	MayBeHidden  = "suspeita"
 )
 
-// isPinned reports whether a hidden row gets its steps all the same.
-func (m rowMarks) isPinned() bool { return m.IsOfRedo && m.Absence == mayBeHidden }
+// IsPinned reports whether a hidden row gets its steps all the same.
+func (m rowMarks) IsPinned() bool { return m.IsOfRedo && m.Absence == MayBeHidden }
 
-func (e *event) isHidden() bool {
-	return e.marks.Absence == mayBeHidden && !e.marks.IsOfRedo && e.isUntouched() && e.Values != nil
+func (e *Event) IsHidden() bool {
+	return e.Marks.Absence == MayBeHidden && !e.Marks.IsOfRedo && e.IsUntouched() && e.Values != nil
 }
 
 const markAbsenceSQL = `
@@ -43,28 +43,28 @@ const markAbsenceSQL = `
 	select unnest(@positions::bigint[]), nullif(@absence, ''), nullif(@query, '')
 	on conflict (posicao) do update set ausencia = excluded.ausencia, consulta = excluded.consulta, refaz = false`
 
-func (r reader) markAbsence(ctx context.Context, positions []int64, absence, query string) error {
+func (r Reader) MarkAbsence(ctx context.Context, positions []int64, absence, query string) error {
 	if len(positions) == 0 {
 		return nil
 	}
-	_, err := r.tx.Exec(ctx, markAbsenceSQL, pgx.StrictNamedArgs{"positions": positions, "absence": absence, "query": query})
+	_, err := r.Tx.Exec(ctx, markAbsenceSQL, pgx.StrictNamedArgs{"positions": positions, "absence": absence, "query": query})
 	return err
 }
 
-// verdict is a person's word that a row is right. It holds for one reason and one set of values.
-type verdict struct{ Position, Digest int64 }
+// Verdict is a person's word that a row is right. It holds for one reason and one set of values.
+type Verdict struct{ Position, Digest int64 }
 
-func verdictOn(row *event, reason string, values []byte) verdict {
+func VerdictOn(row *Event, reason string, values []byte) Verdict {
 	sum := sha256.Sum256(append([]byte(reason), values...))
-	return verdict{row.Position, int64(binary.BigEndian.Uint64(sum[:]))}
+	return Verdict{row.Position, int64(binary.BigEndian.Uint64(sum[:]))}
 }
 
-// needsNothing is the verdict on a row with reads that has got nothing. Somebody may have mended it in a way that no
+// NeedsNothing is the verdict on a row with reads that has got nothing. Somebody may have mended it in a way that no
 // read sees, so it holds whatever the reads say later.
-func needsNothing(row *event) verdict { return verdictOn(row, "needs nothing", nil) }
+func NeedsNothing(row *Event) Verdict { return VerdictOn(row, "needs nothing", nil) }
 
-// needingNothing returns the positions of those of some rows that have this verdict. A row may be nil.
-func (r reader) needingNothing(ctx context.Context, rows []*event) (map[int64]bool, error) {
+// NeedingNothing returns the positions of those of some rows that have this verdict. A row may be nil.
+func (r Reader) NeedingNothing(ctx context.Context, rows []*Event) (map[int64]bool, error) {
 	var positions []int64
 	for _, row := range rows {
 		if row != nil && row.Reading != nil {
@@ -74,6 +74,6 @@ func (r reader) needingNothing(ctx context.Context, rows []*event) (map[int64]bo
 	if len(positions) == 0 {
 		return map[int64]bool{}, nil
 	}
-	return db.Pairs[int64, bool](ctx, r.tx, `select posicao, true from reparo_aceite where posicao = any($1) and resumo = $2`,
-		positions, needsNothing(new(event)).Digest)
+	return db.Pairs[int64, bool](ctx, r.Tx, `select posicao, true from reparo_aceite where posicao = any($1) and resumo = $2`,
+		positions, NeedsNothing(new(Event)).Digest)
 }

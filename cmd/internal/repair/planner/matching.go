@@ -55,17 +55,17 @@ func (r *Repair) noteMatch(ctx context.Context, meets func(*file.Step) bool, gro
 	return nil
 }
 
-// hasHadExport reports whether any run was given an export for the steps of rows.
-func (r *Repair) hasHadExport() bool {
+// HasHadExport reports whether any run was given an export for the steps of rows.
+func (r *Repair) HasHadExport() bool {
 	return slices.ContainsFunc(r.File.Steps, func(step *file.Step) bool {
-		return listOf(step) == Rows && r.record.Steps[step.Kind].MatchedAt != nil
+		return listOf(step) == Rows && r.Record.Steps[step.Kind].MatchedAt != nil
 	})
 }
 
 // HasUnreadExport reports whether an export has shown steps of rows as sent, and no run has recorded it since.
 func (r *Repair) HasUnreadExport() bool {
 	return slices.ContainsFunc(r.File.Steps, func(step *file.Step) bool {
-		matchedAt := r.record.Steps[step.Kind].MatchedAt
+		matchedAt := r.Record.Steps[step.Kind].MatchedAt
 		return listOf(step) == Rows && matchedAt != nil && matchedAt.IsZero()
 	})
 }
@@ -73,7 +73,7 @@ func (r *Repair) HasUnreadExport() bool {
 // NeedsExportAgain reports whether an export was given for a step, and has not met all that a plan of a list has for
 // it. A step that has not run may be the one of that export under another name.
 func (r *Repair) NeedsExportAgain(step *file.Step, list List) bool {
-	for kind, recorded := range r.record.Steps {
+	for kind, recorded := range r.Record.Steps {
 		isGone := !slices.ContainsFunc(r.File.Steps, func(other *file.Step) bool { return other.Kind == kind })
 		mayBeRenamed := isGone && !r.HasRun(step) && (recorded.Per == "") == (step.Per == "")
 		if recorded.MatchedAt == nil || (kind != step.Kind && !mayBeRenamed) {

@@ -22,20 +22,20 @@ const spellingsSQL = `
 	where posicao between @first and @last and value <> 'null'
 	group by 1 order by 2 desc, min(posicao)`
 
-func (r *Repair) readSpellings(ctx context.Context, events reader) error {
+func (r *Repair) ReadSpellings(ctx context.Context, events Reader) error {
 	type spelling struct {
 		Value    string
 		HasGroup bool
 	}
-	r.groupSpellings = map[string]answers{}
+	r.GroupSpellings = map[string]Answers{}
 	for _, column := range r.queryColumns {
 		if !slices.Contains(r.File.GroupColumns(), column.Name) {
 			continue
 		}
 		hasGroup := map[string]bool{}
 		sets, err := r.File.Rows.EqualSpellings(ctx, r.Tables, column, func() (values []json.RawMessage, err error) {
-			all, err := db.Collect(ctx, events.tx, pgx.RowToStructByPos[spelling], spellingsSQL, pgx.StrictNamedArgs{
-				"column": column.Name, "first": events.firstOf(Rows), "last": events.firstOf(Groups) + MostRows,
+			all, err := db.Collect(ctx, events.Tx, pgx.RowToStructByPos[spelling], spellingsSQL, pgx.StrictNamedArgs{
+				"column": column.Name, "first": events.FirstOf(Rows), "last": events.FirstOf(Groups) + MostRows,
 			})
 			for _, one := range all {
 				values = append(values, json.RawMessage(one.Value))
@@ -46,11 +46,11 @@ func (r *Repair) readSpellings(ctx context.Context, events reader) error {
 		if err != nil {
 			return err
 		}
-		r.groupSpellings[column.Name] = answers{}
+		r.GroupSpellings[column.Name] = Answers{}
 		for _, equal := range sets {
 			for _, other := range equal[1:] {
 				if !hasGroup[string(other)] {
-					r.groupSpellings[column.Name][string(other)] = equal[0]
+					r.GroupSpellings[column.Name][string(other)] = equal[0]
 				}
 			}
 		}
@@ -58,32 +58,32 @@ func (r *Repair) readSpellings(ctx context.Context, events reader) error {
 	return nil
 }
 
-// groupValue returns a row's value of a column as its group spells it.
-func (r *Repair) groupValue(values json.RawMessage, column string) gjson.Result {
-	value := cell(values, column)
-	if first := r.groupSpellings[column][value.Raw]; first != nil {
+// GroupValue returns a row's value of a column as its group spells it.
+func (r *Repair) GroupValue(values json.RawMessage, column string) gjson.Result {
+	value := Cell(values, column)
+	if first := r.GroupSpellings[column][value.Raw]; first != nil {
 		return gjson.ParseBytes(first)
 	}
 	return value
 }
 
-func (r *Repair) stepsPer(column string) []*file.Step {
+func (r *Repair) StepsPer(column string) []*file.Step {
 	return slices.DeleteFunc(slices.Clone(r.File.Steps), func(step *file.Step) bool { return step.Per != column })
 }
 
-// asMember returns a row as its group would have it, and whether any of the group's steps would tell of it.
-func (r *Repair) asMember(row *event, states []StepState, steps []*file.Step) (member, bool) {
-	joined := member{Position: row.Position, Values: row.withNewValues().Values}
+// AsMember returns a row as its group would have it, and whether any of the group's steps would tell of it.
+func (r *Repair) AsMember(row *Event, states []StepState, steps []*file.Step) (Member, bool) {
+	joined := Member{Position: row.Position, Values: row.WithNewValues().Values}
 	// Nothing has happened for such a row, so no message may speak of it.
 	hasSkippedAll := r.File.Steps[0].Per == "" && len(states) == 0
-	isVoid := row.Values == nil || hasSkippedAll || row.isClosed() || hasOutcome(states, isDiscarded)
-	return joined, !isVoid && slices.ContainsFunc(steps, joined.isToldBy)
+	isVoid := row.Values == nil || hasSkippedAll || row.IsClosed() || HasOutcome(states, IsDiscarded)
+	return joined, !isVoid && slices.ContainsFunc(steps, joined.IsToldBy)
 }
 
-// isInSameGroups is false for a row that has slid into another batch, as it does under row_number().
-func (r *Repair) isInSameGroups(planned, found json.RawMessage) bool {
+// IsInSameGroups is false for a row that has slid into another batch, as it does under row_number().
+func (r *Repair) IsInSameGroups(planned, found json.RawMessage) bool {
 	for _, column := range r.File.GroupColumns() {
-		if then := cell(planned, column); found == nil || (then.Exists() && then.Raw != cell(found, column).Raw) {
+		if then := Cell(planned, column); found == nil || (then.Exists() && then.Raw != Cell(found, column).Raw) {
 			return false
 		}
 	}

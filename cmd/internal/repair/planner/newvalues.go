@@ -23,7 +23,7 @@ import (
 // NewValues is what a reviewer gives to a refused step, and to the later steps of its row or group. It needs no file.
 type NewValues struct {
 	key, row string
-	values   answers
+	values   Answers
 	// Changes has each value beside the one that it replaces.
 	Changes []ValueChange
 }
@@ -37,9 +37,9 @@ const eventOfStepSQL = `
 // ReadNewValues checks some settings of the form COLUMN=VALUE against the step with a key. row names one row of a
 // group, or is empty.
 func ReadNewValues(ctx context.Context, pool *pgxpool.Pool, key, row string, settings []string) (NewValues, error) {
-	given := NewValues{key: key, values: answers{}}
+	given := NewValues{key: key, values: Answers{}}
 	eventID, _, _ := ledger.SplitKey(key)
-	var planned payload
+	var planned Payload
 	var text string
 	var version int64
 	var groupColumns []string
@@ -56,10 +56,10 @@ func ReadNewValues(ctx context.Context, pool *pgxpool.Pool, key, row string, set
 	if err != nil {
 		return given, err
 	}
-	planned = planned.withNewValues()
+	planned = planned.WithNewValues()
 	values := planned.Values
 	isGroup := planned.Per != ""
-	at := slices.IndexFunc(planned.Members, func(one member) bool { return one.id() == row })
+	at := slices.IndexFunc(planned.Members, func(one Member) bool { return one.ID() == row })
 	switch {
 	case row != "" && !isGroup:
 		return given, refuseSetting("%s has one row, so leave --order out", "%s tem uma só linha; omita --order", key)
@@ -73,8 +73,8 @@ func ReadNewValues(ctx context.Context, pool *pgxpool.Pool, key, row string, set
 	}
 	for _, setting := range settings {
 		column, text, hasValue := strings.Cut(setting, "=")
-		earlier := cell(values, column)
-		isOfRows := isGroup && len(planned.Members) > 0 && cell(planned.Members[0].Values, column).Exists()
+		earlier := Cell(values, column)
+		isOfRows := isGroup && len(planned.Members) > 0 && Cell(planned.Members[0].Values, column).Exists()
 		switch {
 		case !hasValue || given.values[column] != nil:
 			return given, refuseSetting("write each column once, as COLUMN=VALUE", "escreva cada coluna uma vez, como COLUNA=VALOR")
@@ -174,22 +174,22 @@ type ValueChange struct {
 	IsOfGroup bool
 }
 
-// givenValues returns the values that a reviewer has set for a row or group, each beside the planned one.
-func (e *event) givenValues() (changes []ValueChange) {
-	add := func(label string, planned json.RawMessage, given answers) {
+// GivenValues returns the values that a reviewer has set for a row or group, each beside the planned one.
+func (e *Event) GivenValues() (changes []ValueChange) {
+	add := func(label string, planned json.RawMessage, given Answers) {
 		for _, column := range slices.Sorted(maps.Keys(given)) {
-			if earlier := cell(planned, column); earlier.Exists() {
+			if earlier := Cell(planned, column); earlier.Exists() {
 				changes = append(changes, ValueChange{
 					Row: label, Column: column, Planned: []byte(earlier.Raw), Found: given[column],
 				})
 			}
 		}
 	}
-	add(e.label(), e.Values, e.Set[""])
+	add(e.Label(), e.Values, e.Set[""])
 	for _, row := range e.Members {
-		given := e.newValuesOf(row)
+		given := e.NewValuesOf(row)
 		delete(given, e.Per)
-		add(row.id(), row.Values, given)
+		add(row.ID(), row.Values, given)
 	}
 	return changes
 }

@@ -31,19 +31,19 @@ const wasRestoredSQL = `
 // markOwnDoing marks the planned rows whose answers have changed after a row with an equal request has begun, and the
 // new rows that such a request skips. It takes the marks of absence off those that are as planned, and skips those of
 // which a person has said that they need nothing.
-func (p *askingPass) markOwnDoing(ctx context.Context, events reader, page []foundRow) error {
+func (p *askingPass) markOwnDoing(ctx context.Context, events Reader, page []FoundRow) error {
 	planned, err := eventsOf(ctx, events, page)
 	if err != nil {
 		return err
 	}
-	isCalledRight, err := events.needingNothing(ctx, planned)
+	isCalledRight, err := events.NeedingNothing(ctx, planned)
 	if err != nil {
 		return err
 	}
 	var back, hidden []int64
 	requestsOf := map[int][]string{}
 	for i, row := range planned {
-		isOpen := row != nil && row.Reading != nil && row.isUntouched() && !p.isFixed(row)
+		isOpen := row != nil && row.Reading != nil && row.IsUntouched() && !p.isFixed(row)
 		switch {
 		case row != nil && isCalledRight[row.Position] && !p.isFixed(row):
 			page[i].IsAsked = true
@@ -53,14 +53,14 @@ func (p *askingPass) markOwnDoing(ctx context.Context, events reader, page []fou
 		case !isOpen || !page[i].IsAsked || page[i].Reading.HasFailed():
 		case page[i].departsFrom(row):
 			requestsOf[i] = slices.Concat(row.Reading.Requests, page[i].Reading.Requests)
-		case row.marks.Absence != "" && page[i].Reading.IsWanted() && p.isInSameGroups(row.Values, page[i].Values):
+		case row.Marks.Absence != "" && page[i].Reading.IsWanted() && p.IsInSameGroups(row.Values, page[i].Values):
 			back = append(back, row.Position)
 		}
 	}
 	hasBegun, err := p.begunRequests(ctx, events, requestsOf)
 	var wasRestored bool
 	if err == nil && len(requestsOf) > 0 {
-		err = events.tx.QueryRow(ctx, wasRestoredSQL, events.CreatedAt).Scan(&wasRestored)
+		err = events.Tx.QueryRow(ctx, wasRestoredSQL, events.CreatedAt).Scan(&wasRestored)
 	}
 	if err != nil {
 		return err
@@ -73,45 +73,45 @@ func (p *askingPass) markOwnDoing(ctx context.Context, events reader, page []fou
 		case row == nil && !isShared:
 		case row == nil:
 			page[i].blameOwnStep()
-		case !mayBeOwnDoing && row.isHidden() && today.IsWanted() && p.isInSameGroups(row.Values, page[i].Values):
+		case !mayBeOwnDoing && row.IsHidden() && today.IsWanted() && p.IsInSameGroups(row.Values, page[i].Values):
 			back = append(back, row.Position)
-		case !mayBeOwnDoing || row.marks.Absence == lostByOthers:
+		case !mayBeOwnDoing || row.Marks.Absence == LostByOthers:
 		case row.Values == nil:
 			page[i].blameOwnStep()
-		case row.isHidden():
+		case row.IsHidden():
 			today.IsSkipped = true
 		default:
 			today.IsSkipped = true
 			hidden = append(hidden, row.Position)
 		}
 	}
-	if err := events.markAbsence(ctx, back, "", ""); err != nil {
+	if err := events.MarkAbsence(ctx, back, "", ""); err != nil {
 		return err
 	}
-	return events.markAbsence(ctx, hidden, mayBeHidden, events.Lists[Rows].Query)
+	return events.MarkAbsence(ctx, hidden, MayBeHidden, events.Lists[Rows].Query)
 }
 
 // blameOwnStep is for a row that has no planned values, so that no redo could send it.
-func (f foundRow) blameOwnStep() {
+func (f FoundRow) blameOwnStep() {
 	f.Reading.IsSkipped = false
 	f.Reading.Failure = reads.NewFailure(SharedReading, errSharedReading)
 }
 
 // departsFrom reports whether today's answers drop a row that the plan had not skipped, or give it other columns. An
 // edit of the reads explains other columns.
-func (f foundRow) departsFrom(row *event) bool {
+func (f FoundRow) departsFrom(row *Event) bool {
 	if f.Reading.IsSkipped {
 		return !row.Reading.IsSkipped
 	}
 	isOfRead := func(column string) bool { return slices.Contains(row.Reading.Columns, column) }
-	return row.Reading.Under == f.Reading.Under && slices.ContainsFunc(differingColumns(row.Values, f.Values), isOfRead)
+	return row.Reading.Under == f.Reading.Under && slices.ContainsFunc(DifferingColumns(row.Values, f.Values), isOfRead)
 }
 
 const rowsWithRequestsSQL = `
 	select posicao from evento_arquivado where posicao between $1 and $2 and payload -> 'reading' -> 'requests' ?| $3`
 
 // begunRequests returns those of some requests that a row has which has begun.
-func (p *askingPass) begunRequests(ctx context.Context, events reader, requestsOf map[int][]string) (
+func (p *askingPass) begunRequests(ctx context.Context, events Reader, requestsOf map[int][]string) (
 	map[string]bool, error,
 ) {
 	hasBegun := map[string]bool{}
@@ -122,15 +122,15 @@ func (p *askingPass) begunRequests(ctx context.Context, events reader, requestsO
 	if len(wanted) == 0 {
 		return hasBegun, nil
 	}
-	positions, err := db.Collect(ctx, events.tx, pgx.RowTo[int64], rowsWithRequestsSQL,
+	positions, err := db.Collect(ctx, events.Tx, pgx.RowTo[int64], rowsWithRequestsSQL,
 		events.First, events.First+MostRows, wanted)
-	for page := range slices.Chunk(positions, pageOfRows) {
-		rows, err := events.at(ctx, page)
+	for page := range slices.Chunk(positions, PageOfRows) {
+		rows, err := events.At(ctx, page)
 		if err != nil {
 			return nil, err
 		}
 		for _, row := range rows {
-			isActedOn := (row.hasBegun() && !row.isClosed()) || p.told.has(row.Position)
+			isActedOn := (row.HasBegun() && !row.IsClosed()) || p.told.Has(row.Position)
 			for _, request := range row.Reading.Requests {
 				hasBegun[request] = hasBegun[request] || isActedOn
 			}

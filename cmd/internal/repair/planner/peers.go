@@ -14,16 +14,16 @@ import (
 func (h *Handler) findPeers(ctx context.Context, tx pgx.Tx, key string) (contents []json.RawMessage, err error) {
 	const laterRows = 500
 	const earlierRows = 50
-	of, err := readRecord(ctx, tx, h.File.Name, "")
+	of, err := ReadRecord(ctx, tx, h.File.Name, "")
 	if err != nil {
 		return nil, err
 	}
 	of.Steps = nil // The ledger is not needed.
-	events := reader{tx: tx, record: of}
+	events := Reader{Tx: tx, Record: of}
 	id, kind, _ := ledger.SplitKey(key)
-	own, err := events.withIDs(ctx, id)
-	if len(own) > 0 && own[0].list.IsUndo() {
-		own, err = events.withIDs(ctx, idOfEvent(own[0].Key, own[0].Version-1))
+	own, err := events.WithIDs(ctx, id)
+	if len(own) > 0 && own[0].List.IsUndo() {
+		own, err = events.WithIDs(ctx, IDOfEvent(own[0].Key, own[0].Version-1))
 	}
 	if err != nil || len(own) == 0 {
 		return nil, err
@@ -35,9 +35,9 @@ func (h *Handler) findPeers(ctx context.Context, tx pgx.Tx, key string) (content
 	for distance := range int64(earlierRows) {
 		positions = append(positions, own[0].Position-earlierRows+distance)
 	}
-	others, err := events.at(ctx, positions)
+	others, err := events.At(ctx, positions)
 	for _, other := range others {
-		for _, wanted := range wantedSteps(h.File, other.list, other.payload) {
+		for _, wanted := range WantedSteps(h.File, other.List, other.Payload) {
 			if isOfStep := kind == wanted.Step.Kind || kind == wanted.Step.Kind+".undo"; isOfStep && other.Key != own[0].Key {
 				contents = append(contents, wanted.Content)
 			}

@@ -9,8 +9,8 @@ import (
 )
 
 // compareWithQuery takes note of some found rows. planned has the newest event of each, or nil.
-func (s *Survey) compareWithQuery(ctx context.Context, events reader, found []foundRow, planned []*event) error {
-	if s.repair.hasReads() {
+func (s *Survey) compareWithQuery(ctx context.Context, events Reader, found []FoundRow, planned []*Event) error {
+	if s.repair.HasReads() {
 		found, planned = s.keepWanted(found, planned)
 	}
 	isBack, err := s.findReturned(ctx, planned)
@@ -19,11 +19,11 @@ func (s *Survey) compareWithQuery(ctx context.Context, events reader, found []fo
 	}
 	var settled []int64
 	for i, row := range planned {
-		isNew := row == nil || (!row.IsErased && (row.Values == nil || row.isWhollyUndone()))
-		if row != nil && hasSameValues(row.Values, found[i].Values) {
-			s.foundAsPlanned.add(row.Position)
+		isNew := row == nil || (!row.IsErased && (row.Values == nil || row.IsWhollyUndone()))
+		if row != nil && HasSameValues(row.Values, found[i].Values) {
+			s.foundAsPlanned.Add(row.Position)
 		} else if row != nil {
-			s.foundChanged.add(row.Position)
+			s.foundChanged.Add(row.Position)
 		}
 		holdsGroups := true
 		switch {
@@ -33,11 +33,11 @@ func (s *Survey) compareWithQuery(ctx context.Context, events reader, found []fo
 				s.unplannedEvents++
 			}
 		case row.IsErased && s.hasGotNothing(row):
-			holdsGroups = !s.isAnswered(row, verdictOn(row, "erased", nil))
+			holdsGroups = !s.isAnswered(row, VerdictOn(row, "erased", nil))
 			if holdsGroups {
 				s.name(&s.Erased, account.Erased, row)
 			}
-		case row.isTakenBack():
+		case row.IsTakenBack():
 			holdsGroups = false
 		case s.isFixed(row):
 			holdsGroups = false
@@ -45,7 +45,7 @@ func (s *Survey) compareWithQuery(ctx context.Context, events reader, found []fo
 				settled = append(settled, row.Position)
 			}
 		default:
-			holdsGroups = s.foundChanged.has(row.Position)
+			holdsGroups = s.foundChanged.Has(row.Position)
 		}
 		if holdsGroups {
 			s.holdGroupsOf(found[i])
@@ -53,16 +53,16 @@ func (s *Survey) compareWithQuery(ctx context.Context, events reader, found []fo
 	}
 	if len(settled) > 0 {
 		// Such a row is named again only after it has left the query once more.
-		_, err = events.tx.Exec(ctx, `update reparo_linha set saiu_de = '{}' where posicao = any($1)`, settled)
+		_, err = events.Tx.Exec(ctx, `update reparo_linha set saiu_de = '{}' where posicao = any($1)`, settled)
 	}
 	return err
 }
 
 // holdGroupsOf makes a row's groups wait for it. If a failed read was to name its group, all groups wait.
-func (s *Survey) holdGroupsOf(found foundRow) {
+func (s *Survey) holdGroupsOf(found FoundRow) {
 	for _, column := range s.repair.File.GroupColumns() {
-		value := s.repair.groupValue(found.Values, column)
-		s.openGroups[keyOfGroup(s.repair.File.Name, column, value)] = true
+		value := s.repair.GroupValue(found.Values, column)
+		s.openGroups[KeyOfGroup(s.repair.File.Name, column, value)] = true
 		if !value.Exists() && found.Reading.HasFailed() {
 			s.holdsAllGroups = true
 		}
@@ -70,30 +70,30 @@ func (s *Survey) holdGroupsOf(found foundRow) {
 }
 
 // compareRepaired judges a row that has begun and is found. It reports whether a person has now accepted its return.
-func (s *Survey) compareRepaired(row *event, found foundRow, isBack bool) (isReturnAccepted bool) {
-	states := row.states(s.repair.File)
-	if !row.hasEnded(states) {
+func (s *Survey) compareRepaired(row *Event, found FoundRow, isBack bool) (isReturnAccepted bool) {
+	states := row.States(s.repair.File)
+	if !row.HasEnded(states) {
 		return false
 	}
 	if isBack {
-		s.back.add(row.Position)
+		s.back.Add(row.Position)
 	}
 	// No group is told twice, so a row without steps of its own can get nothing more in the same groups.
-	if s.repair.File.Steps[0].Per != "" && s.repair.isInSameGroups(row.Values, found.Values) {
-		s.beyondRedo.add(row.Position)
+	if s.repair.File.Steps[0].Per != "" && s.repair.IsInSameGroups(row.Values, found.Values) {
+		s.beyondRedo.Add(row.Position)
 	}
-	differing := differingColumns(row.Values, found.Values)
+	differing := DifferingColumns(row.Values, found.Values)
 	// A column that has the value which a reviewer gave it is as it was sent.
 	hasOtherValues := slices.ContainsFunc(differing, func(column string) bool {
 		given := s.groups.newValues[row.Position][column]
 		if own := row.Set[""][column]; given == nil {
 			given = own
 		}
-		return given == nil || !isSameText(given, []byte(cell(found.Values, column).Raw))
+		return given == nil || !IsSameText(given, []byte(Cell(found.Values, column).Raw))
 	})
 	// A hidden row was sent with its planned values just because the query has others.
-	hasOtherValues = hasOtherValues && (!row.marks.isPinned() || isBack)
-	onValues := verdictOn(row, "values", found.Values)
+	hasOtherValues = hasOtherValues && (!row.Marks.IsPinned() || isBack)
+	onValues := VerdictOn(row, "values", found.Values)
 	switch {
 	case isBack && s.accepts(row, onValues):
 		return true
@@ -101,14 +101,14 @@ func (s *Survey) compareRepaired(row *event, found foundRow, isBack bool) (isRet
 		s.name(&s.OtherValues, account.OtherValues, row)
 	case isBack:
 		s.name(&s.Returned, account.Returned, row)
-	case !hasOtherValues && !row.hasEntryWith(Discarded):
+	case !hasOtherValues && !row.HasEntryWith(Discarded):
 		s.StillFound++
 	}
 	return false
 }
 
 // keepWanted takes note of the rows that a read has skipped or failed for, and returns the others with their events.
-func (s *Survey) keepWanted(found []foundRow, planned []*event) (wanted []foundRow, ofWanted []*event) {
+func (s *Survey) keepWanted(found []FoundRow, planned []*Event) (wanted []FoundRow, ofWanted []*Event) {
 	for i, row := range planned {
 		switch today := found[i].Reading; {
 		case today.IsWanted() || (today.HasFailed() && row == nil):
@@ -117,22 +117,22 @@ func (s *Survey) keepWanted(found []foundRow, planned []*event) (wanted []foundR
 		case today.HasFailed():
 			s.nameUnread(row, found[i])
 		case row != nil && s.hasBegun(row):
-			s.confirmed.add(row.Position)
-		case row == nil || !row.isHidden():
-			s.Reads.noteSkipped(today.Reason)
+			s.confirmed.Add(row.Position)
+		case row == nil || !row.IsHidden():
+			s.Reads.NoteSkipped(today.Reason)
 		}
 	}
 	return wanted, ofWanted
 }
 
 // nameUnread keeps a failed read from passing for a row that is gone.
-func (s *Survey) nameUnread(row *event, found foundRow) {
+func (s *Survey) nameUnread(row *Event, found FoundRow) {
 	failure := found.Reading.Failure
-	isAnswered := s.isAnswered(row, verdictOn(row, "unread", []byte(failure.Cause)))
+	isAnswered := s.isAnswered(row, VerdictOn(row, "unread", []byte(failure.Cause)))
 	if s.isFixed(row) || (row.Values != nil && !isAnswered) {
-		s.foundAsPlanned.add(row.Position)
+		s.foundAsPlanned.Add(row.Position)
 	}
-	s.beyondRedo.add(row.Position)
+	s.beyondRedo.Add(row.Position)
 	if isAnswered {
 		return
 	}
@@ -144,10 +144,10 @@ func (s *Survey) nameUnread(row *event, found foundRow) {
 }
 
 // countRepaired notes what the proof can claim of a repaired row.
-func (s *Survey) countRepaired(row *event) {
+func (s *Survey) countRepaired(row *Event) {
 	switch {
-	case !s.repair.hasReads() || row.marks.IsRedone:
-	case s.confirmed.has(row.Position):
+	case !s.repair.HasReads() || row.Marks.IsRedone:
+	case s.confirmed.Has(row.Position):
 		s.Reads.Confirmed++
 	case !s.isFound(row):
 		s.Reads.NotAsked++

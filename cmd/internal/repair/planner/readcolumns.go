@@ -50,7 +50,7 @@ const rowsReadTwice = 3
 // whilePlanning asks for the rows that a plan may still change, and stores it if the steps fit their columns.
 func (r *Repair) whilePlanning(ctx context.Context, store func() error) error {
 	plan := &planOfReads{Repair: r, types: map[string]columnType{}}
-	mayChange := func(_ *event, isFixed bool) bool { return !isFixed }
+	mayChange := func(_ *Event, isFixed bool) bool { return !isFixed }
 	pass := &askingPass{Repair: r, inspect: plan.inspect, asksFor: mayChange}
 	return pass.run(ctx, func() error {
 		if err := plan.checkSteps(); err != nil {
@@ -58,7 +58,7 @@ func (r *Repair) whilePlanning(ctx context.Context, store func() error) error {
 		}
 		// Rows that have begun keep the columns of earlier plans.
 		all := map[string]columnType{}
-		maps.Copy(all, r.record.Lists[Rows].ReadColumns)
+		maps.Copy(all, r.Record.Lists[Rows].ReadColumns)
 		for name, sort := range plan.types {
 			all[name] = cmp.Or(sort, all[name])
 		}
@@ -82,7 +82,7 @@ func (p *planOfReads) inspect(ctx context.Context, results []reads.Result) error
 		}
 		for _, column := range result.Columns {
 			known := p.types[column]
-			found := typeOf(cell(result.Values, column))
+			found := typeOf(Cell(result.Values, column))
 			if known != typeOfNulls && found != typeOfNulls && known != found {
 				return p.refuseColumn(column, bilingual.Errorf(
 					"column %s is %s in one row and %s in another: convert it, as with tonumber or tostring",
@@ -98,15 +98,15 @@ func (p *planOfReads) inspect(ctx context.Context, results []reads.Result) error
 func (p *planOfReads) checkSteadyColumns(ctx context.Context, sample []reads.Result) error {
 	var rows []json.RawMessage
 	for _, first := range sample {
-		rows = append(rows, withoutColumns(first.Values, first.Columns))
+		rows = append(rows, WithoutColumns(first.Values, first.Columns))
 	}
 	again, err := p.Asker.Ask(ctx, rows, func(reads.Result) {})
 	for i, second := range again {
-		if columns := differingColumns(sample[i].Values, second.Values); len(columns) > 0 {
+		if columns := DifferingColumns(sample[i].Values, second.Values); len(columns) > 0 {
 			return p.refuseColumn(columns[0], bilingual.Errorf(
 				"column %s differs between two readings of row %s, so no row could be confirmed at its turn: leave it out",
 				"a coluna %s muda entre duas leituras da linha %s, e nenhuma linha poderia ser confirmada: deixe-a de fora",
-				columns[0], cell(second.Values, "id").String()))
+				columns[0], Cell(second.Values, "id").String()))
 		}
 	}
 	return err
@@ -130,7 +130,7 @@ func (p *planOfReads) checkSteps() error {
 func (r *Repair) setReadColumns(types map[string]columnType) {
 	r.readColumns = types
 	r.Columns = slices.Clone(r.queryColumns)
-	for _, name := range slices.Sorted(maps.Keys(r.typesBeyondQuery())) {
+	for _, name := range slices.Sorted(maps.Keys(r.TypesBeyondQuery())) {
 		sort := types[name]
 		typeOID := map[columnType]uint32{
 			typeOfNumbers: pgtype.NumericOID, typeOfBooleans: pgtype.BoolOID, typeOfTexts: pgtype.TextOID,
@@ -142,9 +142,9 @@ func (r *Repair) setReadColumns(types map[string]columnType) {
 	}
 }
 
-// typesBeyondQuery leaves out the columns that an earlier file has read, and that today's query selects.
-func (r *Repair) typesBeyondQuery() map[string]columnType {
-	types := withTextForNulls(r.readColumns)
+// TypesBeyondQuery leaves out the columns that an earlier file has read, and that today's query selects.
+func (r *Repair) TypesBeyondQuery() map[string]columnType {
+	types := WithTextForNulls(r.readColumns)
 	for _, column := range r.queryColumns {
 		delete(types, column.Name)
 	}

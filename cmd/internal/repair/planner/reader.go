@@ -13,7 +13,7 @@ import (
 
 // A page has at most so many events. Groups come in smaller pages, because each holds its rows.
 const (
-	pageOfRows   = 5000
+	PageOfRows   = 5000
 	pageOfGroups = 500
 )
 
@@ -74,35 +74,35 @@ const (
 	byIndexSQL = `select set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true)`
 )
 
-// reader reads the events of a repair in one transaction. It needs no file, so it serves for other repairs too.
-type reader struct {
-	tx pgx.Tx
-	record
-	// readsContents gives each entry the content with which it was sent.
-	readsContents bool
+// Reader reads the events of a repair in one transaction. It needs no file, so it serves for other repairs too.
+type Reader struct {
+	Tx pgx.Tx
+	Record
+	// ReadsContents gives each entry the content with which it was sent.
+	ReadsContents bool
 }
 
-// withReader lends a reader whose statements see what has been committed when each begins.
-func withReader(ctx context.Context, pool *pgxpool.Pool, of record, read func(reader) error) error {
+// WithReader lends a reader whose statements see what has been committed when each begins.
+func WithReader(ctx context.Context, pool *pgxpool.Pool, of Record, read func(Reader) error) error {
 	return db.LongTx(ctx, pool, func(tx pgx.Tx) error {
 		// The transaction waits for the team's query, or for whoever reads an export.
 		_, err := tx.Exec(ctx, byIndexSQL+`, set_config('idle_in_transaction_session_timeout', '0', true)`)
 		if err != nil {
 			return err
 		}
-		return read(reader{tx: tx, record: of})
+		return read(Reader{Tx: tx, Record: of})
 	})
 }
 
-func (r reader) read(ctx context.Context, sql string, args ...any) ([]*event, error) {
-	events, err := db.Collect(ctx, r.tx, func(row pgx.CollectableRow) (*event, error) {
-		e := new(event)
+func (r Reader) read(ctx context.Context, sql string, args ...any) ([]*Event, error) {
+	events, err := db.Collect(ctx, r.Tx, func(row pgx.CollectableRow) (*Event, error) {
+		e := new(Event)
 		err := row.Scan(&e.Position, &e.Version, &e.Key, &e.At, &e.Text, &e.IsErased,
-			&e.marks.Standing, &e.marks.LeftQueries, &e.marks.Absence, &e.marks.Query,
-			&e.marks.IsOfRedo, &e.marks.IsRedone)
+			&e.Marks.Standing, &e.Marks.LeftQueries, &e.Marks.Absence, &e.Marks.Query,
+			&e.Marks.IsOfRedo, &e.Marks.IsRedone)
 		if err == nil {
-			e.list = r.listAt(e.Position)
-			e.payload, err = parsePayload(e.list, e.Text)
+			e.List = r.listAt(e.Position)
+			e.Payload, err = ParsePayload(e.List, e.Text)
 		}
 		return e, err
 	}, sql, args...)
@@ -115,9 +115,9 @@ func (r reader) read(ctx context.Context, sql string, args ...any) ([]*event, er
 	return events, nil
 }
 
-func (r reader) addEntries(ctx context.Context, events []*event) error {
+func (r Reader) addEntries(ctx context.Context, events []*Event) error {
 	type place struct {
-		event *event
+		event *Event
 		kind  string
 	}
 	var keys []string
@@ -130,8 +130,8 @@ func (r reader) addEntries(ctx context.Context, events []*event) error {
 			if step.IsUndo {
 				version++
 			}
-			if (step.Per != "") == e.list.isOfGroups() && (hasUndo || !step.IsUndo) {
-				keys = append(keys, idOfEvent(e.Key, version)+":"+kind)
+			if (step.Per != "") == e.List.IsOfGroups() && (hasUndo || !step.IsUndo) {
+				keys = append(keys, IDOfEvent(e.Key, version)+":"+kind)
 				places = append(places, place{e, kind})
 			}
 		}
@@ -139,12 +139,12 @@ func (r reader) addEntries(ctx context.Context, events []*event) error {
 	if len(keys) == 0 {
 		return nil
 	}
-	rows, err := r.tx.Query(ctx, entriesSQL, pgx.StrictNamedArgs{"keys": keys, "with_contents": r.readsContents})
+	rows, err := r.Tx.Query(ctx, entriesSQL, pgx.StrictNamedArgs{"keys": keys, "with_contents": r.ReadsContents})
 	if err != nil {
 		return err
 	}
 	var number int
-	var found entry
+	var found Entry
 	var answer, content, requestContext []byte
 	cells := []any{
 		&number, &found.Outcome, &found.HasBegun, &found.Reason, &found.IsResent, &found.TakesNewValues,
@@ -152,22 +152,22 @@ func (r reader) addEntries(ctx context.Context, events []*event) error {
 	}
 	_, err = pgx.ForEachRow(rows, cells, func() error {
 		at := places[number-1]
-		if at.event.entries == nil {
-			at.event.entries = map[string]entry{}
+		if at.event.Entries == nil {
+			at.event.Entries = map[string]Entry{}
 		}
 		found.IsUndo = r.Steps[at.kind].IsUndo
 		found.IsWithdrawn = found.Reason == "retirado"
 		found.Answer = answer
 		found.Content = content
 		found.Context = requestContext
-		at.event.entries[at.kind] = found
+		at.event.Entries[at.kind] = found
 		return nil
 	})
 	return err
 }
 
-// at returns the events at some positions, in that sequence.
-func (r reader) at(ctx context.Context, positions []int64) ([]*event, error) {
+// At returns the events at some positions, in that sequence.
+func (r Reader) At(ctx context.Context, positions []int64) ([]*Event, error) {
 	if len(positions) == 0 {
 		return nil, nil
 	}
@@ -180,7 +180,7 @@ func (r reader) at(ctx context.Context, positions []int64) ([]*event, error) {
 	return r.read(ctx, atPositionsSQL, positions)
 }
 
-func (r reader) withIDs(ctx context.Context, ids ...string) ([]*event, error) {
+func (r Reader) WithIDs(ctx context.Context, ids ...string) ([]*Event, error) {
 	return r.read(ctx, withIDsSQL, ids)
 }
 
@@ -195,19 +195,19 @@ func isLongRun(positions []int64) bool {
 	return len(positions) >= fewest
 }
 
-// newest returns, by key, the newest event that a list has for some keys. If that is a redo which was undone, and
+// Newest returns, by key, the newest event that a list has for some keys. If that is a redo which was undone, and
 // something is left of an earlier round, it returns that round. Otherwise the row would pass for an untouched one.
-func (r reader) newest(ctx context.Context, list List, keys []string) (map[string]*event, error) {
-	byKey := make(map[string]*event, len(keys))
+func (r Reader) Newest(ctx context.Context, list List, keys []string) (map[string]*Event, error) {
+	byKey := make(map[string]*Event, len(keys))
 	if r.Lists[list].Events == 0 || len(keys) == 0 {
 		return byKey, nil
 	}
-	first := r.firstOf(list)
+	first := r.FirstOf(list)
 	events, err := r.read(ctx, newestOfKeysSQL, pgx.StrictNamedArgs{"keys": keys, "first": first, "last": first + MostRows})
 	var undoneRedos []string
 	for _, e := range events {
 		byKey[e.Key] = e
-		if e.Version > 1 && e.isWhollyUndone() {
+		if e.Version > 1 && e.IsWhollyUndone() {
 			undoneRedos = append(undoneRedos, e.Key)
 		}
 	}
@@ -218,17 +218,17 @@ func (r reader) newest(ctx context.Context, list List, keys []string) (map[strin
 		"keys": undoneRedos, "first": first, "last": first + MostRows,
 	})
 	for _, round := range rounds {
-		if round.hasBegun() && !round.isWhollyUndone() {
+		if round.HasBegun() && !round.IsWhollyUndone() {
 			byKey[round.Key] = round
 		}
 	}
 	return byKey, err
 }
 
-// each visits the events of a list in pages. It spares those that skipped has, which may be nil.
-func (r reader) each(ctx context.Context, list List, skipped *positionSet, visit func([]*event) error) error {
+// Each visits the events of a list in pages. It spares those that skipped has, which may be nil.
+func (r Reader) Each(ctx context.Context, list List, skipped *PositionSet, visit func([]*Event) error) error {
 	return r.eachPageOfPositions(list, skipped, func(positions []int64) error {
-		events, err := r.at(ctx, positions)
+		events, err := r.At(ctx, positions)
 		if err != nil {
 			return err
 		}
@@ -236,16 +236,16 @@ func (r reader) each(ctx context.Context, list List, skipped *positionSet, visit
 	})
 }
 
-func (r reader) eachPageOfPositions(list List, skipped *positionSet, visit func([]int64) error) error {
-	size := pageOfRows
-	if list.isOfGroups() {
+func (r Reader) eachPageOfPositions(list List, skipped *PositionSet, visit func([]int64) error) error {
+	size := PageOfRows
+	if list.IsOfGroups() {
 		size = pageOfGroups
 	}
-	first := r.firstOf(list)
+	first := r.FirstOf(list)
 	end := first + r.Lists[list].Events
 	var positions []int64
 	for position := first; position < end; position++ {
-		if !skipped.has(position) {
+		if !skipped.Has(position) {
 			positions = append(positions, position)
 		}
 		if len(positions) < size && position < end-1 {
@@ -259,14 +259,14 @@ func (r reader) eachPageOfPositions(list List, skipped *positionSet, visit func(
 	return nil
 }
 
-// toldRows returns the rows that a group was told about. Their values are fixed even if they have no step of their own.
-func (r reader) toldRows(ctx context.Context) (*positionSet, error) {
-	told := newPositionSet(r.firstOf(Rows))
-	return told, r.each(ctx, Groups, nil, func(groups []*event) error {
+// ToldRows returns the rows that a group was told about. Their values are fixed even if they have no step of their own.
+func (r Reader) ToldRows(ctx context.Context) (*PositionSet, error) {
+	told := NewPositionSet(r.FirstOf(Rows))
+	return told, r.Each(ctx, Groups, nil, func(groups []*Event) error {
 		for _, group := range groups {
-			if group.wasTold() && !group.isWhollyUndone() {
+			if group.WasTold() && !group.IsWhollyUndone() {
 				for _, row := range group.Members {
-					told.add(row.Position)
+					told.Add(row.Position)
 				}
 			}
 		}
@@ -274,19 +274,19 @@ func (r reader) toldRows(ctx context.Context) (*positionSet, error) {
 	})
 }
 
-// eachAhead is [reader.each] for a visitor that writes nothing which a later page has. The server reads the next page
+// EachAhead is [reader.each] for a visitor that writes nothing which a later page has. The server reads the next page
 // of a long list meanwhile. That connection goes back after each page, because the visitor may need one too.
-func (r reader) eachAhead(ctx context.Context, pool *pgxpool.Pool, list List, visit func([]*event) error) error {
-	if r.Lists[list].Events <= pageOfRows {
-		return r.each(ctx, list, nil, visit)
+func (r Reader) EachAhead(ctx context.Context, pool *pgxpool.Pool, list List, visit func([]*Event) error) error {
+	if r.Lists[list].Events <= PageOfRows {
+		return r.Each(ctx, list, nil, visit)
 	}
-	var page []*event
+	var page []*Event
 	err := r.eachPageOfPositions(list, nil, func(positions []int64) error {
-		var next []*event
+		var next []*Event
 		var both errgroup.Group
 		both.Go(func() error {
-			return withReader(ctx, pool, r.record, func(ahead reader) (err error) {
-				next, err = ahead.at(ctx, positions)
+			return WithReader(ctx, pool, r.Record, func(ahead Reader) (err error) {
+				next, err = ahead.At(ctx, positions)
 				return err
 			})
 		})

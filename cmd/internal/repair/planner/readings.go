@@ -61,19 +61,19 @@ type TodaysReading struct {
 // taken them out of the query.
 func (h *Handler) ReadToday(ctx context.Context, pool *pgxpool.Pool, keys ...string) ([]TodaysReading, error) {
 	const mostRows = 20
-	of, err := readRecord(ctx, pool, h.File.Name, "")
+	of, err := ReadRecord(ctx, pool, h.File.Name, "")
 	if err != nil || len(h.File.Reads) == 0 {
 		return nil, err
 	}
 	var ids []string
 	for _, key := range keys {
 		if id, kind, _ := ledger.SplitKey(key); of.Steps[kind].Signatures != nil {
-			ids = withText(ids, id)
+			ids = WithText(ids, id)
 		}
 	}
-	var rows []*event
-	err = withReader(ctx, pool, of, func(events reader) error {
-		subjects, err := events.withIDs(ctx, ids...)
+	var rows []*Event
+	err = WithReader(ctx, pool, of, func(events Reader) error {
+		subjects, err := events.WithIDs(ctx, ids...)
 		var positions []int64
 		for _, subject := range subjects {
 			positions = append(positions, subject.Position)
@@ -82,27 +82,27 @@ func (h *Handler) ReadToday(ctx context.Context, pool *pgxpool.Pool, keys ...str
 			}
 		}
 		if err == nil {
-			rows, err = events.at(ctx, positions[:min(len(positions), mostRows)])
+			rows, err = events.At(ctx, positions[:min(len(positions), mostRows)])
 		}
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	rows = slices.DeleteFunc(rows, func(row *event) bool { return row.Values == nil || row.Per != "" })
+	rows = slices.DeleteFunc(rows, func(row *Event) bool { return row.Values == nil || row.Per != "" })
 	var ofQuery []json.RawMessage
 	for _, row := range rows {
-		ofQuery = append(ofQuery, withoutColumns(row.Values, row.readColumns()))
+		ofQuery = append(ofQuery, WithoutColumns(row.Values, row.ReadColumns()))
 	}
 	results, err := h.Asker.Ask(ctx, ofQuery, func(reads.Result) {})
 	var readings []TodaysReading
 	for i, result := range results {
 		reading := TodaysReading{
-			Row: rows[i].label(), Planned: onlyColumns(rows[i].Values, rows[i].readColumns()),
+			Row: rows[i].Label(), Planned: OnlyColumns(rows[i].Values, rows[i].ReadColumns()),
 			IsSkipped: result.IsSkipped, Reason: result.Reason, Failure: result.Failure,
 		}
 		if result.IsWanted() {
-			reading.Today = onlyColumns(result.Values, result.Columns)
+			reading.Today = OnlyColumns(result.Values, result.Columns)
 		}
 		readings = append(readings, reading)
 	}
@@ -115,6 +115,6 @@ func (h *Handler) typedRows(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	of, err := readRecord(ctx, pool, h.File.Name, "")
-	return string(h.File.Rows.WithNulls(withTextForNulls(of.Lists[Rows].ReadColumns))), err
+	of, err := ReadRecord(ctx, pool, h.File.Name, "")
+	return string(h.File.Rows.WithNulls(WithTextForNulls(of.Lists[Rows].ReadColumns))), err
 }

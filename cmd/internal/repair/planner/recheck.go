@@ -14,21 +14,21 @@ const hasRedoneRowSQL = `select exists (select from reparo_linha where posicao =
 // A row that has not begun is left if the query no longer finds it with its planned values. A group is left if that is
 // so for one of its rows. Either is left once it is being undone, or a redo has followed it.
 func (h *Handler) FindLeft(ctx context.Context, positions []int64, asksTables bool) (map[int64]bool, error) {
-	return h.findLeft(ctx, positions, asksTables, len(h.File.Reads) > 0)
+	return h.FindLeftBy(ctx, positions, asksTables, len(h.File.Reads) > 0)
 }
 
 // HasSlowQuery makes an apply ask for more rows at a time.
 func (h *Handler) HasSlowQuery() bool { return h.File.SlowAsking() > 0 }
 
-// findLeft compares only the columns of the query unless it asks the providers. A row without an answer is left too.
-func (h *Handler) findLeft(ctx context.Context, positions []int64, asksTables, asksProviders bool) (
+// FindLeftBy compares only the columns of the query unless it asks the providers. A row without an answer is left too.
+func (h *Handler) FindLeftBy(ctx context.Context, positions []int64, asksTables, asksProviders bool) (
 	map[int64]bool, error,
 ) {
 	pool, err := h.Connect(ctx)
 	if err != nil {
 		return nil, err
 	}
-	of, err := readRecord(ctx, pool, h.File.Name, "")
+	of, err := ReadRecord(ctx, pool, h.File.Name, "")
 	mayHaveLeft := asksTables || of.Lists[UndoOfRows].Events+of.Lists[UndoOfGroups].Events > 0
 	if err == nil && !mayHaveLeft {
 		err = pool.QueryRow(ctx, hasRedoneRowSQL, positions).Scan(&mayHaveLeft)
@@ -38,7 +38,7 @@ func (h *Handler) findLeft(ctx context.Context, positions []int64, asksTables, a
 	}
 	isLeft := map[int64]bool{}
 	var questions []question
-	err = withReader(ctx, pool, of, func(r reader) (err error) {
+	err = WithReader(ctx, pool, of, func(r Reader) (err error) {
 		questions, err = findQuestions(ctx, r, positions, isLeft)
 		return err
 	})
@@ -59,9 +59,9 @@ func (h *Handler) findLeft(ctx context.Context, positions []int64, asksTables, a
 	differing := map[int64]bool{}
 	for _, asked := range questions {
 		if !asksProviders && len(h.File.Reads) > 0 {
-			asked.planned = withoutColumns(asked.planned, asked.readColumns)
+			asked.planned = WithoutColumns(asked.planned, asked.readColumns)
 		}
-		if today[asked.id] == nil || !hasSameValues(today[asked.id], asked.planned) {
+		if today[asked.id] == nil || !HasSameValues(today[asked.id], asked.planned) {
 			differing[asked.position] = true
 		}
 	}
@@ -69,10 +69,10 @@ func (h *Handler) findLeft(ctx context.Context, positions []int64, asksTables, a
 		return isLeft, nil
 	}
 	// Another process may have begun an event meanwhile, and its own step may be what has changed the row.
-	return isLeft, withReader(ctx, pool, of, func(r reader) error {
-		events, err := r.at(ctx, slices.Collect(maps.Keys(differing)))
+	return isLeft, WithReader(ctx, pool, of, func(r Reader) error {
+		events, err := r.At(ctx, slices.Collect(maps.Keys(differing)))
 		for _, e := range events {
-			isLeft[e.Position] = isLeft[e.Position] || e.mayBeLeft()
+			isLeft[e.Position] = isLeft[e.Position] || e.MayBeLeft()
 		}
 		return err
 	})
@@ -88,12 +88,12 @@ type question struct {
 }
 
 // findQuestions also notes the events that an undo or a redo has overtaken.
-func findQuestions(ctx context.Context, r reader, positions []int64, isLeft map[int64]bool) ([]question, error) {
-	events, err := r.at(ctx, positions)
+func findQuestions(ctx context.Context, r Reader, positions []int64, isLeft map[int64]bool) ([]question, error) {
+	events, err := r.At(ctx, positions)
 	if err != nil {
 		return nil, err
 	}
-	isCalledRight, err := r.needingNothing(ctx, events)
+	isCalledRight, err := r.NeedingNothing(ctx, events)
 	if err != nil {
 		return nil, err
 	}
@@ -101,40 +101,40 @@ func findQuestions(ctx context.Context, r reader, positions []int64, isLeft map[
 	var memberPositions []int64
 	for _, e := range events {
 		switch {
-		case e.isClosed():
+		case e.IsClosed():
 			isLeft[e.Position] = true
-		case !e.mayBeLeft():
+		case !e.MayBeLeft():
 		case isCalledRight[e.Position]:
 			isLeft[e.Position] = true
-		case e.list == Rows:
-			questions = append(questions, question{e.Position, e.label(), e.Values, e.readColumns()})
+		case e.List == Rows:
+			questions = append(questions, question{e.Position, e.Label(), e.Values, e.ReadColumns()})
 		default:
 			for _, row := range e.Members {
 				memberPositions = append(memberPositions, row.Position)
 			}
 		}
 	}
-	members, err := r.at(ctx, memberPositions)
+	members, err := r.At(ctx, memberPositions)
 	if err == nil {
-		isCalledRight, err = r.needingNothing(ctx, members)
+		isCalledRight, err = r.NeedingNothing(ctx, members)
 	}
 	if err != nil {
 		return nil, err
 	}
-	rowAt := map[int64]*event{}
+	rowAt := map[int64]*Event{}
 	for _, row := range members {
 		rowAt[row.Position] = row
 	}
 	for _, group := range events {
-		if group.list != Groups || group.hasBegun() {
+		if group.List != Groups || group.HasBegun() {
 			continue
 		}
 		for _, planned := range group.Members {
 			switch row := rowAt[planned.Position]; {
-			case row == nil || row.isClosed() || row.IsErased || isCalledRight[row.Position]:
+			case row == nil || row.IsClosed() || row.IsErased || isCalledRight[row.Position]:
 				isLeft[group.Position] = true
-			case !row.isOwed() && !planned.IsOwed:
-				questions = append(questions, question{group.Position, row.label(), planned.Values, row.readColumns()})
+			case !row.IsOwed() && !planned.IsOwed:
+				questions = append(questions, question{group.Position, row.Label(), planned.Values, row.ReadColumns()})
 			}
 		}
 	}

@@ -29,7 +29,7 @@ var Lists = []List{Rows, Groups, UndoOfGroups, UndoOfRows}
 // IsUndo reports whether the list's events take steps back.
 func (l List) IsUndo() bool { return l == UndoOfGroups || l == UndoOfRows }
 
-func (l List) isOfGroups() bool { return l == Groups || l == UndoOfGroups }
+func (l List) IsOfGroups() bool { return l == Groups || l == UndoOfGroups }
 
 const (
 	// MostRows is the greatest number of events in a list.
@@ -38,17 +38,17 @@ const (
 	positionsOfList = 100_000_000
 )
 
-// record is a repair's row in the table reparo.
-type record struct {
+// Record is a repair's row in the table reparo.
+type Record struct {
 	Name      string
 	First     int64
 	CreatedAt time.Time
 	// Steps has every step that a plan has had, by its kind.
-	Steps map[string]recordedStep
+	Steps map[string]RecordedStep
 	Lists map[List]recordedList
 }
 
-type recordedStep struct {
+type RecordedStep struct {
 	Per                 string `json:",omitempty"`
 	IsStatement, IsUndo bool
 	// Signatures has one for each form that the step has had.
@@ -97,11 +97,11 @@ type recordedList struct {
 const recordsSQL = `
 	select nome as name, primeira as first, criado_em as created_at, passos as steps, listas as lists from reparo`
 
-// readRecord returns an empty record for a repair that was never planned.
-func readRecord(ctx context.Context, q db.Querier, name, lock string) (record, error) {
-	found, err := db.One[record](ctx, q, recordsSQL+` where nome = $1 `+lock, name)
+// ReadRecord returns an empty record for a repair that was never planned.
+func ReadRecord(ctx context.Context, q db.Querier, name, lock string) (Record, error) {
+	found, err := db.One[Record](ctx, q, recordsSQL+` where nome = $1 `+lock, name)
 	if db.IsNoRows(err) {
-		return record{Name: name}, nil
+		return Record{Name: name}, nil
 	}
 	if err != nil {
 		return found, fmt.Errorf("read the record of repair %s: %w", name, err)
@@ -109,21 +109,21 @@ func readRecord(ctx context.Context, q db.Querier, name, lock string) (record, e
 	return found, nil
 }
 
-func (r record) firstOf(list List) int64 {
+func (r Record) FirstOf(list List) int64 {
 	return r.First + int64(slices.Index(Lists, list))*positionsOfList
 }
 
-func (r record) listAt(position int64) List { return Lists[(position-r.First)/positionsOfList] }
+func (r Record) listAt(position int64) List { return Lists[(position-r.First)/positionsOfList] }
 
-func withText(texts []string, added string) []string {
+func WithText(texts []string, added string) []string {
 	if added == "" || slices.Contains(texts, added) {
 		return texts
 	}
 	return append(slices.Clip(texts), added)
 }
 
-// withTextForNulls gives a type to the columns of reads that no row has had a value for.
-func withTextForNulls(types map[string]string) map[string]string {
+// WithTextForNulls gives a type to the columns of reads that no row has had a value for.
+func WithTextForNulls(types map[string]string) map[string]string {
 	known := map[string]string{}
 	for name, sort := range types {
 		known[name] = cmp.Or(sort, "text")

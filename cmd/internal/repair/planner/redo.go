@@ -31,7 +31,7 @@ type Redo struct {
 	DepartsFromShown bool
 
 	repair string
-	added  []*event
+	added  []*Event
 	digest string
 }
 
@@ -39,22 +39,22 @@ type Redo struct {
 func (redo *Redo) Added() int64 { return int64(len(redo.added)) }
 
 // Has reports whether the row with an id belongs to the redo.
-func (redo *Redo) Has(id string) bool { return redo.Rows[keyOfRow(redo.repair, id)] }
+func (redo *Redo) Has(id string) bool { return redo.Rows[KeyOfRow(redo.repair, id)] }
 
 // MayRedo reports whether a redo takes a row. One whose values are in doubt is taken only if a person has chosen it,
 // because a redo would pay it again.
-func (s *Survey) MayRedo(row *event, isChosen bool) bool {
+func (s *Survey) MayRedo(row *Event, isChosen bool) bool {
 	switch {
-	case s.beyondRedo.has(row.Position), row.marks.IsRedone:
+	case s.beyondRedo.Has(row.Position), row.Marks.IsRedone:
 		return false
 	case s.isNamed(row, account.Hidden):
 		return true
 	case s.isNamed(row, account.Erased):
 		// The new event has new keys, so it would repeat a step that an export has shown, or could not match.
-		mayBeSent := row.hasEntryWith(Seeded) || s.repair.hasHadExport()
+		mayBeSent := row.HasEntryWith(Seeded) || s.repair.HasHadExport()
 		return s.isFound(row) && s.hasGotNothing(row) && !mayBeSent
 	}
-	isRepaired := !row.isTakenBack() && row.hasEnded(row.states(s.repair.File))
+	isRepaired := !row.IsTakenBack() && row.HasEnded(row.States(s.repair.File))
 	isChosenInDoubt := isChosen && s.isNamed(row, account.OtherValues, account.EarlierFile)
 	isOffered := s.isNamed(row, account.Returned) || isChosenInDoubt
 	return isRepaired && isOffered && s.isFound(row)
@@ -75,7 +75,7 @@ func findRedo(ctx context.Context, r *Repair, choice Choice, canary int) (*Redo,
 		return nil, err
 	}
 	redo := &Redo{Rows: Selection{}, repair: r.File.Name}
-	err = r.withReader(ctx, func(events reader) (err error) {
+	err = r.WithReader(ctx, func(events Reader) (err error) {
 		if err := survey.findRowsToRedo(ctx, events, choice, redo); err != nil {
 			return err
 		}
@@ -83,23 +83,23 @@ func findRedo(ctx context.Context, r *Repair, choice Choice, canary int) (*Redo,
 		return err
 	})
 	sum := sha256.New()
-	fmt.Fprintln(sum, survey.history.present.digest)
+	fmt.Fprintln(sum, survey.history.Present.Digest)
 	for _, row := range slices.SortedFunc(slices.Values(redo.added), comparePositions) {
 		fmt.Fprintln(sum, row.Key, row.Version, string(row.Values))
 	}
 	redo.digest = fmt.Sprintf("%x", sum.Sum(nil)[:12])
-	shown := r.record.Lists[Rows].ShownRedo
+	shown := r.Record.Lists[Rows].ShownRedo
 	needsShownPlan := shown != "" || redo.RedoneBefore.Count > 0
 	redo.DepartsFromShown = needsShownPlan && shown != redo.digest
 	return redo, err
 }
 
-func comparePositions(a, b *event) int { return int(a.Position - b.Position) }
+func comparePositions(a, b *Event) int { return int(a.Position - b.Position) }
 
-func (s *Survey) findRowsToRedo(ctx context.Context, events reader, choice Choice, redo *Redo) error {
+func (s *Survey) findRowsToRedo(ctx context.Context, events Reader, choice Choice, redo *Redo) error {
 	r := s.repair
-	take := func(rows []*event, isNew bool) error {
-		chosen, err := r.choose(ctx, choice, rows)
+	take := func(rows []*Event, isNew bool) error {
+		chosen, err := r.Choose(ctx, choice, rows)
 		for _, row := range rows {
 			if !chosen[row] {
 				continue
@@ -113,21 +113,21 @@ func (s *Survey) findRowsToRedo(ctx context.Context, events reader, choice Choic
 	}
 	// The new event of a redo loses its own mark if the query loses it. The round before it keeps that of being redone.
 	followsRedone := map[string]bool{}
-	isOfRedo := newPositionSet(events.firstOf(Rows))
-	err := events.each(ctx, Rows, nil, func(rows []*event) error {
-		var hidden, earlier []*event
+	isOfRedo := NewPositionSet(events.FirstOf(Rows))
+	err := events.Each(ctx, Rows, nil, func(rows []*Event) error {
+		var hidden, earlier []*Event
 		for _, row := range rows {
-			if row.marks.IsOfRedo || followsRedone[row.Key] {
-				isOfRedo.add(row.Position)
+			if row.Marks.IsOfRedo || followsRedone[row.Key] {
+				isOfRedo.Add(row.Position)
 			}
 			delete(followsRedone, row.Key)
-			if row.marks.IsRedone {
+			if row.Marks.IsRedone {
 				followsRedone[row.Key] = true
 			}
-			if row.isHidden() && s.MayRedo(row, choice.IsGiven()) {
-				row.marks.IsOfRedo = true
+			if row.IsHidden() && s.MayRedo(row, choice.IsGiven()) {
+				row.Marks.IsOfRedo = true
 				hidden = append(hidden, row)
-			} else if isOfRedo.has(row.Position) && row.Values != nil {
+			} else if isOfRedo.Has(row.Position) && row.Values != nil {
 				earlier = append(earlier, row)
 			}
 		}
@@ -141,20 +141,20 @@ func (s *Survey) findRowsToRedo(ctx context.Context, events reader, choice Choic
 	}
 	isRepeated := map[string]bool{}
 	wasRedone := map[string]bool{}
-	err = r.eachFoundWithEvent(ctx, events, func(found []foundRow, planned []*event) error {
-		var renewed []*event
+	err = r.EachFoundWithEvent(ctx, events, func(found []FoundRow, planned []*Event) error {
+		var renewed []*Event
 		for i, row := range planned {
-			if row == nil || row.isHidden() || !s.MayRedo(row, choice.IsGiven()) {
+			if row == nil || row.IsHidden() || !s.MayRedo(row, choice.IsGiven()) {
 				continue
 			}
 			// The new event has the position of the one that it follows until it is stored.
-			next := r.eventOfRow(found[i], row.Version+2)
-			renewed = append(renewed, &event{
-				list: Rows, Position: row.Position, Version: next.version, Key: next.key, At: next.at,
-				payload: next.payload,
+			next := r.EventOfRow(found[i], row.Version+2)
+			renewed = append(renewed, &Event{
+				List: Rows, Position: row.Position, Version: next.Version, Key: next.Key, At: next.At,
+				Payload: next.Payload,
 			})
 			isRepeated[row.Key] = s.hasBegun(row)
-			wasRedone[row.Key] = isOfRedo.has(row.Position) && s.hasBegun(row)
+			wasRedone[row.Key] = isOfRedo.Has(row.Position) && s.hasBegun(row)
 		}
 		return take(renewed, true)
 	})
@@ -163,7 +163,7 @@ func (s *Survey) findRowsToRedo(ctx context.Context, events reader, choice Choic
 			redo.Repeated++
 		}
 		if wasRedone[row.Key] {
-			redo.RedoneBefore.Add(row.label())
+			redo.RedoneBefore.Add(row.Label())
 		}
 	}
 	return err
@@ -171,8 +171,8 @@ func (s *Survey) findRowsToRedo(ctx context.Context, events reader, choice Choic
 
 // NoteShown lets a later --yes tell whether it agrees to this redo.
 func (redo *Redo) NoteShown(ctx context.Context, r *Repair) error {
-	return r.withReader(ctx, func(events reader) error {
-		return events.noteOfRows(ctx, map[string]any{"ShownRedo": redo.digest})
+	return r.WithReader(ctx, func(events Reader) error {
+		return events.NoteOfRows(ctx, map[string]any{"ShownRedo": redo.digest})
 	})
 }
 
@@ -185,34 +185,34 @@ const markRedoSQL = `
 
 // Store makes the rows of a redo that somebody has agreed to part of the plan.
 func (redo *Redo) Store(ctx context.Context, r *Repair) error {
-	_, err := r.store(ctx, Rows, func(w *writer) error {
-		w.keepsOthers = true
+	_, err := r.Store(ctx, Rows, func(w *Writer) error {
+		w.KeepsOthers = true
 		var owed, redone []int64
-		var renewed []wantedEvent
-		next := w.firstOf(Rows) + w.Lists[Rows].Events
+		var renewed []WantedEvent
+		next := w.FirstOf(Rows) + w.Lists[Rows].Events
 		for _, row := range redo.added {
-			if row.marks.isPinned() {
+			if row.Marks.IsPinned() {
 				owed = append(owed, row.Position)
-				w.changes.Changed++
+				w.Changes.Changed++
 				continue
 			}
 			owed = append(owed, next+int64(len(renewed)))
 			redone = append(redone, row.Position)
-			renewed = append(renewed, wantedEvent{key: row.Key, version: row.Version, at: row.At, payload: row.payload})
+			renewed = append(renewed, WantedEvent{Key: row.Key, Version: row.Version, At: row.At, Payload: row.Payload})
 		}
 		for isRedone, positions := range map[bool][]int64{false: owed, true: redone} {
-			marked, err := w.tx.Exec(ctx, markRedoSQL, pgx.StrictNamedArgs{"positions": positions, "is_redone": isRedone})
+			marked, err := w.Tx.Exec(ctx, markRedoSQL, pgx.StrictNamedArgs{"positions": positions, "is_redone": isRedone})
 			if err != nil {
 				return err
 			}
 			if marked.RowsAffected() != int64(len(positions)) {
-				return r.errNewerPlan()
+				return r.ErrNewerPlan()
 			}
 		}
-		if err := w.append(ctx, renewed); err != nil {
+		if err := w.Append(ctx, renewed); err != nil {
 			return err
 		}
-		return w.noteOfRows(ctx, map[string]any{"ShownRedo": ""})
+		return w.NoteOfRows(ctx, map[string]any{"ShownRedo": ""})
 	})
 	if err != nil {
 		return err

@@ -41,15 +41,15 @@ type Repair struct {
 	readColumns  map[string]columnType
 	// askedRows stands in for the query while a plan or a survey goes by today's readings.
 	askedRows *rowSpool
-	// mayHideRows says that the file's statements may take a row out of the query which is not their own.
-	mayHideRows bool
-	// unstableID is what the id is made of, if that may change.
-	unstableID string
-	// groupSpellings has, by column and by the JSON of a value, the spelling of its group where that is another.
-	groupSpellings map[string]answers
-	record         record
-	// begunKinds has the kinds of which the ledger has any effect.
-	begunKinds []string
+	// MayHideRows says that the file's statements may take a row out of the query which is not their own.
+	MayHideRows bool
+	// UnstableID is what the id is made of, if that may change.
+	UnstableID string
+	// GroupSpellings has, by column and by the JSON of a value, the spelling of its group where that is another.
+	GroupSpellings map[string]Answers
+	Record         Record
+	// BegunKinds has the kinds of which the ledger has any effect.
+	BegunKinds []string
 }
 
 const begunKindsSQL = `
@@ -61,17 +61,17 @@ const begunKindsSQL = `
 
 // Read reads what earlier runs have left.
 func (r *Repair) Read(ctx context.Context) (err error) {
-	r.record, err = readRecord(ctx, r.Pool, r.File.Name, "")
+	r.Record, err = ReadRecord(ctx, r.Pool, r.File.Name, "")
 	if err != nil {
 		return err
 	}
-	r.setReadColumns(r.record.Lists[Rows].ReadColumns)
-	r.begunKinds, err = db.Collect(ctx, r.Pool, pgx.RowTo[string], begunKindsSQL, pgx.StrictNamedArgs{"name": r.File.Name})
+	r.setReadColumns(r.Record.Lists[Rows].ReadColumns)
+	r.BegunKinds, err = db.Collect(ctx, r.Pool, pgx.RowTo[string], begunKindsSQL, pgx.StrictNamedArgs{"name": r.File.Name})
 	return err
 }
 
-func (r *Repair) withReader(ctx context.Context, read func(reader) error) error {
-	return withReader(ctx, r.Pool, r.record, read)
+func (r *Repair) WithReader(ctx context.Context, read func(Reader) error) error {
+	return WithReader(ctx, r.Pool, r.Record, read)
 }
 
 // ReadHistory returns the versions of the file under which anything may have happened.
@@ -95,27 +95,27 @@ func (r *Repair) Released(ctx context.Context) (Released, error) {
 }
 
 // WasPlanned reports whether the database knows the repair.
-func (r *Repair) WasPlanned() bool { return r.record.First != 0 }
+func (r *Repair) WasPlanned() bool { return r.Record.First != 0 }
 
 // HasRun reports whether the ledger has any effect of a step.
-func (r *Repair) HasRun(step *file.Step) bool { return slices.Contains(r.begunKinds, step.Kind) }
+func (r *Repair) HasRun(step *file.Step) bool { return slices.Contains(r.BegunKinds, step.Kind) }
 
 // ChangedAt returns when a plan last changed the events of a list.
-func (r *Repair) ChangedAt(list List) time.Time { return r.record.Lists[list].ChangedAt }
+func (r *Repair) ChangedAt(list List) time.Time { return r.Record.Lists[list].ChangedAt }
 
 // GrownAt returns when a plan last added an event to a list, or gave one other values.
-func (r *Repair) GrownAt(list List) time.Time { return r.record.Lists[list].GrownAt }
+func (r *Repair) GrownAt(list List) time.Time { return r.Record.Lists[list].GrownAt }
 
 // MendedAt returns when a reviewer last gave new values to an event of a list.
-func (r *Repair) MendedAt(list List) time.Time { return r.record.Lists[list].MendedAt }
+func (r *Repair) MendedAt(list List) time.Time { return r.Record.Lists[list].MendedAt }
 
 // NameOf returns the type of a list's events, after which its replays are named.
 func (r *Repair) NameOf(list List) string { return r.File.Name + "." + string(list) }
 
 // ScopeOf returns the scope of a replay over a whole list. isEmpty says that the list has no event.
 func (r *Repair) ScopeOf(list List) (scope replay.Scope, isEmpty bool) {
-	first := r.record.firstOf(list)
-	events := r.record.Lists[list].Events
+	first := r.Record.FirstOf(list)
+	events := r.Record.Lists[list].Events
 	last := first + events - 1
 	return replay.Scope{FirstPos: &first, LastPos: &last, Types: []string{r.NameOf(list)}}, events == 0
 }
@@ -130,7 +130,7 @@ func (r *Repair) CheckQuery(ctx context.Context) (err error) {
 	if err := r.File.CheckColumns(r.Columns); err != nil {
 		return asUsage(err)
 	}
-	r.unstableID, err = r.File.Rows.UnstableID(ctx, r.Tables)
+	r.UnstableID, err = r.File.Rows.UnstableID(ctx, r.Tables)
 	if err != nil {
 		return r.File.BlameRows(err)
 	}
@@ -141,7 +141,7 @@ func (r *Repair) CheckQuery(ctx context.Context) (err error) {
 			withoutID = append(withoutID, step.Provider.Statement)
 		}
 	}
-	r.mayHideRows, err = r.File.Rows.MayLoseRowsTo(ctx, r.Tables, statements, withoutID)
+	r.MayHideRows, err = r.File.Rows.MayLoseRowsTo(ctx, r.Tables, statements, withoutID)
 	return r.File.BlameRows(err)
 }
 
@@ -155,20 +155,20 @@ const purgedSQL = `
 // CheckRecord refuses a file that would repeat a step for groups of another kind, and a repair whose rows are purged.
 func (r *Repair) CheckRecord(ctx context.Context) error {
 	for _, step := range r.File.Steps {
-		if recorded, isKnown := r.record.Steps[step.Kind]; isKnown && r.HasRun(step) && recorded.Per != step.Per {
+		if recorded, isKnown := r.Record.Steps[step.Kind]; isKnown && r.HasRun(step) && recorded.Per != step.Per {
 			return bilingual.Errorf(
 				"%s: step %s has run with per = %q, so with another one it would happen again for the same rows",
 				"%s: o passo %s foi executado com per = %q, e com outro ele aconteceria de novo para as mesmas linhas",
 				r.File.Path, step.Name, recorded.Per).Because(replay.ErrUsage)
 		}
 	}
-	if len(r.begunKinds) == 0 {
+	if len(r.BegunKinds) == 0 {
 		return nil
 	}
 	var isPurged bool
 	err := db.LongTx(ctx, r.Pool, func(tx pgx.Tx) error {
 		return tx.QueryRow(ctx, purgedSQL, pgx.StrictNamedArgs{
-			"created_at": r.record.CreatedAt, "first": r.record.First, "last": r.record.firstOf(UndoOfRows) + MostRows,
+			"created_at": r.Record.CreatedAt, "first": r.Record.First, "last": r.Record.FirstOf(UndoOfRows) + MostRows,
 		}).Scan(&isPurged)
 	})
 	if err == nil && isPurged {
@@ -183,14 +183,14 @@ func (r *Repair) CheckRecord(ctx context.Context) error {
 // CheckUnchanged fails if another run has changed a list since this one read it. A person has then seen other rows than
 // an approval would send.
 func (r *Repair) CheckUnchanged(ctx context.Context, list List) error {
-	now, err := readRecord(ctx, r.Pool, r.File.Name, "for share")
+	now, err := ReadRecord(ctx, r.Pool, r.File.Name, "for share")
 	if err == nil && !now.Lists[list].ChangedAt.Equal(r.ChangedAt(list)) {
-		return r.errNewerPlan()
+		return r.ErrNewerPlan()
 	}
 	return err
 }
 
-func (r *Repair) errNewerPlan() error {
+func (r *Repair) ErrNewerPlan() error {
 	return bilingual.Errorf("another run has made a newer plan of repair %s; run this command again",
 		"outra execução fez um plano mais novo do reparo %s; repita este comando", r.File.Name).Because(replay.ErrState)
 }

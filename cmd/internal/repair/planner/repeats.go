@@ -70,21 +70,21 @@ func (r *Repair) UnfinishedTwins(ctx context.Context) ([]string, error) {
 
 // FormerSteps returns the names of the steps that have run, and that the file no longer has.
 func (r *Repair) FormerSteps() (names []string) {
-	for _, kind := range r.begunKinds {
+	for _, kind := range r.BegunKinds {
 		isOfKind := func(step *file.Step) bool { return step.Kind == kind }
-		if !slices.ContainsFunc(r.File.Steps, isOfKind) && !r.record.Steps[kind].IsUndo {
+		if !slices.ContainsFunc(r.File.Steps, isOfKind) && !r.Record.Steps[kind].IsUndo {
 			names = append(names, strings.TrimPrefix(kind, r.File.Name+"."))
 		}
 	}
 	return slices.Sorted(slices.Values(names))
 }
 
-// stepsWithFormer returns the file's steps, and then a stand-in for each of the [Repair.FormerSteps].
-func (r *Repair) stepsWithFormer() []*file.Step {
+// StepsWithFormer returns the file's steps, and then a stand-in for each of the [Repair.FormerSteps].
+func (r *Repair) StepsWithFormer() []*file.Step {
 	steps := slices.Clone(r.File.Steps)
 	for _, name := range r.FormerSteps() {
 		kind := r.File.Name + "." + name
-		steps = append(steps, &file.Step{Name: name, Kind: kind, Per: r.record.Steps[kind].Per})
+		steps = append(steps, &file.Step{Name: name, Kind: kind, Per: r.Record.Steps[kind].Per})
 	}
 	return steps
 }

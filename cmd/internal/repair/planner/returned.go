@@ -11,8 +11,8 @@ import (
 // noteLeftQueries gives the lines of repaired rows the queries that lack them now. Beside today's, it asks those under
 // which their steps ran, because a narrower or a wider text says nothing of whether the repair has taken effect.
 func (s *Survey) noteLeftQueries(ctx context.Context, lines []*accountLine) error {
-	present := s.history.present.query
-	rowsByQuery := map[string][]*event{}
+	present := s.history.Present.Query
+	rowsByQuery := map[string][]*Event{}
 	lineAt := map[int64]*accountLine{}
 	for _, line := range lines {
 		if !line.isRepaired {
@@ -22,19 +22,19 @@ func (s *Survey) noteLeftQueries(ctx context.Context, lines []*accountLine) erro
 			line.leftQueries = append(line.leftQueries, present)
 		}
 		for _, query := range line.ranUnder {
-			if query != present && !slices.Contains(line.row.marks.LeftQueries, query) {
+			if query != present && !slices.Contains(line.row.Marks.LeftQueries, query) {
 				rowsByQuery[query] = append(rowsByQuery[query], line.row)
 				lineAt[line.row.Position] = line
 			}
 		}
 	}
 	for query, rows := range rowsByQuery {
-		found, hasAnswer, err := s.history.askEarlierQuery(ctx, query, rows)
+		found, hasAnswer, err := s.history.AskEarlierQuery(ctx, query, rows)
 		if err != nil {
 			return err
 		}
 		for _, row := range rows {
-			_, isFound := found[row.label()]
+			_, isFound := found[row.Label()]
 			if !hasAnswer {
 				// Today's query stands in for a text that no longer runs, as it does when the row comes back.
 				isFound = s.isFound(row)
@@ -49,29 +49,29 @@ func (s *Survey) noteLeftQueries(ctx context.Context, lines []*accountLine) erro
 
 // findReturned returns those of some found rows that are back in a query which they had left. If that was an earlier
 // text, it is asked, because today's may only be wider.
-func (s *Survey) findReturned(ctx context.Context, planned []*event) (map[int64]bool, error) {
-	byQuery := map[string][]*event{}
+func (s *Survey) findReturned(ctx context.Context, planned []*Event) (map[int64]bool, error) {
+	byQuery := map[string][]*Event{}
 	for _, row := range planned {
 		if row == nil {
 			continue
 		}
-		for _, query := range row.marks.LeftQueries {
+		for _, query := range row.Marks.LeftQueries {
 			byQuery[query] = append(byQuery[query], row)
 		}
 	}
 	isBack := map[int64]bool{}
 	for query, rows := range byQuery {
 		hasAnswer := false
-		var found answers
-		if query != s.history.present.query {
+		var found Answers
+		if query != s.history.Present.Query {
 			var err error
-			found, hasAnswer, err = s.history.askEarlierQuery(ctx, query, rows)
+			found, hasAnswer, err = s.history.AskEarlierQuery(ctx, query, rows)
 			if err != nil {
 				return nil, err
 			}
 		}
 		for _, row := range rows {
-			_, isFound := found[row.label()]
+			_, isFound := found[row.Label()]
 			isBack[row.Position] = isBack[row.Position] || isFound || !hasAnswer
 		}
 	}

@@ -26,15 +26,15 @@ func (r *Repair) PlanRows(ctx context.Context) (changes Changes, err error) {
 }
 
 func (r *Repair) storeRows(ctx context.Context) (Changes, error) {
-	changes, err := r.store(ctx, Rows, func(w *writer) error { return r.putFoundRows(ctx, w) })
+	changes, err := r.Store(ctx, Rows, func(w *Writer) error { return r.putFoundRows(ctx, w) })
 	if err == nil && r.IsOutOfSequence() {
 		var isForgotten bool
 		err = r.Pool.QueryRow(ctx, `select reparo_recomeca($1)`, r.File.Name).Scan(&isForgotten)
 		if isForgotten {
-			_, err = r.store(ctx, Rows, func(w *writer) error { return r.putFoundRows(ctx, w) })
+			_, err = r.Store(ctx, Rows, func(w *Writer) error { return r.putFoundRows(ctx, w) })
 		}
 	}
-	if key, isRepeated := errors.AsType[repeatedKeyError](err); isRepeated {
+	if key, isRepeated := errors.AsType[RepeatedKeyError](err); isRepeated {
 		return changes, r.refuseRows("the id %q is found twice: make the query return one line for each thing to repair",
 			"o id %q aparece duas vezes: faça a consulta devolver uma linha para cada coisa a reparar",
 			strings.TrimPrefix(string(key), r.File.Name+"/"))
@@ -42,30 +42,30 @@ func (r *Repair) storeRows(ctx context.Context) (Changes, error) {
 	return changes, err
 }
 
-func (r *Repair) putFoundRows(ctx context.Context, w *writer) error {
-	told, err := w.toldRows(ctx)
+func (r *Repair) putFoundRows(ctx context.Context, w *Writer) error {
+	told, err := w.ToldRows(ctx)
 	if err != nil {
 		return err
 	}
-	w.isFixed = func(e *event) bool { return e.isOwed() || e.isHidden() || told.has(e.Position) }
+	w.IsFixed = func(e *Event) bool { return e.IsOwed() || e.IsHidden() || told.Has(e.Position) }
 	isAscending := true
-	lastPosition := w.firstOf(Rows)
-	w.visitPlaced = func(position int64) {
+	lastPosition := w.FirstOf(Rows)
+	w.VisitPlaced = func(position int64) {
 		isAscending = isAscending && position >= lastPosition
 		lastPosition = position
 	}
 	isFirstPage := true
-	err = r.eachFound(ctx, func(found []foundRow) error {
+	err = r.eachFound(ctx, func(found []FoundRow) error {
 		if isFirstPage {
 			isFirstPage = false
 			if err := r.checkSteady(ctx, found[:min(len(found), steadySample)]); err != nil {
 				return err
 			}
 		}
-		page := make([]wantedEvent, len(found))
+		page := make([]WantedEvent, len(found))
 		for i, row := range found {
-			page[i] = r.eventOfRow(row, 1)
-			page[i].keepsStored = r.hasReads() && !row.IsAsked
+			page[i] = r.EventOfRow(row, 1)
+			page[i].KeepsStored = r.HasReads() && !row.IsAsked
 			if !row.IsAsked || !row.Reading.IsWanted() {
 				continue
 			}
@@ -73,13 +73,13 @@ func (r *Repair) putFoundRows(ctx context.Context, w *writer) error {
 				return err
 			}
 		}
-		return w.put(ctx, page)
+		return w.Put(ctx, page)
 	})
 	if err != nil {
 		return err
 	}
-	err = w.noteOfRows(ctx, map[string]any{
-		"Query": digestOfQuery(r.File.Name, r.Meaning), "ColumnTypes": r.builtInTypes(), "ReadColumns": r.readColumns,
+	err = w.NoteOfRows(ctx, map[string]any{
+		"Query": DigestOfQuery(r.File.Name, r.Meaning), "ColumnTypes": r.builtInTypes(), "ReadColumns": r.readColumns,
 		"UnseenMembers": r.Asker.UnseenMembers(),
 	})
 	if err != nil {
@@ -87,31 +87,31 @@ func (r *Repair) putFoundRows(ctx context.Context, w *writer) error {
 	}
 	orderBy := r.File.Rows.OrderBy()
 	if isAscending {
-		return w.noteOfRows(ctx, map[string]any{"OrderBy": orderBy, "IsOutOfSequence": false})
+		return w.NoteOfRows(ctx, map[string]any{"OrderBy": orderBy, "IsOutOfSequence": false})
 	}
 	// Rows with equal sort keys may come in another sequence at each reading. Those keep that of their first plan.
 	planned := w.Lists[Rows].OrderBy
 	hasOtherClause := planned != nil && *planned != orderBy
-	if hasOtherClause || w.changes.New > 0 {
-		return w.noteOfRows(ctx, map[string]any{"IsOutOfSequence": true})
+	if hasOtherClause || w.Changes.New > 0 {
+		return w.NoteOfRows(ctx, map[string]any{"IsOutOfSequence": true})
 	}
 	return nil
 }
 
-// eventOfRow gives a row without a time one that no later plan changes, and that lies before any later restore.
-func (r *Repair) eventOfRow(row foundRow, version int64) wantedEvent {
+// EventOfRow gives a row without a time one that no later plan changes, and that lies before any later restore.
+func (r *Repair) EventOfRow(row FoundRow, version int64) WantedEvent {
 	if !row.Reading.IsWanted() {
 		row.Values = nil
 	}
-	return wantedEvent{
-		key: keyOfRow(r.File.Name, *row.ID), version: version, at: cmp.Or(row.Time, r.record.CreatedAt),
-		payload: payload{Values: row.Values, Reading: row.Reading},
+	return WantedEvent{
+		Key: KeyOfRow(r.File.Name, *row.ID), Version: version, At: cmp.Or(row.Time, r.Record.CreatedAt),
+		Payload: Payload{Values: row.Values, Reading: row.Reading},
 	}
 }
 
 // IsOutOfSequence reports whether the file asks for a sequence that its planned rows do not have.
 func (r *Repair) IsOutOfSequence() bool {
-	return r.File.KeepsSequence() && r.record.Lists[Rows].IsOutOfSequence
+	return r.File.KeepsSequence() && r.Record.Lists[Rows].IsOutOfSequence
 }
 
 // steadySample is the number of rows that a plan reads again.
@@ -119,7 +119,7 @@ const steadySample = 20
 
 // checkSteady refuses a query whose rows differ at each reading, because an apply would leave all of them. A row that
 // somebody edits just now differs once, so it takes two differences in a row.
-func (r *Repair) checkSteady(ctx context.Context, sample []foundRow) error {
+func (r *Repair) checkSteady(ctx context.Context, sample []FoundRow) error {
 	earlier := map[string]json.RawMessage{}
 	for _, row := range sample {
 		earlier[*row.ID] = row.Values
@@ -153,7 +153,7 @@ func isSteady(column string, earlier json.RawMessage, later map[string]json.RawM
 	if !isFound {
 		return column != "id"
 	}
-	return values == nil || cell(values, column).Raw == cell(earlier, column).Raw
+	return values == nil || Cell(values, column).Raw == Cell(earlier, column).Raw
 }
 
 func (r *Repair) refuseRows(english, portuguese string, args ...any) error {

@@ -23,7 +23,7 @@ func (c Choice) IsGiven() bool { return len(c.IDs) > 0 || c.Condition != "" }
 // Selection has the keys of some rows or groups. A nil one has all.
 type Selection map[string]bool
 
-func (s Selection) has(key string) bool { return s == nil || s[key] }
+func (s Selection) Has(key string) bool { return s == nil || s[key] }
 
 // Select returns the planned rows of a choice.
 func (r *Repair) Select(ctx context.Context, choice Choice) (Selection, error) {
@@ -31,11 +31,11 @@ func (r *Repair) Select(ctx context.Context, choice Choice) (Selection, error) {
 		return nil, nil
 	}
 	selected := Selection{}
-	return selected, r.withReader(ctx, func(events reader) error {
-		return events.each(ctx, Rows, nil, func(rows []*event) error {
+	return selected, r.WithReader(ctx, func(events Reader) error {
+		return events.Each(ctx, Rows, nil, func(rows []*Event) error {
 			// A row that was undone and repaired again is chosen by its newest values, which come later in the list.
-			rows = slices.DeleteFunc(rows, func(row *event) bool { return row.Values == nil && !row.IsErased })
-			chosen, err := r.choose(ctx, choice, rows)
+			rows = slices.DeleteFunc(rows, func(row *Event) bool { return row.Values == nil && !row.IsErased })
+			chosen, err := r.Choose(ctx, choice, rows)
 			for _, row := range rows {
 				if chosen[row] {
 					selected[row.Key] = true
@@ -48,29 +48,29 @@ func (r *Repair) Select(ctx context.Context, choice Choice) (Selection, error) {
 	})
 }
 
-func (r *Repair) choose(ctx context.Context, choice Choice, rows []*event) (map[*event]bool, error) {
+func (r *Repair) Choose(ctx context.Context, choice Choice, rows []*Event) (map[*Event]bool, error) {
 	isNamed := map[string]bool{}
 	for _, id := range choice.IDs {
 		isNamed[id] = true
 	}
-	var named []*event
+	var named []*Event
 	var values []json.RawMessage
-	chosen := map[*event]bool{}
+	chosen := map[*Event]bool{}
 	for _, row := range rows {
 		switch {
-		case len(choice.IDs) > 0 && !isNamed[row.label()]:
+		case len(choice.IDs) > 0 && !isNamed[row.Label()]:
 		case row.IsErased: // No condition can rule it out, so the undo has to say that it lacks this row.
 			chosen[row] = true
 		default:
 			named = append(named, row)
-			values = append(values, row.withNewValues().Values)
+			values = append(values, row.WithNewValues().Values)
 			chosen[row] = choice.Condition == ""
 		}
 	}
 	if choice.Condition == "" {
 		return chosen, nil
 	}
-	indexes, err := r.File.Rows.WithNulls(r.typesBeyondQuery()).Matching(ctx, r.Tables, choice.Condition, values)
+	indexes, err := r.File.Rows.WithNulls(r.TypesBeyondQuery()).Matching(ctx, r.Tables, choice.Condition, values)
 	if errors.Is(err, replay.ErrUsage) {
 		return nil, bilingual.Errorf("--where: %w", "--where: %w", err)
 	}
@@ -86,8 +86,8 @@ func (r *Repair) GroupsOf(ctx context.Context, rows Selection) (Selection, error
 		return nil, nil
 	}
 	selected := Selection{}
-	return selected, r.withReader(ctx, func(events reader) error {
-		return events.each(ctx, Groups, nil, func(groups []*event) error {
+	return selected, r.WithReader(ctx, func(events Reader) error {
+		return events.Each(ctx, Groups, nil, func(groups []*Event) error {
 			var positions []int64
 			keyOfGroupAt := map[int64][]string{}
 			for _, group := range groups {
@@ -96,7 +96,7 @@ func (r *Repair) GroupsOf(ctx context.Context, rows Selection) (Selection, error
 					keyOfGroupAt[row.Position] = append(keyOfGroupAt[row.Position], group.Key)
 				}
 			}
-			members, err := events.at(ctx, positions)
+			members, err := events.At(ctx, positions)
 			for _, row := range members {
 				for _, key := range keyOfGroupAt[row.Position] {
 					selected[key] = selected[key] || rows[row.Key]
@@ -117,11 +117,11 @@ func (r *Repair) HasWorkBeyond(ctx context.Context, list List, apply replay.Repl
 		isInScope[key] = true
 	}
 	hasWork := false
-	err := r.withReader(ctx, func(events reader) error {
-		return events.each(ctx, list, nil, func(page []*event) error {
+	err := r.WithReader(ctx, func(events Reader) error {
+		return events.Each(ctx, list, nil, func(page []*Event) error {
 			for _, e := range page {
 				isOfApply := e.Position <= *apply.Scope.LastPos && (len(isInScope) == 0 || isInScope[e.Key])
-				hasWork = hasWork || (isOfApply && !only.has(e.Key) && hasOutcome(e.states(r.File), Outcome.isWork))
+				hasWork = hasWork || (isOfApply && !only.Has(e.Key) && HasOutcome(e.States(r.File), Outcome.IsWork))
 			}
 			return nil
 		})

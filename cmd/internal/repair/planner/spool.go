@@ -27,13 +27,13 @@ func newRowSpool() (*rowSpool, error) {
 	return &rowSpool{file: file, encoder: gob.NewEncoder(file)}, explainSpool(os.Remove(file.Name()))
 }
 
-func (s *rowSpool) add(page []foundRow) error { return explainSpool(s.encoder.Encode(page)) }
+func (s *rowSpool) add(page []FoundRow) error { return explainSpool(s.encoder.Encode(page)) }
 
 // each visits the pages as they were added.
-func (s *rowSpool) each(visit func([]foundRow) error) error {
+func (s *rowSpool) each(visit func([]FoundRow) error) error {
 	decoder := gob.NewDecoder(bufio.NewReader(io.NewSectionReader(s.file, 0, math.MaxInt64)))
 	for {
-		var page []foundRow
+		var page []FoundRow
 		if err := decoder.Decode(&page); errors.Is(err, io.EOF) {
 			return nil
 		} else if err != nil {

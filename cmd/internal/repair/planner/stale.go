@@ -12,10 +12,10 @@ import (
 // A redo sends a hidden row with its planned values, because the query has no others for it. Those values are stale
 // once an edit computes them in another way. No redo sends them then, and the query has to find the row again.
 
-// hasStaleValues judges a hidden row. Nothing records under which views it was planned, so any change of one counts.
-func (h *History) hasStaleValues(ctx context.Context, row *event) (bool, error) {
+// HasStaleValues judges a hidden row. Nothing records under which views it was planned, so any change of one counts.
+func (h *History) HasStaleValues(ctx context.Context, row *Event) (bool, error) {
 	hasOtherDefinitions := func(apply *fileVersion) bool { return len(h.changedDefinitions(apply)) > 0 }
-	changed, err := h.changedColumnsOf(ctx, row.marks.Query, row, row.states(h.File))
+	changed, err := h.ChangedColumnsOf(ctx, row.Marks.Query, row, row.States(h.File))
 	plannedUnder := ""
 	if row.Reading != nil {
 		plannedUnder = row.Reading.Under
@@ -27,24 +27,24 @@ func (h *History) hasStaleValues(ctx context.Context, row *event) (bool, error) 
 const pinnedRowsSQL = `
 	select posicao from reparo_linha where posicao between $1 and $2 and ausencia = 'suspeita' and refaz`
 
-// unpinStaleRows takes the rows out of a redo whose values have become stale before anything has happened for them.
+// UnpinStaleRows takes the rows out of a redo whose values have become stale before anything has happened for them.
 // They are hidden again. told has the rows of which a group was told.
-func (h *History) unpinStaleRows(ctx context.Context, events reader, told *positionSet) error {
+func (h *History) UnpinStaleRows(ctx context.Context, events Reader, told *PositionSet) error {
 	if !h.IsEdited {
 		return nil
 	}
-	pinned, err := db.Collect(ctx, events.tx, pgx.RowTo[int64], pinnedRowsSQL, events.First, events.First+MostRows)
+	pinned, err := db.Collect(ctx, events.Tx, pgx.RowTo[int64], pinnedRowsSQL, events.First, events.First+MostRows)
 	if err != nil {
 		return err
 	}
 	var stale []int64
-	for page := range slices.Chunk(slices.DeleteFunc(pinned, told.has), pageOfRows) {
-		rows, err := events.at(ctx, page)
+	for page := range slices.Chunk(slices.DeleteFunc(pinned, told.Has), PageOfRows) {
+		rows, err := events.At(ctx, page)
 		if err != nil {
 			return err
 		}
-		for _, row := range slices.DeleteFunc(rows, (*event).mayHaveHappened) {
-			isStale, err := h.hasStaleValues(ctx, row)
+		for _, row := range slices.DeleteFunc(rows, (*Event).MayHaveHappened) {
+			isStale, err := h.HasStaleValues(ctx, row)
 			if err != nil {
 				return err
 			}
@@ -54,7 +54,7 @@ func (h *History) unpinStaleRows(ctx context.Context, events reader, told *posit
 		}
 	}
 	if len(stale) > 0 {
-		_, err = events.tx.Exec(ctx, `update reparo_linha set refaz = false where posicao = any($1)`, stale)
+		_, err = events.Tx.Exec(ctx, `update reparo_linha set refaz = false where posicao = any($1)`, stale)
 	}
 	return err
 }

@@ -18,32 +18,32 @@ type StepState struct {
 	Outcome Outcome
 }
 
-// states returns the steps that an event wants, in their sequence, each with its outcome.
-func (e *event) states(file *file.File) []StepState {
-	states := wantedSteps(file, e.list, e.payload)
+// States returns the steps that an event wants, in their sequence, each with its outcome.
+func (e *Event) States(file *file.File) []StepState {
+	states := WantedSteps(file, e.List, e.Payload)
 	ofFollowers := Unsent
-	if e.isClosed() {
+	if e.IsClosed() {
 		ofFollowers = Skipped
 	}
 	for i := range states {
 		state := &states[i]
-		found, isKnown := e.entries[state.Step.Kind]
+		found, isKnown := e.Entries[state.Step.Kind]
 		state.Outcome = found.Outcome
 		switch {
 		case !isKnown || found.Outcome == Unsent:
 			state.Outcome = ofFollowers
-		case found.Outcome == Done && e.entries[state.Step.Kind+".undo"].Outcome == Done:
+		case found.Outcome == Done && e.Entries[state.Step.Kind+".undo"].Outcome == Done:
 			state.Outcome = Undone
 		case found.Outcome == Discarded:
 			ofFollowers = Discarded
-		case found.Outcome.needsPerson() && ofFollowers == Unsent:
+		case found.Outcome.NeedsPerson() && ofFollowers == Unsent:
 			ofFollowers = Waiting
 		}
 	}
 	return states
 }
 
-func hasOutcome(states []StepState, matches func(Outcome) bool) bool {
+func HasOutcome(states []StepState, matches func(Outcome) bool) bool {
 	for _, state := range states {
 		if matches(state.Outcome) {
 			return true
@@ -52,63 +52,63 @@ func hasOutcome(states []StepState, matches func(Outcome) bool) bool {
 	return false
 }
 
-func hasStep(states []StepState, kind string) bool {
+func HasStep(states []StepState, kind string) bool {
 	return slices.ContainsFunc(states, func(state StepState) bool { return state.Step.Kind == kind })
 }
 
-func isDiscarded(outcome Outcome) bool { return outcome == Discarded }
+func IsDiscarded(outcome Outcome) bool { return outcome == Discarded }
 
-// hasEnded also looks at the steps that the file no longer has.
-func (e *event) hasEnded(states []StepState) bool {
-	return !hasOutcome(states, Outcome.isOpen) && !e.awaitsReview()
+// HasEnded also looks at the steps that the file no longer has.
+func (e *Event) HasEnded(states []StepState) bool {
+	return !HasOutcome(states, Outcome.IsOpen) && !e.AwaitsReview()
 }
 
-// hasLostStep reports whether a step stands for a row that today's file does not give it.
-func (e *event) hasLostStep(states []StepState) bool {
-	for kind, found := range e.entries {
-		if !found.IsUndo && e.stands(kind) && !hasStep(states, kind) {
+// HasLostStep reports whether a step stands for a row that today's file does not give it.
+func (e *Event) HasLostStep(states []StepState) bool {
+	for kind, found := range e.Entries {
+		if !found.IsUndo && e.Stands(kind) && !HasStep(states, kind) {
 			return true
 		}
 	}
 	return false
 }
 
-// wantedSteps returns the steps for an event in their sequence, without outcomes.
-func wantedSteps(file *file.File, list List, planned payload) (wanted []StepState) {
-	planned = planned.withNewValues()
+// WantedSteps returns the steps for an event in their sequence, without outcomes.
+func WantedSteps(file *file.File, list List, planned Payload) (wanted []StepState) {
+	planned = planned.WithNewValues()
 	for _, step := range file.Steps {
 		if planned.Values == nil || step.Per != planned.Per {
 			continue
 		}
 		if list.IsUndo() {
 			if step.Undo != nil && slices.Contains(planned.Done, step.Name) {
-				content := withMembers(contentOf(step, planned), planned.Answers)
+				content := WithMembers(ContentOf(step, planned), planned.Answers)
 				wanted = slices.Insert(wanted, 0, StepState{Step: step.Undo, Content: content})
 			}
 		} else if isMeantFor(step, planned) {
-			wanted = append(wanted, StepState{Step: step, Content: contentOf(step, planned)})
+			wanted = append(wanted, StepState{Step: step, Content: ContentOf(step, planned)})
 		}
 	}
 	return wanted
 }
 
-func isMeantFor(step *file.Step, planned payload) bool {
+func isMeantFor(step *file.Step, planned Payload) bool {
 	if planned.Kept[step.Kind] != nil {
 		return true
 	}
 	if step.Per != "" {
-		return slices.ContainsFunc(planned.Members, func(row member) bool { return row.isToldBy(step) })
+		return slices.ContainsFunc(planned.Members, func(row Member) bool { return row.IsToldBy(step) })
 	}
-	return step.When == "" || cell(planned.Values, step.When).Bool()
+	return step.When == "" || Cell(planned.Values, step.When).Bool()
 }
 
-// isToldBy reports whether a step for a group has this row.
-func (m member) isToldBy(step *file.Step) bool {
-	return step.When == "" || cell(m.Values, step.When).Bool()
+// IsToldBy reports whether a step for a group has this row.
+func (m Member) IsToldBy(step *file.Step) bool {
+	return step.When == "" || Cell(m.Values, step.When).Bool()
 }
 
-// contentOf takes a payload that has its new values.
-func contentOf(step *file.Step, planned payload) json.RawMessage {
+// ContentOf takes a payload that has its new values.
+func ContentOf(step *file.Step, planned Payload) json.RawMessage {
 	if kept := planned.Kept[step.Kind]; kept != nil {
 		return kept
 	}
@@ -117,38 +117,38 @@ func contentOf(step *file.Step, planned payload) json.RawMessage {
 	}
 	var rows [][]byte
 	for _, row := range planned.Members {
-		if row.isToldBy(step) {
-			rows = append(rows, withMembers(row.Values, row.Answers))
+		if row.IsToldBy(step) {
+			rows = append(rows, WithMembers(row.Values, row.Answers))
 		}
 	}
 	list := slices.Concat([]byte("["), bytes.Join(rows, []byte(",")), []byte("]"))
-	return withMembers(planned.Values, answers{"rows": list})
+	return WithMembers(planned.Values, Answers{"rows": list})
 }
 
-// tellsOf reports whether a step of a group has a row.
-func (e *event) tellsOf(row *event, step *file.Step) bool {
-	return slices.ContainsFunc(e.Members, func(told member) bool {
-		return told.Position == row.Position && told.isToldBy(step)
+// TellsOf reports whether a step of a group has a row.
+func (e *Event) TellsOf(row *Event, step *file.Step) bool {
+	return slices.ContainsFunc(e.Members, func(told Member) bool {
+		return told.Position == row.Position && told.IsToldBy(step)
 	})
 }
 
-// answersFor returns what some steps read of those that were done for the event. lacking is the key of an effect whose
+// AnswersFor returns what some steps read of those that were done for the event. lacking is the key of an effect whose
 // receipt or answer is needed and not stored, as after a confirmation without one.
-func (e *event) answersFor(quoted []quote) (found answers, lacking string) {
-	found = answers{}
+func (e *Event) AnswersFor(quoted []Quote) (found Answers, lacking string) {
+	found = Answers{}
 	for _, quote := range quoted {
-		done := e.entries[quote.step.Kind]
-		if !done.Outcome.hasHappened() {
+		done := e.Entries[quote.Step.Kind]
+		if !done.Outcome.HasHappened() {
 			continue
 		}
-		key := e.keyOf(quote.step.Kind)
-		answer, receipt := quote.step.Provider.ReadStored(done.Answer)
-		sentKey, _ := json.Marshal(cmp.Or(done.SentKey, quote.step.Provider.SentKey(key))) // It is a string.
+		key := e.KeyOf(quote.Step.Kind)
+		answer, receipt := quote.Step.Provider.ReadStored(done.Answer)
+		sentKey, _ := json.Marshal(cmp.Or(done.SentKey, quote.Step.Provider.SentKey(key))) // It is a string.
 		value := map[string]json.RawMessage{
 			file.Receipt: receipt, file.Answer: answer, file.Key: sentKey,
-		}[quote.suffix]
+		}[quote.Suffix]
 		if value != nil {
-			found[quote.step.Name+quote.suffix] = value
+			found[quote.Step.Name+quote.Suffix] = value
 		} else if quote.isNeeded {
 			lacking = key
 		}
@@ -156,15 +156,15 @@ func (e *event) answersFor(quoted []quote) (found answers, lacking string) {
 	return found, lacking
 }
 
-// quote is a value of a step that goes into the content of a group or an undo.
-type quote struct {
-	step     *file.Step
-	suffix   string
+// Quote is a value of a step that goes into the content of a group or an undo.
+type Quote struct {
+	Step     *file.Step
+	Suffix   string
 	isNeeded bool
 }
 
-// quotesOf returns the values that some steps mention. A receipt is passed on anyway, if there is one.
-func quotesOf(f *file.File, readers []*file.Step) (quoted []quote) {
+// QuotesOf returns the values that some steps mention. A receipt is passed on anyway, if there is one.
+func QuotesOf(f *file.File, readers []*file.Step) (quoted []Quote) {
 	for _, step := range f.Steps {
 		for _, suffix := range []string{file.Receipt, file.Answer, file.Key} {
 			isNeeded := false
@@ -172,7 +172,7 @@ func quotesOf(f *file.File, readers []*file.Step) (quoted []quote) {
 				isNeeded = isNeeded || reader.Mentions(step.Name+suffix)
 			}
 			if isNeeded || suffix == file.Receipt {
-				quoted = append(quoted, quote{step, suffix, isNeeded})
+				quoted = append(quoted, Quote{step, suffix, isNeeded})
 			}
 		}
 	}

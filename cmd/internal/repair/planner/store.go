@@ -24,16 +24,16 @@ const (
 	storeFileSQL = `update reparo set passos = @steps::jsonb, significado = @meaning::jsonb where nome = @name`
 )
 
-// store makes the file the repair's newest, and lets a plan put its events into a list. The lock on the record makes
+// Store makes the file the repair's newest, and lets a plan put its events into a list. The lock on the record makes
 // other runs of the repair wait.
-func (r *Repair) store(ctx context.Context, list List, plan func(*writer) error) (changes Changes, err error) {
+func (r *Repair) Store(ctx context.Context, list List, plan func(*Writer) error) (changes Changes, err error) {
 	name := r.File.Name
-	err = withReader(ctx, r.Pool, record{}, func(base reader) (err error) {
-		tx := base.tx
+	err = WithReader(ctx, r.Pool, Record{}, func(base Reader) (err error) {
+		tx := base.Tx
 		if _, err := tx.Exec(ctx, createRecordSQL, name); err != nil {
 			return err
 		}
-		r.record, err = readRecord(ctx, tx, name, "for update")
+		r.Record, err = ReadRecord(ctx, tx, name, "for update")
 		if err != nil {
 			return err
 		}
@@ -41,19 +41,19 @@ func (r *Repair) store(ctx context.Context, list List, plan func(*writer) error)
 		if err := r.markKeys(ctx, tx, steps); err != nil {
 			return err
 		}
-		r.record.Steps = steps
+		r.Record.Steps = steps
 		_, err = tx.Exec(ctx, storeFileSQL, pgx.StrictNamedArgs{
-			"name": name, "steps": db.JSON(r.record.Steps), "meaning": db.JSON(r.Meaning),
+			"name": name, "steps": db.JSON(r.Record.Steps), "meaning": db.JSON(r.Meaning),
 		})
 		if err == nil {
-			err = storeTexts(ctx, tx, r.File)
+			err = StoreTexts(ctx, tx, r.File)
 		}
 		if err != nil {
 			return err
 		}
-		changes, err = write(ctx, reader{tx: tx, record: r.record}, list, plan)
+		changes, err = Write(ctx, Reader{Tx: tx, Record: r.Record}, list, plan)
 		if err == nil {
-			r.record, err = readRecord(ctx, tx, name, "")
+			r.Record, err = ReadRecord(ctx, tx, name, "")
 		}
 		return err
 	})
@@ -67,23 +67,23 @@ func (r *Repair) store(ctx context.Context, list List, plan func(*writer) error)
 // NoteNewestFile is for a run that sends stored rows without reading the query anew. Its file is the newest all the
 // same.
 func (r *Repair) NoteNewestFile(ctx context.Context) error {
-	_, err := r.store(ctx, Rows, func(w *writer) error {
-		w.keepsOthers = true
+	_, err := r.Store(ctx, Rows, func(w *Writer) error {
+		w.KeepsOthers = true
 		return nil
 	})
 	return err
 }
 
 // recordedSteps returns the steps of the record, together with those that the file has now.
-func (r *Repair) recordedSteps() map[string]recordedStep {
-	all := map[string]recordedStep{}
-	maps.Copy(all, r.record.Steps)
+func (r *Repair) recordedSteps() map[string]RecordedStep {
+	all := map[string]RecordedStep{}
+	maps.Copy(all, r.Record.Steps)
 	for _, step := range r.File.AllSteps() {
 		earlier := all[step.Kind]
-		all[step.Kind] = recordedStep{
+		all[step.Kind] = RecordedStep{
 			Per: step.Per, IsStatement: step.IsStatement(), IsUndo: step.IsUndo(), MatchedAt: earlier.MatchedAt,
-			Signature: step.Signature(), Signatures: withText(earlier.Signatures, step.Signature()),
-			Address: step.Address(), Addresses: withText(earlier.Addresses, step.Address()),
+			Signature: step.Signature(), Signatures: WithText(earlier.Signatures, step.Signature()),
+			Address: step.Address(), Addresses: WithText(earlier.Addresses, step.Address()),
 			Receipt: cmp.Or(step.Provider.Receipt, earlier.Receipt), Slips: earlier.Slips,
 			KeyMark: earlier.KeyMark, RenewsKeys: step.Provider.Contract().StoresRefusals,
 			Unsummed: r.unsummedColumns(step), IsReceiptUnused: r.NeedsReceipt != nil && !r.NeedsReceipt(step.Kind),
@@ -94,20 +94,20 @@ func (r *Repair) recordedSteps() map[string]recordedStep {
 
 func (r *Repair) unsummedColumns(step *file.Step) (names []string) {
 	for _, column := range r.Columns {
-		if column.IsNumber && !isSummed(column, step) {
+		if column.IsNumber && !IsSummed(column, step) {
 			names = append(names, column.Name)
 		}
 	}
 	return names
 }
 
-// isSummed reports whether a column is an amount that a step uses.
-func isSummed(column rowquery.Column, step *file.Step) bool {
-	return isAmount(column) && column.Name != step.Per && step.Uses(column.Name)
+// IsSummed reports whether a column is an amount that a step uses.
+func IsSummed(column rowquery.Column, step *file.Step) bool {
+	return IsAmount(column) && column.Name != step.Per && step.Uses(column.Name)
 }
 
-// isAmount is false for keys, which are numbers too, but whose sums say nothing.
-func isAmount(column rowquery.Column) bool {
+// IsAmount is false for keys, which are numbers too, but whose sums say nothing.
+func IsAmount(column rowquery.Column) bool {
 	return column.IsNumber && !column.IsKey && column.Name != "id"
 }
 
@@ -125,7 +125,7 @@ const keyMarkSQL = `
 	from efeito_continuidade`
 
 // markKeys gives the installation's mark to each step with "like" of which nothing can have left under its bare key.
-func (r *Repair) markKeys(ctx context.Context, tx pgx.Tx, steps map[string]recordedStep) error {
+func (r *Repair) markKeys(ctx context.Context, tx pgx.Tx, steps map[string]RecordedStep) error {
 	for _, step := range r.File.AllSteps() {
 		recorded := steps[step.Kind]
 		if !step.Provider.StoresKeys() || recorded.KeyMark != "" {
@@ -135,7 +135,7 @@ func (r *Repair) markKeys(ctx context.Context, tx pgx.Tx, steps map[string]recor
 		if err := tx.QueryRow(ctx, keyMarkSQL, r.File.Name).Scan(&recorded.KeyMark, &hasApply); err != nil {
 			return fmt.Errorf("read the mark of this installation: %w", err)
 		}
-		if _, wasPlanned := r.record.Steps[step.Kind]; !wasPlanned || (!hasApply && !r.HasRun(step)) {
+		if _, wasPlanned := r.Record.Steps[step.Kind]; !wasPlanned || (!hasApply && !r.HasRun(step)) {
 			steps[step.Kind] = recorded
 		}
 	}

@@ -73,7 +73,7 @@ func (c *counter) sumsOf(step *file.Step) (sums []*Sum) {
 		names = append(names, column.Name)
 	}
 	for _, column := range c.Columns {
-		if slices.Contains(c.File.AllSteps(), step) && isSummed(column, step) {
+		if slices.Contains(c.File.AllSteps(), step) && IsSummed(column, step) {
 			sums = append(sums, &Sum{
 				Column: column.Name, currencyColumn: facts.CurrencyOf(column.Name, names), ByCurrency: map[string]*Sum{},
 			})
@@ -84,14 +84,14 @@ func (c *counter) sumsOf(step *file.Step) (sums []*Sum) {
 
 func addRow(sums []*Sum, values []byte) {
 	for _, sum := range sums {
-		value := cell(values, sum.Column)
+		value := Cell(values, sum.Column)
 		if value.Type != gjson.Number {
 			sum.Nulls++
 			continue
 		}
 		sum.add(value)
 		if sum.currencyColumn != "" {
-			currency := cell(values, sum.currencyColumn).String()
+			currency := Cell(values, sum.currencyColumn).String()
 			sum.ByCurrency[currency] = cmp.Or(sum.ByCurrency[currency], &Sum{Column: sum.Column})
 			sum.ByCurrency[currency].add(value)
 		}

@@ -41,21 +41,21 @@ type Survey struct {
 	Reads ReadCount `json:",omitzero"`
 
 	// confirmed has the rows that have begun, and that a read now skips.
-	confirmed *positionSet
+	confirmed *PositionSet
 	// back has the repaired rows that had left the query, and are found again.
-	back *positionSet
+	back *PositionSet
 	// beyondRedo has the rows for which a redo would send stale values, or nothing at all.
-	beyondRedo *positionSet
+	beyondRedo *PositionSet
 	repair     *Repair
 	history    *History
 	// foundAsPlanned and foundChanged together are the planned rows that the query finds.
-	foundAsPlanned, foundChanged *positionSet
-	named                        positionSets[account.Standing]
-	calledRight, accepted        *positionSet
+	foundAsPlanned, foundChanged *PositionSet
+	named                        PositionSets[account.Standing]
+	calledRight, accepted        *PositionSet
 	// unplannedEvents counts those of Unplanned that an earlier plan has had and lost.
 	unplannedEvents int64
 	// earlierSteps has, by kind, the events for which that step was something else than today's file says.
-	earlierSteps positionSets[string]
+	earlierSteps PositionSets[string]
 	// isRestated has the keys of the effects in Restated, because each row of a group meets the same one.
 	isRestated map[string]bool
 	groups     toldGroups
@@ -71,41 +71,41 @@ type Survey struct {
 // HasGroupsHeldByRows is false if the held groups wait only for other groups.
 func (s *Survey) HasGroupsHeldByRows() bool { return s.hasGroupsHeldByRows }
 
-func (s *Survey) isFound(row *event) bool {
-	return s.foundAsPlanned.has(row.Position) || s.foundChanged.has(row.Position)
+func (s *Survey) isFound(row *Event) bool {
+	return s.foundAsPlanned.Has(row.Position) || s.foundChanged.Has(row.Position)
 }
 
 // Finds reports whether the query has a row with its planned values, or with others.
-func (s *Survey) Finds(row *event) (isAsPlanned, isChanged bool) {
-	return s.foundAsPlanned.has(row.Position), s.foundChanged.has(row.Position)
+func (s *Survey) Finds(row *Event) (isAsPlanned, isChanged bool) {
+	return s.foundAsPlanned.Has(row.Position), s.foundChanged.Has(row.Position)
 }
 
 // RanEarlier reports whether a step was something else for an event than today's file says.
-func (s *Survey) RanEarlier(e *event, kind string) bool { return s.earlierSteps[kind].has(e.Position) }
+func (s *Survey) RanEarlier(e *Event, kind string) bool { return s.earlierSteps[kind].Has(e.Position) }
 
 // hasBegun reports whether a step of the row, or of a group that has it, may have left.
-func (s *Survey) hasBegun(row *event) bool { return row.hasBegun() || s.groups.told.has(row.Position) }
+func (s *Survey) hasBegun(row *Event) bool { return row.HasBegun() || s.groups.told.Has(row.Position) }
 
 // hasGotNothing reports whether the repair has done nothing for a row, or has taken all of it back.
-func (s *Survey) hasGotNothing(row *event) bool { return row.isWhollyUndone() || !s.hasBegun(row) }
+func (s *Survey) hasGotNothing(row *Event) bool { return row.IsWhollyUndone() || !s.hasBegun(row) }
 
 // isNamed reports whether the survey has named a row for any of some standings.
-func (s *Survey) isNamed(row *event, standings ...account.Standing) bool {
+func (s *Survey) isNamed(row *Event, standings ...account.Standing) bool {
 	return slices.ContainsFunc(standings, func(standing account.Standing) bool {
-		return s.named[standing].has(row.Position)
+		return s.named[standing].Has(row.Position)
 	})
 }
 
 // isFixed reports whether a row keeps its planned values.
-func (s *Survey) isFixed(row *event) bool { return s.hasBegun(row) || row.marks.isPinned() }
+func (s *Survey) isFixed(row *Event) bool { return s.hasBegun(row) || row.Marks.IsPinned() }
 
 // IsLeft reports whether a row that has not begun is no longer what was planned.
-func (s *Survey) IsLeft(row *event) bool {
-	return !s.isFixed(row) && !s.foundAsPlanned.has(row.Position)
+func (s *Survey) IsLeft(row *Event) bool {
+	return !s.isFixed(row) && !s.foundAsPlanned.Has(row.Position)
 }
 
 // holdsGroup reports whether a named row may not be told of yet, because nobody knows what it has got or will get.
-func (s *Survey) holdsGroup(row *event) bool {
+func (s *Survey) holdsGroup(row *Event) bool {
 	return s.isNamed(row, account.EarlierFile, account.Hidden)
 }
 
@@ -115,36 +115,36 @@ func NewSurvey(ctx context.Context, r *Repair, isRight func(id string) bool) (*S
 	if err := r.NoteVanishedRows(ctx); err != nil {
 		return nil, err
 	}
-	if err := db.InTx(ctx, r.Pool, func(tx pgx.Tx) error { return storeTexts(ctx, tx, r.File) }); err != nil {
+	if err := db.InTx(ctx, r.Pool, func(tx pgx.Tx) error { return StoreTexts(ctx, tx, r.File) }); err != nil {
 		return nil, err
 	}
 	history, err := r.ReadHistory(ctx)
 	if err != nil {
 		return nil, err
 	}
-	first := r.record.firstOf(Rows)
+	first := r.Record.FirstOf(Rows)
 	s := &Survey{
 		Undoable: map[account.Standing]*repair.Keys{}, Redoable: map[account.Standing]*repair.Keys{},
-		repair: r, history: history, foundAsPlanned: newPositionSet(first), foundChanged: newPositionSet(first),
-		named: positionSets[account.Standing]{}, calledRight: newPositionSet(first), accepted: newPositionSet(first),
-		earlierSteps: positionSets[string]{}, isRestated: map[string]bool{}, openGroups: map[string]bool{},
+		repair: r, history: history, foundAsPlanned: NewPositionSet(first), foundChanged: NewPositionSet(first),
+		named: PositionSets[account.Standing]{}, calledRight: NewPositionSet(first), accepted: NewPositionSet(first),
+		earlierSteps: PositionSets[string]{}, isRestated: map[string]bool{}, openGroups: map[string]bool{},
 		standings: map[account.Standing]int64{},
-		back:      newPositionSet(first), beyondRedo: newPositionSet(first), confirmed: newPositionSet(first),
+		back:      NewPositionSet(first), beyondRedo: NewPositionSet(first), confirmed: NewPositionSet(first),
 	}
-	return s, r.withReader(ctx, func(events reader) (err error) {
+	return s, r.WithReader(ctx, func(events Reader) (err error) {
 		s.verdicts, err = readVerdicts(ctx, events, isRight)
 		if err == nil {
-			err = r.readSpellings(ctx, events)
+			err = r.ReadSpellings(ctx, events)
 		}
 		if err != nil {
 			return err
 		}
 		withContents := events
-		withContents.readsContents = history.IsEdited
+		withContents.ReadsContents = history.IsEdited
 		if err := s.readGroups(ctx, withContents); err != nil {
 			return err
 		}
-		err = r.eachFoundWithEvent(ctx, events, func(found []foundRow, planned []*event) error {
+		err = r.EachFoundWithEvent(ctx, events, func(found []FoundRow, planned []*Event) error {
 			return s.compareWithQuery(ctx, events, found, planned)
 		})
 		if err != nil {
@@ -153,28 +153,28 @@ func NewSurvey(ctx context.Context, r *Repair, isRight func(id string) bool) (*S
 		if err := s.compareWithLedger(ctx, withContents); err != nil {
 			return err
 		}
-		if err := s.eachEndedGroup(ctx, events, func([]wantedEvent) error { return nil }); err != nil {
+		if err := s.eachEndedGroup(ctx, events, func([]WantedEvent) error { return nil }); err != nil {
 			return err
 		}
-		return s.verdicts.store(ctx, events.tx)
+		return s.verdicts.store(ctx, events.Tx)
 	})
 }
 
 // name gives a row a standing that needs a person, and notes which answers could work for it. keys may be nil.
-func (s *Survey) name(keys *repair.Keys, standing account.Standing, row *event) {
-	s.named.add(standing, row.Position)
+func (s *Survey) name(keys *repair.Keys, standing account.Standing, row *Event) {
+	s.named.Add(standing, row.Position)
 	if keys == nil {
 		return
 	}
-	keys.Add(row.label())
+	keys.Add(row.Label())
 	noteIn := func(byStanding map[account.Standing]*repair.Keys) {
 		if byStanding[standing] == nil {
 			byStanding[standing] = new(repair.Keys)
 		}
-		byStanding[standing].Add(row.label())
+		byStanding[standing].Add(row.Label())
 	}
 	// Somebody has reverted what the steps wrote in a row that is back, so an undo that checks for it would be refused.
-	if s.repair.canUndoAlone(row) && !s.back.has(row.Position) {
+	if s.repair.CanUndoAlone(row) && !s.back.Has(row.Position) {
 		noteIn(s.Undoable)
 	}
 	if s.MayRedo(row, true) {

@@ -97,7 +97,7 @@ type ReadCount struct {
 	Confirmed, NotAsked int64 `json:",omitempty"`
 }
 
-func (c *ReadCount) noteSkipped(reason string) {
+func (c *ReadCount) NoteSkipped(reason string) {
 	const mostReasons = 8
 	if c.Skipped == nil {
 		c.Skipped = map[string]int64{}
@@ -109,19 +109,19 @@ func (c *ReadCount) noteSkipped(reason string) {
 }
 
 // addPlanned counts a row by its stored reading.
-func (c *ReadCount) addPlanned(row *event, hasWork bool) {
-	if row.Reading == nil || row.list != Rows || row.isClosed() {
+func (c *ReadCount) addPlanned(row *Event, hasWork bool) {
+	if row.Reading == nil || row.List != Rows || row.IsClosed() {
 		return
 	}
 	requests := int64(len(row.Reading.Requests))
 	switch {
 	case row.Reading.HasFailed():
 		requests++
-		c.Unread.Add(row.label())
+		c.Unread.Add(row.Label())
 		c.FirstFailure = cmp.Or(c.FirstFailure, row.Reading.Failure)
 	case row.Reading.IsSkipped:
-		c.noteSkipped(row.Reading.Reason)
-	case hasWork && row.mayBeLeft():
+		c.NoteSkipped(row.Reading.Reason)
+	case hasWork && row.MayBeLeft():
 		c.RequestsToSend += requests
 	}
 	c.RequestsToProve += requests

@@ -22,17 +22,17 @@ type Undecided struct {
 }
 
 // noteUndecided goes by the ledger, so it also finds the effects of steps that the file no longer has.
-func (c *counter) noteUndecided(e *event, states []StepState) {
-	isUndecided := func(found entry) bool {
+func (c *counter) noteUndecided(e *Event, states []StepState) {
+	isUndecided := func(found Entry) bool {
 		isVoid := found.IsWithdrawn && e.Values == nil
-		return found.IsUndo == e.list.IsUndo() && found.Outcome.needsPerson() && !isVoid
+		return found.IsUndo == e.List.IsUndo() && found.Outcome.NeedsPerson() && !isVoid
 	}
-	if !e.hasEntry(isUndecided) {
+	if !e.HasEntry(isUndecided) {
 		return
 	}
 	isOvertaken := false
-	for _, kind := range slices.Sorted(maps.Keys(e.entries)) {
-		found := e.entries[kind]
+	for _, kind := range slices.Sorted(maps.Keys(e.Entries)) {
+		found := e.Entries[kind]
 		if !isUndecided(found) {
 			continue
 		}
@@ -40,15 +40,15 @@ func (c *counter) noteUndecided(e *event, states []StepState) {
 		if found.Outcome == Refused {
 			undecided = &c.tally.Refused
 		}
-		key := e.keyOf(kind)
+		key := e.KeyOf(kind)
 		undecided.All.Add(key)
 		c.noteUnlisted(kind, found)
-		isWanted := hasStep(states, kind) && !e.isClosed()
-		mayBeRedone := e.isHidden() && c.Survey != nil && c.Survey.MayRedo(e, true)
+		isWanted := HasStep(states, kind) && !e.IsClosed()
+		mayBeRedone := e.IsHidden() && c.Survey != nil && c.Survey.MayRedo(e, true)
 		switch {
 		case isWanted && mayBeRedone:
 			undecided.Hidden.Add(key)
-			undecided.HiddenRows.Add(e.label())
+			undecided.HiddenRows.Add(e.Label())
 		case isWanted && !c.wouldBeLeft(e, found):
 			undecided.Resendable.Add(key)
 		default:
@@ -57,11 +57,11 @@ func (c *counter) noteUndecided(e *event, states []StepState) {
 		}
 	}
 	if isOvertaken {
-		c.tally.Overtaken.Add(e.label())
+		c.tally.Overtaken.Add(e.Label())
 	}
 }
 
-func (c *counter) noteUnlisted(kind string, found entry) {
+func (c *counter) noteUnlisted(kind string, found Entry) {
 	count := c.byKind[kind]
 	if count == nil || found.Outcome != Uncertain || c.tally.Unlisted[count.Step] != nil {
 		return
@@ -73,10 +73,10 @@ func (c *counter) noteUnlisted(kind string, found entry) {
 }
 
 // wouldBeLeft reports whether the query would be asked before the resend of a step, and would not confirm its row.
-func (c *counter) wouldBeLeft(e *event, resent entry) bool {
+func (c *counter) wouldBeLeft(e *Event, resent Entry) bool {
 	survey := c.Survey
 	// A first step that has failed later may have followers that are done. Such a row is not asked for again.
-	isAsked := e.list == Rows && e.isUntouched() && !e.marks.isPinned()
+	isAsked := e.List == Rows && e.IsUntouched() && !e.Marks.IsPinned()
 	if survey == nil || !isAsked {
 		return false
 	}
@@ -89,8 +89,8 @@ func (c *counter) wouldBeLeft(e *event, resent entry) bool {
 // MayHideOpenUndo reports whether the steps could hide a row whose undo has begun and not ended. No plan has such a row
 // yet, so nothing would miss it.
 func MayHideOpenUndo(ctx context.Context, r *Repair) (bool, error) {
-	mayHideRows := r.mayHideRows || r.hasReads()
-	if !mayHideRows || r.record.Lists[UndoOfRows].Events == 0 {
+	mayHideRows := r.MayHideRows || r.HasReads()
+	if !mayHideRows || r.Record.Lists[UndoOfRows].Events == 0 {
 		return false, nil
 	}
 	undos, err := Count(ctx, r, UndoOfRows, Counting{})

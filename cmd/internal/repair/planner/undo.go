@@ -30,67 +30,67 @@ func (r *Repair) PlanUndo(ctx context.Context, list List, only Selection) (chang
 	}
 	var undos []*file.Step
 	for _, step := range r.File.Steps {
-		if step.Undo != nil && (step.Per != "") == list.isOfGroups() {
+		if step.Undo != nil && (step.Per != "") == list.IsOfGroups() {
 			undos = append(undos, step.Undo)
 		}
 	}
-	quoted := quotesOf(r.File, undos)
-	changes, err = r.store(ctx, list, func(w *writer) error {
-		return w.each(ctx, done, nil, func(events []*event) error {
-			var page []wantedEvent
+	quoted := QuotesOf(r.File, undos)
+	changes, err = r.Store(ctx, list, func(w *Writer) error {
+		return w.Each(ctx, done, nil, func(events []*Event) error {
+			var page []WantedEvent
 			for _, e := range events {
-				if e.IsErased && only.has(e.Key) {
+				if e.IsErased && only.Has(e.Key) {
 					r.noteErasedSteps(e, &held)
 				}
-				if e.Values == nil || e.isWhollyUndone() || !only.has(e.Key) {
+				if e.Values == nil || e.IsWhollyUndone() || !only.Has(e.Key) {
 					continue
 				}
 				undo, isWanted := r.undoOf(e, quoted, &held)
 				if !isWanted {
 					continue
 				}
-				page = append(page, wantedEvent{key: e.Key, payload: undo, version: e.Version + 1, at: w.CreatedAt})
+				page = append(page, WantedEvent{Key: e.Key, Payload: undo, Version: e.Version + 1, At: w.CreatedAt})
 			}
-			return w.put(ctx, page)
+			return w.Put(ctx, page)
 		})
 	})
 	return changes, held, err
 }
 
-func (r *Repair) noteErasedSteps(e *event, held *Obstacles) {
+func (r *Repair) noteErasedSteps(e *Event, held *Obstacles) {
 	for _, step := range r.File.Steps {
-		if step.Undo != nil && e.stands(step.Kind) {
-			held.Erased.Add(e.keyOf(step.Kind))
+		if step.Undo != nil && e.Stands(step.Kind) {
+			held.Erased.Add(e.KeyOf(step.Kind))
 		}
 	}
 }
 
 // undoOf returns the payload that takes an event back. What an export has shown was not done by the repair, and stays.
-func (r *Repair) undoOf(e *event, quoted []quote, held *Obstacles) (undo payload, isWanted bool) {
-	undo = e.payload
+func (r *Repair) undoOf(e *Event, quoted []Quote, held *Obstacles) (undo Payload, isWanted bool) {
+	undo = e.Payload
 	undo.Unset = nil
 	mayBeWanted := false
 	for _, step := range r.File.Steps {
-		found := e.entries[step.Kind]
+		found := e.Entries[step.Kind]
 		if found.Outcome == Done {
 			undo.Done = append(undo.Done, step.Name)
 		}
 		if step.Undo != nil && found.Outcome == Seeded {
-			held.SentBefore.Add(e.label() + " " + step.Name)
+			held.SentBefore.Add(e.Label() + " " + step.Name)
 		}
 		isWanted = isWanted || (step.Undo != nil && found.Outcome == Done)
-		mayBeWanted = mayBeWanted || (step.Undo != nil && found.HasBegun && found.Outcome.isOpen())
+		mayBeWanted = mayBeWanted || (step.Undo != nil && found.HasBegun && found.Outcome.IsOpen())
 	}
-	if states := e.states(r.File); (isWanted || mayBeWanted) && !e.hasEnded(states) {
-		held.Unended.Add(e.label())
-		firstOpen := slices.IndexFunc(states, func(state StepState) bool { return state.Outcome.isOpen() })
+	if states := e.States(r.File); (isWanted || mayBeWanted) && !e.HasEnded(states) {
+		held.Unended.Add(e.Label())
+		firstOpen := slices.IndexFunc(states, func(state StepState) bool { return state.Outcome.IsOpen() })
 		if held.UnsentStep == "" && firstOpen >= 0 && states[firstOpen].Outcome == Unsent {
-			held.UnsentStep = e.keyOf(states[firstOpen].Step.Kind)
+			held.UnsentStep = e.KeyOf(states[firstOpen].Step.Kind)
 		}
 		return undo, false
 	}
 	var lacking string
-	undo.Answers, lacking = e.answersFor(quoted)
+	undo.Answers, lacking = e.AnswersFor(quoted)
 	if isWanted && lacking != "" {
 		held.LackingReceipts.Add(lacking)
 		return undo, false
@@ -98,20 +98,20 @@ func (r *Repair) undoOf(e *event, quoted []quote, held *Obstacles) (undo payload
 	return undo, isWanted
 }
 
-// canUndoAlone reports whether "--undo --order" would take back all that has happened for a row.
-func (r *Repair) canUndoAlone(row *event) bool {
+// CanUndoAlone reports whether "--undo --order" would take back all that has happened for a row.
+func (r *Repair) CanUndoAlone(row *Event) bool {
 	if r.File.UndoesGroups() || row.Values == nil {
 		return false
 	}
 	hasStanding := false
-	for kind, found := range row.entries {
+	for kind, found := range row.Entries {
 		hasUndo := func(step *file.Step) bool { return step.Kind == kind && step.Undo != nil }
-		mayUndo := slices.ContainsFunc(r.File.Steps, hasUndo) && row.entries[kind+".undo"].Outcome != Discarded
-		isLasting := found.Outcome == Seeded || (row.stands(kind) && !mayUndo)
+		mayUndo := slices.ContainsFunc(r.File.Steps, hasUndo) && row.Entries[kind+".undo"].Outcome != Discarded
+		isLasting := found.Outcome == Seeded || (row.Stands(kind) && !mayUndo)
 		if !found.IsUndo && isLasting {
 			return false
 		}
-		hasStanding = hasStanding || (!found.IsUndo && row.stands(kind))
+		hasStanding = hasStanding || (!found.IsUndo && row.Stands(kind))
 	}
 	return hasStanding
 }
@@ -120,10 +120,10 @@ func (r *Repair) canUndoAlone(row *event) bool {
 func (r *Repair) UnknownRows(ctx context.Context, ids []string) (unknown []string, err error) {
 	var keys []string
 	for _, id := range ids {
-		keys = append(keys, keyOfRow(r.File.Name, id))
+		keys = append(keys, KeyOfRow(r.File.Name, id))
 	}
-	err = r.withReader(ctx, func(events reader) error {
-		known, err := events.newest(ctx, Rows, keys)
+	err = r.WithReader(ctx, func(events Reader) error {
+		known, err := events.Newest(ctx, Rows, keys)
 		for i, key := range keys {
 			if known[key] == nil {
 				unknown = append(unknown, ids[i])

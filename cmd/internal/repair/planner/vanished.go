@@ -43,18 +43,18 @@ func (r *Repair) NoteVanishedRows(ctx context.Context) error {
 	if err := r.Pool.QueryRow(ctx, lastReadingSQL, r.File.Name).Scan(&last, &hasHiddenRows); err != nil {
 		return fmt.Errorf("read when the rows of repair %s were last found: %w", r.File.Name, err)
 	}
-	if !r.mayHideRows && !hasHiddenRows {
+	if !r.MayHideRows && !hasHiddenRows {
 		return nil
 	}
 	history, err := r.ReadHistory(ctx)
 	if err != nil {
 		return err
 	}
-	now := lastReading{Query: history.present.query}
+	now := lastReading{Query: history.Present.Query}
 	if last.Query == "" {
 		last.Query = now.Query
 	}
-	return r.withReader(ctx, func(events reader) error {
+	return r.WithReader(ctx, func(events Reader) error {
 		now.Writes, err = countWrites(ctx, events)
 		if err != nil {
 			return err
@@ -68,80 +68,80 @@ func (r *Repair) NoteVanishedRows(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		mayBeOwnDoing := r.mayHideRows && writes != last.Writes
-		err = events.each(ctx, Rows, present, func(rows []*event) error {
+		mayBeOwnDoing := r.MayHideRows && writes != last.Writes
+		err = events.Each(ctx, Rows, present, func(rows []*Event) error {
 			return r.markAbsences(ctx, events, history, rows, last.Query, mayBeOwnDoing)
 		})
 		if err == nil {
-			_, err = events.tx.Exec(ctx, `update reparo set leitura = $2::jsonb where nome = $1`, r.File.Name, db.JSON(now))
+			_, err = events.Tx.Exec(ctx, `update reparo set leitura = $2::jsonb where nome = $1`, r.File.Name, db.JSON(now))
 		}
 		return err
 	})
 }
 
-func countWrites(ctx context.Context, events reader) (writes int64, err error) {
+func countWrites(ctx context.Context, events Reader) (writes int64, err error) {
 	kinds := slices.DeleteFunc(slices.Collect(maps.Keys(events.Steps)), func(kind string) bool {
 		return !events.Steps[kind].IsStatement
 	})
-	err = events.tx.QueryRow(ctx, writesSQL, kinds).Scan(&writes)
+	err = events.Tx.QueryRow(ctx, writesSQL, kinds).Scan(&writes)
 	return writes, err
 }
 
 // findPresentRows returns the rows that the query finds in their planned groups, and those that a group was told of. It
 // takes the marks of absence off them.
-func (r *Repair) findPresentRows(ctx context.Context, events reader, history *History) (*positionSet, error) {
-	present, err := events.toldRows(ctx)
+func (r *Repair) findPresentRows(ctx context.Context, events Reader, history *History) (*PositionSet, error) {
+	present, err := events.ToldRows(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if err := history.unpinStaleRows(ctx, events, present); err != nil {
+	if err := history.UnpinStaleRows(ctx, events, present); err != nil {
 		return nil, err
 	}
-	return present, r.eachOfQuery(ctx, r.withEvents(ctx, events, func(found []foundRow, planned []*event) error {
+	return present, r.eachOfQuery(ctx, r.withEvents(ctx, events, func(found []FoundRow, planned []*Event) error {
 		var back []int64
 		for i, row := range planned {
-			if row == nil || (row.Values != nil && !r.isInSameGroups(row.Values, found[i].Values)) {
+			if row == nil || (row.Values != nil && !r.IsInSameGroups(row.Values, found[i].Values)) {
 				continue
 			}
-			present.add(row.Position)
+			present.Add(row.Position)
 			// With reads, only the provider can say that a row is back.
-			awaitsReading := r.hasReads() && row.Reading != nil
-			if row.marks.Absence != "" && !row.marks.isPinned() && !awaitsReading {
+			awaitsReading := r.HasReads() && row.Reading != nil
+			if row.Marks.Absence != "" && !row.Marks.IsPinned() && !awaitsReading {
 				back = append(back, row.Position)
 			}
 		}
-		return events.markAbsence(ctx, back, "", "")
+		return events.MarkAbsence(ctx, back, "", "")
 	}))
 }
 
 // markAbsences marks those of some absent rows that have no mark yet. lastQuery is the one that last had them.
-func (r *Repair) markAbsences(ctx context.Context, events reader, history *History, absent []*event,
+func (r *Repair) markAbsences(ctx context.Context, events Reader, history *History, absent []*Event,
 	lastQuery string, mayBeOwnDoing bool,
 ) error {
-	absent = slices.DeleteFunc(absent, func(row *event) bool {
-		wantsNothing := r.File.Steps[0].Per == "" && len(row.states(r.File)) == 0
-		return row.marks.Absence != "" || row.Values == nil || !row.isUntouched() || wantsNothing
+	absent = slices.DeleteFunc(absent, func(row *Event) bool {
+		wantsNothing := r.File.Steps[0].Per == "" && len(row.States(r.File)) == 0
+		return row.Marks.Absence != "" || row.Values == nil || !row.IsUntouched() || wantsNothing
 	})
 	var stillFound map[string]json.RawMessage
-	if mayBeOwnDoing && lastQuery != history.present.query {
+	if mayBeOwnDoing && lastQuery != history.Present.Query {
 		// What the earlier query still finds was lost by the edit.
 		var err error
-		stillFound, _, err = history.askEarlierQuery(ctx, lastQuery, absent)
+		stillFound, _, err = history.AskEarlierQuery(ctx, lastQuery, absent)
 		if err != nil {
 			return err
 		}
 	}
 	var hidden, lost []int64
 	for _, row := range absent {
-		if mayBeOwnDoing && !r.isInSameGroups(row.Values, stillFound[row.label()]) {
+		if mayBeOwnDoing && !r.IsInSameGroups(row.Values, stillFound[row.Label()]) {
 			hidden = append(hidden, row.Position)
 		} else {
 			lost = append(lost, row.Position)
 		}
 	}
 	plannedBy := cmp.Or(events.Lists[Rows].Query, lastQuery)
-	if err := events.markAbsence(ctx, hidden, mayBeHidden, plannedBy); err != nil {
+	if err := events.MarkAbsence(ctx, hidden, MayBeHidden, plannedBy); err != nil {
 		return err
 	}
-	return events.markAbsence(ctx, lost, lostByOthers, plannedBy)
+	return events.MarkAbsence(ctx, lost, LostByOthers, plannedBy)
 }

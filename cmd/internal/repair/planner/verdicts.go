@@ -11,15 +11,15 @@ import (
 )
 
 type verdicts struct {
-	known map[verdict]bool
-	added []verdict
+	known map[Verdict]bool
+	added []Verdict
 	// isRight says for which ids a person gives that word in this run. It may be nil.
 	isRight func(id string) bool
 }
 
-func readVerdicts(ctx context.Context, events reader, isRight func(string) bool) (verdicts, error) {
-	all := verdicts{known: map[verdict]bool{}, isRight: isRight}
-	stored, err := db.Collect(ctx, events.tx, pgx.RowToStructByPos[verdict],
+func readVerdicts(ctx context.Context, events Reader, isRight func(string) bool) (verdicts, error) {
+	all := verdicts{known: map[Verdict]bool{}, isRight: isRight}
+	stored, err := db.Collect(ctx, events.Tx, pgx.RowToStructByPos[Verdict],
 		`select posicao, resumo from reparo_aceite where posicao between $1 and $2`, events.First, events.First+MostRows)
 	for _, one := range stored {
 		all.known[one] = true
@@ -45,37 +45,37 @@ func (v verdicts) store(ctx context.Context, tx pgx.Tx) error {
 }
 
 // isAnswered reports whether a person has given all of some verdicts on a row, or gives them now.
-func (s *Survey) isAnswered(row *event, reasons ...verdict) bool {
-	open := slices.DeleteFunc(reasons, func(reason verdict) bool { return s.verdicts.known[reason] })
+func (s *Survey) isAnswered(row *Event, reasons ...Verdict) bool {
+	open := slices.DeleteFunc(reasons, func(reason Verdict) bool { return s.verdicts.known[reason] })
 	if len(open) > 0 {
 		return s.accepts(row, open...)
 	}
-	s.calledRight.add(row.Position)
+	s.calledRight.Add(row.Position)
 	return true
 }
 
 // accepts records some verdicts on a row if this run calls it right. Earlier verdicts do not count here.
-func (s *Survey) accepts(row *event, reasons ...verdict) bool {
-	if s.verdicts.isRight == nil || !s.verdicts.isRight(row.label()) {
+func (s *Survey) accepts(row *Event, reasons ...Verdict) bool {
+	if s.verdicts.isRight == nil || !s.verdicts.isRight(row.Label()) {
 		return false
 	}
 	s.verdicts.added = append(s.verdicts.added, reasons...)
 	if row.Reading != nil && s.hasGotNothing(row) {
-		s.verdicts.added = append(s.verdicts.added, needsNothing(row))
+		s.verdicts.added = append(s.verdicts.added, NeedsNothing(row))
 	}
-	if !s.accepted.has(row.Position) {
-		s.Accepted.Add(row.label())
+	if !s.accepted.Has(row.Position) {
+		s.Accepted.Add(row.Label())
 	}
-	s.accepted.add(row.Position)
-	s.calledRight.add(row.Position)
+	s.accepted.Add(row.Position)
+	s.calledRight.Add(row.Position)
 	return true
 }
 
 // WasReleased reports whether a person has said that a hidden or unread row needs nothing, and it is not found.
-func (s *Survey) WasReleased(row *event) bool {
+func (s *Survey) WasReleased(row *Event) bool {
 	if len(s.verdicts.known)+len(s.verdicts.added) == 0 || s.isFound(row) || s.isFixed(row) {
 		return false
 	}
 	known := s.verdicts.known
-	return s.accepted.has(row.Position) || known[verdictOn(row, "hidden", nil)] || known[needsNothing(row)]
+	return s.accepted.Has(row.Position) || known[VerdictOn(row, "hidden", nil)] || known[NeedsNothing(row)]
 }

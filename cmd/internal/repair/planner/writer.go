@@ -20,36 +20,36 @@ type Changes struct {
 	Gone repair.Keys
 }
 
-// wantedEvent is an event that a plan should have.
-type wantedEvent struct {
-	key     string
-	version int64
-	at      time.Time
-	payload payload
-	// keepsStored says that no provider was asked about the row, so that its payload is incomplete.
-	keepsStored bool
+// WantedEvent is an event that a plan should have.
+type WantedEvent struct {
+	Key     string
+	Version int64
+	At      time.Time
+	Payload Payload
+	// KeepsStored says that no provider was asked about the row, so that its payload is incomplete.
+	KeepsStored bool
 }
 
-// writer brings a list into line with a plan, in one transaction.
-type writer struct {
-	reader
+// Writer brings a list into line with a plan, in one transaction.
+type Writer struct {
+	Reader
 	list List
-	// isFixed says whether an event keeps its values.
-	isFixed func(*event) bool
-	wanted  *positionSet
-	changes Changes
-	// visitPlaced gets the position of each event that is not fixed, in the sequence of the plan. It may be nil.
-	visitPlaced func(position int64)
-	// keepsOthers says that the plan only adds to the list.
-	keepsOthers bool
+	// IsFixed says whether an event keeps its values.
+	IsFixed func(*Event) bool
+	wanted  *PositionSet
+	Changes Changes
+	// VisitPlaced gets the position of each event that is not fixed, in the sequence of the plan. It may be nil.
+	VisitPlaced func(position int64)
+	// KeepsOthers says that the plan only adds to the list.
+	KeepsOthers bool
 	// hasWritten is also true if only rows without values have changed, which changes does not count.
 	hasWritten bool
 }
 
-// repeatedKeyError says that a plan has a key twice.
-type repeatedKeyError string
+// RepeatedKeyError says that a plan has a key twice.
+type RepeatedKeyError string
 
-func (e repeatedKeyError) Error() string { return "repeated key " + string(e) }
+func (e RepeatedKeyError) Error() string { return "repeated key " + string(e) }
 
 const (
 	noteOfListSQL = `
@@ -70,98 +70,98 @@ const (
 			with ordinality added(id, key, version, payload, at, place)`
 )
 
-// write lets a plan put its events into a list, and empties the others that have not begun. The reader's transaction
+// Write lets a plan put its events into a list, and empties the others that have not begun. The reader's transaction
 // holds the lock on the record.
-func write(ctx context.Context, events reader, list List, plan func(*writer) error) (Changes, error) {
-	w := &writer{reader: events, list: list, isFixed: (*event).hasBegun, wanted: newPositionSet(events.firstOf(list))}
+func Write(ctx context.Context, events Reader, list List, plan func(*Writer) error) (Changes, error) {
+	w := &Writer{Reader: events, list: list, IsFixed: (*Event).HasBegun, wanted: NewPositionSet(events.FirstOf(list))}
 	err := plan(w)
 	if err == nil {
 		err = w.emptyOthers(ctx)
 	}
-	hasGrown := w.changes.New+w.changes.Changed > 0
-	if err == nil && (hasGrown || w.changes.Gone.Count > 0 || w.hasWritten) {
-		_, err = w.tx.Exec(ctx, storeListSQL, pgx.StrictNamedArgs{
+	hasGrown := w.Changes.New+w.Changes.Changed > 0
+	if err == nil && (hasGrown || w.Changes.Gone.Count > 0 || w.hasWritten) {
+		_, err = w.Tx.Exec(ctx, storeListSQL, pgx.StrictNamedArgs{
 			"name": w.Name, "list": string(list), "events": w.Lists[list].Events, "has_grown": hasGrown,
 		})
 	}
-	return w.changes, err
+	return w.Changes, err
 }
 
-// noteOfRows stores some members of the [recordedList] of the rows.
-func (r reader) noteOfRows(ctx context.Context, note map[string]any) error {
-	_, err := r.tx.Exec(ctx, noteOfListSQL, pgx.StrictNamedArgs{"name": r.Name, "list": string(Rows), "note": db.JSON(note)})
+// NoteOfRows stores some members of the [recordedList] of the rows.
+func (r Reader) NoteOfRows(ctx context.Context, note map[string]any) error {
+	_, err := r.Tx.Exec(ctx, noteOfListSQL, pgx.StrictNamedArgs{"name": r.Name, "list": string(Rows), "note": db.JSON(note)})
 	return err
 }
 
 // readKnown returns the event that the list has for each of a page, or nil. An undo belongs to one version of its row,
 // and anything else to the newest.
-func (w *writer) readKnown(ctx context.Context, page []wantedEvent) ([]*event, error) {
+func (w *Writer) readKnown(ctx context.Context, page []WantedEvent) ([]*Event, error) {
 	names := make([]string, len(page))
 	for i, wanted := range page {
-		names[i] = wanted.key
+		names[i] = wanted.Key
 		if w.list.IsUndo() {
-			names[i] = idOfEvent(wanted.key, wanted.version)
+			names[i] = IDOfEvent(wanted.Key, wanted.Version)
 		}
 	}
-	byName := map[string]*event{}
+	byName := map[string]*Event{}
 	var err error
 	if w.list.IsUndo() {
-		var undos []*event
-		undos, err = w.withIDs(ctx, names...)
+		var undos []*Event
+		undos, err = w.WithIDs(ctx, names...)
 		for _, undo := range undos {
-			byName[undo.id()] = undo
+			byName[undo.ID()] = undo
 		}
 	} else {
-		byName, err = w.newest(ctx, w.list, names)
+		byName, err = w.Newest(ctx, w.list, names)
 	}
-	known := make([]*event, len(page))
+	known := make([]*Event, len(page))
 	for i, name := range names {
 		known[i] = byName[name]
 	}
 	return known, err
 }
 
-// put adds the events of a page that are new, and gives those that have not begun their present values.
-func (w *writer) put(ctx context.Context, page []wantedEvent) error {
+// Put adds the events of a page that are new, and gives those that have not begun their present values.
+func (w *Writer) Put(ctx context.Context, page []WantedEvent) error {
 	known, err := w.readKnown(ctx, page)
 	if err != nil {
 		return err
 	}
-	var added, changed []wantedEvent
+	var added, changed []WantedEvent
 	var changedPositions []int64
 	isInPage := make(map[string]bool, len(page))
 	for i, wanted := range page {
 		e := known[i]
-		isRepeated := isInPage[wanted.key] || (e != nil && w.wanted.has(e.Position))
+		isRepeated := isInPage[wanted.Key] || (e != nil && w.wanted.Has(e.Position))
 		if isRepeated && !w.list.IsUndo() {
-			return repeatedKeyError(wanted.key)
+			return RepeatedKeyError(wanted.Key)
 		}
-		isInPage[wanted.key] = true
-		isWanted := wanted.payload.Reading.IsWanted()
+		isInPage[wanted.Key] = true
+		isWanted := wanted.Payload.Reading.IsWanted()
 		if isWanted {
-			w.changes.Found++
+			w.Changes.Found++
 		}
-		mayBeginAnew := isWanted && !wanted.keepsStored && !w.list.IsUndo()
-		if e != nil && e.isWhollyUndone() && !e.IsErased && mayBeginAnew {
-			wanted.version = e.Version + 2
+		mayBeginAnew := isWanted && !wanted.KeepsStored && !w.list.IsUndo()
+		if e != nil && e.IsWhollyUndone() && !e.IsErased && mayBeginAnew {
+			wanted.Version = e.Version + 2
 		}
-		if e == nil || e.Version < wanted.version {
-			w.place(w.firstOf(w.list) + w.Lists[w.list].Events + int64(len(added)))
+		if e == nil || e.Version < wanted.Version {
+			w.place(w.FirstOf(w.list) + w.Lists[w.list].Events + int64(len(added)))
 			added = append(added, wanted)
 			continue
 		}
-		w.wanted.add(e.Position)
-		isKeptForReview := !isWanted && e.awaitsReview()
-		if e.IsErased || w.isFixed(e) || wanted.keepsStored || isKeptForReview {
+		w.wanted.Add(e.Position)
+		isKeptForReview := !isWanted && e.AwaitsReview()
+		if e.IsErased || w.IsFixed(e) || wanted.KeepsStored || isKeptForReview {
 			continue
 		}
 		w.place(e.Position)
 		if !w.list.IsUndo() {
 			// A reviewer's values outlast a new plan.
-			wanted.payload.Set = e.Set
-			wanted.payload.Unset = e.Unset
+			wanted.Payload.Set = e.Set
+			wanted.Payload.Unset = e.Unset
 		}
-		if isSameText([]byte(e.Text), []byte(wanted.payload.text())) {
+		if IsSameText([]byte(e.Text), []byte(wanted.Payload.text())) {
 			continue
 		}
 		changed = append(changed, wanted)
@@ -172,32 +172,32 @@ func (w *writer) put(ctx context.Context, page []wantedEvent) error {
 	if err := w.rewrite(ctx, changedPositions, changed); err != nil {
 		return err
 	}
-	return w.append(ctx, added)
+	return w.Append(ctx, added)
 }
 
-func (w *writer) countChange(e *event, wanted wantedEvent) {
-	switch today := wanted.payload.Reading; {
+func (w *Writer) countChange(e *Event, wanted WantedEvent) {
+	switch today := wanted.Payload.Reading; {
 	case today.IsWanted() && e.Values == nil:
-		w.changes.New++
+		w.Changes.New++
 	case today.IsWanted():
-		w.changes.Changed++
+		w.Changes.Changed++
 	case today.IsSkipped && e.Values != nil:
-		w.changes.Gone.Add(e.label())
+		w.Changes.Gone.Add(e.Label())
 	}
 }
 
-func (w *writer) place(position int64) {
-	if w.visitPlaced != nil {
-		w.visitPlaced(position)
+func (w *Writer) place(position int64) {
+	if w.VisitPlaced != nil {
+		w.VisitPlaced(position)
 	}
 }
 
-func (w *writer) append(ctx context.Context, added []wantedEvent) error {
+func (w *Writer) Append(ctx context.Context, added []WantedEvent) error {
 	if len(added) == 0 {
 		return nil
 	}
 	list := w.Lists[w.list]
-	first := w.firstOf(w.list) + list.Events
+	first := w.FirstOf(w.list) + list.Events
 	list.Events += int64(len(added))
 	if list.Events > MostRows {
 		return bilingual.Errorf("a repair holds at most %d rows: divide them among files with different names",
@@ -209,17 +209,17 @@ func (w *writer) append(ctx context.Context, added []wantedEvent) error {
 	var versions []int64
 	var times []time.Time
 	for i, wanted := range added {
-		if wanted.payload.Reading.IsWanted() {
-			w.changes.New++
+		if wanted.Payload.Reading.IsWanted() {
+			w.Changes.New++
 		}
-		w.wanted.add(first + int64(i))
-		ids = append(ids, idOfEvent(wanted.key, wanted.version))
-		keys = append(keys, wanted.key)
-		versions = append(versions, wanted.version)
-		payloads = append(payloads, wanted.payload.text())
-		times = append(times, wanted.at)
+		w.wanted.Add(first + int64(i))
+		ids = append(ids, IDOfEvent(wanted.Key, wanted.Version))
+		keys = append(keys, wanted.Key)
+		versions = append(versions, wanted.Version)
+		payloads = append(payloads, wanted.Payload.text())
+		times = append(times, wanted.At)
 	}
-	_, err := w.tx.Exec(ctx, appendSQL, pgx.StrictNamedArgs{
+	_, err := w.Tx.Exec(ctx, appendSQL, pgx.StrictNamedArgs{
 		"first": first, "type": w.Name + "." + string(w.list), "ids": ids, "keys": keys, "versions": versions,
 		"payloads": payloads, "times": times,
 	})
@@ -229,35 +229,35 @@ func (w *writer) append(ctx context.Context, added []wantedEvent) error {
 	return nil
 }
 
-func (w *writer) rewrite(ctx context.Context, positions []int64, changed []wantedEvent) error {
+func (w *Writer) rewrite(ctx context.Context, positions []int64, changed []WantedEvent) error {
 	if len(positions) == 0 {
 		return nil
 	}
 	var payloads []string
 	var times []time.Time
 	for _, wanted := range changed {
-		payloads = append(payloads, wanted.payload.text())
-		times = append(times, wanted.at)
+		payloads = append(payloads, wanted.Payload.text())
+		times = append(times, wanted.At)
 	}
-	_, err := w.tx.Exec(ctx, `select reparo_regrava($1, $2::bigint[], $3::text[], $4::timestamptz[])`,
+	_, err := w.Tx.Exec(ctx, `select reparo_regrava($1, $2::bigint[], $3::text[], $4::timestamptz[])`,
 		w.Name, positions, payloads, times)
 	return err
 }
 
-func (w *writer) emptyOthers(ctx context.Context) error {
-	if w.keepsOthers {
+func (w *Writer) emptyOthers(ctx context.Context) error {
+	if w.KeepsOthers {
 		return nil
 	}
-	return w.each(ctx, w.list, w.wanted, func(events []*event) error {
+	return w.Each(ctx, w.list, w.wanted, func(events []*Event) error {
 		var positions []int64
-		var emptied []wantedEvent
+		var emptied []WantedEvent
 		for _, e := range events {
 			// A row keeps the reason for which a read has skipped it.
-			isEmpty := e.Text == emptyPayload || (e.Reading != nil && e.Reading.IsSkipped)
-			if !isEmpty && !e.IsErased && !w.isFixed(e) && !e.awaitsReview() {
-				w.changes.Gone.Add(e.label())
+			isEmpty := e.Text == EmptyPayload || (e.Reading != nil && e.Reading.IsSkipped)
+			if !isEmpty && !e.IsErased && !w.IsFixed(e) && !e.AwaitsReview() {
+				w.Changes.Gone.Add(e.Label())
 				positions = append(positions, e.Position)
-				emptied = append(emptied, wantedEvent{at: e.At})
+				emptied = append(emptied, WantedEvent{At: e.At})
 			}
 		}
 		return w.rewrite(ctx, positions, emptied)
