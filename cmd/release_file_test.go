@@ -17,7 +17,7 @@ import (
 	"reprise.dev/reprise/batch/faultprovider"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/repair/file"
-	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/handler"
 )
 
 // overpaidOrdersSQL gives each repair orders of its own, two for each customer. The cents to refund are ten times the
@@ -227,7 +227,7 @@ func (s *story) meaningOfFile(name, text, address string) replay.Meaning {
 	file, err := file.Load(filepath.Join(s.dir, name+file.Suffix), &main)
 	s.must(err)
 	c := file.Config()
-	s.must(c.Add(&planner.Handler{File: file}))
+	s.must(c.Add(&handler.Handler{File: file}))
 	return c.Meanings()[name]
 }
 

@@ -4,13 +4,13 @@ import (
 	"context"
 
 	"reprise.dev/reprise/cmd/internal/app"
-	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/handler"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
 // todaysReadings asks the provider about an effect's rows, if --config names its repair file. A reviewer without the
 // secret still sees the other evidence.
-func todaysReadings(ctx context.Context, a *app.App, key string) []planner.TodaysReading {
+func todaysReadings(ctx context.Context, a *app.App, key string) []handler.TodaysReading {
 	handler := a.RepairHandler()
 	if handler == nil {
 		return nil

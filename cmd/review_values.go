@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/cmd/internal/exit"
-	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
@@ -38,7 +38,7 @@ func (b *bulk) checkSettings(keys []string) error {
 // that was resent already only gets the values.
 func (b *bulk) resendWithValues(ctx context.Context, key string) error {
 	pool := b.data.App.Pool
-	given, err := planner.ReadNewValues(ctx, pool, key, b.settingsRow, b.settings)
+	given, err := rowstore.ReadNewValues(ctx, pool, key, b.settingsRow, b.settings)
 	if err == nil && !b.DryRun {
 		err = given.Store(ctx, pool)
 	}

@@ -1,17 +1,17 @@
 package main
 
 const (
-	fileRecheck   = "../cmd/internal/repair/planner/recheck.go"
-	fileGroups    = "../cmd/internal/repair/planner/groups.go"
-	fileSurvey    = "../cmd/internal/repair/planner/surveyledger.go"
-	fileReturned  = "../cmd/internal/repair/planner/returned.go"
-	fileVerdicts  = "../cmd/internal/repair/planner/surveyfile.go"
-	fileRedo      = "../cmd/internal/repair/planner/redo.go"
-	fileStale     = "../cmd/internal/repair/planner/stale.go"
-	fileUndecided = "../cmd/internal/repair/planner/undecided.go"
-	fileEarlier   = "../cmd/internal/repair/planner/earlier.go"
+	fileRecheck   = "../cmd/internal/repair/handler/recheck.go"
+	fileGroups    = "../cmd/internal/repair/proof/groups.go"
+	fileSurvey    = "../cmd/internal/repair/proof/ledger.go"
+	fileReturned  = "../cmd/internal/repair/proof/returned.go"
+	fileVerdicts  = "../cmd/internal/repair/proof/earlierfile.go"
+	fileRedo      = "../cmd/internal/repair/proof/redo.go"
+	fileStale     = "../cmd/internal/repair/edits/stale.go"
+	fileUndecided = "../cmd/internal/repair/counts/undecided.go"
+	fileEarlier   = "../cmd/internal/repair/edits/earlier.go"
 	fileVanished  = "../cmd/internal/repair/planner/vanished.go"
-	fileReader    = "../cmd/internal/repair/planner/read.go"
+	fileReader    = "../cmd/internal/repair/rowstore/reader.go"
 	fileUndo      = "../cmd/internal/repair/planner/undo.go"
 	fileExport    = "../cmd/internal/repair/session/seed.go"
 	fileApprovals = "../batch/store/internal/approval/guard.go"
@@ -25,15 +25,15 @@ const (
 	slipTypes    = "../batch/internal/effects/statement/types.go"
 	slipShared   = "../batch/internal/effects/statement/sharedrows.go"
 	slipNulls    = "../batch/internal/effects/examine/nulls.go"
-	slipReplaced = "../cmd/internal/repair/planner/replaced.go"
+	slipReplaced = "../cmd/internal/repair/counts/frozen.go"
 	slipWarnings = "../cmd/internal/repair/runfile/warnings.go"
 
-	readSurvey  = "../cmd/internal/repair/planner/surveyreads.go"
-	readShared  = "../cmd/internal/repair/planner/askingshared.go"
+	readSurvey  = "../cmd/internal/repair/proof/query.go"
+	readShared  = "../cmd/internal/repair/planner/owndoing.go"
 	readMembers = "../cmd/internal/repair/reads/members.go"
 	readResumed = "../cmd/internal/repair/runfile/resume.go"
 
-	likeKeyMark = "../cmd/internal/repair/planner/keymark.go"
+	likeKeyMark = "../cmd/internal/repair/planner/store.go"
 	likeSentKey = "../batch/internal/effects/sentkey/sentkey.go"
 	likeRequest = "../batch/provider/request.go"
 
@@ -50,15 +50,15 @@ var repairFileSources = []string{
 }
 
 var repairFiles = []mutant{
-	{"file: a changed row is left", fileRecheck, "today[asked.id] == nil || !hasSameValues(today[asked.id], asked.planned)", "today[asked.id] == nil"},
-	{"file: an undecided row holds its group", fileGroups, "s.isLeft(row) || !row.hasEnded(states) ||", "s.isLeft(row) ||"},
-	{"file: a redone round gets no step", fileRecheck, "case e.isClosed():", "case e.isTakenBack():"},
+	{"file: a changed row is left", fileRecheck, "today[asked.id] == nil || !rowstore.HasSameValues(today[asked.id], asked.planned)", "today[asked.id] == nil"},
+	{"file: an undecided row holds its group", fileGroups, "s.IsLeft(row) || !row.HasEnded(states) ||", "s.IsLeft(row) ||"},
+	{"file: a redone round gets no step", fileRecheck, "case e.IsClosed():", "case e.IsTakenBack():"},
 	{"file: a step that a redone round lacks is named", fileEarlier, "found = stepsLostToRedo(e, states)", ""},
 	{"file: an erased row goes by the others of its file", fileSurvey, "departingFiles[file] = true", "_ = file"},
 	{"file: no approval passes an unread export", fileApprovals, "len(kinds) == 0", "true"},
 	{"file: a late row is named", fileGroups, "if !isMember[row.Position] {", "if false {"},
-	{"file: a row that is undone in part is named", fileSurvey, "isPartlyUndone := row.isTakenBack() &&", "isPartlyUndone := false &&"},
-	{"file: an undo waits for open steps", fileUndo, "(isWanted || mayBeWanted) && !e.hasEnded(states)", "mayBeWanted && false"},
+	{"file: a row that is undone in part is named", fileSurvey, "isPartlyUndone := row.IsTakenBack() &&", "isPartlyUndone := false &&"},
+	{"file: an undo waits for open steps", fileUndo, "(isWanted || mayBeWanted) && !e.HasEnded(states)", "mayBeWanted && false"},
 	{"file: a begun row keeps its values", fileRewrites, "where efeito.iniciou)", "where false)"},
 	{"file: a doubt about its export stops it", fileExport, "mayGoOn := !scope.IsOfRepairFile()", "mayGoOn := true"},
 	{"account: another request is named", fileEarlier, "|| !canonical.Equal(then, now)", "|| canonical.Equal(then[:0], now)"},
@@ -67,24 +67,24 @@ var repairFiles = []mutant{
 	{"account: no redo sends stale values", fileStale, "return len(changed) > 0 ||", "return len(changed) < 0 ||"},
 	{"account: an edit ends a stale redo", fileStale, "if len(stale) > 0 {", "if len(stale) < 0 {"},
 	{"account: no futile resend is advised", fileUndecided, "isWanted && !c.wouldBeLeft(e, found):", "isWanted:"},
-	{"account: an answer holds for one request", fileVerdicts, "found.column, found.today)", "found.column, found.today[:0])"},
+	{"account: an answer holds for one request", fileVerdicts, "found.Column, found.Today)", "found.Column, found.Today[:0])"},
 	{"account: an answer holds for one query", fileVerdicts, "err != nil || len(changed) == 0", "err != nil || len(changed) >= 0"},
 	{"account: a further redo is shown first", fileRedo, " || redo.RedoneBefore.Count > 0", ""},
-	{"account: a row that went before is not hidden", fileVanished, "r.mayHideRows && writes != last.Writes", "r.mayHideRows && writes >= 0"},
-	{"account: a group waits for earlier groups", fileGroups, "waits = waits || !s.groups.ended[earlier].has(row.Position)", "waits = false"},
+	{"account: a row that went before is not hidden", fileVanished, "r.MayHideRows && writes != last.Writes", "r.MayHideRows && writes >= 0"},
+	{"account: a group waits for earlier groups", fileGroups, "waits = waits || !s.groups.ended[earlier].Has(row.Position)", "waits = false"},
 	{"account: an approval looks for repeats", fileApprovals, "if !slices.ContainsFunc(shown, coversRepeat) {", "if coversRepeat == nil {"},
 	{"account: an export contradicts a plan", fileApprovals, "case lacksExport:", "case lacksExport && false:"},
 	{"account: a former file sends nothing", fileResends, "if refusal != nil {", "if refusal != nil && work.swept == nil {"},
 	{"account: a resend without the file waits", fileResends, "reservation.WasRefused && needsPlan:", "needsPlan && false:"},
 	{"account: a resend looks for repeats", fileResends, "case reservation.Resend && slices", "case false && slices"},
 	{"account: a waiting row holds the later ones", fileSequence, "work.blocked = cmp.Or(work.blocked, &reason)", "_ = cmp.Or(work.blocked, &reason)"},
-	{"account: an earlier round stands", fileReader, "if round.hasBegun() && !round.isWhollyUndone() {", "if false {"},
+	{"account: an earlier round stands", fileReader, "if round.HasBegun() && !round.IsWhollyUndone() {", "if false {"},
 	{"lost evidence: an erasure answers nothing", fileSurvey, "(isOpen && !isReplacedByRedo)", "(isOpen && isReplacedByRedo)"},
-	{"lost evidence: an undo names erased steps", fileUndo, "if e.IsErased && only.has(e.Key) {", "if false {"},
-	{"lost evidence: an erased group lacks later rows", fileGroups, ", row.beganAt().After(erased.beganAt()):", ":"},
-	{"lost evidence: no redo passes an export", fileRedo, " || s.repair.hasHadExport()", ""},
+	{"lost evidence: an undo names erased steps", fileUndo, "if e.IsErased && only.Has(e.Key) {", "if false {"},
+	{"lost evidence: an erased group lacks later rows", fileGroups, ", row.BeganAt().After(erased.BeganAt()):", ":"},
+	{"lost evidence: no redo passes an export", fileRedo, " || s.repair.HasHadExport()", ""},
 	{"lost evidence: no sweep passes an export", fileResends, "case mayBeInExport,", "case mayBeInExport && false,"},
-	{"account: a later group is owed", fileRecheck, "!row.isOwed() && !planned.IsOwed", "!row.isOwed()"},
+	{"account: a later group is owed", fileRecheck, "!row.IsOwed() && !planned.IsOwed", "!row.IsOwed()"},
 	{"account: an open apply counts as sent", fileRepeats, "in ('enfileirado', 'executando', 'pausado') and", "is null and"},
 }
 
@@ -149,7 +149,7 @@ var repairTables = []mutant{
 		"case f.lacksSecret:", "case false:",
 	},
 	{
-		"read: a row is asked for at its turn", "../cmd/internal/repair/planner/recheck.go",
+		"read: a row is asked for at its turn", "../cmd/internal/repair/handler/recheck.go",
 		"asksTables, len(h.File.Reads) > 0)", "asksTables, false)",
 	},
 	{
@@ -161,7 +161,7 @@ var repairTables = []mutant{
 		"hasBegun[request] || isActedOn", "false && isActedOn",
 	},
 	{
-		"read: an edit names the past", "../cmd/internal/repair/planner/earlier.go",
+		"read: an edit names the past", "../cmd/internal/repair/edits/earlier.go",
 		"if reads == today {", "if true {",
 	},
 	{
@@ -186,7 +186,7 @@ var repairTables = []mutant{
 	},
 	{
 		"slip: a group may replace a step", slipReplaced,
-		"if c.list == Groups {", "if false {",
+		"if c.list == rowstore.Groups {", "if false {",
 	},
 	{
 		"slip: the id may have changed", slipWarnings,

@@ -5,14 +5,14 @@ import (
 
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/cmd/internal/repair/file"
-	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/handler"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-func (a *App) ConfigOf(file *file.File) (*config.Config, *planner.Handler, error) {
+func (a *App) ConfigOf(file *file.File) (*config.Config, *handler.Handler, error) {
 	c := file.Config()
 	addTransports(c)
-	handler := planner.NewHandler(file, a.QueryPool)
+	handler := handler.NewHandler(file, a.QueryPool)
 	return c, handler, c.Add(handler)
 }
 
@@ -35,9 +35,9 @@ func (a *App) loadRepairFile(path string) (*config.Config, error) {
 }
 
 // RepairHandler returns nil unless --config names a repair file.
-func (a *App) RepairHandler() *planner.Handler {
-	for _, handler := range a.Config.Handlers() {
-		if ofFile, isOfFile := handler.(*planner.Handler); isOfFile {
+func (a *App) RepairHandler() *handler.Handler {
+	for _, configured := range a.Config.Handlers() {
+		if ofFile, isOfFile := configured.(*handler.Handler); isOfFile {
 			return ofFile
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"reprise.dev/reprise/cmd/internal/repair/reads"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 
 // A read is part of finding the rows: one that it skips is not found, and one that it gives other columns is found with
@@ -20,11 +21,11 @@ type AskingProgress struct{ Rows, Asked, Failed int64 }
 type askingPass struct {
 	*Repair
 	// asksFor chooses the rows. An event is nil for a new row, and fixed if no plan gives it other values any more.
-	asksFor func(row *Event, isFixed bool) bool
+	asksFor func(row *rowstore.Event, isFixed bool) bool
 	// inspect may be nil. It gets the results of each page, and may end the pass.
 	inspect func(context.Context, []reads.Result) error
 
-	told     *PositionSet
+	told     *rowstore.PositionSet
 	lock     sync.Mutex
 	progress AskingProgress
 }
@@ -39,7 +40,7 @@ func (r *Repair) HasReads() bool { return len(r.File.Reads) > 0 }
 
 // WhileAsking asks the providers about the rows that asksFor chooses, or about all if it is nil. Whoever reads the query
 // meanwhile goes by those answers.
-func (r *Repair) WhileAsking(ctx context.Context, asksFor func(row *Event, isFixed bool) bool, use func() error) error {
+func (r *Repair) WhileAsking(ctx context.Context, asksFor func(row *rowstore.Event, isFixed bool) bool, use func() error) error {
 	return (&askingPass{Repair: r, asksFor: asksFor}).run(ctx, use)
 }
 
@@ -79,7 +80,7 @@ func (p *askingPass) run(ctx context.Context, use func() error) error {
 
 // chooseRows reads the whole query, and marks the rows to ask for.
 func (p *askingPass) chooseRows(ctx context.Context, spool *rowSpool) error {
-	return p.WithReader(ctx, func(events Reader) (err error) {
+	return p.WithReader(ctx, func(events rowstore.Reader) (err error) {
 		p.told, err = events.ToldRows(ctx)
 		if err != nil {
 			return err
@@ -103,7 +104,7 @@ func (p *askingPass) chooseRows(ctx context.Context, spool *rowSpool) error {
 	})
 }
 
-func (p *askingPass) isFixed(row *Event) bool {
+func (p *askingPass) isFixed(row *rowstore.Event) bool {
 	return row != nil && !row.IsWhollyUndone() && (row.IsOwed() || p.told.Has(row.Position))
 }
 
@@ -135,7 +136,7 @@ func (p *askingPass) askPage(ctx context.Context, page []FoundRow) error {
 		row.Values = results[i].Values
 		row.Reading = &results[i].Reading
 	}
-	return p.WithReader(ctx, func(events Reader) error { return p.markOwnDoing(ctx, events, page) })
+	return p.WithReader(ctx, func(events rowstore.Reader) error { return p.markOwnDoing(ctx, events, page) })
 }
 
 func (p *askingPass) count(result reads.Result) {

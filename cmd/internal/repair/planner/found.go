@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/rowquery"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/reads"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 
 // This file reads the rows of the query, and finds the event of each.
@@ -24,17 +25,17 @@ type FoundRow struct {
 }
 
 // withStoredReading returns a row for which nobody was asked, as its plan and the last proof know it.
-func (f FoundRow) withStoredReading(row *Event) FoundRow {
+func (f FoundRow) withStoredReading(row *rowstore.Event) FoundRow {
 	if f.IsAsked || row == nil || row.Reading == nil {
 		return f
 	}
-	added := Answers{}
+	added := rowstore.Answers{}
 	for _, column := range row.Reading.Columns {
-		if value := Cell(row.Values, column); value.Exists() && !Cell(f.Values, column).Exists() {
+		if value := rowstore.Cell(row.Values, column); value.Exists() && !rowstore.Cell(f.Values, column).Exists() {
 			added[column] = json.RawMessage(value.Raw)
 		}
 	}
-	f.Values = WithMembers(f.Values, added)
+	f.Values = rowstore.WithMembers(f.Values, added)
 	f.Reading = row.Reading
 	isBack := row.Marks.Standing == account.Returned || row.Marks.Standing == account.OtherValues
 	wasConfirmed := len(row.Marks.LeftQueries) > 0 && !isBack && !row.IsWhollyUndone()
@@ -101,20 +102,20 @@ func (r *Repair) checkGroupsOf(row FoundRow) error {
 }
 
 func lacksGroup(step *file.Step, values json.RawMessage) bool {
-	return step.Per != "" && Cell(values, step.Per).Type == gjson.Null && Member{Values: values}.IsToldBy(step)
+	return step.Per != "" && rowstore.Cell(values, step.Per).Type == gjson.Null && rowstore.Member{Values: values}.IsToldBy(step)
 }
 
 // longestID leaves room for the repair's name in the id of an event.
 const longestID = 400
 
 // eventsOf returns the newest event of each of some rows, or nil.
-func eventsOf(ctx context.Context, events Reader, found []FoundRow) ([]*Event, error) {
+func eventsOf(ctx context.Context, events rowstore.Reader, found []FoundRow) ([]*rowstore.Event, error) {
 	keys := make([]string, len(found))
 	for i, row := range found {
-		keys[i] = KeyOfRow(events.Name, *row.ID)
+		keys[i] = rowstore.KeyOfRow(events.Name, *row.ID)
 	}
-	known, err := events.Newest(ctx, Rows, keys)
-	planned := make([]*Event, len(found))
+	known, err := events.Newest(ctx, rowstore.Rows, keys)
+	planned := make([]*rowstore.Event, len(found))
 	for i, key := range keys {
 		planned[i] = known[key]
 	}
@@ -122,7 +123,7 @@ func eventsOf(ctx context.Context, events Reader, found []FoundRow) ([]*Event, e
 }
 
 // withEvents returns a visitor of found rows that adds the newest event of each, or nil.
-func (r *Repair) withEvents(ctx context.Context, events Reader, visit func([]FoundRow, []*Event) error,
+func (r *Repair) withEvents(ctx context.Context, events rowstore.Reader, visit func([]FoundRow, []*rowstore.Event) error,
 ) func([]FoundRow) error {
 	return func(found []FoundRow) error {
 		planned, err := eventsOf(ctx, events, found)
@@ -139,6 +140,6 @@ func (r *Repair) withEvents(ctx context.Context, events Reader, visit func([]Fou
 }
 
 // EachFoundWithEvent visits the rows of the query in pages, each with its newest event or nil.
-func (r *Repair) EachFoundWithEvent(ctx context.Context, events Reader, visit func([]FoundRow, []*Event) error) error {
+func (r *Repair) EachFoundWithEvent(ctx context.Context, events rowstore.Reader, visit func([]FoundRow, []*rowstore.Event) error) error {
 	return r.eachFound(ctx, r.withEvents(ctx, events, visit))
 }

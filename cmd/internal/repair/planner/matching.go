@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 
 // The ledger records only those lines of a provider's export that have met an event. So a row or group that a later plan
@@ -18,15 +19,15 @@ const noteMatchSQL = `
 	update reparo set passos = jsonb_set(passos, array[@kind::text, 'MatchedAt'], @matched_at::jsonb)
 	where nome = @name and (@has_met::boolean or not passos -> @kind::text ? 'MatchedAt')`
 
-func listOf(step *file.Step) List {
+func listOf(step *file.Step) rowstore.List {
 	if step.Per != "" {
-		return Groups
+		return rowstore.Groups
 	}
-	return Rows
+	return rowstore.Rows
 }
 
 // NoteExport records that an export was given for the file's logs, and has met the present events of a list.
-func (r *Repair) NoteExport(ctx context.Context, list List) error {
+func (r *Repair) NoteExport(ctx context.Context, list rowstore.List) error {
 	return r.noteMatch(ctx, func(step *file.Step) bool { return listOf(step) == list }, r.GrownAt(list))
 }
 
@@ -58,7 +59,7 @@ func (r *Repair) noteMatch(ctx context.Context, meets func(*file.Step) bool, gro
 // HasHadExport reports whether any run was given an export for the steps of rows.
 func (r *Repair) HasHadExport() bool {
 	return slices.ContainsFunc(r.File.Steps, func(step *file.Step) bool {
-		return listOf(step) == Rows && r.Record.Steps[step.Kind].MatchedAt != nil
+		return listOf(step) == rowstore.Rows && r.Record.Steps[step.Kind].MatchedAt != nil
 	})
 }
 
@@ -66,13 +67,13 @@ func (r *Repair) HasHadExport() bool {
 func (r *Repair) HasUnreadExport() bool {
 	return slices.ContainsFunc(r.File.Steps, func(step *file.Step) bool {
 		matchedAt := r.Record.Steps[step.Kind].MatchedAt
-		return listOf(step) == Rows && matchedAt != nil && matchedAt.IsZero()
+		return listOf(step) == rowstore.Rows && matchedAt != nil && matchedAt.IsZero()
 	})
 }
 
 // NeedsExportAgain reports whether an export was given for a step, and has not met all that a plan of a list has for
 // it. A step that has not run may be the one of that export under another name.
-func (r *Repair) NeedsExportAgain(step *file.Step, list List) bool {
+func (r *Repair) NeedsExportAgain(step *file.Step, list rowstore.List) bool {
 	for kind, recorded := range r.Record.Steps {
 		isGone := !slices.ContainsFunc(r.File.Steps, func(other *file.Step) bool { return other.Kind == kind })
 		mayBeRenamed := isGone && !r.HasRun(step) && (recorded.Per == "") == (step.Per == "")

@@ -10,6 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 
 // A group's key comes from the bytes of its value, but a column may take other bytes for the same value, as a citext
@@ -22,12 +23,12 @@ const spellingsSQL = `
 	where posicao between @first and @last and value <> 'null'
 	group by 1 order by 2 desc, min(posicao)`
 
-func (r *Repair) ReadSpellings(ctx context.Context, events Reader) error {
+func (r *Repair) ReadSpellings(ctx context.Context, events rowstore.Reader) error {
 	type spelling struct {
 		Value    string
 		HasGroup bool
 	}
-	r.GroupSpellings = map[string]Answers{}
+	r.GroupSpellings = map[string]rowstore.Answers{}
 	for _, column := range r.queryColumns {
 		if !slices.Contains(r.File.GroupColumns(), column.Name) {
 			continue
@@ -35,7 +36,7 @@ func (r *Repair) ReadSpellings(ctx context.Context, events Reader) error {
 		hasGroup := map[string]bool{}
 		sets, err := r.File.Rows.EqualSpellings(ctx, r.Tables, column, func() (values []json.RawMessage, err error) {
 			all, err := db.Collect(ctx, events.Tx, pgx.RowToStructByPos[spelling], spellingsSQL, pgx.StrictNamedArgs{
-				"column": column.Name, "first": events.FirstOf(Rows), "last": events.FirstOf(Groups) + MostRows,
+				"column": column.Name, "first": events.FirstOf(rowstore.Rows), "last": events.FirstOf(rowstore.Groups) + rowstore.MostRows,
 			})
 			for _, one := range all {
 				values = append(values, json.RawMessage(one.Value))
@@ -46,7 +47,7 @@ func (r *Repair) ReadSpellings(ctx context.Context, events Reader) error {
 		if err != nil {
 			return err
 		}
-		r.GroupSpellings[column.Name] = Answers{}
+		r.GroupSpellings[column.Name] = rowstore.Answers{}
 		for _, equal := range sets {
 			for _, other := range equal[1:] {
 				if !hasGroup[string(other)] {
@@ -60,7 +61,7 @@ func (r *Repair) ReadSpellings(ctx context.Context, events Reader) error {
 
 // GroupValue returns a row's value of a column as its group spells it.
 func (r *Repair) GroupValue(values json.RawMessage, column string) gjson.Result {
-	value := Cell(values, column)
+	value := rowstore.Cell(values, column)
 	if first := r.GroupSpellings[column][value.Raw]; first != nil {
 		return gjson.ParseBytes(first)
 	}
@@ -72,18 +73,18 @@ func (r *Repair) StepsPer(column string) []*file.Step {
 }
 
 // AsMember returns a row as its group would have it, and whether any of the group's steps would tell of it.
-func (r *Repair) AsMember(row *Event, states []StepState, steps []*file.Step) (Member, bool) {
-	joined := Member{Position: row.Position, Values: row.WithNewValues().Values}
+func (r *Repair) AsMember(row *rowstore.Event, states []rowstore.StepState, steps []*file.Step) (rowstore.Member, bool) {
+	joined := rowstore.Member{Position: row.Position, Values: row.WithNewValues().Values}
 	// Nothing has happened for such a row, so no message may speak of it.
 	hasSkippedAll := r.File.Steps[0].Per == "" && len(states) == 0
-	isVoid := row.Values == nil || hasSkippedAll || row.IsClosed() || HasOutcome(states, IsDiscarded)
+	isVoid := row.Values == nil || hasSkippedAll || row.IsClosed() || rowstore.HasOutcome(states, rowstore.IsDiscarded)
 	return joined, !isVoid && slices.ContainsFunc(steps, joined.IsToldBy)
 }
 
 // IsInSameGroups is false for a row that has slid into another batch, as it does under row_number().
 func (r *Repair) IsInSameGroups(planned, found json.RawMessage) bool {
 	for _, column := range r.File.GroupColumns() {
-		if then := Cell(planned, column); found == nil || (then.Exists() && then.Raw != Cell(found, column).Raw) {
+		if then := rowstore.Cell(planned, column); found == nil || (then.Exists() && then.Raw != rowstore.Cell(found, column).Raw) {
 			return false
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/cmd/internal/repair/reads"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -31,7 +32,7 @@ const wasRestoredSQL = `
 // markOwnDoing marks the planned rows whose answers have changed after a row with an equal request has begun, and the
 // new rows that such a request skips. It takes the marks of absence off those that are as planned, and skips those of
 // which a person has said that they need nothing.
-func (p *askingPass) markOwnDoing(ctx context.Context, events Reader, page []FoundRow) error {
+func (p *askingPass) markOwnDoing(ctx context.Context, events rowstore.Reader, page []FoundRow) error {
 	planned, err := eventsOf(ctx, events, page)
 	if err != nil {
 		return err
@@ -75,7 +76,7 @@ func (p *askingPass) markOwnDoing(ctx context.Context, events Reader, page []Fou
 			page[i].blameOwnStep()
 		case !mayBeOwnDoing && row.IsHidden() && today.IsWanted() && p.IsInSameGroups(row.Values, page[i].Values):
 			back = append(back, row.Position)
-		case !mayBeOwnDoing || row.Marks.Absence == LostByOthers:
+		case !mayBeOwnDoing || row.Marks.Absence == rowstore.LostByOthers:
 		case row.Values == nil:
 			page[i].blameOwnStep()
 		case row.IsHidden():
@@ -88,7 +89,7 @@ func (p *askingPass) markOwnDoing(ctx context.Context, events Reader, page []Fou
 	if err := events.MarkAbsence(ctx, back, "", ""); err != nil {
 		return err
 	}
-	return events.MarkAbsence(ctx, hidden, MayBeHidden, events.Lists[Rows].Query)
+	return events.MarkAbsence(ctx, hidden, rowstore.MayBeHidden, events.Lists[rowstore.Rows].Query)
 }
 
 // blameOwnStep is for a row that has no planned values, so that no redo could send it.
@@ -99,19 +100,19 @@ func (f FoundRow) blameOwnStep() {
 
 // departsFrom reports whether today's answers drop a row that the plan had not skipped, or give it other columns. An
 // edit of the reads explains other columns.
-func (f FoundRow) departsFrom(row *Event) bool {
+func (f FoundRow) departsFrom(row *rowstore.Event) bool {
 	if f.Reading.IsSkipped {
 		return !row.Reading.IsSkipped
 	}
 	isOfRead := func(column string) bool { return slices.Contains(row.Reading.Columns, column) }
-	return row.Reading.Under == f.Reading.Under && slices.ContainsFunc(DifferingColumns(row.Values, f.Values), isOfRead)
+	return row.Reading.Under == f.Reading.Under && slices.ContainsFunc(rowstore.DifferingColumns(row.Values, f.Values), isOfRead)
 }
 
 const rowsWithRequestsSQL = `
 	select posicao from evento_arquivado where posicao between $1 and $2 and payload -> 'reading' -> 'requests' ?| $3`
 
 // begunRequests returns those of some requests that a row has which has begun.
-func (p *askingPass) begunRequests(ctx context.Context, events Reader, requestsOf map[int][]string) (
+func (p *askingPass) begunRequests(ctx context.Context, events rowstore.Reader, requestsOf map[int][]string) (
 	map[string]bool, error,
 ) {
 	hasBegun := map[string]bool{}
@@ -123,8 +124,8 @@ func (p *askingPass) begunRequests(ctx context.Context, events Reader, requestsO
 		return hasBegun, nil
 	}
 	positions, err := db.Collect(ctx, events.Tx, pgx.RowTo[int64], rowsWithRequestsSQL,
-		events.First, events.First+MostRows, wanted)
-	for page := range slices.Chunk(positions, PageOfRows) {
+		events.First, events.First+rowstore.MostRows, wanted)
+	for page := range slices.Chunk(positions, rowstore.PageOfRows) {
 		rows, err := events.At(ctx, page)
 		if err != nil {
 			return nil, err

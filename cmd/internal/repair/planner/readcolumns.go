@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/rowquery"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/reads"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -50,7 +51,7 @@ const rowsReadTwice = 3
 // whilePlanning asks for the rows that a plan may still change, and stores it if the steps fit their columns.
 func (r *Repair) whilePlanning(ctx context.Context, store func() error) error {
 	plan := &planOfReads{Repair: r, types: map[string]columnType{}}
-	mayChange := func(_ *Event, isFixed bool) bool { return !isFixed }
+	mayChange := func(_ *rowstore.Event, isFixed bool) bool { return !isFixed }
 	pass := &askingPass{Repair: r, inspect: plan.inspect, asksFor: mayChange}
 	return pass.run(ctx, func() error {
 		if err := plan.checkSteps(); err != nil {
@@ -58,7 +59,7 @@ func (r *Repair) whilePlanning(ctx context.Context, store func() error) error {
 		}
 		// Rows that have begun keep the columns of earlier plans.
 		all := map[string]columnType{}
-		maps.Copy(all, r.Record.Lists[Rows].ReadColumns)
+		maps.Copy(all, r.Record.Lists[rowstore.Rows].ReadColumns)
 		for name, sort := range plan.types {
 			all[name] = cmp.Or(sort, all[name])
 		}
@@ -82,7 +83,7 @@ func (p *planOfReads) inspect(ctx context.Context, results []reads.Result) error
 		}
 		for _, column := range result.Columns {
 			known := p.types[column]
-			found := typeOf(Cell(result.Values, column))
+			found := typeOf(rowstore.Cell(result.Values, column))
 			if known != typeOfNulls && found != typeOfNulls && known != found {
 				return p.refuseColumn(column, bilingual.Errorf(
 					"column %s is %s in one row and %s in another: convert it, as with tonumber or tostring",
@@ -98,15 +99,15 @@ func (p *planOfReads) inspect(ctx context.Context, results []reads.Result) error
 func (p *planOfReads) checkSteadyColumns(ctx context.Context, sample []reads.Result) error {
 	var rows []json.RawMessage
 	for _, first := range sample {
-		rows = append(rows, WithoutColumns(first.Values, first.Columns))
+		rows = append(rows, rowstore.WithoutColumns(first.Values, first.Columns))
 	}
 	again, err := p.Asker.Ask(ctx, rows, func(reads.Result) {})
 	for i, second := range again {
-		if columns := DifferingColumns(sample[i].Values, second.Values); len(columns) > 0 {
+		if columns := rowstore.DifferingColumns(sample[i].Values, second.Values); len(columns) > 0 {
 			return p.refuseColumn(columns[0], bilingual.Errorf(
 				"column %s differs between two readings of row %s, so no row could be confirmed at its turn: leave it out",
 				"a coluna %s muda entre duas leituras da linha %s, e nenhuma linha poderia ser confirmada: deixe-a de fora",
-				columns[0], Cell(second.Values, "id").String()))
+				columns[0], rowstore.Cell(second.Values, "id").String()))
 		}
 	}
 	return err
@@ -144,7 +145,7 @@ func (r *Repair) setReadColumns(types map[string]columnType) {
 
 // TypesBeyondQuery leaves out the columns that an earlier file has read, and that today's query selects.
 func (r *Repair) TypesBeyondQuery() map[string]columnType {
-	types := WithTextForNulls(r.readColumns)
+	types := rowstore.WithTextForNulls(r.readColumns)
 	for _, column := range r.queryColumns {
 		delete(types, column.Name)
 	}

@@ -14,8 +14,10 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rowquery"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/edits"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/reads"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -46,8 +48,8 @@ type Repair struct {
 	// UnstableID is what the id is made of, if that may change.
 	UnstableID string
 	// GroupSpellings has, by column and by the JSON of a value, the spelling of its group where that is another.
-	GroupSpellings map[string]Answers
-	Record         Record
+	GroupSpellings map[string]rowstore.Answers
+	Record         rowstore.Record
 	// BegunKinds has the kinds of which the ledger has any effect.
 	BegunKinds []string
 }
@@ -61,22 +63,22 @@ const begunKindsSQL = `
 
 // Read reads what earlier runs have left.
 func (r *Repair) Read(ctx context.Context) (err error) {
-	r.Record, err = ReadRecord(ctx, r.Pool, r.File.Name, "")
+	r.Record, err = rowstore.ReadRecord(ctx, r.Pool, r.File.Name, "")
 	if err != nil {
 		return err
 	}
-	r.setReadColumns(r.Record.Lists[Rows].ReadColumns)
+	r.setReadColumns(r.Record.Lists[rowstore.Rows].ReadColumns)
 	r.BegunKinds, err = db.Collect(ctx, r.Pool, pgx.RowTo[string], begunKindsSQL, pgx.StrictNamedArgs{"name": r.File.Name})
 	return err
 }
 
-func (r *Repair) WithReader(ctx context.Context, read func(Reader) error) error {
-	return WithReader(ctx, r.Pool, r.Record, read)
+func (r *Repair) WithReader(ctx context.Context, read func(rowstore.Reader) error) error {
+	return rowstore.WithReader(ctx, r.Pool, r.Record, read)
 }
 
 // ReadHistory returns the versions of the file under which anything may have happened.
-func (r *Repair) ReadHistory(ctx context.Context) (*History, error) {
-	return ReadHistory(ctx, Today{
+func (r *Repair) ReadHistory(ctx context.Context) (*edits.History, error) {
+	return edits.ReadHistory(ctx, edits.Today{
 		File: r.File, Pool: r.Pool, Tables: r.Tables, Meaning: r.Meaning, Functions: r.Functions, Columns: r.Columns,
 	})
 }
@@ -101,19 +103,19 @@ func (r *Repair) WasPlanned() bool { return r.Record.First != 0 }
 func (r *Repair) HasRun(step *file.Step) bool { return slices.Contains(r.BegunKinds, step.Kind) }
 
 // ChangedAt returns when a plan last changed the events of a list.
-func (r *Repair) ChangedAt(list List) time.Time { return r.Record.Lists[list].ChangedAt }
+func (r *Repair) ChangedAt(list rowstore.List) time.Time { return r.Record.Lists[list].ChangedAt }
 
 // GrownAt returns when a plan last added an event to a list, or gave one other values.
-func (r *Repair) GrownAt(list List) time.Time { return r.Record.Lists[list].GrownAt }
+func (r *Repair) GrownAt(list rowstore.List) time.Time { return r.Record.Lists[list].GrownAt }
 
 // MendedAt returns when a reviewer last gave new values to an event of a list.
-func (r *Repair) MendedAt(list List) time.Time { return r.Record.Lists[list].MendedAt }
+func (r *Repair) MendedAt(list rowstore.List) time.Time { return r.Record.Lists[list].MendedAt }
 
 // NameOf returns the type of a list's events, after which its replays are named.
-func (r *Repair) NameOf(list List) string { return r.File.Name + "." + string(list) }
+func (r *Repair) NameOf(list rowstore.List) string { return r.File.Name + "." + string(list) }
 
 // ScopeOf returns the scope of a replay over a whole list. isEmpty says that the list has no event.
-func (r *Repair) ScopeOf(list List) (scope replay.Scope, isEmpty bool) {
+func (r *Repair) ScopeOf(list rowstore.List) (scope replay.Scope, isEmpty bool) {
 	first := r.Record.FirstOf(list)
 	events := r.Record.Lists[list].Events
 	last := first + events - 1
@@ -168,7 +170,7 @@ func (r *Repair) CheckRecord(ctx context.Context) error {
 	var isPurged bool
 	err := db.LongTx(ctx, r.Pool, func(tx pgx.Tx) error {
 		return tx.QueryRow(ctx, purgedSQL, pgx.StrictNamedArgs{
-			"created_at": r.Record.CreatedAt, "first": r.Record.First, "last": r.Record.FirstOf(UndoOfRows) + MostRows,
+			"created_at": r.Record.CreatedAt, "first": r.Record.First, "last": r.Record.FirstOf(rowstore.UndoOfRows) + rowstore.MostRows,
 		}).Scan(&isPurged)
 	})
 	if err == nil && isPurged {
@@ -182,8 +184,8 @@ func (r *Repair) CheckRecord(ctx context.Context) error {
 
 // CheckUnchanged fails if another run has changed a list since this one read it. A person has then seen other rows than
 // an approval would send.
-func (r *Repair) CheckUnchanged(ctx context.Context, list List) error {
-	now, err := ReadRecord(ctx, r.Pool, r.File.Name, "for share")
+func (r *Repair) CheckUnchanged(ctx context.Context, list rowstore.List) error {
+	now, err := rowstore.ReadRecord(ctx, r.Pool, r.File.Name, "for share")
 	if err == nil && !now.Lists[list].ChangedAt.Equal(r.ChangedAt(list)) {
 		return r.ErrNewerPlan()
 	}

@@ -10,13 +10,15 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/rowquery"
+	"reprise.dev/reprise/cmd/internal/repair/edits"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
 // PlanRows reads the query in one snapshot, and makes its rows the plan. A faulty row leaves the last plan as it was.
-func (r *Repair) PlanRows(ctx context.Context) (changes Changes, err error) {
+func (r *Repair) PlanRows(ctx context.Context) (changes rowstore.Changes, err error) {
 	if err := r.NoteVanishedRows(ctx); err != nil {
-		return Changes{}, err
+		return rowstore.Changes{}, err
 	}
 	err = r.whilePlanning(ctx, func() (err error) {
 		changes, err = r.storeRows(ctx)
@@ -25,16 +27,16 @@ func (r *Repair) PlanRows(ctx context.Context) (changes Changes, err error) {
 	return changes, err
 }
 
-func (r *Repair) storeRows(ctx context.Context) (Changes, error) {
-	changes, err := r.Store(ctx, Rows, func(w *Writer) error { return r.putFoundRows(ctx, w) })
+func (r *Repair) storeRows(ctx context.Context) (rowstore.Changes, error) {
+	changes, err := r.Store(ctx, rowstore.Rows, func(w *rowstore.Writer) error { return r.putFoundRows(ctx, w) })
 	if err == nil && r.IsOutOfSequence() {
 		var isForgotten bool
 		err = r.Pool.QueryRow(ctx, `select reparo_recomeca($1)`, r.File.Name).Scan(&isForgotten)
 		if isForgotten {
-			_, err = r.Store(ctx, Rows, func(w *Writer) error { return r.putFoundRows(ctx, w) })
+			_, err = r.Store(ctx, rowstore.Rows, func(w *rowstore.Writer) error { return r.putFoundRows(ctx, w) })
 		}
 	}
-	if key, isRepeated := errors.AsType[RepeatedKeyError](err); isRepeated {
+	if key, isRepeated := errors.AsType[rowstore.RepeatedKeyError](err); isRepeated {
 		return changes, r.refuseRows("the id %q is found twice: make the query return one line for each thing to repair",
 			"o id %q aparece duas vezes: faça a consulta devolver uma linha para cada coisa a reparar",
 			strings.TrimPrefix(string(key), r.File.Name+"/"))
@@ -42,14 +44,14 @@ func (r *Repair) storeRows(ctx context.Context) (Changes, error) {
 	return changes, err
 }
 
-func (r *Repair) putFoundRows(ctx context.Context, w *Writer) error {
+func (r *Repair) putFoundRows(ctx context.Context, w *rowstore.Writer) error {
 	told, err := w.ToldRows(ctx)
 	if err != nil {
 		return err
 	}
-	w.IsFixed = func(e *Event) bool { return e.IsOwed() || e.IsHidden() || told.Has(e.Position) }
+	w.IsFixed = func(e *rowstore.Event) bool { return e.IsOwed() || e.IsHidden() || told.Has(e.Position) }
 	isAscending := true
-	lastPosition := w.FirstOf(Rows)
+	lastPosition := w.FirstOf(rowstore.Rows)
 	w.VisitPlaced = func(position int64) {
 		isAscending = isAscending && position >= lastPosition
 		lastPosition = position
@@ -62,7 +64,7 @@ func (r *Repair) putFoundRows(ctx context.Context, w *Writer) error {
 				return err
 			}
 		}
-		page := make([]WantedEvent, len(found))
+		page := make([]rowstore.WantedEvent, len(found))
 		for i, row := range found {
 			page[i] = r.EventOfRow(row, 1)
 			page[i].KeepsStored = r.HasReads() && !row.IsAsked
@@ -79,7 +81,7 @@ func (r *Repair) putFoundRows(ctx context.Context, w *Writer) error {
 		return err
 	}
 	err = w.NoteOfRows(ctx, map[string]any{
-		"Query": DigestOfQuery(r.File.Name, r.Meaning), "ColumnTypes": r.builtInTypes(), "ReadColumns": r.readColumns,
+		"Query": edits.DigestOfQuery(r.File.Name, r.Meaning), "ColumnTypes": r.builtInTypes(), "ReadColumns": r.readColumns,
 		"UnseenMembers": r.Asker.UnseenMembers(),
 	})
 	if err != nil {
@@ -90,7 +92,7 @@ func (r *Repair) putFoundRows(ctx context.Context, w *Writer) error {
 		return w.NoteOfRows(ctx, map[string]any{"OrderBy": orderBy, "IsOutOfSequence": false})
 	}
 	// Rows with equal sort keys may come in another sequence at each reading. Those keep that of their first plan.
-	planned := w.Lists[Rows].OrderBy
+	planned := w.Lists[rowstore.Rows].OrderBy
 	hasOtherClause := planned != nil && *planned != orderBy
 	if hasOtherClause || w.Changes.New > 0 {
 		return w.NoteOfRows(ctx, map[string]any{"IsOutOfSequence": true})
@@ -99,19 +101,19 @@ func (r *Repair) putFoundRows(ctx context.Context, w *Writer) error {
 }
 
 // EventOfRow gives a row without a time one that no later plan changes, and that lies before any later restore.
-func (r *Repair) EventOfRow(row FoundRow, version int64) WantedEvent {
+func (r *Repair) EventOfRow(row FoundRow, version int64) rowstore.WantedEvent {
 	if !row.Reading.IsWanted() {
 		row.Values = nil
 	}
-	return WantedEvent{
-		Key: KeyOfRow(r.File.Name, *row.ID), Version: version, At: cmp.Or(row.Time, r.Record.CreatedAt),
-		Payload: Payload{Values: row.Values, Reading: row.Reading},
+	return rowstore.WantedEvent{
+		Key: rowstore.KeyOfRow(r.File.Name, *row.ID), Version: version, At: cmp.Or(row.Time, r.Record.CreatedAt),
+		Payload: rowstore.Payload{Values: row.Values, Reading: row.Reading},
 	}
 }
 
 // IsOutOfSequence reports whether the file asks for a sequence that its planned rows do not have.
 func (r *Repair) IsOutOfSequence() bool {
-	return r.File.KeepsSequence() && r.Record.Lists[Rows].IsOutOfSequence
+	return r.File.KeepsSequence() && r.Record.Lists[rowstore.Rows].IsOutOfSequence
 }
 
 // steadySample is the number of rows that a plan reads again.
@@ -153,7 +155,7 @@ func isSteady(column string, earlier json.RawMessage, later map[string]json.RawM
 	if !isFound {
 		return column != "id"
 	}
-	return values == nil || Cell(values, column).Raw == Cell(earlier, column).Raw
+	return values == nil || rowstore.Cell(values, column).Raw == rowstore.Cell(earlier, column).Raw
 }
 
 func (r *Repair) refuseRows(english, portuguese string, args ...any) error {

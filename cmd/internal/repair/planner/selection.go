@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -31,10 +32,10 @@ func (r *Repair) Select(ctx context.Context, choice Choice) (Selection, error) {
 		return nil, nil
 	}
 	selected := Selection{}
-	return selected, r.WithReader(ctx, func(events Reader) error {
-		return events.Each(ctx, Rows, nil, func(rows []*Event) error {
+	return selected, r.WithReader(ctx, func(events rowstore.Reader) error {
+		return events.Each(ctx, rowstore.Rows, nil, func(rows []*rowstore.Event) error {
 			// A row that was undone and repaired again is chosen by its newest values, which come later in the list.
-			rows = slices.DeleteFunc(rows, func(row *Event) bool { return row.Values == nil && !row.IsErased })
+			rows = slices.DeleteFunc(rows, func(row *rowstore.Event) bool { return row.Values == nil && !row.IsErased })
 			chosen, err := r.Choose(ctx, choice, rows)
 			for _, row := range rows {
 				if chosen[row] {
@@ -48,14 +49,14 @@ func (r *Repair) Select(ctx context.Context, choice Choice) (Selection, error) {
 	})
 }
 
-func (r *Repair) Choose(ctx context.Context, choice Choice, rows []*Event) (map[*Event]bool, error) {
+func (r *Repair) Choose(ctx context.Context, choice Choice, rows []*rowstore.Event) (map[*rowstore.Event]bool, error) {
 	isNamed := map[string]bool{}
 	for _, id := range choice.IDs {
 		isNamed[id] = true
 	}
-	var named []*Event
+	var named []*rowstore.Event
 	var values []json.RawMessage
-	chosen := map[*Event]bool{}
+	chosen := map[*rowstore.Event]bool{}
 	for _, row := range rows {
 		switch {
 		case len(choice.IDs) > 0 && !isNamed[row.Label()]:
@@ -86,8 +87,8 @@ func (r *Repair) GroupsOf(ctx context.Context, rows Selection) (Selection, error
 		return nil, nil
 	}
 	selected := Selection{}
-	return selected, r.WithReader(ctx, func(events Reader) error {
-		return events.Each(ctx, Groups, nil, func(groups []*Event) error {
+	return selected, r.WithReader(ctx, func(events rowstore.Reader) error {
+		return events.Each(ctx, rowstore.Groups, nil, func(groups []*rowstore.Event) error {
 			var positions []int64
 			keyOfGroupAt := map[int64][]string{}
 			for _, group := range groups {
@@ -108,7 +109,7 @@ func (r *Repair) GroupsOf(ctx context.Context, rows Selection) (Selection, error
 }
 
 // HasWorkBeyond reports whether an apply would still send something for a row or group outside a selection.
-func (r *Repair) HasWorkBeyond(ctx context.Context, list List, apply replay.Replay, only Selection) (bool, error) {
+func (r *Repair) HasWorkBeyond(ctx context.Context, list rowstore.List, apply replay.Replay, only Selection) (bool, error) {
 	if only == nil {
 		return false, nil
 	}
@@ -117,11 +118,11 @@ func (r *Repair) HasWorkBeyond(ctx context.Context, list List, apply replay.Repl
 		isInScope[key] = true
 	}
 	hasWork := false
-	err := r.WithReader(ctx, func(events Reader) error {
-		return events.Each(ctx, list, nil, func(page []*Event) error {
+	err := r.WithReader(ctx, func(events rowstore.Reader) error {
+		return events.Each(ctx, list, nil, func(page []*rowstore.Event) error {
 			for _, e := range page {
 				isOfApply := e.Position <= *apply.Scope.LastPos && (len(isInScope) == 0 || isInScope[e.Key])
-				hasWork = hasWork || (isOfApply && !only.Has(e.Key) && HasOutcome(e.States(r.File), Outcome.IsWork))
+				hasWork = hasWork || (isOfApply && !only.Has(e.Key) && rowstore.HasOutcome(e.States(r.File), rowstore.Outcome.IsWork))
 			}
 			return nil
 		})

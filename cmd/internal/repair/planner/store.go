@@ -14,7 +14,9 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rowquery"
+	"reprise.dev/reprise/cmd/internal/repair/edits"
 	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -26,14 +28,14 @@ const (
 
 // Store makes the file the repair's newest, and lets a plan put its events into a list. The lock on the record makes
 // other runs of the repair wait.
-func (r *Repair) Store(ctx context.Context, list List, plan func(*Writer) error) (changes Changes, err error) {
+func (r *Repair) Store(ctx context.Context, list rowstore.List, plan func(*rowstore.Writer) error) (changes rowstore.Changes, err error) {
 	name := r.File.Name
-	err = WithReader(ctx, r.Pool, Record{}, func(base Reader) (err error) {
+	err = rowstore.WithReader(ctx, r.Pool, rowstore.Record{}, func(base rowstore.Reader) (err error) {
 		tx := base.Tx
 		if _, err := tx.Exec(ctx, createRecordSQL, name); err != nil {
 			return err
 		}
-		r.Record, err = ReadRecord(ctx, tx, name, "for update")
+		r.Record, err = rowstore.ReadRecord(ctx, tx, name, "for update")
 		if err != nil {
 			return err
 		}
@@ -46,14 +48,14 @@ func (r *Repair) Store(ctx context.Context, list List, plan func(*Writer) error)
 			"name": name, "steps": db.JSON(r.Record.Steps), "meaning": db.JSON(r.Meaning),
 		})
 		if err == nil {
-			err = StoreTexts(ctx, tx, r.File)
+			err = edits.StoreTexts(ctx, tx, r.File)
 		}
 		if err != nil {
 			return err
 		}
-		changes, err = Write(ctx, Reader{Tx: tx, Record: r.Record}, list, plan)
+		changes, err = rowstore.Write(ctx, rowstore.Reader{Tx: tx, Record: r.Record}, list, plan)
 		if err == nil {
-			r.Record, err = ReadRecord(ctx, tx, name, "")
+			r.Record, err = rowstore.ReadRecord(ctx, tx, name, "")
 		}
 		return err
 	})
@@ -67,7 +69,7 @@ func (r *Repair) Store(ctx context.Context, list List, plan func(*Writer) error)
 // NoteNewestFile is for a run that sends stored rows without reading the query anew. Its file is the newest all the
 // same.
 func (r *Repair) NoteNewestFile(ctx context.Context) error {
-	_, err := r.Store(ctx, Rows, func(w *Writer) error {
+	_, err := r.Store(ctx, rowstore.Rows, func(w *rowstore.Writer) error {
 		w.KeepsOthers = true
 		return nil
 	})
@@ -75,15 +77,15 @@ func (r *Repair) NoteNewestFile(ctx context.Context) error {
 }
 
 // recordedSteps returns the steps of the record, together with those that the file has now.
-func (r *Repair) recordedSteps() map[string]RecordedStep {
-	all := map[string]RecordedStep{}
+func (r *Repair) recordedSteps() map[string]rowstore.RecordedStep {
+	all := map[string]rowstore.RecordedStep{}
 	maps.Copy(all, r.Record.Steps)
 	for _, step := range r.File.AllSteps() {
 		earlier := all[step.Kind]
-		all[step.Kind] = RecordedStep{
+		all[step.Kind] = rowstore.RecordedStep{
 			Per: step.Per, IsStatement: step.IsStatement(), IsUndo: step.IsUndo(), MatchedAt: earlier.MatchedAt,
-			Signature: step.Signature(), Signatures: WithText(earlier.Signatures, step.Signature()),
-			Address: step.Address(), Addresses: WithText(earlier.Addresses, step.Address()),
+			Signature: step.Signature(), Signatures: rowstore.WithText(earlier.Signatures, step.Signature()),
+			Address: step.Address(), Addresses: rowstore.WithText(earlier.Addresses, step.Address()),
 			Receipt: cmp.Or(step.Provider.Receipt, earlier.Receipt), Slips: earlier.Slips,
 			KeyMark: earlier.KeyMark, RenewsKeys: step.Provider.Contract().StoresRefusals,
 			Unsummed: r.unsummedColumns(step), IsReceiptUnused: r.NeedsReceipt != nil && !r.NeedsReceipt(step.Kind),
@@ -125,7 +127,7 @@ const keyMarkSQL = `
 	from efeito_continuidade`
 
 // markKeys gives the installation's mark to each step with "like" of which nothing can have left under its bare key.
-func (r *Repair) markKeys(ctx context.Context, tx pgx.Tx, steps map[string]RecordedStep) error {
+func (r *Repair) markKeys(ctx context.Context, tx pgx.Tx, steps map[string]rowstore.RecordedStep) error {
 	for _, step := range r.File.AllSteps() {
 		recorded := steps[step.Kind]
 		if !step.Provider.StoresKeys() || recorded.KeyMark != "" {

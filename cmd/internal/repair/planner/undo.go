@@ -6,6 +6,7 @@ import (
 
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 
 // Obstacles has what an undo cannot take back yet.
@@ -23,10 +24,10 @@ type Obstacles struct {
 }
 
 // PlanUndo makes a plan that takes back the steps of groups or of rows. only has the keys of the rows; nil are all.
-func (r *Repair) PlanUndo(ctx context.Context, list List, only Selection) (changes Changes, held Obstacles, err error) {
-	done := Rows
-	if list == UndoOfGroups {
-		done = Groups
+func (r *Repair) PlanUndo(ctx context.Context, list rowstore.List, only Selection) (changes rowstore.Changes, held Obstacles, err error) {
+	done := rowstore.Rows
+	if list == rowstore.UndoOfGroups {
+		done = rowstore.Groups
 	}
 	var undos []*file.Step
 	for _, step := range r.File.Steps {
@@ -34,10 +35,10 @@ func (r *Repair) PlanUndo(ctx context.Context, list List, only Selection) (chang
 			undos = append(undos, step.Undo)
 		}
 	}
-	quoted := QuotesOf(r.File, undos)
-	changes, err = r.Store(ctx, list, func(w *Writer) error {
-		return w.Each(ctx, done, nil, func(events []*Event) error {
-			var page []WantedEvent
+	quoted := rowstore.QuotesOf(r.File, undos)
+	changes, err = r.Store(ctx, list, func(w *rowstore.Writer) error {
+		return w.Each(ctx, done, nil, func(events []*rowstore.Event) error {
+			var page []rowstore.WantedEvent
 			for _, e := range events {
 				if e.IsErased && only.Has(e.Key) {
 					r.noteErasedSteps(e, &held)
@@ -49,7 +50,7 @@ func (r *Repair) PlanUndo(ctx context.Context, list List, only Selection) (chang
 				if !isWanted {
 					continue
 				}
-				page = append(page, WantedEvent{Key: e.Key, Payload: undo, Version: e.Version + 1, At: w.CreatedAt})
+				page = append(page, rowstore.WantedEvent{Key: e.Key, Payload: undo, Version: e.Version + 1, At: w.CreatedAt})
 			}
 			return w.Put(ctx, page)
 		})
@@ -57,7 +58,7 @@ func (r *Repair) PlanUndo(ctx context.Context, list List, only Selection) (chang
 	return changes, held, err
 }
 
-func (r *Repair) noteErasedSteps(e *Event, held *Obstacles) {
+func (r *Repair) noteErasedSteps(e *rowstore.Event, held *Obstacles) {
 	for _, step := range r.File.Steps {
 		if step.Undo != nil && e.Stands(step.Kind) {
 			held.Erased.Add(e.KeyOf(step.Kind))
@@ -66,25 +67,25 @@ func (r *Repair) noteErasedSteps(e *Event, held *Obstacles) {
 }
 
 // undoOf returns the payload that takes an event back. What an export has shown was not done by the repair, and stays.
-func (r *Repair) undoOf(e *Event, quoted []Quote, held *Obstacles) (undo Payload, isWanted bool) {
+func (r *Repair) undoOf(e *rowstore.Event, quoted []rowstore.Quote, held *Obstacles) (undo rowstore.Payload, isWanted bool) {
 	undo = e.Payload
 	undo.Unset = nil
 	mayBeWanted := false
 	for _, step := range r.File.Steps {
 		found := e.Entries[step.Kind]
-		if found.Outcome == Done {
+		if found.Outcome == rowstore.Done {
 			undo.Done = append(undo.Done, step.Name)
 		}
-		if step.Undo != nil && found.Outcome == Seeded {
+		if step.Undo != nil && found.Outcome == rowstore.Seeded {
 			held.SentBefore.Add(e.Label() + " " + step.Name)
 		}
-		isWanted = isWanted || (step.Undo != nil && found.Outcome == Done)
+		isWanted = isWanted || (step.Undo != nil && found.Outcome == rowstore.Done)
 		mayBeWanted = mayBeWanted || (step.Undo != nil && found.HasBegun && found.Outcome.IsOpen())
 	}
 	if states := e.States(r.File); (isWanted || mayBeWanted) && !e.HasEnded(states) {
 		held.Unended.Add(e.Label())
-		firstOpen := slices.IndexFunc(states, func(state StepState) bool { return state.Outcome.IsOpen() })
-		if held.UnsentStep == "" && firstOpen >= 0 && states[firstOpen].Outcome == Unsent {
+		firstOpen := slices.IndexFunc(states, func(state rowstore.StepState) bool { return state.Outcome.IsOpen() })
+		if held.UnsentStep == "" && firstOpen >= 0 && states[firstOpen].Outcome == rowstore.Unsent {
 			held.UnsentStep = e.KeyOf(states[firstOpen].Step.Kind)
 		}
 		return undo, false
@@ -99,15 +100,15 @@ func (r *Repair) undoOf(e *Event, quoted []Quote, held *Obstacles) (undo Payload
 }
 
 // CanUndoAlone reports whether "--undo --order" would take back all that has happened for a row.
-func (r *Repair) CanUndoAlone(row *Event) bool {
+func (r *Repair) CanUndoAlone(row *rowstore.Event) bool {
 	if r.File.UndoesGroups() || row.Values == nil {
 		return false
 	}
 	hasStanding := false
 	for kind, found := range row.Entries {
 		hasUndo := func(step *file.Step) bool { return step.Kind == kind && step.Undo != nil }
-		mayUndo := slices.ContainsFunc(r.File.Steps, hasUndo) && row.Entries[kind+".undo"].Outcome != Discarded
-		isLasting := found.Outcome == Seeded || (row.Stands(kind) && !mayUndo)
+		mayUndo := slices.ContainsFunc(r.File.Steps, hasUndo) && row.Entries[kind+".undo"].Outcome != rowstore.Discarded
+		isLasting := found.Outcome == rowstore.Seeded || (row.Stands(kind) && !mayUndo)
 		if !found.IsUndo && isLasting {
 			return false
 		}
@@ -120,10 +121,10 @@ func (r *Repair) CanUndoAlone(row *Event) bool {
 func (r *Repair) UnknownRows(ctx context.Context, ids []string) (unknown []string, err error) {
 	var keys []string
 	for _, id := range ids {
-		keys = append(keys, KeyOfRow(r.File.Name, id))
+		keys = append(keys, rowstore.KeyOfRow(r.File.Name, id))
 	}
-	err = r.WithReader(ctx, func(events Reader) error {
-		known, err := events.Newest(ctx, Rows, keys)
+	err = r.WithReader(ctx, func(events rowstore.Reader) error {
+		known, err := events.Newest(ctx, rowstore.Rows, keys)
 		for i, key := range keys {
 			if known[key] == nil {
 				unknown = append(unknown, ids[i])

@@ -9,6 +9,8 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/cmd/internal/repair/edits"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 
 // A planned row that the query no longer finds was mended by somebody else, or hidden by the repair's own writes: a
@@ -54,7 +56,7 @@ func (r *Repair) NoteVanishedRows(ctx context.Context) error {
 	if last.Query == "" {
 		last.Query = now.Query
 	}
-	return r.WithReader(ctx, func(events Reader) error {
+	return r.WithReader(ctx, func(events rowstore.Reader) error {
 		now.Writes, err = countWrites(ctx, events)
 		if err != nil {
 			return err
@@ -69,7 +71,7 @@ func (r *Repair) NoteVanishedRows(ctx context.Context) error {
 			return err
 		}
 		mayBeOwnDoing := r.MayHideRows && writes != last.Writes
-		err = events.Each(ctx, Rows, present, func(rows []*Event) error {
+		err = events.Each(ctx, rowstore.Rows, present, func(rows []*rowstore.Event) error {
 			return r.markAbsences(ctx, events, history, rows, last.Query, mayBeOwnDoing)
 		})
 		if err == nil {
@@ -79,7 +81,7 @@ func (r *Repair) NoteVanishedRows(ctx context.Context) error {
 	})
 }
 
-func countWrites(ctx context.Context, events Reader) (writes int64, err error) {
+func countWrites(ctx context.Context, events rowstore.Reader) (writes int64, err error) {
 	kinds := slices.DeleteFunc(slices.Collect(maps.Keys(events.Steps)), func(kind string) bool {
 		return !events.Steps[kind].IsStatement
 	})
@@ -89,7 +91,7 @@ func countWrites(ctx context.Context, events Reader) (writes int64, err error) {
 
 // findPresentRows returns the rows that the query finds in their planned groups, and those that a group was told of. It
 // takes the marks of absence off them.
-func (r *Repair) findPresentRows(ctx context.Context, events Reader, history *History) (*PositionSet, error) {
+func (r *Repair) findPresentRows(ctx context.Context, events rowstore.Reader, history *edits.History) (*rowstore.PositionSet, error) {
 	present, err := events.ToldRows(ctx)
 	if err != nil {
 		return nil, err
@@ -97,7 +99,7 @@ func (r *Repair) findPresentRows(ctx context.Context, events Reader, history *Hi
 	if err := history.UnpinStaleRows(ctx, events, present); err != nil {
 		return nil, err
 	}
-	return present, r.eachOfQuery(ctx, r.withEvents(ctx, events, func(found []FoundRow, planned []*Event) error {
+	return present, r.eachOfQuery(ctx, r.withEvents(ctx, events, func(found []FoundRow, planned []*rowstore.Event) error {
 		var back []int64
 		for i, row := range planned {
 			if row == nil || (row.Values != nil && !r.IsInSameGroups(row.Values, found[i].Values)) {
@@ -115,10 +117,10 @@ func (r *Repair) findPresentRows(ctx context.Context, events Reader, history *Hi
 }
 
 // markAbsences marks those of some absent rows that have no mark yet. lastQuery is the one that last had them.
-func (r *Repair) markAbsences(ctx context.Context, events Reader, history *History, absent []*Event,
+func (r *Repair) markAbsences(ctx context.Context, events rowstore.Reader, history *edits.History, absent []*rowstore.Event,
 	lastQuery string, mayBeOwnDoing bool,
 ) error {
-	absent = slices.DeleteFunc(absent, func(row *Event) bool {
+	absent = slices.DeleteFunc(absent, func(row *rowstore.Event) bool {
 		wantsNothing := r.File.Steps[0].Per == "" && len(row.States(r.File)) == 0
 		return row.Marks.Absence != "" || row.Values == nil || !row.IsUntouched() || wantsNothing
 	})
@@ -139,9 +141,9 @@ func (r *Repair) markAbsences(ctx context.Context, events Reader, history *Histo
 			lost = append(lost, row.Position)
 		}
 	}
-	plannedBy := cmp.Or(events.Lists[Rows].Query, lastQuery)
-	if err := events.MarkAbsence(ctx, hidden, MayBeHidden, plannedBy); err != nil {
+	plannedBy := cmp.Or(events.Lists[rowstore.Rows].Query, lastQuery)
+	if err := events.MarkAbsence(ctx, hidden, rowstore.MayBeHidden, plannedBy); err != nil {
 		return err
 	}
-	return events.MarkAbsence(ctx, lost, LostByOthers, plannedBy)
+	return events.MarkAbsence(ctx, lost, rowstore.LostByOthers, plannedBy)
 }

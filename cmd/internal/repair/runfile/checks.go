@@ -9,7 +9,7 @@ import (
 	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/file"
-	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/tui/text"
 )
@@ -65,7 +65,7 @@ func (p *listPass) doubtCheckedProvider(ctx context.Context, step *file.Step) er
 }
 
 // settleRepeats is for an interrupted apply. A check's approval may have sent its rest since its plan was shown.
-func (r *fileRun) settleRepeats(ctx context.Context, list planner.List, apply replay.Replay) error {
+func (r *fileRun) settleRepeats(ctx context.Context, list rowstore.List, apply replay.Replay) error {
 	pass := r.newPass(list)
 	for _, step := range r.file.Steps {
 		if _, kind := r.file.Main().CheckAt(step.Provider.Destinations()); kind == "" || list.IsUndo() {

@@ -9,13 +9,13 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/repair"
-	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 
 // histories are the replays of one list. A canary has replays of its own, over some rows of the plan.
 type histories struct{ plans, canaries repair.History }
 
-func (r *fileRun) readHistories(ctx context.Context, list planner.List) (h histories, err error) {
+func (r *fileRun) readHistories(ctx context.Context, list rowstore.List) (h histories, err error) {
 	pool := r.session.Pool
 	h.plans, err = repair.Read(ctx, pool, r.planner.NameOf(list))
 	if err != nil {
@@ -41,7 +41,7 @@ func (r *fileRun) readHistories(ctx context.Context, list planner.List) (h histo
 	return h, nil
 }
 
-func (r *fileRun) nameOfCanary(list planner.List) string {
+func (r *fileRun) nameOfCanary(list rowstore.List) string {
 	return r.planner.NameOf(list) + ".canary"
 }
 

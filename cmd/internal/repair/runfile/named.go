@@ -5,7 +5,7 @@ import (
 
 	"reprise.dev/reprise/batch/account"
 	"reprise.dev/reprise/cmd/internal/repair"
-	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/tui/text"
 )
@@ -18,7 +18,7 @@ type namedRows struct {
 	what     text.Text
 }
 
-func namedRowsOf(survey *planner.Survey) []namedRows {
+func namedRowsOf(survey *proof.Survey) []namedRows {
 	return []namedRows{
 		{"earlier-file", account.EarlierFile, survey.EarlierFile, text.Text{
 			"%s {row|rows} ran under an earlier file, which gave {it|them} another request or other values than this one would: %s.",
@@ -59,7 +59,7 @@ func namedRowsOf(survey *planner.Survey) []namedRows {
 }
 
 // nameSurveyed notes what the survey has found.
-func (r *fileRun) nameSurveyed(survey *planner.Survey) {
+func (r *fileRun) nameSurveyed(survey *proof.Survey) {
 	session := r.session
 	r.needRun("new-rows", survey.Unplanned, text.Text{
 		"The query finds %s {row|rows} that the plan lacks: %s.", "A consulta encontra %s {linha|linhas} que o plano não tem: %s.",
@@ -90,7 +90,7 @@ func (r *fileRun) nameSurveyed(survey *planner.Survey) {
 }
 
 // waysFor returns the answers that can work for some named rows. Each command has the ids for which it does.
-func (r *fileRun) waysFor(survey *planner.Survey, named namedRows) (ways []session.Way) {
+func (r *fileRun) waysFor(survey *proof.Survey, named namedRows) (ways []session.Way) {
 	add := func(flag string, rows *repair.Keys, what text.Text) {
 		if rows == nil {
 			return

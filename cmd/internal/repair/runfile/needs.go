@@ -9,12 +9,13 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/repair"
-	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/counts"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/tui/text"
 )
 
 // nameOpenSteps notes the steps of a list that wait for a run or a decision.
-func (r *fileRun) nameOpenSteps(tally *planner.Tally) {
+func (r *fileRun) nameOpenSteps(tally *counts.Tally) {
 	session := r.session
 	r.nameUndecided(tally)
 	r.needRun("left-rows", tally.Left, text.Text{
@@ -82,11 +83,11 @@ func (r *fileRun) nameErasedSteps() {
 
 // nameOpenUndos keeps a repair from being complete beside an undo that has stopped half-way.
 func (r *fileRun) nameOpenUndos(ctx context.Context) error {
-	for _, list := range []planner.List{planner.UndoOfGroups, planner.UndoOfRows} {
+	for _, list := range []rowstore.List{rowstore.UndoOfGroups, rowstore.UndoOfRows} {
 		if _, isEmpty := r.planner.ScopeOf(list); isEmpty || r.options.Undo {
 			continue
 		}
-		tally, err := planner.Count(ctx, r.planner, list, planner.Counting{})
+		tally, err := counts.Count(ctx, r.planner, list, counts.Counting{})
 		if err != nil {
 			return err
 		}
@@ -113,7 +114,7 @@ func (r *fileRun) nameOtherStatements(ctx context.Context, all []replay.Restated
 // noteRestated lets "replay acknowledge" find such effects without the file.
 func (r *fileRun) noteRestated(ctx context.Context, all []replay.Restated) error {
 	return db.InTx(ctx, r.session.Pool, func(tx pgx.Tx) error {
-		for _, list := range []planner.List{planner.Rows, planner.Groups} {
+		for _, list := range []rowstore.List{rowstore.Rows, rowstore.Groups} {
 			for _, name := range []string{r.planner.NameOf(list), r.nameOfCanary(list)} {
 				if err := repair.NoteRestated(ctx, tx, name, all); err != nil {
 					return err

@@ -6,8 +6,10 @@ import (
 
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/repair/edits"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
@@ -91,7 +93,7 @@ func (r *fileRun) open(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.planner.Functions, err = planner.ReadFunctions(ctx, r.session.Pool, r.file)
+	r.planner.Functions, err = edits.ReadFunctions(ctx, r.session.Pool, r.file)
 	if err != nil {
 		return err
 	}
@@ -166,5 +168,5 @@ func (r *fileRun) exportRows(ctx context.Context) error {
 	if !r.planner.WasPlanned() {
 		return r.errNeverPlanned()
 	}
-	return planner.Export(ctx, r.planner, r.options.Export, r.session.Stdout)
+	return proof.Export(ctx, r.planner, r.options.Export, r.session.Stdout)
 }

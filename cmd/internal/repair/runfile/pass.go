@@ -11,7 +11,9 @@ import (
 	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
-	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/counts"
+	"reprise.dev/reprise/cmd/internal/repair/proof"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 )
 
@@ -19,23 +21,23 @@ import (
 type listPass struct {
 	run              *fileRun
 	session          *session.Session
-	list             planner.List
+	list             rowstore.List
 	hasResumedCanary bool
 
 	facts listFacts
 	past  histories
 	// canary is what has become of the open canary, if there is one.
-	canary         planner.Canary
+	canary         counts.Canary
 	hasShownCanary bool
-	changes        *planner.Changes
-	tally          *planner.Tally
+	changes        *rowstore.Changes
+	tally          *counts.Tally
 	simulation     replay.Replay
 	findings       []slips.Finding
 	// isStillOpen says that some step of an undo of groups has not ended with this run.
 	isStillOpen bool
 }
 
-func (r *fileRun) newPass(list planner.List) *listPass {
+func (r *fileRun) newPass(list rowstore.List) *listPass {
 	session := r.session
 	facts := listFacts{
 		saysYes: session.Yes, isAsked: session.Attended() && !session.Yes, wantsCanary: session.Canary > 0,
@@ -77,7 +79,7 @@ func (p *listPass) carryOut(ctx context.Context) error {
 	if !p.facts.isSent {
 		p.showGone()
 	}
-	if p.list != planner.UndoOfGroups {
+	if p.list != rowstore.UndoOfGroups {
 		return nil
 	}
 	if err := p.count(ctx); err != nil {
@@ -101,9 +103,9 @@ func (p *listPass) storeAndCount(ctx context.Context) error {
 	facts.lacksColumn = p.tally.Outdated.Count > 0
 	facts.lacksExport = slices.ContainsFunc(p.unseenSteps(), p.lacksExport)
 	facts.exceedsCanary = p.tally.Work > p.session.Canary
-	if facts.hasWork && p.list == planner.Rows {
+	if facts.hasWork && p.list == rowstore.Rows {
 		var err error
-		facts.awaitsUndo, err = planner.MayHideOpenUndo(ctx, p.run.planner)
+		facts.awaitsUndo, err = counts.MayHideOpenUndo(ctx, p.run.planner)
 		if err != nil {
 			return err
 		}
@@ -120,7 +122,7 @@ func (p *listPass) readPast(ctx context.Context) (err error) {
 	if err != nil || open == nil {
 		return err
 	}
-	p.canary, err = planner.JudgeCanary(ctx, p.run.planner, p.list, open.Scope.Orders)
+	p.canary, err = counts.JudgeCanary(ctx, p.run.planner, p.list, open.Scope.Orders)
 	p.facts.hasBadCanary = p.canary.NeedsPerson
 	p.facts.hasGoodCanary = p.canary.IsGood && p.run.hasSameFile(p.past.canaries, *open)
 	return err
@@ -129,7 +131,7 @@ func (p *listPass) readPast(ctx context.Context) (err error) {
 // goesBy reports whether this run takes a plan that was shown and not approved, in place of a new one. Whoever only
 // looks gets a new plan. --yes and a second person agree to the one that was shown. keys are those to which the plan
 // has to be limited.
-func (p *listPass) goesBy(past histories, list planner.List, keys []string) bool {
+func (p *listPass) goesBy(past histories, list rowstore.List, keys []string) bool {
 	session := p.session
 	of := past.plans
 	shown := of.Simulation
@@ -151,15 +153,15 @@ func (p *listPass) isOfColleague(simulation *replay.Replay) bool {
 }
 
 func (p *listPass) keepsSequence() bool {
-	return p.list == planner.Rows && p.run.file.KeepsSequence()
+	return p.list == rowstore.Rows && p.run.file.KeepsSequence()
 }
 
 // storePlan brings the list's events up to date. Groups and undos follow from the ledger, so they always are.
 func (p *listPass) storePlan(ctx context.Context) error {
 	return p.run.withProgress(func() (err error) {
-		var changes planner.Changes
+		var changes rowstore.Changes
 		switch p.list {
-		case planner.Rows:
+		case rowstore.Rows:
 			var keeps bool
 			keeps, err = p.keepsStoredRows(ctx)
 			if err != nil {
@@ -173,8 +175,8 @@ func (p *listPass) storePlan(ctx context.Context) error {
 			if err == nil && changes.Found > 0 && len(p.run.file.Reads) > 0 {
 				err = p.run.checkStatements(ctx)
 			}
-		case planner.Groups:
-			changes, err = planner.PlanGroups(ctx, p.run.planner)
+		case rowstore.Groups:
+			changes, err = proof.PlanGroups(ctx, p.run.planner)
 		default:
 			changes, p.run.obstacles, err = p.run.planner.PlanUndo(ctx, p.list, p.run.chosenRows)
 			p.run.erasedSteps = append(p.run.erasedSteps, p.run.obstacles.Erased)
@@ -190,16 +192,16 @@ func (p *listPass) keepsStoredRows(ctx context.Context) (bool, error) {
 	if p.run.options.Redo {
 		return true, nil
 	}
-	if p.goesBy(p.past, planner.Rows, nil) {
+	if p.goesBy(p.past, rowstore.Rows, nil) {
 		return p.past.openCanary() == nil || p.canary.IsGood, nil
 	}
 	// Without the secret of a read, the plan of the groups can be looked at as well.
 	if p.run.file.Steps[0].Per == "" && p.run.handler.Asker.Check() == nil {
 		return false, nil
 	}
-	groups, err := p.run.readHistories(ctx, planner.Groups)
+	groups, err := p.run.readHistories(ctx, rowstore.Groups)
 	mayKeepCanary := groups.openCanary() == nil || p.run.handler.Asker.Check() != nil
-	return err == nil && mayKeepCanary && p.goesBy(groups, planner.Rows, nil), err
+	return err == nil && mayKeepCanary && p.goesBy(groups, rowstore.Rows, nil), err
 }
 
 func (p *listPass) count(ctx context.Context) error {
@@ -208,8 +210,8 @@ func (p *listPass) count(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		p.tally, err = planner.Count(ctx, p.run.planner, p.list,
-			planner.Counting{LeftOut: p.past.leftOut(), Canary: p.run.canaryRows(), Only: only, IsOfPlan: true})
+		p.tally, err = counts.Count(ctx, p.run.planner, p.list,
+			counts.Counting{LeftOut: p.past.leftOut(), Canary: p.run.canaryRows(), Only: only, IsOfPlan: true})
 		return err
 	})
 }
@@ -305,7 +307,7 @@ func (p *listPass) showAndJudge(ctx context.Context) (err error) {
 	facts.hasUnseenSteps = len(p.unseenSteps()) > 0
 	facts.needsSecondPerson = p.session.NeedsSecondPerson(p.simulation)
 	facts.hasColleaguesCanary = p.hasColleaguesCanary()
-	facts.isOutOfSequence = p.list == planner.Rows && p.run.planner.IsOutOfSequence()
+	facts.isOutOfSequence = p.list == rowstore.Rows && p.run.planner.IsOutOfSequence()
 	facts.mayRepeat, err = p.nameRepeats(ctx)
 	if err != nil {
 		return err
@@ -323,12 +325,12 @@ func (p *listPass) hasUnshownValues() bool {
 
 // isAgreedWithRows reports whether the list has the groups of rows that were agreed to in this run.
 func (p *listPass) isAgreedWithRows() bool {
-	return p.list == planner.Groups && p.run.hasAgreedToRows && !p.hasUnshownValues()
+	return p.list == rowstore.Groups && p.run.hasAgreedToRows && !p.hasUnshownValues()
 }
 
 // isAgreed reports whether somebody has agreed to the list's work in this run, under a plan that had it too.
 func (p *listPass) isAgreed() bool {
-	isOfRedo := p.list == planner.Rows && p.run.hasAgreedToRedo && !p.hasUnshownValues()
+	isOfRedo := p.list == rowstore.Rows && p.run.hasAgreedToRedo && !p.hasUnshownValues()
 	return p.isAgreedWithRows() || isOfRedo
 }
 
@@ -359,8 +361,8 @@ func (p *listPass) departs(ctx context.Context) (bool, error) {
 	}
 	// Groups follow from rows that were shown.
 	planned := p.list
-	if planned == planner.Groups && !p.mayThwartUndo() {
-		planned = planner.Rows
+	if planned == rowstore.Groups && !p.mayThwartUndo() {
+		planned = rowstore.Rows
 	}
 	if !p.run.isCurrent(newest.Shown, *newest, p.run.planner.GrownAt(planned)) {
 		return true, nil

@@ -13,8 +13,9 @@ import (
 	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/file"
-	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
@@ -37,7 +38,7 @@ var (
 
 // counted says a number of the list's rows or groups.
 func (p *listPass) counted(n int64) string {
-	if p.list == planner.Groups || p.list == planner.UndoOfGroups {
+	if p.list == rowstore.Groups || p.list == rowstore.UndoOfGroups {
 		return p.session.Out.Say(text.Text{"%s {group|groups}", "%s {grupo|grupos}"}, n)
 	}
 	return p.session.Out.Say(text.Text{"%s {row|rows}", "%s {linha|linhas}"}, n)
@@ -65,7 +66,7 @@ func (p *listPass) showPlan(ctx context.Context) error {
 	p.run.report.Planned = p.tally.Steps
 	differing := p.simulation.Summary.AllEffects().Differs
 	isAsShown := len(session.Sent) == 0 && p.simulation.State == replay.Done && differing == 0
-	isRedone := p.isAgreed() && p.list == planner.Rows
+	isRedone := p.isAgreed() && p.list == rowstore.Rows
 	if p.isAgreed() && isAsShown && (isRedone || (!session.Verbose && !session.JSON)) {
 		return nil
 	}
@@ -109,10 +110,10 @@ func (p *listPass) showWork(ctx context.Context, title string) error {
 		p.showLastingSteps()
 		p.warnOfContracts()
 	}
-	if p.list == planner.UndoOfGroups {
+	if p.list == rowstore.UndoOfGroups {
 		session.Out.Line(text.Text{"The rows have a plan of their own afterwards.", "As linhas têm depois um plano próprio."})
 	}
-	if p.run.options.Redo && p.list == planner.Rows && len(p.run.file.GroupColumns()) > 0 {
+	if p.run.options.Redo && p.list == rowstore.Rows && len(p.run.file.GroupColumns()) > 0 {
 		session.Out.Line(text.Text{
 			"Groups that were not told yet have a plan of their own afterwards.",
 			"Os grupos ainda não avisados têm depois um plano próprio.",
@@ -145,7 +146,7 @@ func (p *listPass) showRowCounts() {
 }
 
 func (p *listPass) showGone() {
-	if p.list == planner.Rows && p.changes != nil && p.changes.Gone.Count > 0 {
+	if p.list == rowstore.Rows && p.changes != nil && p.changes.Gone.Count > 0 {
 		gone := p.changes.Gone
 		p.session.Out.Fact(text.Text{"gone", "sumiram"}, text.Text{
 			"%s {row|rows} of the last plan {is|are} no longer found, and {is|are} left alone: %s",
@@ -165,7 +166,7 @@ func (p *listPass) showStepsToDo() error {
 			way += p.session.Out.Say(text.Text{", once per %s", ", uma vez por %s"}, count.Step.Per)
 		}
 		before := maps.Clone(count.Outcomes)
-		delete(before, planner.Unsent)
+		delete(before, rowstore.Unsent)
 		sums := p.run.sumsWithRanges(count.ToDo)
 		row := []any{p.run.titleOf(count.Step), count.Work(), sums, way, p.run.outcomes(before)}
 		if !p.session.Out.Shows(count.Work()) {
@@ -185,26 +186,26 @@ func (r *fileRun) titleOf(step *file.Step) string {
 }
 
 // accepted is printed for a step that is done, and whose outcome the provider decides later.
-const accepted planner.Outcome = "accepted"
+const accepted rowstore.Outcome = "accepted"
 
 var stepOutcomes = []struct {
-	outcome planner.Outcome
+	outcome rowstore.Outcome
 	word    text.Text
 }{
-	{planner.Done, text.Text{"done", "feito"}},
+	{rowstore.Done, text.Text{"done", "feito"}},
 	{accepted, text.Text{"accepted", "aceito"}},
-	{planner.Seeded, text.Text{"sent before", "enviado antes"}},
-	{planner.Undone, text.Text{"undone", "desfeito"}},
-	{planner.Left, text.Text{"left alone", "deixado de fora"}},
-	{planner.Discarded, text.Text{"discarded", "descartado"}},
-	{planner.Refused, text.Text{"refused", "recusado"}},
-	{planner.Uncertain, text.Text{"uncertain", "incerto"}},
-	{planner.Waiting, text.Text{"waiting", "em espera"}},
-	{planner.InFlight, text.Text{"in flight", "em curso"}},
-	{planner.Unsent, text.Text{"not sent", "não enviado"}},
+	{rowstore.Seeded, text.Text{"sent before", "enviado antes"}},
+	{rowstore.Undone, text.Text{"undone", "desfeito"}},
+	{rowstore.Left, text.Text{"left alone", "deixado de fora"}},
+	{rowstore.Discarded, text.Text{"discarded", "descartado"}},
+	{rowstore.Refused, text.Text{"refused", "recusado"}},
+	{rowstore.Uncertain, text.Text{"uncertain", "incerto"}},
+	{rowstore.Waiting, text.Text{"waiting", "em espera"}},
+	{rowstore.InFlight, text.Text{"in flight", "em curso"}},
+	{rowstore.Unsent, text.Text{"not sent", "não enviado"}},
 }
 
-func (r *fileRun) outcomes(counts map[planner.Outcome]int64) string {
+func (r *fileRun) outcomes(counts map[rowstore.Outcome]int64) string {
 	var said []string
 	for _, known := range stepOutcomes {
 		if n := counts[known.outcome]; n > 0 {
@@ -248,7 +249,7 @@ func asCell(value gjson.Result) string {
 }
 
 // showRequest prints one effect of a step as it would leave. A receipt that is still to come stands there by its name.
-func (p *listPass) showRequest(ctx context.Context, step *file.Step, example planner.Example) {
+func (p *listPass) showRequest(ctx context.Context, step *file.Step, example counts.Example) {
 	future := map[string]string{}
 	if step.Provider.StoresKeys() {
 		future["sent as"] = "(key)"

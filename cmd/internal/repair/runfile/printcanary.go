@@ -9,15 +9,16 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/counts"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/text"
 )
 
-func (p *listPass) showCanary(results []planner.Result) {
+func (p *listPass) showCanary(results []counts.Result) {
 	p.run.report.Canary = append(p.run.report.Canary, results...)
-	isUnusual := func(result planner.Result) bool { return result.Outcome != planner.Done }
+	isUnusual := func(result counts.Result) bool { return result.Outcome != rowstore.Done }
 	// A person who is asked reads every answer. Otherwise one of each step stands for a canary that went well.
 	isBrief := !p.session.Verbose && (p.session.Yes || p.isAgreedWithRows()) && !slices.ContainsFunc(results, isUnusual)
 	title := p.session.Out.S(text.Text{"Canary", "Canário"})
@@ -51,14 +52,14 @@ func (p *listPass) showCanary(results []planner.Result) {
 		}
 		isStatement := p.session.Config.Providers[ledgerKind(result.Key)].Statement != ""
 		switch rule := gjson.GetBytes(result.Answer, "resposta.regra").Str; {
-		case isStatement && result.Outcome == planner.Refused && rule != "":
+		case isStatement && result.Outcome == rowstore.Refused && rule != "":
 			said += p.session.Out.Say(text.Text{
 				"; rule %s runs in its place, and its rows may not count: write the rule's own statement",
 				"; a regra %s roda no lugar dele, e as linhas dela podem não contar: escreva o comando da própria regra",
 			}, rule)
-		case result.Receipt != nil && result.Outcome == planner.Done:
+		case result.Receipt != nil && result.Outcome == rowstore.Done:
 			said += p.session.Out.Say(text.Text{", receipt %s", ", recibo %s"}, string(result.Receipt))
-		case len(result.Answer) > 0 && (!isStatement || result.Outcome != planner.Done):
+		case len(result.Answer) > 0 && (!isStatement || result.Outcome != rowstore.Done):
 			said += ", " + text.Truncate(p.session.Out.Value(result.Answer), widestRequest)
 		}
 		p.session.Out.Line(sheet.AsIs, said)

@@ -10,7 +10,11 @@ import (
 
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/counts"
+	"reprise.dev/reprise/cmd/internal/repair/handler"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/proof"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/tui/text"
@@ -25,8 +29,8 @@ func (p *listPass) showReads(ctx context.Context) (err error) {
 	switch {
 	case len(run.file.Reads) == 0 || run.options.Undo:
 		return nil
-	case p.list != planner.Rows:
-		tally, err = planner.Count(ctx, run.planner, planner.Rows, planner.Counting{})
+	case p.list != rowstore.Rows:
+		tally, err = counts.Count(ctx, run.planner, rowstore.Rows, counts.Counting{})
 		if err != nil {
 			return err
 		}
@@ -52,7 +56,7 @@ func (p *listPass) showReads(ctx context.Context) (err error) {
 	return nil
 }
 
-func (r *fileRun) showSkipped(reads planner.ReadCount) {
+func (r *fileRun) showSkipped(reads counts.ReadCount) {
 	out := r.session.Out
 	var said []string
 	for _, reason := range slices.Sorted(maps.Keys(reads.Skipped)) {
@@ -65,7 +69,7 @@ func (r *fileRun) showSkipped(reads planner.ReadCount) {
 }
 
 // showProofOfReads claims of the repaired rows only what was asked.
-func (r *fileRun) showProofOfReads(survey *planner.Survey) {
+func (r *fileRun) showProofOfReads(survey *proof.Survey) {
 	r.showSkipped(survey.Reads)
 	r.session.Out.Fact(labelReads, text.Text{
 		"of the repaired rows, the provider confirms %s; still found: %s; not asked, because they have left the query: %s",
@@ -73,7 +77,7 @@ func (r *fileRun) showProofOfReads(survey *planner.Survey) {
 	}, survey.Reads.Confirmed, survey.StillFound, survey.Reads.NotAsked)
 }
 
-func (r *fileRun) nameUnread(reads planner.ReadCount) {
+func (r *fileRun) nameUnread(reads counts.ReadCount) {
 	if reads.Unread.Count == 0 {
 		return
 	}
@@ -111,7 +115,7 @@ func (r *fileRun) showTodaysReadings(ctx context.Context, uncertain repair.Keys)
 }
 
 // ShowReadings prints what the reads say of some rows today.
-func ShowReadings(out sheet.Sheet, readings []planner.TodaysReading) {
+func ShowReadings(out sheet.Sheet, readings []handler.TodaysReading) {
 	label := text.Text{"reading", "leitura"}
 	for _, reading := range readings {
 		switch {

@@ -7,18 +7,18 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/tui/text"
 )
 
 // sums writes the totals, apart for each currency.
-func (r *fileRun) sums(sums []*planner.Sum) string {
-	return r.describeSums(sums, func(*planner.Sum) string { return "" })
+func (r *fileRun) sums(sums []*counts.Sum) string {
+	return r.describeSums(sums, func(*counts.Sum) string { return "" })
 }
 
 // sumsWithRanges adds the least and the greatest value, in which a single wrong row shows.
-func (r *fileRun) sumsWithRanges(sums []*planner.Sum) string {
-	return r.describeSums(sums, func(sum *planner.Sum) string {
+func (r *fileRun) sumsWithRanges(sums []*counts.Sum) string {
+	return r.describeSums(sums, func(sum *counts.Sum) string {
 		switch least, greatest := sum.Range(); least {
 		case "":
 			return ""
@@ -30,7 +30,7 @@ func (r *fileRun) sumsWithRanges(sums []*planner.Sum) string {
 	})
 }
 
-func (r *fileRun) describeSums(sums []*planner.Sum, remark func(*planner.Sum) string) string {
+func (r *fileRun) describeSums(sums []*counts.Sum, remark func(*counts.Sum) string) string {
 	var said []string
 	for _, sum := range sums {
 		if text.NamesIdentifier(sum.Column) {
@@ -38,7 +38,7 @@ func (r *fileRun) describeSums(sums []*planner.Sum, remark func(*planner.Sum) st
 		}
 		parts := sum.ByCurrency
 		if len(parts) == 0 {
-			parts = map[string]*planner.Sum{"": sum}
+			parts = map[string]*counts.Sum{"": sum}
 		}
 		var totals []string
 		for _, currency := range slices.Sorted(maps.Keys(parts)) {

@@ -14,7 +14,9 @@ import (
 	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
-	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/counts"
+	"reprise.dev/reprise/cmd/internal/repair/proof"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
@@ -27,7 +29,7 @@ func (r *fileRun) prove(ctx context.Context) error {
 	if err := r.cancelKilledPlans(ctx); err != nil {
 		return err
 	}
-	var tallies []*planner.Tally
+	var tallies []*counts.Tally
 	var rows map[account.Standing]int64
 	count := func() (err error) {
 		tallies, rows, err = r.countAll(ctx)
@@ -44,7 +46,7 @@ func (r *fileRun) prove(ctx context.Context) error {
 	}
 	if r.isEmpty(rows) {
 		// An apply whose rows are all gone must not stay in the status either.
-		if err := r.closeList(ctx, planner.Rows, tallies[0]); err != nil {
+		if err := r.closeList(ctx, rowstore.Rows, tallies[0]); err != nil {
 			return err
 		}
 		return r.refuseEmptyRepair(ctx)
@@ -75,7 +77,7 @@ func (r *fileRun) prove(ctx context.Context) error {
 
 // isEmpty reports whether the repair has never done anything, and has nothing to do.
 func (r *fileRun) isEmpty(rows map[account.Standing]int64) bool {
-	hasOutcomes := func(count *planner.StepCount) bool { return len(count.Outcomes) > 0 }
+	hasOutcomes := func(count *counts.StepCount) bool { return len(count.Outcomes) > 0 }
 	if r.options.Undo || slices.ContainsFunc(r.report.Steps, hasOutcomes) || r.report.Survey.HeldGroups.Count > 0 {
 		return false
 	}
@@ -142,35 +144,35 @@ func (r *fileRun) withdrawUnwanted(ctx context.Context) error {
 }
 
 // countRows surveys the rows, and stores the line of each.
-func (r *fileRun) countRows(ctx context.Context) (*planner.Survey, *planner.Tally, error) {
+func (r *fileRun) countRows(ctx context.Context) (*proof.Survey, *counts.Tally, error) {
 	isRight := map[string]bool{}
 	for _, id := range r.options.RightRows {
 		isRight[id] = true
 	}
-	survey, err := planner.NewSurvey(ctx, r.planner, func(id string) bool { return isRight[id] || isRight["all"] })
+	survey, err := proof.NewSurvey(ctx, r.planner, func(id string) bool { return isRight[id] || isRight["all"] })
 	if err != nil {
 		return nil, nil, err
 	}
-	tally, err := r.countList(ctx, planner.Rows, survey)
+	tally, err := r.countList(ctx, rowstore.Rows, survey)
 	return survey, tally, err
 }
 
-func (r *fileRun) countList(ctx context.Context, list planner.List, survey *planner.Survey) (
-	*planner.Tally, error,
+func (r *fileRun) countList(ctx context.Context, list rowstore.List, survey *proof.Survey) (
+	*counts.Tally, error,
 ) {
 	of, err := r.readHistories(ctx, list)
 	if err != nil {
 		return nil, err
 	}
-	counting := planner.Counting{LeftOut: of.leftOut()}
+	counting := counts.Counting{LeftOut: of.leftOut()}
 	if survey != nil {
 		counting.Survey = survey
 	}
-	return planner.Count(ctx, r.planner, list, counting)
+	return counts.Count(ctx, r.planner, list, counting)
 }
 
 // countAll returns a tally for each list of the run, and the rows of the account.
-func (r *fileRun) countAll(ctx context.Context) ([]*planner.Tally, map[account.Standing]int64, error) {
+func (r *fileRun) countAll(ctx context.Context) ([]*counts.Tally, map[account.Standing]int64, error) {
 	survey, ofRows, err := r.countRows(ctx)
 	var rows map[account.Standing]int64
 	switch {
@@ -185,10 +187,10 @@ func (r *fileRun) countAll(ctx context.Context) ([]*planner.Tally, map[account.S
 	if !r.options.Undo {
 		r.report.Survey = survey
 	}
-	var tallies []*planner.Tally
+	var tallies []*counts.Tally
 	for _, list := range r.lists() {
 		tally := ofRows
-		if list != planner.Rows {
+		if list != rowstore.Rows {
 			tally, err = r.countList(ctx, list, r.report.Survey)
 			if err != nil {
 				return nil, nil, err
@@ -206,7 +208,7 @@ func (r *fileRun) countAll(ctx context.Context) ([]*planner.Tally, map[account.S
 
 // closeList notes what a list still needs. If that is nothing, it cancels the applies that others have overtaken, which
 // would otherwise stay among the problems of the status.
-func (r *fileRun) closeList(ctx context.Context, list planner.List, tally *planner.Tally) error {
+func (r *fileRun) closeList(ctx context.Context, list rowstore.List, tally *counts.Tally) error {
 	r.nameOpenSteps(tally)
 	if err := r.showTodaysReadings(ctx, tally.Uncertain.All); err != nil {
 		return err
@@ -237,20 +239,20 @@ func (r *fileRun) closeUndoneApplies(ctx context.Context) error {
 	if !r.options.Undo {
 		return nil
 	}
-	of, err := r.readHistories(ctx, planner.Rows)
+	of, err := r.readHistories(ctx, rowstore.Rows)
 	if err != nil || len(of.unfinished()) == 0 {
 		return err
 	}
-	tally, err := planner.Count(ctx, r.planner, planner.Rows, planner.Counting{LeftOut: of.leftOut()})
+	tally, err := counts.Count(ctx, r.planner, rowstore.Rows, counts.Counting{LeftOut: of.leftOut()})
 	if err != nil || tally.IsOpen() {
 		return err
 	}
-	return r.cancelOvertaken(ctx, planner.Rows)
+	return r.cancelOvertaken(ctx, rowstore.Rows)
 }
 
 // cancelOvertaken reads the history again after each cancel, because an apply that the cancelled one had made up for is
 // unfinished once more.
-func (r *fileRun) cancelOvertaken(ctx context.Context, list planner.List) error {
+func (r *fileRun) cancelOvertaken(ctx context.Context, list rowstore.List) error {
 	hasEnded := func(apply replay.Replay) bool { return apply.State == replay.Partial || apply.State == replay.Failed }
 	for r.session.MayAct() {
 		of, err := r.readHistories(ctx, list)
@@ -273,7 +275,7 @@ func (r *fileRun) cancelOvertaken(ctx context.Context, list planner.List) error 
 // cancelKilledPlans cancels the simulations that have stopped half-way. If their list has no work left, no later plan
 // replaces them, and they would stay in the status for good.
 func (r *fileRun) cancelKilledPlans(ctx context.Context) error {
-	for _, list := range planner.Lists {
+	for _, list := range rowstore.Lists {
 		if _, isEmpty := r.planner.ScopeOf(list); isEmpty || !r.session.MayAct() {
 			continue
 		}
@@ -334,7 +336,7 @@ func countNamedBesideUndo(rows map[account.Standing]int64) (named int64) {
 }
 
 // conclude ends the run by what its account says.
-func (r *fileRun) conclude(ctx context.Context, tallies []*planner.Tally, rows map[account.Standing]int64) error {
+func (r *fileRun) conclude(ctx context.Context, tallies []*counts.Tally, rows map[account.Standing]int64) error {
 	session := r.session
 	session.Report.Outcome = "nothing-to-do"
 	if r.hasSent {

@@ -4,13 +4,14 @@ import (
 	"context"
 
 	"reprise.dev/reprise/cmd/internal/exit"
-	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/proof"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
 // planRedo finds the rows of a redo, and limits the run to them.
-func (r *fileRun) planRedo(ctx context.Context) (redo *planner.Redo, err error) {
+func (r *fileRun) planRedo(ctx context.Context) (redo *proof.Redo, err error) {
 	if r.planner.HasUnreadExport() {
 		return nil, r.session.Stop("unseen-kind", 0, r.commandForExport(), text.Text{
 			"An export has shown steps as sent, and was not recorded, so a redo may repeat them. Give it to the repair first.",
@@ -18,7 +19,7 @@ func (r *fileRun) planRedo(ctx context.Context) (redo *planner.Redo, err error) 
 		})
 	}
 	err = r.withProgress(func() (err error) {
-		redo, err = planner.PlanRedo(ctx, r.planner, r.choice, r.canaryRows())
+		redo, err = proof.PlanRedo(ctx, r.planner, r.choice, r.canaryRows())
 		return err
 	})
 	if err != nil {
@@ -49,12 +50,12 @@ func (r *fileRun) planRedo(ctx context.Context) (redo *planner.Redo, err error) 
 }
 
 // agreeToRedo shows the rows that a redo would add to the plan, and adds them once somebody has agreed.
-func (r *fileRun) agreeToRedo(ctx context.Context, redo *planner.Redo) error {
+func (r *fileRun) agreeToRedo(ctx context.Context, redo *proof.Redo) error {
 	if redo.Added() == 0 {
 		return nil
 	}
 	session := r.session
-	pass := r.newPass(planner.Rows)
+	pass := r.newPass(rowstore.Rows)
 	pass.tally = redo.Tally
 	r.report.Planned = redo.Tally.Steps
 	if err := pass.showWork(ctx, r.file.Name+".redo"); err != nil {

@@ -6,7 +6,8 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/slips"
-	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/counts"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/tui/text"
 )
@@ -45,9 +46,9 @@ func (p *listPass) doubtForgottenRuns(ctx context.Context) error {
 }
 
 // withStatementAdvice adds to the advice about uncertain steps that some of them are none of a provider's business.
-func withStatementAdvice(tally *planner.Tally, advice text.Text) text.Text {
+func withStatementAdvice(tally *counts.Tally, advice text.Text) text.Text {
 	for _, count := range tally.Steps {
-		if count.Step.IsStatement() && count.Outcomes[planner.Uncertain] > 0 {
+		if count.Step.IsStatement() && count.Outcomes[rowstore.Uncertain] > 0 {
 			advice[0] += " But " + count.Kind + " is an SQL statement, whose writes a restore undoes: " +
 				"look at your table, and resend it where its write is missing."
 			advice[1] += " Mas " + count.Kind + " é um comando SQL, cujas gravações uma restauração desfaz: " +

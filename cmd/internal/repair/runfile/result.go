@@ -4,7 +4,8 @@ import (
 	"cmp"
 	"maps"
 
-	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/counts"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -14,7 +15,7 @@ func (r *fileRun) showResult() error {
 	var rows [][]any
 	for _, count := range r.report.Steps {
 		outcomes := maps.Clone(count.Outcomes)
-		outcomes[planner.Done] -= count.DoneEarlier + count.Accepted
+		outcomes[rowstore.Done] -= count.DoneEarlier + count.Accepted
 		outcomes[accepted] = count.Accepted
 		said := r.outcomes(outcomes)
 		if said != "" || count.DoneEarlier == 0 {
@@ -56,7 +57,7 @@ func (r *fileRun) showResult() error {
 	return err
 }
 
-func (r *fileRun) warnOfGivenUp(tallies []*planner.Tally) {
+func (r *fileRun) warnOfGivenUp(tallies []*counts.Tally) {
 	for _, tally := range tallies {
 		if givenUp := tally.GivenUp; givenUp.Count > 0 && r.options.Undo {
 			r.session.Warn(text.Text{

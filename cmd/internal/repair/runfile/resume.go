@@ -6,7 +6,9 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/tui/text"
@@ -14,14 +16,14 @@ import (
 
 // resumedApply says which apply of an earlier run this one has finished.
 type resumedApply struct {
-	list                  planner.List
+	list                  rowstore.List
 	isCanary, isWholeList bool
 }
 
 // finishActiveApply goes on with an apply that was interrupted, or that somebody has approved by hand. One that has
 // ended needs nothing of that kind, because a new plan takes up whatever it has left.
 func (r *fileRun) finishActiveApply(ctx context.Context) (resumed resumedApply, err error) {
-	for _, list := range planner.Lists {
+	for _, list := range rowstore.Lists {
 		of, err := r.readHistories(ctx, list)
 		if err != nil {
 			return resumed, err
@@ -37,21 +39,21 @@ func (r *fileRun) finishActiveApply(ctx context.Context) (resumed resumedApply, 
 				list: list, isCanary: i < len(of.canaries.Unfinished),
 				isWholeList: len(apply.Scope.Orders) == 0 && !r.options.Redo,
 			}
-			r.hasAgreedToRows = list == planner.Rows && resumed.isWholeList
+			r.hasAgreedToRows = list == rowstore.Rows && resumed.isWholeList
 		}
 	}
 	return resumed, nil
 }
 
 // selectionOf returns the events of a list to which this run is limited.
-func (r *fileRun) selectionOf(ctx context.Context, list planner.List) (planner.Selection, error) {
-	if list == planner.Groups {
+func (r *fileRun) selectionOf(ctx context.Context, list rowstore.List) (planner.Selection, error) {
+	if list == rowstore.Groups {
 		return r.planner.GroupsOf(ctx, r.chosenRows)
 	}
 	return r.chosenRows, nil
 }
 
-func (r *fileRun) readApplyFacts(ctx context.Context, list planner.List, of histories, apply replay.Replay) (
+func (r *fileRun) readApplyFacts(ctx context.Context, list rowstore.List, of histories, apply replay.Replay) (
 	facts applyFacts, err error,
 ) {
 	facts = applyFacts{
@@ -66,7 +68,7 @@ func (r *fileRun) readApplyFacts(ctx context.Context, list planner.List, of hist
 	return facts, err
 }
 
-func (r *fileRun) resume(ctx context.Context, list planner.List, of histories, apply replay.Replay) error {
+func (r *fileRun) resume(ctx context.Context, list rowstore.List, of histories, apply replay.Replay) error {
 	session := r.session
 	session.Heading(text.Text{"Unfinished", "Inacabado"})
 	if err := r.showProgress(ctx, apply); err != nil {
@@ -152,13 +154,13 @@ func (r *fileRun) showProgress(ctx context.Context, apply replay.Replay) error {
 
 // settleUnconfirmedRows asks the providers about the rows that an interrupted apply would send without asking. Support
 // has had time to act since then.
-func (r *fileRun) settleUnconfirmedRows(ctx context.Context, list planner.List) error {
-	if list != planner.Rows || len(r.file.Reads) == 0 {
+func (r *fileRun) settleUnconfirmedRows(ctx context.Context, list rowstore.List) error {
+	if list != rowstore.Rows || len(r.file.Reads) == 0 {
 		return nil
 	}
 	pass := r.newPass(list)
 	err := r.withProgress(func() (err error) {
-		pass.tally, err = planner.Count(ctx, r.planner, list, planner.Counting{IsOfPlan: true})
+		pass.tally, err = counts.Count(ctx, r.planner, list, counts.Counting{IsOfPlan: true})
 		return err
 	})
 	if err != nil {

@@ -11,8 +11,12 @@ import (
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/handler"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/proof"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
@@ -25,7 +29,7 @@ type fileRun struct {
 	report  fileReport
 
 	file    *file.File
-	handler *planner.Handler
+	handler *handler.Handler
 	planner *planner.Repair
 
 	// choice is what --order and --where say. chosenRows are the rows to which it, or a redo, limits the run.
@@ -45,7 +49,7 @@ type fileRun struct {
 	// hasCaughtUp says that this run has read the sources of the main configuration.
 	hasCaughtUp bool
 	// matchedList is the list with which this run has matched its export, as that list was at matchedAt.
-	matchedList planner.List
+	matchedList rowstore.List
 	matchedAt   time.Time
 
 	ofStatements statementFindings
@@ -53,15 +57,15 @@ type fileRun struct {
 
 // fileReport is what a repair file adds to the JSON of a repair.
 type fileReport struct {
-	Changes *planner.Changes     `json:",omitempty"` // This is how the rows differ from those of the last plan.
-	Planned []*planner.StepCount `json:",omitempty"`
-	Canary  []planner.Result     `json:",omitempty"`
-	Steps   []*planner.StepCount `json:",omitempty"` // This and the next two are the proof.
-	Survey  *planner.Survey      `json:",omitempty"`
-	Account *account.Account     `json:",omitempty"`
+	Changes *rowstore.Changes   `json:",omitempty"` // This is how the rows differ from those of the last plan.
+	Planned []*counts.StepCount `json:",omitempty"`
+	Canary  []counts.Result     `json:",omitempty"`
+	Steps   []*counts.StepCount `json:",omitempty"` // This and the next two are the proof.
+	Survey  *proof.Survey       `json:",omitempty"`
+	Account *account.Account    `json:",omitempty"`
 	// Reads is that of the plan, and Readings are today's for the rows of uncertain steps.
-	Reads    *planner.ReadCount      `json:",omitempty"`
-	Readings []planner.TodaysReading `json:",omitempty"`
+	Reads    *counts.ReadCount       `json:",omitempty"`
+	Readings []handler.TodaysReading `json:",omitempty"`
 }
 
 // errOnlyShown ends a run that nobody can answer, once it has shown a plan.
@@ -123,7 +127,7 @@ func (r *fileRun) carryOn(ctx context.Context) error {
 }
 
 func (r *fileRun) sendLists(ctx context.Context) (err error) {
-	var redo *planner.Redo
+	var redo *proof.Redo
 	if r.options.Redo {
 		redo, err = r.planRedo(ctx)
 	}
@@ -152,8 +156,8 @@ func (r *fileRun) sendLists(ctx context.Context) (err error) {
 			return err
 		}
 		// The rows of a group are undone after that group.
-		awaitsUndoOfGroups := list == planner.UndoOfGroups && pass.isStillOpen
-		hasToldAllGroups := list == planner.Groups && !pass.facts.isSent
+		awaitsUndoOfGroups := list == rowstore.UndoOfGroups && pass.isStillOpen
+		hasToldAllGroups := list == rowstore.Groups && !pass.facts.isSent
 		if awaitsUndoOfGroups || hasToldAllGroups {
 			break
 		}
@@ -162,24 +166,24 @@ func (r *fileRun) sendLists(ctx context.Context) (err error) {
 }
 
 // lists returns the lists that this run is about, in their sequence.
-func (r *fileRun) lists() []planner.List {
+func (r *fileRun) lists() []rowstore.List {
 	switch {
 	case r.options.Undo && r.file.UndoesGroups():
-		return []planner.List{planner.UndoOfGroups, planner.UndoOfRows}
+		return []rowstore.List{rowstore.UndoOfGroups, rowstore.UndoOfRows}
 	case r.options.Undo:
-		return []planner.List{planner.UndoOfRows}
+		return []rowstore.List{rowstore.UndoOfRows}
 	case len(r.file.GroupColumns()) > 0:
-		return []planner.List{planner.Rows, planner.Groups}
+		return []rowstore.List{rowstore.Rows, rowstore.Groups}
 	}
-	return []planner.List{planner.Rows}
+	return []rowstore.List{rowstore.Rows}
 }
 
 // passes has the groups once for each of their columns, because those of one column wait for those of the one before.
-func (r *fileRun) passes() []planner.List {
+func (r *fileRun) passes() []rowstore.List {
 	passes := r.lists()
 	for range len(r.file.GroupColumns()) - 1 {
 		if !r.options.Undo {
-			passes = append(passes, planner.Groups)
+			passes = append(passes, rowstore.Groups)
 		}
 	}
 	return passes

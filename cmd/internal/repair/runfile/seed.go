@@ -6,8 +6,10 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/file"
-	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/proof"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 
 // checkExport finds a mistake in the flags before any step happens, because an export for groups is read only later.
@@ -34,27 +36,27 @@ func (r *fileRun) hasGroupLog() bool {
 
 // awaitsExport reports whether an export for groups cannot be read yet. The lines of a held group would match nothing,
 // and a redo takes no export at all.
-func (r *fileRun) awaitsExport(ctx context.Context, list planner.List) (bool, error) {
-	if list != planner.Groups || !r.hasGroupLog() {
+func (r *fileRun) awaitsExport(ctx context.Context, list rowstore.List) (bool, error) {
+	if list != rowstore.Groups || !r.hasGroupLog() {
 		return false, nil
 	}
 	if r.options.Redo || len(r.session.Sent) == 0 {
 		return r.options.Redo, nil
 	}
-	survey, err := planner.NewSurvey(ctx, r.planner, nil)
+	survey, err := proof.NewSurvey(ctx, r.planner, nil)
 	return err == nil && survey.HasGroupsHeldByRows(), err
 }
 
 // matchExport matches the files of --sent with the events of a list. Groups exist only once their rows have ended, so a
 // step with "per" is matched then.
-func (r *fileRun) matchExport(ctx context.Context, list planner.List) error {
+func (r *fileRun) matchExport(ctx context.Context, list rowstore.List) error {
 	session := r.session
 	isMatchedAlready := r.matchedList == list && r.matchedAt.Equal(r.planner.GrownAt(list))
 	if len(session.Sent) == 0 || isMatchedAlready {
 		return nil
 	}
 	session.Name = r.planner.NameOf(list)
-	if scope, isEmpty := r.planner.ScopeOf(list); !isEmpty && r.hasGroupLog() == (list == planner.Groups) {
+	if scope, isEmpty := r.planner.ScopeOf(list); !isEmpty && r.hasGroupLog() == (list == rowstore.Groups) {
 		// Leaving the export out must be no way around its question.
 		session.NoteUnreadExport = r.planner.NoteUnreadExport
 		if err := session.SeedScope(ctx, scope); err != nil {
@@ -79,7 +81,7 @@ func (r *fileRun) commandForExport() string {
 
 // unseenSteps returns the requests of which neither the ledger nor the command line says whether they have left before.
 // Whoever asks for an undo or a redo has said that its requests are to leave.
-func (p *listPass) unseenSteps() (unseen []*planner.StepCount) {
+func (p *listPass) unseenSteps() (unseen []*counts.StepCount) {
 	session := p.session
 	if p.run.options.Undo || p.run.options.Redo {
 		return nil
@@ -101,19 +103,19 @@ func (p *listPass) unseenSteps() (unseen []*planner.StepCount) {
 }
 
 // isCoveredByExport reports whether this run has matched an export with a step, or will before that step sends.
-func (p *listPass) isCoveredByExport(count *planner.StepCount) bool {
+func (p *listPass) isCoveredByExport(count *counts.StepCount) bool {
 	session := p.session
 	step := count.Step
 	isSeeded := session.Report.Seed != nil && slices.Contains(session.Report.Seed.Kinds, step.Kind)
-	willBeSeeded := len(session.Sent) > 0 && step.Effect.Log != nil && step.Per != "" && p.list == planner.Rows
+	willBeSeeded := len(session.Sent) > 0 && step.Effect.Log != nil && step.Per != "" && p.list == rowstore.Rows
 	return isSeeded || willBeSeeded
 }
 
-func hasRequestsToSend(count *planner.StepCount) bool {
+func hasRequestsToSend(count *counts.StepCount) bool {
 	return count.Work() > 0 && !count.Step.IsStatement()
 }
 
 // lacksExport reports whether an earlier run has contradicted --nothing-sent, with an export that this one needs too.
-func (p *listPass) lacksExport(count *planner.StepCount) bool {
+func (p *listPass) lacksExport(count *counts.StepCount) bool {
 	return len(p.session.Sent) == 0 && p.run.planner.NeedsExportAgain(count.Step, p.list)
 }

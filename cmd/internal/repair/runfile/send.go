@@ -12,7 +12,8 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
-	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/counts"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/tui/text"
 )
@@ -44,7 +45,7 @@ func (p *listPass) approve(ctx context.Context, simulation replay.Replay, leftOu
 // approvePlan sends all that the shown plan has.
 func (p *listPass) approvePlan(ctx context.Context) error {
 	p.facts.isSent = true
-	p.run.hasAgreedToRows = p.run.hasAgreedToRows || (p.list == planner.Rows && !p.run.options.Redo)
+	p.run.hasAgreedToRows = p.run.hasAgreedToRows || (p.list == rowstore.Rows && !p.run.options.Redo)
 	return p.approve(ctx, p.simulation, p.past.leftOut())
 }
 
@@ -178,9 +179,9 @@ func (p *listPass) watchRows(ctx context.Context, keys []string, send func() err
 	if err := send(); err != nil {
 		return err
 	}
-	p.canary, err = planner.JudgeCanary(ctx, p.run.planner, p.list, keys)
+	p.canary, err = counts.JudgeCanary(ctx, p.run.planner, p.list, keys)
 	for i, result := range p.canary.Results {
-		if changed, isKnown := changes.Load(result.Key); isKnown && result.Outcome == planner.Done {
+		if changed, isKnown := changes.Load(result.Key); isKnown && result.Outcome == rowstore.Done {
 			p.canary.Results[i].Changes = changed.(json.RawMessage)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
-	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/tui/text"
@@ -43,7 +43,7 @@ func (p *listPass) nameRepeats(ctx context.Context) (mayRepeat bool, err error) 
 		need.Step = repeat.Step
 		need.Earlier = repeat.Earlier
 	}
-	isNew := func(count *planner.StepCount) bool { return count.Work() > 0 && !p.run.planner.HasRun(count.Step) }
+	isNew := func(count *counts.StepCount) bool { return count.Work() > 0 && !p.run.planner.HasRun(count.Step) }
 	former := p.run.planner.FormerSteps()
 	mayBeRenamed := !p.run.options.Undo && len(former) > 0 && slices.ContainsFunc(p.tally.Steps, isNew)
 	if mayBeRenamed && !mayRepeat {

@@ -8,14 +8,17 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/proof"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/tui/text"
 )
 
 // nameUndecided notes the refused and the uncertain steps, each with a command that can work for it.
-func (r *fileRun) nameUndecided(tally *planner.Tally) {
+func (r *fileRun) nameUndecided(tally *counts.Tally) {
 	r.warnOfUnlistedStatuses(tally)
 	r.nameRefused(tally.Refused)
 	r.nameUncertain(tally)
@@ -30,14 +33,14 @@ func (r *fileRun) nameUndecided(tally *planner.Tally) {
 // nameUndecided is for a pass that stops before the proof. It asks the query, because the advice depends on that.
 func (p *listPass) nameUndecided(ctx context.Context, only planner.Selection) error {
 	return p.run.withProgress(func() (err error) {
-		counting := planner.Counting{LeftOut: p.past.leftOut(), Only: only}
-		if p.list == planner.Rows {
-			counting.Survey, err = planner.NewSurvey(ctx, p.run.planner, nil)
+		counting := counts.Counting{LeftOut: p.past.leftOut(), Only: only}
+		if p.list == rowstore.Rows {
+			counting.Survey, err = proof.NewSurvey(ctx, p.run.planner, nil)
 		}
 		if err != nil {
 			return err
 		}
-		tally, err := planner.Count(ctx, p.run.planner, p.list, counting)
+		tally, err := counts.Count(ctx, p.run.planner, p.list, counting)
 		if err != nil {
 			return err
 		}
@@ -46,7 +49,7 @@ func (p *listPass) nameUndecided(ctx context.Context, only planner.Selection) er
 	})
 }
 
-func (r *fileRun) nameRefused(refused planner.Undecided) {
+func (r *fileRun) nameRefused(refused counts.Undecided) {
 	what := text.Text{
 		`%s {step was|steps were} refused: %s. Mend the cause and resend, or give up with "reprise review ` +
 			`discard", which gives up the later steps of that row too. Then run this command again.`,
@@ -81,7 +84,7 @@ func reviewOfFirst(verb string, effects repair.Keys) string {
 }
 
 // nameUncertain has one need for all such steps, because each begins with a question to the provider.
-func (r *fileRun) nameUncertain(tally *planner.Tally) {
+func (r *fileRun) nameUncertain(tally *counts.Tally) {
 	uncertain := tally.Uncertain
 	advice := session.WithMatchAdvice(uncertain.All.Count, text.Text{
 		`%s {step|steps} may have been sent: %s. Ask the provider, decide with "reprise review decide", and run this command again.`,
@@ -113,7 +116,7 @@ func (r *fileRun) stopAtUnlistedStatus(ctx context.Context, apply replay.Replay)
 		if err := r.planner.Read(ctx); err != nil {
 			return err
 		}
-		list := planner.List(strings.TrimPrefix(apply.Scope.Types[0], r.file.Name+"."))
+		list := rowstore.List(strings.TrimPrefix(apply.Scope.Types[0], r.file.Name+"."))
 		if err := r.newPass(list).nameUndecided(ctx, nil); err != nil {
 			return err
 		}
@@ -125,7 +128,7 @@ func (r *fileRun) stopAtUnlistedStatus(ctx context.Context, apply replay.Replay)
 }
 
 // warnOfUnlistedStatuses says how the next such answer could do without a person.
-func (r *fileRun) warnOfUnlistedStatuses(tally *planner.Tally) {
+func (r *fileRun) warnOfUnlistedStatuses(tally *counts.Tally) {
 	for _, count := range tally.Steps {
 		if unlisted := tally.Unlisted[count.Step]; unlisted != nil {
 			r.session.Warn(text.Text{"%s: %s", "%s: %s"}, r.titleOf(count.Step), unlisted)

@@ -10,7 +10,8 @@ import (
 	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/repair"
-	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/proof"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/tui/text"
 )
@@ -77,7 +78,7 @@ func (p *listPass) warnOfNumbers() {
 
 func (p *listPass) warnOfUnreadExport() {
 	for _, count := range p.tally.Steps {
-		if len(p.session.Sent) > 0 && p.list == planner.Rows && count.Step.Per != "" && count.Step.Effect.Log != nil {
+		if len(p.session.Sent) > 0 && p.list == rowstore.Rows && count.Step.Per != "" && count.Step.Effect.Log != nil {
 			p.session.Warn(text.Text{
 				"the export for step %s is read once the rows have ended, so the count may fall, and each run needs --sent",
 				"a exportação do passo %s é lida quando as linhas terminam; a contagem pode cair, e cada execução precisa de --sent",
@@ -88,7 +89,7 @@ func (p *listPass) warnOfUnreadExport() {
 
 // warnOfEarlierRows tells the reader of a plan that the edit which made it leaves some rows as they were.
 func (p *listPass) warnOfEarlierRows(ctx context.Context) error {
-	if p.list != planner.Rows || p.run.options.Redo {
+	if p.list != rowstore.Rows || p.run.options.Redo {
 		return nil
 	}
 	history, err := p.run.planner.ReadHistory(ctx)
@@ -107,7 +108,7 @@ func (p *listPass) warnOfEarlierRows(ctx context.Context) error {
 				"recebe de novo. Selecione o id anterior, ou deixe essas linhas de fora",
 		})
 	}
-	survey, err := planner.NewSurvey(ctx, p.run.planner, nil)
+	survey, err := proof.NewSurvey(ctx, p.run.planner, nil)
 	if err == nil && survey.EarlierFile.Count > 0 {
 		p.session.Warn(text.Text{
 			"%s {row|rows} ran under an earlier file, and this plan does not mend {it|them}; the proof will name {it|them}: %s",
@@ -159,7 +160,7 @@ func (p *listPass) warnOfDoubts() {
 			"%s {linha sairia|linhas sairiam} depois de outras posteriores que já saíram: %s",
 		}, p.tally.Overdue.Count, someKeys(p.tally.Overdue))
 	}
-	if p.list == planner.Groups && p.tally.Replaced.Count > 0 {
+	if p.list == rowstore.Groups && p.tally.Replaced.Count > 0 {
 		p.doubt(slips.ReplacedStep, text.Text{
 			"%s {row|rows} of these groups {has|have} had a step that the file no longer gives {it|them}: %s. If the " +
 				"group's step would pay twice, leave such groups out, and mend their other rows by hand: %s",
@@ -206,7 +207,7 @@ func (p *listPass) warnOfEmptyGroups() {
 // warnOfUnfinishedTwins is for a file that was renamed half-way. The rows of its former name have left the query, so no
 // step would be repeated, but this plan's groups lack them.
 func (p *listPass) warnOfUnfinishedTwins(ctx context.Context) error {
-	if p.list != planner.Rows {
+	if p.list != rowstore.Rows {
 		return nil
 	}
 	names, err := p.run.planner.UnfinishedTwins(ctx)
@@ -221,7 +222,7 @@ func (p *listPass) warnOfUnfinishedTwins(ctx context.Context) error {
 	return err
 }
 
-func (p *listPass) showValueChanges(changes []planner.ValueChange) {
+func (p *listPass) showValueChanges(changes []rowstore.ValueChange) {
 	var advice string
 	for _, change := range changes {
 		p.session.Warn(text.Text{

@@ -1,0 +1,150 @@
+package counts
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+
+	"reprise.dev/reprise/cmd/internal/repair/handler"
+	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+)
+
+// candidate is a row or a group that a canary could take.
+type candidate struct {
+	key      string
+	position int64
+	hasBegun bool
+	kinds    []string
+}
+
+// spareCandidates is how many more candidates a tally keeps, because some may have changed since the plan.
+const spareCandidates = 50
+
+// offer keeps the first candidates, and any later one that has begun or has a step which those lack.
+func (t *Tally) offer(offered candidate, canary int) {
+	isCovered := func(kind string) bool {
+		return slices.ContainsFunc(t.candidates, func(kept candidate) bool { return slices.Contains(kept.kinds, kind) })
+	}
+	hasRoom := len(t.candidates) < canary+spareCandidates
+	isPreferred := offered.hasBegun && len(t.candidates) < 2*canary+spareCandidates
+	addsStep := slices.ContainsFunc(offered.kinds, func(kind string) bool { return !isCovered(kind) })
+	if hasRoom || isPreferred || addsStep {
+		t.candidates = append(t.candidates, offered)
+	}
+}
+
+// Candidates returns the keys of all rows with work, if there are no more of them than a canary takes.
+func (t *Tally) Candidates() (keys []string) {
+	for _, offered := range t.candidates {
+		keys = append(keys, offered.key)
+	}
+	return keys
+}
+
+// ChooseCanary returns the keys of so many rows that are still as planned. Those that have begun come first, and then
+// those that add a step which the canary lacks. It returns none if all candidates have changed.
+// A file that keeps a sequence gets its first rows.
+func (t *Tally) ChooseCanary(ctx context.Context, h *handler.Handler, rows int) ([]string, error) {
+	var positions []int64
+	for _, offered := range t.candidates {
+		positions = append(positions, offered.position)
+	}
+	isLeft, err := h.FindLeftBy(ctx, positions, true, false)
+	if err != nil {
+		return nil, err
+	}
+	var keys, kinds []string
+	addsStep := func(offered candidate) bool {
+		return slices.ContainsFunc(offered.kinds, func(kind string) bool { return !slices.Contains(kinds, kind) })
+	}
+	preferences := []func(candidate) bool{
+		func(offered candidate) bool { return offered.hasBegun }, addsStep, func(candidate) bool { return true },
+	}
+	candidates := t.candidates
+	if h.IsSequential {
+		preferences = preferences[2:]
+		candidates = candidates[:min(len(candidates), rows+spareCandidates)]
+	}
+	for _, isWanted := range preferences {
+		for _, offered := range candidates {
+			isFree := !isLeft[offered.position] && !slices.Contains(keys, offered.key)
+			if len(keys) >= rows || !isFree || !isWanted(offered) {
+				continue
+			}
+			// A provider is asked only about the rows that would be chosen.
+			if len(h.File.Reads) > 0 && h.Asker.Check() == nil {
+				byReads, err := h.FindLeft(ctx, []int64{offered.position}, true)
+				if err != nil {
+					return nil, err
+				}
+				isLeft[offered.position] = byReads[offered.position]
+			}
+			if !isLeft[offered.position] {
+				keys = append(keys, offered.key)
+				kinds = append(kinds, offered.kinds...)
+			}
+		}
+	}
+	return slices.Sorted(slices.Values(keys)), nil
+}
+
+// Result is what has become of one step of a canary.
+type Result struct {
+	Key, Row, Step string
+	Outcome        rowstore.Outcome
+	// IsOnlyAccepted says that the provider decides later about a step that is done.
+	IsOnlyAccepted bool `json:",omitempty"`
+	// Reason says why a step is refused or uncertain, in the ledger's word.
+	Reason string `json:",omitempty"`
+	// Answer is the provider's, as the ledger has it.
+	Answer  json.RawMessage `json:",omitempty"`
+	Receipt json.RawMessage `json:",omitempty"`
+	// Changes says what a statement has changed, if this run has sent it.
+	Changes json.RawMessage `json:",omitempty"`
+}
+
+// Canary is what has become of the rows of a canary.
+type Canary struct {
+	Rows    planner.Selection
+	Results []Result
+	// NeedsPerson says that a step was refused or is uncertain. IsGood says that some step was done, and that each row
+	// has ended or was left alone.
+	NeedsPerson, IsGood bool
+}
+
+// JudgeCanary reads from the ledger how the rows with some keys stand now.
+func JudgeCanary(ctx context.Context, r *planner.Repair, list rowstore.List, keys []string) (canary Canary, err error) {
+	canary.Rows = planner.Selection{}
+	err = r.WithReader(ctx, func(events rowstore.Reader) error {
+		known, err := events.Newest(ctx, list, keys)
+		var hasDone, hasOpen bool
+		for _, key := range keys {
+			canary.Rows[key] = true
+			e := known[key]
+			if e == nil {
+				continue
+			}
+			for _, state := range e.States(r.File) {
+				result := Result{
+					Key: e.KeyOf(state.Step.Kind), Row: e.Label(),
+					Step: state.Step.Name, Outcome: state.Outcome, Answer: e.Entries[state.Step.Kind].Answer,
+				}
+				if state.Outcome != rowstore.Uncertain {
+					_, result.Receipt = state.Step.Provider.ReadStored(result.Answer)
+				}
+				result.IsOnlyAccepted = state.Outcome == rowstore.Done && state.Step.Provider.IsOnlyAccepted(result.Answer)
+				if state.Outcome.NeedsPerson() {
+					result.Reason = e.Entries[state.Step.Kind].Reason
+				}
+				canary.Results = append(canary.Results, result)
+				canary.NeedsPerson = canary.NeedsPerson || state.Outcome.NeedsPerson()
+				hasDone = hasDone || state.Outcome == rowstore.Done
+				hasOpen = hasOpen || (state.Outcome.IsOpen() && len(e.Entries) > 0)
+			}
+		}
+		canary.IsGood = hasDone && !hasOpen
+		return err
+	})
+	return canary, err
+}

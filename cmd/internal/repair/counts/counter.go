@@ -1,0 +1,327 @@
+package counts
+
+import (
+	"context"
+	"slices"
+
+	"reprise.dev/reprise/batch/provider"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/edits"
+	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+)
+
+// Surveyor is what a proof knows of the rows beyond the ledger.
+type Surveyor interface {
+	// IsLeft reports whether a row that has not begun is no longer what was planned, and WasReleased whether a person
+	// has said that such a row needs nothing.
+	IsLeft(row *rowstore.Event) bool
+	WasReleased(row *rowstore.Event) bool
+	// Finds reports whether the query has a row with its planned values, or with others.
+	Finds(row *rowstore.Event) (isAsPlanned, isChanged bool)
+	// RanEarlier reports whether a step was something else for an event than today's file says.
+	RanEarlier(e *rowstore.Event, kind string) bool
+	MayRedo(row *rowstore.Event, isChosen bool) bool
+	// StoreLines gets each page of rows, with the states that the count has given their steps.
+	StoreLines(ctx context.Context, events rowstore.Reader, rows []*rowstore.Event, states [][]rowstore.StepState) error
+}
+
+// Counting has the options of [Count].
+type Counting struct {
+	// LeftOut is what an approval has left out, which no later one takes in.
+	LeftOut replay.Exclusion
+	// Survey tells which rows were left. Without one, all count as they were planned, and the steps for groups as
+	// they will be if all of them are repaired.
+	Survey Surveyor
+	Canary int
+	// Only has the rows or groups to count.
+	Only planner.Selection
+	// IsOfPlan makes the count look for slips.
+	IsOfPlan bool
+}
+
+// Count reads a whole list. With a survey it also stores each row's line of the account.
+func Count(ctx context.Context, r *planner.Repair, list rowstore.List, o Counting) (*Tally, error) {
+	c := newCounter(r, list, o)
+	return c.tally, r.WithReader(ctx, func(events rowstore.Reader) error {
+		return c.count(ctx, events, func(visit func([]*rowstore.Event) error) error {
+			return events.EachAhead(ctx, r.Pool, list, visit)
+		})
+	})
+}
+
+// CountUnstored counts some rows that no plan has yet.
+func CountUnstored(ctx context.Context, r *planner.Repair, events rowstore.Reader, rows []*rowstore.Event, o Counting) (*Tally, error) {
+	c := newCounter(r, rowstore.Rows, o)
+	return c.tally, c.count(ctx, events, func(visit func([]*rowstore.Event) error) error { return visit(rows) })
+}
+
+func newCounter(r *planner.Repair, list rowstore.List, o Counting) *counter {
+	c := &counter{
+		Repair: r, Counting: o, list: list, tally: new(Tally), byKind: map[string]*StepCount{},
+		foreseen: map[string]bool{}, foreseesGroups: list == rowstore.Rows && o.Survey == nil && o.Only == nil,
+	}
+	steps := r.File.Steps
+	if o.Survey != nil {
+		steps = r.StepsWithFormer()
+	}
+	for _, step := range steps {
+		isOfList := (step.Per != "") == list.IsOfGroups() || c.foreseesGroups
+		switch {
+		case isOfList && !list.IsUndo():
+			c.tally.Steps = append(c.tally.Steps, c.newCount(step))
+		case isOfList && step.Undo != nil:
+			c.tally.Steps = slices.Insert(c.tally.Steps, 0, c.newCount(step.Undo))
+		}
+	}
+	return c
+}
+
+// count takes the events that eachPage hands over.
+func (c *counter) count(ctx context.Context, events rowstore.Reader, eachPage func(visit func([]*rowstore.Event) error) error,
+) (err error) {
+	c.history, err = c.ReadHistory(ctx)
+	if err == nil && c.foreseesGroups {
+		err = c.readToldGroups(ctx, events)
+	}
+	if err == nil && c.IsOfPlan {
+		err = c.openExaminers()
+	}
+	if err != nil {
+		return err
+	}
+	isEdited := c.IsOfPlan && !c.list.IsUndo() && c.history.IsEdited
+	defer c.complete()
+	err = eachPage(func(page []*rowstore.Event) error {
+		var surveyedStates [][]rowstore.StepState
+		var frozen []frozenStep
+		var surveyed, toConfirm, withWork []*rowstore.Event
+		for _, e := range page {
+			states := e.States(c.File)
+			hasWork := rowstore.HasOutcome(states, rowstore.Outcome.IsWork)
+			// The plan of an undo has always counted the earlier undos, and programs read that.
+			isEarlierUndo := c.list.IsUndo() && !hasWork
+			if !c.Only.Has(e.Key) && !isEarlierUndo {
+				c.hasOtherWork = c.hasOtherWork || hasWork
+				continue
+			}
+			c.add(e, states)
+			if err := c.examine(ctx, e, states); err != nil {
+				return err
+			}
+			switch {
+			case c.Survey == nil:
+				frozen = append(frozen, c.frozenSteps(e, states)...)
+			case c.list == rowstore.Rows:
+				surveyed = append(surveyed, e)
+				surveyedStates = append(surveyedStates, states)
+			}
+			if isEdited && rowstore.HasOutcome(states, rowstore.Outcome.IsWork) {
+				withWork = append(withWork, e)
+			}
+			if c.awaitsFirstRequest(e, states) {
+				toConfirm = append(toConfirm, e)
+			}
+			if c.foreseesGroups && !e.IsHidden() && !e.Marks.IsRedone {
+				c.foresee(e, states)
+			}
+		}
+		c.read += int64(len(page))
+		c.Progress(c.read)
+		if err := c.compareFrozen(ctx, frozen); err != nil {
+			return err
+		}
+		if err := c.compareReadings(ctx, toConfirm); err != nil {
+			return err
+		}
+		if err := c.noteReplaced(ctx, events, withWork); err != nil || len(surveyed) == 0 {
+			return err
+		}
+		return c.Survey.StoreLines(ctx, events, surveyed, surveyedStates)
+	})
+	if err != nil || !c.IsOfPlan {
+		return err
+	}
+	return c.collectFindings(ctx)
+}
+
+type counter struct {
+	*planner.Repair
+	Counting
+	list    rowstore.List
+	history *edits.History
+	tally   *Tally
+	// foreseesGroups says that the rows are counted for the groups that will be told of them.
+	foreseesGroups, hasOtherWork bool
+	byKind                       map[string]*StepCount
+	read                         int64
+	// neededColumns has, by kind, the columns that a step needs.
+	neededColumns map[string][]string
+	// foreseen has the effects for groups that are counted, or that have happened already.
+	foreseen     map[string]bool
+	exampleGroup map[string]*rowstore.Payload
+	examiners    map[string]provider.Examiner
+}
+
+func (c *counter) newCount(step *file.Step) *StepCount {
+	count := &StepCount{
+		Step: step, Kind: step.Kind, Outcomes: map[rowstore.Outcome]int64{}, ToDo: c.sumsOf(step), Done: c.sumsOf(step),
+	}
+	c.byKind[step.Kind] = count
+	if c.neededColumns == nil {
+		c.neededColumns = map[string][]string{}
+	}
+	for _, column := range c.Columns {
+		if step.Mentions(column.Name) || column.Name == step.When || column.Name == step.Per {
+			c.neededColumns[step.Kind] = append(c.neededColumns[step.Kind], column.Name)
+		}
+	}
+	return count
+}
+
+// add counts an event. It gives its states the outcomes that only the survey and the approvals know.
+func (c *counter) add(e *rowstore.Event, states []rowstore.StepState) {
+	survey := c.Survey
+	isHidden := e.IsHidden()
+	isLeft := e.List == rowstore.Rows && survey != nil && survey.IsLeft(e)
+	isLeftOut := slices.Contains(c.LeftOut.Orders, e.Key)
+	var work []string
+	var wasLeft, wasLeftOut bool
+	for i := range states {
+		state := &states[i]
+		count := c.byKind[state.Step.Kind]
+		isLeftOut = isLeftOut || (state.Outcome.IsOpen() && slices.Contains(c.LeftOut.Kinds, state.Step.Kind))
+		switch {
+		case state.Outcome == rowstore.Unsent && isHidden:
+			state.Outcome = rowstore.Waiting
+		case state.Outcome == rowstore.Unsent && isLeft:
+			state.Outcome = rowstore.Left
+			wasLeft = !survey.WasReleased(e)
+		case state.Outcome == rowstore.Unsent && isLeftOut:
+			state.Outcome = rowstore.Waiting
+			wasLeftOut = true
+		case state.Outcome.IsWork():
+			work = append(work, state.Step.Kind)
+			addContent(count.ToDo, *state)
+			if count.Example == nil {
+				count.Example = &Example{e.ID(), e.Label(), state.Content}
+			}
+		case state.Outcome == rowstore.Done:
+			c.addDone(e, *state)
+		}
+		count.Outcomes[state.Outcome]++
+	}
+	c.addUnwanted(e, states)
+	c.noteUndecided(e, states)
+	c.tally.Reads.addPlanned(e, len(work) > 0 || c.File.Steps[0].Per != "")
+	for _, found := range []struct {
+		keys *repair.Keys
+		has  bool
+	}{
+		{&c.tally.Left, wasLeft},
+		{&c.tally.LeftOut, wasLeftOut},
+		{&c.tally.Unsent, len(work) > 0},
+		{&c.tally.HalfDone, len(work) > 0 && e.HasBegun()},
+		{&c.tally.Retold, len(work) > 0 && e.List == rowstore.Groups && e.Version > 1},
+		{&c.tally.GivenUp, rowstore.HasOutcome(states, rowstore.IsDiscarded)},
+		{&c.tally.Outdated, c.isOutdated(e)},
+	} {
+		if found.has {
+			found.keys.Add(e.Label())
+		}
+	}
+	if len(work) > 0 {
+		c.addWork(e, work)
+	} else if !e.IsUntouched() {
+		c.tally.Overdue = c.tally.Unsent
+	}
+}
+
+func (c *counter) addWork(e *rowstore.Event, kinds []string) {
+	c.tally.Work++
+	c.tally.offer(candidate{e.Key, e.Position, e.HasBegun(), kinds}, c.Canary)
+	if c.Only != nil {
+		c.tally.KeysWithWork = append(c.tally.KeysWithWork, e.Key)
+	}
+	if given := &c.tally.Frozen.Given; e.Set != nil && !e.List.IsUndo() && len(*given) < mostValueChanges {
+		*given = append(*given, e.GivenValues()...)
+	}
+	if len(c.tally.Examples) < examples && !e.List.IsOfGroups() {
+		c.tally.Examples = append(c.tally.Examples, e.WithNewValues().Values)
+	}
+}
+
+func (c *counter) addDone(e *rowstore.Event, state rowstore.StepState) {
+	count := c.byKind[state.Step.Kind]
+	if survey := c.Survey; survey == nil || !survey.RanEarlier(e, state.Step.Kind) {
+		addContent(count.Done, state)
+		if state.Step.Provider.IsOnlyAccepted(e.Entries[state.Step.Kind].Answer) {
+			count.Accepted++
+		}
+		return
+	}
+	if count.DoneEarlier == 0 {
+		count.Earlier = c.sumsOf(state.Step)
+	}
+	count.DoneEarlier++
+	addContent(count.Earlier, state)
+}
+
+// addUnwanted counts what has happened although today's file does not want it, or although its values are erased.
+func (c *counter) addUnwanted(e *rowstore.Event, states []rowstore.StepState) {
+	if c.Survey == nil || len(e.Entries) == 0 {
+		return
+	}
+	for kind, count := range c.byKind {
+		if rowstore.HasStep(states, kind) || !e.Stands(kind) {
+			continue
+		}
+		count.Outcomes[rowstore.Done]++
+		if e.Values == nil {
+			count.DoneErased++
+		} else {
+			c.addDone(e, rowstore.StepState{Step: count.Step, Content: rowstore.ContentOf(count.Step, e.WithNewValues())})
+		}
+	}
+}
+
+// isOutdated finds a step that would read a missing column as null, or be skipped for it.
+func (c *counter) isOutdated(e *rowstore.Event) bool {
+	if e.List.IsOfGroups() || e.Values == nil || len(e.Entries) == 0 || e.IsClosed() {
+		return false
+	}
+	for _, count := range c.tally.Steps {
+		step := count.Step
+		_, hasEntry := e.Entries[step.Kind]
+		isUnwantedUndo := e.List.IsUndo() && !slices.Contains(e.Done, step.Name)
+		isSkipped := step.When != "" && rowstore.Cell(e.Values, step.When).Exists() && !rowstore.Cell(e.Values, step.When).Bool()
+		isTold := step.Per != "" &&
+			c.foreseen[rowstore.KeyOfGroup(c.File.Name, step.Per, c.GroupValue(e.Values, step.Per))+":told"]
+		lacks := func(column string) bool {
+			return !rowstore.Cell(e.Values, column).Exists() && !c.isNotGivenByReads(e, column)
+		}
+		isToCome := !hasEntry && !isUnwantedUndo && !isSkipped && !isTold
+		if isToCome && slices.ContainsFunc(c.neededColumns[step.Kind], lacks) {
+			return true
+		}
+	}
+	return false
+}
+
+// isNotGivenByReads reports whether today's reads have seen a row, and have not given it a column that others get.
+func (c *counter) isNotGivenByReads(e *rowstore.Event, column string) bool {
+	_, isOfRead := c.TypesBeyondQuery()[column]
+	return isOfRead && e.Reading != nil && e.Reading.Under == c.File.DigestOfReads()
+}
+
+func (c *counter) complete() {
+	if !c.hasOtherWork {
+		c.tally.KeysWithWork = nil
+	}
+	for kind, example := range c.exampleGroup {
+		count := c.byKind[kind]
+		count.Example.Content = rowstore.ContentOf(count.Step, *example)
+	}
+}

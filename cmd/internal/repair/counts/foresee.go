@@ -1,0 +1,77 @@
+package counts
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+)
+
+// The plan of the rows also shows the steps for groups, as they will be if all rows are repaired.
+
+func (c *counter) readToldGroups(ctx context.Context, events rowstore.Reader) error {
+	c.exampleGroup = map[string]*rowstore.Payload{}
+	if err := c.ReadSpellings(ctx, events); err != nil {
+		return err
+	}
+	return events.Each(ctx, rowstore.Groups, nil, func(groups []*rowstore.Event) error {
+		for _, one := range groups {
+			if !one.WasTold() || one.IsWhollyUndone() {
+				continue
+			}
+			c.foreseen[one.Key+":told"] = true
+			for _, state := range one.States(c.File) {
+				c.byKind[state.Step.Kind].Outcomes[state.Outcome]++
+			}
+		}
+		return nil
+	})
+}
+
+// foresee counts a row for the groups that will be told of it.
+func (c *counter) foresee(row *rowstore.Event, states []rowstore.StepState) {
+	for _, step := range c.File.Steps {
+		if step.Per == "" {
+			continue
+		}
+		joined, isTold := c.AsMember(row, states, []*file.Step{step})
+		value := c.GroupValue(joined.Values, step.Per)
+		key := rowstore.KeyOfGroup(c.File.Name, step.Per, value)
+		if isTold {
+			c.foreseeMembers(step, joined)
+		} else if len(states) == 0 && !row.IsClosed() && step.When != "" && joined.IsToldBy(step) {
+			c.noteWithoutGroup(step, row)
+		}
+		if !isTold || value.Type == gjson.Null || c.foreseen[key+":told"] {
+			continue
+		}
+		count := c.byKind[step.Kind]
+		if effect := key[len(key)-16:] + step.Name; !c.foreseen[effect] {
+			c.foreseen[effect] = true
+			count.Outcomes[rowstore.Unsent]++
+		}
+		addRow(count.ToDo, joined.Values)
+		if count.Example == nil {
+			// The database has written the value, so it is valid JSON.
+			values, _ := json.Marshal(rowstore.Answers{step.Per: json.RawMessage(value.Raw)})
+			c.exampleGroup[step.Kind] = &rowstore.Payload{Per: step.Per, Values: values}
+			count.Example = &Example{EventID: key, Label: value.String()}
+		}
+		if example := c.exampleGroup[step.Kind]; count.Example.EventID == key {
+			example.Members = append(example.Members, joined)
+		}
+	}
+}
+
+func (c *counter) noteWithoutGroup(step *file.Step, row *rowstore.Event) {
+	if c.tally.WithoutGroup == nil {
+		c.tally.WithoutGroup = map[string]*repair.Keys{}
+	}
+	c.tally.WithoutGroup[step.Kind] = cmp.Or(c.tally.WithoutGroup[step.Kind], new(repair.Keys))
+	c.tally.WithoutGroup[step.Kind].Add(row.Label())
+}

@@ -1,0 +1,112 @@
+package counts
+
+import (
+	"cmp"
+	"encoding/json"
+	"math/big"
+	"slices"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/batch/facts"
+	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+)
+
+// Sum is the exact sum of a column.
+type Sum struct {
+	Column string
+	total  big.Rat
+	places int
+	// Nulls counts the rows without a value.
+	Nulls int64
+
+	least, greatest gjson.Result
+	// ByCurrency has the sum for each value of currencyColumn, if the query has such a column.
+	ByCurrency     map[string]*Sum
+	currencyColumn string
+}
+
+// Range returns the least and the greatest value. Both are empty if there was none.
+func (s *Sum) Range() (least, greatest json.Number) {
+	return json.Number(s.least.Raw), json.Number(s.greatest.Raw)
+}
+
+func (s *Sum) add(value gjson.Result) {
+	exact, isNumber := new(big.Rat).SetString(value.Raw)
+	if !isNumber {
+		return
+	}
+	_, fraction, _ := strings.Cut(value.Raw, ".")
+	s.places = max(s.places, len(fraction))
+	s.total.Add(&s.total, exact)
+	if s.least.Raw == "" || value.Num < s.least.Num {
+		s.least = value
+	}
+	if s.greatest.Raw == "" || value.Num > s.greatest.Num {
+		s.greatest = value
+	}
+}
+
+// HasFraction reports whether any value had decimal places.
+func (s *Sum) HasFraction() bool { return s.places > 0 }
+
+// Total has as many decimal places as the longest value had.
+func (s *Sum) Total() string { return s.total.FloatString(s.places) }
+
+// MarshalJSON writes the total as a number.
+func (s *Sum) MarshalJSON() ([]byte, error) {
+	least, greatest := s.Range()
+	return json.Marshal(struct {
+		Column          string
+		Total           json.Number
+		Least, Greatest json.Number     `json:",omitempty"`
+		ByCurrency      map[string]*Sum `json:",omitempty"`
+	}{s.Column, json.Number(s.Total()), least, greatest, s.ByCurrency})
+}
+
+// sumsOf returns empty sums for the amounts that a step uses. Of a step that the file no longer has, nothing says which
+// they were.
+func (c *counter) sumsOf(step *file.Step) (sums []*Sum) {
+	var names []string
+	for _, column := range c.Columns {
+		names = append(names, column.Name)
+	}
+	for _, column := range c.Columns {
+		if slices.Contains(c.File.AllSteps(), step) && planner.IsSummed(column, step) {
+			sums = append(sums, &Sum{
+				Column: column.Name, currencyColumn: facts.CurrencyOf(column.Name, names), ByCurrency: map[string]*Sum{},
+			})
+		}
+	}
+	return sums
+}
+
+func addRow(sums []*Sum, values []byte) {
+	for _, sum := range sums {
+		value := rowstore.Cell(values, sum.Column)
+		if value.Type != gjson.Number {
+			sum.Nulls++
+			continue
+		}
+		sum.add(value)
+		if sum.currencyColumn != "" {
+			currency := rowstore.Cell(values, sum.currencyColumn).String()
+			sum.ByCurrency[currency] = cmp.Or(sum.ByCurrency[currency], &Sum{Column: sum.Column})
+			sum.ByCurrency[currency].add(value)
+		}
+	}
+}
+
+// addContent adds a row, or each row of a group.
+func addContent(sums []*Sum, state rowstore.StepState) {
+	if state.Step.Per == "" {
+		addRow(sums, state.Content)
+		return
+	}
+	for _, row := range gjson.GetBytes(state.Content, "rows").Array() {
+		addRow(sums, []byte(row.Raw))
+	}
+}

@@ -1,0 +1,129 @@
+package counts
+
+import (
+	"cmp"
+	"encoding/json"
+
+	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/reads"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+)
+
+// StepCount says how far one step has come.
+type StepCount struct {
+	Step     *file.Step `json:"-"`
+	Kind     string
+	Outcomes map[rowstore.Outcome]int64
+	// ToDo sums up what an apply would send, and Done what the repair has done and not undone.
+	ToDo, Done []*Sum
+	// DoneEarlier counts those of the done steps that were something else than today's file says. Done lacks them, and
+	// Earlier has the sums of their planned values.
+	DoneEarlier int64  `json:",omitempty"`
+	Earlier     []*Sum `json:",omitempty"`
+	// Accepted counts the done steps, beside those of DoneEarlier, whose outcome the provider decides later.
+	Accepted int64 `json:",omitempty"`
+	// DoneErased counts the done steps that no sum has, because their values are erased.
+	DoneErased int64 `json:",omitempty"`
+	// Example is the first effect to send.
+	Example *Example `json:"-"`
+}
+
+// Work counts the effects that an apply would send.
+func (c *StepCount) Work() int64 { return c.Outcomes[rowstore.Unsent] + c.Outcomes[rowstore.InFlight] }
+
+// Example is an effect to send.
+type Example struct {
+	EventID, Label string
+	Content        json.RawMessage
+}
+
+// Tally is a list compared with the ledger.
+type Tally struct {
+	Steps []*StepCount
+	// Work counts the rows or groups for which an apply would send something.
+	Work               int64
+	Refused, Uncertain Undecided
+	// These and the following have names of rows.
+	Unsent, Left, LeftOut repair.Keys
+	// HalfDone are those of the unsent ones that have begun.
+	HalfDone repair.Keys
+	// Retold are those of the unsent groups that were told before, and undone.
+	Retold repair.Keys
+	// GivenUp are those with a discarded step.
+	GivenUp repair.Keys
+	// Overtaken are the rows of the uncertain steps whose resend would not leave.
+	Overtaken repair.Keys
+	// Outdated are rows that began without a column which one of their unsent steps needs.
+	Outdated repair.Keys
+	// Replaced are rows that would get a step, of their own or of their group, beside one that the file no longer gives
+	// them. KeysOfReplaced has the keys of the rows or groups whose step that is.
+	Replaced, KeysOfReplaced repair.Keys
+	// WithoutGroup has, by a step's kind, the rows that its "when" chooses, and that no group takes.
+	WithoutGroup map[string]*repair.Keys
+	// Examples has the values of the first rows with work.
+	Examples []json.RawMessage `json:"-"`
+	// Overdue are rows with work that stand before a row which has gone already.
+	Overdue repair.Keys
+	// KeysWithWork is set only if the selection leaves out other work, which a replay of the whole list would do.
+	KeysWithWork []string
+	Frozen       FrozenValues
+	Reads        ReadCount
+	// Unlisted explains, for each step, the first status without a meaning that has made an effect uncertain.
+	Unlisted map[*file.Step]error `json:"-"`
+	// Findings are the faults and doubts of a plan.
+	Findings []slips.Finding
+
+	candidates []candidate
+}
+
+const examples = 5
+
+// IsOpen reports whether any step waits for a run or a person.
+func (t *Tally) IsOpen() bool {
+	return t.Work+t.Refused.All.Count+t.Uncertain.All.Count+t.LeftOut.Count > 0
+}
+
+// ReadCount says what the reads have made of the rows.
+type ReadCount struct {
+	// Skipped counts rows by their reason. Those without one, and those beyond the first few reasons, stand under "".
+	Skipped map[string]int64 `json:",omitempty"`
+	// Unread are the rows for which a read has failed, and FirstFailure is that of the first.
+	Unread       repair.Keys    `json:",omitzero"`
+	FirstFailure *reads.Failure `json:",omitempty"`
+	// A plan counts the requests that are still to come.
+	RequestsToSend, RequestsToProve int64 `json:",omitempty"`
+	// A proof counts the repaired rows that a read now skips, and those that have left the query, so that none is made.
+	Confirmed, NotAsked int64 `json:",omitempty"`
+}
+
+func (c *ReadCount) NoteSkipped(reason string) {
+	const mostReasons = 8
+	if c.Skipped == nil {
+		c.Skipped = map[string]int64{}
+	}
+	if c.Skipped[reason] == 0 && len(c.Skipped) >= mostReasons {
+		reason = ""
+	}
+	c.Skipped[reason]++
+}
+
+// addPlanned counts a row by its stored reading.
+func (c *ReadCount) addPlanned(row *rowstore.Event, hasWork bool) {
+	if row.Reading == nil || row.List != rowstore.Rows || row.IsClosed() {
+		return
+	}
+	requests := int64(len(row.Reading.Requests))
+	switch {
+	case row.Reading.HasFailed():
+		requests++
+		c.Unread.Add(row.Label())
+		c.FirstFailure = cmp.Or(c.FirstFailure, row.Reading.Failure)
+	case row.Reading.IsSkipped:
+		c.NoteSkipped(row.Reading.Reason)
+	case hasWork && row.MayBeLeft():
+		c.RequestsToSend += requests
+	}
+	c.RequestsToProve += requests
+}

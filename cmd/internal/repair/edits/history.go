@@ -1,0 +1,225 @@
+package edits
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/rowquery"
+	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+)
+
+// Each apply stores the file under which it sends, and so does a sweep that sends in an apply's name. This file reads
+// those versions. The comparison of a step with today's file is in earlier.go.
+
+// fileVersion is the file as an apply or a sweep had it.
+type fileVersion struct {
+	// Name is the id of the apply, or the key of the effect that a sweep has sent in the name of Apply.
+	Name, Apply string
+	Meaning     replay.Meaning
+	// Statement is the text that a sweep has run. It is nil for an apply.
+	Statement *string
+	// Functions are those of the apply's plan, which was shown at ShownAt.
+	Functions          repair.Functions
+	ShownAt, CreatedAt time.Time
+	// IsAcknowledged says that a person has accepted what the apply's statements did.
+	IsAcknowledged bool
+
+	// Digest stands for the whole file, and query for its rows.
+	Digest, Query string `db:"-"`
+}
+
+const (
+	versionsSQL = `
+		with apply as materialized (
+			select apply.id, apply.significado, plan.funcoes, apply.criado_em,
+				coalesce(plan.mostrado_em, apply.criado_em) as mostrado_em,
+				exists (select from reprocessamento_comando where execucao_id = apply.id and nota is not null)
+					as reconhecido
+			from reprocessamento apply left join reparo_plano plan on plan.simulacao_id = apply.simulacao_id
+			where apply.manipulador = @name and apply.modo = 'aplicar')
+		select id as name, id as apply, significado as meaning, null as statement, funcoes as functions,
+			mostrado_em as shown_at, criado_em as created_at, reconhecido as is_acknowledged
+		from apply
+		union all
+		select bound.chave, bound.execucao_id, coalesce(bound.enviado_sob, apply.significado), bound.comando, funcoes,
+			coalesce(mostrado_em, now()), coalesce(criado_em, now()), reconhecido is true
+		from efeito_vinculo bound left join apply on apply.id = bound.execucao_id
+		where apply.id is not null or bound.enviado_sob ? ('handlers.' || @name || '.repair_rows')
+		order by created_at`
+	shownFunctionsSQL = `
+		select mostrado_em, funcoes from reparo_plano where starts_with(reparo, $1 || '.') and funcoes is not null`
+	// textsSQL also has the files of the plans, because earlier releases stored their texts only there.
+	textsSQL = `
+		select jsonb_array_elements_text(textos) from reparo where nome = @name
+		union
+		select text #>> '{}' from reparo_plano, jsonb_path_query(arquivo, 'strict $.**') member,
+			lateral (values (member -> 'rows'), (member -> 'request')) found(text)
+		where starts_with(reparo, @name || '.') and jsonb_typeof(text) = 'string'`
+)
+
+// shownFunctions are those of a plan.
+type shownFunctions struct {
+	At        time.Time
+	Functions repair.Functions
+}
+
+// MeaningOfReads is the key under which a replay stores the digest of a file's reads.
+const MeaningOfReads = "repair_reads"
+
+// Today is the file as it is now, with the database in which it is compared with its earlier versions.
+type Today struct {
+	File *file.File
+	// Pool is Reprise's own, and Tables has the connections for the file's query.
+	Pool, Tables *pgxpool.Pool
+	Meaning      replay.Meaning
+	Functions    repair.Functions
+	Columns      []rowquery.Column
+}
+
+// History has the versions of the file under which anything may have happened.
+type History struct {
+	Today
+	Present *fileVersion
+	// applies has the oldest first.
+	applies []*fileVersion
+	byName  map[string]*fileVersion
+	plans   []shownFunctions
+	// Texts has each query and request by its digest.
+	Texts map[string]string
+	// IsEdited says that some version, or a function that one has called, is not today's.
+	IsEdited bool
+	// usersOfChanges has, for each earlier query, its changed columns with the steps to which they matter.
+	usersOfChanges map[string]map[string][]*file.Step
+}
+
+// textsOf returns those that a later file is compared with.
+func textsOf(f *file.File) []string {
+	texts := []string{string(f.Rows)}
+	for _, step := range f.Steps {
+		texts = rowstore.WithText(texts, step.Provider.Request)
+	}
+	return texts
+}
+
+const storeTextsSQL = `
+	update reparo set textos = (select jsonb_agg(distinct text) from jsonb_array_elements(textos || $2::jsonb) text)
+	where nome = $1 and not textos @> $2::jsonb`
+
+// StoreTexts keeps today's texts, because a replay, a verdict and a line of the account have only their digests.
+func StoreTexts(ctx context.Context, tx pgx.Tx, f *file.File) error {
+	_, err := tx.Exec(ctx, storeTextsSQL, f.Name, db.JSON(textsOf(f)))
+	return err
+}
+
+// ReadHistory compares the stored versions with today's.
+func ReadHistory(ctx context.Context, today Today) (*History, error) {
+	name := today.File.Name
+	versions, err := db.Collect(ctx, today.Pool, pgx.RowToAddrOfStructByName[fileVersion], versionsSQL,
+		pgx.StrictNamedArgs{"name": name})
+	if err != nil {
+		return nil, fmt.Errorf("read the earlier files of repair %s: %w", name, err)
+	}
+	h := &History{
+		Today: today, usersOfChanges: map[string]map[string][]*file.Step{},
+		Present: &fileVersion{
+			Meaning: today.Meaning, Functions: today.Functions, Digest: digestOfFile(today.Meaning),
+			Query: DigestOfQuery(name, today.Meaning),
+		},
+		byName: map[string]*fileVersion{}, Texts: map[string]string{},
+	}
+	for _, version := range versions {
+		version.Digest = digestOfFile(version.Meaning)
+		version.Query = DigestOfQuery(name, version.Meaning)
+		h.byName[version.Name] = version
+		if version.Name == version.Apply {
+			h.applies = append(h.applies, version)
+		}
+		hasOtherFunctions := len(repair.Entry{Functions: version.Functions}.ChangedKinds(today.Functions)) > 0
+		h.IsEdited = h.IsEdited || version.Digest != h.Present.Digest || version.Statement != nil || hasOtherFunctions
+	}
+	h.plans, err = db.Collect(ctx, today.Pool, pgx.RowToStructByPos[shownFunctions], shownFunctionsSQL, name)
+	if err != nil {
+		return nil, err
+	}
+	texts, err := db.Collect(ctx, today.Pool, pgx.RowTo[string], textsSQL, pgx.StrictNamedArgs{"name": name})
+	for _, text := range append(texts, textsOf(today.File)...) {
+		// A configuration means the same with either kind of line end.
+		for _, form := range []string{text, strings.ReplaceAll(text, "\r\n", "\n")} {
+			h.Texts[digestOfText(form)] = form
+		}
+	}
+	return h, err
+}
+
+// digestOfFile leaves out the main configuration, and the spelling of line ends.
+func digestOfFile(meaning replay.Meaning) string {
+	var settings strings.Builder
+	for _, key := range slices.Sorted(maps.Keys(meaning)) {
+		table, _, _ := strings.Cut(key, ".")
+		if table != "ledger" && table != "review" && !strings.HasSuffix(key, replay.AsWritten) {
+			fmt.Fprintf(&settings, "%q %q\n", key, meaning[key])
+		}
+	}
+	return digestOfText(settings.String())
+}
+
+// digestOfText is the digest with which a [replay.Meaning] ends a long text.
+func digestOfText(text string) string {
+	sum := sha256.Sum256([]byte(text))
+	return fmt.Sprintf("%x", sum[:6])
+}
+
+var shortenedText = regexp.MustCompile(`… \(([0-9a-f]{12})\)$`)
+
+// digestOfSetting returns the digest of the whole text for which a setting stands.
+func digestOfSetting(setting string) string {
+	if found := shortenedText.FindStringSubmatch(setting); found != nil {
+		return found[1]
+	}
+	return digestOfText(setting)
+}
+
+// textOf returns the whole text for which a setting stands, if it is still known.
+func (h *History) textOf(setting string) (text string, isKnown bool) {
+	if !shortenedText.MatchString(setting) {
+		return setting, true
+	}
+	text, isKnown = h.Texts[digestOfSetting(setting)]
+	return text, isKnown
+}
+
+func DigestOfQuery(name string, meaning replay.Meaning) string {
+	return digestOfSetting(meaning["handlers."+name+".repair_rows"])
+}
+
+// VersionsOf returns the files under which an effect may have happened. The first one is that of its last attempt. An
+// effect that a restore has put into the ledger belongs to no apply, and may have left under any.
+func (h *History) VersionsOf(key string, found rowstore.Entry) []*fileVersion {
+	last := h.byName[key]
+	if last == nil || last.Apply != found.Execution {
+		last = h.byName[found.Execution]
+	}
+	if last == nil {
+		return h.applies
+	}
+	versions := []*fileVersion{last}
+	for _, apply := range slices.Backward(h.applies) {
+		if found.RetriedSince != nil && apply.CreatedAt.Before(*found.RetriedSince) {
+			return append(versions, apply)
+		}
+	}
+	return versions
+}

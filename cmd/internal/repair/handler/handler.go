@@ -1,0 +1,99 @@
+package handler
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/repair/edits"
+	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/reads"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+)
+
+// Handler is the [replay.Handler] over the events of a repair. Its results depend on their payloads and the file alone.
+type Handler struct {
+	File *file.File
+	// Connect returns the pool for the file's query.
+	Connect func(context.Context) (*pgxpool.Pool, error)
+	Asker   *reads.Asker
+
+	IsSequential bool
+}
+
+// NewHandler returns the handler of a file.
+func NewHandler(file *file.File, connect func(context.Context) (*pgxpool.Pool, error)) *Handler {
+	h := &Handler{File: file, Connect: connect, Asker: reads.NewAsker(file), IsSequential: file.KeepsSequence()}
+	for _, step := range file.AllSteps() {
+		step.Provider.Step.Peers = h.findPeers
+		if len(file.Reads) > 0 {
+			step.Provider.Step.TypedRows = h.typedRows
+		}
+	}
+	return h
+}
+
+// Name is the repair's.
+func (h *Handler) Name() string { return h.File.Name }
+
+// State is nil, because a repair changes tables only by its statements.
+func (*Handler) State() *replay.Table { return nil }
+
+// Types has one for each list.
+func (h *Handler) Types() (types []string) {
+	for _, list := range rowstore.Lists {
+		types = append(types, h.File.Name+"."+string(list))
+	}
+	return types
+}
+
+// Kinds has one for each step and each undo.
+func (h *Handler) Kinds() (kinds []string) {
+	for _, step := range h.File.AllSteps() {
+		kinds = append(kinds, step.Kind)
+	}
+	return kinds
+}
+
+// Meaning has what the kinds and their providers do not say.
+func (h *Handler) Meaning() map[string]string {
+	meaning := map[string]string{"repair_rows": string(h.File.Rows)}
+	for _, step := range h.File.Steps {
+		meaning[step.Name+".when"] = step.When
+		meaning[step.Name+".per"] = step.Per
+	}
+	for _, read := range h.File.Reads {
+		meaning[edits.MeaningOfReads] = h.File.DigestOfReads()
+		lists := read.Provider
+		meaning[read.Name] = fmt.Sprint(lists.Like, lists.DoneStatuses, lists.NotSentStatuses, lists.RefusedStatuses,
+			lists.NotSentAnswers, lists.RefusedAnswers, lists.UncertainAnswers)
+	}
+	return meaning
+}
+
+// Relations returns what the query reads, so that roles get the right to.
+func (h *Handler) Relations(ctx context.Context, pool *pgxpool.Pool) ([]uint32, error) {
+	return h.File.Rows.Relations(ctx, pool)
+}
+
+// KeepsSequence reports whether the engine has to take the events of a type one after the other.
+func (h *Handler) KeepsSequence(eventType string) bool {
+	return h.IsSequential && eventType == h.File.Name+"."+string(rowstore.Rows)
+}
+
+// Project returns the steps of each event as its effects.
+func (h *Handler) Project(_ context.Context, events []replay.Event) ([]replay.Result, error) {
+	return replay.Each(events, func(e replay.Event) (result replay.Result) {
+		list := rowstore.List(e.Type[len(h.File.Name)+1:])
+		planned, err := rowstore.ParsePayload(list, string(e.Payload))
+		if err != nil {
+			return replay.Result{Err: err}
+		}
+		for _, wanted := range rowstore.WantedSteps(h.File, list, planned) {
+			result.Effects = append(result.Effects, replay.Wanted{Kind: wanted.Step.Kind, Content: wanted.Content})
+		}
+		return result
+	})
+}

@@ -1,0 +1,194 @@
+package proof
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+)
+
+// rowFacts is what decides the standing of a row in the account.
+type rowFacts struct {
+	// namedAs has the standings for which the survey has named the row.
+	namedAs []account.Standing
+	// outcomes are those of its steps, and of the steps of its groups.
+	outcomes                              []rowstore.Outcome
+	hasBegun, isWhollyUndone, isRedone    bool
+	isCalledRight, isLeftOut, awaitsGroup bool
+	// isFoundAnew says that the row has not begun, and that the query finds it with values that no plan has.
+	hasNoValues, isFoundAnew bool
+}
+
+// namedStandings has the gravest first, because a row that is named twice stands in one line.
+var namedStandings = []account.Standing{
+	account.EarlierFile, account.Hidden, account.Erased, account.OtherValues, account.Returned, account.PartlyUndone,
+	account.Late, account.Unread,
+}
+
+func (f rowFacts) standing() account.Standing {
+	has := func(outcomes ...rowstore.Outcome) bool {
+		return slices.ContainsFunc(f.outcomes, func(outcome rowstore.Outcome) bool { return slices.Contains(outcomes, outcome) })
+	}
+	isOpen := has(rowstore.Unsent, rowstore.InFlight, rowstore.Waiting) || f.awaitsGroup
+	switch {
+	case len(f.namedAs) > 0:
+		return f.namedAs[0]
+	case has(rowstore.Uncertain):
+		return account.Uncertain
+	case has(rowstore.Refused):
+		return account.Refused
+	case f.isWhollyUndone:
+		return account.Undone
+	case f.isFoundAnew:
+		return account.Unplanned
+	case f.isLeftOut:
+		return account.LeftOut
+	case isOpen && f.hasBegun:
+		return account.HalfDone
+	case isOpen:
+		return account.Unsent
+	case f.isRedone:
+		return account.Redone
+	case f.isCalledRight:
+		return account.CalledRight
+	case has(rowstore.Discarded):
+		return account.GivenUp
+	case has(rowstore.Done, rowstore.Seeded):
+		return account.Done
+	case f.hasNoValues || has(rowstore.Left):
+		return account.LeftAlone
+	}
+	return account.Skipped
+}
+
+// accountLine is a row of the table reparo_linha.
+type accountLine struct {
+	row             *rowstore.Event
+	standing        account.Standing
+	outcomes, files map[string]string
+	// isRepaired says that the row has got all its own steps, and that they stand.
+	isRepaired bool
+	// ranUnder has the digests of the queries under which that happened, and leftQueries of those that lack it now.
+	ranUnder, leftQueries []string
+}
+
+// lineOf takes the states as the count has left them.
+func (s *Survey) lineOf(row *rowstore.Event, states []rowstore.StepState) *accountLine {
+	var results []stepResult
+	for _, state := range states {
+		results = append(results, s.resultOf(row, state.Step.Name, state.Step.Kind, state.Outcome))
+	}
+	for kind, found := range row.Entries {
+		isVoid := found.Outcome == rowstore.Unsent || (found.IsWithdrawn && row.Values == nil)
+		if found.IsUndo || rowstore.HasStep(states, kind) || isVoid {
+			continue
+		}
+		if found.Outcome == rowstore.Done && !row.Stands(kind) {
+			found.Outcome = rowstore.Undone
+		}
+		results = append(results, s.resultOf(row, strings.TrimPrefix(kind, s.repair.File.Name+"."), kind, found.Outcome))
+	}
+	for result, rows := range s.groups.results {
+		// A group that has not left may be out of date. Whether the row still waits for one is known from the survey.
+		if rows.Has(row.Position) && (result.outcome != rowstore.Unsent || s.groups.told.Has(row.Position)) {
+			results = append(results, result)
+		}
+	}
+	facts := rowFacts{
+		hasBegun: s.hasBegun(row), isWhollyUndone: row.IsWhollyUndone(), isRedone: row.Marks.IsRedone,
+		isCalledRight: s.calledRight.Has(row.Position) || s.WasReleased(row),
+		hasNoValues:   row.Values == nil && row.Reading == nil,
+		isFoundAnew:   s.IsLeft(row) && s.foundChanged.Has(row.Position) && !row.IsErased,
+		isLeftOut:     isLeftOut(row, states), awaitsGroup: s.groups.toTell.Has(row.Position),
+	}
+	for _, standing := range namedStandings {
+		if s.named[standing].Has(row.Position) {
+			facts.namedAs = append(facts.namedAs, standing)
+		}
+	}
+	line := &accountLine{row: row, outcomes: map[string]string{}, files: map[string]string{}}
+	if row.Marks.IsPinned() {
+		line.ranUnder = rowstore.WithText(line.ranUnder, row.Marks.Query)
+	}
+	for _, result := range results {
+		facts.outcomes = append(facts.outcomes, result.outcome)
+		line.outcomes[result.step] = string(result.outcome)
+		if result.file != "" {
+			line.files[result.step] = result.file
+			line.ranUnder = rowstore.WithText(line.ranUnder, result.query)
+		}
+	}
+	line.standing = facts.standing()
+	line.isRepaired = facts.hasBegun && row.HasEnded(states) && !rowstore.HasOutcome(states, rowstore.IsDiscarded) && !row.IsTakenBack()
+	if line.isRepaired {
+		s.countRepaired(row)
+	}
+	return line
+}
+
+// isLeftOut relies on this: without an undecided step or a mark, only an approval makes a step wait.
+func isLeftOut(row *rowstore.Event, states []rowstore.StepState) bool {
+	isWaiting := func(outcome rowstore.Outcome) bool { return outcome == rowstore.Waiting }
+	return rowstore.HasOutcome(states, isWaiting) && !rowstore.HasOutcome(states, rowstore.Outcome.NeedsPerson) && !row.IsHidden()
+}
+
+// storeLinesSQL writes only the lines that have changed, because most runs change few.
+const storeLinesSQL = `
+	insert into reparo_linha as line (posicao, situacao, desfechos, arquivos, saiu_de)
+	select position, standing, outcomes::jsonb, files::jsonb, string_to_array(left_queries, ' ')
+	from unnest(@positions::bigint[], @standings::text[], @outcomes::text[], @files::text[], @left_queries::text[])
+		given(position, standing, outcomes, files, left_queries)
+	on conflict (posicao) do update
+	set situacao = excluded.situacao, desfechos = excluded.desfechos, arquivos = excluded.arquivos,
+		saiu_de = array(select distinct unnest(line.saiu_de || excluded.saiu_de))
+	where (line.situacao, line.desfechos, line.arquivos) <> (excluded.situacao, excluded.desfechos, excluded.arquivos)
+		or not line.saiu_de @> excluded.saiu_de`
+
+// StoreLines stores the line of each of some rows.
+func (s *Survey) StoreLines(ctx context.Context, events rowstore.Reader, rows []*rowstore.Event, states [][]rowstore.StepState) error {
+	lines := make([]*accountLine, len(rows))
+	for i, row := range rows {
+		lines[i] = s.lineOf(row, states[i])
+	}
+	if err := s.noteLeftQueries(ctx, lines); err != nil {
+		return err
+	}
+	var positions []int64
+	var standings, outcomes, files, leftQueries []string
+	asText := func(byStep map[string]string) string {
+		text, _ := json.Marshal(byStep) // Strings always have a JSON form.
+		return string(text)
+	}
+	for _, line := range lines {
+		s.standings[line.standing]++
+		positions = append(positions, line.row.Position)
+		standings = append(standings, string(line.standing))
+		outcomes = append(outcomes, asText(line.outcomes))
+		files = append(files, asText(line.files))
+		leftQueries = append(leftQueries, strings.Join(line.leftQueries, " "))
+	}
+	_, err := events.Tx.Exec(ctx, storeLinesSQL, pgx.StrictNamedArgs{
+		"positions": positions, "standings": standings, "outcomes": outcomes, "files": files,
+		"left_queries": leftQueries,
+	})
+	if err != nil {
+		return fmt.Errorf("store the account of repair %s: %w", s.repair.File.Name, err)
+	}
+	return nil
+}
+
+// CountRows returns the rows of the account by their standing. Count the rows with this survey first.
+func (s *Survey) CountRows() map[account.Standing]int64 {
+	byStanding := maps.Clone(s.standings)
+	if withoutLine := s.Unplanned.Count - s.unplannedEvents; withoutLine > 0 {
+		byStanding[account.Unplanned] += withoutLine
+	}
+	return byStanding
+}

@@ -1,0 +1,193 @@
+package proof
+
+import (
+	"context"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/counts"
+	"reprise.dev/reprise/cmd/internal/repair/edits"
+	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+)
+
+// Survey compares the plan with what the query finds now, and what has happened with today's file. It is the proof's
+// second source beside the ledger, and names the rows that need a person's answer.
+type Survey struct {
+	// StillFound counts the repaired rows that the query finds as they were planned.
+	StillFound int64
+	// Unplanned are rows that no plan has.
+	Unplanned repair.Keys
+	// These rows are named, each for the standing of the same name in package account.
+	OtherValues, PartlyUndone, Late       repair.Keys
+	EarlierFile, Returned, Hidden, Erased repair.Keys
+	// Stale has those of the hidden rows whose planned values an edit has put in doubt, so that no redo takes them.
+	Stale repair.Keys `json:"-"`
+	// ToldBefore has the keys of the rows that would get their first step, although a group has had them whose step
+	// has changed since.
+	ToldBefore repair.Keys `json:"-"`
+	// Restated has the effects that ran under another statement. Their rows are not among those of EarlierFile.
+	Restated []replay.Restated `json:"-"`
+	// Undoable has those named rows that an undo would take back whole, and Redoable those that a redo would take.
+	Undoable, Redoable map[account.Standing]*repair.Keys `json:"-"`
+	// Accepted are the rows of which this run has recorded that they are right.
+	Accepted repair.Keys
+	// HeldGroups wait for a row, and UntoldGroups only for a run.
+	HeldGroups, UntoldGroups repair.Keys
+	// LackingReceipts are the keys of effects whose receipt or answer a group needs.
+	LackingReceipts repair.Keys
+
+	Reads counts.ReadCount `json:",omitzero"`
+
+	// confirmed has the rows that have begun, and that a read now skips.
+	confirmed *rowstore.PositionSet
+	// back has the repaired rows that had left the query, and are found again.
+	back *rowstore.PositionSet
+	// beyondRedo has the rows for which a redo would send stale values, or nothing at all.
+	beyondRedo *rowstore.PositionSet
+	repair     *planner.Repair
+	history    *edits.History
+	// foundAsPlanned and foundChanged together are the planned rows that the query finds.
+	foundAsPlanned, foundChanged *rowstore.PositionSet
+	named                        rowstore.PositionSets[account.Standing]
+	calledRight, accepted        *rowstore.PositionSet
+	// unplannedEvents counts those of Unplanned that an earlier plan has had and lost.
+	unplannedEvents int64
+	// earlierSteps has, by kind, the events for which that step was something else than today's file says.
+	earlierSteps rowstore.PositionSets[string]
+	// isRestated has the keys of the effects in Restated, because each row of a group meets the same one.
+	isRestated map[string]bool
+	groups     toldGroups
+	// openGroups has the keys of groups for which the query has a row that the plan lacks.
+	openGroups          map[string]bool
+	holdsAllGroups      bool
+	hasGroupsHeldByRows bool
+	verdicts            verdicts
+	// standings counts the stored lines.
+	standings map[account.Standing]int64
+}
+
+// HasGroupsHeldByRows is false if the held groups wait only for other groups.
+func (s *Survey) HasGroupsHeldByRows() bool { return s.hasGroupsHeldByRows }
+
+func (s *Survey) isFound(row *rowstore.Event) bool {
+	return s.foundAsPlanned.Has(row.Position) || s.foundChanged.Has(row.Position)
+}
+
+// Finds reports whether the query has a row with its planned values, or with others.
+func (s *Survey) Finds(row *rowstore.Event) (isAsPlanned, isChanged bool) {
+	return s.foundAsPlanned.Has(row.Position), s.foundChanged.Has(row.Position)
+}
+
+// RanEarlier reports whether a step was something else for an event than today's file says.
+func (s *Survey) RanEarlier(e *rowstore.Event, kind string) bool {
+	return s.earlierSteps[kind].Has(e.Position)
+}
+
+// hasBegun reports whether a step of the row, or of a group that has it, may have left.
+func (s *Survey) hasBegun(row *rowstore.Event) bool {
+	return row.HasBegun() || s.groups.told.Has(row.Position)
+}
+
+// hasGotNothing reports whether the repair has done nothing for a row, or has taken all of it back.
+func (s *Survey) hasGotNothing(row *rowstore.Event) bool {
+	return row.IsWhollyUndone() || !s.hasBegun(row)
+}
+
+// isNamed reports whether the survey has named a row for any of some standings.
+func (s *Survey) isNamed(row *rowstore.Event, standings ...account.Standing) bool {
+	return slices.ContainsFunc(standings, func(standing account.Standing) bool {
+		return s.named[standing].Has(row.Position)
+	})
+}
+
+// isFixed reports whether a row keeps its planned values.
+func (s *Survey) isFixed(row *rowstore.Event) bool { return s.hasBegun(row) || row.Marks.IsPinned() }
+
+// IsLeft reports whether a row that has not begun is no longer what was planned.
+func (s *Survey) IsLeft(row *rowstore.Event) bool {
+	return !s.isFixed(row) && !s.foundAsPlanned.Has(row.Position)
+}
+
+// holdsGroup reports whether a named row may not be told of yet, because nobody knows what it has got or will get.
+func (s *Survey) holdsGroup(row *rowstore.Event) bool {
+	return s.isNamed(row, account.EarlierFile, account.Hidden)
+}
+
+// NewSurvey reads the query once more. isRight, which may be nil, says for which ids a person now settles what would
+// need one.
+func NewSurvey(ctx context.Context, r *planner.Repair, isRight func(id string) bool) (*Survey, error) {
+	if err := r.NoteVanishedRows(ctx); err != nil {
+		return nil, err
+	}
+	if err := db.InTx(ctx, r.Pool, func(tx pgx.Tx) error { return edits.StoreTexts(ctx, tx, r.File) }); err != nil {
+		return nil, err
+	}
+	history, err := r.ReadHistory(ctx)
+	if err != nil {
+		return nil, err
+	}
+	first := r.Record.FirstOf(rowstore.Rows)
+	s := &Survey{
+		Undoable: map[account.Standing]*repair.Keys{}, Redoable: map[account.Standing]*repair.Keys{},
+		repair: r, history: history, foundAsPlanned: rowstore.NewPositionSet(first), foundChanged: rowstore.NewPositionSet(first),
+		named: rowstore.PositionSets[account.Standing]{}, calledRight: rowstore.NewPositionSet(first), accepted: rowstore.NewPositionSet(first),
+		earlierSteps: rowstore.PositionSets[string]{}, isRestated: map[string]bool{}, openGroups: map[string]bool{},
+		standings: map[account.Standing]int64{},
+		back:      rowstore.NewPositionSet(first), beyondRedo: rowstore.NewPositionSet(first), confirmed: rowstore.NewPositionSet(first),
+	}
+	return s, r.WithReader(ctx, func(events rowstore.Reader) (err error) {
+		s.verdicts, err = readVerdicts(ctx, events, isRight)
+		if err == nil {
+			err = r.ReadSpellings(ctx, events)
+		}
+		if err != nil {
+			return err
+		}
+		withContents := events
+		withContents.ReadsContents = history.IsEdited
+		if err := s.readGroups(ctx, withContents); err != nil {
+			return err
+		}
+		err = r.EachFoundWithEvent(ctx, events, func(found []planner.FoundRow, planned []*rowstore.Event) error {
+			return s.compareWithQuery(ctx, events, found, planned)
+		})
+		if err != nil {
+			return err
+		}
+		if err := s.compareWithLedger(ctx, withContents); err != nil {
+			return err
+		}
+		if err := s.eachEndedGroup(ctx, events, func([]rowstore.WantedEvent) error { return nil }); err != nil {
+			return err
+		}
+		return s.verdicts.store(ctx, events.Tx)
+	})
+}
+
+// name gives a row a standing that needs a person, and notes which answers could work for it. keys may be nil.
+func (s *Survey) name(keys *repair.Keys, standing account.Standing, row *rowstore.Event) {
+	s.named.Add(standing, row.Position)
+	if keys == nil {
+		return
+	}
+	keys.Add(row.Label())
+	noteIn := func(byStanding map[account.Standing]*repair.Keys) {
+		if byStanding[standing] == nil {
+			byStanding[standing] = new(repair.Keys)
+		}
+		byStanding[standing].Add(row.Label())
+	}
+	// Somebody has reverted what the steps wrote in a row that is back, so an undo that checks for it would be refused.
+	if s.repair.CanUndoAlone(row) && !s.back.Has(row.Position) {
+		noteIn(s.Undoable)
+	}
+	if s.MayRedo(row, true) {
+		noteIn(s.Redoable)
+	}
+}

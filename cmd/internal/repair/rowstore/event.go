@@ -1,0 +1,205 @@
+package rowstore
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/batch/replay"
+)
+
+// The key of a row is "coupon/12", and that of a group "coupon#email/" with a digest of its value. The first event of a
+// key has version 1, and the key as its id. Its undo has version 2. A row that is repaired again goes on with 3 and 4.
+
+func KeyOfRow(repair, id string) string { return repair + "/" + id }
+
+func KeyOfGroup(repair, column string, value gjson.Result) string {
+	text := value.Raw
+	if value.Type == gjson.String {
+		text = value.Str
+	}
+	sum := sha256.Sum256([]byte(text))
+	return fmt.Sprintf("%s#%s/%x", repair, column, sum[:12])
+}
+
+// IDOfEvent puts a later version after the repair's name, where no id of a row can have it.
+func IDOfEvent(key string, version int64) string {
+	if version == 1 {
+		return key
+	}
+	endOfName := strings.IndexAny(key, "/#")
+	return fmt.Sprint(key[:endOfName], "@", version, key[endOfName:])
+}
+
+// Event is a row, a group or an undo, with what the ledger has for it.
+type Event struct {
+	List              List
+	Position, Version int64
+	Key               string
+	At                time.Time
+	Text              string
+	IsErased          bool
+	Payload
+	// Entries has the effects of the row or group and those of its undo, by their kinds.
+	Entries map[string]Entry
+	// Marks is what earlier runs have noted of a row.
+	Marks rowMarks
+}
+
+func (e *Event) ID() string { return IDOfEvent(e.Key, e.Version) }
+
+// KeyOf returns the ledger's key for the event's step of a kind.
+func (e *Event) KeyOf(kind string) string { return e.ID() + ":" + kind }
+
+// Outcome says what has become of a step for a row.
+type Outcome string
+
+// The outcomes. The ledger has no row for the first three.
+const (
+	Skipped   Outcome = "skipped"
+	Unsent    Outcome = "unsent"
+	Waiting   Outcome = "waiting" // An earlier step needs a person.
+	InFlight  Outcome = "in-flight"
+	Uncertain Outcome = "uncertain"
+	Refused   Outcome = "refused"
+	Discarded Outcome = "discarded" // A person has given up this step, or an earlier one.
+	Done      Outcome = "done"
+	Seeded    Outcome = "sent-before" // An export has shown that somebody else did it.
+	Undone    Outcome = "undone"
+	Left      Outcome = "left" // The row was gone, or had other values, when its turn came.
+)
+
+func (o Outcome) HasHappened() bool { return o == Done || o == Seeded }
+
+func (o Outcome) NeedsPerson() bool { return o == Uncertain || o == Refused }
+
+// IsWork includes a call in flight, because an apply waits for it, and settles it if its process has died.
+func (o Outcome) IsWork() bool { return o == Unsent || o == InFlight }
+
+func (o Outcome) IsOpen() bool { return o.IsWork() || o.NeedsPerson() || o == Waiting }
+
+// Entry is an effect's row in the ledger.
+type Entry struct {
+	Outcome     Outcome
+	HasBegun    bool
+	IsUndo      bool
+	Reason      string
+	IsWithdrawn bool
+	IsResent    bool
+	// TakesNewValues says that a resend of an uncertain effect may have other values, because the old ones did not
+	// arrive.
+	TakesNewValues bool
+	Answer         json.RawMessage
+	// At is when the effect left. If it has not, it is when its outcome last changed.
+	At time.Time
+
+	// SentKey is empty unless the provider got another key than its configuration makes of the effect's.
+	SentKey string
+	// Execution names the apply that has last tried the effect.
+	Execution string
+	// RetriedSince is the time of the first attempt, if a provider that deduplicates may have acted on that one.
+	RetriedSince *time.Time
+	// Content and Context are what its request was made of. They are read only once the file has been edited.
+	Content, Context json.RawMessage
+}
+
+func (e *Event) HasEntry(matches func(Entry) bool) bool {
+	for _, found := range e.Entries {
+		if matches(found) {
+			return true
+		}
+	}
+	return false
+}
+
+func (e *Event) HasEntryWith(outcome Outcome) bool {
+	return e.HasEntry(func(found Entry) bool { return found.Outcome == outcome })
+}
+
+// HasBegun reports whether the event's values are fixed.
+func (e *Event) HasBegun() bool {
+	return e.HasEntry(func(found Entry) bool { return found.HasBegun && found.IsUndo == e.List.IsUndo() })
+}
+
+// BeganAt returns the time of the event's first effect, or zero.
+func (e *Event) BeganAt() (first time.Time) {
+	for _, found := range e.Entries {
+		if first.IsZero() || found.At.Before(first) {
+			first = found.At
+		}
+	}
+	return first
+}
+
+// IsOwed reports whether a row gets its steps whatever the query says, because it has begun or a person has said so.
+func (e *Event) IsOwed() bool { return e.HasBegun() || e.Marks.IsPinned() }
+
+// IsUntouched reports whether no step of the row is known to have happened, and none was given up.
+func (e *Event) IsUntouched() bool {
+	return !e.HasEntry(func(found Entry) bool { return found.Outcome == Done || found.Outcome == Discarded })
+}
+
+// Stands reports whether the repair has done a step for the event, and has not taken it back.
+func (e *Event) Stands(kind string) bool {
+	return e.Entries[kind].Outcome == Done && e.Entries[kind+".undo"].Outcome != Done
+}
+
+// MayHaveHappened is like hasBegun, but a reviewer who resends an effect has said that it did not happen.
+func (e *Event) MayHaveHappened() bool {
+	return e.HasEntry(func(found Entry) bool { return found.HasBegun && !found.IsUndo && !found.IsResent })
+}
+
+func (e *Event) IsPurged() bool { return replay.IsPurged([]byte(e.Text)) }
+
+// WasTold reports whether a group's message may have left, by whatever hand.
+func (e *Event) WasTold() bool {
+	mayBeTold := func(found Entry) bool { return found.Outcome == Seeded || found.Outcome == Uncertain }
+	return e.HasBegun() || e.HasEntry(mayBeTold)
+}
+
+// AwaitsReview reports whether a reviewer still needs the event's values.
+func (e *Event) AwaitsReview() bool {
+	return e.HasEntry(func(found Entry) bool {
+		return found.Outcome.IsOpen() && !found.IsWithdrawn && found.IsUndo == e.List.IsUndo()
+	})
+}
+
+// IsTakenBack reports whether the undo of a row or group has begun. None of its steps happens after that.
+func (e *Event) IsTakenBack() bool {
+	return !e.List.IsUndo() && e.HasEntry(func(found Entry) bool { return found.HasBegun && found.IsUndo })
+}
+
+// IsClosed reports whether the event gets no further step. A redo has given its row a later event, which gets them.
+func (e *Event) IsClosed() bool { return e.IsTakenBack() || e.Marks.IsRedone }
+
+// IsWhollyUndone reports whether nothing is left of a row or group, so that it can be repaired again.
+func (e *Event) IsWhollyUndone() bool {
+	for kind, found := range e.Entries {
+		isLeft := found.Outcome.HasHappened() && e.Entries[kind+".undo"].Outcome != Done
+		if !found.IsUndo && (isLeft || found.Outcome.IsOpen()) {
+			return false
+		}
+	}
+	return e.IsTakenBack()
+}
+
+// Label names the event for a person: a row by its id, and a group by its value.
+func (e *Event) Label() string {
+	if e.Per != "" {
+		return Cell(e.Values, e.Per).String()
+	}
+	_, id, _ := strings.Cut(e.Key, "/")
+	return id
+}
+
+// MayBeLeft reports whether the query is asked before the event goes on. A group is, only until it has begun.
+func (e *Event) MayBeLeft() bool {
+	if e.List == Rows {
+		return !e.MayHaveHappened() && !e.Marks.IsPinned()
+	}
+	return e.List == Groups && !e.HasBegun()
+}

@@ -1,0 +1,79 @@
+package rowstore
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/db"
+)
+
+// This file has what runs and people have noted of a row beside its values.
+
+// rowMarks is what runs have noted of a row in the table reparo_linha.
+type rowMarks struct {
+	// Standing is that of the last account, or empty.
+	Standing account.Standing
+	// LeftQueries has the digests of the queries that have lacked the row after its repair.
+	LeftQueries []string
+	// Absence says why the query lacks a row that has not begun. Query is the digest of the one that planned it.
+	Absence, Query string
+	// IsOfRedo says that a person has asked for the row's steps, and IsRedone that they did so with a later event.
+	IsOfRedo, IsRedone bool
+}
+
+// The values of [rowMarks.Absence].
+const (
+	LostByOthers = "alheia"
+	MayBeHidden  = "suspeita"
+)
+
+// IsPinned reports whether a hidden row gets its steps all the same.
+func (m rowMarks) IsPinned() bool { return m.IsOfRedo && m.Absence == MayBeHidden }
+
+func (e *Event) IsHidden() bool {
+	return e.Marks.Absence == MayBeHidden && !e.Marks.IsOfRedo && e.IsUntouched() && e.Values != nil
+}
+
+const markAbsenceSQL = `
+	insert into reparo_linha (posicao, ausencia, consulta)
+	select unnest(@positions::bigint[]), nullif(@absence, ''), nullif(@query, '')
+	on conflict (posicao) do update set ausencia = excluded.ausencia, consulta = excluded.consulta, refaz = false`
+
+func (r Reader) MarkAbsence(ctx context.Context, positions []int64, absence, query string) error {
+	if len(positions) == 0 {
+		return nil
+	}
+	_, err := r.Tx.Exec(ctx, markAbsenceSQL, pgx.StrictNamedArgs{"positions": positions, "absence": absence, "query": query})
+	return err
+}
+
+// Verdict is a person's word that a row is right. It holds for one reason and one set of values.
+type Verdict struct{ Position, Digest int64 }
+
+func VerdictOn(row *Event, reason string, values []byte) Verdict {
+	sum := sha256.Sum256(append([]byte(reason), values...))
+	return Verdict{row.Position, int64(binary.BigEndian.Uint64(sum[:]))}
+}
+
+// NeedsNothing is the verdict on a row with reads that has got nothing. Somebody may have mended it in a way that no
+// read sees, so it holds whatever the reads say later.
+func NeedsNothing(row *Event) Verdict { return VerdictOn(row, "needs nothing", nil) }
+
+// NeedingNothing returns the positions of those of some rows that have this verdict. A row may be nil.
+func (r Reader) NeedingNothing(ctx context.Context, rows []*Event) (map[int64]bool, error) {
+	var positions []int64
+	for _, row := range rows {
+		if row != nil && row.Reading != nil {
+			positions = append(positions, row.Position)
+		}
+	}
+	if len(positions) == 0 {
+		return map[int64]bool{}, nil
+	}
+	return db.Pairs[int64, bool](ctx, r.Tx, `select posicao, true from reparo_aceite where posicao = any($1) and resumo = $2`,
+		positions, NeedsNothing(new(Event)).Digest)
+}
