@@ -3,11 +3,12 @@ package jq
 import (
 	"errors"
 	"fmt"
-	"reflect"
 	"regexp"
 	"strings"
 
 	"github.com/itchyny/gojq"
+
+	"reprise.dev/reprise/batch/internal/teamcode/jqtree"
 )
 
 // SyntaxError is an error in the text of a program.
@@ -41,7 +42,7 @@ func (e impureError) Error() string { return e.word + " is not allowed: " + impu
 func pure(query *gojq.Query) error {
 	defined, used := map[string]bool{}, []string(nil)
 	var unknown error
-	walk(reflect.ValueOf(query), func(node any) {
+	jqtree.EachNode(query, func(node any) {
 		switch n := node.(type) {
 		case *gojq.FuncDef:
 			defined[n.Name] = true
@@ -76,24 +77,6 @@ func checkFormat(name string) error {
 		}
 	}
 	return nil
-}
-
-func walk(v reflect.Value, see func(any)) {
-	switch v.Kind() {
-	case reflect.Pointer:
-		if !v.IsNil() {
-			walk(v.Elem(), see)
-		}
-	case reflect.Slice:
-		for i := range v.Len() {
-			walk(v.Index(i), see)
-		}
-	case reflect.Struct:
-		see(v.Addr().Interface())
-		for i := range v.NumField() {
-			walk(v.Field(i), see)
-		}
-	}
 }
 
 // notDefined matches the compiler's error for an unknown word.

@@ -5,10 +5,11 @@ import (
 	"fmt"
 	"math"
 	"math/big"
-	"reflect"
 	"strings"
 
 	"github.com/itchyny/gojq"
+
+	"reprise.dev/reprise/batch/internal/teamcode/jqtree"
 )
 
 // guards replaces the functions of gojq that can allocate gigabytes in one step, before the interpreter is weighed.
@@ -31,7 +32,7 @@ var guards = func() string {
 
 // guardOperators does the same for "x" * 1e9 and .[1e8] = 1, which are no calls.
 func guardOperators(query *gojq.Query) {
-	walk(reflect.ValueOf(query), func(node any) {
+	jqtree.EachNode(query, func(node any) {
 		q, ok := node.(*gojq.Query)
 		if !ok {
 			return
@@ -40,7 +41,7 @@ func guardOperators(query *gojq.Query) {
 		case gojq.OpMul:
 			*q = gojq.Query{FuncDefs: q.FuncDefs, Term: call("_multiply", q.Left, q.Right).Term}
 		case gojq.OpAssign, gojq.OpModify, gojq.OpUpdateAdd, gojq.OpUpdateAlt: // the others fail on null
-			walk(reflect.ValueOf(q.Left), func(node any) {
+			jqtree.EachNode(q.Left, func(node any) {
 				if i, ok := node.(*gojq.Index); ok && i.Start != nil && !i.IsSlice {
 					i.Start = &gojq.Query{Left: i.Start, Op: gojq.OpPipe, Right: call("_fits_index")}
 				}

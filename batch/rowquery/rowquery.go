@@ -201,6 +201,14 @@ func Parameters(statement string) (names []string) {
 	return names
 }
 
+// Tokens splits SQL into its words, constants, parameters and symbols, as they are written. Comments are left out.
+func Tokens(sql string) (texts []string) {
+	for _, token := range teamsql.Lex(sql) {
+		texts = append(texts, token.Text)
+	}
+	return texts
+}
+
 func explained(err error) error {
 	switch {
 	case teamsql.HidesRows(err):
