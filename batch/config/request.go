@@ -11,14 +11,25 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/internal/effects/recipient"
+	"reprise.dev/reprise/batch/internal/teamcode/jqtree"
 	"reprise.dev/reprise/batch/replay"
 )
 
-// usesRecipient does not match .recipient, which is null and would send a request without its address.
+// usesRecipient does not match .recipient, which is null and would send a request without its address. The word
+// is enough, even in a comment, because the syntax tree would refuse configurations that releases have accepted.
 var usesRecipient = regexp.MustCompile(`(^|[^.\w])recipient\b`)
 
-// dotted finds the same slip for earlier effects. It is only a warning: a content may have such a member.
-var dotted = regexp.MustCompile(`[^\w)\]]\.((?:original|after)_(?:key|answer|receipt))\b`)
+// dottedName finds the same slip for the values of earlier effects, or returns "".
+func dottedName(program string) string {
+	for _, path := range jqtree.Of(program).Paths {
+		for _, name := range strings.Fields("original_key original_answer original_receipt after_key after_answer after_receipt") {
+			if path.IsOfInput(name) {
+				return name
+			}
+		}
+	}
+	return ""
+}
 
 func (c *Config) validateRecipients(p *problems) {
 	for _, kind := range slices.Sorted(maps.Keys(c.Effects)) {

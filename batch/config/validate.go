@@ -214,9 +214,9 @@ func (c *Config) doubts() (doubts problems) {
 			"review.quarantine = %s passa a %s, pois uma chamada ainda pode ter efeito: providers.%s.acts_within = %s",
 			c.Review.Quarantine, c.lifetime(p), name, p.ActsWithin)
 		doubtHiddenLists(&doubts, name, p)
-		if dot := dotted.FindStringSubmatch(p.Request); dot != nil {
+		if dotted := dottedName(p.Request); dotted != "" {
 			doubts.say(true, "providers.%s.request: the input has no .%s; write the name without a dot",
-				"providers.%s.request: a entrada não tem .%s; escreva o nome sem ponto", name, dot[1])
+				"providers.%s.request: a entrada não tem .%s; escreva o nome sem ponto", name, dotted)
 		}
 		doubts.say(p.Deduplicates && p.DedupWindow == 0,
 			"providers.%s.dedup_window is not set, so a retry after any pause counts as safe: most providers "+

@@ -4,14 +4,21 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"net/url"
-	"regexp"
 	"strings"
 
+	"reprise.dev/reprise/batch/internal/teamcode/jqtree"
 	"reprise.dev/reprise/batch/slips"
 )
 
-// constantPath finds the path that a request program appends to the URL, up to its first computed part.
-var constantPath = regexp.MustCompile(`\bpath"?\s*:\s*"([^"\\?]*)`)
+// constantPathOf returns the first path that a request program appends to the URL, up to its first computed part.
+func constantPathOf(program string) string {
+	for _, request := range jqtree.Of(program).Results {
+		if path, hasPath := request["path"]; hasPath {
+			return strings.Trim(path[:strings.IndexAny(path+"?", "?"+jqtree.Computed)], "/")
+		}
+	}
+	return ""
+}
 
 // Destinations are digests of where the provider's requests go. A step and a handler's kind share one if they have the
 // same URL, command or named provider. A step whose statement or transport is its own has none.
@@ -21,8 +28,8 @@ func (c Config) Destinations() (digests []string) {
 	case c.URL != "" && err == nil && address.Host != "":
 		base := strings.ToLower(address.Host) + strings.TrimRight(address.Path, "/")
 		places = append(places, base)
-		if path := constantPath.FindStringSubmatch(c.Request); path != nil && strings.Trim(path[1], "/") != "" {
-			places = append(places, base+"/"+strings.Trim(path[1], "/"))
+		if path := constantPathOf(c.Request); path != "" {
+			places = append(places, base+"/"+path)
 		}
 	case c.URL != "":
 		places = append(places, c.URL)

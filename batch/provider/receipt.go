@@ -3,10 +3,12 @@ package provider
 import (
 	"bytes"
 	"encoding/json"
+	"slices"
 	"strings"
 
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/batch/internal/teamcode/jqtree"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/ledger/canonical"
 )
@@ -16,9 +18,14 @@ var givenNames = []string{
 	"original_key", "original_answer", "original_receipt", "after_key", "after_answer", "after_receipt", "recipient",
 }
 
-// Reads reports whether the request program or the statement may read a member of [ledger.Effect.Context].
+// Reads reports whether the request program or the statement may read a member of [ledger.Effect.Context]. A part of
+// a name, such as "after_", stands for all names that have it.
 func (c Config) Reads(name string) bool {
-	return strings.Contains(c.Request, name) || strings.Contains(c.Statement, "@"+name)
+	outline := jqtree.Of(c.Request)
+	hasName := func(word string) bool { return strings.Contains(word, name) }
+	// A text may name a member that the program takes by a computed key.
+	isText := slices.Contains(outline.Texts, name) && outline.Reads("content", "rows", "[]", name)
+	return isText || slices.ContainsFunc(outline.Names, hasName) || strings.Contains(c.Statement, "@"+name)
 }
 
 // whyAbsent explains a member that the context lacks. In its place, "without_" and its name give the effect at fault.

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 
 	webhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
@@ -46,8 +47,10 @@ type shaper struct {
 
 func (c *Config) newShaper(program *jq.Program) *shaper {
 	own := append(slices.Clone(ownHeaders), http.CanonicalHeaderKey(c.KeyHeader))
-	// A step without a secret of its own may take that of each row from its recipient.
-	if hasSecret := c.Secret != "" || c.TokenURL != ""; hasSecret || c.Step == nil || !c.Reads("recipient") {
+	// A step without a secret of its own may take that of each row from its recipient. The word is enough, even in a
+	// comment, because released files may rely on that.
+	namesRecipient := strings.Contains(c.Request, "recipient")
+	if hasSecret := c.Secret != "" || c.TokenURL != ""; hasSecret || c.Step == nil || !namesRecipient {
 		own = append(own, authorization, c.secretHeader())
 	}
 	for _, name := range append(slices.Collect(maps.Keys(c.Headers)),

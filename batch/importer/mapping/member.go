@@ -1,7 +1,6 @@
 package mapping
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"reprise.dev/reprise/batch/importer/decode"
 	"reprise.dev/reprise/batch/internal/seeding/heading"
 	"reprise.dev/reprise/batch/internal/seeding/outcome"
+	"reprise.dev/reprise/batch/internal/teamcode/jqtree"
 )
 
 // role is what a member is to a seed.
@@ -130,8 +130,12 @@ func (x *export) roleOf(m *member, name string) role {
 	return unusedRole
 }
 
+// programReads does not count "{status}", which only passes the member on.
 func (x *export) programReads(name string) bool {
-	return x.Program != "" && regexp.MustCompile(`[."]`+regexp.QuoteMeta(name)+`(\W|$)`).MatchString(x.Program)
+	outline := jqtree.Of(x.Program)
+	isNamed := func(step jqtree.Step) bool { return step.Name == name && !step.IsShorthand }
+	hasName := func(path jqtree.Path) bool { return slices.ContainsFunc(path.Steps, isNamed) }
+	return slices.Contains(outline.Texts, name) || slices.ContainsFunc(outline.Paths, hasName)
 }
 
 // cellsOf returns the members of a line that may show whether it was sent. They last until the next line.

@@ -1,13 +1,14 @@
 package contracts
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"path"
-	"regexp"
+	"slices"
 	"strings"
 
-	"github.com/itchyny/gojq"
+	"reprise.dev/reprise/batch/internal/teamcode/jqtree"
 )
 
 // Route is a method and a path, such as "POST /v1/refunds". A star stands for any text within one part of the path.
@@ -29,54 +30,23 @@ func (r Route) Covers(request Route) bool {
 // RouteOf returns the route of a request.
 func RouteOf(method string, to *url.URL) Route { return Route(method + " " + to.EscapedPath()) }
 
-var routeMember = regexp.MustCompile(`\b(method|path)\b`)
-
-// Foresee returns the route that all requests of a program will have, or "" if its text does not tell. The ledger has
+// Foresee returns the route that all requests of a program will have, or "" if its tree does not tell. The ledger has
 // to know before the first request whether it may retry. So this is only a forecast, and each request is held to it.
 func Foresee(address, program string) Route {
 	to, err := url.Parse(address)
 	if err != nil {
 		return ""
 	}
-	if !routeMember.MatchString(program) {
+	outline := jqtree.Of(program)
+	hasRoute := func(request jqtree.Object) bool { return request["method"] != "" || request["path"] != "" }
+	mayHaveRoute := outline.IsResultOpen && (outline.HasWord("method") || outline.HasWord("path"))
+	if !mayHaveRoute && !slices.ContainsFunc(outline.Results, hasRoute) {
 		return RouteOf(http.MethodPost, to)
 	}
-	last, err := gojq.Parse(program)
-	if err != nil {
+	if outline.IsResultOpen || len(outline.Results) > 1 {
 		return ""
 	}
-	for last.Op == gojq.OpPipe {
-		last = last.Right
-	}
-	if last.Term == nil || last.Term.Object == nil {
-		return ""
-	}
-	members := map[string]string{"method": http.MethodPost}
-	for _, member := range last.Term.Object.KeyVals {
-		name := member.Key
-		if member.KeyString != nil {
-			name = member.KeyString.Str
-		}
-		members[name] = textOf(member.Val)
-	}
-	return Route(members["method"] + " " + strings.TrimSuffix(to.EscapedPath(), "/") + members["path"])
-}
-
-// textOf returns the text that an expression gives, with a star for each part that is computed.
-func textOf(expression *gojq.Query) string {
-	switch {
-	case expression == nil:
-		return "*"
-	case expression.Op == gojq.OpAdd:
-		return textOf(expression.Left) + textOf(expression.Right)
-	case expression.Term == nil:
-		return "*"
-	case expression.Term.Str == nil:
-		return textOf(expression.Term.Query)
-	}
-	parts := []string{expression.Term.Str.Str}
-	for _, part := range expression.Term.Str.Queries {
-		parts = append(parts, textOf(part))
-	}
-	return strings.Join(parts, "")
+	request := outline.Results[0]
+	route := cmp.Or(request["method"], http.MethodPost) + " " + strings.TrimSuffix(to.EscapedPath(), "/") + request["path"]
+	return Route(strings.ReplaceAll(route, jqtree.Computed, "*"))
 }

@@ -49,7 +49,7 @@ type Examiner struct {
 func New(step Step, pool *pgxpool.Pool) (_ *Examiner, err error) {
 	x := &Examiner{
 		step: step, pool: pool, findings: map[slips.Name]*slips.Finding{}, seed: maphash.MakeSeed(),
-		isToSend: map[uint64]bool{}, placeholders: placeholdersIn(step.Program, step.Columns), nulls: newNulls(),
+		isToSend: map[uint64]bool{}, placeholders: placeholdersOf(step), nulls: newNulls(),
 	}
 	x.requests, err = newRequests(step)
 	return x, err

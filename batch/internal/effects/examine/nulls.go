@@ -6,10 +6,10 @@ import (
 	"maps"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/itchyny/gojq"
 
+	"reprise.dev/reprise/batch/internal/teamcode/jqtree"
 	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/slips"
 )
@@ -173,8 +173,9 @@ func (x *Examiner) concludeNulls(ctx context.Context) {
 	if x.requests.program == nil || len(n.samples) == 0 || len(n.isMember) >= mostPlaces {
 		return
 	}
+	// In this program, all nulls come from the input.
 	withoutLiterals := *x.requests
-	if program, err := jq.CompileGiven("", withoutLiteralNulls(x.step.Program), x.step.Given...); err == nil {
+	if program, err := jq.CompileGiven("", jqtree.WithoutChosenNulls(x.step.Program), x.step.Given...); err == nil {
 		withoutLiterals.program = program
 	}
 	for _, name := range []slips.Name{slips.MissingMember, slips.AbsentMember} {
@@ -217,8 +218,7 @@ func (n *nulls) findMissingMember(ctx context.Context, r *requests, sample reque
 					object[word] = filler
 				}
 			}
-			isOptional := strings.Contains(r.step.Program, "."+word+"?")
-			if !isOptional && r.fillsNull(ctx, sent, pair[0], pair[1], fill) {
+			if !r.isOptional(word) && r.fillsNull(ctx, sent, pair[0], pair[1], fill) {
 				return word
 			}
 		}
@@ -226,17 +226,10 @@ func (n *nulls) findMissingMember(ctx context.Context, r *requests, sample reque
 	return ""
 }
 
-// resultNull is a null that a program chooses as its result, in the one spelling that the parser prints.
-var resultNull = regexp.MustCompile(`(//|then|else|catch) \(?null\b`)
-
-// withoutLiteralNulls returns a program whose nulls all come from its input. False stands in for those that its author
-// has asked for, because a condition takes the two alike.
-func withoutLiteralNulls(program string) string {
-	parsed, err := gojq.Parse(program)
-	if err != nil {
-		return program
-	}
-	return resultNull.ReplaceAllStringFunc(parsed.String(), func(found string) string {
-		return strings.TrimSuffix(found, "null") + "false"
+// isOptional reports whether the program reads a member of that name with a question mark.
+func (r *requests) isOptional(name string) bool {
+	isOptional := func(step jqtree.Step) bool { return step.Name == name && step.IsOptional }
+	return slices.ContainsFunc(jqtree.Of(r.step.Program).Paths, func(path jqtree.Path) bool {
+		return slices.ContainsFunc(path.Steps, isOptional)
 	})
 }

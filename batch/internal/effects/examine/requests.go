@@ -4,10 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/batch/internal/teamcode/jqtree"
 	"reprise.dev/reprise/batch/jq"
 )
 
@@ -30,20 +30,12 @@ type requests struct {
 	words, given []string
 }
 
-var (
-	plainWord  = regexp.MustCompile(`[\pL_][\pL\pN_]*`)
-	quotedWord = regexp.MustCompile(`[.\[]"([^"\\]+)"`)
-)
-
 func newRequests(step Step) (r *requests, err error) {
-	r = &requests{step: step, words: plainWord.FindAllString(step.Program, -1)}
-	for _, quoted := range quotedWord.FindAllStringSubmatch(step.Program, -1) {
-		r.words = append(r.words, quoted[1])
-	}
-	slices.Sort(r.words)
-	r.words = slices.Compact(r.words)
+	outline := jqtree.Of(step.Program)
+	words := slices.Sorted(slices.Values(slices.Concat(outline.Names, outline.Texts)))
+	r = &requests{step: step, words: slices.Compact(words)}
 	r.given = slices.DeleteFunc(slices.Clone(step.Given), func(name string) bool {
-		return !slices.Contains(r.words, name)
+		return !slices.Contains(outline.Names, name)
 	})
 	if step.Program != "" {
 		r.program, err = jq.CompileGiven("", step.Program, step.Given...)

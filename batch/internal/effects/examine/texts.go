@@ -6,22 +6,29 @@ import (
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/batch/internal/teamcode/jqtree"
 	"reprise.dev/reprise/batch/slips"
 )
 
 // placeholdersIn returns what other languages would replace by the value of a column, and a "\(…)" that has lost its
-// backslash. An at sign after a letter is that of an address.
+// backslash. An at sign after a letter is that of an address, and a dot after one may be that of a host.
 func placeholdersIn(text string, columns []string) (placeholders []string) {
 	var quoted []string
 	for _, column := range columns {
 		quoted = append(quoted, regexp.QuoteMeta(column))
 	}
 	name := `(?:` + strings.Join(quoted, "|") + `|\w+_receipt)`
-	forms := `\B@` + name + `\b|/:` + name + `\b|\$\{` + name + `\}|\.content\.\w+`
+	forms := `\B@` + name + `\b|/:` + name + `\b|\$\{` + name + `\}|\B\.content\.\w+|\.content\.` + name + `\b`
 	if isGraphQL := strings.Contains(text, "mutation"); !isGraphQL {
 		forms += `|\{ ?` + name + ` ?\}|\$` + name + `\b`
 	}
 	return regexp.MustCompile(forms).FindAllString(text, -1)
+}
+
+// placeholdersOf returns those in the constant texts of a step's program.
+func placeholdersOf(step Step) []string {
+	outline := jqtree.Of(step.Program)
+	return placeholdersIn(strings.Join(slices.Concat(outline.Texts, outline.Keys), "\n"), step.Columns)
 }
 
 // examineFixedTexts looks at the texts that no program computes.
