@@ -216,8 +216,18 @@ func TestRepairFile_RefusesAFaultyRead(t *testing.T) {
 		s.edit(mistake[1], mistake[0])
 	}
 	s.edit("rows =", "strict = true\nrows =", "columns = '", "columns = 'select(.body.refnded or (.body | .dispted) | not) | ")
-	wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "doubt:answer-member", ".body.refnded, .dispted")
+	wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "doubt:answer-member", ".body.dispted, .body.refnded")
 	s.wantRefunded("")
+}
+
+func TestP26_RepairFile_DoubtsAMemberInAnySpelling(t *testing.T) {
+	s := newReadingShop(t, "rows =", "strict = \"all\"\nrows =", "order by id", "and id = 1",
+		"columns = '", `columns = 'select(.body["refnded"] | not) | `)
+	wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "doubt:unseen-member", ".body.refnded")
+	s.wantRefunded("")
+	s.edit(`strict = "all"`, "strict = true")
+	s.want(exitDone, s.args("--yes")...)
+	s.wantRefunded("1:10")
 }
 
 func TestRepairFile_ShowsItsPlanWithoutSecrets(t *testing.T) {

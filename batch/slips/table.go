@@ -148,6 +148,11 @@ var table = []slip{
 		"os comandos de linhas diferentes gravam algumas das mesmas linhas de uma tabela; se não é de propósito, confira as condições deles",
 	},
 	{
+		"doubt:unseen-member", StrictAll,
+		`columns takes a member that no answer has had, and gets null; mend its name, or give it a default such as "// null"`,
+		`columns usa um membro que nenhuma resposta teve, e recebe nulo; corrija o nome, ou dê a ele um padrão como "// null"`,
+	},
+	{
 		"doubt:untyped-parameter", StrictAll,
 		"release 0.6.0 has planned this repair, so a parameter acts as its value in quotes, which may give another result than its column's type; for that of the type, write the cast that is shown",
 		"a versão 0.6.0 planejou este reparo, por isso um parâmetro age como seu valor entre aspas, o que pode dar um resultado diferente do tipo da sua coluna; para o do tipo, escreva a conversão mostrada",

@@ -92,6 +92,10 @@ func (c *counter) collectFindings(ctx context.Context) error {
 		found := slips.Finding{Name: slips.AnswerMember, Example: strings.Join(unseen, ", ")}
 		c.tally.Findings = append(c.tally.Findings, found)
 	}
+	if unseen := c.Record.Lists[rowstore.Rows].OtherUnseenMembers; len(unseen) > 0 && !c.list.IsUndo() {
+		found := slips.Finding{Name: "doubt:unseen-member", Example: strings.Join(unseen, ", ")}
+		c.tally.Findings = append(c.tally.Findings, found)
+	}
 	if c.UnstableID != "" && !c.list.IsUndo() {
 		c.tally.Findings = append(c.tally.Findings, slips.Finding{Name: slips.UnstableID, Example: c.UnstableID})
 	}

@@ -4,19 +4,12 @@ import (
 	"cmp"
 	"errors"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/rowquery"
 	"reprise.dev/reprise/schema/bilingual"
-)
-
-// A member that a content lacks is null in jq, so a misspelt column would leave in a request without a word. These
-// find the plain ways to read one.
-var (
-	contentMember = regexp.MustCompile(`\.content\.([A-Za-z_]\w*)`)
-	rowMember     = regexp.MustCompile(`\.content\.rows\[\d*\]\.([A-Za-z_]\w*)`)
 )
 
 // generalParameters are those that any statement may have.
@@ -100,7 +93,11 @@ func (f *File) checkReadNames(step *Step, columns map[string]rowquery.Column) er
 	if step.Effect.After != "" {
 		ofParameters = append(ofParameters, "after"+Receipt, "after"+Answer, "after"+Key)
 	}
-	var logged []string
+	// Inside a loop over the rows of a group, ".content" is a column of the row.
+	var misplaced, logged []string
+	if step.Per != "" && !slices.Contains(ofRow, "content") {
+		misplaced = spelledMembers(step.Provider.Request, ".content.rows[].content")
+	}
 	if log := step.Effect.Log; log != nil {
 		for _, path := range slices.Concat(slices.Sorted(maps.Keys(log.Match)), slices.Sorted(maps.Keys(log.Told))) {
 			member, _, _ := strings.Cut(path, ".")
@@ -113,8 +110,9 @@ func (f *File) checkReadNames(step *Step, columns map[string]rowquery.Column) er
 	}{
 		{"statement", rowquery.Parameters(step.Provider.Statement), ofParameters},
 		{"recipient", rowquery.Parameters(step.Effect.Recipient), slices.Concat(ofContent, generalParameters)},
-		{"request", membersIn(contentMember, step.Provider.Request), ofContent},
-		{"request", membersIn(rowMember, step.Provider.Request), ofRow},
+		{"request", spelledMembers(step.Provider.Request, ".content"), ofContent},
+		{"request", spelledMembers(step.Provider.Request, ".content.rows[]"), ofRow},
+		{"request", misplaced, ofContent},
 		{"log", logged, ofContent},
 	} {
 		for _, name := range use.read {
@@ -129,14 +127,30 @@ func (f *File) checkReadNames(step *Step, columns map[string]rowquery.Column) er
 
 func isOfGroup(step *Step) bool { return step.Per != "" }
 
-func membersIn(pattern *regexp.Regexp, program string) (names []string) {
-	for _, found := range pattern.FindAllStringSubmatch(program, -1) {
-		names = append(names, found[1])
+// spelledMembers returns the members of the object at a place that a program spells out, as in ".content.cents". One
+// that the object lacks is null in jq, so a misspelt column would leave in a request without a word. Other spellings
+// are left to the examination of the plan, because a released file may use them for a column that is optional.
+func spelledMembers(program, holder string) (names []string) {
+	for _, path := range jq.Outline(program).Paths {
+		for i, step := range path.Steps {
+			before := jq.OutlinePath{Steps: path.Steps[:i]}
+			isSpelled := step.IsChained && !step.IsAny
+			for back := i - 1; back > 0 && path.Steps[back].Name != "content"; back-- {
+				isSpelled = isSpelled && path.Steps[back].IsChained
+			}
+			if isSpelled && path.IsOfInput("content") && before.String() == holder {
+				names = append(names, step.Name)
+			}
+		}
 	}
 	return names
 }
 
-var returnsRow = regexp.MustCompile(`(?i)\b(returning|select)\b`)
+func returnsRow(statement string) bool {
+	return slices.ContainsFunc(rowquery.Tokens(statement), func(token string) bool {
+		return strings.EqualFold(token, "returning") || strings.EqualFold(token, "select")
+	})
+}
 
 // checkReceipts refuses a step that reads a receipt which no answer can give. Otherwise only the canary would show
 // that, after its first step has left.
@@ -145,7 +159,7 @@ func (f *File) checkReceipts(reader *Step) error {
 		contract := step.Provider
 		isPlainRequest := strings.HasPrefix(contract.URL, "http") && !contract.Contract().HasReceipt &&
 			contract.Answer == ""
-		isPlainStatement := step.IsStatement() && !returnsRow.MatchString(contract.Statement)
+		isPlainStatement := step.IsStatement() && !returnsRow(contract.Statement)
 		if (isPlainRequest || isPlainStatement) && reader.Mentions(step.Name+Receipt) {
 			return f.errorAt(step.path, bilingual.Errorf(
 				`%s is used, but this step has no receipt: name its place in the answer, as in receipt = "id", or end `+

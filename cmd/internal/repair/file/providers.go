@@ -1,9 +1,7 @@
 package file
 
 import (
-	"regexp"
 	"slices"
-	"strings"
 
 	"reprise.dev/reprise/batch/provider"
 )
@@ -22,14 +20,10 @@ func (f *File) connectProviders() {
 	f.connectHandlers()
 }
 
-// quotedPathsOf returns the members of a step's answer that others read. Whatever follows a path in jq or SQL depends
-// on that member alone.
+// quotedPathsOf returns the members of a step's answer that others read.
 func (f *File) quotedPathsOf(step *Step) (paths []string) {
-	quote := regexp.MustCompile(`\b(?:` + regexp.QuoteMeta(step.Name) + `|after)` + Answer + `((?:\.[\pL_][\pL\pN_]*)*)`)
 	for _, reader := range f.AllSteps() {
-		for _, path := range membersIn(quote, reader.Provider.Request+" "+reader.Provider.Statement) {
-			paths = append(paths, strings.TrimPrefix(path, "."))
-		}
+		paths = slices.Concat(paths, reader.pathsInto(step.Name+Answer), reader.pathsInto("after"+Answer))
 	}
 	return slices.Compact(slices.Sorted(slices.Values(paths)))
 }

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -109,8 +109,9 @@ func (r *Read) Destination() string { return hostOf(r.Provider.URL) }
 
 // Uses reports whether the read may depend on a column.
 func (r *Read) Uses(column string) bool {
-	programs := r.Provider.Request + " " + r.Columns
-	return column == r.When || hasWord(programs, column) || wholeContent.MatchString(programs)
+	request := r.Provider.Request
+	isAsked := request != "" && (jq.Outline(request).Reads("content", column) || sendsContent(request, http.MethodGet))
+	return column == r.When || isAsked || jq.Outline(r.Columns).Reads("content", column)
 }
 
 // DigestOfReads changes with whatever may give a row other columns. It is empty for a file without reads.
@@ -127,9 +128,6 @@ func (f *File) DigestOfReads() string {
 	return fmt.Sprintf("%x", sum.Sum(nil)[:6])
 }
 
-// namedMember finds the members of most objects that a program writes out.
-var namedMember = regexp.MustCompile(`[{,]\s*"?([A-Za-z_]\w*)`)
-
 // CheckColumnsOfReads refuses a read that uses a column which neither the query nor an earlier read gives. given are
 // those that reads have given so far.
 func (f *File) CheckColumnsOfReads(ofQuery []rowquery.Column, given []string) error {
@@ -142,14 +140,17 @@ func (f *File) CheckColumnsOfReads(ofQuery []rowquery.Column, given []string) er
 			break // Only an answer shows what the earlier reads give.
 		}
 		for key, used := range map[string][]string{
-			"when": strings.Fields(read.When), "columns": membersIn(contentMember, read.Columns),
-			"request": membersIn(contentMember, read.Provider.Request),
+			"when": strings.Fields(read.When), "columns": spelledMembers(read.Columns, ".content"),
+			"request": spelledMembers(read.Provider.Request, ".content"),
 		} {
 			if at := slices.IndexFunc(used, func(name string) bool { return !slices.Contains(known, name) }); at >= 0 {
 				return f.ErrorInRead(read, key, unknownName(used[at], known))
 			}
 		}
-		ofLater := namesInReads(f.Reads[i+1:])
+		var ofLater []string
+		for _, later := range f.Reads[i+1:] {
+			ofLater = append(ofLater, jq.Outline(later.Columns).Keys...)
+		}
 		known = slices.Concat(known, namesInReads(f.Reads[i:i+1]), slices.DeleteFunc(slices.Clone(given),
 			func(name string) bool { return slices.Contains(ofLater, name) }))
 		known = slices.Compact(slices.Sorted(slices.Values(known)))
@@ -160,7 +161,11 @@ func (f *File) CheckColumnsOfReads(ofQuery []rowquery.Column, given []string) er
 // namesInReads returns the columns that some reads write out, although no row may have got them yet.
 func namesInReads(reads []*Read) (names []string) {
 	for _, read := range reads {
-		names = append(names, membersIn(namedMember, read.Columns)...)
+		outline := jq.Outline(read.Columns)
+		names = append(names, outline.Keys...)
+		if outline.HasComputedKeys {
+			names = slices.Concat(names, outline.Texts, outline.Names)
+		}
 	}
 	return names
 }

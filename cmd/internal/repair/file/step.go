@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -36,23 +35,6 @@ func (s *Step) IsStatement() bool { return s.Provider.Statement != "" }
 
 // IsUndo reports whether the step takes another one back.
 func (s *Step) IsUndo() bool { return strings.HasSuffix(s.Kind, "."+s.Name+".undo") }
-
-// Mentions reports whether the step's SQL or program has a name as a word.
-func (s *Step) Mentions(name string) bool {
-	return hasWord(s.Provider.Request+" "+s.Provider.Statement+" "+s.Effect.Recipient, name)
-}
-
-func hasWord(code, name string) bool {
-	return regexp.MustCompile(`(^|[^\pL\pN_])` + regexp.QuoteMeta(name) + `($|[^\pL\pN_])`).MatchString(code)
-}
-
-// Uses reports whether the value of a column reaches the step's provider.
-func (s *Step) Uses(column string) bool {
-	sendsWholeContent := !s.IsStatement() && (s.Provider.Request == "" || wholeContent.MatchString(s.Provider.Request))
-	return sendsWholeContent || s.Mentions(column)
-}
-
-var wholeContent = regexp.MustCompile(`\.content($|[^.\w])`)
 
 // The ends of the names under which later steps read what a step has left in the ledger.
 const (

@@ -82,7 +82,7 @@ func (r *Repair) putFoundRows(ctx context.Context, w *rowstore.Writer) error {
 	}
 	err = w.NoteOfRows(ctx, map[string]any{
 		"Query": edits.DigestOfQuery(r.File.Name, r.Meaning), "ColumnTypes": r.builtInTypes(), "ReadColumns": r.readColumns,
-		"UnseenMembers": r.Asker.UnseenMembers(),
+		"UnseenMembers": r.Asker.UnseenMembers(), "OtherUnseenMembers": r.Asker.OtherUnseenMembers(),
 	})
 	if err != nil {
 		return err

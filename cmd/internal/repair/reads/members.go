@@ -8,7 +8,6 @@ import (
 	"maps"
 	"net/http"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -22,60 +21,133 @@ import (
 
 // A member that an answer lacks is null in jq. So ".body.refnded" would let every refunded row pass without a word.
 
-// bodyMember finds a path into the answer, and the default or question mark by which a program expects to miss it.
-var bodyMember = regexp.MustCompile(`\.body\.([A-Za-z_]\w*(?:\.[A-Za-z_]\w*)*)(\?|\s*//)?`)
+// bodyMember is a member of the answer that a program reads without a default.
+type bodyMember struct {
+	// name is the member's own. place leads to it from the body, unless it may stand anywhere.
+	name, place string
+	// mayBeOfRow says that the program has computed what it takes the member from.
+	mayBeOfRow bool
+	// isChained says that the program spells all of its path at once, as in ".body.refunded".
+	isChained bool
+	// isPlain says that release 0.7.0 has doubted this spelling too, so that it may stop a file with strict = true.
+	isPlain bool
+}
 
-var (
-	// anyMember finds those at any other place, as in "map(.amount)". Of such a one only the name is known.
-	anyMember = regexp.MustCompile(`\.([A-Za-z_]\w*)((?:\.\w+)*(?:\?|\s*//))?`)
-	// pipedRow finds the row, or a part of it, where a program may go on to read its members by their bare names.
-	pipedRow = regexp.MustCompile(`\.content(\.\w+)*(\[\]|\s*[|+])`)
-	// besideAnswer finds plain texts, comments, and the paths that begin at a member of the program's input.
-	besideAnswer = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|#.*|\.(?:body|content|headers|status)\b(?:\.\w+)*`)
-)
+func (m bodyMember) isIn(row, body json.RawMessage) bool {
+	if m.place != "" {
+		return gjson.GetBytes(body, m.place).Exists()
+	}
+	return hasName(body, m.name) || (m.mayBeOfRow && hasName(row, m.name))
+}
+
+func hasName(value json.RawMessage, name string) bool {
+	return bytes.Contains(value, []byte(`"`+name+`"`))
+}
 
 // answerMembers notes which of the members that a program reads no answer has had.
 type answerMembers struct {
 	lock       sync.Mutex
-	unseen     map[string]bool
+	unseen     map[string]bodyMember
 	hasSuccess bool
 	// otherStatuses counts the answers that are no success, by their status.
 	otherStatuses map[int]int
-	// bareNames are those of anyMember, and expected the members of the body that the program reads without a default.
-	bareNames, expected []string
-	// expectedAnywhere are the bare names without a default.
-	expectedAnywhere []string
-	// mayBeOfRow has the bare names that the program may take from its row, through a variable or a pipe.
-	mayBeOfRow map[string]bool
-	// readsRow says that the program has ".content" anywhere.
-	readsRow bool
-	// hasDefault says that it expects to miss some member, beneath which the bare names may stand.
-	hasDefault bool
+	// expected are the outermost members that it reads without a default.
+	expected []bodyMember
+	// strayNames are those that it takes from its input, which has only the row and the parts of the answer.
+	strayNames []string
+	// readsRow says that it takes "content" from any value, and testsBody that it looks at the body as a whole.
+	readsRow, testsBody bool
 }
 
 func newAnswerMembers(program string) *answerMembers {
-	members := &answerMembers{
-		unseen: map[string]bool{}, otherStatuses: map[int]int{}, mayBeOfRow: map[string]bool{},
-		readsRow:   strings.Contains(program, ".content"),
-		hasDefault: strings.Contains(program, "//") || strings.Contains(program, "?"),
+	outline := jq.Outline(program)
+	m := &answerMembers{
+		unseen: map[string]bodyMember{}, otherStatuses: map[int]int{},
+		readsRow: slices.Contains(outline.Names, "content"),
 	}
-	for _, found := range bodyMember.FindAllStringSubmatch(program, -1) {
-		if found[2] == "" {
-			members.unseen[".body."+found[1]] = true
-			outermost, _, _ := strings.Cut(found[1], ".")
-			members.expected = append(members.expected, outermost)
+	var untraced []jq.OutlinePath
+	accounted := slices.Clone(outline.Keys)
+	hasDefault := false
+	for _, path := range outline.Paths {
+		isTraced := slices.ContainsFunc([]string{"body", "content", "status", "headers"}, path.IsOfInput)
+		for _, step := range path.Steps {
+			hasDefault = hasDefault || step.HasDefault || path.IsTried
+			if isTraced {
+				accounted = append(accounted, step.Name)
+			}
+		}
+		if !isTraced {
+			untraced = append(untraced, path)
+		}
+		if !isTraced && !path.IsUntraced() && len(path.Steps) > 0 {
+			m.strayNames = append(m.strayNames, path.Steps[0].Name)
+		}
+		if path.IsOfInput("body") {
+			m.testsBody = m.testsBody || len(path.Steps) == 1
+			m.expect(path, outline.Keys)
 		}
 	}
-	for _, found := range anyMember.FindAllStringSubmatch(besideAnswer.ReplaceAllString(program, " "), -1) {
-		members.bareNames = append(members.bareNames, found[1])
-		if isOwn := strings.Contains(program, found[1]+":"); found[2] == "" && !isOwn {
-			members.unseen["."+found[1]] = true
-			members.expectedAnywhere = append(members.expectedAnywhere, found[1])
+	// Of the other members only the names are known, so they tell a foreign answer only if nothing else does.
+	needsOthers := len(m.expected) == 0 && !hasDefault
+	for _, path := range untraced {
+		for i, step := range path.Steps {
+			isCovered, _ := defaultsOf(path, i)
+			if step.IsAny || !step.IsDotted || isCovered || slices.Contains(accounted, step.Name) {
+				continue
+			}
+			member := bodyMember{name: step.Name, mayBeOfRow: path.IsUntraced(), isPlain: true}
+			m.unseen["."+step.Name] = member
+			if needsOthers {
+				m.expected = append(m.expected, member)
+			}
 		}
-		ofVariable := regexp.MustCompile(`\$\w+(\.\w+)*\.` + found[1] + `\b`)
-		members.mayBeOfRow[found[1]] = ofVariable.MatchString(program) || pipedRow.MatchString(program)
 	}
-	return members
+	return m
+}
+
+// expect notes the members of a path into the body. ownNames are those that the program also writes.
+func (m *answerMembers) expect(path jq.OutlinePath, ownNames []string) {
+	isOutermost := true
+	isChained := true
+	for i := 1; i < len(path.Steps); i++ {
+		step := path.Steps[i]
+		isChained = isChained && step.IsChained && !step.IsAny
+		if step.IsAny {
+			continue
+		}
+		label := jq.OutlinePath{Steps: path.Steps[:i+1]}.String()
+		hasDefault, mayHaveDefault := defaultsOf(path, i)
+		member := bodyMember{name: step.Name, isChained: isChained}
+		if i == 1 {
+			member.place = gjson.Escape(step.Name)
+		} else if isChained {
+			member.place = strings.TrimPrefix(label, ".body.")
+		}
+		if isOutermost && !hasDefault && (isChained || !mayHaveDefault) {
+			m.expected = append(m.expected, member)
+		}
+		isOutermost = false
+		if !isChained {
+			member.place = ""
+		}
+		known := m.unseen[label]
+		member.isPlain = known.isPlain || isChained || (step.IsDotted && !slices.Contains(ownNames, step.Name))
+		if !hasDefault && !known.isChained {
+			m.unseen[label] = member
+		}
+	}
+}
+
+// defaultsOf reports whether a default covers a step, as that of ".a.b // 0" covers a. With one on any other step of the
+// path, as in ".a[]?", the program may still expect to miss the member.
+func defaultsOf(path jq.OutlinePath, at int) (hasDefault, mayHaveDefault bool) {
+	isPastList := false
+	for i, step := range path.Steps {
+		isPastList = isPastList || (i > at && step.IsAny)
+		hasDefault = hasDefault || (i >= at && !isPastList && step.HasDefault)
+		mayHaveDefault = mayHaveDefault || step.HasDefault
+	}
+	return hasDefault, mayHaveDefault || path.IsTried
 }
 
 func (m *answerMembers) learn(row json.RawMessage, answer provider.Reading) {
@@ -86,33 +158,19 @@ func (m *answerMembers) learn(row json.RawMessage, answer provider.Reading) {
 	} else {
 		m.otherStatuses[answer.Status]++
 	}
-	maps.DeleteFunc(m.unseen, func(path string, _ bool) bool {
-		if inBody, hasPlace := strings.CutPrefix(path, ".body."); hasPlace {
-			return gjson.GetBytes(answer.Body, inBody).Exists()
-		}
-		return hasName(answer.Body, path[1:]) || m.isOfRow(row, path[1:])
-	})
-}
-
-func hasName(value json.RawMessage, name string) bool {
-	return bytes.Contains(value, []byte(`"`+name+`"`))
-}
-
-func (m *answerMembers) isOfRow(row json.RawMessage, name string) bool {
-	return m.mayBeOfRow[name] && hasName(row, name)
+	maps.DeleteFunc(m.unseen, func(_ string, member bodyMember) bool { return member.isIn(row, answer.Body) })
 }
 
 // refuseForeignAnswer is for a success that has nothing of what the program looks at, such as the greeting of a
 // gateway. The program would decide by nulls alone.
 func (m *answerMembers) refuseForeignAnswer(row json.RawMessage, answer provider.Reading) error {
-	expected := m.expected
-	isPresent := func(name string) bool { return gjson.GetBytes(answer.Body, name).Exists() }
-	// The program may reach the body through a pipe or a variable. An empty list has no names, and is a real answer.
-	if len(expected) == 0 && !m.hasDefault && gjson.ParseBytes(answer.Body).IsObject() {
-		isOfRow := func(name string) bool { return m.isOfRow(row, name) }
-		expected = slices.DeleteFunc(slices.Clone(m.expectedAnywhere), isOfRow)
-		isPresent = func(name string) bool { return hasName(answer.Body, name) }
-	}
+	isObject := gjson.ParseBytes(answer.Body).IsObject()
+	expected := slices.DeleteFunc(slices.Clone(m.expected), func(member bodyMember) bool {
+		// An empty list has no names, and is a real answer. So is any other value for a program that tests for it.
+		mayBeMissed := !isObject && !member.isChained && (m.testsBody || member.place == "")
+		return mayBeMissed || (member.mayBeOfRow && hasName(row, member.name))
+	})
+	isPresent := func(member bodyMember) bool { return member.isIn(nil, answer.Body) }
 	// Another status, such as a listed 404, is an answer by itself.
 	isPlainSuccess := answer.Status == http.StatusOK
 	if !isPlainSuccess || len(expected) == 0 || slices.ContainsFunc(expected, isPresent) {
@@ -121,14 +179,14 @@ func (m *answerMembers) refuseForeignAnswer(row json.RawMessage, answer provider
 	return bilingual.Errorf(
 		`the answer has no .%s, nor any other member that columns reads: %.100s; if that is a real answer, give the member a default such as "// null"`,
 		`a resposta não tem .%s, nem outro membro que columns lê: %.100s; se isso é uma resposta válida, dê ao membro um padrão como "// null"`,
-		expected[0], string(answer.Body))
+		expected[0].name, string(answer.Body))
 }
 
 // findLostPrefix returns a member such as ".body.refunded" that a program reads as ".refunded", or "". It goes by the
 // result: the program gives something else once its input has that member where it looks.
 func (m *answerMembers) findLostPrefix(ctx context.Context, program *jq.Program, input map[string]any, outputs []any,
 ) string {
-	for _, name := range m.bareNames {
+	for _, name := range m.strayNames {
 		for _, holder := range []string{"body", "content"} {
 			members, _ := input[holder].(map[string]any)
 			if members[name] == nil {
@@ -137,12 +195,22 @@ func (m *answerMembers) findLostPrefix(ctx context.Context, program *jq.Program,
 			widened := maps.Clone(input)
 			widened[name] = members[name]
 			others, err := program.Once(ctx, widened)
-			if differs := err != nil || !reflect.DeepEqual(others, outputs); differs && ctx.Err() == nil {
+			// Another reason skips the row all the same.
+			isSkipped := isReason(outputs) && isReason(others)
+			if differs := err != nil || !reflect.DeepEqual(others, outputs); differs && !isSkipped && ctx.Err() == nil {
 				return "." + holder + "." + name
 			}
 		}
 	}
 	return ""
+}
+
+func isReason(outputs []any) bool {
+	if len(outputs) != 1 {
+		return false
+	}
+	_, isText := outputs[0].(string)
+	return isText
 }
 
 // UnseenMembers returns the members that a program reads, and that none of the answers so far has had. If
@@ -153,7 +221,7 @@ func (a *Asker) UnseenMembers() (paths []string) {
 	for _, c := range clients {
 		c.members.lock.Lock()
 		if c.members.hasSuccess {
-			paths = append(paths, slices.Sorted(maps.Keys(c.members.unseen))...)
+			paths = append(paths, c.members.unseenPaths(true)...)
 		}
 		for _, status := range slices.Sorted(maps.Keys(c.members.otherStatuses)) {
 			if answers := c.members.otherStatuses[status]; answers >= severalAnswers && !c.members.hasSuccess {
@@ -163,4 +231,22 @@ func (a *Asker) UnseenMembers() (paths []string) {
 		c.members.lock.Unlock()
 	}
 	return paths
+}
+
+// OtherUnseenMembers returns those that [Asker.UnseenMembers] leaves out for their spelling, as in ".body | {refnded}".
+func (a *Asker) OtherUnseenMembers() (paths []string) {
+	clients, _ := a.clients() // Without clients there were no answers.
+	for _, c := range clients {
+		c.members.lock.Lock()
+		if c.members.hasSuccess {
+			paths = append(paths, c.members.unseenPaths(false)...)
+		}
+		c.members.lock.Unlock()
+	}
+	return paths
+}
+
+func (m *answerMembers) unseenPaths(arePlain bool) []string {
+	isOther := func(path string) bool { return m.unseen[path].isPlain != arePlain }
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(m.unseen)), isOther)
 }

@@ -2,11 +2,11 @@ package runfile
 
 import (
 	"context"
-	"regexp"
 	"time"
 
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/repair"
@@ -53,9 +53,6 @@ func (p *listPass) warnOfContracts() {
 	}
 }
 
-// jqArithmetic finds most sums and products. The operator for a difference is too like a hyphen in a text.
-var jqArithmetic = regexp.MustCompile(`\badd\b|[+*]| / | - `)
-
 // warnOfNumbers names the amounts that a request would get wrong. A statement refuses a null, and computes exactly.
 func (p *listPass) warnOfNumbers() {
 	for _, count := range p.tally.Steps {
@@ -64,7 +61,7 @@ func (p *listPass) warnOfNumbers() {
 				p.session.Warn(text.Text{"%s is null in %s {row|rows} of step %s", "%s é nulo em %s {linha|linhas} do passo %s"},
 					sum.Column, sum.Nulls, count.Step.Name)
 			}
-			if sum.HasFraction() && jqArithmetic.MatchString(count.Step.Provider.Request) {
+			if sum.HasFraction() && jq.Outline(count.Step.Provider.Request).HasArithmetic {
 				p.session.Warn(text.Text{
 					"%s has decimal places, and the request of step %s computes in floating point, where 10.1 + 20.1 is " +
 						"30.200000000000003. Select whole cents",

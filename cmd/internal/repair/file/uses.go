@@ -1,0 +1,140 @@
+package file
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"strings"
+	"unicode"
+
+	"reprise.dev/reprise/batch/jq"
+	"reprise.dev/reprise/batch/rowquery"
+)
+
+// Mentions reports whether the step's SQL or program takes a value by its name.
+func (s *Step) Mentions(name string) bool {
+	outline := jq.Outline(s.Provider.Request)
+	// A text may name a member that the program takes by a computed key.
+	isText := slices.Contains(outline.Texts, name) && s.isReadByProgram(name)
+	return isText || slices.Contains(outline.Names, name) || len(s.pathsOfSQLInto(name)) > 0
+}
+
+// Uses reports whether the value of a column may reach the step's provider.
+func (s *Step) Uses(column string) bool {
+	switch request := s.Provider.Request; {
+	case len(s.pathsOfSQLInto(column)) > 0:
+		return true
+	case s.IsStatement():
+		tokens := rowquery.Tokens(s.Provider.Statement)
+		// The row's id may also come under another name, as in "where id = @event_key".
+		goesByID := column == "id" && slices.ContainsFunc(tokens, func(token string) bool {
+			return strings.Trim(token, `"`) == column
+		})
+		return goesByID || (s.Per != "" && passesRowsOn(tokens))
+	case strings.HasPrefix(s.Provider.URL, "http") && sendsContent(request, http.MethodPost):
+		return true
+	}
+	return s.isReadByProgram(column)
+}
+
+func (s *Step) isReadByProgram(column string) bool {
+	outline := jq.Outline(s.Provider.Request)
+	return outline.Reads("content", column) || (s.Per != "" && outline.Reads("content", "rows", "[]", column))
+}
+
+// sendsContent reports whether an HTTP request may name no body, and so has the whole content as its body.
+func sendsContent(program, usualMethod string) bool {
+	outline := jq.Outline(program)
+	without := 0
+	for _, request := range outline.Results {
+		_, hasBody := request["body"]
+		_, hasForm := request["form"]
+		_, hasText := request["text"]
+		method := cmp.Or(request["method"], usualMethod)
+		if !hasBody && !hasForm && !hasText && method != http.MethodGet && method != http.MethodDelete {
+			without++
+		}
+	}
+	if outline.IsResultOpen {
+		// The program changes an object after it has built it, and any of its objects may be the request.
+		namesBody := slices.ContainsFunc([]string{"body", "form", "text"}, outline.HasWord)
+		return without == len(outline.Results) && !namesBody && usualMethod != http.MethodGet
+	}
+	return without > 0
+}
+
+// passesRowsOn reports whether a statement has the rows of its group anywhere but in a function that takes JSON apart.
+func passesRowsOn(tokens []string) bool {
+	var functions []string
+	takesApart := func(function string) bool {
+		return strings.HasPrefix(function, "json") && !strings.Contains(function, "build")
+	}
+	for i, token := range tokens {
+		switch {
+		case token == "(" && i > 0:
+			functions = append(functions, strings.ToLower(tokens[i-1]))
+		case token == ")" && len(functions) > 0:
+			functions = functions[:len(functions)-1]
+		case token == "@rows" && !slices.ContainsFunc(functions, takesApart):
+			// An arrow, or an operator such as "@>", follows rows that are only searched.
+			if i+1 == len(tokens) || !strings.Contains("-#@", tokens[i+1]) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// pathsInto returns the members of a named value that the step reads, such as "data.id". "" is the whole value.
+func (s *Step) pathsInto(name string) []string {
+	paths := s.pathsOfSQLInto(name)
+	outline := jq.Outline(s.Provider.Request)
+	for _, path := range outline.Paths {
+		names := []string{path.Root}
+		for _, step := range path.Steps {
+			names = append(names, step.Name)
+		}
+		paths = append(paths, pathsBehind(name, names)...)
+	}
+	if slices.Contains(outline.Texts, name) && len(paths) == 0 && s.isReadByProgram(name) {
+		return []string{""}
+	}
+	return paths
+}
+
+// pathsOfSQLInto goes by parameters. SQL takes the rows of a group apart in many ways, so with those any word counts.
+func (s *Step) pathsOfSQLInto(name string) (paths []string) {
+	separatesPaths := func(letter rune) bool { return letter != '.' && !isOfName(letter) }
+	for _, sql := range []string{s.Provider.Statement, s.Effect.Recipient} {
+		hasRows := s.Per != "" && slices.Contains(rowquery.Parameters(sql), "rows")
+		for _, token := range rowquery.Tokens(sql) {
+			if !hasRows && !strings.HasPrefix(token, "@") {
+				continue
+			}
+			if strings.Trim(token, `"'`) == name {
+				paths = append(paths, "")
+			}
+			for path := range strings.FieldsFuncSeq(token, separatesPaths) {
+				paths = append(paths, pathsBehind(name, strings.Split(path, "."))...)
+			}
+		}
+	}
+	return paths
+}
+
+func isOfName(letter rune) bool {
+	return letter == '_' || unicode.IsLetter(letter) || unicode.IsDigit(letter)
+}
+
+// pathsBehind returns what follows a name in a path, up to the first item of a list or name that needs quotes.
+func pathsBehind(name string, path []string) []string {
+	at := slices.Index(path, name)
+	if at < 0 {
+		return nil
+	}
+	rest := append(path[at+1:], "")
+	end := slices.IndexFunc(rest, func(member string) bool {
+		return member == "" || unicode.IsDigit(rune(member[0])) || strings.TrimFunc(member, isOfName) != ""
+	})
+	return []string{strings.Join(rest[:end], ".")}
+}
