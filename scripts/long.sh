@@ -46,6 +46,11 @@ drawn_sessions() {
     -psql.cases "${REPRISE_LONG_SESSIONS:-300}" -psql.from "$(new_seed)"
 }
 
+drawn_spellings() {
+  repeatable go test -count=1 -timeout 2h ./cmd -run '^TestP26_RespeltPrograms$' \
+    -respelt.cases "${REPRISE_LONG_SESSIONS:-300}" -respelt.from "$(new_seed)"
+}
+
 chaos() { repeatable scripts/chaos/run -for "${REPRISE_LONG_CHAOS:-10m}" -seed "$(new_seed)"; }
 
 # Go keeps a failing input in the package's testdata, where the usual tests find it.
@@ -66,6 +71,7 @@ long_steps() {
   step "incidents on new seeds" drawn_incidents
   step "provider's lists on new seeds" drawn_exports
   step "sessions on new seeds" drawn_sessions
+  step "spellings on new seeds" drawn_spellings
   step "chaos on a new seed" chaos
   step "fuzz targets" fuzz_targets
   step mutants mutants
