@@ -36,6 +36,11 @@ drawn_incidents() {
     -incidents "${REPRISE_LONG_INCIDENTS:-1000}" -incidents.from "$(new_seed)" -incidents.warm
 }
 
+drawn_breaks() {
+  repeatable go test -count=1 -timeout 5h ./cmd/internal/breaks \
+    -breaks "${REPRISE_LONG_BREAKS:-300}" -breaks.from "$(new_seed)"
+}
+
 drawn_months() {
   repeatable go test -count=1 -timeout 10h ./cmd/internal/months \
     -months "${REPRISE_LONG_MONTHS:-200}" -months.from "$(new_seed)" -months.workers 5 -months.warm
@@ -69,6 +74,7 @@ long_steps() {
   step "histories on new seeds" drawn_histories
   step "months on new seeds" drawn_months
   step "incidents on new seeds" drawn_incidents
+  step "files under each release on new seeds" drawn_breaks
   step "provider's lists on new seeds" drawn_exports
   step "sessions on new seeds" drawn_sessions
   step "spellings on new seeds" drawn_spellings
