@@ -9,7 +9,7 @@ import (
 	"reprise.dev/reprise/batch/faultprovider"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/cmd/internal/repair/session"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/failpoint"
 	"reprise.dev/reprise/schema/pgtest"
@@ -35,7 +35,10 @@ type repaired struct {
 	Outcome string
 	Apply   replay.Replay
 	Answers []struct{ Key, Outcome string }
-	Needs   []session.Need
+	Needs   []struct {
+		Kind string
+		needs.Need
+	}
 }
 
 // repairs runs a repair, and checks its exit code and the kinds of its needs.

@@ -47,7 +47,7 @@ func TestLoad_NamesTheLine(t *testing.T) {
 		"line 8: secret: write env:NAME":           head + "[[step]]\nname = \"a\"\nurl = \"https://example.com\"\nsecret = \"sk\"",
 		"line 8: unknown key mode":                 head + step + "mode = \"suppress\"",
 		"line 5: each step begins with two":        head + "[step]\n[step]",
-		"line 5: write strict = true":              head + "strict = 'yes'\n" + step,
+		`line 5: write strict = "all"`:             head + "strict = 'yes'\n" + step,
 		"line 5: tables and lists may be nested":   head + "a = " + strings.Repeat("{a=", 10000),
 		"line 8: strict belongs to the whole":      head + step + "strict = true",
 		"line 8: unknown key after: steps":         head + step + "after = 'x'",

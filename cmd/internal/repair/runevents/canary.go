@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/ledger"
@@ -102,7 +103,7 @@ func (r *repairing) releaseRest(ctx context.Context, apply replay.Replay) error 
 	}
 	if r.Canary > 0 {
 		if hasDrifted, err := r.nameDrift(ctx, apply); err != nil || hasDrifted {
-			return cmp.Or[error](err, exit.Silent(exit.Partial))
+			return cmp.Or(err, r.Exit())
 		}
 	}
 	if !isGood && r.Canary > 0 {
@@ -110,7 +111,7 @@ func (r *repairing) releaseRest(ctx context.Context, apply replay.Replay) error 
 			return err
 		}
 		r.nameWithdrawnRefusals(apply)
-		return r.Stop("canary", 0, "", text.Text{
+		return r.Stop(needs.Canary, 0, "", text.Text{
 			"The canary did not go well, so the rest was not sent. Settle it and run this command again, or add " +
 				"--canary 0 to send the rest anyway.",
 			"O canário não foi bem, por isso o resto não foi enviado. Resolva isso e repita este comando, ou " +
@@ -130,12 +131,12 @@ func (r *repairing) releaseRest(ctx context.Context, apply replay.Replay) error 
 func (r *repairing) nameWithdrawnRefusals(apply replay.Replay) {
 	var refused repair.Keys
 	for _, answer := range r.Report.Answers {
-		if answer.Outcome == string(repair.Refused) && !r.HasNeed(answer.Outcome) {
+		if answer.Outcome == string(repair.Refused) && !r.Report.Needs.Has(needs.Refused) {
 			refused.Count++
 			refused.First = append(refused.First, answer.Key)
 		}
 	}
-	r.NeedKeys("refused", refused, "reprise effects --outcome refused --replay "+apply.ID, text.Text{
+	r.NeedKeys(needs.Refused, refused, "reprise effects --outcome refused --replay "+apply.ID, text.Text{
 		`%s {effect was|effects were} refused: %s. Name {it|them} to "reprise review resend" or "reprise review discard".`,
 		`%s {efeito foi recusado|efeitos foram recusados}: %s. {Informe-o|Informe-os} a "reprise review resend" ou ` +
 			`"reprise review discard".`,

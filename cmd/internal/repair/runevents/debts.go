@@ -10,6 +10,8 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/verify"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
+	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -43,7 +45,7 @@ func (r *repairing) nameOwed(ctx context.Context, last replay.Replay) error {
 		advice[0] += " The query groups events, so check before a resend that no other effect has covered the same rows."
 		advice[1] += " A consulta agrupa eventos; antes de reenviar, confira se nenhum outro efeito cobriu as mesmas linhas."
 	}
-	r.NeedKeys("owed", owed, "reprise effects --outcome owed", advice)
+	r.NeedKeys(needs.Owed, owed, "reprise effects --outcome owed", advice)
 	return err
 }
 
@@ -57,7 +59,7 @@ func (r *repairing) sendResends(ctx context.Context, last replay.Replay) error {
 		released, err = repair.Unsettled(ctx, r.Pool, last, repair.Free)
 	}
 	if !repair.IsUnfinished(last) {
-		r.NeedKeys("resend", released, "reprise sweep", text.Text{
+		r.NeedKeys(needs.Resend, released, "reprise sweep", text.Text{
 			"%s {effect was|effects were} resent or given back, and {has|have} not left yet: %s. A runner with the " +
 				"configuration that the status names sends {it|them}. Then run this command again.",
 			"%s {efeito reenviado ou devolvido ainda não saiu|efeitos reenviados ou devolvidos ainda não saíram}: %s. Um " +
@@ -71,14 +73,14 @@ func (r *repairing) sendResends(ctx context.Context, last replay.Replay) error {
 // last replay nor the proof has met them.
 func (r *repairing) nameUndecided(ctx context.Context, last replay.Replay) error {
 	for _, outcome := range []repair.OpenOutcome{repair.Uncertain, repair.Refused} {
-		if r.HasNeed(string(outcome)) {
+		if r.Report.Needs.Has(needs.Kind(outcome)) {
 			continue
 		}
 		undecided, err := repair.Unsettled(ctx, r.Pool, last, outcome)
 		if err != nil {
 			return err
 		}
-		r.NeedKeys(string(outcome), undecided, "reprise effects --outcome "+string(outcome), text.Text{
+		r.NeedKeys(needs.Kind(outcome), undecided, "reprise effects --outcome "+string(outcome), text.Text{
 			`%s {effect|effects} of an earlier apply still {waits|wait} for a decision: %s. Decide with "reprise review ` +
 				`decide", then run this command again.`,
 			`%s {efeito de uma aplicação anterior ainda espera|efeitos de uma aplicação anterior ainda esperam} uma decisão: ` +
@@ -95,15 +97,15 @@ func (r *repairing) nameUnproven(ctx context.Context, proof verify.Report, last 
 		refused += counted.Refused
 	}
 	// Another host may have withdrawn a refusal, which no list then counts. The proof shows that it is wanted.
-	if refused > 0 && !r.HasNeed("refused") {
-		r.Need("refused", refused, "reprise effects --outcome refused --replay "+last.ID, text.Text{
+	if refused > 0 && !r.Report.Needs.Has(needs.Refused) {
+		r.Need(needs.Refused, refused, "reprise effects --outcome refused --replay "+last.ID, text.Text{
 			`%s {effect was|effects were} refused; name {it|them} to "reprise review resend" or "reprise review discard".`,
 			`%s {efeito foi recusado|efeitos foram recusados}; {informe-o|informe-os} a "reprise review resend" ou ` +
 				`"reprise review discard".`,
 		}, refused)
 	}
 	if proof.SkippedN > 0 {
-		r.Need("skipped-rows", proof.SkippedN, "", text.Text{
+		r.Need(needs.SkippedRows, proof.SkippedN, "", text.Text{
 			"%s {row keeps|rows keep} the values of an event that the handler now skips, which no replay can mend. " +
 				"Have the handler return the right state or a deletion for that event, or edit the rows as the proof " +
 				`shows. "reprise override add KEY --member COLUMN" keeps a row as it is. Then run this command again.`,
@@ -129,7 +131,8 @@ func (r *repairing) nameRestated(ctx context.Context, byText []replay.Restated) 
 		})
 		all := slices.Concat(byText, byFunction)
 		for _, restated := range all {
-			r.NeedOtherStatement(restated)
+			r.NeedKeys(needs.OtherStatement, repair.Keys{Count: restated.Effects, First: restated.Keys},
+				"reprise replay acknowledge "+restated.Apply+" --note TEXT", session.OtherStatementAdvice)
 		}
 		// A draft of the configuration must not raise an alarm. A function is no draft.
 		if !r.facts.MayAct() && len(byFunction) == 0 {
@@ -141,7 +144,7 @@ func (r *repairing) nameRestated(ctx context.Context, byText []replay.Restated) 
 
 // nameLeftOut notes that the proof finds differences while an approval has left a part out.
 func (r *repairing) nameLeftOut() {
-	r.Need("left-out", 0, "reprise effects --outcome owed --reason excluido", text.Text{
+	r.Need(needs.LeftOut, 0, "reprise effects --outcome owed --reason excluido", text.Text{
 		`The proof still finds differences, and an approval has left a part out. If that part needs nothing, close its ` +
 			`effects with "reprise review discard --owed --all --reason 'left out'", and keep its rows with "reprise ` +
 			`override add". To repair a key after all, run this command with --order KEY; for a kind, use ` +

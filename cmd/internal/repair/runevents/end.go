@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/tui/text"
@@ -59,23 +60,23 @@ func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
 	isExplained, differences := len(r.Report.Needs) > before, proof.Comparison.Differences
 	switch {
 	case repair.IsUnfinished(last) || last.State != replay.Done && !isExplained:
-		r.Need("unfinished", 0, "reprise replay show "+last.ID, text.Text{
+		r.Need(needs.Unfinished, 0, "reprise replay show "+last.ID, text.Text{
 			"%s has not done everything. Once the cause is gone, run this command again.",
 			"%s não fez tudo. Quando a causa acabar, repita este comando.",
 		}, last.ID)
 	case !r.leftOut().IsZero() && (proof.WrongN > 0 || !isExplained && differences.Repairable(last.Rules)):
 		r.nameLeftOut()
 	case proof.OK() && !isExplained && differences.Repairable(last.Rules):
-		r.Need("proof", 0, "", text.Text{
+		r.Need(needs.Proof, 0, "", text.Text{
 			"The proof above still finds differences. Run this command again to plan their repair.",
 			"A prova acima ainda encontra diferenças. Repita este comando para planejar o reparo delas.",
 		})
 	case !proof.OK():
-		r.Need("proof", 0, "", text.Text{
+		r.Need(needs.Proof, 0, "", text.Text{
 			"The proof above still finds differences.", "A prova acima ainda encontra diferenças.",
 		})
 	case !isExplained && differences.OtherValue+differences.Unwanted > 0:
-		r.Need("uncorrected", differences.OtherValue+differences.Unwanted, "", text.Text{
+		r.Need(needs.Uncorrected, differences.OtherValue+differences.Unwanted, "", text.Text{
 			"%s {effect was|effects were} sent with another value, or {is|are} not wanted. If the handler reads rows " +
 				"that were mended since, take those from the event's payload. If it is right, give the kind a " +
 				"correction or a retraction; for a statement, that needs a statement of its own. Then run this command again.",
@@ -108,13 +109,13 @@ const seededDoubtsSQL = `
 
 // nameSeededDoubts notes the effects outside the scope that the files have made uncertain.
 func (r *repairing) nameSeededDoubts(ctx context.Context) error {
-	if r.HasNeed("uncertain") || r.Report.Seed == nil || r.Report.Seed.Reviews() == 0 {
+	if r.Report.Needs.Has(needs.Uncertain) || r.Report.Seed == nil || r.Report.Seed.Reviews() == 0 {
 		return nil
 	}
 	var n int64
 	err := r.Pool.QueryRow(ctx, seededDoubtsSQL, r.Report.Seed.Kinds).Scan(&n)
 	if n > 0 {
-		r.Need("uncertain", n, "reprise review list", text.Text{
+		r.Need(needs.Uncertain, n, "reprise review list", text.Text{
 			"By the files, %s {effect|effects} outside the scope may have been sent.",
 			"Pelos arquivos, %s {efeito fora do escopo pode ter sido enviado|efeitos fora do escopo podem ter sido enviados}.",
 		}, n)
@@ -129,7 +130,7 @@ func (r *repairing) nameUnread(ctx context.Context, scope replay.Scope) error {
 	}
 	unread, err := repair.UnreadSources(ctx, r.Pool, slices.Collect(maps.Keys(r.Config.Sources)), r.began)
 	for _, name := range unread {
-		r.Need("unread-source", 0, "reprise source pull "+status.ShellWord(name), text.Text{
+		r.Need(needs.UnreadSource, 0, "reprise source pull "+status.ShellWord(name), text.Text{
 			"Source %s could not be read to its end, so events may be missing. Once it can, run this command again.",
 			"A fonte %s não pôde ser lida até o fim, e podem faltar eventos. Quando puder, repita este comando.",
 		}, name)
@@ -145,7 +146,7 @@ func (r *repairing) nameDrift(ctx context.Context, apply replay.Replay) (hasDrif
 	}
 	key, err := r.drifted(ctx, apply)
 	if key != "" {
-		r.Need("drifting-handler", 0, "", text.Text{
+		r.Need(needs.DriftingHandler, 0, "", text.Text{
 			"The handler no longer returns %s as it was sent, so it may also lose effects that are still owed. Does it " +
 				"read a value that the repair changes? Take that from the event's payload, or, if the row has changed " +
 				"since it was archived, from a table that the repair leaves alone. Then run this command again.",
@@ -176,19 +177,19 @@ func (r *repairing) nameUnsettled(ctx context.Context, of replay.Replay) error {
 		return err
 	}
 	if n := open.Uncertain; n > 0 {
-		r.Need("uncertain", n, "reprise review list", session.WithMatchAdvice(n, text.Text{
+		r.Need(needs.Uncertain, n, "reprise review list", session.WithMatchAdvice(n, text.Text{
 			"%s {effect|effects} may have been sent. Decide, then run this command again.",
 			"%s {efeito pode ter sido enviado|efeitos podem ter sido enviados}. Decida, e depois repita este comando.",
 		}), n)
 	}
 	if n := open.Refused; n > 0 {
-		r.Need("refused", n, "reprise effects --outcome refused --replay "+of.ID, text.Text{
+		r.Need(needs.Refused, n, "reprise effects --outcome refused --replay "+of.ID, text.Text{
 			`%s {effect was|effects were} refused; "reprise review" resends or discards {it|them}.`,
 			`%s {efeito foi recusado|efeitos foram recusados}; "reprise review" {o|os} reenvia ou descarta.`,
 		}, n)
 	}
 	if n := session.FailedEvents(of); n > 0 {
-		r.Need("failed-events", n, "reprise replay show "+of.ID, text.Text{
+		r.Need(needs.FailedEvents, n, "reprise replay show "+of.ID, text.Text{
 			"%s {event or effect has|events or effects have} failed, or {differs|differ} from the plan. " +
 				"See why, then run this command again.",
 			"%s {evento ou efeito falhou|eventos ou efeitos falharam}, ou {difere|diferem} do plano. " +

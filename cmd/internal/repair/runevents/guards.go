@@ -14,8 +14,8 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/source"
 	"reprise.dev/reprise/cmd/internal/console"
-	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/tui/text"
@@ -151,7 +151,7 @@ func (r *repairing) nameRepeats(ctx context.Context, tx pgx.Tx, plan replay.Appr
 	if err == nil && groupsEvents {
 		moved, err = repair.MovedToOtherEvents(ctx, tx, plan.Simulation, plan.LeftOut)
 	}
-	r.NeedKeys("moved-effects", moved, r.approvalByHand(plan), text.Text{
+	r.NeedKeys(needs.MovedEffects, moved, r.approvalByHand(plan), text.Text{
 		"%s {effect|effects} may have left already, or be owed, for another event of the same group, which the query no " +
 			"longer returns: %s. Nothing was sent. Hang each effect on the event with the lowest position. If an owed " +
 			`effect covers the same rows, mend the query's tables, or give it up with "reprise review discard --owed". ` +
@@ -161,7 +161,7 @@ func (r *repairing) nameRepeats(ctx context.Context, tx pgx.Tx, plan replay.Appr
 			`devido cobre as mesmas linhas, corrija as tabelas da consulta, ou desista dele com "reprise review discard ` +
 			`--owed". Senão, aprove o plano, com --without-order para o que aconteceria duas vezes, e repita este comando.`,
 	})
-	r.NeedKeys("renamed-source", renamed, r.approvalByHand(plan), text.Text{
+	r.NeedKeys(needs.RenamedSource, renamed, r.approvalByHand(plan), text.Text{
 		"%s {effect seems|effects seem} to have left already, when a source read the same rows under another type: %s. " +
 			"Nothing was sent. Give the source its former rows.type and rows.id. If the rows are others, approve the plan " +
 			"and run this command again.",
@@ -169,7 +169,7 @@ func (r *repairing) nameRepeats(ctx context.Context, tx pgx.Tx, plan replay.Appr
 			"Nada foi enviado. Devolva à fonte o rows.type e o rows.id anteriores. Se as linhas são outras, aprove o " +
 			"plano e repita este comando.",
 	})
-	r.NeedKeys("purged-events", regrouped, r.approvalByHand(plan), text.Text{
+	r.NeedKeys(needs.PurgedEvents, regrouped, r.approvalByHand(plan), text.Text{
 		"%s {effect|effects} may have left already with an event that is purged now, because the query reads several " +
 			"events for one effect: %s. Nothing was sent. If none has left, approve the plan and run this command again; " +
 			"--without-order leaves out those that have.",
@@ -263,14 +263,14 @@ func (r *repairing) warnOfCopy() {
 func (r *repairing) nameUnplanned() {
 	for _, name := range slices.Sorted(maps.Keys(r.copyAge.Unarchived)) {
 		pull := "reprise source pull " + console.ShellWord(name) + " --again"
-		r.NeedKeys("unarchived-rows", r.copyAge.Unarchived[name], pull, text.Text{
+		r.NeedKeys(needs.UnarchivedRows, r.copyAge.Unarchived[name], pull, text.Text{
 			"%s {row|rows} of the scope came into the table after the source had read past {it|them}: %s. " +
 				"Archive {it|them}, and run this command again.",
 			"%s {linha do escopo entrou|linhas do escopo entraram} na tabela depois que a fonte passou por {ela|elas}: %s. " +
 				"{Arquive-a|Arquive-as}, e repita este comando.",
 		})
 	}
-	r.NeedKeys("stale-rows", r.copyAge.Unplanned, "", text.Text{
+	r.NeedKeys(needs.StaleRows, r.copyAge.Unplanned, "", text.Text{
 		"Today's rows want %s {effect|effects} that their archived copies do not: %s. Have the query join the table by " +
 			"the row's id, in place of the payload. A row whose archived time lies outside the window needs a repair with " +
 			"--order. If nothing has left yet, a source with a new name and rows.type copies the table anew.",
@@ -282,7 +282,7 @@ func (r *repairing) nameUnplanned() {
 
 func (r *repairing) stopAtStaleCopy(context.Context) error {
 	r.nameUnplanned()
-	r.NeedKeys("outdated-rows", r.copyAge.Outdated, r.approvalByHand(*r.Report.Plan), text.Text{
+	r.NeedKeys(needs.OutdatedRows, r.copyAge.Outdated, r.approvalByHand(*r.Report.Plan), text.Text{
 		"Today's rows give %s {effect|effects} another content than their archived copies: %s. Nothing was sent. If " +
 			"today's values are right, have the query join the table by the row's id. If the archived ones are, repair on " +
 			"a terminal, or approve the plan and run this command again.",
@@ -290,7 +290,7 @@ func (r *repairing) stopAtStaleCopy(context.Context) error {
 			"valores de hoje estão certos, faça a consulta juntar a tabela pelo id da linha. Se são os arquivados, repare " +
 			"num terminal, ou aprove o plano e repita este comando.",
 	})
-	return exit.Silent(exit.Partial)
+	return r.Exit()
 }
 
 // approvalByHand returns the command that approves a plan as this run would.
@@ -307,26 +307,26 @@ func (r *repairing) approvalByHand(plan replay.ApprovalPreview) string {
 
 func (r *repairing) stopAtUnseenKinds(context.Context) error {
 	for _, k := range r.unseenKinds(*r.Report.Plan) {
-		r.Need("unseen-kind", k.Effects, "", text.Text{
+		r.Need(needs.UnseenKind, k.Effects, "", text.Text{
 			"For %s, the ledger cannot tell which of these %s left before. Give a log of that kind " +
 				"with --sent FILE, or say --nothing-sent.",
 			"De %s, o ledger não sabe quais destes %s já saíram. Informe um log desse tipo com " +
 				"--sent ARQUIVO, ou diga --nothing-sent.",
 		}, k.Kind, k.Effects)
 	}
-	return exit.Silent(exit.Usage)
+	return r.Exit()
 }
 
 func (r *repairing) stopAtFailedEvents(context.Context) error {
 	simulation := r.Report.Plan.Simulation
-	return r.Stop("simulation", simulation.Summary.Poison, "reprise replay show "+simulation.ID, text.Text{
+	return r.Stop(needs.Simulation, simulation.Summary.Poison, "reprise replay show "+simulation.ID, text.Text{
 		"The simulation is incomplete, so nothing was sent. Mend the cause, or repair the rest on a terminal.",
 		"A simulação está incompleta, por isso nada foi enviado. Corrija a causa, ou repare o resto num terminal.",
 	})
 }
 
 func (r *repairing) stopAtDoubtedCode(context.Context) error {
-	return r.Stop("doubted-code", 0, "reprise change show "+r.Request.Handler, text.Text{
+	return r.Stop(needs.DoubtedCode, 0, "reprise change show "+r.Request.Handler, text.Text{
 		"The handler's new code may be a new bug, so nothing was sent. Check it, and repair without --yes.",
 		"O código novo do manipulador pode ser um novo erro, por isso nada foi enviado. Confira, e repare sem --yes.",
 	})
@@ -334,12 +334,12 @@ func (r *repairing) stopAtDoubtedCode(context.Context) error {
 
 func (r *repairing) stopAtNewPlan(context.Context) error {
 	if len(r.history.Record) == 0 {
-		return r.Stop("new-plan", 0, "", text.Text{
+		return r.Stop(needs.NewPlan, 0, "", text.Text{
 			"This plan changes what an earlier repair showed or did, so nothing was sent. If it is right, run the same command again.",
 			"Este plano altera o que um reparo anterior mostrou ou fez, por isso nada foi enviado. Se estiver certo, repita o comando.",
 		})
 	}
-	return r.Stop("new-plan", 0, "", text.Text{
+	return r.Stop(needs.NewPlan, 0, "", text.Text{
 		"This plan replaces the one that was shown, so nothing was sent. If it is right, run the same command again.",
 		"Este plano substitui o que foi mostrado, por isso nada foi enviado. Se estiver certo, repita o comando.",
 	})
@@ -350,7 +350,7 @@ func (r *repairing) stopForApprover(context.Context) error {
 }
 
 func (r *repairing) stopAtReversal(context.Context) error {
-	return r.Stop("reversal", 0, r.approvalByHand(*r.Report.Plan), text.Text{
+	return r.Stop(needs.Reversal, 0, r.approvalByHand(*r.Report.Plan), text.Text{
 		"Changed data makes this plan take back an earlier repair, so nothing was sent. If the plan is right, " +
 			"repair on a terminal without --yes, or approve it and run this command again.",
 		"Dados alterados fazem este plano desfazer um reparo anterior, por isso nada foi enviado. Se o plano " +

@@ -14,8 +14,8 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
@@ -164,7 +164,7 @@ func (r *repairing) endWithoutApply(ctx context.Context) error {
 		}
 	} else if len(r.history.Unfinished) > 0 {
 		apply := r.history.Unfinished[0]
-		r.Need("unfinished", 0, "reprise replay cancel "+apply.ID, text.Text{
+		r.Need(needs.Unfinished, 0, "reprise replay cancel "+apply.ID, text.Text{
 			"%s is unfinished, and has another plan. If nobody goes on with it, cancel it.",
 			"%s está inacabado, e tem outro plano. Se ninguém vai continuá-lo, cancele.",
 		}, apply.ID)
@@ -392,18 +392,18 @@ func (r *repairing) wantsNothing(simulation replay.Replay) bool {
 // refuseEmptyPlan keeps a query that finds nothing from passing for a repair that is complete.
 func (r *repairing) refuseEmptyPlan(simulation replay.Replay) error {
 	if n := simulation.Summary.AllEffects().Suppressed; n > 0 {
-		r.Need("no-effects", n, "", text.Text{
+		r.Need(needs.NoEffects, n, "", text.Text{
 			`The handler's %s {effect is|effects are} suppressed, so nothing is repaired. Give the kind mode = "apply".`,
 			`%s {efeito do manipulador está suprimido|efeitos do manipulador estão suprimidos}, e nada é reparado. ` +
 				`Dê ao tipo mode = "apply".`,
 		}, n)
 	} else {
-		r.Need("no-effects", 0, "", text.Text{
+		r.Need(needs.NoEffects, 0, "", text.Text{
 			"The handler returns no effect for these events, so nothing is repaired. Check its query, and the scope.",
 			"O manipulador não devolve nenhum efeito para estes eventos, e nada é reparado. Confira a consulta e o escopo.",
 		})
 	}
-	return exit.Silent(exit.Usage)
+	return r.Exit()
 }
 
 // withoutRepairedRows ends the exclusion of the rows that a repair file has written, once a person accepts to rewrite

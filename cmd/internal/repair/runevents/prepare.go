@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
@@ -34,7 +35,7 @@ func (r *repairing) pullSources(ctx context.Context) (err error) {
 			return err
 		}
 		if n > 0 {
-			r.Need("rejected-messages", n, "reprise source rejects "+status.ShellWord(pulled.Source), text.Text{
+			r.Need(needs.RejectedMessages, n, "reprise source rejects "+status.ShellWord(pulled.Source), text.Text{
 				"%s {message|messages} of a source could not be archived, and {is|are} not repaired.",
 				"%s {mensagem|mensagens} de uma fonte não {pôde ser arquivada|puderam ser arquivadas}, e {fica|ficam} sem reparo.",
 			}, n)
@@ -106,7 +107,7 @@ func (r *repairing) findScope(ctx context.Context) error {
 func (r *repairing) refuseScope(ctx context.Context, refusal error) error {
 	before := len(r.Report.Needs)
 	if err := r.nameUnread(ctx, r.Request.Scope); err != nil || len(r.Report.Needs) > before {
-		return cmp.Or[error](err, exit.Silent(exit.Partial))
+		return cmp.Or(err, r.Exit())
 	}
 	return refusal
 }
@@ -154,8 +155,11 @@ func (r *repairing) takeFinding(ctx context.Context) error {
 
 // seed records the files of --sent for a repair of archived events.
 func (r *repairing) seed(ctx context.Context) error {
-	if len(r.Sent) == 0 {
-		return r.RefuseOpenSeed(ctx, "")
+	if len(r.Sent) > 0 {
+		return r.SeedScope(ctx, r.Request.Scope)
 	}
-	return r.SeedScope(ctx, r.Request.Scope)
+	if mayLack, err := r.MayLackSeed(ctx); err != nil || !mayLack {
+		return err
+	}
+	return r.StopAtOpenSeed("")
 }

@@ -76,7 +76,7 @@ func (r *repairing) run(ctx context.Context) error {
 		UnseenKinds:    r.stopAtUnseenKinds,
 		Incomplete:     r.stopAtFailedEvents,
 		DoubtedCode:    r.stopAtDoubtedCode,
-		MayRepeat:      func(context.Context) error { return exit.Silent(exit.Partial) }, // They are named.
+		MayRepeat:      func(context.Context) error { return r.Exit() }, // They are named.
 		StaleCopy:      r.stopAtStaleCopy,
 		Replaced:       r.stopAtNewPlan,
 		AwaitsApprover: r.stopForApprover,

@@ -6,6 +6,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/tui/text"
@@ -69,7 +70,7 @@ func (r *repairing) goOn(ctx context.Context) error {
 	}
 	r.TellOfOpenCalls(reserved)
 	if !r.MayAct() {
-		return r.Stop("unfinished", 0, "", text.Text{
+		return r.Stop(needs.Unfinished, 0, "", text.Text{
 			"%s is unfinished, and nothing was sent now. To go on, add --yes or use a terminal.",
 			"%s está inacabado, e nada foi enviado agora. Para continuar, acrescente --yes ou use um terminal.",
 		}, apply.ID)
@@ -93,7 +94,7 @@ func (r *repairing) goOn(ctx context.Context) error {
 func (r *repairing) stopForRunner(context.Context) error {
 	apply := r.facts.Apply
 	if apply.State == replay.Paused {
-		return r.Stop("replay", 0, "reprise replay resume "+apply.ID, text.Text{
+		return r.Stop(needs.Replay, 0, "reprise replay resume "+apply.ID, text.Text{
 			"%s is paused. Resume it, then run this command again.", "%s está pausado. Retome-o, e depois repita este comando.",
 		}, apply.ID)
 	}
@@ -174,7 +175,7 @@ func (r *repairing) sweepLedger(ctx context.Context) error {
 }
 
 func (r *repairing) stopForSecondPerson(command string) error {
-	return r.Stop("second-person", 0, command, text.Text{
+	return r.Stop(needs.SecondPerson, 0, command, text.Text{
 		"This needs two people. Another role than %s runs the following, then you run this command again.",
 		"Isto exige duas pessoas. Outro papel que não %s executa o seguinte, e depois você repete este comando.",
 	}, r.Role.Name)

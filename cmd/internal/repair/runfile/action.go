@@ -1,7 +1,27 @@
 package runfile
 
+import (
+	"context"
+)
+
 // action is what a run does next.
 type action string
+
+// goOn ends the work of a table.
+const goOn action = "go on"
+
+// actions has the function for each action of a table.
+type actions map[action]func(context.Context) error
+
+// follow does what a table says, until that is to go on or an action stops the run. Each action adds to the facts.
+func follow(ctx context.Context, next func() action, do actions) error {
+	for step := next(); step != goOn; step = next() {
+		if err := do[step](ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
 
 // The actions for an apply that an earlier run has left.
 const (
@@ -10,13 +30,14 @@ const (
 	stopAtWiderApply   action = "stop: it has rows that the command line lacks"
 	stopAtPause        action = "stop: it is paused"
 	stopAtOpenApply    action = "stop: nobody can agree to go on"
-	resumeApply        action = "go on with it"
+	checkApply         action = "look at what has happened since its approval"
 )
 
 // applyFacts is what a run knows of such an apply.
 type applyFacts struct {
-	mayAct                                            bool
+	mayAct, isAsked, lacksSecret                      bool
 	hasOtherFile, isOfOtherCommand, isWider, isPaused bool
+	isChecked, hasDoubts, hasStoppingDoubts           bool
 }
 
 func actionForApply(f applyFacts) action {
@@ -31,33 +52,107 @@ func actionForApply(f applyFacts) action {
 		return stopAtPause
 	case !f.mayAct:
 		return stopAtOpenApply
+	case f.lacksSecret:
+		return stopAtLackingSecret
+	case !f.isChecked:
+		return checkApply
+	case f.isAsked && f.hasDoubts:
+		return askAboutDoubts
+	case f.hasStoppingDoubts:
+		return stopAtDoubts
 	}
-	return resumeApply
+	return goOn
+}
+
+// The actions for a redo, beside those of a list.
+const (
+	stopAtUnreadExport action = "stop: it may repeat what an export has shown"
+	agreeToRedo        action = "ask, and add its rows to the plan"
+)
+
+// redoFacts is what a run knows of its redo.
+type redoFacts struct {
+	mayAct, saysYes, hasUnreadExport bool
+	isShown, addsRows, departs       bool
+}
+
+func actionForRedo(f redoFacts) action {
+	switch {
+	case f.hasUnreadExport:
+		return stopAtUnreadExport
+	case !f.isShown:
+		return showPlan
+	case !f.addsRows:
+		return goOn
+	case !f.mayAct:
+		return endAtPlan
+	case f.saysYes && f.departs:
+		return stopAtNewPlan
+	}
+	return agreeToRedo
+}
+
+// The actions for an apply that somebody has agreed to.
+const (
+	stopForRunner        action = "stop: this role may not send"
+	sendApply            action = "send it"
+	stopAtRollback       action = "stop: a finding of a statement has ended it"
+	askAboutRollback     action = "ask about that finding, and plan anew"
+	stopAtUnlistedStatus action = "stop: equal answers without a meaning have ended it"
+	stopAtEarlyEnd       action = "stop: it has failed, or somebody has halted it"
+)
+
+// workFacts is what a run knows of such an apply.
+type workFacts struct {
+	maySend, saysYes, isWorked, hasEnded      bool
+	isRolledBack, hasFault, hasUnlistedStatus bool
+}
+
+func actionForWork(f workFacts) action {
+	switch {
+	case !f.maySend:
+		return stopForRunner
+	case !f.isWorked:
+		return sendApply
+	case f.isRolledBack && (f.hasFault || f.saysYes):
+		return stopAtRollback
+	case f.isRolledBack:
+		return askAboutRollback
+	case f.hasUnlistedStatus:
+		return stopAtUnlistedStatus
+	case !f.hasEnded:
+		return stopAtEarlyEnd
+	}
+	return goOn
 }
 
 // The actions for a list.
 const (
-	storePlan           action = "store the plan, and count it"
-	stopAtLackingColumn action = "stop: a row has begun without a column"
-	finishList          action = "nothing is left to send"
-	stopAtOpenUndo      action = "stop: its writes may hide a row whose undo is open"
-	stopAtUnseenSteps   action = "stop: nobody has said what left before"
-	showPlan            action = "simulate, and show the plan"
-	stopAtFaults        action = "stop: the file cannot do what its plan says"
-	stopAtRepeats       action = "stop: it may repeat steps under other names"
-	stopAtSequence      action = "stop: its rows are out of sequence"
-	stopAtFailedRows    action = "stop: some steps cannot be sent"
-	stopAtNewPlan       action = "stop: it is not the plan that was shown"
-	stopForApprover     action = "stop: a second person has to agree"
-	endAtPlan           action = "end: nobody can agree"
-	stopAtLackingSecret action = "stop: this process could not send"
-	askAboutDoubts      action = "ask about what the plan has warned of"
-	stopAtDoubts        action = "stop: nobody has accepted a doubt of a strict file"
-	stopAtBadCanary     action = "stop: the canary has not gone well"
-	approveCanary       action = "ask, and send the canary that another role has asked for"
-	sendRest            action = "ask, and send what the canary has left"
-	sendCanary          action = "ask, and send a canary"
-	sendAll             action = "ask, and send all"
+	storePlan              action = "store the plan, and count it"
+	stopAtLackingColumn    action = "stop: a row has begun without a column"
+	stopAtOpenSeed         action = "stop: an earlier run may have recorded only a part of its export"
+	stopAtOpenUndo         action = "stop: its writes may hide a row whose undo is open"
+	stopAtUnseenSteps      action = "stop: nobody has said what left before"
+	showPlan               action = "simulate, and show the plan"
+	stopAtFaults           action = "stop: the file cannot do what its plan says"
+	stopAtRepeats          action = "stop: it may repeat steps under other names"
+	stopAtSequence         action = "stop: its rows are out of sequence"
+	stopAtFailedRows       action = "stop: some steps cannot be sent"
+	stopAtNewPlan          action = "stop: it is not the plan that was shown"
+	stopForApprover        action = "stop: a second person has to agree"
+	endAtPlan              action = "end: nobody can agree"
+	stopAtLackingSecret    action = "stop: this process could not send"
+	askAboutDoubts         action = "ask about what the plan has warned of"
+	stopAtDoubts           action = "stop: nobody has accepted a doubt of a strict file"
+	stopAtBadCanary        action = "stop: the canary has not gone well"
+	approveCanary          action = "ask, and send the canary that another role has asked for"
+	sendRest               action = "ask, and send what the canary has left"
+	prepareCanary          action = "simulate a canary, because the second person may only approve what the first has asked for"
+	askForCanary           action = "ask, and simulate a canary"
+	stopAtLeftCanary       action = "stop: all rows that a canary could take have changed"
+	stopForCanarysApprover action = "stop: a second person has to agree to the canary"
+	sendCanary             action = "send the canary"
+	sendAll                action = "ask, and send all"
 )
 
 // listFacts is what a pass knows of its list. Each action adds to it.
@@ -67,7 +162,7 @@ type listFacts struct {
 	lacksSecret      bool
 
 	// These are known once the plan is stored.
-	isCounted, hasWork, lacksColumn, lacksExport, awaitsUndo bool
+	isCounted, hasWork, lacksColumn, lacksExport, awaitsUndo, mayLackSeed bool
 
 	// These are known once it is shown.
 	isShown, mayRepeat, isOutOfSequence, hasUnseenSteps bool
@@ -81,7 +176,10 @@ type listFacts struct {
 
 	// wantsCanary is false under --canary 0. A canary of an earlier run may be good, bad, or neither.
 	wantsCanary, exceedsCanary, hasGoodCanary, hasBadCanary bool
-	isSent                                                  bool
+	// These are known once this run has chosen a canary.
+	isCanaryPlanned, isCanaryLeft, canaryNeedsSecondPerson bool
+
+	isSent bool
 }
 
 // takesColleaguesCanary reports whether the next approval is that of the canary which another role has asked for. Even
@@ -94,13 +192,17 @@ func (f listFacts) takesColleaguesCanary() bool {
 // actionForList goes by the first case that holds. A person at a terminal may overrule what only stops --yes, because
 // that person has just read the plan.
 func actionForList(f listFacts) action {
+	awaitsApprover := f.needsSecondPerson && !f.takesColleaguesCanary()
+	lacksCanary := f.wantsCanary && f.exceedsCanary && !f.hasGoodCanary && !f.isCanaryPlanned
 	switch {
 	case !f.isCounted:
 		return storePlan
+	case f.mayLackSeed:
+		return stopAtOpenSeed
 	case f.lacksColumn:
 		return stopAtLackingColumn
 	case !f.hasWork || f.isSent:
-		return finishList
+		return goOn
 	case f.awaitsUndo:
 		return stopAtOpenUndo
 	case f.lacksExport: // No simulation is made, because somebody could approve it by hand.
@@ -119,7 +221,11 @@ func actionForList(f listFacts) action {
 		return stopAtFailedRows
 	case f.departs && f.saysYes:
 		return stopAtNewPlan
-	case f.needsSecondPerson && !f.takesColleaguesCanary():
+	case f.isCanaryLeft:
+		return stopAtLeftCanary
+	case awaitsApprover && lacksCanary:
+		return prepareCanary
+	case awaitsApprover:
 		return stopForApprover
 	case !f.saysYes && !f.isAsked:
 		return endAtPlan
@@ -137,7 +243,11 @@ func actionForList(f listFacts) action {
 		return stopAtBadCanary
 	case f.hasGoodCanary:
 		return sendRest
-	case f.exceedsCanary:
+	case lacksCanary:
+		return askForCanary
+	case f.canaryNeedsSecondPerson:
+		return stopForCanarysApprover
+	case f.isCanaryPlanned:
 		return sendCanary
 	}
 	return sendAll

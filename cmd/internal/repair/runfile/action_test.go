@@ -5,7 +5,7 @@ import "testing"
 func TestP29_ActionForApply(t *testing.T) {
 	t.Parallel()
 	// Each row takes one obstacle away, so the rows also state which of them is told first.
-	facts := applyFacts{hasOtherFile: true, isOfOtherCommand: true, isWider: true, isPaused: true}
+	facts := applyFacts{hasOtherFile: true, isOfOtherCommand: true, isWider: true, isPaused: true, lacksSecret: true}
 	for _, row := range []struct {
 		change func()
 		want   action
@@ -15,11 +15,51 @@ func TestP29_ActionForApply(t *testing.T) {
 		{func() { facts.isOfOtherCommand = false }, stopAtWiderApply},
 		{func() { facts.isWider = false }, stopAtPause},
 		{func() { facts.isPaused = false }, stopAtOpenApply},
-		{func() { facts.mayAct = true }, resumeApply},
+		{func() { facts.mayAct = true }, stopAtLackingSecret},
+		{func() { facts.lacksSecret = false }, checkApply},
+		{func() { facts.isChecked = true }, goOn},
+		{func() { facts.hasDoubts = true }, goOn},
+		{func() { facts.hasStoppingDoubts = true }, stopAtDoubts},
+		{func() { facts.isAsked = true }, askAboutDoubts},
 	} {
 		row.change()
 		if got := actionForApply(facts); got != row.want {
 			t.Errorf("%+v: got %q, want %q", facts, got, row.want)
+		}
+	}
+}
+
+func TestP29_ActionForRedo(t *testing.T) {
+	t.Parallel()
+	for facts, want := range map[redoFacts]action{
+		{hasUnreadExport: true}:         stopAtUnreadExport,
+		{}:                              showPlan,
+		{isShown: true, mayAct: true}:   goOn,
+		{isShown: true, addsRows: true}: endAtPlan,
+		{isShown: true, addsRows: true, mayAct: true, departs: true}:                agreeToRedo,
+		{isShown: true, addsRows: true, mayAct: true, saysYes: true}:                agreeToRedo,
+		{isShown: true, addsRows: true, mayAct: true, saysYes: true, departs: true}: stopAtNewPlan,
+	} {
+		if got := actionForRedo(facts); got != want {
+			t.Errorf("%+v: got %q, want %q", facts, got, want)
+		}
+	}
+}
+
+func TestP29_ActionForWork(t *testing.T) {
+	t.Parallel()
+	for facts, want := range map[workFacts]action{
+		{}:                              stopForRunner,
+		{maySend: true}:                 sendApply,
+		{maySend: true, isWorked: true}: stopAtEarlyEnd,
+		{maySend: true, isWorked: true, hasEnded: true}:                              goOn,
+		{maySend: true, isWorked: true, hasUnlistedStatus: true}:                     stopAtUnlistedStatus,
+		{maySend: true, isWorked: true, isRolledBack: true, hasUnlistedStatus: true}: askAboutRollback,
+		{maySend: true, isWorked: true, isRolledBack: true, hasFault: true}:          stopAtRollback,
+		{maySend: true, isWorked: true, isRolledBack: true, saysYes: true}:           stopAtRollback,
+	} {
+		if got := actionForWork(facts); got != want {
+			t.Errorf("%+v: got %q, want %q", facts, got, want)
 		}
 	}
 }
@@ -34,17 +74,32 @@ func TestP29_ActionForList(t *testing.T) {
 		change change
 		want   [3]action
 	}{
-		"nothing is known":      {func(f *listFacts) { *f = listFacts{} }, always(storePlan)},
-		"a column is lacking":   {func(f *listFacts) { f.lacksColumn = true }, always(stopAtLackingColumn)},
-		"an undo is open":       {func(f *listFacts) { f.awaitsUndo = true }, always(stopAtOpenUndo)},
-		"a secret is lacking":   {func(f *listFacts) { f.lacksSecret = true }, once(stopAtLackingSecret)},
-		"there is no work":      {func(f *listFacts) { f.hasWork = false }, always(finishList)},
-		"all is sent":           {func(f *listFacts) { f.isSent = true }, always(finishList)},
-		"it is not shown":       {func(f *listFacts) { f.isShown = false }, always(showPlan)},
-		"it may repeat":         {func(f *listFacts) { f.mayRepeat = true }, always(stopAtRepeats)},
-		"it is out of sequence": {func(f *listFacts) { f.isOutOfSequence = true }, always(stopAtSequence)},
-		"a step is unseen":      {func(f *listFacts) { f.hasUnseenSteps = true }, always(stopAtUnseenSteps)},
-		"it needs two people":   {func(f *listFacts) { f.needsSecondPerson = true }, always(stopForApprover)},
+		"nothing is known":              {func(f *listFacts) { *f = listFacts{} }, always(storePlan)},
+		"a column is lacking":           {func(f *listFacts) { f.lacksColumn = true }, always(stopAtLackingColumn)},
+		"an undo is open":               {func(f *listFacts) { f.awaitsUndo = true }, always(stopAtOpenUndo)},
+		"a secret is lacking":           {func(f *listFacts) { f.lacksSecret = true }, once(stopAtLackingSecret)},
+		"there is no work":              {func(f *listFacts) { f.hasWork = false }, always(goOn)},
+		"all is sent":                   {func(f *listFacts) { f.isSent = true }, always(goOn)},
+		"it is not shown":               {func(f *listFacts) { f.isShown = false }, always(showPlan)},
+		"it may repeat":                 {func(f *listFacts) { f.mayRepeat = true }, always(stopAtRepeats)},
+		"it is out of sequence":         {func(f *listFacts) { f.isOutOfSequence = true }, always(stopAtSequence)},
+		"a step is unseen":              {func(f *listFacts) { f.hasUnseenSteps = true }, always(stopAtUnseenSteps)},
+		"it needs two people":           {func(f *listFacts) { f.needsSecondPerson = true }, always(prepareCanary)},
+		"a seed is open":                {func(f *listFacts) { f.mayLackSeed = true }, always(stopAtOpenSeed)},
+		"its canary has left the query": {func(f *listFacts) { f.isCanaryLeft = true }, always(stopAtLeftCanary)},
+		"its canary is planned":         {func(f *listFacts) { f.isCanaryPlanned = true }, once(sendCanary)},
+		"its canary is planned for two people": {
+			func(f *listFacts) {
+				f.isCanaryPlanned = true
+				f.needsSecondPerson = true
+			}, always(stopForApprover),
+		},
+		"only its canary needs two people": {
+			func(f *listFacts) {
+				f.isCanaryPlanned = true
+				f.canaryNeedsSecondPerson = true
+			}, once(stopForCanarysApprover),
+		},
 		"a colleague has asked for its canary": {
 			func(f *listFacts) {
 				f.needsSecondPerson = true
@@ -73,13 +128,13 @@ func TestP29_ActionForList(t *testing.T) {
 			}, always(stopAtUnseenSteps),
 		},
 		"some rows fail": {
-			func(f *listFacts) { f.isIncomplete = true }, [3]action{stopAtFailedRows, sendCanary, stopAtFailedRows},
+			func(f *listFacts) { f.isIncomplete = true }, [3]action{stopAtFailedRows, askForCanary, stopAtFailedRows},
 		},
 		"it was not shown before": {
-			func(f *listFacts) { f.departs = true }, [3]action{stopAtNewPlan, sendCanary, endAtPlan},
+			func(f *listFacts) { f.departs = true }, [3]action{stopAtNewPlan, askForCanary, endAtPlan},
 		},
 		"it has warnings": {
-			func(f *listFacts) { f.hasDoubts = true }, [3]action{sendCanary, askAboutDoubts, endAtPlan},
+			func(f *listFacts) { f.hasDoubts = true }, [3]action{askForCanary, askAboutDoubts, endAtPlan},
 		},
 		"a strict file has doubts": {
 			func(f *listFacts) {
@@ -88,7 +143,7 @@ func TestP29_ActionForList(t *testing.T) {
 			}, [3]action{stopAtDoubts, askAboutDoubts, endAtPlan},
 		},
 		"it has a fault":        {func(f *listFacts) { f.hasFaults = true }, always(stopAtFaults)},
-		"nothing is in the way": {func(*listFacts) {}, once(sendCanary)},
+		"nothing is in the way": {func(*listFacts) {}, once(askForCanary)},
 		"it is small":           {func(f *listFacts) { f.exceedsCanary = false }, once(sendAll)},
 		"its canary was good":   {func(f *listFacts) { f.hasGoodCanary = true }, once(sendRest)},
 		"its canary has a refusal": {

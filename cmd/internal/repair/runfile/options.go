@@ -6,9 +6,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/export"
-	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
-	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -96,27 +94,4 @@ func (r *fileRun) checkChoice(ctx context.Context) error {
 			"--where não vale para nenhuma linha planejada; --export csv lista os valores delas"))
 	}
 	return err
-}
-
-// command returns the command line for this file with some flags.
-func (r *fileRun) command(flags ...string) string {
-	return strings.Join(append([]string{"reprise repair", console.ShellWord(r.file.Path)}, flags...), " ")
-}
-
-// commandFor returns the command line for an undo or a redo of the first of some rows.
-func (r *fileRun) commandFor(flag string, rows repair.Keys) string {
-	words := []string{flag}
-	for _, id := range rows.First {
-		words = append(words, "--order", console.ShellWord(id))
-	}
-	return r.command(words...)
-}
-
-// withFile returns another command, for which the file is the configuration.
-func (r *fileRun) withFile(command string) string {
-	command = "reprise --config " + console.ShellWord(r.file.Path) + " " + command
-	if main := r.session.ConfigPath; main != "" {
-		return "REPRISE_CONFIG=" + console.ShellWord(main) + " " + command
-	}
-	return command
 }

@@ -4,21 +4,56 @@ import (
 	"context"
 
 	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
+// prepareRedo adds the rows of a redo to the plan, once somebody has agreed.
+func (r *fileRun) prepareRedo(ctx context.Context) error {
+	var redo *proof.Redo
+	facts := redoFacts{hasUnreadExport: r.planner.HasUnreadExport(), mayAct: r.session.MayAct(), saysYes: r.session.Yes}
+	return follow(ctx, func() action { return actionForRedo(facts) }, actions{
+		stopAtUnreadExport: r.stopAtUnreadExport,
+		showPlan: func(ctx context.Context) (err error) {
+			redo, err = r.planRedo(ctx)
+			if err == nil {
+				err = r.finishActiveApply(ctx)
+			}
+			facts.isShown = true
+			if err != nil || redo.Added() == 0 {
+				return err
+			}
+			facts.addsRows = true
+			facts.departs = redo.DepartsFromShown
+			return r.showRedo(ctx, redo)
+		},
+		endAtPlan:     func(context.Context) error { return errOnlyShown },
+		stopAtNewPlan: r.newPass(rowstore.Rows).stopAtNewPlan,
+		agreeToRedo: func(ctx context.Context) error {
+			err := r.session.Confirm(ctx, exit.Refused, text.Text{"Redo %s {row|rows}?", "Refazer %s {linha|linhas}?"}, redo.Added())
+			if err != nil {
+				return err
+			}
+			facts.addsRows = false
+			r.hasAgreedToRedo = true
+			return redo.Store(ctx, r.planner)
+		},
+	})
+}
+
+func (r *fileRun) stopAtUnreadExport(context.Context) error {
+	return r.session.Stop(needs.UnseenKindOfRedo, 0, r.commandForExport(), text.Text{
+		"An export has shown steps as sent, and was not recorded, so a redo may repeat them. Give it to the repair first.",
+		"Uma exportação mostrou passos como enviados, e não foi registrada, por isso um redo pode repeti-los. Informe-a antes ao reparo.",
+	})
+}
+
 // planRedo finds the rows of a redo, and limits the run to them.
 func (r *fileRun) planRedo(ctx context.Context) (redo *proof.Redo, err error) {
-	if r.planner.HasUnreadExport() {
-		return nil, r.session.Stop("unseen-kind", 0, r.commandForExport(), text.Text{
-			"An export has shown steps as sent, and was not recorded, so a redo may repeat them. Give it to the repair first.",
-			"Uma exportação mostrou passos como enviados, e não foi registrada, por isso um redo pode repeti-los. Informe-a antes ao reparo.",
-		})
-	}
-	err = r.withProgress(func() (err error) {
+	err = r.show.withProgress(func() (err error) {
 		redo, err = proof.PlanRedo(ctx, r.planner, r.choice, r.canaryRows())
 		return err
 	})
@@ -49,16 +84,14 @@ func (r *fileRun) planRedo(ctx context.Context) (redo *proof.Redo, err error) {
 	return redo, nil
 }
 
-// agreeToRedo shows the rows that a redo would add to the plan, and adds them once somebody has agreed.
-func (r *fileRun) agreeToRedo(ctx context.Context, redo *proof.Redo) error {
-	if redo.Added() == 0 {
-		return nil
-	}
+// showRedo prints the rows that a redo would add to the plan.
+func (r *fileRun) showRedo(ctx context.Context, redo *proof.Redo) error {
 	session := r.session
 	pass := r.newPass(rowstore.Rows)
 	pass.tally = redo.Tally
-	r.report.Planned = redo.Tally.Steps
-	if err := pass.showWork(ctx, r.file.Name+".redo"); err != nil {
+	r.show.report.Planned = redo.Tally.Steps
+	pass.simulation = r.file.Name + ".redo"
+	if err := pass.showWork(ctx); err != nil {
 		return err
 	}
 	if redo.Repeated > 0 {
@@ -73,19 +106,5 @@ func (r *fileRun) agreeToRedo(ctx context.Context, redo *proof.Redo) error {
 			"um --redo anterior já terminou para %s destas, e este é mais um: %s",
 		}, before.Count, someKeys(before))
 	}
-	if err := redo.NoteShown(ctx, r.planner); err != nil {
-		return err
-	}
-	switch {
-	case !session.MayAct():
-		return errOnlyShown
-	case session.Yes && redo.DepartsFromShown:
-		return pass.stopAtNewPlan(ctx)
-	}
-	err := session.Confirm(ctx, exit.Refused, text.Text{"Redo %s {row|rows}?", "Refazer %s {linha|linhas}?"}, redo.Added())
-	if err != nil {
-		return err
-	}
-	r.hasAgreedToRedo = true
-	return redo.Store(ctx, r.planner)
+	return redo.NoteShown(ctx, r.planner)
 }

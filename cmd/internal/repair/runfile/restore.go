@@ -6,10 +6,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/slips"
-	"reprise.dev/reprise/cmd/internal/repair/counts"
-	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/session"
-	"reprise.dev/reprise/tui/text"
 )
 
 // kindsInDoubtSQL has the steps that a recovery knew of. Their requests go to review, so they need no doubt.
@@ -18,9 +15,9 @@ const kindsInDoubtSQL = `
 		where motivo = 'restaurado' and exists (select from reparo where nome = $1 and criado_em < $2))`
 
 // doubtForgottenRuns names the requests that may have left in a run which a restore has lost together with its plan.
-func (p *listPass) doubtForgottenRuns(ctx context.Context) error {
+func (p *detector) doubtForgottenRuns(ctx context.Context) error {
 	recoveredAt, err := p.session.RecoveryAgainstNothingSent(ctx)
-	if err != nil || recoveredAt == nil || p.run.options.Undo || p.run.options.Redo {
+	if err != nil || recoveredAt == nil || p.run.isUndo || p.run.isRedo {
 		return err
 	}
 	var kindsInDoubt []string
@@ -43,17 +40,4 @@ func (p *listPass) doubtForgottenRuns(ctx context.Context) error {
 		p.doubt(slips.ForgottenRun, session.ForgottenRuns, *recoveredAt, strings.Join(steps, ", "))
 	}
 	return nil
-}
-
-// withStatementAdvice adds to the advice about uncertain steps that some of them are none of a provider's business.
-func withStatementAdvice(tally *counts.Tally, advice text.Text) text.Text {
-	for _, count := range tally.Steps {
-		if count.Step.IsStatement() && count.Outcomes[rowstore.Uncertain] > 0 {
-			advice[0] += " But " + count.Kind + " is an SQL statement, whose writes a restore undoes: " +
-				"look at your table, and resend it where its write is missing."
-			advice[1] += " Mas " + count.Kind + " é um comando SQL, cujas gravações uma restauração desfaz: " +
-				"olhe a sua tabela, e reenvie-o onde a gravação falta."
-		}
-	}
-	return advice
 }

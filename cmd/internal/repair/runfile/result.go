@@ -2,14 +2,21 @@ package runfile
 
 import (
 	"cmp"
+	"context"
+	"encoding/json"
 	"maps"
+	"slices"
+	"strings"
 
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/tui/text"
 )
 
-func (r *fileRun) showResult() error {
+func (r *printer) showResult() error {
 	out := r.session.Out
 	r.session.Heading(text.Text{"Result", "Resultado"})
 	var rows [][]any
@@ -57,9 +64,9 @@ func (r *fileRun) showResult() error {
 	return err
 }
 
-func (r *fileRun) warnOfGivenUp(tallies []*counts.Tally) {
-	for _, tally := range tallies {
-		if givenUp := tally.GivenUp; givenUp.Count > 0 && r.options.Undo {
+func (r *printer) warnOfGivenUp(lists []needs.ListFacts) {
+	for _, list := range lists {
+		if givenUp := list.Tally.GivenUp; givenUp.Count > 0 && r.isUndo {
 			r.session.Warn(text.Text{
 				"a person has given up the undo of %s, so {its|their} steps stand in part or in whole: %s",
 				"uma pessoa desistiu do undo de %s, e os passos permanecem, em parte ou no todo: %s",
@@ -69,4 +76,74 @@ func (r *fileRun) warnOfGivenUp(tallies []*counts.Tally) {
 				givenUp.Count, someKeys(givenUp))
 		}
 	}
+}
+
+// showEmpty explains a repair whose reads have skipped all its rows.
+func (r *printer) showEmpty() {
+	r.showSkipped(r.report.Survey.Reads)
+	if unseen := r.planner.Asker.UnseenMembers(); len(unseen) > 0 && len(r.report.Survey.Reads.Skipped) > 0 {
+		r.session.ShowFinding(slips.Finding{Name: slips.AnswerMember, Example: strings.Join(unseen, ", ")})
+	}
+}
+
+// showComplete ends a run that has no needs.
+func (r *printer) showComplete(ctx context.Context, lists []needs.ListFacts, stillNamed int64) {
+	r.warnOfGivenUp(lists)
+	if !r.isUndo {
+		r.session.SayComplete(ctx)
+		return
+	}
+	r.session.Out.Line(text.Text{
+		"The undo is complete. Nothing in it needs a person.", "O undo está completo. Nada nele precisa de uma pessoa.",
+	})
+	if stillNamed > 0 {
+		r.session.Out.Line(text.Text{
+			"The repair itself still names %s {row|rows}: reprise status",
+			"O reparo em si ainda aponta %s {linha|linhas}: reprise status",
+		}, stillNamed)
+	}
+}
+
+// sums writes the totals, apart for each currency.
+func (r *printer) sums(sums []*counts.Sum) string {
+	return r.describeSums(sums, func(*counts.Sum) string { return "" })
+}
+
+// sumsWithRanges adds the least and the greatest value, in which a single wrong row shows.
+func (r *printer) sumsWithRanges(sums []*counts.Sum) string {
+	return r.describeSums(sums, func(sum *counts.Sum) string {
+		switch least, greatest := sum.Range(); least {
+		case "":
+			return ""
+		case greatest:
+			return r.session.Out.Say(text.Text{" (each %s)", " (cada %s)"}, r.amount(least))
+		default:
+			return r.session.Out.Say(text.Text{" (%s to %s)", " (%s a %s)"}, r.amount(least), r.amount(greatest))
+		}
+	})
+}
+
+func (r *printer) describeSums(sums []*counts.Sum, remark func(*counts.Sum) string) string {
+	var said []string
+	for _, sum := range sums {
+		if text.NamesIdentifier(sum.Column) {
+			continue
+		}
+		parts := sum.ByCurrency
+		if len(parts) == 0 {
+			parts = map[string]*counts.Sum{"": sum}
+		}
+		var totals []string
+		for _, currency := range slices.Sorted(maps.Keys(parts)) {
+			total := r.amount(json.Number(parts[currency].Total())) + " " + text.CleanLine(currency)
+			totals = append(totals, strings.TrimSpace(total)+remark(parts[currency]))
+		}
+		said = append(said, text.CleanLine(sum.Column)+" "+strings.Join(totals, ", "))
+	}
+	return strings.Join(said, "; ")
+}
+
+func (r *printer) amount(number json.Number) string {
+	whole, fraction, _ := strings.Cut(number.String(), ".")
+	return message.Amount(whole+fraction, len(fraction), r.session.Out.Language)
 }

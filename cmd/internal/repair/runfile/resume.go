@@ -4,12 +4,13 @@ import (
 	"context"
 
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
-	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/tui/text"
 )
@@ -22,27 +23,27 @@ type resumedApply struct {
 
 // finishActiveApply goes on with an apply that was interrupted, or that somebody has approved by hand. One that has
 // ended needs nothing of that kind, because a new plan takes up whatever it has left.
-func (r *fileRun) finishActiveApply(ctx context.Context) (resumed resumedApply, err error) {
+func (r *fileRun) finishActiveApply(ctx context.Context) error {
 	for _, list := range rowstore.Lists {
 		of, err := r.readHistories(ctx, list)
 		if err != nil {
-			return resumed, err
+			return err
 		}
 		for i, apply := range of.unfinished() {
 			if apply.State == replay.Partial || apply.State == replay.Failed {
 				continue
 			}
 			if err := r.resume(ctx, list, of, apply); err != nil {
-				return resumed, err
+				return err
 			}
-			resumed = resumedApply{
+			r.resumed = resumedApply{
 				list: list, isCanary: i < len(of.canaries.Unfinished),
 				isWholeList: len(apply.Scope.Orders) == 0 && !r.options.Redo,
 			}
-			r.hasAgreedToRows = list == rowstore.Rows && resumed.isWholeList
+			r.hasAgreedToRows = list == rowstore.Rows && r.resumed.isWholeList
 		}
 	}
-	return resumed, nil
+	return nil
 }
 
 // selectionOf returns the events of a list to which this run is limited.
@@ -57,7 +58,8 @@ func (r *fileRun) readApplyFacts(ctx context.Context, list rowstore.List, of his
 	facts applyFacts, err error,
 ) {
 	facts = applyFacts{
-		mayAct: r.session.MayAct(), isPaused: apply.State == replay.Paused,
+		mayAct: r.session.MayAct(), lacksSecret: r.lackingSecrets() != nil, isAsked: r.session.Attended() && !r.session.Yes,
+		isPaused:         apply.State == replay.Paused,
 		isOfOtherCommand: list.IsUndo() != r.options.Undo,
 		hasOtherFile:     !r.hasSameFile(of.plans, apply) || !r.hasSameFile(of.canaries, apply),
 	}
@@ -79,53 +81,27 @@ func (r *fileRun) resume(ctx context.Context, list rowstore.List, of histories, 
 	if err != nil {
 		return err
 	}
-	cancellation := "reprise replay cancel " + apply.ID
-	switch actionForApply(facts) {
-	case stopAtEditedFile:
-		return session.Stop("unfinished", 0, cancellation, text.Text{
-			"%s is unfinished, and the file or a function has changed since. Change that back, or cancel it: the next " +
-				"plan has whatever it still owes. Until then, a runner with the former file goes on sending it.",
-			"%s está inacabado, e o arquivo ou uma função mudou desde então. Desfaça a mudança, ou cancele-o: o próximo " +
-				"plano terá o que ele ainda deve. Até lá, um executor com o arquivo anterior continua a enviá-lo.",
-		}, apply.ID)
-	case stopAtOtherCommand:
-		return session.Stop("unfinished", 0, cancellation, text.Text{
-			"%s is unfinished. Finish it with the command that began it, or cancel it.",
-			"%s está inacabado. Termine-o com o comando que o começou, ou cancele-o.",
-		}, apply.ID)
-	case stopAtWiderApply:
-		return session.Stop("unfinished", 0, cancellation, text.Text{
-			"%s is unfinished, and has rows that this command does not name, so nothing was sent now. Finish it with the " +
-				"command that began it, or cancel it and run this command again.",
-			"%s está inacabado, e tem linhas que este comando não indica, por isso nada foi enviado agora. Termine-o com " +
-				"o comando que o começou, ou cancele-o e repita este comando.",
-		}, apply.ID)
-	case stopAtPause:
-		return session.Stop("replay", 0, "reprise replay resume "+apply.ID, text.Text{
-			"%s is paused. Resume it, then run this command again.", "%s está pausado. Retome-o, e depois repita este comando.",
-		}, apply.ID)
-	case stopAtOpenApply:
-		return session.Stop("unfinished", 0, "", text.Text{
-			"%s is unfinished, and nothing was sent now. To go on, add --yes or use a terminal.",
-			"%s está inacabado, e nada foi enviado agora. Para continuar, acrescente --yes ou use um terminal.",
-		}, apply.ID)
+	var open []slips.Name
+	checks := actions{
+		stopAtLackingSecret: func(context.Context) error { return r.lackingSecrets() },
+		checkApply: func(ctx context.Context) (err error) {
+			open, err = r.checkApply(ctx, list, apply)
+			facts.isChecked = true
+			facts.hasDoubts = len(open) > 0
+			facts.hasStoppingDoubts = session.IsStoppedBy(open)
+			return err
+		},
+		askAboutDoubts: func(ctx context.Context) error {
+			facts.hasDoubts = false
+			facts.hasStoppingDoubts = false
+			return session.AskAboutDoubts(ctx, open)
+		},
+		stopAtDoubts: func(context.Context) error { return session.StopAtFindings(open) },
 	}
-	if err := r.lackingSecrets(); err != nil {
-		return err
+	for _, stop := range []action{stopAtEditedFile, stopAtOtherCommand, stopAtWiderApply, stopAtPause, stopAtOpenApply} {
+		checks[stop] = func(context.Context) error { return r.stopAtApply(stop, apply) }
 	}
-	// The export may be newer than the approval.
-	if err := r.matchExport(ctx, list); err != nil {
-		return err
-	}
-	reserved, err := repair.ReservationsOf(ctx, session.Pool, apply.ID)
-	if err != nil {
-		return err
-	}
-	session.TellOfOpenCalls(reserved)
-	if err := r.settleUnconfirmedRows(ctx, list); err != nil {
-		return err
-	}
-	if err := r.settleRepeats(ctx, list, apply); err != nil {
+	if err := follow(ctx, func() action { return actionForApply(facts) }, checks); err != nil {
 		return err
 	}
 	if err := session.Confirm(ctx, exit.Refused, text.Text{"Go on with %s?", "Continuar %s?"}, apply.ID); err != nil {
@@ -134,7 +110,70 @@ func (r *fileRun) resume(ctx context.Context, list rowstore.List, of histories, 
 	if err := r.planner.NoteVanishedRows(ctx); err != nil {
 		return err
 	}
-	return r.workApply(ctx, apply)
+	return r.workApply(ctx, list, apply)
+}
+
+// checkApply returns the doubts that have come up since an apply was approved, and that nobody has accepted.
+func (r *fileRun) checkApply(ctx context.Context, list rowstore.List, apply replay.Replay) ([]slips.Name, error) {
+	// The export may be newer than the approval.
+	if err := r.matchExport(ctx, list); err != nil {
+		return nil, err
+	}
+	reserved, err := repair.ReservationsOf(ctx, r.session.Pool, apply.ID)
+	if err != nil {
+		return nil, err
+	}
+	r.session.TellOfOpenCalls(reserved)
+	approved := r.newPass(list).shownPlan
+	approved.simulation = apply.Simulation
+	// The count asks the providers about the rows that the apply would send without asking.
+	if list == rowstore.Rows && len(r.file.Reads) > 0 {
+		err = r.show.withProgress(func() (err error) {
+			approved.tally, err = counts.Count(ctx, r.planner, list, counts.Counting{IsOfPlan: true})
+			return err
+		})
+	}
+	if err != nil {
+		return nil, err
+	}
+	detecting := detector{shownPlan: approved, catchUp: r.catchUpWithHandlers}
+	found, err := detecting.ofInterruptedApply(ctx)
+	return r.session.OpenNames(found), err
+}
+
+func (r *fileRun) stopAtApply(stop action, apply replay.Replay) error {
+	session := r.session
+	cancellation := "reprise replay cancel " + apply.ID
+	switch stop {
+	case stopAtEditedFile:
+		return session.Stop(needs.Unfinished, 0, cancellation, text.Text{
+			"%s is unfinished, and the file or a function has changed since. Change that back, or cancel it: the next " +
+				"plan has whatever it still owes. Until then, a runner with the former file goes on sending it.",
+			"%s está inacabado, e o arquivo ou uma função mudou desde então. Desfaça a mudança, ou cancele-o: o próximo " +
+				"plano terá o que ele ainda deve. Até lá, um executor com o arquivo anterior continua a enviá-lo.",
+		}, apply.ID)
+	case stopAtOtherCommand:
+		return session.Stop(needs.Unfinished, 0, cancellation, text.Text{
+			"%s is unfinished. Finish it with the command that began it, or cancel it.",
+			"%s está inacabado. Termine-o com o comando que o começou, ou cancele-o.",
+		}, apply.ID)
+	case stopAtWiderApply:
+		return session.Stop(needs.Unfinished, 0, cancellation, text.Text{
+			"%s is unfinished, and has rows that this command does not name, so nothing was sent now. Finish it with the " +
+				"command that began it, or cancel it and run this command again.",
+			"%s está inacabado, e tem linhas que este comando não indica, por isso nada foi enviado agora. Termine-o com " +
+				"o comando que o começou, ou cancele-o e repita este comando.",
+		}, apply.ID)
+	case stopAtPause:
+		return session.Stop(needs.Replay, 0, "reprise replay resume "+apply.ID, text.Text{
+			"%s is paused. Resume it, then run this command again.", "%s está pausado. Retome-o, e depois repita este comando.",
+		}, apply.ID)
+	default:
+		return session.Stop(needs.Unfinished, 0, "", text.Text{
+			"%s is unfinished, and nothing was sent now. To go on, add --yes or use a terminal.",
+			"%s está inacabado, e nada foi enviado agora. Para continuar, acrescente --yes ou use um terminal.",
+		}, apply.ID)
+	}
 }
 
 // showProgress says how far an apply is. One that waits for its first run has no counts yet, and is not stalled.
@@ -150,64 +189,4 @@ func (r *fileRun) showProgress(ctx context.Context, apply replay.Replay) error {
 		out.Line(sheet.AsIs, out.ProgressLine(progress))
 	}
 	return err
-}
-
-// settleUnconfirmedRows asks the providers about the rows that an interrupted apply would send without asking. Support
-// has had time to act since then.
-func (r *fileRun) settleUnconfirmedRows(ctx context.Context, list rowstore.List) error {
-	if list != rowstore.Rows || len(r.file.Reads) == 0 {
-		return nil
-	}
-	pass := r.newPass(list)
-	err := r.withProgress(func() (err error) {
-		pass.tally, err = counts.Count(ctx, r.planner, list, counts.Counting{IsOfPlan: true})
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	pass.warnOfUnconfirmedRows()
-	return r.session.SettleDoubts(ctx, pass.findings)
-}
-
-// workApply works an apply to its end.
-func (r *fileRun) workApply(ctx context.Context, apply replay.Replay) (err error) {
-	r.session.Report.Apply = &apply
-	if err := r.planner.SetAtRest(ctx, false); err != nil {
-		return err
-	}
-	apply, err = r.session.Throttle.ApplyTo(ctx, r.session.Opened, apply)
-	if err != nil {
-		return err
-	}
-	if !r.session.Role.Sends {
-		return r.session.StopUntilRunner(r.withFile("replay run " + apply.ID))
-	}
-	r.hasSent = true
-	apply, err = r.session.Work(ctx, apply)
-	r.collectWrittenRows(ctx)
-	if err != nil {
-		return err
-	}
-	r.session.Throttle.Keep(apply.Throttle)
-	if apply.State == replay.Failed {
-		if err := r.stopAtRollback(ctx); err != nil {
-			return err
-		}
-		if err := r.stopAtUnlistedStatus(ctx, apply); err != nil {
-			return err
-		}
-	}
-	if apply.State != replay.Done && apply.State != replay.Partial {
-		return r.session.EndedEarly(ctx, apply)
-	}
-	for _, reason := range apply.Summary.Missing {
-		if reason.EndsRun() {
-			r.session.Out.Fact(session.LabelWarning, sheet.AsIs, reason)
-		}
-	}
-	if err := r.nameFailedRows(ctx, apply); err != nil {
-		return err
-	}
-	return r.planner.Read(ctx)
 }

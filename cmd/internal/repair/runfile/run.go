@@ -7,26 +7,22 @@ import (
 	"slices"
 	"time"
 
-	"reprise.dev/reprise/batch/account"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
-	"reprise.dev/reprise/cmd/internal/repair"
-	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/handler"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
-	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // fileRun is one run of "reprise repair FILE".
 type fileRun struct {
 	session *session.Session
 	options Options
-	report  fileReport
+	show    *printer
 
 	file    *file.File
 	handler *handler.Handler
@@ -35,9 +31,7 @@ type fileRun struct {
 	// choice is what --order and --where say. chosenRows are the rows to which it, or a redo, limits the run.
 	choice     planner.Choice
 	chosenRows planner.Selection
-	obstacles  planner.Obstacles
-	// erasedSteps has, for each list of an undo, the steps that it cannot take back.
-	erasedSteps []repair.Keys
+	undo       needs.UndoFacts
 	// wasAtRest says that the repair had nothing to do when this run began.
 	wasAtRest bool
 	// hasAgreedToRedo says that somebody has agreed to the plan of a redo in this run.
@@ -46,6 +40,7 @@ type fileRun struct {
 	hasAgreedToRows bool
 	// hasSent says that this run has worked an apply.
 	hasSent bool
+	resumed resumedApply
 	// hasCaughtUp says that this run has read the sources of the main configuration.
 	hasCaughtUp bool
 	// matchedList is the list with which this run has matched its export, as that list was at matchedAt.
@@ -53,19 +48,6 @@ type fileRun struct {
 	matchedAt   time.Time
 
 	ofStatements statementFindings
-}
-
-// fileReport is what a repair file adds to the JSON of a repair.
-type fileReport struct {
-	Changes *rowstore.Changes   `json:",omitempty"` // This is how the rows differ from those of the last plan.
-	Planned []*counts.StepCount `json:",omitempty"`
-	Canary  []counts.Result     `json:",omitempty"`
-	Steps   []*counts.StepCount `json:",omitempty"` // This and the next two are the proof.
-	Survey  *proof.Survey       `json:",omitempty"`
-	Account *account.Account    `json:",omitempty"`
-	// Reads is that of the plan, and Readings are today's for the rows of uncertain steps.
-	Reads    *counts.ReadCount       `json:",omitempty"`
-	Readings []handler.TodaysReading `json:",omitempty"`
 }
 
 // errOnlyShown ends a run that nobody can answer, once it has shown a plan.
@@ -76,6 +58,10 @@ func Run(ctx context.Context, a *app.App, shared session.Options, options Option
 	r := &fileRun{
 		session: &session.Session{App: a, Options: shared, IsOfFile: true}, options: options,
 		choice: planner.Choice{IDs: shared.Request.Scope.Orders, Condition: options.Condition},
+	}
+	r.show = &printer{
+		session: r.session, isUndo: options.Undo, isRedo: options.Redo, isOfSomeRows: r.choice.IsGiven(),
+		callsRowsRight: len(options.RightRows) > 0,
 	}
 	if err := r.checkFlags(); err != nil {
 		return err
@@ -96,7 +82,7 @@ func Run(ctx context.Context, a *app.App, shared session.Options, options Option
 	wholeReport := struct {
 		*session.Report
 		*fileReport
-	}{&r.session.Report, &r.report}
+	}{&r.session.Report, &r.show.report}
 	return r.session.RunAndReport(ctx, r.carryOn, wholeReport)
 }
 
@@ -117,7 +103,7 @@ func (r *fileRun) carryOn(ctx context.Context) error {
 	_, isStopped := errors.AsType[exit.Silent](err)
 	switch {
 	case err == nil:
-		return r.prove(ctx)
+		return r.conclude(ctx)
 	case errors.Is(err, errOnlyShown):
 		return cmp.Or(r.storeAccountAtStop(ctx), r.session.EndAtPlan(ctx))
 	case isStopped && ctx.Err() == nil:
@@ -126,21 +112,16 @@ func (r *fileRun) carryOn(ctx context.Context) error {
 	return err
 }
 
-func (r *fileRun) sendLists(ctx context.Context) (err error) {
-	var redo *proof.Redo
+func (r *fileRun) sendLists(ctx context.Context) error {
+	r.resumed = resumedApply{}
+	prepare := r.finishActiveApply
 	if r.options.Redo {
-		redo, err = r.planRedo(ctx)
+		prepare = r.prepareRedo
 	}
-	if err != nil {
+	if err := prepare(ctx); err != nil {
 		return err
 	}
-	resumed, err := r.finishActiveApply(ctx)
-	if err == nil && redo != nil {
-		err = r.agreeToRedo(ctx, redo)
-	}
-	if err != nil {
-		return err
-	}
+	resumed := r.resumed
 	passes := r.passes()
 	// The list of an undo has only the rows that its last plan chose and could take, so it is always planned anew.
 	if at := slices.Index(passes, resumed.list); at >= 0 && resumed.isWholeList && !r.options.Undo {
@@ -187,24 +168,4 @@ func (r *fileRun) passes() []rowstore.List {
 		}
 	}
 	return passes
-}
-
-// withProgress shows how many rows a long reading has passed.
-func (r *fileRun) withProgress(read func() error) error {
-	line := r.session.StatusLine()
-	defer line.Done()
-	r.planner.Progress = func(rows int64) {
-		line.Show(r.session.Out.Say(text.Text{"%s: %s {row|rows} read", "%s: %s {linha lida|linhas lidas}"}, r.file.Name, rows))
-	}
-	r.planner.AskingProgress = func(progress planner.AskingProgress) {
-		line.Show(r.session.Out.Say(text.Text{
-			"%s: the provider was asked about %s of %s rows; failed: %s",
-			"%s: o provedor foi consultado sobre %s de %s linhas; falhas: %s",
-		}, r.file.Name, progress.Asked, progress.Rows, progress.Failed))
-	}
-	defer func() {
-		r.planner.Progress = func(int64) {}
-		r.planner.AskingProgress = nil
-	}()
-	return read()
 }

@@ -74,7 +74,7 @@ func (r *fileRun) matchExport(ctx context.Context, list rowstore.List) error {
 // commandForExport returns "" unless this run is a redo, which takes no export itself.
 func (r *fileRun) commandForExport() string {
 	if r.options.Redo {
-		return r.command("--sent", "FILE")
+		return r.show.command("--sent", "FILE")
 	}
 	return ""
 }

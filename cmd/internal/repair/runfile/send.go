@@ -39,14 +39,14 @@ func (p *listPass) approve(ctx context.Context, simulation replay.Replay, leftOu
 	if err != nil {
 		return err
 	}
-	return p.run.workApply(ctx, apply)
+	return p.run.workApply(ctx, p.list, apply)
 }
 
 // approvePlan sends all that the shown plan has.
 func (p *listPass) approvePlan(ctx context.Context) error {
 	p.facts.isSent = true
 	p.run.hasAgreedToRows = p.run.hasAgreedToRows || (p.list == rowstore.Rows && !p.run.options.Redo)
-	return p.approve(ctx, p.simulation, p.past.leftOut())
+	return p.approve(ctx, p.plan, p.past.leftOut())
 }
 
 // askToBegin is silent for work that somebody has agreed to in this run.
@@ -82,7 +82,7 @@ func (p *listPass) sendRest(ctx context.Context) error {
 // showEarlierCanary repeats the answers to a canary that another run has sent.
 func (p *listPass) showEarlierCanary() {
 	if !p.hasShownCanary {
-		p.showCanary(p.canary.Results)
+		p.showCanary(p.canary.Results, p.isAgreedWithRows())
 	}
 }
 
@@ -91,18 +91,11 @@ func (p *listPass) askForCanary(ctx context.Context, rows int64) error {
 		rows, p.counted(p.tally.Work))
 }
 
-func (p *listPass) sendCanary(ctx context.Context) error {
+func (p *listPass) askAndPlanCanary(ctx context.Context) error {
 	if err := p.askForCanary(ctx, p.session.Canary); err != nil {
 		return err
 	}
-	simulation, err := p.planCanary(ctx)
-	if err != nil {
-		return err
-	}
-	if p.session.NeedsSecondPerson(simulation) {
-		return p.stopForOtherRole()
-	}
-	return p.watchCanary(ctx, simulation)
+	return p.planCanary(ctx)
 }
 
 // hasColleaguesCanary reports whether the other role has asked for a canary that this run may approve. One that is
@@ -133,36 +126,38 @@ func (p *listPass) watchCanary(ctx context.Context, simulation replay.Replay) er
 
 // currentCanary returns the canary that an earlier run has simulated, or nil if that does not fit the shown plan.
 func (p *listPass) currentCanary() *replay.Replay {
-	earlier := p.past.waitingCanary(p.simulation)
+	earlier := p.past.waitingCanary(p.plan)
 	isCurrent := p.run.isCurrent(earlier, p.past.canaries, p.run.planner.ChangedAt(p.list))
-	if !isCurrent || earlier.Partitions != p.simulation.Partitions {
+	if !isCurrent || earlier.Partitions != p.plan.Partitions {
 		return nil
 	}
 	return earlier
 }
 
-// planCanary returns a simulation of the canary's rows. Its apply takes each through all its steps, which a limit of
+// planCanary simulates the canary's rows. Its apply takes each through all its steps, which a limit of
 // effects could not promise.
-func (p *listPass) planCanary(ctx context.Context) (simulation replay.Replay, err error) {
+func (p *listPass) planCanary(ctx context.Context) error {
 	planner := p.run.planner
 	keys, err := p.tally.ChooseCanary(ctx, p.run.handler, int(p.session.Canary))
-	if err != nil {
-		return simulation, err
+	p.facts.isCanaryPlanned = true
+	p.facts.isCanaryLeft = len(keys) == 0
+	if err != nil || p.facts.isCanaryLeft {
+		return err
 	}
-	if len(keys) == 0 {
-		return simulation, p.stopAtLeftCanary(ctx)
-	}
+	var simulation replay.Replay
 	if earlier := p.currentCanary(); earlier != nil && slices.Equal(earlier.Scope.Orders, keys) {
 		simulation = *earlier
 	} else {
-		scope := p.simulation.Scope
+		scope := p.plan.Scope
 		scope.Orders = keys
 		simulation, err = p.simulate(ctx, p.past.canaries, scope)
 	}
 	if err != nil {
-		return simulation, err
+		return err
 	}
-	return simulation, db.InTx(ctx, p.session.Pool, func(tx pgx.Tx) error {
+	p.planOfCanary = simulation
+	p.facts.canaryNeedsSecondPerson = p.session.NeedsSecondPerson(simulation)
+	return db.InTx(ctx, p.session.Pool, func(tx pgx.Tx) error {
 		err := repair.NoteShown(ctx, tx, p.run.nameOfCanary(p.list), simulation.ID, repair.CopyAge{}, planner.Functions)
 		if err != nil {
 			return err
@@ -185,7 +180,7 @@ func (p *listPass) watchRows(ctx context.Context, keys []string, send func() err
 			p.canary.Results[i].Changes = changed.(json.RawMessage)
 		}
 	}
-	p.showCanary(p.canary.Results)
+	p.showCanary(p.canary.Results, p.isAgreedWithRows())
 	p.hasShownCanary = true
 	p.findings = append(p.findings, p.run.showStatementFindings()...)
 	p.judgeFindings()

@@ -1,37 +1,31 @@
 package runfile
 
 import (
-	"context"
 	"time"
 
-	"github.com/tidwall/gjson"
-
 	"reprise.dev/reprise/batch/jq"
-	"reprise.dev/reprise/batch/slips"
-	"reprise.dev/reprise/cmd/internal/console"
-	"reprise.dev/reprise/cmd/internal/repair"
-	"reprise.dev/reprise/cmd/internal/repair/proof"
+	"reprise.dev/reprise/cmd/internal/repair/handler"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/tui/text"
 )
 
 // warnOfStandingSteps names what an undo will not take back, although its step has an undo.
-func (p *listPass) warnOfStandingSteps() {
-	if standing := p.run.obstacles.SentBefore; standing.Count > 0 {
+func (p *shownPlan) warnOfStandingSteps() {
+	if standing := p.obstacles.SentBefore; standing.Count > 0 {
 		p.session.Warn(text.Text{
 			"%s {step was|steps were} sent before the repair, and {is|are} not undone, unlike the other steps of those rows: %s",
 			"%s {passo foi enviado|passos foram enviados} antes do reparo, e não {é desfeito|são desfeitos}, ao contrário dos " +
 				"outros passos dessas linhas: %s",
 		}, standing.Count, sheet.SomeKeys(standing.First, standing.Count))
 	}
-	if erased := p.run.obstacles.Erased; erased.Count > 0 {
+	if erased := p.obstacles.Erased; erased.Count > 0 {
 		p.session.Warn(text.Text{
 			"this plan lacks %s {step|steps} whose values are erased: %s",
 			"este plano não tem %s {passo|passos} cujos valores foram apagados: %s",
 		}, erased.Count, someKeys(erased))
 	}
-	if unended := p.run.obstacles.Unended; unended.Count > 0 {
+	if unended := p.obstacles.Unended; unended.Count > 0 {
 		p.session.Warn(text.Text{
 			"this plan lacks %s with a step that is still open: %s", "este plano não tem %s com um passo ainda em aberto: %s",
 		}, p.counted(unended.Count), sheet.SomeKeys(unended.First, unended.Count))
@@ -39,7 +33,7 @@ func (p *listPass) warnOfStandingSteps() {
 }
 
 // warnOfContracts names the contract that a known host lacks, and one that does not list a step's path.
-func (p *listPass) warnOfContracts() {
+func (p *shownPlan) warnOfContracts() {
 	warn := func(name string, advice error) {
 		if advice != nil {
 			p.session.Warn(text.Text{"%s: %s", "%s: %s"}, name, advice)
@@ -54,7 +48,7 @@ func (p *listPass) warnOfContracts() {
 }
 
 // warnOfNumbers names the amounts that a request would get wrong. A statement refuses a null, and computes exactly.
-func (p *listPass) warnOfNumbers() {
+func (p *shownPlan) warnOfNumbers() {
 	for _, count := range p.tally.Steps {
 		for _, sum := range count.ToDo {
 			if sum.Nulls > 0 && !count.Step.IsStatement() {
@@ -73,7 +67,7 @@ func (p *listPass) warnOfNumbers() {
 	}
 }
 
-func (p *listPass) warnOfUnreadExport() {
+func (p *shownPlan) warnOfUnreadExport() {
 	for _, count := range p.tally.Steps {
 		if len(p.session.Sent) > 0 && p.list == rowstore.Rows && count.Step.Per != "" && count.Step.Effect.Log != nil {
 			p.session.Warn(text.Text{
@@ -84,173 +78,8 @@ func (p *listPass) warnOfUnreadExport() {
 	}
 }
 
-// warnOfEarlierRows tells the reader of a plan that the edit which made it leaves some rows as they were.
-func (p *listPass) warnOfEarlierRows(ctx context.Context) error {
-	if p.list != rowstore.Rows || p.run.options.Redo {
-		return nil
-	}
-	history, err := p.run.planner.ReadHistory(ctx)
-	if err != nil || !history.IsEdited {
-		return err
-	}
-	hasChangedID, err := history.HasChangedID(ctx)
-	if err != nil {
-		return err
-	}
-	if hasChangedID {
-		p.doubt(slips.ChangedID, text.Text{
-			"the id has changed since steps have run, so a repaired row that the query finds under another id gets them " +
-				"again. Select the former id, or leave those rows out",
-			"o id mudou desde que passos foram executados, e uma linha reparada que a consulta encontra com outro id os " +
-				"recebe de novo. Selecione o id anterior, ou deixe essas linhas de fora",
-		})
-	}
-	survey, err := proof.NewSurvey(ctx, p.run.planner, nil)
-	if err == nil && survey.EarlierFile.Count > 0 {
-		p.session.Warn(text.Text{
-			"%s {row|rows} ran under an earlier file, and this plan does not mend {it|them}; the proof will name {it|them}: %s",
-			"%s {linha foi executada|linhas foram executadas} com um arquivo anterior, e este plano não {a|as} corrige; a " +
-				"prova vai {apontá-la|apontá-las}: %s",
-		}, survey.EarlierFile.Count, someKeys(survey.EarlierFile))
-	}
-	if err == nil && survey.ToldBefore.Count > 0 {
-		p.doubt(slips.ReplacedStep, text.Text{
-			"%s {row was|rows were} in a group whose step the file has changed, and would now get {its|their} first own " +
-				"step. If that would pay twice, leave {it|them} out: %s",
-			"%s {linha esteve|linhas estiveram} em um grupo cujo passo o arquivo mudou, e agora {receberia|receberiam} o " +
-				"primeiro passo próprio. Se isso pagaria duas vezes, {deixe-a|deixe-as} de fora: %s",
-		}, survey.ToldBefore.Count, p.approvalWithout(survey.ToldBefore, acceptsReplacedStep))
-	}
-	return err
-}
-
-const acceptsReplacedStep = " --accept " + string(slips.ReplacedStep)
-
-// warnOfDoubts prints those that come from the past of the repair.
-func (p *listPass) warnOfDoubts() {
-	frozen := p.tally.Frozen
-	if frozen.Changed.Count > 0 {
-		p.doubt(slips.ChangedValues, text.Text{
-			"%s {row has|rows have} begun, and would go on with planned values that the query no longer has: %s",
-			"%s {linha começou, e continuaria|linhas começaram, e continuariam} com valores planejados que a consulta não tem mais: %s",
-		}, frozen.Changed.Count, someKeys(frozen.Changed))
-		p.showValueChanges(frozen.Examples)
-	}
-	p.warnOfUnconfirmedRows()
-	if frozen.Lacking.Count > 0 {
-		p.doubt(slips.AddedStep, text.Text{
-			"%s {row gets|rows get} an added step, although the query no longer finds {it|them}; if somebody has done " +
-				"that step by hand, it happens twice: %s",
-			"%s {linha recebe|linhas recebem} um passo acrescentado, embora a consulta não {a|as} encontre mais; se alguém " +
-				"fez esse passo à mão, ele acontece duas vezes: %s",
-		}, frozen.Lacking.Count, someKeys(frozen.Lacking))
-	}
-	for _, change := range frozen.Given {
-		p.session.Warn(text.Text{
-			"%s: a reviewer has set %s to %s, in place of %s", "%s: um revisor pôs %s como %s, no lugar de %s",
-		}, change.Row, change.Column, asCell(gjson.ParseBytes(change.Found)), asCell(gjson.ParseBytes(change.Planned)))
-	}
-	isOverdue := p.keepsSequence() && p.tally.Overdue.Count > 0
-	if isOverdue {
-		p.doubt(slips.LateRow, text.Text{
-			"%s {row|rows} would leave after later ones that have gone already: %s",
-			"%s {linha sairia|linhas sairiam} depois de outras posteriores que já saíram: %s",
-		}, p.tally.Overdue.Count, someKeys(p.tally.Overdue))
-	}
-	if p.list == rowstore.Groups && p.tally.Replaced.Count > 0 {
-		p.doubt(slips.ReplacedStep, text.Text{
-			"%s {row|rows} of these groups {has|have} had a step that the file no longer gives {it|them}: %s. If the " +
-				"group's step would pay twice, leave such groups out, and mend their other rows by hand: %s",
-			"%s {linha destes grupos teve|linhas destes grupos tiveram} um passo que o arquivo não {lhe|lhes} dá mais: %s. Se o " +
-				"passo do grupo pagaria duas vezes, deixe esses grupos de fora, e corrija à mão as outras linhas deles: %s",
-		}, p.tally.Replaced.Count, someKeys(p.tally.Replaced),
-			p.approvalWithout(p.tally.KeysOfReplaced, acceptsReplacedStep))
-	}
-	p.warnOfEmptyGroups()
-	if p.mayThwartUndo() {
-		p.doubt(slips.UndoneGroup, text.Text{
-			"%s undone {group gets its|groups get their} steps again: %s. To finish an undo instead, add --undo",
-			"%s {grupo desfeito recebe|grupos desfeitos recebem} os passos de novo: %s. Para terminar um undo, acrescente --undo",
-		}, p.tally.Retold.Count, someKeys(p.tally.Retold))
-	}
-}
-
-func (p *listPass) warnOfUnconfirmedRows() {
-	frozen := p.tally.Frozen
-	if frozen.Unconfirmed.Count > 0 {
-		p.doubt(slips.ChangedReading, text.Text{
-			"%s {row has|rows have} begun, and the reads no longer confirm {it|them}: %s. If somebody has done the request " +
-				`by hand, it would happen twice: give it up with "reprise review decide KEY discard"`,
-			"%s {linha começou|linhas começaram}, e as leituras não {a|as} confirmam mais: %s. Se alguém fez a chamada " +
-				`à mão, ela aconteceria duas vezes: desista dela com "reprise review decide CHAVE discard"`,
-		}, frozen.Unconfirmed.Count, someKeys(frozen.Unconfirmed))
-	}
-}
-
-// warnOfEmptyGroups is for the rows that would get nothing, although the "when" of a step for groups is true for them.
-func (p *listPass) warnOfEmptyGroups() {
-	for _, count := range p.tally.Steps {
-		if rows := p.tally.WithoutGroup[count.Kind]; rows != nil {
-			p.doubt(slips.EmptyGroups, text.Text{
-				"the groups of step %s lack rows for which its when is true, because those skip every step without per: %s. " +
-					"If they are owed that step, repair them with a file of their own",
-				"os grupos do passo %s não têm linhas para as quais o when dele é verdadeiro, pois elas pulam todos os passos sem per: %s. " +
-					"Se esse passo lhes é devido, repare-as com um arquivo próprio",
-			}, count.Step.Name, someKeys(*rows))
-		}
-	}
-}
-
-// warnOfUnfinishedTwins is for a file that was renamed half-way. The rows of its former name have left the query, so no
-// step would be repeated, but this plan's groups lack them.
-func (p *listPass) warnOfUnfinishedTwins(ctx context.Context) error {
-	if p.list != rowstore.Rows {
-		return nil
-	}
-	names, err := p.run.planner.UnfinishedTwins(ctx)
-	for _, name := range names {
-		p.doubt(slips.OtherRepair, text.Text{
-			`repair %s has an equal step, and has begun and not ended. This plan knows nothing of its rows. If it is the same ` +
-				`repair, add name = "%[1]s" to the file`,
-			`o reparo %s tem um passo igual, e começou e não terminou. Este plano nada sabe das linhas dele. Se é o mesmo ` +
-				`reparo, acrescente name = "%[1]s" ao arquivo`,
-		}, name)
-	}
-	return err
-}
-
-func (p *listPass) showValueChanges(changes []rowstore.ValueChange) {
-	var advice string
-	for _, change := range changes {
-		p.session.Warn(text.Text{
-			"row %s, step %s: %s is planned as %s, and the query now has %s",
-			"linha %s, passo %s: %s está planejado como %s, e a consulta agora tem %s",
-		}, change.Row, change.Step, change.Column,
-			asCell(gjson.ParseBytes(change.Planned)), asCell(gjson.ParseBytes(change.Found)))
-		found := gjson.ParseBytes(change.Found)
-		// A null cannot be written in the place of a text.
-		if advice != "" || change.Resend == "" || found.Type == gjson.Null {
-			continue
-		}
-		value := found.Raw
-		if found.Type == gjson.String {
-			value = found.Str
-		}
-		advice = "reprise review resend " + console.ShellWord(change.Resend) + " --set " + console.ShellWord(change.Column+"="+value)
-		if change.IsOfGroup {
-			advice += " --order " + console.ShellWord(change.Row)
-		}
-	}
-	if advice != "" {
-		p.session.Out.Way(text.Text{"To send a value of today instead:", "Para enviar um valor de hoje em vez disso:"},
-			advice+" --note TEXT")
-	}
-}
-
-func someKeys(keys repair.Keys) string { return sheet.SomeKeys(keys.First, keys.Count) }
-
 // warnOfSlowQuery is silent for a plan that a single reading covers.
-func (p *listPass) warnOfSlowQuery() {
+func (p *shownPlan) warnOfSlowQuery(h *handler.Handler) {
 	const rowsOfOneReading = 256
 	took := p.run.file.SlowAsking()
 	if took == 0 || p.tally.Work <= rowsOfOneReading {
@@ -261,7 +90,7 @@ func (p *listPass) warnOfSlowQuery() {
 		"rows leva %s mesmo para poucos ids. Ela é repetida a cada 5 segundos de envio, ou a cada %s linhas",
 	}
 	rows := p.session.Config.Run.Chunk
-	if atOnce, _ := p.run.handler.RecheckLimits(); atOnce > 0 {
+	if atOnce, _ := h.RecheckLimits(); atOnce > 0 {
 		rows = min(rows, atOnce)
 	}
 	p.session.Out.Fact(text.Text{"cost", "custo"}, cost, took.Round(10*time.Millisecond).String(), rows)

@@ -9,6 +9,7 @@ import (
 	"reprise.dev/reprise/batch/seed"
 	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
@@ -64,18 +65,18 @@ func (s *Session) StopAtFindings(names []slips.Name) error {
 		switch {
 		case !name.StopsUnder(s.Strictness, s.Accepted):
 		case !slices.Contains(slips.Acceptable(), name):
-			s.Need(string(name), 0, "", text.Text{
+			s.Need(needs.Kind(name), 0, "", text.Text{
 				"The repair has stopped at %s. Mend the file, and run this command again.",
 				"O reparo parou em %s. Corrija o arquivo, e repita este comando.",
 			}, string(name))
 		default:
-			s.Need(string(name), 0, "", text.Text{
+			s.Need(needs.Kind(name), 0, "", text.Text{
 				"The repair has stopped at %s. Mend what its warning names, and run this command again. If it is meant, add --accept %[1]s.",
 				"O reparo parou em %s. Corrija o que o aviso aponta, e repita este comando. Se é de propósito, acrescente --accept %[1]s.",
 			}, string(name))
 		}
 	}
-	return exit.Silent(exit.Partial)
+	return s.Exit()
 }
 
 // settleExportColumns comes before anything is recorded, because a list of all orders may pass for one of refunds.

@@ -1,84 +1,62 @@
 package session
 
 import (
+	"cmp"
 	"context"
-	"slices"
 
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
-// Need is something that a repair leaves to a person.
-type Need struct {
-	Kind  string
-	Count int64    `json:",omitempty"`
-	Keys  []string `json:",omitempty"` // of the first twenty effects
-	Next  string   `json:",omitempty"` // the command for it
-	// Step and Earlier are the kinds of two equal steps.
-	Step    string `json:",omitempty"`
-	Earlier string `json:",omitempty"`
-	// Ways are the answers among which a person chooses. Next is then the last of their commands.
-	Ways []Way `json:",omitempty"`
-
-	said string
-}
-
-// Way is one answer to a need.
-type Way struct{ What, Command string }
-
-func (s *Session) Need(kind string, count int64, next string, what text.Text, args ...any) {
-	s.Report.Needs = append(s.Report.Needs, Need{Kind: kind, Count: count, Next: next, said: s.Out.Say(what, args...)})
+// Need notes something that is left to a person, together with its advice.
+func (s *Session) Need(kind needs.Kind, count int64, next string, what text.Text, args ...any) {
+	s.Report.Needs = append(s.Report.Needs,
+		needs.Need{Kind: kind, Count: count, Next: next, Said: s.Out.Say(what, args...)})
 }
 
 // NeedKeys notes some effects, if there are any. what takes their number and a list of their keys.
-func (s *Session) NeedKeys(kind string, effects repair.Keys, next string, what text.Text) {
+func (s *Session) NeedKeys(kind needs.Kind, effects repair.Keys, next string, what text.Text) {
 	if effects.Count > 0 {
 		s.Need(kind, effects.Count, next, what, effects.Count, sheet.SomeKeys(effects.First, effects.Count))
 		s.Report.Needs[len(s.Report.Needs)-1].Keys = effects.First
 	}
 }
 
-// NeedOtherStatement notes effects that ran under an earlier text of their statement.
-func (s *Session) NeedOtherStatement(restated replay.Restated) {
-	s.NeedKeys("other-statement", repair.Keys{Count: restated.Effects, First: restated.Keys},
-		"reprise replay acknowledge "+restated.Apply+" --note TEXT", text.Text{
-			"%s {effect|effects} ran before the statement or its functions changed, and {does|do} not run again: %s. " +
-				"Check {its|their} rows, and mend them by hand if need be. Then say so, and run this command again.",
-			"%s {efeito foi executado|efeitos foram executados} antes de o comando ou suas funções mudarem, e não " +
-				"{roda|rodam} de novo: %s. Confira as linhas, e corrija-as à mão se preciso. Depois informe isso, e " +
-				"repita este comando.",
-		})
-}
-
-func (s *Session) HasNeed(kind string) bool {
-	return slices.ContainsFunc(s.Report.Needs, func(n Need) bool { return n.Kind == kind })
-}
-
 // Stop ends the run with a need.
-func (s *Session) Stop(kind string, count int64, next string, what text.Text, args ...any) error {
+func (s *Session) Stop(kind needs.Kind, count int64, next string, what text.Text, args ...any) error {
 	s.Need(kind, count, next, what, args...)
-	return exit.Silent(exit.Partial)
+	return s.Exit()
 }
+
+// Exit ends the run with the exit code of its needs.
+func (s *Session) Exit() error { return exit.Silent(s.Report.Needs.ExitCode()) }
 
 // EndedEarly ends the run with a replay that has failed, or that somebody has paused or cancelled.
 func (s *Session) EndedEarly(ctx context.Context, one replay.Replay) error {
 	if err := service.PrintReplay(ctx, s.App, one, replay.Activity(one.State)); err != nil {
 		return err
 	}
-	s.Need("replay", 0, "reprise replay show "+one.ID, text.Text{
+	kind := needs.Replay
+	switch one.State {
+	case replay.Failed:
+		kind = needs.FailedReplay
+	case replay.Paused, replay.Cancelled:
+		kind = needs.HaltedReplay
+	}
+	return s.Stop(kind, 0, "reprise replay show "+one.ID, text.Text{
 		"%s has not reached its end: %s.", "%s não chegou ao fim: %s.",
 	}, one.ID, one.State)
-	return exit.OfReplay(one)
 }
 
 func (s *Session) StopUntilRunner(command string) error {
-	return s.Stop("runner", 0, command, text.Text{
+	return s.Stop(needs.Runner, 0, command, text.Text{
 		"Role %s may not send. Have somebody whose role may send run this same command. Or have a runner work the " +
 			"apply, and then run this command again.",
 		"O papel %s não pode enviar. Peça a alguém cujo papel possa enviar que execute este mesmo comando. Ou faça um " +
@@ -123,19 +101,15 @@ func (s *Session) end(ctx context.Context, err error) error {
 	}
 	s.Heading(text.Text{"Needs a person", "Precisa de uma pessoa"})
 	for _, n := range s.Report.Needs {
-		if n.Ways == nil {
-			s.Out.Way(text.Text{n.said, n.said}, n.Next)
-			continue
+		if n.Ways != nil {
+			n.Next = "" // It is the last of their commands.
 		}
-		s.Out.Way(text.Text{n.said, n.said}, "")
+		s.Out.Way(text.Text{n.Said, n.Said}, n.Next)
 		for _, way := range n.Ways {
 			s.Out.Way(text.Text{way.What, way.What}, way.Command)
 		}
 	}
-	if err == nil {
-		return exit.Silent(exit.Partial)
-	}
-	return err
+	return cmp.Or(err, s.Exit())
 }
 
 // SayComplete ends a repair. So that nobody takes that for an all-clear, it also says if the status has findings.
@@ -150,4 +124,22 @@ func (s *Session) SayComplete(ctx context.Context) {
 		said += s.Out.S(text.Text{" Findings are still open: reprise status", " Ainda há achados em aberto: reprise status"})
 	}
 	s.Out.Line(sheet.AsIs, said)
+}
+
+// OtherStatementAdvice takes the number and the keys of the effects that ran under an earlier text of their statement.
+var OtherStatementAdvice = text.Text{
+	"%s {effect|effects} ran before the statement or its functions changed, and {does|do} not run again: %s. " +
+		"Check {its|their} rows, and mend them by hand if need be. Then say so, and run this command again.",
+	"%s {efeito foi executado|efeitos foram executados} antes de o comando ou suas funções mudarem, e não " +
+		"{roda|rodam} de novo: %s. Confira as linhas, e corrija-as à mão se preciso. Depois informe isso, e " +
+		"repita este comando.",
+}
+
+// WithMatchAdvice adds the quick way to what a repair says of several uncertain effects.
+func WithMatchAdvice(uncertain int64, what text.Text) text.Text {
+	if uncertain > 1 {
+		what[0] += ` With the provider's list, "reprise review match FILE" settles them at once.`
+		what[1] += ` Com a lista do provedor, "reprise review match ARQUIVO" resolve todos de uma vez.`
+	}
+	return what
 }

@@ -15,6 +15,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/tui/text"
@@ -101,7 +102,7 @@ func (s *Session) showSeeded(found seed.Report) {
 		s.Out.PrintSeed(found)
 	}
 	for _, file := range found.Overrecorded {
-		s.Need("recorded-as-sent", file.Lines, "", text.Text{
+		s.Need(needs.RecordedAsSent, file.Lines, "", text.Text{
 			"Unsent lines of %s were recorded as sent before, so this repair does not send their effects.",
 			"Linhas não enviadas de %s foram registradas antes como enviadas, por isso este reparo não envia seus efeitos.",
 		}, file.File)
@@ -111,7 +112,7 @@ func (s *Session) showSeeded(found seed.Report) {
 		if found.FailedLater == 0 {
 			next = "reprise review list"
 		}
-		s.Need("failed-later", failed, next, text.Text{
+		s.Need(needs.FailedLater, failed, next, text.Text{
 			"The files show a failure for %s {effect|effects} that {was|were} done. Nothing is sent again without a reviewer.",
 			"Os arquivos mostram uma falha para %s {efeito concluído|efeitos concluídos}. Nada é reenviado sem um revisor.",
 		}, failed)
@@ -122,10 +123,10 @@ func (s *Session) showSeeded(found seed.Report) {
 func (s *Session) refuseFlawedExport(o seed.Options, found seed.Report, err error) error {
 	if errors.Is(err, seed.ErrUnclear) {
 		for _, column := range found.Unclear {
-			s.Need("unclear-column", 0, "", text.Text{"Nothing was recorded, because %s.", "Nada foi registrado, porque %s."},
+			s.Need(needs.UnclearColumn, 0, "", text.Text{"Nothing was recorded, because %s.", "Nada foi registrado, porque %s."},
 				sheet.UnclearAdvice(column, sentIfFlag))
 		}
-		return exit.Silent(exit.Partial)
+		return s.Exit()
 	}
 	hasRejects := len(found.Rejects) > 0 && !o.SkipRejected
 	if err == nil && !hasRejects && len(found.Empty)+len(found.Incomplete) == 0 && found.Withheld == 0 {
@@ -137,7 +138,7 @@ func (s *Session) refuseFlawedExport(o seed.Options, found seed.Report, err erro
 		s.Out.PrintSeed(found)
 	}
 	if found.Rejected[value.CodeNoZone] > 0 {
-		return s.Stop("flawed-export", 0, "", text.Text{
+		return s.Stop(needs.FlawedExport, 0, "", text.Text{
 			"The files have times without a zone, so nothing was recorded. Name it with --sent-zone; here --zone is " +
 				"that of the window.",
 			"Os arquivos têm horários sem fuso, por isso nada foi registrado. Informe-o com --sent-zone; aqui --zone é " +
@@ -147,7 +148,7 @@ func (s *Session) refuseFlawedExport(o seed.Options, found seed.Report, err erro
 	if err != nil {
 		return err
 	}
-	return s.Stop("flawed-export", 0, s.seedByHand(o), text.Text{
+	return s.Stop(needs.FlawedExport, 0, s.seedByHand(o), text.Text{
 		"%s may lack effects that have left, so nothing was recorded. Mend that, and run this command again.",
 		"Em %s podem faltar efeitos que saíram, por isso nada foi registrado. Corrija isso, e repita este comando.",
 	}, strings.Join(s.Sent, ", "))
@@ -198,7 +199,7 @@ func (s *Session) settleExportDoubts(ctx context.Context, found seed.Report, sco
 	for _, log := range found.Logs {
 		lacking += log.Account.WithoutMessage
 	}
-	return s.Stop("export-doubt", lacking, "", text.Text{
+	return s.Stop(needs.ExportDoubt, lacking, "", text.Text{
 		"The export does not show that the effects without a message never left, so nothing of it was recorded. Export " +
 			"a longer period or mend match. If you know that they never left, add --sent-is-complete.",
 		"A exportação não mostra que os efeitos sem mensagem nunca saíram, por isso nada dela foi registrado. Exporte " +
@@ -218,7 +219,7 @@ func (s *Session) guardResends(found seed.Report, scope replay.Scope) error {
 	if !isStopped {
 		return nil
 	}
-	return s.Stop("export-doubt", found.Left, "reprise review undo KEY --note TEXT", text.Text{
+	return s.Stop(needs.ExportDoubt, found.Left, "reprise review undo KEY --note TEXT", text.Text{
 		"The export shows a step as sent that is to be resent, among: %s. Nothing was sent. Take the resend back, and " +
 			"discard the step if it was refused. If that line is of something else, take it out of the export.",
 		"A exportação mostra como enviado um passo que seria reenviado, entre: %s. Nada foi enviado. Desfaça o reenvio, e " +
@@ -226,16 +227,18 @@ func (s *Session) guardResends(found seed.Report, scope replay.Scope) error {
 	}, sheet.SomeKeys(found.Keys, found.Left+found.Differ))
 }
 
-// RefuseOpenSeed stops a run without files after one that may have recorded only a part of them. next is the
-// command that takes them, or "" if this one does.
-func (s *Session) RefuseOpenSeed(ctx context.Context, next string) error {
-	mayLack, err := repair.MayLackSeed(ctx, s.Pool, s.Name)
-	if err != nil || !mayLack {
-		return err
+// MayLackSeed reports whether this run has no files, after one that may have recorded only a part of them.
+func (s *Session) MayLackSeed(ctx context.Context) (bool, error) {
+	if len(s.Sent) > 0 {
+		return false, nil
 	}
-	s.Need("interrupted-seed", 0, next, text.Text{
+	return repair.MayLackSeed(ctx, s.Pool, s.Name)
+}
+
+// StopAtOpenSeed takes the command for those files, or "" if this one takes them.
+func (s *Session) StopAtOpenSeed(next string) error {
+	return s.Stop(needs.InterruptedSeed, 0, next, text.Text{
 		"An earlier run may have recorded only a part of its files. Give them again with --sent.",
 		"Uma execução anterior pode ter registrado só uma parte dos arquivos. Informe-os de novo com --sent.",
 	})
-	return exit.Silent(exit.Usage)
 }

@@ -21,6 +21,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
@@ -80,7 +81,7 @@ type Report struct {
 	Warnings []string                `json:",omitempty"` // beside those of the plan
 	Record   []repair.Entry          `json:",omitempty"` // of the runs before this one
 	Doubts   []slips.Finding         `json:",omitempty"` // and faults
-	Needs    []Need
+	Needs    needs.List
 }
 
 // RunAndReport runs a repair, and ends with what needs a person, or with its JSON. report is what is printed
@@ -94,7 +95,7 @@ func (s *Session) RunAndReport(ctx context.Context, run func(context.Context) er
 		s.Stdout = io.Discard
 	}
 	s.Out = s.Sheet()
-	s.Report = Report{Outcome: "stopped", Needs: []Need{}}
+	s.Report = Report{Outcome: "stopped", Needs: needs.List{}}
 	err := run(ctx)
 	if failure := s.noteStops(ctx); failure != nil {
 		return failure

@@ -8,6 +8,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/seed"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -38,9 +39,9 @@ func (s *Session) noteStops(ctx context.Context) error {
 	if s.shownPlan == "" || len(s.Report.Needs) == 0 || isInterrupted {
 		return nil //nolint:nilerr // The interruption is the run's own error already.
 	}
-	var stops []Need
+	var stops needs.List
 	for _, need := range s.Report.Needs {
-		stops = append(stops, Need{Kind: need.Kind, Count: need.Count, Step: need.Step, Earlier: need.Earlier})
+		stops = append(stops, needs.Need{Kind: need.Kind, Count: need.Count, Step: need.Step, Earlier: need.Earlier})
 	}
 	_, err := s.Pool.Exec(ctx, noteStopsSQL, pgx.StrictNamedArgs{"plan": s.shownPlan, "stops": db.JSON(stops)})
 	if err != nil {
@@ -66,8 +67,8 @@ func (s *Session) matchesResend(found seed.Report) bool {
 
 // stopOpenPlans marks the repair's earlier plans after an export that could not be recorded.
 func (s *Session) stopOpenPlans(ctx context.Context) error {
-	stop := Need{Kind: "unrecorded-export"}
-	_, err := s.Pool.Exec(ctx, stopOpenPlansSQL, pgx.StrictNamedArgs{"name": s.Name, "stops": db.JSON([]Need{stop})})
+	stop := needs.Need{Kind: needs.UnrecordedExport}
+	_, err := s.Pool.Exec(ctx, stopOpenPlansSQL, pgx.StrictNamedArgs{"name": s.Name, "stops": db.JSON(needs.List{stop})})
 	if err != nil {
 		return bilingual.Errorf("record that the plans of %s are older than an export: %w",
 			"registrar que os planos de %s são anteriores a uma exportação: %w", s.Name, err)

@@ -16,19 +16,20 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-func (p *listPass) showCanary(results []counts.Result) {
+// showCanary prints the answers to a canary. One that follows the agreed rows gets no question of its own.
+func (p *shownPlan) showCanary(results []counts.Result, isAgreedWithRows bool) {
 	p.run.report.Canary = append(p.run.report.Canary, results...)
 	isUnusual := func(result counts.Result) bool { return result.Outcome != rowstore.Done }
 	// A person who is asked reads every answer. Otherwise one of each step stands for a canary that went well.
-	isBrief := !p.session.Verbose && (p.session.Yes || p.isAgreedWithRows()) && !slices.ContainsFunc(results, isUnusual)
+	isBrief := !p.session.Verbose && (p.session.Yes || isAgreedWithRows) && !slices.ContainsFunc(results, isUnusual)
 	title := p.session.Out.S(text.Text{"Canary", "Canário"})
-	if p.run.options.Undo {
+	if p.run.isUndo {
 		title += p.session.Out.S(text.Text{" of the undo", " do undo"})
 	}
 	if isBrief {
 		title += p.session.Out.S(text.Text{", one answer of each step", ", uma resposta de cada passo"})
 	}
-	if !isBrief || !p.isAgreedWithRows() {
+	if !isBrief || !isAgreedWithRows {
 		p.session.Heading(sheet.AsIs, title)
 	}
 	shownSteps := map[string]bool{}
@@ -90,7 +91,7 @@ func describeChange(name string, before, after gjson.Result) (said []string) {
 }
 
 // showChangedRows prints the columns that a statement has changed, and the other tables that it has written.
-func (p *listPass) showChangedRows(changes json.RawMessage) {
+func (p *shownPlan) showChangedRows(changes json.RawMessage) {
 	changed := gjson.ParseBytes(changes)
 	for _, row := range changed.Get("Rows").Array() {
 		before := row.Get("Before")

@@ -10,16 +10,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
-
-// doubt prints and notes a doubt about the whole plan, for which the run has better words than its name alone.
-func (p *listPass) doubt(name slips.Name, what text.Text, args ...any) {
-	found := slips.Finding{Name: name, Example: p.session.Out.Say(what, args...)}
-	p.session.Warn(text.Text{"%s: %s", "%s: %s"}, string(name), found.Example)
-	p.session.Report.Doubts = append(p.session.Report.Doubts, found)
-	p.findings = append(p.findings, found)
-}
 
 // showFindings prints those of the tally. The plan of the rows may have shown some of the groups' already.
 func (p *listPass) showFindings() {
@@ -94,27 +85,3 @@ func (r *fileRun) showStatementFindings() []slips.Finding {
 
 // errDoubtAccepted makes a run plan anew, because a person has accepted the doubt that has ended its apply.
 var errDoubtAccepted = bilingual.New("a doubt was accepted", "uma dúvida foi aceita")
-
-// stopAtRollback returns nil unless a finding of a statement has ended an apply.
-func (r *fileRun) stopAtRollback(ctx context.Context) error {
-	session := r.session
-	open := session.OpenNames(r.showStatementFindings())
-	hasFault := slices.ContainsFunc(open, slips.Name.IsFault)
-	if !session.IsStoppedBy(open) {
-		return nil
-	}
-	session.Out.Line(text.Text{
-		"That statement was rolled back, and nothing more is sent. The steps that had happened by then stand: %s",
-		"Esse comando foi desfeito, e nada mais é enviado. Os passos que já tinham acontecido permanecem: %s",
-	}, r.command("--export", "csv"))
-	if err := r.planner.Read(ctx); err != nil {
-		return err
-	}
-	if hasFault || session.Yes {
-		return session.StopAtFindings(open)
-	}
-	if err := session.AskAboutDoubts(ctx, open); err != nil {
-		return err
-	}
-	return errDoubtAccepted
-}

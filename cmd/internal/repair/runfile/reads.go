@@ -9,13 +9,10 @@ import (
 	"time"
 
 	"reprise.dev/reprise/cmd/internal/console"
-	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/handler"
-	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
-	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/tui/text"
 )
@@ -23,11 +20,11 @@ import (
 var labelReads = text.Text{"reads", "leituras"}
 
 // showReads prints what the reads have made of the plan's rows, and what they will still cost.
-func (p *listPass) showReads(ctx context.Context) (err error) {
+func (p *shownPlan) showReads(ctx context.Context) (err error) {
 	run := p.run
 	tally := p.tally
 	switch {
-	case len(run.file.Reads) == 0 || run.options.Undo:
+	case len(run.file.Reads) == 0 || run.isUndo:
 		return nil
 	case p.list != rowstore.Rows:
 		tally, err = counts.Count(ctx, run.planner, rowstore.Rows, counts.Counting{})
@@ -56,7 +53,7 @@ func (p *listPass) showReads(ctx context.Context) (err error) {
 	return nil
 }
 
-func (r *fileRun) showSkipped(reads counts.ReadCount) {
+func (r *printer) showSkipped(reads counts.ReadCount) {
 	out := r.session.Out
 	var said []string
 	for _, reason := range slices.Sorted(maps.Keys(reads.Skipped)) {
@@ -69,7 +66,7 @@ func (r *fileRun) showSkipped(reads counts.ReadCount) {
 }
 
 // showProofOfReads claims of the repaired rows only what was asked.
-func (r *fileRun) showProofOfReads(survey *proof.Survey) {
+func (r *printer) showProofOfReads(survey *proof.Survey) {
 	r.showSkipped(survey.Reads)
 	r.session.Out.Fact(labelReads, text.Text{
 		"of the repaired rows, the provider confirms %s; still found: %s; not asked, because they have left the query: %s",
@@ -77,36 +74,19 @@ func (r *fileRun) showProofOfReads(survey *proof.Survey) {
 	}, survey.Reads.Confirmed, survey.StillFound, survey.Reads.NotAsked)
 }
 
-func (r *fileRun) nameUnread(reads counts.ReadCount) {
-	if reads.Unread.Count == 0 {
-		return
-	}
-	r.session.NeedKeys("unread-rows", reads.Unread, r.command(), text.Text{
-		"A read has failed for %s {row|rows}, so nobody knows what {it needs|they need}: %s.",
-		"Uma leitura falhou para %s {linha|linhas}, e ninguém sabe de que {ela precisa|elas precisam}: %s.",
-	})
-	cure := text.Text{"For %s, %s. Mend the cause, and run the repair again.", "Para %s, %s. Corrija a causa, e repita o reparo."}
-	if reads.FirstFailure.Cause == planner.SharedReading {
-		cure = text.Text{
-			"For %s, %s. If it is still owed, mend it by hand, or make the read tell it from the other rows and run the repair again.",
-			"Para %s, %s. Se ainda é devida, corrija-a à mão, ou faça a leitura distingui-la das outras linhas e repita o reparo.",
+// showUndecided prints what helps to decide about a list's uncertain steps: the statuses that nobody has listed, and the
+// provider's word.
+func (r *printer) showUndecided(ctx context.Context, h *handler.Handler, tally *counts.Tally) error {
+	for _, count := range tally.Steps {
+		if unlisted := tally.Unlisted[count.Step]; unlisted != nil {
+			r.session.Warn(text.Text{"%s: %s", "%s: %s"}, r.titleOf(count.Step), unlisted)
 		}
 	}
-	r.session.Report.Needs[len(r.session.Report.Needs)-1].Ways = []session.Way{
-		{Command: r.command(), What: r.session.Out.Say(cure, reads.Unread.First[0], reads.FirstFailure.Err())},
-		{Command: r.command("--is-right", "ID"), What: r.session.Out.S(text.Text{
-			"If a row needs nothing, or you have mended it by hand, say that it is right. This repair then never takes it.",
-			"Se uma linha não precisa de nada, ou você a corrigiu à mão, diga que está certa. Este reparo então nunca a pega.",
-		})},
-	}
-}
-
-// showTodaysReadings puts the provider's word beside the uncertain steps.
-func (r *fileRun) showTodaysReadings(ctx context.Context, uncertain repair.Keys) error {
-	if uncertain.Count == 0 || len(r.file.Reads) == 0 || r.handler.Asker.Check() != nil {
+	uncertain := tally.Uncertain.All
+	if uncertain.Count == 0 || len(r.file.Reads) == 0 || h.Asker.Check() != nil {
 		return nil //nolint:nilerr // Without the secret there is nothing to show.
 	}
-	readings, err := r.handler.ReadToday(ctx, r.session.Pool, uncertain.First...)
+	readings, err := h.ReadToday(ctx, r.session.Pool, uncertain.First...)
 	r.report.Readings = append(r.report.Readings, readings...)
 	ShowReadings(r.session.Out, readings)
 	r.session.Out.Line(text.Text{"To ask again: %s", "Para consultar de novo: %s"},

@@ -37,7 +37,7 @@ var (
 )
 
 // counted says a number of the list's rows or groups.
-func (p *listPass) counted(n int64) string {
+func (p *shownPlan) counted(n int64) string {
 	if p.list == rowstore.Groups || p.list == rowstore.UndoOfGroups {
 		return p.session.Out.Say(text.Text{"%s {group|groups}", "%s {grupo|grupos}"}, n)
 	}
@@ -45,7 +45,7 @@ func (p *listPass) counted(n int64) string {
 }
 
 // nameFailedRows prints why the first steps of a replay cannot be sent.
-func (r *fileRun) nameFailedRows(ctx context.Context, of replay.Replay) error {
+func (r *printer) nameFailedRows(ctx context.Context, of replay.Replay) error {
 	const most = 10
 	if session.FailedEvents(of) == 0 {
 		return nil
@@ -60,33 +60,11 @@ func (r *fileRun) nameFailedRows(ctx context.Context, of replay.Replay) error {
 	return err
 }
 
-// showPlan leaves out what a person has just agreed to under another plan.
-func (p *listPass) showPlan(ctx context.Context) error {
-	session := p.session
-	p.run.report.Planned = p.tally.Steps
-	differing := p.simulation.Summary.AllEffects().Differs
-	isAsShown := len(session.Sent) == 0 && p.simulation.State == replay.Done && differing == 0
-	isRedone := p.isAgreed() && p.list == rowstore.Rows
-	if p.isAgreed() && isAsShown && (isRedone || (!session.Verbose && !session.JSON)) {
-		return nil
-	}
-	if err := p.showWork(ctx, p.simulation.ID); err != nil {
-		return err
-	}
-	if differing > 0 {
-		session.Warn(text.Text{
-			"%s {step was|steps were} done with other values than this plan has, and {is|are} not done again",
-			"%s {passo foi feito|passos foram feitos} com outros valores que os deste plano, e não se {repete|repetem}",
-		}, differing)
-	}
-	return p.run.nameFailedRows(ctx, p.simulation)
-}
-
 // showWork prints what the tally would send.
-func (p *listPass) showWork(ctx context.Context, title string) error {
+func (p *shownPlan) showWork(ctx context.Context) error {
 	session := p.session
-	session.Heading(text.Text{"Plan %s", "Plano %s"}, title)
-	isFirstPlan := !p.run.hasAgreedToRows
+	session.Heading(text.Text{"Plan %s", "Plano %s"}, p.simulation)
+	isFirstPlan := !p.followsRows
 	if isFirstPlan {
 		session.Out.Fact(text.Text{"database", "banco"}, sheet.AsIs, session.Database.Name())
 		p.showRowCounts()
@@ -113,7 +91,7 @@ func (p *listPass) showWork(ctx context.Context, title string) error {
 	if p.list == rowstore.UndoOfGroups {
 		session.Out.Line(text.Text{"The rows have a plan of their own afterwards.", "As linhas têm depois um plano próprio."})
 	}
-	if p.run.options.Redo && p.list == rowstore.Rows && len(p.run.file.GroupColumns()) > 0 {
+	if p.run.isRedo && p.list == rowstore.Rows && len(p.run.file.GroupColumns()) > 0 {
 		session.Out.Line(text.Text{
 			"Groups that were not told yet have a plan of their own afterwards.",
 			"Os grupos ainda não avisados têm depois um plano próprio.",
@@ -125,12 +103,12 @@ func (p *listPass) showWork(ctx context.Context, title string) error {
 	return nil
 }
 
-func (p *listPass) showRowCounts() {
+func (p *shownPlan) showRowCounts() {
 	work := p.counted(p.tally.Work)
 	switch changes := p.run.report.Changes; {
-	case p.run.options.Undo:
+	case p.run.isUndo:
 		p.session.Out.Fact(labelRows, text.Text{"%s to undo", "%s a desfazer"}, work)
-	case p.run.options.Redo:
+	case p.run.isRedo:
 		p.session.Out.Fact(labelRows, text.Text{"%s to redo", "%s a refazer"}, work)
 	case changes == nil:
 		p.session.Out.Fact(labelRows, text.Text{"%s to go, of the plan that was shown", "%s a fazer, do plano que foi mostrado"}, work)
@@ -138,14 +116,14 @@ func (p *listPass) showRowCounts() {
 		said := p.session.Out.Say(text.Text{"%s found", "%s {encontrada|encontradas}"}, changes.Found)
 		since := p.session.Out.Counted(sheet.CountOf(changes.New, "%s new", "%s {nova|novas}"),
 			sheet.CountOf(changes.Changed, "%s changed", "%s {alterada|alteradas}"))
-		if since != "" && (len(p.past.plans.Record) > 0 || p.session.Verbose) {
+		if since != "" && (p.hasPredecessor || p.session.Verbose) {
 			said += p.session.Out.Say(text.Text{", %s since the last plan", ", %s desde o último plano"}, since)
 		}
 		p.session.Out.Fact(labelRows, text.Text{"%s; %s to go", "%s; %s a fazer"}, said, work)
 	}
 }
 
-func (p *listPass) showGone() {
+func (p *shownPlan) showGone() {
 	if p.list == rowstore.Rows && p.changes != nil && p.changes.Gone.Count > 0 {
 		gone := p.changes.Gone
 		p.session.Out.Fact(text.Text{"gone", "sumiram"}, text.Text{
@@ -155,7 +133,7 @@ func (p *listPass) showGone() {
 	}
 }
 
-func (p *listPass) showStepsToDo() error {
+func (p *shownPlan) showStepsToDo() error {
 	var rows [][]any
 	for _, count := range p.tally.Steps {
 		way := p.session.Out.Say(text.Text{"statement", "comando"})
@@ -178,7 +156,7 @@ func (p *listPass) showStepsToDo() error {
 	return p.session.Out.Table([]text.Text{labelStep, {"to do", "a fazer"}, {"sums", "somas"}, {"by", "por"}, {"so far", "até agora"}}, rows)
 }
 
-func (r *fileRun) titleOf(step *file.Step) string {
+func (r *printer) titleOf(step *file.Step) string {
 	if !step.IsUndo() {
 		return step.Name
 	}
@@ -205,7 +183,7 @@ var stepOutcomes = []struct {
 	{rowstore.Unsent, text.Text{"not sent", "não enviado"}},
 }
 
-func (r *fileRun) outcomes(counts map[rowstore.Outcome]int64) string {
+func (r *printer) outcomes(counts map[rowstore.Outcome]int64) string {
 	var said []string
 	for _, known := range stepOutcomes {
 		if n := counts[known.outcome]; n > 0 {
@@ -215,7 +193,7 @@ func (r *fileRun) outcomes(counts map[rowstore.Outcome]int64) string {
 	return strings.Join(said, ", ")
 }
 
-func (p *listPass) showExampleRows() error {
+func (p *shownPlan) showExampleRows() error {
 	// Under --yes nobody reads the rows before they leave, and the requests below show one of them.
 	if len(p.tally.Examples) == 0 || (p.session.Yes && !p.session.Verbose) {
 		return nil
@@ -232,7 +210,7 @@ func (p *listPass) showExampleRows() error {
 	}
 	err := p.session.Out.Table(titles, rows)
 	switch more := p.tally.Work - int64(len(rows)); {
-	case more > 0 && p.run.options.Redo:
+	case more > 0 && p.run.isRedo:
 		p.session.Out.Line(text.Text{"and %s more", "e mais %s"}, more)
 	case more > 0:
 		p.session.Out.Line(text.Text{"and %s more; all are in: %s", "e mais %s; todas estão em: %s"}, more, p.run.command("--export", "csv"))
@@ -249,13 +227,13 @@ func asCell(value gjson.Result) string {
 }
 
 // showRequest prints one effect of a step as it would leave. A receipt that is still to come stands there by its name.
-func (p *listPass) showRequest(ctx context.Context, step *file.Step, example counts.Example) {
+func (p *shownPlan) showRequest(ctx context.Context, step *file.Step, example counts.Example) {
 	future := map[string]string{}
 	if step.Provider.StoresKeys() {
 		future["sent as"] = "(key)"
 	}
 	for _, name := range step.Provider.OfEarlierSteps {
-		if !p.run.options.Undo && !strings.HasSuffix(name, file.Answer) {
+		if !p.run.isUndo && !strings.HasSuffix(name, file.Answer) {
 			future[name] = "(" + name + ")"
 		}
 	}
@@ -296,7 +274,7 @@ func (p *listPass) showRequest(ctx context.Context, step *file.Step, example cou
 }
 
 // showLastingSteps names the steps that have no undo, among them those that have run and that the file has lost.
-func (p *listPass) showLastingSteps() {
+func (p *shownPlan) showLastingSteps() {
 	names := p.run.planner.FormerSteps()
 	for _, step := range p.run.file.Steps {
 		if step.Undo == nil {

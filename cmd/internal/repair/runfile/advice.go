@@ -1,0 +1,178 @@
+package runfile
+
+import (
+	"slices"
+
+	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/counts"
+	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
+	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/proof"
+	"reprise.dev/reprise/cmd/internal/repair/session"
+	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/tui/text"
+)
+
+// namedStandings has the standing of the rows that a need names.
+var namedStandings = map[needs.Kind]account.Standing{
+	needs.EarlierFile: account.EarlierFile, needs.HiddenRows: account.Hidden, needs.ErasedRows: account.Erased,
+	needs.ReturnedRows: account.Returned, needs.OtherValues: account.OtherValues,
+	needs.PartlyUndone: account.PartlyUndone, needs.LateRows: account.Late,
+}
+
+// advise words some needs, and adds them to those of the run.
+func (r *printer) advise(open needs.List) {
+	for _, need := range open {
+		var keys []any
+		if need.Count > 0 {
+			keys = []any{need.Count, sheet.SomeKeys(need.Keys, need.Count)}
+		}
+		need.Said = r.session.Out.Say(r.adviceFor(need), keys...)
+		need.Next = r.nextCommand(need)
+		if standing, isNamed := namedStandings[need.Kind]; isNamed {
+			need.Ways = r.waysFor(r.report.Survey, standing)
+			need.Next = r.command("--is-right", "ID")
+		} else if need.Kind == needs.UnreadRows {
+			need.Ways = r.waysForUnread(r.report.Survey.Reads)
+		}
+		r.session.Report.Needs = append(r.session.Report.Needs, need)
+	}
+}
+
+// adviceFor adds to the text of a kind what depends on the file or the command line.
+func (r *printer) adviceFor(need needs.Need) text.Text {
+	advice := adviceTexts[need.Kind]
+	add := func(english, portuguese string) {
+		advice = text.Text{advice[0] + " " + english, advice[1] + " " + portuguese}
+	}
+	// Another run ends these. The same command line would not, if it is limited to other rows or sends nothing at all.
+	awaitsRun := slices.Contains([]needs.Kind{needs.LeftRows, needs.NewRows, needs.Unfinished, needs.UntoldGroups}, need.Kind)
+	switch {
+	case awaitsRun && r.isUndo && r.isOfSomeRows:
+		add("To go on, run --undo for those rows.", "Para continuar, execute --undo para essas linhas.")
+	case awaitsRun && (r.isRedo || r.callsRowsRight):
+		add("To go on, run the repair itself, without --redo or --is-right.",
+			"Para continuar, execute o reparo em si, sem --redo nem --is-right.")
+	case awaitsRun:
+		add("Run this command again.", "Repita este comando.")
+	case need.Kind == needs.Refused && slices.ContainsFunc(need.Keys, r.mayKeepPlannedValues):
+		add("After a row's first step, a resend has the planned values, whatever the table says: add --set COLUMN=VALUE for another.",
+			"Depois do primeiro passo, um reenvio leva os valores planejados, diga a tabela o que disser: use --set COLUNA=VALOR para outro.")
+	case need.Kind == needs.Uncertain:
+		advice = session.WithMatchAdvice(need.Count, advice)
+		for _, kind := range need.Subjects {
+			add("But "+kind+" is an SQL statement, whose writes a restore undoes: look at your table, and resend it where its write is missing.",
+				"Mas "+kind+" é um comando SQL, cujas gravações uma restauração desfaz: olhe a sua tabela, e reenvie-o onde a gravação falta.")
+		}
+	}
+	return advice
+}
+
+// mayKeepPlannedValues reports whether an effect is that of a step after the first. An undo takes no new values.
+func (r *printer) mayKeepPlannedValues(key string) bool {
+	isOfKey := func(step *file.Step) bool { return step.Kind == ledgerKind(key) }
+	return slices.ContainsFunc(r.file.Steps[1:], isOfKey)
+}
+
+func (r *printer) nextCommand(need needs.Need) string {
+	switch need.Kind {
+	case needs.Refused:
+		return "reprise review resend " + console.ShellWord(need.Keys[0]) + " --note TEXT"
+	case needs.FutileRefusal:
+		return "reprise review discard " + console.ShellWord(need.Keys[0]) + " --note TEXT"
+	case needs.HiddenRefusal, needs.RedoBeforeResend:
+		return r.commandFor("--redo", need.Subjects)
+	case needs.Uncertain:
+		return "reprise review list"
+	case needs.LeftOut:
+		return "reprise review discard --owed --all --reason excluido --note TEXT"
+	case needs.Owed:
+		return "reprise effects --outcome owed"
+	case needs.LackingReceipt:
+		return "reprise review decide KEY confirm --receipt ID --note TEXT"
+	case needs.OtherStatement:
+		return "reprise replay acknowledge " + need.Subjects[0] + " --note TEXT"
+	case needs.UnreadRows, needs.HeldGroupsOfChange:
+		return r.command()
+	case needs.UnendedLines:
+		return r.command("--export", "csv")
+	case needs.UnendedRows:
+		if unsentStep := need.Subjects[0]; unsentStep != "" {
+			return "reprise review decide " + console.ShellWord(unsentStep) + " discard --note TEXT"
+		}
+		return "reprise status"
+	case needs.UnfinishedUndo:
+		if r.file.UndoesGroups() {
+			return r.command("--undo")
+		}
+		return r.command("--undo", "--order", "ID")
+	}
+	return ""
+}
+
+// waysFor returns the answers that can work for the named rows of a standing. Each command has the ids for which it does.
+func (r *printer) waysFor(survey *proof.Survey, standing account.Standing) (ways []needs.Way) {
+	add := func(flag string, rows *repair.Keys, what text.Text) {
+		if rows == nil {
+			return
+		}
+		said := r.session.Out.S(what)
+		if rows.Count > int64(len(rows.First)) {
+			said += r.session.Out.Say(text.Text{
+				" That works for %s rows; --where SQL chooses many.", " Isso serve para %s linhas; --where SQL escolhe muitas.",
+			}, rows.Count)
+		}
+		ways = append(ways, needs.Way{What: said, Command: r.commandFor(flag, rows.First)})
+	}
+	undoCanHelp := []account.Standing{account.EarlierFile, account.OtherValues, account.PartlyUndone}
+	if slices.Contains(undoCanHelp, standing) {
+		add("--undo", survey.Undoable[standing], text.Text{
+			"Take all steps back; the next run repairs what the query then finds.",
+			"Desfaça todos os passos; a próxima execução repara o que a consulta então encontrar.",
+		})
+	}
+	switch standing {
+	case account.Hidden, account.Erased:
+		add("--redo", survey.Redoable[standing], text.Text{"If the steps are still owed, send them.", "Se os passos ainda são devidos, envie-os."})
+	case account.Returned, account.OtherValues:
+		add("--redo", survey.Redoable[standing], text.Text{
+			"If all steps are owed once more, with today's values, send them.",
+			"Se todos os passos são devidos mais uma vez, com os valores de hoje, envie-os.",
+		})
+	}
+	if standing == account.Hidden && survey.Stale.Count > 0 {
+		ways = append(ways, needs.Way{Command: r.command(), What: r.session.Out.Say(text.Text{
+			"An earlier query has computed the values of %s, so no redo sends them. If the steps are still owed, edit rows " +
+				"so that it finds those ids again.",
+			"Uma consulta anterior calculou os valores de %s, por isso nenhum redo os envia. Se os passos ainda são devidos, " +
+				"edite rows para que encontre esses ids de novo.",
+		}, someKeys(survey.Stale))})
+	}
+	return append(ways, needs.Way{
+		What: r.session.Out.S(text.Text{
+			`If it needs nothing, or you have mended it by hand, say that it is right; "all" says so of every named row.`,
+			`Se não precisa de nada, ou você corrigiu à mão, diga que está certo; "all" vale para todas as linhas apontadas.`,
+		}),
+		Command: r.command("--is-right", "ID"),
+	})
+}
+
+func (r *printer) waysForUnread(reads counts.ReadCount) []needs.Way {
+	cure := text.Text{"For %s, %s. Mend the cause, and run the repair again.", "Para %s, %s. Corrija a causa, e repita o reparo."}
+	if reads.FirstFailure.Cause == planner.SharedReading {
+		cure = text.Text{
+			"For %s, %s. If it is still owed, mend it by hand, or make the read tell it from the other rows and run the repair again.",
+			"Para %s, %s. Se ainda é devida, corrija-a à mão, ou faça a leitura distingui-la das outras linhas e repita o reparo.",
+		}
+	}
+	return []needs.Way{
+		{Command: r.command(), What: r.session.Out.Say(cure, reads.Unread.First[0], reads.FirstFailure.Err())},
+		{Command: r.command("--is-right", "ID"), What: r.session.Out.S(text.Text{
+			"If a row needs nothing, or you have mended it by hand, say that it is right. This repair then never takes it.",
+			"Se uma linha não precisa de nada, ou você a corrigiu à mão, diga que está certa. Este reparo então nunca a pega.",
+		})},
+	}
+}

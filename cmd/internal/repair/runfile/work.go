@@ -1,0 +1,108 @@
+package runfile
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+	"reprise.dev/reprise/cmd/internal/repair/session"
+	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/tui/text"
+)
+
+// applyWork takes one approved apply to its end.
+type applyWork struct {
+	run   *fileRun
+	list  rowstore.List
+	apply replay.Replay
+	facts workFacts
+	// openNames are the findings of its statements that nobody has accepted.
+	openNames []slips.Name
+	// unlistedStatus says which equal answers without a meaning have ended it.
+	unlistedStatus error
+}
+
+// workApply works an apply to its end.
+func (r *fileRun) workApply(ctx context.Context, list rowstore.List, apply replay.Replay) (err error) {
+	w := &applyWork{run: r, list: list, apply: apply, facts: workFacts{maySend: r.session.Role.Sends, saysYes: r.session.Yes}}
+	r.session.Report.Apply = &w.apply
+	if err := r.planner.SetAtRest(ctx, false); err != nil {
+		return err
+	}
+	w.apply, err = r.session.Throttle.ApplyTo(ctx, r.session.Opened, apply)
+	if err != nil {
+		return err
+	}
+	err = follow(ctx, func() action { return actionForWork(w.facts) }, actions{
+		stopForRunner: func(context.Context) error {
+			return r.session.StopUntilRunner(r.show.withFile("replay run " + apply.ID))
+		},
+		sendApply:            w.send,
+		stopAtRollback:       w.stopAtRollback,
+		askAboutRollback:     w.askAboutRollback,
+		stopAtUnlistedStatus: w.stopAtUnlistedStatus,
+		stopAtEarlyEnd:       func(ctx context.Context) error { return r.session.EndedEarly(ctx, w.apply) },
+	})
+	if err != nil {
+		return err
+	}
+	for _, reason := range w.apply.Summary.Missing {
+		if reason.EndsRun() {
+			r.session.Out.Fact(session.LabelWarning, sheet.AsIs, reason)
+		}
+	}
+	return r.show.nameFailedRows(ctx, w.apply)
+}
+
+func (w *applyWork) send(ctx context.Context) (err error) {
+	r := w.run
+	r.hasSent = true
+	w.apply, err = r.session.Work(ctx, w.apply)
+	r.collectWrittenRows(ctx)
+	if err != nil {
+		return err
+	}
+	r.session.Throttle.Keep(w.apply.Throttle)
+	w.facts.isWorked = true
+	w.facts.hasEnded = w.apply.State == replay.Done || w.apply.State == replay.Partial
+	if w.apply.State == replay.Failed {
+		w.openNames = r.session.OpenNames(r.showStatementFindings())
+		for _, step := range r.file.AllSteps() {
+			w.unlistedStatus = cmp.Or(w.unlistedStatus, r.session.Callees[step.Kind].StopOf(w.apply.ID))
+		}
+	}
+	w.facts.isRolledBack = r.session.IsStoppedBy(w.openNames)
+	w.facts.hasFault = slices.ContainsFunc(w.openNames, slips.Name.IsFault)
+	w.facts.hasUnlistedStatus = w.unlistedStatus != nil
+	return r.planner.Read(ctx)
+}
+
+func (w *applyWork) tellOfRollback() {
+	w.run.session.Out.Line(text.Text{
+		"That statement was rolled back, and nothing more is sent. The steps that had happened by then stand: %s",
+		"Esse comando foi desfeito, e nada mais é enviado. Os passos que já tinham acontecido permanecem: %s",
+	}, w.run.show.command("--export", "csv"))
+}
+
+func (w *applyWork) stopAtRollback(context.Context) error {
+	w.tellOfRollback()
+	return w.run.session.StopAtFindings(w.openNames)
+}
+
+func (w *applyWork) askAboutRollback(ctx context.Context) error {
+	w.tellOfRollback()
+	return cmp.Or(w.run.session.AskAboutDoubts(ctx, w.openNames), error(errDoubtAccepted))
+}
+
+func (w *applyWork) stopAtUnlistedStatus(ctx context.Context) error {
+	if err := w.run.newPass(w.list).nameUndecided(ctx, nil); err != nil {
+		return err
+	}
+	return w.run.session.Stop(needs.UnlistedStatus, 0, "", text.Text{
+		"%s. The same command goes on with the rest.", "%s. O mesmo comando continua com o resto.",
+	}, w.unlistedStatus)
+}
