@@ -185,3 +185,11 @@ func TestRepairFile_Upgrade_EmptyErrorsAreNoFailure(t *testing.T) {
 	s.wantText(`select string_agg(evento_id, ' ' order by evento_id) from efeito_aplicado where estado = 'incerto'`,
 		"coupon/5 coupon/6 coupon/7 coupon/8")
 }
+
+// TestRepairFile_Upgrade_LongFloatGetsTheExactCast: only the last row has more digits than a cast to numeric keeps.
+func TestRepairFile_Upgrade_LongFloatGetsTheExactCast(t *testing.T) {
+	s := newCouponShop(t)
+	s.bookWith("", "id, case id when 8 then 0.35::float8 - 0.1 else 0.25 end as rate",
+		"update orders set cents = round(1226.0 * @rate::numeric) where id = @id")
+	s.prints("(to_json(@rate) #>> '{}')::numeric (@rate 0.24999999999999997 → 0.25)", exitDone, s.args()...)
+}

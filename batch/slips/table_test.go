@@ -26,7 +26,8 @@ func TestP26_Table_StopsNoReleasedFileAnew(t *testing.T) {
 		for strictness, want := range map[Strictness]bool{
 			Lenient: isReleased && name.IsFault(), Strict: isReleased, StrictAll: true,
 		} {
-			record := Record{IsStrict: strictness >= Strict, IsAllStrict: strictness == StrictAll, Found: []Finding{{Name: name}}}
+			record := Record{IsStrict: strictness >= Strict, IsAllStrict: strictness == StrictAll}
+			record.Found = []Finding{{Name: name}}
 			if stops := len(record.Stopping()) > 0; stops != want {
 				t.Errorf("%s under strictness %d: stops is %t, want %t", name, strictness, stops, want)
 			}

@@ -97,15 +97,13 @@ func (x *Examiner) addStatement(ctx context.Context, row string, content json.Ra
 	if name != "" {
 		x.note(slips.JSONText, row, name)
 	}
-	if err != nil || x.step.Statement.Step == nil || !x.takesSample() {
+	if err != nil || x.step.Statement.Step == nil {
 		return err
 	}
-	found, err := x.step.Statement.FindConversions(ctx, x.pool, attempt)
+	found, err := x.step.Statement.FindConversions(ctx, x.pool, attempt, x.takesSample())
 	// The casts are neither cut nor counted, because they hold for all rows.
-	if found.Example != "" && x.findings[found.Name] == nil {
+	if found.Example != "" {
 		found.Kind = x.step.Kind
-		found.Row = row
-		found.Count = 1
 		x.findings[found.Name] = &found
 	}
 	return err

@@ -9,6 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
+	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/internal/teamcode/teamsql"
 	"reprise.dev/reprise/batch/slips"
@@ -28,6 +29,8 @@ type conversion struct {
 	isOperand bool
 	// isUntyped says that the statement runs without casts.
 	isUntyped bool
+	// change describes the first value that has come out differently with and without the type of its column.
+	change string
 }
 
 // typeNamesSQL looks beneath a domain, because that has the operators of its type.
@@ -41,10 +44,10 @@ var (
 	timeTypes    = []string{"timestamp with time zone", "timestamp without time zone"}
 )
 
-// changesValue holds for the types whose values nearly always change, even if those of the first rows do not.
+// changesValue also holds for the types whose values nearly always change, even if those of the first rows do not.
 func (c conversion) changesValue() bool {
 	isListAsText := strings.HasSuffix(c.from, "[]") && !strings.HasSuffix(c.to, "[]")
-	return c.from == "real" || isListAsText
+	return c.change != "" || c.from == "real" || isListAsText
 }
 
 // changesOperator is false for the pairs of types whose operators are known to agree.
@@ -67,39 +70,47 @@ func (c conversion) changesOperator(hasDivision bool) bool {
 }
 
 // advice returns the cast that gives the parameter the result which it does not have now.
-func (c conversion) advice(changesValue bool) string {
+func (c conversion) advice() string {
 	switch name := "@" + c.parameter.name; {
 	case c.isUntyped:
 		return name + "::" + c.from
-	case changesValue && c.to == "text":
+	case c.changesValue() && c.to == "text":
 		return "(to_json(" + name + ") #>> '{}')"
-	case changesValue:
+	case c.changesValue():
 		return "(to_json(" + name + ") #>> '{}')::" + c.to
 	default:
 		return name + "::" + c.to
 	}
 }
 
-// FindConversions returns a doubt about the parameters whose results for an effect may depend on their types. Its
-// example has the cast for each, and is empty if there is none.
-func (s *Statement) FindConversions(ctx context.Context, pool *pgxpool.Pool, a ledger.Attempt) (slips.Finding, error) {
+// FindConversions returns a doubt about the parameters whose results may depend on their types, for this effect or an
+// earlier one. Its example has the cast for each, and is empty if there is none. The server compares all values of a
+// sample, and of any other effect only a float that has more digits than a cast keeps. It is not safe for concurrent use.
+func (s *Statement) FindConversions(ctx context.Context, pool *pgxpool.Pool, a ledger.Attempt, isSample bool) (
+	slips.Finding, error,
+) {
 	conversions, err := s.readConversions(ctx, pool)
 	hasDivision := slices.ContainsFunc(s.tokens, func(token teamsql.Token) bool { return token.Is("/") })
 	found := slips.Finding{Name: slips.ConvertedValue}
 	var casts []string
-	for _, way := range conversions {
+	for i := range conversions {
+		way := &conversions[i]
 		if way.isUntyped {
 			found.Name = "doubt:untyped-parameter"
 		} else if s.Step.IsStrict {
 			break // A file with "strict" is younger than untyped parameters, and cannot rely on them.
 		}
-		change, err := s.describeChange(ctx, pool, way, a)
+		value, _ := s.valueOf(way.parameter, a) // The simulation names a value that is lacking.
+		const digitsOfCast = 15
+		isLongFloat := way.from == "double precision" && way.to == "numeric" && len(value.Raw) > digitsOfCast
+		if way.change == "" && value.Type != gjson.Null && (isSample || isLongFloat) {
+			way.change, err = way.describeChange(ctx, pool, value)
+		}
 		if err != nil {
 			return found, err
 		}
-		changesValue := change != "" || way.changesValue()
-		cast := way.advice(changesValue) + change
-		if (changesValue || way.changesOperator(hasDivision)) && !slices.Contains(casts, cast) {
+		cast := way.advice() + way.change
+		if (way.changesValue() || way.changesOperator(hasDivision)) && !slices.Contains(casts, cast) {
 			casts = append(casts, cast)
 		}
 	}
@@ -107,24 +118,18 @@ func (s *Statement) FindConversions(ctx context.Context, pool *pgxpool.Pool, a l
 	return found, err
 }
 
-// describeChange returns "" unless an effect's value comes out differently with and without its column's type.
-func (s *Statement) describeChange(ctx context.Context, pool *pgxpool.Pool, way conversion, a ledger.Attempt) (
-	string, error,
-) {
-	value, _ := s.valueOf(way.parameter, a) // The simulation names a value that is lacking.
-	if value.Raw == "" || value.Raw == "null" {
-		return "", nil
-	}
+// describeChange returns "" unless a value comes out differently with and without its column's type.
+func (c conversion) describeChange(ctx context.Context, pool *pgxpool.Pool, value gjson.Result) (string, error) {
 	var converted, direct string
 	err := teamsql.Rehearse(ctx, pool, func(_ *teamsql.Session, tx pgx.Tx) error {
-		sql := fmt.Sprintf("select $1::text::%s::%s::text, $1::text::%[2]s::text", way.from, way.to)
+		sql := fmt.Sprintf("select $1::text::%s::%s::text, $1::text::%[2]s::text", c.from, c.to)
 		return tx.QueryRow(ctx, sql, pgx.QueryExecModeExec, teamsql.Text(value)).Scan(&converted, &direct)
 	})
 	// A value that cannot go both ways has only one meaning.
 	if teamsql.AboutSQL(err) || teamsql.AboutValues(err) || (err == nil && converted == direct) {
 		return "", nil
 	}
-	return fmt.Sprintf(" (@%s %s → %s)", way.parameter.name, direct, converted), err
+	return fmt.Sprintf(" (@%s %s → %s)", c.parameter.name, direct, converted), err
 }
 
 func (s *Statement) readConversions(ctx context.Context, pool *pgxpool.Pool) (conversions []conversion, err error) {

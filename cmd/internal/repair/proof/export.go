@@ -86,28 +86,37 @@ func (x *exporter) writeHead(ctx context.Context) error {
 		}
 	}
 	// Later columns stand at the end, so that a program finds the earlier ones in their places.
-	standing := "account"
-	if slices.Contains(x.columns, standing) {
-		standing = "row standing" // A reader that goes by names would otherwise lose the query's column.
-	}
-	x.out.Text(standing, "new values")
+	x.writeTitles("account", "new values")
 	for _, step := range x.steps {
 		if x.hasUndo(step) {
-			x.out.Text(step.Name+" undo outcome", step.Name+" undo receipt", step.Name+" undo time")
+			x.writeTitles(step.Name+" undo outcome", step.Name+" undo receipt", step.Name+" undo time")
 		}
 		if x.hasUndo(step) && step.Per != "" {
-			x.out.Text(step.Name + " earlier rounds")
+			x.writeTitles(step.Name + " earlier rounds")
 		}
 	}
 	for _, step := range x.steps {
 		if x.storesKeys(step) {
-			x.out.Text(step.Name + " key")
+			x.writeTitles(step.Name + " key")
 		}
 	}
 	if x.HasReads() {
-		x.out.Text("read outcome")
+		x.writeTitles("read outcome")
 	}
 	return x.out.End()
+}
+
+// writeTitles gives way to the columns of the query, which a reader that goes by names would otherwise lose.
+func (x *exporter) writeTitles(titles ...string) {
+	for _, title := range titles {
+		for slices.Contains(x.columns, title) {
+			if title == "account" {
+				title = "standing"
+			}
+			title = "row " + title
+		}
+		x.out.Text(title)
+	}
 }
 
 func (x *exporter) hasUndo(step *file.Step) bool {
