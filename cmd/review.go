@@ -219,7 +219,7 @@ func newReviewShow(a *app.App) *cobra.Command {
 			if sentKey != key {
 				out.Fact(text.Text{"sent as", "enviado como"}, sheet.AsIs, sentKey)
 			}
-			runfile.ShowReadings(out, readings)
+			runfile.Readings(out, readings)
 			out.Exchange(thread.Exchanges[key])
 			out.Thread(thread, e.Content)
 			if found {

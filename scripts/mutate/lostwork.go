@@ -24,8 +24,8 @@ var lostWork = []mutant{
 		"lost: a doubt of a step that the backup lacks", lostRunsOfFile,
 		"!slices.Contains(kindsInDoubt, count.Kind)", "len(kindsInDoubt) == 0",
 	},
-	{"lost: no doubt of a step with an export", lostRunsOfFile, " && !p.isCoveredByExport(count)", ""},
+	{"lost: no doubt of a step with an export", lostRunsOfFile, " && !p.IsCoveredByExport(count)", ""},
 	{"lost: no doubt of an undo", lostRunsOfFile, " || p.run.options.Undo", ""},
-	{"lost: a repair names only uncertain statements", lostRunsOfFile, "Uncertain] > 0", "Uncertain] >= 0"},
+	{"lost: a repair names only uncertain statements", lostRunsOfFile, "rowstore.Uncertain] > 0", "rowstore.Uncertain] >= 0"},
 	{"lost: a dump loaded in place", function("restore/efeito_servidor"), "if aqui.recarregada", "if false"},
 }

@@ -33,6 +33,9 @@ type StepCount struct {
 // Work counts the effects that an apply would send.
 func (c *StepCount) Work() int64 { return c.Outcomes[rowstore.Unsent] + c.Outcomes[rowstore.InFlight] }
 
+// HasRequestsToSend reports whether an apply would send anything for the step that leaves the database.
+func (c *StepCount) HasRequestsToSend() bool { return c.Work() > 0 && !c.Step.IsStatement() }
+
 // Example is an effect to send.
 type Example struct {
 	EventID, Label string

@@ -23,27 +23,27 @@ var namedStandings = map[needs.Kind]account.Standing{
 	needs.PartlyUndone: account.PartlyUndone, needs.LateRows: account.Late,
 }
 
-// advise words some needs, and adds them to those of the run.
-func (r *printer) advise(open needs.List) {
+// Advise words some needs, and adds them to those of the run.
+func (r *Printer) Advise(open needs.List) {
 	for _, need := range open {
 		var keys []any
 		if need.Count > 0 {
 			keys = []any{need.Count, sheet.SomeKeys(need.Keys, need.Count)}
 		}
-		need.Said = r.session.Out.Say(r.adviceFor(need), keys...)
+		need.Said = r.Session.Out.Say(r.adviceFor(need), keys...)
 		need.Next = r.nextCommand(need)
 		if standing, isNamed := namedStandings[need.Kind]; isNamed {
-			need.Ways = r.waysFor(r.report.Survey, standing)
-			need.Next = r.command("--is-right", "ID")
+			need.Ways = r.waysFor(r.Report.Survey, standing)
+			need.Next = r.Command("--is-right", "ID")
 		} else if need.Kind == needs.UnreadRows {
-			need.Ways = r.waysForUnread(r.report.Survey.Reads)
+			need.Ways = r.waysForUnread(r.Report.Survey.Reads)
 		}
-		r.session.Report.Needs = append(r.session.Report.Needs, need)
+		r.Session.Report.Needs = append(r.Session.Report.Needs, need)
 	}
 }
 
 // adviceFor adds to the text of a kind what depends on the file or the command line.
-func (r *printer) adviceFor(need needs.Need) text.Text {
+func (r *Printer) adviceFor(need needs.Need) text.Text {
 	advice := adviceTexts[need.Kind]
 	add := func(english, portuguese string) {
 		advice = text.Text{advice[0] + " " + english, advice[1] + " " + portuguese}
@@ -51,9 +51,9 @@ func (r *printer) adviceFor(need needs.Need) text.Text {
 	// Another run ends these. The same command line would not, if it is limited to other rows or sends nothing at all.
 	awaitsRun := slices.Contains([]needs.Kind{needs.LeftRows, needs.NewRows, needs.Unfinished, needs.UntoldGroups}, need.Kind)
 	switch {
-	case awaitsRun && r.isUndo && r.isOfSomeRows:
+	case awaitsRun && r.IsUndo && r.IsOfSomeRows:
 		add("To go on, run --undo for those rows.", "Para continuar, execute --undo para essas linhas.")
-	case awaitsRun && (r.isRedo || r.callsRowsRight):
+	case awaitsRun && (r.IsRedo || r.CallsRowsRight):
 		add("To go on, run the repair itself, without --redo or --is-right.",
 			"Para continuar, execute o reparo em si, sem --redo nem --is-right.")
 	case awaitsRun:
@@ -72,12 +72,12 @@ func (r *printer) adviceFor(need needs.Need) text.Text {
 }
 
 // mayKeepPlannedValues reports whether an effect is that of a step after the first. An undo takes no new values.
-func (r *printer) mayKeepPlannedValues(key string) bool {
+func (r *Printer) mayKeepPlannedValues(key string) bool {
 	isOfKey := func(step *file.Step) bool { return step.Kind == ledgerKind(key) }
-	return slices.ContainsFunc(r.file.Steps[1:], isOfKey)
+	return slices.ContainsFunc(r.File.Steps[1:], isOfKey)
 }
 
-func (r *printer) nextCommand(need needs.Need) string {
+func (r *Printer) nextCommand(need needs.Need) string {
 	switch need.Kind {
 	case needs.Refused:
 		return "reprise review resend " + console.ShellWord(need.Keys[0]) + " --note TEXT"
@@ -96,32 +96,32 @@ func (r *printer) nextCommand(need needs.Need) string {
 	case needs.OtherStatement:
 		return "reprise replay acknowledge " + need.Subjects[0] + " --note TEXT"
 	case needs.UnreadRows, needs.HeldGroupsOfChange:
-		return r.command()
+		return r.Command()
 	case needs.UnendedLines:
-		return r.command("--export", "csv")
+		return r.Command("--export", "csv")
 	case needs.UnendedRows:
 		if unsentStep := need.Subjects[0]; unsentStep != "" {
 			return "reprise review decide " + console.ShellWord(unsentStep) + " discard --note TEXT"
 		}
 		return "reprise status"
 	case needs.UnfinishedUndo:
-		if r.file.UndoesGroups() {
-			return r.command("--undo")
+		if r.File.UndoesGroups() {
+			return r.Command("--undo")
 		}
-		return r.command("--undo", "--order", "ID")
+		return r.Command("--undo", "--order", "ID")
 	}
 	return ""
 }
 
 // waysFor returns the answers that can work for the named rows of a standing. Each command has the ids for which it does.
-func (r *printer) waysFor(survey *proof.Survey, standing account.Standing) (ways []needs.Way) {
+func (r *Printer) waysFor(survey *proof.Survey, standing account.Standing) (ways []needs.Way) {
 	add := func(flag string, rows *repair.Keys, what text.Text) {
 		if rows == nil {
 			return
 		}
-		said := r.session.Out.S(what)
+		said := r.Session.Out.S(what)
 		if rows.Count > int64(len(rows.First)) {
-			said += r.session.Out.Say(text.Text{
+			said += r.Session.Out.Say(text.Text{
 				" That works for %s rows; --where SQL chooses many.", " Isso serve para %s linhas; --where SQL escolhe muitas.",
 			}, rows.Count)
 		}
@@ -144,23 +144,23 @@ func (r *printer) waysFor(survey *proof.Survey, standing account.Standing) (ways
 		})
 	}
 	if standing == account.Hidden && survey.Stale.Count > 0 {
-		ways = append(ways, needs.Way{Command: r.command(), What: r.session.Out.Say(text.Text{
+		ways = append(ways, needs.Way{Command: r.Command(), What: r.Session.Out.Say(text.Text{
 			"An earlier query has computed the values of %s, so no redo sends them. If the steps are still owed, edit rows " +
 				"so that it finds those ids again.",
 			"Uma consulta anterior calculou os valores de %s, por isso nenhum redo os envia. Se os passos ainda são devidos, " +
 				"edite rows para que encontre esses ids de novo.",
-		}, someKeys(survey.Stale))})
+		}, SomeKeys(survey.Stale))})
 	}
 	return append(ways, needs.Way{
-		What: r.session.Out.S(text.Text{
+		What: r.Session.Out.S(text.Text{
 			`If it needs nothing, or you have mended it by hand, say that it is right; "all" says so of every named row.`,
 			`Se não precisa de nada, ou você corrigiu à mão, diga que está certo; "all" vale para todas as linhas apontadas.`,
 		}),
-		Command: r.command("--is-right", "ID"),
+		Command: r.Command("--is-right", "ID"),
 	})
 }
 
-func (r *printer) waysForUnread(reads counts.ReadCount) []needs.Way {
+func (r *Printer) waysForUnread(reads counts.ReadCount) []needs.Way {
 	cure := text.Text{"For %s, %s. Mend the cause, and run the repair again.", "Para %s, %s. Corrija a causa, e repita o reparo."}
 	if reads.FirstFailure.Cause == planner.SharedReading {
 		cure = text.Text{
@@ -169,8 +169,8 @@ func (r *printer) waysForUnread(reads counts.ReadCount) []needs.Way {
 		}
 	}
 	return []needs.Way{
-		{Command: r.command(), What: r.session.Out.Say(cure, reads.Unread.First[0], reads.FirstFailure.Err())},
-		{Command: r.command("--is-right", "ID"), What: r.session.Out.S(text.Text{
+		{Command: r.Command(), What: r.Session.Out.Say(cure, reads.Unread.First[0], reads.FirstFailure.Err())},
+		{Command: r.Command("--is-right", "ID"), What: r.Session.Out.S(text.Text{
 			"If a row needs nothing, or you have mended it by hand, say that it is right. This repair then never takes it.",
 			"Se uma linha não precisa de nada, ou você a corrigiu à mão, diga que está certa. Este reparo então nunca a pega.",
 		})},

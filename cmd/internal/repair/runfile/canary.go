@@ -16,21 +16,21 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-// showCanary prints the answers to a canary. One that follows the agreed rows gets no question of its own.
-func (p *shownPlan) showCanary(results []counts.Result, isAgreedWithRows bool) {
-	p.run.report.Canary = append(p.run.report.Canary, results...)
+// PrintCanary prints the answers to a canary. One that follows the agreed rows gets no question of its own.
+func (p *Plan) PrintCanary(results []counts.Result, isAgreedWithRows bool) {
+	p.Printer.Report.Canary = append(p.Printer.Report.Canary, results...)
 	isUnusual := func(result counts.Result) bool { return result.Outcome != rowstore.Done }
 	// A person who is asked reads every answer. Otherwise one of each step stands for a canary that went well.
-	isBrief := !p.session.Verbose && (p.session.Yes || isAgreedWithRows) && !slices.ContainsFunc(results, isUnusual)
-	title := p.session.Out.S(text.Text{"Canary", "Canário"})
-	if p.run.isUndo {
-		title += p.session.Out.S(text.Text{" of the undo", " do undo"})
+	isBrief := !p.Session.Verbose && (p.Session.Yes || isAgreedWithRows) && !slices.ContainsFunc(results, isUnusual)
+	title := p.Session.Out.S(text.Text{"Canary", "Canário"})
+	if p.Printer.IsUndo {
+		title += p.Session.Out.S(text.Text{" of the undo", " do undo"})
 	}
 	if isBrief {
-		title += p.session.Out.S(text.Text{", one answer of each step", ", uma resposta de cada passo"})
+		title += p.Session.Out.S(text.Text{", one answer of each step", ", uma resposta de cada passo"})
 	}
 	if !isBrief || !isAgreedWithRows {
-		p.session.Heading(sheet.AsIs, title)
+		p.Session.Heading(sheet.AsIs, title)
 	}
 	shownSteps := map[string]bool{}
 	for _, result := range results {
@@ -45,25 +45,25 @@ func (p *shownPlan) showCanary(results []counts.Result, isAgreedWithRows bool) {
 		}
 		for _, known := range stepOutcomes {
 			if known.outcome == outcome {
-				said += p.session.Out.S(known.word)
+				said += p.Session.Out.S(known.word)
 			}
 		}
-		if name, meaning := p.session.Out.Reason(result.Reason); result.Reason != "" {
+		if name, meaning := p.Session.Out.Reason(result.Reason); result.Reason != "" {
 			said += " (" + strings.TrimSuffix(name+": "+meaning, ": ") + ")"
 		}
-		isStatement := p.session.Config.Providers[ledgerKind(result.Key)].Statement != ""
+		isStatement := p.Session.Config.Providers[ledgerKind(result.Key)].Statement != ""
 		switch rule := gjson.GetBytes(result.Answer, "resposta.regra").Str; {
 		case isStatement && result.Outcome == rowstore.Refused && rule != "":
-			said += p.session.Out.Say(text.Text{
+			said += p.Session.Out.Say(text.Text{
 				"; rule %s runs in its place, and its rows may not count: write the rule's own statement",
 				"; a regra %s roda no lugar dele, e as linhas dela podem não contar: escreva o comando da própria regra",
 			}, rule)
 		case result.Receipt != nil && result.Outcome == rowstore.Done:
-			said += p.session.Out.Say(text.Text{", receipt %s", ", recibo %s"}, string(result.Receipt))
+			said += p.Session.Out.Say(text.Text{", receipt %s", ", recibo %s"}, string(result.Receipt))
 		case len(result.Answer) > 0 && (!isStatement || result.Outcome != rowstore.Done):
-			said += ", " + text.Truncate(p.session.Out.Value(result.Answer), widestRequest)
+			said += ", " + text.Truncate(p.Session.Out.Value(result.Answer), widestRequest)
 		}
-		p.session.Out.Line(sheet.AsIs, said)
+		p.Session.Out.Line(sheet.AsIs, said)
 		p.showChangedRows(result.Changes)
 	}
 }
@@ -76,7 +76,7 @@ func ledgerKind(key string) string {
 // describeChange names the changed members of a JSON object, because its beginning may be the same or look like a loss.
 func describeChange(name string, before, after gjson.Result) (said []string) {
 	if !before.IsObject() || !after.IsObject() {
-		return []string{name + " " + cmp.Or(asCell(before), text.None) + " → " + cmp.Or(asCell(after), text.None)}
+		return []string{name + " " + cmp.Or(AsCell(before), text.None) + " → " + cmp.Or(AsCell(after), text.None)}
 	}
 	earlier := before.Map()
 	later := after.Map()
@@ -91,7 +91,7 @@ func describeChange(name string, before, after gjson.Result) (said []string) {
 }
 
 // showChangedRows prints the columns that a statement has changed, and the other tables that it has written.
-func (p *shownPlan) showChangedRows(changes json.RawMessage) {
+func (p *Plan) showChangedRows(changes json.RawMessage) {
 	changed := gjson.ParseBytes(changes)
 	for _, row := range changed.Get("Rows").Array() {
 		before := row.Get("Before")
@@ -104,7 +104,7 @@ func (p *shownPlan) showChangedRows(changes json.RawMessage) {
 		whole.ForEach(func(column, value gjson.Result) bool {
 			switch earlier := before.Get(gjson.Escape(column.Str)); {
 			case !before.IsObject() || !after.IsObject():
-				said = append(said, column.Str+" "+asCell(value))
+				said = append(said, column.Str+" "+AsCell(value))
 			case earlier.Raw != value.Raw:
 				said = append(said, describeChange(column.Str, earlier, value)...)
 			}
@@ -117,22 +117,22 @@ func (p *shownPlan) showChangedRows(changes json.RawMessage) {
 		case !before.IsObject():
 			what = text.Text{"    %s, now: %s", "    %s, agora: %s"}
 		case len(said) == 0:
-			said = []string{p.session.Out.Say(text.Text{"no column has changed", "nenhuma coluna mudou"})}
+			said = []string{p.Session.Out.Say(text.Text{"no column has changed", "nenhuma coluna mudou"})}
 		}
-		p.session.Out.Line(what, changed.Get("Table").Str, strings.Join(said, ", "))
+		p.Session.Out.Line(what, changed.Get("Table").Str, strings.Join(said, ", "))
 	}
 	table := changed.Get("Table").Str
 	switch more := changed.Get("MoreRows").Int(); {
 	case more > 0 && changed.Get("Rows.0").Exists():
-		p.session.Out.Line(text.Text{"    and %s more {row|rows}", "    e mais %s {linha|linhas}"}, more)
+		p.Session.Out.Line(text.Text{"    and %s more {row|rows}", "    e mais %s {linha|linhas}"}, more)
 	case more > 0 && table != "":
-		p.session.Out.Line(text.Text{"    %s: %s {row|rows}", "    %s: %s {linha|linhas}"}, table, more)
+		p.Session.Out.Line(text.Text{"    %s: %s {row|rows}", "    %s: %s {linha|linhas}"}, table, more)
 	}
 	var written []string
 	for _, table := range changed.Get("Written").Array() {
 		written = append(written, table.Str)
 	}
 	if len(written) > 0 {
-		p.session.Out.Line(text.Text{"    also written: %s", "    também gravou: %s"}, strings.Join(written, ", "))
+		p.Session.Out.Line(text.Text{"    also written: %s", "    também gravou: %s"}, strings.Join(written, ", "))
 	}
 }

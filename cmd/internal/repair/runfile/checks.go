@@ -10,14 +10,14 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-// warnOfChecks says where a plan meets the handlers of the main configuration.
-func (p *detector) warnOfChecks(ctx context.Context) error {
-	main := p.run.file.Main()
-	if err := main.NoteDestinations(ctx, p.session.Pool); err != nil {
+// doubtCheckedSteps says where a plan meets the handlers of the main configuration.
+func (p *Detector) doubtCheckedSteps(ctx context.Context) error {
+	main := p.Printer.File.Main()
+	if err := main.NoteDestinations(ctx, p.Session.Pool); err != nil {
 		return err
 	}
 	tables := map[string]string{}
-	for _, count := range p.tally.Steps {
+	for _, count := range p.Tally.Steps {
 		step := count.Step
 		if count.Work() == 0 {
 			continue
@@ -26,16 +26,16 @@ func (p *detector) warnOfChecks(ctx context.Context) error {
 			return err
 		}
 		if step.IsStatement() && main.HasState() {
-			written, err := main.TablesWrittenBy(ctx, p.session.Pool, step.Provider.Statement)
+			written, err := main.TablesWrittenBy(ctx, p.Session.Pool, step.Provider.Statement)
 			if err != nil {
-				p.session.Warn(text.Text{"a handler's table cannot be read: %s", "a tabela de um manipulador não pode ser lida: %s"}, err)
+				p.Session.Warn(text.Text{"a handler's table cannot be read: %s", "a tabela de um manipulador não pode ser lida: %s"}, err)
 			}
 			maps.Copy(tables, written)
 		}
 	}
 	for _, handler := range slices.Sorted(maps.Keys(tables)) {
-		p.catchUp(ctx)
-		p.session.Out.Fact(text.Text{"checked", "verificada"}, text.Text{
+		p.CatchUp(ctx)
+		p.Session.Out.Fact(text.Text{"checked", "verificada"}, text.Text{
 			"handler %s checks the table %s. A row that differs from its events afterwards is a finding, and no replay " +
 				`rewrites it unasked; "reprise override add KEY" keeps it for good`,
 			"o manipulador %s verifica a tabela %s. Uma linha que depois diferir dos seus eventos é um achado, e nenhum " +
@@ -45,8 +45,8 @@ func (p *detector) warnOfChecks(ctx context.Context) error {
 	return nil
 }
 
-func (p *detector) doubtCheckedProvider(ctx context.Context, step *file.Step) error {
-	main := p.run.file.Main()
+func (p *Detector) doubtCheckedProvider(ctx context.Context, step *file.Step) error {
+	main := p.Printer.File.Main()
 	schedule, kind := main.CheckAt(step.Provider.Destinations())
 	if kind == "" || step.IsUndo() {
 		return nil
@@ -60,10 +60,10 @@ func (p *detector) doubtCheckedProvider(ctx context.Context, step *file.Step) er
 	return p.doubtRepeats(ctx, step)
 }
 
-func (p *detector) doubtRepeats(ctx context.Context, step *file.Step) error {
-	p.catchUp(ctx)
-	main := p.run.file.Main()
-	repeats, apply, err := main.SentByReplays(ctx, p.session.Pool, p.simulation, step.Kind,
+func (p *Detector) doubtRepeats(ctx context.Context, step *file.Step) error {
+	p.CatchUp(ctx)
+	main := p.Printer.File.Main()
+	repeats, apply, err := main.SentByReplays(ctx, p.Session.Pool, p.ID, step.Kind,
 		step.Provider.Destinations())
 	if repeats > 0 {
 		p.doubt(slips.SentByReplay, text.Text{

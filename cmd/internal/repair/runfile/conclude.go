@@ -24,7 +24,7 @@ func (r *fileRun) conclude(ctx context.Context) error {
 		r.withdrawUnwanted,
 		r.cancelKilledPlans,
 		func(ctx context.Context) error {
-			return r.show.withProgress(func() error { return prove(ctx, &facts) })
+			return r.show.WithProgress(func() error { return prove(ctx, &facts) })
 		},
 		func(ctx context.Context) error { return r.cancelEndedLists(ctx, facts.Lists) },
 		func(ctx context.Context) error { return r.readOwed(ctx, facts.Lists) },
@@ -34,23 +34,23 @@ func (r *fileRun) conclude(ctx context.Context) error {
 		}
 	}
 	verdict := needs.Judge(facts)
-	r.show.report.Survey = facts.Survey
+	r.show.Report.Survey = facts.Survey
 	tallies := facts.Undos
 	for _, list := range facts.Lists {
-		r.show.report.Steps = append(r.show.report.Steps, list.Tally.Steps...)
+		r.show.Report.Steps = append(r.show.Report.Steps, list.Tally.Steps...)
 		tallies = append(tallies, list.Tally)
 	}
-	r.show.advise(verdict.Needs[len(facts.Earlier):])
+	r.show.Advise(verdict.Needs[len(facts.Earlier):])
 	if verdict.IsEmpty {
 		// If an apply has found all its rows gone, nothing else could take the repair out of the status.
-		r.show.showEmpty()
+		r.show.PrintEmpty()
 		return r.planner.SetAtRest(ctx, true)
 	}
 	r.session.Report.Outcome = "nothing-to-do"
 	if r.hasSent {
 		r.session.Report.Outcome = "done"
 	}
-	if err := cmp.Or(r.show.showResult(), r.showAllUndecided(ctx, tallies)); err != nil {
+	if err := cmp.Or(r.show.PrintResult(), r.showAllUndecided(ctx, tallies)); err != nil {
 		return err
 	}
 	if len(r.options.RightRows) > 0 && facts.Survey.Accepted.Count == 0 {
@@ -60,13 +60,13 @@ func (r *fileRun) conclude(ctx context.Context) error {
 	if err := r.storeAccount(ctx, verdict.Account); err != nil || len(verdict.Needs) > 0 {
 		return err
 	}
-	r.show.showComplete(ctx, facts.Lists, verdict.StillNamed)
+	r.show.PrintComplete(ctx, facts.Lists, verdict.StillNamed)
 	return nil
 }
 
 func (r *fileRun) showAllUndecided(ctx context.Context, tallies []*counts.Tally) error {
 	for _, tally := range tallies {
-		if err := r.show.showUndecided(ctx, r.handler, tally); err != nil {
+		if err := r.show.PrintUndecided(ctx, r.handler, tally); err != nil {
 			return err
 		}
 	}
@@ -74,7 +74,7 @@ func (r *fileRun) showAllUndecided(ctx context.Context, tallies []*counts.Tally)
 }
 
 func (r *fileRun) storeAccount(ctx context.Context, stored account.Account) error {
-	r.show.report.Account = &stored
+	r.show.Report.Account = &stored
 	return r.planner.StoreAccount(ctx, stored)
 }
 
@@ -84,7 +84,7 @@ func (r *fileRun) storeAccountAtStop(ctx context.Context) error {
 	if err != nil || isAtRest {
 		return err
 	}
-	return r.show.withProgress(func() error {
+	return r.show.WithProgress(func() error {
 		survey, _, err := r.countRows(ctx)
 		if errors.Is(err, replay.ErrUsage) {
 			return nil // The run has its own reason to stop, and the next one meets this fault of the query.

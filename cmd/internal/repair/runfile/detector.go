@@ -9,25 +9,25 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-// detector finds the doubts that come from the past of a repair, and from its surroundings.
-type detector struct {
-	*shownPlan
-	// mayThwartUndo says that the plan tells groups again whose undo may only have stopped before their rows.
-	mayThwartUndo bool
-	// isCoveredByExport reports whether an export says which effects of a step have left.
-	isCoveredByExport func(*counts.StepCount) bool
-	// repeats are the steps that have run for the same ids under other names.
-	repeats []planner.Repeat
-	// catchUp reads the sources of the main configuration, once in a run.
-	catchUp func(context.Context)
+// Detector finds the doubts that come from the past of a repair, and from its surroundings.
+type Detector struct {
+	*Plan
+	// MayThwartUndo says that the plan tells groups again whose undo may only have stopped before their rows.
+	MayThwartUndo bool
+	// IsCoveredByExport reports whether an export says which effects of a step have left.
+	IsCoveredByExport func(*counts.StepCount) bool
+	// Repeats are the steps that have run for the same ids under other names.
+	Repeats []planner.Repeat
+	// CatchUp reads the sources of the main configuration, once in a run.
+	CatchUp func(context.Context)
 
 	findings []slips.Finding
 }
 
-// ofPlan prints and returns the doubts about a new plan.
-func (p *detector) ofPlan(ctx context.Context) ([]slips.Finding, error) {
+// OfPlan prints and returns the doubts about a new plan.
+func (p *Detector) OfPlan(ctx context.Context) ([]slips.Finding, error) {
 	for _, detect := range []func(context.Context) error{
-		p.warnOfEarlierRows, p.warnOfChecks, p.doubtForgottenRuns, p.warnOfDoubts, p.warnOfUnfinishedTwins,
+		p.doubtEdits, p.doubtCheckedSteps, p.doubtForgottenRuns, p.doubtPlannedValues, p.doubtUnfinishedTwins,
 		p.doubtSharedURLs,
 	} {
 		if err := detect(ctx); err != nil {
@@ -37,14 +37,14 @@ func (p *detector) ofPlan(ctx context.Context) ([]slips.Finding, error) {
 	return p.findings, nil
 }
 
-// ofInterruptedApply is for what may have happened since its plan was shown: support may have acted, or a check's
+// OfInterruptedApply is for what may have happened since its plan was shown: support may have acted, or a check's
 // approval may have sent the rest. Only the rows of a file with reads need a tally.
-func (p *detector) ofInterruptedApply(ctx context.Context) ([]slips.Finding, error) {
-	if p.tally != nil {
-		p.warnOfUnconfirmedRows()
+func (p *Detector) OfInterruptedApply(ctx context.Context) ([]slips.Finding, error) {
+	if p.Tally != nil {
+		p.doubtUnconfirmedRows()
 	}
-	for _, step := range p.run.file.Steps {
-		if _, kind := p.run.file.Main().CheckAt(step.Provider.Destinations()); kind == "" || p.list.IsUndo() {
+	for _, step := range p.Printer.File.Steps {
+		if _, kind := p.Printer.File.Main().CheckAt(step.Provider.Destinations()); kind == "" || p.List.IsUndo() {
 			continue
 		}
 		if err := p.doubtRepeats(ctx, step); err != nil {
@@ -55,9 +55,9 @@ func (p *detector) ofInterruptedApply(ctx context.Context) ([]slips.Finding, err
 }
 
 // doubt prints and notes a doubt about the whole plan, for which the run has better words than its name alone.
-func (p *detector) doubt(name slips.Name, what text.Text, args ...any) {
-	found := slips.Finding{Name: name, Example: p.session.Out.Say(what, args...)}
-	p.session.Warn(text.Text{"%s: %s", "%s: %s"}, string(name), found.Example)
-	p.session.Report.Doubts = append(p.session.Report.Doubts, found)
+func (p *Detector) doubt(name slips.Name, what text.Text, args ...any) {
+	found := slips.Finding{Name: name, Example: p.Session.Out.Say(what, args...)}
+	p.Session.Warn(text.Text{"%s: %s", "%s: %s"}, string(name), found.Example)
+	p.Session.Report.Doubts = append(p.Session.Report.Doubts, found)
 	p.findings = append(p.findings, found)
 }

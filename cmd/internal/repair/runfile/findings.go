@@ -14,9 +14,9 @@ import (
 
 // showFindings prints those of the tally. The plan of the rows may have shown some of the groups' already.
 func (p *listPass) showFindings() {
-	for _, found := range p.tally.Findings {
-		if !slices.Contains(p.session.Report.Doubts, found) {
-			p.session.ShowFinding(found)
+	for _, found := range p.Tally.Findings {
+		if !slices.Contains(p.Session.Report.Doubts, found) {
+			p.Session.ShowFinding(found)
 		}
 	}
 }
@@ -24,8 +24,8 @@ func (p *listPass) showFindings() {
 // storeFindings binds every approval of the plan. A finding about a step for groups also holds the rows, because a
 // repair should not begin what it cannot end.
 func (p *listPass) storeFindings(ctx context.Context) error {
-	return db.InTx(ctx, p.session.Pool, func(tx pgx.Tx) error {
-		for _, count := range p.tally.Steps {
+	return db.InTx(ctx, p.Session.Pool, func(tx pgx.Tx) error {
+		for _, count := range p.Tally.Steps {
 			ofFile := count.Step.Provider.Step
 			record := slips.Record{IsStrict: ofFile.IsStrict, IsAllStrict: ofFile.IsAllStrict}
 			for _, found := range p.findings {
@@ -41,19 +41,19 @@ func (p *listPass) storeFindings(ctx context.Context) error {
 
 // judgeFindings tells the table what nobody has accepted yet.
 func (p *listPass) judgeFindings() {
-	open := p.session.OpenNames(p.findings)
+	open := p.Session.OpenNames(p.findings)
 	p.facts.hasFaults = slices.ContainsFunc(open, slips.Name.IsFault)
 	p.facts.hasDoubts = len(open) > 0
-	p.facts.hasStoppingDoubts = p.session.IsStoppedBy(open)
+	p.facts.hasStoppingDoubts = p.Session.IsStoppedBy(open)
 }
 
 func (p *listPass) askAboutDoubts(ctx context.Context) error {
 	defer p.judgeFindings()
-	return p.session.AskAboutDoubts(ctx, p.session.OpenNames(p.findings))
+	return p.Session.AskAboutDoubts(ctx, p.Session.OpenNames(p.findings))
 }
 
 func (p *listPass) stopAtFindings(context.Context) error {
-	return p.session.StopAtFindings(p.session.OpenNames(p.findings))
+	return p.Session.StopAtFindings(p.Session.OpenNames(p.findings))
 }
 
 // statementFindings collects what the statements of an apply show, one finding for each step and name.

@@ -70,8 +70,8 @@ func (r *fileRun) open(ctx context.Context) error {
 		File: r.file, Tables: tables, Progress: func(int64) {}, Meaning: session.Config.Meanings()[r.file.Name],
 		Asker: r.handler.Asker, NeedsReceipt: session.Config.NeedsReceipt,
 	}
-	r.show.file = r.file
-	r.show.planner = r.planner
+	r.show.File = r.file
+	r.show.Planner = r.planner
 	if err := r.planner.CheckQuery(ctx); err != nil {
 		return err
 	}

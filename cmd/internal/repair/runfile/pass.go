@@ -18,19 +18,18 @@ import (
 
 // listPass takes one list of a repair file from its plan to its end.
 type listPass struct {
-	*shownPlan
+	*Plan
 	run              *fileRun
 	hasResumedCanary bool
 
 	facts listFacts
 	past  histories
 	// canary is what has become of the open canary, if there is one.
-	canary         counts.Canary
-	hasShownCanary bool
-	// plan and planOfCanary are simulations.
-	planOfCanary replay.Replay
-	plan         replay.Replay
-	findings     []slips.Finding
+	canary           counts.Canary
+	hasShownCanary   bool
+	canarySimulation replay.Replay
+	simulation       replay.Replay
+	findings         []slips.Finding
 	// isStillOpen says that some step of an undo of groups has not ended with this run.
 	isStillOpen bool
 }
@@ -41,21 +40,21 @@ func (r *fileRun) newPass(list rowstore.List) *listPass {
 		saysYes: session.Yes, isAsked: session.Attended() && !session.Yes, wantsCanary: session.Canary > 0,
 		lacksSecret: r.lackingSecrets() != nil,
 	}
-	shown := &shownPlan{run: r.show, session: r.session, list: list, followsRows: r.hasAgreedToRows}
-	return &listPass{shownPlan: shown, run: r, facts: facts}
+	shown := &Plan{Printer: r.show, Session: r.session, List: list, FollowsRows: r.hasAgreedToRows}
+	return &listPass{Plan: shown, run: r, facts: facts}
 }
 
 // carryOut does what the table says, until the list has ended or an action stops the run.
 func (p *listPass) carryOut(ctx context.Context) error {
-	p.session.Name = p.run.planner.NameOf(p.list)
+	p.Session.Name = p.run.planner.NameOf(p.List)
 	err := follow(ctx, func() action { return actionForList(p.facts) }, actions{
-		stopAtOpenSeed:         func(context.Context) error { return p.session.StopAtOpenSeed(p.run.commandForExport()) },
+		stopAtOpenSeed:         func(context.Context) error { return p.Session.StopAtOpenSeed(p.run.commandForExport()) },
 		storePlan:              p.storeAndCount,
 		stopAtLackingColumn:    p.stopAtLackingColumn,
 		stopAtUnseenSteps:      p.stopAtUnseenSteps,
 		stopAtOpenUndo:         p.stopAtOpenUndo,
 		showPlan:               p.showAndJudge,
-		stopAtRepeats:          func(context.Context) error { return p.session.Exit() }, // They are named.
+		stopAtRepeats:          func(context.Context) error { return p.Session.Exit() }, // They are named.
 		stopAtSequence:         p.stopAtSequence,
 		stopAtFailedRows:       p.stopAtFailedRows,
 		stopAtNewPlan:          p.stopAtNewPlan,
@@ -72,27 +71,27 @@ func (p *listPass) carryOut(ctx context.Context) error {
 		askForCanary:           p.askAndPlanCanary,
 		stopAtLeftCanary:       p.stopAtLeftCanary,
 		stopForCanarysApprover: func(context.Context) error { return p.stopForOtherRole() },
-		sendCanary:             func(ctx context.Context) error { return p.watchCanary(ctx, p.planOfCanary) },
+		sendCanary:             func(ctx context.Context) error { return p.watchCanary(ctx, p.canarySimulation) },
 		sendAll:                p.sendAll,
 	})
 	if err != nil {
 		return err
 	}
 	if !p.facts.isSent {
-		p.showGone()
+		p.PrintGone()
 	}
-	if p.list != rowstore.UndoOfGroups {
+	if p.List != rowstore.UndoOfGroups {
 		return nil
 	}
 	if err := p.count(ctx); err != nil {
 		return err
 	}
-	p.isStillOpen = p.tally.IsOpen() || p.obstacles.Unended.Count+p.obstacles.LackingReceipts.Count > 0
+	p.isStillOpen = p.Tally.IsOpen() || p.Obstacles.Unended.Count+p.Obstacles.LackingReceipts.Count > 0
 	return nil
 }
 
 func (p *listPass) storeAndCount(ctx context.Context) (err error) {
-	matchExport := func(ctx context.Context) error { return p.run.matchExport(ctx, p.list) }
+	matchExport := func(ctx context.Context) error { return p.run.matchExport(ctx, p.List) }
 	for _, step := range []func(context.Context) error{p.readPast, p.storePlan, matchExport, p.count} {
 		if err := step(ctx); err != nil {
 			return err
@@ -100,27 +99,27 @@ func (p *listPass) storeAndCount(ctx context.Context) (err error) {
 	}
 	facts := &p.facts
 	facts.isCounted = true
-	facts.hasWork = p.tally.Work > 0
-	facts.lacksColumn = p.tally.Outdated.Count > 0
+	facts.hasWork = p.Tally.Work > 0
+	facts.lacksColumn = p.Tally.Outdated.Count > 0
 	facts.lacksExport = slices.ContainsFunc(p.unseenSteps(), p.lacksExport)
-	facts.exceedsCanary = p.tally.Work > p.session.Canary
+	facts.exceedsCanary = p.Tally.Work > p.Session.Canary
 	if facts.hasWork {
-		facts.mayLackSeed, err = p.session.MayLackSeed(ctx)
+		facts.mayLackSeed, err = p.Session.MayLackSeed(ctx)
 	}
-	if err == nil && facts.hasWork && p.list == rowstore.Rows {
+	if err == nil && facts.hasWork && p.List == rowstore.Rows {
 		facts.awaitsUndo, err = counts.MayHideOpenUndo(ctx, p.run.planner)
 	}
 	return err
 }
 
 func (p *listPass) readPast(ctx context.Context) (err error) {
-	p.past, err = p.run.readHistories(ctx, p.list)
-	p.hasPredecessor = len(p.past.plans.Record) > 0
+	p.past, err = p.run.readHistories(ctx, p.List)
+	p.HasPredecessor = len(p.past.plans.Record) > 0
 	open := p.past.openCanary()
 	if err != nil || open == nil {
 		return err
 	}
-	p.canary, err = counts.JudgeCanary(ctx, p.run.planner, p.list, open.Scope.Orders)
+	p.canary, err = counts.JudgeCanary(ctx, p.run.planner, p.List, open.Scope.Orders)
 	p.facts.hasBadCanary = p.canary.NeedsPerson
 	p.facts.hasGoodCanary = p.canary.IsGood && p.run.hasSameFile(p.past.canaries, *open)
 	return err
@@ -128,9 +127,9 @@ func (p *listPass) readPast(ctx context.Context) (err error) {
 
 // storePlan brings the list's events up to date. Groups and undos follow from the ledger, so they always are.
 func (p *listPass) storePlan(ctx context.Context) error {
-	return p.run.show.withProgress(func() (err error) {
+	return p.run.show.WithProgress(func() (err error) {
 		var changes rowstore.Changes
-		switch p.list {
+		switch p.List {
 		case rowstore.Rows:
 			var keeps bool
 			keeps, err = p.keepsStoredRows(ctx)
@@ -141,29 +140,29 @@ func (p *listPass) storePlan(ctx context.Context) error {
 				return p.run.planner.NoteNewestFile(ctx)
 			}
 			changes, err = p.run.planner.PlanRows(ctx)
-			p.run.show.report.Changes = &changes
+			p.run.show.Report.Changes = &changes
 			if err == nil && changes.Found > 0 && len(p.run.file.Reads) > 0 {
 				err = p.run.checkStatements(ctx)
 			}
 		case rowstore.Groups:
 			changes, err = proof.PlanGroups(ctx, p.run.planner)
 		default:
-			changes, p.obstacles, err = p.run.planner.PlanUndo(ctx, p.list, p.run.chosenRows)
-			p.run.undo.Obstacles = p.obstacles
-			p.run.undo.ErasedSteps = append(p.run.undo.ErasedSteps, p.obstacles.Erased)
+			changes, p.Obstacles, err = p.run.planner.PlanUndo(ctx, p.List, p.run.chosenRows)
+			p.run.undo.Obstacles = p.Obstacles
+			p.run.undo.ErasedSteps = append(p.run.undo.ErasedSteps, p.Obstacles.Erased)
 		}
-		p.changes = &changes
+		p.Changes = &changes
 		return err
 	})
 }
 
 func (p *listPass) count(ctx context.Context) error {
-	return p.run.show.withProgress(func() error {
-		only, err := p.run.selectionOf(ctx, p.list)
+	return p.run.show.WithProgress(func() error {
+		only, err := p.run.selectionOf(ctx, p.List)
 		if err != nil {
 			return err
 		}
-		p.tally, err = counts.Count(ctx, p.run.planner, p.list,
+		p.Tally, err = counts.Count(ctx, p.run.planner, p.List,
 			counts.Counting{LeftOut: p.past.leftOut(), Canary: p.run.canaryRows(), Only: only, IsOfPlan: true})
 		return err
 	})
@@ -182,13 +181,13 @@ func (r *fileRun) cancelAbandonedSimulation(ctx context.Context, of repair.Histo
 
 // simulate returns an ended simulation of a scope.
 func (p *listPass) simulate(ctx context.Context, of repair.History, scope replay.Scope) (replay.Replay, error) {
-	session := p.session
+	session := p.Session
 	if err := p.run.cancelAbandonedSimulation(ctx, of); err != nil {
 		return replay.Replay{}, err
 	}
 	request := replay.Request{ID: of.NextID, Handler: p.run.file.Name, Scope: scope}
 	// Several partitions would all ask a provider at once, and their readings would get old while they wait to send.
-	if p.keepsSequence() || len(p.run.file.Reads) > 0 {
+	if p.KeepsSequence() || len(p.run.file.Reads) > 0 {
 		request.Partitions = 1
 	}
 	var queued replay.Replay
@@ -210,58 +209,58 @@ func (p *listPass) simulate(ctx context.Context, of repair.History, scope replay
 func (p *listPass) showAndJudge(ctx context.Context) (err error) {
 	facts := &p.facts
 	// They are stored before a simulation exists that somebody could approve.
-	p.findings = slices.Clone(p.tally.Findings)
+	p.findings = slices.Clone(p.Tally.Findings)
 	if err := p.storeFindings(ctx); err != nil {
 		return err
 	}
-	if p.goesBy(p.past, p.list, p.tally.KeysWithWork) {
-		p.plan = *p.past.plans.Simulation
+	if p.goesBy(p.past, p.List, p.Tally.KeysWithWork) {
+		p.simulation = *p.past.plans.Simulation
 	} else {
 		facts.departs, err = p.departs(ctx)
 		if err != nil {
 			return err
 		}
-		scope, _ := p.run.planner.ScopeOf(p.list)
-		scope.Orders = p.tally.KeysWithWork
-		p.plan, err = p.simulate(ctx, p.past.plans, scope)
+		scope, _ := p.run.planner.ScopeOf(p.List)
+		scope.Orders = p.Tally.KeysWithWork
+		p.simulation, err = p.simulate(ctx, p.past.plans, scope)
 	}
 	if err != nil {
 		return err
 	}
-	p.simulation = p.plan.ID
+	p.ID = p.simulation.ID
 	if err := p.showPlan(ctx); err != nil {
 		return err
 	}
-	p.warnOfSlowQuery(p.run.handler)
+	p.WarnOfSlowQuery(p.run.handler)
 	p.warnOfLackingSecrets()
-	repeats, err := p.run.planner.FindRepeats(ctx, p.plan.ID)
+	repeats, err := p.run.planner.FindRepeats(ctx, p.simulation.ID)
 	if err != nil {
 		return err
 	}
-	detecting := detector{
-		shownPlan: p.shownPlan, mayThwartUndo: p.mayThwartUndo(), isCoveredByExport: p.isCoveredByExport, repeats: repeats,
-		catchUp: p.run.catchUpWithHandlers,
+	detecting := Detector{
+		Plan: p.Plan, MayThwartUndo: p.mayThwartUndo(), IsCoveredByExport: p.isCoveredByExport, Repeats: repeats,
+		CatchUp: p.run.catchUpWithHandlers,
 	}
-	found, err := detecting.ofPlan(ctx)
+	found, err := detecting.OfPlan(ctx)
 	if err != nil {
 		return err
 	}
 	p.findings = append(p.findings, found...)
-	err = db.InTx(ctx, p.session.Pool, func(tx pgx.Tx) error {
-		if err := p.session.NoteShown(ctx, tx, p.plan.ID, repair.CopyAge{}, p.run.planner.Functions); err != nil {
+	err = db.InTx(ctx, p.Session.Pool, func(tx pgx.Tx) error {
+		if err := p.Session.NoteShown(ctx, tx, p.simulation.ID, repair.CopyAge{}, p.run.planner.Functions); err != nil {
 			return err
 		}
-		return p.run.planner.NoteFile(ctx, tx, p.plan.ID)
+		return p.run.planner.NoteFile(ctx, tx, p.simulation.ID)
 	})
 	if err != nil {
 		return err
 	}
 	facts.isShown = true
-	facts.isIncomplete = p.plan.State != replay.Done
+	facts.isIncomplete = p.simulation.State != replay.Done
 	facts.hasUnseenSteps = len(p.unseenSteps()) > 0
-	facts.needsSecondPerson = p.session.NeedsSecondPerson(p.plan)
+	facts.needsSecondPerson = p.Session.NeedsSecondPerson(p.simulation)
 	facts.hasColleaguesCanary = p.hasColleaguesCanary()
-	facts.isOutOfSequence = p.list == rowstore.Rows && p.run.planner.IsOutOfSequence()
+	facts.isOutOfSequence = p.List == rowstore.Rows && p.run.planner.IsOutOfSequence()
 	facts.mayRepeat = p.nameRepeats(repeats)
 	p.showFindings()
 	p.judgeFindings()
@@ -270,15 +269,15 @@ func (p *listPass) showAndJudge(ctx context.Context) (err error) {
 
 // showPlan leaves out what a person has just agreed to under another plan.
 func (p *listPass) showPlan(ctx context.Context) error {
-	session := p.session
-	p.run.show.report.Planned = p.tally.Steps
-	differing := p.plan.Summary.AllEffects().Differs
-	isAsShown := len(session.Sent) == 0 && p.plan.State == replay.Done && differing == 0
-	isRedone := p.isAgreed() && p.list == rowstore.Rows
+	session := p.Session
+	p.run.show.Report.Planned = p.Tally.Steps
+	differing := p.simulation.Summary.AllEffects().Differs
+	isAsShown := len(session.Sent) == 0 && p.simulation.State == replay.Done && differing == 0
+	isRedone := p.isAgreed() && p.List == rowstore.Rows
 	if p.isAgreed() && isAsShown && (isRedone || (!session.Verbose && !session.JSON)) {
 		return nil
 	}
-	if err := p.showWork(ctx); err != nil {
+	if err := p.PrintWork(ctx); err != nil {
 		return err
 	}
 	if differing > 0 {
@@ -287,5 +286,5 @@ func (p *listPass) showPlan(ctx context.Context) error {
 			"%s {passo foi feito|passos foram feitos} com outros valores que os deste plano, e não se {repete|repetem}",
 		}, differing)
 	}
-	return p.run.show.nameFailedRows(ctx, p.plan)
+	return p.run.show.NameFailedRows(ctx, p.simulation)
 }

@@ -12,12 +12,12 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-// warnOfEarlierRows tells the reader of a plan that the edit which made it leaves some rows as they were.
-func (p *detector) warnOfEarlierRows(ctx context.Context) error {
-	if p.list != rowstore.Rows || p.run.isRedo {
+// doubtEdits tells the reader of a plan that the edit which made it leaves some rows as they were.
+func (p *Detector) doubtEdits(ctx context.Context) error {
+	if p.List != rowstore.Rows || p.Printer.IsRedo {
 		return nil
 	}
-	history, err := p.run.planner.ReadHistory(ctx)
+	history, err := p.Printer.Planner.ReadHistory(ctx)
 	if err != nil || !history.IsEdited {
 		return err
 	}
@@ -33,13 +33,13 @@ func (p *detector) warnOfEarlierRows(ctx context.Context) error {
 				"recebe de novo. Selecione o id anterior, ou deixe essas linhas de fora",
 		})
 	}
-	survey, err := proof.NewSurvey(ctx, p.run.planner, nil)
+	survey, err := proof.NewSurvey(ctx, p.Printer.Planner, nil)
 	if err == nil && survey.EarlierFile.Count > 0 {
-		p.session.Warn(text.Text{
+		p.Session.Warn(text.Text{
 			"%s {row|rows} ran under an earlier file, and this plan does not mend {it|them}; the proof will name {it|them}: %s",
 			"%s {linha foi executada|linhas foram executadas} com um arquivo anterior, e este plano não {a|as} corrige; a " +
 				"prova vai {apontá-la|apontá-las}: %s",
-		}, survey.EarlierFile.Count, someKeys(survey.EarlierFile))
+		}, survey.EarlierFile.Count, SomeKeys(survey.EarlierFile))
 	}
 	if err == nil && survey.ToldBefore.Count > 0 {
 		p.doubt(slips.ReplacedStep, text.Text{
@@ -47,96 +47,96 @@ func (p *detector) warnOfEarlierRows(ctx context.Context) error {
 				"step. If that would pay twice, leave {it|them} out: %s",
 			"%s {linha esteve|linhas estiveram} em um grupo cujo passo o arquivo mudou, e agora {receberia|receberiam} o " +
 				"primeiro passo próprio. Se isso pagaria duas vezes, {deixe-a|deixe-as} de fora: %s",
-		}, survey.ToldBefore.Count, p.approvalWithout(survey.ToldBefore, acceptsReplacedStep))
+		}, survey.ToldBefore.Count, p.ApprovalWithout(survey.ToldBefore, acceptsReplacedStep))
 	}
 	return err
 }
 
 const acceptsReplacedStep = " --accept " + string(slips.ReplacedStep)
 
-// warnOfDoubts prints those that come from the past of the repair.
-func (p *detector) warnOfDoubts(context.Context) error {
-	frozen := p.tally.Frozen
+// doubtPlannedValues is for the rows and groups that go on from what has happened for them.
+func (p *Detector) doubtPlannedValues(context.Context) error {
+	frozen := p.Tally.Frozen
 	if frozen.Changed.Count > 0 {
 		p.doubt(slips.ChangedValues, text.Text{
 			"%s {row has|rows have} begun, and would go on with planned values that the query no longer has: %s",
 			"%s {linha começou, e continuaria|linhas começaram, e continuariam} com valores planejados que a consulta não tem mais: %s",
-		}, frozen.Changed.Count, someKeys(frozen.Changed))
+		}, frozen.Changed.Count, SomeKeys(frozen.Changed))
 		p.showValueChanges(frozen.Examples)
 	}
-	p.warnOfUnconfirmedRows()
+	p.doubtUnconfirmedRows()
 	if frozen.Lacking.Count > 0 {
 		p.doubt(slips.AddedStep, text.Text{
 			"%s {row gets|rows get} an added step, although the query no longer finds {it|them}; if somebody has done " +
 				"that step by hand, it happens twice: %s",
 			"%s {linha recebe|linhas recebem} um passo acrescentado, embora a consulta não {a|as} encontre mais; se alguém " +
 				"fez esse passo à mão, ele acontece duas vezes: %s",
-		}, frozen.Lacking.Count, someKeys(frozen.Lacking))
+		}, frozen.Lacking.Count, SomeKeys(frozen.Lacking))
 	}
 	for _, change := range frozen.Given {
-		p.session.Warn(text.Text{
+		p.Session.Warn(text.Text{
 			"%s: a reviewer has set %s to %s, in place of %s", "%s: um revisor pôs %s como %s, no lugar de %s",
-		}, change.Row, change.Column, asCell(gjson.ParseBytes(change.Found)), asCell(gjson.ParseBytes(change.Planned)))
+		}, change.Row, change.Column, AsCell(gjson.ParseBytes(change.Found)), AsCell(gjson.ParseBytes(change.Planned)))
 	}
-	isOverdue := p.keepsSequence() && p.tally.Overdue.Count > 0
+	isOverdue := p.KeepsSequence() && p.Tally.Overdue.Count > 0
 	if isOverdue {
 		p.doubt(slips.LateRow, text.Text{
 			"%s {row|rows} would leave after later ones that have gone already: %s",
 			"%s {linha sairia|linhas sairiam} depois de outras posteriores que já saíram: %s",
-		}, p.tally.Overdue.Count, someKeys(p.tally.Overdue))
+		}, p.Tally.Overdue.Count, SomeKeys(p.Tally.Overdue))
 	}
-	if p.list == rowstore.Groups && p.tally.Replaced.Count > 0 {
+	if p.List == rowstore.Groups && p.Tally.Replaced.Count > 0 {
 		p.doubt(slips.ReplacedStep, text.Text{
 			"%s {row|rows} of these groups {has|have} had a step that the file no longer gives {it|them}: %s. If the " +
 				"group's step would pay twice, leave such groups out, and mend their other rows by hand: %s",
 			"%s {linha destes grupos teve|linhas destes grupos tiveram} um passo que o arquivo não {lhe|lhes} dá mais: %s. Se o " +
 				"passo do grupo pagaria duas vezes, deixe esses grupos de fora, e corrija à mão as outras linhas deles: %s",
-		}, p.tally.Replaced.Count, someKeys(p.tally.Replaced),
-			p.approvalWithout(p.tally.KeysOfReplaced, acceptsReplacedStep))
+		}, p.Tally.Replaced.Count, SomeKeys(p.Tally.Replaced),
+			p.ApprovalWithout(p.Tally.KeysOfReplaced, acceptsReplacedStep))
 	}
-	p.warnOfEmptyGroups()
-	if p.mayThwartUndo {
+	p.doubtEmptyGroups()
+	if p.MayThwartUndo {
 		p.doubt(slips.UndoneGroup, text.Text{
 			"%s undone {group gets its|groups get their} steps again: %s. To finish an undo instead, add --undo",
 			"%s {grupo desfeito recebe|grupos desfeitos recebem} os passos de novo: %s. Para terminar um undo, acrescente --undo",
-		}, p.tally.Retold.Count, someKeys(p.tally.Retold))
+		}, p.Tally.Retold.Count, SomeKeys(p.Tally.Retold))
 	}
 	return nil
 }
 
-func (p *detector) warnOfUnconfirmedRows() {
-	frozen := p.tally.Frozen
+func (p *Detector) doubtUnconfirmedRows() {
+	frozen := p.Tally.Frozen
 	if frozen.Unconfirmed.Count > 0 {
 		p.doubt(slips.ChangedReading, text.Text{
 			"%s {row has|rows have} begun, and the reads no longer confirm {it|them}: %s. If somebody has done the request " +
 				`by hand, it would happen twice: give it up with "reprise review decide KEY discard"`,
 			"%s {linha começou|linhas começaram}, e as leituras não {a|as} confirmam mais: %s. Se alguém fez a chamada " +
 				`à mão, ela aconteceria duas vezes: desista dela com "reprise review decide CHAVE discard"`,
-		}, frozen.Unconfirmed.Count, someKeys(frozen.Unconfirmed))
+		}, frozen.Unconfirmed.Count, SomeKeys(frozen.Unconfirmed))
 	}
 }
 
-// warnOfEmptyGroups is for the rows that would get nothing, although the "when" of a step for groups is true for them.
-func (p *detector) warnOfEmptyGroups() {
-	for _, count := range p.tally.Steps {
-		if rows := p.tally.WithoutGroup[count.Kind]; rows != nil {
+// doubtEmptyGroups is for the rows that would get nothing, although the "when" of a step for groups is true for them.
+func (p *Detector) doubtEmptyGroups() {
+	for _, count := range p.Tally.Steps {
+		if rows := p.Tally.WithoutGroup[count.Kind]; rows != nil {
 			p.doubt(slips.EmptyGroups, text.Text{
 				"the groups of step %s lack rows for which its when is true, because those skip every step without per: %s. " +
 					"If they are owed that step, repair them with a file of their own",
 				"os grupos do passo %s não têm linhas para as quais o when dele é verdadeiro, pois elas pulam todos os passos sem per: %s. " +
 					"Se esse passo lhes é devido, repare-as com um arquivo próprio",
-			}, count.Step.Name, someKeys(*rows))
+			}, count.Step.Name, SomeKeys(*rows))
 		}
 	}
 }
 
-// warnOfUnfinishedTwins is for a file that was renamed half-way. The rows of its former name have left the query, so no
+// doubtUnfinishedTwins is for a file that was renamed half-way. The rows of its former name have left the query, so no
 // step would be repeated, but this plan's groups lack them.
-func (p *detector) warnOfUnfinishedTwins(ctx context.Context) error {
-	if p.list != rowstore.Rows {
+func (p *Detector) doubtUnfinishedTwins(ctx context.Context) error {
+	if p.List != rowstore.Rows {
 		return nil
 	}
-	names, err := p.run.planner.UnfinishedTwins(ctx)
+	names, err := p.Printer.Planner.UnfinishedTwins(ctx)
 	for _, name := range names {
 		p.doubt(slips.OtherRepair, text.Text{
 			`repair %s has an equal step, and has begun and not ended. This plan knows nothing of its rows. If it is the same ` +
@@ -148,14 +148,14 @@ func (p *detector) warnOfUnfinishedTwins(ctx context.Context) error {
 	return err
 }
 
-func (p *detector) showValueChanges(changes []rowstore.ValueChange) {
+func (p *Detector) showValueChanges(changes []rowstore.ValueChange) {
 	var advice string
 	for _, change := range changes {
-		p.session.Warn(text.Text{
+		p.Session.Warn(text.Text{
 			"row %s, step %s: %s is planned as %s, and the query now has %s",
 			"linha %s, passo %s: %s está planejado como %s, e a consulta agora tem %s",
 		}, change.Row, change.Step, change.Column,
-			asCell(gjson.ParseBytes(change.Planned)), asCell(gjson.ParseBytes(change.Found)))
+			AsCell(gjson.ParseBytes(change.Planned)), AsCell(gjson.ParseBytes(change.Found)))
 		found := gjson.ParseBytes(change.Found)
 		// A null cannot be written in the place of a text.
 		if advice != "" || change.Resend == "" || found.Type == gjson.Null {
@@ -171,19 +171,19 @@ func (p *detector) showValueChanges(changes []rowstore.ValueChange) {
 		}
 	}
 	if advice != "" {
-		p.session.Out.Way(text.Text{"To send a value of today instead:", "Para enviar um valor de hoje em vez disso:"},
+		p.Session.Out.Way(text.Text{"To send a value of today instead:", "Para enviar um valor de hoje em vez disso:"},
 			advice+" --note TEXT")
 	}
 }
 
 // doubtSharedURLs leaves the equal steps to the driver, which stops at those in any file.
-func (p *detector) doubtSharedURLs(context.Context) error {
-	for _, repeat := range p.repeats {
+func (p *Detector) doubtSharedURLs(context.Context) error {
+	for _, repeat := range p.Repeats {
 		if !repeat.IsEqual {
 			p.doubt(slips.OtherRepair, text.Text{
 				"%s goes to the same URL as %s, which has run for %s of the same ids: %s",
 				"%s vai para a mesma URL que %s, que foi executado para %s dos mesmos ids: %s",
-			}, repeat.Step, repeat.Earlier, repeat.Rows.Count, someKeys(repeat.Rows))
+			}, repeat.Step, repeat.Earlier, repeat.Rows.Count, SomeKeys(repeat.Rows))
 		}
 	}
 	return nil

@@ -36,39 +36,39 @@ var (
 	labelStep = text.Text{"step", "passo"}
 )
 
-// counted says a number of the list's rows or groups.
-func (p *shownPlan) counted(n int64) string {
-	if p.list == rowstore.Groups || p.list == rowstore.UndoOfGroups {
-		return p.session.Out.Say(text.Text{"%s {group|groups}", "%s {grupo|grupos}"}, n)
+// Counted says a number of the list's rows or groups.
+func (p *Plan) Counted(n int64) string {
+	if p.List == rowstore.Groups || p.List == rowstore.UndoOfGroups {
+		return p.Session.Out.Say(text.Text{"%s {group|groups}", "%s {grupo|grupos}"}, n)
 	}
-	return p.session.Out.Say(text.Text{"%s {row|rows}", "%s {linha|linhas}"}, n)
+	return p.Session.Out.Say(text.Text{"%s {row|rows}", "%s {linha|linhas}"}, n)
 }
 
-// nameFailedRows prints why the first steps of a replay cannot be sent.
-func (r *printer) nameFailedRows(ctx context.Context, of replay.Replay) error {
+// NameFailedRows prints why the first steps of a replay cannot be sent.
+func (r *Printer) NameFailedRows(ctx context.Context, of replay.Replay) error {
 	const most = 10
 	if session.FailedEvents(of) == 0 {
 		return nil
 	}
-	failures, err := r.session.Opened.Failures(ctx, of.ID, nil, most+1)
+	failures, err := r.Session.Opened.Failures(ctx, of.ID, nil, most+1)
 	for _, failure := range failures[:min(len(failures), most)] {
-		r.session.Out.Fact(text.Text{"fails", "falha"}, text.Text{"%s: %s", "%s: %s"}, failure.OrderID, failure.Reason)
+		r.Session.Out.Fact(text.Text{"fails", "falha"}, text.Text{"%s: %s", "%s: %s"}, failure.OrderID, failure.Reason)
 	}
 	if len(failures) > most {
-		r.session.Out.Line(text.Text{"there are more: %s", "há mais: %s"}, "reprise replay show "+of.ID)
+		r.Session.Out.Line(text.Text{"there are more: %s", "há mais: %s"}, "reprise replay show "+of.ID)
 	}
 	return err
 }
 
-// showWork prints what the tally would send.
-func (p *shownPlan) showWork(ctx context.Context) error {
-	session := p.session
-	session.Heading(text.Text{"Plan %s", "Plano %s"}, p.simulation)
-	isFirstPlan := !p.followsRows
+// PrintWork prints what the tally would send.
+func (p *Plan) PrintWork(ctx context.Context) error {
+	session := p.Session
+	session.Heading(text.Text{"Plan %s", "Plano %s"}, p.ID)
+	isFirstPlan := !p.FollowsRows
 	if isFirstPlan {
 		session.Out.Fact(text.Text{"database", "banco"}, sheet.AsIs, session.Database.Name())
 		p.showRowCounts()
-		p.showGone()
+		p.PrintGone()
 		if err := p.showReads(ctx); err != nil {
 			return err
 		}
@@ -79,7 +79,7 @@ func (p *shownPlan) showWork(ctx context.Context) error {
 	if err := p.showExampleRows(); err != nil {
 		return err
 	}
-	for _, count := range p.tally.Steps {
+	for _, count := range p.Tally.Steps {
 		if count.Example != nil {
 			p.showRequest(ctx, count.Step, *count.Example)
 		}
@@ -88,10 +88,10 @@ func (p *shownPlan) showWork(ctx context.Context) error {
 		p.showLastingSteps()
 		p.warnOfContracts()
 	}
-	if p.list == rowstore.UndoOfGroups {
+	if p.List == rowstore.UndoOfGroups {
 		session.Out.Line(text.Text{"The rows have a plan of their own afterwards.", "As linhas têm depois um plano próprio."})
 	}
-	if p.run.isRedo && p.list == rowstore.Rows && len(p.run.file.GroupColumns()) > 0 {
+	if p.Printer.IsRedo && p.List == rowstore.Rows && len(p.Printer.File.GroupColumns()) > 0 {
 		session.Out.Line(text.Text{
 			"Groups that were not told yet have a plan of their own afterwards.",
 			"Os grupos ainda não avisados têm depois um plano próprio.",
@@ -103,64 +103,64 @@ func (p *shownPlan) showWork(ctx context.Context) error {
 	return nil
 }
 
-func (p *shownPlan) showRowCounts() {
-	work := p.counted(p.tally.Work)
-	switch changes := p.run.report.Changes; {
-	case p.run.isUndo:
-		p.session.Out.Fact(labelRows, text.Text{"%s to undo", "%s a desfazer"}, work)
-	case p.run.isRedo:
-		p.session.Out.Fact(labelRows, text.Text{"%s to redo", "%s a refazer"}, work)
+func (p *Plan) showRowCounts() {
+	work := p.Counted(p.Tally.Work)
+	switch changes := p.Printer.Report.Changes; {
+	case p.Printer.IsUndo:
+		p.Session.Out.Fact(labelRows, text.Text{"%s to undo", "%s a desfazer"}, work)
+	case p.Printer.IsRedo:
+		p.Session.Out.Fact(labelRows, text.Text{"%s to redo", "%s a refazer"}, work)
 	case changes == nil:
-		p.session.Out.Fact(labelRows, text.Text{"%s to go, of the plan that was shown", "%s a fazer, do plano que foi mostrado"}, work)
+		p.Session.Out.Fact(labelRows, text.Text{"%s to go, of the plan that was shown", "%s a fazer, do plano que foi mostrado"}, work)
 	default:
-		said := p.session.Out.Say(text.Text{"%s found", "%s {encontrada|encontradas}"}, changes.Found)
-		since := p.session.Out.Counted(sheet.CountOf(changes.New, "%s new", "%s {nova|novas}"),
+		said := p.Session.Out.Say(text.Text{"%s found", "%s {encontrada|encontradas}"}, changes.Found)
+		since := p.Session.Out.Counted(sheet.CountOf(changes.New, "%s new", "%s {nova|novas}"),
 			sheet.CountOf(changes.Changed, "%s changed", "%s {alterada|alteradas}"))
-		if since != "" && (p.hasPredecessor || p.session.Verbose) {
-			said += p.session.Out.Say(text.Text{", %s since the last plan", ", %s desde o último plano"}, since)
+		if since != "" && (p.HasPredecessor || p.Session.Verbose) {
+			said += p.Session.Out.Say(text.Text{", %s since the last plan", ", %s desde o último plano"}, since)
 		}
-		p.session.Out.Fact(labelRows, text.Text{"%s; %s to go", "%s; %s a fazer"}, said, work)
+		p.Session.Out.Fact(labelRows, text.Text{"%s; %s to go", "%s; %s a fazer"}, said, work)
 	}
 }
 
-func (p *shownPlan) showGone() {
-	if p.list == rowstore.Rows && p.changes != nil && p.changes.Gone.Count > 0 {
-		gone := p.changes.Gone
-		p.session.Out.Fact(text.Text{"gone", "sumiram"}, text.Text{
+func (p *Plan) PrintGone() {
+	if p.List == rowstore.Rows && p.Changes != nil && p.Changes.Gone.Count > 0 {
+		gone := p.Changes.Gone
+		p.Session.Out.Fact(text.Text{"gone", "sumiram"}, text.Text{
 			"%s {row|rows} of the last plan {is|are} no longer found, and {is|are} left alone: %s",
 			"%s {linha do último plano não é mais encontrada, e fica|linhas do último plano não são mais encontradas, e ficam} de fora: %s",
 		}, gone.Count, sheet.SomeKeys(gone.First, gone.Count))
 	}
 }
 
-func (p *shownPlan) showStepsToDo() error {
+func (p *Plan) showStepsToDo() error {
 	var rows [][]any
-	for _, count := range p.tally.Steps {
-		way := p.session.Out.Say(text.Text{"statement", "comando"})
+	for _, count := range p.Tally.Steps {
+		way := p.Session.Out.Say(text.Text{"statement", "comando"})
 		if !count.Step.IsStatement() {
 			way = count.Step.Destination()
 		}
 		if count.Step.Per != "" {
-			way += p.session.Out.Say(text.Text{", once per %s", ", uma vez por %s"}, count.Step.Per)
+			way += p.Session.Out.Say(text.Text{", once per %s", ", uma vez por %s"}, count.Step.Per)
 		}
 		before := maps.Clone(count.Outcomes)
 		delete(before, rowstore.Unsent)
-		sums := p.run.sumsWithRanges(count.ToDo)
-		row := []any{p.run.titleOf(count.Step), count.Work(), sums, way, p.run.outcomes(before)}
-		if !p.session.Out.Shows(count.Work()) {
+		sums := p.Printer.sumsWithRanges(count.ToDo)
+		row := []any{p.Printer.titleOf(count.Step), count.Work(), sums, way, p.Printer.outcomes(before)}
+		if !p.Session.Out.Shows(count.Work()) {
 			row[1] = text.None
 			row[2] = ""
 		}
 		rows = append(rows, row)
 	}
-	return p.session.Out.Table([]text.Text{labelStep, {"to do", "a fazer"}, {"sums", "somas"}, {"by", "por"}, {"so far", "até agora"}}, rows)
+	return p.Session.Out.Table([]text.Text{labelStep, {"to do", "a fazer"}, {"sums", "somas"}, {"by", "por"}, {"so far", "até agora"}}, rows)
 }
 
-func (r *printer) titleOf(step *file.Step) string {
+func (r *Printer) titleOf(step *file.Step) string {
 	if !step.IsUndo() {
 		return step.Name
 	}
-	return r.session.Out.Say(text.Text{"undo of %s", "undo de %s"}, step.Name)
+	return r.Session.Out.Say(text.Text{"undo of %s", "undo de %s"}, step.Name)
 }
 
 // accepted is printed for a step that is done, and whose outcome the provider decides later.
@@ -183,42 +183,42 @@ var stepOutcomes = []struct {
 	{rowstore.Unsent, text.Text{"not sent", "não enviado"}},
 }
 
-func (r *printer) outcomes(counts map[rowstore.Outcome]int64) string {
+func (r *Printer) outcomes(counts map[rowstore.Outcome]int64) string {
 	var said []string
 	for _, known := range stepOutcomes {
 		if n := counts[known.outcome]; n > 0 {
-			said = append(said, r.session.Out.Say(text.Text{"%[1]s %[2]s", "%[2]s: %[1]s"}, n, known.word))
+			said = append(said, r.Session.Out.Say(text.Text{"%[1]s %[2]s", "%[2]s: %[1]s"}, n, known.word))
 		}
 	}
 	return strings.Join(said, ", ")
 }
 
-func (p *shownPlan) showExampleRows() error {
+func (p *Plan) showExampleRows() error {
 	// Under --yes nobody reads the rows before they leave, and the requests below show one of them.
-	if len(p.tally.Examples) == 0 || (p.session.Yes && !p.session.Verbose) {
+	if len(p.Tally.Examples) == 0 || (p.Session.Yes && !p.Session.Verbose) {
 		return nil
 	}
 	var titles []text.Text
-	rows := make([][]any, len(p.tally.Examples))
-	for _, column := range p.run.planner.Columns {
+	rows := make([][]any, len(p.Tally.Examples))
+	for _, column := range p.Printer.Planner.Columns {
 		// A title is a format, and a column's name is the team's text.
 		title := strings.NewReplacer("%", "%%", "{", "(", "}", ")").Replace(text.CleanLine(column.Name))
 		titles = append(titles, text.Text{title, title})
-		for i, values := range p.tally.Examples {
-			rows[i] = append(rows[i], asCell(gjson.GetBytes(values, gjson.Escape(column.Name))))
+		for i, values := range p.Tally.Examples {
+			rows[i] = append(rows[i], AsCell(gjson.GetBytes(values, gjson.Escape(column.Name))))
 		}
 	}
-	err := p.session.Out.Table(titles, rows)
-	switch more := p.tally.Work - int64(len(rows)); {
-	case more > 0 && p.run.isRedo:
-		p.session.Out.Line(text.Text{"and %s more", "e mais %s"}, more)
+	err := p.Session.Out.Table(titles, rows)
+	switch more := p.Tally.Work - int64(len(rows)); {
+	case more > 0 && p.Printer.IsRedo:
+		p.Session.Out.Line(text.Text{"and %s more", "e mais %s"}, more)
 	case more > 0:
-		p.session.Out.Line(text.Text{"and %s more; all are in: %s", "e mais %s; todas estão em: %s"}, more, p.run.command("--export", "csv"))
+		p.Session.Out.Line(text.Text{"and %s more; all are in: %s", "e mais %s; todas estão em: %s"}, more, p.Printer.Command("--export", "csv"))
 	}
 	return err
 }
 
-func asCell(value gjson.Result) string {
+func AsCell(value gjson.Result) string {
 	said := value.Raw
 	if value.Type == gjson.String {
 		said = value.Str
@@ -227,13 +227,13 @@ func asCell(value gjson.Result) string {
 }
 
 // showRequest prints one effect of a step as it would leave. A receipt that is still to come stands there by its name.
-func (p *shownPlan) showRequest(ctx context.Context, step *file.Step, example counts.Example) {
+func (p *Plan) showRequest(ctx context.Context, step *file.Step, example counts.Example) {
 	future := map[string]string{}
 	if step.Provider.StoresKeys() {
 		future["sent as"] = "(key)"
 	}
 	for _, name := range step.Provider.OfEarlierSteps {
-		if !p.run.isUndo && !strings.HasSuffix(name, file.Answer) {
+		if !p.Printer.IsUndo && !strings.HasSuffix(name, file.Answer) {
 			future[name] = "(" + name + ")"
 		}
 	}
@@ -258,30 +258,30 @@ func (p *shownPlan) showRequest(ctx context.Context, step *file.Step, example co
 	}
 	if absent, isAbsent := errors.AsType[*jq.AbsentError](err); isAbsent {
 		shown.Needs = absent.Name
-		said += p.session.Out.Say(text.Text{"; it also takes %s, when it is sent", "; também recebe %s, na hora do envio"}, absent.Name)
+		said += p.Session.Out.Say(text.Text{"; it also takes %s, when it is sent", "; também recebe %s, na hora do envio"}, absent.Name)
 	} else if err != nil {
 		shown.Error = message.Of(err)
-		said = p.session.Out.Say(sheet.AsIs, shown.Error)
+		said = p.Session.Out.Say(sheet.AsIs, shown.Error)
 	}
-	p.session.Report.Requests = append(p.session.Report.Requests, shown)
-	p.session.Out.Line(text.Text{"%s for %s: %s", "%s para %s: %s"}, p.run.titleOf(step), example.Label, said)
+	p.Session.Report.Requests = append(p.Session.Report.Requests, shown)
+	p.Session.Out.Line(text.Text{"%s for %s: %s", "%s para %s: %s"}, p.Printer.titleOf(step), example.Label, said)
 	if hasOwnLines {
 		for line := range strings.Lines(strings.Trim(step.Provider.Statement, "\r\n")) {
 			line = strings.ReplaceAll(strings.TrimRight(line, " \t\r\n"), "\t", "  ")
-			p.session.Out.Line(text.Text{"    %s", "    %s"}, line)
+			p.Session.Out.Line(text.Text{"    %s", "    %s"}, line)
 		}
 	}
 }
 
 // showLastingSteps names the steps that have no undo, among them those that have run and that the file has lost.
-func (p *shownPlan) showLastingSteps() {
-	names := p.run.planner.FormerSteps()
-	for _, step := range p.run.file.Steps {
+func (p *Plan) showLastingSteps() {
+	names := p.Printer.Planner.FormerSteps()
+	for _, step := range p.Printer.File.Steps {
 		if step.Undo == nil {
 			names = append(names, step.Name)
 		}
 	}
 	if len(names) > 0 {
-		p.session.Out.Line(text.Text{"Cannot be undone: %s.", "Não pode ser desfeito: %s."}, strings.Join(names, ", "))
+		p.Session.Out.Line(text.Text{"Cannot be undone: %s.", "Não pode ser desfeito: %s."}, strings.Join(names, ", "))
 	}
 }

@@ -20,41 +20,41 @@ import (
 var labelReads = text.Text{"reads", "leituras"}
 
 // showReads prints what the reads have made of the plan's rows, and what they will still cost.
-func (p *shownPlan) showReads(ctx context.Context) (err error) {
-	run := p.run
-	tally := p.tally
+func (p *Plan) showReads(ctx context.Context) (err error) {
+	run := p.Printer
+	tally := p.Tally
 	switch {
-	case len(run.file.Reads) == 0 || run.isUndo:
+	case len(run.File.Reads) == 0 || run.IsUndo:
 		return nil
-	case p.list != rowstore.Rows:
-		tally, err = counts.Count(ctx, run.planner, rowstore.Rows, counts.Counting{})
+	case p.List != rowstore.Rows:
+		tally, err = counts.Count(ctx, run.Planner, rowstore.Rows, counts.Counting{})
 		if err != nil {
 			return err
 		}
 	}
 	reads := tally.Reads
-	run.report.Reads = &reads
-	said := p.session.Out.Say(text.Text{
+	run.Report.Reads = &reads
+	said := p.Session.Out.Say(text.Text{
 		"about %s more {request|requests} before the rows leave, and up to %s for the proof",
 		"cerca de %s {chamada|chamadas} a mais antes de as linhas saírem, e até %s para a prova",
 	}, reads.RequestsToSend, reads.RequestsToProve)
-	if rate := run.file.Reads[0].Provider.Rate; rate > 0 {
+	if rate := run.File.Reads[0].Provider.Rate; rate > 0 {
 		seconds := float64(reads.RequestsToSend+reads.RequestsToProve) / rate
-		said += p.session.Out.Say(text.Text{"; %s at their rate", "; %s no ritmo delas"}, time.Duration(seconds+1)*time.Second)
+		said += p.Session.Out.Say(text.Text{"; %s at their rate", "; %s no ritmo delas"}, time.Duration(seconds+1)*time.Second)
 	}
-	p.session.Out.Fact(labelReads, sheet.AsIs, said)
+	p.Session.Out.Fact(labelReads, sheet.AsIs, said)
 	run.showSkipped(reads)
 	if reads.Unread.Count > 0 {
-		p.session.Warn(text.Text{
+		p.Session.Warn(text.Text{
 			"a read has failed for %s {row|rows}, which this plan lacks: %s. For %s, %s",
 			"uma leitura falhou para %s {linha|linhas}, que este plano não tem: %s. Para %s, %s",
-		}, reads.Unread.Count, someKeys(reads.Unread), reads.Unread.First[0], reads.FirstFailure.Err())
+		}, reads.Unread.Count, SomeKeys(reads.Unread), reads.Unread.First[0], reads.FirstFailure.Err())
 	}
 	return nil
 }
 
-func (r *printer) showSkipped(reads counts.ReadCount) {
-	out := r.session.Out
+func (r *Printer) showSkipped(reads counts.ReadCount) {
+	out := r.Session.Out
 	var said []string
 	for _, reason := range slices.Sorted(maps.Keys(reads.Skipped)) {
 		shown := cmp.Or(text.Truncate(reason, widestStatement), out.S(text.Text{"by a read", "por uma leitura"}))
@@ -66,36 +66,36 @@ func (r *printer) showSkipped(reads counts.ReadCount) {
 }
 
 // showProofOfReads claims of the repaired rows only what was asked.
-func (r *printer) showProofOfReads(survey *proof.Survey) {
+func (r *Printer) showProofOfReads(survey *proof.Survey) {
 	r.showSkipped(survey.Reads)
-	r.session.Out.Fact(labelReads, text.Text{
+	r.Session.Out.Fact(labelReads, text.Text{
 		"of the repaired rows, the provider confirms %s; still found: %s; not asked, because they have left the query: %s",
 		"das linhas reparadas, o provedor confirma %s; ainda encontradas: %s; não consultadas, pois saíram da consulta: %s",
 	}, survey.Reads.Confirmed, survey.StillFound, survey.Reads.NotAsked)
 }
 
-// showUndecided prints what helps to decide about a list's uncertain steps: the statuses that nobody has listed, and the
+// PrintUndecided prints what helps to decide about a list's uncertain steps: the statuses that nobody has listed, and the
 // provider's word.
-func (r *printer) showUndecided(ctx context.Context, h *handler.Handler, tally *counts.Tally) error {
+func (r *Printer) PrintUndecided(ctx context.Context, h *handler.Handler, tally *counts.Tally) error {
 	for _, count := range tally.Steps {
 		if unlisted := tally.Unlisted[count.Step]; unlisted != nil {
-			r.session.Warn(text.Text{"%s: %s", "%s: %s"}, r.titleOf(count.Step), unlisted)
+			r.Session.Warn(text.Text{"%s: %s", "%s: %s"}, r.titleOf(count.Step), unlisted)
 		}
 	}
 	uncertain := tally.Uncertain.All
-	if uncertain.Count == 0 || len(r.file.Reads) == 0 || h.Asker.Check() != nil {
+	if uncertain.Count == 0 || len(r.File.Reads) == 0 || h.Asker.Check() != nil {
 		return nil //nolint:nilerr // Without the secret there is nothing to show.
 	}
-	readings, err := h.ReadToday(ctx, r.session.Pool, uncertain.First...)
-	r.report.Readings = append(r.report.Readings, readings...)
-	ShowReadings(r.session.Out, readings)
-	r.session.Out.Line(text.Text{"To ask again: %s", "Para consultar de novo: %s"},
-		r.withFile("review show "+console.ShellWord(uncertain.First[0])))
+	readings, err := h.ReadToday(ctx, r.Session.Pool, uncertain.First...)
+	r.Report.Readings = append(r.Report.Readings, readings...)
+	Readings(r.Session.Out, readings)
+	r.Session.Out.Line(text.Text{"To ask again: %s", "Para consultar de novo: %s"},
+		r.WithFile("review show "+console.ShellWord(uncertain.First[0])))
 	return err
 }
 
-// ShowReadings prints what the reads say of some rows today.
-func ShowReadings(out sheet.Sheet, readings []handler.TodaysReading) {
+// Readings prints what the reads say of some rows today.
+func Readings(out sheet.Sheet, readings []handler.TodaysReading) {
 	label := text.Text{"reading", "leitura"}
 	for _, reading := range readings {
 		switch {

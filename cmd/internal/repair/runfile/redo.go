@@ -53,7 +53,7 @@ func (r *fileRun) stopAtUnreadExport(context.Context) error {
 
 // planRedo finds the rows of a redo, and limits the run to them.
 func (r *fileRun) planRedo(ctx context.Context) (redo *proof.Redo, err error) {
-	err = r.show.withProgress(func() (err error) {
+	err = r.show.WithProgress(func() (err error) {
 		redo, err = proof.PlanRedo(ctx, r.planner, r.choice, r.canaryRows())
 		return err
 	})
@@ -88,10 +88,10 @@ func (r *fileRun) planRedo(ctx context.Context) (redo *proof.Redo, err error) {
 func (r *fileRun) showRedo(ctx context.Context, redo *proof.Redo) error {
 	session := r.session
 	pass := r.newPass(rowstore.Rows)
-	pass.tally = redo.Tally
-	r.show.report.Planned = redo.Tally.Steps
-	pass.simulation = r.file.Name + ".redo"
-	if err := pass.showWork(ctx); err != nil {
+	pass.Tally = redo.Tally
+	r.show.Report.Planned = redo.Tally.Steps
+	pass.ID = r.file.Name + ".redo"
+	if err := pass.PrintWork(ctx); err != nil {
 		return err
 	}
 	if redo.Repeated > 0 {
@@ -104,7 +104,7 @@ func (r *fileRun) showRedo(ctx context.Context, redo *proof.Redo) error {
 		session.Warn(text.Text{
 			"an earlier --redo has ended for %s of these, so this is a further one: %s",
 			"um --redo anterior já terminou para %s destas, e este é mais um: %s",
-		}, before.Count, someKeys(before))
+		}, before.Count, SomeKeys(before))
 	}
 	return redo.NoteShown(ctx, r.planner)
 }

@@ -16,11 +16,11 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-func (r *printer) showResult() error {
-	out := r.session.Out
-	r.session.Heading(text.Text{"Result", "Resultado"})
+func (r *Printer) PrintResult() error {
+	out := r.Session.Out
+	r.Session.Heading(text.Text{"Result", "Resultado"})
 	var rows [][]any
-	for _, count := range r.report.Steps {
+	for _, count := range r.Report.Steps {
 		outcomes := maps.Clone(count.Outcomes)
 		outcomes[rowstore.Done] -= count.DoneEarlier + count.Accepted
 		outcomes[accepted] = count.Accepted
@@ -42,14 +42,14 @@ func (r *printer) showResult() error {
 		})
 	}
 	err := out.Table([]text.Text{labelStep, {"outcome", "resultado"}, {"sums of what is done", "somas do que foi feito"}}, rows)
-	for _, count := range r.report.Steps {
+	for _, count := range r.Report.Steps {
 		if count.DoneErased > 0 && len(count.Done) > 0 {
-			r.session.Warn(text.Text{
+			r.Session.Warn(text.Text{
 				"the sums of %s lack %s whose values are erased", "as somas de %s não têm %s cujos valores foram apagados",
 			}, r.titleOf(count.Step), count.DoneErased)
 		}
 	}
-	if survey := r.report.Survey; survey != nil && len(r.file.Reads) > 0 {
+	if survey := r.Report.Survey; survey != nil && len(r.File.Reads) > 0 {
 		r.showProofOfReads(survey)
 	} else if survey != nil && survey.StillFound > 0 {
 		out.Line(text.Text{
@@ -57,47 +57,47 @@ func (r *printer) showResult() error {
 			"A consulta ainda encontra %s {linha reparada|linhas reparadas}, com os valores planejados. Isso não se repete.",
 		}, survey.StillFound)
 	}
-	if survey := r.report.Survey; survey != nil && survey.Accepted.Count > 0 {
-		out.Line(text.Text{"Recorded as right: %s.", "Registrado como certo: %s."}, someKeys(survey.Accepted))
+	if survey := r.Report.Survey; survey != nil && survey.Accepted.Count > 0 {
+		out.Line(text.Text{"Recorded as right: %s.", "Registrado como certo: %s."}, SomeKeys(survey.Accepted))
 	}
-	out.Line(text.Text{"Who got what: %s", "Quem recebeu o quê: %s"}, r.command("--export", "csv"))
+	out.Line(text.Text{"Who got what: %s", "Quem recebeu o quê: %s"}, r.Command("--export", "csv"))
 	return err
 }
 
-func (r *printer) warnOfGivenUp(lists []needs.ListFacts) {
+func (r *Printer) warnOfGivenUp(lists []needs.ListFacts) {
 	for _, list := range lists {
-		if givenUp := list.Tally.GivenUp; givenUp.Count > 0 && r.isUndo {
-			r.session.Warn(text.Text{
+		if givenUp := list.Tally.GivenUp; givenUp.Count > 0 && r.IsUndo {
+			r.Session.Warn(text.Text{
 				"a person has given up the undo of %s, so {its|their} steps stand in part or in whole: %s",
 				"uma pessoa desistiu do undo de %s, e os passos permanecem, em parte ou no todo: %s",
-			}, givenUp.Count, someKeys(givenUp))
+			}, givenUp.Count, SomeKeys(givenUp))
 		} else if givenUp.Count > 0 {
-			r.session.Warn(text.Text{"a person has given up steps of %s: %s", "uma pessoa desistiu de passos de %s: %s"},
-				givenUp.Count, someKeys(givenUp))
+			r.Session.Warn(text.Text{"a person has given up steps of %s: %s", "uma pessoa desistiu de passos de %s: %s"},
+				givenUp.Count, SomeKeys(givenUp))
 		}
 	}
 }
 
-// showEmpty explains a repair whose reads have skipped all its rows.
-func (r *printer) showEmpty() {
-	r.showSkipped(r.report.Survey.Reads)
-	if unseen := r.planner.Asker.UnseenMembers(); len(unseen) > 0 && len(r.report.Survey.Reads.Skipped) > 0 {
-		r.session.ShowFinding(slips.Finding{Name: slips.AnswerMember, Example: strings.Join(unseen, ", ")})
+// PrintEmpty explains a repair whose reads have skipped all its rows.
+func (r *Printer) PrintEmpty() {
+	r.showSkipped(r.Report.Survey.Reads)
+	if unseen := r.Planner.Asker.UnseenMembers(); len(unseen) > 0 && len(r.Report.Survey.Reads.Skipped) > 0 {
+		r.Session.ShowFinding(slips.Finding{Name: slips.AnswerMember, Example: strings.Join(unseen, ", ")})
 	}
 }
 
-// showComplete ends a run that has no needs.
-func (r *printer) showComplete(ctx context.Context, lists []needs.ListFacts, stillNamed int64) {
+// PrintComplete ends a run that has no needs.
+func (r *Printer) PrintComplete(ctx context.Context, lists []needs.ListFacts, stillNamed int64) {
 	r.warnOfGivenUp(lists)
-	if !r.isUndo {
-		r.session.SayComplete(ctx)
+	if !r.IsUndo {
+		r.Session.SayComplete(ctx)
 		return
 	}
-	r.session.Out.Line(text.Text{
+	r.Session.Out.Line(text.Text{
 		"The undo is complete. Nothing in it needs a person.", "O undo está completo. Nada nele precisa de uma pessoa.",
 	})
 	if stillNamed > 0 {
-		r.session.Out.Line(text.Text{
+		r.Session.Out.Line(text.Text{
 			"The repair itself still names %s {row|rows}: reprise status",
 			"O reparo em si ainda aponta %s {linha|linhas}: reprise status",
 		}, stillNamed)
@@ -105,25 +105,25 @@ func (r *printer) showComplete(ctx context.Context, lists []needs.ListFacts, sti
 }
 
 // sums writes the totals, apart for each currency.
-func (r *printer) sums(sums []*counts.Sum) string {
+func (r *Printer) sums(sums []*counts.Sum) string {
 	return r.describeSums(sums, func(*counts.Sum) string { return "" })
 }
 
 // sumsWithRanges adds the least and the greatest value, in which a single wrong row shows.
-func (r *printer) sumsWithRanges(sums []*counts.Sum) string {
+func (r *Printer) sumsWithRanges(sums []*counts.Sum) string {
 	return r.describeSums(sums, func(sum *counts.Sum) string {
 		switch least, greatest := sum.Range(); least {
 		case "":
 			return ""
 		case greatest:
-			return r.session.Out.Say(text.Text{" (each %s)", " (cada %s)"}, r.amount(least))
+			return r.Session.Out.Say(text.Text{" (each %s)", " (cada %s)"}, r.amount(least))
 		default:
-			return r.session.Out.Say(text.Text{" (%s to %s)", " (%s a %s)"}, r.amount(least), r.amount(greatest))
+			return r.Session.Out.Say(text.Text{" (%s to %s)", " (%s a %s)"}, r.amount(least), r.amount(greatest))
 		}
 	})
 }
 
-func (r *printer) describeSums(sums []*counts.Sum, remark func(*counts.Sum) string) string {
+func (r *Printer) describeSums(sums []*counts.Sum, remark func(*counts.Sum) string) string {
 	var said []string
 	for _, sum := range sums {
 		if text.NamesIdentifier(sum.Column) {
@@ -143,7 +143,7 @@ func (r *printer) describeSums(sums []*counts.Sum, remark func(*counts.Sum) stri
 	return strings.Join(said, "; ")
 }
 
-func (r *printer) amount(number json.Number) string {
+func (r *Printer) amount(number json.Number) string {
 	whole, fraction, _ := strings.Cut(number.String(), ".")
-	return message.Amount(whole+fraction, len(fraction), r.session.Out.Language)
+	return message.Amount(whole+fraction, len(fraction), r.Session.Out.Language)
 }

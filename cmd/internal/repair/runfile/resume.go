@@ -124,20 +124,20 @@ func (r *fileRun) checkApply(ctx context.Context, list rowstore.List, apply repl
 		return nil, err
 	}
 	r.session.TellOfOpenCalls(reserved)
-	approved := r.newPass(list).shownPlan
-	approved.simulation = apply.Simulation
+	approved := r.newPass(list).Plan
+	approved.ID = apply.Simulation
 	// The count asks the providers about the rows that the apply would send without asking.
 	if list == rowstore.Rows && len(r.file.Reads) > 0 {
-		err = r.show.withProgress(func() (err error) {
-			approved.tally, err = counts.Count(ctx, r.planner, list, counts.Counting{IsOfPlan: true})
+		err = r.show.WithProgress(func() (err error) {
+			approved.Tally, err = counts.Count(ctx, r.planner, list, counts.Counting{IsOfPlan: true})
 			return err
 		})
 	}
 	if err != nil {
 		return nil, err
 	}
-	detecting := detector{shownPlan: approved, catchUp: r.catchUpWithHandlers}
-	found, err := detecting.ofInterruptedApply(ctx)
+	detecting := Detector{Plan: approved, CatchUp: r.catchUpWithHandlers}
+	found, err := detecting.OfInterruptedApply(ctx)
 	return r.session.OpenNames(found), err
 }
 

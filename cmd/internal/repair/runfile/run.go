@@ -22,7 +22,7 @@ import (
 type fileRun struct {
 	session *session.Session
 	options Options
-	show    *printer
+	show    *Printer
 
 	file    *file.File
 	handler *handler.Handler
@@ -59,9 +59,9 @@ func Run(ctx context.Context, a *app.App, shared session.Options, options Option
 		session: &session.Session{App: a, Options: shared, IsOfFile: true}, options: options,
 		choice: planner.Choice{IDs: shared.Request.Scope.Orders, Condition: options.Condition},
 	}
-	r.show = &printer{
-		session: r.session, isUndo: options.Undo, isRedo: options.Redo, isOfSomeRows: r.choice.IsGiven(),
-		callsRowsRight: len(options.RightRows) > 0,
+	r.show = &Printer{
+		Session: r.session, IsUndo: options.Undo, IsRedo: options.Redo, IsOfSomeRows: r.choice.IsGiven(),
+		CallsRowsRight: len(options.RightRows) > 0,
 	}
 	if err := r.checkFlags(); err != nil {
 		return err
@@ -81,8 +81,8 @@ func Run(ctx context.Context, a *app.App, shared session.Options, options Option
 	}
 	wholeReport := struct {
 		*session.Report
-		*fileReport
-	}{&r.session.Report, &r.show.report}
+		*FileReport
+	}{&r.session.Report, &r.show.Report}
 	return r.session.RunAndReport(ctx, r.carryOn, wholeReport)
 }
 

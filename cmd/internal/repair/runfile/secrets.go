@@ -52,7 +52,7 @@ var cannotSendFromHere = text.Text{"nothing can be sent from here: %s", "nada po
 func (p *listPass) stopAtLackingSecrets(context.Context) error { return p.run.lackingSecrets() }
 
 func (p *listPass) warnOfLackingSecrets() {
-	if lacking := p.run.lackingSecrets(); lacking != nil && !p.session.MayAct() {
-		p.session.Warn(cannotSendFromHere, lacking)
+	if lacking := p.run.lackingSecrets(); lacking != nil && !p.Session.MayAct() {
+		p.Session.Warn(cannotSendFromHere, lacking)
 	}
 }

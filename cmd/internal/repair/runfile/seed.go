@@ -74,7 +74,7 @@ func (r *fileRun) matchExport(ctx context.Context, list rowstore.List) error {
 // commandForExport returns "" unless this run is a redo, which takes no export itself.
 func (r *fileRun) commandForExport() string {
 	if r.options.Redo {
-		return r.show.command("--sent", "FILE")
+		return r.show.Command("--sent", "FILE")
 	}
 	return ""
 }
@@ -82,11 +82,11 @@ func (r *fileRun) commandForExport() string {
 // unseenSteps returns the requests of which neither the ledger nor the command line says whether they have left before.
 // Whoever asks for an undo or a redo has said that its requests are to leave.
 func (p *listPass) unseenSteps() (unseen []*counts.StepCount) {
-	session := p.session
+	session := p.Session
 	if p.run.options.Undo || p.run.options.Redo {
 		return nil
 	}
-	for _, count := range p.tally.Steps {
+	for _, count := range p.Tally.Steps {
 		step := count.Step
 		if session.NothingSent && !p.lacksExport(count) {
 			continue
@@ -95,7 +95,7 @@ func (p *listPass) unseenSteps() (unseen []*counts.StepCount) {
 		needsNoExport := step.Effect.Log == nil && !p.lacksExport(count)
 		wasAgreedWithRows := step.Per != "" && p.run.hasAgreedToRows
 		wasSaid := needsNoExport && (p.run.planner.HasRun(step) || wasAgreedWithRows)
-		if hasRequestsToSend(count) && !p.isCoveredByExport(count) && !wasSaid {
+		if count.HasRequestsToSend() && !p.isCoveredByExport(count) && !wasSaid {
 			unseen = append(unseen, count)
 		}
 	}
@@ -104,18 +104,14 @@ func (p *listPass) unseenSteps() (unseen []*counts.StepCount) {
 
 // isCoveredByExport reports whether this run has matched an export with a step, or will before that step sends.
 func (p *listPass) isCoveredByExport(count *counts.StepCount) bool {
-	session := p.session
+	session := p.Session
 	step := count.Step
 	isSeeded := session.Report.Seed != nil && slices.Contains(session.Report.Seed.Kinds, step.Kind)
-	willBeSeeded := len(session.Sent) > 0 && step.Effect.Log != nil && step.Per != "" && p.list == rowstore.Rows
+	willBeSeeded := len(session.Sent) > 0 && step.Effect.Log != nil && step.Per != "" && p.List == rowstore.Rows
 	return isSeeded || willBeSeeded
-}
-
-func hasRequestsToSend(count *counts.StepCount) bool {
-	return count.Work() > 0 && !count.Step.IsStatement()
 }
 
 // lacksExport reports whether an earlier run has contradicted --nothing-sent, with an export that this one needs too.
 func (p *listPass) lacksExport(count *counts.StepCount) bool {
-	return len(p.session.Sent) == 0 && p.run.planner.NeedsExportAgain(count.Step, p.list)
+	return len(p.Session.Sent) == 0 && p.run.planner.NeedsExportAgain(count.Step, p.List)
 }

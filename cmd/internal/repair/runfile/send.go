@@ -24,7 +24,7 @@ func (p *listPass) approve(ctx context.Context, simulation replay.Replay, leftOu
 	if err := planner.NoteVanishedRows(ctx); err != nil {
 		return err
 	}
-	if err := planner.CheckUnchanged(ctx, p.list); err != nil {
+	if err := planner.CheckUnchanged(ctx, p.List); err != nil {
 		return err
 	}
 	isGone := func(kind string) bool { return simulation.Rules[kind].Mode != replay.ModeApply }
@@ -34,19 +34,19 @@ func (p *listPass) approve(ctx context.Context, simulation replay.Replay, leftOu
 			return !slices.Contains(scope, key)
 		})
 	}
-	apply, err := service.Service{Store: p.session.Opened, App: p.session.App}.ApproveAs(ctx,
-		replay.Approval{Simulation: simulation.ID, LeftOut: leftOut, Accepted: p.session.Accepted})
+	apply, err := service.Service{Store: p.Session.Opened, App: p.Session.App}.ApproveAs(ctx,
+		replay.Approval{Simulation: simulation.ID, LeftOut: leftOut, Accepted: p.Session.Accepted})
 	if err != nil {
 		return err
 	}
-	return p.run.workApply(ctx, p.list, apply)
+	return p.run.workApply(ctx, p.List, apply)
 }
 
 // approvePlan sends all that the shown plan has.
 func (p *listPass) approvePlan(ctx context.Context) error {
 	p.facts.isSent = true
-	p.run.hasAgreedToRows = p.run.hasAgreedToRows || (p.list == rowstore.Rows && !p.run.options.Redo)
-	return p.approve(ctx, p.plan, p.past.leftOut())
+	p.run.hasAgreedToRows = p.run.hasAgreedToRows || (p.List == rowstore.Rows && !p.run.options.Redo)
+	return p.approve(ctx, p.simulation, p.past.leftOut())
 }
 
 // askToBegin is silent for work that somebody has agreed to in this run.
@@ -54,25 +54,25 @@ func (p *listPass) askToBegin(ctx context.Context, question text.Text, args ...a
 	if p.isAgreed() {
 		return nil
 	}
-	return p.session.Confirm(ctx, exit.Refused, question, args...)
+	return p.Session.Confirm(ctx, exit.Refused, question, args...)
 }
 
 // sendAll sends a plan without a canary. One that is no larger than a canary is shown like one.
 func (p *listPass) sendAll(ctx context.Context) error {
-	err := p.askToBegin(ctx, text.Text{"Carry this out for %s?", "Executar isto para %s?"}, p.counted(p.tally.Work))
+	err := p.askToBegin(ctx, text.Text{"Carry this out for %s?", "Executar isto para %s?"}, p.Counted(p.Tally.Work))
 	if err != nil {
 		return err
 	}
 	if p.facts.exceedsCanary {
 		return p.approvePlan(ctx)
 	}
-	return p.watchRows(ctx, p.tally.Candidates(), func() error { return p.approvePlan(ctx) })
+	return p.watchRows(ctx, p.Tally.Candidates(), func() error { return p.approvePlan(ctx) })
 }
 
 func (p *listPass) sendRest(ctx context.Context) error {
 	p.showEarlierCanary()
 	if !p.isAgreedWithRows() {
-		if err := p.session.Confirm(ctx, exit.Partial, text.Text{"Go on with the rest?", "Continuar com o resto?"}); err != nil {
+		if err := p.Session.Confirm(ctx, exit.Partial, text.Text{"Go on with the rest?", "Continuar com o resto?"}); err != nil {
 			return err
 		}
 	}
@@ -82,17 +82,17 @@ func (p *listPass) sendRest(ctx context.Context) error {
 // showEarlierCanary repeats the answers to a canary that another run has sent.
 func (p *listPass) showEarlierCanary() {
 	if !p.hasShownCanary {
-		p.showCanary(p.canary.Results, p.isAgreedWithRows())
+		p.PrintCanary(p.canary.Results, p.isAgreedWithRows())
 	}
 }
 
 func (p *listPass) askForCanary(ctx context.Context, rows int64) error {
 	return p.askToBegin(ctx, text.Text{"Begin with a canary of %s of the %s?", "Começar com um canário de %s de %s?"},
-		rows, p.counted(p.tally.Work))
+		rows, p.Counted(p.Tally.Work))
 }
 
 func (p *listPass) askAndPlanCanary(ctx context.Context) error {
-	if err := p.askForCanary(ctx, p.session.Canary); err != nil {
+	if err := p.askForCanary(ctx, p.Session.Canary); err != nil {
 		return err
 	}
 	return p.planCanary(ctx)
@@ -102,7 +102,7 @@ func (p *listPass) askAndPlanCanary(ctx context.Context) error {
 // larger than this run's --canary does not count, so the smaller of two sizes wins.
 func (p *listPass) hasColleaguesCanary() bool {
 	canary := p.currentCanary()
-	return p.isOfColleague(canary) && (!p.facts.wantsCanary || int64(len(canary.Scope.Orders)) <= p.session.Canary)
+	return p.isOfColleague(canary) && (!p.facts.wantsCanary || int64(len(canary.Scope.Orders)) <= p.Session.Canary)
 }
 
 // approveCanary sends the canary that another role has asked for.
@@ -126,9 +126,9 @@ func (p *listPass) watchCanary(ctx context.Context, simulation replay.Replay) er
 
 // currentCanary returns the canary that an earlier run has simulated, or nil if that does not fit the shown plan.
 func (p *listPass) currentCanary() *replay.Replay {
-	earlier := p.past.waitingCanary(p.plan)
-	isCurrent := p.run.isCurrent(earlier, p.past.canaries, p.run.planner.ChangedAt(p.list))
-	if !isCurrent || earlier.Partitions != p.plan.Partitions {
+	earlier := p.past.waitingCanary(p.simulation)
+	isCurrent := p.run.isCurrent(earlier, p.past.canaries, p.run.planner.ChangedAt(p.List))
+	if !isCurrent || earlier.Partitions != p.simulation.Partitions {
 		return nil
 	}
 	return earlier
@@ -138,7 +138,7 @@ func (p *listPass) currentCanary() *replay.Replay {
 // effects could not promise.
 func (p *listPass) planCanary(ctx context.Context) error {
 	planner := p.run.planner
-	keys, err := p.tally.ChooseCanary(ctx, p.run.handler, int(p.session.Canary))
+	keys, err := p.Tally.ChooseCanary(ctx, p.run.handler, int(p.Session.Canary))
 	p.facts.isCanaryPlanned = true
 	p.facts.isCanaryLeft = len(keys) == 0
 	if err != nil || p.facts.isCanaryLeft {
@@ -148,17 +148,17 @@ func (p *listPass) planCanary(ctx context.Context) error {
 	if earlier := p.currentCanary(); earlier != nil && slices.Equal(earlier.Scope.Orders, keys) {
 		simulation = *earlier
 	} else {
-		scope := p.plan.Scope
+		scope := p.simulation.Scope
 		scope.Orders = keys
 		simulation, err = p.simulate(ctx, p.past.canaries, scope)
 	}
 	if err != nil {
 		return err
 	}
-	p.planOfCanary = simulation
-	p.facts.canaryNeedsSecondPerson = p.session.NeedsSecondPerson(simulation)
-	return db.InTx(ctx, p.session.Pool, func(tx pgx.Tx) error {
-		err := repair.NoteShown(ctx, tx, p.run.nameOfCanary(p.list), simulation.ID, repair.CopyAge{}, planner.Functions)
+	p.canarySimulation = simulation
+	p.facts.canaryNeedsSecondPerson = p.Session.NeedsSecondPerson(simulation)
+	return db.InTx(ctx, p.Session.Pool, func(tx pgx.Tx) error {
+		err := repair.NoteShown(ctx, tx, p.run.nameOfCanary(p.List), simulation.ID, repair.CopyAge{}, planner.Functions)
 		if err != nil {
 			return err
 		}
@@ -174,13 +174,13 @@ func (p *listPass) watchRows(ctx context.Context, keys []string, send func() err
 	if err := send(); err != nil {
 		return err
 	}
-	p.canary, err = counts.JudgeCanary(ctx, p.run.planner, p.list, keys)
+	p.canary, err = counts.JudgeCanary(ctx, p.run.planner, p.List, keys)
 	for i, result := range p.canary.Results {
 		if changed, isKnown := changes.Load(result.Key); isKnown && result.Outcome == rowstore.Done {
 			p.canary.Results[i].Changes = changed.(json.RawMessage)
 		}
 	}
-	p.showCanary(p.canary.Results, p.isAgreedWithRows())
+	p.PrintCanary(p.canary.Results, p.isAgreedWithRows())
 	p.hasShownCanary = true
 	p.findings = append(p.findings, p.run.showStatementFindings()...)
 	p.judgeFindings()

@@ -84,8 +84,8 @@ func (p *listPass) goesBy(past histories, list rowstore.List, keys []string) boo
 	return shownFacts{
 		isOpen:    past.plans.Unapproved() == shown.ID,
 		isCurrent: p.run.isCurrent(shown, past.plans, p.run.planner.ChangedAt(list)),
-		fitsRun:   haveSameKeys(shown.Scope.Orders, keys) && (!p.keepsSequence() || shown.Partitions == 1),
-		saysYes:   p.session.Yes, isSecondPerson: p.session.Attended() && isAskedByColleague,
+		fitsRun:   haveSameKeys(shown.Scope.Orders, keys) && (!p.KeepsSequence() || shown.Partitions == 1),
+		saysYes:   p.Session.Yes, isSecondPerson: p.Session.Attended() && isAskedByColleague,
 		hasResumedCanary: p.hasResumedCanary, cannotPlan: p.run.handler.Asker.Check() != nil && !list.IsUndo(),
 	}.goesByShownPlan()
 }
@@ -111,13 +111,13 @@ func (p *listPass) departs(ctx context.Context) (bool, error) {
 		isLimited: p.run.chosenRows != nil,
 	}
 	// Groups follow from rows that were shown.
-	planned := p.list
+	planned := p.List
 	if planned == rowstore.Groups && !p.mayThwartUndo() {
 		planned = rowstore.Rows
 	}
 	var newest time.Time
 	for _, list := range p.run.lists() {
-		of, err := repair.Read(ctx, p.session.Pool, p.run.planner.NameOf(list))
+		of, err := repair.Read(ctx, p.Session.Pool, p.run.planner.NameOf(list))
 		if err != nil {
 			return false, err
 		}
@@ -133,27 +133,27 @@ func (p *listPass) departs(ctx context.Context) (bool, error) {
 
 // isOfColleague reports whether two people are needed, and the other one has asked for a simulation, which may be nil.
 func (p *listPass) isOfColleague(simulation *replay.Replay) bool {
-	return simulation != nil && p.session.HasFourEyes() && !p.session.NeedsSecondPerson(*simulation)
+	return simulation != nil && p.Session.HasFourEyes() && !p.Session.NeedsSecondPerson(*simulation)
 }
 
 // hasUnshownValues reports whether a reviewer has given new values to an event since the list was last shown.
 func (p *listPass) hasUnshownValues() bool {
 	shown := p.past.plans.Shown
-	return shown != nil && p.run.planner.MendedAt(p.list).After(shown.CreatedAt)
+	return shown != nil && p.run.planner.MendedAt(p.List).After(shown.CreatedAt)
 }
 
 // isAgreedWithRows reports whether the list has the groups of rows that were agreed to in this run.
 func (p *listPass) isAgreedWithRows() bool {
-	return p.list == rowstore.Groups && p.run.hasAgreedToRows && !p.hasUnshownValues()
+	return p.List == rowstore.Groups && p.run.hasAgreedToRows && !p.hasUnshownValues()
 }
 
 // isAgreed reports whether somebody has agreed to the list's work in this run, under a plan that had it too.
 func (p *listPass) isAgreed() bool {
-	isOfRedo := p.list == rowstore.Rows && p.run.hasAgreedToRedo && !p.hasUnshownValues()
+	isOfRedo := p.List == rowstore.Rows && p.run.hasAgreedToRedo && !p.hasUnshownValues()
 	return p.isAgreedWithRows() || isOfRedo
 }
 
 // mayThwartUndo reports whether the plan tells groups again whose undo may only have stopped before their rows.
 func (p *listPass) mayThwartUndo() bool {
-	return p.tally.Retold.Count > 0 && !p.run.wasAtRest && !p.isAgreedWithRows()
+	return p.Tally.Retold.Count > 0 && !p.run.wasAtRest && !p.isAgreedWithRows()
 }

@@ -18,8 +18,8 @@ import (
 
 // nameRepeats notes the steps that may have happened under another name.
 func (p *listPass) nameRepeats(repeats []planner.Repeat) (mayRepeat bool) {
-	session := p.session
-	approval := p.run.show.withFile("replay approve " + p.plan.ID)
+	session := p.Session
+	approval := p.run.show.WithFile("replay approve " + p.simulation.ID)
 	for _, repeat := range repeats {
 		if !repeat.IsEqual {
 			continue
@@ -30,14 +30,14 @@ func (p *listPass) nameRepeats(repeats []planner.Repeat) (mayRepeat bool) {
 				"repair, give it its former names. If it really has to happen again, approve the plan, and run this command again.",
 			"%s é igual a %s, que foi ou pode ter sido executado para %s dos mesmos ids: %s. Nada foi enviado. Se é o mesmo " +
 				"reparo, devolva-lhe os nomes anteriores. Se de fato precisa acontecer de novo, aprove o plano, e repita este comando.",
-		}, repeat.Step, repeat.Earlier, repeat.Rows.Count, someKeys(repeat.Rows))
+		}, repeat.Step, repeat.Earlier, repeat.Rows.Count, SomeKeys(repeat.Rows))
 		need := &session.Report.Needs[len(session.Report.Needs)-1]
 		need.Step = repeat.Step
 		need.Earlier = repeat.Earlier
 	}
 	isNew := func(count *counts.StepCount) bool { return count.Work() > 0 && !p.run.planner.HasRun(count.Step) }
 	former := p.run.planner.FormerSteps()
-	mayBeRenamed := !p.run.options.Undo && len(former) > 0 && slices.ContainsFunc(p.tally.Steps, isNew)
+	mayBeRenamed := !p.run.options.Undo && len(former) > 0 && slices.ContainsFunc(p.Tally.Steps, isNew)
 	if mayBeRenamed && !mayRepeat {
 		session.Need(needs.RenamedStep, 0, approval, text.Text{
 			"The file no longer has %s, which has run, and has a new step. Nothing was sent. A renamed step would happen " +
@@ -52,7 +52,7 @@ func (p *listPass) nameRepeats(repeats []planner.Repeat) (mayRepeat bool) {
 func (p *listPass) stopAtUnseenSteps(context.Context) error {
 	for _, count := range p.unseenSteps() {
 		if p.lacksExport(count) {
-			p.session.Need(needs.UnseenKind, count.Work(), "", text.Text{
+			p.Session.Need(needs.UnseenKind, count.Work(), "", text.Text{
 				"An earlier run had an export that may concern %s, and was not matched with all of these %s. Give it again " +
 					"with --sent FILE, for which the step needs its log.",
 				"Uma execução anterior tinha uma exportação que pode ser de %s, e não foi comparada com todos estes %s. " +
@@ -60,14 +60,14 @@ func (p *listPass) stopAtUnseenSteps(context.Context) error {
 			}, count.Step.Name, count.Work())
 			continue
 		}
-		p.session.Need(needs.UnseenKind, count.Work(), "", text.Text{
+		p.Session.Need(needs.UnseenKind, count.Work(), "", text.Text{
 			"For %s, the ledger cannot tell which of these %s left before. Say --nothing-sent, or give the step a log and " +
 				"the provider's export with --sent FILE.",
 			"De %s, o ledger não sabe quais destes %s já saíram. Diga --nothing-sent, ou dê ao passo um log e informe a " +
 				"exportação do provedor com --sent ARQUIVO.",
 		}, count.Step.Name, count.Work())
 	}
-	return p.session.Exit()
+	return p.Session.Exit()
 }
 
 func (p *listPass) stopAtOpenUndo(ctx context.Context) error {
@@ -75,8 +75,8 @@ func (p *listPass) stopAtOpenUndo(ctx context.Context) error {
 	if err := cmp.Or(err, p.run.showAllUndecided(ctx, undos)); err != nil {
 		return err
 	}
-	p.run.show.advise(needs.OfOpenUndos(undos))
-	return p.session.Stop(needs.OpenUndo, 0, "", text.Text{
+	p.run.show.Advise(needs.OfOpenUndos(undos))
+	return p.Session.Stop(needs.OpenUndo, 0, "", text.Text{
 		"Nothing was sent, because the steps for other rows could take a row out of the query while its undo is open. " +
 			"End that undo, and run this command again.",
 		"Nada foi enviado, pois os passos de outras linhas poderiam tirar da consulta uma linha cujo undo está em aberto. " +
@@ -85,7 +85,7 @@ func (p *listPass) stopAtOpenUndo(ctx context.Context) error {
 }
 
 func (p *listPass) stopAtSequence(context.Context) error {
-	return p.session.Stop(needs.OutOfSequence, 0, p.run.show.withFile("replay approve "+p.plan.ID), text.Text{
+	return p.Session.Stop(needs.OutOfSequence, 0, p.run.show.WithFile("replay approve "+p.simulation.ID), text.Text{
 		"Rows leave in the sequence in which they were first planned, and the query now has them in another. Nothing was " +
 			"sent. Narrow rows to those that have to go first, and widen it afterwards. If the sequence does not matter, " +
 			"approve the plan, and run this command again.",
@@ -96,26 +96,26 @@ func (p *listPass) stopAtSequence(context.Context) error {
 }
 
 func (p *listPass) stopAtFailedRows(ctx context.Context) error {
-	failed := session.FailedEvents(p.plan)
+	failed := session.FailedEvents(p.simulation)
 	if failed == 0 {
-		for _, reason := range p.plan.Summary.Missing {
-			p.session.Out.Fact(session.LabelWarning, sheet.AsIs, reason)
+		for _, reason := range p.simulation.Summary.Missing {
+			p.Session.Out.Fact(session.LabelWarning, sheet.AsIs, reason)
 		}
 		if err := p.nameUndecided(ctx, nil); err != nil {
 			return err
 		}
 	}
-	if failed == 0 && len(p.plan.Summary.Orphans) > 0 {
+	if failed == 0 && len(p.simulation.Summary.Orphans) > 0 {
 		return p.stopAtReplacedSteps()
 	}
-	return p.session.Stop(needs.Simulation, failed, "reprise replay show "+p.plan.ID, text.Text{
+	return p.Session.Stop(needs.Simulation, failed, "reprise replay show "+p.simulation.ID, text.Text{
 		"Some steps cannot be sent, so nothing was. Mend what fails, or repair the rest on a terminal.",
 		"Alguns passos não podem ser enviados, por isso nada foi. Corrija o que falha, ou repare o resto num terminal.",
 	})
 }
 
 func (p *listPass) stopAtReplacedSteps() error {
-	return p.session.Stop(needs.Simulation, 0, p.approvalWithout(p.tally.KeysOfReplaced, ""), text.Text{
+	return p.Session.Stop(needs.Simulation, 0, p.ApprovalWithout(p.Tally.KeysOfReplaced, ""), text.Text{
 		"Some rows have had a step that the file no longer gives them, and would now get another. Nothing was sent. " +
 			"Approve the plan, with --without-order for each row that it would pay twice, and run this command again.",
 		"Algumas linhas tiveram um passo que o arquivo não lhes dá mais, e agora receberiam outro. Nada foi enviado. " +
@@ -124,20 +124,20 @@ func (p *listPass) stopAtReplacedSteps() error {
 }
 
 func (p *listPass) stopAtNewPlan(context.Context) error {
-	return p.session.Stop(needs.NewPlan, 0, "", text.Text{
+	return p.Session.Stop(needs.NewPlan, 0, "", text.Text{
 		"This plan is not the one that was shown last, so nothing of it was sent. If it is right, run the same command again.",
 		"Este plano não é o último que foi mostrado, por isso nada dele foi enviado. Se estiver certo, repita o comando.",
 	})
 }
 
 func (p *listPass) stopAtLackingColumn(context.Context) error {
-	p.session.NeedKeys(needs.LackingColumn, p.tally.Outdated, "", text.Text{
+	p.Session.NeedKeys(needs.LackingColumn, p.Tally.Outdated, "", text.Text{
 		"%s {row has|rows have} begun without a column that a step now needs, and {keeps|keep} the planned values: %s. " +
 			"Nothing was sent. Give the column its former name, or put the new step into a repair of its own.",
 		"%s {linha começou|linhas começaram} sem uma coluna de que um passo agora precisa, e {mantém|mantêm} os valores " +
 			"planejados: %s. Nada foi enviado. Devolva à coluna o nome anterior, ou ponha o passo novo em um reparo próprio.",
 	})
-	return p.session.Exit()
+	return p.Session.Exit()
 }
 
 func (p *listPass) stopForApprover(ctx context.Context) (err error) {
@@ -152,13 +152,13 @@ func (p *listPass) stopForApprover(ctx context.Context) (err error) {
 }
 
 func (p *listPass) stopForOtherRole() error {
-	return p.session.Stop(needs.SecondPerson, 0, "", text.Text{
+	return p.Session.Stop(needs.SecondPerson, 0, "", text.Text{
 		"This needs two people. Another role than %s runs the same command, and agrees to this plan. This run counts " +
 			"as your own agreement. To withdraw that, remove your plan and its canary with reprise replay delete ID.",
 		"Isto exige duas pessoas. Outro papel que não %s executa o mesmo comando, e aceita este plano. Esta execução " +
 			"conta como o seu próprio aceite. Para retirá-lo, remova o seu plano e o canário dele com " +
 			"reprise replay delete ID.",
-	}, p.session.Role.Name)
+	}, p.Session.Role.Name)
 }
 
 func (p *listPass) stopAtBadCanary(ctx context.Context) error {
@@ -166,7 +166,7 @@ func (p *listPass) stopAtBadCanary(ctx context.Context) error {
 	if err := p.nameUndecided(ctx, p.canary.Rows); err != nil {
 		return err
 	}
-	return p.session.Stop(needs.Canary, 0, "", text.Text{
+	return p.Session.Stop(needs.Canary, 0, "", text.Text{
 		"The canary did not go well, so the rest was not sent. Settle it and run this command again, or add " +
 			"--canary 0 to send the rest anyway.",
 		"O canário não foi bem, por isso o resto não foi enviado. Resolva isso e repita este comando, ou " +
@@ -179,7 +179,7 @@ func (p *listPass) stopAtLeftCanary(ctx context.Context) error {
 	if _, err := p.run.planner.PlanRows(ctx); err != nil {
 		return err
 	}
-	return p.session.Stop(needs.LeftRows, 0, "", text.Text{
+	return p.Session.Stop(needs.LeftRows, 0, "", text.Text{
 		"The first rows of this plan have all changed since it was made, so nothing was sent. Run this command again for a new plan.",
 		"As primeiras linhas deste plano mudaram todas desde que ele foi feito, por isso nada foi enviado. Repita este " +
 			"comando para obter um plano novo.",
@@ -188,19 +188,19 @@ func (p *listPass) stopAtLeftCanary(ctx context.Context) error {
 
 // nameUndecided is for a pass that stops before the proof. It asks the query, because the advice depends on that.
 func (p *listPass) nameUndecided(ctx context.Context, only planner.Selection) error {
-	return p.run.show.withProgress(func() (err error) {
+	return p.run.show.WithProgress(func() (err error) {
 		counting := counts.Counting{LeftOut: p.past.leftOut(), Only: only}
-		if p.list == rowstore.Rows {
+		if p.List == rowstore.Rows {
 			counting.Survey, err = proof.NewSurvey(ctx, p.run.planner, nil)
 		}
 		if err != nil {
 			return err
 		}
-		tally, err := counts.Count(ctx, p.run.planner, p.list, counting)
+		tally, err := counts.Count(ctx, p.run.planner, p.List, counting)
 		if err != nil {
 			return err
 		}
-		p.run.show.advise(needs.OfUndecided(tally))
-		return p.run.show.showUndecided(ctx, p.run.handler, tally)
+		p.run.show.Advise(needs.OfUndecided(tally))
+		return p.run.show.PrintUndecided(ctx, p.run.handler, tally)
 	})
 }

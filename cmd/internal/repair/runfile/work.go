@@ -39,7 +39,7 @@ func (r *fileRun) workApply(ctx context.Context, list rowstore.List, apply repla
 	}
 	err = follow(ctx, func() action { return actionForWork(w.facts) }, actions{
 		stopForRunner: func(context.Context) error {
-			return r.session.StopUntilRunner(r.show.withFile("replay run " + apply.ID))
+			return r.session.StopUntilRunner(r.show.WithFile("replay run " + apply.ID))
 		},
 		sendApply:            w.send,
 		stopAtRollback:       w.stopAtRollback,
@@ -55,7 +55,7 @@ func (r *fileRun) workApply(ctx context.Context, list rowstore.List, apply repla
 			r.session.Out.Fact(session.LabelWarning, sheet.AsIs, reason)
 		}
 	}
-	return r.show.nameFailedRows(ctx, w.apply)
+	return r.show.NameFailedRows(ctx, w.apply)
 }
 
 func (w *applyWork) send(ctx context.Context) (err error) {
@@ -85,7 +85,7 @@ func (w *applyWork) tellOfRollback() {
 	w.run.session.Out.Line(text.Text{
 		"That statement was rolled back, and nothing more is sent. The steps that had happened by then stand: %s",
 		"Esse comando foi desfeito, e nada mais é enviado. Os passos que já tinham acontecido permanecem: %s",
-	}, w.run.show.command("--export", "csv"))
+	}, w.run.show.Command("--export", "csv"))
 }
 
 func (w *applyWork) stopAtRollback(context.Context) error {
