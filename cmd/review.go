@@ -10,7 +10,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
-	"reprise.dev/reprise/cmd/internal/repair/runfile"
+	"reprise.dev/reprise/cmd/internal/repair/show"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
@@ -219,7 +219,7 @@ func newReviewShow(a *app.App) *cobra.Command {
 			if sentKey != key {
 				out.Fact(text.Text{"sent as", "enviado como"}, sheet.AsIs, sentKey)
 			}
-			runfile.Readings(out, readings)
+			show.Readings(out, readings)
 			out.Exchange(thread.Exchanges[key])
 			out.Thread(thread, e.Content)
 			if found {

@@ -26,6 +26,6 @@ var lostWork = []mutant{
 	},
 	{"lost: no doubt of a step with an export", lostRunsOfFile, " && !p.IsCoveredByExport(count)", ""},
 	{"lost: no doubt of an undo", lostRunsOfFile, " || p.run.options.Undo", ""},
-	{"lost: a repair names only uncertain statements", lostRunsOfFile, "rowstore.Uncertain] > 0", "rowstore.Uncertain] >= 0"},
+	{"lost: a repair names only uncertain statements", lostRunsOfFile, "rowstore.Uncertain] > 0", "rowstore.rowstore.Uncertain] >= 0"},
 	{"lost: a dump loaded in place", function("restore/efeito_servidor"), "if aqui.recarregada", "if false"},
 }

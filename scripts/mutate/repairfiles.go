@@ -26,7 +26,7 @@ const (
 	slipShared   = "../batch/internal/effects/statement/sharedrows.go"
 	slipNulls    = "../batch/internal/effects/examine/nulls.go"
 	slipReplaced = "../cmd/internal/repair/counts/frozen.go"
-	slipWarnings = "../cmd/internal/repair/runfile/past.go"
+	slipWarnings = "../cmd/internal/repair/doubts/past.go"
 
 	readSurvey  = "../cmd/internal/repair/proof/query.go"
 	readShared  = "../cmd/internal/repair/planner/owndoing.go"

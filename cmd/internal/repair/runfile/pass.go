@@ -11,14 +11,16 @@ import (
 	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
+	"reprise.dev/reprise/cmd/internal/repair/doubts"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+	"reprise.dev/reprise/cmd/internal/repair/show"
 	"reprise.dev/reprise/tui/text"
 )
 
 // listPass takes one list of a repair file from its plan to its end.
 type listPass struct {
-	*Plan
+	*show.Plan
 	run              *fileRun
 	hasResumedCanary bool
 
@@ -40,7 +42,7 @@ func (r *fileRun) newPass(list rowstore.List) *listPass {
 		saysYes: session.Yes, isAsked: session.Attended() && !session.Yes, wantsCanary: session.Canary > 0,
 		lacksSecret: r.lackingSecrets() != nil,
 	}
-	shown := &Plan{Printer: r.show, Session: r.session, List: list, FollowsRows: r.hasAgreedToRows}
+	shown := &show.Plan{Printer: r.show, Session: r.session, List: list, FollowsRows: r.hasAgreedToRows}
 	return &listPass{Plan: shown, run: r, facts: facts}
 }
 
@@ -237,7 +239,7 @@ func (p *listPass) showAndJudge(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	detecting := Detector{
+	detecting := doubts.Detector{
 		Plan: p.Plan, MayThwartUndo: p.mayThwartUndo(), IsCoveredByExport: p.isCoveredByExport, Repeats: repeats,
 		CatchUp: p.run.catchUpWithHandlers,
 	}

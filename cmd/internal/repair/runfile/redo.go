@@ -7,6 +7,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+	"reprise.dev/reprise/cmd/internal/repair/show"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
@@ -104,7 +105,7 @@ func (r *fileRun) showRedo(ctx context.Context, redo *proof.Redo) error {
 		session.Warn(text.Text{
 			"an earlier --redo has ended for %s of these, so this is a further one: %s",
 			"um --redo anterior já terminou para %s destas, e este é mais um: %s",
-		}, before.Count, SomeKeys(before))
+		}, before.Count, show.SomeKeys(before))
 	}
 	return redo.NoteShown(ctx, r.planner)
 }

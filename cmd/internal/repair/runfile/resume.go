@@ -8,6 +8,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
+	"reprise.dev/reprise/cmd/internal/repair/doubts"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
@@ -136,7 +137,7 @@ func (r *fileRun) checkApply(ctx context.Context, list rowstore.List, apply repl
 	if err != nil {
 		return nil, err
 	}
-	detecting := Detector{Plan: approved, CatchUp: r.catchUpWithHandlers}
+	detecting := doubts.Detector{Plan: approved, CatchUp: r.catchUpWithHandlers}
 	found, err := detecting.OfInterruptedApply(ctx)
 	return r.session.OpenNames(found), err
 }

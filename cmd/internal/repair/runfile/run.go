@@ -15,6 +15,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/session"
+	"reprise.dev/reprise/cmd/internal/repair/show"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -22,7 +23,7 @@ import (
 type fileRun struct {
 	session *session.Session
 	options Options
-	show    *Printer
+	show    *show.Printer
 
 	file    *file.File
 	handler *handler.Handler
@@ -59,7 +60,7 @@ func Run(ctx context.Context, a *app.App, shared session.Options, options Option
 		session: &session.Session{App: a, Options: shared, IsOfFile: true}, options: options,
 		choice: planner.Choice{IDs: shared.Request.Scope.Orders, Condition: options.Condition},
 	}
-	r.show = &Printer{
+	r.show = &show.Printer{
 		Session: r.session, IsUndo: options.Undo, IsRedo: options.Redo, IsOfSomeRows: r.choice.IsGiven(),
 		CallsRowsRight: len(options.RightRows) > 0,
 	}
@@ -81,7 +82,7 @@ func Run(ctx context.Context, a *app.App, shared session.Options, options Option
 	}
 	wholeReport := struct {
 		*session.Report
-		*FileReport
+		*show.FileReport
 	}{&r.session.Report, &r.show.Report}
 	return r.session.RunAndReport(ctx, r.carryOn, wholeReport)
 }

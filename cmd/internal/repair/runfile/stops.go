@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/session"
+	"reprise.dev/reprise/cmd/internal/repair/show"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/tui/text"
 )
@@ -30,7 +31,7 @@ func (p *listPass) nameRepeats(repeats []planner.Repeat) (mayRepeat bool) {
 				"repair, give it its former names. If it really has to happen again, approve the plan, and run this command again.",
 			"%s é igual a %s, que foi ou pode ter sido executado para %s dos mesmos ids: %s. Nada foi enviado. Se é o mesmo " +
 				"reparo, devolva-lhe os nomes anteriores. Se de fato precisa acontecer de novo, aprove o plano, e repita este comando.",
-		}, repeat.Step, repeat.Earlier, repeat.Rows.Count, SomeKeys(repeat.Rows))
+		}, repeat.Step, repeat.Earlier, repeat.Rows.Count, show.SomeKeys(repeat.Rows))
 		need := &session.Report.Needs[len(session.Report.Needs)-1]
 		need.Step = repeat.Step
 		need.Earlier = repeat.Earlier

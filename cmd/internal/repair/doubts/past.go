@@ -1,4 +1,4 @@
-package runfile
+package doubts
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+	"reprise.dev/reprise/cmd/internal/repair/show"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -39,7 +40,7 @@ func (p *Detector) doubtEdits(ctx context.Context) error {
 			"%s {row|rows} ran under an earlier file, and this plan does not mend {it|them}; the proof will name {it|them}: %s",
 			"%s {linha foi executada|linhas foram executadas} com um arquivo anterior, e este plano não {a|as} corrige; a " +
 				"prova vai {apontá-la|apontá-las}: %s",
-		}, survey.EarlierFile.Count, SomeKeys(survey.EarlierFile))
+		}, survey.EarlierFile.Count, show.SomeKeys(survey.EarlierFile))
 	}
 	if err == nil && survey.ToldBefore.Count > 0 {
 		p.doubt(slips.ReplacedStep, text.Text{
@@ -61,7 +62,7 @@ func (p *Detector) doubtPlannedValues(context.Context) error {
 		p.doubt(slips.ChangedValues, text.Text{
 			"%s {row has|rows have} begun, and would go on with planned values that the query no longer has: %s",
 			"%s {linha começou, e continuaria|linhas começaram, e continuariam} com valores planejados que a consulta não tem mais: %s",
-		}, frozen.Changed.Count, SomeKeys(frozen.Changed))
+		}, frozen.Changed.Count, show.SomeKeys(frozen.Changed))
 		p.showValueChanges(frozen.Examples)
 	}
 	p.doubtUnconfirmedRows()
@@ -71,19 +72,19 @@ func (p *Detector) doubtPlannedValues(context.Context) error {
 				"that step by hand, it happens twice: %s",
 			"%s {linha recebe|linhas recebem} um passo acrescentado, embora a consulta não {a|as} encontre mais; se alguém " +
 				"fez esse passo à mão, ele acontece duas vezes: %s",
-		}, frozen.Lacking.Count, SomeKeys(frozen.Lacking))
+		}, frozen.Lacking.Count, show.SomeKeys(frozen.Lacking))
 	}
 	for _, change := range frozen.Given {
 		p.Session.Warn(text.Text{
 			"%s: a reviewer has set %s to %s, in place of %s", "%s: um revisor pôs %s como %s, no lugar de %s",
-		}, change.Row, change.Column, AsCell(gjson.ParseBytes(change.Found)), AsCell(gjson.ParseBytes(change.Planned)))
+		}, change.Row, change.Column, show.AsCell(gjson.ParseBytes(change.Found)), show.AsCell(gjson.ParseBytes(change.Planned)))
 	}
 	isOverdue := p.KeepsSequence() && p.Tally.Overdue.Count > 0
 	if isOverdue {
 		p.doubt(slips.LateRow, text.Text{
 			"%s {row|rows} would leave after later ones that have gone already: %s",
 			"%s {linha sairia|linhas sairiam} depois de outras posteriores que já saíram: %s",
-		}, p.Tally.Overdue.Count, SomeKeys(p.Tally.Overdue))
+		}, p.Tally.Overdue.Count, show.SomeKeys(p.Tally.Overdue))
 	}
 	if p.List == rowstore.Groups && p.Tally.Replaced.Count > 0 {
 		p.doubt(slips.ReplacedStep, text.Text{
@@ -91,7 +92,7 @@ func (p *Detector) doubtPlannedValues(context.Context) error {
 				"group's step would pay twice, leave such groups out, and mend their other rows by hand: %s",
 			"%s {linha destes grupos teve|linhas destes grupos tiveram} um passo que o arquivo não {lhe|lhes} dá mais: %s. Se o " +
 				"passo do grupo pagaria duas vezes, deixe esses grupos de fora, e corrija à mão as outras linhas deles: %s",
-		}, p.Tally.Replaced.Count, SomeKeys(p.Tally.Replaced),
+		}, p.Tally.Replaced.Count, show.SomeKeys(p.Tally.Replaced),
 			p.ApprovalWithout(p.Tally.KeysOfReplaced, acceptsReplacedStep))
 	}
 	p.doubtEmptyGroups()
@@ -99,7 +100,7 @@ func (p *Detector) doubtPlannedValues(context.Context) error {
 		p.doubt(slips.UndoneGroup, text.Text{
 			"%s undone {group gets its|groups get their} steps again: %s. To finish an undo instead, add --undo",
 			"%s {grupo desfeito recebe|grupos desfeitos recebem} os passos de novo: %s. Para terminar um undo, acrescente --undo",
-		}, p.Tally.Retold.Count, SomeKeys(p.Tally.Retold))
+		}, p.Tally.Retold.Count, show.SomeKeys(p.Tally.Retold))
 	}
 	return nil
 }
@@ -112,7 +113,7 @@ func (p *Detector) doubtUnconfirmedRows() {
 				`by hand, it would happen twice: give it up with "reprise review decide KEY discard"`,
 			"%s {linha começou|linhas começaram}, e as leituras não {a|as} confirmam mais: %s. Se alguém fez a chamada " +
 				`à mão, ela aconteceria duas vezes: desista dela com "reprise review decide CHAVE discard"`,
-		}, frozen.Unconfirmed.Count, SomeKeys(frozen.Unconfirmed))
+		}, frozen.Unconfirmed.Count, show.SomeKeys(frozen.Unconfirmed))
 	}
 }
 
@@ -125,7 +126,7 @@ func (p *Detector) doubtEmptyGroups() {
 					"If they are owed that step, repair them with a file of their own",
 				"os grupos do passo %s não têm linhas para as quais o when dele é verdadeiro, pois elas pulam todos os passos sem per: %s. " +
 					"Se esse passo lhes é devido, repare-as com um arquivo próprio",
-			}, count.Step.Name, SomeKeys(*rows))
+			}, count.Step.Name, show.SomeKeys(*rows))
 		}
 	}
 }
@@ -155,7 +156,7 @@ func (p *Detector) showValueChanges(changes []rowstore.ValueChange) {
 			"row %s, step %s: %s is planned as %s, and the query now has %s",
 			"linha %s, passo %s: %s está planejado como %s, e a consulta agora tem %s",
 		}, change.Row, change.Step, change.Column,
-			AsCell(gjson.ParseBytes(change.Planned)), AsCell(gjson.ParseBytes(change.Found)))
+			show.AsCell(gjson.ParseBytes(change.Planned)), show.AsCell(gjson.ParseBytes(change.Found)))
 		found := gjson.ParseBytes(change.Found)
 		// A null cannot be written in the place of a text.
 		if advice != "" || change.Resend == "" || found.Type == gjson.Null {
@@ -183,7 +184,7 @@ func (p *Detector) doubtSharedURLs(context.Context) error {
 			p.doubt(slips.OtherRepair, text.Text{
 				"%s goes to the same URL as %s, which has run for %s of the same ids: %s",
 				"%s vai para a mesma URL que %s, que foi executado para %s dos mesmos ids: %s",
-			}, repeat.Step, repeat.Earlier, repeat.Rows.Count, SomeKeys(repeat.Rows))
+			}, repeat.Step, repeat.Earlier, repeat.Rows.Count, show.SomeKeys(repeat.Rows))
 		}
 	}
 	return nil

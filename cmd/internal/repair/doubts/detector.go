@@ -1,4 +1,4 @@
-package runfile
+package doubts
 
 import (
 	"context"
@@ -6,12 +6,13 @@ import (
 	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/show"
 	"reprise.dev/reprise/tui/text"
 )
 
 // Detector finds the doubts that come from the past of a repair, and from its surroundings.
 type Detector struct {
-	*Plan
+	*show.Plan
 	// MayThwartUndo says that the plan tells groups again whose undo may only have stopped before their rows.
 	MayThwartUndo bool
 	// IsCoveredByExport reports whether an export says which effects of a step have left.
