@@ -80,7 +80,7 @@ func TestErrors_BothLanguages(t *testing.T) {
 	for _, folder := range []string{
 		".", "help", "../batch/config", "internal/app", "internal/daemon", "internal/demo", "internal/doctor",
 		"internal/flags", "internal/repair/runfile", "internal/repair/runevents", "internal/repair/session",
-		"internal/service", "internal/sheet",
+		"internal/repair/show", "internal/repair/doubts", "internal/service", "internal/sheet",
 	} {
 		files, err := filepath.Glob(filepath.Join(folder, "*.go"))
 		if err != nil || len(files) == 0 {

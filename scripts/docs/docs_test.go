@@ -125,6 +125,21 @@ func TestContributing_Walks(t *testing.T) {
 	}
 }
 
+// TestContributing_RowEntersNoPackageTwice keeps the packages of a repair file in the sequence of their work.
+func TestContributing_RowEntersNoPackageTwice(t *testing.T) {
+	t.Parallel()
+	_, walk, _ := strings.Cut(read(t, "CONTRIBUTING.md"), "**A row**")
+	walk, _, _ = strings.Cut(walk, "**An event**")
+	var entered []string
+	for _, s := range step.FindAllStringSubmatch(walk, -1) {
+		entered = append(entered, filepath.Dir(s[1]))
+	}
+	entered = slices.Compact(entered)
+	if distinct := slices.Compact(slices.Sorted(slices.Values(entered))); len(entered) == 0 || len(distinct) < len(entered) {
+		t.Errorf("the walk enters a package twice, or none: %v", entered)
+	}
+}
+
 // TestContributing_Packages: the map of the code has every package.
 func TestContributing_Packages(t *testing.T) {
 	t.Parallel()

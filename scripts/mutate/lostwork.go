@@ -4,7 +4,7 @@ const (
 	lostWrites       = "../cmd/internal/service/lostwrites.go"
 	lostWritesMarked = "../tui/screen/review/lostwrites.go"
 	lostRuns         = "../cmd/internal/repair/session/restore.go"
-	lostRunsOfFile   = "../cmd/internal/repair/runfile/restore.go"
+	lostRunsOfFile   = "../cmd/internal/repair/doubts/restore.go"
 )
 
 // lostWorkFiles are tested through the commands.
@@ -25,7 +25,7 @@ var lostWork = []mutant{
 		"!slices.Contains(kindsInDoubt, count.Kind)", "len(kindsInDoubt) == 0",
 	},
 	{"lost: no doubt of a step with an export", lostRunsOfFile, " && !p.IsCoveredByExport(count)", ""},
-	{"lost: no doubt of an undo", lostRunsOfFile, " || p.run.options.Undo", ""},
-	{"lost: a repair names only uncertain statements", lostRunsOfFile, "rowstore.Uncertain] > 0", "rowstore.rowstore.Uncertain] >= 0"},
+	{"lost: no doubt of an undo", lostRunsOfFile, " || p.Printer.IsUndo", ""},
+	{"lost: a repair names only uncertain statements", fileNeeds, "Uncertain] > 0", "Uncertain] >= 0"},
 	{"lost: a dump loaded in place", function("restore/efeito_servidor"), "if aqui.recarregada", "if false"},
 }

@@ -128,7 +128,8 @@ func home(file string) string {
 		return commands
 	}
 	if slices.Contains([]string{judgeTypes, judgeContents, changeEvidence, statedVersions, likeSentKey}, file) ||
-		slices.Contains(teamSQLFiles, file) || file == fileActions || file == fileCompletion {
+		slices.Contains(teamSQLFiles, file) ||
+		slices.Contains([]string{fileActions, fileShown, fileNeeds, fileCompletion}, file) {
 		return "./" + path.Dir(strings.TrimPrefix(file, "../"))
 	}
 	if slices.Contains(matchFiles, file) {

@@ -38,6 +38,8 @@ const (
 	likeRequest = "../batch/provider/request.go"
 
 	fileActions    = "../cmd/internal/repair/runfile/action.go"
+	fileShown      = "../cmd/internal/repair/runfile/shown.go"
+	fileNeeds      = "../cmd/internal/repair/needs/judge.go"
 	fileCompletion = "../batch/account/account.go"
 )
 
@@ -102,13 +104,13 @@ var repairTables = []mutant{
 	{"table: an apply keeps its command", fileActions, "case f.isOfOtherCommand:", "case false:"},
 	{"table: no wider apply is resumed", fileActions, "case f.isWider:", "case false:"},
 	{"table: a pause holds", fileActions, "case f.isPaused:", "case false:"},
-	{"table: a look resumes nothing", fileActions, "case !f.mayAct:", "case false:"},
+	{"table: a look resumes nothing", fileActions, "return stopAtOpenApply", "return goOn"},
 	{"table: a list is counted first", fileActions, "case !f.isCounted:", "case false:"},
 	{"table: a lacking column stops", fileActions, "case f.lacksColumn:", "case false:"},
 	{"table: a list without work ends", fileActions, "!f.hasWork || f.isSent", "f.isSent"},
 	{"table: a list is sent once", fileActions, "!f.hasWork || f.isSent", "!f.hasWork"},
 	{"table: a lacking export stops", fileActions, "case f.lacksExport:", "case false:"},
-	{"table: a plan is shown", fileActions, "case !f.isShown:", "case false:"},
+	{"table: a plan is shown", fileActions, "return stopAtUnseenSteps\n\tcase !f.isShown:", "return stopAtUnseenSteps\n\tcase false:"},
 	{"table: a repeat stops", fileActions, "case f.mayRepeat:", "case false:"},
 	{"table: another sequence stops", fileActions, "case f.isOutOfSequence:", "case false:"},
 	{"table: an unseen step stops", fileActions, "case f.hasUnseenSteps:", "case false:"},
@@ -116,8 +118,8 @@ var repairTables = []mutant{
 	{"table: failed rows stop no terminal", fileActions, "f.isIncomplete && !f.isAsked", "f.isIncomplete"},
 	{"table: a new plan stops --yes", fileActions, "f.departs && f.saysYes", "false"},
 	{"table: a new plan stops only --yes", fileActions, "f.departs && f.saysYes", "f.departs"},
-	{"table: two people are needed", fileActions, "case f.needsSecondPerson && ", "case false && "},
-	{"table: an author approves a canary", fileActions, " && !f.takesColleaguesCanary():", ":"},
+	{"table: two people are needed", fileActions, ":= f.needsSecondPerson && ", ":= false && "},
+	{"table: an author approves a canary", fileActions, " && !f.takesColleaguesCanary()", ""},
 	{"table: a colleague's canary goes once", fileActions, " && isCanaryOpen && ", " && (true || isCanaryOpen) && "},
 	{"table: an author approves no own canary", fileActions, "return f.hasColleaguesCanary && ", "return "},
 	{"table: a colleague's canary is taken as it is", fileActions, "case f.takesColleaguesCanary():", "case false:"},
@@ -146,7 +148,7 @@ var repairTables = []mutant{
 	},
 	{
 		"table: a lacking secret stops", fileActions,
-		"case f.lacksSecret:", "case false:",
+		"return endAtPlan\n\tcase f.lacksSecret:", "return endAtPlan\n\tcase false:",
 	},
 	{
 		"read: a row is asked for at its turn", "../cmd/internal/repair/handler/recheck.go",
@@ -182,7 +184,7 @@ var repairTables = []mutant{
 	},
 	{
 		"read: a resumed retry is asked for", readResumed,
-		"len(r.file.Reads) == 0 {", "true {",
+		"len(r.file.Reads) > 0 {", "false {",
 	},
 	{
 		"slip: a group may replace a step", slipReplaced,
@@ -193,9 +195,23 @@ var repairTables = []mutant{
 		"if hasChangedID {", "if hasChangedID && false {",
 	},
 	{"table: a fault stops", fileActions, "case f.hasFaults:", "case false:"},
-	{"table: a doubt stops a strict file", fileActions, "case f.hasStoppingDoubts:", "case false:"},
+	{"table: a doubt stops a strict file", fileActions, "return stopAtDoubts\n\tcase f.takes", "return sendAll\n\tcase f.takes"},
 	{"table: no canary is forced", fileActions, "case !f.wantsCanary:", "case false:"},
 	{"table: a bad canary stops", fileActions, "case f.hasBadCanary:", "case false:"},
 	{"table: a good canary is not repeated", fileActions, "case f.hasGoodCanary:", "case false:"},
-	{"table: a large plan gets a canary", fileActions, "case f.exceedsCanary:", "case false:"},
+	{"table: a large plan gets a canary", fileActions, "case lacksCanary:", "case false:"},
+	{"table: an open seed stops", fileActions, "case f.mayLackSeed:", "case false:"},
+	{"table: a canary that has left stops", fileActions, "case f.isCanaryLeft:", "case false:"},
+	{"table: a canary needs two people", fileActions, "case f.canaryNeedsSecondPerson:", "case false:"},
+	{"table: a resumed apply is checked", fileActions, "case !f.isChecked:", "case false:"},
+	{"table: an unread export stops a redo", fileActions, "case f.hasUnreadExport:", "case false:"},
+	{"table: a new redo stops --yes", fileActions, "f.saysYes && f.departs", "false"},
+	{"table: a fault is not asked about", fileActions, "(f.hasFault || f.saysYes)", "f.saysYes"},
+	{"table: an early end stops", fileActions, "case !f.hasEnded:", "case false:"},
+	{"table: an approved plan is not taken again", fileShown, "f.isOpen && ", ""},
+	{"table: a bad canary reads the query anew", fileShown, "return !f.hasUnsettledCanary", "return true"},
+	{"table: a plan of some rows announces no others", fileShown, " || (f.wasLimited && !f.isLimited)", ""},
+	{"table: an unended line is a need", fileNeeds, "len(open) == 0 && !stored.IsComplete()", "false"},
+	{"table: an undo of some rows ends no repair", fileNeeds, "undo.IsOfSomeRows && !areOthersSettled", "areOthersSettled && false"},
+	{"table: an open undo is a need", fileNeeds, "OfOpenUndos(f.Undos)...", "OfOpenUndos(nil)..."},
 }

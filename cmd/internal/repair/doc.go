@@ -1,7 +1,24 @@
-// Package repair has the rules of "reprise repair": its record, its states, and the guards that stand between a plan
-// and its approval. Package cmd asks the questions and prints.
+// Package repair has what the two forms of "reprise repair" know of earlier runs: the record of their plans, what their
+// approvals have left out or still owe, and the guards between a plan and its approval.
 //
-// Start reading at state.go, whose table is the state machine.
+// # The family
+//
+// The packages beneath it are these. Each imports only some of those above it.
+//
+//	file       reads a repair file
+//	reads      asks providers about its rows
+//	rowstore   keeps its planned rows as events, and reads them with their outcomes
+//	edits      compares what has happened with today's file
+//	handler    gives the engine each row's steps, and asks for the row again at its turn
+//	planner    finds the rows, and stores them as a plan
+//	counts     counts and examines a list, and chooses its canary
+//	proof      compares the plan with the query, and writes the account and the list for finance
+//	needs      decides what is left to a person, and so the exit code
+//	session    has the command line, the questions and the provider's export of both forms
+//	show       prints the plan, the result and the advice of a file
+//	doubts     detects the doubts that come from the past of a file
+//	runfile    drives the repair of a file
+//	runevents  drives the repair of archived events
 //
 // # The record
 //

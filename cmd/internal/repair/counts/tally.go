@@ -1,3 +1,5 @@
+// Package counts compares one list of a repair file with the ledger. For a plan it sums up what an apply would send,
+// examines that for slips, and chooses the canary. For a proof it counts what has happened. Start reading at [Count].
 package counts
 
 import (

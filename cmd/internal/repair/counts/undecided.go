@@ -11,7 +11,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 
-// A reviewer can resend any refused or uncertain step, but the apply asks [Handler.FindLeft] before it sends. This file
+// A reviewer can resend any refused or uncertain step, but the apply asks the handler before it sends. This file
 // foresees that answer, so that nobody is advised a resend that would only come back.
 
 // Undecided has the keys of the effects with one outcome that needs a person, by what a resend would do.

@@ -1,3 +1,8 @@
+// Package edits compares what has happened for a row with what today's repair file would do. Each apply stores the file
+// under which it sends, and so does a sweep that sends in an apply's name.
+//
+// For example, a canary refunds ten times the amount, and the request is mended. [History.DeparturesOf] then computes
+// both requests from the stored values, finds that they differ, and so lets the proof name the row.
 package edits
 
 import (
@@ -20,9 +25,6 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
-
-// Each apply stores the file under which it sends, and so does a sweep that sends in an apply's name. This file reads
-// those versions. The comparison of a step with today's file is in earlier.go.
 
 // fileVersion is the file as an apply or a sweep had it.
 type fileVersion struct {

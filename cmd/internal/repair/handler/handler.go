@@ -1,3 +1,5 @@
+// Package handler is what the engine knows of a repair file. It gives each planned row its steps as effects, and asks
+// the query and the reads for the row again just before the first one.
 package handler
 
 import (

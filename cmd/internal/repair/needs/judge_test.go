@@ -158,3 +158,17 @@ func TestKinds_AreInTheManual(t *testing.T) {
 		}
 	}
 }
+
+func TestP29_OfUndecided_NamesUncertainStatements(t *testing.T) {
+	t.Parallel()
+	tally := &counts.Tally{Uncertain: counts.Undecided{All: oneRow}}
+	for kind, outcome := range map[string]rowstore.Outcome{"note": rowstore.Uncertain, "book": rowstore.Done} {
+		step := new(file.Step)
+		step.Provider.Statement = "select 1"
+		count := &counts.StepCount{Step: step, Kind: kind, Outcomes: map[rowstore.Outcome]int64{outcome: 1}}
+		tally.Steps = append(tally.Steps, count)
+	}
+	if open := OfUndecided(tally); len(open) != 1 || !slices.Equal(open[0].Subjects, []string{"note"}) {
+		t.Errorf("got the needs %+v, want one that names the step note", open)
+	}
+}

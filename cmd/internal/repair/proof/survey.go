@@ -1,3 +1,8 @@
+// Package proof compares the planned rows of a repair file with what its query finds now, and what has happened with
+// today's file. It names the rows that need a person, and gives each row one line of the account. The groups, a redo
+// and the list for finance follow from that. It sends and cancels nothing.
+//
+// Start reading at [NewSurvey], and end at account.go.
 package proof
 
 import (

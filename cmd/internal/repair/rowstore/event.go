@@ -1,3 +1,23 @@
+// Package rowstore keeps the planned rows of a repair file as events, and reads each with what the ledger has for it. It
+// runs no query of the file, and decides nothing about a plan. Start reading at [Event], and then at [Writer].
+//
+// # The lists
+//
+// A repair has four lists of events, each with positions and replays of its own:
+//
+//	Rows          One event for each row that the query has found, with its values.
+//	Groups        One for each value of a "per" column, once all of its rows have ended.
+//	UndoOfGroups  One for each group that is to be undone, with what was done for it.
+//	UndoOfRows    The same for rows.
+//
+// An event keeps its id for good, so the ledger lets each of its steps happen once. Until one of them has begun, a
+// newer plan may give the event other values, or empty it. From then on the database refuses that.
+//
+// # An example
+//
+// Monday's plan has the orders 1 and 2 of one customer. Support then refunds order 1 by hand. The apply asks the query
+// again, leaves order 1, and refunds order 2. Both rows have ended now, so the customer's group is planned, with order 2
+// alone. Tuesday's plan empties the event of order 1, and has nothing to do.
 package rowstore
 
 import (
@@ -148,7 +168,7 @@ func (e *Event) Stands(kind string) bool {
 	return e.Entries[kind].Outcome == Done && e.Entries[kind+".undo"].Outcome != Done
 }
 
-// MayHaveHappened is like hasBegun, but a reviewer who resends an effect has said that it did not happen.
+// MayHaveHappened is like HasBegun, but a reviewer who resends an effect has said that it did not happen.
 func (e *Event) MayHaveHappened() bool {
 	return e.HasEntry(func(found Entry) bool { return found.HasBegun && !found.IsUndo && !found.IsResent })
 }

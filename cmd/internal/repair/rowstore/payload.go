@@ -128,7 +128,7 @@ func IsSameText(a, b json.RawMessage) bool {
 	return errA == nil && errB == nil && bytes.Equal(a, b)
 }
 
-// HasSameValues is [isSameText] for two readings of a row, whose roles may have different time zones.
+// HasSameValues is [IsSameText] for two readings of a row, whose roles may have different time zones.
 func HasSameValues(a, b json.RawMessage) bool {
 	return IsSameText(a, b) || IsSameText(inUTC(a), inUTC(b))
 }

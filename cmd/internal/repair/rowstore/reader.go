@@ -274,7 +274,7 @@ func (r Reader) ToldRows(ctx context.Context) (*PositionSet, error) {
 	})
 }
 
-// EachAhead is [reader.each] for a visitor that writes nothing which a later page has. The server reads the next page
+// EachAhead is [Reader.Each] for a visitor that writes nothing which a later page has. The server reads the next page
 // of a long list meanwhile. That connection goes back after each page, because the visitor may need one too.
 func (r Reader) EachAhead(ctx context.Context, pool *pgxpool.Pool, list List, visit func([]*Event) error) error {
 	if r.Lists[list].Events <= PageOfRows {

@@ -1,3 +1,5 @@
+// Package show prints the plan, the canary and the result of a repair file, and words the advice for its needs. It
+// decides nothing.
 package show
 
 import (
