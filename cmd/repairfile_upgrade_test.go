@@ -103,19 +103,23 @@ func TestRepairFile_Upgrade_RunningBalanceOnlyWarns(t *testing.T) {
 
 func TestRepairFile_Upgrade_TotalOfOneBillIsComputedAnew(t *testing.T) {
 	s := newCouponShop(t)
-	s.exec(`update orders set email = 'k' || id % 2, refund_id = nullif(id % 2, 0)`)
+	s.exec(`update orders set email = 'k1'`)
 	s.bookWith("", "id, email", "update orders set cents = 4 where email = @email")
 	if said := s.want(exitDone, s.args("--yes")...).out; strings.Contains(said, "shared-rows") {
 		t.Errorf("the rows are called shared:\n%s", said)
 	}
-	s.wantCents("176")
+	s.wantCents("32")
 }
 
 // TestP26_RepairFile_EqualValuesHideNoLostCondition: no peer has other values, and a second run changes nothing.
 func TestP26_RepairFile_EqualValuesHideNoLostCondition(t *testing.T) {
 	s := newCouponShop(t)
-	for _, statement := range []string{"update orders set cents = @none where id = id", "update orders set cents = 0 where id > 1"} {
-		s.bookWith("", "id, 0 as none", statement)
+	s.exec(`alter table orders add check (cents <> 1)`)
+	for _, statement := range []string{
+		"update orders set cents = 0 where id > 1", "update orders set cents = 5 + @none where id > 1",
+		"update orders set cents = @none where id = id", "update orders set refund_id = @word where id = id",
+	} {
+		s.bookWith("", "id, 0 as none, 'no' as word", statement)
 		s.looksAndRepairs(exitPartial, "fault:shared-rows")
 		s.wantCents("360")
 	}

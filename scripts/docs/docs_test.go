@@ -135,7 +135,8 @@ func TestContributing_RowEntersNoPackageTwice(t *testing.T) {
 		entered = append(entered, filepath.Dir(s[1]))
 	}
 	entered = slices.Compact(entered)
-	if distinct := slices.Compact(slices.Sorted(slices.Values(entered))); len(entered) == 0 || len(distinct) < len(entered) {
+	if distinct := slices.Compact(slices.Sorted(slices.Values(entered))); len(entered) == 0 ||
+		len(distinct) < len(entered) {
 		t.Errorf("the walk enters a package twice, or none: %v", entered)
 	}
 }

@@ -32,7 +32,7 @@ var exceptions = []exception{
 	},
 	{
 		from: "0.6.0", words: "`update cache set stale = true`", aspects: everyAspect,
-		shapes: []string{"statement without a parameter", "total of a whole table"},
+		shapes: []string{"statement without a parameter"},
 	},
 	{
 		from: "0.6.0", words: "three times in a row", aspects: allButExits,
@@ -57,7 +57,7 @@ var exceptions = []exception{
 	},
 	{
 		from: "0.7.0", words: "running balance", aspects: everyAspect,
-		shapes: []string{"running balance", "total in each line"},
+		shapes: []string{"running balance", "total in each line", "total of a whole table"},
 	},
 	{
 		from: "0.7.0", words: "`run --once`", aspects: []aspect{ofTables, ofBooks, ofExits},
@@ -66,6 +66,10 @@ var exceptions = []exception{
 	{
 		from: "0.7.0", words: "`\"ok\": true`", aspects: everyAspect,
 		shapes: []string{"success with error code 0", "success with ok and errors"},
+	},
+	{
+		from: "0.7.0", words: "`// null`", aspects: everyAspect,
+		shapes: []string{"read of a member that may be absent"},
 	},
 }
 

@@ -49,6 +49,8 @@ var shapes = []shape{
 	{name: "strict with siblings", since: firstWithStrict, draw: drawStrictSiblings},
 	{name: "strict with equal bodies", since: firstWithStrict, draw: drawStrictEqualBodies},
 	{name: "strict with a running balance", since: firstWithStrict, draw: drawStrictRunningBalance},
+	{name: "read with a default", since: firstWithStrict, draw: func(d *draft) { drawRead(d, `.body["gift"] // null`) }},
+	{name: "read of a member that may be absent", since: firstWithStrict, draw: func(d *draft) { drawRead(d, `.body["gift"]`) }},
 }
 
 const noteStatement = "update orders set refund_id = @refund_receipt where id = @id and refund_id is null"
@@ -231,6 +233,18 @@ func drawRecover(d *draft) {
 		{name: "snapshot", line: "recover --snapshot"},
 		{name: "recover", line: "--config fix.toml recover --note restored --backup NOW"},
 	}
+}
+
+// drawRead skips the rows for which a condition on the provider's answer holds.
+func drawRead(d *draft, condition string) {
+	d.selects("charge, cents", "true")
+	d.steps = append(d.steps, fmt.Sprintf(`
+[[read]]
+url = "PROVIDER/charges"
+request = '{path: "/\(.content.charge)"}'
+columns = 'if %s then "a gift" else {} end'
+`, condition))
+	d.refunds(`receipt = "id"`)
 }
 
 func drawStrictTypes(d *draft) {

@@ -85,7 +85,7 @@ func (c conversion) advice() string {
 
 // FindConversions returns a doubt about the parameters whose results may depend on their types, for this effect or an
 // earlier one. Its example has the cast for each, and is empty if there is none. The server compares all values of a
-// sample, and of any other effect only a float that has more digits than a cast keeps. It is not safe for concurrent use.
+// sample, and of any other effect only a float with more digits than a cast keeps. It must not be called concurrently.
 func (s *Statement) FindConversions(ctx context.Context, pool *pgxpool.Pool, a ledger.Attempt, isSample bool) (
 	slips.Finding, error,
 ) {

@@ -51,11 +51,10 @@ func (s *Statement) findShared(ctx context.Context, tx pgx.Tx, values []gjson.Re
 	peers [][]gjson.Result,
 ) (found sharedRows, err error) {
 	tables := s.environment.reach.Load()
-	takesAllRows, err := changesWholeTable(ctx, tx, own, tables.fewestShared)
+	mayLackCondition, err := s.mayLackCondition(ctx, tx, values, own, peers)
 	if err != nil {
 		return found, err
 	}
-	mayLackCondition := takesAllRows || len(s.parameters) == 0
 	var hasEvidence, goesByValues bool
 	for _, peer := range peers {
 		other, err := s.rehearse(ctx, tx, peer, own)
@@ -87,10 +86,42 @@ func (s *Statement) findShared(ctx context.Context, tx pgx.Tx, values []gjson.Re
 	for _, table := range own {
 		isWhole, err := changesWholeTable(ctx, tx, []tableWrites{table}, func(...string) int64 { return manyRows })
 		if err != nil || isWhole || (table.Changed >= manyRows && table.RootOID == tables.tableOfID) {
-			return sharedRows{table.describe(table.Changed), mayLackCondition}, err
+			return sharedRows{table.describe(table.Changed), isWhole || mayLackCondition}, err
 		}
 	}
 	return found, nil
+}
+
+// mayLackCondition is for a statement whose peers cannot show that its values choose its rows. If they all have its
+// values, it is tried with made-up ones. Where that is impossible too, only a whole table shows a lost condition.
+func (s *Statement) mayLackCondition(ctx context.Context, tx pgx.Tx, values []gjson.Result, own []tableWrites,
+	peers [][]gjson.Result,
+) (bool, error) {
+	tables := s.environment.reach.Load()
+	var madeUp []gjson.Result
+	isTriable := !slices.ContainsFunc(peers, func(peer []gjson.Result) bool { return !areEqual(peer, values) })
+	for _, value := range values {
+		other := withOtherDigit(value)
+		madeUp = append(madeUp, other)
+		isTriable = isTriable && other.Raw != value.Raw
+	}
+	if isTriable {
+		// A statement that is refused for such a value writes nothing, which would pass for a condition.
+		_, err := s.execute(ctx, tx.Conn().PgConn(), [][]gjson.Result{madeUp})
+		if err != nil && !teamsql.AboutValues(err) {
+			return false, err
+		}
+		isTriable = err == nil
+		if _, err := tx.Exec(ctx, undoStepSQL); err != nil {
+			return false, err
+		}
+	}
+	if !isTriable {
+		return changesWholeTable(ctx, tx, own, tables.fewestShared)
+	}
+	other, err := s.rehearse(ctx, tx, madeUp, own)
+	_, isSame := tables.describeShared(own, other)
+	return isSame, err
 }
 
 // changesWholeTable reports whether a statement has changed all rows of a table, and at least so many.

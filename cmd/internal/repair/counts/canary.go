@@ -133,7 +133,8 @@ func JudgeCanary(ctx context.Context, r *planner.Repair, list rowstore.List, key
 				if state.Outcome != rowstore.Uncertain {
 					_, result.Receipt = state.Step.Provider.ReadStored(result.Answer)
 				}
-				result.IsOnlyAccepted = state.Outcome == rowstore.Done && state.Step.Provider.IsOnlyAccepted(result.Answer)
+				result.IsOnlyAccepted = state.Outcome == rowstore.Done &&
+					state.Step.Provider.IsOnlyAccepted(result.Answer)
 				if state.Outcome.NeedsPerson() {
 					result.Reason = e.Entries[state.Step.Kind].Reason
 				}

@@ -53,7 +53,8 @@ func Count(ctx context.Context, r *planner.Repair, list rowstore.List, o Countin
 }
 
 // CountUnstored counts some rows that no plan has yet.
-func CountUnstored(ctx context.Context, r *planner.Repair, events rowstore.Reader, rows []*rowstore.Event, o Counting) (*Tally, error) {
+func CountUnstored(ctx context.Context, r *planner.Repair, events rowstore.Reader, rows []*rowstore.Event, o Counting,
+) (*Tally, error) {
 	c := newCounter(r, rowstore.Rows, o)
 	return c.tally, c.count(ctx, events, func(visit func([]*rowstore.Event) error) error { return visit(rows) })
 }
@@ -80,7 +81,8 @@ func newCounter(r *planner.Repair, list rowstore.List, o Counting) *counter {
 }
 
 // count takes the events that eachPage hands over.
-func (c *counter) count(ctx context.Context, events rowstore.Reader, eachPage func(visit func([]*rowstore.Event) error) error,
+func (c *counter) count(ctx context.Context, events rowstore.Reader,
+	eachPage func(visit func([]*rowstore.Event) error) error,
 ) (err error) {
 	c.history, err = c.ReadHistory(ctx)
 	if err == nil && c.foreseesGroups {
@@ -282,7 +284,8 @@ func (c *counter) addUnwanted(e *rowstore.Event, states []rowstore.StepState) {
 		if e.Values == nil {
 			count.DoneErased++
 		} else {
-			c.addDone(e, rowstore.StepState{Step: count.Step, Content: rowstore.ContentOf(count.Step, e.WithNewValues())})
+			content := rowstore.ContentOf(count.Step, e.WithNewValues())
+			c.addDone(e, rowstore.StepState{Step: count.Step, Content: content})
 		}
 	}
 }

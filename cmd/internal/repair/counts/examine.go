@@ -38,7 +38,8 @@ func (c *counter) examine(ctx context.Context, e *rowstore.Event, states []rowst
 	for _, state := range states {
 		examiner := c.examiners[state.Step.Kind]
 		// An undo that has ended may be that of the same row's earlier round.
-		isCompared := !e.IsClosed() && !e.List.IsUndo() && (state.Outcome.HasHappened() || state.Outcome == rowstore.Uncertain)
+		isCompared := !e.IsClosed() && !e.List.IsUndo() &&
+			(state.Outcome.HasHappened() || state.Outcome == rowstore.Uncertain)
 		switch {
 		case examiner == nil:
 		case state.Outcome.IsWork() || isCompared:

@@ -111,7 +111,8 @@ func (c *counter) compareFrozen(ctx context.Context, frozen []frozenStep) error 
 			shown.Examples = append(shown.Examples, rowstore.ValueChange{
 				Row: one.id, Step: one.step.Name, Column: column, Resend: one.resend,
 				IsOfGroup: one.step.Per != "" && column != one.step.Per,
-				Planned:   []byte(rowstore.Cell(one.values, column).Raw), Found: []byte(rowstore.Cell(found, column).Raw),
+				Planned:   []byte(rowstore.Cell(one.values, column).Raw),
+				Found:     []byte(rowstore.Cell(found, column).Raw),
 			})
 		}
 	}

@@ -77,7 +77,8 @@ func (c *counter) sumsOf(step *file.Step) (sums []*Sum) {
 	for _, column := range c.Columns {
 		if slices.Contains(c.File.AllSteps(), step) && planner.IsSummed(column, step) {
 			sums = append(sums, &Sum{
-				Column: column.Name, currencyColumn: facts.CurrencyOf(column.Name, names), ByCurrency: map[string]*Sum{},
+				Column: column.Name, currencyColumn: facts.CurrencyOf(column.Name, names),
+				ByCurrency: map[string]*Sum{},
 			})
 		}
 	}

@@ -1,5 +1,5 @@
 // Package doubts detects the doubts that come from the past of a repair file, and from its surroundings. The count of a
-// plan finds those in its requests, and a statement shows its own when it runs. Package slips has the table of them all.
+// plan finds those in its requests, and a statement shows its own when it runs. Package slips lists them all.
 package doubts
 
 import (

@@ -77,7 +77,8 @@ func (p *Detector) doubtPlannedValues(context.Context) error {
 	for _, change := range frozen.Given {
 		p.Session.Warn(text.Text{
 			"%s: a reviewer has set %s to %s, in place of %s", "%s: um revisor pôs %s como %s, no lugar de %s",
-		}, change.Row, change.Column, show.AsCell(gjson.ParseBytes(change.Found)), show.AsCell(gjson.ParseBytes(change.Planned)))
+		}, change.Row, change.Column, show.AsCell(gjson.ParseBytes(change.Found)),
+			show.AsCell(gjson.ParseBytes(change.Planned)))
 	}
 	isOverdue := p.KeepsSequence() && p.Tally.Overdue.Count > 0
 	if isOverdue {

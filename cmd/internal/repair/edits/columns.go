@@ -88,7 +88,8 @@ func (h *History) usersOf(columns []string) map[string][]*file.Step {
 	return users
 }
 
-func departuresByColumns(users map[string][]*file.Step, e *rowstore.Event, states []rowstore.StepState) (found []Departure) {
+func departuresByColumns(users map[string][]*file.Step, e *rowstore.Event, states []rowstore.StepState,
+) (found []Departure) {
 	values := e.Values
 	if len(e.Members) > 0 {
 		values = e.Members[0].Values

@@ -151,7 +151,8 @@ func (h *History) hasOtherResult(ctx context.Context, version *fileVersion, step
 	return errThen != nil || errNow != nil || !canonical.Equal(then, now)
 }
 
-func (h *History) todaysEffect(step *file.Step, e *rowstore.Event, states []rowstore.StepState) (_ ledger.Effect, isWanted bool) {
+func (h *History) todaysEffect(step *file.Step, e *rowstore.Event, states []rowstore.StepState,
+) (_ ledger.Effect, isWanted bool) {
 	at := slices.IndexFunc(states, func(state rowstore.StepState) bool { return state.Step == step })
 	if at < 0 {
 		return ledger.Effect{}, false
@@ -164,7 +165,8 @@ func (h *History) todaysEffect(step *file.Step, e *rowstore.Event, states []rows
 
 // todaysResult describes where today's file would send a step, and what. The program stands in for a request that
 // cannot be computed.
-func (h *History) todaysResult(ctx context.Context, step *file.Step, e *rowstore.Event, states []rowstore.StepState) string {
+func (h *History) todaysResult(ctx context.Context, step *file.Step, e *rowstore.Event, states []rowstore.StepState,
+) string {
 	effect, isWanted := h.todaysEffect(step, e, states)
 	if !isWanted {
 		return string(rowstore.Skipped)

@@ -34,7 +34,8 @@ func (h *History) UnpinStaleRows(ctx context.Context, events rowstore.Reader, to
 	if !h.IsEdited {
 		return nil
 	}
-	pinned, err := db.Collect(ctx, events.Tx, pgx.RowTo[int64], pinnedRowsSQL, events.First, events.First+rowstore.MostRows)
+	pinned, err := db.Collect(ctx, events.Tx, pgx.RowTo[int64], pinnedRowsSQL,
+		events.First, events.First+rowstore.MostRows)
 	if err != nil {
 		return err
 	}

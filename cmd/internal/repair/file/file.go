@@ -210,8 +210,8 @@ func (f *File) KeepsSequence() bool {
 	return slices.ContainsFunc(f.Steps, sendsOneAtATime) && f.Rows.OrderBy() != ""
 }
 
-// Config returns the configuration under which the repair runs. It lacks the main one's handlers, sources and schedules,
-// so that a repair needs none of their secrets, and does none of their work.
+// Config returns the configuration under which the repair runs. It lacks the main one's handlers, sources and
+// schedules, so that a repair needs none of their secrets, and does none of their work.
 func (f *File) Config() *config.Config {
 	c := config.Default()
 	main := f.main

@@ -46,7 +46,8 @@ func (s *Step) Destination() string {
 // plainSegment is a word or a version. Any other part of a URL's path may be a secret, as that of a webhook is.
 var plainSegment = regexp.MustCompile(`^([{:@]?[A-Z]?[a-z]{0,15}([_.-][a-z]{1,15}){0,3}([A-Z][a-z]{2,15})?}?|v?\d{1,4}([.-]\d\d?){0,2})$`)
 
-// Route returns the method and the path for a result of the step's program. It is "" for any other step than one by HTTP.
+// Route returns the method and the path for a result of the step's program. It is "" for any other step than one by
+// HTTP.
 func (s *Step) Route(request []byte) string {
 	address, err := url.Parse(s.Provider.URL)
 	if err != nil || !strings.HasPrefix(address.Scheme, "http") {

@@ -90,7 +90,8 @@ type question struct {
 }
 
 // findQuestions also notes the events that an undo or a redo has overtaken.
-func findQuestions(ctx context.Context, r rowstore.Reader, positions []int64, isLeft map[int64]bool) ([]question, error) {
+func findQuestions(ctx context.Context, r rowstore.Reader, positions []int64, isLeft map[int64]bool,
+) ([]question, error) {
 	events, err := r.At(ctx, positions)
 	if err != nil {
 		return nil, err

@@ -81,8 +81,9 @@ func Judge(f Facts) Verdict {
 }
 
 func (f Facts) isEmpty() bool {
+	hasOutcomes := func(count *counts.StepCount) bool { return len(count.Outcomes) > 0 }
 	for _, list := range f.Lists {
-		if slices.ContainsFunc(list.Tally.Steps, func(count *counts.StepCount) bool { return len(count.Outcomes) > 0 }) {
+		if slices.ContainsFunc(list.Tally.Steps, hasOutcomes) {
 			return false
 		}
 	}

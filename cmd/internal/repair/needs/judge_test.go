@@ -112,7 +112,8 @@ func TestP29_Judge_Undo(t *testing.T) {
 		"some rows of a complete repair": {undo: UndoFacts{IsOfSomeRows: true, WasAtRest: true}, isComplete: true},
 		"some rows of an open repair":    {undo: UndoFacts{IsOfSomeRows: true}},
 		"some rows, in part": {
-			undo: UndoFacts{IsOfSomeRows: true, WasAtRest: true}, rows: standings{account.PartlyUndone: 1}, isComplete: true,
+			undo: UndoFacts{IsOfSomeRows: true, WasAtRest: true}, rows: standings{account.PartlyUndone: 1},
+			isComplete: true,
 		},
 		"some rows beside a named one": {
 			undo: UndoFacts{IsOfSomeRows: true, WasAtRest: true}, rows: standings{account.Returned: 1}, stillNamed: 1,
@@ -131,7 +132,8 @@ func TestP29_Judge_Undo(t *testing.T) {
 		}
 		verdict := Judge(facts)
 		got := kindsOf(verdict.Needs)
-		if !slices.Equal(got, row.want) || verdict.Account.IsComplete() != row.isComplete || verdict.StillNamed != row.stillNamed {
+		if !slices.Equal(got, row.want) || verdict.Account.IsComplete() != row.isComplete ||
+			verdict.StillNamed != row.stillNamed {
 			t.Errorf("%s: got the needs %q, the account %+v, and %d named rows", name, got, verdict.Account, verdict.StillNamed)
 		}
 	}

@@ -38,9 +38,11 @@ const (
 
 func (r *Repair) HasReads() bool { return len(r.File.Reads) > 0 }
 
-// WhileAsking asks the providers about the rows that asksFor chooses, or about all if it is nil. Whoever reads the query
-// meanwhile goes by those answers.
-func (r *Repair) WhileAsking(ctx context.Context, asksFor func(row *rowstore.Event, isFixed bool) bool, use func() error) error {
+// WhileAsking asks the providers about the rows that asksFor chooses, or about all if it is nil. Whoever reads the
+// query meanwhile goes by those answers.
+func (r *Repair) WhileAsking(ctx context.Context, asksFor func(row *rowstore.Event, isFixed bool) bool,
+	use func() error,
+) error {
 	return (&askingPass{Repair: r, asksFor: asksFor}).run(ctx, use)
 }
 

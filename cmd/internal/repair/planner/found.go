@@ -123,7 +123,8 @@ func eventsOf(ctx context.Context, events rowstore.Reader, found []FoundRow) ([]
 }
 
 // withEvents returns a visitor of found rows that adds the newest event of each, or nil.
-func (r *Repair) withEvents(ctx context.Context, events rowstore.Reader, visit func([]FoundRow, []*rowstore.Event) error,
+func (r *Repair) withEvents(ctx context.Context, events rowstore.Reader,
+	visit func([]FoundRow, []*rowstore.Event) error,
 ) func([]FoundRow) error {
 	return func(found []FoundRow) error {
 		planned, err := eventsOf(ctx, events, found)
@@ -140,6 +141,8 @@ func (r *Repair) withEvents(ctx context.Context, events rowstore.Reader, visit f
 }
 
 // EachFoundWithEvent visits the rows of the query in pages, each with its newest event or nil.
-func (r *Repair) EachFoundWithEvent(ctx context.Context, events rowstore.Reader, visit func([]FoundRow, []*rowstore.Event) error) error {
+func (r *Repair) EachFoundWithEvent(ctx context.Context, events rowstore.Reader,
+	visit func([]FoundRow, []*rowstore.Event) error,
+) error {
 	return r.eachFound(ctx, r.withEvents(ctx, events, visit))
 }

@@ -12,8 +12,8 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 
-// The ledger records only those lines of a provider's export that have met an event. So a row or group that a later plan
-// adds needs that export again.
+// The ledger records only those lines of a provider's export that have met an event. So a row or group that a later
+// plan adds needs that export again.
 
 const noteMatchSQL = `
 	update reparo set passos = jsonb_set(passos, array[@kind::text, 'MatchedAt'], @matched_at::jsonb)

@@ -73,7 +73,8 @@ func (r *Repair) StepsPer(column string) []*file.Step {
 }
 
 // AsMember returns a row as its group would have it, and whether any of the group's steps would tell of it.
-func (r *Repair) AsMember(row *rowstore.Event, states []rowstore.StepState, steps []*file.Step) (rowstore.Member, bool) {
+func (r *Repair) AsMember(row *rowstore.Event, states []rowstore.StepState, steps []*file.Step,
+) (rowstore.Member, bool) {
 	joined := rowstore.Member{Position: row.Position, Values: row.WithNewValues().Values}
 	// Nothing has happened for such a row, so no message may speak of it.
 	hasSkippedAll := r.File.Steps[0].Per == "" && len(states) == 0
@@ -84,7 +85,8 @@ func (r *Repair) AsMember(row *rowstore.Event, states []rowstore.StepState, step
 // IsInSameGroups is false for a row that has slid into another batch, as it does under row_number().
 func (r *Repair) IsInSameGroups(planned, found json.RawMessage) bool {
 	for _, column := range r.File.GroupColumns() {
-		if then := rowstore.Cell(planned, column); found == nil || (then.Exists() && then.Raw != rowstore.Cell(found, column).Raw) {
+		then := rowstore.Cell(planned, column)
+		if found == nil || (then.Exists() && then.Raw != rowstore.Cell(found, column).Raw) {
 			return false
 		}
 	}

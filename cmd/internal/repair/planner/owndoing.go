@@ -105,7 +105,8 @@ func (f FoundRow) departsFrom(row *rowstore.Event) bool {
 		return !row.Reading.IsSkipped
 	}
 	isOfRead := func(column string) bool { return slices.Contains(row.Reading.Columns, column) }
-	return row.Reading.Under == f.Reading.Under && slices.ContainsFunc(rowstore.DifferingColumns(row.Values, f.Values), isOfRead)
+	return row.Reading.Under == f.Reading.Under &&
+		slices.ContainsFunc(rowstore.DifferingColumns(row.Values, f.Values), isOfRead)
 }
 
 const rowsWithRequestsSQL = `

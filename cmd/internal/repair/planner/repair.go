@@ -1,5 +1,5 @@
-// Package planner finds the rows of a repair file, takes them through its reads, and stores them as a plan. It also plans
-// undos, and notes the rows that have vanished. It sends nothing: ordinary replays over the stored rows do.
+// Package planner finds the rows of a repair file, takes them through its reads, and stores them as a plan. It also
+// plans undos, and notes the rows that have vanished. It sends nothing: ordinary replays over the stored rows do.
 //
 // Start reading at [Repair.PlanRows].
 package planner

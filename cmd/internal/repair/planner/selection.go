@@ -109,7 +109,8 @@ func (r *Repair) GroupsOf(ctx context.Context, rows Selection) (Selection, error
 }
 
 // HasWorkBeyond reports whether an apply would still send something for a row or group outside a selection.
-func (r *Repair) HasWorkBeyond(ctx context.Context, list rowstore.List, apply replay.Replay, only Selection) (bool, error) {
+func (r *Repair) HasWorkBeyond(ctx context.Context, list rowstore.List, apply replay.Replay, only Selection,
+) (bool, error) {
 	if only == nil {
 		return false, nil
 	}
@@ -122,7 +123,8 @@ func (r *Repair) HasWorkBeyond(ctx context.Context, list rowstore.List, apply re
 		return events.Each(ctx, list, nil, func(page []*rowstore.Event) error {
 			for _, e := range page {
 				isOfApply := e.Position <= *apply.Scope.LastPos && (len(isInScope) == 0 || isInScope[e.Key])
-				hasWork = hasWork || (isOfApply && !only.Has(e.Key) && rowstore.HasOutcome(e.States(r.File), rowstore.Outcome.IsWork))
+				hasWork = hasWork ||
+					(isOfApply && !only.Has(e.Key) && rowstore.HasOutcome(e.States(r.File), rowstore.Outcome.IsWork))
 			}
 			return nil
 		})

@@ -28,7 +28,8 @@ const (
 
 // Store makes the file the repair's newest, and lets a plan put its events into a list. The lock on the record makes
 // other runs of the repair wait.
-func (r *Repair) Store(ctx context.Context, list rowstore.List, plan func(*rowstore.Writer) error) (changes rowstore.Changes, err error) {
+func (r *Repair) Store(ctx context.Context, list rowstore.List, plan func(*rowstore.Writer) error,
+) (changes rowstore.Changes, err error) {
 	name := r.File.Name
 	err = rowstore.WithReader(ctx, r.Pool, rowstore.Record{}, func(base rowstore.Reader) (err error) {
 		tx := base.Tx

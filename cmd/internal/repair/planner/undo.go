@@ -24,7 +24,8 @@ type Obstacles struct {
 }
 
 // PlanUndo makes a plan that takes back the steps of groups or of rows. only has the keys of the rows; nil are all.
-func (r *Repair) PlanUndo(ctx context.Context, list rowstore.List, only Selection) (changes rowstore.Changes, held Obstacles, err error) {
+func (r *Repair) PlanUndo(ctx context.Context, list rowstore.List, only Selection,
+) (changes rowstore.Changes, held Obstacles, err error) {
 	done := rowstore.Rows
 	if list == rowstore.UndoOfGroups {
 		done = rowstore.Groups
@@ -50,7 +51,8 @@ func (r *Repair) PlanUndo(ctx context.Context, list rowstore.List, only Selectio
 				if !isWanted {
 					continue
 				}
-				page = append(page, rowstore.WantedEvent{Key: e.Key, Payload: undo, Version: e.Version + 1, At: w.CreatedAt})
+				page = append(page,
+					rowstore.WantedEvent{Key: e.Key, Payload: undo, Version: e.Version + 1, At: w.CreatedAt})
 			}
 			return w.Put(ctx, page)
 		})
@@ -67,7 +69,8 @@ func (r *Repair) noteErasedSteps(e *rowstore.Event, held *Obstacles) {
 }
 
 // undoOf returns the payload that takes an event back. What an export has shown was not done by the repair, and stays.
-func (r *Repair) undoOf(e *rowstore.Event, quoted []rowstore.Quote, held *Obstacles) (undo rowstore.Payload, isWanted bool) {
+func (r *Repair) undoOf(e *rowstore.Event, quoted []rowstore.Quote, held *Obstacles,
+) (undo rowstore.Payload, isWanted bool) {
 	undo = e.Payload
 	undo.Unset = nil
 	mayBeWanted := false

@@ -91,7 +91,8 @@ func countWrites(ctx context.Context, events rowstore.Reader) (writes int64, err
 
 // findPresentRows returns the rows that the query finds in their planned groups, and those that a group was told of. It
 // takes the marks of absence off them.
-func (r *Repair) findPresentRows(ctx context.Context, events rowstore.Reader, history *edits.History) (*rowstore.PositionSet, error) {
+func (r *Repair) findPresentRows(ctx context.Context, events rowstore.Reader, history *edits.History,
+) (*rowstore.PositionSet, error) {
 	present, err := events.ToldRows(ctx)
 	if err != nil {
 		return nil, err
@@ -99,7 +100,7 @@ func (r *Repair) findPresentRows(ctx context.Context, events rowstore.Reader, hi
 	if err := history.UnpinStaleRows(ctx, events, present); err != nil {
 		return nil, err
 	}
-	return present, r.eachOfQuery(ctx, r.withEvents(ctx, events, func(found []FoundRow, planned []*rowstore.Event) error {
+	notePresent := func(found []FoundRow, planned []*rowstore.Event) error {
 		var back []int64
 		for i, row := range planned {
 			if row == nil || (row.Values != nil && !r.IsInSameGroups(row.Values, found[i].Values)) {
@@ -113,11 +114,13 @@ func (r *Repair) findPresentRows(ctx context.Context, events rowstore.Reader, hi
 			}
 		}
 		return events.MarkAbsence(ctx, back, "", "")
-	}))
+	}
+	return present, r.eachOfQuery(ctx, r.withEvents(ctx, events, notePresent))
 }
 
 // markAbsences marks those of some absent rows that have no mark yet. lastQuery is the one that last had them.
-func (r *Repair) markAbsences(ctx context.Context, events rowstore.Reader, history *edits.History, absent []*rowstore.Event,
+func (r *Repair) markAbsences(ctx context.Context, events rowstore.Reader, history *edits.History,
+	absent []*rowstore.Event,
 	lastQuery string, mayBeOwnDoing bool,
 ) error {
 	absent = slices.DeleteFunc(absent, func(row *rowstore.Event) bool {

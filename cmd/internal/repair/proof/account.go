@@ -34,7 +34,8 @@ var namedStandings = []account.Standing{
 
 func (f rowFacts) standing() account.Standing {
 	has := func(outcomes ...rowstore.Outcome) bool {
-		return slices.ContainsFunc(f.outcomes, func(outcome rowstore.Outcome) bool { return slices.Contains(outcomes, outcome) })
+		return slices.ContainsFunc(f.outcomes,
+			func(outcome rowstore.Outcome) bool { return slices.Contains(outcomes, outcome) })
 	}
 	isOpen := has(rowstore.Unsent, rowstore.InFlight, rowstore.Waiting) || f.awaitsGroup
 	switch {
@@ -126,7 +127,8 @@ func (s *Survey) lineOf(row *rowstore.Event, states []rowstore.StepState) *accou
 		}
 	}
 	line.standing = facts.standing()
-	line.isRepaired = facts.hasBegun && row.HasEnded(states) && !rowstore.HasOutcome(states, rowstore.IsDiscarded) && !row.IsTakenBack()
+	line.isRepaired = facts.hasBegun && row.HasEnded(states) && !rowstore.HasOutcome(states, rowstore.IsDiscarded) &&
+		!row.IsTakenBack()
 	if line.isRepaired {
 		s.countRepaired(row)
 	}
@@ -136,7 +138,8 @@ func (s *Survey) lineOf(row *rowstore.Event, states []rowstore.StepState) *accou
 // isLeftOut relies on this: without an undecided step or a mark, only an approval makes a step wait.
 func isLeftOut(row *rowstore.Event, states []rowstore.StepState) bool {
 	isWaiting := func(outcome rowstore.Outcome) bool { return outcome == rowstore.Waiting }
-	return rowstore.HasOutcome(states, isWaiting) && !rowstore.HasOutcome(states, rowstore.Outcome.NeedsPerson) && !row.IsHidden()
+	return rowstore.HasOutcome(states, isWaiting) && !rowstore.HasOutcome(states, rowstore.Outcome.NeedsPerson) &&
+		!row.IsHidden()
 }
 
 // storeLinesSQL writes only the lines that have changed, because most runs change few.
@@ -152,7 +155,9 @@ const storeLinesSQL = `
 		or not line.saiu_de @> excluded.saiu_de`
 
 // StoreLines stores the line of each of some rows.
-func (s *Survey) StoreLines(ctx context.Context, events rowstore.Reader, rows []*rowstore.Event, states [][]rowstore.StepState) error {
+func (s *Survey) StoreLines(ctx context.Context, events rowstore.Reader, rows []*rowstore.Event,
+	states [][]rowstore.StepState,
+) error {
 	lines := make([]*accountLine, len(rows))
 	for i, row := range rows {
 		lines[i] = s.lineOf(row, states[i])

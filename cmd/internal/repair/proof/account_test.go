@@ -19,7 +19,10 @@ func TestP29_StandingOfRow(t *testing.T) {
 		{rowFacts{outcomes: with(rowstore.Seeded)}, account.Done},
 		{rowFacts{outcomes: with(rowstore.Done), hasBegun: true, hasNoValues: true}, account.Done},
 		{rowFacts{outcomes: with(rowstore.Done), hasBegun: true, awaitsGroup: true}, account.HalfDone},
-		{rowFacts{outcomes: with(rowstore.Done, rowstore.InFlight), hasBegun: true, isCalledRight: true}, account.HalfDone},
+		{
+			rowFacts{outcomes: with(rowstore.Done, rowstore.InFlight), hasBegun: true, isCalledRight: true},
+			account.HalfDone,
+		},
 		{rowFacts{outcomes: with(rowstore.Unsent)}, account.Unsent},
 		{rowFacts{awaitsGroup: true}, account.Unsent},
 		{rowFacts{outcomes: with(rowstore.Waiting), isLeftOut: true}, account.LeftOut},

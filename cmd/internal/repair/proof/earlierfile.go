@@ -24,7 +24,8 @@ func (s *Survey) compareWithFile(ctx context.Context, row *rowstore.Event) error
 	}
 	s.noteEarlierSteps(row, departures)
 	isInChangedGroup := len(s.groups.departures[row.Position]) > 0
-	if isInChangedGroup && row.IsUntouched() && rowstore.HasOutcome(row.States(s.repair.File), rowstore.Outcome.IsWork) {
+	if isInChangedGroup && row.IsUntouched() &&
+		rowstore.HasOutcome(row.States(s.repair.File), rowstore.Outcome.IsWork) {
 		s.ToldBefore.Add(row.Key)
 	}
 	// A message cannot be taken back with its row, so it asks for nothing once the row is undone.

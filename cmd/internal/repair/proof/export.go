@@ -63,7 +63,8 @@ func Export(ctx context.Context, r *planner.Repair, format string, w io.Writer) 
 			return nil
 		})
 		if err == nil {
-			err = events.Each(ctx, rowstore.Rows, nil, func(rows []*rowstore.Event) error { return x.writePage(ctx, rows) })
+			err = events.Each(ctx, rowstore.Rows, nil,
+				func(rows []*rowstore.Event) error { return x.writePage(ctx, rows) })
 		}
 		return cmp.Or(err, x.out.Flush())
 	})
@@ -211,7 +212,8 @@ func (x *exporter) writePage(ctx context.Context, rows []*rowstore.Event) error 
 	return nil
 }
 
-func (x *exporter) writeRow(row *rowstore.Event, subjects []*rowstore.Event, groupAt map[int64]*rowstore.Event, statesAt map[int64][]rowstore.StepState,
+func (x *exporter) writeRow(row *rowstore.Event, subjects []*rowstore.Event, groupAt map[int64]*rowstore.Event,
+	statesAt map[int64][]rowstore.StepState,
 ) error {
 	x.out.Text(row.Label())
 	given := rowstore.Answers{}
@@ -284,7 +286,8 @@ func outcomeOfReading(reading *reads.Reading) string {
 
 // sentValue returns a column that a reviewer has changed, as the first request that uses it had it. Without such a
 // request it goes by the first statement.
-func (x *exporter) sentValue(row *rowstore.Event, subjects []*rowstore.Event, column string, given gjson.Result) gjson.Result {
+func (x *exporter) sentValue(row *rowstore.Event, subjects []*rowstore.Event, column string, given gjson.Result,
+) gjson.Result {
 	for _, isStatement := range []bool{false, true} {
 		for i, step := range x.File.Steps {
 			subject := subjects[i]
@@ -304,7 +307,9 @@ func (x *exporter) sentValue(row *rowstore.Event, subjects []*rowstore.Event, co
 	return given
 }
 
-func (x *exporter) writeGroupStep(step *file.Step, row, telling *rowstore.Event, statesAt map[int64][]rowstore.StepState) {
+func (x *exporter) writeGroupStep(step *file.Step, row, telling *rowstore.Event,
+	statesAt map[int64][]rowstore.StepState,
+) {
 	if telling == nil && x.hasPurgedGroup {
 		x.out.Text(string(Purged), "", "", "")
 		return

@@ -71,7 +71,8 @@ const byValueSQL = `
 	order by coalesce(@spellings::jsonb ->> value::text, value #>> '{}') collate "C", posicao`
 
 // eachEndedGroup visits the groups that can be told, in pages. It notes the others in the survey.
-func (s *Survey) eachEndedGroup(ctx context.Context, events rowstore.Reader, visit func([]rowstore.WantedEvent) error) error {
+func (s *Survey) eachEndedGroup(ctx context.Context, events rowstore.Reader, visit func([]rowstore.WantedEvent) error,
+) error {
 	for _, column := range s.repair.File.GroupColumns() {
 		first := events.FirstOf(rowstore.Rows)
 		positions, err := db.Collect(ctx, events.Tx, pgx.RowTo[int64], byValueSQL, pgx.StrictNamedArgs{
@@ -107,7 +108,8 @@ func (s *Survey) eachEndedGroup(ctx context.Context, events rowstore.Reader, vis
 }
 
 // awaitsEarlierGroups says how a row stands with the steps for other columns that come before those for this one.
-func (s *Survey) awaitsEarlierGroups(row *rowstore.Event, states []rowstore.StepState, column string) (waits, isGivenUp bool) {
+func (s *Survey) awaitsEarlierGroups(row *rowstore.Event, states []rowstore.StepState, column string,
+) (waits, isGivenUp bool) {
 	for _, earlier := range s.repair.File.GroupColumns() {
 		if earlier == column {
 			break
@@ -121,7 +123,8 @@ func (s *Survey) awaitsEarlierGroups(row *rowstore.Event, states []rowstore.Step
 }
 
 // addToGroups adds a row to the last group, or begins a new one. Rows come sorted by their value.
-func (s *Survey) addToGroups(groups []*group, row *rowstore.Event, steps []*file.Step, quoted []rowstore.Quote) []*group {
+func (s *Survey) addToGroups(groups []*group, row *rowstore.Event, steps []*file.Step, quoted []rowstore.Quote,
+) []*group {
 	column := steps[0].Per
 	states := row.States(s.repair.File)
 	joined, isTold := s.repair.AsMember(row, states, steps)
@@ -141,8 +144,10 @@ func (s *Survey) addToGroups(groups []*group, row *rowstore.Event, steps []*file
 	if !isTold || isGone || isGivenUp || value.Type == gjson.Null {
 		return groups
 	}
-	if key := rowstore.KeyOfGroup(s.repair.File.Name, column, value); len(groups) == 0 || groups[len(groups)-1].key != key {
-		values, _ := json.Marshal(rowstore.Answers{column: json.RawMessage(value.Raw)}) // The database has written the value.
+	key := rowstore.KeyOfGroup(s.repair.File.Name, column, value)
+	if len(groups) == 0 || groups[len(groups)-1].key != key {
+		// The database has written the value, so it is valid JSON.
+		values, _ := json.Marshal(rowstore.Answers{column: json.RawMessage(value.Raw)})
 		groups = append(groups, &group{key: key, at: row.At, Payload: rowstore.Payload{Per: column, Values: values}})
 	}
 	current := groups[len(groups)-1]

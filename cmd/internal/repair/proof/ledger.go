@@ -13,9 +13,9 @@ import (
 // toldGroups is what the stored groups say of their rows.
 type toldGroups struct {
 	// told has the rows of which a message may have left.
-	told *rowstore.PositionSet
+	told rowstore.PositionSet
 	// undone has the rows of the groups that were wholly taken back.
-	undone *rowstore.PositionSet
+	undone rowstore.PositionSet
 	// toldBy has those rows by the column of the group.
 	toldBy rowstore.PositionSets[string]
 	// hasErased says that some group's rows are no longer known.
@@ -23,7 +23,7 @@ type toldGroups struct {
 	// ended has, by column, the rows whose group has got all its steps. void has those whose group was given up.
 	ended, void rowstore.PositionSets[string]
 	// toTell has the rows that wait for a group of theirs.
-	toTell *rowstore.PositionSet
+	toTell rowstore.PositionSet
 	// results has the rows by what has become of a step for their group.
 	results rowstore.PositionSets[stepResult]
 	// departures and newValues are those of each row's groups.
@@ -52,11 +52,10 @@ func (s *Survey) resultOf(e *rowstore.Event, step, kind string, outcome rowstore
 }
 
 func (s *Survey) readGroups(ctx context.Context, events rowstore.Reader) error {
-	first := events.FirstOf(rowstore.Rows)
+	type byColumn = rowstore.PositionSets[string]
 	s.groups = toldGroups{
-		told: rowstore.NewPositionSet(first), toldBy: rowstore.PositionSets[string]{}, ended: rowstore.PositionSets[string]{},
-		void: rowstore.PositionSets[string]{}, toTell: rowstore.NewPositionSet(first), results: rowstore.PositionSets[stepResult]{},
-		departures: map[int64][]edits.Departure{}, newValues: map[int64]rowstore.Answers{}, undone: rowstore.NewPositionSet(first),
+		toldBy: byColumn{}, ended: byColumn{}, void: byColumn{}, results: rowstore.PositionSets[stepResult]{},
+		departures: map[int64][]edits.Departure{}, newValues: map[int64]rowstore.Answers{},
 	}
 	return events.Each(ctx, rowstore.Groups, nil, func(groups []*rowstore.Event) (err error) {
 		for _, group := range groups {

@@ -11,7 +11,9 @@ import (
 )
 
 // compareWithQuery takes note of some found rows. planned has the newest event of each, or nil.
-func (s *Survey) compareWithQuery(ctx context.Context, events rowstore.Reader, found []planner.FoundRow, planned []*rowstore.Event) error {
+func (s *Survey) compareWithQuery(ctx context.Context, events rowstore.Reader, found []planner.FoundRow,
+	planned []*rowstore.Event,
+) error {
 	if s.repair.HasReads() {
 		found, planned = s.keepWanted(found, planned)
 	}
@@ -110,7 +112,8 @@ func (s *Survey) compareRepaired(row *rowstore.Event, found planner.FoundRow, is
 }
 
 // keepWanted takes note of the rows that a read has skipped or failed for, and returns the others with their events.
-func (s *Survey) keepWanted(found []planner.FoundRow, planned []*rowstore.Event) (wanted []planner.FoundRow, ofWanted []*rowstore.Event) {
+func (s *Survey) keepWanted(found []planner.FoundRow, planned []*rowstore.Event,
+) (wanted []planner.FoundRow, ofWanted []*rowstore.Event) {
 	for i, row := range planned {
 		switch today := found[i].Reading; {
 		case today.IsWanted() || (today.HasFailed() && row == nil):

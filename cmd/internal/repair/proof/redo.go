@@ -82,7 +82,8 @@ func findRedo(ctx context.Context, r *planner.Repair, choice planner.Choice, can
 		if err := survey.findRowsToRedo(ctx, events, choice, redo); err != nil {
 			return err
 		}
-		redo.Tally, err = counts.CountUnstored(ctx, r, events, redo.added, counts.Counting{Canary: canary, Only: redo.Rows})
+		counting := counts.Counting{Canary: canary, Only: redo.Rows}
+		redo.Tally, err = counts.CountUnstored(ctx, r, events, redo.added, counting)
 		return err
 	})
 	sum := sha256.New()
@@ -116,7 +117,7 @@ func (s *Survey) findRowsToRedo(ctx context.Context, events rowstore.Reader, cho
 	}
 	// The new event of a redo loses its own mark if the query loses it. The round before it keeps that of being redone.
 	followsRedone := map[string]bool{}
-	isOfRedo := rowstore.NewPositionSet(events.FirstOf(rowstore.Rows))
+	var isOfRedo rowstore.PositionSet
 	err := events.Each(ctx, rowstore.Rows, nil, func(rows []*rowstore.Event) error {
 		var hidden, earlier []*rowstore.Event
 		for _, row := range rows {
@@ -201,7 +202,8 @@ func (redo *Redo) Store(ctx context.Context, r *planner.Repair) error {
 			}
 			owed = append(owed, next+int64(len(renewed)))
 			redone = append(redone, row.Position)
-			renewed = append(renewed, rowstore.WantedEvent{Key: row.Key, Version: row.Version, At: row.At, Payload: row.Payload})
+			renewed = append(renewed,
+				rowstore.WantedEvent{Key: row.Key, Version: row.Version, At: row.At, Payload: row.Payload})
 		}
 		for isRedone, positions := range map[bool][]int64{false: owed, true: redone} {
 			marked, err := w.Tx.Exec(ctx, markRedoSQL, pgx.StrictNamedArgs{"positions": positions, "is_redone": isRedone})

@@ -50,17 +50,17 @@ type Survey struct {
 	Reads counts.ReadCount `json:",omitzero"`
 
 	// confirmed has the rows that have begun, and that a read now skips.
-	confirmed *rowstore.PositionSet
+	confirmed rowstore.PositionSet
 	// back has the repaired rows that had left the query, and are found again.
-	back *rowstore.PositionSet
+	back rowstore.PositionSet
 	// beyondRedo has the rows for which a redo would send stale values, or nothing at all.
-	beyondRedo *rowstore.PositionSet
+	beyondRedo rowstore.PositionSet
 	repair     *planner.Repair
 	history    *edits.History
 	// foundAsPlanned and foundChanged together are the planned rows that the query finds.
-	foundAsPlanned, foundChanged *rowstore.PositionSet
+	foundAsPlanned, foundChanged rowstore.PositionSet
 	named                        rowstore.PositionSets[account.Standing]
-	calledRight, accepted        *rowstore.PositionSet
+	calledRight, accepted        rowstore.PositionSet
 	// unplannedEvents counts those of Unplanned that an earlier plan has had and lost.
 	unplannedEvents int64
 	// earlierSteps has, by kind, the events for which that step was something else than today's file says.
@@ -137,14 +137,11 @@ func NewSurvey(ctx context.Context, r *planner.Repair, isRight func(id string) b
 	if err != nil {
 		return nil, err
 	}
-	first := r.Record.FirstOf(rowstore.Rows)
 	s := &Survey{
 		Undoable: map[account.Standing]*repair.Keys{}, Redoable: map[account.Standing]*repair.Keys{},
-		repair: r, history: history, foundAsPlanned: rowstore.NewPositionSet(first), foundChanged: rowstore.NewPositionSet(first),
-		named: rowstore.PositionSets[account.Standing]{}, calledRight: rowstore.NewPositionSet(first), accepted: rowstore.NewPositionSet(first),
-		earlierSteps: rowstore.PositionSets[string]{}, isRestated: map[string]bool{}, openGroups: map[string]bool{},
-		standings: map[account.Standing]int64{},
-		back:      rowstore.NewPositionSet(first), beyondRedo: rowstore.NewPositionSet(first), confirmed: rowstore.NewPositionSet(first),
+		repair: r, history: history, standings: map[account.Standing]int64{},
+		named: rowstore.PositionSets[account.Standing]{}, earlierSteps: rowstore.PositionSets[string]{},
+		isRestated: map[string]bool{}, openGroups: map[string]bool{},
 	}
 	return s, r.WithReader(ctx, func(events rowstore.Reader) (err error) {
 		s.verdicts, err = readVerdicts(ctx, events, isRight)

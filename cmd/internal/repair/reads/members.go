@@ -138,8 +138,8 @@ func (m *answerMembers) expect(path jq.OutlinePath, ownNames []string) {
 	}
 }
 
-// defaultsOf reports whether a default covers a step, as that of ".a.b // 0" covers a. With one on any other step of the
-// path, as in ".a[]?", the program may still expect to miss the member.
+// defaultsOf reports whether a default covers a step, as that of ".a.b // 0" covers a. With one on any other step of
+// the path, as in ".a[]?", the program may still expect to miss the member.
 func defaultsOf(path jq.OutlinePath, at int) (hasDefault, mayHaveDefault bool) {
 	isPastList := false
 	for i, step := range path.Steps {

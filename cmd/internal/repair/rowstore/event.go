@@ -1,5 +1,5 @@
-// Package rowstore keeps the planned rows of a repair file as events, and reads each with what the ledger has for it. It
-// runs no query of the file, and decides nothing about a plan. Start reading at [Event], and then at [Writer].
+// Package rowstore keeps the planned rows of a repair file as events, and reads each with what the ledger has for it.
+// It runs no query of the file, and decides nothing about a plan. Start reading at [Event], and then at [Writer].
 //
 // # The lists
 //
@@ -16,8 +16,8 @@
 // # An example
 //
 // Monday's plan has the orders 1 and 2 of one customer. Support then refunds order 1 by hand. The apply asks the query
-// again, leaves order 1, and refunds order 2. Both rows have ended now, so the customer's group is planned, with order 2
-// alone. Tuesday's plan empties the event of order 1, and has nothing to do.
+// again, leaves order 1, and refunds order 2. Both rows have ended now, so the customer's group is planned, with order
+// 2 alone. Tuesday's plan empties the event of order 1, and has nothing to do.
 package rowstore
 
 import (

@@ -26,8 +26,8 @@ type Payload struct {
 	// Done has the names of the steps that an undo takes back, and Answers what those have left in the ledger.
 	Done    []string `json:"done,omitempty"`
 	Answers Answers  `json:"answers,omitempty"`
-	// Set has the values that a reviewer has given in place of the planned ones. Those under "" are for the whole event,
-	// and the others for the member with that id.
+	// Set has the values that a reviewer has given in place of the planned ones. Those under "" are for the whole
+	// event, and the others for the member with that id.
 	Set map[string]Answers `json:"set,omitempty"`
 	// Kept has, by kind, the contents of the steps that had begun by then.
 	Kept Answers `json:"kept,omitempty"`

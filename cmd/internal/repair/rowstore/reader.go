@@ -261,7 +261,7 @@ func (r Reader) eachPageOfPositions(list List, skipped *PositionSet, visit func(
 
 // ToldRows returns the rows that a group was told about. Their values are fixed even if they have no step of their own.
 func (r Reader) ToldRows(ctx context.Context) (*PositionSet, error) {
-	told := NewPositionSet(r.FirstOf(Rows))
+	told := new(PositionSet)
 	return told, r.Each(ctx, Groups, nil, func(groups []*Event) error {
 		for _, group := range groups {
 			if group.WasTold() && !group.IsWhollyUndone() {

@@ -73,7 +73,7 @@ const (
 // Write lets a plan put its events into a list, and empties the others that have not begun. The reader's transaction
 // holds the lock on the record.
 func Write(ctx context.Context, events Reader, list List, plan func(*Writer) error) (Changes, error) {
-	w := &Writer{Reader: events, list: list, IsFixed: (*Event).HasBegun, wanted: NewPositionSet(events.FirstOf(list))}
+	w := &Writer{Reader: events, list: list, IsFixed: (*Event).HasBegun, wanted: new(PositionSet)}
 	err := plan(w)
 	if err == nil {
 		err = w.emptyOthers(ctx)

@@ -143,8 +143,8 @@ func (r *repairing) nameWithdrawnRefusals(apply replay.Replay) {
 	})
 }
 
-// showCanary prints the provider's answers. A canary is good if a call has succeeded, no other is unsettled, and no more
-// events have failed than the plan showed.
+// showCanary prints the provider's answers. A canary is good if a call has succeeded, no other is unsettled, and no
+// more events have failed than the plan showed.
 func (r *repairing) showCanary(ctx context.Context, apply replay.Replay) (isGood bool, err error) {
 	err = db.LongTx(ctx, r.Pool, func(tx pgx.Tx) (err error) {
 		r.Report.Answers, err = repair.Answers(ctx, tx, apply.ID, canaryAnswers)

@@ -56,7 +56,7 @@ func (p *listPass) carryOut(ctx context.Context) error {
 		stopAtUnseenSteps:      p.stopAtUnseenSteps,
 		stopAtOpenUndo:         p.stopAtOpenUndo,
 		showPlan:               p.showAndJudge,
-		stopAtRepeats:          func(context.Context) error { return p.Session.Exit() }, // They are named.
+		stopAtRepeats:          func(context.Context) error { return p.Session.Exit() },
 		stopAtSequence:         p.stopAtSequence,
 		stopAtFailedRows:       p.stopAtFailedRows,
 		stopAtNewPlan:          p.stopAtNewPlan,

@@ -59,7 +59,8 @@ func (r *fileRun) readApplyFacts(ctx context.Context, list rowstore.List, of his
 	facts applyFacts, err error,
 ) {
 	facts = applyFacts{
-		mayAct: r.session.MayAct(), lacksSecret: r.lackingSecrets() != nil, isAsked: r.session.Attended() && !r.session.Yes,
+		mayAct: r.session.MayAct(), lacksSecret: r.lackingSecrets() != nil, isAsked: r.session.Attended() &&
+			!r.session.Yes,
 		isPaused:         apply.State == replay.Paused,
 		isOfOtherCommand: list.IsUndo() != r.options.Undo,
 		hasOtherFile:     !r.hasSameFile(of.plans, apply) || !r.hasSameFile(of.canaries, apply),

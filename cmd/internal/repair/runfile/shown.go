@@ -54,8 +54,8 @@ func (f storedRowsFacts) keepsStoredRows() bool {
 
 // departureFacts compare a new plan with the newest one that was shown for any list of the run.
 type departureFacts struct {
-	// hasUnshownValues says that a reviewer has given values since, and isAnnounced that somebody has agreed in this run
-	// to a plan that has announced the new one.
+	// hasUnshownValues says that a reviewer has given values since, and isAnnounced that somebody has agreed in this
+	// run to a plan that has announced the new one.
 	hasUnshownValues, isAnnounced bool
 	// isShownCurrent says that the shown plan has today's file, and that no event has been added or changed since.
 	wasAnyShown, isShownCurrent bool

@@ -28,7 +28,10 @@ type applyWork struct {
 
 // workApply works an apply to its end.
 func (r *fileRun) workApply(ctx context.Context, list rowstore.List, apply replay.Replay) (err error) {
-	w := &applyWork{run: r, list: list, apply: apply, facts: workFacts{maySend: r.session.Role.Sends, saysYes: r.session.Yes}}
+	w := &applyWork{
+		run: r, list: list, apply: apply,
+		facts: workFacts{maySend: r.session.Role.Sends, saysYes: r.session.Yes},
+	}
 	r.session.Report.Apply = &w.apply
 	if err := r.planner.SetAtRest(ctx, false); err != nil {
 		return err

@@ -74,8 +74,8 @@ func (r *Printer) showProofOfReads(survey *proof.Survey) {
 	}, survey.Reads.Confirmed, survey.StillFound, survey.Reads.NotAsked)
 }
 
-// PrintUndecided prints what helps to decide about a list's uncertain steps: the statuses that nobody has listed, and the
-// provider's word.
+// PrintUndecided prints what helps to decide about a list's uncertain steps: the statuses that nobody has listed, and
+// the provider's word.
 func (r *Printer) PrintUndecided(ctx context.Context, h *handler.Handler, tally *counts.Tally) error {
 	for _, count := range tally.Steps {
 		if unlisted := tally.Unlisted[count.Step]; unlisted != nil {
