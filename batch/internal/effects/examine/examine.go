@@ -101,9 +101,11 @@ func (x *Examiner) addStatement(ctx context.Context, row string, content json.Ra
 		return err
 	}
 	found, err := x.step.Statement.FindConversions(ctx, x.pool, attempt, x.takesSample())
-	// The casts are neither cut nor counted, because they hold for all rows.
-	if found.Example != "" {
+	// The casts hold for all rows, so they are neither cut nor counted. The row is the one that has last changed them.
+	if known := x.findings[found.Name]; found.Example != "" && (known == nil || known.Example != found.Example) {
 		found.Kind = x.step.Kind
+		found.Row = row
+		found.Count = 1
 		x.findings[found.Name] = &found
 	}
 	return err
