@@ -78,7 +78,8 @@ func (r *Repair) assumeAccount(ctx context.Context, tx pgx.Tx) error {
 	}
 	var begun, standing, undone int64
 	for _, step := range r.Steps {
-		if !step.IsUndo {
+		// The steps for groups count only in a file without others, because they are not the rows' own.
+		if !step.IsUndo && (step.Per == "") == (r.Steps[0].Per == "") {
 			begun = max(begun, step.Done+step.Undone)
 			standing = max(standing, step.Done)
 			undone = max(undone, step.Undone)
