@@ -131,10 +131,12 @@ func isOfGroup(step *Step) bool { return step.Per != "" }
 // that the object lacks is null in jq, so a misspelt column would leave in a request without a word. Other spellings
 // are left to the examination of the plan, because a released file may use them for a column that is optional.
 func spelledMembers(program, holder string) (names []string) {
-	for _, path := range jq.Outline(program).Paths {
+	outline := jq.Outline(program)
+	for _, path := range outline.Paths {
 		for i, step := range path.Steps {
 			before := jq.OutlinePath{Steps: path.Steps[:i]}
-			isSpelled := step.IsChained && !step.IsAny
+			mayBeAssigned := outline.HasComputedKeys && slices.Contains(outline.Keys, step.Name) // as by ".content += {…}"
+			isSpelled := step.IsChained && !step.IsAny && !mayBeAssigned
 			for back := i - 1; back > 0 && path.Steps[back].Name != "content"; back-- {
 				isSpelled = isSpelled && path.Steps[back].IsChained
 			}

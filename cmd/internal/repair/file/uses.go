@@ -67,7 +67,9 @@ func sendsContent(program, usualMethod string) bool {
 func passesRowsOn(tokens []string) bool {
 	var functions []string
 	takesApart := func(function string) bool {
-		return strings.HasPrefix(function, "json") && !strings.Contains(function, "build")
+		// The names of a populated record are those of a type, which the statement does not spell.
+		takesAll := strings.Contains(function, "build") || strings.Contains(function, "populate")
+		return strings.HasPrefix(function, "json") && !takesAll
 	}
 	for i, token := range tokens {
 		switch {
@@ -75,11 +77,44 @@ func passesRowsOn(tokens []string) bool {
 			functions = append(functions, strings.ToLower(tokens[i-1]))
 		case token == ")" && len(functions) > 0:
 			functions = functions[:len(functions)-1]
+		case token == "@rows" && len(functions) > 0 && strings.Contains(functions[len(functions)-1], "array_elements"):
+			if passesItemsOn(tokens, i) {
+				return true
+			}
 		case token == "@rows" && !slices.ContainsFunc(functions, takesApart):
 			// An arrow, or an operator such as "@>", follows rows that are only searched.
 			if i+1 == len(tokens) || !strings.Contains("-#@", tokens[i+1]) {
 				return true
 			}
+		}
+	}
+	return false
+}
+
+// passesItemsOn is for a function that gives each row as one item. It reports whether the statement has such an item
+// anywhere but before an arrow. at is the place of the function's argument.
+func passesItemsOn(tokens []string, at int) bool {
+	word := func(at int) string {
+		if at < 0 || at >= len(tokens) {
+			return ""
+		}
+		return strings.ToLower(tokens[at])
+	}
+	aliasAt := at + slices.Index(tokens[at:], ")") + 1
+	for slices.Contains([]string{"with", "ordinality", "as"}, word(aliasAt)) {
+		aliasAt++
+	}
+	// An item goes by the alias, by the first column that follows it, or as "value".
+	definedAt := map[string]int{"value": -1, word(aliasAt): aliasAt}
+	if word(aliasAt+1) == "(" {
+		definedAt[word(aliasAt+2)] = aliasAt + 2
+	}
+	for i := range tokens {
+		definition, isName := definedAt[word(i)]
+		isItem := isName && i != definition && strings.ContainsFunc(word(i), isOfName)
+		isEveryColumn := word(i) == "*" && slices.Contains([]string{"select", ",", "."}, word(i-1))
+		if isEveryColumn || (isItem && !slices.Contains([]string{"-", "#", "."}, word(i+1))) {
+			return true
 		}
 	}
 	return false

@@ -47,6 +47,11 @@ func TestP29_Step_Uses(t *testing.T) {
 		{"", `update t set fee = @cents, note = '@fee' -- @fee`, "cents"},
 		{"email", `select f(@rows::jsonb)`, "cents fee"},
 		{"email", `select sum((item->>'fee')::int) from jsonb_array_elements(@rows) item -- cents`, "fee"},
+		{"email", `select * from jsonb_populate_recordset(null::credits, @rows::jsonb)`, "cents fee"},
+		{"email", `select e::text from jsonb_array_elements(@rows::jsonb) e where e->>'id' > '0'`, "cents fee"},
+		{"email", `select * from jsonb_array_elements(@rows::jsonb)`, "cents fee"},
+		{"email", `select f(value) from json_array_elements(@rows::json) as e`, "cents fee"},
+		{"email", `select e.item->'fee' from jsonb_array_elements(@rows) with ordinality as e(item, n)`, "fee"},
 		{"email", `select cents from jsonb_to_recordset(@rows) item (cents int)`, "cents"},
 	} {
 		step := loadAfterPay(t, row.per, row.code).Steps[1]
