@@ -30,20 +30,28 @@ func TestRepairFile_Upgrade_NamesTheCastForTheFormerResult(t *testing.T) {
 			"placed_at", "update results set said = day >= @x", "@x::date", "true", "false",
 		},
 		"a real loses digits": {
-			"12345.67::real", "update results set amount = @x, said = null", "(to_json(@x) #>> '{}')::numeric",
+			"12345.67::real", "update results set amount = @x, said = null", "(to_jsonb(@x) #>> '{}')::numeric",
 			"12345.67", "12345.70",
 		},
 		"a list becomes a text": {
 			"array['x']", "update results set said = @x", "(to_json(@x) #>> '{}')", `["x"]`, "{x}",
 		},
+		"a real becomes a text": {
+			"1234567.9::real", "update results set said = @x", "(to_jsonb(@x) #>> '{}')", "1234567.9", "1.2345679e+06",
+		},
+		"a list of reals loses digits": {
+			"array[1234567.9::real]", "update results set amounts = @x",
+			"array(select jsonb_array_elements_text(to_jsonb(@x)))::numeric[]", "{1234567.9}", "{1234570}",
+		},
 		"a numeric is divided": {
-			"5::numeric", "update results set said = (@x / 2)::int", "@x::integer", "2", "3",
+			"5::numeric", "update results set said = (@x / 2)::int", "(to_jsonb(@x) #>> '{}')::integer", "2", "3",
 		},
 	} {
 		for way, want := range map[string]string{"new": row.typed, "advised": row.former, "begun before": row.former} {
 			t.Run(name+"/"+way, func(t *testing.T) {
 				s := newCouponShop(t)
-				s.exec(`delete from orders where id > 1; create table results (said text, amount numeric(12, 2), day date);
+				s.exec(`delete from orders where id > 1; create table results (said text, amount numeric(12, 2), day date,
+					amounts numeric[]);
 					insert into results values (null, 1050, '2026-10-14')`)
 				s.bookWith("", "id, "+row.column+" as x", row.statement)
 				wantPhrases(t, s.want(exitDone, s.args()...).out, "doubt:converted-value", row.cast)
@@ -57,7 +65,7 @@ func TestRepairFile_Upgrade_NamesTheCastForTheFormerResult(t *testing.T) {
 					s.markAsUntyped()
 				}
 				s.repairs(exitDone, "", "--yes")
-				s.wantText(`select coalesce(said, amount::text) from results`, want)
+				s.wantText(`select coalesce(said, amounts::text, amount::text) from results`, want)
 			})
 		}
 	}
@@ -72,6 +80,21 @@ func TestRepairFile_Upgrade_NamesNoCastWhereResultsAgree(t *testing.T) {
 	if plan := s.want(exitDone, s.args()...).out; strings.Contains(plan, "doubt:") {
 		t.Errorf("the plan has a doubt:\n%s", plan)
 	}
+}
+
+// TestRepairFile_Upgrade_NamesNoCastWithoutAFormerResult: untyped, the last rate is refused as an integer.
+func TestRepairFile_Upgrade_NamesNoCastWithoutAFormerResult(t *testing.T) {
+	s := newCouponShop(t)
+	s.bookWith("", "id, case id when 8 then 0.5::float8 else 1 end as rate", "update orders set cents = round(cents * @rate) where id = @id")
+	if plan := s.want(exitDone, s.args()...).out; strings.Contains(plan, "doubt:converted-value") {
+		t.Errorf("the plan advises a cast:\n%s", plan)
+	}
+}
+
+func TestRepairFile_Upgrade_NamesTheUseThatNeedsTheCast(t *testing.T) {
+	s := newCouponShop(t)
+	s.bookWith("", "id, placed_at as at", "update orders set placed_at = @at, by_card = current_date >= @at where id = @id")
+	s.prints("@at::date (… = current_date >= @at)", exitDone, s.args()...)
 }
 
 func TestP26_RepairFile_LaterDoubtStopsOnlyAll(t *testing.T) {
@@ -101,6 +124,15 @@ func TestRepairFile_Upgrade_RunningBalanceOnlyWarns(t *testing.T) {
 	s.wantCents("396")
 }
 
+// TestRepairFile_Upgrade_TwoAmountsForOneAccountOnlyWarn: orders with other amounts write the very same rows.
+func TestRepairFile_Upgrade_TwoAmountsForOneAccountOnlyWarn(t *testing.T) {
+	s := newCouponShop(t)
+	s.exec(`update orders set email = case id % 2 when 0 then 'ann' else 'bob' end`)
+	s.bookWith("", "id, email, id as fee", "update orders set cents = cents + @fee where email = @email")
+	s.prints("doubt:shared-rows", exitDone, s.args("--yes")...)
+	s.wantCents("504")
+}
+
 func TestRepairFile_Upgrade_TotalOfOneBillIsComputedAnew(t *testing.T) {
 	s := newCouponShop(t)
 	s.exec(`update orders set email = 'k1'`)
@@ -118,6 +150,8 @@ func TestP26_RepairFile_EqualValuesHideNoLostCondition(t *testing.T) {
 	for _, statement := range []string{
 		"update orders set cents = 0 where id > 1", "update orders set cents = 5 + @none where id > 1",
 		"update orders set cents = @none where id = id", "update orders set refund_id = @word where id = id",
+		"update orders set cents = cents + 5 + @none where id = id and id > 1",
+		"update orders set cents = cents + 5 + @none, by_card = false where id = id and id > 1 and by_card",
 	} {
 		s.bookWith("", "id, 0 as none, 'no' as word", statement)
 		s.looksAndRepairs(exitPartial, "fault:shared-rows")
@@ -195,5 +229,25 @@ func TestRepairFile_Upgrade_LongFloatGetsTheExactCast(t *testing.T) {
 	s := newCouponShop(t)
 	s.bookWith("", "id, case id when 8 then 0.35::float8 - 0.1 else 0.25 end as rate",
 		"update orders set cents = round(1226.0 * @rate::numeric) where id = @id")
-	s.prints("(to_json(@rate) #>> '{}')::numeric (@rate 0.24999999999999997 → 0.25)", exitDone, s.args()...)
+	s.prints("(to_jsonb(@rate) #>> '{}')::numeric (@rate 0.24999999999999997 → 0.25)", exitDone, s.args()...)
+}
+
+func TestRepairFile_RequestMayAddToItsRow(t *testing.T) {
+	s := newCouponShop(t, `'{body: "\(.content.id):\(.content.cents)"}'`,
+		`'.content += {due: .content.cents} | {body: "\(.content.id):\(.content.due)"}'`)
+	s.repairs(exitDone, "", "--yes")
+	s.wantRepaired()
+}
+
+// TestRepairFile_Upgrade_ListsARepairWithoutAnAccount: release 0.6.0 stored none. The mails have no undo.
+func TestRepairFile_Upgrade_ListsARepairWithoutAnAccount(t *testing.T) {
+	s := newCouponShop(t, "refused_statuses = [422]", "undo = 'select 1'")
+	for _, row := range []struct{ flags, want string }{
+		{"", "coupon: complete"}, {"--undo --order 1", "coupon: part undone"}, {"--undo", "coupon: undone"},
+	} {
+		s.want(exitDone, s.args(strings.Fields(row.flags)...)...)
+		s.want(exitDone, s.args(strings.Fields(row.flags+" --yes")...)...)
+		s.exec(`update reparo set conta = null, conta_em = null`)
+		s.prints(row.want, exitDone, "repair", "--list", "coupon")
+	}
 }

@@ -102,7 +102,9 @@ func (x *Examiner) addStatement(ctx context.Context, row string, content json.Ra
 	}
 	found, err := x.step.Statement.FindConversions(ctx, x.pool, attempt, x.takesSample())
 	// The casts hold for all rows, so they are neither cut nor counted. The row is the one that has last changed them.
-	if known := x.findings[found.Name]; found.Example != "" && (known == nil || known.Example != found.Example) {
+	if found.Example == "" {
+		delete(x.findings, found.Name)
+	} else if known := x.findings[found.Name]; known == nil || known.Example != found.Example {
 		found.Kind = x.step.Kind
 		found.Row = row
 		found.Count = 1

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -31,6 +32,10 @@ type conversion struct {
 	isUntyped bool
 	// change describes the first value that has come out differently with and without the type of its column.
 	change string
+	// wasRefused says that release 0.6.0 had no result, because a value with a fraction stands in an integer's place.
+	wasRefused bool
+	// place has the SQL before the parameter, if the statement uses its name elsewhere too.
+	place string
 }
 
 // typeNamesSQL looks beneath a domain, because that has the operators of its type.
@@ -46,8 +51,10 @@ var (
 
 // changesValue also holds for the types whose values nearly always change, even if those of the first rows do not.
 func (c conversion) changesValue() bool {
-	isListAsText := strings.HasSuffix(c.from, "[]") && !strings.HasSuffix(c.to, "[]")
-	return c.change != "" || c.from == "real" || isListAsText
+	from, isList := strings.CutSuffix(c.from, "[]")
+	isListAsText := isList && !strings.HasSuffix(c.to, "[]")
+	hasTimesAsTexts := isList && slices.Contains(timeTypes, from) && !slices.Contains(timeTypes, strings.TrimSuffix(c.to, "[]"))
+	return c.change != "" || from == "real" || isListAsText || hasTimesAsTexts
 }
 
 // changesOperator is false for the pairs of types whose operators are known to agree.
@@ -69,18 +76,25 @@ func (c conversion) changesOperator(hasDivision bool) bool {
 	return true
 }
 
-// advice returns the cast that gives the parameter the result which it does not have now.
+// advice returns the cast that gives the parameter the result which it does not have now. A plain cast to an integer
+// would round a later row's fraction, which that release has refused.
 func (c conversion) advice() string {
-	switch name := "@" + c.parameter.name; {
+	name := "@" + c.parameter.name
+	asPlanned := "(to_jsonb(" + name + ") #>> '{}')"
+	if strings.HasSuffix(c.from, "[]") {
+		asPlanned = "(to_json(" + name + ") #>> '{}')" // The other function would put spaces between the items.
+	}
+	switch {
 	case c.isUntyped:
 		return name + "::" + c.from
-	case c.changesValue() && c.to == "text":
-		return "(to_json(" + name + ") #>> '{}')"
-	case c.changesValue():
-		return "(to_json(" + name + ") #>> '{}')::" + c.to
-	default:
+	case !c.changesValue() && !slices.Contains(integerTypes, c.to):
 		return name + "::" + c.to
+	case c.to == "text":
+		return asPlanned
+	case strings.HasSuffix(c.to, "[]"):
+		return "array(select jsonb_array_elements_text(to_jsonb(" + name + ")))::" + c.to
 	}
+	return asPlanned + "::" + c.to
 }
 
 // FindConversions returns a doubt about the parameters whose results may depend on their types, for this effect or an
@@ -109,7 +123,12 @@ func (s *Statement) FindConversions(ctx context.Context, pool *pgxpool.Pool, a l
 		if err != nil {
 			return found, err
 		}
-		cast := way.advice() + way.change
+		hasFraction := value.Type == gjson.Number && value.Num != math.Trunc(value.Num)
+		way.wasRefused = way.wasRefused || (hasFraction && !way.isUntyped && slices.Contains(integerTypes, way.to))
+		if way.wasRefused {
+			return slips.Finding{Name: found.Name}, nil
+		}
+		cast := way.advice() + way.place + way.change
 		if (way.changesValue() || way.changesOperator(hasDivision)) && !slices.Contains(casts, cast) {
 			casts = append(casts, cast)
 		}
@@ -159,6 +178,7 @@ func (s *Statement) readConversions(ctx context.Context, pool *pgxpool.Pool) (co
 				continue
 			}
 			way := conversion{parameter: p, isUntyped: isUntyped, isOperand: s.isOperand(ctx, server, at, ofPlaces)}
+			way.place = s.placeOf(at)
 			err := tx.QueryRow(ctx, typeNamesSQL, pgx.QueryExecModeExec, int64(ofColumns[at]), int64(ofPlaces[at])).
 				Scan(&way.from, &way.to)
 			if err := cmp.Or(server.failure, err); err != nil {
@@ -180,4 +200,30 @@ func (s *Statement) isOperand(ctx context.Context, server *parser, parameter int
 	at := slices.IndexFunc(tokens, func(token teamsql.Token) bool { return token.Text == fmt.Sprint("$", parameter+1) })
 	isCast := tokens.At(at+1).Is(":") || (tokens.At(at-2).Is("cast") && tokens.At(at+1).Is("as"))
 	return !isCast && !server.takes(ctx, s.sql[:tokens[at].Start]+"default"+s.sql[tokens[at].End():], types...)
+}
+
+// placeOf quotes the end of the SQL up to a parameter, so that only this use of its name gets the cast.
+func (s *Statement) placeOf(parameter int) string {
+	const quotedTokens = 4
+	var places []int
+	uses := 0
+	for at, token := range s.tokens {
+		if token.Kind == teamsql.NamedParameter {
+			places = append(places, at)
+		}
+		if token.Text == "@"+s.parameters[parameter].name {
+			uses++
+		}
+	}
+	if uses < 2 {
+		return ""
+	}
+	quoted := ""
+	for at := max(places[parameter]-quotedTokens, 0); at <= places[parameter]; at++ {
+		if s.tokens.At(at-1).End() < s.tokens[at].Start {
+			quoted += " "
+		}
+		quoted += s.tokens[at].Text
+	}
+	return " (…" + quoted + ")"
 }

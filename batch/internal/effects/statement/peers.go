@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/batch/internal/teamcode/teamsql"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -69,4 +70,12 @@ func withOtherDigit(value gjson.Result) gjson.Result {
 		text[at] = '1' + (text[at]-'0')%2
 	}
 	return gjson.ParseBytes(text)
+}
+
+// withOtherCharacter is [withOtherDigit], but also changes a text that has no digit.
+func withOtherCharacter(value gjson.Result) gjson.Result {
+	if value.Type == gjson.String && !strings.ContainsAny(value.Str, "0123456789") {
+		return teamsql.StringValue("~" + value.Str)
+	}
+	return withOtherDigit(value)
 }

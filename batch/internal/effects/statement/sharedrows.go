@@ -51,17 +51,19 @@ func (s *Statement) findShared(ctx context.Context, tx pgx.Tx, values []gjson.Re
 	peers [][]gjson.Result,
 ) (found sharedRows, err error) {
 	tables := s.environment.reach.Load()
-	mayLackCondition, err := s.mayLackCondition(ctx, tx, values, own, peers)
-	if err != nil {
-		return found, err
-	}
 	var hasEvidence, goesByValues bool
 	for _, peer := range peers {
 		other, err := s.rehearse(ctx, tx, peer, own)
 		shared, isSame := tables.describeShared(own, other)
 		hasEqualValues := areEqual(peer, values)
+		// An earlier peer with other values has shown that equal ones choose the rows.
+		isExplained := hasEqualValues && goesByValues
+		isLost := isSame && !isExplained
+		if err == nil && isLost {
+			isLost, err = s.ignoresCommonValues(ctx, tx, values, peer, own)
+		}
 		// Each order of a customer may compute that customer's total anew. The plan has a doubt about that.
-		isHarmless := shared != "" && hasEqualValues && (goesByValues || !mayLackCondition)
+		isHarmless := shared != "" && hasEqualValues && !isLost
 		if err == nil && isHarmless {
 			isHarmless, err = s.isIdempotent(ctx, tx, values, own)
 		}
@@ -69,9 +71,7 @@ func (s *Statement) findShared(ctx context.Context, tx pgx.Tx, values []gjson.Re
 			isHarmless, err = s.takesFromPool(ctx, tx, values, peer, own)
 		}
 		if shared != "" && !isHarmless {
-			ignoresValues := isSame && !hasEqualValues
-			lacksCounterexample := mayLackCondition && hasEqualValues && !goesByValues
-			found = sharedRows{shared, ignoresValues || lacksCounterexample}
+			found = sharedRows{shared, isLost}
 		}
 		if err != nil || found.isLostCondition {
 			return found, err
@@ -84,56 +84,39 @@ func (s *Statement) findShared(ctx context.Context, tx pgx.Tx, values []gjson.Re
 	}
 	// Peers that write nothing clear no statement that changes a whole table, or many rows beside the one it was given.
 	for _, table := range own {
-		isWhole, err := changesWholeTable(ctx, tx, []tableWrites{table}, func(...string) int64 { return manyRows })
-		if err != nil || isWhole || (table.Changed >= manyRows && table.RootOID == tables.tableOfID) {
-			return sharedRows{table.describe(table.Changed), isWhole || mayLackCondition}, err
+		var isWholeTable bool
+		if table.Changed >= manyRows && table.IsSearchable {
+			err = tx.QueryRow(ctx, fmt.Sprintf(hasAtMostSQL, table.Name), table.Changed).Scan(&isWholeTable)
+		}
+		if err != nil || isWholeTable || (table.Changed >= manyRows && table.RootOID == tables.tableOfID) {
+			return sharedRows{table.describe(table.Changed), isWholeTable}, err
 		}
 	}
 	return found, nil
 }
 
-// mayLackCondition is for a statement whose peers cannot show that its values choose its rows. If they all have its
-// values, it is tried with made-up ones. Where that is impossible too, only a whole table shows a lost condition.
-func (s *Statement) mayLackCondition(ctx context.Context, tx pgx.Tx, values []gjson.Result, own []tableWrites,
-	peers [][]gjson.Result,
+// ignoresCommonValues is for a statement that writes the very same rows as a peer. That is meant if a value of both,
+// such as their account, chooses those rows. So it is tried with other values in the place of those, and counts as
+// ignoring them unless that trial runs and shares no rows.
+func (s *Statement) ignoresCommonValues(ctx context.Context, tx pgx.Tx, values, peer []gjson.Result, own []tableWrites,
 ) (bool, error) {
-	tables := s.environment.reach.Load()
-	var madeUp []gjson.Result
-	isTriable := !slices.ContainsFunc(peers, func(peer []gjson.Result) bool { return !areEqual(peer, values) })
-	for _, value := range values {
-		other := withOtherDigit(value)
-		madeUp = append(madeUp, other)
-		isTriable = isTriable && other.Raw != value.Raw
-	}
-	if isTriable {
-		// A statement that is refused for such a value writes nothing, which would pass for a condition.
-		_, err := s.execute(ctx, tx.Conn().PgConn(), [][]gjson.Result{madeUp})
-		if err != nil && !teamsql.AboutValues(err) {
-			return false, err
-		}
-		isTriable = err == nil
-		if _, err := tx.Exec(ctx, undoStepSQL); err != nil {
-			return false, err
+	madeUp := slices.Clone(values)
+	for at, value := range values {
+		if value.Raw == peer[at].Raw {
+			madeUp[at] = withOtherCharacter(value)
 		}
 	}
-	if !isTriable {
-		return changesWholeTable(ctx, tx, own, tables.fewestShared)
+	// A statement that is refused for such a value writes nothing, which would pass for a condition.
+	_, refusal := s.execute(ctx, tx.Conn().PgConn(), [][]gjson.Result{madeUp})
+	if refusal != nil && !teamsql.AboutValues(refusal) {
+		return false, refusal
+	}
+	if _, err := tx.Exec(ctx, undoStepSQL); err != nil || refusal != nil {
+		return true, err
 	}
 	other, err := s.rehearse(ctx, tx, madeUp, own)
-	_, isSame := tables.describeShared(own, other)
-	return isSame, err
-}
-
-// changesWholeTable reports whether a statement has changed all rows of a table, and at least so many.
-func changesWholeTable(ctx context.Context, tx pgx.Tx, own []tableWrites, fewest func(...string) int64) (
-	isWhole bool, err error,
-) {
-	for _, table := range own {
-		if err == nil && !isWhole && table.IsSearchable && table.Changed >= fewest(table.Bare) {
-			err = tx.QueryRow(ctx, fmt.Sprintf(hasAtMostSQL, table.Name), table.Changed).Scan(&isWhole)
-		}
-	}
-	return isWhole, err
+	shared, _ := s.environment.reach.Load().describeShared(own, other)
+	return shared != "", err
 }
 
 // takesFromPool reports whether a peer that runs after the statement changes about as many other rows. Statements that

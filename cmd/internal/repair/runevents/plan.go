@@ -29,7 +29,7 @@ const planExamples = 3
 // readRecord finds out what earlier runs have left. An unfinished apply whose plan no longer holds stays as it is,
 // until somebody agrees to the plan that replaces it.
 func (r *repairing) readRecord(ctx context.Context) (err error) {
-	r.facts = Facts{SaysYes: r.Yes, IsAsked: r.Attended() && !r.Yes, MaySend: r.Role.Sends}
+	r.facts = Facts{SaysYes: r.Yes, IsAsked: r.IsAsked(), MaySend: r.Role.Sends}
 	if r.history, err = repair.Read(ctx, r.Pool, r.Name); err != nil {
 		return err
 	}

@@ -39,7 +39,7 @@ type listPass struct {
 func (r *fileRun) newPass(list rowstore.List) *listPass {
 	session := r.session
 	facts := listFacts{
-		saysYes: session.Yes, isAsked: session.Attended() && !session.Yes, wantsCanary: session.Canary > 0,
+		saysYes: session.Yes, isAsked: session.IsAsked(), wantsCanary: session.Canary > 0,
 		lacksSecret: r.lackingSecrets() != nil,
 	}
 	shown := &show.Plan{Printer: r.show, Session: r.session, List: list, FollowsRows: r.hasAgreedToRows}
@@ -50,7 +50,7 @@ func (r *fileRun) newPass(list rowstore.List) *listPass {
 func (p *listPass) carryOut(ctx context.Context) error {
 	p.Session.Name = p.run.planner.NameOf(p.List)
 	err := follow(ctx, func() action { return actionForList(p.facts) }, actions{
-		stopAtOpenSeed:         func(context.Context) error { return p.Session.StopAtOpenSeed(p.run.commandForExport()) },
+		stopAtOpenSeed:         p.stopAtOpenSeed,
 		storePlan:              p.storeAndCount,
 		stopAtLackingColumn:    p.stopAtLackingColumn,
 		stopAtUnseenSteps:      p.stopAtUnseenSteps,

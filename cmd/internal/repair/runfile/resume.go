@@ -59,8 +59,7 @@ func (r *fileRun) readApplyFacts(ctx context.Context, list rowstore.List, of his
 	facts applyFacts, err error,
 ) {
 	facts = applyFacts{
-		mayAct: r.session.MayAct(), lacksSecret: r.lackingSecrets() != nil, isAsked: r.session.Attended() &&
-			!r.session.Yes,
+		mayAct: r.session.MayAct(), lacksSecret: r.lackingSecrets() != nil, isAsked: r.session.IsAsked(),
 		isPaused:         apply.State == replay.Paused,
 		isOfOtherCommand: list.IsUndo() != r.options.Undo,
 		hasOtherFile:     !r.hasSameFile(of.plans, apply) || !r.hasSameFile(of.canaries, apply),
@@ -100,7 +99,8 @@ func (r *fileRun) resume(ctx context.Context, list rowstore.List, of histories, 
 		},
 		stopAtDoubts: func(context.Context) error { return session.StopAtFindings(open) },
 	}
-	for _, stop := range []action{stopAtEditedFile, stopAtOtherCommand, stopAtWiderApply, stopAtPause, stopAtOpenApply} {
+	stops := []action{stopAtEditedFile, stopAtOtherCommand, stopAtWiderApply, stopAtPause, stopAtOpenApply}
+	for _, stop := range stops {
 		checks[stop] = func(context.Context) error { return r.stopAtApply(stop, apply) }
 	}
 	if err := follow(ctx, func() action { return actionForApply(facts) }, checks); err != nil {

@@ -50,6 +50,10 @@ func (p *listPass) nameRepeats(repeats []planner.Repeat) (mayRepeat bool) {
 	return mayRepeat || mayBeRenamed
 }
 
+func (p *listPass) stopAtOpenSeed(context.Context) error {
+	return p.Session.StopAtOpenSeed(p.run.commandForExport())
+}
+
 func (p *listPass) stopAtUnseenSteps(context.Context) error {
 	for _, count := range p.unseenSteps() {
 		if p.lacksExport(count) {

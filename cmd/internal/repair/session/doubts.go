@@ -96,7 +96,7 @@ func (s *Session) settleExportColumns(ctx context.Context, export seed.Report) e
 // SettleDoubts asks about some doubts that were shown outside a plan, or stops a strict file at them.
 func (s *Session) SettleDoubts(ctx context.Context, findings []slips.Finding) error {
 	switch open := s.OpenNames(findings); {
-	case open != nil && s.Attended() && !s.Yes:
+	case open != nil && s.IsAsked():
 		return s.AskAboutDoubts(ctx, open)
 	case s.IsStoppedBy(open):
 		return s.StopAtFindings(open)

@@ -58,7 +58,7 @@ func (s *Session) recordExport(ctx context.Context, scope replay.Scope) error {
 	found := new(seed.Report)
 	s.Report.Seed = found
 	run := func() (seed.Report, error) { return service.RunSeed(ctx, s.App, s.Out, o) }
-	if s.Attended() && !s.Yes { // A yes to everything cannot tell which lines were sent.
+	if s.IsAsked() { // A yes to everything cannot tell which lines were sent.
 		*found, err = s.Out.SeedAsking(ctx, &o, run)
 	} else {
 		*found, err = run()
@@ -186,7 +186,7 @@ func (s *Session) settleExportDoubts(ctx context.Context, found seed.Report, sco
 		s.Warn(sheet.AsIs, doubt)
 	}
 	mayGoOn := !scope.IsOfRepairFile()
-	if s.Attended() && !s.Yes {
+	if s.IsAsked() {
 		mayGoOn, err = s.Out.Decides(ctx, s.Out.Say(text.Text{
 			"Is the export complete, so that the effects without a message never left?",
 			"A exportação está completa, de modo que os efeitos sem mensagem nunca saíram?",

@@ -129,6 +129,9 @@ const sentIfFlag = "--sent-if"
 // MayAct reports whether questions get an answer.
 func (s *Session) MayAct() bool { return s.Yes || s.Attended() }
 
+// IsAsked reports whether a person answers at a terminal, and not --yes.
+func (s *Session) IsAsked() bool { return s.Attended() && !s.Yes }
+
 // Confirm asks a question, and fails with an exit code unless the answer is yes.
 func (s *Session) Confirm(ctx context.Context, declined exit.Silent, question text.Text, args ...any) error {
 	if s.Yes {
