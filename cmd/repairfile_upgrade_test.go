@@ -124,19 +124,19 @@ func TestRepairFile_Upgrade_RunningBalanceOnlyWarns(t *testing.T) {
 	s.wantCents("396")
 }
 
-// TestRepairFile_Upgrade_TwoAmountsForOneAccountOnlyWarn: orders with other amounts write the very same rows.
-func TestRepairFile_Upgrade_TwoAmountsForOneAccountOnlyWarn(t *testing.T) {
+// TestP26_RepairFile_OtherAmountsForTheSameRowsStop: nothing tells this from a condition that lacks the id.
+func TestP26_RepairFile_OtherAmountsForTheSameRowsStop(t *testing.T) {
 	s := newCouponShop(t)
 	s.exec(`update orders set email = case id % 2 when 0 then 'ann' else 'bob' end`)
 	s.bookWith("", "id, email, id as fee", "update orders set cents = cents + @fee where email = @email")
-	s.prints("doubt:shared-rows", exitDone, s.args("--yes")...)
-	s.wantCents("504")
+	s.repairs(exitPartial, "fault:shared-rows", "--yes")
+	s.wantCents("360")
 }
 
 func TestRepairFile_Upgrade_TotalOfOneBillIsComputedAnew(t *testing.T) {
 	s := newCouponShop(t)
 	s.exec(`update orders set email = 'k1'`)
-	s.bookWith("", "id, email", "update orders set cents = 4 where email = @email")
+	s.bookWith("", "id, email", "update orders set cents = 4 where 1 = 1 and email = @email and id = id + 0")
 	if said := s.want(exitDone, s.args("--yes")...).out; strings.Contains(said, "shared-rows") {
 		t.Errorf("the rows are called shared:\n%s", said)
 	}
@@ -149,9 +149,10 @@ func TestP26_RepairFile_EqualValuesHideNoLostCondition(t *testing.T) {
 	s.exec(`alter table orders add check (cents <> 1)`)
 	for _, statement := range []string{
 		"update orders set cents = 0 where id > 1", "update orders set cents = 5 + @none where id > 1",
-		"update orders set cents = @none where id = id", "update orders set refund_id = @word where id = id",
+		"update orders set cents = @none", "update orders set refund_id = @word",
 		"update orders set cents = cents + 5 + @none where id = id and id > 1",
 		"update orders set cents = cents + 5 + @none, by_card = false where id = id and id > 1 and by_card",
+		"update orders set cents = 5 + @none where id = id and @word = 'no'",
 	} {
 		s.bookWith("", "id, 0 as none, 'no' as word", statement)
 		s.looksAndRepairs(exitPartial, "fault:shared-rows")

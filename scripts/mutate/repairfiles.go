@@ -138,6 +138,7 @@ var repairTables = []mutant{
 	{"slip: only a lost condition stops a lenient file", slipShared, "!shared.isLostCondition && ", "false && "},
 	{"slip: an overlap stops a strict file", slipShared, " && !s.Step.IsStrict", ""},
 	{"slip: equal values hide no lost condition", slipShared, `return shared != "", err`, `return shared == "-", err`},
+	{"slip: a column is compared with itself", slipShared, " && s.comparesColumnWithItself()", " && false"},
 	{"slip: a refused value shows no condition", slipShared, "return true, err", "return false, err"},
 	{"account: a runner's file is older than a resend", fileResends, "&& !olderDecisions[", "&& false && olderDecisions["},
 	{"account: a runner's file is newer than a resend", fileResends, " && !olderDecisions[task.effect.Key()]", " && olderDecisions != nil"},

@@ -32,7 +32,7 @@ var exceptions = []exception{
 	},
 	{
 		from: "0.6.0", words: "`update cache set stale = true`", aspects: everyAspect,
-		shapes: []string{"statement without a parameter"},
+		shapes: []string{"statement without a parameter", "two amounts for the same rows"},
 	},
 	{
 		from: "0.6.0", words: "three times in a row", aspects: allButExits,

@@ -49,6 +49,7 @@ var shapes = []shape{
 	{name: "strict with siblings", since: firstWithStrict, draw: drawStrictSiblings},
 	{name: "strict with equal bodies", since: firstWithStrict, draw: drawStrictEqualBodies},
 	{name: "strict with a running balance", since: firstWithStrict, draw: drawStrictRunningBalance},
+	{name: "two amounts for the same rows", draw: drawAmountsForOneBill},
 	{name: "read with a default", since: firstWithStrict, draw: func(d *draft) { drawRead(d, `.body["gift"] // null`) }},
 	{name: "read of a member that may be absent", since: firstWithStrict, draw: func(d *draft) { drawRead(d, `.body["gift"]`) }},
 }
@@ -233,6 +234,13 @@ func drawRecover(d *draft) {
 		{name: "snapshot", line: "recover --snapshot"},
 		{name: "recover", line: "--config fix.toml recover --note restored --backup NOW"},
 	}
+}
+
+// drawAmountsForOneBill takes each row's amount off the total that every row of the bill has.
+func drawAmountsForOneBill(d *draft) {
+	d.isInSequence = true
+	d.selects("bill, cents", "true")
+	d.statement("total", "update orders set total = total - @cents where bill = @bill")
 }
 
 // drawRead skips the rows for which a condition on the provider's answer holds.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/tidwall/gjson"
@@ -42,7 +43,7 @@ func (s *Statement) judgeSharedRows(ctx context.Context, tx pgx.Tx, a ledger.Att
 type sharedRows struct {
 	// rows describes them, and is empty if there are none.
 	rows string
-	// isLostCondition says that the statement's values have no say in which rows it writes.
+	// isLostCondition says that other values write the very same rows, as they do once a condition is lost.
 	isLostCondition bool
 }
 
@@ -56,11 +57,10 @@ func (s *Statement) findShared(ctx context.Context, tx pgx.Tx, values []gjson.Re
 		other, err := s.rehearse(ctx, tx, peer, own)
 		shared, isSame := tables.describeShared(own, other)
 		hasEqualValues := areEqual(peer, values)
-		// An earlier peer with other values has shown that equal ones choose the rows.
-		isExplained := hasEqualValues && goesByValues
-		isLost := isSame && !isExplained
-		if err == nil && isLost {
-			isLost, err = s.ignoresCommonValues(ctx, tx, values, peer, own)
+		isLost := (isSame && !hasEqualValues) || (shared != "" && s.comparesColumnWithItself())
+		// Equal values explain the same rows only if other values choose others, as those of an earlier peer have.
+		if err == nil && isSame && !isLost && !goesByValues {
+			isLost, err = s.ignoresValues(ctx, tx, values, own)
 		}
 		// Each order of a customer may compute that customer's total anew. The plan has a doubt about that.
 		isHarmless := shared != "" && hasEqualValues && !isLost
@@ -95,16 +95,31 @@ func (s *Statement) findShared(ctx context.Context, tx pgx.Tx, values []gjson.Re
 	return found, nil
 }
 
-// ignoresCommonValues is for a statement that writes the very same rows as a peer. That is meant if a value of both,
-// such as their account, chooses those rows. So it is tried with other values in the place of those, and counts as
-// ignoring them unless that trial runs and shares no rows.
-func (s *Statement) ignoresCommonValues(ctx context.Context, tx pgx.Tx, values, peer []gjson.Result, own []tableWrites,
-) (bool, error) {
-	madeUp := slices.Clone(values)
-	for at, value := range values {
-		if value.Raw == peer[at].Raw {
-			madeUp[at] = withOtherCharacter(value)
+// comparesColumnWithItself finds "where id = id" beside another condition, which a trial would take for the one that
+// was meant.
+func (s *Statement) comparesColumnWithItself() bool {
+	isInCondition := false
+	for at, token := range s.tokens {
+		isInCondition = isInCondition || token.Is("where")
+		column := s.tokens.At(at + 1).Name()
+		isComparison := s.tokens.At(at+2).Is("=") && column != "" && column == s.tokens.At(at+3).Name()
+		next := s.tokens.At(at + 4)
+		isWhole := token.Is("where", "and", "or", "(") && (next.Kind == teamsql.Word || next.Is("", ")"))
+		if isInCondition && isComparison && isWhole && !unicode.IsDigit(rune(column[0])) {
+			return true
 		}
+	}
+	return false
+}
+
+// ignoresValues is for a statement whose peers have its values, and write its rows. It is tried with made-up values,
+// and counts as ignoring its own unless that trial runs and shares no rows.
+func (s *Statement) ignoresValues(ctx context.Context, tx pgx.Tx, values []gjson.Result, own []tableWrites) (
+	bool, error,
+) {
+	var madeUp []gjson.Result
+	for _, value := range values {
+		madeUp = append(madeUp, withOtherCharacter(value))
 	}
 	// A statement that is refused for such a value writes nothing, which would pass for a condition.
 	_, refusal := s.execute(ctx, tx.Conn().PgConn(), [][]gjson.Result{madeUp})

@@ -113,7 +113,8 @@ func passesItemsOn(tokens []string, at int) bool {
 		definition, isName := definedAt[word(i)]
 		isItem := isName && i != definition && strings.ContainsFunc(word(i), isOfName)
 		isEveryColumn := word(i) == "*" && slices.Contains([]string{"select", ",", "."}, word(i-1))
-		if isEveryColumn || (isItem && !slices.Contains([]string{"-", "#", "."}, word(i+1))) {
+		isOpened := word(i+1) == "." || slices.Contains([]string{"->", "#>"}, word(i+1)+word(i+2))
+		if isEveryColumn || (isItem && !isOpened) {
 			return true
 		}
 	}

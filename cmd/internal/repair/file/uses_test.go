@@ -50,6 +50,7 @@ func TestP29_Step_Uses(t *testing.T) {
 		{"email", `select * from jsonb_populate_recordset(null::credits, @rows::jsonb)`, "cents fee"},
 		{"email", `select e::text from jsonb_array_elements(@rows::jsonb) e where e->>'id' > '0'`, "cents fee"},
 		{"email", `select * from jsonb_array_elements(@rows::jsonb)`, "cents fee"},
+		{"email", `select f(e - 'id') from jsonb_array_elements(@rows::jsonb) e`, "cents fee"},
 		{"email", `select f(value) from json_array_elements(@rows::json) as e`, "cents fee"},
 		{"email", `select e.item->'fee' from jsonb_array_elements(@rows) with ordinality as e(item, n)`, "fee"},
 		{"email", `select cents from jsonb_to_recordset(@rows) item (cents int)`, "cents"},
