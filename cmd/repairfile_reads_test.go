@@ -230,6 +230,23 @@ func TestP26_RepairFile_DoubtsAMemberInAnySpelling(t *testing.T) {
 	s.wantRefunded("1:10")
 }
 
+func TestP26_RepairFile_DoubtsAReadThatTakesAnyAnswer(t *testing.T) {
+	s := newReadingShop(t, "rows =", "strict = \"all\"\nrows =", "order by id", "and id = 1",
+		".body.amount_refunded", "(.body.amount_refunded // 0)")
+	s.repairs(exitPartial, "doubt:any-answer", "--yes")
+	s.wantRefunded("")
+	s.edit(`strict = "all"`, "strict = true")
+	wantPhrases(t, s.want(exitDone, s.args("--yes")...).out, "doubt:any-answer", ".body.id as $id")
+	s.wantRefunded("1:10")
+}
+
+func TestP26_RepairFile_OneRequiredMemberLiftsTheDoubt(t *testing.T) {
+	s := newReadingShop(t, "rows =", "strict = \"all\"\nrows =", "order by id", "and id = 1",
+		".body.amount_refunded", "(.body.amount_refunded // 0)", "columns = '", "columns = '.body.currency as $currency | ")
+	s.repairs(exitDone, "", "--yes")
+	s.wantRefunded("1:10")
+}
+
 func TestRepairFile_ShowsItsPlanWithoutSecrets(t *testing.T) {
 	s := newReadingShop(t)
 	withSecret := s.env

@@ -143,6 +143,11 @@ var table = []slip{
 		"outro reparo pode ter feito o mesmo trabalho",
 	},
 	{
+		"doubt:any-answer", StrictAll,
+		`columns insists on no member of the answer, so a gateway's greeting would count as the provider's answer; also read a member that every real answer has, without a default, as in ".body.id as $id | …"`,
+		`columns não exige nenhum membro da resposta, por isso a saudação de um gateway contaria como resposta do provedor; leia também um membro que toda resposta válida tem, sem padrão, como em ".body.id as $id | …"`,
+	},
+	{
 		"doubt:shared-rows", StrictAll,
 		"the statements for different rows write some of the same rows of a table; unless that is meant, check their conditions",
 		"os comandos de linhas diferentes gravam algumas das mesmas linhas de uma tabela; se não é de propósito, confira as condições deles",

@@ -10,6 +10,7 @@ import (
 	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/reads"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 
@@ -89,16 +90,27 @@ func (c *counter) collectFindings(ctx context.Context) error {
 			c.tally.Findings = append(c.tally.Findings, c.examiners[count.Kind].Findings(ctx)...)
 		}
 	}
-	if unseen := c.Record.Lists[rowstore.Rows].UnseenMembers; len(unseen) > 0 && !c.list.IsUndo() {
-		found := slips.Finding{Name: slips.AnswerMember, Example: strings.Join(unseen, ", ")}
-		c.tally.Findings = append(c.tally.Findings, found)
-	}
-	if unseen := c.Record.Lists[rowstore.Rows].OtherUnseenMembers; len(unseen) > 0 && !c.list.IsUndo() {
-		found := slips.Finding{Name: "doubt:unseen-member", Example: strings.Join(unseen, ", ")}
-		c.tally.Findings = append(c.tally.Findings, found)
+	if !c.list.IsUndo() {
+		c.tally.Findings = append(c.tally.Findings, c.findingsOfReads()...)
 	}
 	if c.UnstableID != "" && !c.list.IsUndo() {
 		c.tally.Findings = append(c.tally.Findings, slips.Finding{Name: slips.UnstableID, Example: c.UnstableID})
 	}
 	return ctx.Err()
+}
+
+func (c *counter) findingsOfReads() (findings []slips.Finding) {
+	var unguarded []string
+	for _, read := range c.File.Reads {
+		if reads.TakesAnyAnswer(read.Columns) {
+			unguarded = append(unguarded, read.Name)
+		}
+	}
+	rows := c.Record.Lists[rowstore.Rows]
+	findings = []slips.Finding{
+		{Name: slips.AnswerMember, Example: strings.Join(rows.UnseenMembers, ", ")},
+		{Name: "doubt:unseen-member", Example: strings.Join(rows.OtherUnseenMembers, ", ")},
+		{Name: "doubt:any-answer", Example: strings.Join(unguarded, ", ")},
+	}
+	return slices.DeleteFunc(findings, func(found slips.Finding) bool { return found.Example == "" })
 }

@@ -106,6 +106,37 @@ func TestP26_Ask_MembersThatTheAnswerLacks(t *testing.T) {
 	}
 }
 
+// A greeting is refused, or else the program is doubted. The advice for that doubt makes it refused.
+func TestP26_Ask_NoGreetingPassesInSilence(t *testing.T) {
+	refusesGreeting := func(program string) bool {
+		greet := func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"message": "maintenance"}`) }
+		row := []json.RawMessage{[]byte(`{"id": 1, "cents": 5}`)}
+		results, err := askerWith(t, program, greet).Ask(t.Context(), row, func(Result) {})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return results[0].HasFailed()
+	}
+	for _, condition := range []string{
+		`.body.refunded`, `.body.refunded?`, `(try .body.refunded)`, `.body.refunded // false`,
+		`.body | getpath(["refunded"])`, `.body | contains({refunded: true})`, `(.body // {}) | .refunded`,
+		`.body | has("refunded")`, `.body | length > 1`, `.body | tostring | test("refunded")`,
+		`any(.. | objects; .refunded)`, `.body | to_entries | any(.key == "refunded")`,
+		`.body | with_entries(.) | .refunded`, `.body | with_entries(.) | .cents == 0`,
+	} {
+		program := "if " + condition + ` then "refunded" else {} end`
+		if !refusesGreeting(program) && !TakesAnyAnswer(program) {
+			t.Errorf("%s: the greeting passes, and nothing is doubted", condition)
+		}
+		if mended := ".body.id as $id | " + program; !refusesGreeting(mended) || TakesAnyAnswer(mended) {
+			t.Errorf("%s: the advice does not help", condition)
+		}
+	}
+	if TakesAnyAnswer(`if .status == 404 then {} else "found" end`) {
+		t.Error("a program that goes by the status alone is doubted")
+	}
+}
+
 // BenchmarkAsk reports the reads a second as a share of what 16 places allow at 50 ms an answer.
 func BenchmarkAsk(b *testing.B) {
 	const latency = 50 * time.Millisecond

@@ -182,6 +182,13 @@ func (m *answerMembers) refuseForeignAnswer(row json.RawMessage, answer provider
 		expected[0].name, string(answer.Body))
 }
 
+// TakesAnyAnswer reports whether a program looks into the body but insists on no member of it, as with
+// ".body.refunded?". A gateway's greeting may then pass, and read as "not refunded".
+func TakesAnyAnswer(program string) bool {
+	isOfAnswer := func(member bodyMember) bool { return !member.mayBeOfRow }
+	return jq.Outline(program).Reads("body") && !slices.ContainsFunc(newAnswerMembers(program).expected, isOfAnswer)
+}
+
 // findLostPrefix returns a member such as ".body.refunded" that a program reads as ".refunded", or "". It goes by the
 // result: the program gives something else once its input has that member where it looks.
 func (m *answerMembers) findLostPrefix(ctx context.Context, program *jq.Program, input map[string]any, outputs []any,
