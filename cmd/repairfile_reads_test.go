@@ -223,9 +223,10 @@ func TestRepairFile_RefusesAFaultyRead(t *testing.T) {
 func TestP26_RepairFile_DoubtsAMemberInAnySpelling(t *testing.T) {
 	s := newReadingShop(t, "rows =", "strict = \"all\"\nrows =", "order by id", "and id = 1",
 		"columns = '", `columns = 'select(.body["refnded"] | not) | `)
-	wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "doubt:unseen-member", ".body.refnded")
+	wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "the answer has no .refnded")
 	s.wantRefunded("")
 	s.edit(`strict = "all"`, "strict = true")
+	wantPhrases(t, s.want(exitDone, s.args()...).out, "doubt:unseen-member", ".body.refnded")
 	s.want(exitDone, s.args("--yes")...)
 	s.wantRefunded("1:10")
 }

@@ -154,8 +154,8 @@ var table = []slip{
 	},
 	{
 		"doubt:unseen-member", StrictAll,
-		`columns takes a member that no answer has had, and gets null; mend its name, or give it a default such as "// null"`,
-		`columns usa um membro que nenhuma resposta teve, e recebe nulo; corrija o nome, ou dê a ele um padrão como "// null"`,
+		`columns takes a member that some or all answers have lacked, and gets null; mend its name, or give it a default such as "// null" if a real answer may lack it`,
+		`columns usa um membro que faltou em algumas respostas ou em todas, e recebe nulo; corrija o nome, ou dê a ele um padrão como "// null" se ele pode faltar numa resposta válida`,
 	},
 	{
 		"doubt:untyped-parameter", StrictAll,

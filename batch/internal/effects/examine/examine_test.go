@@ -39,14 +39,14 @@ func TestP26_Examine_Values(t *testing.T) {
 			`if .gift then 1 else null end`, `if has("x") then .x else null end`, `if .gift then 1 else .content.email end`,
 			`.content.fee // 0`, `.content.meta.gift?`, `"help@email.com"`, `pay_answer.charge.id`, `.content.meta | tojson`,
 			`"mutation { refund {id} }"`, `{a: .x} | with_entries(select(.value != null))`,
-			`"https://cdn.content.example/logo.png"`, `.content.meta["gift"]?`, `(.content.meta | .gift)?`,
+			`"https://cdn.content.example/logo.png"`, `.content.meta["gift"]?`, `(.content.meta | .gift?)`,
 		},
 		"missing-member": {
 			`.cents`, `.content | .Email`, `.content["E mail"]`, `"\(.cents) cents"`, `[.content] | map(.cent) | add`,
 			`.contnt.cents`, `[.content.meta.gift, .cents]`, `{cents}`, `[pay_answer.id, .cents]`, `.pay_receipt`, `[null, .cents]`,
 			`[.cents, "why .cents?"]`,
 		},
-		"absent-member": {`.content.meta.gift`, `.content.meta | .address.line2`, `.cents // 0`},
+		"absent-member": {`.content.meta.gift`, `.content.meta | .address.line2`, `.cents // 0`, `(.content.meta.gift)?`},
 		"null-number":   {`.content.fee`, `"fee \(.content.fee)"`, `.content.meta.tip`},
 		"placeholder":   {`"@email"`, `"{cents} cents"`, `"(.content.cents)"`, `"${id}"`, `"@pay_receipt"`},
 	} {

@@ -38,11 +38,12 @@ func TestOf_Paths(t *testing.T) {
 	for want, programs := range map[string][]string{
 		".a.b!": {
 			`.a.b`, `.a | .b`, `.["a"]["b"]`, `."a"."b"`, `.a | {b}`, `.a | {"b"}`, `{a} | .a.b`, `. as $x | $x.a.b`,
+			`try .a.b catch 0`, `(.a.b)?`,
 			`. as {a: {$b}} | $b`, `.a as {b: $c} | {$c}`, `"x: \(.a.b)? // .c" # .d`, `@uri "\(.a.b)"`, `[.a] | map(.b)`,
 			`def f(g): .a | g; f(.b)`, `def f($x): $x.b; f(.a)`, `"b" as $k | .a[$k]`, `first(.a).b`, `.a.b | ascii_downcase`,
 			`if true then .a.b else error("no") end`, `def map(f): .a; map(.c).b`, `label $x | .a.b, break $x`,
 		},
-		".a.b?!":           {`.a.b // 0`, `.a.b?`, `(.a | .b) // 0`, `try .a.b catch 0`, `.a.b as $x | $x // 0`},
+		".a.b?!":           {`.a.b // 0`, `.a.b?`, `(.a | .b) // 0`, `.a.b as $x | $x // 0`},
 		".a!":              {`{a}`, `.a | tojson`, `.a | ..`, `.a | getpath(["b"])`, `.a | walk(.)`},
 		".a":               {`.a | length`, `.a | has("b")`, `if .a then 1 else 2 end`, `.a | keys`, `.a as $unused | 1`},
 		".a[].b!":          {`.a | map(.b) | add`, `[.a[].b]`, `.a[0].b`, `.a as [{$b}] | $b`, `reduce .a[] as $x (0; . + $x.b)`},

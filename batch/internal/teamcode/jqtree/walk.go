@@ -188,7 +188,11 @@ func (w *walker) suffix(t *gojq.Term, input values, names *scope) values {
 		return w.withDefault(w.index(holders, previous.Index, false, holders, names), true)
 	}
 	defer set(&w.isTrying, true)()
-	return w.withDefault(w.term(&before, input, names), true)
+	results := w.term(&before, input, names)
+	if endsWithStep := previous != nil || before.Type == gojq.TermTypeIndex; endsWithStep {
+		return w.withDefault(results, true)
+	}
+	return results
 }
 
 func isConstant(index *gojq.Index) bool { return index.Name != "" || isDigits(index) }
@@ -306,6 +310,8 @@ func (w *walker) branches(choice *gojq.If, input values, names *scope) (results 
 	return append(results, w.query(choice.Else, input, names)...)
 }
 
+// try gives no default, because a missing member is null and no error. Only a question mark right behind a member says
+// that the program expects to miss it.
 func (w *walker) try(attempt *gojq.Try, input values, names *scope) values {
 	var caught values
 	if attempt.Catch != nil {
@@ -314,7 +320,7 @@ func (w *walker) try(attempt *gojq.Try, input values, names *scope) values {
 		w.use(caught)
 		defer set(&w.showsErrors, w.showsErrors || failure.isFollowed)()
 	}
-	return slices.Concat(w.withDefault(w.query(attempt.Body, input, names), true), caught)
+	return slices.Concat(w.query(attempt.Body, input, names), caught)
 }
 
 // loop follows "reduce" and "foreach". It reads each state in full, so that one round stands for all.

@@ -22,6 +22,7 @@ import (
 	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/provider"
+	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/ledger/canonical"
 	"reprise.dev/reprise/schema/bilingual"
@@ -176,7 +177,8 @@ func (a *Asker) askOne(ctx context.Context, c *client, result *Result) {
 	}
 	result.Requests = append(result.Requests, answer.Digest)
 	c.members.learn(result.Values, answer)
-	if err := c.members.refuseForeignAnswer(result.Values, answer); err != nil {
+	needsEveryMember := a.file.Strictness == slips.StrictAll
+	if err := c.members.refuseForeignAnswer(result.Values, answer, needsEveryMember); err != nil {
 		fail("foreign answer", err)
 		return
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/config"
+	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 )
 
@@ -79,6 +80,10 @@ func TestP26_Ask_MembersThatTheAnswerLacks(t *testing.T) {
 		{`.body | "\(.data)" != "null"`, greeting, "failed"},
 		{`(.content | .id) > 0 and (.body | .cents) > 0`, greeting, "failed"},
 		{`any(.body.data[]?; true)`, greeting, "failed"},
+		{`(try .body.data)`, greeting, "failed"},
+		{`(try .body.data.refunded catch false)`, greeting, "failed"},
+		{`.body | try .data catch false`, greeting, "failed"},
+		{`(.body.data)?`, greeting, "failed"},
 		{`.body | type == "array" or .data`, `[]`, ".body.data"},
 		{`.body | any(.data[]?; true)`, `{}`, ".body.data"},
 		{`(.body.data) // false`, greeting, ""},
@@ -134,6 +139,33 @@ func TestP26_Ask_NoGreetingPassesInSilence(t *testing.T) {
 	}
 	if TakesAnyAnswer(`if .status == 404 then {} else "found" end`) {
 		t.Error("a program that goes by the status alone is doubted")
+	}
+}
+
+func TestP26_Ask_AGreetingThatSharesAMember(t *testing.T) {
+	for _, strictness := range []slips.Strictness{slips.Strict, slips.StrictAll} {
+		var requests atomic.Int64
+		asker := askerWith(t, `if .body.refunded then .body.message else {} end`,
+			func(w http.ResponseWriter, _ *http.Request) {
+				if requests.Add(1) == 1 {
+					fmt.Fprint(w, `{"refunded": false, "message": "paid"}`)
+				} else {
+					fmt.Fprint(w, `{"message": "maintenance"}`)
+				}
+			})
+		asker.file.Strictness = strictness
+		isWanted := func() bool {
+			results, err := asker.Ask(t.Context(), []json.RawMessage{[]byte(`{"id": 1}`)}, func(Result) {})
+			if err != nil {
+				t.Fatal(err)
+			}
+			return results[0].IsWanted()
+		}
+		got := fmt.Sprint(isWanted(), isWanted(), asker.OtherUnseenMembers())
+		want := map[slips.Strictness]string{slips.Strict: "true true [.body.refunded]", slips.StrictAll: "true false []"}
+		if got != want[strictness] {
+			t.Errorf("strictness %d: got %q, want %q", strictness, got, want[strictness])
+		}
 	}
 }
 

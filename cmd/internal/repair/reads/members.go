@@ -49,6 +49,8 @@ type answerMembers struct {
 	lock       sync.Mutex
 	unseen     map[string]bodyMember
 	hasSuccess bool
+	// lacked has the expected members that some answer has lacked although it had another.
+	lacked map[string]bool
 	// otherStatuses counts the answers that are no success, by their status.
 	otherStatuses map[int]int
 	// expected are the outermost members that it reads without a default.
@@ -62,7 +64,7 @@ type answerMembers struct {
 func newAnswerMembers(program string) *answerMembers {
 	outline := jq.Outline(program)
 	m := &answerMembers{
-		unseen: map[string]bodyMember{}, otherStatuses: map[int]int{},
+		unseen: map[string]bodyMember{}, lacked: map[string]bool{}, otherStatuses: map[int]int{},
 		readsRow: slices.Contains(outline.Names, "content"),
 	}
 	var untraced []jq.OutlinePath
@@ -162,8 +164,9 @@ func (m *answerMembers) learn(row json.RawMessage, answer provider.Reading) {
 }
 
 // refuseForeignAnswer is for a success that has nothing of what the program looks at, such as the greeting of a
-// gateway. The program would decide by nulls alone.
-func (m *answerMembers) refuseForeignAnswer(row json.RawMessage, answer provider.Reading) error {
+// gateway. The program would decide by nulls alone. A greeting may also share a member such as "message" with the real
+// answers, so a file that needsEvery member takes no answer that lacks one. Any other file gets a doubt.
+func (m *answerMembers) refuseForeignAnswer(row json.RawMessage, answer provider.Reading, needsEvery bool) error {
 	isObject := gjson.ParseBytes(answer.Body).IsObject()
 	expected := slices.DeleteFunc(slices.Clone(m.expected), func(member bodyMember) bool {
 		// An empty list has no names, and is a real answer. So is any other value for a program that tests for it.
@@ -173,13 +176,32 @@ func (m *answerMembers) refuseForeignAnswer(row json.RawMessage, answer provider
 	isPresent := func(member bodyMember) bool { return member.isIn(nil, answer.Body) }
 	// Another status, such as a listed 404, is an answer by itself.
 	isPlainSuccess := answer.Status == http.StatusOK
-	if !isPlainSuccess || len(expected) == 0 || slices.ContainsFunc(expected, isPresent) {
+	if !isPlainSuccess || len(expected) == 0 {
 		return nil
+	}
+	if slices.ContainsFunc(expected, isPresent) {
+		isExcused := func(member bodyMember) bool { return member.place == "" || isPresent(member) }
+		return m.judgeLacked(slices.DeleteFunc(expected, isExcused), answer, needsEvery)
 	}
 	return bilingual.Errorf(
 		`the answer has no .%s, nor any other member that columns reads: %.100s; if that is a real answer, give the member a default such as "// null"`,
 		`a resposta não tem .%s, nem outro membro que columns lê: %.100s; se isso é uma resposta válida, dê ao membro um padrão como "// null"`,
 		expected[0].name, string(answer.Body))
+}
+
+func (m *answerMembers) judgeLacked(lacked []bodyMember, answer provider.Reading, needsEvery bool) error {
+	if needsEvery && len(lacked) > 0 {
+		return bilingual.Errorf(
+			`the answer has no .%s, which columns reads: %.100s; if that is a real answer, give the member a default such as "// null"`,
+			`a resposta não tem .%s, que columns lê: %.100s; se isso é uma resposta válida, dê ao membro um padrão como "// null"`,
+			lacked[0].name, string(answer.Body))
+	}
+	m.lock.Lock()
+	defer m.lock.Unlock()
+	for _, member := range lacked {
+		m.lacked[".body."+member.name] = true
+	}
+	return nil
 }
 
 // TakesAnyAnswer reports whether a program looks into the body but insists on no member of it, as with
@@ -240,13 +262,19 @@ func (a *Asker) UnseenMembers() (paths []string) {
 	return paths
 }
 
-// OtherUnseenMembers returns those that [Asker.UnseenMembers] leaves out for their spelling, as in ".body | {refnded}".
+// OtherUnseenMembers returns those that [Asker.UnseenMembers] leaves out for their spelling, as in ".body | {refnded}",
+// or because only some answers have lacked them.
 func (a *Asker) OtherUnseenMembers() (paths []string) {
 	clients, _ := a.clients() // Without clients there were no answers.
 	for _, c := range clients {
 		c.members.lock.Lock()
 		if c.members.hasSuccess {
 			paths = append(paths, c.members.unseenPaths(false)...)
+		}
+		for _, path := range slices.Sorted(maps.Keys(c.members.lacked)) {
+			if _, isUnseen := c.members.unseen[path]; !isUnseen {
+				paths = append(paths, path)
+			}
 		}
 		c.members.lock.Unlock()
 	}

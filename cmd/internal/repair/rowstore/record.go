@@ -92,7 +92,7 @@ type recordedList struct {
 	// ReadColumns has every column that a read has given, and UnseenMembers what no answer for the newest plan has had.
 	ReadColumns   map[string]string
 	UnseenMembers []string
-	// OtherUnseenMembers has those whose spelling release 0.7.0 did not doubt.
+	// OtherUnseenMembers has those that release 0.7.0 did not doubt, for their spelling or as some answer had them.
 	OtherUnseenMembers []string
 }
 
