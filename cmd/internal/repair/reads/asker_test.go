@@ -162,9 +162,34 @@ func TestP26_Ask_AGreetingThatSharesAMember(t *testing.T) {
 			return results[0].IsWanted()
 		}
 		got := fmt.Sprint(isWanted(), isWanted(), asker.OtherUnseenMembers())
-		want := map[slips.Strictness]string{slips.Strict: "true true [.body.refunded]", slips.StrictAll: "true false []"}
+		want := map[slips.Strictness]string{
+			slips.Strict: "true true [.body.refunded]", slips.StrictAll: "true false [.body.message .body.refunded]",
+		}
 		if got != want[strictness] {
 			t.Errorf("strictness %d: got %q, want %q", strictness, got, want[strictness])
+		}
+	}
+}
+
+func TestP26_Ask_DoubtsAProgramThatRefusesMostAnswers(t *testing.T) {
+	for program, want := range map[string]string{
+		`if .body.message or .body.refunded? then "refunded" else {} end`: ".body.message",
+		`if .body.refunded then "refunded" else {} end`:                   "",
+	} {
+		var requests atomic.Int64
+		asker := askerWith(t, program, func(w http.ResponseWriter, _ *http.Request) {
+			if requests.Add(1) == 1 {
+				fmt.Fprint(w, `{"message": "maintenance"}`)
+			} else {
+				fmt.Fprint(w, `{"refunded": false}`)
+			}
+		})
+		rows := slices.Repeat([]json.RawMessage{[]byte(`{"id": 1}`)}, 3)
+		if _, err := asker.Ask(t.Context(), rows, func(Result) {}); err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(asker.OtherUnseenMembers(), " "); got != want {
+			t.Errorf("%s: got %q, want %q", program, got, want)
 		}
 	}
 }

@@ -51,6 +51,8 @@ type answerMembers struct {
 	hasSuccess bool
 	// lacked has the expected members that some answer has lacked although it had another.
 	lacked map[string]bool
+	// taken and refused count the plain successes by whether they had the expected members.
+	taken, refused int
 	// otherStatuses counts the answers that are no success, by their status.
 	otherStatuses map[int]int
 	// expected are the outermost members that it reads without a default.
@@ -167,6 +169,22 @@ func (m *answerMembers) learn(row json.RawMessage, answer provider.Reading) {
 // gateway. The program would decide by nulls alone. A greeting may also share a member such as "message" with the real
 // answers, so a file that needsEvery member takes no answer that lacks one. Any other file gets a doubt.
 func (m *answerMembers) refuseForeignAnswer(row json.RawMessage, answer provider.Reading, needsEvery bool) error {
+	// Another status, such as a listed 404, is an answer by itself.
+	if answer.Status != http.StatusOK {
+		return nil
+	}
+	err := m.judgeSuccess(row, answer, needsEvery)
+	m.lock.Lock()
+	defer m.lock.Unlock()
+	if err == nil {
+		m.taken++
+	} else {
+		m.refused++
+	}
+	return err
+}
+
+func (m *answerMembers) judgeSuccess(row json.RawMessage, answer provider.Reading, needsEvery bool) error {
 	isObject := gjson.ParseBytes(answer.Body).IsObject()
 	expected := slices.DeleteFunc(slices.Clone(m.expected), func(member bodyMember) bool {
 		// An empty list has no names, and is a real answer. So is any other value for a program that tests for it.
@@ -174,9 +192,7 @@ func (m *answerMembers) refuseForeignAnswer(row json.RawMessage, answer provider
 		return mayBeMissed || (member.mayBeOfRow && hasName(row, member.name))
 	})
 	isPresent := func(member bodyMember) bool { return member.isIn(nil, answer.Body) }
-	// Another status, such as a listed 404, is an answer by itself.
-	isPlainSuccess := answer.Status == http.StatusOK
-	if !isPlainSuccess || len(expected) == 0 {
+	if len(expected) == 0 {
 		return nil
 	}
 	if slices.ContainsFunc(expected, isPresent) {
@@ -271,14 +287,26 @@ func (a *Asker) OtherUnseenMembers() (paths []string) {
 		if c.members.hasSuccess {
 			paths = append(paths, c.members.unseenPaths(false)...)
 		}
-		for _, path := range slices.Sorted(maps.Keys(c.members.lacked)) {
-			if _, isUnseen := c.members.unseen[path]; !isUnseen {
-				paths = append(paths, path)
-			}
-		}
+		paths = append(paths, c.members.lackedPaths()...)
 		c.members.lock.Unlock()
 	}
 	return paths
+}
+
+// lackedPaths returns the members that only some answers have had. If half of the answers were refused, it returns all
+// expected members, because those may be the greeting's, and the refused answers the real ones.
+func (m *answerMembers) lackedPaths() []string {
+	lacked := maps.Clone(m.lacked)
+	if m.taken > 0 && m.refused >= m.taken {
+		for _, member := range m.expected {
+			lacked[".body."+member.name] = true
+		}
+	}
+	isUnseen := func(path string) bool {
+		_, isUnseen := m.unseen[path]
+		return isUnseen
+	}
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(lacked)), isUnseen)
 }
 
 func (m *answerMembers) unseenPaths(arePlain bool) []string {
