@@ -287,7 +287,6 @@ func (i *authorIncident) resend(key string, namesFile bool) {
 	if namesFile {
 		args = append([]string{"--config", i.write(i.present)}, args...)
 	}
-	p.awaitsFile = !namesFile
 	i.requireResent(p, key, i.attempt(args...))
 }
 

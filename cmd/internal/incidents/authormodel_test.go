@@ -44,7 +44,7 @@ type purchase struct {
 	isHidden bool
 	// awaitsRedo says that a person has asked for its steps, whether the query finds it or not.
 	awaitsRedo bool
-	// awaitsFile says that it was resent without the file, which has not run since.
+	// awaitsFile says that it was resent without the file, after the present runner had read its own.
 	awaitsFile bool
 
 	// These three follow from what a person was shown, and has answered.

@@ -79,9 +79,11 @@ func (i *authorIncident) attempt(args ...string) int {
 }
 
 // runWith has a runner work with a file.
-func (i *authorIncident) runWith(by actor, args ...string) {
+func (i *authorIncident) runWith(by actor, args ...string) { i.runAroundWith(by, nil, args...) }
+
+func (i *authorIncident) runAroundWith(by actor, meanwhile func(), args ...string) {
 	i.say("  with %+v", by)
-	exitCode, _ := i.run(call{args: append([]string{"--config", i.write(by)}, args...)})
+	exitCode, _ := i.run(call{args: append([]string{"--config", i.write(by)}, args...), meanwhile: meanwhile})
 	i.requireNothingFromFormerFile(by, i.observe(by, false))
 	if !slices.Contains([]int{exitDone, exitPartial, exitRefused}, exitCode) {
 		i.fail("runner fails", "exit code %d", exitCode)
@@ -140,9 +142,6 @@ func (i *authorIncident) repair(killedAt string, flags ...string) (said authorRe
 	i.requireOnlySelected(flags, i.observe(by, exitCode == exitKilled), rowsBefore)
 	if slices.Contains(flags, "--yes") {
 		i.noteRun(by)
-	}
-	for _, p := range i.purchases {
-		p.awaitsFile = false
 	}
 	hasReport := exitCode != exitKilled && !strings.Contains(i.lastOutput, "has no repair named")
 	if hasReport && json.Unmarshal([]byte(stdout), &said) != nil {

@@ -265,8 +265,11 @@ func (i *authorIncident) resendBesideFormerRunner() {
 	} else if i.former.meaning == i.present.meaning {
 		i.makeMistake()
 	}
-	i.resend(p.refusedKey, false)
-	i.runFormerFile()
+	// A runner that starts after the decision goes by the file as it is then, so this one has started before.
+	p.awaitsFile = true
+	i.runAroundWith(i.former, func() { i.resend(p.refusedKey, false) },
+		pick(i, []string{"run", "--once"}, []string{"sweep"})...)
+	p.awaitsFile = false
 }
 
 func (i *authorIncident) addCent(p *purchase) {

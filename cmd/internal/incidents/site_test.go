@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -60,6 +61,8 @@ type call struct {
 	config   string
 	args     []string
 	killedAt string // a failpoint, or ""
+	// meanwhile happens after the command has read its configuration, and before it does any work.
+	meanwhile func()
 }
 
 func (s *site) run(c call) (exitCode int, stdout string) {
@@ -71,7 +74,7 @@ func (s *site) run(c call) (exitCode int, stdout string) {
 	var output, complaints strings.Builder
 	command.Stdout = &output
 	command.Stderr = &complaints
-	err := command.Run()
+	err := s.runAround(command, c.meanwhile)
 	if _, hasExited := errors.AsType[*exec.ExitError](err); !hasExited {
 		must(s.t, err)
 	}
@@ -79,6 +82,28 @@ func (s *site) run(c call) (exitCode int, stdout string) {
 	s.say("  $ reprise %s → %d", strings.Join(c.args, " "), exitCode)
 	s.lastOutput = output.String() + complaints.String()
 	return exitCode, output.String()
+}
+
+// runAround holds a command at the first table that it reads, while something else happens.
+func (s *site) runAround(command *exec.Cmd, meanwhile func()) error {
+	if meanwhile == nil {
+		return command.Run()
+	}
+	const waitingSQL = `select exists (select from pg_locks join pg_database on pg_database.oid = database
+		where datname = current_database() and relation = 'reprise_migracao'::regclass and not granted)`
+	tx, err := s.database.Begin(s.t.Context())
+	must(s.t, err)
+	_, err = tx.Exec(s.t.Context(), `lock table reprise_migracao`)
+	must(s.t, err)
+	must(s.t, command.Start())
+	for isWaiting := false; !isWaiting; time.Sleep(5 * time.Millisecond) {
+		must(s.t, tx.QueryRow(s.t.Context(), waitingSQL).Scan(&isWaiting))
+	}
+	must(s.t, command.Process.Signal(syscall.SIGSTOP))
+	must(s.t, tx.Rollback(s.t.Context()))
+	meanwhile()
+	must(s.t, command.Process.Signal(syscall.SIGCONT))
+	return command.Wait()
 }
 
 func (s *site) exec(statement string, args ...any) {
