@@ -98,7 +98,8 @@ func (n Name) IsFault() bool { return strings.HasPrefix(string(n), "fault:") }
 // StopsUnder reports whether nothing may be sent, given the file's strictness and what a person has accepted.
 func (n Name) StopsUnder(strictness Strictness, accepted []string) bool {
 	isAccepted := n != MissingMember && slices.Contains(accepted, string(n))
-	return (n.IsFault() || strictness >= n.slip().stopsFrom) && !isAccepted
+	isBinding := n.IsFault() || strictness >= n.slip().stopsFrom
+	return isBinding && !isAccepted
 }
 
 // Stops is [Name.StopsUnder] for a file with or without strict = true.

@@ -39,7 +39,8 @@ func Foresee(address, program string) Route {
 	}
 	outline := jqtree.Of(program)
 	hasRoute := func(request jqtree.Object) bool { return request["method"] != "" || request["path"] != "" }
-	mayHaveRoute := outline.IsResultOpen && (outline.HasWord("method") || outline.HasWord("path"))
+	namesRoute := outline.HasWord("method") || outline.HasWord("path")
+	mayHaveRoute := outline.IsResultOpen && namesRoute
 	if !mayHaveRoute && !slices.ContainsFunc(outline.Results, hasRoute) {
 		return RouteOf(http.MethodPost, to)
 	}

@@ -129,7 +129,8 @@ func (s *Statement) FindConversions(ctx context.Context, pool *pgxpool.Pool, a l
 			return slips.Finding{Name: found.Name}, nil
 		}
 		cast := way.advice() + way.place + way.change
-		if (way.changesValue() || way.changesOperator(hasDivision)) && !slices.Contains(casts, cast) {
+		changesResult := way.changesValue() || way.changesOperator(hasDivision)
+		if changesResult && !slices.Contains(casts, cast) {
 			casts = append(casts, cast)
 		}
 	}
@@ -198,7 +199,8 @@ func (s *Statement) readConversions(ctx context.Context, pool *pgxpool.Pool) (co
 func (s *Statement) isOperand(ctx context.Context, server *parser, parameter int, types []uint32) bool {
 	tokens := teamsql.Lex(s.sql)
 	at := slices.IndexFunc(tokens, func(token teamsql.Token) bool { return token.Text == fmt.Sprint("$", parameter+1) })
-	isCast := tokens.At(at+1).Is(":") || (tokens.At(at-2).Is("cast") && tokens.At(at+1).Is("as"))
+	isInCastCall := tokens.At(at-2).Is("cast") && tokens.At(at+1).Is("as")
+	isCast := tokens.At(at+1).Is(":") || isInCastCall
 	return !isCast && !server.takes(ctx, s.sql[:tokens[at].Start]+"default"+s.sql[tokens[at].End():], types...)
 }
 

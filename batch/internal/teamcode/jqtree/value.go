@@ -199,7 +199,8 @@ func (w *walker) add(left, right values) (sums values) {
 		sums = append(both, untraced()...)
 	}
 	isCollection := func(all values) bool { return all.areAll(objectValue) || all.areAll(listValue) }
-	w.outline.HasArithmetic = w.outline.HasArithmetic || (!isCollection(left) && !isCollection(right))
+	mayAddNumbers := !isCollection(left) && !isCollection(right)
+	w.outline.HasArithmetic = w.outline.HasArithmetic || mayAddNumbers
 	return sums
 }
 

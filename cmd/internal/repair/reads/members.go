@@ -167,7 +167,7 @@ func (m *answerMembers) learn(row json.RawMessage, answer provider.Reading) {
 
 // refuseForeignAnswer is for a success that has nothing of what the program looks at, such as the greeting of a
 // gateway. The program would decide by nulls alone. A greeting may also share a member such as "message" with the real
-// answers, so a file that needsEvery member takes no answer that lacks one. Any other file gets a doubt.
+// answers, so with needsEvery an answer that lacks any expected member is refused. Without it, that gives a doubt.
 func (m *answerMembers) refuseForeignAnswer(row json.RawMessage, answer provider.Reading, needsEvery bool) error {
 	// Another status, such as a listed 404, is an answer by itself.
 	if answer.Status != http.StatusOK {
@@ -242,7 +242,8 @@ func (m *answerMembers) findLostPrefix(ctx context.Context, program *jq.Program,
 			others, err := program.Once(ctx, widened)
 			// Another reason skips the row all the same.
 			isSkipped := isReason(outputs) && isReason(others)
-			if differs := err != nil || !reflect.DeepEqual(others, outputs); differs && !isSkipped && ctx.Err() == nil {
+			differs := err != nil || !reflect.DeepEqual(others, outputs)
+			if differs && !isSkipped && ctx.Err() == nil {
 				return "." + holder + "." + name
 			}
 		}
@@ -302,11 +303,11 @@ func (m *answerMembers) lackedPaths() []string {
 			lacked[".body."+member.name] = true
 		}
 	}
-	isUnseen := func(path string) bool {
-		_, isUnseen := m.unseen[path]
-		return isUnseen
+	// A member that no answer has had is reported as unseen.
+	for path := range m.unseen {
+		delete(lacked, path)
 	}
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(lacked)), isUnseen)
+	return slices.Sorted(maps.Keys(lacked))
 }
 
 func (m *answerMembers) unseenPaths(arePlain bool) []string {
