@@ -10,6 +10,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/repair/sent"
 	"reprise.dev/reprise/cmd/internal/repair/show"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
@@ -189,6 +190,10 @@ func newReviewShow(a *app.App) *cobra.Command {
 			}
 			sentKey := cmp.Or(about[0].SentKey, a.ContractOf(key).SentKey(key))
 			readings := todaysReadings(ctx, a, key)
+			request, err := sent.ForReviewer(ctx, a.Pool, key)
+			if err != nil {
+				return err
+			}
 			eventID, _, _ := ledger.SplitKey(key)
 			event, eventErr := store.Event(ctx, eventID)
 			if a.JSON {
@@ -197,6 +202,7 @@ func newReviewShow(a *app.App) *cobra.Command {
 					"answer": thread.Exchanges[key].Answer, "context": thread.Exchanges[key].Context,
 					"decisions": decisions, "thread": thread, "refused": standing.Refused, "sent_key": sentKey,
 					"standing": standing, "log": unclear, "readings": readings, "lost_write": about[0].IsLostWrite,
+					"request": request,
 				})
 			}
 			out := a.Sheet()
@@ -218,6 +224,9 @@ func newReviewShow(a *app.App) *cobra.Command {
 			}
 			if sentKey != key {
 				out.Fact(text.Text{"sent as", "enviado como"}, sheet.AsIs, sentKey)
+			}
+			if request != nil {
+				out.Fact(text.Text{"request", "chamada"}, sheet.AsIs, string(request))
 			}
 			show.Readings(out, readings)
 			out.Exchange(thread.Exchanges[key])

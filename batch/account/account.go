@@ -46,6 +46,9 @@ const (
 	PartlyUndone Standing = "partly-undone" // Its undo has begun, and some of its steps stand.
 	Late         Standing = "late"          // Its group was told without it.
 	Unread       Standing = "unread"        // A read has failed for it. A later reading that works ends this too.
+	OwnWrite     Standing = "own-write"     // The repair's own writes may have changed a value that its steps use.
+	LostWrite    Standing = "lost-write"    // The query finds it, and a restore may have taken its statement back.
+	StillFound   Standing = "still-found"   // The query finds it, although its steps have taken other rows out.
 )
 
 // IsSettled reports whether a row needs nothing more. A standing that this version does not know is not settled.
@@ -60,7 +63,7 @@ func (s Standing) IsSettled() bool {
 // IsNamed reports whether a row waits for a person's answer, which no run and no decision in the review can give.
 func (s Standing) IsNamed() bool {
 	switch s {
-	case EarlierFile, OtherValues, Returned, Hidden, Erased, PartlyUndone, Late, Unread:
+	case EarlierFile, OtherValues, Returned, Hidden, Erased, PartlyUndone, Late, Unread, OwnWrite, LostWrite, StillFound:
 		return true
 	}
 	return false

@@ -98,6 +98,7 @@ var vocabulary = map[Word]Words{
 	"falha-ambigua":      {"uncertain", "incerto"},
 	"resposta-tardia":    {"late answer", "resposta tardia"},
 	"enviado-por-reparo": {"like a repair's step", "como um passo de reparo"},
+	"leituras":           {"row read again", "linha relida"},
 	"varredura":          {"swept", "varrido"},
 	"consulta":           {"looked up", "consultado"},
 	"consulta-pedida":    {"look-up requested", "consulta pedida"},
@@ -118,6 +119,8 @@ var vocabulary = map[Word]Words{
 	TooOld:                    {"too old", "antigo demais"},
 	NoRowTouched:              {"no row touched", "nenhuma linha afetada"},
 	DatabaseRefused:           {"database refused", "banco recusou"},
+	"leitura-mudou":           {"row has changed", "linha mudou"},
+	"agiu-fora":               {"acted elsewhere", "agiu fora"},
 	"sem-recibo":              {"no receipt", "sem recibo"},
 	"pendente":                {"pending", "pendente"},
 	"disse-nao":               {"said no", "disse não"},
@@ -305,6 +308,14 @@ var explanations = map[Word]Words{
 	"aguardava": {
 		"it was waiting when a person discarded it, and that was taken back",
 		"ele aguardava quando uma pessoa o descartou, e isso foi desfeito",
+	},
+	"leitura-mudou": {
+		"its row had changed before a retry, by the earlier attempt or by somebody else; a resend repeats it all the same",
+		"a linha tinha mudado antes de uma nova tentativa, pela anterior ou por outra pessoa; um reenvio o repete mesmo assim",
+	},
+	"agiu-fora": {
+		"the statement was rolled back, but what it did outside the database stands, and a resend would repeat that",
+		"o comando foi desfeito, mas o que ele fez fora do banco permanece, e um reenvio repetiria isso",
 	},
 	"sem-resposta": {"the request left and no answer came", "a chamada saiu e nenhuma resposta veio"},
 	"interrompida": {"the program stopped waiting for the answer", "o programa deixou de esperar pela resposta"},

@@ -5,6 +5,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/slips"
 )
 
 // Event is the result for an event. It does not keep the payload, so memory does not depend on payload sizes.
@@ -36,6 +37,8 @@ type Event struct {
 	Overtaken bool
 	// RowMarked says that the application has marked its key's row as deleted: see [FindMarked].
 	RowMarked bool
+	// Watched is set for a row of a repair file that has to be read again before its first step.
+	Watched slips.WatchedRow
 
 	// decided is nil unless a decision touches the event's results.
 	decided *decidedResults

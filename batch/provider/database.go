@@ -86,12 +86,13 @@ func (p *Provider) Commit(ctx context.Context, l *ledger.Ledger, pool *pgxpool.P
 	if !p.hasSetConcurrency() {
 		transact = own.width.around(transact, p.limits, options.LargeGroups)
 	}
+	defer p.shaper.statement.WatchRow(ctx, e.Key())()
 	out, err := transact(ctx)
 	if rows, hasRun := own.rows.LoadAndDelete(e.Key()); hasRun && out.Did == ledger.DidApply {
 		statement.AddRows(ctx, rows.(int64))
 	}
 	failure := out.Err
-	if out.Attempt == 0 { // the statement has not run, so the breaker learns nothing
+	if out.Attempt == 0 || errors.Is(failure, statement.ErrRowLeft) { // the statement has not run, so the breaker learns nothing
 		failure = &ledger.NotSentError{Err: err, Wait: true}
 	}
 	done(failure)

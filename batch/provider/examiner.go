@@ -29,3 +29,16 @@ func (c Config) NewExaminer(pool *pgxpool.Pool, kind string, columns, amounts []
 		HasOnlyGroups: c.Step != nil && c.Step.HasOnlyGroups,
 	}, pool)
 }
+
+// NewRequestCalculator returns a function that computes the requests of a step from the text of its program, which may
+// be empty. Its result has the body, and is nil if the program fails. stored is the request's context in the ledger. A
+// value that this lacks, such as a receipt, is made up as a text that has the name of the row.
+func NewRequestCalculator(kind, url, program string) (
+	func(ctx context.Context, row string, content, stored json.RawMessage) json.RawMessage, error,
+) {
+	calculator, err := examine.NewCalculator(kind, url, program)
+	if err != nil {
+		return nil, err
+	}
+	return calculator.Request, nil
+}

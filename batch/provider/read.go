@@ -74,8 +74,10 @@ func (p *Provider) Read(ctx context.Context, content json.RawMessage) (Reading, 
 	}
 	var began time.Time
 	for pause := 200 * time.Millisecond; ; pause *= 2 {
-		if err := p.awaitTurnToRead(ctx); err != nil {
-			return Reading{}, err
+		if hasTurn := began.IsZero() && ctx.Value(turnToRead{p}) != nil; !hasTurn {
+			if err := p.awaitTurnToRead(ctx); err != nil {
+				return Reading{}, err
+			}
 		}
 		began = cmp.Or(began, time.Now())
 		reading, failure := w.readOnce(ctx, asked)
@@ -89,6 +91,17 @@ func (p *Provider) Read(ctx context.Context, content json.RawMessage) (Reading, 
 			return Reading{}, failure.error
 		}
 	}
+}
+
+type turnToRead struct{ of *Provider }
+
+// AwaitTurnToRead waits for the rate ahead of a read. The first try of a [Provider.Read] under the returned context
+// then leaves at once.
+func (p *Provider) AwaitTurnToRead(ctx context.Context) context.Context {
+	if ctx.Value(turnToRead{p}) != nil || p.awaitTurnToRead(ctx) != nil {
+		return ctx // After an error the read meets the same one.
+	}
+	return context.WithValue(ctx, turnToRead{p}, true)
 }
 
 func (p *Provider) awaitTurnToRead(ctx context.Context) error {

@@ -6,7 +6,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,7 +13,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
-	"github.com/jackc/pgx/v5/pgtype"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
@@ -162,25 +160,13 @@ func rowOf(cells [][]byte) Row {
 
 // Again returns the values that the rows with some ids have now. An id that is found twice has none.
 func (q Query) Again(ctx context.Context, pool *pgxpool.Pool, ids []string) (map[string]json.RawMessage, error) {
-	sql := "select reprise_row.id::text, to_jsonb(reprise_row.*)" + q.from() + " where reprise_row.id = any($1)"
-	list, err := pgtype.NewMap().Encode(pgtype.TextArrayOID, pgtype.TextFormatCode, ids, nil)
-	if err != nil {
-		return nil, fmt.Errorf("write the ids as an array: %w", err)
-	}
 	var found map[string]json.RawMessage
 	limits := teamsql.SQL{Text: limitsSQL, Args: []any{"10min"}}
-	err = teamsql.Read(ctx, pool, limits, func(_ *teamsql.Session, conn *pgx.Conn) error {
-		// The server reads the list as an array of the id's own type, so that an index can serve.
-		result := conn.PgConn().ExecParams(ctx, sql, [][]byte{list}, nil, nil, nil).Read()
-		found = make(map[string]json.RawMessage, len(result.Rows))
-		for _, cells := range result.Rows {
-			id := string(cells[0])
-			if _, isRepeated := found[id]; isRepeated {
-				cells[1] = nil
-			}
-			found[id] = cells[1]
-		}
-		return result.Err
+	err := teamsql.Read(ctx, pool, limits, func(_ *teamsql.Session, conn *pgx.Conn) error {
+		sql := teamsql.RowsWithIDsSQL(string(q))
+		reply := conn.PgConn().ExecParams(ctx, sql, teamsql.ListOfIDs(ids), nil, nil, nil).Read()
+		found = teamsql.RowsByID(reply)
+		return reply.Err
 	})
 	return found, explained(err)
 }

@@ -5,12 +5,15 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"sync"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/internal/effects/deferral"
 	"reprise.dev/reprise/batch/internal/effects/statement"
 	"reprise.dev/reprise/batch/internal/rows/throttle"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
 )
@@ -28,6 +31,12 @@ type effectCall struct {
 	usesPermit bool
 	// admission is that of the apply's throttle. A statement corrects it by the rows that it has written.
 	admission throttle.Admission
+
+	// row is nil unless the effect is the first step for a row of a repair file.
+	row slips.WatchedRow
+	// hasTurn is closed by noteTurn, once the reads for that row wait for no rate any more.
+	hasTurn  chan struct{}
+	noteTurn func()
 }
 
 // triesWithoutQueue limits the tries in one [effectCall] when the provider keeps putting the effect off. The limit
@@ -39,7 +48,12 @@ const triesWithoutQueue = 3
 
 func newEffectCall(work *chunkWork, ready readyTask, provider Provider) *effectCall {
 	call := &effectCall{task: *ready.task, provider: provider, wasPutOff: ready.wasPutOff, remainingTries: 1}
-	if work.Queue == nil && !ready.wasPutOff {
+	call.row = work.watchedRowOf(ready.task)
+	switch {
+	case call.row != nil: // It gets one try, because a further one would go by an old reading.
+		call.hasTurn = make(chan struct{})
+		call.noteTurn = sync.OnceFunc(func() { close(call.hasTurn) })
+	case work.Queue == nil && !ready.wasPutOff:
 		call.remainingTries = triesWithoutQueue
 	}
 	return call
@@ -66,6 +80,9 @@ func (s *Sender) reserveAndCall(ctx context.Context, call *effectCall, release f
 			return s.Ledger.Transactor(refuseTooOld).Do(ctx, task.effect, nil)
 		}
 		ctx = deferral.With(ctx, deferral.Try{Again: call.wasPutOff, Last: true})
+		if call.row != nil {
+			ctx = statement.WithRow(ctx, call.row)
+		}
 		var rows int64
 		defer func() { call.admission.Settle(rows) }()
 		return committer.Commit(statement.CountRows(ctx, &rows), s.Ledger, s.Pool, task.effect, correctionBody)
@@ -104,6 +121,10 @@ func (s *Sender) handleLedgerResult(ctx context.Context, run *Run, call *effectC
 		return s.returnPermit(ctx, run, call)
 	}
 	task.status = result.Status
+	if errors.Is(result.Err, statement.ErrRowLeft) {
+		task.drop(outcomeSuperseded, message.WithdrawnSuperseded)
+		return s.returnPermit(ctx, run, call)
+	}
 	switch result.Did {
 	case ledger.DidApply:
 		task.outcome = outcomeApplied

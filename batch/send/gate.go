@@ -189,8 +189,9 @@ func (d *callDispatcher) assignLanes(ready []*effectTask) {
 	}
 }
 
-// startNextCall waits until the provider has room, and starts the call for the first task of its lane.
-func (d *callDispatcher) startNextCall(lane *providerLane, provider Provider) {
+// startNextCall waits until the provider has room, and starts the call for the first task of its lane. It returns
+// nil if it has started none.
+func (d *callDispatcher) startNextCall(lane *providerLane, provider Provider) (started *effectCall) {
 	work := d.work
 	d.awaitOtherProviders(lane)
 
@@ -198,14 +199,14 @@ func (d *callDispatcher) startNextCall(lane *providerLane, provider Provider) {
 	// sending hours and circuit breaker must allow a call.
 	admission, mayStart := d.awaitThrottle(lane)
 	if !mayStart {
-		return
+		return nil
 	}
 	release, err := provider.Acquire(d.acquireCtx, work.Holder)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if err != nil {
 		d.closeLane(lane, err)
-		return
+		return nil
 	}
 	isFirstCall := lane.inFlight+lane.ended == 0
 	if isFirstCall {
@@ -215,7 +216,7 @@ func (d *callDispatcher) startNextCall(lane *providerLane, provider Provider) {
 	// Guard 14: No call starts after the run was stopped or its time is up.
 	if work.hasEnded() || work.isTooLateForGrantedCall(isFirstCall) {
 		release()
-		return
+		return nil
 	}
 
 	// Guard 15: A canary sends no more effects than its limit.
@@ -225,12 +226,13 @@ func (d *callDispatcher) startNextCall(lane *providerLane, provider Provider) {
 	if allowed, err := d.takePermit(d.callCtx, work.Run, call); !allowed {
 		release()
 		d.endDispatch(&Blocked{Why: message.Limit(work.Limits.Effects), Limited: true}, err)
-		return
+		return nil
 	}
 	if work.Limits.Effects > 0 {
 		d.canaryShares.Store(d.shareOf(lane), shareTaken{})
 	}
 	d.callInBackground(lane, next.task, call, release)
+	return call
 }
 
 // makeCall reserves one effect, calls its provider and stores the answer. It returns only database errors. A provider's
@@ -244,6 +246,10 @@ func (d *callDispatcher) startNextCall(lane *providerLane, provider Provider) {
 func (s *Sender) makeCall(ctx context.Context, run *Run, call *effectCall, release func() bool) error {
 	release = sync.OnceValue(release)
 	defer release()
+	if call.row != nil {
+		defer call.row.Release()
+		defer call.noteTurn()
+	}
 	task := &call.task
 
 	// A step ends its apply once unlisted statuses have left several effects in a row to a person.
@@ -265,6 +271,11 @@ func (s *Sender) makeCall(ctx context.Context, run *Run, call *effectCall, relea
 		}
 		task.bar(err)
 		return s.returnPermit(ctx, run, call)
+	}
+
+	// Guard 16a: The row of a repair file must be as planned at its first step, and at a retry of that step.
+	if mayGoOn, err := s.confirmRow(ctx, run, call); !mayGoOn {
+		return errors.Join(err, s.returnPermit(ctx, run, call))
 	}
 
 	// Guard 17: The ledger must grant the reservation. This guard is the one that prevents a duplicate, because all

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"reprise.dev/reprise/batch/internal/rows/recheck"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -72,7 +73,11 @@ func (d *callDispatcher) addToLane(name string, provider Provider, task *effectT
 	d.goroutines.Go(func() {
 		defer d.laneFeeders.Done()
 		for d.keepFeeding(lane) {
-			d.startNextCall(lane, provider)
+			// A call that waits for its reads has used its provider's rate. Many of those would leave in a burst.
+			call := d.startNextCall(lane, provider)
+			if call != nil && call.row != nil && recheck.AsksProvider(d.work.Handler) {
+				<-call.hasTurn
+			}
 		}
 	})
 }

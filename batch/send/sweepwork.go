@@ -121,6 +121,7 @@ func (s *Sender) newSweepWork(ctx context.Context, group reservationGroup, reser
 	for _, event := range owedEvents {
 		// The row may be marked as deleted by the very chain that the person wants to have finished.
 		event.RowMarked = false
+		event.Watched = nil
 	}
 	work, err := s.newChunkWork(ctx, run, chunk)
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/jackc/pgx/v5/pgxpool"
+
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -116,6 +117,8 @@ type Finding struct {
 	Count   int64  `json:",omitempty"`
 	Row     string `json:",omitempty"`
 	Example string `json:",omitempty"`
+	// IsWarning says that the finding stops no run, whatever its name. Release 0.7.0 had that name, but not for this case.
+	IsWarning bool `json:",omitempty"`
 }
 
 // Explain returns the finding's name, cause, cure and example, in both languages.

@@ -44,8 +44,8 @@ var table = []slip{
 	},
 	{
 		ManyRows, Strict,
-		"the statement writes far more rows than it was given; check its conditions",
-		"o comando grava muito mais linhas do que recebeu; confira as condições dele",
+		"the statement writes far more rows than it was given, or a row that has nothing to do with the planned one; check its conditions",
+		"o comando grava muito mais linhas do que recebeu, ou uma linha que nada tem a ver com a planejada; confira as condições dele",
 	},
 	{
 		UnstableID, Strict,
@@ -94,8 +94,8 @@ var table = []slip{
 	},
 	{
 		ChangedReading, Strict,
-		"rows that have begun would get a request, although the reads no longer confirm them",
-		"linhas que já começaram receberiam uma chamada, embora as leituras não as confirmem mais",
+		"a request may have happened for a row, and the query or the reads no longer confirm that row; if somebody else has done the request, another attempt repeats it",
+		"uma chamada pode ter acontecido para uma linha, e a consulta ou as leituras não confirmam mais essa linha; se outra pessoa fez a chamada, uma nova tentativa a repete",
 	},
 	{
 		ChangedID, Strict,
@@ -139,13 +139,23 @@ var table = []slip{
 	},
 	{
 		OtherRepair, Strict,
-		"another repair may have done the same work",
-		"outro reparo pode ter feito o mesmo trabalho",
+		"another repair may have done the same work; leave the rows that it has repaired out of the query",
+		"outro reparo pode ter feito o mesmo trabalho; deixe fora da consulta as linhas que ele reparou",
 	},
 	{
 		"doubt:any-answer", StrictAll,
 		`columns insists on no member of the answer, so a gateway's greeting would count as the provider's answer; also read a member that every real answer has, without a default, as in ".body.id as $id | …"`,
 		`columns não exige nenhum membro da resposta, por isso a saudação de um gateway contaria como resposta do provedor; leia também um membro que toda resposta válida tem, sem padrão, como em ".body.id as $id | …"`,
+	},
+	{
+		"doubt:own-write", StrictAll,
+		"a statement for one row may change a value that a step uses for another; compute that value in the statement, as in set balance = balance + @cents",
+		"o comando de uma linha pode mudar um valor que um passo usa para outra; calcule esse valor no comando, como em set saldo = saldo + @centavos",
+	},
+	{
+		"doubt:still-found", StrictAll,
+		"the steps have taken other rows out of the query, but not these; look for a trigger or a job that takes the write back",
+		"os passos tiraram outras linhas da consulta, mas não estas; procure um gatilho ou uma rotina que desfaz a gravação",
 	},
 	{
 		"doubt:shared-rows", StrictAll,

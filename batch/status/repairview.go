@@ -74,6 +74,9 @@ type RepairStep struct {
 	Undone int64 `json:",omitempty"`
 	// Sums has the planned values of what is done. Only [ReadRepair] sets it.
 	Sums facts.Sums `json:",omitempty"`
+	// RequestsToDo and RequestsDone have the sums of the requests' own numbers as of the file's last run, where they are
+	// not those of a column.
+	RequestsToDo, RequestsDone facts.Sums `json:",omitempty"`
 
 	unsummed []string
 }
@@ -160,6 +163,8 @@ type recordedStep struct {
 	Per      string
 	IsUndo   bool
 	Unsummed []string
+
+	RequestsToDo, RequestsDone facts.Sums
 }
 
 type repairRow struct {
@@ -216,7 +221,7 @@ func (r repairRow) steps() (steps []RepairStep) {
 	for kind, recorded := range r.Steps {
 		steps = append(steps, RepairStep{
 			Name: strings.TrimPrefix(kind, r.Name+"."), Kind: kind, Per: recorded.Per, IsUndo: recorded.IsUndo,
-			unsummed: recorded.Unsummed,
+			unsummed: recorded.Unsummed, RequestsToDo: recorded.RequestsToDo, RequestsDone: recorded.RequestsDone,
 		})
 	}
 	rank := func(step RepairStep) int {

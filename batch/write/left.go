@@ -6,12 +6,14 @@ import (
 
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/slips"
 )
 
 // rowKeeper is the handler of a repair file, whose events stand for rows that others may change at any time.
 type rowKeeper interface {
 	// FindLeft returns the positions of those events that must not go on. Only an apply asks the team's tables.
-	FindLeft(ctx context.Context, positions []int64, asksTables bool) (map[int64]bool, error)
+	FindLeft(ctx context.Context, positions []int64, isOfApply bool) (
+		isLeft map[int64]bool, watched map[int64]slips.WatchedRow, err error)
 }
 
 // findLeftRows treats such events as it treats those of a deleted row: their effects are superseded.
@@ -29,12 +31,13 @@ func findLeftRows(ctx context.Context, target *Target, chunk []projection.Event)
 	if len(positions) == 0 {
 		return nil
 	}
-	isLeft, err := keeper.FindLeft(ctx, positions, target.Mode == replay.Apply)
+	isLeft, watched, err := keeper.FindLeft(ctx, positions, target.Mode == replay.Apply)
 	if err != nil {
 		return fmt.Errorf("ask for the rows of %s again: %w", target.Handler.Name(), err)
 	}
 	for i := range chunk {
 		chunk[i].RowMarked = isLeft[chunk[i].Position]
+		chunk[i].Watched = watched[chunk[i].Position]
 	}
 	return nil
 }

@@ -24,6 +24,8 @@ var outcomeWords = map[string]text.Text{
 	"earlier-file": {"earlier file", "arquivo anterior"}, "other-values": {"other values", "outros valores"},
 	"returned": {"returned", "voltou"}, "hidden": {"hidden", "escondida"}, "erased": {"erased", "apagada"},
 	"partly-undone": {"partly undone", "desfeita em parte"}, "late": {"late", "atrasada"}, "unread": {"unread", "não lida"},
+	"own-write": {"own write", "gravação própria"}, "lost-write": {"lost write", "gravação perdida"},
+	"still-found": {"still found", "ainda encontrada"},
 }
 
 func (m *Model) outcomeCell(outcome string) table.Cell {

@@ -110,6 +110,12 @@ func stepLines(e *screen.Env, step status.RepairStep, names, w int) layout.Block
 	if sums := e.SumsByCurrency(step.Sums); sums != "" {
 		said += " " + t.Dot + " " + e.S(text.Text{"done, as planned: %s", "feito, como planejado: %s"}, sums)
 	}
+	if sums := e.SumsByCurrency(step.RequestsDone); sums != "" {
+		said += " " + t.Dot + " " + e.S(text.Text{"sent as: %s", "enviado como: %s"}, sums)
+	}
+	if sums := e.SumsByCurrency(step.RequestsToDo); sums != "" {
+		said += " " + t.Dot + " " + e.S(text.Text{"requests of the last plan: %s", "chamadas do último plano: %s"}, sums)
+	}
 	lines := layout.Block{text.Truncate(head, w)}
 	for _, line := range e.Paragraph(said, t.Text, max(w-names-2, 1)) {
 		lines = append(lines, strings.Repeat(" ", names+2)+line)

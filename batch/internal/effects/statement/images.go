@@ -23,11 +23,10 @@ const (
 
 // changes is what a statement has done for one effect.
 type changes struct {
-	// Table is the statement's own, as it names it. It is empty for a merge or the call of a function.
-	Table string
-	// Rows has objects with Before and After. Before is null for an insert, and in a table without a primary key.
-	Rows     []json.RawMessage
-	MoreRows int64
+	// These are of the statement's own table, as it names it. That is empty for a merge or the call of a function.
+	tableImages
+	// Others has the rows that a step has written in other ways, as far as they can be found.
+	Others []tableImages `json:",omitempty"`
 	// Written has every table that it wrote, also through triggers and functions, except its own.
 	Written []string
 }
@@ -112,7 +111,8 @@ func (s *Statement) askAsRole(ctx context.Context, conn *pgconn.PgConn, sql stri
 
 // withImages returns the statement with its further column. It is nil if the statement has no table.
 func (s *Statement) withImages(ctx context.Context, conn *pgconn.PgConn, written target) (*Statement, error) {
-	if written.table == "" {
+	// A statement that the server refuses in this form runs a second time.
+	if written.table == "" || s.environment.deeds.Load().actsOutside {
 		return nil, nil
 	}
 	sameKey, err := s.askAsRole(ctx, conn, sameKeySQL, []byte(written.table), []byte(written.alias))
@@ -139,16 +139,15 @@ func (s *Statement) withImages(ctx context.Context, conn *pgconn.PgConn, written
 	return shown, nil
 }
 
-// executeShown is [Statement.execute] for one effect after the other, with a report of each.
-func (s *Statement) executeShown(ctx context.Context, conn *pgconn.PgConn, attempts []ledger.Attempt,
-	values [][]gjson.Result,
+// executeShown is [Statement.execute] for one effect after the other, with the changes of each.
+func (s *Statement) executeShown(ctx context.Context, conn *pgconn.PgConn, values [][]gjson.Result,
 ) (results []Result, err error) {
 	written := targetOf(s.tokens)
 	shown, err := s.withImages(ctx, conn, written)
 	if err != nil {
 		return nil, err
 	}
-	for i, attempt := range attempts {
+	for i := range values {
 		before, err := s.askAsRole(ctx, conn, writesSQL, append([]byte{}, written.table...))
 		if err != nil {
 			return nil, err
@@ -161,20 +160,22 @@ func (s *Statement) executeShown(ctx context.Context, conn *pgconn.PgConn, attem
 		if err != nil {
 			return nil, err
 		}
-		result.shown = changes{
-			Table: written.table, Rows: result.images, MoreRows: result.Rows - int64(len(result.images)),
-			Written: grownCounts(before, after),
-		}
-		report, err := json.Marshal(result.shown)
+		own, err := s.readOwnRows(ctx, conn, written.table, result)
 		if err != nil {
 			return nil, err
 		}
-		if s.ShowChanges != nil {
-			s.ShowChanges(attempt.Key, report)
-		}
+		result.shown = changes{tableImages: own, Written: grownCounts(before, after)}
 		results = append(results, result)
 	}
 	return results, nil
+}
+
+// report hands the changes of each effect to whoever shows them.
+func (s *Statement) report(attempts []ledger.Attempt, results []Result) {
+	for i := 0; s.ShowChanges != nil && i < len(results); i++ {
+		changed, _ := json.Marshal(results[i].shown) // The database has written its images.
+		s.ShowChanges(attempts[i].Key, changed)
+	}
 }
 
 // executeEither runs the statement with images. If that is refused or returns no row, as with a rule, a trigger that

@@ -72,17 +72,26 @@ func (s *Statement) Run(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, atte
 	if s.environment.mayLeaveTraces.Load() {
 		schema.ResetBeforeReuse(tx.Conn())
 	}
+	work := transactionWork{pool: pool, tx: tx, attempts: attempts, values: values, rows: s.watchedRowsOf(attempts)}
+	if err := s.confirmRows(ctx, tx.Conn().PgConn(), work.rows); err != nil {
+		return nil, classify(err)
+	}
+	began := time.Now()
 	err = giveway.Watch(ctx, pool, tx, pid, len(attempts), func() (err error) {
 		if s.Step != nil {
-			results, err = s.executeWatched(ctx, tx, attempts, values)
+			results, err = s.executeWatched(ctx, work)
 		} else {
-			results, err = s.executeAs(ctx, tx, attempts, values, s.ShowChanges != nil)
+			results, err = s.executeAs(ctx, work, s.ShowChanges != nil)
 		}
 		return err
 	})
+	if mayRunAgain := !s.environment.deeds.Load().actsOutside; err == nil && mayRunAgain && time.Since(began) > slowStatement {
+		err = s.confirmFromOutside(ctx, pool, work.rows)
+	}
 	if err != nil {
 		return nil, classify(err)
 	}
+	s.report(attempts, results)
 	if slices.ContainsFunc(results, func(r Result) bool { return r.Rows == 0 }) {
 		return nil, s.refuseUntouched(ctx, tx.Conn().PgConn())
 	}
@@ -104,13 +113,20 @@ func (s *Statement) noteTransaction(ctx context.Context, tx pgx.Tx, attempts []l
 	return err
 }
 
-func (s *Statement) executeAs(ctx context.Context, tx pgx.Tx, attempts []ledger.Attempt, values [][]gjson.Result,
-	isCanary bool,
-) ([]Result, error) {
+// transactionWork is what one transaction is to do.
+type transactionWork struct {
+	pool     *pgxpool.Pool
+	tx       pgx.Tx
+	attempts []ledger.Attempt
+	values   [][]gjson.Result
+	rows     watchedRows
+}
+
+func (s *Statement) executeAs(ctx context.Context, work transactionWork, isCanary bool) ([]Result, error) {
 	if isCanary {
-		return s.executeShown(ctx, tx.Conn().PgConn(), attempts, values)
+		return s.executeShown(ctx, work.tx.Conn().PgConn(), work.values)
 	}
-	return s.execute(ctx, tx.Conn().PgConn(), values)
+	return s.executeFor(ctx, work.tx.Conn().PgConn(), work.values, work.rows)
 }
 
 // prepare sets the transaction up for the team's SQL. It returns its process, and the keys of events by their ids.
@@ -159,6 +175,12 @@ func (s *Statement) valuesOf(a ledger.Attempt, eventKeys map[string]string) (val
 // execute runs the statement for each effect under the role's settings, and then takes those back. The statement is
 // parsed anew for each transaction, which also works behind a pooler, and after a column has changed its type.
 func (s *Statement) execute(ctx context.Context, conn *pgconn.PgConn, values [][]gjson.Result) ([]Result, error) {
+	return s.executeFor(ctx, conn, values, nil)
+}
+
+// executeFor also reads those rows whose readings have to stand between the statements.
+func (s *Statement) executeFor(ctx context.Context, conn *pgconn.PgConn, values [][]gjson.Result, rows watchedRows,
+) ([]Result, error) {
 	session := s.environment.session.Load()
 	types, mayRoute, err := s.enter(ctx, conn, session)
 	if err != nil {
@@ -173,12 +195,18 @@ func (s *Statement) execute(ctx context.Context, conn *pgconn.PgConn, values [][
 	}
 	var results []Result
 	var batch pgconn.Batch
-	if mayRoute {
+	if binder.HasAsked {
+		_, err = conn.Prepare(ctx, "", s.runningSQL(), types)
+	}
+	switch {
+	case err != nil:
+	case rows.areReadOneByOne() && (mayRoute || s.environment.deeds.Load().takesNumbers):
+		err = errTooManyEffects
+	case rows.areReadOneByOne():
+		results, err = s.executeBetweenReadings(ctx, conn, texts, rows)
+	case mayRoute:
 		results, err = s.executeRouted(ctx, conn, texts)
-	} else {
-		if binder.HasAsked {
-			_, err = conn.Prepare(ctx, "", s.runningSQL(), types)
-		}
+	default:
 		for _, one := range texts {
 			batch.ExecPrepared("", one, nil, nil)
 		}
@@ -277,7 +305,9 @@ func jsonOf(oid uint32, text []byte) json.RawMessage {
 // classify tells the ledger what a failure means. In each case the statement has done nothing.
 func classify(err error) error {
 	switch said := teamsql.Reply(err); {
-	case errors.As(err, new(slips.RolledBackError)):
+	case errors.As(err, new(*ledger.RefusedError)):
+		return err
+	case errors.As(err, new(slips.RolledBackError)), errors.Is(err, ErrRowLeft), errors.Is(err, errTooManyEffects):
 		return ledger.NotSent(message.Refuse(message.Of(err), errors.Join(ErrOfEffect, err)))
 	case giveway.Met(err): // The ledger finds a conflict among the causes, and tries that again at once.
 		return ledger.NotSent(message.Refuse(message.StatementGaveWay(), errors.Join(ErrOfEffect, err)))

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/tidwall/gjson"
@@ -39,6 +40,8 @@ type Statement struct {
 	takesJSON   atomic.Pointer[[]bool]       // for each parameter; nil until a text has needed it
 	conversions atomic.Pointer[[]conversion] // nil until a plan has needed them
 	watch       watch
+	// watchedRows has a [slips.WatchedRow] for the key of each waiting effect that is the first step of its row.
+	watchedRows sync.Map
 }
 
 // parameter is one use of a name. Each use has a number of its own, so that the database finds the type for each.

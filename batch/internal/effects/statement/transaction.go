@@ -21,6 +21,7 @@ type environment struct {
 	options  ledger.TransactorOptions
 	// mayLeaveTraces says that the statement reaches code whose settings or tables may outlast its transaction.
 	mayLeaveTraces atomic.Bool
+	deeds          atomic.Pointer[lastingDeeds]
 	// typed and reach are set for the statement of a repair file.
 	typed atomic.Pointer[string]
 	reach atomic.Pointer[reach]
@@ -61,7 +62,13 @@ func (s *Statement) Transactions(ctx context.Context, pool *pgxpool.Pool) (ledge
 		if err != nil {
 			return ledger.TransactorOptions{}, err
 		}
-		isAlone := needsOwnTransaction(code)
+		deeds, err := readLastingDeeds(ctx, pool, code)
+		if err != nil {
+			return ledger.TransactorOptions{}, err
+		}
+		known.deeds.Store(&deeds)
+		// One effect that fails would have the others of its transaction run again.
+		isAlone := needsOwnTransaction(code) || deeds.actsOutside
 		known.options = ledger.TransactorOptions{
 			Isolation: session.Isolation, OneAtATime: isAlone, LargeGroups: !isAlone && s.suitsLargeGroups(code),
 		}

@@ -52,9 +52,14 @@ type reach struct {
 	assignedNames []string
 	// tableOfID is 0 for an id that the query computes.
 	tableOfID uint32
+	// columnOfID is the id's name in that table.
+	columnOfID string
 	// isCountedByTag says that the server's reply tells how many rows the statement itself has written.
 	isCountedByTag, onlyInserts bool
 }
+
+const nameOfColumnSQL = `
+	select coalesce((select attname::text from pg_catalog.pg_attribute where attrelid = $1::oid and attnum = $2::int), '')`
 
 func (s *Statement) readReach(ctx context.Context, pool *pgxpool.Pool) (found *reach, err error) {
 	found = &reach{isCountedByTag: s.isCountedByTag()}
@@ -70,6 +75,11 @@ func (s *Statement) readReach(ctx context.Context, pool *pgxpool.Pool) (found *r
 			return err
 		}
 		found.tableOfID = described.Fields[0].TableOID
+		err = tx.QueryRow(ctx, nameOfColumnSQL, pgx.QueryExecModeExec, int64(found.tableOfID),
+			int64(int16(described.Fields[0].TableAttributeNumber))).Scan(&found.columnOfID)
+		if err != nil {
+			return err
+		}
 		plan, err := teamsql.Explain(ctx, tx, s.rowsSQL())
 		for step := range plan.All() {
 			found.read = append(found.read, step.Relation)
@@ -87,39 +97,65 @@ func (r *reach) fewestShared(tables ...string) int64 {
 }
 
 // executeWatched returns a [slips.RolledBackError] if what the statement has done must not be committed.
-func (s *Statement) executeWatched(ctx context.Context, tx pgx.Tx, attempts []ledger.Attempt, values [][]gjson.Result) (
-	[]Result, error,
-) {
+func (s *Statement) executeWatched(ctx context.Context, work transactionWork) ([]Result, error) {
 	w := &s.watch
 	w.Lock()
 	defer w.Unlock()
 	if w.stopping != nil && w.stoppedIn == s.environment.session.Load() {
-		if err := s.judge(ctx, tx, *w.stopping); err != nil {
+		if err := s.judge(ctx, work.tx, *w.stopping); err != nil {
 			return nil, err
 		}
 	}
 	w.stopping = nil
+
 	// The first effect stands in for the canary of a run that has none.
 	isCanary := s.ShowChanges != nil || !w.hasPassed
-	results, err := s.executeCounted(ctx, tx, attempts, values, isCanary)
-	if err != nil {
-		return nil, err
+	if isCanary && len(work.attempts) > 1 {
+		return nil, errTooManyEffects // A canary takes all that its transaction has written for one effect's doing.
 	}
-	largest := slices.MaxFunc(results, func(a, b Result) int { return int(a.changedRows - b.changedRows) }).changedRows
-	if s.needsTrial(largest) {
-		at := slices.IndexFunc(results, func(result Result) bool { return result.changedRows == largest })
-		if err := s.judgeSharedRows(ctx, tx, attempts[at], values[at]); err != nil {
-			return nil, err
-		}
-		w.trials++
-		w.largestCleared = max(w.largestCleared, largest)
-		results, err = s.executeCounted(ctx, tx, attempts, values, isCanary)
+	results, err := s.executeCounted(ctx, work, isCanary)
+	if err == nil {
+		results, err = s.judgeOverlap(ctx, work, results, isCanary)
 	}
-	for i := 0; err == nil && isCanary && i < len(results); i++ {
-		err = s.judgeCanary(ctx, tx, attempts[i], values[i], results[i])
+	if err == nil && isCanary {
+		results[0].shown.Others, err = s.readOtherRows(ctx, work.pool, work.tx.Conn().PgConn(), results[0])
+	}
+	if err == nil && isCanary {
+		err = s.judgeCanary(ctx, work.tx, work.attempts[0], work.values[0], results[0])
+	}
+	if s.environment.deeds.Load().actsOutside {
+		err = refuseAfterActing(err)
 	}
 	w.hasPassed = w.hasPassed || (err == nil && results[0].Rows > 0)
 	return results, err
+}
+
+// judgeOverlap looks for rows that the statements for several effects share. A trial takes all work of the transaction
+// back, so the results are then those of a second run.
+func (s *Statement) judgeOverlap(ctx context.Context, work transactionWork, results []Result, isCanary bool) (
+	[]Result, error,
+) {
+	largest := slices.MaxFunc(results, func(a, b Result) int { return int(a.changedRows - b.changedRows) }).changedRows
+	if !s.needsTrial(largest) {
+		return results, nil
+	}
+	at := slices.IndexFunc(results, func(result Result) bool { return result.changedRows == largest })
+	isTried := !s.environment.deeds.Load().forbidTrials()
+	var err error
+	if isTried {
+		err = s.judgeSharedRows(ctx, work.tx, work.attempts[at], work.values[at])
+	} else {
+		err = s.judgeByCounts(ctx, work.tx, work.attempts[at], results[at])
+	}
+	if err != nil {
+		return nil, err
+	}
+	s.watch.trials++
+	s.watch.largestCleared = max(s.watch.largestCleared, largest)
+	if isTried {
+		return s.executeCounted(ctx, work, isCanary)
+	}
+	return results, nil
 }
 
 func (s *Statement) needsTrial(changedRows int64) bool {
@@ -134,19 +170,19 @@ func (s *Statement) needsTrial(changedRows int64) bool {
 
 // executeCounted gives each result its numbers of rows. A function or a "with" hides those from the server's reply, so
 // they come from the statistics of the transaction, as an average of its effects.
-func (s *Statement) executeCounted(ctx context.Context, tx pgx.Tx, attempts []ledger.Attempt, values [][]gjson.Result,
-	isCanary bool,
-) (results []Result, err error) {
+func (s *Statement) executeCounted(ctx context.Context, work transactionWork, isCanary bool) (
+	results []Result, err error,
+) {
 	execute := func() (err error) {
-		results, err = s.executeAs(ctx, tx, attempts, values, isCanary)
+		results, err = s.executeAs(ctx, work, isCanary)
 		return err
 	}
 	tables := s.environment.reach.Load()
 	var writes []tableWrites
-	if tables.isCountedByTag && !isCanary {
+	if tables.isCountedByTag && !isCanary && !s.environment.deeds.Load().forbidTrials() {
 		err = execute()
 	} else {
-		writes, err = s.countWrites(ctx, tx, execute)
+		writes, err = s.countWrites(ctx, work.tx, execute)
 	}
 	for i := range results {
 		result := &results[i]
@@ -199,6 +235,11 @@ func (s *Statement) judgeCanary(ctx context.Context, tx pgx.Tx, a ledger.Attempt
 			return s.judge(ctx, tx, s.findingAt(slips.ManyRows, a, table.describe(table.Changed)))
 		}
 	}
+	if stranger := s.environment.reach.Load().findStranger(a.Content, result.shown, s.Step.Per != ""); stranger != "" {
+		found := s.findingAt(slips.ManyRows, a, stranger)
+		found.IsWarning = !s.Step.IsAllStrict
+		return s.judge(ctx, tx, found)
+	}
 	return nil
 }
 
@@ -227,7 +268,7 @@ func (s *Statement) judge(ctx context.Context, tx pgx.Tx, found slips.Finding) e
 	if s.Step.Report != nil {
 		s.Step.Report(found)
 	}
-	if !found.Name.StopsUnder(s.Step.Strictness(), record.Accepted) {
+	if found.IsWarning || !found.Name.StopsUnder(s.Step.Strictness(), record.Accepted) {
 		return nil
 	}
 	s.watch.stopping = &found

@@ -62,6 +62,11 @@ func acceptSlips(ctx context.Context, tx pgx.Tx, apply replay.Replay, accepted [
 	var refusals []message.Message
 	err := eachSlipRecord(ctx, tx, apply.Simulation, apply.Rules, func(kind string, record slips.Record) error {
 		record.Accepted = accepted
+		if record.IsAllStrict && !slices.Contains(accepted, string(slips.OtherRepair)) {
+			if err := refuseOvertakenPlan(ctx, tx, apply, kind); err != nil {
+				return err
+			}
+		}
 		for _, found := range record.Stopping() {
 			refusal := found.Explain()
 			if !found.Name.IsFault() {
@@ -76,4 +81,29 @@ func acceptSlips(ctx context.Context, tx pgx.Tx, apply replay.Replay, accepted [
 		return err
 	}
 	return message.Refuse(message.Lines(refusals), replay.ErrNotAllowed)
+}
+
+// newerRelativeSQL finds another repair that was approved after a plan was last shown, and that has a step with the same
+// URL or table as one of that plan. A canary goes by the plan of its list.
+const newerRelativeSQL = `
+	select min(other.nome) from reparo own, reparo other, jsonb_each(other.passos) step
+	where own.nome = @repair and other.nome <> own.nome and not (own.passos -> @kind::text) @> '{"IsUndo": true}'
+		and (step.value -> 'Addresses' ? (own.passos -> @kind::text ->> 'Address')
+			or step.value -> 'Tables' ?| array(select jsonb_array_elements_text(own.passos -> @kind::text -> 'Tables')))
+		and exists (select from reprocessamento where manipulador = other.nome and modo = 'aplicar' and criado_em > (
+			select max(list.mostrado_em) from reparo_plano shown, reparo_plano list
+			where shown.simulacao_id = @simulation and list.reparo = regexp_replace(shown.reparo, '\.canary$', '')))`
+
+// refuseOvertakenPlan stands in for the comparison of requests, which only the file's own command can make.
+func refuseOvertakenPlan(ctx context.Context, tx pgx.Tx, apply replay.Replay, kind string) error {
+	var other *string
+	err := tx.QueryRow(ctx, newerRelativeSQL,
+		pgx.StrictNamedArgs{"repair": apply.Handler, "kind": kind, "simulation": apply.Simulation}).Scan(&other)
+	if err != nil || other == nil {
+		return err
+	}
+	return bilingual.Errorf(
+		`%s: repair %s was approved after this plan was shown, and may do the same work; run "reprise repair" again to compare them`,
+		`%s: o reparo %s foi aprovado depois de este plano ser mostrado, e pode fazer o mesmo trabalho; repita "reprise repair" para compará-los`,
+		slips.OtherRepair, *other).Because(replay.ErrNotAllowed)
 }

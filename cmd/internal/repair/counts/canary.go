@@ -50,7 +50,7 @@ func (t *Tally) ChooseCanary(ctx context.Context, h *handler.Handler, rows int) 
 	for _, offered := range t.candidates {
 		positions = append(positions, offered.position)
 	}
-	isLeft, err := h.FindLeftBy(ctx, positions, true, false)
+	isLeft, err := h.FindChanged(ctx, positions, false)
 	if err != nil {
 		return nil, err
 	}
@@ -74,7 +74,7 @@ func (t *Tally) ChooseCanary(ctx context.Context, h *handler.Handler, rows int) 
 			}
 			// A provider is asked only about the rows that would be chosen.
 			if len(h.File.Reads) > 0 && h.Asker.Check() == nil {
-				byReads, err := h.FindLeft(ctx, []int64{offered.position}, true)
+				byReads, err := h.FindChanged(ctx, []int64{offered.position}, true)
 				if err != nil {
 					return nil, err
 				}

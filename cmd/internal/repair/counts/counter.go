@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+	"reprise.dev/reprise/cmd/internal/repair/sent"
 )
 
 // Surveyor is what a proof knows of the rows beyond the ledger.
@@ -47,6 +48,7 @@ func Count(ctx context.Context, r *planner.Repair, list rowstore.List, o Countin
 	c := newCounter(r, list, o)
 	return c.tally, r.WithReader(ctx, func(events rowstore.Reader) error {
 		return c.count(ctx, events, func(visit func([]*rowstore.Event) error) error {
+			events.ReadsContents = c.needsStoredContents()
 			return events.EachAhead(ctx, r.Pool, list, visit)
 		})
 	})
@@ -62,7 +64,8 @@ func CountUnstored(ctx context.Context, r *planner.Repair, events rowstore.Reade
 func newCounter(r *planner.Repair, list rowstore.List, o Counting) *counter {
 	c := &counter{
 		Repair: r, Counting: o, list: list, tally: new(Tally), byKind: map[string]*StepCount{},
-		foreseen: map[string]bool{}, foreseesGroups: list == rowstore.Rows && o.Survey == nil && o.Only == nil,
+		foreseenGroups: map[*file.Step]map[string]*rowstore.Payload{},
+		foreseen:       map[string]bool{}, foreseesGroups: list == rowstore.Rows && o.Survey == nil && o.Only == nil,
 	}
 	steps := r.File.Steps
 	if o.Survey != nil {
@@ -91,9 +94,14 @@ func (c *counter) count(ctx context.Context, events rowstore.Reader,
 	if err == nil && c.IsOfPlan {
 		err = c.openExaminers()
 	}
+	if err == nil && c.IsOfPlan && !c.list.IsUndo() {
+		c.others, err = sent.ReadOthers(ctx, c.Pool, c.File)
+	}
 	if err != nil {
 		return err
 	}
+	c.requests = sent.NewRequests(c.history)
+	defer c.completeRequests(ctx)
 	isEdited := c.IsOfPlan && !c.list.IsUndo() && c.history.IsEdited
 	defer c.complete()
 	err = eachPage(func(page []*rowstore.Event) error {
@@ -109,7 +117,7 @@ func (c *counter) count(ctx context.Context, events rowstore.Reader,
 				c.hasOtherWork = c.hasOtherWork || hasWork
 				continue
 			}
-			c.add(e, states)
+			c.add(ctx, e, states)
 			if err := c.examine(ctx, e, states); err != nil {
 				return err
 			}
@@ -165,6 +173,13 @@ type counter struct {
 	foreseen     map[string]bool
 	exampleGroup map[string]*rowstore.Payload
 	examiners    map[string]provider.Examiner
+
+	requests *sent.Requests
+	// others is nil unless the count is that of a plan.
+	others *sent.Others
+	// foreseenGroups has the groups of each step by their keys, and foreseenRows counts their rows.
+	foreseenGroups map[*file.Step]map[string]*rowstore.Payload
+	foreseenRows   int
 }
 
 func (c *counter) newCount(step *file.Step) *StepCount {
@@ -184,9 +199,9 @@ func (c *counter) newCount(step *file.Step) *StepCount {
 }
 
 // add counts an event. It gives its states the outcomes that only the survey and the approvals know.
-func (c *counter) add(e *rowstore.Event, states []rowstore.StepState) {
+func (c *counter) add(ctx context.Context, e *rowstore.Event, states []rowstore.StepState) {
 	survey := c.Survey
-	isHidden := e.IsHidden()
+	isHidden := e.IsHidden() && (survey == nil || !survey.WasReleased(e))
 	isLeft := e.List == rowstore.Rows && survey != nil && survey.IsLeft(e)
 	isLeftOut := slices.Contains(c.LeftOut.Orders, e.Key)
 	var work []string
@@ -207,15 +222,16 @@ func (c *counter) add(e *rowstore.Event, states []rowstore.StepState) {
 		case state.Outcome.IsWork():
 			work = append(work, state.Step.Kind)
 			addContent(count.ToDo, *state)
+			c.addRequestToSend(ctx, state.Step, e.Label(), state.Content)
 			if count.Example == nil {
 				count.Example = &Example{e.ID(), e.Label(), state.Content}
 			}
 		case state.Outcome == rowstore.Done:
-			c.addDone(e, *state)
+			c.addDone(ctx, e, *state)
 		}
 		count.Outcomes[state.Outcome]++
 	}
-	c.addUnwanted(e, states)
+	c.addUnwanted(ctx, e, states)
 	c.noteUndecided(e, states)
 	c.tally.Reads.addPlanned(e, len(work) > 0 || c.File.Steps[0].Per != "")
 	for _, found := range []struct {
@@ -255,9 +271,11 @@ func (c *counter) addWork(e *rowstore.Event, kinds []string) {
 	}
 }
 
-func (c *counter) addDone(e *rowstore.Event, state rowstore.StepState) {
+func (c *counter) addDone(ctx context.Context, e *rowstore.Event, state rowstore.StepState) {
 	count := c.byKind[state.Step.Kind]
-	if survey := c.Survey; survey == nil || !survey.RanEarlier(e, state.Step.Kind) {
+	isEarlier := c.Survey != nil && c.Survey.RanEarlier(e, state.Step.Kind)
+	c.addSentRequest(ctx, e, state, isEarlier)
+	if !isEarlier {
 		addContent(count.Done, state)
 		if state.Step.Provider.IsOnlyAccepted(e.Entries[state.Step.Kind].Answer) {
 			count.Accepted++
@@ -272,7 +290,7 @@ func (c *counter) addDone(e *rowstore.Event, state rowstore.StepState) {
 }
 
 // addUnwanted counts what has happened although today's file does not want it, or although its values are erased.
-func (c *counter) addUnwanted(e *rowstore.Event, states []rowstore.StepState) {
+func (c *counter) addUnwanted(ctx context.Context, e *rowstore.Event, states []rowstore.StepState) {
 	if c.Survey == nil || len(e.Entries) == 0 {
 		return
 	}
@@ -285,7 +303,7 @@ func (c *counter) addUnwanted(e *rowstore.Event, states []rowstore.StepState) {
 			count.DoneErased++
 		} else {
 			content := rowstore.ContentOf(count.Step, e.WithNewValues())
-			c.addDone(e, rowstore.StepState{Step: count.Step, Content: content})
+			c.addDone(ctx, e, rowstore.StepState{Step: count.Step, Content: content})
 		}
 	}
 }

@@ -56,6 +56,7 @@ func (c *counter) foresee(row *rowstore.Event, states []rowstore.StepState) {
 			count.Outcomes[rowstore.Unsent]++
 		}
 		addRow(count.ToDo, joined.Values)
+		c.foreseeRequest(step, key, []byte(value.Raw), joined)
 		if count.Example == nil {
 			// The database has written the value, so it is valid JSON.
 			values, _ := json.Marshal(rowstore.Answers{step.Per: json.RawMessage(value.Raw)})

@@ -49,7 +49,7 @@ func (c *counter) frozenSteps(e *rowstore.Event, states []rowstore.StepState) (f
 	isAfterResend := false
 	for _, state := range states {
 		found, hasEntry := e.Entries[state.Step.Kind]
-		isAfterResend = isAfterResend || found.IsResent
+		isAfterResend = isAfterResend || (found.IsResent && !found.OverrulesReading)
 		isAdded := state.Outcome == rowstore.Unsent && !hasEntry && c.history.WasAdded(e, state.Step)
 		if state.Outcome != rowstore.Unsent || (!isAfterResend && !isAdded) {
 			continue
@@ -133,7 +133,7 @@ func (c *counter) awaitsFirstRequest(e *rowstore.Event, states []rowstore.StepSt
 		found := e.Entries[state.Step.Kind]
 		asksItsHost := func(read *file.Read) bool { return read.Destination() == state.Step.Destination() }
 		mayHaveActed := found.Outcome == rowstore.Seeded || (found.HasBegun && found.Outcome != rowstore.Unsent)
-		if mayHaveActed && slices.ContainsFunc(c.File.Reads, asksItsHost) {
+		if found.OverrulesReading || (mayHaveActed && slices.ContainsFunc(c.File.Reads, asksItsHost)) {
 			return false
 		}
 		awaits = awaits || (state.Outcome == rowstore.Unsent && !state.Step.IsStatement())

@@ -6,11 +6,13 @@ import (
 	"cmp"
 	"encoding/json"
 
+	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/reads"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+	"reprise.dev/reprise/cmd/internal/repair/sent"
 )
 
 // StepCount says how far one step has come.
@@ -28,8 +30,12 @@ type StepCount struct {
 	Accepted int64 `json:",omitempty"`
 	// DoneErased counts the done steps that no sum has, because their values are erased.
 	DoneErased int64 `json:",omitempty"`
+	// These have the sums of the requests' own numbers, where they are not those of a column.
+	RequestsToDo, RequestsDone, RequestsEarlier facts.Sums `json:",omitempty"`
 	// Example is the first effect to send.
 	Example *Example `json:"-"`
+
+	requests requestSums
 }
 
 // Work counts the effects that an apply would send.
@@ -79,6 +85,8 @@ type Tally struct {
 	Unlisted map[*file.Step]error `json:"-"`
 	// Findings are the faults and doubts of a plan.
 	Findings []slips.Finding
+	// Repeats has what a plan would do again that another repair has done.
+	Repeats []sent.Repeat
 
 	candidates []candidate
 }

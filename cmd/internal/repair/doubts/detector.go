@@ -31,7 +31,7 @@ type Detector struct {
 func (p *Detector) OfPlan(ctx context.Context) ([]slips.Finding, error) {
 	for _, detect := range []func(context.Context) error{
 		p.doubtEdits, p.doubtCheckedSteps, p.doubtForgottenRuns, p.doubtPlannedValues, p.doubtUnfinishedTwins,
-		p.doubtSharedURLs,
+		p.doubtSharedURLs, p.doubtEqualResults, p.doubtOwnWrites,
 	} {
 		if err := detect(ctx); err != nil {
 			return nil, err
@@ -41,10 +41,14 @@ func (p *Detector) OfPlan(ctx context.Context) ([]slips.Finding, error) {
 }
 
 // OfInterruptedApply is for what may have happened since its plan was shown: support may have acted, or a check's
-// approval may have sent the rest. Only the rows of a file with reads need a tally.
+// approval may have sent the rest.
+// Without reads and related repairs it needs no tally.
 func (p *Detector) OfInterruptedApply(ctx context.Context) ([]slips.Finding, error) {
 	if p.Tally != nil {
 		p.doubtUnconfirmedRows()
+		if err := p.doubtUnacceptedResults(ctx); err != nil {
+			return nil, err
+		}
 	}
 	for _, step := range p.Printer.File.Steps {
 		if _, kind := p.Printer.File.Main().CheckAt(step.Provider.Destinations()); kind == "" || p.List.IsUndo() {
@@ -63,4 +67,14 @@ func (p *Detector) doubt(name slips.Name, what text.Text, args ...any) {
 	p.Session.Warn(text.Text{"%s: %s", "%s: %s"}, string(name), found.Example)
 	p.Session.Report.Doubts = append(p.Session.Report.Doubts, found)
 	p.findings = append(p.findings, found)
+}
+
+// doubtSinceRelease is for a case that release 0.7.0 did not doubt, although it had the name. It stops only a file with
+// strict = "all".
+func (p *Detector) doubtSinceRelease(name slips.Name, what text.Text, args ...any) {
+	p.doubt(name, what, args...)
+	if p.Printer.File.Strictness != slips.StrictAll {
+		p.findings = p.findings[:len(p.findings)-1]
+		p.Session.Report.Doubts[len(p.Session.Report.Doubts)-1].IsWarning = true
+	}
 }

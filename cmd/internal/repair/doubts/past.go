@@ -15,7 +15,7 @@ import (
 
 // doubtEdits tells the reader of a plan that the edit which made it leaves some rows as they were.
 func (p *Detector) doubtEdits(ctx context.Context) error {
-	if p.List != rowstore.Rows || p.Printer.IsRedo {
+	if p.List != rowstore.Rows {
 		return nil
 	}
 	history, err := p.Printer.Planner.ReadHistory(ctx)
@@ -26,8 +26,12 @@ func (p *Detector) doubtEdits(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	doubt := p.doubt
+	if p.Printer.IsRedo {
+		doubt = p.doubtSinceRelease
+	}
 	if hasChangedID {
-		p.doubt(slips.ChangedID, text.Text{
+		doubt(slips.ChangedID, text.Text{
 			"the id has changed since steps have run, so a repaired row that the query finds under another id gets them " +
 				"again. Select the former id, or leave those rows out",
 			"o id mudou desde que passos foram executados, e uma linha reparada que a consulta encontra com outro id os " +
@@ -35,7 +39,7 @@ func (p *Detector) doubtEdits(ctx context.Context) error {
 		})
 	}
 	survey, err := proof.NewSurvey(ctx, p.Printer.Planner, nil)
-	if err == nil && survey.EarlierFile.Count > 0 {
+	if err == nil && survey.EarlierFile.Count > 0 && !p.Printer.IsRedo {
 		p.Session.Warn(text.Text{
 			"%s {row|rows} ran under an earlier file, and this plan does not mend {it|them}; the proof will name {it|them}: %s",
 			"%s {linha foi executada|linhas foram executadas} com um arquivo anterior, e este plano não {a|as} corrige; a " +
@@ -43,7 +47,7 @@ func (p *Detector) doubtEdits(ctx context.Context) error {
 		}, survey.EarlierFile.Count, show.SomeKeys(survey.EarlierFile))
 	}
 	if err == nil && survey.ToldBefore.Count > 0 {
-		p.doubt(slips.ReplacedStep, text.Text{
+		doubt(slips.ReplacedStep, text.Text{
 			"%s {row was|rows were} in a group whose step the file has changed, and would now get {its|their} first own " +
 				"step. If that would pay twice, leave {it|them} out: %s",
 			"%s {linha esteve|linhas estiveram} em um grupo cujo passo o arquivo mudou, e agora {receberia|receberiam} o " +

@@ -41,6 +41,9 @@ type fileVersion struct {
 
 	// Digest stands for the whole file, and query for its rows.
 	Digest, Query string `db:"-"`
+
+	// steps has those that have been looked up, by their kinds.
+	steps map[string]readStep
 }
 
 const (
@@ -68,7 +71,7 @@ const (
 		select jsonb_array_elements_text(textos) from reparo where nome = @name
 		union
 		select text #>> '{}' from reparo_plano, jsonb_path_query(arquivo, 'strict $.**') member,
-			lateral (values (member -> 'rows'), (member -> 'request')) found(text)
+			lateral (values (member -> 'rows'), (member -> 'request'), (member -> 'statement')) found(text)
 		where starts_with(reparo, @name || '.') and jsonb_typeof(text) = 'string'`
 )
 
@@ -110,8 +113,8 @@ type History struct {
 // textsOf returns those that a later file is compared with.
 func textsOf(f *file.File) []string {
 	texts := []string{string(f.Rows)}
-	for _, step := range f.Steps {
-		texts = rowstore.WithText(texts, step.Provider.Request)
+	for _, step := range f.AllSteps() {
+		texts = rowstore.WithText(rowstore.WithText(texts, step.Provider.Request), step.Provider.Statement)
 	}
 	return texts
 }
@@ -126,22 +129,14 @@ func StoreTexts(ctx context.Context, tx pgx.Tx, f *file.File) error {
 	return err
 }
 
-// ReadHistory compares the stored versions with today's.
-func ReadHistory(ctx context.Context, today Today) (*History, error) {
-	name := today.File.Name
-	versions, err := db.Collect(ctx, today.Pool, pgx.RowToAddrOfStructByName[fileVersion], versionsSQL,
+// ReadPast returns the stored versions of a repair's file, without any to compare them with.
+func ReadPast(ctx context.Context, pool *pgxpool.Pool, name string) (*History, error) {
+	versions, err := db.Collect(ctx, pool, pgx.RowToAddrOfStructByName[fileVersion], versionsSQL,
 		pgx.StrictNamedArgs{"name": name})
 	if err != nil {
 		return nil, fmt.Errorf("read the earlier files of repair %s: %w", name, err)
 	}
-	h := &History{
-		Today: today, usersOfChanges: map[string]map[string][]*file.Step{},
-		Present: &fileVersion{
-			Meaning: today.Meaning, Functions: today.Functions, Digest: digestOfFile(today.Meaning),
-			Query: DigestOfQuery(name, today.Meaning),
-		},
-		byName: map[string]*fileVersion{}, Texts: map[string]string{},
-	}
+	h := &History{byName: map[string]*fileVersion{}, Texts: map[string]string{}}
 	for _, version := range versions {
 		version.Digest = digestOfFile(version.Meaning)
 		version.Query = DigestOfQuery(name, version.Meaning)
@@ -149,20 +144,40 @@ func ReadHistory(ctx context.Context, today Today) (*History, error) {
 		if version.Name == version.Apply {
 			h.applies = append(h.applies, version)
 		}
-		hasOtherFunctions := len(repair.Entry{Functions: version.Functions}.ChangedKinds(today.Functions)) > 0
-		h.IsEdited = h.IsEdited || version.Digest != h.Present.Digest || version.Statement != nil || hasOtherFunctions
 	}
-	h.plans, err = db.Collect(ctx, today.Pool, pgx.RowToStructByPos[shownFunctions], shownFunctionsSQL, name)
-	if err != nil {
-		return nil, err
-	}
-	texts, err := db.Collect(ctx, today.Pool, pgx.RowTo[string], textsSQL, pgx.StrictNamedArgs{"name": name})
-	for _, text := range append(texts, textsOf(today.File)...) {
+	texts, err := db.Collect(ctx, pool, pgx.RowTo[string], textsSQL, pgx.StrictNamedArgs{"name": name})
+	h.addTexts(texts)
+	return h, err
+}
+
+func (h *History) addTexts(texts []string) {
+	for _, text := range texts {
 		// A configuration means the same with either kind of line end.
 		for _, form := range []string{text, strings.ReplaceAll(text, "\r\n", "\n")} {
 			h.Texts[digestOfText(form)] = form
 		}
 	}
+}
+
+// ReadHistory compares the stored versions with today's.
+func ReadHistory(ctx context.Context, today Today) (*History, error) {
+	name := today.File.Name
+	h, err := ReadPast(ctx, today.Pool, name)
+	if err != nil {
+		return nil, err
+	}
+	h.Today = today
+	h.usersOfChanges = map[string]map[string][]*file.Step{}
+	h.Present = &fileVersion{
+		Meaning: today.Meaning, Functions: today.Functions, Digest: digestOfFile(today.Meaning),
+		Query: DigestOfQuery(name, today.Meaning),
+	}
+	for _, version := range h.byName {
+		hasOtherFunctions := len(repair.Entry{Functions: version.Functions}.ChangedKinds(today.Functions)) > 0
+		h.IsEdited = h.IsEdited || version.Digest != h.Present.Digest || version.Statement != nil || hasOtherFunctions
+	}
+	h.addTexts(textsOf(today.File))
+	h.plans, err = db.Collect(ctx, today.Pool, pgx.RowToStructByPos[shownFunctions], shownFunctionsSQL, name)
 	return h, err
 }
 
@@ -210,10 +225,7 @@ func DigestOfQuery(name string, meaning replay.Meaning) string {
 // VersionsOf returns the files under which an effect may have happened. The first one is that of its last attempt. An
 // effect that a restore has put into the ledger belongs to no apply, and may have left under any.
 func (h *History) VersionsOf(key string, found rowstore.Entry) []*fileVersion {
-	last := h.byName[key]
-	if last == nil || last.Apply != found.Execution {
-		last = h.byName[found.Execution]
-	}
+	last := h.lastVersionOf(key, found.Execution)
 	if last == nil {
 		return h.applies
 	}
@@ -224,4 +236,12 @@ func (h *History) VersionsOf(key string, found rowstore.Entry) []*fileVersion {
 		}
 	}
 	return versions
+}
+
+// lastVersionOf returns the file of an effect's last attempt, or nil.
+func (h *History) lastVersionOf(key, execution string) *fileVersion {
+	if ofSweep := h.byName[key]; ofSweep != nil && ofSweep.Apply == execution {
+		return ofSweep
+	}
+	return h.byName[execution]
 }

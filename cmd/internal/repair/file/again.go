@@ -30,3 +30,15 @@ func (f *File) SlowAsking() time.Duration {
 	}
 	return 0
 }
+
+// FreshReading is how long after its reading a row's first step may go on to the ledger. The rest of a second is left
+// for that.
+const FreshReading = 600 * time.Millisecond
+
+// FreshFor is [FreshReading] for the query. A slow one gets more time, so that it takes only a part of the run.
+func (f *File) FreshFor() time.Duration {
+	const sendingPerAsking = 10
+	const longestSending = 7 * time.Second
+	slow := f.SlowAsking()
+	return max(FreshReading, slow+min(sendingPerAsking*slow, longestSending))
+}

@@ -55,6 +55,7 @@ type File struct {
 	lines  map[string]int
 	// quickestAsking is a duration.
 	quickestAsking atomic.Int64
+	ownWrites      atomic.Pointer[OwnWrites]
 }
 
 // Names become parts of kinds of effect, and of the ids of replays.

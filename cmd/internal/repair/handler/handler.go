@@ -22,12 +22,17 @@ type Handler struct {
 	Connect func(context.Context) (*pgxpool.Pool, error)
 	Asker   *reads.Asker
 
+	// Accepted returns the doubts that a person has accepted in this process, beside those of the approval.
+	Accepted func() []string
+
 	IsSequential bool
+	sharedReads  sharedReads
 }
 
 // NewHandler returns the handler of a file.
 func NewHandler(file *file.File, connect func(context.Context) (*pgxpool.Pool, error)) *Handler {
 	h := &Handler{File: file, Connect: connect, Asker: reads.NewAsker(file), IsSequential: file.KeepsSequence()}
+	h.Accepted = func() []string { return nil }
 	for _, step := range file.AllSteps() {
 		step.Provider.Step.Peers = h.findPeers
 		if len(file.Reads) > 0 {
@@ -82,7 +87,8 @@ func (h *Handler) Relations(ctx context.Context, pool *pgxpool.Pool) ([]uint32, 
 
 // KeepsSequence reports whether the engine has to take the events of a type one after the other.
 func (h *Handler) KeepsSequence(eventType string) bool {
-	return h.IsSequential && eventType == h.File.Name+"."+string(rowstore.Rows)
+	keepsSequence := h.IsSequential || h.File.GuardedWrites().NeedsSequence
+	return keepsSequence && eventType == h.File.Name+"."+string(rowstore.Rows)
 }
 
 // Project returns the steps of each event as its effects.

@@ -3,32 +3,82 @@ package handler
 import (
 	"context"
 	"encoding/json"
-	"maps"
 	"slices"
 
+	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 
-const hasRedoneRowSQL = `select exists (select from reparo_linha where posicao = any($1) and refeita)`
+// An apply looks at a row twice. This file has the look at a whole chunk, which spares the rows that have changed long
+// ago their wait for a turn. The look that counts comes just before the row's first step, and is in watchedrow.go.
 
-// FindLeft returns those of some events whose steps must not happen. The engine asks before it sends for them.
+// FindLeft returns those of some events whose steps must not happen. For an apply it also returns those that have to be
+// read again at their turn.
 //
 // A row that has not begun is left if the query no longer finds it with its planned values. A group is left if that is
 // so for one of its rows. Either is left once it is being undone, or a redo has followed it.
-func (h *Handler) FindLeft(ctx context.Context, positions []int64, asksTables bool) (map[int64]bool, error) {
-	return h.FindLeftBy(ctx, positions, asksTables, len(h.File.Reads) > 0)
+func (h *Handler) FindLeft(ctx context.Context, positions []int64, isOfApply bool) (
+	isLeft map[int64]bool, watched map[int64]slips.WatchedRow, err error,
+) {
+	isLeft, rows, err := h.lookAt(ctx, positions, isOfApply)
+	if err != nil || !isOfApply {
+		return isLeft, nil, err
+	}
+	isReadOnce := h.findReadOnce(rows)
+	watched = make(map[int64]slips.WatchedRow, len(rows))
+	var readOnce []*watchedRow
+	for _, row := range rows {
+		if row.retriedKey == "" && isReadOnce(row) {
+			readOnce = append(readOnce, row)
+		} else {
+			watched[row.position] = row
+		}
+	}
+	return isLeft, watched, h.leaveByReads(ctx, readOnce, isLeft)
 }
 
-// HasSlowQuery makes an apply ask for more rows at a time.
+// FindChanged is [Handler.FindLeft] for the choice of a canary. It asks the providers only if it is told to.
+func (h *Handler) FindChanged(ctx context.Context, positions []int64, asksProviders bool) (map[int64]bool, error) {
+	isLeft, rows, err := h.lookAt(ctx, positions, true)
+	if err != nil || !asksProviders {
+		return isLeft, err
+	}
+	isRetry := func(row *watchedRow) bool { return row.retriedKey != "" }
+	return isLeft, h.leaveByReads(ctx, slices.DeleteFunc(rows, isRetry), isLeft)
+}
+
+// HasSlowQuery makes an apply take more rows at a time.
 func (h *Handler) HasSlowQuery() bool { return h.File.SlowAsking() > 0 }
 
-// FindLeftBy compares only the columns of the query unless it asks the providers. A row without an answer is left too.
-func (h *Handler) FindLeftBy(ctx context.Context, positions []int64, asksTables, asksProviders bool) (
-	map[int64]bool, error,
+// findReadOnce tells the rows that are read only with their chunk, as release 0.7.0 read all. Without strict = "all" a
+// later reading would take the repair's own steps for those of support, and change the file's results.
+func (h *Handler) findReadOnce(rows []*watchedRow) func(*watchedRow) bool {
+	isLenient := h.File.Strictness != slips.StrictAll
+	reachesOthers := h.File.OwnWrites().ReachesOthers
+	rowsOfRequest := map[string]int{}
+	if isLenient && h.File.ReadsStepsHost() {
+		for _, row := range rows {
+			for _, request := range slices.Compact(slices.Sorted(slices.Values(row.requests()))) {
+				rowsOfRequest[request]++
+			}
+		}
+	}
+	isShared := func(request string) bool { return rowsOfRequest[request] > 1 }
+	return func(row *watchedRow) bool {
+		return isLenient && (reachesOthers || slices.ContainsFunc(row.requests(), isShared))
+	}
+}
+
+const hasRedoneRowSQL = `select exists (select from reparo_linha where posicao = any($1) and refeita)`
+
+// lookAt returns the events that are left, and those others that the query has to confirm. It asks the team's tables
+// only if it is told to.
+func (h *Handler) lookAt(ctx context.Context, positions []int64, asksTables bool) (
+	isLeft map[int64]bool, rows []*watchedRow, err error,
 ) {
 	pool, err := h.Connect(ctx)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	of, err := rowstore.ReadRecord(ctx, pool, h.File.Name, "")
 	mayHaveLeft := asksTables || of.Lists[rowstore.UndoOfRows].Events+of.Lists[rowstore.UndoOfGroups].Events > 0
@@ -36,62 +86,87 @@ func (h *Handler) FindLeftBy(ctx context.Context, positions []int64, asksTables,
 		err = pool.QueryRow(ctx, hasRedoneRowSQL, positions).Scan(&mayHaveLeft)
 	}
 	if err != nil || !mayHaveLeft {
-		return nil, err
+		return nil, nil, err
 	}
-	isLeft := map[int64]bool{}
-	var questions []question
+	isLeft = map[int64]bool{}
 	err = rowstore.WithReader(ctx, pool, of, func(r rowstore.Reader) (err error) {
-		questions, err = findQuestions(ctx, r, positions, isLeft)
+		rows, err = findWatchedRows(ctx, r, positions, isLeft)
 		return err
 	})
-	if err != nil || !asksTables || len(questions) == 0 {
-		return isLeft, err
+	if err != nil || !asksTables || len(rows) == 0 {
+		return isLeft, nil, err
 	}
-	var ids []string
-	for _, asked := range questions {
-		ids = append(ids, asked.id)
+	if _, err := h.File.ReadOwnWrites(ctx, pool); err != nil {
+		return nil, nil, err
 	}
-	today, err := h.File.AskAgain(ctx, pool, ids)
-	if _, longest := h.RecheckLimits(); err == nil && asksProviders {
-		today, err = h.Asker.AskAgain(ctx, pool, today, longest)
+	answers := &queryAnswers{file: h.File, pool: pool, rows: rows}
+	if err := answers.ask(ctx, rows); err != nil {
+		return nil, nil, err
 	}
+	var changed []int64
+	for place, row := range rows {
+		row.handler = h
+		row.answers = answers
+		row.record = of
+		row.place = place
+		if row.retriedKey == "" && row.changeInQuery(answers.found) != nil {
+			changed = append(changed, row.position)
+		}
+	}
+	err = h.leave(ctx, of, changed, isLeft)
+	return isLeft, slices.DeleteFunc(slices.Clone(rows), func(row *watchedRow) bool { return isLeft[row.position] }), err
+}
+
+// leaveByReads asks the providers about some rows together. A row without an answer is left too.
+func (h *Handler) leaveByReads(ctx context.Context, rows []*watchedRow, isLeft map[int64]bool) error {
+	if len(rows) == 0 || len(h.File.Reads) == 0 {
+		return nil
+	}
+	ofQuery := map[string]json.RawMessage{}
+	for _, row := range rows {
+		for _, planned := range row.planned {
+			ofQuery[planned.id] = planned.ofQuery
+		}
+	}
+	_, longest := h.RecheckLimits()
+	today, err := h.Asker.AskAgain(ctx, rows[0].answers.pool, ofQuery, longest)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	differing := map[int64]bool{}
-	for _, asked := range questions {
-		if !asksProviders && len(h.File.Reads) > 0 {
-			asked.planned = rowstore.WithoutColumns(asked.planned, asked.readColumns)
+	differs := func(planned plannedRow) bool {
+		return today[planned.id] == nil || !rowstore.HasSameValues(today[planned.id], planned.values)
+	}
+	var changed []int64
+	for _, row := range rows {
+		if slices.ContainsFunc(row.planned, differs) {
+			changed = append(changed, row.position)
 		}
-		if today[asked.id] == nil || !rowstore.HasSameValues(today[asked.id], asked.planned) {
-			differing[asked.position] = true
-		}
 	}
-	if len(differing) == 0 {
-		return isLeft, nil
+	return h.leave(ctx, rows[0].record, changed, isLeft)
+}
+
+// leave notes some changed events as left. Another process may have begun one meanwhile, and its own step may be what
+// has changed the row.
+func (h *Handler) leave(ctx context.Context, of rowstore.Record, changed []int64, isLeft map[int64]bool) error {
+	if len(changed) == 0 {
+		return nil
 	}
-	// Another process may have begun an event meanwhile, and its own step may be what has changed the row.
-	return isLeft, rowstore.WithReader(ctx, pool, of, func(r rowstore.Reader) error {
-		events, err := r.At(ctx, slices.Collect(maps.Keys(differing)))
+	pool, err := h.Connect(ctx)
+	if err != nil {
+		return err
+	}
+	return rowstore.WithReader(ctx, pool, of, func(r rowstore.Reader) error {
+		events, err := r.At(ctx, changed)
 		for _, e := range events {
-			isLeft[e.Position] = isLeft[e.Position] || e.MayBeLeft()
+			isLeft[e.Position] = e.MayBeLeft()
 		}
 		return err
 	})
 }
 
-// question is a row that the query must still find, for the event at a position.
-type question struct {
-	position int64
-	id       string
-	planned  json.RawMessage
-	// readColumns are those of the planned ones that come from reads.
-	readColumns []string
-}
-
-// findQuestions also notes the events that an undo or a redo has overtaken.
-func findQuestions(ctx context.Context, r rowstore.Reader, positions []int64, isLeft map[int64]bool,
-) ([]question, error) {
+// findWatchedRows also notes the events that an undo or a redo has overtaken.
+func findWatchedRows(ctx context.Context, r rowstore.Reader, positions []int64, isLeft map[int64]bool,
+) (rows []*watchedRow, err error) {
 	events, err := r.At(ctx, positions)
 	if err != nil {
 		return nil, err
@@ -100,46 +175,58 @@ func findQuestions(ctx context.Context, r rowstore.Reader, positions []int64, is
 	if err != nil {
 		return nil, err
 	}
-	var questions []question
-	var memberPositions []int64
+	var groups []*rowstore.Event
 	for _, e := range events {
+		retriedKey := e.RetriedFirstStep()
 		switch {
 		case e.IsClosed():
 			isLeft[e.Position] = true
-		case !e.MayBeLeft():
-		case isCalledRight[e.Position]:
+		case !e.MayBeLeft() && retriedKey == "":
+		case isCalledRight[e.Position] && retriedKey == "":
 			isLeft[e.Position] = true
 		case e.List == rowstore.Rows:
-			questions = append(questions, question{e.Position, e.Label(), e.Values, e.ReadColumns()})
+			row := &watchedRow{position: e.Position, retriedKey: retriedKey}
+			row.add(e, e.Values)
+			rows = append(rows, row)
 		default:
-			for _, row := range e.Members {
-				memberPositions = append(memberPositions, row.Position)
-			}
+			groups = append(groups, e)
 		}
 	}
-	members, err := r.At(ctx, memberPositions)
-	if err == nil {
-		isCalledRight, err = r.NeedingNothing(ctx, members)
+	ofGroups, err := findWatchedGroups(ctx, r, groups, isLeft)
+	return append(rows, ofGroups...), err
+}
+
+// findWatchedGroups watches those rows of a group that have had no step of their own.
+func findWatchedGroups(ctx context.Context, r rowstore.Reader, groups []*rowstore.Event, isLeft map[int64]bool,
+) (watched []*watchedRow, err error) {
+	var positions []int64
+	for _, group := range groups {
+		for _, row := range group.Members {
+			positions = append(positions, row.Position)
+		}
 	}
+	members, err := r.At(ctx, positions)
 	if err != nil {
 		return nil, err
 	}
+	isCalledRight, err := r.NeedingNothing(ctx, members)
 	rowAt := map[int64]*rowstore.Event{}
 	for _, row := range members {
 		rowAt[row.Position] = row
 	}
-	for _, group := range events {
-		if group.List != rowstore.Groups || group.HasBegun() {
-			continue
-		}
+	for _, group := range groups {
+		one := &watchedRow{position: group.Position, retriedKey: group.RetriedFirstStep()}
 		for _, planned := range group.Members {
 			switch row := rowAt[planned.Position]; {
 			case row == nil || row.IsClosed() || row.IsErased || isCalledRight[row.Position]:
-				isLeft[group.Position] = true
+				isLeft[group.Position] = one.retriedKey == ""
 			case !row.IsOwed() && !planned.IsOwed:
-				questions = append(questions, question{group.Position, row.Label(), planned.Values, row.ReadColumns()})
+				one.add(row, planned.Values)
 			}
 		}
+		if len(one.planned) > 0 && !isLeft[group.Position] {
+			watched = append(watched, one)
+		}
 	}
-	return questions, nil
+	return watched, err
 }

@@ -168,6 +168,11 @@ func (l *List) addSurveyed(survey *proof.Survey) {
 	l.add(NewRows, survey.Unplanned)
 	l.add(EarlierFile, survey.EarlierFile)
 	l.add(HiddenRows, survey.Hidden)
+	l.add(OwnWrites, survey.OwnWrites)
+	l.add(LostWrites, survey.LostWrites)
+	if survey.NamesSuspects() {
+		l.add(StillFound, survey.Suspects)
+	}
 	l.add(ErasedRows, survey.Erased)
 	l.add(ReturnedRows, survey.Returned)
 	l.add(OtherValues, survey.OtherValues)

@@ -90,6 +90,9 @@ const (
 	PartlyUndone       Kind = "partly-undone"
 	LateRows           Kind = "late-rows"
 	UnreadRows         Kind = "unread-rows"
+	LostWrites         Kind = "lost-writes"
+	OwnWrites          Kind = "doubt:own-write"
+	StillFound         Kind = "doubt:still-found"
 )
 
 // exitCodes has the kinds that do not end a run with [exit.Partial].

@@ -52,6 +52,7 @@ func (p *askingPass) markOwnDoing(ctx context.Context, events rowstore.Reader, p
 		case row == nil && page[i].IsAsked && page[i].Reading.IsSkipped:
 			requestsOf[i] = page[i].Reading.Requests
 		case !isOpen || !page[i].IsAsked || page[i].Reading.HasFailed():
+		case row.IsHidden() && p.IsRewritten(row, page[i]):
 		case page[i].departsFrom(row):
 			requestsOf[i] = slices.Concat(row.Reading.Requests, page[i].Reading.Requests)
 		case row.Marks.Absence != "" && page[i].Reading.IsWanted() && p.IsInSameGroups(row.Values, page[i].Values):

@@ -5,6 +5,7 @@
 package planner
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -49,6 +50,11 @@ type Repair struct {
 	askedRows *rowSpool
 	// MayHideRows says that the file's statements may take a row out of the query which is not their own.
 	MayHideRows bool
+	// tablesOf has the tables that each statement writes, by its kind.
+	tablesOf map[string][]string
+	// TakesTodaysValues says that a person lets the next plan take the rows that were named for the repair's own writes.
+	// AcceptsStillFound says that they call the repaired rows right that have not left the query.
+	TakesTodaysValues, AcceptsStillFound bool
 	// UnstableID is what the id is made of, if that may change.
 	UnstableID string
 	// GroupSpellings has, by column and by the JSON of a value, the spelling of its group where that is another.
@@ -148,6 +154,15 @@ func (r *Repair) CheckQuery(ctx context.Context) (err error) {
 		}
 	}
 	r.MayHideRows, err = r.File.Rows.MayLoseRowsTo(ctx, r.Tables, statements, withoutID)
+	if err == nil {
+		_, err = r.File.ReadOwnWrites(ctx, r.Tables)
+	}
+	r.tablesOf = map[string][]string{}
+	for kind, statement := range r.File.Statements() {
+		change, failure := rowquery.ChangeOf(ctx, r.Tables, statement)
+		r.tablesOf[kind] = change.Tables
+		err = cmp.Or(err, failure)
+	}
 	return r.File.BlameRows(err)
 }
 

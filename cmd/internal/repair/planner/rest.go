@@ -8,6 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/account"
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 
 // StoreAccount stores the sum of the lines, and what else the run has left open. A complete repair comes to rest. One
@@ -53,4 +54,11 @@ func (r *Repair) IsAtRest(ctx context.Context) (isAtRest bool, err error) {
 func (r *Repair) SetAtRest(ctx context.Context, isAtRest bool) error {
 	_, err := r.Pool.Exec(ctx, restSQL, pgx.StrictNamedArgs{"name": r.File.Name, "is_at_rest": isAtRest})
 	return err
+}
+
+// NoteLeavingSteps stores the sets of steps that have taken rows out of the query.
+func (r *Repair) NoteLeavingSteps(ctx context.Context, steps []string) error {
+	return r.WithReader(ctx, func(events rowstore.Reader) error {
+		return events.NoteOfRows(ctx, map[string]any{"LeavingSteps": steps})
+	})
 }

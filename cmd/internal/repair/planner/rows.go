@@ -17,9 +17,10 @@ import (
 
 // PlanRows reads the query in one snapshot, and makes its rows the plan. A faulty row leaves the last plan as it was.
 func (r *Repair) PlanRows(ctx context.Context) (changes rowstore.Changes, err error) {
-	if err := r.NoteVanishedRows(ctx); err != nil {
+	if err := r.noteOwnDoing(ctx, r.TakesTodaysValues); err != nil {
 		return rowstore.Changes{}, err
 	}
+	r.TakesTodaysValues = false // The person has seen no row that this run names later.
 	err = r.whilePlanning(ctx, func() (err error) {
 		changes, err = r.storeRows(ctx)
 		return err

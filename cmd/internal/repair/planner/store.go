@@ -88,6 +88,7 @@ func (r *Repair) recordedSteps() map[string]rowstore.RecordedStep {
 			Signature: step.Signature(), Signatures: rowstore.WithText(earlier.Signatures, step.Signature()),
 			Address: step.Address(), Addresses: rowstore.WithText(earlier.Addresses, step.Address()),
 			Receipt: cmp.Or(step.Provider.Receipt, earlier.Receipt), Slips: earlier.Slips,
+			RequestsToDo: earlier.RequestsToDo, RequestsDone: earlier.RequestsDone, Tables: r.tablesOf[step.Kind],
 			KeyMark: earlier.KeyMark, RenewsKeys: step.Provider.Contract().StoresRefusals,
 			Unsummed: r.unsummedColumns(step), IsReceiptUnused: r.NeedsReceipt != nil && !r.NeedsReceipt(step.Kind),
 		}

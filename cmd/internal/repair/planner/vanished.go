@@ -36,7 +36,11 @@ const (
 
 // NoteVanishedRows marks the planned rows that the query has lost since its last reading, and whether the repair's own
 // writes may be the cause. Call it before anything is sent.
-func (r *Repair) NoteVanishedRows(ctx context.Context) error {
+func (r *Repair) NoteVanishedRows(ctx context.Context) error { return r.noteOwnDoing(ctx, false) }
+
+// noteOwnDoing also marks the rows whose values such writes may have changed. If it takes today's values, it releases
+// those that were marked before.
+func (r *Repair) noteOwnDoing(ctx context.Context, takesTodaysValues bool) error {
 	if !r.WasPlanned() {
 		return nil
 	}
@@ -61,7 +65,7 @@ func (r *Repair) NoteVanishedRows(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		present, err := r.findPresentRows(ctx, events, history)
+		present, rewritten, err := r.findPresentRows(ctx, events, history, takesTodaysValues)
 		if err != nil {
 			return err
 		}
@@ -71,6 +75,12 @@ func (r *Repair) NoteVanishedRows(ctx context.Context) error {
 			return err
 		}
 		mayBeOwnDoing := r.MayHideRows && writes != last.Writes
+		if mayBeOwnDoing {
+			plannedBy := cmp.Or(events.Lists[rowstore.Rows].Query, last.Query)
+			if err := events.MarkAbsence(ctx, rewritten, rowstore.MayBeHidden, plannedBy); err != nil {
+				return err
+			}
+		}
 		err = events.Each(ctx, rowstore.Rows, present, func(rows []*rowstore.Event) error {
 			return r.markAbsences(ctx, events, history, rows, last.Query, mayBeOwnDoing)
 		})
@@ -90,15 +100,16 @@ func countWrites(ctx context.Context, events rowstore.Reader) (writes int64, err
 }
 
 // findPresentRows returns the rows that the query finds in their planned groups, and those that a group was told of. It
-// takes the marks of absence off them.
+// takes the marks of absence off them, unless they are rewritten. It returns the rewritten ones that have no mark yet.
 func (r *Repair) findPresentRows(ctx context.Context, events rowstore.Reader, history *edits.History,
-) (*rowstore.PositionSet, error) {
-	present, err := events.ToldRows(ctx)
-	if err != nil {
-		return nil, err
+	takesTodaysValues bool,
+) (present *rowstore.PositionSet, rewritten []int64, err error) {
+	present, err = events.ToldRows(ctx)
+	if err == nil {
+		err = history.UnpinStaleRows(ctx, events, present)
 	}
-	if err := history.UnpinStaleRows(ctx, events, present); err != nil {
-		return nil, err
+	if err != nil {
+		return nil, nil, err
 	}
 	notePresent := func(found []FoundRow, planned []*rowstore.Event) error {
 		var back []int64
@@ -106,16 +117,34 @@ func (r *Repair) findPresentRows(ctx context.Context, events rowstore.Reader, hi
 			if row == nil || (row.Values != nil && !r.IsInSameGroups(row.Values, found[i].Values)) {
 				continue
 			}
+			isRewritten := !present.Has(row.Position) && r.IsRewritten(row, found[i])
 			present.Add(row.Position)
 			// With reads, only the provider can say that a row is back.
 			awaitsReading := r.HasReads() && row.Reading != nil
-			if row.Marks.Absence != "" && !row.Marks.IsPinned() && !awaitsReading {
+			switch {
+			case isRewritten && !row.IsHidden():
+				rewritten = append(rewritten, row.Position)
+			case isRewritten && !takesTodaysValues:
+			case isRewritten, row.Marks.Absence != "" && !row.Marks.IsPinned() && !awaitsReading:
 				back = append(back, row.Position)
 			}
 		}
 		return events.MarkAbsence(ctx, back, "", "")
 	}
-	return present, r.eachOfQuery(ctx, r.withEvents(ctx, events, notePresent))
+	err = r.eachOfQuery(ctx, r.withEvents(ctx, events, notePresent))
+	return present, rewritten, err
+}
+
+// IsRewritten reports whether a row that has got nothing has another value in a column which a step uses, and which the
+// statements for other rows may change.
+func (r *Repair) IsRewritten(row *rowstore.Event, found FoundRow) bool {
+	used := r.File.GuardedWrites().Used
+	if len(used) == 0 || row.Values == nil || row.IsOwed() || !row.IsUntouched() {
+		return false
+	}
+	return slices.ContainsFunc(rowstore.DifferingColumns(row.Values, found.Values), func(column string) bool {
+		return slices.Contains(used, column)
+	})
 }
 
 // markAbsences marks those of some absent rows that have no mark yet. lastQuery is the one that last had them.

@@ -1,6 +1,7 @@
 package proof
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -29,7 +30,7 @@ type rowFacts struct {
 // namedStandings has the gravest first, because a row that is named twice stands in one line.
 var namedStandings = []account.Standing{
 	account.EarlierFile, account.Hidden, account.Erased, account.OtherValues, account.Returned, account.PartlyUndone,
-	account.Late, account.Unread,
+	account.Late, account.Unread, account.OwnWrite, account.LostWrite, account.StillFound,
 }
 
 func (f rowFacts) standing() account.Standing {
@@ -106,7 +107,7 @@ func (s *Survey) lineOf(row *rowstore.Event, states []rowstore.StepState) *accou
 		hasBegun: s.hasBegun(row), isWhollyUndone: row.IsWhollyUndone(), isRedone: row.Marks.IsRedone,
 		isCalledRight: s.calledRight.Has(row.Position) || s.WasReleased(row),
 		hasNoValues:   row.Values == nil && row.Reading == nil,
-		isFoundAnew:   s.IsLeft(row) && s.foundChanged.Has(row.Position) && !row.IsErased,
+		isFoundAnew:   s.IsLeft(row) && s.foundChanged.Has(row.Position) && !row.IsErased && !s.dismissed.Has(row.Position),
 		isLeftOut:     isLeftOut(row, states), awaitsGroup: s.groups.toTell.Has(row.Position),
 	}
 	for _, standing := range namedStandings {
@@ -162,7 +163,7 @@ func (s *Survey) StoreLines(ctx context.Context, events rowstore.Reader, rows []
 	for i, row := range rows {
 		lines[i] = s.lineOf(row, states[i])
 	}
-	if err := s.noteLeftQueries(ctx, lines); err != nil {
+	if err := cmp.Or(s.noteLeftQueries(ctx, lines), s.noteLeavingSteps(ctx, lines)); err != nil {
 		return err
 	}
 	var positions []int64

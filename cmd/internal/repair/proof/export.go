@@ -15,10 +15,12 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/export"
 	"reprise.dev/reprise/batch/provider"
+	"reprise.dev/reprise/cmd/internal/repair/edits"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/reads"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+	"reprise.dev/reprise/cmd/internal/repair/sent"
 )
 
 // These outcomes appear only in an export.
@@ -43,13 +45,24 @@ type exporter struct {
 	// groupsOf has the positions of each row's groups.
 	groupsOf       map[int64][]int64
 	hasPurgedGroup bool
+	requests       *sent.Requests
+	sentColumns    []sentColumn
 }
 
 // Export writes a line for each row that a plan has had: its values, the outcome, receipt and time of each step,
-// its standing in the account, and the receipt and time of each undo. Times are in UTC. It needs only Reprise's tables.
+// its standing in the account, the receipt and time of each undo, and the numbers that were sent. Times are in UTC. It
+// needs only Reprise's tables.
 func Export(ctx context.Context, r *planner.Repair, format string, w io.Writer) error {
+	past, err := edits.ReadPast(ctx, r.Pool, r.File.Name)
+	if err != nil {
+		return err
+	}
 	return r.WithReader(ctx, func(events rowstore.Reader) error {
-		x := exporter{Repair: r, events: events, out: export.NewCSVAs(w, format), groupsOf: map[int64][]int64{}}
+		events.ReadsContents = true
+		x := exporter{
+			Repair: r, events: events, out: export.NewCSVAs(w, format), groupsOf: map[int64][]int64{},
+			requests: sent.NewRequests(past),
+		}
 		if err := x.writeHead(ctx); err != nil {
 			return err
 		}
@@ -78,6 +91,9 @@ func (x *exporter) writeHead(ctx context.Context) error {
 	}
 	x.columns = slices.DeleteFunc(stored, func(column string) bool { return column == "id" })
 	x.steps = x.StepsWithFormer()
+	if err := x.findSentColumns(ctx); err != nil {
+		return err
+	}
 	x.out.Text("id")
 	x.out.Text(x.columns...)
 	for _, step := range x.steps {
@@ -104,6 +120,7 @@ func (x *exporter) writeHead(ctx context.Context) error {
 	if x.HasReads() {
 		x.writeTitles("read outcome")
 	}
+	x.writeSentTitles()
 	return x.out.End()
 }
 
@@ -205,15 +222,15 @@ func (x *exporter) writePage(ctx context.Context, rows []*rowstore.Event) error 
 				}
 			}
 		}
-		if err := x.writeRow(row, subjects, groupAt, statesAt); err != nil {
+		if err := x.writeRow(ctx, row, subjects, groupAt, statesAt); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (x *exporter) writeRow(row *rowstore.Event, subjects []*rowstore.Event, groupAt map[int64]*rowstore.Event,
-	statesAt map[int64][]rowstore.StepState,
+func (x *exporter) writeRow(ctx context.Context, row *rowstore.Event, subjects []*rowstore.Event,
+	groupAt map[int64]*rowstore.Event, statesAt map[int64][]rowstore.StepState,
 ) error {
 	x.out.Text(row.Label())
 	given := rowstore.Answers{}
@@ -255,6 +272,7 @@ func (x *exporter) writeRow(row *rowstore.Event, subjects []*rowstore.Event, gro
 	if x.HasReads() {
 		x.out.Text(outcomeOfReading(row.Reading))
 	}
+	x.writeSentNumbers(ctx, row, subjects)
 	return x.out.End()
 }
 

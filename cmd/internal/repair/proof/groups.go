@@ -141,7 +141,7 @@ func (s *Survey) addToGroups(groups []*group, row *rowstore.Event, steps []*file
 	}
 	isGone := s.IsLeft(row) && !s.foundChanged.Has(row.Position) && !s.holdsGroup(row)
 	waits, isGivenUp := s.awaitsEarlierGroups(row, states, column)
-	if !isTold || isGone || isGivenUp || value.Type == gjson.Null {
+	if !isTold || isGone || s.dismissed.Has(row.Position) || isGivenUp || value.Type == gjson.Null {
 		return groups
 	}
 	key := rowstore.KeyOfGroup(s.repair.File.Name, column, value)

@@ -16,6 +16,8 @@ type toldGroups struct {
 	told rowstore.PositionSet
 	// undone has the rows of the groups that were wholly taken back.
 	undone rowstore.PositionSet
+	// confirmed has the rows whose group has a statement that is done only by a person's word.
+	confirmed rowstore.PositionSet
 	// toldBy has those rows by the column of the group.
 	toldBy rowstore.PositionSets[string]
 	// hasErased says that some group's rows are no longer known.
@@ -93,6 +95,9 @@ func (s *Survey) noteGroup(group *rowstore.Event, departures []edits.Departure) 
 			s.groups.ended.Add(group.Per, row.Position)
 		}
 		for _, state := range states {
+			if row.IsToldBy(state.Step) && state.Step.IsStatement() && group.Entries[state.Step.Kind].IsConfirmed {
+				s.groups.confirmed.Add(row.Position)
+			}
 			if row.IsToldBy(state.Step) {
 				s.groups.results.Add(s.resultOf(group, state.Step.Name, state.Step.Kind, state.Outcome), row.Position)
 			}
@@ -157,6 +162,9 @@ func (s *Survey) compareWithLedger(ctx context.Context, events rowstore.Reader) 
 				s.name(&s.PartlyUndone, account.PartlyUndone, row)
 			case s.isErasedWhileOpen(row) && !s.isAnswered(row, rowstore.VerdictOn(row, "erased", nil)):
 				s.name(&s.Erased, account.Erased, row)
+			case row.IsHidden() && s.verdicts.known[rowstore.Dismissal(row)]:
+				s.dismissed.Add(row.Position)
+			case s.rewritten.Has(row.Position):
 			case row.IsHidden() && s.accepts(row, rowstore.VerdictOn(row, "hidden", nil)):
 				released = append(released, row.Position)
 			case row.IsHidden():

@@ -24,7 +24,7 @@ func (s *Survey) compareWithQuery(ctx context.Context, events rowstore.Reader, f
 	var settled []int64
 	for i, row := range planned {
 		isNew := row == nil || (!row.IsErased && (row.Values == nil || row.IsWhollyUndone()))
-		if row != nil && rowstore.HasSameValues(row.Values, found[i].Values) {
+		if row != nil && rowstore.IsAsPlanned(s.repair.File, row.Values, found[i].Values) {
 			s.foundAsPlanned.Add(row.Position)
 		} else if row != nil {
 			s.foundChanged.Add(row.Position)
@@ -48,6 +48,13 @@ func (s *Survey) compareWithQuery(ctx context.Context, events rowstore.Reader, f
 			if s.compareRepaired(row, found[i], isBack[row.Position]) {
 				settled = append(settled, row.Position)
 			}
+		case row.IsHidden() && s.repair.IsRewritten(row, found[i]):
+			if err := s.nameRewritten(ctx, row, found[i]); err != nil {
+				return err
+			}
+			holdsGroups = !s.dismissed.Has(row.Position)
+		case s.verdicts.known[rowstore.Dismissal(row)]:
+			holdsGroups = false
 		default:
 			holdsGroups = s.foundChanged.Has(row.Position)
 		}
@@ -87,6 +94,9 @@ func (s *Survey) compareRepaired(row *rowstore.Event, found planner.FoundRow, is
 		s.beyondRedo.Add(row.Position)
 	}
 	differing := rowstore.DifferingColumns(row.Values, found.Values)
+	if len(differing) > 0 && !isBack && s.isChangedByOwnSteps(row, differing) {
+		s.changedByOwnSteps.Add(row.Position)
+	}
 	// A column that has the value which a reviewer gave it is as it was sent.
 	hasOtherValues := slices.ContainsFunc(differing, func(column string) bool {
 		given := s.groups.newValues[row.Position][column]
@@ -105,8 +115,11 @@ func (s *Survey) compareRepaired(row *rowstore.Event, found planner.FoundRow, is
 		s.name(&s.OtherValues, account.OtherValues, row)
 	case isBack:
 		s.name(&s.Returned, account.Returned, row)
-	case !hasOtherValues && !row.HasEntryWith(rowstore.Discarded):
+	case hasOtherValues, row.HasEntryWith(rowstore.Discarded):
+	case s.nameLostWrite(row):
 		s.StillFound++
+	default:
+		s.noteStillFound(row)
 	}
 	return false
 }

@@ -52,13 +52,16 @@ func (s *Survey) MayRedo(row *rowstore.Event, isChosen bool) bool {
 		return false
 	case s.isNamed(row, account.Hidden):
 		return true
+	case s.isNamed(row, account.OwnWrite):
+		return isChosen
 	case s.isNamed(row, account.Erased):
 		// The new event has new keys, so it would repeat a step that an export has shown, or could not match.
 		mayBeSent := row.HasEntryWith(rowstore.Seeded) || s.repair.HasHadExport()
 		return s.isFound(row) && s.hasGotNothing(row) && !mayBeSent
 	}
 	isRepaired := !row.IsTakenBack() && row.HasEnded(row.States(s.repair.File))
-	isChosenInDoubt := isChosen && s.isNamed(row, account.OtherValues, account.EarlierFile)
+	isChosenInDoubt := isChosen &&
+		s.isNamed(row, account.OtherValues, account.EarlierFile, account.LostWrite, account.StillFound)
 	isOffered := s.isNamed(row, account.Returned) || isChosenInDoubt
 	return isRepaired && isOffered && s.isFound(row)
 }

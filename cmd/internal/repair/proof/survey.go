@@ -31,6 +31,11 @@ type Survey struct {
 	// These rows are named, each for the standing of the same name in package account.
 	OtherValues, PartlyUndone, Late       repair.Keys
 	EarlierFile, Returned, Hidden, Erased repair.Keys
+	// These are named too. Suspects has the rows that are still found although others have left. Unless the file has
+	// strict = "all", it only warns of them.
+	OwnWrites, LostWrites, Suspects repair.Keys `json:",omitzero"`
+	// OwnChanges has the first values of OwnWrites, each beside the planned one.
+	OwnChanges []rowstore.ValueChange `json:",omitempty"`
 	// Stale has those of the hidden rows whose planned values an edit has put in doubt, so that no redo takes them.
 	Stale repair.Keys `json:"-"`
 	// ToldBefore has the keys of the rows that would get their first step, although a group has had them whose step
@@ -55,8 +60,15 @@ type Survey struct {
 	back rowstore.PositionSet
 	// beyondRedo has the rows for which a redo would send stale values, or nothing at all.
 	beyondRedo rowstore.PositionSet
-	repair     *planner.Repair
-	history    *edits.History
+	// changedByOwnSteps has the repaired rows whose other values their own steps explain.
+	changedByOwnSteps rowstore.PositionSet
+	// rewritten has the rows that were marked for the repair's own writes and are found, and dismissed those marked ones
+	// that a person has called right.
+	rewritten, dismissed rowstore.PositionSet
+	stillFound           stillFoundRows
+	leavingSteps         []string
+	repair               *planner.Repair
+	history              *edits.History
 	// foundAsPlanned and foundChanged together are the planned rows that the query finds.
 	foundAsPlanned, foundChanged rowstore.PositionSet
 	named                        rowstore.PositionSets[account.Standing]
@@ -116,12 +128,12 @@ func (s *Survey) isFixed(row *rowstore.Event) bool { return s.hasBegun(row) || r
 
 // IsLeft reports whether a row that has not begun is no longer what was planned.
 func (s *Survey) IsLeft(row *rowstore.Event) bool {
-	return !s.isFixed(row) && !s.foundAsPlanned.Has(row.Position)
+	return !s.isFixed(row) && (!s.foundAsPlanned.Has(row.Position) || s.dismissed.Has(row.Position))
 }
 
 // holdsGroup reports whether a named row may not be told of yet, because nobody knows what it has got or will get.
 func (s *Survey) holdsGroup(row *rowstore.Event) bool {
-	return s.isNamed(row, account.EarlierFile, account.Hidden)
+	return s.isNamed(row, account.EarlierFile, account.Hidden, account.OwnWrite)
 }
 
 // NewSurvey reads the query once more. isRight, which may be nil, says for which ids a person now settles what would
@@ -141,12 +153,16 @@ func NewSurvey(ctx context.Context, r *planner.Repair, isRight func(id string) b
 		Undoable: map[account.Standing]*repair.Keys{}, Redoable: map[account.Standing]*repair.Keys{},
 		repair: r, history: history, standings: map[account.Standing]int64{},
 		named: rowstore.PositionSets[account.Standing]{}, earlierSteps: rowstore.PositionSets[string]{},
+		stillFound: stillFoundRows{bySteps: map[string][]int64{}}, leavingSteps: r.Record.Lists[rowstore.Rows].LeavingSteps,
 		isRestated: map[string]bool{}, openGroups: map[string]bool{},
 	}
 	return s, r.WithReader(ctx, func(events rowstore.Reader) (err error) {
 		s.verdicts, err = readVerdicts(ctx, events, isRight)
 		if err == nil {
 			err = r.ReadSpellings(ctx, events)
+		}
+		if err == nil {
+			err = events.Tx.QueryRow(ctx, isRestoreUnconfirmedSQL).Scan(&s.stillFound.isRestoreUnconfirmed)
 		}
 		if err != nil {
 			return err
@@ -163,6 +179,9 @@ func NewSurvey(ctx context.Context, r *planner.Repair, isRight func(id string) b
 			return err
 		}
 		if err := s.compareWithLedger(ctx, withContents); err != nil {
+			return err
+		}
+		if err := s.judgeStillFound(ctx, events); err != nil {
 			return err
 		}
 		if err := s.eachEndedGroup(ctx, events, func([]rowstore.WantedEvent) error { return nil }); err != nil {
@@ -189,7 +208,9 @@ func (s *Survey) name(keys *repair.Keys, standing account.Standing, row *rowstor
 	if s.repair.CanUndoAlone(row) && !s.back.Has(row.Position) {
 		noteIn(s.Undoable)
 	}
-	if s.MayRedo(row, true) {
+	// A row that is still found has had its requests, whatever has become of its writes.
+	wouldPayAgain := (standing == account.LostWrite || standing == account.StillFound) && s.hasHadRequest(row)
+	if s.MayRedo(row, true) && !s.changedByOwnSteps.Has(row.Position) && !wouldPayAgain {
 		noteIn(s.Redoable)
 	}
 }

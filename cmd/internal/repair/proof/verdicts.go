@@ -74,6 +74,9 @@ func (s *Survey) accepts(row *rowstore.Event, reasons ...rowstore.Verdict) bool 
 
 // WasReleased reports whether a person has said that a hidden or unread row needs nothing, and it is not found.
 func (s *Survey) WasReleased(row *rowstore.Event) bool {
+	if s.dismissed.Has(row.Position) {
+		return true
+	}
 	if len(s.verdicts.known)+len(s.verdicts.added) == 0 || s.isFound(row) || s.isFixed(row) {
 		return false
 	}

@@ -1,8 +1,10 @@
 package reads
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -51,4 +53,41 @@ func SpellAsStored(ctx context.Context, pool *pgxpool.Pool, results []Result) er
 		results[i].Values = json.RawMessage(text)
 	}
 	return err
+}
+
+// AskAtOnce is for the row, or the group, whose step is about to begin. For a single row it first waits until every
+// read may leave, so that the last one does not make the first one old. It calls hasTurn when nothing has to wait any
+// more.
+func (a *Asker) AskAtOnce(ctx context.Context, pool *pgxpool.Pool, rows []json.RawMessage, longest time.Duration,
+	hasTurn func(),
+) (results []Result, err error) {
+	clients, err := a.clients()
+	if err != nil {
+		return nil, err
+	}
+	inTime, cancel := context.WithTimeout(ctx, longest)
+	defer cancel()
+	if len(rows) == 1 {
+		results = []Result{a.askInTurn(inTime, clients, rows[0], hasTurn)}
+	} else if results, err = a.Ask(inTime, rows, func(Result) {}); err != nil {
+		return nil, err
+	}
+	if slices.ContainsFunc(results, func(result Result) bool { return len(result.Columns) > 0 }) {
+		err = SpellAsStored(ctx, pool, results)
+	}
+	return results, cmp.Or(ctx.Err(), err)
+}
+
+func (a *Asker) askInTurn(ctx context.Context, clients []*client, values json.RawMessage, hasTurn func()) Result {
+	var placed []*client
+	for _, c := range clients {
+		c.places <- struct{}{}
+		defer func() { <-c.places }()
+		ctx = c.provider.AwaitTurnToRead(ctx)
+		withPlace := *c
+		withPlace.places = make(chan struct{}, 1)
+		placed = append(placed, &withPlace)
+	}
+	hasTurn()
+	return a.askEach(ctx, placed, values)
 }

@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/tidwall/gjson"
@@ -93,6 +94,8 @@ type client struct {
 	provider *provider.Provider
 	places   chan struct{}
 	members  *answerMembers
+	// quickest is the least duration that an answer has taken.
+	quickest *atomic.Int64
 }
 
 // NewAsker reads no secret until it needs one.
@@ -105,7 +108,7 @@ func NewAsker(file *file.File) *Asker {
 				return nil, file.ErrorInRead(read, "secret", err)
 			}
 			places := make(chan struct{}, opened.Concurrency)
-			clients = append(clients, &client{read, opened, places, newAnswerMembers(read.Columns)})
+			clients = append(clients, &client{read, opened, places, newAnswerMembers(read.Columns), new(atomic.Int64)})
 		}
 		return clients, nil
 	})
@@ -116,6 +119,15 @@ func NewAsker(file *file.File) *Asker {
 func (a *Asker) Check() error {
 	_, err := a.clients()
 	return err
+}
+
+// UsualTime returns the least time that the reads for a row have taken in this process, without any wait for a rate.
+func (a *Asker) UsualTime() (took time.Duration) {
+	clients, _ := a.clients() // Without a secret nothing was read.
+	for _, c := range clients {
+		took += time.Duration(c.quickest.Load())
+	}
+	return took
 }
 
 // Ask takes the values of some rows through all reads. It calls done, concurrently, as each row ends. A row that the
@@ -135,18 +147,22 @@ func (a *Asker) Ask(ctx context.Context, rows []json.RawMessage, done func(Resul
 	group.SetLimit(max(2*places, 1))
 	for i, values := range rows {
 		group.Go(func() error {
-			result := Result{Reading: Reading{Under: a.digest}, Values: values}
-			for _, c := range clients {
-				if result.IsWanted() {
-					a.askOne(ctx, c, &result)
-				}
-			}
-			results[i] = result
-			done(result)
+			results[i] = a.askEach(ctx, clients, values)
+			done(results[i])
 			return nil
 		})
 	}
 	return results, group.Wait()
+}
+
+func (a *Asker) askEach(ctx context.Context, clients []*client, values json.RawMessage) Result {
+	result := Result{Reading: Reading{Under: a.digest}, Values: values}
+	for _, c := range clients {
+		if result.IsWanted() {
+			a.askOne(ctx, c, &result)
+		}
+	}
+	return result
 }
 
 func (a *Asker) askOne(ctx context.Context, c *client, result *Result) {
@@ -168,7 +184,12 @@ func (a *Asker) askOne(ctx context.Context, c *client, result *Result) {
 		}
 	}
 	c.places <- struct{}{}
+	ctx = c.provider.AwaitTurnToRead(ctx)
+	began := time.Now()
 	answer, err := c.provider.Read(ctx, result.Values)
+	if took, quickest := int64(time.Since(began)), c.quickest.Load(); err == nil && (quickest == 0 || took < quickest) {
+		c.quickest.Store(took)
+	}
 	<-c.places
 	if err != nil {
 		cause, _, _ := strings.Cut(err.Error(), ":")

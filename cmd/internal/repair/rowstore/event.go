@@ -110,6 +110,10 @@ type Entry struct {
 	Reason      string
 	IsWithdrawn bool
 	IsResent    bool
+	// OverrulesReading says that a reviewer has resent the effect after seeing that its row had changed.
+	OverrulesReading bool
+	// IsConfirmed says that the effect is done only by a person's word.
+	IsConfirmed bool
 	// TakesNewValues says that a resend of an uncertain effect may have other values, because the old ones did not
 	// arrive.
 	TakesNewValues bool
@@ -170,7 +174,30 @@ func (e *Event) Stands(kind string) bool {
 
 // MayHaveHappened is like HasBegun, but a reviewer who resends an effect has said that it did not happen.
 func (e *Event) MayHaveHappened() bool {
-	return e.HasEntry(func(found Entry) bool { return found.HasBegun && !found.IsUndo && !found.IsResent })
+	return e.HasEntry(func(found Entry) bool {
+		return found.HasBegun && !found.IsUndo && (!found.IsResent || found.OverrulesReading)
+	})
+}
+
+// ChangedReading is the reason of an effect that is uncertain because its row had changed before a retry.
+const ChangedReading = "leitura-mudou"
+
+// RetriedFirstStep returns the key of the only step that has begun, if that is to be tried again by itself. Otherwise
+// it returns "".
+func (e *Event) RetriedFirstStep() (key string) {
+	if e.List.IsUndo() || e.Marks.IsPinned() {
+		return ""
+	}
+	for kind, found := range e.Entries {
+		switch {
+		case !found.HasBegun:
+		case key != "" || !found.Outcome.IsWork() || found.IsResent:
+			return ""
+		default:
+			key = e.KeyOf(kind)
+		}
+	}
+	return key
 }
 
 func (e *Event) IsPurged() bool { return replay.IsPurged([]byte(e.Text)) }

@@ -28,7 +28,8 @@ type rowMarks struct {
 // The values of [rowMarks.Absence].
 const (
 	LostByOthers = "alheia"
-	MayBeHidden  = "suspeita"
+	// MayBeHidden is also the mark of a row that the query finds with values which the repair may have changed.
+	MayBeHidden = "suspeita"
 )
 
 // IsPinned reports whether a hidden row gets its steps all the same.
@@ -38,16 +39,20 @@ func (e *Event) IsHidden() bool {
 	return e.Marks.Absence == MayBeHidden && !e.Marks.IsOfRedo && e.IsUntouched() && e.Values != nil
 }
 
+// markAbsenceSQL spares a dismissed row, whose mark keeps every plan from taking it.
 const markAbsenceSQL = `
 	insert into reparo_linha (posicao, ausencia, consulta)
 	select unnest(@positions::bigint[]), nullif(@absence, ''), nullif(@query, '')
-	on conflict (posicao) do update set ausencia = excluded.ausencia, consulta = excluded.consulta, refaz = false`
+	on conflict (posicao) do update set ausencia = excluded.ausencia, consulta = excluded.consulta, refaz = false
+	where not exists (select from reparo_aceite where posicao = excluded.posicao and resumo = @dismissal)`
 
 func (r Reader) MarkAbsence(ctx context.Context, positions []int64, absence, query string) error {
 	if len(positions) == 0 {
 		return nil
 	}
-	_, err := r.Tx.Exec(ctx, markAbsenceSQL, pgx.StrictNamedArgs{"positions": positions, "absence": absence, "query": query})
+	_, err := r.Tx.Exec(ctx, markAbsenceSQL, pgx.StrictNamedArgs{
+		"positions": positions, "absence": absence, "query": query, "dismissal": Dismissal(new(Event)).Digest,
+	})
 	return err
 }
 
@@ -62,6 +67,9 @@ func VerdictOn(row *Event, reason string, values []byte) Verdict {
 // NeedsNothing is the verdict on a row with reads that has got nothing. Somebody may have mended it in a way that no
 // read sees, so it holds whatever the reads say later.
 func NeedsNothing(row *Event) Verdict { return VerdictOn(row, "needs nothing", nil) }
+
+// Dismissal is the verdict on a row that the repair's own writes have changed, and that needs none of its steps.
+func Dismissal(row *Event) Verdict { return VerdictOn(row, "own write", nil) }
 
 // NeedingNothing returns the positions of those of some rows that have this verdict. A row may be nil.
 func (r Reader) NeedingNothing(ctx context.Context, rows []*Event) (map[int64]bool, error) {

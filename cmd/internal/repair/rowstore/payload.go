@@ -10,6 +10,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/reads"
 	"reprise.dev/reprise/ledger/canonical"
 )
@@ -131,6 +132,15 @@ func IsSameText(a, b json.RawMessage) bool {
 // HasSameValues is [IsSameText] for two readings of a row, whose roles may have different time zones.
 func HasSameValues(a, b json.RawMessage) bool {
 	return IsSameText(a, b) || IsSameText(inUTC(a), inUTC(b))
+}
+
+// IsAsPlanned is [HasSameValues] without the columns that no step uses, and that the file's own statements may change.
+func IsAsPlanned(f *file.File, planned, found json.RawMessage) bool {
+	if HasSameValues(planned, found) {
+		return true
+	}
+	unused := f.GuardedWrites().Unused
+	return len(unused) > 0 && HasSameValues(WithoutColumns(planned, unused), WithoutColumns(found, unused))
 }
 
 // zonedTime is a timestamptz as JSON has it, or as the text of a range does.

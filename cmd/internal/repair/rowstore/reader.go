@@ -65,7 +65,11 @@ const (
 			case when entry.ao_falhar = 'liberar' and entry.tentativas > 1 and entry.reaberto is not true
 				then entry.primeira_tentativa_em end,
 			case when @with_contents then entry.conteudo::text end,
-			case when @with_contents then entry.contexto::text end, coalesce(entry.contexto ->> 'sent as', '')
+			case when @with_contents then entry.contexto::text end, coalesce(entry.contexto ->> 'sent as', ''),
+			entry.desfecho is not distinct from 'confirmado',
+			case when entry.reenvio then (select motivo_antes from efeito_revisao
+				where chave = entry.chave and decisao = 'reenviar' order by id desc limit 1)
+				end is not distinct from '` + ChangedReading + `'
 		from unnest(@keys::text[]) with ordinality wanted(key, place), lateral (
 			select found.*, reparo_iniciou(execucao_id, estado, desfecho, livre, pode_ter_saido) as has_begun
 			from efeito_aplicado found where chave = wanted.key offset 0) entry`
@@ -149,6 +153,7 @@ func (r Reader) addEntries(ctx context.Context, events []*Event) error {
 	cells := []any{
 		&number, &found.Outcome, &found.HasBegun, &found.Reason, &found.IsResent, &found.TakesNewValues,
 		&answer, &found.At, &found.Execution, &found.RetriedSince, &content, &requestContext, &found.SentKey,
+		&found.IsConfirmed, &found.OverrulesReading,
 	}
 	_, err = pgx.ForEachRow(rows, cells, func() error {
 		at := places[number-1]
@@ -286,6 +291,7 @@ func (r Reader) EachAhead(ctx context.Context, pool *pgxpool.Pool, list List, vi
 		var both errgroup.Group
 		both.Go(func() error {
 			return WithReader(ctx, pool, r.Record, func(ahead Reader) (err error) {
+				ahead.ReadsContents = r.ReadsContents
 				next, err = ahead.At(ctx, positions)
 				return err
 			})

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/slips"
 )
@@ -69,6 +70,10 @@ type RecordedStep struct {
 	// IsReceiptUnused says that no other step reads its receipt or its answer.
 	Unsummed        []string `json:",omitempty"`
 	IsReceiptUnused bool     `json:",omitempty"`
+	// RequestsToDo and RequestsDone are the sums of the last count, where they are not those of a column.
+	RequestsToDo, RequestsDone facts.Sums `json:",omitempty"`
+	// Tables are those that a statement writes.
+	Tables []string `json:",omitempty"`
 	// Slips is written by package slips.
 	Slips slips.Record `json:",omitzero"`
 }
@@ -94,6 +99,8 @@ type recordedList struct {
 	UnseenMembers []string
 	// OtherUnseenMembers has those that release 0.7.0 did not doubt, for their spelling or as some answer had them.
 	OtherUnseenMembers []string
+	// LeavingSteps has each set of steps that has taken a row out of a query, after the digest of that query.
+	LeavingSteps []string
 }
 
 const recordsSQL = `

@@ -3,11 +3,13 @@ package runfile
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair/edits"
 	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/schema"
@@ -46,6 +48,7 @@ func (r *fileRun) readFile(path string) error {
 		return exit.AsUsage(err)
 	}
 	session.Strictness = r.file.Strictness
+	r.handler.Accepted = func() []string { return session.Accepted }
 	r.allowLackingSecrets()
 	for _, step := range r.file.AllSteps() {
 		step.Provider.Step.Report = r.ofStatements.add
@@ -69,6 +72,8 @@ func (r *fileRun) open(ctx context.Context) error {
 	r.planner = &planner.Repair{
 		File: r.file, Tables: tables, Progress: func(int64) {}, Meaning: session.Config.Meanings()[r.file.Name],
 		Asker: r.handler.Asker, NeedsReceipt: session.Config.NeedsReceipt,
+		TakesTodaysValues: slices.Contains(session.Accepted, string(needs.OwnWrites)),
+		AcceptsStillFound: slices.Contains(session.Accepted, string(needs.StillFound)),
 	}
 	r.show.File = r.file
 	r.show.Planner = r.planner

@@ -166,7 +166,10 @@ func (p *listPass) count(ctx context.Context) error {
 		}
 		p.Tally, err = counts.Count(ctx, p.run.planner, p.List,
 			counts.Counting{LeftOut: p.past.leftOut(), Canary: p.run.canaryRows(), Only: only, IsOfPlan: true})
-		return err
+		if err != nil || only != nil {
+			return err
+		}
+		return p.Tally.StoreRequestSums(ctx, p.run.planner, true)
 	})
 }
 
@@ -189,7 +192,8 @@ func (p *listPass) simulate(ctx context.Context, of repair.History, scope replay
 	}
 	request := replay.Request{ID: of.NextID, Handler: p.run.file.Name, Scope: scope}
 	// Several partitions would all ask a provider at once, and their readings would get old while they wait to send.
-	if p.KeepsSequence() || len(p.run.file.Reads) > 0 {
+	// Rows that may change each other must not be written by several processes at once either.
+	if p.KeepsSequence() || len(p.run.file.Reads) > 0 || p.run.file.GuardedWrites().ReachesOthers {
 		request.Partitions = 1
 	}
 	var queued replay.Replay
@@ -233,7 +237,7 @@ func (p *listPass) showAndJudge(ctx context.Context) (err error) {
 	if err := p.showPlan(ctx); err != nil {
 		return err
 	}
-	p.WarnOfSlowQuery(p.run.handler)
+	p.PrintReadingCosts()
 	p.warnOfLackingSecrets()
 	repeats, err := p.run.planner.FindRepeats(ctx, p.simulation.ID)
 	if err != nil {

@@ -37,7 +37,11 @@ func (r *fileRun) countList(ctx context.Context, list rowstore.List, survey coun
 	if err != nil {
 		return nil, err
 	}
-	return counts.Count(ctx, r.planner, list, counts.Counting{LeftOut: of.leftOut(), Survey: survey})
+	tally, err := counts.Count(ctx, r.planner, list, counts.Counting{LeftOut: of.leftOut(), Survey: survey})
+	if err != nil || (survey == nil && !list.IsUndo()) {
+		return tally, err
+	}
+	return tally, tally.StoreRequestSums(ctx, r.planner, false)
 }
 
 // prove compares the ledger with the plan, and asks the query and the providers once more.

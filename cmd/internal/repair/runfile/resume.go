@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+	"reprise.dev/reprise/cmd/internal/repair/sent"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/tui/text"
 )
@@ -128,8 +129,10 @@ func (r *fileRun) checkApply(ctx context.Context, list rowstore.List, apply repl
 	r.session.TellOfOpenCalls(reserved)
 	approved := r.newPass(list).Plan
 	approved.ID = apply.Simulation
-	// The count asks the providers about the rows that the apply would send without asking.
-	if list == rowstore.Rows && len(r.file.Reads) > 0 {
+	others, err := sent.ReadOthers(ctx, r.session.Pool, r.file)
+	// The count asks the providers about the rows that have begun, and compares the steps with those of other repairs.
+	hasReads := list == rowstore.Rows && len(r.file.Reads) > 0
+	if err == nil && !list.IsUndo() && (hasReads || !others.IsEmpty()) {
 		err = r.show.WithProgress(func() (err error) {
 			approved.Tally, err = counts.Count(ctx, r.planner, list, counts.Counting{IsOfPlan: true})
 			return err

@@ -34,7 +34,8 @@ func (s *Session) ShowFinding(found slips.Finding) {
 // OpenNames returns the names of those findings that nobody has accepted.
 func (s *Session) OpenNames(findings []slips.Finding) (names []slips.Name) {
 	for _, found := range findings {
-		if found.Name.StopsUnder(slips.StrictAll, s.Accepted) && !slices.Contains(names, found.Name) {
+		isOpen := !found.IsWarning && found.Name.StopsUnder(slips.StrictAll, s.Accepted)
+		if isOpen && !slices.Contains(names, found.Name) {
 			names = append(names, found.Name)
 		}
 	}

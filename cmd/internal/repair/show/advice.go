@@ -21,6 +21,7 @@ var namedStandings = map[needs.Kind]account.Standing{
 	needs.EarlierFile: account.EarlierFile, needs.HiddenRows: account.Hidden, needs.ErasedRows: account.Erased,
 	needs.ReturnedRows: account.Returned, needs.OtherValues: account.OtherValues,
 	needs.PartlyUndone: account.PartlyUndone, needs.LateRows: account.Late,
+	needs.OwnWrites: account.OwnWrite, needs.LostWrites: account.LostWrite, needs.StillFound: account.StillFound,
 }
 
 // Advise words some needs, and adds them to those of the run.
@@ -139,6 +140,19 @@ func (r *Printer) waysFor(survey *proof.Survey, standing account.Standing) (ways
 	switch standing {
 	case account.Hidden, account.Erased:
 		add("--redo", survey.Redoable[standing], text.Text{"If the steps are still owed, send them.", "Se os passos ainda são devidos, envie-os."})
+	case account.OwnWrite:
+		add("--redo", survey.Redoable[standing], text.Text{
+			"If the planned values are right, as for two values that are swapped, send those.",
+			"Se os valores planejados estão certos, como em uma troca de dois valores, envie-os.",
+		})
+		ways = append(ways, needs.Way{Command: r.Command("--accept", string(needs.OwnWrites)), What: r.Session.Out.S(text.Text{
+			"If today's values are right, as for a balance that several rows add to, plan these rows anew.",
+			"Se os valores de hoje estão certos, como em um saldo a que várias linhas somam, planeje essas linhas de novo.",
+		})})
+	case account.LostWrite, account.StillFound:
+		add("--redo", survey.Redoable[standing], text.Text{
+			"If the writes are missing, run all statements once more.", "Se as gravações faltam, execute todos os comandos mais uma vez.",
+		})
 	case account.Returned, account.OtherValues:
 		add("--redo", survey.Redoable[standing], text.Text{
 			"If all steps are owed once more, with today's values, send them.",

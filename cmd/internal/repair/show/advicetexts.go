@@ -101,6 +101,22 @@ var adviceTexts = map[needs.Kind]text.Text{
 		"%s {linha planejada não recebeu nada, e saiu|linhas planejadas não receberam nada, e saíram} da consulta ou " +
 			"do grupo enquanto o reparo gravava: %s. A causa pode ser o próprio reparo, ou uma correção de alguém.",
 	},
+	needs.OwnWrites: {
+		"%s planned {row has|rows have} got nothing, and {its|their} values changed while the repair was writing: %s. The " +
+			"repair's own writes may be the cause, so only you can say which values are right.",
+		"%s {linha planejada não recebeu nada, e seus valores mudaram|linhas planejadas não receberam nada, e seus valores mudaram} " +
+			"enquanto o reparo gravava: %s. A causa pode ser o próprio reparo, e só você sabe quais valores estão certos.",
+	},
+	needs.LostWrites: {
+		"The query still finds %s repaired {row|rows}, and a restore may have taken {its|their} writes back: %s. Look at your " +
+			`table. If the database was restored, and nobody has said so, run "reprise recover" first.`,
+		"A consulta ainda encontra %s {linha reparada|linhas reparadas}, e uma restauração pode ter desfeito as gravações: %s. " +
+			`Olhe a sua tabela. Se o banco foi restaurado, e ninguém informou isso, execute antes "reprise recover".`,
+	},
+	needs.StillFound: {
+		"The query still finds %s repaired {row|rows}, although the same steps have taken others out: %s.",
+		"A consulta ainda encontra %s {linha reparada|linhas reparadas}, embora os mesmos passos tenham tirado outras dela: %s.",
+	},
 	needs.ErasedRows: {
 		"The planned values of %s {row|rows} were erased while steps were still to come, or while the proof named {it|them}: %s. The export shows what has happened.",
 		"Os valores planejados de %s {linha|linhas} foram apagados quando ainda havia passos por vir, ou quando a prova {a|as} apontava: %s. A exportação mostra o que aconteceu.",

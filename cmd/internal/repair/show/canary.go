@@ -90,49 +90,68 @@ func describeChange(name string, before, after gjson.Result) (said []string) {
 	return said
 }
 
-// showChangedRows prints the columns that a statement has changed, and the other tables that it has written.
+// showChangedRows prints the rows that a statement has changed, and the names of the other tables that it has written.
 func (p *Plan) showChangedRows(changes json.RawMessage) {
 	changed := gjson.ParseBytes(changes)
-	for _, row := range changed.Get("Rows").Array() {
-		before := row.Get("Before")
-		after := row.Get("After")
-		whole := after
-		if !after.IsObject() {
-			whole = before
-		}
-		var said []string
-		whole.ForEach(func(column, value gjson.Result) bool {
-			switch earlier := before.Get(gjson.Escape(column.Str)); {
-			case !before.IsObject() || !after.IsObject():
-				said = append(said, column.Str+" "+AsCell(value))
-			case earlier.Raw != value.Raw:
-				said = append(said, describeChange(column.Str, earlier, value)...)
-			}
-			return true
-		})
-		what := text.Text{"    %s: %s", "    %s: %s"}
-		switch {
-		case !after.IsObject():
-			what = text.Text{"    %s, deleted: %s", "    %s, apagada: %s"}
-		case !before.IsObject():
-			what = text.Text{"    %s, now: %s", "    %s, agora: %s"}
-		case len(said) == 0:
-			said = []string{p.Session.Out.Say(text.Text{"no column has changed", "nenhuma coluna mudou"})}
-		}
-		p.Session.Out.Line(what, changed.Get("Table").Str, strings.Join(said, ", "))
+	var shownTables, written []string
+	for _, table := range append([]gjson.Result{changed}, changed.Get("Others").Array()...) {
+		p.showRowsOfTable(table)
+		shownTables = append(shownTables, table.Get("Table").Str)
 	}
+	for _, table := range changed.Get("Written").Array() {
+		if !slices.Contains(shownTables, table.Str) {
+			written = append(written, table.Str)
+		}
+	}
+	if len(written) > 0 {
+		p.Session.Out.Line(text.Text{"    also written: %s", "    também gravou: %s"}, strings.Join(written, ", "))
+	}
+}
+
+func (p *Plan) showRowsOfTable(changed gjson.Result) {
 	table := changed.Get("Table").Str
+	for _, row := range changed.Get("Rows").Array() {
+		p.showChangedRow(table, row)
+	}
 	switch more := changed.Get("MoreRows").Int(); {
 	case more > 0 && changed.Get("Rows.0").Exists():
 		p.Session.Out.Line(text.Text{"    and %s more {row|rows}", "    e mais %s {linha|linhas}"}, more)
 	case more > 0 && table != "":
 		p.Session.Out.Line(text.Text{"    %s: %s {row|rows}", "    %s: %s {linha|linhas}"}, table, more)
 	}
-	var written []string
-	for _, table := range changed.Get("Written").Array() {
-		written = append(written, table.Str)
+}
+
+// showChangedRow prints the key and the changed columns of an updated row, and all columns of any other.
+func (p *Plan) showChangedRow(table string, row gjson.Result) {
+	before := row.Get("Before")
+	after := row.Get("After")
+	whole := after
+	if !after.IsObject() {
+		whole = before
 	}
-	if len(written) > 0 {
-		p.Session.Out.Line(text.Text{"    also written: %s", "    também gravou: %s"}, strings.Join(written, ", "))
+	var said, key []string
+	whole.ForEach(func(column, value gjson.Result) bool {
+		switch earlier := before.Get(gjson.Escape(column.Str)); {
+		case !before.IsObject() || !after.IsObject():
+			said = append(said, column.Str+" "+AsCell(value))
+		case earlier.Raw != value.Raw:
+			said = append(said, describeChange(column.Str, earlier, value)...)
+		case row.Get("Key").Get(gjson.Escape(column.Str)).Exists():
+			key = append(key, column.Str+" "+AsCell(value))
+		}
+		return true
+	})
+	what := text.Text{"    %s: %s", "    %s: %s"}
+	switch {
+	case !after.IsObject():
+		what = text.Text{"    %s, deleted: %s", "    %s, apagada: %s"}
+	case !before.IsObject():
+		what = text.Text{"    %s, now: %s", "    %s, agora: %s"}
+	case len(said) == 0:
+		said = []string{p.Session.Out.Say(text.Text{"no column has changed", "nenhuma coluna mudou"})}
 	}
+	if len(key) > 0 {
+		table += " (" + strings.Join(key, ", ") + ")"
+	}
+	p.Session.Out.Line(what, table, strings.Join(said, ", "))
 }

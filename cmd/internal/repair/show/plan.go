@@ -145,7 +145,7 @@ func (p *Plan) showStepsToDo() error {
 		}
 		before := maps.Clone(count.Outcomes)
 		delete(before, rowstore.Unsent)
-		sums := p.Printer.sumsWithRanges(count.ToDo)
+		sums := p.Printer.withRequests(p.Printer.sumsWithRanges(count.ToDo), count.RequestsToDo)
 		row := []any{p.Printer.titleOf(count.Step), count.Work(), sums, way, p.Printer.outcomes(before)}
 		if !p.Session.Out.Shows(count.Work()) {
 			row[1] = text.None

@@ -8,10 +8,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
+	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/tui/text"
 )
@@ -26,7 +30,7 @@ func (r *Printer) PrintResult() error {
 		outcomes[accepted] = count.Accepted
 		said := r.outcomes(outcomes)
 		if said != "" || count.DoneEarlier == 0 {
-			rows = append(rows, []any{r.titleOf(count.Step), cmp.Or(said, text.None), r.sums(count.Done)})
+			rows = append(rows, []any{r.titleOf(count.Step), cmp.Or(said, text.None), r.withRequests(r.sums(count.Done), count.RequestsDone)})
 		}
 		if count.DoneEarlier == 0 {
 			continue
@@ -38,7 +42,8 @@ func (r *Printer) PrintResult() error {
 		}
 		rows = append(rows, []any{
 			r.titleOf(count.Step),
-			out.Say(text.Text{"%s done under an earlier file", "feito com um arquivo anterior: %s"}, count.DoneEarlier), planned,
+			out.Say(text.Text{"%s done under an earlier file", "feito com um arquivo anterior: %s"}, count.DoneEarlier),
+			r.withRequests(planned, count.RequestsEarlier),
 		})
 	}
 	err := out.Table([]text.Text{labelStep, {"outcome", "resultado"}, {"sums of what is done", "somas do que foi feito"}}, rows)
@@ -57,11 +62,31 @@ func (r *Printer) PrintResult() error {
 			"A consulta ainda encontra %s {linha reparada|linhas reparadas}, com os valores planejados. Isso não se repete.",
 		}, survey.StillFound)
 	}
+	if survey := r.Report.Survey; survey != nil {
+		r.showDoubtsOfProof(survey)
+	}
 	if survey := r.Report.Survey; survey != nil && survey.Accepted.Count > 0 {
 		out.Line(text.Text{"Recorded as right: %s.", "Registrado como certo: %s."}, SomeKeys(survey.Accepted))
 	}
 	out.Line(text.Text{"Who got what: %s", "Quem recebeu o quê: %s"}, r.Command("--export", "csv"))
 	return err
+}
+
+func (r *Printer) showDoubtsOfProof(survey *proof.Survey) {
+	if rows := survey.OwnWrites; rows.Count > 0 {
+		var changes []string
+		for _, change := range survey.OwnChanges {
+			changes = append(changes, r.Session.Out.Say(text.Text{
+				"row %s was planned with %s %s, and now has %s", "a linha %s foi planejada com %s %s, e agora tem %s",
+			}, change.Row, change.Column, AsCell(gjson.ParseBytes(change.Planned)), AsCell(gjson.ParseBytes(change.Found))))
+		}
+		r.Session.ShowFinding(slips.Finding{
+			Name: slips.Name(needs.OwnWrites), Count: rows.Count, Example: strings.Join(changes, "; "),
+		})
+	}
+	if rows := survey.Suspects; rows.Count > 0 {
+		r.Session.ShowFinding(slips.Finding{Name: slips.Name(needs.StillFound), Count: rows.Count, Example: SomeKeys(rows)})
+	}
 }
 
 func (r *Printer) warnOfGivenUp(lists []needs.ListFacts) {
@@ -107,6 +132,23 @@ func (r *Printer) PrintComplete(ctx context.Context, lists []needs.ListFacts, st
 // sums writes the totals, apart for each currency.
 func (r *Printer) sums(sums []*counts.Sum) string {
 	return r.describeSums(sums, func(*counts.Sum) string { return "" })
+}
+
+// withRequests adds the sums of the requests' own numbers to those of the columns.
+func (r *Printer) withRequests(ofColumns string, sums facts.Sums) string {
+	if len(sums) == 0 {
+		return ofColumns
+	}
+	var said []string
+	for i, sum := range sums {
+		amount := strings.TrimSpace(r.amount(sum.Total) + " " + text.CleanLine(sum.Currency))
+		if i == 0 || sum.Member != sums[i-1].Member {
+			amount = text.CleanLine(sum.Member) + " " + amount
+		}
+		said = append(said, amount)
+	}
+	ofRequests := r.Session.Out.Say(text.Text{"in the requests: %s", "nas chamadas: %s"}, strings.Join(said, ", "))
+	return strings.TrimPrefix(ofColumns+"; "+ofRequests, "; ")
 }
 
 // sumsWithRanges adds the least and the greatest value, in which a single wrong row shows.

@@ -1,10 +1,10 @@
 package show
 
 import (
+	"strings"
 	"time"
 
 	"reprise.dev/reprise/batch/jq"
-	"reprise.dev/reprise/cmd/internal/repair/handler"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/tui/text"
@@ -78,20 +78,37 @@ func (p *Plan) warnOfUnreadExport() {
 	}
 }
 
-// WarnOfSlowQuery is silent for a plan that a single reading covers.
-func (p *Plan) WarnOfSlowQuery(h *handler.Handler) {
-	const rowsOfOneReading = 256
-	took := p.Printer.File.SlowAsking()
-	if took == 0 || p.Tally.Work <= rowsOfOneReading {
+// PrintReadingCosts says where a row cannot be read a moment before its first step, or where that slows the repair.
+func (p *Plan) PrintReadingCosts() {
+	file := p.Printer.File
+	if p.List.IsUndo() || (p.List == rowstore.Groups && file.Steps[0].Per == "") {
 		return
 	}
-	cost := text.Text{
-		"rows takes %s even for a few ids. It runs again after every 5 seconds of sending, or every %s rows",
-		"rows leva %s mesmo para poucos ids. Ela é repetida a cada 5 segundos de envio, ou a cada %s linhas",
+	out := p.Session.Out
+	label := text.Text{"cost", "custo"}
+	took := file.SlowAsking().Round(10 * time.Millisecond)
+	switch guarded := file.GuardedWrites(); {
+	case took > 0 && guarded.ReachesOthers:
+		out.Fact(label, text.Text{
+			"rows takes %s even for a few ids. It runs again for each row, because the statements may change other rows",
+			"rows leva %s mesmo para poucos ids. Ela é repetida para cada linha, pois os comandos podem mudar outras linhas",
+		}, took.String())
+	case took > 0:
+		out.Fact(label, text.Text{
+			"rows takes %s even for a few ids, so a row's reading may be %s old at its first step",
+			"rows leva %s mesmo para poucos ids, por isso a leitura de uma linha pode ter %s no primeiro passo",
+		}, took.String(), file.FreshFor().Round(10*time.Millisecond).String())
 	}
-	rows := p.Session.Config.Run.Chunk
-	if atOnce, _ := h.RecheckLimits(); atOnce > 0 {
-		rows = min(rows, atOnce)
+	if file.GuardedWrites().NeedsSequence {
+		out.Fact(label, text.Text{
+			"the rows go one at a time, because a later step may change %s in other rows",
+			"as linhas vão uma por vez, pois um passo posterior pode mudar %s em outras linhas",
+		}, strings.Join(file.GuardedWrites().Used, ", "))
 	}
-	p.Session.Out.Fact(text.Text{"cost", "custo"}, cost, took.Round(10*time.Millisecond).String(), rows)
+	if took := p.Printer.Planner.Asker.UsualTime(); took > file.FreshFor() {
+		out.Fact(label, text.Text{
+			"the reads take %s for a row, so their answer may be that old at its first step",
+			"as leituras levam %s por linha, por isso a resposta pode ter essa idade no primeiro passo",
+		}, took.Round(10*time.Millisecond).String())
+	}
 }

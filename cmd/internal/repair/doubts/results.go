@@ -1,0 +1,72 @@
+package doubts
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
+	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+	"reprise.dev/reprise/cmd/internal/repair/show"
+	"reprise.dev/reprise/tui/text"
+)
+
+// doubtEqualResults is for the work that another repair has done under other ids or in another spelling.
+func (p *Detector) doubtEqualResults(context.Context) error {
+	const widestExample = 200
+	for _, repeat := range p.Tally.Repeats {
+		isNamedByID := slices.ContainsFunc(p.Repeats, func(byID planner.Repeat) bool {
+			return byID.Step == repeat.Step && byID.Earlier == repeat.Earlier && byID.Rows.Count >= repeat.Rows.Count
+		})
+		if isNamedByID {
+			continue
+		}
+		p.doubtSinceRelease(slips.OtherRepair, text.Text{
+			"%s would do for %s {row|rows} just what %s has done in the last 30 days, or is about to: %s. Leave {it|them} " +
+				"out of the query, unless that is meant. The first has %s",
+			"%s faria para %s {linha|linhas} exatamente o que %s fez nos últimos 30 dias, ou está para fazer: %s. " +
+				"{Deixe-a|Deixe-as} fora da consulta, a menos que seja de propósito. A primeira tem %s",
+		}, repeat.Step, repeat.Rows.Count, repeat.Earlier, show.SomeKeys(repeat.Rows),
+			text.Truncate(text.CleanLine(strings.TrimSpace(repeat.Example)), widestExample))
+	}
+	return nil
+}
+
+// doubtUnacceptedResults is for an approved apply, whose approval may have accepted that doubt.
+func (p *Detector) doubtUnacceptedResults(ctx context.Context) error {
+	if len(p.Tally.Repeats) == 0 {
+		return nil
+	}
+	record, err := slips.ReadRecord(ctx, p.Session.Pool, p.Tally.Repeats[0].Step)
+	if err != nil || slices.Contains(record.Accepted, string(slips.OtherRepair)) {
+		return err
+	}
+	return p.doubtEqualResults(ctx)
+}
+
+// doubtOwnWrites is for the rows that no reading at their turn can protect from the repair's own writes.
+func (p *Detector) doubtOwnWrites(context.Context) error {
+	const name = slips.Name(needs.OwnWrites)
+	file := p.Printer.File
+	used := strings.Join(file.OwnWrites().Used, ", ")
+	switch {
+	case p.List != rowstore.Rows || used == "":
+	case file.Strictness != slips.StrictAll && p.Tally.Work > 1:
+		p.doubtSinceRelease(name, text.Text{
+			`a statement for one row may change %s in another, which would then get an outdated value. With strict = "all", ` +
+				"each row is read after the one before it was written",
+			`o comando de uma linha pode mudar %s em outra, que então receberia um valor antigo. Com strict = "all", ` +
+				"cada linha é lida depois de a anterior ser gravada",
+		}, used)
+	case file.GuardedWrites().NeedsSequence && p.Tally.HalfDone.Count > 0 && p.Tally.Overdue.Count > 0:
+		p.doubt(name, text.Text{
+			"%s {row has|rows have} begun, and would go on with the planned %s, which later rows may have changed since: %s. " +
+				`If that value is outdated, mend the row by hand, and give its step up with "reprise review decide KEY discard"`,
+			"%s {linha começou, e continuaria|linhas começaram, e continuariam} com o %s planejado, que linhas posteriores podem " +
+				`ter mudado: %s. Se o valor é antigo, corrija a linha à mão, e desista do passo com "reprise review decide CHAVE discard"`,
+		}, p.Tally.HalfDone.Count, used, show.SomeKeys(p.Tally.HalfDone))
+	}
+	return nil
+}

@@ -1,0 +1,98 @@
+package file
+
+import (
+	"context"
+	"slices"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"reprise.dev/reprise/batch/rowquery"
+	"reprise.dev/reprise/batch/slips"
+)
+
+// A statement for one row may change what the query says of another: three orders of one customer each compute a new
+// balance from the same old one. The query cannot tell such a change from one by support, so it goes by the column.
+
+// OwnWrites says what the statements of a file may change in the result of its own query.
+type OwnWrites struct {
+	// ReachesOthers says that a statement for one row may change another row, or take it out of the query.
+	ReachesOthers bool
+	// Used and Unused are the columns that may change in that way, by whether any step or read uses them.
+	Used, Unused []string
+	// Written are the columns that may change in any row.
+	Written []string
+	// NeedsSequence says that a later step writes a used column. A row is then right only if the one before it has had
+	// all its steps before it is read.
+	NeedsSequence bool
+}
+
+// ReadOwnWrites asks the database once.
+func (f *File) ReadOwnWrites(ctx context.Context, pool *pgxpool.Pool) (*OwnWrites, error) {
+	if known := f.ownWrites.Load(); known != nil {
+		return known, nil
+	}
+	found := new(OwnWrites)
+	for at, step := range f.Steps {
+		if !step.IsStatement() {
+			continue
+		}
+		writes, err := f.Rows.WritesOf(ctx, pool, step.Provider.Statement, step.Per != "" || step.Uses("id"))
+		if err != nil {
+			return nil, err
+		}
+		found.Written = append(found.Written, writes.Columns...)
+		// A step for groups comes when its rows have ended, unless the file has no other.
+		if step.Per == "" || f.Steps[0].Per != "" {
+			found.add(f, writes, at > 0 && step.Per == "")
+		}
+	}
+	f.ownWrites.Store(found)
+	return found, nil
+}
+
+func (w *OwnWrites) add(f *File, writes rowquery.Writes, isLaterStep bool) {
+	w.ReachesOthers = w.ReachesOthers || writes.ReachesOthers
+	for _, column := range writes.ColumnsOfOthers {
+		list := &w.Unused
+		if f.uses(column) {
+			list = &w.Used
+			w.NeedsSequence = w.NeedsSequence || isLaterStep
+		}
+		if !slices.Contains(*list, column) {
+			*list = append(*list, column)
+		}
+	}
+}
+
+// uses reports whether a column may decide what any step does.
+func (f *File) uses(column string) bool {
+	isUsedByStep := func(step *Step) bool {
+		return step.Uses(column) || step.When == column || step.Per == column || (column == "time" && step.NeedsTime())
+	}
+	isUsedByRead := func(read *Read) bool { return read.Uses(column) || read.When == column }
+	return slices.ContainsFunc(f.AllSteps(), isUsedByStep) || slices.ContainsFunc(f.Reads, isUsedByRead)
+}
+
+// OwnWrites is empty before [File.ReadOwnWrites].
+func (f *File) OwnWrites() OwnWrites {
+	if known := f.ownWrites.Load(); known != nil {
+		return *known
+	}
+	return OwnWrites{}
+}
+
+// GuardedWrites returns the own writes of a file with strict = "all". Any other file has to keep the results of release
+// 0.7.0, which took every change for somebody else's.
+func (f *File) GuardedWrites() OwnWrites {
+	if f.Strictness != slips.StrictAll {
+		return OwnWrites{}
+	}
+	return f.OwnWrites()
+}
+
+// ReadsStepsHost reports whether a request of the file may change what one of its reads gets.
+func (f *File) ReadsStepsHost() bool {
+	return slices.ContainsFunc(f.Reads, func(read *Read) bool {
+		return slices.ContainsFunc(f.Steps, func(step *Step) bool { return step.Destination() == read.Destination() })
+	})
+}

@@ -1,0 +1,45 @@
+package proof
+
+import (
+	"context"
+	"slices"
+
+	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+)
+
+// nameRewritten is for a row whose values the repair's own writes may have changed before its turn. The planned values
+// are right for two addresses that are swapped, and today's for a balance. Only a person knows which.
+func (s *Survey) nameRewritten(ctx context.Context, row *rowstore.Event, found planner.FoundRow) error {
+	const mostChanges = 10
+	s.rewritten.Add(row.Position)
+	if s.isAnswered(row, rowstore.Dismissal(row)) {
+		s.dismissed.Add(row.Position)
+		return nil
+	}
+	isStale, err := s.history.HasStaleValues(ctx, row)
+	if isStale {
+		s.beyondRedo.Add(row.Position)
+	}
+	s.name(&s.OwnWrites, account.OwnWrite, row)
+	for _, column := range rowstore.DifferingColumns(row.Values, found.Values) {
+		if len(s.OwnChanges) < mostChanges {
+			s.OwnChanges = append(s.OwnChanges, rowstore.ValueChange{
+				Row: row.Label(), Column: column, Planned: []byte(rowstore.Cell(row.Values, column).Raw),
+				Found: []byte(rowstore.Cell(found.Values, column).Raw),
+			})
+		}
+	}
+	return err
+}
+
+// isChangedByOwnSteps reports whether the steps for a repaired row may have written all columns that differ. A redo
+// would then apply a relative change, such as "stock - 7", once more.
+func (s *Survey) isChangedByOwnSteps(row *rowstore.Event, differing []string) bool {
+	file := s.repair.File
+	return !slices.ContainsFunc(differing, func(column string) bool {
+		isOfOwnRequest := slices.Contains(row.ReadColumns(), column) && file.ReadsStepsHost()
+		return !isOfOwnRequest && !slices.Contains(file.OwnWrites().Written, column)
+	})
+}

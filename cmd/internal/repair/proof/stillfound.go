@@ -1,0 +1,165 @@
+package proof
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+)
+
+// Many queries rightly go on finding their repaired rows. But such a row is suspect if a restore may have taken its
+// writes back, or if the same steps have taken other rows out of the query.
+
+// stillFoundRows has the repaired rows that the query finds with their planned values.
+type stillFoundRows struct {
+	// bySteps has their positions by a result of [Survey.stepsOf].
+	bySteps map[string][]int64
+	// isRestoreUnconfirmed says that nobody has run "reprise recover" since the database was restored.
+	isRestoreUnconfirmed bool
+}
+
+const isRestoreUnconfirmedSQL = `select (sistema, linha) <> (select * from efeito_servidor()) from efeito_continuidade`
+
+// mayHaveLostWrite reports whether only a person's word, or a ledger older than a restore, says that a statement of the
+// row is done. A statement is uncertain for no other reason than a restore.
+func (s *Survey) mayHaveLostWrite(row *rowstore.Event) bool {
+	for kind, found := range row.Entries {
+		isOfStatement := s.repair.Record.Steps[kind].IsStatement && !found.IsUndo
+		if isOfStatement && found.IsConfirmed {
+			return true
+		}
+	}
+	return s.groups.confirmed.Has(row.Position) || (s.stillFound.isRestoreUnconfirmed && len(s.repair.File.Statements()) > 0)
+}
+
+// nameLostWrite reports whether it has named the row.
+func (s *Survey) nameLostWrite(row *rowstore.Event) bool {
+	if !s.mayHaveLostWrite(row) || s.isAnswered(row, rowstore.VerdictOn(row, "lost write", nil)) {
+		return false
+	}
+	s.name(&s.LostWrites, account.LostWrite, row)
+	return true
+}
+
+// stepsOf names the steps that have happened for a row and for its groups, after the digest of today's query.
+func (s *Survey) stepsOf(row *rowstore.Event) string {
+	var steps []string
+	for kind, found := range row.Entries {
+		if found.Outcome.HasHappened() {
+			steps = append(steps, kind)
+		}
+	}
+	for result, rows := range s.groups.results {
+		if result.outcome.HasHappened() && rows.Has(row.Position) {
+			steps = append(steps, s.repair.File.Name+"."+result.step)
+		}
+	}
+	slices.Sort(steps)
+	return s.history.Present.Query + " " + strings.Join(slices.Compact(steps), " ")
+}
+
+// showsThatStepsTakeOut reports whether a row has left today's query with its steps. One that an earlier proof still
+// found has left for another reason.
+func (s *Survey) showsThatStepsTakeOut(row *rowstore.Event) bool {
+	isJudged := row.Marks.Standing.IsSettled() || row.Marks.Standing.IsNamed()
+	if isJudged || s.isFound(row) || !s.hasBegun(row) || row.IsClosed() || row.Values == nil {
+		return false
+	}
+	for kind := range row.Entries {
+		if query := s.resultOf(row, "", kind, rowstore.Done).query; query != "" && query != s.history.Present.Query {
+			return false
+		}
+	}
+	states := row.States(s.repair.File)
+	return row.HasEnded(states) && !rowstore.HasOutcome(states, rowstore.IsDiscarded)
+}
+
+// noteLeavingSteps remembers the steps that have taken a row out of the query, for the proofs of later rows. Without a
+// statement among them, somebody else must have done that.
+func (s *Survey) noteLeavingSteps(ctx context.Context, lines []*accountLine) error {
+	known := len(s.leavingSteps)
+	for _, line := range lines {
+		if len(s.repair.File.Statements()) > 0 && line.isRepaired && s.showsThatStepsTakeOut(line.row) {
+			s.leavingSteps = rowstore.WithText(s.leavingSteps, s.stepsOf(line.row))
+		}
+	}
+	if len(s.leavingSteps) == known {
+		return nil
+	}
+	return s.repair.NoteLeavingSteps(ctx, s.leavingSteps)
+}
+
+// judgeStillFound compares the rows that are still found with those that have left.
+func (s *Survey) judgeStillFound(ctx context.Context, events rowstore.Reader) error {
+	if len(s.stillFound.bySteps) == 0 {
+		return nil
+	}
+	leaving := slices.Clone(s.leavingSteps)
+	err := events.Each(ctx, rowstore.Rows, &s.foundAsPlanned, func(rows []*rowstore.Event) error {
+		for _, row := range rows {
+			if s.showsThatStepsTakeOut(row) {
+				leaving = rowstore.WithText(leaving, s.stepsOf(row))
+			}
+		}
+		return nil
+	})
+	var suspects []int64
+	for steps, positions := range s.stillFound.bySteps {
+		if slices.Contains(leaving, steps) || steps == wasNamed {
+			suspects = append(suspects, positions...)
+		}
+	}
+	slices.Sort(suspects)
+	for page := range slices.Chunk(suspects, rowstore.PageOfRows) {
+		rows, err := events.At(ctx, page)
+		if err != nil {
+			return err
+		}
+		for _, row := range rows {
+			s.nameStillFound(row)
+		}
+	}
+	return err
+}
+
+// wasNamed stands in for the steps of a row that the last proof has named. It stays named while it is found.
+const wasNamed = ""
+
+func (s *Survey) noteStillFound(row *rowstore.Event) {
+	s.StillFound++
+	steps := wasNamed
+	if row.Marks.Standing != account.StillFound {
+		steps = s.stepsOf(row)
+	}
+	s.stillFound.bySteps[steps] = append(s.stillFound.bySteps[steps], row.Position)
+}
+
+func (s *Survey) nameStillFound(row *rowstore.Event) {
+	verdict := rowstore.VerdictOn(row, "still found", nil)
+	switch {
+	case s.verdicts.known[rowstore.VerdictOn(row, "lost write", nil)], s.calledRight.Has(row.Position):
+	case s.repair.File.Strictness != slips.StrictAll:
+		s.Suspects.Add(row.Label())
+	case s.isAnswered(row, verdict):
+	case s.repair.AcceptsStillFound:
+		s.verdicts.added = append(s.verdicts.added, verdict)
+		s.calledRight.Add(row.Position)
+	default:
+		s.name(&s.Suspects, account.StillFound, row)
+	}
+}
+
+func (s *Survey) hasHadRequest(row *rowstore.Event) bool {
+	for kind, found := range row.Entries {
+		if found.Outcome.HasHappened() && !s.repair.Record.Steps[kind].IsStatement {
+			return true
+		}
+	}
+	return false
+}
+
+// NamesSuspects is false for a file that is only warned of them.
+func (s *Survey) NamesSuspects() bool { return s.named[account.StillFound] != nil }

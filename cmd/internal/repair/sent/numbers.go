@@ -1,0 +1,185 @@
+package sent
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"math/big"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/batch/facts"
+)
+
+var (
+	numberText = regexp.MustCompile(`^-?(0|[1-9][0-9]*)(\.[0-9]+)?$`)
+	// amountName tells an amount that is sent as a text of digits from a telephone number or a postcode.
+	amountName = regexp.MustCompile(`(?i)amount|cents|value|total|price|sum|quantity|points|fee|valor|centavos`)
+)
+
+// nameFacts is what the name of a member says of its value.
+type nameFacts struct{ isIdentifier, isAmount, isCurrency bool }
+
+// knownNames spares each row the patterns.
+var knownNames sync.Map
+
+func factsOf(name string) nameFacts {
+	known, isKnown := knownNames.Load(name)
+	if !isKnown {
+		known = nameFacts{facts.NamesIdentifier(name), amountName.MatchString(name), facts.CurrencyOf("", []string{name}) != ""}
+		knownNames.Store(name, known)
+	}
+	return known.(nameFacts)
+}
+
+// number is one that a request carries. Its member is the path within the body, without the indexes of lists.
+type number struct{ member, currency, text string }
+
+// eachNumber visits the numbers of a request that name nothing. currency stands in where the request has none.
+func eachNumber(request json.RawMessage, currency string, visit func(number)) {
+	whole := gjson.ParseBytes(request)
+	if !whole.IsObject() {
+		return
+	}
+	whole.ForEach(func(part, value gjson.Result) bool {
+		switch part.Str {
+		case "headers", "path", "method":
+		case "text":
+			visitNumbers(number{currency: currency}, "", gjson.Parse(value.Str), visit)
+		case "body", "form", "query":
+			visitNumbers(number{currency: currency}, "", value, visit)
+		default: // A program or a transport of the team gets the result as it is.
+			visitNumbers(number{member: part.Str, currency: currency}, part.Str, value, visit)
+		}
+		return true
+	})
+}
+
+func visitNumbers(at number, name string, value gjson.Result, visit func(number)) {
+	switch {
+	case name != "" && factsOf(name).isIdentifier:
+	case value.IsArray():
+		value.ForEach(func(_, item gjson.Result) bool {
+			visitNumbers(at, name, item, visit)
+			return true
+		})
+	case value.IsObject():
+		currency := cmp.Or(currencyIn(value), at.currency)
+		value.ForEach(func(member, inner gjson.Result) bool {
+			path := member.Str
+			if at.member != "" {
+				path = at.member + "." + path
+			}
+			visitNumbers(number{member: path, currency: currency}, member.Str, inner, visit)
+			return true
+		})
+	case at.member == "":
+	case value.Type == gjson.Number:
+		at.text = value.Raw
+		visit(at)
+	case (factsOf(name).isAmount || strings.Contains(value.Str, ".")) && numberText.MatchString(value.Str):
+		at.text = value.Str
+		visit(at)
+	}
+}
+
+func currencyIn(object gjson.Result) (currency string) {
+	object.ForEach(func(name, value gjson.Result) bool {
+		if value.Type == gjson.String && factsOf(name.Str).isCurrency {
+			currency = value.Str
+		}
+		return currency == ""
+	})
+	return currency
+}
+
+// total is an exact sum. Most amounts are whole, and those cost no allocation.
+type total struct {
+	whole  int64
+	others big.Rat
+	places int
+}
+
+func (t *total) add(text string) {
+	if value, err := strconv.ParseInt(text, 10, 32); err == nil {
+		t.whole += value
+	} else if exact, isNumber := new(big.Rat).SetString(text); isNumber {
+		_, fraction, _ := strings.Cut(text, ".")
+		exactPlaces, _ := exact.FloatPrec()
+		t.places = max(t.places, len(fraction), exactPlaces)
+		t.others.Add(&t.others, exact)
+	}
+}
+
+func (t *total) exact() *big.Rat { return new(big.Rat).Add(&t.others, big.NewRat(t.whole, 1)) }
+
+func addTo[Key comparable](totals map[Key]*total, key Key, text string) {
+	if totals[key] == nil {
+		totals[key] = new(total)
+	}
+	totals[key].add(text)
+}
+
+// Sums adds up the numbers of some requests, and beside them the columns of their rows. Its zero value is empty.
+type Sums struct {
+	ofMembers map[number]*total
+	ofColumns map[string]*total
+}
+
+// Add takes a request, and the content of which it was made. A group has its rows in that.
+func (s *Sums) Add(request, content json.RawMessage) {
+	if s.ofMembers == nil {
+		s.ofMembers = map[number]*total{}
+		s.ofColumns = map[string]*total{}
+	}
+	row := gjson.ParseBytes(content)
+	currency := cmp.Or(currencyIn(row), currencyIn(row.Get("rows.0")))
+	eachNumber(request, currency, func(found number) {
+		addTo(s.ofMembers, number{member: found.member, currency: found.currency}, found.text)
+	})
+	s.addColumns("", row)
+}
+
+func (s *Sums) addColumns(name string, value gjson.Result) {
+	switch {
+	case value.Type == gjson.JSON:
+		value.ForEach(func(member, inner gjson.Result) bool {
+			s.addColumns(name+"."+member.Str, inner)
+			return true
+		})
+	case value.Type == gjson.Number:
+		addTo(s.ofColumns, name, value.Raw)
+	case value.Str != "" && value.Str[0] <= '9' && numberText.MatchString(value.Str):
+		addTo(s.ofColumns, name, value.Str)
+	}
+}
+
+// All returns the total of each member in each currency.
+func (s *Sums) All() (sums facts.Sums) {
+	for _, key := range slices.SortedFunc(maps.Keys(s.ofMembers), func(a, b number) int {
+		return cmp.Or(cmp.Compare(a.member, b.member), cmp.Compare(a.currency, b.currency))
+	}) {
+		sum := s.ofMembers[key]
+		sums = append(sums, facts.Sum{
+			Member: key.member, Currency: key.currency, Total: json.Number(sum.exact().FloatString(sum.places)),
+		})
+	}
+	return sums
+}
+
+// BeyondColumns returns the totals of those members that add up to something else than any column does.
+func (s *Sums) BeyondColumns() facts.Sums {
+	ofMember := map[string]*big.Rat{}
+	for key, sum := range s.ofMembers {
+		ofMember[key.member] = new(big.Rat).Add(cmp.Or(ofMember[key.member], new(big.Rat)), sum.exact())
+	}
+	columns := slices.Collect(maps.Values(s.ofColumns))
+	return slices.DeleteFunc(s.All(), func(sum facts.Sum) bool {
+		return slices.ContainsFunc(columns, func(column *total) bool { return column.exact().Cmp(ofMember[sum.Member]) == 0 })
+	})
+}
