@@ -78,7 +78,14 @@ func (p *payments) refund(request, key string) paymentAnswer {
 	delete(p.mishaps, charge)
 	p.keys[charge] = append(p.keys[charge], key)
 	answer, isKnown := p.stored[key]
+	if other, isPaid := strings.CutPrefix(mishap, "support pays "); isPaid {
+		id, _ := strconv.Atoi(other)
+		p.refunded[other] += 10 * id
+	}
 	switch {
+	case mishap == "down, and support pays":
+		p.refunded[charge] += cents
+		return paymentAnswer{status: http.StatusServiceUnavailable}
 	case mishap == "down":
 		p.mishaps[charge] = mishap
 		return paymentAnswer{status: http.StatusServiceUnavailable}

@@ -101,37 +101,29 @@ func (i *authorIncident) noteRun(by actor) {
 	}
 }
 
-// heedsOtherRepair is for a file whose refund has run under another name and with another text. The program only warns
-// of that, because the two may be different repairs. So the author reads the plan first, and sends nothing if it warns.
-func (i *authorIncident) heedsOtherRepair() (look authorReport, isWarned bool) {
+// flagsOfRespelledCopy is nil unless the present file's refund has run under another name and with another text. Only
+// strict = "all" promises to stop at that, so the author adds the line, and accepts the doubts about all else.
+func (i *authorIncident) flagsOfRespelledCopy(flags []string) []string {
 	isRespelledTwin := func(other actor) bool {
 		return other.name != i.present.name && other.request() != i.present.request()
 	}
-	if !slices.ContainsFunc(i.filesThatRan, isRespelledTwin) {
-		return look, false
+	if !slices.Equal(flags, []string{"--yes"}) || !slices.ContainsFunc(i.filesThatRan, isRespelledTwin) {
+		return nil
 	}
-	look = i.repair("")
-	for _, doubt := range look.Doubts {
-		if doubt.Name == "doubt:other-repair" && strings.Contains(doubt.Example, "same URL") {
-			i.say("      the author heeds the warning: %s", doubt.Example)
-			i.met = append(i.met, "heeded other-repair")
-			// The answer is that to an equal step: go back to the other name.
-			look.Needs = []need{{Kind: "equal-step"}}
-			return look, true
-		}
-	}
-	return look, false
+	return flagsFor("--accept", []string{
+		"doubt:changed-values", "doubt:added-step", "doubt:late-row", "doubt:replaced-step", "doubt:empty-groups",
+		"doubt:undone-group", "doubt:no-change", "doubt:still-found",
+	})
 }
 
 // repair runs the present file, and judges what it does and says by the model.
 func (i *authorIncident) repair(killedAt string, flags ...string) (said authorReport) {
-	if slices.Equal(flags, []string{"--yes"}) {
-		if look, isWarned := i.heedsOtherRepair(); isWarned {
-			return look
-		}
-	}
 	by := i.present
-	exitCode, stdout := i.run(call{args: append(i.repairArgs(by, flags...), "--json"), killedAt: killedAt})
+	strictFlags := i.flagsOfRespelledCopy(flags)
+	by.isAllStrict = strictFlags != nil
+	args := slices.Concat(i.repairArgs(by, flags...), strictFlags, []string{"--json"})
+	by.isAllStrict = false
+	exitCode, stdout := i.run(call{args: args, killedAt: killedAt})
 	if exitCode == exitKilled {
 		i.outliveKilledProcess()
 	}
@@ -160,6 +152,10 @@ func (i *authorIncident) repair(killedAt string, flags ...string) (said authorRe
 	}
 	i.say("      %s %v", said.Outcome, said.Needs)
 	i.requireNoFalseAlarm(by, said)
+	if said.needs("doubt:other-repair") {
+		i.met = append(i.met, "stopped at other-repair")
+		said.Needs = []need{{Kind: "equal-step"}} // The answer is the same: go back to the other name.
+	}
 	isComplete := exitCode == exitDone && said.Outcome != "planned"
 	switch {
 	case isComplete && isUndo:

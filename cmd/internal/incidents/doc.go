@@ -17,4 +17,8 @@
 // wrong again or be erased. The model goes by the bank's books. The steps are in authorsteps_test.go, the texts of the
 // file in authorfile_test.go, what the model knows in authormodel_test.go, what must hold in authorrules_test.go, and
 // the answers in authoradvice_test.go.
+//
+// TestP31_SupportIncidents has a right file with strict = "all". Support pays an order at any moment, also before a
+// retry or during a stop, a trigger takes a write back, and a follow-up file has other ids or another spelling. The
+// story and the rules are in support_test.go, and the files and the provider in supportfile_test.go.
 package incidents

@@ -6,8 +6,8 @@ import "time"
 // rows at a time as it can send while the answer is fresh.
 
 const (
-	// FreshFor is how long calls may begin after a slow query has answered. With the wait of a statement for its
-	// transaction, that keeps each row within ten seconds of its reading.
+	// FreshFor is how long calls may begin after a slow query has answered for a chunk. It bounds the age of the only
+	// reading in a file that cannot be read row by row, because it would take its own writes for those of others.
 	FreshFor = 7 * time.Second
 	// plannedSending leaves room for a provider that slows down.
 	plannedSending = 5 * time.Second

@@ -32,7 +32,9 @@ func (s *Survey) mayHaveLostWrite(row *rowstore.Event) bool {
 			return true
 		}
 	}
-	return s.groups.confirmed.Has(row.Position) || (s.stillFound.isRestoreUnconfirmed && len(s.repair.File.Statements()) > 0)
+	mayBeRestored := s.stillFound.isRestoreUnconfirmed && len(s.repair.File.Statements()) > 0
+	// Declaring the restore says nothing of a row that was named for it.
+	return mayBeRestored || row.Marks.Standing == account.LostWrite || s.groups.confirmed.Has(row.Position)
 }
 
 // nameLostWrite reports whether it has named the row.

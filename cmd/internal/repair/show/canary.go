@@ -90,21 +90,19 @@ func describeChange(name string, before, after gjson.Result) (said []string) {
 	return said
 }
 
-// showChangedRows prints the rows that a statement has changed, and the names of the other tables that it has written.
+// showChangedRows prints the rows that a statement has changed, in its own table and in those that it has reached.
 func (p *Plan) showChangedRows(changes json.RawMessage) {
 	changed := gjson.ParseBytes(changes)
-	var shownTables, written []string
-	for _, table := range append([]gjson.Result{changed}, changed.Get("Others").Array()...) {
-		p.showRowsOfTable(table)
-		shownTables = append(shownTables, table.Get("Table").Str)
-	}
+	p.showRowsOfTable(changed)
+	var written []string
 	for _, table := range changed.Get("Written").Array() {
-		if !slices.Contains(shownTables, table.Str) {
-			written = append(written, table.Str)
-		}
+		written = append(written, table.Str)
 	}
 	if len(written) > 0 {
 		p.Session.Out.Line(text.Text{"    also written: %s", "    também gravou: %s"}, strings.Join(written, ", "))
+	}
+	for _, table := range changed.Get("Others").Array() {
+		p.showRowsOfTable(table)
 	}
 }
 
@@ -151,7 +149,7 @@ func (p *Plan) showChangedRow(table string, row gjson.Result) {
 		said = []string{p.Session.Out.Say(text.Text{"no column has changed", "nenhuma coluna mudou"})}
 	}
 	if len(key) > 0 {
-		table += " (" + strings.Join(key, ", ") + ")"
+		said[len(said)-1] += " (" + strings.Join(key, ", ") + ")"
 	}
 	p.Session.Out.Line(what, table, strings.Join(said, ", "))
 }

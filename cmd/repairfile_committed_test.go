@@ -1,0 +1,50 @@
+package cmd
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestP32_RepairFile_CanaryShowsWhatIsCommitted(t *testing.T) {
+	s := newCouponShop(t)
+	s.exec(`create function twice() returns trigger language plpgsql as $$ begin
+			update orders set cents = cents + 5 where id = new.id;
+			update credits set cents = cents + 7 where email = new.email;
+			return null; end $$;
+		create trigger twice after update of refund_id on orders for each row execute function twice()`)
+	s.write(`rows = "select id from orders where id = 3"
+[[step]]
+name = "book"
+statement = "update orders set cents = cents + 5, refund_id = 'x' where id = @id"`)
+	wantPhrases(t, s.want(exitDone, s.args("--yes")...).out,
+		"orders: cents 30 → 40, refund_id null → x (id 3)", "credits: cents 0 → 7 (email k2)")
+}
+
+func TestP32_RepairFile_DoubtsARowBesideThePlannedOne(t *testing.T) {
+	for _, test := range []struct {
+		head, columns, statement string
+		code                     int
+	}{
+		{allStrictKey, "email", "update orders set cents = 0 where email = @email", exitPartial},
+		{allStrictKey, "email", "select empty(@email)", exitPartial},
+		{strictKey, "email", "update orders set cents = 0 where email = @email", exitDone},
+		{allStrictKey, "id + 1 as twin", "update orders set cents = 0 where id in (@id, @twin)", exitDone},
+		{allStrictKey, "email", "update orders set cents = 0 where @id in (id, parent)", exitDone},
+	} {
+		t.Run(test.head+test.statement, func(t *testing.T) {
+			s := newCouponShop(t)
+			s.exec(`alter table orders add parent int; update orders set parent = 3 where id = 7;
+				create function empty(k text) returns int language sql as 'update orders set cents = 0 where email = k returning 1'`)
+			s.write(fmt.Sprintf("%srows = 'select id, %s from orders where id = 3'\n[[step]]\nname = 'book'\nstatement = %q",
+				test.head, test.columns, test.statement))
+			out := s.want(test.code, s.args("--yes")...).out
+			if isDoubted := strings.Contains(out, "orders, id = 4"); isDoubted != strings.Contains(test.statement, "@email") {
+				t.Errorf("the run prints:\n%s", out)
+			}
+			if test.code == exitPartial {
+				s.wantCents("360")
+			}
+		})
+	}
+}

@@ -1,0 +1,88 @@
+package cmd
+
+import (
+	"strings"
+	"testing"
+)
+
+const (
+	setsBalance = `[[step]]
+name = "credit"
+statement = "update credits set cents = @wanted where email = @email"
+`
+	marksOrder = `[[step]]
+name = "mark"
+statement = "update orders set refund_id = 'credited' where id = @id"
+`
+	findsBalances = `rows = """select o.id, o.email, c.cents + o.cents as wanted
+	from orders o join credits c using (email) where refund_id is null order by id"""
+`
+	allCreditsSQL = `select string_agg(cents::text, ' ' order by email) from credits`
+)
+
+func TestP31_RepairFile_OwnWriteTakesTodaysValues(t *testing.T) {
+	for name, steps := range map[string]string{"first": setsBalance + marksOrder, "later": marksOrder + setsBalance} {
+		t.Run(name, func(t *testing.T) {
+			s := newCouponShop(t)
+			s.write(allStrictKey + findsBalances + steps)
+			// Which order of a customer comes first is open.
+			wantPhrases(t, s.want(exitPartial, s.args("--yes", "--canary", "0")...).out, "was planned with wanted",
+				"--accept doubt:own-write", "--redo --order")
+			s.want(exitPartial, s.args("--yes")...)
+			s.wantText(`select count(refund_id)::text from orders`, "4")
+			s.repairs(exitPartial, "new-plan", "--yes", "--accept", "doubt:own-write")
+			s.repairs(exitDone, "", "--yes")
+			s.wantText(allCreditsSQL, "30 70 110 150")
+		})
+	}
+}
+
+func TestP31_RepairFile_OwnWriteTakesThePlannedValues(t *testing.T) {
+	s := newCouponShop(t)
+	s.write(allStrictKey + `rows = """select a.id, b.cents as wanted from orders a
+	join orders b on b.id = a.id + 2 * (a.id % 2) - 1 where a.refund_id is null order by a.id"""
+[[step]]
+name = "swap"
+concurrency = 1
+statement = "update orders set cents = @wanted, refund_id = 'swapped' where id = @id"`)
+	s.repairs(exitPartial, "doubt:own-write=2,4,6,8", "--yes")
+	s.repairs(exitPartial, "doubt:own-write=2,4,6", "--is-right", "8")
+	s.repairs(exitPartial, "doubt:own-write=2,4,6", "--redo", "--yes")
+	s.repairs(exitDone, "", "--redo", "--where", "true", "--yes")
+	s.repairs(exitDone, "", "--yes", "--accept", "doubt:own-write")
+	s.wantText(`select string_agg(cents::text, ' ' order by id) from orders`, "20 10 40 30 60 50 80 80")
+}
+
+func TestP31_RepairFile_OwnWriteOnlyWarnsAnOlderFile(t *testing.T) {
+	s := newCouponShop(t)
+	s.write(strictKey + findsBalances + setsBalance + "concurrency = 1\n" + marksOrder)
+	s.prints("doubt:own-write", exitDone, s.args("--yes", "--canary", "0")...)
+	s.wantText(allCreditsSQL, "20 40 60 80")
+}
+
+func TestP31_RepairFile_OwnWriteOfAnUnusedColumnLeavesNoRow(t *testing.T) {
+	s := newCouponShop(t)
+	s.write(allStrictKey + strings.Replace(findsBalances, " as wanted", " as wanted, o.cents as owed", 1) +
+		strings.Replace(setsBalance, "@wanted", "cents + @owed", 1) + marksOrder)
+	s.repairs(exitDone, "")
+	s.exec(`update orders set cents = 81 where id = 8`) // No statement could have done that.
+	s.repairs(exitPartial, "left-rows=8", "--yes")
+	s.repairs(exitDone, "")
+	s.repairs(exitDone, "", "--yes")
+	s.wantText(allCreditsSQL, "30 70 110 151")
+}
+
+func TestP31_RepairFile_OwnWriteDoubtsAnOvertakenRow(t *testing.T) {
+	s := newCouponShop(t)
+	s.write(allStrictKey + findsBalances + `[[step]]
+name = "refund"
+url = "URL/refund"
+request = '{body: "\(.content.id)"}'
+` + setsBalance + marksOrder)
+	s.answer("1", 500)
+	s.want(exitPartial, s.args("--yes", "--canary", "0")...)
+	s.review("decide", keyOfStep(1, "refund"), "confirm", "--force")
+	s.run(s.args()...)
+	s.repairs(exitPartial, "doubt:own-write", "--yes")
+	s.wantText(allCreditsSQL, "20 30 50 70")
+}

@@ -1,0 +1,84 @@
+package cmd
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+const (
+	takesWriteBackSQL = `create function keep() returns trigger language plpgsql as $$ begin
+			if new.id > 6 then new.refund_id := null; end if; return new; end $$;
+		create trigger keep before update on orders for each row execute function keep()`
+	booksOrders = `rows = "select id from orders where refund_id is null"
+[[step]]
+name = "book"
+statement = "update orders set cents = cents + 1, refund_id = 'booked' where id = @id"`
+)
+
+func TestP32_RepairFile_DoubtsARowThatIsStillFound(t *testing.T) {
+	s := newCouponShop(t)
+	s.exec(takesWriteBackSQL)
+	s.write(allStrictKey + booksOrders)
+	s.repairs(exitPartial, "doubt:still-found=7,8", "--yes")
+	s.repairs(exitPartial, "doubt:still-found=8", "--is-right", "7")
+	s.exec(`insert into orders (id, cents) values (9, 0)`)
+	s.run(s.args()...)
+	s.repairs(exitPartial, "doubt:still-found=8,9", "--yes")
+	s.repairs(exitDone, "", "--yes", "--accept", "doubt:still-found")
+	s.repairs(exitDone, "", "--yes")
+	s.wantCents("369")
+}
+
+func TestP32_RepairFile_StillFoundOnlyWarnsAnOlderFile(t *testing.T) {
+	s := newCouponShop(t)
+	s.exec(takesWriteBackSQL)
+	s.write(strictKey + booksOrders)
+	s.prints("doubt:still-found", exitDone, s.args("--yes")...)
+}
+
+func TestP32_RepairFile_ARowThatLeavesLaterShowsNothing(t *testing.T) {
+	s := newCouponShop(t)
+	s.write(allStrictKey + strings.Replace(booksOrders, ", refund_id = 'booked'", "", 1))
+	s.repairs(exitDone, "", "--yes")
+	s.exec(`delete from orders where id = 1`)
+	s.repairs(exitDone, "", "--yes")
+}
+
+func TestP29_RepairFile_NamesAWriteThatARestoreMayHaveLost(t *testing.T) {
+	s := newCouponShop(t)
+	s.write(booksOrders)
+	s.repairs(exitDone, "", "--yes")
+	s.exec(`update efeito_continuidade set sistema = 0; update orders set refund_id = null where id = 2;
+		update reparo_linha set saiu_de = '{}'`)
+	s.repairs(exitPartial, "lost-writes=2")
+	s.run("recover", "--since", time.Now().Add(-time.Hour).Format(time.RFC3339), "--snapshot", "--note", "restored")
+	s.repairs(exitPartial, "lost-writes=2")
+	s.repairs(exitDone, "", "--is-right", "2")
+}
+
+func TestP29_RepairFile_NamesAConfirmedStatementThatIsStillFound(t *testing.T) {
+	s := newCouponShop(t)
+	s.write(strings.Replace(booksOrders, "is null", "is null and id = 2", 1))
+	s.repairs(exitDone, "")
+	s.exec(`update efeito_continuidade set sistema = 0`)
+	s.run("recover", "--since", time.Now().Add(-time.Hour).Format(time.RFC3339), "--snapshot", "--note", "restored")
+	s.repairs(exitPartial, "uncertain="+keyOfStep(2, "book"), "--yes")
+	s.review("decide", keyOfStep(2, "book"), "confirm", "--force")
+	s.repairs(exitPartial, "lost-writes=2", "--yes")
+	s.repairs(exitDone, "", "--redo", "--order", "2", "--yes")
+	s.wantCents("361")
+}
+
+func TestP29_RepairFile_AdvisesNoRedoOfItsOwnChange(t *testing.T) {
+	s := newCouponShop(t)
+	s.write(`rows = "select id, cents - 7 as wanted, email from orders where id < 3"
+[[step]]
+name = "lower"
+statement = "update orders set cents = @wanted where id = @id"`)
+	if out := s.want(exitPartial, s.args("--yes")...).out; strings.Contains(out, "--redo") {
+		t.Errorf("the advice would subtract again:\n%s", out)
+	}
+	s.exec(`update orders set email = 'other' where id = 2`)
+	s.prints("--redo --order 2\n", exitPartial, s.args("--yes")...)
+}
