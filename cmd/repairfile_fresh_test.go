@@ -70,7 +70,7 @@ func TestP31_RepairFile_ARetryMeetsSupportsRefund(t *testing.T) {
 	key := keyOfStep(5, "refund")
 	s.repairs(exitPartial, "uncertain="+key+" held-groups=k3", "--yes")
 	s.wantRefunded("5:50")
-	wantPhrases(t, s.want(exitDone, "review", "show", key).out, "row has changed", `"cents":50`, "refunded already",
+	wantPhrases(t, s.want(exitDone, "review", "show", key).out, "row has changed", `"cents": 50`, "refunded already",
 		`{"form":{"amount":50,"charge":"5"}}`)
 
 	// The reviewer has the last word, and the request keeps its key.
@@ -100,8 +100,8 @@ func TestP31_RepairFile_ARunnersRetryMeetsAMendedRow(t *testing.T) {
 	s := newPaymentShop(t, "rows =", allStrictKey+"rows =", "order by id", "and id = 5")
 	s.suffers("5", "down")
 	s.repairs(exitDone, "")
-	s.want(exitDone, "--config", s.path, "replay", "approve", "coupon.rows-1", "--yes")
-	runner := s.background("--config", s.path, "run")
+	s.withFile().want(exitDone, "replay", "approve", "coupon.rows-1", "--yes")
+	runner := s.withFile().background("run")
 	s.until(`exists (select from efeito_aplicado where livre and pode_ter_saido)`)
 	s.want(exitDone, "stop")
 	s.exec(`update orders set refund_id = 'by hand' where id = 5`)

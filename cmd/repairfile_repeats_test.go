@@ -60,7 +60,7 @@ url = "URL/refund"
 request = '{body: "\(.content.number):\(.content.cents)"}'`)
 	missed.repairs(exitDone, "")
 	s.repairs(exitDone, "", "--yes")
-	refusal := s.want(exitRefused, "--config", missed.path, "replay", "approve", "missed.rows-1", "--yes")
+	refusal := missed.withFile().want(exitRefused, "replay", "approve", "missed.rows-1", "--yes")
 	wantPhrases(t, refusal.errout, "doubt:other-repair")
 	missed.repairs(exitPartial, "doubt:other-repair", "--yes")
 	s.wantRepaired()

@@ -11,6 +11,8 @@ func TestP32_RepairFile_SumsAndListHaveWhatIsSent(t *testing.T) {
 		`{body: "\(.content.email):\([.content.rows[].cents] | add)"}`, `{body: {total: ([.content.rows[].cents] | add / 10)}}`,
 		"refund_id is null", "refund_id is null and id < 3", "= @refund_receipt", "= 'noted'", "receipt = \"id\"\n", "")
 	wantPhrases(t, s.want(exitDone, s.args()...).out, "in the requests: amount 3,000", "in the requests: total 3")
+	preview := s.withFile().want(exitDone, "replay", "approve", "coupon.rows-1", "--dry-run")
+	wantPhrases(t, preview.out+preview.errout, "add up to amount 3000")
 	wantPhrases(t, s.want(exitDone, s.args("--yes")...).out, "cents 30; in the requests: amount 3,000")
 
 	s.edit("* 100", "* 1", "id < 3", "id < 5")
@@ -18,7 +20,7 @@ func TestP32_RepairFile_SumsAndListHaveWhatIsSent(t *testing.T) {
 	wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "as planned then: cents 30; in the requests: amount 3,000")
 	var ends []string
 	for line := range strings.Lines(s.exportedRows()) {
-		cells := strings.Split(strings.TrimSpace(line), ",")
+		cells := strings.Split(strings.ReplaceAll(strings.TrimSpace(line), `"`, ""), ",")
 		ends = append(ends, strings.Join(cells[len(cells)-2:], "|"))
 	}
 	if got, want := strings.Join(ends, " "), "refund sent amount|mail sent total 1000|3 2000| 30|7 40|"; got != want {

@@ -66,7 +66,12 @@ func TestP29_RepairFile_NamesAConfirmedStatementThatIsStillFound(t *testing.T) {
 	s.repairs(exitPartial, "uncertain="+keyOfStep(2, "book"), "--yes")
 	s.review("decide", keyOfStep(2, "book"), "confirm", "--force")
 	s.repairs(exitPartial, "lost-writes=2", "--yes")
-	s.repairs(exitDone, "", "--redo", "--order", "2", "--yes")
+
+	// The restore may have lost a redo too.
+	const keyOfRedo = "coupon@3/2:coupon.book"
+	s.repairs(exitPartial, "uncertain="+keyOfRedo, "--redo", "--order", "2", "--yes")
+	s.review("decide", keyOfRedo, "resend", "--force")
+	s.repairs(exitDone, "", "--yes")
 	s.wantCents("361")
 }
 

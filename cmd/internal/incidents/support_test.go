@@ -1,4 +1,4 @@
-package incidents
+package incidents_test
 
 import (
 	"encoding/json"
@@ -48,7 +48,7 @@ type supportIncident struct {
 }
 
 // quickConfig shortens the pauses between retries.
-const quickConfig = "[ledger]\nsweep_age = \"8s\"\n"
+const quickConfig = "[ledger]\nsweep_age = \"4s\"\nmargin = \"500ms\"\n"
 
 func (i *supportIncident) meet(what string) {
 	i.say("%s", strings.ToUpper(what))

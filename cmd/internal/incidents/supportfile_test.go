@@ -1,4 +1,4 @@
-package incidents
+package incidents_test
 
 import (
 	"encoding/json"
@@ -76,7 +76,7 @@ func (f fileForm) text(tillURL string) string {
 
 func (f fileForm) payingStep() string {
 	const head = "[[step]]\nname = \"pay\"\ntimeout = \"2s\"\n"
-	const request = head + "concurrency = 1\non_failure = \"retry\"\ndedup_window = \"24h\"\n"
+	const request = head + "concurrency = 1\non_failure = \"retry\"\ndeduplicates = true\ndedup_window = \"24h\"\n"
 	switch {
 	case f.isRequest() && f.isRespelt:
 		return request + `url = "TILL"

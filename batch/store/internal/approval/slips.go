@@ -3,6 +3,7 @@ package approval
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -39,13 +40,30 @@ func (s Service) warnOfSlips(ctx context.Context, preview *replay.ApprovalPrevie
 	if !preview.Simulation.Scope.IsOfRepairFile() {
 		return nil
 	}
-	warn := func(_ string, record slips.Record) error {
+	warn := func(kind string, record slips.Record) error {
 		for _, found := range record.Found {
 			preview.Warnings = withMessage(preview.Warnings, found.Explain())
 		}
-		return nil
+		return s.warnOfRequestSums(ctx, preview, kind)
 	}
 	return eachSlipRecord(ctx, s.Pool, preview.Simulation.ID, preview.Rules, warn)
+}
+
+const requestSumsSQL = `
+	select string_agg(concat_ws(' ', sum ->> 'Member', sum ->> 'Total', nullif(sum ->> 'Currency', '')), ', ')
+	from reparo, jsonb_path_query(passos -> @kind::text, '$.RequestsToDo[*] ? (exists(@.Total))') sum where nome = @repair`
+
+// warnOfRequestSums is for a step whose requests compute their own numbers. A preview has only the sums of the columns.
+func (s Service) warnOfRequestSums(ctx context.Context, preview *replay.ApprovalPreview, kind string) error {
+	var sums *string
+	names := pgx.StrictNamedArgs{"repair": preview.Simulation.Handler, "kind": kind}
+	if err := s.Pool.QueryRow(ctx, requestSumsSQL, names).Scan(&sums); err != nil || sums == nil {
+		return err
+	}
+	preview.Warnings = withMessage(preview.Warnings, bilingual.Errorf(
+		"the requests of %s carry other numbers than its columns; all that are still to be sent add up to %s",
+		"as chamadas de %s levam números diferentes das colunas; todas as que faltam enviar somam %s", kind, *sums))
+	return nil
 }
 
 // withMessage adds a text once, although each step of a plan has all its findings.
@@ -97,8 +115,9 @@ const newerRelativeSQL = `
 // refuseOvertakenPlan stands in for the comparison of requests, which only the file's own command can make.
 func refuseOvertakenPlan(ctx context.Context, tx pgx.Tx, apply replay.Replay, kind string) error {
 	var other *string
+	repair, _, _ := strings.Cut(kind, ".")
 	err := tx.QueryRow(ctx, newerRelativeSQL,
-		pgx.StrictNamedArgs{"repair": apply.Handler, "kind": kind, "simulation": apply.Simulation}).Scan(&other)
+		pgx.StrictNamedArgs{"repair": repair, "kind": kind, "simulation": apply.Simulation}).Scan(&other)
 	if err != nil || other == nil {
 		return err
 	}

@@ -178,8 +178,16 @@ func (s *Sums) BeyondColumns() facts.Sums {
 	for key, sum := range s.ofMembers {
 		ofMember[key.member] = new(big.Rat).Add(cmp.Or(ofMember[key.member], new(big.Rat)), sum.exact())
 	}
-	columns := slices.Collect(maps.Values(s.ofColumns))
 	return slices.DeleteFunc(s.All(), func(sum facts.Sum) bool {
-		return slices.ContainsFunc(columns, func(column *total) bool { return column.exact().Cmp(ofMember[sum.Member]) == 0 })
+		for column, ofColumn := range s.ofColumns {
+			// The plan has no sum of the ids, and an amount equals that only by chance.
+			isChance := factsOf(lastName(column)).isIdentifier && factsOf(lastName(sum.Member)).isAmount
+			if !isChance && ofColumn.exact().Cmp(ofMember[sum.Member]) == 0 {
+				return true
+			}
+		}
+		return false
 	})
 }
+
+func lastName(path string) string { return path[strings.LastIndex(path, ".")+1:] }
