@@ -123,7 +123,8 @@ const commands = "./cmd"
 // home returns the package whose tests run first.
 func home(file string) string {
 	ofCommands := slices.Concat(changeFiles, judgeFiles, doubtFiles, earlierFiles, raisedFiles, approvedFiles,
-		eraseFiles, tableFiles, psqlFiles, debtFiles, repairFileSources, coverageFiles, besideFiles, lostWorkFiles)
+		eraseFiles, tableFiles, psqlFiles, debtFiles, repairFileSources, coverageFiles, besideFiles, lostWorkFiles,
+		lastReadingFiles)
 	if slices.Contains(ofCommands, file) {
 		return commands
 	}

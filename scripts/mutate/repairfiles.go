@@ -52,7 +52,7 @@ var repairFileSources = []string{
 }
 
 var repairFiles = []mutant{
-	{"file: a changed row is left", fileRecheck, "today[asked.id] == nil || !rowstore.HasSameValues(today[asked.id], asked.planned)", "today[asked.id] == nil"},
+	{"file: a changed row is left", readingWatched, "case !rowstore.IsAsPlanned(w.handler.File, row.ofQuery, today):", "case false:"},
 	{"file: an undecided row holds its group", fileGroups, "s.IsLeft(row) || !row.HasEnded(states) ||", "s.IsLeft(row) ||"},
 	{"file: a redone round gets no step", fileRecheck, "case e.IsClosed():", "case e.IsTakenBack():"},
 	{"file: a step that a redone round lacks is named", fileEarlier, "found = stepsLostToRedo(e, states)", ""},
@@ -126,7 +126,7 @@ var repairTables = []mutant{
 	{"table: a look sends nothing", fileActions, "!f.saysYes && !f.isAsked", "false"},
 	{"table: a terminal asks about doubts", fileActions, "f.hasDoubts && f.isAsked", "false"},
 	{"table: --yes is only warned of doubts", fileActions, "f.hasDoubts && f.isAsked", "f.hasDoubts"},
-	{"slip: shared rows are tried", slipWatch, "if s.needsTrial(largest) {", "if false {"},
+	{"slip: shared rows are tried", slipWatch, "if !s.needsTrial(largest) {", "if true {"},
 	{"slip: own rows are not shared", slipTrial, "return isPresent != keepsPresent", "return isPresent && false"},
 	{"slip: the first row stands for a canary", slipWatch, "s.ShowChanges != nil || !w.hasPassed", "s.ShowChanges != nil"},
 	{"slip: a parameter keeps its type beside an untyped one", slipTypes, "tryCast(at, cast)\n", "_, _ = at, cast\n"},
@@ -153,8 +153,8 @@ var repairTables = []mutant{
 		"return endAtPlan\n\tcase f.lacksSecret:", "return endAtPlan\n\tcase false:",
 	},
 	{
-		"read: a row is asked for at its turn", "../cmd/internal/repair/handler/recheck.go",
-		"asksTables, len(h.File.Reads) > 0)", "asksTables, false)",
+		"read: a row is asked for at its turn", readingWatched,
+		"len(w.handler.File.Reads) > 0 && time.Since(w.readAt) > file.FreshReading", "file.FreshReading < 0",
 	},
 	{
 		"read: a failure is named", readSurvey,
@@ -189,7 +189,7 @@ var repairTables = []mutant{
 	{"read: a program must insist on a member", readMembers, `.Reads("body") &&`, `.Reads("body") && false &&`},
 	{
 		"read: a resumed retry is asked for", readResumed,
-		"len(r.file.Reads) > 0 {", "false {",
+		"hasReads := list == rowstore.Rows && len(r.file.Reads) > 0", "hasReads := false",
 	},
 	{
 		"slip: a group may replace a step", slipReplaced,

@@ -1,0 +1,135 @@
+package main
+
+// The sources that read a row just before its first step, and those that judge a repair by what it sends and writes.
+const (
+	readingGate      = "../batch/send/lastreading.go"
+	readingInside    = "../batch/internal/effects/statement/lastreading.go"
+	readingWatched   = "../cmd/internal/repair/handler/watchedrow.go"
+	readingAnswers   = "../cmd/internal/repair/handler/answers.go"
+	readingOwnWrites = "../cmd/internal/repair/file/ownwrites.go"
+	readingDoubts    = "../cmd/internal/repair/doubts/results.go"
+	resultCommitted  = "../batch/internal/effects/statement/committed.go"
+	resultStrangers  = "../batch/internal/effects/statement/strangers.go"
+	resultOutside    = "../batch/internal/effects/statement/outside.go"
+	resultOthers     = "../cmd/internal/repair/sent/others.go"
+	resultRequests   = "../cmd/internal/repair/sent/requests.go"
+	resultStillFound = "../cmd/internal/repair/proof/stillfound.go"
+	resultOwnSteps   = "../cmd/internal/repair/proof/ownwrite.go"
+	resultDetector   = "../cmd/internal/repair/doubts/detector.go"
+	resultEdits      = "../cmd/internal/repair/doubts/past.go"
+	resultApproval   = "../batch/store/internal/approval/slips.go"
+)
+
+// lastReadingFiles are tested through the commands.
+var lastReadingFiles = []string{
+	readingGate, readingInside, readingWatched, readingAnswers, readingOwnWrites, readingDoubts,
+	resultCommitted, resultStrangers, resultOutside, resultOthers, resultRequests, resultStillFound,
+	resultOwnSteps, resultDetector, resultEdits, resultApproval,
+}
+
+var lastReadings = []mutant{
+	{
+		"last reading: a changed row gets no request", readingGate,
+		"case verdict.IsLeft:\n\t\ttask.drop(outcomeSuperseded, message.WithdrawnSuperseded)", "case verdict.IsLeft:\n\t\treturn true, nil",
+	},
+	{
+		"last reading: an old answer is replaced", readingAnswers,
+		"time.Now().Before(a.freshUntil) && ", "",
+	},
+	{
+		"last reading: a statement asks in its transaction", readingInside,
+		"return rows.judge(replies[2])", "return replies[2].Err",
+	},
+	{
+		"last reading: a slow statement asks once more", readingInside,
+		"verdict = rows.judge(reply)", "verdict = nil",
+	},
+	{
+		"last reading: rows with one read take turns", readingWatched,
+		"h.sharedReads.hold(ctx, w.requests())", "h.sharedReads.hold(ctx, nil)",
+	},
+	{
+		"last reading: a retry is read again", fileRecheck,
+		"retriedKey := e.RetriedFirstStep()", "retriedKey := \"\"",
+	},
+	{
+		"last reading: a retry only warns an older file", readingWatched,
+		"h.File.Strictness == slips.StrictAll && !isAccepted", "!isAccepted",
+	},
+	{
+		"last reading: a lost answer is retried unread", readingWatched,
+		"return follows, err", "return false, err",
+	},
+	{
+		"last reading: an own write is named", fileVanished,
+		"if len(used) == 0 ||", "if len(used) >= 0 ||",
+	},
+	{
+		"last reading: an unused column leaves no row", readingOwnWrites,
+		"if f.uses(column) {", "if true {",
+	},
+	{
+		"last reading: an older file is read with its chunk", fileRecheck,
+		"return isLenient && (reachesOthers ||", "return isLenient && (reachesOthers && false ||",
+	},
+	{
+		"last reading: an overtaken row is doubted", readingDoubts,
+		"case file.GuardedWrites().NeedsSequence &&", "case false &&",
+	},
+	{
+		"by result: a request is computed under the file that sent it", resultRequests,
+		"r.history.StepOf(key, found.Execution)", "r.history.StepOf(key, \"\")",
+	},
+	{
+		"by result: an equal request is a repeat", resultOthers,
+		"other.Host != \"\" && other.Host == step.Destination()", "false",
+	},
+	{
+		"by result: an equal statement is a repeat", resultOthers,
+		"isRelative = o.changes[other.Statement].Overlaps(o.changes[step.Provider.Statement])", "",
+	},
+	{
+		"by result: a later case only warns an older file", resultDetector,
+		"if p.Printer.File.Strictness != slips.StrictAll {", "if p.Printer.File.Strictness != slips.StrictAll && false {",
+	},
+	{
+		"by result: an approval meets a newer repair", resultApproval,
+		"if err != nil || other == nil {", "if true {",
+	},
+	{
+		"by result: a redo meets the doubts of an edit", resultEdits,
+		"doubt = p.doubtSinceRelease", "return nil",
+	},
+	{
+		"by result: the canary reads after the triggers", resultCommitted,
+		"image.After = now", "_ = now",
+	},
+	{
+		"by result: a row beside the planned one is doubted", resultStrangers,
+		"if !slices.ContainsFunc(planned, isRelated) {", "if !slices.ContainsFunc(planned, isRelated) && false {",
+	},
+	{
+		"by result: a row that is still found is doubted", resultStillFound,
+		"slices.Contains(leaving, steps) || steps == wasNamed", "steps == wasNamed",
+	},
+	{
+		"by result: a row that leaves later shows nothing", resultStillFound,
+		"if isJudged || s.isFound(row)", "if isJudged && false || s.isFound(row)",
+	},
+	{
+		"by result: an unconfirmed restore names the rows", resultStillFound,
+		"return mayBeRestored ||", "return mayBeRestored && false ||",
+	},
+	{
+		"by result: a confirmed statement names its row", resultStillFound,
+		"if isOfStatement && found.IsConfirmed {", "if isOfStatement && false {",
+	},
+	{
+		"by result: no redo is advised for an own change", resultOwnSteps,
+		"return !slices.ContainsFunc(differing,", "return false && !slices.ContainsFunc(differing,",
+	},
+	{
+		"by result: what acts outside gets no trial", resultOutside,
+		"return d.actsOutside || d.takesNumbers", "return false",
+	},
+}
