@@ -17,8 +17,27 @@ func TestP32_RepairFile_CanaryShowsWhatIsCommitted(t *testing.T) {
 [[step]]
 name = "book"
 statement = "update orders set cents = cents + 5, refund_id = 'x' where id = @id"`)
-	wantPhrases(t, s.want(exitDone, s.args("--yes")...).out,
-		"orders: cents 30 → 40, refund_id null → x (id 3)", "credits: cents 0 → 7 (email k2)")
+	out := s.want(exitDone, s.args("--yes")...).out
+	wantPhrases(t, out, "orders: cents 30 → 40, refund_id null → x (id 3)", "credits: cents 0 → 7 (email k2)")
+	if strings.Contains(out, "→ 35") {
+		t.Errorf("the canary shows a value that was never committed:\n%s", out)
+	}
+}
+
+func TestP32_RepairFile_CanaryShowsDeletedRows(t *testing.T) {
+	s := newCouponShop(t)
+	s.exec(`create table notes (of_order int references orders on delete cascade, note text);
+		insert into notes values (3, 'late'), (4, 'early'); create table removed (id int)`)
+	s.write(`rows = "select id, id + 1 as next from orders where id = 3"
+[[step]]
+name = "remove"
+statement = """with gone as (delete from orders where id = @id returning id),
+  kept as (update orders set cents = 1 where id = @next) insert into removed select id from gone"""`)
+	out := s.want(exitDone, s.args("--yes")...).out
+	wantPhrases(t, out, "orders, deleted: id 3,", "orders: cents 40 → 1 (id 4)", "notes, deleted: of_order 3, note late")
+	if strings.Count(out, "deleted:") != 2 {
+		t.Errorf("the canary calls other rows deleted:\n%s", out)
+	}
 }
 
 func TestP32_RepairFile_DoubtsARowBesideThePlannedOne(t *testing.T) {
@@ -28,6 +47,7 @@ func TestP32_RepairFile_DoubtsARowBesideThePlannedOne(t *testing.T) {
 	}{
 		{allStrictKey, "email", "update orders set cents = 0 where email = @email", exitPartial},
 		{allStrictKey, "email", "select empty(@email)", exitPartial},
+		{allStrictKey, "email", "with gone as (delete from orders where email = @email) select 1", exitPartial},
 		{strictKey, "email", "update orders set cents = 0 where email = @email", exitDone},
 		{allStrictKey, "id + 1 as twin", "update orders set cents = 0 where id in (@id, @twin)", exitDone},
 		{allStrictKey, "email", "update orders set cents = 0 where @id in (id, parent)", exitDone},

@@ -39,8 +39,8 @@ func TestP31_RepairFile_OwnWriteTakesTodaysValues(t *testing.T) {
 
 func TestP31_RepairFile_OwnWriteTakesThePlannedValues(t *testing.T) {
 	s := newCouponShop(t)
-	s.write(allStrictKey + `rows = """select a.id, b.cents as wanted from orders a
-	join orders b on b.id = a.id + 2 * (a.id % 2) - 1 where a.refund_id is null order by a.id"""
+	s.write(allStrictKey + `rows = """select own.id, twin.cents as wanted from orders own
+	join orders twin on twin.id = own.id + 2 * (own.id % 2) - 1 where own.refund_id is null order by own.id"""
 [[step]]
 name = "swap"
 concurrency = 1

@@ -23,7 +23,8 @@ func TestP32_RepairFile_SumsAndListHaveWhatIsSent(t *testing.T) {
 		cells := strings.Split(strings.ReplaceAll(strings.TrimSpace(line), `"`, ""), ",")
 		ends = append(ends, strings.Join(cells[len(cells)-2:], "|"))
 	}
-	if got, want := strings.Join(ends, " "), "refund sent amount|mail sent total 1000|3 2000| 30|7 40|"; got != want {
+	const want = "refund sent amount|mail sent total 1000|3 2000| 30|7 40|"
+	if got := strings.Join(ends, " "); got != want {
 		t.Errorf("the export ends with %q, want %q", got, want)
 	}
 	s.wantText(`select passos #>> '{coupon.refund,RequestsDone,0,Total}' from reparo`, "3070")

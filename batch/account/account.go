@@ -63,7 +63,8 @@ func (s Standing) IsSettled() bool {
 // IsNamed reports whether a row waits for a person's answer, which no run and no decision in the review can give.
 func (s Standing) IsNamed() bool {
 	switch s {
-	case EarlierFile, OtherValues, Returned, Hidden, Erased, PartlyUndone, Late, Unread, OwnWrite, LostWrite, StillFound:
+	case EarlierFile, OtherValues, Returned, Hidden, Erased, PartlyUndone, Late, Unread,
+		OwnWrite, LostWrite, StillFound:
 		return true
 	}
 	return false

@@ -92,7 +92,8 @@ func (p *Provider) Commit(ctx context.Context, l *ledger.Ledger, pool *pgxpool.P
 		statement.AddRows(ctx, rows.(int64))
 	}
 	failure := out.Err
-	if out.Attempt == 0 || errors.Is(failure, statement.ErrRowLeft) { // the statement has not run, so the breaker learns nothing
+	// The breaker learns nothing from a statement that has not run.
+	if out.Attempt == 0 || errors.Is(failure, statement.ErrRowLeft) {
 		failure = &ledger.NotSentError{Err: err, Wait: true}
 	}
 	done(failure)

@@ -117,7 +117,7 @@ type Finding struct {
 	Count   int64  `json:",omitempty"`
 	Row     string `json:",omitempty"`
 	Example string `json:",omitempty"`
-	// IsWarning says that the finding stops no run, whatever its name. Release 0.7.0 had that name, but not for this case.
+	// IsWarning says that the finding stops no run. Release 0.7.0 had its name, but did not doubt this case.
 	IsWarning bool `json:",omitempty"`
 }
 

@@ -137,8 +137,8 @@ func TestSides_WriteTheState(t *testing.T) {
 func TestSides_DoTheWork(t *testing.T) {
 	pgtest.SkipIfSampled(t, "TestSides_WriteTheState")
 	ctx, server := startRig(t)
-	o, sides := small, 8+2+2+2+3+2+2+3
-	o.only, o.peersFile = "simulate,state,lines,compare,peers,query,statements,loop", build(t, "peers")
+	o, sides := small, 8+2+2+2+3+2+2+3+3
+	o.only, o.peersFile = "simulate,state,lines,compare,peers,query,statements,loop,readings", build(t, "peers")
 	if _, err := os.Stat("../clients/node/node_modules"); err == nil { // scripts/test says if it is missing
 		o.only, sides = o.only+",effects,headline", sides+2+19
 	}

@@ -41,7 +41,7 @@ type bench struct {
 var suites = map[string]func(*bench, context.Context) error{
 	"effects": (*bench).send, "slow": (*bench).sendSlowly, "peers": (*bench).peers, "kills": (*bench).killed,
 	"simulate": (*bench).simulate, "state": (*bench).writeState, "scale": (*bench).scale, "compare": (*bench).compare,
-	"rotation": (*bench).rotation, "loop": (*bench).repairBesideLoop,
+	"rotation": (*bench).rotation, "loop": (*bench).repairBesideLoop, "readings": (*bench).lastReadings,
 	"repair": (*bench).repair, "verify": (*bench).verify, "lines": (*bench).writeLines, "node": (*bench).withNode,
 	"query": (*bench).simulateQuery, "statements": (*bench).bookByStatements, headlineSuite: (*bench).headline,
 }

@@ -9,6 +9,7 @@ const (
 	readingOwnWrites = "../cmd/internal/repair/file/ownwrites.go"
 	readingDoubts    = "../cmd/internal/repair/doubts/results.go"
 	resultCommitted  = "../batch/internal/effects/statement/committed.go"
+	resultOtherRows  = "../batch/internal/effects/statement/otherrows.go"
 	resultStrangers  = "../batch/internal/effects/statement/strangers.go"
 	resultOutside    = "../batch/internal/effects/statement/outside.go"
 	resultOthers     = "../cmd/internal/repair/sent/others.go"
@@ -24,7 +25,7 @@ const (
 var lastReadingFiles = []string{
 	readingGate, readingInside, readingWatched, readingAnswers, readingOwnWrites, readingDoubts,
 	resultCommitted, resultStrangers, resultOutside, resultOthers, resultRequests, resultStillFound,
-	resultOwnSteps, resultDetector, resultEdits, resultApproval,
+	resultOwnSteps, resultDetector, resultEdits, resultApproval, resultOtherRows,
 }
 
 var lastReadings = []mutant{
@@ -103,6 +104,10 @@ var lastReadings = []mutant{
 	{
 		"by result: the canary reads after the triggers", resultCommitted,
 		"image.After = now", "_ = now",
+	},
+	{
+		"by result: the canary finds deleted rows", resultOtherRows,
+		"if writes.Deleted == 0 ||", "if writes.Deleted >= 0 ||",
 	},
 	{
 		"by result: a row beside the planned one is doubted", resultStrangers,

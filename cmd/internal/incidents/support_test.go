@@ -17,8 +17,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// TestP31_SupportIncidents requires that no order is paid twice, and that a repair calls itself complete only if each is
-// paid and noted, although support acts at any moment, a trigger takes writes back, and a follow-up file repeats work.
+// TestP31_SupportIncidents requires that no order is paid twice, and that a repair calls itself complete only if each
+// is paid and noted. Support acts at any moment, a trigger takes writes back, and a follow-up file repeats work.
 func TestP31_SupportIncidents(t *testing.T) {
 	playIncidents(t, createClaimsSQL, func(s *site) []string {
 		played := &supportIncident{site: s, dice: rand.New(rand.NewPCG(uint64(s.seed), 31)), folder: s.t.TempDir()}
@@ -136,7 +136,11 @@ func (i *supportIncident) drawSupport() {
 		i.till.mishaps[id] = func() int { i.payByHand(id); return 503 }
 	case moment == 3:
 		i.meet("support pays during a stop")
-		i.till.mishaps[id] = func() int { i.exec(stopAllSQL); i.support.Go(func() { i.liftAfterPaying(id) }); return 503 }
+		i.till.mishaps[id] = func() int {
+			i.exec(stopAllSQL)
+			i.support.Go(func() { i.liftAfterPaying(id) })
+			return 503
+		}
 	default:
 		i.meet("a retry without support")
 		i.till.mishaps[id] = func() int { return 503 }

@@ -97,7 +97,7 @@ type till struct {
 	lock sync.Mutex
 	paid map[int]int
 	keys map[string]bool
-	// mishaps happen at the first request for an order, under the lock. Each returns a status that ends the request, or 0.
+	// mishaps happen at the first request for an order, under the lock. Each returns the answer's status, or 0.
 	mishaps map[int]func() int
 }
 

@@ -34,7 +34,8 @@ const actsOutsideSQL = `
 		or exists (
 			select from pg_proc called join pg_language on pg_language.oid = prolang
 			where (proname = any(@names::name[]) or called.oid in (
-					select tgfoid from pg_trigger join pg_class on pg_class.oid = tgrelid where relname = any(@names::name[])))
+					select tgfoid from pg_trigger join pg_class on pg_class.oid = tgrelid
+					where relname = any(@names::name[])))
 				and provolatile = 'v' and not lanpltrusted and pronamespace <> 'pg_catalog'::regnamespace
 				and (lanname not in ('c', 'internal') or coalesce((
 					select bool_or(extname ~ 'dblink|http|background|aws|net|fdw|mail|amqp|curl|cron|file')

@@ -85,7 +85,8 @@ func (s *Statement) Run(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, atte
 		}
 		return err
 	})
-	if mayRunAgain := !s.environment.deeds.Load().actsOutside; err == nil && mayRunAgain && time.Since(began) > slowStatement {
+	mayRunAgain := !s.environment.deeds.Load().actsOutside
+	if err == nil && mayRunAgain && time.Since(began) > slowStatement {
 		err = s.confirmFromOutside(ctx, pool, work.rows)
 	}
 	if err != nil {

@@ -25,7 +25,8 @@ func (r *reach) findStranger(content json.RawMessage, shown changes, isOfGroup b
 				continue
 			}
 			isRelated := func(row gjson.Result) bool {
-				return r.areRelated(row, image.Key, image.Before) || r.areRelated(row, image.Key, image.After)
+				isRelatedNow := isRow(image.After) && r.areRelated(row, image.Key, image.After)
+				return isRelatedNow || r.areRelated(row, image.Key, image.Before)
 			}
 			if !slices.ContainsFunc(planned, isRelated) {
 				id := gjson.GetBytes(image.Before, gjson.Escape(r.columnOfID)).Raw

@@ -21,6 +21,8 @@ type tableWrites struct {
 	Name, Bare, Root  string
 	RootOID           uint32
 	Inserted, Changed int64
+	// Deleted is a part of Changed.
+	Deleted int64
 	// addresses are those of the rows that may be shared. IsSearchable is false if they cannot be found.
 	addresses    []string
 	IsSearchable bool
@@ -30,7 +32,7 @@ const (
 	// countWritesSQL lets a trial search a table of up to 256 MB, which takes about a second.
 	countWritesSQL = `
 		select format('%s.%I', relnamespace::regnamespace, relname), relname::text,
-			root::regclass::text, root, inserted, changed,
+			root::regclass::text, root, inserted, changed, pg_stat_get_xact_tuples_deleted(oid),
 			has_table_privilege(oid, 'select') and has_schema_privilege(relnamespace, 'usage')
 				and not row_security_active(oid) and greatest(relpages, 0) <= 32768
 		from pg_class, coalesce(pg_partition_root(oid)::oid, oid) root, pg_stat_get_xact_tuples_inserted(oid) inserted,
@@ -67,6 +69,7 @@ func (s *Statement) countWrites(ctx context.Context, tx pgx.Tx, work func() erro
 		earlier := writesIn(before, after[i].Name)
 		after[i].Inserted -= earlier.Inserted
 		after[i].Changed -= earlier.Changed
+		after[i].Deleted -= earlier.Deleted
 	}
 	return after, err
 }

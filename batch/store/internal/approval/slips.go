@@ -101,8 +101,8 @@ func acceptSlips(ctx context.Context, tx pgx.Tx, apply replay.Replay, accepted [
 	return message.Refuse(message.Lines(refusals), replay.ErrNotAllowed)
 }
 
-// newerRelativeSQL finds another repair that was approved after a plan was last shown, and that has a step with the same
-// URL or table as one of that plan. A canary goes by the plan of its list.
+// newerRelativeSQL finds another repair that was approved after a plan was last shown, and that has a step with the
+// same URL or table as one of that plan. A canary goes by the plan of its list.
 const newerRelativeSQL = `
 	select min(other.nome) from reparo own, reparo other, jsonb_each(other.passos) step
 	where own.nome = @repair and other.nome <> own.nome and not (own.passos -> @kind::text) @> '{"IsUndo": true}'

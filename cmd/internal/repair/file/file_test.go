@@ -33,6 +33,7 @@ func TestLoad_NamesTheLine(t *testing.T) {
 		"line 5: unknown key row;":                 head + "row = 1\n" + step,
 		`line 5: "A" cannot name a repair`:         head + "name = \"A\"\n" + step,
 		"line 5: give the step a name":             head + "[[step]]\nstatement = \"select 1\"",
+		`line 6: the name "event" is reserved`:     head + "[[step]]\nname = \"event\"\nstatement = \"select 1\"",
 		"line 5: say how the step happens":         head + "[[step]]\nname = \"a\"",
 		`line 9: an earlier step has the name "a"`: head + step + step,
 		"line 10: step b comes after a step with":  head + step + "per = \"x\"\n" + strings.Replace(step, `"a"`, `"b"`, 1),

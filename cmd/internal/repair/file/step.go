@@ -95,10 +95,11 @@ func (f *File) readStep(path string, table map[string]any) (*Step, error) {
 	step.Per = takeText("per")
 	step.Kind = f.Name + "." + step.Name
 	switch {
-	case !stepName.MatchString(step.Name) || slices.Contains(reservedNames, step.Name):
-		refuse("name", `give the step a name of small letters, digits, "_" and "-", such as name = "refund", and none of %s`,
-			`dê ao passo um nome com letras minúsculas, dígitos, "_" e "-", como name = "refund", e nenhum destes: %s`,
-			strings.Join(reservedNames, ", "))
+	case slices.Contains(reservedNames, step.Name):
+		refuse("name", "the name %q is reserved; give the step another one", "o nome %q é reservado; dê outro ao passo", step.Name)
+	case !stepName.MatchString(step.Name):
+		refuse("name", `give the step a name of small letters, digits, "_" and "-", such as name = "refund"`,
+			`dê ao passo um nome com letras minúsculas, dígitos, "_" e "-", como name = "refund"`)
 	case slices.ContainsFunc(f.Steps, func(earlier *Step) bool { return earlier.Name == step.Name }):
 		refuse("name", "an earlier step has the name %q too", "um passo anterior também se chama %q", step.Name)
 	case step.Per == "" && len(f.GroupColumns()) > 0:

@@ -114,7 +114,8 @@ func (h *Handler) lookAt(ctx context.Context, positions []int64, asksTables bool
 		}
 	}
 	err = h.leave(ctx, of, changed, isLeft)
-	return isLeft, slices.DeleteFunc(slices.Clone(rows), func(row *watchedRow) bool { return isLeft[row.position] }), err
+	rows = slices.DeleteFunc(slices.Clone(rows), func(row *watchedRow) bool { return isLeft[row.position] })
+	return isLeft, rows, err
 }
 
 // leaveByReads asks the providers about some rows together. A row without an answer is left too.

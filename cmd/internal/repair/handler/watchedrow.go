@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/reads"
@@ -183,12 +185,12 @@ const followsLostAnswerSQL = `
 	select coalesce((
 		select criado_em > clock_timestamp() - interval '10 seconds'
 			and split_part(detalhe, ':', 1) in ('sem-resposta', 'conexao-caiu', 'interrompida')
-		from efeito_ocorrencia where chave = $1 and tipo = 'falha-ambigua' order by id desc limit 1), false)`
+		from efeito_ocorrencia where chave = @key and tipo = 'falha-ambigua' order by id desc limit 1), false)`
 
 // followsLostAnswer reports whether the last attempt has ended a moment ago, and without any answer. A reading would
 // most likely show that very attempt, and send every lost answer to a reviewer.
 func (w *watchedRow) followsLostAnswer(ctx context.Context) (follows bool, err error) {
-	err = w.answers.pool.QueryRow(ctx, followsLostAnswerSQL, w.retriedKey).Scan(&follows)
+	err = w.answers.pool.QueryRow(ctx, followsLostAnswerSQL, pgx.StrictNamedArgs{"key": w.retriedKey}).Scan(&follows)
 	return follows, err
 }
 

@@ -107,8 +107,9 @@ func (s *Survey) lineOf(row *rowstore.Event, states []rowstore.StepState) *accou
 		hasBegun: s.hasBegun(row), isWhollyUndone: row.IsWhollyUndone(), isRedone: row.Marks.IsRedone,
 		isCalledRight: s.calledRight.Has(row.Position) || s.WasReleased(row),
 		hasNoValues:   row.Values == nil && row.Reading == nil,
-		isFoundAnew:   s.IsLeft(row) && s.foundChanged.Has(row.Position) && !row.IsErased && !s.dismissed.Has(row.Position),
-		isLeftOut:     isLeftOut(row, states), awaitsGroup: s.groups.toTell.Has(row.Position),
+		isFoundAnew: s.IsLeft(row) && s.foundChanged.Has(row.Position) && !row.IsErased &&
+			!s.dismissed.Has(row.Position),
+		isLeftOut: isLeftOut(row, states), awaitsGroup: s.groups.toTell.Has(row.Position),
 	}
 	for _, standing := range namedStandings {
 		if s.named[standing].Has(row.Position) {

@@ -153,8 +153,9 @@ func NewSurvey(ctx context.Context, r *planner.Repair, isRight func(id string) b
 		Undoable: map[account.Standing]*repair.Keys{}, Redoable: map[account.Standing]*repair.Keys{},
 		repair: r, history: history, standings: map[account.Standing]int64{},
 		named: rowstore.PositionSets[account.Standing]{}, earlierSteps: rowstore.PositionSets[string]{},
-		stillFound: stillFoundRows{bySteps: map[string][]int64{}}, leavingSteps: r.Record.Lists[rowstore.Rows].LeavingSteps,
-		isRestated: map[string]bool{}, openGroups: map[string]bool{},
+		stillFound:   stillFoundRows{bySteps: map[string][]int64{}},
+		leavingSteps: r.Record.Lists[rowstore.Rows].LeavingSteps,
+		isRestated:   map[string]bool{}, openGroups: map[string]bool{},
 	}
 	return s, r.WithReader(ctx, func(events rowstore.Reader) (err error) {
 		s.verdicts, err = readVerdicts(ctx, events, isRight)

@@ -69,7 +69,10 @@ func (a *Asker) AskAtOnce(ctx context.Context, pool *pgxpool.Pool, rows []json.R
 	defer cancel()
 	if len(rows) == 1 {
 		results = []Result{a.askInTurn(inTime, clients, rows[0], hasTurn)}
-	} else if results, err = a.Ask(inTime, rows, func(Result) {}); err != nil {
+	} else {
+		results, err = a.Ask(inTime, rows, func(Result) {})
+	}
+	if err != nil {
 		return nil, err
 	}
 	if slices.ContainsFunc(results, func(result Result) bool { return len(result.Columns) > 0 }) {

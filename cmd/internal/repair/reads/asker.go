@@ -187,7 +187,8 @@ func (a *Asker) askOne(ctx context.Context, c *client, result *Result) {
 	ctx = c.provider.AwaitTurnToRead(ctx)
 	began := time.Now()
 	answer, err := c.provider.Read(ctx, result.Values)
-	if took, quickest := int64(time.Since(began)), c.quickest.Load(); err == nil && (quickest == 0 || took < quickest) {
+	took := int64(time.Since(began))
+	if quickest := c.quickest.Load(); err == nil && (quickest == 0 || took < quickest) {
 		c.quickest.Store(took)
 	}
 	<-c.places

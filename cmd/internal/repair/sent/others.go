@@ -49,7 +49,7 @@ type Others struct {
 // recentStepsSQL has the steps of the other repairs that may have been at work in the last 30 days.
 const recentStepsSQL = `
 	select nome, kind, passos ? (kind || '.undo') from reparo, jsonb_each(passos) step(kind, facts)
-	where nome <> $1 and not facts @> '{"IsUndo": true}' and coalesce(repousa_desde, now()) > now() - interval '30 days'
+	where nome <> @name and not facts @> '{"IsUndo": true}' and coalesce(repousa_desde, now()) > now() - interval '30 days'
 		and exists (select from reprocessamento where manipulador = nome and modo = 'aplicar')
 	order by 1, 2`
 
@@ -64,7 +64,7 @@ func ReadOthers(ctx context.Context, pool *pgxpool.Pool, f *file.File) (*Others,
 		pool: pool, file: f, seed: maphash.MakeSeed(), changes: map[string]rowquery.Change{},
 		earlierKinds: map[string]map[uint64]string{}, repeats: map[[2]string]*Repeat{},
 	}
-	steps, err := db.Collect(ctx, pool, pgx.RowToStructByPos[otherStep], recentStepsSQL, f.Name)
+	steps, err := db.Collect(ctx, pool, pgx.RowToStructByPos[otherStep], recentStepsSQL, pgx.StrictNamedArgs{"name": f.Name})
 	var past *edits.History
 	for i := 0; err == nil && i < len(steps); i++ {
 		if i == 0 || steps[i].Repair != steps[i-1].Repair {
@@ -150,7 +150,8 @@ func (o *Others) deedsOf(ctx context.Context, requests *Requests, kind string, v
 	if version.Statement != "" {
 		return o.changes[version.Statement].Deeds(found.Content)
 	}
-	request := requests.compute(ctx, calculatorKey{kind, version.Host, version.Request}, key, found.Content, found.Context)
+	step := calculatorKey{kind, version.Host, version.Request}
+	request := requests.compute(ctx, step, key, found.Content, found.Context)
 	if request == nil {
 		return nil
 	}
@@ -173,7 +174,8 @@ func (o *Others) findRelatives(ctx context.Context, other edits.StepVersion) (st
 	for _, step := range o.file.Steps {
 		isRelative := other.Host != "" && other.Host == step.Destination()
 		if step.IsStatement() && other.Statement != "" {
-			if err := cmp.Or(o.readChange(ctx, other.Statement), o.readChange(ctx, step.Provider.Statement)); err != nil {
+			err := cmp.Or(o.readChange(ctx, other.Statement), o.readChange(ctx, step.Provider.Statement))
+			if err != nil {
 				return nil, err
 			}
 			isRelative = o.changes[other.Statement].Overlaps(o.changes[step.Provider.Statement])
@@ -220,7 +222,8 @@ func (o *Others) Compare(step *file.Step, row string, content, request json.RawM
 
 // Repeats returns what the comparisons have found.
 func (o *Others) Repeats() (repeats []Repeat) {
-	for _, pair := range slices.SortedFunc(maps.Keys(o.repeats), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) }) {
+	byKinds := func(a, b [2]string) int { return slices.Compare(a[:], b[:]) }
+	for _, pair := range slices.SortedFunc(maps.Keys(o.repeats), byKinds) {
 		repeats = append(repeats, *o.repeats[pair])
 	}
 	return repeats

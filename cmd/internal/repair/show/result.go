@@ -30,7 +30,8 @@ func (r *Printer) PrintResult() error {
 		outcomes[accepted] = count.Accepted
 		said := r.outcomes(outcomes)
 		if said != "" || count.DoneEarlier == 0 {
-			rows = append(rows, []any{r.titleOf(count.Step), cmp.Or(said, text.None), r.withRequests(r.sums(count.Done), count.RequestsDone)})
+			sums := r.withRequests(r.sums(count.Done), count.RequestsDone)
+			rows = append(rows, []any{r.titleOf(count.Step), cmp.Or(said, text.None), sums})
 		}
 		if count.DoneEarlier == 0 {
 			continue
@@ -76,16 +77,19 @@ func (r *Printer) showDoubtsOfProof(survey *proof.Survey) {
 	if rows := survey.OwnWrites; rows.Count > 0 {
 		var changes []string
 		for _, change := range survey.OwnChanges {
+			planned := AsCell(gjson.ParseBytes(change.Planned))
 			changes = append(changes, r.Session.Out.Say(text.Text{
 				"row %s was planned with %s %s, and now has %s", "a linha %s foi planejada com %s %s, e agora tem %s",
-			}, change.Row, change.Column, AsCell(gjson.ParseBytes(change.Planned)), AsCell(gjson.ParseBytes(change.Found))))
+			}, change.Row, change.Column, planned, AsCell(gjson.ParseBytes(change.Found))))
 		}
 		r.Session.ShowFinding(slips.Finding{
 			Name: slips.Name(needs.OwnWrites), Count: rows.Count, Example: strings.Join(changes, "; "),
 		})
 	}
 	if rows := survey.Suspects; rows.Count > 0 {
-		r.Session.ShowFinding(slips.Finding{Name: slips.Name(needs.StillFound), Count: rows.Count, Example: SomeKeys(rows)})
+		r.Session.ShowFinding(slips.Finding{
+			Name: slips.Name(needs.StillFound), Count: rows.Count, Example: SomeKeys(rows),
+		})
 	}
 }
 
