@@ -68,3 +68,31 @@ func TestP32_RepairFile_DoubtsARowBesideThePlannedOne(t *testing.T) {
 		})
 	}
 }
+
+func TestP32_RepairFile_DoubtsALostTenantUnderAnyID(t *testing.T) {
+	const byTenant = " and tenant = @tenant"
+	for rows, condition := range map[string]string{
+		"select concat(tenant, '/', number) as id, tenant, number from bills":            "number = @number",
+		"select number as id, tenant from bills":                                         "number = @id",
+		"select code as id, tenant, number from open_bills":                              "number = @number",
+		"select bill.code::text as id, tenant, number from bills bill, (select) nothing": "number = @number",
+	} {
+		for _, guard := range []string{"", byTenant} {
+			t.Run(rows+guard, func(t *testing.T) {
+				s := newCouponShop(t)
+				s.exec(`create table bills (code serial, tenant int, number int, is_paid bool, primary key (tenant, number));
+					insert into bills (tenant, number) select * from generate_series(1, 2) t, generate_series(501, 503) n;
+					create view open_bills as select * from bills`)
+				s.write(fmt.Sprintf("%srows = %q\n[[step]]\nname = 'pay'\nstatement = %q", allStrictKey,
+					rows+" where tenant = 2 and is_paid is null order by number",
+					"update bills set is_paid = true where "+condition+guard))
+				if guard == byTenant {
+					s.repairs(exitDone, "", "--yes")
+				} else {
+					s.prints("tenant = 1, number = 50", exitPartial, s.args("--yes")...)
+				}
+				s.wantText(`select count(is_paid)::text from bills where tenant = 1`, "0")
+			})
+		}
+	}
+}

@@ -34,6 +34,13 @@ func TestP31_RepairFile_AsksTheProviderAtEachRequest(t *testing.T) {
 	s.wantRefunded("1:10 2:20 3:30")
 }
 
+func TestP31_RepairFile_AsksAgainAfterALateAnswer(t *testing.T) {
+	s := newReadingShop(t, "order by id", "and id = 5")
+	s.suffers("5", "second read is outdated")
+	s.run(s.args("--yes", "--canary", "0")...)
+	s.wantRefunded("5:1")
+}
+
 // The first statement stands for support, because it commits just before the next transaction begins.
 func TestP31_RepairFile_ReadsARowInItsTransaction(t *testing.T) {
 	s := newCouponShop(t)

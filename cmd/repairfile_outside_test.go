@@ -28,6 +28,12 @@ statement = "select mend(@id)"`
 		s.repairs(exitDone, "", "--yes")
 		s.wantText(`select count(*)::text from booked`, "8")
 	})
+	t.Run("under a name that is put together", func(t *testing.T) {
+		s := start(t, "of_order = o", `execute format('select %I($1, $2)', 'dbl' || 'ink_exec')
+			using 'URL', format('insert into booked values (%s)', o)`)
+		s.repairs(exitDone, "", "--yes")
+		s.wantText(`select count(*)::text from booked`, "8")
+	})
 	t.Run("a sequence", func(t *testing.T) {
 		s := start(t, "of_order = o", `perform nextval('invoice')`)
 		s.repairs(exitDone, "", "--yes")

@@ -53,6 +53,19 @@ statement = "update orders set cents = @wanted, refund_id = 'swapped' where id =
 	s.wantText(`select string_agg(cents::text, ' ' order by id) from orders`, "20 10 40 30 60 50 80 80")
 }
 
+func TestP31_RepairFile_OwnWriteDoubtsRowsThatJoinLater(t *testing.T) {
+	s := newCouponShop(t)
+	s.write(allStrictKey + strings.Replace(findsBalances, "order by", "and id % 2 = 1 order by", 1) + setsBalance + marksOrder)
+	s.repairs(exitDone, "", "--yes")
+	s.write(allStrictKey + findsBalances + setsBalance + marksOrder)
+	s.prints("rows have joined the plan", exitDone, s.args()...)
+	s.repairs(exitPartial, "doubt:own-write", "--yes")
+	s.wantText(allCreditsSQL, "10 30 50 70")
+	s.repairs(exitDone, "", "--yes", "--accept", "doubt:own-write")
+	s.repairs(exitDone, "", "--yes")
+	s.wantText(allCreditsSQL, "30 70 110 150")
+}
+
 func TestP31_RepairFile_OwnWriteOnlyWarnsAnOlderFile(t *testing.T) {
 	s := newCouponShop(t)
 	s.write(strictKey + findsBalances + setsBalance + "concurrency = 1\n" + marksOrder)

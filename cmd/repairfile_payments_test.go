@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 )
 
 // payments is a provider that treats keys as Stripe's documents say. A charge is of 100 cents.
@@ -61,6 +62,12 @@ func (p *payments) read(charge string) paymentAnswer {
 	p.reads++
 	if p.mishaps[charge] == "unknown" {
 		return paymentAnswer{status: http.StatusNotFound, body: fmt.Sprintf(`{"request": %d}`, p.reads)}
+	}
+	if p.mishaps[charge] == "second read is outdated" && p.reads == 2 {
+		defer func() {
+			p.refunded[charge]++
+			time.Sleep(time.Second) // The age of this answer is what the test is about.
+		}()
 	}
 	if body, isCanned := strings.CutPrefix(p.mishaps[charge], "answers "); isCanned {
 		return paymentAnswer{status: http.StatusOK, body: body}

@@ -31,6 +31,8 @@ undo = "update orders set cents = cents - @cents where id = @id"`
 		`url = "URL/v1/refund"` + "\n" + `request = '{body: {cents: (.content.owed + 1), order: .content.number}}'`:             false,
 		`url = "URL/v1/other"` + "\n" + `request = '{body: {cents: .content.owed, order: .content.number}}'`:                    false,
 		`statement = "UPDATE public.orders o SET cents = @owed::int + o.cents WHERE o.id = @number"`:                            true,
+		`statement = "update orders set cents = cents + @owed where email = 'k' || @number::text"`:                              true,
+		`statement = "update orders set cents = cents + @owed where id = @id"`:                                                  false,
 		`statement = "update orders set refund_id = 'other' where id = @number"`:                                                false,
 		`statement = "update credits set cents = @owed where length(email) = @number"`:                                          false,
 	} {

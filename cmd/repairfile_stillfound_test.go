@@ -30,6 +30,17 @@ func TestP32_RepairFile_DoubtsARowThatIsStillFound(t *testing.T) {
 	s.wantCents("369")
 }
 
+func TestP32_RepairFile_DoubtsAStillFoundRowThatSkipsAMail(t *testing.T) {
+	s := newCouponShop(t)
+	s.exec(takesWriteBackSQL)
+	s.write(allStrictKey + strings.Replace(booksOrders, "select id", "select id, id < 7 as has_address", 1) + `
+[[step]]
+name = "mail"
+when = "has_address"
+url = "URL/mail"`)
+	s.repairs(exitPartial, "doubt:still-found=7,8", "--yes")
+}
+
 func TestP32_RepairFile_StillFoundOnlyWarnsAnOlderFile(t *testing.T) {
 	s := newCouponShop(t)
 	s.exec(takesWriteBackSQL)

@@ -24,6 +24,8 @@ type Change struct {
 	verbs   []string
 	// written and conditions have the names of its parameters, and constants the other values that it writes.
 	written, conditions, constants []string
+	// keys are the columns that its conditions compare with parameters.
+	keys []string
 }
 
 // ChangeOf reads a statement.
@@ -84,6 +86,7 @@ func (c *Change) addToken(tokens teamsql.Tokens, at int, clause string) {
 	switch {
 	case token.Kind == teamsql.NamedParameter && isCondition:
 		c.conditions = append(c.conditions, token.Text[1:])
+		c.keys = append(c.keys, comparedColumn(tokens, at))
 	case token.Kind == teamsql.NamedParameter:
 		c.written = append(c.written, token.Text[1:])
 	case isCondition:
@@ -94,11 +97,34 @@ func (c *Change) addToken(tokens teamsql.Tokens, at int, clause string) {
 	}
 }
 
+// comparedColumn returns the name on the other side of a parameter's comparison.
+func comparedColumn(tokens teamsql.Tokens, parameter int) string {
+	at := parameter + 1
+	if tokens.At(at).Is("=") {
+		for tokens.At(at + 2).Is(".") {
+			at += 2
+		}
+		return tokens.At(at + 1).Name()
+	}
+	at = parameter - 1
+	for tokens.At(at).Is("=", "(", "in", "any") {
+		at--
+	}
+	return tokens.At(at).Name()
+}
+
+func haveCommon(some, others []string) bool {
+	return slices.ContainsFunc(some, func(name string) bool { return slices.Contains(others, name) })
+}
+
+// HasOtherKeys reports whether two statements find their rows by different columns, such as an order's id and its
+// charge. Their parameters then cannot show that they write different rows.
+func (c Change) HasOtherKeys(other Change) bool {
+	return len(c.keys) > 0 && len(other.keys) > 0 && !haveCommon(c.keys, other.keys)
+}
+
 // Overlaps reports whether two statements may write the same column of the same table in the same way.
 func (c Change) Overlaps(other Change) bool {
-	haveCommon := func(some, others []string) bool {
-		return slices.ContainsFunc(some, func(name string) bool { return slices.Contains(others, name) })
-	}
 	mayAgree := func(some, others []string) bool { return some == nil || others == nil || haveCommon(some, others) }
 	return haveCommon(c.Tables, other.Tables) && mayAgree(c.verbs, other.verbs) && mayAgree(c.columns, other.columns)
 }
@@ -135,6 +161,17 @@ func (c Change) Deeds(content json.RawMessage) (deeds []string) {
 		return nil
 	}
 	return slices.Compact(deeds)
+}
+
+// DeedsOnAnyRow is [Change.Deeds] without the values that choose the rows. No result equals one of that.
+func (c Change) DeedsOnAnyRow(content json.RawMessage) (deeds []string) {
+	c.conditions = nil
+	for _, deed := range c.Deeds(content) {
+		if deed != "" {
+			deeds = append(deeds, "…, "+deed)
+		}
+	}
+	return deeds
 }
 
 // plainValue writes 5.00 as 5.

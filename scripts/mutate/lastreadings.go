@@ -6,6 +6,7 @@ const (
 	readingInside    = "../batch/internal/effects/statement/lastreading.go"
 	readingWatched   = "../cmd/internal/repair/handler/watchedrow.go"
 	readingAnswers   = "../cmd/internal/repair/handler/answers.go"
+	readingAgain     = "../cmd/internal/repair/reads/again.go"
 	readingOwnWrites = "../cmd/internal/repair/file/ownwrites.go"
 	readingDoubts    = "../cmd/internal/repair/doubts/results.go"
 	resultCommitted  = "../batch/internal/effects/statement/committed.go"
@@ -25,7 +26,7 @@ const (
 var lastReadingFiles = []string{
 	readingGate, readingInside, readingWatched, readingAnswers, readingOwnWrites, readingDoubts,
 	resultCommitted, resultStrangers, resultOutside, resultOthers, resultRequests, resultStillFound,
-	resultOwnSteps, resultDetector, resultEdits, resultApproval, resultOtherRows,
+	resultOwnSteps, resultDetector, resultEdits, resultApproval, resultOtherRows, readingAgain,
 }
 
 var lastReadings = []mutant{
@@ -35,7 +36,7 @@ var lastReadings = []mutant{
 	},
 	{
 		"last reading: an old answer is replaced", readingAnswers,
-		"time.Now().Before(a.freshUntil) && ", "",
+		" && time.Now().Before(a.freshUntil)", "",
 	},
 	{
 		"last reading: a statement asks in its transaction", readingInside,
@@ -111,7 +112,7 @@ var lastReadings = []mutant{
 	},
 	{
 		"by result: a row beside the planned one is doubted", resultStrangers,
-		"if !slices.ContainsFunc(planned, isRelated) {", "if !slices.ContainsFunc(planned, isRelated) && false {",
+		"!slices.ContainsFunc(planned, isRelated) {", "!slices.ContainsFunc(planned, isRelated) && false {",
 	},
 	{
 		"by result: a row that is still found is doubted", resultStillFound,
@@ -136,5 +137,29 @@ var lastReadings = []mutant{
 	{
 		"by result: what acts outside gets no trial", resultOutside,
 		"return d.actsOutside || d.takesNumbers", "return false",
+	},
+	{
+		"last reading: a late answer is asked for again", readingAgain,
+		"result.IsWanted() && took > usual+file.FreshReading", "took > usual+file.FreshReading && false",
+	},
+	{
+		"last reading: a row that joins later is doubted", readingDoubts,
+		"if hasJoinedRows {", "if hasJoinedRows && false {",
+	},
+	{
+		"by result: two rows with one id are doubted", resultStrangers,
+		"twin >= 0 && !origin.mayGroupRows", "twin >= 0 && false",
+	},
+	{
+		"by result: another key hides no repeat", resultOthers,
+		"deeds = append(deeds, change.DeedsOnAnyRow(found.Content)...)", "_ = deeds",
+	},
+	{
+		"by result: a mail takes no row out", resultStillFound,
+		"steps = statements", "_ = statements",
+	},
+	{
+		"by result: composed SQL may act outside", resultOutside,
+		"has(\"execute\")", "false",
 	},
 }

@@ -30,10 +30,10 @@ func (d lastingDeeds) forbidTrials() bool { return d.actsOutside || d.takesNumbe
 // actsOutsideSQL finds a foreign table among some names, and a volatile function in a language that can do anything.
 // Extensions are written in C, so of those only the ones count that are known to reach out, and a team's own code.
 const actsOutsideSQL = `
-	select exists (select from pg_class where relname = any(@names::name[]) and relkind = 'f')
+	select exists (select from pg_class where (@is_any::boolean or relname = any(@names::name[])) and relkind = 'f')
 		or exists (
 			select from pg_proc called join pg_language on pg_language.oid = prolang
-			where (proname = any(@names::name[]) or called.oid in (
+			where (@is_any::boolean or proname = any(@names::name[]) or called.oid in (
 					select tgfoid from pg_trigger join pg_class on pg_class.oid = tgrelid
 					where relname = any(@names::name[])))
 				and provolatile = 'v' and not lanpltrusted and pronamespace <> 'pg_catalog'::regnamespace
@@ -48,7 +48,9 @@ func readLastingDeeds(ctx context.Context, q db.Querier, code []string) (deeds l
 	has := func(words ...string) bool {
 		return slices.ContainsFunc(names, func(name string) bool { return slices.Contains(words, name) })
 	}
-	err = q.QueryRow(ctx, actsOutsideSQL, pgx.StrictNamedArgs{"names": names}).Scan(&deeds.actsOutside)
+	// Code that puts its SQL together may reach whatever the database has.
+	reached := pgx.StrictNamedArgs{"names": names, "is_any": has("execute")}
+	err = q.QueryRow(ctx, actsOutsideSQL, reached).Scan(&deeds.actsOutside)
 	if err != nil {
 		return deeds, fmt.Errorf("read whether the statement acts outside the database: %w", err)
 	}

@@ -1,69 +1,125 @@
 package statement
 
 import (
+	"context"
 	"encoding/json"
-	"fmt"
 	"slices"
+	"strings"
 
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/tidwall/gjson"
 )
 
 // A statement that lacks a part of its condition, such as the tenant, changes only a few rows too many. No count shows
 // that, but those rows have nothing to do with the planned one.
 
+// changedRow is a row of the id's table, with the id that the query would have given it.
+type changedRow struct {
+	rowImage
+	table, id string
+}
+
 // findStranger describes the first changed row of the id's table that the content does not name, and that does not
-// refer to a row of the content. It returns "" if there is none.
-func (r *reach) findStranger(content json.RawMessage, shown changes, isOfGroup bool) string {
+// refer to a row of the content. It returns "" if there is none. given has the values of the statement's parameters.
+func (s *Statement) findStranger(ctx context.Context, conn *pgconn.PgConn, content json.RawMessage,
+	given []gjson.Result, shown changes,
+) (string, error) {
 	planned := []gjson.Result{gjson.ParseBytes(content)}
-	if isOfGroup {
+	if s.Step.Per != "" {
 		planned = gjson.GetBytes(content, "rows").Array()
 	}
+	changed, err := s.changedRowsOfID(ctx, conn, shown)
+	origin := s.environment.reach.Load().originOfID
+	for at, row := range changed {
+		hasItsID := func(values gjson.Result) bool { return values.Get("id").String() == row.id }
+		isPlanned := slices.ContainsFunc(planned, hasItsID)
+		// The query has each id once, so it has not found both of two rows with that id.
+		twin := slices.IndexFunc(changed[:at], func(earlier changedRow) bool { return earlier.id == row.id })
+		if isPlanned && twin >= 0 && !origin.mayGroupRows {
+			return changed[twin].describe(origin) + "; " + row.describe(origin), err
+		}
+		isRelated := func(values gjson.Result) bool {
+			return row.isNamedIn(values, given) || row.refersTo(values, origin)
+		}
+		if !isPlanned && !slices.ContainsFunc(planned, isRelated) {
+			return row.describe(origin), err
+		}
+	}
+	return "", err
+}
+
+func (s *Statement) changedRowsOfID(ctx context.Context, conn *pgconn.PgConn, shown changes) ([]changedRow, error) {
+	origin := s.environment.reach.Load().originOfID
+	var changed []changedRow
 	for _, table := range append([]tableImages{shown.tableImages}, shown.Others...) {
 		for _, image := range table.Rows {
 			// A row without an earlier image is new, or lies in a table without a key.
-			if table.rootOID != r.tableOfID || r.columnOfID == "" || !isRow(image.Before) {
+			if origin.table == "" || table.rootOID != origin.rootOID || !isRow(image.Before) {
 				continue
 			}
-			isRelated := func(row gjson.Result) bool {
-				isRelatedNow := isRow(image.After) && r.areRelated(row, image.Key, image.After)
-				return isRelatedNow || r.areRelated(row, image.Key, image.Before)
+			id, err := s.idOfRow(ctx, conn, image.Before)
+			if err != nil {
+				return nil, err
 			}
-			if !slices.ContainsFunc(planned, isRelated) {
-				id := gjson.GetBytes(image.Before, gjson.Escape(r.columnOfID)).Raw
-				return fmt.Sprintf("%s, %s = %s", table.Table, r.columnOfID, id)
+			if id != nil {
+				changed = append(changed, changedRow{image, table.Table, string(id)})
 			}
 		}
 	}
-	return ""
+	return changed, nil
 }
 
-// areRelated leaves out the columns in which both rows agree. An order's number may happen to be another order's id.
-func (r *reach) areRelated(planned gjson.Result, key, image json.RawMessage) bool {
-	changed := gjson.ParseBytes(image).Map()
-	id := planned.Get("id").String()
-	if changed[r.columnOfID].String() == id {
+// describe names the row by its key, and by the columns of its id.
+func (r changedRow) describe(origin originOfID) string {
+	said := []string{r.table}
+	gjson.ParseBytes(r.Before).ForEach(func(column, value gjson.Result) bool {
+		if gjson.GetBytes(r.Key, gjson.Escape(column.Str)).Exists() || slices.Contains(origin.columns, column.Str) {
+			said = append(said, column.Str+" = "+value.Raw)
+		}
 		return true
+	})
+	return strings.Join(said, ", ")
+}
+
+// isNamedIn reports whether a planned row has the id or the key of this one. It leaves out the columns in which both
+// agree, because an order's number may happen to be another order's id.
+func (r changedRow) isNamedIn(planned gjson.Result, given []gjson.Result) bool {
+	names := []string{r.id}
+	key := gjson.GetBytes(r.Key, "@values").Array()
+	if len(key) == 1 {
+		names = append(names, key[0].String())
 	}
-	names := []string{changed[r.columnOfID].String()}
-	if columns := gjson.GetBytes(key, "@values").Array(); len(columns) == 1 {
-		names = append(names, columns[0].String())
-	}
-	has := func(value gjson.Result, wanted ...string) bool {
-		return slices.ContainsFunc(leavesOf(value), func(leaf string) bool { return slices.Contains(wanted, leaf) })
-	}
-	cells := planned.Map()
-	for column, value := range cells {
-		isKeyColumn := gjson.GetBytes(key, gjson.Escape(column)).Exists() && len(names) > 1
-		if isShared := value.Raw == changed[column].Raw && !isKeyColumn; column != "id" && !isShared && has(value, names...) {
+	own := gjson.ParseBytes(r.Before).Map()
+	for column, value := range planned.Map() {
+		isKeyColumn := len(key) == 1 && gjson.GetBytes(r.Key, gjson.Escape(column)).Exists()
+		isShared := value.Raw == own[column].Raw && !isKeyColumn
+		if column != "id" && !isShared && hasLeaf(value, names...) {
 			return true
 		}
 	}
-	for column, value := range changed {
-		if isShared := value.Raw == cells[column].Raw; column != r.columnOfID && !isShared && has(value, id) {
-			return true
+	// The parts of a key are often small numbers, so only those values count that the statement has got.
+	isLacking := func(part gjson.Result) bool {
+		return !slices.ContainsFunc(given, func(value gjson.Result) bool { return hasLeaf(value, part.String()) })
+	}
+	return len(key) > 1 && !slices.ContainsFunc(key, isLacking)
+}
+
+// refersTo reports whether this row has the id of a planned one, before or after the statement.
+func (r changedRow) refersTo(planned gjson.Result, origin originOfID) bool {
+	cells := planned.Map()
+	for _, image := range []json.RawMessage{r.Before, r.After} {
+		for column, value := range gjson.ParseBytes(image).Map() {
+			isShared := value.Raw == cells[column].Raw
+			if !isShared && !slices.Contains(origin.columns, column) && hasLeaf(value, cells["id"].String()) {
+				return true
+			}
 		}
 	}
 	return false
+}
+
+func hasLeaf(value gjson.Result, wanted ...string) bool {
+	return slices.ContainsFunc(leavesOf(value), func(leaf string) bool { return slices.Contains(wanted, leaf) })
 }
 
 // leavesOf returns the texts and numbers in a value.

@@ -51,15 +51,11 @@ type reach struct {
 	// assignedNames is the result of [Statement.assignedNames].
 	assignedNames []string
 	// tableOfID is 0 for an id that the query computes.
-	tableOfID uint32
-	// columnOfID is the id's name in that table.
-	columnOfID string
+	tableOfID  uint32
+	originOfID originOfID
 	// isCountedByTag says that the server's reply tells how many rows the statement itself has written.
 	isCountedByTag, onlyInserts bool
 }
-
-const nameOfColumnSQL = `
-	select coalesce((select attname::text from pg_catalog.pg_attribute where attrelid = $1::oid and attnum = $2::int), '')`
 
 func (s *Statement) readReach(ctx context.Context, pool *pgxpool.Pool) (found *reach, err error) {
 	found = &reach{isCountedByTag: s.isCountedByTag()}
@@ -75,14 +71,16 @@ func (s *Statement) readReach(ctx context.Context, pool *pgxpool.Pool) (found *r
 			return err
 		}
 		found.tableOfID = described.Fields[0].TableOID
-		err = tx.QueryRow(ctx, nameOfColumnSQL, pgx.QueryExecModeExec, int64(found.tableOfID),
-			int64(int16(described.Fields[0].TableAttributeNumber))).Scan(&found.columnOfID)
+		described, err = teamsql.Describe(ctx, tx, s.rowsSQL())
 		if err != nil {
 			return err
 		}
 		plan, err := teamsql.Explain(ctx, tx, s.rowsSQL())
 		for step := range plan.All() {
 			found.read = append(found.read, step.Relation)
+		}
+		if err == nil {
+			found.originOfID, err = readOriginOfID(ctx, tx, described.Fields, plan)
 		}
 		return err
 	})
@@ -235,12 +233,13 @@ func (s *Statement) judgeCanary(ctx context.Context, tx pgx.Tx, a ledger.Attempt
 			return s.judge(ctx, tx, s.findingAt(slips.ManyRows, a, table.describe(table.Changed)))
 		}
 	}
-	if stranger := s.environment.reach.Load().findStranger(a.Content, result.shown, s.Step.Per != ""); stranger != "" {
-		found := s.findingAt(slips.ManyRows, a, stranger)
-		found.IsWarning = !s.Step.IsAllStrict
-		return s.judge(ctx, tx, found)
+	stranger, err := s.findStranger(ctx, tx.Conn().PgConn(), a.Content, values, result.shown)
+	if err != nil || stranger == "" {
+		return err
 	}
-	return nil
+	found := s.findingAt(slips.ManyRows, a, stranger)
+	found.IsWarning = !s.Step.IsAllStrict
+	return s.judge(ctx, tx, found)
 }
 
 func (s *Statement) hasChangedNothing(result Result) bool {

@@ -47,12 +47,23 @@ func (p *Detector) doubtUnacceptedResults(ctx context.Context) error {
 }
 
 // doubtOwnWrites is for the rows that no reading at their turn can protect from the repair's own writes.
-func (p *Detector) doubtOwnWrites(context.Context) error {
+func (p *Detector) doubtOwnWrites(ctx context.Context) error {
 	const name = slips.Name(needs.OwnWrites)
 	file := p.Printer.File
 	used := strings.Join(file.OwnWrites().Used, ", ")
+	if p.List != rowstore.Rows || used == "" {
+		return nil
+	}
+	hasJoinedRows, err := p.Printer.Planner.HasJoinedRows(ctx)
+	if hasJoinedRows {
+		p.doubtSinceRelease(name, text.Text{
+			"rows have joined the plan after the repair began to write, so their %s may be its own doing. That is right for a " +
+				"balance that several rows add to, and wrong for two values that are swapped",
+			"linhas entraram no plano depois de o reparo começar a gravar, por isso o %s delas pode ser obra dele. Isso está " +
+				"certo para um saldo a que várias linhas somam, e errado para uma troca de dois valores",
+		}, used)
+	}
 	switch {
-	case p.List != rowstore.Rows || used == "":
 	case file.Strictness != slips.StrictAll && p.Tally.Work > 1:
 		p.doubtSinceRelease(name, text.Text{
 			`a statement for one row may change %s in another, which would then get an outdated value. With strict = "all", ` +
@@ -68,5 +79,5 @@ func (p *Detector) doubtOwnWrites(context.Context) error {
 				`ter mudado: %s. Se o valor é antigo, corrija a linha à mão, e desista do passo com "reprise review decide CHAVE discard"`,
 		}, p.Tally.HalfDone.Count, used, show.SomeKeys(p.Tally.HalfDone))
 	}
-	return nil
+	return err
 }

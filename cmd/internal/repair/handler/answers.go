@@ -49,15 +49,21 @@ func (a *queryAnswers) ask(ctx context.Context, rows []*watchedRow) error {
 	return nil
 }
 
-// freshAnswer returns an answer that has a row. Whoever has asked goes by the answer, however long that has taken.
+// freshAnswer returns an answer that has a row. If that is old by the time it comes, it asks once more, and
+// goes by the second answer however long that has taken.
 func (a *queryAnswers) freshAnswer(ctx context.Context, row *watchedRow) (map[string]json.RawMessage, error) {
 	a.lock.Lock()
 	defer a.lock.Unlock()
-	isFresh := a.isCovered[row] && time.Now().Before(a.freshUntil) && !row.mayFollowOwnWrite()
-	if !isFresh {
+	const mostQuestions = 2
+	mayServe := a.isCovered[row] && !row.mayFollowOwnWrite()
+	for range mostQuestions {
+		if mayServe && time.Now().Before(a.freshUntil) {
+			break
+		}
 		if err := a.ask(ctx, a.rowsAround(row)); err != nil {
 			return nil, err
 		}
+		mayServe = true
 	}
 	a.served++
 	return a.found, nil

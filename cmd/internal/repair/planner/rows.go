@@ -85,6 +85,9 @@ func (r *Repair) putFoundRows(ctx context.Context, w *rowstore.Writer) error {
 		"Query": edits.DigestOfQuery(r.File.Name, r.Meaning), "ColumnTypes": r.builtInTypes(), "ReadColumns": r.readColumns,
 		"UnseenMembers": r.Asker.UnseenMembers(), "OtherUnseenMembers": r.Asker.OtherUnseenMembers(),
 	})
+	if err == nil {
+		err = r.noteJoinedRows(ctx, w)
+	}
 	if err != nil {
 		return err
 	}

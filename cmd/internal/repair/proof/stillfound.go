@@ -46,7 +46,8 @@ func (s *Survey) nameLostWrite(row *rowstore.Event) bool {
 	return true
 }
 
-// stepsOf names the steps that have happened for a row and for its groups, after the digest of today's query.
+// stepsOf names the steps that have happened for a row and for its groups, after the digest of today's query. Beside a
+// statement the requests do not count, because a mail that some rows skip takes none out of the query.
 func (s *Survey) stepsOf(row *rowstore.Event) string {
 	var steps []string
 	for kind, found := range row.Entries {
@@ -58,6 +59,10 @@ func (s *Survey) stepsOf(row *rowstore.Event) string {
 		if result.outcome.HasHappened() && rows.Has(row.Position) {
 			steps = append(steps, s.repair.File.Name+"."+result.step)
 		}
+	}
+	isRequest := func(kind string) bool { return !s.repair.Record.Steps[kind].IsStatement }
+	if statements := slices.DeleteFunc(slices.Clone(steps), isRequest); len(statements) > 0 {
+		steps = statements
 	}
 	slices.Sort(steps)
 	return s.history.Present.Query + " " + strings.Join(slices.Compact(steps), " ")

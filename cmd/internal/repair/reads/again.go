@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/cmd/internal/repair/file"
 )
 
 // AskAgain takes rows as the query has them now, and returns those that the reads want, with their columns.
@@ -82,6 +83,19 @@ func (a *Asker) AskAtOnce(ctx context.Context, pool *pgxpool.Pool, rows []json.R
 }
 
 func (a *Asker) askInTurn(ctx context.Context, clients []*client, values json.RawMessage, hasTurn func()) Result {
+	usual := a.UsualTime()
+	result, took := a.askWithPlaces(ctx, clients, values, hasTurn)
+	// An answer that was slow in coming may be as old as its question, and no plan has announced that.
+	if result.IsWanted() && took > usual+file.FreshReading {
+		result, _ = a.askWithPlaces(ctx, clients, values, hasTurn)
+	}
+	return result
+}
+
+// askWithPlaces also returns how long the answers have taken once it was their turn.
+func (a *Asker) askWithPlaces(ctx context.Context, clients []*client, values json.RawMessage, hasTurn func()) (
+	Result, time.Duration,
+) {
 	var placed []*client
 	for _, c := range clients {
 		c.places <- struct{}{}
@@ -92,5 +106,7 @@ func (a *Asker) askInTurn(ctx context.Context, clients []*client, values json.Ra
 		placed = append(placed, &withPlace)
 	}
 	hasTurn()
-	return a.askEach(ctx, placed, values)
+	began := time.Now()
+	result := a.askEach(ctx, placed, values)
+	return result, time.Since(began)
 }

@@ -101,6 +101,8 @@ type recordedList struct {
 	OtherUnseenMembers []string
 	// LeavingSteps has each set of steps that has taken a row out of a query, after the digest of that query.
 	LeavingSteps []string
+	// JoinedAt is when a row last joined the plan after statements had run that may have changed its values.
+	JoinedAt time.Time
 }
 
 const recordsSQL = `

@@ -134,8 +134,12 @@ func (o *Others) readStep(ctx context.Context, other otherStep, past *edits.Hist
 				candidates = []edits.StepVersion{version}
 			}
 			for _, version := range candidates {
-				if steps := relatives[version]; steps != nil {
-					o.note(steps, other.Kind, o.deedsOf(ctx, requests, other.Kind, version, key, found))
+				for _, step := range relatives[version] {
+					deeds := o.deedsOf(ctx, requests, other.Kind, version, key, found)
+					if change := o.changes[version.Statement]; change.HasOtherKeys(o.changes[step.Provider.Statement]) {
+						deeds = append(deeds, change.DeedsOnAnyRow(found.Content)...)
+					}
+					o.note(step, other.Kind, deeds)
 				}
 			}
 			return nil
@@ -158,14 +162,12 @@ func (o *Others) deedsOf(ctx context.Context, requests *Requests, kind string, v
 	return []string{version.URLDigest + gjson.GetBytes(request, "path").Str + plainRequest(request)}
 }
 
-func (o *Others) note(steps []*file.Step, earlierKind string, deeds []string) {
-	for _, step := range steps {
-		if o.earlierKinds[step.Kind] == nil {
-			o.earlierKinds[step.Kind] = map[uint64]string{}
-		}
-		for _, deed := range deeds {
-			o.earlierKinds[step.Kind][maphash.String(o.seed, deed)] = earlierKind
-		}
+func (o *Others) note(step *file.Step, earlierKind string, deeds []string) {
+	if o.earlierKinds[step.Kind] == nil {
+		o.earlierKinds[step.Kind] = map[uint64]string{}
+	}
+	for _, deed := range deeds {
+		o.earlierKinds[step.Kind][maphash.String(o.seed, deed)] = earlierKind
 	}
 }
 
@@ -199,7 +201,8 @@ func (o *Others) Concerns(step *file.Step) bool { return o != nil && o.earlierKi
 
 // Compare takes a step that is to be sent for a row. request is nil for a statement.
 func (o *Others) Compare(step *file.Step, row string, content, request json.RawMessage) {
-	deeds := o.changes[step.Provider.Statement].Deeds(content)
+	change := o.changes[step.Provider.Statement]
+	deeds := append(change.Deeds(content), change.DeedsOnAnyRow(content)...)
 	if !step.IsStatement() {
 		deeds = spellingsOf(step.Provider.URL, request)
 	}
