@@ -95,7 +95,14 @@ request = '{body: "\(.content.id)"}'
 	s.answer("1", 500)
 	s.want(exitPartial, s.args("--yes", "--canary", "0")...)
 	s.review("decide", keyOfStep(1, "refund"), "confirm", "--force")
+	wantPhrases(t, s.withFile().run("run", "--once").out, "2 effects cannot be sent")
+	s.wantText(allCreditsSQL, "20 30 50 70")
 	s.run(s.args()...)
 	s.repairs(exitPartial, "doubt:own-write", "--yes")
 	s.wantText(allCreditsSQL, "20 30 50 70")
+
+	// A person may still call the planned value right.
+	s.run(s.args("--accept", "doubt:own-write")...)
+	s.run(s.args("--yes", "--accept", "doubt:own-write")...)
+	s.wantText(`select refund_id from orders where id = 1`, "credited")
 }

@@ -56,7 +56,7 @@ func examples() []Message {
 		SnapshotMoved("saldos", 2), StateDeleted("conta", 2), HiddenReferrer("nota"), ManyRefused(1000, NotJSON()),
 		AfterPoison("ev-1"), InSnapshot(7), BadSnapshot("saldos", Absent("saldo")), BadPayload("pedido.pago", NotJSON()), NotJSON(), NotObject(),
 		InfiniteTime(), LongName("id", 600, 512), NoName("id"), PurgedEvent(), AfterPurge("ev-1"),
-		FileReplaced("coupon", "rows"), ResendAwaitsPlan(), ResendMayRepeat(),
+		FileReplaced("coupon", "rows"), ResendAwaitsPlan(), ResendMayRepeat(), RowOvertaken(),
 		StateRefused(Text("no")), EffectRefused("sms", Text("no")),
 		Panicked("comissao", "boom"), BadPayload("pedido.pago", NotJSON()), NotJSON(), NotObject(),
 		Absent("percentual"), NotNumber("percentual", `"1"`), NotWhole("valorCentavos", "1.5"),

@@ -5,6 +5,7 @@ const (
 	fileReplaced     Code = "arquivo-substituido"
 	resendAwaitsPlan Code = "reenvio-espera-plano"
 	resendMayRepeat  Code = "reenvio-pode-repetir"
+	rowOvertaken     Code = "linha-ultrapassada"
 )
 
 var repairFiles = catalogue{
@@ -20,6 +21,10 @@ var repairFiles = catalogue{
 		`an equal step may have run for the same id under another name; "reprise repair" with its file shows which`,
 		`um passo igual pode ter sido executado para o mesmo id com outro nome; "reprise repair" com o arquivo mostra qual`,
 	),
+	rowOvertaken: says(
+		`later rows may have changed a value of this row while it waited; "reprise repair" with its file asks about that`,
+		`linhas posteriores podem ter mudado um valor desta linha enquanto ela esperava; "reprise repair" com o arquivo pergunta sobre isso`,
+	),
 }
 
 // FileReplaced says that the newest plan of a repair has another value for a setting.
@@ -32,3 +37,6 @@ func ResendAwaitsPlan() Message { return say(resendAwaitsPlan, nil) }
 
 // ResendMayRepeat says that another repair may have done a step since it was refused.
 func ResendMayRepeat() Message { return say(resendMayRepeat, nil) }
+
+// RowOvertaken says that the statements for other rows may have changed a value that a waiting step uses.
+func RowOvertaken() Message { return say(rowOvertaken, nil) }

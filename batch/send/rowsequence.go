@@ -2,14 +2,17 @@ package send
 
 import (
 	"cmp"
+	"context"
 	"slices"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 )
 
 // sequenceKeeper is the handler of a repair file. Its replays have one partition if its rows keep a sequence.
 type sequenceKeeper interface {
 	KeepsSequence(eventType string) bool
+	FindOvertakenRows(ctx context.Context, positions []int64) ([]int64, error)
 }
 
 // keepsSequenceOfRows is false for effects that have waited for a person. Later rows have left long before those.
@@ -43,4 +46,26 @@ func (s *Sender) keepSequenceOfRows(work *chunkWork, ready []*effectTask) []*eff
 	}
 	work.blocked = cmp.Or(work.blocked, &reason)
 	return nil
+}
+
+// holdOvertakenRows bars the steps that have waited while later rows wrote what those steps use. It returns the others.
+func holdOvertakenRows(ctx context.Context, work *chunkWork, steps []*effectTask) ([]*effectTask, error) {
+	keeper, isOfFile := work.Handler.(sequenceKeeper)
+	if !isOfFile || !work.isResumed() {
+		return steps, nil
+	}
+	var positions []int64
+	for _, task := range steps {
+		positions = append(positions, work.eventOf(task).Position)
+	}
+	overtaken, err := keeper.FindOvertakenRows(ctx, positions)
+	var others []*effectTask
+	for i, task := range steps {
+		if slices.Contains(overtaken, positions[i]) {
+			task.bar(message.NewError(message.RowOvertaken()))
+		} else {
+			others = append(others, task)
+		}
+	}
+	return others, err
 }

@@ -37,10 +37,13 @@ func (s *Sender) holdUnplannedSteps(ctx context.Context, work *chunkWork) error 
 		for _, task := range steps {
 			task.bar(refusal)
 		}
-	} else if work.swept != nil {
-		return s.admitSweptSteps(ctx, work, steps)
+		return nil
 	}
-	return nil
+	steps, err = holdOvertakenRows(ctx, work, steps)
+	if err != nil || work.swept == nil || len(steps) == 0 {
+		return err
+	}
+	return s.admitSweptSteps(ctx, work, steps)
 }
 
 const repeatedStepsSQL = `

@@ -7,6 +7,7 @@ const (
 	readingWatched   = "../cmd/internal/repair/handler/watchedrow.go"
 	readingAnswers   = "../cmd/internal/repair/handler/answers.go"
 	readingAgain     = "../cmd/internal/repair/reads/again.go"
+	readingOvertaken = "../cmd/internal/repair/handler/overtaken.go"
 	readingOwnWrites = "../cmd/internal/repair/file/ownwrites.go"
 	readingDoubts    = "../cmd/internal/repair/doubts/results.go"
 	resultCommitted  = "../batch/internal/effects/statement/committed.go"
@@ -27,6 +28,7 @@ var lastReadingFiles = []string{
 	readingGate, readingInside, readingWatched, readingAnswers, readingOwnWrites, readingDoubts,
 	resultCommitted, resultStrangers, resultOutside, resultOthers, resultRequests, resultStillFound,
 	resultOwnSteps, resultDetector, resultEdits, resultApproval, resultOtherRows, readingAgain,
+	readingOvertaken,
 }
 
 var lastReadings = []mutant{
@@ -161,5 +163,9 @@ var lastReadings = []mutant{
 	{
 		"by result: composed SQL may act outside", resultOutside,
 		"has(\"execute\")", "false",
+	},
+	{
+		"last reading: a runner leaves an overtaken row", readingOvertaken,
+		"|| !writes.NeedsSequence {", "|| writes != nil {",
 	},
 }
