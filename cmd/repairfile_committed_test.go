@@ -69,6 +69,27 @@ func TestP32_RepairFile_DoubtsARowBesideThePlannedOne(t *testing.T) {
 	}
 }
 
+func TestP32_RepairFile_JudgesARowByItsKey(t *testing.T) {
+	for _, test := range []struct{ key, condition, needs string }{
+		{"primary key (tenant, id)", "tenant = 1", "doubt:many-rows"},
+		{"primary key (tenant, id)", "tenant = @tenant", ""},
+		{"unique (tenant, id)", "true", "doubt:many-rows"},
+		{"unique (tenant, id)", "tenant = @tenant", ""},
+	} {
+		t.Run(test.key+test.condition, func(t *testing.T) {
+			s := newCouponShop(t)
+			s.exec(`create table bills (tenant int, id numeric(10, 2), is_paid bool, ` + test.key + `);
+				insert into bills select * from generate_series(1, 2) t, generate_series(501, 503) n`)
+			s.write(allStrictKey + `rows = "select id, tenant from bills where tenant = 2 and is_paid is null"
+[[step]]
+name = "pay"
+statement = "update bills set is_paid = true where id = @id and ` + test.condition + `"`)
+			s.repairs(map[bool]int{true: exitDone, false: exitPartial}[test.needs == ""], test.needs, "--yes")
+			s.wantText(`select count(is_paid)::text from bills where tenant = 1`, "0")
+		})
+	}
+}
+
 func TestP32_RepairFile_DoubtsALostTenantUnderAnyID(t *testing.T) {
 	const byTenant = " and tenant = @tenant"
 	for rows, condition := range map[string]string{
@@ -81,7 +102,8 @@ func TestP32_RepairFile_DoubtsALostTenantUnderAnyID(t *testing.T) {
 			t.Run(rows+guard, func(t *testing.T) {
 				s := newCouponShop(t)
 				s.exec(`create table bills (code serial, tenant int, number int, is_paid bool, primary key (tenant, number));
-					insert into bills (tenant, number) select * from generate_series(1, 2) t, generate_series(501, 503) n;
+					insert into bills (tenant, number)
+						select * from generate_series(1, 2) t, generate_series(501, 503) n;
 					create view open_bills as select * from bills`)
 				s.write(fmt.Sprintf("%srows = %q\n[[step]]\nname = 'pay'\nstatement = %q", allStrictKey,
 					rows+" where tenant = 2 and is_paid is null order by number",

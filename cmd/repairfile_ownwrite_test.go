@@ -66,6 +66,23 @@ func TestP31_RepairFile_OwnWriteDoubtsRowsThatJoinLater(t *testing.T) {
 	s.wantText(allCreditsSQL, "30 70 110 150")
 }
 
+func TestP31_RepairFile_OwnWriteSparesAColumnThatNoStepAssigns(t *testing.T) {
+	const file = allStrictKey + `rows = """select id, email, orders.cents as owed, credits.cents as balance
+	from orders join credits using (email) where refund_id is null and id < 4"""
+[[step]]
+name = "credit"
+statement = """with noted as (update orders set refund_id = 'x' where id = @id), told as (insert into notes values (@id))
+	update credits set bonus = bonus + @owed where email = @email"""`
+	s := newCouponShop(t)
+	s.exec(`create table notes (id int); alter table credits add bonus int default 0`)
+	s.write(file)
+	s.repairs(exitDone, "", "--yes")
+	s.write(strings.Replace(file, " and id < 4", "", 1))
+	s.repairs(exitDone, "")
+	s.repairs(exitDone, "", "--yes")
+	s.wantText(`select sum(bonus)::text from credits`, "360")
+}
+
 func TestP31_RepairFile_OwnWriteOnlyWarnsAnOlderFile(t *testing.T) {
 	s := newCouponShop(t)
 	s.write(strictKey + findsBalances + setsBalance + "concurrency = 1\n" + marksOrder)

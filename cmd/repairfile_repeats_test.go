@@ -75,3 +75,16 @@ func TestP30_RepairFile_ARedoMeetsAChangedID(t *testing.T) {
 	s.repairs(exitPartial, "doubt:changed-id", "--redo", "--where", "true", "--yes")
 	s.wantGot("/refund", "1:10 2:20 3:30")
 }
+
+func TestP30_RepairFile_KnowsAnInsertUnderAnotherKey(t *testing.T) {
+	const step = "\n[[step]]\nname = 'credit'\nstatement = 'insert into vouchers "
+	s := newCouponShop(t)
+	s.exec(`create table vouchers (of_order int, cents int); alter table orders add charge text;
+		update orders set charge = 'ch_' || id`)
+	s.write(`rows = "select id, cents from orders"` + step + "values (@id, @cents)'")
+	s.repairs(exitDone, "", "--yes")
+	missed := s.followUp(allStrictKey + `rows = "select charge as id, cents as owed from orders"` + step +
+		"select id, @owed from orders where charge = @id'")
+	missed.repairs(exitPartial, "doubt:other-repair", "--yes")
+	s.wantText(`select count(*)::text from vouchers`, "8")
+}

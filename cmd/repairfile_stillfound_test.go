@@ -41,6 +41,21 @@ url = "URL/mail"`)
 	s.repairs(exitPartial, "doubt:still-found=7,8", "--yes")
 }
 
+func TestP32_RepairFile_DoubtsAStillFoundRowWhoseMailWasGivenUp(t *testing.T) {
+	s := newCouponShop(t)
+	s.exec(takesWriteBackSQL)
+	s.write(allStrictKey + booksOrders + `
+[[step]]
+name = "mail"
+url = "URL/refund"
+refused_statuses = [422]
+request = '{body: "\(.content.id)"}'`)
+	s.answer("8", 422)
+	s.want(exitPartial, s.args("--yes", "--canary", "0")...)
+	s.review("discard", keyOfStep(8, "mail"))
+	s.repairs(exitPartial, "doubt:still-found=7,8", "--yes")
+}
+
 func TestP32_RepairFile_StillFoundOnlyWarnsAnOlderFile(t *testing.T) {
 	s := newCouponShop(t)
 	s.exec(takesWriteBackSQL)
@@ -60,12 +75,14 @@ func TestP29_RepairFile_NamesAWriteThatARestoreMayHaveLost(t *testing.T) {
 	s := newCouponShop(t)
 	s.write(booksOrders)
 	s.repairs(exitDone, "", "--yes")
-	s.exec(`update efeito_continuidade set sistema = 0; update orders set refund_id = null where id = 2;
-		update reparo_linha set saiu_de = '{}'`)
-	s.repairs(exitPartial, "lost-writes=2")
+	// To the ledger, order 2 has never left the query, and order 3 is back in it.
+	s.exec(`update efeito_continuidade set sistema = 0; update orders set refund_id = null where id in (2, 3);
+		update reparo_linha set saiu_de = '{}' where posicao = (select posicao from evento_arquivado where id = 'coupon/2')`)
+	s.repairs(exitPartial, "lost-writes=2,3")
 	s.run("recover", "--since", time.Now().Add(-time.Hour).Format(time.RFC3339), "--snapshot", "--note", "restored")
-	s.repairs(exitPartial, "lost-writes=2")
-	s.repairs(exitDone, "", "--is-right", "2")
+	s.repairs(exitPartial, "lost-writes=2,3")
+	s.repairs(exitDone, "", "--is-right", "all")
+	s.repairs(exitDone, "")
 }
 
 func TestP29_RepairFile_NamesAConfirmedStatementThatIsStillFound(t *testing.T) {

@@ -49,6 +49,9 @@ func ChangeOf(ctx context.Context, pool *pgxpool.Pool, text string) (c Change, e
 			c.addToken(tokens, at, *clause)
 		}
 	}
+	if c.keys == nil && slices.Contains(c.written, "id") {
+		c.keys = []string{"id"} // An insert says by that value whose row it adds.
+	}
 	if !slices.Equal(c.verbs, []string{"update"}) {
 		c.columns = nil
 	}
@@ -166,6 +169,7 @@ func (c Change) Deeds(content json.RawMessage) (deeds []string) {
 // DeedsOnAnyRow is [Change.Deeds] without the values that choose the rows. No result equals one of that.
 func (c Change) DeedsOnAnyRow(content json.RawMessage) (deeds []string) {
 	c.conditions = nil
+	c.written = slices.DeleteFunc(slices.Clone(c.written), func(name string) bool { return name == "id" })
 	for _, deed := range c.Deeds(content) {
 		if deed != "" {
 			deeds = append(deeds, "…, "+deed)

@@ -23,12 +23,13 @@ type Writes struct {
 	ReachesOthers bool
 }
 
-// changeableColumnsSQL returns the columns of some tables that an update with some words may change. Without words it
-// returns all.
+// changeableColumnsSQL returns the columns of some tables that an update with some words may change. It returns all
+// without words, and all of a growing table.
 const changeableColumnsSQL = `
 	select relname::text, array_agg(attname::text) from pg_class join pg_attribute on attrelid = pg_class.oid
 	where relname = any(@tables::name[]) and attnum > 0
-		and (@words::name[] is null or attname = any(@words::name[]) or attgenerated <> '')
+		and (@words::name[] is null or attname = any(@words::name[]) or attgenerated <> ''
+			or relname = any(@growing::name[]))
 	group by 1`
 
 // WritesOf compares a statement with the query's plan. goesByID says that the statement uses the id of its row.
@@ -62,9 +63,9 @@ func (q Query) WritesOf(ctx context.Context, pool *pgxpool.Pool, text string, go
 type planBesideStatement struct {
 	plan   teamsql.Step
 	fields []pgconn.FieldDescription
-	// changeable has the columns by their tables. isPlainUpdate says that no row of those is inserted or deleted.
-	changeable    map[string][]string
-	isPlainUpdate bool
+	// changeable has the columns by their tables.
+	changeable map[string][]string
+	assigned   statement.Assignments
 	// isUnknown says that the statement puts its SQL together, or that the query reads in a function.
 	isUnknown bool
 }
@@ -78,13 +79,12 @@ func (q Query) compareWith(ctx context.Context, pool *pgxpool.Pool, text string)
 	if err != nil {
 		return p, err
 	}
-	words, err := parsed.AssignedNames(ctx, pool)
+	p.assigned, err = parsed.ReadAssignments(ctx, pool)
 	if err != nil {
 		return p, err
 	}
-	p.isPlainUpdate = words != nil
 	p.changeable, err = db.Pairs[string, []string](ctx, pool, changeableColumnsSQL,
-		pgx.StrictNamedArgs{"tables": tables, "words": words})
+		pgx.StrictNamedArgs{"tables": tables, "words": p.assigned.Names, "growing": p.assigned.GrowingTables})
 	if err == nil {
 		err = pool.QueryRow(ctx, callsReaderSQL, pgx.StrictNamedArgs{"names": q.calledNames()}).Scan(&p.isUnknown)
 	}
@@ -172,10 +172,10 @@ func (p planBesideStatement) isChangeable(column string) bool {
 	return false
 }
 
-// mayReadChange is false only for an update of columns that the query has no way to read. It could read them without
-// their names through a view, a star, a natural join, or a whole row.
+// mayReadChange is false only for writes that the query has no way to read. It could read a column without
+// its name through a view, a star, a natural join, or a whole row.
 func (p planBesideStatement) mayReadChange(query teamsql.Tokens) bool {
-	if p.isUnknown || !p.isPlainUpdate {
+	if p.isUnknown || p.assigned.Names == nil {
 		return true
 	}
 	var names []string
@@ -188,7 +188,8 @@ func (p planBesideStatement) mayReadChange(query teamsql.Tokens) bool {
 	}
 	for step := range p.plan.All() {
 		isBeneathView := step.Relation != "" && !slices.Contains(names, step.Relation)
-		if isBeneathView || strings.Contains(strings.Join(step.Output, " "), ".*") {
+		mayGrow := slices.Contains(p.assigned.GrowingTables, step.Relation)
+		if isBeneathView || mayGrow || strings.Contains(strings.Join(step.Output, " "), ".*") {
 			return true
 		}
 	}

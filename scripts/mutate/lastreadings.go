@@ -126,7 +126,7 @@ var lastReadings = []mutant{
 	},
 	{
 		"by result: an unconfirmed restore names the rows", resultStillFound,
-		"return mayBeRestored ||", "return mayBeRestored && false ||",
+		"return isUndeclared ||", "return isUndeclared && false ||",
 	},
 	{
 		"by result: a confirmed statement names its row", resultStillFound,

@@ -102,9 +102,9 @@ func originInPlan(plan teamsql.Step, at int) (origin originOfID) {
 	return origin
 }
 
-// idOfRow returns the id that the query would give a row of the id's table, or nil.
+// idOfRow returns the id that the query would give a row of the id's table, as JSON, or nil.
 func (s *Statement) idOfRow(ctx context.Context, conn *pgconn.PgConn, image json.RawMessage) ([]byte, error) {
 	origin := s.environment.reach.Load().originOfID
-	const idSQL = `select to_jsonb(%s) #>> '{}' from json_populate_record(null::%s, $1::json) %s`
+	const idSQL = `select to_jsonb(%s) from json_populate_record(null::%s, $1::json) %s`
 	return s.askIfAllowed(ctx, conn, fmt.Sprintf(idSQL, origin.expression, origin.table, origin.alias), image)
 }

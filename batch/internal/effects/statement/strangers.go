@@ -22,17 +22,16 @@ type changedRow struct {
 // findStranger describes the first changed row of the id's table that the content does not name, and that does not
 // refer to a row of the content. It returns "" if there is none. given has the values of the statement's parameters.
 func (s *Statement) findStranger(ctx context.Context, conn *pgconn.PgConn, content json.RawMessage,
-	given []gjson.Result, shown changes,
+	given []gjson.Result, result Result,
 ) (string, error) {
 	planned := []gjson.Result{gjson.ParseBytes(content)}
 	if s.Step.Per != "" {
 		planned = gjson.GetBytes(content, "rows").Array()
 	}
-	changed, err := s.changedRowsOfID(ctx, conn, shown)
+	changed, err := s.changedRowsOfID(ctx, conn, result)
 	origin := s.environment.reach.Load().originOfID
 	for at, row := range changed {
-		hasItsID := func(values gjson.Result) bool { return values.Get("id").String() == row.id }
-		isPlanned := slices.ContainsFunc(planned, hasItsID)
+		isPlanned := slices.ContainsFunc(planned, row.isPlannedAs)
 		// The query has each id once, so it has not found both of two rows with that id.
 		twin := slices.IndexFunc(changed[:at], func(earlier changedRow) bool { return earlier.id == row.id })
 		if isPlanned && twin >= 0 && !origin.mayGroupRows {
@@ -48,12 +47,18 @@ func (s *Statement) findStranger(ctx context.Context, conn *pgconn.PgConn, conte
 	return "", err
 }
 
-func (s *Statement) changedRowsOfID(ctx context.Context, conn *pgconn.PgConn, shown changes) ([]changedRow, error) {
+func (s *Statement) changedRowsOfID(ctx context.Context, conn *pgconn.PgConn, result Result) ([]changedRow, error) {
 	origin := s.environment.reach.Load().originOfID
 	var changed []changedRow
-	for _, table := range append([]tableImages{shown.tableImages}, shown.Others...) {
+	mayHaveNewRows := slices.ContainsFunc(result.writes, func(table tableWrites) bool {
+		return table.RootOID == origin.rootOID && table.Inserted > 0
+	})
+	for _, table := range append([]tableImages{result.shown.tableImages}, result.shown.Others...) {
 		for _, image := range table.Rows {
 			// A row without an earlier image is new, or lies in a table without a key.
+			if !isRow(image.Before) && !mayHaveNewRows {
+				image.Before = image.After
+			}
 			if origin.table == "" || table.rootOID != origin.rootOID || !isRow(image.Before) {
 				continue
 			}
@@ -62,18 +67,32 @@ func (s *Statement) changedRowsOfID(ctx context.Context, conn *pgconn.PgConn, sh
 				return nil, err
 			}
 			if id != nil {
-				changed = append(changed, changedRow{image, table.Table, string(id)})
+				changed = append(changed, changedRow{image, table.Table, gjson.ParseBytes(id).String()})
 			}
 		}
 	}
 	return changed, nil
 }
 
-// describe names the row by its key, and by the columns of its id.
+// isPlannedAs reports whether this row has the id of a planned one, and those parts of its key that that has too.
+func (r changedRow) isPlannedAs(planned gjson.Result) bool {
+	cells := planned.Map()
+	for column, part := range gjson.ParseBytes(r.Key).Map() {
+		earlier := gjson.GetBytes(r.Before, gjson.Escape(column))
+		cell, isSelected := cells[column]
+		if isSelected && column != "id" && !hasLeaf(cell, part.String(), earlier.String()) {
+			return false
+		}
+	}
+	return cells["id"].String() == r.id
+}
+
+// describe names the row by its key and the columns of its id, or by all columns if it has no key.
 func (r changedRow) describe(origin originOfID) string {
 	said := []string{r.table}
 	gjson.ParseBytes(r.Before).ForEach(func(column, value gjson.Result) bool {
-		if gjson.GetBytes(r.Key, gjson.Escape(column.Str)).Exists() || slices.Contains(origin.columns, column.Str) {
+		isOfKey := r.Key == nil || gjson.GetBytes(r.Key, gjson.Escape(column.Str)).Exists()
+		if isOfKey || slices.Contains(origin.columns, column.Str) {
 			said = append(said, column.Str+" = "+value.Raw)
 		}
 		return true

@@ -233,7 +233,7 @@ func (s *Statement) judgeCanary(ctx context.Context, tx pgx.Tx, a ledger.Attempt
 			return s.judge(ctx, tx, s.findingAt(slips.ManyRows, a, table.describe(table.Changed)))
 		}
 	}
-	stranger, err := s.findStranger(ctx, tx.Conn().PgConn(), a.Content, values, result.shown)
+	stranger, err := s.findStranger(ctx, tx.Conn().PgConn(), a.Content, values, result)
 	if err != nil || stranger == "" {
 		return err
 	}

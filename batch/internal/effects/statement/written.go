@@ -91,13 +91,3 @@ func (s *Statement) assignedNames(reached []string) []string {
 	}
 	return names
 }
-
-// AssignedNames returns words among which are all columns that the statement may change, or nil if it may write whole
-// rows.
-func (s *Statement) AssignedNames(ctx context.Context, q db.Querier) ([]string, error) {
-	code, err := s.reachedCode(ctx, q)
-	if err != nil {
-		return nil, err
-	}
-	return s.assignedNames(code[1:]), nil
-}

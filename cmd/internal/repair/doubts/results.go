@@ -59,7 +59,7 @@ func (p *Detector) doubtOwnWrites(ctx context.Context) error {
 		p.doubtSinceRelease(name, text.Text{
 			"rows have joined the plan after the repair began to write, so their %s may be its own doing. That is right for a " +
 				"balance that several rows add to, and wrong for two values that are swapped",
-			"linhas entraram no plano depois de o reparo começar a gravar, por isso o %s delas pode ser obra dele. Isso está " +
+			"linhas entraram no plano depois de o reparo começar a gravar, por isso o valor de %s pode ser obra dele. Isso está " +
 				"certo para um saldo a que várias linhas somam, e errado para uma troca de dois valores",
 		}, used)
 	}

@@ -113,11 +113,13 @@ func (s *Survey) compareRepaired(row *rowstore.Event, found planner.FoundRow, is
 		return true
 	case hasOtherValues && (isBack || !s.isAnswered(row, onValues)):
 		s.name(&s.OtherValues, account.OtherValues, row)
-	case isBack:
+	case isBack && !s.mayBeRestored(row):
 		s.name(&s.Returned, account.Returned, row)
-	case hasOtherValues, row.HasEntryWith(rowstore.Discarded):
+	case hasOtherValues, s.hasGivenUpItsWrites(row) && !isBack:
 	case s.nameLostWrite(row):
 		s.StillFound++
+	case isBack:
+		s.name(&s.Returned, account.Returned, row)
 	default:
 		s.noteStillFound(row)
 	}

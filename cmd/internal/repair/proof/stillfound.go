@@ -32,9 +32,26 @@ func (s *Survey) mayHaveLostWrite(row *rowstore.Event) bool {
 			return true
 		}
 	}
-	mayBeRestored := s.stillFound.isRestoreUnconfirmed && len(s.repair.File.Statements()) > 0
+	return s.mayBeRestored(row) || s.groups.confirmed.Has(row.Position)
+}
+
+// mayBeRestored reports whether a restore that nobody had declared may be why the query finds a repaired row.
+func (s *Survey) mayBeRestored(row *rowstore.Event) bool {
+	isUndeclared := s.stillFound.isRestoreUnconfirmed && len(s.repair.File.Statements()) > 0
 	// Declaring the restore says nothing of a row that was named for it.
-	return mayBeRestored || row.Marks.Standing == account.LostWrite || s.groups.confirmed.Has(row.Position)
+	return isUndeclared || row.Marks.Standing == account.LostWrite
+}
+
+// hasGivenUpItsWrites reports whether a discarded step explains why the query still finds a row. A mail that comes
+// after the row's statements does not.
+func (s *Survey) hasGivenUpItsWrites(row *rowstore.Event) bool {
+	hasWritten := false
+	for _, state := range row.States(s.repair.File) {
+		if state.Step.IsStatement() {
+			hasWritten = state.Outcome.HasHappened()
+		}
+	}
+	return row.HasEntryWith(rowstore.Discarded) && !hasWritten
 }
 
 // nameLostWrite reports whether it has named the row.
