@@ -49,6 +49,7 @@ func TestP32_RepairFile_DoubtsARowBesideThePlannedOne(t *testing.T) {
 		{allStrictKey, "email", "select empty(@email)", exitPartial},
 		{allStrictKey, "email", "with gone as (delete from orders where email = @email) select 1", exitPartial},
 		{strictKey, "email", "update orders set cents = 0 where email = @email", exitDone},
+		{allStrictKey, "email", "update orders set id = id + 100 where id = @id", exitDone},
 		{allStrictKey, "id + 1 as twin", "update orders set cents = 0 where id in (@id, @twin)", exitDone},
 		{allStrictKey, "email", "update orders set cents = 0 where @id in (id, parent)", exitDone},
 	} {

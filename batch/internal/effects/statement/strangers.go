@@ -53,10 +53,12 @@ func (s *Statement) changedRowsOfID(ctx context.Context, conn *pgconn.PgConn, re
 	mayHaveNewRows := slices.ContainsFunc(result.writes, func(table tableWrites) bool {
 		return table.RootOID == origin.rootOID && table.Inserted > 0
 	})
+	isOfID := func(name string) bool { return name != "" && slices.Contains(origin.columns, name) }
+	keepsIDs := !mayHaveNewRows && !slices.ContainsFunc(s.namesOfSetClauses(), isOfID)
 	for _, table := range append([]tableImages{result.shown.tableImages}, result.shown.Others...) {
 		for _, image := range table.Rows {
-			// A row without an earlier image is new, or lies in a table without a key.
-			if !isRow(image.Before) && !mayHaveNewRows {
+			// A row without an earlier image is new, has got another key, or lies in a table without one.
+			if !isRow(image.Before) && image.Key == nil && keepsIDs {
 				image.Before = image.After
 			}
 			if origin.table == "" || table.rootOID != origin.rootOID || !isRow(image.Before) {
