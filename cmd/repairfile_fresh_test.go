@@ -55,6 +55,21 @@ statement = "update orders set cents = cents + 1, refund_id = 'booked' where id 
 	s.want(exitDone, "status")
 }
 
+func TestP31_RepairFile_LeavesManyRowsThatChangeLateInALargeRun(t *testing.T) {
+	s := newCouponShop(t)
+	s.exec(`insert into orders (id, cents) select generate_series(9, 6000), 0`)
+	s.write(`rows = "select id from orders where refund_id is null and id > 8"
+[[step]]
+name = "book"
+statement = "update orders set cents = cents + 1, refund_id = 'booked' where id = @id"`)
+	s.repairs(exitDone, "")
+	s.exec(`update orders set refund_id = 'by hand' where id between 5001 and 5300`)
+	s.run(s.args("--yes", "--canary", "0")...)
+	s.repairs(exitDone, "", "--yes")
+	s.wantText(`select concat_ws(' ', sum(cents), max(cents)) from orders where id > 8`, "5692 1")
+	s.want(exitDone, "status")
+}
+
 func TestP31_RepairFile_LeavesARowThatWasMendedDuringItsStatement(t *testing.T) {
 	s := newCouponShop(t)
 	s.exec(`create function pause() returns int language plpgsql as $$ begin

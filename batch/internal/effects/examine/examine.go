@@ -43,6 +43,8 @@ type Examiner struct {
 	nulls        nulls
 	// samples counts the rows to send, of which only the first get the costly examinations.
 	samples int
+
+	lastRequest string
 }
 
 // New returns an examiner that has seen no row.
@@ -66,6 +68,7 @@ func (x *Examiner) Add(ctx context.Context, row string, content json.RawMessage,
 	input := x.requests.inputOf(content)
 	x.nulls.learnMembers(input)
 	request, isKnown := x.requests.compute(ctx, row, input)
+	x.lastRequest = request.text
 	if !isKnown { // The simulation names such a row.
 		return ctx.Err()
 	}
@@ -79,6 +82,9 @@ func (x *Examiner) Add(ctx context.Context, row string, content json.RawMessage,
 	}
 	return ctx.Err()
 }
+
+// LastRequest returns what a program has made of the content that was added last, or "".
+func (x *Examiner) LastRequest() string { return x.lastRequest }
 
 // Learn notes which members a content has, without a request for it.
 func (x *Examiner) Learn(content json.RawMessage) {

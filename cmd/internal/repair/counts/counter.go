@@ -222,7 +222,9 @@ func (c *counter) add(ctx context.Context, e *rowstore.Event, states []rowstore.
 		case state.Outcome.IsWork():
 			work = append(work, state.Step.Kind)
 			addContent(count.ToDo, *state)
-			c.addRequestToSend(ctx, state.Step, e.Label(), state.Content)
+			if !c.takesExaminedRequest(state.Step) {
+				c.addRequestToSend(ctx, state.Step, e.Label(), state.Content)
+			}
 			if count.Example == nil {
 				count.Example = &Example{e.ID(), e.Label(), state.Content}
 			}

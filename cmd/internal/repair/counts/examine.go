@@ -47,6 +47,9 @@ func (c *counter) examine(ctx context.Context, e *rowstore.Event, states []rowst
 			if err := examiner.Add(ctx, e.Label(), state.Content, state.Outcome.IsWork()); err != nil {
 				return err
 			}
+			if state.Outcome.IsWork() && c.takesExaminedRequest(state.Step) {
+				c.addExaminedRequest(state.Step, e.Label(), state.Content)
+			}
 		default:
 			examiner.Learn(state.Content)
 		}

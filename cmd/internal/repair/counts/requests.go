@@ -30,15 +30,31 @@ func (c *counter) computesRequests() bool {
 
 // addRequestToSend takes a step that an apply would send for a row or group.
 func (c *counter) addRequestToSend(ctx context.Context, step *file.Step, label string, content json.RawMessage) {
-	isCompared := c.others.Concerns(step)
-	if step.Provider.Request == "" && !isCompared {
-		return
+	if step.Provider.Request != "" || c.others.Concerns(step) {
+		c.addRequest(step, label, content, c.requests.ToSend(ctx, step, label, content))
 	}
-	request := c.requests.ToSend(ctx, step, label, content)
+}
+
+// requestExaminer is an examiner that keeps what it has computed, so that a plan runs each program only once.
+type requestExaminer interface{ LastRequest() string }
+
+func (c *counter) takesExaminedRequest(step *file.Step) bool {
+	_, keepsRequest := c.examiners[step.Kind].(requestExaminer)
+	return keepsRequest && step.Provider.Request != "" && !step.IsStatement()
+}
+
+// addExaminedRequest is [counter.addRequestToSend] for the content that the step's examiner has just had.
+func (c *counter) addExaminedRequest(step *file.Step, label string, content json.RawMessage) {
+	if request := c.examiners[step.Kind].(requestExaminer).LastRequest(); request != "" {
+		c.addRequest(step, label, content, json.RawMessage(request))
+	}
+}
+
+func (c *counter) addRequest(step *file.Step, label string, content, request json.RawMessage) {
 	if request != nil {
 		c.byKind[step.Kind].requests.toDo.Add(request, content)
 	}
-	if isCompared {
+	if c.others.Concerns(step) {
 		c.others.Compare(step, label, content, request)
 	}
 }

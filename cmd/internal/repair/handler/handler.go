@@ -5,6 +5,7 @@ package handler
 import (
 	"context"
 	"fmt"
+	"sync/atomic"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
@@ -27,6 +28,9 @@ type Handler struct {
 
 	IsSequential bool
 	sharedReads  sharedReads
+	// wasCalm says that the last look at a chunk has found all rows as planned, and hasMetChange that a statement has
+	// found a changed one since.
+	wasCalm, hasMetChange atomic.Bool
 }
 
 // NewHandler returns the handler of a file.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/repair/reads"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/ledger"
@@ -16,7 +17,7 @@ import (
 // This file asks providers about a few planned rows: just before their first step, and for a reviewer.
 
 // RecheckLimits returns how many events an apply may take together, and how long their reads may take. Both are 0 for a
-// file without reads. The slowest rate allows that many rows in two seconds, so that their readings are still fresh.
+// file without reads. The slowest rate allows that many rows in two seconds, so that a chunk ends in its time.
 func (h *Handler) RecheckLimits() (rows int, longest time.Duration) {
 	if len(h.File.Reads) == 0 {
 		return 0, 0
@@ -27,8 +28,13 @@ func (h *Handler) RecheckLimits() (rows int, longest time.Duration) {
 	const mostRowsAtOnce = 1024
 	rows = mostRowsAtOnce
 	longest = 10 * time.Second
+	// Without strict = "all" some rows are read only with their chunk, and those readings must not get old.
+	rowsOfEachCall := 4
+	if h.File.Strictness == slips.StrictAll {
+		rowsOfEachCall = 16
+	}
 	limit := func(rate float64, concurrency int) {
-		rows = min(rows, 4*concurrency)
+		rows = min(rows, rowsOfEachCall*concurrency)
 		if rate > 0 {
 			rows = min(rows, max(1, int(2*rate)))
 		}

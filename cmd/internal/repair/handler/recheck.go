@@ -21,6 +21,9 @@ func (h *Handler) FindLeft(ctx context.Context, positions []int64, isOfApply boo
 	isLeft map[int64]bool, watched map[int64]slips.WatchedRow, err error,
 ) {
 	isLeft, rows, err := h.lookAt(ctx, positions, isOfApply)
+	if err == nil && !h.leavesQueryToStatements() {
+		rows, err = h.leaveByQuery(ctx, rows, isLeft)
+	}
 	if err != nil || !isOfApply {
 		return isLeft, nil, err
 	}
@@ -40,6 +43,9 @@ func (h *Handler) FindLeft(ctx context.Context, positions []int64, isOfApply boo
 // FindChanged is [Handler.FindLeft] for the choice of a canary. It asks the providers only if it is told to.
 func (h *Handler) FindChanged(ctx context.Context, positions []int64, asksProviders bool) (map[int64]bool, error) {
 	isLeft, rows, err := h.lookAt(ctx, positions, true)
+	if err == nil {
+		rows, err = h.leaveByQuery(ctx, rows, isLeft)
+	}
 	if err != nil || !asksProviders {
 		return isLeft, err
 	}
@@ -71,8 +77,8 @@ func (h *Handler) findReadOnce(rows []*watchedRow) func(*watchedRow) bool {
 
 const hasRedoneRowSQL = `select exists (select from reparo_linha where posicao = any($1) and refeita)`
 
-// lookAt returns the events that are left, and those others that the query has to confirm. It asks the team's tables
-// only if it is told to.
+// lookAt returns the events that are left, and those others that the query has to confirm if the team's tables are to
+// be asked.
 func (h *Handler) lookAt(ctx context.Context, positions []int64, asksTables bool) (
 	isLeft map[int64]bool, rows []*watchedRow, err error,
 ) {
@@ -100,22 +106,44 @@ func (h *Handler) lookAt(ctx context.Context, positions []int64, asksTables bool
 		return nil, nil, err
 	}
 	answers := &queryAnswers{file: h.File, pool: pool, rows: rows}
-	if err := answers.ask(ctx, rows); err != nil {
-		return nil, nil, err
-	}
-	var changed []int64
 	for place, row := range rows {
 		row.handler = h
 		row.answers = answers
 		row.record = of
 		row.place = place
+	}
+	return isLeft, rows, nil
+}
+
+// leavesQueryToStatements spares a large repair one of two readings, for as long as nobody changes its rows. Each
+// statement asks in its own transaction, where a changed row costs more than it does in its chunk.
+func (h *Handler) leavesQueryToStatements() bool {
+	f := h.File
+	asksInTransaction := f.Steps[0].IsStatement() && !h.HasSlowQuery() && !f.OwnWrites().ReachesOthers
+	return asksInTransaction && len(f.Reads) == 0 && h.wasCalm.Load() && !h.hasMetChange.Load()
+}
+
+// leaveByQuery asks about some rows together, and returns those that are not left.
+func (h *Handler) leaveByQuery(ctx context.Context, rows []*watchedRow, isLeft map[int64]bool) ([]*watchedRow, error) {
+	// A look at a canary's few rows says little of the others.
+	const fewestForCalm = 100
+	if len(rows) == 0 {
+		return nil, nil
+	}
+	answers := rows[0].answers
+	if err := answers.ask(ctx, rows); err != nil {
+		return nil, err
+	}
+	var changed []int64
+	for _, row := range rows {
 		if row.retriedKey == "" && row.changeInQuery(answers.found) != nil {
 			changed = append(changed, row.position)
 		}
 	}
-	err = h.leave(ctx, of, changed, isLeft)
-	rows = slices.DeleteFunc(slices.Clone(rows), func(row *watchedRow) bool { return isLeft[row.position] })
-	return isLeft, rows, err
+	h.hasMetChange.Store(false)
+	h.wasCalm.Store(len(changed) == 0 && len(rows) >= fewestForCalm)
+	err := h.leave(ctx, rows[0].record, changed, isLeft)
+	return slices.DeleteFunc(slices.Clone(rows), func(row *watchedRow) bool { return isLeft[row.position] }), err
 }
 
 // leaveByReads asks the providers about some rows together. A row without an answer is left too.

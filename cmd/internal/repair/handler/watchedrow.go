@@ -79,7 +79,11 @@ func (w *watchedRow) IDs() []string {
 }
 
 func (w *watchedRow) Judge(found map[string]json.RawMessage) bool {
-	return w.IDs() == nil || w.changeInQuery(found) == nil
+	isAsPlanned := w.IDs() == nil || w.changeInQuery(found) == nil
+	if !isAsPlanned {
+		w.handler.hasMetChange.Store(true)
+	}
+	return isAsPlanned
 }
 
 func (w *watchedRow) changeInQuery(found map[string]json.RawMessage) *ChangedReading {
@@ -101,7 +105,9 @@ func (w *watchedRow) Confirm(ctx context.Context, asksQuery bool, hasTurn func()
 			return slips.RowVerdict{}, err
 		}
 	}
-	change, err := w.findChange(ctx, asksQuery || w.IDs() == nil, hasTurn)
+	// Changes seldom come alone, and each that a statement finds takes a whole transaction back.
+	expectsChange := w.handler.hasMetChange.Load() && !w.IsReadAlone()
+	change, err := w.findChange(ctx, asksQuery || expectsChange || w.IDs() == nil, hasTurn)
 	switch {
 	case err != nil || change == nil:
 		return slips.RowVerdict{}, err
