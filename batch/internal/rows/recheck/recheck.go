@@ -1,6 +1,6 @@
 // Package recheck tells an apply how to go on if its handler asks a provider about each row before its first step.
 //
-// Such a question takes long and soon gets old. So the apply takes few rows at a time, and gives them time of their own.
+// Such a question takes long and soon gets old. So the apply takes few rows at a time, which get time of their own.
 package recheck
 
 import "time"
