@@ -42,10 +42,10 @@ var lastReadings = []mutant{
 	},
 	{
 		"last reading: a statement asks in its transaction", readingInside,
-		"return rows.judge(replies[2])", "return replies[2].Err",
+		"rows.judge(replies[3])", "replies[3].Err",
 	},
 	{
-		"last reading: a slow statement asks once more", readingInside,
+		"last reading: a statement that has waited asks once more", readingInside,
 		"verdict = rows.judge(reply)", "verdict = nil",
 	},
 	{

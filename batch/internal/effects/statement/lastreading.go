@@ -90,33 +90,42 @@ const readingLimitsSQL = `
 	select set_config('transaction_read_only', 'on', true), set_config('jit', 'off', true),
 		set_config('statement_timeout', '10min', true)`
 
+// snapshotSQL has another result as soon as any other transaction has ended. Under a stricter isolation it would not, so
+// it then has none.
+const snapshotSQL = `
+	select case current_setting('transaction_isolation') when 'read committed' then pg_current_snapshot()::text else '' end`
+
 // confirmRows returns [ErrRowLeft] unless all rows are as planned. The transaction stands at the step's savepoint.
-func (s *Statement) confirmRows(ctx context.Context, conn *pgconn.PgConn, rows watchedRows) error {
+// snapshot is a result of [snapshotSQL] from before the reading, or "".
+func (s *Statement) confirmRows(ctx context.Context, conn *pgconn.PgConn, rows watchedRows) (
+	snapshot string, err error,
+) {
 	for _, row := range rows {
 		if row == nil {
 			continue
 		}
 		// A provider's reading may have got old while the effect waited for this transaction.
 		if verdict, err := row.Confirm(ctx, false, func() {}); err != nil {
-			return err
+			return "", err
 		} else if verdict.IsLeft {
-			return ErrRowLeft
+			return "", ErrRowLeft
 		}
 	}
 	ids := rows.ids()
 	if len(ids) == 0 || rows.areReadOneByOne() {
-		return nil
+		return "", nil
 	}
 	var batch pgconn.Batch
+	batch.ExecParams(snapshotSQL, nil, nil, nil, nil)
 	batch.ExecParams(readingLimitsSQL, nil, nil, nil, nil)
 	batch.ExecParams(s.environment.session.Load().EnterSQL(), nil, nil, nil, nil)
 	batch.ExecParams(teamsql.RowsWithIDsSQL(s.Step.Rows), teamsql.ListOfIDs(ids), nil, nil, nil)
 	batch.ExecParams(undoStepSQL, nil, nil, nil, nil)
 	replies, err := conn.ExecBatch(ctx, &batch).ReadAll()
 	if err != nil {
-		return err
+		return "", err
 	}
-	return rows.judge(replies[2])
+	return string(replies[0].Rows[0][0]), rows.judge(replies[3])
 }
 
 // readingName names the prepared query, which lives only as long as its transaction may need it.
@@ -152,22 +161,27 @@ func (s *Statement) executeBetweenReadings(ctx context.Context, conn *pgconn.PgC
 	return results, verdict
 }
 
-const (
-	// A statement that has taken longer than slowStatement may have waited for the lock of somebody who mended its row.
-	slowStatement = 25 * time.Millisecond
-	// longestOutsideReading ends a query that waits for a lock of the statement itself.
-	longestOutsideReading = 2 * time.Second
-)
+// longestOutsideReading ends a query that waits for a lock of the statement itself.
+const longestOutsideReading = 2 * time.Second
 
-// confirmFromOutside asks on another connection, which sees what others have committed while the statement ran, and
-// not what that has written. The rows were confirmed before, so a query without an answer changes nothing.
-func (s *Statement) confirmFromOutside(ctx context.Context, pool *pgxpool.Pool, rows watchedRows) error {
+// confirmFromOutside is for a statement that has waited for the lock of somebody who mended its row. Another connection
+// sees what others have committed since the snapshot of the first reading, and not what the statement has written. The
+// rows were confirmed before, so a query without an answer changes nothing.
+func (s *Statement) confirmFromOutside(ctx context.Context, work transactionWork, snapshot string) error {
+	rows := work.rows
 	ids := rows.ids()
 	if len(ids) == 0 {
 		return nil
 	}
+	now := work.tx.Conn().PgConn().ExecParams(ctx, snapshotSQL, nil, nil, nil, nil).Read()
+	if now.Err != nil {
+		return now.Err
+	}
+	if nobodyHasCommitted := snapshot != "" && snapshot == string(now.Rows[0][0]); nobodyHasCommitted {
+		return nil
+	}
 	var verdict error
-	s.readOutside(ctx, pool, func(ctx context.Context, conn *pgconn.PgConn) error {
+	s.readOutside(ctx, work.pool, func(ctx context.Context, conn *pgconn.PgConn) error {
 		reply := conn.ExecParams(ctx, teamsql.RowsWithIDsSQL(s.Step.Rows), teamsql.ListOfIDs(ids), nil, nil, nil).Read()
 		if reply.Err == nil {
 			verdict = rows.judge(reply)

@@ -73,10 +73,10 @@ func (s *Statement) Run(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, atte
 		schema.ResetBeforeReuse(tx.Conn())
 	}
 	work := transactionWork{pool: pool, tx: tx, attempts: attempts, values: values, rows: s.watchedRowsOf(attempts)}
-	if err := s.confirmRows(ctx, tx.Conn().PgConn(), work.rows); err != nil {
+	snapshot, err := s.confirmRows(ctx, tx.Conn().PgConn(), work.rows)
+	if err != nil {
 		return nil, classify(err)
 	}
-	began := time.Now()
 	err = giveway.Watch(ctx, pool, tx, pid, len(attempts), func() (err error) {
 		if s.Step != nil {
 			results, err = s.executeWatched(ctx, work)
@@ -85,9 +85,8 @@ func (s *Statement) Run(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, atte
 		}
 		return err
 	})
-	mayRunAgain := !s.environment.deeds.Load().actsOutside
-	if err == nil && mayRunAgain && time.Since(began) > slowStatement {
-		err = s.confirmFromOutside(ctx, pool, work.rows)
+	if mayRunAgain := !s.environment.deeds.Load().actsOutside; err == nil && mayRunAgain {
+		err = s.confirmFromOutside(ctx, work, snapshot)
 	}
 	if err != nil {
 		return nil, classify(err)
