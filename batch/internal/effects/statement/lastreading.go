@@ -90,8 +90,8 @@ const readingLimitsSQL = `
 	select set_config('transaction_read_only', 'on', true), set_config('jit', 'off', true),
 		set_config('statement_timeout', '10min', true)`
 
-// snapshotSQL has another result as soon as any other transaction has ended. Under a stricter isolation it would not, so
-// it then has none.
+// snapshotSQL has another result as soon as any other transaction has ended. Under a stricter isolation it would not,
+// so it then has none.
 const snapshotSQL = `
 	select case current_setting('transaction_isolation') when 'read committed' then pg_current_snapshot()::text else '' end`
 
