@@ -57,7 +57,7 @@ func (i *authorIncident) settle(said authorReport) (hasDecided bool) {
 		case "equal-step":
 			// The customer has had a mail from another name, but about other orders.
 			if !repeatsRows(n) {
-				i.command("--config", i.write(i.present), "replay", "approve", next[len(next)-1], "--yes")
+				i.approve(next[len(next)-1])
 			}
 		case "owed", "no-effects":
 			for _, key := range n.Keys {
@@ -71,7 +71,7 @@ func (i *authorIncident) settle(said authorReport) (hasDecided bool) {
 				i.fail("unexpected need", "%+v", n)
 			}
 			if !hasDecided {
-				i.command("--config", i.write(i.present), "replay", "approve", next[len(next)-1], "--yes")
+				i.approve(next[len(next)-1])
 			}
 		case "open-undo":
 			if len(said.Needs) == 1 {
@@ -79,7 +79,7 @@ func (i *authorIncident) settle(said authorReport) (hasDecided bool) {
 			}
 		case "out-of-sequence":
 			i.hasWaivedSequence = true
-			i.command("--config", i.write(i.present), "replay", "approve", next[len(next)-1], "--yes")
+			i.approve(next[len(next)-1])
 		case "unfinished-undo":
 			if !hasDecided {
 				i.carryOut("", append(flagsFor("--order", n.Keys), "--undo")...)

@@ -116,6 +116,12 @@ func (i *authorIncident) flagsOfRespelledCopy(flags []string) []string {
 	})
 }
 
+// approve accepts the same doubts as the run that has made the plan.
+func (i *authorIncident) approve(plan string) {
+	args := []string{"--config", i.write(i.present), "replay", "approve", plan, "--yes"}
+	i.command(append(args, i.flagsOfRespelledCopy([]string{"--yes"})...)...)
+}
+
 // repair runs the present file, and judges what it does and says by the model.
 func (i *authorIncident) repair(killedAt string, flags ...string) (said authorReport) {
 	by := i.present
