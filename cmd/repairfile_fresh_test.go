@@ -36,7 +36,7 @@ func TestP31_RepairFile_AsksTheProviderAtEachRequest(t *testing.T) {
 
 func TestP31_RepairFile_AsksAgainAfterALateAnswer(t *testing.T) {
 	s := newReadingShop(t, "order by id", "and id = 5")
-	s.suffers("5", "second read is outdated")
+	s.suffers("5", "last read is outdated")
 	s.run(s.args("--yes", "--canary", "0")...)
 	s.wantRefunded("5:1")
 }

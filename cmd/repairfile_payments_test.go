@@ -63,7 +63,8 @@ func (p *payments) read(charge string) paymentAnswer {
 	if p.mishaps[charge] == "unknown" {
 		return paymentAnswer{status: http.StatusNotFound, body: fmt.Sprintf(`{"request": %d}`, p.reads)}
 	}
-	if p.mishaps[charge] == "second read is outdated" && p.reads == 2 {
+	// A plan reads its first rows twice, so the third read is the one before the step.
+	if p.mishaps[charge] == "last read is outdated" && p.reads == 3 {
 		defer func() {
 			p.refunded[charge]++
 			time.Sleep(time.Second) // The age of this answer is what the test is about.
