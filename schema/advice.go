@@ -38,8 +38,12 @@ func advise(err error) error {
 	switch {
 	case refusesParameters(err):
 		return explain(err,
-			"is this a pooler? Then add default_query_exec_mode=exec to the database URL",
-			"isto é um pooler? Então acrescente default_query_exec_mode=exec à URL do banco")
+			"is this a pooler? Then add default_query_exec_mode=exec to the database URL. If Reprise's tables have a "+
+				"schema of their own, as for a repair file, also create that schema ("+UsualOwnSchema+"), and give Reprise "+
+				"a role whose search_path has it before the application's schemas. Or connect to the server itself",
+			"isto é um pooler? Então acrescente default_query_exec_mode=exec à URL do banco. Se as tabelas do Reprise têm "+
+				"um schema próprio, como para um arquivo de reparo, crie também esse schema ("+UsualOwnSchema+"), e dê ao "+
+				"Reprise um usuário cujo search_path o tenha antes dos schemas da aplicação. Ou conecte ao próprio servidor")
 	case !errors.As(err, &said):
 	case refusesLog(said):
 		return explain(err,

@@ -85,8 +85,8 @@ func columnsOf(sources map[string]string, rounding []string) (columns []replay.C
 func (s *State) validate(p *problems, where string) {
 	p.value(!slices.Contains([]string{"", replay.Consecutive, replay.Sparse}, s.Versions), where+".state.versions",
 		s.Versions, `"consecutive" or "sparse"`, `"consecutive" ou "sparse"`)
-	p.say(s.Versions != "" && !s.Fold, "%s goes with fold = true alone", "%s só vale com fold = true",
-		where+".state.versions")
+	p.say(s.Versions != "" && !s.Fold, "%s goes with fold = true alone: remove it",
+		"%s só vale com fold = true: remova essa chave", where+".state.versions")
 	if s.Snapshot != nil {
 		s.validateSnapshot(p, where+".state.snapshot")
 	}

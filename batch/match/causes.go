@@ -68,15 +68,20 @@ var explanations = map[Cause]*bilingual.Error{
 		"ele não tem linha, mas os horários da lista não têm fuso; informe-o com --zone"),
 	BeginsLate: bilingual.New("it has no line, but no line is a minute older than its attempt; export from an earlier time",
 		"ele não tem linha, mas nenhuma é um minuto anterior à tentativa; exporte desde um horário anterior"),
-	EndsEarly: bilingual.New(
-		"it has no line, but the list's last line is from a time when it could still arrive; export again later",
-		"ele não tem linha, mas a última da lista é de quando ele ainda podia chegar; exporte de novo mais tarde"),
 	LacksPage: bilingual.New("it has no line, but the list says that it has more pages",
 		"ele não tem linha, mas a lista diz que tem mais páginas"),
 }
 
-func (j *judge) explain(cause Cause) error {
+func (j *judge) explain(cause Cause, neededUntil time.Time) error {
 	switch cause {
+	case EndsEarly:
+		needed := neededUntil.Add(time.Second).UTC()
+		return bilingual.Errorf(
+			"it has no line, but it could arrive until %s, and the list ends earlier; export after that time, and if "+
+				"nothing was sent since, say so with --complete-until %s",
+			"ele não tem linha, mas podia chegar até %s, e a lista termina antes; exporte depois desse horário, e se "+
+				"nada foi enviado desde então, informe isso com --complete-until %s",
+			inUTC(needed), needed.Format(time.RFC3339))
 	case LacksDone:
 		return bilingual.Errorf(
 			"it has no line, but the list also lacks effects that are done (%d, such as %s); export without a filter",

@@ -165,6 +165,9 @@ func (l *list) periodAround(uncertain []*effect) (from, to time.Time) {
 		ofList.widen(read.first.Add(-nearby))
 		ofList.widen(read.last.Add(nearby))
 	}
+	if vouched := l.options.CompleteUntil; vouched.After(ofList.last) {
+		ofList.widen(vouched)
+	}
 	for _, e := range uncertain {
 		if !e.firstAttempt.IsZero() && e.until.After(ofList.first) && e.firstAttempt.Before(ofList.last) {
 			ofAttempts.widen(e.firstAttempt.Add(-period))

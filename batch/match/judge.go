@@ -211,7 +211,7 @@ func (j *judge) placeDoneEffects() {
 		at := slices.IndexFunc(lines, func(one *line) bool { return j.owners[one] == nil && j.isInTimeOf(e)(one) })
 		// Where receipts are compared, a line with another one is not this effect's.
 		if hasOtherReceipt := e.receipt != "" && j.provenKinds[j.kind]; at < 0 || hasOtherReceipt {
-			if e.lastAttempt.After(j.timing.first) && !e.lastAttempt.After(j.timing.last) {
+			if e.lastAttempt.After(j.timing.first) && !e.lastAttempt.After(j.end()) {
 				j.doneWithoutLine = append(j.doneWithoutLine, e)
 			}
 			continue

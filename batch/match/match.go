@@ -36,6 +36,8 @@ type Options struct {
 	Meanings mapping.Meanings
 	// ReceiptColumn overrules the column that is found.
 	ReceiptColumn string
+	// CompleteUntil is the time until which a person vouches that the list lacks no line, although it ends earlier.
+	CompleteUntil time.Time
 
 	// ContractOf returns the provider of an effect, or the zero value if none is configured.
 	ContractOf func(key string) provider.Config
@@ -54,6 +56,8 @@ type Preview struct {
 	TimeColumn, ReceiptColumn string
 	// First and Last are the times of the list's oldest and newest line.
 	First, Last time.Time
+	// NeededUntil is the time that a list has to reach for the effects whose cause is [EndsEarly].
+	NeededUntil time.Time `json:",omitzero"`
 
 	Arrived, Absent, Unclear Group
 	// Doubts counts the unclear effects by their cause.
@@ -84,12 +88,13 @@ type Effect struct {
 	// Verdict is empty for an unclear effect, which has a Cause.
 	Verdict ledger.Verdict `json:",omitempty"`
 	Cause   Cause          `json:",omitempty"`
-	// QuarantineLeft is how long it cannot be decided yet.
+	// QuarantineLeft is how long a call may still act. Until then the effect can only be confirmed.
 	QuarantineLeft time.Duration `json:",omitempty"`
 	Version        time.Time
 }
 
-// Decision returns the ordinary decision that follows from a list. It is refused if the effect has changed since.
+// Decision returns the ordinary decision that follows from a list. It is refused if the effect has changed since. An
+// effect that has arrived need not wait for its quarantine, because no later call could make that untrue.
 func (e Effect) Decision(file, note, origin string) ledger.Decision {
 	source := filepath.Base(file)
 	if e.Line > 0 {
@@ -97,14 +102,15 @@ func (e Effect) Decision(file, note, origin string) ledger.Decision {
 	}
 	return ledger.Decision{
 		Key: e.Key, Verdict: e.Verdict, Note: note + " (" + source + ")", Seen: e.Version, Origin: origin, Receipt: e.Receipt,
+		Force: e.Verdict == ledger.Confirm && e.QuarantineLeft > 0,
 	}
 }
 
-// Decidable returns the arrived and the absent effects whose quarantine is over. It counts the others, and says how
-// long the last of them waits.
+// Decidable returns the arrived effects, and the absent ones whose quarantine is over. It counts the others, and says
+// how long the last of them waits.
 func (p Preview) Decidable() (ready []Effect, waiting int64, wait time.Duration) {
 	for _, effect := range slices.Concat(p.Arrived.Effects, p.Absent.Effects) {
-		if effect.QuarantineLeft > 0 {
+		if effect.QuarantineLeft > 0 && effect.Verdict == ledger.Resend {
 			waiting++
 			wait = max(wait, effect.QuarantineLeft)
 		} else {
@@ -117,6 +123,9 @@ func (p Preview) Decidable() (ready []Effect, waiting int64, wait time.Duration)
 // Run reads a list, and compares it with the ledger. It changes nothing. A list that fits no uncertain effect, or fits
 // in two ways, is a [replay.ErrUsage].
 func Run(ctx context.Context, pool *pgxpool.Pool, effects *store.Store, o Options) (Preview, error) {
+	if err := o.checkCompleteUntil(); err != nil {
+		return Preview{}, err
+	}
 	sheet, err := readList(ctx, &o)
 	if err != nil {
 		return Preview{}, err
@@ -211,9 +220,12 @@ func (j *judge) preview(verdicts []*verdict) Preview {
 		} else if v.Cause != "" {
 			unclear[v.Cause]++
 		}
+		if needed := j.neededUntil(v.of); v.Cause == EndsEarly && needed.After(p.NeededUntil) {
+			p.NeededUntil = needed
+		}
 	}
 	for _, cause := range slices.Sorted(maps.Keys(unclear)) {
-		p.Doubts = append(p.Doubts, Doubt{Cause: cause, Effects: unclear[cause], Why: message.Of(j.explain(cause))})
+		p.Doubts = append(p.Doubts, Doubt{Cause: cause, Effects: unclear[cause], Why: message.Of(j.explain(cause, p.NeededUntil))})
 	}
 	p.Overtaken = j.findOvertaken()
 	if len(p.Overtaken) > 0 {

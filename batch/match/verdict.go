@@ -241,7 +241,7 @@ func (j *judge) whySilenceSaysNothing(e *effect) Cause {
 		return LacksDone
 	case !j.coverage.BeginsBefore(e.firstAttempt.Add(-skew).UnixMicro()): // The provider's clock may be behind.
 		return BeginsLate
-	case !j.coverage.LastsUntil(e.until.Add(j.lateness).UnixMicro()):
+	case !j.lastsUntil(j.neededUntil(e)):
 		return EndsEarly
 	}
 	return ""

@@ -17,6 +17,7 @@ const (
 	lacksReceipt   Code = "falta-recibo"
 	lacksAnswer    Code = "falta-resposta"
 	notGiven       Code = "nao-fornecido"
+	ofSkippedStep  Code = "de-passo-pulado"
 	noRecipient    Code = "sem-destinatario"
 	manyRecipients Code = "varios-destinatarios"
 	badRecipient   Code = "destinatario-falhou"
@@ -67,6 +68,12 @@ var requests = catalogue{
 		"the answer to {chave} is missing; record it (review decide … confirm --receipt JSON) and replay the event",
 		"falta a resposta a {chave}; informe-a (review decide … confirm --receipt JSON) e reprocesse o evento",
 	),
+	ofSkippedStep: says(
+		"it uses {nome}, which a row lacks if it skips that step: write coalesce(@{nome}, …) in a statement, or "+
+			"({nome}? // null) in a request, or give this step the same when",
+		"ele usa {nome}, que falta a uma linha que pula aquele passo: escreva coalesce(@{nome}, …) em um comando, ou "+
+			"({nome}? // null) em um request, ou dê a este passo o mesmo when",
+	),
 	notGiven: says(
 		"the program uses {nome}, which this effect does not have",
 		"o programa usa {nome}, que este efeito não tem",
@@ -114,6 +121,9 @@ func LacksAnswer(key string) Message  { return say(lacksAnswer, Args{"chave": ke
 
 // NotGiven: a request program uses a value that is for other kinds of effect.
 func NotGiven(name string) Message { return say(notGiven, Args{"nome": name}) }
+
+// OfSkippedStep: a step of a repair file uses a value of an earlier step that its row has not had.
+func OfSkippedStep(name string) Message { return say(ofSkippedStep, Args{"nome": name}) }
 
 // NoRecipient, ManyRecipients and BadRecipient: the query for the recipient gave no single row.
 func NoRecipient(values string) Message    { return say(noRecipient, Args{"valores": values}) }

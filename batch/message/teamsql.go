@@ -78,8 +78,10 @@ var teamSQL = catalogue{
 		"o comando usa {nome}, que este efeito não tem",
 	),
 	nullMember: says(
-		"{nome} is null: if that may be, write coalesce({nome}, …) in the statement",
-		"{nome} é nulo: se isso pode acontecer, escreva coalesce({nome}, …) no comando",
+		"{nome} is null: if that may be, write coalesce({nome}, …) in the statement; as a later argument of coalesce, "+
+			"or to keep the null, write coalesce({nome})",
+		"{nome} é nulo: se isso pode acontecer, escreva coalesce({nome}, …) no comando; como argumento posterior de "+
+			"coalesce, ou para manter o nulo, escreva coalesce({nome})",
 	),
 	toldUnknown: says(
 		"the statement uses {nome}, but the ledger does not have what was told",

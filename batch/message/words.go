@@ -69,12 +69,15 @@ var vocabulary = map[Word]Words{
 	"recusar":    {"decision refused", "decisão recusada"},
 
 	// Other records of the chain of decisions.
-	"parar":            {"stop sending", "parar o envio"},
-	"suspender-parada": {"lift the stop", "suspender a parada"},
-	"esquecer":         {"forget a live consumer", "esquecer um consumidor ao vivo"},
-	"fixar":            {"override rows", "fixar linhas"},
-	"pedir-fixar":      {"ask to override rows", "pedir para fixar linhas"},
-	"soltar":           {"lift an override", "suspender uma exceção"},
+	"parar":             {"stop sending", "parar o envio"},
+	"suspender-parada":  {"lift the stop", "suspender a parada"},
+	"esquecer":          {"forget a live consumer", "esquecer um consumidor ao vivo"},
+	"fixar":             {"override rows", "fixar linhas"},
+	"pedir-fixar":       {"ask to override rows", "pedir para fixar linhas"},
+	"soltar":            {"lift an override", "suspender uma exceção"},
+	"concordar":         {"agree to a plan", "concordar com um plano"},
+	"retirar-semeadura": {"take an export back", "retirar uma exportação"},
+	"liberar-reparo":    {"agreed by two people", "aceito por duas pessoas"},
 
 	// Withdrawals, and their reasons.
 	"retirada":          {"withdrawn", "retirado"},
@@ -131,6 +134,7 @@ var vocabulary = map[Word]Words{
 	"falhou-depois":           {"failed later", "falhou depois"},
 	"falhou-corrigido":        {"failed, corrected", "falhou, corrigido"},
 	"pode-ter-falhado":        {"may have failed", "pode ter falhado"},
+	"exportacao-retirada":     {"export taken back", "exportação retirada"},
 	"panico":                  {"code crashed", "código falhou"},
 	"erro-desconhecido":       {"unknown error", "erro desconhecido"},
 	"janela-encerrada":        {"window over", "janela encerrada"},
@@ -366,6 +370,10 @@ var explanations = map[Word]Words{
 	"falhou-corrigido": {
 		"an export shows a failure, but a correction has followed; a resend would repeat the first, wrong content",
 		"uma exportação mostra uma falha, mas houve uma correção; um reenvio repetiria o primeiro conteúdo, o errado",
+	},
+	"exportacao-retirada": {
+		"an export had shown it as sent, and a person has taken that export back",
+		"uma exportação o mostrou como enviado, e uma pessoa retirou essa exportação",
 	},
 	"pode-ter-falhado": {
 		"an export shows a failure, which may be another message's, or may have been made up for",

@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/secret"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // command is the transport through the team's processes. Each has one request at a time, so that ending one leaves a
@@ -53,6 +54,11 @@ func (c *command) take(ctx context.Context) (*child.Process, error) {
 		process.End()
 	}
 	process, err := child.Start(ctx, c.options)
+	if errors.Is(err, context.DeadlineExceeded) {
+		err = errors.Join(err, bilingual.New(
+			"its start counts towards the timeout: if it is only slow, raise timeout, or start fewer processes with concurrency = 2",
+			"o início dele conta no timeout: se ele só é lento, aumente timeout, ou inicie menos processos com concurrency = 2"))
+	}
 	return process, c.masked(err)
 }
 

@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"net/netip"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -338,10 +339,24 @@ func (c Config) statusProblems(where string) (problems []error) {
 	return problems
 }
 
+// variableHost matches a URL whose author expects a row to supply the host.
+var variableHost = regexp.MustCompile(`^(https?://)?([@${]|\\\(|\.content)`)
+
+var errVariableHost = bilingual.New(
+	"not an http or https URL, and no row can choose the host, because the secret would go wherever a row says. A "+
+		"request can set the path and the query. For a few hosts, write a step for each, with when. For many, send with "+
+		`a command, which gets the row: see "An SDK or a queue" on the page Providers of the manual`,
+	"não é uma URL http ou https, e nenhuma linha pode escolher o host, pois o segredo iria para onde a linha mandasse. "+
+		"Um request pode definir path e query. Para poucos hosts, escreva um passo para cada, com when. Para muitos, "+
+		`envie com um command, que recebe a linha: veja "An SDK or a queue" na página Providers do manual`)
+
 func (c Config) checkURL(text string) error {
 	u, err := url.Parse(text)
+	isInvalid := err != nil || u.Hostname() == "" || u.Scheme != "http" && u.Scheme != "https"
 	switch {
-	case err != nil || u.Hostname() == "" || u.Scheme != "http" && u.Scheme != "https":
+	case (isInvalid || u.User != nil) && variableHost.MatchString(text):
+		return errVariableHost
+	case isInvalid:
 		return bilingual.Errorf("not an http or https URL", "não é uma URL http ou https")
 	case u.User != nil:
 		return bilingual.Errorf("it holds a user name or password; use secret", "tem usuário ou senha; use secret")

@@ -45,7 +45,7 @@ func (s *shaper) lacks(a ledger.Attempt) error {
 	if absent, ok := errors.AsType[*jq.AbsentError](err); ok {
 		var given map[string]any
 		_ = json.Unmarshal(a.Context, &given) // without a context nothing is given
-		return message.Refuse(whyAbsent(absent.Name, given), err)
+		return message.Refuse(s.whyAbsent(absent.Name, given), err)
 	}
 	return err
 }

@@ -152,6 +152,8 @@ type Contract struct {
 	Retries bool
 	// StoresRefusals says that a resend after a refusal needs a new key.
 	StoresRefusals bool
+	// AnswersKeysInUse says that the provider tells a repeat that the first request still runs, and does not act on it.
+	AnswersKeysInUse bool `json:",omitempty"`
 	// HasReceipt is also true if the receipt comes in a header.
 	HasReceipt bool
 	Terms      []Term
@@ -170,6 +172,7 @@ func (c Config) Contract() Contract {
 		Route: string(c.like.route), Retries: c.Deduplicates && c.like.DedupWindow > 0,
 		StoresRefusals: c.like.StoresRefusals, HasReceipt: c.like.ReceiptHeader != "" || c.Receipt != "",
 	}
+	contract.AnswersKeysInUse = contract.Retries && len(c.like.KeyConflicts) > 0
 	for _, fact := range c.like.facts {
 		for field, value := range reflect.ValueOf(fact.Terms).Fields() {
 			written, _ := json.Marshal(value.Interface()) // A term is a number, a text, or a list of those.

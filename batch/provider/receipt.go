@@ -29,8 +29,10 @@ func (c Config) Reads(name string) bool {
 }
 
 // whyAbsent explains a member that the context lacks. In its place, "without_" and its name give the effect at fault.
-func whyAbsent(name string, given map[string]any) message.Message {
+func (c Config) whyAbsent(name string, given map[string]any) message.Message {
 	switch key, _ := given["without_"+name].(string); {
+	case key == "" && slices.Contains(c.OfEarlierSteps, name):
+		return message.OfSkippedStep(name)
 	case key == "":
 		return message.NotGiven(name)
 	case strings.HasSuffix(name, "_answer"):

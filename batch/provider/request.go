@@ -165,7 +165,7 @@ func (s *shaper) ask(ctx context.Context, kind string, a ledger.Attempt) (any, e
 	}
 	values, err := s.program.Once(ctx, jq.Given(map[string]any{"kind": kind, "key": a.Key, "content": content}, given))
 	if absent, ok := errors.AsType[*jq.AbsentError](err); ok {
-		return nil, message.Refuse(whyAbsent(absent.Name, given), err)
+		return nil, message.Refuse(s.whyAbsent(absent.Name, given), err)
 	}
 	if err != nil {
 		return nil, message.Refuse(message.Failed(handler.Excerpt(err.Error())), err)

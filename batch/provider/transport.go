@@ -100,8 +100,9 @@ func (c Config) transportProblems(where string) (problems []error) {
 	case way == bySMTP:
 		problems = append(problems, c.mailProblems(where)...)
 	case way == byCommand && c.Folder == "":
-		problems = append(problems, bilingual.Errorf("%s.folder: name the folder with the command's files",
-			"%s.folder: indique a pasta com os arquivos do comando", where))
+		problems = append(problems, bilingual.Errorf(
+			`%s.folder: name the folder with the command's files; folder = "." is that of this file`,
+			`%s.folder: indique a pasta com os arquivos do comando; folder = "." é a deste arquivo`, where))
 	case way == byStatement:
 		if _, err := statement.Parse(c.Statement); err != nil {
 			problems = append(problems, fmt.Errorf("%s.statement: %w", where, err))

@@ -58,12 +58,19 @@ func (c Config) ExplainUnlisted(reason string, answer json.RawMessage) error {
 	}
 	list, _ := json.Marshal(append(slices.Clone(listed), status)) // Numbers always have a JSON form.
 	body := strings.Join(strings.Fields(gjson.ParseBytes(answer).String()), " ")
-	return bilingual.Errorf(
+	explanation := bilingual.Errorf(
 		"the provider has answered with status %d, which the file does not list, and the body «%.300s». Only if it "+
 			"promises that it does nothing then, give the step this line: %s = %s",
 		"o provedor respondeu com o status %d, que o arquivo não lista, e o corpo «%.300s». Só se ele promete que "+
 			"nada faz nesse caso, dê ao passo esta linha: %s = %s",
 		status, body, key, strings.ReplaceAll(string(list), ",", ", "))
+	if meaning := c.meaningOfBody(got); meaning == meansNotSent || meaning == meansRefused {
+		return bilingual.Errorf(
+			"%w. The body fits not_sent_answers or refused_answers, but those lists judge only answers with a 2xx status",
+			"%w. O corpo se encaixa em not_sent_answers ou refused_answers, mas essas listas só julgam respostas com status 2xx",
+			explanation)
+	}
+	return explanation
 }
 
 // NoteOutcome counts what has become of a step's call for an apply.

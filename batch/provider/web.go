@@ -103,6 +103,7 @@ func (w *web) send(ctx context.Context, a ledger.Attempt, r request) (json.RawMe
 	if err == nil {
 		err = unproven(a, got)
 	}
+	w.putOffKeyInUse(a, got, err)
 	if err != nil {
 		return nil, err
 	}

@@ -3,6 +3,7 @@
 package rowquery
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -144,7 +145,7 @@ func (q Query) Each(ctx context.Context, pool *pgxpool.Pool, columns []Column, v
 	if visitErr != nil {
 		return visitErr
 	}
-	return explained(err)
+	return cmp.Or(q.blameNUL(ctx, pool, columns, err), explained(err))
 }
 
 func rowOf(cells [][]byte) Row {

@@ -114,6 +114,8 @@ type Report struct {
 
 	// Overrecorded are the files whose unsent lines an earlier seed has recorded as sent.
 	Overrecorded []Overrecorded `json:"overrecorded,omitempty"`
+	// Unconfirmed has what an earlier export of a repair file has recorded, and these files lack.
+	Unconfirmed []Unconfirmed `json:"unconfirmed,omitempty"`
 
 	// Kinds are the kinds of effect that the files are about, sorted. A log is about its kind even if no line matches.
 	Kinds []string `json:"kinds,omitempty"`
@@ -230,6 +232,9 @@ func Run(ctx context.Context, pool *pgxpool.Pool, o Options) (report Report, err
 			return err
 		}
 		if err := o.findOverrecorded(ctx, pool, &report, r.failedLines); err != nil {
+			return err
+		}
+		if err := o.findUnconfirmed(ctx, s, &report); err != nil {
 			return err
 		}
 		return o.write(ctx, pool, s, &report)

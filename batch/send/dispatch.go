@@ -97,6 +97,7 @@ func (s *Sender) dispatch(ctx context.Context, work *chunkWork, ready []*effectT
 	for {
 		select {
 		case <-callsEnded:
+			d.stopAtUnlistedStatus()
 			d.blockIfAllClosed()
 			return d.err
 		case <-ticker.C:
@@ -159,6 +160,20 @@ func (d *callDispatcher) yieldIfSlow(ctx context.Context) bool {
 		work.dispatchState = dispatchYielded
 	}
 	return work.hasYielded()
+}
+
+// stopAtUnlistedStatus ends an apply that its next call would end, so that it does not first sit out the pause of a
+// circuit breaker. All calls have ended by now.
+func (d *callDispatcher) stopAtUnlistedStatus() {
+	for name, lane := range d.lanes {
+		provider, isOfStep := d.Providers[name].(stepProvider)
+		if lane.closed == nil || !isOfStep || d.work.Queue == nil || d.err != nil {
+			continue
+		}
+		if stop := provider.StopOf(d.work.Execution); stop != nil {
+			d.endDispatch(nil, stop)
+		}
+	}
 }
 
 // blockIfAllClosed blocks the run if none of its providers takes calls, because reading further events would only fill

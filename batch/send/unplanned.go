@@ -83,6 +83,10 @@ func (s *Sender) admitSweptSteps(ctx context.Context, work *chunkWork, steps []*
 	if err != nil {
 		return err
 	}
+	needsTwo, hasAgreedFile, err := s.readAgreement(ctx, work)
+	if err != nil {
+		return err
+	}
 	var admittedKeys []string
 	for i, task := range steps {
 		reservation := work.swept.byKey[task.effect.Key()]
@@ -92,8 +96,9 @@ func (s *Sender) admitSweptSteps(ctx context.Context, work *chunkWork, steps []*
 		needsPlan := mayHaveOldFile || reservation.HasNewValues || records[kinds[i]].IsStrict
 		isInDoubt := reservation.Resend && len(records[kinds[i]].Stopping()) > 0
 		mayBeInExport := reservation.Resend && slices.Contains(kindsInDoubt, kinds[i])
+		lacksAgreement := needsTwo && (reservation.Resend || !hasAgreedFile)
 		switch {
-		case mayBeInExport, isInDoubt, reservation.Resend && reservation.WasRefused && needsPlan:
+		case lacksAgreement, mayBeInExport, isInDoubt, reservation.Resend && reservation.WasRefused && needsPlan:
 			task.bar(message.NewError(message.ResendAwaitsPlan()))
 		case reservation.Resend && slices.Contains(repeated, stepOfRow{positions[i], kinds[i]}):
 			task.bar(message.NewError(message.ResendMayRepeat()))
@@ -105,6 +110,19 @@ func (s *Sender) admitSweptSteps(ctx context.Context, work *chunkWork, steps []*
 		return nil
 	}
 	return binding.NoteFile(ctx, s.Pool, work.Execution, repair, admittedKeys, s.Reader.StoredMeanings())
+}
+
+const agreementSQL = `
+	select exists (select from quatro_olhos where acao = 'reparar'),
+		(select significado from reprocessamento where id = $1)`
+
+// readAgreement reports whether two people have to agree to the plans of repair files, and whether this process has the
+// file of the apply whose steps it sweeps. A resend may have other values than that apply, so only a plan can show
+// that the two have agreed to it.
+func (s *Sender) readAgreement(ctx context.Context, work *chunkWork) (needsTwo, hasAgreedFile bool, err error) {
+	agreed := replay.Replay{Handler: work.Handler.Name()}
+	err = s.Pool.QueryRow(ctx, agreementSQL, work.Execution).Scan(&needsTwo, &agreed.Meaning)
+	return needsTwo, agreed.Meaning != nil && len(s.Reader.Differences(agreed)) == 0, err
 }
 
 const decidedBeforeSQL = `

@@ -168,6 +168,11 @@ var table = []slip{
 		`columns usa um membro que faltou em algumas respostas ou em todas, e recebe nulo; corrija o nome, ou dê a ele um padrão como "// null" se ele pode faltar numa resposta válida`,
 	},
 	{
+		"doubt:other-export", StrictAll,
+		"an earlier export has recorded steps as sent that this one lacks, although it covers their time; if the earlier one was wrong, take it back with --forget-sent",
+		"uma exportação anterior registrou como enviados passos que faltam nesta, embora ela cubra o horário deles; se a anterior estava errada, retire-a com --forget-sent",
+	},
+	{
 		"doubt:untyped-parameter", StrictAll,
 		"release 0.6.0 has planned this repair, so a parameter acts as its value in quotes, which may give another result than its column's type; for that of the type, write the cast that is shown",
 		"a versão 0.6.0 planejou este reparo, por isso um parâmetro age como seu valor entre aspas, o que pode dar um resultado diferente do tipo da sua coluna; para o do tipo, escreva a conversão mostrada",

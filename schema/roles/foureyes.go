@@ -18,7 +18,7 @@ type Rule struct {
 }
 
 // Actions maps the command line's names to the actions that may need two people.
-var Actions = map[string]string{"apply": "aplicar", "resend": "reenviar", "force": "forcar"}
+var Actions = map[string]string{"apply": "aplicar", "resend": "reenviar", "force": "forcar", "repair": "reparar"}
 
 // Rules returns the current rules.
 func Rules(ctx context.Context, pool *pgxpool.Pool) ([]Rule, error) {

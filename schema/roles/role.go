@@ -86,7 +86,7 @@ var (
 		"semeadura_registra(text, text, text)",
 		"semeadura_grava(bigint, text[], text[], text[], text[], timestamptz[])",
 		"semeadura_recibos(bigint, text[], text[])", "semeadura_emenda(bigint, text[], text[], text[])",
-		"semeadura_reabre(bigint, json, jsonb)",
+		"semeadura_reabre(bigint, json, jsonb)", "semeadura_desfaz(text, text)",
 		"semeadura_duvida_abre(bigint, timestamptz, timestamptz, text[], text[])",
 		"semeadura_duvida_marca(bigint, timestamptz, bigint, timestamptz, text[], text[], int)",
 	}
@@ -108,6 +108,9 @@ var override = []string{
 
 // replan are the functions that give the rows of a repair file the values and the sequence of a newer plan.
 var replan = []string{"reparo_regrava(text, bigint[], text[], timestamptz[])", "reparo_recomeca(text)"}
+
+// agree is the function with which one of two people says yes to the plan of a repair file.
+var agree = []string{"reparo_concorda(text, bigint, text)"}
 
 // noteKinds are the functions that tell the ledger where a handler's effects go, and noteSteps what a repair file
 // sends.
@@ -152,7 +155,7 @@ var All = []Role{
 			{"insert", slices.Concat(archive, ignored, []string{"fonte_mensagem"})},
 			{"insert, update", []string{"fonte", "fonte_trecho"}},
 			{"insert", log},
-			{"execute", slices.Concat(refuse, send, stop, forget, override, replan, noteKinds, noteSteps)},
+			{"execute", slices.Concat(refuse, send, stop, forget, override, replan, agree, noteKinds, noteSteps)},
 		},
 		queue: []string{"select", "insert", "update", "delete"}, pulls: true, addresses: true,
 		projects: true, sends: true,
@@ -173,7 +176,7 @@ var All = []Role{
 			{"insert, update, delete", slices.Concat(state, progress, work, processes)},
 			{"insert, update", []string{"agenda_disparo"}},
 			{"delete", []string{"efeito_espera"}}, // to resume a replay; a trigger allows no more
-			{"execute", slices.Concat(send[:1], refuse, stop, forget, override, replan, noteKinds)},
+			{"execute", slices.Concat(send[:1], refuse, stop, forget, override, replan, agree, noteKinds)},
 		},
 		queue: []string{"select", "insert", "update", "delete"}, temp: true, pulls: true, addresses: true,
 		projects: true,

@@ -5,6 +5,13 @@
 create or replace function ESQUEMA.efeito_aplicado_apagada() returns trigger language plpgsql
     set search_path = pg_catalog, pg_temp as $$
 begin
+    -- The trigger efeito_aplicado_lembrado judges the row of a seed that is taken back.
+    if old.estado <> 'reservado' and starts_with(old.execucao_id, 'semeadura/') and current_user = (
+            select pg_get_userbyid(proowner) from pg_proc where oid = 'ESQUEMA.semeadura_desfaz(text,text)'::regprocedure) then
+        if ESQUEMA.semeadura_retirada(old.execucao_id) then
+            return old;
+        end if;
+    end if;
     if old.livre and not old.pode_ter_saido and not old.reenvio and current_user = (
             select pg_get_userbyid(proowner) from pg_proc
             where oid = 'ESQUEMA.efeito_retira(text,text[],text[])'::regprocedure) then

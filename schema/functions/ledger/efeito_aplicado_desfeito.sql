@@ -3,6 +3,17 @@
 create or replace function ESQUEMA.efeito_aplicado_desfeito() returns trigger language plpgsql
     set search_path = pg_catalog, pg_temp as $$
 begin
+    if old.estado = 'concluido' and old.desfecho = 'aplicado' and new.motivo = 'exportacao-retirada' then
+        if current_user = (select pg_get_userbyid(proowner) from pg_proc
+                where oid = 'ESQUEMA.semeadura_desfaz(text,text)'::regprocedure) then
+            if exists (select from ESQUEMA.efeito_ocorrencia o where o.chave = old.chave and o.tipo = 'semeadura'
+                    and ESQUEMA.semeadura_retirada(replace(o.detalhe, 'it went out: record ', 'semeadura/'))) then
+                return new;
+            end if;
+        end if;
+        raise exception 'what an export has settled is taken back by semeadura_desfaz alone (%)', quote_literal(old.chave)
+            using errcode = 'insufficient_privilege';
+    end if;
     if old.estado = 'concluido' and new.motivo in ('falhou-depois', 'pode-ter-falhado', 'falhou-corrigido') then
         if exists (select from ESQUEMA.efeito_ocorrencia o where o.chave = old.chave and o.tipo = 'falhou-depois')
            and current_user = (select pg_get_userbyid(proowner) from pg_proc

@@ -18,6 +18,9 @@ begin
     if new.estado = 'incerto' and new.motivo in ('falhou-depois', 'pode-ter-falhado', 'falhou-corrigido') then
         return new;
     end if;
+    if new.estado = 'incerto' and old.desfecho = 'aplicado' and new.motivo = 'exportacao-retirada' then
+        return new;
+    end if;
     insert into ESQUEMA.efeito_ocorrencia (chave, execucao_id, dono, tipo, detalhe)
     values (old.chave, old.execucao_id, old.dono, 'resposta-tardia',
             format('%s asked for by a former owner, ignored: the effect is %s', new.estado, old.estado));

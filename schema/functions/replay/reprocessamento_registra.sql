@@ -17,6 +17,9 @@ begin
         perform ESQUEMA.efeito_revisao_acrescenta(new.id, 'aprovar', origem, encode(ESQUEMA.reprocessamento_resumo(new), 'hex'), false,
             new.estado, new.simulacao_id, new.criado_em);
     end if;
+    if ESQUEMA.reparo_a_dois(new) then
+        perform ESQUEMA.reparo_libera(new, origem);
+    end if;
     if not ESQUEMA.reprocessamento_liberado(new) then
         raise exception 'the apply % is not approved by a second person', quote_literal(new.id)
             using errcode = 'RP001', hint = 'queue a simulation, and let another role approve it';

@@ -19,7 +19,7 @@ const closedFunctions = `
 	reprocessamento_aprova_limites, reprocessamento_devedores, reprocessamento_recusa, reprocessamento_registra,
 	reprocessamento_registra_reversao, reprocessamento_retira, semeadura_consta, semeadura_duvida_abre,
 	semeadura_duvida_marca, semeadura_emenda, semeadura_grava, semeadura_reabre, semeadura_recibos, semeadura_registra,
-	verificacao_reconhece`
+	verificacao_reconhece, reparo_concorda, reparo_libera, semeadura_desfaz`
 
 // openFunctions are the other functions of the migrations.
 const openFunctions = `
@@ -39,7 +39,7 @@ const openFunctions = `
 	reprocessamento_duvidoso, reprocessamento_liberado, reprocessamento_livre, reprocessamento_prepara,
 	reprocessamento_remove, reprocessamento_resumo, reprocessamento_retido, reprocessamento_sem_codigo,
 	reprocessamento_significa, reprocessamento_situacao, reprocessamento_suprime, reprocessamento_vinculado,
-	somente_acrescimo`
+	somente_acrescimo, reparo_a_dois, reparo_acordos, reparo_plano_resumo, semeadura_retirada, semeadura_retiraveis`
 
 // OwnFunctions is an SQL array with the names of all functions of Reprise. A team's function may have a similar name.
 const OwnFunctions = `{` + closedFunctions + `,` + openFunctions + `}`

@@ -12,6 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/internal/teamcode/teamsql"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // sendsSQL tells whether the role may carry out effects at all. An operator, who only simulates, may not.
@@ -110,7 +111,14 @@ func explained(err error) error {
 	if !teamsql.AboutSQL(err) {
 		return err
 	}
-	switch said := teamsql.Reply(err); said.Code {
+	said := teamsql.Reply(err)
+	if hasSeveralCommands := said.Code == pgerrcode.SyntaxError && said.Routine == "exec_parse_message"; hasSeveralCommands {
+		return bilingual.Errorf(
+			"%s: join them into one, as in: with first as (insert …) update …; or give each a step of its own",
+			"%s: junte-os em um só, como em: with primeiro as (insert …) update …; ou dê a cada um o seu passo",
+			said.Message).Because(ErrFaulty)
+	}
+	switch said.Code {
 	case pgerrcode.InsufficientPrivilege:
 		return message.Refuse(teamsql.LacksRight(err), errLacksRight)
 	case pgerrcode.IndeterminateDatatype, pgerrcode.AmbiguousFunction, pgerrcode.DatatypeMismatch:

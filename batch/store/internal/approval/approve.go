@@ -46,6 +46,8 @@ func (s Service) NextApplyID(ctx context.Context, simulation string) (string, er
 	return replayid.OfNextApply(ctx, s.Pool, simulation)
 }
 
+const approverSQL = `select session_user, exists (select from quatro_olhos where acao = 'reparar')`
+
 // prepareApply checks that an approval is allowed, and returns the apply that is to be queued. With again, the apply is
 // for this process's code, even if the simulation ran with other code.
 func (s Service) prepareApply(ctx context.Context, approved replay.Approval, again bool) (
@@ -58,10 +60,13 @@ func (s Service) prepareApply(ctx context.Context, approved replay.Approval, aga
 		return request, apply, err
 	}
 	var approver string
-	if err := s.Pool.QueryRow(ctx, `select session_user`).Scan(&approver); err != nil {
+	var hasRuleForFiles bool
+	if err := s.Pool.QueryRow(ctx, approverSQL).Scan(&approver, &hasRuleForFiles); err != nil {
 		return request, apply, message.Wrap(message.Approving(id), err)
 	}
-	if s.FourEyes && approver == preview.RequestedBy {
+	// The database then wants two agreements, and either of the two may approve.
+	isLeftToDatabase := hasRuleForFiles && preview.Simulation.Scope.IsOfRepairFile()
+	if s.FourEyes && approver == preview.RequestedBy && !isLeftToDatabase {
 		return request, apply, s.RecordRefusal(ctx, id, "aprovar",
 			message.Wrap(message.Approving(id), message.Wrap(message.FourEyes(approver), replay.ErrNotAllowed)))
 	}

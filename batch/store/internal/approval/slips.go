@@ -95,11 +95,19 @@ func acceptSlips(ctx context.Context, tx pgx.Tx, apply replay.Replay, accepted [
 		}
 		return record.Store(ctx, tx, kind)
 	})
-	if err != nil || refusals == nil {
+	switch {
+	case err != nil:
 		return err
+	case refusals != nil:
+		return message.Refuse(message.Lines(refusals), replay.ErrNotAllowed)
 	}
-	return message.Refuse(message.Lines(refusals), replay.ErrNotAllowed)
+	_, err = tx.Exec(ctx, noteAnswersSQL, apply.Simulation, accepted)
+	return err
 }
+
+const noteAnswersSQL = `
+	update reparo_plano set respostas = array(select distinct unnest(respostas || $2::text[]) order by 1)
+	where simulacao_id = $1`
 
 // newerRelativeSQL finds another repair that was approved after a plan was last shown, and that has a step with the
 // same URL or table as one of that plan. A canary goes by the plan of its list.

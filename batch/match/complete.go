@@ -1,0 +1,39 @@
+package match
+
+import (
+	"os"
+	"time"
+)
+
+// After an outage nothing more may be sent for hours, so a whole list can end before the calls that are in doubt. Only
+// a person knows that it is whole. This file checks such a word against what can be known.
+
+// checkCompleteUntil refuses a time at which the list did not exist yet.
+func (o *Options) checkCompleteUntil() error {
+	savedAt := time.Now()
+	if info, err := os.Stat(o.File); err == nil && o.File != "-" && info.Mode().IsRegular() && info.ModTime().Before(savedAt) {
+		savedAt = info.ModTime()
+	}
+	if !o.CompleteUntil.After(savedAt) {
+		return nil
+	}
+	return refuse("%s was saved at %s, so it cannot be complete until %s; export it again",
+		"%s foi salvo em %s, por isso não pode estar completo até %s; exporte de novo",
+		o.File, inUTC(savedAt), inUTC(o.CompleteUntil))
+}
+
+// lastsUntil reports whether a line, or a person's word, shows that the list reaches a time.
+func (j *judge) lastsUntil(at time.Time) bool {
+	return j.coverage.LastsUntil(at.UnixMicro()) || !j.options.CompleteUntil.Before(at)
+}
+
+// neededUntil returns the time after which no call for an effect can make a line.
+func (j *judge) neededUntil(e *effect) time.Time { return e.until.Add(j.lateness) }
+
+// end returns the time until which each done effect must have its line.
+func (j *judge) end() time.Time {
+	if j.options.CompleteUntil.After(j.timing.last) {
+		return j.options.CompleteUntil
+	}
+	return j.timing.last
+}
