@@ -60,9 +60,11 @@ func TestDemo_PlaysTheRepairOfTheReadme(t *testing.T) {
 	if !story.MatchString(r.out) {
 		t.Errorf("%s%s", r.out, r.errout)
 	}
-	address := regexp.MustCompile(`https?://[\w.:]+`)
-	plan := address.ReplaceAllString(strings.TrimSpace(blocksOf(readme, "text")[0]), "URL")
-	wantPhrases(t, address.ReplaceAllString(r.out, "URL"), strings.Split(plan, "\n")...)
+	address := regexp.MustCompile(`https?://[\w.:]+|\w+ at \S+:5432`)
+	words := func(plan string) string {
+		return strings.Join(strings.Fields(address.ReplaceAllString(plan, "URL")), " ")
+	}
+	wantPhrases(t, words(r.out), words(blocksOf(readme, "text")[0]))
 }
 
 func TestDemo_NamesThePackage(t *testing.T) {

@@ -42,6 +42,10 @@ func newEffects(a *app.App) *cobra.Command {
 					return err
 				}
 			}
+			q.Kind, err = service.FindKind(cmd.Context(), a, q.Kind)
+			if err != nil {
+				return err
+			}
 			q.Execution, err = service.FindExecution(cmd.Context(), a, q.Execution)
 			if err != nil {
 				return err

@@ -13,15 +13,16 @@ import (
 
 func newFourEyes(a *app.App) *cobra.Command {
 	return &cobra.Command{
-		Use:   "four-eyes [on|off apply|resend|force]",
+		Use:   "four-eyes [on|off repair|apply|resend|force]",
 		Short: "Show or set which actions need two people; the database enforces it",
 		Long: "Without arguments, shows which actions need two people. on sets a rule, off removes it.\n\n  " +
+			"repair  a repair file sends only what two roles have each said yes to; for such files it replaces apply\n  " +
 			"apply   an apply needs a simulation that another role approved, with the same scope, policy and " +
 			"limits;\n          operators import events as history only\n  resend  an effect is sent again only if two roles decide so for the same row\n  force   the " +
 			"same for a decision while a call could still be in flight\n\n" +
 			"The database enforces the rules for every program and configuration. Only the owner of the tables can " +
 			"change them, and each change is in the chain of decisions.",
-		Example: "  reprise four-eyes\n  reprise four-eyes on apply",
+		Example: "  reprise four-eyes\n  reprise four-eyes on repair\n  reprise four-eyes on apply",
 		Args:    cobra.MatchAll(cobra.RangeArgs(0, 2), oneOrAll),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			pool, err := a.Open(cmd.Context(), schema.Options{MaxConns: 2})
@@ -78,5 +79,5 @@ func oneOrAll(_ *cobra.Command, args []string) error {
 	if len(args) == 2 && (args[0] == "on" || args[0] == "off") && roles.Actions[args[1]] != "" {
 		return nil
 	}
-	return bilingual.Errorf("%q: on or off, and apply, resend or force", "%q: on ou off, e apply, resend ou force", args)
+	return bilingual.Errorf("%q: on or off, and repair, apply, resend or force", "%q: on ou off, e repair, apply, resend ou force", args)
 }

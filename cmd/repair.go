@@ -26,6 +26,8 @@ func newRepairCommand(a *app.App) *cobra.Command {
 			"--export lists who got what. The proof names the rows that ran under an earlier text of the file, that the " +
 			"repair may have hidden from its own query, or that have gone wrong again. Answer with --undo, --redo or " +
 			"--is-right. Any other command works with the repair if --config names its file.\n\n" +
+			"At the end a terminal asks once about each group of refused or uncertain steps, and of named rows. The same " +
+			"run then sends what was decided, and proves again. Elsewhere each group comes with its command.\n\n" +
 			"The plan and the first statements are examined for slips. A fault, such as statements for different rows " +
 			"that write the same rows, always stops the repair. A terminal asks about a doubt, such as a null for an " +
 			"amount. With strict = \"all\" in the file a doubt also stops --yes, until --accept names it.\n\n" +
@@ -43,8 +45,8 @@ func newRepairCommand(a *app.App) *cobra.Command {
 			"has ended. What an approval has left out stays out. Looking at a plan cancels nothing. A canary that is refused, fails or is uncertain stops the rest.\n\n" +
 			"If the ledger has never seen a kind of effect, nothing is sent until --sent has a file of that kind, or " +
 			"--nothing-sent says that none has left. A kind with a log needs one of them each time. The files are " +
-			"recorded for good, also if you stop at the plan, but a repair file needs them again for later rows and for groups; " +
-			"\"reprise ledger seed\" only counts them. A column whose values look " +
+			"recorded also if you stop at the plan; \"reprise ledger seed\" only counts them. A repair file needs them again " +
+			"only for new rows and for groups, and --forget-sent takes them back until something is approved. A column whose values look " +
 			"like outcomes, such as true and false, stops the repair, also with --yes, until an answer on the " +
 			"terminal, --not-sent or --sent-if says what they mean.\n\n" +
 			"A provider's log is in doubt if it does not cover the time of an effect without a message, or also has " +
@@ -114,6 +116,8 @@ func defineFileOptions(o *runfile.Options, c *cobra.Command) {
 	f.StringVar(&o.Condition, "where", "", "with --undo or --redo, only the rows whose planned columns meet this `SQL` condition")
 	f.StringVar(&o.Export, "export", "",
 		"list each row of a file with the outcome, receipt and time of each step, in this `format`: csv or excel-br")
+	f.BoolVar(&o.ForgetsExports, "forget-sent", false,
+		"take back what a file's runs have recorded from --sent since its last approval")
 	f.StringArrayVar(&o.RightRows, "is-right", nil,
 		"the row with this `id` is right, although the proof names it; all for every one; may be repeated")
 }

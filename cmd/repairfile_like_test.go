@@ -113,7 +113,7 @@ func TestRepairFile_StopsAtAnUnlistedStatus(t *testing.T) {
 		s.answer(body, http.StatusUnprocessableEntity)
 	}
 	wantPhrases(t, s.want(exitPartial, s.args("--yes", "--canary", "0")...).out, "after 3 equal answers in a row",
-		"status 422", `{"id": "re_5"}`, "refused_statuses = [400, 422]", "4 steps may have been sent")
+		"status 422", `{"id": "re_5"}`, "refused_statuses = [400, 422]", "refund: 4 uncertain, 422")
 	s.edit("[400]", "[400, 422]")
 	s.repairs(exitDone, "")
 	wantPhrases(t, s.want(exitPartial, s.args("--yes", "--canary", "0")...).out, "2 done, 2 refused, 4 uncertain")

@@ -25,11 +25,11 @@ func TestP29_RepairFile_OwnWriteHidesARow(t *testing.T) {
 	wantPhrases(t, s.want(exitPartial, "status").out, "may have hidden: 1, such as 4")
 	s.prints("a redo takes only a row that the proof names", exitUsage, s.args("--redo", "--order", "7")...)
 
-	wantPhrases(t, s.want(exitDone, s.args("--redo")...).out, "1 row to redo", `{"body":"4:40"}`, "only the plan")
+	wantPhrases(t, s.want(exitDone, s.args("--redo")...).out, "1 row to redo", `body = "4:40"`, "only the plan")
 	s.repairs(exitPartial, "hidden-rows=4 held-groups=k2", "--yes")
 	s.repairsAtTerminal(exitRefused, "n", s.args("--redo")...)
 	s.wantGot("/refund", "1:10 2:20 3:30 5:50 6:60")
-	wantPhrases(t, s.repairsAtTerminal(exitDone, "yy", s.args("--redo")...), `{"body":"k2:70"}`)
+	wantPhrases(t, s.repairsAtTerminal(exitDone, "yy", s.args("--redo")...), `body = "k2:70"`)
 	s.repairs(exitDone, "", "--redo", "--yes")
 	s.wantSent("1:10 2:20 3:30 4:40 5:50 6:60", "k1:30 k2:70 k3:110")
 	s.wantExported("account", "done done done done done done left-alone left-alone")

@@ -97,11 +97,15 @@ func (p *payments) refund(request, key string) paymentAnswer {
 	case mishap == "down":
 		p.mishaps[charge] = mishap
 		return paymentAnswer{status: http.StatusServiceUnavailable}
+	case mishap == "in use":
+		return paymentAnswer{status: http.StatusConflict, body: `{"error": {"code": "idempotency_key_in_use"}}`}
 	case mishap == "busy":
 		return paymentAnswer{status: http.StatusTooManyRequests}
 	case isKnown && answer.request != request:
 		return paymentAnswer{status: http.StatusBadRequest, body: `{"error": {"type": "idempotency_error"}}`}
 	case isKnown:
+	case mishap == "disputed":
+		answer = paymentAnswer{http.StatusBadRequest, `{"error": {"code": "charge_disputed"}}`, request}
 	case cents > 100:
 		answer = paymentAnswer{http.StatusBadRequest, `{"error": {"code": "amount_too_large"}}`, request}
 	default:

@@ -19,7 +19,7 @@ func TestP1_RepairFile_ReadsWhatIsOwed(t *testing.T) {
 	s.repairs(exitPartial, "left-rows=5,8 held-groups=k4", "--yes")
 	s.repairs(exitDone, "")
 	wantPhrases(t, s.want(exitDone, s.args("--yes")...).out,
-		"the provider confirms 3; still found: 0; not asked, because they have left the query: 3")
+		"the provider confirms 3; 3 have left the query")
 	s.wantRefunded(allRefunds)
 	s.wantGot("/mail", "k1:10 k2:70 k3:60 k4:115")
 	wantPhrases(t, s.exportedRows(), `"skipped: refunded already"`, s.keysOf("1")[0])
@@ -37,7 +37,7 @@ func TestP1_RepairFile_ReadsWhatIsOwed(t *testing.T) {
 func TestP25_RepairFile_AFailedReadIsNamed(t *testing.T) {
 	s := newReadingShop(t, " where refund_id is null", "", "columns = '", `columns = 'if .content.id == 8 then error("odd") end | `)
 	s.suffers("3", "unknown")
-	wantPhrases(t, s.want(exitDone, s.args()...).out, "a read has failed for 2 rows", "done_statuses = [404]")
+	wantPhrases(t, s.want(exitDone, s.args()...).out, "a read could not tell what 2 rows need", "done_statuses = [404]")
 	s.suffers("5", "unknown")
 	s.repairs(exitPartial, "unfinished=5 unread-rows=3,5,8 held-groups=k2,k3,k4", "--yes")
 	s.wantRefunded("1:10 2:20 4:40 6:60 7:70")
@@ -93,7 +93,7 @@ func TestP29_RepairFile_AStepHidesALaterRowFromItsRead(t *testing.T) {
 	s.repairs(exitDone, "", "--yes")
 	s.edit("and id = 4", "and id in (1, 4)")
 	for range 2 {
-		wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "A read has failed for 1 row", "mend it by hand, or make")
+		wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "A read could not tell what 1 row needs", "mend it by hand, or make")
 	}
 	s.repairs(exitDone, "", "--is-right", "1")
 	s.wantRefunded("4:40")

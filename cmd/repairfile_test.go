@@ -14,8 +14,8 @@ func TestP1_RepairFile_Once(t *testing.T) {
 	s := newCouponShop(t)
 	wantPhrases(t, s.want(exitUsage, "repair", s.path, "--yes").out, "Say --nothing-sent")
 	plan := s.want(exitDone, s.args()...).out
-	wantPhrases(t, plan, "8 found; 8 rows to go", "refund  8      cents 360", "mail    4      cents 360", `{"body":"1:10"}`,
-		`"@refund_receipt":"(refund_receipt)"`, `{"body":"k1:30"}`, "Cannot be undone: refund, mail.", "only the plan")
+	wantPhrases(t, plan, "8 found; 8 rows to go", "refund  8      cents 360", "mail    4      cents 360", `body = "1:10"`,
+		`@refund_receipt = "(refund_receipt)"`, `body = "k1:30"`, "Cannot be undone: refund, mail.", "only the plan")
 	s.wantSent("", "")
 	s.prints("The repair is complete", exitDone, s.args("--yes")...)
 	s.wantRepaired()

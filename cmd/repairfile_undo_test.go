@@ -15,7 +15,7 @@ func TestP1_RepairFile_Undo(t *testing.T) {
 	s := newCouponShop(t, "refused_statuses = [422]", reversal)
 	s.repairs(exitDone, "", "--yes", "--canary", "0")
 	s.prints("no plan of this repair has had that id", exitUsage, s.args("--undo", "--order", "99")...)
-	wantPhrases(t, s.want(exitDone, s.args("--undo")...).out, "8 rows to undo", `{"body":"re_1"}`, "Cannot be undone: mail.")
+	wantPhrases(t, s.want(exitDone, s.args("--undo")...).out, "8 rows to undo", `body = "re_1"`, "Cannot be undone: mail.")
 	s.wantGot("/reverse", "")
 
 	s.whenAccepted(func(string) {

@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
@@ -36,6 +37,8 @@ type bulk struct {
 	note, since        string
 	all, waiting, owed bool
 	filter             query.Effects
+	// cause is that of the provider's answers, as [repair.CauseOf] gives it.
+	cause string
 	// settings are new values for one step of a repair file, and settingsRow the row of its group that gets them.
 	settings    []string
 	settingsRow string
@@ -68,15 +71,19 @@ func (b *bulk) command(c *cobra.Command) *cobra.Command {
 	f.StringVar(&q.Execution, "replay", "", "only effects of this `replay`; live is the live consumer")
 	f.StringVar(&q.Reason, "reason", "", "only this `reason`, as the list says it or as it is stored")
 	f.StringVar(&q.Text, "text", "", "only effects with this `text`, as in reprise effects")
+	f.StringVar(&b.cause, "answer", "", "only refusals with these `words` of the provider, as the end of a repair has them")
 	f.StringVar(&b.since, "since", "", "only what changed since this `time`: a duration such as 8h, a date, or a time")
 	return c
 }
 
 func (b *bulk) run(cmd *cobra.Command, keys []string) (err error) {
 	ctx, a, q := cmd.Context(), b.data.App, b.filter
-	if b.all == (len(keys) > 0) || !b.all && q.Kind+q.Execution+q.Reason+q.Text+b.since != "" {
+	if b.all == (len(keys) > 0) || !b.all && q.Kind+q.Execution+q.Reason+q.Text+b.since+b.cause != "" {
 		return exit.AsUsage(bilingual.Errorf("name effects, or use --all with any filters",
 			"indique os efeitos, ou use --all, com ou sem filtros"))
+	}
+	if cmd.Flags().Changed("answer") && b.cause == "" { // An empty variable in a script must not choose them all.
+		return exit.AsUsage(bilingual.Errorf("--%s is empty", "--%s está vazio", "answer"))
 	}
 	if err := b.checkSettings(keys); err != nil {
 		return err
@@ -94,6 +101,10 @@ func (b *bulk) run(cmd *cobra.Command, keys []string) (err error) {
 		if q.Since, err = service.Since(ctx, a, "--since", b.since); err != nil {
 			return err
 		}
+	}
+	q.Kind, err = service.FindKind(ctx, a, q.Kind)
+	if err != nil {
+		return err
 	}
 	q.Execution, err = service.FindExecution(ctx, a, q.Execution)
 	if err != nil {
@@ -148,6 +159,9 @@ func (b *bulk) matching(ctx context.Context, q query.Effects) error {
 			return err
 		}
 		for _, e := range page {
+			if b.cause != "" && repair.CauseOf(e.Answer) != b.cause {
+				continue
+			}
 			standing, err := b.data.Standing(ctx, e.Key)
 			if err != nil {
 				return err

@@ -48,6 +48,10 @@ func (q *queueFilters) resolve(ctx context.Context, a *app.App) (resolved ledger
 	resolved.Reason = message.Reason(q.query.Reason)
 	resolved.Reasons = message.Reasons(q.query.Text)
 	resolved.Search = query.SearchTerms(q.search)
+	resolved.Kind, err = service.FindKind(ctx, a, q.query.Kind)
+	if err != nil {
+		return resolved, err
+	}
 	resolved.Execution, err = service.FindExecution(ctx, a, q.query.Execution)
 	return resolved, err
 }
@@ -168,7 +172,7 @@ func (m *manyDecisions) run(ctx context.Context, a *app.App, decision ledger.Dec
 		decision.Key = effect.Key
 		decision.Seen = effect.Version
 		var refusal error
-		refusal, err = whyOnlyByKey(ctx, data, decision, effect, needsReceipt)
+		refusal, err = data.WhyOnlyByKey(ctx, decision, effect.QuarantineLeft, needsReceipt(effect.Kind))
 		if err != nil {
 			break
 		}
@@ -203,36 +207,6 @@ func (m *manyDecisions) run(ctx context.Context, a *app.App, decision ledger.Dec
 	line.Done()
 	warnOfLostWrites(a, decision.Verdict, lostWrites)
 	return cmp.Or(adviseRole(err, "reviewer"), m.report(a, decision.Verdict, sums)) // Decisions before an error stand.
-}
-
-// whyOnlyByKey holds back an effect for which a decision on it alone would have asked or warned.
-func whyOnlyByKey(ctx context.Context, data service.Service, decision ledger.Decision, effect ledger.UncertainEffect,
-	needsReceipt func(kind string) bool,
-) (refusal, err error) {
-	if effect.QuarantineLeft > 0 && !decision.Force {
-		return &ledger.QuarantineError{Left: effect.QuarantineLeft}, nil
-	}
-	if decision.Verdict == ledger.Confirm && needsReceipt(effect.Kind) {
-		return bilingual.New(`a later step needs its receipt: use "reprise review match", or confirm it by its key with --receipt`,
-			`um passo seguinte precisa do recibo: use "reprise review match", ou confirme-o pela chave com --receipt`), nil
-	}
-	if decision.Verdict != ledger.Resend {
-		return nil, nil
-	}
-	standing, err := data.Standing(ctx, effect.Key)
-	if err != nil {
-		return nil, err
-	}
-	about, err := data.Store.About(ctx, []string{effect.Key})
-	if err != nil {
-		return nil, err
-	}
-	mayBeUnwanted := standing.MayBeUnwanted() || standing.Reason == sheet.FailedButCorrected
-	if mayBeUnwanted || about[0].Instead() != nil {
-		refusal = bilingual.New("it may be unwanted or outdated: read reprise review show, and decide it by its key",
-			"ele pode ser indesejado ou estar desatualizado: leia reprise review show, e decida-o pela chave")
-	}
-	return refusal, nil
 }
 
 func (m *manyDecisions) report(a *app.App, verdict ledger.Verdict, sums facts.Sums) error {

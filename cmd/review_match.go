@@ -46,7 +46,9 @@ func newReviewMatch(a *app.App) *cobra.Command {
 			"  unclear  all others; the preview says why\n\n" +
 			"Without --apply nothing changes. With it, the arrived effects are confirmed with their receipts, the absent " +
 			"ones are to be sent again, and the unclear ones stay in the queue. Each gets an ordinary decision, which " +
-			"\"review undo\" takes back. The exit code is 3 if some stay.",
+			"\"review undo\" takes back. The exit code is 3 if some stay.\n\n" +
+			"An arrived effect is confirmed at once. An absent one needs a list that reaches past its quarantine. If " +
+			"nothing was sent since, the list ends earlier: say with --complete-until until when it is complete.",
 		Example: "  reprise review match refunds.csv\n" +
 			"  reprise review match refunds.csv --apply --note \"the provider's export of today\"",
 		Args: cobra.ExactArgs(1),

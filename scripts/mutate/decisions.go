@@ -128,7 +128,7 @@ var decisions = []mutant{
 	{"undo: under a new version", function("review/efeito_desfaz"), "atualizado_em = registro.criado_em -- a new", "atualizado_em = desfeita.versao_vista -- a new"},
 	{"undo: only that row", function("review/efeito_desfaz"), "    where e.chave = linha.chave;\n", "    ;\n"},
 	{"undo: leaves until when a call could be alive", function("review/efeito_decide"), "else 'descartado' end,", "else 'descartado' end, quarentena_ate = null,"},
-	{"undo: only by the function's owner", function("ledger/efeito_aplicado_desfeito"), "    if current_user = (", "    if '' <> ("},
+	{"undo: only by the function's owner", function("ledger/efeito_aplicado_desfeito"), "\n    if current_user = (", "\n    if '' <> ("},
 	{"undo: only as was decided", function("ledger/efeito_aplicado_desfeito"), " and r.decisao = 'desfazer') then", ") then"},
 	{"undo: only the version that was settled", function("ledger/efeito_aplicado_desfeito"), " and r.versao_vista = old.atualizado_em", ""},
 	{"undo: only the effect that was settled", function("ledger/efeito_aplicado_desfeito"), "where r.chave = old.chave and r.versao_vista", "where r.versao_vista"},

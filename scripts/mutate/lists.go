@@ -5,9 +5,10 @@ const (
 	matchJudge    = "../batch/match/judge.go"
 	matchEffects  = "../batch/match/effects.go"
 	matchReceipts = "../batch/match/receipts.go"
+	matchComplete = "../batch/match/complete.go"
 )
 
-var matchFiles = []string{matchVerdicts, matchJudge, matchEffects, matchReceipts}
+var matchFiles = []string{matchVerdicts, matchJudge, matchEffects, matchReceipts, matchComplete}
 
 // listMutants take away the guards by which a provider's list settles an effect.
 var listMutants = []mutant{
@@ -27,7 +28,7 @@ var listMutants = []mutant{
 	{"list: a further page", matchVerdicts, "case j.list.lacksPage:", "case false:"},
 	{"list: the done effects", matchVerdicts, "case len(j.doneWithoutLine) > 0:", "case false:"},
 	{"list: its beginning", matchVerdicts, "!j.coverage.BeginsBefore(e.firstAttempt.Add(-skew).UnixMicro())", "false"},
-	{"list: the provider's clock is ahead", matchVerdicts, "e.until.Add(j.lateness).UnixMicro()", "e.until.UnixMicro()"},
+	{"list: the provider's clock is ahead", matchComplete, "e.until.Add(j.lateness)", "e.until"},
 	{"list: rounded times", matchJudge, "lead += rounding + j.lateness", "lead = max(lead, rounding)"},
 	{"list: another amount", matchJudge, "(!hasOtherValue && !hasOtherAmount)", "(!hasOtherValue || hasOtherAmount)"},
 	{"list: unknown ids", matchReceipts, "j.hasForeignIDs = len(candidates) > 0", ""},

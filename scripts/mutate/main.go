@@ -124,7 +124,7 @@ const commands = "./cmd"
 func home(file string) string {
 	ofCommands := slices.Concat(changeFiles, judgeFiles, doubtFiles, earlierFiles, raisedFiles, approvedFiles,
 		eraseFiles, tableFiles, psqlFiles, debtFiles, repairFileSources, coverageFiles, besideFiles, lostWorkFiles,
-		lastReadingFiles)
+		lastReadingFiles, sittingFiles)
 	if slices.Contains(ofCommands, file) {
 		return commands
 	}
@@ -165,6 +165,9 @@ func home(file string) string {
 
 // likely returns prefixes of the tests that catch most mutants of a file, for a first try.
 var likely = map[string]string{
+	sittingCovers: "TestP34", sittingReleases: "TestP34", sittingForgets: "TestP34", sittingUnapproved: "TestP34",
+	sittingAgreements: "TestP34", sittingAnswers: "TestP34", sittingLeases: "TestP34", sittingOpenUndo: "TestP34",
+	sittingAsker: "TestP34", sittingSteps: "TestP34",
 	eraseTargets: "TestErase", eraseTraces: "TestErase", eraseCovers: "TestErase", eraseNeeds: "TestErase",
 	besideForestalls: "TestP30_RepairsRequest", besideHolds: "TestP30_RepairsRequest",
 	besideAuthors: "TestP30_RepairedRows", besideNotes: "TestP30_RepairedRows", besideWrites: "TestP30_RepairedRows",

@@ -85,7 +85,7 @@ var repairFiles = []mutant{
 	{"lost evidence: an undo names erased steps", fileUndo, "if e.IsErased && only.Has(e.Key) {", "if false {"},
 	{"lost evidence: an erased group lacks later rows", fileGroups, ", row.BeganAt().After(erased.BeganAt()):", ":"},
 	{"lost evidence: no redo passes an export", fileRedo, " || s.repair.HasHadExport()", ""},
-	{"lost evidence: no sweep passes an export", fileResends, "case mayBeInExport,", "case mayBeInExport && false,"},
+	{"lost evidence: no sweep passes an export", fileResends, ", mayBeInExport,", ", mayBeInExport && false,"},
 	{"account: a later group is owed", fileRecheck, "!row.IsOwed() && !planned.IsOwed", "!row.IsOwed()"},
 	{"account: an open apply counts as sent", fileRepeats, "in ('enfileirado', 'executando', 'pausado') and", "is null and"},
 }
@@ -200,7 +200,7 @@ var repairTables = []mutant{
 		"if hasChangedID {", "if hasChangedID && false {",
 	},
 	{"table: a fault stops", fileActions, "case f.hasFaults:", "case false:"},
-	{"table: a doubt stops a strict file", fileActions, "return stopAtDoubts\n\tcase f.takes", "return sendAll\n\tcase f.takes"},
+	{"table: a doubt stops a strict file", fileActions, "return stopAtDoubts\n\tcase f.needs", "return sendAll\n\tcase f.needs"},
 	{"table: no canary is forced", fileActions, "case !f.wantsCanary:", "case false:"},
 	{"table: a bad canary stops", fileActions, "case f.hasBadCanary:", "case false:"},
 	{"table: a good canary is not repeated", fileActions, "case f.hasGoodCanary:", "case false:"},

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/charmbracelet/x/term"
 	"github.com/mattn/go-isatty"
 
 	"reprise.dev/reprise/batch/export"
@@ -20,6 +21,18 @@ func Printable(s string) string { return text.CleanLine(s) }
 func onTerminal(f *os.File) bool {
 	return isatty.IsTerminal(f.Fd()) && os.Getenv("TERM") != "dumb" && os.Getenv("TERM") != ""
 }
+
+// WidthOf returns the columns of a terminal, or 0 for any other file.
+func WidthOf(f *os.File) int {
+	width, _, err := term.GetSize(f.Fd())
+	if err != nil {
+		return 0
+	}
+	return width
+}
+
+// eraseLine begins each text of a status line on a terminal.
+const eraseLine = "\r\x1b[2K"
 
 func PrintJSON(w io.Writer, v any) error {
 	return export.NewIndented(w).Encode(v)
@@ -55,8 +68,13 @@ func (s *StatusLine) Show(line string) {
 	isDue := age-time.Duration(lastProgress.Load()) > progressInterval || (s.isEager && s.text == "")
 	switch {
 	case s.terminal && time.Since(s.last) > 100*time.Millisecond:
-		fmt.Fprintf(s.w, "\r\x1b[2K%s", Printable(line))
+		shown := Printable(line)
+		if width := WidthOf(os.Stderr); width > 1 { // Only the last row of a longer line could be erased.
+			shown = text.Truncate(shown, width-1)
+		}
+		fmt.Fprint(s.w, eraseLine+shown)
 		s.shown = true
+		isStatusShown.Store(true)
 	case !s.terminal && line != s.text && isDue:
 		fmt.Fprintln(s.w, Printable(line))
 		lastProgress.Store(int64(age))
@@ -70,7 +88,24 @@ func (s *StatusLine) Show(line string) {
 // Done erases the line from a terminal.
 func (s *StatusLine) Done() {
 	if s.shown {
-		fmt.Fprint(s.w, "\r\x1b[2K")
+		eraseStatus()
+	}
+}
+
+// isStatusShown says that the terminal's last line is a status line.
+var isStatusShown atomic.Bool
+
+func eraseStatus() {
+	if isStatusShown.Swap(false) {
+		fmt.Fprint(Stderr(), eraseLine)
 		Stderr().Flush(LastWords) // later it would erase a line of the standard output
 	}
+}
+
+// BelowStatus is a writer whose text takes the place of a status line, instead of continuing it.
+type BelowStatus struct{ io.Writer }
+
+func (w BelowStatus) Write(text []byte) (int, error) {
+	eraseStatus()
+	return w.Writer.Write(text)
 }

@@ -79,6 +79,7 @@ func (w *lossyWriter) Flush(limit time.Duration) {
 }
 
 func (w *lossyWriter) loop() {
+	var showsStatus bool
 	for l := range w.lines {
 		if l.done != nil {
 			close(l.done)
@@ -90,6 +91,12 @@ func (w *lossyWriter) loop() {
 				w.lose(-n)
 			}
 		}
+		// A line of the log takes the place of a status line, which comes back below it.
+		isStatus := bytes.HasPrefix(l.text, []byte(eraseLine))
+		if showsStatus && !isStatus {
+			l.text = append([]byte(eraseLine), l.text...)
+		}
+		showsStatus = isStatus && len(l.text) > len(eraseLine)
 		if _, err := w.out.Write(l.text); err != nil {
 			w.lose(1)
 		}

@@ -75,9 +75,10 @@ func (r *repairDemo) writeFile(name, content string) error {
 	return os.WriteFile(filepath.Join(r.demo.Dir, name), []byte(content), 0o600)
 }
 
+// withMockProviders also takes the secret out, so that the demo reads no real key from the environment.
 func (r *repairDemo) withMockProviders(file string) string {
-	return strings.NewReplacer("https://payments.example.com", r.providersURL, "https://mail.example.com", r.providersURL).
-		Replace(file)
+	return strings.NewReplacer("https://payments.example.com", r.providersURL, "https://mail.example.com", r.providersURL,
+		"secret = \"env:STRIPE_KEY\"\n", "").Replace(file)
 }
 
 func (r *repairDemo) showRepair(ctx context.Context, flags ...string) error {

@@ -1,9 +1,12 @@
 package flags
 
 import (
+	"cmp"
+	"fmt"
 	"os"
 	"regexp"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -19,6 +22,8 @@ import (
 type Match struct {
 	options match.Options
 	zone    string
+	// completeUntil is the text of that option.
+	completeUntil string
 }
 
 func (m *Match) Define(c *cobra.Command) {
@@ -29,6 +34,8 @@ func (m *Match) Define(c *cobra.Command) {
 	f.StringVar(&o.ReceiptColumn, "receipt", "", "the `column` with the provider's ids, if the list does not show it")
 	f.StringArrayVar(&o.Meanings.Sent, "sent", nil, "a `COLUMN=VALUE` that means sent; may be repeated")
 	f.StringArrayVar(&o.Meanings.NotSent, "not-sent", nil, "a `COLUMN=VALUE` whose lines have failed; may be repeated")
+	f.StringVar(&m.completeUntil, "complete-until", "",
+		"the list lacks no line until this `time`, although it ends earlier; without a zone it is that of --zone, or UTC")
 	DefineText(c, &o.Dates, &o.Encoding)
 }
 
@@ -43,6 +50,13 @@ func (m *Match) Options(file string) (o match.Options, err error) {
 		o.Zone, err = schedule.Zone(m.zone)
 		if err != nil {
 			return o, exit.AsUsage(bilingual.Errorf("--zone %q is not a time zone", "--zone %q não é um fuso horário", m.zone))
+		}
+	}
+	if m.completeUntil != "" {
+		reader := schedule.Reader{Zone: cmp.Or(o.Zone, time.UTC)}
+		o.CompleteUntil, _, err = reader.Instant(m.completeUntil)
+		if err != nil {
+			return o, exit.AsUsage(fmt.Errorf("--complete-until: %w", err))
 		}
 	}
 	return o, CheckMeanings(o.Meanings, "--sent")
@@ -71,8 +85,8 @@ func ParseMatch(line string) (match.Options, error) {
 	}
 	if err != nil || file == "" || file == "-" || c.Flags().NArg() > 0 {
 		return match.Options{}, bilingual.New(
-			"write :match FILE, and after it any of --kind, --zone, --receipt, --sent, --not-sent, --dates and --encoding",
-			"escreva :match ARQUIVO, e depois dele, se preciso, --kind, --zone, --receipt, --sent, --not-sent, --dates e --encoding")
+			"write :match FILE, and after it any of --kind, --zone, --receipt, --sent, --not-sent, --complete-until, --dates and --encoding",
+			"escreva :match ARQUIVO, e depois dele, se preciso, --kind, --zone, --receipt, --sent, --not-sent, --complete-until, --dates e --encoding")
 	}
 	return given.Options(file)
 }

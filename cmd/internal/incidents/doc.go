@@ -21,4 +21,8 @@
 // TestP31_SupportIncidents has a right file with strict = "all". Support pays an order at any moment, also before a
 // retry or during a stop, a trigger takes a write back, and a follow-up file has other ids or another spelling. The
 // story and the rules are in support_test.go, and the files and the provider in supportfile_test.go.
+//
+// TestP34_SittingIncidents has a person at a terminal, who settles refused and uncertain payments by words or by the
+// bank's list, and who may press Enter or Ctrl-C at any question. The person is in sitting_test.go, and the file and
+// the bank are in sittingbank_test.go.
 package incidents

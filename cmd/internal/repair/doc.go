@@ -17,6 +17,7 @@
 //	session    has the command line, the questions and the provider's export of both forms
 //	show       prints the plan, the result and the advice of a file
 //	doubts     detects the doubts that come from the past of a file
+//	settle     asks at a terminal about what a run of a file has left
 //	runfile    drives the repair of a file
 //	runevents  drives the repair of archived events
 //

@@ -88,12 +88,19 @@ func UnknownOrders(ctx context.Context, q db.Querier, keys []string) ([]string, 
 type Role struct {
 	Name     string
 	FourEyes bool // an apply needs two people
-	Sends    bool
+	// NeedsAgreements says that two people each have to say yes to the plan of a repair file.
+	NeedsAgreements bool
+	Sends, Decides  bool
+	// AwaitsRecovery says that no role may send, because nobody has said yet what a restore has lost.
+	AwaitsRecovery bool
 }
 
 const roleSQL = `
 	select session_user::text as name, exists (select from quatro_olhos where acao = 'aplicar') as four_eyes,
-		has_table_privilege('efeito_aplicado', 'insert') as sends`
+		exists (select from quatro_olhos where acao = 'reparar') as needs_agreements,
+		has_table_privilege('efeito_aplicado', 'insert') as sends,
+		has_function_privilege('efeito_decide(text, text, text, timestamptz, boolean, text, interval)', 'execute') as decides,
+		exists (select from efeito_continuidade where (sistema, linha) <> (select * from efeito_servidor())) as awaits_recovery`
 
 // ReadRole describes the connected role.
 func ReadRole(ctx context.Context, q db.Querier) (Role, error) { return db.One[Role](ctx, q, roleSQL) }

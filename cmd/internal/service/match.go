@@ -21,6 +21,10 @@ func (d Service) Match(ctx context.Context, o match.Options) (match.Preview, err
 	if err != nil {
 		return match.Preview{}, err
 	}
+	o.Kind, err = FindKind(ctx, d.App, o.Kind)
+	if err != nil {
+		return match.Preview{}, err
+	}
 	if o.Kind != "" {
 		o.Kind = replay.StoredKind(d.App.Config.Rules(), o.Kind)
 	}

@@ -49,7 +49,7 @@ func (s Sheet) AskHidden(ctx context.Context, question text.Text) (string, error
 // answer takes Ctrl-C and the end of the input for an interruption.
 func (s Sheet) answer(ctx context.Context, prompt string, read func() ([]byte, error)) (string, error) {
 	console.Stderr().Flush(console.LastWords) // notes come before the question
-	fmt.Fprint(s.Writer, prompt+": ")
+	fmt.Fprint(s.Writer, s.fitted(prompt+":")+" ")
 	lines := make(chan string, 1)
 	go func() {
 		defer close(lines)

@@ -92,9 +92,11 @@ func (s Sheet) command(line string) string {
 
 // Way prints one way out, with its command if it has one.
 func (s Sheet) Way(when text.Text, command string) {
-	s.Line(text.Text{"%s", "%s"}, when)
+	if when != (text.Text{}) {
+		s.Line(text.Text{"%s", "%s"}, when)
+	}
 	if command != "" {
-		fmt.Fprintln(s.Writer, "  $", s.command(command))
+		s.PrintCommand(s.command(command))
 	}
 }
 

@@ -22,14 +22,18 @@ type Sheet struct {
 	*text.Printer
 	Writer io.Writer
 	Indent string // before each fact
+	// Width is that to which longer lines are broken. With 0 they stay whole, as in a log.
+	Width int
 }
 
 // Line prints a line.
-func (s Sheet) Line(format text.Text, args ...any) { fmt.Fprintln(s.Writer, s.Say(format, args...)) }
+func (s Sheet) Line(format text.Text, args ...any) {
+	fmt.Fprintln(s.Writer, s.fitted(s.Say(format, args...)))
+}
 
 // Fact prints a line with a label.
 func (s Sheet) Fact(label, format text.Text, args ...any) {
-	fmt.Fprintf(s.Writer, "%s%s %s\n", s.Indent, text.Pad(s.S(label), LabelWidth), s.Say(format, args...))
+	fmt.Fprintln(s.Writer, s.hanging(s.Indent+text.Pad(s.S(label), LabelWidth)+" ", s.Say(format, args...)))
 }
 
 // Under prints a line below a fact, without a label.
@@ -138,6 +142,10 @@ func (s Sheet) Table(titles []text.Text, rows [][]any) error {
 				lines[i] = append(lines[i], cell)
 			}
 		}
+	}
+	if !s.fits(lines) {
+		s.printAsRecords(lines)
+		return nil
 	}
 	aligned := tabwriter.NewWriter(s.Writer, 0, 4, 2, ' ', 0)
 	for _, cells := range lines {

@@ -56,6 +56,8 @@ type Tally struct {
 	// Work counts the rows or groups for which an apply would send something.
 	Work               int64
 	Refused, Uncertain Undecided
+	// Leftovers has the same effects in groups.
+	Leftovers []*Leftover
 	// These and the following have names of rows.
 	Unsent, Left, LeftOut repair.Keys
 	// HalfDone are those of the unsent ones that have begun.

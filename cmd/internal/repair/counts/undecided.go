@@ -51,10 +51,13 @@ func (c *counter) noteUndecided(e *rowstore.Event, states []rowstore.StepState) 
 		case isWanted && mayBeRedone:
 			undecided.Hidden.Add(key)
 			undecided.HiddenRows.Add(e.Label())
+			c.addLeftover(e, kind, states, LeavesAfterRedo)
 		case isWanted && !c.wouldBeLeft(e, found):
 			undecided.Resendable.Add(key)
+			c.addLeftover(e, kind, states, Leaves)
 		default:
 			undecided.Futile.Add(key)
+			c.addLeftover(e, kind, states, IsWithdrawn)
 			isOvertaken = isOvertaken || found.Outcome == rowstore.Uncertain
 		}
 	}

@@ -53,6 +53,8 @@ type File struct {
 	readAt time.Time
 	tree   map[string]any
 	lines  map[string]int
+	// writtenAt has the times of the file and of its programs, by their paths.
+	writtenAt map[string]time.Time
 	// quickestAsking is a duration.
 	quickestAsking atomic.Int64
 	ownWrites      atomic.Pointer[OwnWrites]
@@ -102,6 +104,7 @@ func Load(path string, main *config.Config) (*File, error) {
 		return nil, bilingual.Errorf("%s, %w", "%s, %w", path, err)
 	}
 	f.lines = linesOfKeys(entries)
+	f.noteVersions()
 	if err := errors.Join(f.readHead(), f.readReads(), f.readSteps()); err != nil {
 		return nil, err
 	}

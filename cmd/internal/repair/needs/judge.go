@@ -149,7 +149,26 @@ func OfUndecided(tally *counts.Tally) (open List) {
 	open.add(Uncertain, tally.Uncertain.All, uncertainStatements...)
 	open.add(RedoBeforeResend, tally.Uncertain.HiddenRows, tally.Uncertain.HiddenRows.First...)
 	open.add(OvertakenRows, tally.Overtaken)
+	for i := range open {
+		for _, group := range tally.Leftovers {
+			if kindOf(group) == open[i].Kind {
+				open[i].Leftovers = append(open[i].Leftovers, group)
+			}
+		}
+	}
 	return open
+}
+
+func kindOf(group *counts.Leftover) Kind {
+	switch {
+	case group.Outcome == rowstore.Uncertain:
+		return Uncertain
+	case group.Resend == counts.LeavesAfterRedo:
+		return HiddenRefusal
+	case group.Resend == counts.IsWithdrawn:
+		return FutileRefusal
+	}
+	return Refused
 }
 
 // OfOpenUndos keeps a repair from being complete beside an undo that has stopped half-way.

@@ -3,6 +3,7 @@ package needs
 import (
 	"strings"
 
+	"reprise.dev/reprise/batch/account"
 	"reprise.dev/reprise/cmd/internal/exit"
 )
 
@@ -37,6 +38,7 @@ const (
 	FlawedExport     Kind = "flawed-export"
 	FailedLater      Kind = "failed-later"
 	UnrecordedExport Kind = "unrecorded-export"
+	Restore          Kind = "restore"
 )
 
 // The kinds of a repair of events.
@@ -94,6 +96,20 @@ const (
 	OwnWrites          Kind = "doubt:own-write"
 	StillFound         Kind = "doubt:still-found"
 )
+
+// namedStandings has the standing of the rows that a need names.
+var namedStandings = map[Kind]account.Standing{
+	EarlierFile: account.EarlierFile, HiddenRows: account.Hidden, ErasedRows: account.Erased,
+	ReturnedRows: account.Returned, OtherValues: account.OtherValues, PartlyUndone: account.PartlyUndone,
+	LateRows: account.Late, OwnWrites: account.OwnWrite, LostWrites: account.LostWrite, StillFound: account.StillFound,
+	UnreadRows: account.Unread,
+}
+
+// Standing returns that of the rows which the proof has named for this kind. isNamed is false for any other kind.
+func (k Kind) Standing() (standing account.Standing, isNamed bool) {
+	standing, isNamed = namedStandings[k]
+	return standing, isNamed
+}
 
 // exitCodes has the kinds that do not end a run with [exit.Partial].
 var exitCodes = map[Kind]int{

@@ -10,6 +10,7 @@ import (
 
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/counts"
 )
 
 // Need is something that a repair leaves to a person.
@@ -23,9 +24,13 @@ type Need struct {
 	Earlier string `json:",omitempty"`
 	// Ways are the answers among which a person chooses. Next is then the last of their commands.
 	Ways []Way `json:",omitempty"`
+	// Leftovers has the groups of a need that is about refused or uncertain steps.
+	Leftovers []*counts.Leftover `json:",omitempty"`
 	// Subjects are what the advice names beside the keys, such as their rows or their apply. Said is that advice.
 	Subjects []string `json:"-"`
 	Said     string   `json:"-"`
+	// Lines are printed in the place of Said and of the commands, unless they are nil.
+	Lines []Way `json:"-"`
 }
 
 // Way is one answer to a need.

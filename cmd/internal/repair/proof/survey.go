@@ -73,6 +73,8 @@ type Survey struct {
 	foundAsPlanned, foundChanged rowstore.PositionSet
 	named                        rowstore.PositionSets[account.Standing]
 	calledRight, accepted        rowstore.PositionSet
+	// undoable and redoable have all rows of the exported fields of those names.
+	undoable, redoable rowstore.PositionSet
 	// unplannedEvents counts those of Unplanned that an earlier plan has had and lost.
 	unplannedEvents int64
 	// earlierSteps has, by kind, the events for which that step was something else than today's file says.
@@ -208,10 +210,12 @@ func (s *Survey) name(keys *repair.Keys, standing account.Standing, row *rowstor
 	// Somebody has reverted what the steps wrote in a row that is back, so an undo that checks for it would be refused.
 	if s.repair.CanUndoAlone(row) && !s.back.Has(row.Position) {
 		noteIn(s.Undoable)
+		s.undoable.Add(row.Position)
 	}
 	// A row that is still found has had its requests, whatever has become of its writes.
 	wouldPayAgain := (standing == account.LostWrite || standing == account.StillFound) && s.hasHadRequest(row)
 	if s.MayRedo(row, true) && !s.changedByOwnSteps.Has(row.Position) && !wouldPayAgain {
 		noteIn(s.Redoable)
+		s.redoable.Add(row.Position)
 	}
 }

@@ -120,6 +120,8 @@ type Entry struct {
 	Answer         json.RawMessage
 	// At is when the effect left. If it has not, it is when its outcome last changed.
 	At time.Time
+	// Version is that of a refused or uncertain effect, for a decision. Until QuarantineEnd a call may still act.
+	Version, QuarantineEnd time.Time
 
 	// SentKey is empty unless the provider got another key than its configuration makes of the effect's.
 	SentKey string

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgtype"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"golang.org/x/sync/errgroup"
 
@@ -69,7 +70,10 @@ const (
 			entry.desfecho is not distinct from 'confirmado',
 			case when entry.reenvio then (select motivo_antes from efeito_revisao
 				where chave = entry.chave and decisao = 'reenviar' order by id desc limit 1)
-				end is not distinct from '` + ChangedReading + `'
+				end is not distinct from '` + ChangedReading + `',
+			case when entry.estado = 'incerto' or entry.desfecho = 'recusado' then entry.atualizado_em end,
+			case when entry.estado = 'incerto'
+				then coalesce(entry.quarentena_ate, entry.atualizado_em + interval '5 minutes') end
 		from unnest(@keys::text[]) with ordinality wanted(key, place), lateral (
 			select found.*, reparo_iniciou(execucao_id, estado, desfecho, livre, pode_ter_saido) as has_begun
 			from efeito_aplicado found where chave = wanted.key offset 0) entry`
@@ -150,10 +154,11 @@ func (r Reader) addEntries(ctx context.Context, events []*Event) error {
 	var number int
 	var found Entry
 	var answer, content, requestContext []byte
+	var version, quarantineEnd pgtype.Timestamptz
 	cells := []any{
 		&number, &found.Outcome, &found.HasBegun, &found.Reason, &found.IsResent, &found.TakesNewValues,
 		&answer, &found.At, &found.Execution, &found.RetriedSince, &content, &requestContext, &found.SentKey,
-		&found.IsConfirmed, &found.OverrulesReading,
+		&found.IsConfirmed, &found.OverrulesReading, &version, &quarantineEnd,
 	}
 	_, err = pgx.ForEachRow(rows, cells, func() error {
 		at := places[number-1]
@@ -162,6 +167,8 @@ func (r Reader) addEntries(ctx context.Context, events []*Event) error {
 		}
 		found.IsUndo = r.Steps[at.kind].IsUndo
 		found.IsWithdrawn = found.Reason == "retirado"
+		found.Version = version.Time
+		found.QuarantineEnd = quarantineEnd.Time
 		found.Answer = answer
 		found.Content = content
 		found.Context = requestContext

@@ -19,6 +19,15 @@ func (r *repairing) approve(ctx context.Context) error {
 	for _, k := range plan.Sends {
 		effects += k.Effects
 	}
+	if r.Role.AwaitsRecovery && effects > 0 {
+		return r.StopAtRestore(ctx)
+	}
+	if r.Role.NeedsAgreements && !r.HasFourEyes() {
+		r.Warn(text.Text{
+			`"four-eyes on repair" holds only for repair files; for archived events, switch "four-eyes on apply" on too`,
+			`"four-eyes on repair" só vale para arquivos de reparo; para eventos arquivados, ligue também "four-eyes on apply"`,
+		})
+	}
 	sending := r.Out.Say(text.Text{"%s {effect|effects}", "%s {efeito|efeitos}"}, effects)
 	if r.Canary > 0 && r.Canary < effects {
 		sending = r.Out.Say(text.Text{"a canary of %s of the %s effects", "um canário de %s dos %s efeitos"},
@@ -68,12 +77,15 @@ func (r *repairing) goOn(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.TellOfOpenCalls(reserved)
+	r.TellOfOpenCalls(apply, reserved)
 	if !r.MayAct() {
 		return r.Stop(needs.Unfinished, 0, "", text.Text{
 			"%s is unfinished, and nothing was sent now. To go on, add --yes or use a terminal.",
 			"%s está inacabado, e nada foi enviado agora. Para continuar, acrescente --yes ou use um terminal.",
 		}, apply.ID)
+	}
+	if r.Role.AwaitsRecovery {
+		return r.StopAtRestore(ctx)
 	}
 	if !repair.HasMetLimit(apply) || reserved.Open+reserved.Free > 0 { // Else nothing leaves before the next question.
 		if err := r.Confirm(ctx, exit.Refused, text.Text{"Go on with %s?", "Continuar %s?"}, apply.ID); err != nil {

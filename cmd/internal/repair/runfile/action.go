@@ -29,13 +29,14 @@ const (
 	stopAtOtherCommand action = "stop: another command has begun it"
 	stopAtWiderApply   action = "stop: it has rows that the command line lacks"
 	stopAtPause        action = "stop: it is paused"
+	stopAtRestore      action = "stop: nobody has said what a restore has lost"
 	stopAtOpenApply    action = "stop: nobody can agree to go on"
 	checkApply         action = "look at what has happened since its approval"
 )
 
 // applyFacts is what a run knows of such an apply.
 type applyFacts struct {
-	mayAct, isAsked, lacksSecret                      bool
+	mayAct, isAsked, lacksSecret, awaitsRecovery      bool
 	hasOtherFile, isOfOtherCommand, isWider, isPaused bool
 	isChecked, hasDoubts, hasStoppingDoubts           bool
 }
@@ -52,6 +53,8 @@ func actionForApply(f applyFacts) action {
 		return stopAtPause
 	case !f.mayAct:
 		return stopAtOpenApply
+	case f.awaitsRecovery:
+		return stopAtRestore
 	case f.lacksSecret:
 		return stopAtLackingSecret
 	case !f.isChecked:
@@ -144,6 +147,9 @@ const (
 	stopAtLackingSecret    action = "stop: this process could not send"
 	askAboutDoubts         action = "ask about what the plan has warned of"
 	stopAtDoubts           action = "stop: nobody has accepted a doubt of a strict file"
+	giveAgreement          action = "ask, and record the yes of one of two people"
+	awaitSecondYes         action = "wait or stop: only one person has said yes"
+	stopForSender          action = "stop: both have agreed, and the other has to send"
 	stopAtBadCanary        action = "stop: the canary has not gone well"
 	approveCanary          action = "ask, and send the canary that another role has asked for"
 	sendRest               action = "ask, and send what the canary has left"
@@ -160,6 +166,13 @@ type listFacts struct {
 	// saysYes is set by --yes, and isAsked says that a person answers at a terminal instead.
 	saysYes, isAsked bool
 	lacksSecret      bool
+	awaitsRecovery   bool
+
+	// needsAgreements says that two people each have to say yes, and hasAgreed that this run has done its part.
+	needsAgreements, hasAgreed           bool
+	lacksSecondYes, leavesSendingToOther bool
+	// waivesCanary says that this command line has --canary 0, whatever the other person has asked for.
+	waivesCanary bool
 
 	// These are known once the plan is stored.
 	isCounted, hasWork, lacksColumn, lacksExport, awaitsUndo, mayLackSeed bool
@@ -203,6 +216,8 @@ func actionForList(f listFacts) action {
 		return stopAtLackingColumn
 	case !f.hasWork || f.isSent:
 		return goOn
+	case f.awaitsRecovery && (f.saysYes || f.isAsked):
+		return stopAtRestore
 	case f.awaitsUndo:
 		return stopAtOpenUndo
 	case f.lacksExport: // No simulation is made, because somebody could approve it by hand.
@@ -235,6 +250,12 @@ func actionForList(f listFacts) action {
 		return askAboutDoubts
 	case f.hasStoppingDoubts:
 		return stopAtDoubts
+	case f.needsAgreements && !f.hasAgreed && (!f.hasBadCanary || f.waivesCanary):
+		return giveAgreement
+	case f.lacksSecondYes && f.hasAgreed:
+		return awaitSecondYes
+	case f.leavesSendingToOther:
+		return stopForSender
 	case f.takesColleaguesCanary():
 		return approveCanary
 	case !f.wantsCanary:

@@ -16,6 +16,8 @@ func TestP29_ActionForApply(t *testing.T) {
 		{func() { facts.isWider = false }, stopAtPause},
 		{func() { facts.isPaused = false }, stopAtOpenApply},
 		{func() { facts.mayAct = true }, stopAtLackingSecret},
+		{func() { facts.awaitsRecovery = true }, stopAtRestore},
+		{func() { facts.awaitsRecovery = false }, stopAtLackingSecret},
 		{func() { facts.lacksSecret = false }, checkApply},
 		{func() { facts.isChecked = true }, goOn},
 		{func() { facts.hasDoubts = true }, goOn},
@@ -74,9 +76,20 @@ func TestP29_ActionForList(t *testing.T) {
 		change change
 		want   [3]action
 	}{
-		"nothing is known":              {func(f *listFacts) { *f = listFacts{} }, always(storePlan)},
-		"a column is lacking":           {func(f *listFacts) { f.lacksColumn = true }, always(stopAtLackingColumn)},
-		"an undo is open":               {func(f *listFacts) { f.awaitsUndo = true }, always(stopAtOpenUndo)},
+		"nothing is known":    {func(f *listFacts) { *f = listFacts{} }, always(storePlan)},
+		"a column is lacking": {func(f *listFacts) { f.lacksColumn = true }, always(stopAtLackingColumn)},
+		"an undo is open":     {func(f *listFacts) { f.awaitsUndo = true }, always(stopAtOpenUndo)},
+		"a restore is open": {
+			func(f *listFacts) { f.awaitsRecovery = true }, once(stopAtRestore),
+		},
+		"two people have to agree": {func(f *listFacts) { f.needsAgreements = true }, once(giveAgreement)},
+		"only one has agreed": {
+			func(f *listFacts) {
+				f.hasAgreed = true
+				f.lacksSecondYes = true
+			}, once(awaitSecondYes),
+		},
+		"the other has to send":         {func(f *listFacts) { f.leavesSendingToOther = true }, once(stopForSender)},
 		"a secret is lacking":           {func(f *listFacts) { f.lacksSecret = true }, once(stopAtLackingSecret)},
 		"there is no work":              {func(f *listFacts) { f.hasWork = false }, always(goOn)},
 		"all is sent":                   {func(f *listFacts) { f.isSent = true }, always(goOn)},

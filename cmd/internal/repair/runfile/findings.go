@@ -72,6 +72,13 @@ func (s *statementFindings) add(found slips.Finding) {
 	}
 }
 
+func (s *statementFindings) forget() {
+	s.lock.Lock()
+	defer s.lock.Unlock()
+	s.found = nil
+	s.shown = 0
+}
+
 // showStatementFindings prints the new ones, and returns all of this run.
 func (r *fileRun) showStatementFindings() []slips.Finding {
 	s := &r.ofStatements

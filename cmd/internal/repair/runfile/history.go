@@ -13,7 +13,11 @@ import (
 )
 
 // histories are the replays of one list. A canary has replays of its own, over some rows of the plan.
-type histories struct{ plans, canaries repair.History }
+type histories struct {
+	plans, canaries repair.History
+	// agreements are those that cover the newest plan. Only a pass reads them, for its own list.
+	agreements []agreement
+}
 
 func (r *fileRun) readHistories(ctx context.Context, list rowstore.List) (h histories, err error) {
 	pool := r.session.Pool

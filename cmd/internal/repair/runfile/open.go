@@ -96,6 +96,11 @@ func (r *fileRun) open(ctx context.Context) error {
 	if r.options.jobs() > 0 && !r.planner.WasPlanned() {
 		return r.errNeverPlanned()
 	}
+	return r.readStanding(ctx)
+}
+
+// readStanding reads what a round has to know before it plans.
+func (r *fileRun) readStanding(ctx context.Context) (err error) {
 	r.wasAtRest, err = r.planner.IsAtRest(ctx)
 	if err != nil {
 		return err

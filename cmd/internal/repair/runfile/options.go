@@ -6,7 +6,9 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/export"
+	"reprise.dev/reprise/batch/importer/mapping"
 	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -18,11 +20,13 @@ type Options struct {
 	// Condition chooses the rows of an undo or a redo.
 	Condition string
 	RightRows []string
+	// ForgetsExports takes back what earlier runs have recorded from --sent.
+	ForgetsExports bool
 }
 
 // jobs counts the flags that each choose another job than the repair itself.
 func (o Options) jobs() int {
-	given := []bool{o.NewName != "", o.Export != "", o.Undo, o.Redo, len(o.RightRows) > 0}
+	given := []bool{o.NewName != "", o.Export != "", o.Undo, o.Redo, len(o.RightRows) > 0, o.ForgetsExports}
 	return len(slices.DeleteFunc(given, func(isGiven bool) bool { return !isGiven }))
 }
 
@@ -37,6 +41,18 @@ func isMisnamed(argument string) bool {
 	return hasOtherEnd && strings.Contains(strings.ToLower(argument), file.Suffix) && file.IsAt(argument)
 }
 
+// ignoreExport lets a person add a flag that sends nothing to the command line that they have used all along.
+func (r *fileRun) ignoreExport() {
+	if r.options.Export == "" && len(r.options.RightRows) == 0 && !r.options.ForgetsExports {
+		return
+	}
+	given := &r.session.Options
+	given.Sent = nil
+	given.Meanings = mapping.Meanings{}
+	given.Reading = flags.Export{}
+	given.IsSentComplete = false
+}
+
 func (r *fileRun) checkFlags() error {
 	given := r.session.Options
 	scope := given.Scope
@@ -46,14 +62,14 @@ func (r *fileRun) checkFlags() error {
 	var refusal error
 	switch {
 	case options.jobs() > 1 || (options.NewName != "" && given.Finding != ""):
-		refusal = bilingual.New("give only one of --new, --undo, --redo, --export and --is-right, and no file beside --new",
-			"informe só um entre --new, --undo, --redo, --export e --is-right, e nenhum arquivo junto com --new")
+		refusal = bilingual.New("give only one of --new, --undo, --redo, --export, --is-right and --forget-sent, and no file beside --new",
+			"informe só um entre --new, --undo, --redo, --export, --is-right e --forget-sent, e nenhum arquivo junto com --new")
 	case isMisnamed(given.Finding):
 		refusal = bilingual.Errorf("the name of a repair file ends with .toml, in small letters: rename %s",
 			"o nome de um arquivo de reparo termina em .toml, em minúsculas: renomeie %s", given.Finding)
 	case options.NewName == "" && !strings.HasSuffix(given.Finding, file.Suffix):
-		refusal = bilingual.New("--undo, --redo, --where, --export and --is-right need a repair file, whose name ends with .toml",
-			"--undo, --redo, --where, --export e --is-right precisam de um arquivo de reparo, cujo nome termina em .toml")
+		refusal = bilingual.New("--undo, --redo, --where, --export, --is-right and --forget-sent need a repair file, whose name ends with .toml",
+			"--undo, --redo, --where, --export, --is-right e --forget-sent precisam de um arquivo de reparo, cujo nome termina em .toml")
 	case hasScope || (r.choice.IsGiven() && !options.Undo && !options.Redo):
 		refusal = bilingual.New(
 			"a file says in rows what to repair, so it takes no scope; only --undo and --redo take --order and --where",

@@ -32,15 +32,23 @@ type listPass struct {
 	canarySimulation replay.Replay
 	simulation       replay.Replay
 	findings         []slips.Finding
+	agreements       []agreement
+	// coveredKinds are those that the export of an earlier approval has covered for these rows.
+	coveredKinds []string
+	// hasSaidYes says that this pass has had its first yes, and hasPassedCanary that an earlier canary of the same file
+	// has gone well.
+	hasSaidYes, hasPassedCanary bool
 	// isStillOpen says that some step of an undo of groups has not ended with this run.
 	isStillOpen bool
 }
 
 func (r *fileRun) newPass(list rowstore.List) *listPass {
 	session := r.session
+	session.Canary = r.given.Canary
 	facts := listFacts{
-		saysYes: session.Yes, isAsked: session.IsAsked(), wantsCanary: session.Canary > 0,
-		lacksSecret: r.lackingSecrets() != nil,
+		saysYes: session.Yes, isAsked: session.IsAsked(), wantsCanary: session.Canary > 0, waivesCanary: session.Canary == 0,
+		lacksSecret: r.lackingSecrets() != nil, awaitsRecovery: session.Role.AwaitsRecovery,
+		needsAgreements: session.NeedsAgreements(),
 	}
 	shown := &show.Plan{Printer: r.show, Session: r.session, List: list, FollowsRows: r.hasAgreedToRows}
 	return &listPass{Plan: shown, run: r, facts: facts}
@@ -66,6 +74,10 @@ func (p *listPass) carryOut(ctx context.Context) error {
 		stopAtFaults:           p.stopAtFindings,
 		stopAtDoubts:           p.stopAtFindings,
 		askAboutDoubts:         p.askAboutDoubts,
+		stopAtRestore:          p.Session.StopAtRestore,
+		giveAgreement:          p.giveAgreement,
+		awaitSecondYes:         p.awaitSecondYes,
+		stopForSender:          p.stopForSender,
 		stopAtBadCanary:        p.stopAtBadCanary,
 		approveCanary:          p.approveCanary,
 		sendRest:               p.sendRest,
@@ -94,7 +106,11 @@ func (p *listPass) carryOut(ctx context.Context) error {
 
 func (p *listPass) storeAndCount(ctx context.Context) (err error) {
 	matchExport := func(ctx context.Context) error { return p.run.matchExport(ctx, p.List) }
-	for _, step := range []func(context.Context) error{p.readPast, p.storePlan, matchExport, p.count} {
+	recallAnswers := func(ctx context.Context) (err error) {
+		p.coveredKinds, err = p.run.recallAnswers(ctx, p.List)
+		return err
+	}
+	for _, step := range []func(context.Context) error{p.readPast, p.storePlan, recallAnswers, matchExport, p.count} {
 		if err := step(ctx); err != nil {
 			return err
 		}
@@ -117,13 +133,22 @@ func (p *listPass) storeAndCount(ctx context.Context) (err error) {
 func (p *listPass) readPast(ctx context.Context) (err error) {
 	p.past, err = p.run.readHistories(ctx, p.List)
 	p.HasPredecessor = len(p.past.plans.Record) > 0
-	open := p.past.openCanary()
-	if err != nil || open == nil {
+	if shown := p.past.plans.Simulation; err == nil && shown != nil {
+		p.past.agreements, err = p.run.readAgreements(ctx, shown.ID)
+	}
+	last := p.past.canaries.Last
+	if err != nil || last == nil {
 		return err
 	}
-	p.canary, err = counts.JudgeCanary(ctx, p.run.planner, p.List, open.Scope.Orders)
-	p.facts.hasBadCanary = p.canary.NeedsPerson
-	p.facts.hasGoodCanary = p.canary.IsGood && p.run.hasSameFile(p.past.canaries, *open)
+	canary, err := counts.JudgeCanary(ctx, p.run.planner, p.List, last.Scope.Orders)
+	isGood := canary.IsGood && p.run.hasSameFile(p.past.canaries, *last)
+	if p.past.openCanary() == nil {
+		p.hasPassedCanary = isGood && !p.Session.HasFourEyes()
+		return err
+	}
+	p.canary = canary
+	p.facts.hasBadCanary = canary.NeedsPerson
+	p.facts.hasGoodCanary = isGood
 	return err
 }
 
@@ -234,6 +259,9 @@ func (p *listPass) showAndJudge(ctx context.Context) (err error) {
 		return err
 	}
 	p.ID = p.simulation.ID
+	if err := p.weighEarlierYes(ctx); err != nil {
+		return err
+	}
 	if err := p.showPlan(ctx); err != nil {
 		return err
 	}
@@ -268,6 +296,7 @@ func (p *listPass) showAndJudge(ctx context.Context) (err error) {
 	facts.hasColleaguesCanary = p.hasColleaguesCanary()
 	facts.isOutOfSequence = p.List == rowstore.Rows && p.run.planner.IsOutOfSequence()
 	facts.mayRepeat = p.nameRepeats(repeats)
+	p.showAgreements()
 	p.showFindings()
 	p.judgeFindings()
 	return p.storeFindings(ctx)
@@ -278,8 +307,9 @@ func (p *listPass) showPlan(ctx context.Context) error {
 	session := p.Session
 	p.run.show.Report.Planned = p.Tally.Steps
 	differing := p.simulation.Summary.AllEffects().Differs
-	isAsShown := len(session.Sent) == 0 && p.simulation.State == replay.Done && differing == 0
-	isRedone := p.isAgreed() && p.List == rowstore.Rows
+	hasNoNewExport := len(session.Sent) == 0 || p.isAgreedInEarlierRound()
+	isAsShown := hasNoNewExport && p.simulation.State == replay.Done && differing == 0
+	isRedone := p.run.hasAgreedToRedo && p.isAgreed() && p.List == rowstore.Rows
 	if p.isAgreed() && isAsShown && (isRedone || (!session.Verbose && !session.JSON)) {
 		return nil
 	}

@@ -24,7 +24,11 @@ func (r *fileRun) countRows(ctx context.Context) (*proof.Survey, *counts.Tally, 
 	for _, id := range r.options.RightRows {
 		isRight[id] = true
 	}
-	survey, err := proof.NewSurvey(ctx, r.planner, func(id string) bool { return isRight[id] || isRight["all"] })
+	areAllRight := isRight["all"]
+	for _, id := range r.calledRight {
+		isRight[id] = true
+	}
+	survey, err := proof.NewSurvey(ctx, r.planner, func(id string) bool { return isRight[id] || areAllRight })
 	if err != nil {
 		return nil, nil, err
 	}

@@ -35,7 +35,7 @@ func (r *fileRun) finishActiveApply(ctx context.Context) error {
 			if apply.State == replay.Partial || apply.State == replay.Failed {
 				continue
 			}
-			if err := r.resume(ctx, list, of, apply); err != nil {
+			if err := r.resume(ctx, list, of, apply, i < len(of.canaries.Unfinished)); err != nil {
 				return err
 			}
 			r.resumed = resumedApply{
@@ -61,6 +61,7 @@ func (r *fileRun) readApplyFacts(ctx context.Context, list rowstore.List, of his
 ) {
 	facts = applyFacts{
 		mayAct: r.session.MayAct(), lacksSecret: r.lackingSecrets() != nil, isAsked: r.session.IsAsked(),
+		awaitsRecovery:   r.session.Role.AwaitsRecovery,
 		isPaused:         apply.State == replay.Paused,
 		isOfOtherCommand: list.IsUndo() != r.options.Undo,
 		hasOtherFile:     !r.hasSameFile(of.plans, apply) || !r.hasSameFile(of.canaries, apply),
@@ -72,7 +73,7 @@ func (r *fileRun) readApplyFacts(ctx context.Context, list rowstore.List, of his
 	return facts, err
 }
 
-func (r *fileRun) resume(ctx context.Context, list rowstore.List, of histories, apply replay.Replay) error {
+func (r *fileRun) resume(ctx context.Context, list rowstore.List, of histories, apply replay.Replay, isCanary bool) error {
 	session := r.session
 	session.Heading(text.Text{"Unfinished", "Inacabado"})
 	if err := r.showProgress(ctx, apply); err != nil {
@@ -98,7 +99,8 @@ func (r *fileRun) resume(ctx context.Context, list rowstore.List, of histories, 
 			facts.hasStoppingDoubts = false
 			return session.AskAboutDoubts(ctx, open)
 		},
-		stopAtDoubts: func(context.Context) error { return session.StopAtFindings(open) },
+		stopAtRestore: session.StopAtRestore,
+		stopAtDoubts:  func(context.Context) error { return session.StopAtFindings(open) },
 	}
 	stops := []action{stopAtEditedFile, stopAtOtherCommand, stopAtWiderApply, stopAtPause, stopAtOpenApply}
 	for _, stop := range stops {
@@ -107,26 +109,35 @@ func (r *fileRun) resume(ctx context.Context, list rowstore.List, of histories, 
 	if err := follow(ctx, func() action { return actionForApply(facts) }, checks); err != nil {
 		return err
 	}
-	if err := session.Confirm(ctx, exit.Refused, text.Text{"Go on with %s?", "Continuar %s?"}, apply.ID); err != nil {
+	if err := session.Confirm(ctx, exit.Refused, text.Text{"Go on with it?", "Continuar?"}); err != nil {
 		return err
 	}
 	if err := r.planner.NoteVanishedRows(ctx); err != nil {
 		return err
+	}
+	if isCanary { // Somebody else may have approved it, and only its sender can see what it changes.
+		return r.newPass(list).watchRows(ctx, apply.Scope.Orders, func() error { return r.workApply(ctx, list, apply) })
 	}
 	return r.workApply(ctx, list, apply)
 }
 
 // checkApply returns the doubts that have come up since an apply was approved, and that nobody has accepted.
 func (r *fileRun) checkApply(ctx context.Context, list rowstore.List, apply replay.Replay) ([]slips.Name, error) {
+	if _, err := r.recallAnswers(ctx, list); err != nil {
+		return nil, err
+	}
 	// The export may be newer than the approval.
 	if err := r.matchExport(ctx, list); err != nil {
+		return nil, err
+	}
+	if err := r.shortenLeases(ctx, apply); err != nil {
 		return nil, err
 	}
 	reserved, err := repair.ReservationsOf(ctx, r.session.Pool, apply.ID)
 	if err != nil {
 		return nil, err
 	}
-	r.session.TellOfOpenCalls(reserved)
+	r.session.TellOfOpenCalls(apply, reserved)
 	approved := r.newPass(list).Plan
 	approved.ID = apply.Simulation
 	others, err := sent.ReadOthers(ctx, r.session.Pool, r.file)
@@ -149,6 +160,7 @@ func (r *fileRun) checkApply(ctx context.Context, list rowstore.List, apply repl
 func (r *fileRun) stopAtApply(stop action, apply replay.Replay) error {
 	session := r.session
 	cancellation := "reprise replay cancel " + apply.ID
+	name := r.nameOfApply(apply)
 	switch stop {
 	case stopAtEditedFile:
 		return session.Stop(needs.Unfinished, 0, cancellation, text.Text{
@@ -156,42 +168,50 @@ func (r *fileRun) stopAtApply(stop action, apply replay.Replay) error {
 				"plan has whatever it still owes. Until then, a runner with the former file goes on sending it.",
 			"%s está inacabado, e o arquivo ou uma função mudou desde então. Desfaça a mudança, ou cancele-o: o próximo " +
 				"plano terá o que ele ainda deve. Até lá, um executor com o arquivo anterior continua a enviá-lo.",
-		}, apply.ID)
+		}, name)
 	case stopAtOtherCommand:
 		return session.Stop(needs.Unfinished, 0, cancellation, text.Text{
 			"%s is unfinished. Finish it with the command that began it, or cancel it.",
 			"%s está inacabado. Termine-o com o comando que o começou, ou cancele-o.",
-		}, apply.ID)
+		}, name)
 	case stopAtWiderApply:
 		return session.Stop(needs.Unfinished, 0, cancellation, text.Text{
 			"%s is unfinished, and has rows that this command does not name, so nothing was sent now. Finish it with the " +
 				"command that began it, or cancel it and run this command again.",
 			"%s está inacabado, e tem linhas que este comando não indica, por isso nada foi enviado agora. Termine-o com " +
 				"o comando que o começou, ou cancele-o e repita este comando.",
-		}, apply.ID)
+		}, name)
 	case stopAtPause:
 		return session.Stop(needs.Replay, 0, "reprise replay resume "+apply.ID, text.Text{
 			"%s is paused. Resume it, then run this command again.", "%s está pausado. Retome-o, e depois repita este comando.",
-		}, apply.ID)
+		}, name)
 	default:
 		return session.Stop(needs.Unfinished, 0, "", text.Text{
 			"%s is unfinished, and nothing was sent now. To go on, add --yes or use a terminal.",
 			"%s está inacabado, e nada foi enviado agora. Para continuar, acrescente --yes ou use um terminal.",
-		}, apply.ID)
+		}, name)
 	}
+}
+
+// nameOfApply returns the words with which a sentence about an apply begins.
+func (r *fileRun) nameOfApply(apply replay.Replay) string {
+	if r.session.Verbose {
+		return apply.ID
+	}
+	return r.session.Out.Say(text.Text{"An approved plan of %s", "Um plano aprovado de %s"}, r.file.Name)
 }
 
 // showProgress says how far an apply is. One that waits for its first run has no counts yet, and is not stalled.
 func (r *fileRun) showProgress(ctx context.Context, apply replay.Replay) error {
 	out := r.session.Out
 	if apply.State == replay.Queued && apply.StartedAt == nil {
-		out.Line(text.Text{"%s is approved by %s, and has not begun.", "%s foi aprovado por %s, e não começou."},
-			apply.ID, apply.ApprovedBy)
+		out.Line(text.Text{"A plan is approved by %s, and has not begun.", "Um plano foi aprovado por %s, e não começou."},
+			apply.ApprovedBy)
 		return nil
 	}
 	progress, err := r.session.Opened.Progress(ctx, apply.ID)
 	if err == nil {
-		out.Line(sheet.AsIs, out.ProgressLine(progress))
+		out.Line(sheet.AsIs, r.session.ProgressLine(progress))
 	}
 	return err
 }

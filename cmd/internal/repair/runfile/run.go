@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"os"
 	"slices"
 	"time"
 
 	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/handler"
@@ -29,19 +31,15 @@ type fileRun struct {
 	handler *handler.Handler
 	planner *planner.Repair
 
-	// choice is what --order and --where say. chosenRows are the rows to which it, or a redo, limits the run.
-	choice     planner.Choice
-	chosenRows planner.Selection
-	undo       needs.UndoFacts
-	// wasAtRest says that the repair had nothing to do when this run began.
-	wasAtRest bool
-	// hasAgreedToRedo says that somebody has agreed to the plan of a redo in this run.
-	hasAgreedToRedo bool
+	// given has the command line's own options. A round or a pass may change those of the session.
+	given session.Options
+	round
 	// hasAgreedToRows says that this run has sent for the rows, whose plan has shown the steps for groups too.
 	hasAgreedToRows bool
-	// hasSent says that this run has worked an apply.
-	hasSent bool
-	resumed resumedApply
+	// agreedAt has, for each list to whose whole plan somebody has said yes in this run, when that list had last grown.
+	agreedAt map[rowstore.List]time.Time
+	// hasApprovedExport says that an approval has followed the export that this run has recorded.
+	hasApprovedExport bool
 	// hasCaughtUp says that this run has read the sources of the main configuration.
 	hasCaughtUp bool
 	// matchedList is the list with which this run has matched its export, as that list was at matchedAt.
@@ -51,6 +49,23 @@ type fileRun struct {
 	ofStatements statementFindings
 }
 
+// round is what a run knows of one way from a plan to a proof. A terminal has a further round after each decision.
+type round struct {
+	// choice is what --order and --where say. chosenRows are the rows to which it, or a redo, limits the round.
+	choice     planner.Choice
+	chosenRows planner.Selection
+	undo       needs.UndoFacts
+	// wasAtRest says that the repair had nothing to do when this round began.
+	wasAtRest bool
+	// hasAgreedToRedo says that somebody has agreed to the plan of a redo.
+	hasAgreedToRedo bool
+	// hasSent says that this round has worked an apply.
+	hasSent bool
+	resumed resumedApply
+	// calledRight has the ids of the rows that a person has called right at a question.
+	calledRight []string
+}
+
 // errOnlyShown ends a run that nobody can answer, once it has shown a plan.
 var errOnlyShown = bilingual.New("only the plan was shown", "só o plano foi mostrado")
 
@@ -58,12 +73,12 @@ var errOnlyShown = bilingual.New("only the plan was shown", "só o plano foi mos
 func Run(ctx context.Context, a *app.App, shared session.Options, options Options) error {
 	r := &fileRun{
 		session: &session.Session{App: a, Options: shared, IsOfFile: true}, options: options,
-		choice: planner.Choice{IDs: shared.Request.Scope.Orders, Condition: options.Condition},
+		round:    round{choice: planner.Choice{IDs: shared.Request.Scope.Orders, Condition: options.Condition}},
+		agreedAt: map[rowstore.List]time.Time{},
 	}
-	r.show = &show.Printer{
-		Session: r.session, IsUndo: options.Undo, IsRedo: options.Redo, IsOfSomeRows: r.choice.IsGiven(),
-		CallsRowsRight: len(options.RightRows) > 0,
-	}
+	r.ignoreExport()
+	r.show = &show.Printer{Session: r.session}
+	r.describeJob()
 	if err := r.checkFlags(); err != nil {
 		return err
 	}
@@ -80,6 +95,7 @@ func Run(ctx context.Context, a *app.App, shared session.Options, options Option
 	if err := r.checkExport(); err != nil {
 		return err
 	}
+	r.given = r.session.Options
 	wholeReport := struct {
 		*session.Report
 		*show.FileReport
@@ -87,13 +103,32 @@ func Run(ctx context.Context, a *app.App, shared session.Options, options Option
 	return r.session.RunAndReport(ctx, r.carryOn, wholeReport)
 }
 
+func (r *fileRun) describeJob() {
+	r.show.IsUndo = r.options.Undo
+	r.show.IsRedo = r.options.Redo
+	r.show.IsOfSomeRows = r.choice.IsGiven()
+	r.show.CallsRowsRight = len(r.options.RightRows) > 0
+}
+
 // carryOn does what is left of the repair, of its undo or of its redo.
 func (r *fileRun) carryOn(ctx context.Context) error {
 	r.session.Out = r.session.SheetOf(r.file.Name)
+	if !r.session.JSON {
+		r.session.Out.Width = console.WidthOf(os.Stdout)
+		r.session.Out.Writer = console.BelowStatus{Writer: r.session.Out.Writer}
+	}
 	if err := r.open(ctx); err != nil {
 		return err
 	}
-	var err error
+	if r.options.ForgetsExports {
+		return r.forgetExports(ctx)
+	}
+	defer r.tellOfForgetting()
+	return r.settleAtTerminal(ctx, r.endRound(ctx, r.send(ctx)))
+}
+
+// send does the work of a round, up to its proof.
+func (r *fileRun) send(ctx context.Context) (err error) {
 	if len(r.options.RightRows) == 0 {
 		err = r.sendLists(ctx)
 	}
@@ -101,10 +136,18 @@ func (r *fileRun) carryOn(ctx context.Context) error {
 		err = r.sendLists(ctx)
 	}
 	r.showStatementFindings()
+	return err
+}
+
+// endRound takes the result of the sending. It proves a round that has sent all that it could, and keeps the account
+// true after any other.
+func (r *fileRun) endRound(ctx context.Context, err error) error {
 	_, isStopped := errors.AsType[exit.Silent](err)
 	switch {
 	case err == nil:
 		return r.conclude(ctx)
+	case errors.Is(err, errUndoIsOpen):
+		return r.session.Exit()
 	case errors.Is(err, errOnlyShown):
 		return cmp.Or(r.storeAccountAtStop(ctx), r.session.EndAtPlan(ctx))
 	case isStopped && ctx.Err() == nil:
@@ -120,6 +163,9 @@ func (r *fileRun) sendLists(ctx context.Context) error {
 		prepare = r.prepareRedo
 	}
 	if err := prepare(ctx); err != nil {
+		return err
+	}
+	if err := r.spareOpenUndo(ctx); err != nil {
 		return err
 	}
 	resumed := r.resumed

@@ -41,7 +41,7 @@ func (r *fileRun) lackingSecrets() error {
 
 // leaveSendingToOthers lets one of two people agree to a plan without secrets, even with a role that may send.
 func (r *fileRun) leaveSendingToOthers() {
-	if lacking := r.lackingSecrets(); lacking != nil && r.session.HasFourEyes() {
+	if lacking := r.lackingSecrets(); lacking != nil && (r.session.HasFourEyes() || r.session.NeedsAgreements()) {
 		r.session.Warn(cannotSendFromHere, lacking)
 		r.session.Role.Sends = false
 	}

@@ -59,6 +59,7 @@ func (r *fileRun) matchExport(ctx context.Context, list rowstore.List) error {
 	if scope, isEmpty := r.planner.ScopeOf(list); !isEmpty && r.hasGroupLog() == (list == rowstore.Groups) {
 		// Leaving the export out must be no way around its question.
 		session.NoteUnreadExport = r.planner.NoteUnreadExport
+		r.hasApprovedExport = false
 		if err := session.SeedScope(ctx, scope); err != nil {
 			return err
 		}
@@ -102,13 +103,14 @@ func (p *listPass) unseenSteps() (unseen []*counts.StepCount) {
 	return unseen
 }
 
-// isCoveredByExport reports whether this run has matched an export with a step, or will before that step sends.
+// isCoveredByExport reports whether an export has been matched with a step's rows, or will be before that step sends.
 func (p *listPass) isCoveredByExport(count *counts.StepCount) bool {
 	session := p.Session
 	step := count.Step
 	isSeeded := session.Report.Seed != nil && slices.Contains(session.Report.Seed.Kinds, step.Kind)
 	willBeSeeded := len(session.Sent) > 0 && step.Effect.Log != nil && step.Per != "" && p.List == rowstore.Rows
-	return isSeeded || willBeSeeded
+	wasSeeded := slices.Contains(p.coveredKinds, step.Kind) && !p.lacksExport(count)
+	return isSeeded || willBeSeeded || wasSeeded
 }
 
 // lacksExport reports whether an earlier run has contradicted --nothing-sent, with an export that this one needs too.

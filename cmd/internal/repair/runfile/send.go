@@ -39,6 +39,9 @@ func (p *listPass) approve(ctx context.Context, simulation replay.Replay, leftOu
 	if err != nil {
 		return err
 	}
+	if err := p.run.storeAnswers(ctx, p.List, simulation.ID); err != nil {
+		return err
+	}
 	return p.run.workApply(ctx, p.List, apply)
 }
 
@@ -46,20 +49,28 @@ func (p *listPass) approve(ctx context.Context, simulation replay.Replay, leftOu
 func (p *listPass) approvePlan(ctx context.Context) error {
 	p.facts.isSent = true
 	p.run.hasAgreedToRows = p.run.hasAgreedToRows || (p.List == rowstore.Rows && !p.run.options.Redo)
+	if p.run.options.jobs() == 0 {
+		p.run.agreedAt[p.List] = p.run.revisedAt(p.List)
+	}
 	return p.approve(ctx, p.simulation, p.past.leftOut())
 }
 
 // askToBegin is silent for work that somebody has agreed to in this run.
 func (p *listPass) askToBegin(ctx context.Context, question text.Text, args ...any) error {
-	if p.isAgreed() {
+	if p.isAgreed() || p.hasSaidYes {
+		p.hasSaidYes = true
 		return nil
 	}
-	return p.Session.Confirm(ctx, exit.Refused, question, args...)
+	err := p.Session.Confirm(ctx, exit.Refused, question, args...)
+	p.hasSaidYes = err == nil
+	return err
 }
+
+var carryOutQuestion = text.Text{"Carry this out for %s?", "Executar isto para %s?"}
 
 // sendAll sends a plan without a canary. One that is no larger than a canary is shown like one.
 func (p *listPass) sendAll(ctx context.Context) error {
-	err := p.askToBegin(ctx, text.Text{"Carry this out for %s?", "Executar isto para %s?"}, p.Counted(p.Tally.Work))
+	err := p.askToBegin(ctx, carryOutQuestion, p.Counted(p.Tally.Work))
 	if err != nil {
 		return err
 	}
@@ -71,7 +82,9 @@ func (p *listPass) sendAll(ctx context.Context) error {
 
 func (p *listPass) sendRest(ctx context.Context) error {
 	p.showEarlierCanary()
-	if !p.isAgreedWithRows() {
+	// Only the first canary of a file is there for a person to read. A later one only tests the provider.
+	awaitsVerdict := p.hasShownCanary && !p.hasPassedCanary
+	if !p.isAgreedWithRows() && !p.isAgreedInEarlierRound() && (!p.hasSaidYes || awaitsVerdict) {
 		if err := p.Session.Confirm(ctx, exit.Partial, text.Text{"Go on with the rest?", "Continuar com o resto?"}); err != nil {
 			return err
 		}
@@ -87,6 +100,9 @@ func (p *listPass) showEarlierCanary() {
 }
 
 func (p *listPass) askForCanary(ctx context.Context, rows int64) error {
+	if p.hasPassedCanary {
+		return p.askToBegin(ctx, carryOutQuestion, p.Counted(p.Tally.Work))
+	}
 	return p.askToBegin(ctx, text.Text{"Begin with a canary of %s of the %s?", "Começar com um canário de %s de %s?"},
 		rows, p.Counted(p.Tally.Work))
 }
@@ -180,7 +196,7 @@ func (p *listPass) watchRows(ctx context.Context, keys []string, send func() err
 			p.canary.Results[i].Changes = changed.(json.RawMessage)
 		}
 	}
-	p.PrintCanary(p.canary.Results, p.isAgreedWithRows())
+	p.PrintCanary(p.canary.Results, p.isAgreedWithRows() || p.hasPassedCanary || p.isAgreedInEarlierRound())
 	p.hasShownCanary = true
 	p.findings = append(p.findings, p.run.showStatementFindings()...)
 	p.judgeFindings()

@@ -1,9 +1,14 @@
 package runfile
 
 import (
+	"cmp"
 	"context"
+	"slices"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
@@ -85,7 +90,7 @@ func (p *listPass) goesBy(past histories, list rowstore.List, keys []string) boo
 		isOpen:    past.plans.Unapproved() == shown.ID,
 		isCurrent: p.run.isCurrent(shown, past.plans, p.run.planner.ChangedAt(list)),
 		fitsRun:   haveSameKeys(shown.Scope.Orders, keys) && (!p.KeepsSequence() || shown.Partitions == 1),
-		saysYes:   p.Session.Yes, isSecondPerson: p.Session.Attended() && isAskedByColleague,
+		saysYes:   p.Session.Yes, isSecondPerson: (p.Session.Attended() && isAskedByColleague) || len(past.agreements) > 0,
 		hasResumedCanary: p.hasResumedCanary, cannotPlan: p.run.handler.Asker.Check() != nil && !list.IsUndo(),
 	}.goesByShownPlan()
 }
@@ -150,7 +155,41 @@ func (p *listPass) isAgreedWithRows() bool {
 // isAgreed reports whether somebody has agreed to the list's work in this run, under a plan that had it too.
 func (p *listPass) isAgreed() bool {
 	isOfRedo := p.List == rowstore.Rows && p.run.hasAgreedToRedo && !p.hasUnshownValues()
-	return p.isAgreedWithRows() || isOfRedo
+	return p.isAgreedWithRows() || isOfRedo || p.isAgreedInEarlierRound()
+}
+
+// isAgreedInEarlierRound reports whether the list has only rows and values to which somebody has said yes in this run.
+func (p *listPass) isAgreedInEarlierRound() bool {
+	revisedAt, wasAgreed := p.run.agreedAt[p.List]
+	return wasAgreed && revisedAt.Equal(p.run.revisedAt(p.List))
+}
+
+// weighEarlierYes finds out how much of a new plan has to be shown.
+func (p *listPass) weighEarlierYes(ctx context.Context) error {
+	if p.Session.NeedsAgreements() {
+		// The database compares the functions of two plans, so it has to know those of this one.
+		err := db.InTx(ctx, p.Session.Pool, func(tx pgx.Tx) error {
+			return p.Session.NoteShown(ctx, tx, p.simulation.ID, repair.CopyAge{}, p.run.planner.Functions)
+		})
+		if err := cmp.Or(err, p.judgeAgreements(ctx)); err != nil {
+			return err
+		}
+		p.WasAgreedBefore = slices.ContainsFunc(p.agreements, p.isOwn)
+		if !p.WasAgreedBefore { // An earlier yes of this run does not cover it, so it is shown and asked for.
+			p.run.hasAgreedToRows = false
+			p.FollowsRows = false
+			delete(p.run.agreedAt, p.List)
+		}
+		return nil
+	}
+	for _, of := range []repair.History{p.past.plans, p.past.canaries} {
+		last := of.Last
+		isOwn := last != nil && last.ApprovedBy == p.Session.Role.Name && p.run.hasSameFile(of, *last)
+		if isOwn && last.CreatedAt.After(p.run.revisedAt(p.List)) && p.run.options.jobs() == 0 {
+			p.WasAgreedBefore = true
+		}
+	}
+	return nil
 }
 
 // mayThwartUndo reports whether the plan tells groups again whose undo may only have stopped before their rows.

@@ -33,7 +33,8 @@ func (r *fileRun) workApply(ctx context.Context, list rowstore.List, apply repla
 		facts: workFacts{maySend: r.session.Role.Sends, saysYes: r.session.Yes},
 	}
 	r.session.Report.Apply = &w.apply
-	if err := r.planner.SetAtRest(ctx, false); err != nil {
+	r.hasApprovedExport = true
+	if err := cmp.Or(r.planner.SetAtRest(ctx, false), r.shortenLeases(ctx, apply)); err != nil {
 		return err
 	}
 	w.apply, err = r.session.Throttle.ApplyTo(ctx, r.session.Opened, apply)

@@ -3,6 +3,7 @@ package session
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
@@ -11,6 +12,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
@@ -28,7 +30,13 @@ func (s *Session) checkAccepted() error {
 // ShowFinding prints a fault or a doubt, and adds it to the report.
 func (s *Session) ShowFinding(found slips.Finding) {
 	s.Report.Doubts = append(s.Report.Doubts, found)
-	s.Warn(sheet.AsIs, message.Of(found.Explain()))
+	if !found.Name.IsFault() {
+		s.Warn(sheet.AsIs, message.Of(found.Explain()))
+		return
+	}
+	said := s.Out.Say(sheet.AsIs, message.Of(found.Explain()))
+	s.Out.Fact(text.Text{"error", "erro"}, sheet.AsIs, said)
+	s.Report.Warnings = append(s.Report.Warnings, said)
 }
 
 // OpenNames returns the names of those findings that nobody has accepted.
@@ -72,8 +80,8 @@ func (s *Session) StopAtFindings(names []slips.Name) error {
 			}, string(name))
 		default:
 			s.Need(needs.Kind(name), 0, "", text.Text{
-				"The repair has stopped at %s. Mend what its warning names, and run this command again. If it is meant, add --accept %[1]s.",
-				"O reparo parou em %s. Corrija o que o aviso aponta, e repita este comando. Se é de propósito, acrescente --accept %[1]s.",
+				"The repair has stopped at %s. Mend what its line above names, and run this command again. If it is meant, add --accept %[1]s.",
+				"O reparo parou em %s. Corrija o que a linha acima aponta, e repita este comando. Se é de propósito, acrescente --accept %[1]s.",
 			}, string(name))
 		}
 	}
@@ -93,6 +101,24 @@ func (s *Session) settleExportColumns(ctx context.Context, export seed.Report) e
 	}
 	return s.SettleDoubts(ctx, findings)
 }
+
+// settleOtherExports comes before anything is recorded too, so that the earlier export can be taken back alone.
+func (s *Session) settleOtherExports(ctx context.Context, export seed.Report) error {
+	var findings []slips.Finding
+	for _, lacking := range export.Unconfirmed {
+		event, _, _ := ledger.SplitKey(lacking.FirstKey)
+		_, row, _ := strings.Cut(event, "/")
+		found := slips.Finding{Name: OtherExport, Count: lacking.Effects, Row: row, Example: s.Out.Say(text.Text{
+			"%s has its line, and %s has not", "%s tem a linha, e %s não tem",
+		}, lacking.EarlierFiles, strings.Join(s.Sent, ", "))}
+		s.ShowFinding(found)
+		findings = append(findings, found)
+	}
+	return s.SettleDoubts(ctx, findings)
+}
+
+// OtherExport is the doubt about an earlier export whose lines a later one lacks.
+const OtherExport slips.Name = "doubt:other-export"
 
 // SettleDoubts asks about some doubts that were shown outside a plan, or stops a strict file at them.
 func (s *Session) SettleDoubts(ctx context.Context, findings []slips.Finding) error {

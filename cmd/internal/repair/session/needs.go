@@ -64,9 +64,26 @@ func (s *Session) StopUntilRunner(command string) error {
 	}, s.Role.Name)
 }
 
+// StopAtRestore comes before an approval, because the ledger would refuse each call, and the run would wait for good.
+func (s *Session) StopAtRestore(context.Context) error {
+	return s.Stop(needs.Restore, 0, "reprise recover", text.Text{
+		"The database was restored or failed over, so it may not know what was sent last. Nothing was sent. Say what is " +
+			"in doubt, and run this command again.",
+		"O banco foi restaurado ou trocado, e pode não saber o que foi enviado por último. Nada foi enviado. Informe o " +
+			"que está em dúvida, e repita este comando.",
+	})
+}
+
 // EndAtPlan ends a run that nobody can answer.
 func (s *Session) EndAtPlan(context.Context) error {
 	s.Report.Outcome = "planned"
+	if s.Role.AwaitsRecovery {
+		s.Warn(text.Text{
+			`the database was restored or failed over, so nothing can be sent before "reprise recover"`,
+			`o banco foi restaurado ou trocado, por isso nada pode ser enviado antes de "reprise recover"`,
+		})
+	}
+	s.BeginPart()
 	s.Out.Line(text.Text{
 		"This is only the plan: nothing was sent. To carry it out, add --yes or use a terminal.",
 		"Isto é só o plano: nada foi enviado. Para executá-lo, acrescente --yes ou use um terminal.",
@@ -76,10 +93,11 @@ func (s *Session) EndAtPlan(context.Context) error {
 
 // end prints what needs a person, and returns the exit of the run.
 func (s *Session) end(ctx context.Context, err error) error {
-	if ctx.Err() != nil && s.Report.Apply != nil && s.IsOfFile {
-		s.Tell(bilingual.Errorf("the same command goes on with %s; to end it: reprise replay cancel %[1]s",
-			"o mesmo comando continua %s; para encerrar: reprise replay cancel %[1]s", s.Report.Apply.ID))
-	} else if ctx.Err() != nil && s.Report.Apply != nil {
+	isCutShort := ctx.Err() != nil && s.Report.Apply != nil
+	if isCutShort && s.IsOfFile && s.Report.Apply.FinishedAt == nil {
+		s.Tell(bilingual.Errorf("the same command goes on with the rest; to end it: reprise replay cancel %s",
+			"o mesmo comando continua com o resto; para encerrar: reprise replay cancel %s", s.Report.Apply.ID))
+	} else if isCutShort && !s.IsOfFile {
 		s.Tell(bilingual.Errorf(
 			`the same command goes on with %s, and a "reprise run" finishes what was agreed to; to end it: `+
 				`reprise replay cancel %s`,
@@ -101,6 +119,12 @@ func (s *Session) end(ctx context.Context, err error) error {
 	}
 	s.Heading(text.Text{"Needs a person", "Precisa de uma pessoa"})
 	for _, n := range s.Report.Needs {
+		for _, line := range n.Lines {
+			s.Out.Way(text.Text{line.What, line.What}, line.Command)
+		}
+		if n.Lines != nil {
+			continue
+		}
 		if n.Ways != nil {
 			n.Next = "" // It is the last of their commands.
 		}

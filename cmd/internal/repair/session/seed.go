@@ -3,7 +3,11 @@ package session
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
+	"fmt"
+	"slices"
 	"strings"
 
 	"reprise.dev/reprise/batch/importer/value"
@@ -72,7 +76,7 @@ func (s *Session) recordExport(ctx context.Context, scope replay.Scope) error {
 	s.Heading(text.Text{"Sent before", "Enviado antes"})
 	hasNews := found.New+found.Settled+found.Amended+found.Reviews()+found.Receipts+found.Doubted > 0
 	// An earlier run has shown these files. Their account is repeated only for a person who must answer a doubt.
-	isRepeated := !hasNews && found.Known > 0 && s.Yes && !s.Verbose
+	isRepeated := !hasNews && found.Known > 0 && (s.Yes || s.isExportApproved()) && !s.Verbose
 	if !isRepeated {
 		s.Out.SeedLogs(*found)
 	}
@@ -175,7 +179,13 @@ func (s *Session) settleExportDoubts(ctx context.Context, found seed.Report, sco
 	if err := s.guardResends(found, scope); err != nil {
 		return err
 	}
+	if s.isExportApproved() {
+		return nil
+	}
 	if err := s.settleExportColumns(ctx, found); err != nil {
+		return err
+	}
+	if err := s.settleOtherExports(ctx, found); err != nil {
 		return err
 	}
 	doubts := s.Out.ExportDoubts(found)
@@ -205,6 +215,20 @@ func (s *Session) settleExportDoubts(ctx context.Context, found seed.Report, sco
 		"A exportação não mostra que os efeitos sem mensagem nunca saíram, por isso nada dela foi registrado. Exporte " +
 			"um período maior ou corrija match. Se você sabe que nunca saíram, acrescente --sent-is-complete.",
 	})
+}
+
+// DigestOfExport identifies the files that this run has read, together with the way of reading them.
+func (s *Session) DigestOfExport() string {
+	sum := sha256.New()
+	for _, file := range s.Report.Seed.Files {
+		fmt.Fprintln(sum, file.SHA256, file.Lines)
+	}
+	fmt.Fprintf(sum, "%q %q %q %v", s.SentZone, s.Meanings.Sent, s.Meanings.NotSent, s.Reading)
+	return hex.EncodeToString(sum.Sum(nil))
+}
+
+func (s *Session) isExportApproved() bool {
+	return slices.Contains(s.ApprovedExports, s.DigestOfExport())
 }
 
 // guardResends is for a resend that the export may show as sent. A complete export only makes that likelier, so

@@ -66,6 +66,8 @@ type Session struct {
 	// NoteUnreadExport may be nil. It is called once an export shows effects that the ledger lacks, and before any
 	// question about it, at which the process may be killed.
 	NoteUnreadExport func(context.Context) error
+	// ApprovedExports has the digests of the exports about which a person has answered all questions, for these rows.
+	ApprovedExports []string
 }
 
 // Report is what a repair prints as JSON. It has the parts that the run has reached.
@@ -138,6 +140,7 @@ func (s *Session) Confirm(ctx context.Context, declined exit.Silent, question te
 		return nil
 	}
 	asked := s.Out.Say(question, args...)
+	s.BeginPart()
 	agrees, err := s.Out.Agrees(ctx, text.Text{asked + " (y/n)", asked + " (s/n)"})
 	if err != nil || agrees {
 		return err
@@ -150,10 +153,20 @@ func (s *Session) Confirm(ctx context.Context, declined exit.Silent, question te
 
 // Heading begins a step.
 func (s *Session) Heading(title text.Text, args ...any) {
-	if s.Verbose {
+	if s.Verbose || s.IsLaidOut() {
 		s.Out.Line(text.Text{})
 	}
 	s.Out.Line(text.Text{"== %s", "== %s"}, s.Out.Say(title, args...))
+}
+
+// IsLaidOut reports whether the output is for a person who has yet to decide. A log of --yes stays compact.
+func (s *Session) IsLaidOut() bool { return s.IsOfFile && !s.Yes }
+
+// BeginPart sets the next lines apart.
+func (s *Session) BeginPart() {
+	if s.IsLaidOut() {
+		s.Out.Line(text.Text{})
+	}
 }
 
 var LabelWarning = text.Text{"warning", "aviso"}
@@ -164,7 +177,13 @@ func (s *Session) Warn(what text.Text, args ...any) {
 	s.Report.Warnings = append(s.Report.Warnings, s.Out.Say(what, args...))
 }
 
-func (s *Session) HasFourEyes() bool { return s.Role.FourEyes || s.Config.Review.FourEyes }
+// NeedsAgreements reports whether two people each have to say yes. That takes the place of [Session.HasFourEyes].
+func (s *Session) NeedsAgreements() bool { return s.IsOfFile && s.Role.NeedsAgreements }
+
+// HasFourEyes reports whether one role has to plan, and another to approve.
+func (s *Session) HasFourEyes() bool {
+	return (s.Role.FourEyes || s.Config.Review.FourEyes) && !s.NeedsAgreements()
+}
 
 func (s *Session) NeedsSecondPerson(of replay.Replay) bool {
 	return s.HasFourEyes() && of.RequestedBy == s.Role.Name

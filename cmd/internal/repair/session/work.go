@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"reprise.dev/reprise/batch/process"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/ledger/sleep"
@@ -27,7 +28,7 @@ func (s *Session) Work(ctx context.Context, one replay.Replay) (replay.Replay, e
 	runner.Sources(s.Config.OpenSources(s.Pool, s.Log))
 	line := s.StatusLine()
 	defer line.Done()
-	watch := func(p replay.Progress) { line.Show(s.Out.ProgressLine(p)) }
+	watch := func(p replay.Progress) { line.Show(s.ProgressLine(p)) }
 	for {
 		ended, refusal := runner.Replay(ctx, one.ID, watch)
 		if refusal == nil {
@@ -52,12 +53,23 @@ func (s *Session) Work(ctx context.Context, one replay.Replay) (replay.Replay, e
 	}
 }
 
+// ProgressLine calls a replay of a repair file by the repair's name, because its own means nothing to a reader.
+func (s *Session) ProgressLine(progress replay.Progress) string {
+	if s.IsOfFile && !s.Verbose {
+		progress.Replay.ID = progress.Replay.Handler
+	}
+	return s.Out.ProgressLine(progress)
+}
+
 func (s *Session) Cancel(ctx context.Context, id string) error {
 	return s.Noted(ctx, func() error { _, err := s.Opened.Cancel(ctx, id); return err })
 }
 
-func (s *Session) TellOfOpenCalls(reserved repair.Reservations) {
-	if reserved.Open > 0 {
+// IsInUse reports whether another process may be at work on a replay, so that its open calls are no crash's.
+func IsInUse(one replay.Replay) bool { return one.Holder != "" && !process.IsDead(one.Holder) }
+
+func (s *Session) TellOfOpenCalls(apply replay.Replay, reserved repair.Reservations) {
+	if reserved.Open > 0 && !IsInUse(apply) {
 		s.Out.Line(text.Text{
 			"%s {call has|calls have} no recorded result, as after a crash. The repair waits for the lease, at most " +
 				"until %s. What cannot be repeated safely then goes to review.",

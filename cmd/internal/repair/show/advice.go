@@ -11,33 +11,29 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
-	"reprise.dev/reprise/cmd/internal/repair/session"
-	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/tui/text"
 )
-
-// namedStandings has the standing of the rows that a need names.
-var namedStandings = map[needs.Kind]account.Standing{
-	needs.EarlierFile: account.EarlierFile, needs.HiddenRows: account.Hidden, needs.ErasedRows: account.Erased,
-	needs.ReturnedRows: account.Returned, needs.OtherValues: account.OtherValues,
-	needs.PartlyUndone: account.PartlyUndone, needs.LateRows: account.Late,
-	needs.OwnWrites: account.OwnWrite, needs.LostWrites: account.LostWrite, needs.StillFound: account.StillFound,
-}
 
 // Advise words some needs, and adds them to those of the run.
 func (r *Printer) Advise(open needs.List) {
 	for _, need := range open {
 		var keys []any
 		if need.Count > 0 {
-			keys = []any{need.Count, sheet.SomeKeys(need.Keys, need.Count)}
+			keys = []any{need.Count, r.someNames(need.Keys, need.Count)}
+		}
+		if need.Leftovers != nil {
+			keys = nil // The line of each group has them.
 		}
 		need.Said = r.Session.Out.Say(r.adviceFor(need), keys...)
 		need.Next = r.nextCommand(need)
-		if standing, isNamed := namedStandings[need.Kind]; isNamed {
+		switch standing, isNamed := need.Kind.Standing(); {
+		case need.Leftovers != nil:
+			need.Lines = r.linesOfLeftovers(need, open)
+		case need.Kind == needs.UnreadRows:
+			need.Ways = r.waysForUnread(r.Report.Survey.Reads)
+		case isNamed:
 			need.Ways = r.waysFor(r.Report.Survey, standing)
 			need.Next = r.Command("--is-right", "ID")
-		} else if need.Kind == needs.UnreadRows {
-			need.Ways = r.waysForUnread(r.Report.Survey.Reads)
 		}
 		r.Session.Report.Needs = append(r.Session.Report.Needs, need)
 	}
@@ -64,7 +60,6 @@ func (r *Printer) adviceFor(need needs.Need) text.Text {
 		add("After a row's first step, a resend has the planned values, whatever the table says: add --set COLUMN=VALUE for another.",
 			"Depois do primeiro passo, um reenvio leva os valores planejados, diga a tabela o que disser: use --set COLUNA=VALOR para outro.")
 	case need.Kind == needs.Uncertain:
-		advice = session.WithMatchAdvice(need.Count, advice)
 		for _, kind := range need.Subjects {
 			add("But "+kind+" is an SQL statement, whose writes a restore undoes: look at your table, and resend it where its write is missing.",
 				"Mas "+kind+" é um comando SQL, cujas gravações uma restauração desfaz: olhe a sua tabela, e reenvie-o onde a gravação falta.")
@@ -130,8 +125,7 @@ func (r *Printer) waysFor(survey *proof.Survey, standing account.Standing) (ways
 		}
 		ways = append(ways, needs.Way{What: said, Command: r.commandFor(flag, rows.First)})
 	}
-	undoCanHelp := []account.Standing{account.EarlierFile, account.OtherValues, account.PartlyUndone}
-	if slices.Contains(undoCanHelp, standing) {
+	if proof.CanBeMendedByUndo(standing) {
 		add("--undo", survey.Undoable[standing], text.Text{
 			"Take all steps back; the next run repairs what the query then finds.",
 			"Desfaça todos os passos; a próxima execução repara o que a consulta então encontrar.",

@@ -11,33 +11,31 @@ var heldGroupsAdvice = text.Text{
 	"%s {grupo espera|grupos esperam} até que todas as linhas terminem: %s.",
 }
 
-// adviceTexts has a text for each need of a proof. It takes the number and the names of its keys, if the need has any.
+// adviceTexts has a text for each need of a proof. It takes the number and the names of its keys, if the need has any
+// and they stand in no group.
 var adviceTexts = map[needs.Kind]text.Text{
 	needs.OtherStatement:     session.OtherStatementAdvice,
 	needs.HeldGroups:         heldGroupsAdvice,
 	needs.HeldGroupsOfChange: heldGroupsAdvice,
 	needs.Refused: {
-		`%s {step was|steps were} refused: %s. Mend the cause and resend, or give up with "reprise review ` +
-			`discard", which gives up the later steps of that row too. Then run this command again.`,
-		`%s {passo foi recusado|passos foram recusados}: %s. Corrija a causa e reenvie, ou desista com "reprise review ` +
-			`discard", que desiste também dos passos seguintes da linha. Depois repita este comando.`,
+		"Mend the cause and resend, or give the step up, and with it the later steps of its row. Then run this command again.",
+		"Corrija a causa e reenvie, ou desista do passo, e com ele dos passos seguintes da linha. Depois repita este comando.",
 	},
 	needs.FutileRefusal: {
-		"%s {step was|steps were} refused, and a resend would not leave: %s. The query no longer finds the row, the row is " +
-			"undone, or the file no longer wants the step. If that is right, give the step up, and run this command again.",
-		"%s {passo foi recusado|passos foram recusados}, e um reenvio não sairia: %s. A consulta não encontra mais a linha, " +
-			"ela foi desfeita, ou o arquivo não pede mais o passo. Se isso está certo, desista do passo, e repita este comando.",
+		"A resend would not leave: the query no longer finds the row, the row is undone, or the file no longer wants the " +
+			"step. If that is right, give the step up, and run this command again.",
+		"Um reenvio não sairia: a consulta não encontra mais a linha, ela foi desfeita, ou o arquivo não pede mais o " +
+			"passo. Se isso está certo, desista do passo, e repita este comando.",
 	},
 	needs.HiddenRefusal: {
-		"%s {step was|steps were} refused, and the repair's own writes may have hidden {its row|their rows} since: %s. If " +
-			`the step is still owed, say so with --redo, and resend it afterwards. If not, give up with "reprise review discard".`,
-		"%s {passo foi recusado|passos foram recusados}, e o próprio reparo pode ter escondido {a linha|as linhas} depois: %s. " +
-			`Se o passo ainda é devido, informe isso com --redo, e reenvie em seguida. Se não, desista com "reprise review discard".`,
+		"The repair's own writes may have hidden the row since. If the step is still owed, say so with --redo, and " +
+			"resend it afterwards. If not, give it up.",
+		"O próprio reparo pode ter escondido a linha depois. Se o passo ainda é devido, informe isso com --redo, e " +
+			"reenvie em seguida. Se não, desista dele.",
 	},
 	needs.Uncertain: {
-		`%s {step|steps} may have been sent: %s. Ask the provider, decide with "reprise review decide", and run this command again.`,
-		`%s {passo pode ter sido enviado|passos podem ter sido enviados}: %s. Pergunte ao provedor, decida com "reprise ` +
-			`review decide", e repita este comando.`,
+		"An uncertain step may have been sent. Ask the provider, settle it, and run this command again.",
+		"Um passo incerto pode ter sido enviado. Pergunte ao provedor, resolva-o, e repita este comando.",
 	},
 	needs.RedoBeforeResend: {
 		"The repair's own writes may have hidden %s of those rows: %s. If the step has not happened and is still owed, " +
@@ -142,8 +140,8 @@ var adviceTexts = map[needs.Kind]text.Text{
 		"%s {linha entrou|linhas entraram} em um grupo que já foi avisado ou apagado, e nenhum grupo é avisado duas vezes: %s.",
 	},
 	needs.UnreadRows: {
-		"A read has failed for %s {row|rows}, so nobody knows what {it needs|they need}: %s.",
-		"Uma leitura falhou para %s {linha|linhas}, e ninguém sabe de que {ela precisa|elas precisam}: %s.",
+		"A read could not tell what %s {row needs|rows need}: %s.",
+		"Uma leitura não pôde dizer de que %s {linha precisa|linhas precisam}: %s.",
 	},
 	needs.UntoldGroups: {
 		"%s {group is|groups are} still to be told: %s.", "%s {grupo ainda não foi avisado|grupos ainda não foram avisados}: %s.",

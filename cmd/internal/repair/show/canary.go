@@ -16,12 +16,12 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-// PrintCanary prints the answers to a canary. One that follows the agreed rows gets no question of its own.
-func (p *Plan) PrintCanary(results []counts.Result, isAgreedWithRows bool) {
+// PrintCanary prints the answers to a canary. isAgreed says that no question follows it.
+func (p *Plan) PrintCanary(results []counts.Result, isAgreed bool) {
 	p.Printer.Report.Canary = append(p.Printer.Report.Canary, results...)
 	isUnusual := func(result counts.Result) bool { return result.Outcome != rowstore.Done }
 	// A person who is asked reads every answer. Otherwise one of each step stands for a canary that went well.
-	isBrief := !p.Session.Verbose && (p.Session.Yes || isAgreedWithRows) && !slices.ContainsFunc(results, isUnusual)
+	isBrief := !p.Session.Verbose && (p.Session.Yes || isAgreed) && !slices.ContainsFunc(results, isUnusual)
 	title := p.Session.Out.S(text.Text{"Canary", "Canário"})
 	if p.Printer.IsUndo {
 		title += p.Session.Out.S(text.Text{" of the undo", " do undo"})
@@ -29,7 +29,7 @@ func (p *Plan) PrintCanary(results []counts.Result, isAgreedWithRows bool) {
 	if isBrief {
 		title += p.Session.Out.S(text.Text{", one answer of each step", ", uma resposta de cada passo"})
 	}
-	if !isBrief || !isAgreedWithRows {
+	if !isBrief || !isAgreed {
 		p.Session.Heading(sheet.AsIs, title)
 	}
 	shownSteps := map[string]bool{}

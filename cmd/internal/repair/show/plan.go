@@ -2,24 +2,16 @@ package show
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
 	"maps"
-	"slices"
 	"strings"
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/jq"
-	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/session"
-	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
-	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -52,7 +44,11 @@ func (r *Printer) NameFailedRows(ctx context.Context, of replay.Replay) error {
 	}
 	failures, err := r.Session.Opened.Failures(ctx, of.ID, nil, most+1)
 	for _, failure := range failures[:min(len(failures), most)] {
-		r.Session.Out.Fact(text.Text{"fails", "falha"}, text.Text{"%s: %s", "%s: %s"}, failure.OrderID, failure.Reason)
+		row := failure.OrderID
+		if !r.Session.Verbose {
+			row = strings.TrimPrefix(row, r.File.Name+"/")
+		}
+		r.Session.Out.Fact(text.Text{"fails", "falha"}, text.Text{"%s: %s", "%s: %s"}, row, failure.Reason)
 	}
 	if len(failures) > most {
 		r.Session.Out.Line(text.Text{"there are more: %s", "há mais: %s"}, "reprise replay show "+of.ID)
@@ -63,7 +59,7 @@ func (r *Printer) NameFailedRows(ctx context.Context, of replay.Replay) error {
 // PrintWork prints what the tally would send.
 func (p *Plan) PrintWork(ctx context.Context) error {
 	session := p.Session
-	session.Heading(text.Text{"Plan %s", "Plano %s"}, p.ID)
+	session.Heading(text.Text{"Plan %s", "Plano %s"}, p.title())
 	isFirstPlan := !p.FollowsRows
 	if isFirstPlan {
 		session.Out.Fact(text.Text{"database", "banco"}, sheet.AsIs, session.Database.Name())
@@ -73,20 +69,14 @@ func (p *Plan) PrintWork(ctx context.Context) error {
 			return err
 		}
 	}
+	if isFirstPlan {
+		session.BeginPart()
+	}
 	if err := p.showStepsToDo(); err != nil {
 		return err
 	}
-	if err := p.showExampleRows(); err != nil {
+	if err := p.showExamples(ctx); err != nil {
 		return err
-	}
-	for _, count := range p.Tally.Steps {
-		if count.Example != nil {
-			p.showRequest(ctx, count.Step, *count.Example)
-		}
-	}
-	if isFirstPlan {
-		p.showLastingSteps()
-		p.warnOfContracts()
 	}
 	if p.List == rowstore.UndoOfGroups {
 		session.Out.Line(text.Text{"The rows have a plan of their own afterwards.", "As linhas têm depois um plano próprio."})
@@ -100,6 +90,50 @@ func (p *Plan) PrintWork(ctx context.Context) error {
 	p.warnOfUnreadExport()
 	p.warnOfNumbers()
 	p.warnOfStandingSteps()
+	return nil
+}
+
+// title names the repair, and the list unless it is that of the rows. The id is for whoever asks for details.
+func (p *Plan) title() string {
+	out := p.Session.Out
+	name := p.Printer.File.Name
+	switch {
+	case p.Session.Verbose:
+		return p.ID
+	case p.List == rowstore.Groups:
+		return out.Say(text.Text{"for the groups of %s", "para os grupos de %s"}, name)
+	case p.List.IsUndo():
+		return out.Say(text.Text{"for the undo of %s", "para o undo de %s"}, name)
+	case p.Printer.IsRedo:
+		return out.Say(text.Text{"for a redo of %s", "para um redo de %s"}, name)
+	}
+	return out.Say(text.Text{"for %s", "para %s"}, name)
+}
+
+// showExamples prints some rows and one request of each step, unless a person has agreed to just those before.
+func (p *Plan) showExamples(ctx context.Context) error {
+	session := p.Session
+	if p.WasAgreedBefore && !session.Verbose && !session.JSON {
+		session.BeginPart()
+		session.Out.Line(text.Text{
+			"The file and these rows are as in the plan that was agreed to; --verbose shows them again.",
+			"O arquivo e estas linhas são os do plano que foi aceito; --verbose os mostra de novo.",
+		})
+		return nil
+	}
+	if err := p.showExampleRows(); err != nil {
+		return err
+	}
+	for _, count := range p.Tally.Steps {
+		if count.Example != nil {
+			p.showRequest(ctx, count.Step, *count.Example)
+		}
+	}
+	session.BeginPart()
+	if !p.FollowsRows {
+		p.showLastingSteps()
+		p.warnOfContracts()
+	}
 	return nil
 }
 
@@ -208,12 +242,14 @@ func (p *Plan) showExampleRows() error {
 			rows[i] = append(rows[i], AsCell(gjson.GetBytes(values, gjson.Escape(column.Name))))
 		}
 	}
+	p.Session.BeginPart()
 	err := p.Session.Out.Table(titles, rows)
 	switch more := p.Tally.Work - int64(len(rows)); {
 	case more > 0 && p.Printer.IsRedo:
 		p.Session.Out.Line(text.Text{"and %s more", "e mais %s"}, more)
 	case more > 0:
-		p.Session.Out.Line(text.Text{"and %s more; all are in: %s", "e mais %s; todas estão em: %s"}, more, p.Printer.Command("--export", "csv"))
+		p.Session.Out.Hint(p.Session.Out.Say(text.Text{"and %s more; all are in:", "e mais %s; todas estão em:"}, more),
+			p.Printer.Command("--export", "csv"))
 	}
 	return err
 }
@@ -224,53 +260,6 @@ func AsCell(value gjson.Result) string {
 		said = value.Str
 	}
 	return text.Truncate(text.CleanLine(said), widestCell)
-}
-
-// showRequest prints one effect of a step as it would leave. A receipt that is still to come stands there by its name.
-func (p *Plan) showRequest(ctx context.Context, step *file.Step, example counts.Example) {
-	future := map[string]string{}
-	if step.Provider.StoresKeys() {
-		future["sent as"] = "(key)"
-	}
-	for _, name := range step.Provider.OfEarlierSteps {
-		if !p.Printer.IsUndo && !strings.HasSuffix(name, file.Answer) {
-			future[name] = "(" + name + ")"
-		}
-	}
-	given, _ := json.Marshal(future) // Strings always have a JSON form.
-	effect := ledger.Effect{EventID: example.EventID, Kind: step.Kind, Content: example.Content, Context: given}
-	request, err := step.Provider.Asked(ctx, effect)
-	if request == nil {
-		request = example.Content
-	}
-	shown := service.TriedRequest{Effect: effect.Key(), Request: request}
-	said := text.Truncate(string(request), widestRequest)
-	statement := strings.Join(strings.Fields(step.Provider.Statement), " ")
-	hasOwnLines := len(statement) > widestStatement || strings.Contains(statement, "--")
-	if !hasOwnLines {
-		said = strings.TrimSpace(statement + step.Route(request) + "  " + said)
-	}
-	awaited := slices.IndexFunc(step.Provider.OfEarlierSteps, func(name string) bool {
-		return err != nil && strings.Contains(err.Error(), "("+name+")")
-	})
-	if awaited >= 0 { // The program has failed on the name that stands for a receipt.
-		err = &jq.AbsentError{Name: step.Provider.OfEarlierSteps[awaited]}
-	}
-	if absent, isAbsent := errors.AsType[*jq.AbsentError](err); isAbsent {
-		shown.Needs = absent.Name
-		said += p.Session.Out.Say(text.Text{"; it also takes %s, when it is sent", "; também recebe %s, na hora do envio"}, absent.Name)
-	} else if err != nil {
-		shown.Error = message.Of(err)
-		said = p.Session.Out.Say(sheet.AsIs, shown.Error)
-	}
-	p.Session.Report.Requests = append(p.Session.Report.Requests, shown)
-	p.Session.Out.Line(text.Text{"%s for %s: %s", "%s para %s: %s"}, p.Printer.titleOf(step), example.Label, said)
-	if hasOwnLines {
-		for line := range strings.Lines(strings.Trim(step.Provider.Statement, "\r\n")) {
-			line = strings.ReplaceAll(strings.TrimRight(line, " \t\r\n"), "\t", "  ")
-			p.Session.Out.Line(text.Text{"    %s", "    %s"}, line)
-		}
-	}
 }
 
 // showLastingSteps names the steps that have no undo, among them those that have run and that the file has lost.

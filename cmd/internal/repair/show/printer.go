@@ -40,6 +40,10 @@ type FileReport struct {
 	// Reads is that of the plan, and Readings are today's for the rows of uncertain steps.
 	Reads    *counts.ReadCount       `json:",omitempty"`
 	Readings []handler.TodaysReading `json:",omitempty"`
+	// Forgotten counts the steps that --forget-sent has taken out of the ledger, or made uncertain again.
+	Forgotten *int64 `json:",omitempty"`
+	// Agreed has the roles whose agreements cover the plan, where two are needed.
+	Agreed []string `json:",omitempty"`
 }
 
 // Plan is what a list would send.
@@ -48,7 +52,7 @@ type Plan struct {
 	Session *session.Session
 	List    rowstore.List
 	Tally   *counts.Tally
-	// ID is the id of the plan, which is also its title.
+	// ID is that of the plan's simulation.
 	ID string
 	// Changes is nil unless this run has stored the list.
 	Changes   *rowstore.Changes
@@ -56,6 +60,8 @@ type Plan struct {
 	// FollowsRows says that somebody has agreed to the rows in this run, and HasPredecessor that a plan of the list was
 	// shown before.
 	FollowsRows, HasPredecessor bool
+	// WasAgreedBefore says that an earlier yes has covered the same file, and these rows with these values.
+	WasAgreedBefore bool
 }
 
 // KeepsSequence reports whether the list leaves one event after the other.

@@ -46,8 +46,8 @@ func (p *Plan) showReads(ctx context.Context) (err error) {
 	run.showSkipped(reads)
 	if reads.Unread.Count > 0 {
 		p.Session.Warn(text.Text{
-			"a read has failed for %s {row|rows}, which this plan lacks: %s. For %s, %s",
-			"uma leitura falhou para %s {linha|linhas}, que este plano não tem: %s. Para %s, %s",
+			"a read could not tell what %s {row needs|rows need}, so this plan lacks {it|them}: %s. For %s, %s",
+			"uma leitura não pôde dizer de que %s {linha precisa|linhas precisam}, e este plano não {a|as} tem: %s. Para %s, %s",
 		}, reads.Unread.Count, SomeKeys(reads.Unread), reads.Unread.First[0], reads.FirstFailure.Err())
 	}
 	return nil
@@ -68,10 +68,22 @@ func (r *Printer) showSkipped(reads counts.ReadCount) {
 // showProofOfReads claims of the repaired rows only what was asked.
 func (r *Printer) showProofOfReads(survey *proof.Survey) {
 	r.showSkipped(survey.Reads)
-	r.Session.Out.Fact(labelReads, text.Text{
-		"of the repaired rows, the provider confirms %s; still found: %s; not asked, because they have left the query: %s",
-		"das linhas reparadas, o provedor confirma %s; ainda encontradas: %s; não consultadas, pois saíram da consulta: %s",
-	}, survey.Reads.Confirmed, survey.StillFound, survey.Reads.NotAsked)
+	var said []string
+	for _, part := range []struct {
+		rows int64
+		what text.Text
+	}{
+		{survey.Reads.Confirmed, text.Text{"the provider confirms %s", "o provedor confirma %s"}},
+		{survey.StillFound, text.Text{"still found: %s", "ainda encontradas: %s"}},
+		{survey.Reads.NotAsked, text.Text{"%s {has|have} left the query", "%s {saiu|saíram} da consulta"}},
+	} {
+		if part.rows > 0 {
+			said = append(said, r.Session.Out.Say(part.what, part.rows))
+		}
+	}
+	if said != nil {
+		r.Session.Out.Fact(labelReads, text.Text{"of the repaired rows, %s", "das linhas reparadas, %s"}, strings.Join(said, "; "))
+	}
 }
 
 // PrintUndecided prints what helps to decide about a list's uncertain steps: the statuses that nobody has listed, and
@@ -89,7 +101,7 @@ func (r *Printer) PrintUndecided(ctx context.Context, h *handler.Handler, tally 
 	readings, err := h.ReadToday(ctx, r.Session.Pool, uncertain.First...)
 	r.Report.Readings = append(r.Report.Readings, readings...)
 	Readings(r.Session.Out, readings)
-	r.Session.Out.Line(text.Text{"To ask again: %s", "Para consultar de novo: %s"},
+	r.Session.Out.Hint(r.Session.Out.S(text.Text{"To ask again:", "Para consultar de novo:"}),
 		r.WithFile("review show "+console.ShellWord(uncertain.First[0])))
 	return err
 }

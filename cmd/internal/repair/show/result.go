@@ -69,7 +69,7 @@ func (r *Printer) PrintResult() error {
 	if survey := r.Report.Survey; survey != nil && survey.Accepted.Count > 0 {
 		out.Line(text.Text{"Recorded as right: %s.", "Registrado como certo: %s."}, SomeKeys(survey.Accepted))
 	}
-	out.Line(text.Text{"Who got what: %s", "Quem recebeu o quê: %s"}, r.Command("--export", "csv"))
+	out.Hint(out.S(text.Text{"Who got what:", "Quem recebeu o quê:"}), r.Command("--export", "csv"))
 	return err
 }
 

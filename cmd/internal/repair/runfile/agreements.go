@@ -1,0 +1,167 @@
+package runfile
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
+	"reprise.dev/reprise/cmd/internal/repair/session"
+	"reprise.dev/reprise/ledger/sleep"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/text"
+)
+
+// Under "four-eyes on repair" two roles each say yes to a plan, and then either sends it. The database decides which
+// agreements cover a simulation, and refuses an apply that lacks two. This file only asks, and says whose turn it is.
+
+// agreement is the yes of one role.
+type agreement struct {
+	Role string
+	// Canary is the number of rows with which that role wants to begin.
+	Canary  int64
+	MaySend bool
+}
+
+const agreementsSQL = `
+	select revisor as role, canario as canary, coalesce((
+		select has_table_privilege(oid, 'efeito_aplicado', 'insert') from pg_roles where rolname = revisor), false) as may_send
+	from reparo_acordos($1) order by 1`
+
+func (r *fileRun) readAgreements(ctx context.Context, simulation string) ([]agreement, error) {
+	if !r.session.NeedsAgreements() {
+		return nil, nil
+	}
+	agreements, err := db.Collect(ctx, r.session.Pool, pgx.RowToStructByName[agreement], agreementsSQL, simulation)
+	if err != nil {
+		return nil, bilingual.Errorf("read who has agreed to %s: %w", "ler quem concordou com %s: %w", r.file.Name, err)
+	}
+	return agreements, nil
+}
+
+func (p *listPass) isOwn(given agreement) bool { return given.Role == p.Session.Role.Name }
+
+// judgeAgreements reads who has agreed to the shown plan. The smallest canary that either has asked for binds both.
+func (p *listPass) judgeAgreements(ctx context.Context) (err error) {
+	p.agreements, err = p.run.readAgreements(ctx, p.simulation.ID)
+	if err != nil || !p.Session.NeedsAgreements() {
+		return err
+	}
+	p.facts.lacksSecondYes = len(p.agreements) < 2
+	p.run.show.Report.Agreed = nil
+	for _, given := range p.agreements {
+		p.run.show.Report.Agreed = append(p.run.show.Report.Agreed, given.Role)
+		isSmaller := given.Canary > 0 && (p.Session.Canary == 0 || given.Canary < p.Session.Canary)
+		if isSmaller && !p.isOwn(given) {
+			p.Session.Canary = given.Canary
+		}
+	}
+	p.facts.wantsCanary = p.Session.Canary > 0
+	p.facts.exceedsCanary = p.Tally.Work > p.Session.Canary
+	return nil
+}
+
+func (p *listPass) showAgreements() {
+	label := text.Text{"agreed", "aceito"}
+	switch out := p.Session.Out; {
+	case !p.Session.NeedsAgreements() || p.isAgreed():
+	case len(p.agreements) == 0:
+		out.Fact(label, text.Text{"by nobody yet; two people have to say yes", "por ninguém ainda; duas pessoas precisam dizer sim"})
+	case p.Session.Canary != p.run.given.Canary:
+		out.Fact(label, text.Text{"by %s, with a canary of %s", "por %s, com um canário de %s"},
+			strings.Join(p.run.show.Report.Agreed, ", "), p.Session.Canary)
+	default:
+		out.Fact(label, text.Text{"by %s", "por %s"}, strings.Join(p.run.show.Report.Agreed, ", "))
+	}
+}
+
+// giveAgreement asks for this run's one yes, and records it unless the role has given just that before.
+func (p *listPass) giveAgreement(ctx context.Context) error {
+	session := p.Session
+	canary := p.run.given.Canary
+	isOnRecord := slices.ContainsFunc(p.agreements, func(given agreement) bool { return p.isOwn(given) && given.Canary == canary })
+	p.facts.hasAgreed = true
+	if isOnRecord && p.facts.lacksSecondYes {
+		return nil
+	}
+	question := text.Text{"Do you agree to this for %s?", "Você concorda com isto para %s?"}
+	completesTwo := slices.ContainsFunc(p.agreements, func(given agreement) bool { return !p.isOwn(given) })
+	if completesTwo && session.Role.Sends {
+		question = carryOutQuestion
+	}
+	if err := p.askToBegin(ctx, question, p.Counted(p.Tally.Work)); err != nil || isOnRecord {
+		return err
+	}
+	if err := p.run.planner.CheckUnchanged(ctx, p.List); err != nil {
+		return err
+	}
+	err := session.Noted(ctx, func() error {
+		_, err := session.Pool.Exec(ctx, `select reparo_concorda($1, $2, $3)`, p.simulation.ID, canary, app.Origin(session.Version))
+		return err
+	})
+	if err != nil {
+		return bilingual.Errorf(`record your agreement: %w; after an upgrade, run "reprise roles --apply" first`,
+			`registrar a sua concordância: %w; após uma atualização, execute antes "reprise roles --apply"`, err)
+	}
+	p.facts.leavesSendingToOther = !session.Role.Sends
+	if err := p.run.storeAnswers(ctx, p.List, p.simulation.ID); err != nil {
+		return err
+	}
+	return p.judgeAgreements(ctx)
+}
+
+// awaitSecondYes lets a person who may send stay at the terminal, and stops any other run.
+func (p *listPass) awaitSecondYes(ctx context.Context) (err error) {
+	var waits bool
+	if p.Session.IsAsked() && p.Session.Role.Sends {
+		waits, err = p.Session.Out.Agrees(ctx, text.Text{
+			"A second person has to run this command and say yes. Wait here for that? (y/n)",
+			"Uma segunda pessoa precisa executar este comando e dizer sim. Esperar aqui por isso? (s/n)",
+		})
+	}
+	if err != nil {
+		return err
+	}
+	if !waits {
+		return p.Session.Stop(needs.SecondPerson, 0, "reprise replay delete "+p.simulation.ID, text.Text{
+			"You have agreed as %s, and nothing was sent. A second person runs the same command with a role of their own, " +
+				"and says yes. Then either of you can send it. To withdraw your yes, remove the plan:",
+			"Você concordou como %s, e nada foi enviado. Uma segunda pessoa executa o mesmo comando com um papel próprio, " +
+				"e diz sim. Depois qualquer uma das duas pode enviar. Para retirar o seu sim, remova o plano:",
+		}, p.Session.Role.Name)
+	}
+	p.Session.Out.Line(text.Text{"Waiting. Ctrl-C ends this, and your yes stands.", "Esperando. Ctrl-C encerra, e o seu sim permanece."})
+	for p.facts.lacksSecondYes {
+		if !sleep.For(ctx, session.Poll) {
+			return exit.Silent(exit.Interrupted)
+		}
+		if err := p.run.planner.CheckUnchanged(ctx, p.List); err != nil {
+			return err
+		}
+		if err := p.judgeAgreements(ctx); err != nil {
+			return err
+		}
+	}
+	p.Session.Out.Line(text.Text{"Agreed by %s.", "Aceito por %s."}, strings.Join(p.run.show.Report.Agreed, ", "))
+	// The other's run goes on by itself if it can, and two runs would only get in each other's way.
+	if slices.ContainsFunc(p.agreements, func(given agreement) bool { return !p.isOwn(given) && given.MaySend }) {
+		return p.Session.Stop(needs.Runner, 0, "", text.Text{
+			"The second person may send too, so this run leaves it to theirs. If that sends nothing, run this command again.",
+			"A segunda pessoa também pode enviar, por isso esta execução deixa isso para a dela. Se ela nada enviar, repita este comando.",
+		})
+	}
+	return nil
+}
+
+// stopForSender approves nothing, so that whoever sends also sees the canary.
+func (p *listPass) stopForSender(context.Context) error {
+	return p.Session.Stop(needs.Runner, 0, "", text.Text{
+		"Two people have agreed, and %s cannot send from here. Whoever can runs this same command now.",
+		"Duas pessoas concordaram, e %s não pode enviar daqui. Quem pode executa agora este mesmo comando.",
+	}, p.Session.Role.Name)
+}

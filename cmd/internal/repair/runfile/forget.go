@@ -1,0 +1,61 @@
+package runfile
+
+import (
+	"context"
+
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/text"
+)
+
+// A look has to record its export, because the plan is made from the ledger. So that a look with a wrong file binds
+// nobody, the record can be taken back until something is approved.
+
+// tellOfForgetting ends a run that has recorded an export, and approved nothing since.
+func (r *fileRun) tellOfForgetting() {
+	if seeded := r.session.Report.Seed; seeded != nil && seeded.Applied && !r.hasApprovedExport {
+		out := r.session.Out
+		out.Hint(out.S(text.Text{
+			"If the export was wrong, take it back before anything is approved:",
+			"Se a exportação estava errada, retire-a antes que algo seja aprovado:",
+		}), r.show.Command("--forget-sent"))
+	}
+}
+
+func (r *fileRun) forgetExports(ctx context.Context) error {
+	session := r.session
+	var steps *int64
+	err := session.Noted(ctx, func() error {
+		return session.Pool.QueryRow(ctx, `select semeadura_desfaz($1, $2)`, r.file.Name, app.Origin(session.Version)).Scan(&steps)
+	})
+	switch {
+	case err != nil:
+		return bilingual.Errorf("take back the exports of %s: %w", "retirar as exportações de %s: %w", r.file.Name, err)
+	case steps == nil:
+		return bilingual.Errorf(
+			"nothing was taken back: %s has recorded no export since it last approved or sent something",
+			"nada foi retirado: %s não registrou nenhuma exportação desde que aprovou ou enviou algo pela última vez",
+			r.file.Name).Because(replay.ErrState)
+	}
+	session.Report.Outcome = "done"
+	r.show.Report.Forgotten = steps
+	session.Out.Line(text.Text{
+		"%s {step no longer counts|steps no longer count} as sent. Run the repair again, with the right export if there is one.",
+		"%s {passo deixa de contar como enviado|passos deixam de contar como enviados}. Repita o reparo, com a exportação certa, se houver.",
+	}, *steps)
+	// An account that the export has made complete is no longer true.
+	var hasAccount bool
+	err = session.Pool.QueryRow(ctx, `select conta is not null from reparo where nome = $1`, r.file.Name).Scan(&hasAccount)
+	if err != nil || !hasAccount {
+		return err
+	}
+	for _, step := range []func(context.Context) error{
+		func(ctx context.Context) error { return r.planner.SetAtRest(ctx, false) }, r.planner.Read, r.storeAccountAtStop,
+	} {
+		if err := step(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}

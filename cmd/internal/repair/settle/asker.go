@@ -1,0 +1,138 @@
+// Package settle asks a person at a terminal about what a repair file has left, once for each group. It records the
+// decisions about refused and uncertain steps as "reprise review" does, and returns the answers about named rows. It
+// sends nothing.
+//
+// # An example
+//
+// A run has left one refused refund and thirteen uncertain mails. The person gives the refund up, and names the
+// provider's list for the mails. That confirms one and releases twelve, which the run's next round sends.
+package settle
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"reprise.dev/reprise/cmd/internal/repair/counts"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
+	"reprise.dev/reprise/cmd/internal/repair/session"
+	"reprise.dev/reprise/cmd/internal/repair/show"
+	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/tui/text"
+)
+
+// Asker asks the questions of one run.
+type Asker struct {
+	show    *show.Printer
+	session *session.Session
+	// leftAlone has the groups that a person has left as they are, so that a later round does not ask again.
+	leftAlone map[string]bool
+
+	// These belong to one round.
+	answers    Answers
+	hasHeading bool
+	// isDecided has the keys of the effects, because a list may settle those of several groups.
+	isDecided map[string]bool
+}
+
+// Answers is what the next round has to do.
+type Answers struct {
+	// HasDecisions says that the ledger has a new decision.
+	HasDecisions                      bool
+	RightRows, RowsToUndo, RowsToRedo []string
+	// TakesTodaysValues lets the next plan take the rows that the repair's own writes have changed.
+	TakesTodaysValues bool
+}
+
+// IsEmpty reports whether everything was left as it is.
+func (a Answers) IsEmpty() bool {
+	return !a.HasDecisions && !a.TakesTodaysValues && len(a.RightRows) == 0 && !a.beginsJob()
+}
+
+func (a Answers) beginsJob() bool { return len(a.RowsToUndo)+len(a.RowsToRedo) > 0 }
+
+// NewAsker returns the asker of a run.
+func NewAsker(printer *show.Printer) *Asker {
+	return &Asker{show: printer, session: printer.Session, leftAlone: map[string]bool{}}
+}
+
+// Ask goes through the run's needs. A round of an undo can send only the steps of undos, and any other round only the
+// others, so it asks about those alone. An undo or a redo has to come first, so such an answer ends the questions.
+func (a *Asker) Ask(ctx context.Context, isUndo bool) (Answers, error) {
+	a.answers = Answers{}
+	a.hasHeading = false
+	a.isDecided = map[string]bool{}
+	for _, need := range a.session.Report.Needs {
+		for _, group := range need.Leftovers {
+			if group.IsUndo != isUndo || !a.session.Role.Decides || a.answers.beginsJob() {
+				continue
+			}
+			if err := a.askAboutSteps(ctx, need, group); err != nil {
+				return a.answers, err
+			}
+		}
+		if _, isNamed := need.Kind.Standing(); isNamed && !a.answers.beginsJob() {
+			if err := a.askAboutRows(ctx, need); err != nil {
+				return a.answers, err
+			}
+		}
+	}
+	return a.answers, nil
+}
+
+func identityOfSteps(group *counts.Leftover) string {
+	return fmt.Sprint(group.Kind, group.Outcome, group.Reason, group.Resend, group.Effects)
+}
+
+func identityOfRows(need needs.Need) string { return fmt.Sprint(need.Kind, need.Count, need.Keys) }
+
+// beginGroup prints the line that a question is about.
+func (a *Asker) beginGroup(line string) {
+	if a.hasHeading {
+		a.session.BeginPart()
+	} else {
+		a.session.Heading(text.Text{"To settle", "A resolver"})
+	}
+	a.hasHeading = true
+	a.session.Out.Line(text.Text{"%s", "%s"}, line)
+}
+
+// choice is one answer to a question. A person types its word, in either language.
+type choice struct{ word, meaning text.Text }
+
+// choose returns the choice that a person has typed, or else the text. That is empty after Enter.
+func (a *Asker) choose(ctx context.Context, choices []*choice, otherwise text.Text) (*choice, string, error) {
+	out := a.session.Out
+	out.Indent = "  "
+	for _, offered := range choices {
+		out.Fact(offered.word, sheet.AsIs, offered.meaning)
+	}
+	if otherwise != (text.Text{}) {
+		out.Fact(text.Text{"FILE", "ARQUIVO"}, sheet.AsIs, otherwise)
+	}
+	for {
+		typed, err := out.Ask(ctx, text.Text{"Your answer, or Enter to leave it", "Sua resposta, ou Enter para deixar assim"}, "")
+		if err != nil || typed == "" {
+			return nil, "", err
+		}
+		if a.show.File.WasWrittenSince() {
+			out.Line(text.Text{
+				"The file was saved during this run, so nothing is decided. Press Enter, and run this command again.",
+				"O arquivo foi salvo durante esta execução, por isso nada é decidido. Tecle Enter, e repita este comando.",
+			})
+			continue
+		}
+		isTyped := func(offered *choice) bool {
+			word := strings.ToLower(strings.Join(strings.Fields(typed), " "))
+			return slices.Contains(offered.word[:], word)
+		}
+		if at := slices.IndexFunc(choices, isTyped); at >= 0 {
+			return choices[at], typed, nil
+		}
+		if otherwise != (text.Text{}) {
+			return nil, typed, nil
+		}
+		out.Line(text.Text{"Type one of the words above.", "Digite uma das palavras acima."})
+	}
+}

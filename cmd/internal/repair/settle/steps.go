@@ -1,0 +1,217 @@
+package settle
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/repair/counts"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+	"reprise.dev/reprise/cmd/internal/service"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/tui/text"
+)
+
+var (
+	resendRefused = &choice{text.Text{"resend", "reenviar"}, text.Text{"the cause is mended", "a causa foi corrigida"}}
+	resendLost    = &choice{text.Text{"resend", "reenviar"}, text.Text{
+		"you know that none has arrived; any that has will happen twice",
+		"você sabe que nenhum chegou; o que tiver chegado acontecerá duas vezes",
+	}}
+	confirm = &choice{text.Text{"arrived", "chegou"}, text.Text{"you know that all have arrived", "você sabe que todos chegaram"}}
+	giveUp  = &choice{text.Text{"give up", "desistir"}, text.Text{
+		"never send this step, nor the later ones of the row", "nunca enviar este passo, nem os seguintes da linha",
+	}}
+	verdicts = map[*choice]ledger.Verdict{
+		resendRefused: ledger.Resend, resendLost: ledger.Resend, confirm: ledger.Confirm, giveUp: ledger.Discard,
+	}
+)
+
+// askAboutSteps asks until a group is settled, or a person leaves what remains of it.
+func (a *Asker) askAboutSteps(ctx context.Context, need needs.Need, group *counts.Leftover) error {
+	out := a.session.Out
+	for isFirst := true; ; isFirst = false {
+		open := *group
+		open.Effects = slices.DeleteFunc(slices.Clone(group.Effects), func(effect counts.LeftoverEffect) bool {
+			return a.isDecided[effect.Key]
+		})
+		if len(open.Effects) == 0 || a.leftAlone[identityOfSteps(&open)] {
+			return nil
+		}
+		if isFirst {
+			a.beginGroup(a.show.DescribeLeftover(group))
+			a.explain(need, group)
+		}
+		if len(open.Effects) < len(group.Effects) {
+			out.Line(text.Text{"Still open: %s.", "Ainda em aberto: %s."}, len(open.Effects))
+		}
+		redo := a.redoOf(len(open.Effects))
+		choices, otherwise := choicesFor(&open, redo)
+		chosen, typed, err := a.choose(ctx, choices, otherwise)
+		switch {
+		case err != nil:
+		case chosen == redo:
+			for _, effect := range open.Effects {
+				a.answers.RowsToRedo = append(a.answers.RowsToRedo, effect.Row)
+			}
+			a.leftAlone[identityOfSteps(&open)] = true
+			return nil
+		case chosen != nil:
+			err = a.decideAll(ctx, &open, verdicts[chosen])
+		case typed != "":
+			err = a.matchList(ctx, &open, typed)
+		default:
+			a.leftAlone[identityOfSteps(&open)] = true
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// explain prints what a person has to know before an answer. A plain refusal needs nothing beside its line.
+func (a *Asker) explain(need needs.Need, group *counts.Leftover) {
+	isStatement := group.Step != nil && group.Step.IsStatement()
+	if need.Kind == needs.FutileRefusal || need.Kind == needs.HiddenRefusal || (need.Kind == needs.Uncertain && isStatement) {
+		a.session.Out.Line(text.Text{"%s", "%s"}, need.Said)
+	}
+	for _, remark := range a.show.RemarksOn(group) {
+		a.session.Out.Line(text.Text{"%s", "%s"}, remark)
+	}
+}
+
+// choicesFor returns the words for a group, and what any other text means.
+func choicesFor(group *counts.Leftover, redo *choice) (choices []*choice, otherwise text.Text) {
+	resend := resendRefused
+	if group.Outcome == rowstore.Uncertain {
+		resend = resendLost
+		choices = []*choice{confirm}
+		if group.Step == nil || !group.Step.IsStatement() {
+			otherwise = text.Text{
+				"the path of the provider's list, which settles each by itself", "o caminho da lista do provedor, que resolve um a um",
+			}
+		}
+	}
+	switch group.Resend {
+	case counts.Leaves:
+		choices = append(choices, resend)
+	case counts.LeavesAfterRedo:
+		choices = append(choices, redo)
+	case counts.IsWithdrawn:
+	}
+	return append(choices, giveUp), otherwise
+}
+
+func (a *Asker) openReview(ctx context.Context) (data service.Service, err error) {
+	data = service.Service{App: a.session.App, Store: a.session.Opened}
+	data.Ledger, err = a.session.Ledger(ctx)
+	return data, err
+}
+
+func (a *Asker) askForNote(ctx context.Context, proposal string) (string, error) {
+	return a.session.Out.Ask(ctx, text.Text{"Note for the record", "Nota para o registro"}, proposal)
+}
+
+// decideAll records the same decision for each effect of a group.
+func (a *Asker) decideAll(ctx context.Context, group *counts.Leftover, verdict ledger.Verdict) error {
+	out := a.session.Out
+	data, err := a.openReview(ctx)
+	if err != nil {
+		return err
+	}
+	if time.Now().Before(group.QuarantineEnd) {
+		out.Line(text.Text{"That is too early. Answer again after %s.", "É cedo demais. Responda de novo depois de %s."},
+			group.QuarantineEnd.Add(time.Second))
+		return nil
+	}
+	needsReceipt, err := data.ReceiptNeeds(ctx)
+	if err != nil {
+		return err
+	}
+	decision := ledger.Decision{Verdict: verdict, Origin: app.Origin(a.session.Version)}
+	if verdict == ledger.Confirm && needsReceipt(group.Kind) {
+		if len(group.Effects) > 1 {
+			out.Line(text.Text{
+				"A later step needs the receipt of each, so give the provider's list.",
+				"Um passo seguinte precisa do recibo de cada um, por isso informe a lista do provedor.",
+			})
+			return nil
+		}
+		decision.Receipt, err = out.Ask(ctx, text.Text{"Its receipt, for a later step", "O recibo, para um passo seguinte"}, "")
+		if _, unusable := ledger.ParseReceipt(decision.Receipt); err != nil || unusable != nil {
+			out.Line(text.Text{"Without a receipt nothing is decided.", "Sem um recibo nada é decidido."})
+			return err
+		}
+	}
+	decision.Note, err = a.askForNote(ctx, a.show.AnswerOf(group))
+	if err != nil {
+		return err
+	}
+	var decisions []ledger.Decision
+	for _, effect := range group.Effects {
+		decision.Key = effect.Key
+		decision.Seen = effect.Version
+		decisions = append(decisions, decision)
+	}
+	return a.record(ctx, data, decisions, func(one ledger.Decision) (refusal, err error) {
+		if group.Outcome != rowstore.Uncertain {
+			return nil, nil
+		}
+		return data.WhyOnlyByKey(ctx, one, 0, needsReceipt(group.Kind))
+	})
+}
+
+// record makes some decisions, and says what came of them. guard may hold one back.
+func (a *Asker) record(ctx context.Context, data service.Service, decisions []ledger.Decision,
+	guard func(ledger.Decision) (refusal, err error),
+) error {
+	out := a.session.Out
+	line := a.session.StatusLine()
+	var decided, requested, failed int
+	var firstRefusal error
+	for i, decision := range decisions {
+		line.Show(out.Say(text.Text{"deciding: %s of %s", "decidindo: %s de %s"}, i, len(decisions)))
+		refusal, err := guard(decision)
+		var record ledger.DecisionRecord
+		if refusal == nil && err == nil {
+			record, err = data.Decide(ctx, decision)
+		}
+		if ledger.DecisionRefused(err) || errors.Is(err, replay.ErrState) || errors.Is(err, replay.ErrNotAllowed) {
+			refusal = err
+		} else if err != nil {
+			line.Done()
+			return err
+		}
+		// An effect that somebody else has decided meanwhile has to be counted anew too.
+		isOutdated := errors.Is(refusal, ledger.ErrStale) || errors.Is(refusal, ledger.ErrNotUncertain)
+		a.isDecided[decision.Key] = refusal == nil || isOutdated
+		a.answers.HasDecisions = a.answers.HasDecisions || isOutdated || (refusal == nil && !record.Requested)
+		switch {
+		case refusal != nil && failed == 0:
+			firstRefusal = refusal
+			failed++
+		case refusal != nil:
+			failed++
+		case record.Requested:
+			requested++
+		default:
+			decided++
+		}
+	}
+	line.Done()
+	if decided > 0 {
+		out.Line(text.Text{"Decided: %s.", "Decididos: %s."}, decided)
+	}
+	if requested > 0 {
+		out.Line(text.RefusedRequested, requested)
+	}
+	if failed > 0 {
+		out.Line(text.Text{"Not decided: %s. The first: %s", "Sem decisão: %s. O primeiro: %s"}, failed, message.Of(firstRefusal))
+	}
+	return nil
+}

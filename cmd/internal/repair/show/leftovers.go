@@ -1,0 +1,202 @@
+package show
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/repair/counts"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/tui/text"
+)
+
+// DescribeLeftover returns the line of a group, such as "refund: 1 refused, 400 charge_disputed (row 90); cents 500".
+func (r *Printer) DescribeLeftover(group *counts.Leftover) string {
+	said := r.nameOfKind(group.Kind) + ": " + r.outcomes(map[rowstore.Outcome]int64{group.Outcome: group.Count})
+	said += ", " + r.AnswerOf(group) + " (" + r.rowsOf(group) + ")"
+	if sums := r.sums(group.Sums); sums != "" {
+		said += "; " + sums
+	}
+	return said
+}
+
+// AnswerOf returns the status and the provider's words, or else the ledger's reason.
+func (r *Printer) AnswerOf(group *counts.Leftover) string {
+	out := r.Session.Out
+	cause := group.Cause
+	if group.HasSeveralCauses {
+		cause = out.S(text.Text{"and various words", "e palavras diversas"})
+	}
+	if status, isStatus := strings.CutPrefix(group.Reason, "resposta-"); isStatus && strings.Trim(status, "0123456789") == "" {
+		return strings.TrimSpace(status + " " + cause)
+	}
+	return strings.TrimSuffix(out.Word(group.Reason)+": "+cause, ": ")
+}
+
+func (r *Printer) rowsOf(group *counts.Leftover) string {
+	var names []string
+	for _, row := range group.Rows {
+		names = append(names, text.CleanLine(strings.TrimSpace(row.ID+" "+text.Truncate(row.Recipient, widestCell))))
+	}
+	said := r.someNames(names, group.Count)
+	switch {
+	case group.Step != nil && group.Step.Per != "":
+		return text.CleanLine(group.Step.Per) + " " + said
+	case group.Count == 1:
+		return r.Session.Out.Say(text.Text{"row %s", "linha %s"}, said)
+	}
+	return r.Session.Out.Say(text.Text{"rows %s", "linhas %s"}, said)
+}
+
+// nameOfKind also serves for a step that the file no longer has.
+func (r *Printer) nameOfKind(kind string) string {
+	name, isUndo := strings.CutSuffix(strings.TrimPrefix(kind, r.File.Name+"."), ".undo")
+	if isUndo {
+		return r.Session.Out.Say(text.Text{"undo of %s", "undo de %s"}, name)
+	}
+	return name
+}
+
+// someNames lists as many rows as fit a short line. It writes a ledger's key as its step and its row.
+func (r *Printer) someNames(names []string, all int64) string {
+	const widestList = 100
+	if r.Session.Verbose {
+		return sheet.SomeKeys(names, all)
+	}
+	var shown []string
+	var width int
+	for _, name := range names {
+		name = r.withoutKey(name)
+		width += text.Width(name) + len(", ")
+		if width > widestList && len(shown) > 0 {
+			break
+		}
+		shown = append(shown, name)
+	}
+	return sheet.SomeKeys(shown, all)
+}
+
+func (r *Printer) withoutKey(name string) string {
+	event, kind, _ := ledger.SplitKey(name)
+	if !strings.HasPrefix(kind, r.File.Name+".") || !strings.HasPrefix(event, r.File.Name) {
+		return name
+	}
+	list, row, _ := strings.Cut(event, "/")
+	if strings.Contains(list, "#") {
+		return r.Session.Out.Say(text.Text{"%s of a group", "%s de um grupo"}, r.nameOfKind(kind))
+	}
+	return r.Session.Out.Say(text.Text{"%s of row %s", "%s da linha %s"}, r.nameOfKind(kind), row)
+}
+
+// linesOfLeftovers has each group with the commands that settle all of it, and then the need's advice.
+func (r *Printer) linesOfLeftovers(need needs.Need, open needs.List) (lines []needs.Way) {
+	for _, group := range need.Leftovers {
+		lines = append(lines, needs.Way{What: r.DescribeLeftover(group)})
+		if r.Session.Verbose {
+			lines = append(lines, needs.Way{What: "  " + sheet.SomeKeys(firstKeysOf(group), group.Count)})
+		}
+		for _, remark := range r.RemarksOn(group) {
+			lines = append(lines, needs.Way{What: "  " + remark})
+		}
+		for _, command := range r.commandsFor(need, group, open) {
+			lines = append(lines, needs.Way{Command: command})
+		}
+	}
+	return append(lines, needs.Way{What: need.Said})
+}
+
+// RemarksOn returns how a team's command could have spared a group its doubt, and until when its calls can still act.
+func (r *Printer) RemarksOn(group *counts.Leftover) (remarks []string) {
+	out := r.Session.Out
+	if group.Reason == ledger.ReasonUnknown && group.Step != nil && len(group.Step.Provider.Command) > 0 {
+		remarks = append(remarks, out.S(text.Text{
+			"The command has failed without a result. Where nothing can have left, as at a refused connection, let it return not_sent.",
+			"O comando falhou sem um resultado. Onde nada pode ter saído, como em uma conexão recusada, faça-o devolver not_sent.",
+		}))
+	}
+	if time.Now().Before(group.QuarantineEnd) {
+		remarks = append(remarks, out.Say(text.Text{
+			"A call may still arrive until %s. A list can confirm at once; anything else needs a list or an answer from after that time.",
+			"Uma chamada ainda pode chegar até %s. Uma lista confirma já; o resto precisa de uma lista ou resposta posterior a esse horário.",
+		}, group.QuarantineEnd.Add(time.Second)))
+	}
+	return remarks
+}
+
+func (r *Printer) commandsFor(need needs.Need, group *counts.Leftover, open needs.List) []string {
+	const note = " --note TEXT"
+	filters, isExact := filtersFor(group, open)
+	if group.Outcome == rowstore.Uncertain {
+		return commandsForUncertain(group, filters, isExact)
+	}
+	selection := "--all " + filters
+	// The filters leave out a refusal that is no longer owed, so such a group goes by its keys.
+	if !isExact || group.Count == 1 || group.Resend != counts.Leaves {
+		var words []string
+		for _, key := range firstKeysOf(group) {
+			words = append(words, console.ShellWord(key))
+		}
+		selection = strings.Join(words, " ")
+	}
+	giveUp := "reprise review discard " + selection + note
+	switch group.Resend {
+	case counts.Leaves:
+		return []string{"reprise review resend " + selection + note, giveUp}
+	case counts.LeavesAfterRedo:
+		return []string{need.Next, giveUp}
+	default:
+		return []string{giveUp}
+	}
+}
+
+func commandsForUncertain(group *counts.Leftover, filters string, isExact bool) (commands []string) {
+	const note = " --note TEXT"
+	if group.Step == nil || !group.Step.IsStatement() {
+		commands = append(commands, "reprise review match FILE --apply"+note)
+	}
+	second := "resend"
+	if group.Resend == counts.IsWithdrawn {
+		second = "discard"
+	}
+	for _, verdict := range []string{"confirm", second} {
+		selection := verdict + " " + filters
+		if !isExact || group.Count == 1 {
+			selection = console.ShellWord(group.Effects[0].Key) + " " + verdict
+		}
+		commands = append(commands, "reprise review decide "+selection+note)
+	}
+	return commands
+}
+
+// filtersFor returns the flags of "reprise review" for a group. isExact is false if they would select another one too.
+func filtersFor(group *counts.Leftover, open needs.List) (filters string, isExact bool) {
+	var rivals []*counts.Leftover
+	for _, need := range open {
+		for _, other := range need.Leftovers {
+			if other != group && other.SharesReasonWith(group) {
+				rivals = append(rivals, other)
+			}
+		}
+	}
+	filters = "--kind " + group.Kind + " --reason " + console.ShellWord(group.Reason)
+	if len(rivals) == 0 {
+		return filters, group.Reason != ""
+	}
+	mayHaveSameCause := func(other *counts.Leftover) bool {
+		return other.Cause == group.Cause || (other.HasSeveralCauses && other.Resend != group.Resend)
+	}
+	hasOwnCause := group.Outcome == rowstore.Refused && group.Cause != "" && !group.HasSeveralCauses
+	return filters + " --answer " + console.ShellWord(group.Cause), hasOwnCause && !slices.ContainsFunc(rivals, mayHaveSameCause)
+}
+
+func firstKeysOf(group *counts.Leftover) (keys []string) {
+	const mostKeys = 20
+	for _, effect := range group.Effects[:min(len(group.Effects), mostKeys)] {
+		keys = append(keys, effect.Key)
+	}
+	return keys
+}
