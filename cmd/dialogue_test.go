@@ -110,7 +110,8 @@ func (d *dialogue) hasEnded(code int) string {
 	for line := range strings.Lines(shown) {
 		// A terminal itself breaks what is typed, and the log.
 		isOwn := !strings.HasPrefix(line, "time=") && !strings.Contains(line, askedAboutGroup) && !strings.Contains(line, "]: ")
-		if line = strings.TrimSpace(line); d.width > 0 && text.Width(line) > d.width && isOwn && !strings.Contains(line, os.TempDir()) {
+		hasLongPath := strings.Contains(line, os.TempDir())
+		if d.width > 0 && text.Width(strings.TrimRight(line, "\r\n")) > d.width && isOwn && !hasLongPath {
 			d.t.Errorf("wider than the terminal: %s", line)
 		}
 	}

@@ -28,8 +28,10 @@ func TestRepairFile_ErrorsGiveTheWholeCure(t *testing.T) {
 		"host in an URL": {[]string{"URL/refund", "https://@host/hook"}, exitUsage, "write a step for each, with when"},
 		"command":        {[]string{`url = "URL/mail"`, `command = ["true"]`}, exitUsage, `folder = "."`},
 		"NUL": {
-			[]string{`"select id,`, `'''select case id when 5 then '["\u0000"]' else '["\\u0000"]' end::json as extra, id,`,
-				`order by id"`, `order by id'''`},
+			[]string{
+				`"select id,`, `'''select case id when 5 then '["\u0000"]' else '["\\u0000"]' end::json as extra, id,`,
+				`order by id"`, `order by id'''`,
+			},
 			exitUsage, `row "5" has a NUL character (\u0000) in the JSON of column extra`,
 		},
 	} {

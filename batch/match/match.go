@@ -225,7 +225,8 @@ func (j *judge) preview(verdicts []*verdict) Preview {
 		}
 	}
 	for _, cause := range slices.Sorted(maps.Keys(unclear)) {
-		p.Doubts = append(p.Doubts, Doubt{Cause: cause, Effects: unclear[cause], Why: message.Of(j.explain(cause, p.NeededUntil))})
+		why := message.Of(j.explain(cause, p.NeededUntil))
+		p.Doubts = append(p.Doubts, Doubt{Cause: cause, Effects: unclear[cause], Why: why})
 	}
 	p.Overtaken = j.findOvertaken()
 	if len(p.Overtaken) > 0 {

@@ -21,7 +21,8 @@ import (
 // at it. Nothing may happen twice, and the one command must lead to the end.
 func TestP34_SittingIncidents(t *testing.T) {
 	playIncidents(t, createClaimsSQL, func(s *site) []string {
-		played := &sittingIncident{site: s, dice: rand.New(rand.NewPCG(uint64(s.seed), 34)), folder: s.t.TempDir(), bank: newListingBank()}
+		played := &sittingIncident{site: s, dice: rand.New(rand.NewPCG(uint64(s.seed), 34)), folder: s.t.TempDir()}
+		played.bank = newListingBank()
 		server := httptest.NewServer(played.bank)
 		defer server.Close()
 		played.play(server.URL)

@@ -84,7 +84,9 @@ func (p *listPass) showAgreements() {
 func (p *listPass) giveAgreement(ctx context.Context) error {
 	session := p.Session
 	canary := p.run.given.Canary
-	isOnRecord := slices.ContainsFunc(p.agreements, func(given agreement) bool { return p.isOwn(given) && given.Canary == canary })
+	isOnRecord := slices.ContainsFunc(p.agreements, func(given agreement) bool {
+		return p.isOwn(given) && given.Canary == canary
+	})
 	p.facts.hasAgreed = true
 	if isOnRecord && p.facts.lacksSecondYes {
 		return nil

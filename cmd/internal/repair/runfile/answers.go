@@ -59,10 +59,11 @@ func (r *fileRun) revisedAt(list rowstore.List) time.Time {
 }
 
 func (r *fileRun) readAnswers(ctx context.Context, list rowstore.List, since time.Time) ([]storedAnswer, error) {
-	answers, err := db.Collect(ctx, r.session.Pool, pgx.RowToStructByName[storedAnswer], storedAnswersSQL, pgx.StrictNamedArgs{
+	args := pgx.StrictNamedArgs{
 		"list": r.planner.NameOf(list), "grown_at": since, "meaning": db.JSON(r.planner.Meaning),
 		"functions": db.JSON(r.planner.Functions),
-	})
+	}
+	answers, err := db.Collect(ctx, r.session.Pool, pgx.RowToStructByName[storedAnswer], storedAnswersSQL, args)
 	if err != nil {
 		return nil, bilingual.Errorf("read the answers to the earlier plans of %s: %w",
 			"ler as respostas aos planos anteriores de %s: %w", r.file.Name, err)
@@ -111,7 +112,8 @@ const storeAnswersSQL = `
 func (r *fileRun) storeAnswers(ctx context.Context, list rowstore.List, plan string) error {
 	session := r.session
 	answers := slices.Clone(session.Accepted)
-	if export := session.Report.Seed; export != nil && r.matchedList == list && r.hasGroupLog() == (list == rowstore.Groups) {
+	isListOfExport := r.matchedList == list && r.hasGroupLog() == (list == rowstore.Groups)
+	if export := session.Report.Seed; export != nil && isListOfExport {
 		answers = append(answers, exportPrefix+session.DigestOfExport())
 		for _, kind := range export.Kinds {
 			answers = append(answers, coveredPrefix+kind)

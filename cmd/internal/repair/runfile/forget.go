@@ -50,12 +50,11 @@ func (r *fileRun) forgetExports(ctx context.Context) error {
 	if err != nil || !hasAccount {
 		return err
 	}
-	for _, step := range []func(context.Context) error{
-		func(ctx context.Context) error { return r.planner.SetAtRest(ctx, false) }, r.planner.Read, r.storeAccountAtStop,
-	} {
-		if err := step(ctx); err != nil {
-			return err
-		}
+	if err := r.planner.SetAtRest(ctx, false); err != nil {
+		return err
 	}
-	return nil
+	if err := r.planner.Read(ctx); err != nil {
+		return err
+	}
+	return r.storeAccountAtStop(ctx)
 }

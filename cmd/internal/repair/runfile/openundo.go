@@ -47,5 +47,7 @@ func (r *fileRun) spareOpenUndo(ctx context.Context) error {
 }
 
 func hasUndoneSteps(undo *counts.Tally) bool {
-	return slices.ContainsFunc(undo.Steps, func(count *counts.StepCount) bool { return count.Outcomes[rowstore.Done] > 0 })
+	return slices.ContainsFunc(undo.Steps, func(count *counts.StepCount) bool {
+		return count.Outcomes[rowstore.Done] > 0
+	})
 }

@@ -46,7 +46,8 @@ func (r *fileRun) newPass(list rowstore.List) *listPass {
 	session := r.session
 	session.Canary = r.given.Canary
 	facts := listFacts{
-		saysYes: session.Yes, isAsked: session.IsAsked(), wantsCanary: session.Canary > 0, waivesCanary: session.Canary == 0,
+		saysYes: session.Yes, isAsked: session.IsAsked(),
+		wantsCanary: session.Canary > 0, waivesCanary: session.Canary == 0,
 		lacksSecret: r.lackingSecrets() != nil, awaitsRecovery: session.Role.AwaitsRecovery,
 		needsAgreements: session.NeedsAgreements(),
 	}

@@ -73,7 +73,9 @@ func (r *fileRun) readApplyFacts(ctx context.Context, list rowstore.List, of his
 	return facts, err
 }
 
-func (r *fileRun) resume(ctx context.Context, list rowstore.List, of histories, apply replay.Replay, isCanary bool) error {
+func (r *fileRun) resume(ctx context.Context, list rowstore.List, of histories, apply replay.Replay,
+	isCanary bool,
+) error {
 	session := r.session
 	session.Heading(text.Text{"Unfinished", "Inacabado"})
 	if err := r.showProgress(ctx, apply); err != nil {

@@ -93,7 +93,8 @@ func (r *fileRun) takeNextRound(ctx context.Context, own job, answers settle.Ans
 	if err := r.beginRound(ctx, own); err != nil {
 		return err
 	}
-	r.planner.TakesTodaysValues = answers.TakesTodaysValues || slices.Contains(r.given.Accepted, string(needs.OwnWrites))
+	acceptsOwnWrites := slices.Contains(r.given.Accepted, string(needs.OwnWrites))
+	r.planner.TakesTodaysValues = answers.TakesTodaysValues || acceptsOwnWrites
 	return r.endRound(ctx, r.send(ctx))
 }
 

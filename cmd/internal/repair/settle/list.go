@@ -39,7 +39,9 @@ func (a *Asker) matchList(ctx context.Context, group *counts.Leftover, typed str
 	if !isUsable {
 		return ctx.Err()
 	}
-	if needed := preview.NeededUntil; !needed.IsZero() && !saved.ModTime().Before(needed) && !time.Now().Before(needed) {
+	needed := preview.NeededUntil
+	mayBeComplete := !saved.ModTime().Before(needed) && !time.Now().Before(needed)
+	if !needed.IsZero() && mayBeComplete {
 		isComplete, err := out.Decides(ctx, out.Say(text.Text{
 			"The list's last line is of %s. Is it complete until %s, so that what it lacks has not arrived?",
 			"A última linha da lista é de %s. Ela está completa até %s, de modo que o que falta nela não chegou?",

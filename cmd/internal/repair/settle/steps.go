@@ -77,7 +77,8 @@ func (a *Asker) askAboutSteps(ctx context.Context, need needs.Need, group *count
 // explain prints what a person has to know before an answer. A plain refusal needs nothing beside its line.
 func (a *Asker) explain(need needs.Need, group *counts.Leftover) {
 	isStatement := group.Step != nil && group.Step.IsStatement()
-	if need.Kind == needs.FutileRefusal || need.Kind == needs.HiddenRefusal || (need.Kind == needs.Uncertain && isStatement) {
+	isUnusualRefusal := need.Kind == needs.FutileRefusal || need.Kind == needs.HiddenRefusal
+	if isUnusualRefusal || (need.Kind == needs.Uncertain && isStatement) {
 		a.session.Out.Line(text.Text{"%s", "%s"}, need.Said)
 	}
 	for _, remark := range a.show.RemarksOn(group) {
