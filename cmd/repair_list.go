@@ -40,7 +40,7 @@ func listRepairs(cmd *cobra.Command, a *app.App, args []string) error {
 		if a.JSON {
 			return console.PrintJSON(a.Stdout, []status.Repair{repair})
 		}
-		return printRepair(a.Sheet(), repair)
+		return printRepair(a.FittedSheet(), repair)
 	}
 	repairs, err := status.ReadRepairs(ctx, a.Pool)
 	if err != nil {
@@ -49,7 +49,7 @@ func listRepairs(cmd *cobra.Command, a *app.App, args []string) error {
 	if a.JSON {
 		return console.PrintJSON(a.Stdout, repairs)
 	}
-	out := a.Sheet()
+	out := a.FittedSheet()
 	if len(repairs) == 0 {
 		out.Line(text.Text{"no repair file has been planned", "nenhum arquivo de reparo foi planejado"})
 		return nil

@@ -138,3 +138,20 @@ func TestP34_RepairFile_PlainResendIsCoveredButNotSwept(t *testing.T) {
 	author.sits().answers("Carry this out for 1 row", "y").ends(exitDone)
 	s.wantGot("/refund", allRefunds)
 }
+
+func TestP34_RepairFile_PlainYesAgreesToNoRedo(t *testing.T) {
+	s := newCouponShop(t)
+	s.repairs(exitDone, "", "--yes")
+	author, colleague := s.twoPeople()
+	s.exec(`update orders set refund_id = null where id = 8`)
+	author.repairs(exitPartial, "second-person", "--redo", "--yes")
+	wantPhrases(t, colleague.want(exitPartial, s.args("--yes")...).out, "an earlier --redo has put 1 of these rows", "add --redo")
+	author.want(exitPartial, s.args("--yes")...)
+
+	author.prints("Recorded as right: 8", exitDone, s.args("--is-right", "8")...)
+	colleague.repairs(exitDone, "", "--redo", "--yes")
+	author.repairs(exitDone, "", "--redo", "--yes")
+	author.repairs(exitDone, "", "--yes")
+	s.wantSent(allRefunds, allMails)
+	s.wantExported("account", "done done done done done done done redone called-right")
+}

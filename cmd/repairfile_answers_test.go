@@ -131,3 +131,15 @@ func TestP34_RepairFile_StopsBeforeARecovery(t *testing.T) {
 	s.repairs(exitPartial, "restore", "--yes")
 	s.wantText(`select count(*)::text from reprocessamento where modo = 'aplicar'`, "0")
 }
+
+func TestP34_RepairFile_RedoWithoutASecretStoresNothing(t *testing.T) {
+	s := newPaymentShop(t)
+	s.repairs(exitDone, "", "--yes")
+	s.exec(`update orders set refund_id = null where id = 8`)
+	usual := s.env
+	s.env = nil
+	s.prints("STRIPE", exitUsage, s.args("--redo", "--yes")...)
+	s.env = usual
+	s.repairs(exitPartial, "returned-rows=8", "--yes")
+	s.wantRefunded(allRefunds)
+}

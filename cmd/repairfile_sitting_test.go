@@ -70,6 +70,34 @@ func TestP34_RepairFile_CommandTakesOneGroup(t *testing.T) {
 	s.want(exitUsage, "review", "discard", "--all", "--answer", "", "--note", "an unset variable")
 }
 
+func TestP34_RepairFile_CommandTakesOneUncertainGroup(t *testing.T) {
+	s := newCouponShop(t)
+	s.onlyRefunds()
+	for row := 1; row <= 7; row += 2 {
+		s.answer(fmt.Sprint(row, ":", 10*row), http.StatusInternalServerError)
+	}
+	s.edit("refused_statuses", "concurrency = 1\nrefused_statuses")
+	s.want(exitPartial, s.args("--yes", "--canary", "0")...)
+	s.endQuarantines()
+	s.exec(`update orders set refund_id = 'hand' where id = 1`)
+	s.want(exitDone, printedCommand(t, s.want(exitPartial, s.args()...).out, "decide confirm --kind")...)
+	s.wantExported("refund outcome", "uncertain done done done done done done done")
+}
+
+func TestP34_RepairFile_ControlCKeepsEarlierDecisions(t *testing.T) {
+	s := newCouponShop(t)
+	s.answer("5:50", http.StatusUnprocessableEntity)
+	s.answer("8:80", http.StatusInternalServerError)
+	s.want(exitPartial, s.args("--yes")...)
+	s.endQuarantines()
+	shown := s.sits().answers("1 refused", "give up", noteQuestion, "", "1 uncertain", "arrived", "Its receipt", "give up",
+		"Without a receipt", controlC).ends(exitInterrupted)
+	if !strings.Contains(shown, "your decisions stand") || strings.Contains(shown, "review resend") {
+		t.Errorf("the ending is outdated:\n%s", shown)
+	}
+	s.wantExported("refund outcome", "done done done done discarded done done uncertain")
+}
+
 func TestP34_RepairFile_TerminalSettlesRefusals(t *testing.T) {
 	s := newCouponShop(t)
 	s.answer("5:50", http.StatusUnprocessableEntity)

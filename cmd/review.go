@@ -63,7 +63,7 @@ func newReviewList(a *app.App) *cobra.Command {
 				return err
 			}
 			defer tellLimit(a, len(list), q.Limit)
-			out := a.Sheet()
+			out := a.FittedSheet()
 			if len(list) == 0 && !a.JSON {
 				return filters.tellOfNone(cmd.Context(), a, l)
 			}

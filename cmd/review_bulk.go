@@ -119,7 +119,7 @@ func (b *bulk) run(cmd *cobra.Command, keys []string) (err error) {
 	case b.owed:
 		q.Outcome = "owed"
 	}
-	b.out = a.Sheet()
+	b.out = a.FittedSheet()
 	if b.all && b.owed && q.Reason == "" {
 		// The first of two people, or an undo, has moved these into the review queue.
 		inReview := q

@@ -65,7 +65,7 @@ func newReviewMatch(a *app.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			out := a.Sheet()
+			out := a.FittedSheet()
 			line := a.StatusLine()
 			o.Stdin = cmd.InOrStdin()
 			o.Progress = func(lines int64) { line.Show(out.Say(text.Text{"reading: %s lines", "lendo: %s linhas"}, lines)) }
@@ -163,7 +163,7 @@ func (m *matching) decide(ctx context.Context, data service.Service, note string
 // report prints what was decided, and returns the exit code.
 func (m *matching) report(a *app.App) error {
 	ready, waiting, _ := m.Decidable()
-	out := a.Sheet()
+	out := a.FittedSheet()
 	switch {
 	case a.JSON:
 		if err := console.PrintJSON(a.Stdout, m); err != nil {

@@ -31,6 +31,7 @@ var sittings = []mutant{
 	{"two people: other steps need both", sittingCovers, "simulacao.tipos then not exists (", "simulacao.tipos then true or exists ("},
 	{"two people: the sender takes the smaller canary", sittingAgreements, "if isSmaller && !p.isOwn(given) {", "if isSmaller && false {"},
 	{"two people: no runner sends a resend", fileResends, "case lacksAgreement,", "case lacksAgreement && false,"},
+	{"two people: a plain yes agrees to no redo", sittingAgreements, "isBlindToRedo && !isOnRecord {", "isBlindToRedo && false {"},
 	{"forget: not after an approval", sittingUnapproved, "and r.modo = 'aplicar'", "and false"},
 	{"forget: what an export has settled is in doubt again", sittingForgets, "where e.chave = any(chaves) and e.desfecho = 'aplicado' and", "where false and"},
 	{"answers: they hold only for the shown rows", sittingAnswers, "and plan.criado_em > @grown_at", "and @grown_at::timestamptz is not null"},

@@ -21,6 +21,13 @@ func (a *App) Sheet() sheet.Sheet {
 	return sheet.Sheet{Printer: a.Printer(), Writer: a.Stdout}
 }
 
+// FittedSheet returns a sheet that breaks its lines at the width of a terminal.
+func (a *App) FittedSheet() sheet.Sheet {
+	fitted := a.Sheet()
+	fitted.Width = console.WidthOf(os.Stdout)
+	return fitted
+}
+
 // SheetOf returns a sheet for a result about one handler, which has that handler's word for a key.
 func (a *App) SheetOf(handler string) sheet.Sheet {
 	return sheet.Sheet{Printer: a.Printer().For(handler), Writer: a.Stdout}

@@ -103,7 +103,7 @@ func (s Sheet) Standing(e query.Standing) {
 			"pelo provedor; depois da correção, reprise review resend o envia, ou reprise review discard desiste dele",
 		})
 	case e.State == ledger.Done:
-		s.Fact(text.Text{"done", "concluído"}, text.Text{
+		s.Fact(text.Text{"ended", "encerrado"}, text.Text{
 			"at %s; it waits for nothing", "em %s; não espera mais nada",
 		}, e.Version)
 	case e.WaitsSince != nil:

@@ -64,8 +64,8 @@ func CountUnstored(ctx context.Context, r *planner.Repair, events rowstore.Reade
 func newCounter(r *planner.Repair, list rowstore.List, o Counting) *counter {
 	c := &counter{
 		Repair: r, Counting: o, list: list, tally: new(Tally), byKind: map[string]*StepCount{},
-		foreseenGroups: map[*file.Step]map[string]*rowstore.Payload{},
-		foreseen:       map[string]bool{}, foreseesGroups: list == rowstore.Rows && o.Survey == nil && o.Only == nil,
+		foreseenGroups: map[*file.Step]map[string]*rowstore.Payload{}, followsRedone: map[string]bool{},
+		foreseen: map[string]bool{}, foreseesGroups: list == rowstore.Rows && o.Survey == nil && o.Only == nil,
 	}
 	steps := r.File.Steps
 	if o.Survey != nil {
@@ -169,6 +169,8 @@ type counter struct {
 	read                         int64
 	// neededColumns has, by kind, the columns that a step needs.
 	neededColumns map[string][]string
+	// followsRedone has the keys of the rows whose last event so far was redone.
+	followsRedone map[string]bool
 	// foreseen has the effects for groups that are counted, or that have happened already.
 	foreseen     map[string]bool
 	exampleGroup map[string]*rowstore.Payload
@@ -204,6 +206,12 @@ func (c *counter) add(ctx context.Context, e *rowstore.Event, states []rowstore.
 	isHidden := e.IsHidden() && (survey == nil || !survey.WasReleased(e))
 	isLeft := e.List == rowstore.Rows && survey != nil && survey.IsLeft(e)
 	isLeftOut := slices.Contains(c.LeftOut.Orders, e.Key)
+	// The new event of a redo loses its own mark if the query loses it for a while.
+	isOfRedo := e.List == rowstore.Rows && (e.Marks.IsOfRedo || c.followsRedone[e.Key])
+	delete(c.followsRedone, e.Key)
+	if e.Marks.IsRedone {
+		c.followsRedone[e.Key] = true
+	}
 	var work []string
 	var wasLeft, wasLeftOut bool
 	for i := range states {
@@ -244,6 +252,7 @@ func (c *counter) add(ctx context.Context, e *rowstore.Event, states []rowstore.
 		{&c.tally.LeftOut, wasLeftOut},
 		{&c.tally.Unsent, len(work) > 0},
 		{&c.tally.HalfDone, len(work) > 0 && e.HasBegun()},
+		{&c.tally.OfRedo, len(work) > 0 && isOfRedo && !e.HasBegun()},
 		{&c.tally.Retold, len(work) > 0 && e.List == rowstore.Groups && e.Version > 1},
 		{&c.tally.GivenUp, rowstore.HasOutcome(states, rowstore.IsDiscarded)},
 		{&c.tally.Outdated, c.isOutdated(e)},

@@ -62,6 +62,8 @@ type Tally struct {
 	Unsent, Left, LeftOut repair.Keys
 	// HalfDone are those of the unsent ones that have begun.
 	HalfDone repair.Keys
+	// OfRedo are those of the unsent ones that a redo has added, and that have not begun.
+	OfRedo repair.Keys `json:"-"`
 	// Retold are those of the unsent groups that were told before, and undone.
 	Retold repair.Keys
 	// GivenUp are those with a discarded step.

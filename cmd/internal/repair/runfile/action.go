@@ -75,8 +75,8 @@ const (
 
 // redoFacts is what a run knows of its redo.
 type redoFacts struct {
-	mayAct, saysYes, hasUnreadExport bool
-	isShown, addsRows, departs       bool
+	mayAct, saysYes, hasUnreadExport, lacksSecret bool
+	isShown, addsRows, departs                    bool
 }
 
 func actionForRedo(f redoFacts) action {
@@ -91,6 +91,8 @@ func actionForRedo(f redoFacts) action {
 		return endAtPlan
 	case f.saysYes && f.departs:
 		return stopAtNewPlan
+	case f.lacksSecret:
+		return stopAtLackingSecret
 	}
 	return agreeToRedo
 }

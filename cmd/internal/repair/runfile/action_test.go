@@ -38,6 +38,7 @@ func TestP29_ActionForRedo(t *testing.T) {
 		{}:                              showPlan,
 		{isShown: true, mayAct: true}:   goOn,
 		{isShown: true, addsRows: true}: endAtPlan,
+		{isShown: true, addsRows: true, mayAct: true, lacksSecret: true}:            stopAtLackingSecret,
 		{isShown: true, addsRows: true, mayAct: true, departs: true}:                agreeToRedo,
 		{isShown: true, addsRows: true, mayAct: true, saysYes: true}:                agreeToRedo,
 		{isShown: true, addsRows: true, mayAct: true, saysYes: true, departs: true}: stopAtNewPlan,

@@ -91,6 +91,12 @@ func (p *listPass) giveAgreement(ctx context.Context) error {
 	if isOnRecord && p.facts.lacksSecondYes {
 		return nil
 	}
+	if isBlindToRedo := p.Tally.OfRedo.Count > 0 && session.Yes && !p.run.options.Redo; isBlindToRedo && !isOnRecord {
+		return session.Stop(needs.SecondPerson, 0, p.run.show.Command("--redo"), text.Text{
+			"This plan has rows of a redo, so --yes alone does not agree to it. If you agree, add --redo.",
+			"Este plano tem linhas de um redo, por isso --yes sozinho não concorda com ele. Se você concorda, acrescente --redo.",
+		})
+	}
 	question := text.Text{"Do you agree to this for %s?", "Você concorda com isto para %s?"}
 	completesTwo := slices.ContainsFunc(p.agreements, func(given agreement) bool { return !p.isOwn(given) })
 	if completesTwo && session.Role.Sends {

@@ -14,7 +14,9 @@ import (
 
 // tellOfForgetting ends a run that has recorded an export, and approved nothing since.
 func (r *fileRun) tellOfForgetting() {
-	if seeded := r.session.Report.Seed; seeded != nil && seeded.Applied && !r.hasApprovedExport {
+	seeded := r.session.Report.Seed
+	hasRecordedSteps := seeded != nil && seeded.Applied && seeded.New+seeded.Settled > 0
+	if hasRecordedSteps && !r.hasApprovedExport {
 		out := r.session.Out
 		out.Hint(out.S(text.Text{
 			"If the export was wrong, take it back before anything is approved:",

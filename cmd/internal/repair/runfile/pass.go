@@ -268,6 +268,7 @@ func (p *listPass) showAndJudge(ctx context.Context) (err error) {
 	}
 	p.PrintReadingCosts()
 	p.warnOfLackingSecrets()
+	p.warnOfEarlierRedo()
 	repeats, err := p.run.planner.FindRepeats(ctx, p.simulation.ID)
 	if err != nil {
 		return err

@@ -32,6 +32,9 @@ func (r *fileRun) countRows(ctx context.Context) (*proof.Survey, *counts.Tally, 
 	if err != nil {
 		return nil, nil, err
 	}
+	if survey.Accepted.Count == 0 {
+		survey.Accepted = r.withdrawnRedos
+	}
 	tally, err := r.countList(ctx, rowstore.Rows, survey)
 	return survey, tally, err
 }

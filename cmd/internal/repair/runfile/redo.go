@@ -15,7 +15,10 @@ import (
 // prepareRedo adds the rows of a redo to the plan, once somebody has agreed.
 func (r *fileRun) prepareRedo(ctx context.Context) error {
 	var redo *proof.Redo
-	facts := redoFacts{hasUnreadExport: r.planner.HasUnreadExport(), mayAct: r.session.MayAct(), saysYes: r.session.Yes}
+	facts := redoFacts{
+		hasUnreadExport: r.planner.HasUnreadExport(), mayAct: r.session.MayAct(), saysYes: r.session.Yes,
+		lacksSecret: r.lackingSecrets() != nil,
+	}
 	return follow(ctx, func() action { return actionForRedo(facts) }, actions{
 		stopAtUnreadExport: r.stopAtUnreadExport,
 		showPlan: func(ctx context.Context) (err error) {
@@ -31,8 +34,9 @@ func (r *fileRun) prepareRedo(ctx context.Context) error {
 			facts.departs = redo.DepartsFromShown
 			return r.showRedo(ctx, redo)
 		},
-		endAtPlan:     func(context.Context) error { return errOnlyShown },
-		stopAtNewPlan: r.newPass(rowstore.Rows).stopAtNewPlan,
+		endAtPlan:           func(context.Context) error { return errOnlyShown },
+		stopAtNewPlan:       r.newPass(rowstore.Rows).stopAtNewPlan,
+		stopAtLackingSecret: r.newPass(rowstore.Rows).stopAtLackingSecrets,
 		agreeToRedo: func(ctx context.Context) error {
 			err := r.session.Confirm(ctx, exit.Refused, text.Text{"Redo %s {row|rows}?", "Refazer %s {linha|linhas}?"}, redo.Added())
 			if err != nil {
@@ -43,6 +47,23 @@ func (r *fileRun) prepareRedo(ctx context.Context) error {
 			return redo.Store(ctx, r.planner)
 		},
 	})
+}
+
+func (r *fileRun) withdrawRedo(ctx context.Context) (err error) {
+	r.withdrawnRedos, err = proof.WithdrawRedo(ctx, r.planner, r.options.RightRows)
+	return err
+}
+
+// warnOfEarlierRedo is for whoever meets the rows of a redo without having seen its own plan.
+func (p *listPass) warnOfEarlierRedo() {
+	if rows := p.Tally.OfRedo; rows.Count > 0 && !p.run.hasAgreedToRedo {
+		p.Session.Warn(text.Text{
+			"an earlier --redo has put %s of these rows into the plan, and any step that {it has|they have} had happens " +
+				"once more: %s. --is-right ID takes that back",
+			"um --redo anterior pôs %s destas linhas no plano, e cada passo que {ela já teve|elas já tiveram} acontece " +
+				"mais uma vez: %s. --is-right ID desfaz isso",
+		}, rows.Count, show.SomeKeys(rows))
+	}
 }
 
 func (r *fileRun) stopAtUnreadExport(context.Context) error {

@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/handler"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
@@ -62,6 +63,8 @@ type round struct {
 	// hasSent says that this round has worked an apply.
 	hasSent bool
 	resumed resumedApply
+	// withdrawnRedos has the rows whose redo --is-right has taken back.
+	withdrawnRedos repair.Keys
 	// calledRight has the ids of the rows that a person has called right at a question.
 	calledRight []string
 }
@@ -131,6 +134,8 @@ func (r *fileRun) carryOn(ctx context.Context) error {
 func (r *fileRun) send(ctx context.Context) (err error) {
 	if len(r.options.RightRows) == 0 {
 		err = r.sendLists(ctx)
+	} else {
+		err = r.withdrawRedo(ctx)
 	}
 	for errors.Is(err, errDoubtAccepted) {
 		err = r.sendLists(ctx)

@@ -10,6 +10,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/settle"
 	"reprise.dev/reprise/cmd/internal/repair/show"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -38,6 +39,11 @@ func (r *fileRun) settleAtTerminal(ctx context.Context, ended error) error {
 			r.forgetYes()
 		}
 		answers, err := asker.Ask(ctx, r.options.Undo)
+		if err != nil && answers.HasDecisions {
+			r.session.Report.Needs = nil // They are those of before the decisions.
+			r.session.Tell(bilingual.New("your decisions stand; the same command goes on with them",
+				"as suas decisões valem; o mesmo comando continua com elas"))
+		}
 		if err != nil {
 			return err
 		}

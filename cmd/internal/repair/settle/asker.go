@@ -101,6 +101,10 @@ func (a *Asker) beginGroup(line string) {
 // choice is one answer to a question. A person types its word, in either language.
 type choice struct{ word, meaning text.Text }
 
+func (c *choice) isTypedAs(typed string) bool {
+	return slices.Contains(c.word[:], strings.ToLower(strings.Join(strings.Fields(typed), " ")))
+}
+
 // choose returns the choice that a person has typed, or else the text. That is empty after Enter.
 func (a *Asker) choose(ctx context.Context, choices []*choice, otherwise text.Text) (*choice, string, error) {
 	out := a.session.Out
@@ -123,10 +127,7 @@ func (a *Asker) choose(ctx context.Context, choices []*choice, otherwise text.Te
 			})
 			continue
 		}
-		isTyped := func(offered *choice) bool {
-			word := strings.ToLower(strings.Join(strings.Fields(typed), " "))
-			return slices.Contains(offered.word[:], word)
-		}
+		isTyped := func(offered *choice) bool { return offered.isTypedAs(typed) }
 		if at := slices.IndexFunc(choices, isTyped); at >= 0 {
 			return choices[at], typed, nil
 		}

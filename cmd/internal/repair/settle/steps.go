@@ -32,6 +32,16 @@ var (
 	}
 )
 
+// isVerdict reports whether a hurried person has typed an answer to the question before.
+func isVerdict(typed string) bool {
+	for offered := range verdicts {
+		if offered.isTypedAs(typed) {
+			return true
+		}
+	}
+	return slices.Contains([]string{"y", "n", "s"}, typed)
+}
+
 // askAboutSteps asks until a group is settled, or a person leaves what remains of it.
 func (a *Asker) askAboutSteps(ctx context.Context, need needs.Need, group *counts.Leftover) error {
 	out := a.session.Out
@@ -80,6 +90,12 @@ func (a *Asker) explain(need needs.Need, group *counts.Leftover) {
 	isUnusualRefusal := need.Kind == needs.FutileRefusal || need.Kind == needs.HiddenRefusal
 	if isUnusualRefusal || (need.Kind == needs.Uncertain && isStatement) {
 		a.session.Out.Line(text.Text{"%s", "%s"}, need.Said)
+	}
+	if need.Kind == needs.Uncertain && group.Resend == counts.IsWithdrawn {
+		a.session.Out.Line(text.Text{
+			"The row is gone or has changed, or no longer wants this step, so a resend would not leave.",
+			"A linha sumiu ou mudou, ou não pede mais este passo, por isso um reenvio não sairia.",
+		})
 	}
 	for _, remark := range a.show.RemarksOn(group) {
 		a.session.Out.Line(text.Text{"%s", "%s"}, remark)
@@ -144,7 +160,8 @@ func (a *Asker) decideAll(ctx context.Context, group *counts.Leftover, verdict l
 			return nil
 		}
 		decision.Receipt, err = out.Ask(ctx, text.Text{"Its receipt, for a later step", "O recibo, para um passo seguinte"}, "")
-		if _, unusable := ledger.ParseReceipt(decision.Receipt); err != nil || unusable != nil {
+		_, unusable := ledger.ParseReceipt(decision.Receipt)
+		if err != nil || unusable != nil || isVerdict(decision.Receipt) {
 			out.Line(text.Text{"Without a receipt nothing is decided.", "Sem um recibo nada é decidido."})
 			return err
 		}

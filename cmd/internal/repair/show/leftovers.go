@@ -1,11 +1,9 @@
 package show
 
 import (
-	"slices"
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
@@ -102,7 +100,14 @@ func (r *Printer) linesOfLeftovers(need needs.Need, open needs.List) (lines []ne
 		for _, remark := range r.RemarksOn(group) {
 			lines = append(lines, needs.Way{What: "  " + remark})
 		}
-		for _, command := range r.commandsFor(need, group, open) {
+		commands, selected := r.commandsFor(need, group, open)
+		if selected < group.Count {
+			lines = append(lines, needs.Way{What: "  " + r.Session.Out.Say(text.Text{
+				"These commands name only the first %s. The next run names the others.",
+				"Estes comandos indicam só %s. A próxima execução indica os outros.",
+			}, selected)})
+		}
+		for _, command := range commands {
 			lines = append(lines, needs.Way{Command: command})
 		}
 	}
@@ -125,78 +130,4 @@ func (r *Printer) RemarksOn(group *counts.Leftover) (remarks []string) {
 		}, group.QuarantineEnd.Add(time.Second)))
 	}
 	return remarks
-}
-
-func (r *Printer) commandsFor(need needs.Need, group *counts.Leftover, open needs.List) []string {
-	const note = " --note TEXT"
-	filters, isExact := filtersFor(group, open)
-	if group.Outcome == rowstore.Uncertain {
-		return commandsForUncertain(group, filters, isExact)
-	}
-	selection := "--all " + filters
-	// The filters leave out a refusal that is no longer owed, so such a group goes by its keys.
-	if !isExact || group.Count == 1 || group.Resend != counts.Leaves {
-		var words []string
-		for _, key := range firstKeysOf(group) {
-			words = append(words, console.ShellWord(key))
-		}
-		selection = strings.Join(words, " ")
-	}
-	giveUp := "reprise review discard " + selection + note
-	switch group.Resend {
-	case counts.Leaves:
-		return []string{"reprise review resend " + selection + note, giveUp}
-	case counts.LeavesAfterRedo:
-		return []string{need.Next, giveUp}
-	default:
-		return []string{giveUp}
-	}
-}
-
-func commandsForUncertain(group *counts.Leftover, filters string, isExact bool) (commands []string) {
-	const note = " --note TEXT"
-	if group.Step == nil || !group.Step.IsStatement() {
-		commands = append(commands, "reprise review match FILE --apply"+note)
-	}
-	second := "resend"
-	if group.Resend == counts.IsWithdrawn {
-		second = "discard"
-	}
-	for _, verdict := range []string{"confirm", second} {
-		selection := verdict + " " + filters
-		if !isExact || group.Count == 1 {
-			selection = console.ShellWord(group.Effects[0].Key) + " " + verdict
-		}
-		commands = append(commands, "reprise review decide "+selection+note)
-	}
-	return commands
-}
-
-// filtersFor returns the flags of "reprise review" for a group. isExact is false if they would select another one too.
-func filtersFor(group *counts.Leftover, open needs.List) (filters string, isExact bool) {
-	var rivals []*counts.Leftover
-	for _, need := range open {
-		for _, other := range need.Leftovers {
-			if other != group && other.SharesReasonWith(group) {
-				rivals = append(rivals, other)
-			}
-		}
-	}
-	filters = "--kind " + group.Kind + " --reason " + console.ShellWord(group.Reason)
-	if len(rivals) == 0 {
-		return filters, group.Reason != ""
-	}
-	mayHaveSameCause := func(other *counts.Leftover) bool {
-		return other.Cause == group.Cause || (other.HasSeveralCauses && other.Resend != group.Resend)
-	}
-	hasOwnCause := group.Outcome == rowstore.Refused && group.Cause != "" && !group.HasSeveralCauses
-	return filters + " --answer " + console.ShellWord(group.Cause), hasOwnCause && !slices.ContainsFunc(rivals, mayHaveSameCause)
-}
-
-func firstKeysOf(group *counts.Leftover) (keys []string) {
-	const mostKeys = 20
-	for _, effect := range group.Effects[:min(len(group.Effects), mostKeys)] {
-		keys = append(keys, effect.Key)
-	}
-	return keys
 }

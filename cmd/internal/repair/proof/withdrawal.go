@@ -1,0 +1,85 @@
+package proof
+
+import (
+	"context"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+// A redo is stored at the first yes, and any later plan has its rows. This file lets a person take that yes back for a
+// row whose redo has not begun.
+
+// withdrawRedoSQL marks rows as a dismissed own write is marked, which keeps every plan from taking them. An apply that
+// has not ended could be sending them at this moment.
+const withdrawRedoSQL = `
+	with marked as (
+		update reparo_linha set refaz = false, ausencia = 'suspeita'
+		where posicao = any(@positions::bigint[]) and not exists (
+			select from reprocessamento where manipulador = @repair and modo = 'aplicar' and terminado_em is null)
+		returning posicao)
+	insert into reparo_aceite (posicao, resumo) select posicao, @dismissal from marked on conflict do nothing`
+
+// WithdrawRedo calls those of some rows right that wait for a redo, and returns them.
+func WithdrawRedo(ctx context.Context, r *planner.Repair, ids []string) (withdrawn repair.Keys, err error) {
+	err = r.WithReader(ctx, func(events rowstore.Reader) error {
+		rows, err := findUnbegunRedos(ctx, r, events, ids)
+		if err != nil || len(rows) == 0 {
+			return err
+		}
+		var positions []int64
+		for _, row := range rows {
+			positions = append(positions, row.Position)
+		}
+		marked, err := events.Tx.Exec(ctx, withdrawRedoSQL, pgx.StrictNamedArgs{
+			"positions": positions, "repair": r.File.Name, "dismissal": rowstore.Dismissal(rows[0]).Digest,
+		})
+		if err != nil {
+			return bilingual.Errorf("take back a redo of %s: %w", "retirar um redo de %s: %w", r.File.Name, err)
+		}
+		if marked.RowsAffected() > 0 {
+			for _, row := range rows {
+				withdrawn.Add(row.Label())
+			}
+		}
+		return nil
+	})
+	return withdrawn, err
+}
+
+// findUnbegunRedos leaves out a row whose former round still waits for its group, because only the redo would
+// tell of it.
+func findUnbegunRedos(ctx context.Context, r *planner.Repair, events rowstore.Reader, ids []string) (
+	found []*rowstore.Event, err error,
+) {
+	told, err := events.ToldRows(ctx)
+	if err != nil {
+		return nil, err
+	}
+	hasGroups := len(r.File.GroupColumns()) > 0
+	formerRounds := map[string]*rowstore.Event{}
+	err = events.Each(ctx, rowstore.Rows, nil, func(rows []*rowstore.Event) error {
+		for _, row := range rows {
+			if !slices.Contains(ids, row.Label()) {
+				continue
+			}
+			former := formerRounds[row.Key]
+			if row.Marks.IsRedone {
+				formerRounds[row.Key] = row
+				continue
+			}
+			isOfRedo := row.Marks.IsOfRedo || former != nil
+			awaitsGroup := hasGroups && former != nil && former.HasBegun() && !told.Has(former.Position)
+			if isOfRedo && row.Values != nil && len(row.Entries) == 0 && !told.Has(row.Position) && !awaitsGroup {
+				found = append(found, row)
+			}
+		}
+		return nil
+	})
+	return found, err
+}

@@ -1,0 +1,124 @@
+package show
+
+import (
+	"slices"
+	"strings"
+
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/repair/counts"
+	"reprise.dev/reprise/cmd/internal/repair/needs"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+)
+
+// This file writes the commands of "reprise review" that select one group of leftovers, and no other.
+
+const noteFlag = " --note TEXT"
+
+// commandsFor also returns how many of the group's effects the commands select.
+func (r *Printer) commandsFor(need needs.Need, group *counts.Leftover, open needs.List) (
+	commands []string, selected int64,
+) {
+	rivals := rivalsOf(group, open)
+	if group.Outcome == rowstore.Uncertain {
+		return commandsForUncertain(group, rivals)
+	}
+	selection, selected := selectRefusals(group, rivals)
+	giveUp := "reprise review discard " + selection + noteFlag
+	switch group.Resend {
+	case counts.Leaves:
+		return []string{"reprise review resend " + selection + noteFlag, giveUp}, selected
+	case counts.LeavesAfterRedo:
+		return []string{need.Next, giveUp}, selected
+	default:
+		return []string{giveUp}, selected
+	}
+}
+
+// rivalsOf returns the other groups that the filters for a group's step and reason would select too.
+func rivalsOf(group *counts.Leftover, open needs.List) (rivals []*counts.Leftover) {
+	for _, need := range open {
+		for _, other := range need.Leftovers {
+			if other != group && other.SharesReasonWith(group) {
+				rivals = append(rivals, other)
+			}
+		}
+	}
+	return rivals
+}
+
+func filtersFor(group *counts.Leftover) string {
+	return "--kind " + group.Kind + " --reason " + console.ShellWord(group.Reason)
+}
+
+func selectRefusals(group *counts.Leftover, rivals []*counts.Leftover) (selection string, selected int64) {
+	mayHaveSameCause := func(other *counts.Leftover) bool {
+		return other.Cause == group.Cause || (other.HasSeveralCauses && other.Resend != group.Resend)
+	}
+	hasOwnCause := group.Cause != "" && !group.HasSeveralCauses && !slices.ContainsFunc(rivals, mayHaveSameCause)
+	// The filters leave out a refusal that is no longer owed, so such a group goes by its keys.
+	takesFilters := group.Count > 1 && group.Resend == counts.Leaves && group.Reason != ""
+	switch {
+	case takesFilters && len(rivals) == 0:
+		return "--all " + filtersFor(group), group.Count
+	case takesFilters && hasOwnCause:
+		return "--all " + filtersFor(group) + " --answer " + console.ShellWord(group.Cause), group.Count
+	}
+	var words []string
+	for _, key := range firstKeysOf(group) {
+		words = append(words, console.ShellWord(key))
+	}
+	return strings.Join(words, " "), int64(len(words))
+}
+
+func commandsForUncertain(group *counts.Leftover, rivals []*counts.Leftover) (commands []string, selected int64) {
+	if group.Step == nil || !group.Step.IsStatement() {
+		commands = append(commands, "reprise review match FILE --apply"+noteFlag)
+	}
+	second := "resend"
+	if group.Resend == counts.IsWithdrawn {
+		second = "discard"
+	}
+	filters, selected := selectUncertain(group, rivals)
+	for _, verdict := range []string{"confirm", second} {
+		selection := verdict + " " + filters
+		if filters == "" {
+			selection = console.ShellWord(group.Effects[0].Key) + " " + verdict
+		}
+		commands = append(commands, "reprise review decide "+selection+noteFlag)
+	}
+	return commands, selected
+}
+
+// selectUncertain returns no filters if only the first key can stand for the group.
+func selectUncertain(group *counts.Leftover, rivals []*counts.Leftover) (filters string, selected int64) {
+	var excluded []string
+	var rivalEffects int64
+	for _, other := range rivals {
+		excluded = append(excluded, firstKeysOf(other)...)
+		rivalEffects += other.Count
+	}
+	own := firstKeysOf(group)
+	switch {
+	case group.Count == 1 || group.Reason == "":
+	case len(rivals) == 0:
+		return filtersFor(group), group.Count
+	case int64(len(excluded)) == rivalEffects && canBeSearched(excluded):
+		return filtersFor(group) + " --search " + console.ShellWord("!"+strings.Join(excluded, "|")), group.Count
+	case canBeSearched(own):
+		return filtersFor(group) + " --search " + console.ShellWord(strings.Join(own, "|")), int64(len(own))
+	}
+	return "", 1
+}
+
+// canBeSearched is false if a key has a sign that a search reads as its own.
+func canBeSearched(keys []string) bool {
+	return !slices.ContainsFunc(keys, func(key string) bool { return strings.Contains(key, "|") || len(strings.Fields(key)) != 1 })
+}
+
+func firstKeysOf(group *counts.Leftover) (keys []string) {
+	const mostKeys = 20
+	for _, effect := range group.Effects[:min(len(group.Effects), mostKeys)] {
+		keys = append(keys, effect.Key)
+	}
+	return keys
+}
