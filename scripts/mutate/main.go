@@ -167,7 +167,7 @@ func home(file string) string {
 var likely = map[string]string{
 	sittingCovers: "TestP34", sittingReleases: "TestP34", sittingForgets: "TestP34", sittingUnapproved: "TestP34",
 	sittingAgreements: "TestP34", sittingAnswers: "TestP34", sittingLeases: "TestP34", sittingOpenUndo: "TestP34",
-	sittingAsker: "TestP34", sittingSteps: "TestP34",
+	sittingAsker: "TestP34", sittingSteps: "TestP34", sittingMarks: "TestP34",
 	eraseTargets: "TestErase", eraseTraces: "TestErase", eraseCovers: "TestErase", eraseNeeds: "TestErase",
 	besideForestalls: "TestP30_RepairsRequest", besideHolds: "TestP30_RepairsRequest",
 	besideAuthors: "TestP30_RepairedRows", besideNotes: "TestP30_RepairedRows", besideWrites: "TestP30_RepairedRows",

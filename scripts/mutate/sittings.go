@@ -10,6 +10,7 @@ const (
 	sittingAnswers    = "../cmd/internal/repair/runfile/answers.go"
 	sittingLeases     = "../cmd/internal/repair/runfile/leases.go"
 	sittingOpenUndo   = "../cmd/internal/repair/runfile/openundo.go"
+	sittingMarks      = "../cmd/internal/repair/rowstore/marks.go"
 	sittingAsker      = "../cmd/internal/repair/settle/asker.go"
 	sittingSteps      = "../cmd/internal/repair/settle/steps.go"
 )
@@ -17,7 +18,7 @@ const (
 // sittingFiles are tested through the commands.
 var sittingFiles = []string{
 	sittingCovers, sittingReleases, sittingForgets, sittingUnapproved, sittingAgreements, sittingAnswers, sittingLeases,
-	sittingOpenUndo, sittingAsker, sittingSteps,
+	sittingOpenUndo, sittingAsker, sittingSteps, sittingMarks,
 }
 
 var sittings = []mutant{
@@ -32,6 +33,7 @@ var sittings = []mutant{
 	{"two people: the sender takes the smaller canary", sittingAgreements, "if isSmaller && !p.isOwn(given) {", "if isSmaller && false {"},
 	{"two people: no runner sends a resend", fileResends, "case lacksAgreement,", "case lacksAgreement && false,"},
 	{"two people: a plain yes agrees to no redo", sittingAgreements, "isBlindToRedo && !isOnRecord {", "isBlindToRedo && false {"},
+	{"redo: a withdrawn one is not sent", sittingMarks, "maps.Copy(isCalledRight, isDismissed)", "maps.Copy(isDismissed, isCalledRight)"},
 	{"forget: not after an approval", sittingUnapproved, "and r.modo = 'aplicar'", "and false"},
 	{"forget: what an export has settled is in doubt again", sittingForgets, "where e.chave = any(chaves) and e.desfecho = 'aplicado' and", "where false and"},
 	{"answers: they hold only for the shown rows", sittingAnswers, "and plan.criado_em > @grown_at", "and @grown_at::timestamptz is not null"},

@@ -30,7 +30,7 @@ begin
             and (canario.tipos, canario.significado) = (r.tipos, r.significado) and passos.enviou and passos.falhou is not true)
     then
         raise exception 'one of the two people has asked for a canary before %, and none has gone well', quote_literal(r.id)
-            using errcode = 'RP001', hint = 'reprise repair sends the canary first';
+            using errcode = 'RP001', hint = 'reprise repair sends the canary first, unless both agree with --canary 0';
     end if;
     perform ESQUEMA.efeito_revisao_acrescenta(r.id, 'liberar-reparo', p_origem,
         encode(ESQUEMA.reprocessamento_resumo(jsonb_populate_record(r, '{"limites": {}}')), 'hex'), false, r.estado,

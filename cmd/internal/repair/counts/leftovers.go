@@ -44,6 +44,8 @@ type Leftover struct {
 	Step    *file.Step       `json:"-"`
 	IsUndo  bool             `json:"-"`
 	Effects []LeftoverEffect `json:"-"`
+	// IsOfSomeRows says that only a part of the list was counted, so that other rows may have failed alike.
+	IsOfSomeRows bool `json:"-"`
 }
 
 // LeftoverRow names a row, or a group by its value.
@@ -73,7 +75,7 @@ func (c *counter) addLeftover(e *rowstore.Event, kind string, states []rowstore.
 	found := e.Entries[kind]
 	wanted := &Leftover{
 		Kind: kind, Outcome: found.Outcome, Reason: found.Reason, Cause: repair.CauseOf(found.Answer), Resend: resend,
-		IsUndo: found.IsUndo,
+		IsUndo: found.IsUndo, IsOfSomeRows: c.Only != nil,
 	}
 	if found.Outcome == rowstore.Refused {
 		wanted.Reason = gjson.GetBytes(found.Answer, "motivo").Str

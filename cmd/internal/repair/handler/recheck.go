@@ -200,7 +200,7 @@ func findWatchedRows(ctx context.Context, r rowstore.Reader, positions []int64, 
 	if err != nil {
 		return nil, err
 	}
-	isCalledRight, err := r.NeedingNothing(ctx, events)
+	isCalledRight, err := r.CalledRight(ctx, events)
 	if err != nil {
 		return nil, err
 	}
@@ -238,7 +238,7 @@ func findWatchedGroups(ctx context.Context, r rowstore.Reader, groups []*rowstor
 	if err != nil {
 		return nil, err
 	}
-	isCalledRight, err := r.NeedingNothing(ctx, members)
+	isCalledRight, err := r.CalledRight(ctx, members)
 	rowAt := map[int64]*rowstore.Event{}
 	for _, row := range members {
 		rowAt[row.Position] = row

@@ -109,7 +109,7 @@ func (s *Survey) compareRepaired(row *rowstore.Event, found planner.FoundRow, is
 	hasOtherValues = hasOtherValues && (!row.Marks.IsPinned() || isBack)
 	onValues := rowstore.VerdictOn(row, "values", found.Values)
 	switch {
-	case isBack && s.accepts(row, onValues):
+	case isBack && s.accepts(row, onValues, rowstore.VerdictOn(row, "still found", nil)):
 		return true
 	case hasOtherValues && (isBack || !s.isAnswered(row, onValues)):
 		s.name(&s.OtherValues, account.OtherValues, row)

@@ -21,7 +21,7 @@ import (
 // Nothing of it is stored until somebody agrees, so no other run can send it by mistake. From then on its rows are
 // ordinary ones, which are not named any more.
 type Redo struct {
-	// Tally counts the rows that the redo would add.
+	// Tally counts the rows that the redo would add, and those that an earlier redo has left unsent.
 	Tally *counts.Tally
 	// Repeated counts those of them that have been through their steps before.
 	Repeated int64
@@ -34,12 +34,21 @@ type Redo struct {
 	DepartsFromShown bool
 
 	repair string
-	added  []*rowstore.Event
-	digest string
+	// added has the rows that are new to the plan, and unsent those of earlier redos that this one would send too.
+	added, unsent []*rowstore.Event
+	digest        string
 }
 
 // Added counts the rows that the redo would add to the plan.
 func (redo *Redo) Added() int64 { return int64(len(redo.added)) }
+
+// Unsent names the rows that an earlier redo has added, and that this one would send too.
+func (redo *Redo) Unsent() (rows repair.Keys) {
+	for _, row := range redo.unsent {
+		rows.Add(row.Label())
+	}
+	return rows
+}
 
 // Has reports whether the row with an id belongs to the redo.
 func (redo *Redo) Has(id string) bool { return redo.Rows[rowstore.KeyOfRow(redo.repair, id)] }
@@ -86,12 +95,12 @@ func findRedo(ctx context.Context, r *planner.Repair, choice planner.Choice, can
 			return err
 		}
 		counting := counts.Counting{Canary: canary, Only: redo.Rows}
-		redo.Tally, err = counts.CountUnstored(ctx, r, events, redo.added, counting)
+		redo.Tally, err = counts.CountUnstored(ctx, r, events, slices.Concat(redo.unsent, redo.added), counting)
 		return err
 	})
 	sum := sha256.New()
 	fmt.Fprintln(sum, survey.history.Present.Digest)
-	for _, row := range slices.SortedFunc(slices.Values(redo.added), comparePositions) {
+	for _, row := range slices.SortedFunc(slices.Values(slices.Concat(redo.unsent, redo.added)), comparePositions) {
 		fmt.Fprintln(sum, row.Key, row.Version, string(row.Values))
 	}
 	redo.digest = fmt.Sprintf("%x", sum.Sum(nil)[:12])
@@ -114,6 +123,8 @@ func (s *Survey) findRowsToRedo(ctx context.Context, events rowstore.Reader, cho
 			redo.Rows[row.Key] = true
 			if isNew {
 				redo.added = append(redo.added, row)
+			} else if !row.IsHidden() && rowstore.HasOutcome(row.States(r.File), rowstore.Outcome.IsWork) {
+				redo.unsent = append(redo.unsent, row)
 			}
 		}
 		return err

@@ -6,6 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
@@ -42,14 +43,30 @@ func WithdrawRedo(ctx context.Context, r *planner.Repair, ids []string) (withdra
 		if err != nil {
 			return bilingual.Errorf("take back a redo of %s: %w", "retirar um redo de %s: %w", r.File.Name, err)
 		}
-		if marked.RowsAffected() > 0 {
-			for _, row := range rows {
-				withdrawn.Add(row.Label())
-			}
+		if marked.RowsAffected() == 0 {
+			return errOpenApply(ctx, events, r.File.Name)
+		}
+		for _, row := range rows {
+			withdrawn.Add(row.Label())
 		}
 		return nil
 	})
 	return withdrawn, err
+}
+
+const openApplySQL = `
+	select coalesce(min(id), 'ID') from reprocessamento where manipulador = $1 and modo = 'aplicar' and terminado_em is null`
+
+func errOpenApply(ctx context.Context, events rowstore.Reader, name string) error {
+	var apply string
+	if err := events.Tx.QueryRow(ctx, openApplySQL, name).Scan(&apply); err != nil {
+		return err
+	}
+	return bilingual.Errorf(
+		"nothing was recorded, because an approved plan is unfinished and may send those rows; end it with "+
+			`"reprise replay cancel %s", and run this command again`,
+		"nada foi registrado, pois um plano aprovado está inacabado e pode enviar essas linhas; encerre-o com "+
+			`"reprise replay cancel %s", e repita este comando`, apply).Because(replay.ErrState)
 }
 
 // findUnbegunRedos leaves out a row whose former round still waits for its group, because only the redo would
@@ -75,7 +92,8 @@ func findUnbegunRedos(ctx context.Context, r *planner.Repair, events rowstore.Re
 			}
 			isOfRedo := row.Marks.IsOfRedo || former != nil
 			awaitsGroup := hasGroups && former != nil && former.HasBegun() && !told.Has(former.Position)
-			if isOfRedo && row.Values != nil && len(row.Entries) == 0 && !told.Has(row.Position) && !awaitsGroup {
+			isUnbegun := row.Values != nil && len(row.Entries) == 0 && !row.IsHidden()
+			if isOfRedo && isUnbegun && !told.Has(row.Position) && !awaitsGroup {
 				found = append(found, row)
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
+	"maps"
 
 	"github.com/jackc/pgx/v5"
 
@@ -71,6 +72,8 @@ func NeedsNothing(row *Event) Verdict { return VerdictOn(row, "needs nothing", n
 // Dismissal is the verdict on a row that the repair's own writes have changed, and that needs none of its steps.
 func Dismissal(row *Event) Verdict { return VerdictOn(row, "own write", nil) }
 
+const hasVerdictSQL = `select posicao, true from reparo_aceite where posicao = any($1) and resumo = $2`
+
 // NeedingNothing returns the positions of those of some rows that have this verdict. A row may be nil.
 func (r Reader) NeedingNothing(ctx context.Context, rows []*Event) (map[int64]bool, error) {
 	var positions []int64
@@ -82,6 +85,23 @@ func (r Reader) NeedingNothing(ctx context.Context, rows []*Event) (map[int64]bo
 	if len(positions) == 0 {
 		return map[int64]bool{}, nil
 	}
-	return db.Pairs[int64, bool](ctx, r.Tx, `select posicao, true from reparo_aceite where posicao = any($1) and resumo = $2`,
-		positions, NeedsNothing(new(Event)).Digest)
+	return db.Pairs[int64, bool](ctx, r.Tx, hasVerdictSQL, positions, NeedsNothing(new(Event)).Digest)
+}
+
+// CalledRight returns the positions of those of some rows that no step may reach, whatever the query finds: the ones
+// that need nothing, and the dismissed ones.
+func (r Reader) CalledRight(ctx context.Context, rows []*Event) (map[int64]bool, error) {
+	isCalledRight, err := r.NeedingNothing(ctx, rows)
+	var hidden []int64
+	for _, row := range rows {
+		if row != nil && row.IsHidden() {
+			hidden = append(hidden, row.Position)
+		}
+	}
+	if err != nil || len(hidden) == 0 {
+		return isCalledRight, err
+	}
+	isDismissed, err := db.Pairs[int64, bool](ctx, r.Tx, hasVerdictSQL, hidden, Dismissal(new(Event)).Digest)
+	maps.Copy(isCalledRight, isDismissed)
+	return isCalledRight, err
 }

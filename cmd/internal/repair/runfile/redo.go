@@ -38,7 +38,8 @@ func (r *fileRun) prepareRedo(ctx context.Context) error {
 		stopAtNewPlan:       r.newPass(rowstore.Rows).stopAtNewPlan,
 		stopAtLackingSecret: r.newPass(rowstore.Rows).stopAtLackingSecrets,
 		agreeToRedo: func(ctx context.Context) error {
-			err := r.session.Confirm(ctx, exit.Refused, text.Text{"Redo %s {row|rows}?", "Refazer %s {linha|linhas}?"}, redo.Added())
+			err := r.session.Confirm(ctx, exit.Refused, text.Text{"Redo %s {row|rows}?", "Refazer %s {linha|linhas}?"},
+				redo.Added()+redo.Unsent().Count)
 			if err != nil {
 				return err
 			}
@@ -54,15 +55,17 @@ func (r *fileRun) withdrawRedo(ctx context.Context) (err error) {
 	return err
 }
 
+var earlierRedoWarning = text.Text{
+	"an earlier --redo has put %s of these rows into the plan, and any step that {it has|they have} had happens " +
+		"once more: %s. --is-right ID takes that back",
+	"um --redo anterior pôs %s destas linhas no plano, e cada passo que {ela já teve|elas já tiveram} acontece " +
+		"mais uma vez: %s. --is-right ID desfaz isso",
+}
+
 // warnOfEarlierRedo is for whoever meets the rows of a redo without having seen its own plan.
 func (p *listPass) warnOfEarlierRedo() {
 	if rows := p.Tally.OfRedo; rows.Count > 0 && !p.run.hasAgreedToRedo {
-		p.Session.Warn(text.Text{
-			"an earlier --redo has put %s of these rows into the plan, and any step that {it has|they have} had happens " +
-				"once more: %s. --is-right ID takes that back",
-			"um --redo anterior pôs %s destas linhas no plano, e cada passo que {ela já teve|elas já tiveram} acontece " +
-				"mais uma vez: %s. --is-right ID desfaz isso",
-		}, rows.Count, show.SomeKeys(rows))
+		p.Session.Warn(earlierRedoWarning, rows.Count, show.SomeKeys(rows))
 	}
 }
 
@@ -121,6 +124,9 @@ func (r *fileRun) showRedo(ctx context.Context, redo *proof.Redo) error {
 			"%s of these {has|have} had {its|their} steps already, and {gets|get} all of them once more",
 			"%s destas já {recebeu|receberam} os passos, e {recebe|recebem} todos mais uma vez",
 		}, redo.Repeated)
+	}
+	if unsent := redo.Unsent(); unsent.Count > 0 {
+		session.Warn(earlierRedoWarning, unsent.Count, show.SomeKeys(unsent))
 	}
 	if before := redo.RedoneBefore; before.Count > 0 {
 		session.Warn(text.Text{

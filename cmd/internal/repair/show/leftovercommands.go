@@ -56,7 +56,7 @@ func selectRefusals(group *counts.Leftover, rivals []*counts.Leftover) (selectio
 	}
 	hasOwnCause := group.Cause != "" && !group.HasSeveralCauses && !slices.ContainsFunc(rivals, mayHaveSameCause)
 	// The filters leave out a refusal that is no longer owed, so such a group goes by its keys.
-	takesFilters := group.Count > 1 && group.Resend == counts.Leaves && group.Reason != ""
+	takesFilters := group.Count > 1 && group.Resend == counts.Leaves && group.Reason != "" && !group.IsOfSomeRows
 	switch {
 	case takesFilters && len(rivals) == 0:
 		return "--all " + filtersFor(group), group.Count
@@ -100,9 +100,9 @@ func selectUncertain(group *counts.Leftover, rivals []*counts.Leftover) (filters
 	own := firstKeysOf(group)
 	switch {
 	case group.Count == 1 || group.Reason == "":
-	case len(rivals) == 0:
+	case len(rivals) == 0 && !group.IsOfSomeRows:
 		return filtersFor(group), group.Count
-	case int64(len(excluded)) == rivalEffects && canBeSearched(excluded):
+	case int64(len(excluded)) == rivalEffects && canBeSearched(excluded) && !group.IsOfSomeRows:
 		return filtersFor(group) + " --search " + console.ShellWord("!"+strings.Join(excluded, "|")), group.Count
 	case canBeSearched(own):
 		return filtersFor(group) + " --search " + console.ShellWord(strings.Join(own, "|")), int64(len(own))
