@@ -40,7 +40,7 @@ func TestP34_RepairFile_ApprovedRedoIsCancelledFirst(t *testing.T) {
 	s.withFile().want(exitDone, "replay", "approve", "coupon.rows-2")
 	s.prints("reprise replay cancel apply-coupon.rows-2", exitRefused, s.args("--is-right", "2")...)
 	s.want(exitDone, "replay", "cancel", "apply-coupon.rows-2")
-	s.prints("Recorded as right: 2", exitPartial, s.args("--is-right", "2")...)
+	s.prints("Recorded as right: 8, 2", exitPartial, s.args("--is-right", "2", "--is-right", "8")...)
 }
 
 func TestP34_RepairFile_AcceptedReturnIsNotAskedAgain(t *testing.T) {

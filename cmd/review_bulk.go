@@ -78,7 +78,8 @@ func (b *bulk) command(c *cobra.Command) *cobra.Command {
 
 func (b *bulk) run(cmd *cobra.Command, keys []string) (err error) {
 	ctx, a, q := cmd.Context(), b.data.App, b.filter
-	if b.all == (len(keys) > 0) || !b.all && q.Kind+q.Execution+q.Reason+q.Text+b.since+b.cause != "" {
+	hasFiltersWithoutAll := !b.all && q.Kind+q.Execution+q.Reason+q.Text+b.since+b.cause != ""
+	if b.all == (len(keys) > 0) || hasFiltersWithoutAll {
 		return exit.AsUsage(bilingual.Errorf("name effects, or use --all with any filters",
 			"indique os efeitos, ou use --all, com ou sem filtros"))
 	}

@@ -352,7 +352,7 @@ var errVariableHost = bilingual.New(
 
 func (c Config) checkURL(text string) error {
 	u, err := url.Parse(text)
-	isInvalid := err != nil || u.Hostname() == "" || u.Scheme != "http" && u.Scheme != "https"
+	isInvalid := err != nil || u.Hostname() == "" || !slices.Contains([]string{"http", "https"}, u.Scheme)
 	switch {
 	case (isInvalid || u.User != nil) && variableHost.MatchString(text):
 		return errVariableHost

@@ -7,7 +7,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/schema/bilingual"
@@ -26,8 +25,8 @@ const withdrawRedoSQL = `
 		returning posicao)
 	insert into reparo_aceite (posicao, resumo) select posicao, @dismissal from marked on conflict do nothing`
 
-// WithdrawRedo calls those of some rows right that wait for a redo, and returns them.
-func WithdrawRedo(ctx context.Context, r *planner.Repair, ids []string) (withdrawn repair.Keys, err error) {
+// WithdrawRedo calls those of some rows right that wait for a redo, and returns their ids.
+func WithdrawRedo(ctx context.Context, r *planner.Repair, ids []string) (withdrawn []string, err error) {
 	err = r.WithReader(ctx, func(events rowstore.Reader) error {
 		rows, err := findUnbegunRedos(ctx, r, events, ids)
 		if err != nil || len(rows) == 0 {
@@ -47,7 +46,7 @@ func WithdrawRedo(ctx context.Context, r *planner.Repair, ids []string) (withdra
 			return errOpenApply(ctx, events, r.File.Name)
 		}
 		for _, row := range rows {
-			withdrawn.Add(row.Label())
+			withdrawn = append(withdrawn, row.Label())
 		}
 		return nil
 	})

@@ -100,7 +100,8 @@ func (r *fileRun) recallAnswers(ctx context.Context, list rowstore.List) (covere
 
 func (a storedAnswer) holdsToday() bool {
 	name := slips.Name(a.Name)
-	isOutdated := slices.Contains(passingDoubts, name) || (slices.Contains(doubtsOfOthers, name) && !a.IsQuiet)
+	isOvertakenByOthers := slices.Contains(doubtsOfOthers, name) && !a.IsQuiet
+	isOutdated := slices.Contains(passingDoubts, name) || isOvertakenByOthers
 	return slices.Contains(slips.Acceptable(), name) && !isOutdated
 }
 

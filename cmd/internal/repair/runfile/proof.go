@@ -32,8 +32,8 @@ func (r *fileRun) countRows(ctx context.Context) (*proof.Survey, *counts.Tally, 
 	if err != nil {
 		return nil, nil, err
 	}
-	if survey.Accepted.Count == 0 {
-		survey.Accepted = r.withdrawnRedos
+	for _, id := range r.withdrawnRedos {
+		survey.Accepted.Add(id)
 	}
 	tally, err := r.countList(ctx, rowstore.Rows, survey)
 	return survey, tally, err

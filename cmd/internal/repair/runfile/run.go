@@ -11,7 +11,6 @@ import (
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
-	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/handler"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
@@ -64,7 +63,7 @@ type round struct {
 	hasSent bool
 	resumed resumedApply
 	// withdrawnRedos has the rows whose redo --is-right has taken back.
-	withdrawnRedos repair.Keys
+	withdrawnRedos []string
 	// calledRight has the ids of the rows that a person has called right at a question.
 	calledRight []string
 }

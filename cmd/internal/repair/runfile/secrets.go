@@ -41,7 +41,8 @@ func (r *fileRun) lackingSecrets() error {
 
 // leaveSendingToOthers lets one of two people agree to a plan without secrets, even with a role that may send.
 func (r *fileRun) leaveSendingToOthers() {
-	if lacking := r.lackingSecrets(); lacking != nil && (r.session.HasFourEyes() || r.session.NeedsAgreements()) {
+	needsTwoPeople := r.session.HasFourEyes() || r.session.NeedsAgreements()
+	if lacking := r.lackingSecrets(); lacking != nil && needsTwoPeople {
 		r.session.Warn(cannotSendFromHere, lacking)
 		r.session.Role.Sends = false
 	}

@@ -86,12 +86,14 @@ func (p *listPass) goesBy(past histories, list rowstore.List, keys []string) boo
 		return false
 	}
 	isAskedByColleague := p.isOfColleague(shown) || p.isOfColleague(past.waitingCanary(*shown))
+	isAttendedBySecond := p.Session.Attended() && isAskedByColleague
+	fitsSequence := !p.KeepsSequence() || shown.Partitions == 1
 	return shownFacts{
 		isOpen:           past.plans.Unapproved() == shown.ID,
 		isCurrent:        p.run.isCurrent(shown, past.plans, p.run.planner.ChangedAt(list)),
-		fitsRun:          haveSameKeys(shown.Scope.Orders, keys) && (!p.KeepsSequence() || shown.Partitions == 1),
+		fitsRun:          haveSameKeys(shown.Scope.Orders, keys) && fitsSequence,
 		saysYes:          p.Session.Yes,
-		isSecondPerson:   (p.Session.Attended() && isAskedByColleague) || len(past.agreements) > 0,
+		isSecondPerson:   isAttendedBySecond || len(past.agreements) > 0,
 		hasResumedCanary: p.hasResumedCanary, cannotPlan: p.run.handler.Asker.Check() != nil && !list.IsUndo(),
 	}.goesByShownPlan()
 }

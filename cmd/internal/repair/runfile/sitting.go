@@ -67,7 +67,8 @@ func (r *fileRun) isOpenToAnswers(ctx context.Context, ended error) bool {
 // now, and asks for its own yes.
 func (r *fileRun) needsOnlyNewPlan(ended error) bool {
 	open := r.session.Report.Needs
-	return ended == nil && r.hasSent && r.options.jobs() == 0 && (open.Has(needs.LeftRows) || open.Has(needs.NewRows))
+	hasChangedRows := open.Has(needs.LeftRows) || open.Has(needs.NewRows)
+	return ended == nil && r.hasSent && r.options.jobs() == 0 && hasChangedRows
 }
 
 func (r *fileRun) forgetYes() {
