@@ -59,7 +59,7 @@ func TestRepairFile_FitsAScreen(t *testing.T) {
 	printed := s.want(exitDone, "repair", s.path, "--nothing-sent", "--yes")
 	wantPhrases(t, printed.out, "cents 32,200", "The repair is complete. Nothing in it needs a person.\n")
 	// A terminal erases the line of progress. A pipe gets one every few seconds, so their number depends on the load.
-	progressLine := regexp.MustCompile(`(?m)^(\S*coupon\.\S+ .* of \d+ events?\b.*|coupon: \d+ rows? read)\n`)
+	progressLine := regexp.MustCompile(`(?m)^coupon( .* of \d+ (events?|parts)\b.*|: \d+ rows? read)\n`)
 	wantAtMostLines(t, printed.out+progressLine.ReplaceAllString(printed.errout, ""), 25)
 
 	// Support looks a row up without having the file.

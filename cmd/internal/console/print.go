@@ -68,21 +68,26 @@ func (s *StatusLine) Show(line string) {
 	isDue := age-time.Duration(lastProgress.Load()) > progressInterval || (s.isEager && s.text == "")
 	switch {
 	case s.terminal && time.Since(s.last) > 100*time.Millisecond:
-		shown := Printable(line)
-		if width := WidthOf(os.Stderr); width > 1 { // Only the last row of a longer line could be erased.
-			shown = text.Truncate(shown, width-1)
-		}
-		fmt.Fprint(s.w, eraseLine+shown)
+		fmt.Fprint(s.w, eraseLine+withinOneRow(line))
 		s.shown = true
 		isStatusShown.Store(true)
 	case !s.terminal && line != s.text && isDue:
-		fmt.Fprintln(s.w, Printable(line))
+		fmt.Fprintln(s.w, withinOneRow(line))
 		lastProgress.Store(int64(age))
 	default:
 		return
 	}
 	s.last = time.Now()
 	s.text = line
+}
+
+// withinOneRow cuts a text to the width of a terminal. Only the last row of a longer line could be erased, and a
+// terminal that cannot erase would break it inside a word.
+func withinOneRow(line string) string {
+	if width := WidthOf(os.Stderr); width > 1 {
+		return text.Truncate(Printable(line), width-1)
+	}
+	return Printable(line)
 }
 
 // Done erases the line from a terminal.
