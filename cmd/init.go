@@ -42,7 +42,7 @@ type initializer struct {
 	events        *pgxpool.Pool // the database that has them
 	upToDate      bool          // the database needs no migration
 	namesDatabase bool          // the plan has an environment that the database has yet to get
-	installed     bool          // the tables of Reprise exist; known only for a repair
+	ledgerPlace
 
 	findings      setup.Findings
 	flagged, kept map[string]bool // the topics of concerns that a flag has decided, and that an answer has
@@ -60,12 +60,14 @@ func newInit(a *app.App) *cobra.Command {
 			"get it, and prints the next commands. On a terminal it asks for what the flags leave open.\n\n" +
 			"It tests its guesses against the rows. Where those speak for another key, time or order, it asks on a " +
 			"terminal; elsewhere it warns, and names the flag. It works out at most 10000 columns and members of JSON.\n\n" +
+			"With --schema, Reprise's tables get a schema of their own, which a terminal offers too. A ledger that exists " +
+			"stays where it is.\n\n" +
 			"With --repair it prepares for \"reprise repair\" instead: the rows of any table with an id and a time can stand " +
 			"for the events, the skeleton is a query, and Reprise's tables get a schema of their own, unless they exist.\n\n" +
 			"It only reads the database, and overwrites no file. It writes to --config or $REPRISE_CONFIG, else for " +
 			"root to /etc/reprise/reprise.toml, else to ~/.config/reprise/config.toml. The URL goes into " +
 			"credentials/database beside it.",
-		Example: "  reprise init\n  reprise init --database postgres://shop@localhost/shop --table outbox --zone UTC\n" +
+		Example: "  reprise init --schema reprise\n  reprise init --database postgres://shop@localhost/shop --table outbox --zone UTC\n" +
 			"  reprise init --state orders --column key=order_id\n  reprise init --repair --table bills",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -104,7 +106,8 @@ func (n *initializer) run(ctx context.Context) error {
 		}
 	}()
 	steps := []func(context.Context) error{
-		n.askDatabase, n.connect, n.findEvents, n.settleEvents, n.findState, n.findZone, n.askEnvironment,
+		n.askDatabase, n.placeTables, n.connect, n.findEvents, n.settleEvents, n.findState, n.findZone, n.askEnvironment,
+		n.offerSchema, n.readConsumerPath,
 	}
 	if n.plan.Repair {
 		steps = []func(context.Context) error{
@@ -127,10 +130,6 @@ func (n *initializer) readFlags() (err error) {
 	if n.plan.Repair && n.state.Table != "" {
 		return bilingual.New("--repair and --state exclude each other: a query has no state",
 			"--repair e --state se excluem: uma consulta não tem estado")
-	}
-	if n.Schema != "" && !n.plan.Repair {
-		return bilingual.New("a configuration cannot keep --schema: add search_path=NAME to the database's URL",
-			"uma configuração não guarda --schema: acrescente search_path=NOME à URL do banco")
 	}
 	if err := n.readColumns(); err != nil {
 		return err

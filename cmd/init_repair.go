@@ -1,7 +1,6 @@
 package cmd
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,35 +12,9 @@ import (
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/setup"
 	"reprise.dev/reprise/cmd/internal/sheet"
-	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
-
-// placeTables chooses the schema of Reprise's tables. Those that exist stay, because a second ledger would not know
-// what was sent. The next step connects as the new configuration will.
-func (n *initializer) placeTables(ctx context.Context) error {
-	asked := n.Schema
-	n.Schema = ""
-	pool, err := n.Open(ctx, schema.Options{MaxConns: 1})
-	if err != nil {
-		return n.unreached(err, "--database")
-	}
-	defer pool.Close()
-	n.Pool = nil
-	installed, err := schema.Installed(ctx, pool)
-	if err != nil {
-		return err
-	}
-	if installed != "" && asked != "" && asked != installed {
-		return exit.AsUsage(bilingual.Errorf(
-			"this database has its ledger in schema %s, and holds only one: leave --schema out; nothing was written",
-			"este banco tem seu registro de efeitos no schema %s, e só cabe um: omita --schema; nada foi gravado", installed))
-	}
-	n.plan.Schema, n.installed = cmp.Or(installed, asked, schema.UsualOwnSchema), installed != ""
-	n.Config.Schema = n.plan.Schema
-	return nil
-}
 
 // surveyForRepair describes the table of a repair, with the columns that are chosen so far.
 func (n *initializer) surveyForRepair(ctx context.Context, d app.Database) error {
@@ -118,13 +91,7 @@ func (n *initializer) reportRepair(files []string) error {
 		out.Fact(events, text.Text{"%s, sorted by %s: %s", "%s, na ordem de %s: %s"}, t.Name, t.Cursor, n.types(t))
 		n.reportColumns()
 	}
-	place := text.Text{
-		"%s will hold Reprise's tables; none of yours changes", "%s terá as tabelas do Reprise; nenhuma das suas muda",
-	}
-	if n.installed {
-		place = text.Text{"%s has Reprise's tables already", "%s já tem as tabelas do Reprise"}
-	}
-	out.Fact(text.Text{"schema", "schema"}, place, n.plan.Schema)
+	n.reportSchema()
 	out.Fact(text.Text{"written", "gravados"}, sheet.AsIs, strings.Join(files, ", "))
 	out.Line(text.Text{
 		"\nThe query will find events like this one in reprise_events:\n  %s",

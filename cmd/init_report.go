@@ -65,6 +65,9 @@ func (n *initializer) report(files []string) error {
 		if n.plan.State != nil {
 			result["state"] = n.plan.State
 		}
+		if n.plan.Schema != "" {
+			result["schema"], result["search_path"] = n.plan.Schema, n.consumerPath
+		}
 		return console.PrintJSON(out.Writer, result)
 	}
 	out.Fact(text.Text{"events", "eventos"}, text.Text{"%s, sorted by %s", "%s, na ordem de %s"}, t.Name, t.Cursor)
@@ -72,6 +75,7 @@ func (n *initializer) report(files []string) error {
 		n.types(t), t.Sampled)
 	n.reportColumns()
 	n.reportState()
+	n.reportSchema()
 	out.Fact(text.Text{"written", "gravados"}, sheet.AsIs, strings.Join(files, ", "))
 	out.Line(text.Text{
 		"\nA handler will get events like this one, whose key is %s:\n  %s",
@@ -84,6 +88,7 @@ func (n *initializer) report(files []string) error {
 		})
 	}
 	n.reportVersion()
+	n.reportConsumerPath()
 	out.Line(text.Text{
 		"\nNext, check last night. No effect is sent:", "\nAgora verifique a última noite. Nenhum efeito é enviado:",
 	})

@@ -98,7 +98,6 @@ func TestInit_SaysWhatItFound(t *testing.T) {
 		{"create table sums (day date unique, n int)", "--state sums", "no unique column that can hold a key"},
 		{"", "--child users", "goes with --state"},
 		{"", "--zone Mars/Olympus", "--zone"},
-		{"", "--schema other", "search_path=NAME"},
 	} {
 		s.exec(c.sql + ";")
 		wantPhrases(t, s.want(exitUsage, strings.Fields("init "+c.flags)...).errout, c.said)
@@ -153,12 +152,13 @@ func TestInit_Questions(t *testing.T) {
 		{"[UTC]: ", "Asia/Tokyo"},
 		{"[production]: ", "my shop"},
 		{"[production]: ", ""},
+		{"in the schema reprise? (y/n) [y]: ", ""},
 		{"migrate --environment production", ""},
 	}...)
 	s.url = ""
 	s.converse([]string{"init"}, dialogue)
 	c, err := config.Parse(s.configText())
-	if err != nil || c.Zone != "Asia/Tokyo" || c.Environment != "production" ||
+	if err != nil || c.Zone != "Asia/Tokyo" || c.Environment != "production" || c.Schema != "reprise" ||
 		c.Sources["outbox-2"].Table != `public."Outbox 2"` {
 		t.Errorf("%v in\n%s", err, s.configText())
 	}

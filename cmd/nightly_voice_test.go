@@ -13,7 +13,7 @@ var engineTalk = regexp.MustCompile(`(?i) orders?\b|poison|partition|stalled|ao-
 func (m *team) reads(line string, code, mostLines int, phrases ...string) {
 	m.t.Helper()
 	printed := m.want(code, strings.Fields(line)...)
-	whole := printed.errout + printed.out
+	whole := withoutProgress(printed.errout) + printed.out
 	wantPhrases(m.t, strings.Join(strings.Fields(whole), " "), phrases...)
 	wantAtMostLines(m.t, whole, mostLines)
 	if found := engineTalk.FindString(strings.ReplaceAll(whole, "--limit-effects 0", "")); found != "" {

@@ -46,6 +46,13 @@ func TestRepair_SaysOnlyWhatApplies(t *testing.T) {
 	wantPhrases(t, s.want(exitDone, repairArgs("--yes", "--verbose")...).out, "0 uncertain", "intact, head")
 }
 
+var progressLine = regexp.MustCompile(
+	`(?m)^(\S+ .* of [\d,]+ (events?|parts)\b.*|\S+: [\d,]+ (rows? read|events?)|\S+: the provider was asked about .*)\n`)
+
+// withoutProgress leaves what stays on a terminal. A pipe gets a line of progress every few seconds, so their number
+// depends on the load.
+func withoutProgress(errout string) string { return progressLine.ReplaceAllString(errout, "") }
+
 func wantAtMostLines(t *testing.T, printed string, most int) {
 	t.Helper()
 	t.Log("\n" + printed)
@@ -58,9 +65,7 @@ func TestRepairFile_FitsAScreen(t *testing.T) {
 	s := newWinterShop(t, textOfFile(t, "manual/02-repair.md"))
 	printed := s.want(exitDone, "repair", s.path, "--nothing-sent", "--yes")
 	wantPhrases(t, printed.out, "cents 32,200", "The repair is complete. Nothing in it needs a person.\n")
-	// A terminal erases the line of progress. A pipe gets one every few seconds, so their number depends on the load.
-	progressLine := regexp.MustCompile(`(?m)^coupon( .* of \d+ (events?|parts)\b.*|: \d+ rows? read)\n`)
-	wantAtMostLines(t, printed.out+progressLine.ReplaceAllString(printed.errout, ""), 25)
+	wantAtMostLines(t, printed.out+withoutProgress(printed.errout), 25)
 
 	// Support looks a row up without having the file.
 	s.answers("explain coupon/7", exitDone, "coupon.refund: applied")

@@ -158,7 +158,7 @@ func TestP26_RespeltPrograms(t *testing.T) {
 			var said []string
 			story.play(s, func(code int, flags ...string) {
 				result := s.want(code, s.args(flags...)...)
-				said = append(said, result.out, result.errout, s.got("/tell"), s.got("/mail"))
+				said = append(said, result.out, withoutProgress(result.errout), s.got("/tell"), s.got("/mail"))
 			})
 			said = append(said, s.run("repair", s.path, "--export", "csv").out)
 			return strings.Split(changingText.ReplaceAllString(strings.Join(said, "\n"), "…"), "\n")

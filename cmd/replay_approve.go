@@ -29,7 +29,8 @@ func newReplayApprove(a *app.App) *cobra.Command {
 			"configuration key: the apply keeps the simulation's value, and only hosts that still have that value " +
 			"work it. With four-eyes on, the person who requested the simulation cannot approve it.\n\n" +
 			"First it prints what the apply will do. It warns of rows that people have edited or acknowledged, of " +
-			"effects that are too old, and of a kind that the ledger has never seen. After a warning it asks, if it " +
+			"effects that are too old or may have left already, and of events that have changed in their source. It " +
+			"leaves out the rows of a fold whose history is in doubt. After a warning it asks, if it " +
 			"was typed at a shell; in a script it goes on. --without-order and --without-kind leave a part out.\n\n" +
 			"The approval binds: if a simulated event now has a new effect, or one with another content, the " +
 			"apply holds that effect, lists the event among its failures, and ends partial.\n\n" +
@@ -76,7 +77,8 @@ func newReplayApprove(a *app.App) *cobra.Command {
 	c.Flags().StringVar(&approval.NewID, "id", "",
 		"`name` of the apply (default: the simulation's, with apply- in place of simulate-)")
 	c.Flags().StringArrayVar(&approval.Accepted, "accept", nil,
-		"accept that this `key` of the configuration changed since the simulation, doubt:NAME of a repair file, or \"repair\" to rewrite the rows that one wrote (repeat the flag for more)")
+		"accept that this `key` of the configuration changed since the simulation, doubt:NAME of a repair file, \"repair\" to rewrite the rows that one wrote, "+
+			"or \"history\" to rewrite those whose history is in doubt (repeat the flag for more)")
 	c.Flags().StringArrayVar(&approval.LeftOut.Orders, "without-order", nil,
 		"leave the row and the effects of this `order` alone (repeat the flag for more)")
 	c.Flags().StringArrayVar(&approval.LeftOut.Kinds, "without-kind", nil,

@@ -132,6 +132,8 @@ type renamedKinds struct {
 func (h renamedKinds) Kinds() []string { return h.firsts }
 func (h renamedKinds) Ordered() bool   { return replay.IsOrdered(h.Handler) }
 
+func (h renamedKinds) IgnoredTypes() []string { return replay.IgnoredTypes(h.Handler) }
+
 func (c *Config) withFirstKinds(h replay.Handler) replay.Handler {
 	if firsts := c.renamed["effects"].firsts(h.Kinds()); !slices.Equal(firsts, h.Kinds()) {
 		return renamedKinds{h, firsts}

@@ -43,6 +43,8 @@ type Handler struct {
 	State       *State        `toml:"state"`
 	// Formerly are its earlier names, oldest first.
 	Formerly []string `toml:"formerly" local:"true"`
+	// Ignores are the types of event that do not change the state. They change no result, so they are no deploy.
+	Ignores []string `toml:"ignores" local:"true"`
 }
 
 var defaultHandler = Handler{Timeout: 3 * time.Second, MemoryMB: 1024}
@@ -110,7 +112,8 @@ func (c *Config) openHandlers(p *problems) {
 		}
 		kinds, others := c.kindsOf(name)
 		c.handlers[name] = handler.New(name, described.Events, kinds, described.State.table(), source).
-			Without(c.withLaterKinds(others)).RenamedTo(c.renamed["handlers"].later(name)).InOrder(described.Ordered)
+			Without(c.withLaterKinds(others)).RenamedTo(c.renamed["handlers"].later(name)).InOrder(described.Ordered).
+			Ignoring(described.Ignores)
 	}
 }
 
@@ -136,6 +139,10 @@ func (h *Handler) validate(p *problems, where string) {
 		"%s.events: diga que tipos de evento ele aceita",
 		where,
 	)
+	for _, name := range h.Ignores {
+		p.say(slices.Contains(h.Events, name), "%s: %q is in both events and ignores; remove it from one",
+			"%s: %q está em events e em ignores; tire-o de um deles", where, name)
+	}
 	p.say(h.Files != nil && (len(h.Command) == 0 || h.Folder == "" || len(h.Files) == 0),
 		"%s.files goes with a command and its folder, and names at least one file or folder",
 		"%s.files acompanha um command e o folder dele, e indica ao menos um arquivo ou pasta",

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -16,6 +17,8 @@ import (
 	"reprise.dev/reprise/batch/internal/effects/statement"
 	"reprise.dev/reprise/batch/internal/judge/past"
 	"reprise.dev/reprise/batch/internal/rows/repaired"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/batch/state"
 )
 
@@ -117,6 +120,36 @@ func (c *Config) CollectRepairedRows(ctx context.Context, pool *pgxpool.Pool) er
 	return c.eachTable(ctx, pool, func(handler string, table *state.Table) error {
 		return db.LongTx(ctx, pool, func(tx pgx.Tx) error { return repaired.Collect(ctx, tx, handler, table, nil) })
 	})
+}
+
+// RowNoter returns the function with which a step notes its rows in the handlers' tables, inside its own transaction.
+// A table that cannot be read stops no repair: [Config.CollectRepairedRows] meets it later, and reports it.
+func (c *Config) RowNoter() func(context.Context, pgx.Tx, slips.NotedStep) error {
+	var tables sync.Map
+	noteRows := func(ctx context.Context, tx pgx.Tx, h replay.Handler, step slips.NotedStep) error {
+		known, isKnown := tables.Load(h.Name())
+		table, _ := known.(*state.Table)
+		if !isKnown {
+			var err error
+			if table, err = state.Read(ctx, tx, h.Name(), *h.State()); err != nil {
+				return err
+			}
+			tables.Store(h.Name(), table)
+		}
+		return repaired.CollectInStep(ctx, tx, h.Name(), table, step)
+	}
+	return func(ctx context.Context, tx pgx.Tx, step slips.NotedStep) error {
+		for _, name := range slices.Sorted(maps.Keys(c.Handlers())) {
+			h := c.Handlers()[name]
+			if h.State() == nil {
+				continue
+			}
+			if pgx.BeginFunc(ctx, tx, func(part pgx.Tx) error { return noteRows(ctx, part, h, step) }) != nil {
+				tables.Delete(h.Name()) // The table may have been altered.
+			}
+		}
+		return ctx.Err()
+	}
 }
 
 // ForgetRightRows compares the rows that a repair has written with their events. Those that are right need nothing, and

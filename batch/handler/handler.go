@@ -26,6 +26,7 @@ type Handler struct {
 	table  *replay.Table
 
 	ordered bool
+	ignored []string // types of event that do not change the state
 }
 
 // New returns a handler for events of some types, with the kinds of effect that it may return. table holds its states;
@@ -48,6 +49,15 @@ func (h *Handler) InOrder(ordered bool) *Handler {
 
 // Ordered serves [replay.IsOrdered].
 func (h *Handler) Ordered() bool { return h.ordered }
+
+// Ignoring sets the types of event of which the team has said that they do not change the state.
+func (h *Handler) Ignoring(types []string) *Handler {
+	h.ignored = types
+	return h
+}
+
+// IgnoredTypes serves [replay.IgnoredTypes].
+func (h *Handler) IgnoredTypes() []string { return h.ignored }
 
 // RenamedTo makes the handler answer to the names that it got after its first one.
 func (h *Handler) RenamedTo(names []string) *Handler {

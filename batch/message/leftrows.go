@@ -3,6 +3,7 @@ package message
 import (
 	"slices"
 	"strconv"
+	"strings"
 )
 
 // Reasons why an apply leaves a row that it could have written.
@@ -13,6 +14,8 @@ const (
 	rowOfRepair       Code = "linha-de-reparo"
 	wouldOvertake     Code = "ultrapassaria"
 	rowOutran         Code = "linha-adiantada"
+	hasUnlistedType   Code = "tipo-nao-listado"
+	lacksBeginning    Code = "historico-sem-inicio"
 )
 
 var leftRows = catalogue{
@@ -52,6 +55,18 @@ var leftRows = catalogue{
 		"a linha dele avançou além dos eventos dobrados, e não foi reparada; retome quando o arquivo tiver a "+
 			"versão da linha, ou corrija uma versão errada",
 	),
+	hasUnlistedType: says(
+		"its row may be right, because its key has events of type {tipos}, which the handler does not list; add that "+
+			"type to the handler's events or ignores, or else simulate, and approve with --accept history",
+		"a linha dele pode estar certa, porque a chave tem eventos do tipo {tipos}, que o manipulador não lista; ponha "+
+			"esse tipo em events ou ignores do manipulador, ou então simule, e aprove com --accept history",
+	),
+	lacksBeginning: says(
+		"its row may be right, because its key's events begin at version {primeira}, and those of other keys at "+
+			"{usual}; import the missing events, or else simulate, and approve with --accept history",
+		"a linha dele pode estar certa, porque os eventos da chave começam na versão {primeira}, e os de outras chaves "+
+			"na {usual}; importe os eventos que faltam, ou então simule, e aprove com --accept history",
+	),
 }
 
 // SourceUnread says that a row may hold events of a source that could not be read.
@@ -76,9 +91,20 @@ func WouldOvertake(event string, position int64) Message {
 // RowOutran says that the row of a fold has moved on before its repair was written.
 func RowOutran() Message { return say(rowOutran, nil) }
 
+// HasUnlistedType says that a fold would lack events that seem to change its row.
+func HasUnlistedType(types []string) Message {
+	return say(hasUnlistedType, Args{"tipos": strings.Join(types, ", ")})
+}
+
+// LacksBeginning says that a fold would begin later than those of most keys.
+func LacksBeginning(first, usual int64) Message {
+	return say(lacksBeginning, Args{"primeira": strconv.FormatInt(first, 10), "usual": strconv.FormatInt(usual, 10)})
+}
+
 // LeavesRow reports whether the message says why an apply has chosen not to write a row.
 func (m Message) LeavesRow() bool {
 	return slices.Contains([]Code{
 		rowEdited, sourceUnread, sourceRejectedKey, sourceRejectedAny, rowOfRepair, wouldOvertake, rowOutran,
+		hasUnlistedType, lacksBeginning,
 	}, m.code)
 }

@@ -15,6 +15,7 @@ const (
 	effectsUnwanted   Code = "efeitos-indevidos"
 	statesUnexplained Code = "estados-sem-evento"
 	statesAhead       Code = "estados-adiante"
+	aheadSince        Code = "adiante-desde"
 	omitsHandlers     Code = "omite-manipuladores"
 	omitsKinds        Code = "omite-tipos"
 	omitsDays         Code = "omite-dias"
@@ -80,6 +81,13 @@ var verdicts = catalogue{
 			"{n} pedidos estão à frente do arquivo, e ainda não foram comparados",
 		},
 	),
+	aheadSince: counts(
+		Words{"{n} row has been ahead of its events since {desde}", "{n} linha está à frente dos seus eventos desde {desde}"},
+		Words{
+			"{n} rows are ahead of their events, the first since {desde}",
+			"{n} linhas estão à frente dos seus eventos, a primeira desde {desde}",
+		},
+	),
 	omitsHandlers: says("handlers without a check ({nomes})", "manipuladores sem verificação ({nomes})"),
 	omitsKinds:    says("suppressed kinds of effect ({nomes})", "tipos de efeito suprimidos ({nomes})"),
 	omitsDays:     says("days without a slot ({dias})", "dias sem disparo ({dias})"),
@@ -130,6 +138,11 @@ func StatesUnexplained(n int64) Message { return say(statesUnexplained, Args{"n"
 
 // StatesAhead is [StatesUnexplained] while the archive may still get these events.
 func StatesAhead(n int64) Message { return say(statesAhead, Args{"n": n}) }
+
+// AheadSince says when a night first saw a row with a version that no archived event has.
+func AheadSince(n int64, since time.Time) Message {
+	return say(aheadSince, Args{"n": n, "desde": since})
+}
 
 func OmitsHandlers(names []string) Message {
 	return say(omitsHandlers, Args{"nomes": strings.Join(names, ", ")})

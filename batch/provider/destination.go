@@ -41,10 +41,23 @@ func (c Config) Destinations() (digests []string) {
 		places = append(places, "provider "+c.Step.Provider)
 	}
 	for _, place := range places {
-		sum := sha256.Sum256([]byte(place))
-		digests = append(digests, fmt.Sprintf("%x", sum[:8]))
+		digests = append(digests, digestOfPlace(place))
 	}
 	return digests
+}
+
+// HostDigest is the same for all providers whose URLs have one host. It is empty for a provider without a URL.
+func (c Config) HostDigest() string {
+	address, err := url.Parse(c.URL)
+	if err != nil || address.Host == "" {
+		return ""
+	}
+	return digestOfPlace(strings.ToLower(address.Host))
+}
+
+func digestOfPlace(place string) string {
+	sum := sha256.Sum256([]byte(place))
+	return fmt.Sprintf("%x", sum[:8])
 }
 
 // OfStep returns nil unless the provider serves a step of a repair file.

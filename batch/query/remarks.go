@@ -27,6 +27,9 @@ const (
 	checkedCodeSQL = `
 		select simulation.id as replay, simulation.politica as rules, present.numero as present,
 			exists (select from reprocessamento where simulacao_id = simulation.id) as was_approved,
+			exists (
+				select from reprocessamento
+				where simulacao_id = simulation.id and estado = 'concluido' and pedidos_excluidos <> '{}') as has_left_out_rows,
 			-- A consumer that has stopped leaves most rows behind, so the first ones show it.
 			exists (
 				select from (select * from reprocessamento_diff where execucao_id = simulation.id limit 1000) diff
@@ -74,7 +77,7 @@ type checkedCode struct {
 	Rules   map[string]replay.Rule
 	Present *int64
 
-	WasApproved, HadRowsBehind, IsDoubted, HasOtherCode, IsOutdated bool
+	WasApproved, HasLeftOutRows, HadRowsBehind, IsDoubted, HasOtherCode, IsOutdated bool
 	// AwaitsDeploy says that the check's code and the present one are both undecided.
 	AwaitsDeploy bool
 	// OfDeploys has what the deploys of these two have found.
@@ -151,7 +154,7 @@ func completeOpenVerdicts(ctx context.Context, q db.Querier, byID map[string]*re
 		}
 		switch {
 		case !code.WasApproved || err != nil:
-		case verdict.Left.Repaired != nil: // The earlier apply has left those rows out, and has ended well.
+		case verdict.Left.Repaired != nil, code.HasLeftOutRows: // The earlier apply has ended well without those rows.
 			verdict.Repair.ApplyID, err = replayid.Free(ctx, q, replay.NameOfApply(code.Replay, "apply"))
 		default:
 			verdict.Repair.ApplyID, err = replayid.OfNextApply(ctx, q, code.Replay)

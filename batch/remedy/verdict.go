@@ -18,7 +18,31 @@ func ForVerdict(v replay.Verdict) Ways {
 	if v.Left.Repaired != nil {
 		return Ways{keepRepairedRows(v), repairBesideFile(v), later}
 	}
+	if repair := repairVerdict(v); v.Left.Doubtful != nil && repair.Action == Approve {
+		return append(settleDoubtfulRows(v, repair), declareVerdictRight(v), later)
+	}
 	return Ways{repairVerdict(v), declareVerdictRight(v), later}
+}
+
+// settleDoubtfulRows offers the approval only while it has something else to mend, because it leaves those rows alone.
+func settleDoubtfulRows(v replay.Verdict, approval Way) (ways Ways) {
+	rows := v.Left.Doubtful
+	if rows.WithTypes.Count > 0 {
+		ways = append(ways, Way{Answer: Repair, What: say(
+			"deploy a handler that has %s in its events; or, if that type changes no row, add it to the handler's ignores",
+			"implante um manipulador com %s em events; ou, se esse tipo não altera linha alguma, ponha-o em ignores",
+			strings.Join(rows.Types, ", "))})
+	}
+	if rows.WithoutBeginning.Count > 0 {
+		ways = append(ways, Way{Answer: Repair, Command: approval.Command + " --accept " + replay.AcceptHistory, What: say(
+			"import the first events of these keys; only if none is missing, rebuild the rows",
+			"importe os primeiros eventos destas chaves; só se nenhum faltar, refaça as linhas")})
+	}
+	if rows.Count() < v.Left.Count() && v.Repair.ApplyID == "" {
+		approval.What = say("approve the repair of the other faults", "aprove o reparo das outras falhas")
+		ways = append(ways, approval)
+	}
+	return ways
 }
 
 // keepRepairedRows keeps what a repair file has written, and none of the finding's other faults.
@@ -116,8 +140,8 @@ func repairVerdict(v replay.Verdict) Way {
 	case left.Failures > 0:
 		way.What = say("deploy code that can process these events", "implante código que processe estes eventos")
 	case left.Unexplained > 0:
-		way.What = say("import the missing events; or give the rows their versions back, and run reprise verify",
-			"importe os eventos que faltam; ou devolva às linhas suas versões, e execute reprise verify")
+		way.What = say("import the missing events; or give the rows the versions at which their events end, and run reprise verify",
+			"importe os eventos que faltam; ou dê às linhas as versões em que seus eventos acabam, e execute reprise verify")
 	default:
 		way.What = say("find the events that are missing, and import them", "ache os eventos que faltam, e importe-os")
 	}

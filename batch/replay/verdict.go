@@ -142,6 +142,12 @@ type Findings struct {
 	Repaired, Forestalled *OfRepairs `json:",omitempty"`
 	// Skipped is also counted in Wrong.
 	Skipped *SkippedRows `json:",omitempty"`
+	// Doubtful has the wrong rows that no apply writes until a person has answered, because they may be right.
+	Doubtful *DoubtfulRows `json:",omitempty"`
+	// These three are in no count. RowsAhead names the rows of Ahead and Unexplained.
+	Objections *Objections `json:",omitempty"`
+	NewTypes   *NewTypes   `json:",omitempty"`
+	RowsAhead  *RowsAhead  `json:",omitempty"`
 
 	// Amount is the sum of right minus stored measure, over wrong and absent orders, in the smallest unit. Absolute is
 	// the same sum without signs. Both may exceed 64 bits.
@@ -207,8 +213,15 @@ func (f Findings) Counts() (said []message.Message) {
 	return said
 }
 
-// Details describes the amount, the affected times and the lag.
+// Details describes what speaks against a repair, and then the amount, the affected times and the lag.
 func (f Findings) Details(m Measure) (said []message.Message) {
+	if f.Doubtful != nil {
+		said = f.Doubtful.AsHeld()
+	}
+	said = append(said, f.Objections.Messages()...)
+	if f.NewTypes != nil {
+		said = append(said, f.NewTypes.Message())
+	}
 	if f.Repaired != nil {
 		said = append(said, f.Repaired.AsRows())
 	}
@@ -229,6 +242,9 @@ func (f Findings) Details(m Measure) (said []message.Message) {
 	}
 	if f.Ahead > 0 {
 		said = append(said, message.StatesAhead(f.Ahead))
+	}
+	if f.RowsAhead != nil {
+		said = append(said, f.RowsAhead.Messages()...)
 	}
 	return said
 }

@@ -14,6 +14,7 @@ import (
 // sharedProvider is a [Provider] that a handler and a repair file may both use.
 type sharedProvider interface {
 	Destinations() []string
+	HostDigest() string
 	OfStep() *slips.Step
 }
 
@@ -59,6 +60,9 @@ func (s *Sender) noteDestinations(ctx context.Context, work *chunkWork) error {
 	defer notes.Unlock()
 	if notes.samples == nil {
 		sharedKinds, err := forestalled.NoteDestinations(ctx, s.Pool, s.destinationsByKind())
+		if err == nil {
+			err = forestalled.NoteHosts(ctx, s.Pool, s.hostsByDestination())
+		}
 		if err != nil {
 			return err
 		}
@@ -94,6 +98,19 @@ func (s *Sender) destinationsByKind() map[string][]string {
 		}
 	}
 	return byKind
+}
+
+// hostsByDestination has those of handlers' kinds and of steps alike.
+func (s *Sender) hostsByDestination() map[string]string {
+	hosts := map[string]string{}
+	for _, rule := range s.Rules {
+		if provider, isShared := s.Providers[rule.Provider].(sharedProvider); isShared && provider.HostDigest() != "" {
+			for _, destination := range provider.Destinations() {
+				hosts[destination] = provider.HostDigest()
+			}
+		}
+	}
+	return hosts
 }
 
 // noteAndDispatch lets no step leave before the ledger knows its addresses, so that a crash loses none.

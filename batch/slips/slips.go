@@ -172,8 +172,20 @@ type Step struct {
 	// CollectRows notes the rows that steps have written in handlers' tables. It is nil if this host knows no such
 	// table.
 	CollectRows func(ctx context.Context, pool *pgxpool.Pool) error
+	// NoteRows does that for one transaction of the step, before it commits. It is nil likewise.
+	NoteRows func(ctx context.Context, tx pgx.Tx, noted NotedStep) error
 	// Report gets what the statement has shown, unless it is nil. It is called concurrently.
 	Report func(Finding)
+}
+
+// NotedStep is a transaction in which a step has run, and which has yet to commit.
+type NotedStep struct {
+	// Number is that of its row in the table reparo_transacao.
+	Number int64
+	// InProgress has the values that xmin may have in the rows that it has written.
+	InProgress []int64
+	// Values has the JSON objects that the statement has got and returned.
+	Values [][]byte
 }
 
 // Strictness returns that of the file.

@@ -109,6 +109,10 @@ func (c Config) messageLog(archivePool *pgxpool.Pool) feed.Log {
 	if c.Topic != "" {
 		return c.kafkaTopic()
 	}
+	return c.tableLog(archivePool)
+}
+
+func (c Config) tableLog(archivePool *pgxpool.Pool) table.Log {
 	log := table.Log{
 		Table: c.Table, Column: c.Cursor, Overlap: c.Overlap, Zone: c.Zone, Own: archivePool,
 		Ordinary: c.isOrdinaryTable(),

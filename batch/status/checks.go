@@ -32,6 +32,7 @@ func (r *reader) checks(ctx context.Context) (err error) {
 	deploys := explainedChecks{}
 	for _, v := range newest {
 		f := OfVerdict(v)
+		r.noteNewTypes(v)
 		switch {
 		case v.Removed:
 		case v.Open() && v.Left.Unfinished && r.needsFor(v.Replay): // that finding has the reason
@@ -47,6 +48,9 @@ func (r *reader) checks(ctx context.Context) (err error) {
 			r.note(f)
 		case v.Left.Ahead > 0:
 			f.What, f.Details = message.About(message.Text(v.Replay), message.StatesAhead(v.Left.Ahead)), nil
+			if v.Left.RowsAhead != nil {
+				f.Details = v.Left.RowsAhead.Messages()
+			}
 			f.Count = v.Left.Ahead
 			r.note(f)
 		case v.State == replay.VerdictClean && v.Left.Count() > 0 && !v.JudgedAt.Before(r.Since):
@@ -60,6 +64,19 @@ func (r *reader) checks(ctx context.Context) (err error) {
 		r.need(Finding{Kind: Check, Count: more, What: message.MoreFindings(more), Command: "reprise schedule checks"})
 	}
 	return nil
+}
+
+// noteNewTypes names the types that a check of the period has met first. An open finding has them among its details.
+func (r *reader) noteNewTypes(v replay.Verdict) {
+	if v.Left.NewTypes != nil && !v.Open() && !v.JudgedAt.Before(r.Since) {
+		r.note(Finding{
+			Kind: Check, Subject: v.Replay, Since: &v.JudgedAt, Handler: v.Handler,
+			What: message.About(message.Text(v.Replay), v.Left.NewTypes.Message()),
+			Details: []message.Message{inBothLanguages(
+				"if the type changes a row or needs an effect, handle it; if not, add it to the handler's ignores",
+				"se o tipo altera uma linha ou pede um efeito, trate-o; se não, ponha-o em ignores do manipulador")},
+		})
+	}
 }
 
 // omissions notes the handlers and days that the checks of the period left out.

@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
 )
 
 // RowCoverage says how much of a handler's table the rotation has compared.
@@ -27,6 +28,8 @@ type RowCoverage struct {
 	Waits bool `json:",omitempty"`
 	// StillSince is the time of its last turn, if it has missed three nights and no finding of a deploy says so.
 	StillSince *time.Time `json:",omitempty"`
+	// Ahead has the rows that had a version of no archived event at their last turn, and whose event is still missing.
+	Ahead *replay.RowsAhead `json:",omitempty"`
 }
 
 const rowCoverageSQL = `
@@ -35,7 +38,14 @@ const rowCoverageSQL = `
 		version.duvidosa or version.estado in ('comparando', 'aberta', 'falhou') as waits,
 		-- The pass of the third night comes a little before the third day is full.
 		case when version.duvidosa and version.estado not in ('comparando', 'aberta', 'falhou')
-			and vez_em < clock_timestamp() - interval '71 hours' then vez_em end as still_since
+			and vez_em < clock_timestamp() - interval '71 hours' then vez_em end as still_since,
+		(select jsonb_build_object('Count', count(*), 'Since', min(desde), 'Rows', (array_agg(jsonb_build_object(
+				'Key', known.chave, 'Version', versao_adiante, 'EventVersion', (select max(versao) from evento_arquivado
+					where pedido_id = known.chave and versao < versao_adiante)) order by desde, known.chave))[:20])
+			from rodizio_linha known
+			where known.manipulador = rodizio.manipulador and versao_adiante is not null and not exists (
+				select from evento_arquivado where pedido_id = known.chave and versao = versao_adiante offset 0)
+			having count(*) > 0) as ahead
 	from rodizio join mudanca version using (manipulador)
 	-- A handler that no runner has had for a month has left the configuration.
 	where version.substituida_em is null and version.ultima_em > clock_timestamp() - interval '31 days'
@@ -62,6 +72,13 @@ func (r *reader) rotations(ctx context.Context) (err error) {
 				"nenhuma linha tem sua vez até a decisão sobre o código novo"))
 		}
 		r.note(note)
+		if table.Ahead != nil {
+			said := table.Ahead.Messages()
+			r.note(Finding{
+				Kind: Rotation, Subject: table.Handler, Since: table.Ahead.Since, Count: table.Ahead.Count,
+				What: message.About(message.Text(table.Handler), said[0]), Details: said[1:], Command: note.Command,
+			})
+		}
 		if table.StillSince != nil {
 			r.need(Finding{
 				Kind: Rotation, Subject: table.Handler, Since: table.StillSince, Count: table.Rows,

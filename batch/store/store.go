@@ -42,6 +42,8 @@ type Options struct {
 	CodeVersion string
 	// Codes returns the digests of this process's code, for the handlers that a schedule checks. It may be nil.
 	Codes func() map[string]string
+	// CompareSources lets findings and approvals warn of events that have changed in their source. It may be nil.
+	CompareSources replay.SourceComparer
 }
 
 // Rules returns the rules that new replays get, by kind of effect.
@@ -50,7 +52,7 @@ func (s *Store) Rules() map[string]replay.Rule { return s.env.Rules }
 // New returns a store on a migrated database.
 func New(pool *pgxpool.Pool, options Options) (*Store, error) {
 	return &Store{
-		Reader: query.NewReader(pool, options.Handlers, options.Meanings),
+		Reader: query.NewReader(pool, options.Handlers, options.Meanings).WithSources(options.CompareSources),
 		env: base.Env{
 			Pool: pool, Jobs: job.NewInserter(pool), Handlers: options.Handlers, Rules: options.Rules,
 			Meanings: options.Meanings, DefaultThrottle: options.Throttle, FourEyes: options.FourEyes,

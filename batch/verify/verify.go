@@ -69,6 +69,8 @@ type Report struct {
 	EventlessN int64    `json:",omitempty"`
 	// Rejecting names a source with rejected messages of unknown key, if the state is a fold. No row is proven then.
 	Rejecting string `json:",omitempty"`
+	// Ahead has the rows whose version no archived event has; the first hundred. Their values are not compared.
+	Ahead *replay.RowsAhead `json:",omitempty"`
 
 	blind bool
 }
@@ -194,6 +196,9 @@ func (v *Verifier) compare(ctx context.Context, h replay.Handler, s replay.Scope
 		against[i] = map[int64]past.Likeness{k.Version: found.Towards(k, versions, known)}
 	}
 	report := reportOf(found)
+	if report.Ahead, err = v.nameRowsAhead(ctx, found); err != nil {
+		return Report{}, err
+	}
 	report.Comparison.Versions = versions.Stances(against)
 	report.Comparison.Prove()
 	report.Comparison.Versions = versions.WithLatestDoubt(report.Comparison)

@@ -150,6 +150,9 @@ func (t *writerTurn) prepareStates(ctx context.Context, tx pgx.Tx, batch *keyBat
 	if err := t.leaveRepaired(ctx, tx, batch); err != nil {
 		return err
 	}
+	if err := t.leaveDoubtful(ctx, tx, batch); err != nil {
+		return err
+	}
 	return t.leaveUnaccounted(ctx, tx, batch)
 }
 

@@ -20,6 +20,7 @@
 //   - An apply leaves a row that may hold more than the archive (ahead.go).
 //   - It leaves a row that is as a repair file has written it. If a repair writes the table during a batch, that batch
 //     is tried again (repaired.go).
+//   - It leaves a row of a fold that would be rebuilt from a history in doubt (doubtful.go).
 //   - It moves no row of a fold past an event that a team's consumer has yet to process (unreached.go).
 //   - It does not bring back a row that this consumer has deleted (deleted.go).
 //   - An approved apply does repair a wrong row whose version only events without a state have raised (raised.go).

@@ -17,8 +17,6 @@ import (
 // run while rows are locked. So a batch that is written at once rolls back if it has met such a row, and is then
 // written stepwise.
 
-const simulationSQL = `select coalesce((select simulacao_id from reprocessamento where id = $1), '')`
-
 // approvedSimulations returns the simulation from which the apply was approved, if there is one.
 func (t *writerTurn) approvedSimulations() []string {
 	if t.simulation == "" {

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/rows/doubtful"
 	"reprise.dev/reprise/batch/internal/rows/giveway"
 	"reprise.dev/reprise/batch/internal/rows/teamrows"
 	"reprise.dev/reprise/batch/internal/rows/throttle"
@@ -62,6 +63,8 @@ type writerTurn struct {
 
 	// simulation is the one from which the apply was approved, or "".
 	simulation string
+	// histories is nil unless the table is a fold, and no approver has accepted its doubtful histories.
+	histories *doubtful.Examiner
 }
 
 // validNamePrefix returns the beginning of the names of all valid jobs.
@@ -76,6 +79,10 @@ var (
 	errHeld   = errors.New("replicas or locks hold the writes")
 )
 
+// approvalSQL returns one row also for a writer without a replay.
+const approvalSQL = `
+	select coalesce(simulacao_id, ''), historico_aceito is true from (select) always left join reprocessamento on id = $1`
+
 // WriteShards writes the states of an apply in short batches, or folds the keys of a simulation.
 func (w *Writer) WriteShards(ctx context.Context, target *Target, job Turn) (TurnEnd, error) {
 	turn := &writerTurn{Writer: w, Turn: job, target: target, sizer: w.sizerOf(target.Table), tried: []int{}}
@@ -83,12 +90,16 @@ func (w *Writer) WriteShards(ctx context.Context, target *Target, job Turn) (Tur
 	next := turn.foldShard
 	if target.Mode != replay.Simulate {
 		var err error
+		var acceptsHistories bool
 		turn.gaps, err = readSourceGaps(ctx, w.pool, target.Execution)
 		if err == nil {
-			err = w.pool.QueryRow(ctx, simulationSQL, target.Execution).Scan(&turn.simulation)
+			err = w.pool.QueryRow(ctx, approvalSQL, target.Execution).Scan(&turn.simulation, &acceptsHistories)
 		}
 		if err != nil {
 			return Held, fmt.Errorf("write the state of %s: %w", target.Execution, err)
+		}
+		if target.Table.Folds() && !acceptsHistories {
+			turn.histories = doubtful.NewExaminer(target.Events, target.Execution)
 		}
 		next = turn.writeShard
 	}

@@ -57,7 +57,7 @@ var (
 		"efeito_devido", "efeito_vinculo", "reprocessamento_comando", "reparo_plano", "reparo", "reparo_aceite",
 		"reparo_linha", "reparo_transacao", "reparo_escrita",
 	}
-	requests  = []string{"efeito_destino", "reparo_valor"} // functions write these
+	requests  = []string{"efeito_destino", "destino_maquina", "reparo_valor"} // functions write these
 	verdicts  = []string{"verificacao"}
 	changes   = []string{"mudanca", "mudanca_dia", "evento_chegada", "rodizio", "rodizio_linha"}
 	overrides = []string{"excecao", "excecao_valor"} // whoever computes results reads these; functions write them
@@ -115,7 +115,10 @@ var agree = []string{"reparo_concorda(text, bigint, text)"}
 // noteKinds are the functions that tell the ledger where a handler's effects go, and noteSteps what a repair file
 // sends.
 var (
-	noteKinds = []string{"efeito_destino_anota(text[], text[])", "efeito_destino_amostra(text, text[], text[])"}
+	noteKinds = []string{
+		"efeito_destino_anota(text[], text[])", "efeito_destino_amostra(text, text[], text[])",
+		"destino_maquina_anota(jsonb)",
+	}
 	noteSteps = []string{"reparo_anota_chamadas(text, timestamptz, text[], text[])"}
 )
 

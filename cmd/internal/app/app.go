@@ -16,6 +16,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/runner"
 	"reprise.dev/reprise/batch/send"
+	"reprise.dev/reprise/batch/source"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -160,6 +161,17 @@ func (a *App) storeOptions(c *config.Config) store.Options {
 		Handlers: c.Handlers(), Rules: c.Rules(),
 		FourEyes: a.Config.Review.FourEyes, Origin: Origin(a.Version), CodeVersion: a.Version,
 		Throttle: replay.Throttle{RowsPerSecond: c.Run.RowsPerSecond, MaxReplicaLag: c.Run.MaxReplicaLag},
+		// The caller holds a connection of the main pool, so in that pool all workers could wait for each other.
+		CompareSources: source.Comparer(func(ctx context.Context) ([]*source.Source, error) {
+			if len(c.Sources) == 0 {
+				return nil, nil
+			}
+			pool, err := a.QueryPool(ctx)
+			if err != nil {
+				return nil, err
+			}
+			return c.OpenSources(pool, a.Log), nil
+		}),
 	}
 }
 

@@ -181,15 +181,20 @@ func (s *State) decideFold(t *Table) {
 			"sem fold, porque cada uma das %d chaves da amostra tem um evento, que dá a linha inteira", len(events)))
 		return
 	}
+	// The key "versions" is refused without a fold, so the advice takes both away.
+	linesOfFold := bilingual.New("fold", "fold")
+	if t.Versions() != "" {
+		linesOfFold = bilingual.New("fold and versions", "fold e versions")
+	}
 	s.Evidence = append(s.Evidence, bilingual.Errorf(
-		"a fold, because %d of %d sampled keys have several events; remove it if each event has the whole row",
-		"um fold, porque %d de %d chaves da amostra têm vários eventos; tire-o se cada evento tem a linha inteira",
-		several, len(events)))
+		"a fold, because %d of %d sampled keys have several events; if each event has the whole row, remove %w",
+		"um fold, porque %d de %d chaves da amostra têm vários eventos; se cada evento tem a linha inteira, tire %w",
+		several, len(events), linesOfFold))
 	if t.Versions() != replay.Consecutive {
 		s.Notes = append(s.Notes, bilingual.Errorf(
-			"a fold needs all events of a key; if %s has lost old rows, give the state a snapshot, or remove fold",
-			"um fold precisa de todos os eventos de uma chave; se %s perdeu linhas antigas, dê um snapshot ao estado, ou tire fold",
-			t.Name))
+			"a fold needs all events of a key; if %s has lost old rows, give the state a snapshot, or remove %w",
+			"um fold precisa de todos os eventos de uma chave; se %s perdeu linhas antigas, dê um snapshot ao estado, ou tire %w",
+			t.Name, linesOfFold))
 	}
 }
 

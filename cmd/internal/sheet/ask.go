@@ -30,7 +30,12 @@ func (s Sheet) Ask(ctx context.Context, question text.Text, proposal string) (st
 // Agrees reports whether the answer is yes, in either language. An empty one is no.
 func (s Sheet) Agrees(ctx context.Context, question text.Text) (bool, error) {
 	answer, err := s.Ask(ctx, question, "n")
-	return err == nil && slices.Contains([]string{"y", "yes", "s", "sim"}, strings.ToLower(answer)), err
+	return err == nil && IsYes(answer), err
+}
+
+// IsYes reports whether an answer says yes, in either language.
+func IsYes(answer string) bool {
+	return slices.Contains([]string{"y", "yes", "s", "sim"}, strings.ToLower(answer))
 }
 
 // AskHidden returns a line that the terminal does not show.

@@ -142,6 +142,13 @@ func (s Sheet) Proof(r verify.Report, h replay.Handler) error {
 			return err
 		}
 	}
+	if r.Ahead != nil {
+		s.Fact(text.Text{"ahead", "adiante"}, text.Text{
+			"%s {row has|rows have} a version that no archived event has, so nothing compares {it|them}",
+			"%s {linha tem|linhas têm} uma versão que nenhum evento arquivado tem, e nada {a|as} compara",
+		}, r.Ahead.Count)
+		s.facts(text.Text{}, r.Ahead.Messages())
+	}
 	if r.EventlessN > 0 {
 		s.Fact(text.Text{"no event", "sem evento"}, text.Text{
 			"%s {row has|rows have} no archived event, so nothing compares {it|them}: %s",

@@ -22,11 +22,13 @@ export class InTransaction extends Error {
 export class Ledger {
     /**
      * @param {import('pg').Pool} pool
-     * @param {{environment?: string, execution?: string}} [options]
+     * @param {{environment?: string, execution?: string, schema?: string}} [options] schema is that of Reprise's
+     *   tables, if the pool's search_path does not lead there.
      */
-    constructor(pool: import("pg").Pool, { environment, execution, ...unknown }?: {
+    constructor(pool: import("pg").Pool, { environment, execution, schema, ...unknown }?: {
         environment?: string;
         execution?: string;
+        schema?: string;
     });
     /**
      * Reserves the effect, calls, and records the outcome. If it returns, the effect needs nothing more from the caller.

@@ -63,14 +63,14 @@ const STATEMENT_MS = 30_000;
 // The server ends each wait for a lock: a statement that only this side gives up would keep its connection there. An
 // append may wait behind a whole import, so it gives its connection back each second, and asks again.
 const [LOCK_MS, APPEND_LOCK_MS, LOCK_TIMEOUT] = [STATEMENT_MS - 5000, 1000, '55P03'];
-// Everybody locks rows in the order of their keys.
-const RESERVE = select(`efeito_reserva($1, $2, $3::jsonb, $4::uuid, $5, $6, $7, $8, $9::bigint, $10::bigint, $11::int,
-  $12::bigint, $13::bigint, $14)`, "$1 || ':' || $2 || coalesce('~' || nullif($7, ''), '')");
-const COMPLETE = select('efeito_conclui($1, $2::uuid, $3)', '$1');
-const FAIL = select('efeito_falha($1, $2::uuid, $3, $4, $5, $6, $7::bigint, $8::bigint, $9::int)', '$1');
+// Everybody locks rows in the order of their keys. {schema} stands for the prefix of the ledger's functions.
+const RESERVE = select(`{schema}efeito_reserva($1, $2, $3::jsonb, $4::uuid, $5, $6, $7, $8, $9::bigint, $10::bigint,
+  $11::int, $12::bigint, $13::bigint, $14)`, "$1 || ':' || $2 || coalesce('~' || nullif($7, ''), '')");
+const COMPLETE = select('{schema}efeito_conclui($1, $2::uuid, $3)', '$1');
+const FAIL = select('{schema}efeito_falha($1, $2::uuid, $3, $4, $5, $6, $7::bigint, $8::bigint, $9::int)', '$1');
 const APPEND = select(`(select json_build_object('id', id, 'position', posicao::text, 'version', versao::text,
-  'added', novo) from efeito_ambiente($10), evento_arquivado_acrescenta($1, $2, $3, $4::jsonb, $5::timestamptz,
-  $6::bigint, $7::bigint, $8::jsonb, $9::boolean))`, 'i', APPEND_LOCK_MS);
+  'added', novo) from {schema}efeito_ambiente($10), {schema}evento_arquivado_acrescenta($1, $2, $3, $4::jsonb,
+  $5::timestamptz, $6::bigint, $7::bigint, $8::jsonb, $9::boolean))`, 'i', APPEND_LOCK_MS);
 const GROUP = 50;
 const RESERVE_MS = 60_000;
 // SQLSTATEs that a repetition may cure: connection, conflict, resources, shutdown, timeouts, standby.
@@ -80,6 +80,9 @@ export class Ledger {
   #pool;
   #environment;
   #execution;
+  #prefix;
+  /** @type {Map<string, {sql: string, name: string}>} */
+  #qualified = new Map();
   #prepare = true;
   /** @type {Map<object, {rows: unknown[][], results: Promise<Promise<any>[]>}>} */
   #waiting = new Map();
@@ -89,9 +92,10 @@ export class Ledger {
 
   /**
    * @param {import('pg').Pool} pool
-   * @param {{environment?: string, execution?: string}} [options]
+   * @param {{environment?: string, execution?: string, schema?: string}} [options] schema is that of Reprise's
+   *   tables, if the pool's search_path does not lead there.
    */
-  constructor(pool, { environment, execution, ...unknown } = {}) {
+  constructor(pool, { environment, execution, schema, ...unknown } = {}) {
     refuseUnknown(unknown);
     if (typeof pool?.totalCount !== 'number') {
       throw new TypeError('the ledger takes a pg.Pool, not a client: a reservation must not share your transaction');
@@ -99,6 +103,7 @@ export class Ledger {
     this.#pool = pool;
     this.#environment = environment;
     this.#execution = execution;
+    this.#prefix = text('schema', schema ?? '') ? `"${schema?.replaceAll('"', '""')}".` : '';
   }
 
   /**
@@ -186,7 +191,9 @@ export class Ledger {
       return row;
     } catch (/** @type {any} */ error) {
       // Only this process may have noticed the restore: store it for all others.
-      if (error.code === 'RP002') await this.#pool.query('select efeito_interrompe()').catch(process.emitWarning);
+      if (error.code === 'RP002') {
+        await this.#pool.query(`select ${this.#prefix}efeito_interrompe()`).catch(process.emitWarning);
+      }
       throw error;
     }
   }
@@ -235,13 +242,25 @@ export class Ledger {
     });
   }
 
+  /** Returns a statement for this ledger's schema, with the name under which it is prepared. @param {string} template */
+  #qualify(template) {
+    let form = this.#qualified.get(template);
+    if (!form) {
+      const sql = template.split('{schema}').join(this.#prefix);
+      form = { sql, name: `reprise-${createHash('sha256').update(sql).digest('hex').slice(0, 16)}` };
+      this.#qualified.set(template, form);
+    }
+    return form;
+  }
+
   /**
    * Runs a statement in a transaction of its own, and repeats it while the database is away.
    * @param {typeof RESERVE} statement @param {unknown[][]} rows @param {number} patienceMs
    */
   async #run(statement, rows, patienceMs) {
     const age = stopwatch();
-    const [form, values] = rows.length === 1 ? [statement[0], rows[0]] : [statement[1], [rows]];
+    const [template, values] = rows.length === 1 ? [statement[0], rows[0]] : [statement[1], [rows]];
+    const form = this.#qualify(template);
     let reserved = statement !== RESERVE; // until a reservation may exist, failing at once loses nothing
     for (let pause = 50; ; pause = Math.min(2 * pause, 2000)) {
       const name = this.#prepare ? form.name : undefined;
@@ -263,7 +282,9 @@ export class Ledger {
           this.#prepare = false;
           continue;
         }
-        if (error.code === '42883') error.message += ': run "reprise migrate", and check the search_path';
+        if (error.code === '42883' || error.code === '3F000') {
+          error.message += ': run "reprise migrate", and check the search_path or the option schema';
+        }
         const locked = error.code === LOCK_TIMEOUT;
         broken = error.severity ? TRANSIENT.test(error.code) && !locked : !(error instanceof InTransaction);
         const again = locked || (broken && reserved && statement !== APPEND);
@@ -289,8 +310,7 @@ function select(expression, order, lockMs = LOCK_MS) {
   // The offset hides the values from the planner, which would plan anew for each of them. It also sets the limit first.
   const many = `select i, to_json(${value})::text
     from (select $1::text[] as m, ${limit} offset 0) given, generate_subscripts(m, 1) i order by ${key}`;
-  return [`select 1 as i, to_json(${expression})::text from (select ${limit} offset 0) given`, many]
-    .map((sql) => ({ sql, name: `reprise-${createHash('sha256').update(sql).digest('hex').slice(0, 16)}` }));
+  return [`select 1 as i, to_json(${expression})::text from (select ${limit} offset 0) given`, many];
 }
 
 function ignore() {}

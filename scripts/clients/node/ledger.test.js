@@ -176,3 +176,19 @@ test('a wait for the archive ends on the server, and holds up no outcome', async
   await importer.query('select pg_sleep(1.5); commit');
   assert.equal((await later).version, '2');
 });
+
+test('the option schema finds a ledger that the search_path does not lead to', async (t) => {
+  const { schema } = (await pool.query('select current_schema() as schema')).rows[0];
+  const elsewhere = new pg.Pool({ connectionString: process.env.DATABASE_URL, max: 1, idleTimeoutMillis: 0 });
+  t.after(() => elsewhere.end());
+  await elsewhere.query('set search_path = pg_catalog');
+  const [e, call] = [effect(), t.mock.fn()];
+  await assert.rejects(new Ledger(elsewhere, { environment: 'staging' }).once(e, call), /option schema/);
+  await assert.rejects(new Ledger(elsewhere, { schema: 'no "such" $& one' }).once(e, call), { code: '3F000' });
+  const qualified = new Ledger(elsewhere, { environment: 'staging', schema });
+  await Promise.all([qualified.once(e, call), qualified.once(effect(), call)]);
+  await qualified.once(e, call);
+  assert.equal((await qualified.once(effect(), throwing(new Refused('no')))).status, 'recusado');
+  assert.equal((await qualified.append({ id: randomUUID(), type: 't', key: 'k', payload: {} })).added, true);
+  assert.equal(call.mock.callCount(), 2);
+});

@@ -24,11 +24,12 @@ import psycopg
 from psycopg.conninfo import conninfo_to_dict
 from psycopg.rows import tuple_row
 
-_RESERVE = "efeito_reserva(%s, %s, %s::jsonb, %s, %s, %s, %s, %s, %s, %s, %s, %s, %s, %s)"
-_COMPLETE = "efeito_conclui(%s, %s, %s)"
-_FAIL = "efeito_falha(%s, %s, %s, %s, %s, %s, %s, %s, %s)"
-_APPEND = """(select a from efeito_ambiente(%s),
-    evento_arquivado_acrescenta(%s, %s, %s, %s::jsonb, %s, %s, %s, %s::jsonb, %s) a)"""
+# {schema} stands for the prefix of the ledger's functions.
+_RESERVE = "{schema}efeito_reserva(%s, %s, %s::jsonb, %s, %s, %s, %s, %s, %s, %s, %s, %s, %s, %s)"
+_COMPLETE = "{schema}efeito_conclui(%s, %s, %s)"
+_FAIL = "{schema}efeito_falha(%s, %s, %s, %s, %s, %s, %s, %s, %s)"
+_APPEND = """(select a from {schema}efeito_ambiente(%s),
+    {schema}evento_arquivado_acrescenta(%s, %s, %s, %s::jsonb, %s, %s, %s, %s::jsonb, %s) a)"""
 _RESERVE_SECONDS = 60
 # The server ends each wait for a lock. An append may wait behind a whole import, so it asks again for a while.
 _LOCK_MS, _APPEND_LOCK_MS, _APPEND_SECONDS = 25_000, 1000, 30
@@ -161,14 +162,20 @@ class _Line:
 
 
 class Ledger:
-    """Threads may share a ledger. With a URL it keeps connections of its own, and reconnects."""
+    """Threads may share a ledger. With a URL it keeps connections of its own, and reconnects.
+
+    schema is that of Reprise's tables, if the connection's search_path does not lead there.
+    """
 
     def __init__(
-        self, database: str | psycopg.Connection[Any], *, environment: str = "", execution: str = "ao-vivo"
+        self, database: str | psycopg.Connection[Any], *, environment: str = "", execution: str = "ao-vivo",
+        schema: str = "",
     ) -> None:
         if not isinstance(database, (str, psycopg.Connection)):
             raise TypeError("the ledger takes a URL or a psycopg.Connection")
         self._database, self._environment, self._execution = database, environment, execution
+        quoted = schema.replace('"', '""').replace("%", "%%")
+        self._prefix = f'"{quoted}".' if schema else ""
         self._owns = isinstance(database, str)
         self._effects = _Line()
         self._appends = _Line() if self._owns else self._effects  # so that no outcome waits behind an append
@@ -264,7 +271,7 @@ class Ledger:
             row = self._query(_RESERVE, values, _RESERVE_SECONDS)
         except psycopg.Error as error:
             if error.sqlstate == "RP002":  # only this process may have noticed the restore: store it for all others
-                self._query("efeito_interrompe() is null", [], 0)
+                self._query("{schema}efeito_interrompe() is null", [], 0)
             raise
         self._mark = row["marca"]
         return row
@@ -277,7 +284,7 @@ class Ledger:
             try:
                 with self._transaction(function) as connection:
                     reserved = True
-                    return _select(connection, function, values)
+                    return _select(connection, function, values, self._prefix)
             except psycopg.Error as error:
                 transient = isinstance(error, psycopg.OperationalError) and self._owns
                 if error.sqlstate:
@@ -327,12 +334,15 @@ def _end_transaction_of_call(connection: psycopg.Connection[Any]) -> None:
     warnings.warn("the call has written in a transaction that is open: commit it, or the outcome is lost", stacklevel=2)
 
 
-def _select(connection: psycopg.Connection[Any], function: str, values: Sequence[object]) -> Any:
+def _select(connection: psycopg.Connection[Any], function: str, values: Sequence[object], prefix: str) -> Any:
+    call = function.replace("{schema}", prefix)
     limit = f"select set_config('lock_timeout', '{_APPEND_LOCK_MS if function == _APPEND else _LOCK_MS}', true)"
     try:
-        return json.loads(_value(connection, f"select to_json({function})::text from ({limit} offset 0) l", values))
-    except psycopg.errors.UndefinedFunction as error:
-        raise RuntimeError('the ledger has no such function: run "reprise migrate", check search_path') from error
+        return json.loads(_value(connection, f"select to_json({call})::text from ({limit} offset 0) l", values))
+    except (psycopg.errors.UndefinedFunction, psycopg.errors.InvalidSchemaName) as error:
+        raise RuntimeError(
+            'the ledger has no such function: run "reprise migrate", check search_path or the argument schema'
+        ) from error
 
 
 def _value(connection: psycopg.Connection[Any], sql: str, values: Sequence[object] = ()) -> Any:

@@ -42,6 +42,18 @@ class TestLedger(unittest.TestCase):
             outcome = shared.once(e, lambda _: rows("efeito_aplicado", e)[0]["estado"])
             self.assertEqual((outcome.answer, rows("efeito_aplicado", e)[0]["estado"]), ("reservado", "concluido"))
 
+    def test_schema_finds_a_ledger_that_the_search_path_does_not_lead_to(self) -> None:
+        schema = database.execute("select current_schema() as name").fetchall()[0]["name"]
+        with psycopg.connect(URL, autocommit=True) as connection:
+            connection.execute("set search_path = pg_catalog")
+            e, call = effect(), Mock(return_value=None)
+            self.assertRaises(RuntimeError, Ledger(connection, environment="staging").once, e, call)
+            self.assertRaises(RuntimeError, Ledger(connection, schema='no "such" %s one').once, e, call)
+            qualified = Ledger(connection, environment="staging", schema=schema)
+            qualified.once(e, call)
+            qualified.once(e, call)
+            self.assertEqual((call.call_count, rows("efeito_aplicado", e)[0]["estado"]), (1, "concluido"))
+
     def test_an_outcome_is_committed_after_a_call_that_used_the_connection(self) -> None:
         with psycopg.connect(URL) as connection:
             shared = Ledger(connection, environment="staging")

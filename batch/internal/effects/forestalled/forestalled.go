@@ -41,6 +41,18 @@ func NoteDestinations(ctx context.Context, q db.Querier, byKind map[string][]str
 	return shared, nil
 }
 
+// NoteHosts records the host of each destination, so that an approval can warn of a repair that has used another path.
+func NoteHosts(ctx context.Context, q db.Querier, byDestination map[string]string) error {
+	if len(byDestination) == 0 {
+		return nil
+	}
+	var noted any
+	if err := q.QueryRow(ctx, `select destino_maquina_anota($1::jsonb)`, db.JSON(byDestination)).Scan(&noted); err != nil {
+		return fmt.Errorf("note the hosts to which effects go: %w", err)
+	}
+	return nil
+}
+
 // Contents are those of some effects. Each has a key, whose meaning depends on the function that takes them.
 type Contents struct{ Keys, Texts []string }
 

@@ -44,6 +44,8 @@ type Result struct {
 	writtenRows, changedRows int64
 	// writes has the tables of a canary, with the average number of rows that an effect has changed in each.
 	writes []tableWrites
+	// keptRows counts the rows that the whole transaction has inserted or updated, by table. Only its first result has it.
+	keptRows map[string]int64
 }
 
 // prepareSQL gives the team's SQL the planner's usual choice, and its own time limit. No lock_timeout is set, because a
@@ -95,22 +97,7 @@ func (s *Statement) Run(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, atte
 	if slices.ContainsFunc(results, func(r Result) bool { return r.Rows == 0 }) {
 		return nil, s.refuseUntouched(ctx, tx.Conn().PgConn())
 	}
-	return results, s.noteTransaction(ctx, tx, attempts)
-}
-
-// noteTransaction lets package repaired find the rows that a step has written. A team may set up its first check
-// only after the repair, so every step does this.
-func (s *Statement) noteTransaction(ctx context.Context, tx pgx.Tx, attempts []ledger.Attempt) error {
-	if s.Step == nil {
-		return nil
-	}
-	keys := make([]string, len(attempts))
-	for i, attempt := range attempts {
-		keys[i] = attempt.Key
-	}
-	_, err := tx.Exec(ctx, `select reparo_anota_transacao($1::text[], $2::text[])`, keys,
-		s.environment.reach.Load().assignedNames)
-	return err
+	return results, s.noteTransaction(ctx, tx, attempts, results)
 }
 
 // transactionWork is what one transaction is to do.

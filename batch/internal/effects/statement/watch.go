@@ -18,7 +18,7 @@ import (
 )
 
 // The statement of a repair file is judged by what it has written, before its transaction commits. One that writes a
-// row or two costs only a savepoint.
+// row or two costs only a savepoint and a look at the transaction's statistics.
 
 const (
 	// manyRows are too many for one given row, and for the statements of two rows to share.
@@ -176,11 +176,9 @@ func (s *Statement) executeCounted(ctx context.Context, work transactionWork, is
 		return err
 	}
 	tables := s.environment.reach.Load()
-	var writes []tableWrites
-	if tables.isCountedByTag && !isCanary && !s.environment.deeds.Load().forbidTrials() {
-		err = execute()
-	} else {
-		writes, err = s.countWrites(ctx, work.tx, execute)
+	writes, err := s.countWrites(ctx, work.tx, execute)
+	if len(results) > 0 {
+		results[0].keptRows = keptRowsOf(writes)
 	}
 	for i := range results {
 		result := &results[i]

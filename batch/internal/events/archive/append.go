@@ -40,6 +40,7 @@ type Outcome struct {
 
 	Fault       *value.Fault // why it is rejected
 	Edited      bool         // it is archived with another payload, and otherwise the same
+	Moved       bool         // it is archived with another key, type or version
 	SameVersion string       // the event that has its version of the order
 }
 

@@ -62,7 +62,9 @@ func (v *view) identify(r *decode.Row) Outcome {
 		}
 	}
 	if own != nil {
-		return own.contradicted(differs)
+		outcome := own.contradicted(differs)
+		outcome.Moved = own.hasOtherPlace(r)
+		return outcome
 	}
 	return Outcome{New: true, ID: id}
 }
@@ -126,6 +128,12 @@ func (e *event) differences(r *decode.Row) string {
 		}
 	}
 	return strings.Join(names, ", ")
+}
+
+// hasOtherPlace reports whether a row gives the event with its id another key, type or version.
+func (e *event) hasOtherPlace(r *decode.Row) bool {
+	hasOtherType := e.kind != string(r.Kind) && !namesOf(r).Repeats
+	return hasOtherType || e.order != string(r.Order) || (r.Version != 0 && r.Version != e.version)
 }
 
 func (e *event) known() Outcome {

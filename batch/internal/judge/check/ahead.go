@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/internal/judge/lag"
 	"reprise.dev/reprise/batch/internal/replays/scopesql"
+	"reprise.dev/reprise/batch/replay"
 )
 
 // This file finds rows of the team's table that are ahead of the archive.
@@ -60,12 +61,18 @@ const countRowsAheadSQL = `
 	), noted as (
 		update verificacao set adiante = (select jsonb_object_agg(pedido_id, versao) from ahead)
 		where numero = (select numero from verdict) and adiante is not null)
-	select count(*) filter (where not may_arrive), count(*) filter (where may_arrive) from ahead`
+	select count(*) filter (where not may_arrive), count(*) filter (where may_arrive), (
+		select jsonb_build_object('Count', (select count(*) from ahead),
+			'Since', (select coalesce(julgada_em, clock_timestamp()) from verdict),
+			'Rows', jsonb_agg(jsonb_build_object('Key', pedido_id, 'Version', versao, 'EventVersion', (
+				select max(versao) from evento_arquivado where pedido_id = named.pedido_id and versao < named.versao))))
+		from (select * from ahead order by pedido_id limit 20) named having count(*) > 0)
+	from ahead`
 
 // countRowsAhead counts the state rows whose version matches no archived event. It looks only at the check's keys.
 // While the missing event may still arrive, the row counts as awaited. After that time, the row counts as unexplained
 // and is a fault.
-func (c *endedCheck) countRowsAhead(ctx context.Context, tx pgx.Tx) (unexplained, awaited int64, err error) {
+func (c *endedCheck) countRowsAhead(ctx context.Context, tx pgx.Tx, now *replay.Findings) error {
 	names := []any{c.table.Name, c.table.MatchEvent("stored", "event.pedido_id"), c.table.Version}
 	isOfRotation := c.verdict.IsOfRotation() && c.Scope.From == nil
 	// A simulation omits a row from its diff if the row is newer than the simulated events. If the diff has a row for
@@ -75,7 +82,7 @@ func (c *endedCheck) countRowsAhead(ctx context.Context, tx pgx.Tx) (unexplained
 		_, err := tx.Exec(ctx, fmt.Sprintf(noteRowsAheadSQL, names...),
 			scopesql.Args(c.Scope, pgx.StrictNamedArgs{"check": c.ID, "types": c.handler.Types()}))
 		if err != nil {
-			return 0, 0, fmt.Errorf("rows ahead of the archive: %w", err)
+			return fmt.Errorf("rows ahead of the archive: %w", err)
 		}
 	}
 	archiveLag := cmp.Or(c.verdict.Tolerance.Lag, lag.DefaultOfArchive)
@@ -85,8 +92,7 @@ func (c *endedCheck) countRowsAhead(ctx context.Context, tx pgx.Tx) (unexplained
 		// clean although nothing was compared. So the rows get a grace period only if the schedule sets one.
 		archiveLag = c.verdict.Tolerance.Lag
 	}
-	err = tx.QueryRow(ctx, fmt.Sprintf(countRowsAheadSQL, names...),
+	return tx.QueryRow(ctx, fmt.Sprintf(countRowsAheadSQL, names...),
 		pgx.StrictNamedArgs{"check": c.ID, "archive_lag": archiveLag, "of_rotation": isOfRotation}).
-		Scan(&unexplained, &awaited)
-	return unexplained, awaited, err
+		Scan(&now.Unexplained, &now.Ahead, &now.RowsAhead)
 }

@@ -116,7 +116,7 @@ func (c *endedCheck) compareWithRecord(ctx context.Context, tx pgx.Tx) (now chec
 		}
 	}
 	if err == nil && (c.hasPlainTable() || (c.table != nil && c.verdict.IsOfRotation())) {
-		now.Unexplained, now.Ahead, err = c.countRowsAhead(ctx, tx)
+		err = c.countRowsAhead(ctx, tx, &now.Findings)
 	}
 	return now, err
 }

@@ -159,6 +159,9 @@ func judgeCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string)
 		if err != nil {
 			return err
 		}
+		if now.NewTypes, err = check.readNewTypes(ctx, tx); err != nil {
+			return err
+		}
 	}
 	if err := check.noteStatelessRows(ctx, tx); err != nil {
 		return err
@@ -167,6 +170,9 @@ func judgeCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string)
 		return err
 	}
 	if err := check.addSkippedRows(ctx, tx, &now); err != nil {
+		return err
+	}
+	if err := check.addObjections(ctx, tx, reader, &now); err != nil {
 		return err
 	}
 	omitted := replay.Omissions{Kinds: check.suppressedKinds(), Changed: now.changedRows}

@@ -82,6 +82,9 @@ const replaceByLaterCheckSQL = `
 					-- Newer code may find fewer faults just because it skips events. So if newer code finds fewer
 					-- faults, the verdict also stays open until that code is trusted.
 					or ((present.estado` + isUndecidedSQL + ` or present.duvidosa) and present.numero > finder.numero
+						-- Code that agrees with the record is better evidence than the doubted code before it, even
+						-- if it has inherited that doubt. Nobody could repair by the older check anyway.
+						and not (finder.duvidosa and present.estado in ('igual', 'reparada'))
 						and exists (select from unnest(@faults::text[]) fault
 							where (older.restante->>fault)::bigint > coalesce((newer.restante->>fault)::bigint, 0)))))`
 
@@ -151,7 +154,7 @@ func Outdate(ctx context.Context, tx pgx.Tx, d Deploy) error {
 		})
 	}
 	if err == nil {
-		_, err = tx.Exec(ctx, replaceByLaterCheckSQL+` and older.vigiada and older_run.manipulador = @handler`, args)
+		err = ReplaceByLaterChecks(ctx, tx, d.Handler)
 	}
 	if err == nil && d.UnsettledSince == nil {
 		_, err = tx.Exec(ctx, recheckCoveredSQL, pgx.StrictNamedArgs{"handler": d.Handler})
@@ -160,4 +163,11 @@ func Outdate(ctx context.Context, tx pgx.Tx, d Deploy) error {
 		return fmt.Errorf("verdicts that the change of %s outdates: %w", d.Handler, err)
 	}
 	return nil
+}
+
+// ReplaceByLaterChecks closes the verdicts of a handler that have only waited for a decision about its code.
+func ReplaceByLaterChecks(ctx context.Context, tx pgx.Tx, handler string) error {
+	_, err := tx.Exec(ctx, replaceByLaterCheckSQL+` and older.vigiada and older_run.manipulador = @handler`,
+		pgx.StrictNamedArgs{"faults": faultNames(), "handler": handler})
+	return err
 }

@@ -34,6 +34,9 @@ type Result struct {
 	// Skipped lists rows that keep the values of an event that the handler skips, if [Query.FindsSkipped] is set.
 	Skipped  []replay.DiffRow
 	SkippedN int64
+	// Ahead lists the rows whose version no archived event has, and AheadN counts them.
+	Ahead  []replay.RowAhead
+	AheadN int64
 
 	// These lists are filled only if [Query.ListsKeys] is set. Rows has every row that differs. Lagging has every key
 	// for which the live consumer is behind. Told has every effect that was sent with another value.
@@ -110,6 +113,8 @@ func (r *Result) add(more *Result) {
 	r.IncompleteN += more.IncompleteN
 	r.Skipped = appendLimited(r.Skipped, more.Skipped...)
 	r.SkippedN += more.SkippedN
+	r.Ahead = appendLimited(r.Ahead, more.Ahead...)
+	r.AheadN += more.AheadN
 	r.Rows = append(r.Rows, more.Rows...)
 	r.Lagging = append(r.Lagging, more.Lagging...)
 	r.Told = append(r.Told, more.Told...)

@@ -137,6 +137,8 @@ func (p *rangeWork) judgeAhead(ctx context.Context, tx pgx.Tx, newest map[string
 	}
 	for _, row := range ahead {
 		event := newest[row.OrderID]
+		p.found.Ahead = appendLimited(p.found.Ahead, replay.RowAhead{Key: row.OrderID, Version: *row.BeforeVersion})
+		p.found.AheadN++
 		if !unexplained[row.OrderID] {
 			p.countsOf(event).Omitted.Unexplained++
 			continue

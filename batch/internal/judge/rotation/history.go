@@ -58,7 +58,8 @@ func fateOf(row past.DifferingRow, known rowHistory) rowFate {
 const (
 	differingRowsSQL = `
 		rows from (jsonb_to_recordset(@rows::jsonb) as (
-			key text, position bigint, day timestamptz, measure bigint, state jsonb, version bigint, digest bigint)
+			key text, position bigint, day timestamptz, measure bigint, state jsonb, version bigint, digest bigint,
+			is_ahead boolean)
 		) with ordinality differing`
 	historySQL = `
 		with findings as materialized (
@@ -109,9 +110,11 @@ const (
 				offset 0) listed) reported
 		order by differing.ordinality`
 	rememberSQL = `
-		insert into rodizio_linha as known (manipulador, chave, resumo, volta)
-		select @handler, differing.key, differing.digest, @lap from` + differingRowsSQL + `
+		insert into rodizio_linha as known (manipulador, chave, resumo, volta, versao_adiante)
+		select @handler, differing.key, differing.digest, @lap, case when differing.is_ahead then differing.version end
+		from` + differingRowsSQL + `
 		on conflict (manipulador, chave) do update set resumo = excluded.resumo, volta = excluded.volta,
+			versao_adiante = excluded.versao_adiante,
 			desde = case when known.resumo = excluded.resumo then known.desde else excluded.desde end`
 )
 
@@ -138,7 +141,7 @@ func (t *nightTurn) encodeRows(rows []past.DifferingRow) any {
 		encoded[i] = map[string]any{
 			"key": row.OrderID, "position": row.Position, "day": schedule.DayOf(row.At, t.Zone).Start(),
 			"measure": row.Before, "state": row.BeforeState, "version": row.BeforeVersion,
-			"digest": digestOf(row),
+			"digest": digestOf(row), "is_ahead": row.IsAhead,
 		}
 	}
 	return db.JSON(encoded)

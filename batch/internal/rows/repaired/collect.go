@@ -2,9 +2,10 @@
 // unasked.
 //
 // A step notes the numbers of its transaction before it commits. The rows that it has written have one of those as
-// their xmin, whatever function or trigger wrote them. [Collect] finds them by that, and stores their keys. It has to
-// come soon, because the next update of a row gives it another xmin. The function reparo_autor then says whether a row
-// that differs is still as the repair has left it.
+// their xmin, whatever function or trigger wrote them, but only until their next update. So [CollectInStep] stores their
+// keys before the commit, as far as it can find them quickly. [Collect] scans the table later, for the rest and for
+// repairs on a host that knew no handler. The function reparo_autor then says whether a row that differs is still as the
+// repair has left it. If both have found fewer rows than a step has written, an approval says so (untold.go).
 //
 // # An example
 //
@@ -35,12 +36,18 @@ const (
 			select name::regclass::oid, place > 1 from unnest(@tables::text[]) with ordinality listed(name, place)
 			union select inhrelid, is_child from pg_inherits join family on inhparent = relation)`
 
+	// mayWriteCheckedSQL is false for a row of reparo_transacao whose plain update sets only the team's own columns.
+	mayWriteCheckedSQL = `(not colunas && @checked_columns::text[]
+		and colunas && array(select relname::text from family join pg_class on oid = relation)) is not true`
+	// expectedRowsSQL is how many rows of the family such a transaction has inserted or updated.
+	expectedRowsSQL = `(
+		select coalesce(sum((linhas ->> format('%s.%I', relnamespace::regnamespace, relname))::bigint), 0)::bigint
+		from pg_class where oid = any(array(select relation from family)))`
+
 	unreadSQL = familySQL + `,
 		step as not materialized (
 			select *, @handler <> all(lida_por) as is_unread, ` + repairOfStepsSQL + ` as repair,
-				(not colunas && @checked_columns::text[]
-					and colunas && array(select relname::text from family join pg_class on oid = relation)) is not true
-					as may_write_checked
+				` + mayWriteCheckedSQL + ` as may_write_checked
 			from reparo_transacao where tabelas && array(select relation from family))
 		-- An update of a key takes a row away from its former one, as a deletion would.
 		select numero as number,
@@ -79,28 +86,36 @@ const (
 		update reparo_transacao set lida_por = lida_por || @handler::text where numero = any(@numbers::bigint[])`
 )
 
-// collectRowsSQL reads the whole table once, or the rows of the keys if it gets some.
-var collectRowsSQL = tablesql.Parse(`
-	with step as materialized (
-		select unnest(transacoes) as number, `+repairOfStepsSQL+` as repair, criada_em
-		from reparo_transacao where numero = any(@numbers::bigint[])
-	), written as materialized (
-		{{- range $i, $part := .Parts}}{{if $i}} union all{{end}}
-		select {{$part.KeyOf "part"}} as chave, step.repair, step.criada_em
-		from {{$part.Name}} part join step on step.number = part.xmin::text::bigint where @keys::text[] is null
-		union all
-		select {{$part.KeyOf "part"}}, step.repair, step.criada_em
-		from unnest(@keys::text[]) asked(key), lateral (
-			select xmin, * from {{$part.Name}} part where {{$part.Match "part" ($.Cast "asked.key")}} offset 0) part
-		join step on step.number = part.xmin::text::bigint
-		{{- end}})
+// storeWrittenSQL is a template that stores the relation "written", which has keys with their steps.
+const storeWrittenSQL = `
 	insert into reparo_escrita (manipulador, chave, reparo, versao, resumos, escrita_em)
 	select @handler, coalesce({{.ArchivedKey "stored"}}, {{.PlainKey "stored"}}), newest.repair,
 		coalesce(stored.{{.Version}}, 0),
-		`+digestsSQL+`, newest.criada_em
+		` + digestsSQL + `, newest.criada_em
 	from (select distinct on (chave) * from written order by chave, criada_em desc) newest,
 		lateral (select * from {{.Name}} stored where {{.Match "stored" "newest.chave"}} offset 0) stored
-	order by 2`+storeSQL, nil)
+	order by 2` + storeSQL
+
+// collectRowsSQL reads the whole table once, or the rows of the keys if it gets some. After a whole reading it marks the
+// transactions as complete of which it has found all rows.
+var collectRowsSQL = tablesql.Parse(familySQL+`, step as materialized (
+		select numero, unnest(transacoes) as number, `+repairOfStepsSQL+` as repair, criada_em
+		from reparo_transacao where numero = any(@numbers::bigint[])
+	), written as materialized (
+		{{- range $i, $part := .Parts}}{{if $i}} union all{{end}}
+		select {{$part.KeyOf "part"}} as chave, step.*
+		from {{$part.Name}} part join step on step.number = part.xmin::text::bigint where @keys::text[] is null
+		union all
+		select {{$part.KeyOf "part"}}, step.*
+		from unnest(@keys::text[]) asked(key), lateral (
+			select xmin, * from {{$part.Name}} part where {{$part.Match "part" ($.Cast "asked.key")}} offset 0) part
+		join step on step.number = part.xmin::text::bigint
+		{{- end}}
+	), stored as (`+storeWrittenSQL+`)
+	update reparo_transacao noted set completa_para = completa_para || @handler::text
+	from (select numero, count(*) as rows from written group by numero) found
+	where @keys::text[] is null and noted.numero = found.numero and @handler <> all(completa_para)
+		and found.rows >= `+expectedRowsSQL, nil)
 
 // storeNamedSQL stores the rows that steps have named, by key with the number of each one's transaction.
 var storeNamedSQL = tablesql.Parse(`
@@ -160,7 +175,9 @@ func collect(ctx context.Context, tx pgx.Tx, handler string, table *state.Table,
 		}
 		return err
 	}
-	_, err = tx.Exec(ctx, collectRowsSQL(table), pgx.StrictNamedArgs{"handler": handler, "numbers": numbers, "keys": keys})
+	_, err = tx.Exec(ctx, collectRowsSQL(table), pgx.StrictNamedArgs{
+		"handler": handler, "numbers": numbers, "keys": keys, "tables": table.Tables(),
+	})
 	if err == nil {
 		err = storeNamed(deleting, false)
 	}

@@ -32,12 +32,20 @@ func (s Service) ApproveAs(ctx context.Context, a replay.Approval) (replay.Repla
 		if err != nil {
 			return err
 		}
-		return s.releaseRepairedRows(ctx, tx, queued, a.Accepted)
+		return s.releaseRows(ctx, tx, queued, a.Accepted)
 	})
 	if errors.Is(err, replay.ErrExists) {
 		return s.replays.InsertReplay(ctx, s.Pool, request, apply) // It returns an equal apply, and refuses another.
 	}
 	return queued, err
+}
+
+// releaseRows lets a new apply rewrite the rows that it would leave alone, as far as its approver has accepted that.
+func (s Service) releaseRows(ctx context.Context, tx pgx.Tx, apply replay.Replay, accepted []string) error {
+	if err := releaseDoubtfulRows(ctx, tx, apply, accepted); err != nil {
+		return err
+	}
+	return s.releaseRepairedRows(ctx, tx, apply, accepted)
 }
 
 // NextApplyID returns a name for a further apply of a simulation, if the one with the default name is cancelled or

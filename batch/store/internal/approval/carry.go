@@ -96,7 +96,7 @@ func (s Service) ApproveAgain(ctx context.Context, carry Carry) (run replay.Repl
 		}
 		run, err = s.replays.InsertNew(ctx, tx, request, apply)
 		if err == nil {
-			err = s.releaseRepairedRows(ctx, tx, run, carry.Accepted)
+			err = s.releaseRows(ctx, tx, run, carry.Accepted)
 		}
 		return errors.Join(err, lifecycle.Notify(ctx, tx, request.ID))
 	})

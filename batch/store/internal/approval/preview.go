@@ -49,6 +49,9 @@ func (s Service) PreviewOf(ctx context.Context, approved replay.Approval) (repla
 	if err := s.warnOfForestalled(ctx, &preview); err != nil {
 		return preview, err
 	}
+	if err := s.warnOfObjections(ctx, &preview, spared.Orders); err != nil {
+		return preview, err
+	}
 	if err := s.warnOfSlips(ctx, &preview); err != nil {
 		return preview, err
 	}
@@ -57,8 +60,8 @@ func (s Service) PreviewOf(ctx context.Context, approved replay.Approval) (repla
 	return preview, err
 }
 
-// outlineApproval returns the part of a preview that decides whether an approval is allowed. It reads neither the diff
-// nor the effects.
+// outlineApproval returns the part of a preview that decides whether an approval is allowed. It does not read the
+// effects.
 func (s Service) outlineApproval(ctx context.Context, approved replay.Approval) (
 	preview replay.ApprovalPreview, err error,
 ) {
@@ -88,6 +91,9 @@ func (s Service) outlineApproval(ctx context.Context, approved replay.Approval) 
 		preview.Effects = maps.Clone(simulation.Summary.Effects)
 	}
 	if err := s.leaveRepairedRows(ctx, &preview, approved.Accepted); err != nil {
+		return preview, err
+	}
+	if err := s.leaveDoubtfulRows(ctx, &preview, approved.Accepted); err != nil {
 		return preview, err
 	}
 	doubted, binds, err := s.readDoubt(ctx, simulation.ID)

@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/judge/check"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
@@ -47,7 +48,10 @@ func (s Service) acknowledgeChange(ctx context.Context, seen change.Change, note
 		}
 		_, err := tx.Exec(ctx, acknowledgeChangeSQL,
 			pgx.StrictNamedArgs{"change": deployed.Number, "note": note, "trusts": trusts})
-		return err
+		if err != nil || !trusts {
+			return err
+		}
+		return check.ReplaceByLaterChecks(ctx, tx, deployed.Handler)
 	})
 }
 

@@ -46,8 +46,10 @@ func (f *File) connectHandlers() {
 		return
 	}
 	collector := &rowCollector{main: f.main}
+	noteRows := f.main.RowNoter()
 	for _, step := range f.AllSteps() {
 		step.Provider.Step.CollectRows = collector.collect
+		step.Provider.Step.NoteRows = noteRows
 	}
 }
 

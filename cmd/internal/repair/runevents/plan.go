@@ -278,7 +278,7 @@ func (r *repairing) showPlan(ctx context.Context, simulation replay.Replay) (pla
 	if err != nil {
 		return plan, err
 	}
-	if approval.LeftOut.Orders, err = r.withoutRepairedRows(ctx, simulation, approval.LeftOut.Orders); err != nil {
+	if approval.LeftOut.Orders, err = r.withoutReleasedRows(ctx, simulation, approval.LeftOut.Orders); err != nil {
 		return plan, err
 	}
 	if plan, err = service.ApprovalPreview(ctx, r.App, r.Opened, approval); err != nil {
@@ -406,12 +406,13 @@ func (r *repairing) refuseEmptyPlan(simulation replay.Replay) error {
 	return r.Exit()
 }
 
-// withoutRepairedRows ends the exclusion of the rows that a repair file has written, once a person accepts to rewrite
-// them. Each earlier approval has left them out without being asked.
-func (r *repairing) withoutRepairedRows(ctx context.Context, simulation replay.Replay, keys []string) ([]string,
+// withoutReleasedRows ends the exclusion of the rows that a repair file has written, or whose histories are in doubt,
+// once a person accepts to rewrite them. Each earlier approval has left them out without being asked.
+func (r *repairing) withoutReleasedRows(ctx context.Context, simulation replay.Replay, keys []string) ([]string,
 	error,
 ) {
-	if len(keys) == 0 || !slices.Contains(r.Accepted, replay.AcceptRepair) {
+	releasesRows := slices.Contains(r.Accepted, replay.AcceptRepair) || slices.Contains(r.Accepted, replay.AcceptHistory)
+	if len(keys) == 0 || !releasesRows {
 		return keys, nil
 	}
 	plain, err := r.Opened.PreviewOf(ctx, replay.Approval{Simulation: simulation.ID})

@@ -19,7 +19,8 @@ import (
 
 func (s *Session) checkAccepted() error {
 	for _, name := range s.Accepted {
-		if name != replay.AcceptRepair && !slices.Contains(slips.Acceptable(), slips.Name(name)) {
+		releasesRows := name == replay.AcceptRepair || name == replay.AcceptHistory
+		if !releasesRows && !slices.Contains(slips.Acceptable(), slips.Name(name)) {
 			return exit.AsUsage(bilingual.Errorf("--accept %q: write one of %v", "--accept %q: escreva um de %v",
 				name, slips.Acceptable()))
 		}

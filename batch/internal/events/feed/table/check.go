@@ -20,7 +20,7 @@ func (l Log) Check(ctx context.Context, tx pgx.Tx) error {
 
 // Try implements [feed.Log].
 func (l Log) Try(ctx context.Context) error {
-	opened, err := l.open(ctx, nil, false)
+	opened, err := l.open(ctx, nil, false, 0)
 	if err != nil {
 		return err
 	}

@@ -34,6 +34,9 @@ type reader struct {
 	table relation
 	moved error // tells that it has followed the table to another server, until a batch has said so
 
+	// newestRows limits a reading of what the cursor has passed. It is 0 for all rows, and once the reading has begun.
+	newestRows int64
+
 	round, last *round
 	seed        maphash.Seed
 
@@ -106,6 +109,9 @@ func (r *reader) openPage(ctx context.Context) (err error) {
 			return err
 		}
 	}
+	if err := r.skipOlderRows(ctx); err != nil {
+		return err
+	}
 	if err := r.outlast(ctx); err != nil {
 		return err
 	}
@@ -129,6 +135,22 @@ func (r *reader) openPage(ctx context.Context) (err error) {
 		r.room = 1 // enough to see that the gap is still there
 	}
 	r.rows, err = r.tx.Query(ctx, r.table.sql(pageSQL), r.table.text(o.at), r.table.text(end), r.room)
+	return err
+}
+
+// beforeNewestSQL returns the value that has so many rows after it, up to a value. It is null if there are fewer.
+const beforeNewestSQL = `
+	select (select NUMBER from TABLE where VALID and COLUMN <= $1::text::TYPE order by COLUMN desc offset $2 limit 1)`
+
+func (r *reader) skipOlderRows(ctx context.Context) error {
+	if r.newestRows == 0 {
+		return nil
+	}
+	var before *int64
+	err := r.tx.QueryRow(ctx, r.table.sql(beforeNewestSQL), r.table.text(r.round.goal), r.newestRows).Scan(&before)
+	if r.newestRows = 0; before != nil {
+		r.round.at = *before
+	}
 	return err
 }
 

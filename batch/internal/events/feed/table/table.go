@@ -58,16 +58,21 @@ func (c cursor) stored() json.RawMessage {
 
 // Follow implements [feed.Log].
 func (l Log) Follow(ctx context.Context, stored json.RawMessage) (feed.Reader, error) {
-	return l.open(ctx, stored, false)
+	return l.open(ctx, stored, false, 0)
 }
 
 // Reread implements [feed.Log].
 func (l Log) Reread(ctx context.Context, stored json.RawMessage) (feed.Reader, error) {
-	return l.open(ctx, stored, true)
+	return l.RereadNewest(ctx, stored, 0)
 }
 
-func (l Log) open(ctx context.Context, stored json.RawMessage, again bool) (feed.Reader, error) {
-	r := &reader{Log: l, cursor: cursor{After: start}, again: again, seed: maphash.MakeSeed()}
+// RereadNewest is [Log.Reread] for about so many of the last rows up to the cursor. With 0 it reads all.
+func (l Log) RereadNewest(ctx context.Context, stored json.RawMessage, rows int64) (feed.Reader, error) {
+	return l.open(ctx, stored, true, rows)
+}
+
+func (l Log) open(ctx context.Context, stored json.RawMessage, again bool, newestRows int64) (feed.Reader, error) {
+	r := &reader{Log: l, cursor: cursor{After: start}, again: again, newestRows: newestRows, seed: maphash.MakeSeed()}
 	if stored != nil {
 		if err := json.Unmarshal(stored, &r.cursor); err != nil {
 			return nil, fmt.Errorf("the stored cursor: %w", err)

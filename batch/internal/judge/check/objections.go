@@ -1,0 +1,58 @@
+package check
+
+import (
+	"context"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/internal/judge/objection"
+	"reprise.dev/reprise/batch/internal/rows/doubtful"
+	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/query"
+)
+
+// sourceLimit is short, because the verdict is locked meanwhile. An approval reads the sources for longer.
+const sourceLimit = 3 * time.Second
+
+// addObjections adds to a comparison what speaks against its repair. A check without faults pays nothing for that.
+func (c *endedCheck) addObjections(ctx context.Context, tx pgx.Tx, reader *query.Reader, now *checkComparison) error {
+	if !c.isComplete() || now.Missing+now.Wrong+now.Absent == 0 {
+		return nil
+	}
+	doubts, err := c.readDoubts(ctx, tx, now)
+	if err != nil {
+		return err
+	}
+	// The search reads the whole day and its sources, so one that has found nothing is repeated only after a change.
+	last := c.verdict.Left
+	hasSameFaults := last.Missing == now.Missing && last.Wrong == now.Wrong && last.Absent == now.Absent
+	var found objection.Result
+	if c.isFirstJudgement() || !hasSameFaults || last.Objections != nil || c.hasRepairFiles {
+		found, err = objection.Search{
+			Simulation: c.Replay, IsOfCheck: true, Table: c.table, Rules: c.Rules, Without: doubts.HeldKeys(),
+			CompareSources: reader.SourceComparer(), SourceLimit: sourceLimit,
+		}.Find(ctx, tx)
+	}
+	found.Histories = doubts.Weak()
+	if len(found.Messages()) > 0 {
+		now.Objections = &found.Objections
+	}
+	return err
+}
+
+// readDoubts also notes the rows that no apply writes.
+func (c *endedCheck) readDoubts(ctx context.Context, tx pgx.Tx, now *checkComparison) (doubtful.Doubts, error) {
+	if c.table == nil || now.Wrong+now.Absent == 0 {
+		return nil, nil
+	}
+	doubts, err := doubtful.InSimulation(ctx, tx, projection.NewReader(c.handler, c.table), c.ID, nil)
+	// A deploy may have broken the handler since the check. That has a finding of its own, and must not stop this one.
+	const healthyTransaction = 'T'
+	if err != nil && !c.isFirstJudgement() && tx.Conn().PgConn().TxStatus() == healthyTransaction {
+		now.Doubtful = c.verdict.Left.Doubtful
+		return nil, ctx.Err()
+	}
+	now.Doubtful = doubts.Held()
+	return doubts, err
+}

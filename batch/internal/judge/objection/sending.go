@@ -1,0 +1,178 @@
+package objection
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/replays/scopesql"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// missingSQL is the relation "missing": the effects of the kind @kind that the apply would send. The ledger has them
+// under the kind @stored_kind.
+const missingSQL = `
+	missing as materialized (
+		select event.id, event.pedido_id, event.versao, nullif(shown.conteudo, '') as conteudo
+		from reprocessamento_efeito listed
+		cross join unnest(listed.posicoes, listed.partes, listed.conteudos) shown(posicao, parte, conteudo)
+		cross join lateral (select * from evento_arquivado where posicao = shown.posicao offset 0) event
+		where listed.execucao_id = @simulation and listed.tipo_efeito = @kind and listed.destino = 'applied'
+			and (event.pedido_id = any(@without::text[])) is not true and event.payload <> expurgo_marca()
+			and shown.conteudo is distinct from expurgo_marca()::text
+			and not exists (
+				select from efeito_aplicado where estado <> 'reservado' and chave = case when shown.parte <> ''
+					then efeito_chave(event.id, @stored_kind, shown.parte) else event.id || ':' || @stored_kind::text end
+				offset 0))`
+
+// isOfConsumerSQL is true for a row of the ledger that no seed, recovery or replay has made.
+const isOfConsumerSQL = `
+	not starts_with(execucao_id, 'semeadura/') and execucao_id <> 'recuperacao'
+		and execucao_id not in (select id from reprocessamento where modo = 'aplicar')`
+
+// hasConsumerSQL asks for each state apart, because each has an index of its own.
+const hasConsumerSQL = `
+	select exists (
+		select from efeito_aplicado where tipo_efeito = $1 and starts_with(estado, 'concluido') and` + isOfConsumerSQL + `)
+	or exists (select from efeito_aplicado where tipo_efeito = $1 and estado = 'incerto' and` + isOfConsumerSQL + `)
+	or exists (select from efeito_aplicado where tipo_efeito = $1 and estado = 'reservado' and` + isOfConsumerSQL + `)`
+
+// processedSQL counts the missing effects whose events a consumer has processed, to judge by their rows. A check of a
+// handler without a state has no such evidence, so there each counts.
+const processedSQL = `
+	with ` + missingSQL + `, applies as materialized (
+		select id from reprocessamento
+		where manipulador = @handler and modo = 'aplicar' and revertido_em is null
+			and (terminado_em < (select min(ocorrido_em) from missing, lateral (
+				select ocorrido_em from evento_arquivado where id = missing.id offset 0) event)) is not true)
+	select count(*) from missing
+	left join lateral (
+		select * from reprocessamento_diff where execucao_id = @simulation and pedido_id = missing.pedido_id offset 0
+	) diff on true
+	-- A diff lacks the rows that are newer than its events. Version 0 says nothing, but the right values do.
+	where not @has_state::boolean or (
+		(diff.pedido_id is null or diff.antes_versao >= missing.versao or (diff.antes_versao = 0
+			and (diff.antes, diff.antes_estado) is not distinct from (diff.depois, diff.depois_estado)))
+		and not exists (
+			select from applies, lateral (
+				select from reprocessamento_diff written
+				where written.execucao_id = applies.id and written.pedido_id = missing.pedido_id
+					and written.depois_versao >= missing.versao and (written.antes_versao >= missing.versao) is not true
+				offset 0) written))`
+
+// twinsSQL pairs missing effects with sent ones of the same content. A content that went to several other keys names no
+// recipient, so it counts only within one key.
+var twinsSQL = `
+	with ` + missingSQL + `, sent as materialized (
+		select event.id, event.pedido_id, entry.conteudo
+		from evento_arquivado event, lateral (
+			select * from efeito_aplicado where chave = event.id || ':' || @stored_kind::text
+			union all
+			select * from efeito_aplicado
+			where evento_id = event.id and tipo_efeito = @stored_kind and chave <> evento_id || ':' || tipo_efeito
+			offset 0) entry
+		where exists (select from missing) and` + scopesql.HasEvent + `
+			and entry.estado <> 'reservado' and coalesce(entry.desfecho, 'aplicado') in ('aplicado', 'confirmado')
+			and entry.conteudo not in ('null', expurgo_marca())
+	), owned as (
+		select conteudo, min(id) as id from sent group by conteudo having min(pedido_id) = max(pedido_id)
+	), twin as (
+		select missing.id, sent.id as sent_id
+		from missing join (select pedido_id, conteudo, min(id) as id from sent group by 1, 2) sent
+			on (sent.pedido_id, sent.conteudo) = (missing.pedido_id, missing.conteudo::jsonb)
+		union
+		select missing.id, owned.id from missing join owned on owned.conteudo = missing.conteudo::jsonb)
+	select (select count(distinct id) from twin where id <> sent_id) as count, @kind::text as kind, id as event,
+		sent_id as sent_event
+	from twin where id <> sent_id order by id, sent_id limit 1`
+
+// byOtherPathSQL leaves out the effects that the ledger itself puts into review.
+const byOtherPathSQL = `
+	with ` + missingSQL + `
+	select count(*) as count, coalesce(array_agg(distinct split_part(substring(step from '[^:]*$'), '.', 1)), '{}') as repairs
+	from missing, reparo_parecido(missing.id, @stored_kind, missing.conteudo::jsonb, true) step
+	where step is not null and reparo_antecipou(missing.id, @stored_kind, missing.conteudo::jsonb) is null`
+
+const sharesHostSQL = `
+	select exists (
+		select from efeito_destino kind join destino_maquina own using (destino) join destino_maquina other using (maquina)
+		where kind.tipo_efeito = $1 and other.destino <> own.destino
+			and exists (select from reparo_valor where destino = other.destino offset 0))`
+
+func (s Search) objectToSending(ctx context.Context, tx pgx.Tx, found *replay.Objections) error {
+	corrections := replay.Corrections(s.Rules)
+	for _, kind := range slices.Sorted(maps.Keys(s.Simulation.Summary.Effects)) {
+		isSent := s.Rules[kind].Mode == replay.ModeApply && s.Simulation.Summary.Effects[kind].Applied > 0
+		if !isSent || corrections[kind] != "" {
+			continue
+		}
+		for _, look := range []func(context.Context, pgx.Tx, string, *replay.Objections) error{
+			s.findUnrecorded, s.findTwins, s.findSentByOtherPath,
+		} {
+			if err := look(ctx, tx, kind, found); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// missingArgs returns the arguments of [missingSQL], together with some others.
+func (s Search) missingArgs(kind string, others pgx.StrictNamedArgs) pgx.StrictNamedArgs {
+	args := pgx.StrictNamedArgs{
+		"simulation": s.Simulation.ID, "kind": kind, "stored_kind": replay.StoredKind(s.Rules, kind), "without": s.Without,
+	}
+	maps.Copy(args, others)
+	return args
+}
+
+func (s Search) findUnrecorded(ctx context.Context, tx pgx.Tx, kind string, found *replay.Objections) error {
+	// Nothing says that the handler of a repair by hand has a consumer at all.
+	if s.Table == nil && !s.IsOfCheck {
+		return nil
+	}
+	var hasConsumer bool
+	err := tx.QueryRow(ctx, hasConsumerSQL, replay.StoredKind(s.Rules, kind)).Scan(&hasConsumer)
+	if err != nil || hasConsumer {
+		return err
+	}
+	unrecorded := replay.UnrecordedKind{Kind: kind}
+	args := s.missingArgs(kind, pgx.StrictNamedArgs{"handler": s.Simulation.Handler, "has_state": s.Table != nil})
+	err = tx.QueryRow(ctx, processedSQL, args).Scan(&unrecorded.Effects)
+	if unrecorded.Effects > 0 {
+		found.Unrecorded = append(found.Unrecorded, unrecorded)
+	}
+	return err
+}
+
+func (s Search) findTwins(ctx context.Context, tx pgx.Tx, kind string, found *replay.Objections) error {
+	pairs, err := db.Collect(ctx, tx, pgx.RowToStructByName[replay.TwinEffects], twinsSQL,
+		s.missingArgs(kind, scopesql.Args(s.Simulation.Scope, nil)))
+	switch {
+	case len(pairs) == 0:
+	case found.Twins == nil:
+		found.Twins = &pairs[0]
+	default:
+		found.Twins.Count += pairs[0].Count
+	}
+	return err
+}
+
+func (s Search) findSentByOtherPath(ctx context.Context, tx pgx.Tx, kind string, found *replay.Objections) error {
+	var sharesHost bool
+	err := tx.QueryRow(ctx, sharesHostSQL, replay.StoredKind(s.Rules, kind)).Scan(&sharesHost)
+	if err != nil || !sharesHost {
+		return err
+	}
+	var sent replay.OfRepairs
+	err = tx.QueryRow(ctx, byOtherPathSQL, s.missingArgs(kind, nil)).Scan(&sent.Count, &sent.Repairs)
+	if earlier := found.SentByOtherPath; earlier != nil {
+		sent.Count += earlier.Count
+		sent.Repairs = slices.Compact(slices.Sorted(slices.Values(append(sent.Repairs, earlier.Repairs...))))
+	}
+	found.SentByOtherPath = sent.OrNil()
+	return err
+}

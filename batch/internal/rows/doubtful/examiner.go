@@ -1,0 +1,185 @@
+package doubtful
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/state"
+)
+
+// Doubt says why a key's row may hold more than its fold gives.
+type Doubt struct {
+	// Types are those of the key's unlisted types that are suspected. Without any, the history lacks its beginning.
+	Types []string
+	// FirstVersion is that of the key's first archived event, and UsualVersion the one at which other keys begin.
+	FirstVersion, UsualVersion int64
+	// IsWeak says that the evidence is enough for a warning, but not for leaving the row.
+	IsWeak bool
+}
+
+// Reason says why an apply has left the row, and how a person answers.
+func (d Doubt) Reason() message.Message {
+	if len(d.Types) > 0 {
+		return message.HasUnlistedType(d.Types)
+	}
+	return message.LacksBeginning(d.FirstVersion, d.UsualVersion)
+}
+
+// Examiner judges the keys of one handler. It remembers its samples, so it should not outlive one piece of work.
+type Examiner struct {
+	events *projection.Reader
+	// apply names the replay that is writing, or is empty. The rows that it has repaired count as they were before.
+	apply string
+
+	standings map[string]standing
+	// agreements says for each sampled key whether its row agrees. It has nil for a row that cannot be compared.
+	agreements map[string]*bool
+	beginning  *usualBeginning
+}
+
+// NewExaminer returns an examiner for the handler of a reader. Pass the id of an apply that is writing, or else "".
+func NewExaminer(events *projection.Reader, apply string) *Examiner {
+	return &Examiner{events: events, apply: apply, standings: map[string]standing{}, agreements: map[string]*bool{}}
+}
+
+// Examine returns the doubts about some keys. It does not ask whether their rows exist or differ.
+func (e *Examiner) Examine(ctx context.Context, q db.Querier, keys []string) (map[string]Doubt, error) {
+	if table := e.events.Table; table == nil || !table.Folds() || len(keys) == 0 {
+		return nil, nil
+	}
+	doubts, err := e.examine(ctx, q, keys)
+	if err != nil {
+		return nil, fmt.Errorf("look for doubtful histories: %w", err)
+	}
+	return doubts, nil
+}
+
+func (e *Examiner) examine(ctx context.Context, q db.Querier, keys []string) (map[string]Doubt, error) {
+	histories, err := e.readHistories(ctx, q, keys)
+	if err != nil {
+		return nil, err
+	}
+	if err := e.judgeTypes(ctx, q, histories); err != nil {
+		return nil, err
+	}
+	doubts := map[string]Doubt{}
+	for key, history := range histories {
+		ofBeginning, lacksBeginning, err := e.doubtBeginning(ctx, q, history)
+		if err != nil {
+			return nil, err
+		}
+		suspected, unproven := e.typesOf(history, matters), e.typesOf(history, mayMatter)
+		switch {
+		case len(suspected) > 0:
+			doubts[key] = Doubt{Types: suspected}
+		case lacksBeginning && (!ofBeginning.IsWeak || len(unproven) == 0):
+			doubts[key] = ofBeginning
+		case len(unproven) > 0:
+			doubts[key] = Doubt{Types: unproven, IsWeak: true}
+		}
+	}
+	return doubts, nil
+}
+
+func (e *Examiner) typesOf(history *keyHistory, wanted standing) []string {
+	hasOtherStanding := func(name string) bool { return e.standings[name] != wanted }
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(history.unlisted)), hasOtherStanding)
+}
+
+// keyHistory is the outline of a key's archived events.
+type keyHistory struct {
+	events                      int64
+	firstVersion, newestVersion int64
+	// isDecided says that a person has fixed the row's values at some version.
+	isDecided bool
+	// unlisted has the types that the handler neither lists nor ignores, unless a decision follows their events.
+	unlisted map[string]typeOfKey
+}
+
+// typeOfKey sums up the events of one type and one key.
+type typeOfKey struct {
+	Key, Type                   string
+	Events                      int64
+	FirstVersion, NewestVersion int64
+	FirstPosition               int64
+}
+
+const typesOfKeysSQL = `
+	select asked.key, own.* from unnest($1::text[]) asked(key), lateral (
+		select tipo as type, count(*) as events, min(versao) as first_version, max(versao) as newest_version,
+			min(posicao) as first_position
+		from evento_arquivado where pedido_id = asked.key group by tipo) own`
+
+// readHistories leaves out the keys that have a snapshot.
+func (e *Examiner) readHistories(ctx context.Context, q db.Querier, keys []string) (map[string]*keyHistory, error) {
+	table, handler := e.events.Table, e.events.Handler
+	keys = slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return table.CheckKey(key) != nil })
+	types, err := db.Collect(ctx, q, pgx.RowToStructByName[typeOfKey], typesOfKeysSQL, keys)
+	if err != nil {
+		return nil, err
+	}
+	decidedVersions, err := e.readDecidedVersions(ctx, q, keys)
+	if err != nil {
+		return nil, err
+	}
+	knownTypes := slices.Concat(handler.Types(), replay.IgnoredTypes(handler))
+	histories := make(map[string]*keyHistory, len(keys))
+	for _, own := range types {
+		decidedVersion, isDecided := decidedVersions[own.Key]
+		history := histories[own.Key]
+		if history == nil {
+			history = &keyHistory{firstVersion: math.MaxInt64, newestVersion: math.MinInt64, isDecided: isDecided}
+			histories[own.Key] = history
+		}
+		history.add(own)
+		isBeforeDecision := isDecided && own.NewestVersion <= decidedVersion
+		if !isBeforeDecision && !slices.Contains(knownTypes, own.Type) {
+			history.addUnlisted(own)
+		}
+	}
+	if table.Snapshot == nil {
+		return histories, nil
+	}
+	snapshots, err := db.Collect(ctx, q, pgx.RowToStructByName[state.Stored], table.Snapshot.States, keys)
+	for _, snapshot := range snapshots {
+		delete(histories, snapshot.Key)
+	}
+	return histories, err
+}
+
+func (h *keyHistory) add(own typeOfKey) {
+	h.events += own.Events
+	h.firstVersion = min(h.firstVersion, own.FirstVersion)
+	h.newestVersion = max(h.newestVersion, own.NewestVersion)
+}
+
+func (h *keyHistory) addUnlisted(own typeOfKey) {
+	if h.unlisted == nil {
+		h.unlisted = map[string]typeOfKey{}
+	}
+	h.unlisted[own.Type] = own
+}
+
+// readDecidedVersions returns, by key, the last version at which a person has fixed values of its row.
+func (e *Examiner) readDecidedVersions(ctx context.Context, q db.Querier, keys []string) (map[string]int64, error) {
+	decisions, err := e.events.Accepted.Read(ctx, q, e.events.Handler.Name(), e.events.Table,
+		func() []string { return keys })
+	versions := map[string]int64{}
+	for key, overrides := range decisions.Overrides {
+		for _, override := range overrides {
+			if !override.KeepsNoColumn() {
+				versions[key] = max(versions[key], override.Version)
+			}
+		}
+	}
+	return versions, err
+}

@@ -1,0 +1,298 @@
+package cmd
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/status"
+)
+
+// book archives an event for each of the accounts A-first to A-last, and plays a consumer that uses the ledger. That
+// adds a fee to each row. Only for the type "paid" does it send a mail.
+func (m *team) book(eventType string, first, last, fee, daysAgo int) {
+	m.t.Helper()
+	m.exec(`with happened as materialized (
+			select key, added.* from generate_series($1::int, $2::int) n, concat('A-', n) key,
+				evento_arquivado_acrescenta(gen_random_uuid()::text, $3, key, jsonb_build_object('cents', 10 * $4::int),
+					$5::timestamptz + n * interval '1 second') added
+		), booked as (
+			insert into fees select key, versao, $4, 'fee' from happened
+			on conflict (id) do update set version = excluded.version, fee = fees.fee + excluded.fee returning id, fee)
+		select efeito_conclui(chave, dono) from happened join booked on booked.id = key,
+			lateral (select * from efeito_reserva(happened.id, 'notificar-vendedor',
+				jsonb_build_object('fee', booked.fee, 'text', 'fee')) where $3 = 'paid') reserved`,
+		first, last, eventType, fee, m.today.AddDate(0, 0, -daysAgo))
+}
+
+// newTeamWithBonuses has eight right balances. Three of them include a bonus, of which the handler knows nothing.
+func newTeamWithBonuses(t *testing.T) *team {
+	t.Helper()
+	m := newFoldTeam(t)
+	m.book("paid", 1, 8, 100, 5)
+	m.book("bonus", 1, 3, 50, 2)
+	m.book("paid", 1, 8, 100, 2)
+	return m
+}
+
+const (
+	withBonuses    = "250 250 250 200 200 200 200 200"
+	withoutBonuses = "200 200 200 200 200 200 200 200"
+)
+
+func TestP33_UnlistedType_KeepsRightBalances(t *testing.T) {
+	m := newTeamWithBonuses(t)
+	m.exec(`update fees set fee = 7 where id = 'A-8'`)
+	check := m.check(2)
+	found := m.pass(status.Check)[0]
+	const held = "an apply leaves alone: 3 (A-1, A-2, A-3). Their keys have events of type bonus"
+	m.answers("replay show "+check, exitDone, held)
+	m.answers("replay show "+check, exitDone, "new type of event, which the handler does not list: bonus")
+	if first := found.Ways[0]; first.Command != "" || !strings.Contains(first.What.String(), "bonus in its events") {
+		t.Errorf("the first answer is %+v", first)
+	}
+	m.answers("replay approve "+check, exitDone, held)
+	if found = m.pass(status.Check)[0]; found.Ways.Offer(remedy.Approve) {
+		t.Errorf("an approval is offered that would do nothing: %+v", found.Ways)
+	}
+	m.wantAllFees(withBonuses)
+
+	m.want(exitDone, "replay", "queue", "--id", "unapproved", "--positions", "1:19", "--handler", "fees", "--apply")
+	m.want(exitPartial, "replay", "run", "unapproved")
+	m.answers("replay show unapproved", exitDone, "its row may be right, because its key has events of type bonus")
+	m.want(exitDone, "replay", "cancel", "unapproved")
+	m.wantAllFees(withBonuses)
+	m.wantCorrected()
+
+	m.configure(`events = ["paid"]`, `events = ["paid", "bonus"]`)
+	m.deploy(`.type as $type | ` + feeRule + feeFold + ` | if $type == "bonus" then del(.effects) else . end`)
+	m.run("run", "--once")
+	m.pass()
+	m.wantAllFees(withBonuses)
+	m.want(exitDone, "verify", "--fail-on-difference")
+}
+
+func TestP33_UnlistedType_EachAnswerEndsTheDoubt(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		answer func(m *team, check string)
+		want   string
+	}{
+		"the type is ignored": {func(m *team, check string) {
+			m.want(exitDone, "replay", "approve", check)
+			m.pass(status.Check)
+			m.configure(`events = ["paid"]`, "events = [\"paid\"]\nignores = [\"bonus\"]")
+			m.answer(m.pass(status.Check)[0], remedy.Repair)
+		}, withoutBonuses},
+		"the history is accepted": {func(m *team, check string) {
+			m.answers("replay approve "+check+" --accept history", exitDone, "rebuilt without their events of type bonus")
+		}, withoutBonuses},
+		"a repair of the day accepts it": {func(m *team, check string) {
+			m.run("repair", check, "--yes")
+			m.wantAllFees(withBonuses)
+			m.want(exitDone, "repair", check, "--yes", "--accept", "history")
+		}, withoutBonuses},
+		"the rows are kept": {func(m *team, check string) {
+			m.want(exitDone, "replay", "acknowledge", check, "--keep-rows", "--keep-messages", "--note", "bonuses")
+		}, withBonuses},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newTeamWithBonuses(t)
+			check := m.check(2)
+			m.pass(status.Check)
+			c.answer(m, check)
+			m.pass()
+			m.wantAllFees(c.want)
+		})
+	}
+}
+
+func TestP33_UnlistedType_KeptRowsExcuseNoOther(t *testing.T) {
+	m := newTeamWithBonuses(t)
+	check := m.check(2)
+	m.pass(status.Check)
+	m.want(exitDone, "replay", "acknowledge", check, "--keep-rows", "--keep-messages", "--note", "bonuses")
+	m.book("bonus", 4, 4, 50, 1)
+	m.book("paid", 1, 8, 100, 1)
+	m.exec(`update fees set fee = 7 where id = 'A-1'`)
+	check = m.check(1)
+	m.pass(status.Check)
+	m.answers("replay approve "+check, exitDone, "leaves alone: 1 (A-4)")
+	m.pass(status.Check)
+	m.wantAllFees("350 350 350 350 300 300 300 300")
+}
+
+func TestP33_UnlistedType_TwoDoNotExcuseEachOther(t *testing.T) {
+	m := newFoldTeam(t)
+	m.book("paid", 1, 8, 100, 5)
+	m.book("viewed", 1, 8, 0, 4)
+	m.book("bonus", 1, 4, 50, 2)
+	m.book("cashback", 5, 7, 5, 2)
+	m.book("paid", 1, 8, 100, 2)
+	check := m.check(2)
+	m.pass(status.Check)
+	m.answers("replay approve "+check, exitDone, "events of type bonus, cashback, which")
+	m.pass(status.Check)
+	m.wantAllFees("250 250 250 250 205 205 205 200")
+}
+
+func TestP33_UnlistedType_OfEveryKeyOnlyWarns(t *testing.T) {
+	m := newFoldTeam(t)
+	m.book("paid", 1, 4, 100, 5)
+	m.book("bonus", 1, 4, 50, 2)
+	m.book("paid", 1, 4, 100, 2)
+	check := m.check(2)
+	m.pass(status.Check)
+	const warning = "rebuilt without their events of type bonus, which the handler does not list: 4"
+	m.answers("replay show "+check, exitDone, warning)
+	m.answers("replay approve "+check, exitDone, warning)
+	m.pass()
+	m.wantAllFees("200 200 200 200")
+}
+
+// wantPlainRepair requires that a check's approval has no warning, and mends all that is wrong.
+func (m *team) wantPlainRepair(daysAgo int) {
+	m.t.Helper()
+	check := m.check(daysAgo)
+	m.pass(status.Check)
+	if printed := m.want(exitDone, "replay", "approve", check).out; strings.Contains(printed, "warning") {
+		m.t.Errorf("the approval warns:\n%s", printed)
+	}
+	m.pass()
+	m.want(exitDone, "verify", "--fail-on-difference")
+}
+
+func TestP33_HarmlessHistories_StopNothing(t *testing.T) {
+	t.Parallel()
+	bookTenTypes := func(m *team) {
+		m.book("paid", 1, 30, 100, 5)
+		for number := range 10 {
+			m.book(fmt.Sprint("viewed-", number), 1+2*number, 10+2*number, 0, 4)
+		}
+		m.book("paid", 1, 30, 100, 2)
+	}
+	for name, play := range map[string]func(*team){
+		"ten irrelevant types": func(m *team) {
+			bookTenTypes(m)
+			m.exec(`update fees set fee = 7 where id in ('A-2', 'A-11', 'A-12', 'A-25')`)
+		},
+		"every row is wrong": func(m *team) {
+			bookTenTypes(m)
+			m.exec(`update fees set fee = 7`)
+		},
+		"every row of the day with a new type is wrong": func(m *team) {
+			m.book("paid", 1, 30, 100, 5)
+			m.book("viewed", 1, 3, 0, 2)
+			m.book("paid", 1, 8, 100, 2)
+			m.exec(`update fees set fee = 7 where version > 1`)
+		},
+		"versions are global serial numbers": func(m *team) {
+			m.configure(`fold = true`, `fold = true, versions = "sparse"`)
+			m.book("paid", 1, 12, 100, 5)
+			m.book("paid", 1, 12, 100, 2)
+			m.exec(`update evento_arquivado set versao = 100 + posicao;
+				update fees set fee = 7, version = (select max(versao) from evento_arquivado where pedido_id = fees.id)`)
+		},
+		"a row is missing": func(m *team) {
+			m.book("paid", 1, 8, 100, 2)
+			m.book("viewed", 1, 1, 0, 2)
+			m.exec(`delete from fees where id = 'A-1'`)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newFoldTeam(t)
+			play(m)
+			m.wantPlainRepair(2)
+		})
+	}
+}
+
+func TestP33_RowsThatAnApplyHasMended_AccuseNoType(t *testing.T) {
+	m := newFoldTeam(t)
+	m.book("paid", 1, 8, 100, 5)
+	m.book("viewed", 8, 8, 0, 5)
+	m.book("paid", 1, 8, 100, 2)
+	m.exec(`update fees set fee = 7`)
+	m.want(exitDone, "replay", "queue", "--id", "slow", "--positions", "1:17", "--handler", "fees", "--apply",
+		"--rows-per-second", "4")
+	m.want(exitDone, "replay", "run", "slow")
+	m.wantAllFees(withoutBonuses)
+}
+
+// newTeamWithLostBeginnings has twelve right balances. A clean-up has deleted the first three events of some.
+func newTeamWithLostBeginnings(t *testing.T, cleaned int) *team {
+	t.Helper()
+	m := newFoldTeam(t)
+	m.configure(`fold = true`, `fold = true, versions = "sparse"`)
+	m.exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
+		select row_number() over (order by version, n), concat('ev-', n, '-', version), 'paid', 'A-' || n, version,
+			'{"cents": 1000}', $1::timestamptz + n * interval '1 second'
+		from generate_series(1, 12) n, generate_series(1, 4) version where n > $2 or version = 4`,
+		m.today.AddDate(0, 0, -2), cleaned)
+	m.exec(`insert into fees select 'A-' || n, 4, 400, 'fee' from generate_series(1, 12) n`)
+	m.deploy(feeRule + feeFold + ` | del(.effects)`)
+	return m
+}
+
+func TestP33_LostBeginning_KeepsTheRow(t *testing.T) {
+	m := newTeamWithLostBeginnings(t, 1)
+	check := m.check(2)
+	found := m.pass(status.Check)[0]
+	m.answers("replay approve "+check, exitDone, "1 (A-1). The archive lacks their first events: nine in ten keys begin at version 1")
+	m.want(exitDone, "replay", "queue", "--id", "unapproved", "--order", "A-1", "--handler", "fees", "--apply")
+	m.run("run", "--once")
+	m.answers("replay show unapproved", exitDone, "begin at version 4, and those of other keys at 1")
+	m.want(exitDone, "replay", "cancel", "unapproved")
+	m.wantText(`select fee::text from fees where id = 'A-1'`, "400")
+
+	if found = m.pass(status.Check)[0]; !strings.HasSuffix(found.Ways[0].Command, " --accept history") {
+		t.Fatalf("the first answer is %+v", found.Ways[0])
+	}
+	m.answer(found, remedy.Repair)
+	m.pass()
+	m.wantText(`select fee::text from fees where id = 'A-1'`, "100")
+}
+
+func TestP33_LostBeginning_OfManyKeysOnlyWarns(t *testing.T) {
+	m := newTeamWithLostBeginnings(t, 4)
+	check := m.check(2)
+	m.pass(status.Check)
+	m.answers("replay approve "+check, exitDone, "begins after version 1, where most keys begin: 4 (A-1, A-2, A-3, A-4)")
+	m.pass()
+}
+
+func TestP33_LostBeginning_SparesAKeyWithASnapshot(t *testing.T) {
+	m := newTeamWithLostBeginnings(t, 1)
+	m.exec(`create table openings (like fees including all); insert into openings values ('A-1', 3, 300, 'fee');
+		update fees set fee = 7 where id = 'A-1'`)
+	m.configure(`fold = true`, `fold = true, snapshot = { table = "openings" }`)
+	m.wantPlainRepair(2)
+	m.wantText(`select fee::text from fees where id = 'A-1'`, "400")
+}
+
+func TestP33_NewType_IsNamedOnce(t *testing.T) {
+	m := newFoldTeam(t)
+	m.book("paid", 1, 3, 100, 4)
+	m.book("viewed", 1, 1, 0, 4)
+	for daysAgo := 3; daysAgo >= 2; daysAgo-- {
+		m.book("viewed", 1, 1, 0, daysAgo)
+		m.book("rated", 2, 2, 0, daysAgo)
+		m.book("paid", 1, 3, 100, daysAgo)
+	}
+	const named = "new type of event, which the handler does not list: rated"
+	first := m.check(3)
+	m.answers("run --once", exitDone, named)
+	m.answers("report --night", exitDone, first+": "+named)
+	second := m.check(2)
+	m.pass()
+	if types := m.verdict(second).Left.NewTypes; types != nil {
+		t.Errorf("the second night names %v", types)
+	}
+}
+
+func TestConfig_ATypeIsListedOrIgnored(t *testing.T) {
+	m := newFoldTeam(t)
+	m.configure(`events = ["paid"]`, "events = [\"paid\"]\nignores = [\"paid\"]")
+	m.answers("config check", exitUsage, `"paid" is in both events and ignores`)
+}

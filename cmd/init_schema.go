@@ -1,0 +1,123 @@
+package cmd
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/schema"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/text"
+)
+
+// ledgerPlace is what "init" has learnt about the place of Reprise's tables.
+type ledgerPlace struct {
+	// installedIn is the schema that has a ledger already, or "".
+	installedIn string
+	// consumerPath is the search_path of the URL or the role, with the ledger's own schema added. It is "" without one.
+	consumerPath string
+}
+
+// placeTables chooses the schema of Reprise's tables. Those that exist stay, because a second ledger would not know
+// what was sent. The next step connects as the new configuration will.
+func (n *initializer) placeTables(ctx context.Context) error {
+	asked := n.Schema
+	n.Schema = ""
+	if err := n.findLedger(ctx); err != nil {
+		return err
+	}
+	isElsewhere := n.installedIn != "" && asked != "" && asked != n.installedIn
+	switch {
+	case isElsewhere && n.plan.Repair:
+		return exit.AsUsage(bilingual.Errorf(
+			"this database has its ledger in schema %s, and holds only one: leave --schema out; nothing was written",
+			"este banco tem seu registro de efeitos no schema %s, e só cabe um: omita --schema; nada foi gravado",
+			n.installedIn))
+	case isElsewhere:
+		n.Tell(bilingual.Errorf("this database has its ledger in schema %s, and holds only one, so it stays there",
+			"este banco tem seu registro de efeitos no schema %s, e só cabe um, por isso ele fica lá", n.installedIn))
+	}
+	if asked != "" || n.plan.Repair {
+		n.plan.Schema = cmp.Or(n.installedIn, asked, schema.UsualOwnSchema)
+		n.Config.Schema = n.plan.Schema
+	}
+	return nil
+}
+
+func (n *initializer) findLedger(ctx context.Context) error {
+	pool, err := n.Connect(ctx, schema.Options{MaxConns: 1})
+	if err != nil {
+		return n.unreached(err, "--database")
+	}
+	defer pool.Close()
+	n.installedIn, err = schema.Installed(ctx, pool)
+	return err
+}
+
+// offerSchema asks a person at a terminal whether a new installation is to have a schema of its own. It does not offer
+// what would not work, as behind a pooler.
+func (n *initializer) offerSchema(ctx context.Context) error {
+	if !n.Attended() || n.plan.Schema != "" || n.installedIn != "" {
+		return nil
+	}
+	n.Config.Schema = schema.UsualOwnSchema
+	pool, err := n.Connect(ctx, schema.Options{MaxConns: 1})
+	if err != nil {
+		return ctx.Err()
+	}
+	defer pool.Close()
+	answer, err := n.out.Ask(ctx, text.Text{
+		"Keep Reprise's tables apart from yours, in the schema reprise? (y/n)",
+		"Manter as tabelas do Reprise separadas das suas, no schema reprise? (s/n)",
+	}, n.out.S(text.Text{"y", "s"}))
+	if err == nil && sheet.IsYes(answer) {
+		n.plan.Schema = schema.UsualOwnSchema
+	}
+	return err
+}
+
+// reportSchema says where Reprise's tables are, if the configuration names that place.
+func (n *initializer) reportSchema() {
+	place := text.Text{
+		"%s will hold Reprise's tables; none of yours changes", "%s terá as tabelas do Reprise; nenhuma das suas muda",
+	}
+	if n.installedIn != "" {
+		place = text.Text{"%s has Reprise's tables already", "%s já tem as tabelas do Reprise"}
+	}
+	if n.plan.Schema != "" {
+		n.out.Fact(text.Text{"schema", "schema"}, place, n.plan.Schema)
+	}
+}
+
+// readConsumerPath finds the search_path with which a consumer reaches both its own tables and the ledger.
+func (n *initializer) readConsumerPath(ctx context.Context) error {
+	if n.plan.Schema == "" {
+		return nil
+	}
+	n.Config.Schema = n.plan.Schema
+	pool, err := n.Connect(ctx, schema.Options{MaxConns: 1})
+	if err != nil {
+		return n.unreached(err, "--database")
+	}
+	defer pool.Close()
+	return pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
+		return tx.QueryRow(ctx, schema.ApplicationNamesSQL).Scan(&n.consumerPath)
+	})
+}
+
+// reportConsumerPath says how a consumer finds a ledger that has a schema of its own.
+func (n *initializer) reportConsumerPath() {
+	if n.consumerPath == "" {
+		return
+	}
+	n.out.Line(text.Text{
+		"\nYour consumer finds the ledger if you give its client the option schema: %s.\nOr let its connections run:",
+		"\nSeu consumidor acha o registro se você der ao cliente dele a opção schema: %s.\nOu faça as conexões dele executarem:",
+	}, n.plan.Schema)
+	fmt.Fprintln(n.out.Writer, "  "+console.Printable("set search_path = "+n.consumerPath+";"))
+}

@@ -1,0 +1,33 @@
+package cmd
+
+import (
+	"strings"
+	"testing"
+
+	"reprise.dev/reprise/batch/verify"
+)
+
+func TestRowsAhead_AreNamedWithTheirVersions(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(5, 2)
+	m.trade(2, 2)
+	m.exec(`update fees set fee = 5000, version = 2 where id in ('P-1', 'P-3')`)
+	m.check(2)
+	m.pass()
+	m.answers("verify --fail-on-difference", exitDone, "2 rows have a version that no archived event has")
+	m.answers("verify", exitDone, "P-3 has version 2, and its events end at version 1")
+	if ahead := decode[verify.Report](t, m.want(exitDone, "verify", "--json").out).Ahead; ahead == nil || len(ahead.Rows) != 2 {
+		t.Errorf("the report has %+v", ahead)
+	}
+	// The day's check has met P-3, and only the rotation P-1.
+	m.answers("status", exitDone, "1 row has been ahead of its events since 20")
+	m.answers("status", exitDone, "P-1 has version 2, and its events end at version 1")
+	m.answers("status", exitDone, "set each row's version back")
+
+	m.archiveNextWith("P-1", 0, `{"cents": 50000}`)
+	m.archiveNextWith("P-3", 0, `{"cents": 50000}`)
+	m.pass()
+	if printed := m.want(exitDone, "status").out; strings.Contains(printed, "ahead") {
+		t.Errorf("the events have come, and the status says:\n%s", printed)
+	}
+}
