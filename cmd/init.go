@@ -106,8 +106,8 @@ func (n *initializer) run(ctx context.Context) error {
 		}
 	}()
 	steps := []func(context.Context) error{
-		n.askDatabase, n.placeTables, n.connect, n.findEvents, n.settleEvents, n.findState, n.findZone, n.askEnvironment,
-		n.offerSchema, n.readConsumerPath,
+		n.askDatabase, n.placeTables, n.offerSchema, n.connect, n.useApplicationNames, n.findEvents, n.settleEvents,
+		n.findState, n.findZone, n.askEnvironment,
 	}
 	if n.plan.Repair {
 		steps = []func(context.Context) error{

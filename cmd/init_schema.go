@@ -65,12 +65,13 @@ func (n *initializer) offerSchema(ctx context.Context) error {
 	if !n.Attended() || n.plan.Schema != "" || n.installedIn != "" {
 		return nil
 	}
+	defer func() { n.Config.Schema = n.plan.Schema }()
 	n.Config.Schema = schema.UsualOwnSchema
 	pool, err := n.Connect(ctx, schema.Options{MaxConns: 1})
 	if err != nil {
 		return ctx.Err()
 	}
-	defer pool.Close()
+	pool.Close()
 	answer, err := n.out.Ask(ctx, text.Text{
 		"Keep Reprise's tables apart from yours, in the schema reprise? (y/n)",
 		"Manter as tabelas do Reprise separadas das suas, no schema reprise? (s/n)",
@@ -94,19 +95,33 @@ func (n *initializer) reportSchema() {
 	}
 }
 
-// readConsumerPath finds the search_path with which a consumer reaches both its own tables and the ledger.
-func (n *initializer) readConsumerPath(ctx context.Context) error {
+// qualifiedNameSQL returns a table's name with its schema. It leaves a name that leads nowhere as it is.
+const qualifiedNameSQL = `
+	select coalesce((
+		select format('%s.%I', relnamespace::regnamespace, relname) from pg_class where oid = to_regclass($1::text)), $1)`
+
+// useApplicationNames gives the team's tables the schemas in which the application finds them, because a connection to
+// a schema of its own sees no other. It also notes the search_path with which a consumer reaches both.
+func (n *initializer) useApplicationNames(ctx context.Context) error {
 	if n.plan.Schema == "" {
 		return nil
 	}
-	n.Config.Schema = n.plan.Schema
-	pool, err := n.Connect(ctx, schema.Options{MaxConns: 1})
-	if err != nil {
-		return n.unreached(err, "--database")
+	names := []*string{&n.state.Table}
+	if !n.choice.Elsewhere {
+		names = append(names, &n.choice.Table)
 	}
-	defer pool.Close()
-	return pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
-		return tx.QueryRow(ctx, schema.ApplicationNamesSQL).Scan(&n.consumerPath)
+	for i := range n.state.Children {
+		names = append(names, &n.state.Children[i])
+	}
+	return pgx.BeginFunc(ctx, n.Pool, func(tx pgx.Tx) error {
+		if err := tx.QueryRow(ctx, schema.ApplicationNamesSQL).Scan(&n.consumerPath); err != nil {
+			return err
+		}
+		for _, name := range names {
+			// A malformed name stays too. The step that describes the state explains what is wrong with it.
+			_ = pgx.BeginFunc(ctx, tx, func(part pgx.Tx) error { return part.QueryRow(ctx, qualifiedNameSQL, *name).Scan(name) })
+		}
+		return nil
 	})
 }
 

@@ -54,7 +54,7 @@ func TestInit_AdviceAgainstAFoldIsAccepted(t *testing.T) {
 	s := initSite(t, pgtest.NewEmptyURL(t))
 	s.exec(shopSQL + `; update outbox set aggregateid = seq % 10;
 		create table orders (id text primary key, total int); insert into orders select distinct aggregateid, 5 from outbox`)
-	wantPhrases(t, s.want(exitDone, "init", "--state", "orders").out, "remove fold and versions")
+	wantPhrases(t, s.want(exitDone, "init", "--state", "orders", "--column", "version=seq").out, "remove fold and versions")
 	s.configure("fold = true\n", "", "versions = \"sparse\"\n", "")
 	s.want(exitDone, "config", "check")
 }

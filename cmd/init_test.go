@@ -146,13 +146,13 @@ func TestInit_Questions(t *testing.T) {
 		dialogue = append(dialogue, [2]string{"needs one: ", ""})
 	}
 	dialogue = append(dialogue, [][2]string{
+		{"in the schema reprise? (y/n) [y]: ", ""},
 		{"[1]: ", "3"},
 		{"[1]: ", ""},
 		{"[UTC]: ", "Mars"},
 		{"[UTC]: ", "Asia/Tokyo"},
 		{"[production]: ", "my shop"},
 		{"[production]: ", ""},
-		{"in the schema reprise? (y/n) [y]: ", ""},
 		{"migrate --environment production", ""},
 	}...)
 	s.url = ""

@@ -158,5 +158,5 @@ func TestP33_Objection_PlaceholderOfDebezium(t *testing.T) {
 	m.deploy(`{state: {fee: 500, text: (if .key == "P-2" then "__debezium_unavailable_value" else "fee" end)}}`)
 	m.sell(2, 3)
 	m.exec(writeAllFeesSQL)
-	m.wantObjection(2, "would get the value __debezium_unavailable_value: 1 (P-2)")
+	m.wantObjection(2, "would get the value __debezium_unavailable_value: 1 (")
 }

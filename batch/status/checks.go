@@ -71,7 +71,8 @@ func (r *reader) noteNewTypes(v replay.Verdict) {
 	if v.Left.NewTypes != nil && !v.Open() && !v.JudgedAt.Before(r.Since) {
 		r.note(Finding{
 			Kind: Check, Subject: v.Replay, Since: &v.JudgedAt, Handler: v.Handler,
-			What: message.About(message.Text(v.Replay), v.Left.NewTypes.Message()),
+			Command: "reprise replay show " + v.Replay,
+			What:    message.About(message.Text(v.Replay), v.Left.NewTypes.Message()),
 			Details: []message.Message{inBothLanguages(
 				"if the type changes a row or needs an effect, handle it; if not, add it to the handler's ignores",
 				"se o tipo altera uma linha ou pede um efeito, trate-o; se não, ponha-o em ignores do manipulador")},

@@ -50,10 +50,25 @@ func (s Sheet) Comparison(c change.Comparison, when change.Timeline) {
 
 // brief prints messages in one line, or under --verbose one below the other.
 func (s Sheet) brief(label text.Text, said []message.Message) {
-	if len(said) > 0 && !s.IsVerbose {
-		said = []message.Message{message.Join(said)}
+	if !s.IsVerbose {
+		said = joinPhrases(said)
 	}
 	s.facts(label, said)
+}
+
+// joinPhrases makes one message of the phrases that follow each other. A message of several sentences stays by itself,
+// because a comma would run its last sentence into the next message.
+func joinPhrases(said []message.Message) (joined []message.Message) {
+	hasSentences := func(m message.Message) bool { return strings.Contains(m.String(), ". ") }
+	for len(said) > 0 {
+		phrases := slices.IndexFunc(said, hasSentences)
+		if phrases < 0 {
+			phrases = len(said)
+		}
+		taken := max(phrases, 1)
+		joined, said = append(joined, message.Join(said[:taken])), said[taken:]
+	}
+	return joined
 }
 
 // facts prints messages under one label.

@@ -73,12 +73,8 @@ func (s Sheet) PrintStatus(night status.Status) {
 func (s Sheet) PrintFindings(night status.Status, list []status.Finding) {
 	for _, f := range list[:min(len(list), mostLines)] {
 		s.printWrapped(text.PadLeft(overview.Since(s.Printer, f, night.At), ageWidth), s.For(f.Handler).Message(f.What))
-		if len(f.Details) > 0 {
-			details := make([]string, len(f.Details))
-			for i, d := range f.Details {
-				details[i] = s.For(f.Handler).Message(d)
-			}
-			s.printWrapped("", strings.Join(details, ", "))
+		for _, details := range joinPhrases(f.Details) {
+			s.printWrapped("", s.For(f.Handler).Message(details))
 		}
 		fmt.Fprintf(s.Writer, "%s  $ %s\n", strings.Repeat(" ", ageWidth), s.command(f.Command))
 		if f.Kind == status.LiveLag { // It has no page of its own that could show them.
