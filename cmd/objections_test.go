@@ -160,3 +160,12 @@ func TestP33_Objection_PlaceholderOfDebezium(t *testing.T) {
 	m.exec(writeAllFeesSQL)
 	m.wantObjection(2, "would get the value __debezium_unavailable_value: 1 (")
 }
+
+func TestP33_Objection_ChangedEventLiesBeforeManyIgnoredRows(t *testing.T) {
+	m := newTeamWithOutbox(t)
+	m.exec(`insert into outbox select 1506 + n, 'ev-6', tipo, pedido_id, versao, payload, ocorrido_em
+		from outbox, generate_series(1, 1200) n where id = 'ev-6'`)
+	m.want(exitDone, "source", "pull")
+	m.exec(`update outbox set tipo = 'voided' where id = 'ev-1'; update fees set fee = 100 where id = 'P-1'`)
+	m.wantObjection(2, "Source outbox now has event ev-1")
+}

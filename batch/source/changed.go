@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/importer/decode"
 	"reprise.dev/reprise/batch/internal/events/feed"
+	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -71,7 +72,8 @@ func (c *changeSearch) result() *replay.ChangedEvents {
 // soughtEventsSQL returns the events of some keys, each with the number of positions that follow it. It leaves out those
 // that are known to be of another source.
 const soughtEventsSQL = `
-	select event.id, event.pedido_id as key, (select max(posicao) from evento_arquivado) - event.posicao as later
+	select event.id, event.pedido_id as key,
+		(select max(posicao) from` + logrange.View + `) - event.posicao as later
 	from unnest($1::text[]) asked(key), lateral (select * from evento_arquivado where pedido_id = asked.key offset 0) event
 	where not exists (select from fonte_trecho where fonte <> $2 and event.posicao between de and ate)
 	order by event.posicao desc limit 200000`

@@ -1,7 +1,7 @@
 package main
 
 const (
-	besideForestalls = functionFolder + "repair/reparo_antecipou.sql"
+	besideForestalls = functionFolder + "repair/reparo_parecido.sql"
 	besideHolds      = functionFolder + "repair/reparo_retem.sql"
 	besideAuthors    = functionFolder + "repair/reparo_autor.sql"
 	besideNotes      = functionFolder + "repair/reparo_anota_transacao.sql"

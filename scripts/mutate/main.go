@@ -124,7 +124,7 @@ const commands = "./cmd"
 func home(file string) string {
 	ofCommands := slices.Concat(changeFiles, judgeFiles, doubtFiles, earlierFiles, raisedFiles, approvedFiles,
 		eraseFiles, tableFiles, psqlFiles, debtFiles, repairFileSources, coverageFiles, besideFiles, lostWorkFiles,
-		lastReadingFiles, sittingFiles)
+		lastReadingFiles, sittingFiles, rebuildFiles)
 	if slices.Contains(ofCommands, file) {
 		return commands
 	}
@@ -168,6 +168,9 @@ var likely = map[string]string{
 	sittingCovers: "TestP34", sittingReleases: "TestP34", sittingForgets: "TestP34", sittingUnapproved: "TestP34",
 	sittingAgreements: "TestP34", sittingAnswers: "TestP34", sittingLeases: "TestP34", sittingOpenUndo: "TestP34",
 	sittingAsker: "TestP34", sittingSteps: "TestP34", sittingMarks: "TestP34",
+	rebuildExaminer: "TestP33", rebuildTypes: "TestP33", rebuildSample: "TestP33", rebuildBeginning: "TestP33",
+	rebuildWriter: "TestP33", rebuildSending: "TestP33_Objection", rebuildSources: "TestP33_Objection",
+	rebuildInStep: "TestP30_RepairedRows_AreKnown", rebuildUntold: "TestP30_RepairedRows_That",
 	eraseTargets: "TestErase", eraseTraces: "TestErase", eraseCovers: "TestErase", eraseNeeds: "TestErase",
 	besideForestalls: "TestP30_RepairsRequest", besideHolds: "TestP30_RepairsRequest",
 	besideAuthors: "TestP30_RepairedRows", besideNotes: "TestP30_RepairedRows", besideWrites: "TestP30_RepairedRows",

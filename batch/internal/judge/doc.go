@@ -5,6 +5,7 @@
 //   - silence: notices a live consumer without a checkpoint that has stopped.
 //   - deploy: notices new code, compares it day by day, and derives its finding.
 //   - past: compares a handler with ledger and state, and with the digests of earlier versions.
+//   - objection: what speaks against applying a simulation, for its finding and its approval alike.
 //   - trust: the table that says whether code is in doubt; no database.
 //   - lag: the one rule for lag, which checks, verify and the comparison of a deploy share.
 //   - arrival: which hours of the archive have gained events since a day was counted.

@@ -5,6 +5,7 @@
 //   - giveway: keeps a batch short, and out of the way of the application's locks.
 //   - recheck: how an apply goes on if a provider is asked about each row first.
 //   - repaired: which rows a repair file has written.
+//   - doubtful: which rows of a fold may be right, because the handler sees only a part of their history.
 //   - throttle: rows or calls a second, and replica lag.
 //   - stepwise: deletions, refused rows and reverts in a team's table. Start at write.go.
 //   - tablesql: fills the templates of statements that read a handler's table.

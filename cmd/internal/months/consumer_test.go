@@ -113,7 +113,9 @@ func (m *month) store(key string, stored row) {
 
 func (m *month) tell(e *event, kind member, content values) {
 	const sendSQL = `select efeito_conclui(chave, dono) from efeito_reserva($1, $2, $3) where situacao = 'minha'`
-	m.exec(sendSQL, e.id, string(kind), content)
+	if !m.bypassesLedger {
+		m.exec(sendSQL, e.id, string(kind), content)
+	}
 	if m.reviewForestalled() { // A late event may be older than a repair file. Its message is delivered again.
 		m.exec(sendSQL, e.id, string(kind), content)
 	}

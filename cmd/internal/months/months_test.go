@@ -104,6 +104,7 @@ func newMonth(t *testing.T, database *database, seed int) *month {
 		comparedDifferences: map[difference]finder{},
 	}
 	m.model = newModel(code{fold: m.oneIn(2), quotesTotal: m.oneIn(2), rate: 1})
+	m.hasSparseVersions = m.intended.fold && m.oneIn(2)
 	return m
 }
 
@@ -132,8 +133,12 @@ func (m *month) begin() {
 	}
 	m.deploy(firstCode)
 	m.newDeploy = false // The first version has nothing to be compared with.
-	m.archiveDay()
-	m.catchUp()
+	if m.codeIsRight() && m.oneIn(5) {
+		m.beginWithoutLedger()
+	} else {
+		m.archiveDay()
+		m.catchUp()
+	}
 	m.ordinaryDay()
 }
 

@@ -1,6 +1,7 @@
 package months_test
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"os"
@@ -8,6 +9,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 )
@@ -34,7 +37,12 @@ func (m *month) setByRepairFile(key string, column member, value int) (name stri
 			function, column, value))
 		statement = "select " + function + "(@id)"
 	}
+	stopUpdates := func() {}
+	if m.oneIn(2) {
+		stopUpdates = m.keepUpdating(key)
+	}
 	name, output := m.runRepairFile("select '"+key+"'::text as id", fmt.Sprintf("statement = %q", statement))
+	stopUpdates()
 	if !strings.Contains(output, "checks the table accounts") {
 		m.fail("the jobs do not know of each other", "the plan does not say that the table is checked")
 	}
@@ -47,6 +55,32 @@ func (m *month) setByRepairFile(key string, column member, value int) (name stri
 	m.rows[key] = written
 	m.editedKeys = append(m.editedKeys, key)
 	return name
+}
+
+// keepUpdating plays an application that gives a row a new xmin, and no other value, as soon as somebody else has
+// written it.
+func (m *month) keepUpdating(key string) (stop func()) {
+	m.say("  the application keeps updating %s", key)
+	connection, err := pgx.Connect(m.t.Context(), m.databaseURL)
+	must(m.t, err)
+	ctx, cancel := context.WithCancel(m.t.Context())
+	seen := m.rows[key].columns
+	var application sync.WaitGroup
+	application.Go(func() {
+		defer connection.Close(context.Background())
+		for hasUpdated := false; !hasUpdated && ctx.Err() == nil; time.Sleep(time.Millisecond) {
+			tag, _ := connection.Exec(context.Background(),
+				`update accounts set total = total where id = $1 and (total, points) <> ($2, $3)`,
+				key, seen[rowTotal], seen[rowPoints])
+			hasUpdated = tag.RowsAffected() > 0
+		}
+	})
+	stop = func() {
+		cancel()
+		application.Wait()
+	}
+	m.t.Cleanup(stop)
+	return stop
 }
 
 var printedRight = regexp.MustCompile(`reprise ((?:replay acknowledge \S+ --keep-rows|override add) [^\n]*)`)

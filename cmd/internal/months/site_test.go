@@ -42,10 +42,12 @@ type site struct {
 	configPath  string
 	today       time.Time
 
-	handlerRenamed  bool
-	scheduleRenamed bool
-	toleratedLag    time.Duration // 0: the default, which no month reaches
-	sourceConfig    string        // the table of a source, while the team has one
+	hasSparseVersions bool
+	bypassesLedger    bool // the consumer mails without it
+	handlerRenamed    bool
+	scheduleRenamed   bool
+	toleratedLag      time.Duration // 0: the default, which no month reaches
+	sourceConfig      string        // the table of a source, while the team has one
 
 	story      []string
 	lastOutput string
@@ -90,7 +92,7 @@ correction = "correction"
 formerly = %s
 events = %s
 program = '''%s'''
-state = { table = "accounts", key = "id", version = "version", columns = { total = "", points = "" }, fold = %t }
+state = { table = "accounts", key = "id", version = "version", columns = { total = "", points = "" }, fold = %t%s }
 [[schedule]]
 name = %q
 formerly = %s
@@ -119,9 +121,13 @@ func (s *site) writeConfig(c code) {
 	if c.losesTips {
 		eventTypes = `["sale", "tipp", "note"]`
 	}
+	var numbering string
+	if s.hasSparseVersions {
+		numbering = `, versions = "sparse"`
+	}
 	config := fmt.Sprintf(configFormat, s.provider.url,
 		c.mailKind(), formerly(c.mailRenamed, "mail"),
-		s.handlerName(), formerly(s.handlerRenamed, "fees"), eventTypes, c.jq(), c.fold,
+		s.handlerName(), formerly(s.handlerRenamed, "fees"), eventTypes, c.jq(), c.fold, numbering,
 		s.scheduleName(), formerly(s.scheduleRenamed, "nightly"), compareDays, s.toleratedLag, firstDay, s.sourceConfig)
 	must(s.t, os.WriteFile(s.configPath, []byte(config), 0o600))
 }

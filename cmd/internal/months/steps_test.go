@@ -37,6 +37,10 @@ var steps = []step{
 	{"a bug meets a row of version 0", 1, (*month).isCalm, (*month).bugMeetsUnversionedRow},
 	{"goodwill is only in a message", 1, (*month).isCalm, (*month).goodwillInMessage},
 
+	{"a release adds a type", 2, (*month).isFold, (*month).releaseAddsType},
+	{"a clean-up takes a beginning", 3, (*month).canLoseBeginning, (*month).cleanUpTakesBeginning},
+	{"an edit raises a version", 2, (*month).isCalm, (*month).editRaisesVersion},
+
 	{"a repair file gives goodwill", 3, (*month).isCalm, (*month).repairFileGivesGoodwill},
 	{"a repair file mends a row", 2, (*month).isCalm, (*month).repairFileMendsRow},
 	{"a repair file sends a lost mail", 3, (*month).isCalm, (*month).repairFileSendsMail},

@@ -14,12 +14,12 @@ declare
 begin
     for alvo in
         select caminho.destino, coalesce(d.comuns, '{}') as comuns, e.pedido_id, e.ocorrido_em
-        from ESQUEMA.efeito_destino d, ESQUEMA.evento_arquivado e, lateral (
+        from ESQUEMA.efeito_destino d join ESQUEMA.evento_arquivado e on e.id = p_evento, lateral (
             select d.destino where not p_outro_caminho
             union all
             select outro.destino from ESQUEMA.destino_maquina proprio join ESQUEMA.destino_maquina outro using (maquina)
             where p_outro_caminho and proprio.destino = d.destino and outro.destino <> d.destino) caminho
-        where d.tipo_efeito = p_tipo and e.id = p_evento
+        where d.tipo_efeito = p_tipo
             and exists (select from ESQUEMA.reparo_valor v where v.destino = caminho.destino offset 0)
     loop
         select array_agg(valor) filter (where not palavra), array_agg(valor) filter (where palavra) into valores, palavras

@@ -17,7 +17,8 @@ const (
 	takenSQL = `
 		select exists (select from reprocessamento where id = $1)
 			or exists (select from reprocessamento_remocao where execucao_id = $1)`
-	isUndoneSQL = `
+	isOfOtherSQL = `select exists (select from reprocessamento where id = $1 and simulacao_id <> $2)`
+	isUndoneSQL  = `
 		select exists (select from reprocessamento where id = $1 and (estado = 'cancelado' or revertido_em is not null))`
 )
 
@@ -40,10 +41,26 @@ func WithNumber(id string, number int) string {
 	return id[:min(len(id), longest-len(suffix))] + suffix
 }
 
+// OfApply returns the default name of a simulation's apply, or that name with a number if the apply of another
+// simulation has it. A second apply of the check "monday.2" is named like the first one of "monday.3", and an approval
+// under that name would only return the other check's apply.
+func OfApply(ctx context.Context, q db.Querier, simulation, id string) (string, error) {
+	base := numbered.ReplaceAllString(id, "")
+	for name, number := id, 2; ; name, number = WithNumber(base, number), number+1 {
+		var isOfOther bool
+		if err := q.QueryRow(ctx, isOfOtherSQL, name, simulation).Scan(&isOfOther); err != nil || !isOfOther {
+			return name, err
+		}
+	}
+}
+
 // OfNextApply returns a name for a further apply of a simulation, if the one with the default name is cancelled or
 // reverted. Otherwise it returns "".
 func OfNextApply(ctx context.Context, q db.Querier, simulation string) (string, error) {
-	id := replay.NameOfApply(simulation, "apply")
+	id, err := OfApply(ctx, q, simulation, replay.NameOfApply(simulation, "apply"))
+	if err != nil {
+		return "", err
+	}
 	var isUndone bool
 	if err := q.QueryRow(ctx, isUndoneSQL, id).Scan(&isUndone); err != nil || !isUndone {
 		return "", err

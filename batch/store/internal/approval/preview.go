@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"reprise.dev/reprise/batch/internal/replays/replayid"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
@@ -79,8 +80,12 @@ func (s Service) outlineApproval(ctx context.Context, approved replay.Approval) 
 	if err != nil {
 		return preview, message.Wrap(message.Approving(simulation.ID), err)
 	}
+	newID, err := s.nameApply(ctx, simulation.ID, approved.NewID)
+	if err != nil {
+		return preview, err
+	}
 	preview = replay.ApprovalPreview{
-		Simulation: simulation, NewID: cmp.Or(approved.NewID, replay.NameOfApply(simulation.ID, "apply")),
+		Simulation: simulation, NewID: newID,
 		RequestedBy: simulation.RequestedBy,
 		Rules:       base.SuppressKinds(simulation.Rules, leftOut.Kinds),
 		Limits:      *cmp.Or(approved.Limits, &simulation.Limits),
@@ -102,6 +107,15 @@ func (s Service) outlineApproval(ctx context.Context, approved replay.Approval) 
 		preview.Drift = append(preview.Drift, message.CodeInDoubt(simulation.Handler))
 	}
 	return preview, err
+}
+
+// nameApply keeps a name that the approver has chosen. The dashboard proposes the default name in its own language.
+func (s Service) nameApply(ctx context.Context, simulation, asked string) (string, error) {
+	defaults := []string{replay.NameOfApply(simulation, "apply"), replay.NameOfApply(simulation, replay.ModeApply)}
+	if asked != "" && !slices.Contains(defaults, asked) {
+		return asked, nil
+	}
+	return replayid.OfApply(ctx, s.Pool, simulation, cmp.Or(asked, defaults[0]))
 }
 
 // countSends takes what an approval spares out of the simulation's counts of effects to send.
