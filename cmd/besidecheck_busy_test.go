@@ -125,3 +125,22 @@ func TestP30_RepairedRows_AreNotThoseOfAnotherSavepoint(t *testing.T) {
 	m.pass(status.Check)
 	m.wantAllFees("450 450 500 500")
 }
+
+func TestP30_RepairedRows_ThatWereEditedAgainAreNamed(t *testing.T) {
+	m := newTeam(t, "")
+	m.lowerTwoFees(lowerFee)
+	m.exec(`update fees set fee = fee + 1 where id in ('P-1', 'P-3')`)
+	m.wantObjection(2, "rows that repair promise may have written: 1 (")
+}
+
+func TestP30_RepairedRows_ThatHaveLostAChildAreNamed(t *testing.T) {
+	m := newTeam(t, "")
+	m.exec(`create table lines (line serial, sale text references fees, sku text)`)
+	m.configure(`measure = "fee"`,
+		`measure = "fee", children = { lines = { table = "lines", parent = "sale", key = ["sku"], columns = { sku = "" } } }`)
+	m.deploy(`{state: {fee: 500, text: "", lines: [{sku: "a"}, {sku: "b"}]}}`)
+	m.trade(2, 2)
+	m.repairWith("promise", `select line as id from lines where (sale, sku) = ('P-1', 'b')`,
+		`statement = "delete from lines where line = @id"`)
+	m.wantObjection(2, "rows that repair promise may have written: 1 (")
+}

@@ -239,7 +239,7 @@ func TestP33_LostBeginning_KeepsTheRow(t *testing.T) {
 	m := newTeamWithLostBeginnings(t, 1)
 	check := m.check(2)
 	found := m.pass(status.Check)[0]
-	m.answers("replay approve "+check, exitDone, "1 (A-1). The archive lacks their first events: nine in ten keys begin at version 1")
+	m.answers("replay approve "+check, exitDone, "1 (A-1). The archive lacks their first events: other keys begin at version 1")
 	m.want(exitDone, "replay", "queue", "--id", "unapproved", "--order", "A-1", "--handler", "fees", "--apply")
 	m.run("run", "--once")
 	m.answers("replay show unapproved", exitDone, "begin at version 4, and those of other keys at 1")
@@ -254,12 +254,76 @@ func TestP33_LostBeginning_KeepsTheRow(t *testing.T) {
 	m.wantText(`select fee::text from fees where id = 'A-1'`, "100")
 }
 
-func TestP33_LostBeginning_OfManyKeysOnlyWarns(t *testing.T) {
-	m := newTeamWithLostBeginnings(t, 4)
+func TestP33_LostBeginning_OfMostKeysDoesNotHideItself(t *testing.T) {
+	m := newTeamWithLostBeginnings(t, 8)
 	check := m.check(2)
 	m.pass(status.Check)
-	m.answers("replay approve "+check, exitDone, "begins after version 1, where most keys begin: 4 (A-1, A-2, A-3, A-4)")
+	m.answers("replay approve "+check, exitDone, "leaves alone: 8 (")
+	m.pass(status.Check)
+	m.wantText(`select min(fee)::text from fees`, "400")
+}
+
+func TestP33_LaterBeginning_OfRowsThatAgreeStopsNothing(t *testing.T) {
+	m := newTeamWithLostBeginnings(t, 6)
+	m.exec(`update fees set fee = 100 where id in ('A-2', 'A-3', 'A-4', 'A-5', 'A-6')`)
+	m.wantPlainRepair(2)
+}
+
+func TestP33_LostBeginning_HoldsOnADayWhenAllRowsDiffer(t *testing.T) {
+	m := newTeamWithLostBeginnings(t, 1)
+	m.exec(`update fees set fee = fee + 1`)
+	check := m.check(2)
+	m.pass(status.Check)
+	m.answers("replay approve "+check, exitDone, "leaves alone: 1 (A-1)")
+}
+
+func TestP33_UnlistedType_HoldsTheCorrectionsOfARowThatAgrees(t *testing.T) {
+	m := newTeamWithBonuses(t)
+	m.book("bonus", 3, 3, -50, 2)
+	m.book("paid", 3, 3, 100, 2)
+	check := m.check(2)
+	m.pass(status.Check)
+	m.answers("replay approve "+check, exitDone, "leaves alone: 3 (A-1, A-2, A-3)")
+	m.pass(status.Check)
+	m.want(exitDone, "replay", "queue", "--id", "unapproved", "--order", "A-3", "--handler", "fees", "--apply")
+	m.want(exitPartial, "replay", "run", "unapproved")
+	m.wantCorrected()
+}
+
+func TestP33_UnlistedType_ThatChangesOnlySomeRowsWarns(t *testing.T) {
+	m := newFoldTeam(t)
+	m.book("paid", 1, 50, 100, 5)
+	m.book("bonus", 1, 8, 50, 2)
+	m.book("bonus", 9, 20, 0, 2)
+	m.book("paid", 1, 50, 100, 2)
+	m.wantObjection(2, "rebuilt without their events of type bonus, which the handler does not list: 8")
+}
+
+func TestP33_UnlistedType_OfEveryKeyStopsASchedule(t *testing.T) {
+	m := newTeam(t, scheduledApply)
+	m.configure(`measure = "fee"`, `measure = "fee", fold = true`)
+	m.deploy(feeRule + feeFold)
+	m.book("paid", 1, 4, 100, 5)
+	m.book("bonus", 1, 4, 50, 1)
+	m.book("paid", 1, 4, 100, 1)
 	m.pass()
+	m.want(exitDone, "schedule", "run", "mend")
+	m.pass(status.Replay)
+	m.wantAllFees("250 250 250 250")
+	m.wantCorrected()
+}
+
+func TestP33_IgnoredType_HidesNoWrongRow(t *testing.T) {
+	m := newFoldTeam(t)
+	m.configure(`events = ["paid"]`, "events = [\"paid\"]\nignores = [\"viewed\"]")
+	m.book("paid", 1, 4, 100, 2)
+	m.book("viewed", 1, 2, 0, 2)
+	m.book("bonus", 2, 2, 50, 2)
+	m.book("viewed", 2, 3, 0, 1)
+	m.exec(`update fees set fee = 7 where id in ('A-1', 'A-3')`)
+	m.answers("verify --fail-on-difference", exitPartial, "2 orders differ")
+	m.wantPlainRepair(2)
+	m.wantText(`select string_agg(fee || '@' || version, ' ' order by id) from fees`, "100@2 150@4 100@2 100@1")
 }
 
 func TestP33_LostBeginning_SparesAKeyWithASnapshot(t *testing.T) {
@@ -305,43 +369,4 @@ func TestP33_MissingRow_IsWrittenBesideRowsInDoubt(t *testing.T) {
 	m.want(exitDone, "replay", "approve", check)
 	m.pass(status.Check)
 	m.wantAllFees("250 250 200 200 200 200 200 200")
-}
-
-// TestP28_ReplacedCode_LeavesNoFindingBesideANewerCheck has a fix that inherits the doubt of an acknowledged bug.
-func TestP28_ReplacedCode_LeavesNoFindingBesideANewerCheck(t *testing.T) {
-	m := newFoldTeam(t)
-	m.book("paid", 1, 3, 100, 2)
-	m.exec(`update fees set fee = 7 where id = 'A-1'`)
-	m.pass()
-	m.deploy(feeBug + feeFold)
-	m.pass(status.Change)
-	m.want(exitDone, "change", "acknowledge", "--note", "seen")
-	ofBug := m.check(2)
-	m.pass(status.Check)
-	m.deploy(feeRule + feeFold + " # the fix")
-	m.exec(`update fees set fee = 100 where id = 'A-1'`)
-	for range 2 {
-		m.run("run", "--once")
-	}
-	if verdict := m.verdict(ofBug); verdict.Open() {
-		t.Errorf("the check of the bug stays open beside a newer one: %+v\n%s", verdict, m.run("status").out)
-	}
-}
-
-func TestP28_Approval_IsNotTakenForThatOfAnotherCheck(t *testing.T) {
-	m := newTeam(t, "")
-	m.trade(2, 2)
-	m.exec(`update fees set fee = 7 where id = 'P-1'`)
-	check := m.check(2)
-	m.pass(status.Check)
-	m.want(exitDone, "replay", "approve", check, "--id", "apply-"+check+".2")
-	m.pass()
-	m.exec(`update fees set fee = 7 where id = 'P-2'`)
-	m.check(2)
-	m.pass(status.Check)
-	for range 2 { // A repeated command finds its own apply.
-		m.answers("replay approve "+check+".2", exitDone, "apply-"+check+".3")
-	}
-	m.pass()
-	m.wantAllFees("500 500")
 }

@@ -163,9 +163,17 @@ func TestP33_Objection_PlaceholderOfDebezium(t *testing.T) {
 
 func TestP33_Objection_ChangedEventLiesBeforeManyIgnoredRows(t *testing.T) {
 	m := newTeamWithOutbox(t)
-	m.exec(`insert into outbox select 1506 + n, 'ev-6', tipo, pedido_id, versao, payload, ocorrido_em
+	m.exec(`insert into outbox select 1506 + n, 'copy-' || n, tipo, pedido_id, versao, payload, ocorrido_em
 		from outbox, generate_series(1, 1200) n where id = 'ev-6'`)
-	m.want(exitDone, "source", "pull")
+	m.want(exitPartial, "source", "pull")
+	m.want(exitDone, "source", "dismiss", "outbox", "--note", "copies")
 	m.exec(`update outbox set tipo = 'voided' where id = 'ev-1'; update fees set fee = 100 where id = 'P-1'`)
 	m.wantObjection(2, "Source outbox now has event ev-1")
+}
+
+func TestP33_Objection_ConsumerSpellsTheIDsOtherwise(t *testing.T) {
+	m := newTeamWithLostMails(t)
+	m.exec(`select efeito_conclui(chave, dono)
+		from efeito_reserva('event 2', 'notificar-vendedor', '{"to": "P-2@example.com", "template": "paid", "fee": 500}')`)
+	m.wantObjection(2, "equals the one that was sent for event event 2")
 }

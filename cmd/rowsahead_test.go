@@ -22,7 +22,7 @@ func TestRowsAhead_AreNamedWithTheirVersions(t *testing.T) {
 	// The day's check has met P-3, and only the rotation P-1.
 	m.answers("status", exitDone, "1 row has been ahead of its events since 20")
 	m.answers("status", exitDone, "P-1 has version 2, and its events end at version 1")
-	m.answers("status", exitDone, "set each row's version back")
+	m.answers("status", exitDone, "set that back to where its events end")
 
 	m.archiveNextWith("P-1", 0, `{"cents": 50000}`)
 	m.archiveNextWith("P-3", 0, `{"cents": 50000}`)

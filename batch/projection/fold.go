@@ -108,6 +108,9 @@ func (f *Folder) Fold(ctx context.Context, q db.Querier, threads []*Thread) erro
 		if err := f.foldGroup(ctx, q, group); err != nil {
 			return err
 		}
+		if err := f.followIgnored(ctx, q, group); err != nil {
+			return err
+		}
 	}
 	return nil
 }

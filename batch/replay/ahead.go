@@ -38,8 +38,10 @@ func (a RowsAhead) Messages() (said []message.Message) {
 		said = append(said, inBothLanguages("and %d more", "e mais %d", more))
 	}
 	return append(said, inBothLanguages(
-		`if "reprise source pull" brings no later event, set each row's version back to where its events end, so that `+
-			"its values are compared",
-		`se "reprise source pull" não trouxer evento posterior, volte a versão de cada linha para onde seus eventos `+
-			"acabam, para que os valores sejam comparados"))
+		`run "reprise source pull". If no event comes, and an edit has raised a row's version, set that back to where its `+
+			"events end. But if events were lost, as by a clean-up before the first pull, the row may be right: import them, "+
+			"or give a fold a snapshot",
+		`execute "reprise source pull". Se nenhum evento vier, e uma edição elevou a versão de uma linha, volte-a para onde `+
+			"seus eventos acabam. Mas se eventos se perderam, como numa limpeza antes da primeira leitura, a linha pode "+
+			"estar certa: importe-os, ou dê um snapshot à dobra"))
 }

@@ -69,11 +69,11 @@ func (d DoubtfulRows) AsHeld() (said []message.Message) {
 	}
 	if d.WithoutBeginning.Count > 0 {
 		said = append(said, inBothLanguages(
-			"rows that may be right, and that an apply leaves alone: %d (%s). The archive lacks their first events: nine in "+
-				"ten keys begin at version %d, and these begin later. Import those events, or give the keys a snapshot; "+
+			"rows that may be right, and that an apply leaves alone: %d (%s). The archive lacks their first events: other "+
+				"keys begin at version %d, and these begin later. Import those events, or give the keys a snapshot; "+
 				"if no event is missing, approve with --accept history",
 			"linhas que podem estar certas, e que uma aplicação não toca: %d (%s). O arquivo não tem seus primeiros eventos: "+
-				"nove em dez chaves começam na versão %d, e estas começam depois. Importe esses eventos, ou dê um snapshot "+
+				"outras chaves começam na versão %d, e estas começam depois. Importe esses eventos, ou dê um snapshot "+
 				"às chaves; se nenhum evento falta, aprove com --accept history",
 			d.WithoutBeginning.Count, d.WithoutBeginning.String(), d.UsualVersion))
 	}
@@ -92,9 +92,9 @@ func (d DoubtfulRows) AsOverwritten() (said []message.Message) {
 	}
 	if d.WithoutBeginning.Count > 0 {
 		said = append(said, inBothLanguages(
-			"rows that would be rebuilt from a history that begins after version %d, where most keys begin: %d (%s). They "+
+			"rows that would be rebuilt from a history that begins after version %d, where other keys begin: %d (%s). They "+
 				"are right as they are if their first events were deleted",
-			"linhas que seriam refeitas de um histórico que começa depois da versão %d, onde a maioria das chaves começa: "+
+			"linhas que seriam refeitas de um histórico que começa depois da versão %d, onde outras chaves começam: "+
 				"%d (%s). Elas estão certas como estão se seus primeiros eventos foram apagados",
 			d.UsualVersion, d.WithoutBeginning.Count, d.WithoutBeginning.String()))
 	}

@@ -62,7 +62,8 @@ type writerTurn struct {
 	needsSteps bool
 
 	// simulation is the one from which the apply was approved, or "".
-	simulation string
+	simulation  string
+	isScheduled bool
 	// histories is nil unless the table is a fold, and no approver has accepted its doubtful histories.
 	histories *doubtful.Examiner
 }
@@ -81,7 +82,8 @@ var (
 
 // approvalSQL returns one row also for a writer without a replay.
 const approvalSQL = `
-	select coalesce(simulacao_id, ''), historico_aceito is true from (select) always left join reprocessamento on id = $1`
+	select coalesce(simulacao_id, ''), agenda is not null, historico_aceito is true
+	from (select) always left join reprocessamento on id = $1`
 
 // WriteShards writes the states of an apply in short batches, or folds the keys of a simulation.
 func (w *Writer) WriteShards(ctx context.Context, target *Target, job Turn) (TurnEnd, error) {
@@ -93,7 +95,8 @@ func (w *Writer) WriteShards(ctx context.Context, target *Target, job Turn) (Tur
 		var acceptsHistories bool
 		turn.gaps, err = readSourceGaps(ctx, w.pool, target.Execution)
 		if err == nil {
-			err = w.pool.QueryRow(ctx, approvalSQL, target.Execution).Scan(&turn.simulation, &acceptsHistories)
+			err = w.pool.QueryRow(ctx, approvalSQL, target.Execution).
+				Scan(&turn.simulation, &turn.isScheduled, &acceptsHistories)
 		}
 		if err != nil {
 			return Held, fmt.Errorf("write the state of %s: %w", target.Execution, err)

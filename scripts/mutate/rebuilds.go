@@ -20,16 +20,18 @@ var rebuildFiles = []string{
 }
 
 var rebuilds = []mutant{
-	{"rebuild: an apply leaves the row", rebuildWriter, "isDoubted && !doubt.IsWeak {", "isDoubted && !doubt.IsWeak && false {"},
+	{"rebuild: an apply leaves the row", rebuildWriter, "return !isDoubted || (", "return true || !isDoubted || ("},
+	{"rebuild: a schedule has nobody to warn", rebuildWriter, " && !t.isScheduled", ""},
+	{"rebuild: the effects are in doubt too", rebuildWriter, "if doubts[row.Key].CoversEffects() {", "if false {"},
 	{"rebuild: a missing row is written", rebuildWriter, "row.BeforeVersion != nil; hasRow", "true; hasRow"},
 	{"rebuild: a kept row is no witness", rebuildExaminer, "own.NewestVersion <= decidedVersion", "own.NewestVersion < 0*decidedVersion"},
 	{"rebuild: a snapshot ends the doubt", rebuildExaminer, "delete(histories, snapshot.Key)", "_ = snapshot"},
-	{"rebuild: rows that agree clear a type", rebuildTypes, "if !mostDiffer(s.keysWith(name)) {", "if false {"},
+	{"rebuild: rows that agree clear a type", rebuildTypes, "if !mostDiffer(accused) {", "if false {"},
 	{"rebuild: a bad day clears a type", rebuildTypes, " && !dayHadOtherFault:", " && (true || dayHadOtherFault):"},
 	{"rebuild: two types excuse each other", rebuildTypes, "countAgreeing(s.keysWith(other)) == 0", "false"},
 	{"rebuild: mended rows accuse a type", rebuildSample, `if e.apply == "" {`, "if true {"},
-	{"rebuild: serial numbers have no beginning", rebuildBeginning, "beginsLate && 2*usual.Keys >= otherKeys", "beginsLate || otherKeys > 0"},
-	{"rebuild: fewer than nine in ten only warn", rebuildBeginning, "10*usual.Keys < 9*otherKeys", "false"},
+	{"rebuild: nine in ten are enough", rebuildBeginning, "case beginsAfter(sampled.usual):", "case false:"},
+	{"rebuild: later rows that agree clear a beginning", rebuildBeginning, "mostDiffer(ofLater) && ", "len(ofLater) > 0 && "},
 	{"objection: a seed is no consumer", rebuildSending, "not starts_with(execucao_id, 'semeadura/') and ", ""},
 	{"objection: a canary's rows are no consumer's", rebuildSending, "written.depois_versao >= missing.versao", "false"},
 	{"objection: a common content is no twin", rebuildSending, "having min(pedido_id) = max(pedido_id)", ""},
@@ -37,6 +39,6 @@ var rebuilds = []mutant{
 	{"objection: older rows are read too", rebuildSources, "read >= newestRows; err", "read < 0; err"},
 	{"beside: a step searches a small table", rebuildInStep, "if isSmall {", "if isSmall && false {"},
 	{"beside: a step tries all its values", rebuildInStep, "store(byValue)", "store(byName)"},
-	{"beside: a restored table cannot be told", rebuildUntold, "@handler <> all(completa_para) and", "false and"},
+	{"beside: a step whose rows are all known", rebuildUntold, "@handler <> all(completa_para) and", "true and"},
 	{"beside: another session's savepoint", besideNotes, "if coalesce(disputadas, '{}') = '{}' then", "if true then"},
 }

@@ -17,7 +17,7 @@ const sourceLimit = 3 * time.Second
 
 // addObjections adds to a comparison what speaks against its repair. A check without faults pays nothing for that.
 func (c *endedCheck) addObjections(ctx context.Context, tx pgx.Tx, reader *query.Reader, now *checkComparison) error {
-	if !c.isComplete() || now.Missing+now.Wrong+now.Absent == 0 {
+	if !c.isComplete() || now.Missing+now.OtherValue+now.Unwanted+now.Wrong+now.Absent == 0 {
 		return nil
 	}
 	doubts, err := c.readDoubts(ctx, tx, now)
@@ -43,7 +43,7 @@ func (c *endedCheck) addObjections(ctx context.Context, tx pgx.Tx, reader *query
 
 // readDoubts also notes the rows that no apply writes.
 func (c *endedCheck) readDoubts(ctx context.Context, tx pgx.Tx, now *checkComparison) (doubtful.Doubts, error) {
-	if c.table == nil || now.Wrong+now.Absent == 0 {
+	if c.table == nil {
 		return nil, nil
 	}
 	doubts, err := doubtful.InSimulation(ctx, tx, projection.NewReader(c.handler, c.table), c.ID, nil)

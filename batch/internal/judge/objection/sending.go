@@ -16,7 +16,7 @@ import (
 // under the kind @stored_kind.
 const missingSQL = `
 	missing as materialized (
-		select event.id, event.pedido_id, event.versao, nullif(shown.conteudo, '') as conteudo
+		select event.id, event.pedido_id, event.versao, event.ocorrido_em, nullif(shown.conteudo, '') as conteudo
 		from reprocessamento_efeito listed
 		cross join unnest(listed.posicoes, listed.partes, listed.conteudos) shown(posicao, parte, conteudo)
 		cross join lateral (select * from evento_arquivado where posicao = shown.posicao offset 0) event
@@ -46,8 +46,7 @@ const processedSQL = `
 	with ` + missingSQL + `, applies as materialized (
 		select id from reprocessamento
 		where manipulador = @handler and modo = 'aplicar' and revertido_em is null
-			and (terminado_em < (select min(ocorrido_em) from missing, lateral (
-				select ocorrido_em from evento_arquivado where id = missing.id offset 0) event)) is not true)
+			and (terminado_em < (select min(ocorrido_em) from missing)) is not true)
 	select count(*) from missing
 	left join lateral (
 		select * from reprocessamento_diff where execucao_id = @simulation and pedido_id = missing.pedido_id offset 0
@@ -66,8 +65,8 @@ const processedSQL = `
 // twinsSQL pairs missing effects with sent ones of the same content. A content that went to several other keys names no
 // recipient, so it counts only within one key.
 var twinsSQL = `
-	with ` + missingSQL + `, sent as materialized (
-		select event.id, event.pedido_id, entry.conteudo
+	with ` + missingSQL + `, recorded as (
+		select event.id, event.pedido_id, entry.conteudo, entry.estado, entry.desfecho
 		from evento_arquivado event, lateral (
 			select * from efeito_aplicado where chave = event.id || ':' || @stored_kind::text
 			union all
@@ -75,8 +74,18 @@ var twinsSQL = `
 			where evento_id = event.id and tipo_efeito = @stored_kind and chave <> evento_id || ':' || tipo_efeito
 			offset 0) entry
 		where exists (select from missing) and` + scopesql.HasEvent + `
-			and entry.estado <> 'reservado' and coalesce(entry.desfecho, 'aplicado') in ('aplicado', 'confirmado')
-			and entry.conteudo not in ('null', expurgo_marca())
+		union all
+		-- A consumer that spells the ids of events otherwise has recorded its messages under ids that no event has.
+		select evento_id, evento_id, conteudo, estado, desfecho from (
+			select * from efeito_aplicado
+			where starts_with(estado, 'concluido') and tipo_efeito = @stored_kind and expurgo = ''
+				and atualizado_em >= (select min(ocorrido_em) from missing)
+			order by atualizado_em limit 100000) entry
+		where not exists (select from evento_arquivado where id = entry.evento_id offset 0)
+	), sent as materialized (
+		select id, pedido_id, conteudo from recorded
+		where estado <> 'reservado' and coalesce(desfecho, 'aplicado') in ('aplicado', 'confirmado')
+			and conteudo not in ('null', expurgo_marca())
 	), owned as (
 		select conteudo, min(id) as id from sent group by conteudo having min(pedido_id) = max(pedido_id)
 	), twin as (

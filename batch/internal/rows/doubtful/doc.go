@@ -7,10 +7,10 @@
 //
 //   - The key has an event of a type that the handler does not list, and a sample shows that this type matters: most
 //     rows with it differ, and most rows without it agree (types.go).
-//   - The archive lacks the beginning of the key's history: nine in ten other keys begin at one lower version
-//     (beginning.go).
+//   - The archive lacks the beginning of the key's history: nine in ten other keys begin at one lower version. If
+//     fewer do, the rows decide, as they do about a type (beginning.go).
 //
-// Weaker evidence of either sort is only a warning. A key with a snapshot is never in doubt. Neither is the part of a
+// Weaker evidence against a type is only a warning. A key with a snapshot is never in doubt. Neither is the part of a
 // history that lies before an override, because the fold goes on from the values that a person has decided.
 //
 // # An example

@@ -22,9 +22,14 @@ type Doubt struct {
 	Types []string
 	// FirstVersion is that of the key's first archived event, and UsualVersion the one at which other keys begin.
 	FirstVersion, UsualVersion int64
-	// IsWeak says that the evidence is enough for a warning, but not for leaving the row.
+	// IsWeak says that the evidence against the types is only enough for a warning. A schedule has nobody to warn, so it
+	// leaves the row all the same.
 	IsWeak bool
 }
+
+// CoversEffects reports whether the doubt holds also if the key's row agrees. Events of a type that matters may have
+// cancelled each other out, and the messages between them are right as they were sent.
+func (d Doubt) CoversEffects() bool { return len(d.Types) > 0 && !d.IsWeak }
 
 // Reason says why an apply has left the row, and how a person answers.
 func (d Doubt) Reason() message.Message {
@@ -43,7 +48,7 @@ type Examiner struct {
 	standings map[string]standing
 	// agreements says for each sampled key whether its row agrees. It has nil for a row that cannot be compared.
 	agreements map[string]*bool
-	beginning  *usualBeginning
+	beginnings *beginnings
 }
 
 // NewExaminer returns an examiner for the handler of a reader. Pass the id of an apply that is writing, or else "".
@@ -73,7 +78,7 @@ func (e *Examiner) examine(ctx context.Context, q db.Querier, keys []string) (ma
 	}
 	doubts := map[string]Doubt{}
 	for key, history := range histories {
-		ofBeginning, lacksBeginning, err := e.doubtBeginning(ctx, q, history)
+		lacked, err := e.lackedVersion(ctx, q, history)
 		if err != nil {
 			return nil, err
 		}
@@ -81,8 +86,8 @@ func (e *Examiner) examine(ctx context.Context, q db.Querier, keys []string) (ma
 		switch {
 		case len(suspected) > 0:
 			doubts[key] = Doubt{Types: suspected}
-		case lacksBeginning && (!ofBeginning.IsWeak || len(unproven) == 0):
-			doubts[key] = ofBeginning
+		case lacked != nil:
+			doubts[key] = Doubt{FirstVersion: history.firstVersion, UsualVersion: *lacked}
 		case len(unproven) > 0:
 			doubts[key] = Doubt{Types: unproven, IsWeak: true}
 		}

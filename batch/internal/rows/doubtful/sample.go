@@ -2,6 +2,7 @@ package doubtful
 
 import (
 	"context"
+	"maps"
 	"math"
 	"slices"
 
@@ -65,34 +66,40 @@ func (e *Examiner) drawSample(ctx context.Context, q db.Querier, name string, an
 	args := excuse.Args()
 	args["anchor"], args["type"], args["listed"], args["most"] = anchor, name, e.events.Types, keysOfEachSide
 	neighbours, err := db.Collect(ctx, q, pgx.RowToStructByName[neighbour], neighboursSQL, args)
-	if err != nil {
+	if err != nil || len(neighbours) == 0 {
 		return drawn, err
 	}
+	drawn.isNewType = neighbours[0].IsNewType
+	drawn.keys, err = e.compareSample(ctx, q, neighbours)
+	return drawn, err
+}
+
+// compareSample returns those of some keys whose rows can be compared.
+func (e *Examiner) compareSample(ctx context.Context, q db.Querier, neighbours []neighbour) ([]sampledKey, error) {
+	var sampled []sampledKey
 	var events int64
 	for some := range slices.Chunk(neighbours, keysAtOnce) {
 		histories, err := e.compareNeighbours(ctx, q, some)
 		if err != nil {
-			return drawn, err
+			return nil, err
 		}
 		for _, one := range some {
-			drawn.isNewType = one.IsNewType
 			history, agrees := histories[one.Key], e.agreements[one.Key]
 			// A row that agrees says nothing of an event that the consumer has yet to book.
 			if history == nil || agrees == nil || (one.MayLag && *agrees) {
 				continue
 			}
 			events += history.events
-			sampled := sampledKey{agrees: *agrees, isOfSameDay: one.IsOfSameDay}
-			for unlisted := range history.unlisted {
-				sampled.unlistedTypes = append(sampled.unlistedTypes, unlisted)
-			}
-			drawn.keys = append(drawn.keys, sampled)
+			sampled = append(sampled, sampledKey{
+				unlistedTypes: slices.Collect(maps.Keys(history.unlisted)), agrees: *agrees,
+				isDecided: history.isDecided, isOfSameDay: one.IsOfSameDay,
+			})
 		}
 		if events >= mostSampledEvents {
 			break
 		}
 	}
-	return drawn, nil
+	return sampled, nil
 }
 
 // compareNeighbours fills in the agreements of some keys, and returns their histories. Each row is compared at its own

@@ -6,8 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/jackc/pgx/v5"
-
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
@@ -16,28 +14,36 @@ import (
 // mostExamined limits the rows of a simulation that are looked at. An apply examines each row again before it writes.
 const mostExamined = 10_000
 
-// overwrittenSQL finds the rows that exist, and whose values an apply of a simulation would change.
-const overwrittenSQL = `
-	select pedido_id from reprocessamento_diff
-	where execucao_id = $1 and antes_versao is not null and (antes, antes_estado) is distinct from (depois, depois_estado)
-		and (pedido_id = any($2::text[])) is not true
-	order by pedido_id limit $3`
+// touchedKeysSQL finds the keys with a row for which an apply of a simulation would write or send something. It says of
+// each whether its row would change.
+const touchedKeysSQL = `
+	select pedido_id, (antes, antes_estado) is distinct from (depois, depois_estado) as changes from reprocessamento_diff
+	where execucao_id = $1 and antes_versao is not null and (pedido_id = any($2::text[])) is not true
+		and ((antes, antes_estado) is distinct from (depois, depois_estado) or pedido_id in (
+			select pedido_id from reprocessamento_divergencia where execucao_id = $1
+			union all
+			select event.pedido_id from reprocessamento_efeito listed, unnest(listed.posicoes) missing(posicao),
+				lateral (select pedido_id from evento_arquivado where posicao = missing.posicao offset 0) event
+			where listed.execucao_id = $1 and listed.destino = 'applied'))
+	order by changes desc, pedido_id limit $3`
 
 // Doubts has the doubts about some rows, by key.
 type Doubts map[string]Doubt
 
-// InSimulation examines the rows that an apply of a simulation would overwrite, apart from some keys.
+// InSimulation examines the keys for which an apply of a simulation would write or send something, apart from some keys.
 func InSimulation(ctx context.Context, q db.Querier, events *projection.Reader, simulation string, without []string) (
 	Doubts, error,
 ) {
 	if events.Table == nil || !events.Table.Folds() {
 		return nil, nil
 	}
-	keys, err := db.Collect(ctx, q, pgx.RowTo[string], overwrittenSQL, simulation, without, mostExamined)
+	changes, err := db.Pairs[string, bool](ctx, q, touchedKeysSQL, simulation, without, mostExamined)
 	if err != nil {
 		return nil, fmt.Errorf("rows that %s would overwrite: %w", simulation, err)
 	}
-	return NewExaminer(events, "").Examine(ctx, q, keys)
+	doubts, err := NewExaminer(events, "").Examine(ctx, q, slices.Collect(maps.Keys(changes)))
+	maps.DeleteFunc(doubts, func(key string, doubt Doubt) bool { return !changes[key] && !doubt.CoversEffects() })
+	return doubts, err
 }
 
 // HeldKeys returns the keys whose rows no apply writes unasked, sorted.

@@ -2,6 +2,7 @@ package doubtful
 
 import (
 	"context"
+	"math"
 	"slices"
 
 	"reprise.dev/reprise/batch/db"
@@ -12,7 +13,8 @@ type standing int
 
 const (
 	harmless standing = iota + 1
-	// mayMatter is a new type with which most rows differ, while no key without it can be compared.
+	// mayMatter is a new type with which most rows differ, while no key without it can be compared. Or it is a type that
+	// all differing rows have, beyond chance, although most rows with it agree.
 	mayMatter
 	matters
 )
@@ -51,21 +53,25 @@ type typeSample struct {
 type sampledKey struct {
 	unlistedTypes []string
 	agrees        bool
+	isDecided     bool
 	// isOfSameDay says that the key had an event on the day around which the sample was drawn.
 	isOfSameDay bool
 }
 
 func (s typeSample) standingOf(name string) standing {
-	if !mostDiffer(s.keysWith(name)) {
+	accused, witnesses := s.keysWith(name), s.witnessesAgainst(name)
+	if !mostDiffer(accused) {
+		if haveAllDifferences(accused, witnesses) {
+			return mayMatter
+		}
 		return harmless
 	}
-	witnesses := s.witnessesAgainst(name)
 	ofSameDay := slices.DeleteFunc(slices.Clone(witnesses), func(key sampledKey) bool { return !key.isOfSameDay })
 	dayHadOtherFault := len(ofSameDay) >= fewestOfSameDay && mostDiffer(ofSameDay)
 	switch {
 	case len(witnesses) == 0 && s.isNewType:
 		return mayMatter
-	case 2*countAgreeing(witnesses) > len(witnesses) && !dayHadOtherFault:
+	case mostAgree(witnesses) && !dayHadOtherFault:
 		return matters
 	}
 	return harmless
@@ -84,6 +90,16 @@ func (s typeSample) witnessesAgainst(name string) []sampledKey {
 		return slices.ContainsFunc(key.unlistedTypes, isAccused)
 	})
 }
+
+// haveAllDifferences reports whether only the accused keys differ, and too many of them for chance.
+func haveAllDifferences(accused, witnesses []sampledKey) bool {
+	const chance = 0.001
+	differing := len(accused) - countAgreeing(accused)
+	share := float64(len(accused)) / float64(len(accused)+len(witnesses))
+	return countAgreeing(witnesses) == len(witnesses) && math.Pow(share, float64(differing)) < chance
+}
+
+func mostAgree(keys []sampledKey) bool { return 2*countAgreeing(keys) > len(keys) }
 
 func mostDiffer(keys []sampledKey) bool { return 2*countAgreeing(keys) < len(keys) }
 

@@ -39,6 +39,9 @@ const (
 	// mayWriteCheckedSQL is false for a row of reparo_transacao whose plain update sets only the team's own columns.
 	mayWriteCheckedSQL = `(not colunas && @checked_columns::text[]
 		and colunas && array(select relname::text from family join pg_class on oid = relation)) is not true`
+	// hasDeletedChildrenSQL is true for one that may have taken a child row away from its parent.
+	hasDeletedChildrenSQL = `case when colunas && @parent_columns::text[] then tabelas else apagou_de end
+		&& array(select relation from family where is_child)`
 	// expectedRowsSQL is how many rows of the family such a transaction has inserted or updated.
 	expectedRowsSQL = `(
 		select coalesce(sum((linhas ->> format('%s.%I', relnamespace::regnamespace, relname))::bigint), 0)::bigint
@@ -53,8 +56,7 @@ const (
 		select numero as number,
 			case when colunas && @key_columns::text[] then tabelas else apagou_de end
 				&& array(select relation from family where not is_child) as has_deleted,
-			case when colunas && @parent_columns::text[] then tabelas else apagou_de end
-				&& array(select relation from family where is_child) as has_deleted_children
+			` + hasDeletedChildrenSQL + ` as has_deleted_children
 		-- An update of the team's own columns is not why a row differs. But it gives the row its xmin, and so may hide
 		-- another step of its repair, or an earlier step whose rows are still to be found.
 		from step where is_unread and (may_write_checked or repair in (select repair from step where may_write_checked)
@@ -143,14 +145,9 @@ func collect(ctx context.Context, tx pgx.Tx, handler string, table *state.Table,
 		HasDeleted, HasDeletedChildren bool
 	}
 	keyColumns, _ := table.KeyParts()
-	var parentColumns []string
-	for _, child := range table.Children {
-		columns, _ := child.KeyParts()
-		parentColumns = append(parentColumns, columns...)
-	}
 	unread, err := db.Collect(ctx, tx, pgx.RowToStructByName[transaction], unreadSQL, pgx.StrictNamedArgs{
 		"handler": handler, "tables": table.Tables(), "checked_columns": table.UsedColumns(),
-		"key_columns": keyColumns, "parent_columns": parentColumns,
+		"key_columns": keyColumns, "parent_columns": parentColumnsOf(table),
 	})
 	if err != nil || len(unread) == 0 {
 		return err
@@ -188,6 +185,14 @@ func collect(ctx context.Context, tx pgx.Tx, handler string, table *state.Table,
 		_, err = tx.Exec(ctx, markReadSQL, pgx.StrictNamedArgs{"handler": handler, "numbers": numbers})
 	}
 	return err
+}
+
+func parentColumnsOf(table *state.Table) (all []string) {
+	for _, child := range table.Children {
+		columns, _ := child.KeyParts()
+		all = append(all, columns...)
+	}
+	return all
 }
 
 // CountRecentSteps counts the transactions of steps that have lately written a table. A transaction that gets two
