@@ -166,7 +166,7 @@ func TestP33_Objection_ChangedEventLiesBeforeManyIgnoredRows(t *testing.T) {
 	m.exec(`insert into outbox select 1506 + n, 'copy-' || n, tipo, pedido_id, versao, payload, ocorrido_em
 		from outbox, generate_series(1, 1200) n where id = 'ev-6'`)
 	m.want(exitPartial, "source", "pull")
-	m.want(exitDone, "source", "dismiss", "outbox", "--note", "copies")
+	m.want(exitDone, "source", "dismiss", "outbox", "--all", "--note", "copies")
 	m.exec(`update outbox set tipo = 'voided' where id = 'ev-1'; update fees set fee = 100 where id = 'P-1'`)
 	m.wantObjection(2, "Source outbox now has event ev-1")
 }

@@ -31,3 +31,17 @@ func TestRowsAhead_AreNamedWithTheirVersions(t *testing.T) {
 		t.Errorf("the events have come, and the status says:\n%s", printed)
 	}
 }
+
+// TestP16_Verify_ScanHidesNoRowWithoutAnEvent has enough events for the comparison to read the table in one pass.
+func TestP16_Verify_ScanHidesNoRowWithoutAnEvent(t *testing.T) {
+	m := newTeam(t, "")
+	m.deploy(feeRule + feeResult + ` | del(.effects)`)
+	m.sell(20, 11_000)
+	m.exec(writeAllFeesSQL)
+	if printed := m.want(exitDone, "verify").out; strings.Contains(printed, "no event") {
+		t.Errorf("each row has an event:\n%s", printed)
+	}
+	m.exec(`insert into fees values ('by hand', 1, 5, ''); update fees set version = 2 where id = 'P-7'`)
+	m.answers("verify", exitDone, "1 row has no archived event, so nothing compares it: by hand")
+	m.answers("verify", exitDone, "1 row has a version that no archived event has")
+}

@@ -8,6 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/events/archive"
+	"reprise.dev/reprise/batch/internal/judge/past"
 	"reprise.dev/reprise/batch/internal/rows/tablesql"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -21,7 +22,8 @@ var eventlessSQL = tablesql.Parse(`
 		select {{.PlainKey "stored"}} as key from suspect stored where {{.ArchivedKey "stored"}} is null)
 	select (select count(*) from eventless), array(select key from eventless order by key limit 100)`, nil)
 
-// checkTable finds what no comparison of events can show: rows without an event, and events that a fold may lack.
+// checkTable finds what no comparison of events can show: events that a fold may lack, and rows without an event. The
+// search for those costs a tenth of the whole command. So it waits for a comparison that may show that there are none.
 func (v *Verifier) checkTable(ctx context.Context, h replay.Handler, s replay.Scope, report *Report) error {
 	table, err := v.Reader.Table(ctx, h)
 	if err != nil || table == nil {
@@ -37,9 +39,20 @@ func (v *Verifier) checkTable(ctx context.Context, h replay.Handler, s replay.Sc
 	if !isWholeArchive {
 		return nil
 	}
-	err = db.LongTx(ctx, v.Pool, func(tx pgx.Tx) error {
-		return tx.QueryRow(ctx, eventlessSQL(table)).Scan(&report.EventlessN, &report.Eventless)
-	})
+	report.awaitsEventless, err = past.MayScanAllRows(ctx, v.Pool, table)
+	if err != nil || report.awaitsEventless {
+		return err
+	}
+	return v.findEventless(ctx, h, report)
+}
+
+func (v *Verifier) findEventless(ctx context.Context, h replay.Handler, report *Report) error {
+	table, err := v.Reader.Table(ctx, h)
+	if err == nil {
+		err = db.LongTx(ctx, v.Pool, func(tx pgx.Tx) error {
+			return tx.QueryRow(ctx, eventlessSQL(table)).Scan(&report.EventlessN, &report.Eventless)
+		})
+	}
 	if err != nil {
 		return fmt.Errorf("look for rows without an event: %w", err)
 	}

@@ -73,6 +73,8 @@ type Report struct {
 	Ahead *replay.RowsAhead `json:",omitempty"`
 
 	blind bool
+	// awaitsEventless says that the search for such rows is put off, and hasMetAllRows that it is needless.
+	awaitsEventless, hasMetAllRows bool
 }
 
 // Incomplete is a key with missing history.
@@ -140,6 +142,9 @@ func (v *Verifier) Run(ctx context.Context, h replay.Handler, s replay.Scope, he
 		return report, fmt.Errorf("verify: %w", err)
 	}
 	err = checkLedger()
+	if err == nil && ofLedger.awaitsEventless && !report.hasMetAllRows {
+		err = v.findEventless(ctx, h, &ofLedger)
+	}
 	report.Runs, report.Chain = ofLedger.Runs, ofLedger.Chain
 	report.Settled, report.SettledN = ofLedger.Settled, ofLedger.SettledN
 	report.Eventless, report.EventlessN, report.Rejecting = ofLedger.Eventless, ofLedger.EventlessN, ofLedger.Rejecting
@@ -229,7 +234,7 @@ func reportOf(found past.Result) Report {
 		Wrong: append([]replay.DiffRow{}, found.Wrong...), WrongN: found.WrongN, IncompleteN: found.IncompleteN,
 		Comparison: change.Comparison{Events: all.Compared, Differences: all.Differences(), Omitted: all.Omitted},
 		Skipped:    found.Skipped, SkippedN: found.SkippedN,
-		blind: found.States > 0 && all.Omitted.Unexplained == found.States,
+		blind: found.States > 0 && all.Omitted.Unexplained == found.States, hasMetAllRows: found.HasMetAllRows,
 	}
 	for kind, e := range found.Effects {
 		r.Effects[kind] = EffectCheck(*e)

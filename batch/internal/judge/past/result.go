@@ -19,6 +19,8 @@ type Result struct {
 	Poison                      int64
 	// States counts the keys whose rows were looked up.
 	States int64
+	// HasMetAllRows says that each row of the table is known to have an archived event.
+	HasMetAllRows bool
 
 	// Days has the counts of each of the query's days. A query without days has one entry, for all of its scope.
 	Days []Counts
@@ -96,6 +98,7 @@ func (r *Result) effectCounts(kind string) *Effects {
 func (r *Result) add(more *Result) {
 	r.Poison += more.Poison
 	r.States += more.States
+	r.HasMetAllRows = r.HasMetAllRows || more.HasMetAllRows
 	for i := range more.Days {
 		r.Days[i].add(&more.Days[i])
 	}

@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/state"
 )
 
 // isMostOfArchiveSQL goes by positions, which needs no count.
@@ -46,15 +47,40 @@ func (p *rangeWork) scanRecord(ctx context.Context, tx pgx.Tx, events int64) err
 type rowScan map[string]*scannedRow
 
 type scannedRow struct {
-	version             int64
-	hasEvent, wasSpared atomic.Bool
+	version                    int64
+	isMet, hasEvent, wasSpared atomic.Bool
+}
+
+const mostScannedRows = 250_000
+
+func hasPlainRows(table *state.Table) bool {
+	return table != nil && !table.Folds() && !table.MarksDeletions() && !table.ParsesKeys()
+}
+
+// MayScanAllRows reports whether a comparison of the whole archive is likely to set [Result.HasMetAllRows], provided that
+// each row has an event.
+func MayScanAllRows(ctx context.Context, q db.Querier, table *state.Table) (may bool, err error) {
+	if !hasPlainRows(table) {
+		return false, nil
+	}
+	err = q.QueryRow(ctx, `select reltuples < $2 from pg_class where oid = $1::text::regclass`, table.Name,
+		float32(mostScannedRows)).Scan(&may)
+	return may, err
+}
+
+// hasMetAllRows reports whether the scan has the whole table, and the comparison has met an event of each row.
+func (s rowScan) hasMetAllRows() bool {
+	for _, row := range s {
+		if !row.isMet.Load() {
+			return false
+		}
+	}
+	return s != nil && len(s) < mostScannedRows
 }
 
 // scanRows may leave rows out, which are then looked up as usual.
 func (p *rangeWork) scanRows(ctx context.Context, tx pgx.Tx) (rowScan, error) {
-	const mostRows = 250_000
-	hasPlainRows := p.Table != nil && !p.isFold() && !p.Table.MarksDeletions() && !p.Table.ParsesKeys()
-	if !hasPlainRows || p.Within != nil {
+	if !hasPlainRows(p.Table) || p.Within != nil {
 		return nil, nil
 	}
 	sql := fmt.Sprintf("select (%s)::text, stored.%s from %s stored where (%[1]s, stored.%[2]s) is not null limit $1",
@@ -62,7 +88,7 @@ func (p *rangeWork) scanRows(ctx context.Context, tx pgx.Tx) (rowScan, error) {
 	scan := rowScan{}
 	var key string
 	var version int64
-	rows, _ := tx.Query(ctx, sql, mostRows) // The loop returns the error.
+	rows, _ := tx.Query(ctx, sql, mostScannedRows) // The loop returns the error.
 	_, err := pgx.ForEachRow(rows, []any{&key, &version}, func() error {
 		scan[key] = &scannedRow{version: version}
 		return nil
@@ -73,7 +99,10 @@ func (p *rangeWork) scanRows(ctx context.Context, tx pgx.Tx) (rowScan, error) {
 // spares reports whether an event's row is newer than the event, and notes that.
 func (s rowScan) spares(event *projection.Event) bool {
 	row := s[event.Order]
-	if row == nil || row.version < event.Version {
+	if row == nil {
+		return false
+	}
+	if row.isMet.Store(true); row.version < event.Version {
 		return false
 	}
 	if row.version == event.Version {
@@ -86,6 +115,7 @@ func (s rowScan) spares(event *projection.Event) bool {
 
 // judgeSpared judges the spared rows whose own events the comparison has not met.
 func (p *rangeWork) judgeSpared(ctx context.Context, tx pgx.Tx) error {
+	p.found.HasMetAllRows = p.scannedRows.hasMetAllRows()
 	anyVersion := map[string]int64{}
 	for key, row := range p.scannedRows {
 		if row.wasSpared.Load() && !row.hasEvent.Load() {
