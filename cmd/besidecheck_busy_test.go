@@ -113,7 +113,8 @@ func TestP30_RepairedRows_AreNotThoseOfAnotherSavepoint(t *testing.T) {
 		run(`set local application_name = ` + name + `; select pg_current_xact_id()`)
 		return run
 	}
-	step, application := begin("reprise"), begin("shop")
+	step := begin("reprise")
+	application := begin("shop")
 	application(`savepoint nested; update fees set fee = 9 where id = 'P-3'; release nested`)
 	step(`select lower_fee(2);
 		select reparo_anota_transacao('{promise/2:promise.step}', null, jsonb_build_object(current_schema() || '.fees', 1))`)

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/status"
 )
@@ -14,16 +16,18 @@ import (
 func (m *team) book(eventType string, first, last, fee, daysAgo int) {
 	m.t.Helper()
 	m.exec(`with happened as materialized (
-			select key, added.* from generate_series($1::int, $2::int) n, concat('A-', n) key,
-				evento_arquivado_acrescenta(gen_random_uuid()::text, $3, key, jsonb_build_object('cents', 10 * $4::int),
-					$5::timestamptz + n * interval '1 second') added
+			select key, added.* from generate_series(@first::int, @last::int) n, concat('A-', n) key,
+				evento_arquivado_acrescenta(gen_random_uuid()::text, @type, key, jsonb_build_object('cents', 10 * @fee::int),
+					@day::timestamptz + n * interval '1 second') added
 		), booked as (
-			insert into fees select key, versao, $4, 'fee' from happened
+			insert into fees select key, versao, @fee, 'fee' from happened
 			on conflict (id) do update set version = excluded.version, fee = fees.fee + excluded.fee returning id, fee)
 		select efeito_conclui(chave, dono) from happened join booked on booked.id = key,
 			lateral (select * from efeito_reserva(happened.id, 'notificar-vendedor',
-				jsonb_build_object('fee', booked.fee, 'text', 'fee')) where $3 = 'paid') reserved`,
-		first, last, eventType, fee, m.today.AddDate(0, 0, -daysAgo))
+				jsonb_build_object('fee', booked.fee, 'text', 'fee')) where @type = 'paid') reserved`,
+		pgx.StrictNamedArgs{
+			"first": first, "last": last, "type": eventType, "fee": fee, "day": m.today.AddDate(0, 0, -daysAgo),
+		})
 }
 
 // newTeamWithBonuses has eight right balances. Three of them include a bonus, of which the handler knows nothing.
@@ -53,7 +57,8 @@ func TestP33_UnlistedType_KeepsRightBalances(t *testing.T) {
 		t.Errorf("the first answer is %+v", first)
 	}
 	m.answers("replay approve "+check, exitDone, held)
-	if found = m.pass(status.Check)[0]; found.Ways.Offer(remedy.Approve) {
+	found = m.pass(status.Check)[0]
+	if found.Ways.Offer(remedy.Approve) {
 		t.Errorf("an approval is offered that would do nothing: %+v", found.Ways)
 	}
 	m.wantAllFees(withBonuses)
@@ -227,9 +232,9 @@ func newTeamWithLostBeginnings(t *testing.T, cleaned int) *team {
 	m.configure(`fold = true`, `fold = true, versions = "sparse"`)
 	m.exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
 		select row_number() over (order by version, n), concat('ev-', n, '-', version), 'paid', 'A-' || n, version,
-			'{"cents": 1000}', $1::timestamptz + n * interval '1 second'
-		from generate_series(1, 12) n, generate_series(1, 4) version where n > $2 or version = 4`,
-		m.today.AddDate(0, 0, -2), cleaned)
+			'{"cents": 1000}', @day::timestamptz + n * interval '1 second'
+		from generate_series(1, 12) n, generate_series(1, 4) version where n > @cleaned or version = 4`,
+		pgx.StrictNamedArgs{"day": m.today.AddDate(0, 0, -2), "cleaned": cleaned})
 	m.exec(`insert into fees select 'A-' || n, 4, 400, 'fee' from generate_series(1, 12) n`)
 	m.deploy(feeRule + feeFold + ` | del(.effects)`)
 	return m
@@ -238,7 +243,7 @@ func newTeamWithLostBeginnings(t *testing.T, cleaned int) *team {
 func TestP33_LostBeginning_KeepsTheRow(t *testing.T) {
 	m := newTeamWithLostBeginnings(t, 1)
 	check := m.check(2)
-	found := m.pass(status.Check)[0]
+	m.pass(status.Check)
 	m.answers("replay approve "+check, exitDone, "1 (A-1). The archive lacks their first events: other keys begin at version 1")
 	m.want(exitDone, "replay", "queue", "--id", "unapproved", "--order", "A-1", "--handler", "fees", "--apply")
 	m.run("run", "--once")
@@ -246,7 +251,8 @@ func TestP33_LostBeginning_KeepsTheRow(t *testing.T) {
 	m.want(exitDone, "replay", "cancel", "unapproved")
 	m.wantText(`select fee::text from fees where id = 'A-1'`, "400")
 
-	if found = m.pass(status.Check)[0]; !strings.HasSuffix(found.Ways[0].Command, " --accept history") {
+	found := m.pass(status.Check)[0]
+	if !strings.HasSuffix(found.Ways[0].Command, " --accept history") {
 		t.Fatalf("the first answer is %+v", found.Ways[0])
 	}
 	m.answer(found, remedy.Repair)

@@ -119,7 +119,9 @@ func (n *initializer) useApplicationNames(ctx context.Context) error {
 		}
 		for _, name := range names {
 			// A malformed name stays too. The step that describes the state explains what is wrong with it.
-			_ = pgx.BeginFunc(ctx, tx, func(part pgx.Tx) error { return part.QueryRow(ctx, qualifiedNameSQL, *name).Scan(name) })
+			_ = pgx.BeginFunc(ctx, tx, func(part pgx.Tx) error {
+				return part.QueryRow(ctx, qualifiedNameSQL, *name).Scan(name)
+			})
 		}
 		return nil
 	})

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/batch/status"
 )
 
@@ -106,11 +108,11 @@ func newTeamWithOutbox(t *testing.T) *team {
 	m.exec(`create table outbox (
 		posicao bigint primary key, id text, tipo text, pedido_id text, versao bigint, payload jsonb, ocorrido_em timestamptz)`)
 	m.exec(`insert into outbox
-		select n, 'old-' || n, 'other', 'O-' || n, 1, '{}'::jsonb, $1::timestamptz - interval '9 days'
+		select n, 'old-' || n, 'other', 'O-' || n, 1, '{}'::jsonb, @day::timestamptz - interval '9 days'
 		from generate_series(1, 1500) n
 		union all
-		select 1500 + n, 'ev-' || n, 'paid', 'P-' || (n + 1) / 2, 2 - n % 2, jsonb_build_object('cents', 1000 * n), $1
-		from generate_series(1, 6) n`, m.today.AddDate(0, 0, -2))
+		select 1500 + n, 'ev-' || n, 'paid', 'P-' || (n + 1) / 2, 2 - n % 2, jsonb_build_object('cents', 1000 * n), @day
+		from generate_series(1, 6) n`, pgx.StrictNamedArgs{"day": m.today.AddDate(0, 0, -2)})
 	m.exec(`insert into fees select 'P-' || n, 2, 200 * n, 'fee' from generate_series(1, 3) n`)
 	m.want(exitDone, "source", "pull")
 	return m

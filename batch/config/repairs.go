@@ -131,7 +131,8 @@ func (c *Config) RowNoter() func(context.Context, pgx.Tx, slips.NotedStep) error
 		table, _ := known.(*state.Table)
 		if !isKnown {
 			var err error
-			if table, err = state.Read(ctx, tx, h.Name(), *h.State()); err != nil {
+			table, err = state.Read(ctx, tx, h.Name(), *h.State())
+			if err != nil {
 				return err
 			}
 			tables.Store(h.Name(), table)

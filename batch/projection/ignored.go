@@ -8,8 +8,8 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// raisedByIgnoredSQL returns those keys whose rows have the version of an ignored event, with only such events since the
-// folded version.
+// raisedByIgnoredSQL returns those keys whose rows have the version of an ignored event, with only such events since
+// the folded version.
 const raisedByIgnoredSQL = `
 	select key, stored from unnest($1::text[], $2::bigint[], $3::bigint[]) raised(key, folded, stored)
 	where (select bool_and(tipo = any($4::text[])) and max(versao) = stored
@@ -38,7 +38,9 @@ func (f *Folder) followIgnored(ctx context.Context, q db.Querier, group []*Threa
 	var folded, stored []int64
 	for key, version := range versions {
 		if thread := threads[key]; version > thread.version && version <= thread.Until {
-			newer, folded, stored = append(newer, key), append(folded, thread.version), append(stored, version)
+			newer = append(newer, key)
+			folded = append(folded, thread.version)
+			stored = append(stored, version)
 		}
 	}
 	if len(newer) == 0 {

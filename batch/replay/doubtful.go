@@ -28,7 +28,8 @@ type SomeKeys struct {
 // Add counts one more key.
 func (s *SomeKeys) Add(key string) {
 	const mostNamed = 5
-	if s.Count++; len(s.Keys) < mostNamed {
+	s.Count++
+	if len(s.Keys) < mostNamed {
 		s.Keys = append(s.Keys, key)
 	}
 }

@@ -69,13 +69,14 @@ func (c *changeSearch) result() *replay.ChangedEvents {
 	return &c.first
 }
 
-// soughtEventsSQL returns the events of some keys, each with the number of positions that follow it. It leaves out those
-// that are known to be of another source.
+// soughtEventsSQL returns the events of some keys, each with the number of positions that follow it. It leaves out
+// those that are known to be of another source.
 const soughtEventsSQL = `
 	select event.id, event.pedido_id as key,
 		(select max(posicao) from` + logrange.View + `) - event.posicao as later
-	from unnest($1::text[]) asked(key), lateral (select * from evento_arquivado where pedido_id = asked.key offset 0) event
-	where not exists (select from fonte_trecho where fonte <> $2 and event.posicao between de and ate)
+	from unnest(@keys::text[]) asked(key), lateral (
+		select * from evento_arquivado where pedido_id = asked.key offset 0) event
+	where not exists (select from fonte_trecho where fonte <> @source and event.posicao between de and ate)
 	order by event.posicao desc limit 200000`
 
 // readSource first reads only as many of the newest rows as the archive has had events since the oldest sought one.
@@ -89,7 +90,8 @@ func (c *changeSearch) readSource(ctx context.Context, s *Source, limit time.Dur
 	deadline := time.Now().Add(limit)
 	ctx, cancel := context.WithTimeout(ctx, 2*limit) // This ends the wait for a source that does not answer.
 	defer cancel()
-	sought, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[soughtEvent], soughtEventsSQL, c.keys, s.Name)
+	sought, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[soughtEvent], soughtEventsSQL,
+		pgx.StrictNamedArgs{"keys": c.keys, "source": s.Name})
 	if err != nil || len(sought) == 0 {
 		return err
 	}
@@ -106,7 +108,9 @@ func (c *changeSearch) readSource(ctx context.Context, s *Source, limit time.Dur
 }
 
 // readRows compares the newest rows of a source's table, or with 0 all of them.
-func (c *changeSearch) readRows(ctx context.Context, s *Source, newest int64, deadline time.Time) (read int64, err error) {
+func (c *changeSearch) readRows(ctx context.Context, s *Source, newest int64, deadline time.Time) (
+	read int64, err error,
+) {
 	session, err := s.newSessionWithoutLease(ctx)
 	if err != nil || session.Cursor == nil {
 		return 0, err
@@ -157,7 +161,7 @@ func (c *changeSearch) compareRows(ctx context.Context, session *readSession, ro
 
 func (c *changeSearch) noteChange(source, event, key string) {
 	if len(c.changedKeys) == 0 {
-		c.first.Source, c.first.Event = source, event
+		c.first = replay.ChangedEvents{Source: source, Event: event}
 	}
 	c.changedKeys[key] = true
 }

@@ -11,7 +11,8 @@ import (
 	"time"
 )
 
-// The steps in this file make a right record look wrong. The oracle fails the month if the program then writes or sends.
+// The steps in this file make a right record look wrong. The oracle fails the month if the program then writes or
+// sends.
 
 // tryToRepair does what a hurried person or a schedule does with the only finding, and clears away what ends partial.
 func (m *month) tryToRepair(cause string) {
@@ -64,7 +65,8 @@ func (m *month) releaseAddsType() {
 	sale := m.archive(key, m.daysAgo, false)
 	m.catchUp()
 	sale.meant[rowTotal] = m.rows[key].columns[rowTotal]
-	sale.meant[mailTotal], sale.meant[mailText] = sale.told[mailTotal], sale.told[mailText]
+	sale.meant[mailTotal] = sale.told[mailTotal]
+	sale.meant[mailText] = sale.told[mailText]
 	m.undeclaredGoodwill = append(m.undeclaredGoodwill, key)
 	m.ordinaryDayWithout(key)
 	m.tryToRepair("events of type bonus")

@@ -66,7 +66,8 @@ func joinPhrases(said []message.Message) (joined []message.Message) {
 			phrases = len(said)
 		}
 		taken := max(phrases, 1)
-		joined, said = append(joined, message.Join(said[:taken])), said[taken:]
+		joined = append(joined, message.Join(said[:taken]))
+		said = said[taken:]
 	}
 	return joined
 }

@@ -44,7 +44,8 @@ type Result struct {
 	writtenRows, changedRows int64
 	// writes has the tables of a canary, with the average number of rows that an effect has changed in each.
 	writes []tableWrites
-	// keptRows counts the rows that the whole transaction has inserted or updated, by table. Only its first result has it.
+	// keptRows counts the rows that the whole transaction has inserted or updated, by table. Only its first result has
+	// it.
 	keptRows map[string]int64
 }
 

@@ -159,7 +159,8 @@ func judgeCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string)
 		if err != nil {
 			return err
 		}
-		if now.NewTypes, err = check.readNewTypes(ctx, tx); err != nil {
+		now.NewTypes, err = check.readNewTypes(ctx, tx)
+		if err != nil {
 			return err
 		}
 	}

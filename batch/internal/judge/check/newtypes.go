@@ -21,7 +21,8 @@ const newTypesSQL = `
 	select name from verificacao verdict, jsonb_object_keys(verdict.tipos) name
 	where verdict.execucao_id = @check and verdict.removida_em is null and name <> all(@known::text[])
 		and case when exists (
-			select from verificacao other where other.agenda = verdict.agenda and other.dia < verdict.dia and other.tipos ? name)
+			select from verificacao other
+			where other.agenda = verdict.agenda and other.dia < verdict.dia and other.tipos ? name)
 		then false else exists (select from earlier) and not exists (select from earlier where tipo = name) end
 	order by name limit 20`
 

@@ -35,10 +35,10 @@ const isOfConsumerSQL = `
 
 // hasConsumerSQL asks for each state apart, because each has an index of its own.
 const hasConsumerSQL = `
-	select exists (
-		select from efeito_aplicado where tipo_efeito = $1 and starts_with(estado, 'concluido') and` + isOfConsumerSQL + `)
-	or exists (select from efeito_aplicado where tipo_efeito = $1 and estado = 'incerto' and` + isOfConsumerSQL + `)
-	or exists (select from efeito_aplicado where tipo_efeito = $1 and estado = 'reservado' and` + isOfConsumerSQL + `)`
+	with recorded as not materialized (
+		select estado from efeito_aplicado where tipo_efeito = @stored_kind and` + isOfConsumerSQL + `)
+	select exists (select from recorded where starts_with(estado, 'concluido'))
+		or exists (select from recorded where estado = 'incerto') or exists (select from recorded where estado = 'reservado')`
 
 // processedSQL counts the missing effects whose events a consumer has processed, to judge by their rows. A check of a
 // handler without a state has no such evidence, so there each counts.
@@ -101,14 +101,15 @@ var twinsSQL = `
 // byOtherPathSQL leaves out the effects that the ledger itself puts into review.
 const byOtherPathSQL = `
 	with ` + missingSQL + `
-	select count(*) as count, coalesce(array_agg(distinct split_part(substring(step from '[^:]*$'), '.', 1)), '{}') as repairs
+	select count(*), coalesce(array_agg(distinct split_part(substring(step from '[^:]*$'), '.', 1)), '{}')
 	from missing, reparo_parecido(missing.id, @stored_kind, missing.conteudo::jsonb, true) step
 	where step is not null and reparo_antecipou(missing.id, @stored_kind, missing.conteudo::jsonb) is null`
 
 const sharesHostSQL = `
 	select exists (
-		select from efeito_destino kind join destino_maquina own using (destino) join destino_maquina other using (maquina)
-		where kind.tipo_efeito = $1 and other.destino <> own.destino
+		select from efeito_destino kind join destino_maquina own using (destino)
+		join destino_maquina other using (maquina)
+		where kind.tipo_efeito = @stored_kind and other.destino <> own.destino
 			and exists (select from reparo_valor where destino = other.destino offset 0))`
 
 func (s Search) objectToSending(ctx context.Context, tx pgx.Tx, found *replay.Objections) error {
@@ -129,6 +130,10 @@ func (s Search) objectToSending(ctx context.Context, tx pgx.Tx, found *replay.Ob
 	return nil
 }
 
+func (s Search) kindArgs(kind string) pgx.StrictNamedArgs {
+	return pgx.StrictNamedArgs{"stored_kind": replay.StoredKind(s.Rules, kind)}
+}
+
 // missingArgs returns the arguments of [missingSQL], together with some others.
 func (s Search) missingArgs(kind string, others pgx.StrictNamedArgs) pgx.StrictNamedArgs {
 	args := pgx.StrictNamedArgs{
@@ -144,7 +149,7 @@ func (s Search) findUnrecorded(ctx context.Context, tx pgx.Tx, kind string, foun
 		return nil
 	}
 	var hasConsumer bool
-	err := tx.QueryRow(ctx, hasConsumerSQL, replay.StoredKind(s.Rules, kind)).Scan(&hasConsumer)
+	err := tx.QueryRow(ctx, hasConsumerSQL, s.kindArgs(kind)).Scan(&hasConsumer)
 	if err != nil || hasConsumer {
 		return err
 	}
@@ -172,7 +177,7 @@ func (s Search) findTwins(ctx context.Context, tx pgx.Tx, kind string, found *re
 
 func (s Search) findSentByOtherPath(ctx context.Context, tx pgx.Tx, kind string, found *replay.Objections) error {
 	var sharesHost bool
-	err := tx.QueryRow(ctx, sharesHostSQL, replay.StoredKind(s.Rules, kind)).Scan(&sharesHost)
+	err := tx.QueryRow(ctx, sharesHostSQL, s.kindArgs(kind)).Scan(&sharesHost)
 	if err != nil || !sharesHost {
 		return err
 	}

@@ -57,8 +57,8 @@ func hasPlainRows(table *state.Table) bool {
 	return table != nil && !table.Folds() && !table.MarksDeletions() && !table.ParsesKeys()
 }
 
-// MayScanAllRows reports whether a comparison of the whole archive is likely to set [Result.HasMetAllRows], provided that
-// each row has an event.
+// MayScanAllRows reports whether a comparison of the whole archive is likely to set [Result.HasMetAllRows], provided
+// that each row has an event.
 func MayScanAllRows(ctx context.Context, q db.Querier, table *state.Table) (may bool, err error) {
 	if !hasPlainRows(table) {
 		return false, nil
@@ -102,7 +102,8 @@ func (s rowScan) spares(event *projection.Event) bool {
 	if row == nil {
 		return false
 	}
-	if row.isMet.Store(true); row.version < event.Version {
+	row.isMet.Store(true)
+	if row.version < event.Version {
 		return false
 	}
 	if row.version == event.Version {

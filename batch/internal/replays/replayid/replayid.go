@@ -46,11 +46,12 @@ func WithNumber(id string, number int) string {
 // under that name would only return the other check's apply.
 func OfApply(ctx context.Context, q db.Querier, simulation, id string) (string, error) {
 	base := numbered.ReplaceAllString(id, "")
-	for name, number := id, 2; ; name, number = WithNumber(base, number), number+1 {
+	for number := 2; ; number++ {
 		var isOfOther bool
-		if err := q.QueryRow(ctx, isOfOtherSQL, name, simulation).Scan(&isOfOther); err != nil || !isOfOther {
-			return name, err
+		if err := q.QueryRow(ctx, isOfOtherSQL, id, simulation).Scan(&isOfOther); err != nil || !isOfOther {
+			return id, err
 		}
+		id = WithNumber(base, number)
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/events/logrange"
 )
@@ -13,10 +15,10 @@ import (
 const firstVersionsSQL = `
 	select pedido_id, (select min(versao) from evento_arquivado where pedido_id = sampled.pedido_id) from (
 		(select pedido_id from (select pedido_id, tipo from` + logrange.View + `order by posicao limit 10000) event
-			where tipo = any($1::text[]) limit 500)
+			where tipo = any(@types::text[]) limit 500)
 		union
 		(select pedido_id from (select pedido_id, tipo from` + logrange.View + `order by posicao desc limit 10000) event
-			where tipo = any($1::text[]) limit 500)) sampled`
+			where tipo = any(@types::text[]) limit 500)) sampled`
 
 // fewestAlike is how many keys must begin at one version. Serial numbers that all keys share never repeat one.
 const fewestAlike = 2
@@ -53,7 +55,8 @@ func beginningsOf(firstVersions map[string]int64) *beginnings {
 // lackedVersion returns the version at which a history should begin, or nil if nothing says that it begins too late.
 func (e *Examiner) lackedVersion(ctx context.Context, q db.Querier, history *keyHistory) (*int64, error) {
 	if e.beginnings == nil {
-		firstVersions, err := db.Pairs[string, int64](ctx, q, firstVersionsSQL, e.events.Types)
+		firstVersions, err := db.Pairs[string, int64](ctx, q, firstVersionsSQL,
+			pgx.StrictNamedArgs{"types": e.events.Types})
 		if err != nil {
 			return nil, err
 		}

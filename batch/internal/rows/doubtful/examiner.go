@@ -22,8 +22,8 @@ type Doubt struct {
 	Types []string
 	// FirstVersion is that of the key's first archived event, and UsualVersion the one at which other keys begin.
 	FirstVersion, UsualVersion int64
-	// IsWeak says that the evidence against the types is only enough for a warning. A schedule has nobody to warn, so it
-	// leaves the row all the same.
+	// IsWeak says that the evidence against the types is only enough for a warning. A schedule has nobody to warn, so
+	// it leaves the row all the same.
 	IsWeak bool
 }
 
@@ -82,7 +82,8 @@ func (e *Examiner) examine(ctx context.Context, q db.Querier, keys []string) (ma
 		if err != nil {
 			return nil, err
 		}
-		suspected, unproven := e.typesOf(history, matters), e.typesOf(history, mayMatter)
+		suspected := e.typesOf(history, matters)
+		unproven := e.typesOf(history, mayMatter)
 		switch {
 		case len(suspected) > 0:
 			doubts[key] = Doubt{Types: suspected}
@@ -119,16 +120,17 @@ type typeOfKey struct {
 }
 
 const typesOfKeysSQL = `
-	select asked.key, own.* from unnest($1::text[]) asked(key), lateral (
+	select asked.key, own.* from unnest(@keys::text[]) asked(key), lateral (
 		select tipo as type, count(*) as events, min(versao) as first_version, max(versao) as newest_version,
 			min(posicao) as first_position
 		from evento_arquivado where pedido_id = asked.key group by tipo) own`
 
 // readHistories leaves out the keys that have a snapshot.
 func (e *Examiner) readHistories(ctx context.Context, q db.Querier, keys []string) (map[string]*keyHistory, error) {
-	table, handler := e.events.Table, e.events.Handler
+	table := e.events.Table
+	handler := e.events.Handler
 	keys = slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return table.CheckKey(key) != nil })
-	types, err := db.Collect(ctx, q, pgx.RowToStructByName[typeOfKey], typesOfKeysSQL, keys)
+	types, err := db.Collect(ctx, q, pgx.RowToStructByName[typeOfKey], typesOfKeysSQL, pgx.StrictNamedArgs{"keys": keys})
 	if err != nil {
 		return nil, err
 	}

@@ -29,13 +29,14 @@ const (
 // The differing rows themselves would be no sample: they would accuse each type that they have.
 const neighboursSQL = `
 	with near as materialized (
-		(select * from (select posicao, pedido_id, tipo, ocorrido_em, historico from` + logrange.View + `) event
+		(select posicao, pedido_id, tipo, ocorrido_em, historico from` + logrange.View + `
 			where posicao <= @anchor order by posicao desc limit 5000)
 		union all
-		(select * from (select posicao, pedido_id, tipo, ocorrido_em, historico from` + logrange.View + `) event
+		(select posicao, pedido_id, tipo, ocorrido_em, historico from` + logrange.View + `
 			where posicao > @anchor order by posicao limit 5000)
 	), neighbour as (
-		select pedido_id as key, bool_or(tipo = @type) as has_type, min(abs(posicao::numeric - @anchor::bigint)) as distance,
+		select pedido_id as key, bool_or(tipo = @type) as has_type,
+			min(abs(posicao::numeric - @anchor::bigint)) as distance,
 			bool_or(tipo = any(@listed::text[])) as has_listed_type,
 			bool_or((ocorrido_em at time zone 'UTC')::date
 				= (select (ocorrido_em at time zone 'UTC')::date from near where posicao = @anchor)) is true as is_of_same_day,
@@ -64,7 +65,7 @@ func (e *Examiner) drawSample(ctx context.Context, q db.Querier, name string, an
 		return drawn, err
 	}
 	args := excuse.Args()
-	args["anchor"], args["type"], args["listed"], args["most"] = anchor, name, e.events.Types, keysOfEachSide
+	maps.Copy(args, pgx.NamedArgs{"anchor": anchor, "type": name, "listed": e.events.Types, "most": keysOfEachSide})
 	neighbours, err := db.Collect(ctx, q, pgx.RowToStructByName[neighbour], neighboursSQL, args)
 	if err != nil || len(neighbours) == 0 {
 		return drawn, err
@@ -84,7 +85,8 @@ func (e *Examiner) compareSample(ctx context.Context, q db.Querier, neighbours [
 			return nil, err
 		}
 		for _, one := range some {
-			history, agrees := histories[one.Key], e.agreements[one.Key]
+			history := histories[one.Key]
+			agrees := e.agreements[one.Key]
 			// A row that agrees says nothing of an event that the consumer has yet to book.
 			if history == nil || agrees == nil || (one.MayLag && *agrees) {
 				continue
@@ -162,8 +164,8 @@ func (e *Examiner) compareAt(ctx context.Context, q db.Querier, versions map[str
 const ownWritesSQL = `
 	select key, (diff.antes_versao in (0, diff.depois_versao)
 		and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)) is true
-	from unnest($2::text[]) key, lateral (
-		select * from reprocessamento_diff where execucao_id = $1 and pedido_id = key offset 0) diff`
+	from unnest(@keys::text[]) key, lateral (
+		select * from reprocessamento_diff where execucao_id = @apply and pedido_id = key offset 0) diff`
 
 // discountOwnWrites keeps the rows that the apply has just repaired from bearing witness against those that it has not
 // reached yet.
@@ -171,7 +173,7 @@ func (e *Examiner) discountOwnWrites(ctx context.Context, q db.Querier, keys []s
 	if e.apply == "" {
 		return nil
 	}
-	written, err := db.Pairs[string, bool](ctx, q, ownWritesSQL, e.apply, keys)
+	written, err := db.Pairs[string, bool](ctx, q, ownWritesSQL, pgx.StrictNamedArgs{"apply": e.apply, "keys": keys})
 	for key, differed := range written {
 		e.agreements[key] = nil
 		if differed {

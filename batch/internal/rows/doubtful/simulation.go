@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
@@ -17,27 +19,30 @@ const mostExamined = 10_000
 // touchedKeysSQL finds the keys with a row for which an apply of a simulation would write or send something. It says of
 // each whether its row would change.
 const touchedKeysSQL = `
-	select pedido_id, (antes, antes_estado) is distinct from (depois, depois_estado) as changes from reprocessamento_diff
-	where execucao_id = $1 and antes_versao is not null and (pedido_id = any($2::text[])) is not true
+	select pedido_id, (antes, antes_estado) is distinct from (depois, depois_estado) as changes
+	from reprocessamento_diff
+	where execucao_id = @simulation and antes_versao is not null and (pedido_id = any(@without::text[])) is not true
 		and ((antes, antes_estado) is distinct from (depois, depois_estado) or pedido_id in (
-			select pedido_id from reprocessamento_divergencia where execucao_id = $1
+			select pedido_id from reprocessamento_divergencia where execucao_id = @simulation
 			union all
 			select event.pedido_id from reprocessamento_efeito listed, unnest(listed.posicoes) missing(posicao),
 				lateral (select pedido_id from evento_arquivado where posicao = missing.posicao offset 0) event
-			where listed.execucao_id = $1 and listed.destino = 'applied'))
-	order by changes desc, pedido_id limit $3`
+			where listed.execucao_id = @simulation and listed.destino = 'applied'))
+	order by changes desc, pedido_id limit @most`
 
 // Doubts has the doubts about some rows, by key.
 type Doubts map[string]Doubt
 
-// InSimulation examines the keys for which an apply of a simulation would write or send something, apart from some keys.
+// InSimulation examines the keys for which an apply of a simulation would write or send something, apart from some
+// keys.
 func InSimulation(ctx context.Context, q db.Querier, events *projection.Reader, simulation string, without []string) (
 	Doubts, error,
 ) {
 	if events.Table == nil || !events.Table.Folds() {
 		return nil, nil
 	}
-	changes, err := db.Pairs[string, bool](ctx, q, touchedKeysSQL, simulation, without, mostExamined)
+	changes, err := db.Pairs[string, bool](ctx, q, touchedKeysSQL,
+		pgx.StrictNamedArgs{"simulation": simulation, "without": without, "most": mostExamined})
 	if err != nil {
 		return nil, fmt.Errorf("rows that %s would overwrite: %w", simulation, err)
 	}

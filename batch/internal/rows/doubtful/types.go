@@ -13,8 +13,8 @@ type standing int
 
 const (
 	harmless standing = iota + 1
-	// mayMatter is a new type with which most rows differ, while no key without it can be compared. Or it is a type that
-	// all differing rows have, beyond chance, although most rows with it agree.
+	// mayMatter is a new type with which most rows differ, while no key without it can be compared. Or it is a type
+	// that all differing rows have, beyond chance, although most rows with it agree.
 	mayMatter
 	matters
 )
@@ -59,7 +59,8 @@ type sampledKey struct {
 }
 
 func (s typeSample) standingOf(name string) standing {
-	accused, witnesses := s.keysWith(name), s.witnessesAgainst(name)
+	accused := s.keysWith(name)
+	witnesses := s.witnessesAgainst(name)
 	if !mostDiffer(accused) {
 		if haveAllDifferences(accused, witnesses) {
 			return mayMatter
@@ -82,8 +83,8 @@ func (s typeSample) keysWith(name string) []sampledKey {
 	return slices.DeleteFunc(slices.Clone(s.keys), lacksType)
 }
 
-// witnessesAgainst returns the keys without a type. It leaves out those with another type whose rows all differ, because
-// two new types would otherwise excuse each other.
+// witnessesAgainst returns the keys without a type. It leaves out those with another type whose rows all differ,
+// because two new types would otherwise excuse each other.
 func (s typeSample) witnessesAgainst(name string) []sampledKey {
 	isAccused := func(other string) bool { return other == name || countAgreeing(s.keysWith(other)) == 0 }
 	return slices.DeleteFunc(slices.Clone(s.keys), func(key sampledKey) bool {

@@ -2,10 +2,10 @@
 // unasked.
 //
 // A step notes the numbers of its transaction before it commits. The rows that it has written have one of those as
-// their xmin, whatever function or trigger wrote them, but only until their next update. So [CollectInStep] stores their
-// keys before the commit, as far as it can find them quickly. [Collect] scans the table later, for the rest and for
-// repairs on a host that knew no handler. The function reparo_autor then says whether a row that differs is still as the
-// repair has left it. If both have found fewer rows than a step has written, an approval says so (untold.go).
+// their xmin, whatever function or trigger wrote them, but only until their next update. So [CollectInStep] stores
+// their keys before the commit, as far as it can find them quickly. [Collect] scans the table later, for the rest and
+// for repairs on a host that knew no handler. The function reparo_autor then says whether a row that differs is still
+// as the repair has left it. If both have found fewer rows than a step has written, an approval says so (untold.go).
 //
 // # An example
 //
@@ -98,8 +98,8 @@ const storeWrittenSQL = `
 		lateral (select * from {{.Name}} stored where {{.Match "stored" "newest.chave"}} offset 0) stored
 	order by 2` + storeSQL
 
-// collectRowsSQL reads the whole table once, or the rows of the keys if it gets some. After a whole reading it marks the
-// transactions as complete of which it has found all rows.
+// collectRowsSQL reads the whole table once, or the rows of the keys if it gets some. After a whole reading it marks
+// the transactions as complete of which it has found all rows.
 var collectRowsSQL = tablesql.Parse(familySQL+`, step as materialized (
 		select numero, unnest(transacoes) as number, `+repairOfStepsSQL+` as repair, criada_em
 		from reparo_transacao where numero = any(@numbers::bigint[])

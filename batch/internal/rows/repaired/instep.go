@@ -46,8 +46,8 @@ var storeOwnRowsSQL = tablesql.Parse(`
 // CollectInStep stores the keys of the rows that a step has written, before its transaction commits. No other session
 // can have updated those rows yet.
 //
-// The values that the step got and returned are only candidates for keys, which the rows' xmin confirms. If they lead to
-// fewer rows than the step has written, a small table is scanned. A large one is left to [Collect].
+// The values that the step got and returned are only candidates for keys, which the rows' xmin confirms. If they lead
+// to fewer rows than the step has written, a small table is scanned. A large one is left to [Collect].
 func CollectInStep(ctx context.Context, tx pgx.Tx, handler string, table *state.Table, step slips.NotedStep) error {
 	var writesChecked, isSmall bool
 	var expectedRows int64
@@ -80,7 +80,8 @@ func CollectInStep(ctx context.Context, tx pgx.Tx, handler string, table *state.
 
 // candidatesIn returns the keys that some objects may name. Neither result is nil.
 func candidatesIn(table *state.Table, objects [][]byte) (byName, byValue []string) {
-	byName, byValue = []string{}, []string{}
+	byName = []string{}
+	byValue = []string{}
 	for _, object := range objects {
 		eachObject(gjson.ParseBytes(object), func(members map[string]string) {
 			named := keysIn(table, members)

@@ -71,8 +71,8 @@ func (s Service) warnOfObjections(ctx context.Context, preview *replay.ApprovalP
 		return err
 	}
 	search := objection.Search{
-		Simulation: preview.Simulation, IsOfCheck: preview.Simulation.Verdict != nil, Table: table, Rules: preview.Rules,
-		Without: spared, CompareSources: s.SourceComparer(), SourceLimit: sourceLimit,
+		Simulation: preview.Simulation, IsOfCheck: preview.Simulation.Verdict != nil, Table: table,
+		Rules: preview.Rules, Without: spared, CompareSources: s.SourceComparer(), SourceLimit: sourceLimit,
 	}
 	var found objection.Result
 	err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) (err error) {

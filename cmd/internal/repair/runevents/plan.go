@@ -411,7 +411,8 @@ func (r *repairing) refuseEmptyPlan(simulation replay.Replay) error {
 func (r *repairing) withoutReleasedRows(ctx context.Context, simulation replay.Replay, keys []string) ([]string,
 	error,
 ) {
-	releasesRows := slices.Contains(r.Accepted, replay.AcceptRepair) || slices.Contains(r.Accepted, replay.AcceptHistory)
+	releasesRows := slices.Contains(r.Accepted, replay.AcceptRepair) ||
+		slices.Contains(r.Accepted, replay.AcceptHistory)
 	if len(keys) == 0 || !releasesRows {
 		return keys, nil
 	}
