@@ -376,3 +376,34 @@ func TestP33_MissingRow_IsWrittenBesideRowsInDoubt(t *testing.T) {
 	m.pass(status.Check)
 	m.wantAllFees("250 250 200 200 200 200 200 200")
 }
+
+func TestP33_UnlistedType_AsTheNewestEventHoldsTheCorrections(t *testing.T) {
+	m := newTeamWithBonuses(t)
+	m.book("bonus", 1, 3, 50, 2)
+	check := m.check(2)
+	m.pass(status.Check)
+	m.answers("replay approve "+check, exitDone, "leaves alone: 3 (A-1, A-2, A-3)")
+	m.pass(status.Check)
+	m.wantCorrected()
+}
+
+func TestP33_LostBeginning_EndsWithItsImport(t *testing.T) {
+	m := newTeamWithLostBeginnings(t, 1)
+	m.check(2)
+	m.pass(status.Check)
+	m.exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
+		select 45 + n, 'found-' || n, 'paid', 'A-1', n, '{"cents": 1000}', now() - interval '90 days' from generate_series(1, 3) n`)
+	m.run("run", "--once")
+	m.pass()
+	m.wantText(`select fee::text from fees where id = 'A-1'`, "400")
+}
+
+func TestP33_Objection_MissingMailOfAKeptRow(t *testing.T) {
+	m := newFoldTeam(t)
+	m.book("paid", 1, 2, 100, 5)
+	m.events = 2
+	m.archiveNextWith("A-1", 2, `{"cents": 1000}`)
+	m.exec(`update fees set fee = 250, version = 2 where id = 'A-1'`)
+	m.want(exitDone, "override", "add", "A-1", "--note", "a bonus")
+	m.wantObjection(2, "lack an effect from before it: 1 (")
+}

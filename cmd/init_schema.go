@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -19,7 +21,8 @@ import (
 type ledgerPlace struct {
 	// installedIn is the schema that has a ledger already, or "".
 	installedIn string
-	// consumerPath is the search_path of the URL or the role, with the ledger's own schema added. It is "" without one.
+	// consumerPath is the search_path of the URL or the role, with the ledger's own schema added. It is "" if
+	// that path needs nothing.
 	consumerPath string
 }
 
@@ -116,6 +119,10 @@ func (n *initializer) useApplicationNames(ctx context.Context) error {
 	return pgx.BeginFunc(ctx, n.Pool, func(tx pgx.Tx) error {
 		if err := tx.QueryRow(ctx, schema.ApplicationNamesSQL).Scan(&n.consumerPath); err != nil {
 			return err
+		}
+		// The path ends with the ledger's schema, and has it once more if the application finds the ledger anyway.
+		if path := strings.Split(n.consumerPath, ", "); slices.Contains(path[:len(path)-1], path[len(path)-1]) {
+			n.consumerPath = ""
 		}
 		for _, name := range names {
 			// A malformed name stays too. The step that describes the state explains what is wrong with it.

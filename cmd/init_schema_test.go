@@ -35,7 +35,9 @@ func TestInit_KeepsALedgerInPublic(t *testing.T) {
 	t.Parallel()
 	s := initSite(t, pgtest.NewURL(t))
 	s.exec(shopSQL)
-	s.want(exitDone, "init", "--schema", "reprise")
+	if printed := s.want(exitDone, "init", "--schema", "reprise").out; strings.Contains(printed, "search_path") {
+		t.Errorf("the consumer finds the ledger as it is:\n%s", printed)
+	}
 	s.want(exitDone, "run", "--once")
 	s.wantText(`select count(*)::text from pg_namespace where nspname = 'reprise'`, "0")
 }

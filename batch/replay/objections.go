@@ -16,6 +16,8 @@ type Objections struct {
 	Twins *TwinEffects `json:",omitempty"`
 	// SentByOtherPath has the missing effects whose address a repair file has sent to, at another path of their host.
 	SentByOtherPath *OfRepairs `json:",omitempty"`
+	// OfKeptRows has the keys whose missing effects are computed from other values than a person has kept in their rows.
+	OfKeptRows SomeKeys `json:",omitzero"`
 	// Source has the rows whose events were changed in their source.
 	Source *ChangedEvents `json:",omitempty"`
 	// Placeholders has the rows that would get Debezium's mark for a value that it has left out.
@@ -83,6 +85,14 @@ func (o *Objections) againstSending() (said []message.Message) {
 			"efeitos que faltam e a cujo endereço ou id o reparo %s enviou algo, por outro caminho da mesma máquina: %d. "+
 				"Se era a mesma mensagem, uma aplicação a envia pela segunda vez",
 			strings.Join(sent.Repairs, ", "), sent.Count))
+	}
+	if o.OfKeptRows.Count > 0 {
+		said = append(said, inBothLanguages(
+			"keys whose rows were kept by an override, and that lack an effect from before it: %d (%s). That effect has "+
+				"the handler's values, and not the kept ones",
+			"chaves cujas linhas uma exceção manteve, e às quais falta um efeito anterior a ela: %d (%s). Esse efeito tem "+
+				"os valores do manipulador, e não os mantidos",
+			o.OfKeptRows.Count, o.OfKeptRows.String()))
 	}
 	return said
 }

@@ -22,8 +22,8 @@ var rebuildFiles = []string{
 var rebuilds = []mutant{
 	{"rebuild: an apply leaves the row", rebuildWriter, "return !isDoubted || (", "return true || !isDoubted || ("},
 	{"rebuild: a schedule has nobody to warn", rebuildWriter, " && !t.isScheduled", ""},
-	{"rebuild: the effects are in doubt too", rebuildWriter, "if doubts[row.Key].CoversEffects() {", "if false {"},
-	{"rebuild: a missing row is written", rebuildWriter, "row.BeforeVersion != nil; hasRow", "true; hasRow"},
+	{"rebuild: the effects are in doubt too", rebuildExaminer, "doubt.IsWeak || len(doubt.Types) == 0 {", "doubt.IsWeak || true {"},
+	{"rebuild: a missing row is written", rebuildExaminer, "return !hasRow[key] })", "return !hasRow[key] && false })"},
 	{"rebuild: a kept row is no witness", rebuildExaminer, "own.NewestVersion <= decidedVersion", "own.NewestVersion < 0*decidedVersion"},
 	{"rebuild: a snapshot ends the doubt", rebuildExaminer, "delete(histories, snapshot.Key)", "_ = snapshot"},
 	{"rebuild: rows that agree clear a type", rebuildTypes, "if !mostDiffer(accused) {", "if false {"},

@@ -10,6 +10,7 @@ import (
 	"reprise.dev/reprise/batch/internal/rows/doubtful"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
 )
 
 // sourceLimit is short, because the verdict is locked meanwhile. An approval reads the sources for longer.
@@ -54,5 +55,16 @@ func (c *endedCheck) readDoubts(ctx context.Context, tx pgx.Tx, now *checkCompar
 		return nil, ctx.Err()
 	}
 	now.Doubtful = doubts.Held()
+	// The first events of some keys may have been imported, and only a new simulation can fold them.
+	if countWithoutBeginning(now.Doubtful) < countWithoutBeginning(c.verdict.Left.Doubtful) {
+		now.hasUnknownRows = true
+	}
 	return doubts, err
+}
+
+func countWithoutBeginning(rows *replay.DoubtfulRows) int64 {
+	if rows == nil {
+		return 0
+	}
+	return rows.WithoutBeginning.Count
 }

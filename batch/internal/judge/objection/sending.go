@@ -105,6 +105,19 @@ const byOtherPathSQL = `
 	from missing, reparo_parecido(missing.id, @stored_kind, missing.conteudo::jsonb, true) step
 	where step is not null and reparo_antecipou(missing.id, @stored_kind, missing.conteudo::jsonb) is null`
 
+// ofKeptRowsSQL finds the keys of missing effects whose events lie before an override of a fold's row. The handler
+// computes such an effect from the values that the override has rejected.
+const ofKeptRowsSQL = `
+	with ` + missingSQL + `, decision as materialized (
+		select numero from excecao
+		where manipulador = @handler and mudanca is null and vigente_em is not null and suspensa_em is null)
+	select distinct pedido_id from missing
+	where exists (select from decision) and exists (
+		select from excecao_valor kept
+		where kept.excecao in (table decision) and kept.chave = missing.pedido_id and kept.versao >= missing.versao
+			and kept.valores <> '{}')
+	order by 1`
+
 const sharesHostSQL = `
 	select exists (
 		select from efeito_destino kind join destino_maquina own using (destino)
@@ -120,7 +133,7 @@ func (s Search) objectToSending(ctx context.Context, tx pgx.Tx, found *replay.Ob
 			continue
 		}
 		for _, look := range []func(context.Context, pgx.Tx, string, *replay.Objections) error{
-			s.findUnrecorded, s.findTwins, s.findSentByOtherPath,
+			s.findUnrecorded, s.findTwins, s.findSentByOtherPath, s.findOfKeptRows,
 		} {
 			if err := look(ctx, tx, kind, found); err != nil {
 				return err
@@ -188,5 +201,18 @@ func (s Search) findSentByOtherPath(ctx context.Context, tx pgx.Tx, kind string,
 		sent.Repairs = slices.Compact(slices.Sorted(slices.Values(append(sent.Repairs, earlier.Repairs...))))
 	}
 	found.SentByOtherPath = sent.OrNil()
+	return err
+}
+
+func (s Search) findOfKeptRows(ctx context.Context, tx pgx.Tx, kind string, found *replay.Objections) error {
+	// The keys of one kind are enough for a warning, and those of several would have to be merged.
+	if s.Table == nil || !s.Table.Folds() || found.OfKeptRows.Count > 0 {
+		return nil
+	}
+	keys, err := db.Collect(ctx, tx, pgx.RowTo[string], ofKeptRowsSQL,
+		s.missingArgs(kind, pgx.StrictNamedArgs{"handler": s.Simulation.Handler}))
+	for _, key := range keys {
+		found.OfKeptRows.Add(key)
+	}
 	return err
 }

@@ -27,10 +27,6 @@ type Doubt struct {
 	IsWeak bool
 }
 
-// CoversEffects reports whether the doubt holds also if the key's row agrees. Events of a type that matters may have
-// cancelled each other out, and the messages between them are right as they were sent.
-func (d Doubt) CoversEffects() bool { return len(d.Types) > 0 && !d.IsWeak }
-
 // Reason says why an apply has left the row, and how a person answers.
 func (d Doubt) Reason() message.Message {
 	if len(d.Types) > 0 {
@@ -56,7 +52,7 @@ func NewExaminer(events *projection.Reader, apply string) *Examiner {
 	return &Examiner{events: events, apply: apply, standings: map[string]standing{}, agreements: map[string]*bool{}}
 }
 
-// Examine returns the doubts about some keys. It does not ask whether their rows exist or differ.
+// Examine returns the doubts about those of some keys that have a row.
 func (e *Examiner) Examine(ctx context.Context, q db.Querier, keys []string) (map[string]Doubt, error) {
 	if table := e.events.Table; table == nil || !table.Folds() || len(keys) == 0 {
 		return nil, nil
@@ -93,7 +89,39 @@ func (e *Examiner) examine(ctx context.Context, q db.Querier, keys []string) (ma
 			doubts[key] = Doubt{Types: unproven, IsWeak: true}
 		}
 	}
-	return doubts, nil
+	return doubts, e.acquit(ctx, q, doubts)
+}
+
+// acquit removes the doubts about keys without a row, and about rows that their folds give exactly. A type that matters
+// stays in doubt even then: its events may have cancelled each other out, and the messages between them are right as
+// they were sent.
+func (e *Examiner) acquit(ctx context.Context, q db.Querier, doubts map[string]Doubt) error {
+	if len(doubts) == 0 {
+		return nil
+	}
+	keys := slices.Collect(maps.Keys(doubts))
+	rows, err := db.Collect(ctx, q, pgx.RowToStructByName[state.Stored], e.events.Table.States, keys)
+	if err != nil {
+		return err
+	}
+	hasRow := map[string]bool{}
+	var unproven []neighbour
+	for _, row := range rows {
+		hasRow[row.Key] = true
+		if doubt := doubts[row.Key]; doubt.IsWeak || len(doubt.Types) == 0 {
+			unproven = append(unproven, neighbour{Key: row.Key})
+		}
+	}
+	maps.DeleteFunc(doubts, func(key string, _ Doubt) bool { return !hasRow[key] })
+	if _, err := e.compareNeighbours(ctx, q, unproven); err != nil {
+		return err
+	}
+	for _, one := range unproven {
+		if agrees := e.agreements[one.Key]; agrees != nil && *agrees {
+			delete(doubts, one.Key)
+		}
+	}
+	return nil
 }
 
 func (e *Examiner) typesOf(history *keyHistory, wanted standing) []string {

@@ -16,19 +16,21 @@ import (
 // mostExamined limits the rows of a simulation that are looked at. An apply examines each row again before it writes.
 const mostExamined = 10_000
 
-// touchedKeysSQL finds the keys with a row for which an apply of a simulation would write or send something. It says of
-// each whether its row would change.
+// touchedKeysSQL finds the keys for which an apply of a simulation would write or send something, and first those whose
+// rows would change. The diff lacks a row that is newer than its folded events, but its key may still get messages.
 const touchedKeysSQL = `
-	select pedido_id, (antes, antes_estado) is distinct from (depois, depois_estado) as changes
-	from reprocessamento_diff
-	where execucao_id = @simulation and antes_versao is not null and (pedido_id = any(@without::text[])) is not true
-		and ((antes, antes_estado) is distinct from (depois, depois_estado) or pedido_id in (
-			select pedido_id from reprocessamento_divergencia where execucao_id = @simulation
-			union all
-			select event.pedido_id from reprocessamento_efeito listed, unnest(listed.posicoes) missing(posicao),
-				lateral (select pedido_id from evento_arquivado where posicao = missing.posicao offset 0) event
-			where listed.execucao_id = @simulation and listed.destino = 'applied'))
-	order by changes desc, pedido_id limit @most`
+	select pedido_id from (
+		select pedido_id, true as changes from reprocessamento_diff
+		where execucao_id = @simulation and antes_versao is not null
+			and (antes, antes_estado) is distinct from (depois, depois_estado)
+		union all
+		select pedido_id, false from reprocessamento_divergencia where execucao_id = @simulation
+		union all
+		select event.pedido_id, false from reprocessamento_efeito listed, unnest(listed.posicoes) missing(posicao),
+			lateral (select pedido_id from evento_arquivado where posicao = missing.posicao offset 0) event
+		where listed.execucao_id = @simulation and listed.destino = 'applied') touched
+	where (pedido_id = any(@without::text[])) is not true
+	group by pedido_id order by bool_or(changes) desc, pedido_id limit @most`
 
 // Doubts has the doubts about some rows, by key.
 type Doubts map[string]Doubt
@@ -41,14 +43,12 @@ func InSimulation(ctx context.Context, q db.Querier, events *projection.Reader, 
 	if events.Table == nil || !events.Table.Folds() {
 		return nil, nil
 	}
-	changes, err := db.Pairs[string, bool](ctx, q, touchedKeysSQL,
+	keys, err := db.Collect(ctx, q, pgx.RowTo[string], touchedKeysSQL,
 		pgx.StrictNamedArgs{"simulation": simulation, "without": without, "most": mostExamined})
 	if err != nil {
 		return nil, fmt.Errorf("rows that %s would overwrite: %w", simulation, err)
 	}
-	doubts, err := NewExaminer(events, "").Examine(ctx, q, slices.Collect(maps.Keys(changes)))
-	maps.DeleteFunc(doubts, func(key string, doubt Doubt) bool { return !changes[key] && !doubt.CoversEffects() })
-	return doubts, err
+	return NewExaminer(events, "").Examine(ctx, q, keys)
 }
 
 // HeldKeys returns the keys whose rows no apply writes unasked, sorted.
