@@ -22,9 +22,14 @@ import (
 // events of the keys that it writes are read from their tables again. A topic cannot be changed, and the rows of an
 // ordinary table change all the time, so neither is read.
 
+// longestSilence ends the wait for sources that do not answer, before the caller's transaction has idled for too long.
+const longestSilence = 20 * time.Second
+
 // Comparer returns the means to compare events with some sources, which it opens only when they are needed.
 func Comparer(open func(context.Context) ([]*Source, error)) replay.SourceComparer {
 	return func(ctx context.Context, keys []string, limit time.Duration) (*replay.ChangedEvents, []string) {
+		ctx, cancel := context.WithTimeout(ctx, limit+longestSilence)
+		defer cancel()
 		sources, err := open(ctx)
 		if err != nil {
 			return nil, nil
@@ -88,8 +93,6 @@ func (c *changeSearch) readSource(ctx context.Context, s *Source, limit time.Dur
 		Later   int64
 	}
 	deadline := time.Now().Add(limit)
-	ctx, cancel := context.WithTimeout(ctx, 2*limit) // This ends the wait for a source that does not answer.
-	defer cancel()
 	sought, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[soughtEvent], soughtEventsSQL,
 		pgx.StrictNamedArgs{"keys": c.keys, "source": s.Name})
 	if err != nil || len(sought) == 0 {
