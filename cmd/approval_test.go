@@ -98,7 +98,8 @@ func TestApproval_Warns(t *testing.T) {
 		"somebody has edited 1 row since the simulation (P-1)", "1 row has version 0 (P-2)",
 		"for an event of "+m.date(3)+" 00:02", "1 effect of the simulation was erased")
 
-	m.trade(2, 1)
+	m.sell(2, 1)
+	m.wantReservation(5, "minha")
 	printed := m.want(exitDone, "replay", "approve", "sim", "--dry-run", "--json",
 		"--without-order", "P-1", "--without-order", "P-2").out
 	p := decode[replay.ApprovalPreview](t, printed)

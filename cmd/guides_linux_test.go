@@ -43,6 +43,8 @@ func TestGuides(t *testing.T) {
 	defer provider.Close()
 	r := reader{server: pgtest.Server(t)}
 	r.site = initSite(t, r.server.URL(pgtest.Database))
+	// The guide begins with a database that has no ledger.
+	r.exec(`drop schema public, river cascade; create schema public`)
 	r.exec(`create publication dbz_publication for all tables`)
 	r.folder = filepath.Dir(r.config)
 	r.must(os.MkdirAll(r.folder, 0o700))
@@ -90,7 +92,7 @@ func TestGuides(t *testing.T) {
 
 // loseTheLastEvent moves to a copy of the database, whose ledger does not know what became of the newest event.
 func (r reader) loseTheLastEvent() {
-	r.exec(`insert into outbox values (default, 'order-23', 'OrderPaid', '{"cents": 500}', now())`)
+	r.exec(`insert into public.outbox values (default, 'order-23', 'OrderPaid', '{"cents": 500}', now())`)
 	r.moveTo(r.server.URL("postgres"))
 	r.exec(`create database restored template ` + pgtest.Database)
 	r.moveTo(r.server.URL("restored"))
@@ -100,7 +102,7 @@ func (r reader) loseTheLastEvent() {
 func (r reader) upgradeWhileTheShopSells() {
 	database := r.text(`select current_database()`)
 	r.moveTo(r.pgUpgrade(r.server, r.programs(r.server)).URL(database))
-	r.exec(`insert into outbox values (default, 'order-24', 'OrderPaid', '{"cents": 500}', now())`)
+	r.exec(`insert into public.outbox values (default, 'order-24', 'OrderPaid', '{"cents": 500}', now())`)
 }
 
 func (r reader) psql(text string) {
@@ -128,7 +130,7 @@ func (r reader) console(text string) {
 			args = append(args, word[1]+word[2])
 		}
 		if strings.HasPrefix(line, "review decide") { // in place of the wait
-			r.exec(`update efeito_aplicado set quarentena_ate = now() where estado = 'incerto'`)
+			r.exec(`update reprise.efeito_aplicado set quarentena_ate = now() where estado = 'incerto'`)
 		}
 		process := r.command(args...)
 		process.Dir = r.folder

@@ -135,7 +135,9 @@ func TestInit_NotesASoleTenant(t *testing.T) {
 func TestInit_AsksAboutConcerns(t *testing.T) {
 	t.Parallel()
 	s := repairSite(t, twoTenantsSQL)
-	s.converse([]string{"init", "--zone", "UTC"}, [][2]string{{"choice: ", "1"}, {"[production]: ", ""}, {`"key":"north/INV-1"`, ""}})
+	s.converse([]string{"init", "--zone", "UTC"}, [][2]string{
+		{"in the schema reprise? (y/n) [y]: ", "n"}, {"choice: ", "1"}, {"[production]: ", ""}, {`"key":"north/INV-1"`, ""},
+	})
 	s.unconfigured().converse([]string{"init", "--repair", "--zone", "UTC"}, [][2]string{{"choice: ", "2"}, {`"key":"INV-1"`, ""}})
 	wantPhrases(t, s.unconfigured().want(exitDone, "init", "--repair").errout, "--column key=organization_id,aggregate_id")
 }

@@ -124,6 +124,7 @@ func TestInit_TwoColumnsFit(t *testing.T) {
 	defer endBy(process, 3*time.Minute).Stop()
 	screen := bufio.NewReader(terminal)
 	for _, turn := range [][2]string{
+		{"in the schema reprise? (y/n) [y]: ", "n"},
 		{"column: ", ""},
 		{"column: ", "2"},
 		{"column: ", "2"},

@@ -122,5 +122,5 @@ func TestInit_TwoColumnsFindTheRows(t *testing.T) {
 	wantPhrases(t, s.unconfigured().want(exitUsage, "init", "--state", "fees", "--state-key", "cents").errout, "no unique index")
 	wantPhrases(t, s.want(exitUsage, "init", "--state-key", "id").errout, "goes with --state")
 	s.converse([]string{"init", "--zone", "UTC", "--state", "commissions"},
-		[][2]string{{"choice: ", "1"}, {"[production]: ", ""}, {"whose id is X", ""}})
+		[][2]string{{"in the schema reprise? (y/n) [y]: ", ""}, {"choice: ", "1"}, {"[production]: ", ""}, {"whose id is X", ""}})
 }

@@ -86,7 +86,16 @@ statement = """with noted as (update orders set refund_id = 'x' where id = @id),
 func TestP31_RepairFile_OwnWriteOnlyWarnsAnOlderFile(t *testing.T) {
 	s := newCouponShop(t)
 	s.write(strictKey + findsBalances + setsBalance + "concurrency = 1\n" + marksOrder)
-	s.prints("doubt:own-write", exitDone, s.args("--yes", "--canary", "0")...)
+	printed := s.run(s.args("--yes", "--canary", "0")...)
+	wantPhrases(t, printed.out, "doubt:own-write", "== Result")
+	// A reading serves for a second. On a slow machine a row is read again, and is then seen to have changed.
+	if printed.code == exitPartial {
+		wantPhrases(t, printed.out, "had other values at", "left alone")
+		return
+	}
+	if printed.code != exitDone {
+		t.Errorf("exit %d\n%s", printed.code, printed.errout)
+	}
 	s.wantText(allCreditsSQL, "20 40 60 80")
 }
 

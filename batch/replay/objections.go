@@ -16,7 +16,7 @@ type Objections struct {
 	Twins *TwinEffects `json:",omitempty"`
 	// SentByOtherPath has the missing effects whose address a repair file has sent to, at another path of their host.
 	SentByOtherPath *OfRepairs `json:",omitempty"`
-	// OfKeptRows has the keys whose missing effects are computed from other values than a person has kept in their rows.
+	// OfKeptRows has the keys whose missing effects are computed from other values than their kept rows have.
 	OfKeptRows SomeKeys `json:",omitzero"`
 	// Source has the rows whose events were changed in their source.
 	Source *ChangedEvents `json:",omitempty"`

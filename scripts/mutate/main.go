@@ -170,7 +170,7 @@ var likely = map[string]string{
 	sittingAsker: "TestP34", sittingSteps: "TestP34", sittingMarks: "TestP34",
 	rebuildExaminer: "TestP33", rebuildTypes: "TestP33", rebuildSample: "TestP33", rebuildBeginning: "TestP33",
 	rebuildWriter: "TestP33", rebuildSending: "TestP33_Objection", rebuildSources: "TestP33_Objection",
-	rebuildInStep: "TestP30_RepairedRows_AreKnown", rebuildUntold: "TestP30_RepairedRows_(That|All)",
+	rebuildInStep: "TestP30_RepairedRows_AreKnown", rebuildUntold: "TestP30_RepairedRows_That|TestP30_RepairedRows_All",
 	eraseTargets: "TestErase", eraseTraces: "TestErase", eraseCovers: "TestErase", eraseNeeds: "TestErase",
 	besideForestalls: "TestP30_RepairsRequest", besideHolds: "TestP30_RepairsRequest",
 	besideAuthors: "TestP30_RepairedRows", besideNotes: "TestP30_RepairedRows", besideWrites: "TestP30_RepairedRows",

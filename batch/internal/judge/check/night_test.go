@@ -119,6 +119,7 @@ func (s *shop) want(id string, state replay.VerdictState, counts replay.Findings
 	}
 	got := r.Verdict.Left
 	got.Amount, got.Absolute, got.First, got.Last = "", "", nil, nil
+	got.Objections = nil // They are no count.
 	if r.Verdict.State != state || got != counts {
 		s.T.Fatalf("%s is %s with %+v, want %s with %+v", id, r.Verdict.State, got, state, counts)
 	}
