@@ -80,7 +80,7 @@ func TestGuides(t *testing.T) {
 		want = append(want, odd+":correction~1")
 	}
 	slices.Sort(want)
-	if got := slices.Sorted(slices.Values(provider.Keys())); !slices.Equal(got, want) || guides != 14 {
+	if got := slices.Sorted(slices.Values(provider.Keys())); !slices.Equal(got, want) || guides != 15 {
 		t.Errorf("%d guides; the provider got %v, want %v", guides, got, want)
 	}
 	for _, key := range want {
