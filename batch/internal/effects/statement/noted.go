@@ -40,3 +40,22 @@ func keptRowsOf(writes []tableWrites) map[string]int64 {
 	}
 	return rows
 }
+
+// countKeptRows goes by the server's replies if no statistics were read. Those cost a plain update a third of its
+// speed, so they are read only until they have agreed with the replies.
+func (s *Statement) countKeptRows(writes []tableWrites, results []Result) map[string]int64 {
+	var repliedRows int64
+	for _, result := range results {
+		repliedRows += result.Rows
+	}
+	if len(writes) == 0 && s.watch.soleTable != "" {
+		return map[string]int64{s.watch.soleTable: repliedRows}
+	}
+	kept := keptRowsOf(writes)
+	tables := s.environment.reach.Load()
+	writesOneTable := tables.isCountedByTag && !tables.mayWriteAny && len(tables.written) == 1 && len(writes) == 1
+	if writesOneTable && kept[writes[0].Name] == repliedRows {
+		s.watch.soleTable = writes[0].Name
+	}
+	return kept
+}

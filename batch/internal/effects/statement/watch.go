@@ -18,7 +18,7 @@ import (
 )
 
 // The statement of a repair file is judged by what it has written, before its transaction commits. One that writes a
-// row or two costs only a savepoint and a look at the transaction's statistics.
+// row or two costs only a savepoint.
 
 const (
 	// manyRows are too many for one given row, and for the statements of two rows to share.
@@ -42,6 +42,8 @@ type watch struct {
 	trials    int
 	// largestCleared is the greatest number of rows after which a trial has found none shared.
 	largestCleared int64
+	// soleTable is set once the server's reply has proved to count all rows that the statement writes.
+	soleTable string
 }
 
 // reach has the names of the tables that the statement may write, and of those that the file's query reads.
@@ -176,9 +178,14 @@ func (s *Statement) executeCounted(ctx context.Context, work transactionWork, is
 		return err
 	}
 	tables := s.environment.reach.Load()
-	writes, err := s.countWrites(ctx, work.tx, execute)
-	if len(results) > 0 {
-		results[0].keptRows = keptRowsOf(writes)
+	var writes []tableWrites
+	if s.watch.soleTable != "" && !isCanary && !s.environment.deeds.Load().forbidTrials() {
+		err = execute()
+	} else {
+		writes, err = s.countWrites(ctx, work.tx, execute)
+	}
+	if err == nil && len(results) > 0 {
+		results[0].keptRows = s.countKeptRows(writes, results)
 	}
 	for i := range results {
 		result := &results[i]
