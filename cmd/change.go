@@ -140,6 +140,9 @@ func newChangeAcknowledge(a *app.App) *cobra.Command {
 		if trusts {
 			return st.TrustChange(ctx, seen, note)
 		}
+		if wasClosed, err := service.WasClosedByRecount(ctx, a, seen); err != nil || wasClosed {
+			return err
+		}
 		return st.AcknowledgeChange(ctx, seen, note)
 	}
 	c := newChangeDecision(a, &trusts, acknowledge)
@@ -181,6 +184,7 @@ func decideChange(a *app.App, cmd *cobra.Command, c change.Change, note string, 
 	if err := a.Noted(ctx, func() error { return decide(a.Opened, ctx, c, note) }); err != nil {
 		return adviseRole(err, "operator")
 	}
+	defer service.Recount(ctx, a)
 	c, err := a.Opened.Change(ctx, c.Name())
 	if err != nil {
 		return err

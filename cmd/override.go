@@ -67,7 +67,7 @@ func newOverrideApprove(a *app.App) *cobra.Command {
 func newOverrideLift(a *app.App) *cobra.Command {
 	c := newOverrideDecision(a, (*store.Store).LiftOverride, "`text` that says why; required")
 	c.Use, c.Short = "lift NAME", "End an override, so that the handler's values are expected again"
-	c.Long = "It changes no row. The next pass repeats the checks of its keys' days, and a repair then writes the " +
+	c.Long = "It changes no row. It repeats the checks of its keys' days, and a repair then writes the " +
 		"handler's values. It also withdraws an override that waits for a second person."
 	c.Example = "  reprise override lift override-3 --note \"given by mistake\""
 	return c
@@ -101,6 +101,7 @@ func decideOverride(a *app.App, cmd *cobra.Command,
 	if err != nil {
 		return adviseRole(err, "operator")
 	}
+	defer service.Recount(cmd.Context(), a)
 	if err := printOverride(a, cmd, o); err != nil || o.LiftedAt == nil {
 		return err
 	}

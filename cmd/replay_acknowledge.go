@@ -34,6 +34,14 @@ func newReplayAcknowledge(a *app.App) *cobra.Command {
 			}
 			c, err := st.Change(ctx, args[0])
 			isOfChange := err == nil && c.Simulation == args[0]
+			recounted, err := service.RecountedCheck(ctx, a, args[0])
+			if err != nil {
+				return err
+			}
+			if recounted != nil {
+				a.Tell(bilingual.Errorf("%s was counted anew as %s", "%s foi contado de novo como %s", args[0], recounted.ID))
+				args = []string{recounted.ID}
+			}
 			var kept change.Override
 			keeps := keepsRows || keepsMessages
 			switch {
@@ -43,6 +51,8 @@ func newReplayAcknowledge(a *app.App) *cobra.Command {
 					"--keep-rows é para uma verificação; para uma mudança use \"reprise change accept\" ou \"reprise override add\""))
 			case isOfChange:
 				return decideChange(a, cmd, c, note, (*store.Store).AcknowledgeChange)
+			case recounted != nil && !recounted.Verdict.Open():
+				keeps = false // Nothing is left to acknowledge or to keep.
 			case keeps:
 				kept, err = service.NotedOverride(ctx, a, func() (change.Override, error) {
 					return st.AcknowledgeKeeping(ctx, args[0], note, nil, keepsRows, keepsMessages)
@@ -52,6 +62,9 @@ func newReplayAcknowledge(a *app.App) *cobra.Command {
 			}
 			if err != nil {
 				return err
+			}
+			if keeps {
+				defer service.Recount(ctx, a)
 			}
 			r, err := st.Replay(ctx, args[0])
 			if err != nil {

@@ -180,7 +180,7 @@ func approveAgain(a *app.App, cmd *cobra.Command, approval replay.Approval, thro
 }
 
 func printApproval(a *app.App, out sheet.Sheet, p replay.ApprovalPreview) {
+	out.Planned(p, text.LabelLimit)
 	out.Fact(text.Text{"apply", "aplicar"}, text.Text{"%s, from %s", "%s, de %s"}, p.NewID, p.Simulation.ID)
 	out.Fact(text.Text{"database", "banco"}, sheet.AsIs, a.Database.Name())
-	out.Planned(p, text.LabelLimit)
 }

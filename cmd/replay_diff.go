@@ -90,9 +90,8 @@ func newReplayDiff(a *app.App) *cobra.Command {
 			out := a.Sheet()
 			changed, fresh := out.ChangedRows(t), out.Value(t.New)
 			if m := t.Shape.Measure; m.Column != "" {
-				changed += out.Say(text.Text{", from %s to %s", ", de %s para %s"}, out.Measured(m, t.ChangedBefore),
-					out.Measured(m, t.ChangedAfter))
-				fresh += ", " + out.Measured(m, t.NewAfter)
+				changed += ", " + out.MeasureShifts(m, t.ChangedSums(), text.Text{"from %s to %s", "de %s para %s"})
+				fresh += ", " + out.MeasureSums(m, t.NewSums())
 			}
 			told := out.Value(t.Told)
 			if t.Corrected > 0 && r.Mode == replay.Simulate {

@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/flags"
+	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
@@ -60,6 +61,7 @@ func newReplayRevert(a *app.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			defer service.Recount(cmd.Context(), a)
 			if a.JSON {
 				return console.PrintJSON(cmd.OutOrStdout(), map[string]any{"reverted": reverted, "left": left, "unsent": unsent})
 			}

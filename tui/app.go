@@ -209,12 +209,7 @@ func (a *app) update(msg tea.Msg) tea.Cmd {
 	case stopped:
 		return a.ring(msg.replay)
 	case screen.Exec:
-		return tea.ExecProcess(msg.Command, func(err error) tea.Msg {
-			if err == nil {
-				return redraw{}
-			}
-			return screen.Toast{Kind: toast.Bad, Text: text.CleanLine(err.Error())}
-		})
+		return a.execute(msg)
 	case redraw:
 		return tea.ClearScreen
 	case form.Done:

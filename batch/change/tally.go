@@ -2,11 +2,10 @@ package change
 
 import (
 	"cmp"
-	"math/big"
 	"slices"
-	"strings"
 	"time"
 
+	"reprise.dev/reprise/batch/internal/money"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -49,12 +48,23 @@ type Member struct {
 	// Recorded and Computed are its sums over these results, where both values are numbers.
 	Recorded, Computed string `json:",omitempty"`
 	Unit               string `json:",omitempty"`
+	// ByCurrency has these sums for each currency, if the results name any. It is empty if their currencies are in a
+	// column that the comparison does not read.
+	ByCurrency *money.Shifts `json:",omitempty"`
 	// Unproven: it differs only in events of which the earlier code left no digest, and the deploy did not change it in
 	// any other. So it is accepted only if a person names it.
 	Unproven bool `json:",omitempty"`
 	// Inherited: an earlier deploy changed it, whose finding was still open, and the last one changed other members.
 	// That deploy may have been a fix, so this member too is accepted only if a person names it.
 	Inherited bool `json:",omitempty"`
+}
+
+// Sums returns the recorded and the computed sum of each currency. A member without numbers has none.
+func (m Member) Sums() money.Shifts {
+	if m.Recorded == "" {
+		return nil
+	}
+	return m.ByCurrency.OrPlain(m.Recorded, m.Computed)
 }
 
 // NeedsNaming reports whether an acceptance leaves the member out unless a person names it.
@@ -198,27 +208,15 @@ func (t *Tally) Sum(m Member) {
 	case found:
 		sum := &t.Members[at]
 		sum.Count += m.Count
-		sum.Recorded, sum.Computed = plus(sum.Recorded, m.Recorded), plus(sum.Computed, m.Computed)
+		if sum.ByCurrency != nil || m.ByCurrency != nil {
+			sum.ByCurrency = new(append(money.Shifts{}, sum.Sums().Plus(m.Sums())...))
+		}
+		sum.Recorded, sum.Computed = money.Plus(sum.Recorded, m.Recorded), money.Plus(sum.Computed, m.Computed)
 	case len(t.Members) < mostMembers || m.Name == Any || m.Name == Whole || m.Name == New:
 		t.Members = slices.Insert(t.Members, at, m)
 	default:
 		t.Sum(Member{Kind: m.Kind, Name: Any, Count: m.Count})
 	}
-}
-
-// plus adds two decimal numbers exactly; "" is none.
-func plus(a, b string) string {
-	x, isNumber := new(big.Rat).SetString(a)
-	y, isToo := new(big.Rat).SetString(b)
-	if !isNumber || !isToo {
-		return cmp.Or(a, b)
-	}
-	return x.Add(x, y).FloatString(max(places(a), places(b)))
-}
-
-func places(number string) int {
-	_, fraction, _ := strings.Cut(number, ".")
-	return len(fraction)
 }
 
 // Add adds another tally.

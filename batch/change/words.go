@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/internal/judge/trust"
+	"reprise.dev/reprise/batch/internal/money"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -136,10 +137,17 @@ func (m Member) Message() message.Message {
 	if m.Name == New {
 		return message.KindIsNew(name, m.Count)
 	}
-	if m.Recorded == "" {
-		return message.MemberDiffers(name, m.Count)
+	if m.ByCurrency == nil && m.Recorded != "" {
+		return message.MemberSums(name, m.Count, m.Recorded, m.Computed, m.Unit)
 	}
-	return message.MemberSums(name, m.Count, m.Recorded, m.Computed, m.Unit)
+	said := []message.Message{message.MemberDiffers(name, m.Count)}
+	for _, sum := range m.Sums() {
+		said = append(said, message.CurrencySums(sum.Before, sum.After, money.UnitIn(m.Unit, sum.Currency)))
+	}
+	if len(said) == 1 {
+		return said[0]
+	}
+	return message.Join(said)
 }
 
 // Message describes an example.

@@ -1,94 +1,35 @@
 package facts
 
 import (
-	"cmp"
-	"encoding/json"
-	"maps"
-	"math/big"
-	"regexp"
-	"slices"
-	"strings"
-
-	"github.com/tidwall/gjson"
-
-	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/batch/internal/effects/addresses"
+	"reprise.dev/reprise/batch/internal/money"
 )
 
-var (
-	identifierName = regexp.MustCompile(`(?i:` + ledger.IdentifierName + `)|[a-z]I[dD]$`)
-	currencyName   = regexp.MustCompile(`(?i)^(\w+_)?(currency|curr|ccy|moeda)(_?(code|iso|id))?$`)
-	// decimalText matches an amount that is sent as a text, so that it is not rounded.
-	decimalText = regexp.MustCompile(`^-?[0-9]+[.,][0-9]+$`)
+// This file lets the command line and the dashboard use the one piece that sums money.
+
+type (
+	// Sum is the exact total of one member in one currency. The currency is empty if the contents name none.
+	Sum = money.Sum
+	// Sums has the totals of the numbers in some contents, sorted by member and currency.
+	Sums = money.Sums
+	// Adder sums up the contents of many effects, and leaves out the members that only repeat their keys.
+	Adder = money.Adder
+	// Shifts has what some amounts add up to before and after a repair, for each currency.
+	Shifts = money.Shifts
+	// Total is an exact sum of decimal numbers.
+	Total = money.Total
 )
 
 // NamesIdentifier reports whether a number with this name identifies something, so that its sum says nothing.
-func NamesIdentifier(name string) bool { return identifierName.MatchString(name) }
+func NamesIdentifier(name string) bool { return money.NamesIdentifier(name) }
 
 // CurrencyOf returns which of some names has the currency of an amount: "fee_currency" for "fee", or else the first.
 func CurrencyOf(amount string, names []string) (currency string) {
-	stem, _, _ := strings.Cut(amount, "_")
-	for _, name := range names {
-		if currencyName.MatchString(name) && (currency == "" || strings.HasPrefix(name, stem+"_")) {
-			currency = name
-		}
-	}
-	return currency
+	return money.CurrencyOf(amount, names)
 }
 
-// Sum is the exact total of one member in one currency. The currency is empty if the contents name none.
-type Sum struct {
-	Member, Currency string
-	Total            json.Number
-	// IsUnclear says that the total lacks a text such as "1,200", which may be a thousand times another.
-	IsUnclear bool `json:",omitempty"`
-}
+// AmountsIn returns each number of a content as it is written, with its path and its currency.
+func AmountsIn(content []byte) []Sum { return money.AmountsIn(content) }
 
-// Sums has the totals of the numbers in some contents, sorted by member and currency.
-type Sums []Sum
-
-// Add takes the numbers of a content. A member is named by its path, so that a total and its items stay apart.
-func (s *Sums) Add(content []byte) { s.addValue("", "", gjson.ParseBytes(content)) }
-
-func (s *Sums) addValue(path, currency string, value gjson.Result) {
-	switch {
-	case value.IsArray():
-		for _, item := range value.Array() {
-			s.addValue(path, currency, item)
-		}
-	case value.IsObject():
-		members := value.Map()
-		names := slices.Sorted(maps.Keys(members))
-		for _, name := range names {
-			if !NamesIdentifier(name) {
-				ownCurrency := cmp.Or(members[CurrencyOf(name, names)].String(), currency)
-				s.addValue(strings.TrimPrefix(path+"."+name, "."), ownCurrency, members[name])
-			}
-		}
-	case value.Type == gjson.Number, decimalText.MatchString(value.Str):
-		s.addNumber(Sum{Member: path, Currency: currency, Total: json.Number(cmp.Or(value.Str, value.Raw))})
-	}
-}
-
-func (s *Sums) addNumber(added Sum) {
-	at, isKnown := slices.BinarySearchFunc(*s, added, func(a, b Sum) int {
-		return cmp.Or(cmp.Compare(a.Member, b.Member), cmp.Compare(a.Currency, b.Currency))
-	})
-	if !isKnown {
-		*s = slices.Insert(*s, at, Sum{Member: added.Member, Currency: added.Currency, Total: "0"})
-	}
-	sum := &(*s)[at]
-	number, isExact := new(big.Rat).SetString(added.Total.String())
-	if !isExact {
-		sum.IsUnclear = true
-		return
-	}
-	total, _ := new(big.Rat).SetString(sum.Total.String()) // Only this method has written it.
-	exactPlaces, _ := number.FloatPrec()
-	places := max(placesOf(sum.Total), placesOf(added.Total), exactPlaces)
-	sum.Total = json.Number(total.Add(total, number).FloatString(places))
-}
-
-func placesOf(number json.Number) int {
-	_, fraction, _ := strings.Cut(number.String(), ".")
-	return len(fraction)
-}
+// AddressesIn returns the mail addresses, phone numbers and IBANs to which an effect with this content goes.
+func AddressesIn(content []byte) []string { return addresses.In(content) }

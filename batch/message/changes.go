@@ -28,6 +28,7 @@ const (
 	memberDiffers   Code = "membro-difere"
 	memberChanged   Code = "membro-mudou"
 	memberSums      Code = "membro-somas"
+	currencySums    Code = "moeda-somas"
 	example         Code = "exemplo"
 	noResult        Code = "nenhum-resultado"
 	codeUnreached   Code = "codigo-inalcancado"
@@ -126,6 +127,7 @@ var changes = catalogue{
 		"{nome}: the code gives other values, but no compared row differs",
 		"{nome}: o código dá outros valores, mas nenhuma linha comparada difere",
 	),
+	currencySums: says("{gravado} recorded, {novo} by this code", "{gravado} registrado, {novo} por este código"),
 	memberSums: says(
 		"{nome}: {n}, in all {gravado} recorded, {novo} by this code",
 		"{nome}: {n}, ao todo {gravado} registrado, {novo} por este código",
@@ -244,19 +246,26 @@ func MemberDiffers(name string, n int64) Message {
 
 // MemberSums names the sums of a member, which are decimal numbers.
 func MemberSums(name string, n int64, recorded, computed, unit string) Message {
+	return say(memberSums, Args{
+		"nome": name, "n": n, "gravado": amountWithUnit(recorded, unit), "novo": amountWithUnit(computed, unit),
+	})
+}
+
+// CurrencySums names the recorded and the computed sum of a member in one currency.
+func CurrencySums(recorded, computed, unit string) Message {
+	return say(currencySums, Args{"gravado": amountWithUnit(recorded, unit), "novo": amountWithUnit(computed, unit)})
+}
+
+func amountWithUnit(number, unit string) Message {
 	if unit != "" {
 		unit += " "
 	}
-	sum := func(number string) Message {
-		prefix := unit
-		digits, negative := strings.CutPrefix(number, "-")
-		if negative {
-			prefix = "-" + unit
-		}
-		whole, fraction, _ := strings.Cut(digits, ".")
-		return amount(prefix, whole+fraction, len(fraction))
+	digits, negative := strings.CutPrefix(number, "-")
+	if negative {
+		unit = "-" + unit
 	}
-	return say(memberSums, Args{"nome": name, "n": n, "gravado": sum(recorded), "novo": sum(computed)})
+	whole, fraction, _ := strings.Cut(digits, ".")
+	return amount(unit, whole+fraction, len(fraction))
 }
 
 // Example names the recorded and the computed value of something; "" is none.

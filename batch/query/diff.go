@@ -194,6 +194,9 @@ func (s *Reader) diffTotals(ctx context.Context, sql, id string, x replay.Exclus
 	}
 	t := totals[0]
 	t.Shape = shape
+	if err := s.splitByCurrency(ctx, &t, id, x.Orders); err != nil {
+		return t, err
+	}
 	changes, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[magnitude], diffHistogramSQL, id)
 	if err != nil {
 		return t, fmt.Errorf("histogram of %s: %w", id, err)

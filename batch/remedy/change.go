@@ -22,7 +22,7 @@ func ForChange(c change.Change) Ways {
 		return Ways{
 			{Answer: Repair, What: say("deploy a fix; no check runs until then",
 				"implante uma correção; até lá nenhuma verificação roda")},
-			{Answer: Right, What: say("code that does not start cannot be right",
+			{Answer: Right, isEmpty: true, What: say("code that does not start cannot be right",
 				"código que não inicia não pode estar certo")},
 			acknowledgeChange(c),
 		}
@@ -71,7 +71,7 @@ func takeRepairBack(c change.Change) (ways Ways) {
 	for _, way := range repairPast(c) {
 		if way.Action == Approve {
 			ways = append(ways, Way{
-				Answer: Repair, Command: way.Command + " --accept " + replay.AcceptRepair,
+				Answer: Repair, Place: InApproval, Command: way.Command + " --accept " + replay.AcceptRepair,
 				What: say("to take back the rows of repair %s as well", "para desfazer também as linhas do reparo %s",
 					strings.Join(c.Repair.Repaired.Repairs, ", ")),
 			})
@@ -101,7 +101,7 @@ func declareChangeRight(c change.Change) Ways {
 }
 
 func hasNothingToKeep() Way {
-	return Way{Answer: Right, What: say("there is no value to keep; close it as below",
+	return Way{Answer: Right, isEmpty: true, What: say("there is no value to keep; close it as below",
 		"não há valor a manter; feche-o como abaixo")}
 }
 

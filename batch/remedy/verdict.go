@@ -34,7 +34,8 @@ func settleDoubtfulRows(v replay.Verdict, approval Way) (ways Ways) {
 			strings.Join(rows.Types, ", "))})
 	}
 	if rows.WithoutBeginning.Count > 0 {
-		ways = append(ways, Way{Answer: Repair, Command: approval.Command + " --accept " + replay.AcceptHistory, What: say(
+		command := approval.Command + " --accept " + replay.AcceptHistory
+		ways = append(ways, Way{Answer: Repair, Place: InApproval, Command: command, What: say(
 			"import the first events of these keys; only if none is missing, rebuild the rows",
 			"importe os primeiros eventos destas chaves; só se nenhum faltar, refaça as linhas")})
 	}
@@ -55,7 +56,7 @@ func keepRepairedRows(v replay.Verdict) Way {
 	case rows.Count == int64(len(rows.Keys)):
 		way = overrideRepairedRows(*rows, v.Handler)
 	default:
-		way = Way{Answer: Right, Command: "reprise override add KEY" + withNote, What: say(
+		way = Way{Answer: Right, Place: InRepairedRows, Command: "reprise override add KEY" + withNote, What: say(
 			"keep each row of repair %s; once the other faults are repaired, --keep-rows keeps all that differ",
 			"mantenha cada linha do reparo %s; reparadas as outras falhas, --keep-rows mantém todas as que diferem",
 			strings.Join(rows.Repairs, ", "))}
@@ -71,7 +72,7 @@ func overrideRepairedRows(rows replay.OfRepairs, handler string) Way {
 	if handler != "" {
 		command += " --handler " + shellword.Quote(handler)
 	}
-	return Way{Answer: Right, Command: command + withNote, What: keepsRowsOf(rows)}
+	return Way{Answer: Right, Place: InRepairedRows, Command: command + withNote, What: keepsRowsOf(rows)}
 }
 
 func keepsRowsOf(rows replay.OfRepairs) message.Message {
@@ -88,7 +89,8 @@ func repairBesideFile(v replay.Verdict) Way {
 	case v.Left.Repaired.Count < v.Left.Count() && v.Repair.ApplyID == "":
 		way.What = say("approve the repair of the other faults", "aprove o reparo das outras falhas")
 	default:
-		way.Action = "" // The dashboard's approval would leave these rows alone, and so do nothing.
+		way.Action = "" // A plain approval would leave these rows alone, and so do nothing.
+		way.Place = InApproval
 		way.What = say("take back the rows of repair %s", "desfaça o que o reparo %s gravou",
 			strings.Join(v.Left.Repaired.Repairs, ", "))
 		way.Command += " --accept " + replay.AcceptRepair
@@ -105,6 +107,7 @@ func repairVerdict(v replay.Verdict) Way {
 	switch left := v.Left; {
 	case v.Under != "" || v.Doubted != "":
 		way.What = say("decide about the new code first", "decida antes sobre o código novo")
+		way.Place = InOtherFinding
 		way.Command = "reprise change show " + shellword.Quote(cmp.Or(v.Doubted, v.Under))
 	case v.Outdated:
 		way.What = say("it is checked again once no deploy is undecided, and the consumer has caught up",
@@ -112,6 +115,7 @@ func repairVerdict(v replay.Verdict) Way {
 	case v.Omits != nil && v.Omits.Rejecting != "":
 		way.What = say("retry or dismiss the rejected messages; the day is then checked again",
 			"tente de novo ou dispense as mensagens rejeitadas; o dia é então verificado de novo")
+		way.Place = InOtherFinding
 		way.Command = "reprise source rejects " + shellword.Quote(v.Omits.Rejecting)
 	case left.Unfinished && v.IsOfRotation():
 		way.What = say("the next night checks these rows again", "a próxima noite verifica estas linhas de novo")
@@ -164,7 +168,7 @@ func declareVerdictRight(v replay.Verdict) Way {
 	isOfUnsureCode := v.Under != "" || v.Doubted != "" || v.Outdated
 	switch rows, messages := Keepable(v); {
 	case (isOfUnsureCode || v.Repair.HasRowsBehind) && (rows || messages), v.Left.Skipped != nil:
-		return Way{Answer: Right, Command: "reprise override add KEY --member NAME" + withNote, What: say(
+		return Way{Answer: Right, Place: InDiff, Command: "reprise override add KEY --member NAME" + withNote, What: say(
 			"keep each value that was set on purpose", "mantenha cada valor posto de propósito")}
 	case rows && messages:
 		return keep(say("keep the rows and the messages as they are", "mantenha as linhas e as mensagens como estão"),
@@ -174,7 +178,7 @@ func declareVerdictRight(v replay.Verdict) Way {
 	case messages:
 		return keep(say("keep the messages as they were sent", "mantenha as mensagens como saíram"), "--keep-messages")
 	case v.Left.Absent > 0:
-		return Way{Answer: Right, Command: "reprise override add KEY" + withNote, What: say(
+		return Way{Answer: Right, Place: InDiff, Command: "reprise override add KEY" + withNote, What: say(
 			"name each row that was deleted on purpose", "indique cada linha apagada de propósito")}
 	}
 	return hasNothingToKeep()

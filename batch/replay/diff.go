@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"math/big"
 	"slices"
+
+	"reprise.dev/reprise/batch/internal/money"
 )
 
 // DiffRow is one order whose state a replay changes, or would change.
@@ -27,6 +29,9 @@ type Shape struct {
 	Measure Measure  // meaning of Before and After
 	Columns []string // the values of BeforeState and AfterState, if there are more than the measure
 	Lists   []List   `json:",omitempty"` // those of Columns that hold the rows of a child table
+
+	// Currency names the column that says in which currency a row's measure is. It is empty if there is none.
+	Currency string `json:",omitempty"`
 }
 
 // Measure describes the numbers of a diff. They are integers in units of the last decimal place.
@@ -34,6 +39,12 @@ type Measure struct {
 	Column string // "": no measure
 	Unit   string // such as "R$"
 	Places int    // decimal places
+}
+
+// In returns the measure for the amounts of one currency, which may be empty.
+func (m Measure) In(currency string) Measure {
+	m.Unit = money.UnitIn(m.Unit, currency)
+	return m
 }
 
 // Change is the old and the new value of a column, as JSON; "" where there is no row.
@@ -104,7 +115,18 @@ type DiffTotals struct {
 	Told               int64 // effects that already went out with another value
 	Corrected          int64 // of them, those that the replay corrects, or would
 	Deleted            int64 // of the changed orders, those whose row is deleted
+
+	// ChangedByCurrency and NewByCurrency have the sums above for each currency, if the rows name any.
+	ChangedByCurrency, NewByCurrency *money.Shifts `json:",omitempty" db:"-"`
 }
+
+// ChangedSums returns the sums of the changed rows, one for each currency.
+func (t DiffTotals) ChangedSums() money.Shifts {
+	return t.ChangedByCurrency.OrPlain(t.ChangedBefore, t.ChangedAfter)
+}
+
+// NewSums returns the sums of the new rows, one for each currency.
+func (t DiffTotals) NewSums() money.Shifts { return t.NewByCurrency.OrPlain("0", t.NewAfter) }
 
 // DiffBucket counts orders by the size of their change.
 type DiffBucket struct {
@@ -119,7 +141,13 @@ type DiffBucket struct {
 type ToldSum struct {
 	Name, Told, True string
 	Kind             string `json:",omitempty"`
+
+	// ByCurrency has Told and True for each currency, if the contents name any.
+	ByCurrency *money.Shifts `json:",omitempty" db:"-"`
 }
+
+// Sums returns what was told and what is true, for each currency.
+func (s ToldSum) Sums() money.Shifts { return s.ByCurrency.OrPlain(s.Told, s.True) }
 
 // Path is the name of the number with its kind, as in "mail.total".
 func (s ToldSum) Path() string {

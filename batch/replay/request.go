@@ -66,7 +66,11 @@ type ApprovalPreview struct {
 	Warnings []message.Message `json:",omitempty"` // of what the approver may not expect
 
 	// Sums has the exact sum of each number at the top of the contents that would be sent, by kind and member.
+	// It does not keep currencies apart, as the sums of the sheet do.
 	Sums map[string]map[string]json.Number `json:",omitempty"`
+
+	// Sheet is read with [ApprovalPreview.AsSheet].
+	Sheet *ApprovalSheet `json:",omitempty"`
 }
 
 // DefaultPartitions is much larger than the number of workers, so that uneven partitions balance out and every replay

@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"cmp"
 	"math/big"
 	"slices"
 	"strings"
@@ -153,6 +154,23 @@ type Findings struct {
 	// the same sum without signs. Both may exceed 64 bits.
 	Amount, Absolute string     `json:",omitempty"`
 	First, Last      *time.Time `json:",omitempty"` // when the affected events occurred
+
+	// ByCurrency has Amount and Absolute for each currency, if the rows name any.
+	ByCurrency *[]AmountOff `json:",omitempty"`
+}
+
+// AmountOff is by how much the faulty rows of one currency are off. Its sums are like those of [Findings].
+type AmountOff struct{ Currency, Amount, Absolute string }
+
+// Amounts says by how much a repair changes the sum of each currency.
+func (f Findings) Amounts(m Measure) (said []message.Message) {
+	if m.Column == "" || f.Absolute == "" {
+		return nil
+	}
+	for _, off := range *cmp.Or(f.ByCurrency, &[]AmountOff{{Amount: f.Amount, Absolute: f.Absolute}}) {
+		said = append(said, message.OffBy(off.Amount, off.Absolute, m.In(off.Currency).Unit, m.Places))
+	}
+	return said
 }
 
 // Count is the number of faults.
@@ -231,9 +249,7 @@ func (f Findings) Details(m Measure) (said []message.Message) {
 	if f.Skipped != nil {
 		said = append(said, f.Skipped.describe())
 	}
-	if m.Column != "" && f.Absolute != "" {
-		said = append(said, message.OffBy(f.Amount, f.Absolute, m.Unit, m.Places))
-	}
+	said = append(said, f.Amounts(m)...)
 	if f.First != nil && f.Last != nil {
 		said = append(said, message.Affected(*f.First, *f.Last))
 	}

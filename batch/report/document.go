@@ -326,8 +326,8 @@ func (w writer) findings(title message.Words, list []status.Finding, alert bool)
 		if len(f.Details) > 0 {
 			one.Detail = w.about(f.Handler).message(message.Join(f.Details))
 		}
-		for _, way := range f.Ways {
-			said := w.message(message.About(way.Answer.Message(), way.What))
+		for _, way := range f.Ways.ForPeople() {
+			said := w.message(message.About(way.Heading(), way.What))
 			one.Ways = append(one.Ways, item{Text: said, Command: clean(way.Command)})
 		}
 		s.Items = append(s.Items, one)

@@ -185,6 +185,7 @@ func (t *Table) Shape() replay.Shape {
 			Places: t.described.Places + m.kind.measurePlaces(),
 		}
 	}
+	shape.Currency = t.CurrencyColumn()
 	if !t.Integer() {
 		shape.Columns = columnNames(t.described)
 	}

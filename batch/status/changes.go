@@ -40,7 +40,7 @@ func (r *reader) changes(ctx context.Context) error {
 	for _, o := range awaiting {
 		r.need(Finding{
 			Kind: Override, What: message.OverrideAwaits(o.Name(), o.DecidedBy), Count: o.Keys, Since: &o.DecidedAt,
-			Command: "reprise override show " + o.Name(),
+			Command: "reprise override show " + o.Name(), Decisions: remedy.OfOverride(o.Name()),
 		})
 	}
 	return err

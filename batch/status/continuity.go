@@ -8,6 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/store"
 )
 
@@ -19,6 +20,7 @@ func (r *reader) continuity(ctx context.Context) error {
 	}
 	if !known {
 		f := Finding{Kind: Interrupted, What: message.Interrupted(), Since: &seen, Command: "reprise recover"}
+		f.Decisions = remedy.OfRestore()
 		r.Needs = slices.Insert(r.Needs, 0, f) // Nothing else helps until it is resolved.
 	}
 	return nil

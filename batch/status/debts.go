@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/effects/binding"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -65,7 +66,8 @@ func (r *reader) restated(ctx context.Context) error {
 	for _, found := range applies {
 		r.need(Finding{
 			Kind: Replay, Subject: found.Apply, Count: found.Effects, Since: &found.Since,
-			Command: "reprise effects --outcome applied --replay " + found.Apply,
+			Command:   "reprise effects --outcome applied --replay " + found.Apply,
+			Decisions: remedy.OfRestated(found.Apply),
 			What: inBothLanguages("%s: effects that ran under a statement that was changed since: %d",
 				"%s: efeitos executados por um comando que foi alterado depois: %d", found.Apply, found.Effects),
 			Details: []message.Message{inBothLanguages(

@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/ledger"
@@ -120,6 +121,7 @@ func (r *reader) judgeBacklog(handler string, b backlog) {
 	case b.Ours && b.Last != nil && b.Position > *b.Last: // another program may read the source itself
 		f.What, f.Details = message.LiveBeyond(handler, b.Position, *b.Last), nil
 		f.Command = "reprise live forget --help"
+		f.Decisions = remedy.OfConsumer(handler)
 		r.need(f)
 	case c.Lag > cmp.Or(r.limits.LiveLag, DefaultLiveLag) && (b.Events > 0 || b.Up):
 		r.need(f)

@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/account"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -28,7 +29,8 @@ func (r *reader) stalledRepairs() {
 		r.Needs = slices.DeleteFunc(r.Needs, func(f Finding) bool { return f.Kind == Stalled && f.Subject == id })
 		r.need(Finding{
 			Kind: Stalled, Subject: id, What: message.AwaitsRepairFile(id), Since: a.Replay.UpdatedAt,
-			Command: commandOfRepair(a.Replay.Handler),
+			Command:   commandOfRepair(a.Replay.Handler),
+			Decisions: remedy.OfRepairFile(a.Replay.Handler, isOfUndo(a.Replay.Handler, a.Replay)),
 		})
 	}
 }
@@ -74,7 +76,8 @@ func (r *reader) unprovenRepairs(ctx context.Context) error {
 		}
 		command := commandOfRepair(repair.Name)
 		hasEndedUndo := stored.IsTakenBack && !stored.IsOutdated && len(stored.Needs) == 0
-		if slices.Contains(repair.Types, repair.Name+".undo-groups") && !hasEndedUndo {
+		isUndoing := slices.Contains(repair.Types, repair.Name+".undo-groups") && !hasEndedUndo
+		if isUndoing {
 			// The undo has stopped between the groups and their rows. The repair itself would tell those groups again.
 			command += " --undo"
 		}
@@ -82,7 +85,7 @@ func (r *reader) unprovenRepairs(ctx context.Context) error {
 			Kind: Replay, Subject: repair.Name, Since: &repair.Since, Command: command,
 			What: inBothLanguages("repair %s has begun, and no run has found it complete",
 				"o reparo %s começou, e nenhuma execução o deu por completo", repair.Name),
-			Details: details,
+			Details: details, Decisions: remedy.OfRepairFile(repair.Name, isUndoing),
 		})
 	}
 	return nil

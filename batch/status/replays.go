@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -192,6 +193,9 @@ func OfReplay(one replay.Replay, effects query.Undecided) (needs []Finding) {
 // ofEnded describes a replay that failed or is partial; What is empty if it needs nobody.
 func ofEnded(one replay.Replay) Finding {
 	f := Finding{Kind: Replay, Subject: one.ID, Since: one.FinishedAt, Command: "reprise replay show " + one.ID}
+	if one.Scope.IsOfRepairFile() {
+		f.Decisions = remedy.OfRepairFile(one.Handler, isOfUndo(one.Handler, one))
+	}
 	why := lacks(one)
 	if one.State == replay.Done || why.IsZero() {
 		return f

@@ -42,6 +42,7 @@ func (r *reader) silentConsumers(ctx context.Context) error {
 		report(Finding{
 			Kind: LiveLag, Subject: handler, Since: &silent.Since, What: message.LiveSilent(handler, silent.Since),
 			Command: "reprise verify --handler " + ShellWord(handler), Ways: remedy.ForSilence(handler),
+			Decisions: remedy.OfConsumer(handler),
 		})
 	}
 	return nil

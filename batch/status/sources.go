@@ -10,6 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -57,7 +58,7 @@ func (r *reader) sources(ctx context.Context) (err error) {
 			r.need(Finding{
 				Kind: Source, Subject: s.Name, Count: s.Rejected, Since: rejected,
 				What:    bounded(message.SourceRejects(s.Name, s.Rejected), s.Rejected),
-				Command: "reprise source rejects " + ShellWord(s.Name),
+				Command: "reprise source rejects " + ShellWord(s.Name), Decisions: remedy.OfRejects(s.Name),
 			})
 		}
 		return s, err
@@ -87,6 +88,7 @@ func (r *reader) judgeSource(s SourceState, current *time.Time) {
 	case !s.Loss.IsZero():
 		f.What, f.Details = message.SourceStopped(s.Name), []message.Message{s.Loss}
 		f.Command = "reprise source accept --help"
+		f.Decisions = remedy.OfLoss(s.Name)
 	case !s.Error.IsZero():
 		f.What, f.Details = message.SourceFails(s.Name), []message.Message{s.Error}
 	case s.Holder == "" && (s.Pulled == nil || r.At.Sub(*s.Pulled) > limit):

@@ -76,6 +76,8 @@ type Finding struct {
 	// Follows says that the finding lists what the live consumer of the finding before it has left undone.
 	Follows bool        `json:",omitempty"`
 	Ways    remedy.Ways `json:",omitempty"` // the three answers to a check, a deploy or a silent consumer
+	// Decisions are the commands that the dashboard offers for any other finding that a person has to decide.
+	Decisions []remedy.Decision `json:"-"`
 }
 
 // Kind identifies the topic of a finding, for programs.

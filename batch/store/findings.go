@@ -82,6 +82,11 @@ func (s *Store) AcknowledgeKeeping(ctx context.Context, id, note string, seen *r
 	return s.findingService().AcknowledgeKeeping(ctx, id, note, seen, keepsRows, keepsMessages)
 }
 
+// OverrideRepairedRows overrides the rows of a simulation that differ because a repair file has written them.
+func (s *Store) OverrideRepairedRows(ctx context.Context, id, note string) (change.Override, error) {
+	return s.findingService().OverrideRepairedRows(ctx, id, note)
+}
+
 // ApproveOverride puts an override in force that another role has asked for. The note may be empty.
 func (s *Store) ApproveOverride(ctx context.Context, name, note string) (change.Override, error) {
 	return s.findingService().ApproveOverride(ctx, name, note)

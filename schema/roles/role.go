@@ -175,7 +175,8 @@ var All = []Role{
 			{"update, delete", []string{"fonte", "fonte_mensagem", "fonte_trecho"}},
 			{"insert, update, delete", replays},
 			{"insert, update", verdicts},
-			{"update", changes[:1]}, // to decide about a finding
+			{"update", changes[:1]},          // to decide about a finding
+			{"insert, update", changes[1:2]}, // to count it anew afterwards
 			{"insert, update, delete", slices.Concat(state, progress, work, processes)},
 			{"insert, update", []string{"agenda_disparo"}},
 			{"delete", []string{"efeito_espera"}}, // to resume a replay; a trigger allows no more

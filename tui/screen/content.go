@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/tui/text"
 )
@@ -51,13 +52,29 @@ func AmountIn(m replay.Measure, content []byte) string {
 	return ""
 }
 
+// CurrencyIn returns the currency of the number that [AmountIn] finds, or "" if the content names none.
+func CurrencyIn(m replay.Measure, content []byte) string {
+	for _, amount := range facts.AmountsIn(content) {
+		if plainName(amount.Member) == plainName(m.Column) {
+			return amount.Currency
+		}
+	}
+	return ""
+}
+
 func plainName(s string) string { return strings.ToLower(strings.ReplaceAll(s, "_", "")) }
 
 // ToldSum says what was told in all, and what is true in its place.
 func (e *Env) ToldSum(m replay.Measure, s replay.ToldSum) string {
-	told, truth := s.Told, s.True
-	if m.Column != "" && plainName(s.Name) == plainName(m.Column) {
-		told, truth = e.Measured(m, told), e.Measured(m, truth)
+	var told, truth []string
+	for _, sum := range s.Sums() {
+		if m.Column != "" && plainName(s.Name) == plainName(m.Column) {
+			told = append(told, e.Measured(m.In(sum.Currency), sum.Before))
+			truth = append(truth, e.Measured(m.In(sum.Currency), sum.After))
+		} else {
+			told = append(told, e.InCurrency(sum.Before, sum.Currency))
+			truth = append(truth, e.InCurrency(sum.After, sum.Currency))
+		}
 	}
-	return e.S(text.ToldSum, text.Clean(s.Path()), told, truth)
+	return e.S(text.ToldSum, text.Clean(s.Path()), strings.Join(told, " + "), strings.Join(truth, " + "))
 }

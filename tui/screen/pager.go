@@ -11,7 +11,12 @@ import (
 )
 
 // Exec runs a program on the terminal; the dashboard returns when it ends.
-type Exec struct{ Command *exec.Cmd }
+type Exec struct {
+	Command *exec.Cmd
+	// Prompt is printed afterwards, and the dashboard waits for Enter, so that the program's output can be read. Without
+	// one it returns at once.
+	Prompt string
+}
 
 // Pager shows a whole value, without control characters, in the user's pager.
 func (e *Env) Pager(raw []byte) tea.Cmd {
@@ -24,6 +29,6 @@ func (e *Env) Pager(raw []byte) tea.Cmd {
 		}
 		cmd := exec.CommandContext(ctx, "sh", "-c", program)
 		cmd.Stdin = strings.NewReader(strings.Join(lines, "\n") + "\n")
-		return Exec{cmd}
+		return Exec{Command: cmd}
 	}
 }

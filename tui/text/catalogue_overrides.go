@@ -18,7 +18,7 @@ var (
 		"%s está em vigor: os próximos reparos mantêm %s {linha|linhas}.",
 	}
 	OverrideAwaits = Text{
-		"Not in force yet: a second person has to run \"reprise override approve %s\".",
-		"Ainda não vale: uma segunda pessoa precisa executar \"reprise override approve %s\".",
+		"Not in force yet: a second person has to approve %s, in the overview or with \"reprise override approve %[1]s\".",
+		"Ainda não vale: uma segunda pessoa precisa aprovar %s, na visão geral ou com \"reprise override approve %[1]s\".",
 	}
 )

@@ -11,6 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
 )
 
 // NamesIdentifier reports whether a number with this name identifies something, so that its sum says nothing.
@@ -87,6 +88,32 @@ func (p *Printer) SumsByCurrency(sums facts.Sums) string {
 	}
 	if len(sums) > mostSums {
 		said = append(said, "…")
+	}
+	return strings.Join(said, "; ")
+}
+
+// InCurrency writes a decimal number of any size with the reader's separators, and with its currency if it has one.
+func (p *Printer) InCurrency(number, currency string) string {
+	whole, fraction, _ := strings.Cut(number, ".")
+	return strings.TrimSpace(message.Amount(whole+fraction, len(fraction), p.Language) + " " + CleanLine(currency))
+}
+
+// MeasureShifts writes the sums of a measure before and after a repair, one currency after the other. The format
+// takes these two sums.
+func (p *Printer) MeasureShifts(m replay.Measure, shifts facts.Shifts, format Text) string {
+	said := make([]string, len(shifts))
+	for i, shift := range shifts {
+		own := m.In(shift.Currency)
+		said[i] = p.S(format, p.Measured(own, shift.Before), p.Measured(own, shift.After))
+	}
+	return strings.Join(said, "; ")
+}
+
+// MeasureSums is [Printer.MeasureShifts] for new rows, which have only a sum afterwards.
+func (p *Printer) MeasureSums(m replay.Measure, shifts facts.Shifts) string {
+	said := make([]string, len(shifts))
+	for i, shift := range shifts {
+		said[i] = p.Measured(m.In(shift.Currency), shift.After)
 	}
 	return strings.Join(said, "; ")
 }

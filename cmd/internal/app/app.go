@@ -292,6 +292,17 @@ func (a *App) Close() {
 	a.queries.close()
 }
 
+// CloseAll is [App.Close] for an app that ends before its process does, so it also ends its handlers and providers.
+func (a *App) CloseAll() {
+	for _, callee := range a.Callees {
+		callee.Close()
+	}
+	if a.Config != nil {
+		a.Config.Close()
+	}
+	a.Close()
+}
+
 // StartError is the error of handlers whose processes fail.
 type StartError struct{ error }
 

@@ -29,18 +29,22 @@ type Service struct {
 	*store.Store
 	*ledger.Ledger
 	App *app.App
+	// Recounter is nil outside a dashboard.
+	Recounter *Recounter
 }
 
 var (
-	_ action.PartApprover     = Service{}
-	_ action.LimitApprover    = Service{}
-	_ action.Stopper          = Service{}
-	_ overview.ChangeCloser   = Service{}
-	_ overview.MemberAccepter = Service{}
-	_ overview.ChangeTruster  = Service{}
-	_ overview.RowKeeper      = Service{}
-	_ action.Overrider        = Service{}
-	_ diff.Dated              = Service{}
+	_ action.PartApprover      = Service{}
+	_ action.LimitApprover     = Service{}
+	_ action.LaterCodeApprover = Service{}
+	_ action.Commander         = Service{}
+	_ action.Stopper           = Service{}
+	_ overview.ChangeCloser    = Service{}
+	_ overview.MemberAccepter  = Service{}
+	_ overview.ChangeTruster   = Service{}
+	_ overview.RowKeeper       = Service{}
+	_ action.Overrider         = Service{}
+	_ diff.Dated               = Service{}
 )
 
 // Identity returns the database and role, or the reason why this program cannot use the database.
@@ -158,6 +162,16 @@ func (d Service) ApproveAs(ctx context.Context, a replay.Approval) (replay.Repla
 		return err
 	})
 	return r, err
+}
+
+// ApproveForPresentCode is "replay approve --again".
+func (d Service) ApproveForPresentCode(ctx context.Context, a replay.Approval) (apply replay.Replay, err error) {
+	err = d.App.Noted(ctx, func() (err error) {
+		apply, _, err = d.ApproveAgain(ctx,
+			store.Carry{ID: a.Simulation, NewID: a.NewID, Limits: a.Limits, Accepted: a.Accepted})
+		return err
+	})
+	return apply, err
 }
 
 func (d Service) Explain(ctx context.Context, order string) (explain.Order, error) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"os"
+	"os/exec"
 	"strings"
 
 	"reprise.dev/reprise/batch/change"
@@ -16,19 +17,21 @@ import (
 )
 
 func (d Service) AcceptChange(ctx context.Context, seen change.Change, note string) error {
-	return d.App.Noted(ctx, func() error { return d.Store.AcceptChange(ctx, seen, note) })
+	return d.AcceptMembers(ctx, seen, nil, note)
 }
 
 func (d Service) AcceptMembers(ctx context.Context, seen change.Change, members []string, note string) error {
-	return d.App.Noted(ctx, func() error { return d.Accept(ctx, seen, store.Acceptance{Members: members, Note: note}) })
+	return d.Recounter.after(d.App.Noted(ctx, func() error {
+		return d.Accept(ctx, seen, store.Acceptance{Members: members, Note: note})
+	}))
 }
 
 func (d Service) TrustChange(ctx context.Context, seen change.Change, note string) error {
-	return d.App.Noted(ctx, func() error { return d.Store.TrustChange(ctx, seen, note) })
+	return d.Recounter.after(d.App.Noted(ctx, func() error { return d.Store.TrustChange(ctx, seen, note) }))
 }
 
 func (d Service) AcknowledgeChange(ctx context.Context, seen change.Change, note string) error {
-	return d.App.Noted(ctx, func() error { return d.Store.AcknowledgeChange(ctx, seen, note) })
+	return d.Recounter.after(d.App.Noted(ctx, func() error { return d.Store.AcknowledgeChange(ctx, seen, note) }))
 }
 
 // NotedOverride is [app.noted] for a decision that returns an override.
@@ -42,14 +45,46 @@ func NotedOverride(ctx context.Context, a *app.App, decide func() (change.Overri
 	return o, err
 }
 
+func (d Service) override(ctx context.Context, decide func() (change.Override, error)) (change.Override, error) {
+	override, err := NotedOverride(ctx, d.App, decide)
+	return override, d.Recounter.after(err)
+}
+
+func (d Service) OverrideRepairedRows(ctx context.Context, simulation, note string) (change.Override, error) {
+	return d.override(ctx, func() (change.Override, error) { return d.Store.OverrideRepairedRows(ctx, simulation, note) })
+}
+
+func (d Service) Revert(ctx context.Context, id string) (reverted, left int64, err error) {
+	reverted, left, err = d.Store.Revert(ctx, id)
+	return reverted, left, d.Recounter.after(err)
+}
+
+// Command returns this program with some arguments, for the dashboard's configuration and database.
+func (d Service) Command(arguments []string) (*exec.Cmd, error) {
+	program, err := os.Executable()
+	if err != nil {
+		return nil, err
+	}
+	var place []string
+	for flag, value := range map[string]string{
+		"--config": d.App.ConfigPath, "--database": d.App.DatabaseFlag, "--schema": d.App.Schema,
+	} {
+		if value != "" {
+			place = append(place, flag+"="+value)
+		}
+	}
+	// It has no context, because only the program itself knows how to stop in the middle of a call.
+	return exec.Command(program, append(place, arguments...)...), nil //nolint:noctx // See above.
+}
+
 func (d Service) Override(ctx context.Context, request change.OverrideRequest) (change.Override, error) {
-	return NotedOverride(ctx, d.App, func() (change.Override, error) { return d.Store.Override(ctx, request) })
+	return d.override(ctx, func() (change.Override, error) { return d.Store.Override(ctx, request) })
 }
 
 func (d Service) AcknowledgeKeepingRows(ctx context.Context, id, note string, seen *replay.Findings) (
 	change.Override, error,
 ) {
-	return NotedOverride(ctx, d.App, func() (change.Override, error) {
+	return d.override(ctx, func() (change.Override, error) {
 		return d.Store.AcknowledgeKeepingRows(ctx, id, note, seen)
 	})
 }
@@ -57,7 +92,7 @@ func (d Service) AcknowledgeKeepingRows(ctx context.Context, id, note string, se
 func (d Service) AcknowledgeKeeping(ctx context.Context, id, note string, seen *replay.Findings,
 	rows, messages bool,
 ) (change.Override, error) {
-	return NotedOverride(ctx, d.App, func() (change.Override, error) {
+	return d.override(ctx, func() (change.Override, error) {
 		return d.Store.AcknowledgeKeeping(ctx, id, note, seen, rows, messages)
 	})
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/tui/text"
 )
@@ -61,7 +60,10 @@ func changes(r replay.DiffRow, s replay.Shape, deleted string) string {
 // ToldSums prints the total error of the effects that were sent with another value.
 func (s Sheet) ToldSums(sums []replay.ToldSum) {
 	for _, sum := range sums {
-		s.Fact(text.LabelTold, text.ToldSum, sum.Path(), s.number(sum.Told), s.number(sum.True))
+		for _, shift := range sum.Sums() {
+			s.Fact(text.LabelTold, text.ToldSum, sum.Path(), s.InCurrency(shift.Before, shift.Currency),
+				s.InCurrency(shift.After, shift.Currency))
+		}
 	}
 }
 
@@ -70,12 +72,6 @@ func digitsOr(n *int64) any {
 		return text.None
 	}
 	return Digits(*n)
-}
-
-// number writes a decimal number of any size with the reader's separators.
-func (s Sheet) number(decimal string) string {
-	whole, fraction, _ := strings.Cut(decimal, ".")
-	return message.Amount(whole+fraction, len(fraction), s.Language)
 }
 
 // SomeRows describes a few rows of a diff in one line.

@@ -49,36 +49,23 @@ func (s Sheet) QueuedElsewhere(r replay.Replay, with string) {
 	}, r.ID, r.State, with, r.ID)
 }
 
-// Planned prints what an apply will write and send. limit is the label of its limit.
+// Planned prints the sheet of an approval, and then its details. limit is the label of its limit.
 func (s Sheet) Planned(p replay.ApprovalPreview, limit text.Text) {
-	if !p.Simulation.EffectsOnly() {
-		s.plannedRows(p.Totals)
+	for _, part := range s.ApprovalSheet(p, p.Limits) {
+		label := part.Label
+		for _, line := range part.Lines {
+			s.Fact(label, AsIs, line)
+			label = text.Text{}
+		}
 	}
 	for _, kind := range slices.Sorted(maps.Keys(p.Effects)) {
-		e := p.Effects[kind]
-		if !s.Shows(e.Applied) {
-			if e.Uncertain > 0 {
-				s.Fact(text.Text{"effects", "efeitos"}, text.Text{"%s: %s {is|are} left to review", "%s: %s {fica|ficam} para a revisão"}, kind, e.Uncertain)
-			}
-			continue
-		}
-		said := s.Say(text.Text{"%s: %s will go to provider %s", "%s: %s {irá|irão} para o provedor %s"},
-			kind, e.Applied, p.Rules[kind].Provider)
-		if s.Shows(e.Registered) {
-			said += s.Say(text.Text{"; %s {is|are} already done", "; %s já {está feito|estão feitos}"}, e.Registered)
-		}
-		if sums := s.Sums(p.Sums[kind]); sums != "" {
-			said += s.Say(text.Text{" (sum to send: %s)", " (soma a enviar: %s)"}, sums)
-		}
-		s.Fact(text.Text{"effects", "efeitos"}, AsIs, said)
-		if e.Uncertain > 0 {
-			s.Under(text.Text{"%s {goes|go} to review instead", "%s {vai|vão} para a revisão"}, e.Uncertain)
+		if counted := p.Effects[kind]; s.Shows(counted.Applied) && s.Shows(counted.Registered) {
+			s.Fact(text.Text{"done", "feitos"}, text.Text{"%s: %s {is|are} already done", "%s: %s já {está feito|estão feitos}"},
+				kind, counted.Registered)
 		}
 	}
 	sends := p.Sends
-	if len(sends) == 0 {
-		s.Fact(text.Text{"effects", "efeitos"}, text.Text{"none will be sent", "nenhum será enviado"})
-	} else if !s.IsVerbose {
+	if len(sends) > 0 && !s.IsVerbose {
 		oldest := slices.MaxFunc(sends, func(a, b replay.KindToSend) int { return cmp.Compare(a.Age, b.Age) })
 		sends = []replay.KindToSend{oldest}
 	}
@@ -112,30 +99,6 @@ func (s Sheet) Planned(p replay.ApprovalPreview, limit text.Text) {
 	}
 	for _, d := range p.Drift {
 		s.Fact(text.Text{"drift", "mudou"}, AsIs, d)
-	}
-}
-
-// plannedRows prints how many rows an apply will write, and what that does to the sum of their measure.
-func (s Sheet) plannedRows(t replay.DiffTotals) {
-	measure := t.Shape.Measure
-	var said []string
-	if s.Shows(t.Changed) {
-		changed := s.Say(text.Text{"orders that change: %s", "pedidos que mudam: %s"}, s.ChangedRows(t))
-		if measure.Column != "" {
-			changed += s.Say(text.Text{", from %s to %s in all", ", de %s para %s ao todo"},
-				s.Measured(measure, t.ChangedBefore), s.Measured(measure, t.ChangedAfter))
-		}
-		said = append(said, changed)
-	}
-	if s.Shows(t.New) {
-		created := s.Say(text.Text{"new orders: %s", "pedidos novos: %s"}, t.New)
-		if measure.Column != "" {
-			created += s.Say(text.Text{", with %s in all", ", com %s ao todo"}, s.Measured(measure, t.NewAfter))
-		}
-		said = append(said, created)
-	}
-	if len(said) > 0 {
-		s.Fact(labelState, AsIs, strings.Join(said, "; "))
 	}
 }
 

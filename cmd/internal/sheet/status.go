@@ -78,8 +78,8 @@ func (s Sheet) PrintFindings(night status.Status, list []status.Finding) {
 		}
 		fmt.Fprintf(s.Writer, "%s  $ %s\n", strings.Repeat(" ", ageWidth), s.command(f.Command))
 		if f.Kind == status.LiveLag { // It has no page of its own that could show them.
-			for _, way := range f.Ways {
-				said := s.Message(message.About(way.Answer.Message(), way.What))
+			for _, way := range f.Ways.ForPeople() {
+				said := s.Message(message.About(way.Heading(), way.What))
 				s.printWrapped("", strings.TrimSuffix(said+": "+text.CleanLine(way.Command), ": "))
 			}
 		}

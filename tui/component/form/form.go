@@ -28,6 +28,17 @@ type Field struct {
 	// Hidden reports whether the other inputs make the field pointless. It is then neither drawn nor checked, but
 	// keeps its value. nil: it is always shown.
 	Hidden func(Values) bool
+	// LabelFor replaces Label for a field whose label depends on the other inputs. It may be nil.
+	LabelFor func(Values) string
+	// CheckWith is Check for a field whose right value depends on the other inputs. It may be nil.
+	CheckWith func(Values) string
+}
+
+func (f Field) labelFor(v Values) string {
+	if f.LabelFor != nil {
+		return f.LabelFor(v)
+	}
+	return f.Label
 }
 
 func (f Field) hiddenBy(v Values) bool { return f.Hidden != nil && f.Hidden(v) }
@@ -45,6 +56,8 @@ type Spec struct {
 	Fields []Field
 	Focus  int    // the field that has the focus at first
 	Submit string // label of the button
+	// SubmitFor returns another label of the button for some inputs, or "". It may be nil.
+	SubmitFor func(v Values) string
 	// Check returns a field and its error, or "": for conditions across fields.
 	Check  func(v Values) (field, problem string)
 	Stay   bool // stay open afterwards: another dialog follows on top of it
@@ -78,13 +91,15 @@ type Form struct {
 	busy    bool
 	problem string
 	scroll  int
+	// page is how many lines of the body a paging key moves.
+	page int
 }
 
 var forms atomic.Int64
 
 // New makes a form.
 func New(spec Spec, t *theme.Theme, p *text.Printer, k *keys.Map) *Form {
-	f := &Form{spec: spec, theme: t, printer: p, keys: k, focus: spec.Focus, id: forms.Add(1)}
+	f := &Form{spec: spec, theme: t, printer: p, keys: k, focus: spec.Focus, id: forms.Add(1), page: 5}
 	for _, def := range spec.Fields {
 		fl := field{Field: def, line: input.New(def.Value)}
 		for i, o := range def.Options {
@@ -161,9 +176,9 @@ func (f *Form) key(msg tea.KeyMsg) (done bool, cmd tea.Cmd) {
 	case key.Matches(msg, k.Previous):
 		f.move(-1)
 	case msg.String() == "pgup": // the other paging keys edit the field
-		f.scroll = max(0, f.scroll-5)
+		f.scroll = max(0, f.scroll-f.page)
 	case msg.String() == "pgdown":
-		f.scroll += 5
+		f.scroll += f.page
 	case msg.Type == tea.KeyEnter:
 		switch {
 		case f.focus == f.cancel():
@@ -274,10 +289,14 @@ func (f *Form) hint() string {
 // wrong validates a field, and shows its error there.
 func (f *Form) wrong(i int, v Values) bool {
 	fl := &f.fields[i]
-	if fl.Check == nil || fl.hiddenBy(v) {
-		return false
+	var problem string
+	switch {
+	case fl.hiddenBy(v):
+	case fl.CheckWith != nil:
+		problem = fl.CheckWith(v)
+	case fl.Check != nil:
+		problem = fl.Check(v[fl.Name])
 	}
-	problem := fl.Check(v[fl.Name])
 	if problem != "" {
 		f.focus, f.problem = i, problem
 	}

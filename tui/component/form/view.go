@@ -1,6 +1,7 @@
 package form
 
 import (
+	"cmp"
 	"strings"
 
 	"reprise.dev/reprise/tui/component/modal"
@@ -34,6 +35,7 @@ func (f *Form) scrolled(body layout.Block, w, room int) layout.Block {
 	if room < 1 {
 		return nil
 	}
+	f.page = max(room-2, 1)
 	f.scroll = max(0, min(f.scroll, len(body)-room+1))
 	cut := append(layout.Block(nil), body[f.scroll:min(len(body), f.scroll+room-1)]...)
 	return append(cut, f.theme.Muted.Render(text.Truncate(f.printer.S(text.FormMore, f.keys.PageDown.Help().Key), w)))
@@ -44,7 +46,7 @@ func (f *Form) foot(w int) (out layout.Block, focus int) {
 	t := f.theme
 	labels, values := 0, f.Values()
 	for _, fl := range f.fields { // Hidden fields count too, so that nothing moves when they appear.
-		labels = max(labels, text.Width(fl.Label))
+		labels = max(labels, text.Width(fl.labelFor(values)))
 	}
 	labels = min(labels, w/2)
 	if len(f.fields) > 0 {
@@ -67,7 +69,7 @@ func (f *Form) foot(w int) (out layout.Block, focus int) {
 		} else {
 			value = fl.line.View(t, room, focused, fl.Hint)
 		}
-		out = append(out, style.Render(text.Pad(fl.Label, labels))+"  "+value)
+		out = append(out, style.Render(text.Pad(fl.labelFor(values), labels))+"  "+value)
 	}
 	out = append(out, "")
 	switch {
@@ -93,7 +95,11 @@ func (f *Form) foot(w int) (out layout.Block, focus int) {
 	if f.focus >= f.submit() {
 		focus = len(out)
 	}
-	return append(out, button(f.spec.Submit, f.focus == f.submit())+"  "+
+	submit := f.spec.Submit
+	if f.spec.SubmitFor != nil {
+		submit = cmp.Or(f.spec.SubmitFor(values), submit)
+	}
+	return append(out, button(submit, f.focus == f.submit())+"  "+
 		button(f.printer.S(text.FormCancel), f.focus == f.cancel())), focus
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
+	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/component/toast"
@@ -34,6 +35,8 @@ func bindings(e *screen.Env, r status.Repair) []binding {
 	isUnderWay := current.State == replay.Running || current.State == replay.Queued
 	review := k.ToEffects
 	review.SetHelp(review.Help().Key, e.S(text.Text{"its review", "a revisão dele"}))
+	decide := k.Revert
+	decide.SetHelp(decide.Help().Key, e.S(text.Text{"go on or undo", "seguir ou desfazer"}))
 	return []binding{
 		{"pause", k.Pause, isUnderWay},
 		{"resume", k.Resume, current.State == replay.Paused},
@@ -41,7 +44,7 @@ func bindings(e *screen.Env, r status.Repair) []binding {
 		{"approve", k.Approve, action.CanApprove(current) && !r.HasEnded()},
 		{"throttle", k.Throttle, action.CanThrottle(current)},
 		{"undecided", review, slices.ContainsFunc(r.Steps, func(s status.RepairStep) bool { return s.Uncertain+s.Refused > 0 })},
-		{"revert", k.Revert, false},
+		{"revert", decide, !isUnderWay},
 	}
 }
 
@@ -70,14 +73,18 @@ func Act(e *screen.Env, actions Actions, r status.Repair, command string) (cmd t
 	all := bindings(e, r)
 	at := slices.IndexFunc(all, func(b binding) bool { return b.command == command })
 	current := r.Current()
+	commander, runsCommands := actions.(action.Commander)
 	switch {
 	case at < 0:
 		return nil, false
-	case command == "revert":
+	case command == "revert" && !runsCommands:
 		return action.Revert(e, actions, current), true
 	case !all[at].works:
 		said := text.Text{"Not now. Repair %s: %s.", "Agora não. Reparo %s: %s."}
 		return e.Tell(toast.Warn, said, text.Clean(r.Name), e.RepairState(r.State)), true
+	case command == "revert":
+		about := e.S(text.Text{"Repair %s: %s.", "Reparo %s: %s."}, text.Clean(r.Name), e.RepairState(r.State))
+		return action.Decide(e, commander, about, remedy.OfRepairFile(r.Name, false)), true
 	case command == "pause":
 		return action.Pause(e, actions, current), true
 	case command == "resume":

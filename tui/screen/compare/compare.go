@@ -57,7 +57,8 @@ func Lines(p *text.Printer, r compare.Report) []screen.Line {
 	}
 	a.lines = append(a.lines, screen.Line{Head: true, Text: p.S(head, a.run(r.A), a.run(r.B))})
 	a.counts(text.CompareOrders, r.Orders.Counts)
-	if m := r.Shape.Measure; m.Column != "" && !r.Orders.Alike() {
+	// The report has one sum for each replay, which says nothing if the rows have currencies of their own.
+	if m := r.Shape.Measure; m.Column != "" && r.Shape.Currency == "" && !r.Orders.Alike() {
 		a.say(2, text.CompareSums, p.Measured(m, r.Orders.SumA), p.Measured(m, r.Orders.SumB),
 			p.Gained(m, less(r.Orders.SumB, r.Orders.SumA)))
 	}

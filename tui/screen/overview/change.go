@@ -3,12 +3,7 @@ package overview
 import (
 	"context"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
-
 	"reprise.dev/reprise/batch/change"
-	"reprise.dev/reprise/batch/remedy"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/screen/action"
 )
@@ -41,20 +36,4 @@ func changeOf(s status.Status, f status.Finding) *change.Change {
 		}
 	}
 	return nil
-}
-
-// changeKeys returns the keys that close the finding of a change; they are those of a check.
-func (m *Model) changeKeys(c change.Change) []key.Binding {
-	if _, ok := m.source.(ChangeCloser); !ok {
-		return nil
-	}
-	return m.keysOf(remedy.ForChange(c))
-}
-
-func (m *Model) closeChange(pressed tea.KeyMsg, c change.Change) tea.Cmd {
-	closer, _ := m.source.(ChangeCloser)
-	if key.Matches(pressed, m.env.Keys.Approve) {
-		return action.Approve(m.env, closer, replay.Replay{ID: c.Simulation}, "")
-	}
-	return changeDialog{env: m.env, closer: closer, change: c}.open()
 }

@@ -3,7 +3,6 @@ package overview
 import (
 	"context"
 
-	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/change"
@@ -55,43 +54,6 @@ func faultsScreen(v replay.Verdict) screen.Go {
 		return screen.Go{Screen: screen.Failures, Replay: v.Replay, Command: "failures"}
 	}
 	return screen.Go{Screen: screen.Progress, Replay: v.Replay}
-}
-
-// closingKeys returns the keys that close the finding of an entry. Acknowledging takes the key of "cancel", so it
-// clashes with no configured key.
-func (m *Model) closingKeys(e entry) []key.Binding {
-	if e.change != nil {
-		return m.changeKeys(*e.change)
-	}
-	if _, ok := m.source.(Closer); !ok || !e.verdict.Open() {
-		return nil
-	}
-	return m.keysOf(remedy.ForVerdict(*e.verdict))
-}
-
-// keysOf returns the key for a repair if that is advised, and the key for the other two answers.
-func (m *Model) keysOf(ways remedy.Ways) []key.Binding {
-	decide := m.env.Keys.Cancel
-	decide.SetHelp(decide.Help().Key, m.env.S(text.Text{"decide", "decidir"}))
-	if ways.Offer(remedy.Approve) {
-		return []key.Binding{m.env.Keys.Approve, decide}
-	}
-	return []key.Binding{decide}
-}
-
-// closeFinding opens the dialog that a key asks for on the selected entry.
-func (m *Model) closeFinding(pressed tea.KeyMsg) tea.Cmd {
-	e, _ := m.current()
-	closer, _ := m.source.(Closer)
-	switch {
-	case !key.Matches(pressed, m.closingKeys(e)...):
-		return nil
-	case e.change != nil:
-		return m.closeChange(pressed, *e.change)
-	case key.Matches(pressed, m.env.Keys.Approve):
-		return action.Approve(m.env, closer, replay.Replay{ID: e.verdict.Replay}, "")
-	}
-	return acknowledge(m.env, closer, *e.verdict)
 }
 
 // messageKeeper is a [RowKeeper] that can declare the messages of a verdict right too.

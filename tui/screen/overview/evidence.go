@@ -84,7 +84,7 @@ func (s *sheet) speakOf(handler string) {
 func (s *sheet) addVerdict(v replay.Verdict, details []message.Message) {
 	s.speakOf(v.Handler)
 	t, left := s.env.Theme, v.Left
-	amount := replay.Findings{Amount: left.Amount, Absolute: left.Absolute}.Details(v.Measure)
+	amount := left.Amounts(v.Measure)
 	if v.Outdated {
 		amount = nil
 	}

@@ -26,8 +26,7 @@ func memberTable(e *screen.Env, members []change.Member, w int) layout.Block {
 	if len(members) == 0 {
 		return nil
 	}
-	members = inUnitsOfColumns(members)
-	rows := memberRows(e, members)
+	rows := memberRows(e, inUnitsOfColumns(byCurrency(members)))
 	var names, counts, recorded, computed int
 	for _, row := range rows {
 		names, counts = max(names, text.Width(row.name)), max(counts, text.Width(row.count))
@@ -54,6 +53,32 @@ func memberTable(e *screen.Env, members []change.Member, w int) layout.Block {
 	return lines
 }
 
+// byCurrency returns a member once for each of its currencies. Only the first of these has the count.
+func byCurrency(members []change.Member) (split []change.Member) {
+	for _, member := range members {
+		sums := member.Sums()
+		if len(sums) == 0 {
+			member.Recorded = ""
+			member.Computed = ""
+			split = append(split, member)
+		}
+		for i, sum := range sums {
+			part := member
+			part.Recorded = sum.Before
+			part.Computed = sum.After
+			part.Unit = replay.Measure{Unit: member.Unit}.In(sum.Currency).Unit
+			if i > 0 {
+				part.Count = countedAbove
+			}
+			split = append(split, part)
+		}
+	}
+	return split
+}
+
+// countedAbove is the count of a member's further currencies.
+const countedAbove = -1
+
 // memberSentences replaces a table that does not fit, because a number that is cut would be wrong.
 func memberSentences(e *screen.Env, members []change.Member, w int) layout.Block {
 	var lines layout.Block
@@ -79,6 +104,10 @@ func memberRows(e *screen.Env, members []change.Member) []memberRow {
 		row := memberRow{
 			name: text.Clean(member.Path()), count: e.Int(member.Count),
 			recorded: formatSum(e, format, member.Recorded), computed: formatSum(e, format, member.Computed),
+		}
+		if member.Count == countedAbove {
+			row.name = ""
+			row.count = ""
 		}
 		ofEffect := member.Kind != ""
 		switch {

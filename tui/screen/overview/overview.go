@@ -100,7 +100,7 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 		m.move(-m.index)
 	case key.Matches(pressed, k.Bottom):
 		m.move(len(m.entries(m.width)))
-	case key.Matches(pressed, k.Approve, k.Cancel):
+	case key.Matches(pressed, k.Approve, k.Cancel, k.Override):
 		return m.closeFinding(pressed)
 	case key.Matches(pressed, k.New):
 		return action.Queue(m.env, m.source)

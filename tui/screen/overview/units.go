@@ -34,7 +34,8 @@ func tellsSmallestUnits(member, column change.Member) bool {
 	plainName := func(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", "")) }
 	sameAmount := member.Kind != "" && column.Kind == "" && plainName(member.Name) == plainName(column.Name)
 	places := decimalPlaces(column.Computed)
-	if !sameAmount || places == 0 || !isWhole(member.Recorded) || !isWhole(member.Computed) {
+	hasCurrencies := member.ByCurrency != nil || column.ByCurrency != nil
+	if !sameAmount || hasCurrencies || places == 0 || !isWhole(member.Recorded) || !isWhole(member.Computed) {
 		return false
 	}
 	// Whole numbers may also be round prices. So their size must be nearer to the column's cents than to its units.

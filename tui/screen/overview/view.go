@@ -7,6 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/component/chart"
@@ -18,6 +19,10 @@ import (
 
 // entry is a block of the screen: a title or a selectable item.
 type entry struct {
+	// decisions settle a finding that has no dialog of its own, and about is its headline.
+	decisions []remedy.Decision
+	about     string
+
 	id      string // "": a title
 	lines   layout.Block
 	to      screen.Go // opened by enter
@@ -223,6 +228,7 @@ func (m *Model) finding(f status.Finding, symbol string, style theme.Style, w in
 	out := entry{
 		id: id, command: f.Command, details: f.Details,
 		verdict: verdictOf(m.night.Value, f), change: changeOf(m.night.Value, f),
+		decisions: f.Decisions, about: e.For(f.Handler).Message(f.What),
 	}
 	detailsStandBelow := id == m.selected && out.hasEvidence()
 	if len(f.Details) > 0 && !detailsStandBelow {
@@ -233,7 +239,7 @@ func (m *Model) finding(f status.Finding, symbol string, style theme.Style, w in
 		body = append(body, e.Paragraph(strings.Join(details, " "+e.Theme.Dot+" "), e.Theme.Muted, w-margin)...)
 	}
 	if f.Kind == status.LiveLag { // It has no evidence that could show them.
-		body = append(body, m.wayLines(f.Ways, nil, w-margin)...)
+		body = append(body, m.wayLines(f.Ways, m.closingKeys(out), w-margin)...)
 	}
 	out.lines = m.lay(id, symbol, style, body)
 	out.to, out.leads = behind(f)

@@ -10,30 +10,50 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
+// keyOf returns the key that leads to a way.
+func (m *Model) keyOf(way remedy.Way) (pressed key.Binding, hasKey bool) {
+	k := m.env.Keys
+	switch {
+	case way.Action == remedy.Approve, way.Place == remedy.InApproval:
+		return k.Approve, true
+	case way.Place == remedy.InRepairedRows:
+		return k.Override, true
+	case way.Place == remedy.InDiff:
+		return k.Open, true
+	}
+	return k.Cancel, way.Action != "" || way.Place == remedy.InDecisions
+}
+
 // wayLines draws the answers to a finding in w columns. It names only the keys that work, so a read-only dashboard
-// shows none. A way for which the dashboard has no action shows its command.
+// shows none, and has the commands in their place.
 func (m *Model) wayLines(ways remedy.Ways, working []key.Binding, w int) (lines layout.Block) {
 	e := m.env
+	ways = ways.ForPeople()
+	if len(working) > 0 {
+		working = append(slices.Clone(working), e.Keys.Open)
+	}
 	keys := make([]string, len(ways))
 	var answerWidth, keyWidth int
 	for i, way := range ways {
-		pressed := e.Keys.Cancel.Help().Key
-		if way.Action == remedy.Approve {
-			pressed = e.Keys.Approve.Help().Key
+		pressed, hasKey := m.keyOf(way)
+		if hasKey && slices.ContainsFunc(working, func(b key.Binding) bool { return b.Help().Key == pressed.Help().Key }) {
+			keys[i] = pressed.Help().Key
 		}
-		if way.Action != "" && slices.ContainsFunc(working, func(b key.Binding) bool { return b.Help().Key == pressed }) {
-			keys[i] = pressed
-		}
-		answerWidth = max(answerWidth, text.Width(e.Message(way.Answer.Message()))+1)
+		answerWidth = max(answerWidth, text.Width(e.Message(way.Heading()))+1)
 		keyWidth = max(keyWidth, text.Width(keys[i])+1)
 	}
 	for i, way := range ways {
-		answer := e.Message(way.Answer.Message())
-		if i > 0 && ways[i-1].Answer == way.Answer {
+		answer := e.Message(way.Heading())
+		if i > 0 && e.Message(ways[i-1].Heading()) == answer {
 			answer = ""
 		}
 		what := e.Message(way.What)
-		if way.Action == "" && way.Command != "" {
+		switch {
+		case keys[i] != "" && way.Place == remedy.InDiff:
+			what += e.S(text.Text{", with %s in the diff", ", com %s nas diferenças"}, e.Keys.Override.Help().Key)
+		case keys[i] != "" && way.Place == remedy.InRepairedRows:
+			what = e.S(text.Text{"keep the rows that it has written", "mantenha as linhas que ele gravou"})
+		case keys[i] == "" && way.Action == "" && way.Command != "" && way.Place != remedy.InOtherFinding:
 			what += ": " + text.Clean(way.Command)
 		}
 		margin := e.Theme.Bold.Render(text.Pad(answer, answerWidth)) + e.Theme.Key.Render(text.Pad(keys[i], keyWidth))

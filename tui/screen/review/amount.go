@@ -68,7 +68,7 @@ func (m *Model) amount(it item) (said string, differs bool) {
 // amountIn returns the member of a content that has the measure's name, or else all of its numbers.
 func (m *Model) amountIn(measure replay.Measure, content []byte) string {
 	if amount := screen.AmountIn(measure, content); amount != "" {
-		return m.env.Measured(measure, amount)
+		return m.env.Measured(measure.In(screen.CurrencyIn(measure, content)), amount)
 	}
 	return strings.Join(stakeOf(content).numbers, ", ")
 }

@@ -22,6 +22,9 @@ var compareText string
 //go:embed carried.sql
 var carriedText string
 
+//go:embed currencies.sql
+var currenciesText string
+
 // lackedDueEventSQL is true for a row of the diff that was missing, or lacked the state of an event that was due. An
 // event is due if lag does not excuse its missing results.
 const lackedDueEventSQL = `
@@ -44,7 +47,9 @@ const IsCorrectedSQL = `exists (
 	cross join lateral (select * from efeito_aplicado where chave = corrected.correcao limit 1) entry
 	where corrected.enviaria is not distinct from sent.expected and entry.desfecho in ('aplicado', 'confirmado'))`
 
-var compareSQL = tablesql.Parse(compareText+`{{define "carried"}}`+carriedText+`{{end}}`, template.FuncMap{
+var partsText = `{{define "carried"}}` + carriedText + `{{end}}{{define "by currency"}}` + currenciesText + `{{end}}`
+
+var compareSQL = tablesql.Parse(compareText+partsText, template.FuncMap{
 	"isErased":        func() string { return IsErasedSQL },
 	"isCorrected":     func() string { return IsCorrectedSQL },
 	"lagCovers":       func() string { return lag.CoversSQL },
@@ -90,7 +95,7 @@ func (c *endedCheck) compareWithRecord(ctx context.Context, tx pgx.Tx) (now chec
 	}
 	err = tx.QueryRow(ctx, compareSQL(c.table), c.compareArgs(excuse, raisedKeys)).Scan(
 		&now.Findings, &now.Lag, &now.Amount,
-		&now.Absolute, &now.First, &now.Last, &now.hasUnlistedFaults, &now.hasCarriedRows, &now.hasUnknownRows,
+		&now.Absolute, &now.ByCurrency, &now.First, &now.Last, &now.hasUnlistedFaults, &now.hasCarriedRows, &now.hasUnknownRows,
 		&now.countedRows, &now.absentRows, &now.hasEffectLists, &now.wasReplayed)
 	if err != nil {
 		return now, err

@@ -180,6 +180,7 @@ select (select coalesce(jsonb_object_agg(fault, found), '{}')
     count(distinct posicao) filter (where fault = 'lag') as lag,
     coalesce(round(sum(amount) filter (where fault <> 'lag'))::text, '') as amount,
     coalesce(round(sum(abs(amount)) filter (where fault <> 'lag'))::text, '') as absolute,
+    {{if and . .CurrencyColumn}}({{template "by currency" .}}){{else}}null::jsonb{{end}} as by_currency,
     min(ocorrido_em) filter (where fault <> 'lag' and isfinite(ocorrido_em)) as first,
     max(ocorrido_em) filter (where fault <> 'lag' and isfinite(ocorrido_em)) as last,
     coalesce(bool_or(unlisted), false) as unlisted,

@@ -47,6 +47,11 @@ const (
 		set refazer = refazer or (@state = 'aberta' and @unlisted and sem_lista_em is null)
 				-- Only a new simulation can tell whether the row of a fold has caught up, or has skipped an event.
 				or (estado = 'aberta' and @unknown)
+				-- The verdict opens again, as after a revert, and its simulation knows nothing of a later decision.
+				or (@state = 'aberta' and estado in ('reparada', 'em-ordem', 'reconhecida') and exists (
+					select from reprocessamento simulation join excecao decision using (manipulador)
+					where simulation.id = @check
+						and decision.vigente_em between simulation.planejado_em and clock_timestamp()))
 				-- The rejects are settled, and may have become events.
 				or (omitido ? 'Rejecting' and not @omitted::jsonb ? 'Rejecting') is true,
 			linhas_contadas = @counted_rows, linhas_ausentes = @absent_rows, linhas_ignoradas = @skipped_rows,

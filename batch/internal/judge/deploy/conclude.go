@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/judge/check"
+	"reprise.dev/reprise/batch/internal/replays/replayid"
 	"reprise.dev/reprise/batch/internal/support/roundtrip"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -44,6 +45,11 @@ const (
 				and simulation.janela_de <= @first and simulation.janela_ate > @last
 				-- Nobody has accepted members of the change since the simulation began.
 				and (version.aceita_em < simulation.iniciado_em) is not false
+				-- Nobody has overridden a row or lifted an override since, nor taken back an apply of the simulation.
+				and not exists (
+					select from excecao where manipulador = version.manipulador and mudanca is null and vigente_em is not null
+						and greatest(vigente_em, suspensa_em) between simulation.iniciado_em and clock_timestamp())
+				and not exists (select from reprocessamento where simulacao_id = simulation.id and revertido_em is not null)
 				-- A simulation is used up once it has been applied and all effects are settled. Any remaining
 				-- differences then need a new simulation. The last subquery below has the exceptions.
 				and (not @all_settled or not exists (select from reprocessamento where simulacao_id = simulation.id)
@@ -60,9 +66,10 @@ const (
 )
 
 // concludeChange derives a change's finding from its compared days, and stores it. It reports whether the runner may
-// have new work as a result.
-func (w *Watcher) concludeChange(ctx context.Context, watched *watchedHandler) (hasNewWork bool, err error) {
-	var outdated string
+// have new work as a result, and names the simulation that a new one has replaced.
+func (w *Watcher) concludeChange(ctx context.Context, watched *watchedHandler) (
+	hasNewWork bool, outdated string, err error,
+) {
 	err = db.InTx(ctx, w.Pool, func(tx pgx.Tx) error {
 		if _, err := tx.Exec(ctx, lockHandlerSQL, watched.Handler); err != nil {
 			return err
@@ -104,12 +111,9 @@ func (w *Watcher) concludeChange(ctx context.Context, watched *watchedHandler) (
 		return err
 	})
 	if db.IsNoRows(err) {
-		return false, nil
+		return false, "", nil
 	}
-	if err == nil && outdated != "" {
-		err = w.removeSimulation(ctx, outdated)
-	}
-	return hasNewWork, err
+	return hasNewWork, outdated, err
 }
 
 func (v codeVersion) followsConclusion(at *time.Time) bool {
@@ -189,8 +193,12 @@ func (w *Watcher) ensureSimulation(ctx context.Context, tx pgx.Tx, v codeVersion
 	if err != nil || serves {
 		return false, err
 	}
+	name := v.Name()
+	if v.Simulation != "" {
+		name = replayid.After(v.Simulation)
+	}
 	r, err := w.Store.QueueIn(ctx, tx, replay.Request{
-		ID: v.Name(), Handler: v.Change.Handler, Priority: 4,
+		ID: name, Handler: v.Change.Handler, Priority: 4,
 		Scope: replay.Scope{From: &from, To: &to, Zone: v.zone.String()},
 	})
 	if err == nil {

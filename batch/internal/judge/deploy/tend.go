@@ -94,28 +94,43 @@ func (w *Watcher) tendHandler(ctx context.Context, round Round, watched *watched
 		if err != nil || !done {
 			return false, err
 		}
-		hasNewWork, err = w.concludeChange(ctx, watched)
+		var outdated string
+		hasNewWork, outdated, err = w.concludeChange(ctx, watched)
+		if err == nil && outdated != "" {
+			err = w.removeSimulation(ctx, outdated)
+		}
 		if err != nil {
 			return false, err
 		}
 	}
-	for _, name := range watched.schedules {
-		outdated, err := check.Outdated(ctx, w.Pool, name, watched.Handler, watched.Days, round.Since, round.arrivals)
-		if err != nil {
-			return hasNewWork, err
-		}
-		for _, id := range outdated {
-			queued, err := w.Store.RecheckUnder(ctx, id, w.tolerances[name])
-			if err != nil {
-				return hasNewWork, err
-			}
-			hasNewWork = hasNewWork || queued
-		}
+	hasQueued, err := w.queueOutdatedChecks(ctx, round, watched)
+	hasNewWork = hasNewWork || hasQueued
+	if err != nil {
+		return hasNewWork, err
 	}
 	if !hasNewWork {
 		hasNewWork, err = w.lookBeyondDays(ctx, round, watched, newComparer)
 	}
 	return hasNewWork, errors.Join(err, w.removeObsolete(ctx, watched))
+}
+
+func (w *Watcher) queueOutdatedChecks(ctx context.Context, round Round, watched *watchedHandler) (
+	hasQueued bool, err error,
+) {
+	for _, name := range watched.schedules {
+		outdated, err := check.Outdated(ctx, w.Pool, name, watched.Handler, watched.Days, round.Since, round.arrivals)
+		if err != nil {
+			return hasQueued, err
+		}
+		for _, id := range outdated {
+			queued, err := w.Store.RecheckUnder(ctx, id, w.tolerances[name])
+			if err != nil {
+				return hasQueued, err
+			}
+			hasQueued = hasQueued || queued
+		}
+	}
+	return hasQueued, nil
 }
 
 // isAtRest reports whether a round can skip the comparison of this version. It can if no day needs work, all accepted

@@ -151,7 +151,7 @@ func (p *rangeWork) judgeFinished(effect wantedEffect, entry ledger.Entry, recor
 	if err != nil {
 		truth = effect.Content
 	}
-	differences, last := p.compareLastSent(replay.Thread{
+	differences, told, last := p.compareLastSent(replay.Thread{
 		EventID: effect.event.ID, Kind: effect.Kind, Part: effect.Part,
 		First: entry.Content, Right: entry.HasContent(truth),
 	}, truth, recorded)
@@ -173,7 +173,9 @@ func (p *rangeWork) judgeFinished(effect wantedEffect, entry ledger.Entry, recor
 		return slices.Contains(expectation.Reworded, d.Member)
 	})
 	key := ledger.PartKey(effect.event.ID, effect.Kind, effect.Part)
-	p.addDifference(p.describeDifference(replay.FaultOtherValue, effect.event, key, kind, differences, nil))
+	found := p.describeDifference(replay.FaultOtherValue, effect.event, key, kind, differences, nil)
+	noteCurrencies(found.members, told, truth)
+	p.addDifference(found)
 	p.listToldOtherwise(effect.event, key, differences)
 }
 
@@ -212,26 +214,26 @@ const (
 // the expected content. If corrections were sent, the latest correction is compared instead of the original effect.
 func (p *rangeWork) compareLastSent(t replay.Thread, truth json.RawMessage,
 	recorded ledgerRows,
-) ([]accepted.Difference, correctionState) {
+) (differences []accepted.Difference, told json.RawMessage, last correctionState) {
 	t.Follow(p.Rules, recorded.corrections)
 	next := t.Next(p.Rules[t.Kind], truth, "")
 	if !next.Differs {
-		return nil, correctionUntried
+		return nil, nil, correctionUntried
 	}
-	differences := accepted.OfContents(next.Told, truth)
+	differences = accepted.OfContents(next.Told, truth)
 	// The list can be empty although the hashes differ. For example, 1.0 and 1 hash differently but are equal values.
 	if len(differences) == 0 {
-		return nil, correctionUntried
+		return nil, nil, correctionUntried
 	}
 	for _, e := range t.Later {
 		switch same := e.Kind == next.Kind && e.Part == next.Part; {
 		case e.State != ledger.Done, same && e.Result == ledger.Refused:
-			return differences, correctionUnsettled
+			return differences, next.Told, correctionUnsettled
 		case same && e.Result == ledger.Discarded:
-			return differences, correctionDiscarded
+			return differences, next.Told, correctionDiscarded
 		}
 	}
-	return differences, correctionUntried
+	return differences, next.Told, correctionUntried
 }
 
 func (p *rangeWork) judgeUnwanted(event *projection.Event, entry ledger.Entry, recorded ledgerRows) {
@@ -242,7 +244,7 @@ func (p *rangeWork) judgeUnwanted(event *projection.Event, entry ledger.Entry, r
 	if isWantedUnderOtherName {
 		return
 	}
-	differences, last := p.compareLastSent(
+	differences, _, last := p.compareLastSent(
 		replay.Thread{EventID: event.ID, Kind: entry.Kind, Part: entry.Part, First: entry.Content}, nil, recorded)
 	if differences == nil || last == correctionDiscarded || event.Expectation(kind, entry.Part).Stays {
 		return

@@ -201,6 +201,7 @@ func (p *rangeWork) judgeState(event *projection.Event, row replay.DiffRow, lags
 	isUnversioned := !hasVersion && p.Within != nil && row.BeforeVersion != nil && *row.BeforeVersion == 0
 	if (hasVersion || isUnversioned) && !row.Deleted() {
 		wrong := p.describeDifference(replay.FaultWrong, event, event.Order, "", accepted.OfRow(p.Table, row), &row)
+		p.noteCurrenciesOfRow(wrong.members, row)
 		wrong.isOfAnyDay = p.lastCompared[event.Order].isStateless
 		wrong.isUnversioned = isUnversioned
 		p.addDifference(wrong)

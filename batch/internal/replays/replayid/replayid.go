@@ -5,6 +5,7 @@ import (
 	"context"
 	"regexp"
 	"strconv"
+	"strings"
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/replay"
@@ -22,16 +23,24 @@ const (
 		select exists (select from reprocessamento where id = $1 and (estado = 'cancelado' or revertido_em is not null))`
 )
 
-// Free returns an id that no replay has: the given one, or that one with a number.
+// Free returns an id that no replay has: the given one, or one of those that follow it.
 func Free(ctx context.Context, q db.Querier, id string) (string, error) {
-	base := numbered.ReplaceAllString(id, "")
-	for number := 2; ; number++ {
+	for ; ; id = After(id) {
 		var isTaken bool
 		if err := q.QueryRow(ctx, takenSQL, id).Scan(&isTaken); err != nil || !isTaken {
 			return id, err
 		}
-		id = WithNumber(base, number)
 	}
+}
+
+// After returns an id with the next number. A simulation that replaces another is named so, and never by a lower number
+// that has become free, because somebody may be about to approve the one that they saw under that name.
+func After(id string) string {
+	number, err := strconv.ParseInt(strings.TrimPrefix(numbered.FindString(id), "."), 10, 32)
+	if err != nil {
+		number = 1
+	}
+	return WithNumber(numbered.ReplaceAllString(id, ""), int(number)+1)
 }
 
 // WithNumber appends a number to an id, and shortens the id if it would get too long.

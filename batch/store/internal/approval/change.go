@@ -12,7 +12,12 @@ import (
 )
 
 // A person who simulates by hand has looked at the code. Checks and changes offer their repair unasked.
-const doubtSQL = `select` + query.IsCheck + ` from reprocessamento r where id = $1 and` + query.Doubted
+// That also holds for a simulation of the present finding that a newer one has replaced.
+const doubtSQL = `
+	select` + query.IsCheck + ` or exists (
+		select from mudanca
+		where manipulador = r.manipulador and substituida_em is null and 'change-' || numero = split_part(r.id, '.', 1))
+	from reprocessamento r where id = $1 and` + query.Doubted
 
 // readDoubt reports whether the code of a simulation's handler is in doubt, and whether its approver has to accept
 // that.

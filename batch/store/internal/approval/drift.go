@@ -43,8 +43,11 @@ func (s Service) AppliedAs(ctx context.Context, id string) ([]message.Message, e
 }
 
 // listDrift lists what has changed since a simulation, so that the approver knows how far its figures still hold. It
-// looks at earlier applies of it, the rows of its diff, the events in its scope, and the configuration.
-func (s Service) listDrift(ctx context.Context, simulation replay.Replay) ([]message.Message, error) {
+// looks at earlier applies of it, the rows of its diff, the events in its scope, and the configuration. Events that
+// have arrived since also go on the sheet.
+func (s Service) listDrift(ctx context.Context, simulation replay.Replay, sheet *replay.ApprovalSheet) (
+	[]message.Message, error,
+) {
 	handler, err := s.Handlers.Get(simulation.Handler)
 	if err != nil {
 		return nil, err
@@ -93,6 +96,7 @@ func (s Service) listDrift(ctx context.Context, simulation replay.Replay) ([]mes
 	}
 	if simulation.Summary != nil && events != simulation.Summary.Events {
 		drift = append(drift, message.ScopeMoved(events, simulation.Summary.Events))
+		sheet.LaterEvents = max(0, events-simulation.Summary.Events)
 	}
 	for _, d := range s.Differences(simulation) {
 		drift = append(drift, message.ConfigMoved(d.Key, d.Want, d.Have))

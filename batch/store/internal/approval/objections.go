@@ -44,6 +44,7 @@ func (s Service) leaveDoubtfulRows(ctx context.Context, preview *replay.Approval
 		preview.Warnings = append(preview.Warnings, held.AsOverwritten()...)
 	default:
 		preview.Warnings = append(preview.Warnings, held.AsHeld()...)
+		preview.Sheet.Hold(replay.HeldBack{Reason: replay.HoldDoubtful, Count: held.Count()})
 		preview.LeftOut.Orders = slices.Sorted(slices.Values(append(doubts.HeldKeys(), preview.LeftOut.Orders...)))
 	}
 	if weak := doubts.Weak(); weak != nil {

@@ -47,16 +47,14 @@ func (s Service) PreviewOf(ctx context.Context, approved replay.Approval) (repla
 	if err := s.warnOfStops(ctx, &preview); err != nil {
 		return preview, err
 	}
-	if err := s.warnOfForestalled(ctx, &preview); err != nil {
-		return preview, err
-	}
+	warnOfForestalled(&preview)
 	if err := s.warnOfObjections(ctx, &preview, spared.Orders); err != nil {
 		return preview, err
 	}
 	if err := s.warnOfSlips(ctx, &preview); err != nil {
 		return preview, err
 	}
-	drift, err := s.listDrift(ctx, preview.Simulation)
+	drift, err := s.listDrift(ctx, preview.Simulation, preview.Sheet)
 	preview.Drift = append(preview.Drift, drift...)
 	return preview, err
 }
@@ -91,7 +89,9 @@ func (s Service) outlineApproval(ctx context.Context, approved replay.Approval) 
 		Limits:      *cmp.Or(approved.Limits, &simulation.Limits),
 		LeftOut:     leftOut,
 		Moved:       s.Differences(simulation), Drift: []message.Message{},
+		Sheet: &replay.ApprovalSheet{},
 	}
+	preview.Sheet.Hold(replay.HeldBack{Reason: replay.HoldLeftOut, Count: int64(len(leftOut.Orders))})
 	if simulation.Summary != nil {
 		preview.Effects = maps.Clone(simulation.Summary.Effects)
 	}

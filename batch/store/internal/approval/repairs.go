@@ -8,7 +8,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/effects/forestalled"
 	"reprise.dev/reprise/batch/internal/rows/repaired"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
@@ -43,6 +42,8 @@ func (s Service) leaveRepairedRows(ctx context.Context, preview *replay.Approval
 			strings.Join(rows.Repairs, ", "), rows.Count)))
 	default:
 		preview.Warnings = append(preview.Warnings, rows.AsRows())
+		preview.Sheet.Hold(replay.HeldBack{Reason: replay.HoldRepaired, Count: rows.Count, Repairs: rows.Repairs})
+		preview.Sheet.IsUpperBound = rows.Count > int64(len(rows.Keys))
 		preview.LeftOut.Orders = slices.Compact(slices.Sorted(slices.Values(append(rows.Keys,
 			preview.LeftOut.Orders...))))
 	}
@@ -62,15 +63,15 @@ func (s Service) releaseRepairedRows(ctx context.Context, tx pgx.Tx, apply repla
 }
 
 // warnOfForestalled names the repairs that may have sent some of the effects.
-func (s Service) warnOfForestalled(ctx context.Context, preview *replay.ApprovalPreview) error {
-	if len(preview.Sends) == 0 || preview.Simulation.Scope.IsOfRepairFile() {
-		return nil
-	}
-	return db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
-		effects, err := forestalled.InSimulation(ctx, tx, preview.Simulation.ID)
-		if effects.Count > 0 {
-			preview.Warnings = append(preview.Warnings, effects.AsEffects())
+func warnOfForestalled(preview *replay.ApprovalPreview) {
+	var effects replay.OfRepairs
+	for _, held := range preview.Sheet.Held {
+		if held.Reason == replay.HoldForestalled {
+			effects.Count += held.Count
+			effects.Repairs = slices.Compact(slices.Sorted(slices.Values(append(effects.Repairs, held.Repairs...))))
 		}
-		return err
-	})
+	}
+	if effects.Count > 0 {
+		preview.Warnings = append(preview.Warnings, effects.AsEffects())
+	}
 }

@@ -136,6 +136,8 @@ func (s Service) warnOfRows(ctx context.Context, preview *replay.ApprovalPreview
 		return nil, err
 	}
 	warn(edited, message.KeepsEdited)
+	preview.Sheet.Hold(replay.HeldBack{Reason: replay.HoldEdited, Count: edited.Count})
+	preview.Sheet.IsUpperBound = preview.Sheet.IsUpperBound || edited.Count > int64(len(edited.Keys))
 	spared := slices.Concat(leftOut, edited.Keys)
 	type rowConcern struct {
 		sql     string

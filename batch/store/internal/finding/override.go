@@ -3,6 +3,7 @@ package finding
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
@@ -10,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/judge/check"
+	"reprise.dev/reprise/batch/internal/rows/repaired"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
@@ -100,6 +102,34 @@ func (s Service) AcknowledgeKeeping(ctx context.Context, id, note string, seen *
 	return s.recordOverride(ctx, handler.Name(), rows, note, func(tx pgx.Tx) error {
 		return s.acknowledgeIn(ctx, tx, id, note, seen)
 	})
+}
+
+// OverrideRepairedRows overrides the rows of a simulation that differ because a repair file has written them.
+func (s Service) OverrideRepairedRows(ctx context.Context, id, note string) (change.Override, error) {
+	simulation, err := s.Replay(ctx, id)
+	if err != nil {
+		return change.Override{}, err
+	}
+	handler, err := s.Handlers.Get(simulation.Handler)
+	if err != nil {
+		return change.Override{}, err
+	}
+	table, err := s.Table(ctx, handler)
+	var rows replay.OfRepairs
+	if err == nil && table != nil {
+		err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) (err error) {
+			rows, err = repaired.InSimulation(ctx, tx, simulation, table, math.MaxInt32)
+			return err
+		})
+	}
+	if err != nil {
+		return change.Override{}, err
+	}
+	if rows.Count == 0 {
+		return change.Override{}, bilingual.Errorf("%s has no row that a repair has written: %w",
+			"%s não tem linha que um reparo tenha gravado: %w", id, replay.ErrState)
+	}
+	return s.Override(ctx, change.OverrideRequest{Handler: handler.Name(), Keys: rows.Keys, Note: note})
 }
 
 // recordOverride stores an override, after another decision in the same transaction.

@@ -3,9 +3,7 @@ package counts
 import (
 	"cmp"
 	"encoding/json"
-	"math/big"
 	"slices"
-	"strings"
 
 	"github.com/tidwall/gjson"
 
@@ -18,8 +16,7 @@ import (
 // Sum is the exact sum of a column.
 type Sum struct {
 	Column string
-	total  big.Rat
-	places int
+	total  facts.Total
 	// Nulls counts the rows without a value.
 	Nulls int64
 
@@ -35,13 +32,9 @@ func (s *Sum) Range() (least, greatest json.Number) {
 }
 
 func (s *Sum) add(value gjson.Result) {
-	exact, isNumber := new(big.Rat).SetString(value.Raw)
-	if !isNumber {
+	if !s.total.Add(value.Raw) {
 		return
 	}
-	_, fraction, _ := strings.Cut(value.Raw, ".")
-	s.places = max(s.places, len(fraction))
-	s.total.Add(&s.total, exact)
 	if s.least.Raw == "" || value.Num < s.least.Num {
 		s.least = value
 	}
@@ -51,10 +44,10 @@ func (s *Sum) add(value gjson.Result) {
 }
 
 // HasFraction reports whether any value had decimal places.
-func (s *Sum) HasFraction() bool { return s.places > 0 }
+func (s *Sum) HasFraction() bool { return s.total.HasFraction() }
 
 // Total has as many decimal places as the longest value had.
-func (s *Sum) Total() string { return s.total.FloatString(s.places) }
+func (s *Sum) Total() string { return s.total.String() }
 
 // MarshalJSON writes the total as a number.
 func (s *Sum) MarshalJSON() ([]byte, error) {

@@ -285,8 +285,8 @@ func (r *repairing) showPlan(ctx context.Context, simulation replay.Replay) (pla
 		return plan, err
 	}
 	r.Report.Plan = &plan
-	r.Out.Fact(text.Text{"database", "banco"}, sheet.AsIs, r.Database.Name())
 	r.Out.Planned(plan, text.Text{"canary", "canário"})
+	r.Out.Fact(text.Text{"database", "banco"}, sheet.AsIs, r.Database.Name())
 	r.showRecord()
 	for _, warning := range plan.Warnings {
 		// For a kind that the ledger has never seen, a repair has a rule instead of a warning.

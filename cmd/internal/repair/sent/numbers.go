@@ -7,7 +7,6 @@ import (
 	"math/big"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 
@@ -98,44 +97,24 @@ func currencyIn(object gjson.Result) (currency string) {
 	return currency
 }
 
-// total is an exact sum. Most amounts are whole, and those cost no allocation.
-type total struct {
-	whole  int64
-	others big.Rat
-	places int
-}
-
-func (t *total) add(text string) {
-	if value, err := strconv.ParseInt(text, 10, 32); err == nil {
-		t.whole += value
-	} else if exact, isNumber := new(big.Rat).SetString(text); isNumber {
-		_, fraction, _ := strings.Cut(text, ".")
-		exactPlaces, _ := exact.FloatPrec()
-		t.places = max(t.places, len(fraction), exactPlaces)
-		t.others.Add(&t.others, exact)
-	}
-}
-
-func (t *total) exact() *big.Rat { return new(big.Rat).Add(&t.others, big.NewRat(t.whole, 1)) }
-
-func addTo[Key comparable](totals map[Key]*total, key Key, text string) {
+func addTo[Key comparable](totals map[Key]*facts.Total, key Key, text string) {
 	if totals[key] == nil {
-		totals[key] = new(total)
+		totals[key] = new(facts.Total)
 	}
-	totals[key].add(text)
+	totals[key].Add(text)
 }
 
 // Sums adds up the numbers of some requests, and beside them the columns of their rows. Its zero value is empty.
 type Sums struct {
-	ofMembers map[number]*total
-	ofColumns map[string]*total
+	ofMembers map[number]*facts.Total
+	ofColumns map[string]*facts.Total
 }
 
 // Add takes a request, and the content of which it was made. A group has its rows in that.
 func (s *Sums) Add(request, content json.RawMessage) {
 	if s.ofMembers == nil {
-		s.ofMembers = map[number]*total{}
-		s.ofColumns = map[string]*total{}
+		s.ofMembers = map[number]*facts.Total{}
+		s.ofColumns = map[string]*facts.Total{}
 	}
 	row := gjson.ParseBytes(content)
 	currency := cmp.Or(currencyIn(row), currencyIn(row.Get("rows.0")))
@@ -166,7 +145,7 @@ func (s *Sums) All() (sums facts.Sums) {
 	}) {
 		sum := s.ofMembers[key]
 		sums = append(sums, facts.Sum{
-			Member: key.member, Currency: key.currency, Total: json.Number(sum.exact().FloatString(sum.places)),
+			Member: key.member, Currency: key.currency, Total: json.Number(sum.String()),
 		})
 	}
 	return sums
@@ -176,13 +155,13 @@ func (s *Sums) All() (sums facts.Sums) {
 func (s *Sums) BeyondColumns() facts.Sums {
 	ofMember := map[string]*big.Rat{}
 	for key, sum := range s.ofMembers {
-		ofMember[key.member] = new(big.Rat).Add(cmp.Or(ofMember[key.member], new(big.Rat)), sum.exact())
+		ofMember[key.member] = new(big.Rat).Add(cmp.Or(ofMember[key.member], new(big.Rat)), sum.Exact())
 	}
 	return slices.DeleteFunc(s.All(), func(sum facts.Sum) bool {
 		for column, ofColumn := range s.ofColumns {
 			// The plan has no sum of the ids, and an amount equals that only by chance.
 			isChance := factsOf(lastName(column)).isIdentifier && factsOf(lastName(sum.Member)).isAmount
-			if !isChance && ofColumn.exact().Cmp(ofMember[sum.Member]) == 0 {
+			if !isChance && ofColumn.Exact().Cmp(ofMember[sum.Member]) == 0 {
 				return true
 			}
 		}

@@ -1,0 +1,132 @@
+package query
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/money"
+	"reprise.dev/reprise/batch/internal/rows/tablesql"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/state"
+)
+
+// rowGroupsSQL sums up the changed and the new rows of a diff by their currencies, apart from the keys @without. With
+// @looks_ahead it also says which of them an apply would no longer write.
+var rowGroupsSQL = tablesql.Parse(`
+	select diff.antes is null and diff.antes_estado is null as is_new,
+		(diff.depois_estado = 'null') is true as is_deleted,
+		coalesce(currency.before, '') as currency_before, coalesce(currency.after, '') as currency_after,
+		case when not @looks_ahead::boolean then ''
+			-- The row has the simulated values by now.
+			when case when diff.depois_estado = 'null' then stored.{{.Version}} is null
+				{{- if .Integer}} else {{.Stored "stored"}} = diff.depois end
+				{{- else}} else {{.ImageStored "stored"}} = diff.depois_estado end{{end}} then 'right'
+			-- An apply of a fold goes on to the row's newest event, so it may well write a newer row.
+			{{- if not .Folds}}
+			when coalesce(stored.{{.Version}}, {{.Tombstone "diff.pedido_id"}}) > diff.depois_versao then 'newer'
+			{{- end}}
+			when diff.pedido_id in (select chave from overridden) and exists (
+				select from overridden kept
+				where kept.chave = diff.pedido_id and kept.versao >= diff.depois_versao and case
+					when kept.valores = 'null' then stored.{{.Version}} is null
+					when kept.valores = '{}' then false
+					when diff.depois_estado is null or diff.depois_estado = 'null' then true
+					else diff.depois_estado || kept.valores = {{.ImageStored "stored"}} end) then 'overridden'
+			{{- if .Required}}
+			when stored.{{.Version}} is null then 'rowless'
+			{{- end}}
+			else '' end as hindrance,
+		count(*) as rows, coalesce(sum(diff.antes), 0)::text as before, sum(diff.depois)::text as after
+	from reprocessamento_diff diff
+	left join lateral (
+		select * from {{.Name}} stored where {{.MatchEvent "stored" "diff.pedido_id"}} offset 0) stored on true
+	cross join lateral (
+		select {{.Currency "diff.antes_estado" "stored" "diff.pedido_id"}} as before,
+			case when diff.depois_estado = 'null' then {{.Currency "diff.antes_estado" "stored" "diff.pedido_id"}}
+				else {{.Currency "diff.depois_estado" "stored" "diff.pedido_id"}} end as after) currency
+	where diff.execucao_id = @replay and (diff.pedido_id = any(@without::text[])) is not true
+		and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)
+	group by 1, 2, 3, 4, 5`, nil)
+
+// withOverriddenSQL has the values that people have kept since the replay began.
+const withOverriddenSQL = `
+	with overridden as materialized (
+		select kept.chave, kept.versao, kept.valores from reprocessamento simulation
+		join excecao decision on decision.manipulador = simulation.manipulador and decision.mudanca is null
+			and decision.vigente_em > simulation.iniciado_em and decision.suspensa_em is null
+		join excecao_valor kept on kept.excecao = decision.numero and kept.efeitos is not null
+		where simulation.id = @replay)`
+
+// rowGroup is a row of [rowGroupsSQL].
+type rowGroup struct {
+	IsNew, IsDeleted              bool
+	CurrencyBefore, CurrencyAfter string
+	Hindrance                     replay.HoldReason
+	Rows                          int64
+	Before, After                 string
+}
+
+func readRowGroups(ctx context.Context, q db.Querier, table *state.Table, id string, without []string, looksAhead bool) (
+	[]rowGroup, error,
+) {
+	groups, err := db.Collect(ctx, q, pgx.RowToStructByName[rowGroup], withOverriddenSQL+rowGroupsSQL(table),
+		pgx.StrictNamedArgs{"replay": id, "without": without, "looks_ahead": looksAhead})
+	if err != nil {
+		return nil, fmt.Errorf("sums of the rows of %s: %w", id, err)
+	}
+	return groups, nil
+}
+
+// sumUpRows adds up the groups that nothing hinders.
+func sumUpRows(groups []rowGroup) (rows replay.RowsToWrite) {
+	for _, group := range groups {
+		switch {
+		case group.Hindrance != "":
+		case group.IsNew:
+			rows.New += group.Rows
+			rows.NewSums = rows.NewSums.Plus(money.Shifts{{Currency: group.CurrencyAfter, Before: "0", After: group.After}})
+		default:
+			rows.Changed += group.Rows
+			rows.ChangedSums = rows.ChangedSums.Plus(
+				money.ShiftOf(group.Before, group.CurrencyBefore, group.After, group.CurrencyAfter))
+			if group.IsDeleted {
+				rows.Deleted += group.Rows
+			}
+		}
+	}
+	return rows
+}
+
+// tableOfReplay returns nil if the replay's handler has no table, or is not known here.
+func (s *Reader) tableOfReplay(ctx context.Context, id string) (*state.Table, error) {
+	var name string
+	err := s.pool.QueryRow(ctx, `select manipulador from reprocessamento where id = $1`, id).Scan(&name)
+	if handler, isKnown := s.handlers[name]; isKnown {
+		return s.Table(ctx, handler)
+	}
+	if db.IsNoRows(err) {
+		return nil, nil
+	}
+	return nil, err
+}
+
+// splitByCurrency completes the totals of a diff whose rows name their currencies.
+func (s *Reader) splitByCurrency(ctx context.Context, totals *replay.DiffTotals, id string, without []string) error {
+	if totals.Shape.Currency == "" {
+		return nil
+	}
+	table, err := s.tableOfReplay(ctx, id)
+	if err != nil || table == nil {
+		return err
+	}
+	return db.LongTx(ctx, s.pool, func(tx pgx.Tx) error {
+		groups, err := readRowGroups(ctx, tx, table, id, without, false)
+		rows := sumUpRows(groups)
+		totals.ChangedByCurrency = rows.ChangedSums.IfNamed()
+		totals.NewByCurrency = rows.NewSums.IfNamed()
+		return err
+	})
+}

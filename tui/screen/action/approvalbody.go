@@ -1,0 +1,104 @@
+package action
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"reprise.dev/reprise/tui/component/form"
+	"reprise.dev/reprise/tui/layout"
+	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/text"
+)
+
+// body has the sheet, the warnings and the details, in this sequence, because a small screen shows only the beginning.
+func (d approvalDialog) body(values form.Values, w int) layout.Block {
+	e := d.env
+	if d.needsNewSheet(values) {
+		return e.Paragraph(e.S(text.Text{
+			"These choices change what the apply does. Go on to see its new sheet; nothing is queued yet.",
+			"Estas escolhas mudam o que a aplicação faz. Continue para ver o novo resumo; nada entra na fila ainda.",
+		}), e.Theme.Text, w)
+	}
+	sheet := e.Facts()
+	for _, part := range e.ApprovalSheet(d.preview, d.limitsOf(values)) {
+		label, style := part.Label, e.Theme.Bold
+		if part.IsHeld {
+			style = e.Theme.Warn
+		}
+		for _, line := range part.Lines {
+			sheet.Add(label, line, style)
+			label = text.Text{}
+		}
+	}
+	return slices.Concat(sheet.Block(w), d.warnings(w), d.details(values, w))
+}
+
+// warnings begins with their number, so that a reader knows of those that are a page away.
+func (d approvalDialog) warnings(w int) (lines layout.Block) {
+	e, p := d.env, d.preview
+	var said []string
+	for _, warning := range slices.Concat(p.Warnings, p.Drift) {
+		said = append(said, e.Message(warning))
+	}
+	if summary := p.Simulation.Summary; summary != nil && summary.GapCount > 0 {
+		said = append(said, e.Gaps(summary))
+	}
+	if len(p.Moved) > 0 {
+		said = append(said, e.S(text.ApproveMoved))
+	}
+	lines = screen.Attention(e, p.Simulation, w)
+	for _, warning := range said {
+		lines = append(lines, e.Paragraph(e.Theme.Warning+" "+warning, e.Theme.Warn, w)...)
+	}
+	if len(lines) == 0 {
+		return nil
+	}
+	beginsWarning := func(line string) bool {
+		return strings.Contains(line, e.Theme.Warning+" ") || strings.Contains(line, e.Theme.Failed+" ")
+	}
+	count := len(lines) - len(slices.DeleteFunc(slices.Clone(lines), beginsWarning))
+	title := e.S(text.Text{"%s {warning|warnings}", "%s {aviso|avisos}"}, e.Int(int64(count)))
+	return append(layout.Block{e.Section(title, "", w)}, lines...)
+}
+
+func (d approvalDialog) details(values form.Values, w int) layout.Block {
+	e, p := d.env, d.preview
+	simulation := p.Simulation
+	facts := e.Facts()
+	if !simulation.Scope.IsOfRepairFile() {
+		facts.Add(text.Text{"apply", "aplicação"}, text.Clean(p.NewID))
+	}
+	if limits := d.limitsOf(values); limits.Effects > 0 || simulation.Limits.Effects > 0 {
+		facts.Add(text.LabelLimit, e.Limit(limits, simulation))
+	}
+	if keys := p.LeftOut.Orders; len(keys) > 0 {
+		named := strings.Join(keys[:min(len(keys), 100)], ", ")
+		facts.Add(text.LabelLeftOut, e.S(text.LeftOutOrders, text.Truncate(text.Clean(named), 300)))
+	}
+	if p.Totals.Told > 0 {
+		facts.Add(text.LabelTold, e.S(text.ApproveTold, e.Int(p.Totals.Told), e.Int(p.Totals.Corrected)), e.Theme.Warn)
+		for _, sum := range p.Told {
+			facts.Add(text.Text{}, e.ToldSum(p.Totals.Shape.Measure, sum))
+		}
+	}
+	for _, k := range p.Sends {
+		facts.Add(text.LabelOldest, e.S(text.OldestOfKind, text.Clean(k.Kind), e.Time(k.Oldest), e.AgeInWords(k.Age)))
+	}
+	when := e.S(text.ApproveAtOnce)
+	if p.Hours != "" {
+		when = e.S(text.ApproveHours, text.Clean(p.Hours))
+	}
+	facts.Add(text.LabelSending, when).
+		Add(text.LabelScope, e.Scope(simulation.Scope)).
+		Add(text.LabelUTC, e.ScopeUTC(simulation.Scope)).
+		Add(text.LabelRequestedBy, text.Clean(p.RequestedBy))
+	lines := append(layout.Block{e.Section(e.S(text.Text{"Details", "Detalhes"}), "", w)}, facts.Block(w)...)
+	if summary := simulation.Summary; summary != nil && summary.GapsFrom != nil {
+		lines = append(lines, e.Paragraph(e.S(text.AccountGapsFrom, e.Int(*summary.GapsFrom)), e.Theme.Muted, w)...)
+	}
+	for _, kind := range slices.Sorted(maps.Keys(p.Rules)) {
+		lines = append(lines, e.Paragraph(text.Clean(kind)+": "+Rule(e, p.Rules[kind]), e.Theme.Muted, w)...)
+	}
+	return lines
+}

@@ -1,0 +1,108 @@
+package overview
+
+import (
+	"context"
+	"strings"
+
+	"github.com/charmbracelet/bubbles/key"
+	tea "github.com/charmbracelet/bubbletea"
+
+	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/tui/component/form"
+	"reprise.dev/reprise/tui/layout"
+	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/screen/action"
+	"reprise.dev/reprise/tui/text"
+)
+
+// repairKeeper can override the rows of a simulation that repair files have written, and no others.
+type repairKeeper interface {
+	OverrideRepairedRows(ctx context.Context, simulation, note string) (change.Override, error)
+}
+
+// closingKeys returns the keys that answer the finding of an entry. Deciding takes the key of "cancel", so it clashes
+// with no configured key.
+func (m *Model) closingKeys(e entry) []key.Binding {
+	_, closesChanges := m.source.(ChangeCloser)
+	_, closesChecks := m.source.(Closer)
+	_, runsCommands := m.source.(action.Commander)
+	switch {
+	case e.change != nil && closesChanges:
+		return m.keysOf(remedy.ForChange(*e.change))
+	case e.verdict.Open() && closesChecks:
+		return m.keysOf(remedy.ForVerdict(*e.verdict))
+	case len(e.decisions) > 0 && runsCommands:
+		return m.keysOf(nil)
+	}
+	return nil
+}
+
+// keysOf returns the key for a repair if that is advised, the key that keeps a repair file's rows if there are some,
+// and the key for the other answers.
+func (m *Model) keysOf(ways remedy.Ways) (keys []key.Binding) {
+	e := m.env
+	if ways.Offer(remedy.Approve) || ways.LeadTo(remedy.InApproval) {
+		keys = append(keys, e.Keys.Approve)
+	}
+	if _, canKeep := m.source.(repairKeeper); canKeep && ways.LeadTo(remedy.InRepairedRows) {
+		keep := e.Keys.Override
+		keep.SetHelp(keep.Help().Key, e.S(text.Text{"keep the repair", "manter o reparo"}))
+		keys = append(keys, keep)
+	}
+	decide := e.Keys.Cancel
+	decide.SetHelp(decide.Help().Key, e.S(text.Text{"decide", "decidir"}))
+	return append(keys, decide)
+}
+
+// closeFinding opens the dialog that a key asks for on the selected entry.
+func (m *Model) closeFinding(pressed tea.KeyMsg) tea.Cmd {
+	e, _ := m.current()
+	k := m.env.Keys
+	approver, _ := m.source.(action.Approver)
+	switch {
+	case !key.Matches(pressed, m.closingKeys(e)...):
+		return nil
+	case e.change != nil && key.Matches(pressed, k.Approve):
+		return action.Approve(m.env, approver, replay.Replay{ID: e.change.Simulation}, "")
+	case e.change != nil && key.Matches(pressed, k.Override):
+		return m.keepRepairedRows(e.change.Simulation, *e.change.Repair.Repaired)
+	case e.change != nil:
+		closer, _ := m.source.(ChangeCloser)
+		return changeDialog{env: m.env, closer: closer, change: *e.change}.open()
+	case !e.verdict.Open():
+		commander, _ := m.source.(action.Commander)
+		return action.Decide(m.env, commander, e.about, e.decisions)
+	case key.Matches(pressed, k.Approve):
+		return action.Approve(m.env, approver, replay.Replay{ID: e.verdict.Replay}, e.verdict.Repair.ApplyID)
+	case key.Matches(pressed, k.Override):
+		return m.keepRepairedRows(e.verdict.Replay, *e.verdict.Left.Repaired)
+	}
+	closer, _ := m.source.(Closer)
+	return acknowledge(m.env, closer, *e.verdict)
+}
+
+// keepRepairedRows asks for a note, and overrides the rows of a simulation that repair files have written.
+func (m *Model) keepRepairedRows(simulation string, rows replay.OfRepairs) tea.Cmd {
+	e := m.env
+	keeper, _ := m.source.(repairKeeper)
+	said := e.S(text.Text{
+		"You tell checks and repairs to keep the %s {row|rows} that repair %s has written. The finding's other faults stay open. That override can be lifted.",
+		"Você diz às verificações e aos reparos que mantenham %s {linha gravada|linhas gravadas} pelo reparo %s. As outras falhas do achado seguem abertas. Essa exceção pode ser suspensa.",
+	}, e.Int(rows.Count), text.Clean(strings.Join(rows.Repairs, ", ")))
+	return e.Form(form.Spec{
+		Title:  e.S(text.Text{"Keep the rows of a repair", "Manter as linhas de um reparo"}),
+		Body:   func(_ form.Values, w int) layout.Block { return e.Paragraph(said, e.Theme.Text, w) },
+		Fields: []form.Field{action.NoteField(e, text.OverrideWhy)},
+		Submit: e.S(text.OverrideButton),
+		Do: func(values form.Values) (func() (tea.Msg, error), string) {
+			return func() (tea.Msg, error) {
+				ctx, cancel := context.WithTimeout(e.Ctx, screen.Long)
+				defer cancel()
+				override, err := keeper.OverrideRepairedRows(ctx, simulation, values["note"])
+				return screen.Changed{Toast: action.OverrideToast(e, override)}, err
+			}, ""
+		},
+	})
+}

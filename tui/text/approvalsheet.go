@@ -1,0 +1,149 @@
+package text
+
+import (
+	"slices"
+	"strings"
+
+	"reprise.dev/reprise/batch/facts"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// SheetPart is one of the parts with which an approval begins. Its lines are clean, and not yet wrapped.
+type SheetPart struct {
+	Label Text
+	Lines []string
+	// IsHeld marks the part about what the apply will not do.
+	IsHeld bool
+}
+
+// ApprovalSheet words what an apply will write, what it will send, and what it holds back. limits are those that the
+// approver has chosen.
+func (p *Printer) ApprovalSheet(preview replay.ApprovalPreview, limits replay.Limits) (parts []SheetPart) {
+	sheet := preview.AsSheet()
+	if !preview.Simulation.EffectsOnly() {
+		parts = append(parts, SheetPart{Label: labelWrites, Lines: p.rowsToWrite(sheet.Rows, preview.Totals.Shape.Measure)})
+	}
+	parts = append(parts, SheetPart{Label: labelSends, Lines: p.effectsToSend(preview, limits)})
+	var besides []string
+	if sheet.LaterEvents > 0 {
+		besides = append(besides, p.S(sheetLaterEvents, p.Int(sheet.LaterEvents)))
+	}
+	if sheet.IsUpperBound {
+		besides = append(besides, p.S(sheetUpperBound))
+	}
+	if besides != nil {
+		parts = append(parts, SheetPart{Label: labelBesides, Lines: besides})
+	}
+	held := SheetPart{Label: labelHolds, IsHeld: true}
+	for _, one := range sheet.Held {
+		held.Lines = append(held.Lines, p.heldBack(one))
+	}
+	if held.Lines != nil {
+		parts = append(parts, held)
+	}
+	return parts
+}
+
+func (p *Printer) rowsToWrite(rows replay.RowsToWrite, measure replay.Measure) (lines []string) {
+	// Without a unit, only its column says what a sum counts.
+	name := ""
+	if measure.Unit == "" {
+		name = CleanLine(measure.Column) + " "
+	}
+	if rows.Changed > 0 {
+		line := p.S(sheetChanged, p.ChangedRows(replay.DiffTotals{Changed: rows.Changed, Deleted: rows.Deleted}))
+		if measure.Column != "" {
+			line += "; " + name + p.MeasureShifts(measure, rows.ChangedSums, Text{"from %s to %s", "de %s para %s"})
+		}
+		lines = append(lines, line)
+	}
+	if rows.New > 0 {
+		line := p.S(sheetNew, p.Int(rows.New))
+		if measure.Column != "" {
+			line += "; " + name + p.MeasureSums(measure, rows.NewSums)
+		}
+		lines = append(lines, line)
+	}
+	if lines == nil {
+		return []string{p.S(sheetNoRow)}
+	}
+	return lines
+}
+
+func (p *Printer) effectsToSend(preview replay.ApprovalPreview, limits replay.Limits) (lines []string) {
+	sheet := preview.AsSheet()
+	if len(sheet.Effects) == 0 {
+		return []string{p.S(sheetNoEffect)}
+	}
+	if all := sheet.CountEffects(replay.Limits{}); sheet.CountEffects(limits) < all {
+		lines = append(lines, p.S(sheetLimited, p.Int(limits.Effects), p.Int(all)))
+	}
+	for _, effects := range sheet.Effects {
+		line := p.S(sheetEffects, CleanLine(effects.Kind), p.Int(effects.Count), CleanLine(effects.Provider))
+		line += p.recipientsOf(effects) + p.amountsOf(effects)
+		if effects.IsStopped {
+			line += p.S(sheetStopped)
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+// recipientsOf names one or two recipients, and counts more.
+func (p *Printer) recipientsOf(effects replay.EffectsToSend) string {
+	const mostNamed, widestName = 2, 32
+	whom, many := effects.Recipients, sheetAddresses
+	if whom.Count == 0 {
+		whom, many = effects.Keys, sheetKeys
+	}
+	names := make([]string, len(whom.Keys))
+	for i, name := range whom.Keys {
+		names[i] = Truncate(CleanLine(name), widestName)
+	}
+	switch {
+	case whom.Count == 0:
+		return ""
+	case whom.Count > mostNamed:
+		return p.S(many, p.Int(whom.Count))
+	}
+	return p.S(sheetFor, strings.Join(names, ", "))
+}
+
+func (p *Printer) amountsOf(effects replay.EffectsToSend) string {
+	if !effects.IsCorrection {
+		return p.inParentheses(sheetSum, effects.Sums)
+	}
+	// The members that a correction repeats as they were told would only hide the others.
+	told := slices.DeleteFunc(slices.Clone(effects.ToldSums), func(sum facts.Sum) bool {
+		return slices.Contains(effects.Sums, sum)
+	})
+	right := slices.DeleteFunc(slices.Clone(effects.Sums), func(sum facts.Sum) bool {
+		return slices.Contains(effects.ToldSums, sum)
+	})
+	switch {
+	case len(told) > 0 && len(right) > 0:
+		return p.S(sheetCorrectedSum, p.SumsByCurrency(right), p.SumsByCurrency(told))
+	case len(told) > 0:
+		return p.inParentheses(sheetRetractedSum, told)
+	}
+	return p.inParentheses(sheetRightSum, right)
+}
+
+func (p *Printer) inParentheses(format Text, sums facts.Sums) string {
+	if said := p.SumsByCurrency(sums); said != "" {
+		return p.S(format, said)
+	}
+	return ""
+}
+
+func (p *Printer) heldBack(held replay.HeldBack) string {
+	reasons, subject := heldEffects, CleanLine(held.Kind)+": "
+	if held.Kind == "" {
+		reasons, subject = heldRows, ""
+	}
+	said := subject + p.S(reasons[held.Reason], p.Int(held.Count))
+	if len(held.Repairs) > 0 {
+		said += " (" + CleanLine(strings.Join(held.Repairs, ", ")) + ")"
+	}
+	return said + p.inParentheses(sheetSum, held.Sums)
+}

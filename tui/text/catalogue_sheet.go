@@ -1,0 +1,89 @@
+package text
+
+import "reprise.dev/reprise/batch/replay"
+
+// These are the words of an approval's sheet.
+var (
+	labelWrites  = Text{"writes", "grava"}
+	labelSends   = Text{"sends", "envia"}
+	labelBesides = Text{"besides", "além"}
+	labelHolds   = Text{"holds", "retém"}
+
+	sheetChanged  = Text{"orders that change: %s", "pedidos que mudam: %s"}
+	sheetNew      = Text{"new orders: %s", "pedidos novos: %s"}
+	sheetNoRow    = Text{"no row will be written", "nenhuma linha será gravada"}
+	sheetNoEffect = Text{"none will be sent", "nenhum será enviado"}
+	sheetLimited  = Text{"only %s of these %s, and then it stops", "só %s destes %s, e depois para"}
+
+	sheetEffects   = Text{"%s: %s will go to provider %s", "%s: %s {irá|irão} para o provedor %s"}
+	sheetFor       = Text{", for %s", ", para %s"}
+	sheetAddresses = Text{", for %s addresses", ", para %s endereços"}
+	sheetKeys      = Text{", for %s orders", ", para %s pedidos"}
+	sheetStopped   = Text{", once the emergency stop is lifted", ", quando a parada de emergência for suspensa"}
+
+	sheetSum          = Text{" (sum to send: %s)", " (soma a enviar: %s)"}
+	sheetRightSum     = Text{" (right values: %s)", " (valores certos: %s)"}
+	sheetCorrectedSum = Text{" (%s, in place of %s)", " (%s, no lugar de %s)"}
+	sheetRetractedSum = Text{" (taking back %s)", " (retirando %s)"}
+
+	sheetLaterEvents = Text{
+		"whatever is due for %s {event|events} that arrived after the simulation, which no figure includes",
+		"o que couber a %s {evento que chegou|eventos que chegaram} após a simulação, e que nenhum número inclui",
+	}
+	sheetUpperBound = Text{
+		"so many rows stay that the figures above include some of them",
+		"tantas linhas ficam que os números acima incluem algumas delas",
+	}
+)
+
+var heldRows = map[replay.HoldReason]Text{
+	replay.HoldLeftOut: {"%s {row is|rows are} left out", "%s {linha fica|linhas ficam} de fora"},
+	replay.HoldRepaired: {
+		"%s {row stays|rows stay} as a repair wrote {it|them}", "%s {linha fica|linhas ficam} como um reparo gravou",
+	},
+	replay.HoldDoubtful: {
+		"%s {row stays|rows stay}, because {its|their} history is in doubt",
+		"%s {linha fica|linhas ficam}, porque o histórico está em dúvida",
+	},
+	replay.HoldEdited: {
+		"%s {row stays|rows stay} as edited since the simulation",
+		"%s {linha fica como editada|linhas ficam como editadas} após a simulação",
+	},
+	replay.HoldOverridden: {"%s {row stays|rows stay} as overridden", "%s {linha fica como fixada|linhas ficam como fixadas}"},
+	replay.HoldRowless: {
+		"%s missing {row|rows} cannot be created", "%s {linha ausente não pode ser criada|linhas ausentes não podem ser criadas}",
+	},
+	replay.HoldNewer: {"%s {row has|rows have} a newer event by now", "%s {linha já tem|linhas já têm} um evento mais novo"},
+	replay.HoldRight: {"%s {row is|rows are} right by now", "%s {linha já está certa|linhas já estão certas}"},
+}
+
+var heldEffects = map[replay.HoldReason]Text{
+	replay.HoldLeftOut: {"%s {is|are} left out", "%s {fica|ficam} de fora"},
+	replay.HoldKeyStays: {
+		"%s {is|are} not sent, because {its row stays|their rows stay}",
+		"%s não {sai|saem}, porque {sua linha fica|suas linhas ficam}",
+	},
+	replay.HoldForestalled: {
+		"%s {goes|go} to review, because a repair may have sent {it|them}",
+		"%s {vai|vão} para a revisão, porque um reparo pode {tê-lo|tê-los} enviado",
+	},
+	replay.HoldUncertain: {
+		"%s {is|are} left to review, because {it|they} may have left",
+		"%s {fica|ficam} para a revisão, porque {pode|podem} ter saído",
+	},
+	replay.HoldRefused: {
+		"%s {was|were} refused, and {waits|wait} for a reviewer", "%s {foi recusado, e espera|foram recusados, e esperam} um revisor",
+	},
+	replay.HoldTooOld: {
+		"%s {is|are} too old, and will wait for a reviewer", "%s {é antigo demais, e vai|são antigos demais, e vão} esperar um revisor",
+	},
+	replay.HoldBehind: {
+		"%s will go once the effect before {it|them} is settled", "%s {irá|irão} quando o efeito anterior se resolver",
+	},
+	replay.HoldUnderWay: {"%s {is|are} with another sender", "%s {está|estão} com outro remetente"},
+	replay.HoldErased:   {"%s {belongs|belong} to erased events", "%s {é|são} de eventos apagados"},
+	replay.HoldNewer:    {"%s {is|are} not wanted after a newer version", "%s {é dispensado|são dispensados} por versão mais nova"},
+	replay.HoldDropped: {
+		"%s {is|are} dropped with the effect before {it|them}", "%s {cai|caem} junto com o efeito anterior",
+	},
+}
