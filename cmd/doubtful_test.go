@@ -407,3 +407,28 @@ func TestP33_Objection_MissingMailOfAKeptRow(t *testing.T) {
 	m.want(exitDone, "override", "add", "A-1", "--note", "a bonus")
 	m.wantObjection(2, "lack an effect from before it: 1 (")
 }
+
+func TestP33_UnlistedType_IsHeldBehindManyOtherKeys(t *testing.T) {
+	m := newFoldTeam(t)
+	m.book("paid", 9990, 9999, 100, 5)
+	m.book("bonus", 9997, 9999, 50, 2)
+	m.book("paid", 9990, 9999, 100, 2)
+	m.book("bonus", 9997, 9999, 50, 2)
+	// These keys come first by name. Their rows are right, and their mails are missing.
+	m.exec(`with happened as (
+			select key, added.versao from generate_series(1, 10000) n, concat('A-0', n) key,
+				evento_arquivado_acrescenta('early-' || n, 'paid', key, '{"cents": 1000}', $1::timestamptz) added)
+		insert into fees select key, versao, 100, 'fee' from happened`, m.today.AddDate(0, 0, -2))
+	m.replay("all", "1:20000")
+	m.answers("replay approve all --dry-run", exitDone, "leaves alone: 3 (A-9997, A-9998, A-9999)")
+}
+
+func TestP33_AcceptedHistory_CoversNoLaterDoubt(t *testing.T) {
+	m := newTeamWithBonuses(t)
+	m.replay("all", "1:100")
+	m.want(exitDone, "replay", "approve", "all", "--accept", "history", "--without-kind", notify)
+	m.book("bonus", 8, 8, 50, 1)
+	m.book("paid", 8, 8, 100, 1)
+	m.run("replay", "run", "apply-all")
+	m.wantAllFees("200 200 200 200 200 200 200 350")
+}

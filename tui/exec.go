@@ -51,8 +51,7 @@ func (c *promptedCommand) Run() error {
 	if hasRun := err == nil || errors.As(err, new(*exec.ExitError)); !hasRun {
 		return err
 	}
-	// Ctrl-C has reached the dashboard too, which is about to end.
-	if c.ctx.Err() != nil {
+	if isEnding := c.ctx.Err() != nil; isEnding { // Ctrl-C has reached the dashboard too.
 		return nil
 	}
 	fmt.Fprintln(c.out, "\n"+c.Prompt)

@@ -182,19 +182,30 @@ func Affected(first, last time.Time) Message { return say(affected, Args{"de": f
 // OffBy names the sum of differences, and their sum without signs if some cancel out. Both are whole numbers of the
 // last decimal place.
 func OffBy(sum, absolute, unit string, places int) Message {
-	if unit != "" {
-		unit += " "
+	return OffByEach([]string{sum}, []string{absolute}, []string{unit}, places)
+}
+
+// OffByEach is [OffBy] for several currencies, which are its units.
+func OffByEach(sums, absolutes, units []string, places int) Message {
+	var nets, unsigned []Message
+	cancelOut := false
+	for i, unit := range units {
+		if unit != "" {
+			unit += " "
+		}
+		sign := "+"
+		digits, negative := strings.CutPrefix(sums[i], "-")
+		if negative {
+			sign = "-"
+		}
+		nets = append(nets, amount(sign+unit, digits, places))
+		unsigned = append(unsigned, amount(unit, absolutes[i], places))
+		cancelOut = cancelOut || digits != absolutes[i]
 	}
-	sign := "+"
-	digits, negative := strings.CutPrefix(sum, "-")
-	if negative {
-		sign = "-"
+	if !cancelOut {
+		return say(offBy, Args{"soma": Join(nets)})
 	}
-	net := amount(sign+unit, digits, places)
-	if digits == absolute {
-		return say(offBy, Args{"soma": net})
-	}
-	return say(offBothWays, Args{"soma": net, "absoluta": amount(unit, absolute, places)})
+	return say(offBothWays, Args{"soma": Join(nets), "absoluta": Join(unsigned)})
 }
 
 func amount(prefix, digits string, places int) Message {

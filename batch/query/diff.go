@@ -130,7 +130,7 @@ func (s *Reader) Diff(ctx context.Context, q replay.DiffQuery) ([]replay.DiffRow
 	if err != nil {
 		return nil, fmt.Errorf("diff of %s: %w", q.Execution, err)
 	}
-	return page, nil
+	return page, s.noteCurrencies(ctx, q.Execution, page)
 }
 
 // fromTold selects what the replay $1 found sent with another value, without the keys $2 and the kinds $3.

@@ -13,6 +13,15 @@ import (
 	"reprise.dev/reprise/batch/state"
 )
 
+// withCurrenciesSQL joins each row "diff" with its "stored" row, and with its "currency" before and after.
+const withCurrenciesSQL = `
+	left join lateral (
+		select * from {{.Name}} stored where {{.MatchEvent "stored" "diff.pedido_id"}} offset 0) stored on true
+	cross join lateral (
+		select {{.Currency "diff.antes_estado" "stored" "diff.pedido_id"}} as before,
+			case when diff.depois_estado = 'null' then {{.Currency "diff.antes_estado" "stored" "diff.pedido_id"}}
+				else {{.Currency "diff.depois_estado" "stored" "diff.pedido_id"}} end as after) currency`
+
 // rowGroupsSQL sums up the changed and the new rows of a diff by their currencies, apart from the keys @without. With
 // @looks_ahead it also says which of them an apply would no longer write.
 var rowGroupsSQL = tablesql.Parse(`
@@ -41,12 +50,7 @@ var rowGroupsSQL = tablesql.Parse(`
 			else '' end as hindrance,
 		count(*) as rows, coalesce(sum(diff.antes), 0)::text as before, sum(diff.depois)::text as after
 	from reprocessamento_diff diff
-	left join lateral (
-		select * from {{.Name}} stored where {{.MatchEvent "stored" "diff.pedido_id"}} offset 0) stored on true
-	cross join lateral (
-		select {{.Currency "diff.antes_estado" "stored" "diff.pedido_id"}} as before,
-			case when diff.depois_estado = 'null' then {{.Currency "diff.antes_estado" "stored" "diff.pedido_id"}}
-				else {{.Currency "diff.depois_estado" "stored" "diff.pedido_id"}} end as after) currency
+	`+withCurrenciesSQL+`
 	where diff.execucao_id = @replay and (diff.pedido_id = any(@without::text[])) is not true
 		and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)
 	group by 1, 2, 3, 4, 5`, nil)
@@ -129,4 +133,30 @@ func (s *Reader) splitByCurrency(ctx context.Context, totals *replay.DiffTotals,
 		totals.NewByCurrency = rows.NewSums.IfNamed()
 		return err
 	})
+}
+
+var currenciesOfRowsSQL = tablesql.Parse(`
+	select diff.pedido_id, array[coalesce(currency.before, ''), coalesce(currency.after, '')]
+	from reprocessamento_diff diff`+withCurrenciesSQL+`
+	where diff.execucao_id = $1 and diff.pedido_id = any($2::text[])`, nil)
+
+// noteCurrencies gives the rows of a page their currencies.
+func (s *Reader) noteCurrencies(ctx context.Context, id string, page []replay.DiffRow) error {
+	table, err := s.tableOfReplay(ctx, id)
+	if err != nil || table == nil || table.CurrencyColumn() == "" {
+		return nil //nolint:nilerr // A diff is stored, and can be read although its table has changed or is gone.
+	}
+	keys := make([]string, len(page))
+	for i, row := range page {
+		keys[i] = row.OrderID
+	}
+	currencies, err := db.Pairs[string, [2]string](ctx, s.pool, currenciesOfRowsSQL(table), id, keys)
+	if err != nil {
+		return fmt.Errorf("currencies in the diff of %s: %w", id, err)
+	}
+	for i, row := range page {
+		page[i].BeforeCurrency = currencies[row.OrderID][0]
+		page[i].AfterCurrency = currencies[row.OrderID][1]
+	}
+	return nil
 }

@@ -18,10 +18,30 @@ type DiffRow struct {
 	// BeforeState and AfterState are all values of the row, as objects; nil if Before and After are all.
 	BeforeState json.RawMessage `json:",omitempty"`
 	AfterState  json.RawMessage `json:",omitempty"`
+
+	// BeforeCurrency and AfterCurrency are those of Before and After, if the table has a column for that.
+	BeforeCurrency, AfterCurrency string `json:",omitempty" db:"-"`
 }
 
 // Deleted reports whether the replay deletes the row. After is then 0, and AfterState the JSON value null.
 func (r DiffRow) Deleted() bool { return string(r.AfterState) == "null" }
+
+// WithCurrencies returns the row with the currencies that its own values name, unless it has some already.
+func (r DiffRow) WithCurrencies(s Shape) DiffRow {
+	if s.Currency != "" && r.BeforeCurrency+r.AfterCurrency == "" {
+		r.BeforeCurrency = money.CurrencyIn(r.BeforeState, s.Measure.Column)
+		r.AfterCurrency = money.CurrencyIn(r.AfterState, s.Measure.Column)
+		if r.Deleted() {
+			r.AfterCurrency = r.BeforeCurrency
+		}
+	}
+	return r
+}
+
+// ChangesCurrency reports whether Before and After are in different currencies, so that their difference says nothing.
+func (r DiffRow) ChangesCurrency() bool {
+	return r.Before != nil && r.BeforeCurrency != r.AfterCurrency
+}
 
 // Shape describes the columns of a diff. The zero value has neither a measure nor other values.
 type Shape struct {

@@ -163,14 +163,17 @@ type Findings struct {
 type AmountOff struct{ Currency, Amount, Absolute string }
 
 // Amounts says by how much a repair changes the sum of each currency.
-func (f Findings) Amounts(m Measure) (said []message.Message) {
+func (f Findings) Amounts(m Measure) []message.Message {
 	if m.Column == "" || f.Absolute == "" {
 		return nil
 	}
+	var sums, absolutes, units []string
 	for _, off := range *cmp.Or(f.ByCurrency, &[]AmountOff{{Amount: f.Amount, Absolute: f.Absolute}}) {
-		said = append(said, message.OffBy(off.Amount, off.Absolute, m.In(off.Currency).Unit, m.Places))
+		sums = append(sums, off.Amount)
+		absolutes = append(absolutes, off.Absolute)
+		units = append(units, m.In(off.Currency).Unit)
 	}
-	return said
+	return []message.Message{message.OffByEach(sums, absolutes, units, m.Places)}
 }
 
 // Count is the number of faults.

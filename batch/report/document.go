@@ -180,7 +180,7 @@ func (w writer) changes(r Replay) section {
 	if r.Scope.IsOfRepairFile() {
 		s.Title = w.say(message.Words{"Some rows of the plan", "Algumas linhas do plano"})
 	}
-	if m.Unit != "" {
+	if m.Unit != "" && shape.Currency == "" {
 		s.Title += ", " + clean(m.Unit)
 	}
 	if len(shape.Columns) > 0 {
@@ -188,6 +188,12 @@ func (w writer) changes(r Replay) section {
 	}
 	if m.Column != "" {
 		s.Head = append(s.Head, w.say(before), w.say(after), w.say(delta))
+	}
+	inCurrency := func(units, currency string) string {
+		if shape.Currency == "" {
+			return w.amount(units, m.Places)
+		}
+		return strings.TrimSpace(w.amount(units, m.Places) + " " + clean(m.In(currency).Unit))
 	}
 	for _, row := range r.Changes {
 		cells := []string{clean(row.OrderID)}
@@ -197,13 +203,17 @@ func (w writer) changes(r Replay) section {
 		if m.Column != "" {
 			old := "–"
 			if row.Before != nil {
-				old = w.amount(number(*row.Before), m.Places)
+				old = inCurrency(number(*row.Before), row.BeforeCurrency)
 			}
 			now := "–"
 			if !row.Deleted() {
-				now = w.amount(number(row.After), m.Places)
+				now = inCurrency(number(row.After), row.AfterCurrency)
 			}
-			cells = append(cells, old, now, w.amount(row.Delta(), m.Places))
+			gain := "–"
+			if !row.ChangesCurrency() {
+				gain = inCurrency(row.Delta(), row.AfterCurrency)
+			}
+			cells = append(cells, old, now, gain)
 		}
 		s.Rows = append(s.Rows, cells)
 	}

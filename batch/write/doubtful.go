@@ -49,8 +49,21 @@ func (t *writerTurn) keysToLeave(ctx context.Context, tx pgx.Tx, doubted map[str
 		return keys, nil
 	}
 	differing, err := db.Collect(ctx, tx, pgx.RowToStructByName[replay.DiffRow], t.target.Table.Wrong, given...)
+	var acceptedVersions map[string]int64
+	if err == nil && t.acceptsHistories {
+		acceptedVersions, err = db.Pairs[string, int64](ctx, tx, shownVersionsSQL, t.simulation, keys)
+	}
 	for _, row := range differing {
-		left = append(left, row.OrderID)
+		version, wasShown := acceptedVersions[row.OrderID]
+		if isAccepted := wasShown && row.BeforeVersion != nil && *row.BeforeVersion == version; !isAccepted {
+			left = append(left, row.OrderID)
+		}
 	}
 	return left, err
 }
+
+// shownVersionsSQL reads the versions at which a simulation has found some rows wrong. An approver who accepts their
+// histories knows nothing of later events.
+const shownVersionsSQL = `
+	select pedido_id, antes_versao from reprocessamento_diff
+	where execucao_id = $1 and pedido_id = any($2::text[]) and antes_versao is not null`

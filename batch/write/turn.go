@@ -64,8 +64,10 @@ type writerTurn struct {
 	// simulation is the one from which the apply was approved, or "".
 	simulation  string
 	isScheduled bool
-	// histories is nil unless the table is a fold, and no approver has accepted its doubtful histories.
+	// histories is nil unless the table is a fold.
 	histories *doubtful.Examiner
+	// acceptsHistories says that the approver has chosen to rewrite the doubtful rows that the simulation showed.
+	acceptsHistories bool
 }
 
 // validNamePrefix returns the beginning of the names of all valid jobs.
@@ -92,16 +94,15 @@ func (w *Writer) WriteShards(ctx context.Context, target *Target, job Turn) (Tur
 	next := turn.foldShard
 	if target.Mode != replay.Simulate {
 		var err error
-		var acceptsHistories bool
 		turn.gaps, err = readSourceGaps(ctx, w.pool, target.Execution)
 		if err == nil {
 			err = w.pool.QueryRow(ctx, approvalSQL, target.Execution).
-				Scan(&turn.simulation, &turn.isScheduled, &acceptsHistories)
+				Scan(&turn.simulation, &turn.isScheduled, &turn.acceptsHistories)
 		}
 		if err != nil {
 			return Held, fmt.Errorf("write the state of %s: %w", target.Execution, err)
 		}
-		if target.Table.Folds() && !acceptsHistories {
+		if target.Table.Folds() {
 			turn.histories = doubtful.NewExaminer(target.Events, target.Execution)
 		}
 		next = turn.writeShard

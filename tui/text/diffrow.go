@@ -15,7 +15,20 @@ func (p *Printer) MeasuredAfter(m replay.Measure, r replay.DiffRow) string {
 	if r.Deleted() {
 		return p.S(DiffDeleted)
 	}
-	return p.MeasuredOr(m, &r.After)
+	return p.MeasuredOr(m.In(r.AfterCurrency), &r.After)
+}
+
+// MeasuredBefore writes the measure of a row before a replay, in its currency.
+func (p *Printer) MeasuredBefore(m replay.Measure, r replay.DiffRow) string {
+	return p.MeasuredOr(m.In(r.BeforeCurrency), r.Before)
+}
+
+// GainOf writes what a replay adds to the measure of a row. There is no such amount if its currency changes.
+func (p *Printer) GainOf(m replay.Measure, r replay.DiffRow) string {
+	if r.ChangesCurrency() {
+		return None
+	}
+	return p.Gained(m.In(r.AfterCurrency), r.Delta())
 }
 
 // ChangedRows returns the number of changed rows, and how many of them are deleted, if any.

@@ -2,6 +2,7 @@ package console
 
 import (
 	"os"
+	"strconv"
 
 	"golang.org/x/sys/unix"
 )
@@ -19,7 +20,18 @@ const (
 	FedByProgram
 )
 
+// dashboardVariable has the process id of a dashboard that has started a command for the person in front of it.
+const dashboardVariable = "REPRISE_DASHBOARD_PID"
+
+// DashboardEnvironment returns the environment for such a command.
+func DashboardEnvironment() []string {
+	return append(os.Environ(), dashboardVariable+"="+strconv.Itoa(os.Getpid()))
+}
+
 func FindCommandOrigin() commandOrigin {
+	if os.Getenv(dashboardVariable) == strconv.Itoa(os.Getppid()) {
+		return TypedByPerson
+	}
 	if unix.Getpgrp() != os.Getpid() {
 		return StartedByScript
 	}

@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -73,8 +74,10 @@ func (d Service) Command(arguments []string) (*exec.Cmd, error) {
 			place = append(place, flag+"="+value)
 		}
 	}
-	// It has no context, because only the program itself knows how to stop in the middle of a call.
-	return exec.Command(program, append(place, arguments...)...), nil //nolint:noctx // See above.
+	// Nothing ends it from here, because only the program itself knows how to stop in the middle of a call.
+	command := exec.CommandContext(context.Background(), program, append(place, arguments...)...)
+	command.Env = console.DashboardEnvironment()
+	return command, nil
 }
 
 func (d Service) Override(ctx context.Context, request change.OverrideRequest) (change.Override, error) {

@@ -13,7 +13,7 @@ import (
 // the finding anew in between, which the script cannot know. This file lets its second command work all the same.
 
 // lastPassSQL is when a pass or a runner has last had the chance to close a finding in the ordinary way.
-const lastPassSQL = `coalesce((select max(iniciada_em) from passada), '-infinity')`
+const lastPassSQL = `coalesce((select max(began) from passada, unnest(inicios) began), '-infinity')`
 
 const successorSQL = `
 	select newer.execucao_id from verificacao older

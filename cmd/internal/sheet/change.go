@@ -161,9 +161,12 @@ func (s Sheet) Override(o change.Override) {
 
 // Ways prints the answers to a finding, each with the command that gives it.
 func (s Sheet) Ways(ways remedy.Ways) {
-	const answerWidth = 15
-	var last remedy.Answer
-	var advice string
+	ways = ways.ForPeople()
+	answerWidth := 15
+	for _, way := range ways {
+		answerWidth = max(answerWidth, text.Width(s.Message(way.Heading()))+2)
+	}
+	var last, advice string
 	for i, way := range ways {
 		advice += s.Message(way.What)
 		if way.IsFinal {
@@ -173,11 +176,12 @@ func (s Sheet) Ways(ways remedy.Ways) {
 			advice += "; "
 			continue
 		}
+		heading := s.Message(way.Heading()) + ":"
 		answer := ""
-		if way.Answer != last {
-			answer = s.Message(way.Answer.Message()) + ":"
+		if heading != last {
+			answer = heading
 		}
-		last = way.Answer
+		last = heading
 		fmt.Fprintln(s.Writer, text.Pad(answer, answerWidth)+advice)
 		advice = ""
 		command, needsNote := strings.CutSuffix(text.CleanLine(way.Command), " TEXT")

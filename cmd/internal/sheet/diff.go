@@ -33,10 +33,11 @@ func (s Sheet) Diff(shape replay.Shape, page []replay.DiffRow) error {
 	}
 	rows := make([][]any, len(page))
 	for i, r := range page {
+		r = r.WithCurrencies(shape)
 		rows[i] = []any{r.OrderID}
 		if shape.Measure.Column != "" {
-			rows[i] = append(rows[i], s.MeasuredOr(shape.Measure, r.Before), s.MeasuredAfter(shape.Measure, r),
-				s.Gained(shape.Measure, r.Delta()))
+			rows[i] = append(rows[i], s.MeasuredBefore(shape.Measure, r), s.MeasuredAfter(shape.Measure, r),
+				s.GainOf(shape.Measure, r))
 		}
 		if showsVersions {
 			rows[i] = append(rows[i], digitsOr(r.BeforeVersion), digitsOr(r.AfterVersion))
@@ -81,7 +82,7 @@ func (s Sheet) SomeRows(shape replay.Shape, rows []replay.DiffRow) string {
 	for _, row := range rows {
 		change := changes(row, shape, s.S(text.DiffDeleted))
 		if change == "" && shape.Measure.Column != "" {
-			change = s.MeasuredOr(shape.Measure, row.Before) + " → " + s.MeasuredAfter(shape.Measure, row)
+			change = s.MeasuredBefore(shape.Measure, row) + " → " + s.MeasuredAfter(shape.Measure, row)
 		}
 		said = append(said, text.Truncate(text.CleanLine(row.OrderID+" "+change), widestRow))
 	}

@@ -123,9 +123,10 @@ func (a *account) effects(e compare.Effects) {
 func (a *account) row(r compare.Row) {
 	m, said := a.r.Shape.Measure, ""
 	if m.Column != "" {
-		said = a.MeasuredOr(m, r.A) + " → " + a.MeasuredOr(m, r.B)
-		if r.A != nil && r.B != nil {
-			said += "  " + a.Gained(m, less(strconv.FormatInt(*r.B, 10), strconv.FormatInt(*r.A, 10)))
+		both := replay.DiffRow{Before: r.A, BeforeState: r.StateA, AfterState: r.StateB}.WithCurrencies(a.r.Shape)
+		said = a.MeasuredBefore(m, both) + " → " + a.MeasuredOr(m.In(both.AfterCurrency), r.B)
+		if r.A != nil && r.B != nil && !both.ChangesCurrency() {
+			said += "  " + a.Gained(m.In(both.AfterCurrency), less(strconv.FormatInt(*r.B, 10), strconv.FormatInt(*r.A, 10)))
 		}
 	}
 	for _, c := range (replay.DiffRow{BeforeState: r.StateA, AfterState: r.StateB}).Changes(a.r.Shape) {

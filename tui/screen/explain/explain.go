@@ -121,7 +121,8 @@ func (a *account) outcome(o explain.Outcome, purged bool) {
 // change describes a replay's change of the order's state.
 func (a *account) change(r explain.Run) string {
 	if r.Shape.Measure.Column != "" && len(r.Shape.Columns) < 2 {
-		return a.MeasuredOr(r.Shape.Measure, r.Diff.Before) + " → " + a.MeasuredAfter(r.Shape.Measure, *r.Diff)
+		row := r.Diff.WithCurrencies(r.Shape)
+		return a.MeasuredBefore(r.Shape.Measure, row) + " → " + a.MeasuredAfter(r.Shape.Measure, row)
 	}
 	if r.Diff.Deleted() {
 		return a.S(text.DiffDeleted)

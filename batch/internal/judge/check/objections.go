@@ -47,7 +47,7 @@ func (c *endedCheck) readDoubts(ctx context.Context, tx pgx.Tx, now *checkCompar
 	if c.table == nil {
 		return nil, nil
 	}
-	doubts, err := doubtful.InSimulation(ctx, tx, projection.NewReader(c.handler, c.table), c.ID, nil)
+	doubts, err := doubtful.AtFirstSight(ctx, tx, projection.NewReader(c.handler, c.table), c.ID)
 	// A deploy may have broken the handler since the check. That has a finding of its own, and must not stop this one.
 	const healthyTransaction = 'T'
 	if err != nil && !c.isFirstJudgement() && tx.Conn().PgConn().TxStatus() == healthyTransaction {

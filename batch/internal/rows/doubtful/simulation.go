@@ -13,8 +13,8 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// mostExamined limits the rows of a simulation that are looked at. An apply examines each row again before it writes.
-const mostExamined = 10_000
+// keysOfOneExamination bounds the memory of an examination.
+const keysOfOneExamination = 10_000
 
 // touchedKeysSQL finds the keys for which an apply of a simulation would write or send something, and first those whose
 // rows would change. The diff lacks a row that is newer than its folded events, but its key may still get messages.
@@ -35,20 +35,40 @@ const touchedKeysSQL = `
 // Doubts has the doubts about some rows, by key.
 type Doubts map[string]Doubt
 
-// InSimulation examines the keys for which an apply of a simulation would write or send something, apart from some
-// keys.
+// InSimulation examines all keys for which an apply of a simulation would write or send something, apart from some
+// keys. An approval needs them all, because its apply sends the messages of any key that it has not left out.
 func InSimulation(ctx context.Context, q db.Querier, events *projection.Reader, simulation string, without []string) (
+	Doubts, error,
+) {
+	return examineTouched(ctx, q, events, pgx.StrictNamedArgs{"simulation": simulation, "without": without, "most": nil})
+}
+
+// AtFirstSight is [InSimulation] for the first keys alone. That is enough for the advice of a finding, which is judged
+// again and again.
+func AtFirstSight(ctx context.Context, q db.Querier, events *projection.Reader, simulation string) (Doubts, error) {
+	return examineTouched(ctx, q, events, pgx.StrictNamedArgs{"simulation": simulation, "without": nil, "most": keysOfOneExamination})
+}
+
+func examineTouched(ctx context.Context, q db.Querier, events *projection.Reader, which pgx.StrictNamedArgs) (
 	Doubts, error,
 ) {
 	if events.Table == nil || !events.Table.Folds() {
 		return nil, nil
 	}
-	keys, err := db.Collect(ctx, q, pgx.RowTo[string], touchedKeysSQL,
-		pgx.StrictNamedArgs{"simulation": simulation, "without": without, "most": mostExamined})
+	keys, err := db.Collect(ctx, q, pgx.RowTo[string], touchedKeysSQL, which)
 	if err != nil {
-		return nil, fmt.Errorf("rows that %s would overwrite: %w", simulation, err)
+		return nil, fmt.Errorf("rows that %s would overwrite: %w", which["simulation"], err)
 	}
-	return NewExaminer(events, "").Examine(ctx, q, keys)
+	examiner := NewExaminer(events, "")
+	doubts := Doubts{}
+	for some := range slices.Chunk(keys, keysOfOneExamination) {
+		found, err := examiner.Examine(ctx, q, some)
+		if err != nil {
+			return nil, err
+		}
+		maps.Copy(doubts, found)
+	}
+	return doubts, nil
 }
 
 // HeldKeys returns the keys whose rows no apply writes unasked, sorted.

@@ -1,0 +1,171 @@
+package cmd
+
+import (
+	"strings"
+	"testing"
+
+	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status"
+)
+
+// openFinding returns the only finding, as the status has it without another pass.
+func (m *team) openFinding(kind status.Kind) status.Finding {
+	m.t.Helper()
+	return m.finds([]status.Kind{kind}, "status")[0]
+}
+
+// newTeamWithWrongRows has four orders, of which three have a wrong fee, and the finding of their day.
+func newTeamWithWrongRows(t *testing.T) (m *team, check string) {
+	t.Helper()
+	m = newTeam(t, "")
+	m.trade(2, 4)
+	m.exec(`update fees set fee = 9 where id <= 'P-3'`)
+	check = m.check(2)
+	m.pass(status.Check)
+	return m, check
+}
+
+func TestRecount_AfterAnOverride(t *testing.T) {
+	m, check := newTeamWithWrongRows(t)
+	said := m.want(exitDone, "override", "add", "P-1", "--handler", "fees", "--note", "waived").out
+	wantPhrases(t, said, "counted anew: "+check+".2: 2 orders have a wrong state", "$ reprise replay approve "+check+".2")
+	m.answer(m.openFinding(status.Check), remedy.Repair)
+	m.pass()
+	m.wantAllFees("9 500 500 500")
+}
+
+func TestRecount_RenewsTheSimulationOfADeploy(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(4, 1)
+	m.pass()
+	m.deploy(feeBug + feeResult)
+	m.trade(2, 2)
+	m.run("run", "--once")
+	m.deploy(feeRule + feeResult)
+	m.repairWith("promise", `select id from fees where id = 'P-2' and fee = 50`, lowerFee)
+	m.pass(status.Change)
+	first := m.change().Simulation
+	wantPhrases(t, m.want(exitDone, "change", "show").out, "keep the repair: ")
+	m.want(exitDone, strings.Fields(m.openFinding(status.Change).Ways[0].Command)[1:]...)
+	if renewed := m.wantChange(change.Open, 3).Simulation; renewed != first+".2" {
+		t.Fatalf("the simulation after %s is %s", first, renewed)
+	}
+	m.answer(m.openFinding(status.Change), remedy.Repair)
+	m.pass()
+	m.wantAllFees("500 450 500")
+	m.wantCorrected(2, 3)
+}
+
+// TestP17_RenewedSimulation_NeverTakesAnEarlierName: an approver may still have the earlier name on the screen.
+func TestP17_RenewedSimulation_NeverTakesAnEarlierName(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 4)
+	m.pass()
+	m.deploy(feeText + feeResult)
+	m.pass(status.Change)
+	for _, step := range []struct{ key, want string }{{"P-1", "change-2.2"}, {"P-2", "change-2.3"}} {
+		// This override comes from a host without the schedule, so a pass renews the simulation and removes the old one.
+		m.configure(`task = "queue"`, `task = "sweep"`)
+		m.want(exitDone, "override", "add", step.key, "--handler", "fees", "--note", "meant")
+		m.configure(`task = "sweep"`, `task = "queue"`)
+		m.pass(status.Change)
+		if got := m.change().Simulation; got != step.want {
+			t.Fatalf("the simulation is %s, want %s", got, step.want)
+		}
+	}
+}
+
+func TestRecount_ReplacedSimulationOfDoubtedCodeNeedsItsAcceptance(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 2)
+	m.pass()
+	m.deploy(feeBug + feeResult)
+	m.pass(status.Change)
+	m.want(exitDone, "override", "add", "P-1", "--handler", "fees", "--note", "meant")
+	m.answers("replay approve change-2", exitRefused, "--accept change")
+}
+
+func TestRecount_AfterARevert(t *testing.T) {
+	m, check := newTeamWithWrongRows(t)
+	m.want(exitDone, "replay", "approve", check, "--without-order", "P-1")
+	m.pass(status.Check)
+	m.exec(`update fees set fee = 500 where id = 'P-1'`)
+	m.pass()
+	m.exec(`update fees set fee = 9 where id = 'P-1'`)
+	m.want(exitDone, "override", "add", "P-1", "--handler", "fees", "--note", "waived")
+	m.want(exitDone, "replay", "revert", "apply-"+check, "--confirm", "apply-"+check)
+	found := m.openFinding(status.Check)
+	if found.Count != 2 || found.Subject != check+".2" {
+		t.Fatalf("want the two reverted rows under a new name: %+v", found)
+	}
+	m.answer(found, remedy.Repair)
+	m.pass()
+	m.wantAllFees("9 500 500 500")
+}
+
+func TestRecount_NamesARepairAgainAfterARevert(t *testing.T) {
+	m := newTeam(t, "")
+	m.lowerTwoFees(lowerFee)
+	check := m.check(2)
+	m.answer(m.pass(status.Check)[0], remedy.Repair)
+	m.pass()
+	m.want(exitDone, "replay", "revert", "apply-"+check, "--confirm", "apply-"+check)
+	if first := m.openFinding(status.Check).Ways[0]; !strings.Contains(first.What.String(), "repair promise") {
+		t.Errorf("the first answer is %+v", first)
+	}
+}
+
+func TestRecount_AfterAnAcceptance(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 2)
+	m.pass()
+	m.deploy(`(.payload.cents / 5) as $fee | "a fee" as $text` + feeResult)
+	m.pass(status.Change)
+	m.want(exitDone, "change", "accept", "--member", "text", "--member", "notificar-vendedor.text", "--note", "reworded")
+	m.answer(m.openFinding(status.Change), remedy.Repair)
+	m.run("run", "--once")
+	m.wantText(`select string_agg(fee || ' ' || text, ', ' order by id) from fees`, "1000 fee, 1000 fee")
+}
+
+// TestRecount_KeepsScriptsWorking: a script names the check that it knew before its override.
+func TestRecount_KeepsScriptsWorking(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ keys, next, fees string }{
+		"acknowledges the rest":   {"P-1", "replay acknowledge %s --note rest", "9 9 9 500"},
+		"acknowledges no rest":    {"P-1 P-2 P-3", "replay acknowledge %s --note rest", "9 9 9 500"},
+		"keeps the rest":          {"P-1", "replay acknowledge %s --keep-rows --note rest", "9 9 9 500"},
+		"approves the old repair": {"P-1", "replay approve %s", "9 500 500 500"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m, check := newTeamWithWrongRows(t)
+			m.want(exitDone, strings.Fields("override add --handler fees --note waived "+c.keys)...)
+			m.want(exitDone, strings.Fields(strings.Replace(c.next, "%s", check, 1))...)
+			m.pass()
+			m.wantAllFees(c.fees)
+		})
+	}
+}
+
+func TestRecount_AcknowledgesNoFaultThatNobodySaw(t *testing.T) {
+	m, check := newTeamWithWrongRows(t)
+	m.exec(`delete from fees where id = 'P-4'`)
+	m.want(exitDone, "override", "add", "P-1", "--handler", "fees", "--note", "waived")
+	m.want(exitRefused, "replay", "acknowledge", check, "--note", "rest")
+}
+
+// TestP16_Recount_OnAHostWithOtherRules: its simulation would not see the missing mail, and would close the finding.
+func TestP16_Recount_OnAHostWithOtherRules(t *testing.T) {
+	m := newTeam(t, "")
+	m.sell(2, 1)
+	m.exec(`insert into fees values ('P-1', 1, 9, 'fee')`)
+	check := m.check(2)
+	m.pass(status.Check)
+	m.configure("notificar-vendedor]\nmode = \"aplicar\"", "notificar-vendedor]\nmode = \"suprimir\"")
+	said := m.want(exitDone, "override", "add", "P-1", "--handler", "fees", "--note", "waived")
+	wantPhrases(t, said.errout, "the next pass counts the findings anew")
+	if verdict := m.verdict(check); verdict.State != replay.VerdictOpen {
+		t.Errorf("the finding is %s", verdict.State)
+	}
+}
