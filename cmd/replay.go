@@ -262,12 +262,15 @@ func newReplayList(a *app.App) *cobra.Command {
 					}
 					does = service.ActivityOf(cmd.Context(), a, p)
 				}
-				rows[i] = []any{r.ID, r.Handler, r.Mode, does, r.Events, r.CreatedAt, r.RequestedBy, r.Waiting}
+				conclusion := a.Sheet().Conclusion(r.Conclusion())
+				rows[i] = []any{r.ID, r.Handler, r.Mode, does, conclusion, r.Events, r.CreatedAt, r.RequestedBy, r.Waiting}
 			}
 			if err := a.Sheet().Table([]text.Text{
 				{"ID", "ID"},
 				{"HANDLER", "MANIPULADOR"},
-				text.ColMode, text.ColState, text.ColEvents,
+				text.ColMode, text.ColState,
+				{"CONCLUSION", "CONCLUSÃO"},
+				text.ColEvents,
 				{"QUEUED", "NA FILA DESDE"},
 				{"BY", "POR"},
 				{"WAITS FOR", "ESPERA"},

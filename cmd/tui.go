@@ -12,6 +12,7 @@ import (
 	"github.com/mattn/go-isatty"
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/service"
@@ -61,7 +62,7 @@ func openDashboard(a *app.App, cmd *cobra.Command, replay string, readOnly bool)
 		return err
 	}
 	a.Effects = a.NewLedger(pool)
-	d := service.Service{Store: store, Ledger: a.Effects, App: a}
+	d := service.Service{Store: store, Ledger: a.Effects, App: a, RepairCache: new(status.RepairCache)}
 	o := tui.Options{
 		Data: d, Language: c.Language, Theme: c.Theme, Mouse: c.Mouse, Zone: c.Location(), Version: a.Version,
 		Replay: replay, ReadOnly: readOnly, Keys: c.Keys, Commands: c.Commands,

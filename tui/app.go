@@ -108,6 +108,7 @@ func (a *app) setLanguage(ctx context.Context, l text.Language, th *theme.Theme)
 		After: func(d time.Duration, msg tea.Msg) tea.Cmd { return a.after(d, msg) },
 		Open:  a.openDialog, Await: a.await, Statements: a.opts.Statements,
 		IsServedByPasses: func() bool { return a.night.Value.Passes != nil && !a.night.Value.Still() },
+		WaitingResends:   a.waitingResends,
 	}
 	a.screens, a.history = map[screen.ID]screen.Screen{}, nil
 	if a.current == screen.Order { // an order must be chosen first

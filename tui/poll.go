@@ -11,6 +11,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/feed"
 	"reprise.dev/reprise/tui/text"
@@ -93,6 +94,16 @@ func (a *app) read(msg feed.Result) tea.Cmd {
 		}
 	}
 	return cmd
+}
+
+// waitingResends implements [screen.Env.WaitingResends].
+func (a *app) waitingResends() string {
+	for _, note := range a.night.Value.Notes {
+		if note.Kind == status.Resend {
+			return a.env.Message(note.What)
+		}
+	}
+	return ""
 }
 
 // interval returns the maximum age of healthy data, in seconds, from the first poller.

@@ -12,7 +12,9 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/component/toast"
+	"reprise.dev/reprise/tui/internal/history"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/text"
 )
@@ -60,7 +62,7 @@ func (a *app) title() string {
 	}
 	for _, one := range a.night.Value.Active {
 		if one.Replay.State == replay.Running {
-			parts = append(parts, text.Clean(one.Replay.ID)+" "+a.env.Completion(one.Completion))
+			parts = append(parts, history.Name(a.env.Printer, one.Replay)+" "+a.env.Completion(one.Completion))
 			break
 		}
 	}
@@ -108,9 +110,15 @@ func (a *app) ring(r replay.Replay) tea.Cmd {
 		return nil
 	}
 	_, word, _ := a.env.ActivityOf(r, replay.Activity(r.State))
-	said := fmt.Sprintf("%s: %s", text.Clean(r.ID), word)
+	if r.Scope.IsOfRepairFile() && r.State == replay.Done { // The end of an inner replay is not that of the repair.
+		word = a.env.S(text.HistoryRepairPart)
+		if r.Mode == replay.Simulate {
+			word = a.env.RepairState(status.RepairPlanned)
+		}
+	}
+	said := fmt.Sprintf("%s: %s", history.Name(a.env.Printer, r), word)
 	kind := toast.Good
-	if r.State != replay.Done {
+	if r.State != replay.Done || r.Verdict.Open() {
 		kind = toast.Warn
 	}
 	a.toasts.Add(toast.Message{Kind: kind, Text: said}, a.env.Local())

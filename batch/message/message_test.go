@@ -72,7 +72,7 @@ func TestCodes_Unique(t *testing.T) {
 		consumers, stateRows, sources, orders, stops, throttles,
 		composed, holds, waits, lacks, poisons, results, requests, tables, asks, drifts, slots, refusals, repairFiles,
 		approvedRows, leftRows, approvals, ages, remedies, rowKeys, rotation,
-		effects, needs, silences, seeds, explains, verdicts, changes, decisions, teamSQL, debts,
+		effects, needs, silences, seeds, explains, verdicts, changes, decisions, teamSQL, debts, resends,
 	} {
 		sum += len(topic)
 	}

@@ -3,6 +3,7 @@ package query
 import (
 	"context"
 	"fmt"
+	"time"
 )
 
 // CountLimit bounds the cost of counting a list, because lists grow for ever.
@@ -16,9 +17,14 @@ type Count struct {
 
 // count runs a statement that returns the number of matching and of examined rows; it examines at most CountLimit and
 // one more.
-func (s *Reader) count(ctx context.Context, what, sql string, args ...any) (c Count, err error) {
+func (s *Reader) count(ctx context.Context, what, sql string, args ...any) (Count, error) {
+	return s.scanCount(ctx, what, sql, append([]any{CountLimit + 1}, args...)...)
+}
+
+// scanCount is [Reader.count] for a statement that has its limit among the arguments.
+func (s *Reader) scanCount(ctx context.Context, what, sql string, args ...any) (c Count, err error) {
 	var looked int64
-	if err := s.pool.QueryRow(ctx, sql, append([]any{CountLimit + 1}, args...)...).Scan(&c.Rows, &looked); err != nil {
+	if err := s.pool.QueryRow(ctx, sql, args...).Scan(&c.Rows, &looked); err != nil {
 		return c, fmt.Errorf("count %s: %w", what, err)
 	}
 	return Count{Rows: min(c.Rows, CountLimit), More: looked > CountLimit}, nil
@@ -26,19 +32,20 @@ func (s *Reader) count(ctx context.Context, what, sql string, args ...any) (c Co
 
 const (
 	replayCountSQL = `select count(*), count(*) from (select from reprocessamento order by criado_em desc, id limit $1) r`
-	replayMatchSQL = `
-	select count(*) filter (where` + replayMatches + `), count(*)
-	from (select id, manipulador, estado, modo, pedido_por, aprovado_por, posicao_ate, criado_em
-		from reprocessamento order by criado_em desc, id limit $1) r`
+	replayMatchSQL = `select count(*) filter (where ` + replayMatchesSQL + `), count(*) from ` + examinedReplaysSQL
 	firingCountSQL = `select count(*), count(*) from (select from agenda_disparo order by previsto_para desc, tarefa limit $1) a`
 )
 
 // ReplayCount counts the matching replays, and ignores q's page.
 func (s *Reader) ReplayCount(ctx context.Context, q Replays) (Count, error) {
-	if q.Text == "" && !q.FoldsRepairs {
+	q.Before = time.Time{}
+	switch {
+	case q.folds():
+		return s.scanCount(ctx, "replays", foldedCountSQL, q.foldingArgs(CountLimit+1))
+	case q.Text == "":
 		return s.count(ctx, "replays", replayCountSQL)
 	}
-	return s.count(ctx, "replays", replayMatchSQL, q.args()...)
+	return s.scanCount(ctx, "replays", replayMatchSQL, q.matchingArgs(CountLimit+1))
 }
 
 // FiringCount counts the slots of all schedules.

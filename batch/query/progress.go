@@ -26,6 +26,12 @@ func (s *Reader) Progress(ctx context.Context, id string) (replay.Progress, erro
 	var p replay.Progress
 	err := db.Snapshot(ctx, s.pool, func(tx pgx.Tx) (err error) {
 		p, err = ReadProgress(ctx, tx, id)
+		if err != nil {
+			return err
+		}
+		alone := []replay.Replay{p.Replay}
+		err = completeConclusions(ctx, tx, alone)
+		p.Replay = alone[0]
 		return err
 	})
 	if err != nil {

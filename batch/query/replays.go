@@ -11,7 +11,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/internal/support/roundtrip"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
@@ -203,9 +202,12 @@ type Replays struct {
 	Limit  int       // 0: 50
 	// FoldsRepairs leaves only the newest of the inner replays of each repair file.
 	FoldsRepairs bool
+	// FoldsSeries leaves only the newest replay of each night and deploy, with the others in [replay.Replay.Series].
+	// What is folded has the text if one of its replays has.
+	FoldsSeries bool
 }
 
-func (q Replays) args() []any {
+func (q Replays) matchingArgs(examined int) pgx.StrictNamedArgs {
 	states, modes := make([]string, len(q.States)), make([]string, len(q.Modes))
 	for i, s := range q.States {
 		states[i] = string(s)
@@ -213,34 +215,37 @@ func (q Replays) args() []any {
 	for i, m := range q.Modes {
 		modes[i] = string(m)
 	}
-	return []any{strings.ToLower(q.Text), states, modes, q.FoldsRepairs, int64(logrange.First)}
-}
-
-// replayMatches selects replays that match the text $2, or have one of the states $3 or of the modes $4. With $5,
-// it takes only the newest of a handler among those below the position $6.
-const replayMatches = ` (
-	$2 in ('', '!') or (
-		position(ltrim($2, '!') in lower(concat_ws(E'\n', id, manipulador, estado, modo, pedido_por, aprovado_por))) > 0
-		or estado = any($3::text[]) or modo = any($4::text[])) <> starts_with($2, '!'))
-	and (($5::boolean and posicao_ate < $6::bigint) is not true or not exists (
-		select from reprocessamento newer
-		where newer.manipulador = r.manipulador and (newer.criado_em, newer.id) > (r.criado_em, r.id)))`
-
-// The search for rare matches is bounded.
-const replaysSQL = `
-	select ` + replayColumns + `
-	from (select * from reprocessamento where criado_em < $7 order by criado_em desc, id limit $1) r
-	where` + replayMatches + ` order by criado_em desc, id limit $8`
-
-// Replays lists replays, newest first. It examines at most CountLimit replays.
-func (s *Reader) Replays(ctx context.Context, q Replays) ([]replay.Replay, error) {
 	if q.Before.IsZero() {
 		q.Before = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
 	}
-	rows, err := s.pool.Query(ctx, replaysSQL,
-		append(append([]any{CountLimit}, q.args()...), q.Before, cmp.Or(q.Limit, 50))...)
+	return pgx.StrictNamedArgs{
+		"text": strings.ToLower(q.Text), "states": states, "modes": modes, "before": q.Before, "examined": examined,
+	}
+}
+
+const (
+	replayHasTextSQL = `(
+		position(ltrim(@text, '!') in lower(concat_ws(E'\n', id, manipulador, estado, modo, pedido_por, aprovado_por))) > 0
+		or estado = any(@states::text[]) or modo = any(@modes::text[]))`
+	replayMatchesSQL = `(@text in ('', '!') or ` + replayHasTextSQL + ` <> starts_with(@text, '!'))`
+	// examinedReplaysSQL bounds the search for rare matches.
+	examinedReplaysSQL = `(
+		select * from reprocessamento where criado_em < @before order by criado_em desc, id limit @examined) examined`
+	replaysSQL = `select ` + replayColumns + ` from ` + examinedReplaysSQL + `
+		where ` + replayMatchesSQL + ` order by criado_em desc, id limit @most`
+)
+
+// Replays lists replays, newest first. It examines at most CountLimit replays.
+func (s *Reader) Replays(ctx context.Context, q Replays) ([]replay.Replay, error) {
+	q.Limit = cmp.Or(q.Limit, 50)
+	if q.folds() {
+		return s.foldedReplays(ctx, q)
+	}
+	args := q.matchingArgs(CountLimit)
+	args["most"] = q.Limit
+	list, err := db.Collect(ctx, s.pool, scanReplay, replaysSQL, args)
 	if err != nil {
 		return nil, fmt.Errorf("list replays: %w", err)
 	}
-	return pgx.CollectRows(rows, scanReplay)
+	return list, completeConclusions(ctx, s.pool, list)
 }

@@ -23,13 +23,15 @@ const verdictColumn = `
 	case when agenda is not null then (select` + verdictObject + `from verificacao v
 		where v.execucao_id = id and v.removida_em is null and v.estado <> 'pendente') end as verdict`
 
-// verdictsSQL steps from schedule to schedule in the index, so its cost does not grow with the nights. $1: how many of
-// each schedule; $2: judged up to this time.
-const verdictsSQL = `
+// schedulesSQL steps from schedule to schedule in the index, so its cost does not grow with the nights.
+const schedulesSQL = `
 	with recursive schedules as (
 		select min(agenda) as name from verificacao
 		union all
-		select (select min(agenda) from verificacao where agenda > s.name) from schedules s where s.name is not null)
+		select (select min(agenda) from verificacao where agenda > s.name) from schedules s where s.name is not null)`
+
+// verdictsSQL takes these parameters. $1: how many of each schedule; $2: judged up to this time.
+const verdictsSQL = schedulesSQL + `
 	select` + verdictObject + `|| jsonb_build_object('Handler',
 		(select checked.manipulador from reprocessamento checked where checked.id = v.execucao_id))
 	from (

@@ -102,6 +102,11 @@ type Replay struct {
 
 	// Repaired is set for an apply that ended early, once a later one has gone through its whole scope.
 	Repaired bool `json:",omitempty"`
+	// Settled is set for a partial apply that lacked only decisions about effects, once none of them is left. Only
+	// lists and the progress have it.
+	Settled bool `json:",omitempty"`
+	// Series is set in a folded list, for the newest replay of a night or a deploy.
+	Series *Series `json:",omitempty"`
 
 	Verdict *Verdict `json:",omitempty"` // of a simulation that a schedule queued, once it has ended
 }

@@ -49,6 +49,9 @@ type Verdict struct {
 	Under string `json:",omitempty"`
 	// Outdated says that an open verdict has the figures of replaced code, and that the present code gives others.
 	Outdated bool `json:",omitempty"`
+	// KeptRows and KeptEffects count the faults of a closed verdict that a person has declared right. Only lists of
+	// replays and the progress have them.
+	KeptRows, KeptEffects int64 `json:",omitempty"`
 	// Repair has the facts on which the advice to repair depends.
 	Repair RepairOutlook `json:"-" db:"-"`
 }

@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/judge/check"
+	"reprise.dev/reprise/batch/internal/replays/kept"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -26,19 +27,7 @@ const putOffSQL = `
 		cross join jsonb_to_record(verdict.restante)
 			remaining("Missing" bigint, "OtherValue" bigint, "Unwanted" bigint, "Wrong" bigint, "Absent" bigint)
 		cross join lateral (select * from reprocessamento where id = verdict.execucao_id limit 1) simulation
-		cross join lateral (
-			select count(*) filter (where verdict.linhas_ignoradas ? overridden.chave or exists (
-					select from reprocessamento_diff where execucao_id = simulation.id and pedido_id = overridden.chave
-						and (antes, antes_estado) is distinct from (depois, depois_estado) offset 0)) as rows,
-				coalesce(sum((select count(*) from reprocessamento_divergencia
-					where execucao_id = simulation.id and pedido_id = overridden.chave and has_effects)),
-						0)::bigint as effects
-			from (
-				select chave, bool_or(efeitos <> '{}') as has_effects
-				from excecao decision join excecao_valor on excecao = decision.numero
-				where decision.manipulador = simulation.manipulador and decision.vigente_em > simulation.criado_em
-					and decision.suspensa_em is null
-				group by chave) overridden) kept
+		cross join lateral ` + kept.FaultsSQL + ` kept
 		where ` + check.PutOffSQL + ` and not exists (
 			select from verificacao newer join reprocessamento checked on checked.id = newer.execucao_id
 			where (newer.agenda, newer.dia) = (verdict.agenda, verdict.dia) and newer.numero > verdict.numero

@@ -17,6 +17,14 @@ import (
 
 func commandOfRepair(name string) string { return "reprise repair " + name + ".toml" }
 
+// repairOf returns the name of the repair file that a replay works for, or "".
+func repairOf(inner replay.Replay) string {
+	if !inner.Scope.IsOfRepairFile() {
+		return ""
+	}
+	return inner.Handler
+}
+
 // stalledRepairs names the repair files whose replays stand still. Cron leaves them alone, so only the file's own
 // command ends them.
 func (r *reader) stalledRepairs() {
@@ -27,8 +35,8 @@ func (r *reader) stalledRepairs() {
 		id := a.Replay.ID
 		r.Needs = slices.DeleteFunc(r.Needs, func(f Finding) bool { return f.Kind == Stalled && f.Subject == id })
 		r.need(Finding{
-			Kind: Stalled, Subject: id, What: message.AwaitsRepairFile(id), Since: a.Replay.UpdatedAt,
-			Command: commandOfRepair(a.Replay.Handler),
+			Kind: Stalled, Subject: id, Repair: a.Replay.Handler, What: message.AwaitsRepairFile(id),
+			Since: a.Replay.UpdatedAt, Command: commandOfRepair(a.Replay.Handler),
 		})
 	}
 }

@@ -41,7 +41,9 @@ func (r *reader) active(ctx context.Context) error {
 			}
 		}
 		r.Active = append(r.Active, a)
-		f := Finding{Subject: one.ID, Since: one.UpdatedAt, Command: "reprise replay show " + one.ID}
+		f := Finding{
+			Subject: one.ID, Repair: repairOf(one), Since: one.UpdatedAt, Command: "reprise replay show " + one.ID,
+		}
 		switch {
 		case one.State == replay.Paused:
 			f.Kind, f.What, f.Command = Paused, message.Paused(one.ID), "reprise replay resume "+one.ID
@@ -111,6 +113,9 @@ func (r *reader) ended(ctx context.Context) error {
 	r.Newest, err = db.Collect(ctx, r.from, pgx.RowToStructByName[Outcome], newestSQL, r.Since, mostNewest)
 	if err != nil {
 		return fmt.Errorf("newest ended replays: %w", err)
+	}
+	if err := r.completeNewest(ctx); err != nil {
+		return err
 	}
 	list, err := query.SelectReplays(ctx, r.from, lackingSQL, r.Since, mostEnded)
 	if err != nil {
@@ -191,7 +196,10 @@ func OfReplay(one replay.Replay, effects query.Undecided) (needs []Finding) {
 
 // ofEnded describes a replay that failed or is partial; What is empty if it needs nobody.
 func ofEnded(one replay.Replay) Finding {
-	f := Finding{Kind: Replay, Subject: one.ID, Since: one.FinishedAt, Command: "reprise replay show " + one.ID}
+	f := Finding{
+		Kind: Replay, Subject: one.ID, Repair: repairOf(one), Since: one.FinishedAt,
+		Command: "reprise replay show " + one.ID,
+	}
 	why := lacks(one)
 	if one.State == replay.Done || why.IsZero() {
 		return f

@@ -35,9 +35,13 @@ const slotsSQL = `
 
 // A slot that queued a replay has the replay's state. $1: since; $2: the schedules that sweep; $3: now.
 const latestSQL = `
-	select name, at, coalesce(r.estado, a.estado) as state
+	select name, at, coalesce(r.estado, a.estado) as state, (
+			select janela_de from reprocessamento
+			where agenda = a.name and modo = 'simular'
+				and criado_em between a.reivindicado_em - interval '1 second' and a.terminado_em
+			order by criado_em desc limit 1) as checked_day
 	from (
-		select distinct on (tarefa) tarefa as name, previsto_para as at, estado,
+		select distinct on (tarefa) tarefa as name, previsto_para as at, estado, reivindicado_em, terminado_em,
 			coalesce(detalhe_msg #>> '{args,replay}', detalhe_msg #>> '{args,o,args,replay}') as replay
 		from agenda_disparo where previsto_para between $1 and $3 and not tarefa = any($2)
 		order by tarefa, previsto_para desc) a
@@ -67,9 +71,7 @@ func (r *reader) slots(ctx context.Context) error {
 			sweeps = append(sweeps, n.Task)
 		}
 	}
-	var err error
-	if r.Fired, err = db.Collect(ctx, r.from, pgx.RowToStructByName[Outcome], latestSQL, r.Since, sweeps,
-		r.At); err != nil {
+	if err := r.readFired(ctx, sweeps); err != nil {
 		return fmt.Errorf("latest slots: %w", err)
 	}
 	type task struct {

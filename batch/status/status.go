@@ -15,6 +15,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/support/roundtrip"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema"
@@ -46,6 +47,9 @@ type Status struct {
 	Sources []SourceState `json:",omitempty"`
 
 	Rows []RowCoverage `json:",omitempty"` // of each handler whose rows are compared in rotation
+
+	Nights  []query.Night `json:",omitempty"` // of the days that [Query.Nights] asks for
+	Resends *Resends      `json:",omitempty"` // nil: none waits
 }
 
 // Well reports whether nothing needs a person.
@@ -72,6 +76,7 @@ type Finding struct {
 	Subject string            `json:",omitempty"` // the replay or schedule, if it is about one
 	Poison  bool              `json:",omitempty"` // the replay could not process some events: its failures have the details
 	Handler string            `json:"-"`          // of a check or a deploy; its table has the word for a key
+	Repair  string            `json:",omitempty"` // the repair file, if Subject is one of its inner replays
 	Command string            // shows the details, or settles it
 	// Follows says that the finding lists what the live consumer of the finding before it has left undone.
 	Follows bool        `json:",omitempty"`
@@ -112,13 +117,14 @@ const (
 	Owed     Kind = "owed"     // approved effects that no run is going to send
 	Rotation Kind = "rotation" // a note on how much of a table has been compared, and when; a need if it stands still
 	PutOff   Kind = "put-off"  // a note on the findings that were acknowledged without a repair
+	Resend   Kind = "resend"   // a note on the effects that a person has decided to send again, and that have not left
 )
 
 // Kinds lists all kinds of findings, so that absent ones report 0.
 var Kinds = []Kind{
 	Interrupted, NoRunner, ProcessGone, Versions, Settings, Clock, Uncertain, Refused, Abandoned, LivePoison, Replay,
 	Paused, Waits, Stalled, Gaps, Slots, Reports, Check, Pass, Source, Archive, LiveLag, Stopped, Change, Override,
-	Owed, Rotation, PutOff,
+	Owed, Rotation, PutOff, Resend,
 }
 
 // aboutRunners are the kinds that a runner leaves out when it judges the status, for its exit code and its pings. They
@@ -146,6 +152,10 @@ type Outcome struct {
 	Name  string       // of the schedule, or the replay's id
 	At    time.Time    // the slot, or the replay's end
 	State message.Word // of the replay that the slot queued, if it queued one
+	// Conclusion is that of the replay, or of the night that the slot has checked.
+	Conclusion replay.Conclusion `json:",omitzero" db:"-"`
+	// Repair names the repair file of an inner replay.
+	Repair string `json:",omitempty" db:"-"`
 }
 
 // Count is a number of replays.
@@ -166,6 +176,8 @@ type Query struct {
 	Sources []string // the configured ones; those that were ever pulled count anyway
 	// Unreached has the reason for each handler whose code is elsewhere, and did not answer this host.
 	Unreached map[string]error
+	// Nights is for how many days before today the conclusions of the checks are read.
+	Nights int
 }
 
 // Limits say when silence needs a person.
@@ -177,7 +189,7 @@ type Limits struct {
 
 // Read reads the status from one snapshot of the database.
 func Read(ctx context.Context, pool *pgxpool.Pool, q Query) (Status, error) {
-	r := reader{Status: Status{Since: q.Since}, limits: q.Limits, configured: q.Sources}
+	r := reader{Status: Status{Since: q.Since}, limits: q.Limits, configured: q.Sources, nightsAsked: q.Nights}
 	err := db.Snapshot(ctx, pool, func(tx pgx.Tx) error {
 		r.tx, r.from = tx, roundtrip.Unprepared(tx)
 		var err error
@@ -216,6 +228,7 @@ type reader struct {
 
 	configured  []string // sources
 	queueSchema string
+	nightsAsked int
 }
 
 // looks returns the steps that read the status, in the order of their findings.
@@ -223,7 +236,8 @@ func (r *reader) looks() []func(context.Context) error {
 	return []func(context.Context) error{
 		r.continuity, r.stops, r.active, r.processes, r.sources, r.archive, r.live, r.silentConsumers,
 		r.uncertain, r.refused, r.debts, r.restated, r.leftAlone, r.abandoned, r.changes, r.ended, r.reverts, r.checks,
-		r.unprovenRepairs, r.livePoison, r.slots, r.reports, r.putOff, r.rotations, r.unstoredValues,
+		r.unprovenRepairs, r.livePoison, r.slots, r.reports, r.putOff, r.rotations, r.unstoredValues, r.resends,
+		r.nights,
 	}
 }
 

@@ -95,6 +95,10 @@ func Attention(e *Env, r replay.Replay, w int) layout.Block {
 		return out
 	}
 	_, reasons, erased := facts.OfEnd(r)
+	if r.Settled {
+		say(t.Dot, e.S(text.HistorySettled), t.Text)
+		return out
+	}
 	for _, missing := range reasons {
 		said := e.Message(missing)
 		if missing.IsLimit() && r.State == replay.Partial && !r.Closed() {

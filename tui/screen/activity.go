@@ -6,6 +6,7 @@ import (
 	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/tui/internal/history"
 	"reprise.dev/reprise/tui/text"
 	"reprise.dev/reprise/tui/theme"
 )
@@ -14,11 +15,15 @@ import (
 // seconds.
 const HostSilent = 20 * time.Second
 
-// ActivityOf returns the symbol, name and style of what a replay does, or why it is partial.
+// ActivityOf returns the symbol, name and style of what a replay does, what has come of it, or why it is partial.
 func (e *Env) ActivityOf(r replay.Replay, does replay.Activity) (symbol, word string, style theme.Style) {
 	t := e.Theme
 	if does == replay.Stalled && e.IsServedByPasses != nil && e.IsServedByPasses() && !r.Scope.IsOfRepairFile() {
 		does = replay.Waiting
+	}
+	if conclusion := r.Conclusion(); conclusion.Kind != "" {
+		symbol, style = history.Mark(t, conclusion.Kind)
+		return symbol, e.Conclusion(conclusion), style
 	}
 	r.State, _, _ = facts.OfEnd(r)
 	switch does {

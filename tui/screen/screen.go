@@ -149,6 +149,8 @@ type Env struct {
 	Await func(cmd tea.Cmd) tea.Cmd
 	// IsServedByPasses reports whether a pass will take up what is queued, although no runner is up. It may be nil.
 	IsServedByPasses func() bool
+	// WaitingResends says how many decided resends have not left, or returns "". It may be nil.
+	WaitingResends func() string
 	// Statements names the providers that are statements in the database, whose outcome is never uncertain.
 	Statements []string
 }

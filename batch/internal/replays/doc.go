@@ -1,6 +1,7 @@
 // Package replays is the folder of the packages that keep replays and their jobs. It has no code of its own.
 //
 //   - jobqueue: where River's tables are, and which of their jobs are Reprise's.
+//   - kept: counts the faults of a check that a person has declared right.
 //   - passes: the record of passes under cron; when the next is due.
 //   - replayid: ids that no replay has yet.
 //   - rerun: tells whether new code gives the results of a stored simulation.

@@ -29,6 +29,8 @@ type Service struct {
 	*store.Store
 	*ledger.Ledger
 	App *app.App
+	// RepairCache may be nil.
+	RepairCache *status.RepairCache
 }
 
 var (
@@ -61,9 +63,11 @@ func (d Service) Identity(ctx context.Context) (tui.Identity, error) {
 	return who, err
 }
 
-// Status returns the data of "reprise status".
+// Status returns the data of "reprise status", and the nights that Overview shows.
 func (d Service) Status(ctx context.Context) (status.Status, error) {
-	return status.Read(ctx, d.App.Pool, d.App.Config.StatusQuery(time.Time{}))
+	asked := d.App.Config.StatusQuery(time.Time{})
+	asked.Nights = overview.Nights
+	return status.Read(ctx, d.App.Pool, asked)
 }
 
 func (d Service) Pause(ctx context.Context, id string) error {

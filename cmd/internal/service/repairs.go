@@ -12,11 +12,11 @@ import (
 // These let the dashboard show a repair file as one job.
 
 func (d Service) Repairs(ctx context.Context, names ...string) ([]status.Repair, error) {
-	return status.ReadRepairs(ctx, d.App.Pool, names...)
+	return d.RepairCache.Repairs(ctx, d.App.Pool, names...)
 }
 
 func (d Service) Repair(ctx context.Context, name string) (status.Repair, error) {
-	return status.ReadRepair(ctx, d.App.Pool, name)
+	return d.RepairCache.Repair(ctx, d.App.Pool, name)
 }
 
 func (d Service) RepairRows(ctx context.Context, name string, after *status.RepairRow, most int) ([]status.RepairRow,

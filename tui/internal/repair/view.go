@@ -107,17 +107,9 @@ func stepLines(e *screen.Env, step status.RepairStep, names, w int) layout.Block
 	if step.Per != "" {
 		said = e.S(text.Text{"one for each %s: %s", "um para cada %s: %s"}, text.Clean(step.Per), said)
 	}
-	if sums := e.SumsByCurrency(step.Sums); sums != "" {
-		said += " " + t.Dot + " " + e.S(text.Text{"done, as planned: %s", "feito, como planejado: %s"}, sums)
-	}
-	if sums := e.SumsByCurrency(step.RequestsDone); sums != "" {
-		said += " " + t.Dot + " " + e.S(text.Text{"sent as: %s", "enviado como: %s"}, sums)
-	}
-	if sums := e.SumsByCurrency(step.RequestsToDo); sums != "" {
-		said += " " + t.Dot + " " + e.S(text.Text{"requests of the last plan: %s", "chamadas do último plano: %s"}, sums)
-	}
 	lines := layout.Block{text.Truncate(head, w)}
-	for _, line := range e.Paragraph(said, t.Text, max(w-names-2, 1)) {
+	room := max(w-names-2, 1)
+	for _, line := range append(e.Paragraph(said, t.Text, room), sumLines(e, step, room)...) {
 		lines = append(lines, strings.Repeat(" ", names+2)+line)
 	}
 	return lines

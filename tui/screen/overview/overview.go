@@ -152,7 +152,7 @@ func behind(f status.Finding) (to screen.Go, leads bool) {
 		return screen.Go{Screen: screen.Effects, Effects: query.Effects{Outcome: "refused"}}, true
 	case status.Owed:
 		return screen.Go{Screen: screen.Effects, Effects: query.Effects{Outcome: "owed"}}, true
-	case status.Abandoned:
+	case status.Abandoned, status.Resend:
 		return screen.Go{Screen: screen.Effects, Effects: query.Effects{Outcome: "reserved"}}, true
 	case status.LivePoison:
 		return screen.Go{Screen: screen.Failures, Replay: ledger.Live, Command: "failures"}, true
@@ -194,7 +194,7 @@ var words = map[status.Kind]text.Text{
 	status.Pass: text.ShortPass, status.Archive: text.ShortArchive, status.LiveLag: text.ShortLiveLag,
 	status.Stopped: text.ShortStopped, status.Change: text.ShortChange, status.Override: text.ShortOverride,
 	status.Owed: {"owed effects", "efeitos devidos"}, status.Rotation: {"old rows not compared", "linhas antigas não comparadas"},
-	status.PutOff: {"findings put off", "achados adiados"},
+	status.PutOff: {"findings put off", "achados adiados"}, status.Resend: {"resends", "reenvios"},
 }
 
 // Words returns the short names of the findings that need a person, most urgent first.

@@ -10,6 +10,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/component/chart"
+	"reprise.dev/reprise/tui/internal/history"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/text"
@@ -164,8 +165,13 @@ func (m *Model) entries(w int) []entry {
 		out = append(out, m.activity(a, w))
 	}
 	next := upcoming(s)
-	if len(next)+len(s.Hosts) > 0 {
+	notes := slices.DeleteFunc(slices.Clone(s.Notes), isOfResends)
+	resendsAt := slices.IndexFunc(s.Notes, isOfResends)
+	if len(next)+len(s.Hosts) > 0 || resendsAt >= 0 {
 		title(e.S(text.OverviewNow))
+	}
+	if resendsAt >= 0 {
+		out = append(out, m.finding(s.Notes[resendsAt], e.Theme.Queued, e.Theme.Info, w))
 	}
 	if len(next) > 0 {
 		out = append(out, m.firings(next, w))
@@ -177,7 +183,10 @@ func (m *Model) entries(w int) []entry {
 		}
 		out = append(out, m.fact("hosts", e.S(text.OverviewUp, strings.Join(names, ", ")), screen.Schedule, showSchedules, w))
 	}
-	if len(s.Notes)+len(s.Fired)+len(s.Newest) > 0 {
+	if s.Well() && len(s.Nights) > 0 {
+		out = append(out, m.nights(w)...)
+	}
+	if len(notes)+len(s.Fired)+len(s.Newest) > 0 {
 		title(e.S(text.OverviewDay))
 	}
 	if len(s.Fired) > 0 {
@@ -186,11 +195,13 @@ func (m *Model) entries(w int) []entry {
 	if len(s.Newest) > 0 {
 		out = append(out, m.fact("ended", Ended(e.Printer, s, w-margin), screen.Replays, "reprise replay list", w))
 	}
-	for _, f := range s.Notes {
+	for _, f := range notes {
 		out = append(out, m.finding(f, e.Theme.Dot, e.Theme.Text, w))
 	}
 	return out
 }
+
+func isOfResends(f status.Finding) bool { return f.Kind == status.Resend }
 
 // margin is the width of cursor, symbol and space.
 const margin = 3
@@ -218,7 +229,11 @@ func (m *Model) finding(f status.Finding, symbol string, style theme.Style, w in
 	if id == m.selected {
 		said = e.Theme.Bold
 	}
-	body := e.Paragraph(e.For(f.Handler).Message(f.What), said, w-margin-ages)
+	what := e.For(f.Handler).Message(f.What)
+	if f.Repair != "" {
+		what = strings.ReplaceAll(what, f.Subject, e.S(text.HistoryRepair, text.Clean(f.Repair)))
+	}
+	body := e.Paragraph(what, said, w-margin-ages)
 	body[0] = layout.Ends(body[0], e.Theme.Muted.Render(Since(e.Printer, f, e.Now())+" "), w-margin)
 	out := entry{
 		id: id, command: f.Command, details: f.Details,
@@ -246,6 +261,10 @@ func (m *Model) finding(f status.Finding, symbol string, style theme.Style, w in
 	if f.Command != showSchedules {
 		out.remedy = e.S(remedies[f.Kind])
 	}
+	if f.Repair != "" && strings.Contains(f.Command, f.Subject) {
+		out.command = showRepair(f.Repair)
+		out.remedy = ""
+	}
 	return out
 }
 
@@ -272,8 +291,8 @@ func (m *Model) activity(a status.Activity, w int) entry {
 	share := text.PadLeft(e.Completion(a.Completion), 8)
 	room := w - margin
 	names := min(max(room/3, 16), 40)
-	line := name.Render(text.Pad(text.Ends(r.ID, names), names)) + " " + t.Muted.Render(text.Pad(e.Mode(r.Mode), 8)) + " " +
-		style.Render(text.Pad(word, 10)+" ")
+	line := name.Render(text.Pad(text.Ends(history.Name(e.Printer, r), names), names)) + " " +
+		t.Muted.Render(text.Pad(e.Mode(r.Mode), 8)) + " " + style.Render(text.Pad(word, 10)+" ")
 	bar := min(room-text.Width(line)-text.Width(share)-1, 40)
 	if bar >= 6 {
 		line += chart.Bar(t, a.Completion.Part, a.Completion.Whole, bar, style)
@@ -290,11 +309,17 @@ func (m *Model) activity(a status.Activity, w int) entry {
 	if !r.Waiting.IsZero() && !Explains(m.night.Value.Needs, r.ID) {
 		body = append(body, e.Paragraph(e.Message(r.Waiting), t.Info, room)...)
 	}
+	command := "reprise replay show " + r.ID
+	if r.Scope.IsOfRepairFile() {
+		command = showRepair(r.Handler)
+	}
 	return entry{
 		id: id, lines: m.lay(id, symbol, style, body), leads: true,
-		to: screen.Go{Screen: screen.Progress, Replay: r.ID}, command: "reprise replay show " + r.ID,
+		to: screen.Go{Screen: screen.Progress, Replay: r.ID}, command: command,
 	}
 }
+
+func showRepair(name string) string { return "reprise repair --list " + status.ShellWord(name) }
 
 // upcoming returns the next firings, soonest first.
 func upcoming(s status.Status) []replay.NextFiring {

@@ -4,8 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/text"
@@ -48,7 +46,7 @@ func Explains(findings []status.Finding, replay string) bool {
 func Fired(p *text.Printer, s status.Status, w int) string {
 	said := make([]string, len(s.Fired))
 	for i, o := range s.Fired {
-		state := p.Word(string(outcomeOf(o, s.Verdicts)))
+		state := outcomeOf(p, o)
 		if schedule.State(o.State) == schedule.Missed {
 			state = p.S(text.OverviewNotRun)
 		}
@@ -61,15 +59,24 @@ func Fired(p *text.Printer, s status.Status, w int) string {
 	return fit(p, said, int64(len(said)), w)
 }
 
-// Ended names the newest replays that ended, as far as they fit in w columns, and counts the others.
+// Ended names the newest replays that ended, as far as they fit in w columns, and counts the others. The inner replays
+// of a repair file are one item.
 func Ended(p *text.Printer, s status.Status, w int) string {
-	said := make([]string, len(s.Newest))
-	for i, o := range s.Newest {
-		said[i] = p.S(text.OverviewResult, text.Clean(o.Name), p.Word(string(outcomeOf(o, s.Verdicts))))
-	}
 	var all int64
 	for _, c := range s.Ended {
 		all += c.Replays
+	}
+	var said []string
+	for _, o := range s.Newest {
+		item := p.S(text.OverviewResult, text.Clean(o.Name), outcomeOf(p, o))
+		if o.Repair != "" { // How an inner replay has ended says nothing about its repair.
+			item = p.S(text.HistoryRepair, text.Clean(o.Repair)) + " " + p.S(text.HistoryRepairRan)
+		}
+		if slices.Contains(said, item) {
+			all--
+		} else {
+			said = append(said, item)
+		}
 	}
 	return fit(p, said, all, w)
 }
@@ -96,18 +103,10 @@ func fit(p *text.Printer, items []string, all int64, w int) string {
 	return line
 }
 
-// outcomeOf lets a clean verdict speak for a check, or for its slot, that is partial only by what nobody can mend.
-func outcomeOf(o status.Outcome, verdicts []replay.Verdict) message.Word {
-	state := o.State
-	for _, v := range verdicts {
-		isOfSlot := v.Schedule == o.Name && !v.JudgedAt.Before(o.At)
-		switch {
-		case v.Replay != o.Name && !isOfSlot:
-		case v.State != replay.VerdictClean || replay.State(o.State) != replay.Partial:
-			return o.State
-		default:
-			state = message.Word(v.State)
-		}
+// outcomeOf lets a verdict, or what has become of an apply, speak in the place of the stored state.
+func outcomeOf(p *text.Printer, o status.Outcome) string {
+	if o.Conclusion.Kind != "" {
+		return p.Conclusion(o.Conclusion)
 	}
-	return state
+	return p.Word(string(o.State))
 }

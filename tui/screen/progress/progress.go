@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"github.com/charmbracelet/bubbles/key"
@@ -53,11 +54,19 @@ type snapshot struct {
 	repair  *status.Repair
 }
 
-// readRepair returns the repair file that has this name, or nil.
-func readRepair(ctx context.Context, source Source, name string) (*status.Repair, error) {
+// readRepair returns the repair file that has this name, or nil. Its sums take much longer than its counts, so the
+// screen opens without them.
+func readRepair(ctx context.Context, source Source, name string, isOpen *atomic.Bool) (*status.Repair, error) {
 	repairs, knowsRepairs := source.(repair.Source)
 	if !knowsRepairs {
 		return nil, nil
+	}
+	if !isOpen.Swap(true) {
+		found, err := repairs.Repairs(ctx, name)
+		if err != nil || len(found) == 0 {
+			return nil, err
+		}
+		return &found[0], nil
 	}
 	found, err := repairs.Repair(ctx, name)
 	if errors.Is(err, replay.ErrNotFound) {
@@ -69,14 +78,15 @@ func readRepair(ctx context.Context, source Source, name string) (*status.Repair
 // New makes the screen of a replay.
 func New(env *screen.Env, source Source, id string) *Model {
 	m := &Model{env: env, source: source, id: id}
+	var isOpen atomic.Bool
 	m.feed = feed.New(env.Ctx, func(ctx context.Context) (snapshot, error) {
 		p, err := source.Progress(ctx, id)
 		if errors.Is(err, replay.ErrNotFound) {
-			named, err := readRepair(ctx, source, id)
+			named, err := readRepair(ctx, source, id, &isOpen)
 			return snapshot{missing: named == nil, repair: named}, err
 		}
 		if err == nil && p.Replay.Scope.IsOfRepairFile() {
-			if of, err := readRepair(ctx, source, p.Replay.Handler); of != nil {
+			if of, err := readRepair(ctx, source, p.Replay.Handler, &isOpen); of != nil || err != nil {
 				return snapshot{repair: of}, err
 			}
 		}
@@ -192,6 +202,7 @@ func (m *Model) takeRepair(read *status.Repair) {
 	}
 	if m.ofRepair == nil {
 		m.ofRepair = repair.New(m.env, source, m.source, read.Name)
+		m.feed.Hurry() // The next reading has the sums.
 	}
 	m.ofRepair.Set(*read)
 }

@@ -43,7 +43,7 @@ func endedKey(r replay.Replay) string {
 // readEnded reads their progress: once, or until it no longer changes. Failed reads are repeated with the next list.
 func (m *Model) readEnded() tea.Cmd {
 	var todo []replay.Replay
-	for i, r := range m.list.Rows() {
+	for i, r := range m.inMemory() {
 		_, known := m.ended[endedKey(r)]
 		fresh := r.UpdatedAt != nil && m.env.Now().Sub(*r.UpdatedAt) < moving
 		if (!known || fresh) && i < maxEnded && short(r) {

@@ -15,45 +15,42 @@ import (
 
 // The list has a repair file only once, by its newest inner replay. This file shows the repair in that replay's place.
 
-// rowID stays the same for a repair when its next inner replay begins, so that the selection does too.
-func rowID(r replay.Replay) string {
-	if r.Scope.IsOfRepairFile() {
-		return "repair " + r.Handler
-	}
-	return r.ID
-}
-
-// followRepairs reads the repairs that the list has. Only the selected one gets its sums, which take longer.
+// followRepairs reads the repairs that the list has. Only the selected one gets its sums. They take much longer, so
+// they are read apart.
 func (m *Model) followRepairs() {
 	source, knowsRepairs := m.source.(repair.Source)
+	if !knowsRepairs {
+		return
+	}
 	var names []string
 	for _, r := range m.list.Rows() {
 		if r.Scope.IsOfRepairFile() {
 			names = append(names, r.Handler)
 		}
 	}
+	if !slices.Equal(names, m.repairNames) {
+		m.repairNames = names
+		m.repairs.Ask(func(ctx context.Context) ([]status.Repair, error) { return source.Repairs(ctx, names...) })
+	}
 	selected, _ := m.Selected()
-	if !selected.Scope.IsOfRepairFile() {
-		selected.Handler = m.summedRepair
+	name := ""
+	if selected.Scope.IsOfRepairFile() {
+		name = selected.Handler
 	}
-	if !knowsRepairs || (slices.Equal(names, m.repairNames) && selected.Handler == m.summedRepair) {
-		return
+	if name != m.summedName {
+		m.summedName = name
+		m.summed.Value = status.Repair{}
+		m.summed.Ask(func(ctx context.Context) (status.Repair, error) { return source.Repair(ctx, name) })
 	}
-	m.repairNames = names
-	m.summedRepair = selected.Handler
-	m.repairs.Ask(func(ctx context.Context) ([]status.Repair, error) {
-		all, err := source.Repairs(ctx, names...)
-		if at := slices.IndexFunc(all, func(one status.Repair) bool { return one.Name == selected.Handler }); at >= 0 {
-			all[at], err = source.Repair(ctx, selected.Handler)
-		}
-		return all, err
-	})
 }
 
 // repairOf returns the repair for which a replay stands. Its state is empty until it has been read.
 func (m *Model) repairOf(r replay.Replay) (_ status.Repair, isRepair bool) {
 	if !r.Scope.IsOfRepairFile() || !slices.Contains(m.repairNames, r.Handler) {
 		return status.Repair{}, false
+	}
+	if m.summed.Value.Name == r.Handler {
+		return m.summed.Value, true
 	}
 	if at := slices.IndexFunc(m.repairs.Value, func(read status.Repair) bool {
 		return read.Name == r.Handler

@@ -5,7 +5,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
+	"strconv"
 	"time"
 
 	"github.com/charmbracelet/bubbles/key"
@@ -49,19 +49,23 @@ type Model struct {
 	source Source
 	table  table.Table
 	list   *paged.List[replay.Replay]
-	total  *feed.Feed[query.Count]
-	runs   *feed.Feed[map[string]run]
-	runIDs []string
-	hosts  *feed.Feed[[]replay.Host]
-	ended  settled
+	lines  []line
+	// unfolded has the series whose replays stand beneath them, by the id of their line.
+	unfolded map[string]bool
+	total    *feed.Feed[query.Count]
+	runs     *feed.Feed[map[string]run]
+	runIDs   []string
+	hosts    *feed.Feed[[]replay.Host]
+	ended    settled
 	// reading is set while ended is being extended.
 	reading bool
 	filter  string
 	pane    detail.Pane
 
-	repairs      *feed.Feed[[]status.Repair]
-	repairNames  []string
-	summedRepair string
+	repairs     *feed.Feed[[]status.Repair]
+	repairNames []string
+	summed      *feed.Feed[status.Repair]
+	summedName  string
 }
 
 // run is the progress of a running or paused replay.
@@ -72,28 +76,32 @@ type run struct {
 
 // New makes the screen.
 func New(env *screen.Env, source Source) *Model {
-	m := &Model{env: env, source: source, ended: settled{}}
+	m := &Model{env: env, source: source, ended: settled{}, unfolded: map[string]bool{}}
 	m.table = env.Table("replays", table.Order{By: "age"})
 	m.list = paged.New(env.Ctx, page, m.fetch(), false).Every(5 * time.Second)
 	m.columns()
 	m.total = screen.Total(env.Ctx, m.count())
 	m.runs = feed.New(env.Ctx, func(context.Context) (map[string]run, error) { return nil, nil })
 	m.repairs = feed.New[[]status.Repair](env.Ctx, nil).Every(5 * time.Second)
+	m.summed = feed.New[status.Repair](env.Ctx, nil).Every(5 * time.Second)
 	m.hosts = feed.New(env.Ctx, source.Hosts).Every(20 * time.Second) // heartbeats come every five seconds
 	return m
 }
 
 // columns gives the space that numbers and short ids do not need to the others.
 func (m *Model) columns() {
-	env, events, id := m.env, text.Width(m.env.S(text.ColEvents)), 10
-	for _, r := range m.list.Rows() {
-		id = min(max(id, text.Width(strings.TrimPrefix(rowID(r), "repair "))), 22)
-		if r.Events != nil {
-			events = max(events, text.Width(env.Int(*r.Events)))
+	env, state, events, id := m.env, 13, text.Width(m.env.S(text.ColEvents)), 10
+	for _, l := range m.lines {
+		id = min(max(id, text.Width(m.name(l))), 22)
+		if conclusion := l.conclusion(); conclusion.Kind != "" {
+			state = max(state, text.Width(env.Conclusion(conclusion))+2)
+		}
+		if l.replay.Events != nil {
+			events = max(events, text.Width(env.Int(*l.replay.Events)))
 		}
 	}
 	m.table.Columns = []table.Column{
-		{Title: env.S(text.ColState), Width: 13, By: "state"},
+		{Title: env.S(text.ColState), Width: state, By: "state"},
 		{Title: env.S(text.ColReplay), Width: id, Grow: 1, Max: 44, Both: true, By: "id"},
 		{Title: env.S(text.ColMode), Width: 8, By: "mode"},
 		{Title: env.S(text.ColScope), Width: 20, Keep: 4, Grow: 4, Max: 64, By: "scope"},
@@ -102,32 +110,6 @@ func (m *Model) columns() {
 		{Title: env.S(text.ColRequestedBy), Width: 14, Keep: 3, Grow: 1, Max: 24, By: "requester"},
 		{Title: env.S(text.ColAge), Width: 6, Right: true, Keep: 2, By: "age"},
 	}
-}
-
-// query applies the filter. It also searches the translated names of states and modes, which the database does not
-// have.
-func (m *Model) query() query.Replays {
-	_, knowsRepairs := m.source.(repair.Source)
-	q := query.Replays{Text: m.filter, FoldsRepairs: knowsRepairs}
-	if m.filter == "" {
-		return q
-	}
-	looked := strings.ToLower(strings.TrimPrefix(m.filter, "!"))
-	says := func(word string) bool { return strings.Contains(strings.ToLower(word), looked) }
-	for _, s := range []replay.State{
-		replay.Queued, replay.Running, replay.Paused, replay.Done, replay.Partial,
-		replay.Failed, replay.Cancelled,
-	} {
-		if _, word, _ := m.env.StateOf(s); says(word) {
-			q.States = append(q.States, s)
-		}
-	}
-	for _, mode := range []replay.Mode{replay.Simulate, replay.Apply} {
-		if says(m.env.Mode(mode)) {
-			q.Modes = append(q.Modes, mode)
-		}
-	}
-	return q
 }
 
 func (m *Model) fetch() paged.Fetch[replay.Replay] {
@@ -157,10 +139,13 @@ func (m *Model) Pollers() []feed.Poller {
 	if len(m.repairNames) > 0 {
 		out = append(out, m.repairs)
 	}
+	if m.summedName != "" {
+		out = append(out, m.summed)
+	}
 	if len(m.runIDs) > 0 {
 		out = append(out, m.runs)
 	}
-	if slices.ContainsFunc(m.list.Rows(),
+	if slices.ContainsFunc(m.inMemory(),
 		func(r replay.Replay) bool { return r.State == replay.Running || r.State == replay.Queued }) {
 		out = append(out, m.hosts)
 	}
@@ -171,13 +156,32 @@ func (m *Model) Table() *table.Table { return &m.table }
 
 // orders compare replays. Their progress is read for the visible ones only, so nothing sorts by it.
 var orders = screen.Orders[replay.Replay]{
-	"state":     screen.By(func(r replay.Replay) string { return string(r.State) }),
-	"id":        screen.By(func(r replay.Replay) string { return r.ID }),
-	"mode":      screen.By(func(r replay.Replay) string { return string(r.Mode) }),
+	"state":     screen.By(stateToSortBy),
+	"id":        screen.By(idToSortBy),
+	"mode":      screen.By(modeToSortBy),
 	"scope":     compareScopes,
 	"events":    screen.By(func(r replay.Replay) int64 { return deref(r.Events) }),
 	"requester": screen.By(func(r replay.Replay) string { return r.RequestedBy }),
 	"age":       screen.ByAge(func(r replay.Replay) time.Time { return r.CreatedAt }),
+}
+
+func stateToSortBy(listed replay.Replay) string {
+	head := headOf(listed)
+	return cmp.Or(string(head.conclusion().Kind), string(head.replay.State))
+}
+
+func idToSortBy(listed replay.Replay) string {
+	if listed.Series != nil {
+		return listed.Series.Name
+	}
+	return listed.ID
+}
+
+func modeToSortBy(listed replay.Replay) string {
+	if listed.Series != nil {
+		return "series " + strconv.FormatBool(listed.Series.IsDeploy)
+	}
+	return string(listed.Mode)
 }
 
 // compareScopes compares by the start: first windows of time, then positions.
@@ -206,6 +210,7 @@ func (m *Model) Back() bool {
 		return false
 	}
 	m.filter = ""
+	m.list.Keep(nil)
 	m.list.Ask(m.fetch())
 	m.ask()
 	return true
@@ -218,6 +223,7 @@ func (m *Model) Searched() text.Text { return text.SearchedReplays }
 
 func (m *Model) SetFilter(s string) tea.Cmd {
 	m.filter = s
+	m.list.Keep(m.conclusionFilter())
 	m.table.Jump(table.First)
 	m.ask()
 	return m.list.Reset(m.fetch(), m.env.Local())
@@ -233,20 +239,19 @@ func (m *Model) ask() {
 	m.total.Value = query.Count{}
 }
 
-// Selected returns the replay under the cursor.
+// Selected returns the replay under the cursor. On the line of a night or a deploy, it is the one that matters now.
 func (m *Model) Selected() (replay.Replay, bool) {
-	rows := m.list.Rows()
-	for _, r := range rows {
-		if rowID(r) == m.table.Selected() {
-			return r, true
-		}
-	}
-	return replay.Replay{}, false
+	selected, isThere := m.selectedLine()
+	return selected.replay, isThere
 }
 
 func (m *Model) Keys() []key.Binding {
 	k := m.env.Keys
-	keys := []key.Binding{k.Open, k.New}
+	keys := []key.Binding{k.Open}
+	if folding, canFold := m.foldingKey(); canFold {
+		keys = append(keys, folding)
+	}
+	keys = append(keys, k.New)
 	if selected, isRepair := m.selectedRepair(); isRepair {
 		return slices.Concat(keys, repair.Keys(m.env, selected), []key.Binding{k.ToDiff, k.Focus, k.Filter, k.Sort})
 	}
@@ -270,8 +275,7 @@ func (m *Model) Text() *pager.Pager { return m.pane.Text() }
 
 func (m *Model) Update(msg tea.Msg) tea.Cmd {
 	if m.list.Accept(msg) {
-		m.columns()
-		m.table.Sync(rows{m})
+		m.layOut()
 		m.followRunning()
 		m.followRepairs()
 		return m.readEnded()
@@ -280,7 +284,8 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 		m.takeEnded(found)
 		return nil
 	}
-	if m.runs.Accept(msg) || m.total.Accept(msg) || m.hosts.Accept(msg) || m.repairs.Accept(msg) {
+	if m.runs.Accept(msg) || m.total.Accept(msg) || m.hosts.Accept(msg) || m.repairs.Accept(msg) ||
+		m.summed.Accept(msg) {
 		return nil
 	}
 	if msg, ok := msg.(tea.KeyMsg); ok {
@@ -292,7 +297,7 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 // followRunning reads the progress of running replays, and drops that of ended ones.
 func (m *Model) followRunning() {
 	var ids []string
-	for _, r := range m.list.Rows() {
+	for _, r := range m.inMemory() {
 		if (r.State == replay.Running || r.State == replay.Paused) && len(ids) < maxRuns {
 			ids = append(ids, r.ID)
 		}
@@ -326,7 +331,7 @@ func (m *Model) followRunning() {
 
 // snapshot returns a row's replay, with its progress if it runs, both from the same read.
 func (m *Model) snapshot(i int) (replay.Replay, *run) {
-	r := m.list.Rows()[i]
+	r := m.lines[i].replay
 	if r.State != replay.Running && r.State != replay.Paused {
 		return r, nil
 	}
@@ -346,7 +351,10 @@ func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
 	if !key.Matches(msg, k.Open) && m.pane.Key(k, msg, ok) { // Open leads to the progress
 		return nil
 	}
-	if cmd, moved := screen.Scroll(k, msg, &m.table, rows{m}, m.list, m.env.Local()); moved {
+	if m.toggleFolding(msg) {
+		return nil
+	}
+	if cmd, moved := screen.Scroll(k, msg, &m.table, rows{m}, linesWindow{m.list, m.lines}, m.env.Local()); moved {
 		m.followRepairs()
 		return cmd
 	}
@@ -386,7 +394,7 @@ func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
 
 // Find returns a replay in memory, or one with only the id.
 func (m *Model) Find(id string) replay.Replay {
-	for _, r := range m.list.Rows() {
+	for _, r := range m.inMemory() {
 		if r.ID == id {
 			return r
 		}
@@ -396,9 +404,9 @@ func (m *Model) Find(id string) replay.Replay {
 
 // IDs returns the ids in memory, for completion.
 func (m *Model) IDs() []string {
-	ids := make([]string, len(m.list.Rows()))
-	for i, r := range m.list.Rows() {
-		ids[i] = r.ID
+	var ids []string
+	for _, r := range m.inMemory() {
+		ids = append(ids, r.ID)
 	}
 	return ids
 }

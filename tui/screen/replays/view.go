@@ -5,8 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/tui/component/table"
+	"reprise.dev/reprise/tui/internal/history"
 	"reprise.dev/reprise/tui/internal/repair"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
@@ -15,12 +17,12 @@ import (
 	"reprise.dev/reprise/tui/theme"
 )
 
-func (m *Model) Len() int { return len(m.list.Rows()) }
+func (m *Model) Len() int { return len(m.lines) }
 
 // rows implements [table.Source].
 type rows struct{ *Model }
 
-func (r rows) ID(i int) string { return rowID(r.list.Rows()[i]) }
+func (r rows) ID(i int) string { return r.lines[i].id() }
 
 func (m *Model) Row(i int) table.Row {
 	e := m.env
@@ -29,7 +31,16 @@ func (m *Model) Row(i int) table.Row {
 		return m.repairRow(r, of)
 	}
 	t := e.Theme
+	shown := m.lines[i]
 	symbol, word, style := m.activity(r, found)
+	if conclusion := shown.conclusion(); conclusion.Kind != "" {
+		symbol, style = history.Mark(t, conclusion.Kind)
+		word = e.Conclusion(conclusion)
+	}
+	done := e.Completion(m.done(r, found))
+	if kind := shown.conclusion().Kind; kind == replay.ConclusionReverted || kind == replay.ConclusionReverting {
+		done = text.None
+	}
 	events := text.None
 	if r.Events != nil {
 		events = e.Int(*r.Events)
@@ -38,17 +49,22 @@ func (m *Model) Row(i int) table.Row {
 	if r.State == replay.Running {
 		idStyle = t.Bold
 	}
-	mode := t.Muted
-	if r.Mode == replay.Apply {
-		mode = t.Text
+	mode := table.Cell{Text: e.Mode(r.Mode), Style: t.Muted}
+	switch {
+	case shown.isHead() && shown.series.IsDeploy && !isUnderWay(r):
+		mode.Text = e.S(text.HistoryDeploy)
+	case shown.isHead() && !isUnderWay(r):
+		mode.Text = e.S(text.HistoryCheck)
+	case r.Mode == replay.Apply:
+		mode.Style = t.Text
 	}
 	return table.Row{Cells: []table.Cell{
 		{Text: symbol + " " + word, Style: style},
-		{Text: r.ID, Style: idStyle},
-		{Text: e.Mode(r.Mode), Style: mode},
+		{Text: m.name(shown), Style: idStyle},
+		mode,
 		{Text: e.Scope(r.Scope), Style: t.Muted},
 		{Text: events, Style: t.Text},
-		{Text: e.Completion(m.done(r, found)), Style: style},
+		{Text: done, Style: style},
 		{Text: r.RequestedBy, Style: t.Muted},
 		{Text: e.Ago(r.CreatedAt), Style: t.Muted},
 	}}
@@ -117,7 +133,9 @@ func (m *Model) listBlock(w, h int) layout.Block {
 	if m.filter != "" {
 		title += " /" + text.Clean(m.filter)
 	}
-	out := layout.Block{e.Section(title, screen.Place(e, m.table.Index(), m.Len(), m.total.Value, m.list), w)}
+	selected, _ := m.selectedLine()
+	place := screen.Place(e, selected.listed, len(m.list.Rows()), m.total.Value, m.list)
+	out := layout.Block{e.Section(title, place, w)}
 	if !m.list.Loaded() {
 		return layout.Fit(append(out, "", "  "+e.Theme.Muted.Render(e.S(text.Loading))), w, h)
 	}
@@ -132,7 +150,7 @@ func (m *Model) detail(r replay.Replay, w int) layout.Block {
 	if of, isRepair := m.repairOf(r); isRepair {
 		return repair.Account(e, of, w)
 	}
-	out := screen.Attention(e, r, w)
+	out := append(m.verdictLines(r, w), screen.Attention(e, r, w)...)
 	f := e.Facts()
 	if !r.Waiting.IsZero() && (r.State == replay.Running || r.State == replay.Queued || r.State == replay.Paused) {
 		f.Add(text.LabelWaiting, e.Message(r.Waiting), t.Info)
@@ -186,6 +204,24 @@ func (m *Model) detail(r replay.Replay, w int) layout.Block {
 		out = append(out, t.Warn.Render(text.Truncate(t.Warning+" "+warning, w)))
 	}
 	return out
+}
+
+// verdictLines says what a check has found, and who has closed its finding.
+func (m *Model) verdictLines(r replay.Replay, w int) layout.Block {
+	v := r.Verdict
+	if v == nil || v.OpenedAt == nil || r.Conclusion().Kind == "" {
+		return nil
+	}
+	e := m.env
+	symbol, style := history.Mark(e.Theme, r.Conclusion().Kind)
+	said := e.For(r.Handler).Message(message.Join(v.Left.Counts()))
+	if !v.Open() {
+		said = e.S(text.HistoryFound, e.Conclusion(r.Conclusion()), e.For(r.Handler).Message(message.Join(v.Found.Counts())))
+	}
+	if v.Note != "" {
+		said += " " + e.Theme.Dot + " " + text.CleanLine(v.AcknowledgedBy+": "+v.Note)
+	}
+	return e.Paragraph(symbol+" "+said, style, w)
 }
 
 // cut shows the number of partitions, the priority and the limit.

@@ -103,6 +103,9 @@ func (m *Model) queueBlock(w, h int, focused bool) layout.Block {
 		m.columns()
 	}
 	m.table.Empty = e.Nothing(text.ReviewEmpty, !m.by.none())
+	if len(m.list.Rows()) == 0 && e.WaitingResends != nil && e.WaitingResends() != "" {
+		out = append(out, e.Paragraph(e.WaitingResends(), e.Theme.Info, w)...)
+	}
 	return layout.Fit(append(out, m.table.View(rows{m}, w, max(h-len(out), 2), focused)...), w, h)
 }
 

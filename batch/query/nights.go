@@ -1,0 +1,77 @@
+package query
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// Night is what a schedule's checks of one day have come to, for all its handlers.
+type Night struct {
+	Schedule string
+	// Day is the start of the checked window.
+	Day        time.Time
+	Conclusion replay.Conclusion
+}
+
+// nightsSQL steps from schedule to schedule in the index, so its cost depends only on the days that are asked for. A
+// verdict outlasts its simulation, whose id may then be taken again.
+const nightsSQL = schedulesSQL + `
+	select v.agenda as schedule, v.dia as day,
+		coalesce(array_agg(v.execucao_id) filter (where v.removida_em is null), '{}') as checks,
+		coalesce(jsonb_agg(` + verdictObject + ` order by v.numero desc)
+			filter (where v.removida_em is not null and v.julgada_em is not null), '[]') as removed,
+		array(select id from reprocessamento
+			where simulacao_id = any(array_agg(v.execucao_id) filter (where v.removida_em is null))) as applies
+	from schedules cross join lateral (
+		select * from verificacao where agenda = schedules.name and dia between @first_day and @last_day offset 0) v
+	where right(schedules.name, length(@rotation::text)) <> @rotation
+	group by v.agenda, v.dia, regexp_replace(v.execucao_id` + withoutNumberSQL + `
+	order by v.agenda, v.dia`
+
+// ReadNights returns the checked days that begin in a closed range of time, sorted by schedule and day. It leaves out
+// the checks of the rotation, which belong to no day.
+func ReadNights(ctx context.Context, q db.Querier, firstDay, lastDay time.Time) (nights []Night, err error) {
+	type nightOfHandler struct {
+		Schedule        string
+		Day             time.Time
+		Checks, Applies []string
+		Removed         []replay.Verdict
+	}
+	all, err := db.Collect(ctx, q, pgx.RowToStructByName[nightOfHandler], nightsSQL,
+		pgx.StrictNamedArgs{"first_day": firstDay, "last_day": lastDay, "rotation": replay.RotationSuffix})
+	if err != nil {
+		return nil, fmt.Errorf("nights: %w", err)
+	}
+	var ids []string
+	for _, one := range all {
+		ids = append(append(ids, one.Checks...), one.Applies...)
+	}
+	byID, err := readByID(ctx, q, ids)
+	if err != nil {
+		return nil, err
+	}
+	for _, one := range all {
+		var members []replay.Replay
+		for _, id := range slices.Concat(one.Checks, one.Applies) {
+			members = append(members, byID[id])
+		}
+		for _, verdict := range one.Removed {
+			members = append(members, replay.Replay{CreatedAt: verdict.JudgedAt, Verdict: &verdict})
+		}
+		slices.SortStableFunc(members, func(a, b replay.Replay) int { return b.CreatedAt.Compare(a.CreatedAt) })
+		last := len(nights) - 1
+		if last < 0 || nights[last].Schedule != one.Schedule || !nights[last].Day.Equal(one.Day) {
+			nights = append(nights, Night{Schedule: one.Schedule, Day: one.Day})
+			last++
+		}
+		nights[last].Conclusion = nights[last].Conclusion.Join(conclusionOfNight(members))
+	}
+	return nights, nil
+}

@@ -1,0 +1,210 @@
+package query
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/events/logrange"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// This file folds the list of replays, so that a repair file, a night and a deploy are one line each.
+
+// withoutNumberSQL ends a call of regexp_replace. A repeat has the id of the first simulation, and a number.
+const withoutNumberSQL = `, '\.[0-9]+$', '')`
+
+// linesSQL defines "line", with the ids of its replays. It examines @examined replays below @before, and all above,
+// because a line stands where its newest replay does.
+const linesSQL = `
+	with recent as (
+		select id, manipulador, criado_em, ` + replayHasTextSQL + ` as has_text,
+			agenda is not null and modo = 'simular' as is_check,
+			regexp_replace(coalesce(simulacao_id, id)` + withoutNumberSQL + ` as stem,
+			posicao_ate < @first_position::bigint as is_of_repair
+		from reprocessamento
+		where criado_em >= coalesce((
+			select criado_em from reprocessamento where criado_em < @before
+			order by criado_em desc offset @examined::bigint - 1 limit 1), '-infinity')),
+	member as (
+		select *, case when is_of_repair then case when @folds_repairs::boolean then 'repair' else '' end
+			when not @folds_series::boolean then ''
+			when bool_or(is_check) over (partition by stem collate "C", manipulador collate "C") then 'night'
+			when (stem, manipulador) in (select 'change-' || numero, manipulador from mudanca) then 'deploy'
+			else '' end as kind
+		from recent),
+	line as (
+		select kind, case kind when 'repair' then manipulador when '' then id else stem end collate "C" as name,
+			max(criado_em) as newest_at, array_agg(id order by criado_em desc, id) as ids, bool_or(has_text) as has_text
+		from member group by 1, 2, manipulador)`
+
+const (
+	lineMatchesSQL = `(@text in ('', '!') or has_text <> starts_with(@text, '!'))`
+	foldedListSQL  = linesSQL + `
+		select kind, name, case when kind = 'repair' then ids[:1] else ids end as ids,
+			deploy.estado as deploy_state, deploy.restante as differences,
+			deploy.substituida_em is not null as is_replaced
+		from (select * from line where newest_at < @before and ` + lineMatchesSQL + `
+			order by newest_at desc, ids[1] limit @most) line
+		left join mudanca deploy on kind = 'deploy' and 'change-' || deploy.numero = name
+		order by newest_at desc, line.ids[1]`
+	foldedCountSQL = linesSQL + `
+		select count(*) filter (where ` + lineMatchesSQL + `), coalesce(sum(cardinality(ids)), 0) from line`
+)
+
+func (q Replays) folds() bool { return q.FoldsRepairs || q.FoldsSeries }
+
+func (q Replays) foldingArgs(examined int) pgx.StrictNamedArgs {
+	args := q.matchingArgs(examined)
+	args["folds_repairs"] = q.FoldsRepairs
+	args["folds_series"] = q.FoldsSeries
+	args["first_position"] = int64(logrange.First)
+	return args
+}
+
+// foldedLine is a row of [foldedListSQL].
+type foldedLine struct {
+	Kind, Name string
+	IDs        []string
+	// These are set for a deploy.
+	DeployState *change.State
+	Differences *change.Tally
+	IsReplaced  bool
+}
+
+// foldedReplays returns the newest replay of each line.
+func (s *Reader) foldedReplays(ctx context.Context, q Replays) (list []replay.Replay, err error) {
+	args := q.foldingArgs(CountLimit)
+	args["most"] = q.Limit
+	err = db.Snapshot(ctx, s.pool, func(tx pgx.Tx) error {
+		lines, err := db.Collect(ctx, tx, pgx.RowToStructByName[foldedLine], foldedListSQL, args)
+		if err != nil {
+			return err
+		}
+		var ids []string
+		for _, line := range lines {
+			ids = append(ids, line.IDs...)
+		}
+		byID, err := readByID(ctx, tx, ids)
+		if err != nil {
+			return err
+		}
+		list = make([]replay.Replay, len(lines))
+		for i, line := range lines {
+			list[i] = byID[line.IDs[0]]
+			list[i].Series = line.series(byID)
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, fmt.Errorf("list replays: %w", err)
+	}
+	return list, nil
+}
+
+func readByID(ctx context.Context, q db.Querier, ids []string) (map[string]replay.Replay, error) {
+	list, err := ReadWithConclusions(ctx, q, ids)
+	byID := make(map[string]replay.Replay, len(list))
+	for _, r := range list {
+		byID[r.ID] = r
+	}
+	return byID, err
+}
+
+// series returns nil for a repair file and for a replay that stands alone.
+func (l foldedLine) series(byID map[string]replay.Replay) *replay.Series {
+	if l.Kind != "night" && l.Kind != "deploy" {
+		return nil
+	}
+	series := &replay.Series{Name: l.Name, IsDeploy: l.DeployState != nil}
+	for _, id := range l.IDs {
+		series.Replays = append(series.Replays, byID[id])
+	}
+	if series.IsDeploy {
+		series.Conclusion = l.conclusionOfDeploy(series.Replays)
+	} else {
+		series.Conclusion = conclusionOfNight(series.Replays)
+	}
+	return series
+}
+
+// newestApply returns the last apply that may have changed something, and whether there is one.
+func newestApply(members []replay.Replay) (replay.Replay, bool) {
+	for _, r := range members {
+		if r.Mode == replay.Apply && (r.StartedAt != nil || r.RevertedAt != nil) {
+			return r, true
+		}
+	}
+	return replay.Replay{}, false
+}
+
+// revertStands reports whether an apply was reverted, and no later decision or comparison has had the last word.
+func revertStands(apply replay.Replay, answeredAt time.Time) bool {
+	isReverted := apply.Reverting || apply.StaysReverted()
+	return isReverted && !answeredAt.After(*apply.RevertedAt)
+}
+
+// conclusionOfNight lets an open verdict speak before a newer one, because it stays open only if the newer check cannot
+// show that its faults are gone.
+func conclusionOfNight(members []replay.Replay) replay.Conclusion {
+	var verdicts []*replay.Verdict
+	for _, r := range members {
+		if r.Verdict != nil {
+			verdicts = append(verdicts, r.Verdict)
+		}
+	}
+	if len(verdicts) == 0 {
+		return replay.Conclusion{Kind: replay.ConclusionUnjudged}
+	}
+	speaker := verdicts[max(slices.IndexFunc(verdicts, (*replay.Verdict).Open), 0)]
+	var answeredAt time.Time
+	if speaker.ClosedAt != nil && !speaker.Open() {
+		answeredAt = *speaker.ClosedAt
+	} else if !speaker.Open() {
+		answeredAt = speaker.JudgedAt
+	}
+	apply, wasApplied := newestApply(members)
+	if revertStands(apply, answeredAt) {
+		return apply.Conclusion()
+	}
+	conclusion := speaker.Conclusion()
+	if conclusion.Kind != replay.ConclusionClean {
+		return conclusion
+	}
+	// A repeat finds nothing once the faults are answered, and the night was not clean for all that.
+	switch {
+	case slices.ContainsFunc(verdicts, func(v *replay.Verdict) bool { return v.KeptRows+v.KeptEffects > 0 }):
+		conclusion.Kind = replay.ConclusionAccepted
+	case slices.ContainsFunc(verdicts, func(v *replay.Verdict) bool { return v.State == replay.VerdictRepaired }),
+		wasApplied && slices.ContainsFunc(verdicts, func(v *replay.Verdict) bool { return v.OpenedAt != nil }):
+		conclusion.Kind = replay.ConclusionRepaired
+	}
+	return conclusion
+}
+
+func (l foldedLine) conclusionOfDeploy(members []replay.Replay) replay.Conclusion {
+	state := *l.DeployState
+	apply, wasApplied := newestApply(members)
+	switch {
+	case state == change.Accepted:
+		return replay.Conclusion{Kind: replay.ConclusionAccepted}
+	case revertStands(apply, time.Time{}):
+		return apply.Conclusion()
+	case state == change.Repaired, state == change.Acknowledged && wasApplied && apply.State == replay.Done:
+		return replay.Conclusion{Kind: replay.ConclusionRepaired}
+	case state == change.Acknowledged:
+		return replay.Conclusion{Kind: replay.ConclusionPutOff}
+	case state == change.Harmless:
+		return replay.Conclusion{Kind: replay.ConclusionClean}
+	case l.IsReplaced:
+		return replay.Conclusion{Kind: replay.ConclusionReplaced}
+	case state == change.Open:
+		return replay.Conclusion{Kind: replay.ConclusionOpen, Faults: l.Differences.Count()}
+	}
+	return replay.Conclusion{Kind: replay.ConclusionUnjudged}
+}
