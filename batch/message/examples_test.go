@@ -107,6 +107,7 @@ func examples() []Message {
 		SourceRejectedAnyKey("shop"), RowOfRepair("promise"), HasUnlistedType([]string{"Bonus"}), LacksBeginning(4, 1),
 		AheadSince(1, time.Unix(0, 0)), AheadSince(2, time.Unix(0, 0)), CallRateUsedUp(1), CallRateUsedUp(20),
 		Owed(1), Owed(4), RepeatsBooking("refund-fix", "refund"),
+		ResendsWait(1, Text("a pass")), ResendsWait(3, Text("a pass")), DueAt(Text("a pass"), time.Unix(0, 0)),
 		Missed(), Late(Queued("fix-1"), time.Minute), Queued("fix-1"), QueuedBefore("fix-1"),
 		Sweep{Moved: 1, Settled: 2, Deferred: 3, LookedUp: 4, Unknown: 5, NoEvent: 6, OldestFor: time.Hour}.Message(),
 		Sweep{}.Message(),

@@ -13,7 +13,7 @@ func TestKinds_ForRunners(t *testing.T) {
 	t.Parallel()
 	counted := strings.Fields(`interrupted stopped archive source live-lag process-gone versions settings clock uncertain
 		refused abandoned live-poison replay paused waits stalled gaps slots reports check change override owed rotation
-		put-off`)
+		put-off resend`)
 	leftOut := []string{"no-runner", "pass"}
 	for _, kind := range status.Kinds {
 		counts := len(status.Status{Needs: []status.Finding{{Kind: kind}}}.RunnerNeeds()) == 1

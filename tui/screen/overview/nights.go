@@ -71,7 +71,7 @@ func (m *Model) nights(w int) []entry {
 		totals[conclusion.Kind] = totals[conclusion.Kind].Join(conclusion)
 	}
 	var legend []string
-	for _, kind := range slices.Backward(kinds) {
+	for _, kind := range kinds {
 		symbol, _ := m.markOfNight(kind)
 		word := e.Conclusion(totals[kind])
 		if kind == "" {
