@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -12,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/schema/failpoint"
 )
 
 // statementCounter counts the statements of a pool, apart from those that begin and end a transaction.
@@ -99,5 +101,18 @@ func TestStatus_NamesResendsAndRepairs(t *testing.T) {
 	said := s.want(exitDone, "status").out
 	if strings.Contains(said, "resend") || strings.Contains(said, ".rows") || strings.Count(said, "repair coupon") != 1 {
 		t.Errorf("at the end the status says:\n%s", said)
+	}
+}
+
+func TestStatus_NamesTheRepairOfAnInnerReplay(t *testing.T) {
+	s := newCouponShop(t)
+	s.env = []string{"REPRISE_FAILPOINT=" + failpoint.AfterReserve}
+	s.want(-1, s.args("--yes", "--canary", "0")...)
+	s.env = nil
+	const inner = "apply-coupon.rows-1"
+	s.want(exitDone, "replay", "pause", inner)
+	needs := decode[status.Status](t, s.want(exitPartial, "status", "--json").out).Needs
+	if !slices.ContainsFunc(needs, func(f status.Finding) bool { return f.Subject == inner && f.Repair == "coupon" }) {
+		t.Errorf("the needs are %+v", needs)
 	}
 }

@@ -23,7 +23,9 @@ func (r *reader) completeNewest(ctx context.Context) error {
 	for _, one := range list {
 		ended := &r.Newest[slices.Index(ids, one.ID)]
 		ended.Conclusion = one.Conclusion()
-		ended.Repair = repairOf(one)
+		if one.Scope.IsOfRepairFile() {
+			ended.Repair = one.Handler
+		}
 	}
 	return err
 }

@@ -11,18 +11,36 @@ import (
 
 	"reprise.dev/reprise/batch/account"
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 )
 
 func commandOfRepair(name string) string { return "reprise repair " + name + ".toml" }
 
-// repairOf returns the name of the repair file that a replay works for, or "".
-func repairOf(inner replay.Replay) string {
-	if !inner.Scope.IsOfRepairFile() {
-		return ""
+const repairsOfReplaysSQL = `select id, manipulador from reprocessamento where id = any($1) and posicao_ate < $2`
+
+// nameRepairs sets [Finding.Repair]. It follows all looks that have findings.
+func (r *reader) nameRepairs(ctx context.Context) error {
+	var subjects []string
+	for _, f := range slices.Concat(r.Needs, r.Notes) {
+		if strings.Contains(f.Subject, ".") { // The id of each inner replay has a dot after the repair's name.
+			subjects = append(subjects, f.Subject)
+		}
 	}
-	return inner.Handler
+	if len(subjects) == 0 {
+		return nil
+	}
+	repairs, err := db.Pairs[string, string](ctx, r.from, repairsOfReplaysSQL, subjects, int64(logrange.First))
+	if err != nil {
+		return fmt.Errorf("repair files of findings: %w", err)
+	}
+	for _, findings := range [][]Finding{r.Needs, r.Notes} {
+		for i := range findings {
+			findings[i].Repair = repairs[findings[i].Subject]
+		}
+	}
+	return nil
 }
 
 // stalledRepairs names the repair files whose replays stand still. Cron leaves them alone, so only the file's own
@@ -35,8 +53,8 @@ func (r *reader) stalledRepairs() {
 		id := a.Replay.ID
 		r.Needs = slices.DeleteFunc(r.Needs, func(f Finding) bool { return f.Kind == Stalled && f.Subject == id })
 		r.need(Finding{
-			Kind: Stalled, Subject: id, Repair: a.Replay.Handler, What: message.AwaitsRepairFile(id),
-			Since: a.Replay.UpdatedAt, Command: commandOfRepair(a.Replay.Handler),
+			Kind: Stalled, Subject: id, What: message.AwaitsRepairFile(id), Since: a.Replay.UpdatedAt,
+			Command: commandOfRepair(a.Replay.Handler),
 		})
 	}
 }

@@ -41,9 +41,7 @@ func (r *reader) active(ctx context.Context) error {
 			}
 		}
 		r.Active = append(r.Active, a)
-		f := Finding{
-			Subject: one.ID, Repair: repairOf(one), Since: one.UpdatedAt, Command: "reprise replay show " + one.ID,
-		}
+		f := Finding{Subject: one.ID, Since: one.UpdatedAt, Command: "reprise replay show " + one.ID}
 		switch {
 		case one.State == replay.Paused:
 			f.Kind, f.What, f.Command = Paused, message.Paused(one.ID), "reprise replay resume "+one.ID
@@ -196,10 +194,7 @@ func OfReplay(one replay.Replay, effects query.Undecided) (needs []Finding) {
 
 // ofEnded describes a replay that failed or is partial; What is empty if it needs nobody.
 func ofEnded(one replay.Replay) Finding {
-	f := Finding{
-		Kind: Replay, Subject: one.ID, Repair: repairOf(one), Since: one.FinishedAt,
-		Command: "reprise replay show " + one.ID,
-	}
+	f := Finding{Kind: Replay, Subject: one.ID, Since: one.FinishedAt, Command: "reprise replay show " + one.ID}
 	why := lacks(one)
 	if one.State == replay.Done || why.IsZero() {
 		return f

@@ -1,5 +1,6 @@
 // Command dashboard measures the dashboard on a real terminal, with a long review queue whose rows change all the time:
-// the time from a key to its frame, memory, and processor time under load and idle.
+// the time from a key to its frame, memory, and processor time under load and idle. With -repair it
+// measures instead how soon a complete repair opens, and what it costs the server to keep it on the screen.
 package main
 
 import (
@@ -26,10 +27,13 @@ type result struct {
 	WorkCPU  float64       `json:"cpu_at_work"` // of one processor
 	RestCPU  float64       `json:"cpu_at_rest"`
 	RestTime time.Duration `json:"rest_ns"`
+
+	Repair *repairResult `json:"repair,omitempty"`
 }
 
 type options struct {
 	rows, updates, keys int
+	repairRows          int
 	rest                time.Duration
 }
 
@@ -38,11 +42,15 @@ func main() {
 	flag.IntVar(&o.rows, "rows", 100_000, "uncertain effects")
 	flag.IntVar(&o.updates, "updates", 50, "changes of the queue per second")
 	flag.IntVar(&o.keys, "keys", 400, "keys to press")
+	flag.IntVar(&o.repairRows, "repair", 0, "measure a complete repair of so many rows, and no queue")
 	flag.DurationVar(&o.rest, "rest", 30*time.Second, "how long to watch it do nothing")
 	rig.Measure("dashboard", o.measure, print)
 }
 
 func print(w io.Writer, r result) error {
+	if r.Repair != nil {
+		return r.Repair.print(w)
+	}
 	_, err := fmt.Fprintf(w, `%d uncertain effects, %.0f changes a second, %d keys
 key to frame   median %s, p95 %s, worst %s
 memory         %.1f MB at most
@@ -54,10 +62,14 @@ processor      %.1f %% of one at work, %.2f %% at rest (over %s)
 }
 
 func (o *options) measure(ctx context.Context, bench *rig.Rig) (r result, err error) {
-	if err := fill(ctx, bench.Pool, o.rows); err != nil {
+	if err := bench.Configure(`zone = "America/Sao_Paulo"` + "\n" + `language = "en"` + "\n"); err != nil {
 		return r, err
 	}
-	if err := bench.Configure(`zone = "America/Sao_Paulo"` + "\n" + `language = "en"` + "\n"); err != nil {
+	if o.repairRows > 0 {
+		r.Repair, err = o.measureRepair(ctx, bench)
+		return r, err
+	}
+	if err := fill(ctx, bench.Pool, o.rows); err != nil {
 		return r, err
 	}
 	term, err := open(bench.Command(ctx, "tui"))

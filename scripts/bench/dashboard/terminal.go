@@ -66,6 +66,14 @@ func (t *terminal) press(key, want string) error {
 	if _, err := t.master.WriteString(key); err != nil {
 		return err
 	}
+	if err := t.await(want); err != nil {
+		return fmt.Errorf("after key %q: %w", key, err)
+	}
+	return nil
+}
+
+// await waits until the output since the last key contains a text.
+func (t *terminal) await(want string) error {
 	patience := time.After(20 * time.Second)
 	for {
 		t.mu.Lock()
@@ -79,7 +87,7 @@ func (t *terminal) press(key, want string) error {
 		case <-t.gone:
 			return fmt.Errorf("the dashboard ended: %q", tail(t.out.String()))
 		case <-patience:
-			return fmt.Errorf("no frame with %q after key %q: %q", want, key, tail(t.out.String()))
+			return fmt.Errorf("no frame with %q: %q", want, tail(t.out.String()))
 		}
 	}
 }
