@@ -24,11 +24,11 @@ type repairResult struct {
 	RestTime   time.Duration `json:"rest_ns"`
 }
 
-const creditFile = `rows = "select id, cents from orders where not is_credited order by id"
+const creditFile = `rows = "select id, cents from orders where credit is null order by id"
 
 [[step]]
 name = "credit"
-statement = "update orders set is_credited = true where id = @id"
+statement = "update orders set credit = @cents where id = @id"
 `
 
 func (r repairResult) print(w io.Writer) error {
@@ -52,7 +52,7 @@ func runRepair(ctx context.Context, bench *rig.Rig, rows int) error {
 		return err
 	}
 	if err := bench.Exec(ctx, fmt.Sprintf(`
-		create table orders (id int primary key, cents int not null, is_credited boolean not null default false);
+		create table orders (id int primary key, cents int not null, credit int);
 		insert into orders select n, 1 + n %% 500 from generate_series(1, %d) n`, rows)); err != nil {
 		return err
 	}
