@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -35,8 +36,8 @@ func (m *team) wantSeries(name, conclusion string, members ...string) {
 	for _, member := range series.Replays {
 		ids = append(ids, member.ID)
 	}
-	if got, want := strings.Join(ids, " "), strings.Join(members, " "); len(members) > 0 && got != want {
-		m.t.Errorf("%s has %s, want %s", name, got, want)
+	if len(members) > 0 && !slices.Equal(ids, members) {
+		m.t.Errorf("%s has %s, want %s", name, ids, members)
 	}
 }
 
@@ -81,7 +82,8 @@ func TestHistory_NightFromFaultsToRepairAndRevert(t *testing.T) {
 	m.wantNight(2, "reverted")
 	wantPhrases(t, m.want(exitPartial, "status").out, "mend: reverted")
 	wantPhrases(t, m.want(exitDone, "replay", "list").out, "reverted")
-	if stored := decode[[]replay.Replay](t, m.want(exitDone, "replay", "list", "--json").out)[0]; stored.State != replay.Done {
+	stored := decode[[]replay.Replay](t, m.want(exitDone, "replay", "list", "--json").out)[0]
+	if stored.State != replay.Done {
 		t.Errorf("the stored state of %s is %s", stored.ID, stored.State)
 	}
 
@@ -100,7 +102,8 @@ func TestHistory_AnsweredNights(t *testing.T) {
 	}
 	m.exec(`update fees set fee = 1 where id <> 'P-1'`)
 	m.pass(status.Check, status.Check)
-	kept, later := "nightly-"+m.date(3), "nightly-"+m.date(2)
+	kept := "nightly-" + m.date(3)
+	later := "nightly-" + m.date(2)
 	m.want(exitDone, "replay", "acknowledge", kept, "--keep-rows", "--note", "goodwill")
 	m.want(exitDone, "replay", "acknowledge", later, "--note", "later")
 	m.wantNight(4, "clean")

@@ -263,7 +263,9 @@ func newReplayList(a *app.App) *cobra.Command {
 					does = service.ActivityOf(cmd.Context(), a, p)
 				}
 				conclusion := a.Sheet().Conclusion(r.Conclusion())
-				rows[i] = []any{r.ID, r.Handler, r.Mode, does, conclusion, r.Events, r.CreatedAt, r.RequestedBy, r.Waiting}
+				rows[i] = []any{
+					r.ID, r.Handler, r.Mode, does, conclusion, r.Events, r.CreatedAt, r.RequestedBy, r.Waiting,
+				}
 			}
 			if err := a.Sheet().Table([]text.Text{
 				{"ID", "ID"},

@@ -40,14 +40,18 @@ func endedOn(daysAgo int, id string, mode replay.Mode) replay.Replay {
 	at := startOfDay(daysAgo - 1).Add(3 * time.Hour)
 	return replay.Replay{
 		ID: id, Mode: mode, State: replay.Done, CreatedAt: at, FinishedAt: &at, Events: new(int64(150)), Partitions: 4,
-		Scope:       replay.Scope{From: new(startOfDay(daysAgo)), To: new(startOfDay(daysAgo - 1)), Zone: tuitest.Zone.String()},
+		Scope: replay.Scope{
+			From: new(startOfDay(daysAgo)), To: new(startOfDay(daysAgo - 1)), Zone: tuitest.Zone.String(),
+		},
 		RequestedBy: "cron", Summary: &replay.Summary{Events: 150, Counters: replay.Counters{Read: 150, Unchanged: 150}},
 	}
 }
 
 func checkOn(daysAgo int, state replay.VerdictState, found, left int64) replay.Replay {
 	check := endedOn(daysAgo, "nightly-"+startOfDay(daysAgo).Format(time.DateOnly), replay.Simulate)
-	check.Verdict = &replay.Verdict{State: state, Found: replay.Findings{Wrong: found}, Left: replay.Findings{Wrong: left}}
+	check.Verdict = &replay.Verdict{
+		State: state, Found: replay.Findings{Wrong: found}, Left: replay.Findings{Wrong: left},
+	}
 	if found > 0 {
 		check.Verdict.OpenedAt = check.FinishedAt
 	}
@@ -79,7 +83,8 @@ func newFortnight(store *tuitest.Store) fortnight {
 		seriesOf(replay.ConclusionReverted, 0, reverted, checkOn(3, replay.VerdictOpen, 48, 48)),
 		seriesOf(replay.ConclusionRepaired, 0, canary, checkOn(4, replay.VerdictRepaired, 9, 0)),
 		seriesOf(replay.ConclusionRepaired, 0, settled, checkOn(5, replay.VerdictRepaired, 9, 0)),
-		seriesOf(replay.ConclusionAccepted, 0, endedOn(6, "change-3.2", replay.Simulate), endedOn(6, "change-3", replay.Simulate)),
+		seriesOf(replay.ConclusionAccepted, 0,
+			endedOn(6, "change-3.2", replay.Simulate), endedOn(6, "change-3", replay.Simulate)),
 	}}
 	unusual := map[int]replay.ConclusionKind{
 		3: replay.ConclusionPutOff, 4: replay.ConclusionRepaired, 6: replay.ConclusionAccepted,
@@ -202,8 +207,10 @@ func TestOverview_RepairHasNoInnerName(t *testing.T) {
 	t.Parallel()
 	const inner = "apply-coupon.rows.canary-1"
 	night := &status.Status{
-		At:     tuitest.Noon,
-		Active: []status.Activity{{Replay: asInner(replay.Replay{ID: inner, Mode: replay.Apply, State: replay.Running})}},
+		At: tuitest.Noon,
+		Active: []status.Activity{
+			{Replay: asInner(replay.Replay{ID: inner, Mode: replay.Apply, State: replay.Running})},
+		},
 		Needs: []status.Finding{{
 			Kind: status.Paused, Subject: inner, Repair: "coupon", What: message.Paused(inner),
 			Command: "reprise replay resume " + inner,

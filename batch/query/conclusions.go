@@ -13,10 +13,11 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// This file adds what [replay.Replay.Conclusion] needs from the ledger and the overrides. Only readers for people pay for
-// it, and only for the few replays that had something left.
+// This file adds what [replay.Replay.Conclusion] needs from the ledger and the overrides. Only readers for people pay
+// for it, and only for the few replays that had something left.
 
-const replaysByIDSQL = `select ` + replayColumns + ` from reprocessamento where id = any($1) order by criado_em desc, id`
+const replaysByIDSQL = `select ` + replayColumns + `
+	from reprocessamento where id = any($1) order by criado_em desc, id`
 
 // ReadWithConclusions reads some replays, newest first, with all that [replay.Replay.Conclusion] needs.
 func ReadWithConclusions(ctx context.Context, q db.Querier, ids []string) ([]replay.Replay, error) {

@@ -23,17 +23,20 @@ type Night struct {
 // nightsSQL steps from schedule to schedule in the index, so its cost depends only on the days that are asked for. A
 // verdict outlasts its simulation, whose id may then be taken again.
 const nightsSQL = schedulesSQL + `
-	select v.agenda as schedule, v.dia as day,
-		coalesce(array_agg(v.execucao_id) filter (where v.removida_em is null), '{}') as checks,
-		coalesce(jsonb_agg(` + verdictObject + ` order by v.numero desc)
-			filter (where v.removida_em is not null and v.julgada_em is not null), '[]') as removed,
+	select agenda as schedule, dia as day,
+		coalesce(array_agg(execucao_id) filter (where removida_em is null), '{}') as checks,
+		coalesce(jsonb_agg(` + objectOfVerdictSQL + ` order by numero desc)
+			filter (where removida_em is not null and julgada_em is not null), '[]') as removed,
 		array(select id from reprocessamento
-			where simulacao_id = any(array_agg(v.execucao_id) filter (where v.removida_em is null))) as applies
+			where simulacao_id = any(array_agg(execucao_id) filter (where removida_em is null))) as applies
 	from schedules cross join lateral (
-		select * from verificacao where agenda = schedules.name and dia between @first_day and @last_day offset 0) v
+		select * from verificacao where agenda = schedules.name and dia between @first_day and @last_day offset 0
+	) verdict
 	where right(schedules.name, length(@rotation::text)) <> @rotation
-	group by v.agenda, v.dia, regexp_replace(v.execucao_id` + withoutNumberSQL + `
-	order by v.agenda, v.dia`
+	group by agenda, dia, regexp_replace(execucao_id` + withoutNumberSQL + `
+	order by agenda, dia`
+
+const objectOfVerdictSQL = `(select` + verdictObject + `from (select verdict.*) v)`
 
 // ReadNights returns the checked days that begin in a closed range of time, sorted by schedule and day. It leaves out
 // the checks of the rotation, which belong to no day.

@@ -45,7 +45,8 @@ func TestReplays_FoldedPages(t *testing.T) {
 			}
 		}
 		count, err := b.Store().ReplayCount(t.Context(), asked)
-		if got := strings.Join(lines, " "); got != want || err != nil || count != (query.Count{Rows: int64(len(lines))}) {
+		got := strings.Join(lines, " ")
+		if got != want || err != nil || count != (query.Count{Rows: int64(len(lines))}) {
 			t.Errorf("%q lists %s and counts %+v, want %s; %v", text, got, count, want, err)
 		}
 	}
@@ -69,7 +70,8 @@ func TestReplays_SettledApply(t *testing.T) {
 		for _, r := range list {
 			progress, err := b.Store().Progress(t.Context(), r.ID)
 			isSettled := r.Conclusion().Kind == replay.ConclusionSettled
-			if err != nil || r.State != replay.Partial || isSettled != want[r.ID] || progress.Replay.Settled != isSettled {
+			if err != nil || r.State != replay.Partial || isSettled != want[r.ID] ||
+				progress.Replay.Settled != isSettled {
 				t.Errorf("%s, %s is %s and %+v; %v", when, r.ID, r.State, r.Conclusion(), err)
 			}
 		}

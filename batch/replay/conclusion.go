@@ -14,7 +14,7 @@ const (
 	ConclusionAccepted  ConclusionKind = "accepted"  // A person has said that what was found is right.
 	ConclusionReplaced  ConclusionKind = "replaced"  // A later check or a deploy has taken over the finding.
 	ConclusionPutOff    ConclusionKind = "put-off"   // A person has closed the finding, and faults remain.
-	ConclusionLagging   ConclusionKind = "lagging"   // No fault so far, but some events or rows could not be compared yet.
+	ConclusionLagging   ConclusionKind = "lagging"   // No fault so far, but not everything is compared yet.
 	ConclusionUnjudged  ConclusionKind = "unjudged"  // No comparison has gone through the day.
 	ConclusionReverted  ConclusionKind = "reverted"  // The apply was reverted.
 	ConclusionReverting ConclusionKind = "reverting" // Its revert is running, or was interrupted.
@@ -23,8 +23,8 @@ const (
 
 // conclusionsByConcern begins with the conclusion that says the least against a day.
 var conclusionsByConcern = []ConclusionKind{
-	ConclusionClean, ConclusionSettled, ConclusionRepaired, ConclusionAccepted, ConclusionReplaced, ConclusionPutOff, ConclusionLagging,
-	ConclusionUnjudged, ConclusionReverted, ConclusionReverting, ConclusionOpen,
+	ConclusionClean, ConclusionSettled, ConclusionRepaired, ConclusionAccepted, ConclusionReplaced, ConclusionPutOff,
+	ConclusionLagging, ConclusionUnjudged, ConclusionReverted, ConclusionReverting, ConclusionOpen,
 }
 
 // Conclusion is what has come of a replay or a series. It is derived when it is read, and never stored.

@@ -24,7 +24,9 @@ func TestConclusion_CleanNeedsEvidence(t *testing.T) {
 		"lag":                {replay.Done, clean(replay.Findings{Lag: 1}), replay.ConclusionLagging},
 		"rows ahead":         {replay.Done, clean(replay.Findings{Ahead: 1}), replay.ConclusionLagging},
 		"empty day": {
-			replay.Done, &replay.Verdict{State: replay.VerdictOpen, Left: replay.Findings{Usual: 9}}, replay.ConclusionOpen,
+			replay.Done,
+			&replay.Verdict{State: replay.VerdictOpen, Left: replay.Findings{Usual: 9}},
+			replay.ConclusionOpen,
 		},
 		"unfinished and acknowledged": {
 			replay.Done,

@@ -46,7 +46,8 @@ const repairStampsSQL = `
 		(select string_agg(concat_ws(' ', grupo.tipo_efeito, grupo.expurgo, finished.first, finished.last), ' ')
 			from efeito_grupos() grupo, lateral (
 				select min(atualizado_em) as first, max(atualizado_em) as last from efeito_aplicado
-				where starts_with(estado, 'concluido') and tipo_efeito = grupo.tipo_efeito and expurgo = grupo.expurgo) finished
+				where starts_with(estado, 'concluido')
+					and tipo_efeito = grupo.tipo_efeito and expurgo = grupo.expurgo) finished
 			where grupo.tipo_efeito = any(kinds)))) as stamp
 	from reparo repair, lateral (select array(select jsonb_object_keys(passos))) steps(kinds)
 	where @names::text[] is null or nome = any(@names)

@@ -39,7 +39,8 @@ func TestStatus_ResendsAndTheirSender(t *testing.T) {
 			before := read()
 			// Of three effects, one was given back without a decision.
 			b.Exec(`insert into efeito_aplicado (chave, evento_id, tipo_efeito, execucao_id, estado, livre)
-				select 'ev-' || i || ':x', 'ev-' || i, 'x', 'ao-vivo', case i when 3 then 'reservado' else 'incerto' end, i = 3
+				select 'ev-' || i || ':x', 'ev-' || i, 'x', 'ao-vivo',
+					case i when 3 then 'reservado' else 'incerto' end, i = 3
 				from generate_series(1, 3) i`)
 			b.Exec(`select efeito_decide(chave, 'reenviar', 'checked', atualizado_em, true, 'test', interval '0')
 				from efeito_aplicado where estado = 'incerto'`)

@@ -11,7 +11,8 @@ var conclusionWords = map[replay.ConclusionKind]Text{
 	replay.ConclusionOpen: {"needs you", "requer ação"},
 }
 
-// Conclusion says what has come of a night, a deploy or an apply, as in "32 faults". It is empty if there is no conclusion.
+// Conclusion says what has come of a night, a deploy or an apply, as in "32 faults". It is empty if there is no
+// conclusion.
 func (p *Printer) Conclusion(conclusion replay.Conclusion) string {
 	if conclusion.Faults > 0 {
 		return p.S(Text{"%s {fault|faults}", "%s {falha|falhas}"}, p.Int(conclusion.Faults))

@@ -64,7 +64,8 @@ func runRepair(ctx context.Context, bench *rig.Rig, rows int) error {
 
 func serverBusy(ctx context.Context, bench *rig.Rig) (busy time.Duration, err error) {
 	err = bench.Pool.QueryRow(ctx, `
-		select active_time * interval '1 millisecond' from pg_stat_database where datname = current_database()`).Scan(&busy)
+		select active_time * interval '1 millisecond' from pg_stat_database
+		where datname = current_database()`).Scan(&busy)
 	return busy, err
 }
 

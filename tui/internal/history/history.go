@@ -7,8 +7,8 @@ import (
 	"reprise.dev/reprise/tui/theme"
 )
 
-// Mark returns the symbol and the style of a conclusion. Conclusions that mean something else to a reader differ in their
-// symbols too, so that no colour is needed.
+// Mark returns the symbol and the style of a conclusion. Conclusions that mean something else to a reader differ in
+// their symbols too, so that no colour is needed.
 func Mark(t *theme.Theme, kind replay.ConclusionKind) (string, theme.Style) {
 	switch kind {
 	case replay.ConclusionClean, replay.ConclusionSettled:

@@ -55,15 +55,16 @@ func (m *Model) markOfNight(kind replay.ConclusionKind) (string, theme.Style) {
 
 // nights returns the title and the entry of the last nights: a mark under each day, and what the marks mean.
 func (m *Model) nights(w int) []entry {
-	const id, cell = "nights", 3
-	e, t := m.env, m.env.Theme
+	const id = "nights"
+	e := m.env
+	t := e.Theme
 	g := glanceOf(m.night.Value.Nights, e.Now(), cmp.Or(e.Zone, time.UTC))
 	var days, marks string
 	var kinds []replay.ConclusionKind
 	totals := map[replay.ConclusionKind]replay.Conclusion{}
 	for i, conclusion := range g.conclusions {
 		symbol, style := m.markOfNight(conclusion.Kind)
-		days += text.PadLeft(g.days[i].Format("2"), cell-1) + " "
+		days += text.PadLeft(g.days[i].Format("2"), 2) + " "
 		marks += " " + style.Render(symbol) + " "
 		if !slices.Contains(kinds, conclusion.Kind) {
 			kinds = append(kinds, conclusion.Kind)

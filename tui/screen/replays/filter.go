@@ -53,8 +53,8 @@ var searchedConclusions = []replay.Conclusion{
 	{Kind: replay.ConclusionOpen, Faults: 2},
 }
 
-// conclusionFilter returns nil unless the filter is the whole word of a conclusion. Conclusions are not stored, so the list is
-// then filtered in memory, by them and by its ids.
+// conclusionFilter returns nil unless the filter is the whole word of a conclusion. Conclusions are not stored, so the
+// list is then filtered in memory, by them and by its ids.
 func (m *Model) conclusionFilter() func(replay.Replay) bool {
 	looked, isNegated := strings.CutPrefix(strings.ToLower(m.filter), "!")
 	at := slices.IndexFunc(searchedConclusions, func(conclusion replay.Conclusion) bool {

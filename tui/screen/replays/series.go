@@ -146,9 +146,11 @@ func (m *Model) foldingKey() (key.Binding, bool) {
 	if selected.series == nil || len(selected.series.Replays) < 2 {
 		return key.Binding{}, false
 	}
-	binding, help := m.env.Keys.Right, text.HistoryUnfold
+	binding := m.env.Keys.Right
+	help := text.HistoryUnfold
 	if m.unfolded[seriesID(selected.series)] {
-		binding, help = m.env.Keys.Left, text.HistoryFold
+		binding = m.env.Keys.Left
+		help = text.HistoryFold
 	}
 	binding.SetHelp(binding.Help().Key, m.env.S(help))
 	return binding, true

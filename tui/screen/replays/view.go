@@ -216,7 +216,8 @@ func (m *Model) verdictLines(r replay.Replay, w int) layout.Block {
 	symbol, style := history.Mark(e.Theme, r.Conclusion().Kind)
 	said := e.For(r.Handler).Message(message.Join(v.Left.Counts()))
 	if !v.Open() {
-		said = e.S(text.HistoryFound, e.Conclusion(r.Conclusion()), e.For(r.Handler).Message(message.Join(v.Found.Counts())))
+		found := e.For(r.Handler).Message(message.Join(v.Found.Counts()))
+		said = e.S(text.HistoryFound, e.Conclusion(r.Conclusion()), found)
 	}
 	if v.Note != "" {
 		said += " " + e.Theme.Dot + " " + text.CleanLine(v.AcknowledgedBy+": "+v.Note)
