@@ -113,6 +113,9 @@ func (r *reader) ended(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("newest ended replays: %w", err)
 	}
+	if err := r.completeNewest(ctx); err != nil {
+		return err
+	}
 	list, err := query.SelectReplays(ctx, r.from, lackingSQL, r.Since, mostEnded)
 	if err != nil {
 		return err
