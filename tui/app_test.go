@@ -223,7 +223,7 @@ func TestBack_LeadsBack(t *testing.T) {
 	r.advance(time.Second)
 	r.sees("Order")
 	r.press("esc")
-	r.sees("Changed orders of aplicar-2026-10-14-v2")
+	r.sees("Changed and new orders of aplicar-2026-10-14-v2")
 	r.press("esc")
 	r.sees("  aplicar-2026-10-14-v2")
 	r.press("esc")

@@ -43,11 +43,11 @@ func (d withTotals) DiffTotals(context.Context, string) (replay.DiffTotals, erro
 func TestDiff_OpensOnItsFindings(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		totals       replay.DiffTotals
-		first, leave string
+		totals             replay.DiffTotals
+		first, leave, then string
 	}{
-		{replay.DiffTotals{New: 435, Told: 1}, "New orders of", "c"},
-		{replay.DiffTotals{Same: 435, Told: 1}, "WOULD", "esc"},
+		{replay.DiffTotals{New: 435, Told: 1}, "New orders of", "c", "All orders of"},
+		{replay.DiffTotals{Same: 435, Told: 1}, "WOULD", "esc", "Changed orders of"},
 	} {
 		r := newRig(t, rigOptions{data: func(s *tuitest.Store) Data { return withTotals{s, c.totals} }})
 		r.open(screen.Diff, "simular-2026-10-14")
@@ -55,6 +55,6 @@ func TestDiff_OpensOnItsFindings(t *testing.T) {
 		r.sees(c.first, "P-")
 		r.press(c.leave)
 		r.advance(time.Minute) // the totals are read again
-		r.sees("Changed orders of")
+		r.sees(c.then)
 	}
 }

@@ -16,7 +16,7 @@ import (
 func TestDiff_SortsFiltersAndPages(t *testing.T) {
 	r := newRig(t, rigOptions{world: tuitest.Options{Orders: 20_000}})
 	r.open(screen.Diff, "simular-2026-10-14")
-	r.sees("|DELTA|↓", "Changed orders")
+	r.sees("|DELTA|↓", "Changed and new orders")
 	r.press("O")
 	r.advance(time.Second)
 	r.sees("ORDER↑", "▌ P-10")
@@ -52,7 +52,7 @@ func TestDiff_SortsFiltersAndPages(t *testing.T) {
 	r.sees("/P-12", "P-12")
 	r.press("esc")
 	r.advance(10 * time.Second)
-	r.sees("Changed orders")
+	r.sees("Changed and new orders")
 	for range 2000 {
 		r.press("pgdown")
 		if r.app.screen().Subject() == "" {
@@ -67,7 +67,7 @@ func TestDiff_SortsFiltersAndPages(t *testing.T) {
 func TestDiff_CountsOrders(t *testing.T) {
 	r := newRig(t, rigOptions{})
 	r.open(screen.Diff, "simular-2026-10-14")
-	r.sees("Changed orders", "1/4,558")
+	r.sees("Changed and new orders", "1/4,695")
 	r.press("c")
 	r.advance(time.Second)
 	r.sees("All orders", "1/4,812")
@@ -77,6 +77,9 @@ func TestDiff_CountsOrders(t *testing.T) {
 	r.press("/", `"P-10"`, "enter") // there is no count for a prefix
 	r.advance(time.Second)
 	r.seesNot("4,812 in all", "/4,812")
+	r.press("esc", "c", "c", "c")
+	r.advance(time.Second)
+	r.sees("Changed orders", "1/4,558")
 }
 
 func TestDiff_Export(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/internal/repair"
+	"reprise.dev/reprise/tui/screen/diff"
 	"reprise.dev/reprise/tui/screen/schedule"
 )
 
@@ -76,6 +77,13 @@ func (w watching) RepairRows(ctx context.Context, name string, after *status.Rep
 ) ([]status.RepairRow, error) {
 	if source, ok := w.Data.(repair.Source); ok {
 		return source.RepairRows(ctx, name, after, most)
+	}
+	return nil, nil
+}
+
+func (w watching) RowHolders(ctx context.Context, id string, keys []string) (map[string]replay.RowHolder, error) {
+	if source, ok := w.Data.(diff.HolderSource); ok {
+		return source.RowHolders(ctx, id, keys)
 	}
 	return nil, nil
 }

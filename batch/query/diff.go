@@ -28,7 +28,8 @@ const diffSelectSQL = `
 		and ($2 in ('', '!') or starts_with(pedido_id, ltrim($2, '!')) <> starts_with($2, '!'))
 		and (not $3 or antes is null and antes_estado is null)
 		and (not $4 or (antes is not null or antes_estado is not null)
-			and (antes, antes_estado) is distinct from (depois, depois_estado))`
+			and (antes, antes_estado) is distinct from (depois, depois_estado))
+		and (not $9 or (antes, antes_estado) is distinct from (depois, depois_estado))`
 
 // sortedBy are the sort keys of a diff, never null. New orders have no value before and come first. Rows without a
 // percentage come last.
@@ -126,7 +127,7 @@ func (s *Reader) Diff(ctx context.Context, q replay.DiffQuery) ([]replay.DiffRow
 		return nil, err
 	}
 	page, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[replay.DiffRow], sql,
-		q.Execution, q.Prefix, q.NewOnly, q.ChangedOnly, after.OrderID, key, q.After != nil, q.Limit)
+		q.Execution, q.Prefix, q.NewOnly, q.ChangedOnly, after.OrderID, key, q.After != nil, q.Limit, q.DifferingOnly)
 	if err != nil {
 		return nil, fmt.Errorf("diff of %s: %w", q.Execution, err)
 	}

@@ -91,6 +91,9 @@ type DiffQuery struct {
 	ChangedOnly bool     // only orders that had another value before; new ones had none
 	After       *DiffRow // the last row of the page before
 	Limit       int      // 0: 100
+
+	// DifferingOnly selects the changed orders and the new ones.
+	DifferingOnly bool
 }
 
 // DiffTotals sums up a diff. New orders are separate from changed ones, since they have no value before.

@@ -48,7 +48,7 @@ var (
 
 	KeySort    = Text{"sort", "ordenar"}
 	KeySortBy  = Text{"sort by %s; again to reverse", "ordenar por %s; de novo para inverter"}
-	KeyShow    = Text{"changed, all, new", "alterados, todos, novos"}
+	KeyShow    = Text{"which rows", "quais linhas"}
 	KeyHistory = Text{"history", "histórico"}
 	KeyDiffers = Text{"other value sent", "outro valor enviado"}
 	KeyExport  = Text{"export", "exportar"}

@@ -41,8 +41,10 @@ func (s *Store) Diff(ctx context.Context, q replay.DiffQuery) ([]replay.DiffRow,
 	var out []replay.DiffRow
 	for i := start; i < len(rows) && len(out) < q.Limit; i++ {
 		r := rows[place(i)]
-		if strings.HasPrefix(r.OrderID, q.Prefix) && (!q.NewOnly || r.Before == nil) &&
-			(!q.ChangedOnly || r.Before != nil && *r.Before != r.After) {
+		isNew := r.Before == nil
+		isChanged := !isNew && *r.Before != r.After
+		if strings.HasPrefix(r.OrderID, q.Prefix) && (!q.NewOnly || isNew) && (!q.ChangedOnly || isChanged) &&
+			(!q.DifferingOnly || isNew || isChanged) {
 			out = append(out, r)
 		}
 	}
@@ -57,6 +59,9 @@ func (s *Store) order(by replay.DiffSort) []replay.DiffRow {
 	rows := slices.Clone(s.diff)
 	before := func(r replay.DiffRow) int64 {
 		if r.Before == nil {
+			if by == replay.ByChange { // As in the database, a new order changes by its whole value.
+				return 0
+			}
 			return math.MinInt64 / 2
 		}
 		return *r.Before

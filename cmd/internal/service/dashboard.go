@@ -41,6 +41,7 @@ var (
 	_ overview.RowKeeper      = Service{}
 	_ action.Overrider        = Service{}
 	_ diff.Dated              = Service{}
+	_ diff.HolderSource       = Service{}
 )
 
 // Identity returns the database and role, or the reason why this program cannot use the database.

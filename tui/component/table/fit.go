@@ -62,6 +62,14 @@ func (t *Table) lend(planned, needs []int, room int) []int {
 			short = append(short, i)
 		}
 	}
+	// The columns that are never dropped may ask for more than there is. The line must not be cut at its end for that.
+	for ; free < 0; free++ {
+		from := t.lender(widths, needs, true)
+		if from < 0 {
+			break
+		}
+		widths[from]--
+	}
 	slices.SortStableFunc(short, func(a, b int) int { return cmp.Compare(needs[a]-widths[a], needs[b]-widths[b]) })
 	for _, i := range short {
 		for ; widths[i] < needs[i]; widths[i]++ {

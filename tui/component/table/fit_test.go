@@ -28,3 +28,12 @@ func TestFit_CutsOnlyWithoutRoom(t *testing.T) {
 		}
 	}
 }
+
+func TestFit_NeverExceedsTheRoom(t *testing.T) {
+	t.Parallel()
+	tab := Table{Columns: []Column{{Title: "ID", Width: 16}, {Width: 14, Right: true}, {Title: "WHAT", Width: 30}}}
+	row := Row{Cells: []Cell{{Text: "P-1"}, {Text: "3,568"}, {Text: strings.Repeat("x", 28)}}}
+	if got, want := tab.fit([]Row{row}, 40), []int{3, 5, 28}; !slices.Equal(got, want) {
+		t.Errorf("%v, want %v", got, want)
+	}
+}

@@ -51,9 +51,10 @@ const page = 60
 type what int
 
 const (
-	changed what = iota // the default
+	faults what = iota // changed and new orders; the default
 	all
 	fresh // new orders
+	changed
 )
 
 // Model is the screen.
@@ -63,23 +64,24 @@ type Model struct {
 	id     string
 
 	table  table.Table
-	list   *paged.List[replay.DiffRow]
+	list   *paged.List[listedRow]
 	wide   [4]int // widths of before, after, delta and percentage so far
 	totals *feed.Feed[replay.DiffTotals]
 	of     *feed.Feed[replay.Progress]
 	when   *feed.Feed[change.Timeline] // nil: the source is not [Dated]
 	show   what
-	home   what // shown when nothing was chosen
 	chosen bool // a person has chosen what to show
 	prefix string
 	marked map[string]bool // keys that an approval leaves out
+
+	holderWidth int // of the longest holder so far; 0: the column is not shown
 
 	differing *differing // shown instead of the list, or nil
 }
 
 // New makes the screen of a replay.
 func New(env *screen.Env, source Source, id string) *Model {
-	m := &Model{env: env, source: source, id: id, show: changed, marked: map[string]bool{}}
+	m := &Model{env: env, source: source, id: id, marked: map[string]bool{}}
 	m.table = env.Table("diff", table.Order{By: string(replay.ByChange), Desc: true})
 	m.list = paged.New(env.Ctx, page, m.fetch(), true)
 	m.totals = feed.New(env.Ctx, func(ctx context.Context) (replay.DiffTotals,
@@ -124,32 +126,29 @@ func (m *Model) columns() {
 	}
 	columns := []table.Column{{Title: keyTitle(e, shape), Width: 16, Grow: 1, Max: 40, By: string(replay.ByOrder)}}
 	if shape.Measure.Column != "" {
-		columns = append(columns,
-			table.Column{
-				Title: e.S(text.ColBefore), Width: max(14, m.wide[0]), Max: max(20, m.wide[0]), Grow: 1,
-				Right: true, By: string(replay.ByBefore),
-			},
-			table.Column{
-				Title: e.S(text.ColAfter), Width: max(14, m.wide[1]), Max: max(20, m.wide[1]), Grow: 1,
-				Right: true, By: string(replay.ByAfter),
-			},
-			table.Column{
-				Title: size + e.S(text.ColDelta) + size, Width: max(15, m.wide[2]), Max: max(20, m.wide[2]), Grow: 1,
-				Right: true, By: string(delta),
-			},
-			table.Column{
-				Title: "%", Width: max(9, m.wide[3]), Max: max(12, m.wide[3]), Grow: 1, Right: true, Keep: 2,
-				By: string(replay.ByPercent),
-			},
-		)
+		percent := numberColumn("%", m.wide[3], replay.ByPercent)
+		percent.Keep = 2
+		columns = append(columns, numberColumn(e.S(text.ColBefore), m.wide[0], replay.ByBefore),
+			numberColumn(e.S(text.ColAfter), m.wide[1], replay.ByAfter),
+			numberColumn(size+e.S(text.ColDelta)+size, m.wide[2], delta), percent)
 	}
 	if len(shape.Columns) > 0 {
 		columns = append(columns, table.Column{Title: e.S(text.ColChanges), Width: 30, Grow: 4})
+	}
+	if m.holderWidth > 0 {
+		title := e.S(holderTitle)
+		columns = append(columns, table.Column{Title: title, Width: max(text.Width(title), min(m.holderWidth, 24))})
 	}
 	m.table.Columns = append(columns, table.Column{
 		Title: e.S(text.ColVersion), Width: 8, Right: true, Keep: 1,
 		By: string(replay.ByVersion),
 	})
+}
+
+// numberColumn insists only on the room of its longest number, so that a narrow screen has the rest for the changes.
+func numberColumn(title string, longest int, by replay.DiffSort) table.Column {
+	width := max(text.Width(title)+1, longest) // The title may get the arrow of the order.
+	return table.Column{Title: title, Width: width, Max: max(20, width), Grow: 1, Right: true, By: string(by)}
 }
 
 // keyTitle returns the handler's name for its keys.
@@ -162,6 +161,9 @@ func keyTitle(e *screen.Env, s replay.Shape) string {
 
 // measure widens the columns for the amounts: a truncated number would be wrong.
 func (m *Model) measure() {
+	for _, row := range m.list.Rows() {
+		m.holderWidth = max(m.holderWidth, text.Width(describeHolder(m.env, row.holder)))
+	}
 	if m.shape().Measure.Column == "" {
 		m.columns()
 		return
@@ -178,19 +180,22 @@ func (m *Model) measure() {
 func (m *Model) query() replay.DiffQuery {
 	return replay.DiffQuery{
 		Execution: m.id, Sort: replay.DiffSort(m.table.By), Descending: m.table.Desc, Prefix: m.prefix,
-		NewOnly: m.show == fresh, ChangedOnly: m.show == changed,
+		NewOnly: m.show == fresh, ChangedOnly: m.show == changed, DifferingOnly: m.show == faults,
 	}
 }
 
-func (m *Model) fetch() paged.Fetch[replay.DiffRow] {
+func (m *Model) fetch() paged.Fetch[listedRow] {
 	q, source := m.query(), m.source
-	return func(ctx context.Context, after *replay.DiffRow, back bool, limit int) ([]replay.DiffRow, error) {
+	return func(ctx context.Context, after *listedRow, back bool, limit int) ([]listedRow, error) {
 		q := q
-		q.After, q.Limit = after, limit
+		q.Limit = limit
+		if after != nil {
+			q.After = &after.DiffRow
+		}
 		if back {
 			q.Descending = !q.Descending
 		}
-		return source.Diff(ctx, q)
+		return readPage(ctx, source, q)
 	}
 }
 
@@ -240,8 +245,8 @@ func (m *Model) Back() bool {
 	switch {
 	case m.differing != nil:
 		m.differing, m.chosen = nil, true
-	case m.prefix != "" || m.show != m.home:
-		m.prefix, m.show = "", m.home
+	case m.prefix != "" || m.show != faults:
+		m.prefix, m.show = "", faults
 		m.table.Jump(table.First)
 		m.list.Ask(m.fetch())
 	default:
@@ -285,7 +290,8 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 	}
 	if m.totals.Accept(msg) {
 		m.measure()
-		return m.showFindings()
+		m.showFindings()
+		return nil
 	}
 	if m.of.Accept(msg) {
 		m.measure()
@@ -318,7 +324,7 @@ func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
 	}
 	switch {
 	case key.Matches(msg, k.Show):
-		m.show, m.chosen = (m.show+1)%3, true
+		m.show, m.chosen = (m.show+1)%(changed+1), true
 		return m.again()
 	case key.Matches(msg, k.Differs):
 		m.differing = openDiffering(m.env, m.source, m.id)
@@ -335,7 +341,7 @@ func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
 func (m *Model) selected() (replay.DiffRow, bool) {
 	for _, r := range m.list.Rows() {
 		if r.OrderID == m.table.Selected() {
-			return r, true
+			return r.DiffRow, true
 		}
 	}
 	return replay.DiffRow{}, false

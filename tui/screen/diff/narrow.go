@@ -21,7 +21,7 @@ func (m *Model) SetFilter(s string) tea.Cmd {
 }
 
 // shown maps the selections to their names in saved filters.
-var shown = map[what]string{all: "all", fresh: "new"}
+var shown = map[what]string{all: "all", fresh: "new", changed: "changed"}
 
 func (m *Model) Filters() map[string]string {
 	filters := map[string]string{"text": m.prefix}
@@ -32,7 +32,7 @@ func (m *Model) Filters() map[string]string {
 }
 
 func (m *Model) Narrow(f map[string]string) tea.Cmd {
-	m.show = m.home
+	m.show = faults
 	for w, name := range shown {
 		if name == f["show"] {
 			m.show, m.chosen = w, true
@@ -41,21 +41,10 @@ func (m *Model) Narrow(f map[string]string) tea.Cmd {
 	return m.SetFilter(f["text"])
 }
 
-// showFindings shows the first list that has rows: changed orders, new orders, or effects sent with another value. It
-// leaves a person's choice alone.
-func (m *Model) showFindings() tea.Cmd {
+// showFindings opens the effects that were sent with another value if no row differs. It leaves a person's choice alone.
+func (m *Model) showFindings() {
 	t := m.totals.Value
-	m.home = changed
-	if t.Changed == 0 && t.New > 0 {
-		m.home = fresh
-	}
-	switch {
-	case m.chosen:
-	case m.show != m.home:
-		m.show = m.home
-		return m.again()
-	case t.Changed+t.New == 0 && t.Told > 0 && m.prefix == "" && m.differing == nil:
+	if !m.chosen && t.Changed+t.New == 0 && t.Told > 0 && m.prefix == "" && m.differing == nil {
 		m.differing = openDiffering(m.env, m.source, m.id)
 	}
-	return nil
 }

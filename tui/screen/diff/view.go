@@ -2,6 +2,7 @@ package diff
 
 import (
 	"encoding/json"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -22,7 +23,7 @@ func (r rows) Len() int        { return len(r.list.Rows()) }
 func (r rows) ID(i int) string { return r.list.Rows()[i].OrderID }
 
 func (r rows) Row(i int) table.Row {
-	e, row, shape := r.env, r.list.Rows()[i], r.shape()
+	e, row, shape := r.env, r.list.Rows()[i].DiffRow, r.shape()
 	t, m := e.Theme, shape.Measure
 	cells := []table.Cell{{Text: row.OrderID, Style: t.Text}}
 	delta, style := "=", t.Muted
@@ -46,6 +47,9 @@ func (r rows) Row(i int) table.Row {
 		}
 		cells = append(cells, table.Cell{Text: said, Style: t.Text})
 	}
+	if r.holderWidth > 0 {
+		cells = append(cells, table.Cell{Text: describeHolder(e, r.list.Rows()[i].holder), Style: t.Info})
+	}
 	mark := ""
 	if r.marked[row.OrderID] {
 		mark = t.Mark
@@ -53,9 +57,13 @@ func (r rows) Row(i int) table.Row {
 	return table.Row{Mark: mark, Cells: append(cells, table.Cell{Text: versions(t, row), Style: t.Muted})}
 }
 
-// changes describes each changed value with its old and new one.
+// changes describes each changed value with its old and new one. The measure comes last, because it has columns of its
+// own.
 func changes(t *theme.Theme, row replay.DiffRow, s replay.Shape) []string {
 	all := row.Changes(s)
+	if at := slices.IndexFunc(all, func(c replay.Change) bool { return c.Column == s.Measure.Column }); at >= 0 {
+		all = slices.Concat(all[:at], all[at+1:], all[at:at+1])
+	}
 	said := make([]string, len(all))
 	for i, c := range all {
 		said[i] = c.Column + " "
@@ -126,7 +134,7 @@ func (m *Model) timeline(w, h int) layout.Block {
 
 func (m *Model) listBlock(w, h int) layout.Block {
 	e := m.env
-	title := e.S([]text.Text{text.DiffChanged, text.DiffAll, text.DiffNewOnly}[m.show], text.Clean(m.id))
+	title := e.S(m.title(), text.Clean(m.id))
 	if m.prefix != "" {
 		title += " /" + text.Clean(m.prefix)
 	}
@@ -139,11 +147,28 @@ func (m *Model) listBlock(w, h int) layout.Block {
 		return layout.Fit(append(out, "", "  "+e.Theme.Muted.Render(e.S(text.Loading))), w, h)
 	}
 	nothing := text.DiffEmpty
-	if m.show == changed && m.totals.Value.New+m.totals.Value.Same > 0 {
+	switch totals := m.totals.Value; {
+	case m.show == faults && totals.Same > 0:
+		nothing = text.Text{"No order differs. c shows all orders.", "Nenhum pedido difere. c mostra todos."}
+	case m.show == changed && totals.New+totals.Same > 0:
 		nothing = text.DiffNoChange
 	}
 	m.table.Empty = e.Nothing(nothing, m.prefix != "")
 	return append(out, m.table.View(rows{m}, w, h-1, true)...)
+}
+
+// title says which rows are listed. For the faults it names only the sorts that there are.
+func (m *Model) title() text.Text {
+	totals := m.totals.Value
+	switch {
+	case m.show == all:
+		return text.DiffAll
+	case m.show == changed, m.show == faults && m.totals.Loaded && totals.New == 0:
+		return text.DiffChanged
+	case m.show == fresh, m.totals.Loaded && totals.Changed == 0:
+		return text.DiffNewOnly
+	}
+	return text.Text{"Changed and new orders of %s", "Pedidos alterados e novos de %s"}
 }
 
 // total returns the length of the list; 0 while unknown, and for a filtered list.
@@ -152,7 +177,7 @@ func (m *Model) total() int64 {
 		return 0
 	}
 	s := m.totals.Value
-	return []int64{s.Changed, s.Changed + s.New + s.Same, s.New}[m.show]
+	return []int64{faults: s.Changed + s.New, all: s.Changed + s.New + s.Same, fresh: s.New, changed: s.Changed}[m.show]
 }
 
 // totalLines sums up the diff, with new orders separate from changed ones.

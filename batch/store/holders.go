@@ -1,0 +1,28 @@
+package store
+
+import (
+	"context"
+	"errors"
+
+	"reprise.dev/reprise/batch/internal/rows/repaired"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// RowHolders returns, by key, the repair file or the override that holds some rows of a simulation's diff. Nothing
+// holds the rows of an apply, whose diff has what it has written.
+func (s *Store) RowHolders(ctx context.Context, id string, keys []string) (map[string]replay.RowHolder, error) {
+	run, err := s.Replay(ctx, id)
+	if errors.Is(err, replay.ErrNotFound) { // Another program may have stored the diff.
+		return nil, nil
+	}
+	if err != nil || run.Mode == replay.Apply || run.Scope.IsOfRepairFile() {
+		return nil, err
+	}
+	return repaired.Holders(ctx, s.env.Pool, run, s.folds(run.Handler), keys)
+}
+
+// folds is false for a handler that this process does not know.
+func (s *Store) folds(name string) bool {
+	handler, err := s.env.Handlers.Get(name)
+	return err == nil && handler.State() != nil && handler.State().Fold
+}

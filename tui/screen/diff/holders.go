@@ -1,0 +1,60 @@
+package diff
+
+import (
+	"context"
+
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/text"
+)
+
+// HolderSource is a [Source] that knows which rows a repair file or an override holds. The screen shows that if its
+// source is one.
+type HolderSource interface {
+	RowHolders(ctx context.Context, id string, keys []string) (map[string]replay.RowHolder, error)
+}
+
+var holderTitle = text.Text{"HELD BY", "MANTIDO POR"}
+
+// listedRow is a row of the diff, with what holds it.
+type listedRow struct {
+	replay.DiffRow
+	holder replay.RowHolder
+}
+
+// readPage reads the rows together with their holders, so that no row is ever shown as free for want of an answer.
+func readPage(ctx context.Context, source Source, q replay.DiffQuery) ([]listedRow, error) {
+	found, err := source.Diff(ctx, q)
+	if err != nil || len(found) == 0 {
+		return nil, err
+	}
+	var holders map[string]replay.RowHolder
+	if knowing, ok := source.(HolderSource); ok {
+		keys := make([]string, len(found))
+		for i, row := range found {
+			keys[i] = row.OrderID
+		}
+		holders, err = knowing.RowHolders(ctx, q.Execution, keys)
+		if err != nil {
+			return nil, err
+		}
+	}
+	listed := make([]listedRow, len(found))
+	for i, row := range found {
+		listed[i] = listedRow{row, holders[row.OrderID]}
+	}
+	return listed, nil
+}
+
+// describeHolder names what holds a row. An override of the whole row is a person's later word on a repair's row.
+func describeHolder(e *screen.Env, holder replay.RowHolder) string {
+	switch {
+	case holder.Override != "" && !holder.IsPartial:
+		return holder.Override
+	case holder.Repair != "":
+		return e.S(text.Text{"repair %s", "reparo %s"}, text.Clean(holder.Repair))
+	case holder.Override != "":
+		return e.S(text.Text{"%s, in part", "%s, em parte"}, holder.Override)
+	}
+	return ""
+}
