@@ -35,7 +35,7 @@ func (q *queueFilters) define(f *pflag.FlagSet) {
 	f.StringVar(&q.query.Execution, "replay", "", "only effects of this `replay`")
 	f.StringVar(&q.query.Text, "text", "", "only effects with this `text` in key, order, replay or reason; !text: without it")
 	f.StringVar(&q.search, "search", "",
-		"only effects with all these `terms`, also in the content or the answer; a|b: either; !term: without it")
+		"only effects with all these `terms`, also in the content, the answer or the error; a|b: either; !term: without it")
 }
 
 func (q *queueFilters) areGiven() bool {

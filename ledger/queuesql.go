@@ -27,10 +27,12 @@ type queueSet struct {
 	rows string
 	// answer is the provider's last answer to the effect e.
 	answer string
+	// storedError is the error that the sender has stored for its last attempt.
+	storedError string
 }
 
 const sharedQueueColumns = `chave, evento_id, tipo_efeito, execucao_id, ao_falhar, tentativas, atualizado_em,
-    consultar_em, consultas, conteudo, contexto, resultado`
+    consultar_em, consultas, conteudo, contexto, resultado, tentativa_em`
 
 var (
 	uncertainSet = queueSet{
@@ -38,6 +40,7 @@ var (
     from efeito_aplicado where estado = 'incerto'`,
 		answer: `(select resposta from efeito_ocorrencia where chave = e.chave and tipo = 'falha-ambigua'
     order by id desc limit 1)`,
+		storedError: storedErrorSQL(LogAmbiguous),
 	}
 	// A refusal is final, so it has no quarantine. One that nothing wants any more needs nobody.
 	refusedSet = queueSet{
@@ -45,18 +48,10 @@ var (
         coalesce(pedido, (select left(pedido_id, 256) from evento_arquivado where id = evento_id)) as pedido,
         atualizado_em as quarentena_ate, true as is_refused
     from efeito_aplicado where desfecho = 'recusado' and motivo is distinct from 'retirado'`,
-		answer: `(e.resultado -> 'resposta')`,
+		answer:      `(e.resultado -> 'resposta')`,
+		storedError: storedErrorSQL(LogRefused),
 	}
 )
-
-// gist returns what the answers with one cause have in common: their code, or else their text without its ids.
-func (s queueSet) gist() string {
-	return `coalesce((
-    select left(coalesce(said #>> '{error,code}', said #>> '{errors,0,code}', said ->> 'code', regexp_replace(
-        coalesce(said #>> '{error,message}', said ->> 'error', said ->> 'message', said #>> '{}'),
-        '[[:alnum:]_.@-]*[0-9@][[:alnum:]_.@-]*', '…', 'g')), 80)
-    from (select ` + s.answer + ` offset 0) answer(said)), '')`
-}
 
 // queueFilter is the filter of the review queue. An empty parameter matches all, and a "!" before the text selects what
 // does not match. The reasons are those that match the text too.
@@ -68,18 +63,22 @@ const queueFilter = `
         or coalesce(motivo, '') = any(@reasons::text[]) is true
         or evento_id in (select id from evento_arquivado where pedido_id = ltrim(@text, '!'))) <> starts_with(@text, '!'))`
 
-// filter adds to [queueFilter] the patterns that must and must not be found, and the gist of the answer. The search
+// filter adds to [queueFilter] the terms that must and must not be found, and the gist of the answer. The search
 // also has the key's digest, which some providers get in its place. Only a long term looks there, because a short one
 // would be found by chance.
 func (s queueSet) filter() string {
 	return queueFilter + `
-    and (cardinality(@wanted::text[] || @unwanted::text[]) = 0 or (
-        select searched ~* all(@wanted::text[]) and searched !~* all(@unwanted::text[])
+    and (cardinality(@patterns::text[]) = 0 or (
+        select bool_and(is_negated <> (searched ~* pattern
+            or (error_pattern <> '' and stored_error ~* error_pattern)))
         from concat_ws(E'\n', chave, pedido,
             case when @has_digest::boolean then left(encode(sha256(convert_to(chave, 'UTF8')), 'hex'), 32) end,
             replace(execucao_id, 'ao-vivo', 'ao-vivo live'), replace(motivo, 'resposta-', 'answer resposta-'),
             case when is_refused then 'refused recusado' else 'uncertain incerto' end,
-            conteudo::text, contexto::text, ` + s.answer + `::text) searched))
+            conteudo::text, contexto::text, ` + s.answer + `::text) searched,
+            concat(` + s.storedError + `) stored_error,
+            unnest(@patterns::text[], @error_patterns::text[], @negations::boolean[])
+                term(pattern, error_pattern, is_negated)))
     and (@answer::text is null or ` + s.gist() + ` = @answer)`
 }
 
@@ -169,8 +168,9 @@ func (q *UncertainQuery) sets() []queueSet {
 
 // arguments returns those of the filter, together with some others.
 func (q *UncertainQuery) arguments(others pgx.StrictNamedArgs) pgx.StrictNamedArgs {
-	wanted := []string{}
-	unwanted := []string{}
+	patterns := []string{}
+	var errorPatterns []string
+	var negations []bool
 	hasDigest := false
 	for _, term := range q.Search {
 		var alternatives []string
@@ -179,15 +179,14 @@ func (q *UncertainQuery) arguments(others pgx.StrictNamedArgs) pgx.StrictNamedAr
 			hasDigest = hasDigest || (len(text) >= shortestDigest && strings.Trim(text, "0123456789abcdef") == "")
 			alternatives = append(alternatives, regexp.QuoteMeta(canonical.Text(text)))
 		}
-		if pattern := strings.Join(alternatives, "|"); term.IsNegated {
-			unwanted = append(unwanted, pattern)
-		} else {
-			wanted = append(wanted, pattern)
-		}
+		patterns = append(patterns, strings.Join(alternatives, "|"))
+		errorPatterns = append(errorPatterns, term.errorPattern())
+		negations = append(negations, term.IsNegated)
 	}
 	maps.Copy(others, pgx.StrictNamedArgs{
 		"kind": q.Kind, "execution": q.Execution, "reason": q.Reason, "text": q.Text, "reasons": q.Reasons,
-		"wanted": wanted, "unwanted": unwanted, "answer": q.Answer, "has_digest": hasDigest,
+		"patterns": patterns, "error_patterns": errorPatterns, "negations": negations, "answer": q.Answer,
+		"has_digest": hasDigest,
 	})
 	return others
 }

@@ -97,7 +97,7 @@ type UncertainQuery struct {
 
 	Set QueueSet
 	// Search has the terms that must all hold. They are looked for in Text's places, and in the content, the request's
-	// context and the provider's answer. Case does not matter.
+	// context, the provider's answer and the stored error. Case does not matter.
 	Search []SearchTerm
 	// CountsAnswers parts the counts by [UncertainCount.Answer]. Answer selects the effects with one, unless it is nil.
 	CountsAnswers bool
@@ -127,7 +127,8 @@ type UncertainCount struct {
 	Oldest       time.Time // when the oldest of them became uncertain
 
 	IsRefused bool `json:",omitempty"`
-	// Answer is the code of the provider's answer, or else its text without ids. It is set only on request.
+	// Answer is the code of the provider's answer, or else its text or the stored error, without ids. It is set only on
+	// request.
 	Answer string `json:",omitempty"`
 }
 

@@ -102,6 +102,10 @@ func warnOfOvertaken(keys []string) error {
 		strings.Join(keys, ", "))
 }
 
+// shortestGap has a whole second without a line. Lines of two successive seconds follow each other as closely as most
+// lists can show.
+const shortestGap = 2 * time.Second
+
 // warnOfGap leaves the absent effects as they are, because every outage makes such a gap.
 func warnOfGap(gap coverage.Gap) error {
 	return bilingual.Errorf(

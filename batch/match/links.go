@@ -101,11 +101,6 @@ func errNoAttempt(kinds []string) error {
 		strings.Join(kinds, ", "))
 }
 
-func errTwoKinds(one, other string) error {
-	return refuse("the list fits the effects of %s and those of %s; say which it has, with --kind",
-		"a lista serve aos efeitos de %s e aos de %s; diga quais ela tem, com --kind", one, other)
-}
-
 // missedTime is a line with the value of an uncertain effect, at another time than its attempt.
 type missedTime struct {
 	line   *line

@@ -158,13 +158,15 @@ func chooseJudge(sheet *list, known []*effect, fits []*fit, o *Options) (*judge,
 		return newJudge(sheet, known, fits[0], o)
 	}
 	var proven []*judge
+	var kinds []string
 	for _, found := range fits {
+		kinds = append(kinds, found.kind)
 		if j, err := newJudge(sheet, known, found, o); err == nil && j.provenKinds[j.kind] {
 			proven = append(proven, j)
 		}
 	}
 	if len(proven) != 1 {
-		return nil, errTwoKinds(fits[0].kind, fits[1].kind)
+		return nil, errSeveralKinds(kinds...)
 	}
 	return proven[0], nil
 }
@@ -235,6 +237,7 @@ func (j *judge) preview(verdicts []*verdict) Preview {
 	slices.Sort(absentAttempts)
 	exact := j.coverage
 	exact.Lead = 0
+	exact.ShortestGap = shortestGap.Microseconds()
 	for _, gap := range exact.Judge(absentAttempts).Gaps {
 		if gap.Effects > 0 {
 			p.Warnings = append(p.Warnings, message.Of(warnOfGap(gap)))

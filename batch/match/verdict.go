@@ -61,7 +61,7 @@ func (j *judge) judgeAll() (verdicts []*verdict, err error) {
 			v.doubt(SharedLine, nil)
 		case len(inTime) > 0:
 			if other := j.otherReading(inTime[0]); other != "" {
-				return nil, errTwoKinds(j.kind, other)
+				return nil, errSeveralKinds(j.kind, other)
 			}
 			j.judgeArrival(v, inTime)
 		}

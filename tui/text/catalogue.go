@@ -90,7 +90,7 @@ var (
 	// Where a filter is looked for.
 	SearchedReplays  = Text{"id, handler, state, mode, people", "id, manipulador, estado, modo, pessoas"}
 	SearchedEffects  = Text{"event, order, replay, reason, content", "evento, pedido, replay, motivo, conteúdo"}
-	SearchedReview   = Text{"all columns, content, answer; a|b: either", "colunas, conteúdo, resposta; a|b: um dos dois"}
+	SearchedReview   = Text{"columns, content, answer, error; a|b: either", "colunas, conteúdo, resposta, erro; a|b: ou"}
 	SearchedFailures = Text{"event, order, reason, type", "evento, pedido, motivo, tipo"}
 	SearchedSchedule = Text{"task, state, host, detail", "tarefa, estado, máquina, detalhe"}
 	SearchedDiff     = Text{"order (start of its id)", "pedido (início do id)"}

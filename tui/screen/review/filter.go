@@ -35,7 +35,7 @@ func (f filters) words(e *screen.Env) string {
 	out := ""
 	reason, _ := e.Reason(f.reason)
 	for _, s := range []string{
-		text.Clean(f.kind), reason, text.Clean(f.group.answer), text.Clean(e.Run(f.run)),
+		text.Clean(f.kind), reason, describeCause(e, f.group.answer), text.Clean(e.Run(f.run)),
 		text.Clean(f.text),
 	} {
 		if s != "" {

@@ -73,7 +73,7 @@ func (g *groups) Row(i int) table.Row {
 	return table.Row{Cells: []table.Cell{
 		{Text: g.shortReason(c.Reason, c.IsRefused), Style: t.Warn},
 		{Text: c.Kind, Style: t.Text},
-		{Text: c.Answer, Style: t.Text},
+		{Text: describeCause(e, c.Answer), Style: t.Text},
 		{Text: e.Int(c.Effects), Style: t.Bold},
 		{Text: e.Ago(c.Oldest), Style: t.Muted},
 	}}

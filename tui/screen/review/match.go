@@ -2,6 +2,7 @@ package review
 
 import (
 	"context"
+	"errors"
 	"path/filepath"
 	"strings"
 
@@ -38,13 +39,59 @@ func (m *Model) matchList(arguments string) tea.Cmd {
 	return tea.Batch(
 		e.Tell(toast.Info, text.Text{"Reading the list…", "Lendo a lista…"}),
 		e.Await(e.Call(screen.Long, func(ctx context.Context) (tea.Msg, error) {
-			preview, err := source.MatchList(ctx, arguments)
-			spec := m.notice(func(w int) layout.Block { return e.Paragraph(e.Error(err), e.Theme.Warn, w) })
-			if err == nil {
-				spec = m.matchForm(preview)
-			}
-			return screen.Show{Modal: form.New(spec, e.Theme, e.Printer, e.Keys)}, nil
+			return m.matchDialog(ctx, source, arguments), nil
 		})))
+}
+
+// matchDialog reads a list, and returns the message that shows the outcome.
+func (m *Model) matchDialog(ctx context.Context, source Matcher, arguments string) tea.Msg {
+	e := m.env
+	preview, err := source.MatchList(ctx, arguments)
+	var spec form.Spec
+	var several *match.SeveralKindsError
+	switch {
+	case errors.As(err, &several):
+		spec = m.kindForm(arguments, several.Kinds)
+	case err != nil:
+		spec = m.notice(func(w int) layout.Block { return e.Paragraph(e.Error(err), e.Theme.Warn, w) })
+	default:
+		spec = m.matchForm(preview)
+	}
+	return screen.Show{Modal: form.New(spec, e.Theme, e.Printer, e.Keys)}
+}
+
+// matchAgain asks for another reading of a list.
+type matchAgain struct{ arguments string }
+
+// kindForm asks which of some kinds a list is about. None is chosen at first, because with the wrong one the list would
+// confirm effects that it knows nothing of.
+func (m *Model) kindForm(arguments string, kinds []string) form.Spec {
+	e := m.env
+	options := []form.Option{{Label: text.None}}
+	for _, kind := range kinds {
+		options = append(options, form.Option{Value: kind, Label: text.CleanLine(kind)})
+	}
+	checkChosen := func(kind string) string {
+		if kind == "" {
+			return e.S(text.Text{"Choose a kind with the arrow keys.", "Escolha um tipo com as setas."})
+		}
+		return ""
+	}
+	return form.Spec{
+		Title: e.S(text.Text{"Which effects does the list have?", "Quais efeitos a lista tem?"}),
+		Body: func(_ form.Values, w int) layout.Block {
+			return e.Paragraph(e.S(text.Text{
+				"Its lines fit more than one kind. Choose the one that this provider has received. Nothing is decided yet.",
+				"As linhas dela servem a mais de um tipo. Escolha o que este provedor recebeu. Nada é decidido ainda.",
+			}), e.Theme.Text, w)
+		},
+		Fields: []form.Field{{Name: "kind", Label: e.S(text.KeyKind), Options: options, Check: checkChosen}},
+		Submit: e.S(text.Text{"Compare", "Comparar"}),
+		Do: func(values form.Values) (func() (tea.Msg, error), string) {
+			again := matchAgain{arguments + ` --kind "` + values["kind"] + `"`}
+			return func() (tea.Msg, error) { return screen.Changed{Then: again}, nil }, ""
+		},
+	}
 }
 
 // notice is a dialog that decides nothing.

@@ -231,6 +231,8 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 		return m.lookForAnswer(msg)
 	case marked:
 		return m.takeMarks(msg)
+	case matchAgain:
+		return m.matchList(msg.arguments)
 	case startBulk:
 		m.bulk = msg.bulk
 		return m.step()

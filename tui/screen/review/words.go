@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -34,6 +35,20 @@ func (m *Model) shortReason(code string, isRefused bool) string {
 	name, _ := m.env.Reason(code)
 	if isRefused {
 		return m.env.S(text.Text{"refused: %s", "recusado: %s"}, strings.TrimPrefix(strings.TrimPrefix(name, "answer "), "resposta "))
+	}
+	return name
+}
+
+// describeCause words the answer of a group. The stored error of an effect that has used up its attempts begins with
+// the reason of the last one.
+func describeCause(e *screen.Env, answer string) string {
+	code, rest, hasRest := strings.Cut(answer, ": ")
+	name, means := e.Reason(code)
+	switch {
+	case means == "":
+		return text.CleanLine(answer)
+	case hasRest:
+		return name + ": " + text.CleanLine(rest)
 	}
 	return name
 }

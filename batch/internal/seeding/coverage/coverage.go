@@ -24,6 +24,8 @@ type Export struct {
 	Delay int64
 	// Lead is the longest time by which a matched message precedes its event, because two clocks differ.
 	Lead int64
+	// ShortestGap is the time below which the pause between two messages is no gap, however many effects fall into it.
+	ShortestGap int64
 }
 
 // Gap is a long time without a message. Effects counts those without a message that could have left in it.
@@ -49,6 +51,9 @@ func (e Export) Judge(events []int64) (r Result) {
 	counted := r.Before
 	for i, to := range e.Messages[1:] {
 		from := e.Messages[i]
+		if to-from < e.ShortestGap {
+			continue
+		}
 		first := countBefore(from - e.Delay)
 		end := countBefore(to + e.Lead + 1)
 		if isShort := end-first < effectsOfLongGap && to-from <= longestUsual; isShort || from == to {

@@ -1,0 +1,20 @@
+package match
+
+// SeveralKindsError is the refusal of a list that fits the effects of more than one kind. A caller may offer the kinds,
+// and run again with one of them in [Options.Kind].
+type SeveralKindsError struct {
+	Kinds []string
+	// refusal is the error in words.
+	refusal error
+}
+
+func (e *SeveralKindsError) Error() string { return e.refusal.Error() }
+
+func (e *SeveralKindsError) Unwrap() error { return e.refusal }
+
+// errSeveralKinds takes two kinds or more.
+func errSeveralKinds(kinds ...string) error {
+	return &SeveralKindsError{Kinds: kinds, refusal: refuse(
+		"the list fits the effects of %s and those of %s; say which it has, with --kind",
+		"a lista serve aos efeitos de %s e aos de %s; diga quais ela tem, com --kind", kinds[0], kinds[1])}
+}
