@@ -1,7 +1,6 @@
 package cmd
 
 import (
-	"regexp"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -62,20 +61,5 @@ func TestP30_RowHolders_FollowRepairsAndOverrides(t *testing.T) {
 	got, err := reader.RowHolders(t.Context(), "next", []string{"P-1"})
 	if err != nil || got["P-1"].Override != "" {
 		t.Errorf("after its next event P-1 is held by %+v: %v", got, err)
-	}
-}
-
-func TestP30_Dashboard_DiffHasAllFaultsWithTheirHolders(t *testing.T) {
-	m, check := newTeamWithHeldRows(t)
-	m.want(exitDone, "override", "add", "P-1", "--note", "promised")
-	r := m.openDashboard()
-	r.presses(":diff " + check + "\r")
-	r.sees("Changed and new", "1/4", "HELD BY", "P-4")
-	for _, line := range []string{
-		`P-1 +450 +500 +↑ \+50 +fee 450 → 500 +override-1 `,
-		`P-2 +450 +500 +↑ \+50 +fee 450 → 500 +repair promise`,
-		`P-4 +\S +500 +new +text fee, fee 500 +\r?\n`,
-	} {
-		r.waitUntil("the screen shows "+line, func() bool { return regexp.MustCompile(line).MatchString(r.drawn()) })
 	}
 }

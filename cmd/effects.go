@@ -27,10 +27,11 @@ func newEffects(a *app.App) *cobra.Command {
 			"\"reprise review\"\n  reserved   an attempt is running, or was abandoned and waits for the sweep\n" +
 			"  waiting    for its provider, a retry or an earlier effect; in archive order\n" +
 			"  owed       it was approved or left out, and no run is going to send it; see \"reprise review decide\"\n\n" +
-			"With --replay, in archive order, also:\n\n  applied     the replay sent it; a simulation would send " +
-			"it\n  registered  it was sent before\n  suppressed  its policy suppressed it\n  superseded  a newer " +
+			"With --replay, in archive order, also:\n\n  missing     a check or another simulation found it unsent, and " +
+			"would send it\n  applied     the replay sent it; of a simulation, the same as missing\n" +
+			"  registered  it was sent before\n  suppressed  its policy suppressed it\n  superseded  a newer " +
 			"version of the order was kept",
-		Example: "  reprise effects --outcome refused --since 8h --json\n  reprise effects --outcome applied --replay sim-14",
+		Example: "  reprise effects --outcome refused --since 8h --json\n  reprise effects --outcome missing --replay nightly-2026-10-14",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			st, err := a.Store(cmd.Context())
@@ -61,8 +62,8 @@ func newEffects(a *app.App) *cobra.Command {
 			}
 			if !cmd.Flags().Changed("outcome") {
 				defer a.Sheet().Line(text.Text{
-					"This lists refused effects only. For others, add --outcome uncertain, waiting or owed, or with --replay, applied.",
-					"Isto lista só os efeitos recusados. Para outros, acrescente --outcome uncertain, waiting ou owed, ou com --replay, applied.",
+					"This lists refused effects only. For others, add --outcome uncertain, waiting or owed, or with --replay, missing or applied.",
+					"Isto lista só os efeitos recusados. Para outros, acrescente --outcome uncertain, waiting ou owed, ou com --replay, missing ou applied.",
 				})
 			}
 			if namesReplay := q.Execution != "" && q.Execution != ledger.Live; namesReplay && len(list) == 0 {
@@ -103,7 +104,7 @@ func newEffects(a *app.App) *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&q.Outcome, "outcome", "refused", "`outcome`: refused, uncertain, reserved, waiting or owed; with --replay also applied, registered, suppressed or superseded")
+	f.StringVar(&q.Outcome, "outcome", "refused", "`outcome`: refused, uncertain, reserved, waiting or owed; with --replay also missing, applied, registered, suppressed or superseded")
 	f.StringVar(&q.Kind, "kind", "", "only this `kind` of effect")
 	f.StringVar(&q.Execution, "replay", "", "only effects of this `replay`; live is the live consumer")
 	f.StringVar(&q.Reason, "reason", "", "only this `reason`, as the list says it or as it is stored")

@@ -20,7 +20,7 @@ func newReplayEvents(a *app.App) *cobra.Command {
 		Long: "Lists the events of which a replay changed no state, by the counter in which they stand:\n\n" +
 			"  unchanged   the state was already correct, or the event leads to none\n" +
 			"  newer       a newer version was kept\n" +
-			"  other-type  the handler does not take this type\n\n" +
+			"  other-type  the handler does not take this type, or the approval has left its order out\n\n" +
 			"Those that could not be processed are in \"reprise replay show\".",
 		Example: "  reprise replay events fix-14 --outcome newer", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -44,6 +44,21 @@ func OfEvents(c replay.Counters, writesState bool) (read int64, counts []Count) 
 	return max(read, c.Read), counts
 }
 
+// OfReplayEvents is [OfEvents] for a replay. An apply counts the events of the keys that its approval has left out together
+// with those that its handler does not take, so that count then names both.
+func OfReplayEvents(r replay.Replay, c replay.Counters, writesState bool) (read int64, counts []Count) {
+	read, counts = OfEvents(c, writesState)
+	for i := range counts {
+		if len(r.LeftOut) > 0 && counts[i].Outcome == string(replay.OtherType) {
+			counts[i].Label = message.Words{"left out, or other types", "de fora, ou outros tipos"}
+			counts[i].Phrase = message.Words{
+				"%s left out by the approval or of other types", "%s {deixado|deixados} de fora pela aprovação ou de outros tipos",
+			}
+		}
+	}
+	return read, counts
+}
+
 // OfEffects returns what became of the effects of one kind. It always returns the same outcomes in the same sequence,
 // so that they can be the columns of a table.
 func OfEffects(c replay.EffectCounters, isSimulation bool) (counts []Count) {

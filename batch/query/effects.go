@@ -38,7 +38,7 @@ var OfReplay = []string{"applied", "registered", "suppressed", "superseded"}
 
 // Effects selects effects, the newest first.
 type Effects struct {
-	Outcome                 string // one of [Outcomes]; with an Execution also of [OfReplay]
+	Outcome                 string // one of [Outcomes]; with an Execution also of [OfReplay], or "missing"
 	Kind, Execution, Reason string // "": all
 	// Text is part of the key, the replay, the reason or the content, or the start of the order id; "": all. A "!"
 	// before it selects what does not match.
@@ -52,7 +52,8 @@ type Effects struct {
 // InArchiveOrder reports whether the effects are listed as their replay counted them, in archive order; otherwise the
 // newest come first.
 func (q Effects) InArchiveOrder() bool {
-	return q.Outcome == "waiting" || counted[q.Outcome] != nil && q.Execution != "" && q.Execution != ledger.Live
+	isCounted := counted[q.Outcome] != nil || q.Outcome == missingOutcome
+	return q.Outcome == "waiting" || (isCounted && q.Execution != "" && q.Execution != ledger.Live)
 }
 
 // holds is what the database finds out of effects in the ledger.
@@ -105,6 +106,9 @@ func (s *Reader) Effects(ctx context.Context, q Effects) ([]Effect, error) {
 	if q.Outcome == owedOutcome {
 		return s.owed(ctx, q)
 	}
+	if q.Outcome == missingOutcome {
+		return s.missing(ctx, q)
+	}
 	if q.InArchiveOrder() {
 		list, err := s.ofReplay(ctx, q, counted[q.Outcome])
 		if err != nil {
@@ -122,7 +126,7 @@ func (s *Reader) Effects(ctx context.Context, q Effects) ([]Effect, error) {
 			"outcome %q: use %s: %w",
 			"resultado %q: use %s: %w",
 			q.Outcome,
-			strings.Join(slices.Concat(Outcomes, OfReplay), ", "), replay.ErrUsage,
+			strings.Join(slices.Concat(Outcomes, []string{missingOutcome}, OfReplay), ", "), replay.ErrUsage,
 		)
 	}
 	var after *time.Time

@@ -112,7 +112,7 @@ func (w writer) replay(d *document, r Replay) {
 // tiles returns the headline numbers that are not zero.
 func (w writer) tiles(r Replay) []tile {
 	isSimulation := r.Mode == replay.Simulate
-	read, ofEvents := facts.OfEvents(r.Account, !isSimulation && !r.EffectsOnly())
+	read, ofEvents := facts.OfReplayEvents(r.Replay, r.Account, !isSimulation && !r.EffectsOnly())
 	_, _, erased := facts.OfEnd(r.Replay)
 	tiles := []tile{{Value: w.number(read), Label: w.say(events)}}
 	alerts := map[string]bool{

@@ -14,13 +14,18 @@ import (
 
 // Counters describes the results of the events. The parts add up to the total.
 func (e *Env) Counters(c replay.Counters, simulation bool, w int) layout.Block {
+	return e.CountersOf(replay.Replay{}, c, simulation, w)
+}
+
+// CountersOf is [Env.Counters] in the words that fit a replay.
+func (e *Env) CountersOf(r replay.Replay, c replay.Counters, simulation bool, w int) layout.Block {
 	t := e.Theme
 	type part struct {
 		n     int64
 		label string
 		style theme.Style
 	}
-	read, counts := facts.OfEvents(c, !simulation)
+	read, counts := facts.OfReplayEvents(r, c, !simulation)
 	parts := []part{{read, e.Int(read) + " " + e.S(text.CountRead), t.Bold}}
 	for _, count := range counts {
 		_, style := outcome.Look(t, count)
@@ -57,7 +62,7 @@ func (e *Env) Counters(c replay.Counters, simulation bool, w int) layout.Block {
 func Account(e *Env, r replay.Replay, w int) layout.Block {
 	s, t := r.Summary, e.Theme
 	out := layout.Block{e.Section(e.S(text.SectionAccount), e.S(text.AccountEvents, e.Int(s.Events)), w)}
-	out = append(out, e.Counters(s.Counters, r.Mode == replay.Simulate || r.EffectsOnly(), w)...)
+	out = append(out, e.CountersOf(r, s.Counters, r.Mode == replay.Simulate || r.EffectsOnly(), w)...)
 	var more []string
 	if s.Orders > 0 {
 		more = append(more, e.For(r.Handler).S(text.AccountOrders, e.Int(s.Orders), e.Int(s.Changed)))

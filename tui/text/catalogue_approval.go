@@ -12,8 +12,8 @@ var (
 	LeftOutOrders  = Text{"orders: %s", "pedidos: %s"}
 	LeftOutKinds   = Text{"kinds: %s", "tipos: %s"}
 	LeftOutCounted = Text{
-		"orders, whose events count among the other types: %s",
-		"pedidos, cujos eventos contam entre os outros tipos: %s",
+		"orders, whose events it passes over: %s",
+		"pedidos, cujos eventos ele ignora: %s",
 	}
 	LeftOutMarked = Text{"%s left out", "%s de fora"}
 

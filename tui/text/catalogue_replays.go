@@ -188,7 +188,8 @@ var (
 		"Events superseded by a newer version in %s", "Eventos superados por uma versão mais nova em %s",
 	}
 	OtherTypeTitle = Text{
-		"Events of types that the handler of %s does not process", "Eventos de tipos que o manipulador de %s não processa",
+		"Events that %s passed over: of other types, or left out",
+		"Eventos que %s ignorou: de outros tipos, ou deixados de fora",
 	}
 	EventsEmpty   = Text{"There are none.", "Não há nenhum."}
 	FailuresEmpty = Text{"None: every event was processed.", "Nenhum: todos os eventos foram processados."}

@@ -38,7 +38,7 @@ func PrintCheck(ctx context.Context, a *app.App, p replay.Progress, failures []r
 	out.Indent = "  "
 	var lists []string
 	if left.Missing+left.Unwanted > 0 {
-		lists = append(lists, "reprise effects --outcome applied --replay "+r.ID)
+		lists = append(lists, "reprise effects --outcome missing --replay "+r.ID)
 	}
 	if left.OtherValue+left.Unwanted > 0 {
 		lists = append(lists, "reprise replay diff "+r.ID+" --mismatched")

@@ -106,7 +106,7 @@ func (s Sheet) Undone(sum replay.Summary) {
 // Counters prints what became of the events and effects of a replay.
 func (s Sheet) Counters(r replay.Replay, c replay.Counters) {
 	writesState := r.Mode != replay.Simulate && !r.EffectsOnly()
-	read, fates := facts.OfEvents(c, writesState)
+	read, fates := facts.OfReplayEvents(r, c, writesState)
 	if isPlain := read == 0 || (!writesState && read == c.Written+c.Unchanged); isPlain && !s.IsVerbose {
 		s.Fact(text.LabelEvents, text.Text{"%s read", "%s {lido|lidos}"}, read)
 	} else {

@@ -61,7 +61,7 @@ func counted(e *screen.Env, p replay.Progress) []count {
 		return screen.Go{Screen: screen.Effects, Effects: by}
 	}
 	var all, unchanged []count
-	_, events := facts.OfEvents(c, r.Mode != replay.Simulate && !r.EffectsOnly())
+	_, events := facts.OfReplayEvents(r, c, r.Mode != replay.Simulate && !r.EffectsOnly())
 	for _, fact := range events {
 		_, style := outcome.Look(t, fact)
 		row := count{fact.Number, e.S(text.Text(fact.Label)), style, "", listOf(fact, "")}

@@ -98,7 +98,7 @@ func (m *Model) summary(w int) layout.Block {
 		return out
 	}
 	counters, foreseen := m.counters()
-	return append(out, e.Counters(counters, foreseen, w)...)
+	return append(out, e.CountersOf(r, counters, foreseen, w)...)
 }
 
 // delays says what the replay or its revert waits for. A reason may end with its remedy, so it is wrapped and not cut.
