@@ -40,7 +40,7 @@ func (s queueSet) gist() string {
     select left(coalesce(said #>> '{error,code}', said #>> '{errors,0,code}', said ->> 'code',
         regexp_replace(regexp_replace(regexp_replace(
             left(coalesce(said #>> '{error,message}', said ->> 'error', said ->> 'message', nullif(said #>> '{}', ''),
-                ` + s.storedError + `), 1000),
+                ` + s.storedError + `), 400),
             '` + digitlessID + `', '…', 'g'), '(` + namedStatus + `)|` + idOrTime + `', '\1…', 'gi'),
             '([0-9])…', '\1', 'g')), 80)
     from (select ` + s.answer + ` offset 0) answer(said)), '')`

@@ -203,6 +203,8 @@ func build(r *lipgloss.Renderer, profile termenv.Profile, mode Mode) *Theme {
 	if mode == unknownBackground {
 		on := func(back lipgloss.TerminalColor) Style { return newStyle(s(c.barText).Background(back)) }
 		t.Selected, t.SelectedIdle, t.Input, t.Button = on(c.selected), on(c.idle), on(c.field), on(c.field)
+		// Reversing would take the terminal's own colours, and black does not stand out from a dark field.
+		t.Caret = on(c.accent)
 	}
 	if mode == Plain {
 		t.Symbols = asciiSymbols

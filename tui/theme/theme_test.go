@@ -75,3 +75,12 @@ func TestUnknownBackground_TextHasTheTerminalsColourAndBarsTheirOwn(t *testing.T
 		}
 	}
 }
+
+func TestUnknownBackground_CaretHasColoursOfItsOwn(t *testing.T) {
+	theme := Fixed(unknownBackground)
+	background := regexp.MustCompile(`48;2;[0-9]+;[0-9]+;[0-9]+`)
+	ofCaret := background.FindString(theme.Caret.on)
+	if ofCaret == "" || ofCaret == background.FindString(theme.Input.on) || !strings.Contains(theme.Caret.on, "38;2;") {
+		t.Errorf("the caret %q does not stand out from its field %q", theme.Caret.on, theme.Input.on)
+	}
+}

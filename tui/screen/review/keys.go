@@ -22,10 +22,11 @@ func (m *Model) Keys() []key.Binding {
 	case m.pane.Open:
 		return append(decide, k.Item, k.Ask, k.Pager, k.Down, k.Up, k.Back)
 	case m.marks.len() > 0:
-		return append(decide, k.Mark, k.MarkRange, k.Unmark, k.MarkAll, k.Ask, k.Filter)
+		return append(decide, k.Mark, k.MarkRange, k.Unmark, k.MarkAll, k.Ask, k.Filter, k.Undo, k.Open, k.Kind,
+			k.Reason, k.OnlyRun, k.Sort, k.View, k.Log, k.Pager)
 	}
 	return append(decide, k.Undo, k.Open, k.Mark, k.MarkAll, k.Ask, k.Kind, k.Reason, k.OnlyRun, k.Sort, k.View,
-		k.Filter, k.Log, k.Pager)
+		k.Filter, k.Log, k.Pager, k.MarkRange, k.Unmark)
 }
 
 func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
