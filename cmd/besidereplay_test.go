@@ -28,8 +28,9 @@ func TestP30_RepairsRequest_IsDoubtedUnlessAboutAnotherKey(t *testing.T) {
 			isDoubted: true,
 		},
 		"with the number of another order": {
-			rows:  `select 7 as id, 2 as "order", ` + toAnn,
-			setUp: `update evento_arquivado set pedido_id = substr(pedido_id, 3); update efeito_aplicado set conteudo = conteudo || '{"order": 1}'`,
+			rows: `select 7 as id, 2 as "order", ` + toAnn,
+			setUp: `update evento_arquivado set pedido_id = substr(pedido_id, 3);
+				update efeito_aplicado set conteudo = conteudo || '{"order": 1}'`,
 		},
 		"after the mail's event is gone": {
 			rows: `select 'P-2' as id, ` + toAnn, setUp: `delete from evento_arquivado where id = 'ev-1'`, isDoubted: true,

@@ -24,7 +24,7 @@ func TestP11_Review_TellsTheErrorsOfAnOwnConsumerApart(t *testing.T) {
 	r.presses("4")
 	r.sees("5 to decide")
 	r.presses("v")
-	for _, group := range []string{`Error: status 502 \(request …\) +3`, `Error: status 503 \(request …\) +2`} {
+	for _, group := range []string{`Error: status 502 \(req\D+ 3 `, `Error: status 503 \(req\D+ 2 `} {
 		r.waitUntil("the screen shows "+group, func() bool { return regexp.MustCompile(group).MatchString(r.drawn()) })
 	}
 	m.want(exitDone, "review", "decide", "confirm", "--search", "503", "--force", "--note", "they have arrived")

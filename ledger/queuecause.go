@@ -27,8 +27,9 @@ const (
 	// digitlessID matches a URL, and an id such as cus_AbCdEf. Neither needs a digit to differ for each effect.
 	digitlessID = `https?://[^\s"'']+|\m[a-z]+_[a-z]*[A-Z]\w*`
 	// namedStatus matches the status of an HTTP answer with what says that it is one. Other numbers may be anything.
-	namedStatus = `(?:^|status(?:.?code)?|http(?:/[0-9.]+)?|error?|exception|code|answered|returned|resposta)` +
-		`[^[:alnum:]]{0,3}(?:[23]0|4[0-5]|5[0-3])[0-9](?![[:alnum:]_@]|[.:-][0-9])`
+	namedStatus = `(?:^|status(?:.?code)?|http(?:/[0-9.]+)?|smtp|error?|exception|code|response|resposta|` +
+		`answered|returned|received|failed|got|with)[^[:alnum:]]{0,3}` +
+		`(?:[23]0|[45][0-5])[0-9](?![[:alnum:]_@]|[.:-][0-9])`
 	// idOrTime matches any word with a digit, and a mail address.
 	idOrTime = `[[:alnum:]_.@-]*[0-9@][[:alnum:]_.@-]*`
 )
@@ -42,7 +43,9 @@ func (s queueSet) gist() string {
             left(coalesce(said #>> '{error,message}', said ->> 'error', said ->> 'message', nullif(said #>> '{}', ''),
                 ` + s.storedError + `), 400),
             '` + digitlessID + `', '…', 'g'), '(` + namedStatus + `)|` + idOrTime + `', '\1…', 'gi'),
-            '([0-9])…', '\1', 'g')), 80)
+            '([0-9])…', '\1', 'g')),
+        -- A chain of exceptions has its cause at the end.
+        case when said is null then 200 else 80 end)
     from (select ` + s.answer + ` offset 0) answer(said)), '')`
 }
 

@@ -37,7 +37,8 @@ func openWithStoredErrors(t *testing.T) *ledger.Ledger {
 func TestReviewQueue_GroupsByTheStoredError(t *testing.T) {
 	t.Parallel()
 	l := openWithStoredErrors(t)
-	counts, err := l.UncertainCounts(t.Context(), ledger.UncertainQuery{Set: ledger.UncertainAndRefused, CountsAnswers: true})
+	byAnswer := ledger.UncertainQuery{Set: ledger.UncertainAndRefused, CountsAnswers: true}
+	counts, err := l.UncertainCounts(t.Context(), byAnswer)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -139,7 +139,7 @@ func (h *help) Keys() []key.Binding {
 
 // View lists the groups, side by side if there is room. While a person searches, the box keeps its size.
 func (h *help) View(w, height int) layout.Block {
-	const widestColumn, narrowestColumn, gap = 84, 56, "   "
+	const widestColumn, narrowestColumn, gap = 84, 64, "   "
 	e := h.env
 	const frame = 5 // The box has two sides with their margins, and the text a scroll bar.
 	columnWidth := min((w-frame-len(gap))/2, widestColumn)
@@ -221,5 +221,6 @@ func (entry helpEntry) isFoundBy(search string) bool {
 	if len(words) == 1 && len([]rune(words[0])) == 1 {
 		return slices.Contains(strings.Fields(strings.ToLower(entry.name)), strings.ToLower(words[0]))
 	}
-	return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(searched, strings.ToLower(word)) })
+	isLacking := func(word string) bool { return !strings.Contains(searched, strings.ToLower(word)) }
+	return !slices.ContainsFunc(words, isLacking)
 }

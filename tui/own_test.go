@@ -22,7 +22,7 @@ func TestOwnCommands(t *testing.T) {
 	r.sees("fails: exit status 3: no such project")
 	r.press(":", `"absent"`, "enter")
 	r.sees("absent: ", "no such file or directory")
-	r.press("?")
+	r.press("?", "G")
 	r.sees("ticket", "$ echo about {id}")
 
 	o.ReadOnly = true

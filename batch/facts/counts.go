@@ -44,8 +44,8 @@ func OfEvents(c replay.Counters, writesState bool) (read int64, counts []Count) 
 	return max(read, c.Read), counts
 }
 
-// OfReplayEvents is [OfEvents] for a replay. An apply counts the events of the keys that its approval has left out together
-// with those that its handler does not take, so that count then names both.
+// OfReplayEvents is [OfEvents] for a replay. An apply counts the events of the keys that its approval has left out
+// together with those that its handler does not take, so that count then names both.
 func OfReplayEvents(r replay.Replay, c replay.Counters, writesState bool) (read int64, counts []Count) {
 	read, counts = OfEvents(c, writesState)
 	for i := range counts {

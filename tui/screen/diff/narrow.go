@@ -41,7 +41,8 @@ func (m *Model) Narrow(f map[string]string) tea.Cmd {
 	return m.SetFilter(f["text"])
 }
 
-// showFindings opens the effects that were sent with another value if no row differs. It leaves a person's choice alone.
+// showFindings opens the effects that were sent with another value if no row differs. It leaves a person's choice
+// alone.
 func (m *Model) showFindings() {
 	t := m.totals.Value
 	if !m.chosen && t.Changed+t.New == 0 && t.Told > 0 && m.prefix == "" && m.differing == nil {
