@@ -15,12 +15,12 @@ import (
 // storedErrorSQL returns the error of the newest attempt of the effect e, if its log line is of a kind. It leaves out
 // the reason with which that line begins, where the effect has it too or it says nothing.
 func storedErrorSQL(kind string) string {
-	return `(
-    select regexp_replace(case when starts_with(detalhe || ': ', e.motivo || ': ')
-        then substr(detalhe, length(e.motivo) + 3) else detalhe end, '^` + ReasonUnknown + `(: |$)', '')
-    from efeito_ocorrencia
-    where chave = e.chave and tipo = '` + kind + `' and (criado_em < e.tentativa_em) is not true
-    order by id desc limit 1)`
+	const withoutOwnReason = `
+        case when starts_with(detalhe || ': ', e.motivo || ': ') then substr(detalhe, length(e.motivo) + 3)
+            else detalhe end`
+	const isOfNewestAttempt = `chave = e.chave and (criado_em < e.tentativa_em) is not true`
+	return `(select regexp_replace(` + withoutOwnReason + `, '^` + ReasonUnknown + `(: |$)', '')
+    from efeito_ocorrencia where ` + isOfNewestAttempt + ` and tipo = '` + kind + `' order by id desc limit 1)`
 }
 
 const (

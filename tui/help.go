@@ -70,7 +70,8 @@ func (a *app) entriesOfKeys(bindings []key.Binding) (entries []helpEntry) {
 }
 
 func (a *app) entriesOfScreen() []helpEntry {
-	e, current := a.env, a.screen()
+	e := a.env
+	current := a.screen()
 	entries := a.entriesOfKeys(current.Keys())
 	if columns := tableOf(current); columns != nil && sortable(columns) != "" {
 		at := slices.IndexFunc(entries, func(entry helpEntry) bool { return entry.name == e.Keys.Sort.Help().Key })
@@ -139,9 +140,13 @@ func (h *help) Keys() []key.Binding {
 
 // View lists the groups, side by side if there is room. While a person searches, the box keeps its size.
 func (h *help) View(w, height int) layout.Block {
-	const widestColumn, narrowestColumn, gap = 84, 64, "   "
+	const (
+		widestColumn    = 84
+		narrowestColumn = 64
+		gap             = "   "
+		frame           = 5 // The box has two sides with their margins, and the text a scroll bar.
+	)
 	e := h.env
-	const frame = 5 // The box has two sides with their margins, and the text a scroll bar.
 	columnWidth := min((w-frame-len(gap))/2, widestColumn)
 	hasTwoColumns := columnWidth >= narrowestColumn
 	if hasTwoColumns {
@@ -197,9 +202,11 @@ func (h *help) column(groups []helpGroup, search string, w int) (out layout.Bloc
 
 func (h *help) entryLines(entry helpEntry, nameWidth, w int) (out layout.Block) {
 	t := h.env.Theme
-	nameStyle, style := t.Key, t.Text
+	nameStyle := t.Key
+	style := t.Text
 	if entry.isUnable {
-		nameStyle, style = t.Muted, t.Muted
+		nameStyle = t.Muted
+		style = t.Muted
 	}
 	name := entry.name
 	if text.Width(name) > nameWidth {

@@ -23,7 +23,8 @@ const sentEffectsSQL = `
 		select effect.execucao_id, found.marks, found.mentions, event.tipo as event_type,
 			(select valor from reparo_valores(to_jsonb(event.pedido_id))) as key_digest,
 			array(
-				select key from jsonb_each_text(case when jsonb_typeof(effect.conteudo) = 'object' then effect.conteudo end)
+				select key
+				from jsonb_each_text(case when jsonb_typeof(effect.conteudo) = 'object' then effect.conteudo end)
 				where value = event.pedido_id and lower(key) <> 'id') as key_members
 		from efeito_destino kind
 		cross join lateral (
@@ -41,13 +42,15 @@ const sentEffectsSQL = `
 			select array_agg(valor) as mentions,
 				array_agg(valor) filter (where not palavra and valor <> all(coalesce(kind.comuns, '{}'))) as marks
 			from reparo_valores(effect.conteudo)) found
-		left join lateral (select tipo, pedido_id from evento_arquivado where id = effect.evento_id limit 1) event on true
+		left join lateral (
+			select tipo, pedido_id from evento_arquivado where id = effect.evento_id limit 1) event on true
 		where kind.destino = any(@destinations::text[]))`
 
 // sharingStepsSQL selects the unsent steps that have a mark of some effect, and the keys of the archive that they name.
 const sharingStepsSQL = `
 	mark as materialized (
-		select unnest(marks) as digest, event_type, key_members, max(execucao_id) as execucao_id from sent group by 1, 2, 3
+		select unnest(marks) as digest, event_type, key_members, max(execucao_id) as execucao_id
+		from sent group by 1, 2, 3
 	), planned as materialized (
 		select step.posicao, nullif(step.conteudo, '')::jsonb as content,
 			array(select valor from reparo_valores(nullif(step.conteudo, '')::jsonb)) as digests
@@ -56,7 +59,8 @@ const sharingStepsSQL = `
 		where list.execucao_id = @plan and list.tipo_efeito = @step and list.destino = 'applied'
 			and exists (select from mark) and not exists (
 				select from evento_arquivado event, efeito_aplicado entry
-				where event.posicao = step.posicao and entry.chave = event.id || ':' || @step and entry.estado <> 'reservado'
+				where event.posicao = step.posicao and entry.chave = event.id || ':' || @step
+					and entry.estado <> 'reservado'
 				offset 0)
 	), planned_value as materialized (
 		select posicao, digests, unnest(digests) as digest from planned
@@ -66,7 +70,8 @@ const sharingStepsSQL = `
 		select posicao, digests, member.key as member, member.value ~ '^[0-9]+$' as is_number, event.types,
 			(select valor from reparo_valores(to_jsonb(member.value))) as digest
 		from planned, jsonb_each_text(case when jsonb_typeof(content) = 'object' then content end) member,
-			lateral (select array_agg(distinct tipo) as types from evento_arquivado where pedido_id = member.value) event
+			lateral (
+				select array_agg(distinct tipo) as types from evento_arquivado where pedido_id = member.value) event
 		where posicao in (select posicao from shared) and event.types is not null)`
 
 // sentByReplaysSQL joins steps to single effects only by keys, because thousands of both may have one mark.
@@ -85,7 +90,8 @@ const sentByReplaysSQL = `
 		union all
 		-- The effect's key has no digest, as a date has none, so nothing shows that the step does not name it.
 		select posicao, execucao_id from planned_value
-		join (select distinct unnest(marks) as digest, execucao_id from sent where key_digest is null) keyless using (digest)
+		join (
+			select distinct unnest(marks) as digest, execucao_id from sent where key_digest is null) keyless using (digest)
 		union all
 		-- The effect names the step's key.
 		select posicao, execucao_id from named_key
