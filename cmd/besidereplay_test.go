@@ -32,6 +32,10 @@ func TestP30_RepairsRequest_IsDoubtedUnlessAboutAnotherKey(t *testing.T) {
 			setUp: `update evento_arquivado set pedido_id = substr(pedido_id, 3);
 				update efeito_aplicado set conteudo = conteudo || '{"order": 1}'`,
 		},
+		"about both, of which one is a date": {
+			rows:  `select 'P-2' as id, '2026-10-14' as also, ` + toAnn,
+			setUp: `update evento_arquivado set pedido_id = '2026-10-14' where id = 'ev-1'`, isDoubted: true,
+		},
 		"after the mail's event is gone": {
 			rows: `select 'P-2' as id, ` + toAnn, setUp: `delete from evento_arquivado where id = 'ev-1'`, isDoubted: true,
 		},

@@ -91,7 +91,8 @@ const sentByReplaysSQL = `
 		-- The effect's key has no digest, as a date has none, so nothing shows that the step does not name it.
 		select posicao, execucao_id from planned_value
 		join (
-			select distinct unnest(marks) as digest, execucao_id from sent where key_digest is null) keyless using (digest)
+			select distinct unnest(marks) as digest, execucao_id from sent where key_digest is null
+		) keyless using (digest)
 		union all
 		-- The effect names the step's key.
 		select posicao, execucao_id from named_key
