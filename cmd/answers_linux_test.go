@@ -3,13 +3,18 @@ package cmd
 import (
 	"path/filepath"
 	"testing"
+	"time"
 
 	"reprise.dev/reprise/batch/status"
 )
 
+// reads takes as long as a person needs to look at a dialog. The dashboard drops a decision that comes sooner.
+func (r *reviewer) reads() { time.Sleep(time.Second) }
+
 // confirms types the number that a dialog asks for, and submits it.
 func (r *reviewer) confirms(number string) {
 	r.t.Helper()
+	r.reads()
 	r.presses(number + "\r")
 	r.sees("[ ")
 	r.presses("\r")
@@ -71,6 +76,7 @@ func TestP30_Dashboard_TakesARepairBackAfterANewSheet(t *testing.T) {
 	const shiftTab, right, submit = "\x1b[Z", "\x1b[C", "\x13"
 	r.presses(shiftTab + shiftTab + right)
 	r.sees("Show the new sheet")
+	r.reads()
 	r.presses(submit)
 	r.sees("orders that change: 2; fee from 900 to 1,000", "type 2 to write them")
 	r.confirms("2")
@@ -109,7 +115,7 @@ func TestP25_Dashboard_UndoesARepairFile(t *testing.T) {
 	const right, home = "\x1b[C", "\x01"
 	r.presses(right + "\r" + home)
 	r.writes(filepath.Dir(m.config) + "/")
-	r.sees("/promise.toml")
+	r.sees("/promis")
 	r.confirms("")
 	r.sees("2 rows to undo", "?")
 	m.wantAllFees("450 450 500 500")

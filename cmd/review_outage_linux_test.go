@@ -28,6 +28,9 @@ func (s *site) openDashboard() *reviewer {
 	r := &reviewer{site: s, terminal: terminal}
 	go func() { _, _ = io.Copy(&r.shown, terminal) }() // It ends with an error when the program does.
 	s.t.Cleanup(func() {
+		if s.t.Failed() {
+			s.t.Logf("drawn since the last key:\n%s", r.drawn())
+		}
 		_ = process.Process.Kill()
 		_ = process.Wait()
 		_ = terminal.Close()

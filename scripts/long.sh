@@ -51,6 +51,11 @@ drawn_sessions() {
     -psql.cases "${REPRISE_LONG_SESSIONS:-300}" -psql.from "$(new_seed)"
 }
 
+drawn_sheets() {
+  repeatable go test -count=1 -timeout 2h ./cmd -run '^TestP17_SheetIsWhatTheApplyDoes$' \
+    -sheets.cases "${REPRISE_LONG_SESSIONS:-300}" -sheets.from "$(new_seed)"
+}
+
 drawn_spellings() {
   repeatable go test -count=1 -timeout 2h ./cmd -run '^TestP26_RespeltPrograms$' \
     -respelt.cases "${REPRISE_LONG_SESSIONS:-300}" -respelt.from "$(new_seed)"
@@ -77,6 +82,7 @@ long_steps() {
   step "files under each release on new seeds" drawn_breaks
   step "provider's lists on new seeds" drawn_exports
   step "sessions on new seeds" drawn_sessions
+  step "approvals on new seeds" drawn_sheets
   step "spellings on new seeds" drawn_spellings
   step "chaos on a new seed" chaos
   step "fuzz targets" fuzz_targets

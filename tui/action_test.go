@@ -96,7 +96,7 @@ func TestQueue_HandlerChoice(t *testing.T) {
 func TestApprove_GivenName(t *testing.T) {
 	r := newRig(t, rigOptions{w: 120, h: 40})
 	r.press(":", `"approve simular-2026-10-14 fix-14"`, "enter")
-	r.sees("type fix-14")
+	r.sees("apply         fix-14")
 	r.press(`"fix-14"`, "enter", "enter")
 	r.advance(time.Second)
 	r.commanded("approve simular-2026-10-14 fix-14")
@@ -174,7 +174,7 @@ func TestForm_CtrlSSubmits(t *testing.T) {
 	r.press("ctrl+s")
 	r.sees("Preview: simulate")
 	r.press("esc", "esc", ":", `"approve simular-2026-10-14"`, "enter", "ctrl+s")
-	r.sees("Does not match aplicar-2026-10-14.")
+	r.sees("Does not match 70,585.")
 	r.commanded()
 	r.press(`"aplicar-2026-10-14"`, "ctrl+s")
 	r.commanded("approve simular-2026-10-14 aplicar-2026-10-14")

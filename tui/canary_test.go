@@ -18,8 +18,10 @@ func TestApprove_WithLimit(t *testing.T) {
 	r.press("a", "up", `"x"`, "enter")
 	r.sees("✗ effect limit")
 	r.press("backspace", `"10"`)
-	r.sees("at most 10 effects, then it stops; all state is written first")
-	r.press("enter", `"aplicar-2026-10-14"`, "enter", "enter")
+	r.sees("at first only 10 of these 70,585:", "at most 10 effects, then it stops; all state is written", "type 10 to")
+	r.press("enter", `"70585"`, "enter")
+	r.sees("Does not match 10.")
+	r.press("ctrl+u", `"10"`, "enter", "enter")
 	r.open(screen.Progress, "aplicar-2026-10-14-v1") // partial
 	r.press("x")
 	r.sees("It ended incomplete")

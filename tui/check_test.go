@@ -75,7 +75,7 @@ func checkRig(t *testing.T, o Options) (*rig, *checked) {
 
 func TestP16_Overview_ClosesFinding(t *testing.T) {
 	r, c := checkRig(t, Options{})
-	r.sees("793 effects are missing", "a approve", "x acknowledge")
+	r.sees("793 effects are missing", "a approve", "x     acknowledge")
 	r.press("enter")
 	if r.app.current != screen.Diff || r.app.replay != c.last.Replay {
 		t.Fatalf("enter leads to:\n%s", r.frame())

@@ -14,10 +14,15 @@ func TestApproval_LeavesMarkedRowsOut(t *testing.T) {
 	key := copier.Copy()
 	r.sees("1 left out")
 	r.press("a")
-	r.sees("left out, orders: " + key)
+	r.sees("left out      orders: " + key)
 	r.press("up", "up", `"nothing"`, "ctrl+s")
 	r.sees("It would send only these kinds")
-	r.press("ctrl+u", `"notificar-vendedor"`, "down", "down", `"aplicar-2026-10-14"`, "ctrl+s")
+	r.press("ctrl+u", `"notificar-vendedor"`)
+	r.sees("Show the new sheet")
+	r.press("ctrl+s")
+	r.commanded()
+	r.sees("notificar-vendedor: 23,736 are left out", "type 46,849 to send them")
+	r.press(`"46849"`, "ctrl+s")
 	r.commanded("approve simular-2026-10-14 aplicar-2026-10-14 without " + key + " notificar-vendedor")
 }
 

@@ -49,7 +49,7 @@ func TestP22_Acknowledge_KeepsRowsOnlyIfAsked(t *testing.T) {
 	r, c = wrongRowsRig(t, Options{})
 	c.RequireSecondPerson()
 	r.press("x", `"goodwill"`, "up", "right", "ctrl+s")
-	r.sees("is acknowledged", "reprise override approve override-1")
+	r.sees("is acknowledged", "second person has to approve override-1")
 
 	r, _ = checkRig(t, Options{})
 	r.press("x")
@@ -71,7 +71,7 @@ func TestP22_Diff_OverridesRow(t *testing.T) {
 	r.store.RequireSecondPerson()
 	r.advance(time.Second)
 	r.press("down", "r", `"goodwill"`, "ctrl+s")
-	r.sees("a second person has to run", "reprise override approve")
+	r.sees("a second person has to approve override-2", "reprise override approve")
 }
 
 func TestP22_Diff_OffersNoOverride(t *testing.T) {

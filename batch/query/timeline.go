@@ -45,9 +45,10 @@ const marksSQL = `
 	where manipulador = $1 and desde is not null and vista_em between $2 and $3
 	order by numero limit 1000`
 
-// Timeline returns the differences of an ended simulation over the time of their events. It is empty for other replays.
+// Timeline returns the differences of an ended simulation over the time of their events. It is empty for other replays,
+// and for the plan of a repair file, whose rows all have the time of that plan.
 func (s *Reader) Timeline(ctx context.Context, r replay.Replay) (t change.Timeline, err error) {
-	if r.Mode != replay.Simulate || r.Summary == nil {
+	if r.Mode != replay.Simulate || r.Summary == nil || r.Scope.IsOfRepairFile() {
 		return t, nil
 	}
 	type mark struct {

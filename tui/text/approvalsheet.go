@@ -110,16 +110,13 @@ func (p *Printer) recipientsOf(effects replay.EffectsToSend) string {
 }
 
 func (p *Printer) amountsOf(effects replay.EffectsToSend) string {
+	sums, toldSums := facts.SumsOf(effects.Sums), facts.SumsOf(effects.ToldSums)
 	if !effects.IsCorrection {
-		return p.inParentheses(sheetSum, effects.Sums)
+		return p.inParentheses(sheetSum, sums)
 	}
 	// The members that a correction repeats as they were told would only hide the others.
-	told := slices.DeleteFunc(slices.Clone(effects.ToldSums), func(sum facts.Sum) bool {
-		return slices.Contains(effects.Sums, sum)
-	})
-	right := slices.DeleteFunc(slices.Clone(effects.Sums), func(sum facts.Sum) bool {
-		return slices.Contains(effects.ToldSums, sum)
-	})
+	told := slices.DeleteFunc(slices.Clone(toldSums), func(sum facts.Sum) bool { return slices.Contains(sums, sum) })
+	right := slices.DeleteFunc(sums, func(sum facts.Sum) bool { return slices.Contains(toldSums, sum) })
 	switch {
 	case len(told) > 0 && len(right) > 0:
 		return p.S(sheetCorrectedSum, p.SumsByCurrency(right), p.SumsByCurrency(told))
@@ -145,5 +142,5 @@ func (p *Printer) heldBack(held replay.HeldBack) string {
 	if len(held.Repairs) > 0 {
 		said += " (" + CleanLine(strings.Join(held.Repairs, ", ")) + ")"
 	}
-	return said + p.inParentheses(sheetSum, held.Sums)
+	return said + p.inParentheses(sheetSum, facts.SumsOf(held.Sums))
 }

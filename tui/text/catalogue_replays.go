@@ -88,9 +88,6 @@ var (
 	}
 	ApproveLooking = Text{"Calculating what approving %s does…", "Calculando o efeito da aprovação de %s…"}
 	ApproveTitle   = Text{"Approve simulation %s", "Aprovar a simulação %s"}
-	ApproveWhat    = Text{"Approving queues %s: the same scope and the same rules, this time for real. State is written and effects are sent.", "Aprovar põe %s na fila: o mesmo escopo e as mesmas regras, desta vez de verdade. O estado é gravado e os efeitos são enviados."}
-	ApproveTotals  = Text{"%s {order changes|orders change}, %s → %s; %s new, %s", "%s {pedido muda|pedidos mudam}, %s → %s; %s {novo|novos}, %s"}
-	ApproveCounts  = Text{"%s {changes|change}, %s new", "%s {muda|mudam}, %s {novo|novos}"}
 	ApproveAtOnce  = Text{"immediately, at any hour", "imediatamente, a qualquer hora"}
 	ApproveHours   = Text{
 		"only %s; outside these hours effects wait",

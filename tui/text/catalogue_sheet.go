@@ -13,7 +13,7 @@ var (
 	sheetNew      = Text{"new orders: %s", "pedidos novos: %s"}
 	sheetNoRow    = Text{"no row will be written", "nenhuma linha será gravada"}
 	sheetNoEffect = Text{"none will be sent", "nenhum será enviado"}
-	sheetLimited  = Text{"only %s of these %s, and then it stops", "só %s destes %s, e depois para"}
+	sheetLimited  = Text{"at first only %s of these %s:", "por ora só %s destes %s:"}
 
 	sheetEffects   = Text{"%s: %s will go to provider %s", "%s: %s {irá|irão} para o provedor %s"}
 	sheetFor       = Text{", for %s", ", para %s"}

@@ -57,3 +57,12 @@ var (
 		"%s: %s iguais, %s diferem, %s só em %s, %s só em %s",
 	}
 )
+
+// These texts described an approval.
+//
+// Deprecated: [Printer.ApprovalSheet] words it.
+var (
+	ApproveWhat   = Text{"Approving queues %s: the same scope and the same rules, this time for real. State is written and effects are sent.", "Aprovar põe %s na fila: o mesmo escopo e as mesmas regras, desta vez de verdade. O estado é gravado e os efeitos são enviados."}
+	ApproveTotals = Text{"%s {order changes|orders change}, %s → %s; %s new, %s", "%s {pedido muda|pedidos mudam}, %s → %s; %s {novo|novos}, %s"}
+	ApproveCounts = Text{"%s {changes|change}, %s new", "%s {muda|mudam}, %s {novo|novos}"}
+)

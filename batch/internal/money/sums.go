@@ -21,30 +21,16 @@ type Sum struct {
 	IsUnclear bool `json:",omitempty"`
 }
 
-func compareSums(a, b Sum) int {
+// CompareSums sorts by member and currency.
+func CompareSums(a, b Sum) int {
 	return cmp.Or(cmp.Compare(a.Member, b.Member), cmp.Compare(a.Currency, b.Currency))
 }
 
 // Sums has the totals of the numbers in some contents, sorted by member and currency.
 type Sums []Sum
 
-// Add takes the numbers of a content. A member is named by its path, so that a total and its items stay apart.
-func (s *Sums) Add(content []byte) {
-	for _, amount := range AmountsIn(content) {
-		at, isKnown := slices.BinarySearchFunc(*s, amount, compareSums)
-		if !isKnown {
-			*s = slices.Insert(*s, at, Sum{Member: amount.Member, Currency: amount.Currency, Total: "0"})
-		}
-		sum := &(*s)[at]
-		var total Total
-		total.Add(sum.Total.String())
-		sum.IsUnclear = !total.Add(amount.Total.String()) || sum.IsUnclear
-		sum.Total = json.Number(total.String())
-	}
-}
-
 // AmountsIn returns each number of a content as it is written, with its path and its currency. It leaves out those
-// that are called ids.
+// that are called ids. A member is named by its path, so that a total and its items stay apart.
 func AmountsIn(content []byte) []Sum { return appendAmounts(nil, "", "", gjson.ParseBytes(content)) }
 
 func appendAmounts(amounts []Sum, path, currency string, value gjson.Result) []Sum {
@@ -123,6 +109,9 @@ func (a *Adder) Add(content []byte, names ...string) {
 	}
 	a.contents++
 	for _, amount := range AmountsIn(content) {
+		if hasNoName := amount.Member == ""; hasNoName {
+			continue
+		}
 		place := memberInCurrency{amount.Member, amount.Currency}
 		total := a.totals[place]
 		if total == nil {
@@ -148,6 +137,6 @@ func (a *Adder) Sums() (sums Sums) {
 			})
 		}
 	}
-	slices.SortFunc(sums, compareSums)
+	slices.SortFunc(sums, CompareSums)
 	return sums
 }

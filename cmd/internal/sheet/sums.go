@@ -27,7 +27,7 @@ func (sums EffectSums) Add(effectKey, eventKey string, content json.RawMessage) 
 // right values, and not what moves.
 func (s Sheet) PrintSums(sums EffectSums, rules map[string]replay.Rule) {
 	for _, kind := range slices.Sorted(maps.Keys(sums)) {
-		if totals := s.SumsByCurrency(sums[kind].Sums()); totals != "" && replay.Corrections(rules)[kind] == "" {
+		if totals := s.SumsByCurrency(facts.SumsOf(sums[kind].Sums())); totals != "" && replay.Corrections(rules)[kind] == "" {
 			s.Line(text.Text{"sum of the listed %s: %s", "soma dos %s listados: %s"}, kind, totals)
 		}
 	}

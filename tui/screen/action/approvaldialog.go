@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
+	"reprise.dev/reprise/tui/internal/history"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/text"
 )
@@ -177,10 +178,7 @@ func (d approvalDialog) approve(ctx context.Context, chosen replay.Approval, val
 }
 
 func (d approvalDialog) toastOf(apply replay.Replay) screen.Toast {
-	e, name := d.env, text.Clean(apply.ID)
-	if apply.Scope.IsOfRepairFile() {
-		name = text.Clean(apply.Handler)
-	}
+	e, name := d.env, history.Name(d.env.Printer, apply)
 	if apply.FinishedAt == nil {
 		return screen.Toast{Kind: toast.Good, Text: e.S(text.ApproveDone, name)}
 	}

@@ -30,15 +30,21 @@ func (r rows) Row(i int) table.Row {
 	switch {
 	case row.Before == nil:
 		delta, style = e.S(text.DiffNew), t.Info
+	case row.ChangesCurrency():
+		delta = text.None
 	case row.After > *row.Before:
-		delta, style = t.Up+" "+e.Gained(m, row.Delta()), t.Good
+		delta, style = t.Up+" "+e.GainOf(m, row), t.Good
 	case row.After < *row.Before:
-		delta, style = t.Down+" "+e.Gained(m, row.Delta()), t.Warn
+		delta, style = t.Down+" "+e.GainOf(m, row), t.Warn
+	}
+	percent := e.Change(row.Before, row.After)
+	if row.ChangesCurrency() {
+		percent = text.None
 	}
 	if m.Column != "" {
-		cells = append(cells, table.Cell{Text: e.MeasuredOr(m, row.Before), Style: t.Muted},
+		cells = append(cells, table.Cell{Text: e.MeasuredBefore(m, row), Style: t.Muted},
 			table.Cell{Text: e.MeasuredAfter(m, row), Style: t.Bold},
-			table.Cell{Text: delta, Style: style}, table.Cell{Text: e.Change(row.Before, row.After), Style: style})
+			table.Cell{Text: delta, Style: style}, table.Cell{Text: percent, Style: style})
 	}
 	if len(shape.Columns) > 0 {
 		said := strings.Join(changes(t, row, shape), ", ")
@@ -178,141 +184,4 @@ func (m *Model) total() int64 {
 	}
 	s := m.totals.Value
 	return []int64{faults: s.Changed + s.New, all: s.Changed + s.New + s.Same, fresh: s.New, changed: s.Changed}[m.show]
-}
-
-// totalLines sums up the diff, with new orders separate from changed ones.
-func (m *Model) totalLines(w int) layout.Block {
-	e := m.env
-	t := e.Theme
-	if !m.totals.Loaded {
-		return layout.Block{t.Muted.Render(e.S(text.Loading)), ""}
-	}
-	s := m.totals.Value
-	changed := t.Bold.Render(e.Int(s.Changed)) + t.Muted.Render(" "+e.S(text.DiffChangedWord)+"  ")
-	measure := s.Shape.Measure
-	if s.Changed > 0 && measure.Column != "" {
-		delta, style := m.difference()
-		changed += t.Text.Render(e.Measured(measure, s.ChangedBefore)+" "+t.Right+" "+
-			e.Measured(measure, s.ChangedAfter)) + "  " + style.Render(delta)
-	}
-	fresh := t.Bold.Render(e.Int(s.New)) + t.Muted.Render(" "+e.S(text.DiffNewWord)+"  ")
-	if s.New > 0 && measure.Column != "" {
-		fresh += t.Info.Render(e.Measured(measure, s.NewAfter))
-	}
-	same := t.Muted.Render(e.Int(s.Same) + " " + e.S(text.DiffSameWord))
-	if s.Same == 0 {
-		same = ""
-	}
-	if s.Deleted > 0 {
-		same = t.Warn.Render(e.Int(s.Deleted)+" "+e.S(text.DiffDeletedWord)) + "  " + same
-	}
-	if s.Told > 0 {
-		same = t.Warn.Render(t.Partial+" "+e.Int(s.Told)+" "+e.S(text.EffectDiffers)) + "  " + same
-	}
-	if s.New == 0 {
-		fresh = ""
-	}
-	if s.Changed == 0 && s.New > 0 {
-		changed = ""
-	}
-	if w < 70 {
-		return layout.Block{text.Truncate(changed, w), text.Truncate(fresh, w), text.Truncate(same, w)}
-	}
-	return layout.Block{text.Truncate(changed, w), layout.Ends(fresh, same, w)}
-}
-
-// difference returns the sum of all changes.
-func (m *Model) difference() (string, theme.Style) {
-	e, s := m.env, m.totals.Value
-	d := screen.Difference(s.ChangedBefore, s.ChangedAfter)
-	switch {
-	case d == "" || d == "0":
-		return "=", e.Theme.Muted
-	case d[0] == '-':
-		return e.Theme.Down + " " + e.Measured(s.Shape.Measure, d), e.Theme.Warn
-	}
-	return e.Theme.Up + " " + e.Gained(s.Shape.Measure, d), e.Theme.Good
-}
-
-// deltas is the title of a histogram, whose numbers have no unit of their own.
-func deltas(e *screen.Env, m replay.Measure) string {
-	if m.Unit == "" {
-		return e.S(text.DiffDeltas)
-	}
-	return e.S(text.DiffDeltas) + ", " + text.Clean(m.Unit)
-}
-
-// sparkLine draws the histogram in one line, for small screens.
-func (m *Model) sparkLine(w int) string {
-	e, measure := m.env, m.totals.Value.Shape.Measure
-	buckets := m.totals.Value.Histogram
-	if m.totals.Value.Changed == 0 || measure.Column == "" {
-		return ""
-	}
-	values := make([]float64, len(buckets))
-	for i, b := range buckets {
-		values[i] = float64(b.Orders)
-	}
-	left := deltas(e, measure) + "  " + e.Amount(measure, buckets[0].Least) + " "
-	right := " " + e.Amount(measure, buckets[len(buckets)-1].Greatest)
-	if text.Width(left)+text.Width(right)+len(values) > w {
-		return ""
-	}
-	return e.Theme.Muted.Render(left) + chart.Spark(e.Theme, values, len(values), e.Theme.Accent) +
-		e.Theme.Muted.Render(right)
-}
-
-// panel is the right side of a wide screen: totals, and the full histogram.
-func (m *Model) panel(w, h int) layout.Block {
-	e := m.env
-	t := e.Theme
-	out := layout.Block{e.Section(e.S(text.SectionTotals), "", w)}
-	if !m.totals.Loaded {
-		return append(out, t.Muted.Render(e.S(text.Loading)))
-	}
-	s := m.totals.Value
-	delta, style := m.difference()
-	told := t.Muted
-	if s.Told > 0 {
-		told = t.Warn
-	}
-	measure := s.Shape.Measure
-	facts := e.Facts()
-	if s.Changed > 0 {
-		facts.Add(text.DiffChangedWord, e.ChangedRows(s), t.Bold)
-	}
-	if s.Changed > 0 && measure.Column != "" {
-		facts.Add(text.ColBefore, e.Measured(measure, s.ChangedBefore)).
-			Add(text.ColAfter, e.Measured(measure, s.ChangedAfter)).
-			Add(text.ColDelta, delta, style)
-	}
-	if s.New > 0 {
-		facts.Add(text.DiffNewWord, e.Int(s.New), t.Bold)
-	}
-	if s.New > 0 && measure.Column != "" {
-		facts.Add(text.DiffNewTotal, e.Measured(measure, s.NewAfter), t.Info)
-	}
-	if s.Same > 0 {
-		facts.Add(text.DiffSameWord, e.Int(s.Same), t.Muted)
-	}
-	if s.Told > 0 {
-		facts.Add(text.EffectDiffers, e.Int(s.Told), told)
-	}
-	out = append(out, facts.Block(w)...)
-	if s.Changed == 0 || measure.Column == "" {
-		return out
-	}
-	out = append(out, "", e.Section(deltas(e, measure), e.S(text.DiffOrders), w))
-	buckets := make([]chart.Bucket, len(s.Histogram))
-	for i, b := range s.Histogram {
-		style := t.Good
-		if b.From < 0 {
-			style = t.Warn
-		}
-		buckets[i] = chart.Bucket{
-			Label: e.Amount(measure, b.Least) + " " + t.Right + " " + e.Amount(measure, b.Greatest),
-			Value: b.Orders, Style: style,
-		}
-	}
-	return append(out, chart.Histogram(t, e.Printer, buckets, w, max(h-len(out), 1))...)
 }
