@@ -73,7 +73,9 @@ func TestP30_Dashboard_TakesARepairBackAfterANewSheet(t *testing.T) {
 	r.sees("take back the rows of repair promise")
 	r.presses("a")
 	r.sees("no row will be written", "2 rows stay as a repair wrote them (promise)")
-	const shiftTab, right, submit = "\x1b[Z", "\x1b[C", "\x13"
+	const shiftTab = "\x1b[Z"
+	const right = "\x1b[C"
+	const submit = "\x13"
 	r.presses(shiftTab + shiftTab + right)
 	r.sees("Show the new sheet")
 	r.reads()
@@ -112,7 +114,8 @@ func TestP25_Dashboard_UndoesARepairFile(t *testing.T) {
 	r.sees("promise", "go on or undo")
 	r.presses("R")
 	r.sees("[go on]")
-	const right, home = "\x1b[C", "\x01"
+	const right = "\x1b[C"
+	const home = "\x01"
 	r.presses(right + "\r" + home)
 	r.writes(filepath.Dir(m.config) + "/")
 	r.sees("/promis")

@@ -57,12 +57,14 @@ func (m *team) writeRow(key string, wrongBy int) {
 
 // attempt plays a consumer that tries an effect of an event. An empty failure is a success.
 func (m *team) attempt(position int, kind, failure string, wrongBy int) {
-	m.exec(`select case when $3 = '' then efeito_conclui(chave, dono)::text else efeito_falha(chave, dono, $3)::text end
+	m.exec(`select case when @failure::text = '' then efeito_conclui(chave, dono)::text
+			else efeito_falha(chave, dono, @failure)::text end
 		from evento_arquivado event,
-			lateral (select payload || jsonb_build_object('cents', (payload ->> 'cents')::int + $4)) told(paid),
-			efeito_reserva(event.id, $2, case when $2 = 'receipt'
+			lateral (select payload || jsonb_build_object('cents', (payload ->> 'cents')::int + @wrong_by)) told(paid),
+			efeito_reserva(event.id, @kind::text, case when @kind = 'receipt'
 				then jsonb_build_object('to', pedido_id || '@example.com', 'total', paid) else paid end)
-		where posicao = $1 and situacao = 'minha'`, position, kind, failure, wrongBy)
+		where posicao = @position and situacao = 'minha'`,
+		pgx.StrictNamedArgs{"position": position, "kind": kind, "failure": failure, "wrong_by": wrongBy})
 }
 
 func (m *team) sheetOf(arguments ...string) replay.ApprovalSheet {
@@ -283,9 +285,12 @@ func TestP17_SheetIsWhatTheApplyDoes(t *testing.T) {
 			}
 			sheet := d.sheetOf(approval...)
 			shown := d.want(exitDone, append([]string{"replay", "approve"}, approval...)...)
-			rows, sentKeys := d.billedRows(), d.provider.Keys()
+			rows := d.billedRows()
+			sentKeys := d.provider.Keys()
 			ran := d.run("replay", "run", "apply-drawn")
-			if said, done := figuresOfSheet(sheet), d.figuresSince(rows, sentKeys); !maps.Equal(said, done) {
+			said := figuresOfSheet(sheet)
+			done := d.figuresSince(rows, sentKeys)
+			if !maps.Equal(said, done) {
 				t.Errorf("the sheet said\n%v\nand the apply did\n%v\n%v\n%s%s", said, done, d.provider.Keys(), shown.out, ran.out)
 			}
 		})

@@ -184,12 +184,24 @@ func decideChange(a *app.App, cmd *cobra.Command, c change.Change, note string, 
 	if err := a.Noted(ctx, func() error { return decide(a.Opened, ctx, c, note) }); err != nil {
 		return adviseRole(err, "operator")
 	}
-	defer service.Recount(ctx, a)
-	c, err := a.Opened.Change(ctx, c.Name())
+	decided, err := a.Opened.Change(ctx, c.Name())
 	if err != nil {
 		return err
 	}
-	return printChange(a, cmd, c)
+	renewed := service.RecountQuietly(ctx, a)
+	// A program gets the change as its decision has left it. A person needs the command that works next.
+	if !a.JSON && ctx.Err() == nil {
+		decided, err = a.Opened.Change(ctx, c.Name())
+	}
+	if err == nil {
+		err = printChange(a, cmd, decided)
+	}
+	for _, simulation := range renewed {
+		if simulation.Verdict != nil {
+			service.PrintRecounted(ctx, a, simulation)
+		}
+	}
+	return err
 }
 
 // findChange returns the change that a command names: without a name the only one, or the only finding.

@@ -417,8 +417,9 @@ func TestP33_UnlistedType_IsHeldBehindManyOtherKeys(t *testing.T) {
 	// These keys come first by name. Their rows are right, and their mails are missing.
 	m.exec(`with happened as (
 			select key, added.versao from generate_series(1, 10000) n, concat('A-0', n) key,
-				evento_arquivado_acrescenta('early-' || n, 'paid', key, '{"cents": 1000}', $1::timestamptz) added)
-		insert into fees select key, versao, 100, 'fee' from happened`, m.today.AddDate(0, 0, -2))
+				evento_arquivado_acrescenta('early-' || n, 'paid', key, '{"cents": 1000}', @day::timestamptz) added)
+		insert into fees select key, versao, 100, 'fee' from happened`,
+		pgx.StrictNamedArgs{"day": m.today.AddDate(0, 0, -2)})
 	m.replay("all", "1:20000")
 	m.answers("replay approve all --dry-run", exitDone, "leaves alone: 3 (A-9997, A-9998, A-9999)")
 }

@@ -91,10 +91,13 @@ func (p *Printer) effectsToSend(preview replay.ApprovalPreview, limits replay.Li
 
 // recipientsOf names one or two recipients, and counts more.
 func (p *Printer) recipientsOf(effects replay.EffectsToSend) string {
-	const mostNamed, widestName = 2, 32
-	whom, many := effects.Recipients, sheetAddresses
+	const mostNamed = 2
+	const widestName = 32
+	whom := effects.Recipients
+	many := sheetAddresses
 	if whom.Count == 0 {
-		whom, many = effects.Keys, sheetKeys
+		whom = effects.Keys
+		many = sheetKeys
 	}
 	names := make([]string, len(whom.Keys))
 	for i, name := range whom.Keys {
@@ -110,7 +113,8 @@ func (p *Printer) recipientsOf(effects replay.EffectsToSend) string {
 }
 
 func (p *Printer) amountsOf(effects replay.EffectsToSend) string {
-	sums, toldSums := facts.SumsOf(effects.Sums), facts.SumsOf(effects.ToldSums)
+	sums := facts.SumsOf(effects.Sums)
+	toldSums := facts.SumsOf(effects.ToldSums)
 	if !effects.IsCorrection {
 		return p.inParentheses(sheetSum, sums)
 	}
@@ -134,9 +138,11 @@ func (p *Printer) inParentheses(format Text, sums facts.Sums) string {
 }
 
 func (p *Printer) heldBack(held replay.HeldBack) string {
-	reasons, subject := heldEffects, CleanLine(held.Kind)+": "
+	reasons := heldEffects
+	subject := CleanLine(held.Kind) + ": "
 	if held.Kind == "" {
-		reasons, subject = heldRows, ""
+		reasons = heldRows
+		subject = ""
 	}
 	said := subject + p.S(reasons[held.Reason], p.Int(held.Count))
 	if len(held.Repairs) > 0 {

@@ -24,6 +24,13 @@ const longestUnattendedRecount = 30 * time.Second
 // Recount counts the outdated findings anew, and prints what has become of them. The decision stands whatever happens
 // here, so a failure is only a note.
 func Recount(ctx context.Context, a *app.App) {
+	for _, simulation := range RecountQuietly(ctx, a) {
+		PrintRecounted(ctx, a, simulation)
+	}
+}
+
+// RecountQuietly is [Recount] for a command that has something else to print first. It returns the new simulations.
+func RecountQuietly(ctx context.Context, a *app.App) []replay.Replay {
 	if !a.Attended() {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, longestUnattendedRecount)
@@ -32,13 +39,11 @@ func Recount(ctx context.Context, a *app.App) {
 	line := a.StatusLine()
 	renewed, err := recount(ctx, a, func(p replay.Progress) { line.Show(a.Sheet().ProgressLine(p)) })
 	line.Done()
-	for _, simulation := range renewed {
-		printRecounted(ctx, a, simulation)
-	}
 	if err != nil {
 		a.Tell(bilingual.Errorf("the next pass counts the findings anew, because that did not end here: %w",
 			"a próxima passada conta os achados de novo, porque isso não terminou aqui: %w", err))
 	}
+	return renewed
 }
 
 // recount returns the new simulations that it has worked.
@@ -69,7 +74,8 @@ func recount(ctx context.Context, a *app.App, watch func(replay.Progress)) (work
 	return worked, uncounted
 }
 
-func printRecounted(ctx context.Context, a *app.App, simulation replay.Replay) {
+// PrintRecounted prints the finding that a new simulation stands for, with its answers.
+func PrintRecounted(ctx context.Context, a *app.App, simulation replay.Replay) {
 	if a.JSON {
 		return
 	}

@@ -3,6 +3,8 @@ package service
 import (
 	"context"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/replay"
@@ -20,7 +22,7 @@ const successorSQL = `
 	join reprocessamento older_run on older_run.id = older.execucao_id
 	join verificacao newer on (newer.agenda, newer.dia) = (older.agenda, older.dia) and newer.numero > older.numero
 	join reprocessamento newer_run on newer_run.id = newer.execucao_id and newer_run.manipulador = older_run.manipulador
-	where older.execucao_id = $1 and older.removida_em is null and older.estado = 'substituida'
+	where older.execucao_id = @check and older.removida_em is null and older.estado = 'substituida'
 		and newer.removida_em is null and newer.estado in ('aberta', 'em-ordem', 'reparada')
 		and newer_run.criado_em > ` + lastPassSQL + `
 	order by newer.numero desc limit 1`
@@ -29,7 +31,7 @@ const successorSQL = `
 // it returns nil.
 func RecountedCheck(ctx context.Context, a *app.App, id string) (*replay.Replay, error) {
 	var successorID string
-	err := a.Pool.QueryRow(ctx, successorSQL, id).Scan(&successorID)
+	err := a.Pool.QueryRow(ctx, successorSQL, pgx.StrictNamedArgs{"check": id}).Scan(&successorID)
 	if db.IsNoRows(err) {
 		return nil, nil
 	}

@@ -22,7 +22,8 @@ func (d approvalDialog) body(values form.Values, w int) layout.Block {
 	}
 	sheet := e.Facts()
 	for _, part := range e.ApprovalSheet(d.preview, d.limitsOf(values)) {
-		label, style := part.Label, e.Theme.Bold
+		label := part.Label
+		style := e.Theme.Bold
 		if part.IsHeld {
 			style = e.Theme.Warn
 		}
@@ -36,7 +37,8 @@ func (d approvalDialog) body(values form.Values, w int) layout.Block {
 
 // warnings begins with their number, so that a reader knows of those that are a page away.
 func (d approvalDialog) warnings(w int) (lines layout.Block) {
-	e, p := d.env, d.preview
+	e := d.env
+	p := d.preview
 	var said []string
 	for _, warning := range slices.Concat(p.Warnings, p.Drift) {
 		said = append(said, e.Message(warning))
@@ -63,7 +65,8 @@ func (d approvalDialog) warnings(w int) (lines layout.Block) {
 }
 
 func (d approvalDialog) details(values form.Values, w int) layout.Block {
-	e, p := d.env, d.preview
+	e := d.env
+	p := d.preview
 	simulation := p.Simulation
 	facts := e.Facts()
 	if !simulation.Scope.IsOfRepairFile() {

@@ -39,7 +39,8 @@ type approvalDialog struct {
 }
 
 func (d approvalDialog) form() *form.Form {
-	e, simulation := d.env, d.preview.Simulation
+	e := d.env
+	simulation := d.preview.Simulation
 	// What few approvals need stands above the signature, so that the others need not pass it.
 	fields := d.choiceFields()
 	if _, mayLimit := d.approver.(LimitApprover); mayLimit {
@@ -131,7 +132,8 @@ func (d approvalDialog) acceptanceFields() (fields []form.Field) {
 }
 
 func (d approvalDialog) submit(values form.Values) (run func() (tea.Msg, error), problem string) {
-	e, chosen := d.env, d.chosenApproval(values)
+	e := d.env
+	chosen := d.chosenApproval(values)
 	switch {
 	case d.needsNewSheet(values):
 	case values[movedField] == no:
@@ -178,7 +180,8 @@ func (d approvalDialog) approve(ctx context.Context, chosen replay.Approval, val
 }
 
 func (d approvalDialog) toastOf(apply replay.Replay) screen.Toast {
-	e, name := d.env, history.Name(d.env.Printer, apply)
+	e := d.env
+	name := history.Name(d.env.Printer, apply)
 	if apply.FinishedAt == nil {
 		return screen.Toast{Kind: toast.Good, Text: e.S(text.ApproveDone, name)}
 	}

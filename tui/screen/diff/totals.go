@@ -54,7 +54,8 @@ func (m *Model) totalLines(w int) layout.Block {
 // changedSums has a line for each of the first currencies, and lead before the first.
 func (m *Model) changedSums(lead string, w int) (lines layout.Block) {
 	const mostLines = 4 // The list needs the rest of a small screen. An approval shows all currencies.
-	e, totals := m.env, m.totals.Value
+	e := m.env
+	totals := m.totals.Value
 	sums := totals.ChangedSums()
 	for i, sum := range sums {
 		if i == mostLines-1 && len(sums) > mostLines {
@@ -100,7 +101,8 @@ func deltas(e *screen.Env, m replay.Measure) string {
 
 // sparkLine draws the histogram in one line, for small screens.
 func (m *Model) sparkLine(w int) string {
-	e, buckets := m.env, m.totals.Value.Histogram
+	e := m.env
+	buckets := m.totals.Value.Histogram
 	measure, hasHistogram := m.histogramMeasure()
 	if !hasHistogram {
 		return ""

@@ -75,7 +75,8 @@ func Read(ctx context.Context, pool *pgxpool.Pool, request Request) ([]Kind, err
 	if err == nil && len(f.unknownReservations) > 0 {
 		effects := ledger.New(pool, optionsOfLook(request.Rules))
 		defer effects.Close()
-		if err = f.lookAtReservations(ctx, effects); err == nil {
+		err = f.lookAtReservations(ctx, effects)
+		if err == nil {
 			kinds, err = f.countFates(ctx, pool)
 		}
 	}

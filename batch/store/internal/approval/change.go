@@ -12,17 +12,19 @@ import (
 )
 
 // A person who simulates by hand has looked at the code. Checks and changes offer their repair unasked.
-// That also holds for a simulation of the present finding that a newer one has replaced.
 const doubtSQL = `
-	select` + query.IsCheck + ` or exists (
-		select from mudanca
-		where manipulador = r.manipulador and substituida_em is null and 'change-' || numero = split_part(r.id, '.', 1))
-	from reprocessamento r where id = $1 and` + query.Doubted
+	select` + query.IsCheck + ` or` + isOfPresentChange + ` from reprocessamento r where id = @simulation and` +
+	query.Doubted
+
+// isOfPresentChange also holds for a simulation of a deploy's present finding that a newer one has replaced.
+const isOfPresentChange = ` exists (
+	select from mudanca
+	where manipulador = r.manipulador and substituida_em is null and 'change-' || numero = split_part(r.id, '.', 1))`
 
 // readDoubt reports whether the code of a simulation's handler is in doubt, and whether its approver has to accept
 // that.
 func (s Service) readDoubt(ctx context.Context, id string) (doubted, binds bool, err error) {
-	err = s.Pool.QueryRow(ctx, doubtSQL, id).Scan(&binds)
+	err = s.Pool.QueryRow(ctx, doubtSQL, pgx.StrictNamedArgs{"simulation": id}).Scan(&binds)
 	if db.IsNoRows(err) {
 		return false, false, nil
 	}
