@@ -313,3 +313,40 @@ func TestApproval_CountsOnlyWhatWillGo(t *testing.T) {
 	m.run("run", "--once")
 	m.wantHandlerSent("ev-4 ev-5 ev-6")
 }
+
+func TestApproval_SumsAPartlyOverriddenRowAsItWillBe(t *testing.T) {
+	for member, want := range map[string]string{"fee": "CHF 0 to CHF 90,000", "currency": "JPY 90,000 to JPY 600"} {
+		t.Run(member, func(t *testing.T) {
+			m := newChargingTeam(t, "")
+			m.bill("K-1", 600, "CHF", 2)
+			m.exec(`insert into fees values ('K-1', 1, 90000, '', 'JPY')`)
+			m.replay("all", "1:1")
+			m.want(exitDone, "override", "add", "K-1", "--handler", "fees", "--member", member, "--note", "meant")
+			said := figuresOfSheet(m.sheetOf("all"))
+			m.answers("replay approve all", exitDone, want)
+			rows := m.billedRows()
+			m.run("replay", "run", "apply-all")
+			if done := m.figuresSince(rows, nil); !maps.Equal(said, done) {
+				t.Errorf("the sheet said\n%v\nand the apply did\n%v", said, done)
+			}
+		})
+	}
+}
+
+func TestApproval_SaysWhatFollowsFromLeavingOutTheFirstEffect(t *testing.T) {
+	m := newChargingTeam(t, "after = 'notificar-vendedor'\n")
+	m.bill("K-1", 600, "CHF", 2)
+	m.replay("all", "1:1")
+	m.answers("replay approve all --without-kind "+notify, exitDone, "receipt: 1 cannot go without the effect before it")
+	m.run("replay", "run", "apply-all")
+	m.answers("replay approve all --without-kind "+notify, exitDone, "apply-all is partial, so nothing was queued")
+}
+
+func TestApproval_WarnsOfAMissingEffectOfAKeptRow(t *testing.T) {
+	m := newChargingTeam(t, "")
+	m.bill("K-1", 454, "EUR", 2)
+	m.writeRow("K-1", -447)
+	m.want(exitDone, "override", "add", "K-1", "--handler", "fees", "--note", "promised")
+	m.replay("all", "1:1")
+	m.answers("replay approve all --dry-run", exitDone, "the handler's values, and not the kept ones")
+}

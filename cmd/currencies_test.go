@@ -83,3 +83,25 @@ func TestCurrencies_InAPartOfTheKey(t *testing.T) {
 	m.replay("all", "1:2")
 	m.answers("replay approve all --dry-run", exitDone, "new orders: 2; fee EUR 700; JPY 5,000")
 }
+
+func TestCurrencies_OfMissingRowsHaveNoSumIfOnlyARowNamesThem(t *testing.T) {
+	m := newChargingTeam(t, "")
+	m.configure(`, currency = "" }`, ` }`)
+	m.deploy(strings.Replace(billingProgram, `, currency: $paid.currency`, "", 1))
+	m.bill("K-1", 700, "EUR", 2)
+	m.bill("K-2", 5000, "JPY", 2)
+	m.bill("K-3", 90, "CHF", 2)
+	m.writeRow("K-3", 8)
+	check := m.check(2)
+	m.pass(status.Check)
+	for command, phrases := range map[string][]string{
+		"replay show " + check:              {"by -CHF 8", "missing rows are in no sum"},
+		"replay approve --dry-run " + check: {"new orders: 2; fee in unknown currencies"},
+		"replay diff " + check:              {"in unknown currencies"},
+		"verify":                            {"CHF 98"},
+	} {
+		shown := m.run(strings.Fields(command)...).out
+		wantPhrases(t, shown, phrases...)
+		wantNoMixedSum(t, shown, "5,700", "5,692")
+	}
+}

@@ -169,3 +169,69 @@ func TestP16_Recount_OnAHostWithOtherRules(t *testing.T) {
 		t.Errorf("the finding is %s", verdict.State)
 	}
 }
+
+func TestRecount_WorksEveryNightThatADecisionOutdates(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 2)
+	m.trade(2, 2)
+	m.exec(`update fees set fee = 9`)
+	older := m.check(3)
+	newer := m.check(2)
+	m.pass(status.Check, status.Check)
+	said := m.want(exitDone, "override", "add", "P-1", "P-3", "--handler", "fees", "--note", "waived").out
+	wantPhrases(t, said, "counted anew: "+older+".2: 1 order", "counted anew: "+newer+".2: 1 order")
+}
+
+func TestRecount_AdvisesAfterTheRevertOfANightsOwnApply(t *testing.T) {
+	m, check := newTeamWithWrongRows(t)
+	m.want(exitDone, "replay", "approve", check, "--id", "first")
+	m.pass()
+	wantPhrases(t, m.want(exitDone, "replay", "revert", "first", "--confirm", "first").out,
+		"counted anew: "+check, "$ reprise replay approve "+check)
+	m.answers("replay approve --dry-run "+check, exitDone, "as first, and that apply was reverted")
+}
+
+func TestAdvice_TakesBackNoRepairWhileOtherFaultsCanBeMended(t *testing.T) {
+	m := newChargingTeam(t, "")
+	m.attempt(m.bill("K-1", 700, "EUR", 2), notify, "", 0)
+	m.attempt(1, "receipt", "", 0)
+	m.attempt(m.bill("K-2", 900, "EUR", 2), notify, "", 0)
+	m.writeRow("K-1", 0)
+	m.writeRow("K-2", 0)
+	m.repairWith("promise", `select id from fees where id = 'K-1' and fee > 5`,
+		`statement = "update fees set fee = 5 where id = @id"`)
+	check := m.check(2)
+	m.pass(status.Check)
+	m.want(exitDone, "replay", "approve", check, "--without-kind", "receipt")
+	m.pass(status.Check)
+	m.answer(m.openFinding(status.Check), remedy.Repair)
+	m.pass(status.Check)
+	m.wantAllFees("5 900")
+	if sent := m.provider.Delivered("ev-2:receipt"); sent != 1 {
+		t.Errorf("the receipt that was left out has gone %d times", sent)
+	}
+	wantPhrases(t, m.run("status").out, "take back the rows of repair promise")
+}
+
+func TestAdvice_SaysThatTheMessagesLeftHaveNoCorrection(t *testing.T) {
+	m := newChargingTeam(t, "")
+	m.attempt(m.bill("K-1", 700, "EUR", 2), notify, "", 30)
+	m.attempt(1, "receipt", "", 30)
+	m.writeRow("K-1", 0)
+	m.check(2)
+	m.pass(status.Check)
+	m.answer(m.openFinding(status.Check), remedy.Repair)
+	m.run("run", "--once")
+	wantPhrases(t, m.run("status").out, "these effects have no correction or retraction")
+}
+
+func TestApproval_PreviewSaysThatAnAcceptanceHasOutdatedIt(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 2)
+	m.pass()
+	m.deploy(feeText + feeResult)
+	m.replay("by-hand", "1:2")
+	m.pass(status.Change)
+	m.want(exitDone, "change", "accept", "fees", "--note", "meant")
+	m.answers("replay approve by-hand --dry-run", exitDone, "was accepted after this simulation")
+}

@@ -61,7 +61,7 @@ func newReplayRevert(a *app.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			defer service.Recount(cmd.Context(), a)
+			defer service.RecountAfterRevert(cmd.Context(), a, args[0])
 			if a.JSON {
 				return console.PrintJSON(cmd.OutOrStdout(), map[string]any{"reverted": reverted, "left": left, "unsent": unsent})
 			}

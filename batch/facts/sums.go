@@ -41,6 +41,9 @@ func (s *Sums) Add(content []byte) {
 	}
 }
 
+// UnknownCurrency marks the amounts that have no sum, because nothing names their currencies.
+const UnknownCurrency = money.UnknownCurrency
+
 type (
 	// Adder sums up the contents of many effects, and leaves out the members that only repeat their keys.
 	Adder = money.Adder

@@ -30,6 +30,10 @@ const (
 			exists (
 				select from reprocessamento
 				where simulacao_id = simulation.id and estado = 'concluido' and pedidos_excluidos <> '{}') as has_left_out_rows,
+			(select min(coalesce(cardinality(pedidos_excluidos), 0)) from reprocessamento apply
+				where simulacao_id = simulation.id and revertido_em is null and apply.politica = simulation.politica
+					and (estado = 'concluido' or estado = 'parcial' and coalesce((limites ->> 'Effects')::bigint, 0) = 0)
+			) as fewest_left_out,
 			-- A consumer that has stopped leaves most rows behind, so the first ones show it.
 			exists (
 				select from (select * from reprocessamento_diff where execucao_id = simulation.id limit 1000) diff
@@ -68,6 +72,12 @@ const (
 			diff.antes, diff.antes_estado, diff.antes_versao, diff.depois_estado, diff.depois_versao) author
 		where simulation.id = @simulation and author is not null
 			and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)`
+	// lacksCorrectionsSQL is true if a simulation has found other values, and has no correction left to send for any.
+	lacksCorrectionsSQL = `
+		select exists (select from reprocessamento_divergencia where execucao_id = @simulation and correcao is null)
+			and not exists (
+				select from reprocessamento_divergencia where execucao_id = @simulation and correcao is not null
+					and not exists (select from efeito_aplicado where chave = correcao and estado = 'concluido' offset 0))`
 	simulatedRulesSQL = `select (select politica from reprocessamento where id = $1)`
 )
 
@@ -76,6 +86,8 @@ type checkedCode struct {
 	Replay  string
 	Rules   map[string]replay.Rule
 	Present *int64
+	// FewestLeftOut counts the keys that an apply has left out, if one has tried all kinds of effect and was not reverted.
+	FewestLeftOut *int64
 
 	WasApproved, HasLeftOutRows, HadRowsBehind, IsDoubted, HasOtherCode, IsOutdated bool
 	// AwaitsDeploy says that the check's code and the present one are both undecided.
@@ -144,7 +156,13 @@ func completeOpenVerdicts(ctx context.Context, q db.Querier, byID map[string]*re
 		verdict := byID[code.Replay]
 		verdict.Outdated = code.IsOutdated
 		verdict.Repair.HasOtherCode = code.HasOtherCode
+		verdict.Repair.HasTriedAll = code.FewestLeftOut != nil && *code.FewestLeftOut <= sparedRows(verdict.Left)
 		verdict.Repair.MendsNothing = !verdict.Left.Repairable(code.Rules)
+		if hasOnlyMessages := !verdict.Left.Repairable(nil); hasOnlyMessages && !verdict.Repair.MendsNothing && err == nil {
+			// One kind may have a correction, while the faults that are left are of another.
+			err = q.QueryRow(ctx, lacksCorrectionsSQL, pgx.StrictNamedArgs{"simulation": code.Replay}).
+				Scan(&verdict.Repair.MendsNothing)
+		}
 		verdict.Repair.HasRowsBehind = code.HadRowsBehind && verdict.Left.Missing > 0
 		if code.IsDoubted {
 			verdict.Doubted = handlers[code.Replay]
@@ -161,6 +179,17 @@ func completeOpenVerdicts(ctx context.Context, q db.Querier, byID map[string]*re
 		}
 	}
 	return err
+}
+
+// sparedRows counts the rows that an approval leaves out without being asked.
+func sparedRows(found replay.Findings) (count int64) {
+	if found.Repaired != nil {
+		count += found.Repaired.Count
+	}
+	if found.Doubtful != nil {
+		count += found.Doubtful.Count()
+	}
+	return count
 }
 
 // completeChange adds whether the simulation of an open finding can repair it.

@@ -27,7 +27,9 @@ const withCurrenciesSQL = `
 var rowGroupsSQL = tablesql.Parse(`
 	select diff.antes is null and diff.antes_estado is null as is_new,
 		(diff.depois_estado = 'null') is true as is_deleted,
-		coalesce(currency.before, '') as currency_before, coalesce(currency.after, '') as currency_after,
+		coalesce(case when partly.members is null then currency.before else present.currency end, '') as currency_before,
+		coalesce(case when partly.members ? @currency::text then present.currency else currency.after end, '')
+			as currency_after,
 		case when not @looks_ahead::boolean then ''
 			-- The row has the simulated values by now.
 			when case when diff.depois_estado = 'null' then stored.{{.Version}} is null
@@ -48,9 +50,16 @@ var rowGroupsSQL = tablesql.Parse(`
 			when stored.{{.Version}} is null then 'rowless'
 			{{- end}}
 			else '' end as hindrance,
-		count(*) as rows, coalesce(sum(diff.antes), 0)::text as before, sum(diff.depois)::text as after
+		count(*) as rows,
+		coalesce(sum(case when partly.members is null then diff.antes else present.measure end), 0)::text as before,
+		coalesce(sum(case when partly.members ? @measure::text then present.measure else diff.depois end), 0)::text as after
 	from reprocessamento_diff diff
 	`+withCurrenciesSQL+`
+	-- The apply writes the other members of a row of which only some were overridden.
+	left join partly on @looks_ahead and partly.chave = diff.pedido_id and partly.versao >= diff.depois_versao
+	cross join lateral (
+		select ({{.MeasureStored "stored"}})::bigint as measure,
+			{{.Currency (.ImageStored "stored") "stored" "diff.pedido_id"}} as currency) present
 	where diff.execucao_id = @replay and (diff.pedido_id = any(@without::text[])) is not true
 		and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)
 	group by 1, 2, 3, 4, 5`, nil)
@@ -62,7 +71,10 @@ const withOverriddenSQL = `
 		join excecao decision on decision.manipulador = simulation.manipulador and decision.mudanca is null
 			and decision.vigente_em > simulation.iniciado_em and decision.suspensa_em is null
 		join excecao_valor kept on kept.excecao = decision.numero and kept.efeitos is not null
-		where simulation.id = @replay)`
+		where simulation.id = @replay
+	), partly as materialized (
+		select chave, max(versao) as versao, jsonb_object_agg(member.key, member.value) as members
+		from overridden, jsonb_each(nullif(valores, 'null')) member group by chave)`
 
 // rowGroup is a row of [rowGroupsSQL].
 type rowGroup struct {
@@ -77,7 +89,10 @@ func readRowGroups(ctx context.Context, q db.Querier, table *state.Table, id str
 	[]rowGroup, error,
 ) {
 	groups, err := db.Collect(ctx, q, pgx.RowToStructByName[rowGroup], withOverriddenSQL+rowGroupsSQL(table),
-		pgx.StrictNamedArgs{"replay": id, "without": without, "looks_ahead": looksAhead})
+		pgx.StrictNamedArgs{
+			"replay": id, "without": without, "looks_ahead": looksAhead, "measure": table.MeasureColumn(),
+			"currency": table.CurrencyColumn(),
+		})
 	if err != nil {
 		return nil, fmt.Errorf("sums of the rows of %s: %w", id, err)
 	}
@@ -137,26 +152,38 @@ func (s *Reader) splitByCurrency(ctx context.Context, totals *replay.DiffTotals,
 
 var currenciesOfRowsSQL = tablesql.Parse(`
 	select diff.pedido_id, array[coalesce(currency.before, ''), coalesce(currency.after, '')]
-	from reprocessamento_diff diff`+withCurrenciesSQL+`
-	where diff.execucao_id = $1 and diff.pedido_id = any($2::text[])`, nil)
+	from unnest(@keys::text[], @before::jsonb[], @after::jsonb[]) diff(pedido_id, antes_estado, depois_estado)`+
+	withCurrenciesSQL, nil)
 
 // noteCurrencies gives the rows of a page their currencies.
 func (s *Reader) noteCurrencies(ctx context.Context, id string, page []replay.DiffRow) error {
 	table, err := s.tableOfReplay(ctx, id)
-	if err != nil || table == nil || table.CurrencyColumn() == "" {
+	if err != nil {
 		return nil //nolint:nilerr // A diff is stored, and can be read although its table has changed or is gone.
 	}
-	keys := make([]string, len(page))
-	for i, row := range page {
-		keys[i] = row.OrderID
+	return NoteCurrencies(ctx, s.pool, table, page)
+}
+
+// NoteCurrencies gives some rows of a table their currencies, if it has a column for that. table may be nil.
+func NoteCurrencies(ctx context.Context, q db.Querier, table *state.Table, rows []replay.DiffRow) error {
+	if table == nil || table.CurrencyColumn() == "" || len(rows) == 0 {
+		return nil
 	}
-	currencies, err := db.Pairs[string, [2]string](ctx, s.pool, currenciesOfRowsSQL(table), id, keys)
+	var keys []string
+	var before, after [][]byte
+	for _, row := range rows {
+		keys = append(keys, row.OrderID)
+		before = append(before, row.BeforeState)
+		after = append(after, row.AfterState)
+	}
+	currencies, err := db.Pairs[string, [2]string](ctx, q, currenciesOfRowsSQL(table),
+		pgx.StrictNamedArgs{"keys": keys, "before": before, "after": after})
 	if err != nil {
-		return fmt.Errorf("currencies in the diff of %s: %w", id, err)
+		return fmt.Errorf("currencies of some rows: %w", err)
 	}
-	for i, row := range page {
-		page[i].BeforeCurrency = currencies[row.OrderID][0]
-		page[i].AfterCurrency = currencies[row.OrderID][1]
+	for i, row := range rows {
+		rows[i].BeforeCurrency = currencies[row.OrderID][0]
+		rows[i].AfterCurrency = currencies[row.OrderID][1]
 	}
 	return nil
 }

@@ -177,10 +177,15 @@ func conclusionOfNight(members []replay.Replay) replay.Conclusion {
 		return conclusion
 	}
 	// A repeat finds nothing once the faults are answered, and the night was not clean for all that.
+	var found, kept int64
+	for _, v := range verdicts {
+		found = max(found, v.Found.Count())
+		kept = max(kept, v.KeptRows+v.KeptEffects)
+	}
 	switch {
-	case slices.ContainsFunc(verdicts, func(v *replay.Verdict) bool { return v.KeptRows+v.KeptEffects > 0 }):
+	case kept > 0 && kept >= found:
 		conclusion.Kind = replay.ConclusionAccepted
-	case slices.ContainsFunc(verdicts, func(v *replay.Verdict) bool { return v.State == replay.VerdictRepaired }),
+	case kept > 0, slices.ContainsFunc(verdicts, func(v *replay.Verdict) bool { return v.State == replay.VerdictRepaired }),
 		wasApplied && slices.ContainsFunc(verdicts, func(v *replay.Verdict) bool { return v.OpenedAt != nil }):
 		conclusion.Kind = replay.ConclusionRepaired
 	}

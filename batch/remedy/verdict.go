@@ -39,7 +39,7 @@ func settleDoubtfulRows(v replay.Verdict, approval Way) (ways Ways) {
 			"import the first events of these keys; only if none is missing, rebuild the rows",
 			"importe os primeiros eventos destas chaves; só se nenhum faltar, refaça as linhas")})
 	}
-	if rows.Count() < v.Left.Count() && v.Repair.ApplyID == "" {
+	if rows.Count() < v.Left.Count() && !v.Repair.HasTriedAll {
 		approval.What = say("approve the repair of the other faults", "aprove o reparo das outras falhas")
 		ways = append(ways, approval)
 	}
@@ -86,7 +86,7 @@ func repairBesideFile(v replay.Verdict) Way {
 	way := repairVerdict(v)
 	switch {
 	case way.Action != Approve:
-	case v.Left.Repaired.Count < v.Left.Count() && v.Repair.ApplyID == "":
+	case v.Left.Repaired.Count < v.Left.Count() && !v.Repair.HasTriedAll:
 		way.What = say("approve the repair of the other faults", "aprove o reparo das outras falhas")
 	default:
 		way.Action = "" // A plain approval would leave these rows alone, and so do nothing.

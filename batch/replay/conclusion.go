@@ -80,6 +80,7 @@ func (v *Verdict) closedAs() ConclusionKind {
 	unanswered := left.Missing + max(left.Wrong+left.Absent-v.KeptRows, 0) +
 		max(left.OtherValue+left.Unwanted-v.KeptEffects, 0)
 	isAcknowledged := v.State == VerdictAcknowledged
+	kept := v.KeptRows + v.KeptEffects
 	wasMended := left.Count() == 0 && v.Found.Count() > 0
 	switch {
 	case isAcknowledged && unanswered > 0:
@@ -88,7 +89,7 @@ func (v *Verdict) closedAs() ConclusionKind {
 		return ConclusionLagging
 	case v.State == VerdictClean:
 		return ConclusionClean
-	case v.KeptRows+v.KeptEffects > 0, isAcknowledged && !wasMended:
+	case kept > 0 && (isAcknowledged || kept >= v.Found.Count()), isAcknowledged && !wasMended:
 		return ConclusionAccepted
 	}
 	return ConclusionRepaired

@@ -33,6 +33,11 @@ func TestConclusion_CleanNeedsEvidence(t *testing.T) {
 			&replay.Verdict{State: replay.VerdictAcknowledged, Left: replay.Findings{Unfinished: true}},
 			replay.ConclusionUnjudged,
 		},
+		"one row kept and the others repaired": {
+			replay.Done,
+			&replay.Verdict{State: replay.VerdictRepaired, KeptRows: 1, Found: replay.Findings{Wrong: 4}},
+			replay.ConclusionRepaired,
+		},
 		"rows kept and messages missing": {
 			replay.Done,
 			&replay.Verdict{State: replay.VerdictAcknowledged, KeptRows: 2, Left: replay.Findings{Wrong: 2, Missing: 1}},

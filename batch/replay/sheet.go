@@ -72,6 +72,7 @@ const (
 	HoldRefused     HoldReason = "refused"     // The provider has refused the effect.
 	HoldTooOld      HoldReason = "too-old"     // Its event is older than the kind's max_age.
 	HoldBehind      HoldReason = "behind"      // It follows an effect that is held.
+	HoldHeadless    HoldReason = "headless"    // The effect before it is not sent, so the apply lists it as a failure.
 	HoldUnderWay    HoldReason = "under-way"   // Another process is sending it.
 	HoldErased      HoldReason = "erased"      // Its event was erased.
 	HoldDropped     HoldReason = "dropped"     // The effect before it was discarded, or is not wanted any more.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"reprise.dev/reprise/batch/internal/money"
 	"reprise.dev/reprise/batch/message"
 )
 
@@ -73,6 +74,8 @@ type RepairOutlook struct {
 	HasOtherCode bool
 	// HasRowsBehind says that some rows lack their events. They can be repaired, but not kept as they are.
 	HasRowsBehind bool
+	// HasTriedAll says that an apply has ended with all that it could do without a further answer.
+	HasTriedAll bool `json:",omitempty"`
 	// ApplyID is the id that the apply needs, because an earlier one has the default id.
 	ApplyID string
 	// Repaired has the rows of a deploy's repair that a repair file has written.
@@ -171,12 +174,21 @@ func (f Findings) Amounts(m Measure) []message.Message {
 		return nil
 	}
 	var sums, absolutes, units []string
+	var unsummed []message.Message
 	for _, off := range *cmp.Or(f.ByCurrency, &[]AmountOff{{Amount: f.Amount, Absolute: f.Absolute}}) {
+		if off.Currency == money.UnknownCurrency {
+			unsummed = append(unsummed, inBothLanguages("missing rows are in no sum, because their currencies are not known",
+				"linhas ausentes não entram em soma alguma, porque suas moedas não são conhecidas"))
+			continue
+		}
 		sums = append(sums, off.Amount)
 		absolutes = append(absolutes, off.Absolute)
 		units = append(units, m.In(off.Currency).Unit)
 	}
-	return []message.Message{message.OffByEach(sums, absolutes, units, m.Places)}
+	if sums == nil {
+		return unsummed
+	}
+	return append([]message.Message{message.OffByEach(sums, absolutes, units, m.Places)}, unsummed...)
 }
 
 // Count is the number of faults.

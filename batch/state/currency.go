@@ -7,6 +7,14 @@ import (
 	"reprise.dev/reprise/batch/internal/money"
 )
 
+// MeasureColumn returns the name of the column whose changes are summed, or "" if there is none.
+func (t *Table) MeasureColumn() string {
+	if t.measure < 0 {
+		return ""
+	}
+	return t.Columns[t.measure].Name
+}
+
 // CurrencyColumn returns the name of the column that says in which currency a row's measure is, or "" if there is none.
 // It may be a column that the handler does not write, or a part of the key.
 func (t *Table) CurrencyColumn() string {
@@ -20,7 +28,7 @@ func (t *Table) CurrencyColumn() string {
 	for _, column := range t.unmapped {
 		names = append(names, column.Name)
 	}
-	measure := t.Columns[t.measure].Name
+	measure := t.MeasureColumn()
 	return money.CurrencyOf(measure, slices.DeleteFunc(names, func(name string) bool { return name == measure }))
 }
 
@@ -39,7 +47,9 @@ func (t *Table) Currency(image, row, key string) string {
 	}
 	for _, column := range t.unmapped {
 		if column.Name == name {
-			return row + "." + column.Quoted + "::text"
+			// Only the row knows this column, so the currency of a missing row is not known.
+			return fmt.Sprintf("case when %[1]s.%[2]s is null then %[3]s else %[1]s.%[4]s::text end",
+				row, t.Version, quoteLiteral(money.UnknownCurrency), column.Quoted)
 		}
 	}
 	return "null::text"

@@ -213,6 +213,9 @@ func (v *Verifier) compare(ctx context.Context, h replay.Handler, s replay.Scope
 	if table != nil {
 		report.Shape = table.Shape()
 	}
+	if err := query.NoteCurrencies(ctx, v.Pool, table, report.Wrong); err != nil {
+		return Report{}, err
+	}
 	if report.Events == 0 || found.LastPosition-found.FirstPosition == report.Events-1 {
 		return report, nil
 	}

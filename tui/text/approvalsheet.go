@@ -34,14 +34,34 @@ func (p *Printer) ApprovalSheet(preview replay.ApprovalPreview, limits replay.Li
 	if besides != nil {
 		parts = append(parts, SheetPart{Label: labelBesides, Lines: besides})
 	}
-	held := SheetPart{Label: labelHolds, IsHeld: true}
-	for _, one := range sheet.Held {
-		held.Lines = append(held.Lines, p.heldBack(one))
-	}
-	if held.Lines != nil {
-		parts = append(parts, held)
+	if len(sheet.Held) > 0 {
+		parts = append(parts, SheetPart{Label: labelHolds, Lines: p.allHeldBack(sheet.Held), IsHeld: true})
 	}
 	return parts
+}
+
+// allHeldBack gives each entry a line. In a longer list the kinds that are held for one reason share a line, so that it
+// still fits a small screen.
+func (p *Printer) allHeldBack(entries []replay.HeldBack) (lines []string) {
+	const mostApart = 3
+	for i, held := range entries {
+		hasSameWords := func(other replay.HeldBack) bool {
+			return other.Kind != "" && other.Reason == held.Reason && other.Sums == nil && other.Repairs == nil
+		}
+		switch {
+		case len(entries) <= mostApart || !hasSameWords(held):
+			lines = append(lines, p.heldBack(held))
+		case !slices.ContainsFunc(entries[:i], hasSameWords):
+			for _, other := range entries[i+1:] {
+				if hasSameWords(other) {
+					held.Kind += " + " + other.Kind
+					held.Count += other.Count
+				}
+			}
+			lines = append(lines, p.heldBack(held))
+		}
+	}
+	return lines
 }
 
 func (p *Printer) rowsToWrite(rows replay.RowsToWrite, measure replay.Measure) (lines []string) {

@@ -14,8 +14,8 @@ var (
 	OverrideWhy    = Text{"say why the row is right", "diga por que a linha está certa"}
 	OverrideButton = Text{"Keep the row", "Manter a linha"}
 	OverrideDone   = Text{
-		"%s is in force: later repairs keep %s {row|rows}.",
-		"%s está em vigor: os próximos reparos mantêm %s {linha|linhas}.",
+		"%s is in force: later repairs keep the values of %s {key|keys}.",
+		"%s está em vigor: os próximos reparos mantêm os valores de %s {chave|chaves}.",
 	}
 	OverrideAwaits = Text{
 		"Not in force yet: a second person has to approve %s, in the overview or with \"reprise override approve %[1]s\".",

@@ -80,6 +80,10 @@ var heldEffects = map[replay.HoldReason]Text{
 	replay.HoldBehind: {
 		"%s will go once the effect before {it|them} is settled", "%s {irá|irão} quando o efeito anterior se resolver",
 	},
+	replay.HoldHeadless: {
+		"%s cannot go without the effect before {it|them}; the apply will end partial",
+		"%s não {sai|saem} sem o efeito anterior; a aplicação terminará parcial",
+	},
 	replay.HoldUnderWay: {"%s {is|are} with another sender", "%s {está|estão} com outro remetente"},
 	replay.HoldErased:   {"%s {belongs|belong} to erased events", "%s {é|são} de eventos apagados"},
 	replay.HoldNewer:    {"%s {is|are} not wanted after a newer version", "%s {é dispensado|são dispensados} por versão mais nova"},

@@ -98,6 +98,9 @@ func (p *Printer) InCurrency(number, currency string) string {
 	return strings.TrimSpace(message.Amount(whole+fraction, len(fraction), p.Language) + " " + CleanLine(currency))
 }
 
+// InUnknownCurrencies stands in place of a sum.
+var InUnknownCurrencies = Text{"in unknown currencies", "em moedas desconhecidas"}
+
 // MeasureShifts writes the sums of a measure before and after a repair, one currency after the other. The format
 // takes these two sums.
 func (p *Printer) MeasureShifts(m replay.Measure, shifts facts.Shifts, format Text) string {
@@ -105,6 +108,9 @@ func (p *Printer) MeasureShifts(m replay.Measure, shifts facts.Shifts, format Te
 	for i, shift := range shifts {
 		own := m.In(shift.Currency)
 		said[i] = p.S(format, p.Measured(own, shift.Before), p.Measured(own, shift.After))
+		if shift.Currency == facts.UnknownCurrency {
+			said[i] = p.S(InUnknownCurrencies)
+		}
 	}
 	return strings.Join(said, "; ")
 }
@@ -114,6 +120,9 @@ func (p *Printer) MeasureSums(m replay.Measure, shifts facts.Shifts) string {
 	said := make([]string, len(shifts))
 	for i, shift := range shifts {
 		said[i] = p.Measured(m.In(shift.Currency), shift.After)
+		if shift.Currency == facts.UnknownCurrency {
+			said[i] = p.S(InUnknownCurrencies)
+		}
 	}
 	return strings.Join(said, "; ")
 }

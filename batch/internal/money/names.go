@@ -84,11 +84,16 @@ func MayBeUnitOfMoney(unit string) bool {
 	return !isWord || smallUnitName.MatchString(unit)
 }
 
+// UnknownCurrency stands for the currency of a missing row, if only the row could name it. Such amounts have no sum.
+const UnknownCurrency = "?"
+
 // UnitIn returns the unit of an amount in a currency, which takes the place of a configured symbol.
 func UnitIn(unit, currency string) string {
 	switch {
 	case currency == "":
 		return unit
+	case currency == UnknownCurrency:
+		return ""
 	case smallUnitName.MatchString(unit):
 		return unit + " " + currency
 	}

@@ -14,14 +14,18 @@ type Shifts []Shift
 // ShiftOf returns the shifts of one amount. If its currency changes, the old amount leaves one sum and the new amount
 // enters another.
 func ShiftOf(before, beforeCurrency, after, afterCurrency string) Shifts {
-	return Shifts{{Currency: beforeCurrency, Before: before, After: "0"}}.
-		Plus(Shifts{{Currency: afterCurrency, Before: "0", After: after}})
+	return Shifts{}.Plus(Shifts{
+		{Currency: beforeCurrency, Before: before, After: "0"}, {Currency: afterCurrency, Before: "0", After: after},
+	})
 }
 
 // Plus returns the sums of both, and changes neither.
 func (s Shifts) Plus(more Shifts) Shifts {
 	sums := slices.Clone(s)
 	for _, added := range more {
+		if added.Currency == UnknownCurrency {
+			added = Shift{Currency: UnknownCurrency, Before: "0", After: "0"}
+		}
 		at, isKnown := slices.BinarySearchFunc(sums, added, func(a, b Shift) int {
 			return cmp.Compare(a.Currency, b.Currency)
 		})

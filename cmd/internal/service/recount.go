@@ -29,6 +29,18 @@ func Recount(ctx context.Context, a *app.App) {
 	}
 }
 
+// RecountAfterRevert is [Recount], and also prints the finding of the apply's own simulation if that is open again.
+func RecountAfterRevert(ctx context.Context, a *app.App, applyID string) {
+	Recount(ctx, a)
+	apply, err := a.Opened.Replay(ctx, applyID)
+	if err != nil || apply.Simulation == "" {
+		return
+	}
+	if simulation, err := a.Opened.Replay(ctx, apply.Simulation); err == nil && simulation.Verdict.Open() {
+		PrintRecounted(ctx, a, simulation)
+	}
+}
+
 // RecountQuietly is [Recount] for a command that has something else to print first. It returns the new simulations.
 func RecountQuietly(ctx context.Context, a *app.App) []replay.Replay {
 	if !a.Attended() {
@@ -53,15 +65,13 @@ func recount(ctx context.Context, a *app.App, watch func(replay.Progress)) (work
 		return nil, err
 	}
 	renewed, uncounted := runner.Recount(ctx, a.Pool, st, a.Config.OpenSchedules(st), a.Log)
-	if len(renewed) == 0 {
-		return nil, uncounted
-	}
-	worker, _, err := a.Runner(ctx)
-	if err != nil {
-		return nil, errors.Join(uncounted, err)
-	}
-	worker.Sources(a.Config.OpenSources(a.Pool, a.Log))
 	for _, id := range renewed {
+		// A runner stops for good at the end of its replay, so each simulation needs one of its own.
+		worker, _, err := a.Runner(ctx)
+		if err != nil {
+			return worked, errors.Join(uncounted, err)
+		}
+		worker.Sources(a.Config.OpenSources(a.Pool, a.Log))
 		simulation, err := worker.Replay(ctx, id, watch)
 		if isTakenByRunner := errors.Is(err, replay.ErrHeld); isTakenByRunner {
 			continue

@@ -28,6 +28,13 @@ func (s Sheet) Queued(r replay.Replay) {
 		return
 	}
 	s.PrintThrottle(r.Throttle)
+	if r.State == replay.Partial || r.State == replay.Failed || r.State == replay.Paused {
+		s.Line(text.Text{
+			"%s is %s, so nothing was queued; to go on with it: reprise replay resume %s",
+			"%s está %s, por isso nada foi posto na fila; para continuá-lo: reprise replay resume %s",
+		}, r.ID, r.State, r.ID)
+		return
+	}
 	if r.Scope.IsOfRepairFile() {
 		s.Line(text.Text{
 			`%s is %s; a runner with its file takes it up, or repeat the "reprise repair" that has made its plan`,

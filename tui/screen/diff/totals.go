@@ -3,6 +3,7 @@ package diff
 import (
 	"strings"
 
+	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/layout"
@@ -65,11 +66,17 @@ func (m *Model) changedSums(lead string, w int) (lines layout.Block) {
 		measure := totals.Shape.Measure.In(sum.Currency)
 		delta, style := difference(e, measure, sum.Before, sum.After)
 		shift := e.Measured(measure, sum.Before) + " " + e.Theme.Right + " " + e.Measured(measure, sum.After)
+		if sum.Currency == unknownCurrency {
+			shift = e.S(text.InUnknownCurrencies)
+			delta = ""
+		}
 		lines = append(lines, text.Truncate(lead+e.Theme.Text.Render(shift)+"  "+style.Render(delta), w))
 		lead = strings.Repeat(" ", text.Width(lead))
 	}
 	return lines
 }
+
+const unknownCurrency = facts.UnknownCurrency
 
 // difference returns by how much a sum changes.
 func difference(e *screen.Env, measure replay.Measure, before, after string) (string, theme.Style) {
@@ -88,7 +95,8 @@ func difference(e *screen.Env, measure replay.Measure, before, after string) (st
 func (m *Model) histogramMeasure() (measure replay.Measure, hasHistogram bool) {
 	totals := m.totals.Value
 	sums := totals.ChangedSums()
-	return totals.Shape.Measure.In(sums[0].Currency), totals.Changed > 0 && totals.Shape.Measure.Column != "" && len(sums) == 1
+	hasOneCurrency := len(sums) == 1 && sums[0].Currency != unknownCurrency
+	return totals.Shape.Measure.In(sums[0].Currency), totals.Changed > 0 && totals.Shape.Measure.Column != "" && hasOneCurrency
 }
 
 // deltas is the title of a histogram, whose numbers have no unit of their own.
@@ -140,6 +148,9 @@ func (m *Model) panel(w, h int) layout.Block {
 	}
 	if s.Changed > 0 && measure.Column != "" {
 		for _, sum := range s.ChangedSums() {
+			if sum.Currency == unknownCurrency {
+				continue
+			}
 			own := measure.In(sum.Currency)
 			delta, style := difference(e, own, sum.Before, sum.After)
 			facts.Add(text.ColBefore, e.Measured(own, sum.Before)).

@@ -32,8 +32,8 @@ func (f *forecaster) fateOf(effect listedEffect, siblings []listedEffect) effect
 		switch fate := f.fateOf(earlier, siblings); {
 		case needsPerson(fate):
 			return replay.HoldBehind
-		case fate == replay.HoldLeftOut:
-			return fate
+		case fate == replay.HoldLeftOut, fate == replay.HoldHeadless:
+			return replay.HoldHeadless
 		case fate == fateDiscarded, fate == replay.HoldNewer, fate == replay.HoldDropped:
 			return replay.HoldDropped
 		}

@@ -1,9 +1,11 @@
 -- This part of compare.sql sums up the amounts of the faults for each currency. It gives null if no row names one.
+-- The currency '?' is not known, and its amounts are not added.
 select case when bool_or(currency <> '') then jsonb_agg(
     jsonb_build_object('Currency', currency, 'Amount', amount, 'Absolute', absolute) order by currency) end
 from (
-    select coalesce(leg.currency, '') as currency, round(sum(leg.amount))::text as amount,
-        round(sum(abs(leg.amount)))::text as absolute
+    select coalesce(leg.currency, '') as currency,
+        coalesce(round(sum(leg.amount) filter (where leg.currency is distinct from '?')), 0)::text as amount,
+        coalesce(round(sum(abs(leg.amount)) filter (where leg.currency is distinct from '?')), 0)::text as absolute
     from judged
     left join lateral (select * from evento_arquivado where posicao = judged.posicao limit 1) event on true
     left join lateral (

@@ -105,7 +105,7 @@ const byOtherPathSQL = `
 	from missing, reparo_parecido(missing.id, @stored_kind, missing.conteudo::jsonb, true) step
 	where step is not null and reparo_antecipou(missing.id, @stored_kind, missing.conteudo::jsonb) is null`
 
-// ofKeptRowsSQL finds the keys of missing effects whose events lie before an override of a fold's row. The handler
+// ofKeptRowsSQL finds the keys of missing effects whose events have made a row that was then overridden. The handler
 // computes such an effect from the values that the override has rejected.
 const ofKeptRowsSQL = `
 	with ` + missingSQL + `, decision as materialized (
@@ -115,7 +115,7 @@ const ofKeptRowsSQL = `
 	where exists (select from decision) and exists (
 		select from excecao_valor kept
 		where kept.excecao in (table decision) and kept.chave = missing.pedido_id and kept.versao >= missing.versao
-			and kept.valores <> '{}')
+			and (@folds::boolean or kept.versao = missing.versao) and kept.valores <> '{}')
 	order by 1`
 
 const sharesHostSQL = `
@@ -206,11 +206,11 @@ func (s Search) findSentByOtherPath(ctx context.Context, tx pgx.Tx, kind string,
 
 func (s Search) findOfKeptRows(ctx context.Context, tx pgx.Tx, kind string, found *replay.Objections) error {
 	// The keys of one kind are enough for a warning, and those of several would have to be merged.
-	if s.Table == nil || !s.Table.Folds() || found.OfKeptRows.Count > 0 {
+	if s.Table == nil || found.OfKeptRows.Count > 0 {
 		return nil
 	}
 	keys, err := db.Collect(ctx, tx, pgx.RowTo[string], ofKeptRowsSQL,
-		s.missingArgs(kind, pgx.StrictNamedArgs{"handler": s.Simulation.Handler}))
+		s.missingArgs(kind, pgx.StrictNamedArgs{"handler": s.Simulation.Handler, "folds": s.Table.Folds()}))
 	for _, key := range keys {
 		found.OfKeptRows.Add(key)
 	}

@@ -2,6 +2,7 @@ package approval
 
 import (
 	"context"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -13,9 +14,9 @@ import (
 
 // listCaveats lists what an approver must know beyond the numbers of a simulation: signs of a rename,
 // and that the apply cannot be held to its effects.
-func (s Service) listCaveats(ctx context.Context, simulation replay.Replay, h replay.Handler) (
-	list []message.Message, err error,
-) {
+func (s Service) listCaveats(ctx context.Context, simulation replay.Replay, h replay.Handler,
+	sheet *replay.ApprovalSheet,
+) (list []message.Message, err error) {
 	former, _, err := s.replays.FormerConsumer(ctx, h)
 	if err != nil || simulation.Summary == nil {
 		return nil, err
@@ -26,7 +27,12 @@ func (s Service) listCaveats(ctx context.Context, simulation replay.Replay, h re
 	for kind, n := range simulation.Summary.Orphans {
 		list = append(list, message.Orphans(kind, n))
 	}
-	list = append(list, simulation.Summary.OrderWarnings()...)
+	// The simulation's count of effects that wait is outdated once a reviewer has freed their way.
+	counted := simulation.Summary.AllEffects()
+	if !slices.ContainsFunc(sheet.Held, func(held replay.HeldBack) bool { return held.Reason == replay.HoldBehind }) {
+		counted.Blocked = 0
+	}
+	list = append(list, message.OrderWarnings(counted.Blocked, counted.EarlierMissing, counted.LaterSent)...)
 	if kept, err := s.Accepted(ctx, simulation.ID); err != nil {
 		return nil, err
 	} else if !kept.IsZero() {

@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // ruleMoved reports whether the configured rule differs from a stored one. A value that this version of the program
@@ -22,24 +23,25 @@ func ruleMoved(then, now replay.Rule) bool {
 	return then != now
 }
 
-const appliedAsSQL = `select id, estado from reprocessamento where simulacao_id = $1 order by criado_em, id`
+const appliedAsSQL = `select id from reprocessamento where simulacao_id = $1`
 
 // AppliedAs lists the applies that were approved from a simulation.
 func (s Service) AppliedAs(ctx context.Context, id string) ([]message.Message, error) {
-	rows, err := s.Pool.Query(ctx, appliedAsSQL, id)
+	ids, err := db.Collect(ctx, s.Pool, pgx.RowTo[string], appliedAsSQL, id)
 	if err != nil {
 		return nil, fmt.Errorf("applies of %s: %w", id, err)
 	}
-	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (message.Message, error) {
-		var apply string
-		var state message.Word
-		err := row.Scan(&apply, &state)
-		return message.ApprovedAs(apply, state), err
-	})
-	if err != nil {
-		return nil, fmt.Errorf("applies of %s: %w", id, err)
+	applies, err := query.ReadWithConclusions(ctx, s.Pool, ids)
+	list := []message.Message{}
+	for _, apply := range slices.Backward(applies) {
+		if apply.StaysReverted() {
+			list = append(list, message.Of(bilingual.Errorf("it was approved before, as %s, and that apply was reverted",
+				"já foi aprovada antes, como %s, e essa aplicação foi revertida", apply.ID)))
+		} else {
+			list = append(list, message.ApprovedAs(apply.ID, message.Word(apply.State)))
+		}
 	}
-	return list, nil
+	return list, err
 }
 
 // listDrift lists what has changed since a simulation, so that the approver knows how far its figures still hold. It
@@ -60,7 +62,7 @@ func (s Service) listDrift(ctx context.Context, simulation replay.Replay, sheet 
 	if err != nil {
 		return nil, err
 	}
-	caveats, err := s.listCaveats(ctx, simulation, handler)
+	caveats, err := s.listCaveats(ctx, simulation, handler, sheet)
 	if err != nil {
 		return nil, err
 	}

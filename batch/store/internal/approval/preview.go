@@ -3,6 +3,7 @@ package approval
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 
@@ -48,6 +49,11 @@ func (s Service) PreviewOf(ctx context.Context, approved replay.Approval) (repla
 		return preview, err
 	}
 	warnOfForestalled(&preview)
+	if outdated := s.refuseBeforeAcceptance(ctx, approved.Simulation); errors.Is(outdated, replay.ErrNotAllowed) {
+		preview.Warnings = slices.Insert(preview.Warnings, 0, message.Of(outdated))
+	} else if outdated != nil {
+		return preview, outdated
+	}
 	if err := s.warnOfObjections(ctx, &preview, spared.Orders); err != nil {
 		return preview, err
 	}
