@@ -48,7 +48,7 @@ func TestApproval_LeavesAKindOut(t *testing.T) {
 	m.simulateFix(feeResult)
 	m.answers("replay approve sim --without-kind corigir", exitUsage, "does not send kind corigir")
 	m.answers("replay approve sim --id fix --without-kind corrigir", exitDone, "this apply will correct 0")
-	m.answers("replay approve sim --dry-run --without-kind "+notify, exitDone, "effects none will be sent")
+	m.answers("replay approve sim --dry-run --without-kind "+notify, exitDone, "sends none will be sent")
 	m.want(exitDone, "replay", "run", "fix")
 	m.wantFee("P-2", 500)
 	m.wantCorrected()

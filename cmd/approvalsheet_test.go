@@ -229,7 +229,9 @@ func (m *team) figuresSince(rows map[string]billedRow, sentKeys []string) figure
 		switch before, existed := rows[key]; {
 		case !existed:
 			done.add(1, "new rows")
-			done.add(row.Fee, "new", row.Currency)
+			if row.Currency != "" { // Otherwise nothing names the currency, and the sheet must have no sum.
+				done.add(row.Fee, "new", row.Currency)
+			}
 		case before != row:
 			done.add(1, "changed rows")
 			done.add(before.Fee, "changed from", before.Currency)

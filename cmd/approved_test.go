@@ -276,7 +276,7 @@ func TestApproval_SumsByKind(t *testing.T) {
 	m.simulateFix(feeResult + ` | .effects += [{kind: "receipt", part: "a:b", content: {$fee}}]`)
 	printed := m.want(exitDone, "replay", "approve", "sim", "--dry-run", "--json").out
 	preview := decode[replay.ApprovalPreview](t, printed)
-	if got := fmt.Sprint(preview.Told); got != "[{fee 150 1500 notificar-vendedor} {fee 150 1500 receipt}]" {
+	if got := fmt.Sprint(preview.Told); got != "[{fee 150 1500 notificar-vendedor <nil>} {fee 150 1500 receipt <nil>}]" {
 		t.Errorf("sums: %s", got)
 	}
 	m.answers("replay approve sim --dry-run", exitDone, "receipt.fee: 150 was sent in all")

@@ -210,7 +210,7 @@ func TestAdvice_TakesBackNoRepairWhileOtherFaultsCanBeMended(t *testing.T) {
 	if sent := m.provider.Delivered("ev-2:receipt"); sent != 1 {
 		t.Errorf("the receipt that was left out has gone %d times", sent)
 	}
-	wantPhrases(t, m.run("status").out, "take back the rows of repair promise")
+	wantPhrases(t, m.run("replay", "show", check).out, "take back the rows of repair promise")
 }
 
 func TestAdvice_SaysThatTheMessagesLeftHaveNoCorrection(t *testing.T) {
@@ -218,11 +218,11 @@ func TestAdvice_SaysThatTheMessagesLeftHaveNoCorrection(t *testing.T) {
 	m.attempt(m.bill("K-1", 700, "EUR", 2), notify, "", 30)
 	m.attempt(1, "receipt", "", 30)
 	m.writeRow("K-1", 0)
-	m.check(2)
+	check := m.check(2)
 	m.pass(status.Check)
 	m.answer(m.openFinding(status.Check), remedy.Repair)
 	m.run("run", "--once")
-	wantPhrases(t, m.run("status").out, "these effects have no correction or retraction")
+	wantPhrases(t, m.run("replay", "show", check).out, "these effects have no correction or retraction")
 }
 
 func TestApproval_PreviewSaysThatAnAcceptanceHasOutdatedIt(t *testing.T) {
