@@ -11,7 +11,7 @@
 //	what left before   seed, match, internal/seeding
 //	the judge          verify, change, remedy, internal/judge, internal/accepted
 //	running            runner, schedule, process, clock, trace
-//	what people read   query, facts, account, status, explain, compare, report, notify, export, message
+//	what people read   query, facts, account, status, explain, compare, report, notify, export, message, internal/money
 //	audit and privacy  notary, purge
 //	set-up             config, secret, db, internal/support
 //	tests              batchtest, faultprovider, internal/histories
