@@ -6,12 +6,12 @@
 //	events come in     importer, source, sample, rowquery, internal/events
 //	what they mean     handler, jq, commission, projection, internal/teamcode
 //	replays            replay, store, engine, pace, internal/replays
-//	rows               state, write, internal/rows
+//	rows               state, write, internal/rows, internal/money
 //	effects            send, provider, slips, internal/effects
 //	what left before   seed, match, internal/seeding
 //	the judge          verify, change, remedy, internal/judge, internal/accepted
 //	running            runner, schedule, process, clock, trace
-//	what people read   query, facts, account, status, explain, compare, report, notify, export, message, internal/money
+//	what people read   query, facts, account, status, explain, compare, report, notify, export, message
 //	audit and privacy  notary, purge
 //	set-up             config, secret, db, internal/support
 //	tests              batchtest, faultprovider, internal/histories

@@ -144,7 +144,7 @@ func TestP1_Recover_ApprovedCorrections(t *testing.T) {
 	m.deploy(feeBug + feeResult)
 	m.answers(m.restored(), exitPartial, "in doubt now: 2 effects")
 	wantPhrases(t, m.want(exitDone, "replay", "approve", "sim", "--dry-run").out,
-		"corrigir: 1 will go", "2 go to review")
+		"corrigir: 1 will go", "2 are left to review")
 	for _, key := range []string{"ev-1:corrigir~1", "ev-3:corrigir~1"} {
 		m.want(exitDone, "review", "decide", key, "confirm", "--note", "in the provider's log")
 	}

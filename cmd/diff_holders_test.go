@@ -40,7 +40,7 @@ func TestP30_RowHolders_FollowRepairsAndOverrides(t *testing.T) {
 	m.want(exitDone, "override", "add", "P-1", "--note", "promised")
 	m.want(exitDone, "override", "add", "P-3", "--member", "fee", "--note", "goodwill")
 	m.want(exitDone, "override", "add", "P-4", "--note", "deleted on purpose")
-	want["P-1"] = replay.RowHolder{Repair: "promise", Override: "override-1"}
+	want["P-1"] = replay.RowHolder{Override: "override-1"} // Its recount has ended the repair's hold on the row.
 	want["P-3"] = replay.RowHolder{Override: "override-2", IsPartial: true}
 	want["P-4"] = replay.RowHolder{Override: "override-3"}
 	m.wantHolders(check, want)

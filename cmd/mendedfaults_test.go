@@ -150,7 +150,7 @@ func TestP22_Accept_KeepsNoLiftedValue(t *testing.T) {
 			override(m)
 			m.check(3)
 			m.pass()
-			m.want(exitDone, "override", "lift", "override-1", "--note", "given by mistake")
+			m.decideElsewhere("override", "lift", "override-1", "--note", "given by mistake")
 			m.deployAndPass(doubledFee + feeFold)
 			m.answers("change accept --note doubled", exitRefused,
 				`override-1 was lifted, and accepting would keep its fee, for example for "P-1"`)

@@ -16,6 +16,14 @@ func (m *team) openFinding(kind status.Kind) status.Finding {
 	return m.finds([]status.Kind{kind}, "status")[0]
 }
 
+// decideElsewhere runs a command on a host without the schedule, which leaves the recount to the next pass.
+func (m *team) decideElsewhere(arguments ...string) {
+	m.t.Helper()
+	m.configure(`task = "queue"`, `task = "sweep"`)
+	m.want(exitDone, arguments...)
+	m.configure(`task = "sweep"`, `task = "queue"`)
+}
+
 // newTeamWithWrongRows has four orders, of which three have a wrong fee, and the finding of their day.
 func newTeamWithWrongRows(t *testing.T) (m *team, check string) {
 	t.Helper()
@@ -66,10 +74,7 @@ func TestP17_RenewedSimulation_NeverTakesAnEarlierName(t *testing.T) {
 	m.deploy(feeText + feeResult)
 	m.pass(status.Change)
 	for _, step := range []struct{ key, want string }{{"P-1", "change-2.2"}, {"P-2", "change-2.3"}} {
-		// This override comes from a host without the schedule, so a pass renews the simulation and removes the old one.
-		m.configure(`task = "queue"`, `task = "sweep"`)
-		m.want(exitDone, "override", "add", step.key, "--handler", "fees", "--note", "meant")
-		m.configure(`task = "sweep"`, `task = "queue"`)
+		m.decideElsewhere("override", "add", step.key, "--handler", "fees", "--note", "meant")
 		m.pass(status.Change)
 		if got := m.change().Simulation; got != step.want {
 			t.Fatalf("the simulation is %s, want %s", got, step.want)

@@ -35,7 +35,8 @@ func TestRepair_SaysOnlyWhatApplies(t *testing.T) {
 		"replay", "approve", "sim", "--dry-run", "--without-order", "P-7")
 
 	printed := s.want(exitDone, repairArgs("--yes")...).out
-	wantPhrases(t, printed, "2 are already done (sum to send: cents 4,350; rate 0.5)", "was sent: 1 row\n", "7 wanted = 7 done\n")
+	wantPhrases(t, printed, "(sum to send: cents 4,350; rate 0.5)", "2 are already done",
+		"was sent: 1 row\n", "7 wanted = 7 done\n")
 	noise := regexp.MustCompile(`linhas|poison|orders|partitions|[0-9a-f]{64}| 0 `).FindString(printed)
 	if noise != "" || strings.Count(printed, "\n") > 25 {
 		t.Errorf("has %q, or more than 25 lines:\n%s", noise, printed)

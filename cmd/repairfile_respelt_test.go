@@ -147,6 +147,9 @@ var respeltStories = map[string]struct {
 var changingText = regexp.MustCompile(
 	`(?m)^database .*|127\.0\.0\.1:\d+|\S*/coupon\.toml|\d{4}-\d\d-\d\d[T ][\d:.]+|\b[0-9a-f-]{12,}\b|(about |in |, )[\d.]+ ?m?s\b`)
 
+// slowQueryLine appears on a busy machine, whatever the spelling.
+var slowQueryLine = regexp.MustCompile(`(?m)^cost +rows takes .*\n`)
+
 // TestP26_RespeltPrograms demands that the spelling of a program changes no plan, doubt, request or account.
 func TestP26_RespeltPrograms(t *testing.T) {
 	t.Parallel()
@@ -158,7 +161,8 @@ func TestP26_RespeltPrograms(t *testing.T) {
 			var said []string
 			story.play(s, func(code int, flags ...string) {
 				result := s.want(code, s.args(flags...)...)
-				said = append(said, result.out, withoutProgress(result.errout), s.got("/tell"), s.got("/mail"))
+				said = append(said, slowQueryLine.ReplaceAllString(result.out, ""), withoutProgress(result.errout),
+					s.got("/tell"), s.got("/mail"))
 			})
 			said = append(said, s.run("repair", s.path, "--export", "csv").out)
 			return strings.Split(changingText.ReplaceAllString(strings.Join(said, "\n"), "…"), "\n")

@@ -103,7 +103,9 @@ func TestP11_Dashboard_EmptiesTheQueueOfAnOutage(t *testing.T) {
 	r.presses("1\r")
 	r.sees("complete", "300 of 300", "150 of 150", "cents 75,150")
 	r.presses("R")
-	r.sees("coupon.toml --undo")
+	r.sees("Decide", "undo", "coupon.toml")
+	r.presses("\x1b")
+	r.sees("150 of 150")
 	r.presses("v")
 	r.sees("ACCOUNT", "1/300")
 	if all := ansi.Strip(r.shown.String()); strings.Contains(all, "already correct") || strings.Contains(all, "999,999") {

@@ -52,7 +52,7 @@ func (c *promptedCommand) Run() error {
 		return err
 	}
 	if isEnding := c.ctx.Err() != nil; isEnding { // Ctrl-C has reached the dashboard too.
-		return nil
+		return nil //nolint:nilerr // The dashboard ends by itself, and the command has not failed.
 	}
 	fmt.Fprintln(c.out, "\n"+c.Prompt)
 	entered := make(chan struct{})

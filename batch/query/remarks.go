@@ -86,7 +86,7 @@ type checkedCode struct {
 	Replay  string
 	Rules   map[string]replay.Rule
 	Present *int64
-	// FewestLeftOut counts the keys that an apply has left out, if one has tried all kinds of effect and was not reverted.
+	// FewestLeftOut counts the keys that an apply has left out, if one has tried all kinds of effect, and stands.
 	FewestLeftOut *int64
 
 	WasApproved, HasLeftOutRows, HadRowsBehind, IsDoubted, HasOtherCode, IsOutdated bool
@@ -158,7 +158,8 @@ func completeOpenVerdicts(ctx context.Context, q db.Querier, byID map[string]*re
 		verdict.Repair.HasOtherCode = code.HasOtherCode
 		verdict.Repair.HasTriedAll = code.FewestLeftOut != nil && *code.FewestLeftOut <= sparedRows(verdict.Left)
 		verdict.Repair.MendsNothing = !verdict.Left.Repairable(code.Rules)
-		if hasOnlyMessages := !verdict.Left.Repairable(nil); hasOnlyMessages && !verdict.Repair.MendsNothing && err == nil {
+		hasOnlyMessages := !verdict.Left.Repairable(nil)
+		if hasOnlyMessages && !verdict.Repair.MendsNothing && err == nil {
 			// One kind may have a correction, while the faults that are left are of another.
 			err = q.QueryRow(ctx, lacksCorrectionsSQL, pgx.StrictNamedArgs{"simulation": code.Replay}).
 				Scan(&verdict.Repair.MendsNothing)

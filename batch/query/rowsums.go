@@ -52,7 +52,8 @@ var rowGroupsSQL = tablesql.Parse(`
 			else '' end as hindrance,
 		count(*) as rows,
 		coalesce(sum(case when partly.members is null then diff.antes else present.measure end), 0)::text as before,
-		coalesce(sum(case when partly.members ? @measure::text then present.measure else diff.depois end), 0)::text as after
+		coalesce(sum(case when partly.members ? @measure::text then present.measure else diff.depois end), 0)::text
+			as after
 	from reprocessamento_diff diff
 	`+withCurrenciesSQL+`
 	-- The apply writes the other members of a row of which only some were overridden.
@@ -85,9 +86,9 @@ type rowGroup struct {
 	Before, After                 string
 }
 
-func readRowGroups(ctx context.Context, q db.Querier, table *state.Table, id string, without []string, looksAhead bool) (
-	[]rowGroup, error,
-) {
+func readRowGroups(ctx context.Context, q db.Querier, table *state.Table, id string, without []string,
+	looksAhead bool,
+) ([]rowGroup, error) {
 	groups, err := db.Collect(ctx, q, pgx.RowToStructByName[rowGroup], withOverriddenSQL+rowGroupsSQL(table),
 		pgx.StrictNamedArgs{
 			"replay": id, "without": without, "looks_ahead": looksAhead, "measure": table.MeasureColumn(),

@@ -185,7 +185,8 @@ func conclusionOfNight(members []replay.Replay) replay.Conclusion {
 	switch {
 	case kept > 0 && kept >= found:
 		conclusion.Kind = replay.ConclusionAccepted
-	case kept > 0, slices.ContainsFunc(verdicts, func(v *replay.Verdict) bool { return v.State == replay.VerdictRepaired }),
+	case kept > 0,
+		slices.ContainsFunc(verdicts, func(v *replay.Verdict) bool { return v.State == replay.VerdictRepaired }),
 		wasApplied && slices.ContainsFunc(verdicts, func(v *replay.Verdict) bool { return v.OpenedAt != nil }):
 		conclusion.Kind = replay.ConclusionRepaired
 	}

@@ -100,7 +100,8 @@ func (s *Reader) countSending(ctx context.Context, p *replay.ApprovalPreview, ki
 		counted.Uncertain += kind.FatesOfUnsent.Uncertain
 		p.Effects[name] = counted
 		if counted.Applied > 0 {
-			p.Sends = append(p.Sends, replay.KindToSend{Kind: name, Effects: counted.Applied, Oldest: kind.Oldest, Age: kind.Age})
+			p.Sends = append(p.Sends,
+				replay.KindToSend{Kind: name, Effects: counted.Applied, Oldest: kind.Oldest, Age: kind.Age})
 		}
 		// A correction's content has the whole right amount, and not what it moves.
 		if len(kind.PlainSums) > 0 && !kind.ToSend.IsCorrection {

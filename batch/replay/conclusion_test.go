@@ -40,7 +40,9 @@ func TestConclusion_CleanNeedsEvidence(t *testing.T) {
 		},
 		"rows kept and messages missing": {
 			replay.Done,
-			&replay.Verdict{State: replay.VerdictAcknowledged, KeptRows: 2, Left: replay.Findings{Wrong: 2, Missing: 1}},
+			&replay.Verdict{
+				State: replay.VerdictAcknowledged, KeptRows: 2, Left: replay.Findings{Wrong: 2, Missing: 1},
+			},
 			replay.ConclusionPutOff,
 		},
 	} {

@@ -21,7 +21,8 @@ type SheetPart struct {
 func (p *Printer) ApprovalSheet(preview replay.ApprovalPreview, limits replay.Limits) (parts []SheetPart) {
 	sheet := preview.AsSheet()
 	if !preview.Simulation.EffectsOnly() {
-		parts = append(parts, SheetPart{Label: labelWrites, Lines: p.rowsToWrite(sheet.Rows, preview.Totals.Shape.Measure)})
+		written := p.rowsToWrite(sheet.Rows, preview.Totals.Shape.Measure)
+		parts = append(parts, SheetPart{Label: labelWrites, Lines: written})
 	}
 	parts = append(parts, SheetPart{Label: labelSends, Lines: p.effectsToSend(preview, limits)})
 	var besides []string

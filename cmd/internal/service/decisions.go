@@ -52,7 +52,9 @@ func (d Service) override(ctx context.Context, decide func() (change.Override, e
 }
 
 func (d Service) OverrideRepairedRows(ctx context.Context, simulation, note string) (change.Override, error) {
-	return d.override(ctx, func() (change.Override, error) { return d.Store.OverrideRepairedRows(ctx, simulation, note) })
+	return d.override(ctx, func() (change.Override, error) {
+		return d.Store.OverrideRepairedRows(ctx, simulation, note)
+	})
 }
 
 func (d Service) Revert(ctx context.Context, id string) (reverted, left int64, err error) {

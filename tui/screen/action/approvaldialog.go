@@ -113,7 +113,9 @@ func (d approvalDialog) acceptanceFields() (fields []form.Field) {
 	if len(d.preview.Moved) > 0 {
 		moved := form.Field{
 			Name: movedField, Label: e.S(text.ApproveMovedField), Value: no, Hidden: d.needsNewSheet,
-			Options: []form.Option{{Value: no, Label: e.S(text.ApproveMovedNo)}, {Value: yes, Label: e.S(text.ApproveMovedYes)}},
+			Options: []form.Option{
+				{Value: no, Label: e.S(text.ApproveMovedNo)}, {Value: yes, Label: e.S(text.ApproveMovedYes)},
+			},
 		}
 		_, mayCarry := d.approver.(LaterCodeApprover)
 		// That needs no acceptance, because it is refused unless the present code gives the results on this sheet.
@@ -125,7 +127,9 @@ func (d approvalDialog) acceptanceFields() (fields []form.Field) {
 	if d.preview.Doubted {
 		fields = append(fields, form.Field{
 			Name: codeField, Label: e.S(text.ChangeDoubtField), Value: no, Hidden: d.needsNewSheet,
-			Options: []form.Option{{Value: no, Label: e.S(text.ChangeDoubtNo)}, {Value: yes, Label: e.S(text.ChangeDoubtYes)}},
+			Options: []form.Option{
+				{Value: no, Label: e.S(text.ChangeDoubtNo)}, {Value: yes, Label: e.S(text.ChangeDoubtYes)},
+			},
 		})
 	}
 	return fields
@@ -155,7 +159,9 @@ func (d approvalDialog) submit(values form.Values) (run func() (tea.Msg, error),
 	}, ""
 }
 
-func (d approvalDialog) approve(ctx context.Context, chosen replay.Approval, values form.Values) (replay.Replay, error) {
+func (d approvalDialog) approve(ctx context.Context, chosen replay.Approval, values form.Values) (
+	replay.Replay, error,
+) {
 	chosen.NewID = d.preview.NewID
 	if values[movedField] == yes {
 		for _, moved := range d.preview.Moved {

@@ -73,7 +73,8 @@ func decisionFields(e *screen.Env, decisions []remedy.Decision, chosen func(form
 	if len(decisions) > 1 {
 		choice := form.Field{Name: decisionField, Label: e.S(text.Text{"answer", "resposta"})}
 		for i, decision := range decisions {
-			choice.Options = append(choice.Options, form.Option{Value: strconv.Itoa(i), Label: e.Message(decision.What)})
+			choice.Options = append(choice.Options,
+				form.Option{Value: strconv.Itoa(i), Label: e.Message(decision.What)})
 		}
 		fields = append(fields, choice)
 	}

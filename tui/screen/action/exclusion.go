@@ -95,5 +95,6 @@ func (d approvalDialog) chosenApproval(values form.Values) replay.Approval {
 // needsNewSheet reports whether the inputs ask for another apply than the sheet describes.
 func (d approvalDialog) needsNewSheet(values form.Values) bool {
 	chosen := d.chosenApproval(values)
-	return !slices.Equal(chosen.LeftOut.Kinds, d.asked.LeftOut.Kinds) || !slices.Equal(chosen.Accepted, d.asked.Accepted)
+	return !slices.Equal(chosen.LeftOut.Kinds, d.asked.LeftOut.Kinds) ||
+		!slices.Equal(chosen.Accepted, d.asked.Accepted)
 }

@@ -36,7 +36,8 @@ func (m *Model) wayLines(ways remedy.Ways, working []key.Binding, w int) (lines 
 	var answerWidth, keyWidth int
 	for i, way := range ways {
 		pressed, hasKey := m.keyOf(way)
-		if hasKey && slices.ContainsFunc(working, func(b key.Binding) bool { return b.Help().Key == pressed.Help().Key }) {
+		isSameKey := func(b key.Binding) bool { return b.Help().Key == pressed.Help().Key }
+		if hasKey && slices.ContainsFunc(working, isSameKey) {
 			keys[i] = pressed.Help().Key
 		}
 		answerWidth = max(answerWidth, text.Width(e.Message(way.Heading()))+1)

@@ -59,7 +59,8 @@ func isUnderWay(r replay.Replay) bool {
 // currentOf returns the replay of a series that a person most likely means: one that is under way, else the
 // simulation of an open finding, else the newest.
 func currentOf(series *replay.Series) replay.Replay {
-	needsRepair := series.Conclusion.Kind == replay.ConclusionOpen || series.Conclusion.Kind == replay.ConclusionReverted
+	needsRepair := series.Conclusion.Kind == replay.ConclusionOpen ||
+		series.Conclusion.Kind == replay.ConclusionReverted
 	hasFinding := func(r replay.Replay) bool {
 		return r.Verdict.Open() || (series.IsDeploy && needsRepair && r.Mode == replay.Simulate)
 	}

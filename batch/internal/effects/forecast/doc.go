@@ -1,5 +1,5 @@
-// Package forecast says what an apply of a simulation would make of each listed effect if it started now. It follows the
-// guards of package send, with the ledger and the rows as they are, and not as the simulation found them.
+// Package forecast says what an apply of a simulation would make of each listed effect if it started now. It follows
+// the guards of package send, with the ledger and the rows as they are, and not as the simulation found them.
 //
 // # An example
 //

@@ -56,9 +56,10 @@ func (f *forecaster) fateBeforeCall(effect listedEffect) effectFate {
 	// An effect that a restore or a seed has put in doubt gets its row only when a run tries to reserve it.
 	isInDoubt := effect.state == "" && effect.simulatedOutcome == "uncertain"
 	switch {
-	case effect.state == ledger.Done && effect.result == ledger.Refused && !effect.isWithdrawn:
+	// An apply reopens a refusal that was withdrawn, because it wants the effect again.
+	case effect.state == ledger.Done && effect.result == ledger.Refused:
 		return replay.HoldRefused
-	case effect.state == ledger.Done && (effect.result == ledger.Discarded || effect.isWithdrawn):
+	case effect.state == ledger.Done && effect.result == ledger.Discarded:
 		return fateDiscarded
 	case effect.state == ledger.Done:
 		return fateDone

@@ -42,7 +42,7 @@ var listedSQL = tablesql.Parse(`
 			order by event.versao limit 1) stuck)
 	select listed.tipo_efeito, listed.parte, listed.chave, coalesce(listed.conteudo, ''), listed.destino, listed.posicao,
 		listed.id, listed.pedido_id, listed.versao, listed.ocorrido_em, listed.is_erased is true,
-		coalesce(entry.estado, ''), coalesce(entry.desfecho, ''), (entry.motivo = 'retirado') is true,
+		coalesce(entry.estado, ''), coalesce(entry.desfecho, ''),
 		(entry.reenvio or entry.reaberto or entry.pode_ter_saido) is true,
 		((select versions from first_stuck) ->> listed.pedido_id)::bigint < listed.versao is true,
 		{{if .}}
@@ -51,7 +51,8 @@ var listedSQL = tablesql.Parse(`
 			{{.Tombstone "listed.pedido_id"}}, listed.versao)),
 		{{else}} false and @if_written::text[] is null, {{end}}
 		coalesce(case when (entry.estado <> 'reservado') is not true and not listed.is_erased and exists (
-				select from efeito_destino kind where exists (select from reparo_valor where destino = kind.destino offset 0))
+				select from efeito_destino kind
+				where exists (select from reparo_valor where destino = kind.destino offset 0))
 			-- A reviewer may have decided that the repair has sent something else.
 			then case when not exists (
 				select from efeito_revisao
@@ -74,10 +75,10 @@ type listedEffect struct {
 	occurredAt        time.Time
 	isErased          bool
 
-	// These four describe the effect's row in the ledger. The state is empty if there is none.
-	state                      ledger.State
-	result                     ledger.Result
-	isWithdrawn, hasNoAgeLimit bool
+	// These three describe the effect's row in the ledger. The state is empty if there is none.
+	state         ledger.State
+	result        ledger.Result
+	hasNoAgeLimit bool
 
 	isBehindStuck, isSuperseded bool
 	// forestalledBy names the repair file that may have sent the effect.
@@ -103,7 +104,7 @@ func (f *forecaster) eachEvent(ctx context.Context, tx pgx.Tx, visit func([]list
 	var ofEvent []listedEffect
 	_, err = pgx.ForEachRow(rows, []any{
 		&one.kind, &one.part, &one.key, &one.content, &one.simulatedOutcome, &one.position, &one.eventID, &one.rowKey,
-		&one.version, &one.occurredAt, &one.isErased, &one.state, &one.result, &one.isWithdrawn, &one.hasNoAgeLimit,
+		&one.version, &one.occurredAt, &one.isErased, &one.state, &one.result, &one.hasNoAgeLimit,
 		&one.isBehindStuck, &one.isSuperseded, &one.forestalledBy,
 	}, func() error {
 		if len(ofEvent) > 0 && ofEvent[0].position != one.position {

@@ -94,8 +94,8 @@ func (c *endedCheck) compareWithRecord(ctx context.Context, tx pgx.Tx) (now chec
 		return now, err
 	}
 	err = tx.QueryRow(ctx, compareSQL(c.table), c.compareArgs(excuse, raisedKeys)).Scan(
-		&now.Findings, &now.Lag, &now.Amount,
-		&now.Absolute, &now.ByCurrency, &now.First, &now.Last, &now.hasUnlistedFaults, &now.hasCarriedRows, &now.hasUnknownRows,
+		&now.Findings, &now.Lag, &now.Amount, &now.Absolute, &now.ByCurrency, &now.First, &now.Last,
+		&now.hasUnlistedFaults, &now.hasCarriedRows, &now.hasUnknownRows,
 		&now.countedRows, &now.absentRows, &now.hasEffectLists, &now.wasReplayed)
 	if err != nil {
 		return now, err

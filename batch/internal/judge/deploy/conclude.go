@@ -47,9 +47,11 @@ const (
 				and (version.aceita_em < simulation.iniciado_em) is not false
 				-- Nobody has overridden a row or lifted an override since, nor taken back an apply of the simulation.
 				and not exists (
-					select from excecao where manipulador = version.manipulador and mudanca is null and vigente_em is not null
+					select from excecao
+					where manipulador = version.manipulador and mudanca is null and vigente_em is not null
 						and greatest(vigente_em, suspensa_em) between simulation.iniciado_em and clock_timestamp())
-				and not exists (select from reprocessamento where simulacao_id = simulation.id and revertido_em is not null)
+				and not exists (
+					select from reprocessamento where simulacao_id = simulation.id and revertido_em is not null)
 				-- A simulation is used up once it has been applied and all effects are settled. Any remaining
 				-- differences then need a new simulation. The last subquery below has the exceptions.
 				and (not @all_settled or not exists (select from reprocessamento where simulacao_id = simulation.id)

@@ -75,11 +75,12 @@ func (r *repairing) warnOfForgottenRuns(ctx context.Context, plan replay.Approva
 	return nil
 }
 
-// hasWork reports whether an apply of the plan would do anything. An effect that is too old is not among those to send,
-// but only an apply hands it to a reviewer.
+// hasWork reports whether an apply of the plan would do anything. An effect that is too old, or that a repair file may
+// have sent, is not among those to send, but only an apply hands it to a reviewer.
 func hasWork(plan replay.ApprovalPreview) bool {
 	isOfAge := func(warning message.Message) bool { return warning.Code() == message.WouldBeTooOld("", 0, 0).Code() }
-	return len(plan.Sends) > 0 || plan.Totals.New+plan.Totals.Changed > 0 || slices.ContainsFunc(plan.Warnings, isOfAge)
+	goesToReview := slices.ContainsFunc(plan.Warnings, isOfAge) || plan.AsSheet().Holds(replay.HoldForestalled)
+	return len(plan.Sends) > 0 || plan.Totals.New+plan.Totals.Changed > 0 || goesToReview
 }
 
 // warnOfDropped names the effects that an unfinished apply has, and that the plan lacks. Under --yes it does the same
