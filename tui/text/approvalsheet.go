@@ -12,6 +12,8 @@ import (
 type SheetPart struct {
 	Label Text
 	Lines []string
+	// BriefLines has the same figures in fewer words, for a small screen. It may be nil.
+	BriefLines []string
 	// IsHeld marks the part about what the apply will not do.
 	IsHeld bool
 }
@@ -24,7 +26,10 @@ func (p *Printer) ApprovalSheet(preview replay.ApprovalPreview, limits replay.Li
 		written := p.rowsToWrite(sheet.Rows, preview.Totals.Shape.Measure)
 		parts = append(parts, SheetPart{Label: labelWrites, Lines: written})
 	}
-	parts = append(parts, SheetPart{Label: labelSends, Lines: p.effectsToSend(preview, limits)})
+	parts = append(parts, SheetPart{
+		Label: labelSends, Lines: p.effectsToSend(sheet, limits, p.kindInFull),
+		BriefLines: p.effectsToSend(sheet, limits, p.kindInBrief),
+	})
 	var besides []string
 	if sheet.LaterEvents > 0 {
 		besides = append(besides, p.S(sheetLaterEvents, p.Int(sheet.LaterEvents)))
@@ -91,8 +96,9 @@ func (p *Printer) rowsToWrite(rows replay.RowsToWrite, measure replay.Measure) (
 	return lines
 }
 
-func (p *Printer) effectsToSend(preview replay.ApprovalPreview, limits replay.Limits) (lines []string) {
-	sheet := preview.AsSheet()
+func (p *Printer) effectsToSend(sheet replay.ApprovalSheet, limits replay.Limits,
+	wordKind func(replay.EffectsToSend) string,
+) (lines []string) {
 	if len(sheet.Effects) == 0 {
 		return []string{p.S(sheetNoEffect)}
 	}
@@ -100,14 +106,41 @@ func (p *Printer) effectsToSend(preview replay.ApprovalPreview, limits replay.Li
 		lines = append(lines, p.S(sheetLimited, p.Int(limits.Effects), p.Int(all)))
 	}
 	for _, effects := range sheet.Effects {
-		line := p.S(sheetEffects, CleanLine(effects.Kind), p.Int(effects.Count), CleanLine(effects.Provider))
-		line += p.recipientsOf(effects) + p.amountsOf(effects)
+		line := wordKind(effects)
 		if effects.IsStopped {
 			line += p.S(sheetStopped)
 		}
 		lines = append(lines, line)
 	}
 	return lines
+}
+
+func (p *Printer) kindInFull(effects replay.EffectsToSend) string {
+	return p.S(sheetEffects, CleanLine(effects.Kind), p.Int(effects.Count), CleanLine(effects.Provider)) +
+		p.recipientsOf(effects) + p.amountsOf(effects, p.SumsByCurrency)
+}
+
+func (p *Printer) kindInBrief(effects replay.EffectsToSend) string {
+	said := CleanLine(effects.Kind) + ": " + p.Int(effects.Count) + p.recipientsOf(effects)
+	if effects.IsCorrection {
+		return said + p.amountsOf(effects, p.briefSums)
+	}
+	if sums := p.briefSums(facts.SumsOf(effects.Sums)); sums != "" {
+		said += " (" + sums + ")"
+	}
+	return said
+}
+
+// briefSums does not name the member if all sums are amounts of one.
+func (p *Printer) briefSums(sums facts.Sums) string {
+	said := make([]string, len(sums))
+	for i, sum := range sums {
+		if sum.IsUnclear || sum.Currency == "" || sum.Member != sums[0].Member {
+			return p.SumsByCurrency(sums)
+		}
+		said[i] = p.InCurrency(sum.Total.String(), sum.Currency)
+	}
+	return strings.Join(said, "; ")
 }
 
 // recipientsOf names one or two recipients, and counts more.
@@ -133,7 +166,7 @@ func (p *Printer) recipientsOf(effects replay.EffectsToSend) string {
 	return p.S(sheetFor, strings.Join(names, ", "))
 }
 
-func (p *Printer) amountsOf(effects replay.EffectsToSend) string {
+func (p *Printer) amountsOf(effects replay.EffectsToSend, wordSums func(facts.Sums) string) string {
 	sums := facts.SumsOf(effects.Sums)
 	toldSums := facts.SumsOf(effects.ToldSums)
 	if !effects.IsCorrection {
@@ -144,7 +177,7 @@ func (p *Printer) amountsOf(effects replay.EffectsToSend) string {
 	right := slices.DeleteFunc(sums, func(sum facts.Sum) bool { return slices.Contains(toldSums, sum) })
 	switch {
 	case len(told) > 0 && len(right) > 0:
-		return p.S(sheetCorrectedSum, p.SumsByCurrency(right), p.SumsByCurrency(told))
+		return p.S(sheetCorrectedSum, wordSums(right), wordSums(told))
 	case len(told) > 0:
 		return p.inParentheses(sheetRetractedSum, told)
 	}

@@ -58,6 +58,8 @@ type Spec struct {
 	Submit string // label of the button
 	// SubmitFor returns another label of the button for some inputs, or "". It may be nil.
 	SubmitFor func(v Values) string
+	// Reminder stands beneath a body that does not fit, and says what a reader must not miss in the rest.
+	Reminder string
 	// Check returns a field and its error, or "": for conditions across fields.
 	Check  func(v Values) (field, problem string)
 	Stay   bool // stay open afterwards: another dialog follows on top of it

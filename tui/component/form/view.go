@@ -38,7 +38,11 @@ func (f *Form) scrolled(body layout.Block, w, room int) layout.Block {
 	f.page = max(room-2, 1)
 	f.scroll = max(0, min(f.scroll, len(body)-room+1))
 	cut := append(layout.Block(nil), body[f.scroll:min(len(body), f.scroll+room-1)]...)
-	return append(cut, f.theme.Muted.Render(text.Truncate(f.printer.S(text.FormMore, f.keys.PageDown.Help().Key), w)))
+	more := f.theme.Muted.Render(f.printer.S(text.FormMore, f.keys.PageDown.Help().Key))
+	if f.spec.Reminder != "" {
+		more += "  " + f.theme.Warn.Render(f.spec.Reminder)
+	}
+	return append(cut, text.Truncate(more, w))
 }
 
 // foot draws the fields, the error and the buttons; focus is the line with the focus.

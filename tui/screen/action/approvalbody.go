@@ -20,6 +20,17 @@ func (d approvalDialog) body(values form.Values, w int) layout.Block {
 			"Estas escolhas mudam o que a aplicação faz. Continue para ver o novo resumo; nada entra na fila ainda.",
 		}), e.Theme.Text, w)
 	}
+	// A dialog of 80 by 24 has about this much room above its fields.
+	const smallWidth, smallHeight = 76, 11
+	sheet := d.sheetBlock(values, w, false)
+	if w <= smallWidth && len(sheet) > smallHeight {
+		sheet = d.sheetBlock(values, w, true)
+	}
+	return slices.Concat(sheet, d.warnings(w), d.details(values, w))
+}
+
+func (d approvalDialog) sheetBlock(values form.Values, w int, isBrief bool) layout.Block {
+	e := d.env
 	sheet := e.Facts()
 	for _, part := range e.ApprovalSheet(d.preview, d.limitsOf(values)) {
 		label := part.Label
@@ -27,16 +38,53 @@ func (d approvalDialog) body(values form.Values, w int) layout.Block {
 		if part.IsHeld {
 			style = e.Theme.Warn
 		}
-		for _, line := range part.Lines {
+		lines := part.Lines
+		if isBrief && part.BriefLines != nil {
+			lines = part.BriefLines
+		}
+		for _, line := range lines {
 			sheet.Add(label, line, style)
 			label = text.Text{}
 		}
 	}
-	return slices.Concat(sheet.Block(w), d.warnings(w), d.details(values, w))
+	return sheet.Block(w)
+}
+
+// reminder counts what the sums of many kinds and currencies may have pushed off a small screen.
+func (d approvalDialog) reminder() string {
+	e := d.env
+	var rows, effects int64
+	for _, held := range d.sheet.Held {
+		if held.Kind == "" {
+			rows += held.Count
+		} else {
+			effects += held.Count
+		}
+	}
+	var said []string
+	if rows+effects > 0 {
+		said = append(said, e.S(text.Text{
+			"held: %s {row|rows}, %s {effect|effects}", "retém %s {linha|linhas}, %s {efeito|efeitos}",
+		}, e.Int(rows), e.Int(effects)))
+	}
+	const anyWidth = 80
+	if _, count := d.listWarnings(anyWidth); count != "" {
+		said = append(said, count)
+	}
+	return strings.Join(said, "; ")
 }
 
 // warnings begins with their number, so that a reader knows of those that are a page away.
-func (d approvalDialog) warnings(w int) (lines layout.Block) {
+func (d approvalDialog) warnings(w int) layout.Block {
+	lines, count := d.listWarnings(w)
+	if len(lines) == 0 {
+		return nil
+	}
+	return append(layout.Block{d.env.Section(count, "", w)}, lines...)
+}
+
+// listWarnings also returns their number in words, unless there are none.
+func (d approvalDialog) listWarnings(w int) (lines layout.Block, counted string) {
 	e := d.env
 	p := d.preview
 	var said []string
@@ -54,14 +102,13 @@ func (d approvalDialog) warnings(w int) (lines layout.Block) {
 		lines = append(lines, e.Paragraph(e.Theme.Warning+" "+warning, e.Theme.Warn, w)...)
 	}
 	if len(lines) == 0 {
-		return nil
+		return nil, ""
 	}
 	beginsWarning := func(line string) bool {
 		return strings.Contains(line, e.Theme.Warning+" ") || strings.Contains(line, e.Theme.Failed+" ")
 	}
 	count := len(lines) - len(slices.DeleteFunc(slices.Clone(lines), beginsWarning))
-	title := e.S(text.Text{"%s {warning|warnings}", "%s {aviso|avisos}"}, e.Int(int64(count)))
-	return append(layout.Block{e.Section(title, "", w)}, lines...)
+	return lines, e.S(text.Text{"%s {warning|warnings}", "%s {aviso|avisos}"}, e.Int(int64(count)))
 }
 
 func (d approvalDialog) details(values form.Values, w int) layout.Block {

@@ -55,11 +55,12 @@ func (d approvalDialog) form() *form.Form {
 		title = e.S(text.Text{"Approve the plan of repair %s", "Aprovar o plano do reparo %s"}, text.Clean(simulation.Handler))
 	}
 	return form.New(form.Spec{
-		Title:  title,
-		Body:   d.body,
-		Fields: slices.Concat(fields, []form.Field{d.signature()}, d.acceptanceFields()),
-		Focus:  len(fields),
-		Submit: e.S(text.ApproveButton),
+		Title:    title,
+		Body:     d.body,
+		Reminder: d.reminder(),
+		Fields:   slices.Concat(fields, []form.Field{d.signature()}, d.acceptanceFields()),
+		Focus:    len(fields),
+		Submit:   e.S(text.ApproveButton),
 		SubmitFor: func(values form.Values) string {
 			if d.needsNewSheet(values) {
 				return e.S(text.Text{"Show the new sheet", "Mostrar o novo resumo"})

@@ -43,7 +43,7 @@ func (s Service) refuseBeforeAcceptance(ctx context.Context, id string) error {
 		return err
 	}
 	return bilingual.Errorf(
-		"%s was accepted after this simulation, so an apply would do less than it shows; simulate again: %w",
-		"%s foi aceita depois desta simulação, e uma aplicação faria menos do que ela mostra; simule de novo: %w",
-		since[0], replay.ErrNotAllowed)
+		"%s was accepted after this simulation, so an apply would do less than it shows; simulate again",
+		"%s foi aceita depois desta simulação, e uma aplicação faria menos do que ela mostra; simule de novo",
+		since[0]).Because(replay.ErrNotAllowed)
 }
