@@ -21,7 +21,8 @@ func (d approvalDialog) body(values form.Values, w int) layout.Block {
 		}), e.Theme.Text, w)
 	}
 	// A dialog of 80 by 24 has about this much room above its fields.
-	const smallWidth, smallHeight = 76, 11
+	const smallWidth = 76
+	const smallHeight = 11
 	sheet := d.sheetBlock(values, w, false)
 	if w <= smallWidth && len(sheet) > smallHeight {
 		sheet = d.sheetBlock(values, w, true)
