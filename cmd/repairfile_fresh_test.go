@@ -4,6 +4,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"reprise.dev/reprise/ledger"
 )
 
 const allStrictKey = "strict = 'all'\n"
@@ -55,8 +57,11 @@ statement = "update orders set cents = cents + 1, refund_id = 'booked' where id 
 	s.want(exitDone, "status")
 }
 
+// Its commands connect as a user's do. The sessions that stories share keep the plans that they made for tiny tables.
 func TestP31_RepairFile_LeavesManyRowsThatChangeLateInALargeRun(t *testing.T) {
-	s := newCouponShop(t)
+	t.Parallel()
+	s := couponShopOn(newSite(t, ledger.Keep, ""))
+	s.warm = nil
 	s.exec(`insert into orders (id, cents) select generate_series(9, 6000), 0`)
 	s.write(`rows = "select id from orders where refund_id is null and id > 8"
 [[step]]
