@@ -101,7 +101,7 @@ func newLedgerSeed(a *app.App) *cobra.Command {
 				a.Tell(bilingual.Errorf("warning: %w. Until then they count as sent",
 					"atenção: %w. Até lá elas contam como enviadas", sheet.UnclearAdvice(u, "")))
 			}
-			for _, warning := range slices.Concat(out.ExportDoubts(report), out.ToldWarnings(report)) {
+			for _, warning := range slices.Concat(out.ExportDoubts(report), out.ToldWarnings(report), out.LineWarnings(report)) {
 				a.Tell(bilingual.Errorf("warning: %s", "atenção: %s", warning))
 			}
 			return printSeeded(a, cmd, report, err)

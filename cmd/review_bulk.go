@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -29,6 +30,8 @@ type bulk struct {
 	caveats []string // each once
 	// hasStepOfFile says that a resent effect belongs to a repair file.
 	hasStepOfFile bool
+	// repeatsUntil is the time until which a provider may give one of the resends its stored answer.
+	repeatsUntil time.Time
 
 	data    service.Service
 	out     sheet.Sheet
@@ -269,6 +272,13 @@ func (b *bulk) decide(ctx context.Context, e query.Effect, standing query.Standi
 		for _, caveat := range b.out.ResendCaveats(standing) {
 			b.warn(caveat)
 		}
+		until, err := query.RepeatsUntil(ctx, b.data.App.Pool, []string{e.Key})
+		if err != nil {
+			return err
+		}
+		if until.After(b.repeatsUntil) {
+			b.repeatsUntil = until
+		}
 	}
 	if b.DryRun {
 		b.decided++
@@ -354,5 +364,8 @@ func (b *bulk) print() {
 		for _, sentence := range follows {
 			out.Line(sentence)
 		}
+	}
+	if time.Now().Before(b.repeatsUntil) {
+		out.Line(text.ResendWorksFrom, b.repeatsUntil)
 	}
 }

@@ -142,7 +142,9 @@ func newReviewDecide(a *app.App) *cobra.Command {
 			if n := about[0].Behind; n > 0 {
 				out.Line(goOn, n)
 			}
-			if verdict == ledger.Resend && a.ContractOf(d.Key).Deduplicates {
+			if verdict == ledger.Resend && time.Now().Before(about[0].RepeatsUntil) {
+				out.Line(text.ResendWorksFrom, about[0].RepeatsUntil)
+			} else if verdict == ledger.Resend && a.ContractOf(d.Key).Deduplicates {
 				out.Line(whichKeyResendHas(standing.IsOfRepairFile))
 			}
 			if verdict == ledger.Resend {

@@ -25,7 +25,7 @@ func whichKeyResendHas(isOfRepairFile bool) text.Text {
 		return text.ResendSameKey
 	}
 	return text.Text{
-		text.ResendSameKey[0] + ` Only a step whose "like" knows of that gets a new key, if no attempt may have acted.`,
-		text.ResendSameKey[1] + ` Só um passo cujo "like" sabe disso recebe nova chave, se nenhuma tentativa pode ter agido.`,
+		text.ResendSameKey[0] + ` A step with "like" gets a new one if the provider has shown that nothing stands under it.`,
+		text.ResendSameKey[1] + ` Um passo com "like" recebe outra se o provedor mostrou que nada consta sob ela.`,
 	}
 }

@@ -95,6 +95,8 @@ func (e *NotSentError) Unwrap() error { return e.Err }
 type RefusedError struct {
 	Reason string          // machine-readable
 	Answer json.RawMessage // the provider's, or nil
+	// IsReplayed says that the provider has marked the answer as the one that it has stored for the request's key.
+	IsReplayed bool
 }
 
 // RefusedBy marks an answer as a definite refusal.

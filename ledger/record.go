@@ -80,6 +80,9 @@ func (l *Ledger) Refuse(ctx context.Context, r Reservation, refused *RefusedErro
 	if answer := canonical.Answer(refused.Answer); answer != nil {
 		stored["resposta"] = json.RawMessage(*answer)
 	}
+	if refused.IsReplayed {
+		stored["repetida"] = true
+	}
 	result, err := json.Marshal(stored)
 	if err != nil {
 		return fmt.Errorf("record refusal of %s: %w", r.Key(), err)

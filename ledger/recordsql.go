@@ -68,10 +68,12 @@ const ambiguousSQL = recordingCTE + `, mudou as (
                 f.motivo is null, -- given back, for an automatic retry
                 f.motivo,
                 greatest(e.quarentena_ate, clock_timestamp() + $14::bigint * interval '1 microsecond'),
-                case when e.ao_falhar = 'consultar' then clock_timestamp() + interval '1 minute' end
+                case when e.ao_falhar = 'consultar' and excluded.motivo <> 'recibo-falhou' -- The failed message would be found.
+                    then clock_timestamp() + interval '1 minute' end
             from (select case
                 when e.ao_falhar <> 'liberar' then excluded.motivo
                 when excluded.motivo = 'recusa-apos-duvida' then excluded.motivo
+                when excluded.motivo = 'recibo-falhou' then excluded.motivo
                 when e.tentativas >= $12::int then 'tentativas-esgotadas'
                 when e.deduplica_ate < clock_timestamp() + $13::bigint * interval '1 microsecond' then 'janela-encerrada'
                 end as motivo) f),

@@ -1,58 +1,47 @@
 package match
 
 import (
-	"reprise.dev/reprise/batch/internal/seeding/cell"
+	"reprise.dev/reprise/batch/internal/seeding/amounts"
 )
 
-// An amount identifies no effect, because other people's lines have it too. But it can show that a line is not an
-// effect's, as when support refunds another sum of the same charge.
-
-// amountLink is a column that has the amount of most effects with a line, in their unit or in another.
-type amountLink struct {
-	column int
-	member string
+// amountsOf returns the cells of a line that may be amounts. A column that identifies the effects is none of them.
+func (j *judge) amountsOf(one *line) amounts.Line {
+	cells, isKnown := j.amountCells[one]
+	if isKnown {
+		return cells
+	}
+	for column, text := range one.cells {
+		if text != "" && !j.isLinked(column) && column != j.timing.column {
+			cells = cells.With(j.list.columns[column], text)
+		}
+	}
+	j.amountCells[one] = cells
+	return cells
 }
 
-func (l amountLink) differs(e *effect, one *line) bool {
-	amount, hasAmount := e.amounts[l.member]
-	return hasAmount && one.text(l.column) != "" && !cell.MayBeAmount(one.text(l.column), amount)
-}
-
-// findAmounts needs two lines to bear a column out, and four in five.
-func (j *judge) findAmounts() (links []amountLink) {
-	const sampledLines = 200
-	agreeing := map[amountLink]int{}
+// learnAmounts finds the columns with the effects' amounts, by the first lines that have an effect's value and time.
+func (j *judge) learnAmounts() {
+	const sampledLines = 2000
+	j.amounts.Harmless = j.options.Meanings.Sent
 	var paired int
 	for _, one := range j.list.lines {
-		seen := map[amountLink]bool{}
-		isPaired := false
+		var owed [][]amounts.Owed
 		for _, e := range j.effectsByValue[j.valueOf(one)] {
-			if e.kind != j.kind || !e.isInTime(j.timing.of(one)) {
-				continue
-			}
-			isPaired = true
-			for member, amount := range e.amounts {
-				for column, text := range one.cells {
-					if cell.MayBeAmount(text, amount) {
-						seen[amountLink{column, member}] = true
-					}
-				}
+			if e.kind == j.kind && e.isInTime(j.timing.of(one)) && len(owed) < mostHolders {
+				owed = append(owed, e.owed)
 			}
 		}
-		for found := range seen {
-			agreeing[found]++
-		}
-		if isPaired {
+		if owed != nil {
+			j.amounts.Learn(j.amountsOf(one), owed...)
 			paired++
 		}
 		if paired == sampledLines {
 			break
 		}
 	}
-	for found, lines := range agreeing {
-		if lines >= 2 && 5*lines >= 4*paired {
-			links = append(links, found)
-		}
-	}
-	return links
+}
+
+// hasOtherAmount reports whether a column that has the effects' amounts has another one in a line.
+func (j *judge) hasOtherAmount(e *effect, one *line) bool {
+	return j.amounts.AreKnown() && j.amounts.Contradiction(j.amountsOf(one), e.owed) != ""
 }

@@ -22,6 +22,7 @@ const (
 	OpenOutcome  Cause = "open-outcome"
 	OtherTime    Cause = "other-time"
 	SimilarLine  Cause = "similar-line"
+	OtherAmount  Cause = "other-amount"
 	Unwanted     Cause = "unwanted"
 	Outdated     Cause = "outdated"
 )
@@ -58,8 +59,11 @@ var explanations = map[Cause]*bilingual.Error{
 		"a linha dele falhou, foi revertida, ou ainda não tem desfecho"),
 	OtherTime: bilingual.New("a line has its value, but not the time of the attempt; somebody may have done it by hand",
 		"uma linha tem o valor dele, mas não o horário da tentativa; alguém pode tê-lo feito à mão"),
-	SimilarLine: bilingual.New("a line that no effect explains has a similar value, only some of its values, or none",
-		"uma linha que nenhum efeito explica tem um valor parecido, só alguns dos valores dele, ou nenhum"),
+	SimilarLine: bilingual.New("a line that no effect explains has a similar value, another amount, only some of its values, or none",
+		"uma linha que nenhum efeito explica tem um valor parecido, outra quantia, só alguns dos valores dele, ou nenhum"),
+	OtherAmount: bilingual.New(
+		"its line has another amount, so the list may be of something else; if that column is harmless, say so with --sent 'COLUMN=*'",
+		"a linha dele tem outro valor, e a lista pode ser de outra coisa; se essa coluna é inofensiva, diga isso com --sent 'COLUNA=*'"),
 	Unwanted: bilingual.New("it has no line, but it may not be wanted any more",
 		"ele não tem linha, mas pode não ser mais desejado"),
 	Outdated: bilingual.New("it has no line, but a resend would have an outdated content",

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -17,6 +16,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/internal/effects/sentkey"
+	"reprise.dev/reprise/batch/internal/seeding/amounts"
 	"reprise.dev/reprise/batch/internal/seeding/cell"
 	"reprise.dev/reprise/batch/internal/seeding/outcome"
 	"reprise.dev/reprise/batch/provider"
@@ -58,8 +58,10 @@ type effect struct {
 	// firstAttempt is zero if the ledger knows of none. A line of the last attempt lies between from and until.
 	firstAttempt, lastAttempt, from, until time.Time
 	// values has those that can identify it, by their members.
-	values  map[string]string
-	amounts map[string]float64
+	values map[string]string
+	owed   []amounts.Owed
+	// isAllStrict says that it is a step of a file in which every doubt stops the run.
+	isAllStrict bool
 	// receipt is that of a done effect.
 	receipt string
 
@@ -89,7 +91,9 @@ const effectsSQL = `
 			when estado = 'reservado' and not livre then clock_timestamp()
 			else greatest(quarentena_ate, coalesce(tentativa_em, known.first_attempt) + interval '5 minutes') end as until,
 		clock_timestamp() as now, conteudo::text as content, contexto::text as context, resultado::text as answer,
-		coalesce(step ->> 'Receipt', '') as receipt_sign, efeito_falhou_depois(chave, motivo) is true as has_failed_later
+		coalesce(step ->> 'Receipt', '') as receipt_sign, efeito_falhou_depois(chave, motivo) is true as has_failed_later,
+		step is not null as is_step, array(select jsonb_array_elements_text(step -> 'Unsummed')) as unsent,
+		step -> 'Slips' -> 'IsAllStrict' = 'true' is true as is_all_strict
 	from chosen left join lateral (select passos -> tipo_efeito from reparo
 			where nome = split_part(tipo_efeito, '.', 1)) recorded(step) on true,
 		lateral (select coalesce(primeira_tentativa_em, tentativa_em, case when execucao_id <> 'recuperacao'
@@ -117,13 +121,14 @@ const (
 )
 
 type effectRow struct {
-	Key, Kind, Reason                string
-	Standing                         standing
-	Version, Now                     time.Time
-	FirstAttempt, LastAttempt, Until *time.Time
-	Content, Context, Answer         []byte
-	ReceiptSign                      provider.Sign
-	HasFailedLater                   bool
+	Key, Kind, Reason                   string
+	Standing                            standing
+	Version, Now                        time.Time
+	FirstAttempt, LastAttempt, Until    *time.Time
+	Content, Context, Answer            []byte
+	ReceiptSign                         provider.Sign
+	HasFailedLater, IsStep, IsAllStrict bool
+	Unsent                              []string
 }
 
 // readEffects returns all uncertain and resent effects, and the others that were attempted around those of the list's
@@ -182,8 +187,8 @@ func (r effectRow) effect(contract provider.Config) *effect {
 	event, _, _ := ledger.SplitKey(r.Key)
 	e := &effect{
 		key: r.Key, kind: r.Kind, reason: r.Reason, standing: r.Standing,
-		amounts: map[string]float64{},
-		values:  map[string]string{keyMember: compared(r.Key), eventMember: compared(event)},
+		isAllStrict: r.IsAllStrict, owed: amounts.Kind{IsStep: r.IsStep, Unsent: r.Unsent}.OwedIn(r.Content),
+		values: map[string]string{keyMember: compared(r.Key), eventMember: compared(event)},
 	}
 	if sent := cmp.Or(sentkey.In(r.Context), contract.SentKey(r.Key)); sent != r.Key {
 		e.values[sentKeyMember] = sent
@@ -199,11 +204,11 @@ func (r effectRow) effect(contract provider.Config) *effect {
 		eachMember(gjson.ParseBytes(object), "", func(path string, member gjson.Result) {
 			if path != sentkey.Member && canIdentify(path, member, event) {
 				e.values[path] = compared(cell.Text(member))
-			} else if amount, err := strconv.ParseFloat(cell.Text(member), 64); err == nil {
-				e.amounts[path] = amount
 			}
 		})
 	}
+	// A number that identifies the effect, such as that of its order, is no amount.
+	e.owed = slices.DeleteFunc(e.owed, func(owed amounts.Owed) bool { return e.values[owed.Member()] != "" })
 	if e.standing == isUncertain {
 		e.version = r.Version
 		e.content = r.Content

@@ -11,9 +11,9 @@ import (
 	"github.com/cespare/xxhash/v2"
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/batch/internal/seeding/amounts"
 	"reprise.dev/reprise/batch/internal/seeding/cell"
 	"reprise.dev/reprise/batch/internal/seeding/coverage"
-	"reprise.dev/reprise/batch/internal/seeding/heading"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -24,7 +24,8 @@ type judge struct {
 	known   []*effect
 	options *Options
 
-	amountLinks   []amountLink
+	amounts       amounts.Columns
+	amountCells   map[*line]amounts.Line
 	receiptColumn int
 	// hasForeignIDs says that the lines have ids, and that those are not the receipts of the kind's done effects.
 	hasForeignIDs bool
@@ -54,6 +55,7 @@ type judge struct {
 	blankLines    []*line
 	strangers     []*line
 	usualLikeness int
+	warnings      []error
 }
 
 // arrayItem matches the path of a member inside an array.
@@ -64,7 +66,7 @@ func newJudge(sheet *list, known []*effect, found *fit, o *Options) (j *judge, e
 		fit: found, list: sheet, known: known, options: o, needsReceipt: o.NeedsReceipt(found.kind),
 		linesByValue: map[string][]*line{}, effectsByValue: map[string][]*effect{}, owners: map[*line]*effect{},
 		provenLines: map[*line]bool{}, provenEffects: map[*effect]bool{}, provenKinds: map[string]bool{},
-		foreignKinds: map[string]bool{}, strays: map[int64][]*line{},
+		foreignKinds: map[string]bool{}, strays: map[int64][]*line{}, amountCells: map[*line]amounts.Line{},
 	}
 	if err := found.checkAgreement(sheet, known); err != nil {
 		return nil, err
@@ -74,18 +76,12 @@ func newJudge(sheet *list, known []*effect, found *fit, o *Options) (j *judge, e
 			"cada linha contém uma lista própria, como uma página; informe as linhas dessas listas, uma após a outra")
 	}
 	j.index()
-	j.amountLinks = j.findAmounts()
+	j.learnAmounts()
 	j.receiptColumn, err = j.chooseReceiptColumn(j.findOwners())
 	if err != nil {
 		return nil, err
 	}
-	err = j.timing.checkOutcomes(func(name string) bool {
-		column := slices.IndexFunc(sheet.columns, func(path string) bool {
-			return heading.Fold(path) == heading.Fold(name)
-		})
-		return j.isLinked(column) || (column >= 0 && column == j.receiptColumn)
-	})
-	if err != nil {
+	if err := j.timing.checkOutcomes(j.isUnderstood); err != nil {
 		return nil, err
 	}
 	j.measureCoverage()
@@ -135,8 +131,7 @@ func (j *judge) mayOwn(e *effect, one *line) bool {
 		return false
 	}
 	hasOtherValue := slices.ContainsFunc(j.links[1:], func(l link) bool { return l.differs(e, one) })
-	hasOtherAmount := slices.ContainsFunc(j.amountLinks, func(l amountLink) bool { return l.differs(e, one) })
-	return e.kind != j.kind || (!hasOtherValue && !hasOtherAmount)
+	return e.kind != j.kind || (!hasOtherValue && !j.hasOtherAmount(e, one))
 }
 
 func (l link) differs(e *effect, one *line) bool {

@@ -4,7 +4,10 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/importer/mapping"
+	"reprise.dev/reprise/batch/internal/seeding/heading"
 	"reprise.dev/reprise/batch/internal/seeding/outcome"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // checkOutcomes refuses a list in which a column may show that some lines were not sent. If the provider itself tells
@@ -19,11 +22,67 @@ func (t *timing) checkOutcomes(isUnderstood func(column string) bool) error {
 	for _, column := range unclear {
 		isHarmless := hasStatuses && !slices.ContainsFunc(column.Values, isFailure)
 		if !isHarmless && !isUnderstood(column.Column) {
-			return refuse(
-				"a column may show that some lines were not sent: %s. Name those with --not-sent COLUMN=VALUE, or call it harmless with --sent %q",
-				"uma coluna pode mostrar que algumas linhas não foram enviadas: %s. Indique-as com --not-sent COLUNA=VALOR, ou diga que ela é inofensiva com --sent %q",
-				column.Counts(), column.Pair(outcome.Others))
+			return refuse("%w", "%w", explainColumn(column))
 		}
 	}
 	return nil
+}
+
+// isUnderstood reports whether a column has the effects' own values, or their receipts.
+func (j *judge) isUnderstood(name string) bool {
+	column := slices.IndexFunc(j.list.columns, func(path string) bool { return heading.Fold(path) == heading.Fold(name) })
+	return j.isLinked(column) || (column >= 0 && column == j.receiptColumn)
+}
+
+// doubtArrivals looks at what else the list says of the effects that seem to have arrived. Release 0.7.0 confirmed
+// them all the same, so these doubts stop only the steps of a file with strict = "all", and are warnings for others.
+func (j *judge) doubtArrivals(verdicts []*verdict) error {
+	var arrived []*verdict
+	var otherAmounts []string
+	for _, v := range verdicts {
+		if v.Verdict != ledger.Confirm {
+			continue
+		}
+		doubt := j.amounts.Doubt(j.amountsOf(v.line), v.of.owed)
+		if doubt != "" && v.of.isAllStrict {
+			v.doubt(OtherAmount, v.line)
+			continue
+		}
+		if doubt != "" {
+			otherAmounts = append(otherAmounts, doubt)
+		}
+		arrived = append(arrived, v)
+	}
+	if len(otherAmounts) > 0 {
+		j.warnings = append(j.warnings, warnOfOtherAmounts(otherAmounts))
+	}
+	if len(arrived) == 0 {
+		return nil
+	}
+	var named []string
+	for _, column := range slices.Concat(j.timing.outcomes.Failing(), j.timing.outcomes.Splitting()) {
+		if column.NamesCurrency() || j.isUnderstood(column.Column) || slices.Contains(named, column.Column) {
+			continue
+		}
+		named = append(named, column.Column)
+		if arrived[0].of.isAllStrict {
+			return refuse("%w", "%w", explainColumn(column))
+		}
+		j.warnings = append(j.warnings, explainColumn(column))
+	}
+	return nil
+}
+
+func explainColumn(column mapping.UnclearColumn) error {
+	return bilingual.Errorf(
+		"a column may show that some lines were not sent: %s. Name those with --not-sent COLUMN=VALUE, or call it harmless with --sent %q",
+		"uma coluna pode mostrar que algumas linhas não foram enviadas: %s. Indique-as com --not-sent COLUNA=VALOR, ou diga que ela é inofensiva com --sent %q",
+		column.Counts(), column.Pair(outcome.Others))
+}
+
+func warnOfOtherAmounts(doubts []string) error {
+	return bilingual.Errorf(
+		"lines that count as arrived have other amounts than their effects (%d, such as %s). Is it a list of something else?",
+		"linhas que contam como recebidas têm valores diferentes dos de seus efeitos (%d, como %s). É uma lista de outra coisa?",
+		len(doubts), doubts[0])
 }

@@ -62,6 +62,9 @@ func (j *judge) preview(verdicts []*verdict) Preview {
 		why := message.Of(j.explain(cause, p.NeededUntil))
 		p.Doubts = append(p.Doubts, Doubt{Cause: cause, Effects: unclear[cause], Why: why})
 	}
+	for _, warning := range j.warnings {
+		p.Warnings = append(p.Warnings, message.Of(warning))
+	}
 	p.Overtaken = j.findOvertaken()
 	if len(p.Overtaken) > 0 {
 		p.Warnings = append(p.Warnings, message.Of(warnOfOvertaken(p.Overtaken)))

@@ -123,7 +123,7 @@ func (j *judge) namedReceiptColumn(proven int) (int, error) {
 		return -1, refuse("the receipts of the done effects are in column %q, and not in %q",
 			"os recibos dos efeitos concluídos estão na coluna %q, e não em %q", j.list.columns[proven], named)
 	}
-	if j.isLinked(column) || slices.ContainsFunc(j.amountLinks, func(l amountLink) bool { return l.column == column }) {
+	if j.isLinked(column) || j.amounts.Has(found[0]) {
 		return -1, refuse("column %q has the effects' own values, so it has no receipts",
 			"a coluna %q tem valores dos próprios efeitos, e portanto não tem recibos", named)
 	}

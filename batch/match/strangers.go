@@ -46,8 +46,7 @@ func (j *judge) strangerLike(e *effect) *line {
 		if !j.isInTimeOf(e)(one) {
 			break
 		}
-		hasOtherAmount := slices.ContainsFunc(j.amountLinks, func(l amountLink) bool { return l.differs(e, one) })
-		hasItsAmount := len(j.amountLinks) > 0 && !hasOtherAmount
+		hasItsAmount := j.amounts.AreKnown() && !j.hasOtherAmount(e, one)
 		if mayStandFor(j.valueOf(one), e.values[j.links[0].member], j.usualLikeness, hasItsAmount) {
 			return one
 		}

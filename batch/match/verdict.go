@@ -76,7 +76,7 @@ func (j *judge) judgeAll() (verdicts []*verdict, err error) {
 			j.judgeAbsence(v)
 		}
 	}
-	return verdicts, nil
+	return verdicts, j.doubtArrivals(verdicts)
 }
 
 // otherReading returns another kind whose list this may be as well. The steps of a row have the same values, and follow

@@ -134,6 +134,7 @@ var vocabulary = map[Word]Words{
 	"falhou-depois":           {"failed later", "falhou depois"},
 	"falhou-corrigido":        {"failed, corrected", "falhou, corrigido"},
 	"pode-ter-falhado":        {"may have failed", "pode ter falhado"},
+	"recibo-falhou":           {"failed receipt", "recibo falhou"},
 	"exportacao-retirada":     {"export taken back", "exportação retirada"},
 	"panico":                  {"code crashed", "código falhou"},
 	"erro-desconhecido":       {"unknown error", "erro desconhecido"},
@@ -370,6 +371,10 @@ var explanations = map[Word]Words{
 	"falhou-corrigido": {
 		"an export shows a failure, but a correction has followed; a resend would repeat the first, wrong content",
 		"uma exportação mostra uma falha, mas houve uma correção; um reenvio repetiria o primeiro conteúdo, o errado",
+	},
+	"recibo-falhou": {
+		"the provider answered the resend with the receipt that has failed, so it did nothing new",
+		"o provedor respondeu ao reenvio com o recibo que falhou, e portanto nada fez de novo",
 	},
 	"exportacao-retirada": {
 		"an export had shown it as sent, and a person has taken that export back",

@@ -104,6 +104,9 @@ func (w *web) send(ctx context.Context, a ledger.Attempt, r request) (json.RawMe
 		err = unproven(a, got)
 	}
 	w.putOffKeyInUse(a, got, err)
+	if refusal, isRefused := errors.AsType[*ledger.RefusedError](err); isRefused {
+		refusal.IsReplayed = got.header.Get(w.like.ReplayHeader) == "true"
+	}
 	if err != nil {
 		return nil, err
 	}

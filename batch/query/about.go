@@ -27,6 +27,8 @@ type About struct {
 
 	// SentKey is the key as the provider knows it. It is empty if that is Key, or if the provider is not configured.
 	SentKey string `json:",omitempty"`
+	// RepeatsUntil is the time until which the provider may give a resend its stored answer, and do nothing.
+	RepeatsUntil time.Time `json:",omitzero"`
 	// IsLostWrite says that the effect is an SQL statement which a restore has put in doubt. Like SentKey, it needs the
 	// host's configuration, so a store alone leaves it false.
 	IsLostWrite bool `json:",omitempty"`
@@ -138,11 +140,22 @@ func (s *Reader) Truth(ctx context.Context, keys, originals []string) ([]About, 
 	for i, r := range rows {
 		list[i] = About{
 			Key: r.Key, Order: r.Order, Measure: measures[kinds[i]], same: r.Same, Behind: r.Behind,
-			Corrects: keys[i] != originals[i], SentKey: sent[r.Key].Last(),
+			Corrects: keys[i] != originals[i], SentKey: sent[r.Key].Last(), RepeatsUntil: sent[r.Key].RepeatsUntil,
 		}
 		if r.Replay != nil && r.At != nil && s.isOfPresentCode(r) {
 			list[i].Now = &Outdated{Replay: *r.Replay, At: *r.At, Content: r.Content}
 		}
 	}
 	return list, nil
+}
+
+// RepeatsUntil returns the latest [About.RepeatsUntil] of some effects.
+func RepeatsUntil(ctx context.Context, q db.Querier, keys []string) (until time.Time, err error) {
+	histories, err := sentkey.Read(ctx, q, keys...)
+	for _, history := range histories {
+		if history.RepeatsUntil.After(until) {
+			until = history.RepeatsUntil
+		}
+	}
+	return until, err
 }

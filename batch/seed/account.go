@@ -20,6 +20,8 @@ type Account struct {
 	Matched       int64 `json:"matched"`
 	Failed        int64 `json:"failed"`
 	WithoutEffect int64 `json:"messages_without_effect"`
+	// OfSkipped counts the messages for rows that a read has skipped.
+	OfSkipped int64 `json:"of_skipped_rows,omitempty"`
 	// WithoutMessage counts the effects that a replay would send only because the log is silent about them.
 	WithoutMessage int64 `json:"effects_without_message"`
 	// Before, After and InGaps are those of them whose time the log does not cover.

@@ -39,6 +39,7 @@ const (
 	doneSQL = `
 		declare semeadura_feitos no scroll cursor for
 		select entry.chave as key, entry.atualizado_em as version, known.sent_at, known.content,
+			entry.evento_id as event_id, (entry.contexto -> 'recipient')::text as recipient,
 			` + wasAttemptedSQL + `as was_attempted, entry.estado <> 'concluido' as awaits_resend
 		from (
 			select found.chave from efeito_grupos() grupo, lateral (
@@ -79,7 +80,9 @@ const (
 
 // doneEffect is an effect that the ledger has as sent.
 type doneEffect struct {
-	Key, Content               string
+	Key, EventID, Content string
+	// Recipient is the row to which the effect was sent, if its kind has such a query.
+	Recipient                  []byte
 	Version, SentAt            time.Time
 	WasAttempted, AwaitsResend bool
 }
@@ -104,7 +107,9 @@ func (m *matcher) stageDone(ctx context.Context) error {
 				`analyze semeadura_feito (chave, semelhanca, sent_at, was_attempted)`, ownMessagesSQL, `analyze semeadura_propria`)
 		}
 		for _, effect := range page {
-			m.addDone(staged, effect)
+			if err := m.addDone(ctx, staged, effect); err != nil {
+				return err
+			}
 		}
 		if err := staged.flush(ctx, m.stage.tx); err != nil {
 			return err
@@ -112,8 +117,12 @@ func (m *matcher) stageDone(ctx context.Context) error {
 	}
 }
 
-func (m *matcher) addDone(staged *copier, effect doneEffect) {
-	matched, _ := m.log.valuesIn([]byte(effect.Content))
+func (m *matcher) addDone(ctx context.Context, staged *copier, effect doneEffect) error {
+	content, err := m.withRecipient(ctx, effect.EventID, []byte(effect.Content), effect.Recipient)
+	if err != nil {
+		return err
+	}
+	matched, _ := m.log.valuesIn(content)
 	near, lasting := cell.EffectClues(matched, nil)
 	m.done++
 	m.hasResends = m.hasResends || effect.AwaitsResend
@@ -123,7 +132,8 @@ func (m *matcher) addDone(staged *copier, effect doneEffect) {
 	row.Timestamptz(effect.SentAt.UnixMicro())
 	row.Bool(effect.WasAttempted)
 	row.Bigint(alike(matched))
-	row.JSONB(list(cell.Values(matched)))
+	row.JSONB(list(cell.CaselessValues(matched)))
 	row.Text(bigintArray(append(near, lasting...)))
 	row.Bool(effect.AwaitsResend)
+	return nil
 }

@@ -85,7 +85,7 @@ const (
 	failedByReceiptSQL = `
 		insert into semeadura_reaberta
 		select suspect.chave, suspect.version, not` + laterSuccessSQL + `,
-			greatest(message.saida,` + newestHintSQL + `), message.arquivo, message.linha
+			greatest(message.saida,` + newestHintSQL + `), message.arquivo, message.linha, btrim(message.receipt, '"<>')
 		from semeadura_recibado paired join semeadura_suspeito suspect using (chave)
 			join semeadura_mensagem message using (n)
 		where message.outcome = 'failed' and not suspect.is_matched
@@ -129,6 +129,19 @@ const (
 				and failure.saida between date_trunc('second', suspect.sent_at) and success.saida end
 		on conflict do nothing`
 
+	// reversedSQL takes a line that books an effect back under an id of its own, or in the very second of its success.
+	// A reversal that ends a message of the export is that message's, and has been judged by its receipt.
+	reversedSQL = `
+		insert into semeadura_reaberta
+		select distinct on (entry.chave) entry.chave, entry.version, false, line.saida, line.arquivo, line.linha
+		from semeadura_feito entry join semeadura_linha line using (semelhanca)
+		where line.tipo_efeito = @kind and line.reverses_until = line.saida and not entry.awaits_resend
+			and line.saida >= date_trunc('second', entry.sent_at) and line.saida >` + knownFailureSQL + `
+			and coalesce(line.recibo, line.tokens ->> @receipt::text, '') not in (
+				select receipt from semeadura_mensagem where outcome = 'failed' and sent_lines > 0 and receipt is not null)
+		order by entry.chave, line.saida desc
+		on conflict do nothing`
+
 	// doubtRestoredSQL takes no failure for sure if a restore has come since the effect's last record. The failure may
 	// have been reported and made up for in the time that the restore has lost.
 	doubtRestoredSQL = `
@@ -137,7 +150,7 @@ const (
 
 	reopenedPageSQL = `
 		select json_agg(page order by chave)::text, max(chave)
-		from (select chave, version as vista, is_sure as certa, saida,
+		from (select chave, version as vista, is_sure as certa, saida, recibo,
 				coalesce((@files::text[])[arquivo + 1] || ':' || linha, 'an export') as linha
 			from semeadura_reaberta where chave > @after order by chave limit @size) page
 		having count(*) > 0`
@@ -165,7 +178,7 @@ func (m *matcher) findFailures(ctx context.Context) (hasSuspects bool, err error
 		byReceiptSQL, `analyze semeadura_recibado`,
 		`delete from semeadura_indicio where n in (select n from semeadura_recibado)`, failedByReceiptSQL,
 		`delete from semeadura_suspeito where chave in (select chave from semeadura_recibado)`, failedByTimeSQL,
-		`drop table semeadura_suspeito, semeadura_indicio, semeadura_recibado`)
+		reversedSQL, `drop table semeadura_suspeito, semeadura_indicio, semeadura_recibado`)
 }
 
 // judgeFailures settles which of the staged failures are sure, and tells the report how many done effects go back to

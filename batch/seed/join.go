@@ -37,7 +37,7 @@ const (
 		create temporary table semeadura_querido (
 			n bigint generated always as identity, chave text not null, evento_id text not null,
 			ocorrido_em timestamptz not null, semelhanca bigint, valores jsonb, conteudo text, near_clues bigint[],
-			lasting_clues bigint[], is_due boolean
+			lasting_clues bigint[], is_due boolean, exact_values jsonb, own_content text
 		) on commit drop;
 		create temporary table semeadura_posse (
 			n bigint, saida timestamptz, semelhanca bigint, leituras jsonb, sent_lines bigint, outcome text,
@@ -66,6 +66,11 @@ const (
 			and wanted.ocorrido_em + @span::interval + @reach::interval
 		and wanted.ocorrido_em between message.saida - @span::interval - @reach::interval and message.saida + @reach::interval `
 	unjudged = ` not exists (select from semeadura_juizo judged where judged.querido = wanted.n) `
+
+	// The case of an address counts only where it alone tells two effects apart.
+	heedCaseSQL = `
+		update semeadura_querido set valores = exact_values
+		where valores in (select valores from semeadura_querido group by valores having count(distinct exact_values) > 1)`
 
 	// Counts the effects that could own each message, up to two. One that the ledger has sent at that time counts too.
 	ownersSQL = `

@@ -32,7 +32,8 @@ const (
 		insert into semeadura_reaberta
 		select distinct on (failure.chave) failure.chave, entry.atualizado_em,
 			facts.has_receipt or failure.saida >= date_trunc('second', facts.sent_at) is true,
-			coalesce(failure.saida, clock_timestamp()), failure.arquivo, failure.linha
+			coalesce(failure.saida, clock_timestamp()), failure.arquivo, failure.linha,
+			case when facts.has_receipt then btrim(failure.recibo, '"<>') end
 		from semeadura_falha failure,
 			lateral (select * from efeito_aplicado where chave = failure.chave offset 0) entry,
 			lateral (select btrim(failure.recibo, '"<>') = any(` + receiptsOfEntrySQL + `) is true as has_receipt,

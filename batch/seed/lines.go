@@ -25,7 +25,7 @@ import (
 const copyLinesSQL = `
 	copy semeadura_linha (tipo_efeito, arquivo, linha, saida, semelhanca, leituras, celulas, recibo, step, is_sent,
 		is_final,
-		is_whole, tokens, clues, wording, reverses_until)
+		is_whole, tokens, clues, wording, reverses_until, amounts)
 	from stdin with (format binary)`
 
 // members returns the matched and the told members, in the order of a line's cells.
@@ -85,13 +85,13 @@ func (s *stage) addLine(log *mapping.Log, file int, row *decode.Row) {
 	if row.Receipt == nil && row.Delivery.Step.CountsAsSent() && row.Delivery.Status == "" {
 		seen.withoutProof++
 	}
-	b := s.lines.row(16)
+	b := s.lines.row(17)
 	b.Text(row.Kind)
 	b.Bigint(int64(file))
 	b.Bigint(row.Line.Number)
 	optionalTime(b, row.At.Micros)
 	b.Bigint(likeness)
-	b.JSONB(list(cell.Readings(matched)))
+	b.JSONB(list(append(cell.Readings(matched), cell.CaselessReadings(matched)...)))
 	b.Text(row.Payload)
 	optional(b, row.Receipt)
 	b.Text([]byte(row.Delivery.Step))
@@ -106,6 +106,9 @@ func (s *stage) addLine(log *mapping.Log, file int, row *decode.Row) {
 		b.Null()
 	}
 	optionalTime(b, reversesUntil(row, matched))
+	b.Text(tokenObject(row.Delivery.Amounts))
+	seen.hasReversals = seen.hasReversals || row.Delivery.IsReversal
+	seen.hasAmounts = seen.hasAmounts || len(row.Delivery.Amounts) > 0
 }
 
 // reversesUntil returns the time of the latest message that a line may take back, or 0. A recipient also gets messages

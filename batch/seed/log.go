@@ -74,6 +74,10 @@ type LogReport struct {
 	Strays  []Line   `json:"strays,omitempty"`  // the first ones
 	// Reserved are effects in doubt that a sender holds or has given back. They stay as they are, so they may be sent.
 	Reserved int64 `json:"reserved,omitempty"`
+	// OtherAmounts counts the effects that the ledger does not have as done, and whose lines have other amounts.
+	// FirstOtherAmounts has some of them.
+	OtherAmounts      int64         `json:"other_amounts,omitempty"`
+	FirstOtherAmounts []OtherAmount `json:"first_other_amounts,omitempty"`
 
 	Account Account `json:"account,omitzero"`
 }

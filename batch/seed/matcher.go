@@ -27,7 +27,8 @@ const (
 
 	pairsSQL = `
 		declare semeadura_pares no scroll cursor for
-		select w.n, w.chave, w.evento_id, w.ocorrido_em, w.conteudo, l.arquivo, l.linha, l.saida, l.celulas, l.recibo
+		select w.n, w.chave, w.evento_id, w.ocorrido_em, coalesce(w.own_content, w.conteudo) as conteudo,
+			l.arquivo, l.linha, l.saida, l.celulas, l.recibo
 		from semeadura_juizo j join semeadura_querido w on w.n = j.querido join semeadura_mensagem l on l.n = j.linha
 		where j.causa is null order by l.n`
 	fetchPairsSQL = `fetch 2000 from semeadura_pares`
@@ -68,6 +69,9 @@ type matcher struct {
 	wanted    int64           // effects in the period of the lines
 	example   []byte          // the content of one of them
 	fractions map[string]bool // told members that are not a whole number in some content
+	// hasCapitals says that some effect's address is not in lower case.
+	hasCapitals    bool
+	linesOfSkipped int64
 
 	unstagedOwed map[string]owedEffect // by key
 }
@@ -100,7 +104,10 @@ func (m *matcher) run(ctx context.Context) error {
 	if err := m.stageWanted(ctx, m.first.Add(-s.span-s.reach), m.last.Add(s.reach+time.Microsecond)); err != nil {
 		return err
 	}
-	for _, step := range []func(context.Context) error{m.stageDone, m.join, m.stageMatches, m.giveAccount, m.conclude} {
+	m.hasFailures = m.hasFailures || m.lines.hasReversals
+	for _, step := range []func(context.Context) error{
+		m.stageDone, m.join, m.explainSkipped, m.stageMatches, m.compareAmounts, m.giveAccount, m.conclude,
+	} {
 		if err := step(ctx); err != nil {
 			return err
 		}
@@ -119,7 +126,7 @@ func (m *matcher) conclude(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	m.result.Unclear = m.lines.sent - m.result.Matched - m.result.Stray
+	m.result.Unclear = m.lines.sent - m.result.Matched - m.result.Stray - m.linesOfSkipped
 	strays, err := db.Collect(ctx, m.stage.tx, pgx.RowToStructByName[stagedLine], straysSQL, m.args())
 	if err != nil {
 		return err
@@ -141,7 +148,7 @@ func (m *matcher) conclude(ctx context.Context) error {
 	tellsOfLedger := lacksNothing && (hasSuspects || wasReopened)
 	m.stage.tellsOfLedger = m.stage.tellsOfLedger || tellsOfLedger
 	hasOnlyFailures := m.Scope != nil && lacksNothing && m.result.Account.Failed > 0 && shifted+m.result.Stray == 0
-	if !isOwned && !tellsOfLedger && !hasOnlyFailures && m.lines.sent > 0 {
+	if !isOwned && m.result.Account.OfSkipped == 0 && !tellsOfLedger && !hasOnlyFailures && m.lines.sent > 0 {
 		return m.noMatch(ctx, m.first, m.last)
 	}
 	return m.stageReviews(ctx)

@@ -108,6 +108,7 @@ type logLines struct {
 	receiptColumn                                        string
 	sent, accepted, delivered, unfinished, withoutStatus int64
 	hasFinalStatus, hasPartialLines, hasAssumedZone      bool
+	hasReversals, hasAmounts                             bool
 	wholeDays                                            int64
 	// withoutProof counts the sent lines that have neither a receipt nor a status.
 	withoutProof int64
@@ -137,6 +138,12 @@ func (l *logLines) count(line *outcome.Line) {
 	if line.Status == "" {
 		l.withoutStatus++
 	}
+}
+
+// findSplitting names the columns whose lines count as sent, and may not be.
+func (r *reader) findSplitting() {
+	r.report.Splitting = r.outcomes.Splitting()
+	r.report.Failing = r.outcomes.Failing()
 }
 
 // findReceipts names the column of each log's receipts.

@@ -54,8 +54,10 @@ func (m *matcher) readOwed(ctx context.Context, from, to time.Time) error {
 func (m *matcher) stageOwed(ctx context.Context, wanted *copier) error {
 	for _, key := range slices.Sorted(maps.Keys(m.unstagedOwed)) {
 		effect := m.unstagedOwed[key]
-		m.addEffect(wanted, &projection.Event{ID: effect.EventID, At: effect.OccurredAt}, effect.Part, effect.Content,
-			true)
+		event := &projection.Event{ID: effect.EventID, At: effect.OccurredAt}
+		if err := m.addEffect(ctx, wanted, event, effect.Part, effect.Content, true); err != nil {
+			return err
+		}
 	}
 	return wanted.flush(ctx, m.stage.tx)
 }

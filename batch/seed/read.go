@@ -184,7 +184,7 @@ func (r *reader) files(ctx context.Context) (err error) {
 		r.report.Incomplete, r.report.Notes[note.Error()], r.report.Said[note.Error()] = nil, int64(len(more)), note
 	}
 	r.lists.judge(r.report)
-	r.report.Splitting = r.outcomes.Splitting()
+	r.findSplitting()
 	r.findReceipts()
 	r.excuseColumns()
 	return nil

@@ -53,6 +53,9 @@ type Options struct {
 	Unknown *Window
 	// Scope has the events that are about to be replayed, for which a log must account; nil: those of its own time.
 	Scope *replay.Scope
+	// EachSkipped may be nil. It visits the values of the rows in the scope that need no effect, because a provider has
+	// said so. A line of such a row is no stray one.
+	EachSkipped func(ctx context.Context, visit func(values []byte)) error
 
 	Apply        bool   // write the result; else only count
 	Note, Origin string // reason and host, for the record
@@ -111,6 +114,8 @@ type Report struct {
 	Unclear []mapping.UnclearColumn `json:"unclear_columns,omitempty"`
 	// Splitting are the columns that part the sent lines by a few words, which may or may not be outcomes.
 	Splitting []mapping.UnclearColumn `json:"splitting_columns,omitempty"`
+	// Failing are the columns in which some of the sent lines have a word such as "PayoutFailed".
+	Failing []mapping.UnclearColumn `json:"failing_columns,omitempty"`
 
 	// Overrecorded are the files whose unsent lines an earlier seed has recorded as sent.
 	Overrecorded []Overrecorded `json:"overrecorded,omitempty"`

@@ -27,14 +27,14 @@ const (
 			n bigint generated always as identity, tipo_efeito text not null, arquivo bigint not null,
 			linha bigint not null, saida timestamptz, semelhanca bigint not null, leituras jsonb not null,
 			celulas text not null, recibo text, step text not null, is_sent boolean, is_final boolean, is_whole boolean,
-			tokens jsonb, clues bigint[], wording bigint, reverses_until timestamptz
+			tokens jsonb, clues bigint[], wording bigint, reverses_until timestamptz, amounts text
 		) on commit drop;
 		create temporary table semeadura_falha (
 			chave text, evento_id text, tipo_efeito text, saida timestamptz, recibo text, arquivo bigint, linha bigint
 		) on commit drop;
 		create temporary table semeadura_reaberta (
 			chave text primary key, version timestamptz, is_sure boolean, saida timestamptz, arquivo bigint,
-			linha bigint
+			linha bigint, recibo text
 		) on commit drop;
 		create temporary table semeadura_incerta (
 			chave text primary key, evento_id text not null, tipo_efeito text not null, causa text not null,

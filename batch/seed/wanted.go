@@ -1,6 +1,7 @@
 package seed
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"maps"
@@ -25,7 +26,7 @@ import (
 
 const copyWantedSQL = `
 	copy semeadura_querido (chave, evento_id, ocorrido_em, semelhanca, valores, conteudo, near_clues, lasting_clues,
-		is_due)
+		is_due, exact_values, own_content)
 	from stdin with (format binary)`
 
 // stageWanted stages the effects that the handlers want for the events of a period. An effect counts even if no replay
@@ -44,7 +45,9 @@ func (m *matcher) stageWanted(ctx context.Context, from, to time.Time) error {
 		for _, span := range m.ranges(h, from, to) {
 			err := lister.Results(ctx, span, func(events []projection.Event) error {
 				for i := range events {
-					m.addEvent(wanted, &events[i])
+					if err := m.addEvent(ctx, wanted, &events[i]); err != nil {
+						return err
+					}
 				}
 				m.Progress(Progress{Compared: m.wanted})
 				return wanted.flush(ctx, m.stage.tx)
@@ -56,6 +59,11 @@ func (m *matcher) stageWanted(ctx context.Context, from, to time.Time) error {
 	}
 	if err := m.stageOwed(ctx, wanted); err != nil {
 		return err
+	}
+	if m.hasCapitals {
+		if err := m.execute(ctx, heedCaseSQL); err != nil {
+			return err
+		}
 	}
 	return m.execute(ctx, `create index on semeadura_querido (semelhanca, ocorrido_em)`,
 		`create index on semeadura_querido (n)`, `analyze semeadura_querido (n, chave, semelhanca, ocorrido_em)`)
@@ -83,23 +91,33 @@ func (m *matcher) ranges(h replay.Handler, from, to time.Time) []doubt.Range {
 
 func (m *matcher) isKind(kind string) bool { return replay.StoredKind(m.Rules, kind) == m.stored }
 
-func (m *matcher) addEvent(wanted *copier, e *projection.Event) {
+func (m *matcher) addEvent(ctx context.Context, wanted *copier, e *projection.Event) error {
 	if e.Fate == projection.Poison && !e.Purged() {
 		m.addUnchecked(wanted, e, "", message.NewError(e.Reason))
-		return
+		return nil
 	}
 	for _, w := range e.Effects {
-		if m.isKind(w.Kind) {
-			m.addEffect(wanted, e, w.Part, w.Content, doubt.WouldLeave(m.Rules, m.stored, e))
+		if !m.isKind(w.Kind) {
+			continue
+		}
+		if err := m.addEffect(ctx, wanted, e, w.Part, w.Content, doubt.WouldLeave(m.Rules, m.stored, e)); err != nil {
+			return err
 		}
 	}
+	return nil
 }
 
-func (m *matcher) addEffect(wanted *copier, e *projection.Event, part string, returned []byte, isDue bool) {
-	content, err := canonical.JSON(returned)
+func (m *matcher) addEffect(ctx context.Context, wanted *copier, e *projection.Event, part string, returned []byte,
+	isDue bool,
+) error {
+	ownContent, err := canonical.JSON(returned)
 	if err != nil {
 		m.addUnchecked(wanted, e, part, err)
-		return
+		return nil
+	}
+	content, err := m.withRecipient(ctx, e.ID, ownContent, nil)
+	if err != nil {
+		return err
 	}
 	values, toldValues := m.log.valuesIn(content)
 	_, told := m.log.members()
@@ -113,12 +131,21 @@ func (m *matcher) addEffect(wanted *copier, e *projection.Event, part string, re
 	}
 	b := m.beginWanted(wanted, e, part)
 	b.Bigint(alike(values))
-	b.JSONB(list(cell.Values(values)))
+	exact := cell.Values(values)
+	caseless := cell.CaselessValues(values)
+	m.hasCapitals = m.hasCapitals || cell.HasCapitals(values)
+	b.JSONB(list(caseless))
 	b.Text(content)
 	near, lasting := cell.EffectClues(values, toldValues)
 	b.Text(bigintArray(near))
 	b.Text(bigintArray(lasting))
 	b.Bool(isDue)
+	b.JSONB(list(exact))
+	if bytes.Equal(content, ownContent) {
+		ownContent = nil
+	}
+	optional(b, ownContent)
+	return nil
 }
 
 // addUnchecked stages an effect whose content is unknown, so that any line of its time may be its own.
@@ -128,7 +155,7 @@ func (m *matcher) addUnchecked(wanted *copier, e *projection.Event, part string,
 			Mismatch{Key: ledger.PartKey(e.ID, m.stored, part), Cause: Unchecked, Reason: why.Error(), Why: why})
 	}
 	b := m.beginWanted(wanted, e, part)
-	for range 6 {
+	for range 8 {
 		b.Null()
 	}
 }
@@ -136,7 +163,7 @@ func (m *matcher) addUnchecked(wanted *copier, e *projection.Event, part string,
 func (m *matcher) beginWanted(wanted *copier, e *projection.Event, part string) *copyin.Buffer {
 	key := ledger.PartKey(e.ID, m.stored, part)
 	delete(m.unstagedOwed, key)
-	b := wanted.row(9)
+	b := wanted.row(11)
 	b.Text([]byte(key))
 	b.Text([]byte(e.ID))
 	b.Timestamptz(e.At.UnixMicro())

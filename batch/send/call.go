@@ -91,7 +91,7 @@ func (s *Sender) reserveAndCall(ctx context.Context, call *effectCall, release f
 		if correctionBody != nil {
 			attempt.Content = correctionBody
 		}
-		return call.tryOnce(ctx, attempt)
+		return s.callUnlessRepeated(ctx, call, attempt)
 	}, release)
 }
 

@@ -168,6 +168,16 @@ var table = []slip{
 		`columns usa um membro que faltou em algumas respostas ou em todas, e recebe nulo; corrija o nome, ou dê a ele um padrão como "// null" se ele pode faltar numa resposta válida`,
 	},
 	{
+		"doubt:export-outcome", StrictAll,
+		"a column of the export may show that some lines have failed, and all count as sent; name those with --not-sent COLUMN=VALUE",
+		"uma coluna da exportação pode mostrar que algumas linhas falharam, e todas contam como enviadas; indique-as com --not-sent COLUNA=VALOR",
+	},
+	{
+		"doubt:export-amount", StrictAll,
+		"lines of the export have other amounts than their rows, and would count as sent; if they are of something else, such as payments or other refunds, take them out of the export",
+		"linhas da exportação têm valores diferentes dos das linhas do reparo, e contariam como enviadas; se são de outra coisa, como pagamentos ou outros reembolsos, tire-as da exportação",
+	},
+	{
 		"doubt:other-export", StrictAll,
 		"an earlier export has recorded steps as sent that this one lacks, although it covers their time; if the earlier one was wrong, take it back with --forget-sent",
 		"uma exportação anterior registrou como enviados passos que faltam nesta, embora ela cubra o horário deles; se a anterior estava errada, retire-a com --forget-sent",

@@ -20,6 +20,10 @@ var (
 		"The effect counts as refused again, unless a runner has begun to send it.",
 		"O efeito volta a contar como recusado, a menos que um executor já tenha começado a enviá-lo.",
 	}
+	ResendWorksFrom = Text{
+		"A resend keeps the key, so the provider may only repeat its stored answer. It can work from %s.",
+		"Um reenvio mantém a chave, e o provedor pode só repetir a resposta que guardou. Ele pode funcionar a partir de %s.",
+	}
 	ResendSameKey = Text{
 		"A resend has the same key: while a provider remembers it, it may repeat its first answer, even an error.",
 		"Um reenvio tem a mesma chave: enquanto o provedor se lembrar dela, pode repetir a primeira resposta, mesmo um erro.",

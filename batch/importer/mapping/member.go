@@ -62,6 +62,12 @@ const deepestMember = 8
 
 func (m *member) isJudged() bool { return m.role == statusRole || len(m.sayings) > 0 }
 
+// tellsOfProvider is true for a column of a log in which the provider says what has become of each line. Under any
+// other name, "PaymentFailed" may as well be the subject of a mail that was delivered.
+func (m *member) tellsOfProvider() bool {
+	return m.isOfLog && (m.stem == recordType || (m.role == statusRole && ownStatusName.MatchString(m.stem)))
+}
+
 func (m *member) count(text string, j judgement, lines int64) {
 	m.counted.Add(text, lines)
 	if m.isJudged() && (j.meaning == unknown || j.isAmbiguous) {
@@ -191,7 +197,7 @@ func (x *export) take(m *member, v gjson.Result) {
 		m.role = statusRole
 		x.members[m.path] = true
 	}
-	if m.isJudged() {
+	if m.isJudged() || (m.role == unusedRole && m.stem == recordType) {
 		found.judgement = m.judge(found.text)
 	}
 	if m.role == statusRole {

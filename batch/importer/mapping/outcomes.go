@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/importer/decode"
 	"reprise.dev/reprise/batch/importer/value"
+	"reprise.dev/reprise/batch/internal/money"
 	"reprise.dev/reprise/batch/internal/seeding/heading"
 	"reprise.dev/reprise/batch/internal/seeding/outcome"
 	"reprise.dev/reprise/batch/replay"
@@ -51,6 +52,11 @@ type UnclearValue struct {
 // Pair returns COLUMN=VALUE for [Meanings]. Signs in a name do not matter, so one that would end it is replaced.
 func (u UnclearColumn) Pair(text string) string {
 	return strings.ReplaceAll(u.Column, "=", "_") + "=" + text
+}
+
+// NamesCurrency reports whether the column has currencies, which part the lines and tell no outcome.
+func (u UnclearColumn) NamesCurrency() bool {
+	return money.CurrencyOf("", []string{heading.Snake(u.Column)}) != ""
 }
 
 // Counts lists the values with the numbers of their lines.
@@ -169,14 +175,25 @@ func (o *Outcomes) Unclear() (unclear []UnclearColumn, err error) {
 // Splitting returns the columns that part the sent lines by a few words, by zeros or by signs, which nobody has
 // explained. The usual meanings of a status do not hold once a person has had to call another of its values sent.
 func (o *Outcomes) Splitting() (splitting []UnclearColumn) {
+	return o.columnsThatSplit(func(values *outcome.Tally) bool {
+		return values.HasFewWords() || values.HasSomeZeros() || values.HasBothSigns()
+	})
+}
+
+// Failing returns the columns that nobody has explained, and in which some sent lines have a word such as
+// "PayoutFailed".
+func (o *Outcomes) Failing() []UnclearColumn {
+	return o.columnsThatSplit((*outcome.Tally).HasCompoundFailures)
+}
+
+func (o *Outcomes) columnsThatSplit(splits func(*outcome.Tally) bool) (splitting []UnclearColumn) {
 	for _, name := range slices.Sorted(maps.Keys(o.columns)) {
 		c := o.columns[name]
 		isUnnamed := func(group outcome.Group) bool {
 			return c.sayings.of(group.Value) == unknown && c.sayings.ofOthers() == unknown
 		}
 		isUsualStatus := c.isStatus && c.sayings.allAre(notSent)
-		splits := c.counted.HasFewWords() || c.counted.HasSomeZeros() || c.counted.HasBothSigns()
-		if groups := c.counted.Groups(); splits && !isUsualStatus && slices.ContainsFunc(groups, isUnnamed) {
+		if groups := c.counted.Groups(); splits(&c.counted) && !isUsualStatus && slices.ContainsFunc(groups, isUnnamed) {
 			splitting = append(splitting, unclearColumn(c.path, groups))
 		}
 	}

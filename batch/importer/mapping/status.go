@@ -30,6 +30,13 @@ var (
 	report = regexp.MustCompile(`^(delivery|result|response|status|entrega|resultado|resposta)$`) // may hold a status
 )
 
+// recordType is the column in which Adyen's reports have what has happened to a payment.
+const recordType = "recordtype"
+
+// ownStatusName is that of the line's own status, unlike "Order Status".
+var ownStatusName = regexp.MustCompile(
+	`^((delivery|refund|payout|transfer|transaction)?(status|state|result|outcome)|estado|situacao|resultado)$`)
+
 func isStatus(stem string) bool {
 	return statusName.MatchString(stem) || sentFlag.MatchString(stem) || failedFlag.MatchString(stem)
 }
@@ -96,6 +103,10 @@ func (m *member) judge(text string) judgement {
 		j.isAmbiguous = j.meaning == sent && strings.EqualFold(text, "open") && m.stem != "event" &&
 			m.sayings.ofOthers() != sent
 	}
+	if j.meaning == unknown && m.tellsOfProvider() && outcome.IsCompoundFailure(text) {
+		j.meaning = failed
+		j.step = outcome.Failed
+	}
 	// "Not sent if it has any error" must leave the lines without one.
 	staysOpen := text == "" && m.role != statusRole && m.sayings.allAre(notSent)
 	if j.meaning == unknown && !staysOpen {
@@ -137,6 +148,9 @@ func (x *export) survey(c *decode.Document, r *decode.Row) bool {
 	if x.log != nil {
 		if x.log.Receipt == "" {
 			r.Delivery.Tokens = tokensOf(cells)
+		}
+		if !x.log.IgnoresKeys {
+			r.Delivery.Amounts = amountsOf(cells)
 		}
 		readTogether(cells, x.log.Receipt != "" || len(r.Delivery.Tokens) > 0)
 	}

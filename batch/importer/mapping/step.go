@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/batch/internal/seeding/amounts"
 	"reprise.dev/reprise/batch/internal/seeding/heading"
 	"reprise.dev/reprise/batch/internal/seeding/outcome"
 )
@@ -33,6 +34,16 @@ func tokensOf(cells []cell) (tokens []outcome.Token) {
 		slices.SortStableFunc(tokens, func(a, b outcome.Token) int { return len(b.Value) - len(a.Value) })
 	}
 	return tokens[:min(len(tokens), mostTokens)]
+}
+
+// amountsOf leaves out the matched and the told cells, which are compared in their own way.
+func amountsOf(cells []cell) (line amounts.Line) {
+	for _, found := range cells {
+		if found.role == unusedRole {
+			line = line.With(found.path, found.text)
+		}
+	}
+	return line
 }
 
 // readTogether gives their meaning to the statuses of a log's line that depend on its other cells. hasID says that the
@@ -82,7 +93,8 @@ func (c cell) stepOf() outcome.Step {
 
 // isReversal is false for a status such as "failed", which ends only the line's own message.
 func (c cell) isReversal() bool {
-	if c.meaning != notSent || !reversal.MatchString(c.text) {
+	isNamedSo := c.meaning == notSent || (c.meaning == failed && outcome.IsCompoundFailure(c.text))
+	if !isNamedSo || !reversal.MatchString(c.text) {
 		return false
 	}
 	return c.role != statusRole || !outcome.Failure.MatchString(heading.Fold(c.text))

@@ -1,6 +1,7 @@
 // Package seeding is the folder of the packages that read a provider's export. It has no code of its own.
 //
 //   - cell: compares the cells of a provider's log with the members of a content. Start at compare.go.
+//   - amounts: compares the amounts in the matched lines with those of their effects. Start at columns.go.
 //   - heading: compares the names of columns.
 //   - outcome: tells from its values whether a column of a seed may show how deliveries ended. Start at tally.go.
 //   - receipt: finds the column that joins the lines of a message. Start at finder.go.

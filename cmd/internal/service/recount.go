@@ -73,6 +73,10 @@ func recount(ctx context.Context, a *app.App, watch func(replay.Progress)) (work
 		}
 		worker.Sources(a.Config.OpenSources(a.Pool, a.Log))
 		simulation, err := worker.Replay(ctx, id, watch)
+		// The next runner opens providers of its own, and the app would forget these with their processes.
+		for _, callee := range a.Callees {
+			callee.Close()
+		}
 		if isTakenByRunner := errors.Is(err, replay.ErrHeld); isTakenByRunner {
 			continue
 		}

@@ -3,6 +3,7 @@ package sheet
 import (
 	"fmt"
 	"maps"
+	"path/filepath"
 	"slices"
 
 	"reprise.dev/reprise/batch/seed"
@@ -24,6 +25,9 @@ func (s Sheet) printAccount(kind string, account seed.Account) {
 	s.seedRow(s.Int(account.Matched), text.Text{"matched", "com correspondência"})
 	if account.Failed > 0 {
 		s.seedRow(s.Int(account.Failed), text.Text{"failed, and count as not sent", "falharam, e contam como não enviadas"})
+	}
+	if account.OfSkipped > 0 {
+		s.seedRow(s.Int(account.OfSkipped), text.Text{"of rows that a read has skipped", "de linhas que uma leitura pulou"})
 	}
 	if s.Shows(account.WithoutEffect) {
 		s.seedRow(s.Int(account.WithoutEffect), text.Text{"messages without an effect", "mensagens sem efeito"})
@@ -150,6 +154,36 @@ func (s Sheet) ToldWarnings(report seed.Report) (warnings []string) {
 				"every matched message of %s counts as wrong; if only the export has changed the texts, take them out of told",
 				"toda mensagem correspondente de %s conta como errada; se só a exportação mudou os textos, tire-os de told",
 			}, kind))
+		}
+	}
+	return warnings
+}
+
+// OtherAmounts names the first lines of a log whose amounts are not those of their effects.
+func (s Sheet) OtherAmounts(log *seed.LogReport) string {
+	const mostLines = 5
+	var lines []string
+	for _, found := range log.FirstOtherAmounts[:min(len(log.FirstOtherAmounts), mostLines)] {
+		lines = append(lines, s.Say(text.Text{"%s line %s (%s)", "%s linha %s (%s)"},
+			filepath.Base(found.File), Digits(found.Line), text.CleanLine(found.Amounts)))
+	}
+	return SomeKeys(lines, log.OtherAmounts)
+}
+
+// LineWarnings returns why some lines that count as sent may not be. A repair has its doubts for that.
+func (s Sheet) LineWarnings(report seed.Report) (warnings []string) {
+	for _, column := range report.Failing {
+		warnings = append(warnings, s.Say(text.Text{
+			"some lines may have failed, and count as sent: %s. Name those with --not-sent COLUMN=VALUE",
+			"algumas linhas podem ter falhado, e contam como enviadas: %s. Indique-as com --not-sent COLUNA=VALOR",
+		}, column.Counts()))
+	}
+	for _, kind := range slices.Sorted(maps.Keys(report.Logs)) {
+		if log := report.Logs[kind]; log.OtherAmounts > 0 {
+			warnings = append(warnings, s.Say(text.Text{
+				"some lines have other amounts than their effects of %s, and count as sent: %s",
+				"algumas linhas têm valores diferentes dos de seus efeitos de %s, e contam como enviadas: %s",
+			}, kind, s.OtherAmounts(log)))
 		}
 	}
 	return warnings

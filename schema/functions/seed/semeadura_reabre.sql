@@ -4,6 +4,7 @@
 --   chave, vista   the effect, and the version of its row with which the export was compared
 --   certa          whether the failure can only be this effect's
 --   saida, linha   the time of the newest message that the reviewer is asked about, and a place in the export
+--   recibo         the receipt of the failed message, if the effect's answer has it
 -- p_corretoras has, for each kind of correction or retraction, the kind that it corrects.
 create or replace function ESQUEMA.semeadura_reabre(p_registro bigint, p_falhas json, p_corretoras jsonb) returns bigint
     language plpgsql security definer set search_path = pg_catalog, pg_temp set enable_seqscan = off as $$
@@ -15,8 +16,8 @@ declare
     reabertos bigint := 0;
 begin
     perform ESQUEMA.semeadura_consta(p_registro);
-    for falha in select * from json_to_recordset(p_falhas) f(chave text, vista timestamptz, certa boolean, saida timestamptz, linha text)
-            order by chave loop
+    for falha in select * from json_to_recordset(p_falhas)
+            f(chave text, vista timestamptz, certa boolean, saida timestamptz, linha text, recibo text) order by chave loop
         select * into linha from ESQUEMA.efeito_aplicado e
         where e.chave = falha.chave and e.atualizado_em = falha.vista
             and (e.estado = 'concluido' and coalesce(e.desfecho, 'aplicado') in ('aplicado', 'confirmado')
@@ -35,7 +36,7 @@ begin
                     when c.criado_em > linha.criado_em then regexp_replace(parte, '[.]?[0-9]+$', '') end);
         insert into ESQUEMA.efeito_ocorrencia (chave, execucao_id, tipo, detalhe, resposta)
         values (linha.chave, linha.execucao_id, 'falhou-depois', concat(falha.linha, ', record ', p_registro),
-            jsonb_build_object('saida', falha.saida, 'resposta', linha.resultado));
+            jsonb_build_object('saida', falha.saida, 'resposta', linha.resultado, 'recibo', falha.recibo));
         update ESQUEMA.efeito_aplicado e
         set estado = 'incerto', desfecho = null,
             motivo = case when corrigido then 'falhou-corrigido' when falha.certa then 'falhou-depois' else 'pode-ter-falhado' end,

@@ -208,6 +208,9 @@ func (m *Model) detail(it item, w int) layout.Block {
 	if sent := m.sentKey(it); sent != it.Key {
 		f.Add(text.Text{"provider's key", "chave no provedor"}, sent)
 	}
+	if until := m.about.Value[it.Key].RepeatsUntil; e.Now().Before(until) {
+		f.Add(text.Text{"resend works from", "reenvio vale após"}, e.Time(until), t.Warn)
+	}
 	if known && v.Thread.Behind > 0 {
 		f.Add(text.ColHolds, e.S(text.HoldsOthers, e.Int(v.Thread.Behind)), t.Warn)
 	}

@@ -60,6 +60,8 @@ type Terms struct {
 	KeyConflicts []string `toml:"key_conflicts"`
 	// StoresRefusals says that a refused key is refused again, whatever the request then has.
 	StoresRefusals bool `toml:"stores_refusals"`
+	// ReplayHeader is "true" in an answer that the provider has stored for the key, and gives without acting.
+	ReplayHeader string `toml:"replay_header"`
 	// AcceptedAnswers are the signs of a success whose outcome comes later.
 	AcceptedAnswers []string `toml:"accepted_answers"`
 }

@@ -2,7 +2,8 @@
 //
 // An effect's own key never changes, but it is not always the right one to send. Two databases with one account would
 // send the same keys, and some providers answer a refused key with that refusal for a day. So the key that is sent is a
-// digest of the effect's key, a mark of the installation, and the number of refusals before it.
+// digest of the effect's key, a mark of the installation, and the number of keys that are spent. A key is spent only if
+// the provider itself has shown that nothing stands under it: see [History.take].
 //
 // The ledger stores it in the request's context, and keeps that for a retry. It can also be computed again, because a
 // restore may lose the context of a request that has left.
@@ -15,6 +16,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/tidwall/gjson"
@@ -39,9 +41,13 @@ type History struct {
 	Stored string
 	// WasTried says that the ledger knows of an attempt, and WasRestored that it may have lost one.
 	WasTried, WasRestored bool
-	// MayHaveActed is false if every attempt was refused or not sent. Refusals counts those before any other.
+	// MayHaveActed says that something may stand at the provider under the last key.
 	MayHaveActed bool
-	Refusals     int
+	// Refusals counts the keys that a refusal has spent, and Failures those whose receipts have failed later.
+	Refusals, Failures int
+	// RepeatsUntil is the time until which the provider would give a resend its last answer again, without acting. It
+	// is zero if the resend gets a new key, or if nothing is known of such an answer.
+	RepeatsUntil time.Time
 }
 
 // Next returns the key for the effect's next request, or "" for the effect's own.
@@ -62,35 +68,19 @@ func (h History) Last() string {
 
 // computed never changes its form, because providers remember it. Its 32 characters fit every known limit.
 func (h History) computed() string {
-	if !h.RenewsKeys {
-		h.Refusals = 0
-	}
-	if h.Mark == "" && h.Refusals == 0 {
+	spentKeys := h.Failures
+	switch {
+	case h.RenewsKeys:
+		spentKeys += h.Refusals
+	case h.Mark == "":
 		return ""
 	}
-	sum := sha256.Sum256(fmt.Appendf(nil, "%s %d %s", h.Mark, h.Refusals, h.Key))
+	if h.Mark == "" && spentKeys == 0 {
+		return ""
+	}
+	sum := sha256.Sum256(fmt.Appendf(nil, "%s %d %s", h.Mark, spentKeys, h.Key))
 	return fmt.Sprintf("%x", sum[:16])
 }
-
-// historySQL takes any occurrence that it does not know for a doubt. A status of 500 or more is one too, even if
-// the file calls it a refusal.
-const historySQL = `
-	select asked.key, coalesce(step ->> 'KeyMark', ''), step ? 'RenewsKeys', coalesce(entry.contexto ->> @member::text, ''),
-		entry.tentativa_em is not null,
-		entry.motivo is not distinct from 'restaurado' or exists (
-			select from efeito_revisao where chave = asked.key and motivo_antes = 'restaurado'),
-		doubt.since is not null or (entry.pode_ter_saido and entry.desfecho is distinct from 'recusado') is true,
-		(select count(*) from efeito_ocorrencia
-			where chave = asked.key and tipo = 'recusado' and criado_em < coalesce(doubt.since, 'infinity'))
-	from unnest(@keys::text[], @kinds::text[]) asked(key, kind)
-		join reparo on nome = split_part(asked.kind, '.', 1) and passos ? asked.kind
-		left join lateral (select * from efeito_aplicado where chave = asked.key offset 0) entry on true,
-		lateral (select passos -> asked.kind) recorded(step),
-		lateral (select least(
-			(select min(criado_em) from efeito_revisao where chave = asked.key and estado_antes = 'incerto'),
-			(select min(criado_em) from efeito_ocorrencia where chave = asked.key and (
-				tipo not in ('recusado', 'nao-enviado', 'retirada', 'decisao-recusada')
-				or resposta ->> 'motivo' like 'resposta-5%')))) doubt(since)`
 
 // Read returns the histories of those among some effects that are steps of a repair file.
 func Read(ctx context.Context, q db.Querier, keys ...string) (map[string]History, error) {
@@ -108,7 +98,7 @@ func Read(ctx context.Context, q db.Querier, keys ...string) (map[string]History
 	if len(keys) == 0 {
 		return byKey, nil
 	}
-	histories, err := db.Collect(ctx, q, pgx.RowToStructByPos[History], historySQL,
+	histories, err := db.Collect(ctx, q, scanHistory, historySQL,
 		pgx.StrictNamedArgs{"keys": keys, "kinds": kinds, "member": Member})
 	if err != nil {
 		return nil, fmt.Errorf("read the keys that were sent: %w", err)

@@ -56,11 +56,13 @@ type Line struct {
 	IsFinal bool
 	// Tokens are the cells that could be the provider's id of the message.
 	Tokens []Token
+	// Amounts are the cells that could be amounts of money, or their currencies.
+	Amounts []Token
 	// HasAssumedZone says that nothing has stated the zone of the line's time.
 	HasAssumedZone bool
 	// IsWholeDay says that the line has a date, and no time of day.
 	IsWholeDay bool
-	// IsReversal says that a person has called it not sent by a word such as "refund_failure" or "reversed".
+	// IsReversal says that the line is not sent by a word such as "RefundFailed", "refund_failure" or "reversed".
 	IsReversal bool
 }
 

@@ -169,6 +169,13 @@ func (t *Tally) HasFewWords() bool {
 	return hasFew && !slices.ContainsFunc(groups, isNoWord)
 }
 
+// HasCompoundFailures reports whether some lines, and not all, have a word such as "PayoutFailed".
+func (t *Tally) HasCompoundFailures() bool {
+	return slices.ContainsFunc(t.Groups(), func(group Group) bool {
+		return IsCompoundFailure(group.Value) && group.Lines < t.Lines
+	})
+}
+
 // HasSomeZeros reports whether an amount is zero in some lines, and not in all.
 func (t *Tally) HasSomeZeros() bool {
 	isPartlyZero := func(group Group) bool { return zeroAmount.MatchString(group.Value) && group.Lines < t.Lines }

@@ -126,3 +126,15 @@ func Means(word, value string) bool {
 	}
 	return false
 }
+
+// compoundFailure matches a phrase that names a thing and its failure, in any of the usual spellings.
+var compoundFailure = regexp.MustCompile(`^\pL[\pL _.-]*(\p{Ll}(Failed|Failure|Reversed|Rejected|Declined|Refused)|` +
+	`[ _.-](?i:failed|failure|reversed|rejected|declined|refused))$`)
+
+// denial matches the words that would turn such a phrase around.
+var denial = regexp.MustCompile(`^(?i:not?|never)([ _.-]|\p{Lu}\p{Ll})`)
+
+// IsCompoundFailure reports whether a value is a word such as "RefundFailed" or "payout_failure".
+func IsCompoundFailure(value string) bool {
+	return len(value) <= 2*longestWord && compoundFailure.MatchString(value) && !denial.MatchString(value)
+}

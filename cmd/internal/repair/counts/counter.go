@@ -151,6 +151,9 @@ func (c *counter) count(ctx context.Context, events rowstore.Reader,
 		}
 		return c.Survey.StoreLines(ctx, events, surveyed, surveyedStates)
 	})
+	if err == nil {
+		err = c.noteStoredAnswers(ctx, events)
+	}
 	if err != nil || !c.IsOfPlan {
 		return err
 	}

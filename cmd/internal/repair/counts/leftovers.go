@@ -1,12 +1,14 @@
 package counts
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
@@ -39,6 +41,8 @@ type Leftover struct {
 	Rows []LeftoverRow
 	// QuarantineEnd is the time after which no call of the group can still act.
 	QuarantineEnd time.Time `json:",omitzero"`
+	// RepeatsUntil is the time until which the provider may give a resend its stored answer, and do nothing.
+	RepeatsUntil time.Time `json:",omitzero"`
 
 	// Step is nil if the file no longer has it.
 	Step    *file.Step       `json:"-"`
@@ -92,6 +96,22 @@ func (c *counter) addLeftover(e *rowstore.Event, kind string, states []rowstore.
 	if at := slices.IndexFunc(states, func(state rowstore.StepState) bool { return state.Step.Kind == kind }); at >= 0 {
 		addContent(group.Sums, states[at])
 	}
+}
+
+// noteStoredAnswers asks about the last effects of each group, whose keys the provider usually remembers longest.
+func (c *counter) noteStoredAnswers(ctx context.Context, events rowstore.Reader) (err error) {
+	const askedEffects = 500
+	for _, group := range c.tally.Leftovers {
+		var keys []string
+		for _, effect := range group.Effects[max(0, len(group.Effects)-askedEffects):] {
+			keys = append(keys, effect.Key)
+		}
+		group.RepeatsUntil, err = query.RepeatsUntil(ctx, events.Tx, keys)
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // groupFor tells refusals apart by their causes. An uncertain effect is in doubt whatever its answer's words are.

@@ -50,8 +50,8 @@ type exporter struct {
 }
 
 // Export writes a line for each row that a plan has had: its values, the outcome, receipt and time of each step,
-// its standing in the account, the receipt and time of each undo, and the numbers that were sent. Times are in UTC. It
-// needs only Reprise's tables.
+// its standing in the account, the receipt and time of each undo, the numbers that were sent, and the providers' own
+// statuses. Times are in UTC. It needs only Reprise's tables.
 func Export(ctx context.Context, r *planner.Repair, format string, w io.Writer) error {
 	past, err := edits.ReadPast(ctx, r.Pool, r.File.Name)
 	if err != nil {
@@ -121,6 +121,7 @@ func (x *exporter) writeHead(ctx context.Context) error {
 		x.writeTitles("read outcome")
 	}
 	x.writeSentTitles()
+	x.writeStatusTitles()
 	return x.out.End()
 }
 
@@ -273,6 +274,7 @@ func (x *exporter) writeRow(ctx context.Context, row *rowstore.Event, subjects [
 		x.out.Text(outcomeOfReading(row.Reading))
 	}
 	x.writeSentNumbers(ctx, row, subjects)
+	x.writeStatuses(row, subjects)
 	return x.out.End()
 }
 

@@ -66,6 +66,8 @@ type RecordedStep struct {
 	// KeyMark and RenewsKeys decide the keys that a step with "like" sends. A mark never changes once it may be in use.
 	KeyMark    string `json:",omitempty"`
 	RenewsKeys bool   `json:",omitempty"`
+	// KeyWindow is how long the provider remembers a key, if that is known.
+	KeyWindow time.Duration `json:",omitempty"`
 	// These are for a reviewer without the file. Unsummed has the columns that are no amounts of the step, and
 	// IsReceiptUnused says that no other step reads its receipt or its answer.
 	Unsummed        []string `json:",omitempty"`

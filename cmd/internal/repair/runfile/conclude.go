@@ -9,6 +9,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
+	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -28,6 +29,10 @@ func (r *fileRun) conclude(ctx context.Context) error {
 		},
 		func(ctx context.Context) error { return r.cancelEndedLists(ctx, facts.Lists) },
 		func(ctx context.Context) error { return r.readOwed(ctx, facts.Lists) },
+		func(ctx context.Context) (err error) {
+			r.show.Report.FailedQuotes, err = proof.FindFailedQuotes(ctx, r.planner)
+			return err
+		},
 	} {
 		if err := step(ctx); err != nil {
 			return err

@@ -59,6 +59,9 @@ func (r *fileRun) matchExport(ctx context.Context, list rowstore.List) error {
 	if scope, isEmpty := r.planner.ScopeOf(list); !isEmpty && r.hasGroupLog() == (list == rowstore.Groups) {
 		// Leaving the export out must be no way around its question.
 		session.NoteUnreadExport = r.planner.NoteUnreadExport
+		if r.planner.HasReads() {
+			session.EachSkipped = r.planner.EachSkipped
+		}
 		r.hasApprovedExport = false
 		if err := session.SeedScope(ctx, scope); err != nil {
 			return err

@@ -2,9 +2,11 @@ package session
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/batch/importer/mapping"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/seed"
@@ -91,17 +93,40 @@ func (s *Session) StopAtFindings(names []slips.Name) error {
 
 // settleExportColumns comes before anything is recorded, because a list of all orders may pass for one of refunds.
 func (s *Session) settleExportColumns(ctx context.Context, export seed.Report) error {
-	if export.New+export.Settled == 0 {
-		return nil
-	}
 	var findings []slips.Finding
-	for _, column := range export.Splitting {
-		found := slips.Finding{Name: slips.ExportColumn, Example: column.Counts()}
+	var named []string
+	doubt := func(name slips.Name, columns []mapping.UnclearColumn) {
+		for _, column := range columns {
+			if !slices.Contains(named, column.Column) {
+				named = append(named, column.Column)
+				findings = append(findings, slips.Finding{Name: name, Example: column.Counts()})
+			}
+		}
+	}
+	// Release 0.7.0 asked only about an export with new effects, so its doubt stops no other run.
+	switch {
+	case export.New+export.Settled > 0:
+		doubt(slips.ExportColumn, export.Splitting)
+	case !slices.Contains(s.Accepted, string(slips.ExportColumn)):
+		doubt(exportOutcome, slices.DeleteFunc(slices.Clone(export.Splitting), mapping.UnclearColumn.NamesCurrency))
+	}
+	doubt(exportOutcome, export.Failing)
+	for _, kind := range slices.Sorted(maps.Keys(export.Logs)) {
+		if log := export.Logs[kind]; log.OtherAmounts > 0 {
+			findings = append(findings, slips.Finding{Name: exportAmount, Kind: kind, Example: s.Out.OtherAmounts(log)})
+		}
+	}
+	for _, found := range findings {
 		s.ShowFinding(found)
-		findings = append(findings, found)
 	}
 	return s.SettleDoubts(ctx, findings)
 }
+
+// The doubts about lines that count as sent, and may have failed or be of something else.
+const (
+	exportOutcome slips.Name = "doubt:export-outcome"
+	exportAmount  slips.Name = "doubt:export-amount"
+)
 
 // settleOtherExports comes before anything is recorded too, so that the earlier export can be taken back alone.
 func (s *Session) settleOtherExports(ctx context.Context, export seed.Report) error {

@@ -59,6 +59,7 @@ func (s *Session) recordExport(ctx context.Context, scope replay.Scope) error {
 		return err
 	}
 	o.Scope = &scope
+	o.EachSkipped = s.EachSkipped
 	found := new(seed.Report)
 	s.Report.Seed = found
 	run := func() (seed.Report, error) { return service.RunSeed(ctx, s.App, s.Out, o) }

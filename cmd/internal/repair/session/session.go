@@ -66,6 +66,8 @@ type Session struct {
 	// NoteUnreadExport may be nil. It is called once an export shows effects that the ledger lacks, and before any
 	// question about it, at which the process may be killed.
 	NoteUnreadExport func(context.Context) error
+	// EachSkipped is nil unless the file has reads.
+	EachSkipped func(ctx context.Context, visit func(values []byte)) error
 	// ApprovedExports has the digests of the exports about which a person has answered all questions, for these rows.
 	ApprovedExports []string
 }

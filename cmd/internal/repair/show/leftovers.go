@@ -114,7 +114,8 @@ func (r *Printer) linesOfLeftovers(need needs.Need, open needs.List) (lines []ne
 	return append(lines, needs.Way{What: need.Said})
 }
 
-// RemarksOn returns how a team's command could have spared a group its doubt, and until when its calls can still act.
+// RemarksOn returns how a team's command could have spared a group its doubt, until when its calls can still act, and
+// from when a resend can work.
 func (r *Printer) RemarksOn(group *counts.Leftover) (remarks []string) {
 	out := r.Session.Out
 	if group.Reason == ledger.ReasonUnknown && group.Step != nil && len(group.Step.Provider.Command) > 0 {
@@ -123,11 +124,19 @@ func (r *Printer) RemarksOn(group *counts.Leftover) (remarks []string) {
 			"O comando falhou sem um resultado. Onde nada pode ter saído, como em uma conexão recusada, faça-o devolver not_sent.",
 		}))
 	}
-	if time.Now().Before(group.QuarantineEnd) {
+	if group.Reason == "recibo-falhou" {
+		remarks = append(remarks, out.S(text.Text{
+			"The provider has only repeated its first answer, whose receipt has failed. So nothing has arrived.",
+			"O provedor só repetiu a primeira resposta, cujo recibo falhou. Portanto nada chegou.",
+		}))
+	} else if time.Now().Before(group.QuarantineEnd) {
 		remarks = append(remarks, out.Say(text.Text{
 			"A call may still arrive until %s. A list can confirm at once; anything else needs a list or an answer from after that time.",
 			"Uma chamada ainda pode chegar até %s. Uma lista confirma já; o resto precisa de uma lista ou resposta posterior a esse horário.",
 		}, group.QuarantineEnd.Add(time.Second)))
+	}
+	if time.Now().Before(group.RepeatsUntil) {
+		remarks = append(remarks, out.Say(text.ResendWorksFrom, group.RepeatsUntil))
 	}
 	return remarks
 }

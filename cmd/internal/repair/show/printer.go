@@ -40,6 +40,8 @@ type FileReport struct {
 	// Reads is that of the plan, and Readings are today's for the rows of uncertain steps.
 	Reads    *counts.ReadCount       `json:",omitempty"`
 	Readings []handler.TodaysReading `json:",omitempty"`
+	// FailedQuotes are the steps that were done with a receipt which has failed since.
+	FailedQuotes []proof.FailedQuote `json:",omitempty"`
 	// Forgotten counts the steps that --forget-sent has taken out of the ledger, or made uncertain again.
 	Forgotten *int64 `json:",omitempty"`
 	// Agreed has the roles whose agreements cover the plan, where two are needed.

@@ -69,6 +69,7 @@ func (r *Printer) PrintResult() error {
 	if survey := r.Report.Survey; survey != nil && survey.Accepted.Count > 0 {
 		out.Line(text.Text{"Recorded as right: %s.", "Registrado como certo: %s."}, SomeKeys(survey.Accepted))
 	}
+	r.warnOfFailedQuotes()
 	out.Hint(out.S(text.Text{"Who got what:", "Quem recebeu o quê:"}), r.Command("--export", "csv"))
 	return err
 }
@@ -90,6 +91,21 @@ func (r *Printer) showDoubtsOfProof(survey *proof.Survey) {
 		r.Session.ShowFinding(slips.Finding{
 			Name: slips.Name(needs.StillFound), Count: rows.Count, Example: SomeKeys(rows),
 		})
+	}
+}
+
+func (r *Printer) warnOfFailedQuotes() {
+	for _, quote := range r.Report.FailedQuotes {
+		var names []string
+		for i, row := range quote.Rows {
+			names = append(names, text.CleanLine(row+" ("+quote.Receipts[i]+")"))
+		}
+		r.Session.Warn(text.Text{
+			"step %s has used receipts of %s that have failed since, and does not run again. Correct what it wrote or told " +
+				"for: %s. The export has today's receipts",
+			"o passo %s usou recibos de %s que falharam depois, e não é executado de novo. Corrija o que ele gravou ou " +
+				"disse para: %s. A exportação tem os recibos de hoje",
+		}, quote.Step, quote.QuotedStep, r.someNames(names, int64(len(names))))
 	}
 }
 

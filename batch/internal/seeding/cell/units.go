@@ -1,0 +1,20 @@
+package cell
+
+import (
+	"math"
+	"slices"
+)
+
+// Unit says by what an effect's amount is multiplied in an export, such as 0.01 for cents that it shows as dollars.
+type Unit float64
+
+// UnitsOf returns the units in which a cell is an amount, with either sign.
+func UnitsOf(text string, amount float64) (units []Unit) {
+	written := amountForms(amountsIn(text))
+	for _, unit := range []Unit{1, 0.01, 0.001, 100} {
+		if slices.Contains(written, amountForms([]float64{math.Abs(amount) * float64(unit)})[0]) {
+			units = append(units, unit)
+		}
+	}
+	return units
+}
