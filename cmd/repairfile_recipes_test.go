@@ -24,6 +24,7 @@ const recipeTablesSQL = `
 
 // recipeAnswer has the members of every provider in the recipes.
 const recipeAnswer = `{"id": "re_1", "MessageID": "m1", "amount_refunded": %d, "currency": "eur",
+	"amount": 100, "amount_captured": 100,
 	"data": {"refundCreate": {"refund": {"id": "r1"}, "userErrors": []}}}`
 
 func TestRepairFile_Recipes(t *testing.T) {
@@ -51,6 +52,25 @@ func TestRepairFile_Recipes(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestP1_RepairFile_TheRecipeKnowsAPartialCapture(t *testing.T) {
+	columnsOf := func(page string) string {
+		return regexp.MustCompile(`(?s)columns = '''\nif .body.amount_refunded.*?'''`).FindString(textOfFile(t, page))
+	}
+	columns := columnsOf("manual/02a-repair-files.md")
+	if columns == "" || columns != columnsOf("manual/02d-reads.md") {
+		t.Fatalf("the two pages differ in their read: %s", columns)
+	}
+	s := newPaymentShop(t, "order by id", "and id < 5", "[[step]]",
+		regexp.MustCompile(`columns = .*`).ReplaceAllLiteralString(chargeRead, columns))
+	const capturedInPart = `answers {"amount": 5000, "amount_captured": 4000, "amount_refunded": %d, "currency": "eur"}`
+	for charge, refunded := range map[string]int{"1": 0, "2": 1000, "3": 1030, "4": 40} {
+		s.suffers(charge, fmt.Sprintf(capturedInPart, refunded))
+	}
+	wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "captured in part")
+	s.repairs(exitPartial, "unread-rows=2 held-groups=k1", "--yes")
+	s.wantRefunded("1:10")
 }
 
 // playRecipe runs a file on two days, and returns the requests that were no reads.

@@ -1,6 +1,7 @@
 package provider
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"net/http"
@@ -21,6 +22,9 @@ type access struct {
 	signing []*secret.Value
 	tokens  *tokens // nil: none
 	mask    atomic.Pointer[knownMask]
+	// urlKeys are secrets too. ofFailures also has the other parts of a URL that may be one.
+	urlKeys    []string
+	ofFailures secret.Mask
 }
 
 // knownMask is the mask for the most recently used secrets.
@@ -34,7 +38,11 @@ func (c Config) newAccess(transport *http.Transport) (*access, error) {
 	if err != nil {
 		return nil, err
 	}
-	a := &access{headers: headers, tokens: c.newTokens(transport)}
+	keys, suspects := secretsInURLs(c.URL, c.LookUpURL)
+	a := &access{
+		headers: headers, tokens: c.newTokens(transport),
+		urlKeys: keys, ofFailures: secret.NewMask(slices.Concat(keys, suspects)...),
+	}
 	for _, ref := range c.SigningKeys {
 		a.signing = append(a.signing, secret.NewValue(ref))
 	}
@@ -42,8 +50,9 @@ func (c Config) newAccess(transport *http.Transport) (*access, error) {
 	return a, err
 }
 
-// header returns the headers of a new request, and a mask that removes their secrets from the answer.
-func (a *access) header(ctx context.Context) (http.Header, secret.Mask, error) {
+// header returns the headers of a new request, and a mask that removes their secrets from the answer. ofRow are
+// the secrets that the request brings along.
+func (a *access) header(ctx context.Context, ofRow ...string) (http.Header, secret.Mask, error) {
 	header, secrets, err := a.headers.now()
 	if err == nil && a.tokens != nil {
 		var token string
@@ -52,7 +61,17 @@ func (a *access) header(ctx context.Context) (http.Header, secret.Mask, error) {
 			secrets = append(secrets, token)
 		}
 	}
-	return header, a.maskOf(secrets), err
+	return header, a.maskOf(slices.Concat(secrets, a.urlKeys, ofRow)), err
+}
+
+// withoutTokens returns a failure without any part of the URL that may be a secret. A success keeps those, because such
+// a part may as well be the id of an account, which later steps read.
+func (a *access) withoutTokens(r reply) reply {
+	masked := a.ofFailures.In(r.body)
+	if !bytes.Equal(masked, r.body) && (!r.succeeded() || saysNo(r)) {
+		r.body = storable(masked)
+	}
+	return r
 }
 
 func (a *access) maskOf(secrets []string) secret.Mask {

@@ -36,8 +36,11 @@ type reply struct {
 }
 
 // judge classifies an answer by the contract. Its "maybe" comes before all else. Then follow a rejected token and the
-// listed statuses, the contract's program, and for a success finally the other signs.
+// listed statuses, the contract's program, the fallback of "like", and for a success finally the other signs.
 func (w *web) judge(ctx context.Context, r reply) (json.RawMessage, error) {
+	if err := w.doubtPartialSuccess(ctx, r); err != nil {
+		return nil, err
+	}
 	reason := "resposta-" + strconv.Itoa(r.status)
 	status, body := w.meaningOfStatus(r), w.meaningOfBody(r)
 	isKeyConflict := anySign(signsOf(w.like.KeyConflicts), r)
@@ -56,9 +59,17 @@ func (w *web) judge(ctx context.Context, r reply) (json.RawMessage, error) {
 		return doneBefore(reason, r.kept), nil
 	}
 	if w.reader != nil && r.err == nil {
-		if decided, kept, err := w.byProgram(ctx, r); decided {
+		if decided, kept, err := w.byProgram(ctx, w.reader, r); decided {
 			return kept, err
 		}
+	}
+	switch fallback := w.meaningByFallback(r); {
+	case fallback == meansNotSent:
+		return nil, w.notSent(ctx, r)
+	case fallback == meansRefused && r.succeeded():
+		return nil, ledger.RefusedBy(ReasonSaidNo, r.kept)
+	case fallback == meansRefused:
+		return nil, ledger.RefusedBy(reason, r.kept)
 	}
 	mayHideNo := !r.whole && len(w.NotSentAnswers)+len(w.RefusedAnswers) > 0
 	switch {
@@ -79,6 +90,17 @@ func (w *web) judge(ctx context.Context, r reply) (json.RawMessage, error) {
 	default:
 		return w.withReceipt(r), nil
 	}
+}
+
+// doubtPartialSuccess outranks every list, because the resend of a refusal would repeat the part that has happened.
+func (w *web) doubtPartialSuccess(ctx context.Context, r reply) error {
+	// Without its body, a failure keeps the meaning of its status, and a success is in doubt anyway.
+	isUnread := r.err != nil || (!r.whole && !r.succeeded())
+	if w.readerOfParts == nil || isUnread {
+		return nil
+	}
+	_, _, err := w.byProgram(ctx, w.readerOfParts, r)
+	return err
 }
 
 func (r reply) succeeded() bool { return r.status >= 200 && r.status <= 299 }

@@ -20,7 +20,9 @@ import (
 // likeness is the part of a contract that holds for a provider.
 type likeness struct {
 	contracts.Terms
-	facts []contracts.Fact
+	// fallback has the lists that give the configuration no key.
+	fallback contracts.Terms
+	facts    []contracts.Fact
 	// route is empty if the contract does not list that of the provider's requests.
 	route contracts.Route
 }
@@ -55,12 +57,17 @@ func (c Config) WithContract() Config {
 	if c.OwnKeys == nil {
 		c.OwnKeys = c.nonDefaultKeys()
 	}
-	like := likeness{}
+	foreseen := contracts.Foresee(c.URL, c.Request)
+	like := likeness{facts: contract.FactsOf(foreseen, c.IsRead)}
 	if !c.IsRead {
-		like.route = contract.Listed(contracts.Foresee(c.URL, c.Request))
+		like.route = contract.Listed(foreseen)
 	}
-	like.facts = contract.FactsOf(like.route, c.IsRead)
-	like.Terms = contracts.Join(like.facts)
+	isFallback := func(fact contracts.Fact) bool { return fact.IsFallback }
+	like.Terms = contracts.Join(slices.DeleteFunc(slices.Clone(like.facts), isFallback))
+	like.fallback = c.fallbackOf(like.facts)
+	if c.Answer != "" || c.AnswerFile != "" {
+		like.Answer = ""
+	}
 	if c.hasOwn("receipt") {
 		like.ReceiptHeader = ""
 	}
@@ -179,12 +186,23 @@ func (c Config) Contract() Contract {
 			if window, isTime := value.Interface().(time.Duration); isTime {
 				written = fmt.Appendf(nil, `"%vh"`, window.Hours())
 			}
+			if program, isText := value.Interface().(string); isText && field.Name == "Answer" {
+				written = fmt.Appendf(nil, "'%s'", strings.Join(strings.Fields(program), " "))
+			}
 			if key := field.Tag.Get("toml"); !value.IsZero() {
-				contract.Terms = append(contract.Terms, Term{key, string(written), fact.Source, c.hasOwn(key)})
+				isOverruled := c.hasOwn(key) || c.hasOwn(key+"_file")
+				contract.Terms = append(contract.Terms, Term{key, string(written), fact.Source, isOverruled})
 			}
 		}
 	}
 	return contract
+}
+
+// takesAnySuccess reports whether "like" promises a judgment that neither the contract nor the configuration gives.
+func (c *Config) takesAnySuccess() bool {
+	isUnlisted := c.Like != "" && c.way() == byHTTP && c.like.route == ""
+	hasOwnList := c.hasOwn("not_sent_answers") && len(c.NotSentAnswers) > 0
+	return isUnlisted && !c.judgesBodies() && !hasOwnList
 }
 
 // AdviceOnContract is nil unless a contract would fit and is not named, or does less than one would expect.

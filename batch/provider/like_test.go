@@ -53,6 +53,8 @@ func callOnce(t *testing.T, p *Provider) (stored json.RawMessage, outcome string
 	return stored, strings.TrimSpace(outcome + " " + strings.Trim(string(receipt), `"`))
 }
 
+const partlyInactive = "Message OK, but will not deliver to these inactive addresses: a@example.com"
+
 var documentedProviders = map[string]struct {
 	path, request, secret, keyHeader string
 	outcomes                         map[string]string
@@ -74,24 +76,29 @@ var documentedProviders = map[string]struct {
 	}},
 	"postmark": {"/email", "", "X-Postmark-Server-Token: a:b", "", map[string]string{
 		`200 {"MessageID": "m", "ErrorCode": 0}`: "accepted m", `422 {"ErrorCode": 406}`: "refused",
-		`422 {"ErrorCode": 405}`: "not sent", "429": "not sent",
+		`422 {"ErrorCode": 405}`: "not sent", "429": "not sent", "413": "refused",
+		`200 {"MessageID": "m", "ErrorCode": 0, "Message": "` + partlyInactive + `"}`: "uncertain",
+		`422 {"ErrorCode": 406, "Message": "` + partlyInactive + `"}`:                 "uncertain",
 	}},
 	"sendgrid": {"/v3/mail/send", "", "Authorization: Bearer a:b", "", map[string]string{
-		"202": "accepted of-header", "400": "refused", "403": "uncertain", "429": "not sent",
+		"202": "accepted of-header", "400": "refused", "403": "not sent", "429": "not sent",
 	}},
 	"mailgun": {"/v3/example.com/messages", "", "Authorization: Basic YXBpOmE6Yg==", "", map[string]string{
-		`200 {"id": "m", "message": "Queued. Thank you."}`: "accepted m", "400": "refused", "404": "uncertain",
+		`200 {"id": "m", "message": "Queued. Thank you."}`: "accepted m", "400": "refused", "404": "refused",
 	}},
 	"twilio": {"/2010-04-01/Accounts/AC1/Messages.json", "", "Authorization: Basic YTpi", "", map[string]string{
 		`201 {"sid": "SM", "status": "queued"}`: "accepted SM", `201 {"sid": "SM", "status": "failed"}`: "refused",
-		"400": "refused", "429": "not sent",
+		"400": "refused", "429": "not sent", "404": "refused",
 	}},
 	"slack": {"/api/chat.postMessage", "", "Authorization: Bearer a:b", "", map[string]string{
 		`200 {"ok": true, "ts": "1.2"}`: "done 1.2", `200 {"ok": false, "error": "channel_not_found"}`: "refused",
 		`200 {"ok": false, "error": "internal_error"}`: "uncertain", `200 {"ok": false, "error": "ratelimited"}`: "not sent",
+		`200 {"ok": false, "error": "token_expired"}`: "not sent", `200 {"ok": false, "error": "token_revoked"}`: "not sent",
+		`200 {"ok": false, "error": "invalid_blocks"}`: "refused", `200 {"ok": false, "error": "fatal_error"}`: "uncertain",
+		`200 {"ok": false, "error": "restricted_action"}`: "refused", `503 {"error": "token_expired"}`: "uncertain",
 	}},
 	"hubspot": {"/crm/v3/objects/contacts/batch/upsert", "", "Authorization: Bearer a:b", "", map[string]string{
-		`200 {"status": "COMPLETE", "results": [{"id": "7"}]}`: "done 7", "400": "refused", "477": "not sent",
+		`200 {"status": "COMPLETE", "results": [{"id": "7"}]}`: "done 7", "400": "refused", "477": "not sent", "409": "uncertain",
 		`207 {"results": [{"id": "7"}], "errors": [{"status": "error"}]}`: "uncertain",
 	}},
 }

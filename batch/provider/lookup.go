@@ -48,7 +48,7 @@ func (w *web) lookUp(ctx context.Context, key string, renew bool) (ledger.LookUp
 	request.Header.Del("Content-Type")
 	response, err := w.client.RoundTrip(request)
 	if err != nil {
-		return unreachable(ctx, mask.Error(err))
+		return unreachable(ctx, w.access.ofFailures.Error(mask.Error(err)))
 	}
 	defer func() { _ = response.Body.Close() }()
 	answer, whole, err := readAtMost(w.longestAnswer(), response.Body)
@@ -64,7 +64,7 @@ func (w *web) lookUp(ctx context.Context, key string, renew bool) (ledger.LookUp
 		}
 	}
 	r.mask = mask
-	r.kept = w.evidenceOf(r)
+	r.kept = w.evidenceOf(w.access.withoutTokens(r))
 	return ledger.LookUpAnswer{Verdict: w.verdict(r), Answer: w.withReceipt(r), Detail: "status " + response.Status}, nil
 }
 

@@ -37,7 +37,7 @@ func (c *Config) withReceipt(r reply) json.RawMessage {
 func (c *Config) quotedEvidence(answer json.RawMessage, mask secret.Mask) json.RawMessage {
 	kept := evidence(answer, mask)
 	paths := slices.Clone(c.QuotedPaths)
-	for _, sign := range c.like.AcceptedAnswers {
+	for _, sign := range slices.Concat(c.like.AcceptedAnswers, c.like.TestAnswers) {
 		if path, _, hasValues := strings.Cut(sign, "="); hasValues {
 			paths = append(paths, path)
 		}

@@ -171,7 +171,7 @@ func (w *web) readOnce(ctx context.Context, asked request) (Reading, *readError)
 	request, err := http.NewRequestWithContext(anyTime(ctx), asked.method, asked.url.String(),
 		bytes.NewReader(asked.body))
 	if err != nil {
-		return Reading{}, &readError{mask.Error(err), 0}
+		return Reading{}, &readError{w.access.ofFailures.Error(mask.Error(err)), 0}
 	}
 	maps.Copy(header, asked.header)
 	if len(asked.body) == 0 {
@@ -184,7 +184,8 @@ func (w *web) readOnce(ctx context.Context, asked request) (Reading, *readError)
 		if ctx.Err() != nil {
 			patience += w.Timeout
 		}
-		return &readError{bilingual.Errorf("no answer: %w", "sem resposta: %w", mask.Error(err)), patience}
+		err = w.access.ofFailures.Error(mask.Error(err))
+		return &readError{bilingual.Errorf("no answer: %w", "sem resposta: %w", err), patience}
 	}
 	response, err := w.client.RoundTrip(request)
 	if err != nil {
@@ -225,7 +226,8 @@ func (w *web) judgeRead(got reply) *readError {
 			"a resposta está incompleta, pois tem um de %q; peça mais em uma página, ou defina uncertain_answers",
 			w.UncertainAnswers), 0}
 	}
-	said := fmt.Errorf("status %d: %.200s", got.status, strings.Join(strings.Fields(gjson.ParseBytes(got.body).String()), " "))
+	words := gjson.ParseBytes(storable(w.access.ofFailures.In(got.body))).String()
+	said := fmt.Errorf("status %d: %.200s", got.status, strings.Join(strings.Fields(words), " "))
 	withAdvice := bilingual.Errorf("%w; if that is a real answer, add done_statuses = [%d]",
 		"%w; se isso é uma resposta válida, acrescente done_statuses = [%d]", said, got.status)
 	switch {

@@ -84,10 +84,10 @@ func plainHeaders(header http.Header) map[string]any {
 }
 
 // byProgram judges an answer by the program's result; decided is false if that leaves it to the contract.
-func (w *web) byProgram(ctx context.Context, r reply) (decided bool, kept json.RawMessage, err error) {
+func (w *web) byProgram(ctx context.Context, program *reader, r reply) (decided bool, kept json.RawMessage, err error) {
 	said, ok := reading{}, false
 	if r.whole {
-		said, ok = w.reader.read(ctx, r)
+		said, ok = program.read(ctx, r)
 	}
 	if !ok {
 		return true, nil, &ledger.AmbiguousError{Reason: r.unread(ReasonNotUnderstood), Answer: r.kept}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -81,7 +82,9 @@ func (t *tokens) fetch(ctx context.Context) (*oauth2.Token, error) {
 	}
 	token, err := config.Token(anyTime(ctx))
 	if err != nil {
-		return nil, fmt.Errorf("fetch a token: %w", secret.NewMask(password).Error(err))
+		keys, suspects := secretsInURLs(t.url)
+		mask := secret.NewMask(slices.Concat(keys, suspects, []string{password})...)
+		return nil, fmt.Errorf("fetch a token: %w", mask.Error(err))
 	}
 	t.valid.Store(token)
 	return token, nil

@@ -1,9 +1,11 @@
 package provider
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"net/http"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,6 +20,7 @@ import (
 )
 
 // Each answer with a status that no list has costs a person a decision. So a repair file stops after a few equal ones.
+// With strict = "all" it also stops at equal errors in a 2xx answer, as which some providers report an expired token.
 
 const (
 	longestStreak = 3
@@ -40,8 +43,11 @@ type statusStreak struct {
 }
 
 // ExplainUnlisted returns the status, the body and the line that would list it, for the stored reason of an uncertain
-// effect. It is nil unless that reason is a status without a meaning.
+// effect. It is nil unless that reason is a status without a meaning, or a success with such an error.
 func (c Config) ExplainUnlisted(reason string, answer json.RawMessage) error {
+	if code := unlistedErrorOf(reason, answer); code != "" && c.way() == byHTTP {
+		return c.explainUnlistedError(code)
+	}
 	status, _ := strconv.Atoi(strings.TrimPrefix(reason, "resposta-")) // Any other reason gives 0.
 	got := reply{status: status, body: answer, whole: true}
 	hasMeaning := c.meaningOfStatus(got) != meansNothing || c.meaningOfBody(got) == meansMaybe ||
@@ -50,13 +56,14 @@ func (c Config) ExplainUnlisted(reason string, answer json.RawMessage) error {
 		return nil
 	}
 	key := "refused_statuses"
-	listed := c.RefusedStatuses
+	listed := slices.Concat(c.RefusedStatuses, c.like.fallback.RefusedStatuses)
 	isTemporary := slices.Contains([]int{401, 403, 407, 408, 423, 425, 429}, status)
 	if isTemporary || status >= http.StatusInternalServerError {
 		key = "not_sent_statuses"
-		listed = c.NotSentStatuses
+		listed = slices.Concat(c.NotSentStatuses, c.like.fallback.NotSentStatuses)
 	}
-	list, _ := json.Marshal(append(slices.Clone(listed), status)) // Numbers always have a JSON form.
+	listed = slices.DeleteFunc(listed, func(other int) bool { return other == status })
+	list, _ := json.Marshal(append(listed, status)) // Numbers always have a JSON form.
 	body := strings.Join(strings.Fields(gjson.ParseBytes(answer).String()), " ")
 	explanation := bilingual.Errorf(
 		"the provider has answered with status %d, which the file does not list, and the body «%.300s». Only if it "+
@@ -71,6 +78,28 @@ func (c Config) ExplainUnlisted(reason string, answer json.RawMessage) error {
 			explanation)
 	}
 	return explanation
+}
+
+var errorCode = regexp.MustCompile(`^[\w.-]{1,80}$`)
+
+// unlistedErrorOf returns the code with which a 2xx answer has made its effect uncertain, or "".
+func unlistedErrorOf(reason string, answer json.RawMessage) string {
+	code := at(answer, "error").Str
+	if (reason != ReasonNoReceipt && reason != ReasonSaidNo) || !errorCode.MatchString(code) {
+		return ""
+	}
+	return code
+}
+
+func (c Config) explainUnlistedError(code string) error {
+	listed := slices.Concat(c.NotSentAnswers, signsOf(c.like.fallback.NotSentAnswers), []Sign{Sign("error=" + code)})
+	list, _ := json.Marshal(listed) // Texts always have a JSON form.
+	return bilingual.Errorf(
+		"the provider has answered with the error %s, which the file does not list. Only if it promises that it does "+
+			"nothing then, give the step this line: not_sent_answers = %s",
+		"o provedor respondeu com o erro %s, que o arquivo não lista. Só se ele promete que nada faz nesse caso, dê ao "+
+			"passo esta linha: not_sent_answers = %s",
+		code, strings.ReplaceAll(string(list), `","`, `", "`))
 }
 
 // NoteOutcome counts what has become of a step's call for an apply.
@@ -89,11 +118,13 @@ func (p *Provider) NoteOutcome(apply string, outcome ledger.Outcome) {
 		delete(p.streaks.byApply, apply)
 		return
 	}
-	if streak.reason != failure.Reason {
-		streak = statusStreak{reason: failure.Reason}
+	code := unlistedErrorOf(failure.Reason, failure.Answer)
+	if reason := cmp.Or(code, failure.Reason); streak.reason != reason {
+		streak = statusStreak{reason: reason}
 	}
 	streak.length++
-	if streak.length >= longestStreak {
+	mayStop := code == "" || (p.Step != nil && p.Step.IsAllStrict)
+	if streak.length >= longestStreak && mayStop {
 		streak.until = time.Now().Add(p.Timeout + stopLasts)
 		streak.stop = bilingual.Errorf("%s has stopped after %d equal answers in a row: %w",
 			"%s parou após %d respostas iguais seguidas: %w",

@@ -13,7 +13,7 @@ import (
 	"syscall"
 
 	"reprise.dev/reprise/batch/internal/effects/deferral"
-	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/failpoint"
 )
@@ -25,6 +25,8 @@ type web struct {
 	client *http.Transport
 	access *access
 	reader *reader // nil: the contract's signs decide
+	// readerOfParts is nil unless "like" gives a program that finds a partial success.
+	readerOfParts *reader
 }
 
 func newWeb(l *limits) (*web, []error) {
@@ -35,19 +37,21 @@ func newWeb(l *limits) (*web, []error) {
 	}
 	var err error
 	w.access, err = w.newAccess(w.client)
-	return w, []error{err, dialer.check()}
+	problems := []error{err, dialer.check()}
+	if w.like.Answer != "" {
+		program, err := jq.Compile("like", w.like.Answer)
+		w.readerOfParts = &reader{program}
+		problems = append(problems, err)
+	}
+	return w, problems
 }
 
 func (w *web) close() { w.client.CloseIdleConnections() }
 
 func (w *web) send(ctx context.Context, a ledger.Attempt, r request) (json.RawMessage, error) {
-	header, mask, err := w.access.header(ctx)
+	header, mask, err := w.access.header(ctx, r.header.Values(w.secretHeader())...)
 	if err != nil {
 		return nil, ledger.NotSent(err)
-	}
-	if ofRow := r.header.Get(w.secretHeader()); ofRow != "" {
-		_, secrets, _ := w.access.headers.now() // They have just been read.
-		mask = secret.NewMask(append(secrets, ofRow)...)
 	}
 	if header, err = w.access.sign(header, a.Key, r.body); err != nil {
 		return nil, ledger.NotSent(err)
@@ -80,7 +84,7 @@ func (w *web) send(ctx context.Context, a ledger.Attempt, r request) (json.RawMe
 
 	response, err := w.client.RoundTrip(request)
 	if err != nil {
-		return nil, failure(ctx, used.Load(), mask.Error(err))
+		return nil, failure(ctx, used.Load(), w.access.ofFailures.Error(mask.Error(err)))
 	}
 	defer func() { _ = response.Body.Close() }()
 	answer, whole, err := readAtMost(w.longestAnswer(), response.Body)
@@ -88,7 +92,7 @@ func (w *web) send(ctx context.Context, a ledger.Attempt, r request) (json.RawMe
 		status: response.StatusCode, header: response.Header, body: answer, mask: mask,
 		whole: whole, err: err,
 	}
-	got.kept = w.evidenceOf(got)
+	got.kept = w.evidenceOf(w.access.withoutTokens(got))
 	again := everybody
 	if deferral.Of(ctx).Again || a.Number > 1 {
 		again = a.Key

@@ -89,8 +89,8 @@ var table = []slip{
 	},
 	{
 		AnswerMember, Strict,
-		`a read takes a member that no answer has, and so goes by null; check its spelling and the URL, or give it a default such as "// null"`,
-		`uma leitura usa um membro que nenhuma resposta tem, e por isso vale null; confira a grafia e a URL, ou dê-lhe um padrão como "// null"`,
+		`a read takes a member that no answer has, or that a null cuts off, and so goes by null; check its spelling and the URL, or give it a default such as "// null"`,
+		`uma leitura usa um membro que nenhuma resposta tem, ou que um nulo corta, e por isso vale null; confira a grafia e a URL, ou dê-lhe um padrão como "// null"`,
 	},
 	{
 		ChangedReading, Strict,
@@ -176,5 +176,10 @@ var table = []slip{
 		"doubt:untyped-parameter", StrictAll,
 		"release 0.6.0 has planned this repair, so a parameter acts as its value in quotes, which may give another result than its column's type; for that of the type, write the cast that is shown",
 		"a versão 0.6.0 planejou este reparo, por isso um parâmetro age como seu valor entre aspas, o que pode dar um resultado diferente do tipo da sua coluna; para o do tipo, escreva a conversão mostrada",
+	},
+	{
+		"doubt:any-success", StrictAll,
+		"like does not list this method and path, so every 2xx answer will count as done unless it looks like an error, even one that says declined; say what a success has with receipt, refused_answers or answer",
+		"like não lista este método e caminho, por isso toda resposta 2xx contará como feita se não parecer um erro, mesmo uma que diga recusado; diga o que um sucesso tem com receipt, refused_answers ou answer",
 	},
 }

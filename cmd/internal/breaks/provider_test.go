@@ -99,7 +99,8 @@ func (p *provider) describeCharge(path string) string {
 	if charge == "ch_2" || slices.ContainsFunc(p.sortedBooks(), isRefund) {
 		refunded = 100
 	}
-	return fmt.Sprintf(`{"id": %q, "amount_refunded": %d, "currency": "eur"}`, charge, refunded)
+	return fmt.Sprintf(`{"id": %q, "amount": 900, "amount_captured": 900, "amount_refunded": %d, "currency": "eur"}`,
+		charge, refunded)
 }
 
 // limit sets the capacity, or lifts it if onBusy is nil.

@@ -3,6 +3,9 @@
 //
 // A file is a list of facts, each with the address of its document. A fact with routes holds only for those methods and
 // paths, because one provider may deduplicate a refund and repeat a cancellation.
+//
+// A replay stores the keys that a contract gives to its provider, and no host with other values may work on it. So a
+// released contract never changes those keys, except for the rate. It learns further answers from facts with "fallback".
 package contracts
 
 import (
@@ -33,6 +36,9 @@ type Fact struct {
 	Routes []Route `toml:"routes"`
 	// IsOfReads says that it holds for the reads of a repair file, and for nothing else.
 	IsOfReads bool `toml:"of_reads"`
+	// IsFallback says that its lists of refused and unsent answers are no keys of the configuration. They judge only
+	// what those keys and the configuration's program have left open.
+	IsFallback bool `toml:"fallback"`
 	Terms
 }
 
@@ -62,6 +68,14 @@ type Terms struct {
 	StoresRefusals bool `toml:"stores_refusals"`
 	// AcceptedAnswers are the signs of a success whose outcome comes later.
 	AcceptedAnswers []string `toml:"accepted_answers"`
+	// Answer is a program like that of a configuration, which replaces it. It finds the answers to a request that has
+	// acted in part, so it gives only {uncertain: …} or null.
+	Answer string `toml:"answer"`
+
+	// The signs of a provider's test mode are beginnings of a secret, answers and hosts.
+	TestSecrets []string `toml:"test_secrets"`
+	TestAnswers []string `toml:"test_answers"`
+	TestHosts   []string `toml:"test_hosts"`
 }
 
 var byName = sync.OnceValue(func() map[string]Contract {
@@ -104,11 +118,11 @@ func NameOfHost(host string) string {
 	return ""
 }
 
-// Listed returns the contract's route that covers that of a request, or "".
+// Listed returns the contract's route that covers that of a request which acts, or "".
 func (c Contract) Listed(request Route) Route {
 	for _, fact := range c.Facts {
 		for _, route := range fact.Routes {
-			if route.Covers(request) {
+			if !fact.IsOfReads && route.Covers(request) {
 				return route
 			}
 		}
@@ -116,12 +130,28 @@ func (c Contract) Listed(request Route) Route {
 	return ""
 }
 
-// FactsOf returns the facts of the whole provider, and those of a route that [Contract.Listed] has returned.
-func (c Contract) FactsOf(listed Route, isRead bool) []Fact {
+// FactsOf returns the facts of the whole provider, and those of a request's route.
+func (c Contract) FactsOf(request Route, isRead bool) []Fact {
+	listed := c.Listed(request)
+	holdsFor := func(route Route) bool { return route == listed }
+	if isRead {
+		holdsFor = func(route Route) bool { return route.Covers(request) }
+	}
 	return slices.DeleteFunc(slices.Clone(c.Facts), func(fact Fact) bool {
-		isOfOtherRoute := len(fact.Routes) > 0 && !slices.Contains(fact.Routes, listed)
-		return isOfOtherRoute || (fact.IsOfReads && !isRead)
+		if len(fact.Routes) == 0 {
+			return fact.IsOfReads && !isRead
+		}
+		return fact.IsOfReads != isRead || !slices.ContainsFunc(fact.Routes, holdsFor)
 	})
+}
+
+// OfAll returns what all contracts say together.
+func OfAll() Terms {
+	var facts []Fact
+	for _, name := range Names() {
+		facts = append(facts, byName()[name].Facts...)
+	}
+	return Join(facts)
 }
 
 // Join returns what some facts say together.

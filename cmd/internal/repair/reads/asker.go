@@ -6,7 +6,6 @@
 package reads
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -19,6 +18,7 @@ import (
 
 	"github.com/tidwall/gjson"
 	"golang.org/x/sync/errgroup"
+	"golang.org/x/sync/semaphore"
 
 	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/message"
@@ -69,7 +69,8 @@ func (f *Failure) Err() error { return bilingual.New(f.English, f.Portuguese) }
 
 func shortened(text string) string {
 	const mostBytes = 400
-	return canonical.Text(strings.ToValidUTF8(text[:min(len(text), mostBytes)], ""))
+	// The text may be a part of a long answer, which the copy lets go.
+	return strings.Clone(canonical.Text(strings.ToValidUTF8(text[:min(len(text), mostBytes)], "")))
 }
 
 // Result is a row after its reads.
@@ -86,7 +87,13 @@ type Asker struct {
 	file    *file.File
 	digest  string
 	clients func() ([]*client, error)
+	// decoding counts the bytes of the answers that programs work on.
+	decoding *semaphore.Weighted
 }
+
+// mostDecodedBytes bounds the memory of the reads, because a decoded answer may take a hundred times its length. A
+// longer answer is decoded alone.
+const mostDecodedBytes = 2 << 20
 
 // client is the open provider of one read.
 type client struct {
@@ -100,7 +107,7 @@ type client struct {
 
 // NewAsker reads no secret until it needs one.
 func NewAsker(file *file.File) *Asker {
-	a := &Asker{file: file, digest: file.DigestOfReads()}
+	a := &Asker{file: file, digest: file.DigestOfReads(), decoding: semaphore.NewWeighted(mostDecodedBytes)}
 	a.clients = sync.OnceValues(func() (clients []*client, err error) {
 		for _, read := range file.Reads {
 			opened, err := provider.New(read.Provider)
@@ -183,28 +190,25 @@ func (a *Asker) askOne(ctx context.Context, c *client, result *Result) {
 			return
 		}
 	}
-	c.places <- struct{}{}
-	ctx = c.provider.AwaitTurnToRead(ctx)
-	began := time.Now()
-	answer, err := c.provider.Read(ctx, result.Values)
-	took := int64(time.Since(began))
-	if quickest := c.quickest.Load(); err == nil && (quickest == 0 || took < quickest) {
-		c.quickest.Store(took)
-	}
-	<-c.places
+	answer, release, err := a.fetch(ctx, c, result.Values)
 	if err != nil {
 		cause, _, _ := strings.Cut(err.Error(), ":")
 		fail(cause, err)
 		return
 	}
+	defer release()
 	result.Requests = append(result.Requests, answer.Digest)
-	c.members.learn(result.Values, answer)
+	input, err := inputOf(result.Values, answer)
+	c.members.learn(result.Values, answer, input["body"])
 	needsEveryMember := a.file.Strictness == slips.StrictAll
 	if err := c.members.refuseForeignAnswer(result.Values, answer, needsEveryMember); err != nil {
 		fail("foreign answer", err)
 		return
 	}
-	input, err := inputOf(result.Values, answer)
+	if err := c.members.refuseDeadEnd(answer, input["body"], needsEveryMember); err != nil {
+		fail("dead end", err)
+		return
+	}
 	var outputs []any
 	if err == nil {
 		outputs, err = c.read.Program.Once(ctx, input)
@@ -223,9 +227,31 @@ func (a *Asker) askOne(ctx context.Context, c *client, result *Result) {
 	}
 }
 
+// fetch returns an answer once there is room to decode it, and a function that gives the room back. The answer keeps
+// its place until then, so that no more of them wait than the read's concurrency allows.
+func (a *Asker) fetch(ctx context.Context, c *client, row json.RawMessage) (provider.Reading, func(), error) {
+	c.places <- struct{}{}
+	defer func() { <-c.places }()
+	ctx = c.provider.AwaitTurnToRead(ctx)
+	began := time.Now()
+	answer, err := c.provider.Read(ctx, row)
+	if err != nil {
+		return answer, nil, err
+	}
+	took := int64(time.Since(began))
+	if quickest := c.quickest.Load(); quickest == 0 || took < quickest {
+		c.quickest.Store(took)
+	}
+	size := min(int64(len(answer.Body)), mostDecodedBytes)
+	return answer, func() { a.decoding.Release(size) }, a.decoding.Acquire(ctx, size)
+}
+
 func inputOf(row json.RawMessage, answer provider.Reading) (map[string]any, error) {
 	content, errOfRow := jq.Decode(row)
-	body, errOfBody := jq.Decode([]byte(cmp.Or(string(answer.Body), "null")))
+	if len(answer.Body) == 0 {
+		answer.Body = []byte("null")
+	}
+	body, errOfBody := jq.Decode(answer.Body)
 	input := map[string]any{"content": content, "status": answer.Status, "headers": answer.Headers, "body": body}
 	return input, errors.Join(errOfRow, errOfBody)
 }
@@ -260,7 +286,7 @@ func (a *Asker) addColumns(result *Result, columns map[string]any) error {
 			return bilingual.Errorf("columns gives %q, and the row has that name already: choose another",
 				"columns dá %q, e a linha já tem esse nome: escolha outro", name)
 		}
-		result.Columns = append(result.Columns, name)
+		result.Columns = append(result.Columns, strings.Clone(name))
 	}
 	added, err := jq.Encode(columns)
 	if err == nil && len(columns) > 0 {

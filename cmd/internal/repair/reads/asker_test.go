@@ -1,6 +1,7 @@
 package reads
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -63,7 +64,8 @@ func TestP26_Ask_MembersThatTheAnswerLacks(t *testing.T) {
 		{`.body as $answer | $answer.data | length > 0`, greeting, "failed"},
 		{`.body | .data | length > 0`, greeting, "failed"},
 		{`.body | .data | length > 0`, `{"data": []}`, ""},
-		{`any(.body[]; .amount > 0)`, `[]`, ".body[].amount"},
+		{`any(.body[]; .amount > 0)`, `[]`, ""},
+		{`any(.body[]; .amount > 0)`, `[{"cents": 5}]`, ".body[].amount"},
 		{`any((.body.data // [])[]; .amount > 0)`, `{}`, ".body.data[].amount"},
 		{`.body.deleted // false`, greeting, ""},
 		{`any(.body.data[]; .amount == .cents)`, list, ".body.data[].cents"},
@@ -191,6 +193,33 @@ func TestP26_Ask_DoubtsAProgramThatRefusesMostAnswers(t *testing.T) {
 		if got := strings.Join(asker.OtherUnseenMembers(), " "); got != want {
 			t.Errorf("%s: got %q, want %q", program, got, want)
 		}
+	}
+}
+
+func TestAsk_BoundsTheBytesUnderWay(t *testing.T) {
+	const concurrency = 16
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	var requests atomic.Int64
+	long := fmt.Sprintf(`{"cents": 5, "rest": %q}`, strings.Repeat("x", mostDecodedBytes))
+	asker := askerOf(t, func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, long)
+		if requests.Add(1) == concurrency {
+			cancel()
+		}
+	})
+	// While a program works on any other answer, a long one waits, and its place gets no further request.
+	asker.decoding.TryAcquire(1)
+	rows := slices.Repeat([]json.RawMessage{[]byte(`{"id": 1}`)}, 3*concurrency)
+	results, err := asker.Ask(ctx, rows, func(Result) {})
+	isWanted := func(result Result) bool { return result.IsWanted() }
+	if err != nil || slices.ContainsFunc(results, isWanted) || requests.Load() != concurrency {
+		t.Errorf("a long answer was decoded beside another, or %d requests were made: %v", requests.Load(), err)
+	}
+	asker.decoding.Release(1)
+	results, err = asker.Ask(t.Context(), rows[:3], func(Result) {})
+	if err != nil || len(slices.DeleteFunc(results, isWanted)) > 0 {
+		t.Errorf("long answers do not pass one after the other: %v", err)
 	}
 }
 

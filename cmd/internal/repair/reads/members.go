@@ -31,6 +31,10 @@ type bodyMember struct {
 	isChained bool
 	// isPlain says that release 0.7.0 has doubted this spelling too, so that it may stop a file with strict = true.
 	isPlain bool
+	// path leads to it, unless the program has computed what it takes the member from.
+	path jq.OutlinePath
+	// hasMetEmptyList and hasMetItems say what the answers have had where a list stands on its way.
+	hasMetEmptyList, hasMetItems bool
 }
 
 func (m bodyMember) isIn(row, body json.RawMessage) bool {
@@ -51,6 +55,10 @@ type answerMembers struct {
 	hasSuccess bool
 	// lacked has the expected members that some answer has lacked although it had another.
 	lacked map[string]bool
+	// cutOff has the paths that have found nothing in an answer which the program has got all the same.
+	cutOff map[string]bool
+	// paths are all that the program has into the body.
+	paths []jq.OutlinePath
 	// taken and refused count the plain successes by whether they had the expected members.
 	taken, refused int
 	// otherStatuses counts the answers that are no success, by their status.
@@ -67,7 +75,7 @@ func newAnswerMembers(program string) *answerMembers {
 	outline := jq.Outline(program)
 	m := &answerMembers{
 		unseen: map[string]bodyMember{}, lacked: map[string]bool{}, otherStatuses: map[int]int{},
-		readsRow: slices.Contains(outline.Names, "content"),
+		cutOff: map[string]bool{}, readsRow: slices.Contains(outline.Names, "content"),
 	}
 	var untraced []jq.OutlinePath
 	accounted := slices.Clone(outline.Keys)
@@ -88,6 +96,7 @@ func newAnswerMembers(program string) *answerMembers {
 		}
 		if path.IsOfInput("body") {
 			m.testsBody = m.testsBody || len(path.Steps) == 1
+			m.paths = append(m.paths, path)
 			m.expect(path, outline.Keys)
 		}
 	}
@@ -119,9 +128,9 @@ func (m *answerMembers) expect(path jq.OutlinePath, ownNames []string) {
 		if step.IsAny {
 			continue
 		}
-		label := jq.OutlinePath{Steps: path.Steps[:i+1]}.String()
+		label := beginningOf(path, i+1).String()
 		hasDefault, mayHaveDefault := defaultsOf(path, i)
-		member := bodyMember{name: step.Name, isChained: isChained}
+		member := bodyMember{name: step.Name, isChained: isChained, path: beginningOf(path, i+1)}
 		if i == 1 {
 			member.place = gjson.Escape(step.Name)
 		} else if isChained {
@@ -154,7 +163,7 @@ func defaultsOf(path jq.OutlinePath, at int) (hasDefault, mayHaveDefault bool) {
 	return hasDefault, mayHaveDefault || path.IsTried
 }
 
-func (m *answerMembers) learn(row json.RawMessage, answer provider.Reading) {
+func (m *answerMembers) learn(row json.RawMessage, answer provider.Reading, body any) {
 	m.lock.Lock()
 	defer m.lock.Unlock()
 	if answer.Status < http.StatusMultipleChoices {
@@ -163,6 +172,12 @@ func (m *answerMembers) learn(row json.RawMessage, answer provider.Reading) {
 		m.otherStatuses[answer.Status]++
 	}
 	maps.DeleteFunc(m.unseen, func(_ string, member bodyMember) bool { return member.isIn(row, answer.Body) })
+	for label, member := range m.unseen {
+		hasEmpty, hasItems := m.listsBefore(member, body)
+		member.hasMetEmptyList = member.hasMetEmptyList || hasEmpty
+		member.hasMetItems = member.hasMetItems || hasItems
+		m.unseen[label] = member
+	}
 }
 
 // refuseForeignAnswer is for a success that has nothing of what the program looks at, such as the greeting of a
@@ -311,6 +326,11 @@ func (m *answerMembers) lackedPaths() []string {
 }
 
 func (m *answerMembers) unseenPaths(arePlain bool) []string {
-	isOther := func(path string) bool { return m.unseen[path].isPlain != arePlain }
+	isOther := func(path string) bool {
+		member := m.unseen[path]
+		// An empty list is a real answer, and has no item that could show the member.
+		wasOutOfSight := member.hasMetEmptyList && !member.hasMetItems
+		return member.isPlain != arePlain || wasOutOfSight
+	}
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(m.unseen)), isOther)
 }

@@ -66,6 +66,25 @@ func (p *Plan) PrintCanary(results []counts.Result, isAgreed bool) {
 		p.Session.Out.Line(sheet.AsIs, said)
 		p.showChangedRows(result.Changes)
 	}
+	p.warnOfTestMode(results)
+}
+
+// warnOfTestMode names each step whose provider only pretends, because its answers look like those of a real one.
+func (p *Plan) warnOfTestMode(results []counts.Result) {
+	isNamed := map[string]bool{}
+	for _, result := range results {
+		kind := ledgerKind(result.Key)
+		if isNamed[kind] {
+			continue
+		}
+		if sign := p.Session.Config.Providers[kind].ExplainTestMode(result.Answer); sign != nil {
+			isNamed[kind] = true
+			p.Session.Warn(text.Text{
+				"step %s runs in test mode: %s. Nothing real happens, but the repair records it as done",
+				"o passo %s roda em modo de teste: %s. Nada de real acontece, mas o reparo o registra como feito",
+			}, result.Step, sign)
+		}
+	}
 }
 
 func ledgerKind(key string) string {

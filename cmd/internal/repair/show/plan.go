@@ -87,6 +87,7 @@ func (p *Plan) PrintWork(ctx context.Context) error {
 			"Os grupos ainda não avisados têm depois um plano próprio.",
 		})
 	}
+	p.Printer.warnOfCutOffMembers()
 	p.warnOfUnreadExport()
 	p.warnOfNumbers()
 	p.warnOfStandingSteps()

@@ -1,10 +1,12 @@
 package show
 
 import (
+	"slices"
 	"strings"
 	"time"
 
 	"reprise.dev/reprise/batch/jq"
+	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/tui/text"
@@ -44,6 +46,16 @@ func (p *Plan) warnOfContracts() {
 	}
 	for _, count := range p.Tally.Steps {
 		warn(p.Printer.titleOf(count.Step), count.Step.Provider.AdviceOnContract())
+	}
+}
+
+// warnOfCutOffMembers stops no run, because release 0.7.0 has taken such answers. It speaks of all reads so far, since
+// one before a step or for the proof may be the first to meet such an answer.
+func (r *Printer) warnOfCutOffMembers() {
+	paths := r.Planner.Asker.CutOffMembers()
+	found := slips.Finding{Name: slips.AnswerMember, Example: strings.Join(paths, ", "), IsWarning: true}
+	if len(paths) > 0 && !slices.Contains(r.Session.Report.Doubts, found) {
+		r.Session.ShowFinding(found)
 	}
 }
 

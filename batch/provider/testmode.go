@@ -1,0 +1,48 @@
+package provider
+
+import (
+	"encoding/json"
+	"maps"
+	"net/url"
+	"slices"
+	"strings"
+
+	"reprise.dev/reprise/batch/internal/effects/contracts"
+	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+// ExplainTestMode is nil unless the secret, the host or a stored answer shows that the provider only pretends to act.
+// It knows the signs of all contracts, because a step needs no "like" to have a test key. It never quotes a secret.
+func (c Config) ExplainTestMode(stored json.RawMessage) error {
+	if c.way() != byHTTP {
+		return nil
+	}
+	known := contracts.OfAll()
+	for _, beginning := range known.TestSecrets {
+		if c.hasSecretThatBegins(beginning) {
+			return bilingual.New("its secret is a test key", "o segredo dele é uma chave de teste")
+		}
+	}
+	if to, err := url.Parse(c.URL); err == nil && slices.Contains(known.TestHosts, strings.ToLower(to.Hostname())) {
+		return bilingual.Errorf("%s is a host for tests", "%s é um host de testes", to.Hostname())
+	}
+	c.QuotedPaths = nil // Any part of the answer will do.
+	answer, _ := c.ReadStored(stored)
+	for _, sign := range signsOf(known.TestAnswers) {
+		if sign.in(reply{body: answer, whole: true}) {
+			return bilingual.Errorf("its answer has %s", "a resposta dele tem %s", sign)
+		}
+	}
+	return nil
+}
+
+func (c Config) hasSecretThatBegins(beginning string) bool {
+	begins := func(word string) bool { return strings.HasPrefix(word, beginning) }
+	keys, _ := secretsInURLs(c.URL)
+	refs := slices.AppendSeq([]secret.Ref{c.Secret}, maps.Values(c.Headers))
+	return slices.ContainsFunc(keys, begins) || slices.ContainsFunc(refs, func(ref secret.Ref) bool {
+		text, _ := ref.Read() // A secret that cannot be read has sent nothing.
+		return slices.ContainsFunc(strings.Fields(text), begins)
+	})
+}

@@ -1,0 +1,99 @@
+package reads
+
+import (
+	"maps"
+	"net/http"
+	"slices"
+
+	"reprise.dev/reprise/batch/jq"
+	"reprise.dev/reprise/batch/provider"
+	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+// refuseDeadEnd is for a success such as {"data": null} or {"data": {}}, where the program wants ".body.data.refunded".
+// Unless mustRefuse, the program gets that answer all the same, and a warning follows.
+func (m *answerMembers) refuseDeadEnd(answer provider.Reading, body any, mustRefuse bool) error {
+	// Another status, such as a listed 404, is an answer by itself.
+	if answer.Status >= http.StatusMultipleChoices || body == nil {
+		return nil
+	}
+	deadEnd, how := findDeadEnd(m.paths, body)
+	// [answerMembers.refuseForeignAnswer] has judged the members at the top level.
+	if how == toValue || (how == toAbsentMember && len(deadEnd.Steps) <= 2) {
+		return nil
+	}
+	if mustRefuse {
+		return bilingual.Errorf(
+			`%s: %s finds nothing in the answer %.100s; if that is a real answer, test for it, or give the member a default such as "// null"`,
+			`%s: %s não encontra nada na resposta %.100s; se isso é uma resposta válida, teste esse caso, ou dê ao membro um padrão como "// null"`,
+			slips.AnswerMember, deadEnd, string(answer.Body))
+	}
+	m.lock.Lock()
+	defer m.lock.Unlock()
+	m.cutOff[deadEnd.String()] = true
+	return nil
+}
+
+// findDeadEnd returns a path without a default that leads nowhere, if no other path finds anything in the answer. The
+// program would then decide by nulls alone. A program that tests for the null has a path that ends at it.
+func findDeadEnd(paths []jq.OutlinePath, body any) (deadEnd jq.OutlinePath, how reach) {
+	how = toValue
+	for _, path := range paths {
+		reached := reachOf(path, body)
+		if reached >= toEmptyList && !isOnlyHolder(path, paths, body) {
+			return jq.OutlinePath{}, toValue
+		}
+		isFirstOrNull := how == toValue || (how == toAbsentMember && reached == toNull)
+		if reached < toEmptyList && isFirstOrNull && !hasDefaultWhereItEnds(path, body) {
+			deadEnd = path
+			how = reached
+		}
+	}
+	return deadEnd, how
+}
+
+// isOnlyHolder reports whether a path ends before the null that cuts another one off. That ".body.data" is there says
+// nothing about ".body.data.order.refunded".
+func isOnlyHolder(path jq.OutlinePath, others []jq.OutlinePath, body any) bool {
+	return slices.ContainsFunc(others, func(other jq.OutlinePath) bool {
+		depth := len(path.Steps)
+		if len(other.Steps) <= depth || beginningOf(other, depth).String() != path.String() {
+			return false
+		}
+		return reachOf(beginningOf(other, depth+1), body) != toNull && reachOf(other, body) == toNull
+	})
+}
+
+// hasDefaultWhereItEnds reports whether a default covers the last value that a path finds, or anything behind it.
+func hasDefaultWhereItEnds(path jq.OutlinePath, body any) bool {
+	found := len(path.Steps) - 1
+	for found > 1 && reachOf(beginningOf(path, found), body) != toValue {
+		found--
+	}
+	if reachOf(path, body) == toNull {
+		found--
+	}
+	for _, step := range path.Steps[found:] {
+		if step.HasDefault {
+			return true
+		}
+	}
+	return false
+}
+
+// CutOffMembers returns the paths that have found nothing in some answer, although other answers have had them.
+func (a *Asker) CutOffMembers() (paths []string) {
+	clients, _ := a.clients() // Without clients there were no answers.
+	for _, c := range clients {
+		c.members.lock.Lock()
+		unseen := slices.Concat(c.members.unseenPaths(true), c.members.unseenPaths(false))
+		for _, path := range slices.Sorted(maps.Keys(c.members.cutOff)) {
+			if !slices.Contains(unseen, path) {
+				paths = append(paths, path)
+			}
+		}
+		c.members.lock.Unlock()
+	}
+	return paths
+}
