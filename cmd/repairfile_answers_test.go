@@ -49,7 +49,7 @@ func (s *answeringShop) wantBodies(want string) {
 
 func TestP1_RepairFile_APartialBatchGoesToReview(t *testing.T) {
 	s := newAnsweringShop(t, `strict = "all"
-		rows = "select id, id / 5 as batch from orders"
+		rows = "select id, (id / 5)::text as batch from orders"
 		[[step]]
 		name = "mail"
 		per = "batch"
@@ -104,6 +104,7 @@ func TestP26_RepairFile_DoubtsAnUnlistedRoute(t *testing.T) {
 		s.edit(key, "")
 	}
 	s.edit("strict = 'all'", "strict = true")
+	s.repairs(exitDone, "")
 	wantPhrases(t, s.want(exitDone, s.args("--yes")...).out, "doubt:any-success")
 	s.wantGot("/mail", "k1:30")
 }
@@ -129,7 +130,8 @@ func TestP1_RepairFile_ANullIsNoEvidence(t *testing.T) {
 	s.wantRefunded("1:10")
 	s.edit("strict = 'all'", "strict = true")
 	s.suffers("1", `answers {"data": {"refunded": true}}`)
-	wantPhrases(t, s.run(s.args("--yes")...).out, "doubt:answer-member", ".body.data.refunded")
+	wantPhrases(t, s.want(exitDone, s.args()...).out, "doubt:answer-member", ".body.data.refunded")
+	s.want(exitDone, s.args("--yes")...)
 	s.wantRefunded("1:10 3:30")
 }
 

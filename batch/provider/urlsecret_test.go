@@ -48,7 +48,7 @@ func TestURL_KeysAreMasked(t *testing.T) {
 	asItIs := func(*Config) {}
 	ofRow := func(c *Config) {
 		c.Step = new(slips.Step)
-		c.Request = `{headers: {Authorization: "Bearer of-the-row"}}`
+		c.Request = `{headers: {Authorization: "Bearer of-the-recipient"}}`
 	}
 	asTokenURL := func(c *Config) {
 		c.TokenURL = c.URL
