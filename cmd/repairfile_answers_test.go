@@ -1,168 +1,145 @@
 package cmd
 
 import (
-	"encoding/json"
-	"fmt"
-	"io"
 	"net/http"
-	"net/http/httptest"
-	"slices"
 	"strings"
-	"sync"
 	"testing"
 )
 
-const allStrictRows = "strict = 'all'\nrows ="
+const afterNoon = ",2026-10-14T12:10:00Z"
 
-// answeringShop is a coupon shop with one step, whose provider answers by a function and notes each body.
-type answeringShop struct {
-	*couponShop
-	guard  sync.Mutex
-	bodies []string
+func TestP34_RepairFile_AcceptedDoubtHoldsForTheShownRows(t *testing.T) {
+	s := newCouponShop(t, "rows =", allStrictKey+"rows =", `\(.content.id):\(.content.cents)`, `\(.content.email)`)
+	s.onlyRefunds()
+	s.answer("k4", http.StatusUnprocessableEntity)
+	s.repairs(exitPartial, "doubt:equal-requests", "--yes")
+	s.want(exitPartial, s.args("--yes", "--accept", "doubt:equal-requests")...)
+	s.answer("k4", http.StatusOK)
+	s.review("resend", "--all")
+	s.looksAndRepairs(exitDone, "")
+	s.wantGot("/refund", "k1 k1 k2 k2 k3 k3 k4 k4")
+
+	s.exec(`insert into orders (id, email, cents) values (9, 'k5', 1), (10, 'k5', 1)`)
+	s.looksAndRepairs(exitPartial, "doubt:equal-requests")
 }
 
-func newAnsweringShop(t *testing.T, file string, answer func(r *http.Request, body string) (int, string)) *answeringShop {
-	t.Helper()
-	s := &answeringShop{couponShop: newCouponShop(t)}
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		body, _ := io.ReadAll(r.Body)
-		s.guard.Lock()
-		defer s.guard.Unlock()
-		s.bodies = append(s.bodies, string(body))
-		status, text := answer(r, string(body))
-		w.WriteHeader(status)
-		fmt.Fprint(w, text)
-	}))
-	t.Cleanup(server.Close)
-	s.write(strings.ReplaceAll(file, "HOST", server.URL))
-	return s
+func TestP34_RepairFile_ExportIsGivenOnce(t *testing.T) {
+	s := newShopWithLog(t)
+	export := seedFile(t, "export.csv", "Order,Date", "1"+afterNoon)
+	bare := []string{"repair", s.path, "--canary", "1"}
+	with := append([]string{"repair", s.path, "--sent", export}, bare[2:]...)
+	s.atTerminal(narrow, with...).answers("export complete", "y", "canary of 1", "y", "the rest", "n").ends(exitPartial)
+	s.atTerminal(narrow, with...).answers("the rest", "n").ends(exitPartial)
+	s.want(exitDone, append(with, "--export", "csv")...)
+	s.want(exitDone, append(bare, "--yes")...)
+	s.wantGot("/refund", "2:20 3:30 4:40")
+
+	s.edit("id < 5", "id < 6")
+	s.want(exitUsage, bare...)
+	s.atTerminal(narrow, with...).answers("export complete", "y", "Carry this out", "y").ends(exitDone)
+	s.wantGot("/refund", "2:20 3:30 4:40 5:50")
 }
 
-func (s *answeringShop) wantBodies(want string) {
-	s.t.Helper()
-	s.guard.Lock()
-	defer s.guard.Unlock()
-	if got := strings.Join(slices.Sorted(slices.Values(s.bodies)), " "); got != want {
-		s.t.Errorf("the provider has got %q, want %q", got, want)
-	}
+func TestP34_RepairFile_PassedCanaryNeedsNoSecondYes(t *testing.T) {
+	s := newCouponShop(t, "order by id", "and by_card order by id")
+	s.onlyRefunds()
+	s.exec(`update orders set by_card = id < 4`)
+	s.sits("--canary", "1").answers("canary of 1", "y", "the rest", "y").ends(exitDone)
+	s.exec(`update orders set by_card = id < 7`)
+	s.sits("--canary", "1").answers("Carry this out for 3 rows", "y").ends(exitDone)
+
+	s.exec(`update orders set by_card = true`)
+	s.edit("[422]", "[402, 422]", rightAmount, `:\(.content.cents + 0)"`)
+	s.sits("--canary", "1").answers("canary of 1", "y", "the rest", "y").ends(exitDone)
+	s.wantGot("/refund", allRefunds)
 }
 
-func TestP1_RepairFile_APartialBatchGoesToReview(t *testing.T) {
-	s := newAnsweringShop(t, `strict = "all"
-		rows = "select id, (id / 5)::text as batch from orders"
-		[[step]]
-		name = "mail"
-		per = "batch"
-		like = "postmark"
-		url = "HOST/email/batch"
-		request = '{body: [.content.rows[].id] | sort}'`,
-		func(_ *http.Request, body string) (int, string) {
-			items := slices.Repeat([]any{map[string]any{"ErrorCode": 0, "Message": "OK", "MessageID": "m"}}, 4)
-			if body == "[5,6,7,8]" {
-				items[1] = map[string]any{"ErrorCode": 406, "Message": "Inactive recipient"}
-			}
-			answer, _ := json.Marshal(items)
-			return http.StatusOK, string(answer)
-		})
-	for range 2 {
-		wantPhrases(t, s.want(exitPartial, s.args("--yes", "--canary", "0")...).out, "1 accepted", "1 uncertain")
-	}
-	key := s.text(`select chave from efeito_aplicado where estado = 'incerto'`)
-	wantPhrases(t, s.want(exitDone, "review", "show", key).out, "#2: 406 Inactive recipient")
-	s.wantBodies("[1,2,3,4] [5,6,7,8]")
-}
-
-func TestP1_RepairFile_AnExpiredTokenCostsNoDecision(t *testing.T) {
-	hasExpiredFor := map[string]bool{}
-	s := newAnsweringShop(t, `rows = "select id from orders where id < 4"
-		[[step]]
-		name = "post"
-		like = "slack"
-		rate = 0
-		url = "HOST/api/chat.postMessage"
-		request = '{body: .content.id}'`,
-		func(_ *http.Request, body string) (int, string) {
-			if !hasExpiredFor[body] {
-				hasExpiredFor[body] = true
-				return http.StatusOK, `{"ok": false, "error": "token_expired"}`
-			}
-			return http.StatusOK, `{"ok": true, "ts": "1.2"}`
-		})
-	s.repairs(exitDone, "", "--yes", "--canary", "0")
-	s.wantBodies("1 1 2 2 3 3")
-}
-
-func TestP26_RepairFile_DoubtsAnUnlistedRoute(t *testing.T) {
-	s := newCouponShop(t, "rows =", allStrictRows, "order by id", "and id < 3", `per = "email"`, "per = 'email'\nlike = 'stripe'")
-	wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "doubt:any-success", "in step mail", "every 2xx answer")
-	s.wantGot("/refund", "")
-	for _, key := range []string{"receipt = 'id'", "refused_answers = ['no']", "answer = 'null'"} {
-		s.edit("like =", key+"\nlike =")
-		if out := s.want(exitDone, s.args()...).out; strings.Contains(out, "doubt:") {
-			t.Errorf("%s is doubted:\n%s", key, out)
-		}
-		s.edit(key, "")
-	}
-	s.edit("strict = 'all'", "strict = true")
-	s.repairs(exitDone, "")
-	wantPhrases(t, s.want(exitDone, s.args("--yes")...).out, "doubt:any-success")
-	s.wantGot("/mail", "k1:30")
-}
-
-func TestRepairFile_TheCanaryNamesATestKey(t *testing.T) {
-	s := newCouponShop(t, `receipt = "id"`, "receipt = 'id'\nsecret = 'env:SANDBOX'")
-	s.env = append(s.env, "SANDBOX=Bearer sk_test_made_up")
-	printed := s.want(exitDone, s.args("--yes")...)
-	wantPhrases(t, printed.out, "step refund runs in test mode: its secret is a test key")
-	if strings.Count(printed.out, "test mode") != 1 || strings.Contains(printed.out+printed.errout, "made_up") {
-		t.Errorf("the secret is printed, or the warning is repeated:\n%s", printed.out)
-	}
-}
-
-func TestP1_RepairFile_ANullIsNoEvidence(t *testing.T) {
-	s := newReadingShop(t, "rows =", allStrictRows, "order by id", "and id < 4",
-		".content.owed - .body.amount_refunded", "if .body.data.refunded then 0 else .content.owed end")
-	for charge, data := range map[string]string{"1": `{"refunded": false}`, "2": `{"refunded": true}`, "3": "null"} {
-		s.suffers(charge, `answers {"data": `+data+"}")
-	}
-	wantPhrases(t, s.want(exitDone, s.args()...).out, "doubt:answer-member", `{"data": null}`)
+func TestP34_Review_ShortKindNamesOneStep(t *testing.T) {
+	s := newCouponShop(t)
+	s.answer("5:50", http.StatusUnprocessableEntity)
 	s.want(exitPartial, s.args("--yes")...)
-	s.wantRefunded("1:10")
-	s.edit("strict = 'all'", "strict = true")
-	s.suffers("1", `answers {"data": {"refunded": true}}`)
-	wantPhrases(t, s.want(exitDone, s.args()...).out, "doubt:answer-member", ".body.data.refunded")
-	s.want(exitDone, s.args("--yes")...)
-	s.wantRefunded("1:10 3:30")
+	s.prints(keyOfStep(5, "refund"), exitDone, "effects", "--kind", "refund")
+	s.edit("refund_id is null", "id = 5", "URL/refund", "URL/other")
+	s.want(exitPartial, s.copyAs("second").args("--yes")...)
+	discarding := s.want(exitDone, "review", "discard", "--all", "--kind", "refund", "--note", "which?")
+	wantPhrases(t, discarding.out+discarding.errout, "discarded: 0", "coupon.refund, second.refund")
 }
 
-func TestRepairFile_MasksAKeyInItsURLs(t *testing.T) {
-	s := newAnsweringShop(t, `rows = "select id from orders where id < 3"
-		[[read]]
-		url = "HOST/read?api_key=hidden-of-read"
-		request = '{query: {id: .content.id}}'
-		columns = '{link: .body.link}'
-		[[step]]
-		name = "refund"
-		url = "HOST/refund?api_key=hidden-of-step"`,
-		func(r *http.Request, _ string) (int, string) {
-			status := http.StatusNotFound
-			if r.URL.Query().Get("id") == "1" {
-				status = http.StatusOK
-			}
-			return status, fmt.Sprintf(`{"link": %q}`, r.RequestURI)
-		})
-	var kept string
-	for _, args := range [][]string{
-		s.args("--yes", "--verbose"), s.args("--json"), {"repair", s.path, "--export", "csv"},
-		{"config", "check", "--config", s.path}, {"review", "show", keyOfStep(1, "refund")},
-	} {
-		printed := s.run(args...)
-		kept += printed.out + printed.errout
+func TestP34_RepairFile_WrongExportIsTakenBack(t *testing.T) {
+	s := newShopWithLog(t)
+	s.edit(strictKey, allStrictKey)
+	wrong := s.withExport("Order,Date", "1"+afterNoon, "2"+afterNoon, "3"+afterNoon)
+	right := s.withExport("Order,Date", "1"+afterNoon)
+	s.prints("--forget-sent", exitDone, s.args(wrong[1:]...)...)
+	stop := s.want(exitPartial, s.args(right...)...).out
+	wantPhrases(t, stop, "doubt:other-export", right[3])
+	s.prints("3 steps no longer count as sent", exitDone, s.args("--forget-sent")...)
+	s.prints("nothing was taken back", exitRefused, s.args("--forget-sent")...)
+	s.want(exitDone, s.args(right[1:]...)...)
+	s.repairs(exitDone, "", right...)
+	s.wantGot("/refund", "2:20 3:30 4:40")
+
+	s.prints("nothing was taken back", exitRefused, s.args("--forget-sent")...)
+	s.wantExported("refund outcome", "sent-before done done done")
+	s.want(exitDone, "verify")
+}
+
+func TestP34_RepairFile_ApprovalKeepsTheExport(t *testing.T) {
+	s := newShopWithLog(t)
+	s.want(exitDone, s.args(s.withExport("Order,Date", "1"+afterNoon)[1:]...)...)
+	s.withFile().want(exitDone, "replay", "approve", "coupon.rows-1")
+	s.prints("nothing was taken back", exitRefused, s.args("--forget-sent")...)
+	s.wantText(`select evento_id from efeito_aplicado`, "coupon/1")
+}
+
+func TestP34_RepairFile_ForgottenExportReopensWhatItHasSettled(t *testing.T) {
+	s := newShopWithLog(t)
+	s.answer("4:40", http.StatusInternalServerError)
+	s.want(exitPartial, s.args(s.withExport("Order,Date", "1"+afterNoon)...)...)
+	s.endQuarantines()
+	s.run(s.args(s.withExport("Order,Date", "1"+afterNoon, "4"+afterNoon)[1:]...)...)
+	stateSQL := `select string_agg(estado, ' ' order by chave) from efeito_aplicado`
+	s.wantText(stateSQL, "concluido concluido concluido concluido")
+	s.want(exitDone, s.args("--forget-sent")...)
+	s.wantText(stateSQL, "concluido concluido concluido incerto")
+	s.want(exitPartial, "status")
+	s.want(exitDone, "verify", "--chain")
+}
+
+func TestP34_RepairFile_LookSparesAnOpenUndo(t *testing.T) {
+	s := newCouponShop(t, "refused_statuses = [422]", reversal+"\nrefused_statuses = [422]")
+	s.repairs(exitDone, "", "--yes", "--canary", "0")
+	s.answer("re_8", http.StatusUnprocessableEntity)
+	s.want(exitPartial, s.args("--undo", "--yes", "--canary", "0")...)
+	before := s.run("repair", "--list").out + strings.Join(s.exported("account"), " ")
+	s.prints("An undo of this repair is open", exitPartial, s.args()...)
+	if after := s.run("repair", "--list").out + strings.Join(s.exported("account"), " "); after != before {
+		t.Errorf("a look has changed\n%s\ninto\n%s", before, after)
 	}
-	kept += s.text(`select string_agg(query_to_xml(format('table %s', oid::regclass), false, false, '')::text, '')
-		from pg_class where relkind = 'r' and relnamespace = current_schema()::regnamespace`)
-	wantPhrases(t, kept, "/read?api_key=***", "/refund?api_key=***")
-	if at := strings.Index(kept, "hidden-of"); at >= 0 {
-		t.Errorf("a key is kept: %.400s", kept[max(at-200, 0):])
-	}
+	s.answer("re_8", http.StatusOK)
+	s.sits("--undo").answers("undo of refund: 1 refused", "resend", noteQuestion, "", "Carry this out", "y").ends(exitDone)
+	s.wantGot("/reverse", "re_1 re_2 re_3 re_4 re_5 re_6 re_7 re_8")
+	s.wantGot("/refund", allRefunds)
+}
+
+func TestP34_RepairFile_StopsBeforeARecovery(t *testing.T) {
+	s := newCouponShop(t)
+	s.exec(`select efeito_continuidade_vista()`)
+	s.prints("only the plan", exitDone, s.args()...)
+	s.exec(`update efeito_continuidade set linha = linha + 1`)
+	s.prints("reprise recover", exitDone, s.args()...)
+	s.repairs(exitPartial, "restore", "--yes")
+	s.wantText(`select count(*)::text from reprocessamento where modo = 'aplicar'`, "0")
+}
+
+func TestP34_RepairFile_RedoWithoutASecretStoresNothing(t *testing.T) {
+	s := newPaymentShop(t)
+	s.repairs(exitDone, "", "--yes")
+	s.exec(`update orders set refund_id = null where id = 8`)
+	usual := s.env
+	s.env = nil
+	s.prints("STRIPE", exitUsage, s.args("--redo", "--yes")...)
+	s.env = usual
+	s.repairs(exitPartial, "returned-rows=8", "--yes")
+	s.wantRefunded(allRefunds)
 }

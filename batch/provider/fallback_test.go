@@ -37,14 +37,15 @@ func TestP1_Like_APartialBatchIsUncertain(t *testing.T) {
 
 func TestLike_OwnKeysOutrankTheFallback(t *testing.T) {
 	const expired = `200 {"ok": false, "error": "token_expired"}`
+	const batch = "/email/batch"
 	const slack = "/api/chat.postMessage"
 	for _, tried := range []struct {
 		Config
 		answer, want string
 	}{
-		{Config{Like: "postmark", URL: "/email/batch", Answer: `{receipt: "own"}`}, `200 [{"ErrorCode": 406}]`, "accepted own"},
-		{Config{Like: "postmark", URL: "/email/batch", Answer: "null"}, `200 [{"ErrorCode": 406}]`, "accepted"},
-		{Config{Like: "postmark", URL: "/email/batch", Answer: "{uncertain: true}"}, "422", "uncertain"},
+		{Config{Like: "postmark", URL: batch, Answer: `{receipt: "own"}`}, `200 [{"ErrorCode": 406}]`, "accepted own"},
+		{Config{Like: "postmark", URL: batch, Answer: "null"}, `200 [{"ErrorCode": 406}]`, "accepted"},
+		{Config{Like: "postmark", URL: batch, Answer: "{uncertain: true}"}, "422", "uncertain"},
 		{Config{Like: "hubspot", URL: "/crm/v3/objects/contacts"}, "409", "refused"},
 		{Config{Like: "hubspot", URL: "/crm/v3/objects/contacts", Answer: "{receipt: 7}"}, "409 {}", "done 7"},
 		{Config{Like: "hubspot", URL: "/crm/v3/objects/contacts", RefusedStatuses: []int{400}}, "409", "uncertain"},
@@ -83,7 +84,8 @@ func TestStep_StopsAtEqualErrorsOfASuccess(t *testing.T) {
 		}
 		// The line replaces the contract's list, so it must have all of that.
 		stop := fmt.Sprint(p.StopOf("apply"))
-		if stops := strings.Contains(stop, "token_expired") && strings.Contains(stop, "=unheard_of"); stops != isAllStrict {
+		stops := strings.Contains(stop, "token_expired") && strings.Contains(stop, "=unheard_of")
+		if stops != isAllStrict {
 			t.Errorf("got %s where IsAllStrict is %t", stop, isAllStrict)
 		}
 	}

@@ -93,13 +93,15 @@ var documentedProviders = map[string]struct {
 	"slack": {"/api/chat.postMessage", "", "Authorization: Bearer a:b", "", map[string]string{
 		`200 {"ok": true, "ts": "1.2"}`: "done 1.2", `200 {"ok": false, "error": "channel_not_found"}`: "refused",
 		`200 {"ok": false, "error": "internal_error"}`: "uncertain", `200 {"ok": false, "error": "ratelimited"}`: "not sent",
-		`200 {"ok": false, "error": "token_expired"}`: "not sent", `200 {"ok": false, "error": "token_revoked"}`: "not sent",
-		`200 {"ok": false, "error": "invalid_blocks"}`: "refused", `200 {"ok": false, "error": "fatal_error"}`: "uncertain",
+		`200 {"ok": false, "error": "token_expired"}`:     "not sent",
+		`200 {"ok": false, "error": "token_revoked"}`:     "not sent",
+		`200 {"ok": false, "error": "invalid_blocks"}`:    "refused",
+		`200 {"ok": false, "error": "fatal_error"}`:       "uncertain",
 		`200 {"ok": false, "error": "restricted_action"}`: "refused", `503 {"error": "token_expired"}`: "uncertain",
 	}},
 	"hubspot": {"/crm/v3/objects/contacts/batch/upsert", "", "Authorization: Bearer a:b", "", map[string]string{
-		`200 {"status": "COMPLETE", "results": [{"id": "7"}]}`: "done 7", "400": "refused", "477": "not sent", "409": "uncertain",
-		`207 {"results": [{"id": "7"}], "errors": [{"status": "error"}]}`: "uncertain",
+		`200 {"status": "COMPLETE", "results": [{"id": "7"}]}`: "done 7", "400": "refused", "477": "not sent",
+		`207 {"results": [{"id": "7"}], "errors": [{"status": "error"}]}`: "uncertain", "409": "uncertain",
 	}},
 }
 

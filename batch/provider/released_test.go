@@ -30,7 +30,8 @@ func TestP13_Like_KeepsTheReleasedKeys(t *testing.T) {
 				c.Contract().StoresRefusals)
 		}
 		if digest := fmt.Sprintf("%.4x", sha256.Sum256(keys)); digest != released.digest {
-			t.Errorf("%s has the digest %s, so write its new facts with fallback = true:\n%s", released.path, digest, keys)
+			t.Errorf("%s has the digest %s, so write its new facts with fallback = true:\n%s",
+				released.path, digest, keys)
 		}
 	}
 }

@@ -17,7 +17,7 @@ func TestExplainTestMode(t *testing.T) {
 		answer, want string
 	}{
 		{Config{Secret: "env:TEST_KEY"}, "{}", "its secret is a test key"},
-		{Config{Headers: map[string]secret.Ref{"Authorization": "Bearer rk_test_made_up"}}, "{}", "its secret is a test key"},
+		{Config{Headers: map[string]secret.Ref{"Authorization": "Bearer rk_test_a"}}, "{}", "its secret is a test key"},
 		{Config{Secret: "env:LIVE_KEY"}, `{"livemode": false}`, "its answer has livemode=false"},
 		{Config{Like: "stripe", URL: "/v1/transfers"}, long, "its answer has livemode=false"},
 		{Config{Secret: "env:LIVE_KEY"}, `{"livemode": true}`, "<nil>"},

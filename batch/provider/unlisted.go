@@ -97,8 +97,8 @@ func (c Config) explainUnlistedError(code string) error {
 	return bilingual.Errorf(
 		"the provider has answered with the error %s, which the file does not list. Only if it promises that it does "+
 			"nothing then, give the step this line: not_sent_answers = %s",
-		"o provedor respondeu com o erro %s, que o arquivo não lista. Só se ele promete que nada faz nesse caso, dê ao "+
-			"passo esta linha: not_sent_answers = %s",
+		"o provedor respondeu com o erro %s, que o arquivo não lista. Só se ele promete que nada faz nesse caso, "+
+			"dê ao passo esta linha: not_sent_answers = %s",
 		code, strings.ReplaceAll(string(list), `","`, `", "`))
 }
 

@@ -5,7 +5,7 @@
 // paths, because one provider may deduplicate a refund and repeat a cancellation.
 //
 // A replay stores the keys that a contract gives to its provider, and no host with other values may work on it. So a
-// released contract never changes those keys, except for the rate. It learns further answers from facts with "fallback".
+// released contract never changes those keys, except for the rate. It learns more answers from facts with "fallback".
 package contracts
 
 import (
