@@ -96,3 +96,17 @@ func TestP26_Ask_AnEmptyListRaisesNoDoubt(t *testing.T) {
 		}
 	}
 }
+
+func TestAsk_AListedStatusIsAnAnswerByItself(t *testing.T) {
+	asker := askerWith(t, `if .body.data.refunded then "refunded" else {} end`,
+		func(w http.ResponseWriter, _ *http.Request) {
+			w.WriteHeader(http.StatusNotFound)
+			fmt.Fprint(w, `{"data": null}`)
+		})
+	asker.file.Strictness = slips.StrictAll
+	asker.file.Reads[0].Provider.DoneStatuses = []int{http.StatusNotFound}
+	results, err := asker.Ask(t.Context(), []json.RawMessage{[]byte(`{"id": 1}`)}, func(Result) {})
+	if err != nil || !results[0].IsWanted() {
+		t.Errorf("got %+v and %v", results, err)
+	}
+}
