@@ -154,8 +154,10 @@ func TestRepairFile_MasksAKeyInItsURLs(t *testing.T) {
 		})
 	var kept string
 	for _, args := range [][]string{
-		s.args("--yes", "--verbose"), s.args("--json"), {"repair", s.path, "--export", "csv"},
-		{"config", "check", "--config", s.path}, {"review", "show", keyOfStep(1, "refund")},
+		s.args("--yes", "--verbose"), s.args("--json"),
+		{"repair", s.path, "--export", "csv"},
+		{"config", "check", "--config", s.path},
+		{"review", "show", keyOfStep(1, "refund")},
 	} {
 		printed := s.run(args...)
 		kept += printed.out + printed.errout
