@@ -3,6 +3,7 @@ package decode
 import (
 	"bytes"
 	"cmp"
+	"regexp"
 	"time"
 
 	"reprise.dev/reprise/batch/importer/value"
@@ -32,7 +33,7 @@ func (d *Decoder) instant(text []byte) (value.Instant, *value.Fault) {
 			f.stop = cmp.Or(f.stop, f.dates.see(text, only, d.Dates))
 		}
 	}
-	at, f := d.Dates.Instant(text, d.Zone)
+	at, f := d.orderFor(text).Instant(text, d.Zone)
 	if f != nil && d.Ordered {
 		if first, second, is := when.Repeated(text, d.Zone); is {
 			d.repeated = [2]int64{first.UnixMicro(), second.UnixMicro()}
@@ -40,6 +41,24 @@ func (d *Decoder) instant(text []byte) (value.Instant, *value.Fault) {
 		}
 	}
 	return at, f
+}
+
+var dottedDate = regexp.MustCompile(`^\d\d?\.\d\d?\.\d\d`)
+
+// orderFor takes a date with dots in a provider's list to begin with the day, unless a person or the file says otherwise.
+// No country writes it the other way. If a file does so all the same, its first such date stops the reading.
+func (d *Decoder) orderFor(text []byte) value.Dates {
+	f := d.file
+	if d.Dates != "" || f == nil || !f.source.IsProviderList || f.dates.isScout || !dottedDate.Match(text) {
+		return d.Dates
+	}
+	if _, fault := value.DayFirst.Instant(text, time.UTC); fault != nil && f.stop == nil {
+		if _, fault := value.MonthFirst.Instant(text, time.UTC); fault == nil {
+			f.stop = bilingual.Errorf("%q begins with the month, although it has dots: use --dates month-first",
+				"%q começa com o mês, embora tenha pontos: use --dates month-first", value.Excerpt(text))
+		}
+	}
+	return value.DayFirst
 }
 
 // orderOf recognises a text that begins like 14/10/, and returns the only order that it can have, if there is one.

@@ -28,6 +28,7 @@ func (s *Source) Ahead() (*Source, error) {
 	if ahead == nil {
 		return nil, err
 	}
+	ahead.IsProviderList = s.IsProviderList
 	if s.Values != nil {
 		ahead.Values = &Values{Source: ahead, List: s.Values.List}
 	}
@@ -52,6 +53,11 @@ func (s *Source) Assumed() (list []error) {
 		list = append(list, bilingual.Errorf(
 			"the header of %s is line %d; what is above it was skipped",
 			"o cabeçalho de %s é a linha %d; o que vem acima foi pulado", s.Name, s.Table.titled))
+	}
+	if s.Table != nil && s.Table.totals.line > 0 {
+		list = append(list, bilingual.Errorf(
+			"line %d of %s was skipped as a row of totals",
+			"a linha %d de %s foi pulada, por ser uma linha de totais", s.Table.totals.line, s.Name))
 	}
 	return list
 }

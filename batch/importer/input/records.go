@@ -46,10 +46,11 @@ func (c *Records) Record() (fields [][]byte, l Line, f *value.Fault, err error) 
 		return nil, l, TooLong(), nil
 	}
 	if c.Escapes {
-		return copied(l.Text), l, nil, nil
+		return c.unmarked(copied(l.Text)), l, nil, nil
 	}
 	taken, size := []Line{l}, len(l.Text)
 	p := csvParser{buf: make([]byte, 0, len(l.Text)), comma: c.Comma, spaced: c.Spaced}
+	p.hasFormulas = c.Source.IsProviderList
 	if p.comma == 0 {
 		p.comma = ','
 	}
@@ -82,7 +83,7 @@ func (c *Records) Record() (fields [][]byte, l Line, f *value.Fault, err error) 
 	if len(taken) > 1 {
 		l = joined(taken)
 	}
-	return p.fields(), l, nil, nil
+	return c.unmarked(p.fields()), l, nil, nil
 }
 
 // copied returns the fields of a line in COPY's text format.
@@ -136,6 +137,8 @@ type csvParser struct {
 
 	comma  byte
 	spaced bool
+	// hasFormulas lets a field such as ="007" pass as it is written.
+	hasFormulas bool
 }
 
 type csvState int
@@ -199,7 +202,8 @@ func (p *csvParser) inText() bool {
 	if n := len(p.ends); n > 0 {
 		field = field[p.ends[n-1]:]
 	}
-	return len(bytes.TrimRight(field, " \t=")) > 0
+	isFormula := p.hasFormulas && string(bytes.TrimSpace(field)) == "="
+	return isFormula || len(bytes.TrimRight(field, " \t=")) > 0
 }
 
 func (p *csvParser) newline(end string) { p.buf = append(p.buf, end...) }

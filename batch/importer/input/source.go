@@ -51,6 +51,10 @@ type Source struct {
 	pipe    *pipe
 	plain   bool // lines reads the stored bytes themselves
 
+	// IsProviderList says that the file lists what a provider has done, and has no events. Its table may then end with
+	// a row of totals, and have ids such as ="007" or '007. Its dates with dots begin with the day.
+	IsProviderList bool
+
 	encoding encoding
 	regular  bool // a file that can be opened once more
 	unhashed bool

@@ -25,6 +25,10 @@ type Table struct {
 	// The arguments of [Source.AsTable].
 	given []string
 	isRow func([][]byte) []string
+
+	totals totals
+	// afterTotals is the record that has shown a row of totals not to be the last one.
+	afterTotals *record
 }
 
 type record struct {
@@ -69,6 +73,7 @@ func (s *Source) AsTable(names []string, isRow func([][]byte) []string) (*Table,
 	if t.Names != nil {
 		if header, _ := t.header(fields); !header {
 			t.first = []record{{fields, l, nil}}
+			t.totals.add(fields)
 		}
 		return t, nil
 	}
@@ -126,8 +131,16 @@ func (t *Table) Next() ([][]byte, Line, *value.Fault, error) {
 	return t.next()
 }
 
-// next passes over rows without any value, as spreadsheets leave them, and over the headers of tables that were joined.
 func (t *Table) next() ([][]byte, Line, *value.Fault, error) {
+	if t.Source.IsProviderList {
+		return t.nextOfList()
+	}
+	return t.nextFilled()
+}
+
+// nextFilled passes over rows without any value, as spreadsheets leave them, and over the headers of tables that were
+// joined.
+func (t *Table) nextFilled() ([][]byte, Line, *value.Fault, error) {
 	for {
 		fields, l, fault, err := t.Record()
 		if err != nil || fault != nil {

@@ -9,6 +9,7 @@ import (
 	"reprise.dev/reprise/batch/importer/decode"
 	"reprise.dev/reprise/batch/importer/value"
 	"reprise.dev/reprise/batch/internal/seeding/outcome"
+	receipts "reprise.dev/reprise/batch/internal/seeding/receipt"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -123,7 +124,7 @@ func (x *export) receipt(c *decode.Document, kind string) []byte {
 		return nil
 	case v.Type == gjson.String:
 		c.Unrounded([]byte(text))
-		return gjson.AppendJSONString(nil, text)
+		return gjson.AppendJSONString(nil, receipts.AsAnswered(column.From, text))
 	}
 	return []byte(v.Raw)
 }

@@ -1,10 +1,8 @@
 package mapping
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/tidwall/gjson"
 
@@ -12,12 +10,11 @@ import (
 	"reprise.dev/reprise/batch/internal/seeding/heading"
 )
 
-// Some exports have the date, the time of day and the zone in columns of their own, and others have only a date.
+// Some exports have the date and the time of day in columns of their own, and others have only a date.
 
 var (
 	clockName = regexp.MustCompile(`^(send|sent|created|transaction|local)?(time|timeofday|hora|horario|zeit|uhrzeit|heure)$`)
 	clockForm = regexp.MustCompile(`^\d\d?:\d\d(:\d\d(\.\d+)?)?( ?[AaPp][Mm])?$`)
-	zoneName  = regexp.MustCompile(`^(timezone|tz|fuso|fusohorario|zeitzone)$`)
 	dateSigns = regexp.MustCompile(`^[^:]+[-/. ][^:]+[-/. ][^:T]+$`)
 )
 
@@ -48,7 +45,7 @@ func onlyDate(line gjson.Result) string {
 }
 
 // splitTime is a time that a line has in several cells.
-type splitTime struct{ date, clock, zone string }
+type splitTime struct{ date, clock string }
 
 // splitTimeOf completes a cell that has only a date, or only a time of day. For any other its date is empty.
 func (x *export) splitTimeOf(line gjson.Result, text string) (parts splitTime) {
@@ -57,10 +54,7 @@ func (x *export) splitTimeOf(line gjson.Result, text string) (parts splitTime) {
 		if len(names) != 1 {
 			return ""
 		}
-		x.read[gjson.Escape(names[0])] = true
-		if !slices.Contains(x.timeParts, names[0]) {
-			x.timeParts = append(x.timeParts, names[0])
-		}
+		x.useAsTimePart(names[0])
 		return texts[0]
 	}
 	const longestPart = len("September 30, 2026")
@@ -73,23 +67,13 @@ func (x *export) splitTimeOf(line gjson.Result, text string) (parts splitTime) {
 		isClock := func(stem, text string) bool { return clockName.MatchString(stem) && clockForm.MatchString(text) }
 		parts = splitTime{date: text, clock: take(isClock)}
 	}
-	if parts.clock != "" {
-		parts.zone = take(func(stem, _ string) bool { return zoneName.MatchString(stem) })
-	}
 	return parts
 }
 
-// zoneOffsets has common abbreviations, as PostgreSQL reads them by default.
-var zoneOffsets = map[string]string{
-	"PST": "-08:00", "PDT": "-07:00", "EST": "-05:00", "EDT": "-04:00", "BRT": "-03:00", "CET": "+01:00", "CEST": "+02:00",
-}
-
-// joined leaves out a zone that cannot be read. A person then has to name it.
-func (t splitTime) joined() string {
-	local := strings.TrimSpace(t.date + " " + t.clock)
-	zoned := local + " " + cmp.Or(zoneOffsets[strings.ToUpper(t.zone)], t.zone)
-	if _, isTime := instantInAnyOrder(zoned); isTime && t.zone != "" {
-		return zoned
+// useAsTimePart keeps a column from passing for unused, or for one that may show an outcome.
+func (x *export) useAsTimePart(name string) {
+	if !slices.Contains(x.timeParts, name) {
+		x.read[gjson.Escape(name)] = true
+		x.timeParts = append(x.timeParts, name)
 	}
-	return local
 }

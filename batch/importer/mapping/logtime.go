@@ -78,15 +78,24 @@ func (x *export) timeOfLine(c *decode.Document, line *outcome.Line) value.Instan
 	if column.Unit == "" && isEpoch(text) {
 		return c.Epoch(gjson.Result{Type: gjson.Number, Raw: text}, epochUnits...)
 	}
+	if column.DayFirst {
+		c.D.Dates = value.DayFirst
+	}
 	parts := x.splitTimeOf(c.Result, text)
 	if parts.date != "" {
-		text = parts.joined()
+		text = strings.TrimSpace(parts.date + " " + parts.clock)
 		line.IsWholeDay = parts.clock == ""
 	}
-	if c.D.Zone == nil && strings.Contains(strings.ToUpper(column.From), "(UTC)") {
+	isNamedUTC := strings.Contains(strings.ToUpper(column.From), "(UTC)")
+	if parts.clock != "" || (!line.IsWholeDay && !isNamedUTC) {
+		if zone := x.zoneCellOf(c.Result, column.From); zone != "" && lacksZone(text) {
+			return x.timeInZone(c, text, zone)
+		}
+	}
+	if c.D.Zone == nil && isNamedUTC {
 		c.D.Zone = time.UTC
 	}
-	if c.D.Zone == nil && x.hasFoundTime && parts.zone == "" && lacksZone(text) {
+	if c.D.Zone == nil && x.hasFoundTime && lacksZone(text) {
 		c.D.Zone = time.UTC
 		x.hasAssumedZone = true
 		c.D.Count(bilingual.Errorf("the times of %s have no zone, and were read as UTC",
@@ -95,13 +104,6 @@ func (x *export) timeOfLine(c *decode.Document, line *outcome.Line) value.Instan
 	line.HasAssumedZone = x.hasAssumedZone
 	if parts.date == "" || line.IsWholeDay {
 		return column.instant(c)
-	}
-	if c.D.Zone == nil && parts.zone != "" && lacksZone(text) {
-		c.Fail(value.CodeNoZone, "the time zone %q is not known", "o fuso %q não é conhecido", value.Excerpt(parts.zone))
-		return value.Instant{}
-	}
-	if column.DayFirst {
-		c.D.Dates = value.DayFirst
 	}
 	return c.Moment(gjson.Result{Type: gjson.String, Str: text})
 }
