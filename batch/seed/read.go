@@ -12,10 +12,11 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/importer/decode"
-	"reprise.dev/reprise/batch/importer/formats"
 	"reprise.dev/reprise/batch/importer/input"
 	"reprise.dev/reprise/batch/importer/mapping"
 	"reprise.dev/reprise/batch/importer/value"
+	"reprise.dev/reprise/batch/internal/seeding/heading"
+	"reprise.dev/reprise/batch/internal/seeding/listfile"
 	"reprise.dev/reprise/batch/internal/seeding/outcome"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
@@ -37,37 +38,28 @@ type reader struct {
 	total       int64 // bytes of all files; 0 is unknown
 	read        int64 // of finished files
 	past        decode.Past
-	ended       bool // a file was the last page of a list
-	lists       pagedLists
+	pages       listfile.Pages
 	failedLines []int64 // by file
 }
 
 func (r *reader) file(ctx context.Context, name string) error {
-	s, err := input.Open(ctx, name, r.stdin())
-	if err != nil {
-		return foreign(name, err)
+	how := listfile.Options{
+		Command: "reprise ledger seed", Stdin: r.stdin(), Encoding: r.Encoding, Columns: r.Columns, IsOfLine: r.isOfLine,
 	}
-	defer s.Close()
-	s.Once()
-	if err := s.SetEncoding(r.Encoding); err != nil {
+	if r.Mapping != nil {
+		how.List = r.Mapping.Events
+	}
+	opened, err := listfile.Open(ctx, name, how)
+	if err != nil {
 		return err
 	}
-	head, err := s.Head()
-	if err != nil {
-		return foreign(name, err)
-	}
+	s := opened.Source
+	defer s.Close()
 	r.failedLines = append(r.failedLines, 0)
-	if isEmptyPage(head) {
-		r.lists.hasEmptyPage = true
+	if opened.IsEmptyPage {
+		r.pages.AddEmpty()
 		sum, err := s.Sum()
 		r.report.Files = append(r.report.Files, File{Name: name, SHA256: sum})
-		return err
-	}
-	list := ""
-	if r.Mapping != nil {
-		list = r.Mapping.Events
-	}
-	if err := formats.Shape(s, list, r.Columns); err != nil {
 		return err
 	}
 	if err := keysAlone(s, r.Columns); err != nil {
@@ -92,6 +84,7 @@ func (r *reader) file(ctx context.Context, name string) error {
 	file, kinds := File{Name: name}, r.kinds()
 	pages, before, offset := cmp.Or(s.Values, new(input.Values)), r.report.Lines, int64(-1)
 	var entries int64
+	var receipts longReceipts
 	take := func(row decode.Row, fault *value.Fault) {
 		entries++
 		if s.Table == nil && pages.List == "" && row.Line.Offset != offset {
@@ -100,6 +93,9 @@ func (r *reader) file(ctx context.Context, name string) error {
 		}
 		var e effect
 		log := chosen()
+		if log != nil {
+			receipts.add(row.Receipt)
+		}
 		if fault == nil && log == nil {
 			e, fault = effectOf(&row, kinds)
 		}
@@ -135,16 +131,29 @@ func (r *reader) file(ctx context.Context, name string) error {
 	if log := chosen(); log != nil {
 		r.report.Logs[log.Kind] = new(LogReport)
 	}
-	r.lists.add(file, pages, entries)
-	if pages.More {
-		r.report.Incomplete = append(r.report.Incomplete, name)
-	}
-	if r.ended = r.ended || pages.Last; r.report.Lines == before && r.failedLines[len(r.report.Files)] == 0 {
+	r.pages.Add(name, file.SHA256, pages, entries)
+	if r.report.Lines == before && r.failedLines[len(r.report.Files)] == 0 {
 		r.report.Empty = append(r.report.Empty, name)
 	}
 	r.read += s.Stored.N.Load()
 	r.report.Files = append(r.report.Files, file)
-	return r.stage.flush(ctx)
+	if err := r.stage.flush(ctx); err != nil {
+		return err
+	}
+	return r.dropCutReceipts(ctx, receipts)
+}
+
+// isOfLine reports whether a member is one that a line is read by, so that its object is no page. A mapping may read
+// any member, and names its list itself.
+func (r *reader) isOfLine(member string) bool {
+	paths := []string{"chave", "key", "idempotency_key", "evento_id", "event_id"}
+	for _, log := range r.logColumns() {
+		paths = append(append(paths, log.Match...), log.Time)
+	}
+	return r.Mapping != nil || slices.ContainsFunc(paths, func(path string) bool {
+		outermost, _, _ := strings.Cut(path, ".")
+		return path != "" && heading.Fold(outermost) == heading.Stem(member)
+	})
 }
 
 // addUnsent stages a line that does not count as sent, and may end the message of one that does.
@@ -178,12 +187,11 @@ func (r *reader) files(ctx context.Context) (err error) {
 	if r.report.Unclear, err = r.outcomes.Unclear(); err != nil {
 		return err
 	}
-	if more := r.report.Incomplete; r.ended && more != nil {
-		note := bilingual.New("a file has a next page, and another one is a last page: check that none between them is missing",
-			"um arquivo tem próxima página, e outro é uma última página: confira se não falta nenhuma entre elas")
-		r.report.Incomplete, r.report.Notes[note.Error()], r.report.Said[note.Error()] = nil, int64(len(more)), note
+	for range r.pages.Unproven() {
+		r.report.note(listfile.ErrUnprovenSequence)
 	}
-	r.lists.judge(r.report)
+	r.report.Incomplete = r.pages.Incomplete()
+	r.report.Unended = r.pages.Unended()
 	r.report.Splitting = r.outcomes.Splitting()
 	r.findReceipts()
 	r.excuseColumns()
@@ -209,19 +217,6 @@ func (r *reader) refuseEmpty() (err error) {
 			err)
 	}
 	return err
-}
-
-// foreign words the remedy for a file of another type for this command.
-func foreign(name string, err error) error {
-	var found *input.ForeignError
-	if !errors.As(err, &found) {
-		return err
-	}
-	own := *found
-	for i, do := range own.Do {
-		own.Do[i] = strings.NewReplacer("reprise import", "reprise ledger seed", "import that", "use that", "importe ", "use ").Replace(do)
-	}
-	return formats.Foreign(name, &own)
 }
 
 // keysAlone recognises a table of one column, which may be keys without a header.

@@ -8,6 +8,7 @@ const (
 	SeveralLines = "several-lines"
 	OutsideSpan  = "outside-span"
 	Respelled    = "respelled"
+	CutID        = "cut-id"
 	Unreadable   = "unreadable"
 	Unchecked    = "unchecked"
 	OpenOutcome  = "open-outcome"
@@ -34,6 +35,10 @@ var causes = map[string][2]string{
 	Respelled: {
 		"has the members of this effect in another spelling or unit, or one is empty",
 		"tem os membros deste efeito em outra grafia ou unidade, ou um deles está vazio",
+	},
+	CutID: {
+		"may have the id of this effect, which a spreadsheet has cut to 15 digits; export again, with that column as text",
+		"pode ter o id deste efeito, que uma planilha cortou em 15 dígitos; exporte de novo, com essa coluna como texto",
 	},
 	OpenOutcome: {
 		"is of this effect, but its message is still under way, or another line may be its failure",

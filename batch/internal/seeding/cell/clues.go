@@ -248,6 +248,11 @@ func EffectClues(matched, told []gjson.Result) (near, lasting []int64) {
 		return near, extended(near, Wording(told))
 	}
 	lasting = slices.Clone(near)
+	// A cut id may be the true one of a neighbour, so it is no near clue: those also count for a line that matches.
+	if cut, hasLongID := withCutForms(values, matched); hasLongID {
+		values = cut
+		lasting = cluesOf(values, effectSide)
+	}
 	// Only one member at a time may have another unit, so that the others still identify the effect.
 	for i, member := range matched {
 		if amounts := inOtherUnits(member); amounts != nil && len(matched) > 1 {
@@ -257,6 +262,17 @@ func EffectClues(matched, told []gjson.Result) (near, lasting []int64) {
 		}
 	}
 	return near, lasting
+}
+
+// withCutForms adds to the forms of some members what a spreadsheet makes of the long ids among them.
+func withCutForms(values []forms, matched []gjson.Result) (cut []forms, hasLongID bool) {
+	cut = slices.Clone(values)
+	for i, member := range matched {
+		ids := CutForms(Text(member))
+		cut[i].whole = slices.Concat(cut[i].whole, ids)
+		hasLongID = hasLongID || ids != nil
+	}
+	return cut, hasLongID
 }
 
 // HasReference reports whether some matched values name more than a recipient, such as a charge.
