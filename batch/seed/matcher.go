@@ -15,6 +15,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/importer/value"
+	"reprise.dev/reprise/batch/internal/effects/doubt"
 	"reprise.dev/reprise/batch/internal/seeding/cell"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
@@ -100,7 +101,9 @@ func (m *matcher) run(ctx context.Context) error {
 	if err := m.stageWanted(ctx, m.first.Add(-s.span-s.reach), m.last.Add(s.reach+time.Microsecond)); err != nil {
 		return err
 	}
-	for _, step := range []func(context.Context) error{m.stageDone, m.join, m.stageMatches, m.giveAccount, m.conclude} {
+	for _, step := range []func(context.Context) error{
+		m.stageDone, m.join, m.doubtCutIDs, m.stageMatches, m.giveAccount, m.conclude,
+	} {
 		if err := step(ctx); err != nil {
 			return err
 		}
@@ -235,6 +238,8 @@ func (m *matcher) noMatch(ctx context.Context, first, last time.Time) error {
 			"the handlers want no such effect from %s to %s. Import the events first, and check the time zone",
 			"os manipuladores não querem nenhum efeito desses de %s a %s. Importe antes os eventos, e confira o fuso",
 			first.UTC().Format(time.RFC3339), last.UTC().Format(time.RFC3339))
+	case len(near) > 0 && near[0].Cause == doubt.CutID:
+		hint = fmt.Errorf("%s: %w", near[0].Key, near[0].Why)
 	case len(near) > 0 && near[0].Cause == Respelled:
 		var content []byte
 		const contentSQL = `select conteudo from semeadura_querido where chave = $1`

@@ -43,7 +43,8 @@ const (
 	reviewsSQL  = reviewColumns + judgedSQL + `
 		where j.causa is not null and w.chave in (select chave from semeadura_incerta)
 		order by l.n, w.chave collate "C" limit @most`
-	nearMissSQL = reviewColumns + judgedSQL + ` where j.causa in (@outside, @spelling) order by l.n, w.n limit 1`
+	nearMissSQL = reviewColumns + judgedSQL + `
+		where j.causa in (@outside, @spelling, '` + doubt.CutID + `') order by l.n, w.n limit 1`
 
 	doubtsSQL = `
 		select array_agg(chave), array_agg(evento_id), array_agg(tipo_efeito), max(chave)
