@@ -22,6 +22,7 @@ const (
 	OpenOutcome  Cause = "open-outcome"
 	OtherTime    Cause = "other-time"
 	SimilarLine  Cause = "similar-line"
+	CutID        Cause = "cut-id"
 	Unwanted     Cause = "unwanted"
 	Outdated     Cause = "outdated"
 )
@@ -34,6 +35,8 @@ const (
 	LacksDone   Cause = "lacks-done"
 	LacksPage   Cause = "lacks-page"
 	DamagedLine Cause = "damaged-line"
+
+	BetweenFiles Cause = "between-files"
 )
 
 // Doubt counts the effects that are unclear for one cause.
@@ -60,6 +63,11 @@ var explanations = map[Cause]*bilingual.Error{
 		"uma linha tem o valor dele, mas não o horário da tentativa; alguém pode tê-lo feito à mão"),
 	SimilarLine: bilingual.New("a line that no effect explains has a similar value, only some of its values, or none",
 		"uma linha que nenhum efeito explica tem um valor parecido, só alguns dos valores dele, ou nenhum"),
+	CutID: bilingual.New(
+		"a spreadsheet has cut a long id to 15 digits, or rounded it as in 8.81618E+15; export again, with the ids as text",
+		"uma planilha cortou um id longo em 15 dígitos, ou o arredondou como em 8.81618E+15; exporte de novo, com os ids como texto"),
+	BetweenFiles: bilingual.New("it has no line, but no file covers the time of its attempt; export them so that they overlap",
+		"ele não tem linha, mas nenhum arquivo cobre o horário da tentativa; exporte-os de modo que se sobreponham"),
 	Unwanted: bilingual.New("it has no line, but it may not be wanted any more",
 		"ele não tem linha, mas pode não ser mais desejado"),
 	Outdated: bilingual.New("it has no line, but a resend would have an outdated content",
