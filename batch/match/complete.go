@@ -8,18 +8,32 @@ import (
 // After an outage nothing more may be sent for hours, so a whole list can end before the calls that are in doubt. Only
 // a person knows that it is whole. This file checks such a word against what can be known.
 
-// checkCompleteUntil refuses a time at which the list did not exist yet.
-func (o *Options) checkCompleteUntil() error {
-	savedAt := time.Now()
-	if info, err := os.Stat(o.File); err == nil && o.File != "-" && info.Mode().IsRegular() && info.ModTime().Before(savedAt) {
-		savedAt = info.ModTime()
+// checkCompleteUntil refuses a time at which the list did not exist yet. Among several files, the one with the newest
+// line has to reach that time.
+func (l *list) checkCompleteUntil() error {
+	var newest string
+	var savedAt time.Time
+	read := l.timings[0]
+	for _, one := range l.files {
+		if saved := one.savedAt(); read.spanOf(one).last.Equal(read.last) && saved.After(savedAt) {
+			newest = one.path
+			savedAt = saved
+		}
 	}
-	if !o.CompleteUntil.After(savedAt) {
+	if !l.options.CompleteUntil.After(savedAt) {
 		return nil
 	}
 	return refuse("%s was saved at %s, so it cannot be complete until %s; export it again",
 		"%s foi salvo em %s, por isso não pode estar completo até %s; exporte de novo",
-		o.File, inUTC(savedAt), inUTC(o.CompleteUntil))
+		newest, inUTC(savedAt), inUTC(l.options.CompleteUntil))
+}
+
+func (f *file) savedAt() time.Time {
+	now := time.Now()
+	if info, err := os.Stat(f.path); err == nil && f.path != "-" && info.Mode().IsRegular() && info.ModTime().Before(now) {
+		return info.ModTime()
+	}
+	return now
 }
 
 // lastsUntil reports whether a line, or a person's word, shows that the list reaches a time.

@@ -87,6 +87,9 @@ func findFits(sheet *list, known []*effect, o *Options) ([]*fit, error) {
 	case !slices.ContainsFunc(known, wasTried):
 		return nil, errNoAttempt(kinds)
 	}
+	if damage := sheet.errDamagedIDs(known); damage != nil && nearMiss == nil {
+		return nil, damage
+	}
 	return nil, errNoFit(kinds, nearMiss)
 }
 
@@ -122,9 +125,9 @@ func errNoFit(kinds []string, missed *missedTime) error {
 		advice = bilingual.New("the list's times have no zone, so name it with --zone",
 			"os horários da lista não têm fuso, por isso informe-o com --zone")
 	}
-	return refuse("no line is of the time of an uncertain attempt. Line %d has a value of %s at %s, which was tried at %s; %w",
-		"nenhuma linha é do horário de uma tentativa incerta. A linha %d tem um valor de %s em %s, que foi tentado em %s; %w",
-		missed.line.number, missed.effect.key, inUTC(missed.timing.of(missed.line)),
+	return refuse("no line is of the time of an uncertain attempt. Line %w has a value of %s at %s, which was tried at %s; %w",
+		"nenhuma linha é do horário de uma tentativa incerta. A linha %w tem um valor de %s em %s, que foi tentado em %s; %w",
+		missed.line.place(), missed.effect.key, inUTC(missed.timing.of(missed.line)),
 		inUTC(missed.effect.lastAttempt), advice)
 }
 
@@ -161,11 +164,12 @@ func (l *list) findLinks(holders map[string][]holder, read *timing) (links []lin
 		hasReviewed, hasLongValue bool
 	}
 	for column := range l.columns {
-		if !l.canIdentify(column) {
+		isHeld := func(one *line) bool { return holders[one.value(column)] != nil }
+		if !slices.ContainsFunc(l.filled[column], isHeld) || !l.canIdentify(column) {
 			continue
 		}
 		byMember := map[string]*evidence{}
-		for _, one := range l.lines {
+		for _, one := range l.filled[column] {
 			value := one.value(column)
 			for _, held := range holders[value] {
 				isLong := !isBareNumber(value) || len(value) >= shortestLongNumber
@@ -211,11 +215,8 @@ func (l *list) canIdentify(column int) bool {
 	counts := map[string]int{}
 	var commonest, consecutive, previous int
 	areNumbers := true
-	for _, one := range l.lines {
+	for _, one := range l.filled[column] {
 		text := one.text(column)
-		if text == "" {
-			continue
-		}
 		counts[text]++
 		commonest = max(commonest, counts[text])
 		number, err := strconv.Atoi(text)

@@ -1,25 +1,20 @@
 package match
 
 import (
-	"bytes"
-	"cmp"
 	"context"
-	"errors"
-	"io"
-	"os"
-	"path/filepath"
+	"fmt"
 	"regexp"
+	"slices"
 	"strings"
-	"time"
 
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/importer/decode"
-	"reprise.dev/reprise/batch/importer/formats"
-	"reprise.dev/reprise/batch/importer/input"
 	"reprise.dev/reprise/batch/importer/value"
 	"reprise.dev/reprise/batch/internal/seeding/cell"
+	"reprise.dev/reprise/batch/internal/seeding/listfile"
 	"reprise.dev/reprise/batch/internal/seeding/outcome"
+	"reprise.dev/reprise/batch/internal/seeding/receipt"
 )
 
 // mostLines bounds the memory, because a list is held whole.
@@ -30,105 +25,154 @@ type list struct {
 	// columns has the path of each column, or of each member of a list in JSON.
 	columns []string
 	lines   []*line
+	// filled has for each column the lines with a cell in it. A list may have as many columns as lines, so a loop over
+	// the columns must not go through all lines.
+	filled  [][]*line
+	rounded map[int]*roundedColumn
 	// timings has one reading of the lines for each column that may hold the time of sending.
 	timings []*timing
-	// lacksPage says that the file itself tells of more lines.
+	// lacksPage says that the files themselves tell of more lines.
 	lacksPage bool
+	// remarks say what was assumed or left out, for a person to check.
+	remarks []error
 
 	options *Options
-	// piped has a file that cannot be read twice.
-	piped []byte
+	files   []*file
 }
 
-type line struct {
-	index  int
-	number int64
-	// cells may be shorter than the list's columns.
-	cells []string
-	// fault says why the line cannot be read at all.
-	fault error
+// listReader has what is needed only while the files are read for the first time.
+type listReader struct {
+	*list
+	columnOf map[string]int
+	// earlier has the lines of the files before the present one, by their texts.
+	earlier map[string][]*line
+	pages   listfile.Pages
+	cells   []filledCell
 }
 
-// mutilatedValue matches what a spreadsheet makes of a long id, and what a provider has masked.
-var mutilatedValue = regexp.MustCompile(`^\d([.,]\d+)?[Ee]\+\d+$|\*\*|•|^[+\d ()-]*[Xx]{3,}\d*$`)
-
-// text returns a cell as it is written. It is empty for one that says nothing.
-func (l *line) text(column int) string {
-	if column < 0 || column >= len(l.cells) {
-		return ""
-	}
-	return l.cells[column]
-}
-
-// value returns a cell in the spelling by which it is compared.
-func (l *line) value(column int) string { return compared(l.text(column)) }
-
-// compared drops what providers and spreadsheets change in a whole column: the case of an address, the channel and the
-// plus sign of a phone number, and leading zeros. Two effects that differ only so then share their lines, and stay
-// unclear.
-func compared(text string) string {
-	if channel, number, hasChannel := strings.Cut(text, ":+"); hasChannel && !strings.Contains(channel, " ") {
-		text = "+" + number
-	}
-	text = cell.Standard(text)
-	if digits := strings.TrimPrefix(text, "+"); isBareNumber(digits) {
-		return cmp.Or(strings.TrimLeft(digits, "0"), "0")
-	}
-	if strings.Contains(text, "@") {
-		return strings.ToLower(text)
-	}
-	return text
-}
+// maskedValue matches what a provider has masked.
+var maskedValue = regexp.MustCompile(`\*\*|•|^[+\d ()-]*[Xx]{3,}\d*$`)
 
 func readList(ctx context.Context, o *Options) (*list, error) {
-	sheet := &list{options: o}
-	if err := sheet.holdPipe(); err != nil {
-		return nil, err
-	}
-	indexOf := map[string]int{}
-	format := &decode.Format{Name: "effects", Closed: true, Decode: func(c *decode.Document, r *decode.Row) {
-		r.Payload = []byte(c.Raw)
-	}}
-	page, err := sheet.read(ctx, format, nil, func(row decode.Row, fault *value.Fault) {
-		read := &line{index: len(sheet.lines), number: row.Line.Number}
-		sheet.lines = append(sheet.lines, read)
-		if fault != nil {
-			read.fault = fault.Reason
-			return
+	sheet := &list{options: o, files: filesOf(o), rounded: map[int]*roundedColumn{}}
+	reader := listReader{list: sheet, columnOf: map[string]int{}}
+	for _, one := range sheet.files {
+		if err := reader.readFile(ctx, one); err != nil {
+			return nil, err
 		}
-		eachMember(gjson.ParseBytes(row.Payload), "", func(path string, member gjson.Result) {
-			if _, isKnown := indexOf[path]; !isKnown {
-				indexOf[path] = len(sheet.columns)
-				sheet.columns = append(sheet.columns, path)
-			}
-			read.set(indexOf[path], member)
-		})
-	})
-	if err != nil {
-		return nil, err
 	}
-	sheet.lacksPage = page.More || page.HasLink || page.Total > int64(len(sheet.lines))
-	if len(sheet.columns) == 0 {
-		return nil, sheet.errWithoutLines()
+	if len(sheet.lines) == 0 {
+		return nil, errWithoutLines(sheet.files[0])
+	}
+	sheet.lacksPage = len(reader.pages.Incomplete()) > 0 || reader.pages.Unended() != ""
+	if reader.pages.Unproven() > 0 {
+		sheet.remark(listfile.ErrUnprovenSequence)
 	}
 	return sheet, sheet.readTimings(ctx)
 }
 
-func (l *list) errWithoutLines() error {
-	if len(l.lines) > 0 && l.lines[0].fault != nil {
-		return refuse("no line of %s can be read: %w", "nenhuma linha de %s pode ser lida: %w", l.options.File, l.lines[0].fault)
+func (l *list) remark(what error) {
+	if !slices.ContainsFunc(l.remarks, func(said error) bool { return said.Error() == what.Error() }) {
+		l.remarks = append(l.remarks, what)
 	}
-	return refuse("%s has no lines", "%s não tem linhas", l.options.File)
 }
 
-func (l *line) set(column int, member gjson.Result) {
-	text := cell.Text(member)
-	saysNothing := outcome.IsPlaceholder(text) || strings.EqualFold(text, "null") || text == `\N`
-	if saysNothing || mutilatedValue.MatchString(text) {
-		return
+func (r *listReader) readFile(ctx context.Context, from *file) error {
+	if err := from.holdPipe(r.options.Stdin); err != nil {
+		return err
 	}
-	l.cells = append(l.cells, make([]string, max(0, column+1-len(l.cells)))...)
-	l.cells[column] = strings.Clone(text)
+	before := len(r.lines)
+	r.earlier = make(map[string][]*line, before)
+	for _, one := range r.lines {
+		r.earlier[one.texts] = append(r.earlier[one.texts], one)
+	}
+	format := &decode.Format{Name: "effects", Closed: true, Decode: func(c *decode.Document, row *decode.Row) {
+		row.Payload = []byte(c.Raw)
+	}}
+	opened, err := from.read(ctx, r.options, format, nil, func(row decode.Row, fault *value.Fault) error {
+		from.lines = append(from.lines, r.addLine(from, row, fault))
+		if len(r.lines) > mostLines {
+			return refuse("%s has more than %d lines; export only the days around the attempts",
+				"%s tem mais de %d linhas; exporte só os dias em torno das tentativas", r.paths(), mostLines)
+		}
+		return nil
+	})
+	switch {
+	case err != nil:
+		return err
+	case opened.IsEmptyPage:
+		r.pages.AddEmpty()
+		return nil
+	case !slices.ContainsFunc(from.lines, func(one *line) bool { return one.fault == nil }):
+		return errWithoutLines(from)
+	}
+	// Only its new lines count towards a total, so each file has an identity of its own.
+	r.pages.Add(from.path, fmt.Sprint(before, len(r.lines)), opened.Values, int64(len(r.lines)-before))
+	for _, assumed := range opened.Assumed() {
+		r.remark(assumed)
+	}
+	return nil
+}
+
+func errWithoutLines(empty *file) error {
+	if len(empty.lines) > 0 {
+		return refuse("no line of %s can be read: %w", "nenhuma linha de %s pode ser lida: %w", empty.path, empty.lines[0].fault)
+	}
+	return refuse("%s has no lines", "%s não tem linhas", empty.path)
+}
+
+// addLine returns the line of a row, which is an earlier file's if that has the same cells.
+func (r *listReader) addLine(from *file, row decode.Row, fault *value.Fault) *line {
+	read := &line{index: len(r.lines), number: row.Line.Number, file: from}
+	if fault != nil {
+		read.fault = fault.Reason
+		r.lines = append(r.lines, read)
+		return read
+	}
+	r.cells = r.cells[:0]
+	var rounded []filledCell
+	eachMember(gjson.ParseBytes(row.Payload), "", func(path string, member gjson.Result) {
+		found := filledCell{column: r.columnAt(path), text: receipt.AsAnswered(path, cell.Text(member))}
+		if roundedNumber.MatchString(found.text) {
+			rounded = append(rounded, found)
+		} else if !saysNothing(found.text) {
+			r.cells = append(r.cells, found)
+		}
+	})
+	read.fill(r.cells)
+	// Each earlier line stands for one only, so that two equal lines of a file stay two.
+	if twins := r.earlier[read.texts]; len(twins) > 0 && slices.Equal(twins[0].ends, read.ends) {
+		r.earlier[read.texts] = twins[1:]
+		return twins[0]
+	}
+	r.lines = append(r.lines, read)
+	for column := range read.cells {
+		r.filled[column] = append(r.filled[column], read)
+	}
+	for _, found := range rounded {
+		if r.rounded[found.column] == nil {
+			r.rounded[found.column] = &roundedColumn{example: strings.Clone(found.text)}
+		}
+		r.rounded[found.column].lines = append(r.rounded[found.column].lines, read)
+	}
+	return read
+}
+
+func (r *listReader) columnAt(path string) int {
+	column, isKnown := r.columnOf[path]
+	if !isKnown {
+		column = len(r.columns)
+		path = strings.Clone(path)
+		r.columnOf[path] = column
+		r.columns = append(r.columns, path)
+		r.filled = append(r.filled, nil)
+	}
+	return column
+}
+
+func saysNothing(text string) bool {
+	isNull := text == "" || strings.EqualFold(text, "null") || text == `\N`
+	return isNull || outcome.IsPlaceholder(text) || maskedValue.MatchString(text)
 }
 
 // eachMember visits the plain values of an object. Of a list it takes only the first items, since a group's rows may
@@ -146,84 +190,4 @@ func eachMember(object gjson.Result, path string, visit func(path string, member
 		items++
 		return object.IsObject() || items < mostItems
 	})
-}
-
-func (l *list) holdPipe() (err error) {
-	file := l.options.File
-	if file == "-" {
-		l.piped, err = io.ReadAll(l.options.Stdin)
-	} else if info, lacking := os.Stat(file); lacking == nil && info.Mode()&(os.ModeNamedPipe|os.ModeCharDevice) != 0 {
-		l.piped, err = os.ReadFile(file)
-	}
-	return err
-}
-
-// read takes the whole file through a format, with the readers of a seed. It returns what the file says of its pages.
-func (l *list) read(ctx context.Context, format *decode.Format, zone *time.Location, take func(decode.Row,
-	*value.Fault),
-) (*input.Values, error) {
-	o := l.options
-	name := o.File
-	if l.piped != nil {
-		name = "-"
-	}
-	source, err := input.Open(ctx, name, bytes.NewReader(l.piped))
-	if err != nil {
-		return nil, formats.Foreign(o.File, err)
-	}
-	defer source.Close()
-	source.Once()
-	if err := source.SetEncoding(o.Encoding); err != nil {
-		return nil, err
-	}
-	if err := formats.Shape(source, soleList(source), nil); err != nil {
-		return nil, err
-	}
-	decoder := &decode.Decoder{
-		Format: format, File: filepath.Base(o.File), Zone: zone, Dates: o.Dates,
-		Shared: &decode.Shared{Memory: map[string]string{}, Notes: map[string]int64{}, Said: map[string]error{}},
-	}
-	next, err := decoder.Events(source)
-	var lines int64
-	for err == nil && lines <= mostLines {
-		err = next(func(row decode.Row, fault *value.Fault) {
-			take(row, fault)
-			lines++
-			if lines%10_000 == 0 && o.Progress != nil {
-				o.Progress(lines)
-			}
-		})
-	}
-	if err == nil {
-		return nil, refuse("%s has more than %d lines; export only the days around the attempts",
-			"%s tem mais de %d linhas; exporte só os dias em torno das tentativas", o.File, mostLines)
-	}
-	if !errors.Is(err, io.EOF) {
-		return nil, err
-	}
-	return cmp.Or(source.Values, new(input.Values)), nil
-}
-
-// soleList returns the member that holds the lines of a page in JSON, whatever its name is. It is empty for any other
-// file. A line of its own would have a time beside its list.
-func soleList(source *input.Source) (name string) {
-	head, err := source.Head()
-	page := gjson.ParseBytes(head)
-	if err != nil || !page.IsObject() {
-		return ""
-	}
-	var lists int
-	var hasTime bool
-	page.ForEach(func(member, inner gjson.Result) bool {
-		hasTime = hasTime || outcome.IsTime(inner.String())
-		if inner.IsArray() && inner.Get("0").IsObject() {
-			lists++
-			name = gjson.Escape(member.Str)
-		}
-		return true
-	})
-	if lists != 1 || hasTime {
-		return ""
-	}
-	return name
 }

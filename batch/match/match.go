@@ -1,6 +1,7 @@
 package match
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/importer/mapping"
 	"reprise.dev/reprise/batch/importer/value"
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
@@ -23,8 +25,10 @@ import (
 // Options name a list, and say how to read it where the list itself does not.
 type Options struct {
 	// File may be compressed. "-" is Stdin.
-	File  string
-	Stdin io.Reader
+	File string
+	// MoreFiles have further lines of the same list. The files may overlap.
+	MoreFiles []string
+	Stdin     io.Reader
 	// Kind is the kind of effect that the list is about, as keys have it. If it is empty, the list has to show that.
 	Kind string
 	// Zone is that of the times without one.
@@ -60,7 +64,9 @@ type Effect struct {
 	// Value is what the list was searched for.
 	Value string
 	// Line is one that is, or may be, the effect's. It is 0 if there is none.
-	Line    int64  `json:",omitempty"`
+	Line int64 `json:",omitempty"`
+	// File is that of Line, if the list has several.
+	File    string `json:",omitempty"`
 	Receipt string `json:",omitempty"`
 	// Verdict is empty for an unclear effect, which has a Cause.
 	Verdict ledger.Verdict `json:",omitempty"`
@@ -68,12 +74,15 @@ type Effect struct {
 	// QuarantineLeft is how long a call may still act. Until then the effect can only be confirmed.
 	QuarantineLeft time.Duration `json:",omitempty"`
 	Version        time.Time
+
+	// allFiles names the files of a list that has several.
+	allFiles string
 }
 
 // Decision returns the ordinary decision that follows from a list. It is refused if the effect has changed since. An
 // effect that has arrived need not wait for its quarantine, because no later call could make that untrue.
 func (e Effect) Decision(file, note, origin string) ledger.Decision {
-	source := filepath.Base(file)
+	source := cmp.Or(e.File, e.allFiles, filepath.Base(file))
 	if e.Line > 0 {
 		source += ":" + strconv.FormatInt(e.Line, 10)
 	}
@@ -100,11 +109,11 @@ func (p Preview) Decidable() (ready []Effect, waiting int64, wait time.Duration)
 // Run reads a list, and compares it with the ledger. It changes nothing. A list that fits no uncertain effect, or fits
 // in two ways, is a [replay.ErrUsage].
 func Run(ctx context.Context, pool *pgxpool.Pool, effects *store.Store, o Options) (Preview, error) {
-	if err := o.checkCompleteUntil(); err != nil {
-		return Preview{}, err
-	}
 	sheet, err := readList(ctx, &o)
 	if err != nil {
+		return Preview{}, err
+	}
+	if err := sheet.checkCompleteUntil(); err != nil {
 		return Preview{}, err
 	}
 	known, err := readEffects(ctx, pool, &o, sheet)
@@ -119,14 +128,25 @@ func Run(ctx context.Context, pool *pgxpool.Pool, effects *store.Store, o Option
 	if err != nil {
 		return Preview{}, err
 	}
+	if err := j.checkFiles(); err != nil {
+		return Preview{}, err
+	}
 	verdicts, err := j.judgeAll()
 	if err != nil {
 		return Preview{}, err
 	}
+	j.doubtCutIDs(verdicts)
+	j.dropCutReceipts(verdicts)
+	j.doubtBetweenFiles(verdicts)
+	sheet.nameFiles(verdicts)
 	if err := doubtResends(ctx, effects, verdicts); err != nil {
 		return Preview{}, err
 	}
-	return j.preview(verdicts), nil
+	preview := j.preview(verdicts)
+	for _, remark := range sheet.remarks {
+		preview.Warnings = append(preview.Warnings, message.Of(remark))
+	}
+	return preview, nil
 }
 
 // chooseJudge takes the only fit, or the only one whose done effects have their receipts in the list.

@@ -25,6 +25,8 @@ var otherObject = regexp.MustCompile(`customer|client|user|account|merchant|sell
 func (j *judge) findOwners() (proofs map[int]int) {
 	byReceipt := map[string][]*effect{}
 	for _, e := range j.known {
+		// An earlier release has stored the long ids of SendGrid's lists.
+		e.receipt = receipt.AsAnswered(receipt.SendGridColumn, e.receipt)
 		if e.receipt != "" && len(byReceipt[e.receipt]) <= mostHolders {
 			byReceipt[e.receipt] = append(byReceipt[e.receipt], e)
 		}
@@ -34,7 +36,7 @@ func (j *judge) findOwners() (proofs map[int]int) {
 		if len(byReceipt) == 0 || j.isLinked(column) {
 			continue
 		}
-		for _, one := range j.list.lines {
+		for _, one := range j.list.filled[column] {
 			// A provider that gives each request the same answer gives no receipts.
 			if holders := byReceipt[one.value(column)]; len(holders) == 1 && j.mayOwn(holders[0], one) {
 				j.prove(one, holders[0])
@@ -133,6 +135,9 @@ func (j *judge) namedReceiptColumn(proven int) (int, error) {
 // columnsOfIDs returns the unused columns in which most lines have something like an id.
 func (j *judge) columnsOfIDs() (columns []int) {
 	for column, name := range j.list.columns {
+		if 2*len(j.list.filled[column]) <= len(j.list.lines) {
+			continue
+		}
 		isAmount := amountName.MatchString(name) && !facts.NamesIdentifier(name)
 		if j.isLinked(column) || isAmount || !j.list.canIdentify(column) {
 			continue

@@ -39,8 +39,7 @@ type stamp struct {
 
 func (l *list) readTimings(ctx context.Context) error {
 	var firstFault error
-	columns := l.timeColumns()
-	for _, column := range columns[:min(len(columns), mostTimeColumns)] {
+	for _, column := range l.timeColumns() {
 		read, lacksZone, err := l.readTiming(ctx, column, l.options.Zone)
 		if err == nil && lacksZone {
 			read, _, err = l.readTiming(ctx, column, time.UTC)
@@ -49,8 +48,10 @@ func (l *list) readTimings(ctx context.Context) error {
 			return err
 		}
 		read.hasZone = !lacksZone
-		if read.first.IsZero() {
-			firstFault = cmp.Or(firstFault, read.stamps[0].fault)
+		if untimed := l.fileWithout(read); untimed != nil {
+			why := cmp.Or(read.stamps[untimed.lines[0].index].fault, error(errOnlyDate))
+			firstFault = cmp.Or(firstFault, refuse("the times of %s cannot be read: %w",
+				"os horários de %s não podem ser lidos: %w", untimed.path, why))
 		} else {
 			l.timings = append(l.timings, read)
 		}
@@ -61,21 +62,29 @@ func (l *list) readTimings(ctx context.Context) error {
 		slices.SortStableFunc(l.timings, func(a, b *timing) int { return a.last.Compare(b.last) })
 		return nil
 	case firstFault != nil:
-		return refuse("the times of %s cannot be read: %w", "os horários de %s não podem ser lidos: %w", l.options.File, firstFault)
+		return firstFault
 	}
 	return refuse("no column of %s has times, and a line counts only for the time of an attempt",
-		"nenhuma coluna de %s tem horários, e uma linha só vale para o horário de uma tentativa", l.options.File)
+		"nenhuma coluna de %s tem horários, e uma linha só vale para o horário de uma tentativa", l.paths())
+}
+
+// fileWithout returns a file of whose lines a reading has no time, or nil.
+func (l *list) fileWithout(read *timing) *file {
+	for _, one := range l.files {
+		if len(one.lines) > 0 && read.spanOf(one).first.IsZero() {
+			return one
+		}
+	}
+	return nil
 }
 
 func (l *list) timeColumns() (columns []int) {
 	const sampledCells = 50
 	for column := range l.columns {
 		var filled, times int
-		for _, one := range l.lines {
+		for _, one := range l.filled[column] {
 			text := one.text(column)
-			if text != "" {
-				filled++
-			}
+			filled++
 			if _, fault := value.DayFirst.Instant([]byte(text), time.UTC); outcome.IsTime(text) || (fault == nil && strings.Contains(text, ":")) {
 				times++
 			}
@@ -86,6 +95,9 @@ func (l *list) timeColumns() (columns []int) {
 		if 2*times > filled {
 			columns = append(columns, column)
 		}
+		if len(columns) == mostTimeColumns {
+			break
+		}
 	}
 	return columns
 }
@@ -95,30 +107,50 @@ var errOnlyDate = bilingual.New("a line has a date, and no time of day", "uma li
 func (l *list) readTiming(ctx context.Context, column int, zone *time.Location) (
 	read *timing, lacksZone bool, err error,
 ) {
-	read = &timing{column: column, outcomes: &mapping.Outcomes{Meanings: l.options.Meanings}}
-	log := mapping.Log{Time: l.columns[column], IgnoresKeys: true}
-	format, _ := new(mapping.Mapping).EffectsOrLog("", read.outcomes, []mapping.Log{log})
-	_, err = l.read(ctx, format, zone, func(row decode.Row, fault *value.Fault) {
-		var found stamp
-		if row.Delivery != nil {
-			found.delivery = *row.Delivery
-		}
-		switch {
-		case found.delivery.IsWholeDay:
-			found.fault = errOnlyDate
-		case row.At.Micros != 0:
-			found.at = time.UnixMicro(row.At.Micros)
-			read.widen(found.at)
-		case fault != nil:
-			found.fault = fault.Reason
-			lacksZone = lacksZone || fault.Code == value.CodeNoZone
-		}
-		read.stamps = append(read.stamps, found)
-	})
-	if err == nil && len(read.stamps) != len(l.lines) {
-		err = refuse("%s has changed while it was read", "%s mudou enquanto era lido", l.options.File)
+	read = &timing{
+		column: column, stamps: make([]stamp, len(l.lines)), outcomes: &mapping.Outcomes{Meanings: l.options.Meanings},
 	}
-	return read, lacksZone, err
+	log := mapping.Log{Time: l.columns[column], IgnoresKeys: true}
+	for _, from := range l.files {
+		errChanged := refuse("%s has changed while it was read", "%s mudou enquanto era lido", from.path)
+		format, _ := new(mapping.Mapping).EffectsOrLog("", read.outcomes, []mapping.Log{log})
+		unread := from.lines
+		_, err = from.read(ctx, l.options, format, zone, func(row decode.Row, fault *value.Fault) error {
+			if len(unread) == 0 {
+				return errChanged
+			}
+			if one := unread[0]; one.file == from {
+				read.stamps[one.index] = read.stampOf(row, fault)
+			}
+			unread = unread[1:]
+			lacksZone = lacksZone || (fault != nil && fault.Code == value.CodeNoZone)
+			return nil
+		})
+		if err == nil && len(unread) > 0 {
+			err = errChanged
+		}
+		if err != nil {
+			return nil, false, err
+		}
+	}
+	return read, lacksZone, nil
+}
+
+func (t *timing) stampOf(row decode.Row, fault *value.Fault) (found stamp) {
+	if row.Delivery != nil {
+		found.delivery = *row.Delivery
+		found.delivery.Tokens = nil // They would keep the text of the whole line in memory.
+	}
+	switch {
+	case found.delivery.IsWholeDay:
+		found.fault = errOnlyDate
+	case row.At.Micros != 0:
+		found.at = time.UnixMicro(row.At.Micros)
+		t.widen(found.at)
+	case fault != nil:
+		found.fault = fault.Reason
+	}
+	return found
 }
 
 func (t *timing) widen(at time.Time) {
