@@ -273,7 +273,7 @@ func (j *judge) indexStrays() {
 		}
 		if read := j.timing.stamps[one.index]; len(clues) == 0 && read.at.IsZero() && j.damage == nil {
 			why := cmp.Or(one.fault, read.fault, error(errOnlyDate))
-			j.damage = bilingual.Errorf("line %d: %w", "linha %d: %w", one.number, why)
+			j.damage = bilingual.Errorf("line %w: %w", "linha %w: %w", one.place(), why)
 		} else if len(clues) == 0 {
 			j.blankLines = append(j.blankLines, one)
 		}

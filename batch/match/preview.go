@@ -12,6 +12,8 @@ import (
 // Preview has each uncertain effect of one kind in exactly one group.
 type Preview struct {
 	File, Kind string
+	// MoreFiles are the further files of a list that has several.
+	MoreFiles []string `json:",omitempty"`
 	// Links are the columns that hold values of the effects. The first tells the effects apart best.
 	Links []Link
 	// ReceiptColumn is empty if the list shows none.
@@ -36,6 +38,7 @@ func (j *judge) preview(verdicts []*verdict) Preview {
 		First: j.timing.first, Last: j.timing.last, Doubts: []Doubt{}, Warnings: []message.Message{},
 		Arrived: Group{Effects: []Effect{}}, Absent: Group{Effects: []Effect{}}, Unclear: Group{Effects: []Effect{}},
 	}
+	p.MoreFiles = j.options.MoreFiles
 	for _, link := range j.links {
 		p.Links = append(p.Links, Link{Column: j.list.columns[link.column], Member: link.member})
 	}

@@ -24,7 +24,7 @@ func (v *verdict) doubt(cause Cause, about *line) {
 	v.Receipt = ""
 	v.line = nil
 	if about != nil {
-		v.Line = about.number
+		v.cite(about)
 	}
 }
 
@@ -119,7 +119,7 @@ func (j *judge) judgeArrival(v *verdict, inTime []*line) {
 		v.doubt(NoReceipt, first)
 	default:
 		v.Verdict = ledger.Confirm
-		v.Line = first.number
+		v.cite(first)
 		v.line = first
 		if unusable == nil {
 			v.Receipt = id
