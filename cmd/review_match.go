@@ -38,9 +38,10 @@ func newReviewMatch(a *app.App) *cobra.Command {
 	var note string
 	result := matching{Failed: []notDecided{}}
 	c := &cobra.Command{
-		Use: "match FILE", Short: "Settle uncertain effects from a provider's list",
+		Use: "match FILE...", Short: "Settle uncertain effects from a provider's list",
 		Long: "Compares the uncertain effects of one kind with a provider's export, in CSV or JSON. It finds the columns " +
-			"from the data, and says which they are. Export from before the first attempt until now, without a filter.\n\n" +
+			"from the data, and says which they are. Export from before the first attempt until now, without a filter. " +
+			"A list may come in several files, which should overlap.\n\n" +
 			"  arrived  a line has the effect's values at the time of its attempt\n" +
 			"  absent   no line has them since then, and the list is whole for that time\n" +
 			"  unclear  all others; the preview says why\n\n" +
@@ -51,13 +52,13 @@ func newReviewMatch(a *app.App) *cobra.Command {
 			"nothing was sent since, the list ends earlier: say with --complete-until until when it is complete.",
 		Example: "  reprise review match refunds.csv\n" +
 			"  reprise review match refunds.csv --apply --note \"the provider's export of today\"",
-		Args: cobra.ExactArgs(1),
+		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			ctx := cmd.Context()
 			if result.Applied && strings.TrimSpace(note) == "" {
 				return exit.AsUsage(bilingual.Errorf("--note: say why", "--note: diga por quê"))
 			}
-			o, err := reading.Options(args[0])
+			o, err := reading.Options(args)
 			if err != nil {
 				return err
 			}
@@ -114,7 +115,9 @@ func printMatch(out sheet.Sheet, preview match.Preview) error {
 				break
 			}
 			var line any = ""
-			if effect.Line > 0 {
+			if effect.File != "" {
+				line = fmt.Sprintf("%s:%d", effect.File, effect.Line)
+			} else if effect.Line > 0 {
 				line = sheet.Digits(effect.Line)
 			}
 			rows = append(rows, []any{

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -39,10 +40,11 @@ func (m *Match) Define(c *cobra.Command) {
 	DefineText(c, &o.Dates, &o.Encoding)
 }
 
-// Options checks the flags.
-func (m *Match) Options(file string) (o match.Options, err error) {
+// Options checks the flags. It takes at least one file.
+func (m *Match) Options(files []string) (o match.Options, err error) {
 	o = m.options
-	o.File = file
+	o.File = files[0]
+	o.MoreFiles = files[1:]
 	if o.Dates != "" && o.Dates != value.DayFirst && o.Dates != value.MonthFirst {
 		return o, exit.AsUsage(bilingual.Errorf("--dates %q: day-first or month-first", "--dates %q: day-first ou month-first", o.Dates))
 	}
@@ -65,13 +67,34 @@ func (m *Match) Options(file string) (o match.Options, err error) {
 // quotedWord matches an argument that may have spaces between quotes.
 var quotedWord = regexp.MustCompile(`(?:"[^"]*"|'[^']*'|\S)+`)
 
-// ParseMatch reads what follows :match. The file comes first, and may have spaces. No shell is there to expand a tilde.
-func ParseMatch(line string) (match.Options, error) {
-	file, rest, hasFlags := strings.Cut(" "+line, " --")
-	file = strings.Trim(strings.TrimSpace(file), `"'`)
-	if home, err := os.UserHomeDir(); err == nil && strings.HasPrefix(file, "~/") {
-		file = home + file[1:]
+// typedFiles returns the whole text as one path, which may have spaces, unless each of its words is a file. No shell is
+// there to expand a tilde.
+func typedFiles(typed string) []string {
+	pathOf := func(word string) string {
+		path := strings.Trim(strings.TrimSpace(word), `"'`)
+		if home, err := os.UserHomeDir(); err == nil && strings.HasPrefix(path, "~/") {
+			return home + path[1:]
+		}
+		return path
 	}
+	isMissing := func(path string) bool {
+		_, err := os.Stat(path)
+		return err != nil
+	}
+	var paths []string
+	for _, word := range quotedWord.FindAllString(typed, -1) {
+		paths = append(paths, pathOf(word))
+	}
+	if whole := pathOf(typed); paths == nil || !isMissing(whole) || slices.ContainsFunc(paths, isMissing) {
+		return []string{whole}
+	}
+	return paths
+}
+
+// ParseMatch reads what follows :match. The files come first.
+func ParseMatch(line string) (match.Options, error) {
+	typed, rest, hasFlags := strings.Cut(" "+line, " --")
+	files := typedFiles(typed)
 	var given Match
 	c := new(cobra.Command)
 	given.Define(c)
@@ -83,10 +106,10 @@ func ParseMatch(line string) (match.Options, error) {
 		}
 		err = c.Flags().Parse(words)
 	}
-	if err != nil || file == "" || file == "-" || c.Flags().NArg() > 0 {
+	if err != nil || files[0] == "" || slices.Contains(files, "-") || c.Flags().NArg() > 0 {
 		return match.Options{}, bilingual.New(
 			"write :match FILE, and after it any of --kind, --zone, --receipt, --sent, --not-sent, --complete-until, --dates and --encoding",
 			"escreva :match ARQUIVO, e depois dele, se preciso, --kind, --zone, --receipt, --sent, --not-sent, --complete-until, --dates e --encoding")
 	}
-	return given.Options(file)
+	return given.Options(files)
 }

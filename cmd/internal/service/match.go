@@ -9,6 +9,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/match"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/tui/screen/review"
 )
@@ -30,6 +31,7 @@ func (d Service) Match(ctx context.Context, o match.Options) (match.Preview, err
 	}
 	o.ContractOf = d.App.ContractOf
 	o.NeedsReceipt = needsReceipt
+	defer app.LiftMemoryLimit()() // A list is held whole.
 	return match.Run(ctx, d.App.Pool, d.Store, o)
 }
 

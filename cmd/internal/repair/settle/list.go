@@ -4,6 +4,8 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
 	"reprise.dev/reprise/batch/match"
@@ -25,8 +27,7 @@ func (a *Asker) matchList(ctx context.Context, group *counts.Leftover, typed str
 		out.Line(sheet.AsIs, fault)
 		return nil
 	}
-	saved, fault := os.Stat(options.File)
-	if fault != nil {
+	if _, fault := os.Stat(options.File); fault != nil {
 		out.Line(text.Text{"%s is neither one of the words above nor a file.", "%s não é uma das palavras acima, nem um arquivo."},
 			options.File)
 		return nil //nolint:nilerr // The person can type it again.
@@ -40,7 +41,11 @@ func (a *Asker) matchList(ctx context.Context, group *counts.Leftover, typed str
 		return ctx.Err()
 	}
 	needed := preview.NeededUntil
-	mayBeComplete := !saved.ModTime().Before(needed) && !time.Now().Before(needed)
+	isSavedSince := func(path string) bool {
+		saved, err := os.Stat(path)
+		return err == nil && !saved.ModTime().Before(needed)
+	}
+	mayBeComplete := slices.ContainsFunc(filesOf(preview), isSavedSince) && !time.Now().Before(needed)
 	if !needed.IsZero() && mayBeComplete {
 		isComplete, err := out.Decides(ctx, out.Say(text.Text{
 			"The list's last line is of %s. Is it complete until %s, so that what it lacks has not arrived?",
@@ -61,6 +66,10 @@ func (a *Asker) matchList(ctx context.Context, group *counts.Leftover, typed str
 		out.Fact(line.Label, sheet.AsIs, line.Said)
 	}
 	return a.decideByList(ctx, data, preview)
+}
+
+func filesOf(preview match.Preview) []string {
+	return append([]string{preview.File}, preview.MoreFiles...)
 }
 
 // compare prints why a list cannot be used, if that is so.
@@ -95,7 +104,11 @@ func (a *Asker) decideByList(ctx context.Context, data service.Service, preview 
 	if err != nil || !agrees {
 		return err
 	}
-	note := out.Say(text.Text{"the provider's list %s", "a lista %s do provedor"}, filepath.Base(preview.File))
+	var names []string
+	for _, path := range filesOf(preview) {
+		names = append(names, filepath.Base(path))
+	}
+	note := out.Say(text.Text{"the provider's list %s", "a lista %s do provedor"}, strings.Join(names, ", "))
 	note, err = a.askForNote(ctx, note)
 	if err != nil {
 		return err
