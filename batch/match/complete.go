@@ -10,22 +10,21 @@ import (
 
 // checkCompleteUntil refuses a time at which the list did not exist yet. Among several files, the one with the newest
 // line has to reach that time.
-func (l *list) checkCompleteUntil() error {
+func (j *judge) checkCompleteUntil() error {
 	var newest string
 	var savedAt time.Time
-	read := l.timings[0]
-	for _, one := range l.files {
-		if saved := one.savedAt(); read.spanOf(one).last.Equal(read.last) && saved.After(savedAt) {
+	for _, one := range j.list.files {
+		if saved := one.savedAt(); j.timing.spanOf(one).last.Equal(j.timing.last) && saved.After(savedAt) {
 			newest = one.path
 			savedAt = saved
 		}
 	}
-	if !l.options.CompleteUntil.After(savedAt) {
+	if !j.options.CompleteUntil.After(savedAt) {
 		return nil
 	}
 	return refuse("%s was saved at %s, so it cannot be complete until %s; export it again",
 		"%s foi salvo em %s, por isso não pode estar completo até %s; exporte de novo",
-		newest, inUTC(savedAt), inUTC(l.options.CompleteUntil))
+		newest, inUTC(savedAt), inUTC(j.options.CompleteUntil))
 }
 
 func (f *file) savedAt() time.Time {

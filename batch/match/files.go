@@ -135,16 +135,19 @@ func (f *file) read(ctx context.Context, o *Options, format *decode.Format, zone
 // checkFiles refuses a file that is not of the same list. Its times would make the others seem to cover more.
 func (j *judge) checkFiles() error {
 	column := j.links[0].column
-	hasValue := func(one *line) bool { return one.text(column) != "" }
 	for _, one := range j.list.files {
-		if len(one.lines) > 0 && !slices.ContainsFunc(one.lines, hasValue) {
+		if len(one.lines) > 0 && !one.hasColumn(column) {
 			return cmp.Or(j.list.errRounded(column), refuse(
 				"%s has nothing in column %q, by which the list is searched; give files of one list, with the same columns",
 				"%s não tem nada na coluna %q, pela qual a lista é pesquisada; informe arquivos de uma só lista, com as mesmas colunas",
 				one.path, j.list.columns[column]))
 		}
 	}
-	return nil
+	return j.list.checkTimes(j.timing)
+}
+
+func (f *file) hasColumn(column int) bool {
+	return slices.ContainsFunc(f.lines, func(one *line) bool { return one.text(column) != "" })
 }
 
 // spanOf returns a timing that has only the first and the last time of a file.

@@ -113,9 +113,6 @@ func Run(ctx context.Context, pool *pgxpool.Pool, effects *store.Store, o Option
 	if err != nil {
 		return Preview{}, err
 	}
-	if err := sheet.checkCompleteUntil(); err != nil {
-		return Preview{}, err
-	}
 	known, err := readEffects(ctx, pool, &o, sheet)
 	if err != nil {
 		return Preview{}, err
@@ -128,7 +125,7 @@ func Run(ctx context.Context, pool *pgxpool.Pool, effects *store.Store, o Option
 	if err != nil {
 		return Preview{}, err
 	}
-	if err := j.checkFiles(); err != nil {
+	if err := cmp.Or(j.checkFiles(), j.checkCompleteUntil()); err != nil {
 		return Preview{}, err
 	}
 	verdicts, err := j.judgeAll()

@@ -38,7 +38,7 @@ type stamp struct {
 }
 
 func (l *list) readTimings(ctx context.Context) error {
-	var firstFault error
+	var readings []*timing
 	for _, column := range l.timeColumns() {
 		read, lacksZone, err := l.readTiming(ctx, column, l.options.Zone)
 		if err == nil && lacksZone {
@@ -48,32 +48,35 @@ func (l *list) readTimings(ctx context.Context) error {
 			return err
 		}
 		read.hasZone = !lacksZone
-		if untimed := l.fileWithout(read); untimed != nil {
-			why := cmp.Or(read.stamps[untimed.lines[0].index].fault, error(errOnlyDate))
-			firstFault = cmp.Or(firstFault, refuse("the times of %s cannot be read: %w",
-				"os horários de %s não podem ser lidos: %w", untimed.path, why))
-		} else {
+		readings = append(readings, read)
+		if !read.first.IsZero() {
 			l.timings = append(l.timings, read)
 		}
 	}
-	switch {
-	case len(l.timings) > 0:
-		// A message leaves before anything else happens to it, so the earliest column wins a tie.
-		slices.SortStableFunc(l.timings, func(a, b *timing) int { return a.last.Compare(b.last) })
-		return nil
-	case firstFault != nil:
-		return firstFault
+	if readings == nil {
+		return refuse("no column of %s has times, and a line counts only for the time of an attempt",
+			"nenhuma coluna de %s tem horários, e uma linha só vale para o horário de uma tentativa", l.paths())
 	}
-	return refuse("no column of %s has times, and a line counts only for the time of an attempt",
-		"nenhuma coluna de %s tem horários, e uma linha só vale para o horário de uma tentativa", l.paths())
+	// A message leaves before anything else happens to it, so the earliest column wins a tie.
+	slices.SortStableFunc(l.timings, func(a, b *timing) int { return a.last.Compare(b.last) })
+	return l.checkTimes(readings...)
 }
 
-// fileWithout returns a file of whose lines a reading has no time, or nil.
-func (l *list) fileWithout(read *timing) *file {
+// checkTimes refuses a file that has no time by any of some readings.
+func (l *list) checkTimes(readings ...*timing) error {
 	for _, one := range l.files {
-		if len(one.lines) > 0 && read.spanOf(one).first.IsZero() {
-			return one
+		hasTimes := func(read *timing) bool { return !read.spanOf(one).first.IsZero() }
+		if len(one.lines) == 0 || slices.ContainsFunc(readings, hasTimes) {
+			continue
 		}
+		var why error
+		for _, read := range readings {
+			why = cmp.Or(why, read.stamps[one.lines[0].index].fault)
+		}
+		if why == nil {
+			why = bilingual.Errorf("it has none in column %q", "ele não tem nenhum na coluna %q", l.columns[readings[0].column])
+		}
+		return refuse("the times of %s cannot be read: %w", "os horários de %s não podem ser lidos: %w", one.path, why)
 	}
 	return nil
 }
@@ -112,6 +115,9 @@ func (l *list) readTiming(ctx context.Context, column int, zone *time.Location) 
 	}
 	log := mapping.Log{Time: l.columns[column], IgnoresKeys: true}
 	for _, from := range l.files {
+		if !from.hasColumn(column) {
+			continue
+		}
 		errChanged := refuse("%s has changed while it was read", "%s mudou enquanto era lido", from.path)
 		format, _ := new(mapping.Mapping).EffectsOrLog("", read.outcomes, []mapping.Log{log})
 		unread := from.lines
