@@ -20,14 +20,14 @@ import (
 
 // world is a ledger beside what a provider has really done.
 type world struct {
-	t     *testing.T
+	t     testing.TB
 	pool  *pgxpool.Pool
 	store *store.Store
 	began time.Time
 	rows  [][]any
 }
 
-func newWorld(t *testing.T) *world {
+func newWorld(t testing.TB) *world {
 	t.Helper()
 	pool := pgtest.New(t)
 	opened, err := store.New(pool, store.Options{})
@@ -71,6 +71,15 @@ func (w *world) tried(attempts ...attempt) {
 	}
 }
 
+func (w *world) save(name, list string) (path string) {
+	w.t.Helper()
+	path = filepath.Join(w.t.TempDir(), name)
+	if err := os.WriteFile(path, []byte(list), 0o600); err != nil {
+		w.t.Fatal(err)
+	}
+	return path
+}
+
 // match replaces the ledger with the attempts so far, and gives it a list.
 func (w *world) match(name, list string, o match.Options) (match.Preview, error) {
 	w.t.Helper()
@@ -84,11 +93,10 @@ func (w *world) match(name, list string, o match.Options) (match.Preview, error)
 			pgx.CopyFromRows(w.rows))
 		return err
 	})
-	o.File = filepath.Join(w.t.TempDir(), name)
-	err = cmp.Or(err, os.WriteFile(o.File, []byte(list), 0o600))
 	if err != nil {
 		w.t.Fatal(err)
 	}
+	o.File = w.save(name, list)
 	o.ContractOf = func(string) provider.Config { return provider.Config{} }
 	if o.NeedsReceipt == nil {
 		o.NeedsReceipt = func(string) bool { return false }

@@ -46,8 +46,8 @@ type writtenNumber struct {
 }
 
 func numberIn(cell []byte) (number writtenNumber, isNumber bool) {
-	// Ids and times fail this quick test, which spares most cells the patterns.
-	if len(cell) > longestTotal || bytes.ContainsAny(cell, "_:@/") {
+	// Words, ids and times fail this quick test, which spares most cells the patterns.
+	if len(cell) > longestTotal || bytes.ContainsAny(cell, "_:@/") || !bytes.ContainsAny(cell, "0123456789") {
 		return number, false
 	}
 	found := writtenSum.FindSubmatch(cell)
