@@ -1,8 +1,8 @@
 // Package match compares the uncertain effects with a provider's list, and says which have arrived, which are absent,
 // and which stay unclear. It decides nothing: a reviewer does, with [Effect.Decision].
 //
-// It needs no description of the list. Start reading at [Run]. The lines are read in list.go and timing.go, the columns
-// are found in links.go and receipts.go, and verdict.go has the rules for one effect.
+// It needs no description of the list. Start reading at [Run]. The lines are read in files.go, list.go and timing.go,
+// the columns are found in links.go and receipts.go, and verdict.go has the rules for one effect.
 //
 // A wrong "arrived" loses an effect, and a wrong "absent" repeats one. So each needs evidence of its own, and whatever
 // has neither is unclear.

@@ -1,5 +1,6 @@
 // Package seeding is the folder of the packages that read a provider's export. It has no code of its own.
 //
+//   - listfile: opens a list for a seed and for a match, and follows its pages. Start at open.go.
 //   - cell: compares the cells of a provider's log with the members of a content. Start at compare.go.
 //   - heading: compares the names of columns.
 //   - outcome: tells from its values whether a column of a seed may show how deliveries ended. Start at tally.go.
