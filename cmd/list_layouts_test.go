@@ -72,7 +72,8 @@ func (l listLayout) files() (texts []string) {
 	for _, part := range l.parts {
 		text := cmp.Or(l.head, "id,Charge,Amount,Created,Status\n") + strings.Join(lines[part[0]:part[1]], l.between) + l.foot
 		text = strings.NewReplacer(l.edits...).Replace(text)
-		text, _ = cmp.Or(l.encoding, encoding.Nop).NewEncoder().String(text) // Each code page has the letters of its list.
+		// Each code page has the letters of its list.
+		text, _ = cmp.Or(l.encoding, encoding.Nop).NewEncoder().String(text)
 		texts = append(texts, text)
 	}
 	return texts

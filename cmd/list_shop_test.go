@@ -115,7 +115,8 @@ func (s *listShop) repairsWithList() result {
 const backdateSQL = `
 	begin;
 	set local session_replication_role = replica;
-	update efeito_aplicado set primeira_tentativa_em = attempt.at, tentativa_em = attempt.at, atualizado_em = attempt.at,
+	update efeito_aplicado
+	set primeira_tentativa_em = attempt.at, tentativa_em = attempt.at, atualizado_em = attempt.at,
 		quarentena_ate = case when estado = 'incerto' then attempt.at + interval '5 minutes' end
 	from (select timestamptz '2026-01-04T17:42:04Z' as at) attempt;
 	commit`

@@ -76,7 +76,7 @@ func (l *list) uncutFiles(column int) map[*file]bool {
 	return uncut
 }
 
-// doubtCutIDs leaves each effect to a person whose id a line may have in a damaged form, and the effect that matches it.
+// doubtCutIDs leaves each effect to a person whose id a line may have in a damaged form, and the one that matches it.
 func (j *judge) doubtCutIDs(verdicts []*verdict) {
 	uncut := j.list.uncutFiles(j.links[0].column)
 	cutLineOf := func(e *effect) *line {

@@ -83,9 +83,10 @@ func (l *list) nameFiles(verdicts []*verdict) {
 }
 
 func (f *file) holdPipe(stdin io.Reader) (err error) {
+	const readOnce = os.ModeNamedPipe | os.ModeCharDevice
 	if f.path == "-" {
 		f.piped, err = io.ReadAll(stdin)
-	} else if info, lacking := os.Stat(f.path); lacking == nil && info.Mode()&(os.ModeNamedPipe|os.ModeCharDevice) != 0 {
+	} else if info, lacking := os.Stat(f.path); lacking == nil && info.Mode()&readOnce != 0 {
 		f.piped, err = os.ReadFile(f.path)
 	}
 	return err
