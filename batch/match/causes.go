@@ -23,6 +23,7 @@ const (
 	OtherTime    Cause = "other-time"
 	SimilarLine  Cause = "similar-line"
 	OtherAmount  Cause = "other-amount"
+	CutID        Cause = "cut-id"
 	Unwanted     Cause = "unwanted"
 	Outdated     Cause = "outdated"
 )
@@ -35,6 +36,8 @@ const (
 	LacksDone   Cause = "lacks-done"
 	LacksPage   Cause = "lacks-page"
 	DamagedLine Cause = "damaged-line"
+
+	BetweenFiles Cause = "between-files"
 )
 
 // Doubt counts the effects that are unclear for one cause.
@@ -64,6 +67,11 @@ var explanations = map[Cause]*bilingual.Error{
 	OtherAmount: bilingual.New(
 		"its line has another amount, so the list may be of something else; if that column is harmless, say so with --sent 'COLUMN=*'",
 		"a linha dele tem outro valor, e a lista pode ser de outra coisa; se essa coluna é inofensiva, diga isso com --sent 'COLUNA=*'"),
+	CutID: bilingual.New(
+		"a spreadsheet has cut a long id to 15 digits, or rounded it as in 8.81618E+15; export again, with the ids as text",
+		"uma planilha cortou um id longo em 15 dígitos, ou o arredondou como em 8.81618E+15; exporte de novo, com os ids como texto"),
+	BetweenFiles: bilingual.New("it has no line, but no file covers the time of its attempt; export them so that they overlap",
+		"ele não tem linha, mas nenhum arquivo cobre o horário da tentativa; exporte-os de modo que se sobreponham"),
 	Unwanted: bilingual.New("it has no line, but it may not be wanted any more",
 		"ele não tem linha, mas pode não ser mais desejado"),
 	Outdated: bilingual.New("it has no line, but a resend would have an outdated content",

@@ -101,7 +101,9 @@ func (f *File) checkReadNames(step *Step, columns map[string]rowquery.Column) er
 	if log := step.Effect.Log; log != nil {
 		for _, path := range slices.Concat(slices.Sorted(maps.Keys(log.Match)), slices.Sorted(maps.Keys(log.Told))) {
 			member, _, _ := strings.Cut(path, ".")
-			logged = append(logged, member)
+			if mayBeOfRecipient := step.Effect.Recipient != "" && log.Match[path] != ""; !mayBeOfRecipient {
+				logged = append(logged, member)
+			}
 		}
 	}
 	for _, use := range []struct {
