@@ -125,7 +125,7 @@ func TestP1_Lines_AnotherCurrencyIsAnotherAmount(t *testing.T) {
 }
 
 func TestP1_Lines_AToldAmountMayDiffer(t *testing.T) {
-	s := newBookedShop(t, "within =", `told = { cents = "Amount" }, within =`)
+	s := newBookedShop(t, `within = "7d"`, `told = { cents = "Amount" }, within = "7d"`)
 	s.books.byHand(3, 125)
 	if said := s.want(exitDone, s.sentArgs(s.export(withLine(stripeLayout, "1.25", "125")))...).out; strings.Contains(said, "export-amount") {
 		t.Errorf("a told amount is doubted:\n%s", said)

@@ -67,8 +67,7 @@ func (j *judge) judgeAll() (verdicts []*verdict, err error) {
 		}
 	}
 	if !fitsAny {
-		return nil, refuse("the lines with the values of the uncertain effects of %s have the receipts of other effects; is it the right list?",
-			"as linhas com os valores dos efeitos incertos de %s têm os recibos de outros efeitos; é a lista certa?", j.kind)
+		return nil, j.errNoOwnLine()
 	}
 	j.claimLines(verdicts)
 	for _, v := range verdicts {
@@ -77,6 +76,23 @@ func (j *judge) judgeAll() (verdicts []*verdict, err error) {
 		}
 	}
 	return verdicts, j.doubtArrivals(verdicts)
+}
+
+// errNoOwnLine says why no line with the value of an uncertain effect can be that effect's.
+func (j *judge) errNoOwnLine() error {
+	for _, e := range j.known {
+		if e.kind != j.kind || e.standing != isUncertain {
+			continue
+		}
+		for _, one := range j.linesByValue[e.values[j.links[0].member]] {
+			if other := j.amounts.Contradiction(j.amountsOf(one), e.owed); other != "" {
+				return refuse("the lines with the values of the uncertain effects of %s have other amounts, such as %s; is it the right list?",
+					"as linhas com os valores dos efeitos incertos de %s têm outras quantias, como %s; é a lista certa?", j.kind, other)
+			}
+		}
+	}
+	return refuse("the lines with the values of the uncertain effects of %s have the receipts of other effects; is it the right list?",
+		"as linhas com os valores dos efeitos incertos de %s têm os recibos de outros efeitos; é a lista certa?", j.kind)
 }
 
 // otherReading returns another kind whose list this may be as well. The steps of a row have the same values, and follow
