@@ -165,15 +165,6 @@ func HasOtherUnit(member, cell gjson.Result) bool {
 	return member.Float() != 0 && slices.ContainsFunc(amountForms(amountsIn(Text(cell))), isOther)
 }
 
-// MayBeAmount reports whether a cell is an amount, in its unit or in another, and with either sign.
-func MayBeAmount(text string, amount float64) bool {
-	amount = math.Abs(amount)
-	readings := amountForms([]float64{amount, amount / 100, amount / 1000, amount * 100})
-	return slices.ContainsFunc(amountForms(amountsIn(text)), func(form string) bool {
-		return slices.Contains(readings, form)
-	})
-}
-
 // The side of a comparison whose values are taken whole.
 const (
 	messageSide int64 = iota + 1
