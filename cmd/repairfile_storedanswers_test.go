@@ -51,9 +51,9 @@ func TestP1_StoredAnswer_AFailedReceiptRenewsTheKey(t *testing.T) {
 
 // The export's ids are not the receipts, so nothing proves that the one act under the key has failed.
 func TestP1_StoredAnswer_AFailedReceiptIsNotDone(t *testing.T) {
-	for _, policy := range []string{"review", "retry"} {
+	for policy, keys := range map[string]string{"review": "", "retry": "", "look-up": "look_up_url = 'http://127.0.0.1:1/{key}'"} {
 		t.Run(policy, func(t *testing.T) {
-			s := newBookedShop(t, `"review"`, `"`+policy+`"`)
+			s := newBookedShop(t, `"review"`, `"`+policy+`"`+"\n"+keys)
 			foreignIDs := exportLayout{stripeLayout.head, func(refund *bookedRefund) []string {
 				return []string{"txn" + stripeLayout.linesOf(refund)[0]}
 			}}
@@ -72,7 +72,7 @@ func TestP1_StoredAnswer_AFailedReceiptIsNotDone(t *testing.T) {
 			// An older list still shows that refund as a success.
 			s.run("review", "match", beforeFailure, "--apply", "--note", "old")
 			s.want(exitPartial, s.sentArgs(beforeFailure)...)
-			s.wantText(`select motivo from efeito_aplicado where estado = 'incerto'`, "recibo-falhou")
+			s.wantText(`select motivo from efeito_aplicado where estado = 'incerto' and consultar_em is null`, "recibo-falhou")
 
 			s.books.locked(func() { clear(s.books.stored) })
 			s.endQuarantines()

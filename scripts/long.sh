@@ -29,6 +29,8 @@ drawn_histories() {
 drawn_exports() {
   repeatable go test -count=1 -timeout 1h ./batch/match -run Drawn \
     -exports "${REPRISE_LONG_INCIDENTS:-1000}" -exports.from "$(new_seed)"
+  repeatable go test -count=1 -timeout 2h ./cmd -run '^TestP1_Lines_DrawnExports$' \
+    -books.cases "${REPRISE_LONG_INCIDENTS:-1000}" -books.from "$(new_seed)"
 }
 
 drawn_incidents() {

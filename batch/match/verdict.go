@@ -85,9 +85,10 @@ func (j *judge) errNoOwnLine() error {
 			continue
 		}
 		for _, one := range j.linesByValue[e.values[j.links[0].member]] {
-			if other := j.amounts.Contradiction(j.amountsOf(one), e.owed); other != "" {
+			if amounts := j.amounts.Contradiction(j.amountsOf(one), e.owed); amounts != "" {
 				return refuse("the lines with the values of the uncertain effects of %s have other amounts, such as %s; is it the right list?",
-					"as linhas com os valores dos efeitos incertos de %s têm outras quantias, como %s; é a lista certa?", j.kind, other)
+					"as linhas com os valores dos efeitos incertos de %s têm outras quantias, como %s; é a lista certa?",
+					j.kind, amounts)
 			}
 		}
 	}

@@ -30,6 +30,6 @@ var listMutants = []mutant{
 	{"list: its beginning", matchVerdicts, "!j.coverage.BeginsBefore(e.firstAttempt.Add(-skew).UnixMicro())", "false"},
 	{"list: the provider's clock is ahead", matchComplete, "e.until.Add(j.lateness)", "e.until"},
 	{"list: rounded times", matchJudge, "lead += rounding + j.lateness", "lead = max(lead, rounding)"},
-	{"list: another amount", matchJudge, "(!hasOtherValue && !hasOtherAmount)", "(!hasOtherValue || hasOtherAmount)"},
+	{"list: another amount", matchJudge, " && !j.hasOtherAmount(e, one))", ")"},
 	{"list: unknown ids", matchReceipts, "j.hasForeignIDs = len(candidates) > 0", ""},
 }

@@ -124,7 +124,7 @@ const commands = "./cmd"
 func home(file string) string {
 	ofCommands := slices.Concat(changeFiles, judgeFiles, doubtFiles, earlierFiles, raisedFiles, approvedFiles,
 		eraseFiles, tableFiles, psqlFiles, debtFiles, repairFileSources, coverageFiles, besideFiles, lostWorkFiles,
-		lastReadingFiles, sittingFiles, rebuildFiles)
+		lastReadingFiles, sittingFiles, rebuildFiles, answerFiles)
 	if slices.Contains(ofCommands, file) {
 		return commands
 	}
@@ -171,7 +171,10 @@ var likely = map[string]string{
 	rebuildExaminer: "TestP33", rebuildTypes: "TestP33", rebuildSample: "TestP33", rebuildBeginning: "TestP33",
 	rebuildWriter: "TestP33", rebuildSending: "TestP33_Objection", rebuildSources: "TestP33_Objection",
 	rebuildInStep: "TestP30_RepairedRows_AreKnown", rebuildUntold: "TestP30_RepairedRows_That|TestP30_RepairedRows_All",
-	eraseTargets: "TestErase", eraseTraces: "TestErase", eraseCovers: "TestErase", eraseNeeds: "TestErase",
+	answerKeys: "TestP1_StoredAnswer|TestP1_RepairFile_NoNewKey", answerReceipts: "TestP1_StoredAnswer",
+	answerAmounts: "TestP1_Lines", answerDoubts: "TestP1_Lines", answerArrivals: "TestP1_Lines",
+	answerCompounds: "TestP1_Lines",
+	eraseTargets:    "TestErase", eraseTraces: "TestErase", eraseCovers: "TestErase", eraseNeeds: "TestErase",
 	besideForestalls: "TestP30_RepairsRequest", besideHolds: "TestP30_RepairsRequest",
 	besideAuthors: "TestP30_RepairedRows", besideNotes: "TestP30_RepairedRows", besideWrites: "TestP30_RepairedRows",
 	besideCollects: "TestP30_RepairedRows",

@@ -199,8 +199,7 @@ var sending = []mutant{
 	},
 	{
 		"doubt: asks the provider only where the policy says so", "recordsql.go",
-		"case when e.ao_falhar = 'consultar' then clock_timestamp() + interval '1 minute' end",
-		"clock_timestamp() + interval '1 minute'",
+		"case when e.ao_falhar = 'consultar' and excluded", "case when excluded",
 	},
 	{
 		"late: a conclusion that was taken is no late one", "recordsql.go",

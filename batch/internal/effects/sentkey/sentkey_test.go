@@ -16,6 +16,11 @@ func TestP1_KeyOfTheNextRequest(t *testing.T) {
 		"in doubt":                   {History{Mark: "m", Stored: "s", MayHaveActed: true, Refusals: 1, RenewsKeys: true}, "s"},
 		"in doubt under its own key": {History{WasTried: true, MayHaveActed: true, Refusals: 1, RenewsKeys: true}, ""},
 		"lost by a restore":          {History{Mark: "m", MayHaveActed: true, WasRestored: true}, first},
+		"its receipt has failed":     {History{Mark: "m", Stored: first, WasTried: true, Failures: 1}, second},
+		"failed without a contract":  {History{MayHaveActed: true, WasTried: true, WasRestored: true, Failures: 1}, ""},
+		"the resend of a failure lost by a restore": {
+			History{Mark: "m", MayHaveActed: true, WasTried: true, WasRestored: true, Failures: 1}, second,
+		},
 		"its resend lost by a restore": {
 			History{Mark: "m", MayHaveActed: true, WasTried: true, WasRestored: true, Refusals: 1, RenewsKeys: true}, second,
 		},

@@ -1,0 +1,28 @@
+package main
+
+const (
+	answerKeys      = "../batch/internal/effects/sentkey/past.go"
+	answerReceipts  = "../batch/send/failedreceipt.go"
+	answerAmounts   = "../batch/internal/seeding/amounts/columns.go"
+	answerDoubts    = "../cmd/internal/repair/session/doubts.go"
+	answerArrivals  = "../batch/match/outcomes.go"
+	answerCompounds = "../batch/importer/mapping/member.go"
+)
+
+// answerFiles are tested through the commands.
+var answerFiles = []string{answerKeys, answerReceipts, answerAmounts, answerDoubts, answerArrivals, answerCompounds}
+
+var providersAnswers = []mutant{
+	{"answer: only the own receipt spends a key", answerKeys, "laterFailure && one.IsOwnReceipt:", "laterFailure:"},
+	{"answer: a failed receipt spends its key", answerKeys, "h.Failures++", ""},
+	{"answer: a replayed refusal spends its key", answerKeys, "case one.Kind == replayedRefusal, ", "case "},
+	{"answer: a refusal ends no doubt", answerKeys, "refusal && !h.MayHaveActed:", "refusal:"},
+	{"answer: a failed receipt is not done", answerReceipts, "isOfOneMessage && bytes", "false && isOfOneMessage && bytes"},
+	{"answer: a word is no receipt", answerReceipts, "isOfOneMessage && bytes", "(true || isOfOneMessage) && bytes"},
+	{"answer: an amount has the usual unit", answerAmounts, "return len(lines) == 0 ||", "return true ||"},
+	{"answer: an amount has its currency", answerAmounts, "if hasOtherCurrency ||", "if false && hasOtherCurrency ||"},
+	{"answer: a price is no amount", answerAmounts, " && !name.isPrice", ""},
+	{"answer: a word of failure is named", answerDoubts, "doubt(exportOutcome, export.Failing)", ""},
+	{"answer: other amounts leave a strict step unclear", answerArrivals, `doubt != "" && v.of.isAllStrict`, "false"},
+	{"answer: Adyen's record type tells a failure", answerCompounds, "(m.stem == recordType || (", "(("},
+}
