@@ -21,7 +21,7 @@ func (j *judge) amountsOf(one *line) amounts.Line {
 
 // learnAmounts finds the columns with the effects' amounts, by the first lines that have an effect's value and time.
 func (j *judge) learnAmounts() {
-	const sampledLines = 2000
+	const sampledLines = 200
 	j.amounts.Harmless = j.options.Meanings.Sent
 	var paired int
 	for _, one := range j.list.lines {

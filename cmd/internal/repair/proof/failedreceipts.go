@@ -27,10 +27,21 @@ type FailedQuote struct {
 const (
 	// failedAnswersSQL leaves out a failure that a reviewer has overruled.
 	failedAnswersSQL = `
-		select distinct on (failure.chave, failure.resposta -> 'resposta') failure.chave, (failure.resposta -> 'resposta')::text
-		from efeito_ocorrencia failure, lateral (select * from efeito_aplicado where chave = failure.chave offset 0) entry
-		where failure.tipo = 'falhou-depois' and failure.resposta ? 'resposta' and entry.tipo_efeito = $1
-			and not (entry.desfecho = 'confirmado' and entry.resultado = failure.resposta -> 'resposta') is true`
+		select distinct entry.chave, (failure.resposta -> 'resposta')::text
+		from (
+			select done.* from efeito_grupos() grupo, lateral (
+				select chave, desfecho, resultado from efeito_aplicado
+				where starts_with(estado, 'concluido') and (tipo_efeito, expurgo) = (grupo.tipo_efeito, grupo.expurgo)
+					and reaberto offset 0) done
+			where grupo.tipo_efeito = $1
+			union all
+			select chave, desfecho, resultado from efeito_aplicado where estado = 'incerto' and tipo_efeito = $1
+			union all
+			select chave, desfecho, resultado from efeito_aplicado where estado = 'reservado' and tipo_efeito = $1) entry,
+			lateral (select resposta from efeito_ocorrencia where chave = entry.chave and tipo = 'falhou-depois' offset 0) failure
+		where failure.resposta ? 'resposta'
+			and (entry.desfecho = 'confirmado' and entry.resultado = failure.resposta -> 'resposta') is not true
+		order by 1, 2`
 
 	// quotedValuesSQL returns those of some receipts that a step has got, be it for a row or in the list of a group.
 	quotedValuesSQL = `
