@@ -117,8 +117,9 @@ func TestP27_Repair_RefundFailsLater(t *testing.T) {
 	export := seedFile(t, "refunds.csv", "id,Order,At,Status", "re_2,2,"+time.Now().Format(time.RFC3339)+",failed")
 	s.repairs(exitPartial, "failed-later uncertain="+keyOfStep(2, "refund"), "--yes", "--sent", export)
 	s.review("resend", "--all", "--reason", "failed later")
-	s.repairs(exitDone, "", "--yes", "--sent", export)
-	s.wantSent("1:10 2:20 2:20", "k1:30")
-	// The provider has answered with the same receipt, as one does that still remembers the key.
-	s.repairs(exitPartial, "failed-later uncertain="+keyOfStep(2, "refund"), "--yes", "--sent", export)
+	// The provider answers with the same receipt, as one does that still remembers the key.
+	for range 2 {
+		s.repairs(exitPartial, "uncertain="+keyOfStep(2, "refund"), "--yes", "--sent", export)
+		s.wantSent("1:10 2:20 2:20", "k1:30")
+	}
 }

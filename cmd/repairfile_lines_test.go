@@ -41,6 +41,18 @@ var judgedLayouts = []struct {
 	{name: "another amount", layout: withLine(stripeLayout, "5.03", "1.25"), doubt: "amount"},
 	{name: "a hundred times", layout: withLine(stripeLayout, "5.03", "503.00"), doubt: "amount"},
 	{name: "payments", layout: paymentsLayout, doubt: "amount"},
+	{name: "all a hundred times", layout: exportLayout{stripeLayout.head, func(r *bookedRefund) []string {
+		return []string{r.line(r.bookedAt, fmt.Sprint(r.cents, ".00"), "usd", "succeeded")}
+	}}, doubt: "amount"},
+	{name: "yen and fees", layout: exportLayout{"Refund ID,Charge ID,Created,Amount,Currency,Fee", func(r *bookedRefund) []string {
+		if r.cents%2 == 1 {
+			return []string{r.line(r.bookedAt, fmt.Sprint(r.cents), "jpy", "0.00")}
+		}
+		return []string{r.line(r.bookedAt, r.amount(), "usd", "0.30")}
+	}}},
+	{name: "Adyen's two steps", layout: exportLayout{adyenLayout.head, func(r *bookedRefund) []string {
+		return append(adyenLayout.linesOf(r), r.line(r.bookedAt, r.amount(), "USD", "Refunded"))
+	}}},
 	{name: "failed", layout: stripeLayout, hasFault: true},
 	{name: "compound status", layout: withStatus("succeeded", "RefundFailed"), hasFault: true},
 	{name: "Adyen", layout: adyenLayout, hasFault: true},
@@ -106,14 +118,14 @@ func TestP1_Lines_AnOlderFileIsOnlyWarned(t *testing.T) {
 		s.books.byHand(1, 501)
 		s.books.byHand(3, 125)
 		wantPhrases(t, s.want(exitDone, s.sentArgs(s.export(stripeLayout))...).out,
-			"doubt:export-amount", "export.csv line 3 (Amount 1.25 USD ≠ cents 503)")
+			"doubt:export-amount", "export.csv line 3 (Amount 1.25 USD ≠ amount 503)")
 	})
 	t.Run("review", func(t *testing.T) {
 		s := newBookedShop(t, `strict = "all"`, "strict = true")
 		s.books.suffers(3, "lost")
 		s.sends(exitPartial)
 		got := s.want(exitDone, "review", "match", s.export(paymentsLayout), "--apply", "--note", "listed")
-		wantPhrases(t, got.out+got.errout, "other amounts", "Amount 95.03 ≠ cents 503")
+		wantPhrases(t, got.out+got.errout, "other amounts", "Amount 95.03 ≠ amount 503")
 	})
 }
 
@@ -121,7 +133,46 @@ func TestP1_Lines_AnotherCurrencyIsAnotherAmount(t *testing.T) {
 	s := newBookedShop(t, "select id,", "select id, 'usd' as currency,")
 	s.books.byHand(1, 501)
 	s.books.byHand(3, 503)
-	wantPhrases(t, s.want(exitPartial, s.sentArgs(s.export(withLine(stripeLayout, "usd", "eur")))...).out, "5.03 EUR ≠ cents 503 USD")
+	wantPhrases(t, s.want(exitPartial, s.sentArgs(s.export(withLine(stripeLayout, "usd", "eur")))...).out, "5.03 EUR ≠ amount 503 USD")
+}
+
+func TestP1_Lines_TheAmountIsThatOfTheRequest(t *testing.T) {
+	ofTotals := exportLayout{stripeLayout.head, func(r *bookedRefund) []string {
+		return []string{r.line(r.bookedAt, "9"+r.amount(), "usd", "succeeded")}
+	}}
+	s := newBookedShop(t, "amount: .content.cents", "amount: (.content.total - 9000)")
+	s.books.byHand(1, 501)
+	s.books.byHand(2, 502)
+	wantPhrases(t, s.want(exitPartial, s.sentArgs(s.export(ofTotals))...).out, "Amount 95.01 USD ≠ amount 501")
+	s.books.suffers(3, "lost")
+	s.want(exitPartial, s.sentArgs(s.export(stripeLayout))...)
+	wantPhrases(t, s.want(exitPartial, "review", "match", s.export(ofTotals), "--apply", "--note", "listed").out, "another amount")
+	s.books.fails(4)
+	got := s.want(exitDone, "review", "match", s.export(stripeLayout), "--apply", "--note", "listed")
+	wantPhrases(t, got.out, "a failure for effects that are done (1, such as "+keyOfStep(4, "refund"))
+}
+
+// A list of failures has none of the successes, so only the receipt or the amount shows whose failure it is.
+func TestP1_Lines_AnotherRefundsFailureIsNotSure(t *testing.T) {
+	for name, test := range map[string]struct {
+		cents  int
+		prefix string
+	}{"receipt": {502, ""}, "amount": {125, "txn"}} {
+		t.Run(name, func(t *testing.T) {
+			s := newBookedShop(t)
+			s.sends(exitDone)
+			s.books.byHand(2, test.cents)
+			s.books.fails(2)
+			failures := exportLayout{stripeLayout.head, func(r *bookedRefund) (lines []string) {
+				if !r.failed.IsZero() {
+					lines = append(lines, test.prefix+r.line(r.failed, r.amount(), "usd", "failed"))
+				}
+				return lines
+			}}
+			s.want(exitPartial, s.sentArgs(s.export(failures))...)
+			s.wantText(`select motivo from efeito_aplicado where estado = 'incerto'`, "pode-ter-falhado")
+		})
+	}
 }
 
 func TestP1_Lines_AToldAmountMayDiffer(t *testing.T) {

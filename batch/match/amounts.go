@@ -1,8 +1,33 @@
 package match
 
 import (
+	"context"
+	"slices"
+
+	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/internal/seeding/amounts"
 )
+
+// Attempt is what the ledger has of an effect's request. Execution names the apply that has made it.
+type Attempt struct {
+	Key, Execution   string
+	Content, Context []byte
+}
+
+// readOwed leaves out a number that identifies the effect, such as that of its order.
+func (e *effect) readOwed(ctx context.Context, o *Options, stored effectRow) (err error) {
+	var sent facts.Sums
+	if stored.IsStep && o.NumbersSent != nil {
+		sent, err = o.NumbersSent(ctx, Attempt{stored.Key, stored.Execution, stored.Content, stored.Context})
+	}
+	// The content of a step that an export has recorded would only blur the columns of the requests.
+	if isSeededStep := stored.IsStep && e.firstAttempt.IsZero(); isSeededStep {
+		return err
+	}
+	identifies := func(owed amounts.Owed) bool { return len(sent) == 0 && e.values[owed.Member] != "" }
+	e.owed = slices.DeleteFunc(amounts.OwedIn(stored.Content, sent), identifies)
+	return err
+}
 
 // amountsOf returns the cells of a line that may be amounts. A column that identifies the effects is none of them.
 func (j *judge) amountsOf(one *line) amounts.Line {

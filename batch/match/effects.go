@@ -92,7 +92,7 @@ const effectsSQL = `
 			else greatest(quarentena_ate, coalesce(tentativa_em, known.first_attempt) + interval '5 minutes') end as until,
 		clock_timestamp() as now, conteudo::text as content, contexto::text as context, resultado::text as answer,
 		coalesce(step ->> 'Receipt', '') as receipt_sign, efeito_falhou_depois(chave, motivo) is true as has_failed_later,
-		step is not null as is_step, array(select jsonb_array_elements_text(step -> 'Unsummed')) as unsent,
+		step is not null as is_step, execucao_id as execution,
 		step -> 'Slips' -> 'IsAllStrict' = 'true' is true as is_all_strict
 	from chosen left join lateral (select passos -> tipo_efeito from reparo
 			where nome = split_part(tipo_efeito, '.', 1)) recorded(step) on true,
@@ -128,13 +128,14 @@ type effectRow struct {
 	Content, Context, Answer            []byte
 	ReceiptSign                         provider.Sign
 	HasFailedLater, IsStep, IsAllStrict bool
-	Unsent                              []string
+	Execution                           string
 }
 
 // readEffects returns all uncertain and resent effects, and the others that were attempted around those of the list's
 // time.
 func readEffects(ctx context.Context, pool *pgxpool.Pool, o *Options, sheet *list) (all []*effect, err error) {
 	contracts := map[string]provider.Config{}
+	var attempts []effectRow
 	scan := func(row pgx.CollectableRow) (*effect, error) {
 		stored, err := pgx.RowToStructByName[effectRow](row)
 		if _, isKnown := contracts[stored.Kind]; !isKnown && err == nil {
@@ -142,6 +143,7 @@ func readEffects(ctx context.Context, pool *pgxpool.Pool, o *Options, sheet *lis
 			contract.Receipt = cmp.Or(contract.Receipt, stored.ReceiptSign)
 			contracts[stored.Kind] = contract
 		}
+		attempts = append(attempts, stored)
 		return stored.effect(contracts[stored.Kind]), err
 	}
 	err = db.Snapshot(ctx, pool, func(tx pgx.Tx) error {
@@ -157,6 +159,9 @@ func readEffects(ctx context.Context, pool *pgxpool.Pool, o *Options, sheet *lis
 		all = append(all, others...)
 		return err
 	})
+	for i := 0; err == nil && i < len(all); i++ {
+		err = all[i].readOwed(ctx, o, attempts[i])
+	}
 	if err != nil {
 		return nil, fmt.Errorf("read the effects that the list may tell of: %w", err)
 	}
@@ -187,8 +192,8 @@ func (r effectRow) effect(contract provider.Config) *effect {
 	event, _, _ := ledger.SplitKey(r.Key)
 	e := &effect{
 		key: r.Key, kind: r.Kind, reason: r.Reason, standing: r.Standing,
-		isAllStrict: r.IsAllStrict, owed: amounts.Kind{IsStep: r.IsStep, Unsent: r.Unsent}.OwedIn(r.Content),
-		values: map[string]string{keyMember: compared(r.Key), eventMember: compared(event)},
+		isAllStrict: r.IsAllStrict,
+		values:      map[string]string{keyMember: compared(r.Key), eventMember: compared(event)},
 	}
 	if sent := cmp.Or(sentkey.In(r.Context), contract.SentKey(r.Key)); sent != r.Key {
 		e.values[sentKeyMember] = sent
@@ -207,8 +212,6 @@ func (r effectRow) effect(contract provider.Config) *effect {
 			}
 		})
 	}
-	// A number that identifies the effect, such as that of its order, is no amount.
-	e.owed = slices.DeleteFunc(e.owed, func(owed amounts.Owed) bool { return e.values[owed.Member()] != "" })
 	if e.standing == isUncertain {
 		e.version = r.Version
 		e.content = r.Content

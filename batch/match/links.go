@@ -54,7 +54,8 @@ func findFits(sheet *list, known []*effect, o *Options) ([]*fit, error) {
 	slices.Sort(kinds)
 	switch {
 	case len(kinds) == 0:
-		return nil, refuse("no effect is uncertain", "nenhum efeito está incerto")
+		return nil, refuse("no effect is uncertain. To find done effects that have failed later, give the list to the repair with --sent",
+			"nenhum efeito está incerto. Para achar efeitos concluídos que falharam depois, dê a lista ao reparo com --sent")
 	case o.Kind != "" && !slices.Contains(kinds, o.Kind):
 		return nil, refuse("no effect of kind %s is uncertain; the review queue has %s",
 			"nenhum efeito do tipo %s está incerto; a fila de revisão tem %s", o.Kind, strings.Join(kinds, ", "))

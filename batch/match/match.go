@@ -45,6 +45,8 @@ type Options struct {
 	ContractOf func(key string) provider.Config
 	// NeedsReceipt reports whether a later effect reads the receipt of a kind.
 	NeedsReceipt func(kind string) bool
+	// NumbersSent returns the numbers that the request of a step has carried. If it is nil, the content's are compared.
+	NumbersSent func(context.Context, Attempt) (facts.Sums, error)
 	// Progress gets the number of lines that were read. It may be nil.
 	Progress func(lines int64)
 }

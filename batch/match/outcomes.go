@@ -61,7 +61,7 @@ func (j *judge) doubtArrivals(verdicts []*verdict) error {
 	}
 	var named []string
 	for _, column := range slices.Concat(j.timing.outcomes.Failing(), j.timing.outcomes.Splitting()) {
-		if column.NamesCurrency() || j.isUnderstood(column.Column) || slices.Contains(named, column.Column) {
+		if column.TellsNoOutcome() || j.isUnderstood(column.Column) || slices.Contains(named, column.Column) {
 			continue
 		}
 		named = append(named, column.Column)
@@ -71,6 +71,25 @@ func (j *judge) doubtArrivals(verdicts []*verdict) error {
 		j.warnings = append(j.warnings, explainColumn(column))
 	}
 	return nil
+}
+
+// noteLaterFailures names the done effects whose lines have failed. A match decides only about uncertain ones, and a
+// seed puts these before a reviewer.
+func (j *judge) noteLaterFailures() {
+	var keys []string
+	for _, one := range j.list.lines {
+		owner := j.owners[one]
+		hasFailed := j.timing.stamps[one.index].delivery.Step == outcome.Failed
+		if hasFailed && owner != nil && owner.kind == j.kind && owner.wasSent() {
+			keys = append(keys, owner.key)
+		}
+	}
+	if keys = slices.Compact(slices.Sorted(slices.Values(keys))); len(keys) > 0 {
+		j.warnings = append(j.warnings, bilingual.Errorf(
+			"the list shows a failure for effects that are done (%d, such as %s). Give it to the repair with --sent, which puts them before a reviewer",
+			"a lista mostra uma falha para efeitos concluídos (%d, como %s). Dê-a ao reparo com --sent, que os leva a um revisor",
+			len(keys), keys[0]))
+	}
 }
 
 func explainColumn(column mapping.UnclearColumn) error {

@@ -75,6 +75,7 @@ func (j *judge) judgeAll() (verdicts []*verdict, err error) {
 			j.judgeAbsence(v)
 		}
 	}
+	j.noteLaterFailures()
 	return verdicts, j.doubtArrivals(verdicts)
 }
 

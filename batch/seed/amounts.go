@@ -8,6 +8,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/internal/seeding/amounts"
 	"reprise.dev/reprise/batch/internal/seeding/outcome"
 )
@@ -47,22 +48,13 @@ func (p matchedAmounts) cells() (line amounts.Line) {
 
 // compareAmounts learns the columns from the first page of matches, and reports the lines with other amounts.
 func (m *matcher) compareAmounts(ctx context.Context) error {
-	if !m.lines.hasAmounts {
+	if !m.lines.hasAmounts || m.log.comparesAmount() {
 		return nil
 	}
-	kind, err := amounts.ReadKind(ctx, m.pool, m.stored)
-	if err != nil {
-		return err
-	}
-	if m.log.comparesAmount(kind, m.example) {
-		return nil
-	}
-	// A matched or told member is compared in its own way, and an order's number is no amount.
-	kind.Unsent = slices.Concat(kind.Unsent, slices.Concat(m.log.members()))
 	if err := m.stage.script(ctx, matchedAmountsSQL); err != nil {
 		return err
 	}
-	columns := amounts.Columns{Harmless: slices.Concat(m.Meanings.Sent, m.log.Sent)}
+	m.amounts.Harmless = slices.Concat(m.Meanings.Sent, m.log.Sent)
 	for isFirstPage := true; ; isFirstPage = false {
 		page, err := db.Collect(ctx, m.stage.tx, pgx.RowToStructByPos[matchedAmounts], `fetch 2000 from semeadura_quantias`,
 			pgx.QueryExecModeSimpleProtocol)
@@ -73,20 +65,61 @@ func (m *matcher) compareAmounts(ctx context.Context) error {
 			return m.stage.script(ctx, `close semeadura_quantias`)
 		}
 		for i := 0; isFirstPage && i < len(page); i++ {
-			columns.Learn(page[i].cells(), kind.OwedIn([]byte(page[i].Content)))
+			m.amounts.Learn(page[i].cells(), m.owedBy(ctx, page[i]))
 		}
 		for _, match := range page {
-			if doubt := columns.Doubt(match.cells(), kind.OwedIn([]byte(match.Content))); doubt != "" && !match.IsDone {
+			if match.IsDone {
+				continue
+			}
+			if doubt := m.amounts.Doubt(match.cells(), m.owedBy(ctx, match)); doubt != "" {
 				m.result.addOtherAmount(OtherAmount{match.Key, m.Files[match.File], match.Line, doubt})
 			}
 		}
 	}
 }
 
-// comparesAmount reports whether the log matches or tells an amount of a content, so that no other column has to.
-func (l Log) comparesAmount(kind amounts.Kind, content []byte) bool {
-	members := slices.Concat(l.members())
-	return slices.ContainsFunc(kind.OwedIn(content), func(owed amounts.Owed) bool { return owed.IsMoneyIn(members) })
+// owedBy leaves out a matched or told member, which is compared in its own way.
+func (m *matcher) owedBy(ctx context.Context, match matchedAmounts) []amounts.Owed {
+	var sent facts.Sums
+	if m.NumbersToSend != nil {
+		sent = m.NumbersToSend(ctx, match.Key, []byte(match.Content))
+	}
+	members := slices.Concat(m.log.members())
+	return slices.DeleteFunc(amounts.OwedIn([]byte(match.Content), sent), func(owed amounts.Owed) bool {
+		return slices.Contains(members, owed.Member)
+	})
+}
+
+// comparesAmount reports whether the log matches or tells an amount, so that no other column has to.
+func (l Log) comparesAmount() bool {
+	columns := l.columns("")
+	return slices.ContainsFunc(slices.Concat(slices.Concat(l.members()), columns.Match, columns.Told), amounts.NamesAmount)
+}
+
+// sureFailuresSQL has the failures that are sure only by their times.
+const sureFailuresSQL = `
+	select reopened.chave, entry.conteudo::text, line.arquivo, line.linha, line.amounts, true
+	from semeadura_reaberta reopened join semeadura_linha line using (arquivo, linha),
+		lateral (select * from efeito_aplicado where chave = reopened.chave offset 0) entry
+	where reopened.is_sure and reopened.recibo is null and line.tipo_efeito = $1 and entry.conteudo is not null`
+
+// doubtFailedAmounts takes no failure for sure whose line has another amount, as that of support's own refund has.
+func (m *matcher) doubtFailedAmounts(ctx context.Context) error {
+	if !m.lines.hasAmounts || m.log.comparesAmount() {
+		return nil
+	}
+	failures, err := db.Collect(ctx, m.stage.tx, pgx.RowToStructByPos[matchedAmounts], sureFailuresSQL, m.kind)
+	if err != nil {
+		return err
+	}
+	var keys []string
+	for _, failure := range failures {
+		if m.amounts.Doubt(failure.cells(), m.owedBy(ctx, failure)) != "" {
+			keys = append(keys, failure.Key)
+		}
+	}
+	_, err = m.stage.tx.Exec(ctx, `update semeadura_reaberta set is_sure = false where chave = any($1)`, keys)
+	return err
 }
 
 func (r *LogReport) addOtherAmount(found OtherAmount) {

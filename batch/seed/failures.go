@@ -97,12 +97,18 @@ const (
 		and rival.chave <> suspect.chave
 		and rival.sent_at between message.saida - @span::interval and message.saida + @skew::interval offset 0) `
 
+	// hasOtherReceiptSQL holds for a failure whose receipt is of the same sort as the effect's, by its prefix or else by
+	// its length. It is then that of another message. An id of another sort, such as a booking's, says nothing.
+	hasOtherReceiptSQL = ` exists (select from unnest(suspect.receipts) own
+		where own ~ '[0-9]' and coalesce(substring(own from '^[A-Za-z]+_'), length(own)::text)
+			= coalesce(substring(failure.receipt from '^[A-Za-z]+_'), length(failure.receipt)::text)) `
+
 	failedByTimeSQL = `
 		insert into semeadura_reaberta
 		select suspect.chave, suspect.version,
 			failure.is_in_span and not failure.has_rival and line.leituras @> suspect.valores
 				and failure.saida >= date_trunc('second', suspect.sent_at) and @began <= suspect.sent_at + @skew::interval
-				and not` + laterSuccessSQL + `,
+				and not` + hasOtherReceiptSQL + `and not` + laterSuccessSQL + `,
 			` + newestHintSQL + `, line.arquivo, line.linha
 		from semeadura_suspeito suspect
 			cross join lateral (
@@ -173,12 +179,16 @@ func (m *matcher) findFailures(ctx context.Context) (hasSuspects bool, err error
 	if err != nil {
 		return false, err
 	}
-	return hasSuspects, m.execute(ctx,
+	err = m.execute(ctx,
 		madeUpForSQL, `delete from semeadura_suspeito where awaits_resend`,
 		byReceiptSQL, `analyze semeadura_recibado`,
 		`delete from semeadura_indicio where n in (select n from semeadura_recibado)`, failedByReceiptSQL,
 		`delete from semeadura_suspeito where chave in (select chave from semeadura_recibado)`, failedByTimeSQL,
 		reversedSQL, `drop table semeadura_suspeito, semeadura_indicio, semeadura_recibado`)
+	if err != nil {
+		return false, err
+	}
+	return hasSuspects, m.doubtFailedAmounts(ctx)
 }
 
 // judgeFailures settles which of the staged failures are sure, and tells the report how many done effects go back to

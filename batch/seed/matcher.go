@@ -16,6 +16,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/importer/value"
 	"reprise.dev/reprise/batch/internal/effects/doubt"
+	"reprise.dev/reprise/batch/internal/seeding/amounts"
 	"reprise.dev/reprise/batch/internal/seeding/cell"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
@@ -73,6 +74,7 @@ type matcher struct {
 	// hasCapitals says that some effect's address is not in lower case.
 	hasCapitals    bool
 	linesOfSkipped int64
+	amounts        amounts.Columns
 
 	unstagedOwed map[string]owedEffect // by key
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/importer/mapping"
 	"reprise.dev/reprise/batch/importer/value"
 	"reprise.dev/reprise/batch/internal/effects/kinds"
@@ -56,6 +57,8 @@ type Options struct {
 	// EachSkipped may be nil. It visits the values of the rows in the scope that need no effect, because a provider has
 	// said so. A line of such a row is no stray one.
 	EachSkipped func(ctx context.Context, visit func(values []byte)) error
+	// NumbersToSend is nil except for a repair file. It returns the numbers that a step's request would carry.
+	NumbersToSend func(ctx context.Context, key string, content []byte) facts.Sums
 
 	Apply        bool   // write the result; else only count
 	Note, Origin string // reason and host, for the record

@@ -4,13 +4,16 @@ const (
 	answerKeys      = "../batch/internal/effects/sentkey/past.go"
 	answerReceipts  = "../batch/send/failedreceipt.go"
 	answerAmounts   = "../batch/internal/seeding/amounts/columns.go"
+	answerFailures  = "../batch/seed/amounts.go"
 	answerDoubts    = "../cmd/internal/repair/session/doubts.go"
 	answerArrivals  = "../batch/match/outcomes.go"
 	answerCompounds = "../batch/importer/mapping/member.go"
 )
 
 // answerFiles are tested through the commands.
-var answerFiles = []string{answerKeys, answerReceipts, answerAmounts, answerDoubts, answerArrivals, answerCompounds}
+var answerFiles = []string{
+	answerKeys, answerReceipts, answerAmounts, answerFailures, answerDoubts, answerArrivals, answerCompounds,
+}
 
 var providersAnswers = []mutant{
 	{"answer: only the own receipt spends a key", answerKeys, "laterFailure && one.IsOwnReceipt:", "laterFailure:"},
@@ -22,6 +25,7 @@ var providersAnswers = []mutant{
 	{"answer: an amount has the usual unit", answerAmounts, "return len(lines) == 0 ||", "return true ||"},
 	{"answer: an amount has its currency", answerAmounts, "if hasOtherCurrency ||", "if false && hasOtherCurrency ||"},
 	{"answer: a price is no amount", answerAmounts, " && !name.isPrice", ""},
+	{"answer: a failure has the amount", answerFailures, "set is_sure = false", "set is_sure = true"},
 	{"answer: a word of failure is named", answerDoubts, "doubt(exportOutcome, export.Failing)", ""},
 	{"answer: other amounts leave a strict step unclear", answerArrivals, `doubt != "" && v.of.isAllStrict`, "false"},
 	{"answer: Adyen's record type tells a failure", answerCompounds, "(m.stem == recordType || (", "(("},

@@ -54,9 +54,13 @@ func (u UnclearColumn) Pair(text string) string {
 	return strings.ReplaceAll(u.Column, "=", "_") + "=" + text
 }
 
-// NamesCurrency reports whether the column has currencies, which part the lines and tell no outcome.
-func (u UnclearColumn) NamesCurrency() bool {
-	return money.CurrencyOf("", []string{heading.Snake(u.Column)}) != ""
+// TellsNoOutcome reports whether the column parts the lines for a known reason: it has currencies or fees, or only
+// Adyen's words for a refund on its way and at its end.
+func (u UnclearColumn) TellsNoOutcome() bool {
+	isOtherBooking := func(found UnclearValue) bool { return found.Value != "SentForRefund" && found.Value != "Refunded" }
+	stem := heading.Stem(u.Column)
+	hasOnlyRefunds := stem == recordType && !slices.ContainsFunc(u.Values, isOtherBooking)
+	return hasOnlyRefunds || stem == "fee" || money.CurrencyOf("", []string{heading.Snake(u.Column)}) != ""
 }
 
 // Counts lists the values with the numbers of their lines.

@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/flags"
+	"reprise.dev/reprise/cmd/internal/repair/sent"
 	"reprise.dev/reprise/tui/screen/review"
 )
 
@@ -31,6 +32,7 @@ func (d Service) Match(ctx context.Context, o match.Options) (match.Preview, err
 	}
 	o.ContractOf = d.App.ContractOf
 	o.NeedsReceipt = needsReceipt
+	o.NumbersSent = sent.NumbersSent(d.App.Pool)
 	defer app.LiftMemoryLimit()() // A list is held whole.
 	return match.Run(ctx, d.App.Pool, d.Store, o)
 }

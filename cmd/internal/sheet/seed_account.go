@@ -194,6 +194,8 @@ const (
 	FailedLater        = "falhou-depois"
 	mayHaveFailed      = "pode-ter-falhado"
 	FailedButCorrected = "falhou-corrigido"
+	// FailedReceipt is that of their resends, if the provider has only repeated its first answer.
+	FailedReceipt = "recibo-falhou"
 )
 
 func IsLateFailure(reason string) bool { return reason == FailedLater || reason == mayHaveFailed }

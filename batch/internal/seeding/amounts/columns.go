@@ -43,16 +43,20 @@ type Columns struct {
 
 // Learn takes a matched line, with the amounts of each effect that it may be of.
 func (c *Columns) Learn(line Line, effects ...[]Owed) {
+	all := slices.Concat(effects...)
+	if len(all) == 0 {
+		return
+	}
 	if c.agreeing == nil {
 		c.agreeing = map[link]int{}
 		c.units = map[scale]map[cell.Unit]int{}
 	}
 	c.lines++
 	unitsOf := map[link][]cell.Unit{}
-	for _, owed := range slices.Concat(effects...) {
+	for _, owed := range all {
 		for _, found := range line {
-			if units := cell.UnitsOf(found.Value, owed.amount); units != nil {
-				unitsOf[link{found.Column, owed.member}] = units
+			if units := owed.unitsIn(line, found.Column); len(units) > 0 {
+				unitsOf[link{found.Column, owed.Member}] = units
 			}
 		}
 	}
@@ -106,7 +110,7 @@ func (c *Columns) Has(column string) bool {
 func (c *Columns) Contradiction(line Line, effect []Owed) string {
 	for _, found := range c.chosenLinks() {
 		text := line.text(found.column)
-		at := slices.IndexFunc(effect, func(owed Owed) bool { return owed.member == found.member })
+		at := slices.IndexFunc(effect, func(owed Owed) bool { return owed.Member == found.member })
 		if at < 0 || text == "" {
 			continue
 		}
@@ -114,7 +118,7 @@ func (c *Columns) Contradiction(line Line, effect []Owed) string {
 		currency := line.currencyOf(found.column)
 		hasOtherCurrency := currency != "" && len(owed.currency) == len(currency) && owed.currency != currency
 		isUsual := func(unit cell.Unit) bool { return c.isUsualUnit(scale{found, currency}, unit) }
-		if hasOtherCurrency || !slices.ContainsFunc(cell.UnitsOf(text, owed.amount), isUsual) {
+		if hasOtherCurrency || !slices.ContainsFunc(owed.unitsIn(line, found.column), isUsual) {
 			return sideBySide(line, found.column, owed)
 		}
 	}
@@ -140,7 +144,7 @@ func (c *Columns) Doubt(line Line, effect []Owed) string {
 			name := nameOf(found.Column)
 			switch {
 			case !owed.isMoney:
-			case cell.UnitsOf(found.Value, owed.amount) != nil && (name.isAmount || c.Has(found.Column)):
+			case len(owed.unitsIn(line, found.Column)) > 0 && (name.isAmount || c.Has(found.Column)):
 				return ""
 			case doubt == "" && name.isAmount && !name.isPrice && !c.isHarmless(found.Column):
 				doubt = sideBySide(line, found.Column, owed)
@@ -159,5 +163,5 @@ func (c *Columns) isHarmless(column string) bool {
 
 func sideBySide(line Line, column string, owed Owed) string {
 	return fmt.Sprintf("%s ≠ %s", strings.TrimSpace(column+" "+line.text(column)+" "+line.currencyOf(column)),
-		strings.TrimSpace(owed.member+" "+strconv.FormatFloat(owed.amount, 'f', -1, 64)+" "+owed.currency))
+		strings.TrimSpace(owed.Member+" "+strconv.FormatFloat(owed.amount, 'f', -1, 64)+" "+owed.currency))
 }

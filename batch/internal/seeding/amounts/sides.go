@@ -1,14 +1,15 @@
 package amounts
 
 import (
-	"context"
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/internal/money"
+	"reprise.dev/reprise/batch/internal/seeding/cell"
 	"reprise.dev/reprise/batch/internal/seeding/heading"
 	"reprise.dev/reprise/batch/internal/seeding/outcome"
 	"reprise.dev/reprise/ledger"
@@ -71,15 +72,16 @@ func (l Line) currencyOf(column string) string {
 
 // columnName is what the name of a column, or of a member, says.
 type columnName struct {
-	snake                string
-	isAmount, isCurrency bool
+	snake                           string
+	isAmount, isInCents, isCurrency bool
 	// isPrice says that the amount may be what the provider charges for a message.
 	isPrice bool
 }
 
 var (
-	amountName = regexp.MustCompile(ledger.AmountName + `|betrag|(^|_)(gross|net|debit|credit|sum|bruto)(_|$)`)
+	amountName = regexp.MustCompile(ledger.AmountName + `|betrag|(^|_)(gross|net|debit|credit|sum|bruto)$`)
 	priceName  = regexp.MustCompile(`price|preco|cost|fee|percent|center|recent`)
+	centsName  = regexp.MustCompile(`(^|_)(cents|centavos|minor)(_|$)|[a-z](cents|centavos)$`)
 	// knownNames spares each line the patterns.
 	knownNames sync.Map
 )
@@ -91,62 +93,70 @@ func nameOf(column string) columnName {
 	snake := heading.Snake(column)
 	name := columnName{
 		snake: snake, isCurrency: money.CurrencyOf("", []string{snake}) != "", isPrice: priceName.MatchString(snake),
-		isAmount: amountName.MatchString(snake) && !money.NamesIdentifier(snake),
+		isAmount: amountName.MatchString(snake) && !money.NamesIdentifier(snake), isInCents: centsName.MatchString(snake),
 	}
 	knownNames.Store(strings.Clone(column), name)
 	return name
 }
 
-// Owed is an amount in an effect's content.
+// NamesAmount reports whether a column or a member is named like an amount of money.
+func NamesAmount(name string) bool { return nameOf(name).isAmount }
+
+// Owed is an amount of an effect.
 type Owed struct {
-	member, currency string
-	amount           float64
-	// isMoney is false for a number that may count anything.
-	isMoney bool
+	Member   string
+	currency string
+	amount   float64
+	// isMoney is false for a number that may count anything. isInCents says that its name tells its unit.
+	isMoney, isInCents bool
 }
 
-// Member returns the amount's path in the content.
-func (o Owed) Member() string { return o.member }
-
-// IsMoneyIn reports whether the amount is one of some members, and is named like money. A number that a log matches on
-// may as well be that of an order.
-func (o Owed) IsMoneyIn(members []string) bool {
-	return nameOf(o.member).isAmount && slices.Contains(members, o.member)
-}
-
-// Kind says which numbers in the contents of one kind of effect are amounts.
-type Kind struct {
-	// IsStep says that the kind is a step of a repair file. Its content has all columns of its row, and Unsent has the
-	// numbers among them that its request does not use.
-	IsStep bool
-	Unsent []string
-}
-
-const kindSQL = `
-	select step is not null, array(select jsonb_array_elements_text(step -> 'Unsummed'))
-	from (select (select passos -> $1::text from reparo where nome = split_part($1::text, '.', 1)) as step) recorded`
-
-// ReadKind goes by what the newest plan has recorded, so it needs no file.
-func ReadKind(ctx context.Context, q db.Querier, name string) (kind Kind, err error) {
-	err = q.QueryRow(ctx, kindSQL, name).Scan(&kind.IsStep, &kind.Unsent)
-	return kind, err
-}
-
-// OwedIn returns the amounts of a content. Those of a group's rows are added up.
-func (k Kind) OwedIn(content []byte) (owed []Owed) {
-	for _, sum := range money.AmountsIn(content) {
-		amount, err := sum.Total.Float64()
-		if err != nil || slices.Contains(k.Unsent, strings.TrimPrefix(sum.Member, "rows.")) {
+// OwedIn returns the amounts of an effect. sent has the numbers that its request carries, if they are known. They go
+// first, because a request may compute its amount, and a row may also have the total of its payment.
+func OwedIn(content []byte, sent facts.Sums) (owed []Owed) {
+	ofContent := facts.AmountsIn(content)
+	numbers := sent
+	if len(sent) == 0 {
+		numbers = ofContent
+	}
+	for _, number := range numbers {
+		amount, err := number.Total.Float64()
+		if err != nil {
 			continue
 		}
-		at := slices.IndexFunc(owed, func(earlier Owed) bool { return earlier.member == sum.Member })
+		at := slices.IndexFunc(owed, func(earlier Owed) bool { return earlier.Member == number.Member })
 		if at < 0 {
 			at = len(owed)
+			hasItsCents := func(column facts.Sum) bool {
+				return nameOf(column.Member).isInCents && column.Total == number.Total
+			}
 			owed = append(owed, Owed{
-				member: sum.Member, currency: strings.ToUpper(sum.Currency), isMoney: k.IsStep || nameOf(sum.Member).isAmount,
+				Member: number.Member, currency: strings.ToUpper(number.Currency),
+				isMoney:   nameOf(number.Member).isAmount,
+				isInCents: nameOf(number.Member).isInCents || slices.ContainsFunc(ofContent, hasItsCents),
 			})
 		}
 		owed[at].amount += amount
 	}
 	return owed
+}
+
+// fraction matches an amount that is written with its cents.
+var fraction = regexp.MustCompile(`\d[.,]\d\d(\D|$)`)
+
+// unitsIn returns the units in which a cell of a line has the amount. Cents are never written with a fraction, and the
+// yen and the won have none.
+func (o Owed) unitsIn(line Line, column string) []cell.Unit {
+	text := line.text(column)
+	units := cell.UnitsOf(text, o.amount)
+	if !o.isInCents || units == nil || o.amount == 0 {
+		return units
+	}
+	hasNoCents := slices.Contains([]string{"JPY", "KRW"}, cmp.Or(line.currencyOf(column), o.currency))
+	return slices.DeleteFunc(units, func(unit cell.Unit) bool {
+		if hasNoCents {
+			return unit != 1
+		}
+		return unit > 1 || (unit == 1 && fraction.MatchString(text))
+	})
 }

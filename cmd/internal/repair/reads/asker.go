@@ -205,7 +205,7 @@ func (a *Asker) askOne(ctx context.Context, c *client, result *Result) {
 		fail("foreign answer", err)
 		return
 	}
-	if err := c.members.refuseDeadEnd(answer, input["body"], needsEveryMember); err != nil {
+	if err := c.members.refuseDeadEnd(ctx, answer, input, needsEveryMember); err != nil {
 		fail("dead end", err)
 		return
 	}

@@ -1,9 +1,11 @@
 package reads
 
 import (
+	"context"
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 
 	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/provider"
@@ -13,12 +15,19 @@ import (
 
 // refuseDeadEnd is for a success such as {"data": null} or {"data": {}}, where the program wants ".body.data.refunded".
 // Unless mustRefuse, the program gets that answer all the same, and a warning follows.
-func (m *answerMembers) refuseDeadEnd(answer provider.Reading, body any, mustRefuse bool) error {
+func (m *answerMembers) refuseDeadEnd(ctx context.Context, answer provider.Reading, input map[string]any,
+	mustRefuse bool,
+) error {
+	body := input["body"]
 	// Another status, such as a listed 404, is an answer by itself.
 	if answer.Status >= http.StatusMultipleChoices || body == nil {
 		return nil
 	}
 	deadEnd, how := findDeadEnd(m.paths, body)
+	if how == toValue && m.countsNull(ctx, input) {
+		deadEnd = m.paths[0]
+		how = toNull
+	}
 	// [answerMembers.refuseForeignAnswer] has judged the members at the top level.
 	if how == toValue || (how == toAbsentMember && len(deadEnd.Steps) <= 2) {
 		return nil
@@ -33,6 +42,28 @@ func (m *answerMembers) refuseDeadEnd(answer provider.Reading, body any, mustRef
 	defer m.lock.Unlock()
 	m.cutOff[deadEnd.String()] = true
 	return nil
+}
+
+// lengthOfNull is the error of a program under [strictLength].
+const lengthOfNull = "the length of null"
+
+// strictLength goes before a program. In jq, null has the length 0, like an empty list.
+const strictLength = `def usual_length: length;
+	def length: if . == null then error("` + lengthOfNull + `") else usual_length end;
+`
+
+// countsNull reports whether all paths end at nulls, and the program takes one of those for an empty list. One that
+// tests for the null first, or gives it a default, never asks for its length.
+func (m *answerMembers) countsNull(ctx context.Context, input map[string]any) bool {
+	findsValue := func(path jq.OutlinePath) bool {
+		path.Steps = append(slices.Clip(path.Steps), path.Steps[0])
+		return reachOf(path, input["body"]) != toNull
+	}
+	if len(m.paths) == 0 || m.underStrictLength == nil || slices.ContainsFunc(m.paths, findsValue) {
+		return false
+	}
+	_, err := m.underStrictLength.Once(ctx, input)
+	return err != nil && strings.Contains(err.Error(), lengthOfNull)
 }
 
 // findDeadEnd returns a path without a default that leads nowhere, if no other path finds anything in the answer. The

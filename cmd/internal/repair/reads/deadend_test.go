@@ -50,7 +50,10 @@ func TestP26_Ask_ANullIsNoEvidence(t *testing.T) {
 		{`.body.data.items[0].refunded`, `{"data": {"items": null}}`, true},
 		{`.body.data.items[0].refunded`, `{"data": {"items": [null]}}`, true},
 		{`.body.data.refunded`, `{"data": {}}`, true},
+		{`(.body.data | length) > 3`, null, true},
 
+		{`(.body.data // [] | length) > 3`, null, false},
+		{`.body.data != null and (.body.data | length) > 3`, null, false},
 		{`.body.data.refunded // false`, null, false},
 		{`.body.data.refunded?`, null, false},
 		{`(.body.data // {}).refunded`, null, false},

@@ -59,6 +59,8 @@ type answerMembers struct {
 	cutOff map[string]bool
 	// paths are all that the program has into the body.
 	paths []jq.OutlinePath
+	// underStrictLength is the program after [strictLength], or nil.
+	underStrictLength *jq.Program
 	// taken and refused count the plain successes by whether they had the expected members.
 	taken, refused int
 	// otherStatuses counts the answers that are no success, by their status.
@@ -77,6 +79,7 @@ func newAnswerMembers(program string) *answerMembers {
 		unseen: map[string]bodyMember{}, lacked: map[string]bool{}, otherStatuses: map[int]int{},
 		cutOff: map[string]bool{}, readsRow: slices.Contains(outline.Names, "content"),
 	}
+	m.underStrictLength, _ = jq.Compile("columns", strictLength+program) // The file reports a faulty program.
 	var untraced []jq.OutlinePath
 	accounted := slices.Clone(outline.Keys)
 	hasDefault := false

@@ -10,6 +10,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+	"reprise.dev/reprise/cmd/internal/repair/sent"
 )
 
 // checkExport finds a mistake in the flags before any step happens, because an export for groups is read only later.
@@ -59,6 +60,7 @@ func (r *fileRun) matchExport(ctx context.Context, list rowstore.List) error {
 	if scope, isEmpty := r.planner.ScopeOf(list); !isEmpty && r.hasGroupLog() == (list == rowstore.Groups) {
 		// Leaving the export out must be no way around its question.
 		session.NoteUnreadExport = r.planner.NoteUnreadExport
+		session.NumbersToSend = sent.NumbersToSend(r.file)
 		if r.planner.HasReads() {
 			session.EachSkipped = r.planner.EachSkipped
 		}

@@ -97,7 +97,7 @@ func (s *Session) settleExportColumns(ctx context.Context, export seed.Report) e
 	var named []string
 	doubt := func(name slips.Name, columns []mapping.UnclearColumn) {
 		for _, column := range columns {
-			if !slices.Contains(named, column.Column) {
+			if !column.TellsNoOutcome() && !slices.Contains(named, column.Column) {
 				named = append(named, column.Column)
 				findings = append(findings, slips.Finding{Name: name, Example: column.Counts()})
 			}
@@ -108,7 +108,7 @@ func (s *Session) settleExportColumns(ctx context.Context, export seed.Report) e
 	case export.New+export.Settled > 0:
 		doubt(slips.ExportColumn, export.Splitting)
 	case !slices.Contains(s.Accepted, string(slips.ExportColumn)):
-		doubt(exportOutcome, slices.DeleteFunc(slices.Clone(export.Splitting), mapping.UnclearColumn.NamesCurrency))
+		doubt(exportOutcome, export.Splitting)
 	}
 	doubt(exportOutcome, export.Failing)
 	for _, kind := range slices.Sorted(maps.Keys(export.Logs)) {

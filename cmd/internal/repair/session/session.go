@@ -9,6 +9,7 @@ import (
 	"errors"
 	"io"
 
+	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/importer/mapping"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
@@ -68,6 +69,8 @@ type Session struct {
 	NoteUnreadExport func(context.Context) error
 	// EachSkipped is nil unless the file has reads.
 	EachSkipped func(ctx context.Context, visit func(values []byte)) error
+	// NumbersToSend is nil except for a repair file.
+	NumbersToSend func(ctx context.Context, key string, content []byte) facts.Sums
 	// ApprovedExports has the digests of the exports about which a person has answered all questions, for these rows.
 	ApprovedExports []string
 }

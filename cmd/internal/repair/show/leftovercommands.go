@@ -8,6 +8,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+	"reprise.dev/reprise/cmd/internal/sheet"
 )
 
 // This file writes the commands of "reprise review" that select one group of leftovers, and no other.
@@ -71,7 +72,9 @@ func selectRefusals(group *counts.Leftover, rivals []*counts.Leftover) (selectio
 }
 
 func commandsForUncertain(group *counts.Leftover, rivals []*counts.Leftover) (commands []string, selected int64) {
-	if group.Step == nil || !group.Step.IsStatement() {
+	// The list would show the message that has failed, which settles nothing.
+	hasFailedLater := sheet.IsLateFailure(group.Reason) || group.Reason == sheet.FailedReceipt
+	if !hasFailedLater && (group.Step == nil || !group.Step.IsStatement()) {
 		commands = append(commands, "reprise review match FILE --apply"+noteFlag)
 	}
 	second := "resend"

@@ -124,10 +124,10 @@ func (r *Printer) RemarksOn(group *counts.Leftover) (remarks []string) {
 			"O comando falhou sem um resultado. Onde nada pode ter saído, como em uma conexão recusada, faça-o devolver not_sent.",
 		}))
 	}
-	if group.Reason == "recibo-falhou" {
+	if group.Reason == sheet.FailedReceipt {
 		remarks = append(remarks, out.S(text.Text{
-			"The provider has only repeated its first answer, whose receipt has failed. So nothing has arrived.",
-			"O provedor só repetiu a primeira resposta, cujo recibo falhou. Portanto nada chegou.",
+			"The provider has only repeated its first answer, so the resend did nothing. Ask it whether that receipt has failed.",
+			"O provedor só repetiu a primeira resposta, e o reenvio nada fez. Pergunte a ele se esse recibo falhou.",
 		}))
 	} else if time.Now().Before(group.QuarantineEnd) {
 		remarks = append(remarks, out.Say(text.Text{
