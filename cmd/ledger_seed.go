@@ -101,7 +101,8 @@ func newLedgerSeed(a *app.App) *cobra.Command {
 				a.Tell(bilingual.Errorf("warning: %w. Until then they count as sent",
 					"atenção: %w. Até lá elas contam como enviadas", sheet.UnclearAdvice(u, "")))
 			}
-			for _, warning := range slices.Concat(out.ExportDoubts(report), out.ToldWarnings(report), out.LineWarnings(report)) {
+			warnings := slices.Concat(out.ExportDoubts(report), out.ToldWarnings(report), out.LineWarnings(report))
+			for _, warning := range warnings {
 				a.Tell(bilingual.Errorf("warning: %s", "atenção: %s", warning))
 			}
 			return printSeeded(a, cmd, report, err)

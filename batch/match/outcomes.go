@@ -30,7 +30,8 @@ func (t *timing) checkOutcomes(isUnderstood func(column string) bool) error {
 
 // isUnderstood reports whether a column has the effects' own values, or their receipts.
 func (j *judge) isUnderstood(name string) bool {
-	column := slices.IndexFunc(j.list.columns, func(path string) bool { return heading.Fold(path) == heading.Fold(name) })
+	hasName := func(path string) bool { return heading.Fold(path) == heading.Fold(name) }
+	column := slices.IndexFunc(j.list.columns, hasName)
 	return j.isLinked(column) || (column >= 0 && column == j.receiptColumn)
 }
 
@@ -84,7 +85,8 @@ func (j *judge) noteLaterFailures() {
 			keys = append(keys, owner.key)
 		}
 	}
-	if keys = slices.Compact(slices.Sorted(slices.Values(keys))); len(keys) > 0 {
+	keys = slices.Compact(slices.Sorted(slices.Values(keys)))
+	if len(keys) > 0 {
 		j.warnings = append(j.warnings, bilingual.Errorf(
 			"the list shows a failure for effects that are done (%d, such as %s). Give it to the repair with --sent, which puts them before a reviewer",
 			"a lista mostra uma falha para efeitos concluídos (%d, como %s). Dê-a ao reparo com --sent, que os leva a um revisor",

@@ -93,7 +93,8 @@ func (m *matcher) owedBy(ctx context.Context, match matchedAmounts) []amounts.Ow
 // comparesAmount reports whether the log matches or tells an amount, so that no other column has to.
 func (l Log) comparesAmount() bool {
 	columns := l.columns("")
-	return slices.ContainsFunc(slices.Concat(slices.Concat(l.members()), columns.Match, columns.Told), amounts.NamesAmount)
+	names := slices.Concat(slices.Concat(l.members()), columns.Match, columns.Told)
+	return slices.ContainsFunc(names, amounts.NamesAmount)
 }
 
 // sureFailuresSQL has the failures that are sure only by their times.
@@ -101,14 +102,15 @@ const sureFailuresSQL = `
 	select reopened.chave, entry.conteudo::text, line.arquivo, line.linha, line.amounts, true
 	from semeadura_reaberta reopened join semeadura_linha line using (arquivo, linha),
 		lateral (select * from efeito_aplicado where chave = reopened.chave offset 0) entry
-	where reopened.is_sure and reopened.recibo is null and line.tipo_efeito = $1 and entry.conteudo is not null`
+	where reopened.is_sure and reopened.recibo is null and line.tipo_efeito = @kind and entry.conteudo is not null`
 
 // doubtFailedAmounts takes no failure for sure whose line has another amount, as that of support's own refund has.
 func (m *matcher) doubtFailedAmounts(ctx context.Context) error {
 	if !m.lines.hasAmounts || m.log.comparesAmount() {
 		return nil
 	}
-	failures, err := db.Collect(ctx, m.stage.tx, pgx.RowToStructByPos[matchedAmounts], sureFailuresSQL, m.kind)
+	failures, err := db.Collect(ctx, m.stage.tx, pgx.RowToStructByPos[matchedAmounts], sureFailuresSQL,
+		pgx.StrictNamedArgs{"kind": m.kind})
 	if err != nil {
 		return err
 	}

@@ -20,7 +20,8 @@ const (
 		with explained as (
 			delete from semeadura_aberta where n in (
 				select message.n
-				from semeadura_mensagem message, jsonb_array_elements_text(message.leituras) reading, semeadura_pulada skipped
+				from semeadura_mensagem message, jsonb_array_elements_text(message.leituras) reading,
+					semeadura_pulada skipped
 				where skipped.valores ->> 0 = reading and message.leituras @> skipped.valores)
 			returning n)
 		select count(*), coalesce(sum(sent_lines), 0)::bigint from semeadura_mensagem join explained using (n)`
@@ -54,7 +55,8 @@ func (m *matcher) explainSkipped(ctx context.Context) error {
 	if err := m.stage.script(ctx, `analyze semeadura_pulada`); err != nil {
 		return err
 	}
-	if err := m.stage.tx.QueryRow(ctx, dropExplainedSQL).Scan(&m.result.Account.OfSkipped, &m.linesOfSkipped); err != nil {
+	err = m.stage.tx.QueryRow(ctx, dropExplainedSQL).Scan(&m.result.Account.OfSkipped, &m.linesOfSkipped)
+	if err != nil {
 		return err
 	}
 	return m.stage.script(ctx, `drop table semeadura_pulada`)

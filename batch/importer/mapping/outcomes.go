@@ -197,7 +197,8 @@ func (o *Outcomes) columnsThatSplit(splits func(*outcome.Tally) bool) (splitting
 			return c.sayings.of(group.Value) == unknown && c.sayings.ofOthers() == unknown
 		}
 		isUsualStatus := c.isStatus && c.sayings.allAre(notSent)
-		if groups := c.counted.Groups(); splits(&c.counted) && !isUsualStatus && slices.ContainsFunc(groups, isUnnamed) {
+		groups := c.counted.Groups()
+		if splits(&c.counted) && !isUsualStatus && slices.ContainsFunc(groups, isUnnamed) {
 			splitting = append(splitting, unclearColumn(c.path, groups))
 		}
 	}

@@ -134,7 +134,8 @@ func (c *Columns) isUsualUnit(in scale, unit cell.Unit) bool {
 // Doubt is [Columns.Contradiction], and also doubts a line with some amount in an export where no column has those of
 // the effects.
 func (c *Columns) Doubt(line Line, effect []Owed) string {
-	explainsMoney := slices.ContainsFunc(c.chosenLinks(), func(found link) bool { return nameOf(found.column).isAmount })
+	isOfMoney := func(found link) bool { return nameOf(found.column).isAmount }
+	explainsMoney := slices.ContainsFunc(c.chosenLinks(), isOfMoney)
 	if said := c.Contradiction(line, effect); said != "" || explainsMoney {
 		return said
 	}

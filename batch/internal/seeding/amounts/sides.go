@@ -93,7 +93,8 @@ func nameOf(column string) columnName {
 	snake := heading.Snake(column)
 	name := columnName{
 		snake: snake, isCurrency: money.CurrencyOf("", []string{snake}) != "", isPrice: priceName.MatchString(snake),
-		isAmount: amountName.MatchString(snake) && !money.NamesIdentifier(snake), isInCents: centsName.MatchString(snake),
+		isAmount:  amountName.MatchString(snake) && !money.NamesIdentifier(snake),
+		isInCents: centsName.MatchString(snake),
 	}
 	knownNames.Store(strings.Clone(column), name)
 	return name

@@ -33,11 +33,12 @@ const (
 				select chave, desfecho, resultado from efeito_aplicado
 				where starts_with(estado, 'concluido') and (tipo_efeito, expurgo) = (grupo.tipo_efeito, grupo.expurgo)
 					and reaberto offset 0) done
-			where grupo.tipo_efeito = $1
+			where grupo.tipo_efeito = @kind
 			union all
-			select chave, desfecho, resultado from efeito_aplicado where estado = 'incerto' and tipo_efeito = $1
+			select chave, desfecho, resultado from efeito_aplicado where estado = 'incerto' and tipo_efeito = @kind
 			union all
-			select chave, desfecho, resultado from efeito_aplicado where estado = 'reservado' and tipo_efeito = $1) entry,
+			select chave, desfecho, resultado from efeito_aplicado
+			where estado = 'reservado' and tipo_efeito = @kind) entry,
 			lateral (select resposta from efeito_ocorrencia where chave = entry.chave and tipo = 'falhou-depois' offset 0) failure
 		where failure.resposta ? 'resposta'
 			and (entry.desfecho = 'confirmado' and entry.resultado = failure.resposta -> 'resposta') is not true
@@ -51,7 +52,8 @@ const (
 			where starts_with(estado, 'concluido') and (tipo_efeito, expurgo) = (grupo.tipo_efeito, grupo.expurgo)
 				and coalesce(desfecho, 'aplicado') in ('aplicado', 'confirmado') offset 0) done,
 			jsonb_path_query(jsonb_build_array(done.contexto, done.conteudo), 'strict $.**') quoted
-		where grupo.tipo_efeito = $1 and jsonb_typeof(quoted) in ('string', 'number') and quoted #>> '{}' = any($2)`
+		where grupo.tipo_efeito = @kind and jsonb_typeof(quoted) in ('string', 'number')
+			and quoted #>> '{}' = any(@receipts)`
 )
 
 // FindFailedQuotes returns the steps that have used a receipt which an export has shown as failed.
@@ -67,7 +69,8 @@ func FindFailedQuotes(ctx context.Context, r *planner.Repair) (found []FailedQuo
 		if quoted.IsStatement() || len(readers) == 0 {
 			continue
 		}
-		answers, err := db.Collect(ctx, r.Pool, pgx.RowToStructByPos[failedAnswer], failedAnswersSQL, quoted.Kind)
+		answers, err := db.Collect(ctx, r.Pool, pgx.RowToStructByPos[failedAnswer], failedAnswersSQL,
+			pgx.StrictNamedArgs{"kind": quoted.Kind})
 		if err != nil {
 			return nil, err
 		}
@@ -79,7 +82,8 @@ func FindFailedQuotes(ctx context.Context, r *planner.Repair) (found []FailedQuo
 			}
 		}
 		for i := 0; i < len(readers) && len(receipts) > 0; i++ {
-			used, err := db.Collect(ctx, r.Pool, pgx.RowTo[string], quotedValuesSQL, readers[i].Kind, receipts)
+			used, err := db.Collect(ctx, r.Pool, pgx.RowTo[string], quotedValuesSQL,
+				pgx.StrictNamedArgs{"kind": readers[i].Kind, "receipts": receipts})
 			if err != nil {
 				return nil, err
 			}
