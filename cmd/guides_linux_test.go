@@ -48,7 +48,7 @@ func TestGuides(t *testing.T) {
 	r.exec(`create publication dbz_publication for all tables`)
 	r.folder = filepath.Dir(r.config)
 	r.must(os.MkdirAll(r.folder, 0o700))
-	pages := textOfFile(t, "manual/03a-nightly.md") + textOfFile(t, "manual/04-operation.md")
+	pages := textOfFile(t, "manual/nightly.md") + textOfFile(t, "manual/operation.md")
 	page := strings.NewReplacer("/etc/reprise/", r.folder+"/", "http://127.0.0.1:8025", provider.URL,
 		"2026-10-14", now.AddDate(0, 0, -1).Format(time.DateOnly)).Replace(pages)
 	guides := 0

@@ -17,7 +17,7 @@ import (
 // each missing text and each correction once, and leaves the unclear ones to a person.
 func TestP1_Seed_LogWithoutIDs(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("manual/13a-exports.md")
+	page, err := os.ReadFile("manual/exports.md")
 	s := newStorySite(t, ledger.Keep, `
 [handlers.bills]
 events = ["billed"]

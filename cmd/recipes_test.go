@@ -22,7 +22,7 @@ import (
 // recipe returns a block of code from a section of the page about providers.
 func recipe(t *testing.T, section, language string) string {
 	t.Helper()
-	page, err := os.ReadFile("manual/10-providers.md")
+	page, err := os.ReadFile("manual/providers.md")
 	found := regexp.MustCompile("(?s)\n#{2,4} " + section + "\n.*?```" + language + "\n(.*?)```").FindSubmatch(page)
 	if found == nil {
 		t.Fatalf("no recipe %q: %v", section, err)

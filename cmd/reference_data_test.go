@@ -97,13 +97,13 @@ func TestGenerated_JSON(t *testing.T) {
 			fmt.Fprintf(&page, "\n### %s\n\n| at | fields |\n|---|---|\n%s", command, rows)
 		}
 	}
-	byHand, _, _ := strings.Cut(textOfFile(t, "manual/24-scripting.md"), "<!--")
+	byHand, _, _ := strings.Cut(textOfFile(t, "manual/scripting.md"), "<!--")
 	_, byHand, _ = strings.Cut(byHand, "\nThese commands have no table")
 	for _, path := range runnable(root) {
 		command := strings.TrimPrefix(path, "reprise ")
 		if !strings.Contains(page.String(), "### "+command+"\n") && !strings.Contains(byHand, "`"+command+"`") {
-			t.Errorf("manual/24-scripting.md lacks %s: add a step with --json to a story", command)
+			t.Errorf("manual/scripting.md lacks %s: add a step with --json to a story", command)
 		}
 	}
-	checkGenerated(t, "manual/24-scripting.md", page.String())
+	checkGenerated(t, "manual/scripting.md", page.String())
 }

@@ -12,7 +12,7 @@ import (
 // TestGenerated_Tables: the page has the columns of current.sql, and says what each row and each column means.
 func TestGenerated_Tables(t *testing.T) {
 	t.Parallel()
-	const name = "manual/25-tables.md"
+	const name = "manual/tables.md"
 	sections, missing := tableSections(textOfFile(t, "../schema/current.sql"), textOfFile(t, name))
 	for _, what := range missing {
 		t.Errorf("%s does not say what %s means", name, what)

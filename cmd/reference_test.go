@@ -66,12 +66,12 @@ func TestGenerated_Commands(t *testing.T) {
 		}
 	}
 	write(explainedRoot())
-	checkGenerated(t, "manual/23-commands.md", page.String())
+	checkGenerated(t, "manual/commands.md", page.String())
 }
 
 func TestGenerated_Metrics(t *testing.T) {
 	t.Parallel()
-	checkGenerated(t, "manual/17-monitoring.md",
+	checkGenerated(t, "manual/monitoring.md",
 		"\n## Of the database\n\n"+metricsTable(t, query.NewCollector(nil), new(status.Collector))+
 			"\n## Of one process\n\n"+metricsTable(t, append(trace.Counts(), provider.CallSeconds)...))
 }

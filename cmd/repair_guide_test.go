@@ -65,7 +65,7 @@ func (g *guide) ServeHTTP(_ http.ResponseWriter, r *http.Request) {
 // followGuide runs the first command, and edits the configuration.
 func followGuide(t *testing.T) *guide {
 	t.Helper()
-	page, err := os.ReadFile("manual/02b-repair-events.md")
+	page, err := os.ReadFile("manual/repair-events.md")
 	g := &guide{site: repairSite(t, doubleTaxSQL), page: string(page), keys: map[string]int{}}
 	g.must(err)
 	provider := httptest.NewServer(g)

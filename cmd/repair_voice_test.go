@@ -63,7 +63,7 @@ func wantAtMostLines(t *testing.T, printed string, most int) {
 }
 
 func TestRepairFile_FitsAScreen(t *testing.T) {
-	s := newWinterShop(t, textOfFile(t, "manual/02-repair.md"))
+	s := newWinterShop(t, textOfFile(t, "manual/repair.md"))
 	printed := s.want(exitDone, "repair", s.path, "--nothing-sent", "--yes")
 	wantPhrases(t, printed.out, "cents 32,200", "The repair is complete. Nothing in it needs a person.\n")
 	wantAtMostLines(t, printed.out+withoutProgress(printed.errout), 25)

@@ -17,7 +17,7 @@ func (s *couponShop) wantLinesAtMost(most int) {
 }
 
 func TestRepairFile_WrongCoupon(t *testing.T) {
-	s := newWinterShop(t, textOfFile(t, "manual/02-repair.md"))
+	s := newWinterShop(t, textOfFile(t, "manual/repair.md"))
 	s.wantLinesAtMost(24)
 	s.edit(`like = "stripe"`, `like = "stripe"`+"\nrefused_statuses = [422]")
 	s.answer("amount=1000&charge=ch_40", http.StatusUnprocessableEntity)

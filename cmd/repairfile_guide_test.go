@@ -37,7 +37,7 @@ func newWinterShop(t *testing.T, page string) *couponShop {
 }
 
 func TestP1_RepairFileGuide(t *testing.T) {
-	page := textOfFile(t, "manual/02-repair.md")
+	page := textOfFile(t, "manual/repair.md")
 	s := newWinterShop(t, page)
 	var commands [][]string
 	for line := range strings.Lines(strings.Join(blocksOf(page, "sh"), "")) {

@@ -29,8 +29,8 @@ const recipeAnswer = `{"id": "re_1", "MessageID": "m1", "amount_refunded": %d, "
 
 func TestRepairFile_Recipes(t *testing.T) {
 	t.Parallel()
-	_, page, _ := strings.Cut(textOfFile(t, "manual/02a-repair-files.md"), "## Recipes")
-	_, atProviders, _ := strings.Cut(textOfFile(t, "manual/02-repair.md"), "## At real providers")
+	_, page, _ := strings.Cut(textOfFile(t, "manual/repair-files.md"), "## Recipes")
+	_, atProviders, _ := strings.Cut(textOfFile(t, "manual/repair.md"), "## At real providers")
 	atProviders, _, _ = strings.Cut(atProviders, "\n## ")
 	wanted := map[string][]string{
 		"Refund only what support has not": {"amount=20&charge=ch2"},
@@ -58,8 +58,8 @@ func TestP1_RepairFile_TheRecipeKnowsAPartialCapture(t *testing.T) {
 	columnsOf := func(page string) string {
 		return regexp.MustCompile(`(?s)columns = '''\nif .body.amount_refunded.*?'''`).FindString(textOfFile(t, page))
 	}
-	columns := columnsOf("manual/02a-repair-files.md")
-	if columns == "" || columns != columnsOf("manual/02d-reads.md") {
+	columns := columnsOf("manual/repair-files.md")
+	if columns == "" || columns != columnsOf("manual/reads.md") {
 		t.Fatalf("the two pages differ in their read: %s", columns)
 	}
 	s := newPaymentShop(t, "order by id", "and id < 5", "[[step]]",

@@ -135,7 +135,7 @@ func TestP26_Queue_NewInstallationSharesNothing(t *testing.T) {
 
 // cleanUpOfTheManual returns the SQL with which the manual ends the sharing of a queue.
 func cleanUpOfTheManual(t *testing.T) string {
-	page, err := os.ReadFile("manual/18-database.md")
+	page, err := os.ReadFile("manual/database.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -83,7 +83,7 @@ mode = "apply"
 provider = "p"
 [providers.p]
 url = %q
-`, s.find("manual/14-runners.md", "(?s)## Under systemd\n.*?```toml\n(.*?)```"), handlerCommand,
+`, s.find("manual/runners.md", "(?s)## Under systemd\n.*?```toml\n(.*?)```"), handlerCommand,
 		s.provider.URL+"/notify"), 0o600))
 	s.must(os.Chmod(s.config, 0o644))
 	return s

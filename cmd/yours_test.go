@@ -14,7 +14,7 @@ import (
 // TestReadme_YourEvents runs the example in jq word for word, but for the port of the mail service.
 func TestReadme_YourEvents(t *testing.T) {
 	t.Parallel()
-	readme, err := os.ReadFile("manual/08-handlers.md")
+	readme, err := os.ReadFile("manual/handlers.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -281,7 +281,7 @@ func TestChain(t *testing.T) {
 // TestP19_LaterEventNamesCharge runs the manual's query.
 func TestP19_LaterEventNamesCharge(t *testing.T) {
 	s := newShop(t, true)
-	text := strings.Split(string(must(os.ReadFile("../../cmd/manual/11-sending.md"))), "'''")[1]
+	text := strings.Split(string(must(os.ReadFile("../../cmd/manual/sending.md"))), "'''")[1]
 	s.rule("mail", func(r *replay.Rule) {
 		r.Recipient = strings.NewReplacer(":charge", ":pay", "'id'", "'recibo'").Replace(text)
 	})

@@ -128,7 +128,7 @@ func TestP1_SeveralLists_LookUp(t *testing.T) {
 
 func TestP1_SeveralLists_SlackAsInTheManual(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../cmd/manual/10-providers.md")
+	page, err := os.ReadFile("../../cmd/manual/providers.md")
 	table := regexp.MustCompile("(?s)\\[providers.slack]\n(.*?)```").FindSubmatch(page)
 	if table == nil {
 		t.Fatalf("the manual has no contract for Slack: %v", err)

@@ -40,7 +40,7 @@ func TestP26_Table_StopsNoReleasedFileAnew(t *testing.T) {
 }
 
 func TestTable_IsInTheManual(t *testing.T) {
-	page, err := os.ReadFile("../../cmd/manual/02c-slips.md")
+	page, err := os.ReadFile("../../cmd/manual/slips.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -24,7 +24,7 @@ import (
 // example returns the manual's first block of a language under a heading.
 func example(heading, language string) string {
 	block := regexp.MustCompile("(?s)# " + heading + "\n.*?```" + language + "\n(.*?)```")
-	return block.FindStringSubmatch(string(must(os.ReadFile("../../cmd/manual/12-live-consumer.md"))))[1]
+	return block.FindStringSubmatch(string(must(os.ReadFile("../../cmd/manual/live-consumer.md"))))[1]
 }
 
 func nodeExample(heading string) func(*testing.T, string) *exec.Cmd {

@@ -30,7 +30,7 @@ func run(t testing.TB, cmd *exec.Cmd) string {
 
 // patched applies the manual's diff to the original applier.
 func patched(t *testing.T, applier string) string {
-	page := string(must(os.ReadFile("../../cmd/manual/12-live-consumer.md")))
+	page := string(must(os.ReadFile("../../cmd/manual/live-consumer.md")))
 	diff := regexp.MustCompile("(?s)```diff\n(.*?)```").FindStringSubmatch(page)[1]
 	if n := strings.Count(diff, "\n+"); n > 10 {
 		t.Errorf("the manual changes %d lines", n)

@@ -50,7 +50,7 @@ func TestFirstTier_HasEveryPromise(t *testing.T) {
 	for _, tests := range readFirstTier(t) {
 		names.WriteString(strings.Join(tests, "\n") + "\n")
 	}
-	promises := regexp.MustCompile(`(?m)^\| (P\d+) \|`).FindAllStringSubmatch(read(t, "cmd/manual/05-how-it-works.md"), -1)
+	promises := regexp.MustCompile(`(?m)^\| (P\d+) \|`).FindAllStringSubmatch(read(t, "cmd/manual/how-it-works.md"), -1)
 	if len(promises) == 0 {
 		t.Fatal("the manual has no table of promises")
 	}

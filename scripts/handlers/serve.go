@@ -1,4 +1,4 @@
-// Package handlers answers Reprise by the protocol in cmd/manual/08-handlers.md. Copy this file into your program, and
+// Package handlers answers Reprise by the protocol in cmd/manual/handlers.md. Copy this file into your program, and
 // call [Serve] with the function that says what an event means.
 package handlers
 
@@ -26,7 +26,7 @@ type Effect struct {
 	Content any    `json:"content"`
 }
 
-// Serve returns at the end of the input. Event is your own type; cmd/manual/08-handlers.md lists its members.
+// Serve returns at the end of the input. Event is your own type; cmd/manual/handlers.md lists its members.
 func Serve[Event any](handle func(Event) (Result, error)) error { return ServeVersion("", handle) }
 
 // ServeVersion is [Serve] for code that states its version, such as its commit.

@@ -1,4 +1,4 @@
-// Answers Reprise by the protocol in cmd/manual/08-handlers.md. Copy this file beside your code, and call serve with
+// Answers Reprise by the protocol in cmd/manual/handlers.md. Copy this file beside your code, and call serve with
 // the function that says what an event means.
 
 // Standard output belongs to the protocol: from this import on, the console and every other writer go to standard error.

@@ -90,7 +90,7 @@ var blockOfRelease = regexp.MustCompile(`If you come from (\d+\.\d+\.\d+)[^\n]*:
 // manualItems returns the items of the manual's exceptions for each release since firstWithFiles, each as one line.
 func manualItems(t *testing.T) map[version][]string {
 	t.Helper()
-	page := readFile(t, filepath.Join(repositoryRoot, "cmd/manual/04-operation.md"))
+	page := readFile(t, filepath.Join(repositoryRoot, "cmd/manual/operation.md"))
 	_, section, _ := strings.Cut(page, "\n### Exceptions for old releases\n")
 	section, _, _ = strings.Cut(section, "\n#")
 	items := map[version][]string{}

@@ -47,9 +47,9 @@ var LabelArchive = text.Text{"archive", "arquivo"}
 func DescribeDeletion(d verify.Deletion) (warnings, faults []error) {
 	remedy := bilingual.New(
 		"a key's versions may restart, and its row then stays stale; put the events back with their positions and "+
-			"versions (\"Old events must stay\" in cmd/manual/18-database.md)",
+			"versions (\"Old events must stay\" in cmd/manual/database.md)",
 		"as versões de uma chave podem recomeçar, e a linha dela fica desatualizada; devolva os eventos com suas "+
-			"posições e versões (\"Old events must stay\" em cmd/manual/18-database.md)")
+			"posições e versões (\"Old events must stay\" em cmd/manual/database.md)")
 	switch {
 	case d.Unchecked:
 		warnings = append(warnings, bilingual.New(

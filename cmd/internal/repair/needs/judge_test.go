@@ -143,7 +143,7 @@ func TestP29_Judge_Undo(t *testing.T) {
 func TestKinds_AreInTheManual(t *testing.T) {
 	t.Parallel()
 	source, errOfSource := os.ReadFile("kinds.go")
-	page, errOfPage := os.ReadFile("../../../manual/24-scripting.md")
+	page, errOfPage := os.ReadFile("../../../manual/scripting.md")
 	if err := cmp.Or(errOfSource, errOfPage); err != nil {
 		t.Fatal(err)
 	}
