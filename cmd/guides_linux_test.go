@@ -28,8 +28,8 @@ var (
 	guideWord  = regexp.MustCompile(`"([^"]*)"|(\S+)`)
 )
 
-// TestGuides plays the nightly check and then the page Operation: their files, their SQL, and their commands with exit
-// codes and the output that they show. The database has a publication for all tables, as Debezium makes one.
+// TestGuides plays the nightly check and the pages that go on with its shop: their files, their SQL, and their commands
+// with exit codes and the output that they show. The database has a publication for all tables, as Debezium makes one.
 func TestGuides(t *testing.T) {
 	t.Parallel()
 	now := time.Now().UTC()
@@ -48,7 +48,8 @@ func TestGuides(t *testing.T) {
 	r.exec(`create publication dbz_publication for all tables`)
 	r.folder = filepath.Dir(r.config)
 	r.must(os.MkdirAll(r.folder, 0o700))
-	pages := textOfFile(t, "manual/nightly.md") + textOfFile(t, "manual/operation.md")
+	pages := textOfFile(t, "manual/nightly.md") + textOfFile(t, "manual/change-a-handler.md") +
+		textOfFile(t, "manual/findings.md") + textOfFile(t, "manual/operation.md")
 	page := strings.NewReplacer("/etc/reprise/", r.folder+"/", "http://127.0.0.1:8025", provider.URL,
 		"2026-10-14", now.AddDate(0, 0, -1).Format(time.DateOnly)).Replace(pages)
 	guides := 0
