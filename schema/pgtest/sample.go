@@ -17,6 +17,6 @@ func IsSampled() bool { return testing.Short() || os.Getenv(sampleVariable) != "
 func SkipIfSampled(t testing.TB, coveringTest string) {
 	t.Helper()
 	if IsSampled() {
-		t.Skipf("left to scripts/test --long; %s covers its rule meanwhile", coveringTest)
+		t.Skipf("left to scripts/test --long --everything; %s covers its rule meanwhile", coveringTest)
 	}
 }

@@ -5,6 +5,7 @@
 //	go run ./scripts/mutate -all      all tests for each (long)
 //	go run ./scripts/mutate -only sweep
 //	go run ./scripts/mutate -only .sql     those of functions and triggers; -only .go can run beside it
+//	go run ./scripts/mutate -since v0.7.0 -for 30m     those of the changed lines first, until the time is over
 //
 // The files of the checkout are not touched.
 package main
@@ -24,8 +25,20 @@ import (
 func main() {
 	all := flag.Bool("all", false, "run all tests against each mutant, not only until the first fails")
 	only := flag.String("only", "", "only mutants whose name contains this, or whose file ends with it")
+	since := flag.String("since", "", "first try the mutants of the lines that have changed since this `revision`")
+	limit := flag.Duration("for", 0, "begin no mutant after this time, and take them in a random sequence (0: no limit)")
 	flag.Parse()
-	survivors, err := run(*all, *only)
+	chosen := slices.DeleteFunc(slices.Clone(mutants), func(m mutant) bool {
+		return !strings.Contains(m.name, *only) && !strings.HasSuffix(m.file, *only)
+	})
+	var err error
+	if *since != "" || *limit > 0 {
+		chosen, err = changedFirst(chosen, *since)
+	}
+	survivors := 0
+	if err == nil {
+		survivors, err = run(chosen, *all, *limit)
+	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
@@ -36,8 +49,9 @@ func main() {
 	}
 }
 
-// run tries every mutant, even after one that could not be tried.
-func run(all bool, only string) (survivors int, failed error) {
+// run tries every mutant within the limit of time, even after one that could not be tried.
+func run(chosen []mutant, all bool, limit time.Duration) (survivors int, failed error) {
+	deadline := time.Now().Add(limit)
 	dir, err := os.MkdirTemp("", "mutate")
 	if err != nil {
 		return 0, err
@@ -51,11 +65,12 @@ func run(all bool, only string) (survivors int, failed error) {
 	t := trial{
 		dir: dir, all: all, built: map[string]bool{}, catches: map[string][]string{}, took: map[string]time.Duration{},
 	}
-	for _, m := range mutants {
-		if !strings.Contains(m.name, only) && !strings.HasSuffix(m.file, only) {
-			continue
-		}
+	for tried, m := range chosen {
 		began := time.Now()
+		if limit > 0 && began.After(deadline) {
+			fmt.Printf("the time is over after %d of %d mutants\n", tried, len(chosen))
+			break
+		}
 		caught, err := t.try(m)
 		what := strings.Join(caught, ", ")
 		switch {

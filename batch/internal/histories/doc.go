@@ -8,4 +8,16 @@
 //
 // To add a feature, give it a field in config or a line in actions, list it in features, and call meet where it takes
 // part. What it forbids goes into oracle_test.go, what it owes into owed_test.go, and its remedy into remedies_test.go.
+//
+// # Exemptions
+//
+// The model lets these cases pass:
+//
+//   - A payment may be older than max_age if a person has released it, or if it may have left while it was young.
+//   - A request may have an outdated amount if it retries one that may have arrived, if a reviewer saw that amount
+//     after a restore, or if its fold was computed before a late event arrived.
+//   - If something has arrived of which the ledger has no trace, a correction may misstate what was told.
+//   - The comparison with the past is not judged after a restore or a purge, nor while some effect is unsettled,
+//     discarded or without content.
+//   - Nothing is owed that a reviewer has discarded, or that comes after such an effect.
 package histories

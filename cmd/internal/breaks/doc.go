@@ -15,4 +15,9 @@
 // To add a kind of file, give it a line in the table of shapes_test.go. A difference that is meant needs a line in
 // exceptions_test.go, and one in the manual's "Exceptions for old releases". A new release joins by its section in the
 // changelog.
+//
+// # Exemptions
+//
+// The table in exceptions_test.go has all differences that pass. Repairs of events are not compared, and neither is a
+// release whose commit the git history lacks.
 package breaks

@@ -25,4 +25,19 @@
 // TestP34_SittingIncidents has a person at a terminal, who settles refused and uncertain payments by words or by the
 // bank's list, and who may press Enter or Ctrl-C at any question. The person is in sitting_test.go, and the file and
 // the bank are in sittingbank_test.go.
+//
+// # Exemptions
+//
+// The models do not play these cases, or let them pass. The first three can cost money.
+//
+//   - A copy of a file under another name, with its request respelled, pays again unless the file is strict. The
+//     program only warns of it, so the drawn author reads that warning and sends nothing (heedsOtherRepair).
+//   - No drawn message is delayed into the span of the same customer's next notice, where it would pass for that one.
+//   - No drawn message is both later than "within" allows and missing from the export. Nothing could show it.
+//   - Nobody edits an order whose values a killed process may have fixed already.
+//   - The program may call an order hidden that support has refunded after an undo, if its mail was not undone
+//     (answerHiddenRows).
+//   - The status may name the settings of a process that was killed a moment ago.
+//   - A mistake that the author's present file still has counts as the author's wish.
+//   - Time passes by edits of the database, which let reservations, heartbeats and quarantines run out.
 package incidents

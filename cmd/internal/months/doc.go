@@ -10,4 +10,17 @@
 //
 // To add a step, give it a line in the table of steps_test.go. What the program must do after each step is in
 // oracle_test.go, and what a person does about a finding is in remedies_test.go.
+//
+// # Exemptions
+//
+// The model lets these cases pass. None of them excuses a wrong row or message that the program writes or sends.
+//
+//   - A difference need not be reported while the consumer may still reach its event, or after a person has
+//     acknowledged its finding, until it is compared again.
+//   - A finding may ask a person to vouch for right code, if an erasure has removed the evidence (lacksEvidence).
+//   - An acceptance may be refused for the verdicts of a bug whose finding was only acknowledged
+//     (acknowledgeVerdictOfBug).
+//   - An apply may still need a person although all is right, if it has left out an event that no later apply has
+//     covered (stillOwesEvents). A repair of a fold with an erased key may end partial.
+//   - No check has to find a row whose version an edit has raised, but verify has to name it.
 package months
