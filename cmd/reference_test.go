@@ -12,6 +12,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/query"
@@ -39,7 +40,7 @@ func TestHelp_Groups(t *testing.T) {
 	t.Parallel()
 	said := helpOf(explainedRoot())
 	want := []string{
-		"for a repair or a nightly check", "to set up", "to replay", "to review", "to operate", "to administer",
+		"for a repair or a nightly check", "to set up", "to replay", "to report", "to operate", "to administer",
 	}
 	var got []string
 	for _, m := range regexp.MustCompile(`(?m)^Commands ?(.*):$`).FindAllStringSubmatch(said, -1) {
@@ -118,4 +119,43 @@ func checkGenerated(t *testing.T, name, want string) {
 	case got != want:
 		t.Errorf("%s is stale: run scripts/docs/renew", name)
 	}
+}
+
+func TestHelp_BeginsWithTheExamples(t *testing.T) {
+	t.Parallel()
+	var check func(c *cobra.Command)
+	check = func(c *cobra.Command) {
+		before, _, hasExamples := strings.Cut(helpOf(c), "\nExamples:\n")
+		if hasExamples && strings.Count(before, "\n") > 8 {
+			t.Errorf("the examples of %s follow:\n%s", c.CommandPath(), before)
+		}
+		for _, sub := range c.Commands() {
+			check(sub)
+		}
+	}
+	check(explainedRoot())
+}
+
+func TestHelp_OfRepair(t *testing.T) {
+	t.Parallel()
+	repair, _, err := explainedRoot().Find([]string{"repair"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	said := helpOf(repair)
+	firstScreen := strings.Join(strings.Split(said, "\n")[:24], "\n")
+	for _, needed := range []string{"REPRISE_DATABASE_URL", "--new coupon", "--nothing-sent states", "what is left"} {
+		if !strings.Contains(strings.Join(strings.Fields(firstScreen), " "), needed) {
+			t.Errorf("the first screen lacks %q:\n%s", needed, firstScreen)
+		}
+	}
+	if _, ungrouped, found := strings.Cut(said, "\nFlags:\n"); found {
+		t.Errorf("every flag needs its place in help/flaggroups.go:\n%s", ungrouped)
+	}
+	repair.LocalFlags().VisitAll(func(flag *pflag.Flag) {
+		listed := regexp.MustCompile(`(?m)^      --` + flag.Name + `\s`).FindAllString(said, -1)
+		if !flag.Hidden && len(listed) != 1 {
+			t.Errorf("--%s is listed %d times", flag.Name, len(listed))
+		}
+	})
 }

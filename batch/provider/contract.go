@@ -345,10 +345,10 @@ var variableHost = regexp.MustCompile(`^(https?://)?([@${]|\\\(|\.content)`)
 var errVariableHost = bilingual.New(
 	"not an http or https URL, and no row can choose the host, because the secret would go wherever a row says. A "+
 		"request can set the path and the query. For a few hosts, write a step for each, with when. For many, send with "+
-		`a command, which gets the row: see "An SDK or a queue" on the page Providers of the manual`,
+		`a command, which gets the row: see "An SDK or a queue" in cmd/manual/providers.md`,
 	"não é uma URL http ou https, e nenhuma linha pode escolher o host, pois o segredo iria para onde a linha mandasse. "+
 		"Um request pode definir path e query. Para poucos hosts, escreva um passo para cada, com when. Para muitos, "+
-		`envie com um command, que recebe a linha: veja "An SDK or a queue" na página Providers do manual`)
+		`envie com um command, que recebe a linha: veja "An SDK or a queue" em cmd/manual/providers.md`)
 
 func (c Config) checkURL(text string) error {
 	u, err := url.Parse(text)

@@ -9,7 +9,7 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-// group is a heading with the names of its commands, everyday ones first.
+// group is a heading with the names of its commands or flags, everyday ones first.
 type group struct {
 	title text.Text
 	names string
@@ -26,7 +26,7 @@ var groups = map[string][]group{
 		},
 		{text.Text{"Commands to set up:", "Comandos para preparar:"}, "doctor config up down help"},
 		{text.Text{"Commands to replay:", "Comandos para reprocessar:"}, "replay override tui explain history handler import"},
-		{text.Text{"Commands to review:", "Comandos para revisar:"}, "effects report"},
+		{text.Text{"Commands to report:", "Comandos para relatar:"}, "effects report"},
 		{text.Text{"Commands to operate:", "Comandos para operar:"}, "stop lift schedule source live sweep"},
 		{
 			text.Text{"Commands to administer:", "Comandos para administrar:"},

@@ -17,8 +17,12 @@ import (
 
 // Print writes the help of a command, for a width that every terminal has.
 func Print(w io.Writer, p *text.Printer, c *cobra.Command) {
-	for line := range strings.Lines(fill(cmp.Or(c.Long, c.Short), c.Annotations)) {
-		paragraph(w, strings.TrimRight(line, "\n"))
+	// A description may fill the screen, so it follows the examples. That of the program itself is its summary.
+	describesLater := c.Long != "" && c.Example != "" && c.HasParent()
+	if describesLater {
+		paragraphs(w, c.Short)
+	} else {
+		paragraphs(w, fill(cmp.Or(c.Long, c.Short), c.Annotations))
 	}
 	fmt.Fprintf(w, "\n%s\n", p.S(text.Text{"Usage:", "Uso:"}))
 	if c.Runnable() {
@@ -30,11 +34,17 @@ func Print(w io.Writer, p *text.Printer, c *cobra.Command) {
 	if c.Example != "" {
 		fmt.Fprintf(w, "\n%s\n%s\n", p.S(text.Text{"Examples:", "Exemplos:"}), c.Example)
 	}
+	if describesLater {
+		fmt.Fprintln(w)
+		paragraphs(w, fill(c.Long, c.Annotations))
+	}
 	titles, rows := commands(c)
 	for _, title := range titles {
 		table(w, p.S(title), rows[title])
 	}
-	table(w, p.S(text.Text{"Flags:", "Opções:"}), flags(p, c.LocalFlags()))
+	for _, own := range ownFlagTables(p, c) {
+		table(w, p.S(own.title), own.rows)
+	}
 	table(w, p.S(text.Text{"Flags of every command:", "Opções de todos os comandos:"}), flags(p, c.InheritedFlags()))
 	if !c.HasParent() {
 		fmt.Fprintln(w)
@@ -71,6 +81,12 @@ const width = 80
 
 // item matches the beginning of a list item: a name and its description.
 var item = regexp.MustCompile(`^  \S+ {2,}`)
+
+func paragraphs(w io.Writer, description string) {
+	for line := range strings.Lines(description) {
+		paragraph(w, strings.TrimRight(line, "\n"))
+	}
+}
 
 // paragraph wraps a line of text. It keeps lines that begin with spaces: list items, and text to copy.
 func paragraph(w io.Writer, line string) {

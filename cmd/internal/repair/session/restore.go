@@ -16,10 +16,10 @@ const recentRecoverySQL = `
 var ForgottenRuns = text.Text{
 	`"reprise recover" ran at %s, so the database has forgotten what ran after its backup. If this repair ran then, ` +
 		"--nothing-sent is wrong and repeats %s. In that case give the provider's export with --sent FILE, as " +
-		"the manual tells under Restore",
+		`the manual tells ("Restore" in cmd/manual/operation.md)`,
 	`"reprise recover" rodou em %s, por isso o banco esqueceu o que rodou depois do backup. Se este reparo rodou ` +
 		"então, --nothing-sent está errado e repete %s. Nesse caso informe a exportação do provedor com --sent " +
-		"ARQUIVO, como o manual explica em Restore",
+		`ARQUIVO, como o manual explica ("Restore" em cmd/manual/operation.md)`,
 }
 
 // RecoveryAgainstNothingSent returns the time of a recovery that may have made --nothing-sent wrong, or nil. The flag
