@@ -68,27 +68,64 @@ func TestPages_Links(t *testing.T) {
 	}
 }
 
-// TestReadme_Pages: the README leads to every page.
+// TestReadme_Pages: the README leads to every page, and to those of the manual through their index.
 func TestReadme_Pages(t *testing.T) {
 	t.Parallel()
 	readme := read(t, "README.md")
 	for _, page := range pages(t) {
-		if page != "README.md" && !strings.Contains(readme, "]("+page+")") {
+		isInIndex := filepath.Dir(page) == manualFolder && page != manualIndex
+		if page != "README.md" && !isInIndex && !strings.Contains(readme, "]("+page+")") {
 			t.Errorf("the README does not list %s", page)
 		}
 	}
 }
 
-func TestReadme_ListsTheManualInReadingOrder(t *testing.T) {
+const (
+	manualFolder = "cmd/manual"
+	manualIndex  = manualFolder + "/README.md"
+)
+
+func TestManual_IndexListsEachPageOnce(t *testing.T) {
 	t.Parallel()
-	_, contents, _ := strings.Cut(read(t, "README.md"), "\n## Manual\n\n")
-	contents, _, _ = strings.Cut(contents, "\n\n")
-	var listed []string
+	_, contents, _ := strings.Cut(read(t, manualIndex), "\n## Pages\n\n")
+	listed := []string{manualIndex}
 	for _, match := range link.FindAllStringSubmatch(contents, -1) {
-		listed = append(listed, match[1])
+		listed = append(listed, manualFolder+"/"+match[1])
 	}
-	if files, err := fs.Glob(os.DirFS(root), "cmd/manual/*"); err != nil || !slices.Equal(listed, files) {
-		t.Errorf("the README lists %v; the folder has %v, %v", listed, files, err)
+	slices.Sort(listed)
+	if files, err := fs.Glob(os.DirFS(root), manualFolder+"/*"); err != nil || !slices.Equal(listed, files) {
+		t.Errorf("the index lists %v; the folder has %v, %v", listed, files, err)
+	}
+}
+
+// pageMention may begin with a heading in quotes, which a string of Go escapes.
+var pageMention = regexp.MustCompile(`(?:"([^"\\\n]+)\\?" (?:in|em) )?(cmd/manual/[\w-]+\.md)`)
+
+// TestSources_NamePagesThatExist covers messages, help and comments.
+func TestSources_NamePagesThatExist(t *testing.T) {
+	t.Parallel()
+	mentions := 0
+	err := fs.WalkDir(os.DirFS(root), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		if slices.Contains([]string{"testdata", "node_modules", ".git"}, entry.Name()) && entry.IsDir() {
+			return fs.SkipDir
+		}
+		if !slices.Contains([]string{".go", ".toml", ".py", ".mjs", ".js"}, filepath.Ext(name)) {
+			return nil
+		}
+		for _, mention := range pageMention.FindAllStringSubmatch(read(t, name), -1) {
+			mentions++
+			page, err := os.ReadFile(filepath.Join(root, mention[2]))
+			if err != nil || !strings.Contains(string(page), "# "+mention[1]) {
+				t.Errorf("%s names %s: %v", name, mention[0], err)
+			}
+		}
+		return nil
+	})
+	if err != nil || mentions == 0 {
+		t.Fatalf("%d mentions: %v", mentions, err)
 	}
 }
 
