@@ -29,9 +29,6 @@ const recipeAnswer = `{"id": "re_1", "MessageID": "m1", "amount_refunded": %d, "
 
 func TestRepairFile_Recipes(t *testing.T) {
 	t.Parallel()
-	_, page, _ := strings.Cut(textOfFile(t, "manual/repair-files.md"), "## Recipes")
-	_, atProviders, _ := strings.Cut(textOfFile(t, "manual/repair.md"), "## At real providers")
-	atProviders, _, _ = strings.Cut(atProviders, "\n## ")
 	wanted := map[string][]string{
 		"Refund only what support has not": {"amount=20&charge=ch2"},
 		"Batches":                          {`{"inputs":[{"email":"k1"},{"email":"k2"}]}`},
@@ -44,7 +41,7 @@ func TestRepairFile_Recipes(t *testing.T) {
 		"A credential for each row":                {`"k1"} Bearer token-of-site`, `"k2"} Bearer token-of-site`},
 		"A list from support or from the provider": {"amount=20&charge=ch2"},
 	}
-	for _, recipe := range strings.Split(page+atProviders, "\n### ")[1:] {
+	for _, recipe := range strings.Split(textOfFile(t, "manual/recipes.md"), "\n## ")[1:] {
 		title, _, _ := strings.Cut(recipe, "\n")
 		t.Run(title, func(t *testing.T) {
 			if got := playRecipe(t, recipe); !slices.EqualFunc(got, wanted[title], strings.Contains) {
@@ -58,7 +55,7 @@ func TestP1_RepairFile_TheRecipeKnowsAPartialCapture(t *testing.T) {
 	columnsOf := func(page string) string {
 		return regexp.MustCompile(`(?s)columns = '''\nif .body.amount_refunded.*?'''`).FindString(textOfFile(t, page))
 	}
-	columns := columnsOf("manual/repair-files.md")
+	columns := columnsOf("manual/recipes.md")
 	if columns == "" || columns != columnsOf("manual/reads.md") {
 		t.Fatalf("the two pages differ in their read: %s", columns)
 	}
