@@ -8,8 +8,8 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// IsUnfinished reports whether running an apply again may do more. One that lacks only decisions, or has events that
-// failed, is finished: what follows from those needs a new simulation.
+// IsUnfinished reports whether running an apply again may do more. An apply counts as finished if it only waits for a
+// person's decisions, or has events that failed, because going on from either needs a new simulation.
 func IsUnfinished(r replay.Replay) bool {
 	switch {
 	case r.State == replay.Done || r.State == replay.Cancelled || r.RevertedAt != nil || r.Repaired:

@@ -49,7 +49,8 @@ type CopyCheck struct {
 
 	// groupsEvents says that the handler is a query whose effects for one event depend on other events.
 	groupsEvents bool
-	// groupedEdits are today's forms of all edited events, which such a query sees whatever it is asked about.
+	// groupedEdits are the edited events as their rows are today. A query that groups events sees all of them,
+	// whichever events it is asked about.
 	groupedEdits []replay.Event
 	// hasBegunGroup says that the repair has carried out an effect of such a query.
 	hasBegunGroup bool
@@ -58,8 +59,8 @@ type CopyCheck struct {
 // editedEvents has some events as they are archived, and in the same order as their rows are today.
 type editedEvents struct{ archived, today []replay.Event }
 
-// Compare adds the rows of one source to the result. It reads nothing if the source was first pulled after an instant,
-// because the copy is then as old as the repair.
+// Compare adds the rows of one source to the result. It reads nothing if the source was first pulled after the repair
+// began, because the archived copy is then no older than the repair.
 func (c *CopyCheck) Compare(ctx context.Context, from *source.Source, began time.Time, watch func(rows int64)) error {
 	var isOlder bool
 	const isOlderSQL = `select exists (select from fonte where nome = $1 and criada_em < $2 and marca is not null)`

@@ -11,6 +11,7 @@
 //	edits      compares what has happened with today's file
 //	handler    gives the engine each row's steps, and asks for the row again at its turn
 //	planner    finds the rows, and stores them as a plan
+//	sent       computes the requests of steps, and compares them with those of other repairs
 //	counts     counts and examines a list, and chooses its canary
 //	proof      compares the plan with the query, and writes the account and the list for finance
 //	needs      decides what is left to a person, and so the exit code

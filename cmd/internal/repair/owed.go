@@ -18,7 +18,7 @@ type Keys struct {
 	First []string
 }
 
-// Add counts one more.
+// Add counts one more effect, and keeps its key if it is among the first twenty.
 func (k *Keys) Add(key string) {
 	const mostNamed = 20
 	if k.Count < mostNamed {
@@ -124,8 +124,9 @@ const keepDroppedSQL = droppedSQL + `
 	select @apply, chave, posicao, tipo_efeito, parte, 'sumiu' from found
 	on conflict (execucao_id, chave) do update set causa = excluded.causa`
 
-// KeepDropped records as debts the effects of an apply that the plan which replaces it lacks, if both have the same
-// query. No person has then taken them out, and the query may lack them only because of what its tables hold now.
+// KeepDropped records as debts the effects that an apply had, and that the newer plan lacks. It does so only if both
+// have the same query: no person has then taken the effects out, and the query may lack them only because its tables
+// have changed.
 func KeepDropped(ctx context.Context, tx pgx.Tx, apply, newer replay.Replay, leftOut replay.Exclusion) error {
 	key := "handlers." + apply.Handler + ".query"
 	if apply.Meaning[key] == "" || apply.Meaning[key] != newer.Meaning[key] {
@@ -139,7 +140,8 @@ func KeepDropped(ctx context.Context, tx pgx.Tx, apply, newer replay.Replay, lef
 	return nil
 }
 
-// noteRestatedSQL also forgets the earlier applies of the repair whose statement has come back.
+// noteRestatedSQL records the applies that have run another statement than the repair has now. It also removes that
+// record from an earlier apply whose statement the repair has again, unless a person has acknowledged it.
 const noteRestatedSQL = `
 	with found as (
 		select apply, sum(effects) as effects

@@ -69,8 +69,9 @@ func exclusionOf(apply replay.Replay, replays []replay.Replay) replay.Exclusion 
 	return apply.LeftOutOf(*cmp.Or(find(replays, apply.Simulation), &replay.Replay{}))
 }
 
-// A plan that is shown again keeps its functions, because it is shown again only while they are the same. It loses
-// the reasons for which it was stopped, because this run judges it anew.
+// noteShownSQL records that a plan was shown. If it was shown before, it keeps the digests of its functions, because a
+// plan is shown again only while they are the same. It loses the reasons for which it was stopped, because this run
+// judges it anew.
 const noteShownSQL = `
 	insert into reparo_plano (simulacao_id, reparo, linhas_mudadas, funcoes) values ($1, $2, $3, $4::jsonb)
 	on conflict (simulacao_id) do update set mostrado_em = excluded.mostrado_em,

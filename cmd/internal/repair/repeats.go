@@ -117,7 +117,7 @@ func HasEventsOutside(ctx context.Context, q db.Querier, scope replay.Scope, typ
 
 // movedEffectsSQL finds the planned effects of kinds that have left, or may yet, for an event of the scope which the
 // plan no longer has. A person may resend an open debt at any time, and no retraction follows one that was settled.
-// Effects with and without a part are searched apart, because each sort has an index.
+// Effects with a part and those without one are searched separately, because each sort has its own index.
 var movedEffectsSQL = plannedSQL + `, owed as materialized (
 		select posicao, tipo_efeito from efeito_dividas() where causa <> 'excluido'
 	), lost as materialized (
@@ -138,7 +138,8 @@ var movedEffectsSQL = plannedSQL + `, owed as materialized (
 	), found as (select chave from planned where tipo_efeito in (select kind from lost))` + asKeysSQL
 
 // MovedToOtherEvents returns the effects of a plan that may have left already, or may be owed, for another event of
-// their group. If a kind has a retraction, the plan takes an earlier effect back, unless that was a debt.
+// their group. An earlier effect whose kind has a retraction does not count, because the plan takes it back, unless
+// that effect was a debt.
 func MovedToOtherEvents(ctx context.Context, q db.Querier, plan replay.Replay, leftOut replay.Exclusion) (Keys, error) {
 	var kinds []string
 	retractedKinds := []string{}

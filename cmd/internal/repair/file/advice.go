@@ -46,7 +46,7 @@ var (
 	}
 )
 
-// explainUnknownKey is for a key that no step takes.
+// explainUnknownKey returns the error for a key that no step takes, with advice on what to write in its place.
 func explainUnknownKey(key string) error {
 	folded := strings.ToLower(key)
 	switch {
@@ -85,7 +85,8 @@ func explainUnknownKey(key string) error {
 
 var foreignPath = regexp.MustCompile(`^\$\.|\[\d+\]`)
 
-// doubtReceipt refuses only a strict file, because an answer may have a member with such signs in its name.
+// doubtReceipt returns an error if the path of a receipt is written like "$.id" or "items[0]". That stops only a strict
+// file, because an answer may really have a member with such signs in its name.
 func doubtReceipt(receipt provider.Sign) error {
 	if !foreignPath.MatchString(string(receipt)) {
 		return nil
@@ -111,7 +112,8 @@ func withOddSpace(err error, sql string) error {
 		err, []rune(sql[at[0]:at[1]])[0], sql[at[1]:])
 }
 
-// refuseHyphenatedName is for "@send-mail_receipt", which SQL and jq read as a difference.
+// refuseHyphenatedName returns an error if some code reads a value of a step whose name has a hyphen. SQL and jq take
+// "@send-mail_receipt" for a subtraction.
 func (f *File) refuseHyphenatedName(code string) error {
 	for _, step := range f.Steps {
 		isRead := func(suffix string) bool { return strings.Contains(code, step.Name+suffix) }

@@ -8,7 +8,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// slowQuery is the time from which asking again for a few hundred rows costs more than their steps.
+// slowQuery is the duration from which a query counts as slow: asking it again for a few hundred rows then costs more
+// than their steps do.
 const slowQuery = 100 * time.Millisecond
 
 // AskAgain returns the values that the query has now for some ids, and times that.
@@ -22,8 +23,8 @@ func (f *File) AskAgain(ctx context.Context, pool *pgxpool.Pool, ids []string) (
 	return found, err
 }
 
-// SlowAsking returns the least time that [File.AskAgain] has taken, which is what the query costs for however few rows.
-// It is 0 if that is little, or unknown.
+// SlowAsking returns the least time that [File.AskAgain] has taken, which is what the query costs even for a few rows.
+// It returns 0 if the query is not slow, or has not been asked again yet.
 func (f *File) SlowAsking() time.Duration {
 	if quickest := time.Duration(f.quickestAsking.Load()); quickest >= slowQuery {
 		return quickest
@@ -31,11 +32,12 @@ func (f *File) SlowAsking() time.Duration {
 	return 0
 }
 
-// FreshReading is how long after its reading a row's first step may go on to the ledger. The rest of a second is left
-// for that.
+// FreshReading is how old the reading of a row may be when its first step goes on to the ledger. It is less than a
+// second, so that the ledger has the rest of that second for its own work.
 const FreshReading = 600 * time.Millisecond
 
-// FreshFor is [FreshReading] for the query. A slow one gets more time, so that it takes only a part of the run.
+// FreshFor returns how long a reading of the query stays fresh, which is at least [FreshReading]. The reading of a slow
+// query stays fresh for longer, so that asking again takes only a small part of the run.
 func (f *File) FreshFor() time.Duration {
 	const sendingPerAsking = 10
 	const longestSending = 7 * time.Second

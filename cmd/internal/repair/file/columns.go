@@ -43,10 +43,11 @@ func (f *File) CheckColumns(columns []rowquery.Column) error {
 	return f.CheckColumnsOfSteps(columns)
 }
 
-// CheckColumnsOfSteps takes the columns of the query, and those that reads have given.
+// CheckColumnsOfSteps refuses steps that read what no column or earlier step gives. It takes the columns of the query,
+// and those that reads have given.
 func (f *File) CheckColumnsOfSteps(columns []rowquery.Column) error {
 	byName := map[string]rowquery.Column{}
-	// A read may be meant for none of today's rows.
+	// Any column that a read's program names counts as known, because the read may apply to none of today's rows.
 	for _, name := range namesInReads(f.Reads) {
 		byName[name] = rowquery.Column{Name: name, IsBoolean: true}
 	}
@@ -129,9 +130,10 @@ func (f *File) checkReadNames(step *Step, columns map[string]rowquery.Column) er
 
 func isOfGroup(step *Step) bool { return step.Per != "" }
 
-// spelledMembers returns the members of the object at a place that a program spells out, as in ".content.cents". One
-// that the object lacks is null in jq, so a misspelt column would leave in a request without a word. Other spellings
-// are left to the examination of the plan, because a released file may use them for a column that is optional.
+// spelledMembers returns the members of the object at a place that a program spells out, as in ".content.cents". A
+// member that the object lacks is null in jq, so a misspelt column would be sent as null without a warning. Other
+// spellings are left to the examination of the plan, because a released file may use them for a column that is
+// optional.
 func spelledMembers(program, holder string) (names []string) {
 	outline := jq.Outline(program)
 	for _, path := range outline.Paths {

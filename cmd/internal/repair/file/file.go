@@ -55,7 +55,7 @@ type File struct {
 	lines  map[string]int
 	// writtenAt has the times of the file and of its programs, by their paths.
 	writtenAt map[string]time.Time
-	// quickestAsking is a duration.
+	// quickestAsking is the least time that [File.AskAgain] has taken, as a [time.Duration].
 	quickestAsking atomic.Int64
 	ownWrites      atomic.Pointer[OwnWrites]
 }
@@ -66,8 +66,8 @@ var (
 	stepName   = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,49}$`)
 )
 
-// IsAt reports whether a path leads to a repair file, and not to a configuration. It reads no pipe, because that could
-// not be read again.
+// IsAt reports whether a path leads to a repair file, and not to a configuration. It does not look into a pipe, because
+// the text would then be gone for the next reader.
 func IsAt(path string) bool {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return false

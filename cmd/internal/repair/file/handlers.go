@@ -24,7 +24,8 @@ type rowCollector struct {
 }
 
 func (c *rowCollector) collect(ctx context.Context, pool *pgxpool.Pool) error {
-	// Each call scans the written tables. After a long scan it rests, so that the repair keeps most of its time.
+	// Each call scans the written tables. After a long scan the collector skips its calls for a while, so that the
+	// repair keeps most of its time for its steps.
 	const longScan = 250 * time.Millisecond
 	const restsPerScan = 10
 	c.lock.Lock()

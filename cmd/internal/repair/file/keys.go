@@ -19,8 +19,8 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// The keys of a step are written as a small configuration, so that they have the same types, defaults and checks as
-// anywhere else.
+// This file checks the keys of a step by turning them into a small configuration with one kind and one provider. So
+// they have the same types, defaults and checks as in the main configuration.
 
 // placeholder names the one kind and the one provider of that configuration.
 const placeholder = "step"
@@ -43,7 +43,8 @@ func (f *File) configure(step *Step, table map[string]any, quoted []*Step) error
 	var problems []error
 	for _, key := range slices.Sorted(maps.Keys(table)) {
 		_, err := asConfig(map[string]any{key: table[key]})
-		// The parser takes a provider's key in any case, so such a spelling is refused only where it cannot work.
+		// The parser takes a provider's key in capitals too, such as "URL". So a key that is not spelled as usual is
+		// refused only if the parser refuses it, or if the step then has no transport.
 		if isKnown := slices.Contains(configuredKeys(), key); !isKnown && (err != nil || !hasTransport) {
 			problems = append(problems, f.errorAt(step.path+"."+key, explainUnknownKey(key)))
 		} else if err != nil {
@@ -65,7 +66,8 @@ func (f *File) configure(step *Step, table map[string]any, quoted []*Step) error
 	contract := c.Providers[placeholder]
 	if isNamed {
 		if step.isRead {
-			// The provider's own program, and the statuses that say "done before", are meant for its effects.
+			// A read does not inherit the named provider's request, or its statuses that say "done before", because
+			// those are meant for the provider's effects.
 			table["request"] = contract.Request
 			table["done_statuses"] = contract.DoneStatuses
 		}
@@ -134,7 +136,8 @@ func (f *File) namedProvider(named any, own provider.Config, table map[string]an
 		return contract, bilingual.Errorf("the main configuration has no [providers.%v]",
 			"a configuração principal não tem [providers.%v]", named)
 	}
-	// Its programs have been read already, and its folder is not meant beside the repair file.
+	// The provider's program files have been read already. Its folder is relative to the main configuration, and not to
+	// the repair file.
 	contract.RequestFile = ""
 	contract.AnswerFile = ""
 	contract.Formerly = nil
@@ -182,7 +185,8 @@ func (f *File) locate(step *Step, problems []error) (located []error) {
 	return located
 }
 
-// inWordsOfStep removes the tables and the lines of the small configuration from an error, which no user has written.
+// inWordsOfStep removes from an error the table names and line numbers of the small configuration, because the user has
+// never seen that text.
 func inWordsOfStep(err error) error {
 	return reworded(err, func(text string) string {
 		return configuredKey.ReplaceAllString(configuredRow.ReplaceAllString(text, ""), "$1")

@@ -10,8 +10,8 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// The parser tells no lines, and its time and memory grow with the square of a key's depth. So one pass cuts the text
-// into its entries first.
+// The TOML parser does not tell on which line a key stands, and its time and memory grow with the square of a key's
+// depth. So this file first cuts the text into entries, which gives their lines and bounds their depth.
 
 // The limits of a file.
 const (
@@ -25,7 +25,8 @@ type entry struct {
 	text string
 }
 
-// entriesOf refuses only a text that is nested too deeply. Any other mistake is for the parser to name.
+// entriesOf cuts a text into its entries. It refuses only a text that is nested too deeply, and leaves any other
+// mistake for the parser to name.
 func entriesOf(text string) (entries []entry, err error) {
 	line := 1
 	var start, brackets, dots int

@@ -11,7 +11,8 @@ import (
 )
 
 // A statement for one row may change what the query says of another: three orders of one customer each compute a new
-// balance from the same old one. The query cannot tell such a change from one by support, so it goes by the column.
+// balance from the same old one. The query's result does not show whether the repair or support has made such a change,
+// so this file finds out which columns the statements can change.
 
 // OwnWrites says what the statements of a file may change in the result of its own query.
 type OwnWrites struct {
@@ -21,12 +22,13 @@ type OwnWrites struct {
 	Used, Unused []string
 	// Written are the columns that may change in any row.
 	Written []string
-	// NeedsSequence says that a later step writes a used column. A row is then right only if the one before it has had
-	// all its steps before it is read.
+	// NeedsSequence says that a step after the first one changes a used column of other rows. Each row must then have
+	// had all its steps before the next row is read.
 	NeedsSequence bool
 }
 
-// ReadOwnWrites asks the database once.
+// ReadOwnWrites finds out what the file's statements may change. It asks the database at the first call, and keeps the
+// result.
 func (f *File) ReadOwnWrites(ctx context.Context, pool *pgxpool.Pool) (*OwnWrites, error) {
 	if known := f.ownWrites.Load(); known != nil {
 		return known, nil
@@ -41,7 +43,8 @@ func (f *File) ReadOwnWrites(ctx context.Context, pool *pgxpool.Pool) (*OwnWrite
 			return nil, err
 		}
 		found.Written = append(found.Written, writes.Columns...)
-		// A step for groups comes when its rows have ended, unless the file has no other.
+		// A step for groups runs only when its rows have ended, so it cannot change a row that still waits. It counts
+		// only if the file has no step for single rows.
 		if step.Per == "" || f.Steps[0].Per != "" {
 			found.add(f, writes, at > 0 && step.Per == "")
 		}
@@ -73,7 +76,7 @@ func (f *File) uses(column string) bool {
 	return slices.ContainsFunc(f.AllSteps(), isUsedByStep) || slices.ContainsFunc(f.Reads, isUsedByRead)
 }
 
-// OwnWrites is empty before [File.ReadOwnWrites].
+// OwnWrites returns what [File.ReadOwnWrites] has found. It is empty before that has been called.
 func (f *File) OwnWrites() OwnWrites {
 	if known := f.ownWrites.Load(); known != nil {
 		return *known

@@ -6,7 +6,8 @@ import (
 	"reprise.dev/reprise/batch/provider"
 )
 
-// connectProviders tells each provider what only the whole file shows.
+// connectProviders gives each provider the settings that depend on the whole file, such as the members of its answer
+// that later steps read, and the rate that it shares with others.
 func (f *File) connectProviders() {
 	var all []*provider.Config
 	for _, read := range f.Reads {

@@ -17,7 +17,7 @@ import (
 
 // Read is a question to a provider about each row. Its answer adds columns to the row, or skips it.
 type Read struct {
-	// Name is such as "read 1". It also leads to its keys in [File.lines].
+	// Name is such as "read 1". The paths of the read's keys in [File.lines] begin with it.
 	Name string
 	// When names a column, or is empty.
 	When     string
@@ -76,7 +76,7 @@ func (f *File) configureRead(read *Read, table map[string]any) (err error) {
 	read.Provider = asStep.Provider
 	read.Provider.Name = placeholder
 	read.Provider.Step = nil
-	// A named provider has these for its effects.
+	// A provider of the main configuration has a receipt and an answer program for its effects. A read uses neither.
 	read.Provider.Receipt = ""
 	read.Provider.Answer = ""
 	return err
@@ -170,5 +170,5 @@ func namesInReads(reads []*Read) (names []string) {
 	return names
 }
 
-// IsNameOfStepValue reports whether later steps read something of an earlier one under a name.
+// IsNameOfStepValue reports whether a name, such as "refund_receipt", is one under which a step's value can be read.
 func (f *File) IsNameOfStepValue(name string) bool { return slices.Contains(namesOf(f.Steps), name) }

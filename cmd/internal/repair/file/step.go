@@ -24,9 +24,9 @@ type Step struct {
 	Effect    config.Effect
 	Provider  provider.Config
 
-	// path leads to its keys in [File.lines].
+	// path is such as "step 2". The paths of the step's keys in [File.lines] begin with it.
 	path string
-	// isRead says that it only lends the checks of its keys to a [Read].
+	// isRead says that this is no real step, but a [Read] whose keys are checked like those of a step.
 	isRead bool
 }
 
@@ -43,7 +43,8 @@ const (
 	Key     = "_key"
 )
 
-// reservedNames begin names that requests and statements have already.
+// reservedNames cannot name a step, because requests and statements already have values whose names begin with them,
+// such as "event_key".
 var reservedNames = []string{"after", "original", "without", "event"}
 
 func (f *File) readSteps() error {
@@ -62,7 +63,8 @@ func (f *File) readSteps() error {
 	return errors.Join(problems...)
 }
 
-// tablesOf takes both ways in which TOML writes a list of tables.
+// tablesOf returns the tables of a list, whether the TOML has them as [[step]] or inline. It returns nil for any other
+// value.
 func tablesOf(value any) []map[string]any {
 	tables, _ := value.([]map[string]any)
 	inline, _ := value.([]any)

@@ -14,7 +14,7 @@ import (
 // Mentions reports whether the step's SQL or program takes a value by its name.
 func (s *Step) Mentions(name string) bool {
 	outline := jq.Outline(s.Provider.Request)
-	// A text may name a member that the program takes by a computed key.
+	// A string in the program may name the value too, if the program takes members by computed keys.
 	isText := slices.Contains(outline.Texts, name) && s.isReadByProgram(name)
 	return isText || slices.Contains(outline.Names, name) || len(s.pathsOfSQLInto(name)) > 0
 }
@@ -67,7 +67,8 @@ func sendsContent(program, usualMethod string) bool {
 func passesRowsOn(tokens []string) bool {
 	var functions []string
 	takesApart := func(function string) bool {
-		// The names of a populated record are those of a type, which the statement does not spell.
+		// A function such as jsonb_populate_record takes the columns that a type has, and the statement does not spell
+		// those. So it counts as passing all of them on.
 		takesAll := strings.Contains(function, "build") || strings.Contains(function, "populate")
 		return strings.HasPrefix(function, "json") && !takesAll
 	}
@@ -82,7 +83,7 @@ func passesRowsOn(tokens []string) bool {
 				return true
 			}
 		case token == "@rows" && !slices.ContainsFunc(functions, takesApart):
-			// An arrow, or an operator such as "@>", follows rows that are only searched.
+			// If an arrow or an operator such as "@>" follows the rows, the statement only looks into them.
 			if i+1 == len(tokens) || !strings.Contains("-#@", tokens[i+1]) {
 				return true
 			}
@@ -91,8 +92,9 @@ func passesRowsOn(tokens []string) bool {
 	return false
 }
 
-// passesItemsOn is for a function that gives each row as one item. It reports whether the statement has such an item
-// anywhere but before an arrow. at is the place of the function's argument.
+// passesItemsOn looks at a function such as jsonb_array_elements, which gives each row of the group as one item. It
+// reports whether the statement uses such an item whole, and not only before an arrow. at is the place of the
+// function's argument among the tokens.
 func passesItemsOn(tokens []string, at int) bool {
 	word := func(at int) string {
 		if at < 0 || at >= len(tokens) {
@@ -104,7 +106,7 @@ func passesItemsOn(tokens []string, at int) bool {
 	for slices.Contains([]string{"with", "ordinality", "as"}, word(aliasAt)) {
 		aliasAt++
 	}
-	// An item goes by the alias, by the first column that follows it, or as "value".
+	// The statement may call an item by the function's alias, by the first column name after the alias, or "value".
 	definedAt := map[string]int{"value": -1, word(aliasAt): aliasAt}
 	if word(aliasAt+1) == "(" {
 		definedAt[word(aliasAt+2)] = aliasAt + 2
@@ -138,7 +140,8 @@ func (s *Step) pathsInto(name string) []string {
 	return paths
 }
 
-// pathsOfSQLInto goes by parameters. SQL takes the rows of a group apart in many ways, so with those any word counts.
+// pathsOfSQLInto is [Step.pathsInto] for the step's statement and recipient. It looks only at their parameters, unless
+// the SQL takes the rows of a group. Those can be taken apart in many ways, so any word of the SQL then counts.
 func (s *Step) pathsOfSQLInto(name string) (paths []string) {
 	separatesPaths := func(letter rune) bool { return letter != '.' && !isOfName(letter) }
 	for _, sql := range []string{s.Provider.Statement, s.Effect.Recipient} {

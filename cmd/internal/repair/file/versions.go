@@ -42,7 +42,7 @@ func (f *File) WasWrittenSince() bool {
 	return false
 }
 
-// timeOfWriting is zero for anything but a regular file.
+// timeOfWriting returns when a file was last written, or zero for anything but a regular file.
 func timeOfWriting(path string) time.Time {
 	if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() {
 		return info.ModTime()

@@ -43,7 +43,8 @@ func (a *Asker) AskAgain(ctx context.Context, pool *pgxpool.Pool, found map[stri
 
 const asStoredSQL = `select text::jsonb::text from unnest($1::text[]) with ordinality given(text, place) order by place`
 
-// SpellAsStored lets the database write the values, because it stores 1e3 as 1000, and readings are compared as texts.
+// SpellAsStored rewrites the values of some results as the database would store them. Readings are compared as texts,
+// and the database turns 1e3 into 1000.
 func SpellAsStored(ctx context.Context, pool *pgxpool.Pool, results []Result) error {
 	var texts []string
 	for _, result := range results {
@@ -56,9 +57,9 @@ func SpellAsStored(ctx context.Context, pool *pgxpool.Pool, results []Result) er
 	return err
 }
 
-// AskAtOnce is for the row, or the group, whose step is about to begin. For a single row it first waits until every
-// read may leave, so that the last one does not make the first one old. It calls hasTurn when nothing has to wait any
-// more.
+// AskAtOnce runs the reads for the row, or the rows of the group, whose step is about to begin. For a single row it
+// first waits until all reads may leave, so that the first answer does not grow old while the last read waits. It then
+// calls hasTurn.
 func (a *Asker) AskAtOnce(ctx context.Context, pool *pgxpool.Pool, rows []json.RawMessage, longest time.Duration,
 	hasTurn func(),
 ) (results []Result, err error) {
@@ -85,14 +86,16 @@ func (a *Asker) AskAtOnce(ctx context.Context, pool *pgxpool.Pool, rows []json.R
 func (a *Asker) askInTurn(ctx context.Context, clients []*client, values json.RawMessage, hasTurn func()) Result {
 	usual := a.UsualTime()
 	result, took := a.askWithPlaces(ctx, clients, values, hasTurn)
-	// An answer that was slow in coming may be as old as its question, and no plan has announced that.
+	// An answer may describe the moment at which it was asked for. If it took much longer than usual, it may be older
+	// than the plan has announced, so the row is asked for once more.
 	if result.IsWanted() && took > usual+file.FreshReading {
 		result, _ = a.askWithPlaces(ctx, clients, values, hasTurn)
 	}
 	return result
 }
 
-// askWithPlaces also returns how long the answers have taken once it was their turn.
+// askWithPlaces takes a place and a turn at every read's provider, and then runs the reads for one row. It also returns
+// how long the answers have taken after that wait.
 func (a *Asker) askWithPlaces(ctx context.Context, clients []*client, values json.RawMessage, hasTurn func()) (
 	Result, time.Duration,
 ) {

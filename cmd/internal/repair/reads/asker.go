@@ -69,7 +69,7 @@ func (f *Failure) Err() error { return bilingual.New(f.English, f.Portuguese) }
 
 func shortened(text string) string {
 	const mostBytes = 400
-	// The text may be a part of a long answer, which the copy lets go.
+	// The text may be a slice of a long answer. Cloning it lets the garbage collector free that answer.
 	return strings.Clone(canonical.Text(strings.ToValidUTF8(text[:min(len(text), mostBytes)], "")))
 }
 
@@ -78,11 +78,11 @@ type Result struct {
 	Reading
 	// Values has the columns of the query, and those that the reads have added.
 	Values json.RawMessage
-	// Fault is set together with a failure that is the file's own. It has the file's line.
+	// Fault is set if the failure is a mistake in the repair file, and not the provider's. It has the file's line.
 	Fault error
 }
 
-// Asker is safe for concurrent use.
+// Asker runs the reads of a file for its rows. It is safe for concurrent use.
 type Asker struct {
 	file    *file.File
 	digest  string
@@ -105,7 +105,7 @@ type client struct {
 	quickest *atomic.Int64
 }
 
-// NewAsker reads no secret until it needs one.
+// NewAsker returns an asker for the reads of a file. Their secrets are read only when they are first needed.
 func NewAsker(file *file.File) *Asker {
 	a := &Asker{file: file, digest: file.DigestOfReads(), decoding: semaphore.NewWeighted(mostDecodedBytes)}
 	a.clients = sync.OnceValues(func() (clients []*client, err error) {
@@ -150,7 +150,8 @@ func (a *Asker) Ask(ctx context.Context, rows []json.RawMessage, done func(Resul
 	}
 	results := make([]Result, len(rows))
 	var group errgroup.Group
-	// Twice as many rows are under way, so that a place does not stand empty while a program works on its answer.
+	// Twice as many rows are under way as there are places for requests, so that no place stands empty while a program
+	// works on an answer.
 	group.SetLimit(max(2*places, 1))
 	for i, values := range rows {
 		group.Go(func() error {
@@ -256,7 +257,8 @@ func inputOf(row json.RawMessage, answer provider.Reading) (map[string]any, erro
 	return input, errors.Join(errOfRow, errOfBody)
 }
 
-// takeOutputs gives a row what its program has said. An error is the file's.
+// takeOutputs gives a row the columns that a read's program has returned, or skips the row. An error means a mistake in
+// the repair file.
 func (a *Asker) takeOutputs(result *Result, outputs []any) error {
 	var output any = outputs
 	if len(outputs) <= 1 {

@@ -13,13 +13,14 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// refuseDeadEnd is for a success such as {"data": null} or {"data": {}}, where the program wants ".body.data.refunded".
-// Unless mustRefuse, the program gets that answer all the same, and a warning follows.
+// refuseDeadEnd returns an error for a successful answer in which the program's paths lead nowhere, such as {"data":
+// null} or {"data": {}} for ".body.data.refunded". Without mustRefuse it only notes the path for a warning, and the
+// program gets the answer all the same.
 func (m *answerMembers) refuseDeadEnd(ctx context.Context, answer provider.Reading, input map[string]any,
 	mustRefuse bool,
 ) error {
 	body := input["body"]
-	// Another status, such as a listed 404, is an answer by itself.
+	// A status that is no success, such as a 404 that the read lists, is an answer whatever its body has.
 	if answer.Status >= http.StatusMultipleChoices || body == nil {
 		return nil
 	}

@@ -8,8 +8,9 @@ import (
 	"reprise.dev/reprise/batch/jq"
 )
 
-// readsRowInList finds ".content" inside "any(.body.data[]; …)", where it is a member of the list's item, and so null.
-// The program then gives something else once each item has the row.
+// readsRowInList reports whether a program reads ".content" inside a loop such as "any(.body.data[]; …)", where that is
+// a member of the list's item, and so null. It runs the program again with the row added to each item, and looks
+// whether the result changes.
 func readsRowInList(ctx context.Context, program *jq.Program, input map[string]any, outputs []any) bool {
 	var hasItems bool
 	widened := maps.Clone(input)
@@ -23,7 +24,7 @@ func readsRowInList(ctx context.Context, program *jq.Program, input map[string]a
 		return false
 	}
 	others, err := program.Once(ctx, widened)
-	// A program may pass whole items on, which now have the row.
+	// A program may return whole items. The row that was added to them must not count as a difference.
 	withoutRow := func(results []any) any {
 		return withChangedObjects(results, false, func(object map[string]any, _ bool) { delete(object, "content") })
 	}

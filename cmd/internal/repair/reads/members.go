@@ -19,17 +19,19 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// A member that an answer lacks is null in jq. So ".body.refnded" would let every refunded row pass without a word.
+// This file finds the members that a read's program looks for, and that the answers lack. Such a member is null in jq,
+// so a misspelt ".body.refnded" would let every refunded row pass without a warning.
 
 // bodyMember is a member of the answer that a program reads without a default.
 type bodyMember struct {
 	// name is the member's own. place leads to it from the body, unless it may stand anywhere.
 	name, place string
-	// mayBeOfRow says that the program has computed what it takes the member from.
+	// mayBeOfRow says that the program takes the member from a computed value, which may be the row and not the answer.
 	mayBeOfRow bool
 	// isChained says that the program spells all of its path at once, as in ".body.refunded".
 	isChained bool
-	// isPlain says that release 0.7.0 has doubted this spelling too, so that it may stop a file with strict = true.
+	// isPlain says that the member is spelled in a way that release 0.7.0 has doubted too. Only such a member may stop
+	// a file with strict = true.
 	isPlain bool
 	// path leads to it, unless the program has computed what it takes the member from.
 	path jq.OutlinePath
@@ -55,9 +57,9 @@ type answerMembers struct {
 	hasSuccess bool
 	// lacked has the expected members that some answer has lacked although it had another.
 	lacked map[string]bool
-	// cutOff has the paths that have found nothing in an answer which the program has got all the same.
+	// cutOff has the paths that have led nowhere in some answer, which was given to the program all the same.
 	cutOff map[string]bool
-	// paths are all that the program has into the body.
+	// paths are all the paths by which the program reads the body.
 	paths []jq.OutlinePath
 	// underStrictLength is the program after [strictLength], or nil.
 	underStrictLength *jq.Program
@@ -65,11 +67,13 @@ type answerMembers struct {
 	taken, refused int
 	// otherStatuses counts the answers that are no success, by their status.
 	otherStatuses map[int]int
-	// expected are the outermost members that it reads without a default.
+	// expected are the outermost members that the program reads without a default.
 	expected []bodyMember
-	// strayNames are those that it takes from its input, which has only the row and the parts of the answer.
+	// strayNames are the names that the program takes straight from its input, as in ".refunded", although the input
+	// has only content, status, headers and body.
 	strayNames []string
-	// readsRow says that it takes "content" from any value, and testsBody that it looks at the body as a whole.
+	// readsRow says that the program takes "content" from any value, and testsBody that it looks at the body as a
+	// whole.
 	readsRow, testsBody bool
 }
 
@@ -103,7 +107,8 @@ func newAnswerMembers(program string) *answerMembers {
 			m.expect(path, outline.Keys)
 		}
 	}
-	// Of the other members only the names are known, so they tell a foreign answer only if nothing else does.
+	// For a path that cannot be traced to the input, only the names of its members are known. Those names serve to
+	// recognise a foreign answer only if the program has no other expected member, and no default.
 	needsOthers := len(m.expected) == 0 && !hasDefault
 	for _, path := range untraced {
 		for i, step := range path.Steps {
@@ -183,11 +188,12 @@ func (m *answerMembers) learn(row json.RawMessage, answer provider.Reading, body
 	}
 }
 
-// refuseForeignAnswer is for a success that has nothing of what the program looks at, such as the greeting of a
-// gateway. The program would decide by nulls alone. A greeting may also share a member such as "message" with the real
-// answers, so with needsEvery an answer that lacks any expected member is refused. Without it, that gives a doubt.
+// refuseForeignAnswer returns an error for a success that has none of the members which the program looks at, such as
+// the greeting of a gateway. The program would decide by nulls alone. A greeting may also share a member such as
+// "message" with the real answers. So with needsEvery, an answer that lacks any expected member is refused. Without it,
+// the lacking member is noted for a doubt.
 func (m *answerMembers) refuseForeignAnswer(row json.RawMessage, answer provider.Reading, needsEvery bool) error {
-	// Another status, such as a listed 404, is an answer by itself.
+	// Any status but 200, such as a 404 that the read lists, is an answer whatever its body has.
 	if answer.Status != http.StatusOK {
 		return nil
 	}
@@ -205,7 +211,9 @@ func (m *answerMembers) refuseForeignAnswer(row json.RawMessage, answer provider
 func (m *answerMembers) judgeSuccess(row json.RawMessage, answer provider.Reading, needsEvery bool) error {
 	isObject := gjson.ParseBytes(answer.Body).IsObject()
 	expected := slices.DeleteFunc(slices.Clone(m.expected), func(member bodyMember) bool {
-		// An empty list has no names, and is a real answer. So is any other value for a program that tests for it.
+		// A body that is no object, such as an empty list, has no members and may still be a real answer. It need not
+		// have a member whose path is not spelled at once, if that member may stand anywhere, or if the program tests
+		// the body as a whole.
 		mayBeMissed := !isObject && !member.isChained && (m.testsBody || member.place == "")
 		return mayBeMissed || (member.mayBeOfRow && hasName(row, member.name))
 	})
@@ -245,8 +253,8 @@ func TakesAnyAnswer(program string) bool {
 	return jq.Outline(program).Reads("body") && !slices.ContainsFunc(newAnswerMembers(program).expected, isOfAnswer)
 }
 
-// findLostPrefix returns a member such as ".body.refunded" that a program reads as ".refunded", or "". It goes by the
-// result: the program gives something else once its input has that member where it looks.
+// findLostPrefix returns a member such as ".body.refunded" that a program reads as ".refunded", or "". It copies the
+// member to the top of the input, runs the program again, and looks whether the result changes.
 func (m *answerMembers) findLostPrefix(ctx context.Context, program *jq.Program, input map[string]any, outputs []any,
 ) string {
 	for _, name := range m.strayNames {
@@ -258,7 +266,7 @@ func (m *answerMembers) findLostPrefix(ctx context.Context, program *jq.Program,
 			widened := maps.Clone(input)
 			widened[name] = members[name]
 			others, err := program.Once(ctx, widened)
-			// Another reason skips the row all the same.
+			// If both runs skip the row, it does not matter that they give different reasons.
 			isSkipped := isReason(outputs) && isReason(others)
 			differs := err != nil || !reflect.DeepEqual(others, outputs)
 			if differs && !isSkipped && ctx.Err() == nil {
@@ -297,8 +305,8 @@ func (a *Asker) UnseenMembers() (paths []string) {
 	return paths
 }
 
-// OtherUnseenMembers returns those that [Asker.UnseenMembers] leaves out for their spelling, as in ".body | {refnded}",
-// or because only some answers have lacked them.
+// OtherUnseenMembers returns the missing members that [Asker.UnseenMembers] leaves out: those spelled in another way,
+// as in ".body | {refnded}", and those that only some answers have lacked.
 func (a *Asker) OtherUnseenMembers() (paths []string) {
 	clients, _ := a.clients() // Without clients there were no answers.
 	for _, c := range clients {
@@ -312,8 +320,9 @@ func (a *Asker) OtherUnseenMembers() (paths []string) {
 	return paths
 }
 
-// lackedPaths returns the members that only some answers have had. If half of the answers were refused, it returns all
-// expected members, because those may be the greeting's, and the refused answers the real ones.
+// lackedPaths returns the members that only some answers have had. If at least half of the answers were refused, it
+// returns all expected members, because the program may be expecting the members of a gateway's greeting, and refusing
+// the real answers.
 func (m *answerMembers) lackedPaths() []string {
 	lacked := maps.Clone(m.lacked)
 	if m.taken > 0 && m.refused >= m.taken {

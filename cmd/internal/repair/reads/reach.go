@@ -8,9 +8,9 @@ import (
 type reach int
 
 const (
-	// toAbsentMember is for a path that goes on where the answer has something else.
+	// toAbsentMember means that the answer lacks a member of the path, or has another sort of value on its way.
 	toAbsentMember reach = iota
-	// toNull is for one that goes on behind a null. A path that ends at a null reaches a value.
+	// toNull means that the path meets a null before its end. A path that ends at a null counts as reaching a value.
 	toNull
 	toEmptyList
 	toValue
