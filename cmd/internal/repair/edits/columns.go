@@ -23,9 +23,9 @@ type columnChanges struct {
 
 func (c columnChanges) all() []string { return slices.Concat(c.ByExpression, c.ByValues) }
 
-// changedColumns returns the columns that an earlier query computed in another way than today's. Rows that both queries
-// find are evidence, and the repair uses them up. So what they have shown is stored, and holds for further edits while
-// there is no new evidence.
+// changedColumns returns the columns that an earlier query computed in another way than today's. The rows that both
+// queries find show which values differ, but such rows leave the queries as they are repaired. So the result is stored,
+// and is kept after further edits if the two queries have no row in common any more.
 func (h *History) changedColumns(ctx context.Context, earlier string) ([]string, error) {
 	present := h.Present.Query
 	if earlier == present {
@@ -97,7 +97,8 @@ func departuresByColumns(users map[string][]*file.Step, e *rowstore.Event, state
 	for _, column := range slices.Sorted(maps.Keys(users)) {
 		matters := func(step *file.Step) bool {
 			isWanted := slices.ContainsFunc(states, func(state rowstore.StepState) bool { return state.Step == step })
-			// A row passes its planned values on to its group.
+			// A column of a row also matters if a step of its group uses it, because the group gets the row's planned
+			// values.
 			return isWanted || (e.List == rowstore.Rows && (step.Per != "" || step.When == column))
 		}
 		if rowstore.Cell(values, column).Exists() && slices.ContainsFunc(users[column], matters) {

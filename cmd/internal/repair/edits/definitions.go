@@ -17,10 +17,12 @@ import (
 // The text of the query may stay the same while a view or a function beneath it is replaced. So a plan stores a digest
 // of each beside those of its statements' functions. Nothing tells which columns such a change concerns.
 
-// definitionPrefix begins their names in [repair.Functions]. No kind of effect has a space.
+// definitionPrefix begins the names of the query's views and functions in [repair.Functions]. They cannot be mistaken
+// for kinds of effect, because no kind has a space.
 const definitionPrefix = "rows use "
 
-// definitionsSQL takes every word for the name of a view, and every word before a bracket for a call.
+// definitionsSQL returns a digest of each view and function that the query uses, directly or through another. It takes
+// every word for the name of a view, and every word before a bracket for a call.
 const definitionsSQL = `
 	with recursive reached(name, code) as (
 		select '' collate "C", @query::text collate "C"
@@ -51,7 +53,8 @@ func ReadFunctions(ctx context.Context, pool *pgxpool.Pool, f *file.File) (repai
 	return used, nil
 }
 
-// changedDefinitions returns the views and functions of the query that were others when a version of the file ran.
+// changedDefinitions returns the views and functions of the query that have been replaced since a version of the file
+// ran.
 func (h *History) changedDefinitions(version *fileVersion) (names []string) {
 	for _, name := range (repair.Entry{Functions: version.Functions}).ChangedKinds(h.Functions) {
 		if strings.HasPrefix(name, definitionPrefix) {

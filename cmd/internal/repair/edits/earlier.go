@@ -17,17 +17,18 @@ import (
 
 // Departure is a way in which what has happened for a row or group differs from what today's file would do.
 type Departure struct {
-	// Kind is the step that was something else. It is empty if the planned value of column was, or any value
-	// that came through the view or function which column then names.
+	// Kind is the step that today's file would do differently. If it is empty, Column names what has changed: a column
+	// that is computed differently now, the reads, or a view or function of the query.
 	Kind, Column string
-	// Today is what today's file has in its place. It is empty for a column of the query.
+	// Today describes what today's file has in place of what has changed. It is empty for a column of the query.
 	Today string
 	// RestatedIn is the apply that has run another statement for the effect with this key. It is nil for a request.
 	RestatedIn *fileVersion
 	Key        string
 }
 
-// DeparturesOf returns nothing for what was undone, and for what somebody else has sent.
+// DeparturesOf returns the ways in which what has happened for an event differs from what today's file would do. It
+// leaves out the steps that were undone, and those that somebody else has sent.
 func (h *History) DeparturesOf(ctx context.Context, e *rowstore.Event) (found []Departure, err error) {
 	if e.Values == nil {
 		return nil, nil
@@ -79,8 +80,8 @@ func (h *History) DeparturesOf(ctx context.Context, e *rowstore.Event) (found []
 	return found, ctx.Err()
 }
 
-// stepsLostToRedo returns the steps that today's file adds to a round which a redo has followed. Only the newest round
-// gets them, and only a person knows whether the row is owed them once for each round.
+// stepsLostToRedo returns the steps that today's file has and that an earlier round of a redone row never got. Only the
+// newest round gets them, and only a person knows whether the row is owed them once for each round.
 func stepsLostToRedo(e *rowstore.Event, states []rowstore.StepState) (lost []Departure) {
 	for _, state := range states {
 		if state.Outcome == rowstore.Skipped && !e.IsTakenBack() {
@@ -116,8 +117,9 @@ func (h *History) todaysStatement(kind string) string {
 // addressKeys are the keys of a provider that say where a request goes, and in whose name.
 var addressKeys = []string{"url", "command", "transport", "from"}
 
-// hasOtherResult computes a step's request under an earlier file and under today's, from the values that were stored
-// with it. A request that cannot be computed counts as another.
+// hasOtherResult reports whether today's file would send a step elsewhere, or with another request, than an earlier
+// file did. It computes both requests, the earlier one from the content that the ledger has stored. If either cannot be
+// computed, they count as different.
 func (h *History) hasOtherResult(ctx context.Context, version *fileVersion, step *file.Step, e *rowstore.Event,
 	states []rowstore.StepState,
 ) bool {
@@ -163,8 +165,8 @@ func (h *History) todaysEffect(step *file.Step, e *rowstore.Event, states []rows
 	}, true
 }
 
-// todaysResult describes where today's file would send a step, and what. The program stands in for a request that
-// cannot be computed.
+// todaysResult describes where today's file would send a step, and what. If the request cannot be computed, it uses the
+// text of the program.
 func (h *History) todaysResult(ctx context.Context, step *file.Step, e *rowstore.Event, states []rowstore.StepState,
 ) string {
 	effect, isWanted := h.todaysEffect(step, e, states)
@@ -190,8 +192,8 @@ func requestOf(ctx context.Context, contract provider.Config, effect ledger.Effe
 	return request, err
 }
 
-// changedReads names every event that was planned under other reads than today's. No answer is stored, so nothing can
-// show that today's would have given it the same values, or would have taken it at all.
+// changedReads returns a departure if the given digest of reads is not that of today's reads. The answers are not
+// stored, so nothing can show that today's reads would have given a row the same values, or would have taken it at all.
 func (h *History) changedReads(reads string) []Departure {
 	today := h.File.DigestOfReads()
 	if reads == today {

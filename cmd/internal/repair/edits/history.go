@@ -39,10 +39,10 @@ type fileVersion struct {
 	// IsAcknowledged says that a person has accepted what the apply's statements did.
 	IsAcknowledged bool
 
-	// Digest stands for the whole file, and query for its rows.
+	// Digest is the digest of the whole file, and Query that of its query.
 	Digest, Query string `db:"-"`
 
-	// steps has those that have been looked up, by their kinds.
+	// steps caches the results of [History.stepOf], by kind.
 	steps map[string]readStep
 }
 
@@ -66,7 +66,8 @@ const (
 		order by created_at`
 	shownFunctionsSQL = `
 		select mostrado_em, funcoes from reparo_plano where starts_with(reparo, $1 || '.') and funcoes is not null`
-	// textsSQL also has the files of the plans, because earlier releases stored their texts only there.
+	// textsSQL reads the stored queries, requests and statements. It also searches the files that are stored with the
+	// plans, because earlier releases kept the texts only there.
 	textsSQL = `
 		select jsonb_array_elements_text(textos) from reparo where nome = @name
 		union
@@ -75,7 +76,7 @@ const (
 		where starts_with(reparo, @name || '.') and jsonb_typeof(text) = 'string'`
 )
 
-// shownFunctions are those of a plan.
+// shownFunctions are the functions of a plan, with the time at which it was shown.
 type shownFunctions struct {
 	At        time.Time
 	Functions repair.Functions
@@ -110,7 +111,7 @@ type History struct {
 	usersOfChanges map[string]map[string][]*file.Step
 }
 
-// textsOf returns those that a later file is compared with.
+// textsOf returns the query, the requests and the statements of a file, with which a later version is compared.
 func textsOf(f *file.File) []string {
 	texts := []string{string(f.Rows)}
 	for _, step := range f.AllSteps() {
@@ -152,7 +153,7 @@ func ReadPast(ctx context.Context, pool *pgxpool.Pool, name string) (*History, e
 
 func (h *History) addTexts(texts []string) {
 	for _, text := range texts {
-		// A configuration means the same with either kind of line end.
+		// A text is indexed under both kinds of line end, because a configuration means the same with either.
 		for _, form := range []string{text, strings.ReplaceAll(text, "\r\n", "\n")} {
 			h.Texts[digestOfText(form)] = form
 		}
@@ -181,7 +182,8 @@ func ReadHistory(ctx context.Context, today Today) (*History, error) {
 	return h, err
 }
 
-// digestOfFile leaves out the main configuration, and the spelling of line ends.
+// digestOfFile returns the digest of a file's settings. It leaves out those of the main configuration, and the spelling
+// of line ends.
 func digestOfFile(meaning replay.Meaning) string {
 	var settings strings.Builder
 	for _, key := range slices.Sorted(maps.Keys(meaning)) {

@@ -13,7 +13,8 @@ import (
 // A redo sends a hidden row with its planned values, because the query has no others for it. Those values are stale
 // once an edit computes them in another way. No redo sends them then, and the query has to find the row again.
 
-// HasStaleValues judges a hidden row. Nothing records under which views it was planned, so any change of one counts.
+// HasStaleValues reports whether today's file computes the planned values of a hidden row in another way. Nothing
+// records under which views the row was planned, so a change of any view or function of the query counts.
 func (h *History) HasStaleValues(ctx context.Context, row *rowstore.Event) (bool, error) {
 	hasOtherDefinitions := func(apply *fileVersion) bool { return len(h.changedDefinitions(apply)) > 0 }
 	changed, err := h.ChangedColumnsOf(ctx, row.Marks.Query, row, row.States(h.File))

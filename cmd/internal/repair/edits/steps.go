@@ -15,10 +15,11 @@ type StepVersion struct {
 	URLDigest string
 }
 
-// DigestOfURL is all that a replay stores of a URL beside its host.
+// DigestOfURL returns the digest of a URL. A replay stores only that and the host.
 func DigestOfURL(url string) string { return digestOfText(url) }
 
-// stepOf reports false if the version lacks the step, or if one of its texts is no longer known.
+// stepOf returns a step as a version of the file had it. isKnown is false if the version lacks the step, or if one of
+// its texts is no longer known.
 func (h *History) stepOf(version *fileVersion, kind string) (step StepVersion, isKnown bool) {
 	if known, isRead := version.steps[kind]; isRead {
 		return known.StepVersion, known.isKnown
@@ -46,8 +47,8 @@ type readStep struct {
 	isKnown bool
 }
 
-// StepOf returns the step under which an effect was last tried. One that a restore has put into the ledger belongs to
-// no apply, so its step is known only if that never changed.
+// StepOf returns the form of the step under which an effect was last tried. An effect that a restore has put into the
+// ledger belongs to no apply, so its form is known only if the step has never changed.
 func (h *History) StepOf(key, execution string) (step StepVersion, isKnown bool) {
 	_, kind, _ := ledger.SplitKey(key)
 	if last := h.lastVersionOf(key, execution); last != nil {

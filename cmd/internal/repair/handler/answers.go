@@ -23,7 +23,7 @@ type queryAnswers struct {
 	found      map[string]json.RawMessage
 	isCovered  map[*watchedRow]bool
 	freshUntil time.Time
-	// served counts the rows that have gone by this answer, and took is how long it was in coming.
+	// served counts the rows that have used this answer, and took is how long the query took to give it.
 	served int
 	took   time.Duration
 }
@@ -49,8 +49,8 @@ func (a *queryAnswers) ask(ctx context.Context, rows []*watchedRow) error {
 	return nil
 }
 
-// freshAnswer returns an answer that has a row. If that is old by the time it comes, it asks once more, and
-// goes by the second answer however long that has taken.
+// freshAnswer returns a fresh answer of the query that covers a row. If the query is so slow that its answer is old on
+// arrival, it asks once more, and uses the second answer however long that has taken.
 func (a *queryAnswers) freshAnswer(ctx context.Context, row *watchedRow) (map[string]json.RawMessage, error) {
 	a.lock.Lock()
 	defer a.lock.Unlock()

@@ -28,8 +28,8 @@ type Handler struct {
 
 	IsSequential bool
 	sharedReads  sharedReads
-	// wasCalm says that the last look at a chunk has found all rows as planned, and hasMetChange that a statement has
-	// found a changed one since.
+	// wasCalm says that the last look at a chunk has found all rows as planned. hasMetChange says that a statement has
+	// found a changed row since that look.
 	wasCalm, hasMetChange atomic.Bool
 }
 
@@ -52,7 +52,7 @@ func (h *Handler) Name() string { return h.File.Name }
 // State is nil, because a repair changes tables only by its statements.
 func (*Handler) State() *replay.Table { return nil }
 
-// Types has one for each list.
+// Types returns the type of event of each of the repair's lists.
 func (h *Handler) Types() (types []string) {
 	for _, list := range rowstore.Lists {
 		types = append(types, h.File.Name+"."+string(list))
@@ -60,7 +60,7 @@ func (h *Handler) Types() (types []string) {
 	return types
 }
 
-// Kinds has one for each step and each undo.
+// Kinds returns the kind of effect of each step and each undo.
 func (h *Handler) Kinds() (kinds []string) {
 	for _, step := range h.File.AllSteps() {
 		kinds = append(kinds, step.Kind)
@@ -68,7 +68,8 @@ func (h *Handler) Kinds() (kinds []string) {
 	return kinds
 }
 
-// Meaning has what the kinds and their providers do not say.
+// Meaning returns the settings of the file that a replay does not store with its kinds and providers: the query, each
+// step's "when" and "per", and the reads.
 func (h *Handler) Meaning() map[string]string {
 	meaning := map[string]string{"repair_rows": string(h.File.Rows)}
 	for _, step := range h.File.Steps {
@@ -84,7 +85,7 @@ func (h *Handler) Meaning() map[string]string {
 	return meaning
 }
 
-// Relations returns what the query reads, so that roles get the right to.
+// Relations returns the tables and views that the query reads, so that roles can be granted the right to read them.
 func (h *Handler) Relations(ctx context.Context, pool *pgxpool.Pool) ([]uint32, error) {
 	return h.File.Rows.Relations(ctx, pool)
 }

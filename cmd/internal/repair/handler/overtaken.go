@@ -9,7 +9,7 @@ import (
 	"reprise.dev/reprise/batch/slips"
 )
 
-// overtakenRowsSQL finds those of some rows that had begun before a statement ran for another.
+// overtakenRowsSQL finds those of the given rows that had begun before a statement ran for another row.
 const overtakenRowsSQL = `
 	select posicao from evento_arquivado event
 	where posicao = any(@positions::bigint[]) and exists (

@@ -11,7 +11,8 @@ import (
 )
 
 // findPeers returns the contents of a step for the rows or groups around that of an effect. The later ones come first,
-// and the one just before it comes last. An undo may have a single row, so it gets the peers of its step.
+// and the one just before it comes last. An undo may cover a single row and have no neighbours, so for an undo it
+// returns the contents of the step that is taken back.
 func (h *Handler) findPeers(ctx context.Context, tx pgx.Tx, key string) (contents []json.RawMessage, err error) {
 	const laterRows = 500
 	const earlierRows = 50

@@ -17,7 +17,7 @@ import (
 // This file asks providers about a few planned rows: just before their first step, and for a reviewer.
 
 // RecheckLimits returns how many events an apply may take together, and how long their reads may take. Both are 0 for a
-// file without reads. The slowest rate allows that many rows in two seconds, so that a chunk ends in its time.
+// file without reads. The number is at most what the slowest rate allows in two seconds, so that a chunk ends in time.
 func (h *Handler) RecheckLimits() (rows int, longest time.Duration) {
 	if len(h.File.Reads) == 0 {
 		return 0, 0
@@ -28,7 +28,8 @@ func (h *Handler) RecheckLimits() (rows int, longest time.Duration) {
 	const mostRowsAtOnce = 1024
 	rows = mostRowsAtOnce
 	longest = 10 * time.Second
-	// Without strict = "all" some rows are read only with their chunk, and those readings must not get old.
+	// Without strict = "all", some rows are read only once, together with their chunk. The chunk is then smaller, so
+	// that those readings do not get old before the rows' turn.
 	rowsOfEachCall := 4
 	if h.File.Strictness == slips.StrictAll {
 		rowsOfEachCall = 16
@@ -64,8 +65,8 @@ type TodaysReading struct {
 	Failure        *reads.Failure  `json:",omitempty"`
 }
 
-// ReadToday asks about the first rows behind some effects. It goes by their planned values, because a step may have
-// taken them out of the query.
+// ReadToday runs the reads for the first few rows that some effects belong to. It asks with their planned values,
+// because a step may have taken the rows out of the query.
 func (h *Handler) ReadToday(ctx context.Context, pool *pgxpool.Pool, keys ...string) ([]TodaysReading, error) {
 	const mostRows = 20
 	of, err := rowstore.ReadRecord(ctx, pool, h.File.Name, "")

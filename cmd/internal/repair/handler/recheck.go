@@ -9,8 +9,9 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 
-// An apply looks at a row twice. This file has the look at a whole chunk, which spares the rows that have changed long
-// ago their wait for a turn. The look that counts comes just before the row's first step, and is in watchedrow.go.
+// An apply looks at a row twice. This file has the first look, at a whole chunk, so that a row which has changed long
+// ago is left without waiting for its turn. The deciding look comes just before the row's first step, and is in
+// watchedrow.go.
 
 // FindLeft returns those of some events whose steps must not happen. For an apply it also returns those that have to be
 // read again at their turn.
@@ -53,11 +54,12 @@ func (h *Handler) FindChanged(ctx context.Context, positions []int64, asksProvid
 	return isLeft, h.leaveByReads(ctx, slices.DeleteFunc(rows, isRetry), isLeft)
 }
 
-// HasSlowQuery makes an apply take more rows at a time.
+// HasSlowQuery reports whether asking the query again is slow. An apply then takes more rows at a time.
 func (h *Handler) HasSlowQuery() bool { return h.File.SlowAsking() > 0 }
 
-// findReadOnce tells the rows that are read only with their chunk, as release 0.7.0 read all. Without strict = "all" a
-// later reading would take the repair's own steps for those of support, and change the file's results.
+// findReadOnce returns a test for the rows that are read only with their chunk, and not again at their turn, as release
+// 0.7.0 read all rows. Without strict = "all", a later reading could take the repair's own steps for somebody else's
+// changes, and so change the file's results.
 func (h *Handler) findReadOnce(rows []*watchedRow) func(*watchedRow) bool {
 	isLenient := h.File.Strictness != slips.StrictAll
 	reachesOthers := h.File.OwnWrites().ReachesOthers
@@ -77,8 +79,8 @@ func (h *Handler) findReadOnce(rows []*watchedRow) func(*watchedRow) bool {
 
 const hasRedoneRowSQL = `select exists (select from reparo_linha where posicao = any($1) and refeita)`
 
-// lookAt returns the events that are left, and those others that the query has to confirm if the team's tables are to
-// be asked.
+// lookAt returns the events that are left for what Reprise has recorded, such as an undo. With asksTables it also
+// returns the rows and groups that the query still has to confirm.
 func (h *Handler) lookAt(ctx context.Context, positions []int64, asksTables bool) (
 	isLeft map[int64]bool, rows []*watchedRow, err error,
 ) {
@@ -115,8 +117,9 @@ func (h *Handler) lookAt(ctx context.Context, positions []int64, asksTables bool
 	return isLeft, rows, nil
 }
 
-// leavesQueryToStatements spares a large repair one of two readings, for as long as nobody changes its rows. Each
-// statement asks in its own transaction, where a changed row costs more than it does in its chunk.
+// leavesQueryToStatements reports whether the look at a whole chunk can be skipped, because each statement asks the
+// query again in its own transaction. That saves a large repair one of two readings. It ends once somebody changes the
+// rows, because a changed row costs more in a transaction than in the look at its chunk.
 func (h *Handler) leavesQueryToStatements() bool {
 	f := h.File
 	asksInTransaction := f.Steps[0].IsStatement() && !h.HasSlowQuery() && !f.OwnWrites().ReachesOthers
@@ -125,7 +128,7 @@ func (h *Handler) leavesQueryToStatements() bool {
 
 // leaveByQuery asks about some rows together, and returns those that are not left.
 func (h *Handler) leaveByQuery(ctx context.Context, rows []*watchedRow, isLeft map[int64]bool) ([]*watchedRow, error) {
-	// A look at a canary's few rows says little of the others.
+	// It takes this many unchanged rows to conclude that nobody is changing the others. A canary's few are not enough.
 	const fewestForCalm = 100
 	if len(rows) == 0 {
 		return nil, nil
@@ -174,8 +177,8 @@ func (h *Handler) leaveByReads(ctx context.Context, rows []*watchedRow, isLeft m
 	return h.leave(ctx, rows[0].record, changed, isLeft)
 }
 
-// leave notes some changed events as left. Another process may have begun one meanwhile, and its own step may be what
-// has changed the row.
+// leave notes some changed events as left, unless they have begun. Another process may have begun one meanwhile, and
+// the repair's own step may then be what has changed the row.
 func (h *Handler) leave(ctx context.Context, of rowstore.Record, changed []int64, isLeft map[int64]bool) error {
 	if len(changed) == 0 {
 		return nil
@@ -193,7 +196,8 @@ func (h *Handler) leave(ctx context.Context, of rowstore.Record, changed []int64
 	})
 }
 
-// findWatchedRows also notes the events that an undo or a redo has overtaken.
+// findWatchedRows returns the rows and groups at some positions that have to be read again before their first step. It
+// notes in isLeft those that an undo or a redo has overtaken, and those that a person has called right.
 func findWatchedRows(ctx context.Context, r rowstore.Reader, positions []int64, isLeft map[int64]bool,
 ) (rows []*watchedRow, err error) {
 	events, err := r.At(ctx, positions)

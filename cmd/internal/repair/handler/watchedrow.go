@@ -20,7 +20,7 @@ type watchedRow struct {
 	handler *Handler
 	answers *queryAnswers
 	record  rowstore.Record
-	// place is its index among the rows of those answers.
+	// place is the index of this row in the rows of answers.
 	place    int
 	position int64
 	// planned has the row itself, or those rows of a group that must still be found.
@@ -70,7 +70,8 @@ func (w *watchedRow) mayFollowOwnWrite() bool { return w.handler.File.GuardedWri
 
 func (w *watchedRow) IsReadAlone() bool { return w.handler.File.GuardedWrites().ReachesOthers }
 
-// IDs is nil for a slow query, whose answer has to serve many transactions.
+// IDs returns the ids that a statement has to ask the query for in its own transaction. It is nil for a slow query,
+// because one answer of that has to serve many transactions.
 func (w *watchedRow) IDs() []string {
 	if w.handler.File.SlowAsking() > 0 && !w.IsReadAlone() {
 		return nil
@@ -105,7 +106,8 @@ func (w *watchedRow) Confirm(ctx context.Context, asksQuery bool, hasTurn func()
 			return slips.RowVerdict{}, err
 		}
 	}
-	// Changes seldom come alone, and each that a statement finds takes a whole transaction back.
+	// Once a statement has found a changed row, more are likely, and each of them rolls a whole transaction back. So
+	// the query is then asked beforehand.
 	expectsChange := w.handler.hasMetChange.Load() && !w.IsReadAlone()
 	change, err := w.findChange(ctx, asksQuery || expectsChange || w.IDs() == nil, hasTurn)
 	switch {
@@ -119,7 +121,8 @@ func (w *watchedRow) Confirm(ctx context.Context, asksQuery bool, hasTurn func()
 	return slips.RowVerdict{IsLeft: isLeft[w.position]}, err
 }
 
-// findChange asks the query last, because providers are usually slower.
+// findChange returns how the row differs from its plan now, or nil. It asks the providers first and the query last,
+// because providers are usually slower, and the query's answer would grow old meanwhile.
 func (w *watchedRow) findChange(ctx context.Context, asksQuery bool, hasTurn func()) (*ChangedReading, error) {
 	if len(w.handler.File.Reads) > 0 && time.Since(w.readAt) > file.FreshReading {
 		if err := w.askProviders(ctx, hasTurn); err != nil {
@@ -137,7 +140,8 @@ func (w *watchedRow) findChange(ctx context.Context, asksQuery bool, hasTurn fun
 	return w.changeInQuery(found), nil
 }
 
-// askProviders takes a row without an answer for a changed one.
+// askProviders runs the reads for the planned rows, and notes the first change in changeByReads. A row that gets no
+// answer counts as changed.
 func (w *watchedRow) askProviders(ctx context.Context, hasTurn func()) (err error) {
 	h := w.handler
 	if w.releaseReads == nil && h.File.Strictness == slips.StrictAll && h.File.ReadsStepsHost() {
@@ -193,14 +197,16 @@ const followsLostAnswerSQL = `
 			and split_part(detalhe, ':', 1) in ('sem-resposta', 'conexao-caiu', 'interrompida')
 		from efeito_ocorrencia where chave = @key and tipo = 'falha-ambigua' order by id desc limit 1), false)`
 
-// followsLostAnswer reports whether the last attempt has ended a moment ago, and without any answer. A reading would
-// most likely show that very attempt, and send every lost answer to a reviewer.
+// followsLostAnswer reports whether the last attempt has ended a moment ago, and without any answer. The row is then
+// not read again before the retry. A reading would most likely show the result of that very attempt, and so every lost
+// answer would go to a reviewer.
 func (w *watchedRow) followsLostAnswer(ctx context.Context) (follows bool, err error) {
 	err = w.answers.pool.QueryRow(ctx, followsLostAnswerSQL, pgx.StrictNamedArgs{"key": w.retriedKey}).Scan(&follows)
 	return follows, err
 }
 
-// judgeRetry leaves a changed row to a reviewer, because the earlier attempt may have changed it as well as support.
+// judgeRetry reports a row that has changed before the retry of its first step. The earlier attempt may have changed
+// it, or somebody else. So with strict = "all" a reviewer has to decide, unless that doubt is accepted.
 func (w *watchedRow) judgeRetry(ctx context.Context, change *ChangedReading) (slips.RowVerdict, error) {
 	h := w.handler
 	_, kind, _ := ledger.SplitKey(w.retriedKey)

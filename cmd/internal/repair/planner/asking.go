@@ -20,7 +20,8 @@ type AskingProgress struct{ Rows, Asked, Failed int64 }
 // askingPass takes the rows of the query through the reads.
 type askingPass struct {
 	*Repair
-	// asksFor chooses the rows. An event is nil for a new row, and fixed if no plan gives it other values any more.
+	// asksFor chooses the rows that providers are asked about. row is nil for a new row, and isFixed says that no plan
+	// gives it other values any more.
 	asksFor func(row *rowstore.Event, isFixed bool) bool
 	// inspect may be nil. It gets the results of each page, and may end the pass.
 	inspect func(context.Context, []reads.Result) error
@@ -38,8 +39,8 @@ const (
 
 func (r *Repair) HasReads() bool { return len(r.File.Reads) > 0 }
 
-// WhileAsking asks the providers about the rows that asksFor chooses, or about all if it is nil. Whoever reads the
-// query meanwhile goes by those answers.
+// WhileAsking asks the providers about the rows that asksFor chooses, or about all if it is nil, and then calls use.
+// During that call, the rows of the query come with those answers.
 func (r *Repair) WhileAsking(ctx context.Context, asksFor func(row *rowstore.Event, isFixed bool) bool,
 	use func() error,
 ) error {

@@ -24,7 +24,8 @@ type FoundRow struct {
 	IsAsked bool
 }
 
-// withStoredReading returns a row for which nobody was asked, as its plan and the last proof know it.
+// withStoredReading adds the stored reading to a row about which no provider was asked. The row counts as skipped if it
+// is hidden, or if an earlier proof has seen it leave the query.
 func (f FoundRow) withStoredReading(row *rowstore.Event) FoundRow {
 	if f.IsAsked || row == nil || row.Reading == nil {
 		return f

@@ -15,7 +15,8 @@ const (
 	noteJoinedRowsSQL = `
 		update reparo set listas = jsonb_set(listas, array[@list::text, 'JoinedAt'], to_jsonb(clock_timestamp()))
 		where nome = @name`
-	// hasJoinedRowsSQL holds until an apply of rows is approved, which the doubt has to be accepted for.
+	// hasJoinedRowsSQL is true from the time that such a row joins until the next apply of rows is approved, for which
+	// a person has to accept the doubt.
 	hasJoinedRowsSQL = `
 		select coalesce((listas #>> array[@list::text, 'JoinedAt'])::timestamptz > (
 			select max(apply.criado_em) from reprocessamento apply join reparo_plano plan using (simulacao_id)
@@ -38,7 +39,8 @@ func (r *Repair) noteJoinedRows(ctx context.Context, w *rowstore.Writer) error {
 	return err
 }
 
-// HasJoinedRows reports whether the plan has such rows, and nobody has approved it since they came.
+// HasJoinedRows reports whether rows have joined the plan after the repair's statements had run, and nobody has
+// approved the plan since.
 func (r *Repair) HasJoinedRows(ctx context.Context) (hasJoined bool, err error) {
 	err = r.Pool.QueryRow(ctx, hasJoinedRowsSQL, r.namesOfRows()).Scan(&hasJoined)
 	return hasJoined, err

@@ -12,8 +12,8 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 
-// The ledger records only those lines of a provider's export that have met an event. So a row or group that a later
-// plan adds needs that export again.
+// The ledger records only those lines of a provider's export that were matched with an event. So if a later plan adds a
+// row or group, the export has to be given again.
 
 const noteMatchSQL = `
 	update reparo set passos = jsonb_set(passos, array[@kind::text, 'MatchedAt'], @matched_at::jsonb)
@@ -26,7 +26,7 @@ func listOf(step *file.Step) rowstore.List {
 	return rowstore.Rows
 }
 
-// NoteExport records that an export was given for the file's logs, and has met the present events of a list.
+// NoteExport records that an export was given for the file's logs, and was matched with the present events of a list.
 func (r *Repair) NoteExport(ctx context.Context, list rowstore.List) error {
 	return r.noteMatch(ctx, func(step *file.Step) bool { return listOf(step) == list }, r.GrownAt(list))
 }
@@ -71,8 +71,9 @@ func (r *Repair) HasUnreadExport() bool {
 	})
 }
 
-// NeedsExportAgain reports whether an export was given for a step, and has not met all that a plan of a list has for
-// it. A step that has not run may be the one of that export under another name.
+// NeedsExportAgain reports whether an export was given for a step, and was not matched with all that the plan of a list
+// now has for it. A step that has not run may be a renamed one, so the export for a step that the file has lost counts
+// for it too.
 func (r *Repair) NeedsExportAgain(step *file.Step, list rowstore.List) bool {
 	for kind, recorded := range r.Record.Steps {
 		isGone := !slices.ContainsFunc(r.File.Steps, func(other *file.Step) bool { return other.Kind == kind })

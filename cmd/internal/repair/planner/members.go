@@ -13,10 +13,11 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 
-// A group's key comes from the bytes of its value, but a column may take other bytes for the same value, as a citext
-// does. Such rows join the group of the first spelling. One that has a group already keeps it, so no key changes.
+// A group's key comes from the bytes of its value, but a column may treat different bytes as the same value, as a
+// citext does. Rows with such values join the group of the first spelling. A spelling that has a group already keeps
+// it, so that no key changes.
 
-// spellingsSQL lists the values of a column, first those of groups.
+// spellingsSQL lists the stored values of a column. Those that have a group come first.
 const spellingsSQL = `
 	select value::text, bool_or(is_group)
 	from evento_arquivado, lateral (select payload -> 'values' -> @column::text, payload ? 'per') own(value, is_group)
@@ -76,13 +77,14 @@ func (r *Repair) StepsPer(column string) []*file.Step {
 func (r *Repair) AsMember(row *rowstore.Event, states []rowstore.StepState, steps []*file.Step,
 ) (rowstore.Member, bool) {
 	joined := rowstore.Member{Position: row.Position, Values: row.WithNewValues().Values}
-	// Nothing has happened for such a row, so no message may speak of it.
+	// Nothing happens for a row whose steps are all skipped by "when", so no message of a group may speak of it.
 	hasSkippedAll := r.File.Steps[0].Per == "" && len(states) == 0
 	isVoid := row.Values == nil || hasSkippedAll || row.IsClosed() || rowstore.HasOutcome(states, rowstore.IsDiscarded)
 	return joined, !isVoid && slices.ContainsFunc(steps, joined.IsToldBy)
 }
 
-// IsInSameGroups is false for a row that has slid into another batch, as it does under row_number().
+// IsInSameGroups reports whether a found row has its planned value in each "per" column. It is false for a row that is
+// not found, and for one that has slid into another batch, as happens under row_number().
 func (r *Repair) IsInSameGroups(planned, found json.RawMessage) bool {
 	for _, column := range r.File.GroupColumns() {
 		then := rowstore.Cell(planned, column)

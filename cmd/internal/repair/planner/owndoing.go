@@ -15,23 +15,24 @@ import (
 // Two planned orders may have one charge. Once the first is refunded, the read of the second says "refunded already",
 // or gives less. The repair's own step has then hidden that row, as a statement may hide one from the query.
 
-// SharedReading is the cause of a failure that no further reading ends.
+// SharedReading is the cause of the failure of a row whose answer the repair's own step may have changed. Reading the
+// row again does not end that failure.
 const SharedReading = "shared"
 
 var errSharedReading = bilingual.New(
 	"the read skips it now, perhaps for a step of this repair: one for another row, or one that a restore has lost",
 	"a leitura agora a pula, talvez por um passo deste reparo: o de outra linha, ou um que uma restauração perdeu")
 
-// wasRestoredSQL also holds before "reprise recover". After a restore, any changed answer may come from a step that the
-// ledger has lost.
+// wasRestoredSQL tests whether the database was restored since a time, even if "reprise recover" has not run yet. After
+// a restore, any changed answer may come from a step that the ledger has lost.
 const wasRestoredSQL = `
 	select exists (select from efeito_revisao where decisao = 'recuperar' and criado_em > $1)
 		or (sistema, linha) <> (select * from efeito_servidor())
 	from efeito_continuidade`
 
-// markOwnDoing marks the planned rows whose answers have changed after a row with an equal request has begun, and the
-// new rows that such a request skips. It takes the marks of absence off those that are as planned, and skips those of
-// which a person has said that they need nothing.
+// markOwnDoing marks the rows whose answers the repair's own steps may have changed: planned rows that get another
+// answer after a row with an equal request has begun, and new rows that such a request skips. It takes the marks of
+// absence off the rows that are as planned, and skips those of which a person has said that they need nothing.
 func (p *askingPass) markOwnDoing(ctx context.Context, events rowstore.Reader, page []FoundRow) error {
 	planned, err := eventsOf(ctx, events, page)
 	if err != nil {
@@ -93,14 +94,15 @@ func (p *askingPass) markOwnDoing(ctx context.Context, events rowstore.Reader, p
 	return events.MarkAbsence(ctx, hidden, rowstore.MayBeHidden, events.Lists[rowstore.Rows].Query)
 }
 
-// blameOwnStep is for a row that has no planned values, so that no redo could send it.
+// blameOwnStep turns the reading of a row into the failure [SharedReading]. It is for a row that has no planned values,
+// and so cannot be marked as hidden and sent by a redo.
 func (f FoundRow) blameOwnStep() {
 	f.Reading.IsSkipped = false
 	f.Reading.Failure = reads.NewFailure(SharedReading, errSharedReading)
 }
 
-// departsFrom reports whether today's answers drop a row that the plan had not skipped, or give it other columns. An
-// edit of the reads explains other columns.
+// departsFrom reports whether today's answers drop a row that the plan had not skipped, or give it other columns. Other
+// columns do not count if the reads were edited since the plan.
 func (f FoundRow) departsFrom(row *rowstore.Event) bool {
 	if f.Reading.IsSkipped {
 		return !row.Reading.IsSkipped
@@ -113,7 +115,7 @@ func (f FoundRow) departsFrom(row *rowstore.Event) bool {
 const rowsWithRequestsSQL = `
 	select posicao from evento_arquivado where posicao between $1 and $2 and payload -> 'reading' -> 'requests' ?| $3`
 
-// begunRequests returns those of some requests that a row has which has begun.
+// begunRequests returns those of the given requests that a begun row has made too.
 func (p *askingPass) begunRequests(ctx context.Context, events rowstore.Reader, requestsOf map[int][]string) (
 	map[string]bool, error,
 ) {

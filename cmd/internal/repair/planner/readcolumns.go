@@ -45,7 +45,7 @@ type planOfReads struct {
 	wanted int
 }
 
-// rowsReadTwice is the number of rows by which a plan tells a column that never stays the same.
+// rowsReadTwice is how many rows the plan reads twice, to find columns that change at each reading.
 const rowsReadTwice = 3
 
 // whilePlanning asks for the rows that a plan may still change, and stores it if the steps fit their columns.
@@ -95,7 +95,8 @@ func (p *planOfReads) inspect(ctx context.Context, results []reads.Result) error
 	return p.checkSteadyColumns(ctx, sample)
 }
 
-// checkSteadyColumns refuses a column such as a timestamp, because an apply would leave every row alone for ever.
+// checkSteadyColumns reads a sample again, and refuses a column that changes at each reading, such as a timestamp. An
+// apply would find every row changed, and would never send one.
 func (p *planOfReads) checkSteadyColumns(ctx context.Context, sample []reads.Result) error {
 	var rows []json.RawMessage
 	for _, first := range sample {
@@ -143,7 +144,8 @@ func (r *Repair) setReadColumns(types map[string]columnType) {
 	}
 }
 
-// TypesBeyondQuery leaves out the columns that an earlier file has read, and that today's query selects.
+// TypesBeyondQuery returns the types of the columns that reads give. It leaves out a column that an earlier file has
+// read, and that today's query selects itself.
 func (r *Repair) TypesBeyondQuery() map[string]columnType {
 	types := rowstore.WithTextForNulls(r.readColumns)
 	for _, column := range r.queryColumns {

@@ -36,7 +36,8 @@ type Repair struct {
 	// Asker makes the file's reads, and AskingProgress, which may be nil, is told of each row.
 	Asker          *reads.Asker
 	AskingProgress func(AskingProgress)
-	// NeedsReceipt reports whether a later step reads the receipt of a kind. Without it, any may.
+	// NeedsReceipt reports whether a later step reads the receipt of a kind. If it is nil, every receipt counts as
+	// needed.
 	NeedsReceipt func(kind string) bool
 	// Meaning is the file as a replay stores it, and Functions has what its statements call now.
 	Meaning   replay.Meaning
@@ -46,9 +47,9 @@ type Repair struct {
 	Columns      []rowquery.Column
 	queryColumns []rowquery.Column
 	readColumns  map[string]columnType
-	// askedRows stands in for the query while a plan or a survey goes by today's readings.
+	// askedRows has the query's rows with today's readings, while a plan or a survey uses those. Otherwise it is nil.
 	askedRows *rowSpool
-	// MayHideRows says that the file's statements may take a row out of the query which is not their own.
+	// MayHideRows says that a statement for one row may take another row out of the query.
 	MayHideRows bool
 	// tablesOf has the tables that each statement writes, by its kind.
 	tablesOf map[string][]string
@@ -101,7 +102,7 @@ const releasedSQL = `
 	from efeito_aplicado, lateral (select split_part(tipo_efeito, '.', 3) = 'undo' as is_undo) kind
 	where estado = 'reservado' and livre and starts_with(tipo_efeito, $1 || '.')`
 
-// Released reads the ledger.
+// Released reports whether the ledger has a released effect of one of the repair's steps, or of an undo.
 func (r *Repair) Released(ctx context.Context) (Released, error) {
 	return db.One[Released](ctx, r.Pool, releasedSQL, r.File.Name)
 }

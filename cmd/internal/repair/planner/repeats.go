@@ -22,7 +22,7 @@ type Repeat struct {
 	Rows    repair.Keys
 }
 
-// repeatsSQL names a row by its id, and a group by its value.
+// repeatsSQL finds the [Repeat] values of a simulation. It names a row by its id, and a group by its value.
 const repeatsSQL = `
 	select found.tipo, found.anterior, found.igual, count(*), (array_agg(
 		coalesce(event.payload -> 'values' ->> (event.payload ->> 'per'), substring(event.pedido_id from '/(.*)'))

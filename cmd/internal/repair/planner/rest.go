@@ -11,8 +11,9 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 
-// StoreAccount stores the sum of the lines, and what else the run has left open. A complete repair comes to rest. One
-// at rest stays so beside new rows, because nobody has begun with those, but not beside a named row.
+// StoreAccount stores the totals of the account, and what else the run has left open. A complete repair comes to rest.
+// A repair at rest stays so if the query only finds new rows, because nobody has begun with those. A named row ends its
+// rest.
 func (r *Repair) StoreAccount(ctx context.Context, stored account.Account) error {
 	_, err := r.Pool.Exec(ctx, `update reparo set conta = $2::jsonb, conta_em = clock_timestamp() where nome = $1`,
 		r.File.Name, db.JSON(stored))
@@ -29,7 +30,8 @@ func (r *Repair) StoreAccount(ctx context.Context, stored account.Account) error
 	return nil
 }
 
-// restSQL keeps the time at which a repair came to rest, so that a run which only looks does not put a purge off.
+// restSQL sets or clears the time since which a repair is at rest. It keeps an earlier such time, so that a run which
+// only looks does not put off a purge.
 const restSQL = `
 	update reparo set repousa_desde = case when @is_at_rest then greatest(coalesce(repousa_desde, clock_timestamp()),
 		(select max(criado_em) from reprocessamento where manipulador = @name and modo = 'aplicar')) end
@@ -50,7 +52,8 @@ func (r *Repair) IsAtRest(ctx context.Context) (isAtRest bool, err error) {
 	return isAtRest, err
 }
 
-// SetAtRest records whether the repair has nothing left to do. A purge by age spares the rows of any other.
+// SetAtRest records whether the repair has nothing left to do. A purge by age spares the rows of a repair that is not
+// at rest.
 func (r *Repair) SetAtRest(ctx context.Context, isAtRest bool) error {
 	_, err := r.Pool.Exec(ctx, restSQL, pgx.StrictNamedArgs{"name": r.File.Name, "is_at_rest": isAtRest})
 	return err

@@ -95,7 +95,8 @@ func (r *Repair) putFoundRows(ctx context.Context, w *rowstore.Writer) error {
 	if isAscending {
 		return w.NoteOfRows(ctx, map[string]any{"OrderBy": orderBy, "IsOutOfSequence": false})
 	}
-	// Rows with equal sort keys may come in another sequence at each reading. Those keep that of their first plan.
+	// Rows with equal sort keys may come in another sequence at each reading, and keep that of their first plan. So the
+	// list is out of sequence only if the "order by" was edited, or if there are new rows.
 	planned := w.Lists[rowstore.Rows].OrderBy
 	hasOtherClause := planned != nil && *planned != orderBy
 	if hasOtherClause || w.Changes.New > 0 {
@@ -104,7 +105,8 @@ func (r *Repair) putFoundRows(ctx context.Context, w *rowstore.Writer) error {
 	return nil
 }
 
-// EventOfRow gives a row without a time one that no later plan changes, and that lies before any later restore.
+// EventOfRow returns the event for a found row. A row without a time gets that of the repair's creation, which no later
+// plan changes, and which lies before any later restore.
 func (r *Repair) EventOfRow(row FoundRow, version int64) rowstore.WantedEvent {
 	if !row.Reading.IsWanted() {
 		row.Values = nil
@@ -120,11 +122,11 @@ func (r *Repair) IsOutOfSequence() bool {
 	return r.File.KeepsSequence() && r.Record.Lists[rowstore.Rows].IsOutOfSequence
 }
 
-// steadySample is the number of rows that a plan reads again.
+// steadySample is how many rows a plan reads again, to find columns of the query that change at each reading.
 const steadySample = 20
 
 // checkSteady refuses a query whose rows differ at each reading, because an apply would leave all of them. A row that
-// somebody edits just now differs once, so it takes two differences in a row.
+// somebody edits just now differs only once, so a column has to differ in two further readings.
 func (r *Repair) checkSteady(ctx context.Context, sample []FoundRow) error {
 	earlier := map[string]json.RawMessage{}
 	for _, row := range sample {
@@ -137,7 +139,8 @@ func (r *Repair) checkSteady(ctx context.Context, sample []FoundRow) error {
 		if err != nil {
 			return r.File.BlameRows(err)
 		}
-		// A sum of many edits must not pass for a volatile column, so each row of the sample has to differ.
+		// A column stays suspect only if it differs in every row of the sample. Otherwise edits of a few rows would
+		// look like a column that never stays the same.
 		suspects = slices.DeleteFunc(slices.Clone(suspects), func(column rowquery.Column) bool {
 			return slices.ContainsFunc(ids, func(id string) bool {
 				return isSteady(column.Name, earlier[id], later, id)
@@ -153,7 +156,8 @@ func (r *Repair) checkSteady(ctx context.Context, sample []FoundRow) error {
 		suspects[0].Name)
 }
 
-// isSteady blames the id alone for a row that a later reading lacks.
+// isSteady reports whether a row has the same value of a column in a later reading. If that reading lacks the row, only
+// the id counts as changed.
 func isSteady(column string, earlier json.RawMessage, later map[string]json.RawMessage, id string) bool {
 	values, isFound := later[id]
 	if !isFound {

@@ -11,7 +11,8 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// Choice is what a command line says about the rows of an undo or a redo. A row has to meet both parts.
+// Choice is what a command line says about the rows of an undo or a redo. If it has both ids and a condition, a row has
+// to meet both.
 type Choice struct {
 	IDs []string
 	// Condition is SQL over the planned columns.

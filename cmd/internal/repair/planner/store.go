@@ -22,7 +22,7 @@ import (
 
 const (
 	createRecordSQL = `insert into reparo (nome) select $1 where not exists (select from reparo where nome = $1) on conflict do nothing`
-	// storeFileSQL makes the file the only one under which steps may leave.
+	// storeFileSQL stores the file as the repair's newest. From then on, no step may leave under another version of it.
 	storeFileSQL = `update reparo set passos = @steps::jsonb, significado = @meaning::jsonb where nome = @name`
 )
 
@@ -67,8 +67,8 @@ func (r *Repair) Store(ctx context.Context, list rowstore.List, plan func(*rowst
 	return changes, err
 }
 
-// NoteNewestFile is for a run that sends stored rows without reading the query anew. Its file is the newest all the
-// same.
+// NoteNewestFile stores the file as the repair's newest, and changes no row. It is for a run that sends stored rows
+// without reading the query anew.
 func (r *Repair) NoteNewestFile(ctx context.Context) error {
 	_, err := r.Store(ctx, rowstore.Rows, func(w *rowstore.Writer) error {
 		w.KeepsOthers = true
@@ -111,7 +111,8 @@ func IsSummed(column rowquery.Column, step *file.Step) bool {
 	return IsAmount(column) && column.Name != step.Per && step.Uses(column.Name)
 }
 
-// IsAmount is false for keys, which are numbers too, but whose sums say nothing.
+// IsAmount reports whether a column is a number that is worth summing. Keys are numbers too, but their sums say
+// nothing.
 func IsAmount(column rowquery.Column) bool {
 	return column.IsNumber && !column.IsKey && column.Name != "id"
 }
@@ -122,14 +123,16 @@ func (r *Repair) NoteFile(ctx context.Context, tx pgx.Tx, plan string) error {
 	return err
 }
 
-// keyMarkSQL adds the database's name, because tenants are often copies of one template. A restore under the same name
+// keyMarkSQL returns the installation's mark for idempotency keys, and whether the repair has had an apply. The mark
+// depends on the database's name too, because tenants are often copies of one template. A restore under the same name
 // gives the same mark, even if it has lost the whole repair.
 const keyMarkSQL = `
 	select left(encode(sha256(convert_to(marca || ' ' || current_database(), 'UTF8')), 'hex'), 32),
 		exists (select from reprocessamento where manipulador = $1 and modo = 'aplicar')
 	from efeito_continuidade`
 
-// markKeys gives the installation's mark to each step with "like" of which nothing can have left under its bare key.
+// markKeys gives the installation's mark to each step with "like" that has none. A step that may have sent something
+// already stays without a mark, because its idempotency keys must not change.
 func (r *Repair) markKeys(ctx context.Context, tx pgx.Tx, steps map[string]rowstore.RecordedStep) error {
 	for _, step := range r.File.AllSteps() {
 		recorded := steps[step.Kind]

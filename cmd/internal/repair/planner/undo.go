@@ -13,7 +13,7 @@ import (
 type Obstacles struct {
 	// Unended are rows or groups with a step that is still open. It might happen after the undo.
 	Unended repair.Keys
-	// UnsentStep is the key of the first such step that has not left and that no reviewer has before them, or "".
+	// UnsentStep is the key of the first such step that is simply unsent, and so waits for no reviewer, or "".
 	UnsentStep string
 	// LackingReceipts are the keys of effects whose receipt or answer an undo needs.
 	LackingReceipts repair.Keys
@@ -23,7 +23,8 @@ type Obstacles struct {
 	Erased repair.Keys
 }
 
-// PlanUndo makes a plan that takes back the steps of groups or of rows. only has the keys of the rows; nil are all.
+// PlanUndo makes a plan that takes back the steps of groups or of rows. only has the keys of those that are to be
+// undone, and nil means all.
 func (r *Repair) PlanUndo(ctx context.Context, list rowstore.List, only Selection,
 ) (changes rowstore.Changes, held Obstacles, err error) {
 	done := rowstore.Rows
@@ -68,7 +69,8 @@ func (r *Repair) noteErasedSteps(e *rowstore.Event, held *Obstacles) {
 	}
 }
 
-// undoOf returns the payload that takes an event back. What an export has shown was not done by the repair, and stays.
+// undoOf returns the payload that takes an event back. A step that only an export has shown was somebody else's, and is
+// not undone.
 func (r *Repair) undoOf(e *rowstore.Event, quoted []rowstore.Quote, held *Obstacles,
 ) (undo rowstore.Payload, isWanted bool) {
 	undo = e.Payload

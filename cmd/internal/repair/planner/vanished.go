@@ -38,8 +38,8 @@ const (
 // writes may be the cause. Call it before anything is sent.
 func (r *Repair) NoteVanishedRows(ctx context.Context) error { return r.noteOwnDoing(ctx, false) }
 
-// noteOwnDoing also marks the rows whose values such writes may have changed. If it takes today's values, it releases
-// those that were marked before.
+// noteOwnDoing does the work of [Repair.NoteVanishedRows], and also marks the rows whose values the repair's own writes
+// may have changed. With takesTodaysValues it takes the mark off the changed rows that had it before.
 func (r *Repair) noteOwnDoing(ctx context.Context, takesTodaysValues bool) error {
 	if !r.WasPlanned() {
 		return nil
@@ -100,7 +100,8 @@ func countWrites(ctx context.Context, events rowstore.Reader) (writes int64, err
 }
 
 // findPresentRows returns the rows that the query finds in their planned groups, and those that a group was told of. It
-// takes the marks of absence off them, unless they are rewritten. It returns the rewritten ones that have no mark yet.
+// takes the marks of absence off the found rows, unless the repair's own writes may have changed their values. Such
+// rows are returned in rewritten, if they have no mark yet.
 func (r *Repair) findPresentRows(ctx context.Context, events rowstore.Reader, history *edits.History,
 	takesTodaysValues bool,
 ) (present *rowstore.PositionSet, rewritten []int64, err error) {
@@ -158,7 +159,7 @@ func (r *Repair) markAbsences(ctx context.Context, events rowstore.Reader, histo
 	})
 	var stillFound map[string]json.RawMessage
 	if mayBeOwnDoing && lastQuery != history.Present.Query {
-		// What the earlier query still finds was lost by the edit.
+		// If the earlier query still finds a row, the edit of the query has lost it, and not the repair's own writes.
 		var err error
 		stillFound, _, err = history.AskEarlierQuery(ctx, lastQuery, absent)
 		if err != nil {

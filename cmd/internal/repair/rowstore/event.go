@@ -46,7 +46,8 @@ func KeyOfGroup(repair, column string, value gjson.Result) string {
 	return fmt.Sprintf("%s#%s/%x", repair, column, sum[:12])
 }
 
-// IDOfEvent puts a later version after the repair's name, where no id of a row can have it.
+// IDOfEvent returns the id for a version of a key, such as "coupon@3/12". The version stands right after the repair's
+// name, so that no row's id can be mistaken for it.
 func IDOfEvent(key string, version int64) string {
 	if version == 1 {
 		return key
@@ -97,7 +98,8 @@ func (o Outcome) HasHappened() bool { return o == Done || o == Seeded }
 
 func (o Outcome) NeedsPerson() bool { return o == Uncertain || o == Refused }
 
-// IsWork includes a call in flight, because an apply waits for it, and settles it if its process has died.
+// IsWork reports whether an apply has something to do for the step. That includes a call in flight, because an apply
+// waits for it, and settles it if its process has died.
 func (o Outcome) IsWork() bool { return o == Unsent || o == InFlight }
 
 func (o Outcome) IsOpen() bool { return o.IsWork() || o.NeedsPerson() || o == Waiting }
@@ -120,10 +122,12 @@ type Entry struct {
 	Answer         json.RawMessage
 	// At is when the effect left. If it has not, it is when its outcome last changed.
 	At time.Time
-	// Version is that of a refused or uncertain effect, for a decision. Until QuarantineEnd a call may still act.
+	// Version is the version of a refused or uncertain effect's row, which a reviewer's decision has to name. Until
+	// QuarantineEnd its call may still act.
 	Version, QuarantineEnd time.Time
 
-	// SentKey is empty unless the provider got another key than its configuration makes of the effect's.
+	// SentKey is the idempotency key that the provider got. It is empty if that is the one which the provider's
+	// configuration makes of the effect's key.
 	SentKey string
 	// Execution names the apply that has last tried the effect.
 	Execution string
@@ -146,7 +150,7 @@ func (e *Event) HasEntryWith(outcome Outcome) bool {
 	return e.HasEntry(func(found Entry) bool { return found.Outcome == outcome })
 }
 
-// HasBegun reports whether the event's values are fixed.
+// HasBegun reports whether a step of the event may have been sent. From then on its values are fixed.
 func (e *Event) HasBegun() bool {
 	return e.HasEntry(func(found Entry) bool { return found.HasBegun && found.IsUndo == e.List.IsUndo() })
 }
@@ -184,8 +188,8 @@ func (e *Event) MayHaveHappened() bool {
 // ChangedReading is the reason of an effect that is uncertain because its row had changed before a retry.
 const ChangedReading = "leitura-mudou"
 
-// RetriedFirstStep returns the key of the only step that has begun, if that is to be tried again by itself. Otherwise
-// it returns "".
+// RetriedFirstStep returns the key of the only step that has begun, if an apply is going to try that step again without
+// a reviewer's resend. Otherwise it returns "".
 func (e *Event) RetriedFirstStep() (key string) {
 	if e.List.IsUndo() || e.Marks.IsPinned() {
 		return ""
@@ -204,7 +208,7 @@ func (e *Event) RetriedFirstStep() (key string) {
 
 func (e *Event) IsPurged() bool { return replay.IsPurged([]byte(e.Text)) }
 
-// WasTold reports whether a group's message may have left, by whatever hand.
+// WasTold reports whether a group's message may have left, whether the repair or somebody else has sent it.
 func (e *Event) WasTold() bool {
 	mayBeTold := func(found Entry) bool { return found.Outcome == Seeded || found.Outcome == Uncertain }
 	return e.HasBegun() || e.HasEntry(mayBeTold)
@@ -245,7 +249,8 @@ func (e *Event) Label() string {
 	return id
 }
 
-// MayBeLeft reports whether the query is asked before the event goes on. A group is, only until it has begun.
+// MayBeLeft reports whether the query is asked again before the event's steps, so that the event may be left out if it
+// has changed. That holds for a row or a group that has not begun, unless a person has pinned the row.
 func (e *Event) MayBeLeft() bool {
 	if e.List == Rows {
 		return !e.MayHaveHappened() && !e.Marks.IsPinned()

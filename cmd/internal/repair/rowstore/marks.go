@@ -22,7 +22,8 @@ type rowMarks struct {
 	LeftQueries []string
 	// Absence says why the query lacks a row that has not begun. Query is the digest of the one that planned it.
 	Absence, Query string
-	// IsOfRedo says that a person has asked for the row's steps, and IsRedone that they did so with a later event.
+	// IsOfRedo says that a person has asked for the row's steps with a redo. IsRedone says that a redo has given the
+	// row a later event, which gets the steps in place of this one.
 	IsOfRedo, IsRedone bool
 }
 
@@ -33,14 +34,16 @@ const (
 	MayBeHidden = "suspeita"
 )
 
-// IsPinned reports whether a hidden row gets its steps all the same.
+// IsPinned reports whether a row that the repair's own writes may have hidden gets its steps all the same, because a
+// person has asked for them.
 func (m rowMarks) IsPinned() bool { return m.IsOfRedo && m.Absence == MayBeHidden }
 
 func (e *Event) IsHidden() bool {
 	return e.Marks.Absence == MayBeHidden && !e.Marks.IsOfRedo && e.IsUntouched() && e.Values != nil
 }
 
-// markAbsenceSQL spares a dismissed row, whose mark keeps every plan from taking it.
+// markAbsenceSQL notes why the query lacks some rows. It leaves a dismissed row as it is, because that row's mark is
+// what keeps every plan from taking it.
 const markAbsenceSQL = `
 	insert into reparo_linha (posicao, ausencia, consulta)
 	select unnest(@positions::bigint[]), nullif(@absence, ''), nullif(@query, '')
@@ -65,8 +68,8 @@ func VerdictOn(row *Event, reason string, values []byte) Verdict {
 	return Verdict{row.Position, int64(binary.BigEndian.Uint64(sum[:]))}
 }
 
-// NeedsNothing is the verdict on a row with reads that has got nothing. Somebody may have mended it in a way that no
-// read sees, so it holds whatever the reads say later.
+// NeedsNothing returns the verdict that a row with reads, which has got no step, needs none. Somebody may have mended
+// the row in a way that no read sees, so the verdict holds whatever the reads say later.
 func NeedsNothing(row *Event) Verdict { return VerdictOn(row, "needs nothing", nil) }
 
 // Dismissal is the verdict on a row that the repair's own writes have changed, and that needs none of its steps.
@@ -74,7 +77,7 @@ func Dismissal(row *Event) Verdict { return VerdictOn(row, "own write", nil) }
 
 const hasVerdictSQL = `select posicao, true from reparo_aceite where posicao = any($1) and resumo = $2`
 
-// NeedingNothing returns the positions of those of some rows that have this verdict. A row may be nil.
+// NeedingNothing returns the positions of the given rows that have the verdict [NeedsNothing]. A row may be nil.
 func (r Reader) NeedingNothing(ctx context.Context, rows []*Event) (map[int64]bool, error) {
 	var positions []int64
 	for _, row := range rows {

@@ -169,7 +169,8 @@ func (v NewValues) Store(ctx context.Context, pool *pgxpool.Pool) error {
 type ValueChange struct {
 	Row, Step, Column string
 	Planned, Found    json.RawMessage
-	// Resend is the key of the effect if a reviewer could give it the found value, and IsOfGroup says whose it is.
+	// Resend is the key of the effect, if a reviewer could resend it with the found value. IsOfGroup says that the
+	// effect is a group's, and not a row's.
 	Resend    string
 	IsOfGroup bool
 }

@@ -19,7 +19,8 @@ import (
 type Payload struct {
 	// Values are the columns of a row. A group has only its own column here.
 	Values json.RawMessage `json:"values,omitempty"`
-	// Reading is nil unless the file has reads. A row that one has skipped or failed for has nothing else.
+	// Reading is nil unless the file has reads. If a read has skipped the row or has failed for it, the payload has
+	// nothing but the reading.
 	Reading *reads.Reading `json:"reading,omitempty"`
 	// Per and Members belong to a group.
 	Per     string   `json:"per,omitempty"`
@@ -30,9 +31,10 @@ type Payload struct {
 	// Set has the values that a reviewer has given in place of the planned ones. Those under "" are for the whole
 	// event, and the others for the member with that id.
 	Set map[string]Answers `json:"set,omitempty"`
-	// Kept has, by kind, the contents of the steps that had begun by then.
+	// Kept has, by kind, the contents of the steps that had begun when the reviewer gave those values.
 	Kept Answers `json:"kept,omitempty"`
-	// Unset is for the database, which takes the values back together with their resend.
+	// Unset is used only by the database, which needs it to take a reviewer's values back when their resend is taken
+	// back.
 	Unset json.RawMessage `json:"unset,omitempty"`
 }
 
@@ -54,7 +56,8 @@ const (
 	plainRowStart = `{"values": `
 )
 
-// ParsePayload takes a row's values as they stand, because decoding a million rows would take longer than reading them.
+// ParsePayload reads the payload of an event. It takes the values of a plain row without decoding them, because
+// decoding a million rows would take longer than reading them.
 func ParsePayload(list List, text string) (parsed Payload, err error) {
 	if list == Rows {
 		values := gjson.Get(text, "values").Raw
@@ -119,7 +122,8 @@ func Cell(values []byte, column string) gjson.Result {
 	return gjson.GetBytes(values, gjson.Escape(column))
 }
 
-// IsSameText tells 4.90 from 4.900, because a request may print them.
+// IsSameText reports whether two JSON values are the same apart from spaces and the sequence of members. It tells 4.90
+// from 4.900, because a request may print a number as it is written.
 func IsSameText(a, b json.RawMessage) bool {
 	if bytes.Equal(a, b) {
 		return true
@@ -129,7 +133,8 @@ func IsSameText(a, b json.RawMessage) bool {
 	return errA == nil && errB == nil && bytes.Equal(a, b)
 }
 
-// HasSameValues is [IsSameText] for two readings of a row, whose roles may have different time zones.
+// HasSameValues is [IsSameText] for two readings of a row. It compares times as instants, because the roles that have
+// read the row may have different time zones.
 func HasSameValues(a, b json.RawMessage) bool {
 	return IsSameText(a, b) || IsSameText(inUTC(a), inUTC(b))
 }
@@ -157,7 +162,8 @@ func inUTC(values []byte) []byte {
 	})
 }
 
-// DifferingColumns compares only the columns that both have, so that a file may select a further one.
+// DifferingColumns returns the columns whose found value is not the planned one. It compares only the columns that both
+// have, so that an edited query may select a further one.
 func DifferingColumns(planned, found json.RawMessage) (columns []string) {
 	today := gjson.ParseBytes(found).Map()
 	gjson.ParseBytes(planned).ForEach(func(column, value gjson.Result) bool {

@@ -20,7 +20,7 @@ func (s *PositionSet) Add(position int64) {
 	s.words[offset/64] |= 1 << (offset % 64)
 }
 
-// Has is false for the positions of any other list.
+// Has reports whether a position is in the set. It is false for the positions of any other list.
 func (s *PositionSet) Has(position int64) bool {
 	if s == nil || position < s.first {
 		return false

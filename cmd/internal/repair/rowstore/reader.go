@@ -29,14 +29,16 @@ const (
 		from unnest($1::bigint[]) with ordinality wanted(position, place),
 			lateral (select * from evento_arquivado where posicao = wanted.position offset 0) event` + withMarksSQL + `
 		order by wanted.place`
-	// inUnmarkedRangeSQL finds nothing if any of the rows has a mark, and spares the others a search for theirs.
+	// inUnmarkedRangeSQL reads a range of events without searching for the marks of each. It finds nothing if any row
+	// in the range has a mark, and the caller then reads them one by one.
 	inUnmarkedRangeSQL = selectEventSQL + `
 		from evento_arquivado event left join reparo_linha line on false where event.posicao between $1 and $2
 			and not exists (select from reparo_linha where posicao between $1 and $2) order by event.posicao`
 	withIDsSQL = selectEventSQL + `
 		from unnest($1::text[]) wanted(id), lateral (select * from evento_arquivado where id = wanted.id offset 0) event` +
 		withMarksSQL
-	// newestOfKeysSQL tests the position as a sum, so that the planner goes by the key.
+	// newestOfKeysSQL finds the newest event of each key in a list. It tests "posicao + 0", so that PostgreSQL uses the
+	// index on the key and not the one on the position.
 	newestOfKeysSQL = selectEventSQL + `
 		from unnest(@keys::text[]) wanted(key), lateral (
 			select * from evento_arquivado where pedido_id = wanted.key and posicao + 0 between @first and @last
@@ -78,7 +80,7 @@ const (
 			select found.*, reparo_iniciou(execucao_id, estado, desfecho, livre, pode_ter_saido) as has_begun
 			from efeito_aplicado found where chave = wanted.key offset 0) entry`
 
-	// byIndexSQL keeps the planner from scanning a table that was empty when it was last analyzed.
+	// byIndexSQL keeps PostgreSQL from scanning a whole table that was empty when it was last analyzed.
 	byIndexSQL = `select set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true)`
 )
 
@@ -93,7 +95,8 @@ type Reader struct {
 // WithReader lends a reader whose statements see what has been committed when each begins.
 func WithReader(ctx context.Context, pool *pgxpool.Pool, of Record, read func(Reader) error) error {
 	return db.LongTx(ctx, pool, func(tx pgx.Tx) error {
-		// The transaction waits for the team's query, or for whoever reads an export.
+		// The transaction may stand idle while the team's query runs, or while an export is read, so the server must
+		// not end it for that.
 		_, err := tx.Exec(ctx, byIndexSQL+`, set_config('idle_in_transaction_session_timeout', '0', true)`)
 		if err != nil {
 			return err
@@ -207,8 +210,9 @@ func isLongRun(positions []int64) bool {
 	return len(positions) >= fewest
 }
 
-// Newest returns, by key, the newest event that a list has for some keys. If that is a redo which was undone, and
-// something is left of an earlier round, it returns that round. Otherwise the row would pass for an untouched one.
+// Newest returns, by key, the newest event that a list has for some keys. If that event is a redo which was undone, and
+// something still stands of an earlier round, it returns that round's event. Otherwise the row would look as if nothing
+// had happened for it.
 func (r Reader) Newest(ctx context.Context, list List, keys []string) (map[string]*Event, error) {
 	byKey := make(map[string]*Event, len(keys))
 	if r.Lists[list].Events == 0 || len(keys) == 0 {
@@ -237,7 +241,7 @@ func (r Reader) Newest(ctx context.Context, list List, keys []string) (map[strin
 	return byKey, err
 }
 
-// Each visits the events of a list in pages. It spares those that skipped has, which may be nil.
+// Each visits the events of a list in pages. It leaves out the positions in skipped, which may be nil.
 func (r Reader) Each(ctx context.Context, list List, skipped *PositionSet, visit func([]*Event) error) error {
 	return r.eachPageOfPositions(list, skipped, func(positions []int64) error {
 		events, err := r.At(ctx, positions)
@@ -286,8 +290,9 @@ func (r Reader) ToldRows(ctx context.Context) (*PositionSet, error) {
 	})
 }
 
-// EachAhead is [Reader.Each] for a visitor that writes nothing which a later page has. The server reads the next page
-// of a long list meanwhile. That connection goes back after each page, because the visitor may need one too.
+// EachAhead is like [Reader.Each], but reads the next page of a long list while the visitor works on this one. So the
+// visitor must write nothing that a later page has. The connection for reading ahead goes back to the pool after each
+// page, because the visitor may need one too.
 func (r Reader) EachAhead(ctx context.Context, pool *pgxpool.Pool, list List, visit func([]*Event) error) error {
 	if r.Lists[list].Events <= PageOfRows {
 		return r.Each(ctx, list, nil, visit)

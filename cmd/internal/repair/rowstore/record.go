@@ -35,7 +35,7 @@ func (l List) IsOfGroups() bool { return l == Groups || l == UndoOfGroups }
 const (
 	// MostRows is the greatest number of events in a list.
 	MostRows = 20_000_000
-	// positionsOfList leaves room to raise that limit.
+	// positionsOfList is how many positions each list has for itself. It leaves room to raise [MostRows].
 	positionsOfList = 100_000_000
 )
 
@@ -58,21 +58,24 @@ type RecordedStep struct {
 	Signature string   `json:",omitempty"`
 	Address   string   `json:",omitempty"`
 	Addresses []string `json:",omitempty"`
-	// Receipt is its place in the answer, so that the export finds it once the file has lost the step.
+	// Receipt is the receipt's place in the step's answer. The record keeps it, so that the list for finance still
+	// finds the receipts of a step that the file no longer has.
 	Receipt provider.Sign `json:",omitempty"`
-	// MatchedAt is nil until somebody gives an export for the step's log. Then it is the GrownAt of the step's list as
-	// the export has met it, or zero while it has met none.
+	// MatchedAt is nil until somebody gives an export for the step's log. It is then the GrownAt that the step's list
+	// had when the export was matched with it, or zero if the export has not been matched with that list yet.
 	MatchedAt *time.Time `json:",omitempty"`
 	// KeyMark and RenewsKeys decide the keys that a step with "like" sends. A mark never changes once it may be in use.
 	KeyMark    string `json:",omitempty"`
 	RenewsKeys bool   `json:",omitempty"`
 	// KeyWindow is how long the provider remembers a key, if that is known.
 	KeyWindow time.Duration `json:",omitempty"`
-	// These are for a reviewer without the file. Unsummed has the columns that are no amounts of the step, and
-	// IsReceiptUnused says that no other step reads its receipt or its answer.
+	// Unsummed and IsReceiptUnused are stored for a reviewer who does not have the file. Unsummed has the numeric
+	// columns that are no amounts of the step, and IsReceiptUnused says that no other step reads its receipt or its
+	// answer.
 	Unsummed        []string `json:",omitempty"`
 	IsReceiptUnused bool     `json:",omitempty"`
-	// RequestsToDo and RequestsDone are the sums of the last count, where they are not those of a column.
+	// RequestsToDo and RequestsDone are the sums in the step's requests at the last count. They have only the sums that
+	// differ from those of the columns.
 	RequestsToDo, RequestsDone facts.Sums `json:",omitempty"`
 	// Tables are those that a statement writes.
 	Tables []string `json:",omitempty"`
@@ -82,7 +85,8 @@ type RecordedStep struct {
 
 type recordedList struct {
 	Events int64
-	// GrownAt is like ChangedAt, but for the plans that have only lost events.
+	// ChangedAt is when a plan last changed the list. GrownAt is when one last added an event or gave one other values,
+	// so a plan that only loses events does not move it.
 	ChangedAt, GrownAt time.Time
 	// MendedAt is when a reviewer last gave one of its events new values.
 	MendedAt time.Time
@@ -92,14 +96,15 @@ type recordedList struct {
 	IsOutOfSequence bool
 	// ShownRedo is a digest of the redo that was shown last, until somebody agrees to one.
 	ShownRedo string
-	// Query is the digest of the query that has given the rows which have not begun their values.
+	// Query is the digest of the newest plan's query. The rows that have not begun have their values from it.
 	Query string
 	// ColumnTypes has the columns of the newest plan whose types are PostgreSQL's own, for a reviewer without the file.
 	ColumnTypes map[string]uint32
 	// ReadColumns has every column that a read has given, and UnseenMembers what no answer for the newest plan has had.
 	ReadColumns   map[string]string
 	UnseenMembers []string
-	// OtherUnseenMembers has those that release 0.7.0 did not doubt, for their spelling or as some answer had them.
+	// OtherUnseenMembers has the missing members that release 0.7.0 did not doubt, because of their spelling, or
+	// because some answer had them.
 	OtherUnseenMembers []string
 	// LeavingSteps has each set of steps that has taken a row out of a query, after the digest of that query.
 	LeavingSteps []string
@@ -135,7 +140,8 @@ func WithText(texts []string, added string) []string {
 	return append(slices.Clip(texts), added)
 }
 
-// WithTextForNulls gives a type to the columns of reads that no row has had a value for.
+// WithTextForNulls returns the types of the reads' columns, with "text" for each column that has been null in every
+// row.
 func WithTextForNulls(types map[string]string) map[string]string {
 	known := map[string]string{}
 	for name, sort := range types {

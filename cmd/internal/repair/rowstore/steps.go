@@ -58,12 +58,13 @@ func HasStep(states []StepState, kind string) bool {
 
 func IsDiscarded(outcome Outcome) bool { return outcome == Discarded }
 
-// HasEnded also looks at the steps that the file no longer has.
+// HasEnded reports whether none of the event's steps is open. That includes the steps that the file no longer has.
 func (e *Event) HasEnded(states []StepState) bool {
 	return !HasOutcome(states, Outcome.IsOpen) && !e.AwaitsReview()
 }
 
-// HasLostStep reports whether a step stands for a row that today's file does not give it.
+// HasLostStep reports whether a step was done for the row, and not undone, although today's file does not give the row
+// that step.
 func (e *Event) HasLostStep(states []StepState) bool {
 	for kind, found := range e.Entries {
 		if !found.IsUndo && e.Stands(kind) && !HasStep(states, kind) {
@@ -102,12 +103,13 @@ func isMeantFor(step *file.Step, planned Payload) bool {
 	return step.When == "" || Cell(planned.Values, step.When).Bool()
 }
 
-// IsToldBy reports whether a step for a group has this row.
+// IsToldBy reports whether this row is among the rows that a group's step gets, which the step's "when" decides.
 func (m Member) IsToldBy(step *file.Step) bool {
 	return step.When == "" || Cell(m.Values, step.When).Bool()
 }
 
-// ContentOf takes a payload that has its new values.
+// ContentOf returns the content of a step for a row or group. The payload must have a reviewer's values in place
+// already, as [Payload.WithNewValues] gives it.
 func ContentOf(step *file.Step, planned Payload) json.RawMessage {
 	if kept := planned.Kept[step.Kind]; kept != nil {
 		return kept
@@ -125,15 +127,16 @@ func ContentOf(step *file.Step, planned Payload) json.RawMessage {
 	return WithMembers(planned.Values, Answers{"rows": list})
 }
 
-// TellsOf reports whether a step of a group has a row.
+// TellsOf reports whether a row is among those that a step of this group gets.
 func (e *Event) TellsOf(row *Event, step *file.Step) bool {
 	return slices.ContainsFunc(e.Members, func(told Member) bool {
 		return told.Position == row.Position && told.IsToldBy(step)
 	})
 }
 
-// AnswersFor returns what some steps read of those that were done for the event. lacking is the key of an effect whose
-// receipt or answer is needed and not stored, as after a confirmation without one.
+// AnswersFor returns the receipts, answers and keys that other steps quote from the steps that were done for the event.
+// lacking is the key of an effect whose receipt or answer is needed and not stored, as after a confirmation without
+// one.
 func (e *Event) AnswersFor(quoted []Quote) (found Answers, lacking string) {
 	found = Answers{}
 	for _, quote := range quoted {
@@ -163,7 +166,8 @@ type Quote struct {
 	isNeeded bool
 }
 
-// QuotesOf returns the values that some steps mention. A receipt is passed on anyway, if there is one.
+// QuotesOf returns the values of the file's steps that the readers mention. It also returns each step's receipt, which
+// is passed on even if no reader mentions it.
 func QuotesOf(f *file.File, readers []*file.Step) (quoted []Quote) {
 	for _, step := range f.Steps {
 		for _, suffix := range []string{file.Receipt, file.Answer, file.Key} {

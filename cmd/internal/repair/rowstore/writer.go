@@ -26,7 +26,8 @@ type WantedEvent struct {
 	Version int64
 	At      time.Time
 	Payload Payload
-	// KeepsStored says that no provider was asked about the row, so that its payload is incomplete.
+	// KeepsStored says that the event keeps its stored payload. No provider was asked about the row, so the payload
+	// here lacks the columns of the reads.
 	KeepsStored bool
 }
 
@@ -42,7 +43,8 @@ type Writer struct {
 	VisitPlaced func(position int64)
 	// KeepsOthers says that the plan only adds to the list.
 	KeepsOthers bool
-	// hasWritten is also true if only rows without values have changed, which changes does not count.
+	// hasWritten says that the plan has added or rewritten any event. That includes rows without values, such as
+	// skipped ones, which Changes does not count.
 	hasWritten bool
 }
 
@@ -93,8 +95,8 @@ func (r Reader) NoteOfRows(ctx context.Context, note map[string]any) error {
 	return err
 }
 
-// readKnown returns the event that the list has for each of a page, or nil. An undo belongs to one version of its row,
-// and anything else to the newest.
+// readKnown returns the stored event for each wanted event of a page, or nil. An undo is looked up by its version,
+// because it belongs to one round of its row. Any other event is the newest of its key.
 func (w *Writer) readKnown(ctx context.Context, page []WantedEvent) ([]*Event, error) {
 	names := make([]string, len(page))
 	for i, wanted := range page {
