@@ -21,7 +21,8 @@ type candidate struct {
 // spareCandidates is how many more candidates a tally keeps, because some may have changed since the plan.
 const spareCandidates = 50
 
-// offer keeps the first candidates, and any later one that has begun or has a step which those lack.
+// offer notes a candidate for the canary. It keeps the first ones, and any later one that has begun or has a step which
+// the kept ones lack.
 func (t *Tally) offer(offered candidate, canary int) {
 	isCovered := func(kind string) bool {
 		return slices.ContainsFunc(t.candidates, func(kept candidate) bool { return slices.Contains(kept.kinds, kind) })
@@ -42,9 +43,9 @@ func (t *Tally) Candidates() (keys []string) {
 	return keys
 }
 
-// ChooseCanary returns the keys of so many rows that are still as planned. Those that have begun come first, and then
-// those that add a step which the canary lacks. It returns none if all candidates have changed.
-// A file that keeps a sequence gets its first rows.
+// ChooseCanary returns the keys of at most the given number of rows, which are still as planned. Those that have begun
+// come first, and then those that add a step which the canary lacks. It returns none if all candidates have changed. A
+// file that keeps a sequence gets its first rows.
 func (t *Tally) ChooseCanary(ctx context.Context, h *handler.Handler, rows int) ([]string, error) {
 	var positions []int64
 	for _, offered := range t.candidates {

@@ -22,7 +22,8 @@ type Surveyor interface {
 	WasReleased(row *rowstore.Event) bool
 	// Finds reports whether the query has a row with its planned values, or with others.
 	Finds(row *rowstore.Event) (isAsPlanned, isChanged bool)
-	// RanEarlier reports whether a step was something else for an event than today's file says.
+	// RanEarlier reports whether a step ran for an event under an earlier file, with another result than today's file
+	// would give.
 	RanEarlier(e *rowstore.Event, kind string) bool
 	MayRedo(row *rowstore.Event, isChosen bool) bool
 	// StoreLines gets each page of rows, with the states that the count has given their steps.
@@ -31,10 +32,10 @@ type Surveyor interface {
 
 // Counting has the options of [Count].
 type Counting struct {
-	// LeftOut is what an approval has left out, which no later one takes in.
+	// LeftOut is what an approval has left out. Later approvals leave it out too.
 	LeftOut replay.Exclusion
-	// Survey tells which rows were left. Without one, all count as they were planned, and the steps for groups as
-	// they will be if all of them are repaired.
+	// Survey tells which rows were left. Without a survey, every row counts as it was planned, and the steps for groups
+	// count as they will be if all rows are repaired.
 	Survey Surveyor
 	Canary int
 	// Only has the rows or groups to count.
@@ -111,7 +112,8 @@ func (c *counter) count(ctx context.Context, events rowstore.Reader,
 		for _, e := range page {
 			states := e.States(c.File)
 			hasWork := rowstore.HasOutcome(states, rowstore.Outcome.IsWork)
-			// The plan of an undo has always counted the earlier undos, and programs read that.
+			// An undo that has nothing left to do is counted even if it is not among the chosen rows, because programs
+			// that read the plan of an undo rely on that.
 			isEarlierUndo := c.list.IsUndo() && !hasWork
 			if !c.Only.Has(e.Key) && !isEarlierUndo {
 				c.hasOtherWork = c.hasOtherWork || hasWork
@@ -166,7 +168,8 @@ type counter struct {
 	list    rowstore.List
 	history *edits.History
 	tally   *Tally
-	// foreseesGroups says that the rows are counted for the groups that will be told of them.
+	// foreseesGroups says that the rows are also counted for the groups that will be told of them. hasOtherWork says
+	// that a row outside the selection has work.
 	foreseesGroups, hasOtherWork bool
 	byKind                       map[string]*StepCount
 	read                         int64
@@ -209,7 +212,8 @@ func (c *counter) add(ctx context.Context, e *rowstore.Event, states []rowstore.
 	isHidden := e.IsHidden() && (survey == nil || !survey.WasReleased(e))
 	isLeft := e.List == rowstore.Rows && survey != nil && survey.IsLeft(e)
 	isLeftOut := slices.Contains(c.LeftOut.Orders, e.Key)
-	// The new event of a redo loses its own mark if the query loses it for a while.
+	// The new event of a redo loses its own mark if the query lacks its row for a while. So an event also counts as
+	// that of a redo if it follows one that was redone.
 	isOfRedo := e.List == rowstore.Rows && (e.Marks.IsOfRedo || c.followsRedone[e.Key])
 	delete(c.followsRedone, e.Key)
 	if e.Marks.IsRedone {
@@ -322,7 +326,8 @@ func (c *counter) addUnwanted(ctx context.Context, e *rowstore.Event, states []r
 	}
 }
 
-// isOutdated finds a step that would read a missing column as null, or be skipped for it.
+// isOutdated reports whether a row was planned without a column that one of its remaining steps needs. That step would
+// read the column as null, or be skipped.
 func (c *counter) isOutdated(e *rowstore.Event) bool {
 	if e.List.IsOfGroups() || e.Values == nil || len(e.Entries) == 0 || e.IsClosed() {
 		return false

@@ -33,12 +33,13 @@ func (c *counter) openExaminers() (err error) {
 	return nil
 }
 
-// examine takes the states as [counter.add] has left them. A step that has happened counts too, because the twin of a
-// canary's row may be among the rest.
+// examine gives an event's steps to the examiners, with the states that [counter.add] has left. A step that has
+// happened is examined too, because a row that is still to come may be the twin of a canary's row.
 func (c *counter) examine(ctx context.Context, e *rowstore.Event, states []rowstore.StepState) error {
 	for _, state := range states {
 		examiner := c.examiners[state.Step.Kind]
-		// An undo that has ended may be that of the same row's earlier round.
+		// An undo that has happened is not compared with the others, because it may belong to an earlier round of the
+		// same row, and would look like a twin.
 		isCompared := !e.IsClosed() && !e.List.IsUndo() &&
 			(state.Outcome.HasHappened() || state.Outcome == rowstore.Uncertain)
 		switch {
@@ -57,7 +58,8 @@ func (c *counter) examine(ctx context.Context, e *rowstore.Event, states []rowst
 	return nil
 }
 
-// foreseeMembers lets the first group stand for all, without taking for missing what only later rows have.
+// foreseeMembers shows the examiner of a group's step the members of a row. Only the first group is examined, and a
+// member that only the rows of later groups have must not be reported as missing.
 func (c *counter) foreseeMembers(step *file.Step, row rowstore.Member) {
 	if examiner := c.examiners[step.Kind]; examiner != nil && step.Provider.Request != "" {
 		examiner.Learn(slices.Concat([]byte(`{"rows": [`), row.Values, []byte("]}")))

@@ -14,7 +14,7 @@ import (
 )
 
 // A row that has begun keeps its planned values, because its own steps may have changed it. A resend or an added step
-// may come long after that plan, so its plan shows where the query says something else by now.
+// may come long after that plan, so the plan for such a step shows the values that the query gives differently by now.
 
 // FrozenValues is where a resend or an added step would leave with values that the query no longer has.
 type FrozenValues struct {
@@ -41,7 +41,7 @@ type frozenStep struct {
 }
 
 func (c *counter) frozenSteps(e *rowstore.Event, states []rowstore.StepState) (frozen []frozenStep) {
-	// A row of which nothing has happened is asked for again at its turn.
+	// A row for which nothing has happened needs no comparison here, because it is read again at its turn.
 	if e.List.IsUndo() || len(e.Entries) == 0 || (e.List == rowstore.Rows && !e.MayHaveHappened()) {
 		return nil
 	}
@@ -83,7 +83,7 @@ func (c *counter) compareFrozen(ctx context.Context, frozen []frozenStep) error 
 		return c.File.BlameRows(err)
 	}
 	if c.HasReads() && c.Asker.Check() == nil {
-		// A read usually skips a row that has begun. That one is compared by the query alone.
+		// A read usually skips a row that has begun. Such a row is compared by the query's columns alone.
 		wanted, err := c.Asker.AskAgain(ctx, c.Pool, today, time.Hour)
 		if err != nil {
 			return err
@@ -120,11 +120,13 @@ func (c *counter) compareFrozen(ctx context.Context, frozen []frozenStep) error 
 }
 
 // A row that has begun is not asked for at its turn. But if it began with a statement, and its refund is still to come,
-// support may have refunded it meanwhile. So its next plan asks, and raises a doubt. The same holds for a refund that
-// an earlier run has left to be retried, because its key protects it only from itself.
+// support may have refunded it meanwhile. So the next plan asks the provider about it, and raises a doubt if the answer
+// differs. The same holds for a refund that an earlier run has left to be retried, because its idempotency key does not
+// protect it from somebody else's refund.
 
-// awaitsFirstRequest reports whether a row has begun, and has no step at a host of its reads that would explain another
-// answer. One that is to be sent again may not have acted, so it explains nothing.
+// awaitsFirstRequest reports whether a row has begun and still has a request to send, while none of its steps can have
+// acted at a host of its reads. Such a step would explain a changed answer. A step that is to be sent again may not
+// have acted, so it explains nothing.
 func (c *counter) awaitsFirstRequest(e *rowstore.Event, states []rowstore.StepState) (awaits bool) {
 	if !c.IsOfPlan || !c.HasReads() || e.List != rowstore.Rows || !e.MayHaveHappened() || e.Marks.IsPinned() {
 		return false
@@ -141,7 +143,8 @@ func (c *counter) awaitsFirstRequest(e *rowstore.Event, states []rowstore.StepSt
 	return awaits
 }
 
-// compareReadings notes the rows that the reads do not confirm. A process that cannot ask confirms none.
+// compareReadings notes the rows that the reads do not confirm. If this process cannot ask, for lack of a secret, it
+// notes all of them.
 func (c *counter) compareReadings(ctx context.Context, rows []*rowstore.Event) error {
 	var results []reads.Result
 	var ofQuery []json.RawMessage

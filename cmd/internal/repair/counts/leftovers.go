@@ -32,7 +32,8 @@ type Leftover struct {
 	// Reason is the ledger's word, and Cause has the provider's.
 	Reason string
 	Cause  string `json:",omitempty"`
-	// HasSeveralCauses says that the group takes the refusals for whose causes there was no further group.
+	// HasSeveralCauses says that this group collects the refusals of all further causes, once there are mostCauses
+	// groups.
 	HasSeveralCauses bool `json:",omitempty"`
 	Resend           Prospect
 	Count            int64
@@ -58,7 +59,8 @@ type LeftoverRow struct {
 	Recipient string `json:",omitempty"`
 }
 
-// LeftoverEffect is an effect as it was counted. A decision about that version is refused once it has changed.
+// LeftoverEffect is an effect with the version that it had when it was counted. A decision about it is refused if the
+// effect has changed since.
 type LeftoverEffect struct {
 	Key, Row string
 	Version  time.Time
@@ -98,7 +100,8 @@ func (c *counter) addLeftover(e *rowstore.Event, kind string, states []rowstore.
 	}
 }
 
-// noteStoredAnswers asks about the last effects of each group, whose keys the provider usually remembers longest.
+// noteStoredAnswers sets RepeatsUntil in each leftover. It looks only at the last effects of each, because the provider
+// usually remembers their idempotency keys longest.
 func (c *counter) noteStoredAnswers(ctx context.Context, events rowstore.Reader) (err error) {
 	const askedEffects = 500
 	for _, group := range c.tally.Leftovers {
@@ -114,7 +117,8 @@ func (c *counter) noteStoredAnswers(ctx context.Context, events rowstore.Reader)
 	return nil
 }
 
-// groupFor tells refusals apart by their causes. An uncertain effect is in doubt whatever its answer's words are.
+// groupFor returns the leftover to which an effect belongs, and adds it if it is new. Refusals are told apart by their
+// causes. Uncertain effects are not, because each is in doubt whatever its answer says.
 func (c *counter) groupFor(wanted *Leftover) *Leftover {
 	var causes int
 	for _, group := range c.tally.Leftovers {

@@ -18,7 +18,7 @@ import (
 // A request may make anything of a column. So the count also computes each request, adds up its numbers, and compares
 // it with what other repairs have sent.
 
-// requestSums are those of one step. all has both the done and the earlier ones.
+// requestSums are the sums of one step's requests. all has both the done and the earlier ones.
 type requestSums struct{ toDo, done, earlier, all sent.Sums }
 
 // computesRequests reports whether any step sends something else than its content.
@@ -59,7 +59,8 @@ func (c *counter) addRequest(step *file.Step, label string, content, request jso
 	}
 }
 
-// addSentRequest takes a step that is done. A plan shows no sum of those.
+// addSentRequest adds the request of a step that is done to the sums. It does nothing for a plan, which shows no sum of
+// what is done.
 func (c *counter) addSentRequest(ctx context.Context, e *rowstore.Event, state rowstore.StepState, isEarlier bool) {
 	if c.IsOfPlan || state.Step.IsStatement() || !c.computesRequests() {
 		return
@@ -128,7 +129,8 @@ const storeRequestSumsSQL = `
 	where nome = @name and passos ? @kind::text
 		and jsonb_strip_nulls((passos -> @kind::text) || @sums::jsonb) <> jsonb_strip_nulls(passos -> @kind::text)`
 
-// StoreRequestSums lets the dashboard show the sums of a whole list without the file. A plan knows only what is to do.
+// StoreRequestSums stores the sums of the requests of a whole list, so that the dashboard can show them without the
+// file. A plan stores only those that are still to do, because it has not computed the others.
 func (t *Tally) StoreRequestSums(ctx context.Context, r *planner.Repair, isOfPlan bool) error {
 	for _, count := range t.Steps {
 		sums := map[string]any{"RequestsToDo": count.RequestsToDo}
@@ -150,7 +152,8 @@ func (t *Tally) StoreRequestSums(ctx context.Context, r *planner.Repair, isOfPla
 	return nil
 }
 
-// needsStoredContents reports whether the planned values may not be all that a request was made of.
+// needsStoredContents reports whether the count has to read the ledger's contents, because a request may have been made
+// of more than the planned values.
 func (c *counter) needsStoredContents() bool {
 	takesContext := func(step *file.Step) bool {
 		mayQuote := step.Provider.Request != "" && (step.Effect.After != "" || step.IsUndo())

@@ -46,7 +46,7 @@ func (s *Sum) add(value gjson.Result) {
 // HasFraction reports whether any value had decimal places.
 func (s *Sum) HasFraction() bool { return s.total.HasFraction() }
 
-// Total has as many decimal places as the longest value had.
+// Total returns the sum, with as many decimal places as the longest value had.
 func (s *Sum) Total() string { return s.total.String() }
 
 // MarshalJSON writes the total as a number.
@@ -60,8 +60,8 @@ func (s *Sum) MarshalJSON() ([]byte, error) {
 	}{s.Column, json.Number(s.Total()), least, greatest, s.ByCurrency})
 }
 
-// sumsOf returns empty sums for the amounts that a step uses. Of a step that the file no longer has, nothing says which
-// they were.
+// sumsOf returns empty sums for the amounts that a step uses. It returns none for a step that the file no longer has,
+// because nothing says which amounts that has used.
 func (c *counter) sumsOf(step *file.Step) (sums []*Sum) {
 	var names []string
 	for _, column := range c.Columns {

@@ -22,15 +22,16 @@ type StepCount struct {
 	Outcomes map[rowstore.Outcome]int64
 	// ToDo sums up what an apply would send, and Done what the repair has done and not undone.
 	ToDo, Done []*Sum
-	// DoneEarlier counts those of the done steps that were something else than today's file says. Done lacks them, and
-	// Earlier has the sums of their planned values.
+	// DoneEarlier counts the done steps that ran under an earlier file, with another result than today's would give.
+	// Done lacks them, and Earlier has the sums of their planned values.
 	DoneEarlier int64  `json:",omitempty"`
 	Earlier     []*Sum `json:",omitempty"`
 	// Accepted counts the done steps, beside those of DoneEarlier, whose outcome the provider decides later.
 	Accepted int64 `json:",omitempty"`
 	// DoneErased counts the done steps that no sum has, because their values are erased.
 	DoneErased int64 `json:",omitempty"`
-	// These have the sums of the requests' own numbers, where they are not those of a column.
+	// RequestsToDo, RequestsDone and RequestsEarlier sum up the numbers in the requests themselves. They have only the
+	// sums that differ from those of the columns.
 	RequestsToDo, RequestsDone, RequestsEarlier facts.Sums `json:",omitempty"`
 	// Example is the first effect to send.
 	Example *Example `json:"-"`
@@ -58,7 +59,8 @@ type Tally struct {
 	Refused, Uncertain Undecided
 	// Leftovers has the same effects in groups.
 	Leftovers []*Leftover
-	// These and the following have names of rows.
+	// Unsent names the rows with work, Left those that were no longer as planned, and LeftOut those that an approval
+	// has left out. The following fields name rows too.
 	Unsent, Left, LeftOut repair.Keys
 	// HalfDone are those of the unsent ones that have begun.
 	HalfDone repair.Keys
@@ -79,7 +81,7 @@ type Tally struct {
 	WithoutGroup map[string]*repair.Keys
 	// Examples has the values of the first rows with work.
 	Examples []json.RawMessage `json:"-"`
-	// Overdue are rows with work that stand before a row which has gone already.
+	// Overdue are the rows with work that stand in the list before a row which has had its steps already.
 	Overdue repair.Keys
 	// KeysWithWork is set only if the selection leaves out other work, which a replay of the whole list would do.
 	KeysWithWork []string
@@ -109,9 +111,11 @@ type ReadCount struct {
 	// Unread are the rows for which a read has failed, and FirstFailure is that of the first.
 	Unread       repair.Keys    `json:",omitzero"`
 	FirstFailure *reads.Failure `json:",omitempty"`
-	// A plan counts the requests that are still to come.
+	// RequestsToSend and RequestsToProve are a plan's count of the reads that are still to come: those before the rows'
+	// first steps, and those of the proof.
 	RequestsToSend, RequestsToProve int64 `json:",omitempty"`
-	// A proof counts the repaired rows that a read now skips, and those that have left the query, so that none is made.
+	// Confirmed is a proof's count of the repaired rows that a read now skips. NotAsked counts those that have left the
+	// query, so that no read is made for them.
 	Confirmed, NotAsked int64 `json:",omitempty"`
 }
 

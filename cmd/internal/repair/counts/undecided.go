@@ -23,7 +23,8 @@ type Undecided struct {
 	Hidden, HiddenRows repair.Keys
 }
 
-// noteUndecided goes by the ledger, so it also finds the effects of steps that the file no longer has.
+// noteUndecided notes the refused and uncertain steps of an event, by what a resend would do. It takes them from the
+// ledger, so it also finds the steps that the file no longer has.
 func (c *counter) noteUndecided(e *rowstore.Event, states []rowstore.StepState) {
 	isUndecided := func(found rowstore.Entry) bool {
 		isVoid := found.IsWithdrawn && e.Values == nil
@@ -92,7 +93,7 @@ func (c *counter) wouldBeLeft(e *rowstore.Event, resent rowstore.Entry) bool {
 }
 
 // MayHideOpenUndo reports whether the steps could hide a row whose undo has begun and not ended. No plan has such a row
-// yet, so nothing would miss it.
+// yet, so nobody would notice if it vanished from the query.
 func MayHideOpenUndo(ctx context.Context, r *planner.Repair) (bool, error) {
 	mayHideRows := r.MayHideRows || r.HasReads()
 	if !mayHideRows || r.Record.Lists[rowstore.UndoOfRows].Events == 0 {

@@ -44,7 +44,7 @@ type UndoFacts struct {
 
 // Verdict is how a run ends. Without needs it is complete.
 type Verdict struct {
-	// Needs begins with the earlier ones.
+	// Needs has all that is left to a person, beginning with [Facts.Earlier].
 	Needs   List
 	Account account.Account
 	// IsEmpty says that the repair has never done anything, and has nothing to do. It then has no account.
@@ -104,7 +104,8 @@ func judgeUndo(open List, undo UndoFacts, rows map[account.Standing]int64) (verd
 			named += count
 		}
 	}
-	// An undo of some rows says nothing of the others.
+	// An undo of some rows has not looked at the others. They count as settled only if the repair was complete before,
+	// and no row is named.
 	areOthersSettled := undo.WasAtRest && named == 0
 	verdict.Account = open.storedIn(account.Account{Rows: rows, IsTakenBack: true})
 	if undo.IsOfSomeRows && !areOthersSettled {
@@ -113,7 +114,8 @@ func judgeUndo(open List, undo UndoFacts, rows map[account.Standing]int64) (verd
 	if !verdict.Account.IsComplete() {
 		verdict.StillNamed = named
 	}
-	// The account lacks this need, because no command could ever end it.
+	// Erased steps are added after the account is made. No command can undo them, so the account could otherwise never
+	// become complete.
 	for _, steps := range undo.ErasedSteps {
 		open.add(ErasedSteps, steps)
 	}
@@ -121,7 +123,8 @@ func judgeUndo(open List, undo UndoFacts, rows map[account.Standing]int64) (verd
 	return verdict
 }
 
-// AccountAtStop is that of a run which has not looked at all that may be open. It is never complete.
+// AccountAtStop returns the account of a run that has not looked at all that may be open. Such an account is never
+// complete.
 func AccountAtStop(open List, rows map[account.Standing]int64) account.Account {
 	return open.storedIn(account.Account{Rows: rows, Needs: []string{Proof.Name()}})
 }
@@ -171,7 +174,7 @@ func kindOf(group *counts.Leftover) Kind {
 	return Refused
 }
 
-// OfOpenUndos keeps a repair from being complete beside an undo that has stopped half-way.
+// OfOpenUndos returns the needs of undos that have stopped half-way. They keep the repair from being complete.
 func OfOpenUndos(undos []*counts.Tally) (open List) {
 	for _, tally := range undos {
 		open = append(open, OfUndecided(tally)...)

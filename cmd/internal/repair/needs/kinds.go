@@ -105,7 +105,8 @@ var namedStandings = map[Kind]account.Standing{
 	UnreadRows: account.Unread,
 }
 
-// Standing returns that of the rows which the proof has named for this kind. isNamed is false for any other kind.
+// Standing returns the standing of the rows that a need of this kind names. isNamed is false if the kind is not about
+// named rows.
 func (k Kind) Standing() (standing account.Standing, isNamed bool) {
 	standing, isNamed = namedStandings[k]
 	return standing, isNamed

@@ -19,7 +19,8 @@ type Need struct {
 	Count int64    `json:",omitempty"`
 	Keys  []string `json:",omitempty"` // of the first twenty effects
 	Next  string   `json:",omitempty"` // the command for it
-	// Step and Earlier are the kinds of two equal steps.
+	// Step and Earlier are set for a need about two equal steps: the kind of this file's step, and that of the one
+	// which has run.
 	Step    string `json:",omitempty"`
 	Earlier string `json:",omitempty"`
 	// Ways are the answers among which a person chooses. Next is then the last of their commands.
@@ -44,7 +45,7 @@ func (l List) Has(kind Kind) bool {
 	return slices.ContainsFunc(l, func(need Need) bool { return need.Kind.Name() == kind.Name() })
 }
 
-// ExitCode is that of a run which ends with these needs.
+// ExitCode returns the exit code of a run that ends with these needs.
 func (l List) ExitCode() int {
 	if len(l) == 0 {
 		return exit.Done

@@ -27,7 +27,8 @@ type rowFacts struct {
 	hasNoValues, isFoundAnew bool
 }
 
-// namedStandings has the gravest first, because a row that is named twice stands in one line.
+// namedStandings has the standings that need a person, the gravest first. A row has only one line in the account, so if
+// it is named for several, the first one counts.
 var namedStandings = []account.Standing{
 	account.EarlierFile, account.Hidden, account.Erased, account.OtherValues, account.Returned, account.PartlyUndone,
 	account.Late, account.Unread, account.OwnWrite, account.LostWrite, account.StillFound,
@@ -81,7 +82,7 @@ type accountLine struct {
 	ranUnder, leftQueries []string
 }
 
-// lineOf takes the states as the count has left them.
+// lineOf returns a row's line of the account. It takes the states with the outcomes that the count has given them.
 func (s *Survey) lineOf(row *rowstore.Event, states []rowstore.StepState) *accountLine {
 	var results []stepResult
 	for _, state := range states {
@@ -98,7 +99,8 @@ func (s *Survey) lineOf(row *rowstore.Event, states []rowstore.StepState) *accou
 		results = append(results, s.resultOf(row, strings.TrimPrefix(kind, s.repair.File.Name+"."), kind, found.Outcome))
 	}
 	for result, rows := range s.groups.results {
-		// A group that has not left may be out of date. Whether the row still waits for one is known from the survey.
+		// The unsent step of a group that has not been told is left out, because the stored group may be out of date.
+		// The survey knows whether the row still waits for a group.
 		if rows.Has(row.Position) && (result.outcome != rowstore.Unsent || s.groups.told.Has(row.Position)) {
 			results = append(results, result)
 		}
@@ -137,7 +139,8 @@ func (s *Survey) lineOf(row *rowstore.Event, states []rowstore.StepState) *accou
 	return line
 }
 
-// isLeftOut relies on this: without an undecided step or a mark, only an approval makes a step wait.
+// isLeftOut reports whether an approval has left the row out. Nothing else makes a step wait, unless the row is hidden,
+// or one of its steps needs a person.
 func isLeftOut(row *rowstore.Event, states []rowstore.StepState) bool {
 	isWaiting := func(outcome rowstore.Outcome) bool { return outcome == rowstore.Waiting }
 	return rowstore.HasOutcome(states, isWaiting) && !rowstore.HasOutcome(states, rowstore.Outcome.NeedsPerson) &&

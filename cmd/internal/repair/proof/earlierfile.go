@@ -28,7 +28,8 @@ func (s *Survey) compareWithFile(ctx context.Context, row *rowstore.Event) error
 		rowstore.HasOutcome(row.States(s.repair.File), rowstore.Outcome.IsWork) {
 		s.ToldBefore.Add(row.Key)
 	}
-	// A message cannot be taken back with its row, so it asks for nothing once the row is undone.
+	// A group's message cannot be taken back together with one row. So once the row is undone, an edit of the group's
+	// step is no reason to name it.
 	if !row.IsWhollyUndone() {
 		departures = append(departures, s.groups.departures[row.Position]...)
 	}
@@ -67,8 +68,8 @@ func (s *Survey) compareWithFile(ctx context.Context, row *rowstore.Event) error
 	return nil
 }
 
-// verdictOnDepartures is the word of a person who has compared a row with one file, whose query has this digest. It
-// says nothing of a later edit that would give the row something else again.
+// verdictOnDepartures returns the verdict of a person who has compared a row with one version of the file, whose query
+// has the given digest. It does not cover a later edit that would give the row something else again.
 func verdictOnDepartures(row *rowstore.Event, query string, departures ...edits.Departure) rowstore.Verdict {
 	var facts []string
 	for _, found := range departures {
@@ -78,7 +79,8 @@ func verdictOnDepartures(row *rowstore.Event, query string, departures ...edits.
 	return rowstore.VerdictOn(row, "earlier "+query, []byte(strings.Join(facts, "\n")))
 }
 
-// wereCalledRight looks for a verdict under any query that computes the row's columns as today's does.
+// wereCalledRight reports whether a person has called a row right in spite of these departures. A verdict under another
+// query counts too, if that query computes the row's columns as today's does.
 func (s *Survey) wereCalledRight(ctx context.Context, row *rowstore.Event, departures []edits.Departure) (
 	bool, error,
 ) {
@@ -97,7 +99,8 @@ func (s *Survey) wereCalledRight(ctx context.Context, row *rowstore.Event, depar
 	return false, nil
 }
 
-// noteEarlierSteps sets apart the steps whose sums today's file would get wrong. A changed column concerns all.
+// noteEarlierSteps notes the steps of an event that today's file would do differently, so that they are summed apart. A
+// changed column concerns all steps of the event.
 func (s *Survey) noteEarlierSteps(e *rowstore.Event, departures []edits.Departure) {
 	for _, found := range departures {
 		for kind := range e.Entries {

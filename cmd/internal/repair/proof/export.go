@@ -25,9 +25,9 @@ import (
 
 // These outcomes appear only in an export.
 const (
-	// NotTold is that of a step with "per" for a row that its group's message does not have, or not yet.
+	// NotTold is the outcome of a step with "per" for a row that its group's message does not have, or not yet.
 	NotTold rowstore.Outcome = "not-told"
-	// Purged says that the values which would tell are gone.
+	// Purged says that the outcome is unknown, because a purge has removed the values from which it would follow.
 	Purged rowstore.Outcome = "purged"
 )
 
@@ -125,7 +125,8 @@ func (x *exporter) writeHead(ctx context.Context) error {
 	return x.out.End()
 }
 
-// writeTitles gives way to the columns of the query, which a reader that goes by names would otherwise lose.
+// writeTitles writes the titles of some columns. If the query has a column of the same name, the title gets the prefix
+// "row ", because a program that reads columns by name would otherwise lose the query's.
 func (x *exporter) writeTitles(titles ...string) {
 	for _, title := range titles {
 		for slices.Contains(x.columns, title) {
@@ -142,7 +143,8 @@ func (x *exporter) hasUndo(step *file.Step) bool {
 	return step.Undo != nil || slices.Contains(x.BegunKinds, step.Kind+".undo")
 }
 
-// writeUndo takes the row or group for which the step has happened, or nil.
+// writeUndo writes the outcome, receipt and time of a step's undo. e is the row or group for which the step has
+// happened, or nil.
 func (x *exporter) writeUndo(step *file.Step, e *rowstore.Event) {
 	var undo rowstore.Entry
 	if e != nil {
@@ -157,7 +159,8 @@ func (x *exporter) writeUndo(step *file.Step, e *rowstore.Event) {
 	x.out.Text(undo.At.UTC().Format(time.RFC3339))
 }
 
-// receiptOf goes by the record for a step or an undo that the file no longer has.
+// receiptOf returns the receipt of a step or an undo that has happened. If the file no longer has that step, the record
+// says where the receipt stands in the answer.
 func (x *exporter) receiptOf(e *rowstore.Event, kind string) gjson.Result {
 	found := e.Entries[kind]
 	if !found.Outcome.HasHappened() {
@@ -173,8 +176,8 @@ func (x *exporter) receiptOf(e *rowstore.Event, kind string) gjson.Result {
 	return gjson.ParseBytes(receipt)
 }
 
-// writeEarlierRounds lists what a row's earlier groups have got, and its undo. A group that is told again after its
-// undo may have the same rows, and the step's other columns show only the newest one.
+// writeEarlierRounds lists the steps and undos that a row's earlier groups have got. A group that is told again after
+// its undo may have the same rows, and the step's other columns show only the newest group.
 func (x *exporter) writeEarlierRounds(step *file.Step, row, newest *rowstore.Event, groupAt map[int64]*rowstore.Event) {
 	var movements []string
 	for _, position := range x.groupsOf[row.Position] {
@@ -282,7 +285,8 @@ func (x *exporter) storesKeys(step *file.Step) bool {
 	return step.Provider.StoresKeys() || x.Record.Steps[step.Kind].KeyMark != ""
 }
 
-// sentKeyOf takes the row or group for which the step has happened, or nil.
+// sentKeyOf returns the idempotency key that a step has sent. e is the row or group for which the step has happened, or
+// nil.
 func (x *exporter) sentKeyOf(step *file.Step, e *rowstore.Event) string {
 	if e == nil {
 		return ""
@@ -304,8 +308,8 @@ func outcomeOfReading(reading *reads.Reading) string {
 	return strings.TrimSuffix("skipped: "+reading.Reason, ": ")
 }
 
-// sentValue returns a column that a reviewer has changed, as the first request that uses it had it. Without such a
-// request it goes by the first statement.
+// sentValue returns the value of a column that a reviewer has changed, as the first request that uses the column has
+// sent it. If no request has, it returns the value that the first such statement had, or else the given one.
 func (x *exporter) sentValue(row *rowstore.Event, subjects []*rowstore.Event, column string, given gjson.Result,
 ) gjson.Result {
 	for _, isStatement := range []bool{false, true} {
@@ -342,8 +346,8 @@ func (x *exporter) writeGroupStep(step *file.Step, row, telling *rowstore.Event,
 	x.out.Text(telling.Key)
 }
 
-// writeStep goes by the ledger where the file does not want a step, so that it also serves a row whose values are
-// purged.
+// writeStep writes the outcome, receipt and time of a step. If today's file does not give the event that step, the
+// outcome comes from the ledger, so that a row whose values are purged has one too.
 func (x *exporter) writeStep(step *file.Step, e *rowstore.Event, states []rowstore.StepState) {
 	found, isKnown := e.Entries[step.Kind]
 	outcome := cmp.Or(found.Outcome, rowstore.Skipped)

@@ -22,10 +22,11 @@ type sentColumn struct {
 	member string
 }
 
-// kindsOf returns that of a step, and that of its undo.
+// kindsOf returns the kind of a step, and that of its undo.
 func kindsOf(step *file.Step) []string { return []string{step.Kind, step.Kind + ".undo"} }
 
-// numbersOf returns nothing for a step that certainly has not left, or that somebody else has sent.
+// numbersOf returns the numbers in the request of a step or an undo. It returns none if that certainly has not left, or
+// if somebody else has sent it.
 func (x *exporter) numbersOf(ctx context.Context, e *rowstore.Event, step *file.Step, kind string) (
 	numbers facts.Sums, isComputed bool,
 ) {
@@ -45,7 +46,8 @@ func (x *exporter) numbersOf(ctx context.Context, e *rowstore.Event, step *file.
 	return sums.All(), isComputed
 }
 
-// findSentColumns leaves out a step that has only ever sent its rows as they are.
+// findSentColumns finds the numeric members that the requests have had, each of which becomes a column. It leaves out a
+// step that has only ever sent its rows as they are.
 func (x *exporter) findSentColumns(ctx context.Context) error {
 	isFound := map[sentColumn]bool{}
 	noteMembers := func(events []*rowstore.Event) error {

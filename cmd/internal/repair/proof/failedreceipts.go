@@ -25,7 +25,8 @@ type FailedQuote struct {
 }
 
 const (
-	// failedAnswersSQL leaves out a failure that a reviewer has overruled.
+	// failedAnswersSQL returns the answers of a step's effects that were accepted and have failed later. It leaves out
+	// a failure that a reviewer has overruled.
 	failedAnswersSQL = `
 		select distinct entry.chave, (failure.resposta -> 'resposta')::text
 		from (

@@ -55,7 +55,7 @@ func surveyForGroups(ctx context.Context, r *planner.Repair) (survey *Survey, er
 type group struct {
 	key  string
 	rows []*rowstore.Event // These are the rows behind its members.
-	// waiting has the positions of the rows that hold it.
+	// waiting has the positions of the rows that the group still waits for.
 	waiting []int64
 	at      time.Time
 	rowstore.Payload
@@ -63,7 +63,8 @@ type group struct {
 	isHeld, awaitsGroups bool
 }
 
-// byValueSQL lets the database sort, because a list may have more rows than this process should hold.
+// byValueSQL lists the positions of the rows, sorted by their value of a column. The database sorts, because a list may
+// have more rows than this process should hold.
 const byValueSQL = `
 	select posicao from evento_arquivado,
 		coalesce(payload -> 'set' -> '' -> @column::text, payload -> 'values' -> @column::text) own(value)
@@ -107,7 +108,8 @@ func (s *Survey) eachEndedGroup(ctx context.Context, events rowstore.Reader, vis
 	return nil
 }
 
-// awaitsEarlierGroups says how a row stands with the steps for other columns that come before those for this one.
+// awaitsEarlierGroups looks at a row's groups for the "per" columns that come before the given one. It reports whether
+// one of them has not ended yet, and whether one was given up.
 func (s *Survey) awaitsEarlierGroups(row *rowstore.Event, states []rowstore.StepState, column string,
 ) (waits, isGivenUp bool) {
 	for _, earlier := range s.repair.File.GroupColumns() {
@@ -217,7 +219,8 @@ func (s *Survey) judgeGroups(ctx context.Context, events rowstore.Reader, groups
 	return visit(page)
 }
 
-// judgeErasedGroup goes by time, because the group's list of rows is gone. It cannot have had a row that began later.
+// judgeErasedGroup decides which of today's rows an erased group has had. Its list of rows is gone, so this compares
+// times: a row that began after the group cannot have been in it, and is named as late.
 func (s *Survey) judgeErasedGroup(erased *rowstore.Event, today *group) {
 	for _, row := range today.rows {
 		switch {
@@ -231,7 +234,8 @@ func (s *Survey) judgeErasedGroup(erased *rowstore.Event, today *group) {
 	}
 }
 
-// noteLate names a row that its group's message lacked. Once it is called right, the steps for later columns go on.
+// noteLate names a row that its group's message lacked. Once a person has called the row right, the steps for later
+// "per" columns go on.
 func (s *Survey) noteLate(row *rowstore.Event, column string) {
 	if s.isAnswered(row, rowstore.VerdictOn(row, "late", []byte(column))) {
 		s.groups.ended.Add(column, row.Position)

@@ -18,7 +18,7 @@ type toldGroups struct {
 	undone rowstore.PositionSet
 	// confirmed has the rows whose group has a statement that is done only by a person's word.
 	confirmed rowstore.PositionSet
-	// toldBy has those rows by the column of the group.
+	// toldBy has the rows of told, by the column of their group.
 	toldBy rowstore.PositionSets[string]
 	// hasErased says that some group's rows are no longer known.
 	hasErased bool
@@ -127,15 +127,16 @@ func (s *Survey) isErasedUntold(row *rowstore.Event) bool {
 	return isRepaired && hasGroups && !wasSettled && !s.groups.told.Has(row.Position)
 }
 
-// isErasedWhileOpen reports whether an erasure has taken the values by which a row was named, or would be. That answers
-// no question about it. A row that the query has named needs no second name.
+// isErasedWhileOpen reports whether an erasure has removed the values of a row that was named, or would be. The erasure
+// does not answer the question about the row. It is false for a row that the survey has named already.
 func (s *Survey) isErasedWhileOpen(row *rowstore.Event) bool {
 	if !row.IsErased || s.isNamed(row, namedStandings...) {
 		return false
 	}
 	isReplacedByRedo := row.Marks.IsRedone && s.hasGotNothing(row)
 	wasHidden := row.Marks.Absence == rowstore.MayBeHidden && !s.hasBegun(row)
-	// The undo of its group has taken back its share too, and no later group can have it.
+	// If a row's group was undone, the row's share was taken back with it, and no later group can include an erased
+	// row.
 	hasLostShare := s.groups.undone.Has(row.Position) && !s.groups.told.Has(row.Position) && !row.IsWhollyUndone()
 	isOpen := row.Marks.Standing.IsNamed() || wasHidden || hasLostShare
 	return s.isErasedUntold(row) || (isOpen && !isReplacedByRedo)
@@ -199,7 +200,8 @@ func (s *Survey) earlierFilesOf(row *rowstore.Event) (files []string) {
 	return files
 }
 
-// nameErasedOf judges erased rows by the others of their file, because they have no values left to compare.
+// nameErasedOf names each erased row that ran under a version of the file for which another row was named. An erased
+// row has no values left to compare, so the other rows of that version decide.
 func (s *Survey) nameErasedOf(departingFiles map[string]bool, erased []*rowstore.Event) {
 	for _, row := range erased {
 		mayDepart := slices.ContainsFunc(s.earlierFilesOf(row), func(file string) bool { return departingFiles[file] })

@@ -11,7 +11,7 @@ import (
 // would take back whole, or that a redo would take.
 type NamedRows struct{ All, Undoable, Redoable []string }
 
-// NamedAs reads the ids, because a survey keeps only the first ones.
+// NamedAs reads the ids of all rows that are named for a standing, because the survey itself keeps only the first ones.
 func (s *Survey) NamedAs(ctx context.Context, standing account.Standing) (named NamedRows, err error) {
 	err = s.repair.WithReader(ctx, func(events rowstore.Reader) error {
 		return events.Each(ctx, rowstore.Rows, nil, func(rows []*rowstore.Event) error {

@@ -9,8 +9,8 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 
-// nameRewritten is for a row whose values the repair's own writes may have changed before its turn. The planned values
-// are right for two addresses that are swapped, and today's for a balance. Only a person knows which.
+// nameRewritten names a row whose values the repair's own writes may have changed before its turn. If two addresses are
+// swapped, the planned values are the right ones. If a balance is raised, today's are. Only a person knows which.
 func (s *Survey) nameRewritten(ctx context.Context, row *rowstore.Event, found planner.FoundRow) error {
 	const mostChanges = 10
 	s.rewritten.Add(row.Position)

@@ -63,13 +63,15 @@ func (s *Survey) compareWithQuery(ctx context.Context, events rowstore.Reader, f
 		}
 	}
 	if len(settled) > 0 {
-		// Such a row is named again only after it has left the query once more.
+		// A person has accepted the return of these rows, so each is named again only after it has left the query once
+		// more.
 		_, err = events.Tx.Exec(ctx, `update reparo_linha set saiu_de = '{}' where posicao = any($1)`, settled)
 	}
 	return err
 }
 
-// holdGroupsOf makes a row's groups wait for it. If a failed read was to name its group, all groups wait.
+// holdGroupsOf makes a row's groups wait for it. If the row lacks its group's column because a read has failed, all
+// groups wait.
 func (s *Survey) holdGroupsOf(found planner.FoundRow) {
 	for _, column := range s.repair.File.GroupColumns() {
 		value := s.repair.GroupValue(found.Values, column)
@@ -97,7 +99,8 @@ func (s *Survey) compareRepaired(row *rowstore.Event, found planner.FoundRow, is
 	if len(differing) > 0 && !isBack && s.isChangedByOwnSteps(row, differing) {
 		s.changedByOwnSteps.Add(row.Position)
 	}
-	// A column that has the value which a reviewer gave it is as it was sent.
+	// A column does not count as differing if it now has the value that a reviewer gave it, because that value was
+	// sent.
 	hasOtherValues := slices.ContainsFunc(differing, func(column string) bool {
 		given := s.groups.newValues[row.Position][column]
 		if own := row.Set[""][column]; given == nil {
@@ -105,7 +108,8 @@ func (s *Survey) compareRepaired(row *rowstore.Event, found planner.FoundRow, is
 		}
 		return given == nil || !rowstore.IsSameText(given, []byte(rowstore.Cell(found.Values, column).Raw))
 	})
-	// A hidden row was sent with its planned values just because the query has others.
+	// A redo sends a hidden row with its planned values although the query has others. So that difference is expected,
+	// unless the row has left the query and come back.
 	hasOtherValues = hasOtherValues && (!row.Marks.IsPinned() || isBack)
 	onValues := rowstore.VerdictOn(row, "values", found.Values)
 	switch {
@@ -145,7 +149,7 @@ func (s *Survey) keepWanted(found []planner.FoundRow, planned []*rowstore.Event,
 	return wanted, ofWanted
 }
 
-// nameUnread keeps a failed read from passing for a row that is gone.
+// nameUnread names a row whose read has failed, so that it is not taken for a row that the query has lost.
 func (s *Survey) nameUnread(row *rowstore.Event, found planner.FoundRow) {
 	failure := found.Reading.Failure
 	isAnswered := s.isAnswered(row, rowstore.VerdictOn(row, "unread", []byte(failure.Cause)))

@@ -29,8 +29,9 @@ type Redo struct {
 	RedoneBefore repair.Keys
 	// Rows has their keys, and those of the chosen rows of earlier redos.
 	Rows planner.Selection
-	// DepartsFromShown says that the redo that was shown last had other rows, values or another file. A row
-	// that was redone before has to be shown in any case, or the command that did so would pay at each repetition.
+	// DepartsFromShown says that the redo which was shown last had other rows, other values or another file. It is also
+	// true if a row was redone before and no redo was shown since. Otherwise each repetition of the same command would
+	// pay again.
 	DepartsFromShown bool
 
 	repair string
@@ -53,7 +54,7 @@ func (redo *Redo) Unsent() (rows repair.Keys) {
 // Has reports whether the row with an id belongs to the redo.
 func (redo *Redo) Has(id string) bool { return redo.Rows[rowstore.KeyOfRow(redo.repair, id)] }
 
-// MayRedo reports whether a redo takes a row. One whose values are in doubt is taken only if a person has chosen it,
+// MayRedo reports whether a redo takes a row. A row whose values are in doubt is taken only if a person has chosen it,
 // because a redo would pay it again.
 func (s *Survey) MayRedo(row *rowstore.Event, isChosen bool) bool {
 	switch {
@@ -64,7 +65,8 @@ func (s *Survey) MayRedo(row *rowstore.Event, isChosen bool) bool {
 	case s.isNamed(row, account.OwnWrite):
 		return isChosen
 	case s.isNamed(row, account.Erased):
-		// The new event has new keys, so it would repeat a step that an export has shown, or could not match.
+		// A redo gives the row a new event with new keys. So it would repeat a step that an export has shown as sent,
+		// or one that the export could not match with the erased row.
 		mayBeSent := row.HasEntryWith(rowstore.Seeded) || s.repair.HasHadExport()
 		return s.isFound(row) && s.hasGotNothing(row) && !mayBeSent
 	}
@@ -129,7 +131,8 @@ func (s *Survey) findRowsToRedo(ctx context.Context, events rowstore.Reader, cho
 		}
 		return err
 	}
-	// The new event of a redo loses its own mark if the query loses it. The round before it keeps that of being redone.
+	// The new event of a redo loses its own mark if the query lacks its row for a while. The round before it stays
+	// marked as redone, so the new event is recognised by following that one.
 	followsRedone := map[string]bool{}
 	var isOfRedo rowstore.PositionSet
 	err := events.Each(ctx, rowstore.Rows, nil, func(rows []*rowstore.Event) error {
@@ -187,14 +190,16 @@ func (s *Survey) findRowsToRedo(ctx context.Context, events rowstore.Reader, cho
 	return err
 }
 
-// NoteShown lets a later --yes tell whether it agrees to this redo.
+// NoteShown stores the digest of the redo, so that a later run with --yes can tell whether it agrees to the redo that
+// was shown.
 func (redo *Redo) NoteShown(ctx context.Context, r *planner.Repair) error {
 	return r.WithReader(ctx, func(events rowstore.Reader) error {
 		return events.NoteOfRows(ctx, map[string]any{"ShownRedo": redo.digest})
 	})
 }
 
-// markRedoSQL affects no row that another run has taken into a redo meanwhile.
+// markRedoSQL marks the events of a redo, or those that it replaces. It skips a row that another run has taken into a
+// redo meanwhile, which the caller notices by the number of rows.
 const markRedoSQL = `
 	insert into reparo_linha as line (posicao, refaz, refeita)
 	select unnest(@positions::bigint[]), not @is_redone, @is_redone

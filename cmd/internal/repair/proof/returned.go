@@ -10,8 +10,9 @@ import (
 // A repaired row that the query finds may never have left it, or may have gone wrong again. To tell which, the account
 // notes each text of the query that has lacked the row since its repair. The row is back once such a text finds it.
 
-// noteLeftQueries gives the lines of repaired rows the queries that lack them now. Beside today's, it asks those under
-// which their steps ran, because a narrower or a wider text says nothing of whether the repair has taken effect.
+// noteLeftQueries notes in the lines of repaired rows which queries no longer find them. Beside today's query it asks
+// those under which their steps ran, because an edited query may lack or find a row whether or not the repair has
+// worked.
 func (s *Survey) noteLeftQueries(ctx context.Context, lines []*accountLine) error {
 	present := s.history.Present.Query
 	rowsByQuery := map[string][]*rowstore.Event{}
@@ -38,7 +39,7 @@ func (s *Survey) noteLeftQueries(ctx context.Context, lines []*accountLine) erro
 		for _, row := range rows {
 			_, isFound := found[row.Label()]
 			if !hasAnswer {
-				// Today's query stands in for a text that no longer runs, as it does when the row comes back.
+				// If the earlier query is unknown or fails now, use today's, as [Survey.findReturned] does.
 				isFound = s.isFound(row)
 			}
 			if line := lineAt[row.Position]; !isFound {
@@ -49,8 +50,8 @@ func (s *Survey) noteLeftQueries(ctx context.Context, lines []*accountLine) erro
 	return nil
 }
 
-// findReturned returns those of some found rows that are back in a query which they had left. If that was an earlier
-// text, it is asked, because today's may only be wider.
+// findReturned returns those of some found rows that are back in a query which they had left. If they had left an
+// earlier query, it asks that one, because today's may find them merely by being wider.
 func (s *Survey) findReturned(ctx context.Context, planned []*rowstore.Event) (map[int64]bool, error) {
 	byQuery := map[string][]*rowstore.Event{}
 	for _, row := range planned {

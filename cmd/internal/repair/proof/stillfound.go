@@ -38,12 +38,13 @@ func (s *Survey) mayHaveLostWrite(row *rowstore.Event) bool {
 // mayBeRestored reports whether a restore that nobody had declared may be why the query finds a repaired row.
 func (s *Survey) mayBeRestored(row *rowstore.Event) bool {
 	isUndeclared := s.stillFound.isRestoreUnconfirmed && len(s.repair.File.Statements()) > 0
-	// Declaring the restore says nothing of a row that was named for it.
+	// A row that was named for a lost write stays in doubt after "reprise recover", because that command does not look
+	// at the row.
 	return isUndeclared || row.Marks.Standing == account.LostWrite
 }
 
-// hasGivenUpItsWrites reports whether a discarded step explains why the query still finds a row. A mail that comes
-// after the row's statements does not.
+// hasGivenUpItsWrites reports whether a discarded step explains why the query still finds a row. A discarded mail after
+// the row's statements does not explain it.
 func (s *Survey) hasGivenUpItsWrites(row *rowstore.Event) bool {
 	hasWritten := false
 	for _, state := range row.States(s.repair.File) {
@@ -54,7 +55,8 @@ func (s *Survey) hasGivenUpItsWrites(row *rowstore.Event) bool {
 	return row.HasEntryWith(rowstore.Discarded) && !hasWritten
 }
 
-// nameLostWrite reports whether it has named the row.
+// nameLostWrite names a row whose write a restore may have taken back, unless a person has called it right. It reports
+// whether it has named the row.
 func (s *Survey) nameLostWrite(row *rowstore.Event) bool {
 	if !s.mayHaveLostWrite(row) || s.isAnswered(row, rowstore.VerdictOn(row, "lost write", nil)) {
 		return false
@@ -63,8 +65,9 @@ func (s *Survey) nameLostWrite(row *rowstore.Event) bool {
 	return true
 }
 
-// stepsOf names the steps that have happened for a row and for its groups, after the digest of today's query. Beside a
-// statement the requests do not count, because a mail that some rows skip takes none out of the query.
+// stepsOf returns the digest of today's query, followed by the steps that have happened for a row and for its groups.
+// If there is a statement among them, it leaves out the requests, because a mail that only some rows get takes no row
+// out of the query.
 func (s *Survey) stepsOf(row *rowstore.Event) string {
 	var steps []string
 	for kind, found := range row.Entries {
@@ -85,8 +88,8 @@ func (s *Survey) stepsOf(row *rowstore.Event) string {
 	return s.history.Present.Query + " " + strings.Join(slices.Compact(steps), " ")
 }
 
-// showsThatStepsTakeOut reports whether a row has left today's query with its steps. One that an earlier proof still
-// found has left for another reason.
+// showsThatStepsTakeOut reports whether a row has left today's query with its steps. A row that an earlier proof has
+// judged does not count, because it may have left later, for another reason.
 func (s *Survey) showsThatStepsTakeOut(row *rowstore.Event) bool {
 	isJudged := row.Marks.Standing.IsSettled() || row.Marks.Standing.IsNamed()
 	if isJudged || s.isFound(row) || !s.hasBegun(row) || row.IsClosed() || row.Values == nil {
@@ -101,8 +104,8 @@ func (s *Survey) showsThatStepsTakeOut(row *rowstore.Event) bool {
 	return row.HasEnded(states) && !rowstore.HasOutcome(states, rowstore.IsDiscarded)
 }
 
-// noteLeavingSteps remembers the steps that have taken a row out of the query, for the proofs of later rows. Without a
-// statement among them, somebody else must have done that.
+// noteLeavingSteps remembers the steps that have taken a row out of the query, for the proofs of later rows. It notes
+// nothing for a file without statements, because somebody else must then have taken the row out.
 func (s *Survey) noteLeavingSteps(ctx context.Context, lines []*accountLine) error {
 	known := len(s.leavingSteps)
 	for _, line := range lines {
@@ -149,7 +152,8 @@ func (s *Survey) judgeStillFound(ctx context.Context, events rowstore.Reader) er
 	return err
 }
 
-// wasNamed stands in for the steps of a row that the last proof has named. It stays named while it is found.
+// wasNamed is the key in [stillFoundRows.bySteps] for the rows that the last proof has named as still found. They stay
+// named for as long as the query finds them.
 const wasNamed = ""
 
 func (s *Survey) noteStillFound(row *rowstore.Event) {
@@ -185,5 +189,6 @@ func (s *Survey) hasHadRequest(row *rowstore.Event) bool {
 	return false
 }
 
-// NamesSuspects is false for a file that is only warned of them.
+// NamesSuspects reports whether the survey has named any of the Suspects. It is false for a file that only warns of
+// them.
 func (s *Survey) NamesSuspects() bool { return s.named[account.StillFound] != nil }

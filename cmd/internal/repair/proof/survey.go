@@ -31,15 +31,15 @@ type Survey struct {
 	// These rows are named, each for the standing of the same name in package account.
 	OtherValues, PartlyUndone, Late       repair.Keys
 	EarlierFile, Returned, Hidden, Erased repair.Keys
-	// These are named too. Suspects has the rows that are still found although others have left. Unless the file has
-	// strict = "all", it only warns of them.
+	// OwnWrites, LostWrites and Suspects are named too. Suspects has the rows that are still found although others have
+	// left. Unless the file has strict = "all", the proof only warns of those.
 	OwnWrites, LostWrites, Suspects repair.Keys `json:",omitzero"`
 	// OwnChanges has the first values of OwnWrites, each beside the planned one.
 	OwnChanges []rowstore.ValueChange `json:",omitempty"`
 	// Stale has those of the hidden rows whose planned values an edit has put in doubt, so that no redo takes them.
 	Stale repair.Keys `json:"-"`
-	// ToldBefore has the keys of the rows that would get their first step, although a group has had them whose step
-	// has changed since.
+	// ToldBefore has the keys of the rows that would get their first step, although their group was told of them
+	// already, by a step that has been edited since.
 	ToldBefore repair.Keys `json:"-"`
 	// Restated has the effects that ran under another statement. Their rows are not among those of EarlierFile.
 	Restated []replay.Restated `json:"-"`
@@ -60,7 +60,8 @@ type Survey struct {
 	back rowstore.PositionSet
 	// beyondRedo has the rows for which a redo would send stale values, or nothing at all.
 	beyondRedo rowstore.PositionSet
-	// changedByOwnSteps has the repaired rows whose other values their own steps explain.
+	// changedByOwnSteps has the repaired rows that differ from their plan only in columns which their own steps may
+	// have written.
 	changedByOwnSteps rowstore.PositionSet
 	// rewritten has the rows that were marked for the repair's own writes and are found, and dismissed those marked ones
 	// that a person has called right.
@@ -77,9 +78,10 @@ type Survey struct {
 	undoable, redoable rowstore.PositionSet
 	// unplannedEvents counts those of Unplanned that an earlier plan has had and lost.
 	unplannedEvents int64
-	// earlierSteps has, by kind, the events for which that step was something else than today's file says.
+	// earlierSteps has, by kind, the events for which [Survey.RanEarlier] is true.
 	earlierSteps rowstore.PositionSets[string]
-	// isRestated has the keys of the effects in Restated, because each row of a group meets the same one.
+	// isRestated has the keys of the effects in Restated. A group's effect is met once for each of its rows, and must
+	// be counted only once.
 	isRestated map[string]bool
 	groups     toldGroups
 	// openGroups has the keys of groups for which the query has a row that the plan lacks.
@@ -91,7 +93,8 @@ type Survey struct {
 	standings map[account.Standing]int64
 }
 
-// HasGroupsHeldByRows is false if the held groups wait only for other groups.
+// HasGroupsHeldByRows reports whether any group waits for a row. It is false if the held groups wait only for other
+// groups.
 func (s *Survey) HasGroupsHeldByRows() bool { return s.hasGroupsHeldByRows }
 
 func (s *Survey) isFound(row *rowstore.Event) bool {
@@ -103,7 +106,8 @@ func (s *Survey) Finds(row *rowstore.Event) (isAsPlanned, isChanged bool) {
 	return s.foundAsPlanned.Has(row.Position), s.foundChanged.Has(row.Position)
 }
 
-// RanEarlier reports whether a step was something else for an event than today's file says.
+// RanEarlier reports whether a step ran for an event under an earlier file, with another result than today's file would
+// give.
 func (s *Survey) RanEarlier(e *rowstore.Event, kind string) bool {
 	return s.earlierSteps[kind].Has(e.Position)
 }
@@ -138,8 +142,8 @@ func (s *Survey) holdsGroup(row *rowstore.Event) bool {
 	return s.isNamed(row, account.EarlierFile, account.Hidden, account.OwnWrite)
 }
 
-// NewSurvey reads the query once more. isRight, which may be nil, says for which ids a person now settles what would
-// need one.
+// NewSurvey reads the query once more, and compares it with the plan. isRight, which may be nil, says which ids a
+// person calls right in this run, so that they are not named.
 func NewSurvey(ctx context.Context, r *planner.Repair, isRight func(id string) bool) (*Survey, error) {
 	if err := r.NoteVanishedRows(ctx); err != nil {
 		return nil, err
@@ -207,12 +211,14 @@ func (s *Survey) name(keys *repair.Keys, standing account.Standing, row *rowstor
 		}
 		byStanding[standing].Add(row.Label())
 	}
-	// Somebody has reverted what the steps wrote in a row that is back, so an undo that checks for it would be refused.
+	// No undo is offered for a row that is back in the query. Somebody has reverted what the steps wrote there, so an
+	// undo that checks for those writes would be refused.
 	if s.repair.CanUndoAlone(row) && !s.back.Has(row.Position) {
 		noteIn(s.Undoable)
 		s.undoable.Add(row.Position)
 	}
-	// A row that is still found has had its requests, whatever has become of its writes.
+	// No redo is offered for a row that is still found after a request was sent for it. Whatever has become of its
+	// writes, a redo would send that request again.
 	wouldPayAgain := (standing == account.LostWrite || standing == account.StillFound) && s.hasHadRequest(row)
 	if s.MayRedo(row, true) && !s.changedByOwnSteps.Has(row.Position) && !wouldPayAgain {
 		noteIn(s.Redoable)

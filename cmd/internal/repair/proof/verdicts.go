@@ -14,7 +14,7 @@ import (
 type verdicts struct {
 	known map[rowstore.Verdict]bool
 	added []rowstore.Verdict
-	// isRight says for which ids a person gives that word in this run. It may be nil.
+	// isRight says which ids a person calls right in this run. It may be nil.
 	isRight func(id string) bool
 }
 

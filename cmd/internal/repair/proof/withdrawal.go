@@ -15,8 +15,8 @@ import (
 // A redo is stored at the first yes, and any later plan has its rows. This file lets a person take that yes back for a
 // row whose redo has not begun.
 
-// withdrawRedoSQL marks rows as a dismissed own write is marked, which keeps every plan from taking them. An apply that
-// has not ended could be sending them at this moment.
+// withdrawRedoSQL gives rows the mark and the verdict of a dismissed row, which keep every plan from taking them. It
+// changes nothing while an apply has not ended, because that could be sending them at this moment.
 const withdrawRedoSQL = `
 	with marked as (
 		update reparo_linha set refaz = false, ausencia = 'suspeita'
@@ -68,8 +68,8 @@ func errOpenApply(ctx context.Context, events rowstore.Reader, name string) erro
 			`"reprise replay cancel %s", e repita este comando`, apply).Because(replay.ErrState)
 }
 
-// findUnbegunRedos leaves out a row whose former round still waits for its group, because only the redo would
-// tell of it.
+// findUnbegunRedos returns the rows with some ids whose redo has not begun. It leaves out a row whose former round
+// still waits for its group, because the group can now be told of that row only through the redo.
 func findUnbegunRedos(ctx context.Context, r *planner.Repair, events rowstore.Reader, ids []string) (
 	found []*rowstore.Event, err error,
 ) {

@@ -14,7 +14,8 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// A provider's export has the amounts that it has got, so those are compared with the requests, and not with the rows.
+// A provider's export has the amounts that the provider has got. So this file gives the numbers of the requests to
+// compare them with, which may differ from those of the rows.
 
 // NumbersToSend returns a function that gives the numbers which a step of today's file would send for a content.
 func NumbersToSend(today *file.File) func(ctx context.Context, key string, content []byte) facts.Sums {

@@ -17,14 +17,15 @@ import (
 
 var (
 	numberText = regexp.MustCompile(`^-?(0|[1-9][0-9]*)(\.[0-9]+)?$`)
-	// amountName tells an amount that is sent as a text of digits from a telephone number or a postcode.
+	// amountName matches the names of members that hold amounts. A text of digits counts as a number only under such a
+	// name, because it could also be a telephone number or a postcode.
 	amountName = regexp.MustCompile(`(?i)amount|cents|value|total|price|sum|quantity|points|fee|valor|centavos`)
 )
 
 // nameFacts is what the name of a member says of its value.
 type nameFacts struct{ isIdentifier, isAmount, isCurrency bool }
 
-// knownNames spares each row the patterns.
+// knownNames caches the results of [factsOf], so that the patterns do not run again for each row.
 var knownNames sync.Map
 
 func factsOf(name string) nameFacts {
@@ -39,7 +40,8 @@ func factsOf(name string) nameFacts {
 // number is one that a request carries. Its member is the path within the body, without the indexes of lists.
 type number struct{ member, currency, text string }
 
-// eachNumber visits the numbers of a request that name nothing. currency stands in where the request has none.
+// eachNumber visits the numbers of a request, except for identifiers. A number gets the given currency if the request
+// names none for it.
 func eachNumber(request json.RawMessage, currency string, visit func(number)) {
 	whole := gjson.ParseBytes(request)
 	if !whole.IsObject() {
@@ -110,7 +112,8 @@ type Sums struct {
 	ofColumns map[string]*facts.Total
 }
 
-// Add takes a request, and the content of which it was made. A group has its rows in that.
+// Add adds the numbers of a request, and those of the content of which it was made. The content of a group includes its
+// rows.
 func (s *Sums) Add(request, content json.RawMessage) {
 	if s.ofMembers == nil {
 		s.ofMembers = map[number]*facts.Total{}
@@ -159,7 +162,8 @@ func (s *Sums) BeyondColumns() facts.Sums {
 	}
 	return slices.DeleteFunc(s.All(), func(sum facts.Sum) bool {
 		for column, ofColumn := range s.ofColumns {
-			// The plan has no sum of the ids, and an amount equals that only by chance.
+			// If the sum of an amount equals that of an id column, that is chance. The amount's sum is kept then,
+			// because the plan shows no sum of ids.
 			isChance := factsOf(lastName(column)).isIdentifier && factsOf(lastName(sum.Member)).isAmount
 			if !isChance && ofColumn.Exact().Cmp(ofMember[sum.Member]) == 0 {
 				return true

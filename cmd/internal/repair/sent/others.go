@@ -41,7 +41,8 @@ type Others struct {
 	seed maphash.Seed
 	// changes has what each statement writes, by its text.
 	changes map[string]rowquery.Change
-	// earlierKinds has, by the kind of a step, a digest of each such deed with the kind that has done it.
+	// earlierKinds has, by the kind of a step, the digests of the requests and writes of other repairs that it could
+	// repeat, each with the kind of the other repair's step.
 	earlierKinds map[string]map[uint64]string
 	repeats      map[[2]string]*Repeat
 }
@@ -58,7 +59,8 @@ type otherStep struct {
 	HasUndo      bool
 }
 
-// ReadOthers reads the ledger only for the steps that go to a host, or write a column, of the file.
+// ReadOthers reads what other repairs have done that a file could repeat. It reads the ledger only for their steps that
+// go to the same host as a step of the file, or write the same column.
 func ReadOthers(ctx context.Context, pool *pgxpool.Pool, f *file.File) (*Others, error) {
 	o := &Others{
 		pool: pool, file: f, seed: maphash.MakeSeed(), changes: map[string]rowquery.Change{},
@@ -83,7 +85,8 @@ func ReadOthers(ctx context.Context, pool *pgxpool.Pool, f *file.File) (*Others,
 // IsEmpty reports whether no step of the file could repeat anything.
 func (o *Others) IsEmpty() bool { return len(o.earlierKinds) == 0 }
 
-// deedsSQL counts what an apply has yet to send as done, because nothing else stands between the two repairs.
+// deedsSQL lists the effects of another repair's step that have happened, or may have. It includes those that an
+// unfinished apply has yet to send, because nothing else would keep both repairs from sending them.
 const deedsSQL = `
 	select chave, execucao_id, conteudo::text, contexto::text
 	from (

@@ -22,7 +22,7 @@ import (
 	"reprise.dev/reprise/ledger/canonical"
 )
 
-// Requests computes those of one repair. It is not safe for concurrent use.
+// Requests computes the requests of one repair. It is not safe for concurrent use.
 type Requests struct {
 	history     *edits.History
 	calculators map[calculatorKey]calculator
@@ -41,7 +41,7 @@ func (r *Requests) compute(ctx context.Context, of calculatorKey, row string, co
 ) json.RawMessage {
 	calculate, isKnown := r.calculators[of]
 	if !isKnown {
-		// A program that no longer compiles has no requests.
+		// If the program no longer compiles, the calculator is nil, and the step's requests stay unknown.
 		calculate, _ = provider.NewRequestCalculator(of.kind, of.url, of.program)
 		r.calculators[of] = calculate
 	}
@@ -59,8 +59,9 @@ func (r *Requests) ToSend(ctx context.Context, step *file.Step, row string, cont
 	return r.compute(ctx, calculatorKey{step.Kind, step.Provider.URL, step.Provider.Request}, row, content, nil)
 }
 
-// Sent returns the request of an effect under the file that has sent it, or nil. planned stands in for a content that
-// was not read. isComputed is false for a content that has left as it is.
+// Sent returns the request of an effect under the file that has sent it, or nil. If the entry was read without its
+// content, it uses the planned one. isComputed is false if the step has no program, so that its content has left as it
+// is.
 func (r *Requests) Sent(ctx context.Context, key string, found rowstore.Entry, planned json.RawMessage) (
 	request json.RawMessage, isComputed bool,
 ) {
@@ -80,7 +81,7 @@ const effectOfRepairSQL = `
 	where chave = @key and not starts_with(execucao_id, 'semeadura/') and exists (select from reparo where nome = @repair)`
 
 // ForReviewer returns the request of a step, or nil for any other effect. Headers and the result of a "recipient" query
-// may be secrets, so it has only their names.
+// may be secrets, so it hides the values of the headers, and computes the request without that result.
 func ForReviewer(ctx context.Context, pool *pgxpool.Pool, key string) (json.RawMessage, error) {
 	_, kind, _ := ledger.SplitKey(key)
 	repair, _, _ := strings.Cut(kind, ".")
