@@ -15,7 +15,8 @@ import (
 // Detector finds the doubts that come from the past of a repair, and from its surroundings.
 type Detector struct {
 	*show.Plan
-	// MayThwartUndo says that the plan tells groups again whose undo may only have stopped before their rows.
+	// MayThwartUndo says that the plan would tell undone groups again, although their undo may only have been
+	// interrupted before it reached the rows.
 	MayThwartUndo bool
 	// IsCoveredByExport reports whether an export says which effects of a step have left.
 	IsCoveredByExport func(*counts.StepCount) bool
@@ -40,9 +41,9 @@ func (p *Detector) OfPlan(ctx context.Context) ([]slips.Finding, error) {
 	return p.findings, nil
 }
 
-// OfInterruptedApply is for what may have happened since its plan was shown: support may have acted, or a check's
-// approval may have sent the rest.
-// Without reads and related repairs it needs no tally.
+// OfInterruptedApply prints and returns the doubts about what may have happened since the plan of an interrupted apply
+// was shown: support may have acted, or a check's approval may have sent the rest. The tally may be nil if the file has
+// no reads and no related repairs.
 func (p *Detector) OfInterruptedApply(ctx context.Context) ([]slips.Finding, error) {
 	if p.Tally != nil {
 		p.doubtUnconfirmedRows()
@@ -69,8 +70,8 @@ func (p *Detector) doubt(name slips.Name, what text.Text, args ...any) {
 	p.findings = append(p.findings, found)
 }
 
-// doubtSinceRelease is for a case that release 0.7.0 did not doubt, although it had the name. It stops only a file with
-// strict = "all".
+// doubtSinceRelease raises a doubt whose name release 0.7.0 had, for a case that it did not doubt. Such a doubt stops
+// only a file with strict = "all", and is a warning in any other.
 func (p *Detector) doubtSinceRelease(name slips.Name, what text.Text, args ...any) {
 	p.doubt(name, what, args...)
 	if p.Printer.File.Strictness != slips.StrictAll {

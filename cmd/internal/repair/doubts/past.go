@@ -13,7 +13,8 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-// doubtEdits tells the reader of a plan that the edit which made it leaves some rows as they were.
+// doubtEdits raises the doubts that follow from an edit of the file, and warns of the rows that ran under an earlier
+// file and that this plan does not mend.
 func (p *Detector) doubtEdits(ctx context.Context) error {
 	if p.List != rowstore.Rows {
 		return nil
@@ -59,7 +60,8 @@ func (p *Detector) doubtEdits(ctx context.Context) error {
 
 const acceptsReplacedStep = " --accept " + string(slips.ReplacedStep)
 
-// doubtPlannedValues is for the rows and groups that go on from what has happened for them.
+// doubtPlannedValues raises the doubts about rows and groups that have begun, and that would go on with their planned
+// values.
 func (p *Detector) doubtPlannedValues(context.Context) error {
 	frozen := p.Tally.Frozen
 	if frozen.Changed.Count > 0 {
@@ -136,8 +138,9 @@ func (p *Detector) doubtEmptyGroups() {
 	}
 }
 
-// doubtUnfinishedTwins is for a file that was renamed half-way. The rows of its former name have left the query, so no
-// step would be repeated, but this plan's groups lack them.
+// doubtUnfinishedTwins raises a doubt if an unfinished repair has an equal step, as when a file was renamed half-way.
+// The rows that were repaired under the former name have left the query, so no step would be repeated, but this plan's
+// groups lack them.
 func (p *Detector) doubtUnfinishedTwins(ctx context.Context) error {
 	if p.List != rowstore.Rows {
 		return nil
@@ -163,7 +166,7 @@ func (p *Detector) showValueChanges(changes []rowstore.ValueChange) {
 		}, change.Row, change.Step, change.Column,
 			show.AsCell(gjson.ParseBytes(change.Planned)), show.AsCell(gjson.ParseBytes(change.Found)))
 		found := gjson.ParseBytes(change.Found)
-		// A null cannot be written in the place of a text.
+		// The advice is not given for a null, because --set cannot put a null in the place of a text.
 		if advice != "" || change.Resend == "" || found.Type == gjson.Null {
 			continue
 		}
@@ -182,7 +185,8 @@ func (p *Detector) showValueChanges(changes []rowstore.ValueChange) {
 	}
 }
 
-// doubtSharedURLs leaves the equal steps to the driver, which stops at those in any file.
+// doubtSharedURLs raises a doubt if a step with the same URL has run for the same ids. Equal steps are left to package
+// runfile, which stops at them however strict the file is.
 func (p *Detector) doubtSharedURLs(context.Context) error {
 	for _, repeat := range p.Repeats {
 		if !repeat.IsEqual {

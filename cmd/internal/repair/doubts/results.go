@@ -34,7 +34,8 @@ func (p *Detector) doubtEqualResults(context.Context) error {
 	return nil
 }
 
-// doubtUnacceptedResults is for an approved apply, whose approval may have accepted that doubt.
+// doubtUnacceptedResults is [Detector.doubtEqualResults] for an approved apply. It raises nothing if the approval has
+// accepted that doubt.
 func (p *Detector) doubtUnacceptedResults(ctx context.Context) error {
 	if len(p.Tally.Repeats) == 0 {
 		return nil
@@ -46,7 +47,8 @@ func (p *Detector) doubtUnacceptedResults(ctx context.Context) error {
 	return p.doubtEqualResults(ctx)
 }
 
-// doubtOwnWrites is for the rows that no reading at their turn can protect from the repair's own writes.
+// doubtOwnWrites raises a doubt if the repair's own writes may have changed the values of rows, and no reading at their
+// turn would notice.
 func (p *Detector) doubtOwnWrites(ctx context.Context) error {
 	const name = slips.Name(needs.OwnWrites)
 	file := p.Printer.File

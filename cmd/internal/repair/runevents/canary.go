@@ -38,7 +38,8 @@ func (r *repairing) passCanary(ctx context.Context) error {
 }
 
 // settleCanary waits for the leases of a canary, and sweeps what an earlier run has left. An apply without a limit does
-// that itself, but one at its limit ends before. Calls that have failed in this run are not tried again.
+// both itself, but one that has reached its limit ends without doing so. Calls that have failed in this run are not
+// tried again.
 func (r *repairing) settleCanary(ctx context.Context, apply string) error {
 	line := r.StatusLine()
 	reserved, err := repair.ReservationsOf(ctx, r.Pool, apply)
@@ -127,7 +128,8 @@ func (r *repairing) releaseRest(ctx context.Context, apply replay.Replay) error 
 	return r.changeLimit(ctx, 0)
 }
 
-// nameWithdrawnRefusals notes the refusals of a canary that a sweep has withdrawn, which no other count has.
+// nameWithdrawnRefusals notes the refused effects among a canary's answers, unless the run has named refusals already.
+// No other count has a refusal that a sweep has withdrawn.
 func (r *repairing) nameWithdrawnRefusals(apply replay.Replay) {
 	var refused repair.Keys
 	for _, answer := range r.Report.Answers {

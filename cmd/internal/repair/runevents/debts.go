@@ -15,8 +15,8 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-// The comparison of the proof shares its input with the sender, so it cannot see what the handler has stopped wanting.
-// This file names what the record knows beyond that.
+// The proof asks the same handler as the apply does, so it cannot see an effect that the handler has stopped wanting.
+// This file names such effects from the record and the ledger.
 
 // nameOwed notes the approved effects of the scope that no run is going to send.
 func (r *repairing) nameOwed(ctx context.Context, last replay.Replay) error {
@@ -96,7 +96,8 @@ func (r *repairing) nameUnproven(ctx context.Context, proof verify.Report, last 
 	for _, counted := range proof.Effects {
 		refused += counted.Refused
 	}
-	// Another host may have withdrawn a refusal, which no list then counts. The proof shows that it is wanted.
+	// Another host may have withdrawn a refused effect, and no list of refusals has it then. The proof still counts it,
+	// because the handler wants it.
 	if refused > 0 && !r.Report.Needs.Has(needs.Refused) {
 		r.Need(needs.Refused, refused, "reprise effects --outcome refused --replay "+last.ID, text.Text{
 			`%s {effect was|effects were} refused; name {it|them} to "reprise review resend" or "reprise review discard".`,
@@ -134,7 +135,8 @@ func (r *repairing) nameRestated(ctx context.Context, byText []replay.Restated) 
 			r.NeedKeys(needs.OtherStatement, repair.Keys{Count: restated.Effects, First: restated.Keys},
 				"reprise replay acknowledge "+restated.Apply+" --note TEXT", session.OtherStatementAdvice)
 		}
-		// A draft of the configuration must not raise an alarm. A function is no draft.
+		// A run that only shows a plan may have a draft of the configuration, so a changed statement is not recorded
+		// for the status. A changed function is, because it is in the database already.
 		if !r.facts.MayAct() && len(byFunction) == 0 {
 			return nil
 		}

@@ -57,7 +57,8 @@ func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) 
 	return facts, err
 }
 
-// warnOfForgottenRuns only warns, because the database cannot tell whether this repair ran in the lost time.
+// warnOfForgottenRuns warns that a restore may have lost an earlier run of this repair. It does not stop the run,
+// because the database cannot tell whether the repair ran in the lost time.
 func (r *repairing) warnOfForgottenRuns(ctx context.Context, plan replay.ApprovalPreview) error {
 	recoveredAt, err := r.RecoveryAgainstNothingSent(ctx)
 	if err != nil || recoveredAt == nil {
@@ -76,7 +77,7 @@ func (r *repairing) warnOfForgottenRuns(ctx context.Context, plan replay.Approva
 }
 
 // hasWork reports whether an apply of the plan would do anything. An effect that is too old, or that a repair file may
-// have sent, is not among those to send, but only an apply hands it to a reviewer.
+// have sent, counts as work although it is not sent, because only an apply hands it to a reviewer.
 func hasWork(plan replay.ApprovalPreview) bool {
 	isOfAge := func(warning message.Message) bool { return warning.Code() == message.WouldBeTooOld("", 0, 0).Code() }
 	goesToReview := slices.ContainsFunc(plan.Warnings, isOfAge) || plan.AsSheet().Holds(replay.HoldForestalled)
@@ -109,9 +110,9 @@ func (r *repairing) warnOfDropped(ctx context.Context, tx pgx.Tx, plan replay.Ap
 	return drops, nil
 }
 
-// judgeReversal warns of a plan that takes back what a repair has done. With the same configuration that follows by
-// itself when somebody mends the rows in which a query has found the bug, so no repeated --yes agrees to it. After a
-// change of the configuration, --yes agrees to it once the plan has been shown.
+// judgeReversal warns of a plan that takes back what a repair has done. If the configuration is the same, such a plan
+// comes about by itself when somebody mends the rows in which a query has found the bug, so --yes never agrees to it.
+// If the configuration has changed, --yes agrees once the plan has been shown.
 func (r *repairing) judgeReversal(ctx context.Context, tx pgx.Tx, simulation replay.Replay, facts *PlanFacts,
 ) error {
 	reversed, err := repair.Reversed(ctx, tx, simulation)
@@ -364,7 +365,8 @@ func (r *repairing) unseenKinds(plan replay.ApprovalPreview) (unseen []replay.Ki
 	for _, k := range plan.Sends {
 		isSeeded := r.Report.Seed != nil && slices.Contains(r.Report.Seed.Kinds, replay.StoredKind(plan.Rules, k.Kind))
 		isSaid := r.NothingSent || isSeeded || (len(r.Sent) > 0 && r.isStatement(plan.Rules[k.Kind].Provider))
-		// A log is matched only to the effects that were wanted at the time, so an earlier seed says nothing of these.
+		// An export is matched only with the effects that were wanted at the time. So for a kind with a log, an earlier
+		// seed says nothing of today's effects.
 		hasLog := r.Config.Effects[replay.StoredKind(plan.Rules, k.Kind)].Log != nil
 		if !isSaid && (hasLog || slices.ContainsFunc(plan.Warnings, message.KindUnseen(k.Kind, k.Effects).Equal)) {
 			unseen = append(unseen, k)

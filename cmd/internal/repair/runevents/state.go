@@ -60,8 +60,8 @@ type PlanFacts struct {
 // MayAct reports whether questions get an answer.
 func (f Facts) MayAct() bool { return f.SaysYes || f.IsAsked }
 
-// table is the state machine of a repair. The first row whose condition holds gives the state. A person at a terminal
-// may overrule what only stops --yes, because that person has just read the plan.
+// table is the state machine of a repair. The first row whose condition holds gives the state. Some states stop only a
+// run that no person answers. A person at a terminal may go on there, because that person has just read the plan.
 var table = []struct {
 	state State
 	holds func(Facts) bool

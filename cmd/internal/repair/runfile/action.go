@@ -7,7 +7,7 @@ import (
 // action is what a run does next.
 type action string
 
-// goOn ends the work of a table.
+// goOn is the action that ends [follow], because the table has nothing more to do.
 const goOn action = "go on"
 
 // actions has the function for each action of a table.
@@ -34,7 +34,7 @@ const (
 	checkApply         action = "look at what has happened since its approval"
 )
 
-// applyFacts is what a run knows of such an apply.
+// applyFacts is what a run knows of an apply that an earlier run has left.
 type applyFacts struct {
 	mayAct, isAsked, lacksSecret, awaitsRecovery      bool
 	hasOtherFile, isOfOtherCommand, isWider, isPaused bool
@@ -107,7 +107,7 @@ const (
 	stopAtEarlyEnd       action = "stop: it has failed, or somebody has halted it"
 )
 
-// workFacts is what a run knows of such an apply.
+// workFacts is what a run knows of an apply that somebody has agreed to.
 type workFacts struct {
 	maySend, saysYes, isWorked, hasEnded      bool
 	isRolledBack, hasFault, hasUnlistedStatus bool
@@ -179,7 +179,7 @@ type listFacts struct {
 	// These are known once the plan is stored.
 	isCounted, hasWork, lacksColumn, lacksExport, awaitsUndo, mayLackSeed bool
 
-	// These are known once it is shown.
+	// These are known once the plan is shown.
 	isShown, mayRepeat, isOutOfSequence, hasUnseenSteps bool
 	isIncomplete, departs, needsSecondPerson            bool
 	// hasColleaguesCanary says that another role has asked for a canary of this plan, and for no more rows than this
@@ -204,8 +204,8 @@ func (f listFacts) takesColleaguesCanary() bool {
 	return f.hasColleaguesCanary && isCanaryOpen && (f.needsSecondPerson || (f.wantsCanary && f.exceedsCanary))
 }
 
-// actionForList goes by the first case that holds. A person at a terminal may overrule what only stops --yes, because
-// that person has just read the plan.
+// actionForList returns the next action for a list, by the first case that holds. Some cases stop only a run with
+// --yes. A person at a terminal may go on there, because that person has just read the plan.
 func actionForList(f listFacts) action {
 	awaitsApprover := f.needsSecondPerson && !f.takesColleaguesCanary()
 	lacksCanary := f.wantsCanary && f.exceedsCanary && !f.hasGoodCanary && !f.isCanaryPlanned

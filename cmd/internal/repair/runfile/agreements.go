@@ -80,7 +80,8 @@ func (p *listPass) showAgreements() {
 	}
 }
 
-// giveAgreement asks for this run's one yes, and records it unless the role has given just that before.
+// giveAgreement asks this run's person for a yes, and records it, unless the same role has agreed before with the same
+// canary.
 func (p *listPass) giveAgreement(ctx context.Context) error {
 	session := p.Session
 	canary := p.run.given.Canary
@@ -156,7 +157,7 @@ func (p *listPass) awaitSecondYes(ctx context.Context) (err error) {
 		}
 	}
 	p.Session.Out.Line(text.Text{"Agreed by %s.", "Aceito por %s."}, strings.Join(p.run.show.Report.Agreed, ", "))
-	// The other's run goes on by itself if it can, and two runs would only get in each other's way.
+	// If the second person may send, their run goes on by itself, and two runs would only get in each other's way.
 	if slices.ContainsFunc(p.agreements, func(given agreement) bool { return !p.isOwn(given) && given.MaySend }) {
 		return p.Session.Stop(needs.Runner, 0, "", text.Text{
 			"The second person may send too, so this run leaves it to theirs. If that sends nothing, run this command again.",
@@ -166,7 +167,8 @@ func (p *listPass) awaitSecondYes(ctx context.Context) (err error) {
 	return nil
 }
 
-// stopForSender approves nothing, so that whoever sends also sees the canary.
+// stopForSender ends a run whose role may not send. It leaves the approval to the person who can, so that this person
+// also sees the canary.
 func (p *listPass) stopForSender(context.Context) error {
 	return p.Session.Stop(needs.Runner, 0, "", text.Text{
 		"Two people have agreed, and %s cannot send from here. Whoever can runs this same command now.",

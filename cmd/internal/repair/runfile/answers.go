@@ -26,7 +26,7 @@ const (
 )
 
 var (
-	// passingDoubts are about what may happen to a row at any time, so an earlier answer says nothing of today's.
+	// passingDoubts are about what may happen to a row at any time, so an answer in an earlier run does not hold today.
 	passingDoubts = []slips.Name{
 		slips.ChangedReading, slips.ChangedValues, slips.LateRow, slips.UndoneGroup, slips.ExportColumn,
 		session.OtherExport, slips.Name(needs.StillFound),
@@ -41,7 +41,8 @@ type storedAnswer struct {
 	IsQuiet bool
 }
 
-// storedAnswersSQL leaves out a plan of chosen rows, because its person has not seen the others.
+// storedAnswersSQL reads the answers to the earlier plans of a list under the same file. It leaves out a plan that was
+// limited to chosen rows, because its person has not seen the others.
 const storedAnswersSQL = `
 	select unnest(shown.respostas) as name, not exists (
 			select from reprocessamento other
@@ -109,7 +110,7 @@ const storeAnswersSQL = `
 	update reparo_plano set respostas = array(select distinct unnest(respostas || @answers::text[]) order by 1)
 	where simulacao_id = @plan`
 
-// storeAnswers follows a yes to a plan of a list.
+// storeAnswers stores the accepted doubts, and the digest of the export, with a plan that a person has agreed to.
 func (r *fileRun) storeAnswers(ctx context.Context, list rowstore.List, plan string) error {
 	session := r.session
 	answers := slices.Clone(session.Accepted)

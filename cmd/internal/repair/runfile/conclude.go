@@ -47,7 +47,8 @@ func (r *fileRun) conclude(ctx context.Context) error {
 	}
 	r.show.Advise(verdict.Needs[len(facts.Earlier):])
 	if verdict.IsEmpty {
-		// If an apply has found all its rows gone, nothing else could take the repair out of the status.
+		// An empty repair has no account, so it is put at rest here. Otherwise it would stay in the status for good if
+		// an apply has found all its rows gone.
 		r.show.PrintEmpty()
 		return r.planner.SetAtRest(ctx, true)
 	}

@@ -12,7 +12,8 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// showFindings prints those of the tally. The plan of the rows may have shown some of the groups' already.
+// showFindings prints the faults and doubts that the count has found. It skips those that are shown already, as the
+// plan of the rows shows some of the groups'.
 func (p *listPass) showFindings() {
 	for _, found := range p.Tally.Findings {
 		if !slices.Contains(p.Session.Report.Doubts, found) {
@@ -21,8 +22,8 @@ func (p *listPass) showFindings() {
 	}
 }
 
-// storeFindings binds every approval of the plan. A finding about a step for groups also holds the rows, because a
-// repair should not begin what it cannot end.
+// storeFindings stores the plan's faults and doubts with its steps, so that they bind every approval of it. A finding
+// about a step for groups also holds back the rows, because a repair should not begin what it cannot end.
 func (p *listPass) storeFindings(ctx context.Context) error {
 	return db.InTx(ctx, p.Session.Pool, func(tx pgx.Tx) error {
 		for _, count := range p.Tally.Steps {
@@ -39,7 +40,7 @@ func (p *listPass) storeFindings(ctx context.Context) error {
 	})
 }
 
-// judgeFindings tells the table what nobody has accepted yet.
+// judgeFindings sets the facts about the faults and doubts that nobody has accepted yet.
 func (p *listPass) judgeFindings() {
 	open := p.Session.OpenNames(p.findings)
 	p.facts.hasFaults = slices.ContainsFunc(open, slips.Name.IsFault)
@@ -79,7 +80,8 @@ func (s *statementFindings) forget() {
 	s.shown = 0
 }
 
-// showStatementFindings prints the new ones, and returns all of this run.
+// showStatementFindings prints the findings of statements that are not shown yet, and returns all that the round has
+// had.
 func (r *fileRun) showStatementFindings() []slips.Finding {
 	s := &r.ofStatements
 	s.lock.Lock()

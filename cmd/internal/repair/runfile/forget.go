@@ -9,10 +9,10 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-// A look has to record its export, because the plan is made from the ledger. So that a look with a wrong file binds
-// nobody, the record can be taken back until something is approved.
+// Even a run that only shows a plan has to record its export, because the plan is made from the ledger. The export may
+// be the wrong one, so this file lets a person take the record back until something is approved.
 
-// tellOfForgetting ends a run that has recorded an export, and approved nothing since.
+// tellOfForgetting prints how to take an export back, if this run has recorded one and has approved nothing since.
 func (r *fileRun) tellOfForgetting() {
 	seeded := r.session.Report.Seed
 	hasRecordedSteps := seeded != nil && seeded.Applied && seeded.New+seeded.Settled > 0
@@ -46,7 +46,7 @@ func (r *fileRun) forgetExports(ctx context.Context) error {
 		"%s {step no longer counts|steps no longer count} as sent. Run the repair again, with the right export if there is one.",
 		"%s {passo deixa de contar como enviado|passos deixam de contar como enviados}. Repita o reparo, com a exportação certa, se houver.",
 	}, *steps)
-	// An account that the export has made complete is no longer true.
+	// The export may have made the account complete, which is no longer true. So a stored account is renewed.
 	var hasAccount bool
 	err = session.Pool.QueryRow(ctx, `select conta is not null from reparo where nome = $1`, r.file.Name).Scan(&hasAccount)
 	if err != nil || !hasAccount {

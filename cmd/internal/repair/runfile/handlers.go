@@ -12,8 +12,9 @@ import (
 
 // This file keeps a repair in step with the handlers of the main configuration.
 
-// catchUpWithHandlers reads their sources, once in a run. The ledger connects a step only with an archived event, and a
-// consumer that lags may reach the others before the next pass does.
+// catchUpWithHandlers pulls the sources of the main configuration, once in a run. The ledger can connect a step only
+// with an event that is archived, and a consumer that lags may reach the other events before the next pass has pulled
+// them.
 func (r *fileRun) catchUpWithHandlers(ctx context.Context) {
 	if r.hasCaughtUp || len(r.file.Main().Sources) == 0 {
 		return
@@ -32,8 +33,9 @@ func (r *fileRun) catchUpWithHandlers(ctx context.Context) {
 	}
 }
 
-// collectWrittenRows makes up for the scans that an apply has left out at its end, and forgets the rows that are right.
-// The next check does both too, so a failure here only warns.
+// collectWrittenRows notes the rows that an apply has written in handlers' tables, because the apply may have skipped
+// its last scans. It then forgets the noted rows that are right. The next check does both too, so a failure here only
+// warns.
 func (r *fileRun) collectWrittenRows(ctx context.Context) {
 	main := r.file.Main()
 	if !main.HasState() || len(r.file.Statements()) == 0 {

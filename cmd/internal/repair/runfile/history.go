@@ -15,7 +15,8 @@ import (
 // histories are the replays of one list. A canary has replays of its own, over some rows of the plan.
 type histories struct {
 	plans, canaries repair.History
-	// agreements are those that cover the newest plan. Only a pass reads them, for its own list.
+	// agreements are those that cover the newest plan. They are empty unless a [listPass] has read them for its own
+	// list.
 	agreements []agreement
 }
 
@@ -33,7 +34,8 @@ func (r *fileRun) readHistories(ctx context.Context, list rowstore.List) (h hist
 		if of.Simulation == nil || of.Simulation.State != replay.Done {
 			continue
 		}
-		// A purge may have taken the list that would bind an approval.
+		// A purge may have removed the simulation's list of effects, to which an approval is bound. Such a simulation
+		// counts as none.
 		hasList, err := query.Binds(ctx, pool, *of.Simulation)
 		if err != nil {
 			return h, err

@@ -10,8 +10,9 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// shortenLeasesSQL leaves the quarantine as it is, so a person still cannot resend beside a call that may be alive. It
-// takes only a reservation that was made under the provider's promise to deduplicate.
+// shortenLeasesSQL ends the leases of a step's open calls once their time-out has passed. It takes only a reservation
+// that was made under the provider's promise to deduplicate. It leaves the quarantine as it is, so a person still
+// cannot resend while the call may be alive.
 const shortenLeasesSQL = `
 	update efeito_aplicado set reservada_ate = tentativa_em + @call_microseconds::bigint * interval '1 microsecond'
 	where estado = 'reservado' and not livre and tipo_efeito = @kind and ao_falhar = 'liberar' and dono is not null

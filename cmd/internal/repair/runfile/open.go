@@ -112,7 +112,8 @@ func (r *fileRun) readStanding(ctx context.Context) (err error) {
 	return r.checkChoice(ctx)
 }
 
-// awaitReads puts off the check of statements, which needs the types of the columns that the plan is about to read.
+// awaitReads says whether the check of the statements is put off until the plan is made. That check needs the types of
+// the reads' columns, which only the answers show.
 func (r *fileRun) awaitReads(awaits bool) {
 	for _, step := range r.file.AllSteps() {
 		step.Provider.Step.AwaitsReads = awaits
@@ -127,7 +128,7 @@ func (r *fileRun) withLines(err error) error {
 	return err
 }
 
-// checkStatements makes up for what [fileRun.awaitReads] has put off.
+// checkStatements checks the statements against the database, which [fileRun.awaitReads] has put off.
 func (r *fileRun) checkStatements(ctx context.Context) error {
 	if err := r.session.Config.CheckStatements(ctx, r.session.Pool); err != nil {
 		return exit.AsUsage(r.file.Locate(err))
@@ -164,7 +165,7 @@ func (r *fileRun) errNeverPlanned() error {
 	return exit.AsUsage(bilingual.Errorf("this database has no repair named %s", "este banco não tem um reparo chamado %s", r.file.Name))
 }
 
-// exportRows needs neither the team's tables nor the providers' secrets.
+// exportRows writes the list for finance. It needs neither the team's tables nor the providers' secrets.
 func (r *fileRun) exportRows(ctx context.Context) error {
 	if err := r.chooseSchema(ctx); err != nil {
 		return err

@@ -11,11 +11,13 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-// errUndoIsOpen ends a run that has only looked, and that must not even renew the account.
+// errUndoIsOpen ends a run that has planned nothing because an undo is open. Such a run must not even renew the
+// account.
 var errUndoIsOpen = bilingual.New("an undo is open", "um undo está em aberto")
 
-// spareOpenUndo keeps a look from planning the undone rows anew while their undo is still open. That plan would make
-// the repair unfinished, and whoever ends the undo would be advised to pay those rows again.
+// spareOpenUndo keeps a run without --yes from planning the undone rows anew while their undo is still open, unless a
+// person insists. That plan would make the repair unfinished, and whoever ends the undo would be advised to pay those
+// rows again.
 func (r *fileRun) spareOpenUndo(ctx context.Context) error {
 	session := r.session
 	if r.options.jobs() > 0 || session.Yes {

@@ -35,13 +35,15 @@ func (o Options) AreMeant(argument string) bool {
 	return o.jobs() > 0 || o.Condition != "" || strings.HasSuffix(argument, file.Suffix) || isMisnamed(argument)
 }
 
-// isMisnamed recognises a file such as fix.TOML or fix.toml.txt. The name of a simulation may look the same.
+// isMisnamed reports whether an argument is a repair file with a name such as fix.TOML or fix.toml.txt. It looks into
+// the file, because the name of a simulation may look the same.
 func isMisnamed(argument string) bool {
 	hasOtherEnd := !strings.HasSuffix(argument, file.Suffix)
 	return hasOtherEnd && strings.Contains(strings.ToLower(argument), file.Suffix) && file.IsAt(argument)
 }
 
-// ignoreExport lets a person add a flag that sends nothing to the command line that they have used all along.
+// ignoreExport drops --sent and its flags beside --export, --is-right and --forget-sent. Those send nothing, so a
+// person may simply add one to the command line that they have used all along.
 func (r *fileRun) ignoreExport() {
 	if r.options.Export == "" && len(r.options.RightRows) == 0 && !r.options.ForgetsExports {
 		return
@@ -85,7 +87,8 @@ func (r *fileRun) checkFlags() error {
 	return exit.AsUsage(refusal)
 }
 
-// checkChoice keeps a mistake from ending with "nothing to do", and finds the rows of an undo.
+// checkChoice refuses an undo, an --order or a --where that could do nothing, so that a mistake does not end with
+// "nothing to do". It also finds the chosen rows of an undo.
 func (r *fileRun) checkChoice(ctx context.Context) error {
 	unknown, err := r.planner.UnknownRows(ctx, r.choice.IDs)
 	switch {

@@ -153,7 +153,8 @@ func (p *listPass) readPast(ctx context.Context) (err error) {
 	return err
 }
 
-// storePlan brings the list's events up to date. Groups and undos follow from the ledger, so they always are.
+// storePlan brings the list's events up to date. The stored rows may be kept, if the run takes the plan that was shown.
+// Groups and undos follow from the ledger, so they are always planned anew.
 func (p *listPass) storePlan(ctx context.Context) error {
 	return p.run.show.WithProgress(func() (err error) {
 		var changes rowstore.Changes
@@ -199,10 +200,12 @@ func (p *listPass) count(ctx context.Context) error {
 	})
 }
 
-// canaryRows bounds the candidates that a count keeps in memory.
+// canaryRows returns the size of the canary for a count. It is at most 1000, because the count keeps the candidates in
+// memory.
 func (r *fileRun) canaryRows() int { return int(min(r.session.Canary, 1000)) }
 
-// cancelAbandonedSimulation cancels one that would stay in the queue, or among the problems of the status.
+// cancelAbandonedSimulation cancels a history's simulation if that is not done and no process works on it. It would
+// otherwise stay in the queue, or among the problems of the status.
 func (r *fileRun) cancelAbandonedSimulation(ctx context.Context, of repair.History) error {
 	if earlier := of.Simulation; earlier != nil && earlier.State != replay.Done && !repair.IsAttended(*earlier) {
 		return r.session.Cancel(ctx, earlier.ID)
@@ -240,7 +243,7 @@ func (p *listPass) simulate(ctx context.Context, of repair.History, scope replay
 // showAndJudge shows the plan, records that, and finds what stands between it and its approval.
 func (p *listPass) showAndJudge(ctx context.Context) (err error) {
 	facts := &p.facts
-	// They are stored before a simulation exists that somebody could approve.
+	// The findings are stored first, before a simulation exists that somebody could approve.
 	p.findings = slices.Clone(p.Tally.Findings)
 	if err := p.storeFindings(ctx); err != nil {
 		return err
@@ -304,7 +307,7 @@ func (p *listPass) showAndJudge(ctx context.Context) (err error) {
 	return p.storeFindings(ctx)
 }
 
-// showPlan leaves out what a person has just agreed to under another plan.
+// showPlan prints the plan, unless a person has just agreed to the same work under another plan.
 func (p *listPass) showPlan(ctx context.Context) error {
 	session := p.Session
 	p.run.show.Report.Planned = p.Tally.Steps

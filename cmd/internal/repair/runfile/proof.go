@@ -75,7 +75,8 @@ func (r *fileRun) prove(ctx context.Context, facts *needs.Facts) error {
 	})
 }
 
-// proveUndo needs no read, and no query either: an undo may be the very answer to one that has gone wrong.
+// proveUndo compares the ledger with the plan of an undo. It asks no provider, and only warns if the query fails,
+// because a broken query may be the very reason for the undo.
 func (r *fileRun) proveUndo(ctx context.Context, facts *needs.Facts) error {
 	facts.Undo = &r.undo
 	facts.Undo.IsOfSomeRows = r.choice.IsGiven()
@@ -128,7 +129,8 @@ func (r *fileRun) readOwed(ctx context.Context, lists []needs.ListFacts) error {
 	})
 }
 
-// noteRestated lets "replay acknowledge" find such effects without the file.
+// noteRestated records the effects that ran under another statement, so that "replay acknowledge" finds them without
+// the file.
 func (r *fileRun) noteRestated(ctx context.Context, all []replay.Restated) error {
 	return db.InTx(ctx, r.session.Pool, func(tx pgx.Tx) error {
 		for _, list := range []rowstore.List{rowstore.Rows, rowstore.Groups} {

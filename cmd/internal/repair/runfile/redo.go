@@ -62,7 +62,7 @@ var earlierRedoWarning = text.Text{
 		"mais uma vez: %s. --is-right ID desfaz isso",
 }
 
-// warnOfEarlierRedo is for whoever meets the rows of a redo without having seen its own plan.
+// warnOfEarlierRedo warns if the plan has rows of a redo whose own plan this run has not shown.
 func (p *listPass) warnOfEarlierRedo() {
 	if rows := p.Tally.OfRedo; rows.Count > 0 && !p.run.hasAgreedToRedo {
 		p.Session.Warn(earlierRedoWarning, rows.Count, show.SomeKeys(rows))

@@ -23,8 +23,8 @@ type resumedApply struct {
 	isCanary, isWholeList bool
 }
 
-// finishActiveApply goes on with an apply that was interrupted, or that somebody has approved by hand. One that has
-// ended needs nothing of that kind, because a new plan takes up whatever it has left.
+// finishActiveApply goes on with an apply that was interrupted, or that somebody has approved by hand. It skips an
+// apply that has ended as partial or failed, because a new plan takes up whatever that has left.
 func (r *fileRun) finishActiveApply(ctx context.Context) error {
 	for _, list := range rowstore.Lists {
 		of, err := r.readHistories(ctx, list)
@@ -128,7 +128,7 @@ func (r *fileRun) checkApply(ctx context.Context, list rowstore.List, apply repl
 	if _, err := r.recallAnswers(ctx, list); err != nil {
 		return nil, err
 	}
-	// The export may be newer than the approval.
+	// The export is matched before the apply goes on, because it may be newer than the approval.
 	if err := r.matchExport(ctx, list); err != nil {
 		return nil, err
 	}

@@ -34,7 +34,8 @@ type fileRun struct {
 	// given has the command line's own options. A round or a pass may change those of the session.
 	given session.Options
 	round
-	// hasAgreedToRows says that this run has sent for the rows, whose plan has shown the steps for groups too.
+	// hasAgreedToRows says that this run has approved or resumed the plan of all rows. That plan has shown the steps
+	// for groups too.
 	hasAgreedToRows bool
 	// agreedAt has, for each list to whose whole plan somebody has said yes in this run, when that list had last grown.
 	agreedAt map[rowstore.List]time.Time
@@ -49,7 +50,8 @@ type fileRun struct {
 	ofStatements statementFindings
 }
 
-// round is what a run knows of one way from a plan to a proof. A terminal has a further round after each decision.
+// round is what a run knows from one plan to its proof. At a terminal, the run takes a further round after a person's
+// decisions.
 type round struct {
 	// choice is what --order and --where say. chosenRows are the rows to which it, or a redo, limits the round.
 	choice     planner.Choice
@@ -210,7 +212,8 @@ func (r *fileRun) lists() []rowstore.List {
 	return []rowstore.List{rowstore.Rows}
 }
 
-// passes has the groups once for each of their columns, because those of one column wait for those of the one before.
+// passes returns the lists in the sequence in which the run takes them. The groups come once for each "per" column,
+// because the groups of one column wait for those of the column before.
 func (r *fileRun) passes() []rowstore.List {
 	passes := r.lists()
 	for range len(r.file.GroupColumns()) - 1 {

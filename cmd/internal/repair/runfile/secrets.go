@@ -8,7 +8,8 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-// A secret is needed only to send or to read, so that a second person can see a plan and agree to it without one.
+// allowLackingSecrets lets the providers be opened without their secrets. A secret is needed only to send or to read,
+// so a second person can see a plan and agree to it without one.
 
 func (r *fileRun) allowLackingSecrets() {
 	providers := r.session.Config.Providers

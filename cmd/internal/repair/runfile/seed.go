@@ -13,7 +13,8 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/sent"
 )
 
-// checkExport finds a mistake in the flags before any step happens, because an export for groups is read only later.
+// checkExport checks the flags and files of --sent before any step happens. An export for groups is read only after the
+// rows were sent, which would be too late to find a mistake.
 func (r *fileRun) checkExport() error {
 	session := r.session
 	for _, step := range r.file.Steps {
@@ -35,8 +36,8 @@ func (r *fileRun) hasGroupLog() bool {
 	return slices.ContainsFunc(r.file.Steps, isLoggedGroup)
 }
 
-// awaitsExport reports whether an export for groups cannot be read yet. The lines of a held group would match nothing,
-// and a redo takes no export at all.
+// awaitsExport reports whether the groups have to wait, because their export cannot be read yet. That is so while a row
+// holds a group, whose lines would match nothing, and in a redo, which takes no export at all.
 func (r *fileRun) awaitsExport(ctx context.Context, list rowstore.List) (bool, error) {
 	if list != rowstore.Groups || !r.hasGroupLog() {
 		return false, nil
@@ -58,7 +59,8 @@ func (r *fileRun) matchExport(ctx context.Context, list rowstore.List) error {
 	}
 	session.Name = r.planner.NameOf(list)
 	if scope, isEmpty := r.planner.ScopeOf(list); !isEmpty && r.hasGroupLog() == (list == rowstore.Groups) {
-		// Leaving the export out must be no way around its question.
+		// The record notes an export that shows sent steps even if the run stops at a question about it. Otherwise a
+		// person could avoid the question by leaving out --sent.
 		session.NoteUnreadExport = r.planner.NoteUnreadExport
 		session.NumbersToSend = sent.NumbersToSend(r.file)
 		if r.planner.HasReads() {
@@ -77,7 +79,8 @@ func (r *fileRun) matchExport(ctx context.Context, list rowstore.List) error {
 	return r.planner.Read(ctx)
 }
 
-// commandForExport returns "" unless this run is a redo, which takes no export itself.
+// commandForExport returns the command that gives an export to the repair, if this run is a redo, which takes none
+// itself. Otherwise it returns "".
 func (r *fileRun) commandForExport() string {
 	if r.options.Redo {
 		return r.show.Command("--sent", "FILE")
@@ -97,7 +100,8 @@ func (p *listPass) unseenSteps() (unseen []*counts.StepCount) {
 		if session.NothingSent && !p.lacksExport(count) {
 			continue
 		}
-		// A log is matched only with the rows of its time, so an earlier run says nothing of these.
+		// An export is matched only with the rows that were planned at the time. So for a step with a log, an earlier
+		// run says nothing of today's rows.
 		needsNoExport := step.Effect.Log == nil && !p.lacksExport(count)
 		wasAgreedWithRows := step.Per != "" && p.run.hasAgreedToRows
 		wasSaid := needsNoExport && (p.run.planner.HasRun(step) || wasAgreedWithRows)
@@ -118,7 +122,8 @@ func (p *listPass) isCoveredByExport(count *counts.StepCount) bool {
 	return isSeeded || willBeSeeded || wasSeeded
 }
 
-// lacksExport reports whether an earlier run has contradicted --nothing-sent, with an export that this one needs too.
+// lacksExport reports whether this run has no --sent, although an earlier run had an export that the step needs again.
+// --nothing-sent does not help then, because that export contradicts it.
 func (p *listPass) lacksExport(count *counts.StepCount) bool {
 	return len(p.Session.Sent) == 0 && p.run.planner.NeedsExportAgain(count.Step, p.List)
 }

@@ -55,7 +55,7 @@ func (p *listPass) approvePlan(ctx context.Context) error {
 	return p.approve(ctx, p.simulation, p.past.leftOut())
 }
 
-// askToBegin is silent for work that somebody has agreed to in this run.
+// askToBegin asks for the first yes of a pass. It does not ask about work that somebody has agreed to in this run.
 func (p *listPass) askToBegin(ctx context.Context, question text.Text, args ...any) error {
 	if p.isAgreed() || p.hasSaidYes {
 		p.hasSaidYes = true
@@ -68,7 +68,8 @@ func (p *listPass) askToBegin(ctx context.Context, question text.Text, args ...a
 
 var carryOutQuestion = text.Text{"Carry this out for %s?", "Executar isto para %s?"}
 
-// sendAll sends a plan without a canary. One that is no larger than a canary is shown like one.
+// sendAll sends a plan without a canary. If the plan is no larger than a canary, it prints the answers as it would for
+// one.
 func (p *listPass) sendAll(ctx context.Context) error {
 	err := p.askToBegin(ctx, carryOutQuestion, p.Counted(p.Tally.Work))
 	if err != nil {
@@ -82,7 +83,7 @@ func (p *listPass) sendAll(ctx context.Context) error {
 
 func (p *listPass) sendRest(ctx context.Context) error {
 	p.showEarlierCanary()
-	// Only the first canary of a file is there for a person to read. A later one only tests the provider.
+	// A person is asked again only after the first canary of a file. A later canary only tests the provider.
 	awaitsVerdict := p.hasShownCanary && !p.hasPassedCanary
 	if !p.isAgreedWithRows() && !p.isAgreedInEarlierRound() && (!p.hasSaidYes || awaitsVerdict) {
 		if err := p.Session.Confirm(ctx, exit.Partial, text.Text{"Go on with the rest?", "Continuar com o resto?"}); err != nil {
@@ -150,8 +151,8 @@ func (p *listPass) currentCanary() *replay.Replay {
 	return earlier
 }
 
-// planCanary simulates the canary's rows. Its apply takes each through all its steps, which a limit of
-// effects could not promise.
+// planCanary chooses the canary's rows, and simulates just those. An apply of that simulation takes each row through
+// all its steps, which a limit on the number of effects could not promise.
 func (p *listPass) planCanary(ctx context.Context) error {
 	planner := p.run.planner
 	keys, err := p.Tally.ChooseCanary(ctx, p.run.handler, int(p.Session.Canary))
@@ -203,7 +204,8 @@ func (p *listPass) watchRows(ctx context.Context, keys []string, send func() err
 	return err
 }
 
-// showChanges takes effect with the next replay, because each opens the providers anew.
+// showChanges sets the function that gets what each statement has changed. It takes effect with the next replay,
+// because each replay opens the providers anew.
 func (r *fileRun) showChanges(show func(key string, changes json.RawMessage)) {
 	providers := r.session.Config.Providers
 	for name, contract := range providers {

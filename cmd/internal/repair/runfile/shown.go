@@ -26,7 +26,8 @@ type shownFacts struct {
 	saysYes, isSecondPerson, hasResumedCanary, cannotPlan bool
 }
 
-// goesByShownPlan reports whether the run takes that plan in place of a new one. Whoever only looks gets a new plan.
+// goesByShownPlan reports whether the run takes the plan that was shown last in place of a new one. A run that only
+// shows a plan makes a new one, if it can.
 func (f shownFacts) goesByShownPlan() bool {
 	agreesToShown := f.saysYes || f.isSecondPerson || f.hasResumedCanary
 	return f.isOpen && f.isCurrent && f.fitsRun && (agreesToShown || f.cannotPlan)
@@ -43,7 +44,8 @@ type storedRowsFacts struct {
 	hasOnlyGroupSteps                    bool
 }
 
-// keepsStoredRows is false after a bad canary, because somebody has mended something.
+// keepsStoredRows reports whether the run takes the stored rows without reading the query anew. It does not after a bad
+// canary, because somebody has probably mended something since.
 func (f storedRowsFacts) keepsStoredRows() bool {
 	switch {
 	case f.isRedo:
@@ -59,8 +61,8 @@ func (f storedRowsFacts) keepsStoredRows() bool {
 
 // departureFacts compare a new plan with the newest one that was shown for any list of the run.
 type departureFacts struct {
-	// hasUnshownValues says that a reviewer has given values since, and isAnnounced that somebody has agreed in this
-	// run to a plan that has announced the new one.
+	// hasUnshownValues says that a reviewer has given values since the plan was shown. isAnnounced says that somebody
+	// has agreed in this run to a plan that has announced the new one.
 	hasUnshownValues, isAnnounced bool
 	// isShownCurrent says that the shown plan has today's file, and that no event has been added or changed since.
 	wasAnyShown, isShownCurrent bool
@@ -118,7 +120,8 @@ func (p *listPass) departs(ctx context.Context) (bool, error) {
 		hasUnshownValues: p.hasUnshownValues(), isAnnounced: p.isAgreedWithRows() || p.run.hasAgreedToRedo,
 		isLimited: p.run.chosenRows != nil,
 	}
-	// Groups follow from rows that were shown.
+	// The groups follow from rows that were shown. So a plan of groups goes beyond the shown one only if the rows do,
+	// unless it would tell undone groups again.
 	planned := p.List
 	if planned == rowstore.Groups && !p.mayThwartUndo() {
 		planned = rowstore.Rows
@@ -167,7 +170,7 @@ func (p *listPass) isAgreedInEarlierRound() bool {
 	return wasAgreed && revisedAt.Equal(p.run.revisedAt(p.List))
 }
 
-// weighEarlierYes finds out how much of a new plan has to be shown.
+// weighEarlierYes finds out whether this role has agreed to the same plan before, so that less of it has to be shown.
 func (p *listPass) weighEarlierYes(ctx context.Context) error {
 	if p.Session.NeedsAgreements() {
 		// The database compares the functions of two plans, so it has to know those of this one.
@@ -195,7 +198,8 @@ func (p *listPass) weighEarlierYes(ctx context.Context) error {
 	return nil
 }
 
-// mayThwartUndo reports whether the plan tells groups again whose undo may only have stopped before their rows.
+// mayThwartUndo reports whether the plan would tell undone groups again, although their undo may only have been
+// interrupted before it reached the rows.
 func (p *listPass) mayThwartUndo() bool {
 	return p.Tally.Retold.Count > 0 && !p.run.wasAtRest && !p.isAgreedWithRows()
 }

@@ -23,12 +23,14 @@ type job struct {
 	choice  planner.Choice
 }
 
-// settleAtTerminal takes the result of the first round, and returns that of the last.
+// settleAtTerminal asks a person about what the first round has left, and takes further rounds for the answers. ended
+// is the result of the first round, and it returns that of the last.
 func (r *fileRun) settleAtTerminal(ctx context.Context, ended error) error {
 	if !r.session.IsAsked() {
 		return ended
 	}
-	// A redo is never repeated, because each round of it would pay again.
+	// Further rounds repeat the command's undo, or else the repair itself. They never repeat a redo, because each round
+	// of that would pay again.
 	var own job
 	if r.options.Undo {
 		own = job{r.options, r.choice}
@@ -146,7 +148,7 @@ func (r *fileRun) beginRound(ctx context.Context, next job) (err error) {
 	if next.options.jobs() > 0 {
 		session.Sent = nil
 	}
-	// No proof would find this need again.
+	// The need about lines that were wrongly recorded as sent is kept, because no later proof would find it again.
 	session.Report.Needs = slices.DeleteFunc(session.Report.Needs, func(need needs.Need) bool {
 		return need.Kind != needs.RecordedAsSent
 	})

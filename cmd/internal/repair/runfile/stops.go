@@ -149,7 +149,8 @@ func (p *listPass) stopForApprover(ctx context.Context) (err error) {
 	if p.facts.hasGoodCanary || p.facts.hasBadCanary {
 		p.showEarlierCanary()
 	}
-	// The second person may lack the secret to go on, and would then never tell of a refusal.
+	// This run names the canary's refused and uncertain steps itself. The second person's run may stop earlier for lack
+	// of a secret, and would then never tell of them.
 	if p.facts.hasBadCanary {
 		err = p.nameUndecided(ctx, p.canary.Rows)
 	}
@@ -179,7 +180,8 @@ func (p *listPass) stopAtBadCanary(ctx context.Context) error {
 	})
 }
 
-// stopAtLeftCanary reads the query anew, so that the next run does not go by the same plan again.
+// stopAtLeftCanary ends a run because all rows that a canary could take have changed. It first reads the query anew, so
+// that the next run does not take the same plan again.
 func (p *listPass) stopAtLeftCanary(ctx context.Context) error {
 	if _, err := p.run.planner.PlanRows(ctx); err != nil {
 		return err
@@ -191,7 +193,8 @@ func (p *listPass) stopAtLeftCanary(ctx context.Context) error {
 	})
 }
 
-// nameUndecided is for a pass that stops before the proof. It asks the query, because the advice depends on that.
+// nameUndecided notes the refused and uncertain steps of a pass that stops before the proof. It asks the query, because
+// the advice depends on whether their rows are still found.
 func (p *listPass) nameUndecided(ctx context.Context, only planner.Selection) error {
 	return p.run.show.WithProgress(func() (err error) {
 		counting := counts.Counting{LeftOut: p.past.leftOut(), Only: only}

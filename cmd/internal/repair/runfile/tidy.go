@@ -13,8 +13,8 @@ import (
 
 // This file ends what earlier runs have left and nothing wants any more, so that the proof only has to read.
 
-// withdrawUnwanted sweeps for the steps that no apply takes: the followers of one that was discarded, and a resend for
-// a row that is gone. A sweep sends whatever a reviewer has released, so there is none beside an undo or a redo.
+// withdrawUnwanted runs a sweep for the steps that no apply takes: those that follow a discarded step, and a resend for
+// a row that is gone. A sweep also sends whatever a reviewer has released, so an undo or a redo runs none.
 func (r *fileRun) withdrawUnwanted(ctx context.Context) error {
 	session := r.session
 	released, err := r.planner.Released(ctx)
@@ -82,8 +82,8 @@ func (r *fileRun) closeUndoneApplies(ctx context.Context) error {
 	return r.cancelOvertaken(ctx, rowstore.Rows)
 }
 
-// cancelOvertaken reads the history again after each cancel, because an apply that the cancelled one had made up for is
-// unfinished once more.
+// cancelOvertaken cancels the applies of a list that have ended as partial or failed. It reads the history again after
+// each cancel, because an apply that the cancelled one had made up for counts as unfinished once more.
 func (r *fileRun) cancelOvertaken(ctx context.Context, list rowstore.List) error {
 	hasEnded := func(apply replay.Replay) bool { return apply.State == replay.Partial || apply.State == replay.Failed }
 	for r.session.MayAct() {
@@ -94,7 +94,8 @@ func (r *fileRun) cancelOvertaken(ctx context.Context, list rowstore.List) error
 		overtaken := slices.Concat(of.unfinished(), of.canaries.Held, of.plans.Held)
 		at := slices.IndexFunc(overtaken, hasEnded)
 		if at < 0 {
-			// No later plan replaces the simulation of a canary that has failed, if the rest was sent without a canary.
+			// The failed simulation of a canary is cancelled too. If the rest was sent without a canary, no later plan
+			// replaces it.
 			return r.cancelAbandonedSimulation(ctx, of.canaries)
 		}
 		if err := r.session.Cancel(ctx, overtaken[at].ID); err != nil {
@@ -104,8 +105,8 @@ func (r *fileRun) cancelOvertaken(ctx context.Context, list rowstore.List) error
 	return nil
 }
 
-// cancelEndedLists cancels the applies of the lists that have nothing open. Others have overtaken those, and they would
-// stay among the problems of the status.
+// cancelEndedLists cancels the applies of the lists that have nothing open. Later applies have done their work, and
+// they would stay among the problems of the status.
 func (r *fileRun) cancelEndedLists(ctx context.Context, lists []needs.ListFacts) error {
 	for i, list := range r.lists() {
 		if _, isEmpty := r.planner.ScopeOf(list); isEmpty || lists[i].Tally.IsOpen() {

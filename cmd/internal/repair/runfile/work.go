@@ -22,7 +22,8 @@ type applyWork struct {
 	facts workFacts
 	// openNames are the findings of its statements that nobody has accepted.
 	openNames []slips.Name
-	// unlistedStatus says which equal answers without a meaning have ended it.
+	// unlistedStatus is set if the apply was ended because a provider kept giving the same answer, whose status the
+	// file does not list.
 	unlistedStatus error
 }
 

@@ -18,7 +18,8 @@ func (s *Session) OpenDatabase(ctx context.Context) (err error) {
 	if err := s.offerMigration(ctx); err != nil {
 		return err
 	}
-	// A pool that sends checks the database's environment as it connects, which the migration's pool could not.
+	// The pool is opened anew. A pool that sends checks the database's environment as it connects, and the first one
+	// could not do that before the migration.
 	s.Pool.Close()
 	s.Pool = nil
 	if _, _, err := s.Runner(ctx); err != nil {

@@ -91,7 +91,8 @@ func (s *Session) StopAtFindings(names []slips.Name) error {
 	return s.Exit()
 }
 
-// settleExportColumns comes before anything is recorded, because a list of all orders may pass for one of refunds.
+// settleExportColumns raises the doubts about an export's columns and amounts. It comes before anything is recorded,
+// because a list of all orders could be mistaken for a list of refunds.
 func (s *Session) settleExportColumns(ctx context.Context, export seed.Report) error {
 	var findings []slips.Finding
 	var named []string
@@ -103,7 +104,8 @@ func (s *Session) settleExportColumns(ctx context.Context, export seed.Report) e
 			}
 		}
 	}
-	// Release 0.7.0 asked only about an export with new effects, so its doubt stops no other run.
+	// Release 0.7.0 has raised the doubt about a column only for an export with new effects. Any other export gets a
+	// different doubt in its place, which stops only a file with strict = "all".
 	switch {
 	case export.New+export.Settled > 0:
 		doubt(slips.ExportColumn, export.Splitting)
@@ -128,7 +130,8 @@ const (
 	exportAmount  slips.Name = "doubt:export-amount"
 )
 
-// settleOtherExports comes before anything is recorded too, so that the earlier export can be taken back alone.
+// settleOtherExports raises a doubt if an earlier export has recorded lines that this one lacks. It comes before
+// anything is recorded, so that the earlier export can still be taken back alone.
 func (s *Session) settleOtherExports(ctx context.Context, export seed.Report) error {
 	var findings []slips.Finding
 	for _, lacking := range export.Unconfirmed {

@@ -64,7 +64,8 @@ func (s *Session) StopUntilRunner(command string) error {
 	}, s.Role.Name)
 }
 
-// StopAtRestore comes before an approval, because the ledger would refuse each call, and the run would wait for good.
+// StopAtRestore ends a run on a database that was restored and not yet recovered. It comes before the approval, because
+// the ledger would refuse each call, and the run would wait for good.
 func (s *Session) StopAtRestore(context.Context) error {
 	return s.Stop(needs.Restore, 0, "reprise recover", text.Text{
 		"The database was restored or failed over, so it may not know what was sent last. Nothing was sent. Say what is " +
@@ -136,7 +137,8 @@ func (s *Session) end(ctx context.Context, err error) error {
 	return cmp.Or(err, s.Exit())
 }
 
-// SayComplete ends a repair. So that nobody takes that for an all-clear, it also says if the status has findings.
+// SayComplete says that a repair is complete. It also says if the status has open findings, so that nobody takes the
+// line for an all-clear.
 func (s *Session) SayComplete(ctx context.Context) {
 	said := s.Out.S(text.Text{
 		"The repair is complete. Nothing in it needs a person.", "O reparo está completo. Nada nele precisa de uma pessoa.",

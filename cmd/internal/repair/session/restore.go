@@ -12,7 +12,8 @@ import (
 const recentRecoverySQL = `
 	select max(criado_em) from efeito_revisao where decisao = 'recuperar' and criado_em > now() - interval '30 days'`
 
-// ForgottenRuns takes the time of [Session.RecoveryAgainstNothingSent], and the kinds or steps that may be repeated.
+// ForgottenRuns is the warning that a restore may have lost an earlier run. Its arguments are the time of
+// [Session.RecoveryAgainstNothingSent], and the kinds or steps that may be repeated.
 var ForgottenRuns = text.Text{
 	`"reprise recover" ran at %s, so the database has forgotten what ran after its backup. If this repair ran then, ` +
 		"--nothing-sent is wrong and repeats %s. In that case give the provider's export with --sent FILE, as " +

@@ -41,7 +41,8 @@ func (s *Session) SeedOptions() (o seed.Options, err error) {
 	return o, err
 }
 
-// SeedScope records what the files have. If it cannot, nobody may approve an earlier plan without learning of that.
+// SeedScope records in the ledger what the files of --sent show as sent. If that fails, it marks the repair's earlier
+// plans, so that nobody approves one without learning of the export.
 func (s *Session) SeedScope(ctx context.Context, scope replay.Scope) error {
 	err := s.recordExport(ctx, scope)
 	isInterruptedEarly := ctx.Err() != nil && !s.exportShowsSentEffects()
@@ -51,8 +52,8 @@ func (s *Session) SeedScope(ctx context.Context, scope replay.Scope) error {
 	return err
 }
 
-// recordExport counts first, because a ledger with a part of an export looks seeded to a
-// later run that lacks --sent, and because nothing may be recorded while a question is open.
+// recordExport reads the files once to count, and then again to record. Nothing may be recorded while a question is
+// open, and a ledger with only a part of an export would look seeded to a later run that lacks --sent.
 func (s *Session) recordExport(ctx context.Context, scope replay.Scope) error {
 	o, err := s.SeedOptions()
 	if err != nil {
@@ -77,7 +78,8 @@ func (s *Session) recordExport(ctx context.Context, scope replay.Scope) error {
 	}
 	s.Heading(text.Text{"Sent before", "Enviado antes"})
 	hasNews := found.New+found.Settled+found.Amended+found.Reviews()+found.Receipts+found.Doubted > 0
-	// An earlier run has shown these files. Their account is repeated only for a person who must answer a doubt.
+	// If an earlier run has shown these files, their counts are printed again only for a person who must answer a
+	// doubt.
 	isRepeated := !hasNews && found.Known > 0 && (s.Yes || s.isExportApproved()) && !s.Verbose
 	if !isRepeated {
 		s.Out.SeedLogs(*found)
@@ -160,7 +162,8 @@ func (s *Session) refuseFlawedExport(o seed.Options, found seed.Report, err erro
 	}, strings.Join(s.Sent, ", "))
 }
 
-// seedByHand returns the command that only counts the same files, or "" if it would need more than their meanings.
+// seedByHand returns the "ledger seed" command that only counts the same files. It returns "" for a repair file, or if
+// the command would need other flags than those for the meanings of columns.
 func (s *Session) seedByHand(o seed.Options) string {
 	if o.Scope.IsOfRepairFile() || s.Reading != (flags.Export{}) {
 		return ""
@@ -233,8 +236,9 @@ func (s *Session) isExportApproved() bool {
 	return slices.Contains(s.ApprovedExports, s.DigestOfExport())
 }
 
-// guardResends is for a resend that the export may show as sent. A complete export only makes that likelier, so
-// --sent-is-complete is no answer to it. A repair file stops if the message matches.
+// guardResends warns if the export may show an effect as sent that a reviewer has released for a resend. A complete
+// export only makes that likelier, so --sent-is-complete does not silence it. A repair file stops if a line of the
+// export matches the effect.
 func (s *Session) guardResends(found seed.Report, scope replay.Scope) error {
 	isStopped := s.matchesResend(found) && scope.IsOfRepairFile()
 	if isStopped || s.IsSentComplete {
@@ -253,7 +257,8 @@ func (s *Session) guardResends(found seed.Report, scope replay.Scope) error {
 	}, sheet.SomeKeys(found.Keys, found.Left+found.Differ))
 }
 
-// MayLackSeed reports whether this run has no files, after one that may have recorded only a part of them.
+// MayLackSeed reports whether this run has no --sent, although an earlier run may have recorded only a part of its
+// files.
 func (s *Session) MayLackSeed(ctx context.Context) (bool, error) {
 	if len(s.Sent) > 0 {
 		return false, nil
@@ -261,7 +266,8 @@ func (s *Session) MayLackSeed(ctx context.Context) (bool, error) {
 	return repair.MayLackSeed(ctx, s.Pool, s.Name)
 }
 
-// StopAtOpenSeed takes the command for those files, or "" if this one takes them.
+// StopAtOpenSeed ends a run after an earlier one may have recorded only a part of its files. next is the command that
+// records them, or "" if this command can take them with --sent.
 func (s *Session) StopAtOpenSeed(next string) error {
 	return s.Stop(needs.InterruptedSeed, 0, next, text.Text{
 		"An earlier run may have recorded only a part of its files. Give them again with --sent.",

@@ -57,19 +57,20 @@ type Session struct {
 	Report Report
 	// Name is that of the repair, or of the part that it works on. Its simulations are named after it.
 	Name string
-	// IsOfFile says that no runner goes on with an interrupted apply, because it lacks the file.
+	// IsOfFile says that the repair is that of a file. No runner goes on with its interrupted apply, because runners do
+	// not have the file.
 	IsOfFile bool
 	// Strictness is that of the file.
 	Strictness slips.Strictness
 
 	// shownPlan is the simulation that this run has shown last.
 	shownPlan string
-	// NoteUnreadExport may be nil. It is called once an export shows effects that the ledger lacks, and before any
-	// question about it, at which the process may be killed.
+	// NoteUnreadExport may be nil. It is called once an export shows effects that the ledger lacks. That is before any
+	// question about the export, because the process may be killed while it waits for an answer.
 	NoteUnreadExport func(context.Context) error
-	// EachSkipped is nil unless the file has reads.
+	// EachSkipped visits the values of the rows that a read has skipped. It is nil unless the file has reads.
 	EachSkipped func(ctx context.Context, visit func(values []byte)) error
-	// NumbersToSend is nil except for a repair file.
+	// NumbersToSend returns the numbers that a step would send for a content. It is nil except for a repair file.
 	NumbersToSend func(ctx context.Context, key string, content []byte) facts.Sums
 	// ApprovedExports has the digests of the exports about which a person has answered all questions, for these rows.
 	ApprovedExports []string
@@ -130,7 +131,7 @@ func (s *Session) CheckCommonFlags() error {
 	return cmp.Or(s.checkAccepted(), flags.CheckMeanings(s.Meanings, sentIfFlag))
 }
 
-// sentIfFlag is the seed's --sent, which in a repair names the files.
+// sentIfFlag is the name that a repair has for the flag --sent of "ledger seed". Its own --sent names the files.
 const sentIfFlag = "--sent-if"
 
 // MayAct reports whether questions get an answer.
@@ -156,7 +157,7 @@ func (s *Session) Confirm(ctx context.Context, declined exit.Silent, question te
 	return declined
 }
 
-// Heading begins a step.
+// Heading prints the title of the next part of the output.
 func (s *Session) Heading(title text.Text, args ...any) {
 	if s.Verbose || s.IsLaidOut() {
 		s.Out.Line(text.Text{})

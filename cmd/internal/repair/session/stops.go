@@ -27,7 +27,7 @@ const (
 	noteStopsSQL = `
 		update reparo_plano set paradas = @stops::jsonb
 		where simulacao_id = @plan and not exists (select from reprocessamento where simulacao_id = @plan)`
-	// stopOpenPlansSQL also takes the plans of a file's canary.
+	// stopOpenPlansSQL adds a stop to each plan of a repair that has no apply, including the plans of a file's canary.
 	stopOpenPlansSQL = `
 		update reparo_plano plan set paradas = paradas || @stops::jsonb
 		where reparo in (@name, @name || '.canary') and not paradas @> @stops::jsonb

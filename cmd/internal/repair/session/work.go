@@ -53,7 +53,8 @@ func (s *Session) Work(ctx context.Context, one replay.Replay) (replay.Replay, e
 	}
 }
 
-// ProgressLine calls a replay of a repair file by the repair's name, because its own means nothing to a reader.
+// ProgressLine returns the line that shows a replay's progress. For a repair file it has the repair's name, because the
+// replay's id means nothing to a reader.
 func (s *Session) ProgressLine(progress replay.Progress) string {
 	if s.IsOfFile && !s.Verbose {
 		progress.Replay.ID = progress.Replay.Handler
@@ -65,7 +66,8 @@ func (s *Session) Cancel(ctx context.Context, id string) error {
 	return s.Noted(ctx, func() error { _, err := s.Opened.Cancel(ctx, id); return err })
 }
 
-// IsInUse reports whether another process may be at work on a replay, so that its open calls are no crash's.
+// IsInUse reports whether another process may be at work on a replay. Its open calls are then under way, and not left
+// by a crash.
 func IsInUse(one replay.Replay) bool { return one.Holder != "" && !process.IsDead(one.Holder) }
 
 func (s *Session) TellOfOpenCalls(apply replay.Replay, reserved repair.Reservations) {

@@ -29,10 +29,11 @@ type Asker struct {
 	// leftAlone has the groups that a person has left as they are, so that a later round does not ask again.
 	leftAlone map[string]bool
 
-	// These belong to one round.
+	// answers and hasHeading are reset at each call of [Asker.Ask].
 	answers    Answers
 	hasHeading bool
-	// isDecided has the keys of the effects, because a list may settle those of several groups.
+	// isDecided has the keys of the effects that are decided, because one list of a provider may settle effects of
+	// several groups.
 	isDecided map[string]bool
 }
 
@@ -57,8 +58,9 @@ func NewAsker(printer *show.Printer) *Asker {
 	return &Asker{show: printer, session: printer.Session, leftAlone: map[string]bool{}}
 }
 
-// Ask goes through the run's needs. A round of an undo can send only the steps of undos, and any other round only the
-// others, so it asks about those alone. An undo or a redo has to come first, so such an answer ends the questions.
+// Ask asks about the run's needs. An undo can send only the steps of undos, and any other run only the other steps, so
+// it asks only about the steps that this run can send. An answer that begins an undo or a redo ends the questions,
+// because that work has to come first.
 func (a *Asker) Ask(ctx context.Context, isUndo bool) (Answers, error) {
 	a.answers = Answers{}
 	a.hasHeading = false

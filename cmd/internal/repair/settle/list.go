@@ -72,7 +72,7 @@ func filesOf(preview match.Preview) []string {
 	return append([]string{preview.File}, preview.MoreFiles...)
 }
 
-// compare prints why a list cannot be used, if that is so.
+// compare matches a provider's list with the uncertain effects. If the list cannot be used, it prints why.
 func (a *Asker) compare(ctx context.Context, data service.Service, options match.Options, group *counts.Leftover) (
 	preview match.Preview, isUsable bool,
 ) {
@@ -117,6 +117,6 @@ func (a *Asker) decideByList(ctx context.Context, data service.Service, preview 
 	for _, effect := range ready {
 		decisions = append(decisions, effect.Decision(preview.File, note, app.Origin(a.session.Version)))
 	}
-	// The comparison has the guards of a list already.
+	// These decisions need no further guard, because the comparison has applied those for a list already.
 	return a.record(ctx, data, decisions, func(ledger.Decision) (refusal, err error) { return nil, nil })
 }

@@ -48,7 +48,8 @@ func (a *Asker) askAboutRows(ctx context.Context, need needs.Need) error {
 		choices = append(choices, takeToday)
 	}
 	chosen, _, err := a.choose(ctx, choices, text.Text{})
-	// A person who says no to the plan of an undo or a redo has left the rows too.
+	// The rows count as left alone whatever the answer is. Otherwise a person who says no to the plan of an undo or a
+	// redo would be asked again.
 	a.leftAlone[identityOfRows(need)] = true
 	switch chosen {
 	case callRight:

@@ -32,7 +32,8 @@ var (
 	}
 )
 
-// isVerdict reports whether a hurried person has typed an answer to the question before.
+// isVerdict reports whether a text is an answer to an earlier question, which a hurried person may type in the place of
+// a receipt.
 func isVerdict(typed string) bool {
 	for offered := range verdicts {
 		if offered.isTypedAs(typed) {
@@ -205,7 +206,8 @@ func (a *Asker) record(ctx context.Context, data service.Service, decisions []le
 			line.Done()
 			return err
 		}
-		// An effect that somebody else has decided meanwhile has to be counted anew too.
+		// If somebody else has decided the effect meanwhile, that counts as a new decision too, so that the run counts
+		// again.
 		isOutdated := errors.Is(refusal, ledger.ErrStale) || errors.Is(refusal, ledger.ErrNotUncertain)
 		a.isDecided[decision.Key] = refusal == nil || isOutdated
 		a.answers.HasDecisions = a.answers.HasDecisions || isOutdated || (refusal == nil && !record.Requested)

@@ -45,7 +45,8 @@ func (r *Printer) adviceFor(need needs.Need) text.Text {
 	add := func(english, portuguese string) {
 		advice = text.Text{advice[0] + " " + english, advice[1] + " " + portuguese}
 	}
-	// Another run ends these. The same command line would not, if it is limited to other rows or sends nothing at all.
+	// These needs end with another run. Repeating this command line would not end them if it is limited to other rows,
+	// or sends nothing at all.
 	awaitsRun := slices.Contains([]needs.Kind{needs.LeftRows, needs.NewRows, needs.Unfinished, needs.UntoldGroups},
 		need.Kind)
 	switch {
@@ -110,8 +111,8 @@ func (r *Printer) nextCommand(need needs.Need) string {
 	return ""
 }
 
-// waysFor returns the answers that can work for the named rows of a standing. Each command has the ids for which it
-// does.
+// waysFor returns the answers that can work for the named rows of a standing. Each command has the ids of the rows for
+// which that answer works.
 func (r *Printer) waysFor(survey *proof.Survey, standing account.Standing) (ways []needs.Way) {
 	add := func(flag string, rows *repair.Keys, what text.Text) {
 		if rows == nil {

@@ -20,7 +20,8 @@ import (
 func (p *Plan) PrintCanary(results []counts.Result, isAgreed bool) {
 	p.Printer.Report.Canary = append(p.Printer.Report.Canary, results...)
 	isUnusual := func(result counts.Result) bool { return result.Outcome != rowstore.Done }
-	// A person who is asked reads every answer. Otherwise one of each step stands for a canary that went well.
+	// A person who is asked next sees every answer. Otherwise, if the canary went well, one answer of each step is
+	// enough.
 	isBrief := !p.Session.Verbose && (p.Session.Yes || isAgreed) && !slices.ContainsFunc(results, isUnusual)
 	title := p.Session.Out.S(text.Text{"Canary", "Canário"})
 	if p.Printer.IsUndo {
@@ -92,7 +93,8 @@ func ledgerKind(key string) string {
 	return kind
 }
 
-// describeChange names the changed members of a JSON object, because its beginning may be the same or look like a loss.
+// describeChange says how a column's value has changed. For a JSON object it names the changed members, because a cell
+// shows only the object's beginning, which may be the same as before, or look as if members were lost.
 func describeChange(name string, before, after gjson.Result) (said []string) {
 	if !before.IsObject() || !after.IsObject() {
 		return []string{name + " " + cmp.Or(AsCell(before), text.None) + " → " + cmp.Or(AsCell(after), text.None)}

@@ -15,7 +15,7 @@ import (
 
 const noteFlag = " --note TEXT"
 
-// commandsFor also returns how many of the group's effects the commands select.
+// commandsFor returns the commands that settle a group, and how many of the group's effects they select.
 func (r *Printer) commandsFor(need needs.Need, group *counts.Leftover, open needs.List) (
 	commands []string, selected int64,
 ) {
@@ -56,7 +56,8 @@ func selectRefusals(group *counts.Leftover, rivals []*counts.Leftover) (selectio
 		return other.Cause == group.Cause || (other.HasSeveralCauses && other.Resend != group.Resend)
 	}
 	hasOwnCause := group.Cause != "" && !group.HasSeveralCauses && !slices.ContainsFunc(rivals, mayHaveSameCause)
-	// The filters leave out a refusal that is no longer owed, so such a group goes by its keys.
+	// The filters of "reprise review" leave out a refusal that is no longer owed. So a group whose resend would not
+	// leave is selected by its keys.
 	takesFilters := group.Count > 1 && group.Resend == counts.Leaves && group.Reason != "" && !group.IsOfSomeRows
 	switch {
 	case takesFilters && len(rivals) == 0:
@@ -72,7 +73,8 @@ func selectRefusals(group *counts.Leftover, rivals []*counts.Leftover) (selectio
 }
 
 func commandsForUncertain(group *counts.Leftover, rivals []*counts.Leftover) (commands []string, selected int64) {
-	// The list would show the message that has failed, which settles nothing.
+	// Matching with the provider's list is not offered for an effect that has failed later. The list would show the
+	// failed message, which settles nothing.
 	hasFailedLater := sheet.IsLateFailure(group.Reason) || group.Reason == sheet.FailedReceipt
 	if !hasFailedLater && (group.Step == nil || !group.Step.IsStatement()) {
 		commands = append(commands, "reprise review match FILE --apply"+noteFlag)
@@ -92,7 +94,8 @@ func commandsForUncertain(group *counts.Leftover, rivals []*counts.Leftover) (co
 	return commands, selected
 }
 
-// selectUncertain returns no filters if only the first key can stand for the group.
+// selectUncertain returns the flags that select a group of uncertain effects, and how many they select. If no flags
+// fit, it returns "", and the command names only the group's first key.
 func selectUncertain(group *counts.Leftover, rivals []*counts.Leftover) (filters string, selected int64) {
 	var excluded []string
 	var rivalEffects int64
@@ -113,7 +116,7 @@ func selectUncertain(group *counts.Leftover, rivals []*counts.Leftover) (filters
 	return "", 1
 }
 
-// canBeSearched is false if a key has a sign that a search reads as its own.
+// canBeSearched reports whether some keys can be given to --search, in which "|" and spaces have a meaning.
 func canBeSearched(keys []string) bool {
 	return !slices.ContainsFunc(keys, func(key string) bool { return strings.Contains(key, "|") || len(strings.Fields(key)) != 1 })
 }

@@ -50,7 +50,8 @@ func (r *Printer) rowsOf(group *counts.Leftover) string {
 	return r.Session.Out.Say(text.Text{"rows %s", "linhas %s"}, said)
 }
 
-// nameOfKind also serves for a step that the file no longer has.
+// nameOfKind returns the name of a step or its undo. It needs only the kind, so it also serves for a step that the file
+// no longer has.
 func (r *Printer) nameOfKind(kind string) string {
 	name, isUndo := strings.CutSuffix(strings.TrimPrefix(kind, r.File.Name+"."), ".undo")
 	if isUndo {

@@ -19,7 +19,7 @@ import (
 const (
 	widestCell    = 32
 	widestRequest = 600
-	// A longer statement is printed as it is written.
+	// widestStatement is the length above which a statement is printed on its own lines, as it is written.
 	widestStatement = 100
 )
 
@@ -28,7 +28,7 @@ var (
 	labelStep = text.Text{"step", "passo"}
 )
 
-// Counted says a number of the list's rows or groups.
+// Counted returns a number with its noun, such as "3 rows" or "1 group", according to the plan's list.
 func (p *Plan) Counted(n int64) string {
 	if p.List == rowstore.Groups || p.List == rowstore.UndoOfGroups {
 		return p.Session.Out.Say(text.Text{"%s {group|groups}", "%s {grupo|grupos}"}, n)
@@ -94,7 +94,7 @@ func (p *Plan) PrintWork(ctx context.Context) error {
 	return nil
 }
 
-// title names the repair, and the list unless it is that of the rows. The id is for whoever asks for details.
+// title names the repair, and the list unless it is that of the rows. Under --verbose it is the plan's id.
 func (p *Plan) title() string {
 	out := p.Session.Out
 	name := p.Printer.File.Name
@@ -111,7 +111,8 @@ func (p *Plan) title() string {
 	return out.Say(text.Text{"for %s", "para %s"}, name)
 }
 
-// showExamples prints some rows and one request of each step, unless a person has agreed to just those before.
+// showExamples prints some rows and one request of each step, unless a person has agreed to the same file and rows
+// before.
 func (p *Plan) showExamples(ctx context.Context) error {
 	session := p.Session
 	if p.WasAgreedBefore && !session.Verbose && !session.JSON {
@@ -236,7 +237,7 @@ func (p *Plan) showExampleRows() error {
 	var titles []text.Text
 	rows := make([][]any, len(p.Tally.Examples))
 	for _, column := range p.Printer.Planner.Columns {
-		// A title is a format, and a column's name is the team's text.
+		// The table reads a title as a format, so "%" and braces in a column's name have to be replaced.
 		title := strings.NewReplacer("%", "%%", "{", "(", "}", ")").Replace(text.CleanLine(column.Name))
 		titles = append(titles, text.Text{title, title})
 		for i, values := range p.Tally.Examples {

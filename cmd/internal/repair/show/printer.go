@@ -25,7 +25,7 @@ type Printer struct {
 	File    *file.File
 	Planner *planner.Repair
 	Report  FileReport
-	// These are what the command line asks for beside the repair itself.
+	// IsUndo, IsRedo, IsOfSomeRows and CallsRowsRight say what the command line asks for beside the repair itself.
 	IsUndo, IsRedo, IsOfSomeRows, CallsRowsRight bool
 }
 
@@ -37,7 +37,7 @@ type FileReport struct {
 	Steps   []*counts.StepCount `json:",omitempty"` // This and the next two are the proof.
 	Survey  *proof.Survey       `json:",omitempty"`
 	Account *account.Account    `json:",omitempty"`
-	// Reads is that of the plan, and Readings are today's for the rows of uncertain steps.
+	// Reads is the plan's count of the reads. Readings has what the reads say today of the rows with uncertain steps.
 	Reads    *counts.ReadCount       `json:",omitempty"`
 	Readings []handler.TodaysReading `json:",omitempty"`
 	// FailedQuotes are the steps that were done with a receipt which has failed since.
@@ -105,7 +105,7 @@ func (r *Printer) commandFor(flag string, ids []string) string {
 	return r.Command(words...)
 }
 
-// WithFile returns another command, for which the file is the configuration.
+// WithFile returns the line for a command other than "repair", with the repair file as its configuration.
 func (r *Printer) WithFile(command string) string {
 	command = "reprise --config " + console.ShellWord(r.File.Path) + " " + command
 	if main := r.Session.ConfigPath; main != "" {
@@ -114,8 +114,8 @@ func (r *Printer) WithFile(command string) string {
 	return command
 }
 
-// ApprovalWithout returns the command that leaves some rows or groups out. A list that is too long for it ends with a
-// word that the command refuses, so that nobody takes it for whole.
+// ApprovalWithout returns the command that approves the plan without some rows or groups. If there are too many to
+// list, it ends with "…", which the command refuses, so that nobody runs it with a part of the list.
 func (p *Plan) ApprovalWithout(keys repair.Keys, flags string) string {
 	approval := "replay approve " + p.ID + flags
 	for _, key := range keys.First {

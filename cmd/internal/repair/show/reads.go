@@ -65,7 +65,8 @@ func (r *Printer) showSkipped(reads counts.ReadCount) {
 	}
 }
 
-// showProofOfReads claims of the repaired rows only what was asked.
+// showProofOfReads prints how many repaired rows the provider confirms. It counts apart those that have left the query,
+// because the provider was not asked about them.
 func (r *Printer) showProofOfReads(survey *proof.Survey) {
 	r.showSkipped(survey.Reads)
 	var said []string

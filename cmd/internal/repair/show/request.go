@@ -19,7 +19,8 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-// showRequest prints one effect of a step as it would leave. A receipt that is still to come stands there by its name.
+// showRequest prints one effect of a step as it would leave. A receipt that is still to come is shown as its name in
+// brackets.
 func (p *Plan) showRequest(ctx context.Context, step *file.Step, example counts.Example) {
 	future := map[string]string{}
 	if step.Provider.StoresKeys() {

@@ -39,7 +39,7 @@ func (r *Printer) PrintResult() error {
 		}
 		planned := ""
 		if sums := r.sums(count.Earlier); sums != "" {
-			// An earlier request may have made anything of these values.
+			// These are the sums of the planned values. The earlier file's request may have sent other amounts.
 			planned = out.Say(text.Text{"apart, as planned then: %s", "à parte, como planejado então: %s"}, sums)
 		}
 		rows = append(rows, []any{
@@ -173,7 +173,7 @@ func (r *Printer) withRequests(ofColumns string, sums facts.Sums) string {
 	return strings.TrimPrefix(ofColumns+"; "+ofRequests, "; ")
 }
 
-// sumsWithRanges adds the least and the greatest value, in which a single wrong row shows.
+// sumsWithRanges writes the totals, each with its least and greatest value, because a single wrong row shows in those.
 func (r *Printer) sumsWithRanges(sums []*counts.Sum) string {
 	return r.describeSums(sums, func(sum *counts.Sum) string {
 		switch least, greatest := sum.Range(); least {

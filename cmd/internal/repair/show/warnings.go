@@ -34,7 +34,8 @@ func (p *Plan) warnOfStandingSteps() {
 	}
 }
 
-// warnOfContracts names the contract that a known host lacks, and one that does not list a step's path.
+// warnOfContracts prints the advice on the contract of each read and step, as for a known host without "like", or for a
+// path that the contract does not list.
 func (p *Plan) warnOfContracts() {
 	warn := func(name string, advice error) {
 		if advice != nil {
@@ -49,8 +50,9 @@ func (p *Plan) warnOfContracts() {
 	}
 }
 
-// warnOfCutOffMembers stops no run, because release 0.7.0 has taken such answers. It speaks of all reads so far, since
-// one before a step or for the proof may be the first to meet such an answer.
+// warnOfCutOffMembers warns of paths that have led nowhere in some answer. It stops no run, because release 0.7.0 has
+// taken such answers. It covers all reads so far, since a read before a step or for the proof may be the first to meet
+// one.
 func (r *Printer) warnOfCutOffMembers() {
 	paths := r.Planner.Asker.CutOffMembers()
 	found := slips.Finding{Name: slips.AnswerMember, Example: strings.Join(paths, ", "), IsWarning: true}
@@ -59,7 +61,8 @@ func (r *Printer) warnOfCutOffMembers() {
 	}
 }
 
-// warnOfNumbers names the amounts that a request would get wrong. A statement refuses a null, and computes exactly.
+// warnOfNumbers names the amounts that a request would get wrong. Statements need no such warning, because they refuse
+// a null, and compute exactly.
 func (p *Plan) warnOfNumbers() {
 	for _, count := range p.Tally.Steps {
 		for _, sum := range count.ToDo {
