@@ -53,6 +53,8 @@ var judgedLayouts = []struct {
 	{name: "Adyen's two steps", layout: exportLayout{adyenLayout.head, func(r *bookedRefund) []string {
 		return append(adyenLayout.linesOf(r), r.line(r.bookedAt, r.amount(), "USD", "Refunded"))
 	}}},
+	{name: "Adyen's payments", layout: withBookings("Record Type", "Settled", "", ""), doubt: "Record Type=Settled"},
+	{name: "payments that are refunded in full", layout: withBookings("Type", "charge", "", ""), doubt: "Type=charge"},
 	{name: "failed", layout: stripeLayout, hasFault: true},
 	{name: "compound status", layout: withStatus("succeeded", "RefundFailed"), hasFault: true},
 	{name: "Adyen", layout: adyenLayout, hasFault: true},
@@ -173,6 +175,23 @@ func TestP1_Lines_AnotherRefundsFailureIsNotSure(t *testing.T) {
 			s.wantText(`select motivo from efeito_aplicado where estado = 'incerto'`, "pode-ter-falhado")
 		})
 	}
+}
+
+func TestP1_Lines_AnotherRefundsReversalIsNotSure(t *testing.T) {
+	s := newBookedShop(t)
+	s.sends(exitDone)
+	s.books.byHand(2, 502)
+	s.books.fails(2)
+	s.run(s.sentArgs(s.export(adyenLayout))...)
+	s.wantText(`select count(*)::text from efeito_aplicado where motivo = 'falhou-depois'`, "0")
+	s.wantEachRefundedOnce()
+}
+
+func TestP1_Lines_AStepMayTakePayments(t *testing.T) {
+	s := newBookedShop(t, `within = "7d"`, `sent = ["Type=charge"], within = "7d"`)
+	s.books.byHand(1, 501)
+	s.want(exitDone, s.sentArgs(s.export(withBookings("Type", "charge", "", "")))...)
+	s.wantEachRefundedOnce()
 }
 
 func TestP1_Lines_AToldAmountMayDiffer(t *testing.T) {

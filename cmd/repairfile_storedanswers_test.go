@@ -124,3 +124,71 @@ func TestP1_StoredAnswer_AbsenceKeepsTheKey(t *testing.T) {
 	s.wantKeys(3, 1)
 	s.wantKeys(4, 1)
 }
+
+// The ledger has no receipt of a request whose answer was lost, so only a list can tell it which one has failed.
+func TestP1_StoredAnswer_ALostAnswerWhoseRefundFails(t *testing.T) {
+	for name, showList := range map[string]func(s bookedShop){
+		"sent before": func(s bookedShop) { s.want(exitPartial, s.sentArgs(s.export(stripeLayout))...) },
+		"review": func(s bookedShop) {
+			wantPhrases(s.t, s.want(exitPartial, "review", "match", s.export(stripeLayout)).out, "before you resend")
+			s.wantText(`select count(*)::text from efeito_ocorrencia where tipo = 'falha-listada'`, "0")
+			s.want(exitPartial, "review", "match", s.export(stripeLayout), "--apply", "--note", "listed")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newBookedShop(t)
+			key := keyOfStep(3, "refund")
+			s.books.suffers(3, "lost")
+			s.sends(exitPartial)
+			failed := s.books.fails(3)
+			showList(s)
+			s.wantText(`select string_agg(resposta ->> 'recibo', ' ') from efeito_ocorrencia where tipo = 'falha-listada'`, failed)
+			s.endQuarantines()
+			wantPhrases(t, s.want(exitDone, "review", "decide", key, "resend", "--note", "failed").out, resendWorksFrom)
+			wantPhrases(t, s.sends(exitPartial), "failed receipt")
+			s.wantKeys(3, 1)
+			s.wantText(`select count(*)::text from orders where id = 3 and refund_id is null`, "1")
+
+			s.books.locked(func() { clear(s.books.stored) })
+			s.endQuarantines()
+			s.review("decide", key, "resend")
+			s.want(exitDone, s.sentArgs(s.export(stripeLayout))...)
+			s.wantEachRefundedOnce()
+		})
+	}
+}
+
+func TestP1_StoredAnswer_AListAfterTheResendShowsItsFailure(t *testing.T) {
+	s := newBookedShop(t)
+	key := keyOfStep(3, "refund")
+	s.books.suffers(3, "lost")
+	s.sends(exitPartial)
+	s.books.fails(3)
+	s.endQuarantines()
+	s.review("decide", key, "resend")
+	s.sends(exitDone)
+	s.exec(`update efeito_aplicado set tentativa_em = tentativa_em + interval '1 hour' where chave = '` + key + `'`)
+	s.want(exitPartial, s.sentArgs(s.export(stripeLayout))...)
+	s.review("resend", key)
+	s.want(exitDone, s.sentArgs(s.export(stripeLayout))...)
+	s.wantEachRefundedOnce()
+}
+
+func TestP1_StoredAnswer_AConfirmedRefundFailsToo(t *testing.T) {
+	s := newBookedShop(t)
+	key := keyOfStep(2, "refund")
+	s.sends(exitDone)
+	s.books.fails(2)
+	bySupport := s.books.byHand(2, 502)
+	s.want(exitPartial, s.sentArgs(s.export(stripeLayout))...)
+	s.wantText(`select motivo from efeito_aplicado where estado = 'incerto'`, "pode-ter-falhado")
+	s.review("decide", key, "confirm", "--receipt", bySupport.id)
+	s.want(exitDone, s.sentArgs(s.export(stripeLayout))...)
+	if receipts := s.exportedColumn("refund receipt"); !strings.Contains(receipts, bySupport.id) {
+		t.Errorf("the export has the receipts %s, and not %s", receipts, bySupport.id)
+	}
+
+	s.books.fails(2)
+	s.want(exitPartial, s.sentArgs(s.export(stripeLayout))...)
+	s.wantText(`select string_agg(chave, ' ') from efeito_aplicado where estado = 'incerto'`, key)
+}

@@ -143,6 +143,9 @@ func (m *matching) decide(ctx context.Context, data service.Service, note string
 	out := data.App.Sheet()
 	line := data.App.StatusLine()
 	defer line.Done()
+	if err := m.NoteFailures(ctx, data.App.Pool); err != nil {
+		return err
+	}
 	ready, _, _ := m.Decidable()
 	for i, effect := range ready {
 		record, err := data.Decide(ctx, effect.Decision(m.File, note, app.Origin(data.App.Version)))
@@ -174,6 +177,11 @@ func (m *matching) report(a *app.App) error {
 		}
 	case m.Applied:
 		m.printDecisions(out)
+	case len(m.FailedReceipts) > 0:
+		out.Line(text.Text{
+			"Nothing was recorded. Add --apply --note TEXT before you resend: the provider may answer with a receipt that has failed, and Reprise then knows it.",
+			"Nada foi registrado. Acrescente --apply --note TEXTO antes de reenviar: o provedor pode responder com um recibo que falhou, e o Reprise então o reconhece.",
+		})
 	case len(ready) > 0:
 		out.Line(text.Text{
 			"Nothing was decided. To do so, add --apply --note TEXT.", "Nada foi decidido. Para isso, acrescente --apply --note TEXTO.",

@@ -99,6 +99,7 @@ var vocabulary = map[Word]Words{
 
 	// Log entries of effects.
 	"falha-ambigua":      {"uncertain", "incerto"},
+	"falha-listada":      {"listed as failed", "listado como falho"},
 	"resposta-tardia":    {"late answer", "resposta tardia"},
 	"enviado-por-reparo": {"like a repair's step", "como um passo de reparo"},
 	"leituras":           {"row read again", "linha relida"},
@@ -373,8 +374,8 @@ var explanations = map[Word]Words{
 		"uma exportação mostra uma falha, mas houve uma correção; um reenvio repetiria o primeiro conteúdo, o errado",
 	},
 	"recibo-falhou": {
-		"the provider answered the resend with the receipt that has failed, so it did nothing new",
-		"o provedor respondeu ao reenvio com o recibo que falhou, e portanto nada fez de novo",
+		"the provider answered the resend with a receipt that has failed, so it did nothing new",
+		"o provedor respondeu ao reenvio com um recibo que falhou, e portanto nada fez de novo",
 	},
 	"exportacao-retirada": {
 		"an export had shown it as sent, and a person has taken that export back",

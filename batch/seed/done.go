@@ -35,6 +35,7 @@ const (
 			and exists (select from efeito_ocorrencia where chave = entry.chave and tipo = 'falhou-depois')) `
 
 	// An effect without an attempt matters only if it may have failed. Its event explains its message otherwise.
+	// A resend may have got a stored answer, so an export that ends before it may still tell of the effect.
 	// Corrections are in the log of their kind, and a retraction has the recipient of what it retracts.
 	doneSQL = `
 		declare semeadura_feitos no scroll cursor for
@@ -57,7 +58,7 @@ const (
 				coalesce(entry.tentativa_em, entry.primeira_tentativa_em,
 					case when entry.desfecho is null then entry.criado_em end, wanted.ocorrido_em) as sent_at) known
 		where known.content is not null and (` + awaitsResendSQL + `or` + countsAsSentSQL + `
-			and known.sent_at <= @ended::timestamptz + @skew::interval
+			and least(entry.primeira_tentativa_em, known.sent_at) <= @ended::timestamptz + @skew::interval
 			and (wanted.chave is not null or known.sent_at >= @began::timestamptz - @bounce::interval)
 			and (@has_failures::boolean or` + wasAttemptedSQL + `))`
 

@@ -61,6 +61,15 @@ const (
 		from (select chave, semelhanca, unnest(receipts) as receipt from semeadura_suspeito offset 0) suspect
 			join semeadura_indicio hint using (semelhanca, receipt)`
 
+	// otherSuccessSQL finds a message that nothing explains, and that may give the recipient what the failed one owed.
+	// Support may have sent it shortly before the attempt, and after the export that the repair has read.
+	otherSuccessSQL = ` exists (select from semeadura_indicio hint, semeadura_querido wanted
+		where hint.semelhanca = suspect.semelhanca and not hint.has_failed and wanted.chave = suspect.chave
+			and hint.saida between wanted.ocorrido_em - @skew::interval and suspect.sent_at
+			and not exists (select from semeadura_propria where n = hint.n)
+			and not exists (select from semeadura_juizo
+				where linha = hint.n and causa is null and querido <> wanted.n) offset 0) `
+
 	// laterSuccessSQL finds a message by which the application, or somebody by hand, may have made up for a failure.
 	laterSuccessSQL = ` exists (select from semeadura_indicio where semelhanca = suspect.semelhanca and not has_failed
 		and saida >= suspect.sent_at - @skew::interval offset 0) `
@@ -81,15 +90,22 @@ const (
 		where suspect.awaits_resend
 		on conflict do nothing`
 
+	// wasAskedAboutSQL holds for a failed message that a reviewer has had before them. An earlier release has not
+	// noted the receipt, so its question stands for all failures that were known by then.
+	wasAskedAboutSQL = ` exists (select from efeito_ocorrencia asked
+		where asked.chave = suspect.chave and asked.tipo = 'falhou-depois'
+			and (asked.resposta ->> 'recibo' = btrim(message.receipt, '"<>')
+				or not asked.resposta ? 'recibo' and message.saida <= suspect.known_failure)) `
+
 	// A resend that has got the same receipt again was swallowed by the provider, so it is no old news.
 	failedByReceiptSQL = `
 		insert into semeadura_reaberta
-		select suspect.chave, suspect.version, not` + laterSuccessSQL + `,
+		select suspect.chave, suspect.version, not` + laterSuccessSQL + `and not` + otherSuccessSQL + `,
 			greatest(message.saida,` + newestHintSQL + `), message.arquivo, message.linha, btrim(message.receipt, '"<>')
 		from semeadura_recibado paired join semeadura_suspeito suspect using (chave)
 			join semeadura_mensagem message using (n)
 		where message.outcome = 'failed' and not suspect.is_matched
-			and not (suspect.is_confirmed and message.saida <= suspect.known_failure)
+			and not (suspect.is_confirmed and` + wasAskedAboutSQL + `)
 		on conflict do nothing`
 
 	// rivalSQL holds if a message is in the span of another done effect.
@@ -108,7 +124,7 @@ const (
 		select suspect.chave, suspect.version,
 			failure.is_in_span and not failure.has_rival and line.leituras @> suspect.valores
 				and failure.saida >= date_trunc('second', suspect.sent_at) and @began <= suspect.sent_at + @skew::interval
-				and not` + hasOtherReceiptSQL + `and not` + laterSuccessSQL + `,
+				and not` + hasOtherReceiptSQL + `and not` + laterSuccessSQL + `and not` + otherSuccessSQL + `,
 			` + newestHintSQL + `, line.arquivo, line.linha
 		from semeadura_suspeito suspect
 			cross join lateral (
@@ -180,6 +196,7 @@ func (m *matcher) findFailures(ctx context.Context) (hasSuspects bool, err error
 		return false, err
 	}
 	err = m.execute(ctx,
+		`create index on semeadura_querido (chave)`, `create index on semeadura_juizo (linha)`,
 		madeUpForSQL, `delete from semeadura_suspeito where awaits_resend`,
 		byReceiptSQL, `analyze semeadura_recibado`,
 		`delete from semeadura_indicio where n in (select n from semeadura_recibado)`, failedByReceiptSQL,

@@ -110,7 +110,7 @@ func (m *matcher) run(ctx context.Context) error {
 	m.hasFailures = m.hasFailures || m.lines.hasReversals
 	for _, step := range []func(context.Context) error{
 		m.stageDone, m.join, m.doubtCutIDs, m.explainSkipped, m.stageMatches, m.compareAmounts,
-		m.giveAccount, m.conclude,
+		m.stageListedFailures, m.giveAccount, m.conclude,
 	} {
 		if err := step(ctx); err != nil {
 			return err

@@ -110,6 +110,8 @@ type Report struct {
 	// FailedLater and MayHaveFailed count the effects that were done, and that a failure in the files puts in review.
 	FailedLater   int64 `json:"failed_later,omitempty"`
 	MayHaveFailed int64 `json:"may_have_failed,omitempty"`
+	// FailedReceipts counts the receipts of failed messages that may be those of open effects, and are new to the ledger.
+	FailedReceipts int64 `json:"failed_receipts,omitempty"`
 	// Contradicted counts the effects in review whose key has a sent line, and a failed one after it.
 	Contradicted int64 `json:"contradicted,omitempty"`
 
@@ -117,7 +119,7 @@ type Report struct {
 	Unclear []mapping.UnclearColumn `json:"unclear_columns,omitempty"`
 	// Splitting are the columns that part the sent lines by a few words, which may or may not be outcomes.
 	Splitting []mapping.UnclearColumn `json:"splitting_columns,omitempty"`
-	// Failing are the columns in which some of the sent lines have a word such as "PayoutFailed".
+	// Failing are the columns in which some of the sent lines have a word such as "PayoutFailed", or are payments.
 	Failing []mapping.UnclearColumn `json:"failing_columns,omitempty"`
 
 	// Overrecorded are the files whose unsent lines an earlier seed has recorded as sent.
@@ -344,6 +346,11 @@ func (o *Options) register(ctx context.Context, pool *pgxpool.Pool, s *stage, re
 }
 
 func (o *Options) write(ctx context.Context, pool *pgxpool.Pool, s *stage, report *Report) error {
+	if o.Apply {
+		if err := s.noteListedFailures(ctx, pool); err != nil {
+			return err
+		}
+	}
 	if s.rows == 0 && report.Reviews() == 0 && o.Unknown == nil {
 		return nil
 	}

@@ -36,6 +36,7 @@ const (
 			chave text primary key, version timestamptz, is_sure boolean, saida timestamptz, arquivo bigint,
 			linha bigint, recibo text
 		) on commit drop;
+		create temporary table semeadura_listada (chave text, recibo text, primary key (chave, recibo)) on commit drop;
 		create temporary table semeadura_incerta (
 			chave text primary key, evento_id text not null, tipo_efeito text not null, causa text not null,
 			arquivo bigint not null, linha bigint not null

@@ -49,8 +49,8 @@ var reservationFactsSQL = `
 	select event.posicao as position, coalesce(event.tipo, '') as event_type,
 		coalesce(case when asked.execution <> 'ao-vivo' then efeito_detido(asked.execution, asked.key) end, '')
 			as apply_state,
-		(select tipo = 'nao-enviado' from efeito_ocorrencia where chave = asked.key order by id desc limit 1)
-			is true as was_put_off,
+		(select tipo = 'nao-enviado' from efeito_ocorrencia where chave = asked.key and tipo <> 'falha-listada'
+			order by id desc limit 1) is true as was_put_off,
 		` + binding.OfResendSQL("asked.key") + ` as resent_under,
 		(select conteudo::text from efeito_aplicado where chave = asked.key and exists (
 			select from efeito_revisao where chave = asked.key and decisao = 'reenviar' and motivo_antes = 'devido'))

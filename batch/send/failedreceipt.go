@@ -5,8 +5,10 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/ledger"
@@ -18,18 +20,24 @@ import (
 // reasonFailedReceipt leaves an effect to a reviewer. The ledger neither retries it nor looks it up.
 const reasonFailedReceipt = "recibo-falhou"
 
-const failedAnswersSQL = `
-	select (resposta -> 'resposta')::text from efeito_ocorrencia
-	where chave = $1 and tipo = 'falhou-depois' and resposta ? 'resposta'`
+// failedReceiptsSQL returns each failure with the answer that the effect had then, and the receipt of the failed line.
+const failedReceiptsSQL = `
+	select (resposta -> 'resposta')::text, coalesce(resposta ->> 'recibo', '') from efeito_ocorrencia
+	where chave = $1 and tipo in ('falhou-depois', 'falha-listada')`
+
+type knownFailure struct {
+	Answer        []byte
+	ListedReceipt string
+}
 
 // callUnlessRepeated makes one request, and takes no success whose receipt has failed.
 func (s *Sender) callUnlessRepeated(ctx context.Context, call *effectCall, attempt ledger.Attempt,
 ) (json.RawMessage, error) {
 	provider, hasReceipts := s.Providers[call.task.rule.Provider].(referringProvider)
-	if !attempt.RefusedBefore || !hasReceipts {
+	if isFirstRequest := !attempt.RefusedBefore && attempt.Number <= 1; isFirstRequest || !hasReceipts {
 		return call.tryOnce(ctx, attempt)
 	}
-	failures, err := db.Collect(ctx, s.Pool, pgx.RowTo[[]byte], failedAnswersSQL, attempt.Key)
+	failures, err := db.Collect(ctx, s.Pool, pgx.RowToStructByPos[knownFailure], failedReceiptsSQL, attempt.Key)
 	if err != nil {
 		return nil, &ledger.NotSentError{Err: fmt.Errorf("read the failed receipts: %w", err), Wait: true}
 	}
@@ -40,8 +48,11 @@ func (s *Sender) callUnlessRepeated(ctx context.Context, call *effectCall, attem
 	_, receipt := provider.ReadStored(answer)
 	// Some files name a word as the receipt, such as "queued". Every new message has that too.
 	isOfOneMessage := bytes.ContainsAny(receipt, "0123456789_-")
+	asListed := strings.Trim(gjson.ParseBytes(receipt).String(), "<>")
 	for _, failure := range failures {
-		if _, failedReceipt := provider.ReadStored(failure); isOfOneMessage && bytes.Equal(receipt, failedReceipt) {
+		_, failedReceipt := provider.ReadStored(failure.Answer)
+		hasFailed := bytes.Equal(receipt, failedReceipt) || asListed == failure.ListedReceipt
+		if isOfOneMessage && hasFailed {
 			return nil, &ledger.AmbiguousError{Reason: reasonFailedReceipt, Answer: answer}
 		}
 	}

@@ -169,8 +169,8 @@ var table = []slip{
 	},
 	{
 		"doubt:export-outcome", StrictAll,
-		"a column of the export may show that some lines have failed, and all count as sent; name those with --not-sent COLUMN=VALUE",
-		"uma coluna da exportação pode mostrar que algumas linhas falharam, e todas contam como enviadas; indique-as com --not-sent COLUNA=VALOR",
+		"a column of the export may show that some lines have failed or are payments, and all count as sent; name those with --not-sent COLUMN=VALUE",
+		"uma coluna da exportação pode mostrar que algumas linhas falharam ou são pagamentos, e todas contam como enviadas; indique-as com --not-sent COLUNA=VALOR",
 	},
 	{
 		"doubt:export-amount", StrictAll,

@@ -60,3 +60,18 @@ revoke execute on function ESQUEMA.semeadura_reabre(bigint, json, jsonb) from pu
 
 reset check_function_bodies;
 -- End of the copies.
+
+-- Whoever may decide may note the failures of a list, without a new run of reprise roles.
+do $$
+declare
+    papel text;
+begin
+    for papel in
+        select quote_ident(pg_get_userbyid(a.grantee))
+        from pg_proc p, aclexplode(p.proacl) a
+        where p.oid = 'ESQUEMA.efeito_consulta(text[], text[])'::regprocedure and a.grantee not in (0, p.proowner)
+    loop
+        execute format('grant execute on function ESQUEMA.efeito_falha_listada(text[], text[]) to %s', papel);
+    end loop;
+end
+$$;

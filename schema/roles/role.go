@@ -75,7 +75,7 @@ var (
 		"efeito_recusa(text, text, text, timestamptz, boolean, text, text)",
 		"efeito_desfaz(bigint, text, text)",
 		"efeito_recibo(text, jsonb, text, text)",
-		"efeito_consulta(text[], text[])",
+		"efeito_consulta(text[], text[])", "efeito_falha_listada(text[], text[])",
 		"reparo_corrige(text, text, jsonb)",
 		"efeito_duvida_abre(timestamptz, timestamptz, text[], text[])",
 		"efeito_duvida_marca(timestamptz, bigint, timestamptz, text[], text[], int)",

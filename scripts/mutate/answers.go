@@ -8,11 +8,13 @@ const (
 	answerDoubts    = "../cmd/internal/repair/session/doubts.go"
 	answerArrivals  = "../batch/match/outcomes.go"
 	answerCompounds = "../batch/importer/mapping/member.go"
+	answerPayments  = "../batch/importer/mapping/outcomes.go"
 )
 
 // answerFiles are tested through the commands.
 var answerFiles = []string{
 	answerKeys, answerReceipts, answerAmounts, answerFailures, answerDoubts, answerArrivals, answerCompounds,
+	answerPayments,
 }
 
 var providersAnswers = []mutant{
@@ -20,12 +22,16 @@ var providersAnswers = []mutant{
 	{"answer: a failed receipt spends its key", answerKeys, "h.Failures++", ""},
 	{"answer: a replayed refusal spends its key", answerKeys, "case one.Kind == replayedRefusal, ", "case "},
 	{"answer: a refusal ends no doubt", answerKeys, "refusal && !h.MayHaveActed:", "refusal:"},
-	{"answer: a failed receipt is not done", answerReceipts, "isOfOneMessage && bytes", "false && isOfOneMessage && bytes"},
-	{"answer: a word is no receipt", answerReceipts, "isOfOneMessage && bytes", "(true || isOfOneMessage) && bytes"},
+	{"answer: a failed receipt is not done", answerReceipts, "isOfOneMessage && has", "false && isOfOneMessage && has"},
+	{"answer: a word is no receipt", answerReceipts, "isOfOneMessage && has", "(true || isOfOneMessage) && has"},
+	{"answer: a listed receipt is not done", answerReceipts, "|| asListed ==", "|| false && asListed =="},
 	{"answer: an amount has the usual unit", answerAmounts, "return len(lines) == 0 ||", "return true ||"},
 	{"answer: an amount has its currency", answerAmounts, "if hasOtherCurrency ||", "if false && hasOtherCurrency ||"},
 	{"answer: a price is no amount", answerAmounts, " && !name.isPrice", ""},
 	{"answer: a failure has the amount", answerFailures, "set is_sure = false", "set is_sure = true"},
+	{"answer: support may have made up for it", exportFailures, "and not` + otherSuccessSQL + `,\n\t\t\tgreatest", "`+`,\n\t\t\tgreatest"},
+	{"answer: a new failure is asked about", exportFailures, "suspect.is_confirmed and` + wasAskedAboutSQL", "suspect.is_confirmed or` + wasAskedAboutSQL"},
+	{"answer: a payment is named", answerPayments, " || c.hasPayments()", ""},
 	{"answer: a word of failure is named", answerDoubts, "doubt(exportOutcome, export.Failing)", ""},
 	{"answer: other amounts leave a strict step unclear", answerArrivals, `doubt != "" && v.of.isAllStrict`, "false"},
 	{"answer: Adyen's record type tells a failure", answerCompounds, "(m.stem == recordType || (", "(("},

@@ -179,18 +179,32 @@ func (o *Outcomes) Unclear() (unclear []UnclearColumn, err error) {
 // Splitting returns the columns that part the sent lines by a few words, by zeros or by signs, which nobody has
 // explained. The usual meanings of a status do not hold once a person has had to call another of its values sent.
 func (o *Outcomes) Splitting() (splitting []UnclearColumn) {
-	return o.columnsThatSplit(func(values *outcome.Tally) bool {
-		return values.HasFewWords() || values.HasSomeZeros() || values.HasBothSigns()
+	return o.columnsThatSplit(func(c *seedColumn) bool {
+		return c.counted.HasFewWords() || c.counted.HasSomeZeros() || c.counted.HasBothSigns()
 	})
 }
 
 // Failing returns the columns that nobody has explained, and in which some sent lines have a word such as
-// "PayoutFailed".
+// "PayoutFailed", or are booked as payments.
 func (o *Outcomes) Failing() []UnclearColumn {
-	return o.columnsThatSplit((*outcome.Tally).HasCompoundFailures)
+	return o.columnsThatSplit(func(c *seedColumn) bool { return c.counted.HasCompoundFailures() || c.hasPayments() })
 }
 
-func (o *Outcomes) columnsThatSplit(splits func(*outcome.Tally) bool) (splitting []UnclearColumn) {
+// paymentWords has the words with which Adyen's and Stripe's reports book a payment, by the stem of their column.
+var paymentWords = map[string][]string{
+	recordType:          {"Received", "Authorised", "SentForSettle", "Settled"},
+	"type":              {"charge", "payment"},
+	"reportingcategory": {"charge"},
+}
+
+// hasPayments reports whether a line that counts as sent is a payment. A payment has the charge and the amount of its
+// full refund, so nothing else tells a list of payments from one of refunds.
+func (c *seedColumn) hasPayments() bool {
+	words := paymentWords[heading.Stem(c.path)]
+	return slices.ContainsFunc(c.counted.Groups(), func(group outcome.Group) bool { return slices.Contains(words, group.Value) })
+}
+
+func (o *Outcomes) columnsThatSplit(splits func(*seedColumn) bool) (splitting []UnclearColumn) {
 	for _, name := range slices.Sorted(maps.Keys(o.columns)) {
 		c := o.columns[name]
 		isUnnamed := func(group outcome.Group) bool {
@@ -198,7 +212,7 @@ func (o *Outcomes) columnsThatSplit(splits func(*outcome.Tally) bool) (splitting
 		}
 		isUsualStatus := c.isStatus && c.sayings.allAre(notSent)
 		groups := c.counted.Groups()
-		if splits(&c.counted) && !isUsualStatus && slices.ContainsFunc(groups, isUnnamed) {
+		if splits(c) && !isUsualStatus && slices.ContainsFunc(groups, isUnnamed) {
 			splitting = append(splitting, unclearColumn(c.path, groups))
 		}
 	}

@@ -174,8 +174,8 @@ func (s Sheet) OtherAmounts(log *seed.LogReport) string {
 func (s Sheet) LineWarnings(report seed.Report) (warnings []string) {
 	for _, column := range report.Failing {
 		warnings = append(warnings, s.Say(text.Text{
-			"some lines may have failed, and count as sent: %s. Name those with --not-sent COLUMN=VALUE",
-			"algumas linhas podem ter falhado, e contam como enviadas: %s. Indique-as com --not-sent COLUNA=VALOR",
+			"some lines may have failed or be payments, and count as sent: %s. Name those with --not-sent COLUMN=VALUE",
+			"algumas linhas podem ter falhado ou ser pagamentos, e contam como enviadas: %s. Indique-as com --not-sent COLUNA=VALOR",
 		}, column.Counts()))
 	}
 	for _, kind := range slices.Sorted(maps.Keys(report.Logs)) {

@@ -1,4 +1,5 @@
 -- Puts a person's receipt beside the provider's answer to an effect that was sent. No row: there is no such effect.
+-- If the answer's own receipt has failed, another receipt replaces the answer, which stays in the effect's history.
 create or replace function ESQUEMA.efeito_recibo(p_chave text, p_recibo jsonb, p_nota text, p_origem text)
 returns setof ESQUEMA.efeito_revisao
 language plpgsql security definer set search_path = pg_catalog, pg_temp set plan_cache_mode = force_custom_plan as $$
@@ -11,6 +12,8 @@ begin
     perform ESQUEMA.efeito_revisao_espera();
     update ESQUEMA.efeito_aplicado e
     set resultado = jsonb_build_object('recibo_informado', p_recibo, 'revisor', session_user) || case
+        when exists (select from ESQUEMA.efeito_ocorrencia o where o.chave = e.chave and o.tipo = 'falhou-depois'
+            and o.resposta->'resposta' = e.resultado and o.resposta->>'recibo' <> p_recibo #>> '{}') then '{}'
         when e.resultado->'recibo_informado' is not null then e.resultado - 'recibo_informado' - 'revisor'
         when e.resultado <> ESQUEMA.expurgo_marca() then jsonb_build_object('resposta', e.resultado)
         else '{}' end

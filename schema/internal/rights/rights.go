@@ -7,7 +7,7 @@ const closedFunctions = `
 	ao_vivo_esquece, efeito_aplicado_pedido, efeito_aplicado_portao, efeito_aplicado_tardia, efeito_consulta,
 	efeito_continuidade_vista, efeito_decide, efeito_desfaz, efeito_detido, efeito_duvida_abre,
 	efeito_duvida_anota, efeito_duvida_aprovados,
-	efeito_duvida_delimita, efeito_duvida_marca, efeito_duvida_pagina, efeito_interrompe,
+	efeito_duvida_delimita, efeito_duvida_marca, efeito_duvida_pagina, efeito_falha_listada, efeito_interrompe,
 	efeito_libera, efeito_para, efeito_recibo, efeito_recupera, efeito_recusa, efeito_retira,
 	efeito_revisao_acrescenta, efeito_revisao_espera, efeito_seguido,
 	excecao_decide, excecao_guarda, excecao_registra, excecao_regrava, expurga_alvos, expurga_divergencias,

@@ -10,8 +10,8 @@ import (
 // happening is an occurrence or a decision that bears on an effect's key.
 type happening struct {
 	Kind happeningKind
-	// Receipt is the one that the effect had when an export showed a failure. IsOwnReceipt says that the failed line
-	// had it too.
+	// Receipt is the one that the effect had when an export showed a failure. IsOwnReceipt says that a failed line
+	// has had it too.
 	Receipt      string
 	IsOwnReceipt bool
 }
@@ -22,6 +22,8 @@ const (
 	refusal         happeningKind = "refusal"
 	replayedRefusal happeningKind = "replayed"
 	laterFailure    happeningKind = "failure"
+	// listedFailure is a failed line that may be of a request whose answer was lost.
+	listedFailure happeningKind = "listed"
 	// serverError is a status of 500 or more, even if the file calls it a refusal.
 	serverError happeningKind = "error"
 )
@@ -46,8 +48,12 @@ const historySQL = `
 					when tipo = 'recusado' and resposta ? 'repetida' then 'replayed'
 					when tipo = 'recusado' then 'refusal'
 					when tipo = 'falhou-depois' or detalhe like 'recibo-falhou%' then 'failure'
+					when tipo = 'falha-listada' then 'listed'
 					else 'doubt' end,
-				coalesce(own.receipt, ''), own.receipt = resposta ->> 'recibo' is true
+				coalesce(own.receipt, ''), tipo = 'falhou-depois' and exists (
+					select from efeito_ocorrencia listed
+					where listed.chave = asked.key and listed.tipo in ('falhou-depois', 'falha-listada')
+						and listed.resposta ->> 'recibo' = own.receipt)
 			from efeito_ocorrencia, lateral (select resposta -> 'resposta', string_to_array(step ->> 'Receipt', '.')) stored(answer, path),
 				lateral (select btrim(coalesce(answer ->> 'recibo', answer #>> path, answer -> 'resposta' #>> path,
 					answer ->> 'recibo_informado'), '<>') as receipt) own
@@ -86,6 +92,8 @@ func (h *History) take(past []happening) (hasStoredAnswer bool) {
 			h.Refusals++
 			h.MayHaveActed = false
 			hasStoredAnswer = false
+		case one.Kind == listedFailure:
+			hasStoredAnswer = hasStoredAnswer || h.MayHaveActed
 		case one.Kind == laterFailure && slices.Contains(failedReceipts, one.Receipt):
 		case one.Kind == laterFailure && one.IsOwnReceipt:
 			failedReceipts = append(failedReceipts, one.Receipt)

@@ -65,6 +65,9 @@ func (a *Asker) matchList(ctx context.Context, group *counts.Leftover, typed str
 	for _, line := range out.Match(preview) {
 		out.Fact(line.Label, sheet.AsIs, line.Said)
 	}
+	if err := data.NoteFailures(ctx, preview); err != nil {
+		return err
+	}
 	return a.decideByList(ctx, data, preview)
 }
 
