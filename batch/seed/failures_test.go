@@ -43,6 +43,7 @@ func TestP27_Seed_LateFailures(t *testing.T) {
 		{"one of two", twoEvents, "a b", "", withoutReceipts + "a,@50h1s,bounce\na,@50h2s,delivered", "a~ b~"},
 		{"hours later", oneEvent, "a", "", withoutReceipts + "a,@55h,bounce", "a~"},
 		{"made up for by hand", oneEvent, "a", "", withReceipts + "a,@50h,bounce,own-a1\na,@70h,delivered,m2", "a~"},
+		{"sent by hand before", oneEvent, "a", "", withReceipts + "a,@49h,delivered,m2\na,@50h,bounce,own-a1", "a~"},
 		{"the failure that was repaired", oneEvent, "a", "", withoutReceipts + "a,@1s,bounce", ""},
 		{"another mail fails", oneEvent, "a", "", withReceipts + "a,@50h,delivered,m1\na,@50h9m,bounce,m2", ""},
 		{"the next effect fails", oneEvent + ";b 70h a", "a", "", withoutReceipts + "a,@70h,bounce", ""},
@@ -66,6 +67,22 @@ func TestP27_Seed_LateFailures(t *testing.T) {
 			x.wantInReview(t, o, c.newer, "")
 		})
 	}
+}
+
+// The reviewer has confirmed the effect in view of another message's failure, which is newer than its own message.
+func TestP27_Seed_OwnFailureAfterAConfirmation(t *testing.T) {
+	t.Parallel()
+	const otherFailure = withReceipts + "a,@50h5m,bounce,m2\n"
+	x := newTexts(t)
+	o := x.begin(exportCase{events: oneEvent})
+	o.SkipRejected = true
+	x.attempt("a", 50*time.Hour)
+	x.wantInReview(t, o, otherFailure, "a!")
+	x.decideAll("confirmar")
+	x.wantInReview(t, o, otherFailure, "")
+	x.wantInReview(t, o, otherFailure+"a,@50h,bounce,own-a1", "a!")
+	x.decideAll("confirmar")
+	x.wantInReview(t, o, otherFailure+"a,@50h,bounce,own-a1", "")
 }
 
 // TestP27_Seed_FailureOutlastsARestore: an older export shows as sent what has failed since, and must not settle it.

@@ -1,6 +1,26 @@
 -- Copies from schema/functions, written by scripts/migration.
 set local check_function_bodies = off;
 
+-- Source: functions/review/efeito_falha_listada.sql
+create or replace function ESQUEMA.efeito_falha_listada(p_chaves text[], p_recibos text[]) returns bigint
+    language sql security definer set search_path = pg_catalog, pg_temp set enable_seqscan = off as $$
+    with anotadas as (
+        insert into ESQUEMA.efeito_ocorrencia (chave, execucao_id, tipo, detalhe, resposta)
+        select e.chave, e.execucao_id, 'falha-listada', session_user, jsonb_build_object('recibo', listada.recibo)
+        from (select distinct * from unnest(p_chaves, p_recibos) par(chave, recibo) order by chave, recibo) listada
+            join ESQUEMA.efeito_aplicado e using (chave)
+        where listada.recibo <> '' and (e.estado = 'incerto' or e.estado = 'reservado' and e.livre)
+            and starts_with(e.motivo, 'retirado') is not true
+            and e.conteudo is distinct from ESQUEMA.expurgo_marca()
+            and not exists (select from ESQUEMA.efeito_ocorrencia o
+                where o.chave = e.chave and o.tipo in ('falha-listada', 'falhou-depois')
+                    and o.resposta ->> 'recibo' = listada.recibo)
+        returning chave
+    )
+    select count(*) from anotadas
+$$;
+revoke execute on function ESQUEMA.efeito_falha_listada(text[], text[]) from public;
+
 -- Source: functions/review/efeito_falhou_depois.sql
 create or replace function ESQUEMA.efeito_falhou_depois(p_chave text, p_motivo text) returns boolean
     language sql stable strict set search_path = pg_catalog, pg_temp as $$
@@ -8,6 +28,34 @@ create or replace function ESQUEMA.efeito_falhou_depois(p_chave text, p_motivo t
         or p_motivo = 'restaurado'
             and exists (select from ESQUEMA.efeito_ocorrencia o where o.chave = p_chave and o.tipo = 'falhou-depois')
 $$;
+
+-- Source: functions/review/efeito_recibo.sql
+create or replace function ESQUEMA.efeito_recibo(p_chave text, p_recibo jsonb, p_nota text, p_origem text)
+returns setof ESQUEMA.efeito_revisao
+language plpgsql security definer set search_path = pg_catalog, pg_temp set plan_cache_mode = force_custom_plan as $$
+declare
+    vista timestamptz;
+begin
+    if coalesce(btrim(p_nota, E' \t\r\n\v\f'), '') = '' or coalesce(p_recibo, 'null') in ('null', '""') then
+        raise exception 'a receipt needs a value and a note' using errcode = 'invalid_parameter_value';
+    end if;
+    perform ESQUEMA.efeito_revisao_espera();
+    update ESQUEMA.efeito_aplicado e
+    set resultado = jsonb_build_object('recibo_informado', p_recibo, 'revisor', session_user) || case
+        when exists (select from ESQUEMA.efeito_ocorrencia o where o.chave = e.chave and o.tipo = 'falhou-depois'
+            and o.resposta->'resposta' = e.resultado and o.resposta->>'recibo' <> p_recibo #>> '{}') then '{}'
+        when e.resultado->'recibo_informado' is not null then e.resultado - 'recibo_informado' - 'revisor'
+        when e.resultado <> ESQUEMA.expurgo_marca() then jsonb_build_object('resposta', e.resultado)
+        else '{}' end
+    where e.chave = p_chave and e.estado = 'concluido' and coalesce(e.desfecho, 'aplicado') in ('aplicado', 'confirmado')
+    returning e.atualizado_em into vista;
+    if found then
+        return next ESQUEMA.efeito_revisao_acrescenta(p_chave, 'informar-recibo', coalesce(p_origem, ''), p_nota, false,
+            'concluido', encode(sha256(convert_to(p_recibo::text, 'UTF8')), 'hex'), vista);
+    end if;
+end
+$$;
+revoke execute on function ESQUEMA.efeito_recibo(text, jsonb, text, text) from public;
 
 -- Source: functions/seed/semeadura_reabre.sql
 create or replace function ESQUEMA.semeadura_reabre(p_registro bigint, p_falhas json, p_corretoras jsonb) returns bigint
