@@ -145,7 +145,7 @@ func TestP1_StoredAnswer_ALostAnswerWhoseRefundFails(t *testing.T) {
 			s.wantText(`select string_agg(resposta ->> 'recibo', ' ') from efeito_ocorrencia where tipo = 'falha-listada'`, failed)
 			s.endQuarantines()
 			wantPhrases(t, s.want(exitDone, "review", "decide", key, "resend", "--note", "failed").out, resendWorksFrom)
-			wantPhrases(t, s.sends(exitPartial), "failed receipt")
+			wantPhrases(t, s.want(exitPartial, s.sentArgs(s.export(stripeLayout))...).out, "failed receipt")
 			s.wantKeys(3, 1)
 			s.wantText(`select count(*)::text from orders where id = 3 and refund_id is null`, "1")
 
