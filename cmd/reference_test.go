@@ -153,7 +153,7 @@ func TestHelp_OfRepair(t *testing.T) {
 		t.Errorf("every flag needs its place in help/flaggroups.go:\n%s", ungrouped)
 	}
 	repair.LocalFlags().VisitAll(func(flag *pflag.Flag) {
-		listed := regexp.MustCompile(`(?m)^      --` + flag.Name + `\s`).FindAllString(said, -1)
+		listed := regexp.MustCompile(`(?m)^      --`+flag.Name+`\s`).FindAllString(said, -1)
 		if !flag.Hidden && len(listed) != 1 {
 			t.Errorf("--%s is listed %d times", flag.Name, len(listed))
 		}

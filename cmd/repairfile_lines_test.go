@@ -54,7 +54,7 @@ var judgedLayouts = []struct {
 		return append(adyenLayout.linesOf(r), r.line(r.bookedAt, r.amount(), "USD", "Refunded"))
 	}}},
 	{name: "Adyen's payments", layout: withBookings("Record Type", "Settled", "", ""), doubt: "Record Type=Settled"},
-	{name: "payments that are refunded in full", layout: withBookings("Type", "charge", "", ""), doubt: "Type=charge"},
+	{name: "payments that are refunded in full", layout: withBookings("Type", "Charge", "", ""), doubt: "Type=Charge"},
 	{name: "failed", layout: stripeLayout, hasFault: true},
 	{name: "compound status", layout: withStatus("succeeded", "RefundFailed"), hasFault: true},
 	{name: "Adyen", layout: adyenLayout, hasFault: true},
@@ -150,8 +150,8 @@ func TestP1_Lines_TheAmountIsThatOfTheRequest(t *testing.T) {
 	s.want(exitPartial, s.sentArgs(s.export(stripeLayout))...)
 	wantPhrases(t, s.want(exitPartial, "review", "match", s.export(ofTotals), "--apply", "--note", "listed").out, "another amount")
 	s.books.fails(4)
-	got := s.want(exitDone, "review", "match", s.export(stripeLayout), "--apply", "--note", "listed")
-	wantPhrases(t, got.out, "a failure for effects that are done (1, such as "+keyOfStep(4, "refund"))
+	got := s.want(exitPartial, "review", "match", s.export(stripeLayout), "--apply", "--note", "listed")
+	wantPhrases(t, got.out, "a failure for effects that are done (1, such as "+keyOfStep(4, "refund"), "1 effect is in review")
 }
 
 // A list of failures has none of the successes, so only the receipt or the amount shows whose failure it is.

@@ -30,7 +30,9 @@ type matching struct {
 	Confirmed, Resent int64
 	// Requested wait for a second person.
 	Requested int64
-	Failed    []notDecided
+	// Reopened are back in review, because the list shows their failure, or a refund by hand since.
+	Reopened int64 `json:",omitempty"`
+	Failed   []notDecided
 }
 
 func newReviewMatch(a *app.App) *cobra.Command {
@@ -143,9 +145,11 @@ func (m *matching) decide(ctx context.Context, data service.Service, note string
 	out := data.App.Sheet()
 	line := data.App.StatusLine()
 	defer line.Done()
-	if err := m.NoteFailures(ctx, data.App.Pool); err != nil {
+	reopened, err := data.NoteFailures(ctx, m.Failures, note)
+	if err != nil {
 		return err
 	}
+	m.Reopened = reopened
 	ready, _, _ := m.Decidable()
 	for i, effect := range ready {
 		record, err := data.Decide(ctx, effect.Decision(m.File, note, app.Origin(data.App.Version)))
@@ -177,17 +181,17 @@ func (m *matching) report(a *app.App) error {
 		}
 	case m.Applied:
 		m.printDecisions(out)
-	case len(m.FailedReceipts) > 0:
+	case len(m.Failures.OfOpen)+len(m.Failures.OfDone)+len(m.Failures.MadeUpFor) > 0:
 		out.Line(text.Text{
-			"Nothing was recorded. Add --apply --note TEXT before you resend: the provider may answer with a receipt that has failed, and Reprise then knows it.",
-			"Nada foi registrado. Acrescente --apply --note TEXTO antes de reenviar: o provedor pode responder com um recibo que falhou, e o Reprise então o reconhece.",
+			"Nothing was recorded. Add --apply --note TEXT before you resend, so that the ledger learns what the list shows of failures.",
+			"Nada foi registrado. Acrescente --apply --note TEXTO antes de reenviar, para que o ledger saiba o que a lista mostra sobre falhas.",
 		})
 	case len(ready) > 0:
 		out.Line(text.Text{
 			"Nothing was decided. To do so, add --apply --note TEXT.", "Nada foi decidido. Para isso, acrescente --apply --note TEXTO.",
 		})
 	}
-	if len(m.Unclear.Effects)+len(m.Failed)+len(m.Overtaken) > 0 || waiting+m.Requested > 0 {
+	if len(m.Unclear.Effects)+len(m.Failed)+len(m.Overtaken) > 0 || waiting+m.Requested+m.Reopened > 0 {
 		return exit.Silent(exit.Partial)
 	}
 	return nil
@@ -198,6 +202,9 @@ func (m *matching) printDecisions(out sheet.Sheet) {
 		out.Line(text.Text{"%s: %s", "%s: %s"}, failed.Key, failed.Error)
 	}
 	out.Line(text.Text{"confirmed: %s; to be sent again: %s", "confirmados: %s; a reenviar: %s"}, m.Confirmed, m.Resent)
+	if m.Reopened > 0 {
+		out.Line(sheet.BackInReview, m.Reopened)
+	}
 	if m.Requested > 0 {
 		out.Line(text.Text{
 			"%s {waits|wait} for a second person, who gives the same list", "%s {aguarda|aguardam} uma segunda pessoa, que informa a mesma lista",

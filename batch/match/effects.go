@@ -64,9 +64,14 @@ type effect struct {
 	isAllStrict bool
 	// receipt is that of a done effect.
 	receipt string
+	version time.Time
+
+	// Only an open effect has these. failedReceipts are those that earlier lists have shown as failed, and knownFailure
+	// is the time of the newest line that a reviewer was asked about.
+	failedReceipts []string
+	knownFailure   time.Time
 
 	// Only an uncertain effect has these.
-	version        time.Time
 	quarantineLeft time.Duration
 	content        []byte
 	hasFailedLater bool
@@ -93,9 +98,14 @@ const effectsSQL = `
 		clock_timestamp() as now, conteudo::text as content, contexto::text as context, resultado::text as answer,
 		coalesce(step ->> 'Receipt', '') as receipt_sign, efeito_falhou_depois(chave, motivo) is true as has_failed_later,
 		step is not null as is_step, execucao_id as execution,
-		step -> 'Slips' -> 'IsAllStrict' = 'true' is true as is_all_strict
+		step -> 'Slips' -> 'IsAllStrict' = 'true' is true as is_all_strict, failed_receipts, known_failure
 	from chosen left join lateral (select passos -> tipo_efeito from reparo
 			where nome = split_part(tipo_efeito, '.', 1)) recorded(step) on true,
+		lateral (select array_agg(resposta ->> 'recibo') filter (where resposta ->> 'recibo' <> '') as failed_receipts,
+				max((resposta ->> 'saida')::timestamptz) as known_failure
+			from efeito_ocorrencia past
+			where chosen.estado <> 'concluido' and past.chave = chosen.chave
+				and past.tipo in ('falha-listada', 'falhou-depois')) failures,
 		lateral (select coalesce(primeira_tentativa_em, tentativa_em, case when execucao_id <> 'recuperacao'
 			and not starts_with(execucao_id, 'semeadura/') and tentativas > 0 then criado_em end) as first_attempt) known
 	where (step -> 'IsStatement') is distinct from 'true'`
@@ -129,6 +139,8 @@ type effectRow struct {
 	ReceiptSign                         provider.Sign
 	HasFailedLater, IsStep, IsAllStrict bool
 	Execution                           string
+	FailedReceipts                      []string
+	KnownFailure                        *time.Time
 }
 
 // readEffects returns all uncertain and resent effects, and the others that were attempted around those of the list's
@@ -192,11 +204,14 @@ func (r effectRow) effect(contract provider.Config) *effect {
 	event, _, _ := ledger.SplitKey(r.Key)
 	e := &effect{
 		key: r.Key, kind: r.Kind, reason: r.Reason, standing: r.Standing,
-		isAllStrict: r.IsAllStrict,
-		values:      map[string]string{keyMember: compared(r.Key), eventMember: compared(event)},
+		isAllStrict: r.IsAllStrict, version: r.Version, failedReceipts: r.FailedReceipts,
+		values: map[string]string{keyMember: compared(r.Key), eventMember: compared(event)},
 	}
 	if sent := cmp.Or(sentkey.In(r.Context), contract.SentKey(r.Key)); sent != r.Key {
 		e.values[sentKeyMember] = sent
+	}
+	if r.KnownFailure != nil {
+		e.knownFailure = *r.KnownFailure
 	}
 	if r.FirstAttempt != nil {
 		e.firstAttempt = *r.FirstAttempt
@@ -213,7 +228,6 @@ func (r effectRow) effect(contract provider.Config) *effect {
 		})
 	}
 	if e.standing == isUncertain {
-		e.version = r.Version
 		e.content = r.Content
 		e.hasFailedLater = r.HasFailedLater
 		e.quarantineLeft = max(0, r.Until.Sub(r.Now))

@@ -84,14 +84,19 @@ type Effect struct {
 // Decision returns the ordinary decision that follows from a list. It is refused if the effect has changed since. An
 // effect that has arrived need not wait for its quarantine, because no later call could make that untrue.
 func (e Effect) Decision(file, note, origin string) ledger.Decision {
+	return ledger.Decision{
+		Key: e.Key, Verdict: e.Verdict, Note: note + " (" + e.source(file) + ")", Seen: e.Version, Origin: origin,
+		Receipt: e.Receipt, Force: e.Verdict == ledger.Confirm && e.QuarantineLeft > 0,
+	}
+}
+
+// source names the effect's line, or else its list. file is the first one of that list.
+func (e Effect) source(file string) string {
 	source := cmp.Or(e.File, e.allFiles, filepath.Base(file))
 	if e.Line > 0 {
 		source += ":" + strconv.FormatInt(e.Line, 10)
 	}
-	return ledger.Decision{
-		Key: e.Key, Verdict: e.Verdict, Note: note + " (" + source + ")", Seen: e.Version, Origin: origin, Receipt: e.Receipt,
-		Force: e.Verdict == ledger.Confirm && e.QuarantineLeft > 0,
-	}
+	return source
 }
 
 // Decidable returns the arrived effects, and the absent ones whose quarantine is over. It counts the others, and says

@@ -74,30 +74,10 @@ func (j *judge) doubtArrivals(verdicts []*verdict) error {
 	return nil
 }
 
-// noteLaterFailures names the done effects whose lines have failed. A match decides only about uncertain ones, and a
-// seed puts these before a reviewer.
-func (j *judge) noteLaterFailures() {
-	var keys []string
-	for _, one := range j.list.lines {
-		owner := j.owners[one]
-		hasFailed := j.timing.stamps[one.index].delivery.Step == outcome.Failed
-		if hasFailed && owner != nil && owner.kind == j.kind && owner.wasSent() {
-			keys = append(keys, owner.key)
-		}
-	}
-	keys = slices.Compact(slices.Sorted(slices.Values(keys)))
-	if len(keys) > 0 {
-		j.warnings = append(j.warnings, bilingual.Errorf(
-			"the list shows a failure for effects that are done (%d, such as %s). Give it to the repair with --sent, which puts them before a reviewer",
-			"a lista mostra uma falha para efeitos concluídos (%d, como %s). Dê-a ao reparo com --sent, que os leva a um revisor",
-			len(keys), keys[0]))
-	}
-}
-
 func explainColumn(column mapping.UnclearColumn) error {
 	return bilingual.Errorf(
-		"a column may show that some lines were not sent: %s. Name those with --not-sent COLUMN=VALUE, or call it harmless with --sent %q",
-		"uma coluna pode mostrar que algumas linhas não foram enviadas: %s. Indique-as com --not-sent COLUNA=VALOR, ou diga que ela é inofensiva com --sent %q",
+		"a column may show that some lines were not sent, or are payments: %s. Name those with --not-sent COLUMN=VALUE, or call it harmless with --sent %q",
+		"uma coluna pode mostrar que algumas linhas não foram enviadas, ou são pagamentos: %s. Indique-as com --not-sent COLUNA=VALOR, ou diga que ela é inofensiva com --sent %q",
 		column.Counts(), column.Pair(outcome.Others))
 }
 

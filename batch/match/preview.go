@@ -30,8 +30,7 @@ type Preview struct {
 	// Overtaken has the keys of the effects that wait to be sent again, although this list has a line that may be
 	// theirs.
 	Overtaken []string `json:",omitempty"`
-	// FailedReceipts are those of the failed lines that may be of open effects.
-	FailedReceipts []FailedReceipt `json:",omitempty"`
+	Failures  Failures `json:",omitzero"`
 }
 
 func (j *judge) preview(verdicts []*verdict) Preview {
@@ -41,7 +40,7 @@ func (j *judge) preview(verdicts []*verdict) Preview {
 		Arrived: Group{Effects: []Effect{}}, Absent: Group{Effects: []Effect{}}, Unclear: Group{Effects: []Effect{}},
 	}
 	p.MoreFiles = j.options.MoreFiles
-	p.FailedReceipts = j.findFailedReceipts()
+	p.Failures = j.findFailures()
 	for _, link := range j.links {
 		p.Links = append(p.Links, Link{Column: j.list.columns[link.column], Member: link.member})
 	}

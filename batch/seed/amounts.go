@@ -102,7 +102,8 @@ const sureFailuresSQL = `
 	select reopened.chave, entry.conteudo::text, line.arquivo, line.linha, line.amounts, true
 	from semeadura_reaberta reopened join semeadura_linha line using (arquivo, linha),
 		lateral (select * from efeito_aplicado where chave = reopened.chave offset 0) entry
-	where reopened.is_sure and reopened.recibo is null and line.tipo_efeito = @kind and entry.conteudo is not null`
+	where reopened.is_sure and (strpos(entry.resultado::text, reopened.recibo) > 0) is not true
+		and line.tipo_efeito = @kind and entry.conteudo is not null`
 
 // doubtFailedAmounts takes no failure for sure whose line has another amount, as that of support's own refund has.
 func (m *matcher) doubtFailedAmounts(ctx context.Context) error {

@@ -23,7 +23,7 @@ const (
 			is_confirmed boolean,
 			is_matched boolean, receipts text[]) on commit drop;
 		create temporary table semeadura_indicio (
-			semelhanca bigint, saida timestamptz, n bigint, has_failed boolean, receipt text) on commit drop;
+			semelhanca bigint, saida timestamptz, n bigint, has_failed boolean, receipt text, is_open boolean) on commit drop;
 		create temporary table semeadura_recibado (chave text, n bigint) on commit drop`
 
 	// knownFailureSQL is the time of the newest message about which a reviewer was asked before.
@@ -47,32 +47,40 @@ const (
 		update semeadura_feito done set clues = done.clues || wanted.near_clues
 		from semeadura_querido wanted where done.awaits_resend and wanted.chave = done.chave`
 
-	// hintsSQL files each message under the likeness of the suspects that it resembles.
+	// hintsSQL files each message under the likeness of the suspects that it resembles. One with an open outcome proves
+	// no success, but it may still have made up for a failure.
 	hintsSQL = `
 		insert into semeadura_indicio
-		select distinct suspect.semelhanca, message.saida, message.n, message.outcome = 'failed', btrim(message.receipt, '"<>')
+		select distinct suspect.semelhanca, message.saida, message.n, message.outcome = 'failed', btrim(message.receipt, '"<>'),
+			message.outcome = 'open'
 		from semeadura_mensagem message, unnest(message.clues) own(clue),
 			(select distinct semelhanca, unnest(clues) as clue from semeadura_suspeito) suspect
-		where suspect.clue = own.clue and message.outcome in ('sent', 'failed')`
+		where suspect.clue = own.clue and message.outcome in ('sent', 'open', 'failed')`
 
 	byReceiptSQL = `
 		insert into semeadura_recibado
 		select suspect.chave, hint.n
 		from (select chave, semelhanca, unnest(receipts) as receipt from semeadura_suspeito offset 0) suspect
-			join semeadura_indicio hint using (semelhanca, receipt)`
+			join semeadura_indicio hint using (semelhanca, receipt)
+		where not hint.is_open`
+
+	// owedSinceSQL is the earliest time at which somebody may have sent the suspect's message by hand.
+	owedSinceSQL = ` coalesce((select min(ocorrido_em) from semeadura_querido where chave = suspect.chave), suspect.sent_at)
+		- @skew::interval `
 
 	// otherSuccessSQL finds a message that nothing explains, and that may give the recipient what the failed one owed.
 	// Support may have sent it shortly before the attempt, and after the export that the repair has read.
-	otherSuccessSQL = ` exists (select from semeadura_indicio hint, semeadura_querido wanted
-		where hint.semelhanca = suspect.semelhanca and not hint.has_failed and wanted.chave = suspect.chave
-			and hint.saida between wanted.ocorrido_em - @skew::interval and suspect.sent_at
-			and not exists (select from semeadura_propria where n = hint.n)
-			and not exists (select from semeadura_juizo
-				where linha = hint.n and causa is null and querido <> wanted.n) offset 0) `
+	otherSuccessSQL = ` exists (select from semeadura_indicio hint
+		where hint.semelhanca = suspect.semelhanca and not hint.has_failed and hint.saida >=` + owedSinceSQL + `
+			and not coalesce(hint.receipt = any(suspect.receipts), not suspect.was_attempted and hint.saida = suspect.sent_at)
+			and not exists (select from semeadura_propria
+				where n = hint.n and (chave <> suspect.chave or hint.receipt is null))
+			and not exists (select from semeadura_juizo judged join semeadura_querido wanted on wanted.n = judged.querido
+				where judged.linha = hint.n and judged.causa is null and wanted.chave <> suspect.chave) offset 0) `
 
 	// laterSuccessSQL finds a message by which the application, or somebody by hand, may have made up for a failure.
 	laterSuccessSQL = ` exists (select from semeadura_indicio where semelhanca = suspect.semelhanca and not has_failed
-		and saida >= suspect.sent_at - @skew::interval offset 0) `
+		and not is_open and saida >= suspect.sent_at - @skew::interval offset 0) `
 
 	newestHintSQL = ` greatest((select max(saida) from semeadura_indicio where semelhanca = suspect.semelhanca and has_failed),
 		(select max(saida) from semeadura_indicio where semelhanca = suspect.semelhanca and not has_failed)) `
@@ -108,6 +116,23 @@ const (
 			and not (suspect.is_confirmed and` + wasAskedAboutSQL + `)
 		on conflict do nothing`
 
+	// substituteFailedSQL takes an effect that a reviewer has confirmed after its failure, without naming the message
+	// that has made up for it. That message may have failed too, and no other one stands.
+	substituteFailedSQL = `
+		insert into semeadura_reaberta
+		select suspect.chave, suspect.version, false,` + newestHintSQL + `, line.arquivo, line.linha, failure.receipt
+		from semeadura_suspeito suspect, lateral (
+				select * from semeadura_indicio message
+				where semelhanca = suspect.semelhanca and has_failed and receipt is not null
+					and saida between` + owedSinceSQL + `and suspect.version + @skew::interval and not` + wasAskedAboutSQL + `
+					and not exists (select from semeadura_propria where n = message.n and chave <> suspect.chave)
+				order by saida desc limit 1) failure,
+			lateral (select * from semeadura_mensagem where n = failure.n offset 0) line
+		where suspect.is_confirmed and suspect.known_failure > '-infinity' and not suspect.is_matched
+			and not` + otherSuccessSQL + `and suspect.chave not in (
+				select chave from semeadura_recibado join semeadura_mensagem using (n) where outcome = 'sent')
+		on conflict do nothing`
+
 	// rivalSQL holds if a message is in the span of another done effect.
 	rivalSQL = ` exists (select from semeadura_suspeito rival where rival.semelhanca = suspect.semelhanca
 		and rival.chave <> suspect.chave
@@ -125,7 +150,7 @@ const (
 			failure.is_in_span and not failure.has_rival and line.leituras @> suspect.valores
 				and failure.saida >= date_trunc('second', suspect.sent_at) and @began <= suspect.sent_at + @skew::interval
 				and not` + hasOtherReceiptSQL + `and not` + laterSuccessSQL + `and not` + otherSuccessSQL + `,
-			` + newestHintSQL + `, line.arquivo, line.linha
+			` + newestHintSQL + `, line.arquivo, line.linha, failure.receipt
 		from semeadura_suspeito suspect
 			cross join lateral (
 				select *, saida <= suspect.sent_at + @span::interval as is_in_span,` + rivalSQL + `or exists (
@@ -137,7 +162,7 @@ const (
 				order by saida limit 1) failure
 			left join lateral (
 				select saida,` + rivalSQL + `as has_rival from semeadura_indicio message
-				where semelhanca = suspect.semelhanca and not has_failed
+				where semelhanca = suspect.semelhanca and not has_failed and not is_open
 					and saida between suspect.sent_at - @skew::interval and suspect.sent_at + @span::interval
 				order by saida limit 1) success on true
 			cross join lateral (select * from semeadura_mensagem where n = failure.n offset 0) line
@@ -190,7 +215,7 @@ func (m *matcher) findFailures(ctx context.Context) (hasSuspects bool, err error
 		`create index on semeadura_suspeito (semelhanca, sent_at)`, `analyze semeadura_suspeito (chave, semelhanca, sent_at)`,
 		hintsSQL, `create index on semeadura_indicio (semelhanca, has_failed, saida)`, `analyze semeadura_indicio`)
 	if err == nil {
-		err = m.stage.tx.QueryRow(ctx, `select exists (select from semeadura_indicio)`).Scan(&hasSuspects)
+		err = m.stage.tx.QueryRow(ctx, `select exists (select from semeadura_indicio where not is_open)`).Scan(&hasSuspects)
 	}
 	if err != nil {
 		return false, err
@@ -200,6 +225,7 @@ func (m *matcher) findFailures(ctx context.Context) (hasSuspects bool, err error
 		madeUpForSQL, `delete from semeadura_suspeito where awaits_resend`,
 		byReceiptSQL, `analyze semeadura_recibado`,
 		`delete from semeadura_indicio where n in (select n from semeadura_recibado)`, failedByReceiptSQL,
+		substituteFailedSQL,
 		`delete from semeadura_suspeito where chave in (select chave from semeadura_recibado)`, failedByTimeSQL,
 		reversedSQL, `drop table semeadura_suspeito, semeadura_indicio, semeadura_recibado`)
 	if err != nil {

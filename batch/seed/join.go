@@ -235,7 +235,7 @@ func (m *matcher) join(ctx context.Context) error {
 	return m.execute(ctx,
 		laterFailuresSQL, ownersSQL,
 		`create index on semeadura_posse (semelhanca, saida, n)`, `analyze semeadura_posse (n, semelhanca, saida, dono)`,
-		ownedSQL, `analyze semeadura_juizo`,
+		ownedSQL, `analyze semeadura_juizo`, outdatedMatchesSQL,
 		unexplainedSQL, `create index on semeadura_aberta (saida, n)`, `analyze semeadura_aberta`,
 		lackingSQL, `analyze semeadura_falta (n, semelhanca, ocorrido_em)`,
 		cluesSQL, `create index on semeadura_pista (clue, standing, saida, n)`, `analyze semeadura_pista`,

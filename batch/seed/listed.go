@@ -17,14 +17,16 @@ const (
 	indexFailedMessagesSQL = `
 		create index on semeadura_mensagem (semelhanca, saida) where outcome = 'failed' and receipt is not null`
 
+	openEffectsSQL = `
+		select * from efeito_aplicado where estado = 'incerto' and tipo_efeito = @stored
+		union all
+		select * from efeito_aplicado where estado = 'reservado' and livre and tipo_efeito = @stored`
+
 	// listedFailuresSQL has the conditions of efeito_falha_listada, so that only what is new counts.
 	listedFailuresSQL = `
 		insert into semeadura_listada
 		select entry.chave, failure.receipt
-		from (
-			select * from efeito_aplicado where estado = 'incerto' and tipo_efeito = @stored
-			union all
-			select * from efeito_aplicado where estado = 'reservado' and livre and tipo_efeito = @stored) entry
+		from (` + openEffectsSQL + `) entry
 			join semeadura_querido wanted using (chave),
 			lateral (
 				select btrim(receipt, '"<>') as receipt from semeadura_mensagem
@@ -37,6 +39,15 @@ const (
 				where chave = entry.chave and tipo in ('falha-listada', 'falhou-depois')
 					and resposta ->> 'recibo' = failure.receipt)
 		on conflict do nothing`
+
+	// An older export still has as sent a message whose failure the ledger knows.
+	outdatedMatchesSQL = `
+		update semeadura_juizo judged set causa = @open
+		from semeadura_querido wanted, semeadura_mensagem message
+		where judged.causa is null and wanted.n = judged.querido and message.n = judged.linha
+			and (wanted.chave, btrim(message.receipt, '"<>')) in (
+				select chave, resposta ->> 'recibo' from (` + openEffectsSQL + `) entry join efeito_ocorrencia using (chave)
+				where tipo = 'falha-listada')`
 
 	listedPageSQL = `
 		select array_agg(chave), array_agg(recibo), max(chave) from semeadura_listada

@@ -110,7 +110,7 @@ type Report struct {
 	// FailedLater and MayHaveFailed count the effects that were done, and that a failure in the files puts in review.
 	FailedLater   int64 `json:"failed_later,omitempty"`
 	MayHaveFailed int64 `json:"may_have_failed,omitempty"`
-	// FailedReceipts counts the receipts of failed messages that may be those of open effects, and are new to the ledger.
+	// FailedReceipts counts the new receipts of failed messages that may be those of open effects.
 	FailedReceipts int64 `json:"failed_receipts,omitempty"`
 	// Contradicted counts the effects in review whose key has a sent line, and a failed one after it.
 	Contradicted int64 `json:"contradicted,omitempty"`

@@ -43,7 +43,8 @@ begin
     update ESQUEMA.efeito_aplicado e
     set resultado = jsonb_build_object('recibo_informado', p_recibo, 'revisor', session_user) || case
         when exists (select from ESQUEMA.efeito_ocorrencia o where o.chave = e.chave and o.tipo = 'falhou-depois'
-            and o.resposta->'resposta' = e.resultado and o.resposta->>'recibo' <> p_recibo #>> '{}') then '{}'
+            and o.resposta->'resposta' = e.resultado and o.resposta->>'recibo' <> p_recibo #>> '{}'
+            and strpos(e.resultado::text, o.resposta->>'recibo') > 0) then '{}'
         when e.resultado->'recibo_informado' is not null then e.resultado - 'recibo_informado' - 'revisor'
         when e.resultado <> ESQUEMA.expurgo_marca() then jsonb_build_object('resposta', e.resultado)
         else '{}' end

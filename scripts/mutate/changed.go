@@ -66,7 +66,8 @@ func (c changedLines) touch(m mutant, source string) bool {
 func changedFirst(chosen []mutant, revision string) (sorted []mutant, err error) {
 	changed := changedLines{}
 	if revision != "" {
-		if changed, err = linesChangedSince(revision); err != nil {
+		changed, err = linesChangedSince(revision)
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -190,18 +191,19 @@ func (o *Outcomes) Failing() []UnclearColumn {
 	return o.columnsThatSplit(func(c *seedColumn) bool { return c.counted.HasCompoundFailures() || c.hasPayments() })
 }
 
-// paymentWords has the words with which Adyen's and Stripe's reports book a payment, by the stem of their column.
-var paymentWords = map[string][]string{
-	recordType:          {"Received", "Authorised", "SentForSettle", "Settled"},
-	"type":              {"charge", "payment"},
-	"reportingcategory": {"charge"},
-}
+// These match the folded names of the columns in which a report of money has the sort of each booking, and the folded
+// words with which Adyen and Stripe book a payment there.
+var (
+	bookingColumn = regexp.MustCompile(`^(record|transaction|booking)?type$|^(reporting)?category$|^object$`)
+	paymentWord   = regexp.MustCompile(
+		`^(received|authori[sz]ed|sentforsettle|settled\w*|captured?|charge|payment(intent)?)$`)
+)
 
 // hasPayments reports whether a line that counts as sent is a payment. A payment has the charge and the amount of its
 // full refund, so nothing else tells a list of payments from one of refunds.
 func (c *seedColumn) hasPayments() bool {
-	words := paymentWords[heading.Stem(c.path)]
-	return slices.ContainsFunc(c.counted.Groups(), func(group outcome.Group) bool { return slices.Contains(words, group.Value) })
+	isPayment := func(group outcome.Group) bool { return paymentWord.MatchString(heading.Fold(group.Value)) }
+	return bookingColumn.MatchString(heading.Stem(c.path)) && slices.ContainsFunc(c.counted.Groups(), isPayment)
 }
 
 func (o *Outcomes) columnsThatSplit(splits func(*seedColumn) bool) (splitting []UnclearColumn) {

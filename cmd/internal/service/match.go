@@ -2,12 +2,9 @@ package service
 
 import (
 	"context"
-	"errors"
 	"slices"
 
-	"github.com/jackc/pgerrcode"
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgconn"
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/match"
@@ -50,17 +47,8 @@ func (d Service) MatchList(ctx context.Context, arguments string) (match.Preview
 	if err != nil {
 		return preview, err
 	}
-	return preview, d.NoteFailures(ctx, preview)
-}
-
-// NoteFailures records the receipts of a list's failed lines, where a person may go on to resend an effect without
-// deciding anything by the list. A person without a reviewer's rights can do neither, and may still look at the list.
-func (d Service) NoteFailures(ctx context.Context, preview match.Preview) error {
-	err := preview.NoteFailures(ctx, d.App.Pool)
-	if refusal, is := errors.AsType[*pgconn.PgError](err); is && refusal.Code == pgerrcode.InsufficientPrivilege {
-		return nil
-	}
-	return err
+	_, err = d.NoteFailuresIfAllowed(ctx, preview)
+	return preview, err
 }
 
 const unquotedStepsSQL = `

@@ -226,3 +226,9 @@ func (s Sheet) printLateFailures(report seed.Report) {
 		s.seedRow("", AsIs, "$ "+ResendFailedLater)
 	}
 }
+
+// BackInReview takes the number of effects that a provider's list has put before a reviewer again.
+var BackInReview = text.Text{
+	"%s {effect is|effects are} in review as \"may have failed\": the list shows a failure, or a later line that may make up for one.",
+	"%s {efeito está|efeitos estão} em revisão como \"pode ter falhado\": a lista mostra uma falha, ou uma linha posterior que pode compensá-la.",
+}

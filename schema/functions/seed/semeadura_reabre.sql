@@ -4,7 +4,7 @@
 --   chave, vista   the effect, and the version of its row with which the export was compared
 --   certa          whether the failure can only be this effect's
 --   saida, linha   the time of the newest message that the reviewer is asked about, and a place in the export
---   recibo         the receipt of the failed message, if the effect's answer has it
+--   recibo         the receipt of the failed message, if it has one
 -- p_corretoras has, for each kind of correction or retraction, the kind that it corrects.
 create or replace function ESQUEMA.semeadura_reabre(p_registro bigint, p_falhas json, p_corretoras jsonb) returns bigint
     language plpgsql security definer set search_path = pg_catalog, pg_temp set enable_seqscan = off as $$

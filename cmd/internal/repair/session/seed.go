@@ -77,7 +77,8 @@ func (s *Session) recordExport(ctx context.Context, scope replay.Scope) error {
 		return err
 	}
 	s.Heading(text.Text{"Sent before", "Enviado antes"})
-	hasNews := found.New+found.Settled+found.Amended+found.Reviews()+found.Receipts+found.Doubted+found.FailedReceipts > 0
+	hasNews := found.New+found.Settled+found.Amended+found.Reviews()+found.Receipts+found.Doubted > 0 ||
+		found.FailedReceipts > 0
 	// If an earlier run has shown these files, their counts are printed again only for a person who must answer a
 	// doubt.
 	isRepeated := !hasNews && found.Known > 0 && (s.Yes || s.isExportApproved()) && !s.Verbose

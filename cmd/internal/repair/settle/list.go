@@ -65,8 +65,12 @@ func (a *Asker) matchList(ctx context.Context, group *counts.Leftover, typed str
 	for _, line := range out.Match(preview) {
 		out.Fact(line.Label, sheet.AsIs, line.Said)
 	}
-	if err := data.NoteFailures(ctx, preview); err != nil {
+	reopened, err := data.NoteFailuresIfAllowed(ctx, preview)
+	if err != nil {
 		return err
+	}
+	if reopened > 0 {
+		out.Line(sheet.BackInReview, reopened)
 	}
 	return a.decideByList(ctx, data, preview)
 }
