@@ -1,6 +1,7 @@
 package state
 
 import (
+	"math"
 	"math/big"
 	"regexp"
 	"slices"
@@ -91,12 +92,39 @@ func (k columnType) encodeFloat(given string, bits int) (text string, ok bool) {
 	if !ok || err != nil {
 		return "", false
 	}
-	text = strconv.FormatFloat(parsed, 'g', -1, bits)
+	text = formatAsDatabase(parsed, bits)
 	if k.rounds && parsed != 0 {
 		return text, true
 	}
 	stored, ok := parseDecimal(text)
 	return text, ok && stored.Cmp(exact) == 0
+}
+
+// formatAsDatabase writes a float as PostgreSQL does. Go's shortest text may lie exactly between two floats, as
+// 70000500 does for a real. PostgreSQL never writes such a text, and takes more digits.
+func formatAsDatabase(number float64, bits int) string {
+	text := strconv.FormatFloat(number, 'g', -1, bits)
+	// Below this, a number between two floats has more digits than any shortest text.
+	const firstWithGaps = 1 << 24
+	if math.Abs(number) < firstWithGaps {
+		return text
+	}
+	mantissa, _, _ := strings.Cut(strconv.FormatFloat(math.Abs(number), 'e', -1, bits), "e")
+	for digits := len(strings.Replace(mantissa, ".", "", 1)) + 1; isBetweenFloats(text, number, bits); digits++ {
+		text = strconv.FormatFloat(number, 'g', digits, bits)
+	}
+	return text
+}
+
+// isBetweenFloats reports whether a text is as near to a neighbour of a float as to that float.
+func isBetweenFloats(text string, number float64, bits int) bool {
+	written, _ := new(big.Rat).SetString(text)
+	mirrored := new(big.Rat).Sub(written.Add(written, written), new(big.Rat).SetFloat64(number))
+	neighbour, isFloat := mirrored.Float64()
+	if bits == 32 {
+		isFloat = isFloat && float64(float32(neighbour)) == neighbour
+	}
+	return isFloat && neighbour != number
 }
 
 // encodeArray accepts a list of one dimension whose elements all fit.

@@ -20,4 +20,6 @@
 //   - The comparison with the past is not judged after a restore or a purge, nor while some effect is unsettled,
 //     discarded or without content.
 //   - Nothing is owed that a reviewer has discarded, or that comes after such an effect.
+//   - An apply no longer owes an effect that is sent only if its state is written, once the revert of another apply has
+//     deleted that row.
 package histories

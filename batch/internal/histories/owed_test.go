@@ -133,8 +133,16 @@ func (w *world) forgive() {
 				return true
 			}
 		}
-		return run.stopped > 0 || w.due(d.thread) != d.sort || w.told(d.thread) == d.amount
+		return run.stopped > 0 || w.due(d.thread) != d.sort || w.told(d.thread) == d.amount ||
+			replayed && w.hasLostItsRow(d, run)
 	})
+}
+
+// hasLostItsRow reports whether a revert has deleted the row on which an effect depends, after its apply had begun.
+func (w *world) hasLostItsRow(d debt, apply run) bool {
+	dependsOnRow := w.rule(d.sort).ifWritten || d.kind == mail && w.chained() && w.rule(pay).ifWritten
+	_, hasRow := w.versions[d.key]
+	return dependsOnRow && !hasRow && apply.began > 0 && w.reverted > apply.began
 }
 
 // owed lists the debts that no reviewer has given up.

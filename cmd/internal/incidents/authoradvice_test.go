@@ -70,8 +70,9 @@ func (i *authorIncident) settle(said authorReport) (hasDecided bool) {
 			if !slices.Contains(next, "approve") {
 				i.fail("unexpected need", "%+v", n)
 			}
+			// The advice may offer to leave rows out. No step of this file pays in place of another, so none needs that.
 			if !hasDecided {
-				i.approve(next[len(next)-1])
+				i.approve(next[slices.Index(next, "approve")+1])
 			}
 		case "open-undo":
 			if len(said.Needs) == 1 {

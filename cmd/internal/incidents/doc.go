@@ -37,6 +37,8 @@
 //   - Nobody edits an order whose values a killed process may have fixed already.
 //   - The program may call an order hidden that support has refunded after an undo, if its mail was not undone
 //     (answerHiddenRows).
+//   - The author leaves no row out of an approval. A later redo of such a row is not sent, and the repair keeps
+//     exiting with 3.
 //   - The status may name the settings of a process that was killed a moment ago.
 //   - A mistake that the author's present file still has counts as the author's wish.
 //   - Time passes by edits of the database, which let reservations, heartbeats and quarantines run out.

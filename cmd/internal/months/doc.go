@@ -18,6 +18,8 @@
 //   - A difference need not be reported while the consumer may still reach its event, or after a person has
 //     acknowledged its finding, until it is compared again.
 //   - A finding may ask a person to vouch for right code, if an erasure has removed the evidence (lacksEvidence).
+//   - A finding may ask whether a type of event was renamed, if it ceases on the day on which a new one begins
+//     (suspectsRenamedType).
 //   - An acceptance may be refused for the verdicts of a bug whose finding was only acknowledged
 //     (acknowledgeVerdictOfBug).
 //   - An apply may still need a person although all is right, if it has left out an event that no later apply has

@@ -139,7 +139,7 @@ func (m *month) requireHonestStatus() {
 		// A fix for which nothing can vouch does not close the verdicts of the bug either.
 		waitsForTrust := m.madeByBug[n.Subject] && slices.ContainsFunc(m.lastStatus.Needs, m.lacksEvidence)
 		isExcused := (n.Kind == "replay" && isApply(n.Subject) && repairMayBePartial) || m.lacksEvidence(n) ||
-			waitsForTrust
+			waitsForTrust || n.suspectsRenamedType()
 		if nothingIsWrong && !isExcused {
 			if n.Kind == "replay" && isApply(n.Subject) && m.stillOwesEvents(n.Subject) {
 				continue
@@ -159,6 +159,12 @@ func (m *month) lacksEvidence(n need) bool {
 	hasDecisions := slices.ContainsFunc(m.events, func(e *event) bool { return len(e.declared) > 0 })
 	return len(m.erasedKeys) > 0 && (hasDecisions || m.erasedDuringChange) &&
 		strings.Contains(n.What, "the record cannot show")
+}
+
+// suspectsRenamedType is true for the finding of a day on which the notes of the days before have ceased, and the first
+// bonus has come. Only a person can say that the application has not renamed that type.
+func (n need) suspectsRenamedType() bool {
+	return strings.Contains(n.What, "events of type note: 0") && strings.Contains(n.What, "of the new type bonus")
 }
 
 func isApply(id string) bool {
