@@ -90,6 +90,11 @@ func (j *judge) hasFailed(one *line) bool {
 	return j.timing.stamps[one.index].delivery.Step == outcome.Failed
 }
 
+// isOutdated is true for a line of an older list, if a newer one has shown its receipt as failed.
+func (j *judge) isOutdated(e *effect, one *line) bool {
+	return slices.Contains(e.failedReceipts, j.bareReceipt(one))
+}
+
 func (j *judge) isFailureOfDone(one *line) bool {
 	owner := j.owners[one]
 	return j.hasFailed(one) && owner != nil && owner.kind == j.kind && owner.wasSent()

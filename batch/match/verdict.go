@@ -129,7 +129,7 @@ func (j *judge) judgeArrival(v *verdict, inTime []*line) {
 		v.doubt(SharedLine, first)
 	case slices.ContainsFunc(inTime, isOfOtherMessage):
 		v.doubt(SeveralLines, first)
-	case !j.hasSucceeded(v.of, id), slices.Contains(v.of.failedReceipts, j.bareReceipt(first)):
+	case !j.hasSucceeded(v.of, id), j.isOutdated(v.of, first):
 		v.doubt(OpenOutcome, first)
 	case j.beganEarlier(v.of, id):
 		v.doubt(OtherTime, first)

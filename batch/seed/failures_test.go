@@ -44,6 +44,7 @@ func TestP27_Seed_LateFailures(t *testing.T) {
 		{"hours later", oneEvent, "a", "", withoutReceipts + "a,@55h,bounce", "a~"},
 		{"made up for by hand", oneEvent, "a", "", withReceipts + "a,@50h,bounce,own-a1\na,@70h,delivered,m2", "a~"},
 		{"sent by hand before", oneEvent, "a", "", withReceipts + "a,@49h,delivered,m2\na,@50h,bounce,own-a1", "a~"},
+		{"queued by hand", oneEvent, "a", "", withReceipts + "a,@50h,bounce,own-a1\na,@70h,queued,m2\nz,@70h,delivered,m3", "a~"},
 		{"the failure that was repaired", oneEvent, "a", "", withoutReceipts + "a,@1s,bounce", ""},
 		{"another mail fails", oneEvent, "a", "", withReceipts + "a,@50h,delivered,m1\na,@50h9m,bounce,m2", ""},
 		{"the next effect fails", oneEvent + ";b 70h a", "a", "", withoutReceipts + "a,@70h,bounce", ""},
@@ -83,6 +84,21 @@ func TestP27_Seed_OwnFailureAfterAConfirmation(t *testing.T) {
 	x.wantInReview(t, o, otherFailure+"a,@50h,bounce,own-a1", "a!")
 	x.decideAll("confirmar")
 	x.wantInReview(t, o, otherFailure+"a,@50h,bounce,own-a1", "")
+}
+
+func TestP27_Seed_SubstituteFailsToo(t *testing.T) {
+	t.Parallel()
+	const madeUpFor = withReceipts + "a,@50h,bounce,own-a1\na,@70h,sent,m2\n"
+	x := newTexts(t)
+	o := x.begin(exportCase{events: oneEvent})
+	o.SkipRejected = true
+	x.attempt("a", 50*time.Hour)
+	x.wantInReview(t, o, madeUpFor, "a~")
+	x.decideAll("confirmar")
+	x.wantInReview(t, o, madeUpFor, "")
+	x.wantInReview(t, o, madeUpFor+"a,@71h,bounce,m2", "a~")
+	x.decideAll("confirmar")
+	x.wantInReview(t, o, madeUpFor+"a,@71h,bounce,m2", "")
 }
 
 // TestP27_Seed_FailureOutlastsARestore: an older export shows as sent what has failed since, and must not settle it.

@@ -9,12 +9,14 @@ const (
 	answerArrivals  = "../batch/match/outcomes.go"
 	answerCompounds = "../batch/importer/mapping/member.go"
 	answerPayments  = "../batch/importer/mapping/outcomes.go"
+	answerListed    = "../batch/seed/listed.go"
+	answerMatched   = "../batch/match/failures.go"
 )
 
 // answerFiles are tested through the commands.
 var answerFiles = []string{
 	answerKeys, answerReceipts, answerAmounts, answerFailures, answerDoubts, answerArrivals, answerCompounds,
-	answerPayments,
+	answerPayments, answerListed, answerMatched,
 }
 
 var providersAnswers = []mutant{
@@ -31,6 +33,12 @@ var providersAnswers = []mutant{
 	{"answer: a failure has the amount", answerFailures, "set is_sure = false", "set is_sure = true"},
 	{"answer: support may have made up for it", exportFailures, "and not` + otherSuccessSQL + `,\n\t\t\tgreatest", "`+`,\n\t\t\tgreatest"},
 	{"answer: a new failure is asked about", exportFailures, "suspect.is_confirmed and` + wasAskedAboutSQL", "suspect.is_confirmed or` + wasAskedAboutSQL"},
+	{"answer: an open outcome may have made up for it", exportFailures, "in ('sent', 'open', 'failed')", "in ('sent', 'failed')"},
+	{"answer: a substitute may fail too", exportFailures, "\t\tsubstituteFailedSQL,\n", ""},
+	{"answer: a seed doubts an older list", answerListed, "set causa = @open", "set causa = nullif(@open, @open)"},
+	{"answer: a match doubts an older list", answerMatched, "return slices.Contains(e.failedReceipts", "return false && slices.Contains(e.failedReceipts"},
+	{"answer: a match reopens what has failed", answerMatched, "&& j.provenLines[one] {", "&& false {"},
+	{"answer: a match sees a substitute", answerMatched, "substitute != nil {", "false {"},
 	{"answer: a payment is named", answerPayments, " || c.hasPayments()", ""},
 	{"answer: a word of failure is named", answerDoubts, "doubt(exportOutcome, export.Failing)", ""},
 	{"answer: other amounts leave a strict step unclear", answerArrivals, `doubt != "" && v.of.isAllStrict`, "false"},

@@ -19,7 +19,7 @@ var listMutants = []mutant{
 	{"list: a quoted receipt is its owner's", matchReceipts, "if len(proofs) == 0 {", "if false {"},
 	{"list: a stranger may be its line", matchVerdicts, "stranger != nil {", "false {"},
 	{"list: several lines", matchVerdicts, "case slices.ContainsFunc(inTime, isOfOtherMessage):", "case isOfOtherMessage == nil:"},
-	{"list: a line has succeeded", matchVerdicts, "case !j.hasSucceeded(v.of, id):", "case false:"},
+	{"list: a line has succeeded", matchVerdicts, "case !j.hasSucceeded(v.of, id),", "case false,"},
 	{"list: a message from before", matchVerdicts, "case j.beganEarlier(v.of, id):", "case false:"},
 	{"list: a needed receipt", matchVerdicts, "case unusable != nil && j.needsReceipt:", "case false:"},
 	{"list: another step's", matchVerdicts, `other != "" {`, `other == "none" {`},

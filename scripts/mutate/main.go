@@ -189,6 +189,7 @@ var likely = map[string]string{
 	answerKeys: "TestP1_StoredAnswer|TestP1_RepairFile_NoNewKey", answerReceipts: "TestP1_StoredAnswer",
 	answerAmounts: "TestP1_Lines", answerDoubts: "TestP1_Lines", answerArrivals: "TestP1_Lines",
 	answerCompounds: "TestP1_Lines", answerFailures: "TestP1_Lines_Another", answerPayments: "TestP1_Lines",
+	answerListed: "TestP1_LaterFailure", answerMatched: "TestP1_LaterFailure",
 	eraseTargets: "TestErase", eraseTraces: "TestErase", eraseCovers: "TestErase", eraseNeeds: "TestErase",
 	besideForestalls: "TestP30_RepairsRequest", besideHolds: "TestP30_RepairsRequest",
 	besideAuthors: "TestP30_RepairedRows", besideNotes: "TestP30_RepairedRows", besideWrites: "TestP30_RepairedRows",
