@@ -23,7 +23,8 @@ const (
 			is_confirmed boolean,
 			is_matched boolean, receipts text[]) on commit drop;
 		create temporary table semeadura_indicio (
-			semelhanca bigint, saida timestamptz, n bigint, has_failed boolean, receipt text, is_open boolean) on commit drop;
+			semelhanca bigint, saida timestamptz, n bigint, has_failed boolean, receipt text, is_open boolean
+		) on commit drop;
 		create temporary table semeadura_recibado (chave text, n bigint) on commit drop`
 
 	// knownFailureSQL is the time of the newest message about which a reviewer was asked before.
@@ -72,10 +73,12 @@ const (
 	// Support may have sent it shortly before the attempt, and after the export that the repair has read.
 	otherSuccessSQL = ` exists (select from semeadura_indicio hint
 		where hint.semelhanca = suspect.semelhanca and not hint.has_failed and hint.saida >=` + owedSinceSQL + `
-			and not coalesce(hint.receipt = any(suspect.receipts), not suspect.was_attempted and hint.saida = suspect.sent_at)
+			and not coalesce(hint.receipt = any(suspect.receipts),
+				not suspect.was_attempted and hint.saida = suspect.sent_at)
 			and not exists (select from semeadura_propria
 				where n = hint.n and (chave <> suspect.chave or hint.receipt is null))
-			and not exists (select from semeadura_juizo judged join semeadura_querido wanted on wanted.n = judged.querido
+			and not exists (
+				select from semeadura_juizo judged join semeadura_querido wanted on wanted.n = judged.querido
 				where judged.linha = hint.n and judged.causa is null and wanted.chave <> suspect.chave) offset 0) `
 
 	// laterSuccessSQL finds a message by which the application, or somebody by hand, may have made up for a failure.

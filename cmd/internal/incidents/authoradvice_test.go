@@ -70,7 +70,7 @@ func (i *authorIncident) settle(said authorReport) (hasDecided bool) {
 			if !slices.Contains(next, "approve") {
 				i.fail("unexpected need", "%+v", n)
 			}
-			// The advice may offer to leave rows out. No step of this file pays in place of another, so none needs that.
+			// The advice may offer to leave rows out. No step of this file pays in place of another.
 			if !hasDecided {
 				i.approve(next[slices.Index(next, "approve")+1])
 			}
