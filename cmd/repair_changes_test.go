@@ -184,6 +184,8 @@ func TestP1_Repair_InterruptedSeed(t *testing.T) {
 	s, log := newBilling(t)
 	s.killedAt(failpoint.MidSeed+":2", "--sent", log, "--yes") // The first pass only counts.
 	s.repairs(exitUsage, "interrupted-seed", "--yes")
+	s.exec(`select semeadura_registra('a list shows a failure', '', '')`)
+	s.repairs(exitUsage, "interrupted-seed", "--yes")
 	s.wantDeliveries(0)
 	s.repairs(exitDone, "", "--sent", log)
 	s.repairs(exitDone, "", "--yes", "--nothing-sent")

@@ -142,10 +142,12 @@ func WasPurged(ctx context.Context, q db.Querier, simulation replay.Replay) (was
 	return wasPurged, err
 }
 
-// A seed of a repair has its name as the note, and the repair's replays move only once that seed is complete.
+// A seed of a repair has its name as the note, and the repair's replays move only once that seed is complete. The
+// record of "review match" names no files, and completes no seed.
 const openSeedSQL = `
 	select exists (
-		select from (select id, nota, criado_em from efeito_revisao where decisao = 'semear' order by id desc limit 1) seed
+		select from (select id, nota, criado_em from efeito_revisao
+			where decisao = 'semear' and motivo_antes is distinct from '' order by id desc limit 1) seed
 		where nota = $1 and not semeadura_retirada('semeadura/' || id) and not exists (
 			select from reprocessamento
 			where starts_with(coalesce(simulacao_id, id), $1 || '-') and atualizado_em > seed.criado_em))`
