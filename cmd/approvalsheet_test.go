@@ -335,6 +335,40 @@ func TestApproval_SumsAPartlyOverriddenRowAsItWillBe(t *testing.T) {
 	}
 }
 
+func TestApproval_SaysWhereAFoldHasLeftItsSimulation(t *testing.T) {
+	const caveat = "the sums do not hold for 1 row"
+	for name, story := range map[string]struct {
+		afterSimulation func(*team)
+		wantFee         string
+	}{
+		"nothing": {func(*team) {}, "510"},
+		"an override of a row that is behind": {func(m *team) {
+			m.want(exitDone, "override", "add", "P-1", "--handler", "fees", "--member", "fee", "--note", "meant")
+		}, "460"},
+		"a further event": {func(m *team) {
+			m.archiveNext("P-1", 1)
+			m.exec(`update fees set fee = 470, version = 3 where id = 'P-1'`)
+		}, "520"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newFoldTeam(t)
+			m.trade(2, 1)
+			m.exec(`update fees set fee = 450`)
+			m.archiveNext("P-1", 2)
+			m.replay("all", "1:2")
+			story.afterSimulation(m)
+			sheet := m.sheetOf("all")
+			shown := m.want(exitDone, "replay", "approve", "all").out
+			m.run("replay", "run", "apply-all")
+			m.wantAllFees(story.wantFee)
+			sumHolds := sheet.Rows.ChangedSums[0].After == story.wantFee
+			if sumHolds == strings.Contains(shown, caveat) {
+				t.Errorf("the apply has written %s after this sheet:\n%s", story.wantFee, shown)
+			}
+		})
+	}
+}
+
 func TestApproval_SaysWhatFollowsFromLeavingOutTheFirstEffect(t *testing.T) {
 	m := newChargingTeam(t, "after = 'notificar-vendedor'\n")
 	m.bill("K-1", 600, "CHF", 2)

@@ -50,6 +50,11 @@ var rowGroupsSQL = tablesql.Parse(`
 			when stored.{{.Version}} is null then 'rowless'
 			{{- end}}
 			else '' end as hindrance,
+		{{- if .Folds}}
+		-- Only the handler could say what a fold makes of a further event, or of a value that was kept before its last.
+		@looks_ahead and (stored.{{.Version}} > greatest(diff.antes_versao, diff.depois_versao)
+			or diff.pedido_id in (select chave from partly) and partly.members is null) is true
+		{{- else}} false{{end}} as has_new_basis,
 		count(*) as rows,
 		coalesce(sum(case when partly.members is null then diff.antes else present.measure end), 0)::text as before,
 		coalesce(sum(case when partly.members ? @measure::text then present.measure else diff.depois end), 0)::text
@@ -63,7 +68,7 @@ var rowGroupsSQL = tablesql.Parse(`
 			{{.Currency (.ImageStored "stored") "stored" "diff.pedido_id"}} as currency) present
 	where diff.execucao_id = @replay and (diff.pedido_id = any(@without::text[])) is not true
 		and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)
-	group by 1, 2, 3, 4, 5`, nil)
+	group by 1, 2, 3, 4, 5, 6`, nil)
 
 // withOverriddenSQL has the values that people have kept since the replay began.
 const withOverriddenSQL = `
@@ -79,7 +84,7 @@ const withOverriddenSQL = `
 
 // rowGroup is a row of [rowGroupsSQL].
 type rowGroup struct {
-	IsNew, IsDeleted              bool
+	IsNew, IsDeleted, HasNewBasis bool
 	CurrencyBefore, CurrencyAfter string
 	Hindrance                     replay.HoldReason
 	Rows                          int64

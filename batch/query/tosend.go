@@ -66,6 +66,11 @@ func (s *Reader) describeWriting(ctx context.Context, p *replay.ApprovalPreview,
 		return err
 	})
 	p.Sheet.Rows = sumUpRows(groups)
+	for _, group := range groups {
+		if group.HasNewBasis && group.Hindrance == "" {
+			p.Sheet.RowsOnNewBasis += group.Rows
+		}
+	}
 	for _, reason := range []replay.HoldReason{
 		replay.HoldOverridden, replay.HoldRowless, replay.HoldNewer, replay.HoldRight,
 	} {

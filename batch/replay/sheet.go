@@ -14,6 +14,9 @@ type ApprovalSheet struct {
 	Held    []HeldBack      `json:",omitempty"`
 	// LaterEvents have come into the scope since the simulation. The apply takes them too, and no figure has them.
 	LaterEvents int64 `json:",omitempty"`
+	// RowsOnNewBasis are rows of a fold that have had an event or an override since the simulation. The apply builds on
+	// that, while the sums have the simulated values.
+	RowsOnNewBasis int64 `json:",omitempty"`
 	// IsUpperBound says that more keys are held than a sheet tells apart. The other figures include some of them.
 	IsUpperBound bool `json:",omitempty"`
 }

@@ -34,6 +34,9 @@ func (p *Printer) ApprovalSheet(preview replay.ApprovalPreview, limits replay.Li
 	if sheet.LaterEvents > 0 {
 		besides = append(besides, p.S(sheetLaterEvents, p.Int(sheet.LaterEvents)))
 	}
+	if sheet.RowsOnNewBasis > 0 {
+		besides = append(besides, p.S(sheetNewBasis, p.Int(sheet.RowsOnNewBasis)))
+	}
 	if sheet.IsUpperBound {
 		besides = append(besides, p.S(sheetUpperBound))
 	}

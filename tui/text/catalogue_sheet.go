@@ -30,6 +30,10 @@ var (
 		"whatever is due for %s {event|events} that arrived after the simulation, which no figure includes",
 		"o que couber a %s {evento que chegou|eventos que chegaram} após a simulação, e que nenhum número inclui",
 	}
+	sheetNewBasis = Text{
+		"the sums do not hold for %s {row|rows} with an event or an override since the simulation: simulate again",
+		"as somas não valem para %s {linha|linhas} com um evento ou um valor fixado após a simulação: simule de novo",
+	}
 	sheetUpperBound = Text{
 		"so many rows stay that the figures above include some of them",
 		"tantas linhas ficam que os números acima incluem algumas delas",
