@@ -71,6 +71,14 @@ var exceptions = []exception{
 		from: "0.7.0", words: "`// null`", aspects: everyAspect,
 		shapes: []string{"read of a member that may be absent"},
 	},
+	{
+		from: "0.7.0", words: "a partial success at Postmark", aspects: []aspect{ofBooks, ofExits, ofExport, ofList},
+		shapes: []string{"mail that will not be delivered"},
+	},
+	{
+		from: "0.7.0", words: "`RefundFailed`", aspects: everyAspect,
+		shapes: []string{"export with a failed refund"},
+	},
 }
 
 var allButExits = []aspect{ofTables, ofBooks, ofExport}

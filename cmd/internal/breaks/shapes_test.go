@@ -52,6 +52,8 @@ var shapes = []shape{
 	{name: "two amounts for the same rows", draw: drawAmountsForOneBill},
 	{name: "read with a default", since: firstWithStrict, draw: func(d *draft) { drawRead(d, `.body["gift"] // null`) }},
 	{name: "read of a member that may be absent", since: firstWithStrict, draw: func(d *draft) { drawRead(d, `.body["gift"]`) }},
+	{name: "mail that will not be delivered", since: firstWithStrict, draw: drawUndeliveredMail},
+	{name: "export with a failed refund", since: firstWithStrict, draw: drawExportWithFailure},
 }
 
 const noteStatement = "update orders set refund_id = @refund_receipt where id = @id and refund_id is null"
@@ -281,4 +283,30 @@ func drawStrictEqualBodies(d *draft) {
 func drawStrictRunningBalance(d *draft) {
 	drawRunningBalance(d)
 	d.ownActs = []act{{name: "accept", line: repairLine + " --accept fault:shared-rows --yes"}}
+}
+
+func drawUndeliveredMail(d *draft) {
+	d.conduct.answer = `{"ErrorCode": 0, "MessageID": "RECEIPT",
+		"Message": "Message OK, but will not deliver to these inactive addresses: old@example.com."}`
+	d.hasRequest = false
+	d.selects("charge", "true")
+	d.step("mail", `like = "postmark"`, `url = "PROVIDER/email"`, `headers = { X-Postmark-Server-Token = "env:TOKEN" }`,
+		`request = '{body: {To: "\(.content.charge)@example.com", Cc: "old@example.com", Subject: "Your order"}}'`)
+}
+
+// drawExportWithFailure finds two more orders after the first run. Support has refunded both, and one refund has failed.
+func drawExportWithFailure(d *draft) {
+	d.selects("charge, cents, placed_at as time", "refund_id is null")
+	d.refunds(`receipt = "id"`, `log = { match = { charge = "Charge" }, within = "7d", receipt = "Refund" }`)
+	d.statement("note", noteStatement)
+	d.otherFiles = map[string]string{"refunds.csv": `Refund,Charge,Created,Record Type
+re_a,ch_101,2026-10-14T12:00:00Z,SentForRefund
+re_b,ch_102,2026-10-14T12:05:00Z,RefundFailed
+`}
+	const line = "repair fix.toml --sent refunds.csv --sent-is-complete"
+	d.ownActs = []act{
+		{name: "plan with export", line: line, beforeSQL: `insert into orders (id, charge, cents, placed_at)
+			select id, 'ch_' || id, id, '2026-10-14T11:00Z' from generate_series(101, 102) id`},
+		{name: "run with export", line: line + " --yes"},
+	}
 }
