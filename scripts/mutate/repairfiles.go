@@ -7,6 +7,7 @@ const (
 	fileReturned  = "../cmd/internal/repair/proof/returned.go"
 	fileVerdicts  = "../cmd/internal/repair/proof/earlierfile.go"
 	fileRedo      = "../cmd/internal/repair/proof/redo.go"
+	fileHistory   = "../cmd/internal/repair/history.go"
 	fileStale     = "../cmd/internal/repair/edits/stale.go"
 	fileUndecided = "../cmd/internal/repair/counts/undecided.go"
 	fileEarlier   = "../cmd/internal/repair/edits/earlier.go"
@@ -48,7 +49,7 @@ var repairFileSources = []string{
 	fileRecheck, fileGroups, fileSurvey, fileReturned, fileEarlier, fileVanished, fileUndo, fileExport, fileApprovals,
 	fileReader, fileResends, fileSequence, fileRewrites, fileRepeats, fileStale, fileUndecided, fileVerdicts, fileRedo,
 	slipWatch, slipTrial, slipTypes, slipShared, slipNulls, slipReplaced, slipWarnings,
-	readSurvey, readShared, readMembers, readResumed, likeKeyMark,
+	readSurvey, readShared, readMembers, readResumed, likeKeyMark, fileHistory,
 }
 
 var repairFiles = []mutant{
@@ -57,6 +58,8 @@ var repairFiles = []mutant{
 	{"file: a redone round gets no step", fileRecheck, "case e.IsClosed():", "case e.IsTakenBack():"},
 	{"file: a step that a redone round lacks is named", fileEarlier, "found = stepsLostToRedo(e, states)", ""},
 	{"file: an erased row goes by the others of its file", fileSurvey, "departingFiles[file] = true", "_ = file"},
+	{"file: a left-out row outlasts the approval of others", fileHistory, "len(scope.Orders) == 0 ||", "true ||"},
+	{"file: a left-out row is redone only by name", fileRedo, "if slices.Contains(leftOut, row.Key) {", "if false {"},
 	{"file: no approval passes an unread export", fileApprovals, "len(kinds) == 0", "true"},
 	{"file: a late row is named", fileGroups, "if !isMember[row.Position] {", "if false {"},
 	{"file: a row that is undone in part is named", fileSurvey, "isPartlyUndone := row.IsTakenBack() &&", "isPartlyUndone := false &&"},

@@ -35,7 +35,7 @@ type History struct {
 	Record []Entry
 	// Shown is the simulation of the last of those; nil if there is none, or if it was removed.
 	Shown *replay.Replay
-	// LeftOut is what the newest approval has left out.
+	// LeftOut is what the newest approval has left out, with the keys beyond its scope that earlier ones have.
 	LeftOut replay.Exclusion
 	// Unfinished has the applies that still have something to do, whoever approved them; oldest first.
 	Unfinished []replay.Replay
@@ -68,7 +68,10 @@ func Read(ctx context.Context, q db.Querier, name string) (History, error) {
 			if h.Simulation != nil && h.Simulation.ID == r.Simulation {
 				h.Simulation = nil
 			}
-			h.Last, h.LeftOut = &r, exclusionOf(r, all)
+			beyondScope := keysBeyond(r.Scope, h.LeftOut.Orders)
+			h.Last = &r
+			h.LeftOut = exclusionOf(r, all)
+			h.LeftOut.Orders = slices.Concat(beyondScope, h.LeftOut.Orders)
 			if IsUnfinished(r) {
 				h.Unfinished = append(h.Unfinished, r)
 			} else if r.State == replay.Partial && !r.Closed() && r.Summary != nil && r.Summary.AllEffects().Held > 0 {
@@ -90,6 +93,12 @@ func Read(ctx context.Context, q db.Querier, name string) (History, error) {
 	}
 	h.NextID = prefix + strconv.Itoa(last+1)
 	return h, nil
+}
+
+// keysBeyond returns those of some keys that a scope does not cover, and of which its approval therefore says nothing.
+func keysBeyond(scope replay.Scope, keys []string) []string {
+	isCovered := func(key string) bool { return len(scope.Orders) == 0 || slices.Contains(scope.Orders, key) }
+	return slices.DeleteFunc(slices.Clone(keys), isCovered)
 }
 
 // Unapproved returns the id of the plan that was shown last, or "" if that has an approval.

@@ -27,7 +27,9 @@ type Redo struct {
 	Repeated int64
 	// RedoneBefore has those of them that an earlier redo has taken through their steps.
 	RedoneBefore repair.Keys
-	// Rows has their keys, and those of the chosen rows of earlier redos.
+	// LeftOut has the rows that the redo does not take, because an approval has left them out.
+	LeftOut repair.Keys
+	// Rows has the keys of the rows that it takes, and those of the chosen rows of earlier redos.
 	Rows planner.Selection
 	// DepartsFromShown says that the redo which was shown last had other rows, other values or another file. It is also
 	// true if a row was redone before and no redo was shown since. Otherwise each repetition of the same command would
@@ -77,23 +79,27 @@ func (s *Survey) MayRedo(row *rowstore.Event, isChosen bool) bool {
 	return isRepaired && isOffered && s.isFound(row)
 }
 
-// PlanRedo finds the rows of a redo.
-func PlanRedo(ctx context.Context, r *planner.Repair, choice planner.Choice, canary int) (redo *Redo, err error) {
+// PlanRedo finds the rows of a redo. It takes none with a key in leftOut.
+func PlanRedo(ctx context.Context, r *planner.Repair, choice planner.Choice, leftOut []string, canary int) (
+	redo *Redo, err error,
+) {
 	err = r.WhileAsking(ctx, nil, func() (err error) {
-		redo, err = findRedo(ctx, r, choice, canary)
+		redo, err = findRedo(ctx, r, choice, leftOut, canary)
 		return err
 	})
 	return redo, err
 }
 
-func findRedo(ctx context.Context, r *planner.Repair, choice planner.Choice, canary int) (*Redo, error) {
+func findRedo(ctx context.Context, r *planner.Repair, choice planner.Choice, leftOut []string, canary int) (
+	*Redo, error,
+) {
 	survey, err := NewSurvey(ctx, r, nil)
 	if err != nil {
 		return nil, err
 	}
 	redo := &Redo{Rows: planner.Selection{}, repair: r.File.Name}
 	err = r.WithReader(ctx, func(events rowstore.Reader) (err error) {
-		if err := survey.findRowsToRedo(ctx, events, choice, redo); err != nil {
+		if err := survey.findRowsToRedo(ctx, events, choice, leftOut, redo); err != nil {
 			return err
 		}
 		counting := counts.Counting{Canary: canary, Only: redo.Rows}
@@ -114,12 +120,20 @@ func findRedo(ctx context.Context, r *planner.Repair, choice planner.Choice, can
 
 func comparePositions(a, b *rowstore.Event) int { return int(a.Position - b.Position) }
 
-func (s *Survey) findRowsToRedo(ctx context.Context, events rowstore.Reader, choice planner.Choice, redo *Redo) error {
+func (s *Survey) findRowsToRedo(ctx context.Context, events rowstore.Reader, choice planner.Choice, leftOut []string,
+	redo *Redo,
+) error {
 	r := s.repair
 	take := func(rows []*rowstore.Event, isNew bool) error {
 		chosen, err := r.Choose(ctx, choice, rows)
 		for _, row := range rows {
 			if !chosen[row] {
+				continue
+			}
+			if slices.Contains(leftOut, row.Key) {
+				if isNew {
+					redo.LeftOut.Add(row.Label())
+				}
 				continue
 			}
 			redo.Rows[row.Key] = true

@@ -18,6 +18,8 @@ type histories struct {
 	// agreements are those that cover the newest plan. They are empty unless a [listPass] has read them for its own
 	// list.
 	agreements []agreement
+	// namedKeys are the rows that this run's --redo names with --order.
+	namedKeys []string
 }
 
 func (r *fileRun) readHistories(ctx context.Context, list rowstore.List) (h histories, err error) {
@@ -29,6 +31,11 @@ func (r *fileRun) readHistories(ctx context.Context, list rowstore.List) (h hist
 	h.canaries, err = repair.Read(ctx, pool, r.nameOfCanary(list))
 	if err != nil {
 		return h, err
+	}
+	if r.options.Redo && list == rowstore.Rows {
+		for _, id := range r.choice.IDs {
+			h.namedKeys = append(h.namedKeys, rowstore.KeyOfRow(r.file.Name, id))
+		}
 	}
 	for _, of := range []*repair.History{&h.plans, &h.canaries} {
 		if of.Simulation == nil || of.Simulation.State != replay.Done {
@@ -55,10 +62,11 @@ func (h histories) unfinished() []replay.Replay {
 	return slices.Concat(h.canaries.Unfinished, h.plans.Unfinished)
 }
 
-// leftOut returns what the newest approvals have left out.
+// leftOut returns what the approvals have left out. Whoever names such a row in a redo asks for it after all.
 func (h histories) leftOut() replay.Exclusion {
+	isNamed := func(key string) bool { return slices.Contains(h.namedKeys, key) }
 	return replay.Exclusion{
-		Orders: slices.Concat(h.plans.LeftOut.Orders, h.canaries.LeftOut.Orders),
+		Orders: slices.DeleteFunc(slices.Concat(h.plans.LeftOut.Orders, h.canaries.LeftOut.Orders), isNamed),
 		Kinds:  slices.Concat(h.plans.LeftOut.Kinds, h.canaries.LeftOut.Kinds),
 	}
 }

@@ -78,8 +78,12 @@ func (r *fileRun) stopAtUnreadExport(context.Context) error {
 
 // planRedo finds the rows of a redo, and limits the run to them.
 func (r *fileRun) planRedo(ctx context.Context) (redo *proof.Redo, err error) {
+	past, err := r.readHistories(ctx, rowstore.Rows)
+	if err != nil {
+		return nil, err
+	}
 	err = r.show.WithProgress(func() (err error) {
-		redo, err = proof.PlanRedo(ctx, r.planner, r.choice, r.canaryRows())
+		redo, err = proof.PlanRedo(ctx, r.planner, r.choice, past.leftOut().Orders, r.canaryRows())
 		return err
 	})
 	if err != nil {
@@ -91,6 +95,15 @@ func (r *fileRun) planRedo(ctx context.Context) (redo *proof.Redo, err error) {
 			return nil, exit.AsUsage(bilingual.Errorf(
 				"--order %q: a redo takes only a row that the proof names, and for which it has something right to send; the proof lists the answers that work",
 				"--order %q: um redo só aceita uma linha que a prova aponta, e para a qual tem algo certo a enviar; a prova lista as respostas que servem", id))
+		}
+	}
+	if leftOut := redo.LeftOut; leftOut.Count > 0 {
+		r.session.Warn(text.Text{
+			"an approval has left out %s {row|rows}, which a redo takes only if --order names {it|them}: %s",
+			"uma aprovação deixou de fora %s {linha|linhas}, que um redo só aceita se --order {a|as} nomear: %s",
+		}, leftOut.Count, show.SomeKeys(leftOut))
+		if len(redo.Rows) == 0 {
+			return redo, nil
 		}
 	}
 	if len(redo.Rows) == 0 && r.choice.IsGiven() {
