@@ -109,7 +109,7 @@ func (p *listPass) askForCanary(ctx context.Context, rows int64) error {
 }
 
 func (p *listPass) askAndPlanCanary(ctx context.Context) error {
-	if err := p.askForCanary(ctx, p.Session.Canary); err != nil {
+	if err := p.askForCanary(ctx, int64(p.run.canaryRows())); err != nil {
 		return err
 	}
 	return p.planCanary(ctx)
@@ -155,7 +155,7 @@ func (p *listPass) currentCanary() *replay.Replay {
 // all its steps, which a limit on the number of effects could not promise.
 func (p *listPass) planCanary(ctx context.Context) error {
 	planner := p.run.planner
-	keys, err := p.Tally.ChooseCanary(ctx, p.run.handler, int(p.Session.Canary))
+	keys, err := p.Tally.ChooseCanary(ctx, p.run.handler, p.run.canaryRows())
 	p.facts.isCanaryPlanned = true
 	p.facts.isCanaryLeft = len(keys) == 0
 	if err != nil || p.facts.isCanaryLeft {
