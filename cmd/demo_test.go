@@ -64,7 +64,8 @@ func TestDemo_PlaysTheRepairOfTheReadme(t *testing.T) {
 	words := func(plan string) string {
 		return strings.Join(strings.Fields(address.ReplaceAllString(plan, "URL")), " ")
 	}
-	wantPhrases(t, words(r.out), words(blocksOf(readme, "text")[0]))
+	// The README marks the lines that it leaves out.
+	wantPhrases(t, words(r.out), strings.Split(words(blocksOf(readme, "text")[0]), " … ")...)
 }
 
 func TestDemo_NamesThePackage(t *testing.T) {

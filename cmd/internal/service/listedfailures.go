@@ -3,7 +3,6 @@ package service
 import (
 	"context"
 	"errors"
-	"fmt"
 	"path/filepath"
 	"slices"
 
@@ -15,6 +14,7 @@ import (
 	"reprise.dev/reprise/batch/match"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 const (
@@ -41,7 +41,8 @@ const (
 func (d Service) NoteFailures(ctx context.Context, failures match.Failures, note string) (reopened int64, err error) {
 	if len(failures.OfOpen) > 0 {
 		if _, err := d.App.Pool.Exec(ctx, noteReceiptsSQL, db.JSON(failures.OfOpen)); err != nil {
-			return 0, fmt.Errorf("record the receipts of failed lines: %w", err)
+			return 0, bilingual.Errorf("record the receipts of failed lines: %w",
+				"registrar os recibos das linhas que falharam: %w", err)
 		}
 	}
 	lines := slices.Concat(failures.OfDone, failures.MadeUpFor)
@@ -53,7 +54,8 @@ func (d Service) NoteFailures(ctx context.Context, failures match.Failures, note
 		"corrections": db.JSON(replay.Corrections(d.App.Config.Rules())),
 	}).Scan(&reopened)
 	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
-		return 0, fmt.Errorf("put failed effects before a reviewer: %w", err)
+		return 0, bilingual.Errorf("put failed effects before a reviewer: %w",
+			"levar a um revisor os efeitos que falharam: %w", err)
 	}
 	return reopened, nil
 }
