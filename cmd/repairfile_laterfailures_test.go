@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"strings"
 	"testing"
 	"time"
 )
@@ -110,6 +111,24 @@ func TestP1_LaterFailure_OfARefundThatWasConfirmedWithoutItsReceipt(t *testing.T
 			s.review("decide", key, "confirm")
 			s.want(exitDone, s.sentArgs(s.export(layout))...)
 		})
+	}
+}
+
+func TestP1_LaterFailure_WarnsWhoeverConfirmsWithTheFailedReceipt(t *testing.T) {
+	key := keyOfStep(2, "refund")
+	s := newBookedShop(t)
+	s.sends(exitDone)
+	s.failsLater()
+	s.want(exitPartial, s.sentArgs(s.export(stripeLayout))...)
+	failed := s.text(`select refund_id from orders where id = 2`)
+	for receipt, wantsWarning := range map[string]bool{
+		failed: true, `{"id": "` + failed + `"}`: true, failed + "0": false, `{"id": "` + failed + `0"}`: false,
+	} {
+		said := s.want(exitDone, "review", "decide", key, "confirm", "--receipt", receipt, "--note", "seen")
+		if strings.Contains(said.errout, "as failed") != wantsWarning {
+			t.Errorf("the receipt %s got: %s%s", receipt, said.out, said.errout)
+		}
+		s.want(exitDone, "review", "undo", key, "--note", "wrong receipt")
 	}
 }
 

@@ -108,6 +108,11 @@ func newReviewDecide(a *app.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if d.Receipt != "" {
+				if err := data.WarnOfFailedReceipt(cmd.Context(), d.Key, d.Receipt); err != nil {
+					return err
+				}
+			}
 			if about[0].IsLostWrite {
 				warnOfLostWrites(a, verdict, 1)
 			}

@@ -69,3 +69,25 @@ func (d Service) NoteFailuresIfAllowed(ctx context.Context, preview match.Previe
 	}
 	return reopened, err
 }
+
+// isFailedReceiptSQL takes the receipt alone, or as a member of the provider's answer.
+const isFailedReceiptSQL = `
+	select exists (select from efeito_ocorrencia, lateral (select resposta ->> 'recibo') failed(receipt)
+		where chave = @key and tipo in ('falha-listada', 'falhou-depois') and failed.receipt <> ''
+			and (btrim(@receipt::text, ' "<>') = failed.receipt or strpos(@receipt, to_json(failed.receipt)::text) > 0))`
+
+// WarnOfFailedReceipt tells a reviewer who confirms an effect with a receipt that a list has shown as failed. The
+// reviewer may know better than the list, so the decision stands.
+func (d Service) WarnOfFailedReceipt(ctx context.Context, key, receipt string) error {
+	var hasFailed bool
+	err := d.App.Pool.QueryRow(ctx, isFailedReceiptSQL, pgx.StrictNamedArgs{"key": key, "receipt": receipt}).
+		Scan(&hasFailed)
+	if hasFailed {
+		d.App.Tell(bilingual.Errorf(
+			"warning: the provider's list has shown the receipt %s as failed, and a confirmed effect is never sent again. "+
+				`If nothing has made up for it, take the confirmation back with "reprise review undo"`,
+			"atenção: a lista do provedor mostrou o recibo %s como falho, e um efeito confirmado nunca é reenviado. "+
+				`Se nada o compensou, desfaça a confirmação com "reprise review undo"`, receipt))
+	}
+	return err
+}

@@ -166,6 +166,9 @@ func (a *Asker) decideAll(ctx context.Context, group *counts.Leftover, verdict l
 			out.Line(text.Text{"Without a receipt nothing is decided.", "Sem um recibo nada é decidido."})
 			return err
 		}
+		if err := data.WarnOfFailedReceipt(ctx, group.Effects[0].Key, decision.Receipt); err != nil {
+			return err
+		}
 	}
 	decision.Note, err = a.askForNote(ctx, a.show.AnswerOf(group))
 	if err != nil {
