@@ -294,7 +294,7 @@ func drawUndeliveredMail(d *draft) {
 		`request = '{body: {To: "\(.content.charge)@example.com", Cc: "old@example.com", Subject: "Your order"}}'`)
 }
 
-// drawExportWithFailure finds two more orders after the first run. Support has refunded both, and one refund has failed.
+// drawExportWithFailure finds two more orders after the first run. One of support's refunds for them has failed.
 func drawExportWithFailure(d *draft) {
 	d.selects("charge, cents, placed_at as time", "refund_id is null")
 	d.refunds(`receipt = "id"`, `log = { match = { charge = "Charge" }, within = "7d", receipt = "Refund" }`)
