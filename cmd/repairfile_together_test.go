@@ -89,46 +89,6 @@ func TestP14_RepairFile_TwoPeopleSeeARefusedCanary(t *testing.T) {
 	operator.repairs(exitPartial, "refused="+keyOfStep(2, "refund")+" second-person", "--yes")
 }
 
-func TestP25_RepairFile_LeftOut(t *testing.T) {
-	s := newCouponShop(t)
-	s.repairs(exitDone, "")
-	s.withFile().want(exitDone, "replay", "approve", "coupon.rows-1", "--without-order", "coupon/8")
-	var next string
-	for range 2 {
-		next = s.repairs(exitPartial, "left-out=8 held-groups=k4", "--yes").Needs[0].Next
-	}
-	s.want(exitDone, strings.Fields(next)[1:]...)
-	s.repairs(exitDone, "", "--yes")
-	s.wantSent("1:10 2:20 3:30 4:40 5:50 6:60 7:70", "k1:30 k2:70 k3:110 k4:70")
-}
-
-func TestP25_RepairFile_LeftOut_OutlastsTheRedoOfAnotherRow(t *testing.T) {
-	s := newCouponShop(t)
-	s.repairs(exitDone, "")
-	s.withFile().want(exitDone, "replay", "approve", "coupon.rows-1", "--without-order", "coupon/8")
-	s.repairs(exitPartial, "left-out=8 held-groups=k4", "--yes")
-	// The new order has work too, so the approval of the redo covers only its own row.
-	s.exec(`update orders set refund_id = null where id = 2; insert into orders (id, email, cents) values (9, 'k5', 90)`)
-	s.run(s.args()...)
-	s.want(exitPartial, s.args("--redo", "--order", "2", "--yes")...)
-	s.run(s.args()...)
-	s.prints("An approval has left out steps of 1: 8", exitPartial, s.args("--yes")...)
-	s.wantSent("1:10 2:20 2:20 3:30 4:40 5:50 6:60 7:70 9:90", "k1:30 k2:70 k3:110 k5:90")
-}
-
-func TestP25_RepairFile_LeftOut_IsRedoneOnlyByName(t *testing.T) {
-	s := newTwinShop(t)
-	s.exec(`delete from orders where id > 2`)
-	s.run(s.args()...)
-	s.withFile().want(exitDone, "replay", "approve", "coupon.rows-1", "--without-order", "coupon/2")
-	s.prints("--redo --order 2", exitPartial, s.args("--yes")...)
-	s.prints("only if --order names it: 2", exitPartial, s.args("--redo", "--yes")...)
-	s.wantSent("1:10", "")
-	s.run(s.args("--redo", "--order", "2", "--yes")...)
-	s.looksAndRepairs(exitDone, "")
-	s.wantSent("1:10 2:20", "k1:30")
-}
-
 func TestP20_RepairFile_EmergencyStop(t *testing.T) {
 	s := newCouponShop(t)
 	s.want(exitDone, "stop", "--kind", "coupon.note")

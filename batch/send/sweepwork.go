@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/write"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/ledger/canonical"
 )
 
 // sweepHolder is the name under which sweeps and resends get their share of a provider's concurrent calls.
@@ -90,7 +91,7 @@ func (s *Sender) newSweepWork(ctx context.Context, group reservationGroup, reser
 		isPoison[chunk[i].ID] = chunk[i].Fate == projection.Poison
 	}
 	swept := &sweptReservations{byKey: map[string]abandonedReservation{}, lacksConfiguration: group.lacksConfiguration}
-	var owedEvents []*projection.Event
+	var owedEvents, replannedEvents []*projection.Event
 	waited := make([]waitingEffect, 0, len(reservations))
 	for _, reservation := range reservations {
 		event := eventsByID[reservation.EventID]
@@ -100,7 +101,12 @@ func (s *Sender) newSweepWork(ctx context.Context, group reservationGroup, reser
 		reservation.isOwnKind = reservation.isOwnKind && !isPoison[reservation.EventID]
 		if reservation.Resend && reservation.ApprovedContent != nil {
 			reservation.Content = json.RawMessage(*reservation.ApprovedContent)
-			owedEvents = append(owedEvents, event)
+			switch {
+			case !s.Rules[reservation.Kind].IsStep:
+				owedEvents = append(owedEvents, event)
+			case !run.wantsAsReserved(event, reservation):
+				replannedEvents = append(replannedEvents, event)
+			}
 			run.assumeWanted(event, reservation)
 		} else if !reservation.isOwnKind {
 			run.assumeWanted(event, reservation)
@@ -123,6 +129,11 @@ func (s *Sender) newSweepWork(ctx context.Context, group reservationGroup, reser
 		event.RowMarked = false
 		event.Watched = nil
 	}
+	// The owed step of a repair file leaves only while its row is as it was approved. Somebody may have mended that row
+	// by hand, as is likely for one that an approval has left out.
+	for _, event := range replannedEvents {
+		event.RowMarked = true
+	}
 	work, err := s.newChunkWork(ctx, run, chunk)
 	if err != nil {
 		return nil, err
@@ -130,6 +141,12 @@ func (s *Sender) newSweepWork(ctx context.Context, group reservationGroup, reser
 	work.swept = swept
 	work.restrictToWaiting(waited, callingTime)
 	return work, nil
+}
+
+// wantsAsReserved reports whether the handler still wants a reserved effect with the reservation's content.
+func (r *Run) wantsAsReserved(event *projection.Event, reservation abandonedReservation) bool {
+	at := r.indexOfWanted(event, reservation.Key)
+	return at >= 0 && canonical.Equal(event.Effects[at].Content, reservation.Content)
 }
 
 // assumeWanted adds a reserved effect to its event's wanted effects, with the content from the ledger. It is used when

@@ -13,6 +13,7 @@ const (
 	fileEarlier   = "../cmd/internal/repair/edits/earlier.go"
 	fileVanished  = "../cmd/internal/repair/planner/vanished.go"
 	fileReader    = "../cmd/internal/repair/rowstore/reader.go"
+	fileEvent     = "../cmd/internal/repair/rowstore/event.go"
 	fileUndo      = "../cmd/internal/repair/planner/undo.go"
 	fileExport    = "../cmd/internal/repair/session/seed.go"
 	fileApprovals = "../batch/store/internal/approval/guard.go"
@@ -60,6 +61,7 @@ var repairFiles = []mutant{
 	{"file: an erased row goes by the others of its file", fileSurvey, "departingFiles[file] = true", "_ = file"},
 	{"file: a left-out row outlasts the approval of others", fileHistory, "len(scope.Orders) == 0 ||", "true ||"},
 	{"file: a left-out row is redone only by name", fileRedo, "if slices.Contains(leftOut, row.Key) {", "if false {"},
+	{"file: an uncertain follower hides no change from a resend", fileEvent, "hasDeniedStep && found", "false && hasDeniedStep && found"},
 	{"file: no approval passes an unread export", fileApprovals, "len(kinds) == 0", "true"},
 	{"file: a late row is named", fileGroups, "if !isMember[row.Position] {", "if false {"},
 	{"file: a row that is undone in part is named", fileSurvey, "isPartlyUndone := row.IsTakenBack() &&", "isPartlyUndone := false &&"},

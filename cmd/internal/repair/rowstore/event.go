@@ -178,10 +178,15 @@ func (e *Event) Stands(kind string) bool {
 	return e.Entries[kind].Outcome == Done && e.Entries[kind+".undo"].Outcome != Done
 }
 
-// MayHaveHappened is like HasBegun, but a reviewer who resends an effect has said that it did not happen.
+// MayHaveHappened is like HasBegun, but a reviewer who resends an effect has said that it did not happen. The
+// uncertain steps beside it then explain no change of the row either, because they come only after the resent one. If
+// they come before it, the worst result is that the resend returns to the reviewer.
 func (e *Event) MayHaveHappened() bool {
+	isDenied := func(found Entry) bool { return found.IsResent && !found.OverrulesReading && !found.IsUndo }
+	hasDeniedStep := e.HasEntry(isDenied)
 	return e.HasEntry(func(found Entry) bool {
-		return found.HasBegun && !found.IsUndo && (!found.IsResent || found.OverrulesReading)
+		waitsBesideDenied := hasDeniedStep && found.Outcome == Uncertain
+		return found.HasBegun && !found.IsUndo && !isDenied(found) && !waitsBesideDenied
 	})
 }
 

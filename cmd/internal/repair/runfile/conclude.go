@@ -56,7 +56,7 @@ func (r *fileRun) conclude(ctx context.Context) error {
 	if r.hasSent {
 		r.session.Report.Outcome = "done"
 	}
-	if err := cmp.Or(r.show.PrintResult(), r.showAllUndecided(ctx, tallies)); err != nil {
+	if err := cmp.Or(r.show.PrintResult(), r.explainLeftOutKinds(ctx, facts.Lists), r.showAllUndecided(ctx, tallies)); err != nil {
 		return err
 	}
 	if len(r.options.RightRows) > 0 && facts.Survey.Accepted.Count == 0 {

@@ -20,6 +20,8 @@ type histories struct {
 	agreements []agreement
 	// namedKeys are the rows that this run's --redo names with --order.
 	namedKeys []string
+	// kindsLeftWithRows are the steps of groups that an approval of their rows has left out.
+	kindsLeftWithRows []string
 }
 
 func (r *fileRun) readHistories(ctx context.Context, list rowstore.List) (h histories, err error) {
@@ -35,6 +37,17 @@ func (r *fileRun) readHistories(ctx context.Context, list rowstore.List) (h hist
 	if r.options.Redo && list == rowstore.Rows {
 		for _, id := range r.choice.IDs {
 			h.namedKeys = append(h.namedKeys, rowstore.KeyOfRow(r.file.Name, id))
+		}
+	}
+	if list == rowstore.Groups {
+		ofRows, err := r.readHistories(ctx, rowstore.Rows)
+		if err != nil {
+			return h, err
+		}
+		for _, step := range r.file.Steps {
+			if step.Per != "" && slices.Contains(ofRows.leftOut().Kinds, step.Kind) {
+				h.kindsLeftWithRows = append(h.kindsLeftWithRows, step.Kind)
+			}
 		}
 	}
 	for _, of := range []*repair.History{&h.plans, &h.canaries} {
@@ -67,7 +80,7 @@ func (h histories) leftOut() replay.Exclusion {
 	isNamed := func(key string) bool { return slices.Contains(h.namedKeys, key) }
 	return replay.Exclusion{
 		Orders: slices.DeleteFunc(slices.Concat(h.plans.LeftOut.Orders, h.canaries.LeftOut.Orders), isNamed),
-		Kinds:  slices.Concat(h.plans.LeftOut.Kinds, h.canaries.LeftOut.Kinds),
+		Kinds:  slices.Concat(h.plans.LeftOut.Kinds, h.canaries.LeftOut.Kinds, h.kindsLeftWithRows),
 	}
 }
 

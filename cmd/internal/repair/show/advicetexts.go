@@ -59,8 +59,9 @@ var adviceTexts = map[needs.Kind]text.Text{
 		"Steps are still to be sent for %s: %s.", "Ainda há passos a enviar para %s: %s.",
 	},
 	needs.LeftOut: {
-		"An approval has left out steps of %s: %s. If they need nothing, say so.",
-		"Uma aprovação deixou de fora passos de %s: %s. Se não precisam de nada, informe isso.",
+		`An approval has left out steps of %s: %s. If they need nothing, say so. To send them, write "resend" for "discard".`,
+		`Uma aprovação deixou de fora passos de %s: %s. Se não precisam de nada, informe isso. Para enviá-los, troque ` +
+			`"discard" por "resend".`,
 	},
 	needs.Owed: {
 		`%s approved {step was|steps were} never sent, and no plan has {it|them} any more: %s. Put that back into the file, ` +
