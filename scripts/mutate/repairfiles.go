@@ -50,7 +50,7 @@ var repairFileSources = []string{
 	fileRecheck, fileGroups, fileSurvey, fileReturned, fileEarlier, fileVanished, fileUndo, fileExport, fileApprovals,
 	fileReader, fileResends, fileSequence, fileRewrites, fileRepeats, fileStale, fileUndecided, fileVerdicts, fileRedo,
 	slipWatch, slipTrial, slipTypes, slipShared, slipNulls, slipReplaced, slipWarnings,
-	readSurvey, readShared, readMembers, readResumed, likeKeyMark, fileHistory,
+	readSurvey, readShared, readMembers, readResumed, likeKeyMark, fileHistory, fileEvent,
 }
 
 var repairFiles = []mutant{
