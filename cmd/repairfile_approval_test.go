@@ -163,6 +163,37 @@ func TestP1_RepairFile_ExportShowsAResend(t *testing.T) {
 	s.wantGot("/refund", "2:20")
 }
 
+func TestP1_RepairFile_AnOlderExportLiftsNoStop(t *testing.T) {
+	for name, isStrict := range map[string]bool{"strict": true, "lenient": false} {
+		t.Run(name, func(t *testing.T) {
+			s := newShopWithLog(t)
+			if isStrict {
+				s.edit(strictKey, allStrictKey)
+			}
+			older := s.withExport("Order,Date", "1"+afterNoon)
+			fresher := s.withExport("Order,Date", "1"+afterNoon, "2,2026-10-14T12:40:00Z")
+			s.answer("2:20", http.StatusUnprocessableEntity)
+			s.want(exitPartial, s.args(older...)...)
+			s.answer("2:20", http.StatusOK)
+			key := keyOfStep(2, "refund")
+			s.withFile().want(exitDone, "review", "resend", key, "--note", "the card works again")
+			s.repairs(exitPartial, "export-doubt", fresher...)
+			if !isStrict {
+				said := s.want(exitDone, s.args(older...)...)
+				wantPhrases(t, said.out+said.errout, "doubt:older-export", "12:40")
+				return
+			}
+			for range 2 {
+				s.repairs(exitPartial, "doubt:older-export", older...)
+			}
+			s.review("undo", key)
+			s.review("discard", key)
+			s.repairs(exitDone, "", fresher...)
+			s.wantGot("/refund", "3:30 4:40")
+		})
+	}
+}
+
 func TestP29_RepairFile_KilledPlanLosesItsRows(t *testing.T) {
 	s := newCouponShop(t)
 	s.env = []string{"REPRISE_FAILPOINT=" + failpoint.BeforeConclude}

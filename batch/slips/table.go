@@ -183,6 +183,11 @@ var table = []slip{
 		"uma exportação anterior registrou como enviados passos que faltam nesta, embora ela cubra o horário deles; se a anterior estava errada, retire-a com --forget-sent",
 	},
 	{
+		"doubt:older-export", StrictAll,
+		"an earlier run has stopped at a fresher export, which showed steps as sent that this one may lack, so that they would be sent again; give the fresher export",
+		"uma execução anterior parou numa exportação mais recente, que mostrava como enviados passos que podem faltar nesta, e que seriam enviados de novo; informe a mais recente",
+	},
+	{
 		"doubt:untyped-parameter", StrictAll,
 		"release 0.6.0 has planned this repair, so a parameter acts as its value in quotes, which may give another result than its column's type; for that of the type, write the cast that is shown",
 		"a versão 0.6.0 planejou este reparo, por isso um parâmetro age como seu valor entre aspas, o que pode dar um resultado diferente do tipo da sua coluna; para o do tipo, escreva a conversão mostrada",

@@ -16,7 +16,8 @@ import (
 // row or group, the export has to be given again.
 
 const noteMatchSQL = `
-	update reparo set passos = jsonb_set(passos, array[@kind::text, 'MatchedAt'], @matched_at::jsonb)
+	update reparo set passos = jsonb_set(jsonb_set(passos, array[@kind::text, 'MatchedAt'], @matched_at::jsonb),
+		array[@kind::text, 'UnreadUntil'], @unread_until::jsonb)
 	where nome = @name and (@has_met::boolean or not passos -> @kind::text ? 'MatchedAt')`
 
 func listOf(step *file.Step) rowstore.List {
@@ -28,15 +29,36 @@ func listOf(step *file.Step) rowstore.List {
 
 // NoteExport records that an export was given for the file's logs, and was matched with the present events of a list.
 func (r *Repair) NoteExport(ctx context.Context, list rowstore.List) error {
-	return r.noteMatch(ctx, func(step *file.Step) bool { return listOf(step) == list }, r.GrownAt(list))
+	return r.noteMatch(ctx, func(step *file.Step) bool { return listOf(step) == list }, r.GrownAt(list), nil)
 }
 
-// NoteUnreadExport records that an export has messages of the file's steps, of which the ledger has nothing.
-func (r *Repair) NoteUnreadExport(ctx context.Context) error {
-	return r.noteMatch(ctx, func(*file.Step) bool { return true }, time.Time{})
+// NoteUnreadExport records that an export has messages of the file's steps, of which the ledger has nothing. ends has
+// the time of its last message for each kind.
+func (r *Repair) NoteUnreadExport(ctx context.Context, ends map[string]time.Time) error {
+	for kind, earlierEnd := range r.EndsOfUnreadExports() {
+		if earlierEnd.After(ends[kind]) {
+			ends[kind] = earlierEnd
+		}
+	}
+	return r.noteMatch(ctx, func(*file.Step) bool { return true }, time.Time{}, ends)
 }
 
-func (r *Repair) noteMatch(ctx context.Context, meets func(*file.Step) bool, grownAt time.Time) error {
+// EndsOfUnreadExports returns, for each kind, how far the exports reach that have shown steps as sent in vain.
+func (r *Repair) EndsOfUnreadExports() map[string]time.Time {
+	ends := map[string]time.Time{}
+	for _, step := range r.File.Steps {
+		recorded := r.Record.Steps[step.Kind]
+		isUnread := recorded.MatchedAt != nil && recorded.MatchedAt.IsZero()
+		if isUnread && step.Effect.Log != nil && !recorded.UnreadUntil.IsZero() {
+			ends[step.Kind] = recorded.UnreadUntil
+		}
+	}
+	return ends
+}
+
+func (r *Repair) noteMatch(ctx context.Context, meets func(*file.Step) bool, grownAt time.Time,
+	unreadEnds map[string]time.Time,
+) error {
 	for _, step := range r.File.Steps {
 		if step.Effect.Log == nil {
 			continue
@@ -48,6 +70,7 @@ func (r *Repair) noteMatch(ctx context.Context, meets func(*file.Step) bool, gro
 		}
 		_, err := r.Pool.Exec(ctx, noteMatchSQL, pgx.StrictNamedArgs{
 			"name": r.File.Name, "kind": step.Kind, "has_met": hasMet, "matched_at": db.JSON(matchedAt),
+			"unread_until": db.JSON(unreadEnds[step.Kind]),
 		})
 		if err != nil {
 			return err

@@ -90,8 +90,8 @@ func (r *Repair) recordedSteps() map[string]rowstore.RecordedStep {
 			Receipt: cmp.Or(step.Provider.Receipt, earlier.Receipt), Slips: earlier.Slips,
 			RequestsToDo: earlier.RequestsToDo, RequestsDone: earlier.RequestsDone, Tables: r.tablesOf[step.Kind],
 			KeyMark: earlier.KeyMark, RenewsKeys: step.Provider.Contract().StoresRefusals,
-			KeyWindow: step.Provider.DedupWindow,
-			Unsummed:  r.unsummedColumns(step), IsReceiptUnused: r.NeedsReceipt != nil && !r.NeedsReceipt(step.Kind),
+			KeyWindow: step.Provider.DedupWindow, UnreadUntil: earlier.UnreadUntil,
+			Unsummed: r.unsummedColumns(step), IsReceiptUnused: r.NeedsReceipt != nil && !r.NeedsReceipt(step.Kind),
 		}
 	}
 	return all

@@ -29,7 +29,7 @@ var (
 	// passingDoubts are about what may happen to a row at any time, so an answer in an earlier run does not hold today.
 	passingDoubts = []slips.Name{
 		slips.ChangedReading, slips.ChangedValues, slips.LateRow, slips.UndoneGroup, slips.ExportColumn,
-		session.OtherExport, slips.Name(needs.StillFound),
+		session.OtherExport, session.OlderExport, slips.Name(needs.StillFound),
 	}
 	// doubtsOfOthers are about what others have done. Their answers hold until another apply or a recovery comes.
 	doubtsOfOthers = []slips.Name{slips.OtherRepair, slips.SentByReplay, slips.CheckedProvider, slips.ForgottenRun}

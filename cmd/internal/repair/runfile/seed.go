@@ -62,6 +62,7 @@ func (r *fileRun) matchExport(ctx context.Context, list rowstore.List) error {
 		// The record notes an export that shows sent steps even if the run stops at a question about it. Otherwise a
 		// person could avoid the question by leaving out --sent.
 		session.NoteUnreadExport = r.planner.NoteUnreadExport
+		session.EndsOfUnreadExports = r.planner.EndsOfUnreadExports()
 		session.NumbersToSend = sent.NumbersToSend(r.file)
 		if r.planner.HasReads() {
 			session.EachSkipped = r.planner.EachSkipped

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"reprise.dev/reprise/batch/importer/mapping"
 	"reprise.dev/reprise/batch/message"
@@ -148,6 +149,35 @@ func (s *Session) settleOtherExports(ctx context.Context, export seed.Report) er
 
 // OtherExport is the doubt about an earlier export whose lines a later one lacks.
 const OtherExport slips.Name = "doubt:other-export"
+
+// OlderExport is the doubt about an export that ends before one at which an earlier run has stopped.
+const OlderExport slips.Name = "doubt:older-export"
+
+// settleOlderExport keeps an outdated export from lifting the stop that a fresher one has caused. The ledger has nothing
+// of the fresher one, so only its end is known.
+func (s *Session) settleOlderExport(ctx context.Context, export seed.Report) error {
+	var findings []slips.Finding
+	ends := endsOfLogs(export)
+	for _, kind := range slices.Sorted(maps.Keys(s.EndsOfUnreadExports)) {
+		if unreadEnd := s.EndsOfUnreadExports[kind]; ends[kind].Before(unreadEnd) {
+			found := slips.Finding{Name: OlderExport, Kind: kind, Example: s.Out.Say(text.Text{
+				"the fresher one has messages until %s", "a mais recente tem mensagens até %s",
+			}, unreadEnd)}
+			s.ShowFinding(found)
+			findings = append(findings, found)
+		}
+	}
+	return s.SettleDoubts(ctx, findings)
+}
+
+// endsOfLogs returns the time of an export's last message for each kind.
+func endsOfLogs(export seed.Report) map[string]time.Time {
+	ends := map[string]time.Time{}
+	for kind, log := range export.Logs {
+		ends[kind] = log.Account.Last
+	}
+	return ends
+}
 
 // SettleDoubts asks about some doubts that were shown outside a plan, or stops a strict file at them.
 func (s *Session) SettleDoubts(ctx context.Context, findings []slips.Finding) error {

@@ -71,7 +71,7 @@ func (s *Session) recordExport(ctx context.Context, scope replay.Scope) error {
 		*found, err = run()
 	}
 	if s.NoteUnreadExport != nil && s.exportShowsSentEffects() {
-		err = cmp.Or(s.NoteUnreadExport(context.WithoutCancel(ctx)), err)
+		err = cmp.Or(s.NoteUnreadExport(context.WithoutCancel(ctx), endsOfLogs(*found)), err)
 	}
 	if err := s.refuseFlawedExport(o, *found, err); err != nil {
 		return err
@@ -183,6 +183,9 @@ func (s *Session) settleExportDoubts(ctx context.Context, found seed.Report, sco
 		s.Warn(sheet.AsIs, warning)
 	}
 	if err := s.guardResends(found, scope); err != nil {
+		return err
+	}
+	if err := s.settleOlderExport(ctx, found); err != nil {
 		return err
 	}
 	if s.isExportApproved() {

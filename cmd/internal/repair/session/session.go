@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"time"
 
 	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/importer/mapping"
@@ -67,7 +68,9 @@ type Session struct {
 	shownPlan string
 	// NoteUnreadExport may be nil. It is called once an export shows effects that the ledger lacks. That is before any
 	// question about the export, because the process may be killed while it waits for an answer.
-	NoteUnreadExport func(context.Context) error
+	NoteUnreadExport func(ctx context.Context, endsByKind map[string]time.Time) error
+	// EndsOfUnreadExports has what earlier runs have noted in that way, unless an export was recorded since.
+	EndsOfUnreadExports map[string]time.Time
 	// EachSkipped visits the values of the rows that a read has skipped. It is nil unless the file has reads.
 	EachSkipped func(ctx context.Context, visit func(values []byte)) error
 	// NumbersToSend returns the numbers that a step would send for a content. It is nil except for a repair file.
