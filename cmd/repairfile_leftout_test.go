@@ -50,9 +50,9 @@ func TestP25_RepairFile_LeftOut_IsReadAgainBeforeItsResend(t *testing.T) {
 	for name, story := range map[string]struct {
 		byHandSQL, wantRefunds string
 	}{
+		"changed":     {`update orders set cents = 5 where id = 8`, strings.TrimSuffix(allRefunds, " 8:80")},
 		"as approved": {`select`, allRefunds},
 		"mended":      {`update orders set refund_id = 'by hand' where id = 8`, strings.TrimSuffix(allRefunds, " 8:80")},
-		"changed":     {`update orders set cents = 5 where id = 8`, strings.TrimSuffix(allRefunds, " 8:80")},
 	} {
 		for when, isPlannedSince := range map[string]bool{"since the last plan": false, "before the last plan": true} {
 			t.Run(name+" "+when, func(t *testing.T) {
@@ -67,10 +67,11 @@ func TestP25_RepairFile_LeftOut_IsReadAgainBeforeItsResend(t *testing.T) {
 				s.prints("released: 2", exitDone, "review", "resend", "--owed", "--all", "--reason", "left out", "--note", "owed")
 				s.withFile().run("run", "--once")
 				s.run(s.args("--yes")...)
-				// The row's second step stays uncertain, which must not pass for the reason why the row has changed.
-				s.run("review", "decide", keyOfStep(8, "refund"), "resend", "--note", "once more")
-				s.run(s.args("--yes")...)
-				s.run(s.args("--yes")...)
+				if name == "mended" {
+					// The row's second step stays uncertain, which must not pass for the reason why the row has changed.
+					s.want(exitDone, "review", "decide", keyOfStep(8, "refund"), "resend", "--note", "once more")
+					s.run(s.args("--yes")...)
+				}
 				if got := s.got("/refund"); got != story.wantRefunds {
 					t.Errorf("the provider has refunded %s", got)
 				}
@@ -79,7 +80,35 @@ func TestP25_RepairFile_LeftOut_IsReadAgainBeforeItsResend(t *testing.T) {
 	}
 }
 
-var adviceForLeftOutKind = regexp.MustCompile(`To send it after all: reprise --config \S+ (.*)`)
+// TestP25_RepairFile_LeftOut_AndChanged: only an amount that the reviewer has seen is paid.
+func TestP25_RepairFile_LeftOut_AndChanged(t *testing.T) {
+	s := newCouponShop(t)
+	s.repairs(exitDone, "")
+	s.withFile().want(exitDone, "replay", "approve", "coupon.rows-1", "--without-order", "coupon/8")
+	s.repairs(exitPartial, "left-out=8 held-groups=k4", "--yes")
+	resend := func() {
+		s.want(exitDone, "review", "decide", keyOfStep(8, "refund"), "resend", "--note", "as shown")
+		s.want(exitDone, "review", "decide", keyOfStep(8, "note"), "resend", "--note", "as shown")
+	}
+	others := strings.TrimSuffix(allRefunds, " 8:80")
+
+	s.exec(`update orders set cents = 5 where id = 8`)
+	s.want(exitDone, "review", "resend", "--owed", "--all", "--reason", "left out", "--note", "owed")
+	s.prints("(row 8 k4); cents 5", exitPartial, s.args("--yes")...)
+	s.wantGot("/refund", others)
+
+	resend()
+	s.exec(`update orders set cents = 6 where id = 8`)
+	s.prints("(row 8 k4); cents 6", exitPartial, s.args("--yes")...)
+	s.wantGot("/refund", others)
+
+	resend()
+	s.run(s.args("--yes")...)
+	s.looksAndRepairs(exitDone, "")
+	s.wantSent(others+" 8:6", "k1:30 k2:70 k3:110 k4:76")
+}
+
+var adviceForLeftOutKind = regexp.MustCompile(`\$ reprise --config \S+ (replay approve .*)`)
 
 // sendsLeftOutKind follows the advice of a repair that has a left-out step.
 func (s *couponShop) sendsLeftOutKind() {
@@ -100,6 +129,9 @@ func TestP25_RepairFile_LeftOut_AStepOfGroupsWithTheRows(t *testing.T) {
 	s.withFile().want(exitDone, "replay", "approve", "coupon.rows-1", "--without-kind", "coupon.mail")
 	for range 2 {
 		s.prints("An approval has left out steps of 4", exitPartial, s.args("--yes")...)
+	}
+	if said := s.want(exitPartial, s.args("--yes")...).out; strings.Contains(said, "discard") || strings.Contains(said, "again") {
+		t.Errorf("some advice cannot work:\n%s", said)
 	}
 	s.wantSent(allRefunds, "")
 	s.sendsLeftOutKind()

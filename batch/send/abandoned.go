@@ -39,6 +39,9 @@ type reservationFacts struct {
 	// ApprovedContent is set if a person has resent the effect as a debt. It is then sent as it was approved, whatever
 	// the handler returns.
 	ApprovedContent *string
+	// IsResentAsPlanned says that a repair file's step has returned to review, that a person has then resent it, and
+	// that no plan has brought other values since.
+	IsResentAsPlanned bool
 	// WasRefused says that a reviewer has resent the effect after a refusal, and that nothing of it has left since.
 	WasRefused bool
 	// HasNewValues says that a reviewer has given new values to the row of a repair file.
@@ -55,6 +58,12 @@ var reservationFactsSQL = `
 		(select conteudo::text from efeito_aplicado where chave = asked.key and exists (
 			select from efeito_revisao where chave = asked.key and decisao = 'reenviar' and motivo_antes = 'devido'))
 			as approved_content,
+		case when event.posicao < 0 then (
+			select motivo_antes is distinct from 'devido' and criado_em > (
+				select max((list.value ->> 'GrownAt')::timestamptz) from reparo, jsonb_each(listas) list
+				where nome = split_part(substring(asked.key from '[^:]*$'), '.', 1))
+			from efeito_revisao where chave = asked.key and decisao = 'reenviar' order by id desc limit 1)
+			end is true as is_resent_as_planned,
 		(select reaberto and not pode_ter_saido from efeito_aplicado where chave = asked.key) is true as was_refused,
 		case when event.posicao < 0 then event.payload ? 'set' else false end as has_new_values
 	from unnest(@keys::text[], @events::text[], @executions::text[])

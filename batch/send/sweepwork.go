@@ -99,7 +99,8 @@ func (s *Sender) newSweepWork(ctx context.Context, group reservationGroup, reser
 			return nil, message.Refuse(message.EventNotFound(reservation.EventID), replay.ErrNotFound)
 		}
 		reservation.isOwnKind = reservation.isOwnKind && !isPoison[reservation.EventID]
-		if reservation.Resend && reservation.ApprovedContent != nil {
+		// A reviewer who resends a returned step has seen its newest values, which then replace the approved ones.
+		if reservation.Resend && reservation.ApprovedContent != nil && !reservation.IsResentAsPlanned {
 			reservation.Content = json.RawMessage(*reservation.ApprovedContent)
 			switch {
 			case !s.Rules[reservation.Kind].IsStep:

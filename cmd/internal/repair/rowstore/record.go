@@ -64,7 +64,8 @@ type RecordedStep struct {
 	// MatchedAt is nil until somebody gives an export for the step's log. It is then the GrownAt that the step's list
 	// had when the export was matched with it, or zero if the export has not been matched with that list yet.
 	MatchedAt *time.Time `json:",omitempty"`
-	// UnreadUntil is the time of the last message in an export that has shown steps as sent, and that no run has recorded.
+	// UnreadUntil is the time of the last message in an export that has shown steps as sent, and that no run
+	// has recorded.
 	UnreadUntil time.Time `json:",omitzero"`
 	// KeyMark and RenewsKeys decide the keys that a step with "like" sends. A mark never changes once it may be in use.
 	KeyMark    string `json:",omitempty"`

@@ -29,6 +29,7 @@ func (r *fileRun) conclude(ctx context.Context) error {
 		},
 		func(ctx context.Context) error { return r.cancelEndedLists(ctx, facts.Lists) },
 		func(ctx context.Context) error { return r.readOwed(ctx, facts.Lists) },
+		func(ctx context.Context) error { return r.readLeftOutSteps(ctx, facts.Lists) },
 		func(ctx context.Context) (err error) {
 			r.show.Report.FailedQuotes, err = proof.FindFailedQuotes(ctx, r.planner)
 			return err
@@ -56,7 +57,7 @@ func (r *fileRun) conclude(ctx context.Context) error {
 	if r.hasSent {
 		r.session.Report.Outcome = "done"
 	}
-	if err := cmp.Or(r.show.PrintResult(), r.explainLeftOutKinds(ctx, facts.Lists), r.showAllUndecided(ctx, tallies)); err != nil {
+	if err := cmp.Or(r.show.PrintResult(), r.showAllUndecided(ctx, tallies)); err != nil {
 		return err
 	}
 	if len(r.options.RightRows) > 0 && facts.Survey.Accepted.Count == 0 {

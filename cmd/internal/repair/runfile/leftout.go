@@ -3,18 +3,17 @@ package runfile
 import (
 	"context"
 	"slices"
-	"strings"
 
-	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/cmd/internal/repair/show"
 )
 
-// explainLeftOutKinds says how to end the exclusion of a whole step. It also holds for rows and groups that no approval
-// has seen. Those owe nothing, so no decision in the review queue reaches them.
-func (r *fileRun) explainLeftOutKinds(ctx context.Context, lists []needs.ListFacts) error {
+// readLeftOutSteps tells the printer which whole steps the approvals have left out, because those need other advice
+// than left-out rows.
+func (r *fileRun) readLeftOutSteps(ctx context.Context, lists []needs.ListFacts) error {
+	r.show.LeftOutSteps = nil
 	hasLeftOut := func(list needs.ListFacts) bool { return list.Tally.LeftOut.Count > 0 }
 	if r.options.Undo || !slices.ContainsFunc(lists, hasLeftOut) {
 		return nil
@@ -25,13 +24,12 @@ func (r *fileRun) explainLeftOutKinds(ctx context.Context, lists []needs.ListFac
 			return err
 		}
 		for _, of := range []repair.History{past.plans, past.canaries} {
-			if kinds := of.LeftOut.Kinds; len(kinds) > 0 {
-				r.session.Warn(text.Text{
-					"an approval has left out %s, also for later rows and groups. To drop that for good, remove it from the " +
-						"file. To send it after all: reprise --config %s replay approve %s --id all-%s",
-					"uma aprovação deixou de fora %s, também para linhas e grupos posteriores. Para desistir disso, tire-o do " +
-						"arquivo. Para enviá-lo mesmo assim: reprise --config %s replay approve %s --id all-%s",
-				}, strings.Join(kinds, ", "), console.ShellWord(r.file.Path), of.Last.Simulation, of.Last.Simulation)
+			for _, kind := range of.LeftOut.Kinds {
+				isOfGroups := r.planner.Record.Steps[kind].Per != ""
+				r.show.LeftOutSteps = append(r.show.LeftOutSteps, show.LeftOutStep{
+					Kind: kind, Plan: of.Last.Simulation, IsOfGroups: isOfGroups,
+					OwesEffects: isOfGroups == (list == rowstore.Groups),
+				})
 			}
 		}
 	}

@@ -153,8 +153,8 @@ const OtherExport slips.Name = "doubt:other-export"
 // OlderExport is the doubt about an export that ends before one at which an earlier run has stopped.
 const OlderExport slips.Name = "doubt:older-export"
 
-// settleOlderExport keeps an outdated export from lifting the stop that a fresher one has caused. The ledger has nothing
-// of the fresher one, so only its end is known.
+// settleOlderExport keeps an outdated export from lifting the stop that a fresher one has caused. The ledger has
+// nothing of the fresher one, so only its end is known.
 func (s *Session) settleOlderExport(ctx context.Context, export seed.Report) error {
 	var findings []slips.Finding
 	ends := endsOfLogs(export)

@@ -29,6 +29,8 @@ func (r *Printer) Advise(open needs.List) {
 		switch standing, isNamed := need.Kind.Standing(); {
 		case need.Leftovers != nil:
 			need.Lines = r.linesOfLeftovers(need, open)
+		case need.Kind == needs.LeftOut && len(r.LeftOutSteps) > 0:
+			r.adviseOnLeftOutSteps(&need)
 		case need.Kind == needs.UnreadRows:
 			need.Ways = r.waysForUnread(r.Report.Survey.Reads)
 		case isNamed:
@@ -50,6 +52,8 @@ func (r *Printer) adviceFor(need needs.Need) text.Text {
 	awaitsRun := slices.Contains([]needs.Kind{needs.LeftRows, needs.NewRows, needs.Unfinished, needs.UntoldGroups},
 		need.Kind)
 	switch {
+	case need.Kind == needs.UntoldGroups && r.leavesOutStepOfGroups():
+		// Another run would leave the step out again.
 	case awaitsRun && r.IsUndo && r.IsOfSomeRows:
 		add("To go on, run --undo for those rows.", "Para continuar, execute --undo para essas linhas.")
 	case awaitsRun && (r.IsRedo || r.CallsRowsRight):

@@ -27,6 +27,8 @@ type Printer struct {
 	Report  FileReport
 	// IsUndo, IsRedo, IsOfSomeRows and CallsRowsRight say what the command line asks for beside the repair itself.
 	IsUndo, IsRedo, IsOfSomeRows, CallsRowsRight bool
+	// LeftOutSteps is set with the proof, for the advice.
+	LeftOutSteps []LeftOutStep
 }
 
 // FileReport is what a repair file adds to the JSON of a repair.
