@@ -138,6 +138,19 @@ func TestP1_Lines_AnotherCurrencyIsAnotherAmount(t *testing.T) {
 	wantPhrases(t, s.want(exitPartial, s.sentArgs(s.export(withLine(stripeLayout, "usd", "eur")))...).out, "5.03 EUR ≠ amount 503 USD")
 }
 
+// No name says here that the rows have cents, so only the other lines show that 503.00 is a hundred times too much.
+func TestP1_Lines_TheOtherLinesTellTheUnit(t *testing.T) {
+	s := newBookedShop(t, "charge, cents,", "charge, cents as amount,", ".content.cents", ".content.amount")
+	for order := 1; order <= 3; order++ {
+		s.books.byHand(order, 500+order)
+	}
+	got := s.want(exitPartial, s.sentArgs(s.export(withLine(stripeLayout, "5.03", "503.00")))...)
+	wantPhrases(t, got.out, "doubt:export-amount", "Amount 503.00 USD ≠ amount 503")
+	s.wantText(`select count(*)::text from efeito_aplicado`, "0")
+	s.want(exitDone, s.sentArgs(s.export(stripeLayout))...)
+	s.wantEachRefundedOnce()
+}
+
 func TestP1_Lines_TheAmountIsThatOfTheRequest(t *testing.T) {
 	ofTotals := exportLayout{stripeLayout.head, func(r *bookedRefund) []string {
 		return []string{r.line(r.bookedAt, "9"+r.amount(), "usd", "succeeded")}
