@@ -232,10 +232,6 @@ func (s bookedShop) sends(code int) string {
 	return s.want(code, s.args("--yes", "--canary", "0")...).out
 }
 
-func (s bookedShop) endQuarantines() {
-	s.exec(`update efeito_aplicado set quarentena_ate = now() where estado = 'incerto'`)
-}
-
 func (s bookedShop) wantEachRefundedOnce() {
 	s.t.Helper()
 	for order := 1; order <= bookedOrders; order++ {

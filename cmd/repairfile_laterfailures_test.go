@@ -142,8 +142,9 @@ func TestP1_LaterFailure_OutlastsAnOlderList(t *testing.T) {
 	s.want(exitPartial, "review", "match", older, "--apply", "--note", "older")
 	s.want(exitPartial, s.sentArgs(older)...)
 
-	// Until now the quarantine alone would have kept the older export from settling the refund.
+	// The quarantine alone keeps --sent from settling the refund. After it, only the known failure does.
 	s.endQuarantines()
+	s.want(exitPartial, "review", "match", older, "--apply", "--note", "older")
 	s.want(exitPartial, s.sentArgs(older)...)
 	s.wantText(`select string_agg(chave, ' ') from efeito_aplicado where estado = 'incerto'`, keyOfStep(2, "refund"))
 }

@@ -138,7 +138,7 @@ func TestP1_Lines_AnotherCurrencyIsAnotherAmount(t *testing.T) {
 	wantPhrases(t, s.want(exitPartial, s.sentArgs(s.export(withLine(stripeLayout, "usd", "eur")))...).out, "5.03 EUR ≠ amount 503 USD")
 }
 
-// No name says here that the rows have cents, so only the other lines show that 503.00 is a hundred times too much.
+// The query's column is not named cents, so only the export's other lines show that 503.00 is a hundred times too much.
 func TestP1_Lines_TheOtherLinesTellTheUnit(t *testing.T) {
 	s := newBookedShop(t, "charge, cents,", "charge, cents as amount,", ".content.cents", ".content.amount")
 	for order := 1; order <= 3; order++ {
