@@ -225,6 +225,9 @@ func newReviewShow(a *app.App) *cobra.Command {
 			if sentKey != key {
 				out.Fact(text.Text{"sent as", "enviado como"}, sheet.AsIs, sentKey)
 			}
+			if found && about[0].MayLackKey {
+				out.Fact(text.Text{"warning", "atenção"}, text.RestoreMayLoseKey)
+			}
 			if request != nil {
 				out.Fact(text.Text{"request", "chamada"}, sheet.AsIs, string(request))
 			}

@@ -53,6 +53,30 @@ func TestDecide_LostWriteWarns(t *testing.T) {
 	}
 }
 
+// rekeyedSource says of one effect that a restore may have lost its key.
+type rekeyedSource struct{ *tuitest.Store }
+
+func (s rekeyedSource) About(ctx context.Context, keys []string) ([]query.About, error) {
+	list, err := s.Store.About(ctx, keys)
+	for i := range list {
+		list[i].MayLackKey = list[i].Key == lostWriteKey
+	}
+	return list, err
+}
+
+func TestDecide_WarnsOfAKeyThatARestoreMayHaveLost(t *testing.T) {
+	r := newRig(t, rigOptions{w: 80, h: 24, data: func(s *tuitest.Store) Data { return rekeyedSource{s} }})
+	r.open(screen.Review, "")
+	r.advance(time.Second)
+	r.press("r")
+	r.sees("The restore may have lost a resend")
+	t.Log("\n" + r.frame())
+	r.press("esc", "down")
+	r.advance(time.Second)
+	r.press("r")
+	r.seesNot("The restore may have lost a resend")
+}
+
 func TestBulk_ConfirmsNoLostWrite(t *testing.T) {
 	r := newRestoredRig(t, 80, 24)
 	r.press(" ", " ", "c")

@@ -46,3 +46,20 @@ func TestMatch_NamesTheKindsThatFit(t *testing.T) {
 		t.Errorf("the refusal is %#v", err)
 	}
 }
+
+func TestMatch_WarnsIfOnlyAPersonTellsTheKind(t *testing.T) {
+	t.Parallel()
+	for _, hasRival := range []bool{false, true} {
+		w := newWorld(t)
+		attempts := []attempt{with(doneRefund, func(a *attempt) { a.receipt = "none" }), refundOfA}
+		for i := 0; hasRival && i < 2; i++ {
+			attempts = append(attempts, with(attempts[i], func(a *attempt) { a.kind = "cancel" }))
+		}
+		w.tried(attempts...)
+		preview, err := w.match("list.csv", w.withTimes(usualList, time.RFC3339), match.Options{Kind: "refund"})
+		hasWarning := strings.Contains(fmt.Sprint(preview.Warnings), "only --kind says")
+		if err != nil || len(preview.Arrived.Effects) != 1 || hasWarning != hasRival {
+			t.Errorf("with a rival kind %t: %s, %v, %v", hasRival, summary(preview), preview.Warnings, err)
+		}
+	}
+}

@@ -70,6 +70,9 @@ func (j *judge) preview(verdicts []*verdict) Preview {
 	for _, warning := range j.warnings {
 		p.Warnings = append(p.Warnings, message.Of(warning))
 	}
+	if warning := j.warnOfUnprovenKind(); warning != nil && len(p.Arrived.Effects)+len(p.Absent.Effects) > 0 {
+		p.Warnings = append(p.Warnings, message.Of(warning))
+	}
 	p.Overtaken = j.findOvertaken()
 	if len(p.Overtaken) > 0 {
 		p.Warnings = append(p.Warnings, message.Of(warnOfOvertaken(p.Overtaken)))

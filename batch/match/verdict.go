@@ -100,7 +100,15 @@ func (j *judge) errNoOwnLine() error {
 // otherReading returns another kind whose list this may be as well. The steps of a row have the same values, and follow
 // each other within seconds, so only a receipt or a person can tell their lists apart.
 func (j *judge) otherReading(one *line) (kind string) {
-	if j.options.Kind != "" || j.provenKinds[j.kind] {
+	if j.options.Kind != "" {
+		return ""
+	}
+	return j.rivalKind(one)
+}
+
+// rivalKind is [judge.otherReading] without regard to the kind that a person has named.
+func (j *judge) rivalKind(one *line) (kind string) {
+	if j.provenKinds[j.kind] {
 		return ""
 	}
 	for _, other := range j.effectsByValue[j.valueOf(one)] {

@@ -27,6 +27,8 @@ type About struct {
 
 	// SentKey is the key as the provider knows it. It is empty if that is Key, or if the provider is not configured.
 	SentKey string `json:",omitempty"`
+	// MayLackKey says that a restore may have lost a resend, which left under another key than SentKey.
+	MayLackKey bool `json:",omitempty"`
 	// RepeatsUntil is the time until which the provider may give a resend its stored answer, and do nothing.
 	RepeatsUntil time.Time `json:",omitzero"`
 	// IsLostWrite says that the effect is an SQL statement which a restore has put in doubt. Like SentKey, it needs the
@@ -141,6 +143,7 @@ func (s *Reader) Truth(ctx context.Context, keys, originals []string) ([]About, 
 		list[i] = About{
 			Key: r.Key, Order: r.Order, Measure: measures[kinds[i]], same: r.Same, Behind: r.Behind,
 			Corrects: keys[i] != originals[i], SentKey: sent[r.Key].Last(), RepeatsUntil: sent[r.Key].RepeatsUntil,
+			MayLackKey: sent[r.Key].MayLackKey(),
 		}
 		if r.Replay != nil && r.At != nil && s.isOfPresentCode(r) {
 			list[i].Now = &Outdated{Replay: *r.Replay, At: *r.At, Content: r.Content}

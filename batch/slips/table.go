@@ -197,4 +197,24 @@ var table = []slip{
 		"like does not list this method and path, so every 2xx answer will count as done unless it looks like an error, even one that says declined; say what a success has with receipt, refused_answers or answer",
 		"like não lista este método e caminho, por isso toda resposta 2xx contará como feita se não parecer um erro, mesmo uma que diga recusado; diga o que um sucesso tem com receipt, refused_answers ou answer",
 	},
+	{
+		"doubt:more-pages", StrictAll,
+		"a read gets only the first page of a list, and the answer announces another; narrow the search, or raise its limit. If the first page is enough, let columns look at that member",
+		"uma leitura só recebe a primeira página de uma lista, e a resposta anuncia outra; restrinja a busca, ou aumente o limite. Se a primeira página basta, faça columns olhar esse membro",
+	},
+	{
+		"doubt:late-request", StrictAll,
+		"a read holds a row back only before its first step, so a request that somebody makes by hand after that would be repeated; make this step the first, or accept that once nobody else works on these rows",
+		"uma leitura só retém uma linha antes do primeiro passo, por isso uma chamada que alguém faça à mão depois disso seria repetida; ponha este passo primeiro, ou aceite isso quando ninguém mais mexer nessas linhas",
+	},
+	{
+		"doubt:id-in-read", StrictAll,
+		"a read's request has the row's id beside other columns, so if two rows share a charge, the first one's refund would skip the second unnoticed; leave the id out of the request, unless the answer is about that row alone",
+		"a chamada de uma leitura tem o id da linha ao lado de outras colunas; se duas linhas têm a mesma cobrança, o reembolso da primeira faria pular a segunda sem aviso; tire o id da chamada, a menos que a resposta trate só dessa linha",
+	},
+	{
+		"doubt:copied-keys", StrictAll,
+		"this repair was planned in a database of another name, and would send the keys of that one, for which a shared provider does nothing twice; in a copy with other customers give the file another name, and after a restore or a renaming accept this",
+		"este reparo foi planejado em um banco de outro nome, e enviaria as chaves daquele, para as quais um provedor comum não faz nada duas vezes; numa cópia com outros clientes dê outro nome ao arquivo, e depois de uma restauração ou renomeação aceite isto",
+	},
 }

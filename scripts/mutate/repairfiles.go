@@ -33,9 +33,12 @@ const (
 	readSurvey  = "../cmd/internal/repair/proof/query.go"
 	readShared  = "../cmd/internal/repair/planner/owndoing.go"
 	readMembers = "../cmd/internal/repair/reads/members.go"
+	readPages   = "../cmd/internal/repair/reads/pages.go"
+	readDoubts  = "../cmd/internal/repair/counts/readdoubts.go"
 	readResumed = "../cmd/internal/repair/runfile/resume.go"
 
 	likeKeyMark = "../cmd/internal/repair/planner/store.go"
+	likeCopies  = "../cmd/internal/repair/doubts/copies.go"
 	likeSentKey = "../batch/internal/effects/sentkey/sentkey.go"
 	likeRequest = "../batch/provider/request.go"
 
@@ -51,6 +54,7 @@ var repairFileSources = []string{
 	fileReader, fileResends, fileSequence, fileRewrites, fileRepeats, fileStale, fileUndecided, fileVerdicts, fileRedo,
 	slipWatch, slipTrial, slipTypes, slipShared, slipNulls, slipReplaced, slipWarnings,
 	readSurvey, readShared, readMembers, readResumed, likeKeyMark, fileHistory, fileEvent,
+	readPages, readDoubts, likeCopies,
 }
 
 var repairFiles = []mutant{
@@ -177,6 +181,10 @@ var repairTables = []mutant{
 		"like: a step that has sent keeps its keys", likeKeyMark,
 		"!hasApply && !r.HasRun(step)", "true",
 	},
+	{"read: a first page is no evidence", readPages, "if mustRefuse {", "if false {"},
+	{"read: a later request is doubted", readDoubts, "guarded != first {", "false {"},
+	{"read: an id in its request is doubted", readDoubts, "len(others) > 0 {", "false {"},
+	{"like: the keys of a copy are doubted", likeCopies, "if mark != todaysMark {", "if todaysMark == \"\" {"},
 	{
 		"like: a doubt keeps the key", likeSentKey,
 		"if h.MayHaveActed {", "if false {",

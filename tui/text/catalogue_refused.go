@@ -24,6 +24,10 @@ var (
 		"A resend keeps the key, so the provider may only repeat its stored answer. It can work from %s.",
 		"Um reenvio mantém a chave, e o provedor pode só repetir a resposta que guardou. Ele pode funcionar a partir de %s.",
 	}
+	RestoreMayLoseKey = Text{
+		"The restore may have lost a resend under another key. Search the provider by the request's values, not by this key.",
+		"A restauração pode ter perdido um reenvio com outra chave. Procure no provedor pelos valores da chamada, não por esta chave.",
+	}
 	ResendSameKey = Text{
 		"A resend has the same key: while a provider remembers it, it may repeat its first answer, even an error.",
 		"Um reenvio tem a mesma chave: enquanto o provedor se lembrar dela, pode repetir a primeira resposta, mesmo um erro.",

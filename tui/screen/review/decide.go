@@ -145,7 +145,7 @@ func (m *Model) decision(v ledger.Verdict, mk mark) form.Spec {
 			for _, warning := range e.Warnings(mk.Key) {
 				body = append(body, e.Paragraph(e.Theme.Warning+" "+warning, e.Theme.Warn, width)...)
 			}
-			body = append(body, m.lostWriteWarning(mk.Key, width)...)
+			body = append(body, m.restoreWarning(mk.Key, width)...)
 			body = append(body, "")
 			what, warning := Follows(v, now, m.evidence.Value.Thread.Corrects(mk.Key))
 			if v == ledger.Resend {

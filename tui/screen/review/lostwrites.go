@@ -29,13 +29,16 @@ var nothingWasConfirmed = text.Text{
 	"Nada foi confirmado, pois alguns efeitos marcados são comandos SQL cujas gravações a restauração desfez.",
 }
 
-// lostWriteWarning is empty for any other effect.
-func (m *Model) lostWriteWarning(key string, width int) layout.Block {
-	if !m.about.Value[key].IsLostWrite {
-		return nil
-	}
+// restoreWarning says what a restore may have lost of an effect: its write, or its key. It is empty for any other.
+func (m *Model) restoreWarning(key string, width int) layout.Block {
 	e := m.env
-	return e.Paragraph(e.Theme.Warning+" "+e.S(text.LostWrite), e.Theme.Warn, width)
+	switch about := m.about.Value[key]; {
+	case about.IsLostWrite:
+		return e.Paragraph(e.Theme.Warning+" "+e.S(text.LostWrite), e.Theme.Warn, width)
+	case about.MayLackKey:
+		return e.Paragraph(e.Theme.Warning+" "+e.S(text.RestoreMayLoseKey), e.Theme.Warn, width)
+	}
+	return nil
 }
 
 // refuseLostWrites keeps lost writes from being confirmed in bulk. It asks the source itself, because a quick reviewer

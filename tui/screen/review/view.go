@@ -186,7 +186,7 @@ func (m *Model) detail(it item, w int) layout.Block {
 		out = append(out, e.Paragraph(t.Warning+" "+warning, t.Warn, w)...)
 	}
 	if it.Gone == "" {
-		out = append(out, m.lostWriteWarning(it.Key, w)...)
+		out = append(out, m.restoreWarning(it.Key, w)...)
 	}
 	v := m.evidence.Value
 	known := v.Effect.Key == it.Key

@@ -66,6 +66,9 @@ func (h History) Last() string {
 	return h.computed()
 }
 
+// MayLackKey reports whether a restore may have lost a resend that left under a later key than [History.Last].
+func (h History) MayLackKey() bool { return h.WasRestored && (h.Mark != "" || h.RenewsKeys) }
+
 // computed never changes its form, because providers remember it. Its 32 characters fit every known limit.
 func (h History) computed() string {
 	spentKeys := h.Failures

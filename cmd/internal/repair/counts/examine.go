@@ -4,13 +4,11 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
-	"strings"
 
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
-	"reprise.dev/reprise/cmd/internal/repair/reads"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 
@@ -102,20 +100,4 @@ func (c *counter) collectFindings(ctx context.Context) error {
 		c.tally.Findings = append(c.tally.Findings, slips.Finding{Name: slips.UnstableID, Example: c.UnstableID})
 	}
 	return ctx.Err()
-}
-
-func (c *counter) findingsOfReads() (findings []slips.Finding) {
-	var unguarded []string
-	for _, read := range c.File.Reads {
-		if reads.TakesAnyAnswer(read.Columns) {
-			unguarded = append(unguarded, read.Name)
-		}
-	}
-	rows := c.Record.Lists[rowstore.Rows]
-	findings = []slips.Finding{
-		{Name: slips.AnswerMember, Example: strings.Join(rows.UnseenMembers, ", ")},
-		{Name: "doubt:unseen-member", Example: strings.Join(rows.OtherUnseenMembers, ", ")},
-		{Name: "doubt:any-answer", Example: strings.Join(unguarded, ", ")},
-	}
-	return slices.DeleteFunc(findings, func(found slips.Finding) bool { return found.Example == "" })
 }

@@ -56,6 +56,7 @@ func (c *counter) foresee(row *rowstore.Event, states []rowstore.StepState) {
 			count.Outcomes[rowstore.Unsent]++
 		}
 		addRow(count.ToDo, joined.Values)
+		c.noteSkippedStep(count, row, states)
 		c.foreseeRequest(step, key, []byte(value.Raw), joined)
 		if count.Example == nil {
 			// The database has written the value, so it is valid JSON.
@@ -75,4 +76,21 @@ func (c *counter) noteWithoutGroup(step *file.Step, row *rowstore.Event) {
 	}
 	c.tally.WithoutGroup[step.Kind] = cmp.Or(c.tally.WithoutGroup[step.Kind], new(repair.Keys))
 	c.tally.WithoutGroup[step.Kind].Add(row.Label())
+}
+
+// noteSkippedStep notes a row that a group's step lists although the row's "when" skips a request, such as its refund.
+// A group's step with a "when" of its own has said which rows it wants.
+func (c *counter) noteSkippedStep(count *StepCount, row *rowstore.Event, states []rowstore.StepState) {
+	skipping := &count.SkippingMembers
+	for _, step := range c.File.Steps {
+		isOptionalRequest := step.Per == "" && step.When != "" && !step.IsStatement()
+		// A step that mentions the column can tell the rows apart by itself.
+		if !isOptionalRequest || count.Step.When != "" || count.Step.Mentions(step.When) {
+			continue
+		}
+		if !rowstore.HasStep(states, step.Kind) && (skipping.Step == nil || skipping.Step == step) {
+			skipping.Step = step
+			skipping.Rows.Add(row.Label())
+		}
+	}
 }

@@ -32,7 +32,7 @@ type Detector struct {
 func (p *Detector) OfPlan(ctx context.Context) ([]slips.Finding, error) {
 	for _, detect := range []func(context.Context) error{
 		p.doubtEdits, p.doubtCheckedSteps, p.doubtForgottenRuns, p.doubtPlannedValues, p.doubtUnfinishedTwins,
-		p.doubtSharedURLs, p.doubtEqualResults, p.doubtOwnWrites,
+		p.doubtSharedURLs, p.doubtEqualResults, p.doubtOwnWrites, p.doubtCopiedKeys,
 	} {
 		if err := detect(ctx); err != nil {
 			return nil, err

@@ -47,8 +47,8 @@ request = '{form: {charge: .content.charge, amount: .content.cents}}'`},
 		"Um comando tem as colunas como parâmetros, e os recibos dos passos anteriores. \"reprise repair --undo\" executa o undo.",
 	}, `[[step]]
 name = "note"
-statement = "update orders set refund_id = @refund_receipt where id = @id"
-undo = "update orders set refund_id = null where id = @id"`},
+statement = "update orders set refund_id = @refund_receipt where id = @id and refund_id is null"
+undo = "update orders set refund_id = null where id = @id and refund_id = @refund_receipt"`},
 	{[2]string{
 		"A step with \"per\" happens once for each value of that column, with the rows that were really repaired.",
 		"Um passo com \"per\" acontece uma vez para cada valor dessa coluna, com as linhas que de fato foram reparadas.",

@@ -131,6 +131,14 @@ const keyMarkSQL = `
 		exists (select from reprocessamento where manipulador = $1 and modo = 'aplicar')
 	from efeito_continuidade`
 
+// KeyMark returns the mark that a step with "like" would get if it were planned today.
+func (r *Repair) KeyMark(ctx context.Context) (mark string, err error) {
+	if err := r.Pool.QueryRow(ctx, keyMarkSQL, r.File.Name).Scan(&mark, nil); err != nil {
+		return "", fmt.Errorf("read the mark of this installation: %w", err)
+	}
+	return mark, nil
+}
+
 // markKeys gives the installation's mark to each step with "like" that has none. A step that may have sent something
 // already stays without a mark, because its idempotency keys must not change.
 func (r *Repair) markKeys(ctx context.Context, tx pgx.Tx, steps map[string]rowstore.RecordedStep) error {

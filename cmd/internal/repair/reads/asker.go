@@ -210,6 +210,10 @@ func (a *Asker) askOne(ctx context.Context, c *client, result *Result) {
 		fail("dead end", err)
 		return
 	}
+	if err := c.members.refuseFirstPage(answer, input["body"], needsEveryMember); err != nil {
+		fail("more pages", err)
+		return
+	}
 	var outputs []any
 	if err == nil {
 		outputs, err = c.read.Program.Once(ctx, input)

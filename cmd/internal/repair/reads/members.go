@@ -59,6 +59,10 @@ type answerMembers struct {
 	lacked map[string]bool
 	// cutOff has the paths that have led nowhere in some answer, which was given to the program all the same.
 	cutOff map[string]bool
+	// nextPageSign is the place at which some answer has announced another page, which no read has fetched.
+	nextPageSign string
+	// words are the names and texts that the program spells.
+	words []string
 	// paths are all the paths by which the program reads the body.
 	paths []jq.OutlinePath
 	// underStrictLength is the program after [strictLength], or nil.
@@ -82,6 +86,7 @@ func newAnswerMembers(program string) *answerMembers {
 	m := &answerMembers{
 		unseen: map[string]bodyMember{}, lacked: map[string]bool{}, otherStatuses: map[int]int{},
 		cutOff: map[string]bool{}, readsRow: slices.Contains(outline.Names, "content"),
+		words: slices.Concat(outline.Names, outline.Texts),
 	}
 	m.underStrictLength, _ = jq.Compile("columns", strictLength+program) // The file reports a faulty program.
 	var untraced []jq.OutlinePath

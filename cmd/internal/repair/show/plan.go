@@ -87,9 +87,10 @@ func (p *Plan) PrintWork(ctx context.Context) error {
 			"Os grupos ainda não avisados têm depois um plano próprio.",
 		})
 	}
-	p.Printer.warnOfCutOffMembers()
+	p.Printer.warnOfPartialAnswers()
 	p.warnOfUnreadExport()
 	p.warnOfNumbers()
+	p.warnOfSkippingMembers()
 	p.warnOfStandingSteps()
 	return nil
 }

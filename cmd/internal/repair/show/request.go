@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -75,6 +76,28 @@ func (p *Plan) showRequest(ctx context.Context, step *file.Step, example counts.
 	if isLaidOut {
 		p.layOutRequest(request)
 	}
+	p.warnOfShownSecret(step, request)
+}
+
+// secretHeader matches the names of headers that usually carry a credential.
+var secretHeader = regexp.MustCompile(`(?i)authorization|api-?key|(auth|access|server)-?token|secret`)
+
+// warnOfShownSecret names a header of the step's own program that looks like a credential, which the plan has printed.
+func (p *Plan) warnOfShownSecret(step *file.Step, request []byte) {
+	if step.Provider.Request == "" {
+		return
+	}
+	gjson.GetBytes(request, "headers").ForEach(func(name, value gjson.Result) bool {
+		if secretHeader.MatchString(name.Str) && value.Str != "" {
+			p.Session.Warn(text.Text{
+				"the request of step %s builds the header %s, so plans and reviewers see its value. Give a credential " +
+					`as secret = "env:NAME", or in the step's headers`,
+				"a chamada do passo %s monta o cabeçalho %s, por isso planos e revisores veem o valor. Informe uma " +
+					`credencial como secret = "env:NOME", ou em headers do passo`,
+			}, p.Printer.titleOf(step), text.CleanLine(name.Str))
+		}
+		return true
+	})
 }
 
 // member is one value of a request, with its path.

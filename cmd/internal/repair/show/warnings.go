@@ -7,6 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/cmd/internal/repair/reads"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/tui/text"
@@ -50,14 +51,30 @@ func (p *Plan) warnOfContracts() {
 	}
 }
 
-// warnOfCutOffMembers warns of paths that have led nowhere in some answer. It stops no run, because release 0.7.0 has
-// taken such answers. It covers all reads so far, since a read before a step or for the proof may be the first to meet
-// one.
-func (r *Printer) warnOfCutOffMembers() {
-	paths := r.Planner.Asker.CutOffMembers()
-	found := slips.Finding{Name: slips.AnswerMember, Example: strings.Join(paths, ", "), IsWarning: true}
-	if len(paths) > 0 && !slices.Contains(r.Session.Report.Doubts, found) {
-		r.Session.ShowFinding(found)
+// warnOfPartialAnswers warns of paths that have led nowhere in some answer, and of lists that went on. It stops no run,
+// because release 0.7.0 has taken such answers. It covers all reads so far, since a read before a step or for the proof
+// may be the first to meet one.
+func (r *Printer) warnOfPartialAnswers() {
+	for _, found := range []slips.Finding{
+		{Name: slips.AnswerMember, Example: strings.Join(r.Planner.Asker.CutOffMembers(), ", "), IsWarning: true},
+		{Name: reads.MorePages, Example: strings.Join(r.Planner.Asker.NextPageSigns(), ", "), IsWarning: true},
+	} {
+		if found.Example != "" && !slices.Contains(r.Session.Report.Doubts, found) {
+			r.Session.ShowFinding(found)
+		}
+	}
+}
+
+// warnOfSkippingMembers names the rows that a mail would list as if they had been refunded.
+func (p *Plan) warnOfSkippingMembers() {
+	for _, count := range p.Tally.Steps {
+		if skipping := count.SkippingMembers; skipping.Rows.Count > 0 {
+			p.Session.Warn(text.Text{
+				"step %s also lists %s {row that skips|rows that skip} step %s: %s. If it tells of that step, give it when = %q",
+				"o passo %s também lista %s {linha que pula|linhas que pulam} o passo %s: %s. Se ele fala desse passo, " +
+					"dê-lhe when = %q",
+			}, count.Step.Name, skipping.Rows.Count, skipping.Step.Name, SomeKeys(skipping.Rows), skipping.Step.When)
+		}
 	}
 }
 

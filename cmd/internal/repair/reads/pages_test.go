@@ -1,0 +1,56 @@
+package reads
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"reprise.dev/reprise/batch/slips"
+)
+
+func TestP25_Ask_AnAnswerThatAnnouncesAnotherPage(t *testing.T) {
+	const counting = `{cents: (.body.data | length)}`
+	for _, test := range []struct{ columns, answer, link, sign string }{
+		{counting, `{"data": [1], "has_more": true}`, "", ".body.has_more"},
+		{counting, `{"data": [], "response_metadata": {"next_cursor": "a"}}`, "", ".body.response_metadata.next_cursor"},
+		{counting, `{"data": [1], "paging": {"next": {"after": "7"}}}`, "", ".body.paging.next.after"},
+		{`.body | {cents: ([.data[].cents] | add)}`, `{"data": [{"cents": 1}], "next": "/2"}`, "", ".body.next"},
+		{
+			`{cents: (.body.data.refunds.nodes | length)}`,
+			`{"data": {"refunds": {"nodes": [], "pageInfo": {"hasNextPage": true}}}}`, "",
+			".body.data.refunds.pageInfo.hasNextPage",
+		},
+		{`{cents: (.body | length)}`, `[1]`, `</2>; rel="next"`, ".headers.link"},
+
+		{`{cents: (.body | length)}`, `[1]`, `</1>; rel="prev"`, ""},
+		{counting, `{"data": [1], "has_more": false, "next": null, "response_metadata": {"next_cursor": ""}}`, "", ""},
+		// The list that goes on is not one that the program reads.
+		{`{cents: .body.cents}`, `{"cents": 1, "refunds": {"data": [1], "has_more": true}}`, "", ""},
+		{`{cents: .body.cents}`, `{"cents": 1, "next": "renewal"}`, "", ""},
+		// The program knows of the pages.
+		{`.body.has_more as $more | ` + counting, `{"data": [1], "has_more": true, "next_page": "a"}`, "", ""},
+		{`.headers.link as $more | {cents: (.body | length)}`, `[1]`, `</2>; rel="next"`, ""},
+	} {
+		for _, strictness := range []slips.Strictness{slips.Strict, slips.StrictAll} {
+			asker := askerWith(t, test.columns, func(w http.ResponseWriter, _ *http.Request) {
+				w.Header().Set("Link", test.link)
+				fmt.Fprint(w, test.answer)
+			})
+			asker.file.Strictness = strictness
+			results, err := asker.Ask(t.Context(), []json.RawMessage{[]byte(`{"id": 1}`)}, func(Result) {})
+			if err != nil {
+				t.Fatal(err)
+			}
+			mustFail := strictness == slips.StrictAll && test.sign != ""
+			got := strings.Join(asker.NextPageSigns(), " ")
+			if failure := results[0].Failure; failure != nil {
+				_, got, _ = strings.Cut(failure.English, "Found: ")
+			}
+			if results[0].HasFailed() != mustFail || got != test.sign {
+				t.Errorf("%+v under strictness %d: got %q and %+v", test, strictness, got, results[0].Failure)
+			}
+		}
+	}
+}
