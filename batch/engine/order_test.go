@@ -222,6 +222,28 @@ func TestP19_Corrections_KeepTheOrder(t *testing.T) {
 	wantEffects(t, r, "void", replay.EffectCounters{Applied: 1})
 }
 
+func TestP19_RefusedCorrection_HoldsItsKeyWhenAnApprovalLeavesItOut(t *testing.T) {
+	s := newShop(t, true)
+	s.Rules["fix"] = s.Rules["pay"]
+	s.rule("pay", func(r *replay.Rule) { r.Correction = "fix" })
+	s.add("A1 pay", "A2 pay")
+	s.Run(s.queue(replay.Apply, 1, 1, 1))
+	s.Handlers[replay.Original] = listing{ordered: true, content: 1}
+	s.Provider.Script("A1:fix~1", faultprovider.Refuse)
+	applyOf(s.Bench, s.Run(s.queue(replay.Simulate, 1, 1, 1)))
+
+	approval := replay.Approval{
+		Simulation: s.Run(s.queue(replay.Simulate, 1, 2, 1)).ID, LeftOut: replay.Exclusion{Kinds: []string{"fix"}},
+	}
+	s.WantState(s.Run(must(s.Store().ApproveAs(t.Context(), approval)).ID), replay.Partial)
+	s.wantRequests("A1:pay A1:fix~1")
+	s.wantWaiting("A2:pay")
+
+	s.must(s.decide("A1:fix~1", 1, ledger.Discard))
+	s.Sweep()
+	s.wantRequests("A1:pay A1:fix~1 A2:pay")
+}
+
 type orderedAccounts struct{ accounts }
 
 func (orderedAccounts) Name() string  { return replay.Original }

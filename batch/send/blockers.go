@@ -143,9 +143,12 @@ func ownKeysJSON(tasks []effectTask) string {
 	for i := range tasks {
 		task := &tasks[i]
 		// The search for blockers skips every key that this function returns. A suppressed correction must still block
-		// later effects if an earlier attempt to send it is uncertain. So the key of such a correction is not returned.
+		// later effects if an earlier attempt to send it is uncertain or was refused. So the key of such a correction
+		// is not returned.
 		isExcludedButUncertain := task.outcome.unblocksKey() && task.status.Standing == ledger.AlreadyUncertain
-		if task.role == roleOwned && !isExcludedButUncertain {
+		isExcludedButRefused := task.isDropped() && task.correction != nil &&
+			task.correction.original.hasRefusedCorrection(task.effect.Key())
+		if task.role == roleOwned && !isExcludedButUncertain && !isExcludedButRefused {
 			keys = append(keys, task.effect.Key())
 		}
 	}

@@ -188,6 +188,12 @@ func (e *sentEffect) hasCorrection(key string, state ledger.State) bool {
 	})
 }
 
+func (e *sentEffect) hasRefusedCorrection(key string) bool {
+	return slices.ContainsFunc(e.Later, func(entry ledger.Entry) bool {
+		return entry.Result == ledger.Refused && entry.Key == key
+	})
+}
+
 // hasCorrectionInFlight reports whether an unfinished correction may have reached the provider.
 func (e *sentEffect) hasCorrectionInFlight() bool {
 	return slices.ContainsFunc(e.Later, func(entry ledger.Entry) bool {
