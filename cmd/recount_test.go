@@ -122,6 +122,22 @@ func TestRecount_NamesARepairAgainAfterARevert(t *testing.T) {
 	}
 }
 
+// A recount keeps the simulation that it replaces. That one is partial here, because the bug fails on one event.
+func TestRecount_ReplacedSimulationNeedsNobodyAfterTheFix(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 4)
+	m.pass()
+	m.deploy(`if .id == "ev-2" then error("odd") else . end | ` + feeBug + feeResult)
+	m.pass(status.Change)
+	m.want(exitDone, "override", "add", "P-3", "--handler", "fees", "--note", "meant")
+	m.wantText(`select string_agg(id || ' ' || estado, ', ' order by id) from reprocessamento where id like 'change-%'`,
+		"change-2 parcial, change-2.2 parcial")
+	m.deploy(feeRule + feeResult)
+	if said := m.run("run", "--once").out + m.run("status").out; strings.Contains(said, "change-2 ended, but") {
+		t.Errorf("the simulation of replaced code needs a person:\n%s", said)
+	}
+}
+
 func TestRecount_AfterAnAcceptance(t *testing.T) {
 	m := newTeam(t, "")
 	m.trade(3, 2)

@@ -25,6 +25,23 @@ func TestP25_RepairFile_AFirstPageIsNoEvidence(t *testing.T) {
 	s.wantRefunded("1:10 2:20")
 }
 
+func TestP25_RepairFile_AReadMaySayThatTheFirstPageIsEnough(t *testing.T) {
+	s := newListingShop(t, allStrictKey)
+	s.suffers("1", `answers {"data": [{"reason": "coupon"}], "has_more": true}`)
+	s.prints("uncertain_answers = []", exitDone, s.args()...)
+	s.edit("columns =", "uncertain_answers = []\ncolumns =")
+	s.repairs(exitDone, "")
+	s.repairs(exitDone, "", "--yes")
+	s.wantRefunded("1:10 2:20")
+}
+
+func TestP26_RepairFile_DoubtsASecondRequestToTheProviderOfARead(t *testing.T) {
+	s := newReadingShop(t, "rows =", allStrictKey+"rows =", "order by id", "and id < 3", "[[step]]",
+		"[[step]]\nname = 'credit'\nurl = 'PAY/v1/credit_notes'\nrequest = '{form: {charge: .content.charge}}'\n[[step]]")
+	s.repairs(exitPartial, "doubt:late-request", "--yes")
+	s.wantRefunded("")
+}
+
 func TestP25_RepairFile_AFirstPageOnlyWarnsAnOlderFile(t *testing.T) {
 	s := newListingShop(t, strictKey)
 	wantPhrases(t, s.want(exitDone, s.args("--yes")...).out, "doubt:more-pages", ".body.next_cursor")
@@ -36,7 +53,9 @@ func TestP26_RepairFile_DoubtsAReadThatMayNotProtectItsStep(t *testing.T) {
 		"doubt:late-request": {
 			"[[step]]", "[[step]]\nname = 'flag'\nstatement = 'update orders set by_card = false where id = @id'\n[[step]]",
 		},
-		"doubt:id-in-read": {`{path: "/\(.content.charge)"}`, `{path: "/\(.content.charge)", query: {order: .content.id}}`},
+		"doubt:read-columns": {
+			`{path: "/\(.content.charge)"}`, `{path: "/\(.content.charge)", query: {to: .content.email}}`,
+		},
 	} {
 		t.Run(doubt, func(t *testing.T) {
 			s := newReadingShop(t, "rows =", allStrictKey+"rows =", "order by id", "and id < 3", edit[0], edit[1])
@@ -89,6 +108,9 @@ func TestP18_RepairFile_AReviewerHearsOfAKeyThatARestoreMayHaveLost(t *testing.T
 	s.run("recover", "--since", time.Now().Add(-time.Hour).Format(time.RFC3339), "--snapshot", "--note", "restored")
 	s.repairs(exitPartial, "uncertain="+key+" held-groups=k1", "--yes")
 	s.prints(lostKeyWarning, exitDone, "review", "show", key)
+	if advice := s.want(exitPartial, s.args("--yes")...).out; strings.Contains(advice, "$ reprise review match") {
+		t.Errorf("no list can be matched after a restore, but the run advises:\n%s", advice)
+	}
 }
 
 func TestRepairFile_WithoutARestoreAReviewerCanTrustTheKey(t *testing.T) {
@@ -101,22 +123,23 @@ func TestRepairFile_WithoutARestoreAReviewerCanTrustTheKey(t *testing.T) {
 	}
 }
 
-func TestRepairFile_APlanNamesTheRowsThatAMailListsWithoutARefund(t *testing.T) {
-	s := newCouponShop(t, "email, cents", "email, cents, id <> 3 as is_owed", `name = "refund"`,
-		"name = 'refund'\nwhen = 'is_owed'", "@refund_receipt", "'noted'")
-	s.prints(`step mail also lists 1 row that skips step refund: 3. If it tells of that step, give it when = "is_owed"`,
-		exitDone, s.args()...)
+func TestP26_RepairFile_DoubtsAMailThatListsARowWithoutARefund(t *testing.T) {
+	s := newCouponShop(t, "rows =", allStrictKey+"rows =", "email, cents", "email, cents, id <> 3 as is_owed",
+		`name = "refund"`, "name = 'refund'\nwhen = 'is_owed'", "@refund_receipt", "'noted'")
+	s.prints(`For 3: refund, when = "is_owed"`, exitDone, s.args()...)
+	s.repairs(exitPartial, "doubt:skipping-member", "--yes")
+	s.wantGot("/mail", "")
 	s.edit(`per = "email"`, "per = 'email'\nwhen = 'is_owed'")
-	if plan := s.want(exitDone, s.args()...).out; strings.Contains(plan, "also lists") {
-		t.Errorf("the mail has the refund's when, and the plan is:\n%s", plan)
-	}
+	s.repairs(exitDone, "")
+	s.repairs(exitDone, "", "--yes")
+	s.wantGot("/mail", "k1:30 k2:40 k3:110 k4:150")
 }
 
 func TestRepairFile_APlanNamesACredentialThatItPrints(t *testing.T) {
-	s := newCouponShop(t, `{body: "\(.content.id)`, `{headers: {"X-Api-Key": "k_1", "X-Shop": "7"}, body: "\(.content.id)`)
+	s := newCouponShop(t, `{body: "\(.content.id)`, `{headers: {"X-Api-Key": "k_1", "X-Shop": "7"}, query: {token: "t"}, body: "\(.content.id)`)
 	plan := s.want(exitDone, s.args()...).out
-	wantPhrases(t, plan, "the request of step refund builds the header X-Api-Key")
-	if strings.Contains(plan, "header X-Shop") {
+	wantPhrases(t, plan, "the request of step refund has headers.X-Api-Key", "has query.token")
+	if strings.Contains(plan, "has headers.X-Shop") {
 		t.Errorf("a plain header counts as a credential:\n%s", plan)
 	}
 }

@@ -222,8 +222,8 @@ func (w *web) judgeRead(got reply) *readError {
 		return nil
 	case body == meansMaybe:
 		return &readError{bilingual.Errorf(
-			"the answer is incomplete, because it has one of %q; ask for more in one page, or set uncertain_answers",
-			"a resposta está incompleta, pois tem um de %q; peça mais em uma página, ou defina uncertain_answers",
+			"the answer is incomplete, because it has one of %q; ask for more in one page, or set uncertain_answers = [] if this page is enough",
+			"a resposta está incompleta, pois tem um de %q; peça mais em uma página, ou defina uncertain_answers = [] se esta página basta",
 			w.UncertainAnswers), 0}
 	}
 	words := gjson.ParseBytes(storable(w.access.ofFailures.In(got.body))).String()

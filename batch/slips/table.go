@@ -199,8 +199,8 @@ var table = []slip{
 	},
 	{
 		"doubt:more-pages", StrictAll,
-		"a read gets only the first page of a list, and the answer announces another; narrow the search, or raise its limit. If the first page is enough, let columns look at that member",
-		"uma leitura só recebe a primeira página de uma lista, e a resposta anuncia outra; restrinja a busca, ou aumente o limite. Se a primeira página basta, faça columns olhar esse membro",
+		"a read gets only the first page of a list, and the answer announces another; narrow the search, or raise its limit. If the first page is enough, give the read uncertain_answers = []",
+		"uma leitura só recebe a primeira página de uma lista, e a resposta anuncia outra; restrinja a busca, ou aumente o limite. Se a primeira página basta, dê à leitura uncertain_answers = []",
 	},
 	{
 		"doubt:late-request", StrictAll,
@@ -208,9 +208,14 @@ var table = []slip{
 		"uma leitura só retém uma linha antes do primeiro passo, por isso uma chamada que alguém faça à mão depois disso seria repetida; ponha este passo primeiro, ou aceite isso quando ninguém mais mexer nessas linhas",
 	},
 	{
-		"doubt:id-in-read", StrictAll,
-		"a read's request has the row's id beside other columns, so if two rows share a charge, the first one's refund would skip the second unnoticed; leave the id out of the request, unless the answer is about that row alone",
-		"a chamada de uma leitura tem o id da linha ao lado de outras colunas; se duas linhas têm a mesma cobrança, o reembolso da primeira faria pular a segunda sem aviso; tire o id da chamada, a menos que a resposta trate só dessa linha",
+		"doubt:read-columns", StrictAll,
+		"a read's request has several columns, so if two rows share a charge and differ in another column, the first one's refund would skip the second unnoticed; ask by the charge alone, or accept that if no two rows can get each other's answer",
+		"a chamada de uma leitura tem várias colunas; se duas linhas têm a mesma cobrança e diferem em outra coluna, o reembolso da primeira faria pular a segunda sem aviso; consulte só pela cobrança, ou aceite isso se nenhuma linha pode receber a resposta de outra",
+	},
+	{
+		"doubt:skipping-member", StrictAll,
+		"a step for groups lists rows that skip a request, and may tell of a refund that was never made; to leave those rows out, give it the same when",
+		"um passo de grupos lista linhas que pulam uma chamada, e pode falar de um reembolso que nunca foi feito; para deixá-las de fora, dê-lhe o mesmo when",
 	},
 	{
 		"doubt:copied-keys", StrictAll,

@@ -62,7 +62,10 @@ func (r *reader) unstoredValues(ctx context.Context) error {
 
 const spokenForSQL = `
 	select execucao_id, true from mudanca where execucao_id = any($1)
-	union select simulacao_id, true from reprocessamento where simulacao_id = any($1)`
+	union select simulacao_id, true from reprocessamento where simulacao_id = any($1)
+	-- A recount keeps the simulation that it replaces, and only the name then ties that one to its change.
+	union select id, true from unnest($1::text[]) id
+		join mudanca on numero = substring(id from '^change-([0-9]{1,18})(?:[.][0-9]+)?$')::bigint`
 
 // spokenFor returns those of some partial simulations for which something else speaks: the finding of their change, or
 // the apply that was approved from them.

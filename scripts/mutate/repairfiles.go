@@ -182,8 +182,8 @@ var repairTables = []mutant{
 		"!hasApply && !r.HasRun(step)", "true",
 	},
 	{"read: a first page is no evidence", readPages, "if mustRefuse {", "if false {"},
-	{"read: a later request is doubted", readDoubts, "guarded != first {", "false {"},
-	{"read: an id in its request is doubted", readDoubts, "len(others) > 0 {", "false {"},
+	{"read: a later request is doubted", readDoubts, "late >= 0 {", "late >= 99 {"},
+	{"read: several columns in its request are doubted", readDoubts, "len(asked) > 1 {", "len(asked) > 99 {"},
 	{"like: the keys of a copy are doubted", likeCopies, "if mark != todaysMark {", "if todaysMark == \"\" {"},
 	{
 		"like: a doubt keeps the key", likeSentKey,

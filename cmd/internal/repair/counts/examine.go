@@ -92,6 +92,9 @@ func (c *counter) collectFindings(ctx context.Context) error {
 		if count.Work() > 0 {
 			c.tally.Findings = append(c.tally.Findings, c.examiners[count.Kind].Findings(ctx)...)
 		}
+		if count.skippingMembers.Count > 0 {
+			c.tally.Findings = append(c.tally.Findings, count.skippingMembers)
+		}
 	}
 	if !c.list.IsUndo() {
 		c.tally.Findings = append(c.tally.Findings, c.findingsOfReads()...)

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"fmt"
 
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
@@ -81,16 +83,20 @@ func (c *counter) noteWithoutGroup(step *file.Step, row *rowstore.Event) {
 // noteSkippedStep notes a row that a group's step lists although the row's "when" skips a request, such as its refund.
 // A group's step with a "when" of its own has said which rows it wants.
 func (c *counter) noteSkippedStep(count *StepCount, row *rowstore.Event, states []rowstore.StepState) {
-	skipping := &count.SkippingMembers
 	for _, step := range c.File.Steps {
 		isOptionalRequest := step.Per == "" && step.When != "" && !step.IsStatement()
 		// A step that mentions the column can tell the rows apart by itself.
-		if !isOptionalRequest || count.Step.When != "" || count.Step.Mentions(step.When) {
+		choosesRows := count.Step.When != "" || count.Step.Mentions(step.When)
+		if !isOptionalRequest || choosesRows || rowstore.HasStep(states, step.Kind) {
 			continue
 		}
-		if !rowstore.HasStep(states, step.Kind) && (skipping.Step == nil || skipping.Step == step) {
-			skipping.Step = step
-			skipping.Rows.Add(row.Label())
+		if count.skippingMembers.Count == 0 {
+			count.skippingMembers = slips.Finding{
+				Name: "doubt:skipping-member", Kind: count.Kind, Row: row.Label(),
+				Example: fmt.Sprintf("%s, when = %q", step.Name, step.When),
+			}
 		}
+		count.skippingMembers.Count++
+		return
 	}
 }

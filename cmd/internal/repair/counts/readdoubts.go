@@ -13,22 +13,22 @@ import (
 
 // findingsOfReads returns the doubts about reads that may not protect the steps as their author expects.
 func (c *counter) findingsOfReads() []slips.Finding {
-	var takingAnyAnswer, askingByID []string
+	var takingAnyAnswer, askingByMany []string
 	var findings []slips.Finding
 	for _, read := range c.File.Reads {
 		if reads.TakesAnyAnswer(read.Columns) {
 			takingAnyAnswer = append(takingAnyAnswer, read.Name)
 		}
-		guarded := c.stepGuardedBy(read)
-		if guarded == nil {
-			continue
+		guarded := c.stepsGuardedBy(read)
+		first := c.File.Steps[0]
+		if late := slices.IndexFunc(guarded, func(step *file.Step) bool { return step != first }); late >= 0 {
+			example := read.Name + " → " + first.Name + " → " + guarded[late].Name
+			findings = append(findings, slips.Finding{Name: "doubt:late-request", Kind: guarded[late].Kind, Example: example})
 		}
-		if first := c.File.Steps[0]; guarded != first {
-			example := read.Name + " → " + first.Name + " → " + guarded.Name
-			findings = append(findings, slips.Finding{Name: "doubt:late-request", Kind: guarded.Kind, Example: example})
-		}
-		if others := c.columnsAskedBesideID(read); len(others) > 0 {
-			askingByID = append(askingByID, read.Name+" (id, "+strings.Join(others, ", ")+")")
+		// Two orders of one charge that differ in a further column make different requests. Nothing then shows that the
+		// first order's refund has changed the answer for the second.
+		if asked := c.columnsAskedBy(read); len(guarded) > 0 && len(asked) > 1 {
+			askingByMany = append(askingByMany, read.Name+" ("+strings.Join(asked, ", ")+")")
 		}
 	}
 	rows := c.Record.Lists[rowstore.Rows]
@@ -36,33 +36,29 @@ func (c *counter) findingsOfReads() []slips.Finding {
 		{Name: slips.AnswerMember, Example: strings.Join(rows.UnseenMembers, ", ")},
 		{Name: "doubt:unseen-member", Example: strings.Join(rows.OtherUnseenMembers, ", ")},
 		{Name: "doubt:any-answer", Example: strings.Join(takingAnyAnswer, ", ")},
-		{Name: "doubt:id-in-read", Example: strings.Join(askingByID, ", ")},
+		{Name: "doubt:read-columns", Example: strings.Join(askingByMany, ", ")},
 	}, findings...)
 	return slices.DeleteFunc(findings, func(found slips.Finding) bool { return found.Example == "" })
 }
 
-// stepGuardedBy returns the first step that goes to the provider which a read asks, or nil.
-func (c *counter) stepGuardedBy(read *file.Read) *file.Step {
+// stepsGuardedBy returns the steps that go to the provider which a read asks.
+func (c *counter) stepsGuardedBy(read *file.Read) (guarded []*file.Step) {
 	for _, step := range c.File.Steps {
 		hasSameContract := read.Provider.Like != "" && read.Provider.Like == step.Provider.Like
 		if hasSameContract || step.Destination() == read.Destination() {
-			return step
+			guarded = append(guarded, step)
 		}
 	}
-	return nil
+	return guarded
 }
 
-// columnsAskedBesideID returns the other columns of a read's request, if that has the row's id too. Two orders of one
-// charge then make different requests, so nothing shows that the first order's refund has changed the second's answer.
-func (c *counter) columnsAskedBesideID(read *file.Read) (others []string) {
+// columnsAskedBy returns the columns on which a read's request may depend.
+func (c *counter) columnsAskedBy(read *file.Read) (asked []string) {
 	request := jq.Outline(read.Provider.Request)
-	if read.Provider.Request == "" || !request.Reads("content", "id") {
-		return nil
-	}
 	for _, column := range c.Columns {
-		if column.Name != "id" && request.Reads("content", column.Name) {
-			others = append(others, column.Name)
+		if read.Provider.Request != "" && request.Reads("content", column.Name) {
+			asked = append(asked, column.Name)
 		}
 	}
-	return others
+	return asked
 }

@@ -35,17 +35,10 @@ type StepCount struct {
 	RequestsToDo, RequestsDone, RequestsEarlier facts.Sums `json:",omitempty"`
 	// Example is the first effect to send.
 	Example *Example `json:"-"`
-	// SkippingMembers is set for a step with "per" that has no "when".
-	SkippingMembers SkippingMembers `json:"-"`
 
 	requests requestSums
-}
-
-// SkippingMembers are the rows that a group's step would list, although they skip a step that other rows get.
-type SkippingMembers struct {
-	// Step is the first such step that was found.
-	Step *file.Step
-	Rows repair.Keys
+	// skippingMembers counts the rows that a group's step would list, although they skip a request.
+	skippingMembers slips.Finding
 }
 
 // Work counts the effects that an apply would send.

@@ -25,6 +25,9 @@ type Read struct {
 	// Columns is the text of Program.
 	Columns string
 	Program *jq.Program
+	// KnowsIncompleteAnswers says that the read has its own uncertain_answers, which replace the usual signs of a
+	// further page.
+	KnowsIncompleteAnswers bool
 }
 
 // readKeys are those keys of a provider that say how to ask it over HTTP.
@@ -55,6 +58,7 @@ func (f *File) configureRead(read *Read, table map[string]any) (err error) {
 	}
 	read.When, _ = table["when"].(string)
 	read.Columns, _ = table["columns"].(string)
+	_, read.KnowsIncompleteAnswers = table["uncertain_answers"]
 	maps.DeleteFunc(table, func(key string, _ any) bool { return !slices.Contains(readKeys, key) })
 	if read.Columns == "" {
 		return f.ErrorInRead(read, "columns", bilingual.New(

@@ -40,7 +40,7 @@ var template = []struct {
 name = "refund"
 like = "stripe"
 url = "https://payments.example.com/v1/refunds"
-secret = "env:PAYMENTS_AUTHORIZATION"
+secret = "env:STRIPE_KEY"
 request = '{form: {charge: .content.charge, amount: .content.cents}}'`},
 	{[2]string{
 		"A statement has the columns as parameters, and the receipts of earlier steps. \"reprise repair --undo\" runs its undo.",

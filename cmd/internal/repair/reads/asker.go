@@ -210,9 +210,11 @@ func (a *Asker) askOne(ctx context.Context, c *client, result *Result) {
 		fail("dead end", err)
 		return
 	}
-	if err := c.members.refuseFirstPage(answer, input["body"], needsEveryMember); err != nil {
-		fail("more pages", err)
-		return
+	if !c.read.KnowsIncompleteAnswers {
+		if err := c.members.refuseFirstPage(answer, input["body"], needsEveryMember); err != nil {
+			fail("more pages", err)
+			return
+		}
 	}
 	var outputs []any
 	if err == nil {

@@ -23,8 +23,14 @@ func TestP25_Ask_AnAnswerThatAnnouncesAnotherPage(t *testing.T) {
 			".body.data.refunds.pageInfo.hasNextPage",
 		},
 		{`{cents: (.body | length)}`, `[1]`, `</2>; rel="next"`, ".headers.link"},
+		{counting, `{"data": [1], "cursor": "a"}`, "", ".body.cursor"},
+		{counting, `{"data": [1], "links": [{"href": "/2", "rel": "next"}]}`, "", ".body.links"},
+		{counting, `{"data": [1], "paging": {"total": 2}}`, "", ".body.paging.total"},
+		{counting, `{"data": [1], "page": 1, "total_pages": 2}`, "", ".body.total_pages"},
 
 		{`{cents: (.body | length)}`, `[1]`, `</1>; rel="prev"`, ""},
+		{counting, `{"data": [1], "total_count": 1, "total_pages": 1, "links": [{"rel": "self"}]}`, "", ""},
+		{counting, `{"data": [1], "meta": {"has_more": false}, "links": {"next": "/2"}}`, "", ""},
 		{counting, `{"data": [1], "has_more": false, "next": null, "response_metadata": {"next_cursor": ""}}`, "", ""},
 		// The list that goes on is not one that the program reads.
 		{`{cents: .body.cents}`, `{"cents": 1, "refunds": {"data": [1], "has_more": true}}`, "", ""},

@@ -15,6 +15,9 @@ import (
 
 const noteFlag = " --note TEXT"
 
+// reasonOfRestore is the stored reason of an effect that a restore has put in doubt.
+const reasonOfRestore = "restaurado"
+
 // commandsFor returns the commands that settle a group, and how many of the group's effects they select.
 func (r *Printer) commandsFor(need needs.Need, group *counts.Leftover, open needs.List) (
 	commands []string, selected int64,
@@ -76,7 +79,8 @@ func commandsForUncertain(group *counts.Leftover, rivals []*counts.Leftover) (co
 	// Matching with the provider's list is not offered for an effect that has failed later. The list would show the
 	// failed message, which settles nothing.
 	hasFailedLater := sheet.IsLateFailure(group.Reason) || group.Reason == sheet.FailedReceipt
-	if !hasFailedLater && (group.Step == nil || !group.Step.IsStatement()) {
+	// Nor is it offered after a restore, which has lost the times of the attempts by which lines are matched.
+	if !hasFailedLater && group.Reason != reasonOfRestore && (group.Step == nil || !group.Step.IsStatement()) {
 		commands = append(commands, "reprise review match FILE --apply"+noteFlag)
 	}
 	second := "resend"

@@ -90,7 +90,6 @@ func (p *Plan) PrintWork(ctx context.Context) error {
 	p.Printer.warnOfPartialAnswers()
 	p.warnOfUnreadExport()
 	p.warnOfNumbers()
-	p.warnOfSkippingMembers()
 	p.warnOfStandingSteps()
 	return nil
 }

@@ -79,25 +79,24 @@ func (p *Plan) showRequest(ctx context.Context, step *file.Step, example counts.
 	p.warnOfShownSecret(step, request)
 }
 
-// secretHeader matches the names of headers that usually carry a credential.
-var secretHeader = regexp.MustCompile(`(?i)authorization|api-?key|(auth|access|server)-?token|secret`)
+// secretPath matches the places of a request that usually carry a credential.
+var secretPath = regexp.MustCompile(`(?i)(api[-_]?key|token|secret|password)$`)
 
-// warnOfShownSecret names a header of the step's own program that looks like a credential, which the plan has printed.
+// warnOfShownSecret names a value that looks like a credential, and that the plan has printed with the step's request.
 func (p *Plan) warnOfShownSecret(step *file.Step, request []byte) {
 	if step.Provider.Request == "" {
 		return
 	}
-	gjson.GetBytes(request, "headers").ForEach(func(name, value gjson.Result) bool {
-		if secretHeader.MatchString(name.Str) && value.Str != "" {
+	for _, one := range membersOf("", gjson.ParseBytes(request)) {
+		if secretPath.MatchString(one.path) && gjson.Parse(one.value).Str != "" {
 			p.Session.Warn(text.Text{
-				"the request of step %s builds the header %s, so plans and reviewers see its value. Give a credential " +
+				"the request of step %s has %s, and plans and reviewers see its value. If that is a credential, give it " +
 					`as secret = "env:NAME", or in the step's headers`,
-				"a chamada do passo %s monta o cabeçalho %s, por isso planos e revisores veem o valor. Informe uma " +
-					`credencial como secret = "env:NOME", ou em headers do passo`,
-			}, p.Printer.titleOf(step), text.CleanLine(name.Str))
+				"a chamada do passo %s tem %s, e planos e revisores veem o valor. Se é uma credencial, informe-a " +
+					`como secret = "env:NOME", ou em headers do passo`,
+			}, p.Printer.titleOf(step), text.CleanLine(one.path))
 		}
-		return true
-	})
+	}
 }
 
 // member is one value of a request, with its path.

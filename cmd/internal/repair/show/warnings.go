@@ -65,19 +65,6 @@ func (r *Printer) warnOfPartialAnswers() {
 	}
 }
 
-// warnOfSkippingMembers names the rows that a mail would list as if they had been refunded.
-func (p *Plan) warnOfSkippingMembers() {
-	for _, count := range p.Tally.Steps {
-		if skipping := count.SkippingMembers; skipping.Rows.Count > 0 {
-			p.Session.Warn(text.Text{
-				"step %s also lists %s {row that skips|rows that skip} step %s: %s. If it tells of that step, give it when = %q",
-				"o passo %s também lista %s {linha que pula|linhas que pulam} o passo %s: %s. Se ele fala desse passo, " +
-					"dê-lhe when = %q",
-			}, count.Step.Name, skipping.Rows.Count, skipping.Step.Name, SomeKeys(skipping.Rows), skipping.Step.When)
-		}
-	}
-}
-
 // warnOfNumbers names the amounts that a request would get wrong. Statements need no such warning, because they refuse
 // a null, and compute exactly.
 func (p *Plan) warnOfNumbers() {
