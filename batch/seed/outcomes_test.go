@@ -162,6 +162,20 @@ func TestP1_Seed_OutcomesAndSettings(t *testing.T) {
 	}
 }
 
+// TestP1_Seed_StatusThatIsAnObject: "*" covers such a status, unless one of its members says how the delivery ended.
+func TestP1_Seed_StatusThatIsAnObject(t *testing.T) {
+	x := newTexts(t)
+	for lines, want := range map[string]string{
+		`{<a>,"status":"sent"}` + "\n" + `{<b>,"status":{"why":"a"}}`:                     "a",
+		`{<a>,"status":{"state":"sent"}}` + "\n" + `{<b>,"status":{"state":"delivered"}}`: "ab",
+	} {
+		o := x.logged(false)(lines, mapping.Meanings{NotSent: []string{"status=*"}})
+		if _, err := x.seed(t, o); err != nil || x.recorded() != want {
+			t.Errorf("recorded %q, want %q (%v):\n%s", x.recorded(), want, err, lines)
+		}
+	}
+}
+
 // TestP1_Seed_AnyColumnName: whatever the column of an outcome is called, its unsent line is never recorded in silence,
 // and a flag leaves out exactly that line.
 func TestP1_Seed_AnyColumnName(t *testing.T) {

@@ -206,8 +206,16 @@ func (x *export) take(m *member, v gjson.Result) {
 	if m.role != usedRole || m.isJudged() {
 		x.cells = append(x.cells, found)
 	}
+	innerFrom := len(x.cells)
 	if found.isObject && m.isEntered {
 		x.enter(m, v)
+	}
+	// A status that is an object is judged by its members. If none of those tells an outcome, it is one of the unknown
+	// values, which a person may have called unsent with *.
+	isSilentObject := m.role == statusRole && found.text == outcome.Others && found.meaning == silent
+	tellsOutcome := func(inner cell) bool { return inner.meaning != unknown && inner.meaning != silent }
+	if isSilentObject && m.sayings.ofOthers() == notSent && !slices.ContainsFunc(x.cells[innerFrom:], tellsOutcome) {
+		x.cells[innerFrom-1].meaning = notSent
 	}
 }
 
