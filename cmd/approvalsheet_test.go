@@ -378,6 +378,20 @@ func TestApproval_SaysWhatFollowsFromLeavingOutTheFirstEffect(t *testing.T) {
 	m.answers("replay approve all --without-kind "+notify, exitDone, "apply-all is partial, so nothing was queued")
 }
 
+func TestApproval_CountsNoEffectBehindOneThatLacksItsFirst(t *testing.T) {
+	m := newChargingTeam(t, "after = 'notificar-vendedor'\n")
+	m.configure(`events = ["paid"]`, "events = [\"paid\"]\nordered = true")
+	m.bill("K-1", 600, "CHF", 3)
+	m.attempt(m.bill("K-1", 700, "CHF", 2), notify, "", 0)
+	m.replay("all", "1:2")
+	said := figuresOfSheet(m.sheetOf("all", "--without-kind", notify))
+	m.want(exitDone, "replay", "approve", "all", "--without-kind", notify)
+	m.run("replay", "run", "apply-all")
+	if said["receipt"] != 0 || len(m.provider.Keys()) != 0 {
+		t.Errorf("the sheet said %v, and the provider has got %v", said, m.provider.Keys())
+	}
+}
+
 func TestApproval_WarnsOfAMissingEffectOfAKeptRow(t *testing.T) {
 	m := newChargingTeam(t, "")
 	m.bill("K-1", 454, "EUR", 2)

@@ -60,7 +60,7 @@ type forecaster struct {
 	// standings has what the ledger says of reserved effects, by key. unknownReservations has the others that were met.
 	standings           map[string]ledger.Standing
 	unknownReservations []listedEffect
-	// stuck is the first effect of the present key that needs a person.
+	// stuck is the first effect of the present key that needs a person, or that becomes a failure.
 	stuck listedEffect
 }
 
@@ -110,7 +110,9 @@ func (f *forecaster) countFates(ctx context.Context, pool *pgxpool.Pool) (kinds 
 		return f.eachEvent(ctx, tx, func(ofEvent []listedEffect) {
 			for _, effect := range ofEvent {
 				fate := f.fateOf(effect, ofEvent)
-				if needsPerson(fate) && f.stuck.rowKey != effect.rowKey {
+				// An effect that lacks the one before it becomes a failure, and that holds the key's later events too.
+				holdsKey := needsPerson(fate) || fate == replay.HoldHeadless
+				if holdsKey && f.stuck.rowKey != effect.rowKey {
 					f.stuck = effect
 				}
 				if tallies[effect.kind] == nil {
