@@ -67,11 +67,16 @@ func (s *site) wantJobsRun(nextJob func() string) {
 
 func TestRecipe_PgBoss(t *testing.T) {
 	t.Parallel()
-	s := jobQueueSite(t, "pg-boss")
-	nextJob := s.startNodeWorker("pg-boss")
-	s.enqueueAsRunner(s.withRoles()("runner"))
-	s.wantJobsRun(nextJob)
-	s.wantText(`select string_agg(retry_limit::text, ' ') from pgboss.job where name = 'rebill'`, "7 7 7")
+	for _, queue := range []string{"pg-boss", "pg-boss 10"} {
+		t.Run(queue, func(t *testing.T) {
+			t.Parallel()
+			s := jobQueueSite(t, queue)
+			nextJob := s.startNodeWorker(queue)
+			s.enqueueAsRunner(s.withRoles()("runner"))
+			s.wantJobsRun(nextJob)
+			s.wantText(`select string_agg(retry_limit::text, ' ') from pgboss.job where name = 'rebill'`, "7 7 7")
+		})
+	}
 }
 
 func TestRecipe_GraphileWorker(t *testing.T) {

@@ -44,7 +44,8 @@ func (s *site) countingAddress(replies *atomic.Int64) string {
 			if err != nil {
 				return
 			}
-			server, err := net.Dial(pgconn.NetworkAddress(to.Host, to.Port))
+			network, address := pgconn.NetworkAddress(to.Host, to.Port)
+			server, err := net.Dial(network, address)
 			if err != nil {
 				client.Close()
 				continue

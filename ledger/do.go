@@ -8,7 +8,7 @@ import (
 	"runtime/debug"
 	"time"
 
-	"github.com/cenkalti/backoff/v5"
+	"github.com/cenkalti/backoff/v7"
 
 	"reprise.dev/reprise/ledger/sleep"
 	"reprise.dev/reprise/schema/failpoint"

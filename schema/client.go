@@ -27,7 +27,7 @@ func CheckClient(ctx context.Context, pool *pgxpool.Pool) error {
 			return fmt.Errorf("ask for the oldest client that the database serves (%s): %w", status, err)
 		}
 		if status.Program < oldest {
-			return fmt.Errorf("%w (%s; the oldest client that it serves has %d)", ErrNewer, status, oldest)
+			return fmt.Errorf("%w (%s; the oldest client that it serves has %d)", error(ErrNewer), status, oldest)
 		}
 	}
 	return checkLogged(ctx, pool)

@@ -53,7 +53,7 @@ func notLogged(ctx context.Context, pool *pgxpool.Pool) ([]error, error) {
 func checkLogged(ctx context.Context, pool *pgxpool.Pool) error {
 	problems, err := notLogged(ctx, pool)
 	if err == nil && len(problems) > 0 {
-		err = fmt.Errorf("%w: %w", ErrUnsuitable, bilingual.List(problems))
+		err = fmt.Errorf("%w: %w", error(ErrUnsuitable), error(bilingual.List(problems)))
 	}
 	return err
 }

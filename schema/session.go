@@ -105,7 +105,7 @@ func sessionError(different string) error {
 	if different == "" {
 		return nil
 	}
-	return fmt.Errorf("%w: %s", ErrSession, different)
+	return fmt.Errorf("%w: %s", error(ErrSession), different)
 }
 
 // sessions prepares the connections of a pool. All of them use one schema: the requested one, else the one in which the

@@ -26,9 +26,9 @@ type Status struct {
 func (s Status) Err() error {
 	switch {
 	case s.newer():
-		return fmt.Errorf("%w (%s)", ErrNewer, s)
+		return fmt.Errorf("%w (%s)", error(ErrNewer), s)
 	case s.Database < s.Program || s.QueueDatabase < s.QueueProgram:
-		return fmt.Errorf("%w (%s)", ErrNotMigrated, s)
+		return fmt.Errorf("%w (%s)", error(ErrNotMigrated), s)
 	}
 	return nil
 }

@@ -153,7 +153,7 @@ func CheckSuitable(ctx context.Context, pool *pgxpool.Pool) error {
 		}
 	}
 	if len(problems) > 0 {
-		return fmt.Errorf("%w: %w", ErrUnsuitable, bilingual.List(problems))
+		return fmt.Errorf("%w: %w", error(ErrUnsuitable), error(bilingual.List(problems)))
 	}
 	return nil
 }

@@ -156,7 +156,6 @@ postgres_major() { # FOLDER
 # Prints the folder with the programs of a major version of PostgreSQL: an installed one, or conda-forge's if micromamba
 # is there to fetch it. That lies beside the unpacked packages, where the server's user can read it.
 postgres_of_version() ( # MAJOR
-  umask 022
   local folder fetched=${unpacked%/*}/postgresql-$1
   for folder in "$(postgres_bin)" "/usr/lib/postgresql/$1/bin" "/usr/pgsql-$1/bin" \
     {/opt/homebrew,/usr/local}/opt/"postgresql@$1"/bin; do
@@ -165,32 +164,38 @@ postgres_of_version() ( # MAJOR
       return 0
     fi
   done
-  if [ ! -e "$fetched/complete" ]; then # an interrupted installation may have the programs, and lack their libraries
-    command -v micromamba >/dev/null || return 1
-    say "fetching PostgreSQL $1 into $fetched (micromamba create)"
-    rm -rf "$fetched"
-    micromamba create --yes --quiet --always-copy --prefix "$fetched" --override-channels -c conda-forge "postgresql=$1" >&2 &&
-      touch "$fetched/complete" || return 1
-  fi
-  printf '%s\n' "$fetched/bin"
+  fetch_from_conda_forge "postgresql=$1" "$fetched" && printf '%s\n' "$fetched/bin"
+)
+
+# Installs a package into a folder of its own, unless it is there already. That needs micromamba.
+fetch_from_conda_forge() ( # PACKAGE FOLDER
+  umask 022
+  [ ! -e "$2/complete" ] || return 0 # an interrupted installation may have the programs, and lack their libraries
+  command -v micromamba >/dev/null || return 1
+  say "fetching $1 into $2 (micromamba create)"
+  rm -rf "$2"
+  micromamba create --yes --quiet --always-copy --prefix "$2" --override-channels -c conda-forge "$1" >&2 &&
+    touch "$2/complete"
 )
 
 # Reports whether the Node client can be tested. Installs its packages, and Node where possible.
 have_node() {
-  command -v npm >/dev/null || install_package npm npm || return 1
-  node_since 18.0 || return 1
+  finds_node || fetch_node || return 1
   local client=scripts/clients/node
-  # npm omits the linter's binary where Node is too old for it, so another Node needs another installation.
-  if [ $client/node_modules/.package-lock.json -nt $client/package-lock.json ] &&
-    grep -qsxF "$(node --version)" $client/node_modules/.node-version; then
-    return 0
-  fi
-  (cd $client && npm ci --include=dev --ignore-scripts --no-audit --no-fund --engine-strict=false --loglevel=error &&
-    node --version >node_modules/.node-version) || fail "npm ci failed in $client"
+  [ ! $client/node_modules/.package-lock.json -nt $client/package-lock.json ] || return 0
+  (cd $client && npm ci --include=dev --ignore-scripts --no-audit --no-fund --loglevel=error) ||
+    fail "npm ci failed in $client"
 }
 
-node_since() { # MAJOR.MINOR
-  node -e 'process.exit(process.versions.node.localeCompare(process.argv[1], "en", {numeric: true}) < 0 ? 1 : 0)' "$1"
+oldest_node=26
+finds_node() {
+  command -v npm >/dev/null && [ "$(node -p 'parseInt(process.versions.node)')" -ge $oldest_node ]
+}
+
+# Puts conda-forge's Node on the PATH, because those of the distributions are too old.
+fetch_node() {
+  local fetched=${unpacked%/*}/node-$oldest_node
+  fetch_from_conda_forge "nodejs=$oldest_node" "$fetched" && PATH=$fetched/bin:$PATH && finds_node
 }
 
 # Reports whether the Python client can be checked, and names the interpreter in REPRISE_PYTHON. The system's packages
@@ -226,12 +231,13 @@ have_message_db() {
 
 # Reports whether the real workers of the recipes for job queues are there, and names their folder in REPRISE_JOB_QUEUES.
 have_job_queues() {
-  local boss=10.4.2 graphile=0.16.6
-  local home=${XDG_CACHE_HOME:-$HOME/.cache}/reprise/job-queues-$boss-$graphile
+  local boss=12.45.0 former_boss=10.4.2 graphile=0.18.1
+  local home=${XDG_CACHE_HOME:-$HOME/.cache}/reprise/job-queues-$boss-$former_boss-$graphile
   local modules=${REPRISE_JOB_QUEUES:-$home/node_modules}
-  command -v npm >/dev/null && node_since 20.0 || return 1
+  finds_node || return 1
   if [ ! -d "$modules" ]; then
-    npm install --prefix "$home" --ignore-scripts --no-audit --no-fund "pg-boss@$boss" "graphile-worker@$graphile"
+    npm install --prefix "$home" --ignore-scripts --no-audit --no-fund "pg-boss@$boss" \
+      "pg-boss-10@npm:pg-boss@$former_boss" "graphile-worker@$graphile"
   fi
   [ -d "$modules" ] && export REPRISE_JOB_QUEUES=$modules
 }

@@ -266,7 +266,7 @@ func (o *Options) check() error {
 	}
 	for kind, log := range o.Logs {
 		if problems := log.Problems("effects." + kind + ".log"); problems != nil {
-			return fmt.Errorf("%w: %w", replay.ErrUsage, bilingual.List(problems))
+			return fmt.Errorf("%w: %w", replay.ErrUsage, error(bilingual.List(problems)))
 		}
 	}
 	if o.Progress == nil {

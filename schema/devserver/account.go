@@ -77,7 +77,7 @@ func (a account) canReach(path string) error {
 		switch {
 		case errors.Is(err, os.ErrNotExist):
 		case err != nil:
-			return fmt.Errorf("%w: %w", ErrDirectory, err)
+			return fmt.Errorf("%w: %w", error(ErrDirectory), err)
 		case !info.IsDir():
 			return bilingual.Errorf("%w: %s is not a directory", "%w: %s não é um diretório", ErrDirectory, dir)
 		case !a.mayEnter(info):

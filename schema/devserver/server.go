@@ -163,7 +163,7 @@ func (s *Server) CreateDatabase(ctx context.Context, name string) error {
 // connect opens an administrator's connection through the socket.
 func (s *Server) connect(ctx context.Context) (*pgx.Conn, error) {
 	if _, ok := s.Running(ctx); !ok {
-		return nil, fmt.Errorf("%w (%s)", ErrNotRunning, s.dir)
+		return nil, fmt.Errorf("%w (%s)", error(ErrNotRunning), s.dir)
 	}
 	s.mu.Lock()
 	target := s.socketURL("postgres")

@@ -74,19 +74,19 @@ func homeDir() string {
 // server user may only pass through.
 func makeStateDir(dir string) error {
 	if err := os.MkdirAll(filepath.Dir(dir), 0o755); err != nil {
-		return fmt.Errorf("%w: %w", ErrDirectory, err)
+		return fmt.Errorf("%w: %w", error(ErrDirectory), err)
 	}
 	mode := os.FileMode(0o700)
 	if os.Geteuid() == 0 {
 		mode = 0o711
 	}
 	if err := os.Mkdir(dir, mode); err != nil && !errors.Is(err, os.ErrExist) {
-		return fmt.Errorf("%w: %w", ErrDirectory, err)
+		return fmt.Errorf("%w: %w", error(ErrDirectory), err)
 	}
 	info, err := os.Stat(dir)
 	switch {
 	case err != nil:
-		return fmt.Errorf("%w: %w", ErrDirectory, err)
+		return fmt.Errorf("%w: %w", error(ErrDirectory), err)
 	case !info.IsDir() || ownerOf(info) != os.Geteuid():
 		return bilingual.Errorf(
 			"%w: %s does not belong to the user who runs this (uid %d)",
@@ -95,7 +95,7 @@ func makeStateDir(dir string) error {
 		)
 	}
 	if err := os.Chmod(dir, mode); err != nil {
-		return fmt.Errorf("%w: %w", ErrDirectory, err)
+		return fmt.Errorf("%w: %w", error(ErrDirectory), err)
 	}
 	return nil
 }

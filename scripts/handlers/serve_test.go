@@ -106,7 +106,7 @@ func TestAdapters_StateTheirVersion(t *testing.T) {
 
 func build(t *testing.T, folder string) {
 	t.Helper()
-	if err := os.WriteFile(filepath.Join(folder, "go.mod"), []byte("module example.org/replay\n\ngo 1.26\n"),
+	if err := os.WriteFile(filepath.Join(folder, "go.mod"), []byte("module example.org/replay\n\ngo 1.27\n"),
 		0o600); err != nil {
 		t.Fatal(err)
 	}

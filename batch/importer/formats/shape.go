@@ -41,7 +41,7 @@ func Shape(s *input.Source, list string, columns []string) error {
 	case text[0] != '{' && (len(columns) > 0 || input.IsTable(text)):
 		s.Table, err = s.AsTable(columns, archiveRow)
 		if err != nil && !errors.Is(err, replay.ErrUsage) {
-			err = fmt.Errorf("%w csv: %w", decode.ErrFormat, err)
+			err = fmt.Errorf("%w csv: %w", error(decode.ErrFormat), err)
 		}
 		return err
 	case text[0] != '{':

@@ -198,7 +198,7 @@ func (s *State) noteOtherPrefixes(ways []way) {
 // noWay is the error for a table in which no key of the events can have a row.
 func (s *State) noWay(t *Table, keys []way) error {
 	if s.partial != nil {
-		return fmt.Errorf("%s: %w", s.Table, s.partial[0].unsupported())
+		return fmt.Errorf("%s: %w", s.Table, error(s.partial[0].unsupported()))
 	}
 	if i := slices.IndexFunc(keys, func(w way) bool { return len(w.columns) > 1 }); i >= 0 {
 		return bilingual.Errorf("a key such as %q does not fit the columns %s of %s; %w",

@@ -127,7 +127,7 @@ func buildProcess(ctx context.Context, folder string) error {
 		return err
 	}
 	for name, text := range map[string][]byte{
-		"handlers/serve.go": adapter, "go.mod": []byte("module example.org/replay\n\ngo 1.26\n"),
+		"handlers/serve.go": adapter, "go.mod": []byte("module example.org/replay\n\ngo 1.27\n"),
 	} {
 		path := filepath.Join(folder, name)
 		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {

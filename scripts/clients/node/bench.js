@@ -16,9 +16,7 @@ async function original(id) {
 const client = (id) => ledger.once({ eventId: id, kind, content: { pedidoId: id, valorCentavos: 500 } }, () => answer);
 
 function median(values) {
-  const sorted = [...values]; // Node 18 has no toSorted
-  sorted.sort((a, b) => a - b);
-  return sorted[sorted.length >> 1];
+  return values.toSorted((a, b) => a - b)[values.length >> 1];
 }
 
 async function rate(send, workers) {

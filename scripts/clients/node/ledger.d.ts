@@ -1,31 +1,50 @@
+export type Effect = import('./types.js').Effect;
+export type Attempt = import('./types.js').Attempt;
+export type Outcome = import('./types.js').Outcome;
+export type Event = import('./types.js').Event;
+declare class Failure extends Error {
+    answer: unknown;
+    retryAfterMs: number | undefined;
+    /**
+     * @param {string} reason A short code, by which reviewers filter.
+     * @param {{cause?: unknown, answer?: unknown, retryAfterMs?: number}} [options]
+     */
+    constructor(reason: string, options?: {
+        cause?: unknown;
+        answer?: unknown;
+        retryAfterMs?: number;
+    });
+}
 /** A call throws it if nothing of the request left. */
-export class NotSent extends Failure {
+export declare class NotSent extends Failure {
 }
 /** A call throws it if the provider did not act, and never will for this content. */
-export class Refused extends Failure {
+export declare class Refused extends Failure {
 }
 /** The provider may have acted. Every other error of a call means the same. */
-export class Ambiguous extends Failure {
+export declare class Ambiguous extends Failure {
 }
 /** The effect is not settled: process the event again later. */
-export class Pending extends Error {
-    /** @param {string} key @param {string} reason @param {unknown} [cause] */
-    constructor(key: string, reason: string, cause?: unknown);
+export declare class Pending extends Error {
     key: string;
     reason: string;
     /** @type {string} The reason in English. */
     why: string;
+    /** @param {string} key @param {string} reason @param {unknown} [cause] */
+    constructor(key: string, reason: string, cause?: unknown);
 }
 /** A rollback would forget the reservation of an effect that was sent. */
-export class InTransaction extends Error {
+export declare class InTransaction extends Error {
+    name: string;
 }
-export class Ledger {
+export declare class Ledger {
+    #private;
     /**
      * @param {import('pg').Pool} pool
      * @param {{environment?: string, execution?: string, schema?: string}} [options] schema is that of Reprise's
      *   tables, if the pool's search_path does not lead there.
      */
-    constructor(pool: import("pg").Pool, { environment, execution, schema, ...unknown }?: {
+    constructor(pool: import('pg').Pool, { environment, execution, schema, ...unknown }?: {
         environment?: string;
         execution?: string;
         schema?: string;
@@ -49,23 +68,5 @@ export class Ledger {
         version: string;
         added: boolean;
     }>;
-    #private;
-}
-export type Effect = import("./types.js").Effect;
-export type Attempt = import("./types.js").Attempt;
-export type Outcome = import("./types.js").Outcome;
-export type Event = import("./types.js").Event;
-declare class Failure extends Error {
-    /**
-     * @param {string} reason A short code, by which reviewers filter.
-     * @param {{cause?: unknown, answer?: unknown, retryAfterMs?: number}} [options]
-     */
-    constructor(reason: string, options?: {
-        cause?: unknown;
-        answer?: unknown;
-        retryAfterMs?: number;
-    });
-    answer: unknown;
-    retryAfterMs: number | undefined;
 }
 export {};

@@ -15,7 +15,7 @@ func TestCheck(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	write(module, "go.mod", "module shop\n\ngo 1.26\n")
+	write(module, "go.mod", "module shop\n\ngo 1.27\n")
 	write(module, "shop.go", "package shop\nfunc Pay(int) {}")
 	if err := run([]string{"check", module, baselines}); err == nil {
 		t.Error("a check against no baseline passes")

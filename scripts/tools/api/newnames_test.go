@@ -20,7 +20,7 @@ func writeFile(t *testing.T, path, text string) {
 func TestCheck_NewNames(t *testing.T) {
 	module := t.TempDir()
 	baselines := t.TempDir()
-	writeFile(t, filepath.Join(module, "go.mod"), "module shop\n\ngo 1.26\n")
+	writeFile(t, filepath.Join(module, "go.mod"), "module shop\n\ngo 1.27\n")
 	const order = "package orders\ntype Order struct{ ID int }\n"
 	for _, release := range []struct{ name, source string }{{"b-first", "package orders"}, {"a-second", order}} {
 		writeFile(t, filepath.Join(module, "orders/order.go"), release.source)

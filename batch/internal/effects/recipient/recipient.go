@@ -63,7 +63,7 @@ func (q Query) Check(ctx context.Context, pool *pgxpool.Pool) error {
 		return bilingual.Errorf("%s; correct the query, or grant select to this role",
 			"%s; corrija a consulta, ou conceda select a este usuário", teamsql.Reply(err).Message)
 	case teamsql.AboutSQL(err):
-		return fmt.Errorf("%w: %s", errNoSelect, teamsql.Reply(err).Message)
+		return fmt.Errorf("%w: %s", error(errNoSelect), teamsql.Reply(err).Message)
 	}
 	return err
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/nyaruka/phonenumbers"
+	"github.com/nyaruka/phonenumbers/v2"
 	"github.com/tidwall/gjson"
 	"golang.org/x/net/idna"
 )
@@ -17,6 +17,9 @@ func lazily(pattern string) func() *regexp.Regexp {
 }
 
 var phoneForm = lazily(`^\(?\+?[\d\p{Pd} ()./]+$`)
+
+// unknownRegion is the region code with which only a number that names its country is read.
+const unknownRegion = "ZZ"
 
 // standardSpelling returns one spelling for all texts that are provably the same: an address without the name around
 // it, or an international number in E.164. The part of an address before the @ keeps its case, which a server may heed.
@@ -38,7 +41,7 @@ func standardSpelling(text string) string {
 	case !phoneForm().MatchString(number):
 		return text
 	}
-	parsed, err := phonenumbers.Parse(number, phonenumbers.UNKNOWN_REGION)
+	parsed, err := phonenumbers.Parse(number, unknownRegion)
 	if err != nil || !phonenumbers.IsPossibleNumber(parsed) {
 		return text
 	}

@@ -49,7 +49,8 @@ func (s Service) Override(ctx context.Context, request change.OverrideRequest) (
 		return change.Override{}, err
 	}
 	if len(refusals) > 0 {
-		return change.Override{}, fmt.Errorf("%w: %w", bilingual.List(refusals[:min(len(refusals), 10)]), replay.ErrState)
+		return change.Override{}, fmt.Errorf("%w: %w",
+			error(bilingual.List(refusals[:min(len(refusals), 10)])), replay.ErrState)
 	}
 	return s.recordOverride(ctx, handler.Name(), rows, request.Note, func(pgx.Tx) error { return nil })
 }
@@ -89,7 +90,8 @@ func (s Service) AcknowledgeKeeping(ctx context.Context, id, note string, seen *
 	// A row that was mended since the check needs no override.
 	refusals = slices.DeleteFunc(refusals, isAgreement)
 	if len(refusals) > 0 {
-		return change.Override{}, fmt.Errorf("%w: %w", bilingual.List(refusals[:min(len(refusals), 10)]), replay.ErrState)
+		return change.Override{}, fmt.Errorf("%w: %w",
+			error(bilingual.List(refusals[:min(len(refusals), 10)])), replay.ErrState)
 	}
 	if len(rows) == 0 && keepsMessages {
 		return change.Override{}, bilingual.Errorf("%s lists no message with other values to keep: %w",
