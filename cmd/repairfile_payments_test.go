@@ -120,6 +120,9 @@ func (p *payments) refund(request, key string) paymentAnswer {
 			charge, status, strings.Repeat("x", 9000)), request}
 	}
 	p.stored[key] = answer
+	if mishap == "never shown" {
+		p.mishaps[charge] = `answers {"amount_refunded": 0}`
+	}
 	if mishap == "lost" {
 		panic(http.ErrAbortHandler)
 	}

@@ -56,6 +56,23 @@ request = '{body: "\(.content.id)"}'`)
 	s.repairs(exitPartial, "doubt:still-found=7,8", "--yes")
 }
 
+// The query goes on finding every row, and the read skips those that were refunded.
+func TestP32_RepairFile_ARowThatSkipsItsRefundMayStillBeFound(t *testing.T) {
+	s := newReadingShop(t, "rows =", allStrictKey+"rows =", "where refund_id is null order by id", "where id < 5",
+		"select id,", "select id, id > 2 as is_owed,", `name = "refund"`, "name = 'refund'\nwhen = 'is_owed'",
+		"refund_id = @refund_receipt", "refund_id = 'seen'", `name = "mail"`, "name = 'mail'\nwhen = 'is_owed'")
+	s.repairs(exitDone, "", "--yes")
+	s.repairs(exitDone, "", "--yes")
+	s.wantRefunded("3:30 4:40")
+}
+
+func TestP32_RepairFile_DoubtsARefundThatTheReadDoesNotShow(t *testing.T) {
+	s := newReadingShop(t, "rows =", allStrictKey+"rows =", "where refund_id is null order by id", "where id < 5",
+		"select id,", "select id, id > 2 as has_address,", `name = "mail"`, "name = 'mail'\nwhen = 'has_address'")
+	s.suffers("2", "never shown")
+	s.repairs(exitPartial, "doubt:still-found=2", "--yes")
+}
+
 func TestP32_RepairFile_StillFoundOnlyWarnsAnOlderFile(t *testing.T) {
 	s := newCouponShop(t)
 	s.exec(takesWriteBackSQL)

@@ -73,7 +73,7 @@ func TestEachEffect(t *testing.T) {
 				if _, err := json.Marshal(e); err != nil {
 					return err
 				}
-				got = append(got, fmt.Sprintf("%s of %s in %s: %s, %s", e.Key, e.Order, e.In, e.A, e.B))
+				got = append(got, fmt.Sprintf("%s of %s in %s: %s, %s", e.Key, e.Order, e.In, []byte(e.A), []byte(e.B)))
 				return nil
 			})
 			return err

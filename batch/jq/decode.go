@@ -8,13 +8,14 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/batch/internal/support/nesting"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Decode converts JSON to a program's value, in linear time. Numbers keep their digits. It refuses more than 10,000
 // levels.
 func Decode(text []byte) (any, error) {
-	if tooDeep(text) { // first, because the validator recurses
+	if nesting.IsTooDeep(text) { // first, because the validator would only call it invalid
 		return nil, bilingual.Errorf("JSON of more than %d levels", "JSON com mais de %d níveis", maxNesting)
 	}
 	if !gjson.ValidBytes(text) {
@@ -22,27 +23,6 @@ func Decode(text []byte) (any, error) {
 	}
 	d := decoder{rest: string(text)}
 	return d.value(), nil
-}
-
-func tooDeep(text []byte) bool {
-	if len(text) <= maxNesting {
-		return false
-	}
-	depth, quoted := 0, false
-	for i := 0; i < len(text) && depth <= maxNesting; i++ {
-		switch c := text[i]; {
-		case c == '\\':
-			i++
-		case c == '"':
-			quoted = !quoted
-		case quoted:
-		case c == '[' || c == '{':
-			depth++
-		case c == ']' || c == '}':
-			depth--
-		}
-	}
-	return depth > maxNesting
 }
 
 // decoder reads valid JSON in one pass. gjson would scan a value again for each level around it.

@@ -5,13 +5,15 @@ import (
 	"math/big"
 	"reflect"
 	"runtime/metrics"
+
+	"reprise.dev/reprise/batch/internal/support/nesting"
 )
 
 // Neither Go nor gojq counts the memory of one computation. So during a slow input the interpreter is weighed whenever
 // the process has allocated half of maxMemory: what other goroutines allocate causes a weighing, never a failure.
 const (
 	maxMemory  = 64 << 20
-	maxNesting = 10_000 // of a value; gojq recurses, and a stack overflow ends the process
+	maxNesting = nesting.MostLevels // of a value; gojq recurses, and a stack overflow ends the process
 	// inputShare is how many times its input a program may hold on top of maxMemory.
 	inputShare = 3
 )

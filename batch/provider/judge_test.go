@@ -104,7 +104,7 @@ func TestJudgesAnswers(t *testing.T) {
 	} {
 		status, body = tc.status, tc.body
 		answer, err := p.Call(t.Context(), "k", attempt)
-		if got := strings.TrimSpace(fmt.Sprintf("%v %s", err, answer)); got != tc.want {
+		if got := strings.TrimSpace(fmt.Sprintf("%v %s", err, []byte(answer))); got != tc.want {
 			t.Errorf("%d %s: %s, want %s", tc.status, tc.body, got, tc.want)
 		}
 	}

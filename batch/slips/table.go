@@ -204,8 +204,8 @@ var table = []slip{
 	},
 	{
 		"doubt:late-request", StrictAll,
-		"a read holds a row back only before its first step, so a request that somebody makes by hand after that would be repeated; make this step the first, or accept that once nobody else works on these rows",
-		"uma leitura só retém uma linha antes do primeiro passo, por isso uma chamada que alguém faça à mão depois disso seria repetida; ponha este passo primeiro, ou aceite isso quando ninguém mais mexer nessas linhas",
+		"a read holds a row back only before its first step, so a request that somebody makes by hand after that would be repeated; make this step the first if it has no per, or accept that once nobody else works on these rows",
+		"uma leitura só retém uma linha antes do primeiro passo, por isso uma chamada que alguém faça à mão depois disso seria repetida; ponha este passo primeiro se ele não tem per, ou aceite isso quando ninguém mais mexer nessas linhas",
 	},
 	{
 		"doubt:read-columns", StrictAll,

@@ -157,6 +157,10 @@ var lastReadings = []mutant{
 		"deeds = append(deeds, change.DeedsOnAnyRow(found.Content)...)", "_ = deeds",
 	},
 	{
+		"by result: a refund makes a read skip its row", resultStillFound,
+		"return s.stepsOf(row, s.confirmed.Has(row.Position))", "return s.stepsOf(row, false)",
+	},
+	{
 		"by result: a mail takes no row out", resultStillFound,
 		"steps = statements", "_ = statements",
 	},

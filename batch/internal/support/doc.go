@@ -1,5 +1,6 @@
 // Package support is the folder of the packages that serve every other subject. It has no code of its own.
 //
+//   - nesting: recognises JSON with too many levels.
 //   - roundtrip: saves round trips: statements that are not prepared, and the reads of a snapshot as one batch. Start
 //     at unprepared.go.
 //   - shellword: quotes a name in a printed command.

@@ -44,8 +44,7 @@ func (c *counter) findingsOfReads() []slips.Finding {
 // stepsGuardedBy returns the steps that go to the provider which a read asks.
 func (c *counter) stepsGuardedBy(read *file.Read) (guarded []*file.Step) {
 	for _, step := range c.File.Steps {
-		hasSameContract := read.Provider.Like != "" && read.Provider.Like == step.Provider.Like
-		if hasSameContract || step.Destination() == read.Destination() {
+		if read.Guards(step) {
 			guarded = append(guarded, step)
 		}
 	}

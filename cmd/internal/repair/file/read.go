@@ -176,3 +176,9 @@ func namesInReads(reads []*Read) (names []string) {
 
 // IsNameOfStepValue reports whether a name, such as "refund_receipt", is one under which a step's value can be read.
 func (f *File) IsNameOfStepValue(name string) bool { return slices.Contains(namesOf(f.Steps), name) }
+
+// Guards reports whether a step goes to the provider which the read asks.
+func (r *Read) Guards(step *Step) bool {
+	hasSameContract := r.Provider.Like != "" && r.Provider.Like == step.Provider.Like
+	return hasSameContract || step.Destination() == r.Destination()
+}

@@ -7,6 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/account"
 	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 
@@ -15,7 +16,7 @@ import (
 
 // stillFoundRows has the repaired rows that the query finds with their planned values.
 type stillFoundRows struct {
-	// bySteps has their positions by a result of [Survey.stepsOf].
+	// bySteps has their positions by each result of [Survey.stepsOf], with the guarded requests and without them.
 	bySteps map[string][]int64
 	// isRestoreUnconfirmed says that nobody has run "reprise recover" since the database was restored.
 	isRestoreUnconfirmed bool
@@ -67,8 +68,8 @@ func (s *Survey) nameLostWrite(row *rowstore.Event) bool {
 
 // stepsOf returns the digest of today's query, followed by the steps that have happened for a row and for its groups.
 // If there is a statement among them, it leaves out the requests, because a mail that only some rows get takes no row
-// out of the query.
-func (s *Survey) stepsOf(row *rowstore.Event) string {
+// out of the query. But a request to a read's provider may be why the read skips a row, so withGuarded keeps those.
+func (s *Survey) stepsOf(row *rowstore.Event, withGuarded bool) string {
 	var steps []string
 	for kind, found := range row.Entries {
 		if found.Outcome.HasHappened() {
@@ -82,10 +83,27 @@ func (s *Survey) stepsOf(row *rowstore.Event) string {
 	}
 	isRequest := func(kind string) bool { return !s.repair.Record.Steps[kind].IsStatement }
 	if statements := slices.DeleteFunc(slices.Clone(steps), isRequest); len(statements) > 0 {
+		for _, kind := range steps {
+			if withGuarded && isRequest(kind) && s.isGuardedByRead(kind) {
+				statements = append(statements, kind)
+			}
+		}
 		steps = statements
 	}
 	slices.Sort(steps)
 	return s.history.Present.Query + " " + strings.Join(slices.Compact(steps), " ")
+}
+
+func (s *Survey) isGuardedByRead(kind string) bool {
+	return slices.ContainsFunc(s.repair.File.Steps, func(step *file.Step) bool {
+		guardsStep := func(read *file.Read) bool { return read.Guards(step) }
+		return step.Kind == kind && slices.ContainsFunc(s.repair.File.Reads, guardsStep)
+	})
+}
+
+// leavingStepsOf returns the steps that may have taken a row out of the query, or have made a read skip it.
+func (s *Survey) leavingStepsOf(row *rowstore.Event) string {
+	return s.stepsOf(row, s.confirmed.Has(row.Position))
 }
 
 // showsThatStepsTakeOut reports whether a row has left today's query with its steps. A row that an earlier proof has
@@ -110,7 +128,7 @@ func (s *Survey) noteLeavingSteps(ctx context.Context, lines []*accountLine) err
 	known := len(s.leavingSteps)
 	for _, line := range lines {
 		if len(s.repair.File.Statements()) > 0 && line.isRepaired && s.showsThatStepsTakeOut(line.row) {
-			s.leavingSteps = rowstore.WithText(s.leavingSteps, s.stepsOf(line.row))
+			s.leavingSteps = rowstore.WithText(s.leavingSteps, s.leavingStepsOf(line.row))
 		}
 	}
 	if len(s.leavingSteps) == known {
@@ -128,7 +146,7 @@ func (s *Survey) judgeStillFound(ctx context.Context, events rowstore.Reader) er
 	err := events.Each(ctx, rowstore.Rows, &s.foundAsPlanned, func(rows []*rowstore.Event) error {
 		for _, row := range rows {
 			if s.showsThatStepsTakeOut(row) {
-				leaving = rowstore.WithText(leaving, s.stepsOf(row))
+				leaving = rowstore.WithText(leaving, s.leavingStepsOf(row))
 			}
 		}
 		return nil
@@ -140,7 +158,7 @@ func (s *Survey) judgeStillFound(ctx context.Context, events rowstore.Reader) er
 		}
 	}
 	slices.Sort(suspects)
-	for page := range slices.Chunk(suspects, rowstore.PageOfRows) {
+	for page := range slices.Chunk(slices.Compact(suspects), rowstore.PageOfRows) {
 		rows, err := events.At(ctx, page)
 		if err != nil {
 			return err
@@ -158,11 +176,13 @@ const wasNamed = ""
 
 func (s *Survey) noteStillFound(row *rowstore.Event) {
 	s.StillFound++
-	steps := wasNamed
+	keys := []string{wasNamed}
 	if row.Marks.Standing != account.StillFound {
-		steps = s.stepsOf(row)
+		keys = slices.Compact([]string{s.stepsOf(row, false), s.stepsOf(row, true)})
 	}
-	s.stillFound.bySteps[steps] = append(s.stillFound.bySteps[steps], row.Position)
+	for _, steps := range keys {
+		s.stillFound.bySteps[steps] = append(s.stillFound.bySteps[steps], row.Position)
+	}
 }
 
 func (s *Survey) nameStillFound(row *rowstore.Event) {

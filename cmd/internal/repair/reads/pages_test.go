@@ -15,7 +15,7 @@ func TestP25_Ask_AnAnswerThatAnnouncesAnotherPage(t *testing.T) {
 	for _, test := range []struct{ columns, answer, link, sign string }{
 		{counting, `{"data": [1], "has_more": true}`, "", ".body.has_more"},
 		{counting, `{"data": [], "response_metadata": {"next_cursor": "a"}}`, "", ".body.response_metadata.next_cursor"},
-		{counting, `{"data": [1], "paging": {"next": {"after": "7"}}}`, "", ".body.paging.next.after"},
+		{counting, `{"data": [1], "paging": {"next": {"after": "7"}}}`, "", ".body.paging.next"},
 		{`.body | {cents: ([.data[].cents] | add)}`, `{"data": [{"cents": 1}], "next": "/2"}`, "", ".body.next"},
 		{
 			`{cents: (.body.data.refunds.nodes | length)}`,
@@ -27,13 +27,25 @@ func TestP25_Ask_AnAnswerThatAnnouncesAnotherPage(t *testing.T) {
 		{counting, `{"data": [1], "links": [{"href": "/2", "rel": "next"}]}`, "", ".body.links"},
 		{counting, `{"data": [1], "paging": {"total": 2}}`, "", ".body.paging.total"},
 		{counting, `{"data": [1], "page": 1, "total_pages": 2}`, "", ".body.total_pages"},
+		{counting, `{"data": [1], "meta": {"next_cursor": "a"}}`, "", ".body.meta.next_cursor"},
+		{counting, `{"data": [1], "meta": {"links": [], "last_page": 2}}`, "", ".body.meta.last_page"},
+		{counting, `{"data": [1], "meta": {"total_count": 2}}`, "", ".body.meta.total_count"},
+		{counting, `{"data": [1], "meta": {"cursors": {"after": "a"}}}`, "", ".body.meta.cursors.after"},
+		{counting, `{"data": [1], "result_info": {"NextToken": "a"}}`, "", ".body.result_info.NextToken"},
+		{counting, `{"data": [1], "paging": {"next": "/2"}}`, "", ".body.paging.next"},
+		{counting, `{"data": [1], "@odata.nextLink": "/2"}`, "", ".body.@odata.nextLink"},
+		{counting, `{"data": [1], "total": 2}`, "", ".body.total"},
+		{counting, `{"data": [1], "has_more": true, "log": {"truncated": false}}`, "", ".body.has_more"},
 
 		{`{cents: (.body | length)}`, `[1]`, `</1>; rel="prev"`, ""},
 		{counting, `{"data": [1], "total_count": 1, "total_pages": 1, "links": [{"rel": "self"}]}`, "", ""},
 		{counting, `{"data": [1], "meta": {"has_more": false}, "links": {"next": "/2"}}`, "", ""},
 		{counting, `{"data": [1], "has_more": false, "next": null, "response_metadata": {"next_cursor": ""}}`, "", ""},
+		{counting, `{"data": [1], "paging": {"first": "/1", "last": "/1", "next": "/2"}}`, "", ""},
+		{counting, `{"id": 7, "data": [1], "total": 500, "next_action": "x", "plan": {"id": 1, "next": "gold"}}`, "", ""},
 		// The list that goes on is not one that the program reads.
 		{`{cents: .body.cents}`, `{"cents": 1, "refunds": {"data": [1], "has_more": true}}`, "", ""},
+		{counting, `{"data": [1], "sources": {"data": [1], "has_more": true}}`, "", ""},
 		{`{cents: .body.cents}`, `{"cents": 1, "next": "renewal"}`, "", ""},
 		// The program knows of the pages.
 		{`.body.has_more as $more | ` + counting, `{"data": [1], "has_more": true, "next_page": "a"}`, "", ""},
