@@ -73,6 +73,18 @@ func TestP32_RepairFile_DoubtsARefundThatTheReadDoesNotShow(t *testing.T) {
 	s.repairs(exitPartial, "doubt:still-found=2", "--yes")
 }
 
+func TestP32_RepairFile_DoubtsAStillFoundRowThatTheProviderConfirms(t *testing.T) {
+	s := newReadingShop(t, "rows =", allStrictKey+"rows =", "order by id", "and id > 4",
+		"refund_id = @refund_receipt", "refund_id = @refund_receipt, cents = cents + 1")
+	s.exec(takesWriteBackSQL)
+	s.edit("cents as owed", "10 * id as owed")
+	s.repairs(exitPartial, "doubt:still-found=7,8", "--yes")
+	s.repairs(exitPartial, "doubt:still-found=8", "--is-right", "7")
+	s.exec(`drop trigger keep on orders; update orders set refund_id = 'by hand' where id = 8`)
+	s.repairs(exitDone, "", "--yes")
+	s.wantRefunded("5:50 6:60 7:70 8:80")
+}
+
 func TestP32_RepairFile_StillFoundOnlyWarnsAnOlderFile(t *testing.T) {
 	s := newCouponShop(t)
 	s.exec(takesWriteBackSQL)

@@ -158,7 +158,11 @@ var lastReadings = []mutant{
 	},
 	{
 		"by result: a refund makes a read skip its row", resultStillFound,
-		"return s.stepsOf(row, s.confirmed.Has(row.Position))", "return s.stepsOf(row, false)",
+		"if withGuarded && isRequest(kind)", "if false && isRequest(kind)",
+	},
+	{
+		"by result: a provider confirms no statement", resultStillFound,
+		"if hasWritten && row.HasEnded(states)", "if hasWritten && false && row.HasEnded(states)",
 	},
 	{
 		"by result: a mail takes no row out", resultStillFound,

@@ -141,7 +141,7 @@ func (s *Survey) keepWanted(found []planner.FoundRow, planned []*rowstore.Event,
 		case today.HasFailed():
 			s.nameUnread(row, found[i])
 		case row != nil && s.hasBegun(row):
-			s.confirmed.Add(row.Position)
+			s.noteConfirmed(row)
 		case row == nil || !row.IsHidden():
 			s.Reads.NoteSkipped(today.Reason)
 		}

@@ -16,7 +16,7 @@ import (
 
 // stillFoundRows has the repaired rows that the query finds with their planned values.
 type stillFoundRows struct {
-	// bySteps has their positions by each result of [Survey.stepsOf], with the guarded requests and without them.
+	// bySteps has their positions under each result of [Survey.leavingStepsOf] that would make them suspect.
 	bySteps map[string][]int64
 	// isRestoreUnconfirmed says that nobody has run "reprise recover" since the database was restored.
 	isRestoreUnconfirmed bool
@@ -103,8 +103,14 @@ func (s *Survey) isGuardedByRead(kind string) bool {
 
 // leavingStepsOf returns the steps that may have taken a row out of the query, or have made a read skip it.
 func (s *Survey) leavingStepsOf(row *rowstore.Event) string {
-	return s.stepsOf(row, s.confirmed.Has(row.Position))
+	if s.confirmed.Has(row.Position) {
+		return s.stepsOf(row, true) + skippedByRead
+	}
+	return s.stepsOf(row, false)
 }
+
+// skippedByRead marks the steps after which a read skips a row that the query itself still finds.
+const skippedByRead = " (read)"
 
 // showsThatStepsTakeOut reports whether a row has left today's query with its steps. A row that an earlier proof has
 // judged does not count, because it may have left later, for another reason.
@@ -178,9 +184,23 @@ func (s *Survey) noteStillFound(row *rowstore.Event) {
 	s.StillFound++
 	keys := []string{wasNamed}
 	if row.Marks.Standing != account.StillFound {
-		keys = slices.Compact([]string{s.stepsOf(row, false), s.stepsOf(row, true)})
+		keys = []string{s.stepsOf(row, false), s.stepsOf(row, true) + skippedByRead}
 	}
 	for _, steps := range keys {
+		s.stillFound.bySteps[steps] = append(s.stillFound.bySteps[steps], row.Position)
+	}
+}
+
+// noteConfirmed takes note of a row that the query finds, but a read skips. The provider confirms only its request, so
+// the row is suspect if its statements have taken other rows out of the query.
+func (s *Survey) noteConfirmed(row *rowstore.Event) {
+	s.confirmed.Add(row.Position)
+	states := row.States(s.repair.File)
+	hasWritten := slices.ContainsFunc(states, func(state rowstore.StepState) bool {
+		return state.Step.IsStatement() && state.Outcome.HasHappened()
+	})
+	if hasWritten && row.HasEnded(states) && !row.IsTakenBack() && !s.hasGivenUpItsWrites(row) {
+		steps := s.stepsOf(row, false)
 		s.stillFound.bySteps[steps] = append(s.stillFound.bySteps[steps], row.Position)
 	}
 }

@@ -43,7 +43,7 @@ func (m *answerMembers) findNextPage(answer provider.Reading, body any) string {
 		found := pageSigns{items: items}
 		found.searchHeaders(answer.Headers)
 		for depth, holder := range holders {
-			found.searchObject(beginningOf(path, depth+1).String(), holder)
+			found.searchObject(beginningOf(path, depth+1).String(), holder, false)
 		}
 		signs = append(signs, found.announcements()...)
 	}

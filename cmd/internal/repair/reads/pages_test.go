@@ -35,6 +35,12 @@ func TestP25_Ask_AnAnswerThatAnnouncesAnotherPage(t *testing.T) {
 		{counting, `{"data": [1], "paging": {"next": "/2"}}`, "", ".body.paging.next"},
 		{counting, `{"data": [1], "@odata.nextLink": "/2"}`, "", ".body.@odata.nextLink"},
 		{counting, `{"data": [1], "total": 2}`, "", ".body.total"},
+		{counting, `{"data": [1], "itemsTotal": 5, "pagesTotal": 3}`, "", ".body.itemsTotal"},
+		{counting, `{"data": [1], "offset": "itr/rec"}`, "", ".body.offset"},
+		{counting, `{"data": [1], "info": {"more_records": true}}`, "", ".body.info.more_records"},
+		{counting, `{"data": [1], "metadata": {"continue": "a"}}`, "", ".body.metadata.continue"},
+		{counting, `{"data": [1], "total": {"value": 5}}`, "", ".body.total"},
+		{counting, `{"id": 7, "data": [1], "meta": {"total": 5}}`, "", ".body.meta.total"},
 		{counting, `{"data": [1], "has_more": true, "log": {"truncated": false}}`, "", ".body.has_more"},
 
 		{`{cents: (.body | length)}`, `[1]`, `</1>; rel="prev"`, ""},
@@ -43,6 +49,8 @@ func TestP25_Ask_AnAnswerThatAnnouncesAnotherPage(t *testing.T) {
 		{counting, `{"data": [1], "has_more": false, "next": null, "response_metadata": {"next_cursor": ""}}`, "", ""},
 		{counting, `{"data": [1], "paging": {"first": "/1", "last": "/1", "next": "/2"}}`, "", ""},
 		{counting, `{"id": 7, "data": [1], "total": 500, "next_action": "x", "plan": {"id": 1, "next": "gold"}}`, "", ""},
+		{counting, `{"id": 7, "data": [1], "totals": {"total": 900}, "offset": "20"}`, "", ""},
+		{counting, `{"data": [1], "currency": "usd", "total": 900, "offset": 20}`, "", ""},
 		// The list that goes on is not one that the program reads.
 		{`{cents: .body.cents}`, `{"cents": 1, "refunds": {"data": [1], "has_more": true}}`, "", ""},
 		{counting, `{"data": [1], "sources": {"data": [1], "has_more": true}}`, "", ""},

@@ -16,12 +16,14 @@ import (
 // These patterns match a member's name in small letters, without "_" and "-".
 var (
 	// A flag is true on every page but the last.
-	moreFlagName = regexp.MustCompile(`^(has(more|next)(pages?|items|results)?|more(itemsincollection)?|(is)?truncated)$`)
-	nextPageName = regexp.MustCompile(`^(next|cursor|after|continuation(token)?|lastevaluatedkey|` +
+	moreFlagName = regexp.MustCompile(
+		`^((has(more|next)|more)(pages?|items|results|records|itemsincollection)?|(is)?truncated)$`)
+	nextPageName = regexp.MustCompile(`^(next|cursor|after|continue|continuation(token)?|lastevaluatedkey|` +
 		`(@odata\.)?next(page|records)?(page|cursor|token|url|uri|link|offset|marker|key|number))$`)
-	pageCountName = regexp.MustCompile(`^(totalpages|pagecount|lastpage|pages|quantidadedepaginas)$`)
-	itemCountName = regexp.MustCompile(`^total(count|items|size|results|entries|elements|records)$`)
-	// An order has a total too, so these names count only in an object without an id.
+	pageCountName = regexp.MustCompile(`^(totalpages|pages?(count|total)|lastpage|pages|quantidadedepaginas)$`)
+	itemCountName = regexp.MustCompile(
+		`^(total(count|items|size|results|entries|elements|records|numinresultset)|(items|results|records)total)$`)
+	// An order has a total too, so these names do not count in or under an object with an id or a currency.
 	vagueCountName = regexp.MustCompile(`^(total|count)$`)
 	// An envelope speaks of the list beside it, even if it has a list of its own, such as one of links.
 	envelopeName = regexp.MustCompile(`^(meta|pag)`)
@@ -50,23 +52,24 @@ func (s *pageSigns) announcements() []string {
 }
 
 // searchObject notes the signs in an object that stands at a place, and in the envelopes within it.
-func (s *pageSigns) searchObject(place string, object map[string]any) {
-	_, hasID := object["id"]
+func (s *pageSigns) searchObject(place string, object map[string]any, mayHaveMoney bool) {
+	mayHaveMoney = mayHaveMoney || object["id"] != nil || object["currency"] != nil
 	for _, member := range slices.Sorted(maps.Keys(object)) {
 		name, value, inner := foldedName(member), object[member], place+"."+member
-		isItemCount := itemCountName.MatchString(name) || (vagueCountName.MatchString(name) && !hasID)
-		isLinkToNextPage := nextPageName.MatchString(name) && isFilled(value) && !isMailgunsLink(inner, object)
+		isItemCount := itemCountName.MatchString(name) || (vagueCountName.MatchString(name) && !mayHaveMoney)
+		mayLeadOn := nextPageName.MatchString(name) || (name == "offset" && isToken(value))
+		isLinkToNextPage := mayLeadOn && isFilled(value) && !isMailgunsLink(inner, object)
 		switch {
 		case moreFlagName.MatchString(name) && value == false:
 			s.hasFalseFlag = true
 		case moreFlagName.MatchString(name) && isFilled(value):
 			s.trueFlags = append(s.trueFlags, inner)
 		case isLinkToNextPage, pageCountName.MatchString(name) && exceeds(textOf(value), 1),
-			isItemCount && exceeds(textOf(value), s.items),
+			isItemCount && exceeds(countIn(value), s.items),
 			name == "links" && strings.Contains(textOf(value), `"rel":"next"`):
 			s.hints = append(s.hints, inner)
 		case isEnvelope(name, value):
-			s.searchObject(inner, value.(map[string]any))
+			s.searchObject(inner, value.(map[string]any), mayHaveMoney && !envelopeName.MatchString(name))
 		}
 	}
 }
@@ -83,6 +86,20 @@ func isEnvelope(name string, value any) bool {
 // isMailgunsLink reports whether a member is Mailgun's link to the next page, which its last page has too.
 func isMailgunsLink(place string, object map[string]any) bool {
 	return strings.HasSuffix(place, ".paging.next") && object["first"] != nil && object["last"] != nil
+}
+
+// isToken reports whether a value is a text other than a number. Such an offset is that of the next page, not of this.
+func isToken(value any) bool {
+	text, _ := value.(string)
+	return strings.Trim(text, "0123456789") != ""
+}
+
+// countIn returns a count as text. Search engines wrap theirs in an object.
+func countIn(value any) string {
+	if object, isObject := value.(map[string]any); isObject {
+		value = object["value"]
+	}
+	return textOf(value)
 }
 
 func textOf(value any) string {
