@@ -10,7 +10,8 @@ func IsTooDeep(text []byte) bool {
 	if len(text) <= MostLevels {
 		return false
 	}
-	depth, isQuoted := 0, false
+	depth := 0
+	isQuoted := false
 	for i := 0; i < len(text) && depth <= MostLevels; i++ {
 		switch c := text[i]; {
 		case c == '\\':

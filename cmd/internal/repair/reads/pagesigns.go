@@ -55,7 +55,9 @@ func (s *pageSigns) announcements() []string {
 func (s *pageSigns) searchObject(place string, object map[string]any, mayHaveMoney bool) {
 	mayHaveMoney = mayHaveMoney || object["id"] != nil || object["currency"] != nil
 	for _, member := range slices.Sorted(maps.Keys(object)) {
-		name, value, inner := foldedName(member), object[member], place+"."+member
+		name := foldedName(member)
+		value := object[member]
+		inner := place + "." + member
 		isItemCount := itemCountName.MatchString(name) || (vagueCountName.MatchString(name) && !mayHaveMoney)
 		mayLeadOn := nextPageName.MatchString(name) || (name == "offset" && isToken(value))
 		isLinkToNextPage := mayLeadOn && isFilled(value) && !isMailgunsLink(inner, object)
