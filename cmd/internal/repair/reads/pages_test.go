@@ -48,7 +48,7 @@ func TestP25_Ask_AnAnswerThatAnnouncesAnotherPage(t *testing.T) {
 		{counting, `{"data": [1], "meta": {"has_more": false}, "links": {"next": "/2"}}`, "", ""},
 		{counting, `{"data": [1], "has_more": false, "next": null, "response_metadata": {"next_cursor": ""}}`, "", ""},
 		{counting, `{"data": [1], "paging": {"first": "/1", "last": "/1", "next": "/2"}}`, "", ""},
-		{counting, `{"id": 7, "data": [1], "total": 500, "next_action": "x", "plan": {"id": 1, "next": "gold"}}`, "", ""},
+		{counting, `{"id": 7, "data": [1], "total": 500, "next_action": "x", "plan": {"id": 1, "next": 2}}`, "", ""},
 		{counting, `{"id": 7, "data": [1], "totals": {"total": 900}, "offset": "20"}`, "", ""},
 		{counting, `{"data": [1], "currency": "usd", "total": 900, "offset": 20}`, "", ""},
 		// The list that goes on is not one that the program reads.
