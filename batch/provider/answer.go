@@ -220,21 +220,20 @@ func storable(raw []byte) json.RawMessage {
 	if len(raw) == 0 {
 		return nil
 	}
-	if utf8.Valid(raw) && !bytes.Contains(raw, []byte(`\u`)) && mayBeJSON(raw) {
+	if utf8.Valid(raw) && !bytes.Contains(raw, []byte(`\u`)) && gjson.ValidBytes(raw) {
 		return raw
 	}
 	text := strings.ToValidUTF8(string(raw), "\uFFFD")
-	if mayBeJSON([]byte(text)) {
+	if gjson.Valid(text) {
 		return harmless([]byte(text))
+	}
+	// JSON that is too deep to be checked must not pass for plain text, in which a program would find no refusal. It is
+	// longer than longestKept, so it is never stored as it is.
+	if gjson.Parse(text).Type == gjson.JSON && nesting.IsTooDeep(raw) {
+		return []byte(text)
 	}
 	quoted, _ := json.Marshal(strings.ReplaceAll(text, "\x00", "\uFFFD")) // strings always have a JSON form
 	return quoted
-}
-
-// mayBeJSON reports whether an answer is JSON, or too deep to tell. A deep one must not pass for plain text, in which a
-// program would find no refusal. It is longer than longestKept, so it is never stored as it is.
-func mayBeJSON(answer []byte) bool {
-	return gjson.ValidBytes(answer) || (gjson.ParseBytes(answer).Type == gjson.JSON && nesting.IsTooDeep(answer))
 }
 
 // harmless replaces the escapes that jsonb refuses in valid JSON. It works in place, because \u0000 and \ufffd have the

@@ -1,6 +1,7 @@
 package provider
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -180,6 +181,17 @@ func TestWords_NameNoMailbox(t *testing.T) {
 	got := wordsOf(ledger.NotSent(errors.New("450 <ana.silva@exmple.com>:\n\"a b\"@x.example " + strings.Repeat("é", 300))))
 	if text := got.String(); !strings.HasPrefix(text, "450 <…@exmple.com>: …@x.example é") || len(text) > deferral.LongestWords {
 		t.Error(text)
+	}
+}
+
+func TestP8_DeepAnswer_MayBeBroken(t *testing.T) {
+	t.Parallel()
+	broken := "[\x00" + strings.Repeat("[", 20_000) + `"\u`
+	url := serve(t, func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, broken) })
+	_, err := open(t, Config{URL: url, Answer: "null", Timeout: time.Minute}).Call(t.Context(), "mail", mailAttempt("other"))
+	unclear, isUnclear := errors.AsType[*ledger.AmbiguousError](err)
+	if !isUnclear || unclear.Reason != ReasonNotUnderstood || !json.Valid(unclear.Answer) {
+		t.Errorf("got %.200v", err)
 	}
 }
 

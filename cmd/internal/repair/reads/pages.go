@@ -47,11 +47,20 @@ func (m *answerMembers) findNextPage(answer provider.Reading, body any) string {
 		}
 		signs = append(signs, found.announcements()...)
 	}
-	isReadByProgram := func(sign string) bool { return slices.Contains(m.words, sign[strings.LastIndex(sign, ".")+1:]) }
-	if len(signs) == 0 || slices.ContainsFunc(signs, isReadByProgram) {
+	if len(signs) == 0 || slices.ContainsFunc(signs, m.isReadByProgram) {
 		return ""
 	}
 	return signs[0]
+}
+
+// isReadByProgram reports whether the program looks at a sign. A word such as "total" is no proof of that, because the
+// items of the list may have a total too.
+func (m *answerMembers) isReadByProgram(sign string) bool {
+	name := sign[strings.LastIndex(sign, ".")+1:]
+	if vagueCountName.MatchString(foldedName(name)) {
+		return slices.ContainsFunc(m.paths, func(path jq.OutlinePath) bool { return path.String() == sign })
+	}
+	return slices.Contains(m.words, name)
 }
 
 // noList is the number of items where a path comes to no list.

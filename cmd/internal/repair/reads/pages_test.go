@@ -35,6 +35,8 @@ func TestP25_Ask_AnAnswerThatAnnouncesAnotherPage(t *testing.T) {
 		{counting, `{"data": [1], "paging": {"next": "/2"}}`, "", ".body.paging.next"},
 		{counting, `{"data": [1], "@odata.nextLink": "/2"}`, "", ".body.@odata.nextLink"},
 		{counting, `{"data": [1], "total": 2}`, "", ".body.total"},
+		{`{cents: ([.body.data[].total] | add)}`, `{"data": [{"total": 1}], "total": 2}`, "", ".body.total"},
+		{counting, `{"data": [1], "truncated": false, "next": "/2"}`, "", ".body.next"},
 		{counting, `{"data": [1], "itemsTotal": 5, "pagesTotal": 3}`, "", ".body.itemsTotal"},
 		{counting, `{"data": [1], "offset": "itr/rec"}`, "", ".body.offset"},
 		{counting, `{"data": [1], "info": {"more_records": true}}`, "", ".body.info.more_records"},
@@ -56,6 +58,7 @@ func TestP25_Ask_AnAnswerThatAnnouncesAnotherPage(t *testing.T) {
 		{counting, `{"data": [1], "sources": {"data": [1], "has_more": true}}`, "", ""},
 		{`{cents: .body.cents}`, `{"cents": 1, "next": "renewal"}`, "", ""},
 		// The program knows of the pages.
+		{`.body.total as $all | ` + counting, `{"data": [1], "total": 2}`, "", ""},
 		{`.body.has_more as $more | ` + counting, `{"data": [1], "has_more": true, "next_page": "a"}`, "", ""},
 		{`.headers.link as $more | {cents: (.body | length)}`, `[1]`, `</2>; rel="next"`, ""},
 	} {

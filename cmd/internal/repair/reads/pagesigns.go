@@ -63,7 +63,8 @@ func (s *pageSigns) searchObject(place string, object map[string]any, mayHaveMon
 		isLinkToNextPage := mayLeadOn && isFilled(value) && !isMailgunsLink(inner, object)
 		switch {
 		case moreFlagName.MatchString(name) && value == false:
-			s.hasFalseFlag = true
+			// A page that was not truncated need not be the last.
+			s.hasFalseFlag = s.hasFalseFlag || !strings.HasSuffix(name, "truncated")
 		case moreFlagName.MatchString(name) && isFilled(value):
 			s.trueFlags = append(s.trueFlags, inner)
 		case isLinkToNextPage, pageCountName.MatchString(name) && exceeds(textOf(value), 1),
