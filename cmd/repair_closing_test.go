@@ -160,3 +160,16 @@ func TestP1_ResendOfAllDebts_SparesWhatWasLeftOut(t *testing.T) {
 	s.repairs(exitDone, "", sends...)
 	s.wantBalances("1000 1000 1000 1000 1000 1000")
 }
+
+// A plan that has only left-out effects is never approved, so --yes must not go by it for ever.
+func TestP25_Yes_PlansAnewIfAllWasLeftOut(t *testing.T) {
+	s := newRefunding(t)
+	s.want(exitDone, "replay", "approve", s.showPlan(), "--id", "fix", "--without-order", "K2")
+	s.exec(`delete from taxes where id = 'K6'`)
+	s.want(exitPartial, "replay", "run", "fix")
+	s.repairs(exitPartial, "owed", sends...)
+	s.exec(`insert into taxes select * from all_taxes where id = 'K6'`)
+	s.run(repairArgs(sends...)...)
+	s.repairs(exitPartial, "left-out", sends...)
+	s.wantBalances("1000 1080 1000 1000 1000 1000")
+}

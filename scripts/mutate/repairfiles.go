@@ -37,6 +37,8 @@ const (
 	readDoubts  = "../cmd/internal/repair/counts/readdoubts.go"
 	readResumed = "../cmd/internal/repair/runfile/resume.go"
 
+	shownPlan = "../cmd/internal/repair/runevents/simulation.go"
+
 	likeKeyMark = "../cmd/internal/repair/planner/store.go"
 	likeCopies  = "../cmd/internal/repair/doubts/copies.go"
 	likeSentKey = "../batch/internal/effects/sentkey/sentkey.go"
@@ -54,7 +56,7 @@ var repairFileSources = []string{
 	fileReader, fileResends, fileSequence, fileRewrites, fileRepeats, fileStale, fileUndecided, fileVerdicts, fileRedo,
 	slipWatch, slipTrial, slipTypes, slipShared, slipNulls, slipReplaced, slipWarnings,
 	readSurvey, readShared, readMembers, readResumed, likeKeyMark, fileHistory, fileEvent,
-	readPages, readDoubts, likeCopies,
+	readPages, readDoubts, likeCopies, shownPlan,
 }
 
 var repairFiles = []mutant{
@@ -181,6 +183,7 @@ var repairTables = []mutant{
 		"like: a step that has sent keeps its keys", likeKeyMark,
 		"!hasApply && !r.HasRun(step)", "true",
 	},
+	{"yes: a left-out plan is made anew", shownPlan, "return !isEmpty, err", "return !isEmpty || true, err"},
 	{"read: a first page is no evidence", readPages, "if mustRefuse {", "if false {"},
 	{"read: a later request is doubted", readDoubts, "late >= 0 {", "late >= 99 {"},
 	{"read: several columns in its request are doubted", readDoubts, "len(asked) > 1 {", "len(asked) > 99 {"},
