@@ -56,8 +56,13 @@ func Start(ctx context.Context, serverURL url.URL) (*Keeper, error) {
 		_ = os.RemoveAll(folder)
 		return nil, err
 	}
-	// The sessions last long enough to reuse their plans.
-	parameters := url.Values{"host": {folder}, "plan_cache_mode": {"force_generic_plan"}}
+	parameters := url.Values{
+		"host": {folder},
+		// The sessions last long enough to reuse their plans.
+		"plan_cache_mode": {"force_generic_plan"},
+		// While other tests compile and create databases, a new session can take longer than the program's default.
+		"connect_timeout": {"120"},
+	}
 	clientURL := url.URL{Scheme: "postgres", User: serverURL.User, Path: serverURL.Path, RawQuery: parameters.Encode()}
 	k := &Keeper{
 		listener: listener, folder: folder, server: server, clientURL: clientURL.String(),
