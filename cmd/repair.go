@@ -29,8 +29,8 @@ func newRepairCommand(a *app.App) *cobra.Command {
 			"its first step, and left alone if it has changed. Any other command works with the repair if --config " +
 			"names its file. The manual has the file's keys, in cmd/manual/repair.md.\n\n" +
 			"The plan and the first statements are examined for slips. A fault, such as statements for different rows " +
-			"that write the same rows, always stops the repair. A terminal asks about a doubt, such as a null for an " +
-			"amount. With strict = \"all\" in the file a doubt also stops --yes, until --accept names it.\n\n" +
+			"that write the same rows, stops the repair. So does a doubt, such as a null for an amount. A terminal " +
+			"asks about a doubt, and --yes goes on only if --accept names it.\n\n" +
 			"The run ends with a proof. A terminal asks once about each group of refused or uncertain steps, and of " +
 			"rows that the proof names. The same run then sends what was decided. Elsewhere each group comes with its " +
 			"command.\n\n" +
@@ -95,7 +95,7 @@ func newRepairCommand(a *app.App) *cobra.Command {
 	f.BoolVar(&r.NothingSent, "nothing-sent", false,
 		"state that nothing was sent but what the ledger and the files of --sent have")
 	f.BoolVar(&r.Yes, "yes", false,
-		"approve the plan, and the rest after a good canary, without asking; accepts no doubt that stops a strict file, and settles no refused or uncertain step")
+		"approve the plan, and the rest after a good canary, without asking; accepts no doubt, and settles no refused or uncertain step")
 	f.StringArrayVar(&r.Accepted, "accept", nil,
 		"go on in spite of the doubt with this `name`, such as doubt:equal-requests; \"repair\" rewrites the rows that a repair file wrote, "+
 			"and \"history\" those whose history is in doubt; may be repeated")

@@ -127,8 +127,6 @@ type Effect struct {
 	IsNotice bool `toml:"notice" local:"true" json:",omitempty"`
 	// IsStep is [replay.Rule.IsStep].
 	IsStep bool `toml:"-" json:",omitempty"`
-	// ReadAt is [replay.Rule.ReadAt].
-	ReadAt time.Time `toml:"-" json:"-"`
 }
 
 // Schedule is a scheduled task of the runner.

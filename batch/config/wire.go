@@ -64,7 +64,6 @@ func (c *Config) rule(kind string) replay.Rule {
 		Recipient: e.Recipient,
 		Mode:      e.Mode, When: e.When, Provider: e.Provider, Policy: policy, Correction: e.Correction,
 		Retraction: e.Retraction, After: e.After, MaxAge: e.MaxAge, IsStep: e.IsStep, IsNotice: e.IsNotice,
-		ReadAt: e.ReadAt,
 	}
 }
 

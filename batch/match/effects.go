@@ -60,8 +60,8 @@ type effect struct {
 	// values has those that can identify it, by their members.
 	values map[string]string
 	owed   []amounts.Owed
-	// isAllStrict says that it is a step of a file in which every doubt stops the run.
-	isAllStrict bool
+	// isStep says that it is a step of a repair file.
+	isStep bool
 	// receipt is that of a done effect.
 	receipt string
 	version time.Time
@@ -97,8 +97,7 @@ const effectsSQL = `
 			else greatest(quarentena_ate, coalesce(tentativa_em, known.first_attempt) + interval '5 minutes') end as until,
 		clock_timestamp() as now, conteudo::text as content, contexto::text as context, resultado::text as answer,
 		coalesce(step ->> 'Receipt', '') as receipt_sign, efeito_falhou_depois(chave, motivo) is true as has_failed_later,
-		step is not null as is_step, execucao_id as execution,
-		step -> 'Slips' -> 'IsAllStrict' = 'true' is true as is_all_strict, failed_receipts, known_failure
+		step is not null as is_step, execucao_id as execution, failed_receipts, known_failure
 	from chosen left join lateral (select passos -> tipo_efeito from reparo
 			where nome = split_part(tipo_efeito, '.', 1)) recorded(step) on true,
 		lateral (select array_agg(resposta ->> 'recibo') filter (where resposta ->> 'recibo' <> '') as failed_receipts,
@@ -131,16 +130,16 @@ const (
 )
 
 type effectRow struct {
-	Key, Kind, Reason                   string
-	Standing                            standing
-	Version, Now                        time.Time
-	FirstAttempt, LastAttempt, Until    *time.Time
-	Content, Context, Answer            []byte
-	ReceiptSign                         provider.Sign
-	HasFailedLater, IsStep, IsAllStrict bool
-	Execution                           string
-	FailedReceipts                      []string
-	KnownFailure                        *time.Time
+	Key, Kind, Reason                string
+	Standing                         standing
+	Version, Now                     time.Time
+	FirstAttempt, LastAttempt, Until *time.Time
+	Content, Context, Answer         []byte
+	ReceiptSign                      provider.Sign
+	HasFailedLater, IsStep           bool
+	Execution                        string
+	FailedReceipts                   []string
+	KnownFailure                     *time.Time
 }
 
 // readEffects returns all uncertain and resent effects, and the others that were attempted around those of the list's
@@ -204,7 +203,7 @@ func (r effectRow) effect(contract provider.Config) *effect {
 	event, _, _ := ledger.SplitKey(r.Key)
 	e := &effect{
 		key: r.Key, kind: r.Kind, reason: r.Reason, standing: r.Standing,
-		isAllStrict: r.IsAllStrict, version: r.Version, failedReceipts: r.FailedReceipts,
+		isStep: r.IsStep, version: r.Version, failedReceipts: r.FailedReceipts,
 		values: map[string]string{keyMember: compared(r.Key), eventMember: compared(event)},
 	}
 	if sent := cmp.Or(sentkey.In(r.Context), contract.SentKey(r.Key)); sent != r.Key {

@@ -35,8 +35,8 @@ func (j *judge) isUnderstood(name string) bool {
 	return j.isLinked(column) || (column >= 0 && column == j.receiptColumn)
 }
 
-// doubtArrivals looks at what else the list says of the effects that seem to have arrived. Release 0.7.0 confirmed
-// them all the same, so these doubts stop only the steps of a file with strict = "all", and are warnings for others.
+// doubtArrivals looks at what else the list says of the effects that seem to have arrived. These doubts stop the
+// steps of a repair file, and are warnings for a handler's effects.
 func (j *judge) doubtArrivals(verdicts []*verdict) error {
 	var arrived []*verdict
 	var otherAmounts []string
@@ -45,7 +45,7 @@ func (j *judge) doubtArrivals(verdicts []*verdict) error {
 			continue
 		}
 		doubt := j.amounts.Doubt(j.amountsOf(v.line), v.of.owed)
-		if doubt != "" && v.of.isAllStrict {
+		if doubt != "" && v.of.isStep {
 			v.doubt(OtherAmount, v.line)
 			continue
 		}
@@ -66,7 +66,7 @@ func (j *judge) doubtArrivals(verdicts []*verdict) error {
 			continue
 		}
 		named = append(named, column.Column)
-		if arrived[0].of.isAllStrict {
+		if arrived[0].of.isStep {
 			return refuse("%w", "%w", explainColumn(column))
 		}
 		j.warnings = append(j.warnings, explainColumn(column))

@@ -72,21 +72,18 @@ func TestLike_ASearchHasItsOwnRate(t *testing.T) {
 }
 
 func TestStep_StopsAtEqualErrorsOfASuccess(t *testing.T) {
-	for _, isAllStrict := range []bool{false, true} {
-		c := Config{Like: "slack", URL: "/api/chat.postMessage", Step: &slips.Step{IsAllStrict: isAllStrict}}
-		p := openAgainst(t, c, "200")
-		for i, code := range []string{"other", "unheard_of", "unheard_of", "unheard_of"} {
-			if p.StopOf("apply") != nil {
-				t.Errorf("it stops after %d answers", i)
-			}
-			failure := &ledger.AmbiguousError{Reason: ReasonNoReceipt, Answer: fmt.Appendf(nil, `{"error": %q}`, code)}
-			p.NoteOutcome("apply", ledger.Outcome{Attempt: 1, Err: failure})
+	c := Config{Like: "slack", URL: "/api/chat.postMessage", Step: &slips.Step{}}
+	p := openAgainst(t, c, "200")
+	for i, code := range []string{"other", "unheard_of", "unheard_of", "unheard_of"} {
+		if p.StopOf("apply") != nil {
+			t.Errorf("it stops after %d answers", i)
 		}
-		// The line replaces the contract's list, so it must have all of that.
-		stop := fmt.Sprint(p.StopOf("apply"))
-		stops := strings.Contains(stop, "token_expired") && strings.Contains(stop, "=unheard_of")
-		if stops != isAllStrict {
-			t.Errorf("got %s where IsAllStrict is %t", stop, isAllStrict)
-		}
+		failure := &ledger.AmbiguousError{Reason: ReasonNoReceipt, Answer: fmt.Appendf(nil, `{"error": %q}`, code)}
+		p.NoteOutcome("apply", ledger.Outcome{Attempt: 1, Err: failure})
+	}
+	// The line replaces the contract's list, so it must have all of that.
+	stop := fmt.Sprint(p.StopOf("apply"))
+	if !strings.Contains(stop, "token_expired") || !strings.Contains(stop, "=unheard_of") {
+		t.Errorf("got %s", stop)
 	}
 }

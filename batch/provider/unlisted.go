@@ -20,7 +20,7 @@ import (
 )
 
 // Each answer with a status that no list has costs a person a decision. So a repair file stops after a few equal ones.
-// With strict = "all" it also stops at equal errors in a 2xx answer, as which some providers report an expired token.
+// It also stops at equal errors in a 2xx answer, as which some providers report an expired token.
 
 const (
 	longestStreak = 3
@@ -123,7 +123,7 @@ func (p *Provider) NoteOutcome(apply string, outcome ledger.Outcome) {
 		streak = statusStreak{reason: reason}
 	}
 	streak.length++
-	mayStop := code == "" || (p.Step != nil && p.Step.IsAllStrict)
+	mayStop := code == "" || p.Step != nil
 	if streak.length >= longestStreak && mayStop {
 		streak.until = time.Now().Add(p.Timeout + stopLasts)
 		streak.stop = bilingual.Errorf("%s has stopped after %d equal answers in a row: %w",

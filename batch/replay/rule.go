@@ -32,8 +32,6 @@ type Rule struct {
 	// IsStep marks a step of a repair file. It follows the nearest kind before it that its event wants, and its request
 	// may quote each of those kinds.
 	IsStep bool `json:",omitempty"`
-	// ReadAt is when this process began to read the repair file of a step.
-	ReadAt time.Time `json:"-"`
 	// Recipient is the query for the recipient's row; "": none. It is not stored with a replay: a runner must not
 	// execute SQL from whoever may queue one.
 	Recipient string `json:"-"`

@@ -44,8 +44,6 @@ type reservationFacts struct {
 	IsResentAsPlanned bool
 	// WasRefused says that a reviewer has resent the effect after a refusal, and that nothing of it has left since.
 	WasRefused bool
-	// HasNewValues says that a reviewer has given new values to the row of a repair file.
-	HasNewValues bool
 }
 
 var reservationFactsSQL = `
@@ -64,12 +62,11 @@ var reservationFactsSQL = `
 				where nome = split_part(substring(asked.key from '[^:]*$'), '.', 1))
 			from efeito_revisao where chave = asked.key and decisao = 'reenviar' order by id desc limit 1)
 			end is true as is_resent_as_planned,
-		(select reaberto and not pode_ter_saido from efeito_aplicado where chave = asked.key) is true as was_refused,
-		case when event.posicao < 0 then event.payload ? 'set' else false end as has_new_values
+		(select reaberto and not pode_ter_saido from efeito_aplicado where chave = asked.key) is true as was_refused
 	from unnest(@keys::text[], @events::text[], @executions::text[])
 			with ordinality asked(key, event_id, execution, ordinal)
 		left join lateral (
-			select posicao, tipo, payload from evento_arquivado where id = asked.event_id offset 0) event on true
+			select posicao, tipo from evento_arquivado where id = asked.event_id offset 0) event on true
 	order by asked.ordinal`
 
 // reservationGroup identifies the abandoned reservations of one run and handler, which a sweep sends together.

@@ -3,7 +3,6 @@ package send
 import (
 	"context"
 	"slices"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -79,10 +78,6 @@ func (s *Sender) admitSweptSteps(ctx context.Context, work *chunkWork, steps []*
 			return err
 		}
 	}
-	olderDecisions, err := s.findDecidedBeforeReading(ctx, steps)
-	if err != nil {
-		return err
-	}
 	needsTwo, hasAgreedFile, err := s.readAgreement(ctx, work)
 	if err != nil {
 		return err
@@ -90,15 +85,13 @@ func (s *Sender) admitSweptSteps(ctx context.Context, work *chunkWork, steps []*
 	var admittedKeys []string
 	for i, task := range steps {
 		reservation := work.swept.byKey[task.effect.Key()]
-		// A reviewer who had no file at hand may have mended it first, which a runner knows only if it has read the
-		// file since. Only a plan compares a step's values with the query, which a strict file asks for.
-		mayHaveOldFile := reservation.ResentUnder == nil && !olderDecisions[task.effect.Key()]
-		needsPlan := mayHaveOldFile || reservation.HasNewValues || records[kinds[i]].IsStrict
+		// A refused step is often mended in the file or in its table, and only a plan compares it with those.
+		mayBeMended := reservation.Resend && reservation.WasRefused
 		isInDoubt := reservation.Resend && len(records[kinds[i]].Stopping()) > 0
 		mayBeInExport := reservation.Resend && slices.Contains(kindsInDoubt, kinds[i])
 		lacksAgreement := needsTwo && (reservation.Resend || !hasAgreedFile)
 		switch {
-		case lacksAgreement, mayBeInExport, isInDoubt, reservation.Resend && reservation.WasRefused && needsPlan:
+		case lacksAgreement, mayBeInExport, isInDoubt, mayBeMended:
 			task.bar(message.NewError(message.ResendAwaitsPlan()))
 		case reservation.Resend && slices.Contains(repeated, stepOfRow{positions[i], kinds[i]}):
 			task.bar(message.NewError(message.ResendMayRepeat()))
@@ -123,23 +116,4 @@ func (s *Sender) readAgreement(ctx context.Context, work *chunkWork) (needsTwo, 
 	agreed := replay.Replay{Handler: work.Handler.Name()}
 	err = s.Pool.QueryRow(ctx, agreementSQL, work.Execution).Scan(&needsTwo, &agreed.Meaning)
 	return needsTwo, agreed.Meaning != nil && len(s.Reader.Differences(agreed)) == 0, err
-}
-
-const decidedBeforeSQL = `
-	select chave, max(criado_em) < @read_at from efeito_revisao
-	where chave = any(@keys::text[]) and decisao = 'reenviar' group by chave`
-
-// findDecidedBeforeReading says of some steps whether a reviewer had resent them before this process read their file.
-func (s *Sender) findDecidedBeforeReading(ctx context.Context, steps []*effectTask) (map[string]bool, error) {
-	var keys []string
-	for _, task := range steps {
-		keys = append(keys, task.effect.Key())
-	}
-	var now time.Time
-	if err := s.Pool.QueryRow(ctx, `select clock_timestamp()`).Scan(&now); err != nil {
-		return nil, err
-	}
-	// The clocks of host and database may differ, so the reading is dated by its age. Any delay makes it seem earlier.
-	readAt := now.Add(-time.Since(s.Rules[steps[0].effect.Kind].ReadAt))
-	return db.Pairs[string, bool](ctx, s.Pool, decidedBeforeSQL, pgx.StrictNamedArgs{"keys": keys, "read_at": readAt})
 }

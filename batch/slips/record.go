@@ -14,17 +14,14 @@ import (
 // Record is what the newest plan with a step has found, so that approvals and runners meet it too. It has no example,
 // because that may quote personal data.
 type Record struct {
-	// IsStrict and IsAllStrict are those of the [Step].
-	IsStrict, IsAllStrict bool      `json:",omitempty"`
-	Found                 []Finding `json:",omitempty"`
+	Found []Finding `json:",omitempty"`
 	// Accepted are the names that the newest approval of that plan has accepted.
 	Accepted []string `json:",omitempty"`
 }
 
 // Stopping returns the findings that keep the step from being sent.
 func (r Record) Stopping() []Finding {
-	strictness := strictnessOf(r.IsStrict, r.IsAllStrict)
-	passes := func(found Finding) bool { return !found.Name.StopsUnder(strictness, r.Accepted) }
+	passes := func(found Finding) bool { return !found.Name.Stops(r.Accepted) }
 	return slices.DeleteFunc(slices.Clone(r.Found), passes)
 }
 
@@ -42,6 +39,7 @@ func ReadRecord(ctx context.Context, q db.Querier, kind string) (record Record, 
 	if err != nil {
 		return record, fmt.Errorf("read the doubts about %s: %w", kind, err)
 	}
+	record.Found = slices.DeleteFunc(record.Found, func(found Finding) bool { return found.Name.isRetired() })
 	return record, nil
 }
 

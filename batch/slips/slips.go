@@ -1,7 +1,7 @@
 // Package slips names the signs of a mistake in a repair file, and decides which of them stop a run.
 //
-// A fault shows that the file cannot do what its plan says, and always stops it. A doubt may be meant. It stops a file
-// of enough [Strictness] until somebody accepts it by its name, and is a warning for any other.
+// A fault shows that the file cannot do what its plan says. A doubt may be meant. Either stops the repair until
+// somebody mends the file, or accepts it by its name.
 //
 // The plan finds most of them in the requests that it computes. A statement shows the others when it runs, and is then
 // rolled back.
@@ -23,7 +23,7 @@ import (
 // Name is what a person writes after --accept.
 type Name string
 
-// The faults and the doubts of release 0.7.0. A later doubt has no constant, so its detector spells its name.
+// These names are used in several places. Any other has no constant, so its detector spells it.
 const (
 	SharedRows    Name = "fault:shared-rows"
 	MissingMember Name = "fault:missing-member"
@@ -48,39 +48,18 @@ const (
 	ChangedID      Name = "doubt:changed-id"
 	ReplacedStep   Name = "doubt:replaced-step"
 	EmptyGroups    Name = "doubt:empty-groups"
-	ConvertedValue Name = "doubt:converted-value"
 	ForgottenRun   Name = "doubt:forgotten-run"
 
 	CheckedProvider Name = "doubt:checked-provider"
 	SentByReplay    Name = "doubt:sent-by-replay"
 )
 
-// Strictness is the key "strict" of a repair file.
-type Strictness int
-
-// Each strictness stops at all that the one before it does.
-const (
-	Lenient   Strictness = iota // The file lacks the key, so only faults stop it.
-	Strict                      // It has strict = true, so the doubts of release 0.7.0 stop it too.
-	StrictAll                   // It has strict = "all", so every doubt stops it.
-)
-
-func strictnessOf(isStrict, isAllStrict bool) Strictness {
-	switch {
-	case isAllStrict:
-		return StrictAll
-	case isStrict:
-		return Strict
-	}
-	return Lenient
-}
-
 // slip returns the name's line of the table. A name without one was stored by a later release.
 func (n Name) slip() slip {
 	if at := slices.IndexFunc(table, func(line slip) bool { return line.name == n }); at >= 0 {
 		return table[at]
 	}
-	return slip{n, StrictAll, "this release has no explanation for it", "esta versão não tem explicação para isso"}
+	return slip{n, "this release has no explanation for it", "esta versão não tem explicação para isso"}
 }
 
 // Acceptable returns the names that a person can accept. A missing member is not one, because a default says it better.
@@ -93,19 +72,20 @@ func Acceptable() (names []Name) {
 	return slices.Sorted(slices.Values(names))
 }
 
+// IsName reports whether a word has the form of a [Name], whether or not this release knows it.
+func IsName(word string) bool { return Name(word).IsFault() || strings.HasPrefix(word, "doubt:") }
+
+// IsRaisedBySending reports whether no plan can show the name, because only a step that runs does.
+func (n Name) IsRaisedBySending() bool {
+	return slices.Contains([]Name{SharedRows, ManyRows, NoChange, ChangedReading}, n)
+}
+
 // IsFault reports whether the name is that of a fault.
 func (n Name) IsFault() bool { return strings.HasPrefix(string(n), "fault:") }
 
-// StopsUnder reports whether nothing may be sent, given the file's strictness and what a person has accepted.
-func (n Name) StopsUnder(strictness Strictness, accepted []string) bool {
-	isAccepted := n != MissingMember && slices.Contains(accepted, string(n))
-	isBinding := n.IsFault() || strictness >= n.slip().stopsFrom
-	return isBinding && !isAccepted
-}
-
-// Stops is [Name.StopsUnder] for a file with or without strict = true.
-func (n Name) Stops(isStrict bool, accepted []string) bool {
-	return n.StopsUnder(strictnessOf(isStrict, false), accepted)
+// Stops reports whether nothing may be sent, given the names that a person has accepted.
+func (n Name) Stops(accepted []string) bool {
+	return n == MissingMember || !slices.Contains(accepted, string(n))
 }
 
 // Finding is a fault or a doubt with its evidence.
@@ -117,8 +97,6 @@ type Finding struct {
 	Count   int64  `json:",omitempty"`
 	Row     string `json:",omitempty"`
 	Example string `json:",omitempty"`
-	// IsWarning says that the finding stops no run. Release 0.7.0 had its name, but did not doubt this case.
-	IsWarning bool `json:",omitempty"`
 }
 
 // Explain returns the finding's name, cause, cure and example, in both languages.
@@ -157,8 +135,6 @@ type Step struct {
 	Rows, Per string
 	// Repair is the name of the repair.
 	Repair string
-	// IsStrict holds for both values of that key of the file, and IsAllStrict for "all".
-	IsStrict, IsAllStrict bool
 	// HasOnlyGroups says that all steps of the file have "per".
 	HasOnlyGroups bool
 	// Peers returns what the step would get for some other planned rows than that of an effect.
@@ -187,6 +163,3 @@ type NotedStep struct {
 	// Values has the JSON objects that the statement has got and returned.
 	Values [][]byte
 }
-
-// Strictness returns that of the file.
-func (s *Step) Strictness() Strictness { return strictnessOf(s.IsStrict, s.IsAllStrict) }

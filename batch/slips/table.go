@@ -3,222 +3,204 @@ package slips
 // slip is a line of the table.
 type slip struct {
 	name Name
-	// stopsFrom is the least strictness of a file that the slip stops.
-	stopsFrom Strictness
 	// The explanation has the cause and the cure.
 	english, portuguese string
 }
 
-// table has every fault and doubt. A new one needs its line here, its detector, and its paragraph in the manual. It is
-// a doubt that stops from [StrictAll], because any other would stop a file that a release has run.
+// table has every fault and doubt. A new one needs its line here, its detector, and its paragraph in the manual.
 var table = []slip{
 	{
-		SharedRows, Lenient,
+		SharedRows,
 		"the statements for different rows write the same rows of a table; look for a lost @ or condition, as in where id = @id",
 		"os comandos de linhas diferentes gravam as mesmas linhas de uma tabela; procure um @ ou uma condição que falta, como em where id = @id",
 	},
 	{
-		MissingMember, Lenient,
+		MissingMember,
 		`the request reads a member that no planned row has, and would send null; write it as .content.COLUMN, or give it a default such as "// null"`,
 		`a chamada lê um membro que nenhuma linha planejada tem, e enviaria null; escreva-o como .content.COLUNA, ou dê-lhe um padrão como "// null"`,
 	},
 	{
-		NullNumber, Strict,
+		NullNumber,
 		"a null would leave in the place of a number, and a provider may then take the whole amount; leave such rows out, or use coalesce",
 		"um nulo sairia no lugar de um número, e um provedor pode então usar o valor inteiro; deixe essas linhas de fora, ou use coalesce",
 	},
 	{
-		AbsentMember, Strict,
+		AbsentMember,
 		`the request reads a member that no planned row has at that place, and would send null or its default; write a column as .content.COLUMN, and give an optional member of JSON a default such as "// null"`,
 		`a chamada lê um membro que nenhuma linha planejada tem nesse lugar, e enviaria null ou o padrão; escreva uma coluna como .content.COLUNA, e dê a um membro opcional de JSON um padrão como "// null"`,
 	},
 	{
-		EqualRequests, Strict,
+		EqualRequests,
 		"different rows would send the very same thing; look for a join that finds one thing several times",
 		"linhas diferentes enviariam exatamente a mesma coisa; procure um join que encontra a mesma coisa várias vezes",
 	},
 	{
-		NoChange, Strict,
+		NoChange,
 		"the statement changes nothing; look for a lost @, as in set cents = @cents",
 		"o comando não muda nada; procure um @ que falta, como em set cents = @cents",
 	},
 	{
-		ManyRows, Strict,
+		ManyRows,
 		"the statement writes far more rows than it was given, or a row that has nothing to do with the planned one; check its conditions",
 		"o comando grava muito mais linhas do que recebeu, ou uma linha que nada tem a ver com a planejada; confira as condições dele",
 	},
 	{
-		UnstableID, Strict,
+		UnstableID,
 		"the id may name another row at the next reading, so rows would be lost or repeated; select the table's key, as in a || '/' || b as id",
 		"o id pode indicar outra linha na próxima leitura, e linhas seriam perdidas ou repetidas; selecione a chave da tabela, como em a || '/' || b as id",
 	},
 	{
-		Placeholder, Strict,
+		Placeholder,
 		`a placeholder would leave as it is typed; a request takes "\(.content.id)", also in its path, and a statement takes @id outside quotes`,
 		`um marcador sairia como foi digitado; uma chamada usa "\(.content.id)", também em path, e um comando usa @id fora das aspas`,
 	},
 	{
-		PathValue, Strict,
+		PathValue,
 		`a value changes the request's path; write "\(.content.id | @uri)", and leave out rows where it is empty`,
 		`um valor muda o caminho da chamada; escreva "\(.content.id | @uri)", e deixe de fora as linhas em que ele é vazio`,
 	},
 	{
-		JSONText, Strict,
+		JSONText,
 		"a text that holds a JSON object or list would be stored as one JSON string; write @name::text::jsonb to parse it",
 		"um texto que contém um objeto ou lista JSON seria gravado como uma só string JSON; escreva @nome::text::jsonb para interpretá-lo",
 	},
 	{
-		ChangedValues, Strict,
+		ChangedValues,
 		"rows that have begun would go on with planned values that the query no longer has",
 		"linhas que já começaram continuariam com valores planejados que a consulta não tem mais",
 	},
 	{
-		ExportColumn, Strict,
+		ExportColumn,
 		"a column splits the export's lines by a few words, by signs or by lacking values, and all count as sent; name any that were not with --not-sent COLUMN=VALUE",
 		"uma coluna divide as linhas da exportação por poucas palavras, por sinais ou por valores ausentes, e todas contam como enviadas; indique as que não foram com --not-sent COLUNA=VALOR",
 	},
 	{
-		AddedStep, Strict,
+		AddedStep,
 		"rows get an added step, although the query no longer finds them",
 		"linhas recebem um passo acrescentado, embora a consulta não as encontre mais",
 	},
 	{
-		LateRow, Strict,
+		LateRow,
 		"rows would leave after later ones that have gone already",
 		"linhas sairiam depois de outras posteriores que já saíram",
 	},
 	{
-		AnswerMember, Strict,
+		AnswerMember,
 		`a read takes a member that no answer has, or that a null cuts off, and so goes by null; check its spelling and the URL, or give it a default such as "// null"`,
 		`uma leitura usa um membro que nenhuma resposta tem, ou que um nulo corta, e por isso vale null; confira a grafia e a URL, ou dê-lhe um padrão como "// null"`,
 	},
 	{
-		ChangedReading, Strict,
+		ChangedReading,
 		"a request may have happened for a row, and the query or the reads no longer confirm that row; if somebody else has done the request, another attempt repeats it",
 		"uma chamada pode ter acontecido para uma linha, e a consulta ou as leituras não confirmam mais essa linha; se outra pessoa fez a chamada, uma nova tentativa a repete",
 	},
 	{
-		ChangedID, Strict,
+		ChangedID,
 		"the id has changed since steps have run, so repaired rows may come back as new ones",
 		"o id mudou desde que passos foram executados, e linhas reparadas podem voltar como novas",
 	},
 	{
-		ReplacedStep, Strict,
+		ReplacedStep,
 		"rows have had a step that the file no longer gives them, so the one in its place may pay them twice",
 		"linhas tiveram um passo que o arquivo não lhes dá mais, e o que o substitui pode pagá-las duas vezes",
 	},
 	{
-		EmptyGroups, Strict,
+		EmptyGroups,
 		"a step for groups lacks rows for which its when is true, because those skip every step without per",
 		"um passo de grupos não tem linhas para as quais o when dele é verdadeiro, pois elas pulam todos os passos sem per",
 	},
 	{
-		ConvertedValue, Strict,
-		"a parameter has its column's type as in psql, which may give another result than the plan's value in quotes, and than release 0.6.0; for that result, write the cast that is shown",
-		"um parâmetro tem o tipo da sua coluna como no psql, o que pode dar um resultado diferente do valor do plano entre aspas, e do da versão 0.6.0; para esse resultado, escreva a conversão mostrada",
-	},
-	{
-		UndoneGroup, Strict,
+		UndoneGroup,
 		"undone groups get their steps again",
 		"grupos desfeitos recebem os passos de novo",
 	},
 	{
-		CheckedProvider, Strict,
+		CheckedProvider,
 		"a step goes where a checked effect goes; to send lost ones, repair the check of their day instead",
 		"um passo vai para onde vai um efeito verificado; para enviar os perdidos, repare a verificação do dia deles",
 	},
 	{
-		SentByReplay, Strict,
+		SentByReplay,
 		"a handler's replay, or a consumer that caught up, has lately sent something to the same addresses or ids",
 		"um replay de um manipulador, ou um consumidor atrasado, enviou há pouco algo para os mesmos endereços ou ids",
 	},
 	{
-		ForgottenRun, Strict,
+		ForgottenRun,
 		"a restore may have lost a run of this repair, which --nothing-sent would repeat",
 		"uma restauração pode ter perdido uma execução deste reparo, que --nothing-sent repetiria",
 	},
 	{
-		OtherRepair, Strict,
+		OtherRepair,
 		"another repair may have done the same work; leave the rows that it has repaired out of the query",
 		"outro reparo pode ter feito o mesmo trabalho; deixe fora da consulta as linhas que ele reparou",
 	},
 	{
-		"doubt:any-answer", StrictAll,
+		"doubt:any-answer",
 		`columns insists on no member of the answer, so a gateway's greeting would count as the provider's answer; also read a member that every real answer has, without a default, as in ".body.id as $id | …"`,
 		`columns não exige nenhum membro da resposta, por isso a saudação de um gateway contaria como resposta do provedor; leia também um membro que toda resposta válida tem, sem padrão, como em ".body.id as $id | …"`,
 	},
 	{
-		"doubt:own-write", StrictAll,
+		"doubt:own-write",
 		"a statement for one row may change a value that a step uses for another; compute that value in the statement, as in set balance = balance + @cents",
 		"o comando de uma linha pode mudar um valor que um passo usa para outra; calcule esse valor no comando, como em set saldo = saldo + @centavos",
 	},
 	{
-		"doubt:still-found", StrictAll,
+		"doubt:still-found",
 		"the steps have taken other rows out of the query, but not these; look for a trigger or a job that takes the write back",
 		"os passos tiraram outras linhas da consulta, mas não estas; procure um gatilho ou uma rotina que desfaz a gravação",
 	},
 	{
-		"doubt:shared-rows", StrictAll,
-		"the statements for different rows write some of the same rows of a table; unless that is meant, check their conditions",
-		"os comandos de linhas diferentes gravam algumas das mesmas linhas de uma tabela; se não é de propósito, confira as condições deles",
-	},
-	{
-		"doubt:unseen-member", StrictAll,
+		"doubt:unseen-member",
 		`columns takes a member that some or all answers have lacked, and gets null; mend its name, or give it a default such as "// null" if a real answer may lack it`,
 		`columns usa um membro que faltou em algumas respostas ou em todas, e recebe nulo; corrija o nome, ou dê a ele um padrão como "// null" se ele pode faltar numa resposta válida`,
 	},
 	{
-		"doubt:export-outcome", StrictAll,
+		"doubt:export-outcome",
 		"a column of the export may show that some lines have failed or are payments, and all count as sent; name those with --not-sent COLUMN=VALUE",
 		"uma coluna da exportação pode mostrar que algumas linhas falharam ou são pagamentos, e todas contam como enviadas; indique-as com --not-sent COLUNA=VALOR",
 	},
 	{
-		"doubt:export-amount", StrictAll,
+		"doubt:export-amount",
 		"lines of the export have other amounts than their rows, and would count as sent; if they are of something else, such as payments or other refunds, take them out of the export",
 		"linhas da exportação têm valores diferentes dos das linhas do reparo, e contariam como enviadas; se são de outra coisa, como pagamentos ou outros reembolsos, tire-as da exportação",
 	},
 	{
-		"doubt:other-export", StrictAll,
+		"doubt:other-export",
 		"an earlier export has recorded steps as sent that this one lacks, although it covers their time; if the earlier one was wrong, take it back with --forget-sent",
 		"uma exportação anterior registrou como enviados passos que faltam nesta, embora ela cubra o horário deles; se a anterior estava errada, retire-a com --forget-sent",
 	},
 	{
-		"doubt:older-export", StrictAll,
+		"doubt:older-export",
 		"an earlier run has stopped at a fresher export, which showed steps as sent that this one may lack, so that they would be sent again; give the fresher export",
 		"uma execução anterior parou numa exportação mais recente, que mostrava como enviados passos que podem faltar nesta, e que seriam enviados de novo; informe a mais recente",
 	},
 	{
-		"doubt:untyped-parameter", StrictAll,
-		"release 0.6.0 has planned this repair, so a parameter acts as its value in quotes, which may give another result than its column's type; for that of the type, write the cast that is shown",
-		"a versão 0.6.0 planejou este reparo, por isso um parâmetro age como seu valor entre aspas, o que pode dar um resultado diferente do tipo da sua coluna; para o do tipo, escreva a conversão mostrada",
-	},
-	{
-		"doubt:any-success", StrictAll,
+		"doubt:any-success",
 		"like does not list this method and path, so every 2xx answer will count as done unless it looks like an error, even one that says declined; say what a success has with receipt, refused_answers or answer",
 		"like não lista este método e caminho, por isso toda resposta 2xx contará como feita se não parecer um erro, mesmo uma que diga recusado; diga o que um sucesso tem com receipt, refused_answers ou answer",
 	},
 	{
-		"doubt:more-pages", StrictAll,
+		"doubt:more-pages",
 		"a read gets only the first page of a list, and the answer announces another; narrow the search, or raise its limit. If the first page is enough, give the read uncertain_answers = []",
 		"uma leitura só recebe a primeira página de uma lista, e a resposta anuncia outra; restrinja a busca, ou aumente o limite. Se a primeira página basta, dê à leitura uncertain_answers = []",
 	},
 	{
-		"doubt:late-request", StrictAll,
+		"doubt:late-request",
 		"a read holds a row back only before its first step, so a request that somebody makes by hand after that would be repeated; make this step the first if it has no per, or accept that once nobody else works on these rows",
 		"uma leitura só retém uma linha antes do primeiro passo, por isso uma chamada que alguém faça à mão depois disso seria repetida; ponha este passo primeiro se ele não tem per, ou aceite isso quando ninguém mais mexer nessas linhas",
 	},
 	{
-		"doubt:read-columns", StrictAll,
+		"doubt:read-columns",
 		"a read's request has several columns, so if two rows share a charge and differ in another column, the first one's refund would skip the second unnoticed; ask by the charge alone, or accept that if no two rows can get each other's answer",
 		"a chamada de uma leitura tem várias colunas; se duas linhas têm a mesma cobrança e diferem em outra coluna, o reembolso da primeira faria pular a segunda sem aviso; consulte só pela cobrança, ou aceite isso se nenhuma linha pode receber a resposta de outra",
 	},
 	{
-		"doubt:skipping-member", StrictAll,
+		"doubt:skipping-member",
 		"a step for groups lists rows that skip a request, and may tell of a refund that was never made; to leave those rows out, give it the same when",
 		"um passo de grupos lista linhas que pulam uma chamada, e pode falar de um reembolso que nunca foi feito; para deixá-las de fora, dê-lhe o mesmo when",
 	},
 	{
-		"doubt:copied-keys", StrictAll,
+		"doubt:copied-keys",
 		"this repair was planned in a database of another name, and would send the keys of that one, for which a shared provider does nothing twice; in a copy with other customers give the file another name, and after a restore or a renaming accept this",
 		"este reparo foi planejado em um banco de outro nome, e enviaria as chaves daquele, para as quais um provedor comum não faz nada duas vezes; numa cópia com outros clientes dê outro nome ao arquivo, e depois de uma restauração ou renomeação aceite isto",
 	},

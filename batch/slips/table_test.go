@@ -12,29 +12,15 @@ import (
 	"testing"
 )
 
-// releasedSlips are the names of release 0.7.0, whose files have strict = true or no such key. The list never grows.
-const releasedSlips = `fault:shared-rows fault:missing-member doubt:null-number doubt:absent-member doubt:equal-requests
-	doubt:no-change doubt:many-rows doubt:unstable-id doubt:placeholder doubt:path-value doubt:json-text
-	doubt:changed-values doubt:export-column doubt:added-step doubt:late-row doubt:undone-group doubt:other-repair
-	doubt:answer-member doubt:changed-reading doubt:changed-id doubt:replaced-step doubt:empty-groups
-	doubt:converted-value doubt:forgotten-run doubt:checked-provider doubt:sent-by-replay`
-
-func TestP26_Table_StopsNoReleasedFileAnew(t *testing.T) {
+func TestP35_Table_EachNameStopsUntilAccepted(t *testing.T) {
 	for _, line := range append(slices.Clone(table), slip{name: "doubt:of-a-later-release"}) {
-		name := line.name
-		isReleased := slices.Contains(strings.Fields(releasedSlips), string(name))
-		for strictness, want := range map[Strictness]bool{
-			Lenient: isReleased && name.IsFault(), Strict: isReleased, StrictAll: true,
-		} {
-			record := Record{IsStrict: strictness >= Strict, IsAllStrict: strictness == StrictAll}
-			record.Found = []Finding{{Name: name}}
-			if stops := len(record.Stopping()) > 0; stops != want {
-				t.Errorf("%s under strictness %d: stops is %t, want %t", name, strictness, stops, want)
-			}
-			record.Accepted = []string{string(name)}
-			if stops := len(record.Stopping()) > 0; stops != (name == MissingMember) {
-				t.Errorf("%s under strictness %d: stops is %t once it is accepted", name, strictness, stops)
-			}
+		record := Record{Found: []Finding{{Name: line.name}}, Accepted: []string{"doubt:another"}}
+		if len(record.Stopping()) == 0 {
+			t.Errorf("%s does not stop", line.name)
+		}
+		record.Accepted = []string{string(line.name)}
+		if stops := len(record.Stopping()) > 0; stops != (line.name == MissingMember) {
+			t.Errorf("%s: stops is %t once it is accepted", line.name, stops)
 		}
 	}
 }
@@ -44,23 +30,17 @@ func TestTable_IsInTheManual(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	released, later, _ := strings.Cut(string(page), "### Doubts since 0.7.0")
-	paragraph := regexp.MustCompile("(?m)^\\| `((?:fault|doubt):[a-z-]+)` \\|")
-	for isLater, part := range map[bool]string{false: released, true: later} {
-		var described, want []string
-		for _, found := range paragraph.FindAllStringSubmatch(part, -1) {
-			described = append(described, found[1])
-		}
-		for _, line := range table {
-			if (line.stopsFrom == StrictAll) == isLater {
-				want = append(want, string(line.name))
-			}
-		}
-		slices.Sort(described)
-		slices.Sort(want)
-		if !slices.Equal(described, want) {
-			t.Errorf("a part of the manual describes %v, want %v", described, want)
-		}
+	var described, want []string
+	for _, found := range regexp.MustCompile("(?m)^\\| `((?:fault|doubt):[a-z-]+)` \\|").FindAllSubmatch(page, -1) {
+		described = append(described, string(found[1]))
+	}
+	for _, line := range table {
+		want = append(want, string(line.name))
+	}
+	slices.Sort(described)
+	slices.Sort(want)
+	if !slices.Equal(described, want) {
+		t.Errorf("the manual describes %v, want %v", described, want)
 	}
 }
 
@@ -70,7 +50,7 @@ func TestTable_HasEachDetectedName(t *testing.T) {
 	isName := regexp.MustCompile(`^"(fault|doubt):[\w-]+"$`)
 	visit := func(path string, _ fs.DirEntry, err error) error {
 		isProduct := strings.HasSuffix(path, ".go") && !strings.HasSuffix(path, "_test.go")
-		if err != nil || !isProduct || path == "../slips/table.go" {
+		if err != nil || !isProduct || path == "../slips/table.go" || path == "../slips/stored.go" {
 			return err
 		}
 		source, err := os.ReadFile(path)

@@ -78,7 +78,7 @@ var lastReadings = []mutant{
 	},
 	{
 		"last reading: an overtaken row is doubted", readingDoubts,
-		"case file.GuardedWrites().NeedsSequence &&", "case false &&",
+		"case file.OwnWrites().NeedsSequence &&", "case false &&",
 	},
 	{
 		"by result: a request is computed under the file that sent it", resultRequests,

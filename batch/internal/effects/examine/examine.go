@@ -103,19 +103,6 @@ func (x *Examiner) addStatement(ctx context.Context, row string, content json.Ra
 	if name != "" {
 		x.note(slips.JSONText, row, name)
 	}
-	if err != nil || x.step.Statement.Step == nil {
-		return err
-	}
-	found, err := x.step.Statement.FindConversions(ctx, x.pool, attempt, x.takesSample())
-	// The casts hold for all rows, so they are neither cut nor counted. The row is the one that has last changed them.
-	if found.Example == "" {
-		delete(x.findings, found.Name)
-	} else if known := x.findings[found.Name]; known == nil || known.Example != found.Example {
-		found.Kind = x.step.Kind
-		found.Row = row
-		found.Count = 1
-		x.findings[found.Name] = &found
-	}
 	return err
 }
 

@@ -29,28 +29,16 @@ func (s *Statement) judgeSharedRows(ctx context.Context, tx pgx.Tx, a ledger.Att
 		return err
 	}
 	shared, err := s.findShared(ctx, tx, values, own, peers)
-	if err != nil || shared.rows == "" {
+	if err != nil || shared == "" {
 		return err
 	}
-	// Running balances overlap on purpose. A file without "strict" may be older than this trial, so it is only warned.
-	if !shared.isLostCondition && !s.Step.IsStrict {
-		return s.judge(ctx, tx, s.findingAt("doubt:shared-rows", a, shared.rows))
-	}
-	return s.judge(ctx, tx, s.findingAt(slips.SharedRows, a, shared.rows))
+	return s.judge(ctx, tx, s.findingAt(slips.SharedRows, a, shared))
 }
 
-// sharedRows is what a trial has found.
-type sharedRows struct {
-	// rows describes them, and is empty if there are none.
-	rows string
-	// isLostCondition says that other values write the very same rows, as they do once a condition is lost.
-	isLostCondition bool
-}
-
-// findShared compares the rows of a statement with those of its peers.
+// findShared describes the rows that a statement shares with its peers, or returns "".
 func (s *Statement) findShared(ctx context.Context, tx pgx.Tx, values []gjson.Result, own []tableWrites,
 	peers [][]gjson.Result,
-) (found sharedRows, err error) {
+) (found string, err error) {
 	tables := s.environment.reach.Load()
 	var hasEvidence, goesByValues bool
 	for _, peer := range peers {
@@ -70,17 +58,14 @@ func (s *Statement) findShared(ctx context.Context, tx pgx.Tx, values []gjson.Re
 		if err == nil && shared != "" && !isHarmless {
 			isHarmless, err = s.takesFromPool(ctx, tx, values, peer, own)
 		}
-		if shared != "" && !isHarmless {
-			found = sharedRows{shared, isLost}
-		}
-		if err != nil || found.isLostCondition {
-			return found, err
+		if err != nil || (shared != "" && !isHarmless) {
+			return shared, err
 		}
 		hasEvidence = hasEvidence || len(other) > 0
 		goesByValues = goesByValues || !hasEqualValues
 	}
 	if hasEvidence || s.Step.Per != "" {
-		return found, nil
+		return "", nil
 	}
 	// Peers that write nothing clear no statement that changes a whole table, or many rows beside the one it was given.
 	for _, table := range own {
@@ -89,10 +74,10 @@ func (s *Statement) findShared(ctx context.Context, tx pgx.Tx, values []gjson.Re
 			err = tx.QueryRow(ctx, fmt.Sprintf(hasAtMostSQL, table.Name), table.Changed).Scan(&isWholeTable)
 		}
 		if err != nil || isWholeTable || (table.Changed >= manyRows && table.RootOID == tables.tableOfID) {
-			return sharedRows{table.describe(table.Changed), isWholeTable}, err
+			return table.describe(table.Changed), err
 		}
 	}
-	return found, nil
+	return "", nil
 }
 
 // comparesColumnWithItself finds "where id = id" beside another condition, which a trial would take for the one that

@@ -38,7 +38,6 @@ type Statement struct {
 	environment environment
 	style       atomic.Pointer[bookingStyle] // nil until a correction has needed it
 	takesJSON   atomic.Pointer[[]bool]       // for each parameter; nil until a text has needed it
-	conversions atomic.Pointer[[]conversion] // nil until a plan has needed them
 	watch       watch
 	// watchedRows has a [slips.WatchedRow] for the key of each waiting effect that is the first step of its row.
 	watchedRows sync.Map

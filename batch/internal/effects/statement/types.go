@@ -118,19 +118,8 @@ func (p *parser) untypedParameter() int {
 	return number - 1
 }
 
-// keepsUntypedSQL reports whether release 0.6.0 has first planned the repair. It had no casts, and the rows of one
-// repair must not get different results. A database that is still to be migrated runs no statement.
-func (s *Statement) keepsUntypedSQL(ctx context.Context, pool *pgxpool.Pool) (isUntyped bool, err error) {
-	err = pool.QueryRow(ctx, `select exists (select from reparo where nome = $1 and sem_tipos)`, s.Step.Repair).
-		Scan(&isUntyped)
-	if slices.Contains([]string{pgerrcode.UndefinedTable, pgerrcode.UndefinedColumn}, teamsql.Reply(err).Code) {
-		return false, nil
-	}
-	return isUntyped, err
-}
-
 // typedSQL returns the SQL that runs. If the server takes no form of it, that is the one whose error psql would give.
-func (s *Statement) typedSQL(ctx context.Context, pool *pgxpool.Pool) (string, error) {
+func (s *Statement) typedSQL(ctx context.Context, pool *pgxpool.Pool) (sql string, err error) {
 	if s.Step == nil {
 		return s.sql, nil
 	}
@@ -138,11 +127,6 @@ func (s *Statement) typedSQL(ctx context.Context, pool *pgxpool.Pool) (string, e
 	if err != nil {
 		return "", err
 	}
-	return s.chooseSQL(ctx, pool, prefersUntyped)
-}
-
-// chooseSQL casts the parameters, unless the untyped form is preferred and the server takes it.
-func (s *Statement) chooseSQL(ctx context.Context, pool *pgxpool.Pool, prefersUntyped bool) (sql string, err error) {
 	rowsSQL := s.rowsSQL()
 	if s.Step.TypedRows != nil {
 		rowsSQL, err = s.Step.TypedRows(ctx)

@@ -242,9 +242,7 @@ func (s *Statement) judgeCanary(ctx context.Context, tx pgx.Tx, a ledger.Attempt
 	if err != nil || stranger == "" {
 		return err
 	}
-	found := s.findingAt(slips.ManyRows, a, stranger)
-	found.IsWarning = !s.Step.IsAllStrict
-	return s.judge(ctx, tx, found)
+	return s.judge(ctx, tx, s.findingAt(slips.ManyRows, a, stranger))
 }
 
 func (s *Statement) hasChangedNothing(result Result) bool {
@@ -272,7 +270,7 @@ func (s *Statement) judge(ctx context.Context, tx pgx.Tx, found slips.Finding) e
 	if s.Step.Report != nil {
 		s.Step.Report(found)
 	}
-	if found.IsWarning || !found.Name.StopsUnder(s.Step.Strictness(), record.Accepted) {
+	if !found.Name.Stops(record.Accepted) {
 		return nil
 	}
 	s.watch.stopping = &found

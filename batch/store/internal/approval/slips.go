@@ -80,7 +80,7 @@ func acceptSlips(ctx context.Context, tx pgx.Tx, apply replay.Replay, accepted [
 	var refusals []message.Message
 	err := eachSlipRecord(ctx, tx, apply.Simulation, apply.Rules, func(kind string, record slips.Record) error {
 		record.Accepted = accepted
-		if record.IsAllStrict && !slices.Contains(accepted, string(slips.OtherRepair)) {
+		if !slices.Contains(accepted, string(slips.OtherRepair)) {
 			if err := refuseOvertakenPlan(ctx, tx, apply, kind); err != nil {
 				return err
 			}

@@ -66,16 +66,6 @@ func (p *Detector) OfInterruptedApply(ctx context.Context) ([]slips.Finding, err
 func (p *Detector) doubt(name slips.Name, what text.Text, args ...any) {
 	found := slips.Finding{Name: name, Example: p.Session.Out.Say(what, args...)}
 	p.Session.Warn(text.Text{"%s: %s", "%s: %s"}, string(name), found.Example)
-	p.Session.Report.Doubts = append(p.Session.Report.Doubts, found)
+	p.Session.NoteFinding(found)
 	p.findings = append(p.findings, found)
-}
-
-// doubtSinceRelease raises a doubt whose name release 0.7.0 had, for a case that it did not doubt. Such a doubt stops
-// only a file with strict = "all", and is a warning in any other.
-func (p *Detector) doubtSinceRelease(name slips.Name, what text.Text, args ...any) {
-	p.doubt(name, what, args...)
-	if p.Printer.File.Strictness != slips.StrictAll {
-		p.findings = p.findings[:len(p.findings)-1]
-		p.Session.Report.Doubts[len(p.Session.Report.Doubts)-1].IsWarning = true
-	}
 }

@@ -27,12 +27,8 @@ func (p *Detector) doubtEdits(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	doubt := p.doubt
-	if p.Printer.IsRedo {
-		doubt = p.doubtSinceRelease
-	}
 	if hasChangedID {
-		doubt(slips.ChangedID, text.Text{
+		p.doubt(slips.ChangedID, text.Text{
 			"the id has changed since steps have run, so a repaired row that the query finds under another id gets them " +
 				"again. Select the former id, or leave those rows out",
 			"o id mudou desde que passos foram executados, e uma linha reparada que a consulta encontra com outro id os " +
@@ -48,7 +44,7 @@ func (p *Detector) doubtEdits(ctx context.Context) error {
 		}, survey.EarlierFile.Count, show.SomeKeys(survey.EarlierFile))
 	}
 	if err == nil && survey.ToldBefore.Count > 0 {
-		doubt(slips.ReplacedStep, text.Text{
+		p.doubt(slips.ReplacedStep, text.Text{
 			"%s {row was|rows were} in a group whose step the file has changed, and would now get {its|their} first own " +
 				"step. If that would pay twice, leave {it|them} out: %s",
 			"%s {linha esteve|linhas estiveram} em um grupo cujo passo o arquivo mudou, e agora {receberia|receberiam} o " +
@@ -186,7 +182,7 @@ func (p *Detector) showValueChanges(changes []rowstore.ValueChange) {
 }
 
 // doubtSharedURLs raises a doubt if a step with the same URL has run for the same ids. Equal steps are left to package
-// runfile, which stops at them however strict the file is.
+// runfile, which stops at them whatever is accepted.
 func (p *Detector) doubtSharedURLs(context.Context) error {
 	for _, repeat := range p.Repeats {
 		if !repeat.IsEqual {

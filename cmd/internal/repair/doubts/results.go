@@ -23,7 +23,7 @@ func (p *Detector) doubtEqualResults(context.Context) error {
 		if isNamedByID {
 			continue
 		}
-		p.doubtSinceRelease(slips.OtherRepair, text.Text{
+		p.doubt(slips.OtherRepair, text.Text{
 			"%s would do for %s {row|rows} just what %s has done in the last 30 days, or is about to: %s. Leave {it|them} " +
 				"out of the query, unless that is meant. The first has %s",
 			"%s faria para %s {linha|linhas} exatamente o que %s fez nos últimos 30 dias, ou está para fazer: %s. " +
@@ -58,22 +58,14 @@ func (p *Detector) doubtOwnWrites(ctx context.Context) error {
 	}
 	hasJoinedRows, err := p.Printer.Planner.HasJoinedRows(ctx)
 	if hasJoinedRows {
-		p.doubtSinceRelease(name, text.Text{
+		p.doubt(name, text.Text{
 			"rows have joined the plan after the repair began to write, so their %s may be its own doing. That is right for a " +
 				"balance that several rows add to, and wrong for two values that are swapped",
 			"linhas entraram no plano depois de o reparo começar a gravar, por isso o valor de %s pode ser obra dele. Isso está " +
 				"certo para um saldo a que várias linhas somam, e errado para uma troca de dois valores",
 		}, used)
 	}
-	switch {
-	case file.Strictness != slips.StrictAll && p.Tally.Work > 1:
-		p.doubtSinceRelease(name, text.Text{
-			`a statement for one row may change %s in another, which would then get an outdated value. With strict = "all", ` +
-				"each row is read after the one before it was written",
-			`o comando de uma linha pode mudar %s em outra, que então receberia um valor antigo. Com strict = "all", ` +
-				"cada linha é lida depois de a anterior ser gravada",
-		}, used)
-	case file.GuardedWrites().NeedsSequence && p.Tally.HalfDone.Count > 0 && p.Tally.Overdue.Count > 0:
+	if file.OwnWrites().NeedsSequence && p.Tally.HalfDone.Count > 0 && p.Tally.Overdue.Count > 0 {
 		p.doubt(name, text.Text{
 			"%s {row has|rows have} begun, and would go on with the planned %s, which later rows may have changed since: %s. " +
 				`If that value is outdated, mend the row by hand, and give its step up with "reprise review decide KEY discard"`,

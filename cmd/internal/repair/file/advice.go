@@ -85,8 +85,7 @@ func explainUnknownKey(key string) error {
 
 var foreignPath = regexp.MustCompile(`^\$\.|\[\d+\]`)
 
-// doubtReceipt returns an error if the path of a receipt is written like "$.id" or "items[0]". That stops only a strict
-// file, because an answer may really have a member with such signs in its name.
+// doubtReceipt returns an error if the path of a receipt is written like "$.id" or "items[0]".
 func doubtReceipt(receipt provider.Sign) error {
 	if !foreignPath.MatchString(string(receipt)) {
 		return nil

@@ -29,7 +29,6 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rowquery"
 	"reprise.dev/reprise/batch/secret"
-	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -44,15 +43,12 @@ type File struct {
 	Rows  rowquery.Query
 	Reads []*Read
 	Steps []*Step
-	// Strictness says which doubts stop the repair until somebody accepts them.
-	Strictness slips.Strictness
 	// Warnings are settings that are valid but risky.
 	Warnings []error
 
-	main   *config.Config
-	readAt time.Time
-	tree   map[string]any
-	lines  map[string]int
+	main  *config.Config
+	tree  map[string]any
+	lines map[string]int
 	// writtenAt has the times of the file and of its programs, by their paths.
 	writtenAt map[string]time.Time
 	// quickestAsking is the least time that [File.AskAgain] has taken, as a [time.Duration].
@@ -88,7 +84,6 @@ func Load(path string, main *config.Config) (*File, error) {
 		return nil, bilingual.Errorf("%s is larger than %d MB: load a long list into a table, and select from that",
 			"%s tem mais de %d MB: carregue uma lista longa em uma tabela, e selecione dela", path, mostBytes>>20)
 	}
-	readAt := time.Now()
 	text, err := secret.ReadTrusted(path)
 	if err != nil {
 		return nil, err
@@ -97,7 +92,7 @@ func Load(path string, main *config.Config) (*File, error) {
 	if err := cmp.Or(err, refuseSingleBrackets(entries)); err != nil {
 		return nil, bilingual.Errorf("%s, %w", "%s, %w", path, err)
 	}
-	f := &File{Path: path, main: main, readAt: readAt}
+	f := &File{Path: path, main: main}
 	if _, err := toml.Decode(text, &f.tree); err != nil {
 		// Package config words a syntax error without the line's value, which may be a secret.
 		_, err = config.Parse(text)
@@ -115,10 +110,11 @@ func Load(path string, main *config.Config) (*File, error) {
 func (f *File) readHead() error {
 	var problems []error
 	for _, key := range slices.Sorted(maps.Keys(f.tree)) {
+		// The key "strict" means nothing, because every doubt stops every file.
 		if !slices.Contains([]string{"name", "strict", "rows", "read", "step"}, key) {
 			problems = append(problems, f.errorAt(key, bilingual.Errorf(
-				"unknown key %s; a repair file has name, strict, rows, [[read]] and [[step]]",
-				"chave desconhecida %s; um arquivo de reparo tem name, strict, rows, [[read]] e [[step]]", key)))
+				"unknown key %s; a repair file has name, rows, [[read]] and [[step]]",
+				"chave desconhecida %s; um arquivo de reparo tem name, rows, [[read]] e [[step]]", key)))
 		}
 	}
 	f.Name = strings.TrimSuffix(filepath.Base(f.Path), Suffix)
@@ -127,16 +123,6 @@ func (f *File) readHead() error {
 	}
 	if err := checkName(f.Name); err != nil {
 		problems = append(problems, f.errorAt("name", err))
-	}
-	switch f.tree["strict"] {
-	case nil, false:
-	case true:
-		f.Strictness = slips.Strict
-	case "all":
-		f.Strictness = slips.StrictAll
-	default:
-		problems = append(problems, f.errorAt("strict", bilingual.New(`write strict = "all", or true or false without quotes`,
-			`escreva strict = "all", ou true ou false sem aspas`)))
 	}
 	rows, _ := f.tree["rows"].(string)
 	f.Rows = rowquery.Query(rows)

@@ -89,15 +89,12 @@ func (f *File) configure(step *Step, table map[string]any, quoted []*Step) error
 		return withOddSpace(errors.Join(f.locate(step, leavesOf(err))...), contract.Statement)
 	}
 	f.Warnings = append(f.Warnings, f.locate(step, c.Doubts())...)
-	if doubt := doubtReceipt(contract.Receipt); doubt != nil && f.Strictness >= slips.Strict {
+	if doubt := doubtReceipt(contract.Receipt); doubt != nil {
 		return f.errorAt(step.path+".receipt", doubt)
-	} else if doubt != nil {
-		f.Warnings = append(f.Warnings, f.errorAt(step.path+".receipt", doubt))
 	}
 	step.Provider = c.Providers[placeholder]
 	step.Provider.Step = &slips.Step{
 		Repair: f.Name, Rows: string(f.Rows), Per: step.Per,
-		IsStrict: f.Strictness >= slips.Strict, IsAllStrict: f.Strictness == slips.StrictAll,
 		HasOnlyGroups: isOfGroup(step) && (len(f.Steps) == 0 || isOfGroup(f.Steps[0])),
 	}
 	step.Provider.Step.Provider = f.mainProviderOf(named, step.Provider.Statement)
@@ -105,7 +102,6 @@ func (f *File) configure(step *Step, table map[string]any, quoted []*Step) error
 	step.Effect = c.Effects[placeholder]
 	step.Effect.Provider = step.Kind
 	step.Effect.IsStep = true
-	step.Effect.ReadAt = f.readAt
 	return nil
 }
 

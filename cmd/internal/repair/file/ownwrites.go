@@ -7,7 +7,6 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/rowquery"
-	"reprise.dev/reprise/batch/slips"
 )
 
 // A statement for one row may change what the query says of another: three orders of one customer each compute a new
@@ -82,15 +81,6 @@ func (f *File) OwnWrites() OwnWrites {
 		return *known
 	}
 	return OwnWrites{}
-}
-
-// GuardedWrites returns the own writes of a file with strict = "all". Any other file has to keep the results of release
-// 0.7.0, which took every change for somebody else's.
-func (f *File) GuardedWrites() OwnWrites {
-	if f.Strictness != slips.StrictAll {
-		return OwnWrites{}
-	}
-	return f.OwnWrites()
 }
 
 // ReadsStepsHost reports whether a request of the file may change what one of its reads gets.

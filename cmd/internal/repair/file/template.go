@@ -17,10 +17,6 @@ var template = []struct {
 	lines   string
 }{
 	{[2]string{
-		"A doubt, such as a null for an amount, stops the repair until you mend it or accept it.",
-		"Uma dúvida, como um nulo no lugar de um valor, para o reparo até que você a corrija ou aceite.",
-	}, `strict = "all"`},
-	{[2]string{
 		"The rows to repair, as plain SQL that you can try in psql. The column \"id\" names each row for good.\n" +
 			"Leave out what is repaired already, so that a row which somebody mends meanwhile is left alone.",
 		"As linhas a reparar, em SQL comum que você pode testar no psql. A coluna \"id\" identifica cada linha para sempre.\n" +

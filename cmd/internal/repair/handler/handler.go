@@ -92,7 +92,7 @@ func (h *Handler) Relations(ctx context.Context, pool *pgxpool.Pool) ([]uint32, 
 
 // KeepsSequence reports whether the engine has to take the events of a type one after the other.
 func (h *Handler) KeepsSequence(eventType string) bool {
-	keepsSequence := h.IsSequential || h.File.GuardedWrites().NeedsSequence
+	keepsSequence := h.IsSequential || h.File.OwnWrites().NeedsSequence
 	return keepsSequence && eventType == h.File.Name+"."+string(rowstore.Rows)
 }
 

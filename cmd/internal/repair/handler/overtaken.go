@@ -6,7 +6,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/slips"
 )
 
 // overtakenRowsSQL finds those of the given rows that had begun before a statement ran for another row.
@@ -22,9 +21,6 @@ const overtakenRowsSQL = `
 // FindOvertakenRows returns those of some waiting rows whose planned values the statements for later rows may have
 // changed. A row that has begun is not read again, so only a plan can ask a person about it.
 func (h *Handler) FindOvertakenRows(ctx context.Context, positions []int64) ([]int64, error) {
-	if h.File.Strictness != slips.StrictAll {
-		return nil, nil
-	}
 	pool, err := h.Connect(ctx)
 	if err != nil {
 		return nil, err

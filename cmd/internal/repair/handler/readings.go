@@ -8,7 +8,6 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/repair/reads"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/ledger"
@@ -28,12 +27,7 @@ func (h *Handler) RecheckLimits() (rows int, longest time.Duration) {
 	const mostRowsAtOnce = 1024
 	rows = mostRowsAtOnce
 	longest = 10 * time.Second
-	// Without strict = "all", some rows are read only once, together with their chunk. The chunk is then smaller, so
-	// that those readings do not get old before the rows' turn.
-	rowsOfEachCall := 4
-	if h.File.Strictness == slips.StrictAll {
-		rowsOfEachCall = 16
-	}
+	const rowsOfEachCall = 16
 	limit := func(rate float64, concurrency int) {
 		rows = min(rows, rowsOfEachCall*concurrency)
 		if rate > 0 {

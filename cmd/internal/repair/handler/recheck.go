@@ -28,17 +28,11 @@ func (h *Handler) FindLeft(ctx context.Context, positions []int64, isOfApply boo
 	if err != nil || !isOfApply {
 		return isLeft, nil, err
 	}
-	isReadOnce := h.findReadOnce(rows)
 	watched = make(map[int64]slips.WatchedRow, len(rows))
-	var readOnce []*watchedRow
 	for _, row := range rows {
-		if row.retriedKey == "" && isReadOnce(row) {
-			readOnce = append(readOnce, row)
-		} else {
-			watched[row.position] = row
-		}
+		watched[row.position] = row
 	}
-	return isLeft, watched, h.leaveByReads(ctx, readOnce, isLeft)
+	return isLeft, watched, nil
 }
 
 // FindChanged is [Handler.FindLeft] for the choice of a canary. It asks the providers only if it is told to.
@@ -56,26 +50,6 @@ func (h *Handler) FindChanged(ctx context.Context, positions []int64, asksProvid
 
 // HasSlowQuery reports whether asking the query again is slow. An apply then takes more rows at a time.
 func (h *Handler) HasSlowQuery() bool { return h.File.SlowAsking() > 0 }
-
-// findReadOnce returns a test for the rows that are read only with their chunk, and not again at their turn, as release
-// 0.7.0 read all rows. Without strict = "all", a later reading could take the repair's own steps for somebody else's
-// changes, and so change the file's results.
-func (h *Handler) findReadOnce(rows []*watchedRow) func(*watchedRow) bool {
-	isLenient := h.File.Strictness != slips.StrictAll
-	reachesOthers := h.File.OwnWrites().ReachesOthers
-	rowsOfRequest := map[string]int{}
-	if isLenient && h.File.ReadsStepsHost() {
-		for _, row := range rows {
-			for _, request := range slices.Compact(slices.Sorted(slices.Values(row.requests()))) {
-				rowsOfRequest[request]++
-			}
-		}
-	}
-	isShared := func(request string) bool { return rowsOfRequest[request] > 1 }
-	return func(row *watchedRow) bool {
-		return isLenient && (reachesOthers || slices.ContainsFunc(row.requests(), isShared))
-	}
-}
 
 const hasRedoneRowSQL = `select exists (select from reparo_linha where posicao = any($1) and refeita)`
 

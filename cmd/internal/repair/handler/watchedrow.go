@@ -66,9 +66,9 @@ func (p plannedRow) changedTo(today any) *ChangedReading {
 	return &ChangedReading{Row: p.id, Planned: p.values, Today: text}
 }
 
-func (w *watchedRow) mayFollowOwnWrite() bool { return w.handler.File.GuardedWrites().NeedsSequence }
+func (w *watchedRow) mayFollowOwnWrite() bool { return w.handler.File.OwnWrites().NeedsSequence }
 
-func (w *watchedRow) IsReadAlone() bool { return w.handler.File.GuardedWrites().ReachesOthers }
+func (w *watchedRow) IsReadAlone() bool { return w.handler.File.OwnWrites().ReachesOthers }
 
 // IDs returns the ids that a statement has to ask the query for in its own transaction. It is nil for a slow query,
 // because one answer of that has to serve many transactions.
@@ -144,7 +144,7 @@ func (w *watchedRow) findChange(ctx context.Context, asksQuery bool, hasTurn fun
 // answer counts as changed.
 func (w *watchedRow) askProviders(ctx context.Context, hasTurn func()) (err error) {
 	h := w.handler
-	if w.releaseReads == nil && h.File.Strictness == slips.StrictAll && h.File.ReadsStepsHost() {
+	if w.releaseReads == nil && h.File.ReadsStepsHost() {
 		w.releaseReads, err = h.sharedReads.hold(ctx, w.requests())
 		if err != nil {
 			return err
@@ -206,7 +206,7 @@ func (w *watchedRow) followsLostAnswer(ctx context.Context) (follows bool, err e
 }
 
 // judgeRetry reports a row that has changed before the retry of its first step. The earlier attempt may have changed
-// it, or somebody else. So with strict = "all" a reviewer has to decide, unless that doubt is accepted.
+// it, or somebody else. So a reviewer has to decide, unless that doubt is accepted.
 func (w *watchedRow) judgeRetry(ctx context.Context, change *ChangedReading) (slips.RowVerdict, error) {
 	h := w.handler
 	_, kind, _ := ledger.SplitKey(w.retriedKey)
@@ -216,11 +216,11 @@ func (w *watchedRow) judgeRetry(ctx context.Context, change *ChangedReading) (sl
 	}
 	readings, _ := json.Marshal(change) // Its members are valid JSON.
 	found := slips.Finding{
-		Name: slips.ChangedReading, Kind: kind, Count: 1, Row: change.Row, Example: string(readings), IsWarning: true,
+		Name: slips.ChangedReading, Kind: kind, Count: 1, Row: change.Row, Example: string(readings),
 	}
 	if report := h.File.Steps[0].Provider.Step.Report; report != nil {
 		report(found)
 	}
 	isAccepted := slices.Contains(slices.Concat(record.Accepted, h.Accepted()), string(found.Name))
-	return slips.RowVerdict{IsLeft: h.File.Strictness == slips.StrictAll && !isAccepted, Readings: readings}, nil
+	return slips.RowVerdict{IsLeft: !isAccepted, Readings: readings}, nil
 }

@@ -192,9 +192,7 @@ func (l *List) addSurveyed(survey *proof.Survey) {
 	l.add(HiddenRows, survey.Hidden)
 	l.add(OwnWrites, survey.OwnWrites)
 	l.add(LostWrites, survey.LostWrites)
-	if survey.NamesSuspects() {
-		l.add(StillFound, survey.Suspects)
-	}
+	l.add(StillFound, survey.Suspects)
 	l.add(ErasedRows, survey.Erased)
 	l.add(ReturnedRows, survey.Returned)
 	l.add(OtherValues, survey.OtherValues)

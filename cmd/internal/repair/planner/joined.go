@@ -29,7 +29,7 @@ func (r *Repair) namesOfRows() pgx.StrictNamedArgs {
 }
 
 func (r *Repair) noteJoinedRows(ctx context.Context, w *rowstore.Writer) error {
-	if w.Changes.New == 0 || len(r.File.GuardedWrites().Used) == 0 {
+	if w.Changes.New == 0 || len(r.File.OwnWrites().Used) == 0 {
 		return nil
 	}
 	writes, err := countWrites(ctx, w.Reader)

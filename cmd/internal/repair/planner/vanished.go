@@ -139,7 +139,7 @@ func (r *Repair) findPresentRows(ctx context.Context, events rowstore.Reader, hi
 // IsRewritten reports whether a row that has got nothing has another value in a column which a step uses, and which the
 // statements for other rows may change.
 func (r *Repair) IsRewritten(row *rowstore.Event, found FoundRow) bool {
-	used := r.File.GuardedWrites().Used
+	used := r.File.OwnWrites().Used
 	if len(used) == 0 || row.Values == nil || row.IsOwed() || !row.IsUntouched() {
 		return false
 	}

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/account"
-	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
@@ -209,8 +208,6 @@ func (s *Survey) nameStillFound(row *rowstore.Event) {
 	verdict := rowstore.VerdictOn(row, "still found", nil)
 	switch {
 	case s.verdicts.known[rowstore.VerdictOn(row, "lost write", nil)], s.calledRight.Has(row.Position):
-	case s.repair.File.Strictness != slips.StrictAll:
-		s.Suspects.Add(row.Label())
 	case s.isAnswered(row, verdict):
 	case s.repair.AcceptsStillFound:
 		s.verdicts.added = append(s.verdicts.added, verdict)
@@ -228,7 +225,3 @@ func (s *Survey) hasHadRequest(row *rowstore.Event) bool {
 	}
 	return false
 }
-
-// NamesSuspects reports whether the survey has named any of the Suspects. It is false for a file that only warns of
-// them.
-func (s *Survey) NamesSuspects() bool { return s.named[account.StillFound] != nil }

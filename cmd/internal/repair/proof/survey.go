@@ -32,7 +32,7 @@ type Survey struct {
 	OtherValues, PartlyUndone, Late       repair.Keys
 	EarlierFile, Returned, Hidden, Erased repair.Keys
 	// OwnWrites, LostWrites and Suspects are named too. Suspects has the rows that are still found although others have
-	// left. Unless the file has strict = "all", the proof only warns of those.
+	// left.
 	OwnWrites, LostWrites, Suspects repair.Keys `json:",omitzero"`
 	// OwnChanges has the first values of OwnWrites, each beside the planned one.
 	OwnChanges []rowstore.ValueChange `json:",omitempty"`

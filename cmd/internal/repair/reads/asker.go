@@ -23,7 +23,6 @@ import (
 	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/provider"
-	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/ledger/canonical"
 	"reprise.dev/reprise/schema/bilingual"
@@ -201,17 +200,16 @@ func (a *Asker) askOne(ctx context.Context, c *client, result *Result) {
 	result.Requests = append(result.Requests, answer.Digest)
 	input, err := inputOf(result.Values, answer)
 	c.members.learn(result.Values, answer, input["body"])
-	needsEveryMember := a.file.Strictness == slips.StrictAll
-	if err := c.members.refuseForeignAnswer(result.Values, answer, needsEveryMember); err != nil {
+	if err := c.members.refuseForeignAnswer(result.Values, answer); err != nil {
 		fail("foreign answer", err)
 		return
 	}
-	if err := c.members.refuseDeadEnd(ctx, answer, input, needsEveryMember); err != nil {
+	if err := c.members.refuseDeadEnd(ctx, answer, input); err != nil {
 		fail("dead end", err)
 		return
 	}
 	if !c.read.KnowsIncompleteAnswers {
-		if err := c.members.refuseFirstPage(answer, input["body"], needsEveryMember); err != nil {
+		if err := c.members.refuseFirstPage(answer, input["body"]); err != nil {
 			fail("more pages", err)
 			return
 		}

@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/config"
-	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 )
 
@@ -145,31 +144,25 @@ func TestP26_Ask_NoGreetingPassesInSilence(t *testing.T) {
 }
 
 func TestP26_Ask_AGreetingThatSharesAMember(t *testing.T) {
-	for _, strictness := range []slips.Strictness{slips.Strict, slips.StrictAll} {
-		var requests atomic.Int64
-		asker := askerWith(t, `if .body.refunded then .body.message else {} end`,
-			func(w http.ResponseWriter, _ *http.Request) {
-				if requests.Add(1) == 1 {
-					fmt.Fprint(w, `{"refunded": false, "message": "paid"}`)
-				} else {
-					fmt.Fprint(w, `{"message": "maintenance"}`)
-				}
-			})
-		asker.file.Strictness = strictness
-		isWanted := func() bool {
-			results, err := asker.Ask(t.Context(), []json.RawMessage{[]byte(`{"id": 1}`)}, func(Result) {})
-			if err != nil {
-				t.Fatal(err)
+	var requests atomic.Int64
+	asker := askerWith(t, `if .body.refunded then .body.message else {} end`,
+		func(w http.ResponseWriter, _ *http.Request) {
+			if requests.Add(1) == 1 {
+				fmt.Fprint(w, `{"refunded": false, "message": "paid"}`)
+			} else {
+				fmt.Fprint(w, `{"message": "maintenance"}`)
 			}
-			return results[0].IsWanted()
+		})
+	isWanted := func() bool {
+		results, err := asker.Ask(t.Context(), []json.RawMessage{[]byte(`{"id": 1}`)}, func(Result) {})
+		if err != nil {
+			t.Fatal(err)
 		}
-		got := fmt.Sprint(isWanted(), isWanted(), asker.OtherUnseenMembers())
-		want := map[slips.Strictness]string{
-			slips.Strict: "true true [.body.refunded]", slips.StrictAll: "true false [.body.message .body.refunded]",
-		}
-		if got != want[strictness] {
-			t.Errorf("strictness %d: got %q, want %q", strictness, got, want[strictness])
-		}
+		return results[0].IsWanted()
+	}
+	got := fmt.Sprint(isWanted(), isWanted(), asker.OtherUnseenMembers())
+	if want := "true false [.body.message .body.refunded]"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

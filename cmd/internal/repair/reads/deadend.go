@@ -2,7 +2,6 @@ package reads
 
 import (
 	"context"
-	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -14,11 +13,8 @@ import (
 )
 
 // refuseDeadEnd returns an error for a successful answer in which the program's paths lead nowhere, such as {"data":
-// null} or {"data": {}} for ".body.data.refunded". Without mustRefuse it only notes the path for a warning, and the
-// program gets the answer all the same.
-func (m *answerMembers) refuseDeadEnd(ctx context.Context, answer provider.Reading, input map[string]any,
-	mustRefuse bool,
-) error {
+// null} or {"data": {}} for ".body.data.refunded".
+func (m *answerMembers) refuseDeadEnd(ctx context.Context, answer provider.Reading, input map[string]any) error {
 	body := input["body"]
 	// A status that is no success, such as a 404 that the read lists, is an answer whatever its body has.
 	if answer.Status >= http.StatusMultipleChoices || body == nil {
@@ -33,16 +29,10 @@ func (m *answerMembers) refuseDeadEnd(ctx context.Context, answer provider.Readi
 	if how == toValue || (how == toAbsentMember && len(deadEnd.Steps) <= 2) {
 		return nil
 	}
-	if mustRefuse {
-		return bilingual.Errorf(
-			`%s: %s finds nothing in the answer %.100s; if that is a real answer, test for it, or give the member a default such as "// null"`,
-			`%s: %s não encontra nada na resposta %.100s; se isso é uma resposta válida, teste esse caso, ou dê ao membro um padrão como "// null"`,
-			slips.AnswerMember, deadEnd, string(answer.Body))
-	}
-	m.lock.Lock()
-	defer m.lock.Unlock()
-	m.cutOff[deadEnd.String()] = true
-	return nil
+	return bilingual.Errorf(
+		`%s: %s finds nothing in the answer %.100s; if that is a real answer, test for it, or give the member a default such as "// null"`,
+		`%s: %s não encontra nada na resposta %.100s; se isso é uma resposta válida, teste esse caso, ou dê ao membro um padrão como "// null"`,
+		slips.AnswerMember, deadEnd, string(answer.Body))
 }
 
 // lengthOfNull is the error of a program under [strictLength].
@@ -112,20 +102,4 @@ func hasDefaultWhereItEnds(path jq.OutlinePath, body any) bool {
 		}
 	}
 	return false
-}
-
-// CutOffMembers returns the paths that have found nothing in some answer, although other answers have had them.
-func (a *Asker) CutOffMembers() (paths []string) {
-	clients, _ := a.clients() // Without clients there were no answers.
-	for _, c := range clients {
-		c.members.lock.Lock()
-		unseen := slices.Concat(c.members.unseenPaths(true), c.members.unseenPaths(false))
-		for _, path := range slices.Sorted(maps.Keys(c.members.cutOff)) {
-			if !slices.Contains(unseen, path) {
-				paths = append(paths, path)
-			}
-		}
-		c.members.lock.Unlock()
-	}
-	return paths
 }

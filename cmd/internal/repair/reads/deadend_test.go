@@ -8,18 +8,15 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-
-	"reprise.dev/reprise/batch/slips"
 )
 
 // askInTurns gives one row each of some answers, and returns the asker and the last result.
-func askInTurns(t *testing.T, strictness slips.Strictness, program string, bodies ...string) (*Asker, Result) {
+func askInTurns(t *testing.T, program string, bodies ...string) (*Asker, Result) {
 	t.Helper()
 	var requests atomic.Int64
 	asker := askerWith(t, program, func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprint(w, bodies[requests.Add(1)-1])
 	})
-	asker.file.Strictness = strictness
 	var last Result
 	for range bodies {
 		results, err := asker.Ask(t.Context(), []json.RawMessage{[]byte(`{"id": 1}`)}, func(Result) {})
@@ -67,12 +64,8 @@ func TestP26_Ask_ANullIsNoEvidence(t *testing.T) {
 		{`any(.body.data.items[]; .refunded)`, `{"data": {"items": [null, {"refunded": false}]}}`, false},
 	} {
 		program := "if " + row.condition + ` then "refunded" else {} end`
-		if _, result := askInTurns(t, slips.StrictAll, program, usual, row.body); result.HasFailed() != row.isDoubted {
-			t.Errorf(`%s on %s under "all": got %+v`, row.condition, row.body, result.Failure)
-		}
-		asker, result := askInTurns(t, slips.Strict, program, usual, row.body)
-		if warned := asker.CutOffMembers(); result.HasFailed() || (len(warned) > 0) != row.isDoubted {
-			t.Errorf("%s on %s: got %+v, and warned of %q", row.condition, row.body, result.Failure, warned)
+		if _, result := askInTurns(t, program, usual, row.body); result.HasFailed() != row.isDoubted {
+			t.Errorf(`%s on %s: got %+v`, row.condition, row.body, result.Failure)
 		}
 	}
 }
@@ -92,8 +85,8 @@ func TestP26_Ask_AnEmptyListRaisesNoDoubt(t *testing.T) {
 		{`.body.data | sort | .[0].amont`, []string{empty, filled}, ".amont"},
 		{`.body.data[0].amount + .body.totl`, []string{empty}, ".body.totl"},
 	} {
-		asker, _ := askInTurns(t, slips.Strict, "{cents: ("+row.cents+")}", row.bodies...)
-		doubted := slices.Concat(asker.UnseenMembers(), asker.OtherUnseenMembers(), asker.CutOffMembers())
+		asker, _ := askInTurns(t, "{cents: ("+row.cents+")}", row.bodies...)
+		doubted := slices.Concat(asker.UnseenMembers(), asker.OtherUnseenMembers())
 		if got := strings.Join(doubted, " "); got != row.want {
 			t.Errorf("%s on %s: got %q, want %q", row.cents, row.bodies, got, row.want)
 		}
@@ -106,7 +99,6 @@ func TestAsk_AListedStatusIsAnAnswerByItself(t *testing.T) {
 			w.WriteHeader(http.StatusNotFound)
 			fmt.Fprint(w, `{"data": null}`)
 		})
-	asker.file.Strictness = slips.StrictAll
 	asker.file.Reads[0].Provider.DoneStatuses = []int{http.StatusNotFound}
 	results, err := asker.Ask(t.Context(), []json.RawMessage{[]byte(`{"id": 1}`)}, func(Result) {})
 	if err != nil || !results[0].IsWanted() {

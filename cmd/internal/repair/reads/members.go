@@ -30,8 +30,7 @@ type bodyMember struct {
 	mayBeOfRow bool
 	// isChained says that the program spells all of its path at once, as in ".body.refunded".
 	isChained bool
-	// isPlain says that the member is spelled in a way that release 0.7.0 has doubted too. Only such a member may stop
-	// a file with strict = true.
+	// isPlain says that the member is spelled in a way that leaves no doubt of its place in the answer.
 	isPlain bool
 	// path leads to it, unless the program has computed what it takes the member from.
 	path jq.OutlinePath
@@ -55,12 +54,6 @@ type answerMembers struct {
 	lock       sync.Mutex
 	unseen     map[string]bodyMember
 	hasSuccess bool
-	// lacked has the expected members that some answer has lacked although it had another.
-	lacked map[string]bool
-	// cutOff has the paths that have led nowhere in some answer, which was given to the program all the same.
-	cutOff map[string]bool
-	// nextPageSign is the place at which some answer has announced another page, which no read has fetched.
-	nextPageSign string
 	// words are the names and texts that the program spells.
 	words []string
 	// paths are all the paths by which the program reads the body.
@@ -84,9 +77,9 @@ type answerMembers struct {
 func newAnswerMembers(program string) *answerMembers {
 	outline := jq.Outline(program)
 	m := &answerMembers{
-		unseen: map[string]bodyMember{}, lacked: map[string]bool{}, otherStatuses: map[int]int{},
-		cutOff: map[string]bool{}, readsRow: slices.Contains(outline.Names, "content"),
-		words: slices.Concat(outline.Names, outline.Texts),
+		unseen: map[string]bodyMember{}, otherStatuses: map[int]int{},
+		readsRow: slices.Contains(outline.Names, "content"),
+		words:    slices.Concat(outline.Names, outline.Texts),
 	}
 	m.underStrictLength, _ = jq.Compile("columns", strictLength+program) // The file reports a faulty program.
 	var untraced []jq.OutlinePath
@@ -195,14 +188,13 @@ func (m *answerMembers) learn(row json.RawMessage, answer provider.Reading, body
 
 // refuseForeignAnswer returns an error for a success that has none of the members which the program looks at, such as
 // the greeting of a gateway. The program would decide by nulls alone. A greeting may also share a member such as
-// "message" with the real answers. So with needsEvery, an answer that lacks any expected member is refused. Without it,
-// the lacking member is noted for a doubt.
-func (m *answerMembers) refuseForeignAnswer(row json.RawMessage, answer provider.Reading, needsEvery bool) error {
+// "message" with the real answers. So an answer that lacks any expected member is refused.
+func (m *answerMembers) refuseForeignAnswer(row json.RawMessage, answer provider.Reading) error {
 	// Any status but 200, such as a 404 that the read lists, is an answer whatever its body has.
 	if answer.Status != http.StatusOK {
 		return nil
 	}
-	err := m.judgeSuccess(row, answer, needsEvery)
+	err := m.judgeSuccess(row, answer)
 	m.lock.Lock()
 	defer m.lock.Unlock()
 	if err == nil {
@@ -213,7 +205,7 @@ func (m *answerMembers) refuseForeignAnswer(row json.RawMessage, answer provider
 	return err
 }
 
-func (m *answerMembers) judgeSuccess(row json.RawMessage, answer provider.Reading, needsEvery bool) error {
+func (m *answerMembers) judgeSuccess(row json.RawMessage, answer provider.Reading) error {
 	isObject := gjson.ParseBytes(answer.Body).IsObject()
 	expected := slices.DeleteFunc(slices.Clone(m.expected), func(member bodyMember) bool {
 		// A body that is no object, such as an empty list, has no members and may still be a real answer. It need not
@@ -228,7 +220,7 @@ func (m *answerMembers) judgeSuccess(row json.RawMessage, answer provider.Readin
 	}
 	if slices.ContainsFunc(expected, isPresent) {
 		isExcused := func(member bodyMember) bool { return member.place == "" || isPresent(member) }
-		return m.judgeLacked(slices.DeleteFunc(expected, isExcused), answer, needsEvery)
+		return refuseLacked(slices.DeleteFunc(expected, isExcused), answer)
 	}
 	return bilingual.Errorf(
 		`the answer has no .%s, nor any other member that columns reads: %.100s; if that is a real answer, give the member a default such as "// null"`,
@@ -236,17 +228,12 @@ func (m *answerMembers) judgeSuccess(row json.RawMessage, answer provider.Readin
 		expected[0].name, string(answer.Body))
 }
 
-func (m *answerMembers) judgeLacked(lacked []bodyMember, answer provider.Reading, needsEvery bool) error {
-	if needsEvery && len(lacked) > 0 {
+func refuseLacked(lacked []bodyMember, answer provider.Reading) error {
+	if len(lacked) > 0 {
 		return bilingual.Errorf(
 			`the answer has no .%s, which columns reads: %.100s; if that is a real answer, give the member a default such as "// null"`,
 			`a resposta não tem .%s, que columns lê: %.100s; se isso é uma resposta válida, dê ao membro um padrão como "// null"`,
 			lacked[0].name, string(answer.Body))
-	}
-	m.lock.Lock()
-	defer m.lock.Unlock()
-	for _, member := range lacked {
-		m.lacked[".body."+member.name] = true
 	}
 	return nil
 }
@@ -325,11 +312,10 @@ func (a *Asker) OtherUnseenMembers() (paths []string) {
 	return paths
 }
 
-// lackedPaths returns the members that only some answers have had. If at least half of the answers were refused, it
-// returns all expected members, because the program may be expecting the members of a gateway's greeting, and refusing
-// the real answers.
+// lackedPaths returns all expected members if at least half of the answers were refused. The program may then be
+// expecting the members of a gateway's greeting, and refusing the real answers.
 func (m *answerMembers) lackedPaths() []string {
-	lacked := maps.Clone(m.lacked)
+	lacked := map[string]bool{}
 	if m.taken > 0 && m.refused >= m.taken {
 		for _, member := range m.expected {
 			lacked[".body."+member.name] = true

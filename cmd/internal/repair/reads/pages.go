@@ -15,19 +15,11 @@ import (
 // MorePages is the doubt about an answer that has only the beginning of a list.
 const MorePages slips.Name = "doubt:more-pages"
 
-// refuseFirstPage returns an error for an answer in which a list that the program reads goes on. Without mustRefuse it
-// only notes that for a warning, and the program gets the answer all the same.
-func (m *answerMembers) refuseFirstPage(answer provider.Reading, body any, mustRefuse bool) error {
-	sign := m.findNextPage(answer, body)
-	if sign == "" {
-		return nil
-	}
-	if mustRefuse {
+// refuseFirstPage returns an error for an answer in which a list that the program reads goes on.
+func (m *answerMembers) refuseFirstPage(answer provider.Reading, body any) error {
+	if sign := m.findNextPage(answer, body); sign != "" {
 		return slips.Finding{Name: MorePages, Example: sign}.Explain()
 	}
-	m.lock.Lock()
-	defer m.lock.Unlock()
-	m.nextPageSign = sign
 	return nil
 }
 
@@ -96,17 +88,4 @@ func lengthOf(value any) int {
 		return len(list)
 	}
 	return noList
-}
-
-// NextPageSigns returns the places at which answers have announced a page that no read has fetched.
-func (a *Asker) NextPageSigns() (signs []string) {
-	clients, _ := a.clients() // Without clients there were no answers.
-	for _, c := range clients {
-		c.members.lock.Lock()
-		if c.members.nextPageSign != "" {
-			signs = append(signs, c.members.nextPageSign)
-		}
-		c.members.lock.Unlock()
-	}
-	return signs
 }

@@ -6,8 +6,6 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-
-	"reprise.dev/reprise/batch/slips"
 )
 
 func TestP25_Ask_AnAnswerThatAnnouncesAnotherPage(t *testing.T) {
@@ -62,24 +60,20 @@ func TestP25_Ask_AnAnswerThatAnnouncesAnotherPage(t *testing.T) {
 		{`.body.has_more as $more | ` + counting, `{"data": [1], "has_more": true, "next_page": "a"}`, "", ""},
 		{`.headers.link as $more | {cents: (.body | length)}`, `[1]`, `</2>; rel="next"`, ""},
 	} {
-		for _, strictness := range []slips.Strictness{slips.Strict, slips.StrictAll} {
-			asker := askerWith(t, test.columns, func(w http.ResponseWriter, _ *http.Request) {
-				w.Header().Set("Link", test.link)
-				fmt.Fprint(w, test.answer)
-			})
-			asker.file.Strictness = strictness
-			results, err := asker.Ask(t.Context(), []json.RawMessage{[]byte(`{"id": 1}`)}, func(Result) {})
-			if err != nil {
-				t.Fatal(err)
-			}
-			mustFail := strictness == slips.StrictAll && test.sign != ""
-			got := strings.Join(asker.NextPageSigns(), " ")
-			if failure := results[0].Failure; failure != nil {
-				_, got, _ = strings.Cut(failure.English, "Found: ")
-			}
-			if results[0].HasFailed() != mustFail || got != test.sign {
-				t.Errorf("%+v under strictness %d: got %q and %+v", test, strictness, got, results[0].Failure)
-			}
+		asker := askerWith(t, test.columns, func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Link", test.link)
+			fmt.Fprint(w, test.answer)
+		})
+		results, err := asker.Ask(t.Context(), []json.RawMessage{[]byte(`{"id": 1}`)}, func(Result) {})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got string
+		if failure := results[0].Failure; failure != nil {
+			_, got, _ = strings.Cut(failure.English, "Found: ")
+		}
+		if results[0].HasFailed() != (test.sign != "") || got != test.sign {
+			t.Errorf("%+v: got %q and %+v", test, got, results[0].Failure)
 		}
 	}
 }

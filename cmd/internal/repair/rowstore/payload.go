@@ -144,7 +144,7 @@ func IsAsPlanned(f *file.File, planned, found json.RawMessage) bool {
 	if HasSameValues(planned, found) {
 		return true
 	}
-	unused := f.GuardedWrites().Unused
+	unused := f.OwnWrites().Unused
 	return len(unused) > 0 && HasSameValues(WithoutColumns(planned, unused), WithoutColumns(found, unused))
 }
 

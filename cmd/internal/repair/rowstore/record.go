@@ -106,8 +106,7 @@ type recordedList struct {
 	// ReadColumns has every column that a read has given, and UnseenMembers what no answer for the newest plan has had.
 	ReadColumns   map[string]string
 	UnseenMembers []string
-	// OtherUnseenMembers has the missing members that release 0.7.0 did not doubt, because of their spelling, or
-	// because some answer had them.
+	// OtherUnseenMembers has the missing members that are spelled in another way, or that some answers had.
 	OtherUnseenMembers []string
 	// LeavingSteps has each set of steps that has taken a row out of a query, after the digest of that query.
 	LeavingSteps []string

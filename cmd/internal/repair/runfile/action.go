@@ -38,7 +38,7 @@ const (
 type applyFacts struct {
 	mayAct, isAsked, lacksSecret, awaitsRecovery      bool
 	hasOtherFile, isOfOtherCommand, isWider, isPaused bool
-	isChecked, hasDoubts, hasStoppingDoubts           bool
+	isChecked, hasDoubts                              bool
 }
 
 func actionForApply(f applyFacts) action {
@@ -61,7 +61,7 @@ func actionForApply(f applyFacts) action {
 		return checkApply
 	case f.isAsked && f.hasDoubts:
 		return askAboutDoubts
-	case f.hasStoppingDoubts:
+	case f.hasDoubts:
 		return stopAtDoubts
 	}
 	return goOn
@@ -148,7 +148,7 @@ const (
 	endAtPlan              action = "end: nobody can agree"
 	stopAtLackingSecret    action = "stop: this process could not send"
 	askAboutDoubts         action = "ask about what the plan has warned of"
-	stopAtDoubts           action = "stop: nobody has accepted a doubt of a strict file"
+	stopAtDoubts           action = "stop: nobody has accepted a doubt"
 	giveAgreement          action = "ask, and record the yes of one of two people"
 	awaitSecondYes         action = "wait or stop: only one person has said yes"
 	stopForSender          action = "stop: both have agreed, and the other has to send"
@@ -186,8 +186,8 @@ type listFacts struct {
 	// run would send first.
 	hasColleaguesCanary bool
 
-	// hasFaults and hasDoubts count only what nobody has accepted. The file's strictness says which doubts stop it.
-	hasFaults, hasDoubts, hasStoppingDoubts bool
+	// hasFaults and hasDoubts count only what nobody has accepted.
+	hasFaults, hasDoubts bool
 
 	// wantsCanary is false under --canary 0. A canary of an earlier run may be good, bad, or neither.
 	wantsCanary, exceedsCanary, hasGoodCanary, hasBadCanary bool
@@ -250,7 +250,7 @@ func actionForList(f listFacts) action {
 		return stopAtLackingSecret
 	case f.hasDoubts && f.isAsked:
 		return askAboutDoubts
-	case f.hasStoppingDoubts:
+	case f.hasDoubts:
 		return stopAtDoubts
 	case f.needsAgreements && !f.hasAgreed && (!f.hasBadCanary || f.waivesCanary):
 		return giveAgreement

@@ -20,8 +20,7 @@ func TestP29_ActionForApply(t *testing.T) {
 		{func() { facts.awaitsRecovery = false }, stopAtLackingSecret},
 		{func() { facts.lacksSecret = false }, checkApply},
 		{func() { facts.isChecked = true }, goOn},
-		{func() { facts.hasDoubts = true }, goOn},
-		{func() { facts.hasStoppingDoubts = true }, stopAtDoubts},
+		{func() { facts.hasDoubts = true }, stopAtDoubts},
 		{func() { facts.isAsked = true }, askAboutDoubts},
 	} {
 		row.change()
@@ -147,14 +146,8 @@ func TestP29_ActionForList(t *testing.T) {
 		"it was not shown before": {
 			func(f *listFacts) { f.departs = true }, [3]action{stopAtNewPlan, askForCanary, endAtPlan},
 		},
-		"it has warnings": {
-			func(f *listFacts) { f.hasDoubts = true }, [3]action{askForCanary, askAboutDoubts, endAtPlan},
-		},
-		"a strict file has doubts": {
-			func(f *listFacts) {
-				f.hasDoubts = true
-				f.hasStoppingDoubts = true
-			}, [3]action{stopAtDoubts, askAboutDoubts, endAtPlan},
+		"it has doubts": {
+			func(f *listFacts) { f.hasDoubts = true }, [3]action{stopAtDoubts, askAboutDoubts, endAtPlan},
 		},
 		"it has a fault":        {func(f *listFacts) { f.hasFaults = true }, always(stopAtFaults)},
 		"nothing is in the way": {func(*listFacts) {}, once(askForCanary)},

@@ -113,7 +113,7 @@ const storeAnswersSQL = `
 // storeAnswers stores the accepted doubts, and the digest of the export, with a plan that a person has agreed to.
 func (r *fileRun) storeAnswers(ctx context.Context, list rowstore.List, plan string) error {
 	session := r.session
-	answers := slices.Clone(session.Accepted)
+	answers := session.Answers()
 	isListOfExport := r.matchedList == list && r.hasGroupLog() == (list == rowstore.Groups)
 	if export := session.Report.Seed; export != nil && isListOfExport {
 		answers = append(answers, exportPrefix+session.DigestOfExport())

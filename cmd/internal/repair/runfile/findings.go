@@ -27,8 +27,7 @@ func (p *listPass) showFindings() {
 func (p *listPass) storeFindings(ctx context.Context) error {
 	return db.InTx(ctx, p.Session.Pool, func(tx pgx.Tx) error {
 		for _, count := range p.Tally.Steps {
-			ofFile := count.Step.Provider.Step
-			record := slips.Record{IsStrict: ofFile.IsStrict, IsAllStrict: ofFile.IsAllStrict}
+			var record slips.Record
 			for _, found := range p.findings {
 				record.Found = append(record.Found, slips.Finding{Name: found.Name, Kind: found.Kind})
 			}
@@ -45,7 +44,6 @@ func (p *listPass) judgeFindings() {
 	open := p.Session.OpenNames(p.findings)
 	p.facts.hasFaults = slices.ContainsFunc(open, slips.Name.IsFault)
 	p.facts.hasDoubts = len(open) > 0
-	p.facts.hasStoppingDoubts = p.Session.IsStoppedBy(open)
 }
 
 func (p *listPass) askAboutDoubts(ctx context.Context) error {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair/edits"
@@ -47,7 +48,6 @@ func (r *fileRun) readFile(path string) error {
 	if err != nil {
 		return exit.AsUsage(err)
 	}
-	session.Strictness = r.file.Strictness
 	r.handler.Accepted = func() []string { return session.Accepted }
 	r.allowLackingSecrets()
 	for _, step := range r.file.AllSteps() {
@@ -92,6 +92,10 @@ func (r *fileRun) open(ctx context.Context) error {
 	}
 	if err := r.planner.CheckRecord(ctx); err != nil {
 		return err
+	}
+	if len(r.planner.BegunKinds) > 0 {
+		// These two answer what the proof of an earlier run has raised.
+		session.NoteRaised(slips.Name(needs.OwnWrites), slips.Name(needs.StillFound))
 	}
 	if r.options.jobs() > 0 && !r.planner.WasPlanned() {
 		return r.errNeverPlanned()

@@ -222,7 +222,7 @@ func (p *listPass) simulate(ctx context.Context, of repair.History, scope replay
 	request := replay.Request{ID: of.NextID, Handler: p.run.file.Name, Scope: scope}
 	// Several partitions would all ask a provider at once, and their readings would get old while they wait to send.
 	// Rows that may change each other must not be written by several processes at once either.
-	if p.KeepsSequence() || len(p.run.file.Reads) > 0 || p.run.file.GuardedWrites().ReachesOthers {
+	if p.KeepsSequence() || len(p.run.file.Reads) > 0 || p.run.file.OwnWrites().ReachesOthers {
 		request.Partitions = 1
 	}
 	var queued replay.Replay

@@ -93,12 +93,10 @@ func (r *fileRun) resume(ctx context.Context, list rowstore.List, of histories, 
 			open, err = r.checkApply(ctx, list, apply)
 			facts.isChecked = true
 			facts.hasDoubts = len(open) > 0
-			facts.hasStoppingDoubts = session.IsStoppedBy(open)
 			return err
 		},
 		askAboutDoubts: func(ctx context.Context) error {
 			facts.hasDoubts = false
-			facts.hasStoppingDoubts = false
 			return session.AskAboutDoubts(ctx, open)
 		},
 		stopAtRestore: session.StopAtRestore,

@@ -35,7 +35,7 @@ func (p *listPass) approve(ctx context.Context, simulation replay.Replay, leftOu
 		})
 	}
 	apply, err := service.Service{Store: p.Session.Opened, App: p.Session.App}.ApproveAs(ctx,
-		replay.Approval{Simulation: simulation.ID, LeftOut: leftOut, Accepted: p.Session.Accepted})
+		replay.Approval{Simulation: simulation.ID, LeftOut: leftOut, Accepted: p.Session.Answers()})
 	if err != nil {
 		return err
 	}

@@ -80,7 +80,7 @@ func (w *applyWork) send(ctx context.Context) (err error) {
 			w.unlistedStatus = cmp.Or(w.unlistedStatus, r.session.Callees[step.Kind].StopOf(w.apply.ID))
 		}
 	}
-	w.facts.isRolledBack = r.session.IsStoppedBy(w.openNames)
+	w.facts.isRolledBack = len(w.openNames) > 0
 	w.facts.hasFault = slices.ContainsFunc(w.openNames, slips.Name.IsFault)
 	w.facts.hasUnlistedStatus = w.unlistedStatus != nil
 	return r.planner.Read(ctx)

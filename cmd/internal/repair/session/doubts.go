@@ -20,10 +20,12 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
+// checkAccepted refuses what cannot be the name of a doubt. A name that this release does not know is only reported,
+// like any other that the run does not raise.
 func (s *Session) checkAccepted() error {
 	for _, name := range s.Accepted {
 		releasesRows := name == replay.AcceptRepair || name == replay.AcceptHistory
-		if !releasesRows && !slices.Contains(slips.Acceptable(), slips.Name(name)) {
+		if !releasesRows && !slips.IsName(name) {
 			return exit.AsUsage(bilingual.Errorf("--accept %q: write one of %v", "--accept %q: escreva um de %v",
 				name, slips.Acceptable()))
 		}
@@ -31,9 +33,39 @@ func (s *Session) checkAccepted() error {
 	return nil
 }
 
+// NoteFinding adds a fault or a doubt to the report, which a person has seen or is about to see.
+func (s *Session) NoteFinding(found slips.Finding) {
+	s.Report.Doubts = append(s.Report.Doubts, found)
+	s.NoteRaised(found.Name)
+}
+
+// NoteRaised says that some names stand for something in this run.
+func (s *Session) NoteRaised(names ...slips.Name) { s.raised = append(s.raised, names...) }
+
+// Answers returns the accepted names that an approval stores. A name that nothing has raised is left out, because it
+// would cover a later doubt that nobody has seen. Only those that the sending raises can be accepted beforehand.
+func (s *Session) Answers() []string {
+	return slices.DeleteFunc(slices.Clone(s.Accepted), func(accepted string) bool {
+		name := slips.Name(accepted)
+		return !slices.Contains(s.raised, name) && !name.IsRaisedBySending()
+	})
+}
+
+// tellOfUnraised names those flags --accept that have had nothing to accept.
+func (s *Session) tellOfUnraised(given []string) {
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(given))) {
+		if slips.IsName(name) && !slices.Contains(s.raised, slips.Name(name)) {
+			s.Warn(text.Text{
+				"--accept %s was not needed: this run has raised nothing of that name",
+				"--accept %s não foi necessário: esta execução não levantou nada com esse nome",
+			}, name)
+		}
+	}
+}
+
 // ShowFinding prints a fault or a doubt, and adds it to the report.
 func (s *Session) ShowFinding(found slips.Finding) {
-	s.Report.Doubts = append(s.Report.Doubts, found)
+	s.NoteFinding(found)
 	if !found.Name.IsFault() {
 		s.Warn(sheet.AsIs, message.Of(found.Explain()))
 		return
@@ -46,17 +78,11 @@ func (s *Session) ShowFinding(found slips.Finding) {
 // OpenNames returns the names of those findings that nobody has accepted.
 func (s *Session) OpenNames(findings []slips.Finding) (names []slips.Name) {
 	for _, found := range findings {
-		isOpen := !found.IsWarning && found.Name.StopsUnder(slips.StrictAll, s.Accepted)
-		if isOpen && !slices.Contains(names, found.Name) {
+		if found.Name.Stops(s.Accepted) && !slices.Contains(names, found.Name) {
 			names = append(names, found.Name)
 		}
 	}
 	return names
-}
-
-// IsStoppedBy reports whether any of some names stops this file, even under --yes.
-func (s *Session) IsStoppedBy(names []slips.Name) bool {
-	return slices.ContainsFunc(names, func(name slips.Name) bool { return name.StopsUnder(s.Strictness, s.Accepted) })
 }
 
 // AskAboutDoubts accepts some doubts for this run if a person agrees.
@@ -76,7 +102,7 @@ func (s *Session) AskAboutDoubts(ctx context.Context, names []slips.Name) error 
 func (s *Session) StopAtFindings(names []slips.Name) error {
 	for _, name := range names {
 		switch {
-		case !name.StopsUnder(s.Strictness, s.Accepted):
+		case !name.Stops(s.Accepted):
 		case !slices.Contains(slips.Acceptable(), name):
 			s.Need(needs.Kind(name), 0, "", text.Text{
 				"The repair has stopped at %s. Mend the file, and run this command again.",
@@ -105,14 +131,7 @@ func (s *Session) settleExportColumns(ctx context.Context, export seed.Report) e
 			}
 		}
 	}
-	// Release 0.7.0 has raised the doubt about a column only for an export with new effects. Any other export gets a
-	// different doubt in its place, which stops only a file with strict = "all".
-	switch {
-	case export.New+export.Settled > 0:
-		doubt(slips.ExportColumn, export.Splitting)
-	case !slices.Contains(s.Accepted, string(slips.ExportColumn)):
-		doubt(exportOutcome, export.Splitting)
-	}
+	doubt(slips.ExportColumn, export.Splitting)
 	doubt(exportOutcome, export.Failing)
 	for _, kind := range slices.Sorted(maps.Keys(export.Logs)) {
 		if log := export.Logs[kind]; log.OtherAmounts > 0 {
@@ -179,12 +198,12 @@ func endsOfLogs(export seed.Report) map[string]time.Time {
 	return ends
 }
 
-// SettleDoubts asks about some doubts that were shown outside a plan, or stops a strict file at them.
+// SettleDoubts asks about some doubts that were shown outside a plan, or stops at them.
 func (s *Session) SettleDoubts(ctx context.Context, findings []slips.Finding) error {
 	switch open := s.OpenNames(findings); {
 	case open != nil && s.IsAsked():
 		return s.AskAboutDoubts(ctx, open)
-	case s.IsStoppedBy(open):
+	case open != nil:
 		return s.StopAtFindings(open)
 	}
 	return nil

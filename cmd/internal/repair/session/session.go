@@ -61,9 +61,9 @@ type Session struct {
 	// IsOfFile says that the repair is that of a file. No runner goes on with its interrupted apply, because runners do
 	// not have the file.
 	IsOfFile bool
-	// Strictness is that of the file.
-	Strictness slips.Strictness
 
+	// raised has the names of all faults and doubts of this run, whereas the report has those of its last round.
+	raised []slips.Name
 	// shownPlan is the simulation that this run has shown last.
 	shownPlan string
 	// NoteUnreadExport may be nil. It is called once an export shows effects that the ledger lacks. That is before any
@@ -107,7 +107,11 @@ func (s *Session) RunAndReport(ctx context.Context, run func(context.Context) er
 	}
 	s.Out = s.Sheet()
 	s.Report = Report{Outcome: "stopped", Needs: needs.List{}}
+	given := s.Accepted
 	err := run(ctx)
+	if _, isTold := errors.AsType[exit.Silent](err); err == nil || isTold {
+		s.tellOfUnraised(given)
+	}
 	if failure := s.noteStops(ctx); failure != nil {
 		return failure
 	}

@@ -87,7 +87,6 @@ func (p *Plan) PrintWork(ctx context.Context) error {
 			"Os grupos ainda não avisados têm depois um plano próprio.",
 		})
 	}
-	p.Printer.warnOfPartialAnswers()
 	p.warnOfUnreadExport()
 	p.warnOfNumbers()
 	p.warnOfStandingSteps()

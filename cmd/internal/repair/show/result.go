@@ -22,7 +22,6 @@ import (
 
 func (r *Printer) PrintResult() error {
 	out := r.Session.Out
-	r.warnOfPartialAnswers()
 	r.Session.Heading(text.Text{"Result", "Resultado"})
 	var rows [][]any
 	for _, count := range r.Report.Steps {
@@ -130,7 +129,6 @@ func (r *Printer) PrintEmpty() {
 	if unseen := r.Planner.Asker.UnseenMembers(); len(unseen) > 0 && len(r.Report.Survey.Reads.Skipped) > 0 {
 		r.Session.ShowFinding(slips.Finding{Name: slips.AnswerMember, Example: strings.Join(unseen, ", ")})
 	}
-	r.warnOfPartialAnswers()
 }
 
 // PrintComplete ends a run that has no needs.

@@ -1,13 +1,10 @@
 package show
 
 import (
-	"slices"
 	"strings"
 	"time"
 
 	"reprise.dev/reprise/batch/jq"
-	"reprise.dev/reprise/batch/slips"
-	"reprise.dev/reprise/cmd/internal/repair/reads"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/tui/text"
@@ -48,20 +45,6 @@ func (p *Plan) warnOfContracts() {
 	}
 	for _, count := range p.Tally.Steps {
 		warn(p.Printer.titleOf(count.Step), count.Step.Provider.AdviceOnContract())
-	}
-}
-
-// warnOfPartialAnswers warns of paths that have led nowhere in some answer, and of lists that went on. It stops no run,
-// because release 0.7.0 has taken such answers. It covers all reads so far, since a read before a step or for the proof
-// may be the first to meet one.
-func (r *Printer) warnOfPartialAnswers() {
-	for _, found := range []slips.Finding{
-		{Name: slips.AnswerMember, Example: strings.Join(r.Planner.Asker.CutOffMembers(), ", "), IsWarning: true},
-		{Name: reads.MorePages, Example: strings.Join(r.Planner.Asker.NextPageSigns(), ", "), IsWarning: true},
-	} {
-		if found.Example != "" && !slices.Contains(r.Session.Report.Doubts, found) {
-			r.Session.ShowFinding(found)
-		}
 	}
 }
 
@@ -106,7 +89,7 @@ func (p *Plan) PrintReadingCosts() {
 	out := p.Session.Out
 	label := text.Text{"cost", "custo"}
 	took := file.SlowAsking().Round(10 * time.Millisecond)
-	switch guarded := file.GuardedWrites(); {
+	switch guarded := file.OwnWrites(); {
 	case took > 0 && guarded.ReachesOthers:
 		out.Fact(label, text.Text{
 			"rows takes %s even for a few ids. It runs again for each row, because the statements may change other rows",
@@ -118,11 +101,11 @@ func (p *Plan) PrintReadingCosts() {
 			"rows leva %s mesmo para poucos ids, por isso a leitura de uma linha pode ter %s no primeiro passo",
 		}, took.String(), file.FreshFor().Round(10*time.Millisecond).String())
 	}
-	if file.GuardedWrites().NeedsSequence {
+	if file.OwnWrites().NeedsSequence {
 		out.Fact(label, text.Text{
 			"the rows go one at a time, because a later step may change %s in other rows",
 			"as linhas vão uma por vez, pois um passo posterior pode mudar %s em outras linhas",
-		}, strings.Join(file.GuardedWrites().Used, ", "))
+		}, strings.Join(file.OwnWrites().Used, ", "))
 	}
 	if took := p.Printer.Planner.Asker.UsualTime(); took > file.FreshFor() {
 		out.Fact(label, text.Text{
