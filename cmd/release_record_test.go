@@ -40,6 +40,9 @@ func (s *story) record(folder string, shop *story) {
 	strict.release = s.release
 	strict.seen = s.seen
 	strict.tellStrictFiles()
+	begun := newBegunStory(s.t)
+	begun.release = s.release
+	begun.tellBegunFiles()
 	s.readHelp("")
 	example, err := os.ReadFile(filepath.Join(folder, "config.example.toml"))
 	s.must(err)
@@ -57,6 +60,7 @@ func (s *story) record(folder string, shop *story) {
 	repairs.store(filepath.Join(s.dir, "repairs"))
 	files.storeFiles(filepath.Join(s.dir, "files"))
 	strict.store(filepath.Join(s.dir, "strict"))
+	begun.store(filepath.Join(s.dir, "begun"))
 	s.write("surface.txt", strings.Join(slices.Sorted(maps.Keys(s.seen)), "\n")+"\n")
 }
 

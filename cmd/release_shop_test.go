@@ -221,11 +221,12 @@ func (s *story) providerOf(folder string) (address string) {
 	return address
 }
 
-// moveMeaning replaces each setting in which two meanings differ, in every replay that has stored its former value.
+// moveMeaning replaces each setting in which two meanings differ, wherever its former value is stored.
 func (s *story) moveMeaning(then, now replay.Meaning) {
 	for _, d := range then.Differences(now) {
 		s.exec(fmt.Sprintf(`begin; set local session_replication_role = replica;
 			update reprocessamento set significado = significado || '{%[1]q: %[3]q}' where significado @> '{%[1]q: %[2]q}';
+			update reparo set significado = significado || '{%[1]q: %[3]q}' where significado @> '{%[1]q: %[2]q}';
 			commit`, d.Key, then[d.Key], now[d.Key]))
 	}
 }

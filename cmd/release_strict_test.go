@@ -226,7 +226,13 @@ func TestRelease_StrictFiles(t *testing.T) {
 
 		s.expect(exitPartial, redoneFile+" --redo --yes", keyOfSecondRefund(12))
 		s.expect(exitDone, "review decide "+keyOfSecondRefund(12)+" confirm --receipt re_seen --note seen --force")
-		s.expect(exitDone, redoneFile+" --redo --yes", "The repair is complete")
+		rest := redoneFile + " --redo --yes"
+		// An uncertain row holds up no other. Where the release's canary has gone on to order 13, order 12 is late.
+		if s.provider.Delivered(keyOfSecondRefund(13)) > 0 {
+			s.expect(exitPartial, rest, "doubt:late-row")
+			rest += " --accept doubt:late-row"
+		}
+		s.expect(exitDone, rest, "The repair is complete")
 		owed[keyOfSecondRefund(13)] = 1
 		owed[keyOfSecondRefund(14)] = 1
 		s.wantRequests(owed)
