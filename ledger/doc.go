@@ -50,8 +50,9 @@
 // The form of keys, the three states, and the stored values of states, results, policies and reasons do not change,
 // because databases and other programs hold them. Providers and later versions may add reasons.
 //
-// A program written against a release keeps working with every later one, and what a release stored opens whole in
-// every later one, after "reprise migrate". Names are added, never removed or renamed.
+// A program that follows the last release's user docs keeps working. It is broken only where users gain, and the
+// changelog then has the upgrade step. A name that those docs do not show may change in any release. What a release
+// stored opens whole in every later one, after "reprise migrate", and stored event ids and effect keys never change.
 //
 // # Limits
 //
