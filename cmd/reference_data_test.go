@@ -4,11 +4,12 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"reprise.dev/reprise/cmd/internal/breaks"
 )
 
 func textOfFile(t *testing.T, name string) string {
@@ -65,8 +66,8 @@ func (s *jsonShape) rows(command, path string, known map[string]string) string {
 // TestGenerated_JSON: the page has each command, with the fields that TestRelease_Surface finds in today's output.
 func TestGenerated_JSON(t *testing.T) {
 	t.Parallel()
-	lists, _ := filepath.Glob("testdata/releases/*/surface.txt")
-	lists = append(lists, unreleased)
+	released := slices.DeleteFunc(strings.Split(textOfFile(t, releasedSurface), "\n"), breaks.IsIntended)
+	lists := []string{strings.Join(released, "\n"), textOfFile(t, unreleased)}
 	root, all := newRoot(), &jsonShape{members: map[string]*jsonShape{}}
 	var (
 		field   = regexp.MustCompile(`(?m)^json (.*): \$(\S*) ?(\w*)$`)
@@ -75,7 +76,7 @@ func TestGenerated_JSON(t *testing.T) {
 		rename  = strings.NewReplacer("notificar-vendedor", "KIND", ".charge", ".KIND", "pedido.pago", "TYPE", "told-otherwise", "mismatched")
 	)
 	for _, list := range lists {
-		for _, m := range field.FindAllStringSubmatch(rename.Replace(textOfFile(t, list)), -1) {
+		for _, m := range field.FindAllStringSubmatch(rename.Replace(list), -1) {
 			c, _, err := root.Find(strings.Fields(m[1]))
 			if err != nil {
 				t.Fatal(err)

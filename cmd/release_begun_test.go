@@ -92,14 +92,14 @@ statement = "update accounts set balance = balance + round(@cents * @rate), book
 // begunFiles are the repair files by their names.
 var begunFiles = map[string]string{
 	"retried": begunRows + begunRefund + begunRetries + begunMail + begunMark,
-	"charged":  begunStatements,
+	"charged": begunStatements,
 	"pushed":  begunRows + begunPush + begunMark,
 	"synced":  begunRows + begunPush + begunRetries + begunMark,
 }
 
 const (
 	retriedFile = "repair retried.toml --nothing-sent"
-	chargedFile  = "repair charged.toml --nothing-sent"
+	chargedFile = "repair charged.toml --nothing-sent"
 	pushedFile  = "repair pushed.toml --nothing-sent"
 	syncedFile  = "repair synced.toml --nothing-sent"
 )

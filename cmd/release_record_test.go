@@ -61,6 +61,8 @@ func (s *story) record(folder string, shop *story) {
 	files.storeFiles(filepath.Join(s.dir, "files"))
 	strict.store(filepath.Join(s.dir, "strict"))
 	begun.store(filepath.Join(s.dir, "begun"))
+	s.dir = filepath.Join(folder, "lastrelease")
+	s.must(os.MkdirAll(s.dir, 0o750))
 	s.write("surface.txt", strings.Join(slices.Sorted(maps.Keys(s.seen)), "\n")+"\n")
 }
 

@@ -19,6 +19,7 @@ import (
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/cmd/internal/breaks"
 )
 
 // surface is what scripts can rely on, a line for each name.
@@ -138,16 +139,17 @@ func eachReleaseWith(t *testing.T, subfolder string, test func(t *testing.T, fol
 	}
 }
 
-// unreleased lists the fields of JSON that no release has, for the manual.
-const unreleased = "testdata/unreleased.txt"
+const (
+	// releasedSurface is the surface of the last release.
+	releasedSurface = "testdata/lastrelease/surface.txt"
+	// unreleased lists the fields of JSON that the last release lacks, for the manual.
+	unreleased = "testdata/unreleased.txt"
+)
 
 func (s surface) checkUnreleased(t *testing.T) {
 	if *renewPages {
-		lists, _ := filepath.Glob("testdata/releases/*/surface.txt")
-		var released, added string
-		for _, list := range lists {
-			released += textOfFile(t, list)
-		}
+		released := textOfFile(t, releasedSurface)
+		var added string
 		for _, line := range slices.Sorted(maps.Keys(s)) {
 			if strings.HasPrefix(line, "json ") && !strings.Contains(released, line+"\n") && !strings.Contains(released, line+" ") {
 				added += line + "\n"
@@ -169,7 +171,7 @@ func (s surface) checkUnreleased(t *testing.T) {
 }
 
 // TestRelease_Surface: today's program has each command, flag, configuration key, JSON field, CSV column, exit code and
-// metric that a release had. It may have more.
+// metric that the last release had, unless package breaks knows that it is meant to be gone. It may have more.
 func TestRelease_Surface(t *testing.T) {
 	t.Parallel()
 	s, shop := newStory(t), newShop(t)
@@ -198,25 +200,17 @@ func TestRelease_Surface(t *testing.T) {
 	for _, name := range describedMetrics() {
 		s.seen.add("metric %s", name)
 	}
-	eachRelease(t, func(t *testing.T, folder string) {
-		list, err := os.ReadFile(filepath.Join(folder, "surface.txt"))
-		if err != nil {
-			t.Fatal(err)
+	var gone []string
+	for line := range strings.SplitSeq(strings.TrimSpace(textOfFile(t, releasedSurface)), "\n") {
+		if setting, isSetting := strings.CutPrefix(line, "config "); isSetting {
+			_, err := config.Parse(strings.Replace(setting, ": ", "\n", 1))
+			s.seen[line] = err == nil
 		}
-		for line := range strings.SplitSeq(strings.TrimSpace(string(list)), "\n") {
-			if filepath.Base(folder) == firstRelease { // the next one gave these columns other names
-				line = strings.Replace(line, "--export csv:", "--export csv-legacy:", 1)
-			}
-			if line == "exit run --once --json: 0" { // a corrected result: that pass runs beside effects that need a person
-				line = "exit run --once --json: 3"
-			}
-			if setting, ok := strings.CutPrefix(line, "config "); ok {
-				if _, err := config.Parse(strings.Replace(setting, ": ", "\n", 1)); err != nil {
-					t.Errorf("refused: %s: %v", line, err)
-				}
-			} else if !s.seen[line] {
-				t.Errorf("gone: %s", line)
-			}
+		if !s.seen[line] {
+			gone = append(gone, line)
 		}
-	})
+	}
+	for _, complaint := range breaks.JudgeSurface(gone) {
+		t.Error(complaint)
+	}
 }

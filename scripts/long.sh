@@ -59,11 +59,6 @@ incidents() {
     -incidents "$1" -incidents.from "$(new_seed)" -incidents.warm
 }
 
-breaks() {
-  repeatable go test -count=1 -timeout 5h ./cmd/internal/breaks -run '^TestRelease_Breaks$' \
-    -breaks "$1" -breaks.from "$(new_seed)"
-}
-
 outage_lists() {
   repeatable go test -count=1 -timeout 1h ./batch/match -run Drawn -exports "$1" -exports.from "$(new_seed)"
 }
@@ -117,9 +112,8 @@ long_steps() {
   ! $runs_everything || step "every test, with all its volume and cases" repeatable all_tests
   step "histories on new seeds" drawn histories 10 100 5000
   step "months on new seeds" drawn months 11 10 200
-  step "incidents on new seeds" drawn incidents 17 9 1000
+  step "incidents on new seeds" drawn incidents 21 9 1000
   step "property tests on new seeds" drawn property_tests 7 500 2000
-  step "files under each release on new seeds" drawn breaks 4 10 300
   step "lists of an outage on new seeds" drawn outage_lists 1 100 1000
   step "exports of refunds on new seeds" drawn refund_exports 4 50 1000
   step "sessions on new seeds" drawn sessions 2 40 300

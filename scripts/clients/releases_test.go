@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
@@ -19,6 +20,9 @@ import (
 
 const releases = "../../cmd/testdata/releases"
 
+// beforeClients are the releases whose schemas are older than the oldest one that the clients support.
+var beforeClients = []string{"80a15a5", "a9b1d1b"}
+
 // TestP1_Conformance_Releases: a consumer may be deployed before a migration, or after it.
 func TestP1_Conformance_Releases(t *testing.T) {
 	t.Parallel()
@@ -26,8 +30,11 @@ func TestP1_Conformance_Releases(t *testing.T) {
 	if len(withClients) == 0 {
 		t.Fatal("no release has clients")
 	}
-	for _, node := range withClients {
-		folder := filepath.Dir(node)
+	for _, dump := range must(filepath.Glob(releases + "/*/database.sql.gz")) {
+		folder := filepath.Dir(dump)
+		if slices.Contains(beforeClients, filepath.Base(folder)) {
+			continue
+		}
 		t.Run("today's clients on the schema of "+filepath.Base(folder), func(t *testing.T) {
 			t.Parallel()
 			b := batchtest.New(t)
@@ -38,6 +45,9 @@ func TestP1_Conformance_Releases(t *testing.T) {
 			target := b.Pool.Config().ConnString()
 			conform(t, b, func(t *testing.T, way string) consumer { return start(t, way, target) })
 		})
+	}
+	for _, node := range withClients {
+		folder := filepath.Dir(node)
 		t.Run("the clients of "+filepath.Base(folder)+" on today's schema", func(t *testing.T) {
 			t.Parallel()
 			b, home := batchtest.New(t), installed(t, folder)

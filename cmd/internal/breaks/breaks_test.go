@@ -1,154 +1,142 @@
 package breaks
 
 import (
+	"encoding/json"
 	"flag"
-	"fmt"
-	"regexp"
+	"maps"
+	"os"
+	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
+	"sync"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"reprise.dev/reprise/schema/pgtest"
 )
 
-var (
-	seedCount = flag.Int("breaks", 0, "draw this `number` of files, and play every upgrade; 0: a sample")
-	firstSeed = flag.Int("breaks.from", 0, "the first `seed`")
-)
+var recordFrom = flag.String("record", "", "for scripts/fixtures: a `folder` with a release's files and its program")
 
-// TestRelease_Breaks requires that right files end under today's program as they do under each release.
-func TestRelease_Breaks(t *testing.T) {
+const recordedExamples = "../../testdata/lastrelease/examples"
+
+// example is a repair file of the release's docs, with what the release has made of it.
+type example struct {
+	// Files has fix.toml and what it needs beside it, by lines. PROVIDER stands for the provider's address.
+	Files   map[string][]string
+	Results results
+}
+
+func (e example) repairFile() string { return strings.Join(e.Files[repairFileName], "\n") }
+
+// TestRelease_Examples requires that each repair file of the last release's docs ends as it did under that release.
+func TestRelease_Examples(t *testing.T) {
 	t.Parallel()
-	releases := buildReleases(t)
-	if len(releases) == 0 {
+	if *recordFrom != "" {
+		recordExamples(t, *recordFrom)
 		return
 	}
-	today := buildToday(t)
-	isSample := *seedCount == 0
-	count := *seedCount
-	if isSample {
-		count = len(shapes)
+	paths, err := filepath.Glob(filepath.Join(recordedExamples, "*.json"))
+	if err != nil || len(paths) == 0 {
+		t.Fatalf("no examples are recorded: %v", err)
 	}
-	for seed := *firstSeed; seed < *firstSeed+count; seed++ {
-		c := comparison{job: drawJob(seed), today: today}
-		c.again = fmt.Sprintf("go test ./cmd/internal/breaks -v -run Breaks/drawn -breaks 1 -breaks.from %d", seed)
-		c.moments = c.job.upgrades()
-		if isSample {
-			c.moments = slices.DeleteFunc(c.moments, func(one upgrade) bool { return one != shapeOf(seed).inSample })
+	program := buildToday(t)
+	var (
+		lock   sync.Mutex
+		found  []string
+		played int
+	)
+	t.Cleanup(func() {
+		// A run of some examples cannot tell which lines of the table are needless.
+		if played < len(paths) {
+			return
 		}
-		t.Run(fmt.Sprintf("drawn %d %s", seed, c.job.shape), func(t *testing.T) { c.run(t, releases) })
-	}
-	for _, release := range releases {
-		for i, example := range manualJobs(t, release) {
-			c := comparison{job: example, today: today, moments: example.upgrades(), mustSucceed: true}
-			c.again = "go test ./cmd/internal/breaks -v -run Breaks/manual -breaks 1"
-			if isSample && i > 0 {
-				c.moments = nil
-			}
-			t.Run(fmt.Sprintf("manual %s %s", release, example.shape), func(t *testing.T) { c.run(t, []program{release}) })
+		for _, complaint := range intended.judge(found, true) {
+			t.Error(complaint)
 		}
-	}
-}
-
-// comparison is all plays of one job.
-type comparison struct {
-	job     job
-	today   program
-	moments []upgrade
-	// mustSucceed is for a job in which nothing fails, so that two plays cannot agree by both doing nothing.
-	mustSucceed bool
-	// again is the command that repeats the comparison.
-	again string
-}
-
-func (c comparison) run(t *testing.T, releases []program) {
-	t.Parallel()
-	todays := playAlone(t, c.job, c.today)
-	for _, release := range releases {
-		if !release.has(c.job.since) {
-			continue
-		}
-		t.Run(release.String(), func(t *testing.T) {
-			released := playAlone(t, c.job, release)
-			c.requireWork(t, released)
-			meant := exceptionFor(release, c.job)
-			t.Run("new repair", func(t *testing.T) {
-				if c.judge(t, released, todays, meant.aspects) == 0 && meant.words != "" {
-					t.Errorf("today's program ends as %s does, although the table has the exception %q", release, meant.words)
-				}
-			})
-			if release.version == lastUntyped && c.job.typedParameter != "" {
-				t.Run("advised cast", func(t *testing.T) {
-					c.judge(t, released, playAlone(t, withAdvisedCast(t, c.job, todays.plan), c.today), nil)
-				})
-			}
-			if meant.sparesBegun {
-				meant.aspects = nil
-			}
-			for _, moment := range c.moments {
-				t.Run(moment.String(), func(t *testing.T) {
-					c.judge(t, released, playUpgraded(t, c.job, release, c.today, moment), meant.aspects)
-				})
-			}
+	})
+	for _, path := range paths {
+		name := strings.TrimSuffix(filepath.Base(path), ".json")
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var released example
+			must(t, json.Unmarshal([]byte(readFile(t, path)), &released))
+			differing := compareExample(t, program, name, released)
+			lock.Lock()
+			defer lock.Unlock()
+			found = append(found, differing...)
+			played++
 		})
 	}
-	if t.Failed() {
-		t.Logf("%s\n-- again\n%s", c.job, c.again)
-	}
 }
 
-// lastUntyped is the last release that passed each parameter as a quoted literal.
-const lastUntyped version = "0.6.0"
-
-// advisedCast leaves out the example of a changed value, which may follow in parentheses.
-var advisedCast = regexp.MustCompile(`(?m)doubt:converted-value: .*\. For [^:]+: (.*?@.*?)(?: \(@.* → .*\))?$`)
-
-// withAdvisedCast edits the file as the plan's warning says.
-func withAdvisedCast(t *testing.T, j job, plan string) job {
+// compareExample returns the names of the results that differ, and fails for those that are not meant to. It goes by
+// the release's results, because today's program may add columns to the export.
+func compareExample(t *testing.T, program, name string, released example) (differing []string) {
 	t.Helper()
-	advice := advisedCast.FindStringSubmatch(plan)
-	if advice == nil {
-		t.Fatalf("the plan names no cast for %s:\n%s", j.typedParameter, plan)
-	}
-	t.Logf("the plan advises %s", advice[1])
-	j.file = strings.ReplaceAll(j.file, j.typedParameter, advice[1])
-	return j
-}
-
-// requireWork fails for a job that a release cannot even plan, since two refusals would be equal too.
-func (c comparison) requireWork(t *testing.T, released outcome) {
-	t.Helper()
-	done := strconv.Itoa(exitDone)
-	ofRun := released.exitOf(runAct)
-	hasRun := ofRun == done || (!c.mustSucceed && ofRun == strconv.Itoa(exitPartial))
-	if released.exitOf(planAct) != done || !hasRun || len(released.seen[subject{ofExport, `"id"`}]) == 0 {
-		t.Fatalf("the release does not do the job:\n%s", released.transcript)
-	}
-}
-
-// judge reports each difference that is not excused, and counts all. A table often differs after each later act too, so
-// it spells out only the first difference of each aspect.
-func (c comparison) judge(t *testing.T, released, got outcome, excused []aspect) (differences int) {
-	t.Helper()
-	var (
-		names, diffs []string
-		spelledOut   []aspect
-	)
-	found := got.differencesFrom(released)
-	for _, one := range found {
-		if slices.Contains(excused, one.aspect) {
+	today := play(t, program, released)
+	for _, subject := range slices.Sorted(maps.Keys(released.Results)) {
+		diff := cmp.Diff(released.Results[subject], today.results[subject])
+		if diff == "" {
 			continue
 		}
-		names = append(names, one.subject.String())
-		if !slices.Contains(spelledOut, one.aspect) {
-			spelledOut = append(spelledOut, one.aspect)
-			diffs = append(diffs, fmt.Sprintf("%s (-release +today):\n%s", one.subject, one.diff))
+		fullName := examplePrefix + name + ": " + subject
+		differing = append(differing, fullName)
+		if !intended.excuses(fullName) {
+			t.Errorf("%s (-release +today):\n%s", fullName, diff)
 		}
 	}
-	if len(names) > 0 {
-		t.Errorf("a break in: %s\n%s", strings.Join(names, "; "), strings.Join(diffs, ""))
+	if t.Failed() {
+		t.Logf("%s\n%s", released.repairFile(), today.transcript)
 	}
-	if len(names) > 0 || *seedCount == 1 {
-		t.Logf("-- the release alone\n%s-- with today's program\n%s", released.transcript, got.transcript)
+	return differing
+}
+
+// recordExamples has a release play the examples of its own docs, and writes them into its folder.
+func recordExamples(t *testing.T, folder string) {
+	t.Helper()
+	target := filepath.Join(folder, "lastrelease", "examples")
+	must(t, os.MkdirAll(target, 0o750))
+	for name, found := range examplesOfDocs(t, folder) {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			played := play(t, filepath.Join(folder, "reprise"), found)
+			found.Results = played.results
+			// Two refusals would be equal too.
+			work := len(found.Results["requests after "+runAct.name]) + len(found.Results["tables after "+runAct.name])
+			if work == 0 || len(found.Results[`export's column "id"`]) == 0 {
+				t.Fatalf("the release does not do the job:\n%s", played.transcript)
+			}
+			var text strings.Builder
+			encoder := json.NewEncoder(&text)
+			encoder.SetEscapeHTML(false)
+			encoder.SetIndent("", " ")
+			must(t, encoder.Encode(found))
+			must(t, os.WriteFile(filepath.Join(target, name+".json"), []byte(text.String()), 0o600))
+		})
 	}
-	return len(found)
+}
+
+func buildToday(t *testing.T) (path string) {
+	t.Helper()
+	path = filepath.Join(t.TempDir(), "reprise")
+	build := pgtest.Command(t, "go", "build", "-buildvcs=false", "-ldflags=-w", "-o", path, "../../reprise")
+	if output, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("build the program: %v\n%s", err, output)
+	}
+	return path
+}
+
+func readFile(t *testing.T, path string) string {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	must(t, err)
+	return string(text)
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }

@@ -2,18 +2,17 @@ package breaks
 
 import (
 	"fmt"
-	"path"
+	"path/filepath"
 	"regexp"
 	"strings"
-	"sync"
 	"testing"
-	"time"
 )
 
-// manualTablesSQL has the tables and columns that the manuals' examples read. Order 7 has another coupon and no
-// address, so that the queries leave something out.
+// manualTablesSQL has the tables and columns that the manual's examples read. Order 7 has another coupon and no
+// address, so that the queries leave something out. The recorded results depend on these rows.
 const manualTablesSQL = `
-	create table customers as select id, 'customer' || id || '@example.com' as email from generate_series(1, 4) id;
+	create table customers as
+	select id, 'customer' || id || '@example.com' as email, 1000 as balance from generate_series(1, 4) id;
 	create table sites as select id, 'token_' || id as token from generate_series(0, 1) id;
 	create table listed as select ' ch_' || id as charge from generate_series(1, 5) id;
 	create table orders (id int primary key, customer int, site int, charge text, discount int, email text, name text,
@@ -46,62 +45,50 @@ var (
 	otherTarget = regexp.MustCompile(`(?m)://|^(smtp|command|proxy)\b`)
 )
 
-// manualJobs returns a job for each repair file in the README and the manual of a release.
-func manualJobs(t *testing.T, release program) (jobs []job) {
+// examplesOfDocs returns each repair file in the README and the manual of a release, by page and number.
+func examplesOfDocs(t *testing.T, folder string) map[string]example {
 	t.Helper()
-	pages := runTool(t, repositoryRoot, "git", "ls-tree", "-r", "--name-only", release.revision, "README.md", "cmd/manual")
-	for page := range strings.FieldsSeq(pages) {
-		if path.Ext(page) != ".md" {
-			continue
-		}
+	pages, err := filepath.Glob(filepath.Join(folder, "cmd", "manual", "*.md"))
+	must(t, err)
+	examples := map[string]example{}
+	for _, page := range append(pages, filepath.Join(folder, "README.md")) {
 		var lastProgram string
-		examples := 0
-		text := runTool(t, repositoryRoot, "git", "show", release.revision+":"+page)
-		for _, block := range codeBlock.FindAllStringSubmatch(text, -1) {
+		number := 0
+		for _, block := range codeBlock.FindAllStringSubmatch(readFile(t, page), -1) {
 			language := block[1]
 			code := block[2]
 			switch {
 			case language == "jq":
 				lastProgram = code
 			case language == "toml" && repairTable.MatchString(code):
-				examples++
-				jobs = append(jobs, exampleJob(t, fmt.Sprintf("%s example %d", path.Base(page), examples), code, lastProgram))
+				number++
+				name := fmt.Sprintf("%s-%d", strings.ToLower(strings.TrimSuffix(filepath.Base(page), ".md")), number)
+				examples[name] = completeExample(t, code, lastProgram)
 			}
 		}
 	}
-	if len(jobs) == 0 {
-		t.Fatalf("the manual of %s has no repair file", release)
+	if len(examples) == 0 {
+		t.Fatalf("the docs in %s have no repair file", folder)
 	}
-	return jobs
+	return examples
 }
 
-// exampleJob takes the program in jq that precedes the example, for its request_file.
-func exampleJob(t *testing.T, name, example, lastProgram string) job {
+// completeExample takes the program in jq that precedes the example, for its request_file.
+func completeExample(t *testing.T, code, lastProgram string) example {
 	t.Helper()
-	j := job{shape: name, tablesSQL: manualTablesSQL, file: webHost.ReplaceAllString(example, "PROVIDER")}
+	file := webHost.ReplaceAllString(code, "PROVIDER")
 	switch {
-	case otherTarget.MatchString(j.file):
-		t.Fatalf("%s has a target that the test cannot turn to its own provider:\n%s", name, example)
-	case repairQuery.MatchString(j.file):
-	case strings.HasPrefix(j.file, "[[read]]"):
-		j.file = fragmentRows + j.file + fragmentRefund
+	case otherTarget.MatchString(file):
+		t.Fatalf("an example has a target that the test cannot turn to its own provider:\n%s", code)
+	case repairQuery.MatchString(file):
+	case strings.HasPrefix(file, "[[read]]"):
+		file = fragmentRows + file + fragmentRefund
 	default:
-		j.file = fragmentRows + fragmentRefund + j.file
+		file = fragmentRows + fragmentRefund + file
 	}
-	if file := requestFile.FindStringSubmatch(j.file); file != nil {
-		j.otherFiles = map[string]string{file[1]: lastProgram}
+	files := map[string][]string{repairFileName: strings.Split(file, "\n")}
+	if named := requestFile.FindStringSubmatch(file); named != nil {
+		files[named[1]] = strings.Split(lastProgram, "\n")
 	}
-	if strings.Contains(j.file, "current_date") {
-		j.tablesSQL += fmt.Sprintf(`;
-			do $$ begin execute format('alter database %%I set timezone = %%L', current_database(), '%s'); end $$`,
-			zoneOfNoon())
-	}
-	j.acts = actsAround()
-	if strings.Contains(j.file, "undo") {
-		j.acts = actsAround(undoActs...)
-	}
-	return j
+	return example{Files: files}
 }
-
-// zoneOfNoon keeps midnight away from the plays, so that they all have one date.
-var zoneOfNoon = sync.OnceValue(func() string { return fmt.Sprintf("Etc/GMT%+d", time.Now().UTC().Hour()-12) })

@@ -8,9 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
-	"sync"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -25,57 +23,68 @@ url = "PROVIDER/email"
 `
 
 const (
-	// requestsBeforeUpgrade is the canary and two more.
-	requestsBeforeUpgrade = 5
-	// firstWithList is the first release that has "repair --list".
-	firstWithList version = "0.7.0"
+	repairFileName = "fix.toml"
+	repairLine     = "repair " + repairFileName + " --nothing-sent"
 )
 
-// The exit codes of the program.
-const (
-	exitDone    = 0
-	exitPartial = 3
+// act is one command of a play.
+type act struct{ name, line string }
+
+var (
+	planAct     = act{"plan", repairLine}
+	runAct      = act{"run", repairLine + " --yes"}
+	planUndoAct = act{"plan of undo", repairLine + " --undo"}
+	undoAct     = act{"undo", repairLine + " --undo --yes"}
+	listAct     = act{"list", "repair --list --json"}
+	statusAct   = act{"status", "status"}
+	exportAct   = act{"export", "repair " + repairFileName + " --export csv"}
+	// cronAct is the same command on the next night.
+	cronAct = act{"cron", runAct.line}
 )
 
 // site is what a team has for one play: a database, a provider and a folder.
 type site struct {
-	t           *testing.T
-	database    *pgx.Conn
-	provider    *provider
-	folder      string
-	environment []string
+	t            *testing.T
+	database     *pgx.Conn
+	provider     *provider
+	folder       string
+	environment  []string
+	tablesBefore []string
 
-	outcome outcome
-	// lastRepairCode is the exit code of the last command that was to bring the repair to its end.
-	lastRepairCode int
+	results results
+	// transcript has the texts for people, which may change from release to release.
+	transcript string
 }
 
 var secretName = regexp.MustCompile(`"env:(\w+)"`)
 
-func newSite(t *testing.T, j job) *site {
+func newSite(t *testing.T, played example) *site {
 	t.Helper()
 	url := pgtest.NewEmptyURL(t)
 	database, err := pgx.Connect(t.Context(), url)
 	must(t, err)
 	t.Cleanup(func() { _ = database.Close(context.Background()) })
-	s := &site{
-		t: t, database: database, provider: newProvider(t, j.conduct), folder: t.TempDir(), outcome: newOutcome(),
-	}
+	s := &site{t: t, database: database, provider: newProvider(t), folder: t.TempDir(), results: results{}}
 	s.environment = []string{
 		"REPRISE_DATABASE_URL=" + url, "REPRISE_CONFIG=" + filepath.Join(s.folder, "main.toml"), "TZ=UTC",
 		"GOGC=800", "GOMAXPROCS=1", // These only save time.
 	}
-	for _, secret := range secretName.FindAllStringSubmatch(j.file, -1) {
+	for _, secret := range secretName.FindAllStringSubmatch(played.repairFile(), -1) {
 		s.environment = append(s.environment, secret[1]+"=made_up")
 	}
 	s.write("main.toml", mainConfig)
-	s.write("fix.toml", j.file)
-	for name, text := range j.otherFiles {
-		s.write(name, text)
+	for name, lines := range played.Files {
+		s.write(name, strings.Join(lines, "\n"))
+	}
+	zone := "UTC"
+	if strings.Contains(played.repairFile(), "current_date") {
+		// It is noon in this zone, so the date stays the same during the play.
+		zone = fmt.Sprintf("Etc/GMT%+d", began.Hour()-12)
 	}
 	s.exec(`set time zone 'UTC'`)
-	s.exec(`do $$ begin execute format('alter database %I set timezone = ''UTC''', current_database()); end $$`)
-	s.exec(j.tablesSQL)
+	s.exec(fmt.Sprintf(`alter database %s set timezone = '%s'`, database.Config().Database, zone))
+	s.exec(manualTablesSQL)
+	s.tablesBefore = s.readTables()
 	return s
 }
 
@@ -91,91 +100,32 @@ func (s *site) exec(sql string) {
 	must(s.t, err)
 }
 
-// playAlone has one program do the whole job.
-func playAlone(t *testing.T, j job, p program) outcome {
+// play has a program do an example's repair on a fresh database, and returns the site with its results.
+func play(t *testing.T, program string, played example) *site {
 	t.Helper()
-	s := newSite(t, j)
-	for _, next := range j.acts {
-		s.perform(p, next)
+	s := newSite(t, played)
+	acts := []act{planAct, runAct}
+	if strings.Contains(played.repairFile(), "undo") {
+		acts = append(acts, planUndoAct, undoAct)
 	}
-	return s.outcome
+	for _, next := range append(acts, listAct, statusAct, exportAct, cronAct) {
+		code, stdout := s.run(program, next.line)
+		s.observe(next, code, stdout)
+	}
+	return s
 }
 
-// playUpgraded has a release begin the job, and today's program end it.
-func playUpgraded(t *testing.T, j job, release, today program, moment upgrade) outcome {
-	t.Helper()
-	s := newSite(t, j)
-	installed := release
-	for _, next := range j.acts {
-		if next.name == moment.before {
-			if moment.isHalfSent {
-				s.interrupt(release, next)
-			}
-			installed = today
-			if code, _ := s.run(today, "migrate", nil); code != exitDone {
-				t.Fatalf("the upgrade has failed:\n%s", s.outcome.transcript)
-			}
-		}
-		s.perform(installed, next)
-	}
-	return s.outcome
-}
-
-func (s *site) perform(p program, a act) {
-	s.t.Helper()
-	if a.beforeSQL != "" {
-		s.exec(a.beforeSQL)
-	}
-	if a.endsFailures {
-		s.provider.endFailures()
-	}
-	if a == listAct && !p.has(firstWithList) {
-		// Such a release tells by the exit code alone whether a repair is complete.
-		s.outcome.noteCompleteness(s.lastRepairCode == exitDone)
-		return
-	}
-	code, stdout := s.run(p, a.line, nil)
-	if strings.HasSuffix(a.line, "--yes") {
-		s.lastRepairCode = code
-	}
-	s.observe(a, code, stdout)
-}
-
-// interrupt presses Ctrl-C once the provider has become busy. It stays busy until the process has ended, so the same
-// number of requests has arrived however late the signal does.
-func (s *site) interrupt(p program, a act) {
-	s.t.Helper()
-	busy := make(chan struct{})
-	s.provider.limit(requestsBeforeUpgrade, sync.OnceFunc(func() { close(busy) }))
-	s.run(p, a.line, busy)
-	s.provider.limit(0, nil)
-}
-
-// run interrupts the command when the channel is closed.
-func (s *site) run(p program, line string, interruption <-chan struct{}) (code int, stdout string) {
+func (s *site) run(program, line string) (code int, stdout string) {
 	s.t.Helper()
 	var out, errout bytes.Buffer
-	line = strings.ReplaceAll(line, "NOW", time.Now().UTC().Format(time.RFC3339Nano))
-	command := pgtest.Command(s.t, p.path, strings.Fields(line)...)
+	command := pgtest.Command(s.t, program, strings.Fields(line)...)
 	command.Dir = s.folder
 	command.Env = s.environment
 	command.Stdout = &out
 	command.Stderr = &errout
-	began := time.Now()
 	must(s.t, command.Start())
-	ended := make(chan struct{})
-	go func() {
-		defer close(ended)
-		_ = command.Wait() // ProcessState has the exit code.
-	}()
-	select {
-	case <-interruption:
-		_ = command.Process.Signal(os.Interrupt) // It may have ended by itself.
-		<-ended
-	case <-ended:
-	}
+	_ = command.Wait() // ProcessState has the exit code.
 	code = command.ProcessState.ExitCode()
-	s.outcome.transcript += fmt.Sprintf("%s$ reprise %s\n%s%s[exit %d after %.1f s]\n", p, line, &out, &errout, code,
-		time.Since(began).Seconds())
+	s.transcript += fmt.Sprintf("$ reprise %s\n%s%s[exit %d]\n", line, &out, &errout, code)
 	return code, out.String()
 }
