@@ -154,8 +154,7 @@ func TestP30_RepairsRequest_MayRepeatAnApply(t *testing.T) {
 func TestP30_RepairsRequest_IsDoubtedOnResuming(t *testing.T) {
 	m := newTeamWithLostMails(t)
 	path := filepath.Join(filepath.Dir(m.config), "lost.toml")
-	m.must(os.WriteFile(path, []byte(`strict = true
-		rows = "select 2 as id, 'P-2@example.com' as email"
+	m.must(os.WriteFile(path, []byte(`		rows = "select 2 as id, 'P-2@example.com' as email"
 		[[step]]
 		name = "mail"
 		`+regexp.MustCompile(`url = .*`).FindString(textOfFile(t, m.config))), 0o600))

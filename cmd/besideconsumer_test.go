@@ -16,8 +16,7 @@ import (
 func TestP30_RepairsRequest_MayRepeatALateConsumer(t *testing.T) {
 	m := newTeamWithLostMails(t)
 	path := filepath.Join(filepath.Dir(m.config), "lost.toml")
-	m.must(os.WriteFile(path, []byte(`strict = true
-		rows = "select n as id, 'P-' || n || '@example.com' as email from generate_series(1, 3) n"
+	m.must(os.WriteFile(path, []byte(`		rows = "select n as id, 'P-' || n || '@example.com' as email from generate_series(1, 3) n"
 		[[step]]
 		name = "mail"
 		provider = "p"`), 0o600))

@@ -26,7 +26,6 @@ func TestP1_Recover_RepairFileDoubtsForgottenRuns(t *testing.T) {
 	s := newCouponShop(t)
 	s.recoverFromNow()
 	s.wantForgottenRuns(true, s.args()...)
-	s.edit("rows =", "strict = true\nrows =")
 	s.repairs(exitDone, "")
 	s.repairs(exitPartial, "doubt:forgotten-run", "--yes")
 	s.wantSent("", "")

@@ -155,3 +155,42 @@ func TestP34_RepairFile_PlainYesAgreesToNoRedo(t *testing.T) {
 	s.wantSent(allRefunds, allMails)
 	s.wantExported("account", "done done done done done done done redone called-right")
 }
+
+func TestP35_RepairFile_ASecondYesInheritsNoAcceptance(t *testing.T) {
+	s := newCouponShop(t, `\(.content.id):\(.content.cents)`, `\(.content.email)`)
+	author, colleague := s.twoPeople()
+	accepts := []string{"--yes", "--accept", "doubt:equal-requests"}
+	author.repairs(exitPartial, "second-person", accepts...)
+	colleague.repairs(exitPartial, "doubt:equal-requests", "--yes")
+	author.repairs(exitPartial, "second-person", "--yes")
+	s.wantSent("", "")
+	colleague.repairs(exitPartial, "runner", accepts...)
+	author.repairs(exitDone, "", "--yes")
+	s.wantGot("/refund", "k1 k1 k2 k2 k3 k3 k4 k4")
+}
+
+func TestP35_RepairFile_OnePersonLiftsNoFault(t *testing.T) {
+	s := newCouponShop(t)
+	s.bookWith("id", "update orders set cents = cents + 1 where id >= @id")
+	author, colleague := s.twoPeople()
+	accepts := []string{"--yes", "--accept", "fault:shared-rows", "--accept", "doubt:many-rows"}
+	colleague.repairs(exitPartial, "second-person", "--yes")
+	author.repairs(exitPartial, "fault:shared-rows", "--yes")
+	author.repairs(exitPartial, "second-person", accepts...)
+	s.wantCents("360")
+	colleague.repairs(exitPartial, "runner", accepts...)
+	author.repairs(exitDone, "", accepts...)
+	s.wantCents("396")
+}
+
+func TestP25_RepairFile_ALeftOutStepStaysOutUnderANewName(t *testing.T) {
+	s := newCouponShop(t)
+	s.repairs(exitDone, "")
+	s.withFile().want(exitDone, "replay", "approve", "coupon.rows-1", "--without-kind", "coupon.mail")
+	s.want(exitPartial, s.args("--yes")...)
+	s.edit(`name = "mail"`, `name = "notice"`)
+	for range 2 {
+		s.repairs(exitPartial, "renamed-step", "--yes")
+	}
+	s.wantSent(allRefunds, "")
+}

@@ -9,7 +9,7 @@ import (
 const afterNoon = ",2026-10-14T12:10:00Z"
 
 func TestP34_RepairFile_AcceptedDoubtHoldsForTheShownRows(t *testing.T) {
-	s := newCouponShop(t, "rows =", allStrictKey+"rows =", `\(.content.id):\(.content.cents)`, `\(.content.email)`)
+	s := newCouponShop(t, `\(.content.id):\(.content.cents)`, `\(.content.email)`)
 	s.onlyRefunds()
 	s.answer("k4", http.StatusUnprocessableEntity)
 	s.repairs(exitPartial, "doubt:equal-requests", "--yes")
@@ -67,7 +67,6 @@ func TestP34_Review_ShortKindNamesOneStep(t *testing.T) {
 
 func TestP34_RepairFile_WrongExportIsTakenBack(t *testing.T) {
 	s := newShopWithLog(t)
-	s.edit(strictKey, allStrictKey)
 	wrong := s.withExport("Order,Date", "1"+afterNoon, "2"+afterNoon, "3"+afterNoon)
 	right := s.withExport("Order,Date", "1"+afterNoon)
 	s.prints("--forget-sent", exitDone, s.args(wrong[1:]...)...)

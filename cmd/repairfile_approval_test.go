@@ -43,13 +43,12 @@ func TestP1_RepairFile_OpenApplyCountsAsSent(t *testing.T) {
 }
 
 // A request that is only spelled differently is no equal step. Only the doubt then stands before a second refund.
-func TestP1_RepairFile_StrictStopsARespelledCopy(t *testing.T) {
+func TestP1_RepairFile_StopsARespelledCopy(t *testing.T) {
 	s := newCouponShop(t)
 	s.onlyRefunds()
 	copied := s.copyAs("copy")
 	s.repairs(exitDone, "", "--yes", "--canary", "0")
 	copied.edit(".content.cents", ".content.cents + 0")
-	copied.edit("rows =", "strict = true\nrows =")
 	copied.prints("doubt:other-repair", exitPartial, copied.args("--yes")...)
 	s.wantGot("/refund", allRefunds)
 }
@@ -164,34 +163,22 @@ func TestP1_RepairFile_ExportShowsAResend(t *testing.T) {
 }
 
 func TestP1_RepairFile_AnOlderExportLiftsNoStop(t *testing.T) {
-	for name, isStrict := range map[string]bool{"strict": true, "lenient": false} {
-		t.Run(name, func(t *testing.T) {
-			s := newShopWithLog(t)
-			if isStrict {
-				s.edit(strictKey, allStrictKey)
-			}
-			older := s.withExport("Order,Date", "1"+afterNoon)
-			fresher := s.withExport("Order,Date", "1"+afterNoon, "2,2026-10-14T12:40:00Z")
-			s.answer("2:20", http.StatusUnprocessableEntity)
-			s.want(exitPartial, s.args(older...)...)
-			s.answer("2:20", http.StatusOK)
-			key := keyOfStep(2, "refund")
-			s.withFile().want(exitDone, "review", "resend", key, "--note", "the card works again")
-			s.repairs(exitPartial, "export-doubt", fresher...)
-			if !isStrict {
-				said := s.want(exitDone, s.args(older...)...)
-				wantPhrases(t, said.out+said.errout, "doubt:older-export", "12:40")
-				return
-			}
-			for range 2 {
-				s.repairs(exitPartial, "doubt:older-export", older...)
-			}
-			s.review("undo", key)
-			s.review("discard", key)
-			s.repairs(exitDone, "", fresher...)
-			s.wantGot("/refund", "3:30 4:40")
-		})
+	s := newShopWithLog(t)
+	older := s.withExport("Order,Date", "1"+afterNoon)
+	fresher := s.withExport("Order,Date", "1"+afterNoon, "2,2026-10-14T12:40:00Z")
+	s.answer("2:20", http.StatusUnprocessableEntity)
+	s.want(exitPartial, s.args(older...)...)
+	s.answer("2:20", http.StatusOK)
+	key := keyOfStep(2, "refund")
+	s.withFile().want(exitDone, "review", "resend", key, "--note", "the card works again")
+	s.repairs(exitPartial, "export-doubt", fresher...)
+	for range 2 {
+		s.repairs(exitPartial, "doubt:older-export", older...)
 	}
+	s.review("undo", key)
+	s.review("discard", key)
+	s.repairs(exitDone, "", fresher...)
+	s.wantGot("/refund", "3:30 4:40")
 }
 
 func TestP29_RepairFile_KilledPlanLosesItsRows(t *testing.T) {

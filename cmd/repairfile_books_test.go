@@ -172,8 +172,7 @@ type bookedShop struct {
 	books *refundBooks
 }
 
-const bookedFile = `strict = "all"
-rows = "select id, charge, cents, total, placed_at as time from orders order by id"
+const bookedFile = `rows = "select id, charge, cents, total, placed_at as time from orders order by id"
 
 [[step]]
 name = "refund"

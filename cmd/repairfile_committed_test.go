@@ -42,23 +42,22 @@ statement = """with gone as (delete from orders where id = @id returning id),
 
 func TestP32_RepairFile_DoubtsARowBesideThePlannedOne(t *testing.T) {
 	for _, test := range []struct {
-		head, columns, statement string
-		code                     int
+		columns, statement string
+		code               int
 	}{
-		{allStrictKey, "email", "update orders set cents = 0 where email = @email", exitPartial},
-		{allStrictKey, "email", "select empty(@email)", exitPartial},
-		{allStrictKey, "email", "with gone as (delete from orders where email = @email) select 1", exitPartial},
-		{strictKey, "email", "update orders set cents = 0 where email = @email", exitDone},
-		{allStrictKey, "email", "update orders set id = id + 100 where id = @id", exitDone},
-		{allStrictKey, "id + 1 as twin", "update orders set cents = 0 where id in (@id, @twin)", exitDone},
-		{allStrictKey, "email", "update orders set cents = 0 where @id in (id, parent)", exitDone},
+		{"email", "update orders set cents = 0 where email = @email", exitPartial},
+		{"email", "select empty(@email)", exitPartial},
+		{"email", "with gone as (delete from orders where email = @email) select 1", exitPartial},
+		{"email", "update orders set id = id + 100 where id = @id", exitDone},
+		{"id + 1 as twin", "update orders set cents = 0 where id in (@id, @twin)", exitDone},
+		{"email", "update orders set cents = 0 where @id in (id, parent)", exitDone},
 	} {
-		t.Run(test.head+test.statement, func(t *testing.T) {
+		t.Run(test.statement, func(t *testing.T) {
 			s := newCouponShop(t)
 			s.exec(`alter table orders add parent int; update orders set parent = 3 where id = 7;
 				create function empty(k text) returns int language sql as 'update orders set cents = 0 where email = k returning 1'`)
-			s.write(fmt.Sprintf("%srows = 'select id, %s from orders where id = 3'\n[[step]]\nname = 'book'\nstatement = %q",
-				test.head, test.columns, test.statement))
+			s.write(fmt.Sprintf("rows = 'select id, %s from orders where id = 3'\n[[step]]\nname = 'book'\nstatement = %q",
+				test.columns, test.statement))
 			out := s.want(test.code, s.args("--yes")...).out
 			if isDoubted := strings.Contains(out, "orders, id = 4"); isDoubted != strings.Contains(test.statement, "@email") {
 				t.Errorf("the run prints:\n%s", out)
@@ -81,7 +80,7 @@ func TestP32_RepairFile_JudgesARowByItsKey(t *testing.T) {
 			s := newCouponShop(t)
 			s.exec(`create table bills (tenant int, id numeric(10, 2), is_paid bool, ` + test.key + `);
 				insert into bills select * from generate_series(1, 2) t, generate_series(501, 503) n`)
-			s.write(allStrictKey + `rows = "select id, tenant from bills where tenant = 2 and is_paid is null"
+			s.write(`rows = "select id, tenant from bills where tenant = 2 and is_paid is null"
 [[step]]
 name = "pay"
 statement = "update bills set is_paid = true where id = @id and ` + test.condition + `"`)
@@ -106,7 +105,7 @@ func TestP32_RepairFile_DoubtsALostTenantUnderAnyID(t *testing.T) {
 					insert into bills (tenant, number)
 						select * from generate_series(1, 2) t, generate_series(501, 503) n;
 					create view open_bills as select * from bills`)
-				s.write(fmt.Sprintf("%srows = %q\n[[step]]\nname = 'pay'\nstatement = %q", allStrictKey,
+				s.write(fmt.Sprintf("rows = %q\n[[step]]\nname = 'pay'\nstatement = %q",
 					rows+" where tenant = 2 and is_paid is null order by number",
 					"update bills set is_paid = true where "+condition+guard))
 				if guard == byTenant {

@@ -2,10 +2,10 @@ package cmd
 
 import "testing"
 
-// newShopWithLog has four orders of noon, and a strict file that matches an export by their ids.
+// newShopWithLog has four orders of noon, and a file that matches an export by their ids.
 func newShopWithLog(t *testing.T) *couponShop {
 	t.Helper()
-	s := newCouponShop(t, "rows =", strictKey+"rows =", "select id,", "select placed_at as time, id,",
+	s := newCouponShop(t, "select id,", "select placed_at as time, id,",
 		"is null", "is null and id < 5", `receipt = "id"`, `log = { match = { id = "Order" } }`)
 	s.onlyRefunds()
 	return s

@@ -1,14 +1,14 @@
 package cmd
 
 import (
+	"net/http"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
 
 	"reprise.dev/reprise/ledger"
 )
-
-const allStrictKey = "strict = 'all'\n"
 
 // mendAfterFirstRefund lets support take all other orders out of the query, and holds that refund's answer until any
 // earlier reading is older than a second.
@@ -92,7 +92,7 @@ statement = "update orders set cents = cents + 1 + (select pause()) where id = @
 }
 
 func TestP31_RepairFile_ARetryMeetsSupportsRefund(t *testing.T) {
-	s := newReadingShop(t, "rows =", allStrictKey+"rows =", "order by id", "and id = 5")
+	s := newReadingShop(t, "order by id", "and id = 5")
 	s.suffers("5", "down, and support pays")
 	key := keyOfStep(5, "refund")
 	s.repairs(exitPartial, "uncertain="+key+" held-groups=k3", "--yes")
@@ -109,22 +109,15 @@ func TestP31_RepairFile_ARetryMeetsSupportsRefund(t *testing.T) {
 	}
 }
 
-func TestP31_RepairFile_ARetryOnlyWarnsAnOlderFile(t *testing.T) {
-	s := newReadingShop(t, "rows =", strictKey+"rows =", "order by id", "and id = 5")
-	s.suffers("5", "down, and support pays")
-	s.prints("doubt:changed-reading", exitDone, s.args("--yes")...)
-	s.wantRefunded("5:100")
-}
-
 func TestP31_RepairFile_ALostAnswerIsRetriedUnread(t *testing.T) {
-	s := newReadingShop(t, "rows =", allStrictKey+"rows =", "order by id", "and id = 5")
+	s := newReadingShop(t, "order by id", "and id = 5")
 	s.suffers("5", "lost")
 	s.repairs(exitDone, "", "--yes")
 	s.wantRefunded("5:50")
 }
 
 func TestP31_RepairFile_ARunnersRetryMeetsAMendedRow(t *testing.T) {
-	s := newPaymentShop(t, "rows =", allStrictKey+"rows =", "order by id", "and id = 5")
+	s := newPaymentShop(t, "order by id", "and id = 5")
 	s.suffers("5", "down")
 	s.repairs(exitDone, "")
 	s.withFile().want(exitDone, "replay", "approve", "coupon.rows-1", "--yes")
@@ -141,15 +134,61 @@ func TestP31_RepairFile_ARunnersRetryMeetsAMendedRow(t *testing.T) {
 }
 
 func TestP31_RepairFile_RowsWithOneReadTakeTurns(t *testing.T) {
-	for _, test := range []struct{ head, needs, refunded string }{
-		{allStrictKey, "hidden-rows=2 held-groups=k1", "1:10"},
-		{"", "", "1:30"}, // Release 0.7.0 read both before it sent either.
-	} {
-		t.Run(test.head, func(t *testing.T) {
-			s := newReadingShop(t, "rows =", test.head+"rows =", "id::text as", "'1' as", " order by id", " and id < 3",
-				".content.owed - .body.amount_refunded", "if .body.amount_refunded == 0 then .content.owed else 0 end")
-			s.repairs(map[bool]int{true: exitDone, false: exitPartial}[test.needs == ""], test.needs, "--yes")
-			s.wantRefunded(test.refunded)
-		})
+	s := newReadingShop(t, "id::text as", "'1' as", " order by id", " and id < 3",
+		".content.owed - .body.amount_refunded", "if .body.amount_refunded == 0 then .content.owed else 0 end")
+	s.repairs(exitPartial, "hidden-rows=2 held-groups=k1", "--yes")
+	s.wantRefunded("1:10")
+}
+
+// The call hangs until its time-out, so the row's last reading is too old for the retry.
+func TestP31_RepairFile_ARetryReadsAfterALongCall(t *testing.T) {
+	s := newReadingShop(t, "order by id", "and id = 5")
+	s.exec(`create function age_attempt() returns trigger language plpgsql as
+			$$ begin new.primeira_tentativa_em := new.primeira_tentativa_em - interval '10 seconds'; return new; end $$;
+		create trigger ages before insert on efeito_aplicado for each row execute function age_attempt()`)
+	s.suffers("5", "lost")
+	s.repairs(exitPartial, "uncertain="+keyOfStep(5, "refund")+" held-groups=k3", "--yes")
+	s.wantRefunded("5:50")
+}
+
+func TestP2_RepairFile_AResendAfterTheWindowIsHeldByItsReading(t *testing.T) {
+	s := newReadingShop(t, "order by id", "and id = 5")
+	s.suffers("5", "down, and support pays")
+	key := keyOfStep(5, "refund")
+	s.want(exitPartial, s.args("--yes")...)
+	s.review("decide", key, "resend", "--force")
+	s.exec(`update efeito_aplicado set deduplica_ate = now() - interval '1 hour'`)
+	s.want(exitPartial, s.args("--yes")...)
+	s.wantRefunded("5:50")
+	s.wantText(`select estado from efeito_aplicado where chave = '`+key+`'`, "incerto")
+}
+
+func TestP31_RepairFile_ChangedRowsAreAskedAboutOneByOne(t *testing.T) {
+	s := newReadingShop(t, "order by id", "and id in (5, 6)")
+	s.suffers("5", "down, and support pays")
+	s.suffers("6", "down, and support pays")
+	if ending := s.want(exitPartial, s.args("--yes")...).out; strings.Contains(ending, "review decide resend") {
+		t.Errorf("one command resends all changed rows:\n%s", ending)
 	}
+	s.endQuarantines()
+	s.run("review", "decide", "resend", "--kind", "coupon.refund", "--reason", "leitura-mudou", "--note", "all alike")
+	s.wantText(`select count(*)::text from efeito_aplicado where estado = 'incerto'`, "2")
+	shown := s.sits().answers("(row 5)", "give up", noteQuestion, "support's", "(row 6)", "").ends(exitPartial)
+	wantPhrases(t, shown, `"cents": 50`, `"cents": 60`, "refunded already")
+	s.wantText(`select string_agg(chave, ' ') from efeito_aplicado where estado = 'incerto'`, keyOfStep(6, "refund"))
+	s.wantRefunded("5:50 6:60")
+}
+
+func TestP29_RepairFile_ARefusedRowThatIsGoneIsLeftAlone(t *testing.T) {
+	s := newCouponShop(t, "order by id", "and id < 4")
+	for _, body := range []string{"1:10", "2:20", "3:30"} {
+		s.answer(body, http.StatusUnprocessableEntity)
+	}
+	s.want(exitPartial, s.args("--yes")...)
+	s.answer("2:20", http.StatusOK)
+	s.review("resend", keyOfStep(1, "refund"), keyOfStep(2, "refund"))
+	s.exec(`update orders set refund_id = 'by hand' where id in (1, 3)`)
+	s.repairs(exitDone, "", "--yes")
+	s.wantSent("2:20", "k1:20")
+	s.want(exitDone, "status")
 }

@@ -114,23 +114,6 @@ func TestP1_Lines_BothCommandsJudgeAlike(t *testing.T) {
 	}
 }
 
-func TestP1_Lines_AnOlderFileIsOnlyWarned(t *testing.T) {
-	t.Run("sent before", func(t *testing.T) {
-		s := newBookedShop(t, `strict = "all"`, "strict = true")
-		s.books.byHand(1, 501)
-		s.books.byHand(3, 125)
-		wantPhrases(t, s.want(exitDone, s.sentArgs(s.export(stripeLayout))...).out,
-			"doubt:export-amount", "export.csv line 3 (Amount 1.25 USD ≠ amount 503)")
-	})
-	t.Run("review", func(t *testing.T) {
-		s := newBookedShop(t, `strict = "all"`, "strict = true")
-		s.books.suffers(3, "lost")
-		s.sends(exitPartial)
-		got := s.want(exitDone, "review", "match", s.export(paymentsLayout), "--apply", "--note", "listed")
-		wantPhrases(t, got.out+got.errout, "other amounts", "Amount 95.03 ≠ amount 503")
-	})
-}
-
 func TestP1_Lines_AnotherCurrencyIsAnotherAmount(t *testing.T) {
 	s := newBookedShop(t, "select id,", "select id, 'usd' as currency,")
 	s.books.byHand(1, 501)

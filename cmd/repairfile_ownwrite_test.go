@@ -24,7 +24,7 @@ func TestP31_RepairFile_OwnWriteTakesTodaysValues(t *testing.T) {
 	for name, steps := range map[string]string{"first": setsBalance + marksOrder, "later": marksOrder + setsBalance} {
 		t.Run(name, func(t *testing.T) {
 			s := newCouponShop(t)
-			s.write(allStrictKey + findsBalances + steps)
+			s.write(findsBalances + steps)
 			// Which order of a customer comes first is open.
 			wantPhrases(t, s.want(exitPartial, s.args("--yes", "--canary", "0")...).out, "was planned with wanted",
 				"--accept doubt:own-write", "--redo --order")
@@ -39,7 +39,7 @@ func TestP31_RepairFile_OwnWriteTakesTodaysValues(t *testing.T) {
 
 func TestP31_RepairFile_OwnWriteTakesThePlannedValues(t *testing.T) {
 	s := newCouponShop(t)
-	s.write(allStrictKey + `rows = """select own.id, twin.cents as wanted from orders own
+	s.write(`rows = """select own.id, twin.cents as wanted from orders own
 	join orders twin on twin.id = own.id + 2 * (own.id % 2) - 1 where own.refund_id is null order by own.id"""
 [[step]]
 name = "swap"
@@ -55,9 +55,9 @@ statement = "update orders set cents = @wanted, refund_id = 'swapped' where id =
 
 func TestP31_RepairFile_OwnWriteDoubtsRowsThatJoinLater(t *testing.T) {
 	s := newCouponShop(t)
-	s.write(allStrictKey + strings.Replace(findsBalances, "order by", "and id % 2 = 1 order by", 1) + setsBalance + marksOrder)
+	s.write(strings.Replace(findsBalances, "order by", "and id % 2 = 1 order by", 1) + setsBalance + marksOrder)
 	s.repairs(exitDone, "", "--yes")
-	s.write(allStrictKey + findsBalances + setsBalance + marksOrder)
+	s.write(findsBalances + setsBalance + marksOrder)
 	s.prints("rows have joined the plan", exitDone, s.args()...)
 	s.repairs(exitPartial, "doubt:own-write", "--yes")
 	s.wantText(allCreditsSQL, "10 30 50 70")
@@ -67,7 +67,7 @@ func TestP31_RepairFile_OwnWriteDoubtsRowsThatJoinLater(t *testing.T) {
 }
 
 func TestP31_RepairFile_OwnWriteSparesAColumnThatNoStepAssigns(t *testing.T) {
-	const file = allStrictKey + `rows = """select id, email, orders.cents as owed, credits.cents as balance
+	const file = `rows = """select id, email, orders.cents as owed, credits.cents as balance
 	from orders join credits using (email) where refund_id is null and id < 4"""
 [[step]]
 name = "credit"
@@ -83,25 +83,9 @@ statement = """with noted as (update orders set refund_id = 'x' where id = @id),
 	s.wantText(`select sum(bonus)::text from credits`, "360")
 }
 
-func TestP31_RepairFile_OwnWriteOnlyWarnsAnOlderFile(t *testing.T) {
-	s := newCouponShop(t)
-	s.write(strictKey + findsBalances + setsBalance + "concurrency = 1\n" + marksOrder)
-	printed := s.run(s.args("--yes", "--canary", "0")...)
-	wantPhrases(t, printed.out, "doubt:own-write", "== Result")
-	// A reading serves for a second. On a slow machine a row is read again, and is then seen to have changed.
-	if printed.code == exitPartial {
-		wantPhrases(t, printed.out, "had other values at", "left alone")
-		return
-	}
-	if printed.code != exitDone {
-		t.Errorf("exit %d\n%s", printed.code, printed.errout)
-	}
-	s.wantText(allCreditsSQL, "20 40 60 80")
-}
-
 func TestP31_RepairFile_OwnWriteOfAnUnusedColumnLeavesNoRow(t *testing.T) {
 	s := newCouponShop(t)
-	s.write(allStrictKey + strings.Replace(findsBalances, " as wanted", " as wanted, o.cents as owed", 1) +
+	s.write(strings.Replace(findsBalances, " as wanted", " as wanted, o.cents as owed", 1) +
 		strings.Replace(setsBalance, "@wanted", "cents + @owed", 1) + marksOrder)
 	s.repairs(exitDone, "")
 	s.exec(`update orders set cents = 81 where id = 8`) // No statement could have done that.
@@ -113,7 +97,7 @@ func TestP31_RepairFile_OwnWriteOfAnUnusedColumnLeavesNoRow(t *testing.T) {
 
 func TestP31_RepairFile_OwnWriteDoubtsAnOvertakenRow(t *testing.T) {
 	s := newCouponShop(t)
-	s.write(allStrictKey + findsBalances + `[[step]]
+	s.write(findsBalances + `[[step]]
 name = "refund"
 url = "URL/refund"
 request = '{body: "\(.content.id)"}'

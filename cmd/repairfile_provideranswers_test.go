@@ -12,8 +12,6 @@ import (
 	"testing"
 )
 
-const allStrictRows = "strict = 'all'\nrows ="
-
 // answeringShop is a coupon shop with one step, whose provider answers by a function and notes each body.
 type answeringShop struct {
 	*couponShop
@@ -93,7 +91,7 @@ func TestP1_RepairFile_AnExpiredTokenCostsNoDecision(t *testing.T) {
 }
 
 func TestP26_RepairFile_DoubtsAnUnlistedRoute(t *testing.T) {
-	s := newCouponShop(t, "rows =", allStrictRows, "order by id", "and id < 3",
+	s := newCouponShop(t, "order by id", "and id < 3",
 		`per = "email"`, "per = 'email'\nlike = 'stripe'")
 	wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "doubt:any-success", "in step mail", "every 2xx answer")
 	s.wantGot("/refund", "")
@@ -121,7 +119,7 @@ func TestRepairFile_TheCanaryNamesATestKey(t *testing.T) {
 }
 
 func TestP1_RepairFile_ANullIsNoEvidence(t *testing.T) {
-	s := newReadingShop(t, "rows =", allStrictRows, "order by id", "and id < 4",
+	s := newReadingShop(t, "order by id", "and id < 4",
 		".content.owed - .body.amount_refunded", "if .body.data.refunded then 0 else .content.owed end")
 	for charge, data := range map[string]string{"1": `{"refunded": false}`, "2": `{"refunded": true}`, "3": "null"} {
 		s.suffers(charge, `answers {"data": `+data+"}")
@@ -129,11 +127,6 @@ func TestP1_RepairFile_ANullIsNoEvidence(t *testing.T) {
 	wantPhrases(t, s.want(exitDone, s.args()...).out, "doubt:answer-member", `{"data": null}`)
 	s.want(exitPartial, s.args("--yes")...)
 	s.wantRefunded("1:10")
-	s.edit("strict = 'all'", "strict = true")
-	s.suffers("1", `answers {"data": {"refunded": true}}`)
-	wantPhrases(t, s.want(exitDone, s.args()...).out, "doubt:answer-member", ".body.data.refunded")
-	s.want(exitDone, s.args("--yes")...)
-	s.wantRefunded("1:10 3:30")
 }
 
 func TestRepairFile_MasksAKeyInItsURLs(t *testing.T) {

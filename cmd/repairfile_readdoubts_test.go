@@ -7,9 +7,9 @@ import (
 )
 
 // newListingShop looks for an earlier refund in a list. That of order 1 stands on the second page.
-func newListingShop(t *testing.T, head string) paymentShop {
+func newListingShop(t *testing.T) paymentShop {
 	t.Helper()
-	s := newReadingShop(t, "rows =", head+"rows =", "order by id", "and id < 3",
+	s := newReadingShop(t, "order by id", "and id < 3",
 		`.content.owed - .body.amount_refunded | if . > 0 then {cents: .}`,
 		`if any(.body.data[]; .reason == "coupon") | not then {cents: .content.owed}`)
 	s.byHand("1", 10)
@@ -19,14 +19,14 @@ func newListingShop(t *testing.T, head string) paymentShop {
 }
 
 func TestP25_RepairFile_AFirstPageIsNoEvidence(t *testing.T) {
-	s := newListingShop(t, allStrictKey)
+	s := newListingShop(t)
 	wantPhrases(t, s.want(exitDone, s.args()...).out, "doubt:more-pages", ".body.next_cursor")
 	s.repairs(exitPartial, "unread-rows=1 held-groups=k1", "--yes")
 	s.wantRefunded("1:10 2:20")
 }
 
 func TestP25_RepairFile_AReadMaySayThatTheFirstPageIsEnough(t *testing.T) {
-	s := newListingShop(t, allStrictKey)
+	s := newListingShop(t)
 	s.suffers("1", `answers {"data": [{"reason": "coupon"}], "has_more": true}`)
 	s.prints("uncertain_answers = []", exitDone, s.args()...)
 	s.edit("columns =", "uncertain_answers = []\ncolumns =")
@@ -36,16 +36,10 @@ func TestP25_RepairFile_AReadMaySayThatTheFirstPageIsEnough(t *testing.T) {
 }
 
 func TestP26_RepairFile_DoubtsASecondRequestToTheProviderOfARead(t *testing.T) {
-	s := newReadingShop(t, "rows =", allStrictKey+"rows =", "order by id", "and id < 3", "[[step]]",
+	s := newReadingShop(t, "order by id", "and id < 3", "[[step]]",
 		"[[step]]\nname = 'credit'\nurl = 'PAY/v1/credit_notes'\nrequest = '{form: {charge: .content.charge}}'\n[[step]]")
 	s.repairs(exitPartial, "doubt:late-request", "--yes")
 	s.wantRefunded("")
-}
-
-func TestP25_RepairFile_AFirstPageOnlyWarnsAnOlderFile(t *testing.T) {
-	s := newListingShop(t, strictKey)
-	wantPhrases(t, s.want(exitDone, s.args("--yes")...).out, "doubt:more-pages", ".body.next_cursor")
-	s.wantRefunded("1:20 2:20")
 }
 
 func TestP26_RepairFile_DoubtsAReadThatMayNotProtectItsStep(t *testing.T) {
@@ -58,22 +52,17 @@ func TestP26_RepairFile_DoubtsAReadThatMayNotProtectItsStep(t *testing.T) {
 		},
 	} {
 		t.Run(doubt, func(t *testing.T) {
-			s := newReadingShop(t, "rows =", allStrictKey+"rows =", "order by id", "and id < 3", edit[0], edit[1])
+			s := newReadingShop(t, "order by id", "and id < 3", edit[0], edit[1])
 			s.repairs(exitPartial, doubt, "--yes")
 			s.wantRefunded("")
 			s.repairs(exitDone, "", "--yes", "--accept", doubt)
 			s.wantRefunded("1:10 2:20")
 		})
-		t.Run(doubt+" only warns an older file", func(t *testing.T) {
-			older := newReadingShop(t, "rows =", strictKey+"rows =", "order by id", "and id < 3", edit[0], edit[1])
-			older.prints(doubt, exitDone, older.args("--yes")...)
-			older.wantRefunded("1:10 2:20")
-		})
 	}
 }
 
 func TestP26_RepairFile_AReadOfAnotherProviderGuardsNoStep(t *testing.T) {
-	s := newReadingShop(t, "rows =", allStrictKey+"rows =", "order by id", "and id < 3",
+	s := newReadingShop(t, "order by id", "and id < 3",
 		`{path: "/\(.content.charge)"}`, `{path: "/\(.content.charge)", query: {order: .content.id}}`)
 	text := textOfFile(t, s.path)
 	s.write(text[:strings.Index(text, "[[step]]")] + `[[step]]
@@ -88,7 +77,7 @@ func TestP26_RepairFile_AReadOfAnotherProviderGuardsNoStep(t *testing.T) {
 }
 
 func TestP26_RepairFile_DoubtsTheKeysOfAnotherDatabase(t *testing.T) {
-	s := newPaymentShop(t, "rows =", allStrictKey+"rows =", "order by id", "and id < 3")
+	s := newPaymentShop(t, "order by id", "and id < 3")
 	s.repairs(exitDone, "")
 	// A copy of the database has the plan with the mark that the original's name has given.
 	s.exec(`update reparo set passos = jsonb_set(passos, '{coupon.refund,KeyMark}', '"of another name"')`)
@@ -124,7 +113,7 @@ func TestRepairFile_WithoutARestoreAReviewerCanTrustTheKey(t *testing.T) {
 }
 
 func TestP26_RepairFile_DoubtsAMailThatListsARowWithoutARefund(t *testing.T) {
-	s := newCouponShop(t, "rows =", allStrictKey+"rows =", "email, cents", "email, cents, id <> 3 as is_owed",
+	s := newCouponShop(t, "email, cents", "email, cents, id <> 3 as is_owed",
 		`name = "refund"`, "name = 'refund'\nwhen = 'is_owed'", "@refund_receipt", "'noted'")
 	s.prints(`For 3: refund, when = "is_owed"`, exitDone, s.args()...)
 	s.repairs(exitPartial, "doubt:skipping-member", "--yes")

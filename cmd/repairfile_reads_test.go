@@ -66,7 +66,7 @@ func TestP1_RepairFile_AShownPlanLosesARowThatIsCalledRight(t *testing.T) {
 }
 
 func TestP1_RepairFile_DoubtsAResendThatSupportHasPaid(t *testing.T) {
-	s := newReadingShop(t, "rows =", "strict = true\nrows =", "order by id", "and by_card", "[[step]]",
+	s := newReadingShop(t, "order by id", "and by_card", "[[step]]",
 		"[[step]]\nname = 'flag'\nstatement = 'update orders set by_card = false where id = @id'\n[[step]]")
 	s.suffers("8", "failed")
 	s.want(exitPartial, s.args("--yes", "--canary", "0")...)
@@ -121,7 +121,7 @@ func TestP26_RepairFile_ReadTakesItsRowFromAnItem(t *testing.T) {
 }
 
 func TestP26_RepairFile_DoubtsAReadThatNeverSucceeds(t *testing.T) {
-	s := newReadingShop(t, "rows =", strictKey+"rows =", "order by id", "and id < 4",
+	s := newReadingShop(t, "order by id", "and id < 4",
 		"columns = '", "done_statuses = [404]\ncolumns = '.body.amount_refunded //= 0 | ")
 	for _, charge := range []string{"1", "2", "3"} {
 		s.suffers(charge, "unknown")
@@ -131,7 +131,7 @@ func TestP26_RepairFile_DoubtsAReadThatNeverSucceeds(t *testing.T) {
 }
 
 func TestP1_RepairFile_DoubtsARetryThatSupportHasPaid(t *testing.T) {
-	s := newReadingShop(t, "rows =", strictKey+"rows =", "order by id", "and id = 5")
+	s := newReadingShop(t, "order by id", "and id = 5")
 	s.suffers("5", "down")
 	interrupted := s.background(s.args("--yes")...)
 	s.until(`exists (select from efeito_aplicado where livre and pode_ter_saido)`)
@@ -215,34 +215,29 @@ func TestRepairFile_RefusesAFaultyRead(t *testing.T) {
 		wantPhrases(t, s.want(exitUsage, s.args("--yes")...).errout, mistake[2])
 		s.edit(mistake[1], mistake[0])
 	}
-	s.edit("rows =", "strict = true\nrows =", "columns = '", "columns = 'select(.body.refnded or (.body | .dispted) | not) | ")
+	s.edit("columns = '", "columns = 'select(.body.refnded or (.body | .dispted) | not) | ")
 	wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "doubt:answer-member", ".body.dispted, .body.refnded")
 	s.wantRefunded("")
 }
 
 func TestP26_RepairFile_DoubtsAMemberInAnySpelling(t *testing.T) {
-	s := newReadingShop(t, "rows =", "strict = \"all\"\nrows =", "order by id", "and id = 1",
+	s := newReadingShop(t, "order by id", "and id = 1",
 		"columns = '", `columns = 'select(.body["refnded"] | not) | `)
 	wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "the answer has no .refnded")
 	s.wantRefunded("")
-	s.edit(`strict = "all"`, "strict = true")
-	wantPhrases(t, s.want(exitDone, s.args()...).out, "doubt:unseen-member", ".body.refnded")
-	s.want(exitDone, s.args("--yes")...)
-	s.wantRefunded("1:10")
 }
 
 func TestP26_RepairFile_DoubtsAReadThatTakesAnyAnswer(t *testing.T) {
-	s := newReadingShop(t, "rows =", "strict = \"all\"\nrows =", "order by id", "and id = 1",
+	s := newReadingShop(t, "order by id", "and id = 1",
 		".body.amount_refunded", "(.body.amount_refunded // 0)")
 	s.repairs(exitPartial, "doubt:any-answer", "--yes")
 	s.wantRefunded("")
-	s.edit(`strict = "all"`, "strict = true")
-	wantPhrases(t, s.want(exitDone, s.args("--yes")...).out, "doubt:any-answer", ".body.id as $id")
+	wantPhrases(t, s.want(exitDone, s.args("--yes", "--accept", "doubt:any-answer")...).out, "doubt:any-answer", ".body.id as $id")
 	s.wantRefunded("1:10")
 }
 
 func TestP26_RepairFile_OneRequiredMemberLiftsTheDoubt(t *testing.T) {
-	s := newReadingShop(t, "rows =", "strict = \"all\"\nrows =", "order by id", "and id = 1",
+	s := newReadingShop(t, "order by id", "and id = 1",
 		".body.amount_refunded", "(.body.amount_refunded // 0)", "columns = '", "columns = '.body.currency as $currency | ")
 	s.repairs(exitDone, "", "--yes")
 	s.wantRefunded("1:10")

@@ -36,26 +36,26 @@ undo = "update orders set cents = cents - @cents where id = @id"`
 		`statement = "update orders set refund_id = 'other' where id = @number"`:                                                false,
 		`statement = "update credits set cents = @owed where length(email) = @number"`:                                          false,
 	} {
-		out := s.followUp(allStrictKey+rows+step).want(exitDone, "repair", strings.Replace(s.path, "coupon.toml", "missed.toml", 1), "--nothing-sent").out
+		out := s.followUp(rows+step).want(exitDone, "repair", strings.Replace(s.path, "coupon.toml", "missed.toml", 1), "--nothing-sent").out
 		if strings.Contains(out, "would do for 2 rows just what coupon.") != isRepeat {
 			t.Errorf("%s:\n%s", step, out)
 		}
 	}
 	const respelt = rows + `statement = "update orders set cents = @owed + cents where id = @number"`
-	missed := s.followUp(allStrictKey + respelt)
+	missed := s.followUp(respelt)
 	missed.run(missed.args()...)
 	missed.repairs(exitPartial, "doubt:other-repair", "--yes")
 	s.wantCents("390")
 
-	// What is undone is no longer done, and an older file is only warned.
+	// What is undone is no longer done.
 	s.run(s.args("--undo", "--order", "1", "--yes")...)
-	missed = s.followUp(strictKey + respelt)
-	missed.prints("would do for 1 row just what", exitDone, missed.args("--yes")...)
+	missed = s.followUp(respelt)
+	missed.prints("would do for 1 row just what", exitPartial, missed.args("--yes")...)
 }
 
 func TestP30_RepairFile_AnApprovalMeetsANewerRepair(t *testing.T) {
 	s := newCouponShop(t)
-	missed := s.followUp(allStrictKey + `rows = "select 100 + id as id, id as number, cents from orders"
+	missed := s.followUp(`rows = "select 100 + id as id, id as number, cents from orders"
 [[step]]
 name = "pay"
 url = "URL/refund"
@@ -69,7 +69,7 @@ request = '{body: "\(.content.number):\(.content.cents)"}'`)
 }
 
 func TestP30_RepairFile_ARedoMeetsAChangedID(t *testing.T) {
-	s := newCouponShop(t, "rows =", allStrictKey+"rows =", "where refund_id is null", "where id < 4")
+	s := newCouponShop(t, "where refund_id is null", "where id < 4")
 	s.repairs(exitDone, "", "--yes")
 	s.edit("select id,", "select id + 1 as id,")
 	s.repairs(exitPartial, "doubt:changed-id", "--redo", "--where", "true", "--yes")
@@ -83,7 +83,7 @@ func TestP30_RepairFile_KnowsAnInsertUnderAnotherKey(t *testing.T) {
 		update orders set charge = 'ch_' || id`)
 	s.write(`rows = "select id, cents from orders"` + step + "values (@id, @cents)'")
 	s.repairs(exitDone, "", "--yes")
-	missed := s.followUp(allStrictKey + `rows = "select charge as id, cents as owed from orders"` + step +
+	missed := s.followUp(`rows = "select charge as id, cents as owed from orders"` + step +
 		"select id, @owed from orders where charge = @id'")
 	missed.repairs(exitPartial, "doubt:other-repair", "--yes")
 	s.wantText(`select count(*)::text from vouchers`, "8")

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// newShopWithVouchers has a strict file that pays even orders in cash, and odd ones by a voucher.
+// newShopWithVouchers has a file that pays even orders in cash, and odd ones by a voucher.
 func newShopWithVouchers(t *testing.T, steps ...string) *couponShop {
 	t.Helper()
 	s := newCouponShop(t)
@@ -17,7 +17,7 @@ func newShopWithVouchers(t *testing.T, steps ...string) *couponShop {
 
 func (s *couponShop) writeSteps(steps ...string) {
 	const rows = `rows = "select id, email, cents, id % 2 = 0 as is_cash, id % 2 = 1 as is_credit from orders order by id"`
-	s.write(strictKey + rows + strings.Join(steps, ""))
+	s.write(rows + strings.Join(steps, ""))
 }
 
 func paymentStep(name, keys string) string {

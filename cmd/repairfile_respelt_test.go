@@ -67,8 +67,7 @@ func (s speller) file(text string) string {
 	})
 }
 
-const respeltHead = `strict = true
-rows = """select id, id::text as charge, email, cents * 1 as owed, 0.5 + id as fee, null::int as tip from orders
+const respeltHead = `rows = """select id, id::text as charge, email, cents * 1 as owed, 0.5 + id as fee, null::int as tip from orders
 	where refund_id is null and id < 5 order by id"""
 `
 

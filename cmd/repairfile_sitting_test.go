@@ -261,7 +261,7 @@ func TestP34_Match_CompleteUntil(t *testing.T) {
 
 func TestP34_RepairFile_TerminalTakesTodaysValues(t *testing.T) {
 	s := newCouponShop(t)
-	s.write(allStrictKey + findsBalances + setsBalance + marksOrder)
+	s.write(findsBalances + setsBalance + marksOrder)
 	s.sits("--canary", "0").answers("Carry this out for 8 rows", "y", "plan anew with today's values", "today",
 		"Carry this out for 4 rows", "y").ends(exitDone)
 	s.wantText(allCreditsSQL, "30 70 110 150")

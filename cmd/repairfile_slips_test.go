@@ -7,13 +7,11 @@ import (
 	"testing"
 )
 
-const strictKey = "strict = true\n"
-
 // bookWith makes the file one statement for the orders.
-func (s *couponShop) bookWith(head, columns, statement string) {
+func (s *couponShop) bookWith(columns, statement string) {
 	s.t.Helper()
-	s.write(fmt.Sprintf("%srows = %q\n[[step]]\nname = 'book'\nstatement = %q\n",
-		head, "select "+columns+" from orders where refund_id is null order by orders.id", statement))
+	s.write(fmt.Sprintf("rows = %q\n[[step]]\nname = 'book'\nstatement = %q\n",
+		"select "+columns+" from orders where refund_id is null order by orders.id", statement))
 }
 
 func (s *couponShop) wantCents(sum string) {
@@ -33,12 +31,12 @@ func TestP26_RepairFile_SharedRowsAreRolledBack(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newCouponShop(t)
-			s.bookWith("", "id, cents", statement)
+			s.bookWith("id, cents", statement)
 			for _, canary := range []string{"0", "1"} {
 				s.repairs(exitPartial, "fault:shared-rows", "--yes", "--canary", canary)
 				s.wantCents("360")
 			}
-			s.bookWith("", "id, cents", addToOrders+", refund_id = 'x' where id = @id")
+			s.bookWith("id, cents", addToOrders+", refund_id = 'x' where id = @id")
 			s.looksAndRepairs(exitDone, "")
 			s.wantCents("720")
 			s.want(exitDone, "status")
@@ -48,7 +46,7 @@ func TestP26_RepairFile_SharedRowsAreRolledBack(t *testing.T) {
 
 func TestP26_RepairFile_SharedRowsStopARunner(t *testing.T) {
 	s := newCouponShop(t)
-	s.bookWith("", "id", "update orders set cents = cents + @id")
+	s.bookWith("id", "update orders set cents = cents + @id")
 	s.repairs(exitDone, "")
 	s.withFile().want(exitDone, "replay", "approve", "coupon.rows-1")
 	s.withFile().run("run", "--once")
@@ -62,7 +60,7 @@ func TestP26_RepairFile_SharedRowsStopARunner(t *testing.T) {
 func TestP26_RepairFile_SharedRowsAfterAnEarlierStep(t *testing.T) {
 	s := newCouponShop(t)
 	s.exec(`insert into orders (id, cents) select generate_series(9, 20), 0; create table owed (order_id int)`)
-	s.bookWith("", "id", "insert into owed values (@id)")
+	s.bookWith("id", "insert into owed values (@id)")
 	s.write(textOfFile(t, s.path) + `concurrency = 1
 		[[step]]
 		name = "add"
@@ -81,18 +79,19 @@ func TestP26_RepairFile_SharedRowsInTheUndoOfOne(t *testing.T) {
 func TestP26_RepairFile_SharedRowsOfOneCustomer(t *testing.T) {
 	s := newCouponShop(t)
 	s.exec(`update orders set email = 'k' || id % 2`)
-	s.bookWith(strictKey, "id, email", "update orders set cents = cents + 1 where email = @email")
+	s.bookWith("id, email", "update orders set cents = cents + 1 where email = @email")
 	s.repairs(exitPartial, "fault:shared-rows", "--yes", "--accept", "doubt:equal-requests")
 	s.wantCents("360")
-	s.edit(strictKey, "", "cents + 1", "(select count(*) from orders where email = @email)")
-	s.looksAndRepairs(exitDone, "")
+	s.edit("cents + 1", "(select count(*) from orders where email = @email)")
+	s.repairs(exitDone, "")
+	s.repairs(exitDone, "", "--yes", "--accept", "doubt:equal-requests", "--accept", "doubt:many-rows")
 	s.wantCents("32")
 }
 
 func TestP26_RepairFile_PoolIsNotShared(t *testing.T) {
 	s := newCouponShop(t)
 	s.exec(`create table seats as select generate_series(1, 200) as id, 0 as holder`)
-	s.bookWith("", "id", "update seats set holder = @id where id in (select id from seats where holder = 0 limit 20)")
+	s.bookWith("id", "update seats set holder = @id where id in (select id from seats where holder = 0 limit 20)")
 	s.repairs(exitDone, "", "--yes")
 	s.wantText(`select sum(holder)::text from seats`, "720")
 }
@@ -102,7 +101,7 @@ func TestP26_RepairFile_TriggerWritesManyRows(t *testing.T) {
 	s.exec(`create table seats as select generate_series(1, 30) as id;
 		create function free_seats() returns trigger language plpgsql as 'begin delete from seats; return new; end';
 		create trigger frees after update on orders for each row execute function free_seats()`)
-	s.bookWith(strictKey, "id, cents", addToOrders+" where id = @id")
+	s.bookWith("id, cents", addToOrders+" where id = @id")
 	s.repairs(exitPartial, "doubt:many-rows", "--yes")
 	s.wantText(`select count(*)::text from seats`, "30")
 }
@@ -110,18 +109,17 @@ func TestP26_RepairFile_TriggerWritesManyRows(t *testing.T) {
 func TestP26_RepairFile_ManyOwnRowsAreOnlyADoubt(t *testing.T) {
 	s := newCouponShop(t)
 	s.exec(`create table lines as select id as order_id, 0 as cents from orders, generate_series(1, 20)`)
-	s.bookWith(strictKey, "id", "update lines set cents = cents + 1 where order_id = @id")
+	s.bookWith("id", "update lines set cents = cents + 1 where order_id = @id")
 	s.repairs(exitPartial, "doubt:many-rows", "--yes")
 	s.wantText(`select sum(cents)::text from lines`, "0")
-	s.edit(strictKey, "")
-	s.prints("20 × lines", exitDone, s.args("--yes")...)
+	s.prints("20 × lines", exitDone, s.args("--yes", "--accept", "doubt:many-rows")...)
 	s.wantText(`select sum(cents)::text from lines`, "160")
 }
 
 func TestP26_RepairFile_AllRowsOfASmallTable(t *testing.T) {
 	s := newCouponShop(t)
 	s.exec(`create table wallets as select generate_series(1, 19) as id, 0 as balance`)
-	s.bookWith(strictKey, "id, cents", "update wallets set balance = balance + @cents where id = id")
+	s.bookWith("id, cents", "update wallets set balance = balance + @cents where id = id")
 	s.repairs(exitPartial, "doubt:many-rows", "--yes")
 	s.wantText(`select sum(balance)::text from wallets`, "0")
 	s.edit("id = id", "id between @id and @id + 2")
@@ -131,14 +129,14 @@ func TestP26_RepairFile_AllRowsOfASmallTable(t *testing.T) {
 
 func TestP26_RepairFile_TerminalAsksAboutAStatement(t *testing.T) {
 	s := newCouponShop(t)
-	s.bookWith(strictKey, "id", "update orders set cents = cents where id = @id")
+	s.bookWith("id", "update orders set cents = cents where id = @id")
 	s.repairs(exitPartial, "doubt:no-change", "--yes", "--canary", "0")
 	wantPhrases(t, s.repairsAtTerminal(exitDone, "yyyy", s.args()...), "rolled back", "The repair is complete")
 	s.want(exitDone, "status")
 }
 
 func TestP26_RepairFile_DoubtBindsEveryApproval(t *testing.T) {
-	s := newCouponShop(t, "rows =", strictKey+"rows =")
+	s := newCouponShop(t)
 	s.onlyRefunds()
 	s.exec(`delete from orders where id > 2; update orders set cents = null where id = 2`)
 	s.prints("doubt:null-number", exitDone, s.args()...)
@@ -159,15 +157,12 @@ func TestP26_RepairFile_MisreadMemberOfAGroup(t *testing.T) {
 	s.wantSent("", "")
 }
 
-// TestP26_RepairFile_AbsentMemberStopsOnlyAStrictFile: such a file was right before anything examined its requests.
-func TestP26_RepairFile_AbsentMemberStopsOnlyAStrictFile(t *testing.T) {
-	s := newCouponShop(t, "rows =", strictKey+"rows =", "select id,", "select id, '{}'::jsonb as meta,",
+func TestP26_RepairFile_DoubtsAnAbsentMember(t *testing.T) {
+	s := newCouponShop(t, "select id,", "select id, '{}'::jsonb as meta,",
 		"{body:", "{query: {note: .content.meta.note}, body:")
 	s.repairs(exitPartial, "doubt:absent-member", "--yes")
 	s.wantSent("", "")
-	s.edit(strictKey, "")
-	s.prints("doubt:absent-member", exitDone, s.args()...)
-	s.repairs(exitDone, "", "--yes")
+	s.repairs(exitDone, "", "--yes", "--accept", "doubt:absent-member")
 	s.wantRepaired()
 }
 
@@ -181,14 +176,14 @@ func TestP26_RepairFile_DoubtsOfThePlan(t *testing.T) {
 		{"id, email", "update credits set cents = cents + 5 where email = @email", "doubt:equal-requests"},
 		{"id, cents", "update orders set refund_id = 'got @cents' where id = @id", "doubt:placeholder"},
 	} {
-		s.bookWith(strictKey, row.columns, row.statement)
+		s.bookWith(row.columns, row.statement)
 		s.looksAndRepairs(exitPartial, row.want)
 	}
 	s.wantText(`select count(*)::text from efeito_aplicado where tipo_efeito = 'coupon.book'`, "0")
 }
 
-func TestP26_RepairFile_StrictResendAwaitsItsPlan(t *testing.T) {
-	s := newCouponShop(t, "rows =", strictKey+"rows =", "refund_id is null", "id = 1", `per = "email"`,
+func TestP26_RepairFile_ResendAwaitsItsPlan(t *testing.T) {
+	s := newCouponShop(t, "refund_id is null", "id = 1", `per = "email"`,
 		"refused_statuses = [422]", `:\([.content.rows[].cents] | add)`, "")
 	s.answer("k1", http.StatusUnprocessableEntity)
 	s.want(exitPartial, s.args("--yes")...)
@@ -207,7 +202,7 @@ func TestP26_RepairFile_ParametersHaveTheirTypes(t *testing.T) {
 	const columns = `id, 900 as paid, 1000 as due, 25.00 as price, 12.5 as half, 'evt_1' as event_id, ` +
 		`'"Ann"'::jsonb as name, 'a=>1'::hstore as tags, '2026-10-14' as day`
 	// The condition compares a text with a number, which only an untyped parameter can.
-	s.bookWith("", columns, "insert into results select @paid >= @due, @price / 2, round(@half), @event_id, @name, @tags, "+
+	s.bookWith(columns, "insert into results select @paid >= @due, @price / 2, round(@half), @event_id, @name, @tags, "+
 		"@day where '1'::text = @id")
 	s.repairs(exitDone, "", "--yes")
 	s.wantText(`select concat_ws(' ', is_paid, trim_scale(half), rounded, event, name, tags, day) from results`,
@@ -217,22 +212,10 @@ func TestP26_RepairFile_ParametersHaveTheirTypes(t *testing.T) {
 func TestP26_RepairFile_JoinsValuesAsPsqlDoes(t *testing.T) {
 	s := newCouponShop(t)
 	s.exec(`delete from orders where id > 1; create table results (merged jsonb, code text)`)
-	s.bookWith("", `id, '{"a": 1}'::jsonb as meta, '{"b": 2}'::jsonb as patch, 'ab'::char(5) as code`,
+	s.bookWith(`id, '{"a": 1}'::jsonb as meta, '{"b": 2}'::jsonb as patch, 'ab'::char(5) as code`,
 		"insert into results values (jsonb_build_object('all', @meta || @patch), @code || '-1')")
 	s.repairs(exitDone, "", "--yes")
 	s.wantText(`select concat_ws(' ', merged, code) from results`, `{"all": {"a": 1, "b": 2}} ab-1`)
-}
-
-func TestP26_RepairFile_WarnsOfAConvertedValue(t *testing.T) {
-	s := newCouponShop(t)
-	s.bookWith("", "id, placed_at", "update orders set refund_id = @placed_at where id = @id")
-	s.prints("@placed_at 2026-10-14T12:00:00+00:00 → 2026-10-14 12:00:00+00", exitDone, s.args()...)
-	s.edit("= @placed_at", "= (to_json(@placed_at) #>> '{}') || @id")
-	if plan := s.want(exitDone, s.args()...).out; strings.Contains(plan, "doubt:") {
-		t.Errorf("the advised statement has a doubt:\n%s", plan)
-	}
-	s.repairs(exitDone, "", "--yes")
-	s.wantText(`select refund_id from orders where id = 1`, "2026-10-14T12:00:00+00:001")
 }
 
 func TestP26_RepairFile_GroupsByTheColumnsEquality(t *testing.T) {
@@ -274,13 +257,29 @@ func TestRepairFile_ErrorsNameTheCure(t *testing.T) {
 		{"id", "delete\u00a0from orders", "no-break space"},
 		{"id, allowed", "update orders set by_card = tags<@allowed where id = @id", "has two meanings"},
 	} {
-		s.bookWith("", row.columns, row.statement)
+		s.bookWith(row.columns, row.statement)
 		s.prints(row.want, exitUsage, s.args()...)
 	}
 	s.exec(`create rule soft as on delete to orders do instead update orders set by_card = false where id = old.id`)
-	s.bookWith("", "id, cents", "delete from orders where id = @id and cents - 1<@cents")
+	s.bookWith("id, cents", "delete from orders where id = @id and cents - 1<@cents")
 	s.prints("rule soft runs in its place", exitPartial, s.args("--yes")...)
 	s.path += ".txt"
 	s.write(couponFile)
 	s.prints("ends with .toml", exitUsage, s.args()...)
+}
+
+func TestP35_RepairFile_StrictMeansNothing(t *testing.T) {
+	s := newCouponShop(t, "rows =", "strict = false\nrows =")
+	s.onlyRefunds()
+	s.exec(`update orders set cents = null where id = 2`)
+	s.repairs(exitPartial, "doubt:null-number", "--yes")
+	s.wantSent("", "")
+}
+
+func TestP35_RepairFile_ANameThatWasNotRaisedIsReported(t *testing.T) {
+	s := newCouponShop(t)
+	out := s.want(exitDone, s.args("--yes", "--accept", "doubt:other-repair", "--accept", "doubt:converted-value")...).out
+	wantPhrases(t, out, "--accept doubt:other-repair was not needed", "--accept doubt:converted-value was not needed")
+	s.wantRepaired()
+	s.wantText(`select count(*)::text from reparo_plano where respostas <> '{}'`, "0")
 }

@@ -19,7 +19,7 @@ statement = "update orders set cents = cents + 1, refund_id = 'booked' where id 
 func TestP32_RepairFile_DoubtsARowThatIsStillFound(t *testing.T) {
 	s := newCouponShop(t)
 	s.exec(takesWriteBackSQL)
-	s.write(allStrictKey + booksOrders)
+	s.write(booksOrders)
 	s.repairs(exitPartial, "doubt:still-found=7,8", "--yes")
 	s.repairs(exitPartial, "doubt:still-found=8", "--is-right", "7")
 	s.exec(`insert into orders (id, cents) values (9, 0)`)
@@ -33,7 +33,7 @@ func TestP32_RepairFile_DoubtsARowThatIsStillFound(t *testing.T) {
 func TestP32_RepairFile_DoubtsAStillFoundRowThatSkipsAMail(t *testing.T) {
 	s := newCouponShop(t)
 	s.exec(takesWriteBackSQL)
-	s.write(allStrictKey + strings.Replace(booksOrders, "select id", "select id, id < 7 as has_address", 1) + `
+	s.write(strings.Replace(booksOrders, "select id", "select id, id < 7 as has_address", 1) + `
 [[step]]
 name = "mail"
 when = "has_address"
@@ -44,7 +44,7 @@ url = "URL/mail"`)
 func TestP32_RepairFile_DoubtsAStillFoundRowWhoseMailWasGivenUp(t *testing.T) {
 	s := newCouponShop(t)
 	s.exec(takesWriteBackSQL)
-	s.write(allStrictKey + booksOrders + `
+	s.write(booksOrders + `
 [[step]]
 name = "mail"
 url = "URL/refund"
@@ -58,7 +58,7 @@ request = '{body: "\(.content.id)"}'`)
 
 // The query goes on finding every row, and the read skips those that were refunded.
 func TestP32_RepairFile_ARowThatSkipsItsRefundMayStillBeFound(t *testing.T) {
-	s := newReadingShop(t, "rows =", allStrictKey+"rows =", "where refund_id is null order by id", "where id < 5",
+	s := newReadingShop(t, "where refund_id is null order by id", "where id < 5",
 		"select id,", "select id, id > 2 as is_owed,", `name = "refund"`, "name = 'refund'\nwhen = 'is_owed'",
 		"refund_id = @refund_receipt", "refund_id = 'seen'", `name = "mail"`, "name = 'mail'\nwhen = 'is_owed'")
 	s.repairs(exitDone, "", "--yes")
@@ -67,14 +67,14 @@ func TestP32_RepairFile_ARowThatSkipsItsRefundMayStillBeFound(t *testing.T) {
 }
 
 func TestP32_RepairFile_DoubtsARefundThatTheReadDoesNotShow(t *testing.T) {
-	s := newReadingShop(t, "rows =", allStrictKey+"rows =", "where refund_id is null order by id", "where id < 5",
+	s := newReadingShop(t, "where refund_id is null order by id", "where id < 5",
 		"select id,", "select id, id > 2 as has_address,", `name = "mail"`, "name = 'mail'\nwhen = 'has_address'")
 	s.suffers("2", "never shown")
 	s.repairs(exitPartial, "doubt:still-found=2", "--yes")
 }
 
 func TestP32_RepairFile_DoubtsAStillFoundRowThatTheProviderConfirms(t *testing.T) {
-	s := newReadingShop(t, "rows =", allStrictKey+"rows =", "order by id", "and id > 4",
+	s := newReadingShop(t, "order by id", "and id > 4",
 		"refund_id = @refund_receipt", "refund_id = @refund_receipt, cents = cents + 1")
 	s.exec(takesWriteBackSQL)
 	s.edit("cents as owed", "10 * id as owed")
@@ -85,16 +85,9 @@ func TestP32_RepairFile_DoubtsAStillFoundRowThatTheProviderConfirms(t *testing.T
 	s.wantRefunded("5:50 6:60 7:70 8:80")
 }
 
-func TestP32_RepairFile_StillFoundOnlyWarnsAnOlderFile(t *testing.T) {
-	s := newCouponShop(t)
-	s.exec(takesWriteBackSQL)
-	s.write(strictKey + booksOrders)
-	s.prints("doubt:still-found", exitDone, s.args("--yes")...)
-}
-
 func TestP32_RepairFile_ARowThatLeavesLaterShowsNothing(t *testing.T) {
 	s := newCouponShop(t)
-	s.write(allStrictKey + strings.Replace(booksOrders, ", refund_id = 'booked'", "", 1))
+	s.write(strings.Replace(booksOrders, ", refund_id = 'booked'", "", 1))
 	s.repairs(exitDone, "", "--yes")
 	s.exec(`delete from orders where id = 1`)
 	s.repairs(exitDone, "", "--yes")

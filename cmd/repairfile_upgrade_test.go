@@ -11,16 +11,14 @@ import (
 	"testing"
 )
 
-// The files of these tests were right for release 0.6.0, and have no key "strict".
-
-// markAsUntyped leaves the repair as the migration leaves one of that release.
+// markAsUntyped leaves the repair as the migration leaves one of release 0.6.0.
 func (s *couponShop) markAsUntyped() {
 	s.t.Helper()
 	s.want(exitDone, s.args()...)
 	s.exec(`update reparo set sem_tipos = true`)
 }
 
-func TestRepairFile_Upgrade_NamesTheCastForTheFormerResult(t *testing.T) {
+func TestRepairFile_Upgrade_KeepsTheTypesOfItsParameters(t *testing.T) {
 	t.Parallel()
 	for name, row := range map[string]struct{ column, statement, cast, former, typed string }{
 		"a float is rounded": {
@@ -47,20 +45,16 @@ func TestRepairFile_Upgrade_NamesTheCastForTheFormerResult(t *testing.T) {
 			"5::numeric", "update results set said = (@x / 2)::int", "(to_jsonb(@x) #>> '{}')::integer", "2", "3",
 		},
 	} {
-		for way, want := range map[string]string{"new": row.typed, "advised": row.former, "begun before": row.former} {
+		for way, want := range map[string]string{"new": row.typed, "cast": row.former, "begun before": row.former} {
 			t.Run(name+"/"+way, func(t *testing.T) {
 				s := newCouponShop(t)
 				s.exec(`delete from orders where id > 1; create table results (said text, amount numeric(12, 2), day date,
 					amounts numeric[]);
 					insert into results values (null, 1050, '2026-10-14')`)
-				s.bookWith("", "id, "+row.column+" as x", row.statement)
-				wantPhrases(t, s.want(exitDone, s.args()...).out, "doubt:converted-value", row.cast)
+				s.bookWith("id, "+row.column+" as x", row.statement)
 				switch way {
-				case "advised":
+				case "cast":
 					s.edit("@x", row.cast)
-					if plan := s.want(exitDone, s.args()...).out; strings.Contains(plan, "doubt:") {
-						t.Errorf("the advised statement has a doubt:\n%s", plan)
-					}
 				case "begun before":
 					s.markAsUntyped()
 				}
@@ -71,56 +65,12 @@ func TestRepairFile_Upgrade_NamesTheCastForTheFormerResult(t *testing.T) {
 	}
 }
 
-func TestRepairFile_Upgrade_NamesNoCastWhereResultsAgree(t *testing.T) {
+func TestP26_RepairFile_RunningBalanceIsAskedAbout(t *testing.T) {
 	s := newCouponShop(t)
-	s.exec(`alter table orders add day date, add fee numeric`)
-	s.bookWith("", "id::bigint, cents::numeric, placed_at, placed_at::date as day, 0.25::float8 as rate",
-		"update orders set cents = cents + @cents, day = @placed_at, fee = @rate, refund_id = 'r' || @id "+
-			"where id = @id and placed_at >= @day")
-	if plan := s.want(exitDone, s.args()...).out; strings.Contains(plan, "doubt:") {
-		t.Errorf("the plan has a doubt:\n%s", plan)
-	}
-}
-
-// TestRepairFile_Upgrade_NamesNoCastWithoutAFormerResult: untyped, the last rate is refused as an integer.
-func TestRepairFile_Upgrade_NamesNoCastWithoutAFormerResult(t *testing.T) {
-	s := newCouponShop(t)
-	s.bookWith("", "id, case id when 8 then 0.5::float8 else 1 end as rate", "update orders set cents = round(cents * @rate) where id = @id")
-	if plan := s.want(exitDone, s.args()...).out; strings.Contains(plan, "doubt:converted-value") {
-		t.Errorf("the plan advises a cast:\n%s", plan)
-	}
-}
-
-func TestRepairFile_Upgrade_NamesTheUseThatNeedsTheCast(t *testing.T) {
-	s := newCouponShop(t)
-	s.bookWith("", "id, placed_at as at", "update orders set placed_at = @at, by_card = current_date >= @at where id = @id")
-	s.prints("@at::date (… = current_date >= @at)", exitDone, s.args()...)
-}
-
-func TestP26_RepairFile_LaterDoubtStopsOnlyAll(t *testing.T) {
-	s := newCouponShop(t)
-	s.bookWith(`strict = "all"`+"\n", "id, cents as paid, 100 as due",
-		"update orders set by_card = @paid >= @due, refund_id = @id::text where id = @id")
-	s.markAsUntyped()
-	s.prints("@paid::integer; @due::integer", exitDone, s.args()...)
-	s.repairs(exitPartial, "doubt:untyped-parameter", "--yes")
-	s.withFile().prints("doubt:untyped-parameter", exitRefused, "replay", "approve", "coupon.rows-2", "--yes")
-	s.wantText(`select count(*)::text from efeito_aplicado where tipo_efeito = 'coupon.book'`, "0")
-
-	s.edit(`"all"`, `"every"`)
-	s.prints(`write strict = "all"`, exitUsage, s.args()...)
-	s.edit(`"every"`, "true")
-	s.prints("doubt:untyped-parameter", exitDone, s.args("--yes")...)
-	s.wantText(`select count(*)::text from efeito_aplicado where tipo_efeito = 'coupon.book'`, "8")
-}
-
-func TestRepairFile_Upgrade_RunningBalanceOnlyWarns(t *testing.T) {
-	s := newCouponShop(t)
-	s.bookWith(strictKey, "id", "update orders set cents = cents + 1 where id >= @id")
+	s.bookWith("id", "update orders set cents = cents + 1 where id >= @id")
 	s.repairs(exitPartial, "fault:shared-rows", "--yes")
 	s.wantCents("360")
-	s.edit(strictKey, "")
-	s.prints("doubt:shared-rows", exitDone, s.args("--yes")...)
+	s.repairs(exitDone, "", "--yes", "--accept", "fault:shared-rows", "--accept", "doubt:many-rows")
 	s.wantCents("396")
 }
 
@@ -128,7 +78,7 @@ func TestRepairFile_Upgrade_RunningBalanceOnlyWarns(t *testing.T) {
 func TestP26_RepairFile_OtherAmountsForTheSameRowsStop(t *testing.T) {
 	s := newCouponShop(t)
 	s.exec(`update orders set email = case id % 2 when 0 then 'ann' else 'bob' end`)
-	s.bookWith("", "id, email, id as fee", "update orders set cents = cents + @fee where email = @email")
+	s.bookWith("id, email, id as fee", "update orders set cents = cents + @fee where email = @email")
 	s.repairs(exitPartial, "fault:shared-rows", "--yes")
 	s.wantCents("360")
 }
@@ -136,8 +86,9 @@ func TestP26_RepairFile_OtherAmountsForTheSameRowsStop(t *testing.T) {
 func TestRepairFile_Upgrade_TotalOfOneBillIsComputedAnew(t *testing.T) {
 	s := newCouponShop(t)
 	s.exec(`update orders set email = 'k1'`)
-	s.bookWith("", "id, email", "update orders set cents = 4 where 1 = 1 and email = @email and id = id + 0")
-	if said := s.want(exitDone, s.args("--yes")...).out; strings.Contains(said, "shared-rows") {
+	s.bookWith("id, email", "update orders set cents = 4 where 1 = 1 and email = @email and id = id + 0")
+	answered := s.args("--yes", "--accept", "doubt:equal-requests", "--accept", "doubt:many-rows")
+	if said := s.want(exitDone, answered...).out; strings.Contains(said, "shared-rows") {
 		t.Errorf("the rows are called shared:\n%s", said)
 	}
 	s.wantCents("32")
@@ -154,7 +105,7 @@ func TestP26_RepairFile_EqualValuesHideNoLostCondition(t *testing.T) {
 		"update orders set cents = cents + 5 + @none, by_card = false where id = id and id > 1 and by_card",
 		"update orders set cents = 5 + @none where id = id and @word = 'no'",
 	} {
-		s.bookWith("", "id, 0 as none, 'no' as word", statement)
+		s.bookWith("id, 0 as none, 'no' as word", statement)
 		s.looksAndRepairs(exitPartial, "fault:shared-rows")
 		s.wantCents("360")
 	}
@@ -164,7 +115,7 @@ func TestRepairFile_Upgrade_ExportKeepsAColumnNamedAccount(t *testing.T) {
 	s := newCouponShop(t)
 	for columns, want := range map[string]string{"id, 700 + id as account": "701 done", "id": "done"} {
 		s.path = strings.Replace(s.path, ".toml", "x.toml", 1)
-		s.bookWith("", columns, fmt.Sprintf("update orders set cents = %d where id = @id", len(columns)))
+		s.bookWith(columns, fmt.Sprintf("update orders set cents = %d where id = @id", len(columns)))
 		s.repairs(exitDone, "", "--yes")
 		lines, err := csv.NewReader(strings.NewReader(s.want(exitDone, "repair", s.path, "--export", "csv").out)).ReadAll()
 		s.must(err)
@@ -197,17 +148,6 @@ func (s *site) sweepsAfter(do func()) {
 	_ = sweep.Wait() // The caller judges by what was sent.
 }
 
-func TestRepairFile_Upgrade_PassSendsAResendWithoutTheFile(t *testing.T) {
-	s := newCouponShop(t, "is null", "is null and id = 1")
-	s.answer("1:10", http.StatusUnprocessableEntity)
-	s.want(exitPartial, s.args("--yes")...)
-	s.answer("1:10", http.StatusOK)
-	s.withFile().sweepsAfter(func() { s.review("resend", keyOfStep(1, "refund")) })
-	s.wantSent("", "")
-	s.withFile().run("run", "--once")
-	s.wantGot("/refund", "1:10")
-}
-
 func TestRepairFile_Upgrade_EmptyErrorsAreNoFailure(t *testing.T) {
 	answers := []string{
 		`{"updated": 1, "error": {"code": 0, "message": "OK"}}`, `{"ok": true, "errors": {"email": ["odd"]}}`,
@@ -223,14 +163,6 @@ func TestRepairFile_Upgrade_EmptyErrorsAreNoFailure(t *testing.T) {
 	s.want(exitPartial, s.args("--yes", "--canary", "0")...)
 	s.wantText(`select string_agg(evento_id, ' ' order by evento_id) from efeito_aplicado where estado = 'incerto'`,
 		"coupon/5 coupon/6 coupon/7 coupon/8")
-}
-
-// TestRepairFile_Upgrade_LongFloatGetsTheExactCast: only the last row has more digits than a cast to numeric keeps.
-func TestRepairFile_Upgrade_LongFloatGetsTheExactCast(t *testing.T) {
-	s := newCouponShop(t)
-	s.bookWith("", "id, case id when 8 then 0.35::float8 - 0.1 else 0.25 end as rate",
-		"update orders set cents = round(1226.0 * @rate::numeric) where id = @id")
-	s.prints("(to_jsonb(@rate) #>> '{}')::numeric (@rate 0.24999999999999997 → 0.25)", exitDone, s.args()...)
 }
 
 func TestRepairFile_RequestMayAddToItsRow(t *testing.T) {

@@ -44,7 +44,7 @@ func TestP34_RepairFile_ApprovedRedoIsCancelledFirst(t *testing.T) {
 }
 
 func TestP34_RepairFile_AcceptedReturnIsNotAskedAgain(t *testing.T) {
-	s := newCouponShop(t, "rows =", allStrictKey+"rows =")
+	s := newCouponShop(t)
 	s.repairs(exitDone, "", "--yes", "--canary", "0")
 	s.exec(`update orders set refund_id = null where id <= 3`)
 	s.repairs(exitDone, "", "--is-right", "all")

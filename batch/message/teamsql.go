@@ -27,6 +27,8 @@ const (
 const (
 	NoRowTouched    Word = "sem-linha"
 	DatabaseRefused Word = "banco-recusou"
+	ValueChanged    Word = "valor-mudou"
+	UndoOverwrites  Word = "undo-sobrescreve"
 )
 
 var teamSQL = catalogue{

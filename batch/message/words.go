@@ -124,6 +124,9 @@ var vocabulary = map[Word]Words{
 	NoRowTouched:              {"no row touched", "nenhuma linha afetada"},
 	DatabaseRefused:           {"database refused", "banco recusou"},
 	"leitura-mudou":           {"row has changed", "linha mudou"},
+	ValueChanged:              {"value has changed", "valor mudou"},
+	UndoOverwrites:            {"written since", "gravado depois"},
+	"credencial-mudou":        {"other credential", "outra credencial"},
 	"agiu-fora":               {"acted elsewhere", "agiu fora"},
 	"sem-recibo":              {"no receipt", "sem recibo"},
 	"pendente":                {"pending", "pendente"},
@@ -316,8 +319,20 @@ var explanations = map[Word]Words{
 		"ele aguardava quando uma pessoa o descartou, e isso foi desfeito",
 	},
 	"leitura-mudou": {
-		"its row had changed before a retry, by the earlier attempt or by somebody else; a resend repeats it all the same",
-		"a linha tinha mudado antes de uma nova tentativa, pela anterior ou por outra pessoa; um reenvio o repete mesmo assim",
+		"its row had changed before a retry, by the earlier attempt or by somebody else; while the provider knows its key, a resend repeats it all the same",
+		"a linha tinha mudado antes de uma nova tentativa, pela anterior ou por outra pessoa; enquanto o provedor conhece a chave, um reenvio o repete mesmo assim",
+	},
+	"credencial-mudou": {
+		"an earlier attempt may have arrived, and its looked-up credential has changed since; a resend takes today's, under which the provider may not know the key",
+		"uma tentativa anterior pode ter chegado, e a credencial consultada mudou desde então; um reenvio usa a de hoje, com a qual o provedor pode não conhecer a chave",
+	},
+	ValueChanged: {
+		"somebody has changed a value that its statement uses, so nothing was written; resend it with --set COLUMN=VALUE for today's value, or without for the planned one",
+		"alguém mudou um valor que o comando usa, por isso nada foi gravado; reenvie-o com --set COLUNA=VALOR para o valor de hoje, ou sem isso para o planejado",
+	},
+	UndoOverwrites: {
+		"the undo would replace a value that its step has not written, so nothing was written; a resend replaces that value all the same",
+		"o undo substituiria um valor que o passo não gravou, por isso nada foi gravado; um reenvio substitui esse valor mesmo assim",
 	},
 	"agiu-fora": {
 		"the statement was rolled back, but what it did outside the database stands, and a resend would repeat that",

@@ -64,10 +64,10 @@ func (a *access) header(ctx context.Context, ofRow ...string) (http.Header, secr
 	return header, a.maskOf(slices.Concat(secrets, a.urlKeys, ofRow)), err
 }
 
-// withoutTokens returns a failure without any part of the URL that may be a secret. A success keeps those, because such
-// a part may as well be the id of an account, which later steps read.
-func (a *access) withoutTokens(r reply) reply {
-	masked := a.ofFailures.In(r.body)
+// withoutTokens returns a failure without any value that may be a secret, such as a part of the URL.
+// A success keeps those, because such a value may as well be the id of an account, which later steps read.
+func withoutTokens(r reply, ofFailures secret.Mask) reply {
+	masked := ofFailures.In(r.body)
 	if !bytes.Equal(masked, r.body) && (!r.succeeded() || saysNo(r)) {
 		r.body = storable(masked)
 	}

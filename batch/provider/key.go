@@ -29,7 +29,7 @@ func (c Config) sentKeyIn(key string, requestContext json.RawMessage) string {
 }
 
 // StoresKeys reports whether the sender has to choose each key, and to store it with its request.
-func (c Config) StoresKeys() bool { return c.Step != nil && c.Like != "" }
+func (c Config) StoresKeys() bool { return c.Step != nil && c.Statement == "" }
 
 // checkKey refuses a key that the provider would reject or, worse, cut to that of another effect.
 func (c Config) checkKey(sent string) error {

@@ -64,7 +64,7 @@ func (w *web) lookUp(ctx context.Context, key string, renew bool) (ledger.LookUp
 		}
 	}
 	r.mask = mask
-	r.kept = w.evidenceOf(w.access.withoutTokens(r))
+	r.kept = w.evidenceOf(withoutTokens(r, w.access.ofFailures))
 	return ledger.LookUpAnswer{Verdict: w.verdict(r), Answer: w.withReceipt(r), Detail: "status " + response.Status}, nil
 }
 

@@ -104,6 +104,7 @@ func (c *Config) attemptAt(e ledger.Effect) ledger.Attempt {
 func (p *Provider) requestOf(ctx context.Context, kind string, a ledger.Attempt) (request, error) {
 	_, r, err := p.shaper.build(ctx, kind, a)
 	if err != nil && ctx.Err() == nil {
+		err = p.shaper.withoutCredentials(ctx, kind, a, err)
 		err = message.Refuse(message.NoRequest(kind, message.Of(err)), err)
 	}
 	return r, err

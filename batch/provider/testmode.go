@@ -7,8 +7,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tidwall/gjson"
+
 	"reprise.dev/reprise/batch/internal/effects/contracts"
 	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -45,4 +48,16 @@ func (c Config) hasSecretThatBegins(beginning string) bool {
 		text, _ := ref.Read() // A secret that cannot be read has sent nothing.
 		return slices.ContainsFunc(strings.Fields(text), begins)
 	})
+}
+
+// IsInTestMode reports whether the secret or the host shows that the provider only pretends to act.
+func (c Config) IsInTestMode() bool { return c.ExplainTestMode(nil) != nil }
+
+// WasOnlyRehearsed reports whether a request has left in test mode, and today's would not. It takes the request's context
+// and its stored answer.
+func (c Config) WasOnlyRehearsed(requestContext, stored json.RawMessage) bool {
+	if gjson.GetBytes(requestContext, slips.TestModeMember).Bool() {
+		return !c.IsInTestMode()
+	}
+	return c.isAnswerToTestKey(stored)
 }

@@ -14,6 +14,7 @@ import (
 
 	"reprise.dev/reprise/batch/internal/effects/deferral"
 	"reprise.dev/reprise/batch/jq"
+	"reprise.dev/reprise/batch/secret"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/failpoint"
 )
@@ -49,7 +50,8 @@ func newWeb(l *limits) (*web, []error) {
 func (w *web) close() { w.client.CloseIdleConnections() }
 
 func (w *web) send(ctx context.Context, a ledger.Attempt, r request) (json.RawMessage, error) {
-	header, mask, err := w.access.header(ctx, r.header.Values(w.secretHeader())...)
+	ofAll, ofFailures := credentialsOf(a)
+	header, mask, err := w.access.header(ctx, append(ofAll, r.header.Values(w.secretHeader())...)...)
 	if err != nil {
 		return nil, ledger.NotSent(err)
 	}
@@ -92,7 +94,7 @@ func (w *web) send(ctx context.Context, a ledger.Attempt, r request) (json.RawMe
 		status: response.StatusCode, header: response.Header, body: answer, mask: mask,
 		whole: whole, err: err,
 	}
-	got.kept = w.evidenceOf(w.access.withoutTokens(got))
+	got.kept = w.evidenceOf(withoutTokens(withoutTokens(got, w.access.ofFailures), secret.NewMask(ofFailures...)))
 	again := everybody
 	if deferral.Of(ctx).Again || a.Number > 1 {
 		again = a.Key

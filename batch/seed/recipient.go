@@ -1,6 +1,7 @@
 package seed
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -25,7 +26,8 @@ func (m *matcher) withRecipient(ctx context.Context, event string, content, sent
 	if !slices.ContainsFunc(matched, isLacking) {
 		return content, nil
 	}
-	if sentTo == nil {
+	// The ledger has only the digest of a value that went into a header or the URL, so today's row has to give that.
+	if isDigested := bytes.Contains(sentTo, []byte(`"sha256:`)); sentTo == nil || isDigested {
 		query, err := recipient.Parse(rule.Recipient)
 		if err != nil {
 			return nil, err

@@ -29,6 +29,8 @@ type effectCall struct {
 	remainingTries int
 	// usesPermit says that the call counts towards the replay's limit of effects.
 	usesPermit bool
+	// takesOtherCredential says that a reviewer has resent the effect, knowing that its credential has changed.
+	takesOtherCredential bool
 	// admission is that of the apply's throttle. A statement corrects it by the rows that it has written.
 	admission throttle.Admission
 
@@ -90,6 +92,10 @@ func (s *Sender) reserveAndCall(ctx context.Context, call *effectCall, release f
 	return s.Ledger.Relay(ctx, task.effect, func(ctx context.Context, attempt ledger.Attempt) (json.RawMessage, error) {
 		if correctionBody != nil {
 			attempt.Content = correctionBody
+		}
+		attempt, err := call.reveal(attempt)
+		if err != nil {
+			return nil, err
 		}
 		return s.callUnlessRepeated(ctx, call, attempt)
 	}, release)

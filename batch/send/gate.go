@@ -261,8 +261,12 @@ func (s *Sender) makeCall(ctx context.Context, run *Run, call *effectCall, relea
 		}
 	}
 
-	// Guard 16: The effect's recipient must exist, and the provider's client must be able to build the request.
+	// Guard 16: The effect's recipient must exist, and have the credential of any attempt that may have arrived. The
+	// provider's client must be able to build the request.
 	if err := s.loadRequestContext(ctx, task, replay.Apply); err != nil || task.outcome == outcomeBarred {
+		return errors.Join(err, s.returnPermit(ctx, run, call))
+	}
+	if mayGoOn, err := s.confirmCredentials(ctx, run, call); !mayGoOn {
 		return errors.Join(err, s.returnPermit(ctx, run, call))
 	}
 	if err := call.provider.Check(ctx, task.requestEffect()); err != nil {

@@ -65,10 +65,15 @@ func (s *Sender) leaveRetryToReviewer(ctx context.Context, run *Run, task *effec
 	if err != nil {
 		return fmt.Errorf("record the readings of %s: %w", key, err)
 	}
-	if _, err := s.withdrawEffects(ctx, run.Execution, withdrawalReasons{key: changedReading}, nil); err != nil {
+	return s.leaveToReviewer(ctx, run, task, changedReading)
+}
+
+// leaveToReviewer makes an effect uncertain in the place of its retry.
+func (s *Sender) leaveToReviewer(ctx context.Context, run *Run, task *effectTask, reason message.Word) error {
+	if _, err := s.withdrawEffects(ctx, run.Execution, withdrawalReasons{task.effect.Key(): reason}, nil); err != nil {
 		return err
 	}
-	err = s.readStatuses(ctx, []*effectTask{task})
+	err := s.readStatuses(ctx, []*effectTask{task})
 	if task.status.Standing == ledger.Absent {
 		task.outcome = outcomePending // Somebody else holds its row in the ledger, so the queue brings it back.
 	}

@@ -5,24 +5,23 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/tidwall/gjson"
 	"golang.org/x/sync/errgroup"
 
-	"reprise.dev/reprise/batch/internal/effects/recipient"
 	"reprise.dev/reprise/batch/internal/effects/sentkey"
 	"reprise.dev/reprise/batch/jq"
-	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/ledger"
 )
 
 // A provider's request may need more than the effect's content: the recipient's row from a table of the team, or the
 // key, answer or receipt of an earlier effect. These values form the request's context, which is a JSON object. The
-// ledger stores it with the reservation, so that a retry sends the same request.
+// ledger stores it with the reservation, so that a retry sends the same request. Of a credential in the recipient's
+// row it stores only a digest: see recipient.go.
 
 // referringProvider is a [Provider] whose requests can refer to earlier effects.
 type referringProvider interface {
@@ -128,7 +127,7 @@ func (s *Sender) loadRequestContext(ctx context.Context, task *effectTask, mode 
 	// A retry uses the context of the first attempt, even if the recipient's row is gone by now.
 	task.effect.Context = exchanges[ownKey].Context
 	if task.effect.Context != nil {
-		return nil
+		return s.lookUpCredentials(ctx, task, needs.recipientQuery)
 	}
 
 	values := map[string]any{}
@@ -139,6 +138,9 @@ func (s *Sender) loadRequestContext(ctx context.Context, task *effectTask, mode 
 		}
 		if sent := histories[ownKey].Next(); sent != "" {
 			values[sentkey.Member] = sent
+		}
+		if step, _ := s.providerOfStep(task); step.IsInTestMode() {
+			values[slips.TestModeMember] = true
 		}
 	}
 	s.describeEffects(values, task, original, exchanges)
@@ -156,10 +158,7 @@ func (s *Sender) loadRequestContext(ctx context.Context, task *effectTask, mode 
 		}
 	}
 	if needs.recipientQuery != "" {
-		values["recipient"], err = s.readRecipient(ctx, task, needs.recipientQuery)
-		if err != nil {
-			return fmt.Errorf("recipient of %s: %w", ownKey, err)
-		}
+		return s.addRecipient(ctx, task, needs.recipientQuery, values)
 	}
 	task.effect.Context, err = json.Marshal(values)
 	return err
@@ -219,25 +218,6 @@ func (s *Sender) describeEffects(values map[string]any, task *effectTask, effect
 			}
 		}
 	}
-}
-
-func (s *Sender) readRecipient(ctx context.Context, task *effectTask, sql string) (json.RawMessage, error) {
-	parsed, err := recipient.Parse(sql)
-	if err != nil {
-		return nil, err
-	}
-	parsed.IsOfStep = task.rule.IsStep
-	contents := []json.RawMessage{task.effect.Content}
-	if task.correction != nil {
-		// The SQL that finds the recipient may also take its parameters from the original effect's content. A retraction
-		// depends on that, because it has no content of its own.
-		contents = append(contents, task.correction.Told)
-	}
-	row, whyNoRow, err := parsed.Row(ctx, s.Pool, task.effect.EventID, contents...)
-	if !whyNoRow.IsZero() {
-		task.bar(message.NewError(message.NoRequest(task.effect.Kind, whyNoRow)))
-	}
-	return row, err
 }
 
 // barIfNoRequest bars an effect for which no request can be built. It sends nothing.

@@ -73,6 +73,7 @@ func (s *Sender) quotedSteps(task *effectTask) (quoted []referredEffects) {
 // stepProvider is a [Provider] that can serve a step.
 type stepProvider interface {
 	StoresKeys() bool
+	IsInTestMode() bool
 	NoteOutcome(apply string, outcome ledger.Outcome)
 	StopOf(apply string) error
 }

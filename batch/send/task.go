@@ -2,9 +2,11 @@ package send
 
 import (
 	"cmp"
+	"encoding/json"
 	"slices"
 	"sort"
 
+	"reprise.dev/reprise/batch/internal/effects/recipient"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
@@ -53,6 +55,8 @@ type effectTask struct {
 	effect     ledger.Effect
 	rule       *replay.Rule
 	correction *wantedCorrection // The correction is nil for an effect that the handler returned.
+	// recipient is today's row of the recipient, with the credentials that the effect's context has only as digests.
+	recipient json.RawMessage
 
 	// These fields hold what was read from the ledger.
 	status  ledger.Status
@@ -139,6 +143,9 @@ func (t *effectTask) mayBeSentWithOtherValue() bool {
 // requestEffect returns the effect as its provider gets it. The request of a correction also says what was sent before.
 func (t *effectTask) requestEffect() ledger.Effect {
 	effect := t.effect
+	if t.recipient != nil {
+		effect.Context, _ = recipient.Reveal(effect.Key(), effect.Context, t.recipient)
+	}
 	if t.correction != nil {
 		effect.Content = t.correction.Body()
 	}

@@ -29,3 +29,23 @@ type RowVerdict struct {
 	// Readings is set if the row has changed before a retry. It has the planned reading and today's, for a reviewer.
 	Readings json.RawMessage
 }
+
+// Change is a value that somebody else has written, and that a statement would overwrite. It is stored with the refusal.
+type Change struct {
+	// Row is the key of a table's row. It is empty for the planned row.
+	Row      json.RawMessage `json:"row,omitempty"`
+	Column   string          `json:"column"`
+	Expected json.RawMessage `json:"expected"`
+	Found    json.RawMessage `json:"found"`
+}
+
+// UndoneStep is a step as it has run for one row or group.
+type UndoneStep struct {
+	Step *Step
+	// Statement is the text that ran, or "" for a request. Quoted has the names of the values of earlier steps.
+	Statement string
+	Quoted    []string
+	// Key, Content and Context are those of its effect.
+	Key              string
+	Content, Context json.RawMessage
+}

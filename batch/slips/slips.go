@@ -33,6 +33,7 @@ const (
 	EqualRequests  Name = "doubt:equal-requests"
 	NoChange       Name = "doubt:no-change"
 	ManyRows       Name = "doubt:many-rows"
+	Cascade        Name = "doubt:cascade"
 	UnstableID     Name = "doubt:unstable-id"
 	Placeholder    Name = "doubt:placeholder"
 	PathValue      Name = "doubt:path-value"
@@ -77,7 +78,7 @@ func IsName(word string) bool { return Name(word).IsFault() || strings.HasPrefix
 
 // IsRaisedBySending reports whether no plan can show the name, because only a step that runs does.
 func (n Name) IsRaisedBySending() bool {
-	return slices.Contains([]Name{SharedRows, ManyRows, NoChange, ChangedReading}, n)
+	return slices.Contains([]Name{SharedRows, ManyRows, NoChange, Cascade, ChangedReading}, n)
 }
 
 // IsFault reports whether the name is that of a fault.
@@ -139,6 +140,11 @@ type Step struct {
 	HasOnlyGroups bool
 	// Peers returns what the step would get for some other planned rows than that of an effect.
 	Peers func(ctx context.Context, tx pgx.Tx, key string) (contents []json.RawMessage, err error)
+	// FindChanges is nil unless the step is a statement that may follow a request. It compares the content of an effect
+	// with today's row of the query, which may be nil, and returns what others have changed in the columns that it uses.
+	FindChanges func(ctx context.Context, key string, content, today json.RawMessage) ([]Change, error)
+	// Undone is nil unless the step is an undo. It returns the step that each of some effects takes back.
+	Undone func(ctx context.Context, keys []string) ([]UndoneStep, error)
 	// TypedRows is nil unless the file has reads. It returns a query that also has their columns, for its types alone.
 	TypedRows func(ctx context.Context) (string, error)
 	// AwaitsReads says that those types may be unknown or outdated, because the plan is still to be made.
@@ -153,6 +159,9 @@ type Step struct {
 	// Report gets what the statement has shown, unless it is nil. It is called concurrently.
 	Report func(Finding)
 }
+
+// TestModeMember marks the context of a step's request that has left with a test key, or to a host for tests.
+const TestModeMember = "test mode"
 
 // NotedStep is a transaction in which a step has run, and which has yet to commit.
 type NotedStep struct {

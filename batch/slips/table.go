@@ -45,6 +45,11 @@ var table = []slip{
 		"o comando grava muito mais linhas do que recebeu, ou uma linha que nada tem a ver com a planejada; confira as condições dele",
 	},
 	{
+		Cascade,
+		"a foreign key has deleted rows of a table that the statement does not name; move or delete them in an earlier step",
+		"uma chave estrangeira apagou linhas de uma tabela que o comando não menciona; mova-as ou apague-as em um passo anterior",
+	},
+	{
 		UnstableID,
 		"the id may name another row at the next reading, so rows would be lost or repeated; select the table's key, as in a || '/' || b as id",
 		"o id pode indicar outra linha na próxima leitura, e linhas seriam perdidas ou repetidas; selecione a chave da tabela, como em a || '/' || b as id",

@@ -110,7 +110,7 @@ var override = []string{
 var replan = []string{"reparo_regrava(text, bigint[], text[], timestamptz[])", "reparo_recomeca(text)"}
 
 // agree is the function with which one of two people says yes to the plan of a repair file.
-var agree = []string{"reparo_concorda(text, bigint, text)"}
+var agree = []string{"reparo_concorda(text, bigint, text, text[])"}
 
 // noteKinds are the functions that tell the ledger where a handler's effects go, and noteSteps what a repair file
 // sends.

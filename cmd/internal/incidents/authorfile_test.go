@@ -58,7 +58,6 @@ type meaning struct {
 type edition struct {
 	meaning
 	comments, requestSpelling, noteSpelling int
-	isAllStrict                             bool
 }
 
 func factorFor(id int, hits string, factor int) int {
@@ -130,9 +129,6 @@ func (e edition) request() string {
 
 func (e edition) text(l layout, bankURL string) string {
 	lines := []string{fmt.Sprint("# edition ", e.comments), fmt.Sprintf("rows = %q", e.query(l))}
-	if e.isAllStrict {
-		lines = append(lines, `strict = "all"`)
-	}
 	if l.flagsFirst {
 		lines = append(lines, `[[step]]
 			name = "flag"

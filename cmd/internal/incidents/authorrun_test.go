@@ -101,34 +101,25 @@ func (i *authorIncident) noteRun(by actor) {
 	}
 }
 
-// flagsOfRespelledCopy is nil unless the present file's refund has run under another name and with another text. Only
-// strict = "all" promises to stop at that, so the author adds the line, and accepts the doubts about all else.
-func (i *authorIncident) flagsOfRespelledCopy(flags []string) []string {
-	isRespelledTwin := func(other actor) bool {
-		return other.name != i.present.name && other.request() != i.present.request()
-	}
-	if !slices.Equal(flags, []string{"--yes"}) || !slices.ContainsFunc(i.filesThatRan, isRespelledTwin) {
-		return nil
-	}
-	return flagsFor("--accept", []string{
-		"doubt:changed-values", "doubt:added-step", "doubt:late-row", "doubt:replaced-step", "doubt:empty-groups",
-		"doubt:undone-group", "doubt:no-change", "doubt:still-found",
-	})
-}
+// hastyAnswers accept the doubts about the author's own edits, so that the story goes on to what the proof makes of
+// them. The doubt about another repair is not among them, because only that keeps a copy from paying again.
+var hastyAnswers = flagsFor("--accept", []string{
+	"doubt:changed-values", "doubt:added-step", "doubt:late-row", "doubt:replaced-step", "doubt:empty-groups",
+	"doubt:undone-group", "doubt:no-change", "doubt:still-found",
+})
 
 // approve accepts the same doubts as the run that has made the plan.
 func (i *authorIncident) approve(plan string) {
-	args := []string{"--config", i.write(i.present), "replay", "approve", plan, "--yes"}
-	i.command(append(args, i.flagsOfRespelledCopy([]string{"--yes"})...)...)
+	i.command(append([]string{"--config", i.write(i.present), "replay", "approve", plan, "--yes"}, hastyAnswers...)...)
 }
 
 // repair runs the present file, and judges what it does and says by the model.
 func (i *authorIncident) repair(killedAt string, flags ...string) (said authorReport) {
 	by := i.present
-	strictFlags := i.flagsOfRespelledCopy(flags)
-	by.isAllStrict = strictFlags != nil
-	args := slices.Concat(i.repairArgs(by, flags...), strictFlags, []string{"--json"})
-	by.isAllStrict = false
+	args := append(i.repairArgs(by, flags...), "--json")
+	if slices.Contains(flags, "--yes") {
+		args = append(args, hastyAnswers...)
+	}
 	exitCode, stdout := i.run(call{args: args, killedAt: killedAt})
 	if exitCode == exitKilled {
 		i.outliveKilledProcess()

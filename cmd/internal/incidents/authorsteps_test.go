@@ -242,7 +242,8 @@ func (i *authorIncident) approveEarlierPlan() {
 	} else {
 		i.send(i.drawRareKill())
 	}
-	switch exitCode := i.attempt("--config", i.write(shown), "replay", "approve", plan[1], "--yes"); {
+	approval := []string{"--config", i.write(shown), "replay", "approve", plan[1], "--yes"}
+	switch exitCode := i.attempt(append(approval, hastyAnswers...)...); {
 	case exitCode == exitRefused:
 	case exitCode != exitDone:
 		i.fail("approval fails", "exit code %d", exitCode)

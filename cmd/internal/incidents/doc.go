@@ -18,7 +18,7 @@
 // file in authorfile_test.go, what the model knows in authormodel_test.go, what must hold in authorrules_test.go, and
 // the answers in authoradvice_test.go.
 //
-// TestP31_SupportIncidents has a right file with strict = "all". Support pays an order at any moment, also before a
+// TestP31_SupportIncidents has a right file. Support pays an order at any moment, also before a
 // retry or during a stop, a trigger takes a write back, and a follow-up file has other ids or another spelling. The
 // story and the rules are in support_test.go, and the files and the provider in supportfile_test.go.
 //
@@ -28,10 +28,8 @@
 //
 // # Exemptions
 //
-// The models do not play these cases, or let them pass. The first three can cost money.
+// The models do not play these cases, or let them pass. The first two can cost money.
 //
-//   - A copy of a file under another name, with its request respelled, pays again unless the file is strict. The
-//     program only warns of it, so the drawn author reads that warning and sends nothing (heedsOtherRepair).
 //   - No drawn message is delayed into the span of the same customer's next notice, where it would pass for that one.
 //   - No drawn message is both later than "within" allows and missing from the export. Nothing could show it.
 //   - Nobody edits an order whose values a killed process may have fixed already.

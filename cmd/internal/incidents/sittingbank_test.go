@@ -9,8 +9,7 @@ import (
 	"time"
 )
 
-const sittingFile = `strict = "all"
-rows = "select id, 'ch_x' || id as charge, customer, cents from claims where note is null order by id"
+const sittingFile = `rows = "select id, 'ch_x' || id as charge, customer, cents from claims where note is null order by id"
 
 [[step]]
 name = "pay"

@@ -19,7 +19,7 @@ import (
 	"github.com/tidwall/gjson"
 )
 
-// TestP26_DrawnRightFiles requires the result of plain SQL from files without "strict", and counts their doubts.
+// TestP26_DrawnRightFiles requires the result of plain SQL from right files, without any question.
 func TestP26_DrawnRightFiles(t *testing.T) {
 	playIncidents(t, slipTablesSQL, func(s *site) []string {
 		shop := newSlipShop(s)
@@ -33,7 +33,7 @@ func TestP26_DrawnRightFiles(t *testing.T) {
 	})
 }
 
-// TestP26_DrawnSlips requires that a slip in a strict file harms at most the rows of a canary, and does not end with 0.
+// TestP26_DrawnSlips requires that a slip harms at most the rows of a canary, and does not end with 0.
 func TestP26_DrawnSlips(t *testing.T) {
 	playIncidents(t, slipTablesSQL, func(s *site) []string {
 		const canaryRows = 3
@@ -49,7 +49,7 @@ func TestP26_DrawnSlips(t *testing.T) {
 		}
 		before := shop.books()
 		wanted := shop.oracle(meant)
-		code, _ := shop.repair("strict = true\n" + file.text(shop.url))
+		code, _ := shop.repair(file.text(shop.url))
 		got := shop.books()
 		harmed := 0
 		for account, entry := range got {

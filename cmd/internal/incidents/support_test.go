@@ -31,7 +31,7 @@ func TestP31_SupportIncidents(t *testing.T) {
 	})
 }
 
-// supportIncident is one drawn story of a right file with strict = "all", in a shop where others are at work too.
+// supportIncident is one drawn story of a right file, in a shop where others are at work too.
 type supportIncident struct {
 	*site
 	dice            *rand.Rand

@@ -53,7 +53,7 @@ func (f fileForm) text(tillURL string) string {
 	if f.isFollowUp {
 		condition = "tried"
 	}
-	lines := []string{`strict = "all"`, fmt.Sprintf(`rows = "select %s where %s"`, columns, condition)}
+	lines := []string{fmt.Sprintf(`rows = "select %s where %s"`, columns, condition)}
 	if f.pays == paysAfterRead && !f.isFollowUp {
 		lines = append(lines, `[[read]]
 			url = "TILL/paid"

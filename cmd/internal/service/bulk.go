@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
@@ -30,6 +31,10 @@ func (d Service) WhyOnlyByKey(ctx context.Context, decision ledger.Decision, qua
 	about, err := d.Store.About(ctx, []string{decision.Key})
 	if err != nil {
 		return nil, err
+	}
+	if standing.Reason == rowstore.ChangedReading {
+		return bilingual.New("its row has changed, so somebody else may have done it: read reprise review show, and decide it by its key",
+			"a linha dele mudou, e outra pessoa pode tê-lo feito: leia reprise review show, e decida-o pela chave"), nil
 	}
 	mayBeUnwanted := standing.MayBeUnwanted() || standing.Reason == sheet.FailedButCorrected
 	if mayBeUnwanted || about[0].Instead() != nil {

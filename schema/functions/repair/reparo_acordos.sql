@@ -1,7 +1,9 @@
 -- Lists, for each role, its newest agreement that covers a simulation of a repair file. An agreed plan covers a
 -- simulation of the same file that has no further step and no other content, such as that of its canary. A plan of all
--- rows also covers their groups, until a row or a group gets other values, or something is undone.
-create or replace function ESQUEMA.reparo_acordos(p_simulacao text) returns table (revisor text, canario bigint)
+-- rows also covers their groups, until a row or a group gets other values, or something is undone. aceitos has the
+-- names of the doubts that the role has accepted.
+create or replace function ESQUEMA.reparo_acordos(p_simulacao text)
+    returns table (revisor text, canario bigint, aceitos text[])
     language sql stable set search_path = pg_catalog, pg_temp set jit = off as $$
     with cobrem as materialized (
         select plano.id, ESQUEMA.reparo_plano_resumo(plano) as resumo
@@ -30,7 +32,8 @@ create or replace function ESQUEMA.reparo_acordos(p_simulacao text) returns tabl
                     where desfaz.manipulador = dele.nome and desfaz.modo = 'aplicar' and desfaz.criado_em > plano.criado_em
                         and desfaz.tipos && array[dele.nome || '.undo', dele.nome || '.undo-groups'])
             end)
-    select distinct on (acordo.revisor) acordo.revisor, acordo.motivo_antes::bigint
+    select distinct on (acordo.revisor) acordo.revisor, split_part(acordo.motivo_antes, ' ', 1)::bigint,
+        (string_to_array(acordo.motivo_antes, ' '))[2:]
     from cobrem join ESQUEMA.efeito_revisao acordo on acordo.chave = cobrem.id
     where acordo.decisao = 'concordar' and acordo.nota = cobrem.resumo
     order by acordo.revisor, acordo.id desc

@@ -1,7 +1,7 @@
--- Puts on record that the connected role agrees to a plan of a repair file, and with how many rows it wants that plan
--- to begin. A canary of 0 rows asks for none.
-create or replace function ESQUEMA.reparo_concorda(p_plano text, p_canario bigint, p_origem text) returns void
-    language plpgsql security definer set search_path = pg_catalog, pg_temp as $$
+-- Puts on record that the connected role agrees to a plan of a repair file, with how many rows it wants that plan
+-- to begin, and which doubts it accepts. A canary of 0 rows asks for none.
+create or replace function ESQUEMA.reparo_concorda(p_plano text, p_canario bigint, p_origem text, p_aceitos text[])
+    returns void language plpgsql security definer set search_path = pg_catalog, pg_temp as $$
 declare
     plano ESQUEMA.reprocessamento;
 begin
@@ -12,7 +12,7 @@ begin
             using errcode = 'invalid_parameter_value';
     end if;
     perform ESQUEMA.efeito_revisao_acrescenta(plano.id, 'concordar', coalesce(p_origem, ''), ESQUEMA.reparo_plano_resumo(plano),
-        false, plano.estado, p_canario::text, plano.criado_em);
+        false, plano.estado, array_to_string(p_canario::text || p_aceitos, ' '), plano.criado_em);
 end
 $$;
-revoke execute on function ESQUEMA.reparo_concorda(text, bigint, text) from public;
+revoke execute on function ESQUEMA.reparo_concorda(text, bigint, text, text[]) from public;

@@ -1,4 +1,4 @@
-// Package sentkey chooses the key that a provider gets for a step of a repair file with "like".
+// Package sentkey chooses the key that a provider gets for a step of a repair file.
 //
 // An effect's own key never changes, but it is not always the right one to send. Two databases with one account would
 // send the same keys, and some providers answer a refused key with that refusal for a day. So the key that is sent is a
@@ -34,7 +34,7 @@ func In(requestContext json.RawMessage) string { return gjson.GetBytes(requestCo
 // History is what decides the key of an effect.
 type History struct {
 	Key string
-	// Mark is empty for a step that was sent without "like" at first. RenewsKeys says that its provider stores refusals.
+	// Mark is empty for a step that began under its own keys. RenewsKeys says that its provider stores refusals.
 	Mark       string
 	RenewsKeys bool
 	// Stored is the key of the last attempt, if that is known.

@@ -61,3 +61,35 @@ func (s *Statement) namesOfSetClauses() (names []string) {
 	}
 	return names
 }
+
+// assignments returns the expression for each column of a plain update. It is nil for any other statement, and for one
+// that assigns to a list or to a part of a column.
+func (s *Statement) assignments() map[string]teamsql.Tokens {
+	if !s.tokens.At(0).Is("update") {
+		return nil
+	}
+	byColumn := map[string]teamsql.Tokens{}
+	var column string
+	depth := 0
+	for at := slices.IndexFunc(s.tokens, func(token teamsql.Token) bool { return token.Is("set") }); at < len(s.tokens); at++ {
+		token := s.tokens.At(at)
+		isDistinctFrom := s.tokens.At(at - 1).Is("distinct")
+		switch {
+		case depth == 0 && token.Is("where", "from", "returning") && !isDistinctFrom:
+			return byColumn
+		case depth == 0 && token.Is("set", ","):
+			if !s.tokens.At(at + 2).Is("=") {
+				return nil
+			}
+			column = s.tokens.At(at + 1).Name()
+			at += 2
+			continue
+		case token.Is("(", "["):
+			depth++
+		case token.Is(")", "]"):
+			depth--
+		}
+		byColumn[column] = append(byColumn[column], token)
+	}
+	return byColumn
+}

@@ -9,8 +9,6 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/tidwall/gjson"
-
-	"reprise.dev/reprise/batch/internal/teamcode/teamsql"
 )
 
 // What a statement returns is older than its triggers. So a canary reads those rows again, as they are about to be
@@ -83,15 +81,14 @@ func (t keyedTable) keyOf(row json.RawMessage) json.RawMessage {
 }
 
 // askIfAllowed is [Statement.askAsRole] for a query that the server may refuse. The value is nil then.
-func (s *Statement) askIfAllowed(ctx context.Context, conn *pgconn.PgConn, sql string, args ...[]byte) ([]byte, error) {
-	if err := conn.Exec(ctx, "savepoint reprise_look").Close(); err != nil {
-		return nil, err
-	}
-	value, err := s.askAsRole(ctx, conn, sql, args...)
-	if err != nil && !teamsql.AboutSQL(err) && !teamsql.AboutValues(err) {
-		return nil, err
-	}
-	return value, conn.Exec(ctx, "rollback to reprise_look; release reprise_look").Close()
+func (s *Statement) askIfAllowed(ctx context.Context, conn *pgconn.PgConn, sql string, args ...[]byte) (
+	value []byte, err error,
+) {
+	err = tryAndRollBack(ctx, conn, func() (err error) {
+		value, err = s.askAsRole(ctx, conn, sql, args...)
+		return err
+	})
+	return value, err
 }
 
 // readOwnRows gives the rows that the statement has returned their keys, and their values after the triggers.

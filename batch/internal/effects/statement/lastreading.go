@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/internal/teamcode/teamsql"
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/ledger"
 )
@@ -97,9 +98,8 @@ const snapshotSQL = `
 
 // confirmRows returns [ErrRowLeft] unless all rows are as planned. The transaction stands at the step's savepoint.
 // snapshot is a result of [snapshotSQL] from before the reading, or "".
-func (s *Statement) confirmRows(ctx context.Context, conn *pgconn.PgConn, rows watchedRows) (
-	snapshot string, err error,
-) {
+func (s *Statement) confirmRows(ctx context.Context, work transactionWork) (snapshot string, err error) {
+	rows := work.rows
 	for _, row := range rows {
 		if row == nil {
 			continue
@@ -111,8 +111,11 @@ func (s *Statement) confirmRows(ctx context.Context, conn *pgconn.PgConn, rows w
 			return "", ErrRowLeft
 		}
 	}
-	ids := rows.ids()
-	if len(ids) == 0 || rows.areReadOneByOne() {
+	if rows.areReadOneByOne() {
+		work.rows = nil
+	}
+	ids := s.idsToRead(work)
+	if len(ids) == 0 {
 		return "", nil
 	}
 	var batch pgconn.Batch
@@ -121,11 +124,41 @@ func (s *Statement) confirmRows(ctx context.Context, conn *pgconn.PgConn, rows w
 	batch.ExecParams(s.environment.session.Load().EnterSQL(), nil, nil, nil, nil)
 	batch.ExecParams(teamsql.RowsWithIDsSQL(s.Step.Rows), teamsql.ListOfIDs(ids), nil, nil, nil)
 	batch.ExecParams(undoStepSQL, nil, nil, nil, nil)
-	replies, err := conn.ExecBatch(ctx, &batch).ReadAll()
+	replies, err := work.tx.Conn().PgConn().ExecBatch(ctx, &batch).ReadAll()
 	if err != nil {
 		return "", err
 	}
-	return string(replies[0].Rows[0][0]), rows.judge(replies[3])
+	return string(replies[0].Rows[0][0]), s.judgeReading(ctx, work, replies[3])
+}
+
+// idsToRead returns the ids of the rows that have not begun, and of those whose statement follows a request.
+func (s *Statement) idsToRead(work transactionWork) []string {
+	ids := work.rows.ids()
+	if s.Step != nil && s.Step.FindChanges != nil {
+		for _, attempt := range work.attempts {
+			ids = append(ids, idOf(attempt.Key))
+		}
+	}
+	return ids
+}
+
+// judgeReading takes the reply for [Statement.idsToRead]. A row that has begun cannot be left any more. So its
+// statement runs if the query has lost it, and is refused if it would write a value that is outdated.
+func (s *Statement) judgeReading(ctx context.Context, work transactionWork, reply *pgconn.Result) error {
+	if err := work.rows.judge(reply); err != nil || s.Step.FindChanges == nil {
+		return err
+	}
+	found := teamsql.RowsByID(reply)
+	for _, attempt := range work.attempts {
+		changes, err := s.Step.FindChanges(ctx, attempt.Key, attempt.Content, found[idOf(attempt.Key)])
+		if err == nil {
+			err = refuseOverwriting(ctx, work.pool, attempt, message.ValueChanged, changes)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // readingName names the prepared query, which lives only as long as its transaction may need it.
@@ -152,7 +185,7 @@ func (s *Statement) executeBetweenReadings(ctx context.Context, conn *pgconn.PgC
 	for i := 0; verdict == nil && replies.NextResult(); i++ {
 		verdict = rows[i : i+1].judge(replies.ResultReader().Read())
 		if verdict == nil && replies.NextResult() {
-			results = append(results, resultOf(replies.ResultReader()))
+			results = append(results, s.resultOf(replies.ResultReader()))
 		}
 	}
 	if err := replies.Close(); verdict == nil {
@@ -168,8 +201,7 @@ const longestOutsideReading = 2 * time.Second
 // sees what others have committed since the snapshot of the first reading, and not what the statement has written. The
 // rows were confirmed before, so a query without an answer changes nothing.
 func (s *Statement) confirmFromOutside(ctx context.Context, work transactionWork, snapshot string) error {
-	rows := work.rows
-	ids := rows.ids()
+	ids := s.idsToRead(work)
 	if len(ids) == 0 {
 		return nil
 	}
@@ -180,15 +212,15 @@ func (s *Statement) confirmFromOutside(ctx context.Context, work transactionWork
 	if nobodyHasCommitted := snapshot != "" && snapshot == string(now.Rows[0][0]); nobodyHasCommitted {
 		return nil
 	}
-	var verdict error
+	var reply *pgconn.Result
 	s.readOutside(ctx, work.pool, func(ctx context.Context, conn *pgconn.PgConn) error {
-		reply := conn.ExecParams(ctx, teamsql.RowsWithIDsSQL(s.Step.Rows), teamsql.ListOfIDs(ids), nil, nil, nil).Read()
-		if reply.Err == nil {
-			verdict = rows.judge(reply)
-		}
+		reply = conn.ExecParams(ctx, teamsql.RowsWithIDsSQL(s.Step.Rows), teamsql.ListOfIDs(ids), nil, nil, nil).Read()
 		return reply.Err
 	})
-	return verdict
+	if hasAnswer := reply != nil && reply.Err == nil; !hasAnswer {
+		return nil
+	}
+	return s.judgeReading(ctx, work, reply)
 }
 
 // readOutside lends a connection that does not see the open transaction. It gives up soon, and without a word.

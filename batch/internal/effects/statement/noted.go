@@ -12,7 +12,9 @@ import (
 
 // noteTransaction lets package repaired find the rows that a step has written. A team may set up its first check
 // only after the repair, so every step does this.
-func (s *Statement) noteTransaction(ctx context.Context, tx pgx.Tx, attempts []ledger.Attempt, results []Result) error {
+func (s *Statement) noteTransaction(ctx context.Context, tx pgx.Tx, attempts []ledger.Attempt, results []Result,
+	former *formerValues,
+) error {
 	if s.Step == nil || len(results) == 0 {
 		return nil
 	}
@@ -24,6 +26,9 @@ func (s *Statement) noteTransaction(ctx context.Context, tx pgx.Tx, attempts []l
 	}
 	err := tx.QueryRow(ctx, `select * from reparo_anota_transacao($1::text[], $2::text[], $3::jsonb)`, keys,
 		s.environment.reach.Load().assignedNames, db.JSON(results[0].keptRows)).Scan(&noted.Number, &noted.InProgress)
+	if err == nil && former != nil {
+		_, err = tx.Exec(ctx, `update reparo_transacao set antes = $2::jsonb where numero = $1`, noted.Number, db.JSON(former))
+	}
 	if err != nil || s.Step.NoteRows == nil {
 		return err
 	}

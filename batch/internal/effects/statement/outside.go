@@ -79,7 +79,7 @@ func (s *Statement) judgeByCounts(ctx context.Context, tx pgx.Tx, a ledger.Attem
 		case isWholeTable:
 			return s.judge(ctx, tx, s.findingAt(slips.SharedRows, a, table.describe(table.Changed)))
 		case table.Changed >= manyRows && table.RootOID == tables.tableOfID:
-			return s.judge(ctx, tx, s.findingAt("doubt:shared-rows", a, table.describe(table.Changed)))
+			return s.judge(ctx, tx, s.findingAt(slips.ManyRows, a, table.describe(table.Changed)))
 		}
 	}
 	return nil

@@ -55,7 +55,7 @@ func (s *Statement) executeRouted(ctx context.Context, conn *pgconn.PgConn, text
 	before, err := s.countRouted(ctx, conn)
 	for i := 0; err == nil && i < len(texts); i++ {
 		reply := conn.ExecParams(ctx, s.runningSQL(), texts[i], nil, nil, nil)
-		results[i] = resultOf(reply)
+		results[i] = s.resultOf(reply)
 		if _, err := reply.Close(); err != nil {
 			return nil, err
 		}

@@ -76,15 +76,22 @@ func (s *Statement) Run(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, atte
 		schema.ResetBeforeReuse(tx.Conn())
 	}
 	work := transactionWork{pool: pool, tx: tx, attempts: attempts, values: values, rows: s.watchedRowsOf(attempts)}
-	snapshot, err := s.confirmRows(ctx, tx.Conn().PgConn(), work.rows)
+	snapshot, err := s.confirmRows(ctx, work)
+	if err != nil {
+		return nil, classify(err)
+	}
+	former, err := s.readFormerValues(ctx, work)
 	if err != nil {
 		return nil, classify(err)
 	}
 	err = giveway.Watch(ctx, pool, tx, pid, len(attempts), func() (err error) {
-		if s.Step != nil {
-			results, err = s.executeWatched(ctx, work)
-		} else {
+		switch {
+		case s.Step == nil:
 			results, err = s.executeAs(ctx, work, s.ShowChanges != nil)
+		case s.Step.Undone != nil:
+			results, err = s.executeUndo(ctx, work, eventKeys)
+		default:
+			results, err = s.executeWatched(ctx, work)
 		}
 		return err
 	})
@@ -98,7 +105,7 @@ func (s *Statement) Run(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, atte
 	if slices.ContainsFunc(results, func(r Result) bool { return r.Rows == 0 }) {
 		return nil, s.refuseUntouched(ctx, tx.Conn().PgConn())
 	}
-	return results, s.noteTransaction(ctx, tx, attempts, results)
+	return results, s.noteTransaction(ctx, tx, attempts, results, former)
 }
 
 // transactionWork is what one transaction is to do.
@@ -122,7 +129,9 @@ func (s *Statement) prepare(ctx context.Context, tx pgx.Tx, attempts []ledger.At
 	pid int32, eventKeys map[string]string, err error,
 ) {
 	events := []string{}
-	if slices.ContainsFunc(s.parameters, func(p parameter) bool { return p.name == teamsql.EventKey }) {
+	// The step that an undo tries may need the key too.
+	isUndo := s.Step != nil && s.Step.Undone != nil
+	if isUndo || slices.ContainsFunc(s.parameters, func(p parameter) bool { return p.name == teamsql.EventKey }) {
 		for _, a := range attempts {
 			event, _, _ := ledger.SplitKey(a.Key)
 			events = append(events, event)
@@ -207,7 +216,7 @@ func (s *Statement) executeFor(ctx context.Context, conn *pgconn.PgConn, values 
 	batch.ExecParams(session.LeaveSQL(), nil, nil, nil, nil)
 	replies := conn.ExecBatch(ctx, &batch)
 	for len(results) < len(values) && replies.NextResult() {
-		results = append(results, resultOf(replies.ResultReader()))
+		results = append(results, s.resultOf(replies.ResultReader()))
 	}
 	err = replies.Close()
 	if err == nil && len(results) < len(values) {
@@ -245,8 +254,8 @@ func (s *Statement) enter(ctx context.Context, conn *pgconn.PgConn, session *tea
 }
 
 // resultOf reads the reply to one statement. Its error, if any, is also that of the whole batch.
-func resultOf(reply *pgconn.ResultReader) (result Result) {
-	for read := 0; read < mostImages && reply.NextRow(); read++ {
+func (s *Statement) resultOf(reply *pgconn.ResultReader) (result Result) {
+	for read := 0; (s.keepsAllImages || read < mostImages) && reply.NextRow(); read++ {
 		columns, values := reply.FieldDescriptions(), reply.Values()
 		if last := len(columns) - 1; last >= 0 && columns[last].Name == imageColumn {
 			result.images = append(result.images, slices.Clone(values[last]))
@@ -295,7 +304,8 @@ func classify(err error) error {
 	switch said := teamsql.Reply(err); {
 	case errors.As(err, new(*ledger.RefusedError)):
 		return err
-	case errors.As(err, new(slips.RolledBackError)), errors.Is(err, ErrRowLeft), errors.Is(err, errTooManyEffects):
+	case errors.As(err, new(slips.RolledBackError)), errors.Is(err, ErrRowLeft), errors.Is(err, errTooManyEffects),
+		errors.Is(err, errNoEarlierRows):
 		return ledger.NotSent(message.Refuse(message.Of(err), errors.Join(ErrOfEffect, err)))
 	case giveway.Met(err): // The ledger finds a conflict among the causes, and tries that again at once.
 		return ledger.NotSent(message.Refuse(message.StatementGaveWay(), errors.Join(ErrOfEffect, err)))

@@ -39,6 +39,10 @@ type Statement struct {
 	style       atomic.Pointer[bookingStyle] // nil until a correction has needed it
 	takesJSON   atomic.Pointer[[]bool]       // for each parameter; nil until a text has needed it
 	watch       watch
+	// keepsAllImages is for a trial, which needs more rows than a canary shows.
+	keepsAllImages bool
+	// undoneSteps has the [Statement] for each text of the step that this one takes back.
+	undoneSteps sync.Map
 	// watchedRows has a [slips.WatchedRow] for the key of each waiting effect that is the first step of its row.
 	watchedRows sync.Map
 }

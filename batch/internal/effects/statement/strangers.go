@@ -19,15 +19,12 @@ type changedRow struct {
 	table, id string
 }
 
-// findStranger describes the first changed row of the id's table that the content does not name, and that does not
-// refer to a row of the content. It returns "" if there is none. given has the values of the statement's parameters.
-func (s *Statement) findStranger(ctx context.Context, conn *pgconn.PgConn, content json.RawMessage,
-	given []gjson.Result, result Result,
-) (string, error) {
-	planned := []gjson.Result{gjson.ParseBytes(content)}
-	if s.Step.Per != "" {
-		planned = gjson.GetBytes(content, "rows").Array()
-	}
+// findStranger describes the first changed row of the id's table that the content does not name, and that neither
+// refers to a row of the content nor is its parent. It returns "" if there is none.
+func (s *Statement) findStranger(ctx context.Context, work transactionWork, result Result) (string, error) {
+	conn := work.tx.Conn().PgConn()
+	planned := s.plannedRows(work.attempts[0].Content)
+	given := work.values[0]
 	changed, err := s.changedRowsOfID(ctx, conn, result)
 	origin := s.environment.reach.Load().originOfID
 	for at, row := range changed {
@@ -40,7 +37,7 @@ func (s *Statement) findStranger(ctx context.Context, conn *pgconn.PgConn, conte
 		isRelated := func(values gjson.Result) bool {
 			return row.isNamedIn(values, given) || row.refersTo(values, origin)
 		}
-		if !isPlanned && !slices.ContainsFunc(planned, isRelated) {
+		if !isPlanned && !slices.ContainsFunc(planned, isRelated) && !s.isParent(ctx, work, row.Before) {
 			return row.describe(origin), err
 		}
 	}

@@ -37,6 +37,9 @@ func (s *Statement) describeStep(ctx context.Context, pool *pgxpool.Pool, code [
 	}
 	tables, err := s.readReach(ctx, pool)
 	if err == nil {
+		tables.foreignKeys, err = readForeignKeys(ctx, pool, tables, code)
+	}
+	if err == nil {
 		tables.assignedNames = s.assignedNames(code[1:])
 		s.environment.typed.Store(&typed)
 		s.environment.reach.Store(tables)

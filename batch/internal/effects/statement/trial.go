@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/db"
@@ -152,4 +153,15 @@ func (s *Statement) findChangedRows(ctx context.Context, tx pgx.Tx, values []gjs
 		return nil, err
 	}
 	return s.rehearse(ctx, tx, values, tables)
+}
+
+// tryAndRollBack takes back whatever some work has written. It returns no error if the server has refused that work.
+func tryAndRollBack(ctx context.Context, conn *pgconn.PgConn, work func() error) error {
+	if err := conn.Exec(ctx, "savepoint reprise_try").Close(); err != nil {
+		return err
+	}
+	if err := work(); err != nil && !teamsql.AboutSQL(err) && !teamsql.AboutValues(err) {
+		return err
+	}
+	return conn.Exec(ctx, "rollback to reprise_try; release reprise_try").Close()
 }

@@ -2,15 +2,11 @@ package statement
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
-	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/internal/teamcode/teamsql"
 	"reprise.dev/reprise/batch/slips"
@@ -39,7 +35,9 @@ type watch struct {
 	stopping  *slips.Finding
 	stoppedIn *teamsql.Session
 	hasPassed bool
-	trials    int
+	// hasChanged says that the statement has changed some row, and hasCascaded that a cascade of it was accepted.
+	hasChanged, hasCascaded bool
+	trials                  int
 	// largestCleared is the greatest number of rows after which a trial has found none shared.
 	largestCleared int64
 	// soleTable is set once the server's reply has proved to count all rows that the statement writes.
@@ -55,6 +53,10 @@ type reach struct {
 	// tableOfID is 0 for an id that the query computes.
 	tableOfID  uint32
 	originOfID originOfID
+	// foreignKeys are those of the written tables.
+	foreignKeys []foreignKey
+	// formerColumns is the result of [Statement.findFormerColumns].
+	formerColumns []string
 	// isCountedByTag says that the server's reply tells how many rows the statement itself has written.
 	isCountedByTag, onlyInserts bool
 }
@@ -83,6 +85,9 @@ func (s *Statement) readReach(ctx context.Context, pool *pgxpool.Pool) (found *r
 		}
 		if err == nil {
 			found.originOfID, err = readOriginOfID(ctx, tx, described.Fields, plan)
+		}
+		if err == nil {
+			found.formerColumns, err = s.findFormerColumns(ctx, tx, found.originOfID)
 		}
 		return err
 	})
@@ -117,11 +122,14 @@ func (s *Statement) executeWatched(ctx context.Context, work transactionWork) ([
 	if err == nil {
 		results, err = s.judgeOverlap(ctx, work, results, isCanary)
 	}
+	if err == nil {
+		err = s.judgeCascades(ctx, work, results)
+	}
 	if err == nil && isCanary {
 		results[0].shown.Others, err = s.readOtherRows(ctx, work.pool, work.tx.Conn().PgConn(), results[0])
 	}
 	if err == nil && isCanary {
-		err = s.judgeCanary(ctx, work.tx, work.attempts[0], work.values[0], results[0])
+		err = s.judgeCanary(ctx, work, results[0])
 	}
 	if s.environment.deeds.Load().actsOutside {
 		err = refuseAfterActing(err)
@@ -207,53 +215,6 @@ func (s *Statement) executeCounted(ctx context.Context, work transactionWork, is
 		}
 	}
 	return results, err
-}
-
-func (s *Statement) judgeCanary(ctx context.Context, tx pgx.Tx, a ledger.Attempt, values []gjson.Result, result Result,
-) error {
-	givenRows := int64(1)
-	if s.Step.Per != "" {
-		givenRows = gjson.GetBytes(a.Content, "rows.#").Int()
-	}
-	for _, value := range values {
-		givenRows = max(givenRows, int64(len(value.Array())))
-	}
-	tables := strings.Trim(result.shown.Table+", "+strings.Join(result.shown.Written, ", "), ", ")
-	switch {
-	case result.writtenRows >= manyRows*givenRows:
-		return s.judge(ctx, tx, s.findingAt(slips.ManyRows, a, fmt.Sprintf("%d × %s", result.writtenRows, tables)))
-	case result.Rows > 0 && s.hasChangedNothing(result):
-		return s.judge(ctx, tx, s.findingAt(slips.NoChange, a, strings.TrimSpace(fmt.Sprint(s.tokens.At(0).Name(), " ", tables))))
-	}
-	// A small table cannot show many rows, but a lost condition changes all that it has.
-	for _, table := range result.writes {
-		var isWholeTable bool
-		if table.IsSearchable && table.Changed >= severalRows*givenRows {
-			err := tx.QueryRow(ctx, fmt.Sprintf(hasAllOrNoneSQL, table.Name), table.Changed).Scan(&isWholeTable)
-			if err != nil {
-				return err
-			}
-		}
-		if isWholeTable {
-			return s.judge(ctx, tx, s.findingAt(slips.ManyRows, a, table.describe(table.Changed)))
-		}
-	}
-	stranger, err := s.findStranger(ctx, tx.Conn().PgConn(), a.Content, values, result)
-	if err != nil || stranger == "" {
-		return err
-	}
-	return s.judge(ctx, tx, s.findingAt(slips.ManyRows, a, stranger))
-}
-
-func (s *Statement) hasChangedNothing(result Result) bool {
-	if result.shown.Table == "" {
-		return len(result.shown.Written) == 0
-	}
-	isChanged := func(image json.RawMessage) bool {
-		return gjson.GetBytes(image, "Before").Raw != gjson.GetBytes(image, "After").Raw
-	}
-	hasOnlyItsRows := s.environment.reach.Load().isCountedByTag || result.writtenRows <= result.Rows
-	return hasOnlyItsRows && result.shown.MoreRows == 0 && !slices.ContainsFunc(result.images, isChanged)
 }
 
 func (s *Statement) findingAt(name slips.Name, a ledger.Attempt, example string) slips.Finding {

@@ -74,11 +74,22 @@ func withMessage(all []message.Message, added error) []message.Message {
 	return all
 }
 
+// countingNamesSQL leaves out, where two people have to agree to a repair, the names that they have not both accepted.
+const countingNamesSQL = `
+	select name from unnest(@accepted::text[]) name
+	where not exists (select from quatro_olhos where acao = 'reparar')
+		or (select count(*) from reparo_acordos(@simulation) where name = any(aceitos)) >= 2`
+
 // acceptSlips refuses a plan with a finding that stops it. Otherwise it records what the approver has accepted, for the
 // findings that only the statements will show.
 func acceptSlips(ctx context.Context, tx pgx.Tx, apply replay.Replay, accepted []string) error {
+	accepted, err := db.Collect(ctx, tx, pgx.RowTo[string], countingNamesSQL,
+		pgx.StrictNamedArgs{"simulation": apply.Simulation, "accepted": accepted})
+	if err != nil {
+		return err
+	}
 	var refusals []message.Message
-	err := eachSlipRecord(ctx, tx, apply.Simulation, apply.Rules, func(kind string, record slips.Record) error {
+	err = eachSlipRecord(ctx, tx, apply.Simulation, apply.Rules, func(kind string, record slips.Record) error {
 		record.Accepted = accepted
 		if !slices.Contains(accepted, string(slips.OtherRepair)) {
 			if err := refuseOvertakenPlan(ctx, tx, apply, kind); err != nil {

@@ -3,6 +3,7 @@ package sending
 import (
 	"context"
 
+	"reprise.dev/reprise/batch/internal/effects/recipient"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
@@ -59,6 +60,10 @@ func (s Service) Thread(ctx context.Context, effects *ledger.Ledger, key string)
 	thread.Exchanges, err = effects.Exchanges(ctx, keys)
 	if err != nil {
 		return thread, err
+	}
+	for key, exchange := range thread.Exchanges {
+		exchange.Context = recipient.ForPeople(exchange.Context)
+		thread.Exchanges[key] = exchange
 	}
 	about, err := s.Truth(ctx, []string{key}, []string{first})
 	if err != nil {

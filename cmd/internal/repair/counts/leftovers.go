@@ -163,3 +163,9 @@ func recipientOf(e *rowstore.Event) (recipient string) {
 	}
 	return recipient
 }
+
+// IsOfChangedRows reports whether the group's rows had changed before a retry. The first attempt may have changed one of
+// them and support another, so no answer fits them all.
+func (l *Leftover) IsOfChangedRows() bool {
+	return l.Outcome == rowstore.Uncertain && l.Reason == rowstore.ChangedReading
+}

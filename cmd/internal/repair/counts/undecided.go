@@ -83,7 +83,8 @@ func (c *counter) wouldBeLeft(e *rowstore.Event, resent rowstore.Entry) bool {
 	survey := c.Survey
 	// A first step that has failed later may have followers that are done. Such a row is not asked for again.
 	isAsked := e.List == rowstore.Rows && e.IsUntouched() && !e.Marks.IsPinned()
-	if survey == nil || !isAsked || resent.Reason == rowstore.ChangedReading {
+	overrulesReading := resent.Reason == rowstore.ChangedReading && resent.IsKeyKnown
+	if survey == nil || !isAsked || overrulesReading {
 		return false
 	}
 	takesNewValues := resent.Outcome == rowstore.Refused || resent.TakesNewValues

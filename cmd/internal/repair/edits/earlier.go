@@ -49,6 +49,9 @@ func (h *History) DeparturesOf(ctx context.Context, e *rowstore.Event) (found []
 		hasResult = true
 		key := e.KeyOf(kind)
 		at := slices.IndexFunc(h.File.Steps, func(step *file.Step) bool { return step.Kind == kind })
+		if at >= 0 && !isUnderWay && h.File.Steps[at].Provider.WasOnlyRehearsed(done.Context, done.Answer) {
+			found = append(found, Departure{Kind: kind, Column: testKey})
+		}
 		for _, version := range h.VersionsOf(key, done) {
 			queries = rowstore.WithText(queries, version.Query)
 			reads := version.Meaning["handlers."+h.File.Name+"."+MeaningOfReads]

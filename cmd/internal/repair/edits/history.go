@@ -6,6 +6,7 @@
 package edits
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"fmt"
@@ -24,6 +25,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+	"reprise.dev/reprise/ledger"
 )
 
 // fileVersion is the file as an apply or a sweep had it.
@@ -105,7 +107,8 @@ type History struct {
 	plans   []shownFunctions
 	// Texts has each query and request by its digest.
 	Texts map[string]string
-	// IsEdited says that some version, or a function that one has called, is not today's.
+	// IsEdited says that some version, or a function that one has called, is not today's. A test key counts
+	// as such a version.
 	IsEdited bool
 	// usersOfChanges has, for each earlier query, its changed columns with the steps to which they matter.
 	usersOfChanges map[string]map[string][]*file.Step
@@ -177,6 +180,12 @@ func ReadHistory(ctx context.Context, today Today) (*History, error) {
 		hasOtherFunctions := len(repair.Entry{Functions: version.Functions}.ChangedKinds(today.Functions)) > 0
 		h.IsEdited = h.IsEdited || version.Digest != h.Present.Digest || version.Statement != nil || hasOtherFunctions
 	}
+	if !h.IsEdited {
+		h.IsEdited, err = hasRehearsedSteps(ctx, today)
+	}
+	if err != nil {
+		return nil, err
+	}
 	h.addTexts(textsOf(today.File))
 	h.plans, err = db.Collect(ctx, today.Pool, pgx.RowToStructByPos[shownFunctions], shownFunctionsSQL, name)
 	return h, err
@@ -246,4 +255,16 @@ func (h *History) lastVersionOf(key, execution string) *fileVersion {
 		return ofSweep
 	}
 	return h.byName[execution]
+}
+
+// StatementOf returns the text that ran for an effect. It is "" for a request, and if the text is not known.
+func (h *History) StatementOf(key string, done rowstore.Entry) string {
+	_, kind, _ := ledger.SplitKey(key)
+	version := h.lastVersionOf(key, done.Execution)
+	if version == nil {
+		return ""
+	}
+	setting := version.Meaning["providers."+kind+".statement"]
+	text, _ := h.textOf(*cmp.Or(version.Statement, &setting))
+	return text
 }

@@ -21,6 +21,8 @@ type OwnWrites struct {
 	Used, Unused []string
 	// Written are the columns that may change in any row.
 	Written []string
+	// WrittenBy has those columns by the kind of each statement.
+	WrittenBy map[string][]string
 	// NeedsSequence says that a step after the first one changes a used column of other rows. Each row must then have
 	// had all its steps before the next row is read.
 	NeedsSequence bool
@@ -32,7 +34,7 @@ func (f *File) ReadOwnWrites(ctx context.Context, pool *pgxpool.Pool) (*OwnWrite
 	if known := f.ownWrites.Load(); known != nil {
 		return known, nil
 	}
-	found := new(OwnWrites)
+	found := &OwnWrites{WrittenBy: map[string][]string{}}
 	for at, step := range f.Steps {
 		if !step.IsStatement() {
 			continue
@@ -42,6 +44,7 @@ func (f *File) ReadOwnWrites(ctx context.Context, pool *pgxpool.Pool) (*OwnWrite
 			return nil, err
 		}
 		found.Written = append(found.Written, writes.Columns...)
+		found.WrittenBy[step.Kind] = writes.Columns
 		// A step for groups runs only when its rows have ended, so it cannot change a row that still waits. It counts
 		// only if the file has no step for single rows.
 		if step.Per == "" || f.Steps[0].Per != "" {

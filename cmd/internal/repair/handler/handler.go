@@ -4,12 +4,15 @@ package handler
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
+	"sync"
 	"sync/atomic"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/repair/edits"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/reads"
@@ -28,6 +31,8 @@ type Handler struct {
 
 	IsSequential bool
 	sharedReads  sharedReads
+	// retriesReadAt has, by key, when this process last began to read a row for the retry of its first step.
+	retriesReadAt sync.Map
 	// wasCalm says that the last look at a chunk has found all rows as planned. hasMetChange says that a statement has
 	// found a changed row since that look.
 	wasCalm, hasMetChange atomic.Bool
@@ -41,6 +46,20 @@ func NewHandler(file *file.File, connect func(context.Context) (*pgxpool.Pool, e
 		step.Provider.Step.Peers = h.findPeers
 		if len(file.Reads) > 0 {
 			step.Provider.Step.TypedRows = h.typedRows
+		}
+	}
+	for at, step := range file.Steps {
+		if readsRowAgain(file.Steps, at) {
+			step.Provider.Step.FindChanges = func(ctx context.Context, key string, content, today json.RawMessage) (
+				[]slips.Change, error,
+			) {
+				return h.findChanges(ctx, step, key, content, today)
+			}
+		}
+		if step.Undo != nil && step.IsStatement() {
+			step.Undo.Provider.Step.Undone = func(ctx context.Context, keys []string) ([]slips.UndoneStep, error) {
+				return h.findUndone(ctx, step, keys)
+			}
 		}
 	}
 	return h

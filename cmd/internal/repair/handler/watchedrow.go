@@ -105,6 +105,7 @@ func (w *watchedRow) Confirm(ctx context.Context, asksQuery bool, hasTurn func()
 		if isImmediate, err := w.followsLostAnswer(ctx); err != nil || isImmediate {
 			return slips.RowVerdict{}, err
 		}
+		w.handler.retriesReadAt.Store(w.retriedKey, time.Now())
 	}
 	// Once a statement has found a changed row, more are likely, and each of them rolls a whole transaction back. So
 	// the query is then asked beforehand.
@@ -191,18 +192,25 @@ func (w *watchedRow) Release() {
 	}
 }
 
-const followsLostAnswerSQL = `
+// lostAnswerSQL says whether the last attempt has ended without any answer, and how long ago the first one began.
+const lostAnswerSQL = `
 	select coalesce((
-		select criado_em > clock_timestamp() - interval '10 seconds'
-			and split_part(detalhe, ':', 1) in ('sem-resposta', 'conexao-caiu', 'interrompida')
-		from efeito_ocorrencia where chave = @key and tipo = 'falha-ambigua' order by id desc limit 1), false)`
+			select split_part(detalhe, ':', 1) in ('sem-resposta', 'conexao-caiu', 'interrompida')
+			from efeito_ocorrencia where chave = @key and tipo = 'falha-ambigua' order by id desc limit 1), false),
+		coalesce((select clock_timestamp() - primeira_tentativa_em from efeito_aplicado where chave = @key), '1 day')`
 
-// followsLostAnswer reports whether the last attempt has ended a moment ago, and without any answer. The row is then
-// not read again before the retry. A reading would most likely show the result of that very attempt, and so every lost
+// followsLostAnswer reports whether the last attempt has got no answer, and the row was read a moment before. It is then
+// not read again for the retry. A reading would most likely show the result of that very attempt, and so every lost
 // answer would go to a reviewer.
-func (w *watchedRow) followsLostAnswer(ctx context.Context) (follows bool, err error) {
-	err = w.answers.pool.QueryRow(ctx, followsLostAnswerSQL, pgx.StrictNamedArgs{"key": w.retriedKey}).Scan(&follows)
-	return follows, err
+func (w *watchedRow) followsLostAnswer(ctx context.Context) (bool, error) {
+	const oldestReading = 10 * time.Second
+	var isLost bool
+	var age time.Duration
+	err := w.answers.pool.QueryRow(ctx, lostAnswerSQL, pgx.StrictNamedArgs{"key": w.retriedKey}).Scan(&isLost, &age)
+	if readAt, wasRead := w.handler.retriesReadAt.Load(w.retriedKey); wasRead {
+		age = time.Since(readAt.(time.Time))
+	}
+	return isLost && age+w.handler.File.FreshFor() < oldestReading, err
 }
 
 // judgeRetry reports a row that has changed before the retry of its first step. The earlier attempt may have changed

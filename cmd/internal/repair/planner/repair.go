@@ -56,6 +56,8 @@ type Repair struct {
 	// TakesTodaysValues says that a person lets the next plan take the rows that were named for the repair's own writes.
 	// AcceptsStillFound says that they call the repaired rows right that have not left the query.
 	TakesTodaysValues, AcceptsStillFound bool
+	// MayWithdraw is false for a run that only looks, and for a role that may not send.
+	MayWithdraw bool
 	// UnstableID is what the id is made of, if that may change.
 	UnstableID string
 	// GroupSpellings has, by column and by the JSON of a value, the spelling of its group where that is another.

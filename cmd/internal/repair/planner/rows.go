@@ -51,6 +51,7 @@ func (r *Repair) putFoundRows(ctx context.Context, w *rowstore.Writer) error {
 		return err
 	}
 	w.IsFixed = func(e *rowstore.Event) bool { return e.IsOwed() || e.IsHidden() || told.Has(e.Position) }
+	w.WithdrawsRefusals = r.MayWithdraw
 	isAscending := true
 	lastPosition := w.FirstOf(rowstore.Rows)
 	w.VisitPlaced = func(position int64) {

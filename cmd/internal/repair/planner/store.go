@@ -123,37 +123,35 @@ func (r *Repair) NoteFile(ctx context.Context, tx pgx.Tx, plan string) error {
 	return err
 }
 
-// keyMarkSQL returns the installation's mark for idempotency keys, and whether the repair has had an apply. The mark
-// depends on the database's name too, because tenants are often copies of one template. A restore under the same name
-// gives the same mark, even if it has lost the whole repair.
-const keyMarkSQL = `
-	select left(encode(sha256(convert_to(marca || ' ' || current_database(), 'UTF8')), 'hex'), 32),
-		exists (select from reprocessamento where manipulador = $1 and modo = 'aplicar')
-	from efeito_continuidade`
+// KeyMark returns the installation's mark for idempotency keys.
+func (r *Repair) KeyMark(ctx context.Context) (string, error) { return readKeyMark(ctx, r.Pool) }
 
-// KeyMark returns the mark that a step with "like" would get if it were planned today.
-func (r *Repair) KeyMark(ctx context.Context) (mark string, err error) {
-	if err := r.Pool.QueryRow(ctx, keyMarkSQL, r.File.Name).Scan(&mark, nil); err != nil {
+func readKeyMark(ctx context.Context, q db.Querier) (mark string, err error) {
+	if err := q.QueryRow(ctx, keyMarkSQL).Scan(&mark); err != nil {
 		return "", fmt.Errorf("read the mark of this installation: %w", err)
 	}
 	return mark, nil
 }
 
-// markKeys gives the installation's mark to each step with "like" that has none. A step that may have sent something
-// already stays without a mark, because its idempotency keys must not change.
-func (r *Repair) markKeys(ctx context.Context, tx pgx.Tx, steps map[string]rowstore.RecordedStep) error {
+// keyMarkSQL depends on the database's name too, because tenants are often copies of one template. A restore under the
+// same name gives the same mark, even if it has lost the whole repair.
+const keyMarkSQL = `
+	select left(encode(sha256(convert_to(marca || ' ' || current_database(), 'UTF8')), 'hex'), 32) from efeito_continuidade`
+
+// markKeys gives the installation's mark to each step that is planned as a request for the first time. A request that
+// an earlier release has left without a mark may have sent something, so its idempotency keys must not change.
+func (r *Repair) markKeys(ctx context.Context, tx pgx.Tx, steps map[string]rowstore.RecordedStep) (err error) {
 	for _, step := range r.File.AllSteps() {
 		recorded := steps[step.Kind]
-		if !step.Provider.StoresKeys() || recorded.KeyMark != "" {
+		earlier, wasPlanned := r.Record.Steps[step.Kind]
+		if !step.Provider.StoresKeys() || recorded.KeyMark != "" || (wasPlanned && !earlier.IsStatement) {
 			continue
 		}
-		var hasApply bool
-		if err := tx.QueryRow(ctx, keyMarkSQL, r.File.Name).Scan(&recorded.KeyMark, &hasApply); err != nil {
-			return fmt.Errorf("read the mark of this installation: %w", err)
+		recorded.KeyMark, err = readKeyMark(ctx, tx)
+		if err != nil {
+			return err
 		}
-		if _, wasPlanned := r.Record.Steps[step.Kind]; !wasPlanned || (!hasApply && !r.HasRun(step)) {
-			steps[step.Kind] = recorded
-		}
+		steps[step.Kind] = recorded
 	}
 	return nil
 }

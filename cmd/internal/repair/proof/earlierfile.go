@@ -64,6 +64,9 @@ func (s *Survey) compareWithFile(ctx context.Context, row *rowstore.Event) error
 	for _, found := range restated {
 		s.noteRestated(found)
 	}
+	if slices.ContainsFunc(others, edits.Departure.IsOfTestKey) {
+		s.Rehearsed.Add(row.Label())
+	}
 	s.name(keys, account.EarlierFile, row)
 	return nil
 }

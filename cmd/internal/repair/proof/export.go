@@ -282,7 +282,7 @@ func (x *exporter) writeRow(ctx context.Context, row *rowstore.Event, subjects [
 }
 
 func (x *exporter) storesKeys(step *file.Step) bool {
-	return step.Provider.StoresKeys() || x.Record.Steps[step.Kind].KeyMark != ""
+	return step.Provider.Like != "" || x.Record.Steps[step.Kind].KeyMark != ""
 }
 
 // sentKeyOf returns the idempotency key that a step has sent. e is the row or group for which the step has happened, or

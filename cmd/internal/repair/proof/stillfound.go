@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/rowquery"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
@@ -168,11 +169,44 @@ func (s *Survey) judgeStillFound(ctx context.Context, events rowstore.Reader) er
 		if err != nil {
 			return err
 		}
+		rows, err = s.withoutStandingWrites(ctx, rows)
+		if err != nil {
+			return err
+		}
 		for _, row := range rows {
 			s.nameStillFound(row)
 		}
 	}
 	return err
+}
+
+// withoutStandingWrites leaves out the rows that are known to have what their statements wrote. A time that was moved
+// by some hours may well still be before the query's cut-off.
+func (s *Survey) withoutStandingWrites(ctx context.Context, rows []*rowstore.Event) ([]*rowstore.Event, error) {
+	var shown, unshown rowstore.PositionSet
+	for _, step := range s.repair.File.Steps {
+		if !step.IsStatement() {
+			continue
+		}
+		var keys []string
+		for _, row := range rows {
+			keys = append(keys, row.KeyOf(step.Kind))
+		}
+		stands, mayMatter, err := rowquery.FindStandingWrites(ctx, s.repair.Pool, s.repair.Tables, step.Provider, keys)
+		if err != nil {
+			return nil, err
+		}
+		for at, row := range rows {
+			if stands[keys[at]] {
+				shown.Add(row.Position)
+			} else if mayMatter && (step.Per != "" || row.Stands(step.Kind)) {
+				unshown.Add(row.Position)
+			}
+		}
+	}
+	return slices.DeleteFunc(rows, func(row *rowstore.Event) bool {
+		return shown.Has(row.Position) && !unshown.Has(row.Position)
+	}), nil
 }
 
 // wasNamed is the key in [stillFoundRows.bySteps] for the rows that the last proof has named as still found. They stay

@@ -34,6 +34,8 @@ type Survey struct {
 	// OwnWrites, LostWrites and Suspects are named too. Suspects has the rows that are still found although others have
 	// left.
 	OwnWrites, LostWrites, Suspects repair.Keys `json:",omitzero"`
+	// Rehearsed has those rows of EarlierFile whose request had a test key.
+	Rehearsed repair.Keys `json:",omitzero"`
 	// OwnChanges has the first values of OwnWrites, each beside the planned one.
 	OwnChanges []rowstore.ValueChange `json:",omitempty"`
 	// Stale has those of the hidden rows whose planned values an edit has put in doubt, so that no redo takes them.
@@ -219,7 +221,9 @@ func (s *Survey) name(keys *repair.Keys, standing account.Standing, row *rowstor
 	}
 	// No redo is offered for a row that is still found after a request was sent for it. Whatever has become of its
 	// writes, a redo would send that request again.
-	wouldPayAgain := (standing == account.LostWrite || standing == account.StillFound) && s.hasHadRequest(row)
+	lacksWrite := standing == account.LostWrite || standing == account.StillFound ||
+		(standing == account.OtherValues && s.hasGivenUpItsWrites(row))
+	wouldPayAgain := lacksWrite && s.hasHadRequest(row)
 	if s.MayRedo(row, true) && !s.changedByOwnSteps.Has(row.Position) && !wouldPayAgain {
 		noteIn(s.Redoable)
 		s.redoable.Add(row.Position)

@@ -112,8 +112,11 @@ type Entry struct {
 	Reason      string
 	IsWithdrawn bool
 	IsResent    bool
-	// OverrulesReading says that a reviewer has resent the effect after seeing that its row had changed.
-	OverrulesReading bool
+	// OverrulesReading says that a reviewer has resent the effect after seeing that its row had changed. That
+	// holds only while IsKeyKnown, which says that the provider would answer a repeated request without acting again.
+	OverrulesReading, IsKeyKnown bool
+	// WasRefused says that the provider has refused the effect, and that no resend has left since.
+	WasRefused bool
 	// IsConfirmed says that the effect is done only by a person's word.
 	IsConfirmed bool
 	// TakesNewValues says that a resend of an uncertain effect may have other values, because the old ones did not

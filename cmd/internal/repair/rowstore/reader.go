@@ -73,6 +73,10 @@ const (
 			case when entry.reenvio then (select motivo_antes from efeito_revisao
 				where chave = entry.chave and decisao = 'reenviar' order by id desc limit 1)
 				end is not distinct from '` + ChangedReading + `',
+			-- The margin lets a chunk's calls end while the provider still knows the key.
+			(entry.ao_falhar = 'liberar'
+				and coalesce(entry.deduplica_ate, 'infinity') > clock_timestamp() + interval '5 minutes') is true,
+			(entry.desfecho = 'recusado' or (entry.livre and entry.reaberto and not entry.pode_ter_saido)) is true,
 			case when entry.estado = 'incerto' or entry.desfecho = 'recusado' then entry.atualizado_em end,
 			case when entry.estado = 'incerto'
 				then coalesce(entry.quarentena_ate, entry.atualizado_em + interval '5 minutes') end
@@ -161,7 +165,7 @@ func (r Reader) addEntries(ctx context.Context, events []*Event) error {
 	cells := []any{
 		&number, &found.Outcome, &found.HasBegun, &found.Reason, &found.IsResent, &found.TakesNewValues,
 		&answer, &found.At, &found.Execution, &found.RetriedSince, &content, &requestContext, &found.SentKey,
-		&found.IsConfirmed, &found.OverrulesReading, &version, &quarantineEnd,
+		&found.IsConfirmed, &found.OverrulesReading, &found.IsKeyKnown, &found.WasRefused, &version, &quarantineEnd,
 	}
 	_, err = pgx.ForEachRow(rows, cells, func() error {
 		at := places[number-1]
@@ -170,6 +174,7 @@ func (r Reader) addEntries(ctx context.Context, events []*Event) error {
 		}
 		found.IsUndo = r.Steps[at.kind].IsUndo
 		found.IsWithdrawn = found.Reason == "retirado"
+		found.OverrulesReading = found.OverrulesReading && found.IsKeyKnown
 		found.Version = version.Time
 		found.QuarantineEnd = quarantineEnd.Time
 		found.Answer = answer

@@ -67,7 +67,7 @@ type RecordedStep struct {
 	// UnreadUntil is the time of the last message in an export that has shown steps as sent, and that no run
 	// has recorded.
 	UnreadUntil time.Time `json:",omitzero"`
-	// KeyMark and RenewsKeys decide the keys that a step with "like" sends. A mark never changes once it may be in use.
+	// KeyMark and RenewsKeys decide the keys that a request sends. A mark never changes once it may be in use.
 	KeyMark    string `json:",omitempty"`
 	RenewsKeys bool   `json:",omitempty"`
 	// KeyWindow is how long the provider remembers a key, if that is known.

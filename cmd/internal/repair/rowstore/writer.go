@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/schema/bilingual"
@@ -18,6 +19,8 @@ type Changes struct {
 	Found, New, Changed int64
 	// Gone are those that the last plan had, that have not begun, and that this one lacks.
 	Gone repair.Keys
+	// Withdrawn has the keys of the refused steps whose rows are gone.
+	Withdrawn []string `json:"-"`
 }
 
 // WantedEvent is an event that a plan should have.
@@ -43,6 +46,8 @@ type Writer struct {
 	VisitPlaced func(position int64)
 	// KeepsOthers says that the plan only adds to the list.
 	KeepsOthers bool
+	// WithdrawsRefusals lets the plan leave a row alone that is gone, although its first step was refused.
+	WithdrawsRefusals bool
 	// hasWritten says that the plan has added or rewritten any event. That includes rows without values, such as
 	// skipped ones, which Changes does not count.
 	hasWritten bool
@@ -79,6 +84,9 @@ func Write(ctx context.Context, events Reader, list List, plan func(*Writer) err
 	err := plan(w)
 	if err == nil {
 		err = w.emptyOthers(ctx)
+	}
+	if err == nil && w.Changes.Withdrawn != nil {
+		_, err = w.Tx.Exec(ctx, withdrawSQL, w.Changes.Withdrawn, string(message.WithdrawnSuperseded))
 	}
 	hasGrown := w.Changes.New+w.Changes.Changed > 0
 	if err == nil && (hasGrown || w.Changes.Gone.Count > 0 || w.hasWritten) {
@@ -153,8 +161,11 @@ func (w *Writer) Put(ctx context.Context, page []WantedEvent) error {
 			continue
 		}
 		w.wanted.Add(e.Position)
-		isKeptForReview := !isWanted && e.AwaitsReview()
-		if e.IsErased || w.IsFixed(e) || wanted.KeepsStored || isKeptForReview {
+		if e.IsErased || w.IsFixed(e) || wanted.KeepsStored {
+			continue
+		}
+		mayLetGo := isWanted || !e.AwaitsReview() || (wanted.Payload.Reading.IsSkipped && w.withdrawRefusal(e))
+		if !mayLetGo {
 			continue
 		}
 		w.place(e.Position)
@@ -256,7 +267,7 @@ func (w *Writer) emptyOthers(ctx context.Context) error {
 		for _, e := range events {
 			// A row keeps the reason for which a read has skipped it.
 			isEmpty := e.Text == EmptyPayload || (e.Reading != nil && e.Reading.IsSkipped)
-			if !isEmpty && !e.IsErased && !w.IsFixed(e) && !e.AwaitsReview() {
+			if !isEmpty && !e.IsErased && !w.IsFixed(e) && (!e.AwaitsReview() || w.withdrawRefusal(e)) {
 				w.Changes.Gone.Add(e.Label())
 				positions = append(positions, e.Position)
 				emptied = append(emptied, WantedEvent{At: e.At})
@@ -264,4 +275,18 @@ func (w *Writer) emptyOthers(ctx context.Context) error {
 		}
 		return w.rewrite(ctx, positions, emptied)
 	})
+}
+
+const withdrawSQL = `select efeito_retira('', $1::text[], array_fill($2::text, array[cardinality($1::text[])]))`
+
+// withdrawRefusal takes a row that is gone and has not begun. It reports whether only a refusal has kept that row for a
+// reviewer, who could do nothing but give it up, and notes the refusal for its withdrawal.
+func (w *Writer) withdrawRefusal(e *Event) bool {
+	if !w.WithdrawsRefusals || e.HasEntry(func(found Entry) bool { return !found.WasRefused }) {
+		return false
+	}
+	for kind := range e.Entries {
+		w.Changes.Withdrawn = append(w.Changes.Withdrawn, e.KeyOf(kind))
+	}
+	return true
 }

@@ -8,6 +8,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
@@ -26,10 +28,12 @@ type agreement struct {
 	// Canary is the number of rows with which that role wants to begin.
 	Canary  int64
 	MaySend bool
+	// Accepted has the names of the doubts that it has accepted.
+	Accepted []string
 }
 
 const agreementsSQL = `
-	select revisor as role, canario as canary, coalesce((
+	select revisor as role, canario as canary, aceitos as accepted, coalesce((
 		select has_table_privilege(oid, 'efeito_aplicado', 'insert') from pg_roles where rolname = revisor), false) as may_send
 	from reparo_acordos($1) order by 1`
 
@@ -44,6 +48,42 @@ func (r *fileRun) readAgreements(ctx context.Context, simulation string) ([]agre
 	return agreements, nil
 }
 
+// notAcceptedByTwo returns the names of those findings that fewer than two of some agreements have accepted.
+func notAcceptedByTwo(agreements []agreement, findings []slips.Finding) (lacking []string) {
+	for _, found := range findings {
+		others := slices.DeleteFunc(slices.Clone(agreements), func(given agreement) bool {
+			return found.Name.Stops(given.Accepted)
+		})
+		if len(others) < 2 {
+			lacking = append(lacking, string(found.Name))
+		}
+	}
+	return lacking
+}
+
+var secondAcceptance = text.Text{
+	"%s counts only once two people have accepted it. Each of them runs this command with --accept %s.",
+	"%s só vale quando duas pessoas o aceitam. Cada uma delas executa este comando com --accept %s.",
+}
+
+// stopAtOneAcceptance takes findings that this run's person has accepted, and that have come up after an approval. It
+// ends the run if two people are needed, and have not both accepted them.
+func (r *fileRun) stopAtOneAcceptance(ctx context.Context, apply replay.Replay, findings []slips.Finding) error {
+	agreements, err := r.readAgreements(ctx, apply.Simulation)
+	lacking := notAcceptedByTwo(agreements, findings)
+	if err != nil || !r.session.NeedsAgreements() || lacking == nil {
+		return err
+	}
+	r.session.Need(needs.SecondPerson, 0, "", secondAcceptance, lacking[0], lacking[0])
+	if apply.FinishedAt == nil {
+		r.session.Need(needs.Unfinished, 0, "reprise replay cancel "+apply.ID, text.Text{
+			"Cancel the approved plan first. The next one has whatever it still owes.",
+			"Cancele antes o plano aprovado. O próximo terá o que ele ainda deve.",
+		})
+	}
+	return r.session.Exit()
+}
+
 func (p *listPass) isOwn(given agreement) bool { return given.Role == p.Session.Role.Name }
 
 // judgeAgreements reads who has agreed to the shown plan. The smallest canary that either has asked for binds both.
@@ -52,7 +92,7 @@ func (p *listPass) judgeAgreements(ctx context.Context) (err error) {
 	if err != nil || !p.Session.NeedsAgreements() {
 		return err
 	}
-	p.facts.lacksSecondYes = len(p.agreements) < 2
+	p.judgeFindings()
 	p.run.show.Report.Agreed = nil
 	for _, given := range p.agreements {
 		p.run.show.Report.Agreed = append(p.run.show.Report.Agreed, given.Role)
@@ -81,12 +121,14 @@ func (p *listPass) showAgreements() {
 }
 
 // giveAgreement asks this run's person for a yes, and records it, unless the same role has agreed before with the same
-// canary.
+// canary and the same doubts.
 func (p *listPass) giveAgreement(ctx context.Context) error {
 	session := p.Session
 	canary := p.run.given.Canary
+	accepted := session.Answers()
 	isOnRecord := slices.ContainsFunc(p.agreements, func(given agreement) bool {
-		return p.isOwn(given) && given.Canary == canary
+		isNew := func(name string) bool { return !slices.Contains(given.Accepted, name) }
+		return p.isOwn(given) && given.Canary == canary && !slices.ContainsFunc(accepted, isNew)
 	})
 	p.facts.hasAgreed = true
 	if isOnRecord && p.facts.lacksSecondYes {
@@ -110,7 +152,8 @@ func (p *listPass) giveAgreement(ctx context.Context) error {
 		return err
 	}
 	err := session.Noted(ctx, func() error {
-		_, err := session.Pool.Exec(ctx, `select reparo_concorda($1, $2, $3)`, p.simulation.ID, canary, app.Origin(session.Version))
+		_, err := session.Pool.Exec(ctx, `select reparo_concorda($1, $2, $3, $4::text[])`,
+			p.simulation.ID, canary, app.Origin(session.Version), accepted)
 		return err
 	})
 	if err != nil {
@@ -126,6 +169,9 @@ func (p *listPass) giveAgreement(ctx context.Context) error {
 
 // awaitSecondYes lets a person who may send stay at the terminal, and stops any other run.
 func (p *listPass) awaitSecondYes(ctx context.Context) (err error) {
+	if lacking := notAcceptedByTwo(p.agreements, p.findings); lacking != nil {
+		p.Session.Out.Line(secondAcceptance, lacking[0], lacking[0])
+	}
 	var waits bool
 	if p.Session.IsAsked() && p.Session.Role.Sends {
 		waits, err = p.Session.Out.Agrees(ctx, text.Text{

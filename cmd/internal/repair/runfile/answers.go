@@ -42,17 +42,20 @@ type storedAnswer struct {
 }
 
 // storedAnswersSQL reads the answers to the earlier plans of a list under the same file. It leaves out a plan that was
-// limited to chosen rows, because its person has not seen the others.
+// limited to chosen rows, because its person has not seen the others. Where two people are needed, a doubt is
+// answered only for the role that has accepted it.
 const storedAnswersSQL = `
-	select unnest(shown.respostas) as name, not exists (
+	select name, not exists (
 			select from reprocessamento other
 			where other.modo = 'aplicar' and other.manipulador <> plan.manipulador
 				and coalesce(other.terminado_em, 'infinity') > plan.criado_em)
 		and not exists (select from efeito_revisao where decisao = 'recuperar' and criado_em > plan.criado_em) as is_quiet
-	from reparo_plano shown join reprocessamento plan on plan.id = shown.simulacao_id
+	from reparo_plano shown join reprocessamento plan on plan.id = shown.simulacao_id, unnest(shown.respostas) name
 	where shown.reparo in (@list::text, @list::text || '.canary') and shown.respostas <> '{}'
 		and (coalesce(plan.pedidos, '{}') = '{}' or shown.reparo <> @list::text) and plan.criado_em > @grown_at
-		and plan.significado = @meaning::jsonb and shown.funcoes is not distinct from @functions::jsonb`
+		and plan.significado = @meaning::jsonb and shown.funcoes is not distinct from @functions::jsonb
+		and (not @needs_two::boolean or name !~ '^(doubt|fault):' or exists (
+			select from reparo_acordos(plan.id) where revisor = session_user and name = any(aceitos)))`
 
 // revisedAt returns when a list last got a row or a value that no earlier plan has shown.
 func (r *fileRun) revisedAt(list rowstore.List) time.Time {
@@ -62,7 +65,7 @@ func (r *fileRun) revisedAt(list rowstore.List) time.Time {
 func (r *fileRun) readAnswers(ctx context.Context, list rowstore.List, since time.Time) ([]storedAnswer, error) {
 	args := pgx.StrictNamedArgs{
 		"list": r.planner.NameOf(list), "grown_at": since, "meaning": db.JSON(r.planner.Meaning),
-		"functions": db.JSON(r.planner.Functions),
+		"functions": db.JSON(r.planner.Functions), "needs_two": r.session.NeedsAgreements(),
 	}
 	answers, err := db.Collect(ctx, r.session.Pool, pgx.RowToStructByName[storedAnswer], storedAnswersSQL, args)
 	if err != nil {

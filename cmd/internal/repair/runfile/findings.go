@@ -44,6 +44,8 @@ func (p *listPass) judgeFindings() {
 	open := p.Session.OpenNames(p.findings)
 	p.facts.hasFaults = slices.ContainsFunc(open, slips.Name.IsFault)
 	p.facts.hasDoubts = len(open) > 0
+	lacksYes := len(p.agreements) < 2 || notAcceptedByTwo(p.agreements, p.findings) != nil
+	p.facts.lacksSecondYes = p.Session.NeedsAgreements() && lacksYes
 }
 
 func (p *listPass) askAboutDoubts(ctx context.Context) error {
@@ -79,7 +81,7 @@ func (s *statementFindings) forget() {
 }
 
 // showStatementFindings prints the findings of statements that are not shown yet, and returns all that the round has
-// had.
+// had. A row that has changed before its retry is not among those, because it waits for a reviewer, and stops no other.
 func (r *fileRun) showStatementFindings() []slips.Finding {
 	s := &r.ofStatements
 	s.lock.Lock()
@@ -87,7 +89,7 @@ func (r *fileRun) showStatementFindings() []slips.Finding {
 	for ; s.shown < len(s.found); s.shown++ {
 		r.session.ShowFinding(s.found[s.shown])
 	}
-	return slices.Clone(s.found)
+	return slices.DeleteFunc(slices.Clone(s.found), func(found slips.Finding) bool { return found.Name == slips.ChangedReading })
 }
 
 // errDoubtAccepted makes a run plan anew, because a person has accepted the doubt that has ended its apply.

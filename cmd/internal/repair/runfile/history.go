@@ -22,6 +22,8 @@ type histories struct {
 	namedKeys []string
 	// kindsLeftWithRows are the steps of groups that an approval of their rows has left out.
 	kindsLeftWithRows []string
+	// approvalsOfRows are the newest applies of those rows.
+	approvalsOfRows []*replay.Replay
 }
 
 func (r *fileRun) readHistories(ctx context.Context, list rowstore.List) (h histories, err error) {
@@ -44,9 +46,10 @@ func (r *fileRun) readHistories(ctx context.Context, list rowstore.List) (h hist
 		if err != nil {
 			return h, err
 		}
-		for _, step := range r.file.Steps {
-			if step.Per != "" && slices.Contains(ofRows.leftOut().Kinds, step.Kind) {
-				h.kindsLeftWithRows = append(h.kindsLeftWithRows, step.Kind)
+		h.approvalsOfRows = []*replay.Replay{ofRows.plans.Last, ofRows.canaries.Last}
+		for _, kind := range ofRows.leftOut().Kinds {
+			if r.planner.Record.Steps[kind].Per != "" {
+				h.kindsLeftWithRows = append(h.kindsLeftWithRows, kind)
 			}
 		}
 	}
@@ -82,6 +85,12 @@ func (h histories) leftOut() replay.Exclusion {
 		Orders: slices.DeleteFunc(slices.Concat(h.plans.LeftOut.Orders, h.canaries.LeftOut.Orders), isNamed),
 		Kinds:  slices.Concat(h.plans.LeftOut.Kinds, h.canaries.LeftOut.Kinds, h.kindsLeftWithRows),
 	}
+}
+
+// wasApprovedWith reports whether the file of one of the newest approvals had a step.
+func (h histories) wasApprovedWith(kind string) bool {
+	hasStep := func(apply *replay.Replay) bool { return apply != nil && apply.Rules[kind].IsStep }
+	return hasStep(h.plans.Last) || hasStep(h.canaries.Last) || slices.ContainsFunc(h.approvalsOfRows, hasStep)
 }
 
 // openCanary returns the newest canary, unless the rest has followed it.

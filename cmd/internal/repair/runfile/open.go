@@ -48,7 +48,12 @@ func (r *fileRun) readFile(path string) error {
 	if err != nil {
 		return exit.AsUsage(err)
 	}
-	r.handler.Accepted = func() []string { return session.Accepted }
+	r.handler.Accepted = func() []string {
+		if session.NeedsAgreements() {
+			return nil // The approval has what both people have accepted.
+		}
+		return session.Accepted
+	}
 	r.allowLackingSecrets()
 	for _, step := range r.file.AllSteps() {
 		step.Provider.Step.Report = r.ofStatements.add
@@ -87,6 +92,7 @@ func (r *fileRun) open(ctx context.Context) error {
 	r.awaitReads(false)
 	r.leaveSendingToOthers()
 	r.planner.Pool = session.Pool
+	r.planner.MayWithdraw = session.MayAct() && session.Role.Sends
 	if err := r.planner.Read(ctx); err != nil {
 		return err
 	}

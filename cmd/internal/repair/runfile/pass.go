@@ -173,6 +173,9 @@ func (p *listPass) storePlan(ctx context.Context) error {
 			if err == nil && changes.Found > 0 && len(p.run.file.Reads) > 0 {
 				err = p.run.checkStatements(ctx)
 			}
+			if err == nil && changes.Withdrawn != nil { // A canary may have waited for those refusals.
+				err = p.readPast(ctx)
+			}
 		case rowstore.Groups:
 			changes, err = proof.PlanGroups(ctx, p.run.planner)
 		default:

@@ -86,11 +86,13 @@ func (r *fileRun) resume(ctx context.Context, list rowstore.List, of histories, 
 	if err != nil {
 		return err
 	}
+	var findings []slips.Finding
 	var open []slips.Name
 	checks := actions{
 		stopAtLackingSecret: func(context.Context) error { return r.lackingSecrets() },
 		checkApply: func(ctx context.Context) (err error) {
-			open, err = r.checkApply(ctx, list, apply)
+			findings, err = r.checkApply(ctx, list, apply)
+			open = session.OpenNames(findings)
 			facts.isChecked = true
 			facts.hasDoubts = len(open) > 0
 			return err
@@ -109,6 +111,9 @@ func (r *fileRun) resume(ctx context.Context, list rowstore.List, of histories, 
 	if err := follow(ctx, func() action { return actionForApply(facts) }, checks); err != nil {
 		return err
 	}
+	if err := r.stopAtOneAcceptance(ctx, apply, findings); err != nil {
+		return err
+	}
 	if err := session.Confirm(ctx, exit.Refused, text.Text{"Go on with it?", "Continuar?"}); err != nil {
 		return err
 	}
@@ -122,7 +127,7 @@ func (r *fileRun) resume(ctx context.Context, list rowstore.List, of histories, 
 }
 
 // checkApply returns the doubts that have come up since an apply was approved, and that nobody has accepted.
-func (r *fileRun) checkApply(ctx context.Context, list rowstore.List, apply replay.Replay) ([]slips.Name, error) {
+func (r *fileRun) checkApply(ctx context.Context, list rowstore.List, apply replay.Replay) ([]slips.Finding, error) {
 	if _, err := r.recallAnswers(ctx, list); err != nil {
 		return nil, err
 	}
@@ -153,8 +158,7 @@ func (r *fileRun) checkApply(ctx context.Context, list rowstore.List, apply repl
 		return nil, err
 	}
 	detecting := doubts.Detector{Plan: approved, CatchUp: r.catchUpWithHandlers}
-	found, err := detecting.OfInterruptedApply(ctx)
-	return r.session.OpenNames(found), err
+	return detecting.OfInterruptedApply(ctx)
 }
 
 func (r *fileRun) stopAtApply(stop action, apply replay.Replay) error {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/cmd/internal/repair/counts"
+	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
@@ -47,7 +48,30 @@ func (p *listPass) nameRepeats(repeats []planner.Repeat) (mayRepeat bool) {
 				"aconteceria de novo; devolva-lhe o nome. Se de fato é outro, aprove o plano, e repita este comando.",
 		}, strings.Join(former, ", "))
 	}
-	return mayRepeat || mayBeRenamed
+	return mayRepeat || mayBeRenamed || p.nameRenamedLeftOut(approval)
+}
+
+// nameRenamedLeftOut notes a step that an approval has left out, and that may be back under another name.
+func (p *listPass) nameRenamedLeftOut(approval string) (mayBeRenamed bool) {
+	isNew := func(count *counts.StepCount) bool {
+		return count.Work() > 0 && !p.run.planner.HasRun(count.Step) && !p.past.wasApprovedWith(count.Kind)
+	}
+	var gone []string
+	for _, kind := range p.past.leftOut().Kinds {
+		if !slices.ContainsFunc(p.run.file.AllSteps(), func(step *file.Step) bool { return step.Kind == kind }) {
+			gone = rowstore.WithText(gone, strings.TrimPrefix(kind, p.run.file.Name+"."))
+		}
+	}
+	if gone == nil || p.run.options.Undo || !slices.ContainsFunc(p.Tally.Steps, isNew) {
+		return false
+	}
+	p.Session.Need(needs.RenamedStep, 0, approval, text.Text{
+		"The file no longer has %s, which an approval has left out, and has a new step. Nothing was sent. If it is the " +
+			"same step, give it its former name. If it is to be sent, approve the plan, and run this command again.",
+		"O arquivo não tem mais %s, que uma aprovação deixou de fora, e tem um passo novo. Nada foi enviado. Se é o " +
+			"mesmo passo, devolva-lhe o nome. Se ele deve ser enviado, aprove o plano, e repita este comando.",
+	}, strings.Join(gone, ", "))
+	return true
 }
 
 func (p *listPass) stopAtOpenSeed(context.Context) error {

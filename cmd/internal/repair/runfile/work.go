@@ -75,7 +75,13 @@ func (w *applyWork) send(ctx context.Context) (err error) {
 	w.facts.isWorked = true
 	w.facts.hasEnded = w.apply.State == replay.Done || w.apply.State == replay.Partial
 	if w.apply.State == replay.Failed {
-		w.openNames = r.session.OpenNames(r.showStatementFindings())
+		findings := r.showStatementFindings()
+		w.openNames = r.session.OpenNames(findings)
+		if w.openNames == nil {
+			if err := r.stopAtOneAcceptance(ctx, w.apply, findings); err != nil {
+				return cmp.Or(r.planner.Read(ctx), err)
+			}
+		}
 		for _, step := range r.file.AllSteps() {
 			w.unlistedStatus = cmp.Or(w.unlistedStatus, r.session.Callees[step.Kind].StopOf(w.apply.ID))
 		}

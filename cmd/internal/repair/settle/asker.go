@@ -35,6 +35,8 @@ type Asker struct {
 	// isDecided has the keys of the effects that are decided, because one list of a provider may settle effects of
 	// several groups.
 	isDecided map[string]bool
+	// hasLeftRest says that a person wants no further question about the present group of changed rows.
+	hasLeftRest bool
 }
 
 // Answers is what the next round has to do.
@@ -70,7 +72,11 @@ func (a *Asker) Ask(ctx context.Context, isUndo bool) (Answers, error) {
 			if group.IsUndo != isUndo || !a.session.Role.Decides || a.answers.beginsJob() {
 				continue
 			}
-			if err := a.askAboutSteps(ctx, need, group); err != nil {
+			ask := a.askAboutSteps
+			if group.IsOfChangedRows() {
+				ask = a.askAboutChangedRows
+			}
+			if err := ask(ctx, need, group); err != nil {
 				return a.answers, err
 			}
 		}

@@ -28,7 +28,8 @@ var (
 		"never send this step, nor the later ones of the row", "nunca enviar este passo, nem os seguintes da linha",
 	}}
 	verdicts = map[*choice]ledger.Verdict{
-		resendRefused: ledger.Resend, resendLost: ledger.Resend, confirm: ledger.Confirm, giveUp: ledger.Discard,
+		resendRefused: ledger.Resend, resendLost: ledger.Resend, resendOwn: ledger.Resend,
+		confirm: ledger.Confirm, giveUp: ledger.Discard,
 	}
 )
 
@@ -58,6 +59,11 @@ func (a *Asker) askAboutSteps(ctx context.Context, need needs.Need, group *count
 			a.beginGroup(a.show.DescribeLeftover(group))
 			a.explain(need, group)
 		}
+		if isFirst && group.IsOfChangedRows() {
+			if err := a.showReadings(ctx, group.Effects[0].Key); err != nil {
+				return err
+			}
+		}
 		if len(open.Effects) < len(group.Effects) {
 			out.Line(text.Text{"Still open: %s.", "Ainda em aberto: %s."}, len(open.Effects))
 		}
@@ -72,6 +78,9 @@ func (a *Asker) askAboutSteps(ctx context.Context, need needs.Need, group *count
 			}
 			a.leftAlone[identityOfSteps(&open)] = true
 			return nil
+		case chosen == leaveRest:
+			a.hasLeftRest = true
+			a.leftAlone[identityOfSteps(&open)] = true
 		case chosen != nil:
 			err = a.decideAll(ctx, &open, verdicts[chosen])
 		case typed != "":
@@ -115,6 +124,11 @@ func choicesFor(group *counts.Leftover, redo *choice) (choices []*choice, otherw
 			}
 		}
 	}
+	last := []*choice{giveUp}
+	if group.IsOfChangedRows() {
+		resend = resendOwn
+		last = append(last, leaveRest)
+	}
 	switch group.Resend {
 	case counts.Leaves:
 		choices = append(choices, resend)
@@ -122,7 +136,7 @@ func choicesFor(group *counts.Leftover, redo *choice) (choices []*choice, otherw
 		choices = append(choices, redo)
 	case counts.IsWithdrawn:
 	}
-	return append(choices, giveUp), otherwise
+	return append(choices, last...), otherwise
 }
 
 func (a *Asker) openReview(ctx context.Context) (data service.Service, err error) {
@@ -181,7 +195,8 @@ func (a *Asker) decideAll(ctx context.Context, group *counts.Leftover, verdict l
 		decisions = append(decisions, decision)
 	}
 	return a.record(ctx, data, decisions, func(one ledger.Decision) (refusal, err error) {
-		if group.Outcome != rowstore.Uncertain {
+		// A changed row is asked about alone, which is as good as a decision by its key.
+		if group.Outcome != rowstore.Uncertain || group.IsOfChangedRows() {
 			return nil, nil
 		}
 		return data.WhyOnlyByKey(ctx, one, 0, needsReceipt(group.Kind))

@@ -81,8 +81,8 @@ func (p *Plan) warnOfTestMode(results []counts.Result) {
 		if sign := p.Session.Config.Providers[kind].ExplainTestMode(result.Answer); sign != nil {
 			isNamed[kind] = true
 			p.Session.Warn(text.Text{
-				"step %s runs in test mode: %s. Nothing real happens, but the repair records it as done",
-				"o passo %s roda em modo de teste: %s. Nada de real acontece, mas o reparo o registra como feito",
+				"step %s runs in test mode: %s. Nothing real happens, and a run with the live key will name these rows",
+				"o passo %s roda em modo de teste: %s. Nada de real acontece, e uma execução com a chave real vai apontar estas linhas",
 			}, result.Step, sign)
 		}
 	}

@@ -83,6 +83,15 @@ func commandsForUncertain(group *counts.Leftover, rivals []*counts.Leftover) (co
 	if !hasFailedLater && group.Reason != reasonOfRestore && (group.Step == nil || !group.Step.IsStatement()) {
 		commands = append(commands, "reprise review match FILE --apply"+noteFlag)
 	}
+	if group.IsOfChangedRows() {
+		key := console.ShellWord(group.Effects[0].Key)
+		own := "resend"
+		if group.Resend != counts.Leaves {
+			own = "confirm"
+		}
+		decide := "reprise review decide " + key + " "
+		return append(commands, "reprise review show "+key, decide+own+noteFlag, decide+"discard"+noteFlag), 1
+	}
 	second := "resend"
 	if group.Resend == counts.IsWithdrawn {
 		second = "discard"

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
@@ -136,7 +137,16 @@ func (r *Printer) RemarksOn(group *counts.Leftover) (remarks []string) {
 			"Uma chamada ainda pode chegar até %s. Uma lista confirma já; o resto precisa de uma lista ou resposta posterior a esse horário.",
 		}, group.QuarantineEnd.Add(time.Second)))
 	}
-	if time.Now().Before(group.RepeatsUntil) {
+	if group.Reason == string(message.ValueChanged) || group.Reason == string(message.UndoOverwrites) {
+		remarks = append(remarks, out.Say(text.Text{`Here %s. "reprise review show KEY" has the values.`, `Aqui %s. "reprise review show CHAVE" tem os valores.`},
+			message.Word(group.Reason).Explain(out.Language)))
+	}
+	if group.IsOfChangedRows() {
+		remarks = append(remarks, out.S(text.Text{
+			"The first attempt may have changed the row, or somebody else may have done the step, which a resend would then repeat.",
+			"A primeira tentativa pode ter mudado a linha, ou outra pessoa pode ter feito o passo, e então um reenvio o repetiria.",
+		}))
+	} else if time.Now().Before(group.RepeatsUntil) {
 		remarks = append(remarks, out.Say(text.ResendWorksFrom, group.RepeatsUntil))
 	}
 	return remarks

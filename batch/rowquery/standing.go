@@ -1,0 +1,23 @@
+package rowquery
+
+import (
+	"context"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"reprise.dev/reprise/batch/internal/effects/statement"
+	"reprise.dev/reprise/batch/provider"
+)
+
+// FindStandingWrites returns those of some effects of a step whose rows have none of the values that its statement has
+// replaced. mayMatter is false if the statement writes no table that the step's query reads. own is Reprise's own pool.
+func FindStandingWrites(ctx context.Context, own, pool *pgxpool.Pool, step provider.Config, keys []string) (
+	stands map[string]bool, mayMatter bool, err error,
+) {
+	parsed, err := statement.Parse(step.Statement, step.OfEarlierSteps...)
+	if err != nil {
+		return nil, true, err
+	}
+	parsed.Step = step.Step
+	return parsed.FindStandingWrites(ctx, own, pool, keys)
+}

@@ -1,0 +1,177 @@
+package cmd
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestP35_RepairFile_RightStatementsNeedNoAnswer(t *testing.T) {
+	t.Parallel()
+	for name, row := range map[string]struct{ tables, statement, result, want string }{
+		"many children": {
+			`create table logins (order_id int references orders); insert into logins select id from orders, generate_series(1, 30)`,
+			"delete from logins where order_id = @id", `select count(*)::text from logins`, "0",
+		},
+		"a row and its parent": {
+			`alter table orders add parent int references orders; insert into orders (id, refund_id) select g, 'x' from generate_series(11, 18) g;
+			update orders set parent = id + 10 where id < 9`,
+			"update orders set by_card = false where id in (@id, (select parent from orders where id = @id))",
+			`select count(*)::text from orders where not by_card`, "16",
+		},
+		"the first rows are right already": {
+			`update orders set by_card = false where id in (1, 2, 3, 4, 8)`,
+			"update orders set by_card = false where id = @id", `select count(*)::text from orders where not by_card`, "8",
+		},
+		"only the first rows are wrong": {
+			`update orders set by_card = false where id > 3`,
+			"update orders set by_card = false where id = @id", `select count(*)::text from orders where not by_card`, "8",
+		},
+		"children that the statement names": {
+			`create table scans (order_id int references orders on delete cascade); insert into scans select id from orders`,
+			"with gone as (delete from scans where order_id = @id) delete from orders where id = @id",
+			`select count(*)::text from orders`, "0",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newCouponShop(t)
+			s.exec(row.tables)
+			s.bookWith("id", row.statement)
+			s.repairs(exitDone, "", "--yes")
+			s.wantText(row.result, row.want)
+		})
+	}
+}
+
+func TestP26_RepairFile_ChildrenOfOtherRowsAreTooMany(t *testing.T) {
+	s := newCouponShop(t)
+	s.exec(`create table logins (order_id int references orders); insert into logins select id from orders, generate_series(1, 30)`)
+	s.bookWith("id", "delete from logins where order_id = @id + 1")
+	s.repairs(exitPartial, "doubt:many-rows", "--yes")
+	s.wantText(`select count(*)::text from logins`, "240")
+}
+
+// Only a row behind the canary has children.
+func TestP26_RepairFile_DoubtsACascade(t *testing.T) {
+	s := newCouponShop(t)
+	s.exec(`create table scans (order_id int references orders on delete cascade); insert into scans values (7), (7)`)
+	s.bookWith("id", "delete from orders where id = @id")
+	wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "doubt:cascade", "coupon/7: 2 × scans")
+	s.wantText(`select count(*)::text from scans`, "2")
+	s.repairs(exitDone, "")
+	s.repairs(exitDone, "", "--yes", "--accept", "doubt:cascade")
+	s.wantText(`select count(*)::text from orders`, "0")
+}
+
+func TestP32_RepairFile_DoubtsOnlyARowWithItsFormerValues(t *testing.T) {
+	const shifts = `rows = "select id from orders where cents < 75"
+[[step]]
+name = "shift"
+statement = "update orders set cents = cents + 15 where id = @id"`
+	s := newCouponShop(t)
+	s.write(shifts)
+	s.repairs(exitDone, "", "--yes")
+	s.wantCents("465")
+	s.exec(`update orders set cents = 20 where id = 2`)
+	s.repairs(exitPartial, "doubt:still-found=2", "--yes")
+}
+
+// newShopWithTotals refunds each order, and then writes a total that the query has computed. The application adds to the
+// second order's total while its refund is in flight.
+func newShopWithTotals(t *testing.T) *couponShop {
+	t.Helper()
+	s := newCouponShop(t, "select id, email, cents from", "select id, email, cents, total - cents as wanted from",
+		"order by id", "and id < 3", "set refund_id = @refund_receipt", "set total = @wanted, refund_id = @refund_receipt")
+	s.exec(`alter table orders add total int not null default 1000`)
+	s.whenAccepted(func(body string) {
+		if body == "2:20" {
+			s.exec(`update orders set total = total + 250 where id = 2`)
+		}
+	})
+	refused := s.want(exitPartial, s.args("--yes")...).out
+	wantPhrases(t, refused, "note: 1 refused", "value has changed", "--set")
+	if strings.Contains(refused, "--redo") {
+		t.Errorf("a redo would refund the order again:\n%s", refused)
+	}
+	s.wantTotals("990 1250")
+	return s
+}
+
+func (s *couponShop) wantTotals(want string) {
+	s.t.Helper()
+	s.wantText(`select string_agg(total::text, ' ' order by id) from orders where id < 3`, want)
+	s.wantGot("/refund", "1:10 2:20")
+}
+
+func TestP31_RepairFile_AStatementOverwritesNobody(t *testing.T) {
+	t.Parallel()
+	key := keyOfStep(2, "note")
+	t.Run("with today's value", func(t *testing.T) {
+		s := newShopWithTotals(t)
+		wantPhrases(t, s.want(exitDone, "review", "show", key).out, "980", "1230")
+		s.review("resend", key, "--set", "wanted=1230")
+		s.looksAndRepairs(exitDone, "")
+		s.wantTotals("990 1230")
+	})
+	t.Run("with the planned value, until it changes again", func(t *testing.T) {
+		s := newShopWithTotals(t)
+		s.review("resend", key)
+		s.exec(`update orders set total = 1300 where id = 2`)
+		s.want(exitPartial, s.args("--yes", "--accept", "doubt:changed-values")...)
+		s.wantTotals("990 1300")
+		s.review("resend", key)
+		s.repairs(exitDone, "", "--yes", "--accept", "doubt:changed-values")
+		s.wantTotals("990 980")
+	})
+	t.Run("given up", func(t *testing.T) {
+		s := newShopWithTotals(t)
+		s.review("discard", key)
+		if out := s.run(s.args("--yes")...).out; strings.Contains(out, "--redo") {
+			t.Errorf("a redo would refund the order again:\n%s", out)
+		}
+		s.wantTotals("990 1250")
+	})
+}
+
+// Support sets the second order's cents to 999 before the undo.
+func TestP31_RepairFile_AnUndoOverwritesNobody(t *testing.T) {
+	t.Parallel()
+	for name, row := range map[string]struct{ step, undo, needs, want string }{
+		"a value": {
+			"update orders set cents = @cents - 5 where id = @id", "update orders set cents = @cents where id = @id",
+			"refused=coupon@2/2:coupon.book.undo", "10 999 30",
+		},
+		"beside a time and a counter": {
+			"update orders set cents = @cents - 5, placed_at = now() + '1 day', version = version + 1 where id = @id",
+			"update orders set cents = @cents, placed_at = now(), version = version + 1 where id = @id",
+			"refused=coupon@2/2:coupon.book.undo", "10 999 30",
+		},
+		"inside a with": {
+			"update orders set cents = @cents - 5 where id = @id",
+			"with undone as (update orders set cents = @cents where id = @id) select 1",
+			"refused=coupon@2/2:coupon.book.undo", "10 999 30",
+		},
+		"a difference": {
+			"update orders set cents = cents - 5 where id = @id", "update orders set cents = cents + 5 where id = @id",
+			"", "10 1004 30",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			const centsSQL = `select string_agg(cents::text, ' ' order by id) from orders`
+			s := newCouponShop(t)
+			s.exec(`delete from orders where id > 3; alter table orders add version int not null default 1`)
+			s.bookWith("id, cents", strings.Replace(row.step, " where", ", refund_id = 'booked' where", 1))
+			s.write(textOfFile(t, s.path) + `undo = "` + strings.Replace(row.undo, " where", ", refund_id = null where", 1) + `"`)
+			s.repairs(exitDone, "", "--yes")
+			s.exec(`update orders set cents = 999 where id = 2`)
+			// The trial has to take the statement that ran.
+			s.edit("- 5", "- 6")
+			s.repairs(map[bool]int{true: exitDone, false: exitPartial}[row.needs == ""], row.needs, "--undo", "--yes", "--canary", "0")
+			s.wantText(centsSQL, row.want)
+			if row.needs != "" {
+				s.review("resend", strings.TrimPrefix(row.needs, "refused="))
+				s.repairs(exitDone, "", "--undo", "--yes")
+				s.wantText(centsSQL, "10 20 30")
+			}
+		})
+	}
+}
