@@ -53,6 +53,7 @@ func newTenantShop(t *testing.T) (*couponShop, *tenantDesk) {
 name = "push"
 url = "` + server.URL + `"
 deduplicates = true
+dedup_window = "24h"
 on_failure = "retry"
 recipient = "select token, owner from sites"
 request = 'recipient as $site | {headers: {"X-Token": $site.token}, body: {to: $site.owner}}'`)
@@ -76,7 +77,7 @@ func TestP11_Recipient_ACredentialIsStoredAsADigest(t *testing.T) {
 	refused := s.want(exitPartial, s.args("--yes")...).out
 	wantPhrases(t, refused, "headers.X-Token")
 	s.exec(`update sites set token = 'first0token'`)
-	s.wantNoToken(refused + s.want(exitDone, s.args("--yes")...).out)
+	s.wantNoToken(refused + s.want(exitDone, s.args()...).out + s.want(exitDone, s.args("--yes")...).out)
 	s.prints("ann@example.com", exitDone, "review", "show", keyOfStep(1, "push"))
 	if tokens, _ := desk.seen(); tokens != "first0token" {
 		t.Errorf("the provider has got %q", tokens)
