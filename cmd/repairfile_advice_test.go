@@ -53,16 +53,13 @@ func TestP29_RepairFile_UncertainRowIsHidden(t *testing.T) {
 	s.wantSent("1:10 2:20", "k1:30")
 }
 
-// TestP29_RepairFile_RefusedRowIsGone: the advice at a canary's stop follows the query, as that of the proof does.
+// TestP29_RepairFile_RefusedRowIsGone: a canary does not wait for a refusal whose row support has mended.
 func TestP29_RepairFile_RefusedRowIsGone(t *testing.T) {
 	s := newCouponShop(t)
 	key := keyOfStep(1, "refund")
 	s.answer("1:10", http.StatusUnprocessableEntity)
 	s.wantFirstAdvice(s.repairs(exitPartial, "refused="+key+" canary", "--yes"), "review resend")
 	s.exec(`update orders set refund_id = 'hand' where id = 1`)
-	s.wantFirstAdvice(s.repairs(exitPartial, "refused="+key+" canary", "--yes"), "review discard")
-	s.wantFirstAdvice(s.repairs(exitPartial, "refused="+key, "--yes", "--canary", "0"), "review discard")
-	s.review("discard", key)
 	s.repairs(exitDone, "", "--yes")
 	s.wantSent("2:20 3:30 4:40 5:50 6:60 7:70 8:80", "k1:20 k2:70 k3:110 k4:150")
 	s.want(exitDone, "status")
@@ -139,7 +136,7 @@ func TestP29_RepairFile_UndoStopsBetweenGroupsAndRows(t *testing.T) {
 	s.prints("1 undone group gets its steps again", exitPartial, s.args("--yes")...)
 	s.wantGot("/pay", "k1")
 
-	s.repairs(exitDone, "", "--yes")
+	s.repairs(exitDone, "", "--yes", "--accept", "doubt:undone-group")
 	s.wantGot("/pay", "k1 k1")
 	wantPhrases(t, s.exported("pay earlier rounds")[0], "Z re_k1; undone ", "Z re_re_k1")
 }

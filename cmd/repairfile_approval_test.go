@@ -60,7 +60,7 @@ func TestP1_RepairFile_ResendLooksForRepeats(t *testing.T) {
 	s.answer("1:10", http.StatusUnprocessableEntity)
 	s.want(exitPartial, s.args("--yes")...)
 	s.answer("1:10", http.StatusOK)
-	s.copyAs("copy").repairs(exitDone, "", "--yes")
+	s.copyAs("copy").repairs(exitDone, "", "--yes", "--accept", "doubt:other-repair")
 	s.withFile().want(exitDone, "review", "resend", "--all", "--note", "the card works again")
 	s.withFile().run("sweep")
 	s.repairs(exitPartial, "equal-step", "--yes")

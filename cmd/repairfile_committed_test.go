@@ -33,7 +33,7 @@ func TestP32_RepairFile_CanaryShowsDeletedRows(t *testing.T) {
 name = "remove"
 statement = """with gone as (delete from orders where id = @id returning id),
   kept as (update orders set cents = 1 where id = @next) insert into removed select id from gone"""`)
-	out := s.want(exitDone, s.args("--yes")...).out
+	out := s.want(exitDone, s.args("--yes", "--accept", "doubt:cascade")...).out
 	wantPhrases(t, out, "orders, deleted: id 3,", "orders: cents 40 → 1 (id 4)", "notes, deleted: of_order 3, note late")
 	if strings.Count(out, "deleted:") != 2 {
 		t.Errorf("the canary calls other rows deleted:\n%s", out)

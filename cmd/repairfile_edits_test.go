@@ -176,8 +176,8 @@ func TestP29_RepairFile_FormerFileSendsNothing(t *testing.T) {
 	s.wantSent("1:10 2:20", "k1:30")
 }
 
-// TestP29_RepairFile_SweepRecordsItsFile: a resend leaves under the mended file, in the name of the former file's apply.
-func TestP29_RepairFile_SweepRecordsItsFile(t *testing.T) {
+// A sweep has no plan that would compare the refused step with its row.
+func TestP29_RepairFile_SweepLeavesARefusedStepToThePlan(t *testing.T) {
 	s := newCouponShop(t, rightAmount, `:\(.content.cents * 100)"`, "is null", "is null and id = 1")
 	s.answer("1:1000", http.StatusUnprocessableEntity)
 	s.want(exitPartial, s.args("--yes")...)
@@ -185,7 +185,7 @@ func TestP29_RepairFile_SweepRecordsItsFile(t *testing.T) {
 	s.want(exitPartial, s.args()...)
 	s.withFile().want(exitDone, "review", "resend", "--all", "--note", "mended")
 	s.withFile().run("sweep")
-	s.wantGot("/refund", "1:10")
+	s.wantGot("/refund", "")
 	s.looksAndRepairs(exitDone, "")
 	s.wantSent("1:10", "k1:10")
 }

@@ -51,7 +51,7 @@ func TestP31_RepairFile_ReadsARowInItsTransaction(t *testing.T) {
 name = "book"
 concurrency = 1
 statement = "update orders set cents = cents + 1, refund_id = 'booked' where id = @id or (@id = 1 and id = 5)"`)
-	s.repairs(exitPartial, "left-rows=5", "--yes", "--canary", "0")
+	s.repairs(exitPartial, "left-rows=5", "--yes", "--canary", "0", "--accept", "doubt:many-rows")
 	s.repairs(exitDone, "", "--yes")
 	s.wantCents("368")
 	s.want(exitDone, "status")

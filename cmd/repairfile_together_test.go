@@ -43,7 +43,7 @@ func TestRepairFile_ProviderOfTheMainConfiguration(t *testing.T) {
 	s := newCouponShop(t, `url = "URL/mail"`, `provider = "p"`)
 	s.repairs(exitDone, "", "--yes", "--canary", "0")
 	s.wantDeliveries(4)
-	key := s.text(`select chave from efeito_aplicado where conteudo ->> 'email' = 'k1' and tipo_efeito = 'coupon.mail'`)
+	key := s.text(`select contexto ->> 'sent as' from efeito_aplicado where conteudo ->> 'email' = 'k1' and tipo_efeito = 'coupon.mail'`)
 	if body := string(s.provider.Bodies(key)[0]); body != `"k1:30"` {
 		t.Errorf("the provider has got %s", body)
 	}

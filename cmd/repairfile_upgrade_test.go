@@ -106,7 +106,8 @@ func TestP26_RepairFile_EqualValuesHideNoLostCondition(t *testing.T) {
 		"update orders set cents = 5 + @none where id = id and @word = 'no'",
 	} {
 		s.bookWith("id, 0 as none, 'no' as word", statement)
-		s.looksAndRepairs(exitPartial, "fault:shared-rows")
+		s.repairs(exitDone, "")
+		s.repairs(exitPartial, "fault:shared-rows", "--yes", "--canary", "0", "--accept", "doubt:equal-requests")
 		s.wantCents("360")
 	}
 }
@@ -174,7 +175,7 @@ func TestRepairFile_RequestMayAddToItsRow(t *testing.T) {
 
 // TestRepairFile_Upgrade_ListsARepairWithoutAnAccount: release 0.6.0 stored none. The mails have no undo.
 func TestRepairFile_Upgrade_ListsARepairWithoutAnAccount(t *testing.T) {
-	s := newCouponShop(t, "refused_statuses = [422]", "undo = 'select 1'")
+	s := newCouponShop(t, "refused_statuses = [422]", "undo = 'update credits set cents = cents + 1 where email = @email and @id > 0'")
 	for _, row := range []struct{ flags, want string }{
 		{"", "coupon: complete"}, {"--undo --order 1", "coupon: part undone"}, {"--undo", "coupon: undone"},
 	} {

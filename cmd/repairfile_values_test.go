@@ -62,10 +62,12 @@ func TestP29_RepairFile_ResendWithAMendedValue(t *testing.T) {
 	s.wantText(`select cents::text from credits where email = 'k1'`, "0")
 }
 
-func TestP29_RepairFile_ScriptIsWarnedOfPlannedValues(t *testing.T) {
+func TestP29_RepairFile_ScriptStopsAtPlannedValues(t *testing.T) {
 	s := newFlaggedShop(t)
 	s.review("resend", "--all")
-	s.prints("cents is planned as 10, and the query now has 7", exitDone, s.args("--yes")...)
+	s.prints("cents is planned as 10, and the query now has 7", exitPartial, s.args("--yes")...)
+	s.wantSent("", "")
+	s.repairs(exitDone, "", "--yes", "--accept", "doubt:changed-values")
 	s.wantSent("1:10", "k1:10")
 }
 
@@ -135,7 +137,8 @@ func TestP29_RepairFile_ValueGoesWithItsResend(t *testing.T) {
 	s.prints("1: a reviewer has set cents to 7000, in place of 10", exitDone, s.args()...)
 	s.review("undo", s.text(`select max(id)::text from efeito_revisao where decisao = 'reenviar'`))
 	s.review("resend", keyOfStep(1, "refund"))
-	s.looksAndRepairs(exitDone, "")
+	s.repairs(exitDone, "")
+	s.repairs(exitDone, "", "--yes", "--accept", "doubt:changed-values")
 	s.wantSent("1:10", "k1:10")
 }
 

@@ -27,7 +27,7 @@ rate = 0
 request = '{path: "/\(.content.id)"}'
 columns = 'if .body.refunded == 0 then {} else "refunded already" end'`
 
-	// neighboursFile could change a value that it uses for another row, so strict = "all" reads each row by itself.
+	// neighboursFile could change a value that it uses for another row, so each row is read by itself.
 	neighboursFile = `rows = '''
   select own.id, own.fee, other.cents + own.fee as wanted
   from team_fees own join team_fees other on other.id = own.id - 1 where own.fee > 0'''
@@ -71,8 +71,8 @@ func (b *bench) lastReadings(ctx context.Context) error {
 		{"a repair file, a reading for each statement", neighboursFile, requires(feesBookedSQL)},
 	} {
 		text := strings.ReplaceAll(file.text, "PROVIDER", provider.URL)
-		// Release 0.7.0 knows no stricter value than true.
-		sides := append(b.repairsByFile(path, "strict = 'all'\n"+text)[:1], b.repairsByFile(path, "strict = true\n"+text)[1:]...)
+		// The key makes a release that -against names do the same work. This one ignores it.
+		sides := b.repairsByFile(path, "strict = 'all'\n"+text)
 		for i := range sides {
 			sides[i].after = file.check
 		}

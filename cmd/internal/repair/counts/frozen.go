@@ -34,7 +34,8 @@ const mostValueChanges = 10
 // frozenStep is a step that would leave with the planned values of a row.
 type frozenStep struct {
 	id      string
-	values  json.RawMessage
+	// values are those that would leave, and asFound those of the plan, before any reviewer has set others.
+	values, asFound json.RawMessage
 	step    *file.Step
 	resend  string
 	isAdded bool
@@ -54,14 +55,15 @@ func (c *counter) frozenSteps(e *rowstore.Event, states []rowstore.StepState) (f
 		if state.Outcome != rowstore.Unsent || (!isAfterResend && !isAdded) {
 			continue
 		}
-		one := frozenStep{id: e.Label(), values: planned.Values, step: state.Step, isAdded: isAdded}
+		one := frozenStep{id: e.Label(), values: planned.Values, asFound: e.Values, step: state.Step, isAdded: isAdded}
 		if found.IsResent && !found.HasBegun {
 			one.resend = e.KeyOf(state.Step.Kind)
 		}
 		if e.List == rowstore.Rows {
 			frozen = append(frozen, one)
 		}
-		for _, row := range planned.Members {
+		for at, row := range planned.Members {
+			one.asFound = e.Members[at].Values
 			one.id = row.ID()
 			one.values = row.Values
 			frozen = append(frozen, one)
@@ -95,7 +97,8 @@ func (c *counter) compareFrozen(ctx context.Context, frozen []frozenStep) error 
 	for _, one := range frozen {
 		found := today[one.id]
 		columns := slices.DeleteFunc(rowstore.DifferingColumns(one.values, found), func(column string) bool {
-			return column != one.step.Per && !one.step.Uses(column)
+			isOnlySet := !slices.Contains(rowstore.DifferingColumns(one.asFound, found), column)
+			return isOnlySet || (column != one.step.Per && !one.step.Uses(column))
 		})
 		isLacking := found == nil && one.isAdded
 		if isNoted[one.id] || (len(columns) == 0 && !isLacking) {
