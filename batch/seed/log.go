@@ -80,6 +80,8 @@ type LogReport struct {
 	FirstOtherAmounts []OtherAmount `json:"first_other_amounts,omitempty"`
 
 	Account Account `json:"account,omitzero"`
+	// LastLine is the time of the latest line, whatever that line means. The export was made no earlier.
+	LastLine time.Time `json:"-"`
 }
 
 // Line is a line of a log.

@@ -24,7 +24,8 @@ import (
 
 const (
 	periodSQL = `
-		select coalesce(min(saida), 'epoch'), coalesce(max(saida), 'epoch'), count(*) filter (where outcome = 'failed') > 0
+		select coalesce(min(saida), 'epoch'), coalesce(max(saida), 'epoch'), count(*) filter (where outcome = 'failed') > 0,
+			(select coalesce(max(saida), 'epoch') from semeadura_linha where tipo_efeito = $1)
 		from semeadura_mensagem`
 
 	pairsSQL = `
@@ -100,7 +101,8 @@ func (m *matcher) run(ctx context.Context) error {
 	if err := m.joinLines(ctx); err != nil {
 		return err
 	}
-	if err := m.stage.tx.QueryRow(ctx, periodSQL).Scan(&m.first, &m.last, &m.hasFailures); err != nil {
+	err := m.stage.tx.QueryRow(ctx, periodSQL, m.kind).Scan(&m.first, &m.last, &m.hasFailures, &m.result.LastLine)
+	if err != nil {
 		return err
 	}
 	s := m.log.spans()

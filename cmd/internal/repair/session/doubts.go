@@ -180,7 +180,7 @@ func (s *Session) settleOlderExport(ctx context.Context, export seed.Report) err
 	for _, kind := range slices.Sorted(maps.Keys(s.EndsOfUnreadExports)) {
 		if unreadEnd := s.EndsOfUnreadExports[kind]; ends[kind].Before(unreadEnd) {
 			found := slips.Finding{Name: OlderExport, Kind: kind, Example: s.Out.Say(text.Text{
-				"the fresher one has messages until %s", "a mais recente tem mensagens até %s",
+				"the fresher one has lines until %s", "a mais recente tem linhas até %s",
 			}, unreadEnd)}
 			s.ShowFinding(found)
 			findings = append(findings, found)
@@ -189,11 +189,12 @@ func (s *Session) settleOlderExport(ctx context.Context, export seed.Report) err
 	return s.SettleDoubts(ctx, findings)
 }
 
-// endsOfLogs returns the time of an export's last message for each kind.
+// endsOfLogs returns the time of an export's last line for each kind. Its last message would not do, because that
+// depends on which lines the flags take for failures.
 func endsOfLogs(export seed.Report) map[string]time.Time {
 	ends := map[string]time.Time{}
 	for kind, log := range export.Logs {
-		ends[kind] = log.Account.Last
+		ends[kind] = log.LastLine
 	}
 	return ends
 }
