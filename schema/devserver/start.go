@@ -262,8 +262,11 @@ func (s *Server) arguments(socket string) []string {
 }
 
 // keepMemory stops glibc from returning a session's memory to the kernel after each statement, only to request it
-// again: on a virtual machine that took a third of a session's processor time.
-var keepMemory = []string{"MALLOC_TOP_PAD_=4194304", "MALLOC_TRIM_THRESHOLD_=67108864"}
+// again: on a virtual machine that took a third of a session's processor time. Huge pages, where the kernel gives
+// them on request, spare a new session most of its page faults.
+var keepMemory = []string{
+	"MALLOC_TOP_PAD_=4194304", "MALLOC_TRIM_THRESHOLD_=67108864", "GLIBC_TUNABLES=glibc.malloc.hugetlb=1",
+}
 
 // command prepares a PostgreSQL program, run as the server's user with an empty environment. Its own session protects
 // it from Ctrl-C and from the end of the terminal.

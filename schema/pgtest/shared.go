@@ -83,6 +83,8 @@ func serverOptions(dir string) devserver.Options {
 			"max_connections": "500",
 			"max_wal_size":    "2GB",
 			"autovacuum":      "off", // databases live for seconds
+			// Nearly every session calls a function, and would otherwise load the language itself.
+			"shared_preload_libraries": "plpgsql",
 		},
 	}
 }
