@@ -27,7 +27,7 @@ keep = 30
 
 func TestP16_Check_FromFindingToRemoval(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, checkSchedule+`tolerate_lag = "1ms"`)
+	s := newStorySite(t, ledger.Keep, checkSchedule+`tolerate_lag = "1ms"`)
 	says := func(r result, want string) {
 		t.Helper()
 		if !strings.Contains(r.out+r.errout, want) {

@@ -28,7 +28,7 @@ func (s *site) appendPaid(id, order string, cents int) {
 // TestDeletion_RestartedVersions also plays the manual's remedy.
 func TestDeletion_RestartedVersions(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	apply := func(id, order string) {
 		s.want(exitDone, "replay", "queue", "--id", id, "--order", order, "--apply")
 		s.want(exitDone, "replay", "run", id)
@@ -78,7 +78,7 @@ func TestDeletion_OfASource(t *testing.T) {
 // TestDeletion_OfAnImport: an archive may begin mid-history, and may be purged.
 func TestDeletion_OfAnImport(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	var lines []byte
 	for n := 501; n <= 505; n++ {
 		lines = fmt.Appendf(lines, `{"posicao":%d,"id":"ev-%[1]d","tipo":"pedido.pago","pedido_id":"P-%[1]d",`+
@@ -104,7 +104,7 @@ func TestDeletion_OfAnImport(t *testing.T) {
 // TestDeletion_TableOfATeam: a key that does not fit the table hides no other key.
 func TestDeletion_TableOfATeam(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, `
+	s := newStorySite(t, ledger.Keep, `
 [handlers.fees]
 events = ["pedido.pago"]
 program = '{state: {cents: .payload.valorCentavos}}'

@@ -36,7 +36,7 @@ func TestP20_Killed_AfterWithdrawal(t *testing.T) {
 // TestPurge_SparesACanary and says so. The rest is sent after the purge.
 func TestPurge_SparesACanary(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.archive(3)
 	s.want(exitDone, "replay", "queue", "--id", "sim", "--positions", "1:3")
 	s.want(exitDone, "replay", "run", "sim")

@@ -11,7 +11,7 @@ import (
 
 func TestLive_DismissAndForget(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.archive(5)
 	s.exec(`update evento_arquivado set ocorrido_em = now() - interval '1 day';
 		insert into reprocessamento_checkpoint values ('ao-vivo', 3, now() - interval '1 hour');

@@ -358,7 +358,7 @@ func TestExitCodes(t *testing.T) {
 
 func TestJSONOutput(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.archive(20)
 	r := decode[replay.Replay](t, s.want(exitDone, "replay", "queue", "--id", "a", "--positions", "1:20", "--json").out)
 	if r.State != replay.Queued || r.Mode != replay.Simulate {
@@ -376,7 +376,7 @@ func TestJSONOutput(t *testing.T) {
 // TestP8_RunOnce_DrainsQueue as a system cron would call it.
 func TestP8_RunOnce_DrainsQueue(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.archive(100)
 	s.want(exitDone, "replay", "queue", "--id", "a", "--positions", "1:60", "--apply")
 	s.want(exitDone, "replay", "queue", "--id", "b", "--positions", "61:100", "--apply")

@@ -47,7 +47,7 @@ func newMonth(t *testing.T) *month {
 		m.pings.Store(schedule, signal)
 	}))
 	t.Cleanup(health.Close)
-	m.site = newSite(t, ledger.Keep, fmt.Sprintf(`
+	m.site = newStorySite(t, ledger.Keep, fmt.Sprintf(`
 [status]
 archive_age = "30h"
 [health]

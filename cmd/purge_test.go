@@ -27,7 +27,7 @@ func (s *site) holding(text string) (tables []string) {
 func TestPurge(t *testing.T) {
 	t.Parallel()
 	const person = "Maria-das-Dores"
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.archive(20)
 	s.exec(`update evento_arquivado set payload = payload || jsonb_build_object('vendedor', $1::text),
 		original = jsonb_build_object('de', $1::text)`, person)
@@ -98,7 +98,7 @@ func TestPurge(t *testing.T) {
 // TestPurge_KeepsWhatIsNeeded: a payload stays while an effect, a replay or a live consumer may need it.
 func TestPurge_KeepsWhatIsNeeded(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.archive(6)
 	s.exec(`update evento_arquivado set ocorrido_em = '2020-01-01'`)
 	s.exec(`insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, atualizado_em)

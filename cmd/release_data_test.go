@@ -52,6 +52,7 @@ func (s *story) migrateWhole(storedSQL string) {
 	if diff := cmp.Diff(before, column(s.t, s.pool, storedSQL)); diff != "" {
 		s.t.Fatalf("the migration changed what was stored:\n%s", diff)
 	}
+	s.keepSessionsWarm()
 }
 
 func (s *story) wantRequests(want map[string]int) {

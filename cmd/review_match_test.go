@@ -95,7 +95,7 @@ func newOutageShop(t *testing.T, orders, lost, dropped, refused int) *outageShop
 	t.Helper()
 	t.Parallel()
 	s := &outageShop{
-		site: newSite(t, ledger.Keep, ""), path: filepath.Join(t.TempDir(), "coupon.toml"), lost: lost, dropped: dropped,
+		site: newStorySite(t, ledger.Keep, ""), path: filepath.Join(t.TempDir(), "coupon.toml"), lost: lost, dropped: dropped,
 		refused: refused, isDown: true, refunds: map[string][]string{}, mails: map[string]int{},
 	}
 	server := httptest.NewServer(s)

@@ -53,7 +53,7 @@ func TestSheet_BothLanguages(t *testing.T) {
 // TestSheet_Portuguese: the output that an operator reads at night is in the terminal's language.
 func TestSheet_Portuguese(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.archive(3)
 	s.env = append(s.env, "LANG=pt_BR.UTF-8")
 	for _, step := range []struct {

@@ -18,7 +18,7 @@ import (
 // TestStatus_ExitCode checks the codes for monitoring systems.
 func TestStatus_ExitCode(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	if r := s.want(exitDone, "status"); !strings.Contains(r.out, "All is well") {
 		t.Error(r.out)
 	}
@@ -71,7 +71,7 @@ func TestStatus_DatabaseFallsSilent(t *testing.T) {
 // are printed whole for copying.
 func TestStatus_FitsTheTerminal(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "[[schedule]]\nname = \""+strings.Repeat("very long ", 20)+
+	s := newStorySite(t, ledger.Keep, "[[schedule]]\nname = \""+strings.Repeat("very long ", 20)+
 		"\"\nspec = \"@hourly\"\ntask = \"sweep\"\n")
 	s.exec(`insert into reprocessamento (id, manipulador, modo, estado, particoes, politica, erro, terminado_em)
 		select repeat('long-', 19) || i, 'comissao', 'aplicar', case when i > 20 then 'falhou' else 'pausado' end, 1,

@@ -33,7 +33,7 @@ func (s *site) never(line, part string) {
 func TestP20_StopAndLift(t *testing.T) {
 	t.Parallel()
 	heads := filepath.Join(t.TempDir(), "heads")
-	s := newSite(t, ledger.Keep, "secret = \"env:TOKEN\"\n[audit]\nfile = \""+heads+"\"\n")
+	s := newStorySite(t, ledger.Keep, "secret = \"env:TOKEN\"\n[audit]\nfile = \""+heads+"\"\n")
 	s.archive(4)
 	s.env = []string{"LANG=C"}
 	s.answers("sweep", exitUsage, "TOKEN")

@@ -9,7 +9,7 @@ import (
 // TestUnreachableEvents_AreNamed: an id that no header carries, and a position that no range includes.
 func TestUnreachableEvents_AreNamed(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.archive(2)
 	s.exec(`update evento_arquivado set id = ' ' || id where posicao = 1`)
 	s.exec(`update evento_arquivado set posicao = 9223372036854775807 where posicao = 2`)

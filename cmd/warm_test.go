@@ -3,6 +3,7 @@ package cmd
 import (
 	"net/url"
 	"os"
+	"regexp"
 	"testing"
 
 	"reprise.dev/reprise/cmd/internal/storydb"
@@ -12,12 +13,21 @@ import (
 
 var storyDatabases storydb.Shelf
 
+// isAboutRoles matches the tests of the promises about roles and about two people. They give the tables to an owner
+// that is dropped with them, so each would cost the shelf a database with all its plans.
+var isAboutRoles = regexp.MustCompile(`^TestP(14|34)_`)
+
 // newStorySite is a site whose commands share their sessions with each other and with earlier tests. A test of
 // connections, settings, costs or races uses [newSite].
 func newStorySite(t *testing.T, onFailure ledger.OnFailure, more string) *site {
 	t.Helper()
 	if os.Getenv("REPRISE_PGTEST_MODE") != "" {
 		return newSite(t, onFailure, more) // That mode says how to connect.
+	}
+	if isAboutRoles.MatchString(t.Name()) {
+		s := newSite(t, onFailure, more)
+		s.keepSessionsWarm()
+		return s
 	}
 	directURL, warmURL := storyDatabases.Borrow(t)
 	s := newSiteOn(t, directURL, onFailure, more)

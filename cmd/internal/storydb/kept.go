@@ -3,6 +3,7 @@ package storydb
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/url"
 	"slices"
 	"strings"
@@ -16,24 +17,21 @@ import (
 )
 
 const (
-	// catalogueQuerySQL returns a query whose result changes with every definition, right, setting or statistic of the
-	// database, because each change gives a row of the catalogue a new transaction id. Only a table's size is updated
-	// in place. The schemas of temporary tables stay when their tables have gone, and do not count.
+	// catalogueQuerySQL returns a query for a fingerprint of each table of the catalogue. One of them changes with
+	// every definition, right, setting or statistic of the database, because each change gives a row a new transaction
+	// id. Only a table's size is updated in place. The schemas of temporary tables stay when their tables have gone,
+	// and do not count.
 	catalogueQuerySQL = `
-		select 'select concat((select sum(reltuples) from pg_class), ' || string_agg(
-			format('(select array[count(*), sum(xmin::text::bigint)] from %I where %s)', relname, case relname
+		select $$select 'sizes ' || sum(reltuples) from pg_class $$ || string_agg(
+			format($$union all select concat_ws(' ', %1$L, count(*), sum(xmin::text::bigint)) from %1$I where %2$s$$,
+				relname, case relname
 				when 'pg_namespace' then $$nspname !~ '^pg_(toast_)?temp_'$$
 				when 'pg_database' then 'datname = current_database()'
 				when 'pg_db_role_setting' then 'setdatabase = (select oid from pg_database where datname = current_database())'
-				else 'true' end), ', ') || ')'
+				else 'true' end), ' ')
 		from pg_class
 		where relkind = 'r' and relnamespace = 'pg_catalog'::regnamespace
 			and (not relisshared or relname in ('pg_database', 'pg_db_role_setting'))`
-
-	// addedTablesSQL lists only names that a statement can spell in one way, apart from their case.
-	addedTablesSQL = `
-		select relname::text from pg_class
-		where oid > $1 and relkind = 'r' and relnamespace = 'public'::regnamespace and relname ~ '^[a-z0-9_]+$'`
 
 	otherSessionsSQL = `
 		select pid::oid from pg_stat_activity where datname = current_database() and pid <> pg_backend_pid() order by pid`
@@ -56,9 +54,9 @@ type keptDatabase struct {
 	admin  *pgx.Conn
 
 	// These fields describe the database as it was before its first story.
-	lastRelation   uint32
+	lastObject     uint32
 	catalogueQuery string
-	catalogue      string
+	catalogue      []string
 	resetScript    string
 
 	playedStories int
@@ -78,9 +76,10 @@ func newKeptDatabase(t *testing.T) *keptDatabase {
 	must(t, err)
 	d.owner.Cleanup(func() { _ = d.admin.Close(context.Background()) })
 
-	must(t, d.admin.QueryRow(ctx, `select max(oid) from pg_class`).Scan(&d.lastRelation))
+	must(t, d.admin.QueryRow(ctx, lastObjectSQL).Scan(&d.lastObject))
 	must(t, d.admin.QueryRow(ctx, catalogueQuerySQL).Scan(&d.catalogueQuery))
-	must(t, d.admin.QueryRow(ctx, d.catalogueQuery).Scan(&d.catalogue))
+	d.catalogue, err = columnOf[string](ctx, d.admin, d.catalogueQuery)
+	must(t, err)
 	d.resetScript, err = resetScriptOf(ctx, d.admin)
 	must(t, err)
 	return d
@@ -95,18 +94,22 @@ func (d *keptDatabase) reset(ctx context.Context) error {
 	if err := d.awaitIdleSessions(ctx); err != nil {
 		return err
 	}
-	if err := d.dropAddedTables(ctx); err != nil {
+	if err := d.dropAddedObjects(ctx); err != nil {
 		return err
 	}
-	var catalogue string
-	var largestTable int64
-	err := d.admin.QueryRow(ctx, d.catalogueQuery+", ("+largestTableSQL+")").Scan(&catalogue, &largestTable)
-	switch {
-	case err != nil:
+	catalogue, err := columnOf[string](ctx, d.admin, d.catalogueQuery)
+	if err != nil {
 		return err
-	case catalogue != d.catalogue:
-		return errors.New("its catalogue has changed")
-	case largestTable > largestKeptTable:
+	}
+	changed := slices.DeleteFunc(catalogue, func(line string) bool { return slices.Contains(d.catalogue, line) })
+	if len(changed) > 0 {
+		return fmt.Errorf("its catalogue has changed: %s", strings.Join(changed, ", "))
+	}
+	var largestTable int64
+	if err := d.admin.QueryRow(ctx, largestTableSQL).Scan(&largestTable); err != nil {
+		return err
+	}
+	if largestTable > largestKeptTable {
 		return errors.New("a table has grown large")
 	}
 	_, err = d.admin.Exec(ctx, d.resetScript)
@@ -124,16 +127,4 @@ func (d *keptDatabase) awaitIdleSessions(ctx context.Context) error {
 		time.Sleep(10 * time.Millisecond) // The server gives no signal when a session has ended.
 	}
 	return errors.New("a session is still in use, or a kept one was ended")
-}
-
-func (d *keptDatabase) dropAddedTables(ctx context.Context) error {
-	tables, err := columnOf[string](ctx, d.admin, addedTablesSQL, d.lastRelation)
-	if err != nil || len(tables) == 0 {
-		return err
-	}
-	// The next story may have a table of the same name with other types.
-	d.keeper.ForgetStatementsOn(tables)
-	// Without "cascade" a view keeps its table, because the statements on that view would not be forgotten.
-	_, err = d.admin.Exec(ctx, `drop table "`+strings.Join(tables, `", "`)+`"`)
-	return err
 }

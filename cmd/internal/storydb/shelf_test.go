@@ -2,6 +2,7 @@ package storydb
 
 import (
 	"context"
+	"strings"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
@@ -57,6 +58,37 @@ func TestShelf_NextStoryHasTheSessionAndNoRows(t *testing.T) {
 	}
 }
 
+// TestShelf_DropsWhatAStoryHasAdded has two stories define the same names with other types, in the same session.
+func TestShelf_DropsWhatAStoryHasAdded(t *testing.T) {
+	const objectsSQL = `
+		create extension citext;
+		create schema shop;
+		create type mood as enum ('glad');
+		create domain money_text as TYPE;
+		create table shop.fees (id serial primary key, fee money_text, mood mood) partition by hash (id);
+		create table all_rows partition of shop.fees for values with (modulus 1, remainder 0);
+		create view ten as select '10'::TYPE as fee;
+		create function twenty() returns TYPE return '20'::TYPE;
+		create function pass() returns trigger language plpgsql as 'begin return new; end';
+		create trigger pass before insert on efeito_aplicado for each row execute function pass()`
+	shelf := newShelf(t)
+	sessions := map[string]bool{}
+	for _, feeType := range []string{"text", "varchar(9)"} {
+		t.Run(feeType, func(t *testing.T) {
+			_, warmURL := shelf.Borrow(t)
+			connection := connect(t, warmURL)
+			sessions[textOf(t, connection, `select pg_backend_pid()::text`)] = true
+			execute(t, connection, strings.ReplaceAll(objectsSQL, "TYPE", feeType))
+			if fees := textOf(t, connection, `table ten`) + textOf(t, connection, `select twenty()`); fees != "1020" {
+				t.Errorf("the fees are %s", fees)
+			}
+		})
+	}
+	if len(sessions) != 1 {
+		t.Errorf("two stories had %d sessions", len(sessions))
+	}
+}
+
 func TestShelf_KeptSessionDoesNotHideANewSetting(t *testing.T) {
 	shelf := newShelf(t)
 	t.Run("a story leaves a session", func(t *testing.T) {
@@ -75,9 +107,8 @@ func TestShelf_DropsWhatItCannotReset(t *testing.T) {
 	for name, statements := range map[string]string{
 		"a disabled trigger": `alter table efeito_aplicado disable trigger user`,
 		"a right":            `grant select on efeito_aplicado to public`,
-		"a function":         `create function fee() returns int return 1`,
-		"a schema":           `create schema shop`,
-		"a view":             `create table fees (); create view all_fees as table fees`,
+		"a changed function": `alter function reprise_cliente_minimo() cost 7`,
+		"a quoted name":      `create table "All fees" ()`,
 		"statistics":         `analyze efeito_aplicado`,
 		"a setting":          `do $$ begin execute format('alter database %I set jit = off', current_database()); end $$`,
 		"many rows":          `insert into evento_arquivado select n, n, 'paid', n, 1, '{}', now() from generate_series(1, 9000) n`,

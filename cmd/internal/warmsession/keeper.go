@@ -20,6 +20,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"unicode"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -130,15 +131,22 @@ func (k *Keeper) IdleSessions() []uint32 {
 	return processIDs
 }
 
-// ForgetStatementsOn has the idle sessions prepare anew each statement that may name one of the tables, whose names
-// are in lower case. The server fixes the types of a statement's parameters and results when it prepares it.
-func (k *Keeper) ForgetStatementsOn(tables []string) {
+// ForgetStatementsOn has the idle sessions prepare anew each statement that may name one of the objects, whose names
+// are words in lower case. The server fixes the types of a statement's parameters and results when it prepares it.
+func (k *Keeper) ForgetStatementsOn(objects []string) {
+	isOutsideName := func(letter rune) bool {
+		return letter != '_' && !unicode.IsLetter(letter) && !unicode.IsDigit(letter)
+	}
 	k.lock.Lock()
 	defer k.lock.Unlock()
 	for _, session := range k.idle {
 		maps.DeleteFunc(session.prepared, func(statement, _ string) bool {
-			lowerCase := strings.ToLower(statement)
-			return slices.ContainsFunc(tables, func(table string) bool { return strings.Contains(lowerCase, table) })
+			for word := range strings.FieldsFuncSeq(strings.ToLower(statement), isOutsideName) {
+				if slices.Contains(objects, word) {
+					return true
+				}
+			}
+			return false
 		})
 	}
 }
