@@ -1,5 +1,5 @@
 // Platforms type-checks the program and its tests for every system and processor that it supports, without compiling
-// anything: a build for six platforms takes minutes, this takes seconds each.
+// anything: a build for each of them takes minutes, this takes seconds.
 //
 //	cd scripts/tools && go run ./platforms ../..
 package main
@@ -17,13 +17,11 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
+// platforms has each system once, and each processor. No file depends on a combination of the two.
 var platforms = []struct{ system, processor string }{
-	{"linux", "amd64"},
 	{"linux", "arm64"},
-	{"darwin", "amd64"},
 	{"darwin", "arm64"},
 	{"freebsd", "amd64"},
-	{"freebsd", "arm64"},
 }
 
 func main() {
