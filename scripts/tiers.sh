@@ -81,8 +81,9 @@ sampled_tests() {
 all_tests() { tests ./cmd ./...; } # The slowest package starts first.
 
 # The race detector links each test program anew. So --full chooses the packages that send and write side by side.
+raced_folders='ledger|batch/(engine|handler|provider|runner|send|write)'
 races() {
-  local folders='ledger|batch/(engine|handler|provider|runner|send|write)'
+  local folders=$raced_folders
   [ "$tier" != --long ] || folders='ledger|batch'
   if have_race; then
     CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 both_kinds_of_packages "$folders" . -race
@@ -123,8 +124,18 @@ on_newest_postgres() {
   tests -short ./batch/state
 }
 
+# Does what the steps below would have to compile or fetch first. They say so themselves if it cannot be done.
+prepare_other_conditions() {
+  postgres_of_version $newest_postgres >/dev/null || true
+  # shellcheck disable=SC2046 # a list of folders
+  ! builds_race || CGO_ENABLED=1 go build -race $(find_tests "$raced_folders" . | folders_of)
+}
+
+# The race detector runs alone, because its tests are close to their deadlines. The other two have a server each, and
+# each alone would leave a core idle.
 other_conditions() {
   step "race detector" races
+  start_beside 0 on_newest_postgres
   step "promises behind a pooler" pooler
-  step "guides and state on PostgreSQL $newest_postgres" on_newest_postgres
+  step "the rest of guides and state on PostgreSQL $newest_postgres, which ran beside that" await_beside
 }

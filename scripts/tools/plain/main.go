@@ -2,13 +2,10 @@
 // not list, so a new file is held to the rules without further ado.
 //
 //	cd scripts/tools && go run ./plain ../..
-//
-// With -files it only prints those files, for the checkers of golangci-lint that apply to them alone.
 package main
 
 import (
 	_ "embed"
-	"flag"
 	"fmt"
 	"go/parser"
 	"go/token"
@@ -26,26 +23,20 @@ import (
 var olderFiles string
 
 func main() {
-	listOnly := flag.Bool("files", false, "print the files that are held to the rules")
-	flag.Parse()
-	if flag.NArg() != 1 {
-		fmt.Fprintln(os.Stderr, "usage: plain [-files] FOLDER")
+	if len(os.Args) != 2 {
+		fmt.Fprintln(os.Stderr, "usage: plain FOLDER")
 		os.Exit(2)
 	}
-	if err := run(os.DirFS(flag.Arg(0)), *listOnly); err != nil {
+	if err := run(os.DirFS(os.Args[1])); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
 }
 
-func run(tree fs.FS, listOnly bool) error {
+func run(tree fs.FS) error {
 	files, err := findCheckedFiles(tree)
 	if err != nil {
 		return err
-	}
-	if listOnly {
-		fmt.Println(strings.Join(files, "\n"))
-		return nil
 	}
 	total := 0
 	for _, name := range files {

@@ -52,7 +52,7 @@ func TestNewFilesAreChecked(t *testing.T) {
 	if err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %v, %v, want %v", got, err, want)
 	}
-	if err := run(tree, false); err == nil {
+	if err := run(tree); err == nil {
 		t.Error("got no error for statements that are not plain")
 	}
 }
