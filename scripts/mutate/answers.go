@@ -42,6 +42,6 @@ var providersAnswers = []mutant{
 	{"answer: a payment is named", answerPayments, " || c.hasPayments()", ""},
 	{"answer: an older export lifts no stop", answerDoubts, "ends[kind].Before(unreadEnd)", "false && ends[kind].Before(unreadEnd)"},
 	{"answer: a word of failure is named", answerDoubts, "doubt(exportOutcome, export.Failing)", ""},
-	{"answer: other amounts leave a strict step unclear", answerArrivals, `doubt != "" && v.of.isAllStrict`, "false"},
+	{"answer: other amounts leave a step unclear", answerArrivals, `doubt != "" && v.of.isStep`, `false`},
 	{"answer: Adyen's record type tells a failure", answerCompounds, "(m.stem == recordType || (", "(("},
 }

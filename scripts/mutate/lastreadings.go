@@ -18,7 +18,6 @@ const (
 	resultRequests   = "../cmd/internal/repair/sent/requests.go"
 	resultStillFound = "../cmd/internal/repair/proof/stillfound.go"
 	resultOwnSteps   = "../cmd/internal/repair/proof/ownwrite.go"
-	resultDetector   = "../cmd/internal/repair/doubts/detector.go"
 	resultEdits      = "../cmd/internal/repair/doubts/past.go"
 	resultApproval   = "../batch/store/internal/approval/slips.go"
 )
@@ -27,7 +26,7 @@ const (
 var lastReadingFiles = []string{
 	readingGate, readingInside, readingWatched, readingAnswers, readingOwnWrites, readingDoubts,
 	resultCommitted, resultStrangers, resultOutside, resultOthers, resultRequests, resultStillFound,
-	resultOwnSteps, resultDetector, resultEdits, resultApproval, resultOtherRows, readingAgain,
+	resultOwnSteps, resultEdits, resultApproval, resultOtherRows, readingAgain,
 	readingOvertaken,
 }
 
@@ -42,11 +41,11 @@ var lastReadings = []mutant{
 	},
 	{
 		"last reading: a statement asks in its transaction", readingInside,
-		"rows.judge(replies[3])", "replies[3].Err",
+		"s.judgeReading(ctx, work, replies[3])", "replies[3].Err",
 	},
 	{
 		"last reading: a statement that has waited asks once more", readingInside,
-		"verdict = rows.judge(reply)", "verdict = nil",
+		"return s.judgeReading(ctx, work, reply)", "return nil",
 	},
 	{
 		"last reading: rows with one read take turns", readingWatched,
@@ -57,12 +56,8 @@ var lastReadings = []mutant{
 		"retriedKey := e.RetriedFirstStep()", "retriedKey := \"\"",
 	},
 	{
-		"last reading: a retry only warns an older file", readingWatched,
-		"h.File.Strictness == slips.StrictAll && !isAccepted", "!isAccepted",
-	},
-	{
 		"last reading: a lost answer is retried unread", readingWatched,
-		"return follows, err", "return false, err",
+		"return isLost && age+", "return isLost && false && age+",
 	},
 	{
 		"last reading: an own write is named", fileVanished,
@@ -73,12 +68,8 @@ var lastReadings = []mutant{
 		"if f.uses(column) {", "if true {",
 	},
 	{
-		"last reading: an older file is read with its chunk", fileRecheck,
-		"return isLenient && (reachesOthers ||", "return isLenient && (reachesOthers && false ||",
-	},
-	{
 		"last reading: an overtaken row is doubted", readingDoubts,
-		"case file.OwnWrites().NeedsSequence &&", "case false &&",
+		"if file.OwnWrites().NeedsSequence && p.Tally", "if false && p.Tally",
 	},
 	{
 		"by result: a request is computed under the file that sent it", resultRequests,
@@ -93,17 +84,10 @@ var lastReadings = []mutant{
 		"isRelative = o.changes[other.Statement].Overlaps(o.changes[step.Provider.Statement])", "",
 	},
 	{
-		"by result: a later case only warns an older file", resultDetector,
-		"if p.Printer.File.Strictness != slips.StrictAll {", "if p.Printer.File.Strictness != slips.StrictAll && false {",
-	},
-	{
 		"by result: an approval meets a newer repair", resultApproval,
 		"if err != nil || other == nil {", "if true {",
 	},
-	{
-		"by result: a redo meets the doubts of an edit", resultEdits,
-		"doubt = p.doubtSinceRelease", "return nil",
-	},
+	{"by result: a redo meets the doubts of an edit", resultEdits, "if hasChangedID {", "if hasChangedID && false {"},
 	{
 		"by result: the canary reads after the triggers", resultCommitted,
 		"image.After = now", "_ = now",
@@ -114,7 +98,7 @@ var lastReadings = []mutant{
 	},
 	{
 		"by result: a row beside the planned one is doubted", resultStrangers,
-		"!slices.ContainsFunc(planned, isRelated) {", "!slices.ContainsFunc(planned, isRelated) && false {",
+		"if !isPlanned && !slices", "if false && !isPlanned && !slices",
 	},
 	{
 		"by result: a row that is still found is doubted", resultStillFound,
