@@ -19,7 +19,7 @@ require (
 	github.com/emersion/go-smtp v0.26.1
 	github.com/google/go-cmp v0.7.0
 	github.com/google/renameio/v2 v2.0.2
-	github.com/itchyny/gojq v0.12.20
+	github.com/itchyny/gojq v0.12.22
 	github.com/itchyny/timefmt-go v0.1.9
 	github.com/jackc/pgerrcode v0.0.0-20250907135507-afb5586c32a6
 	github.com/jackc/pgx/v5 v5.14.1

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/secret"
@@ -30,7 +31,7 @@ func (c *Config) Meanings() map[string]replay.Meaning {
 		for key, value := range h.Meaning() {
 			m[section+"."+key] = shortened(value)
 			if quote := quotes[key]; quote != "" {
-				meanLines(m, section+"."+key, value, quote)
+				meanProgram(m, section+"."+key, value, quote)
 			}
 		}
 		m[section+".events"] = written(h.Types())
@@ -88,7 +89,7 @@ func mean(m replay.Meaning, table string, v any) {
 		if key := f.Tag.Get("toml"); key != "" && key != ignored && f.Tag.Get(local) == "" {
 			m[table+"."+key] = written(of.FieldByIndex(f.Index).Interface())
 			if quote := quotes[key]; quote != "" {
-				meanLines(m, table+"."+key, of.FieldByIndex(f.Index).String(), quote)
+				meanProgram(m, table+"."+key, of.FieldByIndex(f.Index).String(), quote)
 			}
 		}
 	}
@@ -97,6 +98,14 @@ func mean(m replay.Meaning, table string, v any) {
 // quotes has the keys that hold jq or SQL, with the quote of their texts.
 var quotes = map[string]string{
 	"program": `"`, "request": `"`, "answer": `"`, "query": "'", "recipient": "'", "statement": "'",
+}
+
+// meanProgram adds what the text of a program does not say about its results.
+func meanProgram(m replay.Meaning, key, program, quote string) {
+	meanLines(m, key, program, quote)
+	if isJQ := quote == `"`; isJQ && jq.IsCorrected(program) {
+		m[key+replay.CorrectedJQ] = "true"
+	}
 }
 
 // meanLines makes a program that was saved on Windows mean the same as elsewhere, unless a line ends inside a quoted

@@ -3,6 +3,7 @@ package config
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -323,5 +324,29 @@ func TestP13_Headers_PartOfTheMeaning(t *testing.T) {
 	}
 	if moved := with("env:A").Differences(with("file:/a")); len(moved) != 0 {
 		t.Errorf("where a secret is: %+v", moved)
+	}
+}
+
+// Releases up to 0.8.0 stored the same text for a program whose results have been corrected since.
+func TestP13_Meaning_ACorrectedProgramIsADeploy(t *testing.T) {
+	for program, want := range map[string]int{".rates[.tier]? // 0": 3, ".rates[.tier] // 0": 0} {
+		c := whole()
+		fees := defaultHandler
+		fees.Events = []string{"E"}
+		fees.Program = program
+		c.Described = map[string]Handler{"fees": fees}
+		sender := c.Providers["p"]
+		sender.Request = program
+		sender.Answer = program
+		c.Providers["p"] = sender
+		today := c.Meanings()["fees"]
+		stored := maps.Clone(today)
+		maps.DeleteFunc(stored, func(key, _ string) bool { return strings.HasSuffix(key, replay.CorrectedJQ) })
+		if differs := stored.Differences(today); len(differs) != want || len(today.Differences(stored)) != want {
+			t.Errorf("%s differs by %+v, want %d keys", program, differs, want)
+		}
+		if isDeploy := stored.CodeDigest() != today.CodeDigest(); isDeploy != (want > 0) {
+			t.Errorf("%s is a deploy: %v", program, isDeploy)
+		}
 	}
 }

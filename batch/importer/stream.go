@@ -10,6 +10,8 @@ import (
 	"reprise.dev/reprise/batch/importer/input"
 	"reprise.dev/reprise/batch/importer/mapping"
 	"reprise.dev/reprise/batch/importer/value"
+	"reprise.dev/reprise/batch/jq"
+	"reprise.dev/reprise/batch/replay"
 )
 
 // Stream decodes the rows of a table or the messages of a topic exactly as an import decodes their export.
@@ -46,6 +48,9 @@ func NewStream(pool *pgxpool.Pool, name string, o Options) (s *Stream, err error
 func (s *Stream) Mapping() string {
 	if s.run.mapped == nil {
 		return ""
+	}
+	if jq.IsCorrected(s.run.mapped.Program) { // It may give other ids than it gave when a source pinned it.
+		return s.run.mapped.Digest() + replay.CorrectedJQ
 	}
 	return s.run.mapped.Digest()
 }

@@ -41,7 +41,7 @@ func (e impureError) Error() string { return e.word + " is not allowed: " + impu
 // pure refuses a program whose result could depend on host or time, or that uses an unknown format.
 func pure(query *gojq.Query) error {
 	defined, used := map[string]bool{}, []string(nil)
-	var unknown error
+	var formats []string
 	jqtree.EachNode(query, func(node any) {
 		switch n := node.(type) {
 		case *gojq.FuncDef:
@@ -49,13 +49,15 @@ func pure(query *gojq.Query) error {
 		case *gojq.Func:
 			used = append(used, n.Name)
 		case *gojq.Term:
-			if n.Format != "" && unknown == nil {
-				unknown = checkFormat(n.Format)
-			}
+			formats = append(formats, n.Format)
+		case *gojq.String:
+			formats = append(formats, n.Format)
 		}
 	})
-	if unknown != nil {
-		return unknown
+	for _, format := range formats {
+		if err := checkFormat(format); err != nil {
+			return err
+		}
 	}
 	for _, name := range used {
 		if impure[name] != "" && !defined[name] {
@@ -67,6 +69,9 @@ func pure(query *gojq.Query) error {
 
 // checkFormat refuses an unknown format, which the compiler accepts.
 func checkFormat(name string) error {
+	if name == "" {
+		return nil
+	}
 	query, err := gojq.Parse(name)
 	if err != nil {
 		return err

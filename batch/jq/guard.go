@@ -16,8 +16,7 @@ import (
 // Most of them write out a value whose parts may be shared.
 var guards = func() string {
 	var defs strings.Builder
-	for name := range strings.FieldsSeq(
-		"tostring tojson add flatten _tohtml _touri _tourid _tocsv _totsv _tosh _tobase64 _tobase64d") {
+	for name := range strings.FieldsSeq("tostring tojson add flatten") {
 		fmt.Fprintf(&defs, "def _plain: %s; def %[1]s: _fits | _plain;\n", name)
 	}
 	return defs.String() + `
@@ -26,7 +25,7 @@ var guards = func() string {
 		def _plain(f): join(f); def join($s): _fits($s) | _plain($s);
 		def _plain(f): split(f); def split($s): _fits_split($s) | _plain($s);
 		def _plain(p; v): setpath(p; v); def setpath(p; v): _plain(p | _fits_index; v);
-		def add(f): [f] | add;
+		def _plain(f): format(f); def format(f): _fits | _plain(f);
 		def _multiply(l; r): r as $r | (l | _fits_times($r)) * $r;`
 }()
 
@@ -50,8 +49,21 @@ func guardOperators(query *gojq.Query) {
 	})
 }
 
-func call(name string, args ...*gojq.Query) *gojq.Query {
-	return &gojq.Query{Term: &gojq.Term{Type: gojq.TermTypeFunc, Func: &gojq.Func{Name: name, Args: args}}}
+// guardFormats does the same for "\(.)" and @csv, which call gojq's own functions whatever a program defines.
+func guardFormats(query *gojq.Query) {
+	for _, term := range nodesOf[gojq.Term](query) {
+		if term.Type == gojq.TermTypeFormat {
+			format := &gojq.Query{Term: &gojq.Term{Type: gojq.TermTypeFormat, Format: term.Format}}
+			*term = gojq.Term{Type: gojq.TermTypeQuery, Query: pipe(call("_fits"), format), SuffixList: term.SuffixList}
+		}
+	}
+	for _, text := range nodesOf[gojq.String](query) {
+		for _, part := range text.Queries {
+			if part.Term.Str == nil {
+				part.Term = grouped(pipe(&gojq.Query{Term: part.Term}, call("_fits"))).Term
+			}
+		}
+	}
 }
 
 // guard returns a function that passes its input on, or stops the program in a way that "try" does not catch.

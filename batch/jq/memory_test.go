@@ -19,6 +19,8 @@ func TestLimits_FailOneInput(t *testing.T) {
 			`"x" | until(false; . + .)`, `"x" * 2e9`, `2e9 * "x"`, `["x"] | .[0] *= 2e9`, `null | .[5e8] = 1`,
 			`null | .a[5e8] += 1`, `null | setpath([5e8]; 1)`, `"x" * 5e6 | explode`, `"x" * 5e6 | split("")`,
 			`[range(1e3)] | join("x" * 1e6)`, shared, shared + `| add | 0`, shared + `| "\(.)" | 0`, shared + `| @csv | 0`,
+			shared + `| @json "a\(.)" | 0`, shared + `| {"\(.)": 0} | 0`, shared + `| format("text") | 0`,
+			shared + `| @base64[:1]`,
 		},
 		"10000 levels": {`reduce range(10001) as $i (0; [.])`},
 	}
@@ -68,7 +70,8 @@ func TestGuards_ChangeNoResult(t *testing.T) {
 		`.a[5] = (1, 2)`, `.a[-1][0] |= empty`, `.["s"] += "c"`, `.a[.a[0]] //= 1`, `.a[1:] = []`, `path(.n * 1)`,
 		`setpath(["x"], ["y", 1]; 1, 2)`, `.s | split(",", "") | join("-", "+")`, `.a | flatten, flatten(0), add`,
 		`add(.a[0, 1])`, `@uri "\(.s)\(.a)"`, `def tostring: "own"; "\(1)"`, `.s | explode, @base64, gsub(","; "")`,
-		`with_entries(.value |= tojson)`, `[nan] | tostring`,
+		`with_entries(.value |= tojson)`, `[nan] | tostring`, `(1, 2) + (10, 20)`, `.a[0, 1] += (2, 3)`, `.a + 1`,
+		`.s += 1`, `def f: 2; f + 1`, `.s | @base64[1:], @base64 "a\(.)b\("\(1)")"`, `{@uri "k\(.s)": 1}`, `.s | format("sh")`,
 	} {
 		program = "[try (" + program + ") catch .]"
 		query, err := gojq.Parse(program)

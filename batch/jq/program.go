@@ -34,7 +34,7 @@ func member(name string) *gojq.Query {
 
 // bind returns ".name as $name | query".
 func bind(name string, query *gojq.Query) *gojq.Query {
-	return &gojq.Query{Left: member(name), Patterns: []*gojq.Pattern{{Name: "$" + name}}, Op: gojq.OpPipe, Right: query}
+	return bindTo("$"+name, member(name), query)
 }
 
 func compileIn(file, text string, around frame) (*Program, error) {
@@ -59,11 +59,14 @@ func compile(text string, around frame) (*gojq.Code, error) {
 			"módulos não são permitidos: um programa é um só texto",
 		)
 	}
+	impurity := pure(query) // The rewrites add words, such as "now" for a parameter $now.
 	guardOperators(query)
+	guardFormats(query)
+	keepStoredResults(query)
 	whole := around(query)
 	// One interpreter processes all inputs, because creating one costs as much as an input.
 	source := call(inputs)
-	own, err := gojq.Parse(guards + dates)
+	own, err := gojq.Parse(guards + storedSums + dates)
 	if err != nil {
 		return nil, err
 	}
@@ -77,7 +80,7 @@ func compile(text string, around frame) (*gojq.Code, error) {
 	if err != nil {
 		return nil, err
 	}
-	return code, pure(query)
+	return code, impurity
 }
 
 // Output is the result for one input: values, or the error that ended it.

@@ -115,6 +115,7 @@ func TestFaults_NameThePlace(t *testing.T) {
 		{".xy as $xy |\n$x", "test.jq:2:1: variable not defined: $x"},
 		{"1 | break $out", "test.jq:1:11: label not defined: $out"},
 		{"@nothing", "test.jq:1:1: format not defined: @nothing"},
+		{`@nothing "\(.)"`, "test.jq:1:1: format not defined: @nothing"},
 		{".now | now", "test.jq:1:8: now is not allowed: the clock is not the event's; use a time of the input"},
 		{
 			"def f: [.[] | {a: (1 | localtime)}]; f",

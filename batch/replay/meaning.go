@@ -23,6 +23,10 @@ type Meaning map[string]string
 // texts of its links.
 const AsWritten = " (as written)"
 
+// CorrectedJQ ends a key that stands beside a jq program for which releases up to 0.8.0 computed wrong results. What
+// those releases stored lacks the key, so the program counts as changed although its text is the same.
+const CorrectedJQ = " (corrected jq)"
+
 // ofSchedule is the prefix of schedules among the names of handlers.
 const ofSchedule = "schedule "
 
@@ -183,7 +187,7 @@ func (r Replay) Mismatch(here Meaning) []Difference {
 // or not at all (""). The tables of effects, providers and ages always have all keys of a program version, so a single
 // missing key there is from another version.
 func (m Meaning) missing(key, value string) (differs, by string) {
-	if strings.HasSuffix(key, ".like") {
+	if strings.HasSuffix(key, ".like") || strings.HasSuffix(key, CorrectedJQ) {
 		return key, value // It is stored only if it is set.
 	}
 	if strings.HasSuffix(key, ".key_digest") && value == "true" {

@@ -182,10 +182,10 @@ func (w *walker) suffix(t *gojq.Term, input values, names *scope) values {
 	case last.Index != nil:
 		return w.index(w.term(&before, input, names), last.Index, isChained, input, names)
 	case previous != nil && previous.Index != nil && !isConstant(previous.Index):
-		// In ".a[.b]?", gojq takes b from a, although it takes b from the input without the question mark.
+		// In ".a[.b]?", the question mark covers neither a nor b.
 		before.SuffixList = before.SuffixList[:len(before.SuffixList)-1]
 		holders := w.term(&before, input, names)
-		return w.withDefault(w.index(holders, previous.Index, false, holders, names), true)
+		return w.withDefault(w.index(holders, previous.Index, false, input, names), true)
 	}
 	defer set(&w.isTrying, true)()
 	results := w.term(&before, input, names)

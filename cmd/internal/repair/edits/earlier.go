@@ -129,7 +129,7 @@ func (h *History) hasOtherResult(ctx context.Context, version *fileVersion, step
 	differs := func(key string) bool { return version.Meaning[key] != h.Present.Meaning[key] }
 	ofProvider := "providers." + step.Kind + "."
 	hasOtherAddress := slices.ContainsFunc(addressKeys, func(key string) bool { return differs(ofProvider + key) })
-	if hasOtherAddress || differs("effects."+step.Kind+".recipient") {
+	if hasOtherAddress || differs("effects."+step.Kind+".recipient") || h.wasMiscomputed(version, step.Kind) {
 		return true
 	}
 	if !differs(ofProvider+"request") && !differs("handlers."+h.File.Name+"."+step.Name+".when") {

@@ -1,7 +1,9 @@
 package file
 
 import (
+	"crypto/sha256"
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -126,4 +128,15 @@ func FuzzLoad(f *testing.F) {
 			t.Errorf("%v, %v", file, err)
 		}
 	})
+}
+
+// Release 0.8.0 has stored the digest of the texts alone, and found nothing with the question mark.
+func TestDigestOfReads_ChangesWithACorrectedProgram(t *testing.T) {
+	for program, isSame := range map[string]bool{"{a: .body[.content.id]?}": false, "{a: .body[.content.id]}": true} {
+		stored := sha256.Sum256(fmt.Appendf(nil, `""""%q""`, program))
+		today := (&File{Reads: []*Read{{Columns: program}}}).DigestOfReads()
+		if (today == fmt.Sprintf("%x", stored[:6])) != isSame {
+			t.Errorf("%s has the digest %s, and had %x", program, today, stored[:6])
+		}
+	}
 }

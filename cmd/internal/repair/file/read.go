@@ -11,6 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/provider"
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rowquery"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -127,6 +128,9 @@ func (f *File) DigestOfReads() string {
 	for _, read := range f.Reads {
 		for _, text := range []string{read.Provider.URL, read.Provider.Request, read.Columns, read.When} {
 			fmt.Fprintf(sum, "%q", strings.ReplaceAll(text, "\r\n", "\n"))
+		}
+		if jq.IsCorrected(read.Provider.Request) || jq.IsCorrected(read.Columns) {
+			fmt.Fprint(sum, replay.CorrectedJQ)
 		}
 	}
 	return fmt.Sprintf("%x", sum.Sum(nil)[:6])
