@@ -90,22 +90,22 @@ func TestP1_RepairFile_AnExpiredTokenCostsNoDecision(t *testing.T) {
 	s.wantBodies("1 1 2 2 3 3")
 }
 
-func TestP26_RepairFile_DoubtsAnUnlistedRoute(t *testing.T) {
-	s := newCouponShop(t, "order by id", "and id < 3",
-		`per = "email"`, "per = 'email'\nlike = 'stripe'")
-	wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "doubt:any-success", "in step mail", "every 2xx answer")
-	s.wantGot("/refund", "")
-	for _, key := range []string{"receipt = 'id'", "refused_answers = ['no']", "answer = 'null'"} {
-		s.edit("like =", key+"\nlike =")
-		if out := s.want(exitDone, s.args()...).out; strings.Contains(out, "doubt:") {
-			t.Errorf("%s is doubted:\n%s", key, out)
-		}
-		s.edit(key, "")
-	}
-	s.edit("strict = 'all'", "strict = true")
-	s.repairs(exitDone, "")
-	wantPhrases(t, s.want(exitDone, s.args("--yes")...).out, "doubt:any-success")
-	s.wantGot("/mail", "k1:30")
+func TestP25_RepairFile_AnUnlistedRouteNeedsAKnownSuccess(t *testing.T) {
+	t.Parallel()
+	s := newAnsweringShop(t, `
+		like = "stripe"
+		rate = 0
+		url = "HOST/v1/subscriptions"
+		request = '{body: .content.id}'`,
+		func(_ *http.Request, body string) (int, string) {
+			if body == "2" {
+				return http.StatusOK, `{"id": "sub", "status": "incomplete"}`
+			}
+			return http.StatusOK, `{"id": "sub", "status": "active"}`
+		})
+	wantPhrases(t, s.want(exitPartial, s.args("--yes", "--canary", "0")...).out, "2 done", "1 uncertain")
+	s.wantText(`select string_agg(split_part(chave, ':', 1), ' ') from efeito_aplicado where desfecho <> 'aplicado'`, "coupon/2")
+	s.wantBodies("1 2 3")
 }
 
 func TestRepairFile_TheCanaryNamesATestKey(t *testing.T) {

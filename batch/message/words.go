@@ -129,6 +129,7 @@ var vocabulary = map[Word]Words{
 	"credencial-mudou":        {"other credential", "outra credencial"},
 	"agiu-fora":               {"acted elsewhere", "agiu fora"},
 	"sem-recibo":              {"no receipt", "sem recibo"},
+	"sem-sucesso":             {"no known success", "sem sucesso conhecido"},
 	"pendente":                {"pending", "pendente"},
 	"disse-nao":               {"said no", "disse não"},
 	"nao-entendida":           {"not understood", "não entendida"},
@@ -361,6 +362,10 @@ var explanations = map[Word]Words{
 	"sem-recibo": {
 		"the provider reported success but sent no receipt",
 		"o provedor respondeu com sucesso, mas sem o recibo",
+	},
+	"sem-sucesso": {
+		"the answer shows no known success, and like does not list this request; if it is a success, say what one has, as in receipt = \"status=canceled\"",
+		"a resposta não mostra um sucesso conhecido, e like não lista esta chamada; se é um sucesso, diga o que ele tem, como em receipt = \"status=canceled\"",
 	},
 	"pendente":  {"the provider says that it may have acted, or may yet", "o provedor diz que pode ter agido, ou ainda vir a agir"},
 	"disse-nao": {"the provider answered, and said no", "o provedor respondeu, e disse não"},

@@ -88,6 +88,8 @@ func (w *web) judge(ctx context.Context, r reply) (json.RawMessage, error) {
 		return withValue(r, "recibo", r.header.Get(w.like.ReceiptHeader)), nil
 	case w.Step != nil && !w.judgesBodies() && saysNo(r):
 		return nil, r.inDoubt(ReasonSaidNo)
+	case w.needsKnownSuccess() && !isKnownSuccess(r):
+		return nil, r.inDoubt(reasonUnknownStatus)
 	default:
 		return w.withReceipt(r), nil
 	}

@@ -3,7 +3,6 @@ package provider
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"slices"
 
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -29,21 +28,7 @@ func (c Config) NewExaminer(pool *pgxpool.Pool, kind string, columns, amounts []
 		Given: slices.Concat(givenNames, c.OfEarlierSteps), Columns: columns, Numbers: amounts,
 		HasOnlyGroups: c.Step != nil && c.Step.HasOnlyGroups,
 	}, pool)
-	if err == nil && c.takesAnySuccess() {
-		found := slips.Finding{Name: "doubt:any-success", Kind: kind, Example: fmt.Sprintf("like = %q", c.Like)}
-		return doubtingExaminer{examiner, found}, nil
-	}
 	return examiner, err
-}
-
-// doubtingExaminer adds a finding about the step's keys to those about its requests.
-type doubtingExaminer struct {
-	Examiner
-	ofKeys slips.Finding
-}
-
-func (e doubtingExaminer) Findings(ctx context.Context) []slips.Finding {
-	return append(e.Examiner.Findings(ctx), e.ofKeys)
 }
 
 // NewRequestCalculator returns a function that computes the requests of a step from the text of its program, which may

@@ -198,13 +198,6 @@ func (c Config) Contract() Contract {
 	return contract
 }
 
-// takesAnySuccess reports whether "like" promises a judgment that neither the contract nor the configuration gives.
-func (c *Config) takesAnySuccess() bool {
-	isUnlisted := c.Like != "" && c.way() == byHTTP && c.like.route == ""
-	hasOwnList := c.hasOwn("not_sent_answers") && len(c.NotSentAnswers) > 0
-	return isUnlisted && !c.judgesBodies() && !hasOwnList
-}
-
 // AdviceOnContract is nil unless a contract would fit and is not named, or does less than one would expect.
 func (c Config) AdviceOnContract() error {
 	to, _ := url.Parse(c.URL) // [Config.Problems] reports a faulty one.

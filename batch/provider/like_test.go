@@ -180,6 +180,44 @@ func TestLike_SharesTheRateOfAHost(t *testing.T) {
 	}
 }
 
+func TestP25_Like_AnUnlistedRequestNeedsAKnownSuccess(t *testing.T) {
+	unlisted := Config{Step: new(slips.Step), Like: "stripe", URL: "/v1/subscriptions"}
+	with := func(change func(*Config)) Config {
+		c := unlisted
+		change(&c)
+		return c
+	}
+	const canceled = `200 {"id": "s", "status": "canceled"}`
+	for _, tried := range []struct {
+		Config
+		want    string
+		answers []string
+	}{
+		{unlisted, "done", []string{
+			`200 {"id": "s", "status": "active"}`, `201 {"status": "COMPLETED"}`, `200 {"id": "cus", "status": null}`,
+			`200 {"status": "succeeded", "outcome": {}}`, `200 {"ok": true}`, `201 {"sid": "a"}`, "204",
+		}},
+		{unlisted, "uncertain", []string{
+			canceled, `200 {"id": "s", "status": "incomplete"}`, `200 {"id": "s", "status": "pending"}`,
+			`200 {"id": "s", "state": "failed"}`, `200 {"id": "s", "resultCode": "Refused"}`, `200 {"id": "s", "status": 402}`,
+			`200 {"status": "complete", "payment_status": "unpaid"}`, `200 {"id": "s", "status": ""}`,
+			`200 {"id": "s", "error": "no"}`, `200 {"message": "maintenance"}`, `200 {"id": null}`, "200 fine", "200 []",
+			"200", "202",
+		}},
+		{with(func(c *Config) { c.Receipt = "status=canceled" }), "done", []string{canceled}},
+		{with(func(c *Config) { c.Answer = "{receipt: .body.id}" }), "done s", []string{canceled}},
+		{with(func(c *Config) { c.Answer = "null" }), "uncertain", []string{canceled, `200 {"id": "s", "ok": false}`}},
+		{with(func(c *Config) { c.RefusedAnswers = []Sign{"status=failed"} }), "uncertain", []string{canceled}},
+		{with(func(c *Config) { c.URL = "/v1/transfers" }), "done s", []string{`200 {"id": "s", "status": "new"}`}},
+	} {
+		for _, answer := range tried.answers {
+			if _, got := callOnce(t, openAgainst(t, tried.Config, answer)); got != tried.want {
+				t.Errorf("%s is %s, want %s", answer, got, tried.want)
+			}
+		}
+	}
+}
+
 func TestP25_ASuccessThatSaysNo(t *testing.T) {
 	step := Config{Step: new(slips.Step)}
 	withList := Config{RefusedAnswers: []Sign{"userErrors", "error"}}

@@ -180,11 +180,6 @@ var table = []slip{
 		"uma execução anterior parou numa exportação mais recente, que mostrava como enviados passos que podem faltar nesta, e que seriam enviados de novo; informe a mais recente",
 	},
 	{
-		"doubt:any-success",
-		"like does not list this method and path, so every 2xx answer will count as done unless it looks like an error, even one that says declined; say what a success has with receipt, refused_answers or answer",
-		"like não lista este método e caminho, por isso toda resposta 2xx contará como feita se não parecer um erro, mesmo uma que diga recusado; diga o que um sucesso tem com receipt, refused_answers ou answer",
-	},
-	{
 		"doubt:more-pages",
 		"a read gets only the first page of a list, and the answer announces another; narrow the search, or raise its limit. If the first page is enough, give the read uncertain_answers = []",
 		"uma leitura só recebe a primeira página de uma lista, e a resposta anuncia outra; restrinja a busca, ou aumente o limite. Se a primeira página basta, dê à leitura uncertain_answers = []",
