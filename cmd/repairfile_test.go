@@ -147,8 +147,7 @@ func TestP25_RepairFile_SkippedRowIsNotTold(t *testing.T) {
 
 func TestRepairFile_WarnsOfNumbers(t *testing.T) {
 	s := newCouponShop(t, "email, cents", "email, nullif(cents, 80) * 0.01 as cents")
-	wantPhrases(t, s.want(exitDone, s.args()...).out, "cents 2.80", "cents is null in 1 row of step refund",
-		"the request of step mail computes in floating point")
+	wantPhrases(t, s.want(exitDone, s.args()...).out, "cents 2.80", "cents is null in 1 row of step refund")
 }
 
 func TestP1_RepairFile_GroupIsToldOnce(t *testing.T) {

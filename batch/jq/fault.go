@@ -31,6 +31,7 @@ var impure = map[string]string{
 	"env":           "a program has no environment",
 	"$ENV":          "a program has no environment",
 	inputs:          "not defined",
+	traceVariable:   "not defined",
 }
 
 // impureError is the use of an impure function.
@@ -119,7 +120,7 @@ func locate(file, text string, around frame, err error) *SyntaxError {
 		}
 		at += i
 		other := f.Word + "_elsewhere"
-		if _, err := compile(text[:at]+other+text[at+len(f.Word):], around); err != nil && wordOf(err) == other {
+		if _, err := compile(text[:at]+other+text[at+len(f.Word):], around, false); err != nil && wordOf(err) == other {
 			f.at(text, at)
 			return f
 		}

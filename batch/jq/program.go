@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/itchyny/gojq"
 
@@ -12,7 +13,12 @@ import (
 )
 
 // Program is a compiled program, safe for concurrent use.
-type Program struct{ code *gojq.Code }
+type Program struct {
+	text string
+	code *gojq.Code
+	// traced returns the code for [Program.Trace], which few programs need.
+	traced func() (*gojq.Code, error)
+}
 
 // Compile compiles a program. file names it in errors, which are of type [*SyntaxError]. With members, inputs are
 // objects, and the program has each of these members as a variable.
@@ -38,17 +44,18 @@ func bind(name string, query *gojq.Query) *gojq.Query {
 }
 
 func compileIn(file, text string, around frame) (*Program, error) {
-	code, err := compile(text, around)
+	code, err := compile(text, around, false)
 	if err != nil {
 		return nil, locate(file, text, around, err)
 	}
-	return &Program{code}, nil
+	traced := sync.OnceValues(func() (*gojq.Code, error) { return compile(text, around, true) })
+	return &Program{text, code, traced}, nil
 }
 
 // inputs is the name of the internal function that supplies the inputs.
 const inputs = "_inputs"
 
-func compile(text string, around frame) (*gojq.Code, error) {
+func compile(text string, around frame, isTraced bool) (*gojq.Code, error) {
 	query, err := gojq.Parse(text)
 	if err != nil {
 		return nil, err
@@ -60,23 +67,29 @@ func compile(text string, around frame) (*gojq.Code, error) {
 		)
 	}
 	impurity := pure(query) // The rewrites add words, such as "now" for a parameter $now.
+	var definitions string
+	var options []gojq.CompilerOption
+	if isTraced {
+		definitions, options = tracing(query)
+	}
 	guardOperators(query)
 	guardFormats(query)
 	keepStoredResults(query)
 	whole := around(query)
 	// One interpreter processes all inputs, because creating one costs as much as an input.
 	source := call(inputs)
-	own, err := gojq.Parse(guards + storedSums + dates)
+	own, err := gojq.Parse(definitions + guards + storedSums + dates)
 	if err != nil {
 		return nil, err
 	}
-	code, err := gojq.Compile(&gojq.Query{FuncDefs: own.FuncDefs, Left: source, Op: gojq.OpPipe, Right: whole},
+	options = append(options, gojq.WithVariables([]string{traceVariable}),
 		gojq.WithFunction("round_half_up", 0, 0, roundHalfUp),
 		gojq.WithFunction("_known_zone", 1, 1, knownZone),
 		guard("_fits", fits), guard("_fits_split", fitsSplit), guard("_fits_index", fitsIndex),
 		guard("_fits_times", fitsTimes),
 		gojq.WithFunction(given, 1, 1, givenValue),
 		gojq.WithIterFunction(inputs, 0, 0, func(v any, _ []any) gojq.Iter { return v.(*feed) }))
+	code, err := gojq.Compile(&gojq.Query{FuncDefs: own.FuncDefs, Left: source, Op: gojq.OpPipe, Right: whole}, options...)
 	if err != nil {
 		return nil, err
 	}
@@ -92,10 +105,15 @@ type Output struct {
 // Run processes the inputs that next returns, and passes each output to settle before the next input. Inputs and
 // outputs are values in the form of [Decode]. It returns early only with the context's error.
 func (p *Program) Run(ctx context.Context, next func() (any, bool), settle func(Output)) error {
-	f := &feed{next: next, settle: settle, steps: steps{Context: ctx}}
+	return (&feed{next: next, settle: settle}).runAll(ctx, p.code)
+}
+
+// runAll processes all inputs, with a new interpreter after each that fails.
+func (f *feed) runAll(ctx context.Context, code *gojq.Code) error {
+	f.steps = steps{Context: ctx}
 	f.steps.heavy = f.heavy
 	for !f.ended {
-		if err := f.run(p.code); err != nil {
+		if err := f.run(code); err != nil {
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
@@ -114,6 +132,7 @@ func (p *Program) Run(ctx context.Context, next func() (any, bool), settle func(
 type feed struct {
 	next   func() (any, bool)
 	settle func(Output)
+	trace  *Trace // It is nil unless the code reports to one.
 	steps  steps
 	values []any
 	open   bool // an input is being processed
@@ -128,7 +147,7 @@ type feed struct {
 // run processes inputs up to the first that fails.
 func (f *feed) run(code *gojq.Code) error {
 	f.steps.begin()
-	f.interpreter, f.served = code.RunWithContext(&f.steps, f), 0
+	f.interpreter, f.served = code.RunWithContext(&f.steps, f, f.trace), 0
 	for {
 		v, ok := f.interpreter.Next()
 		if !ok {
@@ -175,12 +194,17 @@ func plainError(err error) error {
 
 // Once processes one input, and returns its outputs.
 func (p *Program) Once(ctx context.Context, input any) (values []any, err error) {
+	return once(ctx, p.code, input, nil)
+}
+
+func once(ctx context.Context, code *gojq.Code, input any, trace *Trace) (values []any, err error) {
 	given := false
 	next := func() (any, bool) {
 		defer func() { given = true }()
 		return input, !given
 	}
-	if ended := p.Run(ctx, next, func(o Output) { values, err = slices.Clone(o.Values), o.Err }); ended != nil {
+	settle := func(o Output) { values, err = slices.Clone(o.Values), o.Err }
+	if ended := (&feed{next: next, settle: settle, trace: trace}).runAll(ctx, code); ended != nil {
 		return nil, ended
 	}
 	return values, err

@@ -28,6 +28,7 @@ const (
 	SharedRows    Name = "fault:shared-rows"
 	MissingMember Name = "fault:missing-member"
 
+	InexactAmount  Name = "doubt:inexact-amount"
 	NullNumber     Name = "doubt:null-number"
 	AbsentMember   Name = "doubt:absent-member"
 	EqualRequests  Name = "doubt:equal-requests"

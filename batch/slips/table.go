@@ -25,6 +25,11 @@ var table = []slip{
 		"um nulo sairia no lugar de um número, e um provedor pode então usar o valor inteiro; deixe essas linhas de fora, ou use coalesce",
 	},
 	{
+		InexactAmount,
+		`jq computes decimals in floating point, so an amount may be a cent off; compute it in the query, where numeric is exact, as in round(owed * 100) as cents. Or take whole cents first with "* 100 | round", multiply only by whole numbers, and divide last`,
+		`o jq calcula decimais em ponto flutuante, por isso um valor pode errar por um centavo; calcule-o na consulta, onde numeric é exato, como em round(devido * 100) as centavos. Ou tome antes os centavos inteiros com "* 100 | round", multiplique só por inteiros, e divida por último`,
+	},
+	{
 		AbsentMember,
 		`the request reads a member that no planned row has at that place, and would send null or its default; write a column as .content.COLUMN, and give an optional member of JSON a default such as "// null"`,
 		`a chamada lê um membro que nenhuma linha planejada tem nesse lugar, e enviaria null ou o padrão; escreva uma coluna como .content.COLUNA, e dê a um membro opcional de JSON um padrão como "// null"`,

@@ -34,9 +34,6 @@ func (t *Total) Add(number string) bool {
 	return true
 }
 
-// HasFraction reports whether any number had decimal places.
-func (t *Total) HasFraction() bool { return t.places > 0 }
-
 // String has as many decimal places as the longest number had.
 func (t *Total) String() string { return t.Exact().FloatString(t.places) }
 

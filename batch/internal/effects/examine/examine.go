@@ -76,6 +76,7 @@ func (x *Examiner) Add(ctx context.Context, row string, content json.RawMessage,
 	x.examineNulls(ctx, request, isToSend)
 	if isToSend {
 		x.examineTexts(ctx, request)
+		x.examineDecimals(request, content)
 	}
 	if isToSend && x.takesSample() {
 		x.examineDefaults(ctx, request)

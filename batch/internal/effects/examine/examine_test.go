@@ -76,6 +76,19 @@ func TestP26_Examine_Requests(t *testing.T) {
 	}
 }
 
+func TestP26_Examine_Decimals(t *testing.T) {
+	rows := []string{`{"id": 1, "cents": 12.50, "fee": 0.25}`, `{"id": 2, "cents": 19.99, "fee": 0.30000000000000004}`}
+	for value, want := range map[string]string{
+		`.cents * 100 | floor`: "inexact-amount", `.cents * 100`: "inexact-amount", `"\(.cents * 100)"`: "inexact-amount",
+		`.cents * 100 | round`: "", `.cents`: "", `.fee`: "", `.cents / 3`: "", `.id / 3 | floor`: "",
+	} {
+		program := `.content | {body: {id, amount: (` + value + `)}}`
+		if got := findingsOf(t, "https://example.com", program, rows...); got != want {
+			t.Errorf("%s: got %q, want %q", value, got, want)
+		}
+	}
+}
+
 func TestP26_Examine_SumHidesANull(t *testing.T) {
 	const group = `{"rows": [{"id": 1, "cents": 5}, {"id": 2, "cents": null}]}`
 	for sum, want := range map[string]string{"map(.cents) | add": "null-number", "map(.cents // 0) | add": "", "length": ""} {

@@ -17,6 +17,8 @@ type request struct {
 	input  map[string]any
 	result any
 	text   string
+	// nearEdge is that of the run's [jq.Trace].
+	nearEdge string
 }
 
 // nullCount also counts a null that has become part of a text.
@@ -79,8 +81,10 @@ func (r *requests) compute(ctx context.Context, row string, input map[string]any
 				given[name] = r.nested(given[name], levels)
 			}
 		}
-		if results, err := r.program.Once(ctx, jq.Given(input, given)); err == nil && len(results) == 1 {
-			return r.requestOf(row, input, r.withBody(results[0], content))
+		if results, trace, err := r.program.Trace(ctx, jq.Given(input, given)); err == nil && len(results) == 1 {
+			computed, isKnown := r.requestOf(row, input, r.withBody(results[0], content))
+			computed.nearEdge = trace.NearEdge
+			return computed, isKnown
 		}
 	}
 	return request{}, false

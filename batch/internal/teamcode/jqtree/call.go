@@ -164,7 +164,6 @@ func (w *walker) builtin(call *gojq.Func, input values, names *scope) values {
 	case slices.Contains(repeatingBuiltins, call.Name):
 		return w.apply(call.Args, input, untraced(), names)
 	}
-	w.outline.HasArithmetic = w.outline.HasArithmetic || call.Name == "add"
 	w.outline.HasComputedKeys = w.outline.HasComputedKeys || slices.Contains(keyingBuiltins, call.Name)
 	return w.apply(call.Args, input, input, names)
 }

@@ -26,8 +26,6 @@ type Outline struct {
 	IsResultOpen bool
 	// HasComputedKeys says that it may also write members that are not among Keys.
 	HasComputedKeys bool
-	// HasArithmetic says that it may add, subtract, multiply or divide numbers.
-	HasArithmetic bool
 }
 
 // Object has the text of each member that a program writes out. [Computed] stands for each part that is not constant.

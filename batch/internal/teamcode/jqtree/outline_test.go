@@ -73,17 +73,6 @@ func TestOf_EndsForAnyProgram(t *testing.T) {
 	}
 }
 
-func TestOf_Arithmetic(t *testing.T) {
-	for program, want := range map[string]bool{
-		`.a-.b`: true, `.a/100`: true, `map(.a) | add`: true, `.a += 1`: true, `.a + .b`: true,
-		`"a + b * c"`: false, `"/" + .a`: false, `{add: .a} + .b`: false, `.a # - 1`: false,
-	} {
-		if got := jqtree.Of(program).HasArithmetic; got != want {
-			t.Errorf("%s: got %v", program, got)
-		}
-	}
-}
-
 func TestWithoutChosenNulls(t *testing.T) {
 	const program = `[.a // ((null)), if .b == null then null else "else null" end, try .c catch null, null]`
 	const want = `[.a // ((false)), if .b == null then false else "else null" end, try .c catch false, null]`

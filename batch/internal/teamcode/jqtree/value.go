@@ -198,9 +198,6 @@ func (w *walker) add(left, right values) (sums values) {
 		// Each part of the sum is a part of an operand.
 		sums = append(both, untraced()...)
 	}
-	isCollection := func(all values) bool { return all.areAll(objectValue) || all.areAll(listValue) }
-	mayAddNumbers := !isCollection(left) && !isCollection(right)
-	w.outline.HasArithmetic = w.outline.HasArithmetic || mayAddNumbers
 	return sums
 }
 

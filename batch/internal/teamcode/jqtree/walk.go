@@ -92,10 +92,7 @@ func (w *walker) operation(q *gojq.Query, input values, names *scope) values {
 	case gojq.OpUpdateAdd:
 		return w.assign(input, left, w.add(left, right))
 	case gojq.OpUpdateSub, gojq.OpUpdateMul, gojq.OpUpdateDiv, gojq.OpUpdateMod:
-		w.outline.HasArithmetic = true
 		return w.assign(input, left, slices.Concat(left, right))
-	case gojq.OpSub, gojq.OpMul, gojq.OpDiv:
-		w.outline.HasArithmetic = w.outline.HasArithmetic || !right.areAll(textValue)
 	}
 	w.use(slices.Concat(left, right))
 	if q.Op == gojq.OpSub && right.areAll(numberValue) {

@@ -37,7 +37,7 @@ func (c *counter) findingsOfReads() []slips.Finding {
 		{Name: "doubt:unseen-member", Example: strings.Join(rows.OtherUnseenMembers, ", ")},
 		{Name: "doubt:any-answer", Example: strings.Join(takingAnyAnswer, ", ")},
 		{Name: "doubt:read-columns", Example: strings.Join(askingByMany, ", ")},
-	}, findings...)
+	}, slices.Concat(rows.FindingsOfReads, findings)...)
 	return slices.DeleteFunc(findings, func(found slips.Finding) bool { return found.Example == "" })
 }
 

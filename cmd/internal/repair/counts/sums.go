@@ -43,9 +43,6 @@ func (s *Sum) add(value gjson.Result) {
 	}
 }
 
-// HasFraction reports whether any value had decimal places.
-func (s *Sum) HasFraction() bool { return s.total.HasFraction() }
-
 // Total returns the sum, with as many decimal places as the longest value had.
 func (s *Sum) Total() string { return s.total.String() }
 

@@ -102,6 +102,8 @@ type client struct {
 	members  *answerMembers
 	// quickest is the least duration that an answer has taken.
 	quickest *atomic.Int64
+	// nearEdge is the first rounding that floating point may have spoilt.
+	nearEdge *atomic.Pointer[string]
 }
 
 // NewAsker returns an asker for the reads of a file. Their secrets are read only when they are first needed.
@@ -113,8 +115,10 @@ func NewAsker(file *file.File) *Asker {
 			if err != nil {
 				return nil, file.ErrorInRead(read, "secret", err)
 			}
-			places := make(chan struct{}, opened.Concurrency)
-			clients = append(clients, &client{read, opened, places, newAnswerMembers(read.Columns), new(atomic.Int64)})
+			clients = append(clients, &client{
+				read: read, provider: opened, places: make(chan struct{}, opened.Concurrency),
+				members: newAnswerMembers(read.Columns), quickest: new(atomic.Int64), nearEdge: new(atomic.Pointer[string]),
+			})
 		}
 		return clients, nil
 	})
@@ -216,7 +220,11 @@ func (a *Asker) askOne(ctx context.Context, c *client, result *Result) {
 	}
 	var outputs []any
 	if err == nil {
-		outputs, err = c.read.Program.Once(ctx, input)
+		var trace *jq.Trace
+		outputs, trace, err = c.read.Program.Trace(ctx, input)
+		if trace.NearEdge != "" {
+			c.nearEdge.CompareAndSwap(nil, &trace.NearEdge)
+		}
 	}
 	if err != nil {
 		fail(err.Error(), err)

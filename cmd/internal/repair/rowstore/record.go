@@ -108,6 +108,8 @@ type recordedList struct {
 	UnseenMembers []string
 	// OtherUnseenMembers has the missing members that are spelled in another way, or that some answers had.
 	OtherUnseenMembers []string
+	// FindingsOfReads has the other doubts that the reads for the newest plan have shown.
+	FindingsOfReads []slips.Finding
 	// LeavingSteps has each set of steps that has taken a row out of a query, after the digest of that query.
 	LeavingSteps []string
 	// JoinedAt is when a row last joined the plan after statements had run that may have changed its values.

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/tui/text"
@@ -48,22 +47,13 @@ func (p *Plan) warnOfContracts() {
 	}
 }
 
-// warnOfNumbers names the amounts that a request would get wrong. Statements need no such warning, because they refuse
-// a null, and compute exactly.
+// warnOfNumbers names the amounts that are null. Statements need no such warning, because they refuse a null.
 func (p *Plan) warnOfNumbers() {
 	for _, count := range p.Tally.Steps {
 		for _, sum := range count.ToDo {
 			if sum.Nulls > 0 && !count.Step.IsStatement() {
 				p.Session.Warn(text.Text{"%s is null in %s {row|rows} of step %s", "%s é nulo em %s {linha|linhas} do passo %s"},
 					sum.Column, sum.Nulls, count.Step.Name)
-			}
-			if sum.HasFraction() && jq.Outline(count.Step.Provider.Request).HasArithmetic {
-				p.Session.Warn(text.Text{
-					"%s has decimal places, and the request of step %s computes in floating point, where 10.1 + 20.1 is " +
-						"30.200000000000003. Select whole cents",
-					"%s tem casas decimais, e a chamada do passo %s calcula em ponto flutuante, onde 10.1 + 20.1 dá " +
-						"30.200000000000003. Selecione centavos inteiros",
-				}, sum.Column, count.Step.Name)
 			}
 		}
 	}
