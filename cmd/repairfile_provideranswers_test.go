@@ -91,8 +91,9 @@ func TestP1_RepairFile_AnExpiredTokenCostsNoDecision(t *testing.T) {
 }
 
 func TestP25_RepairFile_AnUnlistedRouteNeedsAKnownSuccess(t *testing.T) {
-	t.Parallel()
-	s := newAnsweringShop(t, `
+	s := newAnsweringShop(t, `rows = "select id from orders where id < 4"
+		[[step]]
+		name = "renew"
 		like = "stripe"
 		rate = 0
 		url = "HOST/v1/subscriptions"
@@ -104,7 +105,8 @@ func TestP25_RepairFile_AnUnlistedRouteNeedsAKnownSuccess(t *testing.T) {
 			return http.StatusOK, `{"id": "sub", "status": "active"}`
 		})
 	wantPhrases(t, s.want(exitPartial, s.args("--yes", "--canary", "0")...).out, "2 done", "1 uncertain")
-	s.wantText(`select string_agg(split_part(chave, ':', 1), ' ') from efeito_aplicado where desfecho <> 'aplicado'`, "coupon/2")
+	s.wantText(`select chave from efeito_aplicado where estado = 'incerto'`, "coupon/2:coupon.renew")
+	s.prints("no known success", exitDone, "review", "show", "coupon/2:coupon.renew")
 	s.wantBodies("1 2 3")
 }
 

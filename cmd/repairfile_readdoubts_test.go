@@ -47,9 +47,6 @@ func TestP26_RepairFile_DoubtsAReadThatMayNotProtectItsStep(t *testing.T) {
 		"doubt:late-request": {
 			"[[step]]", "[[step]]\nname = 'flag'\nstatement = 'update orders set by_card = false where id = @id'\n[[step]]",
 		},
-		"doubt:read-columns": {
-			`{path: "/\(.content.charge)"}`, `{path: "/\(.content.charge)", query: {to: .content.email}}`,
-		},
 	} {
 		t.Run(doubt, func(t *testing.T) {
 			s := newReadingShop(t, "order by id", "and id < 3", edit[0], edit[1])

@@ -105,7 +105,8 @@ func TestP25_RepairFile_AnAnswerWithoutEvidenceIsNamed(t *testing.T) {
 	for charge, body := range map[string]string{"1": "null", "2": "{}", "3": `{"message": "Internal server error"}`} {
 		s.suffers(charge, "answers "+body)
 	}
-	s.repairs(exitPartial, "unread-rows=1,2,3 held-groups=k2", "--yes")
+	s.repairs(exitPartial, "doubt:answer-member", "--yes")
+	s.repairs(exitPartial, "unread-rows=1,2,3 held-groups=k2", "--yes", "--accept", "doubt:answer-member")
 	s.wantRefunded("4:40")
 }
 
@@ -224,6 +225,10 @@ func TestP26_RepairFile_DoubtsAMemberInAnySpelling(t *testing.T) {
 	s := newReadingShop(t, "order by id", "and id = 1",
 		"columns = '", `columns = 'select(.body["refnded"] | not) | `)
 	wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "the answer has no .refnded")
+	s.wantRefunded("")
+	s.edit(`.body["refnded"]`, `.body.amount_refunded == 0 and .body.refund["failed"]`)
+	s.suffers("1", `answers {"amount_refunded": 0, "refund": {}}`)
+	wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "doubt:answer-member", ".body.refund.failed")
 	s.wantRefunded("")
 }
 

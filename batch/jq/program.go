@@ -89,7 +89,8 @@ func compile(text string, around frame, isTraced bool) (*gojq.Code, error) {
 		guard("_fits_times", fitsTimes),
 		gojq.WithFunction(given, 1, 1, givenValue),
 		gojq.WithIterFunction(inputs, 0, 0, func(v any, _ []any) gojq.Iter { return v.(*feed) }))
-	code, err := gojq.Compile(&gojq.Query{FuncDefs: own.FuncDefs, Left: source, Op: gojq.OpPipe, Right: whole}, options...)
+	root := &gojq.Query{FuncDefs: own.FuncDefs, Left: source, Op: gojq.OpPipe, Right: whole}
+	code, err := gojq.Compile(root, options...)
 	if err != nil {
 		return nil, err
 	}

@@ -21,8 +21,8 @@ var table = []slip{
 	},
 	{
 		NullNumber,
-		"a null would leave in the place of a number, and a provider may then take the whole amount; leave such rows out, or use coalesce",
-		"um nulo sairia no lugar de um número, e um provedor pode então usar o valor inteiro; deixe essas linhas de fora, ou use coalesce",
+		`a null would leave in the place of a number, and a provider may then take the whole amount; leave such rows out, or use coalesce. If the number is optional, say so with "// null", as in (.content.tip // null)`,
+		`um nulo sairia no lugar de um número, e um provedor pode então usar o valor inteiro; deixe essas linhas de fora, ou use coalesce. Se o número é opcional, diga isso com "// null", como em (.content.gorjeta // null)`,
 	},
 	{
 		InexactAmount,
@@ -96,8 +96,8 @@ var table = []slip{
 	},
 	{
 		AnswerMember,
-		`a read takes a member that no answer has, or that a null cuts off, and so goes by null; check its spelling and the URL, or give it a default such as "// null"`,
-		`uma leitura usa um membro que nenhuma resposta tem, ou que um nulo corta, e por isso vale null; confira a grafia e a URL, ou dê-lhe um padrão como "// null"`,
+		`a read takes a member that all or most answers lack, or that a null cuts off, and so goes by null; check its spelling and the URL, or give it a default such as "// null"`,
+		`uma leitura usa um membro que falta em todas as respostas ou na maioria, ou que um nulo corta, e por isso vale null; confira a grafia e a URL, ou dê-lhe um padrão como "// null"`,
 	},
 	{
 		ChangedReading,
@@ -160,11 +160,6 @@ var table = []slip{
 		"os passos tiraram outras linhas da consulta, mas não estas; procure um gatilho ou uma rotina que desfaz a gravação",
 	},
 	{
-		"doubt:unseen-member",
-		`columns takes a member that some or all answers have lacked, and gets null; mend its name, or give it a default such as "// null" if a real answer may lack it`,
-		`columns usa um membro que faltou em algumas respostas ou em todas, e recebe nulo; corrija o nome, ou dê a ele um padrão como "// null" se ele pode faltar numa resposta válida`,
-	},
-	{
 		"doubt:export-outcome",
 		"a column of the export may show that some lines have failed or are payments, and all count as sent; name those with --not-sent COLUMN=VALUE",
 		"uma coluna da exportação pode mostrar que algumas linhas falharam ou são pagamentos, e todas contam como enviadas; indique-as com --not-sent COLUNA=VALOR",
@@ -196,8 +191,8 @@ var table = []slip{
 	},
 	{
 		"doubt:read-columns",
-		"a read's request has several columns, so if two rows share a charge and differ in another column, the first one's refund would skip the second unnoticed; ask by the charge alone, or accept that if no two rows can get each other's answer",
-		"a chamada de uma leitura tem várias colunas; se duas linhas têm a mesma cobrança e diferem em outra coluna, o reembolso da primeira faria pular a segunda sem aviso; consulte só pela cobrança, ou aceite isso se nenhuma linha pode receber a resposta de outra",
+		"rows share this column of a read's request and differ in another, so the first one's refund could skip the second; ask by the charge alone, or accept that if no two rows can get each other's answer",
+		"linhas têm em comum esta coluna da chamada de uma leitura e diferem em outra, por isso o reembolso da primeira poderia fazer pular a segunda; consulte só pela cobrança, ou aceite isso se nenhuma linha pode receber a resposta de outra",
 	},
 	{
 		"doubt:skipping-member",

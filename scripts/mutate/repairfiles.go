@@ -30,12 +30,13 @@ const (
 	slipReplaced = "../cmd/internal/repair/counts/frozen.go"
 	slipWarnings = "../cmd/internal/repair/doubts/past.go"
 
-	readSurvey  = "../cmd/internal/repair/proof/query.go"
-	readShared  = "../cmd/internal/repair/planner/owndoing.go"
-	readMembers = "../cmd/internal/repair/reads/members.go"
-	readPages   = "../cmd/internal/repair/reads/pages.go"
-	readDoubts  = "../cmd/internal/repair/counts/readdoubts.go"
-	readResumed = "../cmd/internal/repair/runfile/resume.go"
+	readSurvey   = "../cmd/internal/repair/proof/query.go"
+	readShared   = "../cmd/internal/repair/planner/owndoing.go"
+	readMembers  = "../cmd/internal/repair/reads/members.go"
+	readPages    = "../cmd/internal/repair/reads/pages.go"
+	readSubjects = "../cmd/internal/repair/reads/subjects.go"
+	readDoubts   = "../cmd/internal/repair/counts/readdoubts.go"
+	readResumed  = "../cmd/internal/repair/runfile/resume.go"
 
 	shownPlan = "../cmd/internal/repair/runevents/simulation.go"
 
@@ -56,7 +57,7 @@ var repairFileSources = []string{
 	fileReader, fileResends, fileSequence, fileRewrites, fileRepeats, fileStale, fileUndecided, fileVerdicts, fileRedo,
 	slipWatch, slipTrial, slipTypes, slipShared, slipNulls, slipReplaced, slipWarnings,
 	readSurvey, readShared, readMembers, readResumed, likeKeyMark, fileHistory, fileEvent,
-	readPages, readDoubts, likeCopies, shownPlan,
+	readPages, readSubjects, readDoubts, likeCopies, shownPlan,
 }
 
 var repairFiles = []mutant{
@@ -185,7 +186,7 @@ var repairTables = []mutant{
 	{"yes: a left-out plan is made anew", shownPlan, "return !isEmpty, err", "return !isEmpty || true, err"},
 	{"read: a first page is no evidence", readPages, `body); sign != "" {`, `body); sign == "-" {`},
 	{"read: a later request is doubted", readDoubts, "late >= 0 {", "late >= 99 {"},
-	{"read: several columns in its request are doubted", readDoubts, "len(asked) > 1 {", "len(asked) > 99 {"},
+	{"read: several columns in its request are doubted", readSubjects, "len(asked) < 2 {", "len(asked) < 99 {"},
 	{"like: the keys of a copy are doubted", likeCopies, "if mark != todaysMark {", "if todaysMark == \"\" {"},
 	{
 		"like: a doubt keeps the key", likeSentKey,

@@ -5,13 +5,17 @@ package examine
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"hash/maphash"
 	"maps"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/internal/effects/statement"
+	"reprise.dev/reprise/batch/internal/teamcode/jqtree"
 	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/ledger"
@@ -34,7 +38,9 @@ type Examiner struct {
 	step     Step
 	pool     *pgxpool.Pool
 	requests *requests
-	findings map[slips.Name]*slips.Finding
+	// withoutNullDefaults has false for each "// null". It is nil if the program has none.
+	withoutNullDefaults *requests
+	findings            map[slips.Name]*slips.Finding
 
 	seed maphash.Seed
 	// isToSend has a digest of each request so far, and whether any row is still to send it.
@@ -54,13 +60,17 @@ func New(step Step, pool *pgxpool.Pool) (_ *Examiner, err error) {
 		isToSend: map[uint64]bool{}, placeholders: placeholdersOf(step), nulls: newNulls(),
 	}
 	x.requests, err = newRequests(step)
+	if declared := jqtree.WithoutNullDefaults(step.Program); err == nil && declared != "" {
+		step.Program = declared
+		x.withoutNullDefaults, err = newRequests(step)
+	}
 	return x, err
 }
 
 // Add examines the content of a row or group. One that is not to be sent only serves for comparison.
 func (x *Examiner) Add(ctx context.Context, row string, content json.RawMessage, isToSend bool) error {
 	if isToSend && x.step.HasOnlyGroups {
-		x.compareMembers(row, content)
+		x.compareMembers(ctx, row, content)
 	}
 	if x.step.Statement != nil {
 		return x.addStatement(ctx, row, content, isToSend)
@@ -113,8 +123,9 @@ func (x *Examiner) takesSample() bool {
 	return x.samples <= sampledRows
 }
 
-// compareMembers finds rows of a group that differ only by their ids, whose amounts it would count twice.
-func (x *Examiner) compareMembers(group string, content json.RawMessage) {
+// compareMembers finds rows of a group that differ only by their ids, whose amounts it would count twice. Rows whose
+// ids the request has are different things, as they are in a step for rows.
+func (x *Examiner) compareMembers(ctx context.Context, group string, content json.RawMessage) {
 	if len(x.step.Numbers) == 0 {
 		return
 	}
@@ -123,11 +134,35 @@ func (x *Examiner) compareMembers(group string, content json.RawMessage) {
 		delete(row, "id")
 		values, _ := jq.Encode(row) // It was decoded just now.
 		if isSeen[string(values)] {
-			x.note(slips.EqualRequests, group, string(values))
+			if !x.sendsEachID(ctx, group, content) {
+				x.note(slips.EqualRequests, group, string(values))
+			}
 			return
 		}
 		isSeen[string(values)] = true
 	}
+}
+
+// sendsEachID gives the rows of a group other ids, and reports whether the request has them all. To sort by the id, or
+// to name the first, does not keep the rows apart.
+func (x *Examiner) sendsEachID(ctx context.Context, group string, content json.RawMessage) bool {
+	if x.step.Statement != nil {
+		return false
+	}
+	const firstMark = 7_001_000_000
+	input := x.requests.inputOf(content)
+	rows := rowsOf(input)[1:]
+	for i, row := range rows {
+		_, isText := row["id"].(string)
+		row["id"] = json.Number(strconv.FormatInt(firstMark+int64(i), 10))
+		if isText {
+			row["id"] = fmt.Sprint(row["id"])
+		}
+	}
+	marked, _ := x.requests.compute(ctx, group, input)
+	return !slices.ContainsFunc(rows, func(row map[string]any) bool {
+		return !strings.Contains(marked.text, fmt.Sprint(row["id"]))
+	})
 }
 
 func (x *Examiner) compareWithOthers(row, request string, isToSend bool) {

@@ -8,10 +8,15 @@ import (
 
 func findingsOf(t *testing.T, url, program string, contents ...string) string {
 	t.Helper()
-	examiner, err := New(Step{
+	return findingsOfStep(t, Step{
 		Kind: "coupon.refund", URL: url, Program: program, Given: []string{"pay_receipt", "pay_answer"},
 		Columns: []string{"id", "cents", "fee", "email", "ref", "meta"}, Numbers: []string{"cents", "fee"},
-	}, nil)
+	}, contents...)
+}
+
+func findingsOfStep(t *testing.T, step Step, contents ...string) string {
+	t.Helper()
+	examiner, err := New(step, nil)
 	for i := 0; err == nil && i < len(contents); i++ {
 		err = examiner.Add(t.Context(), fmt.Sprint(i), []byte(contents[i]), true)
 	}
@@ -37,6 +42,7 @@ func TestP26_Examine_Values(t *testing.T) {
 			`null`, `.content.email`, `.content.meta.note`, `.gift // 0`, `.gift // null`, `.gift == null`,
 			`.cents // .content.cents`, `del(.content.fee, .content.meta)`,
 			`if .gift then 1 else null end`, `if has("x") then .x else null end`, `if .gift then 1 else .content.email end`,
+			`.content.fee // null`, `.content.meta.tip // null`, `[.content.meta.tip // null, 1]`,
 			`.content.fee // 0`, `.content.meta.gift?`, `"help@email.com"`, `pay_answer.charge.id`, `.content.meta | tojson`,
 			`"mutation { refund {id} }"`, `{a: .x} | with_entries(select(.value != null))`,
 			`"https://cdn.content.example/logo.png"`, `.content.meta["gift"]?`, `(.content.meta | .gift?)`,
@@ -47,8 +53,12 @@ func TestP26_Examine_Values(t *testing.T) {
 			`[.cents, "why .cents?"]`,
 		},
 		"absent-member": {`.content.meta.gift`, `.content.meta | .address.line2`, `.cents // 0`, `(.content.meta.gift)?`},
-		"null-number":   {`.content.fee`, `"fee \(.content.fee)"`, `.content.meta.tip`},
-		"placeholder":   {`"@email"`, `"{cents} cents"`, `"(.content.cents)"`, `"${id}"`, `"@pay_receipt"`},
+		"null-number": {
+			`.content.fee`, `"fee \(.content.fee)"`, `.content.meta.tip`,
+			`[.content.meta.tip, (.content.fee // null)]`, `{a: .content.meta.tip, b: (.content.meta.tip // null)}`,
+			`.content | if .fee then .fee else null end`, `.content.meta.tip?`,
+		},
+		"placeholder": {`"@email"`, `"{cents} cents"`, `"(.content.cents)"`, `"${id}"`, `"@pay_receipt"`},
 	} {
 		for _, value := range values {
 			program := `{body: {id: .content.id, value: (` + value + `)}}`
@@ -72,6 +82,20 @@ func TestP26_Examine_Requests(t *testing.T) {
 	} {
 		if got := findingsOf(t, "https://example.com"+row.path, row.program, twoRows...); got != row.want {
 			t.Errorf("%+v: got %q", row, got)
+		}
+	}
+}
+
+func TestP26_Examine_RowsOfAGroupThatDifferOnlyByID(t *testing.T) {
+	const group = `{"rows": [{"id": 1, "cents": 5}, {"id": 2, "cents": 5}, {"id": "c", "cents": 7}]}`
+	for body, want := range map[string]string{
+		`map({Subject: "Order \(.id)", cents})`: "", `.`: "", `map(.id)`: "",
+		`map(.cents) | add`: "equal-requests", `sort_by(.id) | map(.cents)`: "equal-requests",
+		`[.[0].id, (map(.cents) | add)]`: "equal-requests",
+	} {
+		step := Step{Program: "{body: (.content.rows | " + body + ")}", Numbers: []string{"cents"}, HasOnlyGroups: true}
+		if got := findingsOfStep(t, step, group); got != want {
+			t.Errorf("%s: got %q, want %q", body, got, want)
 		}
 	}
 }

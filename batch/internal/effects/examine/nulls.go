@@ -50,28 +50,52 @@ func (n *nulls) learnMembers(input any) {
 // writtenNumber is an amount in a text, as "meta ->> 'cents'" gives it. A telephone's number is longer.
 var writtenNumber = regexp.MustCompile(`^-?(0|[1-9]\d{0,8})(\.\d+)?$`)
 
-func (x *Examiner) examineNulls(ctx context.Context, sent request, isToSend bool) {
-	n := &x.nulls
-	var places []string
-	eachValue("", sent.result, func(place string, value any) {
-		text, isText := value.(string)
-		switch {
-		case value == nil || text == "null":
-			places = append(places, place)
-		case n.hasNumber[place] || len(n.hasNumber) == mostPlaces:
-		case gojq.TypeOf(value) == "number" || (isText && writtenNumber.MatchString(text)):
+func (n *nulls) learnNumbers(result any) {
+	eachValue("", result, func(place string, value any) {
+		if n.hasNumber[place] || len(n.hasNumber) == mostPlaces {
+			return
+		}
+		if text, _ := value.(string); gojq.TypeOf(value) == "number" || writtenNumber.MatchString(text) {
 			n.hasNumber[place] = true
 		}
 	})
+}
+
+// nullPlaces returns the places at which a request has a null, also as a text.
+func nullPlaces(result any) (places []string) {
+	eachValue("", result, func(place string, value any) {
+		if text, _ := value.(string); value == nil || text == "null" {
+			places = append(places, place)
+		}
+	})
+	slices.Sort(places)
+	return slices.Compact(places)
+}
+
+// undeclaredNulls returns the places of a request's nulls, without those that come from "// null".
+func (x *Examiner) undeclaredNulls(ctx context.Context, sent request) []string {
+	places := nullPlaces(sent.result)
+	if x.withoutNullDefaults == nil {
+		return places
+	}
+	other, isKnown := x.withoutNullDefaults.compute(ctx, sent.row, sent.input)
+	if !isKnown {
+		return places
+	}
+	remaining := nullPlaces(other.result)
+	return slices.DeleteFunc(places, func(place string) bool { return !slices.Contains(remaining, place) })
+}
+
+func (x *Examiner) examineNulls(ctx context.Context, sent request, isToSend bool) {
+	n := &x.nulls
+	n.learnNumbers(sent.result)
 	if isToSend && x.sendsNullAmount(ctx, sent) {
 		x.note(slips.NullNumber, sent.row, sent.text)
 	}
 	if !isToSend || sent.nullCount() == 0 {
 		return
 	}
-	slices.Sort(places)
-	places = slices.Compact(places)
-	for _, place := range places {
+	for _, place := range x.undeclaredNulls(ctx, sent) {
 		if n.places[place] == nil && len(n.places) < mostPlaces {
 			n.places[place] = &nullPlace{first: sent}
 		}
@@ -79,7 +103,8 @@ func (x *Examiner) examineNulls(ctx context.Context, sent request, isToSend bool
 			known.rows++
 		}
 	}
-	if pattern := fmt.Sprint(places, sent.nullCount()); len(n.samples) < mostSamples && n.samples[pattern].text == "" {
+	pattern := fmt.Sprint(nullPlaces(sent.result), sent.nullCount())
+	if len(n.samples) < mostSamples && n.samples[pattern].text == "" {
 		n.samples[pattern] = sent
 	}
 }
@@ -103,6 +128,7 @@ func (x *Examiner) sendsNullAmount(ctx context.Context, sent request) bool {
 				}
 			}
 			filled, _ := x.requests.compute(ctx, sent.row, input)
+			x.nulls.learnNumbers(filled.result) // The column may be null in every row.
 			return filled.text
 		}
 		if textWith(7001) != textWith(7002) && textWith(false) != sent.text {

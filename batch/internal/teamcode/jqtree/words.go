@@ -79,6 +79,24 @@ func WithoutChosenNulls(program string) string {
 	return tree.String()
 }
 
+// WithoutNullDefaults returns a program that has "// false" wherever this one has "// null", or "" if it has none.
+func WithoutNullDefaults(program string) string {
+	tree, err := gojq.Parse(program)
+	if err != nil {
+		return ""
+	}
+	before := tree.String()
+	EachNode(tree, func(node any) {
+		if q, isQuery := node.(*gojq.Query); isQuery && q.Op == gojq.OpAlt {
+			replaceNull(q.Right)
+		}
+	})
+	if after := tree.String(); after != before {
+		return after
+	}
+	return ""
+}
+
 func replaceNull(result *gojq.Query) {
 	switch {
 	case result == nil:

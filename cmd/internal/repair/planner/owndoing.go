@@ -51,11 +51,11 @@ func (p *askingPass) markOwnDoing(ctx context.Context, events rowstore.Reader, p
 			page[i].IsAsked = true
 			page[i].Reading = &reads.Reading{IsSkipped: true, Reason: "--is-right"}
 		case row == nil && page[i].IsAsked && page[i].Reading.IsSkipped:
-			requestsOf[i] = page[i].Reading.Requests
+			requestsOf[i] = page[i].Reading.Asked()
 		case !isOpen || !page[i].IsAsked || page[i].Reading.HasFailed():
 		case row.IsHidden() && p.IsRewritten(row, page[i]):
 		case page[i].departsFrom(row):
-			requestsOf[i] = slices.Concat(row.Reading.Requests, page[i].Reading.Requests)
+			requestsOf[i] = slices.Concat(row.Reading.Asked(), page[i].Reading.Asked())
 		case row.Marks.Absence != "" && page[i].Reading.IsWanted() && p.IsInSameGroups(row.Values, page[i].Values):
 			back = append(back, row.Position)
 		}
@@ -113,9 +113,10 @@ func (f FoundRow) departsFrom(row *rowstore.Event) bool {
 }
 
 const rowsWithRequestsSQL = `
-	select posicao from evento_arquivado where posicao between $1 and $2 and payload -> 'reading' -> 'requests' ?| $3`
+	select posicao from evento_arquivado where posicao between $1 and $2
+		and (payload -> 'reading' -> 'requests' ?| $3 or payload -> 'reading' -> 'subjects' ?| $3)`
 
-// begunRequests returns those of the given requests that a begun row has made too.
+// begunRequests returns those of the given requests and subjects that a begun row has too.
 func (p *askingPass) begunRequests(ctx context.Context, events rowstore.Reader, requestsOf map[int][]string) (
 	map[string]bool, error,
 ) {
@@ -136,7 +137,7 @@ func (p *askingPass) begunRequests(ctx context.Context, events rowstore.Reader, 
 		}
 		for _, row := range rows {
 			isActedOn := (row.HasBegun() && !row.IsClosed()) || p.told.Has(row.Position)
-			for _, request := range row.Reading.Requests {
+			for _, request := range row.Reading.Asked() {
 				hasBegun[request] = hasBegun[request] || isActedOn
 			}
 		}

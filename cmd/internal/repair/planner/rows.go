@@ -84,8 +84,7 @@ func (r *Repair) putFoundRows(ctx context.Context, w *rowstore.Writer) error {
 	}
 	err = w.NoteOfRows(ctx, map[string]any{
 		"Query": edits.DigestOfQuery(r.File.Name, r.Meaning), "ColumnTypes": r.builtInTypes(), "ReadColumns": r.readColumns,
-		"UnseenMembers": r.Asker.UnseenMembers(), "OtherUnseenMembers": r.Asker.OtherUnseenMembers(),
-		"FindingsOfReads": r.Asker.Findings(),
+		"UnseenMembers": r.Asker.UnseenMembers(), "OtherUnseenMembers": nil, "FindingsOfReads": r.Asker.Findings(),
 	})
 	if err == nil {
 		err = r.noteJoinedRows(ctx, w)

@@ -33,6 +33,8 @@ type Reading struct {
 	// Under is the digest of the reads, and Requests has that of each request which got an answer.
 	Under    string   `json:"under"`
 	Requests []string `json:"requests,omitempty"`
+	// Subjects has a digest of each thing that a request with several columns may have asked about.
+	Subjects []string `json:"subjects,omitempty"`
 	// Columns has the names of those that the reads have added.
 	Columns []string `json:"columns,omitempty"`
 	// IsSkipped says that the row needs nothing. The program may give a Reason.
@@ -43,6 +45,9 @@ type Reading struct {
 
 // IsWanted reports whether the row gets its steps. One of a file without reads has no reading, and does.
 func (r *Reading) IsWanted() bool { return r == nil || (!r.IsSkipped && r.Failure == nil) }
+
+// Asked returns the digests by which another row shows that it has asked about the same thing.
+func (r *Reading) Asked() []string { return slices.Concat(r.Requests, r.Subjects) }
 
 // HasFailed reports whether nobody knows what the row needs.
 func (r *Reading) HasFailed() bool { return r != nil && r.Failure != nil }
@@ -100,6 +105,7 @@ type client struct {
 	provider *provider.Provider
 	places   chan struct{}
 	members  *answerMembers
+	subjects *subjects
 	// quickest is the least duration that an answer has taken.
 	quickest *atomic.Int64
 	// nearEdge is the first rounding that floating point may have spoilt.
@@ -115,9 +121,14 @@ func NewAsker(file *file.File) *Asker {
 			if err != nil {
 				return nil, file.ErrorInRead(read, "secret", err)
 			}
+			subjects, err := newSubjects(file, read)
+			if err != nil {
+				return nil, file.ErrorInRead(read, "request", err)
+			}
 			clients = append(clients, &client{
-				read: read, provider: opened, places: make(chan struct{}, opened.Concurrency),
-				members: newAnswerMembers(read.Columns), quickest: new(atomic.Int64), nearEdge: new(atomic.Pointer[string]),
+				read: read, provider: opened, subjects: subjects, places: make(chan struct{}, opened.Concurrency),
+				members: newAnswerMembers(read.Columns), quickest: new(atomic.Int64),
+				nearEdge: new(atomic.Pointer[string]),
 			})
 		}
 		return clients, nil
@@ -202,9 +213,21 @@ func (a *Asker) askOne(ctx context.Context, c *client, result *Result) {
 	}
 	defer release()
 	result.Requests = append(result.Requests, answer.Digest)
+	result.Subjects = append(result.Subjects, c.subjects.note(ctx, result.Values, answer.Digest)...)
 	input, err := inputOf(result.Values, answer)
-	c.members.learn(result.Values, answer, input["body"])
-	if err := c.members.refuseForeignAnswer(result.Values, answer); err != nil {
+	var outputs []any
+	ran := c.read.Columns
+	if err == nil {
+		var trace *jq.Trace
+		outputs, trace, err = c.read.Program.Trace(ctx, input)
+		ran = trace.Ran()
+		if trace.NearEdge != "" {
+			c.nearEdge.CompareAndSwap(nil, &trace.NearEdge)
+		}
+	}
+	taken := c.members.takenBy(ran)
+	c.members.learn(result.Values, answer, input["body"], taken)
+	if err := c.members.refuseForeignAnswer(result.Values, answer, taken); err != nil {
 		fail("foreign answer", err)
 		return
 	}
@@ -216,14 +239,6 @@ func (a *Asker) askOne(ctx context.Context, c *client, result *Result) {
 		if err := c.members.refuseFirstPage(answer, input["body"]); err != nil {
 			fail("more pages", err)
 			return
-		}
-	}
-	var outputs []any
-	if err == nil {
-		var trace *jq.Trace
-		outputs, trace, err = c.read.Program.Trace(ctx, input)
-		if trace.NearEdge != "" {
-			c.nearEdge.CompareAndSwap(nil, &trace.NearEdge)
 		}
 	}
 	if err != nil {

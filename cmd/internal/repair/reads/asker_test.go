@@ -64,7 +64,7 @@ func TestP26_Ask_MembersThatTheAnswerLacks(t *testing.T) {
 		{`.body | .data | length > 0`, greeting, "failed"},
 		{`.body | .data | length > 0`, `{"data": []}`, ""},
 		{`any(.body[]; .amount > 0)`, `[]`, ""},
-		{`any(.body[]; .amount > 0)`, `[{"cents": 5}]`, ".body[].amount"},
+		{`any(.body[]; .amount > 0)`, `[{"cents": 5}]`, "failed"},
 		{`any((.body.data // [])[]; .amount > 0)`, `{}`, ".body.data[].amount"},
 		{`.body.deleted // false`, greeting, ""},
 		{`any(.body.data[]; .amount == .cents)`, list, ".body.data[].cents"},
@@ -85,13 +85,13 @@ func TestP26_Ask_MembersThatTheAnswerLacks(t *testing.T) {
 		{`(try .body.data.refunded catch false)`, greeting, "failed"},
 		{`.body | try .data catch false`, greeting, "failed"},
 		{`(.body.data)?`, greeting, "failed"},
-		{`.body | type == "array" or .data`, `[]`, ".body.data"},
+		{`.body | type == "array" or .data`, `[]`, ""},
 		{`.body | any(.data[]?; true)`, `{}`, ".body.data"},
 		{`(.body.data) // false`, greeting, ""},
 		{`.body | .data // false`, greeting, ""},
 		{`.body.data and ".body.gone" # .body.lost` + "\n", list, ""},
-		{`.body.data and .body["note"]`, list, ""},
-		{`.body | {data, note} | .data`, list, ""},
+		{`.body.data and .body["note"]`, list, "failed"},
+		{`.body | {data, note} | .data`, list, "failed"},
 		{`.body | to_entries | any(.value == 1)`, list, ""},
 		{`.body.note //= 0 | .body.note and .body.data and .headers.etag`, list, ""},
 	} {
@@ -160,7 +160,7 @@ func TestP26_Ask_AGreetingThatSharesAMember(t *testing.T) {
 		}
 		return results[0].IsWanted()
 	}
-	got := fmt.Sprint(isWanted(), isWanted(), asker.OtherUnseenMembers())
+	got := fmt.Sprint(isWanted(), isWanted(), asker.UnseenMembers())
 	if want := "true false [.body.message .body.refunded]"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -183,7 +183,7 @@ func TestP26_Ask_DoubtsAProgramThatRefusesMostAnswers(t *testing.T) {
 		if _, err := asker.Ask(t.Context(), rows, func(Result) {}); err != nil {
 			t.Fatal(err)
 		}
-		if got := strings.Join(asker.OtherUnseenMembers(), " "); got != want {
+		if got := strings.Join(asker.UnseenMembers(), " "); got != want {
 			t.Errorf("%s: got %q, want %q", program, got, want)
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -86,7 +85,7 @@ func TestP26_Ask_AnEmptyListRaisesNoDoubt(t *testing.T) {
 		{`.body.data[0].amount + .body.totl`, []string{empty}, ".body.totl"},
 	} {
 		asker, _ := askInTurns(t, "{cents: ("+row.cents+")}", row.bodies...)
-		doubted := slices.Concat(asker.UnseenMembers(), asker.OtherUnseenMembers())
+		doubted := asker.UnseenMembers()
 		if got := strings.Join(doubted, " "); got != row.want {
 			t.Errorf("%s on %s: got %q, want %q", row.cents, row.bodies, got, row.want)
 		}

@@ -30,8 +30,8 @@ type bodyMember struct {
 	mayBeOfRow bool
 	// isChained says that the program spells all of its path at once, as in ".body.refunded".
 	isChained bool
-	// isPlain says that the member is spelled in a way that leaves no doubt of its place in the answer.
-	isPlain bool
+	// isTaken says that some run has taken it.
+	isTaken bool
 	// path leads to it, unless the program has computed what it takes the member from.
 	path jq.OutlinePath
 	// hasMetEmptyList and hasMetItems say what the answers have had where a list stands on its way.
@@ -72,16 +72,24 @@ type answerMembers struct {
 	// readsRow says that the program takes "content" from any value, and testsBody that it looks at the body as a
 	// whole.
 	readsRow, testsBody bool
+	// ofRuns caches [answerMembers.takenBy], because most runs go one of a few ways.
+	ofRuns sync.Map
 }
 
 func newAnswerMembers(program string) *answerMembers {
+	m := membersOf(program)
+	m.underStrictLength, _ = jq.Compile("columns", strictLength+program) // The file reports a faulty program.
+	return m
+}
+
+// membersOf finds the members that a program spells.
+func membersOf(program string) *answerMembers {
 	outline := jq.Outline(program)
 	m := &answerMembers{
 		unseen: map[string]bodyMember{}, otherStatuses: map[int]int{},
 		readsRow: slices.Contains(outline.Names, "content"),
 		words:    slices.Concat(outline.Names, outline.Texts),
 	}
-	m.underStrictLength, _ = jq.Compile("columns", strictLength+program) // The file reports a faulty program.
 	var untraced []jq.OutlinePath
 	accounted := slices.Clone(outline.Keys)
 	hasDefault := false
@@ -102,7 +110,7 @@ func newAnswerMembers(program string) *answerMembers {
 		if path.IsOfInput("body") {
 			m.testsBody = m.testsBody || len(path.Steps) == 1
 			m.paths = append(m.paths, path)
-			m.expect(path, outline.Keys)
+			m.expect(path)
 		}
 	}
 	// For a path that cannot be traced to the input, only the names of its members are known. Those names serve to
@@ -114,7 +122,7 @@ func newAnswerMembers(program string) *answerMembers {
 			if step.IsAny || !step.IsDotted || isCovered || slices.Contains(accounted, step.Name) {
 				continue
 			}
-			member := bodyMember{name: step.Name, mayBeOfRow: path.IsUntraced(), isPlain: true}
+			member := bodyMember{name: step.Name, mayBeOfRow: path.IsUntraced()}
 			m.unseen["."+step.Name] = member
 			if needsOthers {
 				m.expected = append(m.expected, member)
@@ -124,8 +132,8 @@ func newAnswerMembers(program string) *answerMembers {
 	return m
 }
 
-// expect notes the members of a path into the body. ownNames are those that the program also writes.
-func (m *answerMembers) expect(path jq.OutlinePath, ownNames []string) {
+// expect notes the members of a path into the body.
+func (m *answerMembers) expect(path jq.OutlinePath) {
 	isOutermost := true
 	isChained := true
 	for i := 1; i < len(path.Steps); i++ {
@@ -149,9 +157,7 @@ func (m *answerMembers) expect(path jq.OutlinePath, ownNames []string) {
 		if !isChained {
 			member.place = ""
 		}
-		known := m.unseen[label]
-		member.isPlain = known.isPlain || isChained || (step.IsDotted && !slices.Contains(ownNames, step.Name))
-		if !hasDefault && !known.isChained {
+		if !hasDefault && !m.unseen[label].isChained {
 			m.unseen[label] = member
 		}
 	}
@@ -169,7 +175,7 @@ func defaultsOf(path jq.OutlinePath, at int) (hasDefault, mayHaveDefault bool) {
 	return hasDefault, mayHaveDefault || path.IsTried
 }
 
-func (m *answerMembers) learn(row json.RawMessage, answer provider.Reading, body any) {
+func (m *answerMembers) learn(row json.RawMessage, answer provider.Reading, body any, taken takenMembers) {
 	m.lock.Lock()
 	defer m.lock.Unlock()
 	if answer.Status < http.StatusMultipleChoices {
@@ -182,19 +188,20 @@ func (m *answerMembers) learn(row json.RawMessage, answer provider.Reading, body
 		hasEmpty, hasItems := m.listsBefore(member, body)
 		member.hasMetEmptyList = member.hasMetEmptyList || hasEmpty
 		member.hasMetItems = member.hasMetItems || hasItems
+		member.isTaken = member.isTaken || taken.has(member)
 		m.unseen[label] = member
 	}
 }
 
 // refuseForeignAnswer returns an error for a success that has none of the members which the program looks at, such as
 // the greeting of a gateway. The program would decide by nulls alone. A greeting may also share a member such as
-// "message" with the real answers. So an answer that lacks any expected member is refused.
-func (m *answerMembers) refuseForeignAnswer(row json.RawMessage, answer provider.Reading) error {
+// "message" with the real answers. So an answer that lacks any expected member that the run has taken is refused.
+func (m *answerMembers) refuseForeignAnswer(row json.RawMessage, answer provider.Reading, taken takenMembers) error {
 	// Any status but 200, such as a 404 that the read lists, is an answer whatever its body has.
 	if answer.Status != http.StatusOK {
 		return nil
 	}
-	err := m.judgeSuccess(row, answer)
+	err := m.judgeSuccess(row, answer, taken)
 	m.lock.Lock()
 	defer m.lock.Unlock()
 	if err == nil {
@@ -205,7 +212,7 @@ func (m *answerMembers) refuseForeignAnswer(row json.RawMessage, answer provider
 	return err
 }
 
-func (m *answerMembers) judgeSuccess(row json.RawMessage, answer provider.Reading) error {
+func (m *answerMembers) judgeSuccess(row json.RawMessage, answer provider.Reading, taken takenMembers) error {
 	isObject := gjson.ParseBytes(answer.Body).IsObject()
 	expected := slices.DeleteFunc(slices.Clone(m.expected), func(member bodyMember) bool {
 		// A body that is no object, such as an empty list, has no members and may still be a real answer. It need not
@@ -214,6 +221,10 @@ func (m *answerMembers) judgeSuccess(row json.RawMessage, answer provider.Readin
 		mayBeMissed := !isObject && !member.isChained && (m.testsBody || member.place == "")
 		return mayBeMissed || (member.mayBeOfRow && hasName(row, member.name))
 	})
+	// A run that has insisted on no member proves nothing about its answer, which then needs them all.
+	if slices.ContainsFunc(expected, taken.insistsOn) {
+		expected = slices.DeleteFunc(expected, func(member bodyMember) bool { return !taken.insistsOn(member) })
+	}
 	isPresent := func(member bodyMember) bool { return member.isIn(nil, answer.Body) }
 	if len(expected) == 0 {
 		return nil
@@ -242,7 +253,7 @@ func refuseLacked(lacked []bodyMember, answer provider.Reading) error {
 // ".body.refunded?". A gateway's greeting may then pass, and read as "not refunded".
 func TakesAnyAnswer(program string) bool {
 	isOfAnswer := func(member bodyMember) bool { return !member.mayBeOfRow }
-	return jq.Outline(program).Reads("body") && !slices.ContainsFunc(newAnswerMembers(program).expected, isOfAnswer)
+	return jq.Outline(program).Reads("body") && !slices.ContainsFunc(membersOf(program).expected, isOfAnswer)
 }
 
 // findLostPrefix returns a member such as ".body.refunded" that a program reads as ".refunded", or "". It copies the
@@ -277,7 +288,7 @@ func isReason(outputs []any) bool {
 	return isText
 }
 
-// UnseenMembers returns the members that a program reads, and that none of the answers so far has had. If
+// UnseenMembers returns the members that a program has taken, and that none of the answers so far has had. If
 // several answers were no success and none was one, as under a mistyped URL, it returns their statuses instead.
 func (a *Asker) UnseenMembers() (paths []string) {
 	const severalAnswers = 3
@@ -285,28 +296,14 @@ func (a *Asker) UnseenMembers() (paths []string) {
 	for _, c := range clients {
 		c.members.lock.Lock()
 		if c.members.hasSuccess {
-			paths = append(paths, c.members.unseenPaths(true)...)
+			paths = append(paths, c.members.unseenPaths()...)
 		}
+		paths = append(paths, c.members.lackedPaths()...)
 		for _, status := range slices.Sorted(maps.Keys(c.members.otherStatuses)) {
 			if answers := c.members.otherStatuses[status]; answers >= severalAnswers && !c.members.hasSuccess {
 				paths = append(paths, fmt.Sprintf("%s: %d × %d, 0 × 2xx", c.read.Name, answers, status))
 			}
 		}
-		c.members.lock.Unlock()
-	}
-	return paths
-}
-
-// OtherUnseenMembers returns the missing members that [Asker.UnseenMembers] leaves out: those spelled in another way,
-// as in ".body | {refnded}", and those that only some answers have lacked.
-func (a *Asker) OtherUnseenMembers() (paths []string) {
-	clients, _ := a.clients() // Without clients there were no answers.
-	for _, c := range clients {
-		c.members.lock.Lock()
-		if c.members.hasSuccess {
-			paths = append(paths, c.members.unseenPaths(false)...)
-		}
-		paths = append(paths, c.members.lackedPaths()...)
 		c.members.lock.Unlock()
 	}
 	return paths
@@ -328,12 +325,12 @@ func (m *answerMembers) lackedPaths() []string {
 	return slices.Sorted(maps.Keys(lacked))
 }
 
-func (m *answerMembers) unseenPaths(arePlain bool) []string {
+func (m *answerMembers) unseenPaths() []string {
 	isOther := func(path string) bool {
 		member := m.unseen[path]
 		// An empty list is a real answer, and has no item that could show the member.
 		wasOutOfSight := member.hasMetEmptyList && !member.hasMetItems
-		return member.isPlain != arePlain || wasOutOfSight
+		return !member.isTaken || wasOutOfSight
 	}
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(m.unseen)), isOther)
 }
