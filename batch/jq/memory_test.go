@@ -71,6 +71,7 @@ func TestGuards_ChangeNoResult(t *testing.T) {
 		`setpath(["x"], ["y", 1]; 1, 2)`, `.s | split(",", "") | join("-", "+")`, `.a | flatten, flatten(0), add`,
 		`add(.a[0, 1])`, `@uri "\(.s)\(.a)"`, `def tostring: "own"; "\(1)"`, `.s | explode, @base64, gsub(","; "")`,
 		`with_entries(.value |= tojson)`, `[nan] | tostring`, `(1, 2) + (10, 20)`, `.a[0, 1] += (2, 3)`, `.a + 1`,
+		`(1, 2, nan, "a") < (2, 1.5, nan, null)`, `nan == nan, .a[1] == 2.5, .a != [1], .a[1] >= "a"`,
 		`.s += 1`, `def f: 2; f + 1`, `.s | @base64[1:], @base64 "a\(.)b\("\(1)")"`, `{@uri "k\(.s)": 1}`, `.s | format("sh")`,
 	} {
 		program = "[try (" + program + ") catch .]"

@@ -84,6 +84,7 @@ func compile(text string, around frame, isTraced bool) (*gojq.Code, error) {
 	}
 	options = append(options, gojq.WithVariables([]string{traceVariable}),
 		gojq.WithFunction("round_half_up", 0, 0, roundHalfUp),
+		gojq.WithFunction("_order", 2, 2, storedOrder),
 		gojq.WithFunction("_known_zone", 1, 1, knownZone),
 		guard("_fits", fits), guard("_fits_split", fitsSplit), guard("_fits_index", fitsIndex),
 		guard("_fits_times", fitsTimes),

@@ -1,6 +1,7 @@
 package jq
 
 import (
+	"encoding/json"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,7 +13,7 @@ import (
 )
 
 // Stored keys, ids and contents were computed by gojq 0.12.20, which releases up to 0.8.0 had. Where a later gojq only
-// spells a result in another way, this file keeps the earlier spelling. Where it has mended a wrong result, this file
+// spells or compares in another way, this file keeps the earlier result. Where it has mended a wrong one, this file
 // tells which programs that concerns.
 
 // storedSums spells the sum of null and 19.90 as 19.9, like any other sum. gojq would keep the digits of the input.
@@ -27,6 +28,9 @@ func keepStoredResults(query *gojq.Query) {
 		switch q.Op {
 		case gojq.OpAdd:
 			*q = gojq.Query{FuncDefs: q.FuncDefs, Term: sumOf(q.Left, q.Right).Term}
+		case gojq.OpEq, gojq.OpNe, gojq.OpLt, gojq.OpLe, gojq.OpGt, gojq.OpGe:
+			q.Left = call("_order", q.Left, q.Right)
+			q.Right = &gojq.Query{Term: &gojq.Term{Type: gojq.TermTypeNumber, Number: "0"}}
 		case gojq.OpUpdateAdd:
 			const addend = "$_addend"
 			identity := &gojq.Query{Term: &gojq.Term{Type: gojq.TermTypeIdentity}}
@@ -43,6 +47,25 @@ func keepStoredResults(query *gojq.Query) {
 			}
 		}
 	}
+}
+
+// storedOrder compares an integer with a double as two doubles. gojq compares them exactly, so that the usual test for a
+// whole number, ". == floor", would fail from 2^53 on.
+func storedOrder(_ any, operands []any) any {
+	if slices.ContainsFunc(operands, isDouble) {
+		left, isLeftNumber := gojq.ToFloat64(operands[0])
+		right, isRightNumber := gojq.ToFloat64(operands[1])
+		if isLeftNumber && isRightNumber {
+			return gojq.Compare(left, right)
+		}
+	}
+	return gojq.Compare(operands[0], operands[1])
+}
+
+func isDouble(v any) bool {
+	_, isComputed := v.(float64)
+	written, _ := v.(json.Number)
+	return isComputed || strings.ContainsAny(string(written), ".eE")
 }
 
 func sumOf(left, right *gojq.Query) *gojq.Query {
