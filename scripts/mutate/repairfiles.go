@@ -200,8 +200,7 @@ var repairTables = []mutant{
 		"read: a foreign answer is none", readMembers,
 		"if len(expected) == 0 {", "if true {",
 	},
-	{"read: a partial answer is none", readMembers, "if needsEvery && len", "if false && len"},
-	{"read: a partial answer stops no released file", readMembers, "if needsEvery && len", "if len"},
+	{"read: a partial answer is none", readMembers, "if len(lacked) > 0 {", "if len(lacked) > 99 {"},
 	{"read: a program must insist on a member", readMembers, `.Reads("body") &&`, `.Reads("body") && false &&`},
 	{
 		"read: a resumed retry is asked for", readResumed,
