@@ -129,10 +129,9 @@ func (s *story) tellFiles() {
 	s.tellUndoneFile()
 	s.tellEditedFile()
 
-	s.provider.Script(refundInFlight, faultprovider.ActThenHang)
-	s.while(halfSentFile+" --yes", syscall.SIGKILL, func(string) bool {
-		return s.provider.Delivered(refundInFlight) > 0
-	})
+	inFlight := s.hashed(refundInFlight)
+	s.provider.Script(inFlight, faultprovider.ActThenHang)
+	s.while(halfSentFile+" --yes", syscall.SIGKILL, func(string) bool { return s.provider.Delivered(inFlight) > 0 })
 }
 
 // tellFinishedFile repairs the orders 1 to 6, and then order 7, whose customer has had the mail. A person says that
@@ -154,7 +153,7 @@ func (s *story) tellUndoneFile() {
 	s.expect(exitDone, undoneFile+" --yes")
 	s.noteStep(exitDone, undoneFile+" --undo --order 21 --json")
 	s.noteStep(exitDone, undoneFile+" --undo --order 21 --yes --json")
-	s.provider.Script(refusedReversal, faultprovider.Refuse)
+	s.provider.Script(s.hashed(refusedReversal), faultprovider.Refuse)
 	s.expect(exitDone, undoneFile+" --undo --order 22")
 	s.noteStep(exitPartial, undoneFile+" --undo --order 22 --yes --json")
 	s.noteStep(exitDone, "repair undone.toml --export csv")

@@ -111,10 +111,18 @@ func keyOfSecondRefund(order int) string {
 // The plan has stored the installation's mark.
 func (s *story) contractKeys() func(order, refusals int) string {
 	mark := s.text(`select passos -> 'keyed.refund' ->> 'KeyMark' from reparo where nome = 'keyed'`)
-	return func(order, refusals int) string {
-		digest := sha256.Sum256(fmt.Appendf(nil, "%s %d %s", mark, refusals, keyOfRefund("keyed", order)))
-		return fmt.Sprintf("%x", digest[:16])
-	}
+	return func(order, refusals int) string { return keyWithMark(mark, refusals, keyOfRefund("keyed", order)) }
+}
+
+func keyWithMark(mark string, refusals int, key string) string {
+	digest := sha256.Sum256(fmt.Appendf(nil, "%s %d %s", mark, refusals, key))
+	return fmt.Sprintf("%x", digest[:16])
+}
+
+// hashed returns the key that the provider gets for a step which today's program begins.
+func (s *story) hashed(key string) string {
+	return keyWithMark(s.text(`select left(encode(sha256(convert_to(marca || ' ' || current_database(), 'UTF8')), 'hex'), 32)
+		from efeito_continuidade`), 0, key)
 }
 
 // tellStrictFiles leaves the four repairs of strictFiles, none of which is complete.
@@ -130,10 +138,10 @@ func (s *story) tellStrictFiles() {
 // tellMatchedFile loses the answers for the orders 24 and 25, and the requests for 26 and 27. A reviewer settles them
 // by the provider's list, and nobody runs the repair again.
 func (s *story) tellMatchedFile() {
-	s.provider.Script(keyOfRefund("matched", 24), faultprovider.ActThenFail)
-	s.provider.Script(keyOfRefund("matched", 25), faultprovider.ActThenFail)
-	s.provider.Script(keyOfRefund("matched", 26), faultprovider.Drop)
-	s.provider.Script(keyOfRefund("matched", 27), faultprovider.Drop)
+	s.provider.Script(s.hashed(keyOfRefund("matched", 24)), faultprovider.ActThenFail)
+	s.provider.Script(s.hashed(keyOfRefund("matched", 25)), faultprovider.ActThenFail)
+	s.provider.Script(s.hashed(keyOfRefund("matched", 26)), faultprovider.Drop)
+	s.provider.Script(s.hashed(keyOfRefund("matched", 27)), faultprovider.Drop)
 	s.expect(exitPartial, matchedFile+" --yes", "4 uncertain")
 	s.exec(`update efeito_aplicado set quarentena_ate = clock_timestamp() where estado = 'incerto'`)
 
@@ -155,10 +163,9 @@ func (s *story) tellRedoneFile() {
 	s.exec(`update public.orders set refund_id = null where id between 11 and 14`)
 	s.noteStep(exitPartial, redoneFile+" --yes --json")
 	s.noteStep(exitDone, redoneFile+" --redo --json")
-	s.provider.Script(keyOfSecondRefund(12), faultprovider.ActThenHang)
-	s.while(redoneFile+" --redo --yes", syscall.SIGKILL, func(string) bool {
-		return s.provider.Delivered(keyOfSecondRefund(12)) > 0
-	})
+	inFlight := s.hashed(keyOfSecondRefund(12))
+	s.provider.Script(inFlight, faultprovider.ActThenHang)
+	s.while(redoneFile+" --redo --yes", syscall.SIGKILL, func(string) bool { return s.provider.Delivered(inFlight) > 0 })
 }
 
 // tellKeyedFile has the refund of order 5 refused, and is killed while the provider has that of order 6.

@@ -234,7 +234,9 @@ func (i *fileIncident) command(args ...string) string {
 func (i *fileIncident) repair(killedAt, name string, flags ...string) (r report) {
 	path := filepath.Join(i.folder, name+".toml")
 	must(i.t, os.WriteFile(path, []byte(i.withRead(i.file())), 0o600))
-	args := append([]string{"repair", path, "--nothing-sent", "--json", "--canary", i.canary}, flags...)
+	// A credit belongs in the mail as a refund does, and the bank's server takes the mails too.
+	meant := []string{"--accept", "doubt:skipping-member", "--accept", "doubt:late-request"}
+	args := slices.Concat([]string{"repair", path, "--nothing-sent", "--json", "--canary", i.canary}, meant, flags)
 	exitCode, stdout := i.run(call{args: args, killedAt: killedAt})
 	i.requireNothingWrong()
 	if exitCode == exitKilled || strings.Contains(i.lastOutput, "has no repair named") {

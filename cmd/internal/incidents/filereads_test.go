@@ -156,11 +156,10 @@ func (i *fileIncident) mayBeRetried(o *order) bool {
 // sentKeyOf returns the key under which a reviewer looks for an uncertain effect. Its resend keeps that key, so the
 // reviewer mends the cause of a stored refusal, and waits until the bank has forgotten it.
 func (i *fileIncident) sentKeyOf(key string) string {
-	if i.counter == nil {
-		return key
-	}
 	sent := gjson.Get(i.command("review", "show", key, "--json"), "sent_key").Str
-	i.bank.block(i.orderAt(key).id, false)
-	i.counter.forgetRefusal(sent)
+	if i.counter != nil {
+		i.bank.block(i.orderAt(key).id, false)
+		i.counter.forgetRefusal(sent)
+	}
 	return sent
 }
