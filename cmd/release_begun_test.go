@@ -154,10 +154,12 @@ func (s *begunStory) tellBegunFiles() {
 
 // killAfterLostAnswer loses the answer to one request, and kills the repair while the provider has the next.
 func (s *begunStory) killAfterLostAnswer(repair, lostKey, inFlightKey string) {
-	s.provider.Script(s.hashed(lostKey), faultprovider.ActThenFail)
-	s.provider.Script(s.hashed(inFlightKey), faultprovider.ActThenHang)
+	s.expect(exitDone, repair)
+	inFlightKey = s.sentKeyOf(inFlightKey)
+	s.provider.Script(s.sentKeyOf(lostKey), faultprovider.ActThenFail)
+	s.provider.Script(inFlightKey, faultprovider.ActThenHang)
 	s.while(repair+" --yes --canary 0", syscall.SIGKILL, func(string) bool {
-		return s.provider.Delivered(s.hashed(inFlightKey)) > 0
+		return s.provider.Delivered(inFlightKey) > 0
 	})
 }
 

@@ -82,6 +82,8 @@ const (
 	halfSentFile = "repair half-sent.toml --nothing-sent"
 	undoneFile   = "repair undone.toml --nothing-sent"
 	editedFile   = "repair edited.toml --nothing-sent"
+	// besideOthers is for a repair that sends while another with equal steps has not ended.
+	besideOthers = " --accept doubt:other-repair"
 	// refundInFlight is the request that the provider has taken when the half-sent repair is killed.
 	refundInFlight = "half-sent/16:half-sent.refund"
 	// refusedReversal leaves its row undone only in part.
@@ -107,6 +109,23 @@ func (s *story) writeRepairFile(name, text, address string) {
 	s.write(name+file.Suffix, strings.NewReplacer("NAME", name, "URL", address).Replace(text))
 }
 
+// sentKeyOf returns the key that the provider gets for a step's first request. It is a digest if the step has a mark,
+// which it lacks before its first plan, and for good if a release up to 0.8.0 has begun it without "like".
+func (s *story) sentKeyOf(key string) string {
+	_, kind, _ := strings.Cut(key, ":")
+	mark := s.text(`select coalesce(max(passos -> '` + kind + `' ->> 'KeyMark'), '') from reprise.reparo`)
+	if mark == "" {
+		return key
+	}
+	return digestOfKey(mark, 0, key)
+}
+
+// digestOfKey spells out the keys that release 0.7.0 has introduced, because providers remember them.
+func digestOfKey(mark string, refusals int, key string) string {
+	digest := sha256.Sum256(fmt.Appendf(nil, "%s %d %s", mark, refusals, key))
+	return fmt.Sprintf("%x", digest[:16])
+}
+
 // namedByData matches the members of the objects whose names are steps, settings, columns, texts or a provider's.
 var namedByData = regexp.MustCompile(`\.(Meaning|Rules|Effects|Request|Answer|Before|After|logs|notes)\.`)
 
@@ -129,9 +148,12 @@ func (s *story) tellFiles() {
 	s.tellUndoneFile()
 	s.tellEditedFile()
 
-	inFlight := s.hashed(refundInFlight)
+	s.expect(exitDone, halfSentFile)
+	inFlight := s.sentKeyOf(refundInFlight)
 	s.provider.Script(inFlight, faultprovider.ActThenHang)
-	s.while(halfSentFile+" --yes", syscall.SIGKILL, func(string) bool { return s.provider.Delivered(inFlight) > 0 })
+	s.while(halfSentFile+" --yes"+besideOthers, syscall.SIGKILL, func(string) bool {
+		return s.provider.Delivered(inFlight) > 0
+	})
 }
 
 // tellFinishedFile repairs the orders 1 to 6, and then order 7, whose customer has had the mail. A person says that
@@ -153,7 +175,7 @@ func (s *story) tellUndoneFile() {
 	s.expect(exitDone, undoneFile+" --yes")
 	s.noteStep(exitDone, undoneFile+" --undo --order 21 --json")
 	s.noteStep(exitDone, undoneFile+" --undo --order 21 --yes --json")
-	s.provider.Script(s.hashed(refusedReversal), faultprovider.Refuse)
+	s.provider.Script(s.sentKeyOf(refusedReversal), faultprovider.Refuse)
 	s.expect(exitDone, undoneFile+" --undo --order 22")
 	s.noteStep(exitPartial, undoneFile+" --undo --order 22 --yes --json")
 	s.noteStep(exitDone, "repair undone.toml --export csv")
@@ -164,13 +186,13 @@ func (s *story) tellUndoneFile() {
 func (s *story) tellEditedFile() {
 	wrong := strings.Replace(storyFiles["edited"], "amount: .content.cents", "amount: (.content.cents * 100)", 1)
 	s.writeRepairFile("edited", wrong, s.provider.URL)
-	s.expect(exitDone, editedFile+" --yes")
+	s.expect(exitDone, editedFile+" --yes"+besideOthers)
 
 	s.writeRepairFile("edited", storyFiles["edited"], s.provider.URL)
 	s.exec(`insert into orders (id, bug, email, charge, cents)
 		select id, 'edited', 'customer' || (id + 1) / 2 || '@example.com', 'ch_' || id, 10 * id
 		from generate_series(34, 36) id`)
-	for _, line := range []string{editedFile, editedFile + " --yes"} {
+	for _, line := range []string{editedFile, editedFile + " --yes" + besideOthers} {
 		if r := s.call(line); r.code != exitDone && r.code != exitPartial {
 			s.t.Fatalf("reprise %s: exit %d\n%s%s", line, r.code, r.out, r.errout)
 		}
@@ -250,12 +272,13 @@ func TestRelease_Files(t *testing.T) {
 
 		s.expect(exitPartial, halfSentFile+" --yes", refundInFlight)
 		s.expect(exitDone, "review decide "+refundInFlight+" confirm --receipt re_seen --note seen --force")
-		s.expect(exitDone, halfSentFile+" --yes", "The repair is complete")
-		owed := halfSentOwedAfter(t, folder)
+		// The file keeps a sequence, so the note of the confirmed refund is late.
+		s.expect(exitDone, halfSentFile+" --yes --accept doubt:late-row"+besideOthers, "The repair is complete")
+		owed := s.halfSentOwedAfter(folder)
 		s.wantRequests(owed)
 		s.wantText(`select count(distinct refund_id)::text from public.orders where bug = 'half-sent'`, "10")
 		// The release has refunded order 13, and today's program order 14.
-		s.wantBody(keyOfHalfSentMail(7), `{"cents":270,"to":"customer7@example.com"}`)
+		s.wantBody(s.sentKeyOf(keyOfHalfSentMail(7)), `{"cents":270,"to":"customer7@example.com"}`)
 
 		const notedSQL = `select coalesce(string_agg(id::text, ' ' order by id), '') from public.orders
 			where bug = 'undone' and refund_id is not null`
@@ -324,7 +347,8 @@ func (s *story) wantBody(key, want string) {
 }
 
 // halfSentOwedAfter returns one request for each refund and each mail that the release had not delivered.
-func halfSentOwedAfter(t *testing.T, folder string) map[string]int {
+func (s *story) halfSentOwedAfter(folder string) map[string]int {
+	t := s.t
 	t.Helper()
 	owed := map[string]int{}
 	for order := 11; order <= 20; order++ {
@@ -337,12 +361,12 @@ func halfSentOwedAfter(t *testing.T, folder string) map[string]int {
 		t.Fatal("the release had sent every refund")
 	}
 	for customer := 6; customer <= 10; customer++ {
-		owed[keyOfHalfSentMail(customer)] = 1
+		owed[s.sentKeyOf(keyOfHalfSentMail(customer))] = 1
 	}
 	return owed
 }
 
-// keyOfHalfSentMail spells out the key that release 0.6.0 gives a group, because no later one may change it.
+// keyOfHalfSentMail spells out the ledger's key that release 0.6.0 gives a group, because no later one may change it.
 func keyOfHalfSentMail(customer int) string {
 	digest := sha256.Sum256(fmt.Appendf(nil, "customer%d@example.com", customer))
 	return fmt.Sprintf("half-sent#email/%x:half-sent.mail", digest[:12])

@@ -1,7 +1,6 @@
 package cmd
 
 import (
-	"crypto/sha256"
 	"fmt"
 	"net/http"
 	"path/filepath"
@@ -111,18 +110,7 @@ func keyOfSecondRefund(order int) string {
 // The plan has stored the installation's mark.
 func (s *story) contractKeys() func(order, refusals int) string {
 	mark := s.text(`select passos -> 'keyed.refund' ->> 'KeyMark' from reparo where nome = 'keyed'`)
-	return func(order, refusals int) string { return keyWithMark(mark, refusals, keyOfRefund("keyed", order)) }
-}
-
-func keyWithMark(mark string, refusals int, key string) string {
-	digest := sha256.Sum256(fmt.Appendf(nil, "%s %d %s", mark, refusals, key))
-	return fmt.Sprintf("%x", digest[:16])
-}
-
-// hashed returns the key that the provider gets for a step which today's program begins.
-func (s *story) hashed(key string) string {
-	return keyWithMark(s.text(`select left(encode(sha256(convert_to(marca || ' ' || current_database(), 'UTF8')), 'hex'), 32)
-		from efeito_continuidade`), 0, key)
+	return func(order, refusals int) string { return digestOfKey(mark, refusals, keyOfRefund("keyed", order)) }
 }
 
 // tellStrictFiles leaves the four repairs of strictFiles, none of which is complete.
@@ -138,10 +126,11 @@ func (s *story) tellStrictFiles() {
 // tellMatchedFile loses the answers for the orders 24 and 25, and the requests for 26 and 27. A reviewer settles them
 // by the provider's list, and nobody runs the repair again.
 func (s *story) tellMatchedFile() {
-	s.provider.Script(s.hashed(keyOfRefund("matched", 24)), faultprovider.ActThenFail)
-	s.provider.Script(s.hashed(keyOfRefund("matched", 25)), faultprovider.ActThenFail)
-	s.provider.Script(s.hashed(keyOfRefund("matched", 26)), faultprovider.Drop)
-	s.provider.Script(s.hashed(keyOfRefund("matched", 27)), faultprovider.Drop)
+	s.expect(exitDone, matchedFile)
+	s.provider.Script(s.sentKeyOf(keyOfRefund("matched", 24)), faultprovider.ActThenFail)
+	s.provider.Script(s.sentKeyOf(keyOfRefund("matched", 25)), faultprovider.ActThenFail)
+	s.provider.Script(s.sentKeyOf(keyOfRefund("matched", 26)), faultprovider.Drop)
+	s.provider.Script(s.sentKeyOf(keyOfRefund("matched", 27)), faultprovider.Drop)
 	s.expect(exitPartial, matchedFile+" --yes", "4 uncertain")
 	s.exec(`update efeito_aplicado set quarentena_ate = clock_timestamp() where estado = 'incerto'`)
 
@@ -163,7 +152,7 @@ func (s *story) tellRedoneFile() {
 	s.exec(`update public.orders set refund_id = null where id between 11 and 14`)
 	s.noteStep(exitPartial, redoneFile+" --yes --json")
 	s.noteStep(exitDone, redoneFile+" --redo --json")
-	inFlight := s.hashed(keyOfSecondRefund(12))
+	inFlight := s.sentKeyOf(keyOfSecondRefund(12))
 	s.provider.Script(inFlight, faultprovider.ActThenHang)
 	s.while(redoneFile+" --redo --yes", syscall.SIGKILL, func(string) bool { return s.provider.Delivered(inFlight) > 0 })
 }
@@ -203,7 +192,7 @@ func (s *story) wantWithoutReceipt(repair, orders string) {
 }
 
 // TestRelease_StrictFiles migrates what [story.tellStrictFiles] left in a release's database. The doubt still stops,
-// the list's decisions hold, the read still asks, and each repair sends exactly the rest under the release's keys.
+// the list's decisions hold, the read still asks, and each repair sends exactly the rest. Begun steps keep their keys.
 func TestRelease_StrictFiles(t *testing.T) {
 	t.Parallel()
 	eachReleaseWith(t, "strict", func(t *testing.T, folder string) {
@@ -219,8 +208,8 @@ func TestRelease_StrictFiles(t *testing.T) {
 		s.expect(exitPartial, doubtedFile+" --yes", "doubt:equal-requests")
 		s.wantRequests(owed)
 		s.expect(exitDone, doubtedFile+" --yes --accept doubt:equal-requests", "The repair is complete")
-		owed[keyOfRefund("doubted", 31)] = 1
-		owed[keyOfRefund("doubted", 32)] = 1
+		owed[s.sentKeyOf(keyOfRefund("doubted", 31))] = 1
+		owed[s.sentKeyOf(keyOfRefund("doubted", 32))] = 1
 		s.wantRequests(owed)
 
 		// The files keep a sequence, so each resend below is late.
@@ -251,7 +240,8 @@ func TestRelease_StrictFiles(t *testing.T) {
 		s.expect(exitDone, "review resend "+keyOfRefund("keyed", 5)+" --note funded")
 		s.expect(exitDone, "review decide "+keyOfRefund("keyed", 6)+" resend --note lost --force")
 		s.expect(exitDone, keyedFile, "no longer found, and is left alone: 9")
-		s.expect(exitDone, keyedFile+" --yes --accept doubt:late-row", "The repair is complete")
+		// The dump was restored under another name, as a copy would be.
+		s.expect(exitDone, keyedFile+" --yes --accept doubt:late-row --accept doubt:copied-keys", "The repair is complete")
 		// A refused refund needs a new key, and one that may have arrived needs the same.
 		for _, key := range []string{"ch_x9", sentKey(5, 1), sentKey(6, 0), sentKey(7, 0), sentKey(8, 0)} {
 			owed[key] = 1
