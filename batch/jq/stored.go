@@ -49,8 +49,8 @@ func keepStoredResults(query *gojq.Query) {
 	}
 }
 
-// storedOrder compares an integer with a double as two doubles. gojq compares them exactly, so that the usual test for a
-// whole number, ". == floor", would fail from 2^53 on.
+// storedOrder compares an integer with a double as two doubles. gojq compares them exactly, so that the usual test for
+// a whole number, ". == floor", would fail from 2^53 on.
 func storedOrder(_ any, operands []any) any {
 	if slices.ContainsFunc(operands, isDouble) {
 		left, isLeftNumber := gojq.ToFloat64(operands[0])
