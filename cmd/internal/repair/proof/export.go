@@ -112,16 +112,13 @@ func (x *exporter) writeHead(ctx context.Context) error {
 			x.writeTitles(step.Name + " earlier rounds")
 		}
 	}
-	for _, step := range x.steps {
-		if x.storesKeys(step) {
-			x.writeTitles(step.Name + " key")
-		}
-	}
+	x.writeKeyTitles(hasContract)
 	if x.HasReads() {
 		x.writeTitles("read outcome")
 	}
 	x.writeSentTitles()
 	x.writeStatusTitles()
+	x.writeKeyTitles(x.isOtherRequest)
 	return x.out.End()
 }
 
@@ -268,21 +265,37 @@ func (x *exporter) writeRow(ctx context.Context, row *rowstore.Event, subjects [
 			x.writeEarlierRounds(step, row, subjects[i], groupAt)
 		}
 	}
-	for i, step := range x.steps {
-		if x.storesKeys(step) {
-			x.out.Text(x.sentKeyOf(step, subjects[i]))
-		}
-	}
+	x.writeKeys(hasContract, subjects)
 	if x.HasReads() {
 		x.out.Text(outcomeOfReading(row.Reading))
 	}
 	x.writeSentNumbers(ctx, row, subjects)
 	x.writeStatuses(row, subjects)
+	x.writeKeys(x.isOtherRequest, subjects)
 	return x.out.End()
 }
 
-func (x *exporter) storesKeys(step *file.Step) bool {
-	return step.Provider.Like != "" || x.Record.Steps[step.Kind].KeyMark != ""
+func hasContract(step *file.Step) bool { return step.Provider.Like != "" }
+
+// isOtherRequest reports whether a step without a contract sends another key than the ledger's.
+func (x *exporter) isOtherRequest(step *file.Step) bool {
+	return !hasContract(step) && x.Record.Steps[step.Kind].KeyMark != ""
+}
+
+func (x *exporter) writeKeyTitles(isListed func(*file.Step) bool) {
+	for _, step := range x.steps {
+		if isListed(step) {
+			x.writeTitles(step.Name + " key")
+		}
+	}
+}
+
+func (x *exporter) writeKeys(isListed func(*file.Step) bool, subjects []*rowstore.Event) {
+	for i, step := range x.steps {
+		if isListed(step) {
+			x.out.Text(x.sentKeyOf(step, subjects[i]))
+		}
+	}
 }
 
 // sentKeyOf returns the idempotency key that a step has sent. e is the row or group for which the step has happened, or
