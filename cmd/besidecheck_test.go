@@ -14,12 +14,12 @@ import (
 )
 
 // repairWith runs a repair file of one step, and returns what it has printed.
-func (m *team) repairWith(name, rows, step string) string {
+func (m *team) repairWith(name, rows, step string, flags ...string) string {
 	m.t.Helper()
 	path := filepath.Join(filepath.Dir(m.config), name+".toml")
 	text := fmt.Sprintf("rows = %q\n[[step]]\nname = 'step'\n%s\n", rows, step)
 	m.must(os.WriteFile(path, []byte(text), 0o600))
-	result := m.want(exitDone, "repair", path, "--nothing-sent", "--yes")
+	result := m.want(exitDone, append([]string{"repair", path, "--nothing-sent", "--yes"}, flags...)...)
 	return result.out + result.errout
 }
 
@@ -40,8 +40,11 @@ func newTeamWithLostMails(t *testing.T) *team {
 func (m *team) sendLostMails() string {
 	m.t.Helper()
 	return m.repairWith("lost", `select n as id, 'Seller <p-' || n || '@example.com>' as "to", 'paid' as template, 500 as fee
-		from generate_series(2, 3) n`, "provider = 'p'")
+		from generate_series(2, 3) n`, "provider = 'p'", besideTheCheck...)
 }
+
+// besideTheCheck accepts that a repair sends where a checked handler sends.
+var besideTheCheck = []string{"--accept", "doubt:checked-provider", "--accept", "doubt:sent-by-replay"}
 
 // wantReservation plays the team's own consumer for the mail of an order.
 func (m *team) wantReservation(order int, want string) {
@@ -108,7 +111,7 @@ func TestP30_RepairsRequest_HoldsEverySender(t *testing.T) {
 	t.Run("after a statement of the same row", func(t *testing.T) {
 		m := newTeamWithLostMails(t)
 		m.repairWith("both", `select id, id || '@example.com' as "to" from fees where id between 'P-2' and 'P-5'`,
-			lowerFee+"\n[[step]]\nname = 'mail'\nprovider = 'p'")
+			lowerFee+"\n[[step]]\nname = 'mail'\nprovider = 'p'", besideTheCheck...)
 		for order := 2; order <= 5; order++ {
 			m.wantReservation(order, "incerto")
 		}
@@ -119,7 +122,8 @@ func TestP30_RepairsRequest_HoldsEverySender(t *testing.T) {
 		m.exec(`create table mails (address text)`)
 		m.configure("[status]", "[providers.queue]\nstatement = 'insert into mails values (@to)'\n[status]",
 			`provider = "p"`, `provider = "queue"`)
-		m.repairWith("inline", `select 1 as id, 'P-2@example.com' as "to"`, "statement = 'insert into mails values(@to)'")
+		m.repairWith("inline", `select 1 as id, 'P-2@example.com' as "to"`, "statement = 'insert into mails values(@to)'",
+			besideTheCheck...)
 		m.wantReservation(2, "incerto")
 	})
 	t.Run("with the URL in two parts", func(t *testing.T) {
@@ -128,13 +132,13 @@ func TestP30_RepairsRequest_HoldsEverySender(t *testing.T) {
 		m.configure("[status]", fmt.Sprintf("[providers.post]\nurl = '%s/v1/mail'\n[status]", url),
 			`provider = "p"`, `provider = "post"`)
 		m.repairWith("split", `select 'P-2@example.com' as id`,
-			fmt.Sprintf("url = '%s/v1'\nrequest = '{path: \"/mail\", body: .content}'", url))
+			fmt.Sprintf("url = '%s/v1'\nrequest = '{path: \"/mail\", body: .content}'", url), besideTheCheck...)
 		m.wantReservation(2, "incerto")
 		m.wantReservation(3, "minha")
 	})
 	t.Run("by the id of the key's row", func(t *testing.T) {
 		m := newTeamWithLostMails(t)
-		m.repairWith("ids", `select 2 as id, 'paid' as template`, "provider = 'p'")
+		m.repairWith("ids", `select 2 as id, 'paid' as template`, "provider = 'p'", besideTheCheck...)
 		m.wantReservation(2, "incerto")
 		m.wantReservation(3, "minha")
 	})

@@ -146,7 +146,8 @@ func TestP30_RepairedRows_OutlastAnApplyThatIsUnderWay(t *testing.T) {
 	m := newTeam(t, "")
 	m.warm = nil // A kept session that has prepared a statement before does not show its text while it waits.
 	m.trade(2, 4)
-	m.repairWith("first", `select id from fees where id = 'P-4'`, `statement = "update fees set fee = 500 where id = @id"`)
+	m.repairWith("first", `select id from fees where id = 'P-4'`, `statement = "update fees set fee = 500 where id = @id"`,
+		"--accept", "doubt:no-change")
 	m.want(exitDone, "replay", "queue", "--id", "unapproved", "--positions", "1:4", "--handler", "fees", "--apply")
 	hold, err := m.pool.Begin(t.Context())
 	m.must(err)

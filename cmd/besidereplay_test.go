@@ -50,7 +50,7 @@ func TestP30_RepairsRequest_IsDoubtedUnlessAboutAnotherKey(t *testing.T) {
 			if c.setUp != "" {
 				m.exec(`set session_replication_role = replica; ` + c.setUp + `; reset session_replication_role`)
 			}
-			said := m.repairWith("lost", c.rows, "provider = 'p'")
+			said := m.repairWith("lost", c.rows, "provider = 'p'", besideTheCheck...)
 			if strings.Contains(said, "doubt:sent-by-replay: 1 row") != c.isDoubted {
 				t.Errorf("the plan says:\n%s", said)
 			}

@@ -27,7 +27,8 @@ func TestP26_RepairFile_CanaryShowsEachStatement(t *testing.T) {
 		shown = append(shown, step[1])
 	}
 	s.write(file)
-	wantPhrases(t, s.want(exitDone, "repair", s.path, "--yes").out, shown...)
+	result := s.want(exitDone, "repair", s.path, "--yes", "--accept", "doubt:many-rows", "--accept", "doubt:no-change")
+	wantPhrases(t, result.out, shown...)
 	s.wantText(`select concat_ws(' ', (select sum(cents) from orders), (select sum(cents) from credits),
 		(select count(*) from "Log"), (select count(*) from kept))`, "11 5 1 2")
 }

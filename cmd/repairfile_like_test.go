@@ -60,7 +60,7 @@ func TestP1_RepairFile_KeysTellInstallationsApart(t *testing.T) {
 	first.wantRefunded("1:20")
 }
 
-func TestP1_RepairFile_KeepsBareKeysOnceItHasSent(t *testing.T) {
+func TestP1_RepairFile_KeepsItsKeysUnderANewContract(t *testing.T) {
 	s := newPaymentShop(t, "like = 'stripe'", "receipt = 'id'", "secret = 'env:STRIPE'",
 		"headers = {Authorization = 'Bearer sk_made_up'}")
 	s.suffers("2", "lost")
@@ -70,8 +70,8 @@ func TestP1_RepairFile_KeepsBareKeysOnceItHasSent(t *testing.T) {
 	s.repairs(exitDone, "")
 	s.repairs(exitDone, "", "--yes")
 	s.wantRefunded(allRefunds)
-	if sent := s.keysOf("8")[0]; sent != keyOfStep(8, "refund") {
-		t.Errorf("the provider has got the key %s", sent)
+	if sent := s.keysOf("2"); len(sent) != 1 {
+		t.Errorf("the provider has got the keys %s", sent)
 	}
 }
 

@@ -66,9 +66,9 @@ func TestP29_RepairFile_BatchesAreRenumbered(t *testing.T) {
 		name = "note"
 		per = "batch"
 		statement = "update orders set refund_id = 'x' where id in (select id from jsonb_to_recordset(@rows::jsonb) r(id int))"`)
-	s.want(exitPartial, s.args("--yes", "--canary", "1")...)
+	s.want(exitPartial, s.args("--yes", "--canary", "1", "--accept", "doubt:equal-requests")...)
 	s.wantExported("account", "done done hidden hidden hidden hidden hidden hidden")
-	s.repairs(exitDone, "", "--redo", "--yes", "--canary", "1")
+	s.repairs(exitDone, "", "--redo", "--yes", "--canary", "1", "--accept", "doubt:equal-requests")
 	s.wantGot("/push", "[1,2] [3,4] [5,6] [7,8]")
 	s.repairs(exitDone, "", "--yes")
 }
@@ -110,7 +110,7 @@ func TestP29_RepairFile_UndoOfARedoLeavesARound(t *testing.T) {
 	s.repairs(exitPartial, "late-rows=1", "--redo", "--order", "1", "--yes")
 	s.repairs(exitDone, "", "--is-right", "1")
 	// The undo of the second round passes its guard, and that of the first does not.
-	s.want(exitPartial, s.args("--undo", "--yes")...)
+	s.want(exitPartial, s.args("--undo", "--yes", "--accept", "doubt:equal-requests")...) // Both rounds have one receipt.
 	s.prints("an earlier --redo has taken", exitPartial, s.args("--redo", "--order", "1", "--yes")...)
 	s.review("discard", "--all")
 	s.prints("a person has given up the undo of 1", exitDone, s.args("--undo", "--yes")...)
@@ -139,9 +139,10 @@ func TestP29_RepairFile_StatusBesideAKilledRedo(t *testing.T) {
 // TestP29_RepairFile_StatementWritesANeighbour: the note of order 1 also marks order 2, which has got no refund.
 func TestP29_RepairFile_StatementWritesANeighbour(t *testing.T) {
 	s := newCouponShop(t, "is null", "is null and id < 3", "@refund_receipt where id = @id", "@refund_receipt where email = @email")
-	s.want(exitPartial, s.args("--yes", "--canary", "1")...)
+	s.repairs(exitPartial, "doubt:many-rows", "--yes", "--canary", "1")
+	s.want(exitPartial, s.args("--yes", "--canary", "1", "--accept", "doubt:many-rows")...)
 	s.repairs(exitPartial, "hidden-rows=2 held-groups=k1", "--yes")
-	s.repairs(exitDone, "", "--redo", "--yes")
+	s.repairs(exitDone, "", "--redo", "--yes", "--accept", "doubt:many-rows")
 	s.wantSent("1:10 2:20", "k1:30")
 }
 
@@ -212,7 +213,7 @@ func TestP29_RepairFile_UndoLeavesNamedRowsOpen(t *testing.T) {
 
 	// The refunds were wrong, and only their notes can be taken back.
 	s.edit(rightAmount, `:\(.content.cents / 10)"`)
-	s.looksAndRepairs(exitDone, "", "--undo")
+	s.looksAndRepairs(exitDone, "", "--undo", "--accept", "doubt:no-change")
 	s.prints("ran under an earlier file: 2", exitPartial, "status")
 	s.repairs(exitDone, "", "--is-right", "all")
 	s.want(exitDone, "status")

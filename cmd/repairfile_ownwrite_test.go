@@ -113,6 +113,8 @@ request = '{body: "\(.content.id)"}'
 
 	// A person may still call the planned value right.
 	s.run(s.args("--accept", "doubt:own-write")...)
-	s.run(s.args("--yes", "--accept", "doubt:own-write")...)
+	s.prints("value has changed", exitPartial, s.args("--yes", "--accept", "doubt:own-write")...)
+	s.review("resend", "--all")
+	s.run(s.args("--yes", "--accept", "doubt:own-write", "--accept", "doubt:changed-values")...)
 	s.wantText(`select refund_id from orders where id = 1`, "credited")
 }

@@ -16,7 +16,7 @@ func TestP1_RepairFile_ReadsWhatIsOwed(t *testing.T) {
 		"about 7 more requests before the rows leave, and up to 8 for the proof")
 	s.byHand("5", 50)
 	s.byHand("8", 5)
-	s.repairs(exitPartial, "left-rows=5,8 held-groups=k4", "--yes")
+	s.repairs(exitPartial, "left-rows=5,8 held-groups=k4", "--yes", "--accept", "doubt:still-found")
 	s.repairs(exitDone, "")
 	wantPhrases(t, s.want(exitDone, s.args("--yes")...).out,
 		"the provider confirms 3; 3 have left the query")
@@ -28,7 +28,7 @@ func TestP1_RepairFile_ReadsWhatIsOwed(t *testing.T) {
 	// A refund that the provider had confirmed fails later.
 	s.byHand("3", -30)
 	s.repairs(exitPartial, "returned-rows=3", "--yes")
-	s.repairs(exitPartial, "late-rows=3", "--redo", "--yes")
+	s.repairs(exitPartial, "late-rows=3", "--redo", "--yes", "--accept", "doubt:still-found")
 	s.wantRefunded(allRefunds)
 	s.repairs(exitDone, "", "--undo", "--where", "cents > 70", "--yes")
 	s.wantNotes("re_1 - re_3 re_4 - re_6 re_7 -")
@@ -69,7 +69,7 @@ func TestP1_RepairFile_DoubtsAResendThatSupportHasPaid(t *testing.T) {
 	s := newReadingShop(t, "order by id", "and by_card", "[[step]]",
 		"[[step]]\nname = 'flag'\nstatement = 'update orders set by_card = false where id = @id'\n[[step]]")
 	s.suffers("8", "failed")
-	s.want(exitPartial, s.args("--yes", "--canary", "0")...)
+	s.want(exitPartial, s.args("--yes", "--canary", "0", "--accept", "doubt:late-request")...)
 	s.byHand("8", 80)
 	s.review("resend", keyOfStep(8, "refund"))
 	wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "--accept doubt:changed-reading")
@@ -217,7 +217,7 @@ func TestRepairFile_RefusesAFaultyRead(t *testing.T) {
 		s.edit(mistake[1], mistake[0])
 	}
 	s.edit("columns = '", "columns = 'select(.body.refnded or (.body | .dispted) | not) | ")
-	wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "doubt:answer-member", ".body.dispted, .body.refnded")
+	wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "could not tell what 8 rows need", "the answer has no .refnded")
 	s.wantRefunded("")
 }
 

@@ -52,7 +52,7 @@ func TestP26_RepairFile_SharedRowsStopARunner(t *testing.T) {
 	s.withFile().run("run", "--once")
 	s.withFile().run("sweep")
 	s.wantCents("360")
-	s.repairs(exitDone, "", "--yes", "--accept", "fault:shared-rows")
+	s.repairs(exitDone, "", "--yes", "--accept", "fault:shared-rows", "--accept", "doubt:many-rows")
 	s.wantCents("648")
 }
 
@@ -92,7 +92,7 @@ func TestP26_RepairFile_PoolIsNotShared(t *testing.T) {
 	s := newCouponShop(t)
 	s.exec(`create table seats as select generate_series(1, 200) as id, 0 as holder`)
 	s.bookWith("id", "update seats set holder = @id where id in (select id from seats where holder = 0 limit 20)")
-	s.repairs(exitDone, "", "--yes")
+	s.repairs(exitDone, "", "--yes", "--accept", "doubt:many-rows")
 	s.wantText(`select sum(holder)::text from seats`, "720")
 }
 

@@ -55,7 +55,8 @@ func TestP25_RepairFile_BegunRowIsOwedTheRest(t *testing.T) {
 	s.repairs(exitPartial, "refused="+keyOfStep(1, "credit"), "--yes")
 	s.exec(`update credits set cents = 0; update orders set refund_id = null, cents = 77 where id = 1`)
 	s.review("resend", keyOfStep(1, "credit"))
-	s.repairs(exitPartial, "other-values=1", "--yes")
+	s.repairs(exitPartial, "doubt:changed-values", "--yes")
+	s.repairs(exitPartial, "other-values=1", "--yes", "--accept", "doubt:changed-values")
 	s.wantText(`select cents::text from credits where email = 'k1'`, "10")
 	s.repairs(exitDone, "", "--is-right", "1")
 	s.repairs(exitDone, "", "--yes")
@@ -137,11 +138,11 @@ func TestP25_RepairFile_SkippedRowIsNotTold(t *testing.T) {
 	s := newCouponShop(t, "select id,", "select cents > 30 as is_big, true as has_email, id,",
 		`name = "refund"`, "name = \"refund\"\nwhen = \"is_big\"", `name = "note"`, "name = \"note\"\nwhen = \"is_big\"",
 		`per = "email"`, "per = \"email\"\nwhen = \"has_email\"")
-	s.repairs(exitDone, "", "--yes", "--canary", "0")
+	s.repairs(exitDone, "", "--yes", "--canary", "0", "--accept", "doubt:empty-groups")
 	s.wantSent("4:40 5:50 6:60 7:70 8:80", "k2:40 k3:110 k4:150")
 	s.exec(`update orders set cents = 31 where id = 1`)
 	s.repairs(exitDone, "")
-	s.repairs(exitDone, "", "--yes")
+	s.repairs(exitDone, "", "--yes", "--accept", "doubt:empty-groups")
 	s.wantGot("/mail", "k1:31 k2:40 k3:110 k4:150")
 }
 
