@@ -78,7 +78,8 @@ func TestP1_Recover_ExportsAndUndosNeedNoDoubt(t *testing.T) {
 		undo = { url = "URL/reverse", request = '{body: "\(.content.id)"}' }`)
 	s.recoverFromNow()
 	export := seedFile(t, "refunds.csv", "Order,Date", "1,2026-10-14T12:01:00Z")
-	said := s.run(s.args("--sent", export, "--sent-is-complete", "--yes", "--canary", "0")...).out
+	said := s.run(s.args("--sent", export, "--sent-is-complete", "--yes", "--canary", "0",
+		"--accept", "doubt:forgotten-run")...).out
 	wantPhrases(t, said, "--nothing-sent is wrong and repeats mail.")
 	s.wantGot("/refund", strings.TrimPrefix(allRefunds, "1:10 "))
 	s.wantForgottenRuns(false, s.args("--undo")...)

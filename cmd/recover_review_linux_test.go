@@ -53,7 +53,8 @@ func TestP1_Recover_LostResendOfAnUncertainEffect(t *testing.T) {
 		shop.want(exitDone, "review", "decide", "coupon/"+order+":coupon.refund", "confirm",
 			"--receipt", receipt, "--note", "listed")
 	}
-	shop.want(exitPartial, shop.repairArguments()...) // The mails of the lost time are in doubt now.
+	// The restored database has another name. The mails of the lost time are in doubt now.
+	shop.want(exitPartial, append(shop.repairArguments(), "--accept", "doubt:copied-keys")...)
 	shop.want(exitDone, "review", "decide", "--all", "confirm", "--note", "listed")
 	shop.wantEachRefundedOnce()
 }

@@ -67,8 +67,8 @@ func TestP29_RepairFile_BatchesAreRenumbered(t *testing.T) {
 		per = "batch"
 		statement = "update orders set refund_id = 'x' where id in (select id from jsonb_to_recordset(@rows::jsonb) r(id int))"`)
 	s.want(exitPartial, s.args("--yes", "--canary", "1", "--accept", "doubt:equal-requests")...)
-	s.wantExported("account", "done done hidden hidden hidden hidden hidden hidden")
-	s.repairs(exitDone, "", "--redo", "--yes", "--canary", "1", "--accept", "doubt:equal-requests")
+	s.wantExported("account", "done done"+strings.Repeat(" own-write", 6))
+	s.repairs(exitDone, "", "--redo", "--where", "true", "--yes", "--canary", "1", "--accept", "doubt:equal-requests")
 	s.wantGot("/push", "[1,2] [3,4] [5,6] [7,8]")
 	s.repairs(exitDone, "", "--yes")
 }

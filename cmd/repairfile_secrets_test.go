@@ -127,4 +127,6 @@ func TestP25_RepairFile_ATestKeyHasPaidNobody(t *testing.T) {
 	s.exec(`update orders set refund_id = null where id = 1`)
 	s.run(s.args("--redo", "--order", "1", "--yes")...)
 	s.wantGot("/refund", "1:10 1:10 2:20")
+	s.repairs(exitPartial, "earlier-file=2 late-rows=1", "--yes")
+	s.prints("--redo --order 2", exitPartial, s.args("--yes")...)
 }

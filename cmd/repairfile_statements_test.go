@@ -175,3 +175,68 @@ func TestP31_RepairFile_AnUndoOverwritesNobody(t *testing.T) {
 		})
 	}
 }
+
+// The note takes the order out of the query, so only it can see that the total of the step after it is outdated.
+func TestP31_RepairFile_AStatementGuardsTheLaterOnes(t *testing.T) {
+	t.Parallel()
+	for want, flags := range map[string][]string{"990 1230": {"--set", "wanted=1230"}, "990 980": nil} {
+		t.Run(want, func(t *testing.T) {
+			s := newCouponShop(t, "select id, email, cents from", "select id, email, cents, total - cents as wanted from",
+				"order by id", "and id < 3", `name = "mail"`,
+				"name = 'book'\nstatement = 'update orders set total = @wanted where id = @id'\n[[step]]\nname = 'mail'")
+			s.exec(`alter table orders add total int not null default 1000`)
+			s.whenAccepted(func(body string) {
+				if body == "2:20" {
+					s.exec(`update orders set total = total + 250 where id = 2`)
+				}
+			})
+			s.prints("value has changed", exitPartial, s.args("--yes")...)
+			s.wantTotals("990 1250")
+			s.review(append([]string{"resend", keyOfStep(2, "note")}, flags...)...)
+			s.looksAndRepairs(exitDone, "", "--accept", "doubt:changed-values")
+			s.wantTotals(want)
+		})
+	}
+}
+
+func TestP31_RepairFile_AnUndoDeletesNobodysWrite(t *testing.T) {
+	t.Parallel()
+	for since, left := range map[string]string{
+		`select`: "",
+		`update invoices set is_paid = true where order_id = 2`:  "2",
+		`insert into invoices (order_id, cents) values (2, 999)`: "2 2",
+	} {
+		t.Run(since, func(t *testing.T) {
+			const leftSQL = `select coalesce(string_agg(order_id::text, ' '), '') from invoices`
+			s := newCouponShop(t)
+			s.exec(`delete from orders where id > 3; create table invoices (id serial primary key, order_id int, cents int,
+				code uuid default gen_random_uuid(), is_paid boolean default false, made timestamptz default now(), due date)`)
+			s.write(`rows = "select id, cents from orders where id not in (select order_id from invoices)"
+				[[step]]
+				name = "bill"
+				statement = "insert into invoices (order_id, cents, due) values (@id, @cents, current_date + 30)"
+				undo = "delete from invoices where order_id = @id"`)
+			s.repairs(exitDone, "", "--yes")
+			s.exec(`update invoices set made = made - interval '1 day', due = due - 1; ` + since)
+			if left != "" {
+				const key = "coupon@2/2:coupon.bill.undo"
+				s.repairs(exitPartial, "refused="+key, "--undo", "--yes", "--canary", "0")
+				s.wantText(leftSQL, left)
+				s.review("resend", key)
+			}
+			s.repairs(exitDone, "", "--undo", "--yes", "--canary", "0")
+			s.wantText(leftSQL, "")
+		})
+	}
+}
+
+func TestP35_RepairFile_AShiftedColumnIsNoOtherValue(t *testing.T) {
+	s := newCouponShop(t)
+	s.write(`rows = "select id, placed_at, email from orders"
+		[[step]]
+		name = "shift"
+		statement = "update orders set placed_at = @placed_at - interval '2 hours' where id = @id"`)
+	s.repairs(exitDone, "", "--yes")
+	s.exec(`update orders set email = 'other' where id = 2`)
+	s.repairs(exitPartial, "other-values=2", "--yes")
+}

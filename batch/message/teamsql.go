@@ -140,3 +140,6 @@ func ToldUnknown(parameter string) Message { return say(toldUnknown, Args{"nome"
 
 // StatementGaveWay: a statement was rolled back for the sake of the application, and is tried again.
 func StatementGaveWay() Message { return say(statementGaveWay, nil) }
+
+// OtherCredential is the reason of an uncertain effect whose recipient has another credential than at its last attempt.
+const OtherCredential Word = "credencial-mudou"

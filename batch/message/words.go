@@ -126,7 +126,7 @@ var vocabulary = map[Word]Words{
 	"leitura-mudou":           {"row has changed", "linha mudou"},
 	ValueChanged:              {"value has changed", "valor mudou"},
 	UndoOverwrites:            {"written since", "gravado depois"},
-	"credencial-mudou":        {"other credential", "outra credencial"},
+	OtherCredential:           {"other credential", "outra credencial"},
 	"agiu-fora":               {"acted elsewhere", "agiu fora"},
 	"sem-recibo":              {"no receipt", "sem recibo"},
 	"sem-sucesso":             {"no known success", "sem sucesso conhecido"},
@@ -323,13 +323,13 @@ var explanations = map[Word]Words{
 		"its row had changed before a retry, by the earlier attempt or by somebody else; while the provider knows its key, a resend repeats it all the same",
 		"a linha tinha mudado antes de uma nova tentativa, pela anterior ou por outra pessoa; enquanto o provedor conhece a chave, um reenvio o repete mesmo assim",
 	},
-	"credencial-mudou": {
+	OtherCredential: {
 		"an earlier attempt may have arrived, and its looked-up credential has changed since; a resend takes today's, under which the provider may not know the key",
 		"uma tentativa anterior pode ter chegado, e a credencial consultada mudou desde então; um reenvio usa a de hoje, com a qual o provedor pode não conhecer a chave",
 	},
 	ValueChanged: {
-		"somebody has changed a value that its statement uses, so nothing was written; resend it with --set COLUMN=VALUE for today's value, or without for the planned one",
-		"alguém mudou um valor que o comando usa, por isso nada foi gravado; reenvie-o com --set COLUNA=VALOR para o valor de hoje, ou sem isso para o planejado",
+		"somebody has changed a value that a statement uses, so nothing was written; resend it with --set COLUMN=VALUE for today's value. For the planned one, resend it and accept doubt:changed-values",
+		"alguém mudou um valor que um comando usa, por isso nada foi gravado; reenvie-o com --set COLUNA=VALOR para o valor de hoje. Para o planejado, reenvie-o e aceite doubt:changed-values",
 	},
 	UndoOverwrites: {
 		"the undo would replace a value that its step has not written, so nothing was written; a resend replaces that value all the same",

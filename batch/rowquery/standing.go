@@ -21,3 +21,14 @@ func FindStandingWrites(ctx context.Context, own, pool *pgxpool.Pool, step provi
 	parsed.Step = step.Step
 	return parsed.FindStandingWrites(ctx, own, pool, keys)
 }
+
+// ComputedColumns returns the columns that a step's update gives values which depend on the row, so that the query may
+// go on finding it. It is nil for any other step.
+func ComputedColumns(step provider.Config) []string {
+	parsed, err := statement.Parse(step.Statement, step.OfEarlierSteps...)
+	if err != nil {
+		return nil
+	}
+	parsed.Step = step.Step
+	return parsed.ComputedColumns()
+}

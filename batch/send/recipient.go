@@ -15,9 +15,6 @@ import (
 // and only the provider sees the values. Another credential may belong to another account, which does not know the key
 // of an earlier attempt. So a retry with it needs a person.
 
-// otherCredential is stored as the reason of an uncertain effect.
-const otherCredential message.Word = "credencial-mudou"
-
 // credentialFinder is a [Provider] whose requests have headers or a URL.
 type credentialFinder interface {
 	FindCredentials(ctx context.Context, e ledger.Effect) (columns []string)
@@ -83,14 +80,14 @@ func (s *Sender) confirmCredentials(ctx context.Context, run *Run, call *effectC
 	if _, isSame := recipient.Reveal(key, task.effect.Context, task.recipient); isSame {
 		return true, nil
 	}
-	err = s.Pool.QueryRow(ctx, isResentForSQL, key, string(otherCredential)).Scan(&call.takesOtherCredential)
+	err = s.Pool.QueryRow(ctx, isResentForSQL, key, string(message.OtherCredential)).Scan(&call.takesOtherCredential)
 	switch {
 	case err != nil:
 		return false, fmt.Errorf("read the decisions about %s: %w", key, err)
 	case call.takesOtherCredential && task.recipient != nil:
 		return true, nil
 	}
-	return false, s.leaveToReviewer(ctx, run, task, otherCredential)
+	return false, s.leaveToReviewer(ctx, run, task, message.OtherCredential)
 }
 
 var errOtherContext = errors.New("another process has tried the effect meanwhile, with another credential")

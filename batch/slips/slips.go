@@ -142,7 +142,8 @@ type Step struct {
 	// Peers returns what the step would get for some other planned rows than that of an effect.
 	Peers func(ctx context.Context, tx pgx.Tx, key string) (contents []json.RawMessage, err error)
 	// FindChanges is nil unless the step is a statement that may follow a request. It compares the content of an effect
-	// with today's row of the query, which may be nil, and returns what others have changed in the columns that it uses.
+	// with today's row of the query, which may be nil, and returns what others have changed in the columns that it or a
+	// later statement uses.
 	FindChanges func(ctx context.Context, key string, content, today json.RawMessage) ([]Change, error)
 	// Undone is nil unless the step is an undo. It returns the step that each of some effects takes back.
 	Undone func(ctx context.Context, keys []string) ([]UndoneStep, error)

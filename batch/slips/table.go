@@ -51,8 +51,8 @@ var table = []slip{
 	},
 	{
 		Cascade,
-		"a foreign key has deleted rows of a table that the statement does not name; move or delete them in an earlier step",
-		"uma chave estrangeira apagou linhas de uma tabela que o comando não menciona; mova-as ou apague-as em um passo anterior",
+		"a foreign key has deleted rows of a table that the statement does not name; move them in an earlier step, or name them, as in with gone as (delete from lines where order_id = @id) delete …",
+		"uma chave estrangeira apagou linhas de uma tabela que o comando não menciona; mova-as em um passo anterior, ou mencione-as, como em with fora as (delete from itens where pedido = @id) delete …",
 	},
 	{
 		UnstableID,

@@ -21,10 +21,9 @@ import (
 // the query. That looks as if a trigger had taken most writes back. So such a statement notes a hash of each value that
 // it replaces, by which the proof tells whether a row has its former values again.
 
-// findFormerColumns returns the columns that a plain update assigns in the id's table, if the query names one whose new
-// value depends on the row. It returns none if the query names one that gets a constant, because all rows then leave
-// the query alike.
-func (s *Statement) findFormerColumns(ctx context.Context, tx pgx.Tx, origin originOfID) ([]string, error) {
+// ComputedColumns returns the columns that a plain update assigns, if the query names one whose new value depends on the
+// row. It returns none if the query names one that gets a constant, because all rows then leave the query alike.
+func (s *Statement) ComputedColumns() []string {
 	assigned := s.assignments()
 	namedInQuery := possibleNames(s.Step.Rows)
 	var isComputed bool
@@ -34,12 +33,21 @@ func (s *Statement) findFormerColumns(ctx context.Context, tx pgx.Tx, origin ori
 			return token.Name() == column || slices.ContainsFunc(s.parameters, isOfColumn)
 		})
 		if isNamed := slices.Contains(namedInQuery, column); isNamed && !dependsOnRow {
-			return nil, nil
+			return nil
 		} else if isNamed {
 			isComputed = true
 		}
 	}
-	if !isComputed || origin.table == "" || origin.mayGroupRows || s.Step.Per != "" {
+	if !isComputed || s.Step.Per != "" {
+		return nil
+	}
+	return slices.Sorted(maps.Keys(assigned))
+}
+
+// findFormerColumns returns [Statement.ComputedColumns] if those are of the id's table.
+func (s *Statement) findFormerColumns(ctx context.Context, tx pgx.Tx, origin originOfID) ([]string, error) {
+	computed := s.ComputedColumns()
+	if computed == nil || origin.table == "" || origin.mayGroupRows {
 		return nil, nil
 	}
 	var isOwnTable bool
@@ -48,7 +56,7 @@ func (s *Statement) findFormerColumns(ctx context.Context, tx pgx.Tx, origin ori
 	if err != nil || !isOwnTable {
 		return nil, err
 	}
-	return slices.Sorted(maps.Keys(assigned)), nil
+	return computed, nil
 }
 
 // hashesSQL gives each of some planned rows a list with a hash for each column. The hashes are those of the values'

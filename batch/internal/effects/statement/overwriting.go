@@ -14,11 +14,11 @@ import (
 )
 
 const wasRefusedForSQL = `
-	select coalesce((select resposta #>> '{resposta,resumo}' = $2 from efeito_ocorrencia
-		where chave = $1 and tipo = 'recusado' order by id desc limit 1), false)`
+	select coalesce((select resposta #>> '{resposta,digest}' = $2 from efeito_ocorrencia
+		where regexp_replace(chave, ':[^:]*$', '') = $1 and tipo = 'recusado' order by id desc limit 1), false)`
 
-// refuseOverwriting refuses an effect that would overwrite some values, unless it was refused for just those before. A
-// reviewer has then seen them, and has resent the effect all the same.
+// refuseOverwriting refuses an effect that would overwrite some values, unless the last refusal of its row was for just
+// those. A reviewer has then seen them, and has resent that step all the same.
 func refuseOverwriting(ctx context.Context, pool *pgxpool.Pool, attempt ledger.Attempt, reason message.Word,
 	changes []slips.Change,
 ) error {
@@ -31,15 +31,14 @@ func refuseOverwriting(ctx context.Context, pool *pgxpool.Pool, attempt ledger.A
 	}
 	digest := fmt.Sprintf("%.16x", sha256.Sum256(all))
 	var wasSeen bool
-	if attempt.RefusedBefore {
-		err = pool.QueryRow(ctx, wasRefusedForSQL, attempt.Key, digest).Scan(&wasSeen)
-	}
+	event, _, _ := ledger.SplitKey(attempt.Key)
+	err = pool.QueryRow(ctx, wasRefusedForSQL, event, digest).Scan(&wasSeen)
 	if err != nil || wasSeen {
 		return err
 	}
 	const mostShown = 5
 	answer, _ := json.Marshal(map[string]any{ // The changes have been encoded above.
-		"mensagem": changes[0].Column, "valores": changes[:min(len(changes), mostShown)], "resumo": digest,
+		"message": changes[0].Column, "values": changes[:min(len(changes), mostShown)], "digest": digest,
 	})
 	return ledger.RefusedBy(string(reason), answer)
 }

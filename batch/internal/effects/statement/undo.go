@@ -52,6 +52,10 @@ func (s *Statement) executeUndo(ctx context.Context, work transactionWork, event
 	if err != nil {
 		return nil, err
 	}
+	deleted, err := s.findDeletedRows(ctx, work, steps)
+	if err != nil {
+		return nil, err
+	}
 	results, err := s.executeWatched(ctx, work)
 	if err != nil {
 		return nil, err
@@ -60,7 +64,10 @@ func (s *Statement) executeUndo(ctx context.Context, work transactionWork, event
 	if err != nil {
 		return nil, err
 	}
-	var changes []slips.Change
+	changes, err := s.findUnrestored(ctx, work, steps, deleted)
+	if err != nil {
+		return nil, err
+	}
 	for _, table := range slices.Concat(tables, others) {
 		found, err := s.findOverwritten(ctx, work, steps, table)
 		if err != nil {
@@ -146,22 +153,34 @@ func (s *Statement) findReturnedRows(ctx context.Context, work transactionWork) 
 	if err != nil || len(table.Key) == 0 {
 		return nil, err
 	}
-	shown, err := s.withImages(ctx, conn, written)
+	var images []gjson.Result
+	err = tryAndRollBack(ctx, conn, func() (err error) {
+		images, err = s.executeForImages(ctx, conn, work.values, "After")
+		return err
+	})
+	var texts []string
+	for _, image := range images {
+		texts = append(texts, image.Raw)
+	}
+	return []updatedRows{{table, []byte("[" + strings.Join(texts, ",") + "]")}}, err
+}
+
+// executeForImages runs the statement, and returns each row that it has written, as of "Before" or of "After".
+func (s *Statement) executeForImages(ctx context.Context, conn *pgconn.PgConn, values [][]gjson.Result, asOf string) (
+	images []gjson.Result, err error,
+) {
+	shown, err := s.withImages(ctx, conn, targetOf(s.tokens))
 	if err != nil {
 		return nil, err
 	}
 	shown.keepsAllImages = true
-	var images []string
-	err = tryAndRollBack(ctx, conn, func() error {
-		results, err := shown.execute(ctx, conn, work.values)
-		for _, result := range results {
-			for _, image := range result.images {
-				images = append(images, gjson.GetBytes(image, "After").Raw)
-			}
+	results, err := shown.execute(ctx, conn, values)
+	for _, result := range results {
+		for _, image := range result.images {
+			images = append(images, gjson.GetBytes(image, asOf))
 		}
-		return err
-	})
-	return []updatedRows{{table, []byte("[" + strings.Join(images, ",") + "]")}}, err
+	}
+	return images, err
 }
 
 // findMarkedRows searches the small tables that the undo has updated in another way, as in a function or a "with".
@@ -274,9 +293,6 @@ func (t trialImages) overwritten(table keyedTable, step *Statement) (changes []s
 	redoneTwice := byPlace(t.redoneTwice)
 	clock := gjson.ParseBytes(t.clock).Array()
 	assigned := step.assignments()
-	isClock := func(token teamsql.Token) bool {
-		return token.Is("now", "current_timestamp", "current_date", "localtimestamp", "transaction_timestamp")
-	}
 	for _, place := range slices.Sorted(maps.Keys(undone)) {
 		before[place].ForEach(func(column, replaced gjson.Result) bool {
 			path := gjson.Escape(column.Str)
@@ -296,6 +312,10 @@ func (t trialImages) overwritten(table keyedTable, step *Statement) (changes []s
 		})
 	}
 	return changes
+}
+
+func isClock(token teamsql.Token) bool {
+	return token.Is("now", "current_timestamp", "current_date", "localtimestamp", "transaction_timestamp")
 }
 
 // isSameValue takes 19.9 for 19.90, because arithmetic may change the scale of a number.

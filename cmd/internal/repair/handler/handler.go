@@ -49,11 +49,11 @@ func NewHandler(file *file.File, connect func(context.Context) (*pgxpool.Pool, e
 		}
 	}
 	for at, step := range file.Steps {
-		if readsRowAgain(file.Steps, at) {
+		if guarded := guardedBy(file.Steps, at); guarded != nil {
 			step.Provider.Step.FindChanges = func(ctx context.Context, key string, content, today json.RawMessage) (
 				[]slips.Change, error,
 			) {
-				return h.findChanges(ctx, step, key, content, today)
+				return h.findChanges(ctx, guarded, key, content, today)
 			}
 		}
 		if step.Undo != nil && step.IsStatement() {

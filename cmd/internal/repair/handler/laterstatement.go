@@ -16,24 +16,31 @@ import (
 // A request takes its time, and the application goes on meanwhile. A statement that then writes a planned total would
 // take the application's write back, so it reads its row again.
 
-// readsRowAgain reports whether a step is a statement that uses planned values, and that may follow a request.
-func readsRowAgain(steps []*file.Step, at int) bool {
-	step := steps[at]
-	isPlannedValue := func(name string) bool {
-		column, _, _ := strings.Cut(name, ".")
-		return column != "id" && !slices.Contains(step.Provider.OfEarlierSteps, column)
+// guardedBy returns the statements whose planned values a step compares with today's. That is none unless the step is a
+// statement after a request. It then stands for the later statements too, because it may take the row out of the query.
+func guardedBy(steps []*file.Step, at int) (guarded []*file.Step) {
+	isRequest := func(step *file.Step) bool { return !step.IsStatement() }
+	if steps[at].Per != "" || isRequest(steps[at]) || !slices.ContainsFunc(steps[:at], isRequest) {
+		return nil
 	}
-	isRequest := func(earlier *file.Step) bool { return !earlier.IsStatement() }
-	return step.Per == "" && slices.ContainsFunc(steps[:at], isRequest) &&
-		slices.ContainsFunc(rowquery.Parameters(step.Provider.Statement), isPlannedValue)
+	for _, step := range steps[at:] {
+		isPlannedValue := func(name string) bool {
+			column, _, _ := strings.Cut(name, ".")
+			return column != "id" && !slices.Contains(step.Provider.OfEarlierSteps, column)
+		}
+		if step.Per == "" && slices.ContainsFunc(rowquery.Parameters(step.Provider.Statement), isPlannedValue) {
+			guarded = append(guarded, step)
+		}
+	}
+	return guarded
 }
 
-// findChanges is [slips.Step.FindChanges] for a step.
-func (h *Handler) findChanges(ctx context.Context, step *file.Step, key string, content, today json.RawMessage) (
+// findChanges is [slips.Step.FindChanges] for a step that guards some statements.
+func (h *Handler) findChanges(ctx context.Context, steps []*file.Step, key string, content, today json.RawMessage) (
 	changes []slips.Change, err error,
 ) {
 	columns := slices.DeleteFunc(rowstore.DifferingColumns(content, today), func(column string) bool {
-		return !step.Uses(column)
+		return !slices.ContainsFunc(steps, func(step *file.Step) bool { return step.Uses(column) })
 	})
 	if len(columns) == 0 {
 		return nil, nil

@@ -23,6 +23,10 @@ func (s *Survey) compareWithFile(ctx context.Context, row *rowstore.Event) error
 		return err
 	}
 	s.noteEarlierSteps(row, departures)
+	// A round with a test key has paid nobody, so its redo leaves nothing to decide.
+	if row.Marks.IsRedone {
+		departures = slices.DeleteFunc(departures, edits.Departure.IsOfTestKey)
+	}
 	isInChangedGroup := len(s.groups.departures[row.Position]) > 0
 	if isInChangedGroup && row.IsUntouched() &&
 		rowstore.HasOutcome(row.States(s.repair.File), rowstore.Outcome.IsWork) {

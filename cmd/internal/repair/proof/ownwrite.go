@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/rowquery"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
@@ -42,4 +43,23 @@ func (s *Survey) isChangedByOwnSteps(row *rowstore.Event, differing []string) bo
 		isOfOwnRequest := slices.Contains(row.ReadColumns(), column) && file.ReadsStepsHost()
 		return !isOfOwnRequest && !slices.Contains(file.OwnWrites().Written, column)
 	})
+}
+
+// hasOnlyComputedValues reports whether a row differs only in columns that its own updates have computed, as after a
+// shift of times or a swap of names. The query then shows just what the repair was meant to write. A row that has had a
+// request does not count, because another value may mean that another amount is owed.
+func (s *Survey) hasOnlyComputedValues(row *rowstore.Event, differing []string) bool {
+	if s.computedBy == nil {
+		s.computedBy = map[string][]string{}
+		for _, step := range s.repair.File.Steps {
+			s.computedBy[step.Kind] = rowquery.ComputedColumns(step.Provider)
+		}
+	}
+	others := slices.Clone(differing)
+	for kind, computed := range s.computedBy {
+		if row.Stands(kind) {
+			others = slices.DeleteFunc(others, func(column string) bool { return slices.Contains(computed, column) })
+		}
+	}
+	return len(others) == 0 && !s.hasHadRequest(row)
 }

@@ -110,7 +110,7 @@ func (s *Survey) compareRepaired(row *rowstore.Event, found planner.FoundRow, is
 	})
 	// A redo sends a hidden row with its planned values although the query has others. So that difference is expected,
 	// unless the row has left the query and come back.
-	hasOtherValues = hasOtherValues && (!row.Marks.IsPinned() || isBack)
+	hasOtherValues = hasOtherValues && (isBack || (!row.Marks.IsPinned() && !s.hasOnlyComputedValues(row, differing)))
 	onValues := rowstore.VerdictOn(row, "values", found.Values)
 	switch {
 	case isBack && s.accepts(row, onValues, rowstore.VerdictOn(row, "still found", nil)):

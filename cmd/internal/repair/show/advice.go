@@ -137,6 +137,13 @@ func (r *Printer) waysFor(survey *proof.Survey, standing account.Standing) (ways
 		})
 	}
 	switch standing {
+	case account.EarlierFile:
+		if survey.Rehearsed.Count > 0 {
+			add("--redo", &survey.Rehearsed, text.Text{
+				"A row with a test key is still owed. Take back by hand what its statements wrote, so that the query finds it, and send it.",
+				"Uma linha com chave de teste ainda é devida. Desfaça à mão o que os comandos gravaram, para que a consulta a encontre, e envie-a.",
+			})
+		}
 	case account.Hidden, account.Erased:
 		add("--redo", survey.Redoable[standing], text.Text{"If the steps are still owed, send them.", "Se os passos ainda são devidos, envie-os."})
 	case account.OwnWrite:

@@ -138,8 +138,12 @@ func (r *Printer) RemarksOn(group *counts.Leftover) (remarks []string) {
 		}, group.QuarantineEnd.Add(time.Second)))
 	}
 	if group.Reason == string(message.ValueChanged) || group.Reason == string(message.UndoOverwrites) {
-		remarks = append(remarks, out.Say(text.Text{`Here %s. "reprise review show KEY" has the values.`, `Aqui %s. "reprise review show CHAVE" tem os valores.`},
-			message.Word(group.Reason).Explain(out.Language)))
+		remarks = append(remarks, out.Say(text.Text{
+			`Here %s. "reprise review show KEY" has the values.`, `Aqui %s. "reprise review show CHAVE" tem os valores.`,
+		}, message.Word(group.Reason).Explain(out.Language)))
+	}
+	if group.Reason == string(message.OtherCredential) {
+		remarks = append(remarks, out.Say(text.Text{"Here %s.", "Aqui %s."}, message.OtherCredential.Explain(out.Language)))
 	}
 	if group.IsOfChangedRows() {
 		remarks = append(remarks, out.S(text.Text{

@@ -89,10 +89,8 @@ func (r *Printer) showDoubtsOfProof(survey *proof.Survey) {
 	}
 	if rows := survey.Rehearsed; rows.Count > 0 {
 		r.Session.Warn(text.Text{
-			"%s {row has|rows have} had a request only with a test key, so nothing real has happened: %s. Take back what " +
-				"the statements wrote for {it|them}, so that the query finds {it|them}, and add --redo --order ID",
-			"%s {linha teve|linhas tiveram} uma chamada só com uma chave de teste, e nada de real aconteceu: %s. Desfaça o que " +
-				"os comandos gravaram, para que a consulta {a|as} encontre, e acrescente --redo --order ID",
+			"%s {row has|rows have} had a request only with a test key, so nothing real has happened: %s",
+			"%s {linha teve|linhas tiveram} uma chamada só com uma chave de teste, e nada de real aconteceu: %s",
 		}, rows.Count, SomeKeys(rows))
 	}
 	if rows := survey.Suspects; rows.Count > 0 {
