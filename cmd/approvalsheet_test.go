@@ -272,7 +272,7 @@ func TestP17_SheetIsWhatTheApplyDoes(t *testing.T) {
 			d.review()
 			if d.sometimes(40) {
 				d.repairWith("lost", `select n as id, 'k-' || n || '@example.com' as "to" from generate_series(2, 3) n`,
-					"provider = 'p'")
+					"provider = 'p'", besideTheCheck...)
 			}
 			if d.sometimes(30) && d.int(`select count(*) from fees where id <= 'K-1'`) > 0 {
 				d.repairWith("promise", `select id from fees where id <= 'K-1' and fee > 5`,
