@@ -260,7 +260,7 @@ func TestP29_RepairFile_StepIsAddedAfterARedo(t *testing.T) {
 			s.exec(`update orders set refund_id = null`)
 			s.repairs(exitDone, "", "--redo", "--yes")
 			s.write(notes + refund)
-			s.looksAndRepairs(exitPartial, "earlier-file=1")
+			s.looksAndRepairs(exitPartial, "earlier-file=1", "--accept", "doubt:added-step")
 			s.repairs(exitDone, "", "--is-right", "1")
 			s.repairs(exitDone, "", "--yes")
 			s.wantGot("/refund", "10")
