@@ -129,4 +129,10 @@ func TestP25_RepairFile_ATestKeyHasPaidNobody(t *testing.T) {
 	s.wantGot("/refund", "1:10 1:10 2:20")
 	s.repairs(exitPartial, "earlier-file=2 late-rows=1", "--yes")
 	s.prints("--redo --order 2", exitPartial, s.args("--yes")...)
+
+	s.run(s.args("--undo", "--order", "2", "--yes")...)
+	for range 2 {
+		s.run(s.args("--redo", "--order", "2", "--yes")...)
+		s.wantGot("/refund", "1:10 1:10 2:20 2:20")
+	}
 }

@@ -201,12 +201,20 @@ func TestP31_RepairFile_AStatementGuardsTheLaterOnes(t *testing.T) {
 
 func TestP31_RepairFile_AnUndoDeletesNobodysWrite(t *testing.T) {
 	t.Parallel()
-	for since, left := range map[string]string{
-		`select`: "",
-		`update invoices set is_paid = true where order_id = 2`:  "2",
-		`insert into invoices (order_id, cents) values (2, 999)`: "2 2",
+	const (
+		pays   = `update invoices set is_paid = true where order_id = 2`
+		adds   = `insert into invoices (order_id, cents) values (2, 999)`
+		plain  = "%s"
+		inWith = "with written as (%s) update orders set cents = cents + %d where id = @id"
+	)
+	for name, row := range map[string]struct{ form, since, left string }{
+		"nothing else": {plain, "", ""}, "a changed row": {plain, pays, "2"}, "an added row": {plain, adds, "2 2"},
+		"nothing else in a with": {inWith, "", ""}, "a changed row in a with": {inWith, pays, "2"},
 	} {
-		t.Run(since, func(t *testing.T) {
+		t.Run(name, func(t *testing.T) {
+			inForm := func(statement, added string) string {
+				return strings.NewReplacer("%s", statement, "%d", added).Replace(row.form)
+			}
 			const leftSQL = `select coalesce(string_agg(order_id::text, ' '), '') from invoices`
 			s := newCouponShop(t)
 			s.exec(`delete from orders where id > 3; create table invoices (id serial primary key, order_id int, cents int,
@@ -214,14 +222,14 @@ func TestP31_RepairFile_AnUndoDeletesNobodysWrite(t *testing.T) {
 			s.write(`rows = "select id, cents from orders where id not in (select order_id from invoices)"
 				[[step]]
 				name = "bill"
-				statement = "insert into invoices (order_id, cents, due) values (@id, @cents, current_date + 30)"
-				undo = "delete from invoices where order_id = @id"`)
+				statement = "` + inForm("insert into invoices (order_id, cents, due) values (@id, @cents, current_date + 30)", "1") + `"
+				undo = "` + inForm("delete from invoices where order_id = @id", "-1") + `"`)
 			s.repairs(exitDone, "", "--yes")
-			s.exec(`update invoices set made = made - interval '1 day', due = due - 1; ` + since)
-			if left != "" {
+			s.exec(`update invoices set made = made - interval '1 day', due = due - 1; ` + row.since)
+			if row.left != "" {
 				const key = "coupon@2/2:coupon.bill.undo"
 				s.repairs(exitPartial, "refused="+key, "--undo", "--yes", "--canary", "0")
-				s.wantText(leftSQL, left)
+				s.wantText(leftSQL, row.left)
 				s.review("resend", key)
 			}
 			s.repairs(exitDone, "", "--undo", "--yes", "--canary", "0")

@@ -24,7 +24,7 @@ var overwriting = []mutant{
 	},
 	{"overwriting: a resend covers what it has seen", overwritingRefusal, "if err != nil || wasSeen {", "if err != nil {"},
 	{"overwriting: an undo is tried", overwritingUndo, "changes = append(changes, found...)", "_ = found"},
-	{"overwriting: a deleted row is compared", overwritingUndo, "work, steps, deleted)", "work, steps, deletedRows{table: deleted.table})"},
+	{"overwriting: a deleted row is compared", overwritingUndo, "append(changes, unrestored...)", "append(changes, unrestored[:0]...)"},
 	{"overwriting: a cascade is doubted", overwritingKeys, "case !key.IsNamed:", "case false:"},
 	{
 		"credential: only a digest is stored", credentialLookup,

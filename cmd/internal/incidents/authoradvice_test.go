@@ -310,7 +310,7 @@ func (i *authorIncident) settleDoubt(key string, said authorReport) {
 		})
 	}
 	decide := []string{"review", "decide", key, "--force", "--note", "counted"}
-	booked, wasAccepted := i.books.accepted(key)
+	booked, wasAccepted := i.books.accepted(i.lookUp(sentKeySQL, key))
 	switch {
 	case wasAccepted && booked.path == refundPath:
 		i.command(append(decide, "confirm", "--receipt", booked.Receipt)...)

@@ -74,3 +74,14 @@ func (b *books) accepted(key string) (found booking, wasAccepted bool) {
 	}
 	return booking{}, false
 }
+
+// The bank knows an effect by the key that it was sent with, and a reviewer by its key in the ledger.
+const (
+	sentKeySQL   = `select contexto ->> 'sent as' from efeito_aplicado where chave = $1`
+	ledgerKeySQL = `select min(chave) from efeito_aplicado where contexto ->> 'sent as' = $1`
+)
+
+func (i *authorIncident) lookUp(sql, key string) (other string) {
+	must(i.t, i.database.QueryRow(i.t.Context(), "select coalesce(("+sql+"), '')", key).Scan(&other))
+	return other
+}

@@ -156,7 +156,7 @@ func (i *authorIncident) book(by actor, next booking) {
 		p.isBeingUndone = true
 	case next.wasRefused:
 		i.say("      the bank refuses %d for order %d", next.Cents, p.id)
-		p.refusedKey = next.key
+		p.refusedKey = i.lookUp(ledgerKeySQL, next.key)
 		p.touch(by)
 	default:
 		i.say("      the bank pays %d for order %d", next.Cents, p.id)

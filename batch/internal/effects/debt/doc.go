@@ -17,6 +17,7 @@
 //   - Its event is erased, the effect before it in its chain is discarded, or its apply is reverted.
 //   - A newer version supersedes it, if its kind is sent only for a state that was written.
 //   - The application marks its row as deleted before the apply has begun its event.
+//   - It is a step of a repair's row that has left the query before anything has happened for it.
 //   - It is a correction, and since the simulation a person has overridden the row and kept what was told.
 //   - The database is restored from a backup. The effect may have been resent since, so it goes into review.
 //   - A newer plan no longer has it. That holds only if it was [Barred], because a person has then seen the failure.

@@ -43,6 +43,7 @@ const recordSQL = listedSQL + `,
 	), unmet as (
 		select marked.*, named.chave, event.id as event_id, event.pedido_id, entry.estado, entry.desfecho,
 			(event.payload = expurgo_marca() and event.metadados_origem ? 'apagado') is true as is_erased,
+			event.posicao < 0 and event.payload::text = '{}' as is_emptied,
 			was_met or bool_or(entry.execucao_id = @apply and entry.desfecho in ('aplicado', 'confirmado'))
 				over of_event is true as is_begun,
 			was_written or bool_or(entry.desfecho in ('aplicado', 'confirmado') and marked.tipo_efeito = any(@if_written))
@@ -68,6 +69,8 @@ const recordSQL = listedSQL + `,
 			-- The application has deleted the row, and that is the end of an event unless the apply has begun it. A
 			-- correction is then not listed at all, but the effect that it would correct is.
 			when not is_begun and (outcome = 'superseded' or corrected_kind = any(superseded_kinds)) then 'superseded'
+			-- A repair's plan has emptied the row, which has left its query after a refusal.
+			when not is_begun and is_emptied then 'superseded'
 			-- An override says that a row is right. It gives up only the corrections of the messages that it keeps.
 			when corrected_kind is not null and exists (
 				select from excecao_valor kept join excecao decision on decision.numero = kept.excecao

@@ -3,6 +3,7 @@ package statement
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,39 +16,70 @@ import (
 // The undo of an insert deletes rows. If the step, tried once more, does not insert those same rows, somebody has
 // changed one or added one, as when the invoice that the step created has been paid since.
 
-// deletedRows is what an undo would delete from the table into which its step has inserted.
+// deletedRows is what an undo deletes from one table.
 type deletedRows struct {
 	table  keyedTable
 	images []gjson.Result
 }
 
-// findDeletedRows tries an undo. It finds nothing unless that is a delete, and its step an insert into the same table.
-func (s *Statement) findDeletedRows(ctx context.Context, work transactionWork, steps []undoneStep) (
-	found deletedRows, err error,
-) {
+// findReturnedDeletions tries a delete for the rows that it returns, which needs no search however large its table is.
+func (s *Statement) findReturnedDeletions(ctx context.Context, work transactionWork) ([]deletedRows, error) {
 	conn := work.tx.Conn().PgConn()
 	own := targetOf(s.tokens)
 	if own.verb != "delete" {
-		return found, nil
+		return nil, nil
 	}
-	found.table, err = s.describeTable(ctx, conn, own.table)
-	if err != nil {
-		return found, err
+	table, err := s.describeTable(ctx, conn, own.table)
+	if err != nil || table.Name == "" {
+		return nil, err
 	}
-	step := steps[0].statement
-	if slices.ContainsFunc(steps, func(other undoneStep) bool { return other.statement != step }) {
-		return found, errTooManyEffects
-	}
-	written := targetOf(step.tokens)
-	table, err := s.describeTable(ctx, conn, written.table)
-	if err != nil || written.verb != "insert" || table.Name != found.table.Name {
-		return found, err
-	}
+	found := deletedRows{table: table}
 	err = tryAndRollBack(ctx, conn, func() (err error) {
 		found.images, err = s.executeForImages(ctx, conn, work.values, "Before")
 		return err
 	})
-	return found, err
+	return []deletedRows{found}, err
+}
+
+// touchedRowsSQL gives the rows that somebody has deleted, updated or locked, as they are before that commits.
+const touchedRowsSQL = `
+	select coalesce(json_object_agg(ctid::text, to_json(reprise_now.*)), '{}') from only %s reprise_now
+	where xmax::text <> '0' and age(xmax) <= age($1::text::xid8::xid)`
+
+// goneRowsSQL gives those of the rows $1 that this transaction no longer sees.
+const goneRowsSQL = `
+	select coalesce(json_agg(value), '[]') from json_each($1::json)
+	where not exists (select from only %s where ctid = key::tid)`
+
+// findMarkedDeletions searches the small tables from which the undo has only deleted, as it can in a "with".
+func (s *Statement) findMarkedDeletions(ctx context.Context, work transactionWork, writes []tableWrites,
+	known []deletedRows,
+) (tables []deletedRows, err error) {
+	conn := work.tx.Conn().PgConn()
+	for _, written := range writes {
+		isKnown := len(known) > 0 && known[0].table.RootOID == written.RootOID
+		if isKnown || !written.IsSearchable || written.Deleted == 0 || written.Deleted != written.Changed+written.Inserted {
+			continue
+		}
+		table, err := s.describeTable(ctx, conn, written.Name)
+		if err != nil {
+			return nil, err
+		}
+		if !table.IsSmall {
+			continue
+		}
+		own, err := s.askAsRole(ctx, conn, `select pg_current_xact_id()`)
+		if err != nil {
+			return nil, err
+		}
+		touched := s.askOutside(ctx, work.pool, fmt.Sprintf(touchedRowsSQL, table.Name), own)
+		gone, err := s.askIfAllowed(ctx, conn, fmt.Sprintf(goneRowsSQL, table.Name), touched)
+		if err != nil {
+			return nil, err
+		}
+		tables = append(tables, deletedRows{table, gjson.ParseBytes(gone).Array()})
+	}
+	return tables, nil
 }
 
 // findUnrestored tries the steps after the undo. It does so twice, because that shows the columns which never get the
@@ -55,20 +87,36 @@ func (s *Statement) findDeletedRows(ctx context.Context, work transactionWork, s
 func (s *Statement) findUnrestored(ctx context.Context, work transactionWork, steps []undoneStep, deleted deletedRows) (
 	[]slips.Change, error,
 ) {
-	if len(deleted.images) == 0 {
-		return nil, nil
-	}
-	conn := work.tx.Conn().PgConn()
 	step := steps[0].statement
 	var values [][]gjson.Result
 	for _, undone := range steps {
+		if undone.statement != step {
+			return nil, errTooManyEffects
+		}
 		values = append(values, undone.values)
+	}
+	conn := work.tx.Conn().PgConn()
+	written := targetOf(step.tokens)
+	target, err := s.describeTable(ctx, conn, written.table)
+	returnsRows := written.verb == "insert" && target.Name == deleted.table.Name
+	if err != nil || len(deleted.images) == 0 || (!returnsRows && !deleted.table.IsSmall) {
+		return nil, err
+	}
+	insert := func() ([]gjson.Result, error) {
+		if returnsRows {
+			return step.executeForImages(ctx, conn, values, "After")
+		}
+		if _, err := step.execute(ctx, conn, values); err != nil {
+			return nil, err
+		}
+		marked, err := s.askAsRole(ctx, conn, fmt.Sprintf(writtenImagesSQL, deleted.table.Name, mostMarkedRows))
+		return gjson.ParseBytes(marked).Array(), err
 	}
 	clock, err := s.askAsRole(ctx, conn, clockSQL)
 	var inserted [2][]gjson.Result
 	for trial := 0; err == nil && trial < len(inserted); trial++ {
 		err = tryAndRollBack(ctx, conn, func() (err error) {
-			inserted[trial], err = step.executeForImages(ctx, conn, values, "After")
+			inserted[trial], err = insert()
 			return err
 		})
 	}

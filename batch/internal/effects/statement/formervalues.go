@@ -30,7 +30,7 @@ func (s *Statement) ComputedColumns() []string {
 	for column, expression := range assigned {
 		dependsOnRow := slices.ContainsFunc(expression, func(token teamsql.Token) bool {
 			isOfColumn := func(p parameter) bool { return "@"+p.name == token.Text && !p.ofStep }
-			return token.Name() == column || slices.ContainsFunc(s.parameters, isOfColumn)
+			return assigned[token.Name()] != nil || slices.ContainsFunc(s.parameters, isOfColumn)
 		})
 		if isNamed := slices.Contains(namedInQuery, column); isNamed && !dependsOnRow {
 			return nil

@@ -52,7 +52,7 @@ func (s *Statement) executeUndo(ctx context.Context, work transactionWork, event
 	if err != nil {
 		return nil, err
 	}
-	deleted, err := s.findDeletedRows(ctx, work, steps)
+	deleted, err := s.findReturnedDeletions(ctx, work)
 	if err != nil {
 		return nil, err
 	}
@@ -64,9 +64,17 @@ func (s *Statement) executeUndo(ctx context.Context, work transactionWork, event
 	if err != nil {
 		return nil, err
 	}
-	changes, err := s.findUnrestored(ctx, work, steps, deleted)
+	otherDeleted, err := s.findMarkedDeletions(ctx, work, results[0].writes, deleted)
 	if err != nil {
 		return nil, err
+	}
+	var changes []slips.Change
+	for _, table := range slices.Concat(deleted, otherDeleted) {
+		unrestored, err := s.findUnrestored(ctx, work, steps, table)
+		if err != nil {
+			return nil, err
+		}
+		changes = append(changes, unrestored...)
 	}
 	for _, table := range slices.Concat(tables, others) {
 		found, err := s.findOverwritten(ctx, work, steps, table)
@@ -183,11 +191,13 @@ func (s *Statement) executeForImages(ctx context.Context, conn *pgconn.PgConn, v
 	return images, err
 }
 
+// mostMarkedRows is far above what one transaction of steps writes.
+const mostMarkedRows = 10_000
+
 // findMarkedRows searches the small tables that the undo has updated in another way, as in a function or a "with".
 func (s *Statement) findMarkedRows(ctx context.Context, work transactionWork, writes []tableWrites, known []updatedRows) (
 	tables []updatedRows, err error,
 ) {
-	const mostRows = 10_000
 	conn := work.tx.Conn().PgConn()
 	for _, written := range writes {
 		isKnown := len(known) > 0 && known[0].table.RootOID == written.RootOID
@@ -197,7 +207,7 @@ func (s *Statement) findMarkedRows(ctx context.Context, work transactionWork, wr
 		found := updatedRows{}
 		found.table, err = s.describeTable(ctx, conn, written.Name)
 		if err == nil && found.table.IsSmall && len(found.table.Key) > 0 {
-			found.images, err = s.askIfAllowed(ctx, conn, fmt.Sprintf(writtenImagesSQL, found.table.Name, mostRows))
+			found.images, err = s.askIfAllowed(ctx, conn, fmt.Sprintf(writtenImagesSQL, found.table.Name, mostMarkedRows))
 			tables = append(tables, found)
 		}
 		if err != nil {

@@ -70,6 +70,7 @@ func (s *Survey) compareWithFile(ctx context.Context, row *rowstore.Event) error
 	}
 	if slices.ContainsFunc(others, edits.Departure.IsOfTestKey) {
 		s.Rehearsed.Add(row.Label())
+		s.rehearsed.Add(row.Position)
 	}
 	s.name(keys, account.EarlierFile, row)
 	return nil

@@ -65,6 +65,8 @@ type Survey struct {
 	// changedByOwnSteps has the repaired rows that differ from their plan only in columns which their own steps may
 	// have written.
 	changedByOwnSteps rowstore.PositionSet
+	// rehearsed has the positions of Rehearsed.
+	rehearsed rowstore.PositionSet
 	// computedBy has the columns that each step computes, once a row has needed them.
 	computedBy map[string][]string
 	// rewritten has the rows that were marked for the repair's own writes and are found, and dismissed those marked ones

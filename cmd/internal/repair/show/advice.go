@@ -140,8 +140,8 @@ func (r *Printer) waysFor(survey *proof.Survey, standing account.Standing) (ways
 	case account.EarlierFile:
 		if survey.Rehearsed.Count > 0 {
 			add("--redo", &survey.Rehearsed, text.Text{
-				"A row with a test key is still owed. Take back by hand what its statements wrote, so that the query finds it, and send it.",
-				"Uma linha com chave de teste ainda é devida. Desfaça à mão o que os comandos gravaram, para que a consulta a encontre, e envie-a.",
+				"A row with a test key is still owed. First take back what its statements wrote, by hand or with --undo, so that the query finds it. Then send it.",
+				"Uma linha com chave de teste ainda é devida. Antes desfaça o que os comandos gravaram, à mão ou com --undo, para que a consulta a encontre. Depois envie-a.",
 			})
 		}
 	case account.Hidden, account.Erased:
