@@ -75,8 +75,8 @@ statement = "update orders set cents = cents + 15 where id = @id"`
 	s.repairs(exitPartial, "doubt:still-found=2", "--yes")
 }
 
-// newShopWithTotals refunds each order, and then writes a total that the query has computed. The application adds to the
-// second order's total while its refund is in flight.
+// newShopWithTotals refunds each order, and then writes a total that the query has computed. The application adds to
+// the second order's total while its refund is in flight.
 func newShopWithTotals(t *testing.T) *couponShop {
 	t.Helper()
 	s := newCouponShop(t, "select id, email, cents from", "select id, email, cents, total - cents as wanted from",

@@ -21,7 +21,9 @@ type credentialFinder interface {
 }
 
 // readRecipient gives a task today's row. If there is none, it returns why.
-func (s *Sender) readRecipient(ctx context.Context, task *effectTask, sql string) (whyNoRow message.Message, err error) {
+func (s *Sender) readRecipient(ctx context.Context, task *effectTask, sql string) (
+	whyNoRow message.Message, err error,
+) {
 	parsed, err := recipient.Parse(sql)
 	if err != nil {
 		return whyNoRow, err
@@ -92,7 +94,7 @@ func (s *Sender) confirmCredentials(ctx context.Context, run *Run, call *effectC
 
 var errOtherContext = errors.New("another process has tried the effect meanwhile, with another credential")
 
-// reveal gives an attempt its credentials. The ledger has the last word on its context, because another process may have
+// reveal gives an attempt its credentials. The ledger has the last word on its context, as another process may have
 // made a first attempt since this one has looked.
 func (c *effectCall) reveal(attempt ledger.Attempt) (ledger.Attempt, error) {
 	var isSame bool

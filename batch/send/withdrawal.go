@@ -107,8 +107,8 @@ func (w *chunkWork) vanishedEffects() (vanished []debt.Effect) {
 	for key, reason := range w.withdrawals.requested {
 		eventID, kind, _ := ledger.SplitKey(key)
 		eventIndex := indexOfEvent(w.chunk, eventID)
-		// A repair's plan empties a row only if that has left the query before anything has happened for it.
-		if eventIndex < 0 || (w.Rules[kind].IsStep && len(tasksOfEvent(w.tasks, eventIndex)) == 0) {
+		// A repair's plan may have emptied a row that is gone. The end of the apply judges whether it was owed more.
+		if eventIndex < 0 || (w.Rules[kind].IsStep && len(w.chunk[eventIndex].Effects) == 0) {
 			continue
 		}
 		wasSent := func(sibling effectTask) bool {

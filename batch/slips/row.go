@@ -30,7 +30,7 @@ type RowVerdict struct {
 	Readings json.RawMessage
 }
 
-// Change is a value that somebody else has written, and that a statement would overwrite. It is stored with the refusal.
+// Change is a value that somebody else has written, and that a statement would overwrite. A refusal stores it.
 type Change struct {
 	// Row is the key of a table's row. It is empty for the planned row.
 	Row      json.RawMessage `json:"row,omitempty"`

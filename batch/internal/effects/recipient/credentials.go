@@ -32,10 +32,12 @@ func Credentials(requestContext json.RawMessage) (columns []string) {
 }
 
 // Replace returns a context whose row has other values in some columns.
-func Replace(requestContext json.RawMessage, columns []string, other func(column string, value gjson.Result) json.RawMessage,
+func Replace(requestContext json.RawMessage, columns []string,
+	other func(column string, value gjson.Result) json.RawMessage,
 ) json.RawMessage {
 	var members, row map[string]json.RawMessage
-	if len(columns) == 0 || json.Unmarshal(requestContext, &members) != nil || json.Unmarshal(members[Member], &row) != nil {
+	if len(columns) == 0 || json.Unmarshal(requestContext, &members) != nil ||
+		json.Unmarshal(members[Member], &row) != nil {
 		return requestContext
 	}
 	for _, column := range columns {

@@ -58,7 +58,8 @@ func (s *Statement) findMarkedDeletions(ctx context.Context, work transactionWor
 	conn := work.tx.Conn().PgConn()
 	for _, written := range writes {
 		isKnown := len(known) > 0 && known[0].table.RootOID == written.RootOID
-		if isKnown || !written.IsSearchable || written.Deleted == 0 || written.Deleted != written.Changed+written.Inserted {
+		hasOnlyDeleted := written.Deleted > 0 && written.Deleted == written.Changed+written.Inserted
+		if isKnown || !written.IsSearchable || !hasOnlyDeleted {
 			continue
 		}
 		table, err := s.describeTable(ctx, conn, written.Name)
@@ -164,7 +165,8 @@ func (d deletedRows) without(inserted []gjson.Result, changing map[string]bool) 
 			continue
 		}
 		row.ForEach(func(column, found gjson.Result) bool {
-			if restored := spare[at].Get(gjson.Escape(column.Str)); !changing[column.Str] && !isSameValue(found, restored) {
+			restored := spare[at].Get(gjson.Escape(column.Str))
+			if !changing[column.Str] && !isSameValue(found, restored) {
 				changes = append(changes, slips.Change{
 					Row: key, Column: table + "." + column.Str, Expected: json.RawMessage(restored.Raw), Found: []byte(found.Raw),
 				})

@@ -105,7 +105,7 @@ func (s *Statement) judgeCascades(ctx context.Context, work transactionWork, res
 	return err
 }
 
-// childrenSQL counts the rows that refer to some planned rows, apart by whether the asking transaction has written them.
+// childrenSQL counts the rows that refer to some planned rows, apart by whether this transaction has written them.
 const childrenSQL = `
 	select json_build_array(count(*) filter (where not is_written), count(*) filter (where is_written))
 	from (select %s as is_written from %s where (%s) in (select %s from %s)) children`
@@ -137,7 +137,8 @@ func (s *Statement) countTiedRows(ctx context.Context, work transactionWork, res
 			continue
 		}
 		countSQL := func(isWritten string) string {
-			return fmt.Sprintf(childrenSQL, isWritten, key.Child, key.Columns, key.Targets, tables.originOfID.plannedSQL())
+			return fmt.Sprintf(childrenSQL, isWritten, key.Child, key.Columns, key.Targets,
+				tables.originOfID.plannedSQL())
 		}
 		before := gjson.GetBytes(s.askOutside(ctx, work.pool, countSQL("false"), ids), "0")
 		now, err := s.askIfAllowed(ctx, work.tx.Conn().PgConn(), countSQL("age(xmin) <= 0"), ids)

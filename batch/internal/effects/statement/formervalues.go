@@ -21,8 +21,8 @@ import (
 // the query. That looks as if a trigger had taken most writes back. So such a statement notes a hash of each value that
 // it replaces, by which the proof tells whether a row has its former values again.
 
-// ComputedColumns returns the columns that a plain update assigns, if the query names one whose new value depends on the
-// row. It returns none if the query names one that gets a constant, because all rows then leave the query alike.
+// ComputedColumns returns the columns that a plain update assigns, if the query names one whose new value depends on
+// the row. It returns none if the query names one that gets a constant, because all rows then leave the query alike.
 func (s *Statement) ComputedColumns() []string {
 	assigned := s.assignments()
 	namedInQuery := possibleNames(s.Step.Rows)

@@ -195,9 +195,9 @@ func (s *Statement) executeForImages(ctx context.Context, conn *pgconn.PgConn, v
 const mostMarkedRows = 10_000
 
 // findMarkedRows searches the small tables that the undo has updated in another way, as in a function or a "with".
-func (s *Statement) findMarkedRows(ctx context.Context, work transactionWork, writes []tableWrites, known []updatedRows) (
-	tables []updatedRows, err error,
-) {
+func (s *Statement) findMarkedRows(ctx context.Context, work transactionWork, writes []tableWrites,
+	known []updatedRows,
+) (tables []updatedRows, err error) {
 	conn := work.tx.Conn().PgConn()
 	for _, written := range writes {
 		isKnown := len(known) > 0 && known[0].table.RootOID == written.RootOID
@@ -207,7 +207,8 @@ func (s *Statement) findMarkedRows(ctx context.Context, work transactionWork, wr
 		found := updatedRows{}
 		found.table, err = s.describeTable(ctx, conn, written.Name)
 		if err == nil && found.table.IsSmall && len(found.table.Key) > 0 {
-			found.images, err = s.askIfAllowed(ctx, conn, fmt.Sprintf(writtenImagesSQL, found.table.Name, mostMarkedRows))
+			sql := fmt.Sprintf(writtenImagesSQL, found.table.Name, mostMarkedRows)
+			found.images, err = s.askIfAllowed(ctx, conn, sql)
 			tables = append(tables, found)
 		}
 		if err != nil {
@@ -244,7 +245,8 @@ func (s *Statement) findOverwritten(ctx context.Context, work transactionWork, s
 	if err != nil || undone == nil {
 		return nil, err
 	}
-	images := trialImages{undone: undone, before: s.askOutside(ctx, work.pool, rows.table.rowsWithKeysSQL(), rows.images)}
+	images := trialImages{undone: undone}
+	images.before = s.askOutside(ctx, work.pool, rows.table.rowsWithKeysSQL(), rows.images)
 	if images.before == nil {
 		return nil, errNoEarlierRows
 	}

@@ -33,12 +33,12 @@ const mostValueChanges = 10
 
 // frozenStep is a step that would leave with the planned values of a row.
 type frozenStep struct {
-	id      string
+	id string
 	// values are those that would leave, and asFound those of the plan, before any reviewer has set others.
 	values, asFound json.RawMessage
-	step    *file.Step
-	resend  string
-	isAdded bool
+	step            *file.Step
+	resend          string
+	isAdded         bool
 }
 
 func (c *counter) frozenSteps(e *rowstore.Event, states []rowstore.StepState) (frozen []frozenStep) {

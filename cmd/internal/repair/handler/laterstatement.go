@@ -67,7 +67,7 @@ func (h *Handler) findChanges(ctx context.Context, steps []*file.Step, key strin
 	if err != nil || len(rows) == 0 || rows[0].Marks.IsPinned() {
 		return nil, err
 	}
-	// A value that only a reviewer has set is no change of the row, and neither is what its own statements have written.
+	// A value that only a reviewer has set is no change of the row, nor is what its own statements have written.
 	changed := rowstore.DifferingColumns(rows[0].Values, today)
 	for kind, written := range writes.WrittenBy {
 		if rows[0].Stands(kind) {
@@ -77,7 +77,8 @@ func (h *Handler) findChanges(ctx context.Context, steps []*file.Step, key strin
 	for _, column := range columns {
 		if slices.Contains(changed, column) {
 			changes = append(changes, slips.Change{
-				Column: column, Expected: []byte(rowstore.Cell(content, column).Raw), Found: []byte(rowstore.Cell(today, column).Raw),
+				Column: column, Expected: []byte(rowstore.Cell(content, column).Raw),
+				Found: []byte(rowstore.Cell(today, column).Raw),
 			})
 		}
 	}

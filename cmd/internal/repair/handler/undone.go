@@ -13,7 +13,9 @@ import (
 
 // findUndone is [slips.Step.Undone] for the undo of a step. An undo often follows a statement that was wrong and has
 // been mended since, so each step comes with the text that ran.
-func (h *Handler) findUndone(ctx context.Context, step *file.Step, keys []string) (undone []slips.UndoneStep, err error) {
+func (h *Handler) findUndone(ctx context.Context, step *file.Step, keys []string) (
+	undone []slips.UndoneStep, err error,
+) {
 	pool, err := h.Connect(ctx)
 	if err != nil {
 		return nil, err

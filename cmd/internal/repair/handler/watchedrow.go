@@ -199,7 +199,7 @@ const lostAnswerSQL = `
 			from efeito_ocorrencia where chave = @key and tipo = 'falha-ambigua' order by id desc limit 1), false),
 		coalesce((select clock_timestamp() - primeira_tentativa_em from efeito_aplicado where chave = @key), '1 day')`
 
-// followsLostAnswer reports whether the last attempt has got no answer, and the row was read a moment before. It is then
+// followsLostAnswer reports whether the last attempt got no answer, and the row was read a moment before. It is then
 // not read again for the retry. A reading would most likely show the result of that very attempt, and so every lost
 // answer would go to a reviewer.
 func (w *watchedRow) followsLostAnswer(ctx context.Context) (bool, error) {

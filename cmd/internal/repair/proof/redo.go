@@ -66,7 +66,8 @@ func (s *Survey) MayRedo(row *rowstore.Event, isChosen bool) bool {
 		return true
 	case s.rehearsed.Has(row.Position) && row.IsTakenBack():
 		// An undo is one way to put such a row back into the query, and its request has paid nobody.
-		return isChosen && !row.HasEntry(func(found rowstore.Entry) bool { return found.Outcome.IsOpen() }) && s.isFound(row)
+		isOpen := row.HasEntry(func(found rowstore.Entry) bool { return found.Outcome.IsOpen() })
+		return isChosen && !isOpen && s.isFound(row)
 	case s.isNamed(row, account.OwnWrite):
 		return isChosen
 	case s.isNamed(row, account.Erased):

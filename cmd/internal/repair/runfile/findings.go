@@ -89,7 +89,8 @@ func (r *fileRun) showStatementFindings() []slips.Finding {
 	for ; s.shown < len(s.found); s.shown++ {
 		r.session.ShowFinding(s.found[s.shown])
 	}
-	return slices.DeleteFunc(slices.Clone(s.found), func(found slips.Finding) bool { return found.Name == slips.ChangedReading })
+	isOfReading := func(found slips.Finding) bool { return found.Name == slips.ChangedReading }
+	return slices.DeleteFunc(slices.Clone(s.found), isOfReading)
 }
 
 // errDoubtAccepted makes a run plan anew, because a person has accepted the doubt that has ended its apply.
