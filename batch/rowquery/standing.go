@@ -30,5 +30,5 @@ func ComputedColumns(step provider.Config) []string {
 		return nil
 	}
 	parsed.Step = step.Step
-	return parsed.ComputedColumns()
+	return parsed.ComputedColumnsOfQuery()
 }

@@ -74,6 +74,9 @@ func (s *Statement) findMarkedDeletions(ctx context.Context, work transactionWor
 			return nil, err
 		}
 		touched := s.askOutside(ctx, work.pool, fmt.Sprintf(touchedRowsSQL, table.Name), own)
+		if touched == nil {
+			return nil, errNoEarlierRows
+		}
 		gone, err := s.askIfAllowed(ctx, conn, fmt.Sprintf(goneRowsSQL, table.Name), touched)
 		if err != nil {
 			return nil, err

@@ -21,9 +21,9 @@ import (
 // the query. That looks as if a trigger had taken most writes back. So such a statement notes a hash of each value that
 // it replaces, by which the proof tells whether a row has its former values again.
 
-// ComputedColumns returns the columns that a plain update assigns, if the query names one whose new value depends on
+// computedColumns returns the columns that a plain update assigns, if the query names one whose new value depends on
 // the row. It returns none if the query names one that gets a constant, because all rows then leave the query alike.
-func (s *Statement) ComputedColumns() []string {
+func (s *Statement) computedColumns() []string {
 	assigned := s.assignments()
 	namedInQuery := possibleNames(s.Step.Rows)
 	var isComputed bool
@@ -44,9 +44,20 @@ func (s *Statement) ComputedColumns() []string {
 	return slices.Sorted(maps.Keys(assigned))
 }
 
-// findFormerColumns returns [Statement.ComputedColumns] if those are of the id's table.
+// ComputedColumnsOfQuery returns [Statement.computedColumns] if the statement updates the table that the query selects
+// from. A column of another table may have the same name, and says nothing of the query's.
+func (s *Statement) ComputedColumnsOfQuery() []string {
+	query := teamsql.Lex(s.Step.Rows)
+	from := slices.IndexFunc(query, func(token teamsql.Token) bool { return token.Is("from") })
+	if table, _ := tableAt(query, from+1); from < 0 || !strings.EqualFold(table, targetOf(s.tokens).table) {
+		return nil
+	}
+	return s.computedColumns()
+}
+
+// findFormerColumns returns [Statement.computedColumns] if those are of the id's table.
 func (s *Statement) findFormerColumns(ctx context.Context, tx pgx.Tx, origin originOfID) ([]string, error) {
-	computed := s.ComputedColumns()
+	computed := s.computedColumns()
 	if computed == nil || origin.table == "" || origin.mayGroupRows {
 		return nil, nil
 	}
