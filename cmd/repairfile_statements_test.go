@@ -248,3 +248,16 @@ func TestP35_RepairFile_AShiftedColumnIsNoOtherValue(t *testing.T) {
 	s.exec(`update orders set email = 'other' where id = 2`)
 	s.repairs(exitPartial, "other-values=2", "--yes")
 }
+
+func TestP35_RepairFile_SwappedColumnsAreNoOtherValues(t *testing.T) {
+	s := newCouponShop(t)
+	s.exec(`create table people as select n as id, 'a' || n as name, 'b' || n as email from generate_series(1, 4) n`)
+	s.write(`rows = "select id, name, email from people"
+		[[step]]
+		name = "swap"
+		statement = "update people set email = name, name = email where id = @id"`)
+	for range 2 {
+		s.repairs(exitDone, "", "--yes")
+		s.wantText(`select string_agg(name || email, ' ' order by id) from people`, "b1a1 b2a2 b3a3 b4a4")
+	}
+}
