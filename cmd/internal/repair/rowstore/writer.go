@@ -267,7 +267,8 @@ func (w *Writer) emptyOthers(ctx context.Context) error {
 		for _, e := range events {
 			// A row keeps the reason for which a read has skipped it.
 			isEmpty := e.Text == EmptyPayload || (e.Reading != nil && e.Reading.IsSkipped)
-			if !isEmpty && !e.IsErased && !w.IsFixed(e) && (!e.AwaitsReview() || w.withdrawRefusal(e)) {
+			isGone := !isEmpty && !e.IsErased && !w.IsFixed(e)
+			if isGone && (!e.AwaitsReview() || w.withdrawRefusal(e)) {
 				w.Changes.Gone.Add(e.Label())
 				positions = append(positions, e.Position)
 				emptied = append(emptied, WantedEvent{At: e.At})
