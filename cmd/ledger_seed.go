@@ -21,8 +21,8 @@ import (
 )
 
 func newLedger(a *app.App) *cobra.Command {
-	c := &cobra.Command{Use: "ledger", Short: "Record effects that were sent before the ledger existed"}
-	c.AddCommand(newLedgerSeed(a))
+	c := &cobra.Command{Use: "ledger", Short: "Tell the ledger what was sent without it"}
+	c.AddCommand(newLedgerSeed(a), newLedgerCover(a))
 	return c
 }
 
@@ -92,14 +92,21 @@ func newLedgerSeed(a *app.App) *cobra.Command {
 			if w := o.Unknown; w != nil && !a.JSON {
 				a.Sheet().Line(text.Text{"unknown window: %s to %s", "janela desconhecida: %s a %s"}, w.From, w.To)
 			}
-			o.StopIfUnclear = a.Attended()
+			o.StopIfUnclear = a.Attended() || o.Apply
 			out := a.Sheet()
-			report, err := out.SeedAsking(cmd.Context(), &o, func() (seed.Report, error) {
-				return service.RunSeed(cmd.Context(), a, out, o)
-			})
+			run := func() (seed.Report, error) { return service.RunSeed(cmd.Context(), a, out, o) }
+			var report seed.Report
+			if a.Attended() {
+				report, err = out.SeedAsking(cmd.Context(), &o, run)
+			} else {
+				report, err = run()
+			}
 			for _, u := range report.Unclear {
-				a.Tell(bilingual.Errorf("warning: %w. Until then they count as sent",
-					"atenção: %w. Até lá elas contam como enviadas", sheet.UnclearAdvice(u, "")))
+				a.Tell(bilingual.Errorf("warning: %w. Until then nothing is recorded",
+					"atenção: %w. Até lá nada é registrado", sheet.UnclearAdvice(u, "")))
+			}
+			if errors.Is(err, seed.ErrUnclear) {
+				return exit.Silent(exit.Partial)
 			}
 			warnings := slices.Concat(out.ExportDoubts(report), out.ToldWarnings(report), out.LineWarnings(report))
 			for _, warning := range warnings {

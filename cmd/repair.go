@@ -97,8 +97,8 @@ func newRepairCommand(a *app.App) *cobra.Command {
 	f.BoolVar(&r.Yes, "yes", false,
 		"approve the plan, and the rest after a good canary, without asking; accepts no doubt, and settles no refused or uncertain step")
 	f.StringArrayVar(&r.Accepted, "accept", nil,
-		"go on in spite of the doubt with this `name`, such as doubt:equal-requests; \"repair\" rewrites the rows that a repair file wrote, "+
-			"and \"history\" those whose history is in doubt; may be repeated")
+		"go on in spite of the doubt with this `name`, such as doubt:equal-requests, or let go what a warning "+
+			"holds back, such as overtaken, repeat, edit, history or repair; may be repeated")
 	f.Int64Var(&r.Canary, "canary", 3, "`number` of effects to send first, or of a file's rows; 0 sends all, also after a bad canary")
 	f.BoolVar(&lists, "list", false, "list the repair files that the database knows; with a file or a name, show its steps")
 	r.Throttle.Define(c)

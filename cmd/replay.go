@@ -5,10 +5,12 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/message"
@@ -41,6 +43,7 @@ func newReplay(a *app.App) *cobra.Command {
 }
 
 func newReplayQueue(a *app.App) *cobra.Command {
+	var accepted []string
 	var (
 		q               replay.Request
 		scope           flags.Scope
@@ -111,6 +114,10 @@ func newReplayQueue(a *app.App) *cobra.Command {
 			if dry {
 				return printPreview(a, cmd, p)
 			}
+			isDoubted := slices.ContainsFunc(p.Warnings, message.CodeInDoubt(p.Request.Handler).Equal)
+			if isDoubted && p.Request.Mode == replay.Apply && !slices.Contains(accepted, change.Key) {
+				return message.Refuse(message.DoubtNotAccepted(p.Request.Handler), replay.ErrNotAllowed)
+			}
 			p.Request.Partitions = q.Partitions // The preview names the upper limit of a number that was left open.
 			var r replay.Replay
 			err = a.Noted(cmd.Context(), func() (err error) {
@@ -142,6 +149,7 @@ func newReplayQueue(a *app.App) *cobra.Command {
 	f.StringVar(&q.ID, "id", "", "`name` of the replay (default: made from mode and scope)")
 	scope.Define(c, &q)
 	f.BoolVar(&simulate, "simulate", false, "compute the diff and count the effects; change nothing (default)")
+	f.StringArrayVar(&accepted, "accept", nil, "with the `name` change, apply although the handler's new code may be a new bug")
 	f.BoolVar(&apply, "apply", false, "write state and send effects")
 	f.IntVar(&q.Partitions, "partitions", 0,
 		fmt.Sprintf("`number` of parallel partitions (default: %d, and fewer for a small scope)", replay.DefaultPartitions))

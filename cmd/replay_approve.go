@@ -1,6 +1,9 @@
 package cmd
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/message"
@@ -28,12 +31,11 @@ func newReplayApprove(a *app.App) *cobra.Command {
 			"simulation: state, events, configuration, program version. You have to accept each changed " +
 			"configuration key: the apply keeps the simulation's value, and only hosts that still have that value " +
 			"work it. With four-eyes on, the person who requested the simulation cannot approve it.\n\n" +
-			"First it prints what the apply will do. It warns of rows that people have edited or acknowledged, of " +
-			"effects that are too old or may have left already, and of events that have changed in their source. It " +
-			"leaves out the rows of a fold whose history is in doubt. After a warning it asks, if it " +
-			"was typed at a shell; in a script it goes on. --without-order and --without-kind leave a part out.\n\n" +
-			"The approval binds: if a simulated event now has a new effect, or one with another content, the " +
-			"apply holds that effect, lists the event among its failures, and ends partial.\n\n" +
+			"First it prints what the apply will do, and what speaks against it. It holds back the rows and effects in " +
+			"question, queues the rest, and exits with 3. Each warning has a name: --accept NAME lets its keys go too. " +
+			"After a warning it asks, if it was typed at a shell. --without-order and --without-kind leave a part out.\n\n" +
+			"The approval binds: the apply holds each effect that the simulation did not show with the same content, " +
+			"also of a later event. It lists the event among its failures, and ends partial.\n\n" +
 			"With --limit-effects the apply is a canary: it writes all state, sends that many effects, and ends " +
 			"partial. Then \"replay resume --limit-effects\" sends more, and \"replay cancel\" ends it.\n\n" +
 			"--again carries a simulation, or its unfinished apply or canary, over a deploy. It runs the present code " +
@@ -66,19 +68,20 @@ func newReplayApprove(a *app.App) *cobra.Command {
 					"--again deixa de fora o que a aprovação anterior deixou, e nada mais"))
 			case again:
 				return approveAgain(a, cmd, approval, throttle, !yes)
-			case dry || !a.JSON:
-				if err := showApproval(a, cmd, approval, !dry && !yes); err != nil || dry {
-					return err
-				}
 			}
-			return approveSimulation(a, cmd, approval, throttle)
+			preview, err := showApproval(a, cmd, approval, dry, !dry && !yes)
+			if err != nil || dry {
+				return err
+			}
+			return approveSimulation(a, cmd, approval, throttle, preview)
 		},
 	}
 	c.Flags().StringVar(&approval.NewID, "id", "",
 		"`name` of the apply (default: the simulation's, with apply- in place of simulate-)")
 	c.Flags().StringArrayVar(&approval.Accepted, "accept", nil,
-		"accept that this `key` of the configuration changed since the simulation, doubt:NAME of a repair file, \"repair\" to rewrite the rows that one wrote, "+
-			"or \"history\" to rewrite those whose history is in doubt (repeat the flag for more)")
+		"`name` of a warning, such as unrecorded, overtaken, repeat, edit, history or repair, whose rows and effects are to "+
+			"go all the same; or a key of the configuration that changed since the simulation; or doubt:NAME of a repair "+
+			"file (repeat the flag for more)")
 	c.Flags().StringArrayVar(&approval.LeftOut.Orders, "without-order", nil,
 		"leave the row and the effects of this `order` alone (repeat the flag for more)")
 	c.Flags().StringArrayVar(&approval.LeftOut.Kinds, "without-kind", nil,
@@ -93,43 +96,69 @@ func newReplayApprove(a *app.App) *cobra.Command {
 }
 
 // showApproval prints what an approval would start. mayAsk lets a person at a terminal decline after a warning.
-func showApproval(a *app.App, cmd *cobra.Command, approval replay.Approval, mayAsk bool) error {
+func showApproval(a *app.App, cmd *cobra.Command, approval replay.Approval, isDry, mayAsk bool) (
+	replay.ApprovalPreview, error,
+) {
 	p, err := service.ApprovalPreview(cmd.Context(), a, a.Opened, approval)
-	if err != nil {
-		return err
+	switch {
+	case err != nil:
+		return p, err
+	case p.HasNewWork && !isDry:
+		service.Recount(cmd.Context(), a)
+		return p, message.Wrap(message.Approving(approval.Simulation), replay.ErrNewWork)
+	case a.JSON && isDry:
+		return p, console.PrintJSON(cmd.OutOrStdout(), p)
+	case !a.JSON:
+		printApproval(a, a.SheetOf(p.Simulation.Handler), p)
 	}
-	if a.JSON {
-		return console.PrintJSON(cmd.OutOrStdout(), p)
+	isAgreed, err := confirmWarnings(a, cmd, p.Warnings, mayAsk)
+	if err == nil && !isDry {
+		err = refuseStoppedPlan(p, isAgreed, approval.Accepted)
 	}
-	printApproval(a, a.SheetOf(p.Simulation.Handler), p)
-	return confirmWarnings(a, cmd, p.Warnings, mayAsk)
+	return p, err
 }
 
-// confirmWarnings prints the warnings of an approval, and fails if a person declines.
-func confirmWarnings(a *app.App, cmd *cobra.Command, warnings []message.Message, mayAsk bool) error {
+// refuseStoppedPlan keeps a script from passing what has stopped a repair.
+func refuseStoppedPlan(p replay.ApprovalPreview, isAgreed bool, accepted []string) error {
+	if !p.IsStopped || isAgreed || slices.Contains(accepted, replay.AcceptStop) {
+		return nil
+	}
+	return bilingual.Errorf("nothing was queued, because the repair has stopped at %s; if that plan is right, add --accept stop",
+		"nada foi posto na fila, porque o reparo parou em %s; se esse plano está certo, acrescente --accept stop",
+		p.Simulation.ID).Because(replay.ErrNotAllowed)
+}
+
+// confirmWarnings prints the warnings of an approval, and reports whether a person has agreed in spite of them. It
+// fails if a person declines.
+func confirmWarnings(a *app.App, cmd *cobra.Command, warnings []message.Message, mayAsk bool) (isAgreed bool, err error) {
 	out := a.Sheet()
+	if a.JSON {
+		out.Writer = cmd.ErrOrStderr()
+	}
 	for _, warning := range warnings {
 		out.Fact(text.Text{"warning", "aviso"}, sheet.AsIs, warning)
 	}
-	if !mayAsk || !a.Attended() || len(warnings) == 0 {
-		return nil
+	if !mayAsk || a.JSON || !a.Attended() || len(warnings) == 0 {
+		return false, nil
 	}
 	origin := console.FindCommandOrigin()
 	if origin == console.StartedByScript { // It would wait for ever.
-		return nil
+		return false, nil
 	}
 	agrees, err := out.Agrees(cmd.Context(), text.Text{"Queue the apply? (y/n)", "Pôr a aplicação na fila? (s/n)"})
 	if hadNoInput := origin == console.FedByProgram && err != nil && cmd.Context().Err() == nil; hadNoInput {
-		return nil
+		return false, nil
 	}
 	if err != nil || agrees {
-		return err
+		return agrees, err
 	}
 	out.Line(text.Text{"nothing was queued", "nada foi posto na fila"})
-	return exit.Silent(exit.Refused)
+	return false, exit.Silent(exit.Refused)
 }
 
-func approveSimulation(a *app.App, cmd *cobra.Command, approval replay.Approval, throttle flags.Throttle) error {
+func approveSimulation(a *app.App, cmd *cobra.Command, approval replay.Approval, throttle flags.Throttle,
+	shown replay.ApprovalPreview,
+) error {
 	r, err := service.Service{Store: a.Opened, App: a}.ApproveAs(cmd.Context(), approval)
 	if err == nil {
 		r, err = throttle.ApplyTo(cmd.Context(), a.Opened, r)
@@ -137,10 +166,19 @@ func approveSimulation(a *app.App, cmd *cobra.Command, approval replay.Approval,
 	if err != nil {
 		return err
 	}
-	if a.JSON {
-		return console.PrintJSON(cmd.OutOrStdout(), r)
+	return reportQueued(a, r, shown)
+}
+
+// reportQueued prints an apply, and returns the exit code of its approval.
+func reportQueued(a *app.App, apply replay.Replay, shown replay.ApprovalPreview) error {
+	if !a.JSON {
+		a.Sheet().Queued(apply)
+	} else if err := console.PrintJSON(a.Stdout, apply); err != nil {
+		return err
 	}
-	a.Sheet().Queued(r)
+	if shown.HasOpenQuestion() {
+		return exit.Silent(exit.Partial)
+	}
 	return nil
 }
 
@@ -153,8 +191,11 @@ func approveAgain(a *app.App, cmd *cobra.Command, approval replay.Approval, thro
 			line.Show(out.Say(text.Text{"compare: %s {event|events}", "comparando: %s {evento|eventos}"}, n))
 		},
 	}
-	if !a.JSON {
-		carry.Warn = func(warnings []message.Message) error { return confirmWarnings(a, cmd, warnings, mayAsk) }
+	var shown replay.ApprovalPreview
+	carry.Warn = func(p replay.ApprovalPreview) error {
+		shown = p
+		isAgreed, err := confirmWarnings(a, cmd, p.Warnings, mayAsk)
+		return cmp.Or(err, refuseStoppedPlan(p, isAgreed, approval.Accepted))
 	}
 	var r replay.Replay
 	var ended []string
@@ -169,14 +210,13 @@ func approveAgain(a *app.App, cmd *cobra.Command, approval replay.Approval, thro
 		return err
 	}
 	if a.JSON {
-		return console.PrintJSON(cmd.OutOrStdout(), r)
+		return reportQueued(a, r, shown)
 	}
 	out.Line(text.Text{"the present code gives the results of %s", "o código atual dá os resultados de %s"}, r.Simulation)
 	for _, old := range ended {
 		out.Line(text.Text{"%s is cancelled; what it did stays", "%s foi cancelado; o que ele fez permanece"}, old)
 	}
-	out.Queued(r)
-	return nil
+	return reportQueued(a, r, shown)
 }
 
 func printApproval(a *app.App, out sheet.Sheet, p replay.ApprovalPreview) {

@@ -184,6 +184,11 @@ func (b *bulk) matching(ctx context.Context, q query.Effects) error {
 				}))
 				continue
 			}
+			if b.verdict == ledger.Resend && e.Reason == message.Overtaken && q.Reason == "" {
+				b.fail(e.Key, bilingual.New("a later effect of its kind and key has left; name it, or add --reason overtaken",
+					"um efeito posterior do mesmo tipo e chave já saiu; indique-o, ou acrescente --reason ultrapassado"))
+				continue
+			}
 			seen := e
 			if b.owed {
 				seen.At = standing.Seen() // A refusal that was withdrawn is owed too, and has a row.

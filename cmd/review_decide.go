@@ -139,6 +139,10 @@ func newReviewDecide(a *app.App) *cobra.Command {
 			if warning != (text.Text{}) {
 				out.Line(warning)
 			}
+			if instead := about[0].Instead(); verdict == ledger.Resend && instead != nil && instead.IsOwedAfterResend &&
+				rec.Reason != string(ledger.Refused) {
+				return nil
+			}
 			if verdict == ledger.Resend {
 				for _, caveat := range out.ResendCaveats(standing) {
 					out.Line(text.Text{"warning: %s", "atenção: %s"}, caveat)

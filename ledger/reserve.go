@@ -80,6 +80,7 @@ on conflict (chave) do update set
     quarentena_ate = greatest(e.quarentena_ate, excluded.quarentena_ate), -- an earlier call may be the last to end
     anterior_viva = (e.pode_ter_saido and e.quarentena_ate > clock_timestamp()) is true,
     espera = null,
+    motivo = null,
     pode_ter_saido = true,
     livre = false,
     reenvio = e.livre and e.reenvio, -- spent when this attempt ends, unless it is given back unsent

@@ -76,6 +76,7 @@ type Config struct {
 	misspelt   problems           // keys with capitals, and durations in nanoseconds
 
 	withoutPolicy []string // the kinds for which the file has no on_failure
+	unsaid        []string // KIND.mode and KIND.when, where the file lacks them
 }
 
 // Run configures the work on replays.
@@ -234,10 +235,16 @@ func Parse(text string) (Config, error) {
 		if !slices.Contains(keysOfTable(meta, "effects", name), "on_failure") {
 			c.withoutPolicy = append(c.withoutPolicy, name)
 		}
+		for _, key := range []string{"mode", "when"} {
+			if !meta.IsDefined("effects", name, key) {
+				c.unsaid = append(c.unsaid, name+"."+key)
+			}
+		}
 		e.translate()
 		c.Effects[name] = e
 	}
 	slices.Sort(c.withoutPolicy)
+	slices.Sort(c.unsaid)
 	for name, p := range c.Providers {
 		fill(&p, provider.Default(), func(key string) bool { return meta.IsDefined("providers", name, key) })
 		if p.Like != "" || p.Statement != "" {

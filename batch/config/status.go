@@ -23,6 +23,7 @@ func (c *Config) StatusLimits() status.Limits {
 // StatusQuery returns the query for the status since an instant.
 func (c *Config) StatusQuery(since time.Time) status.Query {
 	return status.Query{
+		Rules: c.Rules(),
 		Since: since, Next: c.NextFirings, Limits: c.StatusLimits(), Sources: slices.Collect(maps.Keys(c.Sources)),
 		Unreached: c.Unreached(),
 	}

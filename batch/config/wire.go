@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"log/slog"
+	"slices"
 	"time"
 
 	"reprise.dev/reprise/batch/clock"
@@ -60,9 +61,15 @@ func (c *Config) rule(kind string) replay.Rule {
 	if policy.OnFailure == ledger.Release {
 		policy.DedupWindow, policy.Deduplicator = p.DedupWindow, p.Deduplicator()
 	}
+	var memory time.Duration
+	if p.Deduplicates {
+		memory = cmp.Or(p.DedupWindow, 24*time.Hour)
+	}
 	return replay.Rule{
-		Recipient: e.Recipient,
-		Mode:      e.Mode, When: e.When, Provider: e.Provider, Policy: policy, Correction: e.Correction,
+		LacksMode: slices.Contains(c.unsaid, kind+".mode"), LacksWhen: slices.Contains(c.unsaid, kind+".when"),
+		ProvidersMemory: memory,
+		Recipient:       e.Recipient,
+		Mode:            e.Mode, When: e.When, Provider: e.Provider, Policy: policy, Correction: e.Correction,
 		Retraction: e.Retraction, After: e.After, MaxAge: e.MaxAge, IsStep: e.IsStep, IsNotice: e.IsNotice,
 	}
 }

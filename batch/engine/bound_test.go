@@ -152,7 +152,7 @@ func TestP17_Approval_EarlierSimulations(t *testing.T) {
 	b.Exec(`update reprocessamento set sem_lista = true`)
 	tell(b, "1", "1")
 	wantHeld(b, applyOf(b, listed).ID, 2)
-	wantDrift(b, unlisted, message.Unbound(unlisted.ID))
+	wantDrift(b, unlisted, message.ListGone(unlisted.ID))
 	b.WantState(applyOf(b, unlisted), replay.Done)
 	wantTotal(b, 2)
 }

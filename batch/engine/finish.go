@@ -10,6 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/effects/debt"
+	"reprise.dev/reprise/batch/internal/effects/hold"
 	"reprise.dev/reprise/batch/internal/rows/teamrows"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
@@ -85,6 +86,9 @@ func (e *Engine) endReplay(ctx context.Context, r replay.Replay, gaps gapReport)
 			return err
 		}
 		summary.Unmet = unmet
+		if err := hold.NoteSearch(ctx, tx, locked.Rules); err != nil {
+			return err
+		}
 		if err := e.closeRepairedFailures(ctx, tx, locked, summary); err != nil {
 			return err
 		}

@@ -78,7 +78,8 @@ func OfEffects(c replay.EffectCounters, isSimulation bool) (counts []Count) {
 		"%s already done", "%s já {feito|feitos}")
 	count("uncertain", c.Uncertain, message.Label("uncertain"), "%s uncertain", "%s {incerto|incertos}")
 	count("refused", c.TooOld, message.Words{"too old", "antigos demais"}, "%s too old", "%s {antigo|antigos} demais")
-	count("refused", c.Refused-c.TooOld, message.Label("refused"),
+	count("refused", c.Overtaken, message.Words{"overtaken", "ultrapassados"}, "%s overtaken", "%s {ultrapassado|ultrapassados}")
+	count("refused", c.Refused-c.TooOld-c.Overtaken, message.Label("refused"),
 		"%s refused by the provider", "%s {recusado|recusados} pelo provedor")
 	count("waiting", c.Waiting, message.Words{"waiting", "em espera"}, "%s waiting", "%s em espera")
 	count("reserved", c.Pending-c.Held-c.Waiting, message.Label("pending"), "%s pending", "%s {pendente|pendentes}")

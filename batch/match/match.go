@@ -191,7 +191,7 @@ func doubtResends(ctx context.Context, effects *store.Store, verdicts []*verdict
 				return err
 			case standing.MayBeUnwanted():
 				v.doubt(Unwanted, nil)
-			case about[i].Instead() != nil:
+			case about[i].ResendsOutdated():
 				v.doubt(Outdated, nil)
 			}
 		}

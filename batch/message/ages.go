@@ -14,12 +14,12 @@ const (
 var ages = catalogue{
 	effectsTooOld: counts(
 		Words{
-			"{n} effect is older than the max_age of its kind, and waits for a person",
-			"{n} efeito é mais antigo que o max_age do seu tipo, e espera por uma pessoa",
+			"{n} effect is too old to leave unasked, and waits for a person",
+			"{n} efeito é antigo demais para sair sem pergunta, e espera por uma pessoa",
 		},
 		Words{
-			"{n} effects are older than the max_age of their kinds, and wait for a person",
-			"{n} efeitos são mais antigos que o max_age dos seus tipos, e esperam por uma pessoa",
+			"{n} effects are too old to leave unasked, and wait for a person",
+			"{n} efeitos são antigos demais para sair sem pergunta, e esperam por uma pessoa",
 		},
 	),
 	leftToReview: counts(

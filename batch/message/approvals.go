@@ -2,7 +2,6 @@ package message
 
 // What an approver must know before an apply is queued, and why a part cannot be left out.
 const (
-	kindUnseen        Code = "tipo-nunca-visto"
 	keepsEdited       Code = "mantem-editadas"
 	undoesEdited      Code = "desfaz-editadas"
 	rowsUnversioned   Code = "linhas-sem-versao"
@@ -15,20 +14,6 @@ const (
 )
 
 var approvals = catalogue{
-	kindUnseen: counts(
-		Words{
-			"the ledger has never seen kind {tipo}; if its {n} effect has left already, run \"reprise ledger seed\" " +
-				"and simulate again",
-			"o registro nunca viu o tipo {tipo}; se o seu {n} efeito já saiu, execute \"reprise ledger seed\" e " +
-				"simule de novo",
-		},
-		Words{
-			"the ledger has never seen kind {tipo}; if some of its {n} effects have left already, run " +
-				"\"reprise ledger seed\" and simulate again",
-			"o registro nunca viu o tipo {tipo}; se alguns dos seus {n} efeitos já saíram, execute " +
-				"\"reprise ledger seed\" e simule de novo",
-		},
-	),
 	keepsEdited: counts(
 		Words{
 			"somebody has edited {n} row since the simulation ({chaves}); the apply leaves it, and ends partial",
@@ -40,22 +25,22 @@ var approvals = catalogue{
 		},
 	),
 	undoesEdited: says(
-		"it overwrites edits that an earlier apply has left alone ({chaves}; {n} in all); to keep them, run "+
+		"it would overwrite edits that an earlier apply has left alone ({chaves}; {n} in all); to keep them, run "+
 			"\"reprise override add\" first, or use --without-order",
-		"ela sobrescreve edições que uma aplicação anterior poupou ({chaves}; {n} ao todo); para mantê-las, execute "+
+		"ela sobrescreveria edições que uma aplicação anterior poupou ({chaves}; {n} ao todo); para mantê-las, execute "+
 			"antes \"reprise override add\", ou use --without-order",
 	),
 	rowsUnversioned: counts(
 		Words{
-			"{n} row has version 0 ({chaves}), and loses whatever it holds beyond the archive; import the newest " +
+			"{n} row has version 0 ({chaves}), and would lose whatever it holds beyond the archive; import the newest " +
 				"events first",
-			"{n} linha tem a versão 0 ({chaves}), e perde o que contiver além do arquivo; importe antes os " +
+			"{n} linha tem a versão 0 ({chaves}), e perderia o que contiver além do arquivo; importe antes os " +
 				"eventos mais novos",
 		},
 		Words{
-			"{n} rows have version 0 ({chaves}), and lose whatever they hold beyond the archive; import the newest " +
+			"{n} rows have version 0 ({chaves}), and would lose whatever they hold beyond the archive; import the newest " +
 				"events first",
-			"{n} linhas têm a versão 0 ({chaves}), e perdem o que contiverem além do arquivo; importe antes os " +
+			"{n} linhas têm a versão 0 ({chaves}), e perderiam o que contiverem além do arquivo; importe antes os " +
 				"eventos mais novos",
 		},
 	),
@@ -96,9 +81,6 @@ var approvals = catalogue{
 		"a simulação não envia o tipo {tipo}, por isso ele não pode ficar de fora",
 	),
 }
-
-// KindUnseen warns of n effects of a kind that the ledger lacks altogether, which usually means a forgotten seed.
-func KindUnseen(kind string, n int64) Message { return say(kindUnseen, Args{"tipo": kind, "n": n}) }
 
 // KeepsEdited names the rows that were edited since a simulation. keys are the first of them.
 func KeepsEdited(n int64, keys []string) Message {

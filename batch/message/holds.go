@@ -6,20 +6,20 @@ import (
 
 // What an approval does not cover, and signs of a rename.
 const (
-	heldNew      Code = "retido-novo"
-	heldChanged  Code = "retido-mudou"
-	heldRepeat   Code = "retido-repete"
-	heldUnlisted Code = "retido-sem-lista"
-	listGone     Code = "lista-perdida"
-	effectsHeld  Code = "retidos"
-	wouldRepeat  Code = "repetiria"
-	orphans      Code = "orfaos"
-	kindGone     Code = "tipo-sumiu"
-	handlerGone  Code = "manipulador-sumiu"
-	scheduleGone Code = "agenda-sumiu"
-	impure       Code = "impuro"
-	unbound      Code = "sem-vinculo"
-	bindsApply   Code = "vincula"
+	heldNew        Code = "retido-novo"
+	heldChanged    Code = "retido-mudou"
+	heldRepeat     Code = "retido-repete"
+	heldUnlisted   Code = "retido-sem-lista"
+	heldUnrecorded Code = "retido-sem-registro"
+	listGone       Code = "lista-perdida"
+	effectsHeld    Code = "retidos"
+	wouldRepeat    Code = "repetiria"
+	orphans        Code = "orfaos"
+	kindGone       Code = "tipo-sumiu"
+	handlerGone    Code = "manipulador-sumiu"
+	scheduleGone   Code = "agenda-sumiu"
+	impure         Code = "impuro"
+	bindsApply     Code = "vincula"
 )
 
 var holds = catalogue{
@@ -36,9 +36,15 @@ var holds = catalogue{
 	),
 	heldRepeat: says(
 		"effect {chave} is held: it may repeat {antiga}, which no handler returns any more; if its kind was "+
-			"renamed, set formerly; to send it anyway, simulate and approve",
+			"renamed, set formerly; to send it anyway, simulate and approve with --accept repeat",
 		"o efeito {chave} está retido: pode repetir {antiga}, que nenhum manipulador devolve mais; se o tipo "+
-			"mudou de nome, defina formerly; para enviá-lo assim mesmo, simule e aprove",
+			"mudou de nome, defina formerly; para enviá-lo assim mesmo, simule e aprove com --accept repeat",
+	),
+	heldUnrecorded: says(
+		"effect {chave} is held: it may have left before the ledger covered kind {tipo}; record what left with "+
+			`"reprise ledger seed", or say that nothing did with "reprise ledger cover {tipo}", and resume`,
+		"o efeito {chave} está retido: pode ter saído antes de o registro cobrir o tipo {tipo}; grave o que saiu com "+
+			`"reprise ledger seed", ou diga que nada saiu com "reprise ledger cover {tipo}", e retome`,
 	),
 	heldUnlisted: says(
 		"effect {chave} is held: the list of effects of simulation {simulacao} is gone; to send it, simulate and approve "+
@@ -47,9 +53,9 @@ var holds = catalogue{
 			"aprove de novo",
 	),
 	listGone: says(
-		"{simulacao} has lost the list of its effects, as after a purge: its apply writes the state and holds every "+
+		"{simulacao} has no list of its effects, as after a purge: its apply writes the state and holds every "+
 			"effect; simulate again",
-		"{simulacao} perdeu a lista dos seus efeitos, como após um expurgo: a aplicação grava o estado e retém todos os "+
+		"{simulacao} não tem a lista dos seus efeitos, como após um expurgo: a aplicação grava o estado e retém todos os "+
 			"efeitos; simule de novo",
 	),
 	effectsHeld: says(
@@ -57,8 +63,8 @@ var holds = catalogue{
 		"efeitos retidos por falta de aprovação: {n}; os eventos deles estão na lista, com os motivos",
 	),
 	wouldRepeat: says(
-		"effects that seem to have been sent under another kind or part: {n}; an approval sends them again",
-		"efeitos que parecem já ter saído com outro tipo ou outra parte: {n}; uma aprovação os envia de novo",
+		"effects that seem to have been sent under another kind or part: {n}",
+		"efeitos que parecem já ter saído com outro tipo ou outra parte: {n}",
 	),
 	orphans: says(
 		"events with a new effect have {n} of kind {tipo} in the ledger that no handler returns any more; if the "+
@@ -91,12 +97,6 @@ var holds = catalogue{
 		"o manipulador {manipulador} deu outros efeitos ao avaliar de novo o evento {evento} (posição {posicao}):"+
 			" ele não pode usar o relógio, números aleatórios nem dados que mudam; nada foi gravado nem enviado",
 	),
-	unbound: says(
-		"{simulacao} has no list of its effects (an earlier version ran it): its apply "+
-			"is not bound to them; for that, simulate again",
-		"{simulacao} não tem a lista dos seus efeitos (uma versão anterior a executou): "+
-			"a aplicação não fica presa a eles; para isso, simule de novo",
-	),
 	bindsApply: says(
 		"its results were approved for {aplicacao}, and must not change; queue another simulation",
 		"os resultados dela foram aprovados para {aplicacao}, e não podem mudar; ponha outra simulação na fila",
@@ -118,9 +118,9 @@ func HeldRepeat(key, former string) Message {
 	return say(heldRepeat, Args{"chave": key, "antiga": former})
 }
 
-// HeldUnlisted says that nothing shows any more what was approved.
-func HeldUnlisted(key, simulation string) Message {
-	return say(heldUnlisted, Args{"chave": key, "simulacao": simulation})
+// HeldUnrecorded says that an effect may have left without the ledger.
+func HeldUnrecorded(key, kind string) Message {
+	return say(heldUnrecorded, Args{"chave": key, "tipo": kind})
 }
 
 // ListGone says that the apply of a simulation would hold all effects.
@@ -161,11 +161,6 @@ func Impure(handler, event string, position int64) Message {
 	return say(impure, Args{"manipulador": handler, "evento": event, "posicao": strconv.FormatInt(position, 10)})
 }
 
-// Unbound: the simulation has no list of its effects.
-func Unbound(simulation string) Message {
-	return say(unbound, Args{"simulacao": simulation})
-}
-
 // BindsApply: the simulation must stay as it was approved.
 func BindsApply(apply string) Message {
 	return say(bindsApply, Args{"aplicacao": apply})
@@ -173,5 +168,6 @@ func BindsApply(apply string) Message {
 
 // IsHeld reports whether the message is the reason for holding an effect.
 func (m Message) IsHeld() bool {
-	return m.code == heldNew || m.code == heldChanged || m.code == heldRepeat || m.code == heldUnlisted
+	return m.code == heldNew || m.code == heldChanged || m.code == heldRepeat || m.code == heldUnlisted ||
+		m.code == heldUnrecorded
 }

@@ -224,7 +224,7 @@ func AtLeast(what Message) Message { return say(atLeast, Args{"que": what}) }
 // Settles reports whether the reason is settled in the ledger and no longer concerns the replay, as with uncertain
 // effects.
 func (m Message) Settles() bool {
-	return m.code == uncertain || m.code == leftToReview || m.code == owed
+	return m.code == uncertain || m.code == leftToReview || m.code == effectsOvertaken || m.code == owed
 }
 
 // Troubled reports whether a replay waits because of a failure. It may be temporary; a person should know if it lasts.

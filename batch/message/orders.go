@@ -14,7 +14,12 @@ const (
 	wouldWait      Code = "esperariam"
 	earlierMissing Code = "anterior-falta"
 	laterSent      Code = "posterior-saiu"
+
+	effectsOvertaken Code = "ultrapassados"
 )
+
+// Overtaken is the reason of an effect that Reprise itself has refused, because a later one of its key has left.
+const Overtaken Word = "ultrapassado"
 
 // The stored reasons why an effect waits.
 const (
@@ -54,6 +59,10 @@ var orders = catalogue{
 	earlierMissing: says(
 		"effects whose key has an earlier one outside the scope that was never sent: {n}",
 		"efeitos cuja chave tem um anterior, fora do escopo, que nunca foi enviado: {n}",
+	),
+	effectsOvertaken: says(
+		"effects left to a reviewer, because a later one of their kind and key had left: {n}",
+		"efeitos deixados para um revisor, porque um posterior do mesmo tipo e chave já tinha saído: {n}",
 	),
 	laterSent: says(
 		"effects out of sequence, because a later one of their key has already left: {n}",
@@ -102,6 +111,9 @@ func OrderWarnings(blocked, missing, overtaken int64) (list []Message) {
 	}
 	return list
 }
+
+// EffectsOvertaken counts the effects that were not sent because later ones had left.
+func EffectsOvertaken(n int64) Message { return say(effectsOvertaken, Args{"n": n}) }
 
 // WaitsForData: the request of an effect needs a value that is missing so far.
 func WaitsForData(key string) Message { return say(waitsForData, Args{"chave": key}) }

@@ -10,6 +10,8 @@ const (
 
 	// Withdrawn marks a refused effect that nothing wants any more.
 	Withdrawn Word = "retirado"
+	// OwedOutdated is the reason of an owed effect that did not arrive, and whose content is outdated.
+	OwedOutdated Word = "desatualizado"
 	// LeftOutOfRepair is the reason of an owed effect that the approval of a repair has left out.
 	LeftOutOfRepair Word = "excluido"
 )

@@ -121,6 +121,8 @@ var vocabulary = map[Word]Words{
 	"endereco-internacional":  {"international address", "endereço internacional"},
 	"conexao-caiu":            {"connection lost", "conexão caiu"},
 	TooOld:                    {"too old", "antigo demais"},
+	Overtaken:                 {"overtaken", "ultrapassado"},
+	OwedOutdated:              {"outdated", "desatualizado"},
 	NoRowTouched:              {"no row touched", "nenhuma linha afetada"},
 	DatabaseRefused:           {"database refused", "banco recusou"},
 	"leitura-mudou":           {"row has changed", "linha mudou"},
@@ -289,8 +291,16 @@ var explanations = map[Word]Words{
 		"a aplicação dele foi cancelada ou revertida, ou o consumidor ao vivo foi esquecido",
 	},
 	TooOld: {
-		"its event is older than the max_age of its kind: nothing was sent",
-		"o evento dele é mais antigo que o max_age do tipo: nada foi enviado",
+		"its event is older than the max_age of its kind, or than a week's backlog: nothing was sent",
+		"o evento dele é mais antigo que o max_age do tipo, ou que uma semana de atraso: nada foi enviado",
+	},
+	Overtaken: {
+		"a later effect of its kind and key has left, so it would arrive out of sequence: nothing was sent",
+		"um efeito posterior do mesmo tipo e chave já saiu, e ele chegaria fora de ordem: nada foi enviado",
+	},
+	OwedOutdated: {
+		"it did not arrive, and its content is outdated: the next approval sends today's",
+		"ele não chegou, e o conteúdo está desatualizado: a próxima aprovação envia o de hoje",
 	},
 	NoRowTouched: {
 		"its statement touched no row: nothing was written",

@@ -22,7 +22,7 @@ const abandonedSQL = `
 	select tipo_efeito as kind, count(*) as effects, min(criado_em) as since
 	from (
 		select tipo_efeito, criado_em from efeito_aplicado
-		where estado = 'reservado' and (livre or
+		where estado = 'reservado' and motivo is distinct from 'desatualizado' and (livre or
 			coalesce(reservada_ate, atualizado_em + interval '5 minutes') < clock_timestamp())
 		order by atualizado_em, chave limit 100000) e
 	group by tipo_efeito order by count(*) desc, tipo_efeito limit 100`

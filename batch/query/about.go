@@ -46,6 +46,9 @@ func (a About) Instead() *Outdated {
 	return a.Now
 }
 
+// ResendsOutdated reports whether a resend would have a content that is known to be outdated.
+func (a About) ResendsOutdated() bool { return a.Instead() != nil && !a.Now.IsOwedAfterResend }
+
 // newest is how many replays are searched for one that covers an event: older ones say little about the present.
 const newest = 200
 
@@ -66,6 +69,7 @@ const aboutSQL = `
 		coalesce(r.manipulador, '') as handler, case when d.chave is not null then r.significado end as meaning,
 		d.chave is not null and (` + Doubted + ` or` + replacedCode + `) as has_other_code,
 		d.enviaria as content, d.enviaria is not distinct from nullif(f.conteudo, 'null') as same,
+		clock_timestamp() - greatest(f.tentativa_em, f.primeira_tentativa_em, f.criado_em) as since_attempt,
 		case when exists (select from efeito_espera_execucoes()) then efeito_espera_atras(k.key) else 0 end as behind
 	from unnest($1::text[], $2::text[], $3::text[], $4::text[]) with ordinality k(key, original, event, kind, n)
 		left join evento_arquivado a on a.id = k.event
@@ -73,16 +77,17 @@ const aboutSQL = `
 			select * from ended e where e.faixa @> a.posicao and e.politica ? k.kind
 			order by criado_em desc, id limit 1) r on true
 		left join reprocessamento_divergencia d on d.execucao_id = r.id and d.chave = k.original
-		left join lateral (select conteudo from efeito_aplicado where chave = k.key limit 1) f on true
+		left join lateral (select * from efeito_aplicado where chave = k.key limit 1) f on true
 	order by k.n`
 
 type aboutRow struct {
-	Key, Order string
-	Replay     *string
-	At         *time.Time
-	Content    json.RawMessage
-	Same       bool
-	Behind     int64
+	Key, Order   string
+	Replay       *string
+	At           *time.Time
+	Content      json.RawMessage
+	Same         bool
+	Behind       int64
+	SinceAttempt *time.Duration
 
 	Handler      string
 	Meaning      replay.Meaning
@@ -147,6 +152,9 @@ func (s *Reader) Truth(ctx context.Context, keys, originals []string) ([]About, 
 		}
 		if r.Replay != nil && r.At != nil && s.isOfPresentCode(r) {
 			list[i].Now = &Outdated{Replay: *r.Replay, At: *r.At, Content: r.Content}
+			rule, hasRule := s.rules[kinds[i]]
+			list[i].Now.IsOwedAfterResend = hasRule && !rule.IsStep && !list[i].Corrects && !r.Same && r.Content != nil &&
+				r.SinceAttempt != nil && *r.SinceAttempt > rule.ProvidersMemory
 		}
 	}
 	return list, nil

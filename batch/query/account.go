@@ -142,6 +142,7 @@ func Summarize(ctx context.Context, tx pgx.Tx, r replay.Replay, whole bool) (rep
 	if r.Mode == replay.Apply {
 		say(doubt, message.Uncertain)
 		say(sum.AllEffects().TooOld, message.LeftToReview)
+		say(sum.AllEffects().Overtaken, message.EffectsOvertaken)
 		say(waiting, message.Pending)
 		say(sum.AllEffects().Waiting, message.EffectsWait)
 		say(held, message.NotCorrected)

@@ -14,6 +14,9 @@ type Outdated struct {
 	Replay  string // the newest replay over the effect's event, which computed it
 	At      time.Time
 	Content json.RawMessage // nil: the event does not lead to this effect any more
+	// IsOwedAfterResend says that a resend leaves the effect to the next plan, which sends this content. That needs a
+	// provider that cannot remember the key.
+	IsOwedAfterResend bool `json:",omitempty"`
 }
 
 // Thread is an effect with its corrections.

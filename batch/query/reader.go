@@ -14,6 +14,8 @@ type Reader struct {
 	tables   tables
 	// compareSources is nil if this process knows no sources.
 	compareSources replay.SourceComparer
+	// rules are those of this host's configuration.
+	rules map[string]replay.Rule
 }
 
 // NewReader returns a reader. meanings are this process's configuration by handler; nil: unknown, and not compared.
@@ -29,6 +31,15 @@ func (s *Reader) WithSources(compare replay.SourceComparer) *Reader {
 	s.compareSources = compare
 	return s
 }
+
+// WithRules gives a new reader the rules of this host, and returns it.
+func (s *Reader) WithRules(rules map[string]replay.Rule) *Reader {
+	s.rules = rules
+	return s
+}
+
+// LacksMode reports whether this host's configuration has a kind, and does not say whether it is sent.
+func (s *Reader) LacksMode(kind string) bool { return s.rules[kind].LacksMode }
 
 // SourceComparer returns those means, or nil.
 func (s *Reader) SourceComparer() replay.SourceComparer { return s.compareSources }

@@ -23,29 +23,3 @@ func Binds(ctx context.Context, q db.Querier, simulation replay.Replay) (bool, e
 	}
 	return listed >= 0, nil
 }
-
-// Binding says how far the list of a simulation holds its apply.
-type Binding int
-
-// The bindings.
-const (
-	Listed      Binding = iota + 1 // the apply sends what the list has, and the effects of later events
-	NeverListed                    // an early release ran the simulation: the apply is not held to anything
-	ListGone                       // the apply sends nothing that is missing in the list
-)
-
-// BindingOf returns the binding of a simulation.
-func BindingOf(ctx context.Context, q db.Querier, simulation replay.Replay) (Binding, error) {
-	binds, err := Binds(ctx, q, simulation)
-	if err != nil || binds && simulation.Summary != nil {
-		return Listed, err
-	}
-	var never bool
-	if err := q.QueryRow(ctx, `select sem_lista from reprocessamento where id = $1`, simulation.ID).Scan(&never); err != nil {
-		return 0, fmt.Errorf("effects of %s: %w", simulation.ID, err)
-	}
-	if never {
-		return NeverListed, nil
-	}
-	return ListGone, nil
-}

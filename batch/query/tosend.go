@@ -3,7 +3,6 @@ package query
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
@@ -16,12 +15,12 @@ import (
 )
 
 // DescribeSending completes the preview of an approval by its sheet, which says what its apply would write and send. It
-// warns of effects that are too old, erased, or of a kind that the ledger has never seen.
+// warns of effects that are too old or erased.
 func (s *Reader) DescribeSending(ctx context.Context, p *replay.ApprovalPreview, withoutKeys []string) (err error) {
 	if p.Sheet == nil {
 		p.Sheet = &replay.ApprovalSheet{}
 	}
-	request := forecast.Request{Simulation: p.Simulation.ID, Rules: p.Rules, SparedKeys: withoutKeys}
+	request := forecast.Request{Simulation: p.Simulation.ID, Rules: p.Rules, SparedKeys: withoutKeys, Held: p.HeldEffects}
 	if handler, isKnown := s.handlers[p.Simulation.Handler]; isKnown {
 		request.IsOrdered = replay.IsOrdered(handler)
 		request.Table, err = s.Table(ctx, handler)
@@ -50,7 +49,8 @@ func (s *Reader) DescribeSending(ctx context.Context, p *replay.ApprovalPreview,
 		}
 		p.Sheet.Held = append(p.Sheet.Held, kind.Held...)
 	}
-	return s.countSending(ctx, p, kinds)
+	countSending(p, kinds)
+	return nil
 }
 
 // describeWriting puts the rows on the sheet. table is nil if the handler has none.
@@ -85,10 +85,8 @@ func (s *Reader) describeWriting(ctx context.Context, p *replay.ApprovalPreview,
 	return err
 }
 
-const kindSeenSQL = `select exists (select from efeito_aplicado where tipo_efeito = $1)`
-
 // countSending brings the preview's counts of effects up to date, and adds the warnings.
-func (s *Reader) countSending(ctx context.Context, p *replay.ApprovalPreview, kinds []forecast.Kind) error {
+func countSending(p *replay.ApprovalPreview, kinds []forecast.Kind) {
 	var erased int64
 	p.Sums = map[string]map[string]json.Number{}
 	for _, kind := range kinds {
@@ -115,22 +113,8 @@ func (s *Reader) countSending(ctx context.Context, p *replay.ApprovalPreview, ki
 		if tooOld := kind.HeldFor(replay.HoldTooOld); tooOld > 0 {
 			p.Warnings = append(p.Warnings, message.WouldBeTooOld(name, tooOld, rule.MaxAge))
 		}
-		hasRows := counted.Registered+counted.Uncertain+counted.Refused > kind.HeldFor(replay.HoldForestalled)
-		isSeen := counted.Applied == 0 || kind.ToSend.IsCorrection || hasRows
-		if !isSeen {
-			err := db.LongTx(ctx, s.pool, func(tx pgx.Tx) error {
-				return tx.QueryRow(ctx, kindSeenSQL, replay.StoredKind(p.Rules, name)).Scan(&isSeen)
-			})
-			if err != nil {
-				return fmt.Errorf("earlier effects of kind %s: %w", name, err)
-			}
-		}
-		if !isSeen {
-			p.Warnings = append(p.Warnings, message.KindUnseen(name, counted.Applied))
-		}
 	}
 	if erased > 0 {
 		p.Drift = append(p.Drift, message.EffectsErased(erased))
 	}
-	return nil
 }

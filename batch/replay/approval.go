@@ -31,8 +31,10 @@ type Approval struct {
 	Simulation string
 	NewID      string   // "": derived from the simulation's
 	Limits     *Limits  // nil: those of the simulation
-	Accepted   []string // the changed configuration keys that the approver has seen
+	Accepted   []string // the changed configuration keys that the approver has seen, and the names of questions
 	LeftOut    Exclusion
+	// CoveredKinds are the stored kinds of which the approver says that the ledger has all that left in the scope.
+	CoveredKinds []string
 }
 
 // KindToSend describes the effects of one kind that an approval would send.

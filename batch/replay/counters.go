@@ -52,7 +52,7 @@ func (e EffectCounters) Plus(o EffectCounters) EffectCounters {
 		Held: e.Held + o.Held, Repeats: e.Repeats + o.Repeats, Unknown: e.Unknown + o.Unknown,
 		Unsure: e.Unsure + o.Unsure, Barred: e.Barred + o.Barred, Waiting: e.Waiting + o.Waiting,
 		Blocked: e.Blocked + o.Blocked, EarlierMissing: e.EarlierMissing + o.EarlierMissing,
-		LaterSent: e.LaterSent + o.LaterSent,
+		LaterSent: e.LaterSent + o.LaterSent, Overtaken: e.Overtaken + o.Overtaken,
 	}
 }
 

@@ -163,6 +163,12 @@ func withoutZeros(v any) any {
 // EffectsOnly reports whether the replay's handler keeps no state.
 func (r Replay) EffectsOnly() bool { return r.Meaning["handlers."+r.Handler+".state"] == "null" }
 
+// Folds reports whether the state of the replay's handler builds on the one before.
+func (r Replay) Folds() bool {
+	var state struct{ Fold bool }
+	return json.Unmarshal([]byte(r.Meaning["handlers."+r.Handler+".state"]), &state) == nil && state.Fold
+}
+
 // HostHandler marks an experiment without a handler of its own: only hosts with the tested handler work it.
 const HostHandler = "{}"
 

@@ -8,9 +8,12 @@ import (
 	"reprise.dev/reprise/batch/message"
 )
 
-// Objections are what speaks against the approval of a simulation. They stop nothing, and count as no fault.
+// Objections are what speaks against the approval of a simulation. They count as no fault, and an approval holds back
+// what they concern.
 type Objections struct {
-	// Unrecorded has the kinds whose effects may have left, because the consumer does not use the ledger for them.
+	// Modeless has the kinds that no apply sends, because the configuration gives them no mode.
+	Modeless []string `json:",omitempty"`
+	// Unrecorded has the kinds whose effects may have left before the ledger covered them.
 	Unrecorded []UnrecordedKind `json:",omitempty"`
 	// Twins has the missing effects whose content was sent for another event.
 	Twins *TwinEffects `json:",omitempty"`
@@ -24,11 +27,11 @@ type Objections struct {
 	Placeholders SomeKeys `json:",omitzero"`
 	// MaybeRepaired has the rows of which nobody can tell any more whether a repair file has written them.
 	MaybeRepaired *OfRepairs `json:",omitempty"`
-	// Histories has the rows whose histories are in doubt, on evidence that is too weak to leave them alone.
+	// Histories has the rows whose histories are in doubt, on weak evidence.
 	Histories *DoubtfulRows `json:",omitempty"`
 }
 
-// UnrecordedKind counts the missing effects of a kind that no consumer has ever recorded.
+// UnrecordedKind counts the missing effects of a kind that may have left without the ledger.
 type UnrecordedKind struct {
 	Kind    string
 	Effects int64
@@ -45,6 +48,7 @@ type ChangedEvents struct {
 	SomeKeys
 	// Source and Event name the first such event.
 	Source, Event string
+	AllKeys       []string `json:"-"`
 }
 
 // SourceComparer reads the events of some keys from their sources again, for about as long as the limit. changed is nil
@@ -61,15 +65,27 @@ func (o *Objections) Messages() []message.Message {
 	return append(o.againstSending(), o.againstWriting()...)
 }
 
-func (o *Objections) againstSending() (said []message.Message) {
-	for _, unrecorded := range o.Unrecorded {
+// DescribeUnrecorded says of each kind how a person tells the ledger what has left.
+func DescribeUnrecorded(kinds []UnrecordedKind) (said []message.Message) {
+	for _, unrecorded := range kinds {
 		said = append(said, inBothLanguages(
-			"effects of kind %s that may have left already: %d. No consumer has ever recorded that kind in the ledger. "+
-				`If yours sends it without the ledger, first record what it sent with "reprise ledger seed"`,
-			"efeitos do tipo %s que podem já ter saído: %d. Nenhum consumidor jamais gravou esse tipo no registro. "+
-				`Se o seu o envia sem o registro, grave antes o que ele enviou com "reprise ledger seed"`,
+			"effects of kind %s that may have left already: %d. The ledger does not cover the time of their events. "+
+				`Record what was sent then with "reprise ledger seed", or say that nothing was with "reprise ledger cover %[1]s"`,
+			"efeitos do tipo %s que podem já ter saído: %d. O registro não cobre a época dos seus eventos. "+
+				`Grave o que saiu então com "reprise ledger seed", ou diga que nada saiu com "reprise ledger cover %[1]s"`,
 			unrecorded.Kind, unrecorded.Effects))
 	}
+	return said
+}
+
+func (o *Objections) againstSending() (said []message.Message) {
+	for _, kind := range o.Modeless {
+		said = append(said, inBothLanguages(
+			`kind %s has no mode, so no apply sends it. Give it mode = "apply", or mode = "suppress" if it needs no check`,
+			`o tipo %s não tem mode, e nenhuma aplicação o envia. Dê-lhe mode = "apply", ou mode = "suppress" se ele `+
+				"dispensa a verificação", kind))
+	}
+	said = append(said, DescribeUnrecorded(o.Unrecorded)...)
 	if twins := o.Twins; twins != nil {
 		said = append(said, inBothLanguages(
 			"missing effects whose very content was sent for another event: %d. For example, the %s of event %s equals "+
@@ -81,9 +97,9 @@ func (o *Objections) againstSending() (said []message.Message) {
 	if sent := o.SentByOtherPath; sent != nil {
 		said = append(said, inBothLanguages(
 			"missing effects to whose address or id repair %s has sent something, by another path of the same host: %d. "+
-				"If that was the same message, an apply sends it a second time",
+				"If that was the same message, it would leave a second time",
 			"efeitos que faltam e a cujo endereço ou id o reparo %s enviou algo, por outro caminho da mesma máquina: %d. "+
-				"Se era a mesma mensagem, uma aplicação a envia pela segunda vez",
+				"Se era a mesma mensagem, ela sairia pela segunda vez",
 			strings.Join(sent.Repairs, ", "), sent.Count))
 	}
 	if o.OfKeptRows.Count > 0 {
@@ -101,10 +117,10 @@ func (o *Objections) againstWriting() (said []message.Message) {
 	if changed := o.Source; changed != nil {
 		said = append(said, inBothLanguages(
 			"rows whose events have changed in their source since they were archived: %d (%s). Source %s now has event %s "+
-				`with another key, type or version, and an apply goes by the archive. "reprise source verify %[3]s" lists `+
+				`with another key, type or version, and an apply would go by the archive. "reprise source verify %[3]s" lists `+
 				`such events, and "reprise override add KEY" keeps a row`,
 			"linhas cujos eventos mudaram na fonte depois de arquivados: %d (%s). A fonte %s agora tem o evento %s com "+
-				`outra chave, tipo ou versão, e uma aplicação segue o arquivo. "reprise source verify %[3]s" lista esses `+
+				`outra chave, tipo ou versão, e uma aplicação seguiria o arquivo. "reprise source verify %[3]s" lista esses `+
 				`eventos, e "reprise override add CHAVE" mantém uma linha`,
 			changed.Count, changed.String(), changed.Source, changed.Event))
 	}
@@ -119,9 +135,9 @@ func (o *Objections) againstWriting() (said []message.Message) {
 	if rows := o.MaybeRepaired; rows != nil {
 		said = append(said, inBothLanguages(
 			"rows that repair %s may have written: %d (%s). They were updated or rewritten since, so Reprise can no longer "+
-				`tell, and an apply overwrites them. To keep one, run "reprise override add KEY"`,
+				`tell. To keep one, run "reprise override add KEY"`,
 			"linhas que o reparo %s pode ter gravado: %d (%s). Elas foram alteradas ou regravadas desde então, o Reprise já "+
-				`não sabe dizer, e uma aplicação as sobrescreve. Para manter uma, execute "reprise override add CHAVE"`,
+				`não sabe dizer. Para manter uma, execute "reprise override add CHAVE"`,
 			strings.Join(rows.Repairs, ", "), rows.Count, SomeKeys{rows.Count, rows.Keys}.String()))
 	}
 	if o.Histories != nil {

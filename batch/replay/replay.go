@@ -180,6 +180,7 @@ type EffectCounters struct {
 
 	RefusedBefore int64 `json:",omitempty"` // not attempted by this replay; also counted as refused
 	TooOld        int64 `json:",omitempty"` // beyond the max_age of their kind; also counted as refused
+	Overtaken     int64 `json:",omitempty"` // after a later one of their kind and key; also counted as refused
 
 	// Waiting wait for their provider, a retry or an earlier effect; also counted as pending.
 	Waiting int64 `json:",omitempty"`

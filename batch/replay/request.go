@@ -65,6 +65,14 @@ type ApprovalPreview struct {
 	Sends    []KindToSend      `json:",omitempty"`
 	Warnings []message.Message `json:",omitempty"` // of what the approver may not expect
 
+	// Questions say what is held back until the approver accepts it. HeldEffects has the keys of the effects among that.
+	Questions   []Question            `json:",omitempty"`
+	HeldEffects map[string]HoldReason `json:"-"`
+	// IsStopped says that "reprise repair" has stopped at this plan, for a reason that the warnings give.
+	IsStopped bool `json:",omitempty"`
+	// HasNewWork says that reviewers have since settled effects, for which only a new simulation shows what to send.
+	HasNewWork bool `json:",omitempty"`
+
 	// Sums has the exact sum of each number at the top of the contents that would be sent, by kind and member.
 	// It does not keep currencies apart, as the sums of the sheet do.
 	Sums map[string]map[string]json.Number `json:",omitempty"`

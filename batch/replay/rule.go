@@ -38,6 +38,11 @@ type Rule struct {
 	// IsNotice says that the row which the statement of a correction inserts is a message, and books nothing. It is not
 	// stored with a replay, so that setting it lets a partial apply go on.
 	IsNotice bool `json:"-"`
+	// LacksMode and LacksWhen say that the configuration is silent, so that Mode and When are only defaults. Like
+	// ProvidersMemory, they are not stored with a replay, so that writing a key lets a partial apply go on.
+	LacksMode, LacksWhen bool `json:"-"`
+	// ProvidersMemory is how long the provider remembers a key. It is 0 if the provider does not deduplicate.
+	ProvidersMemory time.Duration `json:"-"`
 	// MaxAge is the age of an event beyond which its effect waits for a person. 0: none.
 	MaxAge time.Duration `json:",omitempty"`
 	// StoredAs is the first name of a renamed kind, which its keys keep. The rule is a copy of that one's.

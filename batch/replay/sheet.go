@@ -12,7 +12,8 @@ type ApprovalSheet struct {
 	Rows    RowsToWrite
 	Effects []EffectsToSend `json:",omitempty"`
 	Held    []HeldBack      `json:",omitempty"`
-	// LaterEvents have come into the scope since the simulation. The apply takes them too, and no figure has them.
+	// LaterEvents have come into the scope since the simulation. The apply writes their rows, which no figure has, and
+	// holds their missing effects.
 	LaterEvents int64 `json:",omitempty"`
 	// RowsOnNewBasis are rows of a fold that have had an event or an override since the simulation. The apply builds on
 	// that, while the sums have the simulated values.
@@ -64,6 +65,7 @@ const (
 	HoldEdited     HoldReason = "edited"     // Somebody has edited the row since the simulation.
 	HoldOverridden HoldReason = "overridden" // Somebody has overridden the row since the simulation.
 	HoldRowless    HoldReason = "rowless"    // The row is missing, and needs columns that the handler does not have.
+	HoldQuestioned HoldReason = "questioned" // A question about the row's key has no answer.
 	HoldRight      HoldReason = "right"      // The row has the simulated values by now.
 )
 
@@ -74,6 +76,8 @@ const (
 	HoldUncertain   HoldReason = "uncertain"   // The effect may have left.
 	HoldRefused     HoldReason = "refused"     // The provider has refused the effect.
 	HoldTooOld      HoldReason = "too-old"     // Its event is older than the kind's max_age.
+	HoldOvertaken   HoldReason = "overtaken"   // A later effect of its kind and key has left.
+	HoldUnrecorded  HoldReason = "unrecorded"  // The effect may have left without the ledger.
 	HoldBehind      HoldReason = "behind"      // It follows an effect that is held.
 	HoldHeadless    HoldReason = "headless"    // The effect before it is not sent, so the apply lists it as a failure.
 	HoldUnderWay    HoldReason = "under-way"   // Another process is sending it.

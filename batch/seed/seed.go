@@ -384,8 +384,8 @@ func (o *Options) write(ctx context.Context, pool *pgxpool.Pool, s *stage, repor
 	}); err != nil {
 		return err
 	}
-	if o.Unknown == nil {
-		return nil
+	if err := o.coverSpansOfLogs(ctx, pool, report); err != nil || o.Unknown == nil {
+		return err
 	}
 	seeded := report.Kinds
 	if o.Kind != "" {

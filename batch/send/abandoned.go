@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/internal/effects/binding"
+	"reprise.dev/reprise/batch/internal/effects/debt"
 	"reprise.dev/reprise/batch/internal/effects/kinds"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
@@ -28,8 +29,11 @@ type abandonedReservation struct {
 
 // reservationFacts is what the database knows about an abandoned reservation beyond its row in the ledger.
 type reservationFacts struct {
-	Position  *int64 // The position is nil if the event is not in the archive.
-	EventType string
+	Position            *int64 // The position is nil if the event is not in the archive.
+	EventType, EventKey string
+	EventVersion        int64
+	// IsOwed says that the effect did not arrive, and waits for a plan because its content is outdated.
+	IsOwed bool
 	// ApplyState is normally empty. If a paused or ended apply keeps the effect from being sent, ApplyState holds that
 	// apply's state.
 	ApplyState string
@@ -48,6 +52,8 @@ type reservationFacts struct {
 
 var reservationFactsSQL = `
 	select event.posicao as position, coalesce(event.tipo, '') as event_type,
+		coalesce(event.pedido_id, '') as event_key, coalesce(event.versao, 0) as event_version,
+		(select motivo = 'desatualizado' from efeito_aplicado where chave = asked.key) is true as is_owed,
 		coalesce(case when asked.execution <> 'ao-vivo' then efeito_detido(asked.execution, asked.key) end, '')
 			as apply_state,
 		(select tipo = 'nao-enviado' from efeito_ocorrencia where chave = asked.key and tipo <> 'falha-listada'
@@ -66,7 +72,7 @@ var reservationFactsSQL = `
 	from unnest(@keys::text[], @events::text[], @executions::text[])
 			with ordinality asked(key, event_id, execution, ordinal)
 		left join lateral (
-			select posicao, tipo from evento_arquivado where id = asked.event_id offset 0) event on true
+			select posicao, tipo, pedido_id, versao from evento_arquivado where id = asked.event_id offset 0) event on true
 	order by asked.ordinal`
 
 // reservationGroup identifies the abandoned reservations of one run and handler, which a sweep sends together.
@@ -132,6 +138,9 @@ func (s *Sender) groupAbandoned(ctx context.Context, rows []ledger.Retakable, re
 	ofEndedApplies := withdrawalReasons{}
 	for i, row := range rows {
 		reservation := abandonedReservation{Retakable: row, reservationFacts: facts[i]}
+		if reservation.IsOwed {
+			continue
+		}
 		permission, permissionErr := permissions.permissionFor(ctx, reservation)
 		if len(permission.differences) > 0 && reservation.ApplyState == "" {
 			leftAlone = append(leftAlone, binding.LeftAlone{Key: row.Key, Differences: permission.differences})
@@ -264,6 +273,7 @@ func (s *Sender) reportReservation(work *chunkWork, key string, task *effectTask
 		report.countWithdrawal(work.withdrawals.stateAfter[key], withdrawnFor)
 	case task == nil || task.isDropped():
 		report.countUnfinished(message.LeftToOthers())
+	case task.status.Reason == string(debt.Outdated):
 	case task.outcome == outcomeBarred:
 		report.countUnfinished(task.barMessage())
 	case task.outcome.isConcluded() && task.outcome != outcomeElsewhere:

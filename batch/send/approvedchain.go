@@ -19,7 +19,7 @@ func (s *Sender) barFollowersOfVanished(ctx context.Context, run *Run, chunk []p
 		return nil
 	}
 	approvedParts := map[effectAddress][]string{}
-	for address := range approved.contents {
+	for address := range approved {
 		ofKind := effectAddress{position: address.position, kind: address.kind}
 		approvedParts[ofKind] = append(approvedParts[ofKind], address.part)
 	}

@@ -72,17 +72,18 @@ func (r *Run) blockerArgs(others pgx.NamedArgs) pgx.NamedArgs {
 		"handler_names":     append([]string{r.Handler.Name()}, replay.LaterNames(r.Handler)...),
 		"live":              replay.LiveCheckpoint(r.Handler.Name()),
 		"own":               ownCheckpoint,
+		"is_ordered":        replay.IsOrdered(r.Handler),
 		"skips_corrections": r.Live && len(r.Corrections) < len(replay.Corrections(r.Rules)),
 	}
 	maps.Copy(args, others)
 	return args
 }
 
-// tasksByKey has the unsent tasks of each key of an ordered handler, sorted by version.
+// tasksByKey has the unsent tasks of each key, sorted by version.
 type tasksByKey map[string][]*effectTask
 
 // takeUnplanned advances the chunk's unsent effects to stagePlanned, and returns them so that the caller can search the
-// database for their blockers. It returns nil if the handler is not ordered, or if every effect was already planned. If
+// database for their blockers. It returns nil if they keep no sequence, or if every effect was already planned. If
 // even one effect is new, such as a correction that was just added, it returns all unsent effects.
 func (w *chunkWork) takeUnplanned() tasksByKey {
 	hasNewTask := false
@@ -92,7 +93,9 @@ func (w *chunkWork) takeUnplanned() tasksByKey {
 			hasNewTask = true
 		}
 	}
-	if !hasNewTask || !replay.IsOrdered(w.Handler) {
+	// The rows of a repair file have a sequence of their own, and a sweep without a handler knows no keys.
+	keepsOwnSequence := w.Mode == replay.Apply && w.Events != nil && !w.Scope.IsOfRepairFile()
+	if !hasNewTask || (!keepsOwnSequence && !replay.IsOrdered(w.Handler)) {
 		return nil
 	}
 	unsent := tasksByKey{}
@@ -108,34 +111,32 @@ func (w *chunkWork) takeUnplanned() tasksByKey {
 	return unsent
 }
 
-// buildSequence fills w.sequence with the chunk's events whose keys have unsent effects. For each event, it returns the
+// buildSequence returns the chunk's events whose keys have unsent effects. For each event, it also returns the
 // range of earlier versions to search for blockers. For example, if the chunk has versions 5 and 8 of a key, one range
 // has all versions below 5, and the other has versions 5 to 7.
-func (w *chunkWork) buildSequence(unsent tasksByKey) []versionSpan {
-	w.sequence = nil
+func (w *chunkWork) buildSequence(unsent tasksByKey) (sequence []sequencedEvent, spans []versionSpan) {
 	for i := range w.chunk {
-		// Poison events and skipped events are not added to w.sequence, but they can still block later versions. The
+		// Poison events and skipped events are not added to the sequence, but they can still block later versions. The
 		// search for blockers finds them in the database, just as it finds events outside the chunk.
 		if event := &w.chunk[i]; unsent[event.Order] != nil && hasResult(event) {
-			w.sequence = append(w.sequence, sequencedEvent{eventIndex: i})
+			sequence = append(sequence, sequencedEvent{eventIndex: i})
 		}
 	}
-	slices.SortFunc(w.sequence, func(a, b sequencedEvent) int {
+	slices.SortFunc(sequence, func(a, b sequencedEvent) int {
 		one := &w.chunk[a.eventIndex]
 		other := &w.chunk[b.eventIndex]
 		return cmp.Or(cmp.Compare(one.Order, other.Order), cmp.Compare(one.Version, other.Version))
 	})
-	spans := make([]versionSpan, len(w.sequence))
-	for i := range w.sequence {
-		event := &w.chunk[w.sequence[i].eventIndex]
+	spans = make([]versionSpan, len(sequence))
+	for i := range sequence {
+		event := &w.chunk[sequence[i].eventIndex]
 		spans[i] = versionSpan{eventKey: event.Order, from: math.MinInt64, to: event.Version, sequenceIndex: i}
-		w.sequence[i].isFirstOfKey = i == 0 || spans[i-1].eventKey != event.Order
-		if !w.sequence[i].isFirstOfKey {
+		sequence[i].isFirstOfKey = i == 0 || spans[i-1].eventKey != event.Order
+		if !sequence[i].isFirstOfKey {
 			spans[i].from = spans[i-1].to
-			spans[i].ownKeys = ownKeysJSON(tasksOfEvent(w.tasks, w.sequence[i-1].eventIndex))
 		}
 	}
-	return spans
+	return sequence, spans
 }
 
 func ownKeysJSON(tasks []effectTask) string {
@@ -160,7 +161,14 @@ func ownKeysJSON(tasks []effectTask) string {
 // chunk is sending. The search needs no lock, because a settled effect stays settled unless a person takes a decision
 // back.
 func (s *Sender) findOutsideBlockers(ctx context.Context, work *chunkWork, unsent tasksByKey) error {
-	spans, err := s.skipSettledHistory(ctx, work, work.buildSequence(unsent))
+	sequence, spans := work.buildSequence(unsent)
+	work.sequences = []keySequence{{events: sequence}}
+	for i, event := range sequence {
+		if !event.isFirstOfKey {
+			spans[i].ownKeys = ownKeysJSON(tasksOfEvent(work.tasks, sequence[i-1].eventIndex))
+		}
+	}
+	spans, err := s.skipSettledHistory(ctx, work, spans)
 	if err != nil {
 		return err
 	}
@@ -201,7 +209,7 @@ func (s *Sender) searchSpans(ctx context.Context, work *chunkWork, spans []versi
 	for index, events := range groupBySpan(candidates) {
 		span := spans[index]
 		nearest := nearestBlocker(events, owedKeys)
-		work.sequence[span.sequenceIndex].outsideBlocker = nearest
+		work.sequences[0].events[span.sequenceIndex].outsideBlocker = nearest
 		if nearest == nil && len(events) == perSpan {
 			span.to = events[perSpan-1].Version
 			remaining = append(remaining, span)

@@ -37,7 +37,7 @@ const entriesOfEventSQL = `
 			offset 0)) entry`
 
 const entryColumnsSQL = `
-	chave, estado, desfecho, motivo, pode_ter_saido, atualizado_em, reservada_ate, livre from efeito_aplicado `
+	chave, estado, desfecho, motivo, pode_ter_saido, atualizado_em, reservada_ate, livre, reenvio from efeito_aplicado `
 
 // entryUnblocksSQL is true if the ledger row "entry" no longer blocks later effects. That is so if its effect was sent,
 // was discarded, or was withdrawn after a refusal.
@@ -55,6 +55,17 @@ const withActiveRunsSQL = `
 			greatest(reached.atualizado_em, consumer.em_dia_em) > now() - interval '1 minute'
 		from reprocessamento_checkpoint reached left join ao_vivo consumer using (execucao_id)
 		where execucao_id = @live::text)`
+
+// isUnreadByRunSQL is true if the row "run" of [withActiveRunsSQL] has yet to read the row "event".
+const isUnreadByRunSQL = `
+	case when run.id = @live
+	-- The live consumer will still read the events after its checkpoint, and those in gaps before it. It never reads
+	-- imported history.
+	then event.historico is not true and (run.unread @> event.posicao or event.posicao >= (
+		select de from ao_vivo_lacuna where execucao_id = @live and ate >= event.posicao order by ate limit 1))
+	-- An apply will still read the event if it is in the apply's scope and at an unread position.
+	else run.unread @> event.posicao and run.period @> event.ocorrido_em
+		and (event.tipo = any(run.types) and event.pedido_id = any(run.keys)) is not false end`
 
 // blockerOfEventSQL finds out whether the row "event" blocks later versions. It returns the reason, or no row if the
 // event blocks nothing. If you add a reason here, add it to [unsettledVersionsSQL] too.
@@ -80,18 +91,11 @@ const blockerOfEventSQL = `
 		-- But a live consumer sends no corrections, and an apply may still send one when it reaches the event. So if
 		-- the caller is a live consumer, it must still check whether each apply has read the event.
 		where (event.own_keys is null or (@skips_corrections::boolean and run.id <> @live))
-			and case when run.id = @live
-			-- The live consumer will still read the events after its checkpoint, and those in gaps before it. It never
-			-- reads imported history.
-			then event.historico is not true and (run.unread @> event.posicao or event.posicao >= (
-				select de from ao_vivo_lacuna where execucao_id = @live and ate >= event.posicao order by ate limit 1))
-			-- An apply will still read the event if it is in the apply's scope and at an unread position.
-			else (run.unread @> event.posicao and run.period @> event.ocorrido_em
-					and (event.tipo = any(run.types) and event.pedido_id = any(run.keys)) is not false)
+			and (` + isUnreadByRunSQL + `
 				-- An event in another apply's queue also counts as unread. That apply will read the event again, and
 				-- may then correct an effect that was sent in the meantime.
-				or (run.id <> @own and (select true from efeito_espera
-					where execucao_id = run.id and posicao = event.posicao limit 1)) end
+				or (run.id not in (@own, @live) and (select true from efeito_espera
+					where execucao_id = run.id and posicao = event.posicao limit 1)))
 		union all
 		-- An effect of the event waits in a queue.
 		select case when run.id = @own then` + rankWaitsHere + `else` + rankWaitsElsewhere + `end, waiting.chave,
@@ -164,6 +168,7 @@ const unblockedEventsSQL = withActiveRunsSQL + `, page as materialized (
 				and (select true from efeito_espera
 					where execucao_id = @own and posicao = blocked.atras_posicao and chave = blocked.atras_chave
 					limit 1) is null
+			when not @is_ordered::boolean then not ` + stillDelaysSQL + `
 			-- The effect waits for an earlier event. Return the effect's position if the earlier event no longer
 			-- blocks, or has become stuck. In the second case, the caller has to note in the queue that the effect now
 			-- waits for a person.

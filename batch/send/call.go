@@ -76,10 +76,10 @@ func (s *Sender) reserveAndCall(ctx context.Context, call *effectCall, release f
 		correctionBody = task.correction.Body()
 	}
 	if committer, ok := s.Providers[task.rule.Provider].(statementProvider); ok && committer.Commits() {
-		// An effect that is too old is reserved and refused in one transaction. With two transactions, a crash between
-		// them would make the effect uncertain, which must never happen when the provider is a statement.
-		if _, isTooOld := call.provider.(ageRefuser); isTooOld {
-			return s.Ledger.Transactor(refuseTooOld).Do(ctx, task.effect, nil)
+		// An effect that waits for a person is reserved and refused in one transaction. With two transactions, a crash
+		// between them would make the effect uncertain, which must never happen when the provider is a statement.
+		if standIn, isRefused := call.provider.(refuser); isRefused {
+			return s.Ledger.Transactor(standIn.refuseStatement).Do(ctx, task.effect, nil)
 		}
 		ctx = deferral.With(ctx, deferral.Try{Again: call.wasPutOff, Last: true})
 		if call.row != nil {

@@ -31,8 +31,8 @@ type chunkWork struct {
 	toCorrect []sentEffect
 	// unretractable has the sent effects that no event wants, and whose kind has no retraction.
 	unretractable []sentEffect
-	// sequence has the events of an ordered handler, sorted by key and version.
-	sequence    []sequencedEvent
+	// sequences has one sequence for each provider, or a single one for an ordered handler.
+	sequences   []keySequence
 	withdrawals withdrawalLog
 
 	dispatchState dispatchState

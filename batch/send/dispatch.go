@@ -31,8 +31,8 @@ type callDispatcher struct {
 	goroutines          *goroutinePool
 	laneFeeders         sync.WaitGroup
 	stoppedKinds        map[string]string
-	tooOldKeys          map[string]bool
-	ageRefuser          ageRefuser
+	refusals            refusalReasons
+	refusalPlaces       chan struct{}
 	beganAt             time.Time
 
 	// mu guards the fields below it, and also the work and its tasks.
@@ -52,7 +52,7 @@ func (s *Sender) dispatch(ctx context.Context, work *chunkWork, ready []*effectT
 	if err != nil || work.hasEnded() {
 		return err
 	}
-	tooOldKeys, err := s.findTooOld(ctx, work)
+	refusals, err := s.findRefusals(ctx, work)
 	if err != nil {
 		return err
 	}
@@ -76,7 +76,7 @@ func (s *Sender) dispatch(ctx context.Context, work *chunkWork, ready []*effectT
 
 	d := &callDispatcher{
 		Sender: s, work: work, acquireCtx: acquireCtx, callCtx: callCtx, goroutines: newGoroutinePool(),
-		stoppedKinds: stoppedKinds, tooOldKeys: tooOldKeys, ageRefuser: make(ageRefuser, refusalsAtOnce),
+		stoppedKinds: stoppedKinds, refusals: refusals, refusalPlaces: make(chan struct{}, refusalsAtOnce),
 		lanes: map[string]*providerLane{}, beganAt: time.Now(),
 	}
 	for _, name := range work.providerNames() {

@@ -22,7 +22,7 @@
 // An effect that cannot be sent yet goes into the [Queue] of its partition, so that the checkpoint can pass its event.
 // [effectTask.waitReason] chooses one of these reasons:
 //
-//	AwaitsEarlier   An earlier effect of its chain, or of its ordered key, is not sent yet.
+//	AwaitsEarlier   An earlier effect of its chain, or of its key, is not sent yet.
 //	AwaitsPerson    That earlier effect is stuck: for example, it is uncertain or refused.
 //	AwaitsProvider  Its provider is closed or busy, or its kind is under an emergency stop.
 //	AwaitsData      The live consumer has not found the recipient's row or a receipt yet.
@@ -60,9 +60,9 @@
 //
 // # Rare cases
 //
-// Content that may have left never changes: a retry or resend repeats it, and a correction follows. Only if a reviewer
-// has resent it after its quarantine, and the provider has refused that resend, does the next one have the present
-// content.
+// Content that may have left never changes: a retry repeats it, and a correction follows. If a reviewer says that it did
+// not arrive, an outdated effect is missing, and a plan sends it with the present content. Only while its provider may
+// remember the key does a resend repeat the former content.
 //
 // A restore can lose that content. Suppose that a bug made Reprise retract a mail, and a restore left the retraction in
 // doubt. The bug is fixed, so the mail is wanted again. If a reviewer now resends the retraction, it has nothing true

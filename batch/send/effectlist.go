@@ -56,7 +56,7 @@ func (s *Settled) Keep(ctx context.Context, tx pgx.Tx, r *Run, partition int) er
 		}
 	}
 	lists.addRuledOut(r, s.chunk[:s.Events])
-	if err := storeEventsWithoutEffects(ctx, tx, r, partition, s.chunk[:s.Events]); err != nil {
+	if err := s.storeRepeats(ctx, tx, r, partition); err != nil {
 		return err
 	}
 	return lists.store(ctx, tx, r, partition)

@@ -5,8 +5,10 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"time"
 
 	"reprise.dev/reprise/batch/internal/effects/forestalled"
+	"reprise.dev/reprise/batch/internal/effects/hold"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/slips"
 )
@@ -21,12 +23,15 @@ type sharedProvider interface {
 // sampledContents is how many wanted effects of a kind help to tell which values most of them share.
 const sampledContents = 200
 
-// runNotes is what a sender has told the ledger for one run.
+// runNotes is what a sender has told the ledger for one run, and what it has learnt there.
 type runNotes struct {
 	sync.Mutex
 	// samples has wanted effects of each kind whose destination a repair file has used. It is nil until the ledger
 	// knows the destinations.
 	samples map[string]*forestalled.Contents
+
+	consumers       hold.Consumers
+	consumersReadAt time.Time
 }
 
 // destinationNotes has those of the latest runs.

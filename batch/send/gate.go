@@ -115,12 +115,23 @@ func (s *Sender) readTasks(ctx context.Context, work *chunkWork) error {
 		return nil
 	}
 
-	// Guard 6: An effect that seems to have been sent under a former key is held, unless a person has approved it.
+	// Guard 6: An effect is held if it seems to have been sent under a former key, or may have left without the ledger.
+	// A simulation lists it all the same, so that an approver can answer for it.
 	if err := s.findOrphans(ctx, work.Run, work.chunk, candidates); err != nil {
 		return fmt.Errorf("look for effects under former keys: %w", err)
 	}
 
-	// Guard 7: For the events of its simulation, an approved apply sends only what that simulation showed.
+	if work.Mode != replay.Apply {
+		return nil
+	}
+	if err := s.holdRepeats(ctx, work, candidates); err != nil {
+		return err
+	}
+	if err := s.holdUnrecorded(ctx, work, candidates); err != nil {
+		return err
+	}
+
+	// Guard 7: An approved apply sends only what its simulation showed.
 	if work.Simulation == "" {
 		return nil
 	}
@@ -138,11 +149,14 @@ func (s *Sender) planTasks(ctx context.Context, work *chunkWork) ([]*effectTask,
 		return nil, err
 	}
 
-	// Guard 9: An effect of an ordered handler waits for the effects of its key's earlier versions, even if another run
-	// has to send them. A simulation only reports which effects would wait.
+	// Guard 9: An effect waits for those of its key's earlier versions that this run has for the same provider. With an
+	// ordered handler it waits for all of them, whoever has to send them. A simulation only reports the latter.
 	readSequence := s.forecastSequence
 	if work.Mode == replay.Apply {
-		readSequence = s.findOutsideBlockers
+		readSequence = s.findDelays
+		if replay.IsOrdered(work.Handler) {
+			readSequence = s.findOutsideBlockers
+		}
 	}
 	if unsent := work.takeUnplanned(); len(unsent) > 0 {
 		if err := readSequence(ctx, work, unsent); err != nil {
@@ -156,7 +170,7 @@ func (s *Sender) planTasks(ctx context.Context, work *chunkWork) ([]*effectTask,
 	// may find that it is already uncertain or in flight. Later effects must wait for such a follower, so the loop
 	// plans the chunk again.
 	for {
-		ready := planChunk(work.Rules, work.chunk, work.tasks, work.sequence)
+		ready := planChunk(work.Rules, work.chunk, work.tasks, work.sequences)
 		stillBlocks, err := s.withdrawDropped(ctx, work)
 		if err != nil || !stillBlocks {
 			return ready, err
@@ -174,12 +188,13 @@ func (d *callDispatcher) assignLanes(ready []*effectTask) {
 			continue
 		}
 
-		// Guard 12: An effect that is too old goes to a stand-in for its provider, which refuses it without a request.
+		// Guard 12: An effect that is too old or overtaken goes to a stand-in for its provider, which refuses it
+		// without a request.
 		name := task.rule.Provider
 		provider, isConfigured := d.Providers[name]
-		if len(d.tooOldKeys) > 0 && d.tooOldKeys[task.effect.Key()] {
-			name = tooOldLane
-			provider = d.ageRefuser
+		if len(d.refusals) > 0 && d.refusals[task.effect.Key()] != "" {
+			name = refusalLane
+			provider = refuser{reasons: d.refusals, places: d.refusalPlaces}
 			task.effect.Policy = withoutRetry(task.effect.Policy)
 		} else if !isConfigured {
 			d.endDispatch(nil, message.NewError(message.NoProvider(task.effect.Kind, name)))

@@ -72,6 +72,9 @@ func (s *Sender) readLedgerForApply(ctx context.Context, work *chunkWork) error 
 	if err := s.readStatuses(ctx, append(takeUnread(work.tasks), resent...)); err != nil {
 		return err
 	}
+	if err := s.oweOutdatedResends(ctx, work); err != nil {
+		return err
+	}
 	for i := range work.tasks {
 		work.tasks[i].adoptResend()
 	}
@@ -82,7 +85,7 @@ func (s *Sender) readLedgerForApply(ctx context.Context, work *chunkWork) error 
 }
 
 // reviewerResend tracks an effect that a reviewer has released for a resend, but for which the handler now returns
-// different content. The resend uses the content that the reviewer saw. The handler's new content can only be sent
+// different content. If the provider may remember its key, the resend uses the content that the reviewer saw. The handler's new content can only be sent
 // afterwards, as a correction.
 type reviewerResend struct {
 	// handlerContent keeps what the handler computed, while the task carries the content that the reviewer saw. It is
@@ -95,9 +98,7 @@ func (t *effectTask) isResending() bool { return t.resend != nil && t.resend.han
 // adoptResend handles an effect whose resend a reviewer has allowed, but for which the handler now gives another
 // content. The task switches to the content that the reviewer saw, which needs no further approval.
 func (t *effectTask) adoptResend() {
-	isReleasedWithOtherContent := t.outcome == outcomePending && t.status.Standing == ledger.InFlight &&
-		t.status.Reason == ledger.ReasonContent && t.status.Differs
-	if !isReleasedWithOtherContent || t.resend != nil || t.role == roleObserved {
+	if !t.isReleasedWithOtherContent() || t.resend != nil || t.role == roleObserved {
 		return
 	}
 	t.resend = &reviewerResend{handlerContent: t.effect.Content}

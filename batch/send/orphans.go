@@ -9,7 +9,6 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/events/logrange"
-	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
@@ -74,15 +73,7 @@ type eventOrphans struct {
 
 func (t *effectTask) isRepeat() bool { return t.orphans != nil && t.orphans.repeatedKey != "" }
 
-func (t *effectTask) holdIfRepeat() {
-	if t.isRepeat() {
-		t.bar(message.NewError(message.HeldRepeat(t.effect.Key(), t.orphans.repeatedKey)))
-	}
-}
-
-// findOrphans looks up the orphans of each event, and attaches them to the event's unsent effects. If the run sends
-// without an approval, no person has reviewed those effects. The function then holds any effect that seems to repeat an
-// orphan.
+// findOrphans looks up the orphans of each event, and attaches them to the event's unsent effects.
 func (s *Sender) findOrphans(ctx context.Context, run *Run, chunk []projection.Event, tasks []*effectTask) error {
 	suspectKinds, err := s.findSuspectKinds(ctx, run, chunk, tasks)
 	if err != nil || len(suspectKinds) == 0 {
@@ -133,9 +124,6 @@ func (r *Run) attachOrphan(task *effectTask, orphan ledger.Entry) {
 	task.orphans.keys = append(task.orphans.keys, orphan.Key)
 	if r.seemsToRepeat(task, orphan) {
 		task.orphans.repeatedKey = orphan.Key
-	}
-	if r.Mode == replay.Apply && r.Simulation == "" {
-		task.holdIfRepeat()
 	}
 }
 
@@ -284,4 +272,25 @@ func countOrphans(tasks []effectTask) map[string]int64 {
 		}
 	}
 	return byKind
+}
+
+const storeRepeatsSQL = `
+	insert into reprocessamento_evento (execucao_id, destino, primeira, particao, posicoes) values ($1, 'repeats', $2, $3, $4)`
+
+// storeRepeats lists the events of a simulation whose effects seem to repeat an orphan, for which an approver has to
+// answer.
+func (s *Settled) storeRepeats(ctx context.Context, tx pgx.Tx, run *Run, partition int) error {
+	var positions []int64
+	for i := range s.tasks {
+		if task := &s.tasks[i]; task.isRepeat() && run.Mode == replay.Simulate {
+			positions = append(positions, s.chunk[task.eventIndex].Position)
+		}
+	}
+	if len(positions) == 0 {
+		return nil
+	}
+	if _, err := tx.Exec(ctx, storeRepeatsSQL, run.Execution, positions[0], partition, slices.Compact(positions)); err != nil {
+		return fmt.Errorf("keep which events may repeat an effect: %w", err)
+	}
+	return nil
 }

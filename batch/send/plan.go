@@ -27,7 +27,25 @@ type blockingEffect struct {
 	isStuck bool
 }
 
-// sequencedEvent is an event of an ordered handler, in a list that is sorted by key and version.
+// keySequence has the events whose effects must leave by version, sorted by key and version.
+type keySequence struct {
+	// provider is the one whose effects keep this sequence. It is empty for an ordered handler, where all effects do.
+	provider string
+	events   []sequencedEvent
+}
+
+// delays reports whether the effects of later versions have to wait for a task.
+func (s keySequence) delays(task *effectTask) bool {
+	switch {
+	case task.role == roleObserved:
+		return false
+	case s.provider == "":
+		return !task.outcome.unblocksKey()
+	}
+	return task.rule.Provider == s.provider && !task.outcome.isConcluded() && !task.hasStuckBlocker()
+}
+
+// sequencedEvent is an event in a [keySequence].
 type sequencedEvent struct {
 	eventIndex   int
 	isFirstOfKey bool
@@ -41,8 +59,8 @@ type sequencedEvent struct {
 	outsideBlocker *blockingEffect
 }
 
-// dependencyNode is a node in the graph that says which effects must be sent before which others. An event of an
-// ordered handler also gets a node whose task is nil. That node waits for all effects of the event and of the key's
+// dependencyNode is a node in the graph that says which effects must be sent before which others. An event in a
+// [keySequence] also gets a node whose task is nil. That node waits for all effects of the event and of the key's
 // earlier versions, so the next version needs to depend on only one node.
 type dependencyNode struct {
 	task       *effectTask
@@ -107,10 +125,12 @@ func (t *effectTask) blockerForFollowers(event *projection.Event, foundSoFar *bl
 // a blocker and a node in the dependency graph. The graph makes the task ready once the earlier effects are sent.
 // planChunk does no I/O.
 func planChunk(rules map[string]replay.Rule, chunk []projection.Event, tasks []effectTask,
-	sequence []sequencedEvent,
+	sequences []keySequence,
 ) []*effectTask {
 	planChains(rules, chunk, tasks)
-	planSequence(chunk, tasks, sequence)
+	for _, sequence := range sequences {
+		planSequence(chunk, tasks, sequence)
+	}
 	var ready []*effectTask
 	for i := range tasks {
 		if tasks[i].isReady() {
@@ -120,11 +140,11 @@ func planChunk(rules map[string]replay.Rule, chunk []projection.Event, tasks []e
 	return ready
 }
 
-// planSequence makes each task of an ordered handler wait for the unfinished effects of its key's earlier versions.
-func planSequence(chunk []projection.Event, tasks []effectTask, sequence []sequencedEvent) {
+// planSequence makes each task wait for the unfinished effects of its key's earlier versions.
+func planSequence(chunk []projection.Event, tasks []effectTask, sequence keySequence) {
 	var earlierVersions *dependencyNode
 	var keyBlocker *blockingEffect
-	for _, event := range sequence {
+	for _, event := range sequence.events {
 		if event.isFirstOfKey {
 			keyBlocker = nil
 		}
@@ -149,7 +169,7 @@ func planSequence(chunk []projection.Event, tasks []effectTask, sequence []seque
 		eventTasks := tasksOfEvent(tasks, event.eventIndex)
 		for i := range eventTasks {
 			task := &eventTasks[i]
-			if task.role == roleObserved || task.outcome.unblocksKey() {
+			if !sequence.delays(task) {
 				continue
 			}
 			if eventBlocker != nil && task.outcome == outcomeUnsent {

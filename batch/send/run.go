@@ -8,7 +8,6 @@ import (
 	"reprise.dev/reprise/batch/internal/effects/kinds"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
-	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/write"
 	"reprise.dev/reprise/ledger"
@@ -45,9 +44,6 @@ type Run struct {
 	// wasRedeployed is set if this host has other code or another configuration than the apply was queued with.
 	wasRedeployed bool
 	progress      chunkProgress
-	// approvalBinding says whether the database still has the list of effects from the approved simulation. The field
-	// is loaded on first use.
-	approvalBinding query.Binding
 	// earlierKinds has the kinds of effect that appear in the counters of earlier runs. The ledger may have orphans
 	// under those kinds. A kind maps to true if a run of this handler counted it, and to false if only runs of other
 	// handlers did. The map is loaded on first use.

@@ -48,20 +48,38 @@ func (s *Settled) Record(ctx context.Context, tx pgx.Tx, checkpoint string) erro
 // first one supplies the reason.
 func (s *Settled) recordBarred(ctx context.Context, tx pgx.Tx, checkpoint string) error {
 	var failed []projection.Event
+	var positions []int64
+	var heldKeys []*string
 	for i := range s.tasks {
 		task := &s.tasks[i]
 		if task.outcome != outcomeBarred {
 			continue
 		}
 		event := s.chunk[task.eventIndex]
+		positions = append(positions, event.Position)
+		heldKeys = append(heldKeys, nil)
+		if task.barMessage().IsHeld() {
+			heldKeys[len(heldKeys)-1] = new(task.effect.Key())
+		}
 		if isListed := len(failed) > 0 && failed[len(failed)-1].Position == event.Position; !isListed {
 			event.Fate = projection.Poison
 			event.Reason = task.barMessage()
 			failed = append(failed, event)
 		}
 	}
-	return write.RecordPoison(ctx, tx, checkpoint, failed)
+	if err := write.RecordPoison(ctx, tx, checkpoint, failed); err != nil || len(failed) == 0 {
+		return err
+	}
+	_, err := tx.Exec(ctx, noteHeldSQL, checkpoint, positions, heldKeys)
+	return err
 }
+
+// noteHeldSQL gives a failure the keys of its effects if they are all merely held. Whoever settles those ends it.
+const noteHeldSQL = `
+	update reprocessamento_falha failure set efeitos = held.keys
+	from (select posicao, array_agg(key) as keys from unnest($2::bigint[], $3::text[]) barred(posicao, key)
+		group by posicao having count(key) = count(*)) held
+	where failure.execucao_id = $1 and failure.posicao = held.posicao and failure.posicao = any($2)`
 
 // Counters returns what has to be added to the partition's counters. It omits the effects that were already suppressed
 // or superseded when their events were first read. The caller counts those with [CountRuledOut].
@@ -107,6 +125,8 @@ func (t *effectTask) countDetails(counters *replay.EffectCounters) {
 		counters.RefusedBefore++
 	case t.outcome == outcomeRefused && t.status.Reason == string(message.TooOld):
 		counters.TooOld++
+	case t.outcome == outcomeRefused && t.status.Reason == string(message.Overtaken):
+		counters.Overtaken++
 	}
 	switch {
 	case isOriginal && t.wasSentWithOtherValue():

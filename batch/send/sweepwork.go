@@ -182,6 +182,7 @@ func (s *Sender) eventsOfReservations(ctx context.Context, run *Run, reservation
 		if indexOfEvent(placeholders, reservation.EventID) < 0 {
 			placeholders = append(placeholders, projection.Event{
 				Position: int64(len(placeholders)), ID: reservation.EventID, Fate: projection.Poison,
+				Order: reservation.EventKey, Version: reservation.EventVersion,
 				Reason: message.NoLongerSent(reservation.EventID, reservation.Kind),
 			})
 		}
@@ -211,6 +212,9 @@ func (w *chunkWork) restrictToSwept() {
 		}
 		task.role = roleOwned
 		if reservation.Content != nil && task.correction == nil && task.stage == stageWanted {
+			task.isOutdatedInSweep = reservation.Resend && reservation.ApprovedContent == nil &&
+				!w.swept.lacksConfiguration && task.effect.Content != nil &&
+				!canonical.Equal(task.effect.Content, reservation.Content)
 			task.effect.Content = reservation.Content
 		}
 	}

@@ -62,7 +62,9 @@ type effectTask struct {
 	status  ledger.Status
 	orphans *eventOrphans // The orphans are nil if the effect's event has none.
 	// resend is set if a reviewer has released the effect for a resend, but the handler now returns different content.
-	resend             *reviewerResend
+	resend *reviewerResend
+	// isOutdatedInSweep says the same of a resend that a sweep has given the content from the ledger.
+	isOutdatedInSweep  bool
 	correctionsChecked bool
 
 	// These fields say which other effects this one waits for, and which warnings a simulation shows about the sequence

@@ -68,7 +68,8 @@ func (c *changeSearch) result() *replay.ChangedEvents {
 	if len(c.changedKeys) == 0 {
 		return nil
 	}
-	for _, key := range slices.Sorted(maps.Keys(c.changedKeys)) {
+	c.first.AllKeys = slices.Sorted(maps.Keys(c.changedKeys))
+	for _, key := range c.first.AllKeys {
 		c.first.Add(key)
 	}
 	return &c.first

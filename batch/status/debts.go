@@ -18,12 +18,12 @@ import (
 // debtsSQL counts the open debts of each apply. It leaves out what an approval has left out, and the failed events of
 // an apply that is a finding itself.
 const debtsSQL = `
-	select execucao_id as apply, count(*) as effects, min(desde) as since
+	select execucao_id as apply, causa = 'desatualizado' as is_outdated, count(*) as effects, min(desde) as since
 	from (select execucao_id, chave, desde, causa from efeito_dividas() where causa <> 'excluido') debt
-	where causa = 'sumiu' or execucao_id not in (
+	where causa in ('sumiu', 'desatualizado') or execucao_id not in (
 		select id from efeito_devedores() join reprocessamento apply using (id)
 		where reprocessamento_situacao(apply) = 'aberto' and exists (select from reprocessamento_falha where execucao_id = id))
-	group by 1 order by 3, 1 limit @most`
+	group by 1, 2 order by 4, 1 limit @most`
 
 type effectsOfApply struct {
 	Apply   string
@@ -33,12 +33,27 @@ type effectsOfApply struct {
 
 // debts finds the approved effects that no run is going to send.
 func (r *reader) debts(ctx context.Context) error {
-	debtors, err := db.Collect(ctx, r.from, pgx.RowToStructByName[effectsOfApply], debtsSQL,
+	type debts struct {
+		effectsOfApply
+		IsOutdated bool
+	}
+	debtors, err := db.Collect(ctx, r.from, pgx.RowToStructByName[debts], debtsSQL,
 		pgx.StrictNamedArgs{"most": mostEnded})
 	if err != nil {
 		return fmt.Errorf("owed effects: %w", err)
 	}
 	for _, debtor := range debtors {
+		if debtor.IsOutdated {
+			r.need(Finding{
+				Kind: Owed, Subject: debtor.Apply, Count: debtor.Effects, Since: &debtor.Since,
+				Command: "reprise effects --outcome owed --reason outdated",
+				What: inBothLanguages("effects that did not arrive, and whose contents are outdated: %d",
+					"efeitos que não chegaram, e cujo conteúdo está desatualizado: %d", debtor.Effects),
+				Details: []message.Message{inBothLanguages("the next approval over their events sends today's contents",
+					"a próxima aprovação sobre os eventos deles envia o conteúdo de hoje")},
+			})
+			continue
+		}
 		r.need(Finding{
 			Kind: Owed, Subject: debtor.Apply, Count: debtor.Effects, Since: &debtor.Since,
 			Command: "reprise effects --outcome owed --replay " + debtor.Apply,

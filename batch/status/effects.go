@@ -81,21 +81,23 @@ func bounded(what message.Message, counted int64) message.Message {
 }
 
 const refusedSQL = `
-	select is_too_old, count(*) as effects, min(atualizado_em) as oldest
-	from (select atualizado_em, (resultado ->> 'motivo' = $2) is true as is_too_old from efeito_aplicado
+	select own_reason, count(*) as effects, min(atualizado_em) as oldest
+	from (select atualizado_em, 
+			case when resultado ->> 'motivo' = any($2) then resultado ->> 'motivo' else '' end as own_reason from efeito_aplicado
 		where desfecho = 'recusado' and motivo is distinct from 'retirado'
 		order by atualizado_em, chave limit $1) e
 	group by 1 order by 1`
 
-// refused counts the refused effects that are still owed, however long ago. Those that were too old count apart,
-// because no provider has seen them.
+// refused counts the refused effects that are still owed, however long ago. Those that were too old or overtaken
+// count apart, because no provider has seen them.
 func (r *reader) refused(ctx context.Context) error {
 	type group struct {
-		IsTooOld bool
-		Effects  int64
-		Oldest   time.Time
+		OwnReason message.Word
+		Effects   int64
+		Oldest    time.Time
 	}
-	groups, err := db.Collect(ctx, r.from, pgx.RowToStructByName[group], refusedSQL, countLimit, string(message.TooOld))
+	groups, err := db.Collect(ctx, r.from, pgx.RowToStructByName[group], refusedSQL, countLimit,
+		[]message.Word{message.TooOld, message.Overtaken})
 	if err != nil {
 		return fmt.Errorf("refused effects: %w", err)
 	}
@@ -108,9 +110,18 @@ func (r *reader) refused(ctx context.Context) error {
 			Kind: Refused, Count: g.Effects, Since: &g.Oldest, What: bounded(message.Refused(g.Effects), all),
 			Details: []message.Message{message.ResendOrDiscard()}, Command: "reprise effects --outcome refused",
 		}
-		if g.IsTooOld {
-			f.Subject, f.What = string(message.TooOld), bounded(message.EffectsTooOld(g.Effects), all)
+		switch f.Subject = string(g.OwnReason); g.OwnReason {
+		case message.TooOld:
+			f.What = bounded(message.EffectsTooOld(g.Effects), all)
 			f.Command += " --reason " + f.Subject
+		case message.Overtaken:
+			f.What = bounded(message.EffectsOvertaken(g.Effects), all)
+			f.Command += " --reason " + f.Subject
+			f.Details = []message.Message{inBothLanguages(
+				"to send them all the same: reprise review resend --all --reason overtaken --note TEXT; "+
+					"to give them up, use discard in place of resend",
+				"para enviá-los assim mesmo: reprise review resend --all --reason ultrapassado --note TEXTO; "+
+					"para desistir deles, use discard em vez de resend")}
 		}
 		r.need(f)
 	}
@@ -125,7 +136,8 @@ const abandonedSQL = `
 	select count(*), min(since)
 	from (select since from efeito_aplicado,
 			lateral (select least(atualizado_em, case when livre and not reenvio then criado_em end) as since) s
-		where estado = 'reservado' and since < clock_timestamp() - $2::bigint * interval '1 microsecond'
+		where estado = 'reservado' and motivo is distinct from 'desatualizado'
+			and since < clock_timestamp() - $2::bigint * interval '1 microsecond'
 		order by atualizado_em, chave limit $1) e`
 
 func (r *reader) abandoned(ctx context.Context) error {

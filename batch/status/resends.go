@@ -36,6 +36,7 @@ const resendsSQL = `
 	select count(*) as count, min(atualizado_em) as since,
 		(select min(nome) from reparo where passos ?| array_agg(distinct resent.tipo_efeito)) as repair
 	from (select atualizado_em, tipo_efeito from efeito_aplicado where estado = 'reservado' and livre and reenvio
+			and motivo is distinct from 'desatualizado'
 		order by atualizado_em, chave limit @counted) resent`
 
 // resends notes the decided resends. It follows processes and stops.

@@ -46,6 +46,9 @@ type Status struct {
 
 	Sources []SourceState `json:",omitempty"`
 
+	// Covered says for which events the ledger has all that was sent of each kind.
+	Covered []replay.Coverage `json:",omitempty"`
+
 	Rows []RowCoverage `json:",omitempty"` // of each handler whose rows are compared in rotation
 
 	Nights  []query.Night `json:",omitempty"` // of the days that [Query.Nights] asks for
@@ -180,6 +183,8 @@ type Query struct {
 	Unreached map[string]error
 	// Nights is for how many days before today the conclusions of the checks are read.
 	Nights int
+	// Rules are those of the configuration.
+	Rules map[string]replay.Rule
 }
 
 // Limits say when silence needs a person.
@@ -191,7 +196,7 @@ type Limits struct {
 
 // Read reads the status from one snapshot of the database.
 func Read(ctx context.Context, pool *pgxpool.Pool, q Query) (Status, error) {
-	r := reader{Status: Status{Since: q.Since}, limits: q.Limits, configured: q.Sources, nightsAsked: q.Nights}
+	r := reader{Status: Status{Since: q.Since}, limits: q.Limits, configured: q.Sources, nightsAsked: q.Nights, rules: q.Rules}
 	err := db.Snapshot(ctx, pool, func(tx pgx.Tx) error {
 		r.tx, r.from = tx, roundtrip.Unprepared(tx)
 		var err error
@@ -231,6 +236,7 @@ type reader struct {
 	configured  []string // sources
 	queueSchema string
 	nightsAsked int
+	rules       map[string]replay.Rule
 }
 
 // looks returns the steps that read the status, in the order of their findings.
@@ -239,7 +245,7 @@ func (r *reader) looks() []func(context.Context) error {
 		r.continuity, r.stops, r.active, r.processes, r.sources, r.archive, r.live, r.silentConsumers,
 		r.uncertain, r.refused, r.debts, r.restated, r.leftAlone, r.abandoned, r.changes, r.ended, r.reverts, r.checks,
 		r.unprovenRepairs, r.livePoison, r.slots, r.reports, r.putOff, r.rotations, r.unstoredValues, r.resends,
-		r.nights, r.nameRepairs,
+		r.nights, r.coverage, r.nameRepairs,
 	}
 }
 

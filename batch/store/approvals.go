@@ -80,7 +80,7 @@ type Carry struct {
 	// Watch, unless it is nil, is told how many events have been compared.
 	Watch func(events int64)
 	// Warn, unless nil, gets the warnings of the approval before anything is queued. Its error ends the approval.
-	Warn func([]message.Message) error
+	Warn func(replay.ApprovalPreview) error
 }
 
 // ApproveAgain approves a simulation for the handler's present code, if that gives the same results. It cancels the

@@ -52,7 +52,8 @@ func (s *Store) Rules() map[string]replay.Rule { return s.env.Rules }
 // New returns a store on a migrated database.
 func New(pool *pgxpool.Pool, options Options) (*Store, error) {
 	return &Store{
-		Reader: query.NewReader(pool, options.Handlers, options.Meanings).WithSources(options.CompareSources),
+		Reader: query.NewReader(pool, options.Handlers, options.Meanings).WithSources(options.CompareSources).
+			WithRules(options.Rules),
 		env: base.Env{
 			Pool: pool, Jobs: job.NewInserter(pool), Handlers: options.Handlers, Rules: options.Rules,
 			Meanings: options.Meanings, DefaultThrottle: options.Throttle, FourEyes: options.FourEyes,

@@ -28,8 +28,8 @@ func (t *writerTurn) leaveDoubtful(ctx context.Context, tx pgx.Tx, batch *keyBat
 		return err
 	}
 	maps.DeleteFunc(finals, func(key string, _ *projection.Event) bool {
-		doubt, isDoubted := doubts[key]
-		return !isDoubted || (doubt.IsWeak && !t.isScheduled)
+		_, isDoubted := doubts[key]
+		return !isDoubted
 	})
 	left, err := t.keysToLeave(ctx, tx, finals)
 	for _, key := range left {
@@ -50,8 +50,9 @@ func (t *writerTurn) keysToLeave(ctx context.Context, tx pgx.Tx, doubted map[str
 	}
 	differing, err := db.Collect(ctx, tx, pgx.RowToStructByName[replay.DiffRow], t.target.Table.Wrong, given...)
 	var acceptedVersions map[string]int64
-	if err == nil && t.acceptsHistories {
-		acceptedVersions, err = db.Pairs[string, int64](ctx, tx, shownVersionsSQL, t.simulation, keys)
+	if err == nil {
+		acceptedVersions, err = db.Pairs[string, int64](ctx, tx, shownVersionsSQL, t.simulation, keys,
+			t.target.Execution, replay.AcceptHistory)
 	}
 	for _, row := range differing {
 		version, wasShown := acceptedVersions[row.OrderID]
@@ -62,8 +63,10 @@ func (t *writerTurn) keysToLeave(ctx context.Context, tx pgx.Tx, doubted map[str
 	return left, err
 }
 
-// shownVersionsSQL reads the versions at which a simulation has found some rows wrong. An approver who accepts their
-// histories knows nothing of later events.
+// shownVersionsSQL reads the versions at which a simulation has found some rows wrong, if the approver has accepted
+// their histories. That person knows nothing of later events.
 const shownVersionsSQL = `
-	select pedido_id, antes_versao from reprocessamento_diff
-	where execucao_id = $1 and pedido_id = any($2::text[]) and antes_versao is not null`
+	select pedido_id, antes_versao from reprocessamento_diff diff
+	where execucao_id = $1 and pedido_id = any($2::text[]) and antes_versao is not null and exists (
+		select from reprocessamento_aceite accepted
+		where accepted.execucao_id = $3 and nome = $4 and accepted.pedido_id = diff.pedido_id)`

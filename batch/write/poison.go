@@ -18,7 +18,7 @@ const recordPoisonSQL = `
 	from unnest(@positions::bigint[], @ids::text[], @keys::text[], @reasons::text[], @codes::text[])
 		as failed(posicao, evento_id, pedido_id, motivo, motivo_msg)
 	on conflict (execucao_id, posicao) do update set motivo = excluded.motivo, motivo_msg = excluded.motivo_msg,
-		encerrada_em = null, encerrada_por = null, nota = null`
+		encerrada_em = null, encerrada_por = null, nota = null, efeitos = null`
 
 // RecordPoison stores the events that could not be processed, with position and reason.
 func RecordPoison(ctx context.Context, tx pgx.Tx, execution string, chunk []projection.Event) error {

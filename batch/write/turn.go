@@ -62,12 +62,9 @@ type writerTurn struct {
 	needsSteps bool
 
 	// simulation is the one from which the apply was approved, or "".
-	simulation  string
-	isScheduled bool
+	simulation string
 	// histories is nil unless the table is a fold.
 	histories *doubtful.Examiner
-	// acceptsHistories says that the approver has chosen to rewrite the doubtful rows that the simulation showed.
-	acceptsHistories bool
 }
 
 // validNamePrefix returns the beginning of the names of all valid jobs.
@@ -83,9 +80,7 @@ var (
 )
 
 // approvalSQL returns one row also for a writer without a replay.
-const approvalSQL = `
-	select coalesce(simulacao_id, ''), agenda is not null, historico_aceito is true
-	from (select) always left join reprocessamento on id = $1`
+const approvalSQL = `select coalesce(simulacao_id, '') from (select) always left join reprocessamento on id = $1`
 
 // WriteShards writes the states of an apply in short batches, or folds the keys of a simulation.
 func (w *Writer) WriteShards(ctx context.Context, target *Target, job Turn) (TurnEnd, error) {
@@ -96,8 +91,7 @@ func (w *Writer) WriteShards(ctx context.Context, target *Target, job Turn) (Tur
 		var err error
 		turn.gaps, err = readSourceGaps(ctx, w.pool, target.Execution)
 		if err == nil {
-			err = w.pool.QueryRow(ctx, approvalSQL, target.Execution).
-				Scan(&turn.simulation, &turn.isScheduled, &turn.acceptsHistories)
+			err = w.pool.QueryRow(ctx, approvalSQL, target.Execution).Scan(&turn.simulation)
 		}
 		if err != nil {
 			return Held, fmt.Errorf("write the state of %s: %w", target.Execution, err)

@@ -23,8 +23,9 @@ import (
 // the first such event after its scope. If one lies before an event in scope, an apply leaves the key. Reprise's own
 // consumer folds a key again, and needs neither.
 //
-// An apply that leaves a kind out sends less than its scope wants. Its approver was warned of the events that the
-// simulation had seen, so only a later event makes it leave a key.
+// An approved apply sends less than its scope wants: nothing for an event that came after its simulation, and no kind
+// that it leaves out. Its approver was warned of the events that the simulation had seen, so only a later event makes
+// it leave a key.
 
 // unreachedPage is the number of events whose effects are computed at a time.
 const unreachedPage = 2048
@@ -41,7 +42,7 @@ var unreachedSQL = `
 			and event.tipo = any(@types::text[])
 			and isfinite(event.ocorrido_em)
 		offset 0) event
-	where not event.is_in_scope or @simulation::text <> '' and not exists (
+	where not event.is_in_scope or event.posicao >= @first_unshown::bigint or @simulation::text <> '' and not exists (
 		select from reprocessamento_diff
 		where execucao_id = @simulation and pedido_id = event.pedido_id and depois_versao >= event.versao offset 0)
 	order by event.pedido_id, event.versao`
@@ -56,7 +57,7 @@ type unreachedEvent struct {
 
 // simulatedSQL returns the simulation from which the replay $1 was approved.
 const simulatedSQL = `
-	select id, politica as rules from reprocessamento
+	select id, politica as rules, upper(faixa) as first_unshown from reprocessamento
 	where id = (select simulacao_id from reprocessamento where id = $1)`
 
 // simulatedRules are the rules of a replay before an approval left kinds out. The consumer sends those kinds too.
@@ -64,6 +65,8 @@ type simulatedRules struct {
 	// ID names the simulation. It is empty if no kind is left out.
 	ID    string
 	Rules map[string]replay.Rule
+	// FirstUnshown is the position after the simulation's last event. It is nil without a simulation.
+	FirstUnshown *int64
 }
 
 func readSimulatedRules(ctx context.Context, tx pgx.Tx, target *Target) (simulatedRules, error) {
@@ -76,7 +79,7 @@ func readSimulatedRules(ctx context.Context, tx pgx.Tx, target *Target) (simulat
 			return simulated, nil
 		}
 	}
-	return simulatedRules{Rules: target.Rules}, nil
+	return simulatedRules{Rules: target.Rules, FirstUnshown: simulated.FirstUnshown}, nil
 }
 
 // unsentSQL finds the positions of those effects, by event, kind and part, that the ledger lacks.
@@ -147,7 +150,7 @@ func (t *writerTurn) findUnreached(ctx context.Context, tx pgx.Tx, byKey map[str
 	}
 	args := scopesql.Args(target.Scope, pgx.StrictNamedArgs{
 		"keys": keys, "row_versions": versionsOf(keys, rowVersions), "types": target.Events.Types,
-		"simulation": simulated.ID, "no_version": int64(math.MinInt64),
+		"simulation": simulated.ID, "first_unshown": simulated.FirstUnshown, "no_version": int64(math.MinInt64),
 	})
 	unreached, err := db.Collect(ctx, tx, pgx.RowToStructByName[unreachedEvent], unreachedSQL, args)
 	if err != nil || len(unreached) == 0 {
@@ -216,7 +219,8 @@ func (t *writerTurn) findOwing(ctx context.Context, tx pgx.Tx, unreached []unrea
 	for _, event := range events {
 		for _, effect := range event.Effects {
 			rule := simulated.Rules[effect.Kind]
-			isSentByReplay := facts[event.Position].IsInScope && target.Rules[effect.Kind].Mode == replay.ModeApply
+			isShown := simulated.FirstUnshown == nil || event.Position < *simulated.FirstUnshown
+			isSentByReplay := facts[event.Position].IsInScope && isShown && target.Rules[effect.Kind].Mode == replay.ModeApply
 			isSuperseded := rule.When == replay.WhenWritten && event.Version < byKey[event.Order].lastInScope
 			if rule.Mode == replay.ModeApply && !isSuperseded && !isSentByReplay {
 				wantedAt = append(wantedAt, event.Position)

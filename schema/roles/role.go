@@ -56,6 +56,7 @@ var (
 		"reprocessamento_efeito", "reprocessamento_evento", "reprocessamento_remocao",
 		"efeito_devido", "efeito_vinculo", "reprocessamento_comando", "reparo_plano", "reparo", "reparo_aceite",
 		"reparo_linha", "reparo_transacao", "reparo_escrita",
+		"efeito_cobertura", "efeito_sem_consumidor", "reprocessamento_aceite",
 	}
 	requests  = []string{"efeito_destino", "destino_maquina", "reparo_valor"} // functions write these
 	verdicts  = []string{"verificacao"}
@@ -83,7 +84,8 @@ var (
 		"efeito_duvida_anota(bigint, text[], text[], text[])", "efeito_duvida_aprovados(boolean)",
 		"efeito_recupera(timestamptz, text, text)",
 		"efeito_interrompe()",
-		"semeadura_registra(text, text, text)",
+		"semeadura_registra(text, text, text)", "semeadura_cobre(bigint, text, timestamptz, timestamptz)",
+		"efeito_falta(text, interval)",
 		"semeadura_grava(bigint, text[], text[], text[], text[], timestamptz[])",
 		"semeadura_recibos(bigint, text[], text[])", "semeadura_emenda(bigint, text[], text[], text[])",
 		"semeadura_reabre(bigint, json, jsonb)", "semeadura_desfaz(text, text)",
@@ -95,6 +97,7 @@ var (
 	send = []string{
 		"efeito_continuidade_vista()", "efeito_interrompe()", "reprocessamento_devedores(text[])",
 		"efeito_detido(text, text)", "efeito_retira(text, text[], text[])", "efeito_seguido(text, text[])",
+		"efeito_falta(text, interval)",
 	}
 	stop   = []string{"efeito_para(text[], text, text)", "efeito_libera(text, text, text)"}
 	forget = []string{"ao_vivo_esquece(text, text)"} // it refuses an operator while effects wait
@@ -194,6 +197,7 @@ var All = []Role{
 		grants: []grant{
 			{read, everything},
 			{"insert, update", []string{"efeito_vinculo"}}, // to bind a resend to the reviewer's configuration
+			{"insert, delete", []string{"efeito_cobertura"}},
 			{"execute", slices.Concat(decide, stop, forget)},
 		},
 		queue: []string{"select", "insert", "update"}, temp: true, projects: true,

@@ -27,8 +27,8 @@ var (
 	sheetRetractedSum = Text{" (taking back %s)", " (retirando %s)"}
 
 	sheetLaterEvents = Text{
-		"whatever is due for %s {event|events} that arrived after the simulation, which no figure includes",
-		"o que couber a %s {evento que chegou|eventos que chegaram} após a simulação, e que nenhum número inclui",
+		"the rows of %s {event|events} that arrived after the simulation, in no figure; their effects are held",
+		"as linhas de %s {evento que chegou|eventos que chegaram} após a simulação, fora dos números; seus efeitos ficam retidos",
 	}
 	sheetNewBasis = Text{
 		"the sums do not hold for %s {row|rows} with an event or an override since the simulation: simulate again",
@@ -58,6 +58,9 @@ var heldRows = map[replay.HoldReason]Text{
 		"%s missing {row|rows} cannot be created", "%s {linha ausente não pode ser criada|linhas ausentes não podem ser criadas}",
 	},
 	replay.HoldNewer: {"%s {row has|rows have} a newer event by now", "%s {linha já tem|linhas já têm} um evento mais novo"},
+	replay.HoldQuestioned: {
+		"%s {row stays|rows stay} until a warning is answered", "%s {linha fica|linhas ficam} até que um aviso tenha resposta",
+	},
 	replay.HoldRight: {"%s {row is|rows are} right by now", "%s {linha já está certa|linhas já estão certas}"},
 }
 
@@ -80,6 +83,14 @@ var heldEffects = map[replay.HoldReason]Text{
 	},
 	replay.HoldTooOld: {
 		"%s {is|are} too old, and will wait for a reviewer", "%s {é antigo demais, e vai|são antigos demais, e vão} esperar um revisor",
+	},
+	replay.HoldOvertaken: {
+		"%s will wait for a reviewer, because a later one has left",
+		"%s {vai|vão} esperar um revisor, porque um posterior já saiu",
+	},
+	replay.HoldUnrecorded: {
+		"%s {is|are} held, because {it|they} may have left without the ledger",
+		"%s {fica retido, porque pode|ficam retidos, porque podem} ter saído sem o registro",
 	},
 	replay.HoldBehind: {
 		"%s will go once the effect before {it|them} is settled", "%s {irá|irão} quando o efeito anterior se resolver",

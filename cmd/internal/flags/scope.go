@@ -15,13 +15,13 @@ import (
 )
 
 // Scope select the events of a replay, and their handler.
-type Scope struct{ From, To, Positions, zone string }
+type Scope struct{ From, To, Positions, Zone string }
 
 func (s *Scope) Define(c *cobra.Command, q *replay.Request) {
 	f := c.Flags()
 	f.StringVar(&s.From, "from", "", "`start` of the window, inclusive: date, local time, or timestamp with offset")
 	f.StringVar(&s.To, "to", "", "`end` of the window, exclusive")
-	f.StringVar(&s.zone, "zone", "", "time `zone` of --from and --to, such as America/Sao_Paulo (default: the configured one)")
+	f.StringVar(&s.Zone, "zone", "", "time `zone` of --from and --to, such as America/Sao_Paulo (default: the configured one)")
 	f.StringVar(&s.Positions, "positions", "", "positions from A to B, both inclusive: `A:B`")
 	f.BoolVar(&q.Rewrite, "rewrite-accepted", false,
 		"also rewrite and correct the results from before a change that was accepted")
@@ -31,7 +31,7 @@ func (s *Scope) Define(c *cobra.Command, q *replay.Request) {
 }
 
 func (s *Scope) Parse(scope *replay.Scope, times schedule.Reader) error {
-	if err := ParseScope(scope, s.From, s.To, s.Positions, s.zone, times); err != nil {
+	if err := ParseScope(scope, s.From, s.To, s.Positions, s.Zone, times); err != nil {
 		return exit.AsUsage(err)
 	}
 	return nil

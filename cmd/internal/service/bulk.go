@@ -37,7 +37,7 @@ func (d Service) WhyOnlyByKey(ctx context.Context, decision ledger.Decision, qua
 			"a linha dele mudou, e outra pessoa pode tê-lo feito: leia reprise review show, e decida-o pela chave"), nil
 	}
 	mayBeUnwanted := standing.MayBeUnwanted() || standing.Reason == sheet.FailedButCorrected
-	if mayBeUnwanted || about[0].Instead() != nil {
+	if mayBeUnwanted || about[0].ResendsOutdated() {
 		refusal = bilingual.New("it may be unwanted or outdated: read reprise review show, and decide it by its key",
 			"ele pode ser indesejado ou estar desatualizado: leia reprise review show, e decida-o pela chave")
 	}

@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -166,6 +167,9 @@ func (d Service) ApproveAs(ctx context.Context, a replay.Approval) (replay.Repla
 		r, err = d.Store.ApproveAs(ctx, a)
 		return err
 	})
+	if errors.Is(err, replay.ErrNewWork) {
+		_ = d.Recounter.after(nil)
+	}
 	return r, err
 }
 

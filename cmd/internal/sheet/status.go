@@ -40,6 +40,7 @@ func (s Sheet) PrintStatus(night status.Status) {
 	}
 	s.printActive(night)
 	s.printEnded(night)
+	s.printCovered(night.Covered)
 	if len(night.Next) == 0 && night.Passes == nil {
 		return
 	}

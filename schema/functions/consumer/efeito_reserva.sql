@@ -109,7 +109,7 @@ begin
             quarentena_ate = greatest(e.quarentena_ate, agora + quarentena),
             anterior_viva = (e.pode_ter_saido and e.quarentena_ate > agora) is true, espera = null,
             contexto = case when e.pode_ter_saido then e.contexto end, -- a column of migration 68
-            pode_ter_saido = true, livre = false, reenvio = e.reenvio, conteudo = p_conteudo, conteudo_hash = resumo
+            motivo = null, pode_ter_saido = true, livre = false, reenvio = e.reenvio, conteudo = p_conteudo, conteudo_hash = resumo
         where a.chave = e.chave returning * into strict e;
     end if;
     situacao := 'minha';

@@ -14,5 +14,10 @@ begin
         offset 0) d
     where not exists (select from ESQUEMA.efeito_espera w
         where w.execucao_id = any(esperam) and (w.posicao, w.chave) = (d.posicao, d.chave) offset 0);
+    -- These did not arrive, and their contents are outdated: see efeito_falta.
+    return query
+    select f.execucao_id, f.chave, e.posicao, f.tipo_efeito, ''::text, f.motivo, f.atualizado_em
+    from ESQUEMA.efeito_aplicado f, lateral (select * from ESQUEMA.evento_arquivado where id = f.evento_id offset 0) e
+    where f.estado = 'reservado' and f.livre and f.motivo = 'desatualizado' and (p_chave is null or f.chave = p_chave);
 end
 $$;

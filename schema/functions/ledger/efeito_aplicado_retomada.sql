@@ -28,6 +28,7 @@ begin
     end if;
     new.pode_ter_saido := true;
     new.livre := false;
+    new.motivo := null;
     new.reenvio := false; -- a person's permission is for one send
     return new;
 end

@@ -60,6 +60,9 @@ begin
     end if;
     update ESQUEMA.efeito_aplicado e
     set estado = 'incerto', desfecho = null, livre = false, reenvio = false,
+        -- A resend that had become a debt may have left after all.
+        pode_ter_saido = e.pode_ter_saido or e.motivo is not distinct from 'desatualizado',
+        reaberto = case when e.motivo is distinct from 'desatualizado' then e.reaberto end,
         resultado = case when e.resultado ? 'recibo_informado' then e.resultado->'resposta' else e.resultado end,
         motivo = coalesce(desfeita.motivo_antes, 'erro-desconhecido'),
         quarentena_ate = coalesce(e.quarentena_ate, case when not desfeita.forcada then desfeita.criado_em end),

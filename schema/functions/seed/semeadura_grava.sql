@@ -13,6 +13,10 @@ create or replace function ESQUEMA.semeadura_grava(p_registro bigint, p_chaves t
 begin
     if p_registro is not null then
         perform ESQUEMA.semeadura_consta(p_registro);
+        perform ESQUEMA.semeadura_cobre(p_registro, n.tipo_efeito, min(momento), max(momento))
+        from unnest(p_eventos, p_tipos, p_saidas) n(evento_id, tipo_efeito, saida),
+            coalesce((select a.ocorrido_em from ESQUEMA.evento_arquivado a where a.id = n.evento_id), n.saida) momento
+        group by n.tipo_efeito;
     end if;
     with lote as materialized (
         select n.*, e.estado,

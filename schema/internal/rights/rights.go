@@ -19,7 +19,8 @@ const closedFunctions = `
 	reprocessamento_aprova_limites, reprocessamento_devedores, reprocessamento_recusa, reprocessamento_registra,
 	reprocessamento_registra_reversao, reprocessamento_retira, semeadura_consta, semeadura_duvida_abre,
 	semeadura_duvida_marca, semeadura_emenda, semeadura_grava, semeadura_reabre, semeadura_recibos, semeadura_registra,
-	verificacao_reconhece, reparo_concorda, reparo_libera, semeadura_desfaz, destino_maquina_anota`
+	verificacao_reconhece, reparo_concorda, reparo_libera, semeadura_desfaz, destino_maquina_anota,
+	semeadura_cobre, efeito_falta`
 
 // openFunctions are the other functions of the migrations.
 const openFunctions = `

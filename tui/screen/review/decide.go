@@ -49,6 +49,11 @@ func Follows(v ledger.Verdict, instead *query.Outdated, corrects bool) (what, wa
 	switch {
 	case instead == nil, v == ledger.Discard && instead.Content == nil:
 		return w.what, text.Text{}
+	case v == ledger.Resend && instead.IsOwedAfterResend:
+		return text.Text{"It did not arrive, so it is missing.", "Ele não chegou, e por isso falta."}, text.Text{
+			"Its content is outdated, so nothing is sent now: the next approval sends today's content.",
+			"O conteúdo está desatualizado, e nada sai agora: a próxima aprovação envia o conteúdo de hoje.",
+		}
 	case v == ledger.Discard && corrects:
 		return w.what, text.DiscardCorrection
 	case v == ledger.Resend && instead.Content == nil:

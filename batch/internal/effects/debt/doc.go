@@ -39,6 +39,8 @@ const (
 	Barred message.Word = "impedido"
 	// Interrupted says that another effect of the same event has left, or that the effect was in another run's hands.
 	Interrupted message.Word = "interrompido"
+	// Outdated says that the effect did not arrive, and that its content in the ledger is not today's.
+	Outdated = message.OwedOutdated
 	// LeftOut says that the approval of a repair has left the effect out. No apply owes it. It is recorded so that
 	// later repairs leave it out too, and so that a person can decide about it.
 	LeftOut = message.LeftOutOfRepair

@@ -54,7 +54,11 @@ const recordSQL = listedSQL + `,
 			else efeito_chave(event.id, marked.tipo_efeito, parte) end as chave) named
 		left join lateral (select * from efeito_aplicado where chave = named.chave offset 0) entry on true
 		where ` + isUnmetSQL + `
-			and (@has_ended::boolean or was_met or is_left_out)
+			and (@has_ended::boolean or was_met or is_left_out
+				-- The consumer of a fold skips an event that the apply has moved its row past.
+				or @folds::boolean and exists (
+					select from reprocessamento_diff where execucao_id = @apply and pedido_id = event.pedido_id
+						and depois_versao >= event.versao and (antes_versao >= event.versao) is not true offset 0))
 			-- What an approval leaves out matters only to a repair.
 			and (not is_left_out or exists (select from reparo_plano where simulacao_id = @simulation))
 		window of_event as (partition by marked.posicao)
@@ -106,7 +110,8 @@ const recordSQL = listedSQL + `,
 func record(ctx context.Context, tx pgx.Tx, apply replay.Replay, hasEnded bool) (replay.Unmet, error) {
 	kinds := kindsOf(apply.Rules)
 	unmet, err := db.One[replay.Unmet](ctx, tx, recordSQL, pgx.StrictNamedArgs{
-		"apply": apply.ID, "simulation": apply.Simulation, "has_ended": hasEnded, "left_out": apply.LeftOut,
+		"apply": apply.ID, "simulation": apply.Simulation, "has_ended": hasEnded, "folds": apply.Folds(),
+		"left_out":   apply.LeftOut,
 		"sent_kinds": kinds.sent, "if_written": kinds.ifWritten, "after_if_written": kinds.afterIfWritten,
 		"vanished": string(Vanished), "barred": string(Barred), "interrupted": string(Interrupted),
 		"left_out_cause": string(LeftOut), "handler": apply.Handler, "corrected": db.JSON(replay.Corrections(apply.Rules)),

@@ -20,6 +20,7 @@ const (
 func needsPerson(fate effectFate) bool {
 	return slices.Contains([]effectFate{
 		replay.HoldForestalled, replay.HoldUncertain, replay.HoldRefused, replay.HoldTooOld, replay.HoldBehind,
+		replay.HoldOvertaken,
 	}, fate)
 }
 
@@ -32,7 +33,7 @@ func (f *forecaster) fateOf(effect listedEffect, siblings []listedEffect) effect
 		switch fate := f.fateOf(earlier, siblings); {
 		case needsPerson(fate):
 			return replay.HoldBehind
-		case fate == replay.HoldLeftOut, fate == replay.HoldHeadless:
+		case fate == replay.HoldLeftOut, fate == replay.HoldHeadless, fate == replay.HoldUnrecorded:
 			return replay.HoldHeadless
 		case fate == fateDiscarded, fate == replay.HoldNewer, fate == replay.HoldDropped:
 			return replay.HoldDropped
@@ -41,6 +42,8 @@ func (f *forecaster) fateOf(effect listedEffect, siblings []listedEffect) effect
 	followsStuckVersion := f.stuck.rowKey == effect.rowKey && f.stuck.version < effect.version
 	maxAge := f.Rules[effect.kind].MaxAge
 	switch {
+	case f.Held[effect.key] != "":
+		return f.Held[effect.key]
 	case f.IsOrdered && (effect.isBehindStuck || followsStuckVersion):
 		return replay.HoldBehind
 	case effect.forestalledBy != "":

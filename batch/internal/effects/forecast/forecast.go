@@ -27,6 +27,8 @@ type Request struct {
 	IsOrdered bool
 	// SparedKeys are the keys that the apply leaves alone.
 	SparedKeys []string
+	// Held has the keys of the effects that wait for an answer of the approver.
+	Held map[string]replay.HoldReason
 }
 
 // Kind is the forecast for the effects of one kind.
@@ -111,7 +113,7 @@ func (f *forecaster) countFates(ctx context.Context, pool *pgxpool.Pool) (kinds 
 			for _, effect := range ofEvent {
 				fate := f.fateOf(effect, ofEvent)
 				// An effect that lacks the one before it becomes a failure, and that holds the key's later events too.
-				holdsKey := needsPerson(fate) || fate == replay.HoldHeadless
+				holdsKey := needsPerson(fate) || fate == replay.HoldHeadless || fate == replay.HoldUnrecorded
 				if holdsKey && f.stuck.rowKey != effect.rowKey {
 					f.stuck = effect
 				}

@@ -140,7 +140,7 @@ func (c *endedCheck) compareArgs(excuse lag.Excuse, raisedKeys []string) pgx.Nam
 	args := pgx.NamedArgs{
 		"id": c.ID, "handler": c.Handler, "queued": c.CreatedAt, "if_written": ifWritten, "sends": db.JSON(sends),
 		"corrections": slices.AppendSeq([]string{}, maps.Keys(replay.Corrections(c.Rules))),
-		"raised_keys": raisedKeys,
+		"raised_keys": raisedKeys, "modeless": c.modelessKinds,
 	}
 	// An earlier release did not list the rows that it counted, so each wrong row of its open verdict may be one.
 	args["counts_all_rows"] = c.isFirstJudgement() || (c.countedRows == nil && c.verdict.Open())

@@ -39,7 +39,9 @@ with simulation as materialized (
             else '' end as chave offset 0) named
     left join lateral (select * from efeito_aplicado where chave = named.chave limit 1) entry on true
     -- An effect that was in flight counts too, because its reservation may have been given back since.
-    where list.execucao_id = @id and list.destino in ('applied', 'reserved')
+    where list.execucao_id = @id
+        and (list.destino in ('applied', 'reserved') or list.destino = 'suppressed' and list.tipo_efeito = any(@modeless::text[]))
+        and (list.destino <> 'suppressed' or entry.chave is null)
         -- A missing correction is counted below, as the effect that it corrects.
         and list.tipo_efeito <> all(@corrections::text[])
         -- An effect that a purge has erased cannot be compared.

@@ -90,6 +90,8 @@ type endedCheck struct {
 	hasRepairFiles bool
 	// rejectingSource has rejected messages of unknown key. It is empty if there is none.
 	rejectingSource string
+	// modelessKinds were suppressed only because this host's configuration gives them no mode. Their effects count.
+	modelessKinds []string
 	// The handler and its table are read only for a complete simulation. An incomplete one has no diff, and may have
 	// failed because the table is missing.
 	handler replay.Handler
@@ -133,6 +135,7 @@ func lockEndedCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id str
 		return &check, nil
 	}
 	check.verdict.Events = check.Summary.Events
+	check.modelessKinds = slices.DeleteFunc(check.suppressedKinds(), func(kind string) bool { return !reader.LacksMode(kind) })
 	check.handler, err = reader.Handlers().Get(check.Handler)
 	if err != nil {
 		return nil, err
@@ -217,7 +220,7 @@ func (c *endedCheck) suppressedKinds() []string {
 	}
 	var suppressed []string
 	for kind, counters := range c.Summary.Effects {
-		if counters.Suppressed > 0 {
+		if counters.Suppressed > 0 && !slices.Contains(c.modelessKinds, kind) {
 			suppressed = append(suppressed, kind)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/internal/effects/hold"
 	"reprise.dev/reprise/batch/internal/judge/objection"
 	"reprise.dev/reprise/batch/internal/rows/doubtful"
 	"reprise.dev/reprise/batch/projection"
@@ -31,15 +32,32 @@ func (c *endedCheck) addObjections(ctx context.Context, tx pgx.Tx, reader *query
 	var found objection.Result
 	if c.isFirstJudgement() || !hasSameFaults || last.Objections != nil || c.hasRepairFiles {
 		found, err = objection.Search{
-			Simulation: c.Replay, IsOfCheck: true, Table: c.table, Rules: c.Rules, Without: doubts.HeldKeys(),
+			Simulation: c.Replay, Table: c.table, Rules: c.Rules, Without: doubts.HeldKeys(),
 			CompareSources: reader.SourceComparer(), SourceLimit: sourceLimit,
 		}.Find(ctx, tx)
+		if err == nil && now.Missing > 0 {
+			found.Unrecorded, err = c.findUnrecorded(ctx, tx)
+		}
+	}
+	if now.Missing > 0 {
+		found.Modeless = c.modelessKinds
 	}
 	found.Histories = doubts.Weak()
 	if len(found.Messages()) > 0 {
 		now.Objections = &found.Objections
 	}
 	return err
+}
+
+func (c *endedCheck) findUnrecorded(ctx context.Context, tx pgx.Tx) ([]replay.UnrecordedKind, error) {
+	kinds := hold.CoverableKinds(c.Rules)
+	consumers, err := hold.ReadConsumers(ctx, tx, kinds)
+	if err != nil {
+		return nil, err
+	}
+	unrecorded, err := hold.InSimulation(c.ID, c.Rules, replay.KindNames(c.Rules, kinds...), nil).
+		Unrecorded(ctx, tx, hold.Replay{ID: c.ID, Handler: c.Handler, Table: c.table}, consumers)
+	return unrecorded.ByKind(), err
 }
 
 // readDoubts also notes the rows that no apply writes.

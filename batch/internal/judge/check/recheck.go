@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/effects/debt"
 	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/internal/judge/arrival"
 	"reprise.dev/reprise/batch/internal/support/roundtrip"
@@ -145,14 +146,15 @@ const recheckAfterRevertSQL = `
 // watchedChecksSQL returns the checks that may have to be repeated. Only the newest check of each day is considered.
 // That check is returned if it is marked as outdated, or if the day's events are due to be counted again.
 const watchedChecksSQL = `
-	select id, refazer as is_outdated, janela_de as from, janela_ate as to,
+	select id, refazer or has_new_work as is_outdated, janela_de as from, janela_ate as to,
 		coalesce(contada_em, criado_em) as counted_at
 	from (
 		select distinct on (verdict.dia) simulation.id, simulation.estado as simulation_state,
 			simulation.janela_ate <= simulation.criado_em as is_whole_day,
+			verdict.estado in ('aberta', 'reparada') and ` + debt.HasNewWorkSQL + ` as has_new_work,
 			simulation.janela_de, simulation.janela_ate, simulation.criado_em, verdict.*
 		from (
-			select *, bool_or(refazer or julgada_em > clock_timestamp() - @watched_for::interval)
+			select *, bool_or(refazer or estado = 'aberta' or julgada_em > clock_timestamp() - @watched_for::interval)
 				over (partition by dia) as is_watched_day
 			from (select * from verificacao where agenda = @schedule
 				order by dia desc, numero desc limit 2000) newest) verdict,
@@ -160,16 +162,18 @@ const watchedChecksSQL = `
 				where id = verdict.execucao_id and verdict.removida_em is null limit 1) simulation
 		where verdict.is_watched_day and simulation.manipulador = @handler
 		order by verdict.dia desc, verdict.numero desc) verdict
-	where estado <> 'pendente' and (refazer or (
+	where estado <> 'pendente' and (refazer or has_new_work or (
 		-- A day is watched for new events only if its check was queued after the day had ended.
 		is_whole_day and simulation_state in ('concluido', 'parcial')
 		and julgada_em > clock_timestamp() - @watched_for::interval
 		-- Counting takes time for each event, so large days wait longer between two counts.
 		and coalesce(contada_em, julgada_em) + eventos / 10000 * interval '30 seconds' < @since))`
 
-// recheckIfGrownSQL marks a check whose day has more events now than its simulation read.
+// recheckIfGrownSQL marks a check whose day has more events now than its simulation read, or for which reviewers have
+// made new work.
 const recheckIfGrownSQL = `
-	update verificacao verdict set contada_em = now(), refazer = refazer or verdict.eventos < (
+	update verificacao verdict set contada_em = now(), refazer = refazer
+		or (verdict.estado in ('aberta', 'reparada') and ` + debt.HasNewWorkSQL + `) or verdict.eventos < (
 		select count(*) from` + logrange.View + `
 		where event.ocorrido_em >= simulation.janela_de and event.ocorrido_em < simulation.janela_ate
 			and (simulation.tipos = '{}' or event.tipo = any(simulation.tipos)))

@@ -10,6 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/effects/debt"
 	"reprise.dev/reprise/batch/internal/judge/check"
 	"reprise.dev/reprise/batch/internal/replays/replayid"
 	"reprise.dev/reprise/batch/internal/support/roundtrip"
@@ -52,6 +53,7 @@ const (
 						and greatest(vigente_em, suspensa_em) between simulation.iniciado_em and clock_timestamp())
 				and not exists (
 					select from reprocessamento where simulacao_id = simulation.id and revertido_em is not null)
+				and not ` + debt.HasNewWorkSQL + `
 				-- A simulation is used up once it has been applied and all effects are settled. Any remaining
 				-- differences then need a new simulation. The last subquery below has the exceptions.
 				and (not @all_settled or not exists (select from reprocessamento where simulacao_id = simulation.id)

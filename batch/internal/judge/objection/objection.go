@@ -1,14 +1,13 @@
 // Package objection finds what speaks against applying a simulation. The finding of a check and every approval ask it,
-// so the two say the same. An objection only warns: each has an innocent explanation, which only a person can know.
-// The package stores nothing.
+// so the two say the same. Each objection has an innocent explanation, which only a person can know, so an
+// approval leaves its keys out until the approver has answered. The package stores nothing.
 //
 // sending.go has the signs that an effect has left already, and writing.go the signs that a row is right as it is.
 //
 // # An example
 //
-// A team seeds the ledger with its past mails, and puts off the ledger's client. Its consumer writes Monday's rows, and
-// mails as before. Monday's check finds all mails missing. But the rows are written, and no consumer has ever recorded
-// such a mail. So finding and approval say that the mails may have left.
+// A consumer records its mails under other ids than the archive has, so Monday's check finds all mails missing. But each
+// has the very content of a mail in the ledger. So finding and approval say that the mails may have left.
 package objection
 
 import (
@@ -25,8 +24,6 @@ import (
 // Search describes the apply against which objections are sought.
 type Search struct {
 	Simulation replay.Replay
-	// IsOfCheck says that a schedule has queued the simulation.
-	IsOfCheck bool
 	// Table is nil if the handler has no state.
 	Table *state.Table
 	// Rules are those of the apply, and Without has the keys that it leaves out.
@@ -41,6 +38,8 @@ type Search struct {
 // Result is what a search has found.
 type Result struct {
 	replay.Objections
+	// RepeatKeys, KeptKeys, SourceKeys and RepairKeys have all keys that the objections concern, by question.
+	RepeatKeys, KeptKeys, SourceKeys, RepairKeys []string
 	// UnfinishedSources names the sources that could be compared only in part.
 	UnfinishedSources []string
 }
@@ -51,7 +50,7 @@ func (s Search) Find(ctx context.Context, tx pgx.Tx) (Result, error) {
 	if s.Simulation.Scope.IsOfRepairFile() || s.Simulation.Summary == nil {
 		return found, nil
 	}
-	err := s.objectToSending(ctx, tx, &found.Objections)
+	err := s.objectToSending(ctx, tx, &found)
 	if err == nil && s.Table != nil {
 		err = s.objectToWriting(ctx, tx, &found)
 	}

@@ -28,40 +28,6 @@ const missingSQL = `
 					then efeito_chave(event.id, @stored_kind, shown.parte) else event.id || ':' || @stored_kind::text end
 				offset 0))`
 
-// isOfConsumerSQL is true for a row of the ledger that no seed, recovery or replay has made.
-const isOfConsumerSQL = `
-	not starts_with(execucao_id, 'semeadura/') and execucao_id <> 'recuperacao'
-		and execucao_id not in (select id from reprocessamento where modo = 'aplicar')`
-
-// hasConsumerSQL asks for each state apart, because each has an index of its own.
-const hasConsumerSQL = `
-	with recorded as not materialized (
-		select estado from efeito_aplicado where tipo_efeito = @stored_kind and` + isOfConsumerSQL + `)
-	select exists (select from recorded where starts_with(estado, 'concluido'))
-		or exists (select from recorded where estado = 'incerto') or exists (select from recorded where estado = 'reservado')`
-
-// processedSQL counts the missing effects whose events a consumer has processed, to judge by their rows. A check of a
-// handler without a state has no such evidence, so there each counts.
-const processedSQL = `
-	with ` + missingSQL + `, applies as materialized (
-		select id from reprocessamento
-		where manipulador = @handler and modo = 'aplicar' and revertido_em is null
-			and (terminado_em < (select min(ocorrido_em) from missing)) is not true)
-	select count(*) from missing
-	left join lateral (
-		select * from reprocessamento_diff where execucao_id = @simulation and pedido_id = missing.pedido_id offset 0
-	) diff on true
-	-- A diff lacks the rows that are newer than its events. Version 0 says nothing, but the right values do.
-	where not @has_state::boolean or (
-		(diff.pedido_id is null or diff.antes_versao >= missing.versao or (diff.antes_versao = 0
-			and (diff.antes, diff.antes_estado) is not distinct from (diff.depois, diff.depois_estado)))
-		and not exists (
-			select from applies, lateral (
-				select from reprocessamento_diff written
-				where written.execucao_id = applies.id and written.pedido_id = missing.pedido_id
-					and written.depois_versao >= missing.versao and (written.antes_versao >= missing.versao) is not true
-				offset 0) written))`
-
 // twinsSQL pairs missing effects with sent ones of the same content. A content that went to several other keys names no
 // recipient, so it counts only within one key.
 var twinsSQL = `
@@ -89,19 +55,20 @@ var twinsSQL = `
 	), owned as (
 		select conteudo, min(id) as id from sent group by conteudo having min(pedido_id) = max(pedido_id)
 	), twin as (
-		select missing.id, sent.id as sent_id
+		select missing.id, missing.pedido_id, sent.id as sent_id
 		from missing join (select pedido_id, conteudo, min(id) as id from sent group by 1, 2) sent
 			on (sent.pedido_id, sent.conteudo) = (missing.pedido_id, missing.conteudo::jsonb)
 		union
-		select missing.id, owned.id from missing join owned on owned.conteudo = missing.conteudo::jsonb)
+		select missing.id, missing.pedido_id, owned.id from missing join owned on owned.conteudo = missing.conteudo::jsonb)
 	select (select count(distinct id) from twin where id <> sent_id) as count, @kind::text as kind, id as event,
-		sent_id as sent_event
+		sent_id as sent_event, array(select distinct pedido_id from twin where id <> sent_id) as keys
 	from twin where id <> sent_id order by id, sent_id limit 1`
 
 // byOtherPathSQL leaves out the effects that the ledger itself puts into review.
 const byOtherPathSQL = `
 	with ` + missingSQL + `
-	select count(*), coalesce(array_agg(distinct split_part(substring(step from '[^:]*$'), '.', 1)), '{}')
+	select count(*), coalesce(array_agg(distinct split_part(substring(step from '[^:]*$'), '.', 1)), '{}'),
+		array_agg(distinct missing.pedido_id)
 	from missing, reparo_parecido(missing.id, @stored_kind, missing.conteudo::jsonb, true) step
 	where step is not null and reparo_antecipou(missing.id, @stored_kind, missing.conteudo::jsonb) is null`
 
@@ -125,15 +92,15 @@ const sharesHostSQL = `
 		where kind.tipo_efeito = @stored_kind and other.destino <> own.destino
 			and exists (select from reparo_valor where destino = other.destino offset 0))`
 
-func (s Search) objectToSending(ctx context.Context, tx pgx.Tx, found *replay.Objections) error {
+func (s Search) objectToSending(ctx context.Context, tx pgx.Tx, found *Result) error {
 	corrections := replay.Corrections(s.Rules)
 	for _, kind := range slices.Sorted(maps.Keys(s.Simulation.Summary.Effects)) {
 		isSent := s.Rules[kind].Mode == replay.ModeApply && s.Simulation.Summary.Effects[kind].Applied > 0
 		if !isSent || corrections[kind] != "" {
 			continue
 		}
-		for _, look := range []func(context.Context, pgx.Tx, string, *replay.Objections) error{
-			s.findUnrecorded, s.findTwins, s.findSentByOtherPath, s.findOfKeptRows,
+		for _, look := range []func(context.Context, pgx.Tx, string, *Result) error{
+			s.findTwins, s.findSentByOtherPath, s.findOfKeptRows,
 		} {
 			if err := look(ctx, tx, kind, found); err != nil {
 				return err
@@ -156,46 +123,35 @@ func (s Search) missingArgs(kind string, others pgx.StrictNamedArgs) pgx.StrictN
 	return args
 }
 
-func (s Search) findUnrecorded(ctx context.Context, tx pgx.Tx, kind string, found *replay.Objections) error {
-	// Nothing says that the handler of a repair by hand has a consumer at all.
-	if s.Table == nil && !s.IsOfCheck {
-		return nil
+func (s Search) findTwins(ctx context.Context, tx pgx.Tx, kind string, found *Result) error {
+	type twins struct {
+		replay.TwinEffects
+		Keys []string
 	}
-	var hasConsumer bool
-	err := tx.QueryRow(ctx, hasConsumerSQL, s.kindArgs(kind)).Scan(&hasConsumer)
-	if err != nil || hasConsumer {
-		return err
-	}
-	unrecorded := replay.UnrecordedKind{Kind: kind}
-	args := s.missingArgs(kind, pgx.StrictNamedArgs{"handler": s.Simulation.Handler, "has_state": s.Table != nil})
-	err = tx.QueryRow(ctx, processedSQL, args).Scan(&unrecorded.Effects)
-	if unrecorded.Effects > 0 {
-		found.Unrecorded = append(found.Unrecorded, unrecorded)
-	}
-	return err
-}
-
-func (s Search) findTwins(ctx context.Context, tx pgx.Tx, kind string, found *replay.Objections) error {
-	pairs, err := db.Collect(ctx, tx, pgx.RowToStructByName[replay.TwinEffects], twinsSQL,
+	pairs, err := db.Collect(ctx, tx, pgx.RowToStructByName[twins], twinsSQL,
 		s.missingArgs(kind, scopesql.Args(s.Simulation.Scope, nil)))
 	switch {
 	case len(pairs) == 0:
+		return err
 	case found.Twins == nil:
-		found.Twins = &pairs[0]
+		found.Twins = &pairs[0].TwinEffects
 	default:
 		found.Twins.Count += pairs[0].Count
 	}
+	found.RepeatKeys = append(found.RepeatKeys, pairs[0].Keys...)
 	return err
 }
 
-func (s Search) findSentByOtherPath(ctx context.Context, tx pgx.Tx, kind string, found *replay.Objections) error {
+func (s Search) findSentByOtherPath(ctx context.Context, tx pgx.Tx, kind string, found *Result) error {
 	var sharesHost bool
 	err := tx.QueryRow(ctx, sharesHostSQL, s.kindArgs(kind)).Scan(&sharesHost)
 	if err != nil || !sharesHost {
 		return err
 	}
 	var sent replay.OfRepairs
-	err = tx.QueryRow(ctx, byOtherPathSQL, s.missingArgs(kind, nil)).Scan(&sent.Count, &sent.Repairs)
+	var keys []string
+	err = tx.QueryRow(ctx, byOtherPathSQL, s.missingArgs(kind, nil)).Scan(&sent.Count, &sent.Repairs, &keys)
+	found.RepeatKeys = append(found.RepeatKeys, keys...)
 	if earlier := found.SentByOtherPath; earlier != nil {
 		sent.Count += earlier.Count
 		sent.Repairs = slices.Compact(slices.Sorted(slices.Values(append(sent.Repairs, earlier.Repairs...))))
@@ -204,14 +160,15 @@ func (s Search) findSentByOtherPath(ctx context.Context, tx pgx.Tx, kind string,
 	return err
 }
 
-func (s Search) findOfKeptRows(ctx context.Context, tx pgx.Tx, kind string, found *replay.Objections) error {
-	// The keys of one kind are enough for a warning, and those of several would have to be merged.
-	if s.Table == nil || found.OfKeptRows.Count > 0 {
+func (s Search) findOfKeptRows(ctx context.Context, tx pgx.Tx, kind string, found *Result) error {
+	if s.Table == nil {
 		return nil
 	}
 	keys, err := db.Collect(ctx, tx, pgx.RowTo[string], ofKeptRowsSQL,
 		s.missingArgs(kind, pgx.StrictNamedArgs{"handler": s.Simulation.Handler, "folds": s.Table.Folds()}))
-	for _, key := range keys {
+	found.KeptKeys = slices.Compact(slices.Sorted(slices.Values(append(keys, found.KeptKeys...))))
+	found.OfKeptRows = replay.SomeKeys{}
+	for _, key := range found.KeptKeys {
 		found.OfKeptRows.Add(key)
 	}
 	return err

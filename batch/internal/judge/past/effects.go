@@ -294,7 +294,7 @@ func (p *rangeWork) judgeMissing(effect wantedEffect, overtaken bool) {
 	}
 	counts := p.countsOf(effect.event)
 	switch rule, _ := replay.RuleOf(p.Rules, effect.Kind); {
-	case rule.Mode != replay.ModeApply:
+	case rule.Mode != replay.ModeApply && !rule.LacksMode:
 		counts.Omitted.Suppressed++
 	case rule.When == replay.WhenWritten && overtaken && !effect.reserved:
 		// The effect is superseded, so it was right to leave it unsent.

@@ -10,7 +10,7 @@
 //   - The archive lacks the beginning of the key's history: nine in ten other keys begin at one lower version. If
 //     fewer do, the rows decide, as they do about a type (beginning.go).
 //
-// Weaker evidence against a type is only a warning. A key with a snapshot is never in doubt. Neither is the part of a
+// Weaker evidence against a type is a question. A key with a snapshot is never in doubt. Neither is the part of a
 // history that lies before an override, because the fold goes on from the values that a person has decided.
 //
 // # An example

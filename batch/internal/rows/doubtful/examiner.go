@@ -22,8 +22,8 @@ type Doubt struct {
 	Types []string
 	// FirstVersion is that of the key's first archived event, and UsualVersion the one at which other keys begin.
 	FirstVersion, UsualVersion int64
-	// IsWeak says that the evidence against the types is only enough for a warning. A schedule has nobody to warn, so
-	// it leaves the row all the same.
+	// IsWeak says that the evidence against the types may well be chance. An apply leaves the row all the same, but its
+	// approver is asked.
 	IsWeak bool
 }
 

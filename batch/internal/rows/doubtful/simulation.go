@@ -71,15 +71,20 @@ func examineTouched(ctx context.Context, q db.Querier, events *projection.Reader
 	return doubts, nil
 }
 
-// HeldKeys returns the keys whose rows no apply writes unasked, sorted.
+// HeldKeys returns the keys against whose histories the evidence is strong, sorted.
 func (d Doubts) HeldKeys() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(d)), func(key string) bool { return d[key].IsWeak })
 }
 
-// Held sums up the rows that no apply writes unasked. It returns nil if there are none.
+// WeakKeys returns the other keys, sorted.
+func (d Doubts) WeakKeys() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(d)), func(key string) bool { return !d[key].IsWeak })
+}
+
+// Held sums up the rows of [Doubts.HeldKeys]. It returns nil if there are none.
 func (d Doubts) Held() *replay.DoubtfulRows { return d.sumUp(false) }
 
-// Weak sums up the rows of which an approval only warns. It returns nil if there are none.
+// Weak sums up the other rows. It returns nil if there are none.
 func (d Doubts) Weak() *replay.DoubtfulRows { return d.sumUp(true) }
 
 func (d Doubts) sumUp(wantsWeak bool) *replay.DoubtfulRows {

@@ -19,7 +19,11 @@ import (
 // ApproveAs queues an apply of the scope and policy of a finished simulation, with the approver's limits, and without
 // the part that the approver leaves out.
 func (s Service) ApproveAs(ctx context.Context, a replay.Approval) (replay.Replay, error) {
-	request, apply, err := s.prepareApply(ctx, a, false)
+	preview, err := s.outlineApproval(ctx, a)
+	if err != nil {
+		return replay.Replay{}, err
+	}
+	request, apply, err := s.prepareApply(ctx, preview, a.Accepted, false)
 	if err != nil {
 		return replay.Replay{}, err
 	}
@@ -32,20 +36,12 @@ func (s Service) ApproveAs(ctx context.Context, a replay.Approval) (replay.Repla
 		if err != nil {
 			return err
 		}
-		return s.releaseRows(ctx, tx, queued, a.Accepted)
+		return s.storeAnswers(ctx, tx, queued, preview, a)
 	})
 	if errors.Is(err, replay.ErrExists) {
 		return s.replays.InsertReplay(ctx, s.Pool, request, apply) // It returns an equal apply, and refuses another.
 	}
 	return queued, err
-}
-
-// releaseRows lets a new apply rewrite the rows that it would leave alone, as far as its approver has accepted that.
-func (s Service) releaseRows(ctx context.Context, tx pgx.Tx, apply replay.Replay, accepted []string) error {
-	if err := releaseDoubtfulRows(ctx, tx, apply, accepted); err != nil {
-		return err
-	}
-	return s.releaseRepairedRows(ctx, tx, apply, accepted)
 }
 
 // NextApplyID returns a name for a further apply of a simulation, if the one with the default name is cancelled or
@@ -58,15 +54,10 @@ const approverSQL = `select session_user, exists (select from quatro_olhos where
 
 // prepareApply checks that an approval is allowed, and returns the apply that is to be queued. With again, the apply is
 // for this process's code, even if the simulation ran with other code.
-func (s Service) prepareApply(ctx context.Context, approved replay.Approval, again bool) (
+func (s Service) prepareApply(ctx context.Context, preview replay.ApprovalPreview, accepted []string, again bool) (
 	request replay.Request, apply replay.Replay, err error,
 ) {
-	id := approved.Simulation
-	accepted := approved.Accepted
-	preview, err := s.outlineApproval(ctx, approved)
-	if err != nil {
-		return request, apply, err
-	}
+	id := preview.Simulation.ID
 	var approver string
 	var hasRuleForFiles bool
 	if err := s.Pool.QueryRow(ctx, approverSQL).Scan(&approver, &hasRuleForFiles); err != nil {
@@ -83,6 +74,9 @@ func (s Service) prepareApply(ctx context.Context, approved replay.Approval, aga
 	}
 	if err := s.refuseBeforeAcceptance(ctx, id); err != nil {
 		return request, apply, message.Wrap(message.Approving(id), err)
+	}
+	if preview.HasNewWork && !again {
+		return request, apply, message.Wrap(message.Approving(id), replay.ErrNewWork)
 	}
 	simulation := preview.Simulation
 	meaning := preview.Simulation.Meaning

@@ -29,7 +29,7 @@ type Carry struct {
 	Limits   *replay.Limits
 	Accepted []string
 	Watch    func(events int64)
-	Warn     func([]message.Message) error
+	Warn     func(replay.ApprovalPreview) error
 }
 
 // ApproveAgain approves a simulation for the handler's present code, if that gives the same results. It cancels the
@@ -60,14 +60,18 @@ func (s Service) ApproveAgain(ctx context.Context, carry Carry) (run replay.Repl
 		again.LeftOut.Orders = append(again.LeftOut.Orders, leftOut.Orders...)
 		again.LeftOut.Kinds = append(again.LeftOut.Kinds, leftOut.Kinds...)
 	}
-	request, apply, err := s.prepareApply(ctx, again, true)
+	preview, err := s.outlineApproval(ctx, again)
+	if err != nil {
+		return run, nil, err
+	}
+	request, apply, err := s.prepareApply(ctx, preview, again.Accepted, true)
 	if err != nil {
 		return run, nil, err
 	}
 	if carry.Warn != nil {
 		p, err := s.PreviewOf(ctx, again)
 		if err == nil {
-			err = carry.Warn(p.Warnings)
+			err = carry.Warn(p)
 		}
 		if err != nil {
 			return run, nil, err
@@ -96,7 +100,7 @@ func (s Service) ApproveAgain(ctx context.Context, carry Carry) (run replay.Repl
 		}
 		run, err = s.replays.InsertNew(ctx, tx, request, apply)
 		if err == nil {
-			err = s.releaseRows(ctx, tx, run, carry.Accepted)
+			err = s.storeAnswers(ctx, tx, run, preview, again)
 		}
 		return errors.Join(err, lifecycle.Notify(ctx, tx, request.ID))
 	})

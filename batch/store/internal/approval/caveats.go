@@ -43,15 +43,12 @@ func (s Service) listCaveats(ctx context.Context, simulation replay.Replay, h re
 	} else if !overridden.IsZero() {
 		list = append(list, overridden)
 	}
-	var binding query.Binding
+	var isListed bool
 	err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) (err error) {
-		binding, err = query.BindingOf(ctx, tx, simulation)
+		isListed, err = query.Binds(ctx, tx, simulation)
 		return err
 	})
-	switch binding {
-	case query.NeverListed:
-		list = append(list, message.Unbound(simulation.ID))
-	case query.ListGone:
+	if !isListed {
 		list = append(list, message.ListGone(simulation.ID))
 	}
 	return list, err

@@ -8,7 +8,7 @@
 //     (exclusion.go).
 //   - With four-eyes on, the role that asked for a simulation cannot approve it.
 //   - The approver must accept each setting that has changed since the simulation.
-//   - Rows that may be right are left out, and weaker signs of that sort are warnings (repairs.go, objections.go).
+//   - What may be right as it is, or may have left already, is held back until the approver accepts it (questions.go).
 //   - An approval outlasts a deploy only if the new code gives the same results (carry.go).
 //
 // # An example

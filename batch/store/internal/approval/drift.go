@@ -20,6 +20,7 @@ import (
 func ruleMoved(then, now replay.Rule) bool {
 	then.Deduplicator = cmp.Or(then.Deduplicator, now.Deduplicator)
 	then.Quarantine = cmp.Or(then.Quarantine, now.Quarantine)
+	then.LacksMode, then.LacksWhen, then.ProvidersMemory = now.LacksMode, now.LacksWhen, now.ProvidersMemory
 	return then != now
 }
 

@@ -73,6 +73,7 @@ func (s Service) warnOfStops(ctx context.Context, preview *replay.ApprovalPrevie
 		warning := message.Of(bilingual.Errorf(texts[0], texts[1], preview.Simulation.ID))
 		if isWarning && !slices.ContainsFunc(preview.Warnings, warning.Equal) {
 			preview.Warnings = append(preview.Warnings, warning)
+			preview.IsStopped = true
 		}
 	}
 	return err

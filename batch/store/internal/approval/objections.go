@@ -20,9 +20,10 @@ import (
 // sourceLimit is how long an approver waits for the sources to be read again.
 const sourceLimit = 10 * time.Second
 
-// leaveDoubtfulRows adds the rows whose histories are in doubt to what an approval leaves out. The apply would leave
-// them anyway, but would then end partial.
-func (s Service) leaveDoubtfulRows(ctx context.Context, preview *replay.ApprovalPreview, accepted []string) error {
+// askAboutHistories leaves out the rows whose histories are in doubt. Where the evidence is strong, that needs no
+// answer, because the remedy is another handler or more events.
+func (s Service) askAboutHistories(ctx context.Context, q *questioner) error {
+	preview := q.ApprovalPreview
 	simulation := preview.Simulation
 	handler, err := s.Handlers.Get(simulation.Handler)
 	if err != nil || handler.State() == nil || !handler.State().Fold {
@@ -40,54 +41,46 @@ func (s Service) leaveDoubtfulRows(ctx context.Context, preview *replay.Approval
 	})
 	switch held := doubts.Held(); {
 	case held == nil:
-	case slices.Contains(accepted, replay.AcceptHistory):
-		preview.Warnings = append(preview.Warnings, held.AsOverwritten()...)
+	case slices.Contains(q.accepted, replay.AcceptHistory):
+		q.ask(replay.AcceptHistory, doubts.HeldKeys(), held.AsOverwritten()...)
 	default:
 		preview.Warnings = append(preview.Warnings, held.AsHeld()...)
 		preview.Sheet.Hold(replay.HeldBack{Reason: replay.HoldDoubtful, Count: held.Count()})
 		preview.LeftOut.Orders = slices.Sorted(slices.Values(append(doubts.HeldKeys(), preview.LeftOut.Orders...)))
 	}
 	if weak := doubts.Weak(); weak != nil {
-		preview.Warnings = append(preview.Warnings, weak.AsOverwritten()...)
+		q.askAboutKeys(replay.AcceptHistory, doubts.WeakKeys(), weak.AsOverwritten()...)
 	}
 	return err
 }
 
-// releaseDoubtfulRows lets a new apply rewrite those rows, if its approver has chosen so.
-func releaseDoubtfulRows(ctx context.Context, tx pgx.Tx, apply replay.Replay, accepted []string) error {
-	if !slices.Contains(accepted, replay.AcceptHistory) {
+// askAboutObjections asks about what the finding of a check says against the apply.
+func (s Service) askAboutObjections(ctx context.Context, q *questioner) error {
+	if q.Simulation.Scope.IsOfRepairFile() {
 		return nil
 	}
-	_, err := tx.Exec(ctx, `update reprocessamento set historico_aceito = true where id = $1`, apply.ID)
-	return err
-}
-
-// warnOfObjections adds what speaks against the apply, apart from the keys that it spares.
-func (s Service) warnOfObjections(ctx context.Context, preview *replay.ApprovalPreview, spared []string) error {
-	if preview.Simulation.Scope.IsOfRepairFile() {
-		return nil
-	}
-	table, err := s.tableOf(ctx, preview.Simulation)
+	table, err := s.tableOf(ctx, q.Simulation)
 	if err != nil {
 		return err
 	}
 	search := objection.Search{
-		Simulation: preview.Simulation, IsOfCheck: preview.Simulation.Verdict != nil, Table: table,
-		Rules: preview.Rules, Without: spared, CompareSources: s.SourceComparer(), SourceLimit: sourceLimit,
+		Simulation: q.Simulation, Table: table, Rules: q.Rules, Without: q.LeftOut.Orders,
+		CompareSources: s.SourceComparer(), SourceLimit: sourceLimit,
 	}
 	var found objection.Result
 	err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) (err error) {
 		found, err = search.Find(ctx, tx)
 		return err
 	})
-	// A kind that the ledger lacks altogether has a warning already, which gives the same advice.
-	found.Unrecorded = slices.DeleteFunc(found.Unrecorded, func(unrecorded replay.UnrecordedKind) bool {
-		unseen := message.KindUnseen(unrecorded.Kind, preview.Effects[unrecorded.Kind].Applied)
-		return slices.ContainsFunc(preview.Warnings, unseen.Equal)
-	})
-	preview.Warnings = append(preview.Warnings, found.Messages()...)
+	ask := func(name string, keys []string, some replay.Objections) {
+		q.askAboutKeys(name, keys, some.Messages()...)
+	}
+	ask(replay.AcceptRepeat, found.RepeatKeys, replay.Objections{Twins: found.Twins, SentByOtherPath: found.SentByOtherPath})
+	ask(replay.AcceptEdit, found.KeptKeys, replay.Objections{OfKeptRows: found.OfKeptRows})
+	ask(replay.AcceptSource, found.SourceKeys, replay.Objections{Source: found.Source, Placeholders: found.Placeholders})
+	ask(replay.AcceptRepair, found.RepairKeys, replay.Objections{MaybeRepaired: found.MaybeRepaired})
 	if len(found.UnfinishedSources) > 0 {
-		preview.Drift = append(preview.Drift, message.Of(bilingual.Errorf(
+		q.Drift = append(q.Drift, message.Of(bilingual.Errorf(
 			`source %s is too large to be searched for changed events now; "reprise source verify" reads all of it`,
 			`a fonte %s é grande demais para se procurarem eventos alterados agora; "reprise source verify" a lê inteira`,
 			strings.Join(found.UnfinishedSources, ", "))))

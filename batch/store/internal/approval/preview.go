@@ -7,6 +7,10 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/effects/debt"
 	"reprise.dev/reprise/batch/internal/replays/replayid"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
@@ -54,8 +58,8 @@ func (s Service) PreviewOf(ctx context.Context, approved replay.Approval) (repla
 	} else if outdated != nil {
 		return preview, outdated
 	}
-	if err := s.warnOfObjections(ctx, &preview, spared.Orders); err != nil {
-		return preview, err
+	if preview.HasNewWork {
+		preview.Warnings = slices.Insert(preview.Warnings, 0, message.Of(replay.ErrNewWork))
 	}
 	if err := s.warnOfSlips(ctx, &preview); err != nil {
 		return preview, err
@@ -65,8 +69,9 @@ func (s Service) PreviewOf(ctx context.Context, approved replay.Approval) (repla
 	return preview, err
 }
 
-// outlineApproval returns the part of a preview that decides whether an approval is allowed. It does not read the
-// effects.
+const hasNewWorkSQL = `select ` + debt.HasNewWorkSQL + ` from reprocessamento simulation where id = $1`
+
+// outlineApproval returns the part of a preview that decides whether an approval is allowed, and what it holds back.
 func (s Service) outlineApproval(ctx context.Context, approved replay.Approval) (
 	preview replay.ApprovalPreview, err error,
 ) {
@@ -101,10 +106,13 @@ func (s Service) outlineApproval(ctx context.Context, approved replay.Approval) 
 	if simulation.Summary != nil {
 		preview.Effects = maps.Clone(simulation.Summary.Effects)
 	}
-	if err := s.leaveRepairedRows(ctx, &preview, approved.Accepted); err != nil {
+	if err := s.askQuestions(ctx, &preview, approved); err != nil {
 		return preview, err
 	}
-	if err := s.leaveDoubtfulRows(ctx, &preview, approved.Accepted); err != nil {
+	err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
+		return tx.QueryRow(ctx, hasNewWorkSQL, simulation.ID).Scan(&preview.HasNewWork)
+	})
+	if err != nil {
 		return preview, err
 	}
 	doubted, binds, err := s.readDoubt(ctx, simulation.ID)

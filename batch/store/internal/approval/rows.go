@@ -3,6 +3,7 @@ package approval
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
@@ -138,28 +139,38 @@ func (s Service) warnOfRows(ctx context.Context, preview *replay.ApprovalPreview
 	warn(edited, message.KeepsEdited)
 	preview.Sheet.Hold(replay.HeldBack{Reason: replay.HoldEdited, Count: edited.Count})
 	preview.Sheet.IsUpperBound = preview.Sheet.IsUpperBound || edited.Count > int64(len(edited.Keys))
-	spared := slices.Concat(leftOut, edited.Keys)
-	type rowConcern struct {
-		sql     string
-		warning func(int64, []string) message.Message
+	if len(table.Required()) == 0 {
+		return edited.Keys, nil
 	}
-	concerns := []rowConcern{
-		{fmt.Sprintf(leftEditedSQL, message.RowEdited().Code(), table.Folds()), message.UndoesEdited},
-		{fmt.Sprintf(acknowledgedSQL, table.Folds()), message.UndoesAcknowledged},
-		{unversionedSQL, message.RowsUnversioned},
+	rowless, err := s.nameRows(ctx, rowlessSQL, id,
+		pgx.StrictNamedArgs{"replay": id, "most": mostNamedKeys, "without": slices.Concat(leftOut, edited.Keys)})
+	warn(rowless, message.RowsNeeded)
+	return edited.Keys, err
+}
+
+// askAboutRows asks about the rows that may be right as they are, although no event says so.
+func (s Service) askAboutRows(ctx context.Context, q *questioner) error {
+	table, err := s.tableOf(ctx, q.Simulation)
+	if err != nil || table == nil {
+		return err
 	}
-	if len(table.Required()) > 0 {
-		concerns = append(concerns, rowConcern{rowlessSQL, message.RowsNeeded})
-	}
-	for _, concern := range concerns {
+	id := q.Simulation.ID
+	for _, concern := range []struct {
+		name, sql string
+		reason    func(int64, []string) message.Message
+	}{
+		{replay.AcceptEdit, fmt.Sprintf(leftEditedSQL, message.RowEdited().Code(), table.Folds()), message.UndoesEdited},
+		{replay.AcceptEdit, fmt.Sprintf(acknowledgedSQL, table.Folds()), message.UndoesAcknowledged},
+		{replay.AcceptUnversioned, unversionedSQL, message.RowsUnversioned},
+	} {
 		rows, err := s.nameRows(ctx, concern.sql, id,
-			pgx.StrictNamedArgs{"replay": id, "most": mostNamedKeys, "without": spared})
+			pgx.StrictNamedArgs{"replay": id, "most": math.MaxInt32, "without": q.LeftOut.Orders})
 		if err != nil {
-			return nil, err
+			return err
 		}
-		warn(rows, concern.warning)
+		q.askAboutKeys(concern.name, rows.Keys, concern.reason(rows.Count, rows.Keys[:min(len(rows.Keys), mostNamedKeys)]))
 	}
-	return edited.Keys, nil
+	return nil
 }
 
 // warnOfRejects says beforehand why the apply of a fold will write no row.

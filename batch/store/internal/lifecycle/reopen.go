@@ -66,7 +66,7 @@ func (s Service) ReopenIncomplete(ctx context.Context, tx pgx.Tx, run replay.Rep
 	for _, partition := range parts {
 		left := partition.Counters.Poison
 		for _, c := range partition.Counters.Effects {
-			left += c.Uncertain + c.Pending + c.TooOld
+			left += c.Uncertain + c.Pending + c.TooOld + c.Overtaken
 		}
 		if left == 0 && !hasVanishedEffects[partition.Index] {
 			continue

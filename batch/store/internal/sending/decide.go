@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/internal/effects/binding"
+	"reprise.dev/reprise/batch/internal/effects/debt"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store/internal/job"
 	"reprise.dev/reprise/ledger"
@@ -22,7 +23,11 @@ func (s Service) Decide(ctx context.Context, effects *ledger.Ledger, decision le
 	ledger.DecisionRecord, error,
 ) {
 	var record ledger.DecisionRecord
-	err := pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) (err error) {
+	isOutdated, err := s.hasOutdatedContent(ctx, decision)
+	if err != nil {
+		return record, err
+	}
+	err = pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) (err error) {
 		var behind int64
 		if err := tx.QueryRow(ctx, `select efeito_espera_atras($1)`,
 			canonical.Text(decision.Key)).Scan(&behind); err != nil {
@@ -34,6 +39,13 @@ func (s Service) Decide(ctx context.Context, effects *ledger.Ledger, decision le
 		record, err = effects.DecideTx(ctx, tx, decision)
 		if err != nil || record.Requested {
 			return err
+		}
+		if isOutdated {
+			_, kind, _ := ledger.SplitKey(decision.Key)
+			isOwed, err := debt.OweOutdated(ctx, tx, canonical.Text(decision.Key), s.Rules[kind].ProvidersMemory)
+			if err != nil || isOwed {
+				return err
+			}
 		}
 		if decision.Verdict == ledger.Resend {
 			if err := binding.BindResend(ctx, tx, canonical.Text(decision.Key), record.ID,
@@ -56,6 +68,18 @@ func (s Service) Decide(ctx context.Context, effects *ledger.Ledger, decision le
 	}
 	failpoint.Hit(failpoint.AfterDecision)
 	return record, nil
+}
+
+// hasOutdatedContent reports whether a decision would resend an effect that should now say something else.
+func (s Service) hasOutdatedContent(ctx context.Context, decision ledger.Decision) (bool, error) {
+	if decision.Verdict != ledger.Resend {
+		return false, nil
+	}
+	about, err := s.About(ctx, []string{canonical.Text(decision.Key)})
+	if err != nil {
+		return false, err
+	}
+	return about[0].Now != nil && about[0].Now.IsOwedAfterResend, nil
 }
 
 // AskProviders requests look-ups for uncertain effects, which a runner makes soon. It returns the number of effects

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
@@ -145,6 +146,8 @@ func (r *repairing) nameWithdrawnRefusals(apply replay.Replay) {
 	})
 }
 
+const failuresOfCodeSQL = `select count(*) from reprocessamento_falha where execucao_id = $1 and motivo_msg ->> 'codigo' = $2`
+
 // showCanary prints the provider's answers. A canary is good if a call has succeeded, no other is unsettled, and no
 // more events have failed than the plan showed.
 func (r *repairing) showCanary(ctx context.Context, apply replay.Replay) (isGood bool, err error) {
@@ -177,7 +180,12 @@ func (r *repairing) showCanary(ctx context.Context, apply replay.Replay) (isGood
 		}
 	}
 	hasArrived := len(r.Report.Answers) > 0 && r.Report.Answers[0].Outcome == repair.Applied
-	if !hasArrived || session.FailedEvents(apply) > session.FailedEvents(simulation) {
+	// A row that stays as somebody has edited it says nothing of the provider or the handler.
+	var edited int64
+	if err := r.Pool.QueryRow(ctx, failuresOfCodeSQL, apply.ID, string(message.RowEdited().Code())).Scan(&edited); err != nil {
+		return false, err
+	}
+	if !hasArrived || session.FailedEvents(apply)-edited > session.FailedEvents(simulation) {
 		r.Out.Undone(*apply.Summary)
 		return false, service.NameFailures(ctx, r.App, apply)
 	}

@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/batch/source"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/repair"
@@ -24,6 +25,10 @@ import (
 // judgePlan finds what stands between a shown plan and its approval, and warns of it.
 func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) (*PlanFacts, error) {
 	simulation := plan.Simulation
+	var err error
+	if r.uncovered, err = r.Opened.UncoveredKinds(ctx, plan); err != nil {
+		return nil, err
+	}
 	facts := &PlanFacts{
 		HasUnseenKinds:    len(r.unseenKinds(plan)) > 0,
 		IsIncomplete:      simulation.State != replay.Done,
@@ -32,10 +37,11 @@ func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) 
 		NeedsSecondPerson: r.NeedsSecondPerson(simulation),
 	}
 	r.warnOfCopy()
-	if err := r.warnOfForgottenRuns(ctx, plan); err != nil {
+	mayBeForgotten, err := r.nameForgottenRuns(ctx, plan)
+	if err != nil {
 		return nil, err
 	}
-	err := db.LongTx(ctx, r.Pool, func(tx pgx.Tx) error {
+	err = db.LongTx(ctx, r.Pool, func(tx pgx.Tx) error {
 		dropsEffects, err := r.warnOfDropped(ctx, tx, plan)
 		if err != nil {
 			return err
@@ -52,17 +58,17 @@ func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) 
 			return err
 		}
 		facts.MayRepeat, err = r.nameRepeats(ctx, tx, plan)
+		facts.MayRepeat = facts.MayRepeat || mayBeForgotten
 		return err
 	})
 	return facts, err
 }
 
-// warnOfForgottenRuns warns that a restore may have lost an earlier run of this repair. It does not stop the run,
-// because the database cannot tell whether the repair ran in the lost time.
-func (r *repairing) warnOfForgottenRuns(ctx context.Context, plan replay.ApprovalPreview) error {
+// nameForgottenRuns notes that a restore may have lost an earlier run of this repair, unless a person has ruled that out.
+func (r *repairing) nameForgottenRuns(ctx context.Context, plan replay.ApprovalPreview) (mayRepeat bool, err error) {
 	recoveredAt, err := r.RecoveryAgainstNothingSent(ctx)
-	if err != nil || recoveredAt == nil {
-		return err
+	if err != nil || recoveredAt == nil || slices.Contains(r.Accepted, string(slips.ForgottenRun)) {
+		return false, err
 	}
 	var kinds []string
 	for _, toSend := range plan.Sends {
@@ -70,17 +76,23 @@ func (r *repairing) warnOfForgottenRuns(ctx context.Context, plan replay.Approva
 			kinds = append(kinds, toSend.Kind)
 		}
 	}
-	if kinds != nil {
-		r.Warn(session.ForgottenRuns, *recoveredAt, strings.Join(kinds, ", "))
+	if kinds == nil {
+		return false, nil
 	}
-	return nil
+	r.Warn(session.ForgottenRuns, *recoveredAt, strings.Join(kinds, ", "))
+	r.Need(needs.UnseenKind, 0, "", text.Text{
+		"Nothing was sent. If this repair did not run in the lost time, add --accept %s.",
+		"Nada foi enviado. Se este reparo não rodou no tempo perdido, acrescente --accept %s.",
+	}, string(slips.ForgottenRun))
+	return true, nil
 }
 
-// hasWork reports whether an apply of the plan would do anything. An effect that is too old, or that a repair file may
-// have sent, counts as work although it is not sent, because only an apply hands it to a reviewer.
+// hasWork reports whether an apply of the plan would do anything. An effect that is too old or held, or that a repair
+// file may have sent, counts as work although it is not sent, because only an apply hands it to a reviewer.
 func hasWork(plan replay.ApprovalPreview) bool {
 	isOfAge := func(warning message.Message) bool { return warning.Code() == message.WouldBeTooOld("", 0, 0).Code() }
-	goesToReview := slices.ContainsFunc(plan.Warnings, isOfAge) || plan.AsSheet().Holds(replay.HoldForestalled)
+	goesToReview := slices.ContainsFunc(plan.Warnings, isOfAge) || plan.AsSheet().Holds(replay.HoldForestalled) ||
+		len(plan.HeldEffects) > 0
 	return len(plan.Sends) > 0 || plan.Totals.New+plan.Totals.Changed > 0 || goesToReview
 }
 
@@ -153,7 +165,7 @@ func (r *repairing) nameRepeats(ctx context.Context, tx pgx.Tx, plan replay.Appr
 	if err == nil && groupsEvents {
 		moved, err = repair.MovedToOtherEvents(ctx, tx, plan.Simulation, plan.LeftOut)
 	}
-	r.NeedKeys(needs.MovedEffects, moved, r.approvalByHand(plan), text.Text{
+	r.NeedKeys(needs.MovedEffects, moved, r.approvalOfStop(plan), text.Text{
 		"%s {effect|effects} may have left already, or be owed, for another event of the same group, which the query no " +
 			"longer returns: %s. Nothing was sent. Hang each effect on the event with the lowest position. If an owed " +
 			`effect covers the same rows, mend the query's tables, or give it up with "reprise review discard --owed". ` +
@@ -163,7 +175,7 @@ func (r *repairing) nameRepeats(ctx context.Context, tx pgx.Tx, plan replay.Appr
 			`devido cobre as mesmas linhas, corrija as tabelas da consulta, ou desista dele com "reprise review discard ` +
 			`--owed". Senão, aprove o plano, com --without-order para o que aconteceria duas vezes, e repita este comando.`,
 	})
-	r.NeedKeys(needs.RenamedSource, renamed, r.approvalByHand(plan), text.Text{
+	r.NeedKeys(needs.RenamedSource, renamed, r.approvalOfStop(plan), text.Text{
 		"%s {effect seems|effects seem} to have left already, when a source read the same rows under another type: %s. " +
 			"Nothing was sent. Give the source its former rows.type and rows.id. If the rows are others, approve the plan " +
 			"and run this command again.",
@@ -171,7 +183,7 @@ func (r *repairing) nameRepeats(ctx context.Context, tx pgx.Tx, plan replay.Appr
 			"Nada foi enviado. Devolva à fonte o rows.type e o rows.id anteriores. Se as linhas são outras, aprove o " +
 			"plano e repita este comando.",
 	})
-	r.NeedKeys(needs.PurgedEvents, regrouped, r.approvalByHand(plan), text.Text{
+	r.NeedKeys(needs.PurgedEvents, regrouped, r.approvalOfStop(plan), text.Text{
 		"%s {effect|effects} may have left already with an event that is purged now, because the query reads several " +
 			"events for one effect: %s. Nothing was sent. If none has left, approve the plan and run this command again; " +
 			"--without-order leaves out those that have.",
@@ -284,7 +296,7 @@ func (r *repairing) nameUnplanned() {
 
 func (r *repairing) stopAtStaleCopy(context.Context) error {
 	r.nameUnplanned()
-	r.NeedKeys(needs.OutdatedRows, r.copyAge.Outdated, r.approvalByHand(*r.Report.Plan), text.Text{
+	r.NeedKeys(needs.OutdatedRows, r.copyAge.Outdated, r.approvalOfStop(*r.Report.Plan), text.Text{
 		"Today's rows give %s {effect|effects} another content than their archived copies: %s. Nothing was sent. If " +
 			"today's values are right, have the query join the table by the row's id. If the archived ones are, repair on " +
 			"a terminal, or approve the plan and run this command again.",
@@ -295,6 +307,11 @@ func (r *repairing) stopAtStaleCopy(context.Context) error {
 	return r.Exit()
 }
 
+// approvalOfStop returns the command that approves a plan in spite of what has stopped this run.
+func (r *repairing) approvalOfStop(plan replay.ApprovalPreview) string {
+	return r.approvalByHand(plan) + " --accept " + replay.AcceptStop
+}
+
 // approvalByHand returns the command that approves a plan as this run would.
 func (r *repairing) approvalByHand(plan replay.ApprovalPreview) string {
 	command := fmt.Sprintf("reprise replay approve %s --limit-effects %d", plan.Simulation.ID, r.Canary)
@@ -303,6 +320,14 @@ func (r *repairing) approvalByHand(plan replay.ApprovalPreview) string {
 	}
 	for _, kind := range plan.LeftOut.Kinds {
 		command += " --without-kind " + kind
+	}
+	for _, question := range plan.Questions {
+		if question.IsAccepted && !strings.Contains(command, " --accept "+question.Name) {
+			command += " --accept " + question.Name
+		}
+	}
+	if len(r.uncovered) > 0 && len(r.coveredKinds(plan.Rules)) > 0 {
+		command += " --accept " + replay.AcceptUnrecorded
 	}
 	return command
 }
@@ -352,7 +377,7 @@ func (r *repairing) stopForApprover(context.Context) error {
 }
 
 func (r *repairing) stopAtReversal(context.Context) error {
-	return r.Stop(needs.Reversal, 0, r.approvalByHand(*r.Report.Plan), text.Text{
+	return r.Stop(needs.Reversal, 0, r.approvalOfStop(*r.Report.Plan), text.Text{
 		"Changed data makes this plan take back an earlier repair, so nothing was sent. If the plan is right, " +
 			"repair on a terminal without --yes, or approve it and run this command again.",
 		"Dados alterados fazem este plano desfazer um reparo anterior, por isso nada foi enviado. Se o plano " +
@@ -360,19 +385,35 @@ func (r *repairing) stopAtReversal(context.Context) error {
 	})
 }
 
-// unseenKinds returns the kinds of which the ledger knows nothing, and about which the command line says nothing.
-func (r *repairing) unseenKinds(plan replay.ApprovalPreview) (unseen []replay.KindToSend) {
+// coveredKinds returns the stored kinds of which the command line says what has left.
+func (r *repairing) coveredKinds(rules map[string]replay.Rule) (covered []string) {
+	corrections := replay.Corrections(rules)
+	for kind, rule := range rules {
+		isSeeded := r.Report.Seed != nil && slices.Contains(r.Report.Seed.Kinds, kind)
+		isSaid := r.NothingSent || slices.Contains(r.Accepted, replay.AcceptUnrecorded) || isSeeded ||
+			(len(r.Sent) > 0 && r.isStatement(rule.Provider))
+		if isSaid && rule.Mode == replay.ModeApply && rule.StoredAs == "" && corrections[kind] == "" {
+			covered = append(covered, kind)
+		}
+	}
+	return covered
+}
+
+// unseenKinds counts the effects of which the ledger cannot tell, and about which the command line says nothing.
+func (r *repairing) unseenKinds(plan replay.ApprovalPreview) []replay.UnrecordedKind {
+	unseen := slices.Clone(r.uncovered)
 	for _, k := range plan.Sends {
-		isSeeded := r.Report.Seed != nil && slices.Contains(r.Report.Seed.Kinds, replay.StoredKind(plan.Rules, k.Kind))
-		isSaid := r.NothingSent || isSeeded || (len(r.Sent) > 0 && r.isStatement(plan.Rules[k.Kind].Provider))
 		// An export is matched only with the effects that were wanted at the time. So for a kind with a log, an earlier
 		// seed says nothing of today's effects.
 		hasLog := r.Config.Effects[replay.StoredKind(plan.Rules, k.Kind)].Log != nil
-		if !isSaid && (hasLog || slices.ContainsFunc(plan.Warnings, message.KindUnseen(k.Kind, k.Effects).Equal)) {
-			unseen = append(unseen, k)
+		if hasLog && !slices.ContainsFunc(unseen, func(one replay.UnrecordedKind) bool { return one.Kind == k.Kind }) {
+			unseen = append(unseen, replay.UnrecordedKind{Kind: k.Kind, Effects: k.Effects})
 		}
 	}
-	return unseen
+	covered := r.coveredKinds(plan.Rules)
+	return slices.DeleteFunc(unseen, func(one replay.UnrecordedKind) bool {
+		return slices.Contains(covered, replay.StoredKind(plan.Rules, one.Kind))
+	})
 }
 
 // isStatement reports whether a provider is a statement in the database, of which no export could tell.

@@ -11,7 +11,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/repair"
@@ -174,7 +173,7 @@ func (r *repairing) endWithoutApply(ctx context.Context) error {
 	return r.prove(ctx, simulation)
 }
 
-// hasUnplannedEvents reports whether an unfinished apply would take in events that its approval does not bind.
+// hasUnplannedEvents reports whether an unfinished apply would take in events whose effects it has to hold.
 func (r *repairing) hasUnplannedEvents(ctx context.Context, apply *replay.Replay) (bool, error) {
 	if apply == nil {
 		return false, nil
@@ -187,7 +186,7 @@ func (r *repairing) hasUnplannedEvents(ctx context.Context, apply *replay.Replay
 func (r *repairing) approvalOf(ctx context.Context, simulation replay.Replay) (replay.Approval, error) {
 	approval := replay.Approval{
 		Simulation: simulation.ID, Limits: &replay.Limits{Effects: r.Canary},
-		Accepted: r.Accepted,
+		Accepted: r.Accepted, CoveredKinds: r.coveredKinds(simulation.Rules),
 	}
 	err := db.LongTx(ctx, r.Pool, func(tx pgx.Tx) (err error) {
 		approval.LeftOut, err = r.history.LastingExclusion(ctx, tx, simulation)
@@ -218,10 +217,7 @@ func (r *repairing) showPlan(ctx context.Context, simulation replay.Replay) (pla
 	r.Out.Fact(text.Text{"database", "banco"}, sheet.AsIs, r.Database.Name())
 	r.showRecord()
 	for _, warning := range plan.Warnings {
-		// For a kind that the ledger has never seen, a repair has a rule instead of a warning.
-		if warning.Code() != message.KindUnseen("", 0).Code() {
-			r.Out.Fact(text.Text{"warning", "aviso"}, sheet.AsIs, warning)
-		}
+		r.Out.Fact(text.Text{"warning", "aviso"}, sheet.AsIs, warning)
 	}
 	if plan.Totals.New+plan.Totals.Changed > 0 {
 		rows, err := r.Opened.Diff(ctx, replay.DiffQuery{
@@ -335,14 +331,12 @@ func (r *repairing) refuseEmptyPlan(simulation replay.Replay) error {
 	return r.Exit()
 }
 
-// withoutReleasedRows ends the exclusion of the rows that a repair file has written, or whose histories are in doubt,
-// once a person accepts to rewrite them. Each earlier approval has left them out without being asked.
+// withoutReleasedRows ends the exclusion of the rows that an approval leaves out by itself, once a person accepts
+// something. Those that still have an open question are left out anew.
 func (r *repairing) withoutReleasedRows(ctx context.Context, simulation replay.Replay, keys []string) ([]string,
 	error,
 ) {
-	releasesRows := slices.Contains(r.Accepted, replay.AcceptRepair) ||
-		slices.Contains(r.Accepted, replay.AcceptHistory)
-	if len(keys) == 0 || !releasesRows {
+	if len(keys) == 0 || len(r.Accepted) == 0 {
 		return keys, nil
 	}
 	plain, err := r.Opened.PreviewOf(ctx, replay.Approval{Simulation: simulation.ID})

@@ -36,6 +36,7 @@ type repairing struct {
 	history   repair.History
 	copyAge   repair.CopyAge
 	functions repair.Functions
+	uncovered []replay.UnrecordedKind // counts the plan's effects of which the ledger cannot tell
 	facts     Facts
 }
 

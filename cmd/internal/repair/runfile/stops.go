@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
@@ -21,7 +22,7 @@ import (
 // nameRepeats notes the steps that may have happened under another name.
 func (p *listPass) nameRepeats(repeats []planner.Repeat) (mayRepeat bool) {
 	session := p.Session
-	approval := p.run.show.WithFile("replay approve " + p.simulation.ID)
+	approval := p.run.show.WithFile("replay approve " + p.simulation.ID + " --accept " + replay.AcceptStop)
 	for _, repeat := range repeats {
 		if !repeat.IsEqual {
 			continue
@@ -114,7 +115,7 @@ func (p *listPass) stopAtOpenUndo(ctx context.Context) error {
 }
 
 func (p *listPass) stopAtSequence(context.Context) error {
-	return p.Session.Stop(needs.OutOfSequence, 0, p.run.show.WithFile("replay approve "+p.simulation.ID), text.Text{
+	return p.Session.Stop(needs.OutOfSequence, 0, p.run.show.WithFile("replay approve "+p.simulation.ID+" --accept "+replay.AcceptStop), text.Text{
 		"Rows leave in the sequence in which they were first planned, and the query now has them in another. Nothing was " +
 			"sent. Narrow rows to those that have to go first, and widen it afterwards. If the sequence does not matter, " +
 			"approve the plan, and run this command again.",

@@ -24,8 +24,7 @@ import (
 // like any other that the run does not raise.
 func (s *Session) checkAccepted() error {
 	for _, name := range s.Accepted {
-		releasesRows := name == replay.AcceptRepair || name == replay.AcceptHistory
-		if !releasesRows && !slips.IsName(name) {
+		if !replay.IsQuestion(name) && !slips.IsName(name) {
 			return exit.AsUsage(bilingual.Errorf("--accept %q: write one of %v", "--accept %q: escreva um de %v",
 				name, slips.Acceptable()))
 		}

@@ -85,7 +85,7 @@ func (s *Session) recordExport(ctx context.Context, scope replay.Scope) error {
 	if !isRepeated {
 		s.Out.SeedLogs(*found)
 	}
-	if err := s.settleExportDoubts(ctx, *found, scope); err != nil {
+	if err := s.settleExportDoubts(ctx, *found); err != nil {
 		if isRepeated {
 			s.Out.SeedLogs(*found)
 		}
@@ -176,13 +176,12 @@ func (s *Session) seedByHand(o seed.Options) string {
 	return strings.TrimSpace(command + " " + sheet.MeaningFlags(o.Meanings, ""))
 }
 
-// settleExportDoubts asks a person whether the files are complete, if they do not show it. A script that repairs
-// archived events is only warned, because earlier releases did not stop it.
-func (s *Session) settleExportDoubts(ctx context.Context, found seed.Report, scope replay.Scope) (err error) {
+// settleExportDoubts asks a person whether the files are complete, if they do not show it. A script stops.
+func (s *Session) settleExportDoubts(ctx context.Context, found seed.Report) (err error) {
 	for _, warning := range s.Out.ToldWarnings(found) {
 		s.Warn(sheet.AsIs, warning)
 	}
-	if err := s.guardResends(found, scope); err != nil {
+	if err := s.guardResends(found); err != nil {
 		return err
 	}
 	if err := s.settleOlderExport(ctx, found); err != nil {
@@ -204,7 +203,7 @@ func (s *Session) settleExportDoubts(ctx context.Context, found seed.Report, sco
 	for _, doubt := range doubts {
 		s.Warn(sheet.AsIs, doubt)
 	}
-	mayGoOn := !scope.IsOfRepairFile()
+	var mayGoOn bool
 	if s.IsAsked() {
 		mayGoOn, err = s.Out.Decides(ctx, s.Out.Say(text.Text{
 			"Is the export complete, so that the effects without a message never left?",
@@ -241,10 +240,10 @@ func (s *Session) isExportApproved() bool {
 }
 
 // guardResends warns if the export may show an effect as sent that a reviewer has released for a resend. A complete
-// export only makes that likelier, so --sent-is-complete does not silence it. A repair file stops if a line of the
+// export only makes that likelier, so --sent-is-complete does not silence it. A repair stops if a line of the
 // export matches the effect.
-func (s *Session) guardResends(found seed.Report, scope replay.Scope) error {
-	isStopped := s.matchesResend(found) && scope.IsOfRepairFile()
+func (s *Session) guardResends(found seed.Report) error {
+	isStopped := s.matchesResend(found)
 	if isStopped || s.IsSentComplete {
 		for _, doubt := range s.Out.ResendDoubts(found) {
 			s.Warn(sheet.AsIs, doubt)
