@@ -80,7 +80,7 @@ func coverKind(ctx context.Context, a *app.App, statement store.Cover) error {
 	}
 	out := a.Sheet()
 	for _, kind := range coverage {
-		out.Fact(text.Text{"covered", "coberto"}, sheet.AsIs, out.Coverage(kind))
+		out.Fact(text.Text{"covered", "coberto"}, sheet.AsIs, out.CoveredTimes(kind))
 	}
 	return nil
 }

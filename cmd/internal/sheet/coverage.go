@@ -8,8 +8,8 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-// Coverage says for which events the ledger has all that was sent of a kind.
-func (s Sheet) Coverage(kind replay.Coverage) string {
+// CoveredTimes says for which events the ledger has all that was sent of a kind.
+func (s Sheet) CoveredTimes(kind replay.Coverage) string {
 	const mostPeriods = 3
 	var periods []string
 	if len(kind.Periods) > mostPeriods {
@@ -30,7 +30,7 @@ func (s Sheet) printCovered(kinds []replay.Coverage) {
 	}
 	fmt.Fprintf(s.Writer, "\n%s\n", s.S(text.Text{"The ledger covers", "O registro cobre"}))
 	for _, kind := range kinds[:min(len(kinds), mostLines)] {
-		s.printWrapped("  ", s.Coverage(kind))
+		s.printWrapped("  ", s.CoveredTimes(kind))
 	}
 	s.printMore(len(kinds))
 }

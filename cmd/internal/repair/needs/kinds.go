@@ -69,6 +69,7 @@ const (
 	OpenUndo           Kind = "open-undo"
 	UnlistedStatus     Kind = "unlisted-status"
 	UnseenKindOfRedo   Kind = "unseen-kind of a redo"
+	UnseenTime         Kind = "unseen-kind at some time"
 	NoEffectsOfReads   Kind = "no-effects after the reads"
 	FutileRefusal      Kind = "refused and not resendable"
 	HiddenRefusal      Kind = "refused for a hidden row"

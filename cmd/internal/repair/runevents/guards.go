@@ -80,7 +80,7 @@ func (r *repairing) nameForgottenRuns(ctx context.Context, plan replay.ApprovalP
 		return false, nil
 	}
 	r.Warn(session.ForgottenRuns, *recoveredAt, strings.Join(kinds, ", "))
-	r.Need(needs.UnseenKind, 0, "", text.Text{
+	r.Need(needs.UnseenTime, 0, "", text.Text{
 		"Nothing was sent. If this repair did not run in the lost time, add --accept %s.",
 		"Nada foi enviado. Se este reparo não rodou no tempo perdido, acrescente --accept %s.",
 	}, string(slips.ForgottenRun))
@@ -332,9 +332,22 @@ func (r *repairing) approvalByHand(plan replay.ApprovalPreview) string {
 	return command
 }
 
-func (r *repairing) stopAtUnseenKinds(context.Context) error {
-	for _, k := range r.unseenKinds(*r.Report.Plan) {
-		r.Need(needs.UnseenKind, k.Effects, "", text.Text{
+// stopAtUnseenKinds takes a kind of which the ledger knows nothing for a mistake of the command line. A person could not
+// have foreseen that the scope reaches beyond the time that it covers.
+func (r *repairing) stopAtUnseenKinds(ctx context.Context) error {
+	plan := *r.Report.Plan
+	coverage, err := r.Opened.CoveredTimes(ctx)
+	if err != nil {
+		return err
+	}
+	for _, k := range r.unseenKinds(plan) {
+		need := needs.UnseenKind
+		stored := replay.StoredKind(plan.Rules, k.Kind)
+		isCoveredAtTimes := func(one replay.Coverage) bool { return one.Kind == stored && len(one.Periods) > 0 }
+		if r.Config.Effects[stored].Log == nil && slices.ContainsFunc(coverage, isCoveredAtTimes) {
+			need = needs.UnseenTime
+		}
+		r.Need(need, k.Effects, "", text.Text{
 			"For %s, the ledger cannot tell which of these %s left before. Give a log of that kind " +
 				"with --sent FILE, or say --nothing-sent.",
 			"De %s, o ledger não sabe quais destes %s já saíram. Informe um log desse tipo com " +
