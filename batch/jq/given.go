@@ -13,6 +13,15 @@ const given, input = "_given", "_input"
 // CompileGiven is [Compile] for a program that may read named values beside its input; its inputs come from [Given].
 // Each value is a function, so that the input keeps its form, and an absent value fails only the branch that reads it.
 func CompileGiven(file, text string, names ...string) (*Program, error) {
+	return compileGiven(file, text, names, nil)
+}
+
+// CompileRequest is [CompileGiven] for a program that must not take a null from those values: see [NullError].
+func CompileRequest(file, text string, names ...string) (*Program, error) {
+	return compileGiven(file, text, names, names)
+}
+
+func compileGiven(file, text string, names, withoutNulls []string) (*Program, error) {
 	var functions strings.Builder
 	for _, name := range names {
 		fmt.Fprintf(&functions, "def %s: $%s | %[2]s(%[1]q);", name, given)
@@ -22,6 +31,7 @@ func CompileGiven(file, text string, names ...string) (*Program, error) {
 		return nil, err
 	}
 	return compileIn(file, text, func(query *gojq.Query) *gojq.Query {
+		refuseNulls(query, withoutNulls)
 		return bind(given, &gojq.Query{FuncDefs: own.FuncDefs, Left: member(input), Op: gojq.OpPipe, Right: query})
 	})
 }

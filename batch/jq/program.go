@@ -88,7 +88,7 @@ func compile(text string, around frame, isTraced bool) (*gojq.Code, error) {
 		gojq.WithFunction("_known_zone", 1, 1, knownZone),
 		guard("_fits", fits), guard("_fits_split", fitsSplit), guard("_fits_index", fitsIndex),
 		guard("_fits_times", fitsTimes),
-		gojq.WithFunction(given, 1, 1, givenValue),
+		gojq.WithFunction(given, 1, 1, givenValue), gojq.WithFunction(needed, 1, 1, neededValue),
 		gojq.WithIterFunction(inputs, 0, 0, func(v any, _ []any) gojq.Iter { return v.(*feed) }))
 	root := &gojq.Query{FuncDefs: own.FuncDefs, Left: source, Op: gojq.OpPipe, Right: whole}
 	code, err := gojq.Compile(root, options...)

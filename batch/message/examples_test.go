@@ -16,6 +16,7 @@ func examples() []Message {
 		QueryMustRead(), QueryFails("no such table"), QueryColumns([]string{"id", "kind"}), ContentNotJSON(),
 		QuerySlow(256, 3*time.Second), QueryUnknownEvent("ev-9"), QueryKeyTwice("ev-1:mail"), RowsTooLarge(16),
 		SQLLacksRight("permission denied"), NeedsCast("operator is not unique"), LacksMember("@account"),
+		TakesNull("recipient.email"),
 		NullMember("@amount"), ToldUnknown("@told.amount"), StatementGaveWay(),
 		LiveSilent("shop", at), RowsKnownToDiffer(2), RowsCompared("shop", at, 0, 9, false),
 		RowsCompared("shop", at, 2, 9, false), RowsCompared("shop", at, 2, 9, true),

@@ -1,6 +1,9 @@
 package message
 
-import "strconv"
+import (
+	"slices"
+	"strconv"
+)
 
 // Effects that wait for others, or for their provider.
 const (
@@ -121,5 +124,5 @@ func WaitsForData(key string) Message { return say(waitsForData, Args{"chave": k
 // LacksData reports whether no request can be made for lack of a recipient's row, a receipt or an answer.
 func (m Message) LacksData() bool {
 	why, _ := m.args["porque"].(Message)
-	return m.code == noRequest && (why.code == noRecipient || why.code == lacksReceipt || why.code == lacksAnswer)
+	return m.code == noRequest && slices.Contains([]Code{noRecipient, takesNull, lacksReceipt, lacksAnswer}, why.code)
 }

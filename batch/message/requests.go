@@ -17,6 +17,7 @@ const (
 	lacksReceipt   Code = "falta-recibo"
 	lacksAnswer    Code = "falta-resposta"
 	notGiven       Code = "nao-fornecido"
+	takesNull      Code = "toma-nulo"
 	ofSkippedStep  Code = "de-passo-pulado"
 	noRecipient    Code = "sem-destinatario"
 	manyRecipients Code = "varios-destinatarios"
@@ -78,6 +79,10 @@ var requests = catalogue{
 		"the program uses {nome}, which this effect does not have",
 		"o programa usa {nome}, que este efeito não tem",
 	),
+	takesNull: says(
+		"{nome} is null; fill it in and replay the event, or write {nome} // null if a null may be sent",
+		"{nome} é nulo; preencha-o e reprocesse o evento, ou escreva {nome} // null se um nulo pode ser enviado",
+	),
 	noRecipient: says(
 		"its recipient query finds no row for {valores}; add the row and replay the event",
 		"a consulta recipient não acha linha para {valores}; inclua a linha e reprocesse o evento",
@@ -121,6 +126,9 @@ func LacksAnswer(key string) Message  { return say(lacksAnswer, Args{"chave": ke
 
 // NotGiven: a request program uses a value that is for other kinds of effect.
 func NotGiven(name string) Message { return say(notGiven, Args{"nome": name}) }
+
+// TakesNull: a request takes a null from the recipient's row, or from the answer to an earlier effect.
+func TakesNull(path string) Message { return say(takesNull, Args{"nome": path}) }
 
 // OfSkippedStep: a step of a repair file uses a value of an earlier step that its row has not had.
 func OfSkippedStep(name string) Message { return say(ofSkippedStep, Args{"nome": name}) }

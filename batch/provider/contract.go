@@ -291,7 +291,7 @@ func (c Config) Problems(where string) (problems []error) {
 func (c Config) programs(where string) (request, answer *jq.Program, err error) {
 	var errs [2]error
 	if c.Request != "" {
-		request, errs[0] = jq.CompileGiven(cmp.Or(c.RequestFile, where+".request"), c.Request,
+		request, errs[0] = jq.CompileRequest(cmp.Or(c.RequestFile, where+".request"), c.Request,
 			slices.Concat(givenNames, c.OfEarlierSteps)...)
 	}
 	if c.Answer != "" {

@@ -52,7 +52,8 @@ func (p *Provider) FindCredentials(ctx context.Context, e ledger.Effect) []strin
 // of a value, so it is that of a second try with blanks in their place.
 func (s *shaper) withoutCredentials(ctx context.Context, kind string, a ledger.Attempt, failure error) error {
 	columns := recipient.Credentials(a.Context)
-	if _, isAbsent := errors.AsType[*jq.AbsentError](failure); isAbsent || len(columns) == 0 {
+	_, isNull := errors.AsType[*jq.NullError](failure)
+	if _, isAbsent := errors.AsType[*jq.AbsentError](failure); isAbsent || isNull || len(columns) == 0 {
 		return failure
 	}
 	a.Context = recipient.Replace(a.Context, columns, recipient.Blank)

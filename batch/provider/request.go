@@ -168,6 +168,9 @@ func (s *shaper) ask(ctx context.Context, kind string, a ledger.Attempt) (any, e
 	if absent, ok := errors.AsType[*jq.AbsentError](err); ok {
 		return nil, message.Refuse(s.whyAbsent(absent.Name, given), err)
 	}
+	if null, ok := errors.AsType[*jq.NullError](err); ok {
+		return nil, message.Refuse(message.TakesNull(null.Path), err)
+	}
 	if err != nil {
 		return nil, message.Refuse(message.Failed(handler.Excerpt(err.Error())), err)
 	}
