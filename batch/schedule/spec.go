@@ -31,7 +31,7 @@ func Parse(spec string) (s cron.Schedule, err error) {
 			spec,
 		)
 	}
-	s, err = specParser.Parse(spec)
+	s, err = specParser.Parse(withSundayAsZero(spec))
 	if err != nil {
 		return nil, bilingual.Errorf("schedule %q: %w", "agenda %q: %w", spec, err)
 	}

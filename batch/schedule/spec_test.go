@@ -128,7 +128,7 @@ func TestP10_Days_OneSlotEach(t *testing.T) {
 func TestSpecs_NeverFiringRefused(t *testing.T) {
 	t.Parallel()
 	for _, spec := range []string{
-		"CRON_TZ=America/Sao_Paulo", "TZ=", "0 2 31 2 *", "0 2 * * 7", "", "   ", "🌙 2 * * *",
+		"CRON_TZ=America/Sao_Paulo", "TZ=", "0 2 31 2 *", "0 2 * * 8", "", "   ", "🌙 2 * * *",
 		"0 2 * *", "* * * * * *", "60 2 * * *", "@every", "@nonsense",
 	} {
 		if s, err := schedule.Parse(spec); err == nil {
