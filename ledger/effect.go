@@ -56,7 +56,7 @@ const (
 type Policy struct {
 	OnFailure OnFailure
 	// DedupWindow is how long after the first attempt the provider still deduplicates a key. Only for Release; 0 means
-	// for ever.
+	// 24 hours.
 	DedupWindow time.Duration
 	// Deduplicator names the provider that deduplicates. Only for Release: an effect that may have been sent is retried
 	// at the same provider only. "" is unknown, and counts as the same.

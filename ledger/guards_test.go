@@ -104,9 +104,8 @@ func TestP1_Look_AgreesWithReserve(t *testing.T) {
 			deduplicates, end := f.OnFailure == Release, f.WindowEnd
 			if f.OnFailure == "" {
 				deduplicates, end = policy.OnFailure == Release, nil
-				if policy.DedupWindow > 0 {
-					e := f.Created.Add(policy.DedupWindow)
-					end = &e
+				if deduplicates {
+					end = new(f.Created.Add(policy.window()))
 				}
 			}
 			mine := f.Ownerless && (!f.Left || !f.Other && (f.Resend ||

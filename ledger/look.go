@@ -209,11 +209,7 @@ func (r *row) stale() bool {
 func (r *row) notRetakable(p Policy, l *Ledger) string {
 	policy, windowEnd := r.onFailure, r.windowEnd
 	if policy == "" {
-		policy, windowEnd = p.OnFailure, nil
-		if p.DedupWindow > 0 {
-			end := r.created.Add(p.DedupWindow)
-			windowEnd = &end
-		}
+		policy, windowEnd = p.OnFailure, new(r.created.Add(p.window()))
 	}
 	switch {
 	case policy != Release:

@@ -10,6 +10,10 @@ import (
 // DefaultMaxAttempts replaces a Policy.MaxAttempts of 0.
 const DefaultMaxAttempts = 5
 
+// DefaultDedupWindow replaces a Policy.DedupWindow of 0 under [Release]. Most providers forget a key within days, and a
+// retry after that would act a second time.
+const DefaultDedupWindow = 24 * time.Hour
+
 // Validate reports all faults of the policy for a kind of effect, given the ledger's sweep age and margin. It names
 // values that contradict each other. The error is an [ErrInvalid].
 func (p Policy) Validate(kind string, sweepAge, margin time.Duration) error {
@@ -33,8 +37,8 @@ func (p Policy) Validate(kind string, sweepAge, margin time.Duration) error {
 		say("the deduplication window is %s: it must not be negative", p.DedupWindow)
 	case p.DedupWindow > 0 && p.OnFailure != Release:
 		say("a deduplication window (%s) needs the policy %q, it is %q", p.DedupWindow, Release, p.OnFailure)
-	case p.DedupWindow > 0 && p.DedupWindow <= p.CallTimeout+margin:
-		say("the deduplication window (%s) is over before a call (%s with a margin of %s) could be repeated: use %q, or shorten the call timeout", p.DedupWindow, p.CallTimeout, margin, Keep)
+	case p.OnFailure == Release && p.window() <= p.CallTimeout+margin:
+		say("the deduplication window (%s) is over before a call (%s with a margin of %s) could be repeated: use %q, or shorten the call timeout", p.window(), p.CallTimeout, margin, Keep)
 	}
 	if p.Quarantine != 0 && p.Quarantine < p.CallTimeout+margin {
 		say("the quarantine (%s) must cover the call timeout (%s) with the margin of %s", p.Quarantine, p.CallTimeout,
@@ -48,13 +52,15 @@ func (p Policy) Validate(kind string, sweepAge, margin time.Duration) error {
 
 func (p Policy) maxAttempts() int { return cmp.Or(p.MaxAttempts, DefaultMaxAttempts) }
 
-// windowMicros returns the deduplication window for the statements; nil if it never ends.
+// window returns how long the provider deduplicates a key. It has a meaning only under [Release].
+func (p Policy) window() time.Duration { return cmp.Or(p.DedupWindow, DefaultDedupWindow) }
+
+// windowMicros returns the deduplication window for the statements; nil if the provider does not deduplicate.
 func (p Policy) windowMicros() *int64 {
-	if p.DedupWindow == 0 {
+	if p.OnFailure != Release {
 		return nil
 	}
-	us := microseconds(p.DedupWindow)
-	return &us
+	return new(microseconds(p.window()))
 }
 
 // deduplicator returns the deduplicating provider for the statements; nil if unknown or irrelevant.

@@ -289,3 +289,16 @@ func TestLook_EveryStanding(t *testing.T) {
 		}
 	}
 }
+
+func TestP2_Retry_DefaultWindow(t *testing.T) {
+	t.Parallel()
+	l, pool := open(t, ledger.Options{})
+	after := map[time.Duration]ledger.Did{23 * time.Hour: ledger.DidApply, 25 * time.Hour: ledger.DidReview}
+	for pause, want := range after {
+		e, p := effect(pause.String(), ledger.Release), newProvider(script(errTimeout, nil))
+		e.Policy.DedupWindow = 0
+		do(t, l, e, p.call, ledger.DidWait)
+		age(t, pool, pause)
+		do(t, l, e, p.call, want)
+	}
+}

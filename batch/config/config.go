@@ -4,6 +4,7 @@ package config
 
 import (
 	"errors"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -76,6 +77,7 @@ type Config struct {
 	misspelt   problems           // keys with capitals, and durations in nanoseconds
 
 	withoutPolicy []string // the kinds for which the file has no on_failure
+	withoutTLS    []string // the sources with a plain password for which the file has no tls
 }
 
 // Run configures the work on replays.
@@ -244,6 +246,11 @@ func Parse(text string) (Config, error) {
 			p.OwnKeys = keysOfTable(meta, "providers", name)
 		}
 		c.Providers[name] = p
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.Sources)) {
+		if c.Sources[name].SASL == "plain" && !slices.Contains(keysOfTable(meta, "sources", name), "tls") {
+			c.withoutTLS = append(c.withoutTLS, name)
+		}
 	}
 	for i := range c.Schedules {
 		fillZero(&c.Schedules[i], defaultSchedule)

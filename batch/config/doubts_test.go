@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"reprise.dev/reprise/batch/replay"
 )
 
 const shortQuarantine = "[effects.avisar]\nmode = \"aplicar\"\nprovider = \"p\"\n" +
@@ -42,11 +44,6 @@ func TestDoubts_AreWarnings(t *testing.T) {
 		mend [2]string // the correction
 	}{
 		"quarantine": {shortQuarantine, []string{"1m0s is extended to 5m20s", "acts_within"}, [2]string{"1m", "320s"}},
-		"no window of deduplication": {
-			"[providers.p]\nurl = \"http://127.0.0.1:1\"\ndeduplicates = true\n",
-			[]string{"providers.p.dedup_window is not set"},
-			[2]string{"true", "true\ndedup_window = \"6h\""},
-		},
 		"a catch-all of uncertain answers": {
 			"[providers.p]\nurl = \"http://127.0.0.1:1\"\nnot_sent_statuses = [429]\nuncertain_answers = [\"ok=false\"]\n" +
 				"not_sent_answers = [\"error=ratelimited\"]\n",
@@ -88,5 +85,36 @@ func TestDoubts_AreWarnings(t *testing.T) {
 				t.Errorf("corrected: %v", left)
 			}
 		})
+	}
+}
+
+// A replay stores these settings. So one that was queued while 0 meant no limit must still find them unchanged.
+func TestP2_DefaultWindow_KeepsTheMeaning(t *testing.T) {
+	const text = "[effects.notificar-vendedor]\nmode = \"apply\"\nprovider = \"p\"\non_failure = \"retry\"\n" +
+		"[providers.p]\nurl = \"http://127.0.0.1:1\"\ndeduplicates = true\n"
+	c := loadValid(t, text)
+	if len(c.Warnings) > 0 {
+		t.Errorf("got the warnings %v, want none", c.Warnings)
+	}
+	if got := c.Meanings()[replay.Original]["providers.p.dedup_window"]; got != "0s" {
+		t.Errorf("a replay stores the window %q, want 0s", got)
+	}
+	late, err := Parse(text + "[ledger]\nsweep_age = \"25h\"\n")
+	if err = errors.Join(err, late.Validate()); !strings.Contains(fmt.Sprint(err), "dedup_window = 24h0m0s contradict") {
+		t.Errorf("got %v, want a sweep after the default window refused", err)
+	}
+}
+
+func TestSources_PlainPasswordNeedsTLS(t *testing.T) {
+	const topic = "[sources.orders]\nbrokers = [\"127.0.0.1:1\"]\ntopic = \"t\"\nuser = \"u\"\npassword = \"env:P\"\n"
+	for keys, isRefused := range map[string]bool{
+		`sasl = "plain"`: true, "sasl = \"plain\"\ntls = true": false, "sasl = \"plain\"\ntls = false": false,
+		`sasl = "scram-sha-512"`: false,
+	} {
+		c, err := Parse(topic + keys)
+		err = errors.Join(err, c.Validate())
+		if (err != nil) != isRefused || (isRefused && !strings.Contains(err.Error(), "tls = true")) {
+			t.Errorf("%s: got %v, want a refusal: %t", keys, err, isRefused)
+		}
 	}
 }

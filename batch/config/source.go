@@ -11,6 +11,12 @@ import (
 )
 
 func (c *Config) validateSources(p *problems) {
+	for _, name := range c.withoutTLS {
+		p.say(true,
+			`sources.%s.sasl = "plain" would send the password in the clear: add tls = true, or tls = false to allow that`,
+			`sources.%s.sasl = "plain" enviaria a senha às claras: acrescente tls = true, ou tls = false para permitir isso`,
+			name)
+	}
 	ofType := map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(c.Sources)) {
 		if kind := c.Sources[name].Rows.Type; kind != "" {

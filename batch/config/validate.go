@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -178,11 +179,12 @@ func (c *Config) validateTimes(problems *problems, where string, e Effect) {
 		calls, sweepAge,
 	)
 	release := e.OnFailure == string(ledger.Release)
-	problems.say(release && p.DedupWindow > 0 && p.DedupWindow <= sweepAge+call,
+	window := cmp.Or(p.DedupWindow, ledger.DefaultDedupWindow)
+	problems.say(release && window > 0 && window <= sweepAge+call,
 		"%s.on_failure = \"liberar\" (retry) and providers.%s.dedup_window = %s contradict: what was abandoned is found at "+
 			"ledger.sweep_age = %s, too late for another call (%s); shorten the sweep age, or use review",
 		"%s.on_failure = \"liberar\" e providers.%s.dedup_window = %s se contradizem: o que foi abandonado só é achado com ledger.sweep_age = %s, tarde demais para outra chamada (%s); diminua sweep_age, ou use manter",
-		where, e.Provider, p.DedupWindow, sweepAge, calls,
+		where, e.Provider, window, sweepAge, calls,
 	)
 	problems.say(c.Review.Quarantine != 0 && c.Review.Quarantine < c.lifetime(p) && !c.extendsQuarantine(p),
 		"%s, providers.%s.acts_within = %s and review.quarantine = %s contradict: "+
@@ -218,12 +220,6 @@ func (c *Config) doubts() (doubts problems) {
 			doubts.say(true, "providers.%s.request: the input has no .%s; write the name without a dot",
 				"providers.%s.request: a entrada não tem .%s; escreva o nome sem ponto", name, dotted)
 		}
-		doubts.say(p.Deduplicates && p.DedupWindow == 0,
-			"providers.%s.dedup_window is not set, so a retry after any pause counts as safe: most providers "+
-				"forget a key within hours or days; set the time that yours promises (\"87600h\" if it never does)",
-			"providers.%s.dedup_window não foi definido, então repetir após qualquer pausa conta como seguro: "+
-				"a maioria dos provedores esquece uma chave em horas ou dias; defina o prazo que o seu promete "+
-				"(\"87600h\" se ele nunca esquece)", name)
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.Described)) {
 		h := c.Described[name]

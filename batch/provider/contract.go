@@ -90,7 +90,7 @@ type Config struct {
 	Proxy secret.Ref `toml:"proxy" local:"true"`
 
 	Deduplicates bool          `toml:"deduplicates"` // a second request with the same key has no effect
-	DedupWindow  time.Duration `toml:"dedup_window"` // for this long after the first; 0: for ever
+	DedupWindow  time.Duration `toml:"dedup_window"` // for this long after the first; 0: 24 hours
 
 	RefusedStatuses []int `toml:"refused_statuses"`  // definite refusals
 	NotSentStatuses []int `toml:"not_sent_statuses"` // refused before any processing

@@ -23,6 +23,21 @@ func TestP1_Conformance(t *testing.T) {
 	conform(t, b, func(t *testing.T, way string) consumer { return start(t, way, target) })
 }
 
+func TestP2_Clients_DefaultWindow(t *testing.T) {
+	t.Parallel()
+	b := batchtest.New(t)
+	target := asConsumer(t, b.Pool)
+	for _, way := range append([]string{"go"}, languages...) {
+		t.Run(way, func(t *testing.T) {
+			s := newScene(t, *b, start(t, way, target))
+			s.Policy.OnFailure = ledger.Release
+			s.send(nil, applied, func() {
+				s.want(`coalesce(deduplica_ate - criado_em between '23:59:00' and '24:01:00', false)`)
+			})
+		})
+	}
+}
+
 func conform(t *testing.T, b *batchtest.Bench, start func(t *testing.T, way string) consumer) {
 	traces := map[string][]string{}
 	for _, way := range append([]string{"go", "sql"}, languages...) {

@@ -15,7 +15,7 @@ export type Effect = {
   onFailure?: 'review' | 'retry' | 'look-up' | 'manter' | 'liberar' | 'consultar' | undefined;
   /** Of the call; 10 seconds. */
   timeoutMs?: number | undefined;
-  /** How long the provider deduplicates; for ever. */
+  /** How long the provider deduplicates; 24 hours. */
   dedupWindowMs?: number | undefined;
   /** That may have left; 5. */
   maxAttempts?: number | undefined;
