@@ -45,7 +45,9 @@ func TestDeletion_RestartedVersions(t *testing.T) {
 		delete from evento_arquivado where posicao <= 2`)
 	wantPhrases(t, s.run("doctor").out, "! archive", saysDeleted+", near position 1")
 	wantPhrases(t, s.want(exitDone, "verify").out, saysDeleted, `"P-2" have restarted, unless its source lags`)
-	wantPhrases(t, s.want(exitDone, "purge", "--key", "P-2").errout, saysDeleted, "does not reach their effects")
+	wantPhrases(t, s.want(exitPartial, "purge", "--key", "P-2").errout, saysDeleted, "does not reach their effects",
+		"--accept deleted-events")
+	s.want(exitDone, "purge", "--key", "P-2", "--accept", "deleted-events", "--accept", "unarchived-events")
 
 	s.appendPaid("d", "P-1", 8000)
 	apply("stale", "P-1")

@@ -1,16 +1,12 @@
 package cmd
 
 import (
-	"bufio"
 	"fmt"
-	"os"
 	"regexp"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/mattn/go-isatty"
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/db"
@@ -19,6 +15,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
@@ -33,6 +30,7 @@ func newPurge(a *app.App) *cobra.Command {
 	var age string
 	var apply, everyEvent bool
 	var erasure purge.Erasure
+	var accepted []string
 	c := &cobra.Command{
 		Use:   "purge {--older-than AGE | --key KEY | --event ID}",
 		Short: "Remove personal data, by age or of one person: payloads, contents and answers",
@@ -51,20 +49,20 @@ func newPurge(a *app.App) *cobra.Command {
 			"With --key or --event it erases the data of those keys and events from all tables of Reprise, at any age, " +
 			"and no later pull or import brings it back. It pulls the sources first, to find the newest effects. " +
 			"It names what it must leave, and exits with 3 if some of " +
-			"that is in its own tables.",
+			"that is in its own tables, or if the archive lacks events whose effects may be of those keys.",
 		Example: "  reprise purge --older-than 180d\n  reprise purge --older-than 180d --apply\n" +
 			"  reprise purge --older-than 2026-01-01 --every-event --apply\n  reprise purge --key order-77 --apply",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := flags.CheckAccepted(accepted, deletedEvents, unarchivedEvents); err != nil {
+				return err
+			}
 			if len(erasure.Keys)+len(erasure.Events) > 0 {
-				return eraseKeys(a, cmd, erasure, apply)
+				return eraseKeys(a, cmd, erasure, apply, accepted)
 			}
 			ctx := cmd.Context()
 			before, err := instantAgo(a, cmd, age)
 			if err != nil {
-				return err
-			}
-			if err := confirmMinutes(a, cmd, age, apply); err != nil {
 				return err
 			}
 			p := purge.Purge{
@@ -113,11 +111,13 @@ func newPurge(a *app.App) *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&age, "older-than", "", "an `age` such as 180d (6m is six minutes), or a date")
+	f.StringVar(&age, "older-than", "", "an `age` such as 180d, or a date")
 	f.StringArrayVar(&erasure.Keys, "key", nil, "erase all events of this `key`, as the archive has it; may be repeated")
 	f.StringArrayVar(&erasure.Events, "event", nil, "erase the event with this `id`; may be repeated")
 	f.BoolVar(&apply, "apply", false, "remove the data; without it they are counted")
 	f.BoolVar(&everyEvent, "every-event", false, "also remove the payloads of events without a known effect")
+	f.StringArrayVar(&accepted, "accept", nil,
+		"count an erasure as whole in spite of the gap with this `name`: deleted-events or unarchived-events; may be repeated")
 	return c
 }
 
@@ -129,41 +129,14 @@ func instantAgo(a *app.App, cmd *cobra.Command, age string) (time.Time, error) {
 			"--older-than: informe uma idade como 180d, ou uma data; ou então --key ou --event",
 		))
 	}
+	if m := minutesOrMonths.FindStringSubmatch(age); m != nil {
+		return time.Time{}, exit.AsUsage(bilingual.Errorf(
+			"--older-than %[1]sm could be minutes or months: write %[1]smin, or days such as 180d",
+			"--older-than %[1]sm pode ser minutos ou meses: escreva %[1]smin, ou dias como 180d", m[1]))
+	}
 	at, err := service.Since(cmd.Context(), a, "--older-than", age)
 	return at.Truncate(time.Microsecond), err
 }
 
+// minutesOrMonths matches an age such as 6m, which many type for months. A purge cannot be taken back.
 var minutesOrMonths = regexp.MustCompile(`^\s*[+-]?([0-9.]+) *m\s*$`)
-
-// confirmMinutes spells out an age such as 6m, which many type for months. It asks only a person: a script keeps its
-// meaning.
-func confirmMinutes(a *app.App, cmd *cobra.Command, age string, apply bool) error {
-	m := minutesOrMonths.FindStringSubmatch(age)
-	if m == nil {
-		return nil
-	}
-	a.Tell(bilingual.Errorf(
-		"--older-than %[1]sm means %[1]s minutes, not months. Write %[1]smin for that, or days such as 180d",
-		"--older-than %[1]sm quer dizer %[1]s minutos, e não meses. Para isso escreva %[1]smin, ou dias como 180d", m[1]))
-	if !apply || !isatty.IsTerminal(os.Stdin.Fd()) || !isatty.IsTerminal(os.Stderr.Fd()) {
-		return nil
-	}
-	fmt.Fprint(cmd.ErrOrStderr(), a.Printer().S(text.Text{
-		"Remove for good what is older than %s minutes? [y/N] ", "Remover para sempre o que tem mais de %s minutos? [s/N] ",
-	}, m[1]))
-	answer := make(chan string, 1)
-	go func() { // nothing interrupts this read; it ends with the program
-		line, _ := bufio.NewReader(os.Stdin).ReadString('\n')
-		answer <- strings.ToLower(strings.TrimSpace(line))
-	}()
-	select {
-	case <-cmd.Context().Done():
-		return cmd.Context().Err()
-	case said := <-answer:
-		if slices.Contains([]string{"y", "yes", "s", "sim"}, said) {
-			return nil
-		}
-	}
-	a.Tell(bilingual.New("nothing was removed", "nada foi removido"))
-	return exit.Silent(exit.Refused)
-}

@@ -15,7 +15,7 @@ import (
 )
 
 // eraseKeys is "reprise purge" for some keys and events.
-func eraseKeys(a *app.App, cmd *cobra.Command, e purge.Erasure, apply bool) error {
+func eraseKeys(a *app.App, cmd *cobra.Command, e purge.Erasure, apply bool, accepted []string) error {
 	if cmd.Flags().Changed("older-than") || cmd.Flags().Changed("every-event") {
 		return exit.AsUsage(bilingual.New("--key and --event erase at any age: leave out --older-than and --every-event",
 			"--key e --event apagam em qualquer idade: tire --older-than e --every-event"))
@@ -44,9 +44,14 @@ func eraseKeys(a *app.App, cmd *cobra.Command, e purge.Erasure, apply bool) erro
 	if line.Done(); err != nil {
 		return err
 	}
-	warnOfUnreachableEffects(ctx, a)
-	if len(e.Keys) > 0 && r.Unarchived == 0 {
-		warnOfGapsInArchive(ctx, a, r.UnarchivedSince)
+	var gaps []archiveGap
+	if len(e.Keys) > 0 { // An event is erased by its id, without the archive's help.
+		if gaps, err = findArchiveGaps(ctx, pool, r, accepted); err != nil {
+			return err
+		}
+	}
+	for _, gap := range gaps {
+		a.Tell(gap.withFlag())
 	}
 	if a.JSON {
 		err = console.PrintJSON(out.Writer, struct {
@@ -57,7 +62,8 @@ func eraseKeys(a *app.App, cmd *cobra.Command, e purge.Erasure, apply bool) erro
 	} else {
 		out.Erased(r, apply, tablesOfTeam(a))
 	}
-	if err == nil && !r.Whole() {
+	isWhole := r.Whole() && len(gaps) == 0
+	if err == nil && !isWhole {
 		return exit.Silent(exit.Partial)
 	}
 	return err

@@ -2,11 +2,15 @@ package cmd
 
 import (
 	"context"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/batch/purge"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/verify"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -16,18 +20,46 @@ const effectsInGapsSQL = `
 	where not exists (select from fonte) and (conteudo <> expurgo_marca() or resultado <> expurgo_marca())
 		and not exists (select from evento_arquivado where id = evento_id)`
 
-// warnOfGapsInArchive tells of effects that no erasure can reach, beyond those that it has counted itself. It only
-// warns, because a team may never archive some of its events.
-func warnOfGapsInArchive(ctx context.Context, a *app.App, counted int64) {
-	var found int64
-	err := db.LongTx(ctx, a.Pool, func(tx pgx.Tx) error { return tx.QueryRow(ctx, effectsInGapsSQL).Scan(&found) })
+// The names of gaps, for --accept.
+const (
+	deletedEvents    = "deleted-events"
+	unarchivedEvents = "unarchived-events"
+)
+
+// archiveGap is a reason why an erasure may have missed effects, which it finds through a key's archived events.
+type archiveGap struct {
+	name   string
+	reason error
+}
+
+// withFlag adds the way out for a team that never archives some of its events.
+func (g archiveGap) withFlag() error {
+	return bilingual.Errorf("%w. If none can be of these keys: --accept %s",
+		"%w. Se nenhum pode ser destas chaves: --accept %s", g.reason, g.name)
+}
+
+// findArchiveGaps returns the gaps that nobody has accepted, beyond those that the erasure has counted itself.
+func findArchiveGaps(ctx context.Context, pool *pgxpool.Pool, erased purge.Erased, accepted []string,
+) (gaps []archiveGap, err error) {
+	deletion, err := verify.FindDeletion(ctx, pool, new(query.Reader)) // Without handlers it looks at no state.
 	if err != nil {
-		a.Tell(err)
-	} else if found > counted {
-		a.Tell(bilingual.Errorf(
-			"older effects without an archived event: %d. An erasure cannot tell whose they are. If any may be of "+
-				"these keys, import its event, and erase again",
-			"efeitos mais antigos sem evento arquivado: %d. Não há como saber de quem são. Se algum pode ser destas "+
-				"chaves, importe o evento dele, e apague de novo", found-counted))
+		return nil, err
 	}
+	if deletion.Position != nil || deletion.AtLeast > 0 {
+		gaps = append(gaps, archiveGap{deletedEvents, bilingual.New(
+			"events were deleted or detached, and an erasure does not reach their effects; put them back, and repeat it",
+			"eventos foram apagados ou desanexados, e os efeitos deles não são alcançados; devolva-os, e repita o comando")})
+	}
+	var found int64
+	if erased.Unarchived == 0 {
+		err = db.LongTx(ctx, pool, func(tx pgx.Tx) error { return tx.QueryRow(ctx, effectsInGapsSQL).Scan(&found) })
+	}
+	if older := found - erased.UnarchivedSince; older > 0 {
+		gaps = append(gaps, archiveGap{unarchivedEvents, bilingual.Errorf(
+			"older effects without an archived event: %d. An erasure cannot tell whose they are; import their events, "+
+				"and erase again",
+			"efeitos mais antigos sem evento arquivado: %d. Não há como saber de quem são; importe os eventos deles, "+
+				"e apague de novo", older)})
+	}
+	return slices.DeleteFunc(gaps, func(g archiveGap) bool { return slices.Contains(accepted, g.name) }), err
 }

@@ -140,9 +140,12 @@ func TestErase_WithAGapInTheArchive(t *testing.T) {
 	s.consumeBeforeArchiving("ev-3", planted)
 	s.exec(`select evento_arquivado_acrescenta('ev-4', 'pedido.pago', 'P-4', '{}', now())`)
 	const warning = "older effects without an archived event: 1"
-	if said := s.want(exitDone, "purge", "--key", "P-1", "--apply").errout; !strings.Contains(said, warning) {
+	if said := s.want(exitPartial, "purge", "--key", "P-1", "--apply").errout; !strings.Contains(said, warning) {
 		t.Errorf("the erasure has said: %s", said)
 	}
+	s.answers("purge --key P-2 --accept deleted-events", exitPartial, "--accept unarchived-events")
+	s.answers("purge --key P-2 --accept unarchived", exitUsage, "use deleted-events, unarchived-events")
+	s.want(exitDone, "purge", "--key", "P-2", "--apply", "--accept", "unarchived-events")
 	s.exec(`select evento_arquivado_acrescenta('ev-3', 'pedido.pago', 'P-1', '{}', '2026-10-15Z')`)
 	said := s.want(exitDone, "purge", "--key", "P-1", "--apply").errout
 	if left := s.holding(planted); len(left) > 0 || strings.Contains(said, "older effects") {
