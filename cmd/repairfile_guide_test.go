@@ -62,7 +62,7 @@ func TestP1_RepairFileGuide(t *testing.T) {
 	}
 	s.repairsAtTerminal(exitDone, "yy", commands[2]...)
 	s.wantText(`select count(refund_id)::text from public.orders`, "0")
-	s.exec(blocksOf(page, "sql")[0])
+	s.exec(regexp.MustCompile(`drop schema .*;`).FindString(s.run("doctor").out))
 	s.wantText(`select string_agg(schemaname || '.' || tablename, ' ' order by tablename) from pg_tables
 		where schemaname not in ('pg_catalog', 'information_schema')`, "public.customers public.orders")
 }

@@ -162,6 +162,7 @@ func (d *doctor) database(ctx context.Context, a *app.App, pool *pgxpool.Pool) {
 		d.replays(ctx, a.Config, pool)
 		d.hosts(ctx, a, pool)
 		d.live(ctx, a)
+		d.removal(ctx, pool)
 	}
 }
 
