@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/jackc/pgerrcode"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -18,11 +17,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/config"
-	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/secret"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/setup"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema"
@@ -38,6 +37,7 @@ type initializer struct {
 	plan          setup.Plan
 	path          string
 	columns       []string // as the flags have them
+	accepted      []string // the topics of --accept
 	state         setup.StateChoice
 	events        *pgxpool.Pool // the database that has them
 	upToDate      bool          // the database needs no migration
@@ -59,15 +59,14 @@ func newInit(a *app.App) *cobra.Command {
 			"a nightly check. With --state it describes your state table too. Then it shows one event as a handler will " +
 			"get it, and prints the next commands. On a terminal it asks for what the flags leave open.\n\n" +
 			"It tests its guesses against the rows. Where those speak for another key, time or order, it asks on a " +
-			"terminal; elsewhere it warns, and names the flag. It works out at most 10000 columns and members of JSON.\n\n" +
-			"With --schema, Reprise's tables get a schema of their own, which a terminal offers too. A ledger that exists " +
-			"stays where it is.\n\n" +
+			"terminal; elsewhere it stops, and names the flags. It works out at most 10000 columns and members of JSON.\n\n" +
+			"Reprise's tables get the schema reprise, or that of --schema. A ledger that exists stays where it is.\n\n" +
 			"With --repair it prepares for \"reprise repair\" instead: the rows of any table with an id and a time can stand " +
-			"for the events, the skeleton is a query, and Reprise's tables get a schema of their own, unless they exist.\n\n" +
+			"for the events, and the skeleton is a query.\n\n" +
 			"It only reads the database, and overwrites no file. It writes to --config or $REPRISE_CONFIG, else for " +
 			"root to /etc/reprise/reprise.toml, else to ~/.config/reprise/config.toml. The URL goes into " +
 			"credentials/database beside it.",
-		Example: "  reprise init --schema reprise\n  reprise init --database postgres://shop@localhost/shop --table outbox --zone UTC\n" +
+		Example: "  reprise init\n  reprise init --database postgres://shop@localhost/shop --table outbox --zone UTC\n" +
 			"  reprise init --state orders --column key=order_id\n  reprise init --repair --table bills",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -93,6 +92,10 @@ func newInit(a *app.App) *cobra.Command {
 	f.StringVar(&n.plan.Source, "source-url", "",
 		"`URL` of another database that has the events; with a password, as env:NAME or file:PATH")
 	f.StringVar(&n.plan.Zone, "zone", "", "time `zone` in which days begin (default: this machine's)")
+	f.StringVar(&n.plan.SourceZone, "source-zone", "",
+		"time `zone` of the table's times, if they have none (default: the one that another of its times shows)")
+	f.StringArrayVar(&n.accepted, "accept", nil,
+		"keep the guess with this `name`, although the rows speak against it: key, time, order or state-key; may be repeated")
 	return c
 }
 
@@ -106,12 +109,12 @@ func (n *initializer) run(ctx context.Context) error {
 		}
 	}()
 	steps := []func(context.Context) error{
-		n.askDatabase, n.placeTables, n.offerSchema, n.connect, n.useApplicationNames, n.findEvents, n.settleEvents,
-		n.findState, n.findZone, n.askEnvironment,
+		n.askDatabase, n.placeTables, n.connect, n.useApplicationNames, n.findEvents, n.settleEvents,
+		n.findState, n.findZone, n.findSourceZone, n.askEnvironment,
 	}
 	if n.plan.Repair {
 		steps = []func(context.Context) error{
-			n.askDatabase, n.placeTables, n.connect, n.findEvents, n.settleEvents, n.findZone,
+			n.askDatabase, n.placeTables, n.connect, n.findEvents, n.settleEvents, n.findZone, n.findSourceZone,
 		}
 	}
 	for _, step := range steps {
@@ -133,6 +136,12 @@ func (n *initializer) readFlags() (err error) {
 	}
 	if err := n.readColumns(); err != nil {
 		return err
+	}
+	if err := flags.CheckAccepted(n.accepted, setup.OfKey, setup.OfTime, setup.OfOrder, setup.OfStateKey); err != nil {
+		return err
+	}
+	for _, topic := range n.accepted {
+		n.kept[topic] = true
 	}
 	if n.state.Table == "" && n.state.Children != nil {
 		return bilingual.New("--child goes with --state", "--child acompanha --state")
@@ -318,26 +327,6 @@ func (n *initializer) askNumber(ctx context.Context, question text.Text, proposa
 	}
 }
 
-func (n *initializer) findZone(ctx context.Context) (err error) {
-	if n.plan.Zone != "" || !n.Attended() {
-		n.plan.Zone = cmp.Or(n.plan.Zone, machineZone())
-		if _, err := schedule.Zone(n.plan.Zone); err != nil {
-			return exit.AsUsage(fmt.Errorf("--zone: %w", err))
-		}
-		return nil
-	}
-	for {
-		n.plan.Zone, err = n.out.Ask(ctx, text.Text{"Time zone of your days", "Fuso horário dos seus dias"}, machineZone())
-		if err != nil {
-			return err
-		}
-		if _, err = schedule.Zone(n.plan.Zone); err == nil {
-			return nil
-		}
-		n.out.Line(sheet.AsIs, err)
-	}
-}
-
 // askEnvironment asks for the name of a database that has none. Without one, a copy that was started from a base backup
 // looks like the original, and would send its effects again.
 func (n *initializer) askEnvironment(ctx context.Context) error {
@@ -359,14 +348,4 @@ func (n *initializer) askEnvironment(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-func machineZone() string {
-	link, _ := os.Readlink("/etc/localtime") // a copy does not tell its name
-	_, name, _ := strings.Cut(link, "zoneinfo/")
-	name = cmp.Or(os.Getenv("TZ"), name)
-	if _, err := schedule.Zone(name); err != nil || name == "" {
-		return "UTC"
-	}
-	return name
 }

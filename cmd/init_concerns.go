@@ -32,14 +32,20 @@ func (n *initializer) settleEvents(ctx context.Context) error {
 	}
 }
 
-// askConcerns has a person at a terminal decide on each concern, until one decision changes a choice.
+// askConcerns has a person at a terminal decide on each concern, until one decision changes a choice. A
+// script stops instead, because the question has no default.
 func (n *initializer) askConcerns(ctx context.Context, concerns []setup.Concern) (changed bool, err error) {
+	var open []error
 	for _, c := range concerns {
 		isNew := func(r setup.Remedy) bool { return !slices.Contains(n.declined, r.Value) }
 		if c.Remedies != nil && !slices.ContainsFunc(c.Remedies, isNew) {
 			n.kept[c.Topic] = true
 		}
-		if !n.Attended() || n.kept[c.Topic] || n.flagged[c.Topic] {
+		if n.kept[c.Topic] || n.flagged[c.Topic] {
+			continue
+		}
+		if !n.Attended() {
+			open = append(open, undecidedConcern(c))
 			continue
 		}
 		n.out.Line(sheet.AsIs, c.Reason)
@@ -59,7 +65,24 @@ func (n *initializer) askConcerns(ctx context.Context, concerns []setup.Concern)
 		}
 		n.kept[c.Topic] = true
 	}
+	if open != nil {
+		return false, exit.AsUsage(errors.Join(append(open, bilingual.New("nothing was written", "nada foi gravado"))...))
+	}
 	return false, nil
+}
+
+// undecidedConcern gives a concern with the flag for each answer.
+func undecidedConcern(c setup.Concern) error {
+	said := append([]error{c.Reason}, flagsOfRemedies(c)...)
+	return errors.Join(append(said, bilingual.Errorf("  --accept %s   (keep it as it is)",
+		"  --accept %s   (manter como está)", c.Topic))...)
+}
+
+func flagsOfRemedies(c setup.Concern) (lines []error) {
+	for _, r := range c.Remedies {
+		lines = append(lines, fmt.Errorf("  %s   (%w)", flagOf(r), r.Evidence))
+	}
+	return lines
 }
 
 // take does what the flag of a remedy would.
@@ -82,7 +105,7 @@ func flagOf(r setup.Remedy) string {
 	return r.Flag + " " + console.ShellWord(r.Value)
 }
 
-// warnOfConcerns prints those that nobody has decided on, each with its flags.
+// warnOfConcerns prints what speaks against a choice that a person has made by a flag.
 func (n *initializer) warnOfConcerns(concerns []setup.Concern) {
 	for _, c := range slices.DeleteFunc(slices.Clone(concerns), func(c setup.Concern) bool { return n.kept[c.Topic] }) {
 		said := []error{bilingual.Errorf("warning: %w", "atenção: %w", c.Reason)}
@@ -90,10 +113,7 @@ func (n *initializer) warnOfConcerns(concerns []setup.Concern) {
 			said = append(said, bilingual.New("to change it, remove the written files before the first pull, and add:",
 				"para mudar isso, remova os arquivos gravados antes da primeira leitura, e acrescente:"))
 		}
-		for _, r := range c.Remedies {
-			said = append(said, fmt.Errorf("  %s   (%w)", flagOf(r), r.Evidence))
-		}
-		n.Tell(errors.Join(said...))
+		n.Tell(errors.Join(append(said, flagsOfRemedies(c)...)...))
 	}
 }
 

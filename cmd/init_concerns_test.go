@@ -16,7 +16,7 @@ const thingRows = `
 		timestamptz '2026-10-14 12:00Z' + (2 * o + v) * interval '1 hour' as at
 		from generate_series(1, 12) o, generate_series(1, 2) v) r order by n`
 
-// Each table gets a warning with the flag, and with that flag none. A table without a flag gets no warning at all.
+// Each table gets a stop with the flag, and with that flag no warning. A table without a flag gets neither.
 func TestInit_TestsItsGuesses(t *testing.T) {
 	t.Parallel()
 	const usual = "type text, payload jsonb, created_at timestamptz, "
@@ -99,7 +99,11 @@ func TestInit_TestsItsGuesses(t *testing.T) {
 	} {
 		s.exec(`drop table if exists events; create table events (id bigserial primary key, ` + c.columns + `);
 			insert into events select nextval('events_id_seq'), ` + c.values + thingRows + `;` + c.more)
-		shown := s.unconfigured().want(exitDone, "init")
+		code := exitDone
+		if c.flag != "" {
+			code = exitUsage
+		}
+		shown := s.unconfigured().want(code, "init")
 		if c.flag != "" {
 			if !strings.Contains(shown.errout, c.flag+" ") || !strings.Contains(shown.errout, c.said) {
 				t.Errorf("%s: want %s and %q in\n%s", name, c.flag, c.said, shown.errout)
@@ -112,8 +116,8 @@ func TestInit_TestsItsGuesses(t *testing.T) {
 	}
 }
 
-// No flag can mend these, so the warning says what does.
-func TestInit_WarnsWithoutAFlag(t *testing.T) {
+// No flag can mend these, so the stop says what does.
+func TestInit_StopsWithoutARemedy(t *testing.T) {
 	t.Parallel()
 	s := initSite(t, pgtest.NewEmptyURL(t))
 	for values, said := range map[string]string{
@@ -122,7 +126,11 @@ func TestInit_WarnsWithoutAFlag(t *testing.T) {
 	} {
 		s.exec(`drop table if exists events; create table events as select n as global_id, at as created_at, '{}'::jsonb as payload,
 			type, aggregate_id, category::text from (select n, at, ` + values + thingRows + `) e(n, at, type, aggregate_id, category)`)
-		wantPhrases(t, s.unconfigured().want(exitDone, "init").errout, said)
+		wantPhrases(t, s.unconfigured().want(exitUsage, "init", "--accept", "time").errout, said, "--accept key")
+		if _, err := os.Stat(filepath.Dir(s.config)); err == nil {
+			t.Fatal("something was written")
+		}
+		s.want(exitDone, "init", "--accept", "key")
 	}
 }
 
@@ -136,10 +144,10 @@ func TestInit_AsksAboutConcerns(t *testing.T) {
 	t.Parallel()
 	s := repairSite(t, twoTenantsSQL)
 	s.converse([]string{"init", "--zone", "UTC"}, [][2]string{
-		{"in the schema reprise? (y/n) [y]: ", "n"}, {"choice: ", "1"}, {"[production]: ", ""}, {`"key":"north/INV-1"`, ""},
+		{"choice: ", "1"}, {"[production]: ", ""}, {`"key":"north/INV-1"`, ""},
 	})
 	s.unconfigured().converse([]string{"init", "--repair", "--zone", "UTC"}, [][2]string{{"choice: ", "2"}, {`"key":"INV-1"`, ""}})
-	wantPhrases(t, s.unconfigured().want(exitDone, "init", "--repair").errout, "--column key=organization_id,aggregate_id")
+	wantPhrases(t, s.unconfigured().want(exitUsage, "init", "--repair").errout, "--column key=organization_id,aggregate_id")
 }
 
 // The relay sets a time when it has published an event, and only that time has an index.
@@ -186,5 +194,31 @@ func TestPropose_LimitOfColumns(t *testing.T) {
 				t.Errorf("%d members: %s", columns, errout)
 			}
 		}
+	}
+}
+
+func TestInit_TimesWithoutAZone(t *testing.T) {
+	t.Parallel()
+	s := initSite(t, pgtest.NewEmptyURL(t))
+	fill := func(zone, payload string) {
+		s.unconfigured().exec(`drop table if exists events;
+			create table events (id bigserial primary key, aggregate_id int, type text, payload jsonb,
+				created_at timestamp);
+			insert into events select n, o, did, ` + payload + `, at at time zone '` + zone + `'` + thingRows)
+	}
+	fill("Asia/Tokyo", `'{}'`)
+	wantPhrases(t, s.want(exitUsage, "init", "--zone", "Asia/Tokyo").errout, "--source-zone UTC")
+	wantPhrases(t, s.want(exitUsage, "init", "--source-zone", "Mars").errout, "--source-zone")
+	s.want(exitDone, "init", "--source-zone", "Asia/Tokyo")
+	wantPhrases(t, s.configText(), `zone = "Asia/Tokyo"  # of the table's times`)
+	s.unconfigured().converse([]string{"init", "--zone", "UTC"}, [][2]string{
+		{"such as UTC: ", ""}, {"such as UTC: ", "Asia/Tokyo"}, {"[production]: ", ""}, {"migrate --environment", ""},
+	})
+	wantPhrases(t, s.configText(), `zone = "Asia/Tokyo"  # of the table's times`)
+
+	for _, zone := range []string{"UTC", "Asia/Tokyo"} {
+		fill(zone, `jsonb_build_object('seen', at)`)
+		s.want(exitDone, "init", "--zone", "Asia/Tokyo", "--column", "time=created_at")
+		wantPhrases(t, s.configText(), `zone = "`+zone+`"  # of the table's times`)
 	}
 }

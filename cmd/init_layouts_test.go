@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -19,7 +20,8 @@ const layoutRows = `
 		(array['Placed', 'Paid', 'Sent'])[(g - 1) / 4 + 1] as t, jsonb_build_object('cents', g) as p,
 		timestamptz '2026-10-14 12:00Z' + g * interval '1 minute' as at from generate_series(1, 12) g) r order by n`
 
-// Each table leads to the same events, without a flag. The archive's sixth one is compared: id, key and version.
+// Each table leads to the same events, without a flag for its columns. The archive's sixth one is compared: id, key and
+// version.
 func TestInit_WorksOutColumns(t *testing.T) {
 	t.Parallel()
 	const u6 = "1679091c-5a88-0faf-6fb5-e6087eb1b2dc"
@@ -78,7 +80,11 @@ func TestInit_WorksOutColumns(t *testing.T) {
 		s.exec(`drop schema if exists app cascade; create schema app; create table ` + table + ` (` + c.columns + `)` + c.more +
 			`; insert into ` + table + ` select ` + c.values + layoutRows + `;
 			select setval(oid, 12) from pg_class where relkind = 'S' and relnamespace = 'app'::regnamespace`)
-		shown := s.unconfigured().want(exitDone, "init")
+		args := []string{"init"}
+		if regexp.MustCompile(`timestamp\b`).MatchString(c.columns) {
+			args = append(args, "--source-zone", "UTC")
+		}
+		shown := s.unconfigured().want(exitDone, args...)
 		s.want(exitDone, "source", "pull")
 		got := s.text(`select concat_ws(' ', id, pedido_id, versao) from evento_arquivado
 			where posicao = 6 and tipo = 'Paid' and payload->>'cents' = '6' and ocorrido_em = '2026-10-14 12:06Z'`)
@@ -124,7 +130,6 @@ func TestInit_TwoColumnsFit(t *testing.T) {
 	defer endBy(process, 3*time.Minute).Stop()
 	screen := bufio.NewReader(terminal)
 	for _, turn := range [][2]string{
-		{"in the schema reprise? (y/n) [y]: ", "n"},
 		{"column: ", ""},
 		{"column: ", "2"},
 		{"column: ", "2"},
@@ -153,7 +158,7 @@ func TestInit_NamesWhatItCannotKnow(t *testing.T) {
 	wantPhrases(t, s.want(exitUsage, "init").errout, "--column key=user_id", "--column key=payload.orderId",
 		"--column id=payload.eventId", "few of its names speak of events")
 	wantPhrases(t, s.want(exitDone, "init", "--column", "key=payload.orderId", "--column", "id=id").errout,
-		"prefix_from = 'aggregate_type'")
+		"--column key=aggregate_type,payload.orderId")
 }
 
 func TestImport_ProposesAsInit(t *testing.T) {

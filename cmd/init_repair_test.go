@@ -149,11 +149,11 @@ func TestInitRepair_Layouts(t *testing.T) {
 		},
 		"mixed case": {
 			sql:   `create table "Bill" ("order" serial primary key, "createdAt" timestamp(3) default now()); insert into "Bill" default values`,
-			table: "Bill", written: `zone = "UTC"  # of the table's times`, said: "no zone", ids: "bill-1",
+			table: "Bill", flags: "--source-zone UTC", written: `zone = "UTC"  # of the table's times`, ids: "bill-1",
 		},
 		"date": {
 			sql:   `create table t (id text primary key, day date); insert into t values ('a', '2020-01-02')`,
-			flags: "--zone America/Lima", written: `zone = "America/Lima"  # of the table's dates`, said: "midnight", ids: "t-a",
+			flags: "--zone America/Lima", written: `zone = "America/Lima"  # of the table's times`, said: "midnight", ids: "t-a",
 		},
 		"time comes later": {
 			sql:     `create table t (id serial primary key, paid_at timestamptz); insert into t (paid_at) values (now()), (null), ('infinity')`,
@@ -168,7 +168,7 @@ func TestInitRepair_Layouts(t *testing.T) {
 			sql: `create domain moment as timestamptz(0);
 				create table t (id serial primary key, since timestamptz default now() - interval '1 day', at moment default now());
 				insert into t default values`,
-			written: `time = "at"`, ids: "t-1",
+			flags: "--accept time", written: `time = "at"`, ids: "t-1",
 		},
 		"cached sequence": {
 			sql: `create table t (id bigint generated always as identity (cache 20) primary key, at timestamptz default now());

@@ -3,6 +3,7 @@ package cmd
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,7 +12,7 @@ import (
 
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
-	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
@@ -31,7 +32,8 @@ type ledgerPlace struct {
 func (n *initializer) placeTables(ctx context.Context) error {
 	asked := n.Schema
 	n.Schema = ""
-	if err := n.findLedger(ctx); err != nil {
+	usual, err := n.findLedger(ctx)
+	if err != nil {
 		return err
 	}
 	isElsewhere := n.installedIn != "" && asked != "" && asked != n.installedIn
@@ -45,44 +47,39 @@ func (n *initializer) placeTables(ctx context.Context) error {
 		n.Tell(bilingual.Errorf("this database has its ledger in schema %s, and holds only one, so it stays there",
 			"este banco tem seu registro de efeitos no schema %s, e só cabe um, por isso ele fica lá", n.installedIn))
 	}
-	if asked != "" || n.plan.Repair {
-		n.plan.Schema = cmp.Or(n.installedIn, asked, schema.UsualOwnSchema)
-		n.Config.Schema = n.plan.Schema
+	isNamed := asked != "" || n.plan.Repair
+	if isNamed {
+		usual = cmp.Or(n.installedIn, asked, usual)
 	}
+	n.Config.Schema = usual
+	if !isNamed && usual != "" && n.isSchemaOutOfReach(ctx) {
+		n.Config.Schema = ""
+	}
+	n.plan.Schema = n.Config.Schema
 	return nil
 }
 
-func (n *initializer) findLedger(ctx context.Context) error {
+// findLedger notes where a ledger is, and returns the schema that the configuration needs if nobody names one.
+func (n *initializer) findLedger(ctx context.Context) (usual string, err error) {
 	pool, err := n.Connect(ctx, schema.Options{MaxConns: 1})
 	if err != nil {
-		return n.unreached(err, "--database")
+		return "", n.unreached(err, "--database")
 	}
 	defer pool.Close()
-	n.installedIn, err = schema.Installed(ctx, pool)
-	return err
+	if n.installedIn, err = schema.Installed(ctx, pool); err != nil {
+		return "", err
+	}
+	return service.DefaultSchema(ctx, pool)
 }
 
-// offerSchema asks a person at a terminal whether a new installation is to have a schema of its own. It does not offer
-// what would not work, as behind a pooler.
-func (n *initializer) offerSchema(ctx context.Context) error {
-	if !n.Attended() || n.plan.Schema != "" || n.installedIn != "" {
-		return nil
-	}
-	defer func() { n.Config.Schema = n.plan.Schema }()
-	n.Config.Schema = schema.UsualOwnSchema
+// isSchemaOutOfReach reports whether a connection cannot use the configuration's schema, as behind a pooler. The role's
+// search_path then decides, and the first migration checks that this opens the tables to nobody else.
+func (n *initializer) isSchemaOutOfReach(ctx context.Context) bool {
 	pool, err := n.Connect(ctx, schema.Options{MaxConns: 1})
-	if err != nil {
-		return ctx.Err()
+	if err == nil {
+		pool.Close()
 	}
-	pool.Close()
-	answer, err := n.out.Ask(ctx, text.Text{
-		"Keep Reprise's tables apart from yours, in the schema reprise? (y/n)",
-		"Manter as tabelas do Reprise separadas das suas, no schema reprise? (s/n)",
-	}, n.out.S(text.Text{"y", "s"}))
-	if err == nil && sheet.IsYes(answer) {
-		n.plan.Schema = schema.UsualOwnSchema
-	}
-	return err
+	return errors.Is(err, schema.ErrSession)
 }
 
 // reportSchema says where Reprise's tables are, if the configuration names that place.

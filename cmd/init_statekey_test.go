@@ -106,21 +106,23 @@ func TestInit_TwoColumnsFindTheRows(t *testing.T) {
 		create table copies (like commissions including all);
 		insert into copies select id, id, cents, version from commissions;
 		create table fees (id serial primary key, order_id bigint, cents bigint, version bigint not null); insert into fees table commissions`)
-	for _, c := range []struct{ flags, key, warning string }{
+	for _, c := range []struct{ flags, key, stop string }{
 		{"commissions", "order_id", "--state-key id "},
 		{"commissions --state-key id", "id", ""},
 		{"orders", "id", "--state-key order_id "},
 		{"copies", "id", ""},
 		{"fees", "id", "order_id finds rows for 19 of 20 keys; if that is the key, create a unique index"},
 	} {
-		shown := s.unconfigured().want(exitDone, slices.Concat([]string{"init", "--state"}, strings.Fields(c.flags))...)
-		wantPhrases(t, s.configText(), "\nkey = \""+c.key+"\"")
-		if !strings.Contains(shown.errout, c.warning) || strings.Contains(shown.errout, "warning") != (c.warning != "") {
-			t.Errorf("%s: want the warning %q in\n%s", c.flags, c.warning, shown.errout)
+		args := slices.Concat([]string{"init", "--state"}, strings.Fields(c.flags))
+		if c.stop != "" {
+			wantPhrases(t, s.unconfigured().want(exitUsage, args...).errout, c.stop, "--accept state-key")
+			args = append(args, "--accept", "state-key")
 		}
+		wantWarning(t, c, s.unconfigured().want(exitDone, args...).errout, "")
+		wantPhrases(t, s.configText(), "\nkey = \""+c.key+"\"")
 	}
 	wantPhrases(t, s.unconfigured().want(exitUsage, "init", "--state", "fees", "--state-key", "cents").errout, "no unique index")
 	wantPhrases(t, s.want(exitUsage, "init", "--state-key", "id").errout, "goes with --state")
 	s.converse([]string{"init", "--zone", "UTC", "--state", "commissions"},
-		[][2]string{{"in the schema reprise? (y/n) [y]: ", ""}, {"choice: ", "1"}, {"[production]: ", ""}, {"whose id is X", ""}})
+		[][2]string{{"choice: ", "1"}, {"[production]: ", ""}, {"whose id is X", ""}})
 }

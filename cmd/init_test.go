@@ -108,8 +108,8 @@ func TestInit_SaysWhatItFound(t *testing.T) {
 
 	s.exec(`alter sequence outbox_seq_seq cache 10; update outbox set type = null where seq = 1;
 		alter table outbox alter created_at type timestamp`)
-	r := s.want(exitDone, "init")
-	wantPhrases(t, r.errout, "needs cache 1", "created_at is a time", "create index", "no zone", "1 of 96 rows")
+	r := s.want(exitDone, "init", "--source-zone", "UTC")
+	wantPhrases(t, r.errout, "needs cache 1", "created_at is a time", "create index", "1 of 96 rows")
 	wantPhrases(t, r.out, " migrate\n")
 	wantPhrases(t, s.configText(), "cursor = \"created_at\"\nzone = \"UTC\"")
 
@@ -146,7 +146,6 @@ func TestInit_Questions(t *testing.T) {
 		dialogue = append(dialogue, [2]string{"needs one: ", ""})
 	}
 	dialogue = append(dialogue, [][2]string{
-		{"in the schema reprise? (y/n) [y]: ", ""},
 		{"[1]: ", "3"},
 		{"[1]: ", ""},
 		{"[UTC]: ", "Mars"},

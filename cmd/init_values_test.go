@@ -19,13 +19,13 @@ const tenantsEventsSQL = `
 
 const twoUUIDs = "00000000-0000-0000-0000-00000000000a 00000000-0000-0000-0000-00000000000b"
 
-func TestInit_HyphenJoinsOnlyWhatItCannotMerge(t *testing.T) {
+func TestInit_SlashJoinsATenant(t *testing.T) {
 	t.Parallel()
 	s := initSite(t, pgtest.NewEmptyURL(t))
-	for _, c := range []struct{ id, tenants, more, key, warning string }{
-		{id: "n", tenants: "acme globex", key: "acme-1"},
-		{id: "'eu-' || n", tenants: "1 2", key: "1-eu-1"},
-		{id: "'eu-' || n", tenants: twoUUIDs, key: twoUUIDs[:36] + "-eu-1"},
+	for _, c := range []struct{ id, tenants, more, key, stop string }{
+		{id: "n", tenants: "acme globex", key: "acme/1"},
+		{id: "'eu-' || n", tenants: "1 2", key: "1/eu-1"},
+		{id: "'eu-' || n", tenants: twoUUIDs, key: twoUUIDs[:36] + "/eu-1"},
 		{id: "'eu-' || n", tenants: "acme globex", key: "acme/eu-1"},
 		{id: "n", tenants: "acme big-corp", key: "acme/1"},
 		{
@@ -33,13 +33,18 @@ func TestInit_HyphenJoinsOnlyWhatItCannotMerge(t *testing.T) {
 			more: `insert into outbox (tenant_id, aggregate_id)
 				select case g when 600 then 'big-corp' else 'acme' end, g from generate_series(6, 1200) g`,
 		},
-		{id: "n", tenants: "acme big-corp x/y", key: "acme/1", warning: `tenant_id has a "/" in 5 of the sampled rows`},
-		{id: "'eu-' || n", tenants: "a/b x/y", key: "a/b-eu-1", warning: `each tenant_id has a "/"`},
+		{id: "n", tenants: "acme big-corp x/y", key: "acme/1", stop: `tenant_id has a "/" in 5 of the sampled rows`},
+		{id: "'eu-' || n", tenants: "a/b x/y", key: "a/b-eu-1", stop: `each tenant_id has a "/"`},
 	} {
 		s.exec(fmt.Sprintf(tenantsEventsSQL, c.id, c.tenants) + c.more)
-		shown := s.unconfigured().want(exitDone, "init")
+		args := []string{"init"}
+		if c.stop != "" {
+			wantPhrases(t, s.unconfigured().want(exitUsage, args...).errout, c.stop)
+			args = append(args, "--accept", "key")
+		}
+		shown := s.unconfigured().want(exitDone, args...)
 		wantPhrases(t, shown.out, `"key":"`+c.key+`"`)
-		wantWarning(t, c, shown.errout, c.warning)
+		wantWarning(t, c, shown.errout, "")
 	}
 }
 
@@ -111,7 +116,7 @@ func TestInitRepair_TakesNoTimeOfAnUpdate(t *testing.T) {
 func TestInit_JudgesTimesByTheirValues(t *testing.T) {
 	t.Parallel()
 	s := initSite(t, pgtest.NewEmptyURL(t))
-	for _, c := range []struct{ key, member, warning string }{
+	for _, c := range []struct{ key, member, stop string }{
 		{"n", "z", "--column time=payload.x "},
 		{"n / 2", "z", "--column time=payload.x "},
 		{"n", "extract(epoch from z)::bigint", "--column time=payload.x "},
@@ -130,8 +135,10 @@ func TestInit_JudgesTimesByTheirValues(t *testing.T) {
 			insert into outbox select n, %s, 'Paid', jsonb_build_object('x', %s), z + n %% 9 * interval '1 hour'
 			from generate_series(1, 100) n, lateral (select timestamptz '2026-10-14 12:00Z' + n * interval '10 minutes') e(z)`,
 			c.key, c.member))
-		wantWarning(t, c, s.unconfigured().want(exitDone, "init").errout, c.warning)
-		if c.warning != "" {
+		if c.stop == "" {
+			wantWarning(t, c, s.unconfigured().want(exitDone, "init").errout, "")
+		} else {
+			wantPhrases(t, s.unconfigured().want(exitUsage, "init").errout, c.stop)
 			wantPhrases(t, s.unconfigured().want(exitDone, "init", "--column", "time=payload.x").out, `"time":"2026-10-14T12:10:00Z"`)
 		}
 	}
@@ -170,5 +177,6 @@ func TestInit_MarksAndPartialIndexes(t *testing.T) {
 	table("active boolean", "true", "active")
 	wantPhrases(t, s.want(exitUsage, "init", "--state", "invoices", "--state-key", "id").errout, "where active", unsupported)
 	s.exec(`alter table invoices add token text primary key default gen_random_uuid()`)
-	wantPhrases(t, s.want(exitDone, "init", "--state", "invoices").errout, "one_each", unsupported)
+	wantPhrases(t, s.want(exitUsage, "init", "--state", "invoices").errout, "one_each", unsupported)
+	s.want(exitDone, "init", "--state", "invoices", "--accept", "state-key")
 }

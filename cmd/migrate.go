@@ -5,6 +5,7 @@ import (
 
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/tui/text"
@@ -12,12 +13,15 @@ import (
 
 func newMigrate(a *app.App) *cobra.Command {
 	var environment string
+	var accepted []string
 	c := &cobra.Command{
 		Use:   "migrate",
 		Short: "Bring the database's schema up to this program's version",
 		Long: "Creates or upgrades the tables, and those of the job engine in a schema of their own. A database that already has the live " +
 			"consumer's tables is adopted as it is: nothing is renamed or dropped, and the consumer's statements keep working. Several hosts may migrate at once. " +
 			"A migration that fails leaves the tables as they were.\n\n" +
+			"The first migration refuses a publication for all tables that may have a subscriber. It also refuses a schema in " +
+			"which default privileges would open the tables to other roles, unless you have named that schema.\n\n" +
 			"Consumers may keep running: they wait until the migration ends. If the tables stay in use for ten seconds, it changes nothing " +
 			"and names who uses them. Runners of the older version get no more work, and are named.\n\n" +
 			"A consumer in Go that was built from release 0.3.0 or an earlier one cannot start on a later schema. " +
@@ -29,8 +33,14 @@ func newMigrate(a *app.App) *cobra.Command {
 		Example: "  reprise migrate --database postgres://reprise@db.internal/orders?sslmode=verify-full",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := flags.CheckAccepted(accepted, "publication"); err != nil {
+				return err
+			}
 			pool, err := a.Open(cmd.Context(), schema.Options{MaxConns: 4})
 			if err != nil {
+				return err
+			}
+			if err := service.CheckInstallation(cmd.Context(), a, pool, len(accepted) > 0); err != nil {
 				return err
 			}
 			report, err := service.Migrate(cmd.Context(), a, pool)
@@ -65,5 +75,6 @@ func newMigrate(a *app.App) *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&environment, "environment", "", "`name` of the database's environment from now on")
+	c.Flags().StringArrayVar(&accepted, "accept", nil, "install in spite of the danger with this `name`: publication")
 	return c
 }

@@ -110,7 +110,7 @@ func TestP1_Repair_GroupedQuery(t *testing.T) {
 
 func TestInitRepair_TestsTheTime(t *testing.T) {
 	t.Parallel()
-	for name, table := range map[string]struct{ times, warning string }{
+	for name, table := range map[string]struct{ times, remedy string }{
 		"a default that jumps":     {`at, at + n % 8 * interval '9 hours'`, ""},
 		"one time in all rows":     {`at, '2020-01-01T00:00:01.5Z'`, ""},
 		"two that rise, far apart": {`at, at + interval '9 hours'`, "--column time=made"},
@@ -120,9 +120,11 @@ func TestInitRepair_TestsTheTime(t *testing.T) {
 			s := repairSite(t, `create table tickets (id serial primary key, made timestamptz, seen timestamptz default now());
 				insert into tickets (made, seen) select `+table.times+` from generate_series(0, 71) n,
 					lateral (select timestamptz '2026-10-13 00:10:00.123Z' + n * interval '1 hour' as at) made`)
-			said := s.want(exitDone, "init", "--repair").errout
-			isRight := strings.Contains(s.configText(), `time = "made"`) && said == ""
-			if (table.warning == "" && !isRight) || !strings.Contains(said, table.warning) {
+			if table.remedy != "" {
+				wantPhrases(t, s.want(exitUsage, "init", "--repair").errout, table.remedy)
+			}
+			said := s.want(exitDone, strings.Fields("init --repair "+table.remedy)...).errout
+			if !strings.Contains(s.configText(), `time = "made"`) || said != "" {
 				t.Errorf("%s\n%s", said, s.configText())
 			}
 		})

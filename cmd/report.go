@@ -53,7 +53,7 @@ func newReport(a *app.App) *cobra.Command {
 				_, err = cmd.OutOrStdout().Write(text.Bytes())
 				return err
 			}
-			return renameio.WriteFile(output, text.Bytes(), 0o644, renameio.IgnoreUmask())
+			return renameio.WriteFile(output, text.Bytes(), 0o644)
 		},
 	}
 	f := c.Flags()

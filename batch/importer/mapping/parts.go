@@ -67,15 +67,16 @@ func (s *survey) chosenKey(typed string) Guess {
 // Paths returns the places that a column is read from: one, or the parts of a key.
 func (g Guess) Paths() []string { return Column{From: g.From, Parts: g.Parts}.sources() }
 
-// joinKey puts the value of a path before a key. A hyphen joins them, unless it could make one key of two, as of
-// (acme, eu-1) and (acme-eu, 1).
-func (s *survey) joinKey(path string, key Guess) {
+// joinKey puts the value of a path before a key. A hyphen could make one key of two, as of (acme, eu-1) and
+// (acme-eu, 1). So it joins only kinds, and only if the sample has no such value. No sample shows tomorrow's tenants.
+func (s *survey) joinKey(path string, key Guess, isKind bool) {
 	firsts := s.allTexts(path)
 	words := slices.DeleteFunc(slices.Clone(firsts), func(text string) bool {
 		_, isNumber := value.WholeNumber([]byte(text))
 		return isNumber || text == "" || uuid.MatchString(text)
 	})
-	ambiguous := len(words) > 0 && slices.ContainsFunc(slices.Concat(words, s.allTexts(key.From)), hasOwnHyphen)
+	hasHyphens := len(words) > 0 && slices.ContainsFunc(slices.Concat(words, s.allTexts(key.From)), hasOwnHyphen)
+	ambiguous := hasHyphens || !isKind
 	partsRejectAll := count(firsts, hasSeparator) == len(firsts)
 	if ambiguous && !partsRejectAll {
 		key.Parts, key.From, s.prefix = []string{path, key.From}, "", ""
@@ -84,10 +85,10 @@ func (s *survey) joinKey(path string, key Guess) {
 	}
 	if ambiguous && partsRejectAll {
 		s.warning = bilingual.Errorf(
-			`each %s has a "/", so a hyphen joins it to %s; the values have hyphens too, and `+
+			`each %s has a "/", so a hyphen joins it to %s; the values may have hyphens too, and `+
 				`two things could get one key. `+
 				`A view can replace the "/"`,
-			`todo %s tem uma "/", então um hífen o une a %s; os valores também têm hífens, e `+
+			`todo %s tem uma "/", então um hífen o une a %s; os valores também podem ter hífens, e `+
 				`duas coisas poderiam ter uma `+
 				`só chave. Uma view pode trocar a "/"`, path, key.From)
 	}

@@ -271,7 +271,7 @@ func (s *survey) qualifyKey() {
 			return number
 		}))
 		if numbered || distinct(s.keys()) > distinct(keys) && !uuid.MatchString(keys[0]) {
-			s.joinKey(path, key)
+			s.joinKey(path, key, !owner.MatchString(name))
 			return
 		}
 		s.prefix = ""

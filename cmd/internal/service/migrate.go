@@ -15,7 +15,7 @@ import (
 // Migrate migrates a database, and completes the upgrade of one that was in use.
 func Migrate(ctx context.Context, a *app.App, pool *pgxpool.Pool) (schema.Report, error) {
 	began := time.Now()
-	danger, err := DangerToSubscribers(ctx, pool)
+	danger, err := dangerToSubscribers(ctx, pool)
 	if err != nil {
 		return schema.Report{}, err
 	}

@@ -17,8 +17,8 @@ const subscribedPublicationSQL = `
 		where slot.database = current_database() and slot.plugin = 'pgoutput'
 			and coalesce(reader.application_name, '') not like 'Debezium%')`
 
-// DangerToSubscribers returns why new tables may stop the team's logical replication, or nil.
-func DangerToSubscribers(ctx context.Context, q db.Querier) (danger, err error) {
+// dangerToSubscribers returns why new tables may stop the team's logical replication, or nil.
+func dangerToSubscribers(ctx context.Context, q db.Querier) (danger, err error) {
 	var publication string
 	if err := q.QueryRow(ctx, subscribedPublicationSQL).Scan(&publication); err != nil || publication == "" {
 		return nil, err

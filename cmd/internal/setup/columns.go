@@ -82,19 +82,14 @@ func (t *Table) propose(ctx context.Context, tx pgx.Tx, documents [][]byte, chos
 	if missing := p.Missing(); len(missing) > 0 {
 		return lacking(missing, events[0])
 	}
-	if p.Warning != nil {
-		t.Notes = append(t.Notes, bilingual.Errorf("warning: %w", "atenção: %w", p.Warning))
-	}
+	t.keyFault = p.Warning
 	if p.SoleKind != "" {
 		t.Notes = append(t.Notes, bilingual.Errorf(
 			"all rows have one %s, so the key leaves it out; if others will have the same ids, run init with "+
-				"--column key=%[1]s,%[2]s, or, where no value has a hyphen, add prefix_from = "+
-				"'%[1]s' to pedido_id in the "+
-				"mapping before the first pass",
+				"--column key=%[1]s,%[2]s before the first pass",
 			"todas as linhas têm um só %s, e a chave o omite; se outros vierem a ter os mesmos ids, execute init com "+
-				"--column key=%[1]s,%[2]s, ou, se nenhum valor tem hífen, acrescente prefix_from "+
-				"= '%[1]s' a pedido_id no "+
-				"mapeamento antes da primeira passada", p.SoleKind, strings.Join(t.Column("pedido_id").Paths(), ",")))
+				"--column key=%[1]s,%[2]s antes da primeira passada",
+			p.SoleKind, strings.Join(t.Column("pedido_id").Paths(), ",")))
 	}
 	file, err := os.CreateTemp("", "reprise-mapping-")
 	if err != nil {

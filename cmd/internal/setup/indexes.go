@@ -12,17 +12,20 @@ import (
 
 // uniqueIndex is a unique index on columns, without expressions.
 type uniqueIndex struct {
-	Name      string
-	Columns   []string // in its order
-	Condition string   // of a partial one
-	Immediate bool     // "on conflict" can use it
+	Name         string
+	Columns      []string // in its order
+	Transactions []string // the table's columns that hold the id of the transaction which wrote a row
+	Condition    string   // of a partial one
+	Immediate    bool     // "on conflict" can use it
 }
 
 const uniqueIndexesSQL = `
 	select i.indexrelid::regclass::text as name,
 		coalesce(pg_get_expr(i.indpred, i.indrelid), '') as condition, i.indimmediate as immediate, array(
 		select a.attname::text from unnest((i.indkey::int2[])[0:i.indnkeyatts - 1]) with ordinality k(number, place)
-		join pg_attribute a on a.attrelid = i.indrelid and a.attnum = k.number order by k.place) as columns
+		join pg_attribute a on a.attrelid = i.indrelid and a.attnum = k.number order by k.place) as columns,
+		array(select attname::text from pg_attribute
+			where attrelid = i.indrelid and atttypid in ('xid'::regtype, 'xid8'::regtype)) as transactions
 	from pg_index i where i.indrelid = to_regclass($1) and i.indisunique and i.indisvalid and i.indexprs is null
 	order by i.indpred is not null, i.indnkeyatts, i.indkey[0]`
 

@@ -96,11 +96,6 @@ func (t *Table) read(ctx context.Context, documents [][]byte, mapping string) er
 	if err == nil && len(zoned.Rejects) < len(decoded.Rejects) {
 		decoded, t.Zoneless = zoned, true
 	}
-	if t.Zoneless && (t.Rows == nil || !t.Rows.Dated) { // dates get the zone of the configuration
-		t.Notes = append(t.Notes, bilingual.New(
-			"its times have no zone; unless they are in UTC, change the source's zone before the first pass",
-			"os horários dela não têm fuso; se não forem em UTC, mude o zone da fonte antes da primeira passada"))
-	}
 	t.Sampled, t.Types = len(documents), typesOf(decoded.Rows)
 	t.Handled = t.Types
 	var rejected error

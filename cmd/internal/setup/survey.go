@@ -60,6 +60,7 @@ type Table struct {
 	Key      string          // of that event
 	Serial   bool            `json:"-"` // the cursor is a number
 	proposal string          // the mapping, as TOML
+	keyFault error           // what speaks against the way in which the proposal joins the key
 	rows     []sampled
 	unique   []uniqueIndex
 

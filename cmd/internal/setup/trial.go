@@ -8,15 +8,15 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// Topics of a concern. Those of the events' key and time are their parts.
+// Topics of a concern, as --accept names them. Those of the events' key and time are their parts.
 const (
 	OfKey      = "key"
 	OfTime     = "time"
 	OfOrder    = "order"
-	OfStateKey = "state key"
+	OfStateKey = "state-key"
 )
 
-// Concern is a guess that the rows speak against. It stands unless a person takes a remedy.
+// Concern is a guess that the rows speak against. A person takes a remedy, or accepts the guess.
 type Concern struct {
 	Topic    string
 	Reason   error
@@ -59,6 +59,9 @@ func (t *Table) Test(chosen map[string]string) Findings {
 		x.every[i] = i
 	}
 	x.byKey = group(t.rows, x.every, true)
+	if t.keyFault != nil {
+		x.doubt(OfKey, t.keyFault, nil)
+	}
 	if t.Mapping == "" { // the flags of the remedies do not go with a mapping of the user's own
 		x.testKey(strings.Contains(chosen["pedido_id"], ","))
 		if _, named := chosen["ocorrido_em"]; !named {

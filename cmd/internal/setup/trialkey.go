@@ -226,7 +226,13 @@ func (x *trial) askIndexes() (remedies []Remedy, proof error) {
 // placesIn returns those columns of an index that could identify something. A partial index says nothing of all events.
 func (x *trial) placesIn(u uniqueIndex) (places []*place) {
 	for _, column := range u.Columns {
-		if p := x.place(pathOf(column)); p != nil && !p.timed() && u.Condition == "" {
+		p := x.place(pathOf(column))
+		if p == nil || p.timed() || u.Condition != "" {
+			continue
+		}
+		// Emmett puts every event into one partition, and Watermill orders events by their transaction.
+		isUnusedPartition := column == "partition" && p.distinct() == 1 && !x.hasPart(p)
+		if !isUnusedPartition && !slices.Contains(u.Transactions, column) {
 			places = append(places, p)
 		}
 	}

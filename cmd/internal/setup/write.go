@@ -22,6 +22,7 @@ type Plan struct {
 	Table
 	Database, Source  string // URLs; Source is "" for a table of Database
 	Environment, Zone string
+	SourceZone        string // of the table's times, if they have none
 	State             *State // nil: the handler has effects only
 	Repair            bool   // the handler is a query, and nothing is scheduled
 	Schema            string // of Reprise's tables; "" leaves it to the search_path
@@ -45,7 +46,8 @@ func (p Plan) Query() string {
 // Write creates the configuration at an absolute path, and files for its URLs beside it, and returns their names. It
 // overwrites nothing, and leaves no file behind unless the result loads.
 func (p Plan) Write(path string) (created []string, err error) {
-	var made files
+	secrets := filepath.Join(filepath.Dir(path), "credentials")
+	made := files{isForService: shared(secrets)}
 	defer func() {
 		if err != nil {
 			made.remove()
@@ -54,7 +56,6 @@ func (p Plan) Write(path string) (created []string, err error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return nil, err
 	}
-	secrets := filepath.Join(filepath.Dir(path), "credentials")
 	if p.Database, err = made.secret(secrets, "database", p.Database); err != nil {
 		return nil, err
 	}
@@ -87,7 +88,7 @@ func (p Plan) Write(path string) (created []string, err error) {
 	if _, err := config.Load(path); err != nil {
 		return nil, err
 	}
-	return made, nil
+	return made.paths, nil
 }
 
 // Exists is the error for a file that is in the way.
@@ -98,7 +99,10 @@ func Exists(path string) error {
 }
 
 // files are those that were created.
-type files []string
+type files struct {
+	paths        []string
+	isForService bool
+}
 
 func (f *files) create(path, text string, mode fs.FileMode) error {
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
@@ -108,9 +112,12 @@ func (f *files) create(path, text string, mode fs.FileMode) error {
 	if err != nil {
 		return err
 	}
-	*f = append(*f, path)
+	f.paths = append(f.paths, path)
 	_, err = file.WriteString(text)
-	return errors.Join(err, file.Chmod(mode), file.Close()) // root's umask must not shut the service user out
+	if f.isForService { // Root's umask must not shut the service user out.
+		err = errors.Join(err, file.Chmod(mode))
+	}
+	return errors.Join(err, file.Close())
 }
 
 // secret keeps a URL in a file, and returns the reference to it.
@@ -123,14 +130,14 @@ func (f *files) secret(folder, name, url string) (string, error) {
 		return "", err
 	}
 	mode := fs.FileMode(0o600)
-	if shared(folder) {
+	if f.isForService {
 		mode = 0o640
 	}
 	return "file:" + path, f.create(path, url+"\n", mode)
 }
 
 func (f *files) remove() {
-	for _, path := range *f {
+	for _, path := range f.paths {
 		_ = os.Remove(path) // the error that led here says more
 	}
 }

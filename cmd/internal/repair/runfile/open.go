@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
+	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
@@ -157,17 +158,7 @@ func (r *fileRun) chooseSchema(ctx context.Context) error {
 		return err
 	}
 	defer pool.Close()
-	installed, err := schema.Installed(ctx, pool)
-	if err != nil {
-		return err
-	}
-	inUse, err := schema.InUse(ctx, pool)
-	switch {
-	case installed == "" || installed == schema.UsualOwnSchema:
-		session.Config.Schema = schema.UsualOwnSchema
-	case installed != inUse:
-		session.Config.Schema = installed
-	}
+	session.Config.Schema, err = service.DefaultSchema(ctx, pool)
 	return err
 }
 

@@ -47,15 +47,8 @@ func (s *Session) offerMigration(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	danger, err := service.DangerToSubscribers(ctx, pool)
-	if err != nil {
+	if err := service.CheckInstallation(ctx, s.App, pool, false); err != nil {
 		return err
-	}
-	if danger != nil && versions.Database == 0 {
-		return bilingual.Errorf(`nothing was installed: %w. To install all the same, run "create schema if not exists %s" in psql, and then: reprise migrate --schema %[2]s`,
-			`nada foi instalado: %w. Para instalar mesmo assim, execute "create schema if not exists %s" no psql, e depois: reprise migrate --schema %[2]s`,
-			danger, place).
-			Because(replay.ErrNotAllowed)
 	}
 	isEmpty, err := repair.IsEmpty(ctx, pool, place)
 	if err != nil {
