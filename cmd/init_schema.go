@@ -66,7 +66,8 @@ func (n *initializer) findLedger(ctx context.Context) (usual string, err error) 
 		return "", n.unreached(err, "--database")
 	}
 	defer pool.Close()
-	if n.installedIn, err = schema.Installed(ctx, pool); err != nil {
+	n.installedIn, err = schema.Installed(ctx, pool)
+	if err != nil {
 		return "", err
 	}
 	return service.DefaultSchema(ctx, pool)

@@ -63,7 +63,8 @@ func TestInit_BehindAPoolerLeavesTheSchemaToTheRole(t *testing.T) {
 	s := initSite(t, pgtest.NewEmptyURL(t))
 	s.exec(shopSQL)
 	s.url += "&default_query_exec_mode=exec"
-	if s.want(exitDone, "init"); strings.Contains(s.configText(), "schema") {
+	s.want(exitDone, "init")
+	if strings.Contains(s.configText(), "schema") {
 		t.Errorf("a schema is named:\n%s", s.configText())
 	}
 }

@@ -36,7 +36,8 @@ func (n *initializer) findSourceZone(ctx context.Context) (err error) {
 	case !plan.Zoneless:
 		return nil
 	}
-	if plan.SourceZone = plan.ProvenZone("UTC", plan.Zone); plan.SourceZone != "" {
+	plan.SourceZone = plan.ProvenZone("UTC", plan.Zone)
+	if plan.SourceZone != "" {
 		return nil
 	}
 	if !n.Attended() {

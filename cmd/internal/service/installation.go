@@ -56,7 +56,8 @@ func CheckInstallation(ctx context.Context, a *app.App, pool *pgxpool.Pool, acce
 	if a.Schema != "" || isConfigured {
 		return nil
 	}
-	if danger, err = dangerOfDefaultPrivileges(ctx, pool, place); err != nil || danger == nil {
+	danger, err = dangerOfDefaultPrivileges(ctx, pool, place)
+	if err != nil || danger == nil {
 		return err
 	}
 	return refuseInstallation(ctx, pool, danger, place, "")
