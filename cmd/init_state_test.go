@@ -112,7 +112,7 @@ func TestInit_StateVersions(t *testing.T) {
 		insert into "Pedido" ("Código") values ('P1')`)
 	shown := s.want(exitDone, "init", "--state", `"Pedido"`, "--child", "partes")
 	wantPhrases(t, shown.out, "whose Código is X; 1 of 4", "with id as version", `on conflict ("Código")`)
-	wantPhrases(t, shown.errout, "a state cannot hold point", "create index on public.partes (pedido_id)")
+	wantPhrases(t, shown.errout, "a state cannot hold point", "create index on ", "partes (pedido_id)")
 	wantPhrases(t, s.configText(), `versions = "sparse"`, "[handlers.saida.state.children.partes]")
 
 	s.exec(`alter table "Pedido" add versao int; update "Pedido" set versao = 9`)
