@@ -20,6 +20,8 @@ var orderKeys = flag.Int("order-keys", 60, "keys of TestP19_TwoHosts")
 type witness struct {
 	t      *testing.T
 	faulty bool // it answers 429, and loses requests and answers
+	// throttles makes it answer each tenth request with 429.
+	throttles bool
 
 	mu                         sync.Mutex
 	last                       map[int]int
@@ -34,7 +36,7 @@ func (w *witness) ServeHTTP(out http.ResponseWriter, r *http.Request) {
 		w.t.Errorf("key %d: a request for version %d after version %d was delivered", key, version, w.last[key])
 	}
 	dice := rand.IntN(100)
-	if w.faulty && dice >= 98 {
+	if w.faulty && dice >= 98 || w.throttles && (w.delivered+w.throttled)%10 == 0 {
 		w.throttled++
 		out.Header().Set("Retry-After", "0.001")
 		out.WriteHeader(http.StatusTooManyRequests)
@@ -69,12 +71,12 @@ func (w *witness) count() int {
 }
 
 // orderedSite queues apply "a" over three versions of each key, at shuffled positions.
-func orderedSite(t *testing.T, keys int, faulty bool) (*site, *witness) {
+func orderedSite(t *testing.T, keys int, faulty bool, sequence string) (*site, *witness) {
 	t.Helper()
 	w := &witness{t: t, faulty: faulty, last: map[int]int{}}
 	server := httptest.NewServer(w)
 	t.Cleanup(server.Close)
-	s := newSite(t, ledger.Keep, "not_sent_statuses = [429]\n[commission]\nordered = true")
+	s := newSite(t, ledger.Keep, "not_sent_statuses = [429]\n[commission]\n"+sequence)
 	s.configure(s.provider.URL, server.URL, `"5s"`, `"40s"`, `"15s"`, `"50s"`)
 	s.exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
 		select row_number() over (order by md5(k || '-' || v)), 'k' || k || '-' || v, 'pedido.pago', 'P-' || k, v,
@@ -126,7 +128,7 @@ func TestP19_Crash_EveryStep(t *testing.T) {
 	} {
 		t.Run(step, func(t *testing.T) {
 			wholeMatrixCase(t, step == failpoint.BeforeWaited)
-			s, w := orderedSite(t, keys, false)
+			s, w := orderedSite(t, keys, false, "ordered = true")
 			s.env = []string{fmt.Sprintf("REPRISE_FAILPOINT=%s:%d", step, hit)}
 			if r := s.run("replay", "run", "a"); r.code != -1 {
 				t.Fatalf("not killed: exit %d\n%s%s", r.code, r.out, r.errout)
@@ -142,7 +144,7 @@ func TestP19_Crash_EveryStep(t *testing.T) {
 func TestP19_TwoHosts(t *testing.T) {
 	wholeMatrixCase(t, false)
 	keys := *orderKeys
-	s, w := orderedSite(t, keys, true)
+	s, w := orderedSite(t, keys, true, "ordered = true")
 	for round := 1; round <= 3; round++ {
 		func() {
 			for range 2 {
@@ -167,7 +169,7 @@ func TestP19_TwoHosts(t *testing.T) {
 
 func TestP19_Review_ShowsWhatWaits(t *testing.T) {
 	t.Parallel()
-	s, w := orderedSite(t, 1, false)
+	s, w := orderedSite(t, 1, false, "ordered = true")
 	const first = "k1-1:" + notify
 	s.exec(`insert into efeito_aplicado values ($1, 'k1-1', $2, 'incerto', 'other')`, first, notify)
 	for _, c := range []struct {

@@ -78,7 +78,7 @@ func (w worker) mayCall() (calls []int) {
 			links[len(links)-1].outsideBlocker = &blockingEffect{}
 		}
 	}
-	for ready := planChunk(nil, chunk, tasks, links); len(ready) > 0; ready = ready[1:] {
+	for ready := planChunk(nil, chunk, tasks, []keySequence{{events: links}}); len(ready) > 0; ready = ready[1:] {
 		if t := ready[0]; w.call[t.eventIndex] == free {
 			calls = append(calls, t.eventIndex)
 		} else if w.call[t.eventIndex] == cleared {

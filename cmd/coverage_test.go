@@ -1,0 +1,138 @@
+package cmd
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"reprise.dev/reprise/batch/status"
+)
+
+// newTeamWithLateLedger has three orders whose mails left before there was a ledger. Of three later orders, the consumer
+// has recorded the first two, and has lost the mail of the last.
+func newTeamWithLateLedger(t *testing.T) *team {
+	t.Helper()
+	m := newTeam(t, "")
+	m.sell(5, 3)
+	m.consumeFrom(1, false)
+	m.sell(3, 2)
+	m.consumeFrom(4, true)
+	m.sell(3, 1)
+	m.consumeFrom(6, false)
+	return m
+}
+
+// applyPositions runs an apply without a simulation, as a schedule does.
+func (m *team) applyPositions(id, positions string, exit int) result {
+	m.t.Helper()
+	m.want(exitDone, "replay", "queue", "--id", id, "--positions", positions, "--handler", "fees", "--apply")
+	return m.want(exit, "replay", "run", id)
+}
+
+func TestP36_Coverage_BeginsWithTheConsumer(t *testing.T) {
+	m := newTeamWithLateLedger(t)
+	since := m.today.AddDate(0, 0, -3).Add(4 * time.Minute).Format(time.DateTime)
+	m.answers("ledger cover", exitDone, notify+": since "+since)
+	wantPhrases(t, m.run("status").out, notify+": since "+since)
+
+	m.replay("sim", "1:6")
+	shown := m.want(exitPartial, "replay", "approve", "sim", "--id", "fix").out
+	wantPhrases(t, shown, "--accept unrecorded; keys: 3 (P-1, P-2, P-3)")
+	m.want(exitPartial, "replay", "run", "fix")
+	m.wantHandlerSent("ev-6")
+
+	// A seed answers for its own span, and for no other.
+	m.seedMails("ev-1", "ev-2")
+	m.want(exitDone, "replay", "resume", "fix")
+	m.want(exitPartial, "replay", "run", "fix")
+	m.wantHandlerSent("ev-6")
+
+	m.want(exitDone, "replay", "approve", "sim", "--id", "rest", "--accept", "unrecorded")
+	m.want(exitDone, "replay", "run", "rest")
+	m.wantHandlerSent("ev-3 ev-6")
+	m.pass()
+}
+
+func TestP36_Coverage_HoldsWithoutAnApproval(t *testing.T) {
+	m := newTeamWithLateLedger(t)
+	m.applyPositions("fix", "1:6", exitPartial)
+	m.wantHandlerSent("ev-6")
+	m.pass(status.Partial)
+
+	m.answers("ledger cover "+notify, exitUsage, "note")
+	m.want(exitDone, "ledger", "cover", notify, "--note", "by mistake")
+	m.want(exitDone, "ledger", "cover", notify, "--take-back")
+	m.want(exitDone, "ledger", "cover", notify, "--from", m.date(5)+"T00:03:00Z", "--to", m.date(4), "--note", "an outage")
+	m.want(exitDone, "replay", "resume", "fix")
+	m.want(exitPartial, "replay", "run", "fix")
+	m.wantHandlerSent("ev-3 ev-6")
+}
+
+func TestP36_Coverage_OwnSendsCoverNothing(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(5, 2)
+	m.sell(3, 2)
+	m.consumeFrom(3, false)
+	m.sell(3, 1) // Nobody has brought this row to its event.
+	m.applyPositions("fix", "3:5", exitPartial)
+	m.wantHandlerSent("ev-1 ev-2 ev-5")
+
+	m.answers("ledger cover "+notify+" --note only-reprise-sends", exitDone, "for all events")
+	m.want(exitDone, "replay", "resume", "fix")
+	m.want(exitDone, "replay", "run", "fix")
+	m.wantHandlerSent("ev-1 ev-2 ev-3 ev-4 ev-5")
+}
+
+func TestP36_Coverage_RepairAsksOutsideIt(t *testing.T) {
+	m := newTeamWithLateLedger(t)
+	wantPhrases(t, m.want(exitPartial, "repair", "--positions", "1:6", "--yes").out, "--nothing-sent")
+	m.wantHandlerSent("")
+	m.want(exitDone, "repair", "--positions", "4:6", "--yes")
+	m.wantHandlerSent("ev-6")
+
+	// The declaration holds for the repair's events alone.
+	m.want(exitDone, "repair", "--positions", "3:3", "--nothing-sent", "--yes")
+	m.applyPositions("wide", "1:6", exitPartial)
+	m.wantHandlerSent("ev-3 ev-6")
+}
+
+func TestP35_Answer_HoldsOnlyForTheShownKeys(t *testing.T) {
+	m := newTeamWithLateLedger(t)
+	m.exec(`delete from fees where id = 'P-3'`)
+	m.exec(`delete from efeito_aplicado`)
+	m.replay("sim", "1:3")
+	m.answers("replay approve sim --id fix --accept unrecorded", exitDone, "for these keys: 2 (P-1, P-2)")
+	m.exec(writeAllFeesSQL) // A consumer without the ledger catches up with the third order.
+	m.want(exitPartial, "replay", "run", "fix")
+	m.wantHandlerSent("ev-1 ev-2")
+}
+
+func TestP17_Apply_HoldsTheEffectsOfLaterEvents(t *testing.T) {
+	m := newTeam(t, "")
+	m.sell(2, 2)
+	m.want(exitDone, "replay", "queue", "--id", "sim", "--from", m.date(2), "--to", m.date(1))
+	m.want(exitDone, "replay", "run", "sim")
+	m.want(exitDone, "replay", "approve", "sim", "--id", "fix")
+	m.sell(2, 2)
+	m.want(exitPartial, "replay", "run", "fix")
+	m.wantHandlerSent("ev-1 ev-2")
+	m.pass(status.Partial)
+
+	// The apply is judged by what is open now.
+	m.replay("again", "3:4")
+	if shown := m.want(exitDone, "replay", "approve", "again").out; strings.Contains(shown, "warning") {
+		t.Errorf("the rows of the first apply count as those of another sender:\n%s", shown)
+	}
+	m.pass()
+	m.wantHandlerSent("ev-1 ev-2 ev-3 ev-4")
+}
+
+func TestP16_Check_CountsAKindWithoutAMode(t *testing.T) {
+	m := newTeam(t, "")
+	m.configure("[effects."+notify+"]\nmode = \"aplicar\"", "[effects."+notify+"]")
+	m.sell(2, 2)
+	m.exec(writeAllFeesSQL)
+	m.want(exitPartial, "verify", "--fail-on-difference")
+	m.configure("[effects."+notify+"]", "[effects."+notify+"]\nmode = \"suppress\"")
+	m.want(exitDone, "verify", "--fail-on-difference")
+}
