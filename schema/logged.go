@@ -24,7 +24,7 @@ from unnest(array['evento_arquivado', 'comissao', 'efeito_aplicado', 'efeito_oco
 	'reprocessamento_dobrado', 'reprocessamento_efeito', 'reprocessamento_evento', 'ao_vivo', 'ao_vivo_lacuna',
 	'expurgo_alvo', 'mapeamento_anterior', 'fonte_trecho', 'excecao', 'excecao_valor', 'evento_chegada',
 	'rodizio', 'rodizio_linha', 'reparo_linha', 'ao_vivo_rastro', 'efeito_destino', 'reparo_valor', 'reparo_transacao',
-	'reparo_escrita', 'destino_maquina']) as t
+	'reparo_escrita', 'destino_maquina', 'agenda_decisao']) as t
 	join pg_class c on c.oid = to_regclass(t) or c.oid in (select relid from pg_partition_tree(to_regclass(t)))
 where c.relpersistence = 'u' order by 1`
 

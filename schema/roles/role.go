@@ -61,7 +61,7 @@ var (
 	verdicts  = []string{"verificacao"}
 	changes   = []string{"mudanca", "mudanca_dia", "evento_chegada", "rodizio", "rodizio_linha"}
 	overrides = []string{"excecao", "excecao_valor"} // whoever computes results reads these; functions write them
-	schedule  = []string{"agenda_disparo", "passada", "passada_agenda"}
+	schedule  = []string{"agenda_disparo", "agenda_decisao", "passada", "passada_agenda"}
 	live      = []string{"ao_vivo", "ao_vivo_lacuna", "ao_vivo_rastro", "efeito_espera"} // a row makes a process send: senders add it
 	stops     = []string{"efeito_parada"}
 	processes = []string{"executor"}
@@ -179,6 +179,7 @@ var All = []Role{
 			{"insert, update", changes[1:2]}, // to count it anew afterwards
 			{"insert, update, delete", slices.Concat(state, progress, work, processes)},
 			{"insert, update", []string{"agenda_disparo"}},
+			{"insert", []string{"agenda_decisao"}},
 			{"delete", []string{"efeito_espera"}}, // to resume a replay; a trigger allows no more
 			{"execute", slices.Concat(send[:1], refuse, stop, forget, override, replan, agree, noteKinds)},
 		},

@@ -21,8 +21,8 @@ type Relation struct {
 }
 
 // ownTables matches the tables of Reprise other than its archive. It only keeps them out of a list.
-const ownTables = `^(agenda_disparo|ambiente|comissao|estado_(apagado|herdado)|evento_(chegada|origem)|executor|` +
-	`expurgo_alvo|importacao|mapeamento_anterior|posicao_ignorada|quatro_olhos|rodizio(_linha)?|verificacao|` +
+const ownTables = `^(agenda_(decisao|disparo)|ambiente|comissao|estado_(apagado|herdado)|evento_(chegada|origem)|` +
+	`executor|expurgo_alvo|importacao|mapeamento_anterior|posicao_ignorada|quatro_olhos|rodizio(_linha)?|verificacao|` +
 	`reparo(_plano|_aceite|_linha|_escrita|_transacao|_valor)?|` +
 	`(ao_vivo|efeito|excecao|fonte|mudanca|passada|reprise|reprocessamento)(_.*)?)$`
 
