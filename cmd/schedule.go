@@ -19,7 +19,7 @@ import (
 
 func newSchedule(a *app.App) *cobra.Command {
 	c := &cobra.Command{Use: "schedule", Short: "List schedules and slots; run a task now"}
-	c.AddCommand(newScheduleList(a), newScheduleRun(a), newScheduleChecks(a))
+	c.AddCommand(newScheduleList(a), newScheduleRun(a), newScheduleClose(a), newScheduleChecks(a))
 	return c
 }
 
@@ -90,7 +90,8 @@ func newScheduleRun(a *app.App) *cobra.Command {
 		Long: "Runs the slot that is due and was not run, or a new slot for now. A sweep needs a running \"reprise run\". While the " +
 			"task is running, by schedule or by hand, this command names the host and exits with 4.\n\n" +
 			"--day queues a schedule's check of any day with the present code, also if that day was checked before. Its " +
-			"verdict replaces the day's open one.",
+			"verdict replaces the day's open one. For a schedule with mode = \"apply\", it queues the apply of a day " +
+			"whose slot was missed or has failed, and refuses any other day.",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			store, err := a.Store(cmd.Context())
 			if err != nil {
@@ -99,7 +100,7 @@ func newScheduleRun(a *app.App) *cobra.Command {
 			f := replay.Firing{Task: args[0], Slot: time.Now()}
 			if cmd.Flags().Changed("day") {
 				var did schedule.Outcome
-				did, err = a.Config.CheckDay(cmd.Context(), store, args[0], day)
+				did, err = a.Config.RunDay(cmd.Context(), store, args[0], day)
 				f.State, f.Detail = did.State, did.Detail
 			} else {
 				f, err = service.RunNow(cmd.Context(), a, store, args[0])
@@ -126,6 +127,6 @@ func newScheduleRun(a *app.App) *cobra.Command {
 		},
 	}
 	c.Flags().BoolVar(&existsOK, "exists-ok", false, "exit with 0 instead of 4 if the task's replay was queued before")
-	c.Flags().StringVar(&day, "day", "", "check this `date`, such as 2026-10-14, in the schedule's zone")
+	c.Flags().StringVar(&day, "day", "", "replay this `date`, such as 2026-10-14, in the schedule's zone")
 	return c
 }

@@ -29,6 +29,7 @@ func (c *Config) OpenSchedules(st *store.Store) []store.Schedule {
 			schedules[i].Task = st.ReportSchedule(c.targets())
 		default:
 			schedules[i].Queues, schedules[i].Applies = true, replay.Mode(s.Mode) == replay.Apply
+			schedules[i].Handler, _ = c.handlerOf(s) // Without one, each slot fails and says why.
 			schedules[i].ScopeOf = func(slot time.Time) replay.Scope { return c.request(s, slot).Scope }
 			schedules[i].Watches, schedules[i].Tolerance = c.watches(s), new(s.tolerance())
 			schedules[i].Task = st.CheckEach(c.checksOf(s),
@@ -43,6 +44,18 @@ func (c *Config) OpenSchedules(st *store.Store) []store.Schedule {
 		}
 	}
 	return schedules
+}
+
+// handlerOf returns the one handler that a schedule names, or that takes its types.
+func (c *Config) handlerOf(s Schedule) (name string, err error) {
+	if s.Handler == "" {
+		return c.Handlers().For(s.Types)
+	}
+	h, err := c.Handlers().Get(s.Handler)
+	if err != nil {
+		return "", err
+	}
+	return h.Name(), nil
 }
 
 func (c *Config) checksOf(s Schedule) store.Checks {
@@ -66,12 +79,13 @@ func (c *Config) forEach(s Schedule, q replay.Request) (list []replay.Request) {
 
 var notInID = regexp.MustCompile(`[^A-Za-z0-9._:-]`)
 
-// CheckDay queues a schedule's check of one date, also if that day was checked before.
-func (c *Config) CheckDay(ctx context.Context, st *store.Store, name, date string) (schedule.Outcome, error) {
+// RunDay queues a schedule's replay of one date: a check also if that day was checked before, and an apply only if the
+// schedule has left that day undone.
+func (c *Config) RunDay(ctx context.Context, st *store.Store, name, date string) (schedule.Outcome, error) {
 	i := slices.IndexFunc(c.Schedules, func(s Schedule) bool { return s.Name == c.StoredName("schedule", name) })
-	if i < 0 || !c.Schedules[i].checks() {
-		return schedule.Outcome{}, bilingual.Errorf("%q is no schedule that queues simulations: %w",
-			"%q não é um agendamento que põe simulações na fila: %w", name, replay.ErrUsage)
+	if i < 0 || c.Schedules[i].Task != "queue" {
+		return schedule.Outcome{}, bilingual.Errorf("%q is no schedule that queues replays: %w",
+			"%q não é um agendamento que põe replays na fila: %w", name, replay.ErrUsage)
 	}
 	s := c.Schedules[i]
 	now, err := st.Now(ctx)
@@ -83,6 +97,9 @@ func (c *Config) CheckDay(ctx context.Context, st *store.Store, name, date strin
 	if err != nil || day.Start().After(now) {
 		return schedule.Outcome{}, bilingual.Errorf("%q is no date up to today, such as 2026-10-14: %w",
 			"%q não é uma data até hoje, como 2026-10-14: %w", date, replay.ErrUsage)
+	}
+	if !s.checks() {
+		return st.ApplyDay(ctx, c.checksOf(s), day.String(), c.requestFor(s, day, now))
 	}
 	return st.CheckAgain(ctx, c.checksOf(s), c.forEach(s, c.requestFor(s, day, now)))
 }
@@ -134,10 +151,7 @@ func (c *Config) CheckSchedules() error {
 		if s.Task != "queue" || len(c.checked(s)) > 0 {
 			continue
 		}
-		_, err := c.Handlers().For(s.Types)
-		if s.Handler != "" {
-			_, err = c.Handlers().Get(s.Handler)
-		}
+		_, err := c.handlerOf(s)
 		bad.at(fmt.Sprintf("schedule %d (%s): handler", i+1, s.Name), err)
 	}
 	return errors.Join(bad...)

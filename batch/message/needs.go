@@ -29,6 +29,8 @@ const (
 	notInArchive Code = "ausentes-do-arquivo"
 	slotMissed   Code = "disparo-nao-rodou"
 	slotsMissed  Code = "disparos-perdidos"
+	daysUndone   Code = "dias-por-aplicar"
+	closeDay     Code = "encerrar-dia"
 	slotFailed   Code = "disparo-falhou"
 	slotsFailed  Code = "disparos-falhos"
 	reportsLeft  Code = "relatorios-nao-enviados"
@@ -116,6 +118,14 @@ var needs = catalogue{
 		`schedule "{tarefa}" did not run {n} times, last at {ultimo|15:04}`,
 		`agendamento "{tarefa}" não rodou {n} vezes, a última às {ultimo|15:04}`,
 	),
+	daysUndone: counts(
+		Words{`schedule "{tarefa}" has not applied {n} day: {dia}`, `agendamento "{tarefa}" não aplicou {n} dia: {dia}`},
+		Words{
+			`schedule "{tarefa}" has not applied {n} days, the first of them {dia}`,
+			`agendamento "{tarefa}" não aplicou {n} dias, o primeiro deles {dia}`,
+		},
+	),
+	closeDay:   says("to give that day up: {comando} --note TEXT", "para desistir desse dia: {comando} --note TEXTO"),
 	slotFailed: says(`schedule "{tarefa}" failed: {porque}`, `agendamento "{tarefa}" falhou: {porque}`),
 	slotsFailed: says(
 		`schedule "{tarefa}" failed {n} times; the last reason: {porque}`,
@@ -201,6 +211,14 @@ func SlotsMissed(task string, n int64, last time.Time) Message {
 	}
 	return say(slotsMissed, Args{"tarefa": task, "n": n, "ultimo": last})
 }
+
+// DaysUndone counts the days whose applies a schedule has missed, and names the first.
+func DaysUndone(task string, n int64, first string) Message {
+	return say(daysUndone, Args{"tarefa": task, "n": n, "dia": first})
+}
+
+// CloseDayWith names the command that closes such a day without an apply.
+func CloseDayWith(command string) Message { return say(closeDay, Args{"comando": command}) }
 
 // SlotsFailed: why is the reason of the last failure.
 func SlotsFailed(task string, n int64, why Message) Message {

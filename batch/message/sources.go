@@ -3,6 +3,8 @@ package message
 // Findings about the sources of the archive.
 const (
 	sourceStopped  Code = "fonte-parada"
+	sourceMissed   Code = "fonte-pulou"
+	acceptMissed   Code = "fonte-encerrar"
 	sourceFails    Code = "fonte-falha"
 	sourceUnpulled Code = "fonte-sem-leitor"
 	sourceBehind   Code = "fonte-atrasada"
@@ -13,6 +15,8 @@ const (
 var sources = catalogue{
 	sourceStopped: says("source {fonte} has stopped: messages may be lost",
 		"a fonte {fonte} parou: mensagens podem ter se perdido"),
+	sourceMissed:   says("source {fonte} may have missed rows", "a fonte {fonte} pode ter deixado de ler linhas"),
+	acceptMissed:   says("to close this: {comando} --note TEXT", "para encerrar isto: {comando} --note TEXTO"),
 	sourceFails:    says("source {fonte} cannot be pulled", "a fonte {fonte} não pode ser lida"),
 	sourceUnpulled: says("no runner pulls source {fonte}", "nenhum executor lê a fonte {fonte}"),
 	sourceWaits:    says("source {fonte} cannot catch up", "a fonte {fonte} não consegue ficar em dia"),
@@ -28,6 +32,12 @@ var sources = catalogue{
 
 // SourceStopped says that a source waits until a person accepts a loss.
 func SourceStopped(name string) Message { return say(sourceStopped, Args{"fonte": name}) }
+
+// SourceMissed says that a source has gone on, although rows may have escaped it.
+func SourceMissed(name string) Message { return say(sourceMissed, Args{"fonte": name}) }
+
+// AcceptMissedWith names the command that closes that finding.
+func AcceptMissedWith(command string) Message { return say(acceptMissed, Args{"comando": command}) }
 
 // SourceFails says that the last pull of a source failed.
 func SourceFails(name string) Message { return say(sourceFails, Args{"fonte": name}) }

@@ -57,6 +57,27 @@ func OfLoss(source string) []Decision {
 	}}
 }
 
+// OfMissedRows returns the decisions about a source that has gone on, although it may have missed rows.
+func OfMissedRows(source string) []Decision {
+	names := []string{source}
+	return []Decision{
+		{What: say("read the table again", "ler a tabela de novo"), Arguments: []string{"source", "pull", "--again"}, Names: names},
+		{What: say("close this", "encerrar isto"), Arguments: []string{"source", "accept"}, Names: names, Flag: noteFlag},
+	}
+}
+
+// OfUndoneDay returns the decisions about a day that a schedule should have applied.
+func OfUndoneDay(schedule, date string) []Decision {
+	names := []string{schedule}
+	return []Decision{
+		{What: say("apply the day", "aplicar o dia"), Arguments: []string{"schedule", "run", "--day", date}, Names: names},
+		{
+			What: say("give the day up", "desistir do dia"), Arguments: []string{"schedule", "close", "--day", date},
+			Names: names, Flag: noteFlag,
+		},
+	}
+}
+
 // OfRestated returns the decision about effects that ran under a statement which was changed since.
 func OfRestated(apply string) []Decision {
 	return []Decision{{

@@ -229,3 +229,27 @@ func TestPass_TendsTheJobQueue(t *testing.T) {
 		t.Errorf("%d jobs, %d tries", jobs, mail.tries.Load())
 	}
 }
+
+// TestP10_FailedApply_Stays: a slot from before the record of days expires, and one that has failed since does not.
+func TestP10_FailedApply_Stays(t *testing.T) {
+	t.Parallel()
+	b := batchtest.New(t)
+	apply := daily("apply", 30*time.Minute)
+	apply.Applies = true
+	apply.ScopeOf = func(slot time.Time) replay.Scope {
+		from, to := schedule.DayOf(slot, time.UTC).Add(-1).Window()
+		return replay.Scope{From: &from, To: &to}
+	}
+	apply.Task = func(context.Context, pgx.Tx, time.Time) (schedule.Outcome, error) {
+		return schedule.Outcome{}, errors.New("no handler")
+	}
+	wantPass(b, "apply falhou", apply)
+	b.Exec(`update agenda_disparo set previsto_para = now() - interval '9 days', terminado_em = now() - interval '9 days';
+		insert into agenda_disparo (tarefa, previsto_para, estado, executor, terminado_em)
+		values ('older', now() - interval '9 days', 'perdido', 'host', now() - interval '9 days')`)
+	wantNeeds(b, "no handler")
+	if _, err := b.Store().CloseDays(t.Context(), "apply", "", "sent by hand"); err != nil {
+		t.Fatal(err)
+	}
+	wantNeeds(b)
+}

@@ -163,7 +163,10 @@ func (r *Runner) fire(ctx context.Context, s store.Schedule, slot, now time.Time
 		}
 		text, coded := did.Detail.Columns()
 		_, err = tx.Exec(ctx, store.TakeOutcomeSQL, s.Name, slot, did.State, text, coded)
-		return err
+		if err != nil || failure == nil {
+			return err
+		}
+		return store.OweDay(ctx, tx, s, slot)
 	})
 	if err != nil {
 		return schedule.Outcome{}, fmt.Errorf("fire %s of %s: %w", s.Name, slot.Format(time.RFC3339), err)

@@ -15,8 +15,8 @@ import (
 	"reprise.dev/reprise/batch/store"
 )
 
-// A successful sweep makes up for all earlier missed or failed ones; a missed replay stays missing until a person runs
-// the schedule again. A slot at a fraction of a second was run by hand. $1: since; $2: the schedules that sweep.
+// A successful sweep makes up for all earlier missed or failed ones. A slot at a fraction of a second was run by hand.
+// Slots that owe an apply are left to [reader.undoneDays]. $1: since; $2: the schedules that sweep.
 const slotsSQL = `
 	select tarefa as task, count(*) filter (where estado = 'perdido') as missed,
 		count(*) filter (where estado = 'falhou') as failed, min(previsto_para) as oldest, max(previsto_para) as newest,
@@ -25,12 +25,13 @@ const slotsSQL = `
 		coalesce((array_agg(detalhe order by previsto_para desc) filter (where estado = 'falhou'))[1], '') as why,
 		(array_agg(detalhe_msg order by previsto_para desc) filter (where estado = 'falhou'))[1] as code
 	from (
-		select tarefa, previsto_para, estado, detalhe, detalhe_msg,
+		select tarefa, previsto_para, estado, detalhe, detalhe_msg, dia,
 			max(previsto_para) filter (where estado = 'concluido') over (partition by tarefa) as sucesso,
 			max(previsto_para) filter (where estado = 'concluido' and previsto_para <> date_trunc('second', previsto_para))
 				over (partition by tarefa) as a_mao
 		from agenda_disparo where previsto_para >= $1 or estado in ('perdido', 'falhou') and terminado_em >= $1) a
-	where estado in ('perdido', 'falhou') and not (tarefa = any($2) and previsto_para < coalesce(sucesso, '-infinity'))
+	where estado in ('perdido', 'falhou') and dia is null
+		and not (tarefa = any($2) and previsto_para < coalesce(sucesso, '-infinity'))
 	group by tarefa order by tarefa`
 
 // A slot that queued a replay has the replay's state. $1: since; $2: the schedules that sweep; $3: now.
@@ -105,6 +106,9 @@ func (r *reader) slots(ctx context.Context) error {
 			f.Count, f.What = t.Failed, message.SlotsFailed(t.Task, t.Failed, message.Read(t.Why, t.Code))
 			r.need(f)
 		}
+	}
+	if err := r.undoneDays(ctx); err != nil {
+		return err
 	}
 	return r.unfired(ctx)
 }

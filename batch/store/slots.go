@@ -64,6 +64,8 @@ type Schedule struct {
 	Queues bool
 	// Applies says that this replay is an apply.
 	Applies bool
+	// Handler names the handler of that apply. It is empty if this host knows none.
+	Handler string
 	// Sweeps says that the task sweeps.
 	Sweeps bool
 	// Reports says that the task reports the night.
@@ -82,7 +84,7 @@ type Schedule struct {
 func (s Schedule) forSlots() slots.Schedule {
 	return slots.Schedule{
 		Name: s.Name, Spec: s.Spec, Zone: s.Zone, Deadline: s.Deadline, Task: s.Task, Queues: s.Queues,
-		Applies: s.Applies, ScopeOf: s.ScopeOf,
+		Applies: s.Applies, Handler: s.Handler, ScopeOf: s.ScopeOf,
 	}
 }
 
@@ -149,4 +151,21 @@ func (s *Store) SweepSchedule(name string) Task {
 // ReportSchedule returns the task that reports the 24 hours before a slot to each target.
 func (s *Store) ReportSchedule(targets []string) Task {
 	return s.slotService().ReportSchedule(targets)
+}
+
+// OweDay stores what a failed slot was to apply, so that its day stays in the status.
+func OweDay(ctx context.Context, tx pgx.Tx, entry Schedule, slot time.Time) error {
+	return slots.OweDay(ctx, tx, entry.forSlots(), slot)
+}
+
+// ApplyDay queues a schedule's apply of a day whose slot was missed or has failed. It refuses any other day.
+func (s *Store) ApplyDay(ctx context.Context, checks Checks, date string, request replay.Request) (
+	schedule.Outcome, error,
+) {
+	return s.slotService().ApplyDay(ctx, slots.Checks(checks), date, request)
+}
+
+// CloseDays records that such a day needs no apply, or without a date that none does. It returns the dates.
+func (s *Store) CloseDays(ctx context.Context, task, date, note string) ([]string, error) {
+	return s.slotService().CloseDays(ctx, task, date, note)
 }

@@ -7,6 +7,7 @@
 //   - A task runs in the transaction that claims its slot. It only stores the work, as a job or a queued replay
 //     (task.go, checks.go).
 //   - A slot that nobody ran is recorded as missed (missed.go).
+//   - The day of a missed or failed apply stays undone until it is applied, or a person closes it (undone.go).
 //   - A scheduled replay that has not begun takes the code of a deploy (redeploy.go).
 //
 // # An example

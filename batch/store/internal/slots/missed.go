@@ -6,6 +6,7 @@ import (
 	"iter"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"reprise.dev/reprise/batch/db"
@@ -28,8 +29,10 @@ func LastSlot(ctx context.Context, db db.Querier, task string, now time.Time) (l
 
 const (
 	missSlotsSQL = `
-	insert into agenda_disparo (tarefa, previsto_para, executor, estado, detalhe, detalhe_msg, terminado_em)
-	select $1, slot, $3, 'perdido', $4::text, $5::jsonb, clock_timestamp() from unnest($2::timestamptz[]) as s(slot)
+	insert into agenda_disparo
+		(tarefa, previsto_para, executor, estado, detalhe, detalhe_msg, terminado_em, dia, janela, manipulador, tipos)
+	select @task, slot, @host, 'perdido', @text::text, @coded::jsonb, clock_timestamp(), day, period, handler, types
+	from ` + owedSlotsSQL + `
 	on conflict (tarefa, previsto_para) do nothing`
 
 	// Slots that were marked missed at a time still in the future were not due then. Slots older than an hour are not
@@ -74,12 +77,14 @@ func NewestDue(
 }
 
 // MissSlots marks slots that no host claimed as missed, and returns their number.
-func MissSlots(ctx context.Context, db Execer, entry Schedule, slots []time.Time, host string) (int64, error) {
+func MissSlots(ctx context.Context, q Execer, entry Schedule, slots []time.Time, host string) (int64, error) {
 	if len(slots) == 0 {
 		return 0, nil
 	}
 	text, coded := message.Missed().Columns()
-	tag, err := db.Exec(ctx, missSlotsSQL, entry.Name, slots, host, text, coded)
+	tag, err := q.Exec(ctx, missSlotsSQL, pgx.StrictNamedArgs{
+		"task": entry.Name, "slots": db.JSON(entry.owedSlots(slots...)), "host": host, "text": text, "coded": coded,
+	})
 	if err != nil {
 		return 0, fmt.Errorf("missed slots of %s: %w", entry.Name, err)
 	}

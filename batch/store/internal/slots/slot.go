@@ -150,6 +150,7 @@ type Schedule struct {
 	Task     Task
 	Queues   bool
 	Applies  bool
+	Handler  string
 	ScopeOf  func(slot time.Time) replay.Scope
 }
 
