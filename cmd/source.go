@@ -120,8 +120,8 @@ func newSourcePull(a *app.App) *cobra.Command {
 	c := &cobra.Command{
 		Use: "pull [SOURCE…]", Short: "Archive what the sources have now",
 		Long: "Pulls all sources, or the named ones, from their cursors. What a source holds at its first pull is history. " +
-			"Exits with 3 if a message was rejected or an open transaction keeps rows back, and with 4 if a runner " +
-			"follows the source or it is stopped.",
+			"Exits with 3 if a message was rejected, rows may have been missed, or an open transaction keeps rows " +
+			"back, and with 4 if a runner follows the source or it is stopped.",
 		Example: "  reprise source pull\n  reprise source pull shop --again",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if again {
@@ -144,7 +144,7 @@ func pullSources(a *app.App, cmd *cobra.Command, names []string,
 	}
 	reports, errs := service.PullAll(cmd.Context(), a, list, do)
 	partial := slices.ContainsFunc(reports, func(r source.Report) bool {
-		return r.Rejected+r.Muted > 0 || !r.Waiting.IsZero()
+		return r.Rejected+r.Muted > 0 || !r.Waiting.IsZero() || !r.Missed.IsZero()
 	})
 	return endSources(a, cmd, reports, partial, errs)
 }

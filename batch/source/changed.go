@@ -118,7 +118,7 @@ func (c *changeSearch) readRows(ctx context.Context, s *Source, newest int64, de
 	if err != nil || session.Cursor == nil {
 		return 0, err
 	}
-	session.mode = modeReread
+	session.beginReread()
 	open := func(ctx context.Context, cursor json.RawMessage) (feed.Reader, error) {
 		return s.config.tableLog(s.pool).RereadNewest(ctx, cursor, newest)
 	}

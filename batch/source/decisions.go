@@ -50,7 +50,8 @@ func (s *Source) recordDecision(ctx context.Context, decision, note string,
 }
 
 // Accept lets a stopped source go on, and returns what was accepted. A source stops if messages may have been lost, or
-// if settings have changed that determine the ids and keys of its events.
+// if settings have changed that determine the ids and keys of its events. If the source is not stopped, Accept closes
+// its findings of missed rows.
 func (s *Source) Accept(ctx context.Context, note string) (accepted message.Message, err error) {
 	err = s.recordDecision(ctx, "aceitar", note, func(tx pgx.Tx) (string, error) {
 		row, err := db.One[sourceRow](ctx, tx, sourceRowSQL+" for update", s.Name)
@@ -65,9 +66,16 @@ func (s *Source) Accept(ctx context.Context, note string) (accepted message.Mess
 			accepted = message.Of(bilingual.New(row.Loss[0], row.Loss[1]))
 			row.Cursor = row.CursorAfterLoss
 		case session.settingsChange == nil:
-			return "", bilingual.New("it is not stopped: there is nothing to accept",
-				"ela não está parada: não há o que aceitar").Because(replay.ErrState)
+			accepted, err = s.closeMissed(ctx, tx)
+			if err == nil && accepted.IsZero() {
+				err = bilingual.New("it is not stopped: there is nothing to accept",
+					"ela não está parada: não há o que aceitar").Because(replay.ErrState)
+			}
+			return accepted.String(), err
 		default:
+			if err := session.pinNewPrefix(ctx, tx); err != nil {
+				return "", err
+			}
 			accepted = message.Of(session.settingsChange)
 			row.PinnedSettings = session.settings
 			if row.Origin != s.config.origin() {

@@ -17,6 +17,8 @@
 //   - Stopped: messages may have been lost, or this host has settings that differ from those stored with the source.
 //     [Source.Accept] lets it go on.
 //
+// A source that follows may have findings of missed rows. It goes on, and [Source.Accept] closes them.
+//
 // [Source.Forget] and [Source.Reset] return a source to the first state. Reset also removes its events.
 //
 // # What becomes of a message

@@ -194,8 +194,8 @@ func (s *readSession) reasonWithRemedy(fault messageFault) error {
 		return fault.Reason
 	case fault.Code == value.CodeOtherContent && !fault.wasEdited:
 		return bilingual.Errorf(
-			`%w; if the table was restored and gives its ids again, set a new id_prefix, and run "source accept" and "source retry"`,
-			`%w; se a tabela foi restaurada e repete seus ids, defina outro id_prefix, e execute "source accept" e "source retry"`,
+			`%w; if the table was restored and gives its ids again, set a new id_prefix for those ids, and run "source accept" and "source retry"`,
+			`%w; se a tabela foi restaurada e repete seus ids, defina outro id_prefix para esses ids, e execute "source accept" e "source retry"`,
 			fault.Reason)
 	case fault.Code == value.CodeLate && s.mode == modeRetry && fault.row.Place != nil && fault.row.Unplaced:
 		return bilingual.Errorf(

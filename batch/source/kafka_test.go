@@ -93,6 +93,29 @@ func TestP18_Kafka(t *testing.T) {
 	s.accept()
 	s.pull("t-0-0 e2 t-0-3! t-0-5! g2-t-0-0 e7")
 	s.wantVerified(2, 0)
+
+	s.produce(0, 10, `{"n":8}`) // The old topic's record at this offset was never archived.
+	s.pull("t-0-0 e2 t-0-3! t-0-5! g2-t-0-0 e7 t-0-1!")
+	s.wantVerified(3, 0)
+}
+
+// TestP18_Kafka_PinnedGeneration: the prefix that an earlier release gave to all offsets of a new topic stays.
+func TestP18_Kafka_PinnedGeneration(t *testing.T) {
+	t.Parallel()
+	s, cluster := newTopic(t)
+	s.produce(0, 0, `{"n":1}`)
+	s.pull("t-0-0")
+	s.exec(`update fonte set marca = marca || '{"resets": 1}'`)
+	s.produce(0, 1, `{"n":2}`)
+	s.pull("t-0-0 g2-t-0-1!")
+
+	s.must(cluster.DeleteTopic("t"))
+	s.must(cluster.CreateTopic("t", 2, nil))
+	s.produce(0, 2, `{"n":3}`)
+	s.produce(0, 3, `{"n":4}`)
+	s.refused(source.ErrStopped, "created anew")
+	s.accept()
+	s.pull("t-0-0 g2-t-0-1! g2-t-0-0 g3-t-0-1")
 }
 
 func TestConfig_Kafka(t *testing.T) {

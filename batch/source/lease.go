@@ -119,6 +119,9 @@ func (s *readSession) advanceCursor(ctx context.Context, tx pgx.Tx, batch messag
 	if err == nil && tag.RowsAffected() == 0 {
 		return errFenced
 	}
+	if err == nil {
+		err = s.noteMissed(ctx, tx, batch)
+	}
 	failpoint.Hit(failpoint.BeforeCursor)
 	return err
 }

@@ -129,7 +129,16 @@ func TestP18_Table_Restored(t *testing.T) {
 	s.IDPrefix = "r-"
 	s.accept()
 	s.retry()
-	s.wantThreads("1 2 3 4 r-3 r-4 r-5")
+	s.wantThreads("1 2 3 4 r-3 r-4 5")
+	s.exec(rows("6"))
+	s.pull("1 2 3 4 r-3 r-4 5 6")
+	s.wantVerified(6, 0)
+	s.needs("")
+
+	s.exec(rows("6")) // The restore does not explain this one.
+	if r := s.pull("1 2 3 4 r-3 r-4 5 6"); r.Rejected != 1 {
+		t.Errorf("an id that is delivered twice was not rejected: %+v", r)
+	}
 }
 
 func TestP18_Table_RepeatedHour(t *testing.T) {

@@ -104,7 +104,7 @@ func (s *readSession) pullBatch(ctx context.Context, batch messageBatch, once bo
 	s.warnOfBatch(batch)
 	waitReason := message.Of(batch.Waiting)
 	nothingChanged := len(batch.Messages) == 0 && bytes.Equal(batch.Cursor, s.Cursor) &&
-		waitReason.Equal(s.report.Waiting)
+		waitReason.Equal(s.report.Waiting) && batch.Missed == nil
 	// An idle source can usually skip the update of its row in the table fonte. That row holds the lease, and records
 	// when the source last caught up. So Follow still updates the row if the lease is due for renewal, or if a replay
 	// may be waiting for the source to catch up. Pull always updates the row, because it runs only once and gets no
@@ -112,6 +112,10 @@ func (s *readSession) pullBatch(ctx context.Context, batch messageBatch, once bo
 	skipsWrite := !once && nothingChanged && time.Since(s.cursorWrittenAt) < renewLeaseEvery && !s.mayBeAwaited(ctx)
 	s.report.Behind = batch.Behind
 	s.report.Waiting = waitReason
+	if batch.Missed != nil {
+		s.report.Missed = message.Of(batch.Missed)
+		s.log.Error("rows may have been missed", "why", s.report.Missed)
+	}
 	s.placeEvents(&batch)
 
 	mutedBefore := s.report.Muted

@@ -36,6 +36,8 @@ type Report struct {
 	Behind  int64
 	Waiting message.Message `json:",omitzero"`
 	Warning message.Message `json:",omitzero"`
+	// Missed says why rows may have escaped the source. The status keeps that until a person accepts it.
+	Missed message.Message `json:",omitzero"`
 }
 
 // Replay returns the command that queues a simulation of the events that [Report.Muted] counts.

@@ -9,6 +9,7 @@ import (
 	"reprise.dev/reprise/batch/importer"
 	"reprise.dev/reprise/batch/importer/formats"
 	"reprise.dev/reprise/batch/internal/events/archive"
+	"reprise.dev/reprise/batch/internal/events/feed/kafka"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -58,11 +59,25 @@ func (s *Source) newSession(row sourceRow) (session *readSession, err error) {
 	if err != nil {
 		return session, err
 	}
+	session.appender.Renaming.Base = config.IDPrefix
+	if hasEvents {
+		session.appender.Renaming, err = row.pinnedRenaming()
+		if err != nil {
+			return session, err
+		}
+	}
+	session.options.IDPrefix = session.appender.Renaming.Base
+	if config.Topic != "" {
+		session.appender.Renaming.OfOffsets = kafka.SparePrefixes(row.Cursor)
+	}
 	session.stream, err = importer.NewStream(s.pool, config.origin(), session.options)
 	if err != nil {
 		return session, err
 	}
 	session.settings = config.settingsToPin(session.stream.Mapping())
+	if pinned := row.PinnedSettings[renamingSetting]; hasEvents && pinned != "" {
+		session.settings[renamingSetting] = pinned
+	}
 	changes := session.listChangedSettings()
 	if len(changes) > 0 && hasEvents {
 		session.settingsChange = bilingual.List(changes)
@@ -73,6 +88,12 @@ func (s *Source) newSession(row sourceRow) (session *readSession, err error) {
 		session.Backfilled = false
 	}
 	return session, nil
+}
+
+// beginReread makes the session one that reads what the cursor has passed.
+func (s *readSession) beginReread() {
+	s.mode = modeReread
+	s.appender.Renaming.Rereads = true
 }
 
 func (s *readSession) listChangedSettings() []error {

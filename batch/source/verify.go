@@ -73,7 +73,7 @@ func (s *Source) rereadBatches(ctx context.Context, handle func(*readSession, me
 	if session.Cursor == nil {
 		return errNeverPulled
 	}
-	session.mode = modeReread
+	session.beginReread()
 	return session.forEachBatch(ctx, s.config.messageLog(s.pool).Reread, true, func(batch messageBatch) error {
 		if batch.Waiting != nil {
 			// The reader is blocked before the cursor, for example by an open transaction. This is returned as an

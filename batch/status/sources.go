@@ -35,7 +35,7 @@ type SourceState struct {
 const sourcesSQL = `
 	select nome, coalesce(lugar, ''), coalesce(ajustes->>'format', ''),
 		case when ocupada_ate > clock_timestamp() then dono else '' end, carregada is true, coalesce(importados, 0),
-		coalesce(faltam, 0), m.n, m.desde, visto_em, coalesce(em_dia_em, criada_em), espera, erro, perda
+		coalesce(faltam, 0), m.n, m.desde, visto_em, coalesce(em_dia_em, criada_em), espera, erro, perda, achados
 	from fonte full join unnest($1::text[]) c(nome) using (nome)
 	cross join lateral (
 		select count(*) as n, min(m.criada_em) as desde from (
@@ -48,13 +48,16 @@ func (r *reader) sources(ctx context.Context) (err error) {
 	r.Sources, err = db.Collect(ctx, r.from, func(row pgx.CollectableRow) (s SourceState, err error) {
 		var current, rejected *time.Time
 		var waiting, failure, loss []string
+		var missed []missedRows
 		err = row.Scan(&s.Name, &s.Place, &s.Format, &s.Holder, &s.Backfilled, &s.Imported, &s.Behind, &s.Rejected,
-			&rejected, &s.Pulled, &current, &waiting, &failure, &loss)
+			&rejected, &s.Pulled, &current, &waiting, &failure, &loss, &missed)
 		s.Waiting, s.Error, s.Loss = inBoth(waiting), inBoth(failure), inBoth(loss)
 		if current != nil {
 			s.Lag = max(r.At.Sub(*current), 0)
 		}
-		if r.judgeSource(s, current); s.Rejected > 0 {
+		r.judgeSource(s, current)
+		r.judgeMissed(s.Name, missed)
+		if s.Rejected > 0 {
 			r.need(Finding{
 				Kind: Source, Subject: s.Name, Count: s.Rejected, Since: rejected,
 				What:    bounded(message.SourceRejects(s.Name, s.Rejected), s.Rejected),
@@ -67,6 +70,29 @@ func (r *reader) sources(ctx context.Context) (err error) {
 		return fmt.Errorf("sources: %w", err)
 	}
 	return nil
+}
+
+// missedRows is what a source has found that it may have missed. It stays until a person accepts it.
+type missedRows struct {
+	At   time.Time
+	Text []string
+}
+
+func (r *reader) judgeMissed(source string, missed []missedRows) {
+	if len(missed) == 0 {
+		return
+	}
+	f := Finding{
+		Kind: Source, Subject: source, What: message.SourceMissed(source), Count: int64(len(missed)), Since: &missed[0].At,
+		Command: "reprise source pull " + ShellWord(source) + " --again", Decisions: remedy.OfMissedRows(source),
+	}
+	// The first and the last finding show the period. Accepting them prints and records all.
+	f.Details = append(f.Details, inBoth(missed[0].Text))
+	if len(missed) > 1 {
+		f.Details = append(f.Details, inBoth(missed[len(missed)-1].Text))
+	}
+	f.Details = append(f.Details, message.AcceptMissedWith("reprise source accept "+ShellWord(source)))
+	r.need(f)
 }
 
 // inBoth reads a sentence that is stored in English and in Portuguese.

@@ -17,6 +17,8 @@ type Names struct {
 	Offset string // the id that its message gives an event without one
 	Origin string // Offset and Sent: a log that was made anew repeats only the first
 	Sent   int64  // the time of its message
+	// OffsetID is the id that its message gives it, without prefixes. It is "" if the event has an id of its own.
+	OffsetID string
 	// Resendable: its time depends on the way it came, like that of its message, which the next delivery changes.
 	Resendable bool
 	// Updatable: it is a row of an ordinary table, and stays the same event if its payload or its time changes.
@@ -59,8 +61,11 @@ func (c *Document) carried(r *Row, alone bool) {
 	}
 	if string(r.ID) != m.ID {
 		n.Resendable = n.Resendable || r.At.Micros == n.Sent
-	} else if c.D.Generation != "" {
-		r.ID = []byte(c.D.Generation + m.ID)
+	} else {
+		n.OffsetID = m.ID
+		if c.D.Generation != "" {
+			r.ID = []byte(c.D.Generation + m.ID)
+		}
 	}
 	if alone && storable(m.ID) != "" && len(m.ID) <= ledger.MaxName {
 		n.Offset, n.Origin = m.ID, m.ID+"@"+strconv.FormatInt(n.Sent, 10)

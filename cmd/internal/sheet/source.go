@@ -44,6 +44,9 @@ func (s Sheet) Pulled(r source.Report) {
 			"  arquivadas como histórico, que o consumidor ao vivo pula: %s; faça um replay: %s",
 		}, r.Muted, r.Replay())
 	}
+	if !r.Missed.IsZero() {
+		s.Line(text.Text{"  %s", "  %s"}, r.Missed)
+	}
 	if !r.Waiting.IsZero() {
 		s.Line(text.Text{"  %s", "  %s"}, r.Waiting)
 	}

@@ -23,6 +23,7 @@ type Appender struct {
 	Held     bool     // another connection holds the lock for it: see [Hold]
 	Dry      bool     // see [Rehearse]
 	Prefixes []string // that sources put before ids
+	Renaming Renaming
 
 	// careful looks every key up before it writes. Otherwise the unique indexes do, at no extra cost, and the first
 	// violation turns it on.
@@ -64,6 +65,10 @@ func (a *Appender) Append(ctx context.Context, tx pgx.Tx, rows []decode.Row, new
 		begin = lockSQL + ";" + limitsSQL
 	}
 	if _, err := tx.Exec(ctx, begin); err != nil {
+		return nil, err
+	}
+	rows, err := a.rename(ctx, tx, rows)
+	if err != nil {
 		return nil, err
 	}
 	var partitioned bool
@@ -123,6 +128,10 @@ func (a *Appender) try(ctx context.Context, tx pgx.Tx, rows []decode.Row, out []
 // Compare tells which rows the archive has, and which with another content. It takes no lock and writes nothing.
 func (a *Appender) Compare(ctx context.Context, tx pgx.Tx, rows []decode.Row) ([]Outcome, error) {
 	if _, err := tx.Exec(ctx, limitsSQL); err != nil {
+		return nil, err
+	}
+	rows, err := a.rename(ctx, tx, rows)
+	if err != nil {
 		return nil, err
 	}
 	v := a.newView(tx)

@@ -42,9 +42,10 @@ type Batch struct {
 	CaughtUp bool
 	Waiting  error // what keeps the reader from going on, such as an open transaction; a single pull stops too
 	Warning  error // what a person should know, though the reader goes on
+	Missed   error // why rows may have escaped the reader, which goes on; a person has to close that
 	// Unordered: writers take their numbers in advance, so the times of rows tell their order, and numbers only ties.
 	Unordered bool
-	// Generation goes before ids that are made of offsets. It is empty until a log is made anew, and repeats them.
+	// Generation goes before ids that are made of offsets. It is empty unless an earlier release pinned one.
 	Generation string
 }
 

@@ -15,9 +15,10 @@ import (
 
 // cursor is stored as JSON.
 type cursor struct {
-	ID         []byte       `json:"id,omitempty"`     // of the topic; brokers before Kafka 2.8 have none
-	Resets     int          `json:"resets,omitempty"` // how often offsets began to repeat
-	Partitions []*partition `json:"partitions"`       // by number; none before the first read
+	ID         []byte       `json:"id,omitempty"`      // of the topic; brokers before Kafka 2.8 have none
+	Resets     int          `json:"resets,omitempty"`  // of earlier releases, whose prefix goes before all offsets
+	Repeats    int          `json:"repeats,omitempty"` // how often offsets began to repeat after that
+	Partitions []*partition `json:"partitions"`        // by number; none before the first read
 }
 
 type partition struct {
@@ -57,11 +58,25 @@ func (c cursor) generation() string {
 	if c.Resets == 0 {
 		return ""
 	}
-	return fmt.Sprintf("g%d-", c.Resets+1)
+	return prefixAfter(c.Resets)
+}
+
+func prefixAfter(repeats int) string { return fmt.Sprintf("g%d-", repeats+1) }
+
+// SparePrefixes returns a prefix for each time that the offsets of a cursor began to repeat, the oldest first. They are
+// for ids that collide.
+func SparePrefixes(stored json.RawMessage) (prefixes []string) {
+	var c cursor
+	_ = json.Unmarshal(stored, &c) // The reader reports a cursor that is illegible.
+	for i := range c.Repeats {
+		prefixes = append(prefixes, prefixAfter(c.Resets+i+1))
+	}
+	return prefixes
 }
 
 func (r *reader) recreated() error {
-	return &feed.LossError{Resume: cursor{Resets: r.Resets + 1}.stored(), Reason: bilingual.Errorf(
+	resume := cursor{Resets: r.Resets, Repeats: r.Repeats + 1}
+	return &feed.LossError{Resume: resume.stored(), Reason: bilingual.Errorf(
 		"topic %s was created anew, or is on another cluster: unread records of the old one are lost",
 		"o tópico %s foi recriado, ou está em outro cluster: os registros não lidos do antigo se perderam", r.topic)}
 }
@@ -94,7 +109,7 @@ func (r *reader) findLoss(ctx context.Context) error {
 		return nil
 	}
 	if cut {
-		r.Resets++
+		r.Repeats++
 		for _, p := range r.Partitions {
 			p.First = p.Next
 		}

@@ -103,7 +103,7 @@ func TestP18_Recreated(t *testing.T) {
 	r.recreate(2)
 	r.write(0, "b c")
 	r.accept(running, "created anew")
-	r.want(r.follow(), "g2-b* g2-c*")
+	r.want(r.follow(), "b* c*")
 }
 
 // Without ids, a new topic looks like a partition that was cut by an unclean election.
@@ -116,12 +116,12 @@ func TestP18_Cut(t *testing.T) {
 	r.recreate(2)
 	r.write(0, "c d e")
 	r.accept(running, "before offset 2")
-	r.want(r.follow(), "g2-e")
-	r.wantAgain("g2-e")
+	r.want(r.follow(), "e")
+	r.wantAgain("e")
 	r.recreate(2)
 	r.accept(r.follow(), "before offset 0")
 	r.write(0, "f")
-	r.want(r.follow(), "g3-f")
+	r.want(r.follow(), "f")
 	r.recreate(1)
 	r.accept(r.follow(), "created anew")
 }

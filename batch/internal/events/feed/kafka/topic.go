@@ -7,8 +7,8 @@
 // A schema registry's five bytes before JSON are dropped, and a JSON string that holds an object counts as that object.
 // A key or header that is no UTF-8 text is read in hexadecimal, and a repeated header has its last value.
 //
-// Offsets repeat after a topic was created anew or a partition lost records. Ids that are made of offsets then get the
-// prefix "g2-", and the next time "g3-".
+// Offsets repeat after a topic was created anew or a partition lost records. An id that is made of an offset, and that
+// the archive has for another event, then gets the prefix "g2-", and the next time "g3-".
 //
 // # Tests
 //

@@ -55,6 +55,7 @@ const describeSQL = partsSQL + `
 		exists (select from pg_sequence s where (seqincrement > 1 or seqcache > 1) and not exists (
 			select from pg_depend where classid = 'pg_class'::regclass and objid = s.seqrelid and refobjsubid > 0)) as blocks,
 		(select sum(pg_stat_get_tuples_deleted(oid))::bigint from parts) as deleted,
+		(select md5(coalesce(string_agg(pg_relation_filenode(oid)::text, ' ' order by oid), '')) from parts) as files,
 		(select bool_or(relkind in ('f', 'm')) or bool_and(relkind = 'v') from pg_class
 			where oid = any(array(table parts))) as opaque,
 		pg_is_in_recovery() as standby, has_function_privilege('pg_control_system()', 'execute') as controls,
@@ -81,6 +82,8 @@ type relation struct {
 	Blocks          bool  // a sequence of no column gives several numbers at once, as Hibernate's do
 	Estimate        int64 // of its rows
 	Deleted         int64 // rows, by the server's statistics
+
+	Files string // a digest that changes with a truncation, and with the partitions
 
 	Opaque, Standby bool    // its writers cannot be seen
 	Controls        bool    // the role may read the server's identifier

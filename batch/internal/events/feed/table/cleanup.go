@@ -64,6 +64,7 @@ func (r *reader) checkCleanUp(ctx context.Context) error {
 	}
 	resume := r.cursor
 	resume.Cleared = &r.round.goal
+	resume.Deletions = nil // The accepted deletions must not count against later numbers.
 	return &feed.LossError{Resume: resume.stored(), Reason: bilingual.Errorf(
 		"%s has no rows for %d of its numbers from %d to %d, and a clean-up has taken some of the last rows that were "+
 			"read: it may have deleted those unread. Import them if you have them, and let the clean-up keep some days",

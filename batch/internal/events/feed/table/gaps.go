@@ -114,6 +114,7 @@ func (r *reader) lookAgain(ctx context.Context, b *feed.Batch) (more bool, err e
 			return true, nil
 		}
 		r.Gaps.fill(n)
+		r.Deletions.noteRead(1)
 		r.Turned, b.Unordered = true, true
 		b.Messages = append(b.Messages, feed.Message{
 			Document: row, Offset: r.table.text(n), Number: n, Rank: r.After, Late: true, Backfill: n <= r.History,

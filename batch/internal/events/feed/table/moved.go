@@ -38,6 +38,7 @@ func (r *reader) judgeMove(found evidence) error {
 	case sameOID || found.sameRow:
 		resume := r.cursor
 		resume.Identity = t.identity
+		resume.Deletions = nil // The statistics were those of another server.
 		return &feed.LossError{Resume: resume.stored(), Reason: bilingual.Errorf(
 			"%w; it fits the cursor, but may be a copy; once accepted, the source goes on from its cursor",
 			"%w; ela é compatível com o cursor, mas pode ser uma cópia; depois de aceito, a fonte continua do cursor",

@@ -34,6 +34,9 @@ type reader struct {
 	table relation
 	moved error // tells that it has followed the table to another server, until a batch has said so
 
+	missed      error // tells that rows may have escaped it, until a batch has said so
+	recountedAt time.Time
+
 	// newestRows limits a reading of what the cursor has passed. It is 0 for all rows, and once the reading has begun.
 	newestRows int64
 
@@ -46,6 +49,7 @@ type reader struct {
 	room  int   // for more rows
 	value int64 // of its latest row; more rows may have the same
 	row   []byte
+	ties  int64 // rows that have that value, until the cursor passes it
 
 	passed []byte // the row at the cursor, until it is its anchor
 }
@@ -87,6 +91,8 @@ func (r *reader) Read(ctx context.Context) (b feed.Batch, err error) {
 		}
 	}
 	b.Warning, r.moved = cmp.Or(r.moved, b.Warning), nil
+	b.Missed = r.missed
+	r.missed = nil
 	if r.passed != nil {
 		r.Row, r.passed = anchorOf(r.passed), nil
 	}
@@ -123,6 +129,12 @@ func (r *reader) openPage(ctx context.Context) (err error) {
 		return err
 	}
 	o := r.round
+	if r.table.timed() && !r.again && !o.recounted {
+		o.recounted = true
+		if err := r.findLateRows(ctx); err != nil {
+			return err
+		}
+	}
 	end := o.goal
 	// Gaps are looked into in this snapshot, and an earlier row of the same key may have any number. A gap that is
 	// passed too soon does no harm here.
@@ -185,11 +197,18 @@ func (r *reader) endPage(ctx context.Context, b *feed.Batch) (err error) {
 	}
 	// Without a row that was read, a later round may learn more about the same numbers.
 	if len(o.writers) == 0 && len(r.Latest) > 0 && o.goal > r.After && (r.Cleared == nil || o.goal > *r.Cleared) {
+		r.noteMissing(o.goal)
 		r.Cleared = new(o.goal)
 	}
 	more, err := r.lookAgain(ctx, b)
 	b.CaughtUp = b.CaughtUp && !more
-	return err
+	if err != nil || more {
+		return err
+	}
+	if r.table.timed() {
+		r.Hours.To = max(r.Hours.To, o.settled)
+	}
+	return r.judgeDeletions(ctx)
 }
 
 // fill adds rows of the page to a batch, until the batch is full, the page ends, or a gap may not be passed.
@@ -217,6 +236,7 @@ func (r *reader) fill(b *feed.Batch) (full bool, err error) {
 			r.pass()
 		}
 		r.value, r.row, r.room, o.read = n, row, r.room-1, o.read+1
+		r.ties++
 		if !timed || r.unseen(n, row) {
 			b.Messages, size = append(b.Messages, m), size+len(row)
 		}
@@ -229,11 +249,18 @@ func (r *reader) fill(b *feed.Batch) (full bool, err error) {
 
 // pass moves the cursor over the latest value, of which all rows are read.
 func (r *reader) pass() {
+	rows := r.ties
+	r.ties = 0
 	switch r.round.at = r.value; {
 	case r.table.timed(): // a row with a wrong date must not move it into the future
 		r.After = max(r.After, min(r.value, r.round.now))
+		if !r.again && r.value <= r.round.settled {
+			r.Hours.add(r.value, rows)
+		}
 	case r.value > r.After:
 		r.Gaps.add(r.After, r.value)
+		r.noteMissing(r.value - 1)
+		r.Deletions.noteRead(rows)
 		// Rows that are read before the round is judged may be the very ones that a clean-up has spared.
 		if len(r.round.writers) == 0 || r.Backfill != nil {
 			r.witness(r.value)

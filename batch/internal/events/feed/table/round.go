@@ -24,14 +24,18 @@ type round struct {
 	blocked  bool     // at a gap, by them
 	void     bool     // some rows have no value
 	read     int64
+	deleted  int64 // by the statistics, before goal was read
 
 	// For times.
 	now, known int64           // the server's clock, and the cursor, at its beginning
+	settled    int64           // rows up to here are behind the overlap of the next round
+	recounted  bool            // it has looked for late rows, if that was due
 	seen       map[uint64]bool // the rows that the next round reads again
 }
 
 func (r *reader) beginRound(ctx context.Context) (err error) {
 	o := &round{began: time.Now(), at: r.After, goal: start, issued: start, known: r.After, seen: map[uint64]bool{}}
+	o.deleted = r.table.Deleted
 	zone := "UTC"
 	if r.table.Type == "timestamp without time zone" || r.table.dated() {
 		zone = cmp.Or(r.Zone, zone)
@@ -48,6 +52,10 @@ func (r *reader) beginRound(ctx context.Context) (err error) {
 		r.Identity, r.Backfill = r.table.identity, new(o.goal)
 	}
 	if r.table.timed() {
+		o.settled, err = r.overlapFrom(max(o.at, min(o.goal, o.now)), zone)
+		if err != nil {
+			return err
+		}
 		o.at, err = r.overlapFrom(o.at, zone)
 		return err
 	}

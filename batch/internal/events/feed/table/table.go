@@ -49,6 +49,9 @@ type cursor struct {
 	Cleared *int64  `json:"cleared,omitempty"` // up to here, those without a row are no loss, or an accepted one
 	Turned  bool    `json:"turned,omitempty"`  // a row has turned up in a gap
 	Gaps    gaps    `json:"gaps,omitempty"`
+
+	Deletions *deletionWatch `json:"deletions,omitempty"` // for numbers
+	Hours     *hourCounts    `json:"hours,omitempty"`     // for times
 }
 
 func (c cursor) stored() json.RawMessage {
