@@ -188,3 +188,15 @@ deadline = "25h"`
 		})
 	}
 }
+
+// TestP1_Recover_ScheduledCheck: the check of the lost night may have been approved, and runs again after the restore.
+func TestP1_Recover_ScheduledCheck(t *testing.T) {
+	m := newTeam(t, `
+[[schedule]]
+name = "look"
+spec = "0 0 * * *"
+task = "queue"`)
+	m.sell(1, 2)
+	m.exec(`insert into reprocessamento_checkpoint (execucao_id, ultima_posicao) values ('ao-vivo/fees', 2)`)
+	m.answers(m.restored(), exitPartial, "in doubt now: 2 effects", "look: ")
+}

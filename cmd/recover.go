@@ -37,10 +37,10 @@ func newRecover(a *app.App) *cobra.Command {
 			"flag this command shows whether that is the case.\n\n" +
 			"--backup takes the time of the backup, or the last moment that the replica had. Reprise works out which " +
 			"effects may have left since, and sends them to review: those of later events, of events that a live " +
-			"consumer had not read, of queues, of applies that were open, and of those that schedules have queued " +
-			"since. It needs only the database: where this host lacks a handler, its effects go to review when " +
-			"something first tries to send them. A consumer without a checkpoint is taken " +
-			"to have been up to an hour behind; if it was more, add --since.\n" +
+			"consumer had not read, of queues, of applies that were open, of simulations that awaited an " +
+			"approval, and of the applies and checks that schedules have queued since. It needs only the database: where this host lacks a handler, its effects go to review when " +
+			"something first tries to send them. For a consumer without a checkpoint, it goes back to an hour " +
+			"before the event of that consumer's last effect in the ledger.\n" +
 			"--replayed adds the scope of an apply that a person queued after the backup. Reprise " +
 			"cannot know of those, and a later replay would repeat their effects.\n\n" +
 			"--since sends effects of events from that time on to review, unless the ledger has them: no replay " +

@@ -92,7 +92,7 @@ func TestP1_Recover_WithoutCheckpoint(t *testing.T) {
 	s := newShop(t, false)
 	s.add("A1 pay", "B1 pay")
 	at := s.restore()
-	s.Exec(`update evento_arquivado set ocorrido_em = $1 where id = 'B1'`, at.Add(-store.BlindLag))
+	s.Exec(`update evento_arquivado set ocorrido_em = $1 where id = 'B1'`, at.Add(-store.Disorder))
 	s.wantInDoubt(store.Recovery{Backup: &at}, "B1:pay")
 }
 
@@ -153,4 +153,43 @@ func TestResend_Restored_OtherKindOfCorrection(t *testing.T) {
 			wantTotal(b, 2)
 		})
 	}
+}
+
+// TestP1_Recover_FromLastEffect: a consumer without a checkpoint had stopped paying a day before the backup.
+func TestP1_Recover_FromLastEffect(t *testing.T) {
+	s := newShop(t, false)
+	s.add("A1 pay", "B1 pay", "C1 pay mail", "D1 pay", "E1 mail")
+	leave(s.Bench, "B1:pay", "their-own-name", nil)
+	leave(s.Bench, "E1:mail", ledger.Live, nil)
+	s.Run(s.queue(replay.Apply, 4, 4, 1)) // A replay's effect says nothing about the consumer.
+	s.restore()
+	s.Exec(`update evento_arquivado set ocorrido_em = now() - (6 - posicao) * interval '6 hours'`)
+	s.wantInDoubt(store.Recovery{Backup: new(must(s.Store().Now(t.Context())))}, "C1:pay")
+}
+
+// TestP1_Recover_TypeWithoutHandler: the runners may have a handler that neither this host nor the database knows.
+func TestP1_Recover_TypeWithoutHandler(t *testing.T) {
+	s := newShop(t, false)
+	s.add("A1 pay", "B1 pay")
+	at := s.restore()
+	s.Exec(`update evento_arquivado set tipo = 'unknown' where id = 'B1'`)
+	s.wantInDoubt(store.Recovery{Backup: &at}, "")
+	held := batchtest.Scan[bool](s.Bench, `
+		select exists (select from efeito_duvida doubted, evento_arquivado event
+			where event.id = 'B1' and event.tipo = any(doubted.tipos)
+				and efeito_duvida_cobre(doubted, event.ocorrido_em, event.posicao, event.pedido_id))`)
+	if !held {
+		t.Error("no range in doubt covers the event")
+	}
+}
+
+// TestP1_Recover_AwaitedApproval: a person may have approved a recent simulation in the lost time.
+func TestP1_Recover_AwaitedApproval(t *testing.T) {
+	s := newShop(t, false)
+	s.add("A1 pay", "B1 pay", "C1 pay")
+	s.Run(s.queue(replay.Simulate, 1, 1, 1))
+	s.Exec(`update reprocessamento set criado_em = now() - interval '30 days'`)
+	s.Run(s.queue(replay.Simulate, 2, 2, 1))
+	at := s.restore()
+	s.wantInDoubt(store.Recovery{Backup: &at}, "B1:pay")
 }

@@ -54,8 +54,8 @@ func (s *Store) Recover(ctx context.Context, loss Recovery, watch func(marked in
 	return s.recoveryService().Recover(ctx, recovery.Recovery(loss), watch)
 }
 
-// BlindLag is how far a recovery takes a live consumer without a checkpoint to have been behind at the backup.
-const BlindLag = recovery.BlindLag
+// Disorder is how far a consumer without a checkpoint may have been behind its own last effect.
+const Disorder = recovery.Disorder
 
 // NightlyReach is how far before a backup the day may begin that a nightly apply after it covers. A host without the
 // configuration cannot rule such a schedule out.
@@ -65,7 +65,7 @@ const NightlyReach = recovery.NightlyReach
 type Coverage struct {
 	// Followed names the handlers whose live consumer keeps a checkpoint.
 	Followed []string
-	// Blind names the other handlers; see [BlindLag].
+	// Blind names the other handlers. Their events are in doubt from the consumer's last effect on.
 	Blind []string
 	// Applies names the applies that were open.
 	Applies []string
@@ -74,7 +74,7 @@ type Coverage struct {
 	Unlisted []string
 	// AllTypes says that the same holds for every other type, since this host has no configuration.
 	AllTypes bool
-	// Untaken has the types of the newest events for which no handler is known.
+	// Untaken has the types of the newest events for which no handler is known. They are held like Unlisted.
 	Untaken []string
 }
 

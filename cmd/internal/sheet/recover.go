@@ -32,10 +32,10 @@ func (s Sheet) Uncovered(r store.Recovery, c store.Coverage) {
 	}
 	if len(c.Untaken) > 0 {
 		s.Line(text.Text{
-			"No handler is known for %s, so none of their effects is in doubt. If the runners have one, stop them " +
-				"now, and run this command again with their configuration and --snapshot.",
-			"Não se conhece manipulador para %s, por isso nenhum efeito deles está em dúvida. Se os executores têm " +
-				"um, pare-os agora, e repita este comando com a configuração deles e --snapshot.",
+			"No handler is known for %s. If the runners have one, its effects of the lost time go to review when " +
+				"something first tries to send them.",
+			"Não se conhece manipulador para %s. Se os executores têm um, os efeitos dele do tempo perdido vão para " +
+				"a revisão quando algo tenta enviá-los pela primeira vez.",
 		}, strings.Join(c.Untaken, ", "))
 	}
 }
@@ -55,9 +55,9 @@ func (s Sheet) Coverage(r store.Recovery, c store.Coverage, scheduled []store.Lo
 	}
 	for _, handler := range c.Blind {
 		s.Fact(lag, text.Text{
-			"%s: no checkpoint, so also the events of %s before the backup",
-			"%s: sem checkpoint, por isso também os eventos de %s antes do backup",
-		}, handler, store.BlindLag)
+			"%s: no checkpoint, so also the events from %s before its consumer's last effect",
+			"%s: sem checkpoint, por isso também os eventos desde %s antes do último efeito do consumidor",
+		}, handler, store.Disorder)
 	}
 	s.Fact(text.Text{"queues", "filas"}, text.Text{
 		"the effects that waited, were given back or were in review",
@@ -65,6 +65,9 @@ func (s Sheet) Coverage(r store.Recovery, c store.Coverage, scheduled []store.Lo
 	})
 	s.Fact(text.Text{"applies", "abertas"}, AsIs,
 		cmp.Or(strings.Join(c.Applies, ", "), s.S(text.Text{"none was open", "nenhuma aplicação estava aberta"})))
+	s.Fact(text.Text{"plans", "planos"}, text.Text{
+		"the simulations that awaited an approval", "as simulações que esperavam aprovação",
+	})
 	for _, lost := range scheduled {
 		s.Fact(text.Text{"schedule", "agenda"}, text.Text{"%s: %s", "%s: %s"}, lost.Schedule, s.Scope(lost.Scope))
 	}

@@ -12,12 +12,10 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/effects/doubt"
 	"reprise.dev/reprise/batch/internal/events/logrange"
+	"reprise.dev/reprise/batch/internal/replays/scopesql"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 )
-
-// BlindLag is how far a recovery takes a live consumer without a checkpoint to have been behind at the backup.
-const BlindLag = time.Hour
 
 // NightlyReach is how far before a backup the day may begin that a nightly apply after it covers. A host without the
 // configuration cannot rule such a schedule out.
@@ -36,6 +34,19 @@ const (
 	openAppliesSQL = `
 		select id from reprocessamento r
 		where modo = 'aplicar' and estado <> 'concluido' and reprocessamento_duvidoso(r) order by id`
+	// approvableSQL returns the simulations that a person may have approved in the lost time: the checks with an open
+	// finding or without a verdict yet, and the other simulations of the week before the backup.
+	approvableSQL = `
+		select id from reprocessamento simulation
+		where modo = 'simular' and estado <> 'cancelado' and experimento is null
+			and ` + scopesql.IsOfRotation + ` is not true
+			and not exists (
+				select from reprocessamento where simulacao_id = simulation.id and estado <> 'cancelado')
+			and coalesce(
+				(select estado in ('pendente', 'aberta') from verificacao
+					where execucao_id = simulation.id and removida_em is null),
+				criado_em > $1::timestamptz - interval '7 days')
+		order by id`
 )
 
 // rangesInDoubt works out the events whose effects may have left in the time that a restore has lost. The database adds
@@ -45,8 +56,13 @@ func (s Service) rangesInDoubt(ctx context.Context, loss Recovery) (ranges []dou
 	if err != nil {
 		return nil, err
 	}
-	if _, err := s.untakenTypes(ctx, handlers); err != nil {
+	untaken, err := s.untakenTypes(ctx, handlers)
+	if err != nil {
 		return nil, err
+	}
+	// The runners may have a handler for these types. If they have none, nothing ever asks for their effects.
+	if len(untaken) > 0 {
+		handlers = append(handlers, doubt.Range{Handler: standIn{types: untaken}, Kinds: []string{doubt.Any}})
 	}
 	for _, events := range handlers {
 		period := events
@@ -64,7 +80,15 @@ func (s Service) rangesInDoubt(ctx context.Context, loss Recovery) (ranges []dou
 			if isStandIn(events.Handler) {
 				from = from.Add(-NightlyReach)
 			} else if !checkpoint {
-				from = from.Add(-BlindLag)
+				from = from.Add(-Disorder)
+			}
+			// A stand-in without a name has found the checkpoint of another handler, if any.
+			if !checkpoint || events.Handler.Name() == "" {
+				lag, err := s.lagInDoubt(ctx, events, *loss.Backup, from)
+				if err != nil {
+					return nil, err
+				}
+				ranges = append(ranges, lag...)
 			}
 			if loss.Since == nil || from.Before(*loss.Since) {
 				period.From = &from
@@ -85,6 +109,13 @@ func (s Service) rangesInDoubt(ctx context.Context, loss Recovery) (ranges []dou
 	open, err := db.Collect(ctx, s.Pool, pgx.RowTo[string], openAppliesSQL)
 	if err != nil {
 		return nil, fmt.Errorf("open applies: %w", err)
+	}
+	if loss.Backup != nil {
+		approvable, err := db.Collect(ctx, s.Pool, pgx.RowTo[string], approvableSQL, loss.Backup)
+		if err != nil {
+			return nil, fmt.Errorf("simulations that awaited an approval: %w", err)
+		}
+		open = append(open, approvable...)
 	}
 	for _, id := range open {
 		apply, err := s.Replay(ctx, id)

@@ -31,8 +31,8 @@ const lastScheduledSQL = `
 	order by agenda, criado_em desc`
 
 // LostApplies returns the applies that schedules may have queued since a backup, for [Recovery.Replayed]. For the
-// given schedules these are their slots since. For any other that the database knows, it is all events from the day
-// of its last apply on.
+// given schedules these are their slots since, also of checks, which a person may have approved. For any other that
+// the database knows, it is all events from the day of its last apply on.
 func (s Service) LostApplies(ctx context.Context, schedules []slots.Schedule, backup time.Time) (
 	lost []LostApply, err error,
 ) {
@@ -43,7 +43,7 @@ func (s Service) LostApplies(ctx context.Context, schedules []slots.Schedule, ba
 	configured := []string{}
 	for _, one := range schedules {
 		configured = append(configured, one.Name)
-		if one.Applies && one.ScopeOf != nil {
+		if one.ScopeOf != nil {
 			ofSlots, err := s.lostSlots(ctx, one, backup, now)
 			if err != nil {
 				return nil, err
