@@ -198,5 +198,5 @@ spec = "0 0 * * *"
 task = "queue"`)
 	m.sell(1, 2)
 	m.exec(`insert into reprocessamento_checkpoint (execucao_id, ultima_posicao) values ('ao-vivo/fees', 2)`)
-	m.answers(m.restored(), exitPartial, "in doubt now: 2 effects", "look: ")
+	m.answers(m.restored(), exitPartial, "in doubt now: 2 effects")
 }

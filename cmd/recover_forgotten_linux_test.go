@@ -59,6 +59,7 @@ func TestP1_Recover_RepairOfEventsWarnsOfForgottenRuns(t *testing.T) {
 	s.answers("recover --nothing-lost --note moved", exitRefused, "add --snapshot")
 	s.want(exitDone, "recover", "--snapshot", "--nothing-lost", "--note", "moved")
 	s.wantForgottenRuns(false, repairArgs("--nothing-sent")...)
+	s.exec(`update reprocessamento set criado_em = now() - interval '8 days'`) // A recent plan would be held.
 	s.recoverFromNow()
 	s.wantForgottenRuns(true, repairArgs("--nothing-sent")...)
 	s.wantForgottenRuns(false, repairArgs()...)

@@ -13,11 +13,9 @@ name = "fill"
 spec = "0 0 * * *"
 task = "queue"
 mode = "apply"
-deadline = "23h59m"`)
+deadline = "1s"`)
 	m.sell(3, 2)
-	m.exec(`insert into passada_agenda (tarefa, desde) values ('fill', date_trunc('day', now(), 'UTC') - interval '73 hours');
-		insert into passada (executor, inicios, dispara, terminada_em)
-		values ('host', array[now() - interval '1 second', now() - interval '2 seconds'], true, now())`)
+	m.exec(`insert into passada_agenda values ('fill', date_trunc('day', now(), 'UTC') - interval '73 hours')`)
 	m.want(exitPartial, "run", "--once")
 	m.exec(`update agenda_disparo set reivindicado_em = previsto_para, terminado_em = previsto_para`)
 	return m
@@ -26,7 +24,7 @@ deadline = "23h59m"`)
 func TestP10_MissedApply_StaysUntilDoneOrClosed(t *testing.T) {
 	m := newTeamAfterOutage(t)
 	ofDay := func(verb string, ago int) string { return fmt.Sprintf("schedule %s fill --day %s", verb, m.date(ago)) }
-	m.answers("status", exitPartial, "has not applied 3 days", ofDay("run", 4), ofDay("close", 4))
+	wantPhrases(t, m.want(exitPartial, "status").out, "has not applied 3 days", ofDay("run", 4), ofDay("close", 4))
 
 	m.answers(ofDay("close", 4), exitUsage, "--note")
 	m.answers(ofDay("close", 4)+" --note empty", exitDone, m.date(4))

@@ -63,11 +63,11 @@ func (s Sheet) Coverage(r store.Recovery, c store.Coverage, scheduled []store.Lo
 		"the effects that waited, were given back or were in review",
 		"os efeitos que esperavam, foram devolvidos ou estavam em revisão",
 	})
-	s.Fact(text.Text{"applies", "abertas"}, AsIs,
-		cmp.Or(strings.Join(c.Applies, ", "), s.S(text.Text{"none was open", "nenhuma aplicação estava aberta"})))
 	s.Fact(text.Text{"plans", "planos"}, text.Text{
 		"the simulations that awaited an approval", "as simulações que esperavam aprovação",
 	})
+	s.Fact(text.Text{"applies", "abertas"}, AsIs,
+		cmp.Or(strings.Join(c.Applies, ", "), s.S(text.Text{"none was open", "nenhuma aplicação estava aberta"})))
 	for _, lost := range scheduled {
 		s.Fact(text.Text{"schedule", "agenda"}, text.Text{"%s: %s", "%s: %s"}, lost.Schedule, s.Scope(lost.Scope))
 	}

@@ -37,16 +37,19 @@ const (
 	// approvableSQL returns the simulations that a person may have approved in the lost time: the checks with an open
 	// finding or without a verdict yet, and the other simulations of the week before the backup.
 	approvableSQL = `
-		select id from reprocessamento simulation
+		with awaited as (
+			select execucao_id as id from verificacao where vigiada and estado in ('pendente', 'aberta')
+			union
+			select id from reprocessamento recent
+			where criado_em > $1::timestamptz - interval '7 days' and not exists (
+				select from verificacao where execucao_id = recent.id and removida_em is null offset 0))
+		select simulation.id
+		from awaited, lateral (select * from reprocessamento where id = awaited.id offset 0) simulation
 		where modo = 'simular' and estado <> 'cancelado' and experimento is null
 			and ` + scopesql.IsOfRotation + ` is not true
 			and not exists (
-				select from reprocessamento where simulacao_id = simulation.id and estado <> 'cancelado')
-			and coalesce(
-				(select estado in ('pendente', 'aberta') from verificacao
-					where execucao_id = simulation.id and removida_em is null),
-				criado_em > $1::timestamptz - interval '7 days')
-		order by id`
+				select from reprocessamento where simulacao_id = simulation.id and estado <> 'cancelado' offset 0)
+		order by 1`
 )
 
 // rangesInDoubt works out the events whose effects may have left in the time that a restore has lost. The database adds

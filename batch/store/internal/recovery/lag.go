@@ -26,9 +26,9 @@ const lastEffectsSQL = `
 		from kind where name is not null)
 	select name, last.ocorrido_em from kind, lateral (
 		select event.ocorrido_em from (
-			(` + ofConsumerSQL + ` and expurgo = '' order by atualizado_em desc limit 100000)
+			(` + ofConsumerSQL + ` and expurgo = '' order by atualizado_em desc offset 0)
 			union all
-			(` + ofConsumerSQL + ` and expurgo > '' order by atualizado_em desc limit 100000)) entry,
+			(` + ofConsumerSQL + ` and expurgo > '' order by atualizado_em desc offset 0)) entry,
 			lateral (select tipo, ocorrido_em from evento_arquivado where id = entry.evento_id offset 0) event
 		where @any = any(@types::text[]) or event.tipo = any(@types) limit 1) last
 	where @any = any(@kinds::text[]) or name = any(@kinds)`
@@ -48,6 +48,10 @@ func (s Service) lagInDoubt(ctx context.Context, events doubt.Range, backup, bef
 ) {
 	var last map[string]time.Time
 	err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) (err error) {
+		// The planner cannot know that the newest effect usually fits, and would sort the whole ledger.
+		if _, err := tx.Exec(ctx, `set local enable_sort = off; set local jit = off`); err != nil {
+			return err
+		}
 		last, err = db.Pairs[string, time.Time](ctx, tx, lastEffectsSQL, pgx.StrictNamedArgs{
 			"backup": backup, "any": doubt.Any, "types": events.Handler.Types(), "kinds": events.Kinds,
 		})
