@@ -38,7 +38,8 @@ func newRecover(a *app.App) *cobra.Command {
 			"--backup takes the time of the backup, or the last moment that the replica had. Reprise works out which " +
 			"effects may have left since, and sends them to review: those of later events, of events that a live " +
 			"consumer had not read, of queues, of applies that were open, of simulations that awaited an " +
-			"approval, and of the applies and checks that schedules have queued since. It needs only the database: where this host lacks a handler, its effects go to review when " +
+			"approval, and of the applies and checks that schedules have queued since. It needs only the " +
+			"database: where this host lacks a handler, its effects go to review when " +
 			"something first tries to send them. For a consumer without a checkpoint, it goes back to an hour " +
 			"before the event of that consumer's last effect in the ledger.\n" +
 			"--replayed adds the scope of an apply that a person queued after the backup. Reprise " +

@@ -80,7 +80,9 @@ var trials = map[string]trial{
 	"review match":    {args: "review match --help", may: "*"}, // Its decisions are those of review decide.
 	"review undo":     {args: "review undo DECISION --note n", may: "owner reviewer"},
 	// of checks
-	"schedule close":     {args: "schedule close nightly --all --note n", may: "owner runner operator", codes: []int{exitRefused}},
+	"schedule close": {
+		args: "schedule close nightly --all --note n", may: "owner runner operator", codes: []int{exitRefused},
+	},
 	"schedule checks":    {args: "schedule checks", may: readers},
 	"replay acknowledge": {args: "replay acknowledge sim --note n", may: "owner runner operator"},
 	"replay delete":      {args: "replay delete doomed", may: "owner runner operator"},

@@ -17,8 +17,9 @@ func newScheduleClose(a *app.App) *cobra.Command {
 	var all bool
 	c := &cobra.Command{
 		Use: "close NAME", Short: "Give up a day that a schedule should have applied",
-		Long: "If the slot of a schedule with mode = \"apply\" is missed or fails, \"reprise status\" names its day until " +
-			"an apply covers it. This command closes the day without one: its missing rows and effects stay missing.",
+		Long: "If the slot of a schedule with mode = \"apply\" is missed or fails, \"reprise status\" names its " +
+			"day until an apply covers it. This command closes the day without one: its missing rows and effects " +
+			"stay missing.",
 		Example: "  reprise schedule close fill --day 2026-10-14 --note \"sent by hand\"", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if all == (day != "") {

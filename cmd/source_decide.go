@@ -125,8 +125,8 @@ func newSourceAccept(a *app.App) *cobra.Command {
 		Use: "accept SOURCE", Short: "Let a stopped source go on: accept a possible loss, or changed settings",
 		Long: "Accepts the loss that \"reprise source list\" shows; without one, it pins the settings of this " +
 			"configuration. If you have an export of the lost messages, import it first with --source. New settings " +
-			"apply from the cursor on. If they give an archived event another id, reading it again archives it twice. " +
-			"A new id_prefix goes only before ids that collide.\n\n" +
+			"apply from the cursor on. If they give an archived event another id, reading it again archives it " +
+			"twice. A new id_prefix goes only before ids that collide.\n\n" +
 			"If the source is not stopped, this closes the finding that it may have missed rows.",
 		Example: "  reprise source accept shop --note \"moved to the new server\"", Args: cobra.ExactArgs(1),
 		RunE: onSource(a, func(cmd *cobra.Command, s *source.Source, _ []string) error {

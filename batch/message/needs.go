@@ -119,7 +119,10 @@ var needs = catalogue{
 		`agendamento "{tarefa}" não rodou {n} vezes, a última às {ultimo|15:04}`,
 	),
 	daysUndone: counts(
-		Words{`schedule "{tarefa}" has not applied {n} day: {dia}`, `agendamento "{tarefa}" não aplicou {n} dia: {dia}`},
+		Words{
+			`schedule "{tarefa}" has not applied {n} day: {dia}`,
+			`agendamento "{tarefa}" não aplicou {n} dia: {dia}`,
+		},
 		Words{
 			`schedule "{tarefa}" has not applied {n} days, the first of them {dia}`,
 			`agendamento "{tarefa}" não aplicou {n} dias, o primeiro deles {dia}`,

@@ -61,8 +61,14 @@ func OfLoss(source string) []Decision {
 func OfMissedRows(source string) []Decision {
 	names := []string{source}
 	return []Decision{
-		{What: say("read the table again", "ler a tabela de novo"), Arguments: []string{"source", "pull", "--again"}, Names: names},
-		{What: say("close this", "encerrar isto"), Arguments: []string{"source", "accept"}, Names: names, Flag: noteFlag},
+		{
+			What: say("read the table again", "ler a tabela de novo"), Arguments: []string{"source", "pull", "--again"},
+			Names: names,
+		},
+		{
+			What: say("close this", "encerrar isto"), Arguments: []string{"source", "accept"},
+			Names: names, Flag: noteFlag,
+		},
 	}
 }
 
@@ -70,7 +76,10 @@ func OfMissedRows(source string) []Decision {
 func OfUndoneDay(schedule, date string) []Decision {
 	names := []string{schedule}
 	return []Decision{
-		{What: say("apply the day", "aplicar o dia"), Arguments: []string{"schedule", "run", "--day", date}, Names: names},
+		{
+			What: say("apply the day", "aplicar o dia"), Arguments: []string{"schedule", "run", "--day", date},
+			Names: names,
+		},
 		{
 			What: say("give the day up", "desistir do dia"), Arguments: []string{"schedule", "close", "--day", date},
 			Names: names, Flag: noteFlag,

@@ -244,7 +244,8 @@ func TestP10_FailedApply_Stays(t *testing.T) {
 		return schedule.Outcome{}, errors.New("no handler")
 	}
 	wantPass(b, "apply falhou", apply)
-	b.Exec(`update agenda_disparo set previsto_para = now() - interval '9 days', terminado_em = now() - interval '9 days';
+	b.Exec(`update agenda_disparo
+		set previsto_para = now() - interval '9 days', terminado_em = now() - interval '9 days';
 		insert into agenda_disparo (tarefa, previsto_para, estado, executor, terminado_em)
 		values ('older', now() - interval '9 days', 'perdido', 'host', now() - interval '9 days')`)
 	wantNeeds(b, "no handler")

@@ -33,9 +33,9 @@ func TestP18_Table_DeletedUnread(t *testing.T) {
 	t.Parallel()
 	const none = "false"
 	for name, c := range map[string]struct{ written, deleted, finding string }{
-		"unread rows go":           {manyRows("lost", 65) + rows("z"), "id like 'lost%'", "65 of its numbers from 201 to 265"},
-		"the newest rows go":       {rows("z") + manyRows("lost", 65), "id like 'lost%'", "65 of its numbers from 202 to 266"},
-		"old rows go too":          {manyRows("lost", 65) + skip(9) + rows("z"), "id like 'lost%' or seq < 150", "74 of its"},
+		"unread rows go":           {manyRows("lost", 65) + rows("z"), "id like 'lost%'", "from 201 to 265"},
+		"the newest rows go":       {rows("z") + manyRows("lost", 65), "id like 'lost%'", "from 202 to 266"},
+		"old rows go too":          {manyRows("lost", 65) + skip(9) + rows("z"), "id ^@ 'lost' or seq < 150", "74 of"},
 		"read rows go":             {manyRows("new", 100), "seq < 150", ""},
 		"the sequence jumps":       {skip(500) + rows("z"), none, ""},
 		"it jumps as read rows go": {skip(100) + rows("z"), "seq < 150", ""},

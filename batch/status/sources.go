@@ -83,7 +83,8 @@ func (r *reader) judgeMissed(source string, missed []missedRows) {
 		return
 	}
 	f := Finding{
-		Kind: Source, Subject: source, What: message.SourceMissed(source), Count: int64(len(missed)), Since: &missed[0].At,
+		Kind: Source, Subject: source, What: message.SourceMissed(source),
+		Count: int64(len(missed)), Since: &missed[0].At,
 		Command: "reprise source pull " + ShellWord(source) + " --again", Decisions: remedy.OfMissedRows(source),
 	}
 	// The first and the last finding show the period. Accepting them prints and records all.

@@ -34,8 +34,8 @@ func (s Sheet) Uncovered(r store.Recovery, c store.Coverage) {
 		s.Line(text.Text{
 			"No handler is known for %s. If the runners have one, its effects of the lost time go to review when " +
 				"something first tries to send them.",
-			"Não se conhece manipulador para %s. Se os executores têm um, os efeitos dele do tempo perdido vão para " +
-				"a revisão quando algo tenta enviá-los pela primeira vez.",
+			"Não se conhece manipulador para %s. Se os executores têm um, os efeitos dele do tempo perdido vão " +
+				"para a revisão quando algo tenta enviá-los pela primeira vez.",
 		}, strings.Join(c.Untaken, ", "))
 	}
 }

@@ -22,7 +22,8 @@ const lastEffectsSQL = `
 	with recursive kind as (
 		select min(tipo_efeito) as name from efeito_aplicado where starts_with(estado, 'concluido')
 		union all
-		select (select min(tipo_efeito) from efeito_aplicado where starts_with(estado, 'concluido') and tipo_efeito > name)
+		select (select min(tipo_efeito) from efeito_aplicado
+			where starts_with(estado, 'concluido') and tipo_efeito > name)
 		from kind where name is not null)
 	select name, last.ocorrido_em from kind, lateral (
 		select event.ocorrido_em from (
@@ -62,7 +63,8 @@ func (s Service) lagInDoubt(ctx context.Context, events doubt.Range, backup, bef
 	}
 	for kind, at := range last {
 		if from := at.Add(-Disorder); from.Before(before) {
-			ranges = append(ranges, doubt.Range{Handler: events.Handler, Kinds: []string{kind}, From: &from, To: &before})
+			ranges = append(ranges,
+				doubt.Range{Handler: events.Handler, Kinds: []string{kind}, From: &from, To: &before})
 		}
 	}
 	slices.SortFunc(ranges, func(one, other doubt.Range) int { return slices.Compare(one.Kinds, other.Kinds) })

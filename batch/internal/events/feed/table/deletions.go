@@ -108,10 +108,12 @@ func (r *reader) judgeMissing(ctx context.Context) error {
 		isComparable := balance != nil && w.Balance != nil && w.Files == t.Files
 		if !isComparable || *balance-*w.Balance > fewMissing {
 			r.missed = bilingual.Errorf(
-				"%s has no rows for %d of its numbers from %d to %d, and %d rows were deleted meanwhile: a clean-up may "+
-					"have taken them unread. Import them if you have them, and let the clean-up keep some days",
-				"%s não tem linhas para %d dos números de %d a %d, e %d linhas foram apagadas nesse tempo: uma limpeza "+
-					"pode tê-las levado sem leitura. Importe-as se as tiver, e faça a limpeza guardar alguns dias",
+				"%s has no rows for %d of its numbers from %d to %d, and %d rows were deleted meanwhile: a "+
+					"clean-up may have taken them unread. Import them if you have them, and let the clean-up keep "+
+					"some days",
+				"%s não tem linhas para %d dos números de %d a %d, e %d linhas foram apagadas nesse tempo: "+
+					"uma limpeza pode tê-las levado sem leitura. Importe-as se as tiver, e faça a limpeza guardar "+
+					"alguns dias",
 				t.Name, w.Missing, w.First, w.Last, deleted)
 			r.Deletions = &deletionWatch{Deleted: t.Deleted, Balance: balance, Files: t.Files}
 			return nil
