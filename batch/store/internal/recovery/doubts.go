@@ -41,7 +41,7 @@ const (
 			select execucao_id as id from verificacao where vigiada and estado in ('pendente', 'aberta')
 			union
 			select id from reprocessamento recent
-			where criado_em > $1::timestamptz - interval '7 days' and not exists (
+			where criado_em > @backup::timestamptz - interval '7 days' and not exists (
 				select from verificacao where execucao_id = recent.id and removida_em is null offset 0))
 		select simulation.id
 		from awaited, lateral (select * from reprocessamento where id = awaited.id offset 0) simulation
@@ -114,7 +114,8 @@ func (s Service) rangesInDoubt(ctx context.Context, loss Recovery) (ranges []dou
 		return nil, fmt.Errorf("open applies: %w", err)
 	}
 	if loss.Backup != nil {
-		approvable, err := db.Collect(ctx, s.Pool, pgx.RowTo[string], approvableSQL, loss.Backup)
+		approvable, err := db.Collect(ctx, s.Pool, pgx.RowTo[string], approvableSQL,
+			pgx.StrictNamedArgs{"backup": loss.Backup})
 		if err != nil {
 			return nil, fmt.Errorf("simulations that awaited an approval: %w", err)
 		}

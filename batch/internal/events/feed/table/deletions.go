@@ -65,7 +65,8 @@ func (r *reader) noteMissing(last int64) {
 // judgeDeletions ends a round. It sets r.missed if many numbers are missing, and as many rows were deleted that the
 // source has not read.
 func (r *reader) judgeDeletions(ctx context.Context) error {
-	t, w := r.table, r.Deletions
+	t := r.table
+	w := r.Deletions
 	if r.Ordinary || t.Filtered || t.timed() {
 		r.Deletions = nil
 		return nil
@@ -93,7 +94,8 @@ func (r *reader) judgeDeletions(ctx context.Context) error {
 
 // judgeMissing decides about many missing numbers, or leaves them until the statistics must have their deletions.
 func (r *reader) judgeMissing(ctx context.Context) error {
-	t, w := r.table, r.Deletions
+	t := r.table
+	w := r.Deletions
 	if w.Awaited == 0 {
 		w.Awaited = w.Missing
 		w.Since = r.round.now

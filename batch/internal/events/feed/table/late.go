@@ -68,7 +68,8 @@ const countHoursSQL = `
 
 // findLateRows begins a round of a time cursor. It sets r.missed if an hour has more rows than were read.
 func (r *reader) findLateRows(ctx context.Context) error {
-	t, from := r.table, r.round.at
+	t := r.table
+	from := r.round.at
 	if r.Hours == nil {
 		r.Hours = &hourCounts{From: from, To: from, Rows: map[int64]int64{}}
 	}
