@@ -57,7 +57,7 @@ func TestP36_Coverage_HoldsWithoutAnApproval(t *testing.T) {
 	m := newTeamWithLateLedger(t)
 	m.applyPositions("fix", "1:6", exitPartial)
 	m.wantHandlerSent("ev-6")
-	m.pass(status.Partial)
+	m.pass(status.Replay)
 
 	m.answers("ledger cover "+notify, exitUsage, "note")
 	m.want(exitDone, "ledger", "cover", notify, "--note", "by mistake")
@@ -116,7 +116,7 @@ func TestP17_Apply_HoldsTheEffectsOfLaterEvents(t *testing.T) {
 	m.sell(2, 2)
 	m.want(exitPartial, "replay", "run", "fix")
 	m.wantHandlerSent("ev-1 ev-2")
-	m.pass(status.Partial)
+	m.pass(status.Replay)
 
 	// The apply is judged by what is open now.
 	m.replay("again", "3:4")
