@@ -489,7 +489,7 @@ func consumeWithOldCode(m *team, before, after []string) {
 	if left := m.verdict(found[0].Subject).Left; left.Wrong != 1 || left.OtherValue != 1 || left.Missing != 1 {
 		m.t.Fatalf("want the row, the message and the sms of the second event: %+v", left)
 	}
-	m.want(exitDone, "replay", "approve", found[0].Subject)
+	m.want(exitDone, "replay", "approve", found[0].Subject, "--accept", "unrecorded")
 	m.pass()
 	m.wantFee("P-1", 500)
 	m.wantFee("P-2", 1000)

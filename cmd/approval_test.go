@@ -80,7 +80,7 @@ func TestApproval_LeftOutStaysOpen(t *testing.T) {
 	m.want(exitDone, "replay", "approve", checked, "--id", "fix", "--without-order", "P-2", "--limit-effects", "1")
 	m.want(exitPartial, "replay", "run", "fix")
 	m.deploy(feeRule + feeResult + " # a comment")
-	m.want(exitDone, "replay", "approve", "fix", "--again", "--limit-effects", "0", "--id", "rest")
+	m.want(exitDone, "replay", "approve", "fix", "--again", "--limit-effects", "0", "--id", "rest", "--accept", "repeat")
 	m.want(exitDone, "replay", "run", "rest")
 	m.wantSentFor("ev-1", "ev-3")
 	m.pass(status.Check)
@@ -93,13 +93,13 @@ func TestApproval_Warns(t *testing.T) {
 	m.replay("sim", "1:4")
 	m.exec(`update fees set fee = 7 where id = 'P-1'; update fees set fee = 500, text = 'fee' where id = 'P-3'`)
 	m.want(exitDone, "purge", "--key", "P-4", "--apply")
-	wantPhrases(t, m.want(exitDone, "replay", "approve", "sim", "--dry-run").out,
-		"the ledger has never seen kind "+notify+"; if some of its 2 effects", notify+": 2 will go",
+	wantPhrases(t, m.want(exitDone, "replay", "approve", "sim", "--dry-run", "--accept", "unversioned").out,
+		"effects of kind "+notify+" that may have left already: 2", notify+": 1 will go",
 		"somebody has edited 1 row since the simulation (P-1)", "1 row has version 0 (P-2)",
 		"for an event of "+m.date(3)+" 00:02", "1 effect of the simulation was erased")
 
 	m.sell(2, 1)
-	m.wantReservation(5, "minha")
+	m.cover()
 	printed := m.want(exitDone, "replay", "approve", "sim", "--dry-run", "--json",
 		"--without-order", "P-1", "--without-order", "P-2").out
 	p := decode[replay.ApprovalPreview](t, printed)
@@ -111,17 +111,19 @@ func TestApproval_Warns(t *testing.T) {
 func TestApproval_AsksAfterAWarning(t *testing.T) {
 	m := newTeam(t, "")
 	m.env = append(m.env, "TERM=dumb")
-	m.replay("sim", m.sell(3, 2))
+	m.sell(3, 2)
+	m.exec(writeAllFeesSQL)
+	m.replay("sim", "1:2")
 	for _, c := range []struct {
 		answer        string
 		exit, applies int
-	}{{"", exitRefused, 0}, {"y", exitDone, 1}} {
+	}{{"", exitRefused, 0}, {"y", exitPartial, 1}} {
 		process := m.command("replay", "approve", "sim")
 		terminal, err := pty.Start(process)
 		m.must(err)
 		timer := endBy(process, 3*time.Minute)
 		shown, err := bufio.NewReader(terminal).ReadString('?')
-		if err != nil || !strings.Contains(shown, "never seen") {
+		if err != nil || !strings.Contains(shown, "may have left already") {
 			t.Fatalf("%v after\n%s", err, shown)
 		}
 		_, err = terminal.WriteString(c.answer + "\n")

@@ -285,8 +285,20 @@ func TestP17_SheetIsWhatTheApplyDoes(t *testing.T) {
 			if d.sometimes(25) {
 				approval = append(approval, "--without-kind", pickOne(d, notify, "receipt"))
 			}
+			for _, name := range []string{"unrecorded", "overtaken", "repeat", "edit", "unversioned"} {
+				if d.sometimes(50) {
+					approval = append(approval, "--accept", name)
+				}
+			}
 			sheet := d.sheetOf(approval...)
-			shown := d.want(exitDone, append([]string{"replay", "approve"}, approval...)...)
+			shown := d.run(append([]string{"replay", "approve"}, approval...)...)
+			want := exitDone
+			if strings.Contains(shown.out, "this is held back, unless") {
+				want = exitPartial
+			}
+			if shown.code != want {
+				t.Fatalf("the approval exits with %d, want %d:\n%s%s", shown.code, want, shown.out, shown.errout)
+			}
 			rows := d.billedRows()
 			sentKeys := d.provider.Keys()
 			ran := d.run("replay", "run", "apply-drawn")
@@ -320,12 +332,13 @@ func TestApproval_SumsAPartlyOverriddenRowAsItWillBe(t *testing.T) {
 	for member, want := range map[string]string{"fee": "CHF 0 to CHF 90,000", "currency": "JPY 90,000 to JPY 600"} {
 		t.Run(member, func(t *testing.T) {
 			m := newChargingTeam(t, "")
+			m.cover(notify, "receipt")
 			m.bill("K-1", 600, "CHF", 2)
 			m.exec(`insert into fees values ('K-1', 1, 90000, '', 'JPY')`)
 			m.replay("all", "1:1")
 			m.want(exitDone, "override", "add", "K-1", "--handler", "fees", "--member", member, "--note", "meant")
-			said := figuresOfSheet(m.sheetOf("all"))
-			m.answers("replay approve all", exitDone, want)
+			said := figuresOfSheet(m.sheetOf("all", "--accept", "edit"))
+			m.answers("replay approve all --accept edit", exitDone, want)
 			rows := m.billedRows()
 			m.run("replay", "run", "apply-all")
 			if done := m.figuresSince(rows, nil); !maps.Equal(said, done) {

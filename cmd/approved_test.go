@@ -70,7 +70,8 @@ func TestP23_EditedRowStays(t *testing.T) {
 			m.wantCorrected(1, 3)
 
 			m.replay("again", "1:3")
-			m.answers("replay approve again --id rest", exitDone, "an earlier apply has left alone (P-2; 1 in all")
+			m.answers("replay approve again --dry-run", exitDone, "unless you approve with --accept edit; keys: 1 (P-2)")
+			m.answers("replay approve again --id rest --accept edit", exitDone, "an earlier apply has left alone (P-2; 1 in all")
 			m.want(exitDone, "replay", "run", "rest")
 			m.wantFee("P-2", 500)
 			m.wantCorrected(1, 2, 3)
@@ -293,7 +294,7 @@ func TestP23_EditAfterACheck(t *testing.T) {
 	m.want(exitDone, "replay", "approve", checked, "--id", "fix")
 	m.want(exitPartial, "run", "--once")
 	m.wantFee("P-2", 7)
-	m.want(exitDone, "replay", "approve", checked+".2")
+	m.want(exitDone, "replay", "approve", checked+".2", "--accept", "edit")
 	m.pass()
 	m.wantFee("P-2", 500)
 }

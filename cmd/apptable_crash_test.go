@@ -25,6 +25,7 @@ func TestP1_P7_ApplicationTable_Killed(t *testing.T) {
 				insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
 				select n, 'ev-' || n, 'paid', key, 1, '{"cents": 5000}', now()
 				from unnest(array['north/1', 'south/1', 'south/2', 'north/2']) with ordinality k(key, n)`)
+			m.cover()
 			m.want(exitDone, "replay", "queue", "--id", "fix", "--positions", "1:4", "--handler", "fees", "--apply")
 			m.env = []string{"REPRISE_FAILPOINT=" + step + ":1", "REPRISE_RUN_WORKERS=1"}
 			if r := m.run("replay", "run", "fix"); r.code != -1 {

@@ -49,7 +49,8 @@ func TestP7_RequiredColumns(t *testing.T) {
 
 			m.replay("sim", "1:3")
 			m.answers("replay approve sim --dry-run", exitDone, "only the application can create one: P-2")
-			m.applyFix(exitPartial)
+			m.want(exitDone, "replay", "approve", "sim", "--id", "fix", "--accept", "unversioned", "--accept", "unrecorded")
+			m.want(exitPartial, "replay", "run", "fix")
 			m.wantFees("id, version, fee, customer", "P-1 1 500 Ana, P-3 1 500 Bia")
 			m.wantSentFor("ev-1", "ev-3")
 			m.wantText(`select string_agg(pedido_id || ' ' || (motivo ~ 'required customer'), ',') from reprocessamento_falha`,

@@ -219,6 +219,7 @@ func (m *team) wantAllFees(want string) {
 // lowerTwoFees has four right rows, of which a repair file then lowers two.
 func (m *team) lowerTwoFees(step string) {
 	m.t.Helper()
+	m.cover()
 	m.trade(2, 4)
 	wantPhrases(m.t, m.repairWith("promise", `select id from fees where id <= 'P-2' and fee = 500`, step),
 		"handler fees checks the table fees")

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/status"
 )
 
@@ -47,7 +46,8 @@ func TestP30_RepairedRows_OutlastAnOlderEvent(t *testing.T) {
 	m.wantAllFees("450 450 500 500")
 
 	m.want(exitDone, strings.Fields(found.Ways[0].Command)[1:]...)
-	m.answer(m.pass(status.Check)[0], remedy.Repair) // The message of that event is still missing.
+	// The message of that event is still missing, and has the handler's values.
+	m.want(exitDone, "replay", "approve", m.pass(status.Check)[0].Subject, "--accept", "edit")
 	m.pass()
 	m.wantAllFees("450 450 500 500")
 	m.want(exitDone, "verify", "--fail-on-difference")
@@ -204,7 +204,7 @@ func TestP30_RepairedRows_WithChildRows(t *testing.T) {
 		`statement = "update lines set parent = 'P-2' where parent = @id"`)
 	check := m.check(2)
 	m.pass(status.Check)
-	m.want(exitDone, "replay", "approve", check)
+	m.answers("replay approve "+check, exitPartial, "--accept repair; keys: 1 (P-3)")
 	m.pass(status.Check)
-	m.wantText(`select string_agg(parent || '/' || item, ' ' order by item) from lines`, "P-2/P-1 P-2/P-2 P-3/P-3")
+	m.wantText(`select string_agg(parent || '/' || item, ' ' order by item) from lines`, "P-2/P-1 P-2/P-2 P-3/spoiled")
 }

@@ -20,7 +20,7 @@ var needDatabase = map[string]string{
 	"reprise status": "", "reprise effects": "", "reprise report": "a", "reprise live failures": "",
 	"reprise history": "P-1", "reprise handler try": "ev-1", "reprise recover": "", "reprise explain": "P-1", "reprise replay compare": "a b",
 	"reprise ledger seed": "--unknown-from 2026-10-14 --unknown-to 2026-10-15", "reprise purge": "--older-than 180d", "reprise schedule list": "",
-	"reprise schedule run": "sweep", "reprise schedule close": "sweep --all --note x",
+	"reprise ledger cover": "", "reprise schedule run": "sweep", "reprise schedule close": "sweep --all --note x",
 	"reprise run": "--once", "reprise live": "--from 0",
 	"reprise replay queue": "--positions 1:10", "reprise replay list": "", "reprise replay show": "a",
 	"reprise replay diff": "a", "reprise replay events": "a --outcome unchanged",

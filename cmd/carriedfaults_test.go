@@ -234,7 +234,7 @@ func TestP16_OneAnswer_EventSkippedAfterADeploy(t *testing.T) {
 	m.configure(`["paid"]`, `["paid", "tipped"]`)
 	m.pass(status.Change)
 	m.archiveNext("P-1", 2)
-	m.want(exitDone, "replay", "approve", m.change().Simulation, "--accept", "change")
+	m.want(exitDone, "replay", "approve", m.change().Simulation, "--accept", "change", "--accept", "repeat")
 	m.run("run", "--once")
 	m.wantChange(change.Repaired, 0)
 	m.check(2)

@@ -82,7 +82,7 @@ func (m *team) replay(id, positions string, flags ...string) replay.Replay {
 func (m *team) trade(daysAgo, n int) {
 	m.t.Helper()
 	positions := m.sell(daysAgo, n)
-	m.replay(fmt.Sprint("live-", m.events), positions, "--apply")
+	m.replay(fmt.Sprint("live-", m.events), positions, "--apply", "--accept", "change")
 }
 
 func (m *team) pass(want ...status.Kind) []status.Finding {

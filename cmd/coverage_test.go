@@ -97,9 +97,10 @@ func TestP36_Coverage_RepairAsksOutsideIt(t *testing.T) {
 }
 
 func TestP35_Answer_HoldsOnlyForTheShownKeys(t *testing.T) {
-	m := newTeamWithLateLedger(t)
-	m.exec(`delete from fees where id = 'P-3'`)
-	m.exec(`delete from efeito_aplicado`)
+	m := newTeam(t, "")
+	m.sell(5, 2)
+	m.consumeFrom(1, false)
+	m.sell(5, 1)
 	m.replay("sim", "1:3")
 	m.answers("replay approve sim --id fix --accept unrecorded", exitDone, "for these keys: 2 (P-1, P-2)")
 	m.exec(writeAllFeesSQL) // A consumer without the ledger catches up with the third order.
@@ -135,4 +136,25 @@ func TestP16_Check_CountsAKindWithoutAMode(t *testing.T) {
 	m.want(exitPartial, "verify", "--fail-on-difference")
 	m.configure("[effects."+notify+"]", "[effects."+notify+"]\nmode = \"suppress\"")
 	m.want(exitDone, "verify", "--fail-on-difference")
+}
+
+// cover declares that nobody sends some kinds without the ledger. Without a kind it stands for the sellers' mails.
+func (s *site) cover(kinds ...string) {
+	s.t.Helper()
+	if kinds == nil {
+		kinds = []string{notify}
+	}
+	s.exec(`insert into efeito_cobertura (tipo_efeito, periodo) select unnest($1::text[]), '(,)'`, kinds)
+}
+
+func TestP36_Coverage_OfAFold(t *testing.T) {
+	m := newFoldTeam(t)
+	m.sell(5, 1)
+	m.consumeFrom(1, false)
+	m.sell(3, 1)
+	m.consumeFrom(2, true)
+	m.sell(3, 1)
+	m.consumeFrom(3, false)
+	m.applyPositions("fix", "1:3", exitPartial)
+	m.wantHandlerSent("ev-3")
 }

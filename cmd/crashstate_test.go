@@ -76,6 +76,7 @@ func newPartsSite(t *testing.T, policy ledger.OnFailure) *site {
 			case n % 4 when 1 then 1 when 2 then 1000000 else g / $2 + 1 end
 		from (select max(g) as g, g % $2 as n from generate_series(1, $1::int) g group by 2) o where n % 4 <> 0`,
 		partEvents, partOrders)
+	s.cover()
 	s.want(exitDone, "replay", "queue", "--id", "a", "--positions", fmt.Sprintf("1:%d", partEvents), "--apply")
 	s.env = []string{"REPRISE_RUN_WORKERS=1"}
 	return s

@@ -30,6 +30,7 @@ func TestCurrencies_AreNeverAdded(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			m := newChargingTeam(t, "")
 			place(m)
+			m.cover("receipt")
 			m.attempt(m.bill("K-1", 700, "EUR", 2), notify, "", 30)
 			m.attempt(m.bill("K-2", 5000, "JPY", 2), notify, "", 400)
 			m.writeRow("K-1", 30)

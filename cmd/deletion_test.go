@@ -96,6 +96,7 @@ func TestDeletion_OfAnImport(t *testing.T) {
 	wantPhrases(t, s.want(exitDone, "verify").out, saysDeleted+", at least 2")
 
 	s.want(exitDone, "import", file)
+	s.cover()
 	s.want(exitDone, "replay", "queue", "--id", "all", "--positions", "1:999", "--apply")
 	s.want(exitDone, "replay", "run", "all")
 	s.want(exitDone, "purge", "--key", "P-501", "--apply")

@@ -142,7 +142,7 @@ func TestP33_UnlistedType_TwoDoNotExcuseEachOther(t *testing.T) {
 	m.wantAllFees("250 250 250 250 205 205 205 200")
 }
 
-func TestP33_UnlistedType_OfEveryKeyOnlyWarns(t *testing.T) {
+func TestP33_UnlistedType_OfEveryKeyNeedsAnAnswer(t *testing.T) {
 	m := newFoldTeam(t)
 	m.book("paid", 1, 4, 100, 5)
 	m.book("bonus", 1, 4, 50, 2)
@@ -151,7 +151,8 @@ func TestP33_UnlistedType_OfEveryKeyOnlyWarns(t *testing.T) {
 	m.pass(status.Check)
 	const warning = "rebuilt without their events of type bonus, which the handler does not list: 4"
 	m.answers("replay show "+check, exitDone, warning)
-	m.answers("replay approve "+check, exitDone, warning)
+	m.answers("replay approve "+check+" --dry-run", exitDone, "4 rows stay until a warning is answered")
+	m.answers("replay approve "+check+" --accept history", exitDone, warning)
 	m.pass()
 	m.wantAllFees("200 200 200 200")
 }

@@ -171,7 +171,7 @@ func TestP22_Accept_KeepsNoFaultBesideAnAcknowledgedOne(t *testing.T) {
 				m.pass(status.Change, status.Check)
 				m.answers("change accept --note meant", exitRefused,
 					"fee had a wrong value before the deploy (nightly-"+m.date(3))
-				m.replay("mend", "1:2", "--apply")
+				m.replay("mend", "1:2", "--apply", "--accept", "change")
 			}
 			m.pass(status.Change)
 			m.want(exitDone, "change", "accept", "--note", "meant")

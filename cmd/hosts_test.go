@@ -72,7 +72,7 @@ func TestHosts_AddedHostSpeedsUpAReplay(t *testing.T) {
 	const events, concurrency = 200, 8
 	s := newSite(t, ledger.Keep, "")
 	g := s.atTheGate()
-	s.archive(events)
+	s.archiveOverKeys(events, events)
 	s.want(exitDone, "replay", "queue", "--id", "a", "--positions", fmt.Sprintf("1:%d", events), "--apply",
 		"--partitions", "8")
 	first := s.daemon()
@@ -101,7 +101,7 @@ func TestP1_P8_LostHost(t *testing.T) {
 			s := newSite(t, ledger.Keep, "[[schedule]]\nname = \"sweep\"\nspec = \"@every 1s\"\ntask = \"sweep\"\n")
 			g := s.atTheGate()
 			s.configure(`timeout = "2m"`, `timeout = "10s"`, `sweep_age = "3m"`, `sweep_age = "12s"`)
-			s.archive(events)
+			s.archiveOverKeys(events, events)
 			s.want(exitDone, "replay", "queue", "--id", "a", "--positions", fmt.Sprintf("1:%d", events), "--apply",
 				"--partitions", "8")
 			lost, left := s.daemon(), s.daemon()

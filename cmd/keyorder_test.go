@@ -20,6 +20,7 @@ func TestP37_Sequence_IsKeptByDefault(t *testing.T) {
 
 func TestP37_Sequence_DoesNotWaitForAPerson(t *testing.T) {
 	m := newTeam(t, "")
+	m.configure("concurrency = 8", "concurrency = 8\nrefused_statuses = [422]")
 	m.sell(2, 1)
 	m.archiveNext("P-1", 2)
 	m.provider.Script(effectKey(1), faultprovider.Refuse)

@@ -26,6 +26,7 @@ program = '{effects: [{kind: "sms", content: {to: .payload.phone, text: "You owe
 mode = "apply"
 provider = "p"
 correction = "sms-again"
+when = "always"
 [effects.sms-again]
 mode = "apply"
 provider = "p"

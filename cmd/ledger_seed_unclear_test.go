@@ -48,7 +48,9 @@ func TestP1_Seed_SecondThoughts(t *testing.T) {
 	s := newOwing(t, "")
 	log, unsent := dispatchLog(t), []string{"--not-sent", "left the house=false"}
 	s.want(exitDone, append([]string{"ledger", "seed", log}, unsent...)...)
-	s.want(exitDone, "ledger", "seed", log, "--apply", "--note", "n")
+	s.want(exitPartial, "ledger", "seed", log, "--apply", "--note", "n")
+	s.wantRecorded(0)
+	s.want(exitDone, "ledger", "seed", log, "--apply", "--note", "n", "--sent", "left the house=*")
 	wantPhrases(t, s.want(exitPartial, append([]string{"ledger", "seed", log}, unsent...)...).out, "1 more line as sent")
 	s.repairs(exitPartial, "recorded-as-sent", append([]string{"--sent", log, "--yes"}, unsent...)...)
 }
@@ -88,8 +90,8 @@ func TestP1_Repair_UnclearColumnOfALog(t *testing.T) {
 	s.must(err)
 	marked := strings.NewReplacer("Status", "Status,Promo", "delivered", "delivered,no").Replace(string(lines))
 	log = seedFile(t, "log.csv", strings.Replace(marked, ",no", ",yes", 1))
-	s.repairs(exitPartial, "unclear-column", "--sent", log, "--yes")
+	s.repairs(exitPartial, "unclear-column", isComplete, "--sent", log, "--yes")
 	s.wantRecorded(0)
-	s.repairs(exitDone, "", "--sent", log, "--yes", "--sent-if", "promo=*")
+	s.repairs(exitDone, "", isComplete, "--sent", log, "--yes", "--sent-if", "promo=*")
 	s.wantBillsRepaired()
 }

@@ -250,12 +250,14 @@ func (s *site) int(sql string, args ...any) int {
 	return n
 }
 
-func (s *site) archive(n int) {
+func (s *site) archive(n int) { s.archiveOverKeys(n, 20) }
+
+func (s *site) archiveOverKeys(n, keys int) {
 	s.exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
-		select g, 'ev-' || g, 'pedido.pago', 'P-' || (g % 20), g / 20 + 1,
+		select g, 'ev-' || g, 'pedido.pago', 'P-' || (g % $2), g / $2 + 1,
 			jsonb_build_object('valorCentavos', 1000 + g, 'percentual', 5),
 			'2026-10-14T12:00:00Z'::timestamptz + g * interval '1 second'
-		from generate_series(1, $1) g`, n)
+		from generate_series(1, $1) g`, n, keys)
 }
 
 func effectKey(i int) string { return ledger.Key(fmt.Sprintf("ev-%d", i), notify) }

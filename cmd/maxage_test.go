@@ -21,7 +21,7 @@ func newAgedTeam(t *testing.T) *team {
 func (m *team) settleOld() {
 	m.t.Helper()
 	m.wantSentFor("ev-4")
-	m.answers("status", exitPartial, "3 effects are older than the max_age of their kinds")
+	m.answers("status", exitPartial, "3 effects are too old to leave unasked")
 	m.want(exitDone, "review", "discard", "--all", "--reason", "too old", "--text", "ev-2", "--note", "stale")
 	m.want(exitDone, "review", "resend", "--all", "--reason", "antigo", "--note", "still of use")
 }

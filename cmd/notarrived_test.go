@@ -41,7 +41,7 @@ func TestP25_DidNotArrive_IsMissing(t *testing.T) {
 
 func TestP25_DidNotArrive_ApprovalRenewsItsSimulation(t *testing.T) {
 	m, check := newTeamWithDoubtedBug(t)
-	m.want(exitDone, "review", "confirm", "--all", "--note", "arrived")
+	m.want(exitDone, "review", "decide", "confirm", "--kind", notify, "--note", "arrived")
 	m.answers("replay approve "+check, exitRefused, check+".2")
 	m.want(exitDone, "replay", "approve", check+".2")
 	m.pass()
@@ -86,6 +86,7 @@ func TestP17_Canary_IsNotSpoiltByAnAnnouncedEdit(t *testing.T) {
 	m.exec(`insert into fees select pedido_id, versao, 50, 'fee' from evento_arquivado where posicao > 1`)
 	check := m.check(2)
 	m.pass(status.Check)
+	m.want(exitDone, "repair", check)
 	m.exec(`update fees set fee = 77 where id = 'P-2'`)
 	m.run("repair", check, "--yes")
 	m.wantHandlerSent("ev-3 ev-4 ev-5 ev-6 ev-7 ev-8 ev-9")
@@ -95,12 +96,13 @@ func TestP17_Canary_IsNotSpoiltByAnAnnouncedEdit(t *testing.T) {
 func TestP25_Canary_CancelledFoldOwesItsEffects(t *testing.T) {
 	m := newFoldTeam(t)
 	m.sell(2, 3)
-	m.want(exitDone, "replay", "queue", "--id", "canary", "--positions", "1:3", "--apply", "--limit-effects", "1")
+	m.replay("first", "1:3")
+	m.want(exitDone, "replay", "approve", "first", "--id", "canary", "--limit-effects", "1")
 	m.run("replay", "run", "canary")
 	m.want(exitDone, "replay", "cancel", "canary")
 	m.pass(status.Owed)
 	m.replay("sim", "1:3")
-	m.want(exitDone, "replay", "approve", "sim")
+	m.want(exitDone, "replay", "approve", "sim", "--accept", "repeat")
 	m.pass()
 	m.wantHandlerSent("ev-1 ev-2 ev-3")
 }

@@ -40,7 +40,10 @@ func TestP33_Objection_NoConsumerUsesTheLedger(t *testing.T) {
 	m.atTerminal(0, "replay", "approve", check).answers("Queue the apply?", "").ends(exitRefused)
 	m.pass(status.Check)
 	m.wantHandlerSent("")
-	m.want(exitDone, "replay", "approve", check) // A script goes on.
+	m.want(exitPartial, "replay", "approve", check)
+	m.run("run", "--once")
+	m.wantHandlerSent("")
+	m.want(exitDone, "replay", "approve", check, "--id", "rest", "--accept", "unrecorded")
 	m.pass()
 	m.wantHandlerSent("ev-3 ev-4 ev-5")
 }
@@ -88,7 +91,10 @@ func TestP33_Objection_RepairUsedAnotherPath(t *testing.T) {
 	m.repairWith("lost", `select n as id, 'p-' || n || '@example.com' as "to" from generate_series(2, 3) n`,
 		fmt.Sprintf("url = %q", m.providerURL()+"/withTemplate"))
 	check := m.wantObjection(2, "repair lost has sent something, by another path of the same host: 2")
-	m.want(exitDone, "replay", "approve", check)
+	m.want(exitPartial, "replay", "approve", check)
+	m.run("run", "--once")
+	m.wantHandlerSent("ev-4 ev-5 ev-6")
+	m.want(exitDone, "replay", "approve", check, "--id", "rest", "--accept", "repeat")
 	m.pass()
 	m.wantHandlerSent("ev-2 ev-3 ev-4 ev-5 ev-6")
 }

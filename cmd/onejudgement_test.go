@@ -94,6 +94,7 @@ func TestP23_Fold_WaitsForRejects(t *testing.T) {
 
 func TestP28_PutOff_StaysInSight(t *testing.T) {
 	m := newTeam(t, "")
+	m.cover()
 	m.sell(2, 2)
 	m.consumeFrom(1, false)
 	m.check(2)
@@ -157,10 +158,10 @@ func TestP28_PutOff_ComesBackWhenAFoldNeedsIt(t *testing.T) {
 	m.want(exitDone, "replay", "acknowledge", earlier, "--note", "later")
 	later := m.check(2)
 	m.pass(status.Check)
-	m.want(exitDone, "replay", "approve", later, "--id", "blocked")
+	m.want(exitDone, "replay", "approve", later, "--id", "blocked", "--accept", "edit")
 	m.want(exitPartial, "run", "--once")
 	m.want(exitPartial, "run", "--once")
-	m.want(exitDone, "replay", "approve", earlier+".2")
+	m.want(exitDone, "replay", "approve", earlier+".2", "--accept", "edit")
 	m.want(exitPartial, "run", "--once")
 	m.want(exitDone, "replay", "resume", "blocked")
 	m.pass()

@@ -123,6 +123,7 @@ func newLaggingTeam(t *testing.T) *team {
 		select g, 'ev-' || g, 'paid', 'P-1', g, '{"cents": 5000}', now() - interval '3 days'
 		from generate_series(1, 3) g;
 		insert into fees values ('P-1', 1, 450, 'fee')`)
+	m.cover()
 	return m
 }
 
@@ -292,6 +293,7 @@ func TestP23_FoldWithoutAKind(t *testing.T) {
 // TestP23_FoldStopsAfterTwoWrites: the diff of an apply hides that the consumer moved the row between its two passes.
 func TestP23_FoldStopsAfterTwoWrites(t *testing.T) {
 	m := newFoldTeam(t)
+	m.cover()
 	m.want(exitDone, "replay", "queue", "--id", "fill", "--positions", m.sell(3, 2), "--handler", "fees", "--apply",
 		"--limit-effects", "1")
 	m.want(exitPartial, "replay", "run", "fill")

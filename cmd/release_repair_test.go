@@ -71,8 +71,8 @@ const overchargedBillsSQL = `
 	from accounts`
 
 const (
-	finishedRepair = "repair --handler bills --from 2026-10-14 --to 2026-10-15 --sent 14th.csv"
-	halfSentRepair = "repair --handler bills --from 2026-10-15 --to 2026-10-16 --sent 15th.csv"
+	finishedRepair = "repair --handler bills --from 2026-10-14 --to 2026-10-15 --sent 14th.csv --sent-is-complete"
+	halfSentRepair = "repair --handler bills --from 2026-10-15 --to 2026-10-16 --sent 15th.csv --sent-is-complete"
 	// textInFlight is the message that the provider has taken when the second repair is killed.
 	textInFlight = "bills-9:sms"
 )

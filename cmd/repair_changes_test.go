@@ -41,9 +41,9 @@ func (s *site) wantCredits(want int) {
 func TestP1_Repair_Statements(t *testing.T) {
 	s, log := newCrediting(t)
 	s.repairs(exitUsage, "unseen-kind unseen-kind", "--yes")
-	s.repairs(exitDone, "", "--sent", log)
+	s.repairs(exitDone, "", isComplete, "--sent", log)
 	s.wantCredits(0)
-	s.prints("has what the files say already", exitDone, repairArgs("--sent", log, "--yes")...)
+	s.prints("has what the files say already", exitDone, repairArgs(isComplete, "--sent", log, "--yes")...)
 	s.repairs(exitDone, "", "--yes")
 	s.wantBillsRepaired()
 	s.wantCredits(8)
@@ -52,14 +52,14 @@ func TestP1_Repair_Statements(t *testing.T) {
 // TestP14_Repair_DataChangedSinceThePlan: --yes sends what was shown, and nothing else.
 func TestP14_Repair_DataChangedSinceThePlan(t *testing.T) {
 	s, log := newCrediting(t)
-	s.repairs(exitDone, "", "--sent", log)
+	s.repairs(exitDone, "", isComplete, "--sent", log)
 	s.exec(`update public.accounts set owed = 7`)
-	s.repairs(exitPartial, "failed-events canary", "--sent", log, "--yes")
-	s.repairs(exitPartial, "new-plan", "--sent", log, "--yes")
+	s.repairs(exitPartial, "failed-events canary", isComplete, "--sent", log, "--yes")
+	s.repairs(exitPartial, "new-plan", isComplete, "--sent", log, "--yes")
 	if n := s.int(`select sum(credit) from public.accounts`); n != 0 {
 		t.Errorf("%d were credited by no plan", n)
 	}
-	s.repairs(exitDone, "", "--sent", log, "--yes")
+	s.repairs(exitDone, "", isComplete, "--sent", log, "--yes")
 	s.wantBillsRepaired()
 	s.wantCredits(8)
 }
@@ -67,12 +67,12 @@ func TestP14_Repair_DataChangedSinceThePlan(t *testing.T) {
 // TestP14_Repair_ChangedAndSeededSinceThePlan: the seed makes a new simulation, which --yes must not take unseen.
 func TestP14_Repair_ChangedAndSeededSinceThePlan(t *testing.T) {
 	s, log := newCrediting(t)
-	s.repairs(exitDone, "", "--sent", log)
+	s.repairs(exitDone, "", isComplete, "--sent", log)
 	s.exec(`update public.accounts set owed = 7`)
 	later := seedFile(t, "later.csv", "To,Body,SentDate,Status", "+1555005,You owe 60,2026-10-14T12:00:05Z,sent")
-	s.repairs(exitPartial, "new-plan", "--sent", later, "--yes")
+	s.repairs(exitPartial, "new-plan", isComplete, "--sent", later, "--yes")
 	s.wantCredits(0)
-	s.repairs(exitDone, "", "--sent", later, "--yes")
+	s.repairs(exitDone, "", isComplete, "--sent", later, "--yes")
 	s.wantCredits(8)
 }
 
@@ -87,9 +87,9 @@ func TestP14_Repair_EditedAndSentSinceThePlan(t *testing.T) {
 
 func TestRepair_EachPlanIsNew(t *testing.T) {
 	s, log := newCrediting(t)
-	s.repairs(exitDone, "", "--sent", log)
+	s.repairs(exitDone, "", isComplete, "--sent", log)
 	s.exec(`update public.accounts set owed = 7`)
-	s.prints(`"@amount":7`, exitDone, repairArgs("--sent", log)...)
+	s.prints(`"@amount":7`, exitDone, repairArgs(isComplete, "--sent", log)...)
 }
 
 func TestRepair_EventsSinceThePlan(t *testing.T) {
@@ -106,12 +106,12 @@ func TestRepair_EventsSinceThePlan(t *testing.T) {
 // TestP14_Repair_ChangedSinceAFinishedApply: an apply that has held its effects leaves no open plan, but one was shown.
 func TestP14_Repair_ChangedSinceAFinishedApply(t *testing.T) {
 	s, log := newCrediting(t)
-	s.repairs(exitDone, "", "--sent", log)
+	s.repairs(exitDone, "", isComplete, "--sent", log)
 	s.exec(`update public.accounts set owed = 7`)
-	s.repairs(exitPartial, "failed-events", "--sent", log, "--yes", "--canary", "0")
-	s.repairs(exitPartial, "new-plan", "--sent", log, "--yes")
+	s.repairs(exitPartial, "failed-events", isComplete, "--sent", log, "--yes", "--canary", "0")
+	s.repairs(exitPartial, "new-plan", isComplete, "--sent", log, "--yes")
 	s.wantCredits(0)
-	s.repairs(exitDone, "", "--sent", log, "--yes")
+	s.repairs(exitDone, "", isComplete, "--sent", log, "--yes")
 	s.wantCredits(8)
 }
 
@@ -164,12 +164,12 @@ func TestRepair_Environment(t *testing.T) {
 func TestRepair_RejectedMessages(t *testing.T) {
 	s, log := newBilling(t)
 	s.exec(`insert into public.bills values (9, '+1555009', null)`)
-	s.repairs(exitPartial, "rejected-messages", "--sent", log, "--yes")
+	s.repairs(exitPartial, "rejected-messages", isComplete, "--sent", log, "--yes")
 	s.wantBillsRepaired()
-	s.repairs(exitPartial, "rejected-messages", "--sent", log, "--yes")
+	s.repairs(exitPartial, "rejected-messages", isComplete, "--sent", log, "--yes")
 	name := decode[[]struct{ Source string }](t, s.run("source", "pull", "--json").out)[0].Source
 	s.want(exitDone, "source", "dismiss", name, "--all", "--note", "a test bill")
-	s.repairs(exitDone, "", "--sent", log, "--yes")
+	s.repairs(exitDone, "", isComplete, "--sent", log, "--yes")
 }
 
 func TestRepair_ProofFails(t *testing.T) {
@@ -182,12 +182,12 @@ func TestRepair_ProofFails(t *testing.T) {
 // TestP1_Repair_InterruptedSeed: a ledger with a part of the files has seen their kind.
 func TestP1_Repair_InterruptedSeed(t *testing.T) {
 	s, log := newBilling(t)
-	s.killedAt(failpoint.MidSeed+":2", "--sent", log, "--yes") // The first pass only counts.
+	s.killedAt(failpoint.MidSeed+":2", isComplete, "--sent", log, "--yes") // The first pass only counts.
 	s.repairs(exitUsage, "interrupted-seed", "--yes")
 	s.exec(`select semeadura_registra('a list shows a failure', '', '')`)
 	s.repairs(exitUsage, "interrupted-seed", "--yes")
 	s.wantDeliveries(0)
-	s.repairs(exitDone, "", "--sent", log)
+	s.repairs(exitDone, "", isComplete, "--sent", log)
 	s.repairs(exitDone, "", "--yes", "--nothing-sent")
 	s.wantBillsRepaired()
 }
@@ -197,7 +197,7 @@ func TestP1_Repair_UnclearLog(t *testing.T) {
 	s, log := newBilling(t)
 	unclear := seedFile(t, "unclear.csv", "To,Body,SentDate,Status",
 		"+1555005,A,2026-10-14T12:00:05Z,sent", "+1555005,B,2026-10-14T12:00:06Z,sent")
-	args := []string{"--sent", log, "--sent", unclear, "--yes"}
+	args := []string{isComplete, "--sent", log, "--sent", unclear, "--yes"}
 	for range 2 {
 		s.repairs(exitPartial, "uncertain", args...)
 		s.wantDeliveries(7)
@@ -216,5 +216,5 @@ func TestP1_Repair_UnclearLogOutsideTheScope(t *testing.T) {
 	s, log := newBilling(t)
 	unclear := seedFile(t, "unclear.csv", "To,Body,SentDate,Status",
 		"+1555005,A,2026-10-14T12:00:05Z,sent", "+1555005,B,2026-10-14T12:00:06Z,sent")
-	s.repairs(exitPartial, "uncertain", "--sent", log, "--sent", unclear, "--yes", "--order", "billed-6")
+	s.repairs(exitPartial, "uncertain", isComplete, "--sent", log, "--sent", unclear, "--yes", "--order", "billed-6")
 }

@@ -59,6 +59,7 @@ func TestP25_Vanished_OutlastsWhatIsAboutItsRow(t *testing.T) {
 				insert into numbers values ('A', 1, 0), ('B', 1, 7);
 				insert into evento_arquivado values (1, 'A1', 'set', 'A', 1, '{}', '2026-10-14T12:00Z'),
 					(2, 'B1', 'set', 'B', 1, '{}', '2026-10-14T12:00Z')`)
+			s.cover("mail", "refund")
 			if story.beforePlan != nil {
 				story.beforePlan(s)
 			}
@@ -67,7 +68,7 @@ func TestP25_Vanished_OutlastsWhatIsAboutItsRow(t *testing.T) {
 				story.afterPlan(s)
 			}
 			s.must(os.WriteFile(script+".forgets", nil, 0o600))
-			s.want(exitDone, "replay", "approve", plan, "--id", "fix", "--limit-effects", "0")
+			s.want(exitDone, "replay", "approve", plan, "--id", "fix", "--limit-effects", "0", "--accept", "edit")
 			s.want(exitPartial, "replay", "run", "fix")
 			s.wantOwed("B1:refund=sumiu")
 		})

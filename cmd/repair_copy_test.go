@@ -205,7 +205,7 @@ func TestP1_Repair_GroupedQuery_BesideADebt(t *testing.T) {
 			}
 			if decision == "approve" {
 				plan := s.text(`select simulacao_id from reparo_plano order by mostrado_em desc limit 1`)
-				s.prints("it may repeat effects", exitDone, "replay", "approve", plan, "--id", "part")
+				s.prints("it may repeat effects", exitDone, "replay", "approve", plan, "--id", "part", "--accept", "stop")
 				s.run("replay", "run", "part")
 				s.prints("part may have sent the same", exitRefused, "review", "resend", "--owed", "--all", "--note", "owed")
 				s.prints("A resend may pay twice", exitDone, "review", "resend", "bills-1:refund", "--dry-run")

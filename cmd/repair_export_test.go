@@ -37,10 +37,12 @@ func TestP27_Repair_DoubtIsAQuestion(t *testing.T) {
 	s.repairs(exitDone, "", "--sent", export, "--yes")
 }
 
-func TestP27_Repair_OfEventsWarns(t *testing.T) {
+func TestP27_Repair_OfEventsStops(t *testing.T) {
 	s, log := newBilling(t)
-	wantPhrases(t, s.want(exitDone, repairArgs("--sent", log, "--yes")...).out,
+	wantPhrases(t, s.want(exitPartial, repairArgs("--sent", log, "--yes")...).out,
 		"4 effects without a message may have left before", "no message says what is wanted", "| You owe 66")
+	s.wantDeliveries(0)
+	s.want(exitDone, repairArgs(isComplete, "--sent", log, "--yes")...)
 	s.wantBillsRepaired()
 }
 

@@ -13,7 +13,7 @@ func TestP25_Repair_PlansAgainAfterAnOverride(t *testing.T) {
 	s.exec(`insert into numbers values ('A', 1, 0), ('B', 1, 0), ('C', 1, 0)`)
 	s.showPlan()
 	s.exec(`update numbers set n = 77 where id = 'B'`)
-	s.repairs(exitPartial, "failed-events canary", "--nothing-sent", "--yes", "--canary", "1")
+	s.repairs(exitPartial, "failed-events proof", "--nothing-sent", "--yes", "--canary", "1")
 	s.want(exitDone, "override", "add", "B", "--note", "goodwill")
 	s.repairs(exitDone, "", sends...)
 	s.wantText(`select string_agg(n::text, ' ' order by id) from numbers`, "5 77 9")

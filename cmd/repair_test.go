@@ -26,6 +26,9 @@ func newOwing(t *testing.T, more string) *site {
 	return s
 }
 
+// isComplete vouches for an export that shows nothing of the time of some effects.
+const isComplete = "--sent-is-complete"
+
 func repairArgs(more ...string) []string {
 	return append([]string{"repair", "--from", "2026-10-14", "--to", "2026-10-15"}, more...)
 }
@@ -121,9 +124,9 @@ func (s *site) wantBillsRepaired() {
 
 func TestP1_Repair_FirstUse(t *testing.T) {
 	s, log := newBilling(t)
-	s.prints("reprise migrate", exitRefused, repairArgs("--sent", log)...) // The schema has the team's table.
+	s.prints("reprise migrate", exitRefused, repairArgs(isComplete, "--sent", log)...) // The schema has the team's table.
 	s.configure("[run]", "schema = \"reprise\"\n[run]")
-	args := repairArgs("--sent", log)
+	args := repairArgs(isComplete, "--sent", log)
 	plan := s.want(exitDone, args...).out
 	for _, said := range []string{
 		"sms: 4 will go", "sms-again: 4 will go", `billed-5:sms is sent as {"text":"You owe 60"`, "only the plan",
@@ -151,8 +154,8 @@ func TestP1_Repair_KilledBeforeSending(t *testing.T) {
 		t.Run(step, func(t *testing.T) {
 			skipUnlessDrawn(t, step == failpoint.AfterPlan)
 			s, log := newBilling(t)
-			s.killedAt(step, "--sent", log, "--yes")
-			s.want(exitDone, repairArgs("--sent", log, "--yes")...)
+			s.killedAt(step, isComplete, "--sent", log, "--yes")
+			s.want(exitDone, repairArgs(isComplete, "--sent", log, "--yes")...)
 			s.wantBillsRepaired()
 		})
 	}
@@ -231,9 +234,9 @@ func TestP1_Repair_UnseenKind(t *testing.T) {
 	s.configure(`{effects: [`, `{effects: [{kind: "mail", content: {}}, `,
 		"[effects.sms]", "[effects.mail]\nmode = \"apply\"\nprovider = \"p\"\n[effects.sms]")
 	s.repairs(exitUsage, "unseen-kind unseen-kind", "--yes")
-	s.prints("For mail, the ledger cannot tell", exitUsage, repairArgs("--yes", "--sent", log)...)
+	s.prints("For mail, the ledger cannot tell", exitUsage, repairArgs("--yes", isComplete, "--sent", log)...)
 	s.wantDeliveries(0)
-	s.repairs(exitDone, "", "--yes", "--sent", log, "--nothing-sent")
+	s.repairs(exitDone, "", "--yes", isComplete, "--sent", log, "--nothing-sent")
 	s.wantDeliveries(16)
 }
 
@@ -325,18 +328,18 @@ func TestP14_Repair_FourEyes(t *testing.T) {
 func TestP14_Repair_ChangedConfiguration(t *testing.T) {
 	s, log := newBilling(t)
 	s.want(exitDone, "migrate")
-	s.repairs(exitDone, "", "--sent", log)
+	s.repairs(exitDone, "", isComplete, "--sent", log)
 	s.configure("You owe 60", "You owe 61")
-	s.repairs(exitPartial, "new-plan", "--yes", "--sent", log)
+	s.repairs(exitPartial, "new-plan", "--yes", isComplete, "--sent", log)
 	s.wantDeliveries(0)
 
-	s.killedAt(failpoint.BeforeReserve, "--yes", "--sent", log)
+	s.killedAt(failpoint.BeforeReserve, "--yes", isComplete, "--sent", log)
 	s.configure("You owe 61", "You owe 62")
-	s.repairs(exitPartial, "new-plan", "--yes", "--sent", log)
+	s.repairs(exitPartial, "new-plan", "--yes", isComplete, "--sent", log)
 	s.wantDeliveries(0)
 	const cancelledSQL = `select count(*)::text from reprocessamento where modo = 'aplicar' and estado = 'cancelado'`
 	s.wantText(cancelledSQL, "0")
-	s.repairs(exitDone, "", "--yes", "--sent", log)
+	s.repairs(exitDone, "", "--yes", isComplete, "--sent", log)
 	s.wantText(cancelledSQL, "1")
 	s.wantBillsRepaired()
 	if n := s.int(`select count(*) from efeito_aplicado where conteudo::text like '%You owe 62%'`); n != 8 {
@@ -387,7 +390,7 @@ func TestP21_Repair_Finding(t *testing.T) {
 	check := m.check(2)
 	m.pass(status.Check)
 	for range 2 {
-		m.want(exitDone, "repair", check, "--yes")
+		m.want(exitDone, "repair", check, "--yes", "--nothing-sent")
 	}
 	m.pass()
 	m.wantDeliveries(15)

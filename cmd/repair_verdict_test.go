@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -37,8 +38,8 @@ func TestRepair_BackdatedRow(t *testing.T) {
 		"accounts set balance = balance - @amount where id = @account", "fees set n = coalesce(n, 0) + 1 where id = @id")
 	s.repairs(exitDone, "", "--nothing-sent", "--yes")
 	s.exec(`insert into fees (at) values ('2026-10-14T10:00Z')`)
-	s.repairs(exitPartial, "new-plan", "--yes")
-	s.repairs(exitDone, "", "--yes")
+	s.repairs(exitPartial, "new-plan", sends...)
+	s.repairs(exitDone, "", sends...)
 	s.wantText(`select string_agg(coalesce(n, 0)::text, ' ' order by at) from fees`, "1 1 0")
 }
 
@@ -76,7 +77,7 @@ func TestRepair_DraftLeavesNoTrace(t *testing.T) {
 func TestRepair_SentZone(t *testing.T) {
 	t.Parallel()
 	g := followGuide(t)
-	export := g.plan[len(g.plan)-1]
+	export := g.plan[slices.Index(g.plan, "--sent")+1]
 	lines, err := os.ReadFile(export)
 	g.must(err)
 	g.must(os.WriteFile(export, []byte(strings.ReplaceAll(string(lines), "Z,", ",")), 0o600))

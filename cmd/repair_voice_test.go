@@ -34,7 +34,7 @@ func TestRepair_SaysOnlyWhatApplies(t *testing.T) {
 	s.prints("(sum to send: cents 3,480; rate 0.4)", exitDone,
 		"replay", "approve", "sim", "--dry-run", "--without-order", "P-7")
 
-	printed := s.want(exitDone, repairArgs("--yes")...).out
+	printed := s.want(exitDone, repairArgs(sends...)...).out
 	wantPhrases(t, printed, "(sum to send: cents 4,350; rate 0.5)", "2 are already done",
 		"was sent: 1 row\n", "7 wanted = 7 done\n")
 	noise := regexp.MustCompile(`linhas|poison|orders|partitions|[0-9a-f]{64}| 0 `).FindString(printed)

@@ -24,8 +24,9 @@ func TestP1_RepairFile_CopyWaitsAtItsQuestion(t *testing.T) {
 	s.wantGot("/refund", allRefunds)
 
 	next := copied.repairs(exitPartial, "equal-step").Needs[0].Next
-	plan := next[strings.LastIndex(next, " ")+1:]
-	copied.withFile().prints("it may repeat effects", exitDone, "replay", "approve", plan)
+	approval := strings.Fields(next[strings.Index(next, "replay approve"):])
+	copied.withFile().prints("add --accept stop", exitRefused, approval[:3]...)
+	copied.withFile().prints("it may repeat effects", exitDone, approval...)
 }
 
 func TestP1_RepairFile_OpenApplyCountsAsSent(t *testing.T) {
@@ -76,7 +77,7 @@ func TestP29_RepairFile_ApprovalMeetsTheStop(t *testing.T) {
 	s.withFile().prints("nobody has said which of its requests left", exitDone, append(approve, "--dry-run")...)
 	refunds := seedFile(t, "refunds.csv", "Order,Date", "1,2026-10-14T12:10:00Z")
 	s.repairs(exitPartial, "export-doubt", "--sent", refunds)
-	s.withFile().prints("a later export could not be recorded", exitRefused, approve...)
+	s.withFile().prints("a later export could not be recorded", exitRefused, append(approve, "--accept", "stop")...)
 	s.repairs(exitDone, "", "--sent", refunds, "--sent-is-complete", "--yes", "--canary", "0")
 	s.wantGot("/refund", "2:20 3:30 4:40 5:50 6:60 7:70 8:80")
 }

@@ -27,8 +27,9 @@ func TestP29_RepairFile_AdvisesAWayPastAStepThatIsNoLongerWanted(t *testing.T) {
 	s.want(exitPartial, s.args("--yes")...)
 	s.review("decide", keyOfStep(8, "refund"), "confirm", "--force")
 	s.edit(`receipt = "id"`, `when = "is_small"`)
-	wantPhrases(t, s.repairs(exitPartial, "simulation", "--yes").Needs[0].Next, "replay approve coupon.rows-2")
-	s.withFile().want(exitDone, "replay", "approve", "coupon.rows-2", "--yes", "--accept", "doubt:skipping-member")
+	wantPhrases(t, s.repairs(exitPartial, "simulation", "--yes").Needs[0].Next, "replay approve coupon.rows-2 --accept repeat")
+	s.withFile().want(exitDone, "replay", "approve", "coupon.rows-2", "--yes", "--accept", "repeat",
+		"--accept", "doubt:skipping-member")
 	s.repairs(exitPartial, "earlier-file=8 held-groups=k4", "--yes")
 	s.wantGot("/refund", allRefunds)
 }

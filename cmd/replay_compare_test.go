@@ -14,6 +14,7 @@ func TestCompare(t *testing.T) {
 	t.Parallel()
 	s := newStorySite(t, ledger.Keep, "")
 	s.archive(10)
+	s.cover()
 	s.exec(`update evento_arquivado set payload = '{"valorCentavos": "x"}' where posicao in (3, 4)`)
 	// Order 10 is right already, which an apply does not keep in its diff.
 	s.exec(`insert into comissao (pedido_id, valor_centavos, versao_evento) values ('P-10', 51, 1)`)

@@ -112,18 +112,19 @@ var trials = map[string]trial{
 	"source dismiss": {args: "source dismiss --help", may: "*"},
 	"source accept":  {args: "source accept --help", may: "*"},
 	// there is no provider to ask
-	"review ask":  {args: "review ask ev-3:" + notify, may: "owner reviewer", codes: []int{exitRefused}},
-	"sweep":       {args: "sweep", may: "owner runner consumer"},
-	"replay run":  {args: "replay run fresh", may: "owner runner operator"},                      // a simulation
-	"repair":      {args: "repair --positions 1:5 --nothing-sent", may: "owner runner operator"}, // only the plan
-	"run":         {args: "run --once", may: "owner runner"},
-	"live":        {args: "live", may: "owner runner consumer", stay: true},
-	"verify":      {args: "verify", may: readers},
-	"ledger seed": {args: "ledger seed SENT --apply --note n", may: "owner reviewer"},
-	"purge":       {args: "purge --older-than 180d --apply", may: "owner"},
-	"four-eyes":   {args: "four-eyes on resend", may: "owner"},
-	"chain sign":  {args: "chain sign --key KEY", may: readers},
-	"chain check": {args: "chain check --help", may: "*"}, // it reads as chain sign does
+	"review ask":   {args: "review ask ev-3:" + notify, may: "owner reviewer", codes: []int{exitRefused}},
+	"sweep":        {args: "sweep", may: "owner runner consumer"},
+	"replay run":   {args: "replay run fresh", may: "owner runner operator"},                      // a simulation
+	"repair":       {args: "repair --positions 1:5 --nothing-sent", may: "owner runner operator"}, // only the plan
+	"run":          {args: "run --once", may: "owner runner"},
+	"live":         {args: "live", may: "owner runner consumer", stay: true},
+	"verify":       {args: "verify", may: readers},
+	"ledger cover": {args: "ledger cover notificar-vendedor --note n", may: "owner operator reviewer"},
+	"ledger seed":  {args: "ledger seed SENT --apply --note n", may: "owner reviewer"},
+	"purge":        {args: "purge --older-than 180d --apply", may: "owner"},
+	"four-eyes":    {args: "four-eyes on resend", may: "owner"},
+	"chain sign":   {args: "chain sign --key KEY", may: readers},
+	"chain check":  {args: "chain check --help", may: "*"}, // it reads as chain sign does
 	// without a terminal; it reads and commands as the others do
 	"tui":                {args: "tui", may: "*", codes: []int{exitUsage}},
 	"up":                 {args: "up --help", may: "*"},

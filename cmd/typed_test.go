@@ -27,7 +27,9 @@ func TestApproval_AsksOnlyAPerson(t *testing.T) {
 		{id: "typed", shell: []string{"--norc", "-i", "-c", `"$@"; echo done`}, asks: true},
 		{id: "fed", shell: []string{"-c", `exec "$@"`}, input: endOfInput},
 	} {
-		m.replay("sim-"+c.id, m.sell(3, 1))
+		positions := m.sell(3, 1)
+		m.exec(writeAllFeesSQL)
+		m.replay("sim-"+c.id, positions)
 		program := m.command("replay", "approve", "sim-"+c.id, "--id", c.id)
 		shell := pgtest.Command(t, "bash", append(append(c.shell, "bash"), program.Args...)...)
 		shell.Env = program.Env
@@ -46,7 +48,7 @@ func TestApproval_AsksOnlyAPerson(t *testing.T) {
 		timer.Stop()
 		m.must(terminal.Close())
 		isQueued := m.int(`select count(*) from reprocessamento where id = $1`, c.id) == 1
-		if !strings.Contains(shown, "never seen") || isQueued == c.asks {
+		if !strings.Contains(shown, "may have left already") || isQueued == c.asks {
 			t.Errorf("%s: the apply is queued: %t, after\n%s", c.id, isQueued, shown)
 		}
 	}

@@ -11,7 +11,7 @@ func TestRelease_AcceptedFold(t *testing.T) {
 	t.Parallel()
 	for name, write := range map[string]func(s *story){
 		"an apply": func(s *story) {
-			s.expect(exitDone, "replay queue --id next --handler balances --positions 8:8 --apply")
+			s.expect(exitDone, "replay queue --id next --handler balances --positions 8:8 --apply --accept change")
 			s.expect(exitDone, "replay run next")
 		},
 		"the live consumer": func(s *story) {

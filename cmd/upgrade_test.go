@@ -43,6 +43,7 @@ func TestP1_P8_UpgradeHalfWay(t *testing.T) {
 		}
 	}
 	s.wantSettledBehindCheckpoints()
+	s.cover()
 	s.quiet("a")
 	for i := 1; i <= events; i++ {
 		want := 1

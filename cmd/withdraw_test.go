@@ -15,7 +15,7 @@ func givenBack(t *testing.T, events int) *site {
 	s.answers("replay queue --id a --positions 1:9 --apply", exitDone, "")
 	for i := 1; i <= events; i++ {
 		s.exec(`select efeito_falha(chave, dono, 'nao-enviado', 'nao-enviado')
-			from efeito_reserva('ev-' || $1::int, $2, '{}', p_execucao => 'a')`, i, notify)
+			from efeito_reserva('ev-' || $1::int, $2, jsonb_build_object('pedidoId', 'P-' || $1::int, 'valorCentavos', 50), p_execucao => 'a')`, i, notify)
 	}
 	return s
 }

@@ -306,3 +306,9 @@ func (b *Bench) Until(sql string, args ...any) {
 		}
 	}
 }
+
+// Cover declares that nobody sends some kinds without the ledger.
+func (b *Bench) Cover(kinds ...string) {
+	b.T.Helper()
+	b.Exec(`insert into efeito_cobertura (tipo_efeito, periodo) select unnest($1::text[]), '(,)'`, kinds)
+}

@@ -64,6 +64,7 @@ func TestAnyState(t *testing.T) {
 	t.Parallel()
 	b := withOrders(t, true)
 	ctx := t.Context()
+	b.Cover(batchtest.Notify)
 	b.Exec(`insert into pedido values ('P-1', 1, 'aberto', 5), ('P-2', 9, 'enviado', 7), ('P-3', 1, 'pago', 30)`)
 	for p, payload := range []string{
 		`{"total":10.50}`, `{"total":20}`, `{"total":30}`, `{"total":"x"}`,

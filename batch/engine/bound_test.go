@@ -97,9 +97,9 @@ func TestP17_Approval_Binds(t *testing.T) {
 	r := applyOf(b, sim)
 	for range 2 {
 		b.WantState(r, replay.Partial)
-		wantEffects(t, r, batchtest.Notify, replay.EffectCounters{Applied: 5, Pending: 4, Barred: 4, Held: 4})
-		wantHeld(b, r.ID, 2, 3, 5, 6)
-		wantTotal(b, 5)
+		wantEffects(t, r, batchtest.Notify, replay.EffectCounters{Applied: 3, Pending: 6, Barred: 6, Held: 6})
+		wantHeld(b, r.ID, 2, 3, 4, 5, 6, 8)
+		wantTotal(b, 3)
 		if _, err := b.Store().Resume(t.Context(), sim.ID, nil); !errors.Is(err, replay.ErrState) {
 			t.Fatalf("the approved simulation runs again: %v", err)
 		}
@@ -153,8 +153,8 @@ func TestP17_Approval_EarlierSimulations(t *testing.T) {
 	tell(b, "1", "1")
 	wantHeld(b, applyOf(b, listed).ID, 2)
 	wantDrift(b, unlisted, message.ListGone(unlisted.ID))
-	b.WantState(applyOf(b, unlisted), replay.Done)
-	wantTotal(b, 2)
+	wantHeld(b, applyOf(b, unlisted).ID, 2)
+	wantTotal(b, 1)
 }
 
 func TestP17_Approval_ChangedSnapshot(t *testing.T) {

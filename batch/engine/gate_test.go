@@ -183,6 +183,7 @@ func TestP20_EndedApply_Withdraws(t *testing.T) {
 				t.Error("the original statements cannot reserve it")
 			}
 			b.Exec(seedsql.GiveBack, batchtest.Key(2))
+			tell(b, "0", "0", "0")                     // The content is not outdated.
 			settle(b, batchtest.Key(3), ledger.Resend) // the reviewer's own call
 			b.Sweep()
 			b.WantDelivered(1, 3)

@@ -21,6 +21,7 @@ func runBesideOneElsewhere(t *testing.T, position int64) (b *batchtest.Bench, id
 	b = batchtest.NewWith(t, faultprovider.Options{KeepBodies: true},
 		ledger.Policy{OnFailure: ledger.Keep, CallTimeout: 20 * time.Second})
 	b.Ledger.SweepAge, b.Engine.Slice = 40*time.Second, 20*time.Second
+	b.Cover(batchtest.Notify)
 	b.Archive(batchtest.UpTo(4)...)
 	id = b.QueueWith(replay.Request{Mode: replay.Apply, Scope: batchtest.Positions(1, 4), Partitions: 1})
 	b.Exec(`insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id) values ($1, $2, $3, 'reservado', 'elsewhere')`,

@@ -44,7 +44,7 @@ func TestP8_Live_LateInAnOldGap(t *testing.T) {
 	b.Engine.PollEvery = time.Nanosecond
 	live := follow(b, nil)
 	b.Exec(`insert into evento_arquivado
-		select 3 * i, 'x-' || i, 'other', 'X', i, '{}', now() from generate_series(1, 2500) i`)
+		select 3 * i, 'x-' || i, 'other', 'X', i, '{}', '2026-10-15' from generate_series(1, 2500) i`)
 	live.catchUp()
 	b.Exec(`update reprocessamento_checkpoint set ultima_posicao = 7200`)
 	live.catchUp()
@@ -64,7 +64,7 @@ func TestP8_Live_LateEventWaits(t *testing.T) {
 	live := follow(b, nil)
 	b.Archive(3)
 	live.catchUp()
-	b.Exec(`insert into evento_arquivado values (1, 'x', 'other', 'X', 1, '{}', now())`)
+	b.Exec(`insert into evento_arquivado values (1, 'x', 'other', 'X', 1, '{}', '2026-10-15')`)
 	b.Archive(2)
 	closeProvider(b)
 	if _, err := follow(b, nil).Slice(t.Context(), nil); err != nil {

@@ -52,7 +52,7 @@ func importEvents(b *batchtest.Bench, feedLive bool, positions ...int64) importe
 	var lines strings.Builder
 	for _, p := range positions {
 		fmt.Fprintf(&lines, `{"posicao":%d,"id":%q,"tipo":"pedido.pago","pedido_id":"P-%d","versao":1,`+
-			`"payload":{"valorCentavos":10000,"percentual":5},"ocorrido_em":"2024-02-29T12:00:00Z"}`+"\n", p,
+			`"payload":{"valorCentavos":10000,"percentual":5},"ocorrido_em":"2026-10-14T11:00:00Z"}`+"\n", p,
 			batchtest.EventID(p), p)
 	}
 	file := filepath.Join(b.T.TempDir(), "events.ndjson")
@@ -92,6 +92,7 @@ func TestLiveHistory(t *testing.T) {
 		live.catchUp()
 		b.WantDelivered(1, 4, 5, 6, 1201)
 		b.WantDelivered(0, append(span(1001, 1200), 1, 2, 3)...)
+		b.Cover(batchtest.Notify)
 		if r := b.Run(b.QueueWith(replay.Request{
 			Mode:  replay.Apply,
 			Scope: batchtest.Positions(1001, 1200),

@@ -140,6 +140,7 @@ func TestP19_Live_HistoryThatWasNews(t *testing.T) {
 // TestP19_AcrossRuns: a replay and the live consumer wait for what the other owes, and for nothing else.
 func TestP19_AcrossRuns(t *testing.T) {
 	s := newShop(t, true)
+	s.Cover("pay")
 	s.add("A1 pay", "A2", "A3", "B1", "C1 pay")
 	s.Exec(`update evento_arquivado set historico = true`)
 	paused := must(s.Store().Replay(t.Context(), s.queue(replay.Apply, 1, 4, 1)))

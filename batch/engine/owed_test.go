@@ -127,11 +127,10 @@ func TestResend_OtherContent_WithoutARunner(t *testing.T) {
 	settle(b, batchtest.Key(1), ledger.Resend)
 	tell(b, "2")
 	b.WantState(inOne(b, replay.Apply), replay.Done)
-	for key, want := range map[string]string{batchtest.Key(1): "0", correctionKey(1, 1): `{"told":0,"true":2}`} {
-		if got := b.Provider.Bodies(key); len(got) != 1 || string(got[0]) != want {
-			t.Errorf("%s: %s, want %s", key, got, want)
-		}
+	if got := b.Provider.Bodies(batchtest.Key(1)); len(got) != 1 || string(got[0]) != "2" {
+		t.Errorf("the provider got %s, want today's content", got)
 	}
+	wantTotal(b, 1)
 }
 
 // TestP17_ListGone_HoldsEverything: also the effect of an event that came later, which nothing tells from the others.

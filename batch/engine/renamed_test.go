@@ -103,7 +103,10 @@ func TestP1_Rename_Part(t *testing.T) {
 		t.Errorf("%d orphans", n)
 	}
 	wantTotal(b, 4)
-	b.WantState(applyOf(b, inOne(b, replay.Simulate)), replay.Done)
+	applyOf(b, inOne(b, replay.Simulate))
+	wantTotal(b, 4)
+	approval := replay.Approval{Simulation: inOne(b, replay.Simulate).ID, Accepted: []string{replay.AcceptRepeat}}
+	b.WantState(b.Run(must(b.Store().ApproveAs(t.Context(), approval)).ID), replay.Done)
 	wantTotal(b, 6)
 }
 

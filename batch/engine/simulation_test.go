@@ -67,6 +67,7 @@ func TestP9_Simulation_WritesOwnTablesOnly(t *testing.T) {
 func TestApprove_AppliesTheSimulation(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
+	b.Cover(batchtest.Notify)
 	b.Archive(batchtest.UpTo(20)...)
 	b.Exec(`insert into comissao (pedido_id, valor_centavos, versao_evento) select 'P-' || g, 50, 1 from generate_series(1, 10) g`)
 	ctx, store := context.Background(), b.Store()

@@ -182,6 +182,7 @@ func TestP7_Resume_AfterRevert(t *testing.T) {
 func TestP9_WhenWritten_SimulatedAsApplied(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
+	b.Cover(batchtest.Notify)
 	rule := b.Rules[batchtest.Notify]
 	rule.When = replay.WhenWritten
 	b.Rules[batchtest.Notify] = rule

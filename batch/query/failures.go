@@ -42,7 +42,7 @@ const (
 	// Continue after the failure at position $2 of $3: several handlers may fail on one event.
 	failuresSQL = failureColumns + `
 		select * from reprocessamento_falha
-		where execucao_id = e.id and` + isOpen + ` and posicao >= $2 and (posicao > $2 or execucao_id > $3)
+		where execucao_id = e.id and` + isOpen + ` and posicao >= $2::bigint + (e.id <= $3)::int
 		order by posicao limit $4) f
 	order by f.posicao, f.execucao_id limit $4`
 	newestFailuresSQL = failureColumns + `

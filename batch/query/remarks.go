@@ -77,7 +77,10 @@ const (
 		select exists (select from reprocessamento_divergencia where execucao_id = @simulation and correcao is null)
 			and not exists (
 				select from reprocessamento_divergencia where execucao_id = @simulation and correcao is not null
-					and not exists (select from efeito_aplicado where chave = correcao and estado = 'concluido' offset 0))`
+					and not exists (select from efeito_aplicado where chave = correcao and estado = 'concluido' offset 0)),
+			exists (select from reprocessamento_divergencia listed
+				where execucao_id = @simulation and correcao is null and listed.pedido_id in (
+					select pedido_id from reprocessamento_falha where execucao_id = @simulation))`
 	simulatedRulesSQL = `select (select politica from reprocessamento where id = $1)`
 )
 
@@ -162,7 +165,7 @@ func completeOpenVerdicts(ctx context.Context, q db.Querier, byID map[string]*re
 		if hasOnlyMessages && !verdict.Repair.MendsNothing && err == nil {
 			// One kind may have a correction, while the faults that are left are of another.
 			err = q.QueryRow(ctx, lacksCorrectionsSQL, pgx.StrictNamedArgs{"simulation": code.Replay}).
-				Scan(&verdict.Repair.MendsNothing)
+				Scan(&verdict.Repair.MendsNothing, &verdict.Repair.CannotSend)
 		}
 		verdict.Repair.HasRowsBehind = code.HadRowsBehind && verdict.Left.Missing > 0
 		if code.IsDoubted {

@@ -139,6 +139,10 @@ func repairVerdict(v replay.Verdict) Way {
 		if v.Handler != "" {
 			way.Command += " --handler " + shellword.Quote(v.Handler)
 		}
+	case left.OtherValue+left.Unwanted > 0 && v.Repair.CannotSend:
+		way.What = say("the corrections of these effects cannot be sent; their events are listed with the reasons",
+			"as correções destes efeitos não podem ser enviadas; os eventos deles estão na lista, com os motivos")
+		way.Command = "reprise replay show " + v.Replay
 	case left.OtherValue+left.Unwanted > 0:
 		return lacksCorrection()
 	case left.Failures > 0:

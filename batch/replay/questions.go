@@ -65,6 +65,18 @@ func (p ApprovalPreview) HasOpenQuestion() bool {
 	return false
 }
 
+// WithRepeats returns the preview without the exclusion of the keys that only wait for [AcceptRepeat].
+func (p ApprovalPreview) WithRepeats() ApprovalPreview {
+	isQuestioned := map[string]bool{}
+	for _, question := range p.Questions {
+		for _, key := range question.AllKeys {
+			isQuestioned[key] = isQuestioned[key] || (!question.IsAccepted && question.Name == AcceptRepeat)
+		}
+	}
+	p.LeftOut.Orders = slices.DeleteFunc(slices.Clone(p.LeftOut.Orders), func(key string) bool { return isQuestioned[key] })
+	return p
+}
+
 // ErrNewWork refuses the approval of a simulation that lacks what reviewers' decisions have since made due.
 var ErrNewWork error = bilingual.New(
 	`effects were settled since this simulation, and only a new one shows what they need; "reprise status" names that `+

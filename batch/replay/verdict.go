@@ -70,6 +70,8 @@ func (v *Verdict) IsOfRotation() bool {
 type RepairOutlook struct {
 	// MendsNothing says that the simulation's rules can mend none of the faults.
 	MendsNothing bool
+	// CannotSend says that the cause is a correction which the simulation lists as a failure.
+	CannotSend bool `json:",omitempty"`
 	// HasOtherCode says that a deploy has replaced the simulation's code.
 	HasOtherCode bool
 	// HasRowsBehind says that some rows lack their events. They can be repaired, but not kept as they are.

@@ -16,6 +16,9 @@ func (o *Options) coverSpansOfLogs(ctx context.Context, pool *pgxpool.Pool, repo
 			continue
 		}
 		lastEvent := log.Account.Last.Add(-cmp.Or(o.Logs[kind].Within, DefaultWithin))
+		if lastEvent.Before(log.Account.First) {
+			continue
+		}
 		_, err := pool.Exec(ctx, `select semeadura_cobre($1, $2, $3, $4)`, report.Record, kind, log.Account.First, lastEvent)
 		if err != nil {
 			return fmt.Errorf("record the span of the log of %s: %w", kind, err)

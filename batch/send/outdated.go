@@ -21,7 +21,7 @@ func (s *Sender) oweOutdatedResends(ctx context.Context, work *chunkWork) error 
 	for i := range work.tasks {
 		task := &work.tasks[i]
 		isOutdated := task.isOutdatedInSweep || (task.isReleasedWithOtherContent() && task.resend == nil)
-		if !isOutdated || task.role == roleObserved || task.correction != nil || task.rule.IsStep {
+		if !isOutdated || task.isDropped() || task.role == roleObserved || task.correction != nil || task.rule.IsStep {
 			continue
 		}
 		task.isOutdatedInSweep = false

@@ -221,7 +221,8 @@ the simulation, which there can be only if the apply has read other events. */ -
 	where shown.pedido_id not in (
 			select unnest(pedidos_excluidos) from reprocessamento where id = @approved_apply
 			union all
-			select pedido_id from reprocessamento_falha where execucao_id = @approved_apply and pedido_id is not null)
+			select pedido_id from reprocessamento_falha
+			where execucao_id = @approved_apply and pedido_id is not null and efeitos is null)
 		and not (shown.is_gone and {{template "may be deleted" .}})
 		and not {{template "decided since" (asSimulated .)}}
 {{- end}}`

@@ -82,7 +82,7 @@ func bounded(what message.Message, counted int64) message.Message {
 
 const refusedSQL = `
 	select own_reason, count(*) as effects, min(atualizado_em) as oldest
-	from (select atualizado_em, 
+	from (select atualizado_em,
 			case when resultado ->> 'motivo' = any($2) then resultado ->> 'motivo' else '' end as own_reason from efeito_aplicado
 		where desfecho = 'recusado' and motivo is distinct from 'retirado'
 		order by atualizado_em, chave limit $1) e
@@ -97,7 +97,7 @@ func (r *reader) refused(ctx context.Context) error {
 		Oldest    time.Time
 	}
 	groups, err := db.Collect(ctx, r.from, pgx.RowToStructByName[group], refusedSQL, countLimit,
-		[]message.Word{message.TooOld, message.Overtaken})
+		[]string{string(message.TooOld), string(message.Overtaken)})
 	if err != nil {
 		return fmt.Errorf("refused effects: %w", err)
 	}

@@ -127,6 +127,9 @@ func (c config) rule(kind string) rule {
 	return rule{}
 }
 
+// lacksWhen reports whether the configuration leaves the overtaken effects of a kind to a person.
+func (c config) lacksWhen(kind string) bool { return !c.rule(kind).ifWritten && !c.ordered }
+
 func (c config) chained() bool      { return c.mails && c.chain }
 func (c config) deduplicates() bool { return policies[c.policy] == ledger.Release }
 
@@ -142,7 +145,7 @@ func (c config) productRules() map[string]replay.Rule {
 			Policy: ledger.Policy{OnFailure: policies[c.policy], CallTimeout: 10 * time.Second},
 		}
 		if c.deduplicates() {
-			r.DedupWindow = dedupWindow
+			r.DedupWindow, r.ProvidersMemory = dedupWindow, dedupWindow
 		}
 		if c.rules[i].suppressed {
 			r.Mode = replay.ModeSuppress
@@ -150,6 +153,7 @@ func (c config) productRules() map[string]replay.Rule {
 		if c.rules[i].ifWritten {
 			r.When = replay.WhenWritten
 		}
+		r.LacksWhen = c.lacksWhen(kind)
 		if c.rules[i].recipient {
 			r.Recipient = `select id from address where id = @event_key`
 		}

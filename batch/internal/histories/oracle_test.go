@@ -15,6 +15,7 @@ func (w *world) judge(r *request, k knowledge, context json.RawMessage) {
 	w.judgeApproval(r, k)
 	w.judgeAccepted(r, k)
 	w.judgeAge(r, k)
+	w.judgeSequence(r, k)
 	if w.ordered {
 		w.judgeOvertaking(r)
 		w.judgeOvertaken(r)
@@ -75,6 +76,10 @@ func (w *world) judgeAge(r *request, k knowledge) {
 
 func (w *world) judgeContent(r *request, k knowledge) {
 	truth, retry := w.truth(r.thread), k.last != nil && k.last.answer.ambiguous()
+	// What a reviewer has found missing may take today's content, once the provider has forgotten its key.
+	if retry && k.allowed && k.last.amount != r.amount && (!w.deduplicates() || w.passed-k.last.passed >= dedupWindow) {
+		retry = false
+	}
 	if retry && k.last.amount != r.amount {
 		w.fail("content changed", "%s may have arrived with %d", r.name, k.last.amount)
 	}
@@ -138,11 +143,30 @@ func (w *world) judgeStops(r *request, k knowledge) {
 
 func (w *world) judgeApproval(r *request, k knowledge) {
 	simulation, approved := w.runs[w.runs[r.by].simulation]
-	if !approved || r.reviewed || r.archived > simulation.queued || k.last != nil && k.last.answer.ambiguous() {
+	if !approved || r.reviewed || k.last != nil && k.last.answer.ambiguous() {
 		return
 	}
 	if shown, listed := simulation.shown[r.name]; !listed || shown != r.amount {
 		w.fail("unapproved", "%s: %s showed %v", r, w.runs[r.by].simulation, simulation.shown)
+	}
+}
+
+// judgeSequence holds for every handler. A run has one version of a key in flight at a time, and the first attempt of
+// an effect follows a later one of its kind only if the kind or a person says so.
+func (w *world) judgeSequence(r *request, k knowledge) {
+	for flying := range w.flying {
+		if flying.key == r.key && flying.by == r.by && flying.event.version != r.event.version && !r.reviewed && !flying.reviewed {
+			w.fail("two at once", "%s while %s is in flight", r.name, flying.name)
+		}
+	}
+	if !w.lacksWhen(r.sort) || r.sort != r.kind || r.reviewed || k.last != nil || w.restored > 0 {
+		return
+	}
+	for _, later := range w.requests {
+		isLater := later.key == r.key && later.sort == r.sort && later.event.version > r.event.version
+		if isLater && later.delivered && w.ledger[later.name].Key != "" && later.by != outsider {
+			w.fail("overtaken", "%s after %s", r.name, later.name)
+		}
 	}
 }
 

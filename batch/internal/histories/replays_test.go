@@ -117,11 +117,16 @@ func (w *world) approveAs(asked run) string {
 	id, of := w.newID("apply"), w.runs[asked.simulation]
 	without := replay.Exclusion{Orders: strings.Fields(asked.withoutKey), Kinds: strings.Fields(asked.withoutKind)}
 	w.say("approve %s as %s, limit %d, without %v", asked.simulation, id, asked.limit, without)
+	var accepted []string
+	if w.concluding { // The approver has asked the provider by then.
+		accepted = []string{replay.AcceptUnrecorded, replay.AcceptRepeat}
+	}
 	_, err := w.storeOf("approver").ApproveAs(w.ctx, replay.Approval{
+		Accepted:   accepted,
 		Simulation: asked.simulation, NewID: id, Limits: &replay.Limits{Effects: int64(asked.limit)}, LeftOut: without,
 	})
-	if of.queued < w.acceptance.at && errors.Is(err, replay.ErrNotAllowed) {
-		// The simulation shows corrections that the acceptance has ruled out.
+	if of.queued < w.acceptance.at && errors.Is(err, replay.ErrNotAllowed) || errors.Is(err, replay.ErrNewWork) {
+		// The simulation shows corrections that the acceptance has ruled out, or lacks what a decision has made due.
 		w.say("    refused: %v", err)
 		return ""
 	}

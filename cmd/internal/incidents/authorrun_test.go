@@ -110,7 +110,8 @@ var hastyAnswers = flagsFor("--accept", []string{
 
 // approve accepts the same doubts as the run that has made the plan.
 func (i *authorIncident) approve(plan string) {
-	i.command(append([]string{"--config", i.write(i.present), "replay", "approve", plan, "--yes"}, hastyAnswers...)...)
+	approval := []string{"--config", i.write(i.present), "replay", "approve", plan, "--yes", "--accept", "repeat"}
+	i.command(append(approval, hastyAnswers...)...)
 }
 
 // repair runs the present file, and judges what it does and says by the model.

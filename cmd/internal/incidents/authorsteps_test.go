@@ -242,7 +242,7 @@ func (i *authorIncident) approveEarlierPlan() {
 	} else {
 		i.send(i.drawRareKill())
 	}
-	approval := []string{"--config", i.write(shown), "replay", "approve", plan[1], "--yes"}
+	approval := []string{"--config", i.write(shown), "replay", "approve", plan[1], "--yes", "--accept", "repeat"}
 	switch exitCode := i.attempt(append(approval, hastyAnswers...)...); {
 	case exitCode == exitRefused:
 	case exitCode != exitDone:

@@ -21,7 +21,7 @@ func (m *month) tryToRepair(cause string) {
 	finding := m.lastStatus.Needs[0]
 	details := m.ask(doneOrPartial, strings.Fields(finding.Command)[1:]...).stdout
 	if m.oneIn(2) {
-		m.run("replay", "approve", finding.Subject)
+		m.approve([]int{exitDone}, "replay", "approve", finding.Subject)
 	} else {
 		m.fireApply()
 	}

@@ -11,6 +11,7 @@ const mostRounds = 8
 
 var (
 	printedApproval = regexp.MustCompile(`reprise (replay approve [^\n]*)`)
+	printedQuestion = regexp.MustCompile(`held back, unless you approve with --accept (\w+)`)
 	printedDoubt    = regexp.MustCompile(`a repair may spread a new bug \(reprise (change show [^)]*)\)`)
 	printedTrust    = regexp.MustCompile(`reprise (change acknowledge \S+ --trust [^\n]*)`)
 )
@@ -46,7 +47,9 @@ func (m *month) followRemedies() {
 					changeRepairWasHeld = true
 				}
 				m.settlePartialReplay(n.Subject)
-			case m.lastStatus.has("replay"):
+			case n.Kind == "refused" && n.Subject == "ultrapassado":
+				m.run("review", "resend", "--all", "--reason", "overtaken", "--note", "each mail stands for itself")
+			case m.lastStatus.has("replay"), m.lastStatus.has("refused"):
 				// What is left shows once the partial replays are out of the way.
 			case n.Kind != "change" && m.lastStatus.has("change"):
 				// While the code is in doubt a verdict advises no repair, and a scheduled apply waits.
@@ -75,12 +78,18 @@ func (m *month) approveRepair(n need) {
 		m.trustCode(doubt[1])
 		return
 	}
+	if strings.Contains(details, "the corrections of these effects cannot be sent") {
+		if differences := m.differences(); len(m.repairable(differences)) == len(differences) {
+			m.fail("no remedy", "%q holds a correction that can be right; differences: %v", n.Command, differences)
+		}
+		m.acknowledge(n)
+		return
+	}
 	approval := printedApproval.FindStringSubmatch(details)
 	if approval == nil {
 		m.fail("no remedy", "the code is right, but %q offers no repair; differences: %v", n.Command, m.differences())
 	}
-	isRefused := m.runExpecting([]int{exitDone, exitRefused}, strings.Fields(approval[1])...).exitCode == exitRefused
-	if !isRefused {
+	if m.approve([]int{exitDone, exitRefused}, strings.Fields(approval[1])...).exitCode != exitRefused {
 		return
 	}
 	m.say("    refused: %s", m.lastOutput)
@@ -89,6 +98,16 @@ func (m *month) approveRepair(n need) {
 	}
 	// The simulation is outdated, or has been applied before. A new check of the day replaces it.
 	m.queueCheck(m.dayOfCheck(n.Subject))
+}
+
+// approve looks at an approval first, and accepts the names that it prints. The person knows that the ledger has all
+// that was sent, and that each mail stands for itself.
+func (m *month) approve(exitCodes []int, approval ...string) answer {
+	shown := m.ask([]int{exitDone, exitRefused}, append(slices.Clone(approval), "--dry-run")...).stdout
+	for _, name := range printedQuestion.FindAllStringSubmatch(shown, -1) {
+		approval = append(approval, "--accept", name[1])
+	}
+	return m.runExpecting(exitCodes, approval...)
 }
 
 // trustCode reads a change with the command that a verdict prints, and runs the command for trust that it finds there.

@@ -102,7 +102,7 @@ func (m *month) repairFileGivesGoodwill() {
 		m.fail("the jobs do not know of each other", "the finding does not name %s, or how to keep its row", name)
 	}
 	if m.oneIn(2) {
-		m.run("replay", "approve", finding.Subject)
+		m.approve([]int{exitDone}, "replay", "approve", finding.Subject)
 	}
 	if m.oneIn(2) {
 		m.fireApply()

@@ -18,7 +18,7 @@ type Effect struct {
 	Kind         string
 	IsCorrection bool
 
-	// These describe its event.
+	// These describe its event. Its time is looked up if it is zero.
 	RowKey            string
 	Position, Version int64
 	At                time.Time
@@ -35,20 +35,25 @@ type Asked struct {
 
 const givenSQL = `
 	asked as materialized (
-		select * from unnest(@keys::text[], @kinds::text[], @are_corrections::boolean[], @row_keys::text[],
+		select chave, tipo, is_correction, pedido_id, posicao, versao,
+			coalesce(known_time, (select ocorrido_em from evento_arquivado where posicao = given.posicao)) as ocorrido_em
+		from unnest(@keys::text[], @kinds::text[], @are_corrections::boolean[], @row_keys::text[],
 			@positions::bigint[], @versions::bigint[], @times::timestamptz[])
-			given(chave, tipo, is_correction, pedido_id, posicao, versao, ocorrido_em))`
+			given(chave, tipo, is_correction, pedido_id, posicao, versao, known_time))`
 
 // These asks about some effects.
 func These(effects []Effect) Asked {
 	n := len(effects)
 	keys, kinds, rowKeys := make([]string, n), make([]string, n), make([]string, n)
 	positions, versions := make([]int64, n), make([]int64, n)
-	areCorrections, times := make([]bool, n), make([]time.Time, n)
+	areCorrections, times := make([]bool, n), make([]*time.Time, n)
 	for i, effect := range effects {
 		keys[i], kinds[i], rowKeys[i] = effect.Key, effect.Kind, effect.RowKey
 		positions[i], versions[i] = effect.Position, effect.Version
-		areCorrections[i], times[i] = effect.IsCorrection, effect.At
+		areCorrections[i] = effect.IsCorrection
+		if !effect.At.IsZero() {
+			times[i] = &effect.At
+		}
 	}
 	return Asked{givenSQL, pgx.NamedArgs{
 		"keys": keys, "kinds": kinds, "are_corrections": areCorrections, "row_keys": rowKeys, "positions": positions,

@@ -68,7 +68,7 @@ const noteSearchSQL = `
 	select kind.name, least(now() - interval '5 minutes', (select min(atualizado_em) from (` + oldestFinishedSQL + `) oldest))
 	from unnest(@kinds::text[]) kind(name)
 	-- A few records are searched faster than they are noted.
-	where exists (select from efeito_aplicado where starts_with(estado, 'concluido') and tipo_efeito = kind.name offset 10000)
+	where exists (select from efeito_aplicado where starts_with(estado, 'concluido') and tipo_efeito = kind.name offset 1000)
 	order by kind.name
 	on conflict (tipo_efeito) do update set ate = excluded.ate where known.ate < excluded.ate`
 

@@ -46,6 +46,7 @@ func TestP16_Verdict_OtherHandlers(t *testing.T) {
 			s.Handlers = replay.Handlers{"totals": loaded.Handlers()["totals"]}
 			s.Exec(`create table totals (id bigint primary key, version bigint not null, total numeric(9, 2), status text)`)
 			s.Exec(`insert into totals values (1, 1, 12.5, 'paid'), (2, 1, 12.5, null)`)
+			s.Cover("notificar-vendedor")
 			s.sell(14, 1, 3)
 			s.Exec(`update evento_arquivado set pedido_id = posicao`)
 			s.checkpoint(0) // of another handler

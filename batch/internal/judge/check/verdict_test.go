@@ -268,7 +268,7 @@ func TestP16_EmptyDay(t *testing.T) {
 	s.want("n5", open, found{Usual: 800})
 	s.sell(12, 1, 1)
 	s.repair("n12")
-	s.want("n12", repaired, found{})
+	s.want("n12", open, found{Usual: 800}) // Its simulation did not show that event, so the apply has held the effect.
 	s.tolerance.EmptyDay = true
 	s.want(s.night(16), clean, found{Usual: 800})
 }

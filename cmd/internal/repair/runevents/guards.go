@@ -46,7 +46,10 @@ func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) 
 		if err != nil {
 			return err
 		}
-		facts.IsEmpty = !facts.IsIncomplete && !hasWork(plan) && !dropsEffects
+		// A repair knows more about a repeat than the approval does, so it has the first word.
+		whole := plan.WithRepeats()
+		holdsRepeats := len(whole.LeftOut.Orders) < len(plan.LeftOut.Orders)
+		facts.IsEmpty = !facts.IsIncomplete && !hasWork(plan) && !dropsEffects && !holdsRepeats
 		if facts.IsEmpty {
 			return nil
 		}
@@ -57,7 +60,7 @@ func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) 
 		if err := r.judgeReversal(ctx, tx, simulation, facts); err != nil {
 			return err
 		}
-		facts.MayRepeat, err = r.nameRepeats(ctx, tx, plan)
+		facts.MayRepeat, err = r.nameRepeats(ctx, tx, whole)
 		facts.MayRepeat = facts.MayRepeat || mayBeForgotten
 		return err
 	})
@@ -309,7 +312,12 @@ func (r *repairing) stopAtStaleCopy(context.Context) error {
 
 // approvalOfStop returns the command that approves a plan in spite of what has stopped this run.
 func (r *repairing) approvalOfStop(plan replay.ApprovalPreview) string {
-	return r.approvalByHand(plan) + " --accept " + replay.AcceptStop
+	command := r.approvalByHand(plan.WithRepeats())
+	isOpenRepeat := func(q replay.Question) bool { return q.Name == replay.AcceptRepeat && !q.IsAccepted }
+	if slices.ContainsFunc(plan.Questions, isOpenRepeat) {
+		command += " --accept " + replay.AcceptRepeat
+	}
+	return command + " --accept " + replay.AcceptStop
 }
 
 // approvalByHand returns the command that approves a plan as this run would.

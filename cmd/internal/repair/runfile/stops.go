@@ -145,7 +145,8 @@ func (p *listPass) stopAtFailedRows(ctx context.Context) error {
 }
 
 func (p *listPass) stopAtReplacedSteps() error {
-	return p.Session.Stop(needs.Simulation, 0, p.ApprovalWithout(p.Tally.KeysOfReplaced, ""), text.Text{
+	approval := p.ApprovalWithout(p.Tally.KeysOfReplaced, " --accept "+replay.AcceptRepeat)
+	return p.Session.Stop(needs.Simulation, 0, approval, text.Text{
 		"Some rows have had a step that the file no longer gives them, and would now get another. Nothing was sent. " +
 			"Approve the plan, with --without-order for each row that it would pay twice, and run this command again.",
 		"Algumas linhas tiveram um passo que o arquivo não lhes dá mais, e agora receberiam outro. Nada foi enviado. " +
