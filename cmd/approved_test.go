@@ -71,7 +71,8 @@ func TestP23_EditedRowStays(t *testing.T) {
 
 			m.replay("again", "1:3")
 			m.answers("replay approve again --dry-run", exitDone, "unless you approve with --accept edit; keys: 1 (P-2)")
-			m.answers("replay approve again --id rest --accept edit", exitDone, "an earlier apply has left alone (P-2; 1 in all")
+			m.answers("replay approve again --id rest --accept edit --accept unversioned", exitDone,
+				"an earlier apply has left alone (P-2; 1 in all")
 			m.want(exitDone, "replay", "run", "rest")
 			m.wantFee("P-2", 500)
 			m.wantCorrected(1, 2, 3)

@@ -24,7 +24,7 @@ func TestP37_Sequence_DoesNotWaitForAPerson(t *testing.T) {
 	m.sell(2, 1)
 	m.archiveNext("P-1", 2)
 	m.provider.Script(effectKey(1), faultprovider.Refuse)
-	m.applyPositions("fix", "1:2", exitPartial)
+	m.applyPositions("fix", "1:2", exitDone)
 	if m.provider.Delivered(effectKey(2)) != 1 {
 		t.Fatalf("the second mail waits: %v", m.provider.Keys())
 	}
@@ -128,4 +128,9 @@ func TestP37_Live_LeavesAnOldBacklogToAPerson(t *testing.T) {
 	m.want(exitDone, "review", "resend", "--all", "--reason", "too old", "--note", "still of use")
 	m.pass()
 	m.wantHandlerSent("ev-1 ev-2 ev-3 ev-4")
+}
+
+// sendAlways lets a seller's mail leave after a later one.
+func (m *team) sendAlways() {
+	m.configure(`on_failure = "manter"`, "on_failure = \"manter\"\nwhen = \"always\"")
 }

@@ -124,6 +124,7 @@ func newLaggingTeam(t *testing.T) *team {
 		from generate_series(1, 3) g;
 		insert into fees values ('P-1', 1, 450, 'fee')`)
 	m.cover()
+	m.sendAlways()
 	return m
 }
 
@@ -294,6 +295,7 @@ func TestP23_FoldWithoutAKind(t *testing.T) {
 func TestP23_FoldStopsAfterTwoWrites(t *testing.T) {
 	m := newFoldTeam(t)
 	m.cover()
+	m.sendAlways()
 	m.want(exitDone, "replay", "queue", "--id", "fill", "--positions", m.sell(3, 2), "--handler", "fees", "--apply",
 		"--limit-effects", "1")
 	m.want(exitPartial, "replay", "run", "fill")

@@ -70,6 +70,7 @@ func TestPooler_NobodyListens(t *testing.T) {
 	s := newSite(t, ledger.Keep, "")
 	s.url += "&default_query_exec_mode=exec"
 	s.archive(4)
+	s.cover()
 	s.want(exitDone, "replay", "queue", "--id", "a", "--positions", "1:2", "--apply")
 	runner, live := s.background("run"), s.background("live", "--from", "2")
 	s.until(`select count(*) = 4 from efeito_aplicado where estado = 'concluido'`)

@@ -15,7 +15,8 @@ func TestP25_Repair_PlansAgainAfterAnOverride(t *testing.T) {
 	s.exec(`update numbers set n = 77 where id = 'B'`)
 	s.repairs(exitPartial, "failed-events proof", "--nothing-sent", "--yes", "--canary", "1")
 	s.want(exitDone, "override", "add", "B", "--note", "goodwill")
-	s.repairs(exitDone, "", sends...)
+	s.prints("--accept edit", exitPartial, repairArgs(sends...)...) // The mail has the value that the override overrules.
+	s.repairs(exitDone, "", "--nothing-sent", "--yes", "--accept", "edit")
 	s.wantText(`select string_agg(n::text, ' ' order by id) from numbers`, "5 77 9")
 }
 

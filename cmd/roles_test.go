@@ -119,7 +119,7 @@ var trials = map[string]trial{
 	"run":          {args: "run --once", may: "owner runner"},
 	"live":         {args: "live", may: "owner runner consumer", stay: true},
 	"verify":       {args: "verify", may: readers},
-	"ledger cover": {args: "ledger cover notificar-vendedor --note n", may: "owner operator reviewer"},
+	"ledger cover": {args: "ledger cover notificar-vendedor --note n", may: "owner runner operator reviewer"},
 	"ledger seed":  {args: "ledger seed SENT --apply --note n", may: "owner reviewer"},
 	"purge":        {args: "purge --older-than 180d --apply", may: "owner"},
 	"four-eyes":    {args: "four-eyes on resend", may: "owner"},

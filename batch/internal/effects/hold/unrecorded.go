@@ -34,6 +34,7 @@ const uncoveredSQL = `,` + inForceSQL + `
 				and (asked.pedido_id = any(pedidos)) is not false
 				and (tipos is null or (select tipo from evento_arquivado where posicao = asked.posicao) = any(tipos))
 			offset 0)
+		and not exists (select from efeito_aplicado where chave = asked.chave offset 0)
 		-- The ledger is not silent about an event in doubt: it puts its effects into review.
 		and not exists (
 			select from efeito_duvida doubt
