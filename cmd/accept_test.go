@@ -336,6 +336,29 @@ func TestP22_Accept_HoldsACorrection(t *testing.T) {
 	m.pass()
 }
 
+func TestP22_Accept_FindingSaysThatItsCorrectionCannotBeSent(t *testing.T) {
+	code := func(divisor int) string {
+		return fmt.Sprintf(`(.payload.cents / %d) as $fee | {state: {$fee, text: "fee"},
+			effects: [{kind: "notificar-vendedor", content: {$fee, text: "you pay \($fee)", points: 7}}]}`, divisor)
+	}
+	m := newTeam(t, "")
+	m.deploy(code(10))
+	m.sell(3, 1)
+	m.exec(writeAllFeesSQL)
+	m.exec(`select efeito_conclui(chave, dono)
+		from efeito_reserva('ev-1', 'notificar-vendedor', '{"fee": 500, "text": "you pay 500", "points": 9}')`)
+	m.check(3)
+	m.pass(status.Check)
+	m.deploy(code(5))
+	m.pass(status.Change, status.Check)
+	m.want(exitDone, "change", "accept", "--note", "doubled")
+	shown := m.want(exitDone, "replay", "show", m.pass(status.Check)[0].Subject).out
+	wantPhrases(t, shown, "the corrections of these effects cannot be sent", "tell the recipient yourself")
+	if strings.Contains(shown, "have no correction") {
+		t.Errorf("the kind has a correction:\n%s", shown)
+	}
+}
+
 // TestP22_Accept_RewriteAndRevert: a rewrite ends the accepted values of its rows, and its revert brings them back.
 func TestP22_Accept_RewriteAndRevert(t *testing.T) {
 	m := newFoldTeam(t)

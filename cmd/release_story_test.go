@@ -178,7 +178,8 @@ func (s *story) steps(lines string) {
 			s.t.Logf("reprise %s: exit %d: %s", line, r.code, r.errout)
 		}
 		if r.code != exitUsage && !strings.Contains(r.out, "Usage:") {
-			s.must(s.seen.addResult(line, r))
+			// The last release needed no word about an export's gaps, and the results must still have its form.
+			s.must(s.seen.addResult(strings.Replace(line, " "+isComplete, "", 1), r))
 		}
 	}
 }

@@ -88,7 +88,7 @@ var approving = []mutant{
 	{"deleted: a fold passes the deletion", approvedFolds, "e.Delete && !facts[e.Position].HasRow", "false"},
 	{"deleted: only beside a consumer", approvedDeleted, "return r.HasConsumer(ctx, q)", "return true, nil"},
 	{"left out: a key is passed", approvedReader, " || r.LeftOut[event.OrderID]", ""},
-	{"age: an old effect waits", approvedAges, "maxAge > 0 && task.outcome == outcomeUnsent", "maxAge < 0"},
-	{"age: an abandoned refusal is not retried", approvedAges, "policy.OnFailure = ledger.Keep", ""},
+	{"age: an old effect waits", approvedAges, "(maxAge > 0 || mayBeBacklog)", "mayBeBacklog"},
+	{"age: an abandoned refusal is not retried", silenceRefuser, "policy.OnFailure = ledger.Keep", ""},
 	{"age: a released effect goes", approvedAges, "entry.reenvio or entry.reaberto or entry.pode_ter_saido", "false"},
 }

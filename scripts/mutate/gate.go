@@ -70,7 +70,6 @@ var gate = []mutant{
 	{"gate: a fold is asked anew after a deploy", gateChunk, "if run.wasRedeployed {", "if false {"},
 	{"gate: an apply sends what was released", gateRead, "work.tasks[i].adoptResend()", "_ = i"},
 	{"gate: a dropped follower needs no approval", gateRules, "planChains(work.Rules, work.chunk, work.tasks)", ""},
-	{"gate: a lost list holds everything", holdApproved, "if run.approvalBinding == query.ListGone {", "if false {"},
 	{
 		"gate: an apply's correction holds", orderFind,
 		"inspection.Corrections = replay.Corrections(run.Rules)", "inspection.Corrections = nil",

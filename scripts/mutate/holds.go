@@ -13,13 +13,8 @@ var holdFiles = []string{holdApproved, holdOrphans, holdImpure, holdResumed, hol
 
 // An approval binds, and a rename repeats nothing.
 var holds = []mutant{
-	{"hold: a new effect", holdApproved, "reasons[task] = message.HeldNew(", "_ = message.HeldNew("},
-	{"hold: another content", holdApproved, "reasons[task] = message.HeldChanged(", "_ = message.HeldChanged("},
-	{
-		"hold: only simulated events", holdApproved,
-		"if !approved.wasSimulated[chunk[task.eventIndex].Position] {", "if false {",
-	},
-	{"hold: also events without effects", holdApproved, "if len(positions) == 0 {", "if true {"},
+	{"hold: a new effect", holdApproved, "case !wasShown:", "case !wasShown:\n\t\t\tcontinue\n\t\tcase false:"},
+	{"hold: another content", holdApproved, "case !canonical.Equal(", "case false && canonical.Equal("},
 	{
 		"hold: also in the sweep", gateSweep,
 		"return reservation.Content != nil", "return true || reservation.Content != nil",
@@ -27,6 +22,6 @@ var holds = []mutant{
 	{"hold: the simulation stays as approved", holdResumed, "if apply != nil {", "if false {"},
 	{"hold: an impure handler", holdImpure, "if second.Err == nil &&", "if false &&"},
 	{"hold: a renamed kind", holdOrphans, "return wasOwnKind\n", "return wasOwnKind && false\n"},
-	{"hold: an approved repeat is sent", holdOrphans, ` && r.Simulation == "" {`, " {"},
+	{"hold: an accepted repeat is sent", holdOrphans, "if len(positions) == 0 {", "if true {"},
 	{"hold: a row under a later name counts", holdRenamed, "reached[entry.Key] = 3", "reached[entry.Key] = 0"},
 }

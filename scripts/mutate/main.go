@@ -139,7 +139,7 @@ const commands = "./cmd"
 func home(file string) string {
 	ofCommands := slices.Concat(changeFiles, judgeFiles, doubtFiles, earlierFiles, raisedFiles, approvedFiles,
 		eraseFiles, tableFiles, psqlFiles, debtFiles, repairFileSources, coverageFiles, besideFiles, lostWorkFiles,
-		lastReadingFiles, sittingFiles, rebuildFiles, answerFiles, overwritingFiles)
+		lastReadingFiles, sittingFiles, rebuildFiles, answerFiles, overwritingFiles, silenceFiles)
 	if slices.Contains(ofCommands, file) {
 		return commands
 	}

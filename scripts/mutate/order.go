@@ -17,7 +17,7 @@ var orderFiles = []string{orderSQL, orderFind, orderLong, orderPlan, orderDispat
 var order = []mutant{
 	{
 		"in order: an unread event holds", orderSQL,
-		"and case when run.id = @live", "and false and case when run.id = @live",
+		"\tcase when run.id = @live\n", "\tfalse and case when run.id = @live\n",
 	},
 	{"in order: also for a correction in the own chunk", orderSQL, "(@skips_corrections::boolean and", "(false and"},
 	{"in order: a wait covers no newer gap", orderLive, "last = chunk[len(chunk)-1].Position", ""},

@@ -20,8 +20,7 @@ var rebuildFiles = []string{
 }
 
 var rebuilds = []mutant{
-	{"rebuild: an apply leaves the row", rebuildWriter, "return !isDoubted || (", "return true || !isDoubted || ("},
-	{"rebuild: a schedule has nobody to warn", rebuildWriter, " && !t.isScheduled", ""},
+	{"rebuild: an apply leaves the row", rebuildWriter, "return !isDoubted\n", "return true || !isDoubted\n"},
 	{"rebuild: the effects are in doubt too", rebuildExaminer, "doubt.IsWeak || len(doubt.Types) == 0 {", "doubt.IsWeak || true {"},
 	{"rebuild: a missing row is written", rebuildExaminer, "return !hasRow[key] })", "return !hasRow[key] && false })"},
 	{"rebuild: a kept row is no witness", rebuildExaminer, "own.NewestVersion <= decidedVersion", "own.NewestVersion < 0*decidedVersion"},
@@ -32,8 +31,8 @@ var rebuilds = []mutant{
 	{"rebuild: mended rows accuse a type", rebuildSample, `if e.apply == "" {`, "if true {"},
 	{"rebuild: nine in ten are enough", rebuildBeginning, "case beginsAfter(sampled.usual):", "case false:"},
 	{"rebuild: later rows that agree clear a beginning", rebuildBeginning, "mostDiffer(ofLater) && ", "len(ofLater) > 0 && "},
-	{"objection: a seed is no consumer", rebuildSending, "not starts_with(execucao_id, 'semeadura/') and ", ""},
-	{"objection: a canary's rows are no consumer's", rebuildSending, "written.depois_versao >= missing.versao", "false"},
+	{"objection: a seed is no consumer", silenceCoverage, "not starts_with(execucao_id, 'semeadura/') and ", ""},
+	{"objection: a canary's rows are no consumer's", silenceUnrecorded, "else not exists (", "else true or not exists ("},
 	{"objection: a common content is no twin", rebuildSending, "having min(pedido_id) = max(pedido_id)", ""},
 	{"objection: an event has gained the key", rebuildSources, " && !isSought[string(row.Order)]", ""},
 	{"objection: older rows are read too", rebuildSources, "read >= newestRows; err", "read < 0; err"},

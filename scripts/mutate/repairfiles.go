@@ -74,7 +74,7 @@ var repairFiles = []mutant{
 	{"file: a row that is undone in part is named", fileSurvey, "isPartlyUndone := row.IsTakenBack() &&", "isPartlyUndone := false &&"},
 	{"file: an undo waits for open steps", fileUndo, "(isWanted || mayBeWanted) && !e.HasEnded(states)", "mayBeWanted && false"},
 	{"file: a begun row keeps its values", fileRewrites, "where efeito.iniciou)", "where false)"},
-	{"file: a doubt about its export stops it", fileExport, "mayGoOn := !scope.IsOfRepairFile()", "mayGoOn := true"},
+	{"file: a doubt about its export stops it", fileExport, "var mayGoOn bool", "mayGoOn := true"},
 	{"account: another request is named", fileEarlier, "|| !canonical.Equal(then, now)", "|| canonical.Equal(then[:0], now)"},
 	{"account: a row that is back is named", fileReturned, "isBack[row.Position] || isFound || !hasAnswer", "isFound && !hasAnswer"},
 	{"account: the query of its repair is asked", fileReturned, "range line.ranUnder {", "range line.ranUnder[:0] {"},

@@ -5,6 +5,7 @@
 //   - debt: what an approval owes: records the approved effects that an apply has not sent.
 //   - doubt: the effects that a restore or a seed puts in doubt.
 //   - forestalled: the effects that a repair file may have sent under its own keys.
+//   - hold: the missing effects that may have left without the ledger, or that later ones have overtaken.
 //   - forecast: what an apply would make of each effect of its simulation, if it started now.
 //   - addresses: whom an effect goes to, by the values in its content.
 //   - deferral: what sender and client share about effects that a provider puts off.

@@ -1,0 +1,26 @@
+package main
+
+// The sources that hold an effect although the ledger lacks it.
+const (
+	silenceCoverage   = "../batch/internal/effects/hold/coverage.go"
+	silenceUnrecorded = "../batch/internal/effects/hold/unrecorded.go"
+	silenceAccepted   = "../batch/internal/effects/hold/accepted.go"
+	silenceOvertaken  = "../batch/internal/effects/hold/overtaken.go"
+	silenceRefuser    = "../batch/send/refuser.go"
+	silenceSequence   = "../batch/send/keyorder.go"
+	silenceOutdated   = "../batch/send/outdated.go"
+)
+
+// silenceFiles are tested through the commands.
+var silenceFiles = []string{
+	silenceCoverage, silenceUnrecorded, silenceAccepted, silenceOvertaken, silenceRefuser, silenceSequence, silenceOutdated,
+}
+
+var silence = []mutant{
+	{"coverage: a replay is no consumer", silenceCoverage, "from reprocessamento where modo = 'aplicar'", "from reprocessamento where false"},
+	{"coverage: a period has ends", silenceUnrecorded, "and periodo @> asked.ocorrido_em", ""},
+	{"coverage: an answer is for its keys", silenceAccepted, "and pedido_id = key", ""},
+	{"sequence: an overtaken effect waits", silenceOvertaken, "where newest.versao > asked.versao", "where false"},
+	{"sequence: a later version waits", silenceSequence, "range byProvider {", "range map[string]tasksByKey{} {"},
+	{"outdated: a resend is owed", silenceOutdated, "if !isOutdated ||", "if true || !isOutdated ||"},
+}
