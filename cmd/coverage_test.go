@@ -8,8 +8,8 @@ import (
 	"reprise.dev/reprise/batch/status"
 )
 
-// newTeamWithLateLedger has three orders whose mails left before there was a ledger. Of three later orders, the consumer
-// has recorded the first two, and has lost the mail of the last.
+// newTeamWithLateLedger has three orders whose mails left before there was a ledger. Of three later orders, the
+// consumer has recorded the first two, and has lost the mail of the last.
 func newTeamWithLateLedger(t *testing.T) *team {
 	t.Helper()
 	m := newTeam(t, "")

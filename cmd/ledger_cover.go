@@ -34,7 +34,8 @@ func newLedgerCover(a *app.App) *cobra.Command {
 			if err := window.Parse(&scope, a.Times()); err != nil {
 				return err
 			}
-			statement.From, statement.To = scope.From, scope.To
+			statement.From = scope.From
+			statement.To = scope.To
 			switch {
 			case len(args) == 1 && !statement.IsTakenBack && strings.TrimSpace(statement.Note) == "":
 				return exit.AsUsage(bilingual.New("--note: say why", "--note: diga por quê"))

@@ -130,7 +130,9 @@ func refuseStoppedPlan(p replay.ApprovalPreview, isAgreed bool, accepted []strin
 
 // confirmWarnings prints the warnings of an approval, and reports whether a person has agreed in spite of them. It
 // fails if a person declines.
-func confirmWarnings(a *app.App, cmd *cobra.Command, warnings []message.Message, mayAsk bool) (isAgreed bool, err error) {
+func confirmWarnings(a *app.App, cmd *cobra.Command, warnings []message.Message, mayAsk bool) (
+	isAgreed bool, err error,
+) {
 	out := a.Sheet()
 	if a.JSON {
 		out.Writer = cmd.ErrOrStderr()

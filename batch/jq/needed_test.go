@@ -34,7 +34,7 @@ func TestCompileRequest_Nulls(t *testing.T) {
 		}
 		_, err = compiled.Once(t.Context(), Given(nil, values))
 		null, isNull := errors.AsType[*NullError](err)
-		if wantPath == "" && err != nil || wantPath != "" && (!isNull || null.Path != wantPath) {
+		if (wantPath == "" && err != nil) || (wantPath != "" && (!isNull || null.Path != wantPath)) {
 			t.Errorf("%s: got %v, want a null at %q", program, err, wantPath)
 		}
 	}

@@ -153,8 +153,8 @@ func (s *Reader) Truth(ctx context.Context, keys, originals []string) ([]About, 
 		if r.Replay != nil && r.At != nil && s.isOfPresentCode(r) {
 			list[i].Now = &Outdated{Replay: *r.Replay, At: *r.At, Content: r.Content}
 			rule, hasRule := s.rules[kinds[i]]
-			list[i].Now.IsOwedAfterResend = hasRule && !rule.IsStep && !list[i].Corrects && !r.Same && r.Content != nil &&
-				r.SinceAttempt != nil && *r.SinceAttempt > rule.ProvidersMemory
+			list[i].Now.IsOwedAfterResend = hasRule && !rule.IsStep && !list[i].Corrects && !r.Same &&
+				r.Content != nil && r.SinceAttempt != nil && *r.SinceAttempt > rule.ProvidersMemory
 		}
 	}
 	return list, nil

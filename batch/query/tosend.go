@@ -20,7 +20,9 @@ func (s *Reader) DescribeSending(ctx context.Context, p *replay.ApprovalPreview,
 	if p.Sheet == nil {
 		p.Sheet = &replay.ApprovalSheet{}
 	}
-	request := forecast.Request{Simulation: p.Simulation.ID, Rules: p.Rules, SparedKeys: withoutKeys, Held: p.HeldEffects}
+	request := forecast.Request{
+		Simulation: p.Simulation.ID, Rules: p.Rules, SparedKeys: withoutKeys, Held: p.HeldEffects,
+	}
 	if handler, isKnown := s.handlers[p.Simulation.Handler]; isKnown {
 		request.IsOrdered = replay.IsOrdered(handler)
 		request.Table, err = s.Table(ctx, handler)

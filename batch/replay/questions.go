@@ -73,7 +73,8 @@ func (p ApprovalPreview) WithRepeats() ApprovalPreview {
 			isQuestioned[key] = isQuestioned[key] || (!question.IsAccepted && question.Name == AcceptRepeat)
 		}
 	}
-	p.LeftOut.Orders = slices.DeleteFunc(slices.Clone(p.LeftOut.Orders), func(key string) bool { return isQuestioned[key] })
+	p.LeftOut.Orders = slices.DeleteFunc(slices.Clone(p.LeftOut.Orders),
+		func(key string) bool { return isQuestioned[key] })
 	return p
 }
 

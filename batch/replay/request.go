@@ -65,7 +65,7 @@ type ApprovalPreview struct {
 	Sends    []KindToSend      `json:",omitempty"`
 	Warnings []message.Message `json:",omitempty"` // of what the approver may not expect
 
-	// Questions say what is held back until the approver accepts it. HeldEffects has the keys of the effects among that.
+	// Questions say what is held back until the approver accepts it. HeldEffects has the effects among that.
 	Questions   []Question            `json:",omitempty"`
 	HeldEffects map[string]HoldReason `json:"-"`
 	// IsStopped says that "reprise repair" has stopped at this plan, for a reason that the warnings give.

@@ -72,7 +72,8 @@ var reservationFactsSQL = `
 	from unnest(@keys::text[], @events::text[], @executions::text[])
 			with ordinality asked(key, event_id, execution, ordinal)
 		left join lateral (
-			select posicao, tipo, pedido_id, versao from evento_arquivado where id = asked.event_id offset 0) event on true
+			select posicao, tipo, pedido_id, versao
+			from evento_arquivado where id = asked.event_id offset 0) event on true
 	order by asked.ordinal`
 
 // reservationGroup identifies the abandoned reservations of one run and handler, which a sweep sends together.

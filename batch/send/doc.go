@@ -60,9 +60,9 @@
 //
 // # Rare cases
 //
-// Content that may have left never changes: a retry repeats it, and a correction follows. If a reviewer says that it did
-// not arrive, an outdated effect is missing, and a plan sends it with the present content. Only while its provider may
-// remember the key does a resend repeat the former content.
+// Content that may have left never changes: a retry repeats it, and a correction follows. If a reviewer says that it
+// did not arrive, an outdated effect is missing, and a plan sends it with the present content. Only while its provider
+// may remember the key does a resend repeat the former content.
 //
 // A restore can lose that content. Suppose that a bug made Reprise retract a mail, and a restore left the retraction in
 // doubt. The bug is fixed, so the mail is wanted again. If a reviewer now resends the retraction, it has nothing true

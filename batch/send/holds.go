@@ -58,7 +58,8 @@ func (s *Sender) holdRepeats(ctx context.Context, work *chunkWork, tasks []*effe
 	if len(repeats) == 0 {
 		return nil
 	}
-	repeats, err = s.findUnanswered(ctx, work.Run, replay.AcceptRepeat, func(pgx.Tx) (hold.Found, error) { return repeats, nil })
+	repeats, err = s.findUnanswered(ctx, work.Run, replay.AcceptRepeat,
+		func(pgx.Tx) (hold.Found, error) { return repeats, nil })
 	for _, task := range tasks {
 		if _, isHeld := repeats[task.effect.Key()]; isHeld {
 			task.bar(message.NewError(message.HeldRepeat(task.effect.Key(), task.orphans.repeatedKey)))

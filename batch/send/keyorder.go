@@ -30,7 +30,8 @@ const delaysLaterSQL = `
 // so it looks at only a few. An effect that is passed over in spite of that counts as overtaken.
 const nearestDelaySQL = withActiveRunsSQL + `
 	select span.ordinal::int - 1 as span, nearest.*
-	from unnest(@keys::text[], @from::bigint[], @to::bigint[]) with ordinality span(key, first, beyond, ordinal), lateral (
+	from unnest(@keys::text[], @from::bigint[], @to::bigint[])
+		with ordinality span(key, first, beyond, ordinal), lateral (
 		select event.posicao as position, delay.key
 		from (select * from evento_arquivado
 			where pedido_id = span.key and versao > span.first and versao < span.beyond and tipo = any(@types::text[])
@@ -66,7 +67,8 @@ func (s *Sender) findDelays(ctx context.Context, work *chunkWork, unsent tasksBy
 			continue
 		}
 		keys, from, to, _ := spanColumns(spans)
-		kinds := slices.DeleteFunc(work.allKindNames(), func(kind string) bool { return work.Rules[kind].Provider != provider })
+		kinds := slices.DeleteFunc(work.allKindNames(),
+			func(kind string) bool { return work.Rules[kind].Provider != provider })
 		delays, err := collectByIndex[earlierEvent](ctx, s.Pool, nearestDelaySQL,
 			work.blockerArgs(pgx.NamedArgs{"keys": keys, "from": from, "to": to, "kinds": kinds}))
 		if err != nil {

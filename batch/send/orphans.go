@@ -289,7 +289,8 @@ func (s *Settled) storeRepeats(ctx context.Context, tx pgx.Tx, run *Run, partiti
 	if len(positions) == 0 {
 		return nil
 	}
-	if _, err := tx.Exec(ctx, storeRepeatsSQL, run.Execution, positions[0], partition, slices.Compact(positions)); err != nil {
+	_, err := tx.Exec(ctx, storeRepeatsSQL, run.Execution, positions[0], partition, slices.Compact(positions))
+	if err != nil {
 		return fmt.Errorf("keep which events may repeat an effect: %w", err)
 	}
 	return nil

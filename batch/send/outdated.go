@@ -7,7 +7,7 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// isReleasedWithOtherContent reports whether a reviewer has allowed a resend, and the handler now gives another content.
+// isReleasedWithOtherContent reports whether a reviewer has allowed a resend, and the content has changed since.
 func (t *effectTask) isReleasedWithOtherContent() bool {
 	return t.outcome == outcomePending && t.status.Standing == ledger.InFlight &&
 		t.status.Reason == ledger.ReasonContent && t.status.Differs

@@ -70,16 +70,16 @@ func (s *Settled) recordBarred(ctx context.Context, tx pgx.Tx, checkpoint string
 	if err := write.RecordPoison(ctx, tx, checkpoint, failed); err != nil || len(failed) == 0 {
 		return err
 	}
-	_, err := tx.Exec(ctx, noteHeldSQL, checkpoint, positions, heldKeys)
+	_, err := tx.Exec(ctx, noteHeldSQL, pgx.StrictNamedArgs{"run": checkpoint, "positions": positions, "keys": heldKeys})
 	return err
 }
 
 // noteHeldSQL gives a failure the keys of its effects if they are all merely held. Whoever settles those ends it.
 const noteHeldSQL = `
 	update reprocessamento_falha failure set efeitos = held.keys
-	from (select posicao, array_agg(key) as keys from unnest($2::bigint[], $3::text[]) barred(posicao, key)
+	from (select posicao, array_agg(key) as keys from unnest(@positions::bigint[], @keys::text[]) barred(posicao, key)
 		group by posicao having count(key) = count(*)) held
-	where failure.execucao_id = $1 and failure.posicao = held.posicao and failure.posicao = any($2)`
+	where failure.execucao_id = @run and failure.posicao = held.posicao and failure.posicao = any(@positions)`
 
 // Counters returns what has to be added to the partition's counters. It omits the effects that were already suppressed
 // or superseded when their events were first read. The caller counts those with [CountRuledOut].

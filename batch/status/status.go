@@ -196,7 +196,9 @@ type Limits struct {
 
 // Read reads the status from one snapshot of the database.
 func Read(ctx context.Context, pool *pgxpool.Pool, q Query) (Status, error) {
-	r := reader{Status: Status{Since: q.Since}, limits: q.Limits, configured: q.Sources, nightsAsked: q.Nights, rules: q.Rules}
+	r := reader{
+		Status: Status{Since: q.Since}, limits: q.Limits, configured: q.Sources, nightsAsked: q.Nights, rules: q.Rules,
+	}
 	err := db.Snapshot(ctx, pool, func(tx pgx.Tx) error {
 		r.tx, r.from = tx, roundtrip.Unprepared(tx)
 		var err error

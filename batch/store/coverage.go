@@ -52,7 +52,9 @@ func (s *Store) CoveredTimes(ctx context.Context) (coverage []replay.Coverage, e
 }
 
 // UncoveredKinds counts, by kind, the missing effects of a plan that lie outside the time which the ledger covers.
-func (s *Store) UncoveredKinds(ctx context.Context, plan replay.ApprovalPreview) (kinds []replay.UnrecordedKind, err error) {
+func (s *Store) UncoveredKinds(ctx context.Context, plan replay.ApprovalPreview) (
+	kinds []replay.UnrecordedKind, err error,
+) {
 	coverable := hold.CoverableKinds(plan.Rules)
 	var sent []string
 	for kind := range plan.Rules {
@@ -65,7 +67,8 @@ func (s *Store) UncoveredKinds(ctx context.Context, plan replay.ApprovalPreview)
 		if err != nil {
 			return err
 		}
-		uncovered, err := hold.InSimulation(plan.Simulation.ID, plan.Rules, sent, plan.LeftOut.Orders).Uncovered(ctx, tx, consumers)
+		uncovered, err := hold.InSimulation(plan.Simulation.ID, plan.Rules, sent, plan.LeftOut.Orders).
+			Uncovered(ctx, tx, consumers)
 		kinds = uncovered.ByKind()
 		return err
 	})

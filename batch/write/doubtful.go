@@ -51,8 +51,9 @@ func (t *writerTurn) keysToLeave(ctx context.Context, tx pgx.Tx, doubted map[str
 	differing, err := db.Collect(ctx, tx, pgx.RowToStructByName[replay.DiffRow], t.target.Table.Wrong, given...)
 	var acceptedVersions map[string]int64
 	if err == nil {
-		acceptedVersions, err = db.Pairs[string, int64](ctx, tx, shownVersionsSQL, t.simulation, keys,
-			t.target.Execution, replay.AcceptHistory)
+		acceptedVersions, err = db.Pairs[string, int64](ctx, tx, shownVersionsSQL, pgx.StrictNamedArgs{
+			"simulation": t.simulation, "keys": keys, "apply": t.target.Execution, "name": replay.AcceptHistory,
+		})
 	}
 	for _, row := range differing {
 		version, wasShown := acceptedVersions[row.OrderID]
@@ -67,6 +68,6 @@ func (t *writerTurn) keysToLeave(ctx context.Context, tx pgx.Tx, doubted map[str
 // their histories. That person knows nothing of later events.
 const shownVersionsSQL = `
 	select pedido_id, antes_versao from reprocessamento_diff diff
-	where execucao_id = $1 and pedido_id = any($2::text[]) and antes_versao is not null and exists (
+	where execucao_id = @simulation and pedido_id = any(@keys::text[]) and antes_versao is not null and exists (
 		select from reprocessamento_aceite accepted
-		where accepted.execucao_id = $3 and nome = $4 and accepted.pedido_id = diff.pedido_id)`
+		where accepted.execucao_id = @apply and nome = @name and accepted.pedido_id = diff.pedido_id)`

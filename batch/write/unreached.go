@@ -220,7 +220,8 @@ func (t *writerTurn) findOwing(ctx context.Context, tx pgx.Tx, unreached []unrea
 		for _, effect := range event.Effects {
 			rule := simulated.Rules[effect.Kind]
 			isShown := simulated.FirstUnshown == nil || event.Position < *simulated.FirstUnshown
-			isSentByReplay := facts[event.Position].IsInScope && isShown && target.Rules[effect.Kind].Mode == replay.ModeApply
+			isSentByReplay := facts[event.Position].IsInScope && isShown &&
+				target.Rules[effect.Kind].Mode == replay.ModeApply
 			isSuperseded := rule.When == replay.WhenWritten && event.Version < byKey[event.Order].lastInScope
 			if rule.Mode == replay.ModeApply && !isSuperseded && !isSentByReplay {
 				wantedAt = append(wantedAt, event.Position)

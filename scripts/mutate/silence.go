@@ -13,7 +13,8 @@ const (
 
 // silenceFiles are tested through the commands.
 var silenceFiles = []string{
-	silenceCoverage, silenceUnrecorded, silenceAccepted, silenceOvertaken, silenceRefuser, silenceSequence, silenceOutdated,
+	silenceCoverage, silenceUnrecorded, silenceAccepted, silenceOvertaken, silenceRefuser, silenceSequence,
+	silenceOutdated,
 }
 
 var silence = []mutant{

@@ -155,7 +155,8 @@ func (w *world) judgeApproval(r *request, k knowledge) {
 // an effect follows a later one of its kind only if the kind or a person says so.
 func (w *world) judgeSequence(r *request, k knowledge) {
 	for flying := range w.flying {
-		if flying.key == r.key && flying.by == r.by && flying.event.version != r.event.version && !r.reviewed && !flying.reviewed {
+		isOtherVersion := flying.key == r.key && flying.event.version != r.event.version
+		if isOtherVersion && flying.by == r.by && !r.reviewed && !flying.reviewed {
 			w.fail("two at once", "%s while %s is in flight", r.name, flying.name)
 		}
 	}

@@ -10,7 +10,9 @@ import (
 
 // OweOutdated turns the resend of an effect whose content is outdated into a debt, so that a plan sends it with today's
 // content. It does nothing, and returns false, while the provider may remember the key with the former content.
-func OweOutdated(ctx context.Context, q db.Querier, key string, providersMemory time.Duration) (isOwed bool, err error) {
+func OweOutdated(ctx context.Context, q db.Querier, key string, providersMemory time.Duration) (
+	isOwed bool, err error,
+) {
 	if err := q.QueryRow(ctx, `select efeito_falta($1, $2)`, key, providersMemory).Scan(&isOwed); err != nil {
 		return false, fmt.Errorf("record %s as missing: %w", key, err)
 	}

@@ -36,7 +36,8 @@ type Asked struct {
 const givenSQL = `
 	asked as materialized (
 		select chave, tipo, is_correction, pedido_id, posicao, versao,
-			coalesce(known_time, (select ocorrido_em from evento_arquivado where posicao = given.posicao)) as ocorrido_em
+			coalesce(known_time, (select ocorrido_em from evento_arquivado where posicao = given.posicao))
+				as ocorrido_em
 		from unnest(@keys::text[], @kinds::text[], @are_corrections::boolean[], @row_keys::text[],
 			@positions::bigint[], @versions::bigint[], @times::timestamptz[])
 			given(chave, tipo, is_correction, pedido_id, posicao, versao, known_time))`
@@ -44,12 +45,19 @@ const givenSQL = `
 // These asks about some effects.
 func These(effects []Effect) Asked {
 	n := len(effects)
-	keys, kinds, rowKeys := make([]string, n), make([]string, n), make([]string, n)
-	positions, versions := make([]int64, n), make([]int64, n)
-	areCorrections, times := make([]bool, n), make([]*time.Time, n)
+	keys := make([]string, n)
+	kinds := make([]string, n)
+	rowKeys := make([]string, n)
+	positions := make([]int64, n)
+	versions := make([]int64, n)
+	areCorrections := make([]bool, n)
+	times := make([]*time.Time, n)
 	for i, effect := range effects {
-		keys[i], kinds[i], rowKeys[i] = effect.Key, effect.Kind, effect.RowKey
-		positions[i], versions[i] = effect.Position, effect.Version
+		keys[i] = effect.Key
+		kinds[i] = effect.Kind
+		rowKeys[i] = effect.RowKey
+		positions[i] = effect.Position
+		versions[i] = effect.Version
 		areCorrections[i] = effect.IsCorrection
 		if !effect.At.IsZero() {
 			times[i] = &effect.At

@@ -135,7 +135,8 @@ func lockEndedCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id str
 		return &check, nil
 	}
 	check.verdict.Events = check.Summary.Events
-	check.modelessKinds = slices.DeleteFunc(check.suppressedKinds(), func(kind string) bool { return !reader.LacksMode(kind) })
+	check.modelessKinds = slices.DeleteFunc(check.suppressedKinds(),
+		func(kind string) bool { return !reader.LacksMode(kind) })
 	check.handler, err = reader.Handlers().Get(check.Handler)
 	if err != nil {
 		return nil, err

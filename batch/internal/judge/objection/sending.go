@@ -59,7 +59,8 @@ var twinsSQL = `
 		from missing join (select pedido_id, conteudo, min(id) as id from sent group by 1, 2) sent
 			on (sent.pedido_id, sent.conteudo) = (missing.pedido_id, missing.conteudo::jsonb)
 		union
-		select missing.id, missing.pedido_id, owned.id from missing join owned on owned.conteudo = missing.conteudo::jsonb)
+		select missing.id, missing.pedido_id, owned.id
+		from missing join owned on owned.conteudo = missing.conteudo::jsonb)
 	select (select count(distinct id) from twin where id <> sent_id) as count, @kind::text as kind, id as event,
 		sent_id as sent_event, array(select distinct pedido_id from twin where id <> sent_id) as keys
 	from twin where id <> sent_id order by id, sent_id limit 1`

@@ -20,7 +20,9 @@ import (
 func ruleMoved(then, now replay.Rule) bool {
 	then.Deduplicator = cmp.Or(then.Deduplicator, now.Deduplicator)
 	then.Quarantine = cmp.Or(then.Quarantine, now.Quarantine)
-	then.LacksMode, then.LacksWhen, then.ProvidersMemory = now.LacksMode, now.LacksWhen, now.ProvidersMemory
+	then.LacksMode = now.LacksMode
+	then.LacksWhen = now.LacksWhen
+	then.ProvidersMemory = now.ProvidersMemory
 	return then != now
 }
 

@@ -75,9 +75,11 @@ func (s Service) askAboutObjections(ctx context.Context, q *questioner) error {
 	ask := func(name string, keys []string, some replay.Objections) {
 		q.askAboutKeys(name, keys, some.Messages()...)
 	}
-	ask(replay.AcceptRepeat, found.RepeatKeys, replay.Objections{Twins: found.Twins, SentByOtherPath: found.SentByOtherPath})
+	ask(replay.AcceptRepeat, found.RepeatKeys,
+		replay.Objections{Twins: found.Twins, SentByOtherPath: found.SentByOtherPath})
 	ask(replay.AcceptEdit, found.KeptKeys, replay.Objections{OfKeptRows: found.OfKeptRows})
-	ask(replay.AcceptSource, found.SourceKeys, replay.Objections{Source: found.Source, Placeholders: found.Placeholders})
+	ask(replay.AcceptSource, found.SourceKeys,
+		replay.Objections{Source: found.Source, Placeholders: found.Placeholders})
 	ask(replay.AcceptRepair, found.RepairKeys, replay.Objections{MaybeRepaired: found.MaybeRepaired})
 	if len(found.UnfinishedSources) > 0 {
 		q.Drift = append(q.Drift, message.Of(bilingual.Errorf(

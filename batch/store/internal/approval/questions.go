@@ -63,8 +63,9 @@ func (s Service) askQuestions(ctx context.Context, preview *replay.ApprovalPrevi
 		}
 	}
 	before := len(preview.LeftOut.Orders)
-	preview.LeftOut.Orders = slices.Compact(slices.Sorted(slices.Values(append(q.toLeaveOut, preview.LeftOut.Orders...))))
-	preview.Sheet.Hold(replay.HeldBack{Reason: replay.HoldQuestioned, Count: int64(len(preview.LeftOut.Orders) - before)})
+	leftOut := slices.Compact(slices.Sorted(slices.Values(append(q.toLeaveOut, preview.LeftOut.Orders...))))
+	preview.LeftOut.Orders = leftOut
+	preview.Sheet.Hold(replay.HeldBack{Reason: replay.HoldQuestioned, Count: int64(len(leftOut) - before)})
 	return s.askAboutEffects(ctx, q, approved.CoveredKinds)
 }
 
@@ -124,7 +125,8 @@ func (s Service) askAboutEffects(ctx context.Context, q *questioner, coveredKind
 		if err != nil {
 			return err
 		}
-		overtaken, err = hold.InSimulation(simulation.ID, q.Rules, sequenced, q.LeftOut.Orders).Overtaken(ctx, tx, simulation.ID)
+		overtaken, err = hold.InSimulation(simulation.ID, q.Rules, sequenced, q.LeftOut.Orders).
+			Overtaken(ctx, tx, simulation.ID)
 		return err
 	})
 	q.HeldEffects = map[string]replay.HoldReason{}

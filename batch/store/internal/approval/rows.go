@@ -159,7 +159,10 @@ func (s Service) askAboutRows(ctx context.Context, q *questioner) error {
 		name, sql string
 		reason    func(int64, []string) message.Message
 	}{
-		{replay.AcceptEdit, fmt.Sprintf(leftEditedSQL, message.RowEdited().Code(), table.Folds()), message.UndoesEdited},
+		{
+			replay.AcceptEdit, fmt.Sprintf(leftEditedSQL, message.RowEdited().Code(), table.Folds()),
+			message.UndoesEdited,
+		},
 		{replay.AcceptEdit, fmt.Sprintf(acknowledgedSQL, table.Folds()), message.UndoesAcknowledged},
 		{replay.AcceptUnversioned, unversionedSQL, message.RowsUnversioned},
 	} {
@@ -168,7 +171,8 @@ func (s Service) askAboutRows(ctx context.Context, q *questioner) error {
 		if err != nil {
 			return err
 		}
-		q.askAboutKeys(concern.name, rows.Keys, concern.reason(rows.Count, rows.Keys[:min(len(rows.Keys), mostNamedKeys)]))
+		named := rows.Keys[:min(len(rows.Keys), mostNamedKeys)]
+		q.askAboutKeys(concern.name, rows.Keys, concern.reason(rows.Count, named))
 	}
 	return nil
 }

@@ -182,7 +182,8 @@ func (r *repairing) showCanary(ctx context.Context, apply replay.Replay) (isGood
 	hasArrived := len(r.Report.Answers) > 0 && r.Report.Answers[0].Outcome == repair.Applied
 	// A row that stays as somebody has edited it says nothing of the provider or the handler.
 	var edited int64
-	if err := r.Pool.QueryRow(ctx, failuresOfCodeSQL, apply.ID, string(message.RowEdited().Code())).Scan(&edited); err != nil {
+	code := string(message.RowEdited().Code())
+	if err := r.Pool.QueryRow(ctx, failuresOfCodeSQL, apply.ID, code).Scan(&edited); err != nil {
 		return false, err
 	}
 	if !hasArrived || session.FailedEvents(apply)-edited > session.FailedEvents(simulation) {

@@ -26,7 +26,8 @@ import (
 func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) (*PlanFacts, error) {
 	simulation := plan.Simulation
 	var err error
-	if r.uncovered, err = r.Opened.UncoveredKinds(ctx, plan); err != nil {
+	r.uncovered, err = r.Opened.UncoveredKinds(ctx, plan)
+	if err != nil {
 		return nil, err
 	}
 	facts := &PlanFacts{
@@ -67,7 +68,7 @@ func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) 
 	return facts, err
 }
 
-// nameForgottenRuns notes that a restore may have lost an earlier run of this repair, unless a person has ruled that out.
+// nameForgottenRuns notes that a restore may have lost an earlier run of this repair, unless a person rules that out.
 func (r *repairing) nameForgottenRuns(ctx context.Context, plan replay.ApprovalPreview) (mayRepeat bool, err error) {
 	recoveredAt, err := r.RecoveryAgainstNothingSent(ctx)
 	if err != nil || recoveredAt == nil || slices.Contains(r.Accepted, string(slips.ForgottenRun)) {
@@ -340,8 +341,8 @@ func (r *repairing) approvalByHand(plan replay.ApprovalPreview) string {
 	return command
 }
 
-// stopAtUnseenKinds takes a kind of which the ledger knows nothing for a mistake of the command line. A person could not
-// have foreseen that the scope reaches beyond the time that it covers.
+// stopAtUnseenKinds takes a kind of which the ledger knows nothing for a mistake of the command line. A person could
+// not have foreseen that the scope reaches beyond the time that it covers.
 func (r *repairing) stopAtUnseenKinds(ctx context.Context) error {
 	plan := *r.Report.Plan
 	coverage, err := r.Opened.CoveredTimes(ctx)
