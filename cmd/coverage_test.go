@@ -47,6 +47,8 @@ func TestP36_Coverage_BeginsWithTheConsumer(t *testing.T) {
 	m.want(exitPartial, "replay", "run", "fix")
 	m.wantHandlerSent("ev-6")
 
+	m.answers("replay approve sim --id rest --accept unrecoded", exitUsage, "unrecoded")
+	m.answers("replay approve sim --id fix --accept unrecorded", exitRefused, "without that answer")
 	m.want(exitDone, "replay", "approve", "sim", "--id", "rest", "--accept", "unrecorded")
 	m.want(exitDone, "replay", "run", "rest")
 	m.wantHandlerSent("ev-3 ev-6")
@@ -157,4 +159,14 @@ func TestP36_Coverage_OfAFold(t *testing.T) {
 	m.consumeFrom(3, false)
 	m.applyPositions("fix", "1:3", exitPartial)
 	m.wantHandlerSent("ev-3")
+}
+
+func TestP35_Answer_OfASecondApprovalCounts(t *testing.T) {
+	m := newTeamWithLateLedger(t)
+	m.replay("sim", "1:6")
+	m.want(exitPartial, "replay", "approve", "sim")
+	m.want(exitDone, "replay", "approve", "sim", "--accept", "unrecorded")
+	m.run("run", "--once")
+	m.pass()
+	m.wantHandlerSent("ev-1 ev-2 ev-3 ev-6")
 }

@@ -134,3 +134,16 @@ func TestP37_Live_LeavesAnOldBacklogToAPerson(t *testing.T) {
 func (m *team) sendAlways() {
 	m.configure(`on_failure = "manter"`, "on_failure = \"manter\"\nwhen = \"always\"")
 }
+
+func TestP37_Overtaken_SecondForcedResendAnswers(t *testing.T) {
+	m := newTeam(t, "")
+	m.sell(2, 1)
+	m.archiveNext("P-1", 2)
+	m.provider.Script(effectKey(1), faultprovider.Unavailable)
+	m.applyPositions("fix", "1:2", exitPartial)
+	for arrivals := range 2 {
+		m.want(exitDone, "review", "decide", effectKey(1), "resend", "--note", "absent", "--force")
+		m.run("run", "--once")
+		m.wantDelivered(1, arrivals)
+	}
+}

@@ -106,3 +106,18 @@ func TestP25_Canary_CancelledFoldOwesItsEffects(t *testing.T) {
 	m.pass()
 	m.wantHandlerSent("ev-1 ev-2 ev-3")
 }
+
+// No pass lies between the decision and the plan, so the simulation is the first to see the outdated content.
+func TestP25_DidNotArrive_IsShownByTheNextPlan(t *testing.T) {
+	m := newTeam(t, "")
+	m.sell(2, 1)
+	m.exec(writeAllFeesSQL)
+	m.exec(`select efeito_falha(chave, dono, 'falha-ambigua')
+		from efeito_reserva('ev-1', 'notificar-vendedor', '{"fee": 50, "text": "fee"}')`)
+	m.want(exitDone, "review", "decide", effectKey(1), "resend", "--note", "absent", "--force")
+	m.replay("sim", "1:1")
+	m.answers("replay approve sim --id fix", exitDone, "1 will go to provider p, for P-1 (sum to send: fee 500)")
+	m.want(exitDone, "replay", "run", "fix")
+	m.wantHandlerSent("ev-1")
+	m.wantCorrected()
+}

@@ -3,9 +3,11 @@ package cmd
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
@@ -100,6 +102,9 @@ func showApproval(a *app.App, cmd *cobra.Command, approval replay.Approval, isDr
 	replay.ApprovalPreview, error,
 ) {
 	p, err := service.ApprovalPreview(cmd.Context(), a, a.Opened, approval)
+	if err == nil {
+		err = refuseMisspeltAnswer(p, approval.Accepted)
+	}
 	switch {
 	case err != nil:
 		return p, err
@@ -116,6 +121,20 @@ func showApproval(a *app.App, cmd *cobra.Command, approval replay.Approval, isDr
 		err = refuseStoppedPlan(p, isAgreed, approval.Accepted)
 	}
 	return p, err
+}
+
+// refuseMisspeltAnswer keeps an approval from holding back what its approver meant to let go. A key of the
+// configuration has a dot, and a doubt has a colon.
+func refuseMisspeltAnswer(p replay.ApprovalPreview, accepted []string) error {
+	for _, name := range accepted {
+		isMoved := slices.ContainsFunc(p.Moved, func(d replay.Difference) bool { return d.Key == name })
+		isKnown := replay.IsQuestion(name) || name == replay.AcceptStop || name == change.Key || isMoved
+		if p.HasOpenQuestion() && !isKnown && !strings.ContainsAny(name, ".:") {
+			return exit.AsUsage(bilingual.Errorf("--accept %s: no warning has that name; --dry-run prints the names",
+				"--accept %s: nenhum aviso tem esse nome; --dry-run mostra os nomes", name))
+		}
+	}
+	return nil
 }
 
 // refuseStoppedPlan keeps a script from passing what has stopped a repair.

@@ -18,6 +18,9 @@ func (s *Sender) readLedgerForSimulation(ctx context.Context, work *chunkWork) e
 	if err := s.readBriefStatuses(ctx, takeUnread(work.tasks)); err != nil {
 		return err
 	}
+	if err := s.showOutdatedResends(ctx, work); err != nil {
+		return err
+	}
 	if err := s.markInDoubt(ctx, work.tasks); err != nil {
 		return err
 	}

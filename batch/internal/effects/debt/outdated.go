@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/batch/db"
 )
 
@@ -15,6 +17,22 @@ func OweOutdated(ctx context.Context, q db.Querier, key string, providersMemory 
 ) {
 	if err := q.QueryRow(ctx, `select efeito_falta($1, $2)`, key, providersMemory).Scan(&isOwed); err != nil {
 		return false, fmt.Errorf("record %s as missing: %w", key, err)
+	}
+	return isOwed, nil
+}
+
+const wouldOweSQL = `
+	select exists (select from efeito_aplicado
+		where chave = @key and estado = 'reservado' and livre and reenvio and pode_ter_saido
+			and (@memory::interval = '0' or greatest(tentativa_em, primeira_tentativa_em, criado_em) + @memory < now()))`
+
+// WouldOweOutdated reports what [OweOutdated] would return, and changes nothing.
+func WouldOweOutdated(ctx context.Context, q db.Querier, key string, providersMemory time.Duration) (
+	isOwed bool, err error,
+) {
+	err = q.QueryRow(ctx, wouldOweSQL, pgx.StrictNamedArgs{"key": key, "memory": providersMemory}).Scan(&isOwed)
+	if err != nil {
+		return false, fmt.Errorf("find out whether %s is missing: %w", key, err)
 	}
 	return isOwed, nil
 }

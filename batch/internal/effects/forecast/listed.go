@@ -145,6 +145,11 @@ func (f *forecaster) lookAtReservations(ctx context.Context, effects *ledger.Led
 		}
 		for i, status := range statuses {
 			f.standings[page[i].key] = status.Standing
+			// The simulation has found that a resend is outdated, so the apply sends today's content.
+			isResent := status.Standing == ledger.InFlight && status.Reason == ledger.ReasonContent
+			if isResent && page[i].simulatedOutcome == "applied" {
+				f.standings[page[i].key] = ledger.Absent
+			}
 		}
 	}
 	return nil

@@ -47,7 +47,9 @@ const overtakenSQL = `, newest as materialized (
 		and not exists (select from efeito_aplicado where chave = asked.chave and not (livre and reenvio) offset 0)
 		-- Whoever resends an effect that has waited for this very reason has answered.
 		and not exists (select from efeito_ocorrencia
-			where chave = asked.chave and tipo = 'recusado' and resposta ->> 'motivo' = @reason offset 0)`
+			where chave = asked.chave and (tipo = 'recusado' and resposta ->> 'motivo' = @reason
+				-- After a forced resend, the ledger has kept the effect uncertain.
+				or detalhe = 'recusa-apos-duvida: ' || @reason) offset 0)`
 
 // willBeCorrectedSQL spares a correction that the same apply follows with a correction of the later effect, because
 // that one then has the last word.

@@ -109,6 +109,10 @@ func (s Service) outlineApproval(ctx context.Context, approved replay.Approval) 
 	if err := s.askQuestions(ctx, &preview, approved); err != nil {
 		return preview, err
 	}
+	preview.NewID, err = s.nameForAnswers(ctx, preview, approved.NewID)
+	if err != nil {
+		return preview, err
+	}
 	err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
 		return tx.QueryRow(ctx, hasNewWorkSQL, simulation.ID).Scan(&preview.HasNewWork)
 	})
@@ -125,11 +129,15 @@ func (s Service) outlineApproval(ctx context.Context, approved replay.Approval) 
 
 // nameApply keeps a name that the approver has chosen. The dashboard proposes the default name in its own language.
 func (s Service) nameApply(ctx context.Context, simulation, asked string) (string, error) {
-	defaults := []string{replay.NameOfApply(simulation, "apply"), replay.NameOfApply(simulation, replay.ModeApply)}
-	if asked != "" && !slices.Contains(defaults, asked) {
+	if isChosenName(simulation, asked) {
 		return asked, nil
 	}
-	return replayid.OfApply(ctx, s.Pool, simulation, cmp.Or(asked, defaults[0]))
+	return replayid.OfApply(ctx, s.Pool, simulation, cmp.Or(asked, replay.NameOfApply(simulation, "apply")))
+}
+
+func isChosenName(simulation, asked string) bool {
+	defaults := []string{"", replay.NameOfApply(simulation, "apply"), replay.NameOfApply(simulation, replay.ModeApply)}
+	return !slices.Contains(defaults, asked)
 }
 
 // countSends takes what an approval spares out of the simulation's counts of effects to send.

@@ -8,6 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/effects/hold"
+	"reprise.dev/reprise/batch/internal/replays/replayid"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
@@ -145,6 +146,38 @@ func (s Service) askAboutEffects(ctx context.Context, q *questioner, coveredKind
 		}
 	}
 	return err
+}
+
+// answeredAppliesSQL says of each apply of a simulation whether it has all of some answers.
+const answeredAppliesSQL = `
+	select id, not exists (
+		select * from unnest(@names::text[], @keys::text[])
+		except select nome, pedido_id from reprocessamento_aceite where execucao_id = apply.id)
+	from reprocessamento apply where simulacao_id = @simulation`
+
+// nameForAnswers returns the name of the apply. An approval that is repeated returns the earlier apply, but that one
+// holds what its own approver has not accepted. So a new answer needs a new apply.
+func (s Service) nameForAnswers(ctx context.Context, preview replay.ApprovalPreview, asked string) (string, error) {
+	var names, keys []string
+	for _, question := range preview.Questions {
+		if question.IsAccepted {
+			names = append(names, slices.Repeat([]string{question.Name}, len(question.AllKeys))...)
+			keys = append(keys, question.AllKeys...)
+		}
+	}
+	if len(keys) == 0 {
+		return preview.NewID, nil
+	}
+	hasAnswers, err := db.Pairs[string, bool](ctx, s.Pool, answeredAppliesSQL,
+		pgx.StrictNamedArgs{"simulation": preview.Simulation.ID, "names": names, "keys": keys})
+	if isAnswered, exists := hasAnswers[preview.NewID]; err != nil || !exists || isAnswered {
+		return preview.NewID, err
+	}
+	if isChosenName(preview.Simulation.ID, asked) {
+		return "", bilingual.Errorf("%s was approved without that answer; name another apply with --id: %w",
+			"%s foi aprovada sem essa resposta; indique outra aplicação com --id: %w", asked, replay.ErrState)
+	}
+	return replayid.Free(ctx, s.Pool, preview.NewID)
 }
 
 // storeAnswers lets a new apply write and send what its approver has accepted.
