@@ -85,8 +85,8 @@ func (s *Sender) readLedgerForApply(ctx context.Context, work *chunkWork) error 
 }
 
 // reviewerResend tracks an effect that a reviewer has released for a resend, but for which the handler now returns
-// different content. If the provider may remember its key, the resend uses the content that the reviewer saw. The handler's new content can only be sent
-// afterwards, as a correction.
+// different content. If the provider may remember its key, the resend uses the content that the reviewer saw. The
+// handler's new content can then only be sent afterwards, as a correction.
 type reviewerResend struct {
 	// handlerContent keeps what the handler computed, while the task carries the content that the reviewer saw. It is
 	// nil once the resend was made.
