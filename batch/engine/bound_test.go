@@ -169,7 +169,13 @@ func TestP17_Approval_ChangedSnapshot(t *testing.T) {
 	b.Event(2, "B", 2, `{"Add":1000}`)
 	sim := inOne(b, replay.Simulate)
 	b.Exec(`update abertura set saldo = 7000 where id = 'A'`)
-	wantHeld(b, applyOf(b, sim).ID, 1)
+	r := applyOf(b, sim)
+	wantEffects(t, r, batchtest.Notify, replay.EffectCounters{Applied: 1, Pending: 1, Barred: 1, Held: 1})
+	// The row is the graver fault, and does not end when somebody sends the effect.
+	failures := must(b.Store().Failures(t.Context(), r.ID, nil, 10))
+	if len(failures) != 1 || !failures[0].Reason.Equal(message.RowAstray(sim.ID)) {
+		t.Errorf("the failures are %+v", failures)
+	}
 	wantTotal(b, 1)
 }
 

@@ -114,7 +114,7 @@ func TestEmptyRanges_CostNothing(t *testing.T) {
 func TestP7_OneOrder_AllEvents(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
-	const events = 2000
+	const events = 640 // Their effects leave one after the other.
 	b.Exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
 		select g, 'ev-' || g, 'pedido.pago', 'P-1', g, jsonb_build_object('valorCentavos', g * 100, 'percentual', 5), '2026-10-14' from generate_series(1, $1::bigint) g`, events)
 	b.Exec(`create table written (n int); create function note() returns trigger language plpgsql as $$ begin insert into written values (1); return null; end $$;

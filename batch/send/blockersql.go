@@ -153,9 +153,9 @@ const unblockedEventsSQL = withActiveRunsSQL + `, page as materialized (
 			-- A blocked effect has no due time, so vez is always '-infinity'. The redundant condition lets the index
 			-- return the rows sorted by position.
 			and vez = '-infinity' and posicao > @after
-		order by posicao limit @page::int)
-	select (select max(posicao) from page having count(*) = @page) as last, array(
-		select distinct unnest(blocked.positions) from (
+		order by posicao limit @page::int
+	), unblocked as materialized (
+		select distinct unnest(blocked.positions) as posicao from (
 			select atras_posicao, atras_chave, posicao = atras_posicao as is_chain, array_agg(posicao) as positions
 			from page group by 1, 2, 3 offset 0) blocked
 		where case
@@ -176,4 +176,14 @@ const unblockedEventsSQL = withActiveRunsSQL + `, page as materialized (
 				from (select *, null::jsonb as own_keys from evento_arquivado
 					where posicao = blocked.atras_posicao) event,
 					lateral (` + blockerOfEventSQL + `) blocker) is not false end
+	), unblocked_key as materialized (
+		select (select pedido_id from evento_arquivado where posicao = unblocked.posicao) as pedido_id from unblocked
+		where not @is_ordered)
+	select (select max(posicao) from page having count(*) = @page) as last, array(
+		select posicao from unblocked
+		-- The later events of those keys come along, because a busy key would otherwise need a scan for each event.
+		union
+		select posicao from page
+		where exists (select from unblocked_key) and (select pedido_id from evento_arquivado where posicao = page.posicao)
+			in (select pedido_id from unblocked_key)
 		order by 1) as positions`

@@ -7,4 +7,5 @@
 //   - rerun: tells whether new code gives the results of a stored simulation.
 //   - retention: clears the rows of removed simulations; a new table of replays goes into its list.
 //   - scopesql: the condition of a replay's scope, for statements with named parameters.
+//   - undonedays: the days that a schedule should have applied, and that nothing has applied since.
 package replays

@@ -63,11 +63,14 @@ func (s Service) askQuestions(ctx context.Context, preview *replay.ApprovalPrevi
 			return err
 		}
 	}
+	if err := s.askAboutEffects(ctx, q, approved.CoveredKinds); err != nil {
+		return err
+	}
 	before := len(preview.LeftOut.Orders)
 	leftOut := slices.Compact(slices.Sorted(slices.Values(append(q.toLeaveOut, preview.LeftOut.Orders...))))
 	preview.LeftOut.Orders = leftOut
 	preview.Sheet.Hold(replay.HeldBack{Reason: replay.HoldQuestioned, Count: int64(len(leftOut) - before)})
-	return s.askAboutEffects(ctx, q, approved.CoveredKinds)
+	return nil
 }
 
 const repeatingKeysSQL = `
