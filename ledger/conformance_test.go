@@ -35,8 +35,7 @@ func TestModel_IsWhatTheStatementsDo(t *testing.T) {
 		policies := []modelPolicy{release, keep, lookUp}
 		m := &machine{
 			t: t, l: l, pool: pool, id: fmt.Sprint("ev-", n), tokens: map[int8]string{0: ""},
-			policy:   rapid.SampledFrom(policies).Draw(rt, "policy"),
-			windowed: rapid.Bool().Draw(rt, "windowed"),
+			policy: rapid.SampledFrom(policies).Draw(rt, "policy"),
 		}
 		rt.Repeat(map[string]func(*rapid.T){
 			"reserve":          m.reserve,
@@ -61,12 +60,11 @@ func TestModel_IsWhatTheStatementsDo(t *testing.T) {
 
 // machine holds the model's row beside a real one.
 type machine struct {
-	t        testing.TB
-	l        *ledger.Ledger
-	pool     *pgxpool.Pool
-	id       string
-	policy   modelPolicy
-	windowed bool
+	t      testing.TB
+	l      *ledger.Ledger
+	pool   *pgxpool.Pool
+	id     string
+	policy modelPolicy
 
 	row      modelRow
 	tokens   map[int8]string // the model's tokens and the real ones
@@ -87,11 +85,11 @@ func (m *machine) draw(rt *rapid.T) (ledger.Effect, caller) {
 	onFailure := map[modelPolicy]ledger.OnFailure{release: ledger.Release, keep: ledger.Keep, lookUp: ledger.LookUp}
 	c := caller{
 		content: rapid.SampledFrom([]byte{1, 1, 1, 2}).Draw(rt, "content"), policy: m.policy,
-		windowed: m.windowed && m.policy == release,
 	}
 	if rapid.IntRange(0, 9).Draw(rt, "configured anew") == 0 {
-		c.policy, c.windowed = rapid.SampledFrom([]modelPolicy{release, keep, lookUp}).Draw(rt, "other policy"), false
+		c.policy = rapid.SampledFrom([]modelPolicy{release, keep, lookUp}).Draw(rt, "other policy")
 	}
+	c.windowed = c.policy == release // The client gives every such policy a window.
 	e := effect(m.id, onFailure[c.policy])
 	e.Content = json.RawMessage(fmt.Sprintf(`{"valorCentavos":%d}`, c.content))
 	e.Policy.MaxAttempts = modelMaxAttempts
