@@ -99,9 +99,6 @@ func TestRelease_Data(t *testing.T) {
 		}
 		s.moveProvider(address)
 		inFlight := column(t, s.pool, `select chave from efeito_aplicado where estado = 'reservado'`)
-		if filepath.Base(folder) == "80a15a5" { // It has not stored which rows its paused apply has written.
-			s.cover()
-		}
 		s.goOn()
 
 		want := map[string]int{effectKey(4): 1, effectKey(storyLive + 1): 1}
@@ -162,7 +159,17 @@ func (s *story) goOn() {
 	s.expect(exitDone, "replay resume paused")
 	s.expect(exitPartial, "replay run killed")
 	s.expect(exitPartial, "run --once")
-	if got := s.state("fix") + " " + s.state("paused"); got != "parcial concluido" { // for the poison event
+	want := "parcial concluido" // for the poison event
+	if s.int(`select count(*) from reprocessamento where id = 'next' and sem_lista`) > 0 {
+		// The first release stored no list of effects, so its simulations have shown none, and their applies hold all.
+		want = "parcial parcial"
+		s.wantText(`select count(*)::text from efeito_aplicado where execucao_id in ('fix', 'paused')`, "0")
+		s.expect(exitDone, "replay queue --id anew --positions 1:16")
+		s.expect(exitPartial, "replay run anew")
+		s.expect(exitDone, "replay approve anew")
+		s.expect(exitPartial, "run --once")
+	}
+	if got := s.state("fix") + " " + s.state("paused"); got != want {
 		s.t.Errorf("the applies are %s", got)
 	}
 	s.expect(exitDone, "review list", effectKey(19))
