@@ -160,7 +160,7 @@ func (s *story) goOn() {
 	s.expect(exitPartial, "replay run killed")
 	s.expect(exitPartial, "run --once")
 	want := "parcial concluido" // for the poison event
-	if s.int(`select count(*) from reprocessamento where id = 'next' and sem_lista`) > 0 {
+	if s.int(`select count(*) from reprocessamento_efeito where execucao_id = 'next'`) == 0 {
 		// The first release stored no list of effects, so its simulations have shown none, and their applies hold all.
 		want = "parcial parcial"
 		s.wantText(`select count(*)::text from efeito_aplicado where execucao_id in ('fix', 'paused')`, "0")
