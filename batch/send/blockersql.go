@@ -184,6 +184,6 @@ const unblockedEventsSQL = withActiveRunsSQL + `, page as materialized (
 		-- The later events of those keys come along, because a busy key would otherwise need a scan for each event.
 		union
 		select posicao from page
-		where exists (select from unblocked_key) and (select pedido_id from evento_arquivado where posicao = page.posicao)
-			in (select pedido_id from unblocked_key)
+		where exists (select from unblocked_key)
+			and (select pedido_id from evento_arquivado where posicao = page.posicao) in (table unblocked_key)
 		order by 1) as positions`
