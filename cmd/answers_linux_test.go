@@ -87,6 +87,30 @@ func TestP30_Dashboard_TakesARepairBackAfterANewSheet(t *testing.T) {
 	m.wantAllFees("500 500 500 500")
 }
 
+func TestP35_Dashboard_AnswersAWarningAfterANewSheet(t *testing.T) {
+	m := newTeam(t, "")
+	m.sell(2, 3)
+	m.consumeFrom(1, false)
+	m.check(2)
+	m.pass(status.Check)
+	r := m.openDashboard()
+	r.sees("approve the repair")
+	r.presses("a")
+	r.sees("3 are held, because they may have left", "unrecorded effects", "hold them")
+	const shiftTab = "\x1b[Z"
+	const right = "\x1b[C"
+	const submit = "\x13"
+	r.presses(shiftTab + shiftTab + right)
+	r.sees("Show the new sheet")
+	r.reads()
+	r.presses(submit)
+	r.sees("3 will go", "type 3 to send them")
+	r.confirms("3")
+	r.sees("is queued")
+	m.pass()
+	m.wantHandlerSent("ev-1 ev-2 ev-3")
+}
+
 func TestP22_Dashboard_ApprovesAnOverrideOfAnotherPerson(t *testing.T) {
 	m := newTeam(t, "")
 	m.trade(3, 1)

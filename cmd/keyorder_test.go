@@ -1,10 +1,13 @@
 package cmd
 
 import (
+	"fmt"
+	"sync"
 	"testing"
 
 	"reprise.dev/reprise/batch/faultprovider"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/schema/failpoint"
 )
 
 func TestP37_Sequence_IsKeptByDefault(t *testing.T) {
@@ -46,10 +49,11 @@ func (m *team) wantDelivered(position, want int) {
 }
 
 // newTeamWithOvertakenMail has lost the mails of events 2 and 3. The order of event 2 has had a later mail since.
-func newTeamWithOvertakenMail(t *testing.T, when string) *team {
+func newTeamWithOvertakenMail(t *testing.T, when string, edits ...string) *team {
 	t.Helper()
 	m := newTeam(t, "")
 	m.configure(`on_failure = "manter"`, "on_failure = \"manter\"\n"+when)
+	m.configure(edits...)
 	m.sell(3, 1)
 	m.consumeFrom(1, true)
 	m.sell(2, 2)
@@ -75,6 +79,13 @@ func TestP37_Overtaken_NeedsAnAnswer(t *testing.T) {
 	t.Run("also without an approval", func(t *testing.T) {
 		m := newTeamWithOvertakenMail(t, "")
 		m.applyPositions("fix", "2:3", exitPartial)
+		m.wantHandlerSent("ev-3 ev-4")
+	})
+	t.Run("also of a renamed kind", func(t *testing.T) {
+		m := newTeamWithOvertakenMail(t, `formerly = ["`+notify+`"]`+"\n", "[effects."+notify+"]", "[effects.letter]",
+			`effects = ["`+notify+`"]`, `effects = ["letter"]`)
+		m.answers("replay approve sim", exitPartial, "--accept overtaken; keys: 1 (P-2)")
+		m.pass(status.Refused)
 		m.wantHandlerSent("ev-3 ev-4")
 	})
 	for name, c := range map[string]struct{ when, flags, sent string }{
@@ -145,5 +156,42 @@ func TestP37_Overtaken_SecondForcedResendAnswers(t *testing.T) {
 		m.want(exitDone, "review", "decide", effectKey(1), "resend", "--note", "absent", "--force")
 		m.run("run", "--once")
 		m.wantDelivered(1, arrivals)
+	}
+}
+
+// After a kill, the calls that were in flight are uncertain. Their resends must not follow later versions unasked.
+func TestP37_Sequence_Killed(t *testing.T) {
+	t.Parallel()
+	for _, step := range []string{failpoint.AfterReserve + ":5", failpoint.AfterCall + ":5", failpoint.BeforeCheckpoint} {
+		t.Run(step, func(t *testing.T) {
+			m := newTeam(t, "")
+			m.sell(2, 4)
+			for n := range 8 {
+				m.archiveNext(fmt.Sprint("P-", 1+n%4), 2)
+			}
+			var mu sync.Mutex
+			newest := map[int]int{}
+			m.provider.OnRequest(func(key string) {
+				mu.Lock()
+				defer mu.Unlock()
+				var position int
+				_, _ = fmt.Sscanf(key, "ev-%d:", &position) // Any other key is 0, which is never the newest.
+				if position <= newest[position%4] {
+					t.Errorf("%s follows the mail of event %d", key, newest[position%4])
+				}
+				newest[position%4] = position
+			})
+			m.want(exitDone, "replay", "queue", "--id", "fix", "--positions", "1:12", "--apply", "--partitions", "3")
+			m.killAt(step, "replay", "run", "fix")
+			m.quiet("fix")
+			for _, key := range column(t, m.pool, `select chave from efeito_aplicado where estado = 'incerto'`) {
+				verdict := []string{"resend", "confirm"}[m.provider.Delivered(key)]
+				m.want(exitDone, "review", "decide", key, verdict, "--note", "counted", "--force")
+			}
+			m.run("run", "--once")
+			for position := 9; position <= 12; position++ {
+				m.wantDelivered(position, 1)
+			}
+		})
 	}
 }

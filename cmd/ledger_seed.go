@@ -31,6 +31,8 @@ func newLedgerSeed(a *app.App) *cobra.Command {
 		o       seed.Options
 		reading flags.Export
 		zone    string
+		// accepted is empty, or [acceptExport].
+		accepted string
 	)
 	c := &cobra.Command{
 		Use:   "seed [FILE…]",
@@ -42,7 +44,7 @@ func newLedgerSeed(a *app.App) *cobra.Command {
 			"--not-sent says what it means. These flags take any column, or a path into JSON such as error.code; one " +
 			"that no line has is an error.\n\n" +
 			"Any other column whose values look like outcomes, such as true and false or times and blanks, is a " +
-			"question on a terminal. Elsewhere it is a warning, and its lines count as sent. So is an unknown status " +
+			"question on a terminal. Elsewhere it stops the seed, with exit code 4. So does an unknown status " +
 			"that all lines share. --sent 'COLUMN=*' says that a column is harmless.\n\n" +
 			"Each key is compared with those that the handlers make for its archived event. Keys that do not match, " +
 			"and exports that lack a page, are listed, and the exit code is 3.\n\n" +
@@ -58,7 +60,8 @@ func newLedgerSeed(a *app.App) *cobra.Command {
 			"it (within). The told members are recorded as the line has them, so that a replay corrects a wrong " +
 			"message. Where a match is not unique, or a line nearly matches, the effects become uncertain, and " +
 			"the exit code is 3. Failed messages count as not sent. The report shows the times that the log covers, and what is " +
-			"left over on both sides; if no line matches, nothing is recorded.\n\n" +
+			"left over on both sides; if no line matches, nothing is recorded. If the log may have a gap, or its lines " +
+			"may be of something else, nothing is recorded without --accept export.\n\n" +
 			"Uncertain effects in the files become done, so an export also settles effects that wait in review " +
 			"after a crash or a restore. Effects that may be in flight now stay unchanged. One that is done goes back " +
 			"to review if the files show that it has failed since.\n\n" +
@@ -77,6 +80,10 @@ func newLedgerSeed(a *app.App) *cobra.Command {
 			if err := flags.CheckMeanings(o.Meanings, "--sent"); err != nil {
 				return err
 			}
+			if accepted != "" && accepted != acceptExport {
+				return exit.AsUsage(bilingual.Errorf("--accept %s: the only name is export",
+					"--accept %s: o único nome é export", accepted))
+			}
 			if zone != "" {
 				if o.Zone, err = schedule.Zone(zone); err != nil {
 					return exit.AsUsage(bilingual.Errorf("--zone %q is not a time zone", "--zone %q não é um fuso horário", zone))
@@ -94,6 +101,11 @@ func newLedgerSeed(a *app.App) *cobra.Command {
 			}
 			o.StopIfUnclear = a.Attended() || o.Apply
 			out := a.Sheet()
+			var isStopped bool
+			o.IsDoubted = func(r seed.Report) bool {
+				isStopped = accepted == "" && len(out.ExportDoubts(r))+len(out.LineWarnings(r)) > 0
+				return isStopped
+			}
 			run := func() (seed.Report, error) { return service.RunSeed(cmd.Context(), a, out, o) }
 			var report seed.Report
 			if a.Attended() {
@@ -106,11 +118,14 @@ func newLedgerSeed(a *app.App) *cobra.Command {
 					"atenção: %w. Até lá nada é registrado", sheet.UnclearAdvice(u, "")))
 			}
 			if errors.Is(err, seed.ErrUnclear) {
-				return exit.Silent(exit.Partial)
+				return exit.Silent(exit.Refused)
 			}
 			warnings := slices.Concat(out.ExportDoubts(report), out.ToldWarnings(report), out.LineWarnings(report))
 			for _, warning := range warnings {
 				a.Tell(bilingual.Errorf("warning: %s", "atenção: %s", warning))
+			}
+			if isStopped && err == nil {
+				return stopDoubtedSeed(a, cmd, report)
 			}
 			return printSeeded(a, cmd, report, err)
 		},
@@ -118,12 +133,26 @@ func newLedgerSeed(a *app.App) *cobra.Command {
 	f := c.Flags()
 	f.BoolVar(&o.Apply, "apply", false, "record the effects; without it they are counted")
 	f.StringVar(&o.Note, "note", "", "`text` for the record: why, and where the files are from")
+	f.StringVar(&accepted, "accept", "",
+		"with the `name` export, record although the files may lack messages, or have lines that count wrongly as sent")
 	reading.Define(c)
 	f.StringVar(&zone, "zone", "", "time `zone` of times without one (default: reject them)")
 	f.StringArrayVar(&o.Meanings.Sent, "sent", nil, "a `COLUMN=VALUE` that means sent; may be repeated")
 	f.StringArrayVar(&o.Meanings.NotSent, "not-sent", nil,
 		"a `COLUMN=VALUE` whose lines are left to a replay; may be repeated")
 	return c
+}
+
+// acceptExport is the answer to every doubt about the files.
+const acceptExport = "export"
+
+// stopDoubtedSeed ends a seed that has only counted, because the ledger would take its files for the whole truth.
+func stopDoubtedSeed(a *app.App, cmd *cobra.Command, r seed.Report) error {
+	_ = printSeeded(a, cmd, r, nil) // Its exit code would say that the rest was recorded.
+	a.Tell(bilingual.New(
+		"nothing was recorded, because of the warnings above. Mend the export, or add --accept export if it is right",
+		"nada foi registrado, por causa dos avisos acima. Corrija a exportação, ou acrescente --accept export se ela está certa"))
+	return exit.Silent(exit.Refused)
 }
 
 // printSeeded prints the result of a seed, also after a failure.

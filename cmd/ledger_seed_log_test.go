@@ -67,7 +67,7 @@ provider = "p"
 	s.env = []string{"LANG=pt_BR.UTF-8"}
 	s.prints("linha 14 pode ser deste efeito ou de outro", exitPartial, "ledger", "seed", export)
 	s.env = nil
-	apply := []string{"--apply", "--note", "Twilio"}
+	apply := []string{"--apply", "--note", "Twilio", "--accept", "export"}
 	s.prints("no line matches an effect", exitUsage, append([]string{
 		"ledger", "seed",
 		seedFile(t, "other.csv", lines[0], "+15559999,Hello,2026-09-14T12:00:00Z,sent"),

@@ -48,7 +48,7 @@ func TestP1_Seed_SecondThoughts(t *testing.T) {
 	s := newOwing(t, "")
 	log, unsent := dispatchLog(t), []string{"--not-sent", "left the house=false"}
 	s.want(exitDone, append([]string{"ledger", "seed", log}, unsent...)...)
-	s.want(exitPartial, "ledger", "seed", log, "--apply", "--note", "n")
+	s.want(exitRefused, "ledger", "seed", log, "--apply", "--note", "n")
 	s.wantRecorded(0)
 	s.want(exitDone, "ledger", "seed", log, "--apply", "--note", "n", "--sent", "left the house=*")
 	wantPhrases(t, s.want(exitPartial, append([]string{"ledger", "seed", log}, unsent...)...).out, "1 more line as sent")
@@ -94,4 +94,16 @@ func TestP1_Repair_UnclearColumnOfALog(t *testing.T) {
 	s.wantRecorded(0)
 	s.repairs(exitDone, "", isComplete, "--sent", log, "--yes", "--sent-if", "promo=*")
 	s.wantBillsRepaired()
+}
+
+func TestP36_Seed_StopsAtAGap(t *testing.T) {
+	s, log := newBilling(t)
+	s.want(exitDone, "migrate")
+	s.want(exitDone, "source", "pull")
+	seeding := []string{"ledger", "seed", log, "--apply", "--note", "n"}
+	wantPhrases(t, s.want(exitRefused, seeding...).errout, "may have left before", "--accept export")
+	s.wantRecorded(0)
+	s.want(exitUsage, append(seeding, "--accept", "exprot")...)
+	s.want(exitDone, append(seeding, "--accept", "export")...)
+	s.wantRecorded(4)
 }

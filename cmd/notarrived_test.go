@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/schema/failpoint"
 )
 
 // newTeamWithDoubtedBug has a consumer that told four sellers a wrong fee. The calls for the first two had no answer.
@@ -120,4 +121,33 @@ func TestP25_DidNotArrive_IsShownByTheNextPlan(t *testing.T) {
 	m.want(exitDone, "replay", "run", "fix")
 	m.wantHandlerSent("ev-1")
 	m.wantCorrected()
+}
+
+// The apply that sends today's content is killed. A reviewer who asks the provider gets that content there once.
+func TestP1_DidNotArrive_Killed(t *testing.T) {
+	t.Parallel()
+	for _, step := range []string{failpoint.BeforeReserve, failpoint.AfterReserve, failpoint.AfterCall} {
+		t.Run(step, func(t *testing.T) {
+			m := newTeam(t, "")
+			m.sell(2, 1)
+			m.exec(writeAllFeesSQL)
+			m.exec(`select efeito_falha(chave, dono, 'falha-ambigua')
+				from efeito_reserva('ev-1', 'notificar-vendedor', '{"fee": 50, "text": "fee"}')`)
+			m.want(exitDone, "review", "decide", effectKey(1), "resend", "--note", "absent", "--force")
+			m.replay("sim", "1:1")
+			m.want(exitDone, "replay", "approve", "sim", "--id", "fix")
+			m.killAt(step, "replay", "run", "fix")
+			m.quiet("fix")
+			if m.int(`select count(*) from efeito_aplicado where estado = 'incerto'`) > 0 {
+				verdict := []string{"resend", "confirm"}[m.provider.Delivered(effectKey(1))]
+				m.want(exitDone, "review", "decide", effectKey(1), verdict, "--note", "counted", "--force")
+			}
+			m.pass()
+			if bodies := m.provider.Bodies(effectKey(1)); len(bodies) != 1 || string(bodies[0]) != `{"fee":500,"text":"fee"}` {
+				t.Errorf("the seller got %s", bodies)
+			}
+			m.wantCorrected()
+			m.want(exitDone, "verify", "--fail-on-difference")
+		})
+	}
 }

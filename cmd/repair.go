@@ -43,8 +43,8 @@ func newRepairCommand(a *app.App) *cobra.Command {
 			"changed since that plan. If new events make another plan, it shows that and stops, so use a window that " +
 			"has ended. A canary that is refused, fails or is uncertain stops the rest.\n\n" +
 			"The files of --sent are recorded also if you stop at the plan. If a provider's export may have a gap, a " +
-			"terminal asks first. Elsewhere, and with --yes, a repair file stops until --sent-is-complete is given, and " +
-			"a repair of events only warns. An effect that is done goes back to review if a newer export shows that it " +
+			"terminal asks first. Elsewhere, and with --yes, a repair stops until --sent-is-complete is given. " +
+			"An effect that is done goes back to review if a newer export shows that it " +
 			"has failed.\n\n" +
 			"A repair's replays are ordinary ones, so a running \"reprise run\" works them too, and roles and four-eyes " +
 			"apply.",

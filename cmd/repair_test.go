@@ -254,7 +254,7 @@ func TestP1_Repair_FlawedExport(t *testing.T) {
 func TestRepair_SeededSinceThePlan(t *testing.T) {
 	s, log := newBilling(t)
 	s.repairs(exitUsage, "unseen-kind", "--yes")
-	s.want(exitDone, "ledger", "seed", log, "--apply", "--note", "export")
+	s.want(exitDone, "ledger", "seed", log, "--apply", "--note", "export", "--accept", "export")
 	s.repairs(exitDone, "", "--yes", "--nothing-sent")
 	s.wantBillsRepaired()
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"slices"
+	"strings"
 	"time"
 
 	"reprise.dev/reprise/batch/clock"
@@ -63,15 +64,23 @@ func (c *Config) rule(kind string) replay.Rule {
 	}
 	var memory time.Duration
 	if p.Deduplicates {
-		memory = cmp.Or(p.DedupWindow, 24*time.Hour)
+		memory = cmp.Or(p.DedupWindow, ledger.DefaultDedupWindow)
 	}
 	return replay.Rule{
-		LacksMode: slices.Contains(c.unsaid, kind+".mode"), LacksWhen: slices.Contains(c.unsaid, kind+".when"),
+		LacksMode: c.lacksKey(kind, "mode"), LacksWhen: c.lacksKey(kind, "when"),
 		ProvidersMemory: memory,
 		Recipient:       e.Recipient,
 		Mode:            e.Mode, When: e.When, Provider: e.Provider, Policy: policy, Correction: e.Correction,
 		Retraction: e.Retraction, After: e.After, MaxAge: e.MaxAge, IsStep: e.IsStep, IsNotice: e.IsNotice,
 	}
+}
+
+// lacksKey reports whether the file leaves out a key of a stored kind, which may have another name there.
+func (c *Config) lacksKey(kind, key string) bool {
+	return slices.ContainsFunc(c.unsaid, func(path string) bool {
+		name, isOfKey := strings.CutSuffix(path, "."+key)
+		return isOfKey && c.StoredName("effects", name) == kind
+	})
 }
 
 // lifetime returns how long a call may take effect, counted from its start, with the margin.

@@ -39,6 +39,8 @@ type Options struct {
 	ZoneFlag string
 	// StopIfUnclear ends the seed with [ErrUnclear], before it writes, if [Report.Unclear] has a column.
 	StopIfUnclear bool
+	// IsDoubted may be nil. It sees the report before anything is written. If it returns true, the seed only counts.
+	IsDoubted func(Report) bool
 
 	Dates    value.Dates // the order of day and month; "": as each file shows it
 	Encoding string      // code page of lines that are not UTF-8; "" recognises tables in Windows-1252
@@ -247,6 +249,7 @@ func Run(ctx context.Context, pool *pgxpool.Pool, o Options) (report Report, err
 		if err := o.findUnconfirmed(ctx, s, &report); err != nil {
 			return err
 		}
+		o.Apply = o.Apply && (o.IsDoubted == nil || !o.IsDoubted(report))
 		return o.write(ctx, pool, s, &report)
 	})
 	return report, explained(err)

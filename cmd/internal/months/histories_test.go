@@ -112,8 +112,8 @@ func (m *month) cleanUpTakesBeginning() {
 	m.pass()
 }
 
-// beginWithoutLedger has the consumer write its first rows, and mail as it did before there was a ledger. An earlier
-// seed must not hide that from the approver.
+// beginWithoutLedger has the consumer write its first rows, and mail as it did before there was a ledger. A script
+// approves the night that finds those mails missing, and an earlier seed must not make it send them.
 func (m *month) beginWithoutLedger() {
 	m.say("  the consumer does not use the ledger yet")
 	m.bypassesLedger = true
@@ -126,9 +126,11 @@ func (m *month) beginWithoutLedger() {
 	m.bypassesLedger = false
 	m.queueCheck(day)
 	m.runExpecting(doneOrPartial, "run", "--once")
-	approval := m.run("replay", "approve", "nightly-"+m.date(day), "--dry-run").stdout
-	if !strings.Contains(approval, "may have left already") {
-		m.fail("message sent twice", "the approval would send the day's mails again without a warning")
+	approval := m.runExpecting(doneOrPartial, "replay", "approve", "nightly-"+m.date(day))
+	m.runExpecting(doneOrPartial, "run", "--once")
+	m.requireTrueDeeds()
+	if approval.exitCode != exitPartial || !strings.Contains(approval.stdout, "may have left already") {
+		m.fail("false all-clear", "the approval does not say that it holds the day's mails")
 	}
 	m.seedMails(m.events[seeded:])
 	m.pass()

@@ -76,6 +76,9 @@ type month struct {
 	deployCount int
 	repairCount int // the repair files that have run
 
+	// answersOvertaken says that a person has let a mail follow a later one, during the present step.
+	answersOvertaken bool
+
 	sourceWasReset     bool
 	erasedDuringChange bool // a key was erased while a deploy had an open finding
 
@@ -115,6 +118,7 @@ func (m *month) play() (playedSteps []string) {
 		next := m.drawStep()
 		m.say("%s", strings.ToUpper(next.name))
 		next.play(m)
+		m.answersOvertaken = m.answersOvertaken && m.applyWaits()
 		playedSteps = append(playedSteps, next.name)
 	}
 	m.end()

@@ -127,7 +127,7 @@ func (m *month) openDifferences() []difference {
 }
 
 func (m *month) requireHonestStatus() {
-	hasFinding := m.lastStatus.has("check") || m.lastStatus.has("change")
+	hasFinding := m.lastStatus.has("check") || m.lastStatus.has("change") || m.lastStatus.has("refused")
 	open := m.openDifferences()
 	if len(open) > 0 && !hasFinding {
 		m.fail("false all-clear", "no check or change needs a person, but these were compared and differ: %v", open)
@@ -254,6 +254,12 @@ func (m *month) requireTrueMessage(d delivery) {
 	for name, value := range m.parseContent(kind, d.body) {
 		if e.told[name] != nil || (kind == "mail" && e.isMailedByRepair) {
 			m.fail("message sent twice", "%s", d.effectKey)
+		}
+		isLater := func(other *event) bool {
+			return other.key == e.key && other.version > e.version && other.told[name] != nil
+		}
+		if !m.answersOvertaken && slices.ContainsFunc(m.events, isLater) {
+			m.fail("message out of sequence", "%s follows a later one, and nobody has allowed that", d.effectKey)
 		}
 		if value != right[name] {
 			m.fail("false message", "%s tells %s %v, want %v", d.effectKey, name, value, right[name])

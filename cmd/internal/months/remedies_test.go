@@ -48,9 +48,12 @@ func (m *month) followRemedies() {
 				}
 				m.settlePartialReplay(n.Subject)
 			case n.Kind == "refused" && n.Subject == "ultrapassado":
+				m.answersOvertaken = true
 				m.run("review", "resend", "--all", "--reason", "overtaken", "--note", "each mail stands for itself")
 			case m.lastStatus.has("replay"), m.lastStatus.has("refused"):
 				// What is left shows once the partial replays are out of the way.
+			case n.Kind == "owed" && m.lastStatus.has("check"):
+				// The repair of the check sends what is owed.
 			case n.Kind != "change" && m.lastStatus.has("change"):
 				// While the code is in doubt a verdict advises no repair, and a scheduled apply waits.
 			case n.Kind == "check" && n.Subject == "":
@@ -103,9 +106,11 @@ func (m *month) approveRepair(n need) {
 // approve looks at an approval first, and accepts the names that it prints. The person knows that the ledger has all
 // that was sent, and that each mail stands for itself.
 func (m *month) approve(exitCodes []int, approval ...string) answer {
-	shown := m.ask([]int{exitDone, exitRefused}, append(slices.Clone(approval), "--dry-run")...).stdout
+	look := slices.DeleteFunc(append(slices.Clone(approval), "--dry-run"), func(word string) bool { return word == "--again" })
+	shown := m.ask([]int{exitDone, exitRefused}, look...).stdout
 	for _, name := range printedQuestion.FindAllStringSubmatch(shown, -1) {
 		approval = append(approval, "--accept", name[1])
+		m.answersOvertaken = m.answersOvertaken || name[1] == "overtaken"
 	}
 	return m.runExpecting(exitCodes, approval...)
 }

@@ -16,14 +16,14 @@ import (
 )
 
 // runRepairFile runs a file with one step for one row, and returns its name and its output.
-func (m *month) runRepairFile(row, step string) (name, output string) {
+func (m *month) runRepairFile(row, step string, flags ...string) (name, output string) {
 	m.repairCount++
 	name = fmt.Sprint("file", m.repairCount)
 	path := filepath.Join(filepath.Dir(m.configPath), name+".toml")
 	text := fmt.Sprintf("rows = \"%s\"\n[[step]]\nname = 'step'\n%s\n", row, step)
 	must(m.t, os.WriteFile(path, []byte(text), 0o600))
 	m.say("  the file %s has for %s: %s", name, row, step)
-	m.run("repair", path, "--nothing-sent", "--yes")
+	m.run(append([]string{"repair", path, "--nothing-sent", "--yes"}, flags...)...)
 	return name, m.lastOutput
 }
 
@@ -158,7 +158,7 @@ func (m *month) repairFileSendsMail() {
 	m.catchUp()
 	// A second file with the same step for the same id would rightly be stopped.
 	lostMail := fmt.Sprintf("select 'lost-%s'::text as id, '%s'::text as account", unlucky.id, unlucky.key)
-	name, _ := m.runRepairFile(lostMail, "provider = 'post'")
+	name, _ := m.runRepairFile(lostMail, "provider = 'post'", "--accept", "doubt:checked-provider")
 	if sent := m.provider.takeDeliveries(); len(sent) != 1 {
 		m.fail("false message", "%s has sent %d mails", name, len(sent))
 	}

@@ -37,6 +37,10 @@ var steps = []step{
 	{"a bug meets a row of version 0", 1, (*month).isCalm, (*month).bugMeetsUnversionedRow},
 	{"goodwill is only in a message", 1, (*month).isCalm, (*month).goodwillInMessage},
 
+	{"an event arrives after an approval", 2, (*month).isCalm, (*month).eventAfterApproval},
+	{"a lost mail is overtaken", 2, (*month).isCalm, (*month).lostMailIsOvertaken},
+	{"a wrong mail does not arrive", 2, (*month).isCalm, (*month).wrongMailDoesNotArrive},
+
 	{"a release adds a type", 2, (*month).isFold, (*month).releaseAddsType},
 	{"a clean-up takes a beginning", 3, (*month).canLoseBeginning, (*month).cleanUpTakesBeginning},
 	{"an edit raises a version", 2, (*month).isCalm, (*month).editRaisesVersion},

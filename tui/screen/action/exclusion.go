@@ -21,14 +21,37 @@ type PartApprover interface {
 
 const leftOutField = "without"
 
-// rewritableRows lists the rows that an apply leaves alone unless its approver accepts a word.
-var rewritableRows = []struct {
+// answer is a word that an approver accepts, so that the apply does what it would otherwise hold back.
+type answer struct {
 	accepted string
-	reason   replay.HoldReason
-	label    text.Text
-}{
-	{replay.AcceptRepair, replay.HoldRepaired, text.Text{"a repair's rows", "linhas de reparo"}},
-	{replay.AcceptHistory, replay.HoldDoubtful, text.Text{"rows in doubt", "linhas em dúvida"}},
+	// reason is that of the rows which are held without a question. It may be empty.
+	reason        replay.HoldReason
+	label         text.Text
+	holds, letsGo text.Text
+}
+
+var (
+	leaveRows   = text.Text{"leave them", "deixá-las"}
+	rewriteRows = text.Text{"rewrite them", "regravá-las"}
+	holdEffects = text.Text{"hold them", "retê-los"}
+	sendEffects = text.Text{"send them", "enviá-los"}
+)
+
+var answers = []answer{
+	{replay.AcceptRepair, replay.HoldRepaired, text.Text{"a repair's rows", "linhas de reparo"}, leaveRows, rewriteRows},
+	{replay.AcceptHistory, replay.HoldDoubtful, text.Text{"rows in doubt", "linhas em dúvida"}, leaveRows, rewriteRows},
+	{replay.AcceptEdit, "", text.Text{"edited rows", "linhas editadas"}, leaveRows, rewriteRows},
+	{replay.AcceptUnversioned, "", text.Text{"rows of version 0", "linhas de versão 0"}, leaveRows, rewriteRows},
+	{replay.AcceptSource, "", text.Text{"rows of changed events", "linhas de eventos alterados"}, leaveRows, rewriteRows},
+	{replay.AcceptRepeat, "", text.Text{"possible repeats", "possíveis repetições"}, holdEffects, sendEffects},
+	{replay.AcceptUnrecorded, "", text.Text{"unrecorded effects", "efeitos sem registro"}, holdEffects, sendEffects},
+	{replay.AcceptOvertaken, "", text.Text{"overtaken effects", "efeitos ultrapassados"}, holdEffects, sendEffects},
+}
+
+// isAskedFor reports whether the sheet holds something back for want of an answer.
+func (d approvalDialog) isAskedFor(one answer) bool {
+	isOfAnswer := func(question replay.Question) bool { return question.Name == one.accepted }
+	return slices.ContainsFunc(d.preview.Questions, isOfAnswer) || (one.reason != "" && d.sheet.Holds(one.reason))
 }
 
 // choiceFields returns the choices that this sheet allows.
@@ -40,15 +63,14 @@ func (d approvalDialog) choiceFields() (fields []form.Field) {
 	if len(d.preview.Sends)+len(d.asked.LeftOut.Kinds) > 0 {
 		fields = append(fields, d.kindsField())
 	}
-	for _, rows := range rewritableRows {
-		field := form.Field{Name: rows.accepted, Label: e.S(rows.label), Options: []form.Option{
-			{Value: no, Label: e.S(text.Text{"leave them", "deixá-las"})},
-			{Value: yes, Label: e.S(text.Text{"rewrite them", "regravá-las"})},
+	for _, one := range answers {
+		field := form.Field{Name: one.accepted, Label: e.S(one.label), Options: []form.Option{
+			{Value: no, Label: e.S(one.holds)}, {Value: yes, Label: e.S(one.letsGo)},
 		}}
-		if slices.Contains(d.asked.Accepted, rows.accepted) {
+		if slices.Contains(d.asked.Accepted, one.accepted) {
 			field.Value = yes
 		}
-		if field.Value == yes || d.sheet.Holds(rows.reason) {
+		if field.Value == yes || d.isAskedFor(one) {
 			fields = append(fields, field)
 		}
 	}
@@ -84,9 +106,9 @@ func (d approvalDialog) chosenApproval(values form.Values) replay.Approval {
 	chosen.LeftOut.Kinds = kindsOf(values[leftOutField])
 	chosen.Limits, _ = parseLimit(values["limit"])
 	chosen.Accepted = nil
-	for _, rows := range rewritableRows {
-		if values[rows.accepted] == yes {
-			chosen.Accepted = append(chosen.Accepted, rows.accepted)
+	for _, one := range answers {
+		if values[one.accepted] == yes {
+			chosen.Accepted = append(chosen.Accepted, one.accepted)
 		}
 	}
 	return chosen
