@@ -1,5 +1,5 @@
 // Command order compares an ordered apply with an unordered one, and measures the memory of a process whose effects
-// wait for a closed provider.
+// wait for a closed provider. With -against it compares unordered applies with those of another build instead.
 package main
 
 import (
@@ -22,7 +22,7 @@ import (
 type row struct {
 	Work  string  `json:"work"`
 	Rate  float64 `json:"per_second"`
-	Ratio float64 `json:"ratio,omitempty"` // to unordered
+	Ratio float64 `json:"ratio,omitempty"` // to unordered, or to the other program
 	RSS   int64   `json:"peak_rss_bytes"`
 }
 
@@ -35,6 +35,8 @@ type bench struct {
 func main() {
 	keys := flag.Int("keys", 20_000, "keys of each apply, with three events each")
 	waiting := flag.Int("waiting", 1_000_000, "effects that wait; 0: leave that out")
+	other := flag.String("against", "", "another `program`")
+	rounds := flag.Int("rounds", 3, "runs of each side, with -against")
 	rig.Measure("order", func(ctx context.Context, r *rig.Rig) ([]row, error) {
 		provider, err := faultprovider.Start(faultprovider.Options{})
 		if err != nil {
@@ -42,6 +44,9 @@ func main() {
 		}
 		defer provider.Close()
 		b := &bench{Rig: r, provider: provider}
+		if *other != "" {
+			return b.against(ctx, *other, 3**keys, max(*rounds, 1))
+		}
 		rows, err := b.compare(ctx, *keys)
 		if err != nil || *waiting == 0 {
 			return rows, err
@@ -53,7 +58,7 @@ func main() {
 
 func show(w io.Writer, rows []row) error {
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "work\teffects/s\tpeak MB\tof unordered")
+	fmt.Fprintln(table, "work\teffects/s\tpeak MB\tratio")
 	for _, r := range rows {
 		ratio := ""
 		if r.Ratio > 0 {
@@ -64,19 +69,32 @@ func show(w io.Writer, rows []row) error {
 	return table.Flush()
 }
 
-// archiveSQL appends $2 events after position $1, three of each key; with $3 those lie anywhere, else side by side.
+// layout says how the events of a key lie in the archive.
+type layout struct {
+	perKey      int
+	isScattered bool
+}
+
+func (l layout) String() string {
+	if l.isScattered {
+		return "scattered"
+	}
+	return "side by side"
+}
+
+// archiveSQL appends $2 events after position $1, $4 of each key; with $3 those lie anywhere, else side by side.
 const archiveSQL = `
 	insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
 	select p, 'ev-' || p, 'pedido.pago', 'P-' || $1 + k, row_number() over (partition by k order by p),
 		'{"valorCentavos": 1000, "percentual": 5}', '2026-10-14'
-	from (select i / 3 as k, $1::int + row_number() over (order by case when $3 then md5(i::text) end, i) as p
+	from (select i / $4::int as k, $1::int + row_number() over (order by case when $3 then md5(i::text) end, i) as p
 		from generate_series(0, $2::int - 1) i) e
 	order by p`
 
 // queue archives events, and returns the command that applies them.
-func (b *bench) queue(ctx context.Context, config string, events int, scattered bool) (*exec.Cmd, error) {
+func (b *bench) queue(ctx context.Context, config string, events int, shape layout) (*exec.Cmd, error) {
 	id, first := fmt.Sprint("after-", b.last), b.last+1
-	if _, err := b.Pool.Exec(ctx, archiveSQL, b.last, events, scattered); err != nil {
+	if _, err := b.Pool.Exec(ctx, archiveSQL, b.last, events, shape.isScattered, shape.perKey); err != nil {
 		return nil, err
 	}
 	b.last += events
@@ -88,12 +106,12 @@ func (b *bench) queue(ctx context.Context, config string, events int, scattered 
 }
 
 func (b *bench) compare(ctx context.Context, keys int) (rows []row, err error) {
-	for _, layout := range []string{"side by side", "scattered"} {
-		plain, err := b.apply(ctx, "unordered, "+layout, "", 3*keys, layout == "scattered")
+	for _, shape := range []layout{{perKey: 3}, {perKey: 3, isScattered: true}} {
+		plain, err := b.apply(ctx, "unordered, "+shape.String(), "", 3*keys, shape)
 		if err != nil {
 			return nil, err
 		}
-		ordered, err := b.apply(ctx, "ordered, "+layout, "[commission]\nordered = true", 3*keys, layout == "scattered")
+		ordered, err := b.apply(ctx, "ordered, "+shape.String(), "[commission]\nordered = true", 3*keys, shape)
 		if err != nil {
 			return nil, err
 		}
@@ -103,9 +121,9 @@ func (b *bench) compare(ctx context.Context, keys int) (rows []row, err error) {
 	return rows, nil
 }
 
-func (b *bench) apply(ctx context.Context, work, config string, events int, scattered bool) (row, error) {
+func (b *bench) apply(ctx context.Context, work, config string, events int, shape layout) (row, error) {
 	b.provider.Reset()
-	cmd, err := b.queue(ctx, rig.Effects(b.provider.URL, 16, config), events, scattered)
+	cmd, err := b.queue(ctx, rig.Effects(b.provider.URL, 16, config), events, shape)
 	if err != nil {
 		return row{}, err
 	}
@@ -140,7 +158,7 @@ func (b *bench) wait(ctx context.Context, events int) (row, error) {
 	b.provider.Reset()
 	opens := time.Now().UTC().Add(6 * time.Hour)
 	hours := opens.Format("15:04-") + opens.Add(time.Hour).Format("15:04")
-	cmd, err := b.queue(ctx, fmt.Sprintf(nightConfig, b.provider.URL+"/notify", hours), events, false)
+	cmd, err := b.queue(ctx, fmt.Sprintf(nightConfig, b.provider.URL+"/notify", hours), events, layout{perKey: 3})
 	if err == nil {
 		err = cmd.Start()
 	}
