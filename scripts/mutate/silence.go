@@ -19,7 +19,7 @@ var silenceFiles = []string{
 
 var silence = []mutant{
 	{"coverage: a replay is no consumer", silenceCoverage, "from reprocessamento where modo = 'aplicar'", "from reprocessamento where false"},
-	{"coverage: a period has ends", silenceUnrecorded, "and periodo @> asked.ocorrido_em", ""},
+	{"coverage: a period has ends", silenceUnrecorded, "and periodo @> suspect.ocorrido_em", ""},
 	{"coverage: an answer is for its keys", silenceAccepted, "and pedido_id = key", ""},
 	{"sequence: an overtaken effect waits", silenceOvertaken, "where newest.versao > asked.versao", "where false"},
 	{"sequence: a later version waits", silenceSequence, "range byProvider {", "range map[string]tasksByKey{} {"},

@@ -25,20 +25,25 @@ func CoverableKinds(rules map[string]replay.Rule) []string {
 	})
 }
 
-// uncoveredSQL selects the effects whose events lie outside the time that the ledger covers.
+// withConsumerSQL gives each effect the time since which a consumer records its kind.
+const withConsumerSQL = `
+	select * from asked, lateral (select (@consumers::jsonb ->> tipo)::timestamptz as since) consumer
+	where (ocorrido_em >= since) is not true`
+
+// uncoveredSQL selects those of the relation "suspect" whose events lie outside the time that the ledger covers.
 const uncoveredSQL = `,` + inForceSQL + `
-	select chave, pedido_id from asked, lateral (select (@consumers::jsonb ->> tipo)::timestamptz as since) consumer
-	where (ocorrido_em >= since) is not true and not exists (
+	select chave, pedido_id from suspect
+	where not exists (
 			select from covered
-			where tipo_efeito = asked.tipo and periodo @> asked.ocorrido_em and (posicoes @> asked.posicao) is not false
-				and (asked.pedido_id = any(pedidos)) is not false
-				and (tipos is null or (select tipo from evento_arquivado where posicao = asked.posicao) = any(tipos))
+			where tipo_efeito = suspect.tipo and periodo @> suspect.ocorrido_em
+				and (posicoes @> suspect.posicao) is not false and (suspect.pedido_id = any(pedidos)) is not false
+				and (tipos is null or (select tipo from evento_arquivado where posicao = suspect.posicao) = any(tipos))
 			offset 0)
-		and not exists (select from efeito_aplicado where chave = asked.chave offset 0)
+		and not exists (select from efeito_aplicado where chave = suspect.chave offset 0)
 		-- The ledger is not silent about an event in doubt: it puts its effects into review.
 		and not exists (
 			select from efeito_duvida doubt
-			where efeitos && array[asked.tipo, ''] and efeito_duvida_cobre(doubt, ocorrido_em, posicao, pedido_id) offset 0)`
+			where efeitos && array[suspect.tipo, ''] and efeito_duvida_cobre(doubt, ocorrido_em, posicao, pedido_id) offset 0)`
 
 // Version 0 says nothing of a row's events, but the right values do.
 const (
@@ -49,9 +54,10 @@ const (
 			and not` + wasRightUnversionedSQL
 )
 
-// unrecordedSQL narrows those down to the effects for which there is a sign of another sender. Outside the covered
-// time, any record of a consumer is a later one. The template's value is the handler's table, or nil.
-var unrecordedSQL = tablesql.Parse(uncoveredSQL+`
+// unrecordedSQL suspects the effects for which there is a sign of another sender. That comes first, because one look-up
+// clears most of them. Outside the covered time, any record of a consumer is a later one. The template's value is the
+// handler's table, or nil.
+var unrecordedSQL = tablesql.Parse(`, suspect as materialized (`+withConsumerSQL+`
 	and case when since is not null then true
 	{{- if .}}
 		-- This replay brings the row to the event, so nobody has before.
@@ -65,7 +71,7 @@ var unrecordedSQL = tablesql.Parse(uncoveredSQL+`
 				select id from reprocessamento where manipulador = @handler and modo = 'aplicar' and revertido_em is null
 					and faixa is not null order by criado_em desc)) apply(id),
 				lateral (select from reprocessamento_diff where execucao_id = apply.id and`+bringsRowToEventSQL+` offset 0) written)
-	{{- end}} end`, nil)
+	{{- end}} end)`+uncoveredSQL, nil)
 
 // Replay is the simulation or apply whose effects are examined.
 type Replay struct {
@@ -90,7 +96,8 @@ func (a Asked) Unrecorded(ctx context.Context, q db.Querier, of Replay, consumer
 
 // Uncovered returns all effects outside the time that the ledger covers, also without a sign of another sender.
 func (a Asked) Uncovered(ctx context.Context, q db.Querier, consumers Consumers) (Found, error) {
-	found, err := a.find(ctx, q, uncoveredSQL, pgx.NamedArgs{"consumers": db.JSON(consumers)})
+	found, err := a.find(ctx, q, `, suspect as (`+withConsumerSQL+`)`+uncoveredSQL,
+		pgx.NamedArgs{"consumers": db.JSON(consumers)})
 	if err != nil {
 		return nil, fmt.Errorf("effects of which the ledger cannot tell: %w", err)
 	}
