@@ -170,3 +170,50 @@ func TestP35_Answer_OfASecondApprovalCounts(t *testing.T) {
 	m.pass()
 	m.wantHandlerSent("ev-1 ev-2 ev-3 ev-6")
 }
+
+func TestP35_Unanswered_StaysInTheStatus(t *testing.T) {
+	t.Parallel()
+	repair := []string{"repair", "--positions", "1:3", "--nothing-sent", "--yes"}
+	for name, end := range map[string]func(*team){
+		"until it is accepted": func(m *team) {
+			m.want(exitDone, append(repair, "--accept", "unversioned")...)
+			m.wantFee("P-2", 500)
+			m.wantHandlerSent("ev-1 ev-2 ev-3")
+		},
+		"until it is given up": func(m *team) {
+			m.want(exitDone, "override", "add", "P-2", "--note", "meant")
+			m.pass(status.Replay)
+			m.want(exitDone, "review", "discard", "--owed", effectKey(2), "--note", "meant")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newTeam(t, "")
+			m.sell(2, 3)
+			m.exec(`insert into fees values ('P-2', 0, 7, '')`)
+			for range 2 {
+				wantPhrases(t, m.want(exitPartial, repair...).out, "run this command with --accept unversioned")
+				wantPhrases(t, m.pass(status.Replay)[0].What.String(), "a warning has held back: 1, such as P-2")
+			}
+			m.wantHandlerSent("ev-1 ev-3")
+			end(m)
+			m.pass()
+		})
+	}
+}
+
+// The consumer has recorded its mails under the kind's new name, before anybody wrote "formerly".
+func TestP36_Coverage_UnderALaterName(t *testing.T) {
+	m := newTeam(t, "")
+	m.configure("[effects."+notify+"]", "[effects.letter]\nformerly = [\""+notify+"\"]",
+		`effects = ["`+notify+`"]`, `effects = ["letter"]`)
+	m.sell(5, 1)
+	m.sell(3, 2)
+	m.archiveNext("P-3", 2)
+	m.exec(`select efeito_conclui(chave, dono) from unnest(array['ev-2', 'ev-4']) id, efeito_reserva(id, 'letter', '{}')`)
+	m.replay("sim", "1:3")
+	shown := m.want(exitPartial, "replay", "approve", "sim", "--id", "fix").out
+	wantPhrases(t, shown, "--accept unrecorded; keys: 1 (P-1)", "--accept overtaken; keys: 1 (P-3)")
+	m.run("replay", "run", "fix")
+	m.wantDelivered(1, 0)
+	m.wantDelivered(3, 0)
+}

@@ -156,6 +156,10 @@ func TestP37_Overtaken_SecondForcedResendAnswers(t *testing.T) {
 		m.want(exitDone, "review", "decide", effectKey(1), "resend", "--note", "absent", "--force")
 		m.run("run", "--once")
 		m.wantDelivered(1, arrivals)
+		if arrivals == 0 {
+			m.answers("review list", exitDone, "overtaken")
+			m.answers("review decide resend --all --force --note hurried", exitRefused, "it would arrive last")
+		}
 	}
 }
 

@@ -150,8 +150,10 @@ const acceptExport = "export"
 func stopDoubtedSeed(a *app.App, cmd *cobra.Command, r seed.Report) error {
 	_ = printSeeded(a, cmd, r, nil) // Its exit code would say that the rest was recorded.
 	a.Tell(bilingual.New(
-		"nothing was recorded, because of the warnings above. Mend the export, or add --accept export if it is right",
-		"nada foi registrado, por causa dos avisos acima. Corrija a exportação, ou acrescente --accept export se ela está certa"))
+		"nothing was recorded, because of the warnings above. Mend the export, or name the time that it lacks with "+
+			"--unknown-from and --unknown-to. If it is right, add --accept export",
+		"nada foi registrado, por causa dos avisos acima. Corrija a exportação, ou indique o tempo que falta nela com "+
+			"--unknown-from e --unknown-to. Se ela está certa, acrescente --accept export"))
 	return exit.Silent(exit.Refused)
 }
 

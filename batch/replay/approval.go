@@ -33,6 +33,8 @@ type Approval struct {
 	Limits     *Limits  // nil: those of the simulation
 	Accepted   []string // the changed configuration keys that the approver has seen, and the names of questions
 	LeftOut    Exclusion
+	// Shown has the questions of a preview whose excluded keys are in LeftOut, where no question finds them any more.
+	Shown []Question
 	// CoveredKinds are the stored kinds of which the approver says that the ledger has all that left in the scope.
 	CoveredKinds []string
 }

@@ -281,6 +281,9 @@ func (s *Sender) makeCall(ctx context.Context, run *Run, call *effectCall, relea
 	if err := s.loadRequestContext(ctx, task, replay.Apply); err != nil || task.outcome == outcomeBarred {
 		return errors.Join(err, s.returnPermit(ctx, run, call))
 	}
+	if isKept, err := s.keepOvertakenInDoubt(ctx, run, call); isKept || err != nil {
+		return errors.Join(err, s.returnPermit(ctx, run, call))
+	}
 	if mayGoOn, err := s.confirmCredentials(ctx, run, call); !mayGoOn {
 		return errors.Join(err, s.returnPermit(ctx, run, call))
 	}

@@ -78,7 +78,7 @@ func (s *Sender) consumersOf(ctx context.Context, run *Run) (_ hold.Consumers, e
 		return notes.consumers, nil
 	}
 	err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
-		notes.consumers, err = hold.ReadConsumers(ctx, tx, hold.CoverableKinds(run.Rules))
+		notes.consumers, err = hold.ReadConsumers(ctx, tx, run.Rules)
 		return err
 	})
 	if err == nil {
@@ -134,6 +134,6 @@ func (s *Sender) findOvertaken(ctx context.Context, work *chunkWork) (hold.Found
 		return nil, nil
 	}
 	return s.findUnanswered(ctx, work.Run, replay.AcceptOvertaken, func(tx pgx.Tx) (hold.Found, error) {
-		return hold.These(asked).Overtaken(ctx, tx, work.Simulation)
+		return hold.These(asked).Overtaken(ctx, tx, s.Rules, work.Simulation)
 	})
 }

@@ -33,6 +33,22 @@ func (s *Sender) findRefusals(ctx context.Context, work *chunkWork) (refusalReas
 	return reasons, err
 }
 
+const isInQuarantineSQL = `
+	select exists (select from efeito_aplicado where chave = $1 and pode_ter_saido and quarentena_ate > now())`
+
+// keepOvertakenInDoubt gives a forced resend back to its reviewer if it is overtaken. The ledger cannot record it as
+// refused, because its earlier attempt may still arrive.
+func (s *Sender) keepOvertakenInDoubt(ctx context.Context, run *Run, call *effectCall) (isKept bool, err error) {
+	key := call.task.effect.Key()
+	if standIn, isRefused := call.provider.(refuser); !isRefused || standIn.reasons[key] != message.Overtaken {
+		return false, nil
+	}
+	if err := s.Pool.QueryRow(ctx, isInQuarantineSQL, key).Scan(&isKept); err != nil || !isKept {
+		return false, err
+	}
+	return true, s.leaveToReviewer(ctx, run, &call.task, message.Overtaken)
+}
+
 // withoutRetry turns off automatic retries in the policy of such an effect. It is first reserved and then recorded as
 // refused. A crash between these steps leaves a reservation that looks like an interrupted call, and a retry would send
 // the effect after all.

@@ -7,8 +7,8 @@ import (
 )
 
 func (r *reader) coverage(ctx context.Context) (err error) {
-	if kinds := hold.CoverableKinds(r.rules); len(kinds) > 0 {
-		r.Covered, err = hold.ReadCoverage(ctx, r.from, kinds)
+	if len(hold.CoverableKinds(r.rules)) > 0 {
+		r.Covered, err = hold.ReadCoverage(ctx, r.from, r.rules)
 	}
 	return err
 }

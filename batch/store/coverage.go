@@ -45,7 +45,7 @@ func (s *Store) Cover(ctx context.Context, statement Cover) error {
 // CoveredTimes returns the times that the ledger covers for each kind that this host sends.
 func (s *Store) CoveredTimes(ctx context.Context) (coverage []replay.Coverage, err error) {
 	err = db.LongTx(ctx, s.env.Pool, func(tx pgx.Tx) (err error) {
-		coverage, err = hold.ReadCoverage(ctx, tx, hold.CoverableKinds(s.env.Rules))
+		coverage, err = hold.ReadCoverage(ctx, tx, s.env.Rules)
 		return err
 	})
 	return coverage, err
@@ -63,7 +63,7 @@ func (s *Store) UncoveredKinds(ctx context.Context, plan replay.ApprovalPreview)
 		}
 	}
 	err = db.LongTx(ctx, s.env.Pool, func(tx pgx.Tx) error {
-		consumers, err := hold.ReadConsumers(ctx, tx, coverable)
+		consumers, err := hold.ReadConsumers(ctx, tx, plan.Rules)
 		if err != nil {
 			return err
 		}

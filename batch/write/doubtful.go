@@ -70,4 +70,4 @@ const shownVersionsSQL = `
 	select pedido_id, antes_versao from reprocessamento_diff diff
 	where execucao_id = @simulation and pedido_id = any(@keys::text[]) and antes_versao is not null and exists (
 		select from reprocessamento_aceite accepted
-		where accepted.execucao_id = @apply and nome = @name and accepted.pedido_id = diff.pedido_id)`
+		where accepted.execucao_id = @apply and nome = @name and accepted.pedido_id = diff.pedido_id and aceito)`

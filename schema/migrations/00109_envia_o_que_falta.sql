@@ -30,13 +30,16 @@ create table ESQUEMA.efeito_sem_consumidor (
     ate timestamptz not null
 );
 
--- An approver's answer holds for the keys that the approval has shown.
+-- An approver's answer holds for the keys that the approval has shown. The status names those without an answer.
 create table ESQUEMA.reprocessamento_aceite (
     execucao_id text not null references ESQUEMA.reprocessamento on delete cascade,
     nome text not null,
     pedido_id text not null,
+    aceito boolean not null default true,
     primary key (execucao_id, nome, pedido_id)
 );
+
+create index reprocessamento_aceite_retido_idx on ESQUEMA.reprocessamento_aceite (execucao_id) where not aceito;
 
 insert into ESQUEMA.reprocessamento_aceite
 select aplicacao.id, 'history', linha.pedido_id

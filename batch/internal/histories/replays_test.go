@@ -119,7 +119,7 @@ func (w *world) approveAs(asked run) string {
 	w.say("approve %s as %s, limit %d, without %v", asked.simulation, id, asked.limit, without)
 	var accepted []string
 	if w.concluding { // The approver has asked the provider by then.
-		accepted = []string{replay.AcceptUnrecorded, replay.AcceptRepeat}
+		accepted = []string{replay.AcceptUnrecorded, replay.AcceptRepeat, replay.AcceptEdit}
 	}
 	_, err := w.storeOf("approver").ApproveAs(w.ctx, replay.Approval{
 		Accepted:   accepted,

@@ -60,7 +60,7 @@ func (m *month) followRemedies() {
 				// It counts the findings that the status has no room for. They show once others are closed.
 			case n.Kind != "check" && n.Kind != "change":
 				m.fail("unexpected finding", "%+v", n)
-			case onlyHeldAreLeft, m.lacksEvidence(n):
+			case onlyHeldAreLeft, m.lacksEvidence(n), n.suspectsRenamedType() && len(differences) == 0:
 				m.acknowledge(n)
 			case n.Kind == "change" && changeRepairWasHeld && m.lastStatus.hasOpenVerdict():
 				// No repair ends this finding, and the verdicts with the other faults wait for it.

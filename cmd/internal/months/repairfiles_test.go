@@ -41,7 +41,8 @@ func (m *month) setByRepairFile(key string, column member, value int) (name stri
 	if m.oneIn(2) {
 		stopUpdates = m.keepUpdating(key)
 	}
-	name, output := m.runRepairFile("select '"+key+"'::text as id", fmt.Sprintf("statement = %q", statement))
+	name, output := m.runRepairFile("select '"+key+"'::text as id", fmt.Sprintf("statement = %q", statement),
+		"--accept", "doubt:other-repair") // An earlier file may have called a function for the same row.
 	stopUpdates()
 	if !strings.Contains(output, "checks the table accounts") {
 		m.fail("the jobs do not know of each other", "the plan does not say that the table is checked")

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
@@ -35,6 +36,10 @@ func (d Service) WhyOnlyByKey(ctx context.Context, decision ledger.Decision, qua
 	if standing.Reason == rowstore.ChangedReading {
 		return bilingual.New("its row has changed, so somebody else may have done it: read reprise review show, and decide it by its key",
 			"a linha dele mudou, e outra pessoa pode tê-lo feito: leia reprise review show, e decida-o pela chave"), nil
+	}
+	if standing.State == ledger.Uncertain && standing.Reason == message.Overtaken {
+		return bilingual.New("a later effect of its kind and key has left, so it would arrive last: decide it by its key",
+			"um efeito posterior do mesmo tipo e chave já saiu, e ele chegaria por último: decida-o pela chave"), nil
 	}
 	mayBeUnwanted := standing.MayBeUnwanted() || standing.Reason == sheet.FailedButCorrected
 	if mayBeUnwanted || about[0].ResendsOutdated() {

@@ -99,8 +99,8 @@ func (s Sheet) Standing(e query.Standing) {
 		})
 	case e.Refused:
 		s.Fact(text.Text{"refused", "recusado"}, text.Text{
-			"by its provider; after a fix, reprise review resend sends it, or reprise review discard gives it up",
-			"pelo provedor; depois da correção, reprise review resend o envia, ou reprise review discard desiste dele",
+			"for the reason in its history; reprise review resend sends it, or reprise review discard gives it up",
+			"pelo motivo que está no histórico; reprise review resend o envia, ou reprise review discard desiste dele",
 		})
 	case e.State == ledger.Done:
 		s.Fact(text.Text{"ended", "encerrado"}, text.Text{

@@ -177,6 +177,7 @@ func (d approvalDialog) approve(ctx context.Context, chosen replay.Approval, val
 	}
 	// The apply also leaves out the keys that the sheet holds, even if their reason has gone meanwhile.
 	chosen.LeftOut.Orders = d.preview.LeftOut.Orders
+	chosen.Shown = d.preview.Questions
 	if inPart, takesChoices := d.approver.(PartApprover); takesChoices && !chosen.LeftOut.IsZero() {
 		return inPart.ApproveAs(ctx, chosen)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/replay"
 )
 
 // RowKeys returns the keys of the events, sorted and each once.
@@ -24,9 +25,27 @@ func Accept(ctx context.Context, tx pgx.Tx, apply, name string, rowKeys []string
 	return nil
 }
 
+// noteUnansweredSQL passes over the simulation of a check or a deploy, whose finding stays open by itself.
+const noteUnansweredSQL = `
+	insert into reprocessamento_aceite select @apply, @name, unnest(@keys::text[]), false
+	where not exists (select from verificacao where execucao_id = @simulation)
+		and not exists (select from mudanca where execucao_id = @simulation)
+	on conflict do nothing`
+
+// NoteUnanswered records the keys that an apply leaves out for want of an answer, so that the status can name them.
+func NoteUnanswered(ctx context.Context, tx pgx.Tx, apply replay.Replay, name string, rowKeys []string) error {
+	_, err := tx.Exec(ctx, noteUnansweredSQL,
+		pgx.StrictNamedArgs{"apply": apply.ID, "simulation": apply.Simulation, "name": name, "keys": rowKeys})
+	if err != nil {
+		return fmt.Errorf("record the keys that wait for %s: %w", name, err)
+	}
+	return nil
+}
+
 const acceptedSQL = `
 	select key, true from unnest(@keys::text[]) key
-	where exists (select from reprocessamento_aceite where execucao_id = @apply and nome = @name and pedido_id = key offset 0)`
+	where exists (select from reprocessamento_aceite where execucao_id = @apply and nome = @name and pedido_id = key
+		and aceito offset 0)`
 
 // Accepted returns those of some keys for which the approver of an apply has answered a question.
 func Accepted(ctx context.Context, q db.Querier, apply, name string, rowKeys []string) (map[string]bool, error) {

@@ -50,12 +50,27 @@ const consumerSinceSQL = `(
 // Consumers has, by stored kind, the time since which a consumer records that kind. It lacks the other kinds.
 type Consumers map[string]time.Time
 
-// ReadConsumers finds the consumers of some stored kinds.
-func ReadConsumers(ctx context.Context, q db.Querier, kinds []string) (Consumers, error) {
-	consumers, err := db.Pairs[string, time.Time](ctx, q, `
-		select kind.name, since from unnest(@kinds::text[]) kind(name), lateral `+consumerSinceSQL+` first
-		where isfinite(since)`,
-		pgx.StrictNamedArgs{"kinds": kinds})
+// namesOf returns a JSON object with all names of each stored kind. A consumer may have recorded a kind under its new
+// name, before anybody wrote "formerly".
+func namesOf(rules map[string]replay.Rule, storedKinds []string) any {
+	names := map[string][]string{}
+	for _, kind := range storedKinds {
+		names[kind] = replay.KindNames(rules, kind)
+	}
+	return db.JSON(names)
+}
+
+// consumersSQL selects the stored kinds in @names that a consumer records, and since when.
+const consumersSQL = `
+	select stored.key as kind, min(since) as since
+	from jsonb_each(@names::jsonb) stored, jsonb_array_elements_text(stored.value) kind(name),
+		lateral ` + consumerSinceSQL + ` first
+	where isfinite(since) group by 1`
+
+// ReadConsumers finds the consumers of the [CoverableKinds].
+func ReadConsumers(ctx context.Context, q db.Querier, rules map[string]replay.Rule) (Consumers, error) {
+	consumers, err := db.Pairs[string, time.Time](ctx, q, consumersSQL,
+		pgx.StrictNamedArgs{"names": namesOf(rules, CoverableKinds(rules))})
 	if err != nil {
 		return nil, fmt.Errorf("first records of consumers: %w", err)
 	}
@@ -88,7 +103,7 @@ const inForceSQL = `
 
 // coverageSQL leaves out what was said of single keys or types.
 const coverageSQL = `
-	with` + inForceSQL + `
+	with` + inForceSQL + `, consumer as materialized (` + consumersSQL + `)
 	select kind.name as kind, (
 		select coalesce(jsonb_agg(jsonb_build_object(
 			'From', case when isfinite(lower(period)) then lower(period) end,
@@ -96,12 +111,14 @@ const coverageSQL = `
 		from unnest((select range_agg(periodo) from (
 			select periodo from covered where tipo_efeito = kind.name and pedidos is null and tipos is null
 			union all
-			select tstzrange(since, null) from ` + consumerSinceSQL + ` first) known)) period) as periods
+			select tstzrange(since, null) from consumer where consumer.kind = kind.name) known)) period) as periods
 	from unnest(@kinds::text[]) kind(name)`
 
-// ReadCoverage returns the coverage of some stored kinds, each with its periods in sequence.
-func ReadCoverage(ctx context.Context, q db.Querier, kinds []string) ([]replay.Coverage, error) {
-	list, err := db.Collect(ctx, q, pgx.RowToStructByName[replay.Coverage], coverageSQL, pgx.StrictNamedArgs{"kinds": kinds})
+// ReadCoverage returns the coverage of the [CoverableKinds], each with its periods in sequence.
+func ReadCoverage(ctx context.Context, q db.Querier, rules map[string]replay.Rule) ([]replay.Coverage, error) {
+	kinds := CoverableKinds(rules)
+	list, err := db.Collect(ctx, q, pgx.RowToStructByName[replay.Coverage], coverageSQL,
+		pgx.StrictNamedArgs{"kinds": kinds, "names": namesOf(rules, kinds)})
 	if err != nil {
 		return nil, fmt.Errorf("times that the ledger covers: %w", err)
 	}

@@ -3,6 +3,8 @@ package hold
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -31,11 +33,12 @@ const overtakenSQL = `, newest as materialized (
 		from (select pedido_id, tipo, is_correction, min(versao) as versao from asked group by 1, 2, 3) first, lateral (
 			select event.versao from (
 				select id, versao from evento_arquivado where pedido_id = first.pedido_id and versao > first.versao
-				order by versao desc offset 0) event, lateral (
-				(select * from efeito_aplicado where chave = event.id || ':' || first.tipo offset 0)
+				order by versao desc offset 0) event,
+			jsonb_array_elements_text(@names::jsonb -> first.tipo) kind(name), lateral (
+				(select * from efeito_aplicado where chave = event.id || ':' || kind.name offset 0)
 				union all
 				(select * from efeito_aplicado
-					where evento_id = event.id and tipo_efeito = first.tipo and chave <> evento_id || ':' || tipo_efeito
+					where evento_id = event.id and tipo_efeito = kind.name and chave <> evento_id || ':' || tipo_efeito
 					offset 0)) entry
 			-- The later effect may have arrived, and no reviewer has said otherwise.
 			where entry.pode_ter_saido and coalesce(entry.desfecho, '') not in ('recusado', 'descartado')
@@ -48,8 +51,7 @@ const overtakenSQL = `, newest as materialized (
 		-- Whoever resends an effect that has waited for this very reason has answered.
 		and not exists (select from efeito_ocorrencia
 			where chave = asked.chave and (tipo = 'recusado' and resposta ->> 'motivo' = @reason
-				-- After a forced resend, the ledger has kept the effect uncertain.
-				or detalhe = 'recusa-apos-duvida: ' || @reason) offset 0)`
+				or tipo = 'retirada' and detalhe = @reason) offset 0)`
 
 // willBeCorrectedSQL spares a correction that the same apply follows with a correction of the later effect, because
 // that one then has the last word.
@@ -61,13 +63,18 @@ const willBeCorrectedSQL = `first.is_correction and exists (
 
 // Overtaken returns the effects after which a later one of their kind and key may have left. Pass the simulation that
 // is being approved or applied, or else "".
-func (a Asked) Overtaken(ctx context.Context, q db.Querier, simulation string) (Found, error) {
+func (a Asked) Overtaken(ctx context.Context, q db.Querier, rules map[string]replay.Rule, simulation string) (
+	Found, error,
+) {
 	exception := "false"
 	if simulation != "" {
 		exception = willBeCorrectedSQL
 	}
 	found, err := a.find(ctx, q, fmt.Sprintf(overtakenSQL, exception),
-		pgx.NamedArgs{"simulation": simulation, "reason": string(message.Overtaken)})
+		pgx.NamedArgs{
+			"simulation": simulation, "reason": string(message.Overtaken),
+			"names": namesOf(rules, slices.Collect(maps.Keys(rules))),
+		})
 	if err != nil {
 		return nil, fmt.Errorf("effects that later ones have overtaken: %w", err)
 	}

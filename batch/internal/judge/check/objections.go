@@ -51,7 +51,7 @@ func (c *endedCheck) addObjections(ctx context.Context, tx pgx.Tx, reader *query
 
 func (c *endedCheck) findUnrecorded(ctx context.Context, tx pgx.Tx) ([]replay.UnrecordedKind, error) {
 	kinds := hold.CoverableKinds(c.Rules)
-	consumers, err := hold.ReadConsumers(ctx, tx, kinds)
+	consumers, err := hold.ReadConsumers(ctx, tx, c.Rules)
 	if err != nil {
 		return nil, err
 	}

@@ -120,7 +120,7 @@ func (s Service) askAboutEffects(ctx context.Context, q *questioner, coveredKind
 	}
 	var unrecorded, overtaken hold.Found
 	err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
-		consumers, err := hold.ReadConsumers(ctx, tx, hold.CoverableKinds(q.Rules))
+		consumers, err := hold.ReadConsumers(ctx, tx, q.Rules)
 		if err != nil {
 			return err
 		}
@@ -130,7 +130,7 @@ func (s Service) askAboutEffects(ctx context.Context, q *questioner, coveredKind
 			return err
 		}
 		overtaken, err = hold.InSimulation(simulation.ID, q.Rules, sequenced, q.LeftOut.Orders).
-			Overtaken(ctx, tx, simulation.ID)
+			Overtaken(ctx, tx, q.Rules, simulation.ID)
 		return err
 	})
 	q.HeldEffects = map[string]replay.HoldReason{}
@@ -155,7 +155,7 @@ func (s Service) askAboutEffects(ctx context.Context, q *questioner, coveredKind
 const answeredAppliesSQL = `
 	select id, not exists (
 		select * from unnest(@names::text[], @keys::text[])
-		except select nome, pedido_id from reprocessamento_aceite where execucao_id = apply.id)
+		except select nome, pedido_id from reprocessamento_aceite where execucao_id = apply.id and aceito)
 	from reprocessamento apply where simulacao_id = @simulation`
 
 // nameForAnswers returns the name of the apply. An approval that is repeated returns the earlier apply, but that one
@@ -183,15 +183,19 @@ func (s Service) nameForAnswers(ctx context.Context, preview replay.ApprovalPrev
 	return replayid.Free(ctx, s.Pool, preview.NewID)
 }
 
-// storeAnswers lets a new apply write and send what its approver has accepted.
+// storeAnswers lets a new apply write and send what its approver has accepted, and notes what it leaves out.
 func (s Service) storeAnswers(ctx context.Context, tx pgx.Tx, apply replay.Replay, preview replay.ApprovalPreview,
 	approved replay.Approval,
 ) error {
-	for _, question := range preview.Questions {
-		if !question.IsAccepted {
-			continue
+	for _, question := range slices.Concat(preview.Questions, approved.Shown) {
+		var err error
+		switch {
+		case question.IsAccepted:
+			err = hold.Accept(ctx, tx, apply.ID, question.Name, question.AllKeys)
+		case question.Name != replay.AcceptUnrecorded && question.Name != replay.AcceptOvertaken: // The gate lists those.
+			err = hold.NoteUnanswered(ctx, tx, apply, question.Name, question.AllKeys)
 		}
-		if err := hold.Accept(ctx, tx, apply.ID, question.Name, question.AllKeys); err != nil {
+		if err != nil {
 			return err
 		}
 	}

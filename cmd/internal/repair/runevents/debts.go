@@ -1,6 +1,7 @@
 package runevents
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -145,7 +146,22 @@ func (r *repairing) nameRestated(ctx context.Context, byText []replay.Restated) 
 }
 
 // nameLeftOut notes that the proof finds differences while an approval has left a part out.
-func (r *repairing) nameLeftOut() {
+func (r *repairing) nameLeftOut(ctx context.Context, apply replay.Replay) error {
+	// The keys of a warning stay out of later plans, so only a plain preview still has its name.
+	plain, err := r.Opened.PreviewOf(ctx, replay.Approval{Simulation: cmp.Or(apply.Simulation, apply.ID)})
+	if err != nil {
+		return err
+	}
+	if len(plain.Questions) > 0 {
+		question := plain.Questions[0]
+		r.Need(needs.LeftOut, question.Keys.Count, "", text.Text{
+			"A warning holds back %s. To let that go, run this command with --accept %s. To give it up, keep the rows " +
+				`with "reprise override add", and close the effects with "reprise review discard --owed".`,
+			"Um aviso retém %s. Para liberar isso, execute este comando com --accept %s. Para desistir, mantenha as " +
+				`linhas com "reprise override add", e feche os efeitos com "reprise review discard --owed".`,
+		}, question.Keys.String(), question.Name)
+		return nil
+	}
 	r.Need(needs.LeftOut, 0, "reprise effects --outcome owed --reason excluido", text.Text{
 		`The proof still finds differences, and an approval has left a part out. If that part needs nothing, close its ` +
 			`effects with "reprise review discard --owed --all --reason 'left out'", and keep its rows with "reprise ` +
@@ -156,4 +172,5 @@ func (r *repairing) nameLeftOut() {
 			`"reprise override add". Para reparar uma chave afinal, execute este comando com --order CHAVE; para um ` +
 			`tipo, use "reprise replay approve".`,
 	})
+	return nil
 }

@@ -65,7 +65,9 @@ func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
 			"%s não fez tudo. Quando a causa acabar, repita este comando.",
 		}, last.ID)
 	case !r.leftOut().IsZero() && (proof.WrongN > 0 || !isExplained && differences.Repairable(last.Rules)):
-		r.nameLeftOut()
+		if err := r.nameLeftOut(ctx, last); err != nil {
+			return err
+		}
 	case proof.OK() && !isExplained && differences.Repairable(last.Rules):
 		r.Need(needs.Proof, 0, "", text.Text{
 			"The proof above still finds differences. Run this command again to plan their repair.",

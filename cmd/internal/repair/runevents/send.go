@@ -46,7 +46,7 @@ func (r *repairing) approve(ctx context.Context) error {
 	}
 	apply, err := service.Service{Store: r.Opened, App: r.App}.ApproveAs(ctx,
 		replay.Approval{
-			Simulation: plan.Simulation.ID, Limits: &plan.Limits, LeftOut: plan.LeftOut,
+			Simulation: plan.Simulation.ID, Limits: &plan.Limits, LeftOut: plan.LeftOut, Shown: plan.Questions,
 			Accepted: r.Accepted, CoveredKinds: r.coveredKinds(plan.Rules),
 		})
 	if err != nil {

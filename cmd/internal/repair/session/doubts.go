@@ -25,7 +25,9 @@ import (
 func (s *Session) checkAccepted() error {
 	for _, name := range s.Accepted {
 		if !replay.IsQuestion(name) && !slips.IsName(name) {
-			return exit.AsUsage(bilingual.Errorf("--accept %q: write one of %v", "--accept %q: escreva um de %v",
+			return exit.AsUsage(bilingual.Errorf(
+				"--accept %q: write the name of a warning, such as edit, repeat or overtaken, or one of %v",
+				"--accept %q: escreva o nome de um aviso, como edit, repeat ou overtaken, ou um de %v",
 				name, slips.Acceptable()))
 		}
 	}
