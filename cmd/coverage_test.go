@@ -180,10 +180,13 @@ func TestP35_Unanswered_StaysInTheStatus(t *testing.T) {
 			m.wantFee("P-2", 500)
 			m.wantHandlerSent("ev-1 ev-2 ev-3")
 		},
-		"until it is given up": func(m *team) {
-			m.want(exitDone, "override", "add", "P-2", "--note", "meant")
-			m.pass(status.Replay)
-			m.want(exitDone, "review", "discard", "--owed", effectKey(2), "--note", "meant")
+		"until it is acknowledged": func(m *team) {
+			m.want(exitDone, "replay", "acknowledge", m.pass(status.Replay)[0].Subject, "--note", "meant")
+		},
+		"until its cause is gone": func(m *team) {
+			m.exec(`update fees set version = 1, fee = 500, text = 'fee'`)
+			m.want(exitDone, repair...)
+			m.wantHandlerSent("ev-1 ev-2 ev-3")
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -216,4 +219,23 @@ func TestP36_Coverage_UnderALaterName(t *testing.T) {
 	m.run("replay", "run", "fix")
 	m.wantDelivered(1, 0)
 	m.wantDelivered(3, 0)
+}
+
+func TestP35_Unanswered_AsTheOnlyWork(t *testing.T) {
+	m := newTeam(t, "")
+	m.sell(2, 1)
+	m.exec(`insert into fees values ('P-1', 0, 7, '')`)
+	m.want(exitPartial, "repair", "--positions", "1:1", "--nothing-sent", "--yes")
+	m.pass(status.Replay)
+}
+
+func TestP35_Repair_HoldsOnlyARepeat(t *testing.T) {
+	m := newTeam(t, "")
+	m.sell(2, 3)
+	m.exec(`select efeito_conclui(chave, dono) from efeito_reserva('ev-1', 'mail', '{"fee": 500, "text": "fee"}')`)
+	repair := []string{"repair", "--positions", "1:3", "--nothing-sent", "--yes"}
+	wantPhrases(t, m.want(exitPartial, repair...).out, "run this command with --accept repeat")
+	m.wantHandlerSent("ev-2 ev-3")
+	m.run(append(repair, "--accept", "repeat")...)
+	m.wantHandlerSent("ev-1 ev-2 ev-3")
 }

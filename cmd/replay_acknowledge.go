@@ -24,7 +24,7 @@ func newReplayAcknowledge(a *app.App) *cobra.Command {
 			"A later repair still rewrites the rows of the finding, unless you add --keep-rows, and " +
 			"corrects its messages, unless you add --keep-messages.\n\n" +
 			"For an apply it says that the effects which ran under an earlier text of a statement are right, or were " +
-			"mended by hand.",
+			"mended by hand, and that the keys which a warning has held back need nothing.",
 		Example: "  reprise replay acknowledge nightly-2026-10-14 --note \"test orders\"", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx := cmd.Context()
@@ -79,8 +79,7 @@ func newReplayAcknowledge(a *app.App) *cobra.Command {
 			out := a.SheetOf(r.Handler)
 			if r.Verdict == nil {
 				out.Line(text.Text{
-					"the effects that %s ran under another statement are acknowledged",
-					"os efeitos que %s executou por outro comando estão reconhecidos",
+					"what %s has left open is acknowledged", "o que %s deixou em aberto está reconhecido",
 				}, r.ID)
 				return nil
 			}

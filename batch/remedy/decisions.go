@@ -87,6 +87,14 @@ func OfUndoneDay(schedule, date string) []Decision {
 	}
 }
 
+// OfUnanswered returns the decision about the keys that an apply has left out for want of an answer.
+func OfUnanswered(apply string) []Decision {
+	return []Decision{{
+		What:      say("they need nothing", "elas não precisam de nada"),
+		Arguments: []string{"replay", "acknowledge"}, Names: []string{apply}, Flag: noteFlag,
+	}}
+}
+
 // OfRestated returns the decision about effects that ran under a statement which was changed since.
 func OfRestated(apply string) []Decision {
 	return []Decision{{

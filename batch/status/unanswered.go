@@ -9,14 +9,15 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/remedy"
 )
 
-// unansweredSQL finds the keys that ended applies have left out for want of an answer. Such a key waits while its row
-// is to be changed, or an effect of it is owed. A later apply that has met the key has the last word.
+// unansweredSQL finds the keys that ended applies have left out for want of an answer. Such a key waits until a person
+// acknowledges that, or a later apply has met it.
 const unansweredSQL = `
 	select apply.id as apply, apply.simulacao_id as simulation, held.nome as name, count(*) as keys,
 		min(held.pedido_id) as example, apply.criado_em as since
-	from (select * from reprocessamento_aceite where not aceito limit @counted) held,
+	from (select * from reprocessamento_aceite where not aceito and nota is null limit @counted) held,
 		lateral (select * from reprocessamento where id = held.execucao_id offset 0) apply
 	where apply.estado in ('concluido', 'parcial') and apply.revertido_em is null
 		and not exists (
@@ -28,20 +29,6 @@ const unansweredSQL = `
 					or later.faixa && apply.faixa and (held.pedido_id = any(later.pedidos_excluidos)) is not true
 						and (later.pedidos = '{}' or held.pedido_id = any(later.pedidos)))
 			offset 0)
-		and (exists (
-				select from reprocessamento_diff
-				where execucao_id = apply.simulacao_id and pedido_id = held.pedido_id
-					and (antes, antes_estado) is distinct from (depois, depois_estado)
-					and not exists (
-						select from excecao_valor kept join excecao decision on decision.numero = kept.excecao
-						where kept.chave = held.pedido_id and decision.manipulador = apply.manipulador
-							and decision.vigente_em > apply.criado_em)
-				offset 0)
-			or exists (
-				select from efeito_devido debt
-				where debt.execucao_id = apply.id and efeito_devido_aberto(debt)
-					and debt.posicao in (select posicao from evento_arquivado where pedido_id = held.pedido_id)
-				offset 0))
 	group by apply.id, apply.simulacao_id, held.nome, apply.criado_em order by apply.criado_em, held.nome limit @most`
 
 // unanswered finds what the warnings of approvals still hold back.
@@ -63,10 +50,11 @@ func (r *reader) unanswered(ctx context.Context) error {
 			What: inBothLanguages("%s: keys that a warning has held back: %d, such as %s",
 				"%s: chaves que um aviso reteve: %d, como %s", held.Apply, held.Keys, held.Example),
 			Details: []message.Message{inBothLanguages(
-				`to let them go, approve or repair again with --accept %s; to give them up, keep their rows with `+
-					`"reprise override add", and close their effects with "reprise review discard --owed"`,
-				`para liberá-las, aprove ou repare de novo com --accept %s; para desistir delas, mantenha as linhas com `+
-					`"reprise override add", e feche os efeitos com "reprise review discard --owed"`, held.Name)},
+				"to let them go, approve or repair again with --accept %s; if they need nothing: "+
+					"reprise replay acknowledge %s --note TEXT",
+				"para liberá-las, aprove ou repare de novo com --accept %s; se não precisam de nada: "+
+					"reprise replay acknowledge %s --note TEXTO", held.Name, ShellWord(held.Apply))},
+			Decisions: remedy.OfUnanswered(held.Apply),
 		})
 	}
 	return nil

@@ -74,3 +74,8 @@ func (s *Store) UncoveredKinds(ctx context.Context, plan replay.ApprovalPreview)
 	})
 	return kinds, err
 }
+
+// UnansweredKeys returns those of some keys that an apply has left out because of a warning, and by nobody's choice.
+func (s *Store) UnansweredKeys(ctx context.Context, handler string, keys []string) ([]string, error) {
+	return hold.Unanswered(ctx, s.env.Pool, handler, keys)
+}

@@ -36,10 +36,13 @@ create table ESQUEMA.reprocessamento_aceite (
     nome text not null,
     pedido_id text not null,
     aceito boolean not null default true,
+    nota text,
+    reconhecido_por text,
     primary key (execucao_id, nome, pedido_id)
 );
 
-create index reprocessamento_aceite_retido_idx on ESQUEMA.reprocessamento_aceite (execucao_id) where not aceito;
+create index reprocessamento_aceite_retido_idx on ESQUEMA.reprocessamento_aceite (execucao_id)
+    where not aceito and nota is null;
 
 insert into ESQUEMA.reprocessamento_aceite
 select aplicacao.id, 'history', linha.pedido_id

@@ -42,6 +42,23 @@ func NoteUnanswered(ctx context.Context, tx pgx.Tx, apply replay.Replay, name st
 	return nil
 }
 
+// AcknowledgeUnanswered records a person's word that those keys need nothing, and reports whether the apply has any.
+func AcknowledgeUnanswered(ctx context.Context, tx pgx.Tx, apply, note string) (bool, error) {
+	noted, err := tx.Exec(ctx, `
+		update reprocessamento_aceite set nota = $2, reconhecido_por = session_user
+		where execucao_id = $1 and not aceito and nota is null`, apply, note)
+	return noted.RowsAffected() > 0, err
+}
+
+const unansweredKeysSQL = `
+	select distinct held.pedido_id from reprocessamento_aceite held join reprocessamento apply on apply.id = execucao_id
+	where not aceito and manipulador = $1 and held.pedido_id = any($2)`
+
+// Unanswered returns those of some keys that an apply of a handler has left out for want of an answer.
+func Unanswered(ctx context.Context, q db.Querier, handler string, rowKeys []string) ([]string, error) {
+	return db.Collect(ctx, q, pgx.RowTo[string], unansweredKeysSQL, handler, rowKeys)
+}
+
 const acceptedSQL = `
 	select key, true from unnest(@keys::text[]) key
 	where exists (select from reprocessamento_aceite where execucao_id = @apply and nome = @name and pedido_id = key

@@ -6,6 +6,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/effects/hold"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store/internal/base"
 	"reprise.dev/reprise/batch/store/internal/lifecycle"
@@ -30,7 +31,12 @@ func (s Service) acknowledgeIn(ctx context.Context, tx pgx.Tx, id, note string, 
 		return err
 	}
 	if run.Mode == replay.Apply {
-		if wasRestated, err := s.acknowledgeRestated(ctx, tx, run, note); err != nil || wasRestated {
+		wasRestated, err := s.acknowledgeRestated(ctx, tx, run, note)
+		if err != nil {
+			return err
+		}
+		hasHeldKeys, err := hold.AcknowledgeUnanswered(ctx, tx, run.ID, note)
+		if err != nil || wasRestated || hasHeldKeys {
 			return err
 		}
 	}

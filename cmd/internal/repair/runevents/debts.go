@@ -147,19 +147,19 @@ func (r *repairing) nameRestated(ctx context.Context, byText []replay.Restated) 
 
 // nameLeftOut notes that the proof finds differences while an approval has left a part out.
 func (r *repairing) nameLeftOut(ctx context.Context, apply replay.Replay) error {
-	// The keys of a warning stay out of later plans, so only a plain preview still has its name.
+	// This run may have resumed an apply, and then it has no plan with the name of the warning.
 	plain, err := r.Opened.PreviewOf(ctx, replay.Approval{Simulation: cmp.Or(apply.Simulation, apply.ID)})
 	if err != nil {
 		return err
 	}
-	if len(plain.Questions) > 0 {
+	if len(plain.Questions) > 0 && apply.Mode == replay.Apply {
 		question := plain.Questions[0]
 		r.Need(needs.LeftOut, question.Keys.Count, "", text.Text{
-			"A warning holds back %s. To let that go, run this command with --accept %s. To give it up, keep the rows " +
-				`with "reprise override add", and close the effects with "reprise review discard --owed".`,
-			"Um aviso retém %s. Para liberar isso, execute este comando com --accept %s. Para desistir, mantenha as " +
-				`linhas com "reprise override add", e feche os efeitos com "reprise review discard --owed".`,
-		}, question.Keys.String(), question.Name)
+			"A warning holds back %s. To let that go, run this command with --accept %s. If it needs nothing: " +
+				"reprise replay acknowledge %s --note TEXT",
+			"Um aviso retém %s. Para liberar isso, execute este comando com --accept %s. Se não precisa de nada: " +
+				"reprise replay acknowledge %s --note TEXTO",
+		}, question.Keys.String(), question.Name, apply.ID)
 		return nil
 	}
 	r.Need(needs.LeftOut, 0, "reprise effects --outcome owed --reason excluido", text.Text{

@@ -32,7 +32,7 @@ func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) 
 	}
 	facts := &PlanFacts{
 		HasUnseenKinds:    len(r.unseenKinds(plan)) > 0,
-		IsIncomplete:      simulation.State != replay.Done,
+		IsIncomplete:      isIncomplete(simulation),
 		IsDoubted:         slices.ContainsFunc(plan.Drift, message.CodeInDoubt(simulation.Handler).Equal),
 		IsStale:           r.copyAge.IsStale(),
 		NeedsSecondPerson: r.NeedsSecondPerson(simulation),
@@ -47,10 +47,7 @@ func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) 
 		if err != nil {
 			return err
 		}
-		// A repair knows more about a repeat than the approval does, so it has the first word.
-		whole := plan.WithRepeats()
-		holdsRepeats := len(whole.LeftOut.Orders) < len(plan.LeftOut.Orders)
-		facts.IsEmpty = !facts.IsIncomplete && !hasWork(plan) && !dropsEffects && !holdsRepeats
+		facts.IsEmpty = !facts.IsIncomplete && !hasWork(plan) && !dropsEffects
 		if facts.IsEmpty {
 			return nil
 		}
@@ -61,11 +58,19 @@ func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) 
 		if err := r.judgeReversal(ctx, tx, simulation, facts); err != nil {
 			return err
 		}
-		facts.MayRepeat, err = r.nameRepeats(ctx, tx, whole)
+		// A repair knows more about a repeat than the approval does, so it has the first word.
+		facts.MayRepeat, err = r.nameRepeats(ctx, tx, plan.WithRepeats())
 		facts.MayRepeat = facts.MayRepeat || mayBeForgotten
 		return err
 	})
 	return facts, err
+}
+
+// isIncomplete reports whether a simulation lacks something. Its possible repeats are a question of the approval.
+func isIncomplete(simulation replay.Replay) bool {
+	isOfEvents := func(lack message.Message) bool { return lack.Code() != message.WouldRepeat(0).Code() }
+	lacks := simulation.Lacks()
+	return simulation.State != replay.Done && (len(lacks) == 0 || slices.ContainsFunc(lacks, isOfEvents))
 }
 
 // nameForgottenRuns notes that a restore may have lost an earlier run of this repair, unless a person rules that out.
@@ -92,11 +97,11 @@ func (r *repairing) nameForgottenRuns(ctx context.Context, plan replay.ApprovalP
 }
 
 // hasWork reports whether an apply of the plan would do anything. An effect that is too old or held, or that a repair
-// file may have sent, counts as work although it is not sent, because only an apply hands it to a reviewer.
+// file may have sent, counts as work although it is not sent, because only an apply hands it to a person.
 func hasWork(plan replay.ApprovalPreview) bool {
 	isOfAge := func(warning message.Message) bool { return warning.Code() == message.WouldBeTooOld("", 0, 0).Code() }
 	goesToReview := slices.ContainsFunc(plan.Warnings, isOfAge) || plan.AsSheet().Holds(replay.HoldForestalled) ||
-		len(plan.HeldEffects) > 0
+		plan.HasOpenQuestion()
 	return len(plan.Sends) > 0 || plan.Totals.New+plan.Totals.Changed > 0 || goesToReview
 }
 

@@ -195,7 +195,13 @@ func (r *repairing) approvalOf(ctx context.Context, simulation replay.Replay) (r
 	if err != nil {
 		return approval, err
 	}
-	approval.LeftOut.Orders, err = r.withoutReleasedRows(ctx, simulation, approval.LeftOut.Orders)
+	// A warning holds its keys again if its cause has lasted.
+	unanswered, err := r.Opened.UnansweredKeys(ctx, simulation.Handler, approval.LeftOut.Orders)
+	if err != nil {
+		return approval, err
+	}
+	chosen := slices.DeleteFunc(approval.LeftOut.Orders, func(key string) bool { return slices.Contains(unanswered, key) })
+	approval.LeftOut.Orders, err = r.withoutReleasedRows(ctx, simulation, chosen)
 	return approval, err
 }
 
