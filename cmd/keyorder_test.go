@@ -119,6 +119,17 @@ func TestP37_Overtaken_Correction(t *testing.T) {
 		m.answers("replay approve sim --id fix --accept change", exitPartial, "--accept overtaken")
 		m.want(exitPartial, "replay", "run", "fix")
 		m.wantCorrected()
+
+		// A check that is made meanwhile ends when a reviewer lets the correction go.
+		m.check(3)
+		m.run("run", "--once")
+		m.want(exitDone, "review", "resend", "--all", "--reason", "overtaken", "--note", "still of use")
+		m.run("run", "--once")
+		m.run("run", "--once")
+		m.wantCorrected(1)
+		if verdict := m.verdict("nightly-" + m.date(3)); verdict.Left.OtherValue > 0 {
+			t.Errorf("the check still counts the mail: %+v", verdict)
+		}
 	})
 	t.Run("followed by that of the later mail", func(t *testing.T) {
 		m := toldWrong(t)

@@ -1,6 +1,7 @@
 -- Makes the effects uncertain that the open applies were approved to send, and returns their number. No handler lists
 -- the corrections among them, nor what only the code of that time wanted. With p_unicas no other apply can have used
--- their keys in the lost time, so each of them has the approved content if it has left.
+-- their keys in the lost time, so each correction has the approved content if it has left. Any other effect may have
+-- been sent by a consumer, with another content.
 create or replace function ESQUEMA.efeito_duvida_aprovados(p_unicas boolean) returns bigint
     language plpgsql security definer set search_path = pg_catalog, pg_temp as $$
 declare
@@ -13,7 +14,10 @@ begin
         conteudo::jsonb, sha256(convert_to(conteudo, 'UTF8'))
     from (
         select ESQUEMA.efeito_chave(e.id, l.tipo_efeito, coalesce(u.parte, '')) as chave, e.id as evento, l.tipo_efeito as tipo,
-            case when p_unicas and min(u.conteudo) = max(u.conteudo) then nullif(min(u.conteudo), '') end as conteudo
+            case when p_unicas and min(u.conteudo) = max(u.conteudo) and bool_and(exists (
+                select from jsonb_each(r.politica) k(tipo, regra)
+                where l.tipo_efeito in (k.regra ->> 'Correction', k.regra ->> 'Retraction')))
+            then nullif(min(u.conteudo), '') end as conteudo
         from ESQUEMA.reprocessamento r
         join ESQUEMA.reprocessamento_efeito l on l.execucao_id = r.simulacao_id and l.destino = 'applied'
         cross join unnest(l.posicoes, l.partes, l.conteudos) u(posicao, parte, conteudo)

@@ -38,14 +38,16 @@ const lackedDueEventSQL = `
 // IsErasedSQL is true for a row of the archive whose key has been erased. The faults of such an event no longer count.
 const IsErasedSQL = `(payload = expurgo_marca() and metadados_origem ? 'apagado')`
 
-// IsCorrectedSQL is true if one of the replays in the relation "applies" has sent a correction of the effect
-// "sent.chave" with the content "sent.expected".
+// IsCorrectedSQL is true if a correction of the effect "sent.chave" with the content "sent.expected" has left. One of
+// the replays in the relation "applies" has listed it, or the relation "simulation" has. The latter counts because a
+// reviewer may have resent a correction of an earlier apply.
 const IsCorrectedSQL = `exists (
-	select from applies apply
+	select from (select id from applies union all select id from simulation) apply
 	cross join lateral (
 		select * from reprocessamento_divergencia where execucao_id = apply.id and chave = sent.chave limit 1) corrected
 	cross join lateral (select * from efeito_aplicado where chave = corrected.correcao limit 1) entry
-	where corrected.enviaria is not distinct from sent.expected and entry.desfecho in ('aplicado', 'confirmado'))`
+	where corrected.enviaria is not distinct from sent.expected and entry.desfecho in ('aplicado', 'confirmado')
+		and (apply.id not in (select id from simulation) or entry.conteudo = sent.expected))`
 
 var partsText = `{{define "carried"}}` + carriedText + `{{end}}{{define "by currency"}}` + currenciesText + `{{end}}`
 

@@ -216,8 +216,8 @@ func (s Service) markDoubts(ctx context.Context, loss Recovery, watch func(int64
 	return s.markApproved(ctx, loss)
 }
 
-// markApproved makes the effects uncertain that open applies were approved to send. They get the approved contents
-// unless another apply may have run, so that a confirmed correction needs no further one.
+// markApproved makes the effects uncertain that open applies were approved to send. Corrections get the approved
+// contents unless another apply may have run, so that a confirmed one needs no further one.
 func (s Service) markApproved(ctx context.Context, r Recovery) error {
 	return db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
 		noOtherApply := r.Backup != nil && len(r.Scopes()) == 0

@@ -40,10 +40,9 @@ const (
 	// otherValuesSQL reads the effects that a check found with other values, unless they have been corrected. Each
 	// comes with the members that were accepted after it was told, and with those that an override keeps as told.
 	otherValuesSQL = `
-		with applies as materialized (
+		with simulation as (select id, criado_em from reprocessamento where id = @check), applies as materialized (
 			select id from reprocessamento
-			where modo = 'aplicar' and manipulador = @handler
-				and terminado_em >= (select criado_em from reprocessamento where id = @check))
+			where modo = 'aplicar' and manipulador = @handler and terminado_em >= (select criado_em from simulation))
 		select sent.chave as key, coalesce(event.pedido_id, '') as row_key, sent.enviado as told, sent.expected,
 			(select jsonb_agg(decision.membros) from excecao decision
 				where decision.manipulador = @handler and decision.mudanca is not null and decision.suspensa_em is null
