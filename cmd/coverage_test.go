@@ -182,6 +182,9 @@ func TestP35_Unanswered_StaysInTheStatus(t *testing.T) {
 		},
 		"until it is acknowledged": func(m *team) {
 			m.want(exitDone, "replay", "acknowledge", m.pass(status.Replay)[0].Subject, "--note", "meant")
+			m.exec(`update fees set version = 1, fee = 500, text = 'fee'`)
+			m.run(repair...)
+			m.wantHandlerSent("ev-1 ev-3") // Now a person has chosen to leave it out.
 		},
 		"until its cause is gone": func(m *team) {
 			m.exec(`update fees set version = 1, fee = 500, text = 'fee'`)
@@ -198,6 +201,8 @@ func TestP35_Unanswered_StaysInTheStatus(t *testing.T) {
 				wantPhrases(t, m.pass(status.Replay)[0].What.String(), "a warning has held back: 1, such as P-2")
 			}
 			m.wantHandlerSent("ev-1 ev-3")
+			m.replay("beside", "3:3", "--apply")
+			m.pass(status.Replay)
 			end(m)
 			m.pass()
 		})

@@ -17,7 +17,9 @@ import (
 const unansweredSQL = `
 	select apply.id as apply, apply.simulacao_id as simulation, held.nome as name, count(*) as keys,
 		min(held.pedido_id) as example, apply.criado_em as since
-	from (select * from reprocessamento_aceite where not aceito and nota is null limit @counted) held,
+	from (
+		select * from reprocessamento_aceite where not aceito and nota is null
+		order by (select criado_em from reprocessamento where id = execucao_id) desc limit @counted) held,
 		lateral (select * from reprocessamento where id = held.execucao_id offset 0) apply
 	where apply.estado in ('concluido', 'parcial') and apply.revertido_em is null
 		and not exists (
@@ -27,7 +29,17 @@ const unansweredSQL = `
 				and (exists (select from reprocessamento_aceite
 						where (execucao_id, nome, pedido_id) = (later.id, held.nome, held.pedido_id))
 					or later.faixa && apply.faixa and (held.pedido_id = any(later.pedidos_excluidos)) is not true
-						and (later.pedidos = '{}' or held.pedido_id = any(later.pedidos)))
+						and (later.pedidos = '{}' or held.pedido_id = any(later.pedidos))
+						-- It has had all events of the key that the earlier apply has left out.
+						and not exists (
+							select from evento_arquivado event
+							where event.pedido_id = held.pedido_id and apply.faixa @> event.posicao
+								and tstzrange(apply.janela_de, apply.janela_ate) @> event.ocorrido_em
+								and (apply.tipos = '{}' or event.tipo = any(apply.tipos))
+								and not (later.faixa @> event.posicao
+									and tstzrange(later.janela_de, later.janela_ate) @> event.ocorrido_em
+									and (later.tipos = '{}' or event.tipo = any(later.tipos)))
+							offset 0))
 			offset 0)
 	group by apply.id, apply.simulacao_id, held.nome, apply.criado_em order by apply.criado_em, held.nome limit @most`
 

@@ -51,12 +51,16 @@ func AcknowledgeUnanswered(ctx context.Context, tx pgx.Tx, apply, note string) (
 }
 
 const unansweredKeysSQL = `
-	select distinct held.pedido_id from reprocessamento_aceite held join reprocessamento apply on apply.id = execucao_id
-	where not aceito and manipulador = $1 and held.pedido_id = any($2)`
+	select key from unnest(@keys::text[]) key, lateral (
+		select id from reprocessamento where manipulador = @handler and key = any(pedidos_excluidos)
+		order by criado_em desc limit 1) newest
+	where exists (
+		select from reprocessamento_aceite where execucao_id = newest.id and pedido_id = key and not aceito and nota is null)`
 
-// Unanswered returns those of some keys that an apply of a handler has left out for want of an answer.
+// Unanswered returns those of some keys that were last left out for want of an answer, and that nobody has
+// acknowledged.
 func Unanswered(ctx context.Context, q db.Querier, handler string, rowKeys []string) ([]string, error) {
-	return db.Collect(ctx, q, pgx.RowTo[string], unansweredKeysSQL, handler, rowKeys)
+	return db.Collect(ctx, q, pgx.RowTo[string], unansweredKeysSQL, pgx.StrictNamedArgs{"handler": handler, "keys": rowKeys})
 }
 
 const acceptedSQL = `

@@ -192,7 +192,8 @@ func (s Service) storeAnswers(ctx context.Context, tx pgx.Tx, apply replay.Repla
 		switch {
 		case question.IsAccepted:
 			err = hold.Accept(ctx, tx, apply.ID, question.Name, question.AllKeys)
-		case question.Name != replay.AcceptUnrecorded && question.Name != replay.AcceptOvertaken: // The gate lists those.
+		// The gate lists the effects of those two by itself.
+		case question.Name != replay.AcceptUnrecorded && question.Name != replay.AcceptOvertaken:
 			err = hold.NoteUnanswered(ctx, tx, apply, question.Name, question.AllKeys)
 		}
 		if err != nil {

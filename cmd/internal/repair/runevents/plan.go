@@ -200,7 +200,8 @@ func (r *repairing) approvalOf(ctx context.Context, simulation replay.Replay) (r
 	if err != nil {
 		return approval, err
 	}
-	chosen := slices.DeleteFunc(approval.LeftOut.Orders, func(key string) bool { return slices.Contains(unanswered, key) })
+	chosen := slices.DeleteFunc(approval.LeftOut.Orders,
+		func(key string) bool { return slices.Contains(unanswered, key) })
 	approval.LeftOut.Orders, err = r.withoutReleasedRows(ctx, simulation, chosen)
 	return approval, err
 }
