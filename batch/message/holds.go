@@ -35,10 +35,10 @@ var holds = catalogue{
 			"aprove de novo",
 	),
 	heldRepeat: says(
-		"effect {chave} is held: it may repeat {antiga}, which no handler returns any more; if its kind was "+
-			"renamed, set formerly; to send it anyway, simulate and approve with --accept repeat",
-		"o efeito {chave} está retido: pode repetir {antiga}, que nenhum manipulador devolve mais; se o tipo "+
-			"mudou de nome, defina formerly; para enviá-lo assim mesmo, simule e aprove com --accept repeat",
+		"effect {chave} is held: it may repeat {antiga}; if its kind was renamed, set formerly; "+
+			"to send it anyway, simulate and approve with --accept repeat",
+		"o efeito {chave} está retido: pode repetir {antiga}; se o tipo mudou de nome, defina formerly; "+
+			"para enviá-lo assim mesmo, simule e aprove com --accept repeat",
 	),
 	heldUnrecorded: says(
 		"effect {chave} is held: it may have left before the ledger covered kind {tipo}; record what left with "+
@@ -63,8 +63,8 @@ var holds = catalogue{
 		"efeitos retidos por falta de aprovação: {n}; os eventos deles estão na lista, com os motivos",
 	),
 	wouldRepeat: says(
-		"effects that seem to have been sent under another kind or part: {n}",
-		"efeitos que parecem já ter saído com outro tipo ou outra parte: {n}",
+		"effects that seem to have been sent under another kind, part or event id: {n}",
+		"efeitos que parecem já ter saído com outro tipo, outra parte ou outro id de evento: {n}",
 	),
 	orphans: says(
 		"events with a new effect have {n} of kind {tipo} in the ledger that no handler returns any more; if the "+

@@ -120,6 +120,9 @@ func (s *Sender) readTasks(ctx context.Context, work *chunkWork) error {
 	if err := s.findOrphans(ctx, work.Run, work.chunk, candidates); err != nil {
 		return fmt.Errorf("look for effects under former keys: %w", err)
 	}
+	if err := s.findUnderOwnIDs(ctx, work, candidates); err != nil {
+		return fmt.Errorf("look for effects of renamed events: %w", err)
+	}
 
 	if work.Mode != replay.Apply {
 		return nil

@@ -67,7 +67,7 @@ const (
 // eventOrphans are the orphans of a task's event.
 type eventOrphans struct {
 	keys []string
-	// repeatedKey is the orphan that the task's effect seems to repeat. It is empty if there is none.
+	// repeatedKey is the effect that the task's effect seems to repeat. It is empty if there is none.
 	repeatedKey string
 }
 
@@ -99,10 +99,8 @@ func (s *Sender) findOrphans(ctx context.Context, run *Run, chunk []projection.E
 		if hasRule && entry.ContentUnknown() && entry.Result != ledger.Applied {
 			continue
 		}
-		mayBeInFlight := entry.State == ledger.Reserved && entry.MayHaveLeft
-		mayBeSent := entry.WasSent() || entry.State == ledger.Uncertain || mayBeInFlight
 		siblings := tasksByEvent[entry.EventID]
-		if !mayBeSent || len(siblings) == 0 || !s.isOrphan(run, &chunk[siblings[0].eventIndex], entry.Key) {
+		if !mayBeSent(entry) || len(siblings) == 0 || !s.isOrphan(run, &chunk[siblings[0].eventIndex], entry.Key) {
 			continue
 		}
 		for _, task := range siblings {
@@ -110,6 +108,11 @@ func (s *Sender) findOrphans(ctx context.Context, run *Run, chunk []projection.E
 		}
 	}
 	return nil
+}
+
+func mayBeSent(entry ledger.Entry) bool {
+	mayBeInFlight := entry.State == ledger.Reserved && entry.MayHaveLeft
+	return entry.WasSent() || entry.State == ledger.Uncertain || mayBeInFlight
 }
 
 func (r *Run) attachOrphan(task *effectTask, orphan ledger.Entry) {

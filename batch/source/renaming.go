@@ -7,8 +7,10 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/importer/value"
 	"reprise.dev/reprise/batch/internal/events/archive"
+	"reprise.dev/reprise/batch/internal/events/feed/kafka"
 	"reprise.dev/reprise/batch/internal/events/logrange"
 )
 
@@ -20,14 +22,27 @@ const renamingSetting = "renaming"
 
 // pinnedRenaming returns how a source that has events names the next ones.
 func (r sourceRow) pinnedRenaming() (renaming archive.Renaming, err error) {
+	renaming.OfOffsets = kafka.SparePrefixes(r.Cursor)
 	stored := r.PinnedSettings[renamingSetting]
 	if stored == "" {
-		return archive.Renaming{Base: r.PinnedSettings["id_prefix"]}, nil
+		renaming.Base = r.PinnedSettings["id_prefix"]
+		return renaming, nil
 	}
 	if err := json.Unmarshal([]byte(stored), &renaming); err != nil {
 		return renaming, fmt.Errorf("the pinned prefixes: %w", err)
 	}
 	return renaming, nil
+}
+
+// ReadRenamings returns how each source names its events. Without an error, the list is not nil.
+func ReadRenamings(ctx context.Context, q db.Querier) ([]archive.Renaming, error) {
+	return db.Collect(ctx, q, func(row pgx.CollectableRow) (archive.Renaming, error) {
+		var source sourceRow
+		if err := row.Scan(&source.PinnedSettings, &source.Cursor); err != nil {
+			return archive.Renaming{}, err
+		}
+		return source.pinnedRenaming()
+	}, `select ajustes, marca from fonte`)
 }
 
 // collisionsSQL returns the archive's last position, and whether a reject has the id of another source's event.

@@ -9,7 +9,6 @@ import (
 	"reprise.dev/reprise/batch/importer"
 	"reprise.dev/reprise/batch/importer/formats"
 	"reprise.dev/reprise/batch/internal/events/archive"
-	"reprise.dev/reprise/batch/internal/events/feed/kafka"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -67,9 +66,6 @@ func (s *Source) newSession(row sourceRow) (session *readSession, err error) {
 		}
 	}
 	session.options.IDPrefix = session.appender.Renaming.Base
-	if config.Topic != "" {
-		session.appender.Renaming.OfOffsets = kafka.SparePrefixes(row.Cursor)
-	}
 	session.stream, err = importer.NewStream(s.pool, config.origin(), session.options)
 	if err != nil {
 		return session, err

@@ -51,6 +51,22 @@ func (n Renaming) spareIDs(r *decode.Row) (ids []spareID) {
 	return ids
 }
 
+// OwnIDs returns the ids that the source may have given to an archived event. There are none unless it looks renamed.
+func (n Renaming) OwnIDs(archived string) (ids []string) {
+	add := func(prefix string) {
+		if rest, isRenamed := strings.CutPrefix(archived, prefix); isRenamed {
+			ids = append(ids, n.Base+rest)
+		}
+	}
+	for _, spare := range n.Spares {
+		add(spare.Prefix)
+	}
+	for _, prefix := range n.OfOffsets {
+		add(n.Base + prefix)
+	}
+	return ids
+}
+
 // rename returns the rows with the ids under which they are archived, or are to be. It leaves its argument unchanged.
 func (a *Appender) rename(ctx context.Context, q db.Querier, rows []decode.Row) ([]decode.Row, error) {
 	if len(a.Renaming.Spares)+len(a.Renaming.OfOffsets) == 0 {
