@@ -27,7 +27,7 @@ func TestP2_Clients_DefaultWindow(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	target := asConsumer(t, b.Pool)
-	for _, way := range append([]string{"go"}, languages...) {
+	for _, way := range append([]string{"go", "sql"}, languages...) {
 		t.Run(way, func(t *testing.T) {
 			s := newScene(t, *b, start(t, way, target))
 			s.Policy.OnFailure = ledger.Release

@@ -15,7 +15,8 @@ declare
     chamada interval := (coalesce(p_prazo_ms, 10000) + 10000) * interval '1 ms'; -- with ledger.DefaultMargin
     validade interval := coalesce(p_validade_ms, 300000) * interval '1 ms';
     quarentena interval := coalesce(p_quarentena_ms * interval '1 ms', validade);
-    janela interval := p_janela_ms * interval '1 ms';
+    -- Most providers forget a key within days, and a retry after that would act a second time.
+    janela interval := coalesce(p_janela_ms * interval '1 ms', case when politica = 'liberar' then interval '24 hours' end);
     resumo bytea := sha256(convert_to(ESQUEMA.efeito_canonico(p_conteudo, 0), 'UTF8'));
     erro text;
     lugar record;

@@ -20,8 +20,6 @@ const ENGLISH = new Map(Object.entries({
   restaurado: 'database-restored', 'sem-registro': 'in-no-source',
 }));
 const STORED_POLICIES = new Map(Object.entries({ review: 'manter', retry: 'liberar', 'look-up': 'consultar' }));
-// Most providers forget a key within days, and a retry after that would act a second time.
-const DEDUP_WINDOW_MS = 24 * 60 * 60 * 1000;
 
 class Failure extends Error {
   /**
@@ -124,10 +122,9 @@ export class Ledger {
     if (typeof call !== 'function') throw new TypeError('once needs a function that makes the call');
     const age = stopwatch();
     const policy = STORED_POLICIES.get(onFailure ?? '') ?? onFailure;
-    const windowMs = dedupWindowMs ?? (policy === 'liberar' ? DEDUP_WINDOW_MS : undefined);
     const row = await this.#reserve([
       text('eventId', eventId), text('kind', kind), exactJSON(content), randomUUID(), this.#environment, policy,
-      text('part', part), this.#execution, timeoutMs, windowMs, maxAttempts, leaseMs, quarantineMs, this.#mark,
+      text('part', part), this.#execution, timeoutMs, dedupWindowMs, maxAttempts, leaseMs, quarantineMs, this.#mark,
     ]);
     const key = row.chave;
     if (row.situacao === 'em-andamento') throw new Pending(key, row.motivo ?? row.situacao);

@@ -31,8 +31,6 @@ _FAIL = "{schema}efeito_falha(%s, %s, %s, %s, %s, %s, %s, %s, %s)"
 _APPEND = """(select a from {schema}efeito_ambiente(%s),
     {schema}evento_arquivado_acrescenta(%s, %s, %s, %s::jsonb, %s, %s, %s, %s::jsonb, %s) a)"""
 _RESERVE_SECONDS = 60
-# Most providers forget a key within days, and a retry after that would act a second time.
-_DEDUP_WINDOW_SECONDS = 24 * 60 * 60
 # The server ends each wait for a lock. An append may wait behind a whole import, so it asks again for a while.
 _LOCK_MS, _APPEND_LOCK_MS, _APPEND_SECONDS = 25_000, 1000, 30
 # SQLSTATEs that a repetition may cure: connection, conflict, resources, shutdown, timeouts, standby.
@@ -264,10 +262,9 @@ class Ledger:
         if not all(isinstance(name, str) for name in (e.event_id, e.kind, e.part)):
             raise TypeError("event_id, kind and part must be strings")
         policy = _STORED_POLICIES.get(e.on_failure, e.on_failure)
-        window = _DEDUP_WINDOW_SECONDS if e.dedup_window is None and policy == "liberar" else e.dedup_window
         values = [
             e.event_id, e.kind, _exact_json(e.content), owner, self._environment, policy, e.part,
-            self._execution, _ms(e.timeout), _ms(window), e.max_attempts, _ms(e.lease), _ms(e.quarantine),
+            self._execution, _ms(e.timeout), _ms(e.dedup_window), e.max_attempts, _ms(e.lease), _ms(e.quarantine),
             self._mark,
         ]
         try:
