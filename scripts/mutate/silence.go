@@ -21,7 +21,7 @@ var silenceFiles = []string{
 var silence = []mutant{
 	{"coverage: a replay is no consumer", silenceCoverage, "from reprocessamento where modo = 'aplicar'", "from reprocessamento where false"},
 	{"coverage: a period has ends", silenceUnrecorded, "and periodo @> suspect.ocorrido_em", ""},
-	{"coverage: an answer is for its keys", silenceAccepted, "and pedido_id = key", ""},
+	{"coverage: an answer is for its keys", silenceAccepted, "nome = @name and pedido_id = key", "nome = @name"},
 	{"coverage: a renamed event had another id", silenceRenamed, "if isAlike &&", "if false && isAlike &&"},
 	{"sequence: an overtaken effect waits", silenceOvertaken, "where newest.versao > asked.versao", "where false"},
 	{"sequence: a later version waits", silenceSequence, "range byProvider {", "range map[string]tasksByKey{} {"},
