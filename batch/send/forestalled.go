@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/internal/effects/forestalled"
 	"reprise.dev/reprise/batch/internal/effects/hold"
+	"reprise.dev/reprise/batch/internal/events/archive"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/slips"
 )
@@ -32,6 +33,8 @@ type runNotes struct {
 
 	consumers       hold.Consumers
 	consumersReadAt time.Time
+	// renamings is nil until its first use.
+	renamings []archive.Renaming
 }
 
 // destinationNotes has those of the latest runs.

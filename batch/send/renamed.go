@@ -54,8 +54,11 @@ func (s *Sender) findUnderOwnIDs(ctx context.Context, work *chunkWork, tasks []*
 
 // renamingsOf reads the renamings once for a run. An event is renamed before any replay has it in its range.
 func (s *Sender) renamingsOf(ctx context.Context, run *Run) (_ []archive.Renaming, err error) {
-	if run.renamings == nil {
-		run.renamings, err = source.ReadRenamings(ctx, s.Pool)
+	notes := s.destinationNotes.of(run)
+	notes.Lock()
+	defer notes.Unlock()
+	if notes.renamings == nil {
+		notes.renamings, err = source.ReadRenamings(ctx, s.Pool)
 	}
-	return run.renamings, err
+	return notes.renamings, err
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/internal/effects/kinds"
-	"reprise.dev/reprise/batch/internal/events/archive"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
@@ -49,8 +48,6 @@ type Run struct {
 	// under those kinds. A kind maps to true if a run of this handler counted it, and to false if only runs of other
 	// handlers did. The map is loaded on first use.
 	earlierKinds map[string]bool
-	// renamings is loaded on first use.
-	renamings []archive.Renaming
 }
 
 // Blocked says why a slice cannot continue. A nil *Blocked means that the slice can continue.
