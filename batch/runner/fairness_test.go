@@ -155,7 +155,7 @@ func TestReplays_ShareProvider(t *testing.T) {
 		t.Run(fmt.Sprintf("%d partitions beside 4", partitions), func(t *testing.T) {
 			t.Parallel()
 			r := newRivals(t, 500)
-			r.Config.Rate = 250
+			r.Config.Rate = 80 // On a busy machine, too, the provider must be what limits them.
 			one, other := r.compete("p", 0, partitions), r.compete("p", 0, 4)
 			const stretch = 200 // requests, from the first of the later one on
 			var mu sync.Mutex
