@@ -142,7 +142,9 @@ func TestP1_P5_FrozenProcess(t *testing.T) {
 		t.Run(string(policy), func(t *testing.T) {
 			t.Parallel()
 			s := newSite(t, policy, "")
-			s.queue(events)
+			s.archiveOverKeys(events, events) // Effects of one key would wait for each other.
+			s.want(exitDone, "replay", "queue", "--id", "a", "--positions", fmt.Sprint("1:", events), "--apply",
+				"--partitions", "8")
 			g := s.hold()
 			frozen := s.background("replay", "run", "a")
 			s.waitUntil("all its calls are at the provider", func() bool { return g.holds() == 8 })
