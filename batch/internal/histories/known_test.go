@@ -55,6 +55,14 @@ func TestP20_Histories_Rare(t *testing.T) {
 			{action: "sweep", weather: weatherFor("A1:pay", 1, refused)},
 			{action: "change", b: 2},
 		}},
+		"a refused correction whose replacement an approval leaves out": {config{corrections: true, program: 1}, []step{
+			{action: "events"},
+			{action: "replay"},
+			{action: "change", b: 1},
+			{action: "replay", weather: weatherFor("A1:fix~1", 0, refused)},
+			{action: "change"},
+			{action: "replay", a: 5, b: 2},
+		}},
 		// The ledger must not build a correction on the content that has bounced.
 		"a lost resend of a message that has bounced": {config{corrections: true}, []step{
 			{action: "events"},
