@@ -196,6 +196,19 @@ func TestP16_OneAnswer_RaisedRowIsCompared(t *testing.T) {
 	m.wantVerified(1)
 }
 
+// The bug's simulation has shown the fee as wrong, so the row looks like a raised one whose fee is right after all.
+func TestP16_Verify_NamesARowAheadAfterARollback(t *testing.T) {
+	m := newRaisingTeam(t)
+	m.pass()
+	m.deploy(rowsOnly(feeBug + feeResult))
+	m.pass(status.Change)
+	m.want(exitDone, "change", "acknowledge", "--note", "seen")
+	m.deploy(rowsOnly(feeRule + feeResult))
+	m.pass()
+	m.exec(`update fees set text = 'edited', version = 101 where id = 'P-1'`)
+	wantPhrases(t, m.run("verify").out, "P-1 has version 101")
+}
+
 func TestP23_Approval_LeavesARaisedRowAheadOfTheArchive(t *testing.T) {
 	m := newRaisingTeam(t)
 	m.want(exitDone, "replay", "approve", m.findWrongFee())

@@ -38,18 +38,23 @@ func (p *rangeWork) judgeRaised(ctx context.Context, tx pgx.Tx, chunk []projecti
 		_, isInChunk := slices.BinarySearchFunc(chunk, *row.State, func(a, b projection.Event) int {
 			return cmp.Compare(a.Position, b.Position)
 		})
-		switch {
-		case !isInChunk || lacksLaterState:
+		if !isInChunk || lacksLaterState {
 			delete(raised, key)
-		case newest[key].Version == row.StateVersion:
+		}
+	}
+	wrong, err := p.rows.CompareRaised(ctx, tx, raised)
+	isWrong := map[string]bool{}
+	for _, row := range wrong {
+		isWrong[row.OrderID] = true
+		p.judgeState(raised[row.OrderID].State, row, false)
+	}
+	for key, row := range raised {
+		// Only some columns were compared, so their agreement does not clear a version that the archive cannot explain.
+		if newest[key].Version == row.StateVersion && (isWrong[key] || row.IsRepairable) {
 			p.found.States++
 			p.countDecided(row.State)
 			delete(newest, key)
 		}
-	}
-	wrong, err := p.rows.CompareRaised(ctx, tx, raised)
-	for _, row := range wrong {
-		p.judgeState(raised[row.OrderID].State, row, false)
 	}
 	return err
 }
