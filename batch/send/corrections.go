@@ -118,13 +118,14 @@ func (s *Sender) findCorrections(ctx context.Context, work *chunkWork) ([]effect
 }
 
 // withdrawReplacedCorrections requests the withdrawal of an effect's unsent or refused corrections. It keeps only the
-// correction that the effect needs now. If this run leaves that one out, a refusal stays too, because nothing else would
-// show that the recipient has a wrong value.
+// correction that the effect needs now. If this run leaves that one out, a refusal stays too, because nothing else
+// would show that the recipient has a wrong value.
 func (w *chunkWork) withdrawReplacedCorrections(sent *sentEffect) {
 	rule, _ := replay.RuleOf(w.Rules, sent.nextCorrection.Kind)
 	isLeftOut := sent.nextCorrection.Kind != "" && rule.Mode != replay.ModeApply
 	for _, entry := range sent.Later {
-		isUnsent := (entry.State == ledger.Reserved && !entry.MayHaveLeft) || (entry.Result == ledger.Refused && !isLeftOut)
+		isReplacedRefusal := entry.Result == ledger.Refused && !isLeftOut
+		isUnsent := (entry.State == ledger.Reserved && !entry.MayHaveLeft) || isReplacedRefusal
 		isNeeded := entry.Kind == sent.nextCorrection.Kind && entry.Part == sent.nextCorrection.Part
 		if isUnsent && !isNeeded {
 			w.withdrawals.request(entry.Key, message.WithdrawnUnwanted)
