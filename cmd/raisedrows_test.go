@@ -207,6 +207,9 @@ func TestP16_Verify_NamesARowAheadAfterARollback(t *testing.T) {
 	m.pass()
 	m.exec(`update fees set text = 'edited', version = 101 where id = 'P-1'`)
 	wantPhrases(t, m.run("verify").out, "P-1 has version 101")
+	day := m.check(3)
+	m.run("run", "--once")
+	wantPhrases(t, m.run("replay", "show", day).out, "P-1 has version 101")
 }
 
 func TestP23_Approval_LeavesARaisedRowAheadOfTheArchive(t *testing.T) {
