@@ -24,10 +24,7 @@ func newMigrate(a *app.App) *cobra.Command {
 			"which default privileges would open the tables to other roles, unless you have named that schema.\n\n" +
 			"Consumers may keep running: they wait until the migration ends. If the tables stay in use for ten seconds, it changes nothing " +
 			"and names who uses them. Runners of the older version get no more work, and are named.\n\n" +
-			"A consumer in Go that was built from release 0.3.0 or an earlier one cannot start on a later schema. " +
-			"Build it with this version's package ledger, deploy the consumer, then migrate. That build starts on schema 70 and every later one.\n\n" +
-			"Unlike in those releases, scheduled applies wait while a handler's code is in doubt, as after a deploy that " +
-			"changes past results. The migration names the schedules concerned.\n\n" +
+			"Before an upgrade, read the changelog. It says if you must rebuild your consumer first.\n\n" +
 			"With --environment it names the database's environment, such as production. From then on only a configuration with the same " +
 			"environment sends effects from it. Give a copy a new name before anything works on it.",
 		Example: "  reprise migrate --database postgres://reprise@db.internal/orders?sslmode=verify-full",
