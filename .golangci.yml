@@ -56,24 +56,24 @@ linters:
           deny:
             - {pkg: reprise.dev/reprise/tui, desc: what happens to events does not know who watches}
         schedule:
-          files: ["**/batch/schedule/**", "!$test"]
+          files: ["**/batch/base/schedule/**", "!$test"]
           deny:
             - {pkg: reprise.dev/reprise/batch/store, desc: calendar and slots know no tables}
             - {pkg: reprise.dev/reprise/batch/engine, desc: calendar and slots know no engine}
-            - {pkg: reprise.dev/reprise/batch/runner, desc: calendar and slots know no process}
+            - {pkg: reprise.dev/reprise/batch/engine/runner, desc: calendar and slots know no process}
             - {pkg: github.com/jackc/pgx, desc: calendar and slots know no database}
         message:
           files: ["**/batch/message/**"]
           deny:
             - {pkg: github.com/jackc/pgx, desc: sentences know no database}
         state:
-          files: ["**/batch/state/**", "!$test"]
+          files: ["**/batch/handler/state/**", "!$test"]
           deny:
             - {pkg: reprise.dev/reprise/batch/store, desc: the table of a handler knows no replays}
             - {pkg: reprise.dev/reprise/batch/engine, desc: the table of a handler knows no engine}
         # Inside batch: db, replay ← query ← store ← engine ← runner, and query ← projection ← write ← send ← engine.
         db:
-          files: ["**/batch/db/**", "!$test"]
+          files: ["**/batch/base/db/**", "!$test"]
           deny:
             - {pkg: reprise.dev/reprise/batch, desc: transactions know no tables}
         replay:
@@ -83,28 +83,28 @@ linters:
             - {pkg: reprise.dev/reprise/batch/query, desc: words know no tables}
             - {pkg: reprise.dev/reprise/batch/store, desc: words know no tables}
             - {pkg: reprise.dev/reprise/batch/engine, desc: words know no engine}
-            - {pkg: reprise.dev/reprise/batch/runner, desc: words know no process}
+            - {pkg: reprise.dev/reprise/batch/engine/runner, desc: words know no process}
         query:
           files: ["**/batch/query/**", "!$test"]
           deny:
             - {pkg: reprise.dev/reprise/batch/store, desc: who reads does not command}
             - {pkg: reprise.dev/reprise/batch/engine, desc: who reads does not execute}
-            - {pkg: reprise.dev/reprise/batch/runner, desc: who reads does not execute}
+            - {pkg: reprise.dev/reprise/batch/engine/runner, desc: who reads does not execute}
             - {pkg: reprise.dev/reprise/batch/provider, desc: who reads holds no provider}
         store:
           files: ["**/batch/store/**", "!$test"]
           deny:
             - {pkg: reprise.dev/reprise/batch/engine, desc: who asks and commands does not execute}
-            - {pkg: reprise.dev/reprise/batch/runner, desc: who asks and commands does not execute}
+            - {pkg: reprise.dev/reprise/batch/engine/runner, desc: who asks and commands does not execute}
             - {pkg: reprise.dev/reprise/batch/provider, desc: who asks and commands holds no provider}
         projection:
-          files: ["**/batch/projection/**", "!$test"]
+          files: ["**/batch/handler/projection/**", "!$test"]
           deny:
             - {pkg: reprise.dev/reprise/batch/store, desc: what events lead to changes nothing}
-            - {pkg: reprise.dev/reprise/batch/write, desc: what events lead to changes nothing}
+            - {pkg: reprise.dev/reprise/batch/rows/write, desc: what events lead to changes nothing}
             - {pkg: reprise.dev/reprise/batch/engine, desc: what events lead to sends nothing}
         write:
-          files: ["**/batch/write/**", "!$test"]
+          files: ["**/batch/rows/write/**", "!$test"]
           deny:
             - {pkg: reprise.dev/reprise/batch/store, desc: the state of handlers is not that of replays}
             - {pkg: reprise.dev/reprise/batch/engine, desc: who writes state sends nothing}
@@ -116,24 +116,24 @@ linters:
             - {pkg: reprise.dev/reprise/batch/engine, desc: who sends moves no checkpoint}
             - {pkg: reprise.dev/reprise/batch/provider$, desc: who sends knows providers by what they can do}
         verify:
-          files: ["**/batch/verify/**", "!$test"]
+          files: ["**/batch/judge/verify/**", "!$test"]
           deny:
             - {pkg: reprise.dev/reprise/batch/store, desc: to verify is to read}
-            - {pkg: reprise.dev/reprise/batch/write, desc: to verify is to read}
+            - {pkg: reprise.dev/reprise/batch/rows/write, desc: to verify is to read}
             - {pkg: reprise.dev/reprise/batch/engine, desc: to verify is to read}
         engine:
           files: ["**/batch/engine/**", "!$test"]
           deny:
-            - {pkg: reprise.dev/reprise/batch/runner, desc: the engine knows no process}
+            - {pkg: reprise.dev/reprise/batch/engine/runner, desc: the engine knows no process}
         # A dashboard needs no provider's secret: it cannot even name what executes.
         dashboard:
           files: ["**/tui/**", "!$test"]
           deny:
             - {pkg: reprise.dev/reprise/batch/engine, desc: the dashboard watches and commands}
-            - {pkg: reprise.dev/reprise/batch/runner, desc: the dashboard watches and commands}
+            - {pkg: reprise.dev/reprise/batch/engine/runner, desc: the dashboard watches and commands}
             - {pkg: reprise.dev/reprise/batch/send, desc: the dashboard watches and commands}
             - {pkg: reprise.dev/reprise/batch/provider, desc: the dashboard holds no provider}
-            - {pkg: reprise.dev/reprise/batch/secret, desc: the dashboard holds no secret}
+            - {pkg: reprise.dev/reprise/batch/base/secret, desc: the dashboard holds no secret}
         # Test helpers stay out of the program.
         program:
           files: ["!$test", "!**/pgtest/**", "!**/seedsql/**", "!**/tuitest/**", "!**/batchtest/**", "!**/storydb/**",
@@ -142,7 +142,7 @@ linters:
             - {pkg: testing, desc: test helpers stay out of the program}
             - {pkg: reprise.dev/reprise/schema/pgtest, desc: test helpers stay out of the program}
             - {pkg: reprise.dev/reprise/tui/tuitest, desc: test helpers stay out of the program}
-            - {pkg: reprise.dev/reprise/batch/batchtest, desc: test helpers stay out of the program}
+            - {pkg: reprise.dev/reprise/batch/engine/batchtest, desc: test helpers stay out of the program}
             - {pkg: reprise.dev/reprise/cmd/internal/app/apptest, desc: test helpers stay out of the program}
   exclusions:
     presets: [std-error-handling]

@@ -8,14 +8,14 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/robfig/cron/v3"
 
+	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/engine"
+	"reprise.dev/reprise/batch/engine/runner"
+	"reprise.dev/reprise/batch/judge/verify"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/runner"
-	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/send"
 	"reprise.dev/reprise/batch/store"
-	"reprise.dev/reprise/batch/verify"
 	"reprise.dev/reprise/ledger"
 )
 

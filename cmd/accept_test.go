@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/status"
 )
 

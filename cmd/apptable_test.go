@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"reprise.dev/reprise/batch/judge/verify"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/batch/verify"
 )
 
 // wantFees compares the table's rows, each as the values of an expression.

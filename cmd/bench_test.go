@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/pgtest"
 )

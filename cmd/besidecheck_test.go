@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/status/remedy"
 )
 
 // repairWith runs a repair file of one step, and returns what it has printed.

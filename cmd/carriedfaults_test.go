@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 )

@@ -6,12 +6,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/ledger/chain"
 	"reprise.dev/reprise/ledger/seal"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 func newChain(a *app.App) *cobra.Command {

@@ -9,11 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/change"
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/judge/verify"
+	"reprise.dev/reprise/batch/provider/faultprovider"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/batch/verify"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/failpoint"
 )

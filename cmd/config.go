@@ -9,13 +9,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui"
-	"reprise.dev/reprise/tui/text"
 )
 
 func newConfig(a *app.App) *cobra.Command {

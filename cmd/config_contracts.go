@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/provider"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/sheet"
-	"reprise.dev/reprise/tui/text"
 )
 
 // providersAndReads returns the configured providers, and those of a repair file's reads once it has checked them.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/creack/pty"
 
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/text"
 )
 
 const (

@@ -7,8 +7,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/status/remedy"
 )
 
 // book archives an event for each of the accounts A-first to A-last, and plays a consumer that uses the ledger. That

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/status"
 )
 

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/explain"
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/provider/faultprovider"
+	"reprise.dev/reprise/batch/query/explain"
 	"reprise.dev/reprise/ledger"
 )
 

@@ -3,12 +3,12 @@ package cmd
 import (
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/schema/roles"
-	"reprise.dev/reprise/tui/text"
 )
 
 func newFourEyes(a *app.App) *cobra.Command {

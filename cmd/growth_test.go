@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/devserver"
 	"reprise.dev/reprise/schema/pgtest"

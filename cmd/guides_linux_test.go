@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/schema/devserver"
 	"reprise.dev/reprise/schema/pgtest"
 )

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"reprise.dev/reprise/cmd/help"
 	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/help"
 )
 
 // TestHelp_Portuguese: the help of every command and flag exists in both languages, with the same flags, commands,

@@ -10,15 +10,15 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/importer"
-	"reprise.dev/reprise/batch/importer/formats"
-	"reprise.dev/reprise/batch/schedule"
+	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/events/formats"
+	"reprise.dev/reprise/batch/events/importer"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 func newImport(a *app.App) *cobra.Command {

@@ -10,7 +10,7 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-const importerDir = "../batch/importer/"
+const importerDir = "../batch/events/importer/"
 
 // tableRow is a row of the importer's shapes.md: the source, the command and the first event.
 var tableRow = regexp.MustCompile("(?m)^\\| [^|]+ \\| `reprise import ([^`]+)` \\| (?:`([^`]+)`|exit 2: (.+)) \\|$")

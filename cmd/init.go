@@ -16,8 +16,9 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/config"
-	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -26,7 +27,6 @@ import (
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // initializer collects a first configuration from flags, answers and the database.

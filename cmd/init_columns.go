@@ -7,12 +7,12 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/importer/mapping"
+	"reprise.dev/reprise/batch/events/mapping"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/setup"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 func (n *initializer) readColumns() error {

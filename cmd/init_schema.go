@@ -10,12 +10,12 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // ledgerPlace is what "init" has learnt about the place of Reprise's tables.

@@ -7,11 +7,11 @@ import (
 	"os"
 	"strings"
 
-	"reprise.dev/reprise/batch/schedule"
+	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 func (n *initializer) findZone(ctx context.Context) (err error) {

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"testing"
 
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/schema/failpoint"
 )

@@ -3,8 +3,8 @@ package cmd
 import (
 	"testing"
 
+	"reprise.dev/reprise/batch/judge/verify"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/batch/verify"
 )
 
 // These tests are about rows that are wrong while the live consumer has yet to reach later events of their keys.

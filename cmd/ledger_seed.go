@@ -8,8 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/schedule"
-	"reprise.dev/reprise/batch/seed"
+	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/exports/seed"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -17,7 +18,6 @@ import (
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 func newLedger(a *app.App) *cobra.Command {

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/seed"
+	"reprise.dev/reprise/batch/exports/seed"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/failpoint"
 	"reprise.dev/reprise/schema/pgtest"

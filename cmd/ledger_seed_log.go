@@ -3,7 +3,7 @@ package cmd
 import (
 	"context"
 
-	"reprise.dev/reprise/batch/seed"
+	"reprise.dev/reprise/batch/exports/seed"
 	"reprise.dev/reprise/cmd/internal/app"
 )
 

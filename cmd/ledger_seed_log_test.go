@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/seed"
+	"reprise.dev/reprise/batch/exports/seed"
 	"reprise.dev/reprise/ledger"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/importer/mapping"
+	"reprise.dev/reprise/batch/events/mapping"
 	"reprise.dev/reprise/cmd/internal/sheet"
 )
 

@@ -7,11 +7,11 @@ import (
 
 	"reprise.dev/reprise/batch/engine"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
-	"reprise.dev/reprise/tui/text"
 )
 
 func newLive(a *app.App) *cobra.Command {

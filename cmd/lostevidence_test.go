@@ -4,9 +4,9 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/judge/verify"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/batch/verify"
 )
 
 // These tests are about a bug that shows in few events, and about what remains of the doubt when those are out of view.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/cmd/help"
 	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/help"
 )
 
 // newMan writes the man pages for a package, in the reader's language.

@@ -3,12 +3,12 @@ package cmd
 import (
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/schema"
-	"reprise.dev/reprise/tui/text"
 )
 
 func newMigrate(a *app.App) *cobra.Command {

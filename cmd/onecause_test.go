@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/status/remedy"
 )
 
 func TestP28_OneCause_BugAndFix(t *testing.T) {

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"testing"
 
-	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/judge/verify"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/batch/verify"
+	"reprise.dev/reprise/batch/status/remedy"
 )
 
 const skipsTests = `if .payload.test then {skip: "a test"} else {state: {fee: 500, text: "fee"}} end`

@@ -5,16 +5,16 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 func newOverride(a *app.App) *cobra.Command {

@@ -4,10 +4,10 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/judge/verify"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/batch/verify"
 )
 
 func (m *team) wantFee(key string, want int) {

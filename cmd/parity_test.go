@@ -8,9 +8,9 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/provider"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui"
-	"reprise.dev/reprise/tui/text"
 )
 
 // parity maps every query and command of the dashboard to the equivalent command and flag. Both call the same function.

@@ -6,9 +6,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // printCount prints the length of a list whose printed part reached the limit.

@@ -9,16 +9,16 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/purge"
+	"reprise.dev/reprise/batch/store/purge"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // sparedSQL names the replays that a purge leaves alone, unless they and all their events are too young for it.

@@ -5,13 +5,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/purge"
+	"reprise.dev/reprise/batch/store/purge"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // eraseKeys is "reprise purge" for some keys and events.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/faultprovider"
-	"reprise.dev/reprise/batch/purge"
+	"reprise.dev/reprise/batch/provider/faultprovider"
+	"reprise.dev/reprise/batch/store/purge"
 )
 
 const (

@@ -7,10 +7,10 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/purge"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/judge/verify"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/verify"
+	"reprise.dev/reprise/batch/store/purge"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/purge"
+	"reprise.dev/reprise/batch/store/purge"
 	"reprise.dev/reprise/ledger"
 )
 

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/judge/verify"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/batch/verify"
 )
 
 // These tests are about a consumer that raises a row's version for every event, also for one that gives no state.

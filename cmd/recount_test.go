@@ -4,10 +4,10 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/change"
-	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/status/remedy"
 )
 
 // openFinding returns the only finding, as the status has it without another pass.

@@ -11,12 +11,12 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // statement is what a person says about a restore, as typed.

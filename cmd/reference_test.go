@@ -14,13 +14,13 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"reprise.dev/reprise/batch/base/trace"
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/batch/trace"
-	"reprise.dev/reprise/cmd/help"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/cmd/internal/help"
 )
 
 func explainedRoot() *cobra.Command {

@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"testing"
 
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/schema"
 )
 

@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"reprise.dev/reprise/batch/importer/mapping"
+	"reprise.dev/reprise/batch/events/mapping"
 )
 
 // TestRelease_Scale: the mappings that a release has used keep their scale for pesos, and another one must choose.

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/pgtest"
 )

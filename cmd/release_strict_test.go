@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 )
 
 // strictOrdersSQL gives each strict repair orders of its own. The orders 31 and 32 have one charge and one amount.

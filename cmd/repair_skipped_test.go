@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
-	"reprise.dev/reprise/batch/faultprovider"
-	"reprise.dev/reprise/batch/verify"
+	"reprise.dev/reprise/batch/judge/verify"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/ledger"
 )
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/change"
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/provider/faultprovider"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/cmd/internal/repair/needs"

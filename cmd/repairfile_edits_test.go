@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/query/account"
 )
 
 // stopAfterCanary leaves the orders 1 to 3 repaired, and no mail sent.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/seed"
+	"reprise.dev/reprise/batch/exports/seed"
 )
 
 // withLine is a layout in which the refund of order 3 has other cells.

@@ -10,13 +10,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/config"
-	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/change"
+	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -24,7 +25,6 @@ import (
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 func newReplay(a *app.App) *cobra.Command {

@@ -8,16 +8,16 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/compare"
-	"reprise.dev/reprise/batch/export"
+	"reprise.dev/reprise/batch/base/export"
+	"reprise.dev/reprise/batch/query/compare"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/schema/bilingual"
 	account "reprise.dev/reprise/tui/screen/compare"
-	"reprise.dev/reprise/tui/text"
 )
 
 func newReplayCompare(a *app.App) *cobra.Command {

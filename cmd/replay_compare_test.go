@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/compare"
+	"reprise.dev/reprise/batch/query/compare"
 	"reprise.dev/reprise/ledger"
 )
 

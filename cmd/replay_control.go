@@ -8,11 +8,11 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 func replayCommand(a *app.App, verb, short string,

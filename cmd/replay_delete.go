@@ -3,9 +3,9 @@ package cmd
 import (
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
-	"reprise.dev/reprise/tui/text"
 )
 
 func newReplayDelete(a *app.App) *cobra.Command {

@@ -8,11 +8,11 @@ import (
 
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // diffSorts has the English names of the columns. The Portuguese ones are their stored values.

@@ -7,10 +7,10 @@ import (
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/sheet"
-	"reprise.dev/reprise/tui/text"
 )
 
 func newReplayEvents(a *app.App) *cobra.Command {

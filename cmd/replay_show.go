@@ -7,15 +7,15 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status/remedy"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
-	"reprise.dev/reprise/tui/text"
 )
 
 func newReplayShow(a *app.App) *cobra.Command {

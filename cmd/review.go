@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -16,7 +17,6 @@ import (
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 func newReview(a *app.App) *cobra.Command {

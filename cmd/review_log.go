@@ -5,11 +5,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
-	"reprise.dev/reprise/tui/text"
 )
 
 func newReviewLog(a *app.App) *cobra.Command {

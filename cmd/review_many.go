@@ -9,10 +9,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -20,7 +21,6 @@ import (
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // queueFilters are the flags that select uncertain effects. "review list" shows what "review decide" takes with them.

@@ -9,9 +9,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/match"
+	"reprise.dev/reprise/batch/exports/match"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -20,7 +21,6 @@ import (
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // matching is the JSON of "review match".

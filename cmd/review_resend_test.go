@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/failpoint"
 )

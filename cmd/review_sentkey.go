@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/text"
 )
 
 // withSentKeys adds those keys to a table as its last column, if any differs from the effect's own.

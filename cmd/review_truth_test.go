@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/compare"
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/provider/faultprovider"
+	"reprise.dev/reprise/batch/query/compare"
 	"reprise.dev/reprise/ledger"
 )
 

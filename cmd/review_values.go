@@ -4,10 +4,10 @@ import (
 	"context"
 	"strings"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // whatResendSends says who sends a refused effect again, and with which content.

@@ -10,14 +10,14 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/state"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/upgrade"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/schema/roles"
-	"reprise.dev/reprise/tui/text"
 )
 
 func newRoles(a *app.App) *cobra.Command {

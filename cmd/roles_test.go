@@ -16,7 +16,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/pgtest"
@@ -101,7 +101,7 @@ var trials = map[string]trial{
 		args: "live dismiss --positions 1:1 --note n", may: "owner runner operator consumer", codes: []int{exitRefused},
 	},
 	"live forget": {args: "live forget other", may: "owner runner operator reviewer consumer", codes: []int{exitRefused}},
-	// no source is configured; batch/source tests who may pull and decide
+	// no source is configured; batch/events/source tests who may pull and decide
 	"source list":    {args: "source list", may: readers},
 	"source forget":  {args: "source forget a --note n", may: "owner operator", codes: []int{exitRefused}},
 	"source reset":   {args: "source reset --help", may: "*"},

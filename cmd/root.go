@@ -6,9 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/cmd/help"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/help"
 )
 
 func newRoot() *cobra.Command { return newRootOf((&app.App{Version: version()})) }

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/schema/failpoint"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/verify"
+	"reprise.dev/reprise/batch/judge/verify"
 )
 
 func TestRowsAhead_AreNamedWithTheirVersions(t *testing.T) {

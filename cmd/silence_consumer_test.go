@@ -3,8 +3,8 @@ package cmd
 import (
 	"testing"
 
-	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/status/remedy"
 )
 
 func TestP28_SilentConsumer(t *testing.T) {

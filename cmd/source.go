@@ -10,16 +10,16 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/importer"
-	"reprise.dev/reprise/batch/source"
+	"reprise.dev/reprise/batch/events/importer"
+	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 func newSource(a *app.App) *cobra.Command {

@@ -6,14 +6,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/source"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // onSource runs a command whose first argument is a configured source.

@@ -7,11 +7,11 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/source"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
-	"reprise.dev/reprise/tui/text"
 )
 
 func newSourceReset(a *app.App) *cobra.Command {

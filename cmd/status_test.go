@@ -10,9 +10,9 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
-	"reprise.dev/reprise/tui/text"
 )
 
 // TestStatus_ExitCode checks the codes for monitoring systems.

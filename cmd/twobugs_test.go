@@ -4,7 +4,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/ledger"
 )
 

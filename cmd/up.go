@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/service"
@@ -14,7 +15,6 @@ import (
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/schema/devserver"
-	"reprise.dev/reprise/tui/text"
 )
 
 func newUp(a *app.App) *cobra.Command {

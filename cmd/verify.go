@@ -5,8 +5,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/judge/verify"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/verify"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -14,7 +15,6 @@ import (
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 func newVerify(a *app.App) *cobra.Command {

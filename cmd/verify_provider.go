@@ -8,13 +8,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/judge/verify"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/verify"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // verifyProvider compares the ledger with a provider's answers; without a scope, for the last day.

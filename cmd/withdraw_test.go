@@ -3,7 +3,7 @@ package cmd
 import (
 	"testing"
 
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/ledger"
 )
 

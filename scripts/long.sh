@@ -45,7 +45,7 @@ property_tests() { # CASES
 
 # Each of these takes a number of cases, and prints the flags that play a failed seed alone.
 histories() {
-  repeatable go test -count=1 -timeout 5h ./batch/internal/histories -run '^TestP20_Histories$' \
+  repeatable go test -count=1 -timeout 5h ./batch/engine/internal/histories -run '^TestP20_Histories$' \
     -histories "$1" -histories.from "$(new_seed)" -histories.workers 4
 }
 
@@ -60,7 +60,7 @@ incidents() {
 }
 
 outage_lists() {
-  repeatable go test -count=1 -timeout 1h ./batch/match -run Drawn -exports "$1" -exports.from "$(new_seed)"
+  repeatable go test -count=1 -timeout 1h ./batch/exports/match -run Drawn -exports "$1" -exports.from "$(new_seed)"
 }
 
 refund_exports() {

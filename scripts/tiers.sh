@@ -121,7 +121,7 @@ on_newest_postgres() {
   # shellcheck disable=SC2046 # a list of folders
   tests -short -run "^($names)" $(find_tests 'cmd|schema|ledger|batch' "$names" | folders_of)
   slow_packages 'cmd|schema|ledger|batch' 'TestP(7|23|24)_'
-  tests -short ./batch/state
+  tests -short ./batch/handler/state
 }
 
 # Does what the steps below would have to compile or fetch first. They say so themselves if it cannot be done.

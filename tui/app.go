@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/modal"
 	"reprise.dev/reprise/tui/component/toast"
@@ -23,7 +24,6 @@ import (
 	"reprise.dev/reprise/tui/screen/replays"
 	"reprise.dev/reprise/tui/screen/review"
 	"reprise.dev/reprise/tui/screen/schedule"
-	"reprise.dev/reprise/tui/text"
 	"reprise.dev/reprise/tui/theme"
 )
 

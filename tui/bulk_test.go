@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/match"
+	"reprise.dev/reprise/batch/exports/match"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/tuitest"

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/screen"

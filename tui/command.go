@@ -8,13 +8,13 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/screen/action"
 	"reprise.dev/reprise/tui/screen/compare"
 	"reprise.dev/reprise/tui/screen/replays"
 	"reprise.dev/reprise/tui/screen/review"
-	"reprise.dev/reprise/tui/text"
 )
 
 // command is a command of the prompt.

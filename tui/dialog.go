@@ -6,9 +6,9 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/modal"
 	"reprise.dev/reprise/tui/component/toast"
-	"reprise.dev/reprise/tui/text"
 )
 
 // A key belongs to the screen that was visible when it was pressed. A key for a dialog opens it at once, so that the

@@ -10,9 +10,9 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 // execute gives the terminal to another program.

@@ -8,12 +8,12 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/input"
 	"reprise.dev/reprise/tui/component/modal"
 	"reprise.dev/reprise/tui/component/pager"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 // help lists all keys and commands with what they do. A search leaves only those that have its words.

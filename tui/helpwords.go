@@ -1,8 +1,8 @@
 package tui
 
 import (
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 // The last line of a screen has room for a word about each key, and the help for a sentence. A screen may give a key

@@ -4,7 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"reprise.dev/reprise/batch/match"
+	"reprise.dev/reprise/batch/exports/match"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/tuitest"
 )

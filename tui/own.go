@@ -12,11 +12,11 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/keys"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Commands of one's own run a program about what is selected, e.g. to open a ticket. No shell reads the id, which comes

@@ -12,9 +12,9 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/feed"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Polling: every second, and after every message, the due data of the current screen is read in commands. Without a

@@ -7,12 +7,12 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/input"
 	"reprise.dev/reprise/tui/component/pager"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 // prompt is the input line for a filter, which applies while typing, or a command.

@@ -3,7 +3,7 @@ package tui
 import (
 	"context"
 
-	"reprise.dev/reprise/batch/match"
+	"reprise.dev/reprise/batch/exports/match"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/ledger"

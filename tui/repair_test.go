@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/screen"

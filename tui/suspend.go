@@ -6,8 +6,8 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 	"golang.org/x/sys/unix"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/toast"
-	"reprise.dev/reprise/tui/text"
 )
 
 // suspend stops the process like any other program in a shell. Without a shell that could continue it (a session with

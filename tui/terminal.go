@@ -13,10 +13,10 @@ import (
 
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/internal/history"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Terminal sequences beside the frames: the clipboard, the title, the bell.

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/tui/tuitest"
 )
 

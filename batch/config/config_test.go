@@ -16,9 +16,9 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
 
+	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/exports/seed"
 	"reprise.dev/reprise/batch/provider"
-	"reprise.dev/reprise/batch/schedule"
-	"reprise.dev/reprise/batch/seed"
 )
 
 func example(t *testing.T) string {

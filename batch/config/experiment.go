@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"reflect"
 
-	"reprise.dev/reprise/batch/commission"
+	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/handler"
+	"reprise.dev/reprise/batch/handler/commission"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/secret"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 )

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/batch/base/secret"
 )
 
 // TestSecrets_NoErrorRepeatsThem writes a canary to every key that can hold a secret, with every common mistake. No

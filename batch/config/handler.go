@@ -15,11 +15,11 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/commission"
+	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/handler"
+	"reprise.dev/reprise/batch/handler/commission"
 	"reprise.dev/reprise/batch/handler/process"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/secret"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

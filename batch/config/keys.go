@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/support/when"
-	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/batch/base/secret"
+	"reprise.dev/reprise/batch/base/when"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

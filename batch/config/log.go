@@ -1,6 +1,6 @@
 package config
 
-import "reprise.dev/reprise/batch/seed"
+import "reprise.dev/reprise/batch/exports/seed"
 
 // SeedLogs returns the descriptions of the providers' logs, by kind of effect, for [seed.Options].
 func (c *Config) SeedLogs() map[string]seed.Log {

@@ -12,10 +12,10 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/jq"
+	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/schedule"
-	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/batch/teamcode/jq"
 )
 
 // Meanings returns, for each handler, the settings that determine the result of its replays. They are all keys whose

@@ -11,11 +11,11 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/commission"
+	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/handler"
+	"reprise.dev/reprise/batch/handler/commission"
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/secret"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/schema/pgtest"
 )

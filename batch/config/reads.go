@@ -9,10 +9,10 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/effects/recipient"
-	"reprise.dev/reprise/batch/internal/events/feed/table"
-	"reprise.dev/reprise/batch/internal/teamcode/sqlhandler"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/events/feed/table"
+	"reprise.dev/reprise/batch/handler/sqlhandler"
+	"reprise.dev/reprise/batch/provider/recipient"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/schema/roles"
 )

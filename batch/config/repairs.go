@@ -11,15 +11,15 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/effects/forestalled"
-	"reprise.dev/reprise/batch/internal/effects/kinds"
-	"reprise.dev/reprise/batch/internal/effects/statement"
-	"reprise.dev/reprise/batch/internal/judge/past"
-	"reprise.dev/reprise/batch/internal/rows/repaired"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/handler/state"
+	"reprise.dev/reprise/batch/judge/past"
+	"reprise.dev/reprise/batch/provider/statement"
+	"reprise.dev/reprise/batch/record/kinds"
+	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/slips"
-	"reprise.dev/reprise/batch/state"
+	"reprise.dev/reprise/batch/rows/repaired"
+	"reprise.dev/reprise/batch/send/forestalled"
 )
 
 // A repair file runs beside the handlers of the main configuration. These methods tell it where it meets them.

@@ -8,8 +8,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/notify"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status/notify"
 	"reprise.dev/reprise/batch/store"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/internal/effects/recipient"
-	"reprise.dev/reprise/batch/internal/teamcode/jqtree"
+	"reprise.dev/reprise/batch/provider/recipient"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/teamcode/jqtree"
 )
 
 // usesRecipient does not match .recipient, which is null and would send a request without its address. The word

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/schema/bilingual"
 )

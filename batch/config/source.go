@@ -7,7 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/source"
+	"reprise.dev/reprise/batch/events/source"
 )
 
 func (c *Config) validateSources(p *problems) {

@@ -10,11 +10,11 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/handler"
-	"reprise.dev/reprise/batch/internal/effects/statement"
-	"reprise.dev/reprise/batch/internal/teamcode/sqlhandler"
+	"reprise.dev/reprise/batch/handler/sqlhandler"
+	"reprise.dev/reprise/batch/provider/statement"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/secret"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/BurntSushi/toml"
 
-	"reprise.dev/reprise/batch/internal/support/when"
+	"reprise.dev/reprise/batch/base/when"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )

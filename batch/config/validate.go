@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
+	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/schedule"
-	"reprise.dev/reprise/batch/secret"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )

@@ -12,10 +12,10 @@ import (
 	"sync"
 	"time"
 
+	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/handler"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/store"
 )
 

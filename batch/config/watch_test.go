@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/commission"
+	"reprise.dev/reprise/batch/handler/commission"
 	"reprise.dev/reprise/batch/replay"
 )
 

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/clock"
+	"reprise.dev/reprise/batch/base/clock"
+	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/ledger"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"reprise.dev/reprise/batch/batchtest"
+	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/replay"
 )
 

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"testing"
 
-	"reprise.dev/reprise/batch/batchtest"
+	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/replay"
 )
 

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/batchtest"
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/engine/batchtest"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )

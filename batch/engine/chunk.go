@@ -6,10 +6,10 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/rows/recheck"
-	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/rows/recheck"
 	"reprise.dev/reprise/batch/send"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/schema/failpoint"

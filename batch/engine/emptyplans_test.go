@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/batchtest"
+	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/replay"
 )
 

@@ -10,14 +10,14 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/clock"
-	"reprise.dev/reprise/batch/internal/rows/recheck"
-	"reprise.dev/reprise/batch/internal/support/roundtrip"
-	"reprise.dev/reprise/batch/process"
+	"reprise.dev/reprise/batch/base/clock"
+	"reprise.dev/reprise/batch/base/process"
+	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/rows/recheck"
+	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/send"
 	"reprise.dev/reprise/batch/store"
-	"reprise.dev/reprise/batch/write"
 	"reprise.dev/reprise/ledger"
 )
 

@@ -8,15 +8,15 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/effects/debt"
-	"reprise.dev/reprise/batch/internal/effects/hold"
-	"reprise.dev/reprise/batch/internal/rows/teamrows"
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/debt"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/rows/teamrows"
+	"reprise.dev/reprise/batch/rows/write"
+	"reprise.dev/reprise/batch/send/hold"
 	"reprise.dev/reprise/batch/store"
-	"reprise.dev/reprise/batch/write"
 	"reprise.dev/reprise/schema/failpoint"
 )
 

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/batchtest"
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"

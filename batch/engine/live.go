@@ -10,15 +10,15 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/accepted"
-	"reprise.dev/reprise/batch/internal/events/logrange"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/handler/accepted"
+	"reprise.dev/reprise/batch/handler/projection"
+	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/send"
-	"reprise.dev/reprise/batch/state"
-	"reprise.dev/reprise/batch/write"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/failpoint"
 )

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/batchtest"
 	"reprise.dev/reprise/batch/engine"
-	"reprise.dev/reprise/batch/importer"
+	"reprise.dev/reprise/batch/engine/batchtest"
+	"reprise.dev/reprise/batch/events/importer"
 	"reprise.dev/reprise/batch/replay"
 )
 

@@ -7,12 +7,12 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/internal/effects/kinds"
-	"reprise.dev/reprise/batch/internal/replays/scopesql"
+	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/record/kinds"
+	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/write"
+	"reprise.dev/reprise/batch/rows/write"
 )
 
 // recordSkipped records what the live consumer has skipped in a chunk: gaps, effects whose kind has no rule, and missed

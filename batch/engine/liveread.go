@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 )
 

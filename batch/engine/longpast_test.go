@@ -3,7 +3,7 @@ package engine_test
 import (
 	"testing"
 
-	"reprise.dev/reprise/batch/batchtest"
+	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/pgtest"
 )

@@ -4,7 +4,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"reprise.dev/reprise/batch/batchtest"
+	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/replay"
 )
 

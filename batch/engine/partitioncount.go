@@ -5,8 +5,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/internal/rows/recheck"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/rows/recheck"
 )
 
 // worthwhilePartition is the number of events from which a partition's work outweighs its jobs, leases and checkpoints.

@@ -5,10 +5,10 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/replays/scopesql"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/write"
+	"reprise.dev/reprise/batch/rows/write"
 )
 
 // scopeExtent is the number of events in a scope, with their first and last position.

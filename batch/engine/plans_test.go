@@ -8,12 +8,12 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/internal/replays/scopesql"
-	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/store"
-	"reprise.dev/reprise/batch/write"
 	"reprise.dev/reprise/schema/pgtest"
 )
 

@@ -8,11 +8,11 @@ import (
 	"github.com/jackc/pgx/v5"
 	"golang.org/x/sync/errgroup"
 
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/write"
+	"reprise.dev/reprise/batch/rows/write"
 )
 
 // chooseJoinSQL turns nested loops off if the team's table is large and the simulation includes at least a quarter of

@@ -9,11 +9,11 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/replays/scopesql"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger/canonical"
 	"reprise.dev/reprise/ledger/sleep"

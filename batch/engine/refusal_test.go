@@ -6,8 +6,8 @@ import (
 	"sync"
 	"testing"
 
-	"reprise.dev/reprise/batch/batchtest"
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/engine/batchtest"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/ledger"

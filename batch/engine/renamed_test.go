@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/batchtest"
 	"reprise.dev/reprise/batch/config"
+	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 )

@@ -5,13 +5,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/accepted"
-	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/base/trace"
+	"reprise.dev/reprise/batch/handler/accepted"
+	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/send"
-	"reprise.dev/reprise/batch/trace"
-	"reprise.dev/reprise/batch/write"
 )
 
 // sliceRun is what one slice knows about its replay or live consumer.

@@ -9,15 +9,15 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/rows/recheck"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/trace"
+	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/rows/recheck"
+	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/send"
-	"reprise.dev/reprise/batch/state"
 	"reprise.dev/reprise/batch/store"
-	"reprise.dev/reprise/batch/trace"
-	"reprise.dev/reprise/batch/write"
 	"reprise.dev/reprise/schema/failpoint"
 )
 

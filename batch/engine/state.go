@@ -6,11 +6,11 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/internal/accepted"
+	"reprise.dev/reprise/batch/handler/accepted"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/store"
-	"reprise.dev/reprise/batch/write"
 )
 
 // WriteState writes the state rows of an apply, one shard at a time. It stops when the job runs out of shards or out of

@@ -5,11 +5,11 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/send"
 	"reprise.dev/reprise/batch/store"
-	"reprise.dev/reprise/batch/write"
 )
 
 // chunkSteps has the steps that differ between simulations, applies and live consumers. They are chosen once for each

@@ -6,8 +6,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/trace"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/trace"
 )
 
 const replayOriginSQL = `

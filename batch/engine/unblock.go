@@ -9,8 +9,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/support/roundtrip"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"

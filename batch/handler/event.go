@@ -8,8 +8,8 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/teamcode/jq"
 )
 
 // AppendEvent appends an event in the format of a program, as one line of JSON without a line end.

@@ -11,8 +11,8 @@ import (
 	"time"
 	"unicode/utf8"
 
-	files "reprise.dev/reprise/batch/importer/input"
-	"reprise.dev/reprise/batch/importer/value"
+	"reprise.dev/reprise/batch/base/value"
+	files "reprise.dev/reprise/batch/events/input"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

@@ -3,9 +3,9 @@ package handler
 import (
 	"context"
 
-	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/teamcode/jq"
 )
 
 // Program interprets events with a program in jq, which returns one result for each event.

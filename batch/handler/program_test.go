@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/commission"
-	"reprise.dev/reprise/batch/jq"
+	"reprise.dev/reprise/batch/handler/commission"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/teamcode/jq"
 )
 
 // ours is the commission as a team would write it in jq.

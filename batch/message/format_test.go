@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"reprise.dev/reprise/batch/internal/support/when"
+	"reprise.dev/reprise/batch/base/when"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/schema/bilingual"
 )

@@ -12,7 +12,7 @@ import (
 
 	webhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
-	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

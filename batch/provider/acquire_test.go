@@ -15,8 +15,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/secret"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/sleep"
 )

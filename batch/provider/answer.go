@@ -15,9 +15,9 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/internal/support/nesting"
+	"reprise.dev/reprise/batch/base/nesting"
+	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/secret"
 	"reprise.dev/reprise/ledger"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/schema/pgtest"
 )
 

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"strings"
 
-	"reprise.dev/reprise/batch/internal/effects/deferral"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/provider/deferral"
 	"reprise.dev/reprise/ledger"
 )
 

@@ -15,8 +15,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/effects/deferral"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/provider/deferral"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/effects/deferral"
+	"reprise.dev/reprise/batch/provider/deferral"
 	"reprise.dev/reprise/ledger"
 )
 

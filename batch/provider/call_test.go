@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/ledger"
 )
 

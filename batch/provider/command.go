@@ -9,10 +9,10 @@ import (
 	"strings"
 	"sync"
 
-	"reprise.dev/reprise/batch/internal/teamcode/child"
-	"reprise.dev/reprise/batch/jq"
+	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/batch/teamcode/child"
+	"reprise.dev/reprise/batch/teamcode/jq"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )

@@ -17,10 +17,10 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/clock"
-	"reprise.dev/reprise/batch/jq"
-	"reprise.dev/reprise/batch/secret"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/base/clock"
+	"reprise.dev/reprise/batch/base/secret"
+	"reprise.dev/reprise/batch/record/slips"
+	"reprise.dev/reprise/batch/teamcode/jq"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

@@ -9,9 +9,9 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/internal/effects/recipient"
-	"reprise.dev/reprise/batch/internal/teamcode/jqtree"
-	"reprise.dev/reprise/batch/jq"
+	"reprise.dev/reprise/batch/provider/recipient"
+	"reprise.dev/reprise/batch/teamcode/jq"
+	"reprise.dev/reprise/batch/teamcode/jqtree"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/internal/effects/recipient"
+	"reprise.dev/reprise/batch/provider/recipient"
 	"reprise.dev/reprise/ledger"
 )
 

@@ -10,12 +10,12 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/internal/effects/deferral"
-	"reprise.dev/reprise/batch/internal/effects/statement"
-	"reprise.dev/reprise/batch/jq"
+	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/secret"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/provider/deferral"
+	"reprise.dev/reprise/batch/provider/statement"
+	"reprise.dev/reprise/batch/record/slips"
+	"reprise.dev/reprise/batch/teamcode/jq"
 	"reprise.dev/reprise/ledger"
 )
 

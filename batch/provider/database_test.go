@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/effects/deferral"
-	"reprise.dev/reprise/batch/internal/rows/giveway"
+	"reprise.dev/reprise/batch/provider/deferral"
+	"reprise.dev/reprise/batch/rows/giveway"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/pgtest"
 )

@@ -1,6 +1,6 @@
 package provider
 
-import "reprise.dev/reprise/batch/secret"
+import "reprise.dev/reprise/batch/base/secret"
 
 // Deprecated: use [secret.Ref].
 type Secret = secret.Ref

@@ -6,8 +6,8 @@ import (
 	"net/url"
 	"strings"
 
-	"reprise.dev/reprise/batch/internal/teamcode/jqtree"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/record/slips"
+	"reprise.dev/reprise/batch/teamcode/jqtree"
 )
 
 // constantPathOf returns the first path that a request program appends to the URL, up to its first computed part.

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"testing"
 
-	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/batch/base/secret"
 )
 
 // The dialer's guard is asked directly: without it, a call would connect to these addresses.

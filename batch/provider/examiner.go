@@ -7,8 +7,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/internal/effects/examine"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/provider/examine"
+	"reprise.dev/reprise/batch/record/slips"
 )
 
 // Examiner finds the faults and doubts in the requests of one step of a repair's plan. It sends nothing.

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"slices"
 
-	"reprise.dev/reprise/batch/internal/effects/contracts"
+	"reprise.dev/reprise/batch/provider/contracts"
 )
 
 // A contract's fallback judges the answers that the configuration leaves open. It is no part of what a replay stores,

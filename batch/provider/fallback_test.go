@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/ledger"
 )
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

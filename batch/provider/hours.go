@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/schedule"
+	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

@@ -6,8 +6,8 @@ import (
 	"encoding/hex"
 	"encoding/json"
 
-	"reprise.dev/reprise/batch/internal/effects/sentkey"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/provider/sentkey"
 )
 
 // digestLength fits the strictest known form of a key: Pix takes 26 to 35 letters and digits.

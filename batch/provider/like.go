@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/effects/contracts"
+	"reprise.dev/reprise/batch/provider/contracts"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/effects/contracts"
-	"reprise.dev/reprise/batch/internal/effects/deferral"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/provider/contracts"
+	"reprise.dev/reprise/batch/provider/deferral"
+	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/ledger"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"reprise.dev/reprise/batch/internal/effects/deferral"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/provider/deferral"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/sleep"

@@ -7,7 +7,7 @@ import (
 	"os"
 	"slices"
 
-	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/ledger"
 )
 

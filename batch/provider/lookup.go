@@ -9,8 +9,8 @@ import (
 	"net/url"
 	"strings"
 
-	"reprise.dev/reprise/batch/internal/effects/sentkey"
-	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/batch/base/secret"
+	"reprise.dev/reprise/batch/provider/sentkey"
 	"reprise.dev/reprise/ledger"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"reprise.dev/reprise/batch/trace"
+	"reprise.dev/reprise/batch/base/trace"
 	"reprise.dev/reprise/ledger"
 )
 

@@ -13,7 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/ledger"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/batch/base/secret"
 )
 
 // The ledger stores only the beginning of a long answer. The members that later steps read are kept beside it.

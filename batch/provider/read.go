@@ -20,8 +20,8 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/internal/effects/contracts"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/provider/contracts"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/sleep"
 	"reprise.dev/reprise/schema/bilingual"

@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"strings"
 
-	"reprise.dev/reprise/batch/jq"
+	"reprise.dev/reprise/batch/teamcode/jq"
 	"reprise.dev/reprise/ledger"
 )
 

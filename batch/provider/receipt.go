@@ -8,8 +8,8 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/internal/teamcode/jqtree"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/teamcode/jqtree"
 	"reprise.dev/reprise/ledger/canonical"
 )
 

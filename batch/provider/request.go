@@ -14,10 +14,10 @@ import (
 	webhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
 	"reprise.dev/reprise/batch/handler"
-	"reprise.dev/reprise/batch/internal/effects/mailer"
-	"reprise.dev/reprise/batch/internal/effects/statement"
-	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/provider/mailer"
+	"reprise.dev/reprise/batch/provider/statement"
+	"reprise.dev/reprise/batch/teamcode/jq"
 	"reprise.dev/reprise/ledger"
 )
 

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/secret"
 	"reprise.dev/reprise/ledger"
 )
 

@@ -12,9 +12,9 @@ import (
 	"strconv"
 	"strings"
 
-	"reprise.dev/reprise/batch/internal/effects/deferral"
-	"reprise.dev/reprise/batch/internal/effects/mailer"
-	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/batch/base/secret"
+	"reprise.dev/reprise/batch/provider/deferral"
+	"reprise.dev/reprise/batch/provider/mailer"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )

@@ -22,8 +22,8 @@ import (
 	"github.com/emersion/go-sasl"
 	"github.com/emersion/go-smtp"
 
+	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/secret"
 	"reprise.dev/reprise/ledger"
 )
 

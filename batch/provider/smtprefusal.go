@@ -4,8 +4,8 @@ import (
 	"context"
 	"sync"
 
-	"reprise.dev/reprise/batch/internal/effects/deferral"
-	"reprise.dev/reprise/batch/internal/effects/mailer"
+	"reprise.dev/reprise/batch/provider/deferral"
+	"reprise.dev/reprise/batch/provider/mailer"
 )
 
 // mailRefusals tells the refusal of one mail from the refusal of its sender. No list knows the words of every service.

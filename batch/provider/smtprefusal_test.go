@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/effects/deferral"
+	"reprise.dev/reprise/batch/provider/deferral"
 )
 
 // hostedMail is a mail server that refuses every mail until it is mended, and counts the mails that it accepts.

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/internal/effects/mailer"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/provider/mailer"
 )
 
 // mail builds a mail from the program's result.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/internal/effects/contracts"
-	"reprise.dev/reprise/batch/secret"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/base/secret"
+	"reprise.dev/reprise/batch/provider/contracts"
+	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/oauth2/clientcredentials"
 	"golang.org/x/sync/singleflight"
 
-	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/batch/base/secret"
 )
 
 // tokens fetches OAuth 2.0 tokens, one request at a time. A request for a token may be repeated, because it delivers

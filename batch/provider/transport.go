@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/internal/effects/statement"
+	"reprise.dev/reprise/batch/provider/statement"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )

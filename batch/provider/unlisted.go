@@ -14,7 +14,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/internal/effects/deferral"
+	"reprise.dev/reprise/batch/provider/deferral"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )

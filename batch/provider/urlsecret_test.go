@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/internal/effects/deferral"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/provider/deferral"
+	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/ledger"
 )
 

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/teamcode/jq"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/effects/statement"
+	"reprise.dev/reprise/batch/provider/statement"
 	"reprise.dev/reprise/ledger"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/support/roundtrip"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/roundtrip"
 )
 
 // Abandoned counts the effects of one kind that stay reserved without a process working on them.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/effects/sentkey"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/provider/sentkey"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )

@@ -9,10 +9,10 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/effects/debt"
-	"reprise.dev/reprise/batch/internal/events/gapsearch"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/events/gapsearch"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/debt"
 	"reprise.dev/reprise/batch/replay"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/batchtest"
+	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/pgtest"

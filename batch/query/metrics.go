@@ -6,9 +6,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"reprise.dev/reprise/batch/clock"
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/events/logrange"
+	"reprise.dev/reprise/batch/base/clock"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/replay"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/money"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/replay"
 )
 

@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/batchtest"
-	"reprise.dev/reprise/batch/commission"
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/handler"
+	"reprise.dev/reprise/batch/handler/commission"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"

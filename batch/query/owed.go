@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/canonical"

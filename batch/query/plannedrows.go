@@ -7,8 +7,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/events/logrange"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/replay"
 )
 

@@ -6,11 +6,11 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/money"
-	"reprise.dev/reprise/batch/internal/rows/tablesql"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/money"
+	"reprise.dev/reprise/batch/handler/state"
+	"reprise.dev/reprise/batch/handler/tablesql"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/state"
 )
 
 // withCurrenciesSQL joins each row "diff" with its "stored" row, and with its "currency" before and after.

@@ -3,7 +3,7 @@ package query
 import (
 	"time"
 
-	"reprise.dev/reprise/batch/internal/events/logrange"
+	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/replay"
 )
 

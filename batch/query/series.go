@@ -8,9 +8,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/change"
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/events/logrange"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record/change"
+	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/replay"
 )
 

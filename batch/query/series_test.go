@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/batchtest"
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/engine/batchtest"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/replay"
 )
 

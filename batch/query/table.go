@@ -8,11 +8,11 @@ import (
 	"math"
 	"sync"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/support/roundtrip"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/roundtrip"
+	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/state"
 )
 
 // tables caches the handlers' tables from the database's catalogue.

@@ -7,11 +7,11 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/effects/forecast"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query/forecast"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/state"
 )
 
 // DescribeSending completes the preview of an approval by its sheet, which says what its apply would write and send. It

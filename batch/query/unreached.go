@@ -9,8 +9,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/judge/lag"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record/lag"
 	"reprise.dev/reprise/batch/replay"
 )
 

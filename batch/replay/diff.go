@@ -5,7 +5,7 @@ import (
 	"math/big"
 	"slices"
 
-	"reprise.dev/reprise/batch/internal/money"
+	"reprise.dev/reprise/batch/base/money"
 )
 
 // DiffRow is one order whose state a replay changes, or would change.

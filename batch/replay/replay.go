@@ -4,9 +4,9 @@ import (
 	"encoding/json"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/events/logrange"
+	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/schedule"
+	"reprise.dev/reprise/batch/record/logrange"
 )
 
 // Mode says whether a replay only computes or also writes and sends.

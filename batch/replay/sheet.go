@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"reprise.dev/reprise/batch/internal/money"
+	"reprise.dev/reprise/batch/base/money"
 )
 
 // ApprovalSheet says what an apply will do if it starts now. The command line and the dashboard both print it.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/money"
+	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/message"
 )
 

@@ -9,11 +9,11 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/internal/effects/binding"
-	"reprise.dev/reprise/batch/internal/effects/debt"
-	"reprise.dev/reprise/batch/internal/effects/kinds"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/debt"
+	"reprise.dev/reprise/batch/record/kinds"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/send/binding"
 	"reprise.dev/reprise/ledger"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/events/logrange"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record/logrange"
 )
 
 // longestBacklog is how much older than the newest event another may be, before the live consumer takes it for too old

@@ -5,8 +5,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger/canonical"
 )

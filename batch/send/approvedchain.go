@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/ledger"
 )
 

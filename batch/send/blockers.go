@@ -12,7 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/write"
+	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/ledger"
 )
 

@@ -9,11 +9,11 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/internal/effects/deferral"
-	"reprise.dev/reprise/batch/internal/effects/statement"
-	"reprise.dev/reprise/batch/internal/rows/throttle"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/provider/deferral"
+	"reprise.dev/reprise/batch/provider/statement"
+	"reprise.dev/reprise/batch/record/slips"
+	"reprise.dev/reprise/batch/rows/throttle"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
 )

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"reprise.dev/reprise/batch/projection"
-	"reprise.dev/reprise/batch/write"
+	"reprise.dev/reprise/batch/handler/projection"
+	"reprise.dev/reprise/batch/rows/write"
 )
 
 // dispatchState says whether the work on a chunk may still start calls.

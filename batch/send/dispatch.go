@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/rows/recheck"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/rows/recheck"
 	"reprise.dev/reprise/ledger"
 )
 

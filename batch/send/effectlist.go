@@ -6,7 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/replay"
 )
 

@@ -7,11 +7,11 @@ import (
 	"sync"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/effects/forestalled"
-	"reprise.dev/reprise/batch/internal/effects/hold"
-	"reprise.dev/reprise/batch/internal/events/archive"
+	"reprise.dev/reprise/batch/events/archive"
+	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/send/forestalled"
+	"reprise.dev/reprise/batch/send/hold"
 )
 
 // sharedProvider is a [Provider] that a handler and a repair file may both use.

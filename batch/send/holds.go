@@ -8,10 +8,10 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/effects/hold"
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/send/hold"
 )
 
 // This file asks package hold about the effects of a chunk, and lets those pass for which an approver has answered.

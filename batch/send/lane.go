@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/rows/recheck"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/rows/recheck"
 )
 
 // readyTask is an effect that can be sent as soon as its provider's limits allow another call.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/ledger"
 )
 

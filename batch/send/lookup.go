@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"reprise.dev/reprise/batch/internal/effects/sentkey"
+	"reprise.dev/reprise/batch/provider/sentkey"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
 )

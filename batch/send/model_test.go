@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/replay"
 )
 

@@ -3,7 +3,7 @@ package send
 import (
 	"context"
 
-	"reprise.dev/reprise/batch/internal/effects/debt"
+	"reprise.dev/reprise/batch/record/debt"
 	"reprise.dev/reprise/ledger"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/internal/effects/deferral"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/provider/deferral"
 	"reprise.dev/reprise/batch/replay"
 )
 

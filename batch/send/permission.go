@@ -7,8 +7,8 @@ import (
 	"maps"
 	"slices"
 
-	"reprise.dev/reprise/batch/internal/effects/binding"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/send/binding"
 	"reprise.dev/reprise/ledger"
 )
 

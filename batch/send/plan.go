@@ -1,7 +1,7 @@
 package send
 
 import (
-	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/replay"
 )
 

@@ -3,8 +3,8 @@ package send
 import (
 	"context"
 
-	"reprise.dev/reprise/batch/internal/effects/statement"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/provider/statement"
 	"reprise.dev/reprise/ledger"
 )
 

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"context"
 
-	"reprise.dev/reprise/batch/internal/events/archive"
+	"reprise.dev/reprise/batch/events/archive"
+	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/source"
 )
 
 // findUnderOwnIDs notes the effects of renamed events that may have left under the id that the source gave them. The

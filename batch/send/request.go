@@ -11,10 +11,10 @@ import (
 	"github.com/tidwall/gjson"
 	"golang.org/x/sync/errgroup"
 
-	"reprise.dev/reprise/batch/internal/effects/sentkey"
-	"reprise.dev/reprise/batch/jq"
+	"reprise.dev/reprise/batch/provider/sentkey"
+	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/teamcode/jq"
 	"reprise.dev/reprise/ledger"
 )
 

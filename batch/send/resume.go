@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/rows/recheck"
+	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/rows/recheck"
 	"reprise.dev/reprise/ledger"
 )
 

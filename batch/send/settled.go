@@ -6,10 +6,10 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/write"
+	"reprise.dev/reprise/batch/rows/write"
 )
 
 // Settled is the result for the effects of a chunk, ready to be recorded with the checkpoint.

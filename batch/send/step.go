@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )

@@ -8,11 +8,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/accepted"
+	"reprise.dev/reprise/batch/handler/accepted"
+	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/write"
+	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/canonical"
 )

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"sort"
 
-	"reprise.dev/reprise/batch/internal/effects/recipient"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/provider/recipient"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )

@@ -3,8 +3,8 @@ package send
 import (
 	"time"
 
-	"reprise.dev/reprise/batch/internal/rows/throttle"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/rows/throttle"
 	"reprise.dev/reprise/ledger/sleep"
 )
 

@@ -6,11 +6,11 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/effects/binding"
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/send/binding"
 )
 
 // holdUnplannedSteps bars the steps of a repair file that its newest plan does not stand for. They stay unsent, and the

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
-	"reprise.dev/reprise/batch/internal/effects/debt"
-	"reprise.dev/reprise/batch/internal/effects/kinds"
+	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/record/debt"
+	"reprise.dev/reprise/batch/record/kinds"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )

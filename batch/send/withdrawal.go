@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"reprise.dev/reprise/batch/internal/effects/debt"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/debt"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/failpoint"

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/logrange"
 )
 
 // An event with a wrong date in the future must not make the archive look current.

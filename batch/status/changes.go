@@ -6,12 +6,12 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/change"
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status/remedy"
 )
 
 // changes finds the new code that contradicts the past or does not start, and the overrides that wait. It notes how far

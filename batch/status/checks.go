@@ -6,8 +6,8 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status/remedy"
 )
 
 // mostChecks is how many open verdicts are listed, so that they do not crowd out other findings.

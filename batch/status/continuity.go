@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/store"
 )
 

@@ -3,7 +3,7 @@ package status
 import (
 	"context"
 
-	"reprise.dev/reprise/batch/internal/effects/hold"
+	"reprise.dev/reprise/batch/send/hold"
 )
 
 func (r *reader) coverage(ctx context.Context) (err error) {

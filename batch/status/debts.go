@@ -8,10 +8,10 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/effects/binding"
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/send/binding"
+	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/replays/passes"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/passes"
 	"reprise.dev/reprise/batch/replay"
 )
 

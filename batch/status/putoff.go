@@ -7,10 +7,10 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/judge/check"
-	"reprise.dev/reprise/batch/internal/replays/kept"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/judge/check"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/kept"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

@@ -11,9 +11,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/account"
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/facts"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/query/account"
+	"reprise.dev/reprise/batch/record/facts"
 )
 
 // This file reads the values of a repair file's rows: their sums, and the rows one by one.

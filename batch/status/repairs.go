@@ -9,12 +9,12 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/account"
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/events/logrange"
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/query/account"
+	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status/remedy"
 )
 
 func commandOfRepair(name string) string { return "reprise repair " + name + ".toml" }

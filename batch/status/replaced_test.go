@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/batchtest"
 	"reprise.dev/reprise/batch/config"
+	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 )

@@ -8,10 +8,10 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/support/shellword"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/store"
 )
 

@@ -11,13 +11,13 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/change"
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/support/roundtrip"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/schema"
 )
 

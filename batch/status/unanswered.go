@@ -7,9 +7,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/status/remedy"
 )
 
 // unansweredSQL finds the keys that ended applies have left out for want of an answer. Such a key waits until a person

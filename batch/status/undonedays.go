@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
-	"reprise.dev/reprise/batch/internal/replays/undonedays"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/record/undonedays"
+	"reprise.dev/reprise/batch/status/remedy"
 )
 
 // undoneDays finds the schedules that have left days without their apply, however long ago. The commands are for the

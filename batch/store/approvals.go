@@ -5,7 +5,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store/internal/approval"
+	"reprise.dev/reprise/batch/store/approval"
 )
 
 // This file forwards to package internal/approval.

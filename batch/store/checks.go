@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
+	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/schedule"
-	"reprise.dev/reprise/batch/store/internal/slots"
+	"reprise.dev/reprise/batch/store/slots"
 )
 
 // This file forwards the scheduled checks to package internal/slots.

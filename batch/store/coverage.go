@@ -8,9 +8,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/effects/hold"
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/send/hold"
 	"reprise.dev/reprise/ledger/canonical"
 	"reprise.dev/reprise/schema/bilingual"
 )

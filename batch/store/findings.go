@@ -3,10 +3,10 @@ package store
 import (
 	"context"
 
-	"reprise.dev/reprise/batch/change"
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store/internal/finding"
+	"reprise.dev/reprise/batch/store/finding"
 )
 
 // This file forwards to package internal/finding.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"reprise.dev/reprise/batch/internal/rows/repaired"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/rows/repaired"
 )
 
 // RowHolders returns, by key, the repair file or the override that holds some rows of a simulation's diff. Nothing

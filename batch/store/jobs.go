@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store/internal/job"
+	"reprise.dev/reprise/batch/store/job"
 )
 
 // This file has the jobs as their workers read them. Package internal/job inserts them through types of the same form,

@@ -7,7 +7,7 @@ import (
 	"github.com/riverqueue/river"
 
 	"reprise.dev/reprise/batch/store"
-	"reprise.dev/reprise/batch/store/internal/job"
+	"reprise.dev/reprise/batch/store/job"
 )
 
 // TestJobs_InsertedAsWorkersReadThem compares what the compiler does not: the kinds of jobs, and their fields' tags.

@@ -10,7 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store/internal/lifecycle"
+	"reprise.dev/reprise/batch/store/lifecycle"
 )
 
 // This file forwards the commands that people give about replays to package internal/lifecycle.

@@ -7,7 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store/internal/lifecycle"
+	"reprise.dev/reprise/batch/store/lifecycle"
 )
 
 // This file forwards the steps by which the engine and the runners move a replay on to package internal/lifecycle.

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store/internal/recovery"
-	"reprise.dev/reprise/batch/store/internal/slots"
+	"reprise.dev/reprise/batch/store/recovery"
+	"reprise.dev/reprise/batch/store/slots"
 )
 
 // This file forwards to package internal/recovery.

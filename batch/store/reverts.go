@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/store/internal/revert"
+	"reprise.dev/reprise/batch/store/revert"
 )
 
 // This file forwards to package internal/revert.

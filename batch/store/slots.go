@@ -8,12 +8,12 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/store/internal/base"
-	"reprise.dev/reprise/batch/store/internal/slots"
+	"reprise.dev/reprise/batch/store/slots"
 )
 
 // This file forwards to package internal/slots.

@@ -5,15 +5,15 @@ import (
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store/internal/approval"
+	"reprise.dev/reprise/batch/store/approval"
+	"reprise.dev/reprise/batch/store/finding"
 	"reprise.dev/reprise/batch/store/internal/base"
-	"reprise.dev/reprise/batch/store/internal/finding"
-	"reprise.dev/reprise/batch/store/internal/job"
-	"reprise.dev/reprise/batch/store/internal/lifecycle"
-	"reprise.dev/reprise/batch/store/internal/recovery"
-	"reprise.dev/reprise/batch/store/internal/revert"
-	"reprise.dev/reprise/batch/store/internal/sending"
-	"reprise.dev/reprise/batch/store/internal/slots"
+	"reprise.dev/reprise/batch/store/job"
+	"reprise.dev/reprise/batch/store/lifecycle"
+	"reprise.dev/reprise/batch/store/recovery"
+	"reprise.dev/reprise/batch/store/revert"
+	"reprise.dev/reprise/batch/store/sending"
+	"reprise.dev/reprise/batch/store/slots"
 )
 
 // RiverSchema is the usual schema of River's tables. [schema.FindQueue] returns the one that a database has.

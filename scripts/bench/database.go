@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"reprise.dev/reprise/batch/sample"
+	"reprise.dev/reprise/batch/events/sample"
 	"reprise.dev/reprise/schema/seedsql"
 	"reprise.dev/reprise/scripts/bench/rig"
 )

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 )
 
 const defaultInFlight = 16

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/schema/seedsql"
 	"reprise.dev/reprise/scripts/bench/rig"
 )

@@ -9,7 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/sample"
+	"reprise.dev/reprise/batch/events/sample"
 )
 
 // archive is the source of events: one part exists before the run, the rest arrives during the faults, some of it

@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"time"
 
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 )
 
 // monkey causes a fault at random times, between lo and hi apart, until ctx ends. In short runs faults are more

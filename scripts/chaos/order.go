@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"reprise.dev/reprise/batch/sample"
+	"reprise.dev/reprise/batch/events/sample"
 	"reprise.dev/reprise/ledger"
 )
 

@@ -9,7 +9,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 )
 
 type result struct {

@@ -9,10 +9,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/batchtest"
-	"reprise.dev/reprise/batch/commission"
 	"reprise.dev/reprise/batch/config"
+	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/handler"
+	"reprise.dev/reprise/batch/handler/commission"
 	"reprise.dev/reprise/batch/handler/process"
 	"reprise.dev/reprise/batch/replay"
 )

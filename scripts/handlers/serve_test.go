@@ -8,10 +8,10 @@ import (
 	"slices"
 	"testing"
 
-	"reprise.dev/reprise/batch/commission"
+	"reprise.dev/reprise/batch/events/sample"
+	"reprise.dev/reprise/batch/handler/commission"
 	"reprise.dev/reprise/batch/handler/process"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/sample"
 	"reprise.dev/reprise/schema/pgtest"
 )
 

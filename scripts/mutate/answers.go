@@ -1,16 +1,16 @@
 package main
 
 const (
-	answerKeys      = "../batch/internal/effects/sentkey/past.go"
+	answerKeys      = "../batch/provider/sentkey/past.go"
 	answerReceipts  = "../batch/send/failedreceipt.go"
-	answerAmounts   = "../batch/internal/seeding/amounts/columns.go"
-	answerFailures  = "../batch/seed/amounts.go"
+	answerAmounts   = "../batch/exports/amounts/columns.go"
+	answerFailures  = "../batch/exports/seed/amounts.go"
 	answerDoubts    = "../cmd/internal/repair/session/doubts.go"
-	answerArrivals  = "../batch/match/outcomes.go"
-	answerCompounds = "../batch/importer/mapping/member.go"
-	answerPayments  = "../batch/importer/mapping/outcomes.go"
-	answerListed    = "../batch/seed/listed.go"
-	answerMatched   = "../batch/match/failures.go"
+	answerArrivals  = "../batch/exports/match/outcomes.go"
+	answerCompounds = "../batch/events/mapping/member.go"
+	answerPayments  = "../batch/events/mapping/outcomes.go"
+	answerListed    = "../batch/exports/seed/listed.go"
+	answerMatched   = "../batch/exports/match/failures.go"
 )
 
 // answerFiles are tested through the commands.

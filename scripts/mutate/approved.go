@@ -1,21 +1,21 @@
 package main
 
 const (
-	approvedRows     = "../batch/state/approved.go"
+	approvedRows     = "../batch/handler/state/approved.go"
 	approvedWrites   = "../batch/engine/state.go"
 	approvedProof    = "../batch/engine/proof.go"
-	approvedColumns  = "../batch/state/column.go"
+	approvedColumns  = "../batch/handler/state/column.go"
 	approvedStops    = "../batch/send/stop.go"
-	approvedRecovery = "../batch/store/internal/recovery/standin.go"
-	approvedDoubts   = "../batch/store/internal/recovery/doubts.go"
-	approvedJobs     = "../batch/runner/work.go"
-	approvedAhead    = "../batch/write/ahead.go"
-	approvedFolds    = "../batch/write/unreached.go"
-	approvedFollowed = "../batch/internal/rows/teamrows/followed.go"
-	approvedDeleted  = "../batch/internal/rows/teamrows/deleted.go"
-	approvedDiff     = "../batch/internal/rows/teamrows/diff.go"
-	approvedCreated  = "../batch/write/deleted.go"
-	approvedReader   = "../batch/projection/reader.go"
+	approvedRecovery = "../batch/store/recovery/standin.go"
+	approvedDoubts   = "../batch/store/recovery/doubts.go"
+	approvedJobs     = "../batch/engine/runner/work.go"
+	approvedAhead    = "../batch/rows/write/ahead.go"
+	approvedFolds    = "../batch/rows/write/unreached.go"
+	approvedFollowed = "../batch/rows/teamrows/followed.go"
+	approvedDeleted  = "../batch/rows/teamrows/deleted.go"
+	approvedDiff     = "../batch/rows/teamrows/diff.go"
+	approvedCreated  = "../batch/rows/write/deleted.go"
+	approvedReader   = "../batch/handler/projection/reader.go"
 	approvedAges     = "../batch/send/age.go"
 )
 

@@ -5,8 +5,8 @@ const (
 	besideHolds      = functionFolder + "repair/reparo_retem.sql"
 	besideAuthors    = functionFolder + "repair/reparo_autor.sql"
 	besideNotes      = functionFolder + "repair/reparo_anota_transacao.sql"
-	besideWrites     = "../batch/write/repaired.go"
-	besideCollects   = "../batch/internal/rows/repaired/collect.go"
+	besideWrites     = "../batch/rows/write/repaired.go"
+	besideCollects   = "../batch/rows/repaired/collect.go"
 )
 
 var besideFiles = []string{besideForestalls, besideHolds, besideAuthors, besideNotes, besideWrites, besideCollects}

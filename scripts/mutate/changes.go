@@ -2,13 +2,13 @@ package main
 
 const (
 	changeTables    = "../schema/migrations/00074_mudanca.sql"
-	changeAccepts   = "../batch/internal/accepted/accepted.go"
-	changeConcludes = "../batch/internal/judge/deploy/finding.go"
-	changeEvidence  = "../batch/internal/judge/past/evidence.go"
-	changeLikeness  = "../batch/internal/judge/past/versions.go"
-	changeApproves  = "../batch/store/internal/approval/approve.go"
-	changeStore     = "../batch/store/internal/approval/change.go"
-	changeKeeps     = "../batch/store/internal/finding/accept.go"
+	changeAccepts   = "../batch/handler/accepted/accepted.go"
+	changeConcludes = "../batch/judge/deploy/finding.go"
+	changeEvidence  = "../batch/judge/past/evidence.go"
+	changeLikeness  = "../batch/judge/past/versions.go"
+	changeApproves  = "../batch/store/approval/approve.go"
+	changeStore     = "../batch/store/approval/change.go"
+	changeKeeps     = "../batch/store/finding/accept.go"
 )
 
 var changeDecides = function("replay/mudanca_decide")

@@ -1,13 +1,13 @@
 package main
 
 const (
-	rotationHistory = "../batch/internal/judge/rotation/history.go"
-	rotationTurns   = "../batch/internal/judge/rotation/turn.go"
-	rotationQueues  = "../batch/store/internal/slots/checks.go"
-	silenceTraces   = "../batch/internal/judge/silence/silence.go"
+	rotationHistory = "../batch/judge/rotation/history.go"
+	rotationTurns   = "../batch/judge/rotation/turn.go"
+	rotationQueues  = "../batch/store/slots/checks.go"
+	silenceTraces   = "../batch/judge/silence/silence.go"
 	undoneWork      = "../batch/status/undone.go"
-	unversionedRows = "../batch/internal/accepted/unversioned.go"
-	rowsAhead       = "../batch/internal/judge/check/ahead.go"
+	unversionedRows = "../batch/handler/accepted/unversioned.go"
+	rowsAhead       = "../batch/judge/check/ahead.go"
 	verdictRemarks  = "../batch/query/remarks.go"
 )
 

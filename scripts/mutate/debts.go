@@ -1,12 +1,12 @@
 package main
 
 const (
-	debtRecords   = "../batch/internal/effects/debt/record.go"
+	debtRecords   = "../batch/record/debt/record.go"
 	debtIsOpen    = functionFolder + "debt/efeito_devido_aberto.sql"
 	debtsListed   = functionFolder + "debt/efeito_dividas.sql"
 	permissions   = "../batch/send/permission.go"
-	statementsRun = "../batch/internal/effects/binding/statements.go"
-	skippedRows   = "../batch/internal/rows/teamrows/skipped.go"
+	statementsRun = "../batch/send/binding/statements.go"
+	skippedRows   = "../batch/rows/teamrows/skipped.go"
 	repairCopy    = "../cmd/internal/repair/copy.go"
 	repairOwed    = "../cmd/internal/repair/owed.go"
 	repairShown   = "../cmd/internal/repair/shown.go"

@@ -1,9 +1,9 @@
 package main
 
 const (
-	doubtDecides = "../batch/internal/judge/deploy/doubt.go"
-	doubtLineage = "../batch/internal/judge/past/doubt.go"
-	doubtReverts = "../batch/internal/judge/deploy/refer.go"
+	doubtDecides = "../batch/judge/deploy/doubt.go"
+	doubtLineage = "../batch/judge/past/doubt.go"
+	doubtReverts = "../batch/judge/deploy/refer.go"
 )
 
 // doubtFiles are tested through the commands.

@@ -1,8 +1,8 @@
 package main
 
 const (
-	earlierVerdicts = "../batch/internal/judge/deploy/earlier/verdicts.go"
-	earlierLifted   = "../batch/internal/judge/deploy/earlier/lifted.go"
+	earlierVerdicts = "../batch/judge/deploy/earlier/verdicts.go"
+	earlierLifted   = "../batch/judge/deploy/earlier/lifted.go"
 )
 
 // earlierFiles are tested through the commands.

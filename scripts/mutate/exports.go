@@ -1,9 +1,9 @@
 package main
 
 const (
-	exportMessages = "../batch/seed/messages.go"
-	exportJoin     = "../batch/seed/join.go"
-	exportFailures = "../batch/seed/failures.go"
+	exportMessages = "../batch/exports/seed/messages.go"
+	exportJoin     = "../batch/exports/seed/join.go"
+	exportFailures = "../batch/exports/seed/failures.go"
 	exportReopens  = functionFolder + "seed/semeadura_reabre.sql"
 )
 

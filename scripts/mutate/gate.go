@@ -9,7 +9,7 @@ const (
 	gateRules    = "../batch/send/gate.go"
 	gateChunk    = "../batch/send/chunk.go"
 	gateSweep    = "../batch/send/sweepwork.go"
-	gateDoubts   = "../batch/store/internal/recovery/doubts.go"
+	gateDoubts   = "../batch/store/recovery/doubts.go"
 	gating       = "../schema/migrations/00072_portao.sql"
 )
 

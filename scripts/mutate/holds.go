@@ -4,8 +4,8 @@ const (
 	holdApproved = "../batch/send/approval.go"
 	holdOrphans  = "../batch/send/orphans.go"
 	holdImpure   = "../batch/engine/purity.go"
-	holdResumed  = "../batch/store/internal/lifecycle/commands.go"
-	holdRenamed  = "../batch/projection/renamed.go"
+	holdResumed  = "../batch/store/lifecycle/commands.go"
+	holdRenamed  = "../batch/handler/projection/renamed.go"
 )
 
 // holdFiles are tested in batch/engine.

@@ -1,12 +1,12 @@
 package main
 
 const (
-	tableCleanUp = "../batch/internal/events/feed/table/cleanup.go"
-	tableRead    = "../batch/internal/events/feed/table/read.go"
-	sourceHold   = "../batch/source/blockers.go"
-	sourcePlace  = "../batch/source/sequence.go"
-	sourceStore  = "../batch/source/archive.go"
-	sourceMerge  = "../batch/internal/events/merge/merge.go"
+	tableCleanUp = "../batch/events/feed/table/cleanup.go"
+	tableRead    = "../batch/events/feed/table/read.go"
+	sourceHold   = "../batch/events/source/blockers.go"
+	sourcePlace  = "../batch/events/source/sequence.go"
+	sourceStore  = "../batch/events/source/archive.go"
+	sourceMerge  = "../batch/events/merge/merge.go"
 )
 
 var (

@@ -3,23 +3,23 @@ package main
 // The sources that read a row just before its first step, and those that judge a repair by what it sends and writes.
 const (
 	readingGate      = "../batch/send/lastreading.go"
-	readingInside    = "../batch/internal/effects/statement/lastreading.go"
+	readingInside    = "../batch/provider/statement/lastreading.go"
 	readingWatched   = "../cmd/internal/repair/handler/watchedrow.go"
 	readingAnswers   = "../cmd/internal/repair/handler/answers.go"
 	readingAgain     = "../cmd/internal/repair/reads/again.go"
 	readingOvertaken = "../cmd/internal/repair/handler/overtaken.go"
 	readingOwnWrites = "../cmd/internal/repair/file/ownwrites.go"
 	readingDoubts    = "../cmd/internal/repair/doubts/results.go"
-	resultCommitted  = "../batch/internal/effects/statement/committed.go"
-	resultOtherRows  = "../batch/internal/effects/statement/otherrows.go"
-	resultStrangers  = "../batch/internal/effects/statement/strangers.go"
-	resultOutside    = "../batch/internal/effects/statement/outside.go"
+	resultCommitted  = "../batch/provider/statement/committed.go"
+	resultOtherRows  = "../batch/provider/statement/otherrows.go"
+	resultStrangers  = "../batch/provider/statement/strangers.go"
+	resultOutside    = "../batch/provider/statement/outside.go"
 	resultOthers     = "../cmd/internal/repair/sent/others.go"
 	resultRequests   = "../cmd/internal/repair/sent/requests.go"
 	resultStillFound = "../cmd/internal/repair/proof/stillfound.go"
 	resultOwnSteps   = "../cmd/internal/repair/proof/ownwrite.go"
 	resultEdits      = "../cmd/internal/repair/doubts/past.go"
-	resultApproval   = "../batch/store/internal/approval/slips.go"
+	resultApproval   = "../batch/store/approval/slips.go"
 )
 
 // lastReadingFiles are tested through the commands.

@@ -1,11 +1,11 @@
 package main
 
 const (
-	matchVerdicts = "../batch/match/verdict.go"
-	matchJudge    = "../batch/match/judge.go"
-	matchEffects  = "../batch/match/effects.go"
-	matchReceipts = "../batch/match/receipts.go"
-	matchComplete = "../batch/match/complete.go"
+	matchVerdicts = "../batch/exports/match/verdict.go"
+	matchJudge    = "../batch/exports/match/judge.go"
+	matchEffects  = "../batch/exports/match/effects.go"
+	matchReceipts = "../batch/exports/match/receipts.go"
+	matchComplete = "../batch/exports/match/complete.go"
 )
 
 var matchFiles = []string{matchVerdicts, matchJudge, matchEffects, matchReceipts, matchComplete}

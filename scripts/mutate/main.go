@@ -149,13 +149,13 @@ func home(file string) string {
 		return "./" + path.Dir(strings.TrimPrefix(file, "../"))
 	}
 	if slices.Contains(matchFiles, file) {
-		return "./batch/match"
+		return "./batch/exports/match"
 	}
 	if slices.Contains(seedFiles, file) {
-		return "./batch/seed"
+		return "./batch/exports/seed"
 	}
 	if slices.Contains(sourceFiles, file) {
-		return "./batch/source"
+		return "./batch/events/source"
 	}
 	if strings.HasPrefix(file, functionFolder+"consumer/") {
 		return "./scripts/clients"
@@ -164,7 +164,7 @@ func home(file string) string {
 		return "./batch/provider"
 	}
 	if slices.Contains(rowFiles, file) {
-		return "./batch/write"
+		return "./batch/rows/write"
 	}
 	if slices.Contains(slices.Concat(holdFiles, orderFiles, gateFiles, queueFiles), file) {
 		return "./batch/engine"

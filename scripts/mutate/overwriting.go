@@ -3,9 +3,9 @@ package main
 // The sources that keep a step from overwriting another's write, from storing a credential, and from counting a
 // rehearsal as paid.
 const (
-	overwritingRefusal = "../batch/internal/effects/statement/overwriting.go"
-	overwritingUndo    = "../batch/internal/effects/statement/undo.go"
-	overwritingKeys    = "../batch/internal/effects/statement/foreignkeys.go"
+	overwritingRefusal = "../batch/provider/statement/overwriting.go"
+	overwritingUndo    = "../batch/provider/statement/undo.go"
+	overwritingKeys    = "../batch/provider/statement/foreignkeys.go"
 	credentialLookup   = "../batch/send/recipient.go"
 	rehearsedSteps     = "../cmd/internal/repair/edits/rehearsal.go"
 )

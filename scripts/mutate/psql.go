@@ -1,19 +1,19 @@
 package main
 
 const (
-	sessionSwitch  = "../batch/internal/teamcode/teamsql/session.go"
-	sessionWrites  = "../batch/internal/teamcode/teamsql/write.go"
-	sessionValues  = "../batch/internal/teamcode/teamsql/values.go"
-	strictWrites   = "../batch/internal/rows/giveway/strict.go"
+	sessionSwitch  = "../batch/teamcode/teamsql/session.go"
+	sessionWrites  = "../batch/teamcode/teamsql/write.go"
+	sessionValues  = "../batch/teamcode/teamsql/values.go"
+	strictWrites   = "../batch/rows/giveway/strict.go"
 	statementLanes = "../batch/send/throttle.go"
-	statementPacer = "../batch/internal/rows/throttle/pacer.go"
-	ownJobs        = "../batch/internal/replays/jobqueue/jobqueue.go"
-	jobEngine      = "../batch/runner/workers.go"
-	erasedEffects  = "../batch/purge/unarchived.go"
-	valuesFirst    = "../batch/internal/accepted/beforewriting.go"
+	statementPacer = "../batch/rows/throttle/pacer.go"
+	ownJobs        = "../batch/record/jobqueue/jobqueue.go"
+	jobEngine      = "../batch/engine/runner/workers.go"
+	erasedEffects  = "../batch/store/purge/unarchived.go"
+	valuesFirst    = "../batch/handler/accepted/beforewriting.go"
 
-	statementRouting = "../batch/internal/effects/statement/routing.go"
-	statementSetting = "../batch/internal/effects/statement/transaction.go"
+	statementRouting = "../batch/provider/statement/routing.go"
+	statementSetting = "../batch/provider/statement/transaction.go"
 )
 
 // psqlFiles are tested through the command line.

@@ -1,11 +1,11 @@
 package main
 
 const (
-	raisedRows     = "../batch/internal/rows/teamrows/raised.go"
-	raisedEvidence = "../batch/internal/rows/teamrows/unrepaired.go"
-	raisedWrites   = "../batch/write/raised.go"
-	raisedCompares = "../batch/internal/judge/past/raised.go"
-	raisedVerdicts = "../batch/internal/judge/check/raised.go"
+	raisedRows     = "../batch/rows/teamrows/raised.go"
+	raisedEvidence = "../batch/rows/teamrows/unrepaired.go"
+	raisedWrites   = "../batch/rows/write/raised.go"
+	raisedCompares = "../batch/judge/past/raised.go"
+	raisedVerdicts = "../batch/judge/check/raised.go"
 )
 
 // raisedFiles are tested through the commands.

@@ -2,15 +2,15 @@ package main
 
 // The sources by which a night leaves alone what it cannot rebuild, and says what speaks against an approval.
 const (
-	rebuildExaminer  = "../batch/internal/rows/doubtful/examiner.go"
-	rebuildTypes     = "../batch/internal/rows/doubtful/types.go"
-	rebuildSample    = "../batch/internal/rows/doubtful/sample.go"
-	rebuildBeginning = "../batch/internal/rows/doubtful/beginning.go"
-	rebuildWriter    = "../batch/write/doubtful.go"
-	rebuildSending   = "../batch/internal/judge/objection/sending.go"
-	rebuildSources   = "../batch/source/changed.go"
-	rebuildInStep    = "../batch/internal/rows/repaired/instep.go"
-	rebuildUntold    = "../batch/internal/rows/repaired/untold.go"
+	rebuildExaminer  = "../batch/rows/doubtful/examiner.go"
+	rebuildTypes     = "../batch/rows/doubtful/types.go"
+	rebuildSample    = "../batch/rows/doubtful/sample.go"
+	rebuildBeginning = "../batch/rows/doubtful/beginning.go"
+	rebuildWriter    = "../batch/rows/write/doubtful.go"
+	rebuildSending   = "../batch/judge/objection/sending.go"
+	rebuildSources   = "../batch/events/source/changed.go"
+	rebuildInStep    = "../batch/rows/repaired/instep.go"
+	rebuildUntold    = "../batch/rows/repaired/untold.go"
 )
 
 // rebuildFiles are tested through the commands.

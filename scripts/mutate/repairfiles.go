@@ -16,17 +16,17 @@ const (
 	fileEvent     = "../cmd/internal/repair/rowstore/event.go"
 	fileUndo      = "../cmd/internal/repair/planner/undo.go"
 	fileExport    = "../cmd/internal/repair/session/seed.go"
-	fileApprovals = "../batch/store/internal/approval/guard.go"
+	fileApprovals = "../batch/store/approval/guard.go"
 	fileResends   = "../batch/send/unplanned.go"
 	fileSequence  = "../batch/send/rowsequence.go"
 	fileRewrites  = functionFolder + "repair/reparo_regrava.sql"
 	fileRepeats   = functionFolder + "repair/reparo_repetidos.sql"
 
-	slipWatch    = "../batch/internal/effects/statement/watch.go"
-	slipTrial    = "../batch/internal/effects/statement/trial.go"
-	slipTypes    = "../batch/internal/effects/statement/types.go"
-	slipShared   = "../batch/internal/effects/statement/sharedrows.go"
-	slipNulls    = "../batch/internal/effects/examine/nulls.go"
+	slipWatch    = "../batch/provider/statement/watch.go"
+	slipTrial    = "../batch/provider/statement/trial.go"
+	slipTypes    = "../batch/provider/statement/types.go"
+	slipShared   = "../batch/provider/statement/sharedrows.go"
+	slipNulls    = "../batch/provider/examine/nulls.go"
 	slipReplaced = "../cmd/internal/repair/counts/frozen.go"
 	slipWarnings = "../cmd/internal/repair/doubts/past.go"
 
@@ -42,13 +42,13 @@ const (
 
 	likeKeyMark = "../cmd/internal/repair/planner/store.go"
 	likeCopies  = "../cmd/internal/repair/doubts/copies.go"
-	likeSentKey = "../batch/internal/effects/sentkey/sentkey.go"
+	likeSentKey = "../batch/provider/sentkey/sentkey.go"
 	likeRequest = "../batch/provider/request.go"
 
 	fileActions    = "../cmd/internal/repair/runfile/action.go"
 	fileShown      = "../cmd/internal/repair/runfile/shown.go"
 	fileNeeds      = "../cmd/internal/repair/needs/judge.go"
-	fileCompletion = "../batch/account/account.go"
+	fileCompletion = "../batch/query/account/account.go"
 )
 
 // repairFileSources are tested through the commands.

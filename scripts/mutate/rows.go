@@ -1,24 +1,24 @@
 package main
 
 const (
-	rowStatements = "../batch/state/stepwise.go"
-	rowRevert     = "../batch/state/revert.go"
-	rowChildren   = "../batch/state/children.go"
-	rowKeys       = "../batch/state/key.go"
-	rowFold       = "../batch/write/livefold.go"
-	rowLocks      = "../batch/internal/rows/stepwise/refusal.go"
-	rowOrder      = "../batch/internal/rows/stepwise/write.go"
-	rowHistory    = "../batch/projection/history.go"
-	rowClaims     = "../batch/state/locks.go"
-	rowGiveWay    = "../batch/internal/rows/giveway/giveway.go"
-	rowShard      = "../batch/write/shard.go"
-	rowBatch      = "../batch/write/batch.go"
-	rowSteps      = "../batch/write/stepwise.go"
-	rowLive       = "../batch/write/live.go"
-	rowRestore    = "../batch/store/internal/revert/rows.go"
+	rowStatements = "../batch/handler/state/stepwise.go"
+	rowRevert     = "../batch/handler/state/revert.go"
+	rowChildren   = "../batch/handler/state/children.go"
+	rowKeys       = "../batch/handler/state/key.go"
+	rowFold       = "../batch/rows/write/livefold.go"
+	rowLocks      = "../batch/rows/stepwise/refusal.go"
+	rowOrder      = "../batch/rows/stepwise/write.go"
+	rowHistory    = "../batch/handler/projection/history.go"
+	rowClaims     = "../batch/handler/state/locks.go"
+	rowGiveWay    = "../batch/rows/giveway/giveway.go"
+	rowShard      = "../batch/rows/write/shard.go"
+	rowBatch      = "../batch/rows/write/batch.go"
+	rowSteps      = "../batch/rows/write/stepwise.go"
+	rowLive       = "../batch/rows/write/live.go"
+	rowRestore    = "../batch/store/revert/rows.go"
 )
 
-// rowFiles are tested in batch/write.
+// rowFiles are tested in batch/rows/write.
 var rowFiles = []string{
 	rowStatements, rowRevert, rowChildren, rowKeys, rowFold, rowLocks, rowOrder, rowHistory,
 	rowClaims, rowGiveWay, rowShard, rowBatch, rowSteps, rowLive, rowRestore,

@@ -2,10 +2,10 @@ package main
 
 // The sources that hold an effect although the ledger lacks it.
 const (
-	silenceCoverage   = "../batch/internal/effects/hold/coverage.go"
-	silenceUnrecorded = "../batch/internal/effects/hold/unrecorded.go"
-	silenceAccepted   = "../batch/internal/effects/hold/accepted.go"
-	silenceOvertaken  = "../batch/internal/effects/hold/overtaken.go"
+	silenceCoverage   = "../batch/send/hold/coverage.go"
+	silenceUnrecorded = "../batch/send/hold/unrecorded.go"
+	silenceAccepted   = "../batch/send/hold/accepted.go"
+	silenceOvertaken  = "../batch/send/hold/overtaken.go"
 	silenceRefuser    = "../batch/send/refuser.go"
 	silenceSequence   = "../batch/send/keyorder.go"
 	silenceRenamed    = "../batch/send/renamed.go"

@@ -1,12 +1,12 @@
 package main
 
 const (
-	tableMarks     = "../batch/state/mark.go"
-	tableKeys      = "../batch/state/rowkey.go"
-	tableWrites    = "../batch/state/table.go"
-	tableAltered   = "../batch/state/altered.go"
+	tableMarks     = "../batch/handler/state/mark.go"
+	tableKeys      = "../batch/handler/state/rowkey.go"
+	tableWrites    = "../batch/handler/state/table.go"
+	tableAltered   = "../batch/handler/state/altered.go"
 	tableCache     = "../batch/query/table.go"
-	tableMarkedKey = "../batch/projection/marked.go"
+	tableMarkedKey = "../batch/handler/projection/marked.go"
 	statedVersions = "../batch/handler/process/version.go"
 )
 

@@ -3,12 +3,12 @@ package main
 const (
 	transactsNew    = "transactnew.go"
 	transacts       = "transactonce.go"
-	statementRuns   = "../batch/internal/effects/statement/run.go"
-	statementValues = "../batch/internal/effects/statement/statement.go"
-	queryRuns       = "../batch/internal/teamcode/sqlhandler/project.go"
-	queryRows       = "../batch/internal/teamcode/sqlhandler/rows.go"
+	statementRuns   = "../batch/provider/statement/run.go"
+	statementValues = "../batch/provider/statement/statement.go"
+	queryRuns       = "../batch/handler/sqlhandler/project.go"
+	queryRows       = "../batch/handler/sqlhandler/rows.go"
 	seedAmends      = functionFolder + "seed/semeadura_emenda.sql"
-	queryShape      = "../batch/internal/teamcode/sqlhandler/shape.go"
+	queryShape      = "../batch/handler/sqlhandler/shape.go"
 )
 
 // teamSQLFiles are tested in their own packages.

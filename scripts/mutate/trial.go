@@ -68,10 +68,10 @@ func packagesToTry(m mutant) []string {
 		packages = append(packages, "./batch/engine")
 	}
 	if m.file == judgeRevisits { // Only a test inside the program can make two transactions overlap.
-		packages = append(packages, "./batch/internal/judge/check")
+		packages = append(packages, "./batch/judge/check")
 	}
 	if m.file == changeLikeness { // In the commands, other guards doubt the same code.
-		packages = slices.Insert(packages, 0, "./batch/internal/judge/past")
+		packages = slices.Insert(packages, 0, "./batch/judge/past")
 	}
 	return packages
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
 
-	"reprise.dev/reprise/batch/sample"
+	"reprise.dev/reprise/batch/events/sample"
 )
 
 func main() {

@@ -4,7 +4,7 @@ package keys
 import (
 	"github.com/charmbracelet/bubbles/key"
 
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/text"
 )
 
 // Map holds all key bindings. A key has the same meaning everywhere.

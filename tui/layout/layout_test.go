@@ -6,7 +6,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 	"pgregory.net/rapid"
 
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/text"
 )
 
 func TestLayout_BlocksKeepSize(t *testing.T) {

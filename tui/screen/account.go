@@ -4,11 +4,11 @@ import (
 	"math/big"
 	"strings"
 
-	"reprise.dev/reprise/batch/facts"
+	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/internal/outcome"
 	"reprise.dev/reprise/tui/layout"
-	"reprise.dev/reprise/tui/text"
 	"reprise.dev/reprise/tui/theme"
 )
 

@@ -3,11 +3,11 @@ package screen
 import (
 	"time"
 
-	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/internal/history"
-	"reprise.dev/reprise/tui/text"
 	"reprise.dev/reprise/tui/theme"
 )
 

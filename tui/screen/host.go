@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/layout"
-	"reprise.dev/reprise/tui/text"
 )
 
 // HostName returns the name of a process in lists.

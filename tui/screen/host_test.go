@@ -7,7 +7,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/theme"
 )
 

@@ -10,12 +10,12 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/paged"
 	"reprise.dev/reprise/tui/component/pager"
 	"reprise.dev/reprise/tui/component/table"
 	"reprise.dev/reprise/tui/feed"
 	"reprise.dev/reprise/tui/keys"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Window is a list that is only partly in memory; see [paged.List].

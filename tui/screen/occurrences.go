@@ -3,9 +3,9 @@ package screen
 import (
 	"strings"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/layout"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Occurrences shows the log of an effect, with the provider's answers.

@@ -11,6 +11,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/modal"
 	"reprise.dev/reprise/tui/component/pager"
@@ -19,7 +20,6 @@ import (
 	"reprise.dev/reprise/tui/feed"
 	"reprise.dev/reprise/tui/keys"
 	"reprise.dev/reprise/tui/layout"
-	"reprise.dev/reprise/tui/text"
 	"reprise.dev/reprise/tui/theme"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/record/change"
 )
 
 // RequireSecondPerson makes later overrides wait for an approval.

@@ -14,10 +14,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/screen"
 )

@@ -6,9 +6,9 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/ledger"
 )
 

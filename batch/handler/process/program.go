@@ -10,9 +10,9 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/internal/teamcode/child"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/teamcode/child"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

@@ -8,9 +8,9 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/handler"
-	"reprise.dev/reprise/batch/internal/teamcode/child"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/teamcode/child"
 )
 
 // worker is one process.

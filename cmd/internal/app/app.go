@@ -9,22 +9,22 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/clock"
+	"reprise.dev/reprise/batch/base/clock"
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/engine"
+	"reprise.dev/reprise/batch/engine/runner"
+	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/runner"
 	"reprise.dev/reprise/batch/send"
-	"reprise.dev/reprise/batch/source"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // App holds the resources that commands share. Each is opened on first use.

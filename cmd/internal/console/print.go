@@ -10,8 +10,8 @@ import (
 	"github.com/charmbracelet/x/term"
 	"github.com/mattn/go-isatty"
 
-	"reprise.dev/reprise/batch/export"
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/base/export"
+	"reprise.dev/reprise/batch/text"
 )
 
 // Printable makes text from data safe for a terminal, on one line.

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/config"
+	"reprise.dev/reprise/batch/engine/runner"
 	"reprise.dev/reprise/batch/provider"
-	"reprise.dev/reprise/batch/runner"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/ledger/sleep"
 )

@@ -15,10 +15,10 @@ import (
 	dto "github.com/prometheus/client_model/go"
 	"github.com/prometheus/common/expfmt"
 
+	"reprise.dev/reprise/batch/base/trace"
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/batch/trace"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
 )

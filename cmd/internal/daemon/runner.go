@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"reprise.dev/reprise/batch/runner"
+	"reprise.dev/reprise/batch/engine/runner"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/cmd/internal/app"
 )

@@ -8,12 +8,12 @@ import (
 	"path/filepath"
 	"time"
 
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/events/sample"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/sample"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/sandbox"
-	"reprise.dev/reprise/tui/text"
 )
 
 const (

@@ -10,8 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/change"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -19,7 +20,6 @@ import (
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // demo tells its story with the program's own commands.

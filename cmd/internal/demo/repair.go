@@ -12,10 +12,10 @@ import (
 	"strings"
 	"time"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
-	"reprise.dev/reprise/tui/text"
 )
 
 // couponFile is the repair file of the README.

@@ -3,7 +3,7 @@ package doctor
 import (
 	"context"
 
-	"reprise.dev/reprise/batch/verify"
+	"reprise.dev/reprise/batch/judge/verify"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/sheet"
 )

@@ -11,13 +11,14 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/clock"
+	"reprise.dev/reprise/batch/base/clock"
 	"reprise.dev/reprise/batch/config"
+	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/state"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/service"
@@ -26,7 +27,6 @@ import (
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/schema/roles"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Run prints a line for each check, and fails if one of them has found a fault.

@@ -11,11 +11,11 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // live says whether each live consumer keeps up.

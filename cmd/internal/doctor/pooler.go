@@ -7,9 +7,9 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // leastPooled is the number of server connections that one command may hold at once: an import has its lock, its

@@ -5,8 +5,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema"
-	"reprise.dev/reprise/tui/text"
 )
 
 // jobQueue warns if another program keeps its jobs in Reprise's queue.

@@ -7,9 +7,9 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/config"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/service"
-	"reprise.dev/reprise/tui/text"
 )
 
 // recipients tries the recipient queries, if there are any.

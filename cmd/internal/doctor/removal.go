@@ -5,8 +5,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema"
-	"reprise.dev/reprise/tui/text"
 )
 
 // removal prints the statement that removes Reprise. No manual can give it, because a schema named river may be the

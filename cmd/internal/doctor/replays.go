@@ -9,8 +9,8 @@ import (
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 const occupiedSQL = `

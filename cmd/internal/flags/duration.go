@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"reprise.dev/reprise/batch/schedule"
+	"reprise.dev/reprise/batch/base/schedule"
 )
 
 // DurationVar is pflag's DurationVar with the spellings of the configuration.

@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/importer/mapping"
-	"reprise.dev/reprise/batch/importer/value"
-	"reprise.dev/reprise/batch/seed"
+	"reprise.dev/reprise/batch/base/value"
+	"reprise.dev/reprise/batch/events/mapping"
+	"reprise.dev/reprise/batch/exports/seed"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/schema/bilingual"

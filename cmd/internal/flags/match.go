@@ -11,9 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/importer/value"
-	"reprise.dev/reprise/batch/match"
-	"reprise.dev/reprise/batch/schedule"
+	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/base/value"
+	"reprise.dev/reprise/batch/exports/match"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/schema/bilingual"
 )

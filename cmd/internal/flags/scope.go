@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/schema/bilingual"
 )

@@ -3,8 +3,8 @@ package repair
 import (
 	"slices"
 
+	"reprise.dev/reprise/batch/base/process"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/process"
 	"reprise.dev/reprise/batch/replay"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/text"
 )
 
 // Providers put the code of an error, and its words, in these places.

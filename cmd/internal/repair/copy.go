@@ -9,10 +9,10 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/events/source"
+	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/source"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/canonical"
 )

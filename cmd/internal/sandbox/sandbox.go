@@ -11,7 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/ledger/sleep"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"

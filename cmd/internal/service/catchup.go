@@ -8,10 +8,10 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/config"
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/source"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/ledger/sleep"
 )

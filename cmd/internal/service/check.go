@@ -4,12 +4,12 @@ import (
 	"context"
 	"strings"
 
-	"reprise.dev/reprise/batch/facts"
-	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status/remedy"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/sheet"
-	"reprise.dev/reprise/tui/text"
 )
 
 // PrintCheck prints a scheduled check that has a verdict: what it has found, some of that, and the ways to answer it.

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/compare"
-	"reprise.dev/reprise/batch/explain"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/query/compare"
+	"reprise.dev/reprise/batch/query/explain"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/store"

@@ -7,8 +7,8 @@ import (
 	"os/exec"
 	"strings"
 
-	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/cmd/internal/app"

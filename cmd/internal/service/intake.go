@@ -5,9 +5,9 @@ import (
 	"errors"
 	"sync"
 
+	"reprise.dev/reprise/batch/events/source"
+	"reprise.dev/reprise/batch/exports/seed"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/seed"
-	"reprise.dev/reprise/batch/source"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"

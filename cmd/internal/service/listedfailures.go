@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/match"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/exports/match"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/schema/bilingual"

@@ -3,7 +3,7 @@ package service
 import (
 	"context"
 
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

@@ -7,12 +7,12 @@ import (
 	"sync"
 	"time"
 
+	"reprise.dev/reprise/batch/engine/runner"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/runner"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // A decision outdates the figures and the simulation of a finding. A runner renews them, but under cron that may be a

@@ -6,13 +6,13 @@ import (
 	"errors"
 	"strings"
 
-	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/teamcode/jq"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
-	"reprise.dev/reprise/tui/text"
 )
 
 // TriedRequest is the request that a provider's program builds for an effect.

@@ -4,11 +4,11 @@ import (
 	"context"
 
 	"reprise.dev/reprise/batch/config"
+	"reprise.dev/reprise/batch/judge/verify"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
-	"reprise.dev/reprise/batch/verify"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Verify compares a scope with state and ledger, with progress.

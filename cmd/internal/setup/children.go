@@ -8,8 +8,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/state"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

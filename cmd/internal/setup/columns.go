@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/importer/mapping"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/events/mapping"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/state"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

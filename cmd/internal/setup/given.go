@@ -12,9 +12,9 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/importer/value"
-	"reprise.dev/reprise/batch/state"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/value"
+	"reprise.dev/reprise/batch/handler/state"
 )
 
 // holdings is what the sampled events hold: all that a handler could put into a row.

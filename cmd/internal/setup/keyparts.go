@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

@@ -12,9 +12,9 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/batch/events/decode"
+	"reprise.dev/reprise/batch/events/importer"
 	"reprise.dev/reprise/batch/handler"
-	"reprise.dev/reprise/batch/importer"
-	"reprise.dev/reprise/batch/importer/decode"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )

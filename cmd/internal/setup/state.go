@@ -10,9 +10,9 @@ import (
 	"strconv"
 	"strings"
 
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/state"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

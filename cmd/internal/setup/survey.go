@@ -25,10 +25,10 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/importer/mapping"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/events/mapping"
+	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/source"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 )

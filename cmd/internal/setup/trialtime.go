@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"reprise.dev/reprise/batch/importer/value"
+	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"reprise.dev/reprise/batch/importer/value"
-	"reprise.dev/reprise/batch/schedule"
+	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/base/value"
 )
 
 // ProvenZone returns the zone in which a table's times without a zone agree with a time of the same rows that has one.

@@ -11,9 +11,9 @@ import (
 
 	"github.com/charmbracelet/x/term"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Ask returns a line from the terminal, or the proposal for an empty one.

@@ -3,12 +3,12 @@ package sheet
 import (
 	"cmp"
 
-	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/status/remedy"
+	"reprise.dev/reprise/batch/text"
 )
 
 // Check prints a scheduled check by what it has found. wrongRows describes some of its rows, and may be empty.

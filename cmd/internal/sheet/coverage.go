@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/text"
 )
 
 // CoveredTimes says for which events the ledger has all that was sent of a kind.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/text"
 )
 
 // Diff prints rows of a diff: the measure, and every other changed value.

@@ -10,14 +10,14 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/importer"
-	"reprise.dev/reprise/batch/importer/formats"
-	"reprise.dev/reprise/batch/importer/mapping"
-	"reprise.dev/reprise/batch/importer/number"
+	"reprise.dev/reprise/batch/events/formats"
+	"reprise.dev/reprise/batch/events/importer"
+	"reprise.dev/reprise/batch/events/mapping"
+	"reprise.dev/reprise/batch/events/number"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // phases name the database's work while no file is read.

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
-	"reprise.dev/reprise/tui/text"
 )
 
 // LostWrites names the kinds of the listed effects about which no provider can be asked, if there are any.

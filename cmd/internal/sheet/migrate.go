@@ -1,8 +1,8 @@
 package sheet
 
 import (
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Migrated prints the result of a migration.

@@ -4,14 +4,14 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/change"
-	"reprise.dev/reprise/batch/facts"
+	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/engine/runner"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/change"
+	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/runner"
-	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/send"
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/text"
 )
 
 // PassIntake prints what a pass has swept, pulled and fired. Whatever went as usual takes at most a line each.

@@ -5,8 +5,8 @@ import (
 	"sort"
 
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/console"
-	"reprise.dev/reprise/tui/text"
 )
 
 // stages describe the work of a running replay.

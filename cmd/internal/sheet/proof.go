@@ -7,13 +7,13 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/judge/verify"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/verify"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger/chain"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Chain describes the result of checking the chain of decisions.

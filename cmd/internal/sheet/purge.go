@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/purge"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/store/purge"
+	"reprise.dev/reprise/batch/text"
 )
 
 func (s Sheet) Erased(r purge.Erased, applied bool, tables []string) {

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/store"
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/text"
 )
 
 // Uncovered names the types of event for which a recovery has listed no effects.

@@ -6,12 +6,12 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/text"
 )
 
 // Failures lists events that could not be processed.

@@ -7,9 +7,9 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/screen/review"
-	"reprise.dev/reprise/tui/text"
 )
 
 func (s Sheet) WaitingEffects(list []query.Effect) error {

@@ -5,9 +5,9 @@ import (
 	"maps"
 	"slices"
 
-	"reprise.dev/reprise/batch/seed"
+	"reprise.dev/reprise/batch/exports/seed"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/console"
-	"reprise.dev/reprise/tui/text"
 )
 
 // SeedLine describes the progress of a seed.

@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"reprise.dev/reprise/batch/seed"
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/exports/seed"
+	"reprise.dev/reprise/batch/text"
 )
 
 // seedRow prints a line of a seed's report, with a count or nothing in its margin.

@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 
-	"reprise.dev/reprise/batch/seed"
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/exports/seed"
+	"reprise.dev/reprise/batch/text"
 )
 
 var mismatchCauses = map[string]text.Text{

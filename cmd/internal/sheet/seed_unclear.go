@@ -8,12 +8,12 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/importer/mapping"
-	"reprise.dev/reprise/batch/seed"
+	"reprise.dev/reprise/batch/events/mapping"
+	"reprise.dev/reprise/batch/exports/seed"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // MeaningFlags writes meanings as a command line has them.

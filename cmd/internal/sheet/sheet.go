@@ -9,11 +9,11 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/schedule"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Sheet prints results in the reader's language. Its formats only use %s: the sheet formats numbers, times and stored

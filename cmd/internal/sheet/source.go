@@ -3,9 +3,9 @@ package sheet
 import (
 	"cmp"
 
-	"reprise.dev/reprise/batch/source"
+	"reprise.dev/reprise/batch/events/source"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/console"
-	"reprise.dev/reprise/tui/text"
 )
 
 func (s Sheet) ShowReading(line *console.StatusLine, name string, read, left int64) {

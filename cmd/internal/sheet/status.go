@@ -11,8 +11,8 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/screen/overview"
-	"reprise.dev/reprise/tui/text"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/text"
 )
 
 // TestStatus_ReasonOnce: a replay's reason for waiting is among the tasks for a person, and is not repeated below.

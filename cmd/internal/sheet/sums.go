@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/facts"
+	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
-	"reprise.dev/reprise/tui/text"
 )
 
 // EffectSums adds up the numbers in the contents of the listed effects, by their kinds.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/text"
 )
 
 func TestEffectSums(t *testing.T) {

@@ -3,7 +3,7 @@ package sheet
 import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/send"
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/text"
 )
 
 func (s Sheet) SweepDetails(r send.SweepReport) {

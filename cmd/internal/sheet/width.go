@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/text"
 )
 
 // This file breaks what is wider than a sheet. It never drops text, because the end of a line may be a sum.

@@ -11,8 +11,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/config"
-	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema"

@@ -13,7 +13,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"reprise.dev/reprise/batch/seed"
+	"reprise.dev/reprise/batch/exports/seed"
 	"reprise.dev/reprise/scripts/bench/rig"
 )
 

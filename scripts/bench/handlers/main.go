@@ -15,8 +15,8 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"reprise.dev/reprise/batch/events/sample"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/sample"
 	"reprise.dev/reprise/scripts/bench/rig"
 )
 

@@ -14,7 +14,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/scripts/bench/rig"
 )

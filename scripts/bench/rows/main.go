@@ -11,8 +11,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/faultprovider"
-	"reprise.dev/reprise/batch/sample"
+	"reprise.dev/reprise/batch/events/sample"
+	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/scripts/bench/rig"
 )
 

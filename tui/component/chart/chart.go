@@ -5,8 +5,8 @@ import (
 	"math"
 	"strings"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/layout"
-	"reprise.dev/reprise/tui/text"
 	"reprise.dev/reprise/tui/theme"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/theme"
 )
 

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/change"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/layout"
-	"reprise.dev/reprise/tui/text"
 	"reprise.dev/reprise/tui/theme"
 )
 

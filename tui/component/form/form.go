@@ -9,10 +9,10 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/input"
 	"reprise.dev/reprise/tui/keys"
 	"reprise.dev/reprise/tui/layout"
-	"reprise.dev/reprise/tui/text"
 	"reprise.dev/reprise/tui/theme"
 )
 

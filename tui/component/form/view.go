@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"strings"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/modal"
 	"reprise.dev/reprise/tui/layout"
-	"reprise.dev/reprise/tui/text"
 )
 
 // View draws the form in at most w columns and h rows.

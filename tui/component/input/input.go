@@ -7,7 +7,7 @@ import (
 	"github.com/charmbracelet/bubbles/textinput"
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/theme"
 )
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/text"
 )
 
 // fit returns the widths of the columns for the visible rows. It keeps those of the last drawing while they show as

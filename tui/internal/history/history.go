@@ -3,7 +3,7 @@ package history
 
 import (
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/theme"
 )
 

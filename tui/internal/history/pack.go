@@ -1,6 +1,6 @@
 package history
 
-import "reprise.dev/reprise/tui/text"
+import "reprise.dev/reprise/batch/text"
 
 // Pack joins items in as few lines of w columns as it can, and never breaks within an item.
 func Pack(items []string, separator string, w int) (lines []string) {

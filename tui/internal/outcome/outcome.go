@@ -2,7 +2,7 @@
 package outcome
 
 import (
-	"reprise.dev/reprise/batch/facts"
+	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/tui/theme"
 )
 

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strconv"
 
-	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/query/account"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/table"
-	"reprise.dev/reprise/tui/text"
 )
 
 // outcomeWords has the words for what has become of a row's step, and for the row's standing in the account. An

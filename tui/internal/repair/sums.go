@@ -3,12 +3,12 @@ package repair
 import (
 	"strings"
 
-	"reprise.dev/reprise/batch/facts"
+	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/internal/history"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 // sumLines gives each member of a step's sums a line of its own, beside what the sums are of.

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 // body has the sheet, the warnings and the details, in this sequence, because a small screen shows only the beginning.

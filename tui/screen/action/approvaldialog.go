@@ -8,13 +8,13 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/internal/history"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 // These are the names of the dialog's fields, and the values of its choices.

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"
-	"reprise.dev/reprise/tui/text"
 )
 
 // This file has the choices of an approver that change what the apply does. Only the database can say how, so after

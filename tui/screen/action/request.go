@@ -8,11 +8,11 @@ import (
 	"strconv"
 	"strings"
 
+	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/schedule"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 // parseRequest reads the form. With an error it also returns the valid part, for the preview of the window, and the

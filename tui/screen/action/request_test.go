@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 func TestParseRequest(t *testing.T) {

@@ -8,11 +8,11 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Stopper is a data source with an emergency stop. The kind "" stands for all.

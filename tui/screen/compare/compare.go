@@ -10,12 +10,12 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/batch/compare"
-	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query/compare"
+	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Source provides the data of the dialog.

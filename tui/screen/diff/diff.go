@@ -12,14 +12,14 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/paged"
 	"reprise.dev/reprise/tui/component/table"
 	"reprise.dev/reprise/tui/feed"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/screen/action"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Source provides the data and commands of the screen.

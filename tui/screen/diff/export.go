@@ -13,11 +13,11 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 // shownIn exports the visible list: the diff, or the effects that were sent with another value.

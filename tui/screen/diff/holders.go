@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 // HolderSource is a [Source] that knows which rows a repair file or an override holds. The screen shows that if its

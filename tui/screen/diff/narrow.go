@@ -3,8 +3,8 @@ package diff
 import (
 	tea "github.com/charmbracelet/bubbletea"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Filter returns the prefix of the visible order ids.

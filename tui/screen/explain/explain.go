@@ -8,12 +8,12 @@ import (
 	"strconv"
 	"strings"
 
-	"reprise.dev/reprise/batch/explain"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query/explain"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Source provides the data of the screen.

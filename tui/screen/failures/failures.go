@@ -13,6 +13,7 @@ import (
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/paged"
 	"reprise.dev/reprise/tui/component/pager"
 	"reprise.dev/reprise/tui/component/table"
@@ -20,7 +21,6 @@ import (
 	"reprise.dev/reprise/tui/internal/detail"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Source provides the data of the screen.

@@ -3,7 +3,7 @@ package overview
 import (
 	"context"
 
-	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/screen/action"
 )

@@ -5,18 +5,18 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/status/remedy"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/screen/action"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Closer is a [Source] that can close the finding of a check. The screen offers that if its source is one.

@@ -7,14 +7,14 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/batch/change"
-	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/record/change"
+	"reprise.dev/reprise/batch/status/remedy"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/screen/action"
-	"reprise.dev/reprise/tui/text"
 )
 
 // The names of the choices in the dialogs that close a finding. Each is answered with yes or no.

@@ -3,13 +3,13 @@ package overview
 import (
 	"slices"
 
-	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status/remedy"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/layout"
-	"reprise.dev/reprise/tui/text"
 )
 
 // evidence is what a person needs to decide about the selected finding. It stands below the list.

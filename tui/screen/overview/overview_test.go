@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/screen/overview"
-	"reprise.dev/reprise/tui/text"
 )
 
 // TestWords_EveryKind: every kind of task for a person has a text in both languages.

@@ -4,9 +4,9 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 	"reprise.dev/reprise/tui/theme"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/record/change"
 )
 
 // inUnitsOfColumns returns the members with all sums of one amount in the same unit. The sums of the state's measure

@@ -5,16 +5,16 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/status/remedy"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/internal/history"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 	"reprise.dev/reprise/tui/theme"
 )
 

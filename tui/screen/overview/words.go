@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"reprise.dev/reprise/batch/schedule"
+	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/text"
 )
 
 // These texts are the same on the screen and in "reprise status".

@@ -2,9 +2,9 @@ package progress
 
 import (
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/layout"
-	"reprise.dev/reprise/tui/text"
 	"reprise.dev/reprise/tui/theme"
 )
 

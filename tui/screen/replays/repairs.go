@@ -8,9 +8,9 @@ import (
 
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/table"
 	"reprise.dev/reprise/tui/internal/repair"
-	"reprise.dev/reprise/tui/text"
 )
 
 // The list has a repair file only once, by its newest inner replay. This file shows the repair in that replay's place.

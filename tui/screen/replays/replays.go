@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/paged"
 	"reprise.dev/reprise/tui/component/pager"
 	"reprise.dev/reprise/tui/component/table"
@@ -22,7 +23,6 @@ import (
 	"reprise.dev/reprise/tui/internal/repair"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/screen/action"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Source provides the data and commands of the screen.

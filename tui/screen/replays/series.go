@@ -9,8 +9,8 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/paged"
-	"reprise.dev/reprise/tui/text"
 )
 
 // The list has a night or a deploy only once, by its newest replay. This file lays the list out in lines, with the

@@ -7,13 +7,13 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/table"
 	"reprise.dev/reprise/tui/internal/history"
 	"reprise.dev/reprise/tui/internal/repair"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/screen/action"
-	"reprise.dev/reprise/tui/text"
 	"reprise.dev/reprise/tui/theme"
 )
 

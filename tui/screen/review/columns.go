@@ -1,8 +1,8 @@
 package review
 
 import (
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/table"
-	"reprise.dev/reprise/tui/text"
 )
 
 // widestAmount is the maximum width of an amount; the detail shows longer ones.

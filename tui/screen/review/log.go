@@ -7,12 +7,12 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/component/paged"
 	"reprise.dev/reprise/tui/component/table"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 // decisions is the log of decisions, newest first.

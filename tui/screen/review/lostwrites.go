@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 // A lost write is an SQL statement that a restore has put in doubt. Once confirmed or discarded it never runs, so its

@@ -8,12 +8,12 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/facts"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Marked rows may lie outside the screen. So the dialog that decides them says which they are, and what is at stake.

@@ -1,9 +1,9 @@
 package review
 
 import (
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/component/form"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Receipts is a [Source] that knows the kinds of effect whose receipts later effects need.

@@ -11,6 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/component/paged"
 	"reprise.dev/reprise/tui/component/pager"
@@ -19,7 +20,6 @@ import (
 	"reprise.dev/reprise/tui/feed"
 	"reprise.dev/reprise/tui/internal/detail"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Source provides the data and commands of the screen.

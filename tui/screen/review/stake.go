@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"reprise.dev/reprise/batch/facts"
+	"reprise.dev/reprise/batch/record/facts"
 )
 
 // This file reads what is at stake from an effect's content.

@@ -4,8 +4,8 @@ import (
 	"cmp"
 
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/layout"
-	"reprise.dev/reprise/tui/text"
 )
 
 // narrowest is the minimum width for two contents side by side.

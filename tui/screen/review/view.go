@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/component/table"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 type rows struct{ *Model }

@@ -3,9 +3,9 @@ package review
 import (
 	"strings"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/text"
 )
 
 // policy describes what follows a failure of this effect.

@@ -5,7 +5,7 @@ import (
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store/internal/job"
+	"reprise.dev/reprise/batch/store/job"
 )
 
 // Env is the database and the configuration of a store. The settings are documented at store.Options.

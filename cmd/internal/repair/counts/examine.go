@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/provider"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"

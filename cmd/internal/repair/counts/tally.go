@@ -6,8 +6,8 @@ import (
 	"cmp"
 	"encoding/json"
 
-	"reprise.dev/reprise/batch/facts"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/record/facts"
+	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/reads"

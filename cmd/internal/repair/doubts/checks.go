@@ -5,9 +5,9 @@ import (
 	"maps"
 	"slices"
 
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/record/slips"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/file"
-	"reprise.dev/reprise/tui/text"
 )
 
 // doubtCheckedSteps says where a plan meets the handlers of the main configuration.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"sync"
 
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/record/slips"
 )
 
 // doubtCopiedKeys is for a repair that was planned before its database was copied. The copy would send the same

@@ -5,11 +5,11 @@ package doubts
 import (
 	"context"
 
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/record/slips"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/show"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Detector finds the doubts that come from the past of a repair, and from its surroundings.

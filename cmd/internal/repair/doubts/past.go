@@ -5,12 +5,12 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/record/slips"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/show"
-	"reprise.dev/reprise/tui/text"
 )
 
 // doubtEdits raises the doubts that follow from an edit of the file, and warns of the rows that ran under an earlier

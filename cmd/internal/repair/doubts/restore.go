@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 )
 

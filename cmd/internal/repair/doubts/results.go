@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/record/slips"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/show"
-	"reprise.dev/reprise/tui/text"
 )
 
 // doubtEqualResults is for the work that another repair has done under other ids or in another spelling.

@@ -7,10 +7,10 @@ import (
 	"maps"
 	"slices"
 
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/rowquery"
 	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/rowquery"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 

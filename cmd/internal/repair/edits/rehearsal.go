@@ -6,7 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/record/slips"
 )
 
 // A request with a test key pays nobody. The file may be the very same under the live key, so the key counts as a part

@@ -1,8 +1,8 @@
 package edits
 
 import (
-	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/teamcode/jq"
 )
 
 // wasMiscomputed reports whether a release up to 0.8.0 has sent a step with a program that its jq got wrong. Computing

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/jq"
-	"reprise.dev/reprise/batch/rowquery"
+	"reprise.dev/reprise/batch/teamcode/jq"
+	"reprise.dev/reprise/cmd/internal/repair/rowquery"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

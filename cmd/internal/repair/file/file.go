@@ -24,11 +24,11 @@ import (
 
 	"github.com/BurntSushi/toml"
 
+	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/rowquery"
-	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/cmd/internal/repair/rowquery"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

@@ -15,7 +15,7 @@ import (
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/provider"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

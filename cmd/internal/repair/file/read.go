@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/rowquery"
+	"reprise.dev/reprise/batch/teamcode/jq"
+	"reprise.dev/reprise/cmd/internal/repair/rowquery"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

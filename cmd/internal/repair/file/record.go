@@ -11,7 +11,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/batch/base/secret"
 )
 
 // Signature is a digest of what a step does, whatever its name, its spaces and its secrets are.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"unicode"
 
-	"reprise.dev/reprise/batch/jq"
-	"reprise.dev/reprise/batch/rowquery"
+	"reprise.dev/reprise/batch/teamcode/jq"
+	"reprise.dev/reprise/cmd/internal/repair/rowquery"
 )
 
 // Mentions reports whether the step's SQL or program takes a value by its name.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/rowquery"
+	"reprise.dev/reprise/cmd/internal/repair/rowquery"
 )
 
 const payStep = "[[step]]\nname = 'pay'\nurl = 'https://example.com'\n"

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/rowquery"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/rowquery"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/ledger"
 )

@@ -5,7 +5,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/base/db"
 )
 
 // overtakenRowsSQL finds those of the given rows that had begun before a statement ran for another row.

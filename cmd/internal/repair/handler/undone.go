@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/cmd/internal/repair/edits"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/reads"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"

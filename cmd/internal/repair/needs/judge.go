@@ -3,7 +3,7 @@ package needs
 import (
 	"slices"
 
-	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/query/account"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/planner"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/query/account"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"

@@ -3,7 +3,7 @@ package needs
 import (
 	"strings"
 
-	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/query/account"
 	"reprise.dev/reprise/cmd/internal/exit"
 )
 

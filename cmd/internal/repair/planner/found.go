@@ -7,10 +7,10 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/account"
-	"reprise.dev/reprise/batch/rowquery"
+	"reprise.dev/reprise/batch/query/account"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/reads"
+	"reprise.dev/reprise/cmd/internal/repair/rowquery"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 

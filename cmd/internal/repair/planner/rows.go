@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/rowquery"
 	"reprise.dev/reprise/cmd/internal/repair/edits"
+	"reprise.dev/reprise/cmd/internal/repair/rowquery"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/schema/bilingual"
 )

@@ -8,7 +8,7 @@ import (
 	"maps"
 	"slices"
 
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/cmd/internal/repair/edits"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )

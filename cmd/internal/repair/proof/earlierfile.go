@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/query/account"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/edits"

@@ -12,8 +12,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/export"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/export"
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/cmd/internal/repair/edits"
 	"reprise.dev/reprise/cmd/internal/repair/file"

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/facts"
+	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/sent"

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/query/account"
 	"reprise.dev/reprise/cmd/internal/repair/edits"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )

@@ -3,7 +3,7 @@ package proof
 import (
 	"context"
 
-	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/query/account"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 

@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
-	"reprise.dev/reprise/batch/account"
-	"reprise.dev/reprise/batch/rowquery"
+	"reprise.dev/reprise/batch/query/account"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
+	"reprise.dev/reprise/cmd/internal/repair/rowquery"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 

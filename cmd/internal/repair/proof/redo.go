@@ -8,7 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/query/account"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/planner"

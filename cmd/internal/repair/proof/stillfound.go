@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/account"
-	"reprise.dev/reprise/batch/rowquery"
+	"reprise.dev/reprise/batch/query/account"
 	"reprise.dev/reprise/cmd/internal/repair/file"
+	"reprise.dev/reprise/cmd/internal/repair/rowquery"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
 

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/provider"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/record/slips"
+	"reprise.dev/reprise/batch/teamcode/jq"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

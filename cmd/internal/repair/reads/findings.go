@@ -3,7 +3,7 @@ package reads
 import (
 	"strings"
 
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/record/slips"
 )
 
 // Findings returns the doubts that the reads so far have shown, beside those of [Asker.UnseenMembers].

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"reflect"
 
-	"reprise.dev/reprise/batch/jq"
+	"reprise.dev/reprise/batch/teamcode/jq"
 )
 
 // readsRowInList reports whether a program reads ".content" inside a loop such as "any(.body.data[]; …)", where that is

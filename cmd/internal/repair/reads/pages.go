@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/provider"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/record/slips"
+	"reprise.dev/reprise/batch/teamcode/jq"
 )
 
 // A read fetches one page. If the refund that its program looks for stands on a later page, the program would take the

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"reprise.dev/reprise/batch/jq"
+	"reprise.dev/reprise/batch/teamcode/jq"
 )
 
 // Providers name the signs of a further page in few ways, but put them in many places. So a sign is known by its name,

@@ -1,7 +1,7 @@
 package reads
 
 import (
-	"reprise.dev/reprise/batch/jq"
+	"reprise.dev/reprise/batch/teamcode/jq"
 )
 
 // reach says how far a path leads into the body of an answer. Through a list it leads as far as the best item does.

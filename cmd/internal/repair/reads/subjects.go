@@ -14,8 +14,8 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/provider"
+	"reprise.dev/reprise/batch/teamcode/jq"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 )
 

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/facts"
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/provider"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/record/facts"
+	"reprise.dev/reprise/batch/record/slips"
 )
 
 // List is one of a repair's lists of events. Its name ends their type.

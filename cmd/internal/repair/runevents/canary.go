@@ -9,9 +9,10 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
@@ -19,7 +20,6 @@ import (
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/sleep"
-	"reprise.dev/reprise/tui/text"
 )
 
 // A canary shows at most this many answers.

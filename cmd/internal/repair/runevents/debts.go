@@ -7,13 +7,13 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/judge/verify"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/verify"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/session"
-	"reprise.dev/reprise/tui/text"
 )
 
 // The proof asks the same handler as the apply does, so it cannot see an effect that the handler has stopped wanting.

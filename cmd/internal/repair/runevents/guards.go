@@ -9,17 +9,17 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/slips"
-	"reprise.dev/reprise/batch/source"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/cmd/internal/sheet"
-	"reprise.dev/reprise/tui/text"
 )
 
 // judgePlan finds what stands between a shown plan and its approval, and warns of it.

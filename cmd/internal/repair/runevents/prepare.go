@@ -5,17 +5,17 @@ import (
 	"context"
 	"errors"
 
+	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/source"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // pullSources archives what the sources have. One that a runner follows is left to it: a replay waits for that.

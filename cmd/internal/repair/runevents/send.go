@@ -4,12 +4,12 @@ import (
 	"context"
 
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
-	"reprise.dev/reprise/tui/text"
 )
 
 // approve asks, and approves the plan with the canary as its limit.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/session"

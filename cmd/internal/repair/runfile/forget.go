@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Even a run that only shows a plan has to record its export, because the plan is made from the ledger. The export may

@@ -5,9 +5,9 @@ import (
 	"maps"
 	"slices"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/service"
-	"reprise.dev/reprise/tui/text"
 )
 
 // This file keeps a repair in step with the handlers of the main configuration.

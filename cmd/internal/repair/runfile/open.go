@@ -5,7 +5,8 @@ import (
 	"errors"
 	"slices"
 
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/record/slips"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair/edits"
@@ -16,7 +17,6 @@ import (
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 func (r *fileRun) writeTemplate() error {

@@ -4,11 +4,11 @@ import (
 	"context"
 	"slices"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // errUndoIsOpen ends a run that has planned nothing because an undo is open. Such a run must not even renew the

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/export"
-	"reprise.dev/reprise/batch/importer/mapping"
+	"reprise.dev/reprise/batch/base/export"
+	"reprise.dev/reprise/batch/events/mapping"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/repair/file"

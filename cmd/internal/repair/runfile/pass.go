@@ -6,16 +6,16 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/doubts"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/show"
-	"reprise.dev/reprise/tui/text"
 )
 
 // listPass takes one list of a repair file from its plan to its end.

@@ -6,14 +6,14 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
-	"reprise.dev/reprise/tui/text"
 )
 
 // This file reads the facts by which a run is judged. It sends and cancels nothing.

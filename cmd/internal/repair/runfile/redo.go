@@ -3,13 +3,13 @@ package runfile
 import (
 	"context"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/show"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // prepareRedo adds the rows of a redo to the plan, once somebody has agreed.

@@ -3,8 +3,9 @@ package runfile
 import (
 	"context"
 
+	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
@@ -14,7 +15,6 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/sent"
 	"reprise.dev/reprise/cmd/internal/sheet"
-	"reprise.dev/reprise/tui/text"
 )
 
 // resumedApply says which apply of an earlier run this one has finished.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
-	"reprise.dev/reprise/tui/text"
 )
 
 // allowLackingSecrets lets the providers be opened without their secrets. A secret is needed only to send or to read,

@@ -5,13 +5,13 @@ import (
 	"errors"
 	"slices"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/settle"
 	"reprise.dev/reprise/cmd/internal/repair/show"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // A run at a terminal does not end at what needs a person, because that person is there. It asks, and takes a further

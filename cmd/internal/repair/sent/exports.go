@@ -6,8 +6,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/facts"
-	"reprise.dev/reprise/batch/match"
+	"reprise.dev/reprise/batch/exports/match"
+	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/cmd/internal/repair/edits"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"

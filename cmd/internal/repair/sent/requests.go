@@ -13,7 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/cmd/internal/repair/edits"
 	"reprise.dev/reprise/cmd/internal/repair/file"

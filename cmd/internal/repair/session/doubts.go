@@ -7,17 +7,17 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/importer/mapping"
+	"reprise.dev/reprise/batch/events/mapping"
+	"reprise.dev/reprise/batch/exports/seed"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/seed"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // checkAccepted refuses what cannot be the name of a doubt. A name that this release does not know is only reported,

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/batch/text"
 )
 
 // recentRecoverySQL finds the last recovery that lost something. After a month, a repair of the lost time is hardly run

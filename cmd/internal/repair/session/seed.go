@@ -10,10 +10,11 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/importer/value"
+	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/base/value"
+	"reprise.dev/reprise/batch/exports/seed"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/schedule"
-	"reprise.dev/reprise/batch/seed"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -22,7 +23,6 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
-	"reprise.dev/reprise/tui/text"
 )
 
 func (s *Session) SeedOptions() (o seed.Options, err error) {

@@ -10,14 +10,15 @@ import (
 	"io"
 	"time"
 
-	"reprise.dev/reprise/batch/facts"
-	"reprise.dev/reprise/batch/importer/mapping"
+	"reprise.dev/reprise/batch/events/mapping"
+	"reprise.dev/reprise/batch/events/source"
+	"reprise.dev/reprise/batch/exports/seed"
+	"reprise.dev/reprise/batch/judge/verify"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/facts"
+	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/seed"
-	"reprise.dev/reprise/batch/slips"
-	"reprise.dev/reprise/batch/source"
-	"reprise.dev/reprise/batch/verify"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -27,7 +28,6 @@ import (
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Options are what the command line says about a repair.

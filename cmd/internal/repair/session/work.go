@@ -5,11 +5,11 @@ import (
 	"errors"
 	"time"
 
-	"reprise.dev/reprise/batch/process"
+	"reprise.dev/reprise/batch/base/process"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/ledger/sleep"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Poll is how often a repair looks at what another process holds.

@@ -14,12 +14,12 @@ import (
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/cmd/internal/repair/show"
 	"reprise.dev/reprise/cmd/internal/sheet"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Asker asks the questions of one run.

@@ -8,14 +8,14 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/match"
+	"reprise.dev/reprise/batch/exports/match"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
-	"reprise.dev/reprise/tui/text"
 )
 
 // matchList settles the uncertain effects of a group's step by a provider's list. typed is its path, perhaps with the

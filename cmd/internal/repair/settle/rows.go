@@ -3,9 +3,9 @@ package settle
 import (
 	"context"
 
-	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/query/account"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
-	"reprise.dev/reprise/tui/text"
 )
 
 var (

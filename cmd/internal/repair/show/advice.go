@@ -3,7 +3,8 @@ package show
 import (
 	"slices"
 
-	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/query/account"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
@@ -11,7 +12,6 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
-	"reprise.dev/reprise/tui/text"
 )
 
 // Advise words some needs, and adds them to those of the run.

@@ -1,9 +1,9 @@
 package show
 
 import (
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/session"
-	"reprise.dev/reprise/tui/text"
 )
 
 var heldGroupsAdvice = text.Text{

@@ -9,11 +9,11 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
-	"reprise.dev/reprise/tui/text"
 )
 
 // PrintCanary prints the answers to a canary. isAgreed says that no question follows it.

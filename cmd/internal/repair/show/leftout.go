@@ -3,9 +3,9 @@ package show
 import (
 	"slices"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
-	"reprise.dev/reprise/tui/text"
 )
 
 // LeftOutStep is a whole step that an approval has left out. That also holds for the rows and groups that no approval

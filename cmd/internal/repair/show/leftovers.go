@@ -5,12 +5,12 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
-	"reprise.dev/reprise/tui/text"
 )
 
 // DescribeLeftover returns the line of a group, such as "refund: 1 refused, 400 charge_disputed (row 90); cents 500".

@@ -8,11 +8,11 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/cmd/internal/sheet"
-	"reprise.dev/reprise/tui/text"
 )
 
 // A cell of a table, and a request, are cut to so many columns.

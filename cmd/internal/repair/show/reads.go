@@ -8,13 +8,13 @@ import (
 	"strings"
 	"time"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/handler"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/sheet"
-	"reprise.dev/reprise/tui/text"
 )
 
 var labelReads = text.Text{"reads", "leituras"}

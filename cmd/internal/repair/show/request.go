@@ -10,14 +10,14 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/teamcode/jq"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
-	"reprise.dev/reprise/tui/text"
 )
 
 // showRequest prints one effect of a step as it would leave. A receipt that is still to come is shown as its name in

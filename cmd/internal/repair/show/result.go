@@ -10,14 +10,14 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/batch/record/facts"
+	"reprise.dev/reprise/batch/record/slips"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
-	"reprise.dev/reprise/tui/text"
 )
 
 func (r *Printer) PrintResult() error {

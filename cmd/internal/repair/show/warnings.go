@@ -4,9 +4,9 @@ import (
 	"strings"
 	"time"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/sheet"
-	"reprise.dev/reprise/tui/text"
 )
 
 // warnOfStandingSteps names what an undo will not take back, although its step has an undo.

@@ -1,0 +1,220 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/riverqueue/river"
+
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/process"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/store"
+)
+
+// holdFor is how long a foreground process keeps its replay without a heartbeat.
+const holdFor = 15 * time.Second
+
+const (
+	heldSQL = `select` + scheduledColumn + heldColumn + ` from reprocessamento r where id = $1`
+	holdSQL = `
+		update reprocessamento
+		set condutor = $2, condutor_desde = clock_timestamp(), condutor_ate = clock_timestamp() + $3
+		where id = $1`
+	leasesSQL = `
+		select dono, min(atualizado_em) from reprocessamento_particao
+		where execucao_id = $1 and ocupada_ate > clock_timestamp() and dono is not null group by dono`
+	clearLeasesSQL = `
+		update reprocessamento_particao set ocupada_ate = null, dono = null where execucao_id = $1 and not concluida`
+	renewSQL = `
+		update reprocessamento set condutor_ate = clock_timestamp() + $3 where id = $1 and condutor = $2`
+	releaseSQL = `
+		update reprocessamento set condutor = null, condutor_ate = null where id = $1 and condutor = $2`
+)
+
+// Replay works one replay in the foreground until it ends, is paused, or ctx ends. It regularly passes the progress to
+// watch. It returns [ErrHeld] if another process works the replay.
+func (r *Runner) Replay(ctx context.Context, id string, watch func(replay.Progress)) (replay.Replay, error) {
+	held, err := r.hold(ctx, id)
+	if err != nil || held.State == replay.Done || held.State == replay.Cancelled {
+		return held, err
+	}
+	var lost error
+	renewed := time.Now()
+	queues := map[string]river.QueueConfig{store.ReplayQueue(id): {
+		// Each stage of a small replay is shorter than the usual pause between two fetches.
+		MaxWorkers: r.engine.Options().Workers, FetchCooldown: river.FetchCooldownMin,
+	}}
+	defer r.appear(ctx, "replay")()
+	err = r.work(ctx, queues, func(ctx context.Context, end func()) {
+		if lost == nil && time.Since(renewed) > holdFor/5 { // a look may follow the end, and must not forget the loss
+			lost, renewed = r.renewForeground(ctx, id), time.Now()
+		}
+		if lost != nil {
+			end()
+			return
+		}
+		if err := r.replaceLostJobs(ctx, []string{id}); err != nil && ctx.Err() == nil {
+			r.log.Warn("look for lost jobs", "error", err)
+		}
+		p, err := r.store.Progress(ctx, id)
+		if err != nil {
+			if ctx.Err() == nil {
+				r.log.Warn("progress", "error", err)
+			}
+			return
+		}
+		if watch != nil {
+			watch(p)
+		}
+		if p.Replay.State != replay.Queued && p.Replay.State != replay.Running {
+			end()
+		}
+	})
+	r.releaseForeground(ctx, id)
+	if err = cmp.Or(lost, err); err != nil {
+		return held, err
+	}
+	err = db.InTx(context.WithoutCancel(ctx), r.pool, func(tx pgx.Tx) (err error) {
+		held, err = query.ReadReplay(ctx, tx, id)
+		return err
+	})
+	if err != nil {
+		return held, err
+	}
+	return held, ctx.Err()
+}
+
+// hold reserves a replay for this process.
+func (r *Runner) hold(ctx context.Context, id string) (replay.Replay, error) {
+	var out replay.Replay
+	err := db.InTx(ctx, r.pool, func(tx pgx.Tx) error {
+		now, err := store.LockReplay(ctx, tx, id)
+		if err != nil {
+			return err
+		}
+		if now.State != replay.Done && now.State != replay.Cancelled {
+			if err := r.store.CheckMeaning(now); err != nil {
+				return err
+			}
+		}
+		switch now.State {
+		case replay.Done, replay.Cancelled:
+			out = now
+			return nil
+		case replay.Paused:
+			return message.Refuse(message.IsPaused(id), replay.ErrState)
+		case replay.Partial, replay.Failed:
+			if now.PlannedAt != nil {
+				if err := r.store.ReopenIncomplete(ctx, tx, now); err != nil {
+					return err
+				}
+			}
+			to := replay.Running
+			if now.PlannedAt == nil {
+				to = replay.Queued
+			}
+			if err := store.SetState(ctx, tx, id, to); err != nil {
+				return err
+			}
+		}
+		if err := r.refuseHeld(ctx, tx, now); err != nil {
+			return err
+		}
+		if now.Holder != "" && !process.IsDead(now.Holder) {
+			return message.Refuse(message.HeldBy(now.Holder, *now.HolderSince), replay.ErrHeld)
+		}
+		if err := r.clearLeases(ctx, tx, id); err != nil {
+			return err
+		}
+		_, err = tx.Exec(ctx, holdSQL, id, r.engine.Host(), holdFor)
+		if err != nil {
+			return err
+		}
+		if err := r.store.EnqueueJobs(ctx, tx, now); err != nil {
+			return err
+		}
+		out, err = query.ReadReplay(ctx, tx, id)
+		return err
+	})
+	if err != nil {
+		return replay.Replay{}, message.Wrap(message.Working(id), err)
+	}
+	return out, nil
+}
+
+// clearLeases frees the partitions of dead processes. It fails if a live process has one.
+func (r *Runner) clearLeases(ctx context.Context, tx pgx.Tx, id string) error {
+	rows, err := tx.Query(ctx, leasesSQL, id)
+	if err != nil {
+		return err
+	}
+	var owner string
+	var since time.Time
+	_, err = pgx.ForEachRow(rows, []any{&owner, &since}, func() error {
+		if process.IsDead(owner) {
+			return nil
+		}
+		return message.Refuse(message.HeldBy(owner, since), replay.ErrHeld)
+	})
+	if err != nil {
+		return err
+	}
+	_, err = tx.Exec(ctx, clearLeasesSQL, id)
+	return err
+}
+
+// renewForeground renews the reservation. It returns [ErrHeld] if another process has taken the replay over.
+func (r *Runner) renewForeground(ctx context.Context, id string) error {
+	tag, err := r.pool.Exec(ctx, renewSQL, id, r.engine.Host(), holdFor)
+	if err != nil {
+		// The reservation may still be valid: the next check decides.
+		r.log.Warn("keep the hold on the replay", "replay", id, "error", err)
+		return nil
+	}
+	if tag.RowsAffected() == 0 {
+		now, err := r.store.Replay(ctx, id)
+		if err != nil {
+			r.log.Warn("read the holder of the replay", "replay", id, "error", err)
+			return nil // the next check decides
+		}
+		if now.State != replay.Queued && now.State != replay.Running {
+			return nil // the replay ended, and so did the reservation
+		}
+		return message.Wrap(message.Working(id), message.Refuse(message.TakenOver(now.Holder), replay.ErrHeld))
+	}
+	return nil
+}
+
+// releaseForeground returns the replay to all runners. If it fails, the reservation expires.
+func (r *Runner) releaseForeground(ctx context.Context, id string) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
+	defer cancel()
+	_, err := r.pool.Exec(ctx, releaseSQL, id, r.engine.Host())
+	if err != nil {
+		r.log.Warn("let go of the replay", "replay", id, "error", err)
+	}
+}
+
+// refuseHeld refuses a scheduled replay that a runner would not begin either with this code.
+func (r *Runner) refuseHeld(ctx context.Context, tx pgx.Tx, one replay.Replay) error {
+	var scheduled, inDoubt bool
+	if err := tx.QueryRow(ctx, heldSQL, one.ID).Scan(&scheduled, &inDoubt); err != nil {
+		return err
+	}
+	if inDoubt {
+		return message.Refuse(message.WaitsForCode(one.Handler), replay.ErrNotAllowed)
+	}
+	if !scheduled || one.Mode != replay.Apply {
+		return nil
+	}
+	isBehind, err := r.store.HasReplacedCode(ctx, tx, one.Handler)
+	if err == nil && isBehind {
+		return message.Refuse(message.WaitsForDeploy(machineName(), one.Handler), replay.ErrNotAllowed)
+	}
+	return err
+}

@@ -1,0 +1,187 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/process"
+	"reprise.dev/reprise/batch/base/roundtrip"
+	"reprise.dev/reprise/batch/events/source"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/jobqueue"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/send"
+	"reprise.dev/reprise/batch/store"
+)
+
+// OnceReport is the result of one pass.
+type OnceReport struct {
+	Sweep   send.SweepReport
+	Replays []replay.Replay // ended by this pass
+	Waiting []replay.Replay // wait for something outside this pass, or were not reached
+	TimeUp  bool            // the pass reached its time limit
+
+	Interrupted bool // the database was restored: nothing is sent
+
+	Slots []replay.Firing // fired by this pass, or found missed
+
+	Sources []source.Report `json:",omitempty"`
+}
+
+const (
+	holdProcessesSQL = `lock table executor in share row exclusive mode`
+	otherPassSQL     = `
+		select id, iniciado_em from executor
+		where papel = $1 and id <> $2 and visto_em > clock_timestamp() - interval '30 seconds' and reprise_atual(esquema)
+		order by iniciado_em`
+)
+
+// TakePass reserves the database for the pass of this process; [Runner.Pass] follows. It returns [replay.ErrHeld]
+// during another pass. Of two concurrent callers, one sees the other.
+func (r *Runner) TakePass(ctx context.Context) error {
+	return db.InTx(ctx, r.pool, func(tx pgx.Tx) error {
+		if _, err := tx.Exec(ctx, holdProcessesSQL); err != nil {
+			return err
+		}
+		rows, err := roundtrip.Unprepared(tx).Query(ctx, otherPassSQL, passRole, r.engine.Host())
+		if err != nil {
+			return err
+		}
+		var id string
+		var since time.Time
+		_, err = pgx.ForEachRow(rows, []any{&id, &since}, func() error {
+			if process.IsDead(id) {
+				return nil
+			}
+			return message.Refuse(message.OtherPass(id, since), replay.ErrHeld)
+		})
+		if err != nil {
+			return err
+		}
+		return r.signOn(ctx, tx, passRole)
+	})
+}
+
+// Once does a [Runner.Pass] without schedules.
+func (r *Runner) Once(ctx context.Context) (OnceReport, error) { return r.Pass(ctx, nil, 0) }
+
+// nothingQueuedSQL counts a replay without jobs too, because a runner replaces lost jobs. $1: the common queues.
+const nothingQueuedSQL = `
+	select not exists (select from reprocessamento where estado in ('enfileirado', 'executando'))
+		and not exists (select from ` + jobqueue.Jobs + ` j
+			where j.queue = any($1) and` + store.JobIsOpen + ` and` + jobqueue.IsOwn + `)`
+
+// lookAround subscribes to the queues of replays, and reports whether this pass has nothing left to work. Until the job
+// engine runs, all that is queued counts as work.
+func (r *Runner) lookAround(ctx context.Context) (idle bool, err error) {
+	if r.client == nil {
+		queues := slices.Collect(maps.Keys(r.commonQueues()))
+		return r.askJobs(ctx, nothingQueuedSQL, queues)
+	}
+	if err := r.followQueues(ctx); err != nil {
+		return false, err
+	}
+	return r.idle(ctx)
+}
+
+const (
+	workableSQL = `
+		select id, estado = 'enfileirado' and modo = 'aplicar' as unplanned,
+			manipulador as handler, significado as meaning, experimento as experiment,` + scheduledColumn + heldColumn + `
+		from reprocessamento r
+		where estado in ('enfileirado', 'executando') and (condutor is null or condutor_ate < clock_timestamp())`
+	// Jobs with some consecutive failures, postponed re-sends and unsent reports are left to the next pass.
+	workableJobSQL = `
+		select exists (select from ` + jobqueue.Jobs + ` j
+			where j.queue = any($1) and` + store.JobIsOpen + ` and coalesce(cardinality(j.errors), 0) < 5
+			and` + jobqueue.IsOwn + `
+			and (j.kind <> 'reenviar' or coalesce((j.metadata->>'snoozes')::int, 0) < 3)
+			and (j.queue <> '` + store.ReportQueue + `' or j.state in ('available', 'running')))`
+)
+
+// Running jobs of this process still have to write their results, even if their replay has ended.
+const runningHereSQL = `
+	select exists (select from ` + jobqueue.Jobs + ` j where j.state = 'running'
+		and starts_with(j.attempted_by[array_upper(j.attempted_by, 1)], left($1, 80) || '-'))`
+
+// idle reports whether everything left waits: for a retry, for sending hours, or for positions that another apply
+// holds.
+func (r *Runner) idle(ctx context.Context) (bool, error) {
+	if running, err := r.askJobs(ctx, runningHereSQL, r.engine.Host()); err != nil || running {
+		return false, err
+	}
+	type workable struct {
+		ID         string
+		Unplanned  bool // an apply
+		Held       bool
+		Scheduled  bool
+		Handler    string
+		Meaning    replay.Meaning
+		Experiment []byte
+	}
+	replays, err := db.Collect(ctx, r.pool, pgx.RowToStructByName[workable], workableSQL)
+	if err != nil {
+		return false, err
+	}
+	queues := []string{store.ControlQueue}
+	if r.reports != nil {
+		queues = append(queues, store.ReportQueue)
+	}
+	var applies []string // not planned yet
+	for _, w := range replays {
+		one := replay.Replay{Handler: w.Handler, Meaning: w.Meaning, Experiment: w.Experiment}
+		switch {
+		case len(r.store.Mismatch(one)) > 0: // for other hosts
+		case w.Held, w.Scheduled && r.deploys.MissedDeploy(w.Handler), r.engine.ClosedByRule(w.ID):
+		case w.Unplanned:
+			applies = append(applies, w.ID)
+		default:
+			queues = append(queues, store.ReplayQueue(w.ID))
+		}
+	}
+	if busy, err := r.isWorkable(ctx, queues...); err != nil || busy {
+		return false, err
+	}
+	for _, id := range applies {
+		one, err := r.store.Replay(ctx, id)
+		if err != nil {
+			return false, err
+		}
+		others, err := r.store.Holders(ctx, one)
+		if err != nil {
+			return false, err
+		}
+		if len(others) > 0 {
+			continue // the positions are held by an apply outside this pass
+		}
+		if busy, err := r.isWorkable(ctx, store.ReplayQueue(id)); err != nil || busy {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+func (r *Runner) isWorkable(ctx context.Context, queues ...string) (yes bool, err error) {
+	return r.askJobs(ctx, workableJobSQL, queues)
+}
+
+func (r *Runner) reportOnce(ctx context.Context, began time.Time, report *OnceReport) error {
+	all, err := r.store.EndedSince(ctx, began)
+	if err != nil {
+		return fmt.Errorf("report: %w", err)
+	}
+	for _, one := range all {
+		if one.FinishedAt != nil {
+			report.Replays = append(report.Replays, one)
+		} else {
+			report.Waiting = append(report.Waiting, one)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,204 @@
+package match
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"reprise.dev/reprise/batch/base/value"
+	"reprise.dev/reprise/batch/events/mapping"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/provider"
+	"reprise.dev/reprise/batch/record/facts"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+// Options name a list, and say how to read it where the list itself does not.
+type Options struct {
+	// File may be compressed. "-" is Stdin.
+	File string
+	// MoreFiles have further lines of the same list. The files may overlap.
+	MoreFiles []string
+	Stdin     io.Reader
+	// Kind is the kind of effect that the list is about, as keys have it. If it is empty, the list has to show that.
+	Kind string
+	// Zone is that of the times without one.
+	Zone     *time.Location
+	Dates    value.Dates
+	Encoding string
+	Meanings mapping.Meanings
+	// ReceiptColumn overrules the column that is found.
+	ReceiptColumn string
+	// CompleteUntil is the time until which a person vouches that the list lacks no line, although it ends earlier.
+	CompleteUntil time.Time
+
+	// ContractOf returns the provider of an effect, or the zero value if none is configured.
+	ContractOf func(key string) provider.Config
+	// NeedsReceipt reports whether a later effect reads the receipt of a kind.
+	NeedsReceipt func(kind string) bool
+	// NumbersSent returns the numbers that the request of a step has carried. If it is nil, the content's are compared.
+	NumbersSent func(context.Context, Attempt) (facts.Sums, error)
+	// Progress gets the number of lines that were read. It may be nil.
+	Progress func(lines int64)
+}
+
+// Link is a column that holds a member of the effects' contents, or their keys.
+type Link struct{ Column, Member string }
+
+// Group has some effects, with the sums of their contents.
+type Group struct {
+	Effects []Effect
+	Sums    facts.Sums
+}
+
+// Effect is an uncertain effect with what the list shows of it.
+type Effect struct {
+	Key string
+	// Value is what the list was searched for.
+	Value string
+	// Line is one that is, or may be, the effect's. It is 0 if there is none.
+	Line int64 `json:",omitempty"`
+	// File is that of Line, if the list has several.
+	File    string `json:",omitempty"`
+	Receipt string `json:",omitempty"`
+	// Verdict is empty for an unclear effect, which has a Cause.
+	Verdict ledger.Verdict `json:",omitempty"`
+	Cause   Cause          `json:",omitempty"`
+	// QuarantineLeft is how long a call may still act. Until then the effect can only be confirmed.
+	QuarantineLeft time.Duration `json:",omitempty"`
+	Version        time.Time
+
+	// allFiles names the files of a list that has several.
+	allFiles string
+}
+
+// Decision returns the ordinary decision that follows from a list. It is refused if the effect has changed since. An
+// effect that has arrived need not wait for its quarantine, because no later call could make that untrue.
+func (e Effect) Decision(file, note, origin string) ledger.Decision {
+	return ledger.Decision{
+		Key: e.Key, Verdict: e.Verdict, Note: note + " (" + e.source(file) + ")", Seen: e.Version, Origin: origin,
+		Receipt: e.Receipt, Force: e.Verdict == ledger.Confirm && e.QuarantineLeft > 0,
+	}
+}
+
+// source names the effect's line, or else its list. file is the first one of that list.
+func (e Effect) source(file string) string {
+	source := cmp.Or(e.File, e.allFiles, filepath.Base(file))
+	if e.Line > 0 {
+		source += ":" + strconv.FormatInt(e.Line, 10)
+	}
+	return source
+}
+
+// Decidable returns the arrived effects, and the absent ones whose quarantine is over. It counts the others, and says
+// how long the last of them waits.
+func (p Preview) Decidable() (ready []Effect, waiting int64, wait time.Duration) {
+	for _, effect := range slices.Concat(p.Arrived.Effects, p.Absent.Effects) {
+		if effect.QuarantineLeft > 0 && effect.Verdict == ledger.Resend {
+			waiting++
+			wait = max(wait, effect.QuarantineLeft)
+		} else {
+			ready = append(ready, effect)
+		}
+	}
+	return ready, waiting, wait
+}
+
+// Run reads a list, and compares it with the ledger. It changes nothing. A list that fits no uncertain effect, or fits
+// in two ways, is a [replay.ErrUsage].
+func Run(ctx context.Context, pool *pgxpool.Pool, effects *store.Store, o Options) (Preview, error) {
+	sheet, err := readList(ctx, &o)
+	if err != nil {
+		return Preview{}, err
+	}
+	known, err := readEffects(ctx, pool, &o, sheet)
+	if err != nil {
+		return Preview{}, err
+	}
+	fits, err := findFits(sheet, known, &o)
+	if err != nil {
+		return Preview{}, err
+	}
+	j, err := chooseJudge(sheet, known, fits, &o)
+	if err != nil {
+		return Preview{}, err
+	}
+	if err := cmp.Or(j.checkFiles(), j.checkCompleteUntil()); err != nil {
+		return Preview{}, err
+	}
+	verdicts, err := j.judgeAll()
+	if err != nil {
+		return Preview{}, err
+	}
+	j.doubtCutIDs(verdicts)
+	j.dropCutReceipts(verdicts)
+	j.doubtBetweenFiles(verdicts)
+	sheet.nameFiles(verdicts)
+	if err := doubtResends(ctx, effects, verdicts); err != nil {
+		return Preview{}, err
+	}
+	preview := j.preview(verdicts)
+	for _, remark := range sheet.remarks {
+		preview.Warnings = append(preview.Warnings, message.Of(remark))
+	}
+	return preview, nil
+}
+
+// chooseJudge takes the only fit, or the only one whose done effects have their receipts in the list.
+func chooseJudge(sheet *list, known []*effect, fits []*fit, o *Options) (*judge, error) {
+	if len(fits) == 1 {
+		return newJudge(sheet, known, fits[0], o)
+	}
+	var proven []*judge
+	var kinds []string
+	for _, found := range fits {
+		kinds = append(kinds, found.kind)
+		if j, err := newJudge(sheet, known, found, o); err == nil && j.provenKinds[j.kind] {
+			proven = append(proven, j)
+		}
+	}
+	if len(proven) != 1 {
+		return nil, errSeveralKinds(kinds...)
+	}
+	return proven[0], nil
+}
+
+// doubtResends leaves each resend to a person whom "review decide" would have warned of it.
+func doubtResends(ctx context.Context, effects *store.Store, verdicts []*verdict) error {
+	absent := slices.DeleteFunc(slices.Clone(verdicts), func(v *verdict) bool { return v.Verdict != ledger.Resend })
+	for page := range slices.Chunk(absent, 500) {
+		keys := make([]string, len(page))
+		for i, v := range page {
+			keys[i] = v.Key
+		}
+		about, err := effects.About(ctx, keys)
+		if err != nil {
+			return err
+		}
+		for i, v := range page {
+			standing, err := effects.Standing(ctx, v.Key)
+			switch {
+			case err != nil:
+				return err
+			case standing.MayBeUnwanted():
+				v.doubt(Unwanted, nil)
+			case about[i].ResendsOutdated():
+				v.doubt(Outdated, nil)
+			}
+		}
+	}
+	return nil
+}
+
+func refuse(english, portuguese string, args ...any) error {
+	return bilingual.Errorf("nothing is decided: "+english, "nada é decidido: "+portuguese, args...).Because(replay.ErrUsage)
+}

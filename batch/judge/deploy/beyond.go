@@ -1,0 +1,30 @@
+package deploy
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"reprise.dev/reprise/batch/judge/past"
+	"reprise.dev/reprise/batch/judge/rotation"
+	"reprise.dev/reprise/batch/judge/silence"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// lookBeyondDays looks for what the check of a day cannot see: a live consumer that has gone silent, and rows that have
+// gone wrong without an event. It reports whether it queued a check.
+func (w *Watcher) lookBeyondDays(ctx context.Context, round Round, watched *watchedHandler,
+	newComparer func() (*past.Comparer, error),
+) (queued bool, err error) {
+	unheard := silence.Listen(ctx, w.Pool, watched.Watch, round.Since, newComparer)
+	handler, err := w.Store.Handlers().Get(watched.Handler)
+	if err == nil && handler.State() != nil && (round.Yield == nil || round.Yield(ctx)) {
+		rows := rotation.Rotation{
+			Watch: watched.Watch, Pool: w.Pool, Store: w.Store, Schedules: watched.schedules, Zone: watched.zone,
+			Tolerance: *cmp.Or(w.tolerances[watched.schedules[0]], &replay.Tolerance{}), NewComparer: newComparer,
+			PostponedAt: &watched.rotationPostponedAt,
+		}
+		queued, err = rows.Tend(ctx)
+	}
+	return queued, errors.Join(unheard, err)
+}

@@ -1,0 +1,140 @@
+package forecast
+
+import (
+	"encoding/json"
+	"hash/maphash"
+	"maps"
+	"slices"
+
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/batch/base/money"
+	"reprise.dev/reprise/batch/record/addresses"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/ledger"
+)
+
+// kindTally adds up the effects of one kind.
+type kindTally struct {
+	Kind
+	sums, toldSums, waitingSums money.Adder
+	plainTotals                 map[string]*plainTotal
+	// seenAddresses has hashes, which take less memory than a million addresses.
+	seenAddresses map[uint64]bool
+	lastRowKey    string
+	held          map[replay.HoldReason]*replay.HeldBack
+}
+
+// plainTotal is the sum of a member at the top of the contents.
+type plainTotal struct {
+	money.Total
+	values int64
+	// isAmount is false while the member has only repeated the key or the id of its event.
+	isAmount bool
+}
+
+var addressSeed = maphash.MakeSeed()
+
+func (t *kindTally) add(effect listedEffect, fate effectFate, told string) {
+	if effect.simulatedOutcome == "applied" {
+		switch {
+		case effect.state == ledger.Done:
+			t.FatesOfUnsent.Settled++
+		case fate == replay.HoldUncertain, fate == replay.HoldForestalled:
+			t.FatesOfUnsent.Uncertain++
+		}
+	}
+	mayLeave := fate == fateLeaves || fate == replay.HoldBehind
+	if mayLeave && (t.Oldest.IsZero() || effect.occurredAt.Before(t.Oldest)) {
+		t.Oldest = effect.occurredAt
+	}
+	switch fate {
+	case fateDone, fateDiscarded:
+	case fateLeaves:
+		t.addLeaving(effect, told)
+	default:
+		t.addHeld(effect, fate)
+	}
+}
+
+func (t *kindTally) addLeaving(effect listedEffect, told string) {
+	if t.ToSend.Count == 0 {
+		t.seenAddresses = map[uint64]bool{}
+		t.plainTotals = map[string]*plainTotal{}
+	}
+	if t.ToSend.Count == 0 || effect.rowKey != t.lastRowKey {
+		t.ToSend.Keys.Add(effect.rowKey)
+		t.lastRowKey = effect.rowKey
+	}
+	t.ToSend.Count++
+	for _, address := range addresses.In(effect.content) {
+		if hash := maphash.String(addressSeed, address); !t.seenAddresses[hash] {
+			t.seenAddresses[hash] = true
+			t.ToSend.Recipients.Add(address)
+		}
+	}
+	t.sums.Add(effect.content, effect.rowKey, effect.eventID)
+	if told != "" {
+		t.toldSums.Add([]byte(told), effect.rowKey, effect.eventID)
+	}
+	t.addPlainNumbers(effect)
+}
+
+func (t *kindTally) addPlainNumbers(effect listedEffect) {
+	content := gjson.ParseBytes(effect.content)
+	if !content.IsObject() {
+		return
+	}
+	content.ForEach(func(name, value gjson.Result) bool {
+		if value.Type != gjson.Number {
+			return true
+		}
+		if t.plainTotals[name.Str] == nil {
+			t.plainTotals[name.Str] = &plainTotal{}
+		}
+		total := t.plainTotals[name.Str]
+		total.Add(value.Raw)
+		total.values++
+		total.isAmount = total.isAmount || (value.Raw != effect.rowKey && value.Raw != effect.eventID)
+		return true
+	})
+}
+
+func (t *kindTally) addHeld(effect listedEffect, reason replay.HoldReason) {
+	if t.held == nil {
+		t.held = map[replay.HoldReason]*replay.HeldBack{}
+	}
+	if t.held[reason] == nil {
+		t.held[reason] = &replay.HeldBack{Kind: effect.kind, Reason: reason}
+	}
+	held := t.held[reason]
+	held.Count++
+	if reason == replay.HoldForestalled && !slices.Contains(held.Repairs, effect.forestalledBy) {
+		held.Repairs = append(held.Repairs, effect.forestalledBy)
+	}
+	if reason == replay.HoldBehind {
+		t.waitingSums.Add(effect.content, effect.rowKey, effect.eventID)
+	}
+}
+
+func (t *kindTally) result(name string, isCorrection bool) Kind {
+	kind := t.Kind
+	kind.ToSend.Kind = name
+	kind.ToSend.IsCorrection = isCorrection
+	kind.ToSend.Sums = t.sums.Sums()
+	kind.ToSend.ToldSums = t.toldSums.Sums()
+	kind.PlainSums = map[string]json.Number{}
+	for member, total := range t.plainTotals {
+		if total.isAmount || total.values == 1 {
+			kind.PlainSums[member] = json.Number(total.String())
+		}
+	}
+	for _, reason := range slices.Sorted(maps.Keys(t.held)) {
+		held := *t.held[reason]
+		if reason == replay.HoldBehind && !isCorrection {
+			held.Sums = t.waitingSums.Sums()
+		}
+		kind.Held = append(kind.Held, held)
+	}
+	return kind
+}

@@ -1,0 +1,146 @@
+package approval
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/change"
+	"reprise.dev/reprise/batch/record/replayid"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// ApproveAs queues an apply of the scope and policy of a finished simulation, with the approver's limits, and without
+// the part that the approver leaves out.
+func (s Service) ApproveAs(ctx context.Context, a replay.Approval) (replay.Replay, error) {
+	preview, err := s.outlineApproval(ctx, a)
+	if err != nil {
+		return replay.Replay{}, err
+	}
+	request, apply, err := s.prepareApply(ctx, preview, a.Accepted, false)
+	if err != nil {
+		return replay.Replay{}, err
+	}
+	var queued replay.Replay
+	err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
+		if err := s.guardPlan(ctx, tx, request, apply, a.Accepted); err != nil {
+			return err
+		}
+		queued, err = s.replays.InsertNew(ctx, tx, request, apply)
+		if err != nil {
+			return err
+		}
+		return s.storeAnswers(ctx, tx, queued, preview, a)
+	})
+	if errors.Is(err, replay.ErrExists) {
+		return s.replays.InsertReplay(ctx, s.Pool, request, apply) // It returns an equal apply, and refuses another.
+	}
+	return queued, err
+}
+
+// NextApplyID returns a name for a further apply of a simulation, if the one with the default name is cancelled or
+// reverted. An approval under the default name would only return that old apply. Otherwise the result is "".
+func (s Service) NextApplyID(ctx context.Context, simulation string) (string, error) {
+	return replayid.OfNextApply(ctx, s.Pool, simulation)
+}
+
+const approverSQL = `select session_user, exists (select from quatro_olhos where acao = 'reparar')`
+
+// prepareApply checks that an approval is allowed, and returns the apply that is to be queued. With again, the apply is
+// for this process's code, even if the simulation ran with other code.
+func (s Service) prepareApply(ctx context.Context, preview replay.ApprovalPreview, accepted []string, again bool) (
+	request replay.Request, apply replay.Replay, err error,
+) {
+	id := preview.Simulation.ID
+	var approver string
+	var hasRuleForFiles bool
+	if err := s.Pool.QueryRow(ctx, approverSQL).Scan(&approver, &hasRuleForFiles); err != nil {
+		return request, apply, message.Wrap(message.Approving(id), err)
+	}
+	// The database then wants two agreements, and either of the two may approve.
+	isLeftToDatabase := hasRuleForFiles && preview.Simulation.Scope.IsOfRepairFile()
+	if s.FourEyes && approver == preview.RequestedBy && !isLeftToDatabase {
+		return request, apply, s.RecordRefusal(ctx, id, "aprovar",
+			message.Wrap(message.Approving(id), message.Wrap(message.FourEyes(approver), replay.ErrNotAllowed)))
+	}
+	if err := s.requireDeployed(ctx, preview); err != nil {
+		return request, apply, message.Wrap(message.Approving(id), err)
+	}
+	if err := s.refuseBeforeAcceptance(ctx, id); err != nil {
+		return request, apply, message.Wrap(message.Approving(id), err)
+	}
+	if preview.HasNewWork && !again {
+		return request, apply, message.Wrap(message.Approving(id), replay.ErrNewWork)
+	}
+	simulation := preview.Simulation
+	meaning := preview.Simulation.Meaning
+	if again && replay.OnlyCode(preview.Moved) {
+		preview.Moved = nil
+		meaning = meaning.WithCodeOf(s.Meanings[simulation.Handler])
+	}
+	preview.Moved = slices.DeleteFunc(preview.Moved, func(d replay.Difference) bool {
+		return slices.Contains(accepted, d.Key)
+	})
+	if len(preview.Moved) > 0 {
+		refusal := message.NotAccepted(query.OtherValues(preview.Moved))
+		if replay.OnlyCode(s.Differences(simulation)) {
+			refusal = message.Lines([]message.Message{refusal, message.CarryOver(id)})
+		}
+		return request, apply, message.Wrap(message.Approving(id), message.Refuse(refusal, replay.ErrNotAllowed))
+	}
+	if preview.Doubted && !slices.Contains(accepted, change.Key) {
+		return request, apply, message.Wrap(message.Approving(id),
+			message.Refuse(message.DoubtNotAccepted(simulation.Handler), replay.ErrNotAllowed))
+	}
+	request, err = s.replays.CompleteRequest(replay.Request{
+		ID: preview.NewID, Handler: simulation.Handler, Mode: replay.Apply, Scope: simulation.Scope,
+		Partitions: simulation.Partitions,
+		Limits:     preview.Limits, Priority: simulation.Priority,
+	})
+	return request, replay.Replay{
+		Rules: preview.Rules, Meaning: meaning, Simulation: id, RequestedBy: simulation.RequestedBy,
+		ApprovedBy: approver,
+		LeftOut:    preview.LeftOut.Orders,
+	}, err
+}
+
+// requireDeployed refuses a simulation of a configuration that the runners do not have yet. The approver cannot accept
+// such differences, because no runner would take the apply.
+func (s Service) requireDeployed(ctx context.Context, p replay.ApprovalPreview) error {
+	simulation := p.Simulation
+	moved := p.Moved
+	if simulation.Experiment == nil {
+		return nil
+	}
+	hosts, err := s.Hosts(ctx)
+	if err != nil {
+		return err
+	}
+	for _, h := range hosts {
+		if h.Role == "run" && !h.Outdated && h.Meanings != nil && len(moved) == 0 {
+			moved = simulation.Meaning.Differences(h.Meanings[simulation.Handler])
+		}
+	}
+	if len(moved) > 0 {
+		return message.Refuse(message.NotDeployed(query.OtherValues(moved)), replay.ErrNotAllowed)
+	}
+	return nil
+}
+
+const maySendSQL = `select reprocessamento_liberado(r) from reprocessamento r where id = $1`
+
+// MaySend reports whether a replay may send effects: either no rule requires a second person, or a second person
+// approved exactly this scope, policy and limits.
+func (s Service) MaySend(ctx context.Context, id string) (may bool, err error) {
+	err = s.Pool.QueryRow(ctx, maySendSQL, id).Scan(&may)
+	if err != nil {
+		return false, fmt.Errorf("approval of %s: %w", id, err)
+	}
+	return may, nil
+}

@@ -1,0 +1,91 @@
+package approval
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/handler/projection"
+	"reprise.dev/reprise/batch/judge/objection"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/rows/doubtful"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+// sourceLimit is how long an approver waits for the sources to be read again.
+const sourceLimit = 10 * time.Second
+
+// askAboutHistories leaves out the rows whose histories are in doubt. Where the evidence is strong, that needs no
+// answer, because the remedy is another handler or more events.
+func (s Service) askAboutHistories(ctx context.Context, q *questioner) error {
+	preview := q.ApprovalPreview
+	simulation := preview.Simulation
+	handler, err := s.Handlers.Get(simulation.Handler)
+	if err != nil || handler.State() == nil || !handler.State().Fold {
+		return nil //nolint:nilerr // A host without the handler cannot tell. The apply examines each row again.
+	}
+	table, err := s.Table(ctx, handler)
+	if err != nil {
+		return err
+	}
+	var doubts doubtful.Doubts
+	err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) (err error) {
+		doubts, err = doubtful.InSimulation(ctx, tx, projection.NewReader(handler, table), simulation.ID,
+			preview.LeftOut.Orders)
+		return err
+	})
+	switch held := doubts.Held(); {
+	case held == nil:
+	case slices.Contains(q.accepted, replay.AcceptHistory):
+		q.ask(replay.AcceptHistory, doubts.HeldKeys(), held.AsOverwritten()...)
+	default:
+		preview.Warnings = append(preview.Warnings, held.AsHeld()...)
+		preview.Sheet.Hold(replay.HeldBack{Reason: replay.HoldDoubtful, Count: held.Count()})
+		preview.LeftOut.Orders = slices.Sorted(slices.Values(append(doubts.HeldKeys(), preview.LeftOut.Orders...)))
+	}
+	if weak := doubts.Weak(); weak != nil {
+		q.askAboutKeys(replay.AcceptHistory, doubts.WeakKeys(), weak.AsOverwritten()...)
+	}
+	return err
+}
+
+// askAboutObjections asks about what the finding of a check says against the apply.
+func (s Service) askAboutObjections(ctx context.Context, q *questioner) error {
+	if q.Simulation.Scope.IsOfRepairFile() {
+		return nil
+	}
+	table, err := s.tableOf(ctx, q.Simulation)
+	if err != nil {
+		return err
+	}
+	search := objection.Search{
+		Simulation: q.Simulation, Table: table, Rules: q.Rules, Without: q.LeftOut.Orders,
+		CompareSources: s.SourceComparer(), SourceLimit: sourceLimit,
+	}
+	var found objection.Result
+	err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) (err error) {
+		found, err = search.Find(ctx, tx)
+		return err
+	})
+	ask := func(name string, keys []string, some replay.Objections) {
+		q.askAboutKeys(name, keys, some.Messages()...)
+	}
+	ask(replay.AcceptRepeat, found.RepeatKeys,
+		replay.Objections{Twins: found.Twins, SentByOtherPath: found.SentByOtherPath})
+	ask(replay.AcceptEdit, found.KeptKeys, replay.Objections{OfKeptRows: found.OfKeptRows})
+	ask(replay.AcceptSource, found.SourceKeys,
+		replay.Objections{Source: found.Source, Placeholders: found.Placeholders})
+	ask(replay.AcceptRepair, found.RepairKeys, replay.Objections{MaybeRepaired: found.MaybeRepaired})
+	if len(found.UnfinishedSources) > 0 {
+		q.Drift = append(q.Drift, message.Of(bilingual.Errorf(
+			`source %s is too large to be searched for changed events now; "reprise source verify" reads all of it`,
+			`a fonte %s é grande demais para se procurarem eventos alterados agora; "reprise source verify" a lê inteira`,
+			strings.Join(found.UnfinishedSources, ", "))))
+	}
+	return err
+}

@@ -1,0 +1,61 @@
+package recovery
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/send/doubt"
+)
+
+// Coverage is what a recovery learns from the database, beside the person's statement. Its fields are documented at
+// store.Coverage.
+type Coverage struct {
+	Followed []string
+	Blind    []string
+	Applies  []string
+	Unlisted []string
+	AllTypes bool
+	Untaken  []string
+}
+
+// Coverage returns what [Service.Recover] would take into account now.
+func (s Service) Coverage(ctx context.Context) (coverage Coverage, err error) {
+	handlers, err := s.handlersInDoubt(ctx)
+	if err != nil {
+		return coverage, err
+	}
+	for _, events := range handlers {
+		name := events.Handler.Name()
+		if slices.Contains(events.Handler.Types(), doubt.Any) {
+			coverage.AllTypes = true
+		} else if isStandIn(events.Handler) {
+			coverage.Unlisted = append(coverage.Unlisted, events.Handler.Types()...)
+		}
+		var checkpoint bool
+		args := pgx.StrictNamedArgs{"consumer": replay.LiveCheckpoint(name)}
+		if err := s.Pool.QueryRow(ctx, unreadSQL, args).Scan(nil, &checkpoint); err != nil {
+			return coverage, fmt.Errorf("lag of the live consumer: %w", err)
+		}
+		// The built-in handler of a host without a configuration is nobody's consumer.
+		isUnused := name == replay.Original && !replay.Sends(s.Rules)
+		if checkpoint && name != "" {
+			coverage.Followed = append(coverage.Followed, name)
+		} else if !isStandIn(events.Handler) && !isUnused {
+			coverage.Blind = append(coverage.Blind, name)
+		}
+	}
+	coverage.Untaken, err = s.untakenTypes(ctx, handlers)
+	if err != nil {
+		return coverage, err
+	}
+	coverage.Applies, err = db.Collect(ctx, s.Pool, pgx.RowTo[string], openAppliesSQL)
+	if err != nil {
+		return coverage, fmt.Errorf("open applies: %w", err)
+	}
+	return coverage, nil
+}
