@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/finding"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
@@ -109,7 +110,7 @@ func newChangeAccept(a *app.App) *cobra.Command {
 	accept := func(st *store.Store, ctx context.Context, seen change.Change, note string) error {
 		line, out := a.StatusLine(), sheet.Sheet{Printer: a.Printer()}
 		defer line.Done()
-		err := st.Accept(ctx, seen, store.Acceptance{Members: members, Note: note, Watch: func(keys int64) {
+		err := st.Accept(ctx, seen, finding.Acceptance{Members: members, Note: note, Watch: func(keys int64) {
 			line.Show(out.Say(text.Text{"keeping the values of %s keys", "guardando os valores de %s chaves"}, keys))
 		}})
 		var lacksValues bool

@@ -83,7 +83,7 @@ func newHandlerShow(a *app.App) *cobra.Command {
 					message.Word(rule.Mode), rule.OnFailure)
 			}
 			for _, key := range slices.Sorted(maps.Keys(v.Meaning)) {
-				fmt.Fprintf(out.Writer, "  %s %s\n", text.Pad(console.Printable(key), max(sheet.LabelWidth, text.Width(key))), indented(v.Meaning[key]))
+				fmt.Fprintf(out.Writer, "  %s %s\n", text.Pad(text.CleanLine(key), max(sheet.LabelWidth, text.Width(key))), indented(v.Meaning[key]))
 			}
 			return nil
 		},
@@ -125,7 +125,7 @@ func newHandlerTry(a *app.App) *cobra.Command {
 						"the results depend on more than the event",
 					"%d de %d eventos levaram a outra coisa quando tentados de novo em ordem inversa, o primeiro %s: os resultados dependem de mais do que o evento",
 					len(unstable), len(events),
-					console.Printable(events[unstable[0]].ID),
+					text.CleanLine(events[unstable[0]].ID),
 				)
 			}
 			if unsendable > 0 {
@@ -169,7 +169,7 @@ func newHandlerTest(a *app.App) *cobra.Command {
 						continue
 					}
 					failed++
-					fmt.Fprintf(cmd.OutOrStdout(), "✗ %s: %s\n", console.Printable(path), console.Printable(c.Name))
+					fmt.Fprintf(cmd.OutOrStdout(), "✗ %s: %s\n", text.CleanLine(path), text.CleanLine(c.Name))
 					for _, d := range differences {
 						fmt.Fprintf(cmd.OutOrStdout(), "    %s\n", a.Printer().Error(d))
 					}
@@ -231,7 +231,7 @@ func (v handlerView) way() any {
 func indented(s string) string {
 	lines := strings.Split(strings.Trim(s, "\n"), "\n")
 	for i := range lines {
-		lines[i] = console.Printable(lines[i])
+		lines[i] = text.CleanLine(lines[i])
 	}
 	return strings.Join(lines, "\n"+strings.Repeat(" ", sheet.LabelWidth+3))
 }

@@ -103,7 +103,7 @@ func (n *initializer) reportRepair(files []string) error {
 		"\nAgora edite a consulta em %s, e dê um provedor ao efeito dela.\n" +
 			"Depois repare os dias do defeito. Ele mostra o plano, e pergunta antes de enviar algo:",
 	}, n.path)
-	fmt.Fprintln(out.Writer, "  "+console.Printable(next))
+	fmt.Fprintln(out.Writer, "  "+text.CleanLine(next))
 	return nil
 }
 

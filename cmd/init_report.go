@@ -93,7 +93,7 @@ func (n *initializer) report(files []string) error {
 		"\nNext, check last night. No effect is sent:", "\nAgora verifique a última noite. Nenhum efeito é enviado:",
 	})
 	for _, command := range next {
-		fmt.Fprintln(out.Writer, "  "+console.Printable(command))
+		fmt.Fprintln(out.Writer, "  "+text.CleanLine(command))
 	}
 	out.Line(text.Text{"\nFor every night (%s):\n  %s", "\nPara todas as noites (%s):\n  %s"}, crontab, cron)
 	if !t.Commission {
@@ -171,7 +171,7 @@ func (n *initializer) reportVersion() {
 	}
 	statement := func(sql string) {
 		for line := range strings.SplitSeq(sql, "\n") {
-			fmt.Fprintln(out.Writer, "  "+console.Printable(line))
+			fmt.Fprintln(out.Writer, "  "+text.CleanLine(line))
 		}
 	}
 	out.Line(text.Text{
@@ -211,7 +211,7 @@ func firstNames(names []string) string {
 	if len(names) > most {
 		names = append(names[:most:most], fmt.Sprintf("+%d", len(names)-most))
 	}
-	return console.Printable(strings.Join(names, ", "))
+	return text.CleanLine(strings.Join(names, ", "))
 }
 
 // noEvents says what a database has in place of events, and what to do about it.

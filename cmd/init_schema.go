@@ -11,7 +11,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/text"
-	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/schema"
@@ -141,5 +140,5 @@ func (n *initializer) reportConsumerPath() {
 		"\nYour consumer finds the ledger if you give its client the option schema: %s.\nOr let its connections run:",
 		"\nSeu consumidor acha o registro se você der ao cliente dele a opção schema: %s.\nOu faça as conexões dele executarem:",
 	}, n.plan.Schema)
-	fmt.Fprintln(n.out.Writer, "  "+console.Printable("set search_path = "+n.consumerPath+";"))
+	fmt.Fprintln(n.out.Writer, "  "+text.CleanLine("set search_path = "+n.consumerPath+";"))
 }

@@ -84,10 +84,10 @@ func TestP14_Roles_LeastRights(t *testing.T) {
 	}
 	const destinations = " efeito_destino_amostra efeito_destino_anota "
 	functions := map[string]string{
-		"reviewer": "ao_vivo_esquece efeito_consulta efeito_decide efeito_desfaz efeito_duvida_abre efeito_duvida_anota " +
-			"efeito_duvida_aprovados efeito_duvida_delimita efeito_duvida_marca efeito_falha_listada efeito_falta " +
+		"reviewer": "ao_vivo_esquece efeito_consulta efeito_decide efeito_desfaz efeito_duvida_anota " +
+			"efeito_duvida_aprovados efeito_duvida_delimita efeito_falha_listada efeito_falta " +
 			"efeito_interrompe efeito_libera efeito_para efeito_recibo efeito_recupera " +
-			"efeito_recusa reparo_corrige semeadura_cobre semeadura_desfaz semeadura_duvida_abre semeadura_duvida_marca semeadura_emenda semeadura_grava " +
+			"efeito_recusa reparo_corrige semeadura_cobre semeadura_desfaz semeadura_duvida_abre semeadura_emenda semeadura_grava " +
 			"semeadura_reabre semeadura_recibos semeadura_registra",
 		"operator": "ao_vivo_esquece destino_maquina_anota efeito_continuidade_vista" + destinations +
 			"efeito_libera efeito_para excecao_decide " +

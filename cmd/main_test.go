@@ -18,9 +18,11 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5/pgxpool"
+	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/pgtest"
@@ -402,3 +404,5 @@ const (
 	exitRefused     = 4
 	exitInterrupted = 130
 )
+
+func newRoot() *cobra.Command { return newRootOf(&app.App{Version: version()}) }

@@ -10,7 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/recovery"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -119,8 +119,8 @@ func (s statement) check() error {
 }
 
 // recoveryOf reads a statement.
-func recoveryOf(a *app.App, said statement, now time.Time) (store.Recovery, error) {
-	r := store.Recovery{Note: said.note}
+func recoveryOf(a *app.App, said statement, now time.Time) (recovery.Recovery, error) {
+	r := recovery.Recovery{Note: said.note}
 	if err := said.check(); err != nil {
 		return r, err
 	}
@@ -173,8 +173,8 @@ func recoverFrom(a *app.App, cmd *cobra.Command, said statement) error {
 	if err != nil {
 		return exit.AsUsage(err)
 	}
-	var covered store.Coverage
-	var scheduled []store.LostApply
+	var covered recovery.Coverage
+	var scheduled []recovery.LostApply
 	if !said.nothingLost {
 		if covered, err = a.Opened.Coverage(ctx); err != nil { // afterwards applies go on
 			return err
@@ -232,7 +232,7 @@ func recoverFrom(a *app.App, cmd *cobra.Command, said statement) error {
 	return exit.Silent(exit.Partial)
 }
 
-func markDoubts(ctx context.Context, a *app.App, out sheet.Sheet, r store.Recovery) (marked int64, err error) {
+func markDoubts(ctx context.Context, a *app.App, out sheet.Sheet, r recovery.Recovery) (marked int64, err error) {
 	line := a.StatusLine()
 	defer line.Done()
 	err = a.Noted(ctx, func() (err error) {

@@ -76,12 +76,15 @@ func TestRelease_CommandLinesOfTheFirst(t *testing.T) {
 	s.expect(exitDone, "migrate")
 	s.exec(`update evento_arquivado set pedido_id = 'P-1,P-3' where posicao = 21`)
 	for flags, want := range map[string]int64{
-		"--order P-1,P-2": 2, "--order P-1,P-3": 1, `--order "P-1,P-3",P-2 --order P-4`: 3, "--type T,pedido.pago": 21,
+		"--order P-1 --order P-2": 2, "--order P-1,P-3": 1, "--type T --type pedido.pago": 21,
 	} {
 		r := s.expect(exitDone, "replay queue --positions 1:21 --dry-run --json "+flags)
 		if got := decode[replay.Preview](t, r.out).Events; got != want {
 			t.Errorf("%s: %d events, want %d", flags, got, want)
 		}
+	}
+	for _, list := range []string{"--order P-1,P-2", "--order P-4 --order P-1,P-2", "--type T,pedido.pago"} {
+		s.expect(exitUsage, "replay queue --positions 1:21 --dry-run "+list, "repeat the flag")
 	}
 	s.exec(`update reprocessamento_diff set pedido_id = 'P;=1' where pedido_id = 'P-2'`)
 	s.expect(exitDone, "replay diff sim --export csv-legacy",

@@ -264,7 +264,7 @@ func (s *story) read() {
 		replay show nothing
 		replay approve sim --dry-run --json
 		replay diff sim --json
-		replay diff sim --told-otherwise --json
+		replay diff sim --mismatched --json
 		replay diff sim --export json
 		replay diff sim --export csv
 		replay diff sim --export csv-legacy

@@ -98,7 +98,7 @@ func newReplayQueue(a *app.App) *cobra.Command {
 					return err
 				}
 			}
-			if err := flags.SplitScope(cmd.Context(), a, &q.Scope, cmp.Or(other, a.Config).Handlers()); err != nil {
+			if err := flags.RefuseLists(cmd.Context(), a.Pool, q.Scope, cmp.Or(other, a.Config).Handlers()); err != nil {
 				return err
 			}
 			p, err := store.Preview(cmd.Context(), q)

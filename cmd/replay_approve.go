@@ -10,7 +10,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/approval"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
@@ -203,11 +203,11 @@ func reportQueued(a *app.App, apply replay.Replay, shown replay.ApprovalPreview)
 	return nil
 }
 
-func approveAgain(a *app.App, cmd *cobra.Command, approval replay.Approval, throttle flags.Throttle, mayAsk bool,
+func approveAgain(a *app.App, cmd *cobra.Command, approved replay.Approval, throttle flags.Throttle, mayAsk bool,
 ) error {
 	ctx, line, out := cmd.Context(), a.StatusLine(), a.Sheet()
-	carry := store.Carry{
-		ID: approval.Simulation, NewID: approval.NewID, Limits: approval.Limits, Accepted: approval.Accepted,
+	carry := approval.Carry{
+		ID: approved.Simulation, NewID: approved.NewID, Limits: approved.Limits, Accepted: approved.Accepted,
 		Watch: func(n int64) {
 			line.Show(out.Say(text.Text{"compare: %s {event|events}", "comparando: %s {evento|eventos}"}, n))
 		},
@@ -216,7 +216,7 @@ func approveAgain(a *app.App, cmd *cobra.Command, approval replay.Approval, thro
 	carry.Warn = func(p replay.ApprovalPreview) error {
 		shown = p
 		isAgreed, err := confirmWarnings(a, cmd, p.Warnings, mayAsk)
-		return cmp.Or(err, refuseStoppedPlan(p, isAgreed, approval.Accepted))
+		return cmp.Or(err, refuseStoppedPlan(p, isAgreed, approved.Accepted))
 	}
 	var r replay.Replay
 	var ended []string

@@ -71,7 +71,7 @@ func exportComparison(a *app.App, cmd *cobra.Command, store *store.Store, first,
 		func(r compare.Row) error { rows++; return order(r) },
 		func(e compare.Effect) error { rows++; return effect(e) })
 	if len(unkept) > 0 {
-		fmt.Fprintln(cmd.ErrOrStderr(), a.Printer().S(text.CompareUnkept, console.Printable(strings.Join(unkept, ", "))))
+		fmt.Fprintln(cmd.ErrOrStderr(), a.Printer().S(text.CompareUnkept, text.CleanLine(strings.Join(unkept, ", "))))
 	}
 	if flushed := flush(); err == nil {
 		err = flushed

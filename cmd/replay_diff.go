@@ -123,8 +123,6 @@ func newReplayDiff(a *app.App) *cobra.Command {
 	f.StringVar(&export, "export", "", "write all that the other flags select, without a limit, in this `format`: "+
 		"csv, excel-br (CSV for Excel in Brazil), json (an object a line), or csv-legacy (columns pedido_id, antes, depois)")
 	f.BoolVar(&mismatched, "mismatched", false, "list the effects that were sent with another value")
-	f.BoolVar(&mismatched, "told-otherwise", false, "the former name of --mismatched")
-	_ = f.MarkHidden("told-otherwise")
 	f.BoolVar(&totals, "totals", false, "only the totals")
 	return c
 }

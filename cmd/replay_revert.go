@@ -8,6 +8,7 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/revert"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
@@ -88,7 +89,7 @@ func newReplayRevert(a *app.App) *cobra.Command {
 func revertApply(a *app.App, cmd *cobra.Command, st *store.Store, id string) (reverted, left int64, err error) {
 	line, out := a.StatusLine(), a.Sheet()
 	began := false
-	reverted, left, err = st.RevertWatched(cmd.Context(), id, func(p store.RevertProgress) {
+	reverted, left, err = st.RevertWatched(cmd.Context(), id, func(p revert.Progress) {
 		began = true
 		said := out.Say(text.Text{"%s: %s of %s {order|orders} restored", "%s: %s de %s {pedido restaurado|pedidos restaurados}"},
 			id, p.Restored, p.Orders)

@@ -61,7 +61,7 @@ func newReplayShow(a *app.App) *cobra.Command {
 			isUnderWay := p.Replay.Summary == nil && p.Replay.State != replay.Queued
 			out := a.SheetOf(p.Replay.Handler)
 			if isUnderWay && !awaitsPass {
-				fmt.Fprintln(out.Writer, console.Printable(a.Sheet().ProgressLine(p)))
+				fmt.Fprintln(out.Writer, text.CleanLine(a.Sheet().ProgressLine(p)))
 			}
 			if err := service.PrintReplay(cmd.Context(), a, p.Replay, does); err != nil {
 				return err

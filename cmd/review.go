@@ -113,8 +113,6 @@ func newReviewList(a *app.App) *cobra.Command {
 	}
 	f := c.Flags()
 	filters.define(f)
-	f.StringVar(&filters.query.Execution, "run", "", "the former name of --replay")
-	_ = f.MarkHidden("run")
 	f.StringVar(&sort, "sort", "age", "`column` to sort by: age (oldest first), order (by order id) or amount (largest first)")
 	f.IntVar(&filters.query.Limit, "limit", 100, "maximum `number` of effects")
 	f.BoolVar(&counts, "counts", false, "count the matching effects by kind and reason")

@@ -11,7 +11,6 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
@@ -20,6 +19,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/ledger/canonical"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -262,7 +262,7 @@ func (b *bulk) decide(ctx context.Context, e query.Effect, standing query.Standi
 			return nil
 		}
 		lacksApprovedContent := b.all && standing.OwedSince != nil && e.Content == nil
-		if replay.IsPurged(e.Content) || lacksApprovedContent {
+		if canonical.IsPurged(e.Content) || lacksApprovedContent {
 			b.fail(e.Key, message.NewError(message.PurgedEvent()))
 			return nil
 		}

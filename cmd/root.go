@@ -11,8 +11,6 @@ import (
 	"reprise.dev/reprise/cmd/internal/help"
 )
 
-func newRoot() *cobra.Command { return newRootOf((&app.App{Version: version()})) }
-
 func newRootOf(a *app.App) *cobra.Command {
 	a.Log = console.NewLogger(console.Stderr(), slog.LevelInfo)
 	a.Tell = func(what error) { fmt.Fprintln(console.Stderr(), "reprise: "+a.Printer().Lines(what)) }

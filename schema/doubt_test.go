@@ -21,11 +21,7 @@ const (
 	nothingInDoubt = "RP003"
 )
 
-const (
-	openDoubt = `select efeito_duvida_abre($1, $2, '{pedido.pago}', '{notificar}')`
-	markDoubt = `select ultimo, coalesce(posicao, 0), coalesce(marcados, 0)
-		from efeito_duvida_marca($1, $2, $3, '{pedido.pago}', '{notificar}', 2)`
-)
+const openDoubt = `select efeito_duvida_delimita($1, $2, '{pedido.pago}', '{notificar}', null, null)`
 
 // TestP1_Doubt_Range: of the events of a range in doubt exactly the effects of its kinds wait for a person, in parts or
 // whole, whether the event is in the archive already or comes into it later.
@@ -63,20 +59,6 @@ func TestP1_Doubt_Range(t *testing.T) {
 	exec(t, pool, `select efeito_interrompe()`)
 	exec(t, pool, openDoubt, since, until)
 	archive("late-")
-	marked, at, after := 0, &since, int64(-1)
-	for page := 0; at != nil; page++ {
-		if page > position {
-			t.Fatal("the pages do not end")
-		}
-		var n int
-		if err := pool.QueryRow(t.Context(), markDoubt, at, after, until).Scan(&at, &after, &n); err != nil {
-			t.Fatal(err)
-		}
-		marked += n
-	}
-	if marked != 4 {
-		t.Errorf("%d effects were put in doubt, want those of the first and the last events", marked)
-	}
 	exec(t, pool, `select efeito_recupera($1, 'restored', 'test')`, since)
 	archive("later-")
 
@@ -165,7 +147,6 @@ func TestP1_Doubt_Server(t *testing.T) {
 		t.Helper()
 		now := time.Now()
 		refused(t, pool, nothingInDoubt, openDoubt, now, now)
-		refused(t, pool, nothingInDoubt, markDoubt, now, 0, now)
 		refused(t, pool, nothingInDoubt, `select efeito_recupera(null, 'why', '')`)
 		if !query[bool](t, pool, `select efeito_continuidade_vista()`) {
 			t.Error("no sign of life on a server that the ledger knows")

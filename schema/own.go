@@ -26,9 +26,6 @@ const (
 	// that it lacks still lead to the tables of Reprise.
 	ApplicationNamesSQL = `
 		select set_config('search_path', coalesce(` + applicationSetting + `, current_setting('search_path')), true)`
-	// OwnNamesSQL takes that back.
-	OwnNamesSQL = `
-		select set_config('search_path', coalesce(quote_ident(` + ownSetting + `), current_setting('search_path')), true)`
 )
 
 // isInOwnSchemaSQL is the condition that the search_path leads to no ledger, while the usual schema has one. A repair

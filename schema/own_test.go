@@ -46,7 +46,6 @@ func TestOwnSchema_BesideTheApplication(t *testing.T) {
 	err = pgx.BeginFunc(t.Context(), own, func(tx pgx.Tx) error {
 		for _, step := range [][2]string{
 			{schema.ApplicationNamesSQL, "public reprise"},
-			{schema.OwnNamesSQL, "reprise reprise"},
 			{schema.ApplicationNamesSQL, "public reprise"},
 		} {
 			var got string

@@ -114,7 +114,6 @@ func TestP12_Seed_OnRecord(t *testing.T) {
 		`select semeadura_grava(2, '{a:k}', '{a}', '{k}', '{null}', '{null}')`, // by another role
 		`select semeadura_grava(9, '{a:k}', '{a}', '{k}', '{null}', '{null}')`,
 		`select semeadura_duvida_abre(1, now(), now(), '{t}', '{k}')`,
-		`select semeadura_duvida_marca(1, now(), 0, now(), '{t}', '{k}', 1)`,
 	} {
 		_, err := pool.Exec(t.Context(), statement)
 		var refused *pgconn.PgError

@@ -10,16 +10,17 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
 // OpenSchedules returns the runner's schedules.
-func (c *Config) OpenSchedules(st *store.Store) []store.Schedule {
-	schedules := make([]store.Schedule, len(c.Schedules))
+func (c *Config) OpenSchedules(st *store.Store) []timetable.Schedule {
+	schedules := make([]timetable.Schedule, len(c.Schedules))
 	for i, s := range c.Schedules {
-		schedules[i] = store.Schedule{Name: s.Name, Spec: s.Spec, Zone: c.zoneOf(s), Deadline: s.Deadline}
+		schedules[i] = timetable.Schedule{Name: s.Name, Spec: s.Spec, Zone: c.zoneOf(s), Deadline: s.Deadline}
 		switch s.Task {
 		case "sweep":
 			schedules[i].Sweeps = true
@@ -58,8 +59,8 @@ func (c *Config) handlerOf(s Schedule) (name string, err error) {
 	return h.Name(), nil
 }
 
-func (c *Config) checksOf(s Schedule) store.Checks {
-	return store.Checks{Schedule: s.Name, Tolerance: s.tolerance(), Omits: c.omissions(s, time.Now()), Keep: s.Keep}
+func (c *Config) checksOf(s Schedule) timetable.Checks {
+	return timetable.Checks{Schedule: s.Name, Tolerance: s.tolerance(), Omits: c.omissions(s, time.Now()), Keep: s.Keep}
 }
 
 // forEach returns a schedule's request once for each handler that it checks. Where there are several, their names end

@@ -76,20 +76,18 @@ func (c *Config) typed(bad *problems, path string, v any, t reflect.Type) any {
 	return v
 }
 
-// english has the stored value for each word that the program or the manual uses for it.
+// english has the stored value for each word that the manual uses for it.
 var english = map[string]string{
 	"apply": replay.ModeApply, "suppress": replay.ModeSuppress, "simulate": string(replay.Simulate),
 	"always": replay.WhenAlways, "if-written": replay.WhenWritten,
-	"retry": string(ledger.Release), "release": string(ledger.Release),
-	"review": string(ledger.Keep), "keep": string(ledger.Keep),
-	"look-up": string(ledger.LookUp), "lookup": string(ledger.LookUp),
+	"retry": string(ledger.Release), "review": string(ledger.Keep), "look-up": string(ledger.LookUp),
 }
 
 // inEnglish returns the words that the manual uses for stored values.
 func inEnglish(values []string) []string {
 	words := slices.Clone(values)
-	for _, word := range []string{"apply", "suppress", "simulate", "always", "if-written", "retry", "review", "look-up"} {
-		if i := slices.Index(values, english[word]); i >= 0 {
+	for word, value := range english {
+		if i := slices.Index(values, value); i >= 0 {
 			words[i] = word
 		}
 	}

@@ -15,8 +15,8 @@ import (
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/handler"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
 )
 
 func (s Schedule) checks() bool { return s.Task == "queue" && s.Mode == string(replay.Simulate) }
@@ -41,10 +41,10 @@ func (c *Config) checked(s Schedule) (names []string) {
 	return names
 }
 
-func (c *Config) watches(s Schedule) (list []store.Watch) {
+func (c *Config) watches(s Schedule) (list []timetable.Watch) {
 	meanings := c.Meanings()
 	for _, name := range c.checked(s) {
-		list = append(list, store.Watch{
+		list = append(list, timetable.Watch{
 			Handler: name, Code: c.code(name, meanings[name]), Days: cmp.Or(s.CompareDays, defaultSchedule.CompareDays),
 			Lag: s.TolerateLag, RotateEvents: s.RotateEvents,
 		})

@@ -59,7 +59,7 @@ func TestP14_FourEyes_EveryCommand(t *testing.T) {
 	if _, err := s.Resume(ctx, "before", nil); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := b.Runner().Once(ctx); err != nil {
+	if _, err := b.Runner().Pass(ctx, nil, 0); err != nil {
 		t.Fatal(err)
 	}
 	r, err := s.Replay(ctx, "before")

@@ -11,7 +11,7 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/query/compare"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/job"
 )
 
 // wantCounted compares a replay's summary, its progress and its list of applied effects with the provider's count.
@@ -148,7 +148,7 @@ func TestP8_InterruptedApply_HoldsItsHandlerOnly(t *testing.T) {
 	}
 	rival, err := b.Store().Replay(t.Context(), canary(b, 0))
 	if err == nil {
-		err = b.Host().Plan(t.Context(), store.PlanArgs{Execution: rival.ID, Generation: rival.Generation})
+		err = b.Host().Plan(t.Context(), job.PlanArgs{Execution: rival.ID, Generation: rival.Generation})
 	}
 	if err != nil {
 		t.Fatal(err)

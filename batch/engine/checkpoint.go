@@ -9,7 +9,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/lifecycle"
 	"reprise.dev/reprise/schema/failpoint"
 )
 
@@ -20,8 +20,8 @@ type partitionStage struct {
 }
 
 var (
-	projectionStage = partitionStage{projectionCheckpointSQL, store.OpenProjectionSQL}
-	effectsStage    = partitionStage{effectsCheckpointSQL, store.OpenWorkSQL}
+	projectionStage = partitionStage{projectionCheckpointSQL, lifecycle.OpenProjectionSQL}
+	effectsStage    = partitionStage{effectsCheckpointSQL, lifecycle.OpenWorkSQL}
 )
 
 const (
@@ -50,7 +50,7 @@ func (e *Engine) advanceStage(ctx context.Context, tx pgx.Tx, stage partitionSta
 		return e.writeCheckpoint(ctx, tx, stage, lease, false)
 	}
 	// Without this lock, two partitions that finish at the same time would each see the other as unfinished.
-	locked, err := store.LockReplay(ctx, tx, lease.execution)
+	locked, err := lifecycle.LockReplay(ctx, tx, lease.execution)
 	if err != nil {
 		return err
 	}
@@ -87,7 +87,7 @@ const noteAttemptSQL = `
 	where execucao_id = $1 and particao = $2`
 
 // noteAttempt stores the last position of a chunk before the chunk's effects are sent. If the replay stops in the
-// middle of the chunk, effects may have been sent beyond the checkpoint. [store.SummarizeStopped] searches for them up
+// middle of the chunk, effects may have been sent beyond the checkpoint. [lifecycle.SummarizeStopped] searches for them up
 // to the stored position.
 func (e *Engine) noteAttempt(ctx context.Context, lease partitionLease, chunk []projection.Event) error {
 	if len(chunk) == 0 {

@@ -11,7 +11,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/recheck"
 	"reprise.dev/reprise/batch/send"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/lifecycle"
 	"reprise.dev/reprise/schema/failpoint"
 )
 
@@ -99,7 +99,7 @@ func (e *Engine) workChunk(ctx context.Context, run *sliceRun, lease *partitionL
 		if err := e.advanceStage(ctx, tx, effectsStage, advanced, partitionIsDone); err != nil {
 			return err
 		}
-		return store.MoveCheckpoint(ctx, tx, lease.execution)
+		return lifecycle.MoveCheckpoint(ctx, tx, lease.execution)
 	})
 	if err != nil {
 		return nil, err

@@ -12,7 +12,7 @@ import (
 	"reprise.dev/reprise/batch/handler/commission"
 	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/recovery"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -303,7 +303,7 @@ func TestP1_Corrections_InDoubt(t *testing.T) {
 		t.Fatal(err)
 	}
 	since := batchtest.Scan[time.Time](b, `select min(ocorrido_em) from evento_arquivado`)
-	if _, err := s.Recover(t.Context(), store.Recovery{Since: &since, Note: "restored"}, nil); err != nil {
+	if _, err := s.Recover(t.Context(), recovery.Recovery{Since: &since, Note: "restored"}, nil); err != nil {
 		t.Fatal(err)
 	}
 	for _, mode := range []replay.Mode{replay.Simulate, replay.Apply} {

@@ -16,13 +16,14 @@ import (
 	"reprise.dev/reprise/batch/rows/teamrows"
 	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/send/hold"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/job"
+	"reprise.dev/reprise/batch/store/lifecycle"
 	"reprise.dev/reprise/schema/failpoint"
 )
 
 // Finish ends a replay whose partitions are all done. It first counts the scope's events again. If some became visible
 // after a checkpoint had passed their positions, it reopens those partitions instead.
-func (e *Engine) Finish(ctx context.Context, a store.FinishArgs) error {
+func (e *Engine) Finish(ctx context.Context, a job.FinishArgs) error {
 	r, err := e.store.Replay(ctx, a.Execution)
 	if err != nil || !isCurrent(r, a.Generation) {
 		return err
@@ -67,14 +68,14 @@ func (e *Engine) endReplay(ctx context.Context, r replay.Replay, gaps gapReport)
 		if err := e.completeDiff(ctx, tx, r); err != nil {
 			return fmt.Errorf("make the diff of %s: %w", r.ID, err)
 		}
-		locked, err := store.LockReplay(ctx, tx, r.ID)
+		locked, err := lifecycle.LockReplay(ctx, tx, r.ID)
 		if err != nil || !isCurrent(locked, r.Generation) {
 			return err
 		}
 		if err := write.RecordPoison(ctx, tx, r.ID, deviating); err != nil {
 			return err
 		}
-		if _, err := tx.Exec(ctx, store.ForgetProjectionSQL, r.ID); err != nil {
+		if _, err := tx.Exec(ctx, lifecycle.ForgetProjectionSQL, r.ID); err != nil {
 			return fmt.Errorf("make the diff of %s: %w", r.ID, err)
 		}
 		unmet, err := debt.AtEnd(ctx, tx, locked)
@@ -126,11 +127,11 @@ func (e *Engine) completeDiff(ctx context.Context, tx pgx.Tx, r replay.Replay) e
 // since the slice began.
 func (e *Engine) endAsPartial(ctx context.Context, run *sliceRun, reason message.Message) error {
 	return pgx.BeginFunc(ctx, e.pool, func(tx pgx.Tx) error {
-		locked, err := store.LockReplay(ctx, tx, run.Execution)
+		locked, err := lifecycle.LockReplay(ctx, tx, run.Execution)
 		if err != nil || !isCurrent(locked, run.generation) {
 			return err
 		}
-		summary, err := store.SummarizeStopped(ctx, tx, locked)
+		summary, err := lifecycle.SummarizeStopped(ctx, tx, locked)
 		if err != nil {
 			return err
 		}
@@ -182,12 +183,12 @@ func (e *Engine) refreshSummary(ctx context.Context, id string) {
 // list starts with the reasons why the replay ended early. newReasons come first, followed by the reasons stored
 // earlier.
 func amendSummary(ctx context.Context, tx pgx.Tx, id string, newReasons ...message.Message) error {
-	locked, err := store.LockReplay(ctx, tx, id)
+	locked, err := lifecycle.LockReplay(ctx, tx, id)
 	isIncomplete := locked.State == replay.Partial || locked.State == replay.Cancelled
 	if err != nil || locked.Summary == nil || !isIncomplete {
 		return err
 	}
-	summary, err := store.SummarizeStopped(ctx, tx, locked)
+	summary, err := lifecycle.SummarizeStopped(ctx, tx, locked)
 	if err != nil {
 		return err
 	}
@@ -198,8 +199,8 @@ func amendSummary(ctx context.Context, tx pgx.Tx, id string, newReasons ...messa
 		})
 		summary.Missing = slices.Concat(newReasons, earlierReasons, summary.Missing)
 	}
-	if err := store.AmendSummary(ctx, tx, id, summary); err != nil {
+	if err := lifecycle.AmendSummary(ctx, tx, id, summary); err != nil {
 		return err
 	}
-	return store.Notify(ctx, tx, id)
+	return lifecycle.Notify(ctx, tx, id)
 }

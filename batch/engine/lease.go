@@ -10,7 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/job"
 )
 
 // partitionLease is a slice's right to work on a partition. The job queue may start a job again while its first
@@ -57,7 +57,7 @@ const leasePartitionSQL = `
 
 // leasePartition leases a partition for one slice. It returns false if another slice has the lease. A job works on one
 // stage, either computing states or sending effects. The result is also false if the partition has finished that stage.
-func (e *Engine) leasePartition(ctx context.Context, a store.SliceArgs) (partitionLease, bool, error) {
+func (e *Engine) leasePartition(ctx context.Context, a job.SliceArgs) (partitionLease, bool, error) {
 	lease, err := db.One[partitionLease](ctx, e.pool, leasePartitionSQL, pgx.StrictNamedArgs{
 		"execution": a.Execution, "partition": a.Partition, "projects": a.Stage == replay.Projecting,
 		"host": e.host, "duration": e.leaseDuration(),

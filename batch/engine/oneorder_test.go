@@ -8,7 +8,7 @@ import (
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/recovery"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -95,5 +95,5 @@ func TestP1_OneOrder_Recover(t *testing.T) {
 	s.add("A1 pay", "B1 pay", "A2 pay")
 	s.Exec(`insert into reprocessamento_checkpoint values ('ao-vivo', 3)`)
 	s.QueueWith(replay.Request{Mode: replay.Apply, Scope: replay.Scope{Orders: []string{"A"}}})
-	s.wantInDoubt(store.Recovery{Backup: new(s.restore())}, "A1:pay A2:pay")
+	s.wantInDoubt(recovery.Recovery{Backup: new(s.restore())}, "A1:pay A2:pay")
 }

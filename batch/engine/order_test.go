@@ -12,7 +12,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/job"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -37,7 +37,7 @@ func TestP19_Replay_HoldsOnlyItsKey(t *testing.T) {
 
 	s.must(s.decide("B1:pay", 2, ledger.Confirm))
 	if n := batchtest.Scan[int](s.Bench,
-		`select count(*) from `+store.RiverSchema+`.river_job where kind = 'reenviar'`); n != 1 {
+		`select count(*) from river.river_job where kind = 'reenviar'`); n != 1 {
 		t.Errorf("%d jobs follow the decision", n)
 	}
 	must(s.Host().Resend(t.Context(), "B1:pay"))
@@ -144,7 +144,7 @@ func TestP19_AcrossRuns(t *testing.T) {
 	s.add("A1 pay", "A2", "A3", "B1", "C1 pay")
 	s.Exec(`update evento_arquivado set historico = true`)
 	paused := must(s.Store().Replay(t.Context(), s.queue(replay.Apply, 1, 4, 1)))
-	s.must(s.Host().Plan(t.Context(), store.PlanArgs{Execution: paused.ID, Generation: paused.Generation}))
+	s.must(s.Host().Plan(t.Context(), job.PlanArgs{Execution: paused.ID, Generation: paused.Generation}))
 	must(s.Store().Pause(t.Context(), paused.ID))
 	s.add("A4 pay", "B2 pay", "C2 pay")
 	s.live(1)

@@ -6,7 +6,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/job"
 )
 
 // TestPlan_PartitionsFollowTheScope plans with the default of four workers in a process.
@@ -41,7 +41,7 @@ func TestPlan_PartitionsFollowTheScope(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		job := store.PlanArgs{Execution: queued.ID, Generation: queued.Generation}
+		job := job.PlanArgs{Execution: queued.ID, Generation: queued.Generation}
 		if err := b.Host().Plan(t.Context(), job); err != nil {
 			t.Fatal(err)
 		}

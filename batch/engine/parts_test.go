@@ -11,7 +11,7 @@ import (
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/recovery"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -119,7 +119,7 @@ func TestP1_Parts_InDoubt(t *testing.T) {
 			if err := s.Interrupt(t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			if _, err := s.Recover(t.Context(), store.Recovery{Since: &since, Note: "restored"}, nil); err != nil {
+			if _, err := s.Recover(t.Context(), recovery.Recovery{Since: &since, Note: "restored"}, nil); err != nil {
 				t.Fatal(err)
 			}
 

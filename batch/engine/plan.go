@@ -13,7 +13,8 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/write"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/job"
+	"reprise.dev/reprise/batch/store/lifecycle"
 	"reprise.dev/reprise/schema/failpoint"
 )
 
@@ -23,10 +24,10 @@ var ErrOverlap = errors.New("another apply works some of these positions")
 
 // Plan fixes the scope of a replay, cuts it into partitions and inserts their jobs, in one transaction. It returns
 // [ErrOverlap] if another apply is working on some of the positions.
-func (e *Engine) Plan(ctx context.Context, a store.PlanArgs) error {
+func (e *Engine) Plan(ctx context.Context, a job.PlanArgs) error {
 	needsPlan := false
 	err := db.LongTx(ctx, e.pool, func(tx pgx.Tx) error {
-		locked, err := store.LockReplay(ctx, tx, a.Execution)
+		locked, err := lifecycle.LockReplay(ctx, tx, a.Execution)
 		if err != nil {
 			return err
 		}
@@ -105,7 +106,7 @@ func (e *Engine) planReplay(ctx context.Context, tx pgx.Tx, r replay.Replay) err
 	if err := e.store.EnqueueNextStage(ctx, tx, r); err != nil {
 		return err
 	}
-	return store.Notify(ctx, tx, r.ID)
+	return lifecycle.Notify(ctx, tx, r.ID)
 }
 
 func insertPartitions(ctx context.Context, tx pgx.Tx, id string, partitions []replay.Partition, hasState bool) error {

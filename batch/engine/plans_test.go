@@ -13,7 +13,7 @@ import (
 	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/write"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/lifecycle"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -35,16 +35,17 @@ func TestPlans_CostWhatTheyReturn(t *testing.T) {
 		"claim":      {leasePartitionSQL, []any{lease}},
 		"checkpoint": {effectsCheckpointSQL, []any{lease}},
 		"partitions": {query.PartitionsSQL, []any{"r-7"}},
-		"read":       {projection.ReadSQL, append(query.ScopeArgs(scope, first, last), 100)},
+		"read":       {projection.ReadSQL, []any{scopesql.Args(scope, pgx.StrictNamedArgs{"limit": 100})}},
 		"recount":    {recountSQL, []any{scopesql.Args(scope, borders)}},
 		"gaps":       {query.MissingPositionsSQL, []any{first, last, 100}},
 		"ignored":    {ignoredPositionsSQL, []any{first, last}},
 		"part":       {write.OpenPartSQL, []any{"r-7"}},
-		"project":    {store.OpenProjectionSQL, []any{"r-7"}},
-		"newest": {projection.NewestSQL, append(query.ScopeArgs(scope, first, last), []string{"P-50007"},
-			[]string{"pedido.pago"})},
-		"forget":         {store.ForgetProjectionSQL, []any{"r-7"}},
-		"forget effects": {store.ForgetEffectsSQL, []any{"r-7", 3}},
+		"project":    {lifecycle.OpenProjectionSQL, []any{"r-7"}},
+		"newest": {projection.NewestSQL, []any{scopesql.Args(scope, pgx.StrictNamedArgs{
+			"keys": []string{"P-50007"}, "types": []string{"pedido.pago"},
+		})}},
+		"forget":         {lifecycle.ForgetProjectionSQL, []any{"r-7"}},
+		"forget effects": {lifecycle.ForgetEffectsSQL, []any{"r-7", 3}},
 	}
 	check := func(t *testing.T) {
 		for name, s := range statements {

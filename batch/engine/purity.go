@@ -120,7 +120,7 @@ func readPuritySample(ctx context.Context, tx pgx.Tx, scope replay.Scope, types 
 	if err != nil {
 		return nil, fmt.Errorf("sample of events: %w", err)
 	}
-	return slices.DeleteFunc(events, func(event replay.Event) bool { return replay.IsPurged(event.Payload) }), nil
+	return slices.DeleteFunc(events, func(event replay.Event) bool { return canonical.IsPurged(event.Payload) }), nil
 }
 
 // hasExtraEffect reports whether any effect in the first list lacks a match in the second. A match has the same kind,

@@ -10,7 +10,8 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/job"
+	"reprise.dev/reprise/batch/store/lifecycle"
 	"reprise.dev/reprise/ledger/sleep"
 	"reprise.dev/reprise/schema/failpoint"
 )
@@ -71,7 +72,7 @@ func (e *Engine) resumeWaiting(ctx context.Context, run *sliceRun, lease *partit
 		// which needs a lock on the replay. The lock is taken first, because every transaction locks a replay before
 		// its partitions to avoid deadlocks.
 		if run.Queue.Lap {
-			if _, err := store.LockReplay(ctx, tx, lease.execution); err != nil {
+			if _, err := lifecycle.LockReplay(ctx, tx, lease.execution); err != nil {
 				return err
 			}
 		}
@@ -88,7 +89,7 @@ func (e *Engine) resumeWaiting(ctx context.Context, run *sliceRun, lease *partit
 			return err
 		}
 		failpoint.Hit(failpoint.BeforeWaited)
-		return store.MoveCheckpoint(ctx, tx, lease.execution)
+		return lifecycle.MoveCheckpoint(ctx, tx, lease.execution)
 	})
 	if err == nil {
 		lease.Counters = counters
@@ -157,7 +158,7 @@ const longestRest = 4 * time.Second
 
 // Rest returns how long a partition should wait after a slice that ended with [SliceWait]. That is a second, or longer
 // if none of its effects is due by then.
-func (e *Engine) Rest(a store.SliceArgs) time.Duration {
+func (e *Engine) Rest(a job.SliceArgs) time.Duration {
 	stored, _ := e.nextRetryIn.LoadAndDelete(partitionName(a))
 	rest, _ := stored.(time.Duration)
 	return min(max(rest, time.Second), longestRest)
@@ -169,7 +170,7 @@ func (e *Engine) finishPartition(ctx context.Context, lease partitionLease) (Sli
 		if err := e.advanceStage(ctx, tx, effectsStage, lease, true); err != nil {
 			return err
 		}
-		return store.MoveCheckpoint(ctx, tx, lease.execution)
+		return lifecycle.MoveCheckpoint(ctx, tx, lease.execution)
 	})
 	if err != nil {
 		return SliceWait, err

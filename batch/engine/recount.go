@@ -9,7 +9,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/lifecycle"
 )
 
 // recountSQL counts the scope's events in buckets of positions. Each position in @borders starts a new bucket. Bucket 0
@@ -153,17 +153,17 @@ const widenRangeSQL = `
 	where id = @execution`
 
 func (e *Engine) reopenPartitions(ctx context.Context, tx pgx.Tx, r replay.Replay, grown []grownPartition) error {
-	locked, err := store.LockReplay(ctx, tx, r.ID)
+	locked, err := lifecycle.LockReplay(ctx, tx, r.ID)
 	if err != nil || !isCurrent(locked, r.Generation) {
 		return err
 	}
 	for _, part := range grown {
-		if err := store.ReopenPartition(ctx, tx, r.ID, part.Partition, part.startsOver); err != nil {
+		if err := lifecycle.ReopenPartition(ctx, tx, r.ID, part.Partition, part.startsOver); err != nil {
 			return err
 		}
 	}
 	if r.Staged {
-		if err := store.StartOver(ctx, tx, r.ID); err != nil {
+		if err := lifecycle.StartOver(ctx, tx, r.ID); err != nil {
 			return err
 		}
 	}

@@ -52,7 +52,7 @@ func TestP1_P12_Resend_TwoReviewersAtOnce(t *testing.T) {
 			t.Errorf("decided at once: %v; %v", one, other)
 		}
 	}
-	if _, err := b.Runner().Once(context.Background()); err != nil {
+	if _, err := b.Runner().Pass(context.Background(), nil, 0); err != nil {
 		t.Fatal(err)
 	}
 	b.WantDelivered(1, batchtest.UpTo(rounds)...)

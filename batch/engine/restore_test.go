@@ -9,7 +9,7 @@ import (
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/recovery"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -22,7 +22,7 @@ func (s *shop) restore() (backup time.Time) {
 }
 
 // wantInDoubt recovers, and compares the effects that are put in doubt, and their number.
-func (s *shop) wantInDoubt(r store.Recovery, want string) {
+func (s *shop) wantInDoubt(r recovery.Recovery, want string) {
 	s.T.Helper()
 	r.Note = "restored"
 	marked := must(s.Store().Recover(s.T.Context(), r, nil))
@@ -55,9 +55,9 @@ func TestP1_Recover_WhatWasOwed(t *testing.T) {
 			leave(s.Bench, "F1:pay", ledger.Live, errNo) // a reviewer may have resent it
 			at := s.restore()
 			must(s.Store().Cancel(t.Context(), cancelledLater)) // the lost server knew nothing of this
-			r := store.Recovery{Since: &at}
+			r := recovery.Recovery{Since: &at}
 			if flag == "backup" {
-				r = store.Recovery{Backup: &at}
+				r = recovery.Recovery{Backup: &at}
 			}
 			s.wantInDoubt(r, "A1:pay A2:pay~x B2:pay D1:pay E1:pay F1:pay")
 		})
@@ -73,7 +73,7 @@ func TestP1_Recover_Backup(t *testing.T) {
 		insert into ao_vivo_lacuna (execucao_id, de, ate) values ('ao-vivo', 3, 3);
 		update evento_arquivado set historico = true where id = 'F1'`)
 	at := s.restore()
-	s.wantInDoubt(store.Recovery{Backup: &at, Replayed: &[]replay.Scope{batchtest.Positions(2, 2)}},
+	s.wantInDoubt(recovery.Recovery{Backup: &at, Replayed: &[]replay.Scope{batchtest.Positions(2, 2)}},
 		"B1:pay C1:pay D1:mail~a D1:mail~b F1:pay")
 
 	s.add("G1 pay", "H1 pay")
@@ -92,8 +92,8 @@ func TestP1_Recover_WithoutCheckpoint(t *testing.T) {
 	s := newShop(t, false)
 	s.add("A1 pay", "B1 pay")
 	at := s.restore()
-	s.Exec(`update evento_arquivado set ocorrido_em = $1 where id = 'B1'`, at.Add(-store.Disorder))
-	s.wantInDoubt(store.Recovery{Backup: &at}, "B1:pay")
+	s.Exec(`update evento_arquivado set ocorrido_em = $1 where id = 'B1'`, at.Add(-recovery.Disorder))
+	s.wantInDoubt(recovery.Recovery{Backup: &at}, "B1:pay")
 }
 
 // anyKind is a handler that declares no kinds.
@@ -107,7 +107,7 @@ func TestP1_Recover_UndeclaredKinds(t *testing.T) {
 	s.add("A1 pay mail", "B1 pay")
 	leave(s.Bench, "B1:pay", ledger.Live, nil)
 	at := s.restore().Add(-48 * time.Hour)
-	s.wantInDoubt(store.Recovery{Since: &at}, "A1:mail A1:pay")
+	s.wantInDoubt(recovery.Recovery{Since: &at}, "A1:mail A1:pay")
 }
 
 // absent is a handler whose program this host lacks.
@@ -123,7 +123,7 @@ func TestP1_Recover_HandlerCannotRun(t *testing.T) {
 	s.Handlers[replay.Original] = absent{}
 	s.add("A1 pay")
 	at := s.restore().Add(-48 * time.Hour)
-	s.wantInDoubt(store.Recovery{Since: &at}, "A1:mail A1:pay A1:sms")
+	s.wantInDoubt(recovery.Recovery{Since: &at}, "A1:mail A1:pay A1:sms")
 }
 
 // TestResend_Restored_OtherKindOfCorrection: a restore has lost the content, and the truth has changed since. No
@@ -164,7 +164,7 @@ func TestP1_Recover_FromLastEffect(t *testing.T) {
 	s.Run(s.queue(replay.Apply, 4, 4, 1)) // A replay's effect says nothing about the consumer.
 	s.restore()
 	s.Exec(`update evento_arquivado set ocorrido_em = now() - (6 - posicao) * interval '6 hours'`)
-	s.wantInDoubt(store.Recovery{Backup: new(must(s.Store().Now(t.Context())))}, "C1:pay")
+	s.wantInDoubt(recovery.Recovery{Backup: new(must(s.Store().Now(t.Context())))}, "C1:pay")
 }
 
 // TestP1_Recover_TypeWithoutHandler: the runners may have a handler that neither this host nor the database knows.
@@ -173,7 +173,7 @@ func TestP1_Recover_TypeWithoutHandler(t *testing.T) {
 	s.add("A1 pay", "B1 pay")
 	at := s.restore()
 	s.Exec(`update evento_arquivado set tipo = 'unknown' where id = 'B1'`)
-	s.wantInDoubt(store.Recovery{Backup: &at}, "")
+	s.wantInDoubt(recovery.Recovery{Backup: &at}, "")
 	held := batchtest.Scan[bool](s.Bench, `
 		select exists (select from efeito_duvida doubted, evento_arquivado event
 			where event.id = 'B1' and event.tipo = any(doubted.tipos)
@@ -191,5 +191,5 @@ func TestP1_Recover_AwaitedApproval(t *testing.T) {
 	s.Exec(`update reprocessamento set criado_em = now() - interval '30 days'`)
 	s.Run(s.queue(replay.Simulate, 2, 2, 1))
 	at := s.restore()
-	s.wantInDoubt(store.Recovery{Backup: &at}, "B1:pay")
+	s.wantInDoubt(recovery.Recovery{Backup: &at}, "B1:pay")
 }

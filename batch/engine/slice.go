@@ -17,7 +17,7 @@ import (
 	"reprise.dev/reprise/batch/rows/recheck"
 	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/send"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/job"
 	"reprise.dev/reprise/schema/failpoint"
 )
 
@@ -33,7 +33,7 @@ const (
 )
 
 // Slice works one partition of a replay for some seconds.
-func (e *Engine) Slice(ctx context.Context, a store.SliceArgs) (SliceEnd, error) {
+func (e *Engine) Slice(ctx context.Context, a job.SliceArgs) (SliceEnd, error) {
 	run, unwatch, err := e.loadRun(ctx, a.Execution, a.Generation)
 	if err != nil || run == nil {
 		return sliceStopped, err
@@ -78,7 +78,7 @@ func (e *Engine) Slice(ctx context.Context, a store.SliceArgs) (SliceEnd, error)
 	return end, nil
 }
 
-func partitionName(a store.SliceArgs) string { return fmt.Sprintf("%s/%d", a.Execution, a.Partition) }
+func partitionName(a job.SliceArgs) string { return fmt.Sprintf("%s/%d", a.Execution, a.Partition) }
 
 // projectPartition works the projection stage: it computes new states and stores them, without writing the team's
 // table.

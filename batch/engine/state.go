@@ -10,12 +10,13 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/write"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/job"
+	"reprise.dev/reprise/batch/store/lifecycle"
 )
 
 // WriteState writes the state rows of an apply, one shard at a time. It stops when the job runs out of shards or out of
 // time.
-func (e *Engine) WriteState(ctx context.Context, a store.StateArgs) (SliceEnd, error) {
+func (e *Engine) WriteState(ctx context.Context, a job.StateArgs) (SliceEnd, error) {
 	run, unwatch, err := e.loadRun(ctx, a.Execution, a.Generation)
 	if err != nil || run == nil {
 		return sliceStopped, err
@@ -98,14 +99,14 @@ const clearWaitReasonSQL = `update reprocessamento set espera = null, espera_msg
 
 // finishStateStage inserts the jobs of the next stage if all shards are written. Otherwise it does nothing, and the job
 // that finishes the last shard starts the next stage.
-func (e *Engine) finishStateStage(ctx context.Context, a store.StateArgs) error {
+func (e *Engine) finishStateStage(ctx context.Context, a job.StateArgs) error {
 	return pgx.BeginFunc(ctx, e.pool, func(tx pgx.Tx) error {
-		locked, err := store.LockReplay(ctx, tx, a.Execution)
+		locked, err := lifecycle.LockReplay(ctx, tx, a.Execution)
 		if err != nil || !isCurrent(locked, a.Generation) {
 			return err
 		}
 		var openShards int
-		if err := tx.QueryRow(ctx, store.OpenPartsSQL, a.Execution).Scan(&openShards); err != nil || openShards > 0 {
+		if err := tx.QueryRow(ctx, lifecycle.OpenPartsSQL, a.Execution).Scan(&openShards); err != nil || openShards > 0 {
 			return err
 		}
 		if !locked.Waiting.IsZero() {

@@ -9,7 +9,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/send"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/lifecycle"
 )
 
 // chunkSteps has the steps that differ between simulations, applies and live consumers. They are chosen once for each
@@ -157,7 +157,7 @@ func recordEffectList(ctx context.Context, tx pgx.Tx, result chunkResult) error 
 func recordRuledOut(ctx context.Context, tx pgx.Tx, result chunkResult) error {
 	lease := result.lease
 	if lease.Counters.Read == 0 {
-		if _, err := tx.Exec(ctx, store.ForgetEffectsSQL, lease.execution, lease.partition); err != nil {
+		if _, err := tx.Exec(ctx, lifecycle.ForgetEffectsSQL, lease.execution, lease.partition); err != nil {
 			return err
 		}
 	}

@@ -106,13 +106,13 @@ func TestP6_Resend_OnceByRunner(t *testing.T) {
 		t.Errorf("%d refusals are on record, want 2", n)
 	}
 	b.WantDelivered(0, 1)
-	report, err := b.Runner().Once(ctx)
+	report, err := b.Runner().Pass(ctx, nil, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
 	b.WantDelivered(1, 1)
 	b.WantEffect(1, ledger.Done)
-	if _, err := b.Runner().Once(ctx); err != nil {
+	if _, err := b.Runner().Pass(ctx, nil, 0); err != nil {
 		t.Fatal(report, err)
 	}
 	b.WantDelivered(1, 1)

@@ -89,7 +89,7 @@ func try(ctx context.Context, h replay.Handler, events []replay.Event, fits func
 			e.Before = before[e.OrderID]
 		}
 		before[e.OrderID] = e.Before
-		if replay.IsPurged(e.Payload) {
+		if canonical.IsPurged(e.Payload) {
 			result.Err = message.NewError(message.PurgedEvent())
 		} else if !slices.Contains(h.Types(), e.Type) {
 			result.Skip = h.Name() + " does not take events of type " + e.Type

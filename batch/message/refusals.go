@@ -192,8 +192,6 @@ func RunningNow(task string) Message { return say(runningNow, Args{"tarefa": tas
 // Working names work in the foreground.
 func Working(replay string) Message { return say(working, Args{"replay": replay}) }
 
-func Replay(id string) Message { return say(theReplay, Args{"replay": id}) }
-
 func NotFound() Message { return say(notFound, nil) }
 
 func Exists() Message { return say(exists, nil) }

@@ -165,9 +165,6 @@ func VersionNull(name, table, quoted string) Message {
 	return say(versionNull, Args{"coluna": name, "tabela": table, "sql": quoted})
 }
 
-// ColumnNeeded: new rows need a value that the handler does not supply.
-func ColumnNeeded(name string) Message { return say(columnNeeded, Args{"coluna": name}) }
-
 // NoRight: the database role lacks privileges on a column, such as "insert, update".
 func NoRight(privileges, column string) Message {
 	return say(noRight, Args{"direitos": privileges, "coluna": column})

@@ -179,13 +179,8 @@ func NotReached(n int64) Message { return say(notReached, Args{"n": n}) }
 // Affected names the times of the first and the last event with a fault.
 func Affected(first, last time.Time) Message { return say(affected, Args{"de": first, "ate": last}) }
 
-// OffBy names the sum of differences, and their sum without signs if some cancel out. Both are whole numbers of the
-// last decimal place.
-func OffBy(sum, absolute, unit string, places int) Message {
-	return OffByEach([]string{sum}, []string{absolute}, []string{unit}, places)
-}
-
-// OffByEach is [OffBy] for several currencies, which are its units.
+// OffByEach names the sum of differences in each unit, and their sum without signs if some cancel out. Both are whole
+// numbers of the last decimal place.
 func OffByEach(sums, absolutes, units []string, places int) Message {
 	var nets, unsigned []Message
 	cancelOut := false

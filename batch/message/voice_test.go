@@ -53,8 +53,8 @@ func TestVoice_LeavesDataAndJSONAlone(t *testing.T) {
 		{Text("order pedido"), "order pedido", "order pedido"},
 		{ConfigMoved("h.files", hash, "1"), "h.files has changed since the simulation", hash},
 		{OtherValue("divisor", "100", "1000"), "divisor is 1000 instead of 100", "1000 instead of 100"},
-		{OffBy("-1500", "1500", "cents", 0), "by -1,500 cents", "by -cents 1500"},
-		{OffBy("1500", "1500", "R$", 2), "by +R$ 15.00", "by +R$ 15.00"},
+		{offByOne("-1500", "1500", "cents", 0), "by -1,500 cents", "by -cents 1500"},
+		{offByOne("1500", "1500", "R$", 2), "by +R$ 15.00", "by +R$ 15.00"},
 		{Join([]Message{Unfinished(), Limit(3), Text("x")}), "^the limit of 3 effects is reached, x", "partition"},
 		{ClocksDiffer(age), "17 days", "419h0m38s"},
 		{ClocksDiffer(76 * time.Hour), "3d4h", "76h"},
@@ -69,4 +69,8 @@ func TestVoice_LeavesDataAndJSONAlone(t *testing.T) {
 	if said := (Voice{IsVerbose: true}).Say(OtherValue("h.files", hash, "1")); !strings.Contains(said, hash) {
 		t.Errorf("--verbose lacks the hash: %s", said)
 	}
+}
+
+func offByOne(sum, absolute, unit string, places int) Message {
+	return OffByEach([]string{sum}, []string{absolute}, []string{unit}, places)
 }

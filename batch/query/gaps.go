@@ -10,16 +10,6 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// GapsSQL lists the positions between $1 and $2 without an event, as ranges.
-//
-// Deprecated: use [MissingPositions], which leaves out those that an import ignored.
-const GapsSQL = `
-	select anterior + 1 as first, posicao - 1 as last
-	from (select posicao, lag(posicao, 1, $1 - 1) over (order by posicao) as anterior
-		from evento_arquivado where posicao between $1 and $2) p
-	where posicao > anterior + 1
-	order by posicao`
-
 const (
 	heldSQL = `select count(*) from evento_arquivado where posicao between $1 and $2`
 	// MissingPositionsSQL finds a gap before each event or ignored range that begins after the end of all earlier ones.

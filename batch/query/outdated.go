@@ -1,7 +1,6 @@
 package query
 
 import (
-	"context"
 	"encoding/json"
 	"time"
 
@@ -37,13 +36,4 @@ func (t Thread) Instead(of json.RawMessage) *Outdated {
 		return nil
 	}
 	return t.Now
-}
-
-// Outdated returns the content that the newest replay over an effect's event would send instead; nil if it is the same.
-func (s *Reader) Outdated(ctx context.Context, key string) (*Outdated, error) {
-	about, err := s.Truth(ctx, []string{key}, []string{key})
-	if err != nil {
-		return nil, err
-	}
-	return about[0].Now, nil
 }

@@ -3,8 +3,6 @@ package replay
 import (
 	"encoding/json"
 	"time"
-
-	"reprise.dev/reprise/ledger/canonical"
 )
 
 // Event is one row of the archive.
@@ -22,6 +20,3 @@ type Event struct {
 	// Metadata is an object with the headers of its message, its tenant and the like; nil: it has none.
 	Metadata json.RawMessage `json:",omitempty"`
 }
-
-// IsPurged reports whether a purge removed the payload. payload must have the database's format.
-func IsPurged(payload []byte) bool { return canonical.IsPurged(payload) }

@@ -75,7 +75,7 @@ func (t Thread) Next(rule Rule, truth json.RawMessage, execution string) Correct
 		return e.HasContent(truth)
 	}
 	c := Correction{Of: t.Key(), Content: truth, Truth: truth, Differs: !t.Right}
-	if !IsPurged(t.First) {
+	if !canonical.IsPurged(t.First) {
 		c.Told = t.First
 	}
 	told := func(e ledger.Entry) {
@@ -163,7 +163,7 @@ func (c Correction) Body() json.RawMessage {
 
 // content returns the content of an effect; nil if it is not stored any more.
 func content(e ledger.Entry) json.RawMessage {
-	if IsPurged(e.Content) {
+	if canonical.IsPurged(e.Content) {
 		return nil
 	}
 	return e.Content

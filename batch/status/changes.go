@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record/change"
@@ -86,7 +87,7 @@ func (r *reader) spokenFor(ctx context.Context, replays []replay.Replay) (map[st
 func OfChange(c change.Change) Finding {
 	return Finding{
 		Kind: Change, Subject: c.Name(), What: c.Headline(), Details: c.Details(), Count: c.Differences.Count(),
-		Since: cmp.Or(c.OpenedAt, &c.SeenAt), Command: "reprise change show " + ShellWord(c.Handler),
+		Since: cmp.Or(c.OpenedAt, &c.SeenAt), Command: "reprise change show " + shellword.Quote(c.Handler),
 		Ways: remedy.ForChange(c), Handler: c.Handler,
 	}
 }

@@ -6,16 +6,17 @@ import (
 	"slices"
 	"time"
 
+	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/status/remedy"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/recovery"
 )
 
 func (r *reader) continuity(ctx context.Context) error {
 	var known bool
 	var seen time.Time
-	if err := r.from.QueryRow(ctx, store.ContinuitySQL).Scan(&known, &seen); err != nil {
+	if err := r.from.QueryRow(ctx, recovery.ContinuitySQL).Scan(&known, &seen); err != nil {
 		return fmt.Errorf("continuity of the ledger: %w", err)
 	}
 	if !known {
@@ -42,7 +43,7 @@ func OfStop(s query.Stop) Finding {
 		Details: []message.Message{message.StoppedBy(s.By, s.Note)}, Command: "reprise lift --note WHY",
 	}
 	if s.Kind != "" {
-		f.Command = "reprise lift --kind " + ShellWord(s.Kind) + " --note WHY"
+		f.Command = "reprise lift --kind " + shellword.Quote(s.Kind) + " --note WHY"
 	}
 	return f
 }

@@ -8,12 +8,13 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status/remedy"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/sending"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -43,7 +44,7 @@ const backlogSQL = `
 		least(coalesce(b.since, case when v.espera is not null then v.em_dia_em end),
 			(select desde from efeito_espera where execucao_id = $1 order by posicao limit 1)) as since,
 		exists (select from reprocessamento_particao p
-			where p.execucao_id = $1 and p.ultima_posicao = c.ultima_posicao) as ours,` + store.LiveIsUp + ` as up,
+			where p.execucao_id = $1 and p.ultima_posicao = c.ultima_posicao) as ours,` + sending.LiveIsUp + ` as up,
 		exists (select from efeito_espera where execucao_id = $1) as queued,
 		coalesce(v.espera, '') as why, v.espera_msg as code,
 		(select max(posicao) from` + logrange.View + `) as last
@@ -113,7 +114,7 @@ func (r *reader) judgeBacklog(handler string, b backlog) {
 		f.What = message.AtLeast(f.What)
 	}
 	if b.Ours && !b.Up {
-		f.Command = "reprise live --handler=" + ShellWord(handler)
+		f.Command = "reprise live --handler=" + shellword.Quote(handler)
 	} else if b.Queued {
 		f.Command = "reprise effects --outcome waiting"
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/query/account"
-	"reprise.dev/reprise/batch/record/facts"
 )
 
 // This file reads the values of a repair file's rows: their sums, and the rows one by one.
@@ -26,7 +26,7 @@ const isUndoneSQL = `(entry.tipo_efeito = any(@undone_kinds::text[]) and exists 
 	where event.id = entry.evento_id and undo.desfecho in ('aplicado', 'confirmado')))`
 
 // stepSumsSQL adds up each number of the done steps' rows. It keeps apart whatever may name a currency, and leaves it
-// to [facts.CurrencyOf] to say which does.
+// to [money.CurrencyOf] to say which does.
 const stepSumsSQL = `
 	select done.tipo_efeito as kind, member.key as member, coalesce(currencies, '{}') as currencies,
 		sum(member.value::numeric)::text as total
@@ -58,7 +58,7 @@ func (r *Repair) readSums(ctx context.Context, tx pgx.Tx) error {
 	}
 	for _, sum := range sums {
 		if step := r.step(sum.Kind); !slices.Contains(step.unsummed, sum.Member) && sum.Member != step.Per {
-			currency := facts.CurrencyOf(sum.Member, slices.Sorted(maps.Keys(sum.Currencies)))
+			currency := money.CurrencyOf(sum.Member, slices.Sorted(maps.Keys(sum.Currencies)))
 			content := map[string]any{sum.Member: json.Number(sum.Total)}
 			if currency != "" && currency != sum.Member {
 				content[currency] = fmt.Sprint(cmp.Or(sum.Currencies[currency], any("")))

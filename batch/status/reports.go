@@ -10,7 +10,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record/jobqueue"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/job"
 )
 
 const reportsSQL = `
@@ -30,7 +30,7 @@ func (r *reader) reports(ctx context.Context) error {
 		Why   string
 	}
 	sql := jobqueue.In(r.queueSchema, reportsSQL)
-	found, err := db.Collect(ctx, r.from, pgx.RowToStructByName[unsent], sql, store.ReportQueue, r.Since)
+	found, err := db.Collect(ctx, r.from, pgx.RowToStructByName[unsent], sql, job.ReportQueue, r.Since)
 	if err != nil {
 		return fmt.Errorf("reports: %w", err)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -62,7 +63,7 @@ func (r *reader) rotations(ctx context.Context) (err error) {
 		note := Finding{
 			Kind: Rotation, Subject: table.Handler, Since: &table.Oldest, Count: table.Never,
 			What:    message.RowsCompared(table.Handler, table.Oldest, table.Never, table.Rows, table.IsEstimate),
-			Command: "reprise verify --handler " + ShellWord(table.Handler),
+			Command: "reprise verify --handler " + shellword.Quote(table.Handler),
 		}
 		if table.Differing > 0 {
 			note.Details = append(note.Details, message.RowsKnownToDiffer(table.Differing))
@@ -85,7 +86,7 @@ func (r *reader) rotations(ctx context.Context) (err error) {
 				What: message.About(message.Text(table.Handler), inBothLanguages(
 					"its old rows have not been compared for three nights, because its code is still in doubt",
 					"as linhas antigas não são comparadas há três noites, porque o código continua em dúvida")),
-				Command: "reprise change show " + ShellWord(table.Handler),
+				Command: "reprise change show " + shellword.Quote(table.Handler),
 			})
 		}
 	}

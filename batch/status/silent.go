@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status/remedy"
@@ -41,7 +42,7 @@ func (r *reader) silentConsumers(ctx context.Context) error {
 		}
 		report(Finding{
 			Kind: LiveLag, Subject: handler, Since: &silent.Since, What: message.LiveSilent(handler, silent.Since),
-			Command: "reprise verify --handler " + ShellWord(handler), Ways: remedy.ForSilence(handler),
+			Command: "reprise verify --handler " + shellword.Quote(handler), Ways: remedy.ForSilence(handler),
 			Decisions: remedy.OfConsumer(handler),
 		})
 	}

@@ -12,7 +12,7 @@ import (
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/slots"
 )
 
 // A successful sweep makes up for all earlier missed or failed ones. A slot at a fraction of a second was run by hand.
@@ -61,9 +61,6 @@ func (r *reader) makesUp(task string, at, slot time.Time) bool {
 	return false
 }
 
-// ShellWord quotes a name for a shell, where needed.
-func ShellWord(name string) string { return shellword.Quote(name) }
-
 // slots finds the schedules with missed or failed slots since the given time.
 func (r *reader) slots(ctx context.Context) error {
 	sweeps := []string{}
@@ -97,7 +94,7 @@ func (r *reader) slots(ctx context.Context) error {
 		if t.Missed > 0 {
 			f.Count, f.What = t.Missed, message.SlotsMissed(t.Task, t.Missed, t.LastMissed)
 			if r.makesUp(t.Task, r.At, t.LastMissed) {
-				f.Command = "reprise schedule run " + ShellWord(t.Task)
+				f.Command = "reprise schedule run " + shellword.Quote(t.Task)
 			}
 			r.need(f)
 			f.Command = "reprise schedule list"
@@ -131,7 +128,7 @@ func (r *reader) unfired(ctx context.Context) error {
 		if err != nil || by.IsZero() {
 			continue
 		}
-		last, _, err := store.LastSlot(ctx, r.from, n.Task, r.At)
+		last, _, err := slots.LastSlot(ctx, r.from, n.Task, r.At)
 		if err != nil {
 			return err
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/schema/bilingual"
@@ -61,7 +62,7 @@ func (r *reader) sources(ctx context.Context) (err error) {
 			r.need(Finding{
 				Kind: Source, Subject: s.Name, Count: s.Rejected, Since: rejected,
 				What:    bounded(message.SourceRejects(s.Name, s.Rejected), s.Rejected),
-				Command: "reprise source rejects " + ShellWord(s.Name), Decisions: remedy.OfRejects(s.Name),
+				Command: "reprise source rejects " + shellword.Quote(s.Name), Decisions: remedy.OfRejects(s.Name),
 			})
 		}
 		return s, err
@@ -85,14 +86,14 @@ func (r *reader) judgeMissed(source string, missed []missedRows) {
 	f := Finding{
 		Kind: Source, Subject: source, What: message.SourceMissed(source),
 		Count: int64(len(missed)), Since: &missed[0].At,
-		Command: "reprise source pull " + ShellWord(source) + " --again", Decisions: remedy.OfMissedRows(source),
+		Command: "reprise source pull " + shellword.Quote(source) + " --again", Decisions: remedy.OfMissedRows(source),
 	}
 	// The first and the last finding show the period. Accepting them prints and records all.
 	f.Details = append(f.Details, inBoth(missed[0].Text))
 	if len(missed) > 1 {
 		f.Details = append(f.Details, inBoth(missed[len(missed)-1].Text))
 	}
-	f.Details = append(f.Details, message.AcceptMissedWith("reprise source accept "+ShellWord(source)))
+	f.Details = append(f.Details, message.AcceptMissedWith("reprise source accept "+shellword.Quote(source)))
 	r.need(f)
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/status/remedy"
 )
@@ -58,14 +59,14 @@ func (r *reader) unanswered(ctx context.Context) error {
 	for _, held := range list {
 		r.need(Finding{
 			Kind: Replay, Subject: held.Apply, Count: held.Keys, Since: &held.Since,
-			Command: "reprise replay approve " + ShellWord(held.Simulation) + " --dry-run",
+			Command: "reprise replay approve " + shellword.Quote(held.Simulation) + " --dry-run",
 			What: inBothLanguages("%s: keys that a warning has held back: %d, such as %s",
 				"%s: chaves que um aviso reteve: %d, como %s", held.Apply, held.Keys, held.Example),
 			Details: []message.Message{inBothLanguages(
 				"to let them go, approve or repair again with --accept %s; if they need nothing: "+
 					"reprise replay acknowledge %s --note TEXT",
 				"para liberá-las, aprove ou repare de novo com --accept %s; se não precisam de nada: "+
-					"reprise replay acknowledge %s --note TEXTO", held.Name, ShellWord(held.Apply))},
+					"reprise replay acknowledge %s --note TEXTO", held.Name, shellword.Quote(held.Apply))},
 			Decisions: remedy.OfUnanswered(held.Apply),
 		})
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record/undonedays"
 	"reprise.dev/reprise/batch/status/remedy"
@@ -20,7 +21,7 @@ func (r *reader) undoneDays(ctx context.Context) error {
 			count = len(days)
 		}
 		days = days[count:]
-		arguments := ShellWord(first.Schedule) + " --day " + first.Date
+		arguments := shellword.Quote(first.Schedule) + " --day " + first.Date
 		f := Finding{
 			Kind: Slots, Subject: first.Schedule, Count: int64(count), Since: &first.Slot,
 			What:    message.DaysUndone(first.Schedule, int64(count), first.Date),

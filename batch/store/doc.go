@@ -1,7 +1,7 @@
 // Package store executes people's commands: it queues, previews, approves, pauses, cancels and reverts replays, records
 // decisions, and runs the tasks of schedules. Queries for readers are in package query.
 //
-// This package has the released names. The work is done by one package for each job, under internal/:
+// A [Store] has the methods of one package for each job:
 //
 //	lifecycle  It queues replays, and moves them from state to state.
 //	approval   It turns a finished simulation into an apply.
@@ -10,9 +10,6 @@
 //	revert     It restores the rows that an apply has written.
 //	recovery   It finds the effects that a restored database may have forgotten.
 //	sending    It records reviews, emergency stops and decisions about live consumers.
-//
-// A released type cannot move, because its package is part of its identity. So it is declared here, and converted to a
-// type with the same fields on the way in.
 //
 // # Rules
 //

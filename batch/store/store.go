@@ -16,14 +16,18 @@ import (
 	"reprise.dev/reprise/batch/store/slots"
 )
 
-// RiverSchema is the usual schema of River's tables. [schema.FindQueue] returns the one that a database has.
-const RiverSchema = "river"
-
 // Store executes commands on replays, and reads them through its [query.Reader]. It needs no provider and no secret, so
 // command line and dashboard use it directly. Package engine executes the replays.
 type Store struct {
 	*query.Reader
-	env base.Env
+	lifecycle.Keeper
+	approval.Approver
+	finding.Decider
+	slots.Scheduler
+	revert.Reverter
+	recovery.Recoverer
+	sending.Reviewer
+	env *base.Env
 }
 
 // Options configure a [Store].
@@ -51,29 +55,19 @@ func (s *Store) Rules() map[string]replay.Rule { return s.env.Rules }
 
 // New returns a store on a migrated database.
 func New(pool *pgxpool.Pool, options Options) (*Store, error) {
+	reader := query.NewReader(pool, options.Handlers, options.Meanings).WithSources(options.CompareSources).
+		WithRules(options.Rules)
+	env := &base.Env{
+		Reader: reader, Pool: pool, Jobs: job.NewInserter(pool), Handlers: options.Handlers, Rules: options.Rules,
+		Meanings: options.Meanings, DefaultThrottle: options.Throttle, FourEyes: options.FourEyes,
+		Origin: options.Origin, CodeVersion: options.CodeVersion, Codes: options.Codes,
+	}
 	return &Store{
-		Reader: query.NewReader(pool, options.Handlers, options.Meanings).WithSources(options.CompareSources).
-			WithRules(options.Rules),
-		env: base.Env{
-			Pool: pool, Jobs: job.NewInserter(pool), Handlers: options.Handlers, Rules: options.Rules,
-			Meanings: options.Meanings, DefaultThrottle: options.Throttle, FourEyes: options.FourEyes,
-			Origin: options.Origin, CodeVersion: options.CodeVersion, Codes: options.Codes,
-		},
+		Reader: reader, Keeper: lifecycle.New(env), Approver: approval.New(env), Decider: finding.New(env),
+		Scheduler: slots.New(env), Reverter: revert.New(env), Recoverer: recovery.New(env), Reviewer: sending.New(env),
+		env: env,
 	}, nil
 }
 
-// sharedEnv returns what the services work with. It takes the reader anew each time, because a program may replace that
-// exported field.
-func (s *Store) sharedEnv() *base.Env {
-	env := s.env
-	env.Reader = s.Reader
-	return &env
-}
-
-func (s *Store) lifecycleService() lifecycle.Service { return lifecycle.New(s.sharedEnv()) }
-func (s *Store) approvalService() approval.Service   { return approval.New(s.sharedEnv()) }
-func (s *Store) findingService() finding.Service     { return finding.New(s.sharedEnv()) }
-func (s *Store) slotService() slots.Service          { return slots.New(s.sharedEnv()) }
-func (s *Store) revertService() revert.Service       { return revert.New(s.sharedEnv()) }
-func (s *Store) recoveryService() recovery.Service   { return recovery.New(s.sharedEnv()) }
-func (s *Store) sendingService() sending.Service     { return sending.New(s.sharedEnv()) }
+// Kinds returns the configured kinds of effect, sorted.
+func (s *Store) Kinds() []string { return s.env.Kinds() }

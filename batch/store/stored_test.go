@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
 )
 
 // TestP13_Approve_PolicyOfAnotherVersion: the stored rule lacks a field of today's, and has one that today's lacks.
@@ -37,10 +37,10 @@ func TestP13_ScheduledReplayKeepsItsMeaning(t *testing.T) {
 	b := batchtest.New(t)
 	b.Meanings = map[string]replay.Meaning{replay.Original: {"commission.divisor": "100"}}
 	s := b.Store()
-	task := s.QueueSchedule("night", func(time.Time) replay.Request {
+	task := batchtest.CheckTask(s, timetable.Checks{Schedule: "night"}, func(time.Time) replay.Request {
 		return replay.Request{ID: "x", Scope: batchtest.Positions(1, 1)}
 	})
-	night := store.Schedule{Name: "night", Spec: "0 3 * * *", Zone: time.UTC, Task: task}
+	night := timetable.Schedule{Name: "night", Spec: "0 3 * * *", Zone: time.UTC, Task: task}
 	if _, err := s.RunNow(t.Context(), night, "test"); err != nil {
 		t.Fatal(err)
 	}

@@ -7,7 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/recovery"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -33,7 +33,7 @@ func TestCost_EndsOfAScope(t *testing.T) {
 			}
 		},
 		"a recovery": func() {
-			if _, err := st.Recover(t.Context(), store.Recovery{Since: &end}, nil); !errors.Is(err, replay.ErrState) {
+			if _, err := st.Recover(t.Context(), recovery.Recovery{Since: &end}, nil); !errors.Is(err, replay.ErrState) {
 				t.Errorf("got %v, want a refusal because of the unfinished apply", err)
 			}
 		},

@@ -25,4 +25,3 @@ var (
 )
 
 // The ways out of a finding: what a person may conclude, and what to do then.
-var ()

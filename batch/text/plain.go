@@ -9,20 +9,18 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/replay"
 )
-
-// NamesIdentifier reports whether a number with this name identifies something, so that its sum says nothing.
-func NamesIdentifier(name string) bool { return facts.NamesIdentifier(name) }
 
 // Sums writes exact sums beside their members' names, as in "cents 4,350; tax 12.50".
 func (p *Printer) Sums(sums map[string]json.Number) string {
 	const mostSums = 12 // A content may use data as the names of its members.
 	var said []string
 	for _, member := range slices.Sorted(maps.Keys(sums)) {
-		if NamesIdentifier(member) {
+		if money.NamesIdentifier(member) {
 			continue
 		}
 		if len(said) == mostSums {
@@ -103,12 +101,12 @@ var InUnknownCurrencies = Text{"in unknown currencies", "em moedas desconhecidas
 
 // MeasureShifts writes the sums of a measure before and after a repair, one currency after the other. The format
 // takes these two sums.
-func (p *Printer) MeasureShifts(m replay.Measure, shifts facts.Shifts, format Text) string {
+func (p *Printer) MeasureShifts(m replay.Measure, shifts money.Shifts, format Text) string {
 	said := make([]string, len(shifts))
 	for i, shift := range shifts {
 		own := m.In(shift.Currency)
 		said[i] = p.S(format, p.Measured(own, shift.Before), p.Measured(own, shift.After))
-		if shift.Currency == facts.UnknownCurrency {
+		if shift.Currency == money.UnknownCurrency {
 			said[i] = p.S(InUnknownCurrencies)
 		}
 	}
@@ -116,11 +114,11 @@ func (p *Printer) MeasureShifts(m replay.Measure, shifts facts.Shifts, format Te
 }
 
 // MeasureSums is [Printer.MeasureShifts] for new rows, which have only a sum afterwards.
-func (p *Printer) MeasureSums(m replay.Measure, shifts facts.Shifts) string {
+func (p *Printer) MeasureSums(m replay.Measure, shifts money.Shifts) string {
 	said := make([]string, len(shifts))
 	for i, shift := range shifts {
 		said[i] = p.Measured(m.In(shift.Currency), shift.After)
-		if shift.Currency == facts.UnknownCurrency {
+		if shift.Currency == money.UnknownCurrency {
 			said[i] = p.S(InUnknownCurrencies)
 		}
 	}

@@ -199,8 +199,8 @@ func TestFormats(t *testing.T) {
 		{en.Elapsed(4 * time.Second), "4s"},
 		{en.Age(5 * time.Hour), "5h"},
 		{en.Age(80 * time.Hour), "3d"},
-		{en.N(ScopeOrders, 1), "1 order"},
-		{en.N(ScopeOrders, 1000), "1,000 orders"},
+		{en.N(Plural{Text{"%s order", "%s pedido"}, Text{"%s orders", "%s pedidos"}}, 1), "1 order"},
+		{en.N(Plural{Text{"%s order", "%s pedido"}, Text{"%s orders", "%s pedidos"}}, 1000), "1,000 orders"},
 	} {
 		if c.got != c.want {
 			t.Errorf("%q, want %q", c.got, c.want)

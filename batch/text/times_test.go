@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/base/when"
 )
 
 func TestTimes_ByLocale(t *testing.T) {
@@ -22,7 +22,7 @@ func TestTimes_ByLocale(t *testing.T) {
 			}
 			day, err := p.Times(p.Zone).Day("10/11/2026")
 			refused := locale == "en_US.UTF-8" && language == English
-			if errors.Is(err, schedule.ErrDayOrMonth) != refused || !refused && day.String() != "2026-11-10" {
+			if errors.Is(err, when.ErrOrder) != refused || !refused && day.String() != "2026-11-10" {
 				t.Errorf("%s, language %v: %v, %v", locale, language, day, err)
 			}
 		}

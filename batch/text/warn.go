@@ -12,9 +12,6 @@ type Suspicion struct {
 	Spaced bool // it begins or ends with a space, or has several in a row
 }
 
-// Any reports whether there is a deceptive feature.
-func (s Suspicion) Any() bool { return s.Hidden || s.Mixed || s.Spaced }
-
 // lookAlike are the scripts with letters that resemble Latin ones.
 var lookAlike = []*unicode.RangeTable{
 	unicode.Latin, unicode.Cyrillic, unicode.Greek, unicode.Armenian,

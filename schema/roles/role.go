@@ -78,8 +78,6 @@ var (
 		"efeito_recibo(text, jsonb, text, text)",
 		"efeito_consulta(text[], text[])", "efeito_falha_listada(text[], text[])",
 		"reparo_corrige(text, text, jsonb)",
-		"efeito_duvida_abre(timestamptz, timestamptz, text[], text[])",
-		"efeito_duvida_marca(timestamptz, bigint, timestamptz, text[], text[], int)",
 		"efeito_duvida_delimita(timestamptz, timestamptz, text[], text[], int8multirange, text[])",
 		"efeito_duvida_anota(bigint, text[], text[], text[])", "efeito_duvida_aprovados(boolean)",
 		"efeito_recupera(timestamptz, text, text)",
@@ -90,7 +88,6 @@ var (
 		"semeadura_recibos(bigint, text[], text[])", "semeadura_emenda(bigint, text[], text[], text[])",
 		"semeadura_reabre(bigint, json, jsonb)", "semeadura_desfaz(text, text)",
 		"semeadura_duvida_abre(bigint, timestamptz, timestamptz, text[], text[])",
-		"semeadura_duvida_marca(bigint, timestamptz, bigint, timestamptz, text[], text[], int)",
 	}
 
 	// send are the functions with which a role checks whether it may send, and withdraws what it may not.

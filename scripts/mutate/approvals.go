@@ -116,10 +116,6 @@ var approvals = []mutant{
 		"    insert",
 	},
 	{
-		"restored: no effect where nothing is in doubt", function("restore/efeito_duvida_marca"), "    perform ESQUEMA.efeito_em_duvida();\n    select p",
-		"    select p",
-	},
-	{
 		"restored: no answer where nothing is in doubt", function("restore/efeito_recupera"), "    perform ESQUEMA.efeito_em_duvida();\n    select",
 		"    select",
 	},
@@ -128,20 +124,6 @@ var approvals = []mutant{
 		"    if false then",
 	},
 	{"restored: begins a turn", function("restore/efeito_recupera"), "vez = vez + 1, ", ""},
-	{
-		"restored: from an instant on, page by page", function("restore/efeito_duvida_pagina"), "(e.ocorrido_em, e.posicao) > (p_desde, p_depois) and ",
-		"",
-	},
-	{"restored: up to an instant", function("restore/efeito_duvida_pagina"), " and e.ocorrido_em < p_ate\n", "\n"},
-	{"restored: types of events", function("restore/efeito_duvida_pagina"), "on t.tipo = l.tipo\n", "on true\n"},
-	{
-		"restored: ids that the ledger has room for", function("restore/efeito_duvida_pagina"), "        where octet_length(l.id) between 1 and 512 order by 1\n",
-		"",
-	},
-	{
-		"restored: not what the ledger knows", function("restore/efeito_duvida_pagina"), "        on conflict (chave) do nothing\n        returning 1",
-		"        returning 1",
-	},
 	{
 		"restored: reservations, only if something was lost", function("restore/efeito_recupera"), "    if p_desde is not null then\n",
 		"    if true then\n",
@@ -200,20 +182,9 @@ var approvals = []mutant{
 	{
 		"seed: a doubt only on record", function("seed/semeadura_duvida_abre"), "    perform ESQUEMA.semeadura_consta(p_registro);\n    insert", "    insert",
 	},
-	{
-		"seed: doubts only on record", function("seed/semeadura_duvida_marca"), "    perform ESQUEMA.semeadura_consta(p_registro);\n    select", "    select",
-	},
 	{"open: efeito_interrompe", function("restore/efeito_interrompe"), "revoke execute on function ESQUEMA.efeito_interrompe() from public;\n", ""},
 	{
 		"open: efeito_continuidade_vista", function("restore/efeito_continuidade_vista"), "revoke execute on function ESQUEMA.efeito_continuidade_vista() from public;\n",
-		"",
-	},
-	{
-		"open: efeito_duvida_marca", function("restore/efeito_duvida_marca"), "revoke execute on function ESQUEMA.efeito_duvida_marca(timestamptz, bigint, timestamptz, text[], text[], int) from public;\n",
-		"",
-	},
-	{
-		"open: efeito_duvida_abre", function("restore/efeito_duvida_abre"), "revoke execute on function ESQUEMA.efeito_duvida_abre(timestamptz, timestamptz, text[], text[]) from public;\n",
 		"",
 	},
 	{

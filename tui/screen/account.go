@@ -12,12 +12,7 @@ import (
 	"reprise.dev/reprise/tui/theme"
 )
 
-// Counters describes the results of the events. The parts add up to the total.
-func (e *Env) Counters(c replay.Counters, simulation bool, w int) layout.Block {
-	return e.CountersOf(replay.Replay{}, c, simulation, w)
-}
-
-// CountersOf is [Env.Counters] in the words that fit a replay.
+// CountersOf shows the counters of events, in the words that fit a replay.
 func (e *Env) CountersOf(r replay.Replay, c replay.Counters, simulation bool, w int) layout.Block {
 	t := e.Theme
 	type part struct {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/base/when"
 )
 
 // TestDayWithoutMidnight begins at the end of the jump; the one with two begins at the first; the eve has its hours.
@@ -73,7 +74,7 @@ func TestInstants_Written(t *testing.T) {
 		{"America/New_York", "2026-11-01T02:00", "2026-11-01T02:00:00-05:00", false},
 		{"America/New_York", "2026-11-01T00:59:59", "2026-11-01T00:59:59-04:00", false},
 	} {
-		at, day, err := schedule.ParseInstant(tc.text, zoneOf(t, tc.zone))
+		at, day, err := (schedule.Reader{Zone: zoneOf(t, tc.zone)}).Instant(tc.text)
 		if err != nil || at.Format(time.RFC3339Nano) != tc.want || day != tc.day {
 			t.Errorf("%s: %s, %v, %v", tc.text, at.Format(time.RFC3339Nano), day, err)
 		}
@@ -85,7 +86,7 @@ func TestInstants_Written(t *testing.T) {
 		"America/Sao_Paulo":   {"2018-11-04 00:00", "2018-02-17T23:30"},
 	} {
 		for _, text := range texts {
-			if at, _, err := schedule.ParseInstant(text, zoneOf(t, zone)); !errors.Is(err, schedule.ErrClockChange) {
+			if at, _, err := (schedule.Reader{Zone: zoneOf(t, zone)}).Instant(text); !errors.Is(err, when.ErrClockChange) {
 				t.Errorf("%s in %s: %s, %v", text, zone, at, err)
 			}
 		}
@@ -94,7 +95,7 @@ func TestInstants_Written(t *testing.T) {
 		"", "yesterday", "2026-02-30", "31/02/2026", "2026-10-14T25:00",
 		"2026-10-14T09:30:00-3",
 	} {
-		if at, _, err := schedule.ParseInstant(text, time.UTC); err == nil || errors.Is(err, schedule.ErrClockChange) {
+		if at, _, err := (schedule.Reader{Zone: time.UTC}).Instant(text); err == nil || errors.Is(err, when.ErrClockChange) {
 			t.Errorf("%q: %s, %v", text, at, err)
 		}
 	}

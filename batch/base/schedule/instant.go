@@ -9,15 +9,6 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-var (
-	// ErrClockChange: a clock change skips or repeats the local time, so it does not name one instant.
-	ErrClockChange = when.ErrClockChange
-	// ErrDayOrMonth: a date such as 10/11/2026 is two days to the person who typed it.
-	ErrDayOrMonth = when.ErrOrder
-	// ErrNoDuration: the text does not resemble a duration, so it may be a time.
-	ErrNoDuration = when.ErrNoDuration
-)
-
 // Reader reads the times that a person types.
 type Reader struct {
 	Zone *time.Location // of times without an offset
@@ -52,17 +43,12 @@ func (r Reader) Instant(text string) (at time.Time, day bool, err error) {
 func (r Reader) Day(text string) (Day, error) {
 	t, err := r.parse(text)
 	switch {
-	case errors.Is(err, ErrDayOrMonth):
+	case errors.Is(err, when.ErrOrder):
 		return Day{}, err
 	case !t.Day:
 		return Day{}, bilingual.Errorf("%q is not a day like 2026-10-14", "%q não é um dia como 2026-10-14", text)
 	}
 	return dayOf(t.Reading, r.Zone), nil
-}
-
-// ParseInstant is [Reader.Instant] with the day first.
-func ParseInstant(text string, zone *time.Location) (at time.Time, day bool, err error) {
-	return Reader{Zone: zone}.Instant(text)
 }
 
 // ParseDay reads a date such as 2026-10-14, or 14/10/2026.
@@ -76,6 +62,3 @@ func ParseDuration(text string) (time.Duration, error) {
 	}
 	return d, nil
 }
-
-// Ambiguous reports whether a clock change repeats the local time of an instant.
-func Ambiguous(t time.Time, zone *time.Location) bool { return when.Ambiguous(t, zone) }

@@ -9,11 +9,8 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// Trusted returns an error if other users can change a file, or any file in a folder. Use it for files that control the
-// sent effects, or run as this user.
-func Trusted(path string) error { return TrustedWith(path, 0) }
-
-// TrustedWith is [Trusted] for files that the user with this id may change too.
+// TrustedWith returns an error if others than the user with this id can change a file, or any file in a folder. Use it
+// for files that control the sent effects, or run as this user.
 func TrustedWith(path string, uid int) error {
 	o := owner(uid)
 	exposure, who, err := o.follow(path)

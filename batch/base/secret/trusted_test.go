@@ -50,7 +50,7 @@ func TestTrusted_Folder(t *testing.T) {
 			if err := os.Chmod(filepath.Join(folder, tc.path), tc.mode); err != nil {
 				t.Fatal(err)
 			}
-			err := secret.Trusted(folder)
+			err := secret.TrustedWith(folder, 0)
 			if (err != nil) != tc.refused || tc.refused && !strings.Contains(err.Error(), "chmod go-w "+above) {
 				t.Errorf("refused %v, want %v: %v", err != nil, tc.refused, err)
 			}

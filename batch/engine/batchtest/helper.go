@@ -17,6 +17,7 @@ import (
 	"reprise.dev/reprise/batch/judge/verify"
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/provider/faultprovider"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send"
 	"reprise.dev/reprise/batch/store"
@@ -311,4 +312,9 @@ func (b *Bench) Until(sql string, args ...any) {
 func (b *Bench) Cover(kinds ...string) {
 	b.T.Helper()
 	b.Exec(`insert into efeito_cobertura (tipo_efeito, periodo) select unnest($1::text[]), '(,)'`, kinds)
+}
+
+// CheckTask returns the task of a schedule that queues one check for each slot.
+func CheckTask(commands *store.Store, checks timetable.Checks, request func(slot time.Time) replay.Request) timetable.Task {
+	return commands.CheckEach(checks, func(slot time.Time) []replay.Request { return []replay.Request{request(slot)} })
 }

@@ -7,7 +7,7 @@ import (
 	"reprise.dev/reprise/batch/base/clock"
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/record/jobqueue"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/job"
 )
 
 // pullBackSQL resets timestamps that were written while a clock was ahead: otherwise a job, a lease or a heartbeat from
@@ -17,7 +17,7 @@ const pullBackSQL = `
 		update ` + jobqueue.Jobs + ` set scheduled_at = clock_timestamp()
 		where state in ('available', 'scheduled', 'retryable') and` + jobqueue.IsOwn + `
 			and scheduled_at > clock_timestamp() + interval '1 minute'
-			and (queue <> '` + store.ReportQueue + `' or scheduled_at > clock_timestamp() + interval '2 hours')
+			and (queue <> '` + job.ReportQueue + `' or scheduled_at > clock_timestamp() + interval '2 hours')
 		returning 1
 	), running as (
 		update ` + jobqueue.Jobs + ` set attempted_at = clock_timestamp()

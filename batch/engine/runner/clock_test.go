@@ -84,7 +84,7 @@ func TestClock_FromTheFuture(t *testing.T) {
 	b.Exec(`update river.river_job set state = 'scheduled', scheduled_at = now() + interval '2 hours'`)
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
-	if _, err := b.Runner().Once(ctx); err != nil {
+	if _, err := b.Runner().Pass(ctx, nil, 0); err != nil {
 		t.Fatal(err)
 	}
 	b.WantDelivered(1, batchtest.UpTo(20)...)

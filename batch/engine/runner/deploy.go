@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/judge/deploy"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/ledger/sleep"
 )
@@ -23,7 +24,7 @@ var ErrRedeployed = errors.New("the code of a handler was replaced")
 func (r *Runner) Replaced(is func(context.Context) bool) { r.replaced = is }
 
 // NoteBroken records that the new code of some checked handlers does not start.
-func NoteBroken(ctx context.Context, pool *pgxpool.Pool, st *store.Store, schedules []store.Schedule,
+func NoteBroken(ctx context.Context, pool *pgxpool.Pool, st *store.Store, schedules []timetable.Schedule,
 	broken map[string]error, log *slog.Logger,
 ) error {
 	now, err := st.Now(ctx)
@@ -33,15 +34,15 @@ func NoteBroken(ctx context.Context, pool *pgxpool.Pool, st *store.Store, schedu
 	w := deploy.Watcher{Pool: pool, Store: st, Log: log, Loaded: now, Machine: machineName()}
 	for _, s := range schedules {
 		s.Watches = slices.DeleteFunc(slices.Clone(s.Watches),
-			func(h store.Watch) bool { return broken[h.Handler] == nil })
-		w.Watch([]store.Schedule{s})
+			func(h timetable.Watch) bool { return broken[h.Handler] == nil })
+		w.Watch([]timetable.Schedule{s})
 	}
 	return w.Notice(ctx, broken)
 }
 
 // watchCode records this process's versions of the checked handlers. That comes before any slot, so that a scheduled
 // apply finds new code in doubt.
-func (r *Runner) watchCode(ctx context.Context, schedules []store.Schedule, now time.Time) error {
+func (r *Runner) watchCode(ctx context.Context, schedules []timetable.Schedule, now time.Time) error {
 	r.deploys = &deploy.Watcher{
 		Pool: r.pool, Store: r.store, Rules: r.store.Rules(), Log: r.log, Loaded: now, Machine: machineName(),
 	}

@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/base/schedule"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/record/timetable"
 )
 
 // FireDue is one look at a schedule, as if it were now.
-func (r *Runner) FireDue(ctx context.Context, s store.Schedule, now time.Time) error {
+func (r *Runner) FireDue(ctx context.Context, s timetable.Schedule, now time.Time) error {
 	spec, err := schedule.Parse(s.Spec)
 	if err != nil {
 		return err

@@ -20,7 +20,7 @@ import (
 	"reprise.dev/reprise/batch/record/jobqueue"
 	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/batch/rows/stepwise"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/job"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
 )
@@ -43,22 +43,22 @@ func (s retrySoon) NextRetry(job *rivertype.JobRow) time.Time {
 type jobErrors struct{ *Runner }
 
 // HandleError implements [river.ErrorHandler].
-func (r jobErrors) HandleError(ctx context.Context, job *rivertype.JobRow, err error) *river.ErrorHandlerResult {
+func (r jobErrors) HandleError(ctx context.Context, failedJob *rivertype.JobRow, err error) *river.ErrorHandlerResult {
 	if ctx.Err() != nil {
 		return nil // the process ends
 	}
-	tries := len(job.Errors) + 1
+	tries := len(failedJob.Errors) + 1
 	given := tries >= mostTries(err)
 	level := slog.LevelError
 	if stopsRepair(err) { // The replay's own end tells of it, in the reader's language.
 		level = slog.LevelDebug
 	}
-	r.log.Log(ctx, level, "job failed", "job", job.Kind, "args", string(job.EncodedArgs), "try", tries,
+	r.log.Log(ctx, level, "job failed", "job", failedJob.Kind, "args", string(failedJob.EncodedArgs), "try", tries,
 		"given up", given, "error", err)
 	var of struct {
 		Replay string `json:"execucao"`
 	}
-	if json.Unmarshal(job.EncodedArgs, &of) == nil && job.Queue == store.ReplayQueue(of.Replay) {
+	if json.Unmarshal(failedJob.EncodedArgs, &of) == nil && failedJob.Queue == job.ReplayQueue(of.Replay) {
 		if said := r.explain(ctx, of.Replay, message.Of(err), given); said != nil {
 			r.log.Warn("say why a replay waits", "replay", of.Replay, "error", said)
 			return nil // retry: no replay ends without a reason

@@ -13,7 +13,8 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/job"
+	"reprise.dev/reprise/batch/store/lifecycle"
 )
 
 // holdFor is how long a foreground process keeps its replay without a heartbeat.
@@ -45,7 +46,7 @@ func (r *Runner) Replay(ctx context.Context, id string, watch func(replay.Progre
 	}
 	var lost error
 	renewed := time.Now()
-	queues := map[string]river.QueueConfig{store.ReplayQueue(id): {
+	queues := map[string]river.QueueConfig{job.ReplayQueue(id): {
 		// Each stage of a small replay is shorter than the usual pause between two fetches.
 		MaxWorkers: r.engine.Options().Workers, FetchCooldown: river.FetchCooldownMin,
 	}}
@@ -93,7 +94,7 @@ func (r *Runner) Replay(ctx context.Context, id string, watch func(replay.Progre
 func (r *Runner) hold(ctx context.Context, id string) (replay.Replay, error) {
 	var out replay.Replay
 	err := db.InTx(ctx, r.pool, func(tx pgx.Tx) error {
-		now, err := store.LockReplay(ctx, tx, id)
+		now, err := lifecycle.LockReplay(ctx, tx, id)
 		if err != nil {
 			return err
 		}
@@ -118,7 +119,7 @@ func (r *Runner) hold(ctx context.Context, id string) (replay.Replay, error) {
 			if now.PlannedAt == nil {
 				to = replay.Queued
 			}
-			if err := store.SetState(ctx, tx, id, to); err != nil {
+			if err := lifecycle.SetState(ctx, tx, id, to); err != nil {
 				return err
 			}
 		}

@@ -15,6 +15,7 @@ import (
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/judge/deploy"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/schema/pgtest"
@@ -238,9 +239,10 @@ func (b *remembering) commands() {
 			return err
 		}
 		defer tx.Rollback(ctx)
-		_, err = store.CheckSchedule("nightly", func(time.Time) replay.Request {
+		checks := timetable.Checks{Schedule: "nightly", Keep: 1}
+		_, err = batchtest.CheckTask(store, checks, func(time.Time) replay.Request {
 			return replay.Request{Mode: replay.Simulate, Scope: batchtest.Positions(1, 10)}
-		}, replay.Tolerance{}, 1)(ctx, tx, time.Now())
+		})(ctx, tx, time.Now())
 		return err
 	})
 	b.cost("what is to be worked", func() error { return b.Runner().LookForWork(ctx) })

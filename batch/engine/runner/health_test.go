@@ -13,9 +13,9 @@ import (
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/engine/batchtest"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status/notify"
-	"reprise.dev/reprise/batch/store"
 )
 
 // TestHealth_EachSchedule: the service hears of the start and of the end of a sweep, and of a replay when it is done.
@@ -56,13 +56,13 @@ func hearPings(t *testing.T, n int, want ...string) {
 	unsent := func(at time.Time) replay.Request {
 		return replay.Request{ID: "finds-" + at.Format("150405"), Scope: batchtest.Positions(6, 6)}
 	}
-	schedules := []store.Schedule{
+	schedules := []timetable.Schedule{
 		{Name: "sweep", Spec: "@every 1s", Zone: time.UTC, Task: st.SweepSchedule("sweep")},
-		{Name: "nightly", Spec: "@every 1s", Zone: time.UTC, Queues: true, Task: st.QueueSchedule("nightly", request)},
-		{Name: "finds", Spec: "@every 1s", Zone: time.UTC, Queues: true, Task: st.QueueSchedule("finds", unsent)},
+		{Name: "nightly", Spec: "@every 1s", Zone: time.UTC, Queues: true, Task: batchtest.CheckTask(st, timetable.Checks{Schedule: "nightly"}, request)},
+		{Name: "finds", Spec: "@every 1s", Zone: time.UTC, Queues: true, Task: batchtest.CheckTask(st, timetable.Checks{Schedule: "finds"}, unsent)},
 		{
 			Name: "bad", Spec: "@every 1s", Zone: time.UTC, Queues: true,
-			Task: st.QueueSchedule("bad", func(time.Time) replay.Request { return replay.Request{} }),
+			Task: batchtest.CheckTask(st, timetable.Checks{Schedule: "bad"}, func(time.Time) replay.Request { return replay.Request{} }),
 		},
 	}
 	if n == 2 { // one slot each: a busy machine misses slots of a second, and then no ping is a success again

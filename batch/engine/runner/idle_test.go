@@ -27,7 +27,7 @@ func TestIdlePass_AwaitsItsHeartbeat(t *testing.T) {
 	b.Exec(`create function slow_and_old() returns trigger language plpgsql as $$
 			begin perform pg_sleep(0.5); new.esquema := 1; return new; end $$;
 		create trigger slow_and_old before insert on executor for each row execute function slow_and_old()`)
-	if _, err := b.Runner().Once(t.Context()); !errors.Is(err, schema.ErrNewer) {
+	if _, err := b.Runner().Pass(t.Context(), nil, 0); !errors.Is(err, schema.ErrNewer) {
 		t.Errorf("got %v, want %v", err, schema.ErrNewer)
 	}
 }
@@ -40,7 +40,7 @@ func TestPass_EndsWithItsLastJob(t *testing.T) {
 	id := b.Queue(replay.Simulate, 20)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	if report, err := b.Runner().Once(ctx); err != nil || report.TimeUp {
+	if report, err := b.Runner().Pass(ctx, nil, 0); err != nil || report.TimeUp {
 		t.Errorf("the pass waited for its next poll: %+v, %v", report, err)
 	}
 	wantEnd(b, id, replay.Done)

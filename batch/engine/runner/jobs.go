@@ -10,7 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/record/jobqueue"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/job"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -41,8 +41,8 @@ const (
 // requeueLostSQL starts the jobs again whose process has missed its heartbeats. It also restarts a job of this process
 // that is beyond its time limit, because River has then failed to store its end. All jobs are safe to restart.
 const requeueLostSQL = `
-	update ` + jobqueue.Jobs + ` j set state = 'available', scheduled_at = clock_timestamp()
-	where state = 'running' and` + jobqueue.IsOwn + ` and (not` + store.JobIsAlive + `
+	update ` + jobqueue.Jobs + ` job set state = 'available', scheduled_at = clock_timestamp()
+	where state = 'running' and` + jobqueue.IsOwn + ` and (not` + jobqueue.IsAlive + `
 		or starts_with(attempted_by[array_upper(attempted_by, 1)], left(@host, 80) || '-')
 			and attempted_at < clock_timestamp() - make_interval(
 				secs => case when kind = any(@short_kinds::text[]) then @short::float8 else @long::float8 end))`
@@ -95,7 +95,7 @@ func (r *Runner) maintainJobs(ctx context.Context, isFirst bool) error {
 		return err
 	}
 	err := r.execOnJobs(ctx, requeueLostSQL, pgx.StrictNamedArgs{
-		"host": r.engine.Host(), "short_kinds": []string{store.SliceArgs{}.Kind(), store.ResendArgs{}.Kind()},
+		"host": r.engine.Host(), "short_kinds": []string{job.SliceArgs{}.Kind(), job.ResendArgs{}.Kind()},
 		"short": r.shortJob().Seconds(), "long": max(longJob, r.shortJob()).Seconds(),
 	})
 	if err != nil || isFirst {

@@ -10,8 +10,8 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -57,7 +57,7 @@ var belongings = map[string]belonging{
 			if err := decideToResend(b); err != nil {
 				b.T.Fatal(err)
 			}
-			if _, err := b.Runner().Once(context.Background()); err != nil {
+			if _, err := b.Runner().Pass(context.Background(), nil, 0); err != nil {
 				b.T.Fatal(err)
 			}
 			b.WantDelivered(1, 1)
@@ -151,7 +151,7 @@ func decideToResend(b *batchtest.Bench) error {
 // fireASweep lets a slot come due that was not yet on record.
 func fireASweep(b *batchtest.Bench) error {
 	ctx, host := context.Background(), b.Runner()
-	s := store.Schedule{Name: "sweep", Spec: "@every 1m", Zone: time.UTC, Task: b.Store().SweepSchedule("sweep")}
+	s := timetable.Schedule{Name: "sweep", Spec: "@every 1m", Zone: time.UTC, Task: b.Store().SweepSchedule("sweep")}
 	now := time.Now()
 	if err := host.FireDue(ctx, s, now); err != nil {
 		return err

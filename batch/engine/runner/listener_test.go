@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -26,7 +26,7 @@ func TestP14_Notifications_CommandNothing(t *testing.T) {
 		}
 	}()
 	b.Until(`select exists (select from river.river_queue)`)
-	sweep := store.Schedule{Name: "varredura", Spec: "0 2 * * *", Zone: time.UTC, Task: b.Store().SweepSchedule("varredura")}
+	sweep := timetable.Schedule{Name: "varredura", Spec: "0 2 * * *", Zone: time.UTC, Task: b.Store().SweepSchedule("varredura")}
 	for range 5 {
 		if _, err := stranger.Exec(ctx, `
 			select pg_notify('river.river_control', '{"action": "pause", "queue": "*"}'),

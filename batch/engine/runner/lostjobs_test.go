@@ -118,7 +118,7 @@ func TestP8_Pass_Ends(t *testing.T) {
 		ctx, timeUp := context.WithTimeout(context.Background(), 2*time.Second)
 		defer timeUp()
 		b.Provider.OnRequest(func(string) { <-ctx.Done() })
-		report, err := b.Runner().Once(ctx)
+		report, err := b.Runner().Pass(ctx, nil, 0)
 		if err != nil || !report.TimeUp || len(report.Waiting) != 1 {
 			t.Errorf("%+v, %v", report, err)
 		}
@@ -136,7 +136,7 @@ func pass(b *batchtest.Bench) runner.OnceReport {
 	b.T.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	report, err := b.Runner().Once(ctx)
+	report, err := b.Runner().Pass(ctx, nil, 0)
 	if err != nil || report.TimeUp {
 		b.T.Fatal("the pass does not end", err)
 	}

@@ -17,8 +17,8 @@ import (
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/handler/commission"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -197,7 +197,7 @@ func TestP13_Schedule_OneMeaningAtATime(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var group sync.WaitGroup
 	group.Go(func() {
-		err := second.RunnerLogging(second.Host(), slog.New(log)).Daemon(ctx, []store.Schedule{{
+		err := second.RunnerLogging(second.Host(), slog.New(log)).Daemon(ctx, []timetable.Schedule{{
 			Name: name, Spec: "@every 1s", Zone: time.UTC,
 			Task: func(context.Context, pgx.Tx, time.Time) (schedule.Outcome, error) {
 				return schedule.DoneWith(message.Text("ran")), nil

@@ -17,7 +17,7 @@ import (
 	"reprise.dev/reprise/batch/record/jobqueue"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/job"
 )
 
 // OnceReport is the result of one pass.
@@ -68,14 +68,11 @@ func (r *Runner) TakePass(ctx context.Context) error {
 	})
 }
 
-// Once does a [Runner.Pass] without schedules.
-func (r *Runner) Once(ctx context.Context) (OnceReport, error) { return r.Pass(ctx, nil, 0) }
-
 // nothingQueuedSQL counts a replay without jobs too, because a runner replaces lost jobs. $1: the common queues.
 const nothingQueuedSQL = `
 	select not exists (select from reprocessamento where estado in ('enfileirado', 'executando'))
-		and not exists (select from ` + jobqueue.Jobs + ` j
-			where j.queue = any($1) and` + store.JobIsOpen + ` and` + jobqueue.IsOwn + `)`
+		and not exists (select from ` + jobqueue.Jobs + ` job
+			where job.queue = any($1) and` + jobqueue.IsOpen + ` and` + jobqueue.IsOwn + `)`
 
 // lookAround subscribes to the queues of replays, and reports whether this pass has nothing left to work. Until the job
 // engine runs, all that is queued counts as work.
@@ -98,17 +95,17 @@ const (
 		where estado in ('enfileirado', 'executando') and (condutor is null or condutor_ate < clock_timestamp())`
 	// Jobs with some consecutive failures, postponed re-sends and unsent reports are left to the next pass.
 	workableJobSQL = `
-		select exists (select from ` + jobqueue.Jobs + ` j
-			where j.queue = any($1) and` + store.JobIsOpen + ` and coalesce(cardinality(j.errors), 0) < 5
+		select exists (select from ` + jobqueue.Jobs + ` job
+			where job.queue = any($1) and` + jobqueue.IsOpen + ` and coalesce(cardinality(job.errors), 0) < 5
 			and` + jobqueue.IsOwn + `
-			and (j.kind <> 'reenviar' or coalesce((j.metadata->>'snoozes')::int, 0) < 3)
-			and (j.queue <> '` + store.ReportQueue + `' or j.state in ('available', 'running')))`
+			and (job.kind <> 'reenviar' or coalesce((job.metadata->>'snoozes')::int, 0) < 3)
+			and (job.queue <> '` + job.ReportQueue + `' or job.state in ('available', 'running')))`
 )
 
 // Running jobs of this process still have to write their results, even if their replay has ended.
 const runningHereSQL = `
-	select exists (select from ` + jobqueue.Jobs + ` j where j.state = 'running'
-		and starts_with(j.attempted_by[array_upper(j.attempted_by, 1)], left($1, 80) || '-'))`
+	select exists (select from ` + jobqueue.Jobs + ` job where job.state = 'running'
+		and starts_with(job.attempted_by[array_upper(job.attempted_by, 1)], left($1, 80) || '-'))`
 
 // idle reports whether everything left waits: for a retry, for sending hours, or for positions that another apply
 // holds.
@@ -129,9 +126,9 @@ func (r *Runner) idle(ctx context.Context) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	queues := []string{store.ControlQueue}
+	queues := []string{job.ControlQueue}
 	if r.reports != nil {
-		queues = append(queues, store.ReportQueue)
+		queues = append(queues, job.ReportQueue)
 	}
 	var applies []string // not planned yet
 	for _, w := range replays {
@@ -142,7 +139,7 @@ func (r *Runner) idle(ctx context.Context) (bool, error) {
 		case w.Unplanned:
 			applies = append(applies, w.ID)
 		default:
-			queues = append(queues, store.ReplayQueue(w.ID))
+			queues = append(queues, job.ReplayQueue(w.ID))
 		}
 	}
 	if busy, err := r.isWorkable(ctx, queues...); err != nil || busy {
@@ -160,7 +157,7 @@ func (r *Runner) idle(ctx context.Context) (bool, error) {
 		if len(others) > 0 {
 			continue // the positions are held by an apply outside this pass
 		}
-		if busy, err := r.isWorkable(ctx, store.ReplayQueue(id)); err != nil || busy {
+		if busy, err := r.isWorkable(ctx, job.ReplayQueue(id)); err != nil || busy {
 			return false, err
 		}
 	}

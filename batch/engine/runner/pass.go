@@ -7,13 +7,13 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/record/passes"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/slots"
 )
 
 const (
@@ -25,7 +25,7 @@ const (
 // pass is the state of one pass.
 type pass struct {
 	*Runner
-	schedules []store.Schedule
+	schedules []timetable.Schedule
 	record    *passes.Pass
 	result    OnceReport
 
@@ -38,7 +38,7 @@ type pass struct {
 // Pass does all that a daemon would have done since the last pass. It sweeps, fires the due slots, sends the effects
 // that reviewers released, works the queue until everything left has to wait, and sends reports and pings. At ctx's
 // deadline it ends after the calls in flight. every is the longest time between two passes; 0: learn it from them.
-func (r *Runner) Pass(ctx context.Context, schedules []store.Schedule, every time.Duration) (OnceReport, error) {
+func (r *Runner) Pass(ctx context.Context, schedules []timetable.Schedule, every time.Duration) (OnceReport, error) {
 	began, err := r.store.Now(ctx)
 	if err != nil {
 		return OnceReport{}, err
@@ -160,7 +160,7 @@ func (p *pass) fireEach(ctx context.Context, reports bool) (err error) {
 
 // fireSince fires the slots of a schedule that came due since the last pass, oldest first: if the pass dies, the next
 // one continues after the newest recorded slot.
-func (p *pass) fireSince(ctx context.Context, s store.Schedule) error {
+func (p *pass) fireSince(ctx context.Context, s timetable.Schedule) error {
 	now, err := p.store.Now(ctx)
 	if err != nil {
 		return err
@@ -181,7 +181,7 @@ func (p *pass) fireSince(ctx context.Context, s store.Schedule) error {
 		} else {
 			did, err = p.miss(ctx, s, slot)
 		}
-		if err != nil && !errors.Is(err, store.ErrAtWork) {
+		if err != nil && !errors.Is(err, slots.ErrAtWork) {
 			return err
 		}
 		if did.State != "" {
@@ -196,7 +196,7 @@ func (p *pass) fireSince(ctx context.Context, s store.Schedule) error {
 
 // patience returns how late a slot may run. The deadline counts from the pass that was due for it: after an outage no
 // apply sends old effects unasked. Other tasks are harmless, and each day has to be checked.
-func (p *pass) patience(s store.Schedule) time.Duration {
+func (p *pass) patience(s timetable.Schedule) time.Duration {
 	late := p.record.Interval() + cmp.Or(s.Deadline, time.Hour)
 	if s.Applies {
 		return late
@@ -205,7 +205,7 @@ func (p *pass) patience(s store.Schedule) time.Duration {
 }
 
 // taskOf returns the task of a schedule as a pass runs it.
-func (p *pass) taskOf(s store.Schedule, now time.Time) store.Task {
+func (p *pass) taskOf(s timetable.Schedule, now time.Time) timetable.Task {
 	return func(ctx context.Context, tx pgx.Tx, slot time.Time) (schedule.Outcome, error) {
 		switch {
 		case s.Sweeps && p.fired.IsZero(): // the pass has just swept
@@ -215,10 +215,4 @@ func (p *pass) taskOf(s store.Schedule, now time.Time) store.Task {
 		}
 		return s.Task(ctx, tx, slot)
 	}
-}
-
-// NoteUnstartedPass makes the error of a pass that could not begin a finding of the status, until a pass does begin.
-// Nobody may read the error of a cron job.
-func NoteUnstartedPass(ctx context.Context, pool *pgxpool.Pool, failure error) error {
-	return passes.FailToStart(ctx, pool, failure)
 }

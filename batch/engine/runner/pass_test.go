@@ -16,15 +16,15 @@ import (
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/engine/runner"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/batch/store"
 )
 
 // daily returns a schedule whose newest slot was due so long ago.
-func daily(name string, ago time.Duration) store.Schedule {
+func daily(name string, ago time.Duration) timetable.Schedule {
 	at := time.Now().UTC().Add(-ago)
-	return store.Schedule{
+	return timetable.Schedule{
 		Name: name, Spec: fmt.Sprintf("%d %d * * *", at.Minute(), at.Hour()), Zone: time.UTC, Queues: true,
 		Task: func(context.Context, pgx.Tx, time.Time) (schedule.Outcome, error) {
 			return schedule.DoneWith(message.Text("ran")), nil
@@ -44,7 +44,7 @@ func later(b *batchtest.Bench, by string) {
 }
 
 // wantPass runs a pass and compares the slots that it dealt with.
-func wantPass(b *batchtest.Bench, want string, schedules ...store.Schedule) {
+func wantPass(b *batchtest.Bench, want string, schedules ...timetable.Schedule) {
 	b.T.Helper()
 	report, err := b.Runner().Pass(b.T.Context(), schedules, 0)
 	var got []string
@@ -76,7 +76,7 @@ func TestPass_OnceANight(t *testing.T) {
 	b := batchtest.New(t)
 	check, apply := daily("check", 30*time.Minute), daily("apply", 5*time.Hour)
 	check.Deadline, apply.Applies = 100*time.Hour, true
-	sweep := store.Schedule{
+	sweep := timetable.Schedule{
 		Name: "sweep", Spec: "@every 5m", Zone: time.UTC, Sweeps: true, Task: b.Store().SweepSchedule("sweep"),
 	}
 	wantPass(b, "sweep concluido, check concluido", sweep, check, apply) // the newest, inside the deadline
@@ -121,7 +121,7 @@ func TestPass_EveryTenMinutes(t *testing.T) {
 	b.Exec(`update passada set terminada_em = null, inicios = array[now()]`)
 	wantNeeds(b, "died")
 	often.Spec = "never"
-	report, err := b.Runner().Pass(t.Context(), []store.Schedule{often}, 0)
+	report, err := b.Runner().Pass(t.Context(), []timetable.Schedule{often}, 0)
 	if err == nil || len(report.Replays) != 1 {
 		t.Errorf("a schedule that cannot be fired: %+v, %v", report, err)
 	}
@@ -140,7 +140,7 @@ func TestPass_ExpectedOnlyOfCron(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	var daemon sync.WaitGroup
-	daemon.Go(func() { _ = b.Runner().Daemon(ctx, []store.Schedule{s}) })
+	daemon.Go(func() { _ = b.Runner().Daemon(ctx, []timetable.Schedule{s}) })
 	b.Until(`select exists (select from executor where papel = 'run')`)
 	wantPass(b, "", s)
 	stop()
@@ -160,7 +160,7 @@ func TestP10_Pass_BesideOthers(t *testing.T) {
 		}
 		return schedule.DoneWith(message.Text("ran")), nil
 	}
-	pass := func(r *runner.Runner) error { _, err := r.Pass(t.Context(), []store.Schedule{s}, 0); return err }
+	pass := func(r *runner.Runner) error { _, err := r.Pass(t.Context(), []timetable.Schedule{s}, 0); return err }
 	for night := range int64(8) {
 		var all sync.WaitGroup
 		barrier := make(chan struct{})
@@ -210,7 +210,7 @@ func TestPass_TendsTheJobQueue(t *testing.T) {
 		t.Helper()
 		r := b.Runner()
 		r.SendReports(mail)
-		if _, err := r.Once(t.Context()); err != nil {
+		if _, err := r.Pass(t.Context(), nil, 0); err != nil {
 			t.Fatal(err)
 		}
 	}

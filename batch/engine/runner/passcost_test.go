@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -45,7 +45,7 @@ func TestCost_IdlePassAndStatus(t *testing.T) {
 	pass := func() {
 		r := b.Runner()
 		r.SendReports(new(failingOnce))
-		if did, err := r.Pass(t.Context(), []store.Schedule{nightly}, 0); err != nil || len(did.Slots) > 0 {
+		if did, err := r.Pass(t.Context(), []timetable.Schedule{nightly}, 0); err != nil || len(did.Slots) > 0 {
 			t.Fatalf("%+v, %v", did, err)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/judge/deploy"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/store"
 )
 
@@ -21,7 +22,7 @@ const renewedSQL = `
 
 // Recount does for the findings that a decision has outdated what the next pass would begin with. It returns the new
 // simulations, which the caller may work or leave to a runner. They are also returned beside an error.
-func Recount(ctx context.Context, pool *pgxpool.Pool, st *store.Store, schedules []store.Schedule, log *slog.Logger) (
+func Recount(ctx context.Context, pool *pgxpool.Pool, st *store.Store, schedules []timetable.Schedule, log *slog.Logger) (
 	renewed []string, err error,
 ) {
 	began, err := st.Now(ctx)

@@ -14,7 +14,8 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/job"
+	"reprise.dev/reprise/batch/store/lifecycle"
 )
 
 // scheduledColumn is true for a replay that a slot has queued, and that has not begun.
@@ -90,7 +91,7 @@ func (r *Runner) followQueues(ctx context.Context) error {
 		if _, ok := r.queues[id]; ok || !yes {
 			continue
 		}
-		queue := store.ReplayQueue(id)
+		queue := job.ReplayQueue(id)
 		if err := r.client.Queues().Add(queue, river.QueueConfig{MaxWorkers: r.engine.Options().Workers}); err != nil {
 			return fmt.Errorf("join queue of %s: %w", id, err)
 		}
@@ -166,7 +167,7 @@ func (r *Runner) adopt(ctx context.Context) error {
 	}
 	for _, id := range ids {
 		err := pgx.BeginFunc(ctx, r.pool, func(tx pgx.Tx) error {
-			orphan, err := store.LockReplay(ctx, tx, id)
+			orphan, err := lifecycle.LockReplay(ctx, tx, id)
 			if err != nil {
 				return err
 			}

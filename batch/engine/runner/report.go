@@ -7,7 +7,7 @@ import (
 	"github.com/riverqueue/river"
 
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/job"
 )
 
 // Reporter creates reports and delivers them to their targets.
@@ -31,7 +31,7 @@ func (r *Runner) reportEnded(ctx context.Context) {
 	}
 }
 
-func (r *Runner) report(ctx context.Context, job *river.Job[store.ReportArgs]) error {
+func (r *Runner) report(ctx context.Context, job *river.Job[job.ReportArgs]) error {
 	until, err := time.Parse(time.RFC3339Nano, job.Args.Until)
 	if err != nil {
 		return river.JobCancel(err)

@@ -41,7 +41,7 @@ func TestReport_BesideTheWork(t *testing.T) {
 		t.Helper()
 		r := b.Runner()
 		r.SendReports(courier)
-		if _, err := r.Once(t.Context()); err != nil {
+		if _, err := r.Pass(t.Context(), nil, 0); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -17,8 +17,8 @@ import (
 	"reprise.dev/reprise/batch/engine/runner"
 	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -97,7 +97,7 @@ func TestP8_TypesChange_WhileRunning(t *testing.T) {
 		},
 		"one pass": func(b *batchtest.Bench) {
 			b.Queue(replay.Apply, events)
-			report, err := b.Runner().Once(context.Background())
+			report, err := b.Runner().Pass(context.Background(), nil, 0)
 			if err != nil || len(report.Replays) != 1 {
 				b.T.Fatalf("%+v %v", report, err)
 			}
@@ -106,7 +106,7 @@ func TestP8_TypesChange_WhileRunning(t *testing.T) {
 		"daemon": func(b *batchtest.Bench) {
 			id := b.Queue(replay.Apply, events)
 			aside(b, func(ctx context.Context, host *runner.Runner) error {
-				return host.Daemon(ctx, []store.Schedule{{
+				return host.Daemon(ctx, []timetable.Schedule{{
 					Name: "sweep", Spec: "@every 1s", Zone: time.UTC,
 					Task: b.Store().SweepSchedule("sweep"),
 				}})

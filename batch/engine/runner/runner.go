@@ -19,8 +19,10 @@ import (
 	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/judge/deploy"
 	"reprise.dev/reprise/batch/record/passes"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/status/notify"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/job"
 	"reprise.dev/reprise/schema"
 )
 
@@ -66,15 +68,15 @@ func New(pool *pgxpool.Pool, store *store.Store, engine *engine.Engine, log *slo
 
 // commonQueues returns the queues of jobs without a replay; the queues of replays are added when needed.
 func (r *Runner) commonQueues() map[string]river.QueueConfig {
-	queues := map[string]river.QueueConfig{store.ControlQueue: {MaxWorkers: 2}}
+	queues := map[string]river.QueueConfig{job.ControlQueue: {MaxWorkers: 2}}
 	if r.reports != nil {
-		queues[store.ReportQueue] = river.QueueConfig{MaxWorkers: 1}
+		queues[job.ReportQueue] = river.QueueConfig{MaxWorkers: 1}
 	}
 	return queues
 }
 
 // Daemon works the queue, sweeps and fires schedules until ctx ends.
-func (r *Runner) Daemon(ctx context.Context, schedules []store.Schedule) error {
+func (r *Runner) Daemon(ctx context.Context, schedules []timetable.Schedule) error {
 	if len(schedules) > 0 {
 		if err := passes.Forget(ctx, r.pool); err != nil && ctx.Err() == nil {
 			r.log.Warn("take over from passes", "error", err)

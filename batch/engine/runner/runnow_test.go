@@ -14,8 +14,8 @@ import (
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
 )
 
 // TestP10_RunNow_RefusedBesideWork: of several concurrent calls one starts the task, and the others get the name of its
@@ -24,7 +24,7 @@ func TestP10_RunNow_RefusedBesideWork(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	st := b.Store()
-	sweep := store.Schedule{Name: "varredura", Spec: "0 2 * * *", Zone: time.UTC, Task: st.SweepSchedule("varredura")}
+	sweep := timetable.Schedule{Name: "varredura", Spec: "0 2 * * *", Zone: time.UTC, Task: st.SweepSchedule("varredura")}
 	var ran, refused atomic.Int64
 	var all sync.WaitGroup
 	for range 8 {
@@ -58,7 +58,7 @@ func TestP10_RunNow_TakesDueSlot(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	ran := 0
-	hourly := store.Schedule{
+	hourly := timetable.Schedule{
 		Name: "hourly", Spec: "0 * * * *", Zone: time.UTC,
 		Task: func(context.Context, pgx.Tx, time.Time) (schedule.Outcome, error) {
 			ran++
@@ -104,7 +104,7 @@ func TestP10_RunNow_SeesOpenClaim(t *testing.T) {
 	}
 	answer := make(chan error, 1)
 	go func() {
-		_, err := st.RunNow(ctx, store.Schedule{
+		_, err := st.RunNow(ctx, timetable.Schedule{
 			Name: "varredura", Spec: "0 2 * * *", Zone: time.UTC,
 			Task: st.SweepSchedule("varredura"),
 		}, "maria@bastion-1")
@@ -134,7 +134,7 @@ func TestP10_RunNow_DueSlotWaits(t *testing.T) {
 	b := batchtest.New(t)
 	st := b.Store()
 	ctx, stop := context.WithCancel(context.Background())
-	sweep := store.Schedule{Name: "varredura", Spec: "* * * * *", Zone: time.UTC, Task: st.SweepSchedule("varredura")}
+	sweep := timetable.Schedule{Name: "varredura", Spec: "* * * * *", Zone: time.UTC, Task: st.SweepSchedule("varredura")}
 	jobs := func() int {
 		return batchtest.Scan[int](b, `select count(*) from river.river_job where kind = 'varrer'`)
 	}
@@ -197,7 +197,7 @@ func TestP3_Sweep_AfterSweeperDied(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	ctx, st := context.Background(), b.Store()
-	sweep := store.Schedule{Name: "varredura", Spec: "* * * * *", Zone: time.UTC, Task: st.SweepSchedule("varredura")}
+	sweep := timetable.Schedule{Name: "varredura", Spec: "* * * * *", Zone: time.UTC, Task: st.SweepSchedule("varredura")}
 	lose := func() {
 		b.Exec(`update river.river_job set state = 'running', attempted_by = '{bastion-2:77:a1-00000001}', attempted_at = clock_timestamp() - interval '5 minutes'`)
 		b.Exec(`insert into executor (esquema, id, maquina, pid, papel, versao, visto_em) values (9999, 'bastion-2:77:a1', 'bastion-2', 77, 'run', 'test', clock_timestamp() - interval '1 minute')
@@ -227,7 +227,7 @@ func TestP8_DeadProcess_WorkTakenOver(t *testing.T) {
 	b := batchtest.New(t)
 	b.Archive(1, 2, 3)
 	id := b.Queue(replay.Apply, 3)
-	sweep := store.Schedule{
+	sweep := timetable.Schedule{
 		Name: "varredura", Spec: "* * * * *", Zone: time.UTC,
 		Task: b.Store().SweepSchedule("varredura"),
 	}
@@ -240,7 +240,7 @@ func TestP8_DeadProcess_WorkTakenOver(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	report, err := b.Runner().Once(ctx)
+	report, err := b.Runner().Pass(ctx, nil, 0)
 	if err != nil || len(report.Replays) != 1 || report.Replays[0].State != replay.Done {
 		t.Fatalf("%s: %+v, %v", id, report, err)
 	}

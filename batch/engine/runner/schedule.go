@@ -14,14 +14,15 @@ import (
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/slots"
 	"reprise.dev/reprise/ledger/sleep"
 )
 
 // fireSchedules claims slots and runs their tasks until ctx ends, on any number of hosts: a slot is a row, and the host
 // that inserts it runs it.
-func (r *Runner) fireSchedules(ctx context.Context, schedules []store.Schedule) <-chan struct{} {
+func (r *Runner) fireSchedules(ctx context.Context, schedules []timetable.Schedule) <-chan struct{} {
 	var group sync.WaitGroup
 	for _, s := range schedules {
 		group.Go(func() { r.fireLoop(ctx, s) })
@@ -31,7 +32,7 @@ func (r *Runner) fireSchedules(ctx context.Context, schedules []store.Schedule) 
 	return done
 }
 
-func (r *Runner) fireLoop(ctx context.Context, s store.Schedule) {
+func (r *Runner) fireLoop(ctx context.Context, s timetable.Schedule) {
 	spec, err := schedule.Parse(s.Spec)
 	if err != nil {
 		r.log.Error("schedule", "name", s.Name, "error", err)
@@ -56,14 +57,14 @@ func (r *Runner) fireLoop(ctx context.Context, s store.Schedule) {
 }
 
 // leavesSchedule reports whether a process with a role started earlier and defines a schedule differently.
-func (r *Runner) leavesSchedule(ctx context.Context, role string, s store.Schedule) bool {
+func (r *Runner) leavesSchedule(ctx context.Context, role string, s timetable.Schedule) bool {
 	return r.leavesTo(ctx, role, replay.OfSchedule(s.Name),
 		"a host that started earlier defines this schedule differently: that host runs it")
 }
 
 // fireDue runs the newest due slot that no host has claimed, and marks older ones as missed. While the task still runs,
 // the newest slot waits and runs afterwards.
-func (r *Runner) fireDue(ctx context.Context, s store.Schedule, spec cron.Schedule, now time.Time) error {
+func (r *Runner) fireDue(ctx context.Context, s timetable.Schedule, spec cron.Schedule, now time.Time) error {
 	deadline := s.Deadline
 	if deadline == 0 {
 		deadline = time.Hour
@@ -76,7 +77,7 @@ func (r *Runner) fireDue(ctx context.Context, s store.Schedule, spec cron.Schedu
 		first, _ := r.firstSeen.LoadOrStore(s.Name, now)
 		since = new(first.(time.Time))
 	}
-	slot, missed, err := store.NewestDue(ctx, r.pool, s, schedule.Due(spec, s.Zone, *since, now), r.engine.Host())
+	slot, missed, err := slots.NewestDue(ctx, r.pool, s, schedule.Due(spec, s.Zone, *since, now), r.engine.Host())
 	if missed > 0 {
 		r.log.Error("schedule slots missed", "name", s.Name, "slots", missed, "before", slot.In(s.Zone))
 	}
@@ -88,7 +89,7 @@ func (r *Runner) fireDue(ctx context.Context, s store.Schedule, spec cron.Schedu
 			sleep.For(ctx, time.Second)
 			return nil
 		}
-		if _, err := r.fire(ctx, s, slot, now); !errors.Is(err, store.ErrAtWork) {
+		if _, err := r.fire(ctx, s, slot, now); !errors.Is(err, slots.ErrAtWork) {
 			return err
 		}
 		return nil
@@ -98,8 +99,8 @@ func (r *Runner) fireDue(ctx context.Context, s store.Schedule, spec cron.Schedu
 }
 
 // miss marks a slot as missed. The outcome is empty if another host has the slot.
-func (r *Runner) miss(ctx context.Context, s store.Schedule, slot time.Time) (schedule.Outcome, error) {
-	if n, err := store.MissSlots(ctx, r.pool, s, []time.Time{slot}, r.engine.Host()); n == 0 {
+func (r *Runner) miss(ctx context.Context, s timetable.Schedule, slot time.Time) (schedule.Outcome, error) {
+	if n, err := slots.MissSlots(ctx, r.pool, s, []time.Time{slot}, r.engine.Host()); n == 0 {
 		return schedule.Outcome{}, err
 	}
 	r.log.Error("schedule slot missed", "name", s.Name, "slot", slot.In(s.Zone))
@@ -109,8 +110,8 @@ func (r *Runner) miss(ctx context.Context, s store.Schedule, slot time.Time) (sc
 
 // lastSlot returns the newest recorded slot that is due; nil if there is none. It ignores slots in the
 // future, which were written while the database's clock was ahead.
-func (r *Runner) lastSlot(ctx context.Context, s store.Schedule, now time.Time) (*time.Time, error) {
-	last, ahead, err := store.LastSlot(ctx, roundtrip.Unprepared(r.pool), s.Name, now)
+func (r *Runner) lastSlot(ctx context.Context, s timetable.Schedule, now time.Time) (*time.Time, error) {
+	last, ahead, err := slots.LastSlot(ctx, roundtrip.Unprepared(r.pool), s.Name, now)
 	if err != nil {
 		return nil, err
 	}
@@ -128,10 +129,10 @@ func (r *Runner) lastSlot(ctx context.Context, s store.Schedule, now time.Time) 
 			r.log.Error("slots in the future: the database's clock was ahead; look at what they did with \"reprise schedule list\"",
 				"name", s.Name, "newest", ahead.In(s.Zone), "now", now.In(s.Zone))
 		}
-		if err := store.UnmissSlots(ctx, r.pool, s, now); err != nil {
+		if err := slots.UnmissSlots(ctx, r.pool, s, now); err != nil {
 			return nil, err
 		}
-		if last, _, err = store.LastSlot(ctx, r.pool, s.Name, now); err != nil {
+		if last, _, err = slots.LastSlot(ctx, r.pool, s.Name, now); err != nil {
 			return nil, err
 		}
 	}
@@ -139,20 +140,20 @@ func (r *Runner) lastSlot(ctx context.Context, s store.Schedule, now time.Time) 
 }
 
 // fire claims a slot and runs its task. The outcome is empty if another host has the slot.
-func (r *Runner) fire(ctx context.Context, s store.Schedule, slot, now time.Time) (schedule.Outcome, error) {
+func (r *Runner) fire(ctx context.Context, s timetable.Schedule, slot, now time.Time) (schedule.Outcome, error) {
 	var failure error
 	var did schedule.Outcome
 	err := pgx.BeginFunc(ctx, r.pool, func(tx pgx.Tx) error {
-		tag, err := tx.Exec(ctx, store.ClaimSlotSQL, s.Name, slot, r.engine.Host(), schedule.Running, nil, nil)
+		tag, err := tx.Exec(ctx, slots.ClaimSlotSQL, s.Name, slot, r.engine.Host(), schedule.Running, nil, nil)
 		if err != nil || tag.RowsAffected() == 0 {
 			return err
 		}
-		if _, _, busy, err := store.TaskAtWork(ctx, tx, s.Name, slot); err != nil || busy {
-			return cmp.Or(err, store.ErrAtWork) // frees the slot again
+		if _, _, busy, err := slots.TaskAtWork(ctx, tx, s.Name, slot); err != nil || busy {
+			return cmp.Or(err, slots.ErrAtWork) // frees the slot again
 		}
 		// The savepoint keeps the slot on record if the task fails.
 		failure = pgx.BeginFunc(ctx, tx, func(tx pgx.Tx) (err error) {
-			did, err = store.RunTask(ctx, s.Task, tx, slot)
+			did, err = slots.RunTask(ctx, s.Task, tx, slot)
 			return err
 		})
 		if failure != nil {
@@ -162,11 +163,11 @@ func (r *Runner) fire(ctx context.Context, s store.Schedule, slot, now time.Time
 			did.Detail = message.Late(did.Detail, late)
 		}
 		text, coded := did.Detail.Columns()
-		_, err = tx.Exec(ctx, store.TakeOutcomeSQL, s.Name, slot, did.State, text, coded)
+		_, err = tx.Exec(ctx, slots.TakeOutcomeSQL, s.Name, slot, did.State, text, coded)
 		if err != nil || failure == nil {
 			return err
 		}
-		return store.OweDay(ctx, tx, s, slot)
+		return slots.OweDay(ctx, tx, s, slot)
 	})
 	if err != nil {
 		return schedule.Outcome{}, fmt.Errorf("fire %s of %s: %w", s.Name, slot.Format(time.RFC3339), err)

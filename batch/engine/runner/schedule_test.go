@@ -17,8 +17,8 @@ import (
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/engine/runner"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
 )
 
 // TestP10_Slot_OnceOnTwoHosts: a hundred slots, both hosts at the same moment.
@@ -27,7 +27,7 @@ func TestP10_Slot_OnceOnTwoHosts(t *testing.T) {
 	b := batchtest.New(t)
 	const slots = 100
 	var runs sync.Map
-	s := store.Schedule{
+	s := timetable.Schedule{
 		Name: "race", Spec: "*/5 * * * *", Zone: time.UTC,
 		Task: func(_ context.Context, _ pgx.Tx, slot time.Time) (schedule.Outcome, error) {
 			n, _ := runs.LoadOrStore(slot.UTC(), new(atomic.Int64))
@@ -73,7 +73,7 @@ func TestP10_Slot_PanicFailsAlone(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	ticks := 0
-	s := store.Schedule{
+	s := timetable.Schedule{
 		Name: "panics once", Spec: "*/5 * * * *", Zone: time.UTC,
 		Task: func(_ context.Context, tx pgx.Tx, _ time.Time) (schedule.Outcome, error) {
 			if ticks++; ticks == 1 {
@@ -114,7 +114,7 @@ func TestP10_ClockJump_OneCatchUp(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	ran := map[string]int{}
-	task := func(name string) store.Task {
+	task := func(name string) timetable.Task {
 		return func(context.Context, pgx.Tx, time.Time) (schedule.Outcome, error) {
 			ran[name]++
 			return schedule.DoneWith(message.Text("ran")), nil
@@ -122,7 +122,7 @@ func TestP10_ClockJump_OneCatchUp(t *testing.T) {
 	}
 	first := instant(t, "2026-06-01T00:00:00Z")
 	host := b.Runner()
-	for _, s := range []store.Schedule{
+	for _, s := range []timetable.Schedule{
 		{Name: "often", Spec: "*/5 * * * *", Zone: time.UTC, Task: task("often")},
 		{Name: "nightly", Spec: "0 2 * * *", Zone: time.UTC, Task: task("nightly")},
 		{Name: "patient", Spec: "0 2 * * *", Zone: time.UTC, Deadline: 12 * time.Hour, Task: task("patient")},
@@ -156,7 +156,7 @@ func TestP10_FutureSlots_HoldNothing(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	ran := map[string]int{}
-	s := store.Schedule{
+	s := timetable.Schedule{
 		Name: "often", Spec: "*/5 * * * *", Zone: time.UTC,
 		Task: func(_ context.Context, _ pgx.Tx, slot time.Time) (schedule.Outcome, error) {
 			ran[slot.UTC().Format("15:04")]++
@@ -199,9 +199,9 @@ func TestP10_Slot_IDTaken(t *testing.T) {
 		"another day": func(slot time.Time) replay.Scope { return batchtest.Window(slot.Unix(), slot.Unix()+60) },
 		"the same":    func(time.Time) replay.Scope { return batchtest.Window(1, 2) },
 	} {
-		s := store.Schedule{
+		s := timetable.Schedule{
 			Name: name, Spec: "*/5 * * * *", Zone: time.UTC,
-			Task: b.Store().QueueSchedule(name, func(slot time.Time) replay.Request {
+			Task: batchtest.CheckTask(b.Store(), timetable.Checks{Schedule: name}, func(slot time.Time) replay.Request {
 				return replay.Request{ID: strings.ReplaceAll(name, " ", "-"), Scope: window(slot)}
 			}),
 		}

@@ -12,10 +12,10 @@ import (
 	"reprise.dev/reprise/batch/engine"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/job"
 )
 
-func (r *Runner) plan(ctx context.Context, job *river.Job[store.PlanArgs]) error {
+func (r *Runner) plan(ctx context.Context, job *river.Job[job.PlanArgs]) error {
 	if err := r.catchUpToPlan(ctx); err != nil {
 		return err
 	}
@@ -29,7 +29,7 @@ func (r *Runner) plan(ctx context.Context, job *river.Job[store.PlanArgs]) error
 	return err
 }
 
-func (r *Runner) slice(ctx context.Context, job *river.Job[store.SliceArgs]) error {
+func (r *Runner) slice(ctx context.Context, job *river.Job[job.SliceArgs]) error {
 	end, err := r.engine.Slice(ctx, job.Args)
 	rest := r.engine.Rest(job.Args)
 	if err != nil {
@@ -41,7 +41,7 @@ func (r *Runner) slice(ctx context.Context, job *river.Job[store.SliceArgs]) err
 	return snooze(end)
 }
 
-func (r *Runner) writeState(ctx context.Context, job *river.Job[store.StateArgs]) error {
+func (r *Runner) writeState(ctx context.Context, job *river.Job[job.StateArgs]) error {
 	if err := r.catchUpToWrite(ctx, job.Args.Execution); err != nil {
 		return err
 	}
@@ -52,7 +52,7 @@ func (r *Runner) writeState(ctx context.Context, job *river.Job[store.StateArgs]
 	return snooze(end)
 }
 
-func (r *Runner) finish(ctx context.Context, job *river.Job[store.FinishArgs]) error {
+func (r *Runner) finish(ctx context.Context, job *river.Job[job.FinishArgs]) error {
 	err := r.engine.Finish(ctx, job.Args)
 	if errors.Is(err, replay.ErrStopped) {
 		return river.JobSnooze(0)
@@ -72,7 +72,7 @@ func snooze(end engine.SliceEnd) error {
 	}
 }
 
-func (r *Runner) resend(ctx context.Context, job *river.Job[store.ResendArgs]) error {
+func (r *Runner) resend(ctx context.Context, job *river.Job[job.ResendArgs]) error {
 	wait, err := r.engine.Resend(ctx, job.Args.Key)
 	if err != nil {
 		return err
@@ -83,12 +83,12 @@ func (r *Runner) resend(ctx context.Context, job *river.Job[store.ResendArgs]) e
 	return nil
 }
 
-func (r *Runner) lookUp(ctx context.Context, _ *river.Job[store.LookUpArgs]) error {
+func (r *Runner) lookUp(ctx context.Context, _ *river.Job[job.LookUpArgs]) error {
 	return r.engine.LookUp(ctx)
 }
 
 // sweep runs the sweep of a schedule's slot and writes the result into the slot's row.
-func (r *Runner) sweep(ctx context.Context, job *river.Job[store.SweepArgs]) error {
+func (r *Runner) sweep(ctx context.Context, job *river.Job[job.SweepArgs]) error {
 	traced, span := trace.Start(ctx, "slot "+job.Args.Task, "schedule", job.Args.Task, "slot", job.Args.Slot)
 	report, failure := r.engine.Sweep(traced)
 	state, detail := schedule.Done, report.Message()

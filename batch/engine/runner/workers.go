@@ -12,7 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/riverqueue/river"
 
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/job"
 	"reprise.dev/reprise/schema"
 )
 
@@ -24,16 +24,16 @@ func (r *Runner) newClient(ctx context.Context, listeners *pgxpool.Pool, queues 
 		return nil, err
 	}
 	workers := river.NewWorkers()
-	river.AddWorker(workers, &worker[store.PlanArgs]{runner: r, work: r.plan, timeout: longJob})
-	river.AddWorker(workers, &worker[store.SliceArgs]{runner: r, work: r.slice})
-	river.AddWorker(workers, &worker[store.StateArgs]{runner: r, work: r.writeState, timeout: longJob})
-	river.AddWorker(workers, &worker[store.FinishArgs]{runner: r, work: r.finish, timeout: longJob})
-	river.AddWorker(workers, &worker[store.SweepArgs]{runner: r, work: r.sweep, timeout: longJob})
-	river.AddWorker(workers, &worker[store.ResendArgs]{runner: r, work: r.resend})
-	river.AddWorker(workers, &worker[store.LookUpArgs]{runner: r, work: r.lookUp, timeout: longJob})
-	river.AddWorker(workers, &worker[store.ReportArgs]{runner: r, work: r.report, timeout: longJob, retry: reportAgain})
+	river.AddWorker(workers, &worker[job.PlanArgs]{runner: r, work: r.plan, timeout: longJob})
+	river.AddWorker(workers, &worker[job.SliceArgs]{runner: r, work: r.slice})
+	river.AddWorker(workers, &worker[job.StateArgs]{runner: r, work: r.writeState, timeout: longJob})
+	river.AddWorker(workers, &worker[job.FinishArgs]{runner: r, work: r.finish, timeout: longJob})
+	river.AddWorker(workers, &worker[job.SweepArgs]{runner: r, work: r.sweep, timeout: longJob})
+	river.AddWorker(workers, &worker[job.ResendArgs]{runner: r, work: r.resend})
+	river.AddWorker(workers, &worker[job.LookUpArgs]{runner: r, work: r.lookUp, timeout: longJob})
+	river.AddWorker(workers, &worker[job.ReportArgs]{runner: r, work: r.report, timeout: longJob, retry: reportAgain})
 	client, err := river.NewClient(newDriver(r.pool, listeners), &river.Config{
-		// store.JobIsAlive reads the host, and the trigger reprise_tarefa_tomada the version.
+		// jobqueue.IsAlive reads the host, and the trigger reprise_tarefa_tomada the version.
 		ID:     fmt.Sprintf("%.80s-%08x-v%d", r.engine.Host(), rand.Uint32(), schema.Version()),
 		Schema: place, Workers: workers, Queues: queues, Logger: warningsOnly(r.log),
 		JobTimeout: r.shortJob(),

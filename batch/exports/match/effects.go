@@ -14,12 +14,12 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/exports/amounts"
 	"reprise.dev/reprise/batch/exports/cell"
 	"reprise.dev/reprise/batch/exports/outcome"
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/provider/sentkey"
-	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -247,11 +247,11 @@ func canIdentify(path string, member gjson.Result, event string) bool {
 	text := cell.Text(member)
 	name := path[strings.LastIndexByte(path, '.')+1:]
 	if isBareNumber(text) {
-		isNamedSo := facts.NamesIdentifier(name) || referenceName.MatchString(name)
+		isNamedSo := money.NamesIdentifier(name) || referenceName.MatchString(name)
 		isInKey := slices.Contains(strings.Split(event, "/"), text)
 		return isNamedSo || (!amountName.MatchString(name) && (isInKey || member.Type == gjson.String))
 	}
-	isReference := member.Type == gjson.String && (strings.ContainsAny(text, "0123456789@_") || facts.NamesIdentifier(name))
+	isReference := member.Type == gjson.String && (strings.ContainsAny(text, "0123456789@_") || money.NamesIdentifier(name))
 	return isReference && text != "" && !outcome.IsTime(text) && !writtenAmount.MatchString(text)
 }
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/base/heading"
-	"reprise.dev/reprise/batch/record/facts"
+	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -228,7 +228,7 @@ func (l *list) canIdentify(column int) bool {
 		previous = number
 	}
 	isCounter := counterName.MatchString(heading.Stem(name)) && consecutive >= len(l.lines)-1
-	isAmount := amountName.MatchString(name) && !facts.NamesIdentifier(name)
+	isAmount := amountName.MatchString(name) && !money.NamesIdentifier(name)
 	isUniform := commonest >= fewestForMajority && len(counts) == 1
 	return !isUniform && (!areNumbers || (!isCounter && !isAmount))
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"reprise.dev/reprise/batch/base/heading"
+	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/exports/outcome"
 	"reprise.dev/reprise/batch/exports/receipt"
-	"reprise.dev/reprise/batch/record/facts"
 )
 
 // A wrong receipt would be written into the team's tables, and quoted to the provider. So a column has to be borne out.
@@ -138,7 +138,7 @@ func (j *judge) columnsOfIDs() (columns []int) {
 		if 2*len(j.list.filled[column]) <= len(j.list.lines) {
 			continue
 		}
-		isAmount := amountName.MatchString(name) && !facts.NamesIdentifier(name)
+		isAmount := amountName.MatchString(name) && !money.NamesIdentifier(name)
 		if j.isLinked(column) || isAmount || !j.list.canIdentify(column) {
 			continue
 		}
@@ -170,7 +170,7 @@ func (j *judge) soleColumnOfOwnIDs(candidates []int) int {
 			linesOfID[id] = one
 		}
 		name := j.list.columns[column]
-		isMereNumber := !facts.NamesIdentifier(name) && isBareNumber(j.list.lines[0].text(column))
+		isMereNumber := !money.NamesIdentifier(name) && isBareNumber(j.list.lines[0].text(column))
 		return isMereNumber || otherObject.MatchString(heading.Fold(name))
 	})
 	if len(candidates) > 1 {

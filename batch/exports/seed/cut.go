@@ -67,7 +67,7 @@ func (m *matcher) doubtCutIDs(ctx context.Context) error {
 	if _, err := m.stage.tx.Exec(ctx, doubtCutSQL, args); err != nil {
 		return err
 	}
-	_, err = m.stage.tx.Exec(ctx, doubtOwnersSQL, SharedLine, messages)
+	_, err = m.stage.tx.Exec(ctx, doubtOwnersSQL, doubt.SharedLine, messages)
 	return err
 }
 

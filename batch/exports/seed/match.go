@@ -31,10 +31,9 @@ type Mismatch struct {
 
 // Causes of a [Mismatch].
 const (
-	NearMiss   = "near-miss"     // the handler makes this kind with another part, which the files lack
-	Unwanted   = "unwanted"      // the handler makes no such effect for the event
-	Unarchived = "unarchived"    // the event is not in the archive
-	Unchecked  = doubt.Unchecked // the handler fails on the event
+	NearMiss   = "near-miss"  // the handler makes this kind with another part, which the files lack
+	Unwanted   = "unwanted"   // the handler makes no such effect for the event
+	Unarchived = "unarchived" // the event is not in the archive
 )
 
 const (
@@ -213,7 +212,7 @@ func (c *claim) mismatches() (list []Mismatch) {
 		case c.Position == nil:
 			m.Cause = Unarchived
 		case why != nil:
-			m = Mismatch{Key: key, Cause: Unchecked, Reason: why.Error(), Why: why}
+			m = Mismatch{Key: key, Cause: doubt.Unchecked, Reason: why.Error(), Why: why}
 		case unsent[kind] != "":
 			m.Cause = NearMiss
 		}

@@ -200,7 +200,7 @@ func (m *matcher) stageMatches(ctx context.Context) error {
 		if err := m.stage.flush(ctx); err != nil {
 			return err
 		}
-		if _, err := m.stage.tx.Exec(ctx, unreadableSQL, unreadable, Unreadable); err != nil {
+		if _, err := m.stage.tx.Exec(ctx, unreadableSQL, unreadable, doubt.Unreadable); err != nil {
 			return err
 		}
 	}
@@ -240,7 +240,7 @@ func (m *matcher) noMatch(ctx context.Context, first, last time.Time) error {
 	}
 	var hint error
 	switch {
-	case m.wanted == 0 && m.report.Unmatched[Unchecked] > 0:
+	case m.wanted == 0 && m.report.Unmatched[doubt.Unchecked] > 0:
 		hint = bilingual.New("the handler fails on the events of that time. Mend it first",
 			"o manipulador falha nos eventos dessa época. Corrija-o antes")
 	case m.wanted == 0:
@@ -250,7 +250,7 @@ func (m *matcher) noMatch(ctx context.Context, first, last time.Time) error {
 			first.UTC().Format(time.RFC3339), last.UTC().Format(time.RFC3339))
 	case len(near) > 0 && near[0].Cause == doubt.CutID:
 		hint = fmt.Errorf("%s: %w", near[0].Key, near[0].Why)
-	case len(near) > 0 && near[0].Cause == Respelled:
+	case len(near) > 0 && near[0].Cause == doubt.Respelled:
 		var content []byte
 		const contentSQL = `select conteudo from semeadura_querido where chave = $1`
 		if err := m.stage.tx.QueryRow(ctx, contentSQL, near[0].Key).Scan(&content); err != nil {

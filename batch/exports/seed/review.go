@@ -14,15 +14,6 @@ import (
 	"reprise.dev/reprise/schema/failpoint"
 )
 
-// Causes of a [Review]. It may also be [Unchecked].
-const (
-	SharedLine   = doubt.SharedLine   // its line may also be of another effect
-	SeveralLines = doubt.SeveralLines // several lines may be its own
-	OutsideSpan  = doubt.OutsideSpan  // a line has its members, but is somewhat outside its span of time
-	Respelled    = doubt.Respelled    // a line has its members in another spelling, or both lack one
-	Unreadable   = doubt.Unreadable   // its line does not show what was told
-)
-
 const (
 	judgedSQL = `
 		from semeadura_juizo j join semeadura_querido w on w.n = j.querido join semeadura_mensagem l on l.n = j.linha`

@@ -150,9 +150,9 @@ func (m *matcher) addEffect(ctx context.Context, wanted *copier, e *projection.E
 
 // addUnchecked stages an effect whose content is unknown, so that any line of its time may be its own.
 func (m *matcher) addUnchecked(wanted *copier, e *projection.Event, part string, why error) {
-	if m.report.Unmatched[Unchecked]++; m.report.Unmatched[Unchecked] <= mostKeys {
+	if m.report.Unmatched[doubt.Unchecked]++; m.report.Unmatched[doubt.Unchecked] <= mostKeys {
 		m.report.Mismatches = append(m.report.Mismatches,
-			Mismatch{Key: ledger.PartKey(e.ID, m.stored, part), Cause: Unchecked, Reason: why.Error(), Why: why})
+			Mismatch{Key: ledger.PartKey(e.ID, m.stored, part), Cause: doubt.Unchecked, Reason: why.Error(), Why: why})
 	}
 	b := m.beginWanted(wanted, e, part)
 	for range 8 {

@@ -12,8 +12,8 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record/logrange"
+	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -178,7 +178,7 @@ func (f *Folder) acquitSuspects(ctx context.Context, q db.Querier, suspects map[
 	start func(suspectKey) (Thread, bool),
 ) error {
 	lasts := []int64{math.MaxInt64}
-	if first, _ := query.Bounds(f.scope); f.Live {
+	if first, _ := scopesql.Bounds(f.scope); f.Live {
 		lasts = append(lasts, first-1)
 	}
 	for _, last := range lasts {

@@ -6,17 +6,16 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/handler/state"
-	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/scopesql"
 )
 
-// NewestSQL finds the newest version of each of the orders $7 within a scope, among the events of the types $8. $1 to
-// $6 are those of [query.InScope].
+// NewestSQL finds the newest version of each of some keys within a scope, among the events of some types.
 const NewestSQL = `
 	select u.pedido_id, n.versao
-	from unnest($7::text[]) u(pedido_id)
+	from unnest(@keys::text[]) u(pedido_id)
 	cross join lateral (
-		select e.versao from evento_arquivado e
-		where e.pedido_id = u.pedido_id and e.tipo = any($8::text[]) and` + query.InScope + `
+		select event.versao from evento_arquivado event
+		where event.pedido_id = u.pedido_id and event.tipo = any(@types::text[]) and` + scopesql.HasEvent + `
 		order by e.versao desc limit 1) n`
 
 // GivenBy returns the arguments of a statement that takes keys and their new states.

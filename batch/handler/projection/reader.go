@@ -15,9 +15,10 @@ import (
 	"reprise.dev/reprise/batch/handler/sqlhandler"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/ledger/canonical"
 )
 
 // A handler receives at most this many events at a time, and fewer if their payloads are large or the handler is slow:
@@ -74,21 +75,22 @@ func NewReader(h replay.Handler, t *state.Table) *Reader {
 	return reader
 }
 
-// ReadSQL reads at most $7 events of a scope. $1 to $6 are those of [query.InScope].
-const ReadSQL = selectEvents + fromScope
-
 const (
-	readWithMetadataSQL = selectEvents + `, e.metadados_origem` + fromScope
+	// ReadSQL reads the first events of a scope.
+	ReadSQL = selectEvents + `, event.metadados_origem` + fromScope
 
 	// readForQuerySQL leaves out payload and metadata, unless they tell of a purge.
 	readForQuerySQL = `
-	select e.posicao, e.id, e.tipo, e.pedido_id, e.versao, case when e.payload = expurgo_marca() then e.payload end,
-		e.ocorrido_em, e.historico is true, case when e.payload = expurgo_marca() then e.metadados_origem end` + fromScope
+	select event.posicao, event.id, event.tipo, event.pedido_id, event.versao,
+		case when event.payload = expurgo_marca() then event.payload end,
+		event.ocorrido_em, event.historico is true,
+		case when event.payload = expurgo_marca() then event.metadados_origem end` + fromScope
 
 	selectEvents = `
-	select e.posicao, e.id, e.tipo, e.pedido_id, e.versao, e.payload, e.ocorrido_em, e.historico is true`
+	select event.posicao, event.id, event.tipo, event.pedido_id, event.versao, event.payload, event.ocorrido_em,
+		event.historico is true`
 	fromScope = `
-	from evento_arquivado e where` + query.InScope + `
+	from evento_arquivado event where` + scopesql.HasEvent + `
 	order by e.posicao limit $7`
 )
 
@@ -125,11 +127,11 @@ func (r *Reader) Read(ctx context.Context, q db.Querier, scope replay.Scope, aft
 	if err := r.readLabels(ctx, q); err != nil {
 		return nil, 0, false, err
 	}
-	sql := readWithMetadataSQL
+	sql := ReadSQL
 	if r.byQuery {
 		sql = readForQuerySQL
 	}
-	rows, err := q.Query(reading, sql, append(query.ScopeArgs(scope, after+1, last), limit)...)
+	rows, err := q.Query(reading, sql, scopesql.ArgsBetween(scope, after+1, last, pgx.StrictNamedArgs{"limit": limit}))
 	if err != nil {
 		return nil, 0, false, fmt.Errorf("read archive after %d: %w", after, err)
 	}
@@ -318,7 +320,7 @@ func (r *Reader) reasonToRefuse(event replay.Event) message.Message {
 	if event.ID == "" {
 		return message.NoName("id")
 	}
-	if replay.IsPurged(jsonOf(r.payload)) {
+	if canonical.IsPurged(jsonOf(r.payload)) {
 		return message.PurgedEvent()
 	}
 	if r.Table != nil {

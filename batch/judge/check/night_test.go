@@ -11,6 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/judge/check"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/schema/seedsql"
@@ -76,9 +77,10 @@ func window(from time.Time) replay.Scope {
 // fire runs the task of a slot.
 func (s *shop) fire(id string, from time.Time) string {
 	s.T.Helper()
-	task := s.Store().CheckSchedule("nightly", func(time.Time) replay.Request {
+	checks := timetable.Checks{Schedule: "nightly", Tolerance: s.tolerance, Keep: s.keep}
+	task := batchtest.CheckTask(s.Store(), checks, func(time.Time) replay.Request {
 		return replay.Request{ID: id, Scope: window(from), Partitions: 1}
-	}, s.tolerance, s.keep)
+	})
 	s.must(pgx.BeginFunc(s.T.Context(), s.Pool, func(tx pgx.Tx) error {
 		_, err := task(s.T.Context(), tx, from)
 		return err

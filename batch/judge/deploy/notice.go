@@ -16,6 +16,7 @@ import (
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/record/logrange"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/ledger/canonical"
@@ -40,18 +41,18 @@ type Watcher struct {
 
 // watchedHandler is a handler with all schedules that check it. The first schedule's time zone defines its days.
 type watchedHandler struct {
-	store.Watch
+	timetable.Watch
 	zone      *time.Location
 	schedules []string
 	// checkDay queues the check of one day. It may be nil.
-	checkDay store.DayCheck
+	checkDay timetable.DayCheck
 
 	missedDeploy        atomic.Bool
 	rotationPostponedAt time.Time
 }
 
 // Watch registers every handler that one of the given schedules checks.
-func (w *Watcher) Watch(schedules []store.Schedule) {
+func (w *Watcher) Watch(schedules []timetable.Schedule) {
 	of := map[string]*watchedHandler{}
 	w.tolerances = map[string]*replay.Tolerance{}
 	for _, s := range schedules {

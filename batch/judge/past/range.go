@@ -13,9 +13,9 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
-	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/record/lag"
+	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/teamrows"
 )
@@ -106,7 +106,7 @@ func (p *rangeWork) compareEvents(ctx context.Context, tx pgx.Tx, chunk []projec
 	if p.DigestsOnly {
 		return nil
 	}
-	_, last := query.Bounds(p.within)
+	_, last := scopesql.Bounds(p.within)
 	chunk = slices.DeleteFunc(chunk, func(event projection.Event) bool { return event.Position > last })
 	if err := p.markLostTypes(ctx, tx, chunk); err != nil {
 		return err
@@ -260,7 +260,7 @@ func (p *rangeWork) notePlaces(scoped []projection.Event) {
 	if p.DigestsOnly {
 		return
 	}
-	_, last := query.Bounds(p.within)
+	_, last := scopesql.Bounds(p.within)
 	for i := range scoped {
 		event := &scoped[i]
 		isWithin := event.Position <= last && (p.within.To == nil || event.At.Before(*p.within.To))
@@ -280,9 +280,8 @@ func KeysToFold(ctx context.Context, tx pgx.Tx, events *projection.Reader, scope
 			here[event.Order] = max(here[event.Order], event.Version)
 		}
 	}
-	first, last := query.Bounds(scope)
 	newest, err := db.Pairs[string, int64](ctx, tx, projection.NewestSQL,
-		append(query.ScopeArgs(scope, first, last), slices.Collect(maps.Keys(here)), events.Types)...)
+		scopesql.Args(scope, pgx.StrictNamedArgs{"keys": slices.Collect(maps.Keys(here)), "types": events.Types}))
 	var threads []*projection.Thread
 	for _, key := range slices.Sorted(maps.Keys(newest)) {
 		if newest[key] == here[key] {

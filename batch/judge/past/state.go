@@ -14,9 +14,9 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/accepted"
 	"reprise.dev/reprise/batch/handler/projection"
-	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/record/lag"
+	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -168,7 +168,7 @@ func (p *rangeWork) countStateless(ctx context.Context, tx pgx.Tx, chunk []proje
 	if err != nil {
 		return err
 	}
-	first, last := query.Bounds(p.within)
+	first, last := scopesql.Bounds(p.within)
 	raised, err := p.rows.Raised(ctx, tx, p.unrepaired.Between(first, last), keys)
 	for i := range chunk {
 		event := &chunk[i]

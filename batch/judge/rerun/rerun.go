@@ -14,7 +14,7 @@ import (
 	"reprise.dev/reprise/batch/handler/accepted"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/judge/past"
-	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger/canonical"
 )
@@ -93,7 +93,7 @@ func (a *simulationRerun) compareAll(ctx context.Context, tx pgx.Tx) error {
 	if err := tx.QueryRow(ctx, lastSimulatedSQL, a.simulation.ID).Scan(&last); err != nil || last == nil {
 		return err
 	}
-	first, _ := query.Bounds(a.scope)
+	first, _ := scopesql.Bounds(a.scope)
 	a.scope.FirstPos = &first
 	a.scope.LastPos = last
 	var read int64

@@ -11,8 +11,8 @@ import (
 	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record/replayid"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
 )
 
 const replaceCheckSQL = `
@@ -102,7 +102,7 @@ func (t *nightTurn) queueCheck(ctx context.Context) error {
 		Orders:   slices.Sorted(maps.Keys(t.spoiled)),
 		FirstPos: new(slices.Min(positions)), LastPos: new(slices.Max(positions)),
 	}}
-	queue := t.Store.CheckEach(store.Checks{Schedule: name + replay.RotationSuffix, Tolerance: t.Tolerance},
+	queue := t.Store.CheckEach(timetable.Checks{Schedule: name + replay.RotationSuffix, Tolerance: t.Tolerance},
 		func(time.Time) []replay.Request { return []replay.Request{request} })
 	_, err = queue(ctx, t.tx, t.Now)
 	return err

@@ -19,6 +19,7 @@ import (
 	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/record/scopesql"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/repaired"
 	"reprise.dev/reprise/batch/store"
@@ -36,7 +37,7 @@ const (
 
 // Rotation is the rotation of one handler with a state.
 type Rotation struct {
-	store.Watch
+	timetable.Watch
 	Pool  *pgxpool.Pool
 	Store *store.Store
 	// Schedules are those that check the handler. The first gives its name, Zone and Tolerance to the rotation.

@@ -24,8 +24,8 @@ import (
 	"reprise.dev/reprise/batch/record/kinds"
 	"reprise.dev/reprise/batch/record/lag"
 	"reprise.dev/reprise/batch/record/logrange"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
 )
 
 const (
@@ -115,7 +115,7 @@ var newestTraceSQL = tablesql.Parse(`
 
 // Listen looks for a new trace of a handler's live consumer, unless that was done after the given time. It records a
 // silence if the last trace is older than the tolerated lag, and later events that are as old lack their results.
-func Listen(ctx context.Context, pool *pgxpool.Pool, watched store.Watch, since time.Time,
+func Listen(ctx context.Context, pool *pgxpool.Pool, watched timetable.Watch, since time.Time,
 	newComparer func() (*past.Comparer, error),
 ) (err error) {
 	look := consumerLook{consumer: replay.LiveCheckpoint(watched.Handler)}

@@ -15,6 +15,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record/logrange"
+	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -72,10 +73,10 @@ const (
 	newestOfScope   = 1_000_000
 )
 
-// newestKeysSQL returns the keys of the types $8 among the newest $7 events of a scope; $1 to $6 as in [query.InScope].
+// newestKeysSQL returns the keys of some types among the newest events of a scope.
 const newestKeysSQL = `
 	select distinct pedido_id
-	from (select pedido_id, tipo from evento_arquivado e where` + query.InScope + `
+	from (select pedido_id, tipo from evento_arquivado event where` + scopesql.HasEvent + `
 		order by ocorrido_em desc limit $7) e
 	where tipo = any($8::text[])`
 
@@ -148,10 +149,9 @@ func (v *Verifier) keysAhead(ctx context.Context, h replay.Handler, s replay.Sco
 		return nil, err
 	}
 	sql := fmt.Sprintf(keysAheadSQL, table.Name, table.MatchEvent("c", "e.pedido_id"), table.Version)
-	first, last := query.Bounds(s)
 	err = db.LongTx(ctx, v.Pool, func(tx pgx.Tx) error {
 		names, err := db.Collect(ctx, tx, pgx.RowTo[string], newestKeysSQL,
-			append(query.ScopeArgs(s, first, last), newest, h.Types())...)
+			scopesql.Args(s, pgx.StrictNamedArgs{"newest": newest, "types": h.Types()}))
 		if err != nil {
 			return err
 		}

@@ -13,7 +13,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/provider/sentkey"
-	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )
@@ -64,15 +64,15 @@ func (t Compared) sent() bool {
 const (
 	scopedSQL = `
 	select k.chave, coalesce(f.estado, ''), coalesce(f.desfecho, ''), count(*) over ()
-	from evento_arquivado e
-		join unnest($7::text[], $8::text[], $9::boolean[]) t(tipo, efeito, corrige) on t.tipo = e.tipo
+	from evento_arquivado event
+		join unnest(@types::text[], @kinds::text[], @corrects::boolean[]) t(tipo, efeito, corrige) on t.tipo = event.tipo
 		cross join lateral (
-			select e.id || ':' || t.efeito as chave where not t.corrige
+			select event.id || ':' || t.efeito as chave where not t.corrige
 			union all
 			select chave from efeito_aplicado
-			where evento_id = e.id and tipo_efeito = t.efeito and chave <> evento_id || ':' || tipo_efeito) k
+			where evento_id = event.id and tipo_efeito = t.efeito and chave <> evento_id || ':' || tipo_efeito) k
 		left join lateral (select estado, desfecho from efeito_aplicado where chave = k.chave limit 1) f on true
-	where` + query.InScope + `
+	where` + scopesql.HasEvent + `
 	order by hashtextextended(k.chave, 0) limit $10`
 
 	againSQL = `
@@ -152,12 +152,12 @@ func (a *ProviderReport) scope(ctx context.Context, pool *pgxpool.Pool, handlers
 			}
 		}
 	}
-	first, last := query.Bounds(q.Scope)
-	args := append(query.ScopeArgs(q.Scope, first, last), types, kinds, correct, q.Most)
+	args := scopesql.Args(q.Scope,
+		pgx.StrictNamedArgs{"types": types, "kinds": kinds, "corrects": correct, "most": q.Most})
 	err = db.LongTx(ctx, pool, func(tx pgx.Tx) error {
 		list, err = db.Collect(ctx, tx, func(row pgx.CollectableRow) (t Compared, err error) {
 			return t, row.Scan(&t.Key, &t.State, &t.Result, &a.Effects)
-		}, scopedSQL, args...)
+		}, scopedSQL, args)
 		return err
 	})
 	return list, err

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/base/money"
-	"reprise.dev/reprise/batch/record/addresses"
 )
 
 // This file lets the command line and the dashboard use the one piece that sums money.
@@ -34,35 +33,12 @@ func (s *Sums) Add(content []byte) {
 			*s = slices.Insert(*s, at, Sum{Member: amount.Member, Currency: amount.Currency, Total: "0"})
 		}
 		sum := &(*s)[at]
-		var total Total
+		var total money.Total
 		total.Add(sum.Total.String())
 		sum.IsUnclear = !total.Add(amount.Total.String()) || sum.IsUnclear
 		sum.Total = json.Number(total.String())
 	}
 }
 
-// UnknownCurrency marks the amounts that have no sum, because nothing names their currencies.
-const UnknownCurrency = money.UnknownCurrency
-
-type (
-	// Adder sums up the contents of many effects, and leaves out the members that only repeat their keys.
-	Adder = money.Adder
-	// Shifts has what some amounts add up to before and after a repair, for each currency.
-	Shifts = money.Shifts
-	// Total is an exact sum of decimal numbers.
-	Total = money.Total
-)
-
-// NamesIdentifier reports whether a number with this name identifies something, so that its sum says nothing.
-func NamesIdentifier(name string) bool { return money.NamesIdentifier(name) }
-
-// CurrencyOf returns which of some names has the currency of an amount: "fee_currency" for "fee", or else the first.
-func CurrencyOf(amount string, names []string) (currency string) {
-	return money.CurrencyOf(amount, names)
-}
-
 // AmountsIn returns each number of a content as it is written, with its path and its currency.
 func AmountsIn(content []byte) Sums { return SumsOf(money.AmountsIn(content)) }
-
-// AddressesIn returns the mail addresses, phone numbers and IBANs to which an effect with this content goes.
-func AddressesIn(content []byte) []string { return addresses.In(content) }

@@ -39,3 +39,14 @@ func Locate(ctx context.Context, q db.Querier, sql string) (string, error) {
 	queueSchema, err := schema.FindQueue(ctx, q)
 	return In(queueSchema, sql), err
 }
+
+// IsOpen is the SQL condition that the job with the alias "job" is unfinished.
+const IsOpen = ` job.state in ('available', 'pending', 'running', 'retryable', 'scheduled')`
+
+// IsAlive is the SQL condition that the process of the running job "job" has sent a heartbeat lately, or has just
+// started the job.
+const IsAlive = ` (
+	job.attempted_at > clock_timestamp() - interval '30 seconds' or exists (
+		select from executor
+		where executor.visto_em > clock_timestamp() - interval '30 seconds'
+		  and starts_with(job.attempted_by[array_upper(job.attempted_by, 1)], left(executor.id, 80) || '-')))`

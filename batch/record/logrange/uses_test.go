@@ -17,7 +17,7 @@ var (
 	endOfRead     = regexp.MustCompile(`evento_arquivado\b|\n\s*\n|;`)
 	// isBounded matches a read that names its events by position, id or key, or that takes those of a replay's scope.
 	isBounded = regexp.MustCompile(`\b(posicao|id|pedido_id)(, [\w.]+)*\)? (=|between|in) |= \(?[a-z_]+\.(posicao|id|pedido_id)\b|` +
-		`using \((posicao|id|pedido_id)|HasEvent|InScope|inScopeSQL`)
+		`using \((posicao|id|pedido_id)|HasEvent`)
 )
 
 // countOpenReads returns how often a source reads the archive in a way that may meet planned rows.

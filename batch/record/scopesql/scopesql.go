@@ -1,36 +1,58 @@
-// Package scopesql offers the condition of a replay's scope to statements with named parameters. The condition itself
-// is [query.InScope], whose numbered parameters are part of a release.
+// Package scopesql offers the condition of a replay's scope to statements with named parameters.
 package scopesql
 
 import (
 	"maps"
-	"strings"
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/replay"
 )
 
-// HasEvent is the SQL condition that the archive's row with the alias "event" is in the scope.
-var HasEvent = strings.NewReplacer(
-	"e.", "event.",
-	"$1", "@scope_from", "$2", "@scope_to",
-	"$3", "@scope_first", "$4", "@scope_last",
-	"$5", "@scope_types", "$6", "@scope_orders",
-).Replace(query.InScope)
+// HasEvent is the SQL condition that the archive's row with the alias "event" is in the scope. A window is half-open:
+// an event at its end belongs to the next day.
+const HasEvent = `
+	(@scope_from::timestamptz is null or event.ocorrido_em >= @scope_from)
+	and (@scope_to::timestamptz is null or event.ocorrido_em < @scope_to)
+	and event.posicao between @scope_first and @scope_last
+	and (cardinality(@scope_types::text[]) = 0 or event.tipo = any(@scope_types))
+	and (cardinality(@scope_orders::text[]) = 0 or event.pedido_id = any(@scope_orders))`
+
+// FromScope is the "from" of a statement that asks for the first or last event of a scope. Without the offset, the
+// planner answers min and max by walking an index from the archive's end until it meets the scope.
+const FromScope = ` from (select posicao, ocorrido_em from evento_arquivado event where` + HasEvent + ` offset 0) event`
 
 // Args returns the arguments of [HasEvent] for a whole scope, together with the statement's other arguments.
 func Args(scope replay.Scope, others pgx.StrictNamedArgs) pgx.StrictNamedArgs {
-	first, last := query.Bounds(scope)
-	numbered := query.ScopeArgs(scope, first, last)
+	first, last := Bounds(scope)
+	return ArgsBetween(scope, first, last, others)
+}
+
+// ArgsBetween is [Args] for the part of a scope between two positions.
+func ArgsBetween(scope replay.Scope, first, last int64, others pgx.StrictNamedArgs) pgx.StrictNamedArgs {
 	args := pgx.StrictNamedArgs{
-		"scope_from": numbered[0], "scope_to": numbered[1],
-		"scope_first": numbered[2], "scope_last": numbered[3],
-		"scope_types": numbered[4], "scope_orders": numbered[5],
+		"scope_from": scope.From, "scope_to": scope.To, "scope_first": first, "scope_last": last,
+		"scope_types": emptyForNil(scope.Types), "scope_orders": emptyForNil(scope.Orders),
 	}
 	maps.Copy(args, others)
 	return args
+}
+
+// emptyForNil keeps a missing list from becoming null, with which the condition would hold for no event.
+func emptyForNil(list []string) []string {
+	if list == nil {
+		return []string{}
+	}
+	return list
+}
+
+// Bounds returns the positions of a scope, or those of the whole log.
+func Bounds(s replay.Scope) (first, last int64) {
+	if s.FirstPos == nil {
+		return logrange.First, replay.MaxPosition
+	}
+	return *s.FirstPos, min(*s.LastPos, replay.MaxPosition)
 }
 
 // IsOfRotation is the SQL condition that the replay with the alias "simulation" is a check of the rotation. A team's own

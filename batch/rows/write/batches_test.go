@@ -174,7 +174,7 @@ func TestP7_Batches_TooManyRefused(t *testing.T) {
 	s.fill()
 	r, _ := s.project(1)
 	s.exec(`update reprocessamento_parte set chaves_recusadas = 998`)
-	if _, err := s.writer.WritePart(t.Context(), r, false); !errors.Is(err, stepwise.ErrTooMany) {
+	if _, err := writeForASecond(t.Context(), s.writer, r); !errors.Is(err, stepwise.ErrTooMany) {
 		t.Errorf("three more refusals gave %v", err)
 	}
 	s.exec(`update reprocessamento_parte set chaves_recusadas = 997`)

@@ -235,8 +235,7 @@ func (w *Writer) ReadFolded(ctx context.Context, target *Target, after, last int
 		return event, err
 	}
 	leftOut := slices.Collect(maps.Keys(target.Events.LeftOut))
-	args := scopesql.Args(target.Scope, pgx.StrictNamedArgs{
-		"scope_first": after + 1, "scope_last": last,
+	args := scopesql.ArgsBetween(target.Scope, after+1, last, pgx.StrictNamedArgs{
 		"limit": limit, "replay": target.Execution, "types": target.Events.Types, "left_out": leftOut,
 	})
 	chunk, err = db.Collect(ctx, w.pool, read, readFoldedSQL, args)

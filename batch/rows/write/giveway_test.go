@@ -16,7 +16,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/write"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/revert"
 )
 
 // hold runs a statement of the application, and keeps its locks until the transaction ends.
@@ -47,7 +47,7 @@ func (s *site) revertUntilBusy() (why string) {
 	ctx, interrupt := context.WithCancel(s.Context())
 	defer interrupt()
 	named := 0
-	_, _, err := s.commands(s.pool).RevertWatched(ctx, fmt.Sprint(s.applies), func(p store.RevertProgress) {
+	_, _, err := s.commands(s.pool).RevertWatched(ctx, fmt.Sprint(s.applies), func(p revert.Progress) {
 		if why = p.Waiting.String(); why != "" {
 			if named++; named > 4 {
 				interrupt()

@@ -1,6 +1,7 @@
 package write_test
 
 import (
+	"context"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -14,9 +15,11 @@ import (
 	"reprise.dev/reprise/batch/handler"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/handler/state"
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/ledger/sleep"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -141,7 +144,7 @@ func (s *site) apply(first int64) map[string]string {
 	r, chunk := s.project(first)
 	for found := true; found; {
 		var err error
-		found, err = s.writer.WritePart(s.Context(), r, false)
+		found, err = writeForASecond(s.Context(), s.writer, r)
 		s.must(err)
 	}
 	const counted = `select sum(escritos + iguais + mais_novos + falhas) from reprocessamento_parte where execucao_id = $1`
@@ -219,4 +222,17 @@ func (s *site) wantFailed(got map[string]string, keysAndReasons ...string) {
 	if !ok {
 		s.Errorf("failed are %q, want %q", got, keysAndReasons)
 	}
+}
+
+// writeForASecond writes states of an apply for about a second; found is false if no shard is left.
+func writeForASecond(ctx context.Context, writer *write.Writer, target *write.Target) (found bool, err error) {
+	deadline := time.Now().Add(time.Second)
+	end, err := writer.WriteShards(ctx, target, write.Turn{
+		Over: func() bool { return time.Now().After(deadline) },
+		Tell: func(message.Message) error { return nil },
+	})
+	if err == nil && end == write.Held {
+		sleep.For(ctx, time.Until(deadline))
+	}
+	return end != write.NoShardLeft, err
 }

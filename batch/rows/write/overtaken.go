@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/handler/state"
-	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/teamrows"
 )
@@ -65,9 +67,8 @@ func (w *Writer) FindOvertaken(ctx context.Context, target *Target, chunk []proj
 		return err
 	}
 	if target.Mode == replay.Simulate {
-		first, last := query.Bounds(target.Scope)
 		scoped, err := db.Pairs[string, int64](ctx, w.pool, projection.NewestSQL,
-			append(query.ScopeArgs(target.Scope, first, last), orders, target.Handler.Types())...)
+			scopesql.Args(target.Scope, pgx.StrictNamedArgs{"keys": orders, "types": target.Handler.Types()}))
 		if err != nil {
 			return fmt.Errorf("newest versions in scope: %w", err)
 		}

@@ -46,7 +46,7 @@ func TestManual_Totals(t *testing.T) {
 	for range 3 {
 		writers.Go(func() (err error) {
 			for found := true; found && err == nil; {
-				found, err = s.writer.WritePart(t.Context(), r, false)
+				found, err = writeForASecond(t.Context(), s.writer, r)
 			}
 			return err
 		})

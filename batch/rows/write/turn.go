@@ -118,23 +118,6 @@ func (w *Writer) WriteShards(ctx context.Context, target *Target, job Turn) (Tur
 	return TimeUp, nil
 }
 
-// WritePart writes states of an apply for about a second; found is false if no shard is left.
-func (w *Writer) WritePart(ctx context.Context, target *Target, again bool) (found bool, err error) {
-	deadline := time.Now().Add(time.Second)
-	job := Turn{
-		Over: func() bool { return time.Now().After(deadline) },
-		Tell: func(message.Message) error { return nil },
-	}
-	if again {
-		job.Pass = 2
-	}
-	end, err := w.WriteShards(ctx, target, job)
-	if err == nil && end == Held {
-		sleep.For(ctx, time.Until(deadline))
-	}
-	return end != NoShardLeft, err
-}
-
 // writeShard passes over the keys of one shard, and then tries those once more that were busy.
 func (t *writerTurn) writeShard(ctx context.Context) (found bool, err error) {
 	shard, err := t.takeShard(ctx)

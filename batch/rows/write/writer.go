@@ -6,7 +6,6 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/handler/accepted"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/replay"
@@ -29,9 +28,6 @@ type Target struct {
 	// Reached is the checkpoint of a live consumer. The fold of a late event includes the events up to there, which
 	// have overtaken it.
 	Reached int64
-
-	// Deprecated: Events selects the accepted changes. No other module could ever give this field a value.
-	Accepted accepted.Changes
 }
 
 // Writer writes states.

@@ -158,16 +158,6 @@ func decisions(ctx context.Context, pool *pgxpool.Pool, r replay.Replay) ([]Deci
 const endedSQL = query.SelectReplaysSQL +
 	` where terminado_em >= $1 and terminado_em < $2 order by terminado_em desc limit 1000`
 
-// OfNight reports on a period, and on open tasks for a person. If from is zero, the period is the last 24 hours.
-func OfNight(
-	ctx context.Context,
-	pool *pgxpool.Pool,
-	from, until time.Time,
-	next func(time.Time) []replay.NextFiring,
-) (Report, error) {
-	return OfStatus(ctx, pool, status.Query{Since: from, Next: next}, until)
-}
-
 // OfStatus is [OfNight] with all choices of a status.
 func OfStatus(ctx context.Context, pool *pgxpool.Pool, q status.Query, until time.Time) (Report, error) {
 	s, err := status.Read(ctx, pool, q)

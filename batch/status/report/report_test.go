@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/status/report"
 	"reprise.dev/reprise/ledger"
 )
@@ -56,15 +57,11 @@ func reports(t *testing.T) []report.Report {
 	if err != nil {
 		t.Fatal(err)
 	}
-	night, err := report.OfNight(
-		t.Context(),
-		b.Pool,
-		time.Time{},
-		time.Time{},
-		func(now time.Time) []replay.NextFiring {
+	night, err := report.OfStatus(t.Context(), b.Pool, status.Query{
+		Next: func(now time.Time) []replay.NextFiring {
 			return []replay.NextFiring{{Task: evil, Next: now}}
 		},
-	)
+	}, time.Time{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -152,7 +149,7 @@ func TestNight_SimulationAppliesNothing(t *testing.T) {
 	b := batchtest.New(t)
 	b.Archive(batchtest.UpTo(7)...)
 	b.Replay(replay.Simulate, 7)
-	night, err := report.OfNight(t.Context(), b.Pool, time.Time{}, time.Time{}, nil)
+	night, err := report.OfStatus(t.Context(), b.Pool, status.Query{}, time.Time{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,7 +18,7 @@ import (
 
 // ApproveAs queues an apply of the scope and policy of a finished simulation, with the approver's limits, and without
 // the part that the approver leaves out.
-func (s Service) ApproveAs(ctx context.Context, a replay.Approval) (replay.Replay, error) {
+func (s Approver) ApproveAs(ctx context.Context, a replay.Approval) (replay.Replay, error) {
 	preview, err := s.outlineApproval(ctx, a)
 	if err != nil {
 		return replay.Replay{}, err
@@ -46,7 +46,7 @@ func (s Service) ApproveAs(ctx context.Context, a replay.Approval) (replay.Repla
 
 // NextApplyID returns a name for a further apply of a simulation, if the one with the default name is cancelled or
 // reverted. An approval under the default name would only return that old apply. Otherwise the result is "".
-func (s Service) NextApplyID(ctx context.Context, simulation string) (string, error) {
+func (s Approver) NextApplyID(ctx context.Context, simulation string) (string, error) {
 	return replayid.OfNextApply(ctx, s.Pool, simulation)
 }
 
@@ -54,7 +54,7 @@ const approverSQL = `select session_user, exists (select from quatro_olhos where
 
 // prepareApply checks that an approval is allowed, and returns the apply that is to be queued. With again, the apply is
 // for this process's code, even if the simulation ran with other code.
-func (s Service) prepareApply(ctx context.Context, preview replay.ApprovalPreview, accepted []string, again bool) (
+func (s Approver) prepareApply(ctx context.Context, preview replay.ApprovalPreview, accepted []string, again bool) (
 	request replay.Request, apply replay.Replay, err error,
 ) {
 	id := preview.Simulation.ID
@@ -112,7 +112,7 @@ func (s Service) prepareApply(ctx context.Context, preview replay.ApprovalPrevie
 
 // requireDeployed refuses a simulation of a configuration that the runners do not have yet. The approver cannot accept
 // such differences, because no runner would take the apply.
-func (s Service) requireDeployed(ctx context.Context, p replay.ApprovalPreview) error {
+func (s Approver) requireDeployed(ctx context.Context, p replay.ApprovalPreview) error {
 	simulation := p.Simulation
 	moved := p.Moved
 	if simulation.Experiment == nil {
@@ -137,10 +137,23 @@ const maySendSQL = `select reprocessamento_liberado(r) from reprocessamento r wh
 
 // MaySend reports whether a replay may send effects: either no rule requires a second person, or a second person
 // approved exactly this scope, policy and limits.
-func (s Service) MaySend(ctx context.Context, id string) (may bool, err error) {
+func (s Approver) MaySend(ctx context.Context, id string) (may bool, err error) {
 	err = s.Pool.QueryRow(ctx, maySendSQL, id).Scan(&may)
 	if err != nil {
 		return false, fmt.Errorf("approval of %s: %w", id, err)
 	}
 	return may, nil
+}
+
+// Approve queues an apply of exactly the scope and policy of a finished simulation. With four-eyes on, the database
+// role that requested the simulation cannot approve it. accepted are the changed configuration keys that the approver
+// saw: if another key has changed, Approve refuses.
+func (s Approver) Approve(ctx context.Context, id, newID string, accepted ...string) (replay.Replay, error) {
+	return s.ApproveLimited(ctx, id, newID, nil, accepted...)
+}
+
+// ApproveLimited is [Approver.Approve] with the approver's limits; nil keeps those of the simulation.
+func (s Approver) ApproveLimited(ctx context.Context, id, newID string, limits *replay.Limits, accepted ...string,
+) (replay.Replay, error) {
+	return s.ApproveAs(ctx, replay.Approval{Simulation: id, NewID: newID, Limits: limits, Accepted: accepted})
 }

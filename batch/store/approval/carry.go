@@ -22,20 +22,25 @@ import (
 const strandedSQL = query.SelectReplaysSQL + `
 	where simulacao_id = $1 and estado not in ('concluido', 'cancelado') and revertido_em is null order by criado_em`
 
-// Carry is a request to take an approval over a deploy. Its fields are documented at store.Carry.
+// Carry is a request to take an approval over a deploy.
 type Carry struct {
-	ID       string
-	NewID    string
+	// ID names the simulation, or its apply.
+	ID string
+	// NewID names the new apply. If it is empty, the apply gets the id of the earlier one, with a number.
+	NewID string
+	// Limits replaces the limits of the simulation, unless it is nil.
 	Limits   *replay.Limits
 	Accepted []string
-	Watch    func(events int64)
-	Warn     func(replay.ApprovalPreview) error
+	// Watch, unless it is nil, is told how many events have been compared.
+	Watch func(events int64)
+	// Warn, unless nil, gets the warnings of the approval before anything is queued. Its error ends the approval.
+	Warn func(replay.ApprovalPreview) error
 }
 
 // ApproveAgain approves a simulation for the handler's present code, if that gives the same results. It cancels the
 // unfinished applies of the simulation, which it returns; the new one sends what they have not, and leaves out
 // what they left out.
-func (s Service) ApproveAgain(ctx context.Context, carry Carry) (run replay.Replay, ended []string, err error) {
+func (s Approver) ApproveAgain(ctx context.Context, carry Carry) (run replay.Replay, ended []string, err error) {
 	simulation, err := s.Replay(ctx, carry.ID)
 	if err == nil && simulation.Simulation != "" {
 		simulation, err = s.Replay(ctx, simulation.Simulation)
@@ -108,7 +113,7 @@ func (s Service) ApproveAgain(ctx context.Context, carry Carry) (run replay.Repl
 }
 
 // nameAgain returns the id of the new apply. It refuses to lift the limit of a canary unasked.
-func (s Service) nameAgain(ctx context.Context, carry Carry, simulation replay.Replay, earlier []replay.Replay) (
+func (s Approver) nameAgain(ctx context.Context, carry Carry, simulation replay.Replay, earlier []replay.Replay) (
 	string, error,
 ) {
 	name := replay.NameOfApply(simulation.ID, "apply")
@@ -129,7 +134,7 @@ func (s Service) nameAgain(ctx context.Context, carry Carry, simulation replay.R
 
 // requireSameResults computes a simulation again with the present code, and refuses if any result differs. The approver
 // has seen only the earlier results.
-func (s Service) requireSameResults(ctx context.Context, simulation replay.Replay, watch func(int64)) error {
+func (s Approver) requireSameResults(ctx context.Context, simulation replay.Replay, watch func(int64)) error {
 	handler, err := s.Handlers.Get(simulation.Handler)
 	if err != nil {
 		return err

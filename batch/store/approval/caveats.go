@@ -14,7 +14,7 @@ import (
 
 // listCaveats lists what an approver must know beyond the numbers of a simulation: signs of a rename,
 // and that the apply cannot be held to its effects.
-func (s Service) listCaveats(ctx context.Context, simulation replay.Replay, h replay.Handler,
+func (s Approver) listCaveats(ctx context.Context, simulation replay.Replay, h replay.Handler,
 	sheet *replay.ApprovalSheet,
 ) (list []message.Message, err error) {
 	former, _, err := s.replays.FormerConsumer(ctx, h)

@@ -23,7 +23,7 @@ const isOfPresentChange = ` exists (
 
 // readDoubt reports whether the code of a simulation's handler is in doubt, and whether its approver has to accept
 // that.
-func (s Service) readDoubt(ctx context.Context, id string) (doubted, binds bool, err error) {
+func (s Approver) readDoubt(ctx context.Context, id string) (doubted, binds bool, err error) {
 	err = s.Pool.QueryRow(ctx, doubtSQL, pgx.StrictNamedArgs{"simulation": id}).Scan(&binds)
 	if db.IsNoRows(err) {
 		return false, false, nil
@@ -37,7 +37,7 @@ const acceptedSinceSQL = `
 	where r.id = $1 and not r.reescreve and lower(r.faixa) <= m.aceito_ate and m.aceita_em > r.iniciado_em`
 
 // refuseBeforeAcceptance refuses a simulation that shows repairs which its apply would no longer make.
-func (s Service) refuseBeforeAcceptance(ctx context.Context, id string) error {
+func (s Approver) refuseBeforeAcceptance(ctx context.Context, id string) error {
 	since, err := db.Collect(ctx, s.Pool, pgx.RowTo[string], acceptedSinceSQL, id)
 	if err != nil || len(since) == 0 {
 		return err

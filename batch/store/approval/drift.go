@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -29,7 +30,7 @@ func ruleMoved(then, now replay.Rule) bool {
 const appliedAsSQL = `select id from reprocessamento where simulacao_id = $1`
 
 // AppliedAs lists the applies that were approved from a simulation.
-func (s Service) AppliedAs(ctx context.Context, id string) ([]message.Message, error) {
+func (s Approver) AppliedAs(ctx context.Context, id string) ([]message.Message, error) {
 	ids, err := db.Collect(ctx, s.Pool, pgx.RowTo[string], appliedAsSQL, id)
 	if err != nil {
 		return nil, fmt.Errorf("applies of %s: %w", id, err)
@@ -50,7 +51,7 @@ func (s Service) AppliedAs(ctx context.Context, id string) ([]message.Message, e
 // listDrift lists what has changed since a simulation, so that the approver knows how far its figures still hold. It
 // looks at earlier applies of it, the rows of its diff, the events in its scope, and the configuration. Events that
 // have arrived since also go on the sheet.
-func (s Service) listDrift(ctx context.Context, simulation replay.Replay, sheet *replay.ApprovalSheet) (
+func (s Approver) listDrift(ctx context.Context, simulation replay.Replay, sheet *replay.ApprovalSheet) (
 	[]message.Message, error,
 ) {
 	handler, err := s.Handlers.Get(simulation.Handler)
@@ -90,11 +91,10 @@ func (s Service) listDrift(ctx context.Context, simulation replay.Replay, sheet 
 	if moved > 0 {
 		drift = append(drift, message.StateMoved(moved))
 	}
-	first, last := query.Bounds(simulation.Scope)
 	var events int64
 	err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
-		return tx.QueryRow(ctx, `select count(*) from evento_arquivado e where`+query.InScope,
-			query.ScopeArgs(simulation.Scope, first, last)...).Scan(&events)
+		return tx.QueryRow(ctx, `select count(*) from evento_arquivado event where`+scopesql.HasEvent,
+			scopesql.Args(simulation.Scope, nil)).Scan(&events)
 	})
 	if err != nil {
 		return nil, fmt.Errorf("drift of %s: %w", simulation.ID, err)

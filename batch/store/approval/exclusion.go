@@ -9,19 +9,19 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger/canonical"
 )
 
-// outsideScopeSQL returns those of the keys $7 that have no event in a scope. $1 to $6 are those of [query.InScope].
+// outsideScopeSQL returns those of the keys that have no event in a scope.
 const outsideScopeSQL = `
-	select key from unnest($7::text[]) key
-	where not exists (select from evento_arquivado e where e.pedido_id = key and` + query.InScope + ` offset 0)`
+	select key from unnest(@keys::text[]) key
+	where not exists (select from evento_arquivado event where event.pedido_id = key and` + scopesql.HasEvent + ` offset 0)`
 
 // checkExclusion returns what an approval leaves out in its stored form: sorted, and each kind with its corrections.
 // It refuses a name that the simulation lacks, because the apply would then change what the approver meant to spare.
-func (s Service) checkExclusion(ctx context.Context, simulation replay.Replay, leftOut replay.Exclusion) (
+func (s Approver) checkExclusion(ctx context.Context, simulation replay.Replay, leftOut replay.Exclusion) (
 	replay.Exclusion, error,
 ) {
 	for _, kind := range leftOut.Kinds {
@@ -37,9 +37,8 @@ func (s Service) checkExclusion(ctx context.Context, simulation replay.Replay, l
 	if len(leftOut.Orders) == 0 {
 		return leftOut, nil
 	}
-	first, last := query.Bounds(simulation.Scope)
 	outside, err := db.Collect(ctx, s.Pool, pgx.RowTo[string], outsideScopeSQL,
-		append(query.ScopeArgs(simulation.Scope, first, last), leftOut.Orders)...)
+		scopesql.Args(simulation.Scope, pgx.StrictNamedArgs{"keys": leftOut.Orders}))
 	if err != nil {
 		return leftOut, fmt.Errorf("keys to leave out of %s: %w", simulation.ID, err)
 	}

@@ -66,7 +66,7 @@ func readStops(ctx context.Context, q db.Querier, simulation string) (stops []pl
 }
 
 // warnOfStops repeats to an approver why the plan's own command has not sent it.
-func (s Service) warnOfStops(ctx context.Context, preview *replay.ApprovalPreview) error {
+func (s Approver) warnOfStops(ctx context.Context, preview *replay.ApprovalPreview) error {
 	stops, err := readStops(ctx, s.Pool, preview.Simulation.ID)
 	for _, stop := range stops {
 		texts, isWarning := stopWarnings[stop.Kind]
@@ -81,7 +81,7 @@ func (s Service) warnOfStops(ctx context.Context, preview *replay.ApprovalPrevie
 
 // guardPlan refuses an apply that would be wrong whatever its approver knows. Call it in the transaction that queues
 // the apply.
-func (s Service) guardPlan(ctx context.Context, tx pgx.Tx, request replay.Request, apply replay.Replay,
+func (s Approver) guardPlan(ctx context.Context, tx pgx.Tx, request replay.Request, apply replay.Replay,
 	accepted []string,
 ) error {
 	stops, err := readStops(ctx, tx, apply.Simulation)

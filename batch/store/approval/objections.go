@@ -22,7 +22,7 @@ const sourceLimit = 10 * time.Second
 
 // askAboutHistories leaves out the rows whose histories are in doubt. Where the evidence is strong, that needs no
 // answer, because the remedy is another handler or more events.
-func (s Service) askAboutHistories(ctx context.Context, q *questioner) error {
+func (s Approver) askAboutHistories(ctx context.Context, q *questioner) error {
 	preview := q.ApprovalPreview
 	simulation := preview.Simulation
 	handler, err := s.Handlers.Get(simulation.Handler)
@@ -55,7 +55,7 @@ func (s Service) askAboutHistories(ctx context.Context, q *questioner) error {
 }
 
 // askAboutObjections asks about what the finding of a check says against the apply.
-func (s Service) askAboutObjections(ctx context.Context, q *questioner) error {
+func (s Approver) askAboutObjections(ctx context.Context, q *questioner) error {
 	if q.Simulation.Scope.IsOfRepairFile() {
 		return nil
 	}

@@ -21,7 +21,7 @@ import (
 
 // PreviewOf describes the apply that an approval would start, and what has changed since its simulation. Its figures
 // are without the part that is left out, and without the rows that the apply leaves as edited.
-func (s Service) PreviewOf(ctx context.Context, approved replay.Approval) (replay.ApprovalPreview, error) {
+func (s Approver) PreviewOf(ctx context.Context, approved replay.Approval) (replay.ApprovalPreview, error) {
 	preview, err := s.outlineApproval(ctx, approved)
 	if err != nil {
 		return preview, err
@@ -72,7 +72,7 @@ func (s Service) PreviewOf(ctx context.Context, approved replay.Approval) (repla
 const hasNewWorkSQL = `select ` + debt.HasNewWorkSQL + ` from reprocessamento simulation where id = $1`
 
 // outlineApproval returns the part of a preview that decides whether an approval is allowed, and what it holds back.
-func (s Service) outlineApproval(ctx context.Context, approved replay.Approval) (
+func (s Approver) outlineApproval(ctx context.Context, approved replay.Approval) (
 	preview replay.ApprovalPreview, err error,
 ) {
 	simulation, err := s.Replay(ctx, approved.Simulation)
@@ -128,7 +128,7 @@ func (s Service) outlineApproval(ctx context.Context, approved replay.Approval) 
 }
 
 // nameApply keeps a name that the approver has chosen. The dashboard proposes the default name in its own language.
-func (s Service) nameApply(ctx context.Context, simulation, asked string) (string, error) {
+func (s Approver) nameApply(ctx context.Context, simulation, asked string) (string, error) {
 	if isChosenName(simulation, asked) {
 		return asked, nil
 	}
@@ -163,7 +163,7 @@ func countSends(preview *replay.ApprovalPreview, spared replay.Exclusion) {
 }
 
 // tableOf returns the state table of a replay's handler, or nil if the handler has none.
-func (s Service) tableOf(ctx context.Context, r replay.Replay) (*state.Table, error) {
+func (s Approver) tableOf(ctx context.Context, r replay.Replay) (*state.Table, error) {
 	handler, err := s.Handlers.Get(r.Handler)
 	if err != nil && r.Scope.IsOfRepairFile() {
 		return nil, bilingual.Errorf("%s is the plan of a repair file, so name that file with --config",
@@ -173,4 +173,9 @@ func (s Service) tableOf(ctx context.Context, r replay.Replay) (*state.Table, er
 		return nil, err
 	}
 	return s.Table(ctx, handler)
+}
+
+// ApprovalPreview describes the apply that approving a simulation would start, and what changed since the simulation.
+func (s Approver) ApprovalPreview(ctx context.Context, id, newID string) (replay.ApprovalPreview, error) {
+	return s.PreviewOf(ctx, replay.Approval{Simulation: id, NewID: newID})
 }

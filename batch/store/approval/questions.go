@@ -51,7 +51,7 @@ func (q *questioner) askAboutKeys(name string, keys []string, reasons ...message
 }
 
 // askQuestions finds what speaks against the apply, and leaves out the keys that wait for an answer.
-func (s Service) askQuestions(ctx context.Context, preview *replay.ApprovalPreview, approved replay.Approval) error {
+func (s Approver) askQuestions(ctx context.Context, preview *replay.ApprovalPreview, approved replay.Approval) error {
 	q := &questioner{ApprovalPreview: preview, accepted: approved.Accepted}
 	if err := s.leaveRepairedRows(ctx, preview, q.accepted); err != nil {
 		return err
@@ -78,7 +78,7 @@ const repeatingKeysSQL = `
 		lateral (select pedido_id from evento_arquivado where posicao = listed.posicao offset 0) event
 	where list.execucao_id = $1 and list.destino = 'repeats' and (event.pedido_id = any($2::text[])) is not true`
 
-func (s Service) askAboutRepeats(ctx context.Context, q *questioner) error {
+func (s Approver) askAboutRepeats(ctx context.Context, q *questioner) error {
 	if q.Simulation.Summary == nil {
 		return nil
 	}
@@ -99,7 +99,7 @@ func (s Service) askAboutRepeats(ctx context.Context, q *questioner) error {
 }
 
 // askAboutEffects asks about the effects that the gate of the apply would hold. Their rows are written all the same.
-func (s Service) askAboutEffects(ctx context.Context, q *questioner, coveredKinds []string) error {
+func (s Approver) askAboutEffects(ctx context.Context, q *questioner, coveredKinds []string) error {
 	simulation := q.Simulation
 	if simulation.Scope.IsOfRepairFile() || simulation.Summary == nil || simulation.Summary.AllEffects().Applied == 0 {
 		return nil
@@ -160,7 +160,7 @@ const answeredAppliesSQL = `
 
 // nameForAnswers returns the name of the apply. An approval that is repeated returns the earlier apply, but that one
 // holds what its own approver has not accepted. So a new answer needs a new apply.
-func (s Service) nameForAnswers(ctx context.Context, preview replay.ApprovalPreview, asked string) (string, error) {
+func (s Approver) nameForAnswers(ctx context.Context, preview replay.ApprovalPreview, asked string) (string, error) {
 	var names, keys []string
 	for _, question := range preview.Questions {
 		if question.IsAccepted {
@@ -184,7 +184,7 @@ func (s Service) nameForAnswers(ctx context.Context, preview replay.ApprovalPrev
 }
 
 // storeAnswers lets a new apply write and send what its approver has accepted, and notes what it leaves out.
-func (s Service) storeAnswers(ctx context.Context, tx pgx.Tx, apply replay.Replay, preview replay.ApprovalPreview,
+func (s Approver) storeAnswers(ctx context.Context, tx pgx.Tx, apply replay.Replay, preview replay.ApprovalPreview,
 	approved replay.Approval,
 ) error {
 	for _, question := range slices.Concat(preview.Questions, approved.Shown) {

@@ -16,7 +16,7 @@ import (
 
 // leaveRepairedRows adds the rows that a repair file has written to what an approval leaves out. The apply would leave
 // them anyway, but would then end partial.
-func (s Service) leaveRepairedRows(ctx context.Context, preview *replay.ApprovalPreview, accepted []string) error {
+func (s Approver) leaveRepairedRows(ctx context.Context, preview *replay.ApprovalPreview, accepted []string) error {
 	simulation := preview.Simulation
 	if simulation.Summary == nil || simulation.Summary.Changed == 0 {
 		return nil
@@ -51,7 +51,7 @@ func (s Service) leaveRepairedRows(ctx context.Context, preview *replay.Approval
 }
 
 // releaseRepairedRows lets a new apply rewrite those rows, if its approver has chosen so.
-func (s Service) releaseRepairedRows(ctx context.Context, tx pgx.Tx, apply replay.Replay, accepted []string) error {
+func (s Approver) releaseRepairedRows(ctx context.Context, tx pgx.Tx, apply replay.Replay, accepted []string) error {
 	if !slices.Contains(accepted, replay.AcceptRepair) {
 		return nil
 	}

@@ -33,7 +33,7 @@ type namedRows struct {
 }
 
 // nameRows runs such a statement with the time limit of a long transaction, because it reads a whole diff.
-func (s Service) nameRows(ctx context.Context, sql, id string, args ...any) (rows namedRows, err error) {
+func (s Approver) nameRows(ctx context.Context, sql, id string, args ...any) (rows namedRows, err error) {
 	err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
 		return tx.QueryRow(ctx, sql, args...).Scan(&rows.Count, &rows.Keys)
 	})
@@ -106,7 +106,7 @@ const overridesOfRowSQL = `
 
 // warnOfRows names the sources that fail, and the rows that may hold what the simulation does not know of. It returns
 // the keys of those that were edited since.
-func (s Service) warnOfRows(ctx context.Context, preview *replay.ApprovalPreview) (editedKeys []string, err error) {
+func (s Approver) warnOfRows(ctx context.Context, preview *replay.ApprovalPreview) (editedKeys []string, err error) {
 	unread, err := archive.UnreadSince(ctx, s.Pool, preview.Simulation.CreatedAt)
 	if err != nil {
 		return nil, err
@@ -149,7 +149,7 @@ func (s Service) warnOfRows(ctx context.Context, preview *replay.ApprovalPreview
 }
 
 // askAboutRows asks about the rows that may be right as they are, although no event says so.
-func (s Service) askAboutRows(ctx context.Context, q *questioner) error {
+func (s Approver) askAboutRows(ctx context.Context, q *questioner) error {
 	table, err := s.tableOf(ctx, q.Simulation)
 	if err != nil || table == nil {
 		return err
@@ -178,7 +178,7 @@ func (s Service) askAboutRows(ctx context.Context, q *questioner) error {
 }
 
 // warnOfRejects says beforehand why the apply of a fold will write no row.
-func (s Service) warnOfRejects(ctx context.Context, preview *replay.ApprovalPreview, table *state.Table) error {
+func (s Approver) warnOfRejects(ctx context.Context, preview *replay.ApprovalPreview, table *state.Table) error {
 	if !table.Folds() {
 		return nil
 	}
@@ -202,7 +202,7 @@ const advancedSQL = `
 				and ocorrido_em > @lag_since offset 0))`
 
 // advancedRows returns the rows that a replay of a fold moves past events, which a team's own consumer then skips.
-func (s Service) advancedRows(ctx context.Context, run replay.Replay, without []string) (namedRows, error) {
+func (s Approver) advancedRows(ctx context.Context, run replay.Replay, without []string) (namedRows, error) {
 	handler, err := s.Handlers.Get(run.Handler)
 	if err != nil || handler.State() == nil || !handler.State().Fold {
 		return namedRows{}, nil //nolint:nilerr // A host without the handler cannot tell, and may still cancel.
@@ -211,7 +211,7 @@ func (s Service) advancedRows(ctx context.Context, run replay.Replay, without []
 }
 
 // rowsPastConsumer is [Service.advancedRows] for any state.
-func (s Service) rowsPastConsumer(ctx context.Context, run replay.Replay, handler replay.Handler, without []string) (
+func (s Approver) rowsPastConsumer(ctx context.Context, run replay.Replay, handler replay.Handler, without []string) (
 	namedRows, error,
 ) {
 	excuse, err := lag.Read(ctx, s.Pool, handler.Name(), 0, "")
@@ -227,7 +227,7 @@ func (s Service) rowsPastConsumer(ctx context.Context, run replay.Replay, handle
 
 // PassedConsumer warns of an apply that has ended before it sent all effects, after it moved rows of a fold past their
 // events. The message is empty for any other replay.
-func (s Service) PassedConsumer(ctx context.Context, run replay.Replay) (message.Message, error) {
+func (s Approver) PassedConsumer(ctx context.Context, run replay.Replay) (message.Message, error) {
 	isUnfinished := slices.ContainsFunc(run.Lacks(), message.Unfinished().Equal)
 	if run.Mode != replay.Apply || !isUnfinished || !replay.Sends(run.Rules) {
 		return message.Message{}, nil
@@ -241,7 +241,7 @@ func (s Service) PassedConsumer(ctx context.Context, run replay.Replay) (message
 
 // RevertWarning names the rows that an apply has moved past events. A team's consumer skips those events, and
 // does not come back to them after a revert. The message is empty if there are none.
-func (s Service) RevertWarning(ctx context.Context, id string) (message.Message, error) {
+func (s Approver) RevertWarning(ctx context.Context, id string) (message.Message, error) {
 	run, err := s.Replay(ctx, id)
 	if err != nil || run.Mode != replay.Apply {
 		return message.Message{}, err

@@ -36,7 +36,7 @@ func eachSlipRecord(ctx context.Context, q db.Querier, simulation string, rules 
 	return err
 }
 
-func (s Service) warnOfSlips(ctx context.Context, preview *replay.ApprovalPreview) error {
+func (s Approver) warnOfSlips(ctx context.Context, preview *replay.ApprovalPreview) error {
 	if !preview.Simulation.Scope.IsOfRepairFile() {
 		return nil
 	}
@@ -54,7 +54,7 @@ const requestSumsSQL = `
 	from reparo, jsonb_path_query(passos -> @kind::text, '$.RequestsToDo[*] ? (exists(@.Total))') sum where nome = @repair`
 
 // warnOfRequestSums is for a step whose requests compute their own numbers. A preview has only the sums of the columns.
-func (s Service) warnOfRequestSums(ctx context.Context, preview *replay.ApprovalPreview, kind string) error {
+func (s Approver) warnOfRequestSums(ctx context.Context, preview *replay.ApprovalPreview, kind string) error {
 	var sums *string
 	names := pgx.StrictNamedArgs{"repair": preview.Simulation.Handler, "kind": kind}
 	if err := s.Pool.QueryRow(ctx, requestSumsSQL, names).Scan(&sums); err != nil || sums == nil {

@@ -20,11 +20,14 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// Acceptance says what of a change is meant from now on. Its fields are documented at store.Acceptance.
+// Acceptance says what of a change is meant from now on.
 type Acceptance struct {
+	// Members are named as [change.Member.Path] names them. Without any, the acceptance covers all members that the
+	// deploy is shown to have changed.
 	Members []string
 	Note    string
-	Watch   func(keys int64)
+	// Watch, unless it is nil, is told how many keys have their values stored.
+	Watch func(keys int64)
 }
 
 const (
@@ -47,7 +50,7 @@ const (
 
 // Accept records that a change of code is meant from now on. In the accepted members, the rows keep the values that
 // they have, and earlier messages those that they told. All other differences keep the finding open.
-func (s Service) Accept(ctx context.Context, seen change.Change, acceptance Acceptance) error {
+func (s Decider) Accept(ctx context.Context, seen change.Change, acceptance Acceptance) error {
 	return s.decideChange(ctx, seen, acceptance.Note, func(tx pgx.Tx, deployed change.Change) error {
 		chosen, err := chooseMembers(deployed, s.storedPaths(deployed, acceptance.Members))
 		if err != nil {
@@ -71,7 +74,7 @@ func (s Service) Accept(ctx context.Context, seen change.Change, acceptance Acce
 }
 
 // storedPaths returns paths with the stored name of each kind of effect, which a finding uses also after a rename.
-func (s Service) storedPaths(c change.Change, paths []string) []string {
+func (s Decider) storedPaths(c change.Change, paths []string) []string {
 	paths = slices.Clone(paths)
 	for _, member := range c.Differences.Members {
 		renamed := member
@@ -121,7 +124,7 @@ func chooseMembers(deployed change.Change, paths []string) ([]change.Member, err
 
 // tableWith returns a handler's types and table. types is nil if this host's configuration lacks the handler or one of
 // the columns. A runner then stores the values.
-func (s Service) tableWith(ctx context.Context, name string, members []change.Member) (
+func (s Decider) tableWith(ctx context.Context, name string, members []change.Member) (
 	types []string, table *state.Table, err error,
 ) {
 	handler, known := s.Handlers[name]
@@ -270,7 +273,7 @@ func recordAcceptance(ctx context.Context, tx pgx.Tx, deployed change.Change, ch
 
 // StoreAcceptedValues stores the values of the acceptances that release 0.4.0 has recorded without them. Call it after
 // the migration, before anything changes the rows from which they are taken.
-func (s Service) StoreAcceptedValues(ctx context.Context) error {
+func (s Decider) StoreAcceptedValues(ctx context.Context) error {
 	var failures []error
 	for _, handler := range s.Handlers {
 		lacksValues, err := accepted.LacksValues(ctx, s.Pool, handler.Name())
@@ -285,4 +288,9 @@ func (s Service) StoreAcceptedValues(ctx context.Context) error {
 		failures = append(failures, err)
 	}
 	return errors.Join(failures...)
+}
+
+// AcceptChange is [Decider.Accept] for all members that the deploy has changed.
+func (s Decider) AcceptChange(ctx context.Context, seen change.Change, note string) error {
+	return s.Accept(ctx, seen, Acceptance{Note: note})
 }

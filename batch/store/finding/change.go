@@ -31,17 +31,17 @@ const (
 
 // AcknowledgeChange closes the finding of a change without a repair. Later replays still see its differences, and code
 // that is in doubt stays so.
-func (s Service) AcknowledgeChange(ctx context.Context, seen change.Change, note string) error {
+func (s Decider) AcknowledgeChange(ctx context.Context, seen change.Change, note string) error {
 	return s.acknowledgeChange(ctx, seen, note, false)
 }
 
 // TrustChange is [Service.AcknowledgeChange], and also ends the doubt about the code. Scheduled applies then go ahead,
 // and repair what differs on their days.
-func (s Service) TrustChange(ctx context.Context, seen change.Change, note string) error {
+func (s Decider) TrustChange(ctx context.Context, seen change.Change, note string) error {
 	return s.acknowledgeChange(ctx, seen, note, true)
 }
 
-func (s Service) acknowledgeChange(ctx context.Context, seen change.Change, note string, trusts bool) error {
+func (s Decider) acknowledgeChange(ctx context.Context, seen change.Change, note string, trusts bool) error {
 	return s.decideChange(ctx, seen, note, func(tx pgx.Tx, deployed change.Change) error {
 		if endsDoubt := trusts && deployed.Doubted; deployed.State.Settled() && !endsDoubt {
 			return noOpenFinding(deployed)
@@ -61,7 +61,7 @@ func noOpenFinding(c change.Change) error {
 }
 
 // decideChange refuses a decision about anything but the finding that the person saw.
-func (s Service) decideChange(ctx context.Context, seen change.Change, note string,
+func (s Decider) decideChange(ctx context.Context, seen change.Change, note string,
 	decide func(pgx.Tx, change.Change) error,
 ) error {
 	if !isNote(note) {
@@ -100,13 +100,13 @@ func isNote(note string) bool {
 
 // MayTrust reports whether this process's code of a handler is the version that runners have compared, and is not in
 // doubt. The code of a handler without a scheduled check is never compared, and always trusted.
-func (s Service) MayTrust(ctx context.Context, handler string) (bool, error) {
+func (s Decider) MayTrust(ctx context.Context, handler string) (bool, error) {
 	standing, err := s.ReadCodeStanding(ctx, s.Pool, handler)
 	return !standing.Doubted && !standing.Differs, err
 }
 
 // HasReplacedCode reports whether a deploy has replaced this process's code of a handler on the runners.
-func (s Service) HasReplacedCode(ctx context.Context, q db.Querier, handler string) (bool, error) {
+func (s Decider) HasReplacedCode(ctx context.Context, q db.Querier, handler string) (bool, error) {
 	standing, err := s.ReadCodeStanding(ctx, q, handler)
 	return standing.Differs && standing.WasReplaced, err
 }

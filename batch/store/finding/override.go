@@ -35,7 +35,7 @@ const (
 
 // Override records that the rows of some keys are right as they are now. Checks then expect these values, repairs keep
 // them, and a fold goes on from them. Where an apply needs a second person, the override waits for one.
-func (s Service) Override(ctx context.Context, request change.OverrideRequest) (change.Override, error) {
+func (s Decider) Override(ctx context.Context, request change.OverrideRequest) (change.Override, error) {
 	if !isNote(request.Note) {
 		return change.Override{}, bilingual.Errorf("write a note that says why the rows are right: %w",
 			"escreva uma nota que diga por que as linhas estão certas: %w", replay.ErrUsage)
@@ -57,7 +57,7 @@ func (s Service) Override(ctx context.Context, request change.OverrideRequest) (
 
 // AcknowledgeKeeping is [Service.Acknowledge], and also overrides the rows in which the check found other values, or
 // the messages, or both.
-func (s Service) AcknowledgeKeeping(ctx context.Context, id, note string, seen *replay.Findings,
+func (s Decider) AcknowledgeKeeping(ctx context.Context, id, note string, seen *replay.Findings,
 	keepsRows, keepsMessages bool,
 ) (change.Override, error) {
 	run, err := s.Replay(ctx, id)
@@ -107,7 +107,7 @@ func (s Service) AcknowledgeKeeping(ctx context.Context, id, note string, seen *
 }
 
 // OverrideRepairedRows overrides the rows of a simulation that differ because a repair file has written them.
-func (s Service) OverrideRepairedRows(ctx context.Context, id, note string) (change.Override, error) {
+func (s Decider) OverrideRepairedRows(ctx context.Context, id, note string) (change.Override, error) {
 	simulation, err := s.Replay(ctx, id)
 	if err != nil {
 		return change.Override{}, err
@@ -135,7 +135,7 @@ func (s Service) OverrideRepairedRows(ctx context.Context, id, note string) (cha
 }
 
 // recordOverride stores an override, after another decision in the same transaction.
-func (s Service) recordOverride(ctx context.Context, handler string, rows []change.OverriddenRow, note string,
+func (s Decider) recordOverride(ctx context.Context, handler string, rows []change.OverriddenRow, note string,
 	before func(pgx.Tx) error,
 ) (override change.Override, err error) {
 	err = db.InTx(ctx, s.Pool, func(tx pgx.Tx) error {
@@ -171,12 +171,12 @@ func afterOverride(ctx context.Context, tx pgx.Tx, name string) (change.Override
 }
 
 // ApproveOverride puts an override in force that another role has asked for. The note may be empty.
-func (s Service) ApproveOverride(ctx context.Context, name, note string) (change.Override, error) {
+func (s Decider) ApproveOverride(ctx context.Context, name, note string) (change.Override, error) {
 	return s.decideOverride(ctx, name, true, note)
 }
 
 // LiftOverride ends an override, or withdraws one that waits. The handler's values are then expected again.
-func (s Service) LiftOverride(ctx context.Context, name, note string) (change.Override, error) {
+func (s Decider) LiftOverride(ctx context.Context, name, note string) (change.Override, error) {
 	if !isNote(note) {
 		return change.Override{}, bilingual.Errorf("%s: write a note that says why: %w",
 			"%s: escreva uma nota que diga por quê: %w", name, replay.ErrUsage)
@@ -185,7 +185,7 @@ func (s Service) LiftOverride(ctx context.Context, name, note string) (change.Ov
 }
 
 // decideOverride approves or lifts an override. The database decides whether this role may do so.
-func (s Service) decideOverride(ctx context.Context, name string, approves bool, note string) (
+func (s Decider) decideOverride(ctx context.Context, name string, approves bool, note string) (
 	override change.Override, err error,
 ) {
 	err = db.InTx(ctx, s.Pool, func(tx pgx.Tx) error {
@@ -212,4 +212,11 @@ func (s Service) decideOverride(ctx context.Context, name string, approves bool,
 		return bilingual.Errorf("%s was lifted: %w", "%s foi suspenso: %w", name, replay.ErrState)
 	})
 	return override, err
+}
+
+// AcknowledgeKeepingRows is [Decider.Acknowledge], and also overrides the rows in which the check found other values.
+func (s Decider) AcknowledgeKeepingRows(ctx context.Context, id, note string, seen *replay.Findings) (
+	change.Override, error,
+) {
+	return s.AcknowledgeKeeping(ctx, id, note, seen, true, false)
 }

@@ -20,7 +20,7 @@ import (
 
 // membersToOverride is [Service.rowsToOverride] for members that may also be those of messages: "payout.cents" is one
 // member, and "payout" is all in which a payout differs.
-func (s Service) membersToOverride(ctx context.Context, handler replay.Handler, keys, members []string,
+func (s Decider) membersToOverride(ctx context.Context, handler replay.Handler, keys, members []string,
 ) (rows []change.OverriddenRow, refusals []error, err error) {
 	table, err := s.Table(ctx, handler)
 	if err != nil {
@@ -74,7 +74,7 @@ const differingMessagesSQL = `
 	where listed.execucao_id = $1`
 
 // addMessagesOfCheck adds the messages that a check has listed, and no others of their keys.
-func (s Service) addMessagesOfCheck(ctx context.Context, handler replay.Handler, id string, rows []change.OverriddenRow,
+func (s Decider) addMessagesOfCheck(ctx context.Context, handler replay.Handler, id string, rows []change.OverriddenRow,
 ) ([]change.OverriddenRow, error) {
 	keyOfEffect, err := db.Pairs[string, string](ctx, s.Pool, differingMessagesSQL, id)
 	if err != nil {
@@ -85,7 +85,7 @@ func (s Service) addMessagesOfCheck(ctx context.Context, handler replay.Handler,
 }
 
 // addMessages adds to an override the selected members in which the messages of some keys differ.
-func (s Service) addMessages(ctx context.Context, handler replay.Handler, keys []string, rows []change.OverriddenRow,
+func (s Decider) addMessages(ctx context.Context, handler replay.Handler, keys []string, rows []change.OverriddenRow,
 	selects func(told past.ToldOtherwise, member string) bool,
 ) ([]change.OverriddenRow, error) {
 	const keysAtOnce = 1000

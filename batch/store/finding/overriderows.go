@@ -22,7 +22,7 @@ import (
 
 // rowsToOverride returns the values that an override of some keys would store, and why it cannot take the others.
 // columns are those to keep; without any, those in which each row differs.
-func (s Service) rowsToOverride(ctx context.Context, handler replay.Handler, keys, columns []string) (
+func (s Decider) rowsToOverride(ctx context.Context, handler replay.Handler, keys, columns []string) (
 	rows []change.OverriddenRow, refusals []error, err error,
 ) {
 	table, err := s.Table(ctx, handler)
@@ -68,7 +68,7 @@ func (s Service) rowsToOverride(ctx context.Context, handler replay.Handler, key
 }
 
 // compareKeys lists all in which the rows and messages of some keys differ from the expected ones.
-func (s Service) compareKeys(ctx context.Context, handler replay.Handler, keys []string) (past.Result, error) {
+func (s Decider) compareKeys(ctx context.Context, handler replay.Handler, keys []string) (past.Result, error) {
 	table, err := s.Table(ctx, handler)
 	if err != nil {
 		return past.Result{}, err

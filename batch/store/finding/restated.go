@@ -20,7 +20,7 @@ const (
 
 // acknowledgeRestated records that a person has checked the effects of an apply that ran under another statement. It
 // reports false if the apply has none. The caller holds the apply's row lock.
-func (s Service) acknowledgeRestated(ctx context.Context, tx pgx.Tx, apply replay.Replay, note string) (bool, error) {
+func (s Decider) acknowledgeRestated(ctx context.Context, tx pgx.Tx, apply replay.Replay, note string) (bool, error) {
 	if !isNote(note) {
 		return false, bilingual.Errorf(
 			"acknowledge %s: write a note that says what became of its effects: %w",
@@ -48,16 +48,4 @@ func (s Service) acknowledgeRestated(ctx context.Context, tx pgx.Tx, apply repla
 	}
 	_, err = tx.Exec(ctx, acknowledgeFoundSQL, apply.ID, effects, note)
 	return true, err
-}
-
-// Restated returns the effects of a scope that ran under another statement than their kind has now, and that no person
-// has acknowledged.
-func (s Service) Restated(ctx context.Context, handler string, scope replay.Scope) (
-	found []replay.Restated, err error,
-) {
-	err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) (err error) {
-		found, err = binding.Restated(ctx, tx, handler, s.Rules, scope, s.StoredMeanings())
-		return err
-	})
-	return found, err
 }

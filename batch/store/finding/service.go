@@ -2,10 +2,10 @@ package finding
 
 import "reprise.dev/reprise/batch/store/internal/base"
 
-// Service records decisions about findings.
-type Service struct {
+// Decider records decisions about findings.
+type Decider struct {
 	*base.Env
 }
 
-// New returns the service of a store. It has no state of its own, so each call may use a new one.
-func New(env *base.Env) Service { return Service{Env: env} }
+// New returns the service of a store.
+func New(env *base.Env) Decider { return Decider{Env: env} }

@@ -20,12 +20,12 @@ const acknowledgeSQL = `
 
 // Acknowledge closes the open finding of a check without a repair. seen, unless nil, is what the person was shown: it
 // refuses if more was found since.
-func (s Service) Acknowledge(ctx context.Context, id, note string, seen *replay.Findings) error {
+func (s Decider) Acknowledge(ctx context.Context, id, note string, seen *replay.Findings) error {
 	return db.InTx(ctx, s.Pool, func(tx pgx.Tx) error { return s.acknowledgeIn(ctx, tx, id, note, seen) })
 }
 
 // acknowledgeIn is [Service.Acknowledge] in the caller's transaction.
-func (s Service) acknowledgeIn(ctx context.Context, tx pgx.Tx, id, note string, seen *replay.Findings) error {
+func (s Decider) acknowledgeIn(ctx context.Context, tx pgx.Tx, id, note string, seen *replay.Findings) error {
 	run, err := lifecycle.LockReplay(ctx, tx, id)
 	if err != nil {
 		return err

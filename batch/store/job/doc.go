@@ -2,7 +2,4 @@
 //
 // A job is inserted in the transaction that makes it necessary, and is unique by its arguments while it is unfinished.
 // For example, if two hosts both hand out the finish of the same pass of a replay, there is one job.
-//
-// Workers read the arguments through the released types of package store. A change of a type here must be made there
-// too.
 package job

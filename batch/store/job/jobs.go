@@ -102,9 +102,6 @@ var unfinishedStates = []rivertype.JobState{
 	rivertype.JobStateRetryable, rivertype.JobStateScheduled,
 }
 
-// JobIsOpen is the SQL condition that the job with the alias "j" is unfinished.
-const JobIsOpen = ` j.state in ('available', 'pending', 'running', 'retryable', 'scheduled')`
-
 // InsertOpts returns the options of a job that is queued only once while it is unfinished.
 func InsertOpts(queue string, priority int) *river.InsertOpts {
 	return &river.InsertOpts{

@@ -14,7 +14,7 @@ import (
 )
 
 // Pause stops a replay after the calls in flight. Its partitions keep their checkpoints.
-func (s Service) Pause(ctx context.Context, id string) (replay.Replay, error) {
+func (s Keeper) Pause(ctx context.Context, id string) (replay.Replay, error) {
 	return s.ChangeState(ctx, id, message.Pausing(id), []replay.State{replay.Queued, replay.Running},
 		func(tx pgx.Tx, _ replay.Replay) error {
 			return SetState(ctx, tx, id, replay.Paused)
@@ -23,7 +23,7 @@ func (s Service) Pause(ctx context.Context, id string) (replay.Replay, error) {
 
 // Resume continues a paused, partial or failed replay from its checkpoints. limits, if not nil, replaces its limits;
 // with four-eyes on, that takes another database role than the requester's.
-func (s Service) Resume(ctx context.Context, id string, limits *replay.Limits) (replay.Replay, error) {
+func (s Keeper) Resume(ctx context.Context, id string, limits *replay.Limits) (replay.Replay, error) {
 	run, err := s.ChangeState(ctx, id, message.Resuming(id),
 		[]replay.State{replay.Paused, replay.Partial, replay.Failed},
 		func(tx pgx.Tx, run replay.Replay) error {
@@ -81,7 +81,7 @@ func reactivateReplay(ctx context.Context, tx pgx.Tx, id string) error {
 
 // Cancel ends a replay that is not done for good, after the calls in flight. Its results stay, and the
 // effects that it has not sent are withdrawn.
-func (s Service) Cancel(ctx context.Context, id string) (replay.Replay, error) {
+func (s Keeper) Cancel(ctx context.Context, id string) (replay.Replay, error) {
 	from := []replay.State{replay.Queued, replay.Running, replay.Paused, replay.Partial, replay.Failed}
 	return s.ChangeState(ctx, id, message.Cancelling(id), from,
 		func(tx pgx.Tx, r replay.Replay) error { return CancelLocked(ctx, tx, r) })
@@ -116,7 +116,7 @@ const (
 )
 
 // changeLimits replaces the limits of an apply whose row the caller has locked.
-func (s Service) changeLimits(ctx context.Context, tx pgx.Tx, apply replay.Replay, to replay.Limits) error {
+func (s Keeper) changeLimits(ctx context.Context, tx pgx.Tx, apply replay.Replay, to replay.Limits) error {
 	switch {
 	case apply.Mode == replay.Simulate:
 		return message.Refuse(message.FixedLimits(), replay.ErrNotAllowed)

@@ -68,7 +68,7 @@ func releaseSimulation(ctx context.Context, tx pgx.Tx, id string) (isReleased bo
 
 // Delete removes a finished simulation with all its rows, in batches, and returns their number. progress, unless nil,
 // gets the number so far. Its verdict stays. After an interruption, another call or a runner removes the rest.
-func (s Service) Delete(ctx context.Context, id string, progress func(rows int64)) (int64, error) {
+func (s Keeper) Delete(ctx context.Context, id string, progress func(rows int64)) (int64, error) {
 	err := db.InTx(ctx, s.Pool, func(tx pgx.Tx) error {
 		_, err := LockReplay(ctx, tx, id)
 		if errors.Is(err, replay.ErrNotFound) {
@@ -132,7 +132,7 @@ const (
 // Void removes what was computed from events that leave the archive: the simulations over some positions, an
 // int8multirange, with their verdicts, and the digests of the handlers of some types. It returns the
 // simulations, whose rows [Service.Delete] or a runner clears after the commit.
-func (s Service) Void(ctx context.Context, tx pgx.Tx, positions string, types []string) ([]string, error) {
+func (s Keeper) Void(ctx context.Context, tx pgx.Tx, positions string, types []string) ([]string, error) {
 	var handlers []string
 	for name, h := range s.Handlers {
 		if slices.ContainsFunc(h.Types(), func(t string) bool { return slices.Contains(types, t) }) {

@@ -20,7 +20,7 @@ const (
 	// withoutJobSQL returns those of the replays $1 whose queues, $2, have no unfinished job.
 	withoutJobSQL = `
 		select r.id from unnest($1::text[], $2::text[]) r(id, fila)
-		where not exists (select from ` + jobqueue.Jobs + ` j where j.queue = r.fila and` + job.JobIsOpen + `)`
+		where not exists (select from ` + jobqueue.Jobs + ` job where job.queue = r.fila and` + jobqueue.IsOpen + `)`
 	givenUpSQL = `
 		select coalesce(errors[cardinality(errors)]->>'error', '') from ` + jobqueue.Jobs + `
 		where queue = $1 and state = 'discarded' and (args->>'geracao')::int = $2 order by id desc limit 1`
@@ -28,7 +28,7 @@ const (
 
 // ReplaceLostJobs finds, among replays to be worked, those without an unfinished job. It gives new jobs to those whose
 // job was deleted, and returns them. Those whose job used up its attempts fail with the job's last error.
-func (s Service) ReplaceLostJobs(ctx context.Context, ids []string) (replaced []string, err error) {
+func (s Keeper) ReplaceLostJobs(ctx context.Context, ids []string) (replaced []string, err error) {
 	lost, err := s.withoutJob(ctx, s.Pool, ids)
 	if err != nil {
 		return nil, err
@@ -71,7 +71,7 @@ func (s Service) ReplaceLostJobs(ctx context.Context, ids []string) (replaced []
 }
 
 // withoutJob returns those of some replays that have no unfinished job.
-func (s Service) withoutJob(ctx context.Context, q db.Querier, ids []string) ([]string, error) {
+func (s Keeper) withoutJob(ctx context.Context, q db.Querier, ids []string) ([]string, error) {
 	if len(ids) == 0 {
 		return nil, nil
 	}

@@ -18,7 +18,7 @@ import (
 const failSQL = `update reprocessamento set erro = $2::text, erro_msg = $3::jsonb, condutor = null, condutor_ate = null where id = $1`
 
 // Fail ends a replay that cannot continue, with the reason.
-func (s Service) Fail(ctx context.Context, id string, why message.Message) error {
+func (s Keeper) Fail(ctx context.Context, id string, why message.Message) error {
 	return pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
 		r, err := LockReplay(ctx, tx, id)
 		isActive := r.State == replay.Queued || r.State == replay.Running
@@ -59,7 +59,7 @@ const endReplaySQL = `
 		where id = @replay`
 
 // End moves a replay to Done or, if something is missing, to Partial.
-func (s Service) End(ctx context.Context, tx pgx.Tx, run replay.Replay, sum replay.Summary) error {
+func (s Keeper) End(ctx context.Context, tx pgx.Tx, run replay.Replay, sum replay.Summary) error {
 	state := replay.Done
 	if len(sum.Missing) > 0 {
 		state = replay.Partial
@@ -89,7 +89,7 @@ func AmendSummary(ctx context.Context, tx pgx.Tx, id string, sum replay.Summary)
 
 // ChangeState runs a person's command under the replay's row lock, if the replay is in one of the states from. It
 // returns the replay as it is afterwards. asked names the command in a refusal.
-func (s Service) ChangeState(ctx context.Context, id string, asked message.Message, from []replay.State,
+func (s Keeper) ChangeState(ctx context.Context, id string, asked message.Message, from []replay.State,
 	command func(pgx.Tx, replay.Replay) error,
 ) (replay.Replay, error) {
 	var after replay.Replay
@@ -171,7 +171,7 @@ func LockReplay(ctx context.Context, tx pgx.Tx, id string) (replay.Replay, error
 
 // judgeEnded records the verdicts that follow from the end of a replay. It runs in the transaction that ends it, so
 // nobody sees an ended check without its verdict.
-func (s Service) judgeEnded(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
+func (s Keeper) judgeEnded(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
 	if run.Mode == replay.Apply {
 		// A verdict must not keep an apply from ending. It stays open, and a runner repeats this and logs the error.
 		_ = pgx.BeginFunc(ctx, tx, func(tx pgx.Tx) error { return check.AfterApply(ctx, tx, s.Reader, run.ID) })

@@ -42,7 +42,7 @@ type scopeExtent struct {
 }
 
 // Preview describes a replay before it is queued.
-func (s Service) Preview(ctx context.Context, request replay.Request) (replay.Preview, error) {
+func (s Keeper) Preview(ctx context.Context, request replay.Request) (replay.Preview, error) {
 	request, err := s.CompleteRequest(request)
 	if err != nil {
 		return replay.Preview{}, err
@@ -120,7 +120,7 @@ const overlappingSQL = `
 		order by id`
 
 // overlappingApplies lists a handler's unfinished applies on positions of this range.
-func (s Service) overlappingApplies(ctx context.Context, handler string, first, last int64) ([]string, error) {
+func (s Keeper) overlappingApplies(ctx context.Context, handler string, first, last int64) ([]string, error) {
 	rows, err := s.Pool.Query(ctx, overlappingSQL,
 		pgx.StrictNamedArgs{"first": first, "last": last, "handler": handler})
 	if err != nil {
@@ -135,7 +135,7 @@ const earlierSQL = `
 	order by criado_em desc limit 100`
 
 // suppressedBefore warns if an earlier apply over these positions suppressed a kind that would now be sent.
-func (s Service) suppressedBefore(ctx context.Context, first, last int64) ([]message.Message, error) {
+func (s Keeper) suppressedBefore(ctx context.Context, first, last int64) ([]message.Message, error) {
 	type earlierApply struct {
 		ID     string
 		Policy map[string]replay.Rule

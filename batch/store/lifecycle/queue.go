@@ -23,7 +23,7 @@ import (
 // different request or configuration with an existing id fails with [replay.ErrExists].
 //
 // experiment is usually nil. Otherwise it is this store's configuration, for runners that have another one.
-func (s Service) Try(ctx context.Context, request replay.Request, experiment json.RawMessage) (replay.Replay, error) {
+func (s Keeper) Try(ctx context.Context, request replay.Request, experiment json.RawMessage) (replay.Replay, error) {
 	request, err := s.CompleteRequest(request)
 	if err != nil {
 		return replay.Replay{}, err
@@ -66,7 +66,7 @@ const insertReplaySQL = `
 
 // InsertReplay stores a replay. If an identical request was stored before, it returns that replay, so that a command
 // can safely be repeated.
-func (s Service) InsertReplay(ctx context.Context, on db.Beginner, request replay.Request, settings replay.Replay) (
+func (s Keeper) InsertReplay(ctx context.Context, on db.Beginner, request replay.Request, settings replay.Replay) (
 	replay.Replay, error,
 ) {
 	out, err := s.InsertNew(ctx, on, request, settings)
@@ -78,7 +78,7 @@ func (s Service) InsertReplay(ctx context.Context, on db.Beginner, request repla
 
 // InsertNew stores a replay, or fails with [replay.ErrExists] if its id is taken. settings has what a request does not
 // say, such as the rules and the approval.
-func (s Service) InsertNew(ctx context.Context, on db.Beginner, request replay.Request,
+func (s Keeper) InsertNew(ctx context.Context, on db.Beginner, request replay.Request,
 	settings replay.Replay,
 ) (replay.Replay, error) {
 	if settings.Rules == nil {
@@ -142,7 +142,7 @@ func (s Service) InsertNew(ctx context.Context, on db.Beginner, request replay.R
 }
 
 // sameReplay handles a request whose id is taken: for an identical request it returns the existing replay.
-func (s Service) sameReplay(ctx context.Context, request replay.Request, settings replay.Replay) (
+func (s Keeper) sameReplay(ctx context.Context, request replay.Request, settings replay.Replay) (
 	replay.Replay, error,
 ) {
 	old, err := s.Replay(ctx, request.ID)
@@ -175,7 +175,7 @@ func (s Service) sameReplay(ctx context.Context, request replay.Request, setting
 }
 
 // QueueIn queues a simulation in the caller's transaction, under an id that is free.
-func (s Service) QueueIn(ctx context.Context, tx pgx.Tx, request replay.Request) (_ replay.Replay, err error) {
+func (s Keeper) QueueIn(ctx context.Context, tx pgx.Tx, request replay.Request) (_ replay.Replay, err error) {
 	request.ID, err = replayid.Free(ctx, tx, request.ID)
 	if err != nil {
 		return replay.Replay{}, err
@@ -185,4 +185,10 @@ func (s Service) QueueIn(ctx context.Context, tx pgx.Tx, request replay.Request)
 		return replay.Replay{}, err
 	}
 	return s.InsertNew(ctx, tx, request, replay.Replay{Rules: s.Rules, Meaning: s.Meanings[request.Handler]})
+}
+
+// Queue stores a replay and its first job in one transaction. Queueing the same request twice gives one replay; a
+// different request or configuration with an existing id fails with [replay.ErrExists].
+func (s Keeper) Queue(ctx context.Context, q replay.Request) (replay.Replay, error) {
+	return s.Try(ctx, q, nil)
 }

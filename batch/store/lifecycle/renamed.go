@@ -31,7 +31,7 @@ const formerConsumerSQL = `
 
 // FormerConsumer names a live checkpoint that may be the handler's own from before a rename. The message is empty if
 // there is none. skips reports that a start at the end of the archive would leave events out.
-func (s Service) FormerConsumer(ctx context.Context, handler replay.Handler) (
+func (s Keeper) FormerConsumer(ctx context.Context, handler replay.Handler) (
 	warning message.Message, skips bool, err error,
 ) {
 	configured := []string{}

@@ -54,7 +54,7 @@ func ReopenPartition(ctx context.Context, tx pgx.Tx, id string, partition replay
 
 // ReopenIncomplete reopens the incomplete partitions of a partial replay: a newer program may be able to read its
 // poison events, uncertain effects may have been decided, and the handler may return vanished effects again.
-func (s Service) ReopenIncomplete(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
+func (s Keeper) ReopenIncomplete(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
 	parts, err := query.Partitions(ctx, tx, run.ID)
 	if err != nil {
 		return err

@@ -34,7 +34,7 @@ const takeEndedSQL = `
 
 // ReportEnded inserts report jobs for replays that ended in one of these states and were not reported yet, and for
 // checks whose finding has opened.
-func (s Service) ReportEnded(ctx context.Context, states []replay.State, targets []string) error {
+func (s Keeper) ReportEnded(ctx context.Context, states []replay.State, targets []string) error {
 	// Without prepared statements, pgx cannot send a list of a named type.
 	names := make([]string, len(states))
 	for i, state := range states {
@@ -67,7 +67,7 @@ func (s Service) ReportEnded(ctx context.Context, states []replay.State, targets
 const reportAttempts = 12
 
 // InsertReports inserts one job for each target, so that a target that fails holds up no other.
-func (s Service) InsertReports(ctx context.Context, tx pgx.Tx, id string, until time.Time, targets []string) error {
+func (s Keeper) InsertReports(ctx context.Context, tx pgx.Tx, id string, until time.Time, targets []string) error {
 	for _, target := range targets {
 		opts := job.InsertOpts(job.ReportQueue, 4)
 		opts.MaxAttempts = reportAttempts

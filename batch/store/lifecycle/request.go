@@ -16,7 +16,7 @@ var idPattern = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._:-]{0,99}$`)
 
 // CompleteRequest fills in the defaults of a request and refuses invalid ones. It leaves an open number of partitions
 // open, because the plan may then choose one.
-func (s Service) CompleteRequest(request replay.Request) (replay.Request, error) {
+func (s Keeper) CompleteRequest(request replay.Request) (replay.Request, error) {
 	if request.Mode == "" {
 		request.Mode = replay.Simulate
 	}

@@ -14,7 +14,7 @@ import (
 
 // EnqueueJobs raises the replay's generation and inserts the jobs that continue it: the plan, the unfinished
 // partitions, or the finish. Jobs of older generations become void. The caller holds the replay's row lock.
-func (s Service) EnqueueJobs(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
+func (s Keeper) EnqueueJobs(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
 	var planned bool
 	err := tx.QueryRow(ctx, `
 		update reprocessamento set geracao = geracao + 1, espera = null, espera_msg = null,
@@ -32,7 +32,7 @@ func (s Service) EnqueueJobs(ctx context.Context, tx pgx.Tx, run replay.Replay) 
 }
 
 // insertFinish inserts the job that counts the archive again and ends the replay.
-func (s Service) insertFinish(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
+func (s Keeper) insertFinish(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
 	pass, err := passOf(ctx, tx, run.ID)
 	if err != nil {
 		return err
@@ -72,7 +72,7 @@ const (
 
 // EnqueueNextStage inserts the jobs that continue a replay: those of the first unfinished stage, or the finish. The
 // caller holds the replay's row lock.
-func (s Service) EnqueueNextStage(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
+func (s Keeper) EnqueueNextStage(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
 	if err := s.enqueueStage(ctx, tx, run); err != nil {
 		return err
 	}
@@ -82,7 +82,7 @@ func (s Service) EnqueueNextStage(ctx context.Context, tx pgx.Tx, run replay.Rep
 
 // enqueueStage inserts the jobs of the first stage that has work left. The stages project the events, write the states,
 // send the effects, and finish the replay.
-func (s Service) enqueueStage(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
+func (s Keeper) enqueueStage(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
 	if run.Staged {
 		n, err := s.insertSlices(ctx, tx, run, replay.Projecting, OpenProjectionSQL)
 		if err != nil || n > 0 {
@@ -106,7 +106,7 @@ func (s Service) enqueueStage(ctx context.Context, tx pgx.Tx, run replay.Replay)
 }
 
 // insertSlices inserts a job for each partition with work in this stage.
-func (s Service) insertSlices(ctx context.Context, tx pgx.Tx, run replay.Replay, stage replay.Stage, sql string) (
+func (s Keeper) insertSlices(ctx context.Context, tx pgx.Tx, run replay.Replay, stage replay.Stage, sql string) (
 	int, error,
 ) {
 	rows, err := tx.Query(ctx, sql, run.ID)
@@ -132,7 +132,7 @@ func (s Service) insertSlices(ctx context.Context, tx pgx.Tx, run replay.Replay,
 }
 
 // insertWriters inserts the jobs that write the states, unless all are written.
-func (s Service) insertWriters(ctx context.Context, tx pgx.Tx, run replay.Replay) (open bool, err error) {
+func (s Keeper) insertWriters(ctx context.Context, tx pgx.Tx, run replay.Replay) (open bool, err error) {
 	var left int
 	if err := tx.QueryRow(ctx, OpenPartsSQL, run.ID).Scan(&left); err != nil || left == 0 {
 		return false, err

@@ -21,7 +21,7 @@ const setThrottleSQL = `
 	where id = @apply`
 
 // Throttle changes the throttle of an apply, also while it runs or is reverted. A nil limit stays, and 0 lifts one.
-func (s Service) Throttle(ctx context.Context, id string, rowsPerSecond *int64, maxReplicaLag *time.Duration) (
+func (s Keeper) Throttle(ctx context.Context, id string, rowsPerSecond *int64, maxReplicaLag *time.Duration) (
 	replay.Replay, error,
 ) {
 	negativeRate := rowsPerSecond != nil && *rowsPerSecond < 0
@@ -44,14 +44,14 @@ const setCallRateSQL = `
 	where id = @apply`
 
 // ThrottleCalls changes how many requests an apply may make in a second, also while it runs. 0 lifts the limit.
-func (s Service) ThrottleCalls(ctx context.Context, id string, callsPerSecond int64) (replay.Replay, error) {
+func (s Keeper) ThrottleCalls(ctx context.Context, id string, callsPerSecond int64) (replay.Replay, error) {
 	if callsPerSecond < 0 {
 		return replay.Replay{}, message.Refuse(message.BadThrottle(), replay.ErrUsage)
 	}
 	return s.changeThrottle(ctx, id, setCallRateSQL, pgx.StrictNamedArgs{"apply": id, "rate": callsPerSecond})
 }
 
-func (s Service) changeThrottle(ctx context.Context, id, sql string, args pgx.StrictNamedArgs) (replay.Replay, error) {
+func (s Keeper) changeThrottle(ctx context.Context, id, sql string, args pgx.StrictNamedArgs) (replay.Replay, error) {
 	anyState := []replay.State{
 		replay.Queued, replay.Running, replay.Paused, replay.Done, replay.Partial, replay.Failed, replay.Cancelled,
 	}

@@ -11,8 +11,8 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store/internal/base"
 )
 
 const waitForSQL = `
@@ -20,7 +20,7 @@ const waitForSQL = `
 	where id = $1 and espera is distinct from $2::text`
 
 // WaitFor records why a replay waits, or clears the reason.
-func (s Service) WaitFor(ctx context.Context, id string, why message.Message) error {
+func (s Keeper) WaitFor(ctx context.Context, id string, why message.Message) error {
 	text, coded := why.Columns()
 	_, err := s.Pool.Exec(ctx, waitForSQL, id, text, coded)
 	if err != nil {
@@ -30,7 +30,7 @@ func (s Service) WaitFor(ctx context.Context, id string, why message.Message) er
 }
 
 // WaitWhileRunning is [Service.WaitFor] for a job that may have outlived its replay, whose revert may wait by then.
-func (s Service) WaitWhileRunning(ctx context.Context, id string, why message.Message) error {
+func (s Keeper) WaitWhileRunning(ctx context.Context, id string, why message.Message) error {
 	text, coded := why.Columns()
 	if _, err := s.Pool.Exec(ctx, waitForSQL+` and estado = 'executando'`, id, text, coded); err != nil {
 		return fmt.Errorf("replay %s: %w", id, err)
@@ -39,7 +39,7 @@ func (s Service) WaitWhileRunning(ctx context.Context, id string, why message.Me
 }
 
 // WaitForOverlap records the applies that a queued one waits for.
-func (s Service) WaitForOverlap(ctx context.Context, id string) error {
+func (s Keeper) WaitForOverlap(ctx context.Context, id string) error {
 	run, err := s.Replay(ctx, id)
 	if err != nil {
 		return err
@@ -51,17 +51,16 @@ func (s Service) WaitForOverlap(ctx context.Context, id string) error {
 	return s.WaitFor(ctx, id, message.Overlap(strings.Join(others, ", ")))
 }
 
-const spanSQL = `select min(e.posicao), max(e.posicao)` + base.FromScope
+const spanSQL = `select min(event.posicao), max(event.posicao)` + scopesql.FromScope
 
 // Holders lists the other applies of its handler that hold positions of a replay's scope. A queued apply waits for
 // them.
-func (s Service) Holders(ctx context.Context, run replay.Replay) ([]string, error) {
+func (s Keeper) Holders(ctx context.Context, run replay.Replay) ([]string, error) {
 	first := run.Scope.FirstPos
 	last := run.Scope.LastPos
 	if first == nil || last == nil {
-		from, to := query.Bounds(run.Scope)
 		err := db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
-			return tx.QueryRow(ctx, spanSQL, query.ScopeArgs(run.Scope, from, to)...).Scan(&first, &last)
+			return tx.QueryRow(ctx, spanSQL, scopesql.Args(run.Scope, nil)).Scan(&first, &last)
 		})
 		if err != nil || first == nil {
 			return nil, err
@@ -76,7 +75,7 @@ const waitForHostSQL = `
 	where id = $1 and estado in ('enfileirado', 'executando') and espera is distinct from $2::text`
 
 // WaitForHost records that no runner has the replay's configuration, unless one does.
-func (s Service) WaitForHost(ctx context.Context, run replay.Replay) error {
+func (s Keeper) WaitForHost(ctx context.Context, run replay.Replay) error {
 	if served, err := s.HasRunner(ctx, run); err != nil || served {
 		return err
 	}
@@ -92,7 +91,7 @@ func (s Service) WaitForHost(ctx context.Context, run replay.Replay) error {
 }
 
 // HasRunner reports whether a runner with a replay's configuration is up.
-func (s Service) HasRunner(ctx context.Context, run replay.Replay) (bool, error) {
+func (s Keeper) HasRunner(ctx context.Context, run replay.Replay) (bool, error) {
 	hosts, err := s.Hosts(ctx)
 	return slices.ContainsFunc(hosts, func(h replay.Host) bool {
 		return h.Role != "live" && !h.Outdated && h.Meanings != nil && len(run.Mismatch(h.Meanings[run.Handler])) == 0
@@ -104,7 +103,7 @@ const foundHostSQL = `
 	where id = $1 and espera_msg ->> 'codigo' in ($2, $3)`
 
 // FoundHost clears the reason that [Service.WaitForHost] recorded, and that of a replay that waited for its code.
-func (s Service) FoundHost(ctx context.Context, id string) error {
+func (s Keeper) FoundHost(ctx context.Context, id string) error {
 	if _, err := s.Pool.Exec(ctx, foundHostSQL, id, string(message.NoHostMeans(nil).Code()),
 		string(message.WaitsForCode("").Code())); err != nil {
 		return fmt.Errorf("replay %s: %w", id, err)

@@ -12,19 +12,25 @@ import (
 	"reprise.dev/reprise/batch/send/doubt"
 )
 
-// Coverage is what a recovery learns from the database, beside the person's statement. Its fields are documented at
-// store.Coverage.
+// Coverage is what a recovery learns from the database, beside the person's statement.
 type Coverage struct {
+	// Followed names the handlers whose live consumer keeps a checkpoint.
 	Followed []string
-	Blind    []string
-	Applies  []string
+	// Blind names the other handlers. Their events are in doubt from the consumer's last effect on.
+	Blind []string
+	// Applies names the applies that were open.
+	Applies []string
+	// Unlisted are the types of event whose handlers this host lacks. Their effects become uncertain only when
+	// something tries to send them.
 	Unlisted []string
+	// AllTypes says that the same holds for every other type, since this host has no configuration.
 	AllTypes bool
-	Untaken  []string
+	// Untaken has the types of the newest events for which no handler is known. They are held like Unlisted.
+	Untaken []string
 }
 
 // Coverage returns what [Service.Recover] would take into account now.
-func (s Service) Coverage(ctx context.Context) (coverage Coverage, err error) {
+func (s Recoverer) Coverage(ctx context.Context) (coverage Coverage, err error) {
 	handlers, err := s.handlersInDoubt(ctx)
 	if err != nil {
 		return coverage, err

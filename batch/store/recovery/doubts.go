@@ -10,7 +10,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
@@ -54,7 +53,7 @@ const (
 
 // rangesInDoubt works out the events whose effects may have left in the time that a restore has lost. The database adds
 // the effects that waited or were given back.
-func (s Service) rangesInDoubt(ctx context.Context, loss Recovery) (ranges []doubt.Range, err error) {
+func (s Recoverer) rangesInDoubt(ctx context.Context, loss Recovery) (ranges []doubt.Range, err error) {
 	handlers, err := s.handlersInDoubt(ctx)
 	if err != nil {
 		return nil, err
@@ -144,7 +143,7 @@ func (s Service) rangesInDoubt(ctx context.Context, loss Recovery) (ranges []dou
 }
 
 // handlersInDoubt returns all events of each handler that may have sent effects: of this host's, and of stand-ins.
-func (s Service) handlersInDoubt(ctx context.Context) (ranges []doubt.Range, err error) {
+func (s Recoverer) handlersInDoubt(ctx context.Context) (ranges []doubt.Range, err error) {
 	for _, name := range slices.Sorted(maps.Keys(s.Handlers)) {
 		h := s.Handlers[name]
 		ranges = append(ranges, doubt.Range{Handler: h, Kinds: doubt.KindsOf(h, s.Handlers, s.Rules)})
@@ -163,7 +162,7 @@ func narrowToScope(events doubt.Range, scope replay.Scope) doubt.Range {
 	events.Types = scope.Types
 	events.Orders = scope.Orders
 	if scope.FirstPos != nil {
-		first, last := query.Bounds(scope)
+		first, last := scopesql.Bounds(scope)
 		events.Positions = new(fmt.Sprintf("{[%d,%d]}", first, last))
 	}
 	return events
@@ -174,7 +173,7 @@ const openDoubtSQL = `
 		$5::text::int8multirange, nullif($6::text[], '{}'))`
 
 // markDoubts stores the ranges in doubt, and makes the effects uncertain that their events want.
-func (s Service) markDoubts(ctx context.Context, loss Recovery, watch func(int64)) error {
+func (s Recoverer) markDoubts(ctx context.Context, loss Recovery, watch func(int64)) error {
 	ranges, err := s.rangesInDoubt(ctx, loss)
 	if err != nil {
 		return err
@@ -218,7 +217,7 @@ func (s Service) markDoubts(ctx context.Context, loss Recovery, watch func(int64
 
 // markApproved makes the effects uncertain that open applies were approved to send. Corrections get the approved
 // contents unless another apply may have run, so that a confirmed one needs no further one.
-func (s Service) markApproved(ctx context.Context, r Recovery) error {
+func (s Recoverer) markApproved(ctx context.Context, r Recovery) error {
 	return db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
 		noOtherApply := r.Backup != nil && len(r.Scopes()) == 0
 		_, err := tx.Exec(ctx, `select efeito_duvida_aprovados($1)`, noOtherApply)

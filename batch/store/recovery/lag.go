@@ -44,7 +44,7 @@ const ofConsumerSQL = `
 
 // lagInDoubt returns the events before an instant that a consumer without a checkpoint may not have reached at the
 // backup: for each kind of effect, those from its last effect on.
-func (s Service) lagInDoubt(ctx context.Context, events doubt.Range, backup, before time.Time) (
+func (s Recoverer) lagInDoubt(ctx context.Context, events doubt.Range, backup, before time.Time) (
 	ranges []doubt.Range, err error,
 ) {
 	var last map[string]time.Time

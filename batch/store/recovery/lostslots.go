@@ -11,6 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store/slots"
 )
@@ -33,7 +34,7 @@ const lastScheduledSQL = `
 // LostApplies returns the applies that schedules may have queued since a backup, for [Recovery.Replayed]. For the
 // given schedules these are their slots since, also of checks, which a person may have approved. For any other that
 // the database knows, it is all events from the day of its last apply on.
-func (s Service) LostApplies(ctx context.Context, schedules []slots.Schedule, backup time.Time) (
+func (s Recoverer) LostApplies(ctx context.Context, schedules []timetable.Schedule, backup time.Time) (
 	lost []LostApply, err error,
 ) {
 	now, err := s.Now(ctx)
@@ -68,7 +69,7 @@ func (s Service) LostApplies(ctx context.Context, schedules []slots.Schedule, ba
 }
 
 // lostSlots returns the applies of the slots that were still to be fired at the backup, each window once.
-func (s Service) lostSlots(ctx context.Context, one slots.Schedule, backup, now time.Time) (
+func (s Recoverer) lostSlots(ctx context.Context, one timetable.Schedule, backup, now time.Time) (
 	lost []LostApply, err error,
 ) {
 	spec, err := schedule.Parse(one.Spec)

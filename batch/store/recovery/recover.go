@@ -14,9 +14,8 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store/internal/base"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -26,7 +25,7 @@ const ContinuitySQL = `
 	select (c.sistema, c.linha) = (s.sistema, s.linha), c.vista_em from efeito_continuidade c, efeito_servidor() s`
 
 // Continuity reports whether the ledger knows all effects that were sent. If not, everything after seen is uncertain.
-func (s Service) Continuity(ctx context.Context) (known bool, seen time.Time, err error) {
+func (s Recoverer) Continuity(ctx context.Context) (known bool, seen time.Time, err error) {
 	err = roundtrip.Unprepared(s.Pool).QueryRow(ctx, ContinuitySQL).Scan(&known, &seen)
 	if err != nil {
 		return false, seen, fmt.Errorf("continuity of the ledger: %w", err)
@@ -36,18 +35,23 @@ func (s Service) Continuity(ctx context.Context) (known bool, seen time.Time, er
 
 // Interrupt records that an earlier snapshot of the same disk came back, which the database cannot detect. Nothing is
 // sent until [Service.Recover].
-func (s Service) Interrupt(ctx context.Context) error {
+func (s Recoverer) Interrupt(ctx context.Context) error {
 	if _, err := s.Pool.Exec(ctx, `select efeito_interrompe()`); err != nil {
 		return fmt.Errorf("interrupt the ledger: %w", err)
 	}
 	return nil
 }
 
-// Recovery is a person's statement after a restore or a fail-over. Its fields are documented at store.Recovery.
+// Recovery is a person's statement after a restore or a fail-over. Without Since and Backup nothing was lost.
 type Recovery struct {
-	Since    *time.Time
-	Note     string
-	Backup   *time.Time
+	// Since puts the effects of all events from this time on in doubt.
+	Since *time.Time
+	Note  string
+	// Backup is the time up to which the database knows everything. The effects that may have left since are in doubt:
+	// those of later events, and of earlier ones that a live consumer had not read.
+	Backup *time.Time
+	// Replayed are the scopes of applies that were queued in the lost time, of which the database knows nothing. A
+	// pointer keeps the type comparable.
 	Replayed *[]replay.Scope
 }
 
@@ -63,7 +67,7 @@ const (
 	recoverSQL = `select efeito_recupera($1, $2, $3)`
 	inDoubtSQL = `select count(*) from efeito_aplicado where estado = 'incerto' and motivo = 'restaurado'`
 	// The ledger also lacks effects that an unfinished apply may have sent since.
-	firstUnfinishedSQL = `select min(e.ocorrido_em)` + base.FromScope
+	firstUnfinishedSQL = `select min(event.ocorrido_em)` + scopesql.FromScope
 	unfinishedSQL      = `
 		select id from reprocessamento where modo = 'aplicar' and estado in ('enfileirado', 'executando', 'pausado') order by id`
 	knownServerCode = "RP003"
@@ -75,7 +79,7 @@ const (
 //
 // It fails with [replay.ErrState] if nothing is in doubt, or if Since alone is given
 // and a running apply covers earlier events.
-func (s Service) Recover(ctx context.Context, loss Recovery, watch func(marked int64)) (marked int64, err error) {
+func (s Recoverer) Recover(ctx context.Context, loss Recovery, watch func(marked int64)) (marked int64, err error) {
 	from := cmp.Or(loss.Backup, loss.Since)
 	if from == nil && len(loss.Scopes()) > 0 {
 		return 0, bilingual.Errorf("recover: replays in the lost time need the time of the backup: %w",
@@ -103,7 +107,7 @@ func (s Service) Recover(ctx context.Context, loss Recovery, watch func(marked i
 
 // coversUnfinished refuses an instant after the first event of an unfinished apply: that apply may have continued in
 // the lost time, and would send again.
-func (s Service) coversUnfinished(ctx context.Context, since time.Time) error {
+func (s Recoverer) coversUnfinished(ctx context.Context, since time.Time) error {
 	ids, err := db.Collect(ctx, s.Pool, pgx.RowTo[string], unfinishedSQL)
 	if err != nil {
 		return fmt.Errorf("unfinished applies: %w", err)
@@ -113,10 +117,9 @@ func (s Service) coversUnfinished(ctx context.Context, since time.Time) error {
 		if err != nil {
 			return err
 		}
-		first, last := query.Bounds(run.Scope)
 		var earliest *time.Time
 		err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
-			return tx.QueryRow(ctx, firstUnfinishedSQL, query.ScopeArgs(run.Scope, first, last)...).Scan(&earliest)
+			return tx.QueryRow(ctx, firstUnfinishedSQL, scopesql.Args(run.Scope, nil)).Scan(&earliest)
 		})
 		if err != nil {
 			return fmt.Errorf("first event of %s: %w", id, err)

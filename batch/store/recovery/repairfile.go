@@ -18,7 +18,7 @@ const repairRequestsSQL = `
 
 // repairsInDoubt returns a range for each repair file that the database knows. Anybody may have run such a file in the
 // lost time, whatever the times of its rows are.
-func (s Service) repairsInDoubt(ctx context.Context) ([]doubt.Range, error) {
+func (s Recoverer) repairsInDoubt(ctx context.Context) ([]doubt.Range, error) {
 	ranges, err := db.Collect(ctx, s.Pool, func(row pgx.CollectableRow) (doubt.Range, error) {
 		requests := doubt.Range{Handler: standIn{types: []string{doubt.Any}}}
 		err := row.Scan(&requests.Positions, &requests.Kinds)

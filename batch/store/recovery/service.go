@@ -2,10 +2,10 @@ package recovery
 
 import "reprise.dev/reprise/batch/store/internal/base"
 
-// Service recovers the ledger after a restore.
-type Service struct {
+// Recoverer recovers the ledger after a restore.
+type Recoverer struct {
 	*base.Env
 }
 
-// New returns the service of a store. It has no state of its own, so each call may use a new one.
-func New(env *base.Env) Service { return Service{Env: env} }
+// New returns the service of a store.
+func New(env *base.Env) Recoverer { return Recoverer{Env: env} }

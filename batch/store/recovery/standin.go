@@ -78,7 +78,7 @@ const (
 // standIns returns one for each handler that was at work and that this host lacks, and one for the types of event that
 // none takes although a live consumer has sent for them. It refuses if the database knows only the name of a handler: a
 // recovery without it would let its consumer send effects again.
-func (s Service) standIns(ctx context.Context) (list []standIn, err error) {
+func (s Recoverer) standIns(ctx context.Context) (list []standIn, err error) {
 	type recordedHandler struct {
 		Handler string
 		Meaning replay.Meaning
@@ -140,7 +140,7 @@ const untakenSQL = `
 
 // untakenTypes returns the types of the newest events that none of some handlers takes. It refuses if they take no
 // event at all: a recovery would then doubt nothing, and seem to have found nothing.
-func (s Service) untakenTypes(ctx context.Context, handlers []doubt.Range) (untaken []string, err error) {
+func (s Recoverer) untakenTypes(ctx context.Context, handlers []doubt.Range) (untaken []string, err error) {
 	taken := []string{}
 	for _, events := range handlers {
 		taken = append(taken, events.Handler.Types()...)

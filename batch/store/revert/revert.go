@@ -19,15 +19,17 @@ import (
 	"reprise.dev/reprise/batch/store/lifecycle"
 )
 
-// Progress says how far a revert is. Its fields are documented at store.RevertProgress.
+// Progress says how far a revert is.
 type Progress struct {
+	// Orders counts the orders that the apply changed, and Restored those of them that are restored.
 	Restored, Orders int64
-	Waiting          message.Message
+	// Waiting says why the revert waits. It is empty otherwise.
+	Waiting message.Message
 }
 
 // RevertWatched restores the rows of an apply, and returns how many it restored and how many it left alone. It passes
 // its progress to watch after each batch and while it waits.
-func (s Service) RevertWatched(ctx context.Context, id string, watch func(Progress)) (
+func (s Reverter) RevertWatched(ctx context.Context, id string, watch func(Progress)) (
 	reverted, left int64, err error,
 ) {
 	run, err := s.Replay(ctx, id)
@@ -187,4 +189,14 @@ func (r *revertRun) holdReplay(ctx context.Context, tx pgx.Tx) error {
 		return message.Refuse(message.RevertOvertaken(), replay.ErrHeld)
 	}
 	return err
+}
+
+// Revert restores the state from before an apply, for orders that still have the applied state and to which nobody
+// has added anything. It returns how many it restored and how many it left alone.
+// Effects that were sent cannot be undone; those that were not are withdrawn. A paused apply ends as partial.
+//
+// It works in short batches under the apply's throttle, and tries a locked row again until ctx ends. If it is
+// interrupted, the restored orders stay so, and the next call goes on with the others.
+func (s Reverter) Revert(ctx context.Context, id string) (reverted, left int64, err error) {
+	return s.RevertWatched(ctx, id, func(Progress) {})
 }

@@ -5,11 +5,11 @@ import (
 	"reprise.dev/reprise/batch/store/lifecycle"
 )
 
-// Service reverts applies.
-type Service struct {
+// Reverter reverts applies.
+type Reverter struct {
 	*base.Env
-	replays lifecycle.Service
+	replays lifecycle.Keeper
 }
 
-// New returns the service of a store. It has no state of its own, so each call may use a new one.
-func New(env *base.Env) Service { return Service{Env: env, replays: lifecycle.New(env)} }
+// New returns the service of a store.
+func New(env *base.Env) Reverter { return Reverter{Env: env, replays: lifecycle.New(env)} }

@@ -19,7 +19,7 @@ import (
 // Decide records a reviewer's decision. For a re-send, or if effects wait for it, it inserts a job in the same
 // transaction. The reviewer's own process sends nothing and needs no provider secret. Refused decisions are
 // recorded too.
-func (s Service) Decide(ctx context.Context, effects *ledger.Ledger, decision ledger.Decision) (
+func (s Reviewer) Decide(ctx context.Context, effects *ledger.Ledger, decision ledger.Decision) (
 	ledger.DecisionRecord, error,
 ) {
 	var record ledger.DecisionRecord
@@ -71,7 +71,7 @@ func (s Service) Decide(ctx context.Context, effects *ledger.Ledger, decision le
 }
 
 // hasOutdatedContent reports whether a decision would resend an effect that should now say something else.
-func (s Service) hasOutdatedContent(ctx context.Context, decision ledger.Decision) (bool, error) {
+func (s Reviewer) hasOutdatedContent(ctx context.Context, decision ledger.Decision) (bool, error) {
 	if decision.Verdict != ledger.Resend {
 		return false, nil
 	}
@@ -85,7 +85,7 @@ func (s Service) hasOutdatedContent(ctx context.Context, decision ledger.Decisio
 // AskProviders requests look-ups for uncertain effects, which a runner makes soon. It returns the number of effects
 // that will be looked up, which leaves out those whose provider has no look-up. The reviewer's own process calls no
 // provider and needs no provider secret.
-func (s Service) AskProviders(ctx context.Context, effects *ledger.Ledger, keys []string) (int64, error) {
+func (s Reviewer) AskProviders(ctx context.Context, effects *ledger.Ledger, keys []string) (int64, error) {
 	var kinds []string
 	for kind, rule := range s.Rules {
 		if rule.Mode == replay.ModeApply && rule.Policy.OnFailure == ledger.LookUp {

@@ -10,7 +10,6 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store/internal/base"
 )
 
 const dismissSQL = `
@@ -19,7 +18,7 @@ const dismissSQL = `
 
 // DismissFailures closes the open failures of a handler's live consumer between two positions, and returns their
 // number. The events stay unprocessed.
-func (s Service) DismissFailures(ctx context.Context, handler string, first, last int64, note string) (int64, error) {
+func (s Reviewer) DismissFailures(ctx context.Context, handler string, first, last int64, note string) (int64, error) {
 	if strings.TrimSpace(note) == "" {
 		return 0, message.Refuse(message.DismissNeedsNote(), replay.ErrUsage)
 	}
@@ -40,14 +39,14 @@ func (s Service) DismissFailures(ctx context.Context, handler string, first, las
 
 // liveToForgetSQL returns the position of a live consumer, and whether that consumer is still up.
 const liveToForgetSQL = `
-	select ultima_posicao,` + base.LiveIsUp + ` from reprocessamento_checkpoint c where execucao_id = @consumer
+	select ultima_posicao,` + LiveIsUp + ` from reprocessamento_checkpoint c where execucao_id = @consumer
 	union all
 	select posicao, false from ao_vivo_rastro where execucao_id = @consumer and posicao is not null and not esquecido
 		and not exists (select from reprocessamento_checkpoint where execucao_id = @consumer)`
 
 // ForgetLive removes the checkpoint of a handler's live consumer that has stopped for good, and returns its position.
 // The effects that wait for it are withdrawn.
-func (s Service) ForgetLive(ctx context.Context, handler string) (position int64, err error) {
+func (s Reviewer) ForgetLive(ctx context.Context, handler string) (position int64, err error) {
 	err = db.InTx(ctx, s.Pool, func(tx pgx.Tx) error {
 		var up bool
 		err := tx.QueryRow(ctx, liveToForgetSQL,
@@ -70,3 +69,10 @@ func (s Service) ForgetLive(ctx context.Context, handler string) (position int64
 	})
 	return position, err
 }
+
+// LiveIsUp is the SQL condition that the live consumer of the checkpoint "c" is in a slice, or has just ended one.
+const LiveIsUp = ` (
+	exists (select from ao_vivo v
+		where v.execucao_id = c.execucao_id and v.visto_em > clock_timestamp() - interval '30 seconds')
+	or coalesce((select p.ocupada_ate > clock_timestamp() from reprocessamento_particao p
+		where p.execucao_id = c.execucao_id and p.particao = 0), false))`

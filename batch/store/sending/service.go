@@ -2,10 +2,10 @@ package sending
 
 import "reprise.dev/reprise/batch/store/internal/base"
 
-// Service records decisions about effects and live consumers.
-type Service struct {
+// Reviewer records decisions about effects and live consumers.
+type Reviewer struct {
 	*base.Env
 }
 
-// New returns the service of a store. It has no state of its own, so each call may use a new one.
-func New(env *base.Env) Service { return Service{Env: env} }
+// New returns the service of a store.
+func New(env *base.Env) Reviewer { return Reviewer{Env: env} }

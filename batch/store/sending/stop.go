@@ -17,7 +17,7 @@ import (
 
 // StopSending stops the effects of a kind, or with "" all, for every host and client. Calls in flight finish, and the
 // other effects wait. It returns false if that stop is in force already.
-func (s Service) StopSending(ctx context.Context, kind, note string) (stopped bool, err error) {
+func (s Reviewer) StopSending(ctx context.Context, kind, note string) (stopped bool, err error) {
 	if kind != "" {
 		if err := ledger.ValidKind(kind); err != nil {
 			return false, fmt.Errorf("%w: %w", err, replay.ErrUsage)
@@ -36,7 +36,7 @@ func (s Service) StopSending(ctx context.Context, kind, note string) (stopped bo
 
 // LiftStop ends the stop of a kind, or with "" the stop of all; those of single kinds then stay. It returns false if
 // there is no such stop.
-func (s Service) LiftStop(ctx context.Context, kind, note string) (lifted bool, err error) {
+func (s Reviewer) LiftStop(ctx context.Context, kind, note string) (lifted bool, err error) {
 	if strings.TrimSpace(note) == "" {
 		return false, bilingual.Errorf("lift the stop: a note must say why: %w",
 			"suspender a parada: uma nota precisa dizer por quê: %w", replay.ErrUsage)
@@ -60,7 +60,7 @@ const recordedRulesSQL = `
 
 // namesOfKind returns all names of a kind, the stored one first. Your own consumers reserve under that one. For a kind
 // that this host does not have, the replays in the database tell them.
-func (s Service) namesOfKind(ctx context.Context, kind string) ([]string, error) {
+func (s Reviewer) namesOfKind(ctx context.Context, kind string) ([]string, error) {
 	rules := s.Rules
 	if _, isConfigured := rules[kind]; kind != "" && !isConfigured {
 		rules = nil
@@ -81,7 +81,7 @@ const recordedKindsSQL = `
 	where key like 'effects.%.mode'`
 
 // KnownKinds returns the kinds of effect that this host or the database knows of, sorted.
-func (s Service) KnownKinds(ctx context.Context) ([]string, error) {
+func (s Reviewer) KnownKinds(ctx context.Context) ([]string, error) {
 	recorded, err := db.Collect(ctx, s.Pool, pgx.RowTo[string], recordedKindsSQL)
 	if err != nil {
 		return nil, fmt.Errorf("kinds of effect: %w", err)

@@ -10,10 +10,10 @@ import (
 )
 
 // Corrections maps each kind of effect that puts another one right to that one.
-func (s Service) Corrections() map[string]string { return replay.Corrections(s.Rules) }
+func (s Reviewer) Corrections() map[string]string { return replay.Corrections(s.Rules) }
 
 // originalEffect names the effect that a correction corrects; any other effect is its own original.
-func (s Service) originalEffect(key string) (event, kind, part string) {
+func (s Reviewer) originalEffect(key string) (event, kind, part string) {
 	event, kind, _ = ledger.SplitKey(key)
 	part = ledger.PartOf(key)
 	if corrected := s.Corrections()[kind]; corrected != "" {
@@ -23,7 +23,7 @@ func (s Service) originalEffect(key string) (event, kind, part string) {
 }
 
 // About returns the orders of effects, and the correct content where they have another one.
-func (s Service) About(ctx context.Context, keys []string) ([]query.About, error) {
+func (s Reviewer) About(ctx context.Context, keys []string) ([]query.About, error) {
 	originals := make([]string, len(keys))
 	for i, key := range keys {
 		originals[i] = ledger.PartKey(s.originalEffect(key))
@@ -32,7 +32,7 @@ func (s Service) About(ctx context.Context, keys []string) ([]query.About, error
 }
 
 // Thread returns an effect with its corrections, given the key of any of them.
-func (s Service) Thread(ctx context.Context, effects *ledger.Ledger, key string) (query.Thread, error) {
+func (s Reviewer) Thread(ctx context.Context, effects *ledger.Ledger, key string) (query.Thread, error) {
 	event, kind, part := s.originalEffect(key)
 	corrections := s.Corrections()
 	kinds := replay.KindNames(s.Rules, kind, s.Rules[kind].Correction, s.Rules[kind].Retraction)

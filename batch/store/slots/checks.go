@@ -14,28 +14,21 @@ import (
 	"reprise.dev/reprise/batch/judge/check"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record/replayid"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store/internal/base"
 	"reprise.dev/reprise/batch/store/lifecycle"
 )
 
-// Checks describes the replays of a schedule. Its fields are documented at store.Checks.
-type Checks struct {
-	Schedule  string
-	Tolerance replay.Tolerance
-	Omits     *replay.Omissions
-	Keep      int
-}
-
 // CheckEach returns the task that queues the replays of a slot, one for each handler.
-func (s Service) CheckEach(c Checks, requests func(slot time.Time) []replay.Request) Task {
+func (s Scheduler) CheckEach(c timetable.Checks, requests func(slot time.Time) []replay.Request) timetable.Task {
 	return func(ctx context.Context, tx pgx.Tx, slot time.Time) (schedule.Outcome, error) {
 		return s.queueChecks(ctx, tx, c, requests(slot), s.queueForSlot)
 	}
 }
 
 // CheckAgain queues checks beside any earlier ones of their days; an id that is taken gets a number.
-func (s Service) CheckAgain(ctx context.Context, checks Checks, requests []replay.Request) (
+func (s Scheduler) CheckAgain(ctx context.Context, checks timetable.Checks, requests []replay.Request) (
 	did schedule.Outcome, err error,
 ) {
 	err = db.InTx(ctx, s.Pool, func(tx pgx.Tx) error {
@@ -48,7 +41,7 @@ func (s Service) CheckAgain(ctx context.Context, checks Checks, requests []repla
 }
 
 // CheckDay returns the [DayCheck] of a schedule. Its ids always have a number, since the day's slot may still come.
-func (s Service) CheckDay(checks Checks, requests func(schedule.Day) []replay.Request) DayCheck {
+func (s Scheduler) CheckDay(checks timetable.Checks, requests func(schedule.Day) []replay.Request) timetable.DayCheck {
 	return func(ctx context.Context, tx pgx.Tx, handler string, day schedule.Day) error {
 		for _, request := range requests(day) {
 			h, err := s.Handlers.Get(request.Handler)
@@ -65,8 +58,8 @@ func (s Service) CheckDay(checks Checks, requests func(schedule.Day) []replay.Re
 }
 
 // queueChecks queues each request with the given function, and then removes the schedule's oldest simulations.
-func (s Service) queueChecks(ctx context.Context, tx pgx.Tx, checks Checks, requests []replay.Request,
-	queue func(context.Context, pgx.Tx, Checks, replay.Request) (string, error),
+func (s Scheduler) queueChecks(ctx context.Context, tx pgx.Tx, checks timetable.Checks, requests []replay.Request,
+	queue func(context.Context, pgx.Tx, timetable.Checks, replay.Request) (string, error),
 ) (schedule.Outcome, error) {
 	said := make([]message.Message, len(requests))
 	for i, q := range requests {
@@ -90,7 +83,7 @@ const (
 )
 
 // queueCheck queues one replay in the name of a schedule. It fails if the id is taken.
-func (s Service) queueCheck(ctx context.Context, tx pgx.Tx, checks Checks, request replay.Request) (string, error) {
+func (s Scheduler) queueCheck(ctx context.Context, tx pgx.Tx, checks timetable.Checks, request replay.Request) (string, error) {
 	request, err := s.replays.CompleteRequest(request)
 	if err != nil {
 		return "", err
@@ -129,7 +122,7 @@ type askedNow struct{}
 
 // queueForSlot queues the replay of a slot. If a person has had its day checked before, the slot checks it again
 // instead of failing unattended.
-func (s Service) queueForSlot(ctx context.Context, tx pgx.Tx, checks Checks, request replay.Request) (string, error) {
+func (s Scheduler) queueForSlot(ctx context.Context, tx pgx.Tx, checks timetable.Checks, request replay.Request) (string, error) {
 	var wasOutOfTurn bool
 	if err := tx.QueryRow(ctx, outOfTurnSQL,
 		pgx.StrictNamedArgs{"replay": request.ID, "schedule": checks.Schedule}).Scan(&wasOutOfTurn); err != nil {
@@ -142,7 +135,7 @@ func (s Service) queueForSlot(ctx context.Context, tx pgx.Tx, checks Checks, req
 }
 
 // queueAgain queues a check under the next free id, beside the earlier checks of its day.
-func (s Service) queueAgain(ctx context.Context, tx pgx.Tx, checks Checks, request replay.Request) (
+func (s Scheduler) queueAgain(ctx context.Context, tx pgx.Tx, checks timetable.Checks, request replay.Request) (
 	_ string, err error,
 ) {
 	request.ID, err = replayid.Free(ctx, tx, request.ID)

@@ -11,6 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record/timetable"
 )
 
 // lastSlotSQL finds the newest slot of a task ($1) that is due at an instant ($2), and the newest one after it.
@@ -53,7 +54,7 @@ const missedAtOnce = 1000
 // NewestDue marks all due slots but the newest as missed, each with a row, and returns the newest (zero if none is due)
 // and the number of missed ones.
 func NewestDue(
-	ctx context.Context, db Execer, entry Schedule, due iter.Seq[time.Time], host string,
+	ctx context.Context, db Execer, entry timetable.Schedule, due iter.Seq[time.Time], host string,
 ) (newest time.Time, missed int64, err error) {
 	var page []time.Time
 	write := func() error {
@@ -77,13 +78,13 @@ func NewestDue(
 }
 
 // MissSlots marks slots that no host claimed as missed, and returns their number.
-func MissSlots(ctx context.Context, q Execer, entry Schedule, slots []time.Time, host string) (int64, error) {
+func MissSlots(ctx context.Context, q Execer, entry timetable.Schedule, slots []time.Time, host string) (int64, error) {
 	if len(slots) == 0 {
 		return 0, nil
 	}
 	text, coded := message.Missed().Columns()
 	tag, err := q.Exec(ctx, missSlotsSQL, pgx.StrictNamedArgs{
-		"task": entry.Name, "slots": db.JSON(entry.owedSlots(slots...)), "host": host, "text": text, "coded": coded,
+		"task": entry.Name, "slots": db.JSON(owedSlots(entry, slots...)), "host": host, "text": text, "coded": coded,
 	})
 	if err != nil {
 		return 0, fmt.Errorf("missed slots of %s: %w", entry.Name, err)
@@ -92,7 +93,7 @@ func MissSlots(ctx context.Context, q Execer, entry Schedule, slots []time.Time,
 }
 
 // UnmissSlots deletes the marks of slots that were marked missed while the database's clock was ahead.
-func UnmissSlots(ctx context.Context, db Execer, s Schedule, now time.Time) error {
+func UnmissSlots(ctx context.Context, db Execer, s timetable.Schedule, now time.Time) error {
 	if _, err := db.Exec(ctx, unmissSlotsSQL, s.Name, now); err != nil {
 		return fmt.Errorf("slots of %s in the future: %w", s.Name, err)
 	}

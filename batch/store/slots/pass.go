@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/record/timetable"
 )
 
 const (
@@ -24,8 +25,8 @@ const (
 
 // PassSlots returns the slots that a pass has to deal with, oldest first. last is the newest recorded slot, or nil.
 // Slots up to since were due before passes knew the schedule: the first takes only the newest inside the deadline.
-func (s Service) PassSlots(
-	ctx context.Context, entry Schedule, last *time.Time, now time.Time,
+func (s Scheduler) PassSlots(
+	ctx context.Context, entry timetable.Schedule, last *time.Time, now time.Time,
 ) (due iter.Seq[time.Time], since time.Time, err error) {
 	spec, err := schedule.Parse(entry.Spec)
 	if err != nil {
@@ -51,11 +52,11 @@ func (s Service) PassSlots(
 			return nil, since, fmt.Errorf("first pass of %s: %w", entry.Name, err)
 		}
 	}
-	return entry.distinctSlots(spec, schedule.Due(spec, entry.Zone, *cmp.Or(last, &since), now)), since, nil
+	return distinctSlots(entry, spec, schedule.Due(spec, entry.Zone, *cmp.Or(last, &since), now)), since, nil
 }
 
 // passesSince returns the time since which passes have run a schedule, or nil if none has.
-func passesSince(ctx context.Context, q db.Querier, s Schedule) (since *time.Time, err error) {
+func passesSince(ctx context.Context, q db.Querier, s timetable.Schedule) (since *time.Time, err error) {
 	if err := q.QueryRow(ctx, passesSinceSQL, s.Name).Scan(&since); err != nil {
 		return nil, fmt.Errorf("passes of %s: %w", s.Name, err)
 	}
@@ -65,7 +66,7 @@ func passesSince(ctx context.Context, q db.Querier, s Schedule) (since *time.Tim
 // distinctSlots leaves out each slot whose work the next one does too: one sweep or report stands for all, and the
 // slots of one day replay the same events. Between two passes those are not missed, since nothing was meant to run
 // them.
-func (s Schedule) distinctSlots(spec cron.Schedule, due iter.Seq[time.Time]) iter.Seq[time.Time] {
+func distinctSlots(s timetable.Schedule, spec cron.Schedule, due iter.Seq[time.Time]) iter.Seq[time.Time] {
 	day := func(slot time.Time) string { return schedule.DayOfSlot(spec, s.Zone, slot).String() }
 	return func(yield func(time.Time) bool) {
 		var held time.Time

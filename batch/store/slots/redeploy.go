@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/judge/check"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record/scopesql"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store/lifecycle"
 )
@@ -23,13 +24,13 @@ const claimOutdatedSQL = `
 
 // RecheckUnder queues the day of an outdated check again, unless another runner has, and reports whether it did. A nil
 // tolerance keeps that of the earlier check.
-func (s Service) RecheckUnder(ctx context.Context, id string, tolerance *replay.Tolerance) (queued bool, err error) {
+func (s Scheduler) RecheckUnder(ctx context.Context, id string, tolerance *replay.Tolerance) (queued bool, err error) {
 	err = db.InTx(ctx, s.Pool, func(tx pgx.Tx) error {
 		run, err := lifecycle.LockReplay(ctx, tx, id)
 		if err != nil {
 			return err
 		}
-		var checks Checks
+		var checks timetable.Checks
 		if err := tx.QueryRow(ctx, claimOutdatedSQL, id).Scan(&checks.Schedule, &checks.Tolerance,
 			&checks.Omits); err != nil {
 			return err
@@ -65,7 +66,7 @@ const (
 // Redeploy deals with a handler's scheduled replays that were queued before an instant, with code that no runner has
 // any more. One that has not begun takes this process's code. A check that has begun is cancelled, and is then
 // outdated.
-func (s Service) Redeploy(ctx context.Context, handler string, before time.Time) (changed bool, err error) {
+func (s Scheduler) Redeploy(ctx context.Context, handler string, before time.Time) (changed bool, err error) {
 	list, err := query.SelectReplays(ctx, s.Pool, scheduledSQL, handler, before)
 	if err != nil {
 		return false, err
@@ -96,7 +97,7 @@ func (s Service) Redeploy(ctx context.Context, handler string, before time.Time)
 
 // redeployReplay gives this process's code to a replay that is not planned yet. It cancels any other, and marks its day
 // to be checked again.
-func (s Service) redeployReplay(ctx context.Context, run replay.Replay) error {
+func (s Scheduler) redeployReplay(ctx context.Context, run replay.Replay) error {
 	if run.PlannedAt == nil {
 		_, err := s.Pool.Exec(ctx, renewSQL, pgx.StrictNamedArgs{
 			"replay": run.ID, "meaning": db.JSON(s.Meanings[run.Handler]), "rules": db.JSON(s.Rules),

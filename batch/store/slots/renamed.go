@@ -20,7 +20,7 @@ const tasksSQL = `
 	select nome from task where nome is not null`
 
 // FormerSchedules names the schedules that may be former names of one without slots.
-func (s Service) FormerSchedules(ctx context.Context, task string) (list []message.Message, err error) {
+func (s Scheduler) FormerSchedules(ctx context.Context, task string) (list []message.Message, err error) {
 	if s.Meanings == nil {
 		return nil, nil
 	}

@@ -5,11 +5,11 @@ import (
 	"reprise.dev/reprise/batch/store/lifecycle"
 )
 
-// Service runs the tasks of schedules.
-type Service struct {
+// Scheduler runs the tasks of schedules.
+type Scheduler struct {
 	*base.Env
-	replays lifecycle.Service
+	replays lifecycle.Keeper
 }
 
-// New returns the service of a store. It has no state of its own, so each call may use a new one.
-func New(env *base.Env) Service { return Service{Env: env, replays: lifecycle.New(env)} }
+// New returns the service of a store.
+func New(env *base.Env) Scheduler { return Scheduler{Env: env, replays: lifecycle.New(env)} }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -13,8 +12,8 @@ import (
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record/jobqueue"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store/internal/base"
 	"reprise.dev/reprise/batch/store/job"
 )
 
@@ -30,13 +29,10 @@ var atWorkSQL = `
 	cross join lateral (
 		select executor, previsto_para, reivindicado_em, estado from agenda_disparo
 		where tarefa = @task and previsto_para = (job.args->>'previsto_para')::timestamptz limit 1) claimed
-	where job.kind = @kind and` + withJobAlias(job.JobIsOpen) + `
+	where job.kind = @kind and` + jobqueue.IsOpen + `
 	  and job.args->>'tarefa' = @task and claimed.previsto_para <> @own_slot and claimed.estado = 'executando'
-	  and (job.state <> 'running' or` + withJobAlias(base.JobIsAlive) + `)
+	  and (job.state <> 'running' or` + jobqueue.IsAlive + `)
 	order by claimed.previsto_para desc limit 1`
-
-// withJobAlias adapts a released condition on the job "j" to the alias "job".
-func withJobAlias(condition string) string { return strings.ReplaceAll(condition, "j.", "job.") }
 
 // TaskAtWork reports whether a task still runs for another slot, with its host and start. The caller must hold the
 // claim of its own slot or the table lock, so that one of two concurrent callers sees the other.
@@ -66,7 +62,7 @@ const endSlotSQL = `
 	where tarefa = $1 and previsto_para = $2`
 
 // EndSlot records the result of a slot.
-func (s Service) EndSlot(ctx context.Context, task string, slot time.Time, state schedule.State, detail message.Message,
+func (s Scheduler) EndSlot(ctx context.Context, task string, slot time.Time, state schedule.State, detail message.Message,
 	summary any,
 ) error {
 	text, coded := detail.Columns()
@@ -79,7 +75,7 @@ func (s Service) EndSlot(ctx context.Context, task string, slot time.Time, state
 
 // RunNow starts a schedule's task at once. It uses the slot that is due and did not run, or creates one. While the task
 // runs it fails with [replay.ErrHeld], naming who started it. by is the caller's name.
-func (s Service) RunNow(ctx context.Context, entry Schedule, by string) (replay.Firing, error) {
+func (s Scheduler) RunNow(ctx context.Context, entry timetable.Schedule, by string) (replay.Firing, error) {
 	spec, err := schedule.Parse(entry.Spec)
 	if err != nil {
 		return replay.Firing{}, message.Wrap(message.RunningNow(entry.Name), fmt.Errorf("%w: %w", replay.ErrUsage, err))
@@ -109,7 +105,7 @@ func (s Service) RunNow(ctx context.Context, entry Schedule, by string) (replay.
 			if since, err := passesSince(ctx, tx, entry); err != nil {
 				return err
 			} else if since != nil {
-				due = entry.distinctSlots(spec, due)
+				due = distinctSlots(entry, spec, due)
 			}
 			newest, _, err := NewestDue(ctx, tx, entry, due, by)
 			if err != nil {
@@ -132,7 +128,7 @@ func (s Service) RunNow(ctx context.Context, entry Schedule, by string) (replay.
 			return nil
 		}
 		text, coded := firing.Detail.Columns()
-		_, err = tx.Exec(ctx, base.TakeOutcomeSQL, firing.Task, firing.Slot, firing.State, text, coded)
+		_, err = tx.Exec(ctx, TakeOutcomeSQL, firing.Task, firing.Slot, firing.State, text, coded)
 		return err
 	})
 	if err != nil {
@@ -141,28 +137,15 @@ func (s Service) RunNow(ctx context.Context, entry Schedule, by string) (replay.
 	return firing, nil
 }
 
-// Schedule has those fields of store.Schedule that decide about slots. They are documented there.
-type Schedule struct {
-	Name     string
-	Spec     string
-	Zone     *time.Location
-	Deadline time.Duration
-	Task     Task
-	Queues   bool
-	Applies  bool
-	Handler  string
-	ScopeOf  func(slot time.Time) replay.Scope
-}
-
-// DayCheck queues a schedule's check of one handler and day, out of turn.
-type DayCheck = func(ctx context.Context, tx pgx.Tx, handler string, day schedule.Day) error
-
-// Task is a schedule's action for a slot. It runs inside the transaction that claims the slot, and only writes the work
-// to be done (a job, a queued replay).
-type Task = func(ctx context.Context, tx pgx.Tx, slot time.Time) (schedule.Outcome, error)
-
 // ClaimSlotSQL claims the slot $2 of the task $1 for the host $3. The host that inserts the row runs the slot.
 const ClaimSlotSQL = `
 	insert into agenda_disparo (tarefa, previsto_para, executor, estado, detalhe, detalhe_msg, terminado_em)
 	values ($1, $2, $3, $4::text, $5::text, $6::jsonb, case when $4 <> 'executando' then clock_timestamp() end)
 	on conflict (tarefa, previsto_para) do nothing`
+
+// TakeOutcomeSQL stores a task's result in the transaction that claims its slot.
+const TakeOutcomeSQL = `
+	update agenda_disparo
+	set estado = $3::text, detalhe = $4::text, detalhe_msg = $5::jsonb,
+		terminado_em = case when $3::text <> 'executando' then clock_timestamp() end
+	where tarefa = $1 and previsto_para = $2`

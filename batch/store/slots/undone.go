@@ -11,6 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/record/undonedays"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
@@ -32,7 +33,7 @@ const owedSlotsSQL = `(
 	from jsonb_to_recordset(@slots::jsonb)
 		listed(slot timestamptz, day date, since timestamptz, until timestamptz, handler text, types text[])) owed`
 
-func (s Schedule) owedSlots(slots ...time.Time) []owedSlot {
+func owedSlots(s timetable.Schedule, slots ...time.Time) []owedSlot {
 	list := make([]owedSlot, len(slots))
 	for i, slot := range slots {
 		// The driver truncates a time to microseconds, and the server would round the text.
@@ -55,8 +56,8 @@ const oweDaySQL = `
 	from ` + owedSlotsSQL + ` where tarefa = @task and previsto_para = slot`
 
 // OweDay stores what a failed slot was to apply, so that its day stays undone.
-func OweDay(ctx context.Context, tx pgx.Tx, entry Schedule, slot time.Time) error {
-	_, err := tx.Exec(ctx, oweDaySQL, pgx.StrictNamedArgs{"task": entry.Name, "slots": db.JSON(entry.owedSlots(slot))})
+func OweDay(ctx context.Context, tx pgx.Tx, entry timetable.Schedule, slot time.Time) error {
+	_, err := tx.Exec(ctx, oweDaySQL, pgx.StrictNamedArgs{"task": entry.Name, "slots": db.JSON(owedSlots(entry, slot))})
 	return err
 }
 
@@ -91,7 +92,7 @@ func lockUndoneDays(ctx context.Context, tx pgx.Tx, task, date string) (dates []
 
 // ApplyDay queues a schedule's apply of an undone day. It refuses any other day, since nobody has seen what that would
 // send.
-func (s Service) ApplyDay(ctx context.Context, checks Checks, date string, request replay.Request) (
+func (s Scheduler) ApplyDay(ctx context.Context, checks timetable.Checks, date string, request replay.Request) (
 	did schedule.Outcome, err error,
 ) {
 	err = db.InTx(ctx, s.Pool, func(tx pgx.Tx) error {
@@ -109,7 +110,7 @@ const closeDaysSQL = `insert into agenda_decisao (tarefa, dia, nota) select $1, 
 
 // CloseDays records a person's decision that an undone day needs no apply, and returns the dates. Without a date it
 // closes all undone days of the schedule.
-func (s Service) CloseDays(ctx context.Context, task, date, note string) (dates []string, err error) {
+func (s Scheduler) CloseDays(ctx context.Context, task, date, note string) (dates []string, err error) {
 	if strings.TrimSpace(note) == "" {
 		return nil, bilingual.New("say why: --note", "diga por quê: --note").Because(replay.ErrUsage)
 	}

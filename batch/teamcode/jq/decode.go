@@ -16,7 +16,7 @@ import (
 // levels.
 func Decode(text []byte) (any, error) {
 	if nesting.IsTooDeep(text) { // first, because the validator would only call it invalid
-		return nil, bilingual.Errorf("JSON of more than %d levels", "JSON com mais de %d níveis", maxNesting)
+		return nil, bilingual.Errorf("JSON of more than %d levels", "JSON com mais de %d níveis", nesting.MostLevels)
 	}
 	if !gjson.ValidBytes(text) {
 		return nil, errors.New("not JSON")

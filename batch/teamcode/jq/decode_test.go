@@ -7,14 +7,16 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf8"
+
+	"reprise.dev/reprise/batch/base/nesting"
 )
 
 func TestDecode_Depth(t *testing.T) {
 	nested := func(n int) []byte { return []byte(strings.Repeat(`{"[\"":`, n) + "1" + strings.Repeat("}", n)) }
-	if _, err := Decode(nested(maxNesting)); err != nil {
+	if _, err := Decode(nested(nesting.MostLevels)); err != nil {
 		t.Error(err)
 	}
-	if _, err := Decode(nested(maxNesting + 1)); err == nil || !strings.Contains(err.Error(), "levels") {
+	if _, err := Decode(nested(nesting.MostLevels + 1)); err == nil || !strings.Contains(err.Error(), "levels") {
 		t.Errorf("one level more: %v", err)
 	}
 }

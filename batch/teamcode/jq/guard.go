@@ -9,6 +9,7 @@ import (
 
 	"github.com/itchyny/gojq"
 
+	"reprise.dev/reprise/batch/base/nesting"
 	"reprise.dev/reprise/batch/teamcode/jqtree"
 )
 
@@ -140,8 +141,8 @@ type extent struct {
 }
 
 func (e *extent) add(v any, depth int) error {
-	if depth > maxNesting {
-		return fmt.Errorf("stopped at the limit of %d levels", maxNesting)
+	if depth > nesting.MostLevels {
+		return fmt.Errorf("stopped at the limit of %d levels", nesting.MostLevels)
 	}
 	e.bytes += itemBytes / 2
 	switch v := v.(type) {

@@ -12,8 +12,7 @@ import (
 // Neither Go nor gojq counts the memory of one computation. So during a slow input the interpreter is weighed whenever
 // the process has allocated half of maxMemory: what other goroutines allocate causes a weighing, never a failure.
 const (
-	maxMemory  = 64 << 20
-	maxNesting = nesting.MostLevels // of a value; gojq recurses, and a stack overflow ends the process
+	maxMemory = 64 << 20
 	// inputShare is how many times its input a program may hold on top of maxMemory.
 	inputShare = 3
 )
@@ -63,7 +62,7 @@ func (s *scale) unseen(end uintptr, n int) int {
 }
 
 func (s *scale) add(v reflect.Value, depth int) {
-	if depth > 2*maxNesting {
+	if depth > 2*nesting.MostLevels {
 		s.bytes += maxMemory
 		return
 	}

@@ -5,6 +5,7 @@ import (
 	"io"
 	"log/slog"
 
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema"
 )
 
@@ -15,9 +16,9 @@ func NewLogger(w io.Writer, level slog.Level) *slog.Logger {
 		ReplaceAttr: func(_ []string, a slog.Attr) slog.Attr {
 			switch v := a.Value.Any().(type) {
 			case error:
-				a.Value = slog.StringValue(Printable(schema.Explain(v).Error()))
+				a.Value = slog.StringValue(text.CleanLine(schema.Explain(v).Error()))
 			case string:
-				a.Value = slog.StringValue(Printable(v))
+				a.Value = slog.StringValue(text.CleanLine(v))
 			}
 			return a
 		},
@@ -27,7 +28,7 @@ func NewLogger(w io.Writer, level slog.Level) *slog.Logger {
 type printableHandler struct{ slog.Handler }
 
 func (h printableHandler) Handle(ctx context.Context, r slog.Record) error {
-	r.Message = Printable(r.Message)
+	r.Message = text.CleanLine(r.Message)
 	return h.Handler.Handle(ctx, r)
 }
 

@@ -14,9 +14,6 @@ import (
 	"reprise.dev/reprise/batch/text"
 )
 
-// Printable makes text from data safe for a terminal, on one line.
-func Printable(s string) string { return text.CleanLine(s) }
-
 // onTerminal reports whether a file is a terminal with cursor movement.
 func onTerminal(f *os.File) bool {
 	return isatty.IsTerminal(f.Fd()) && os.Getenv("TERM") != "dumb" && os.Getenv("TERM") != ""
@@ -85,9 +82,9 @@ func (s *StatusLine) Show(line string) {
 // terminal that cannot erase would break it inside a word.
 func withinOneRow(line string) string {
 	if width := WidthOf(os.Stderr); width > 1 {
-		return text.Truncate(Printable(line), width-1)
+		return text.Truncate(text.CleanLine(line), width-1)
 	}
-	return Printable(line)
+	return text.CleanLine(line)
 }
 
 // Done erases the line from a terminal.

@@ -17,7 +17,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/recovery"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -326,7 +326,7 @@ func (d *doctor) clock(ctx context.Context, pool *pgxpool.Pool) {
 func continuity(ctx context.Context, pool *pgxpool.Pool) error {
 	var known bool
 	var seen time.Time
-	if err := pool.QueryRow(ctx, store.ContinuitySQL).Scan(&known, &seen); err != nil || known {
+	if err := pool.QueryRow(ctx, recovery.ContinuitySQL).Scan(&known, &seen); err != nil || known {
 		return err
 	}
 	return message.NewError(message.Interrupted())

@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/lifecycle"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/schema/bilingual"
@@ -85,7 +85,7 @@ func (d *doctor) replicas(ctx context.Context, a *app.App, pool *pgxpool.Pool) {
 		return
 	}
 	what := text.Text{"replicas", "réplicas"}
-	held, err := store.ReplicasHold(ctx, pool, most)
+	held, err := lifecycle.ReplicasHold(ctx, pool, most)
 	if err == nil && !held.IsZero() {
 		d.print("!", what, d.Message(held))
 		return

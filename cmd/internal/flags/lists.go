@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -46,45 +46,34 @@ func ParseTypeMap(values []string) (map[string]string, error) {
 	return types, nil
 }
 
-// SplitScope reads the lists among the values of --type and --order. A value with a comma stays whole if a handler
-// takes that type or none of its items, or if the archive has that order.
-func SplitScope(ctx context.Context, a *app.App, s *replay.Scope, handlers replay.Handlers) (err error) {
-	s.Types, err = splitUnknown(a, "--type", s.Types, func(name string) (bool, error) {
-		var taken []string
-		for _, h := range handlers {
-			taken = append(taken, h.Types()...)
-		}
-		takes := func(t string) bool { return slices.Contains(taken, t) }
-		return takes(name) || !slices.ContainsFunc(commaList(name), takes), nil
-	})
-	if err != nil {
-		return err
+// RefuseLists refuses a value of --type or --order that has a comma and names nothing. Such a value is meant as a list,
+// and the replay would silently lack its items.
+func RefuseLists(ctx context.Context, q db.Querier, scope replay.Scope, handlers replay.Handlers) error {
+	refusal := func(flag, value string) error {
+		return bilingual.Errorf("%s %q names nothing: for several values, repeat the flag",
+			"%s %q não nomeia nada: para vários valores, repita a opção", flag, value).Because(replay.ErrUsage)
 	}
-	s.Orders, err = splitUnknown(a, "--order", s.Orders, func(name string) (known bool, err error) {
-		const orderSQL = `select exists (select from evento_arquivado where pedido_id = $1)`
-		err = a.Pool.QueryRow(ctx, orderSQL, name).Scan(&known)
-		return known, err
-	})
-	return err
-}
-
-func splitUnknown(a *app.App, flag string, values []string, known func(string) (bool, error)) ([]string, error) {
-	var names []string
-	for _, value := range values {
-		items := []string{value}
-		if strings.Contains(value, ",") {
-			whole, err := known(value)
-			if err != nil {
-				return nil, err
-			}
-			if !whole {
-				items = commaList(value)
-			}
-		}
-		if len(items) > 1 {
-			a.Tell(bilingual.Errorf("%s %q is read as a list: %q", "%s %q é lido como uma lista: %q", flag, value, items))
-		}
-		names = append(names, items...)
+	var taken []string
+	for _, handler := range handlers {
+		taken = append(taken, handler.Types()...)
 	}
-	return names, nil
+	for _, name := range scope.Types {
+		if strings.Contains(name, ",") && !slices.Contains(taken, name) {
+			return refusal("--type", name)
+		}
+	}
+	for _, key := range scope.Orders {
+		if !strings.Contains(key, ",") {
+			continue
+		}
+		const isArchivedSQL = `select exists (select from evento_arquivado where pedido_id = $1)`
+		var isArchived bool
+		if err := q.QueryRow(ctx, isArchivedSQL, key).Scan(&isArchived); err != nil {
+			return err
+		}
+		if !isArchived {
+			return refusal("--order", key)
+		}
+	}
+	return nil
 }

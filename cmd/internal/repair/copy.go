@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/handler/projection"
+	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/canonical"
@@ -99,9 +100,9 @@ func (c *CopyCheck) Compare(ctx context.Context, from *source.Source, began time
 var uneditedSQL = `
 	select posicao as position, id, tipo as type, pedido_id as order_id, versao as version,
 		convert_to(payload::text, 'UTF8') as payload, ocorrido_em as occurred_at
-	from evento_arquivado scoped
+	from evento_arquivado event
 	where posicao > @after and tipo = any(@types::text[]) and payload <> expurgo_marca()
-		and posicao not in (select unnest(@edited::bigint[])) and` + inScopeSQL + `
+		and posicao not in (select unnest(@edited::bigint[])) and` + scopesql.HasEvent + `
 	order by posicao limit 4096`
 
 func scanEvent(row pgx.CollectableRow) (e replay.Event, err error) {
@@ -124,7 +125,7 @@ func (c *CopyCheck) compareGroups(ctx context.Context, edited editedEvents) erro
 	}
 	for after := int64(0); ; {
 		page, err := db.Collect(ctx, c.Database, scanEvent, uneditedSQL,
-			scopeArgs(c.Scope, pgx.StrictNamedArgs{"after": after, "types": c.Handler.Types(), "edited": positions}))
+			scopesql.Args(c.Scope, pgx.StrictNamedArgs{"after": after, "types": c.Handler.Types(), "edited": positions}))
 		if err != nil || len(page) == 0 {
 			return err
 		}

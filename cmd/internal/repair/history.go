@@ -13,6 +13,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -111,14 +112,13 @@ func (h History) Unapproved() string {
 
 const movedSQL = `
 	select exists (
-		select from evento_arquivado e join efeito_aplicado f on f.evento_id = e.id
-		where f.atualizado_em > $7 and` + query.InScope + `)`
+		select from evento_arquivado event join efeito_aplicado f on f.evento_id = event.id
+		where f.atualizado_em > @queued_at and` + scopesql.HasEvent + `)`
 
 // HasLedgerMoved reports whether an effect of a simulation's events was seeded, sent or decided since it was queued.
 func HasLedgerMoved(ctx context.Context, q db.Querier, simulation replay.Replay) (moved bool, err error) {
-	first, last := query.Bounds(simulation.Scope)
-	args := append(query.ScopeArgs(simulation.Scope, first, last), simulation.CreatedAt)
-	err = q.QueryRow(ctx, movedSQL, args...).Scan(&moved)
+	args := scopesql.Args(simulation.Scope, pgx.StrictNamedArgs{"queued_at": simulation.CreatedAt})
+	err = q.QueryRow(ctx, movedSQL, args).Scan(&moved)
 	return moved, err
 }
 
@@ -136,8 +136,8 @@ func DecidedSince(ctx context.Context, q db.Querier, r replay.Replay) (Decided, 
 
 var purgedSQL = `
 	select exists (select from efeito_revisao where decisao = 'expurgar' and criado_em > @queued_at) and exists (
-		select from evento_arquivado scoped
-		where scoped.payload = expurgo_marca() and (scoped.metadados_origem ? 'apagado') is not true and` + inScopeSQL + `)`
+		select from evento_arquivado event
+		where event.payload = expurgo_marca() and (event.metadados_origem ? 'apagado') is not true and` + scopesql.HasEvent + `)`
 
 // WasPurged reports whether a purge by age may have taken the list or the events of a simulation. Its plan would then
 // look empty, although its effects are still owed. An erasure takes only what nobody owes any more.
@@ -146,7 +146,7 @@ func WasPurged(ctx context.Context, q db.Querier, simulation replay.Replay) (was
 	if err != nil || !hasList {
 		return true, err
 	}
-	args := scopeArgs(simulation.Scope, pgx.StrictNamedArgs{"queued_at": simulation.CreatedAt})
+	args := scopesql.Args(simulation.Scope, pgx.StrictNamedArgs{"queued_at": simulation.CreatedAt})
 	err = q.QueryRow(ctx, purgedSQL, args).Scan(&wasPurged)
 	return wasPurged, err
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -37,10 +38,10 @@ var owedSQL = `
 	with found as (
 		select debt.chave from efeito_dividas() debt
 		join reprocessamento apply on apply.id = debt.execucao_id
-		cross join lateral (select * from evento_arquivado where posicao = debt.posicao offset 0) scoped
+		cross join lateral (select * from evento_arquivado where posicao = debt.posicao offset 0) event
 		where debt.causa <> 'excluido' and (apply.manipulador = @handler or debt.tipo_efeito = any(@kinds::text[]))
 			and not exists (select from reprocessamento_falha where execucao_id = @last and posicao = debt.posicao)
-			and` + inScopeSQL + `)` + asKeysSQL
+			and` + scopesql.HasEvent + `)` + asKeysSQL
 
 // Owed returns the approved effects in the scope of a replay that no run is going to send.
 func Owed(ctx context.Context, q db.Querier, last replay.Replay) (Keys, error) {
@@ -49,7 +50,7 @@ func Owed(ctx context.Context, q db.Querier, last replay.Replay) (Keys, error) {
 		kinds = slices.Collect(maps.Keys(last.Summary.Effects))
 	}
 	return db.One[Keys](ctx, q, owedSQL,
-		scopeArgs(last.Scope, pgx.StrictNamedArgs{"handler": last.Handler, "kinds": kinds, "last": last.ID}))
+		scopesql.Args(last.Scope, pgx.StrictNamedArgs{"handler": last.Handler, "kinds": kinds, "last": last.ID}))
 }
 
 // unsettledSQL finds the effects in a scope that an apply of a handler has begun, and that have an open outcome. The
@@ -63,12 +64,12 @@ var unsettledSQL = `
 			union all
 			select * from efeito_aplicado
 			where @outcome = 'refused' and desfecho = 'recusado' and motivo is distinct from 'retirado') entry
-		cross join lateral (select * from evento_arquivado where id = entry.evento_id offset 0) scoped
+		cross join lateral (select * from evento_arquivado where id = entry.evento_id offset 0) event
 		where (exists (select from reprocessamento where id = entry.execucao_id and manipulador = @handler)
 				-- An effect that failed later may be from a seed or from the live consumer.
 				or entry.tipo_efeito = any(@kinds::text[]) and exists (
 					select from efeito_ocorrencia where chave = entry.chave and tipo = 'falhou-depois'))
-			and` + inScopeSQL + `)` + asKeysSQL
+			and` + scopesql.HasEvent + `)` + asKeysSQL
 
 // OpenOutcome is a way in which an effect is not settled.
 type OpenOutcome string
@@ -83,7 +84,7 @@ const (
 // Unsettled returns the effects of earlier applies in the scope of a replay that have an open outcome. It does not ask
 // whether the handler still returns them.
 func Unsettled(ctx context.Context, q db.Querier, last replay.Replay, outcome OpenOutcome) (Keys, error) {
-	return db.One[Keys](ctx, q, unsettledSQL, scopeArgs(last.Scope, pgx.StrictNamedArgs{
+	return db.One[Keys](ctx, q, unsettledSQL, scopesql.Args(last.Scope, pgx.StrictNamedArgs{
 		"handler": last.Handler, "outcome": string(outcome), "kinds": slices.Collect(maps.Keys(last.Rules)),
 	}))
 }

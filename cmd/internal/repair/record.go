@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -88,22 +89,22 @@ func NoteShown(ctx context.Context, tx pgx.Tx, name, simulation string, age Copy
 // leftOutKeysSQL lists keys in a scope: those that the repair has left out, and those whose effects of some kinds the
 // approval of another repair has left out.
 var leftOutKeysSQL = `
-	select distinct scoped.pedido_id from evento_arquivado scoped
-	where scoped.pedido_id = any(@own_keys::text[] || array(
-		select event.pedido_id from efeito_dividas() debt
+	select distinct event.pedido_id from evento_arquivado event
+	where event.pedido_id = any(@own_keys::text[] || array(
+		select owed.pedido_id from efeito_dividas() debt
 		join reprocessamento apply on apply.id = debt.execucao_id
-		join evento_arquivado event on event.posicao = debt.posicao
-		where debt.tipo_efeito = any(@kinds::text[]) and event.pedido_id = any(apply.pedidos_excluidos)
-			and not starts_with(apply.simulacao_id, @prefix))) and` + inScopeSQL + `
+		join evento_arquivado owed on owed.posicao = debt.posicao
+		where debt.tipo_efeito = any(@kinds::text[]) and owed.pedido_id = any(apply.pedidos_excluidos)
+			and not starts_with(apply.simulacao_id, @prefix))) and` + scopesql.HasEvent + `
 	order by 1`
 
 // leftOutKindsSQL lists those of some kinds that the approval of another repair has left out for events in a scope.
 var leftOutKindsSQL = `
 	select distinct debt.tipo_efeito from efeito_dividas() debt
 	join reprocessamento apply on apply.id = debt.execucao_id
-	cross join lateral (select * from evento_arquivado where posicao = debt.posicao offset 0) scoped
+	cross join lateral (select * from evento_arquivado where posicao = debt.posicao offset 0) event
 	where debt.tipo_efeito = any(@kinds::text[]) and apply.politica -> debt.tipo_efeito ->> 'Mode' <> 'aplicar'
-		and not starts_with(apply.simulacao_id, @prefix) and` + inScopeSQL
+		and not starts_with(apply.simulacao_id, @prefix) and` + scopesql.HasEvent
 
 // LastingExclusion returns what a new plan leaves out, because an earlier approval did. What the approval of another
 // repair has left out counts too, except the keys that the plan's scope names.
@@ -114,7 +115,7 @@ func (h History) LastingExclusion(ctx context.Context, q db.Querier, plan replay
 	}
 	var lasting replay.Exclusion
 	kinds, err := db.Collect(ctx, q, pgx.RowTo[string], leftOutKindsSQL,
-		scopeArgs(plan.Scope, pgx.StrictNamedArgs{"kinds": wantedKinds, "prefix": h.name + "-"}))
+		scopesql.Args(plan.Scope, pgx.StrictNamedArgs{"kinds": wantedKinds, "prefix": h.name + "-"}))
 	if err != nil {
 		return lasting, fmt.Errorf("kinds that earlier approvals have left out: %w", err)
 	}
@@ -125,7 +126,7 @@ func (h History) LastingExclusion(ctx context.Context, q db.Querier, plan replay
 		wantedKinds = nil
 	}
 	lasting.Orders, err = db.Collect(ctx, q, pgx.RowTo[string], leftOutKeysSQL,
-		scopeArgs(plan.Scope, pgx.StrictNamedArgs{"own_keys": h.LeftOut.Orders, "kinds": wantedKinds, "prefix": h.name + "-"}))
+		scopesql.Args(plan.Scope, pgx.StrictNamedArgs{"own_keys": h.LeftOut.Orders, "kinds": wantedKinds, "prefix": h.name + "-"}))
 	if err != nil {
 		return lasting, fmt.Errorf("keys that earlier approvals have left out: %w", err)
 	}

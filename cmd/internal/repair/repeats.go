@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler"
+	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -107,11 +108,11 @@ func ReadsOtherEvents(ctx context.Context, h replay.Handler) (bool, error) {
 }
 
 var outsideSQL = `
-	select exists (select from evento_arquivado scoped where scoped.tipo = any(@types::text[]) and not (` + inScopeSQL + `))`
+	select exists (select from evento_arquivado event where event.tipo = any(@types::text[]) and not (` + scopesql.HasEvent + `))`
 
 // HasEventsOutside reports whether the archive has events of some types outside a scope.
 func HasEventsOutside(ctx context.Context, q db.Querier, scope replay.Scope, types []string) (has bool, err error) {
-	err = q.QueryRow(ctx, outsideSQL, scopeArgs(scope, pgx.StrictNamedArgs{"types": types})).Scan(&has)
+	err = q.QueryRow(ctx, outsideSQL, scopesql.Args(scope, pgx.StrictNamedArgs{"types": types})).Scan(&has)
 	return has, err
 }
 
@@ -121,14 +122,14 @@ func HasEventsOutside(ctx context.Context, q db.Querier, scope replay.Scope, typ
 var movedEffectsSQL = plannedSQL + `, owed as materialized (
 		select posicao, tipo_efeito from efeito_dividas() where causa <> 'excluido'
 	), lost as materialized (
-		select scoped.posicao, kind from evento_arquivado scoped, unnest(@kinds::text[]) kind
-		where` + inScopeSQL + ` and scoped.payload <> expurgo_marca() and (
-			(scoped.posicao, kind) in (select * from owed) or exists (
+		select event.posicao, kind from evento_arquivado event, unnest(@kinds::text[]) kind
+		where` + scopesql.HasEvent + ` and event.payload <> expurgo_marca() and (
+			(event.posicao, kind) in (select * from owed) or exists (
 				select from (
-					(select * from efeito_aplicado where chave = scoped.id || ':' || kind offset 0)
+					(select * from efeito_aplicado where chave = event.id || ':' || kind offset 0)
 					union all
 					(select * from efeito_aplicado
-					where evento_id = scoped.id and tipo_efeito = kind
+					where evento_id = event.id and tipo_efeito = kind
 						and chave <> evento_id || ':' || tipo_efeito offset 0)) entry
 				where (desfecho in ('aplicado', 'confirmado') or estado = 'incerto' or reenvio)
 					and (kind <> all(@retracted_kinds::text[]) or exists (
@@ -152,7 +153,7 @@ func MovedToOtherEvents(ctx context.Context, q db.Querier, plan replay.Replay, l
 			retractedKinds = append(retractedKinds, kind)
 		}
 	}
-	found, err := db.One[Keys](ctx, q, movedEffectsSQL, scopeArgs(plan.Scope, pgx.StrictNamedArgs{
+	found, err := db.One[Keys](ctx, q, movedEffectsSQL, scopesql.Args(plan.Scope, pgx.StrictNamedArgs{
 		"simulation": plan.ID, "left_out": leftOut.Orders, "kinds": kinds, "retracted_kinds": retractedKinds,
 	}))
 	if err != nil {

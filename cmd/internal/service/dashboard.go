@@ -15,6 +15,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/approval"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
@@ -177,7 +178,7 @@ func (d Service) ApproveAs(ctx context.Context, a replay.Approval) (replay.Repla
 func (d Service) ApproveForPresentCode(ctx context.Context, a replay.Approval) (apply replay.Replay, err error) {
 	err = d.App.Noted(ctx, func() (err error) {
 		apply, _, err = d.ApproveAgain(ctx,
-			store.Carry{ID: a.Simulation, NewID: a.NewID, Limits: a.Limits, Accepted: a.Accepted})
+			approval.Carry{ID: a.Simulation, NewID: a.NewID, Limits: a.Limits, Accepted: a.Accepted})
 		return err
 	})
 	return apply, err

@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/finding"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/ledger"
@@ -23,7 +24,7 @@ func (d Service) AcceptChange(ctx context.Context, seen change.Change, note stri
 
 func (d Service) AcceptMembers(ctx context.Context, seen change.Change, members []string, note string) error {
 	return d.Recounter.after(d.App.Noted(ctx, func() error {
-		return d.Accept(ctx, seen, store.Acceptance{Members: members, Note: note})
+		return d.Accept(ctx, seen, finding.Acceptance{Members: members, Note: note})
 	}))
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/base/when"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/cmd/internal/app"
@@ -39,7 +40,7 @@ func Since(ctx context.Context, a *app.App, flag, said string) (time.Time, error
 		return now.Add(-back.Abs()), err
 	}
 	at, _, err := a.Times().Instant(said)
-	if err != nil && !errors.Is(noDuration, schedule.ErrNoDuration) {
+	if err != nil && !errors.Is(noDuration, when.ErrNoDuration) {
 		return at, exit.AsUsage(fmt.Errorf("%s: %w", flag, noDuration))
 	}
 	if err != nil {

@@ -20,7 +20,7 @@ import (
 func (s Sheet) Ask(ctx context.Context, question text.Text, proposal string) (string, error) {
 	prompt := s.S(question)
 	if proposal != "" {
-		prompt += " [" + console.Printable(proposal) + "]"
+		prompt += " [" + text.CleanLine(proposal) + "]"
 	}
 	// A terminal gives one line a read, so the buffer swallows no later answer.
 	line, err := s.answer(ctx, prompt, func() ([]byte, error) { return bufio.NewReader(os.Stdin).ReadBytes('\n') })

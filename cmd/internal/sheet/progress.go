@@ -6,7 +6,6 @@ import (
 
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
-	"reprise.dev/reprise/cmd/internal/console"
 )
 
 // stages describe the work of a running replay.
@@ -47,7 +46,7 @@ func (s Sheet) ProgressLine(p replay.Progress) string {
 		line += s.Say(text.Text{"  partitions %s/%s", "  partições %s/%s"}, done, len(p.Partitions))
 	}
 	for _, kind := range Kinds(p.Total) {
-		line += "  " + console.Printable(kind) + ": " + cmp.Or(s.effectOutcomes(p.Replay, p.Total.Effects[kind]), text.None)
+		line += "  " + text.CleanLine(kind) + ": " + cmp.Or(s.effectOutcomes(p.Replay, p.Total.Effects[kind]), text.None)
 	}
 	if !p.Replay.Waiting.IsZero() {
 		line += s.Say(text.Text{"  waits: %s", "  espera: %s"}, p.Replay.Waiting)

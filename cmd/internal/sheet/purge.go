@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/store/purge"
 	"reprise.dev/reprise/batch/text"
 )
@@ -70,7 +70,7 @@ func (s Sheet) leftByErasure(r purge.Erased) {
 		}, r.Unarchived)
 	}
 	for _, l := range r.Left[:min(len(r.Left), most)] {
-		switch by := status.ShellWord(l.By); l.Need {
+		switch by := shellword.Quote(l.By); l.Need {
 		case purge.ByEffect:
 			s.Line(text.Text{"  event %s: an effect is still owed: %s", "  evento %s: um efeito ainda é devido: %s"},
 				l.Event, "reprise review show "+by)
@@ -89,7 +89,7 @@ func (s Sheet) leftByErasure(r purge.Erased) {
 		s.Line(text.Text{
 			"  a rejected message has no legible key; retry it, or: %s",
 			"  uma mensagem rejeitada não tem chave legível; tente-a de novo, ou: %s",
-		}, "reprise source dismiss "+status.ShellWord(m.Source)+" "+status.ShellWord(m.Offset)+" --note erased")
+		}, "reprise source dismiss "+shellword.Quote(m.Source)+" "+shellword.Quote(m.Offset)+" --note erased")
 	}
 	if max(len(r.Left), len(r.Unread)) > most {
 		s.Line(text.Text{"  there are more; --json lists all", "  há mais; --json lista tudo"})

@@ -4,16 +4,16 @@ import (
 	"cmp"
 	"strings"
 
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/recovery"
 	"reprise.dev/reprise/batch/text"
 )
 
 // Uncovered names the types of event for which a recovery has listed no effects.
-func (s Sheet) Uncovered(r store.Recovery, c store.Coverage) {
+func (s Sheet) Uncovered(r recovery.Recovery, c recovery.Coverage) {
 	if len(c.Unlisted) > 0 {
 		from := r.Since
-		if r.Backup != nil && (from == nil || from.After(r.Backup.Add(-store.NightlyReach))) {
-			from = new(r.Backup.Add(-store.NightlyReach))
+		if r.Backup != nil && (from == nil || from.After(r.Backup.Add(-recovery.NightlyReach))) {
+			from = new(r.Backup.Add(-recovery.NightlyReach))
 		}
 		s.Line(text.Text{
 			"More are in doubt: this host has no handler for %s. Each unsent effect of such an event since %s goes " +
@@ -41,7 +41,7 @@ func (s Sheet) Uncovered(r store.Recovery, c store.Coverage) {
 }
 
 // Coverage says what a recovery from the time of a backup has covered, and what it cannot know.
-func (s Sheet) Coverage(r store.Recovery, c store.Coverage, scheduled []store.LostApply) {
+func (s Sheet) Coverage(r recovery.Recovery, c recovery.Coverage, scheduled []recovery.LostApply) {
 	s.Indent = "  "
 	from, lag := r.Backup, text.Text{"lag", "atraso"}
 	if r.Since != nil && r.Since.Before(*from) {
@@ -57,7 +57,7 @@ func (s Sheet) Coverage(r store.Recovery, c store.Coverage, scheduled []store.Lo
 		s.Fact(lag, text.Text{
 			"%s: no checkpoint, so also the events from %s before its consumer's last effect",
 			"%s: sem checkpoint, por isso também os eventos desde %s antes do último efeito do consumidor",
-		}, handler, store.Disorder)
+		}, handler, recovery.Disorder)
 	}
 	s.Fact(text.Text{"queues", "filas"}, text.Text{
 		"the effects that waited, were given back or were in review",

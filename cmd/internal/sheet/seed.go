@@ -7,7 +7,6 @@ import (
 
 	"reprise.dev/reprise/batch/exports/seed"
 	"reprise.dev/reprise/batch/text"
-	"reprise.dev/reprise/cmd/internal/console"
 )
 
 // SeedLine describes the progress of a seed.
@@ -62,7 +61,7 @@ func (s Sheet) PrintSeed(r seed.Report) {
 		"podem estar a caminho agora, serão reenviados por decisão ou precisam de um revisor, e ficam como estão",
 	})
 	for _, key := range r.Keys {
-		fmt.Fprintf(s.Writer, "%12s  %s\n", "", console.Printable(key))
+		fmt.Fprintf(s.Writer, "%12s  %s\n", "", text.CleanLine(key))
 	}
 	count(r.Receipts, text.Text{"have a receipt in the files", "têm recibo nos arquivos"})
 	count(r.Effects()-r.Archived-r.Unmatched[seed.Unarchived], text.Text{

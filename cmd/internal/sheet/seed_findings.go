@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/exports/seed"
+	"reprise.dev/reprise/batch/send/doubt"
 	"reprise.dev/reprise/batch/text"
 )
 
@@ -21,7 +22,7 @@ var mismatchCauses = map[string]text.Text{
 		"keys are of events that are not in the archive; if you import them later, say --unarchived",
 		"chaves são de eventos que não estão no arquivo; se eles vêm depois, use --unarchived",
 	},
-	seed.Unchecked: {
+	doubt.Unchecked: {
 		"keys could not be compared with the handler's", "chaves não puderam ser comparadas com as do manipulador",
 	},
 }

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/events/mapping"
 	"reprise.dev/reprise/batch/exports/seed"
-	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/schema/bilingual"
@@ -20,10 +20,10 @@ import (
 func MeaningFlags(said mapping.Meanings, sentFlag string) string {
 	var words []string
 	for _, pair := range said.Sent {
-		words = append(words, cmp.Or(sentFlag, "--sent"), status.ShellWord(pair))
+		words = append(words, cmp.Or(sentFlag, "--sent"), shellword.Quote(pair))
 	}
 	for _, pair := range said.NotSent {
-		words = append(words, "--not-sent", status.ShellWord(pair))
+		words = append(words, "--not-sent", shellword.Quote(pair))
 	}
 	return strings.Join(words, " ")
 }

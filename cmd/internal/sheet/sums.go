@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
@@ -14,12 +15,12 @@ import (
 )
 
 // EffectSums adds up the numbers in the contents of the listed effects, by their kinds.
-type EffectSums map[string]*facts.Adder
+type EffectSums map[string]*money.Adder
 
 // Add takes the numbers of an effect's content.
 func (sums EffectSums) Add(effectKey, eventKey string, content json.RawMessage) {
 	event, kind, _ := ledger.SplitKey(effectKey)
-	sums[kind] = cmp.Or(sums[kind], new(facts.Adder))
+	sums[kind] = cmp.Or(sums[kind], new(money.Adder))
 	sums[kind].Add(content, append(strings.Split(eventKey, "/"), event)...)
 }
 

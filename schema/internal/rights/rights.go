@@ -5,9 +5,9 @@ package rights
 // closedFunctions are those whose file in schema/functions has a revoke. A test compares the list with the migrations.
 const closedFunctions = `
 	ao_vivo_esquece, efeito_aplicado_pedido, efeito_aplicado_portao, efeito_aplicado_tardia, efeito_consulta,
-	efeito_continuidade_vista, efeito_decide, efeito_desfaz, efeito_detido, efeito_duvida_abre,
+	efeito_continuidade_vista, efeito_decide, efeito_desfaz, efeito_detido,
 	efeito_duvida_anota, efeito_duvida_aprovados,
-	efeito_duvida_delimita, efeito_duvida_marca, efeito_duvida_pagina, efeito_falha_listada, efeito_interrompe,
+	efeito_duvida_delimita, efeito_falha_listada, efeito_interrompe,
 	efeito_libera, efeito_para, efeito_recibo, efeito_recupera, efeito_recusa, efeito_retira,
 	efeito_revisao_acrescenta, efeito_revisao_espera, efeito_seguido,
 	excecao_decide, excecao_guarda, excecao_registra, excecao_regrava, expurga_alvos, expurga_divergencias,
@@ -18,7 +18,7 @@ const closedFunctions = `
 		reprocessamento_comando_reconhece,
 	reprocessamento_aprova_limites, reprocessamento_devedores, reprocessamento_recusa, reprocessamento_registra,
 	reprocessamento_registra_reversao, reprocessamento_retira, semeadura_consta, semeadura_duvida_abre,
-	semeadura_duvida_marca, semeadura_emenda, semeadura_grava, semeadura_reabre, semeadura_recibos, semeadura_registra,
+	semeadura_emenda, semeadura_grava, semeadura_reabre, semeadura_recibos, semeadura_registra,
 	verificacao_reconhece, reparo_concorda, reparo_libera, semeadura_desfaz, destino_maquina_anota,
 	semeadura_cobre, efeito_falta`
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/base/when"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"
@@ -104,10 +105,10 @@ var groupedDigits = regexp.MustCompile(`^-?[1-9]\d{0,2}([., ]\d{3})+$`)
 
 // badTime describes the error of a time.
 func badTime(err error) text.Text {
-	if errors.Is(err, schedule.ErrClockChange) {
+	if errors.Is(err, when.ErrClockChange) {
 		return text.QueueClockChange
 	}
-	if errors.Is(err, schedule.ErrDayOrMonth) {
+	if errors.Is(err, when.ErrOrder) {
 		return text.QueueDayOrMonth
 	}
 	return text.QueueBadTime

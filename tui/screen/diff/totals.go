@@ -3,7 +3,7 @@ package diff
 import (
 	"strings"
 
-	"reprise.dev/reprise/batch/record/facts"
+	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/chart"
@@ -66,7 +66,7 @@ func (m *Model) changedSums(lead string, w int) (lines layout.Block) {
 		measure := totals.Shape.Measure.In(sum.Currency)
 		delta, style := difference(e, measure, sum.Before, sum.After)
 		shift := e.Measured(measure, sum.Before) + " " + e.Theme.Right + " " + e.Measured(measure, sum.After)
-		if sum.Currency == unknownCurrency {
+		if sum.Currency == money.UnknownCurrency {
 			shift = e.S(text.InUnknownCurrencies)
 			delta = ""
 		}
@@ -75,8 +75,6 @@ func (m *Model) changedSums(lead string, w int) (lines layout.Block) {
 	}
 	return lines
 }
-
-const unknownCurrency = facts.UnknownCurrency
 
 // difference returns by how much a sum changes.
 func difference(e *screen.Env, measure replay.Measure, before, after string) (string, theme.Style) {
@@ -95,7 +93,7 @@ func difference(e *screen.Env, measure replay.Measure, before, after string) (st
 func (m *Model) histogramMeasure() (measure replay.Measure, hasHistogram bool) {
 	totals := m.totals.Value
 	sums := totals.ChangedSums()
-	hasOneCurrency := len(sums) == 1 && sums[0].Currency != unknownCurrency
+	hasOneCurrency := len(sums) == 1 && sums[0].Currency != money.UnknownCurrency
 	return totals.Shape.Measure.In(sums[0].Currency), totals.Changed > 0 && totals.Shape.Measure.Column != "" && hasOneCurrency
 }
 
@@ -148,7 +146,7 @@ func (m *Model) panel(w, h int) layout.Block {
 	}
 	if s.Changed > 0 && measure.Column != "" {
 		for _, sum := range s.ChangedSums() {
-			if sum.Currency == unknownCurrency {
+			if sum.Currency == money.UnknownCurrency {
 				continue
 			}
 			own := measure.In(sum.Currency)

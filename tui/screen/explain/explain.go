@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/ledger/canonical"
 	"reprise.dev/reprise/tui/screen"
 )
 
@@ -67,7 +68,7 @@ func (a *account) event(e explain.Event) {
 		a.Time(e.OccurredAt)))
 	a.lines[len(a.lines)-1].Event = e.Payload
 	for _, o := range e.Outcomes {
-		a.outcome(o, replay.IsPurged(e.Payload))
+		a.outcome(o, canonical.IsPurged(e.Payload))
 	}
 	for _, f := range e.Effects {
 		a.effect(f)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
@@ -325,7 +326,7 @@ func (m *Model) activity(a status.Activity, w int) entry {
 	}
 }
 
-func showRepair(name string) string { return "reprise repair --list " + status.ShellWord(name) }
+func showRepair(name string) string { return "reprise repair --list " + shellword.Quote(name) }
 
 // upcoming returns the next firings, soonest first.
 func upcoming(s status.Status) []replay.NextFiring {

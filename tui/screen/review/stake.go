@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"reprise.dev/reprise/batch/record/addresses"
 	"reprise.dev/reprise/batch/record/facts"
 )
 
@@ -20,7 +21,7 @@ func stakeOf(content []byte) (stake contentStake) {
 	if len(content) > largestRead {
 		return stake
 	}
-	stake.addresses = facts.AddressesIn(content)
+	stake.addresses = addresses.In(content)
 	for _, amount := range facts.AmountsIn(content) {
 		name := amount.Member[strings.LastIndex(amount.Member, ".")+1:]
 		stake.numbers = append(stake.numbers, strings.Join(strings.Fields(amount.Total.String()+" "+name+" "+amount.Currency), " "))

@@ -9,9 +9,11 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/engine"
+	"reprise.dev/reprise/batch/record/jobqueue"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/store/job"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -79,14 +81,14 @@ func (w *world) sweep() {
 	}
 }
 
-type job struct {
+type queuedJob struct {
 	ID           int64
 	Kind, Replay string
 	Args         json.RawMessage
 }
 
 const jobsSQL = `
-	select id, kind, coalesce(args ->> 'execucao', ''), args from river.river_job j where` + store.JobIsOpen + `
+	select id, kind, coalesce(args ->> 'execucao', ''), args from river.river_job job where` + jobqueue.IsOpen + `
 	order by id`
 
 // work gives each job of the queue one turn, also those that follow from it, up to a number of turns. only names a
@@ -95,7 +97,7 @@ func (w *world) work(only string, turns int) (left bool) {
 	had := map[int64]string{}
 	for more := true; more; {
 		more, left = false, false
-		for _, j := range rows[job](w.site, jobsSQL) {
+		for _, j := range rows[queuedJob](w.site, jobsSQL) {
 			if only != "" && j.Replay != only || j.Replay != "" && !w.fits(j.Replay) {
 				continue
 			}
@@ -109,8 +111,8 @@ func (w *world) work(only string, turns int) (left bool) {
 			}
 			w.exec(`delete from river.river_job where id = $1`, j.ID)
 			w.jobsDone++
-			if j.Kind == (store.FinishArgs{}).Kind() { // its positions are free for those that wait
-				maps.DeleteFunc(had, func(_ int64, kind string) bool { return kind == store.PlanArgs{}.Kind() })
+			if j.Kind == (job.FinishArgs{}).Kind() { // its positions are free for those that wait
+				maps.DeleteFunc(had, func(_ int64, kind string) bool { return kind == job.PlanArgs{}.Kind() })
 			}
 		}
 	}
@@ -135,13 +137,13 @@ func (w *world) fits(id string) bool {
 	return false
 }
 
-func argsOf[T any](j job) (args T) {
+func argsOf[T any](j queuedJob) (args T) {
 	check(json.Unmarshal(j.Args, &args))
 	return args
 }
 
-func (w *world) turn(j job) (done bool) {
-	idle := j.Replay != "" && !w.runs[j.Replay].apply || argsOf[store.SliceArgs](j).Stage == replay.Projecting
+func (w *world) turn(j queuedJob) (done bool) {
+	idle := j.Replay != "" && !w.runs[j.Replay].apply || argsOf[job.SliceArgs](j).Stage == replay.Projecting
 	if !idle { // else it neither sends nor writes
 		defer w.look()
 	}
@@ -149,21 +151,21 @@ func (w *world) turn(j job) (done bool) {
 		var end engine.SliceEnd
 		var wait bool
 		switch j.Kind {
-		case store.PlanArgs{}.Kind():
-			err = e.Plan(w.ctx, argsOf[store.PlanArgs](j))
+		case job.PlanArgs{}.Kind():
+			err = e.Plan(w.ctx, argsOf[job.PlanArgs](j))
 			if errors.Is(err, engine.ErrOverlap) {
 				wait, err = true, w.storeOf("runner").WaitForOverlap(w.ctx, j.Replay)
 			}
-		case store.SliceArgs{}.Kind():
-			end, err = e.Slice(w.ctx, argsOf[store.SliceArgs](j))
-		case store.StateArgs{}.Kind():
-			end, err = e.WriteState(w.ctx, argsOf[store.StateArgs](j))
+		case job.SliceArgs{}.Kind():
+			end, err = e.Slice(w.ctx, argsOf[job.SliceArgs](j))
+		case job.StateArgs{}.Kind():
+			end, err = e.WriteState(w.ctx, argsOf[job.StateArgs](j))
 			w.judgeOvertakenConsumer(j.Replay)
-		case store.FinishArgs{}.Kind():
-			err = e.Finish(w.ctx, argsOf[store.FinishArgs](j))
-		case store.ResendArgs{}.Kind():
-			wait, err = e.Resend(w.ctx, argsOf[store.ResendArgs](j).Key)
-		case store.LookUpArgs{}.Kind():
+		case job.FinishArgs{}.Kind():
+			err = e.Finish(w.ctx, argsOf[job.FinishArgs](j))
+		case job.ResendArgs{}.Kind():
+			wait, err = e.Resend(w.ctx, argsOf[job.ResendArgs](j).Key)
+		case job.LookUpArgs{}.Kind():
 			err = e.LookUp(w.ctx)
 		default:
 			err = fmt.Errorf("no worker for jobs of kind %s", j.Kind)

@@ -9,8 +9,8 @@ import (
 	"reprise.dev/reprise/batch/exports/seed"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/batch/store/purge"
+	"reprise.dev/reprise/batch/store/recovery"
 )
 
 // seedStep lets an earlier system deliver an effect that Reprise has not touched. Its export has the effect, with or
@@ -131,7 +131,7 @@ func (w *world) restoreStep(s step) {
 		w.cron()
 	}
 	w.say("recover")
-	recovery := store.Recovery{Backup: new(b.at.Add(-w.passed)), Replayed: &b.replayed, Note: "restored"}
+	recovery := recovery.Recovery{Backup: new(b.at.Add(-w.passed)), Replayed: &b.replayed, Note: "restored"}
 	if s.b%3 != 0 || !w.recoverAtDesk(recovery) {
 		must(w.storeOf("reviewer").Recover(w.ctx, recovery, nil))
 	}
@@ -142,7 +142,7 @@ func (w *world) restoreStep(s step) {
 }
 
 // recoverAtDesk reports whether the database knew enough.
-func (w *world) recoverAtDesk(recovery store.Recovery) bool {
+func (w *world) recoverAtDesk(recovery recovery.Recovery) bool {
 	w.say("  at a desk")
 	_, err := w.atDesk("reviewer").Recover(w.ctx, recovery, nil)
 	if !w.accepted(err) {

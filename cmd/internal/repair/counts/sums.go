@@ -7,7 +7,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/record/facts"
+	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
@@ -16,7 +16,7 @@ import (
 // Sum is the exact sum of a column.
 type Sum struct {
 	Column string
-	total  facts.Total
+	total  money.Total
 	// Nulls counts the rows without a value.
 	Nulls int64
 
@@ -67,7 +67,7 @@ func (c *counter) sumsOf(step *file.Step) (sums []*Sum) {
 	for _, column := range c.Columns {
 		if slices.Contains(c.File.AllSteps(), step) && planner.IsSummed(column, step) {
 			sums = append(sums, &Sum{
-				Column: column.Name, currencyColumn: facts.CurrencyOf(column.Name, names),
+				Column: column.Name, currencyColumn: money.CurrencyOf(column.Name, names),
 				ByCurrency: map[string]*Sum{},
 			})
 		}

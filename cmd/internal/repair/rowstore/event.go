@@ -29,7 +29,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/ledger/canonical"
 )
 
 // The key of a row is "coupon/12", and that of a group "coupon#email/" with a digest of its value. The first event of a
@@ -214,7 +214,7 @@ func (e *Event) RetriedFirstStep() (key string) {
 	return key
 }
 
-func (e *Event) IsPurged() bool { return replay.IsPurged([]byte(e.Text)) }
+func (e *Event) IsPurged() bool { return canonical.IsPurged([]byte(e.Text)) }
 
 // WasTold reports whether a group's message may have left, whether the repair or somebody else has sent it.
 func (e *Event) WasTold() bool {

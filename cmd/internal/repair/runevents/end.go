@@ -9,8 +9,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
@@ -132,7 +132,7 @@ func (r *repairing) nameUnread(ctx context.Context, scope replay.Scope) error {
 	}
 	unread, err := repair.UnreadSources(ctx, r.Pool, slices.Collect(maps.Keys(r.Config.Sources)), r.began)
 	for _, name := range unread {
-		r.Need(needs.UnreadSource, 0, "reprise source pull "+status.ShellWord(name), text.Text{
+		r.Need(needs.UnreadSource, 0, "reprise source pull "+shellword.Quote(name), text.Text{
 			"Source %s could not be read to its end, so events may be missing. Once it can, run this command again.",
 			"A fonte %s não pôde ser lida até o fim, e podem faltar eventos. Quando puder, repita este comando.",
 		}, name)

@@ -5,10 +5,10 @@ import (
 	"context"
 	"errors"
 
+	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/flags"
@@ -35,7 +35,7 @@ func (r *repairing) pullSources(ctx context.Context) (err error) {
 			return err
 		}
 		if n > 0 {
-			r.Need(needs.RejectedMessages, n, "reprise source rejects "+status.ShellWord(pulled.Source), text.Text{
+			r.Need(needs.RejectedMessages, n, "reprise source rejects "+shellword.Quote(pulled.Source), text.Text{
 				"%s {message|messages} of a source could not be archived, and {is|are} not repaired.",
 				"%s {mensagem|mensagens} de uma fonte não {pôde ser arquivada|puderam ser arquivadas}, e {fica|ficam} sem reparo.",
 			}, n)
@@ -67,7 +67,7 @@ func (r *repairing) findScope(ctx context.Context) error {
 		if err := r.takeFinding(ctx); err != nil {
 			return err
 		}
-	} else if err := flags.SplitScope(ctx, r.App, &r.Request.Scope, r.Config.Handlers()); err != nil {
+	} else if err := flags.RefuseLists(ctx, r.Pool, r.Request.Scope, r.Config.Handlers()); err != nil {
 		return err
 	}
 	p, err := r.Opened.Preview(ctx, r.Request)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/record/facts"
 )
 
@@ -31,7 +32,7 @@ var knownNames sync.Map
 func factsOf(name string) nameFacts {
 	known, isKnown := knownNames.Load(name)
 	if !isKnown {
-		known = nameFacts{facts.NamesIdentifier(name), amountName.MatchString(name), facts.CurrencyOf("", []string{name}) != ""}
+		known = nameFacts{money.NamesIdentifier(name), amountName.MatchString(name), money.CurrencyOf("", []string{name}) != ""}
 		knownNames.Store(name, known)
 	}
 	return known.(nameFacts)
@@ -99,25 +100,25 @@ func currencyIn(object gjson.Result) (currency string) {
 	return currency
 }
 
-func addTo[Key comparable](totals map[Key]*facts.Total, key Key, text string) {
+func addTo[Key comparable](totals map[Key]*money.Total, key Key, text string) {
 	if totals[key] == nil {
-		totals[key] = new(facts.Total)
+		totals[key] = new(money.Total)
 	}
 	totals[key].Add(text)
 }
 
 // Sums adds up the numbers of some requests, and beside them the columns of their rows. Its zero value is empty.
 type Sums struct {
-	ofMembers map[number]*facts.Total
-	ofColumns map[string]*facts.Total
+	ofMembers map[number]*money.Total
+	ofColumns map[string]*money.Total
 }
 
 // Add adds the numbers of a request, and those of the content of which it was made. The content of a group includes its
 // rows.
 func (s *Sums) Add(request, content json.RawMessage) {
 	if s.ofMembers == nil {
-		s.ofMembers = map[number]*facts.Total{}
-		s.ofColumns = map[string]*facts.Total{}
+		s.ofMembers = map[number]*money.Total{}
+		s.ofColumns = map[string]*money.Total{}
 	}
 	row := gjson.ParseBytes(content)
 	currency := cmp.Or(currencyIn(row), currencyIn(row.Get("rows.0")))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/record/slips"
@@ -194,7 +195,7 @@ func (r *Printer) sumsWithRanges(sums []*counts.Sum) string {
 func (r *Printer) describeSums(sums []*counts.Sum, remark func(*counts.Sum) string) string {
 	var said []string
 	for _, sum := range sums {
-		if text.NamesIdentifier(sum.Column) {
+		if money.NamesIdentifier(sum.Column) {
 			continue
 		}
 		parts := sum.ByCurrency
