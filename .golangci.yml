@@ -116,7 +116,7 @@ linters:
             - {pkg: reprise.dev/reprise/batch/engine, desc: who sends moves no checkpoint}
             - {pkg: reprise.dev/reprise/batch/provider$, desc: who sends knows providers by what they can do}
         verify:
-          files: ["**/batch/judge/verify/**", "!$test"]
+          files: ["**/batch/judge/past/**", "!$test"]
           deny:
             - {pkg: reprise.dev/reprise/batch/store, desc: to verify is to read}
             - {pkg: reprise.dev/reprise/batch/rows/write, desc: to verify is to read}

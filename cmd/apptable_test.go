@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/judge/verify"
+	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/status"
 )
 
@@ -41,7 +41,7 @@ func TestP7_RequiredColumns(t *testing.T) {
 			m.sell(3, 3)
 			m.exec(`alter table fees add customer text not null;
 				insert into fees values ('P-1', 1, 50, 'fee', 'Ana'), ('P-3', 0, 0, '', 'Bia');` + prepare)
-			found := decode[verify.Report](t, m.want(exitPartial, "verify", "--fail-on-difference", "--json").out)
+			found := decode[past.Report](t, m.want(exitPartial, "verify", "--fail-on-difference", "--json").out)
 			if d := found.Comparison.Differences; d.Wrong != 1 || d.Absent != 2 {
 				t.Errorf("want one wrong row, and two that lack their event: %+v", d)
 			}

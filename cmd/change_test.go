@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/judge/verify"
+	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
@@ -364,7 +364,7 @@ func TestP21_Verify_BeforeTheDeploy(t *testing.T) {
 	m.answers(command, exitDone, "1 purged event")
 	m.deploy(feeRule + ` | {state: {$fee, $text}, effects: [{kind: "notificar-vendedor", content: {$fee, text: "new"}}]}`)
 	m.answers("verify --last 7d", exitDone, "notificar-vendedor.text: 2")
-	r := decode[verify.Report](t, m.want(exitPartial, append(strings.Fields(command), "--json")...).out)
+	r := decode[past.Report](t, m.want(exitPartial, append(strings.Fields(command), "--json")...).out)
 	if d := r.Comparison.Differences; r.Poison != 0 || r.Events != 3 || d.OtherValue != 2 || d.Count() != 2 {
 		t.Errorf("%+v", r)
 	}

@@ -3,7 +3,7 @@ package cmd
 import (
 	"testing"
 
-	"reprise.dev/reprise/batch/judge/verify"
+	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/status"
 )
 
@@ -25,7 +25,7 @@ func (m *team) lagBehind(daysAgo int) {
 
 func (m *team) wantVerified(wrongRows int64) {
 	m.t.Helper()
-	found := decode[verify.Report](m.t, m.run("verify", "--json").out).Comparison.Differences
+	found := decode[past.Report](m.t, m.run("verify", "--json").out).Comparison.Differences
 	if found.Wrong != wrongRows || found.Count() != wrongRows {
 		m.t.Errorf("verify finds %+v, want %d wrong rows", found, wrongRows)
 	}
@@ -169,7 +169,7 @@ func (m *team) wantFaultyRows(rows int64) (day string) {
 	if left := m.verdict(day).Left; left.Wrong+left.Absent != rows || left.Count() != rows {
 		m.t.Errorf("the check finds %+v, want %d rows", left, rows)
 	}
-	found := decode[verify.Report](m.t, m.run("verify", "--json").out).Comparison.Differences
+	found := decode[past.Report](m.t, m.run("verify", "--json").out).Comparison.Differences
 	if found.Wrong+found.Absent != rows || found.Count() != rows {
 		m.t.Errorf("verify finds %+v, want %d rows", found, rows)
 	}

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/judge/verify"
+	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/status"
 )
@@ -55,7 +55,7 @@ func (m *team) wantBugHeld() {
 	if c := m.change(); !c.Doubted || c.Backed() {
 		m.t.Errorf("want the code in doubt, and backed by no version: %+v", c)
 	}
-	if r := decode[verify.Report](m.t, m.run("verify", "--json").out); r.Comparison.Backed() {
+	if r := decode[past.Report](m.t, m.run("verify", "--json").out); r.Comparison.Backed() {
 		m.t.Errorf("verify says that a version backs the code: %+v", r.Comparison.Versions)
 	}
 	if sent := strings.Join(m.provider.Keys(), " "); strings.Contains(sent, "ev-99") {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"reprise.dev/reprise/batch/judge/verify"
+	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/status/remedy"
 )
@@ -64,7 +64,7 @@ func TestP16_Verify_ListsRowsWithoutAnEvent(t *testing.T) {
 	m.exec(`update evento_arquivado set pedido_id = 'P-002' where posicao = 2`)
 	m.replay("live", "1:2", "--apply")
 	m.exec(`insert into fees values (77, 1, 145000, '')`)
-	found := decode[verify.Report](t, m.want(exitDone, "verify", "--fail-on-difference", "--json").out)
+	found := decode[past.Report](t, m.want(exitDone, "verify", "--fail-on-difference", "--json").out)
 	if found.EventlessN != 1 || !slices.Equal(found.Eventless, []string{"P-77"}) {
 		t.Fatalf("%d rows: %v", found.EventlessN, found.Eventless)
 	}

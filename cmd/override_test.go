@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/judge/verify"
+	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
@@ -154,7 +154,7 @@ func TestP16_OneAnswer(t *testing.T) {
 			m.run("run", "--once")
 
 			checked := m.verdict(day).Left
-			verified := decode[verify.Report](t, m.run("verify", "--json").out).Comparison.Differences
+			verified := decode[past.Report](t, m.run("verify", "--json").out).Comparison.Differences
 			for _, fault := range replay.Faults() {
 				if want := c.want.Of(fault); checked.Of(fault) != want || *verified.Of(fault) != want {
 					t.Errorf("%s: the check has %d and verify %d, want %d", fault, checked.Of(fault), *verified.Of(fault), want)

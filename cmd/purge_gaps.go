@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/judge/verify"
+	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/store/purge"
 	"reprise.dev/reprise/schema/bilingual"
@@ -41,7 +41,7 @@ func (g archiveGap) withFlag() error {
 // findArchiveGaps returns the gaps that nobody has accepted, beyond those that the erasure has counted itself.
 func findArchiveGaps(ctx context.Context, pool *pgxpool.Pool, erased purge.Erased, accepted []string,
 ) (gaps []archiveGap, err error) {
-	deletion, err := verify.FindDeletion(ctx, pool, new(query.Reader)) // Without handlers it looks at no state.
+	deletion, err := past.FindDeletion(ctx, pool, new(query.Reader)) // Without handlers it looks at no state.
 	if err != nil {
 		return nil, err
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/judge/verify"
+	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/status"
 )
@@ -187,7 +187,7 @@ func TestP16_OneAnswer_RaisedRowIsCompared(t *testing.T) {
 	if omitted := m.verdict(day + ".2").Omits; omitted.Stateless != 0 {
 		t.Errorf("the check omits %+v, want no row", omitted)
 	}
-	if omitted := decode[verify.Report](t, m.run("verify", "--json").out).Comparison.Omitted; omitted.Stateless != 0 {
+	if omitted := decode[past.Report](t, m.run("verify", "--json").out).Comparison.Omitted; omitted.Stateless != 0 {
 		t.Errorf("verify omits %+v, want no row", omitted)
 	}
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"reprise.dev/reprise/batch/judge/verify"
+	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/ledger"
 )
@@ -38,7 +38,7 @@ func TestP16_SkippedEvents_AreDifferences(t *testing.T) {
 				`('A', 1, 'set', 5), ('B', 1, 'set', 10), ('B', 2, 'set', 999), ('C', 1, 'set', 999)`)
 			s.exec(`insert into numbers values ('A', 1, 5), ('B', 2, 999), ('C', 1, 999)`)
 			s.repairs(exitPartial, "skipped-rows", sends...)
-			found := decode[verify.Report](t, s.want(exitPartial, "verify", "--fail-on-difference", "--json").out)
+			found := decode[past.Report](t, s.want(exitPartial, "verify", "--fail-on-difference", "--json").out)
 			if found.SkippedN != want {
 				t.Errorf("skipped rows: %+v", found.Skipped)
 			}

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/judge/verify"
+	"reprise.dev/reprise/batch/judge/past"
 )
 
 func TestRowsAhead_AreNamedWithTheirVersions(t *testing.T) {
@@ -16,7 +16,7 @@ func TestRowsAhead_AreNamedWithTheirVersions(t *testing.T) {
 	m.pass()
 	m.answers("verify --fail-on-difference", exitDone, "2 rows have a version that no archived event has")
 	m.answers("verify", exitDone, "P-3 has version 2, and its events end at version 1")
-	if ahead := decode[verify.Report](t, m.want(exitDone, "verify", "--json").out).Ahead; ahead == nil || len(ahead.Rows) != 2 {
+	if ahead := decode[past.Report](t, m.want(exitDone, "verify", "--json").out).Ahead; ahead == nil || len(ahead.Rows) != 2 {
 		t.Errorf("the report has %+v", ahead)
 	}
 	// The day's check has met P-3, and only the rotation P-1.

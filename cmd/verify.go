@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/judge/verify"
+	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
@@ -62,7 +62,7 @@ func newVerify(a *app.App) *cobra.Command {
 				return verifyChain(a, cmd, head)
 			}
 			if asked != "" {
-				return verifyProvider(a, cmd, asked, verify.Sample{Scope: scope, Most: most})
+				return verifyProvider(a, cmd, asked, past.Sample{Scope: scope, Most: most})
 			}
 			if _, err := a.Store(cmd.Context()); err != nil {
 				return err

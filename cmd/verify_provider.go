@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/judge/verify"
+	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
@@ -18,7 +18,7 @@ import (
 )
 
 // verifyProvider compares the ledger with a provider's answers; without a scope, for the last day.
-func verifyProvider(a *app.App, cmd *cobra.Command, name string, q verify.Sample) error {
+func verifyProvider(a *app.App, cmd *cobra.Command, name string, q past.Sample) error {
 	store, err := a.Store(cmd.Context())
 	if err != nil {
 		return err
@@ -64,7 +64,7 @@ func verifyProvider(a *app.App, cmd *cobra.Command, name string, q verify.Sample
 			})
 		}
 	}
-	r, err := verify.Ask(cmd.Context(), a.Pool, a.Config.Handlers(), providers[name], q, func(n int64) {
+	r, err := past.AskProvider(cmd.Context(), a.Pool, a.Config.Handlers(), providers[name], q, func(n int64) {
 		line.Show(out.Say(text.Text{"%s {effect|effects} asked about", "%s {efeito consultado|efeitos consultados}"}, n))
 	})
 	line.Done()

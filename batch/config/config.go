@@ -22,7 +22,7 @@ import (
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/batch/status/notify"
+	"reprise.dev/reprise/batch/status/report"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -59,10 +59,10 @@ type Config struct {
 	Status     status.Limits              `toml:"status" local:"true"`
 	Metrics    Metrics                    `toml:"metrics" local:"true"`
 	Telemetry  trace.Config               `toml:"telemetry" local:"true"`
-	Health     notify.Health              `toml:"health" local:"true"`
+	Health     report.Health              `toml:"health" local:"true"`
 	Report     Report                     `toml:"report" local:"true"`
-	Mail       notify.Mail                `toml:"mail" local:"true"`
-	Webhook    notify.Webhook             `toml:"webhook" local:"true"`
+	Mail       report.Mail                `toml:"mail" local:"true"`
+	Webhook    report.Webhook             `toml:"webhook" local:"true"`
 
 	// Path is the file that was read, or "".
 	Path string `toml:"-"`
@@ -189,7 +189,7 @@ func Default() Config {
 		Ledger:     Ledger{SweepAge: ledger.DefaultSweepAge, Margin: ledger.DefaultMargin},
 		Commission: Commission{Arithmetic: "ieee", Divisor: 100},
 		Status:     status.Limits{LiveLag: status.DefaultLiveLag},
-		Report:     Report{Replays: "all"}, Mail: notify.DefaultMail(), Webhook: notify.Webhook{Kind: "json"},
+		Report:     Report{Replays: "all"}, Mail: report.DefaultMail(), Webhook: report.Webhook{Kind: "json"},
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/events/feed/table"
-	"reprise.dev/reprise/batch/handler/sqlhandler"
+	"reprise.dev/reprise/batch/handler"
 	"reprise.dev/reprise/batch/provider/recipient"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/schema/roles"
@@ -68,7 +68,7 @@ func (c *Config) Uses(ctx context.Context, pool *pgxpool.Pool, place *roles.Plac
 	}
 	handlers := c.Handlers()
 	for _, name := range slices.Sorted(maps.Keys(handlers)) {
-		if query := sqlhandler.Of(handlers[name]); query != nil {
+		if query := handler.QueryOf(handlers[name]); query != nil {
 			place.Queried = append(place.Queried, named("handlers."+name+".query", query.Relations)...)
 		}
 		if file, isFile := handlers[name].(relationReader); isFile {

@@ -9,15 +9,15 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/status/notify"
+	"reprise.dev/reprise/batch/status/report"
 	"reprise.dev/reprise/batch/store"
 )
 
 // places returns the targets of reports, by name.
-func (c *Config) places() map[string]notify.Target {
-	to := map[string]notify.Target{}
+func (c *Config) places() map[string]report.Target {
+	to := map[string]report.Target{}
 	if c.Report.Folder != "" {
-		to["folder"] = notify.Folder(c.Report.Folder)
+		to["folder"] = report.Folder(c.Report.Folder)
 	}
 	if c.Mail.Host != "" {
 		for _, one := range c.Mail.Each() { // one refused mailbox does not stop the other reports
@@ -33,12 +33,12 @@ func (c *Config) places() map[string]notify.Target {
 func (c *Config) targets() []string { return slices.Sorted(maps.Keys(c.places())) }
 
 // OpenCourier returns the sender of reports; nil without a target.
-func (c *Config) OpenCourier(pool *pgxpool.Pool, st *store.Store) *notify.Courier {
+func (c *Config) OpenCourier(pool *pgxpool.Pool, st *store.Store) *report.Courier {
 	to := c.places()
 	if len(to) == 0 {
 		return nil
 	}
-	courier := &notify.Courier{
+	courier := &report.Courier{
 		Pool: pool, Store: st, Next: c.NextFirings, Limits: c.StatusLimits(), Zone: c.Location(), To: to,
 		Sources: slices.Collect(maps.Keys(c.Sources)), Handlers: c.Handlers(),
 	}
@@ -55,4 +55,4 @@ func (c *Config) OpenCourier(pool *pgxpool.Pool, st *store.Store) *notify.Courie
 }
 
 // OpenPings returns the client of the health service; nil without one.
-func (c *Config) OpenPings(log *slog.Logger) *notify.Pings { return notify.NewPings(c.Health, log) }
+func (c *Config) OpenPings(log *slog.Logger) *report.Pings { return report.NewPings(c.Health, log) }

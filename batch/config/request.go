@@ -12,7 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/provider/recipient"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/teamcode/jqtree"
+	"reprise.dev/reprise/batch/teamcode/jq"
 )
 
 // usesRecipient does not match .recipient, which is null and would send a request without its address. The word
@@ -21,7 +21,7 @@ var usesRecipient = regexp.MustCompile(`(^|[^.\w])recipient\b`)
 
 // dottedName finds the same slip for the values of earlier effects, or returns "".
 func dottedName(program string) string {
-	for _, path := range jqtree.Of(program).Paths {
+	for _, path := range jq.OutlineOf(program).Paths {
 		for _, name := range strings.Fields("original_key original_answer original_receipt after_key after_answer after_receipt") {
 			if path.IsOfInput(name) {
 				return name

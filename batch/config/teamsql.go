@@ -12,14 +12,13 @@ import (
 
 	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/handler"
-	"reprise.dev/reprise/batch/handler/sqlhandler"
 	"reprise.dev/reprise/batch/provider/statement"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
 // queryDatabase leads the queries of handlers to a database that is named after they were opened.
-type queryDatabase struct{ connect sqlhandler.Connect }
+type queryDatabase struct{ connect handler.ConnectQueries }
 
 func (d *queryDatabase) pool(ctx context.Context) (*pgxpool.Pool, error) {
 	if d.connect == nil {
@@ -54,7 +53,7 @@ func (c *Config) openQuery(where string, h Handler, uid int) (handler.Source, er
 			return nil, fmt.Errorf("%s: %w", where, err)
 		}
 	}
-	query, err := sqlhandler.New(text, h.Events, h.Timeout, c.queryDatabase().pool)
+	query, err := handler.NewQuery(text, h.Events, h.Timeout, c.queryDatabase().pool)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", where, err)
 	}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/provider/deferral"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -52,12 +51,12 @@ func mayHaveLeft(err error) bool { return errors.As(err, new(*ledger.AmbiguousEr
 // wordsOf returns what the provider said in a failed call.
 func wordsOf(err error) message.Message {
 	if blamed, ok := errors.AsType[blamedError](err); ok && blamed.words != "" {
-		return deferral.Words(message.Text(blamed.words))
+		return ShortWords(message.Text(blamed.words))
 	}
 	if unsent, ok := errors.AsType[*ledger.NotSentError](err); ok && !mayHaveLeft(err) {
 		err = unsent.Err
 	}
-	return deferral.Words(message.Of(err))
+	return ShortWords(message.Of(err))
 }
 
 // quoting adds the beginning of an answer to an error.
@@ -66,5 +65,5 @@ func quoting(err error, answer string) error {
 	if answer == "" {
 		return err
 	}
-	return fmt.Errorf("%w: %.*s", err, deferral.LongestWords, answer)
+	return fmt.Errorf("%w: %.*s", err, LongestWords, answer)
 }

@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/provider/deferral"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )
@@ -103,7 +102,7 @@ func TestP8_RetryAfter_OfOneEffect(t *testing.T) {
 			w.Header().Set("Retry-After", "60")
 			w.WriteHeader(http.StatusTooManyRequests)
 		})
-		again := deferral.With(t.Context(), deferral.Try{Again: true})
+		again := WithTry(t.Context(), Try{Again: true})
 		for _, key := range []string{"a", "a", "b", "b"} {
 			_, err := p.Call(again, "k", keyed(key))
 			wantNotSent(t, err)
@@ -165,21 +164,21 @@ func TestP8_SMTP_Blame(t *testing.T) {
 		c := usual
 		c.User = "other"
 		p := open(t, c)
-		_, _ = p.Call(deferral.With(t.Context(), deferral.Try{Again: true}), "mail", mailAttempt("take"))
+		_, _ = p.Call(WithTry(t.Context(), Try{Again: true}), "mail", mailAttempt("take"))
 		wantClosedFor(t, p, "535")
 	})
 	t.Run("a sender that is refused for one recipient", func(t *testing.T) {
 		c := usual
 		c.Request = `.content + {to: "helo@example.com"}`
 		p := open(t, c)
-		_, _ = p.Call(deferral.With(t.Context(), deferral.Try{Again: true}), "mail", mailAttempt("take"))
+		_, _ = p.Call(WithTry(t.Context(), Try{Again: true}), "mail", mailAttempt("take"))
 		wantOpen(t, p)
 	})
 }
 
 func TestWords_NameNoMailbox(t *testing.T) {
 	got := wordsOf(ledger.NotSent(errors.New("450 <ana.silva@exmple.com>:\n\"a b\"@x.example " + strings.Repeat("é", 300))))
-	if text := got.String(); !strings.HasPrefix(text, "450 <…@exmple.com>: …@x.example é") || len(text) > deferral.LongestWords {
+	if text := got.String(); !strings.HasPrefix(text, "450 <…@exmple.com>: …@x.example é") || len(text) > LongestWords {
 		t.Error(text)
 	}
 }

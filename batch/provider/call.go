@@ -6,7 +6,6 @@ import (
 	"errors"
 	"time"
 
-	"reprise.dev/reprise/batch/provider/deferral"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -44,7 +43,7 @@ func (p *Provider) Call(ctx context.Context, kind string, a ledger.Attempt) (ans
 	if err := p.limits.holds.on(a.Key); err != nil { // since this call got its place
 		return nil, &ledger.NotSentError{Err: err, Wait: true}
 	}
-	done, err := p.limits.breaker.allow(a.Key, deferral.Of(ctx).Again)
+	done, err := p.limits.breaker.allow(a.Key, tryOf(ctx).Again)
 	if err != nil {
 		return nil, &ledger.NotSentError{Err: err, Wait: true}
 	}
@@ -58,7 +57,7 @@ func (p *Provider) Call(ctx context.Context, kind string, a ledger.Attempt) (ans
 	answer, err = p.transport.send(ctx, a, r)
 	if err != nil {
 		p.backOff(err, a.Number)
-		if blameOf(err) == ofEffect && !deferral.Of(ctx).Again {
+		if blameOf(err) == ofEffect && !tryOf(ctx).Again {
 			p.Log.Warn("provider puts an effect off", "provider", p.Name, "effect", key, "why", wordsOf(err))
 		}
 	}

@@ -11,7 +11,6 @@ import (
 
 	"reprise.dev/reprise/batch/provider/recipient"
 	"reprise.dev/reprise/batch/teamcode/jq"
-	"reprise.dev/reprise/batch/teamcode/jqtree"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -37,7 +36,7 @@ func (p *Provider) FindCredentials(ctx context.Context, e ledger.Effect) []strin
 		return envelope, err
 	}
 	usual, failure := envelopeOf()
-	mayHaveEnvelope := failure != nil && slices.ContainsFunc(envelopeMembers, jqtree.Of(p.Request).HasWord)
+	mayHaveEnvelope := failure != nil && slices.ContainsFunc(envelopeMembers, jq.OutlineOf(p.Request).HasWord)
 	if usual == "" && !mayHaveEnvelope {
 		return []string{}
 	}

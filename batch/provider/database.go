@@ -12,7 +12,6 @@ import (
 
 	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/provider/deferral"
 	"reprise.dev/reprise/batch/provider/statement"
 	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/batch/teamcode/jq"
@@ -70,7 +69,7 @@ func (p *Provider) Commit(ctx context.Context, l *ledger.Ledger, pool *pgxpool.P
 	if err != nil {
 		return ledger.Outcome{}, err
 	}
-	done, err := p.limits.breaker.allow(e.Key(), deferral.Of(ctx).Again)
+	done, err := p.limits.breaker.allow(e.Key(), tryOf(ctx).Again)
 	if err != nil {
 		return withoutTurn(err), nil
 	}

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/provider/deferral"
 	"reprise.dev/reprise/batch/rows/giveway"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/pgtest"
@@ -65,7 +64,7 @@ func TestP1_Transports_Conform_Statement(t *testing.T) {
 		}
 		return out
 	}
-	first, again := t.Context(), deferral.With(t.Context(), deferral.Try{Again: true})
+	first, again := t.Context(), WithTry(t.Context(), Try{Again: true})
 	if _, receipt := p.ReadStored(want(first, "take", ledger.DidApply, 1).Answer); string(receipt) != `"r-1"` {
 		t.Errorf("receipt %s", receipt)
 	}

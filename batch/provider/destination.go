@@ -7,14 +7,14 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/teamcode/jqtree"
+	"reprise.dev/reprise/batch/teamcode/jq"
 )
 
 // constantPathOf returns the first path that a request program appends to the URL, up to its first computed part.
 func constantPathOf(program string) string {
-	for _, request := range jqtree.Of(program).Results {
+	for _, request := range jq.OutlineOf(program).Results {
 		if path, hasPath := request["path"]; hasPath {
-			return strings.Trim(path[:strings.IndexAny(path+"?", "?"+jqtree.Computed)], "/")
+			return strings.Trim(path[:strings.IndexAny(path+"?", "?"+jq.Computed)], "/")
 		}
 	}
 	return ""

@@ -3,17 +3,15 @@ package provider
 import (
 	"net/http"
 	"slices"
-
-	"reprise.dev/reprise/batch/provider/contracts"
 )
 
 // A contract's fallback judges the answers that the configuration leaves open. It is no part of what a replay stores,
 // so a contract can learn an answer while repairs that an earlier release has begun go on.
 
 // fallbackOf returns the fallback among some facts, without the lists that the configuration replaces.
-func (c *Config) fallbackOf(facts []contracts.Fact) (fallback contracts.Terms) {
-	isOfKeys := func(fact contracts.Fact) bool { return !fact.IsFallback }
-	known := contracts.Join(slices.DeleteFunc(slices.Clone(facts), isOfKeys))
+func (c *Config) fallbackOf(facts []contractFact) (fallback Terms) {
+	isOfKeys := func(fact contractFact) bool { return !fact.IsFallback }
+	known := joinTerms(slices.DeleteFunc(slices.Clone(facts), isOfKeys))
 	inherit(c, "not_sent_statuses", &fallback.NotSentStatuses, c.withoutOwnStatuses(known.NotSentStatuses))
 	inherit(c, "refused_statuses", &fallback.RefusedStatuses, c.withoutOwnStatuses(known.RefusedStatuses))
 	inherit(c, "not_sent_answers", &fallback.NotSentAnswers, known.NotSentAnswers)

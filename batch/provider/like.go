@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/provider/contracts"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -19,12 +18,12 @@ import (
 
 // likeness is the part of a contract that holds for a provider.
 type likeness struct {
-	contracts.Terms
+	Terms
 	// fallback has the lists that give the configuration no key.
-	fallback contracts.Terms
-	facts    []contracts.Fact
+	fallback Terms
+	facts    []contractFact
 	// route is empty if the contract does not list that of the provider's requests.
-	route contracts.Route
+	route Route
 }
 
 func (c *Config) hasOwn(key string) bool { return slices.Contains(c.OwnKeys, key) }
@@ -53,17 +52,17 @@ func (c Config) WithContract() Config {
 	if c.Like == "" || c.way() != byHTTP {
 		return c
 	}
-	contract, _ := contracts.Find(c.Like) // [Config.Problems] reports an unknown one.
+	contract, _ := findContract(c.Like) // [Config.Problems] reports an unknown one.
 	if c.OwnKeys == nil {
 		c.OwnKeys = c.nonDefaultKeys()
 	}
-	foreseen := contracts.Foresee(c.URL, c.Request)
+	foreseen := foreseeRoutes(c.URL, c.Request)
 	like := likeness{facts: contract.FactsOf(foreseen, c.IsRead)}
 	if !c.IsRead {
 		like.route = contract.Listed(foreseen)
 	}
-	isFallback := func(fact contracts.Fact) bool { return fact.IsFallback }
-	like.Terms = contracts.Join(slices.DeleteFunc(slices.Clone(like.facts), isFallback))
+	isFallback := func(fact contractFact) bool { return fact.IsFallback }
+	like.Terms = joinTerms(slices.DeleteFunc(slices.Clone(like.facts), isFallback))
 	like.fallback = c.fallbackOf(like.facts)
 	if c.Answer != "" || c.AnswerFile != "" {
 		like.Answer = ""
@@ -111,16 +110,16 @@ func signsOf(texts []string) (signs []Sign) {
 }
 
 func (c Config) checkLike() error {
-	if c.Like == "" || slices.Contains(contracts.Names(), c.Like) {
+	if c.Like == "" || slices.Contains(contractNames(), c.Like) {
 		return nil
 	}
 	return bilingual.Errorf("there is no contract %q, only: %s", "não há contrato %q, só: %s",
-		c.Like, strings.Join(contracts.Names(), ", "))
+		c.Like, strings.Join(contractNames(), ", "))
 }
 
 // checkRoute refuses a request for which the inherited keys do not hold, because its retry might act twice.
 func (c *Config) checkRoute(r request) error {
-	if c.like.route == "" || c.like.route.Covers(contracts.RouteOf(r.method, r.url)) {
+	if c.like.route == "" || c.like.route.Covers(RouteOf(r.method, r.url)) {
 		return nil
 	}
 	return bilingual.Errorf(`like = %q holds for %s, and a value has changed this path: write it with "| @uri"`,
@@ -208,9 +207,9 @@ func (c Config) AdviceOnContract() error {
 	switch {
 	case to == nil || c.way() != byHTTP:
 		return nil
-	case c.Like == "" && contracts.NameOfHost(to.Hostname()) != "":
+	case c.Like == "" && contractOfHost(to.Hostname()) != "":
 		return bilingual.Errorf(`Reprise knows how %s answers: add like = %q`,
-			`o Reprise sabe como %s responde: acrescente like = %q`, to.Hostname(), contracts.NameOfHost(to.Hostname()))
+			`o Reprise sabe como %s responde: acrescente like = %q`, to.Hostname(), contractOfHost(to.Hostname()))
 	case c.Like != "" && c.like.route == "" && !c.IsRead:
 		return bilingual.Errorf(
 			"like = %q does not list this method and path, so it gives no receipt, no refusals and no retry",

@@ -12,8 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/provider/contracts"
-	"reprise.dev/reprise/batch/provider/deferral"
 	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/ledger"
 )
@@ -43,7 +41,7 @@ func openAgainst(t *testing.T, c Config, answer string, headers ...string) *Prov
 }
 
 func callOnce(t *testing.T, p *Provider) (stored json.RawMessage, outcome string) {
-	ctx := deferral.With(t.Context(), deferral.Try{Last: true})
+	ctx := WithTry(t.Context(), Try{Last: true})
 	stored, err := p.Call(ctx, "kind", ledger.Attempt{Key: "key", Number: 1, Content: []byte(`{"id": "a", "odd": "a/b"}`)})
 	outcome, _ = outcomeOf(err)
 	if err == nil && p.IsOnlyAccepted(stored) {
@@ -107,7 +105,7 @@ var documentedProviders = map[string]struct {
 
 func TestLike_FollowsEachDocument(t *testing.T) {
 	t.Setenv("BARE_SECRET", "a:b")
-	for _, name := range contracts.Names() {
+	for _, name := range contractNames() {
 		documented := documentedProviders[name]
 		documented.outcomes["500"] = "uncertain"
 		c := Config{Like: name, URL: documented.path, Request: documented.request, Secret: "env:BARE_SECRET"}
@@ -117,8 +115,8 @@ func TestLike_FollowsEachDocument(t *testing.T) {
 				t.Errorf("%s, %s: got %q with %+v, want %q", name, answer, got, p.Contract(), want)
 			}
 		}
-		contract, _ := contracts.Find(name)
-		lacksSource := func(fact contracts.Fact) bool { return !strings.HasPrefix(fact.Source, "https://") }
+		contract, _ := findContract(name)
+		lacksSource := func(fact contractFact) bool { return !strings.HasPrefix(fact.Source, "https://") }
 		if slices.ContainsFunc(contract.Facts, lacksSource) {
 			t.Errorf("a fact of %s has no source", name)
 		}

@@ -9,7 +9,6 @@ import (
 	"golang.org/x/time/rate"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/provider/deferral"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/sleep"
@@ -108,7 +107,7 @@ func (l *limits) turnedAway(ctx context.Context, why error, whose blame, askedTo
 	if askedToWait {
 		return &ledger.NotSentError{Err: why, Wait: true}
 	}
-	if !deferral.Of(ctx).Last { // the ledger retries without waiting for the rate limit, so wait for that call's turn here
+	if !tryOf(ctx).Last { // the ledger retries without waiting for the rate limit, so wait for that call's turn here
 		_, wait := l.takeTurn(math.MaxInt64)
 		sleep.For(ctx, wait)
 	}

@@ -10,10 +10,9 @@ import (
 	"fmt"
 
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/send"
 )
 
-// Provider is the client. It implements [send.Provider], and is safe for concurrent use.
+// Provider is the client. It implements send.Provider, and is safe for concurrent use.
 type Provider struct {
 	Config
 	shaper    *shaper
@@ -48,8 +47,6 @@ func New(c Config) (*Provider, error) {
 	p.shaper = p.newShaper(asked)
 	return p, nil
 }
-
-var _ send.Provider = (*Provider)(nil)
 
 // Acquire waits for one of the holder's places and for the rate limit. It returns a [*replay.ClosedError] outside
 // sending hours, while the breaker is open, or if the rate limit requires a long wait.

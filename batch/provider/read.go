@@ -21,7 +21,6 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/provider/contracts"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/sleep"
 	"reprise.dev/reprise/schema/bilingual"
@@ -146,9 +145,9 @@ func (s *shaper) buildRead(ctx context.Context, content json.RawMessage) (reques
 	path, _ := members["path"].(string)
 	query, _ := members["query"].(map[string]any)
 	isLost := func(value any) bool { return value == nil || value == "" }
-	contract, _ := contracts.Find(s.Like)
+	contract, _ := findContract(s.Like)
 	isPlainGet := asked.method == http.MethodGet && asked.body == nil
-	isSearch := asked.method == http.MethodPost && contract.Listed(contracts.RouteOf(asked.method, asked.url)) == ""
+	isSearch := asked.method == http.MethodPost && contract.Listed(RouteOf(asked.method, asked.url)) == ""
 	switch {
 	case lostSegment.MatchString(path) || slices.ContainsFunc(slices.Collect(maps.Values(query)), isLost):
 		return asked, bilingual.New(`a value of the path or query is null or empty; skip such rows with "when"`,

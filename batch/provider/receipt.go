@@ -9,7 +9,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/teamcode/jqtree"
+	"reprise.dev/reprise/batch/teamcode/jq"
 	"reprise.dev/reprise/ledger/canonical"
 )
 
@@ -21,7 +21,7 @@ var givenNames = []string{
 // Reads reports whether the request program or the statement may read a member of [ledger.Effect.Context]. A part of
 // a name, such as "after_", stands for all names that have it.
 func (c Config) Reads(name string) bool {
-	outline := jqtree.Of(c.Request)
+	outline := jq.OutlineOf(c.Request)
 	hasName := func(word string) bool { return strings.Contains(word, name) }
 	// A text may name a member that the program takes by a computed key.
 	isText := slices.Contains(outline.Texts, name) && outline.Reads("content", "rows", "[]", name)

@@ -13,7 +13,6 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/base/secret"
-	"reprise.dev/reprise/batch/provider/deferral"
 	"reprise.dev/reprise/batch/provider/mailer"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
@@ -131,7 +130,7 @@ func (r *relay) send(ctx context.Context, _ ledger.Attempt, q request) (_ json.R
 // a server may refuse the sender for one recipient alone.
 func mailBlame(ctx context.Context, end mailer.Result) blame {
 	switch {
-	case end.AboutSender() && (end.Stage == mailer.Session || !deferral.Of(ctx).Again):
+	case end.AboutSender() && (end.Stage == mailer.Session || !tryOf(ctx).Again):
 		return ofAccount
 	case end.AboutRecipient():
 		return ofEffect

@@ -4,7 +4,6 @@ import (
 	"context"
 	"sync"
 
-	"reprise.dev/reprise/batch/provider/deferral"
 	"reprise.dev/reprise/batch/provider/mailer"
 )
 
@@ -34,7 +33,7 @@ func (m *mailRefusals) isFinal(ctx context.Context, end mailer.Result, mail *mai
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	// A new process does not know why a mail waits. Without this, each pass under cron would give one of them up.
-	mayWaitForSender := deferral.Of(ctx).Again && !m.acceptedAny
+	mayWaitForSender := tryOf(ctx).Again && !m.acceptedAny
 	if m.believedFor == "" && !mayWaitForSender {
 		m.believedFor = mail.Envelope()
 	}

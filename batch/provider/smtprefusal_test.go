@@ -11,8 +11,6 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
-
-	"reprise.dev/reprise/batch/provider/deferral"
 )
 
 // hostedMail is a mail server that refuses every mail until it is mended, and counts the mails that it accepts.
@@ -140,7 +138,7 @@ func TestP8_SMTP_RefusedSender(t *testing.T) {
 			if tc.refused == 0 {
 				wantClosedFor(t, p, "takes nothing from this sender")
 			}
-			again := deferral.With(t.Context(), deferral.Try{Again: true})
+			again := WithTry(t.Context(), Try{Again: true})
 			if lost := mailTo(again, open(t, server.Config), waiting...)["refused"]; len(lost) > 0 {
 				t.Errorf("the next process gave up the mails to %v", lost)
 			}
@@ -168,5 +166,5 @@ func TestP8_SMTP_RefusedBetweenAcceptedMails(t *testing.T) {
 	want(t.Context(), "ana", "refused")
 	want(t.Context(), "bia", "not sent")
 	want(t.Context(), "caio", "done")
-	want(deferral.With(t.Context(), deferral.Try{Again: true}), "bia", "refused")
+	want(WithTry(t.Context(), Try{Again: true}), "bia", "refused")
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/base/secret"
-	"reprise.dev/reprise/batch/provider/contracts"
 	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -21,7 +20,7 @@ func (c Config) ExplainTestMode(stored json.RawMessage) error {
 	if c.way() != byHTTP {
 		return nil
 	}
-	known := contracts.OfAll()
+	known := termsOfAll()
 	for _, beginning := range known.TestSecrets {
 		if c.hasSecretThatBegins(beginning) {
 			return bilingual.New("its secret is a test key", "o segredo dele é uma chave de teste")

@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/provider/deferral"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -178,7 +177,7 @@ func TestP8_Transports_Conform_Blame(t *testing.T) {
 					_, _ = p.Call(ctx, "mail", a)
 				}
 			}
-			first, again := t.Context(), deferral.With(t.Context(), deferral.Try{Again: true})
+			first, again := t.Context(), WithTry(t.Context(), Try{Again: true})
 			send(first, "later", "a", "a", "a", "a")
 			send(first, "drop", "b", "b", "b", "b")
 			send(again, "later", "c", "d", "e", "f")

@@ -14,7 +14,6 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/provider/deferral"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -129,7 +128,7 @@ func (p *Provider) NoteOutcome(apply string, outcome ledger.Outcome) {
 		streak.stop = bilingual.Errorf("%s has stopped after %d equal answers in a row: %w",
 			"%s parou após %d respostas iguais seguidas: %w",
 			p.Name, streak.length, p.ExplainUnlisted(failure.Reason, failure.Answer)).
-			Because(deferral.ErrUnlistedStatus)
+			Because(ErrUnlistedStatus)
 	}
 	if p.streaks.byApply == nil {
 		p.streaks.byApply = map[string]statusStreak{}

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/provider/deferral"
 	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/ledger"
 )
@@ -29,7 +28,7 @@ func quotesOfRequest(t *testing.T, status int, path string, configure func(*Conf
 	}
 	defer p.Close()
 	p.reads.failures.Store(mostFailedReads)
-	ctx := deferral.With(t.Context(), deferral.Try{Last: true})
+	ctx := WithTry(t.Context(), Try{Last: true})
 	stored, err := p.Call(ctx, "kind", ledger.Attempt{Key: "key", Number: 1, Content: []byte("{}")})
 	if doubt, isDoubt := errors.AsType[*ledger.AmbiguousError](err); isDoubt {
 		stored = doubt.Answer

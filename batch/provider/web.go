@@ -13,7 +13,6 @@ import (
 	"syscall"
 
 	"reprise.dev/reprise/batch/base/secret"
-	"reprise.dev/reprise/batch/provider/deferral"
 	"reprise.dev/reprise/batch/teamcode/jq"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/failpoint"
@@ -96,7 +95,7 @@ func (w *web) send(ctx context.Context, a ledger.Attempt, r request) (json.RawMe
 	}
 	got.kept = w.evidenceOf(withoutTokens(withoutTokens(got, w.access.ofFailures), secret.NewMask(ofFailures...)))
 	again := everybody
-	if deferral.Of(ctx).Again || a.Number > 1 {
+	if tryOf(ctx).Again || a.Number > 1 {
 		again = a.Key
 	}
 	got.waits = w.holdOff(got, again)

@@ -9,7 +9,6 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/handler/state"
-	"reprise.dev/reprise/batch/handler/tablesql"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -24,7 +23,7 @@ const withCurrenciesSQL = `
 
 // rowGroupsSQL sums up the changed and the new rows of a diff by their currencies, apart from the keys @without. With
 // @looks_ahead it also says which of them an apply would no longer write.
-var rowGroupsSQL = tablesql.Parse(`
+var rowGroupsSQL = state.ParseSQL(`
 	select diff.antes is null and diff.antes_estado is null as is_new,
 		(diff.depois_estado = 'null') is true as is_deleted,
 		coalesce(case when partly.members is null then currency.before else present.currency end, '') as currency_before,
@@ -156,7 +155,7 @@ func (s *Reader) splitByCurrency(ctx context.Context, totals *replay.DiffTotals,
 	})
 }
 
-var currenciesOfRowsSQL = tablesql.Parse(`
+var currenciesOfRowsSQL = state.ParseSQL(`
 	select diff.pedido_id, array[coalesce(currency.before, ''), coalesce(currency.after, '')]
 	from unnest(@keys::text[], @before::jsonb[], @after::jsonb[]) diff(pedido_id, antes_estado, depois_estado)`+
 	withCurrenciesSQL, nil)

@@ -10,7 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/provider/deferral"
+	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/provider/statement"
 	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/batch/rows/throttle"
@@ -81,7 +81,7 @@ func (s *Sender) reserveAndCall(ctx context.Context, call *effectCall, release f
 		if standIn, isRefused := call.provider.(refuser); isRefused {
 			return s.Ledger.Transactor(standIn.refuseStatement).Do(ctx, task.effect, nil)
 		}
-		ctx = deferral.With(ctx, deferral.Try{Again: call.wasPutOff, Last: true})
+		ctx = provider.WithTry(ctx, provider.Try{Again: call.wasPutOff, Last: true})
 		if call.row != nil {
 			ctx = statement.WithRow(ctx, call.row)
 		}
@@ -105,8 +105,8 @@ func (s *Sender) reserveAndCall(ctx context.Context, call *effectCall, release f
 // ledger to give the reservation back.
 func (c *effectCall) tryOnce(ctx context.Context, attempt ledger.Attempt) (json.RawMessage, error) {
 	c.remainingTries--
-	try := deferral.Try{Again: c.wasPutOff, Last: c.remainingTries <= 0}
-	answer, err := c.provider.Call(deferral.With(ctx, try), c.task.effect.Kind, attempt)
+	try := provider.Try{Again: c.wasPutOff, Last: c.remainingTries <= 0}
+	answer, err := c.provider.Call(provider.WithTry(ctx, try), c.task.effect.Kind, attempt)
 	if notSent, ok := errors.AsType[*ledger.NotSentError](err); ok && try.Last {
 		return answer, giveBackError{signal: &ledger.NotSentError{Err: notSent.Err, Wait: true}, cause: err}
 	}

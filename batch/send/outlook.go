@@ -10,7 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/provider/deferral"
+	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -128,12 +128,12 @@ const lastPutOffAnswerSQL = `
 
 // describePutOff describes an effect that its provider keeps putting off, and quotes the provider's last answer. The
 // result has Closed.Failing set, so that a replay with nothing else to do gives up after a while.
-func (s *Sender) describePutOff(ctx context.Context, provider, key string) (*Blocked, error) {
+func (s *Sender) describePutOff(ctx context.Context, name, key string) (*Blocked, error) {
 	var answer string
 	if err := s.Pool.QueryRow(ctx, lastPutOffAnswerSQL, key).Scan(&answer); err != nil {
 		return nil, fmt.Errorf("why effect %s was not sent: %w", key, err)
 	}
-	quote := deferral.Words(message.Text(strings.TrimPrefix(answer, "not sent: ")))
+	quote := provider.ShortWords(message.Text(strings.TrimPrefix(answer, "not sent: ")))
 	why := message.LastSaid(message.PutOff(key), quote)
-	return &Blocked{Why: message.Provider(provider, why), Closed: &replay.ClosedError{Why: why, Failing: true}}, nil
+	return &Blocked{Why: message.Provider(name, why), Closed: &replay.ClosedError{Why: why, Failing: true}}, nil
 }

@@ -5,10 +5,10 @@ const (
 	transacts       = "transactonce.go"
 	statementRuns   = "../batch/provider/statement/run.go"
 	statementValues = "../batch/provider/statement/statement.go"
-	queryRuns       = "../batch/handler/sqlhandler/project.go"
-	queryRows       = "../batch/handler/sqlhandler/rows.go"
+	queryRuns       = "../batch/handler/queryresults.go"
+	queryRows       = "../batch/handler/queryrows.go"
 	seedAmends      = functionFolder + "seed/semeadura_emenda.sql"
-	queryShape      = "../batch/handler/sqlhandler/shape.go"
+	queryShape      = "../batch/handler/queryshape.go"
 )
 
 // teamSQLFiles are tested in their own packages.

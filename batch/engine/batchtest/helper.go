@@ -14,7 +14,7 @@ import (
 	"reprise.dev/reprise/batch/engine"
 	"reprise.dev/reprise/batch/engine/runner"
 	"reprise.dev/reprise/batch/handler/commission"
-	"reprise.dev/reprise/batch/judge/verify"
+	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/record/timetable"
@@ -146,9 +146,9 @@ func (b *Bench) Books() *ledger.Ledger {
 }
 
 // Verify compares the database with a handler's results for the events in scope.
-func (b *Bench) Verify(h replay.Handler, scope replay.Scope) (verify.Report, error) {
+func (b *Bench) Verify(h replay.Handler, scope replay.Scope) (past.Report, error) {
 	b.T.Helper()
-	v := verify.Verifier{Pool: b.Pool, Reader: b.Store().Reader, Ledger: b.Books(), Rules: b.Rules}
+	v := past.Verifier{Pool: b.Pool, Reader: b.Store().Reader, Ledger: b.Books(), Rules: b.Rules}
 	return v.Run(b.T.Context(), h, scope, "", nil)
 }
 

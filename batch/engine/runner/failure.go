@@ -14,12 +14,12 @@ import (
 
 	"reprise.dev/reprise/batch/base/clock"
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/handler/sqlhandler"
+	"reprise.dev/reprise/batch/handler"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/provider/deferral"
+	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/record/jobqueue"
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/rows/stepwise"
+	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/store/job"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
@@ -69,16 +69,16 @@ func (r jobErrors) HandleError(ctx context.Context, failedJob *rivertype.JobRow,
 
 // stopsRepair reports whether a step of a repair file has ended its apply on purpose.
 func stopsRepair(err error) bool {
-	return errors.As(err, new(slips.RolledBackError)) || errors.Is(err, deferral.ErrUnlistedStatus)
+	return errors.As(err, new(slips.RolledBackError)) || errors.Is(err, provider.ErrUnlistedStatus)
 }
 
 // mostTries returns the allowed number of consecutive failures. Errors from concurrent writers are temporary, although
 // they look like a refusal.
 func mostTries(err error) int {
-	if errors.Is(err, sqlhandler.ErrFaulty) || stopsRepair(err) {
+	if errors.Is(err, handler.ErrFaultyQuery) || stopsRepair(err) {
 		return 1
 	}
-	if errors.Is(err, stepwise.ErrTooMany) ||
+	if errors.Is(err, write.ErrTooManySteps) ||
 		!errors.Is(err, db.ErrMoved) && (schema.Refused(err) || errors.Is(err, ledger.ErrInvalid)) {
 		return lastingTries
 	}

@@ -13,11 +13,11 @@ import (
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/batch/status/notify"
+	"reprise.dev/reprise/batch/status/report"
 )
 
 // Pings reports the progress of schedules to a health service; nil turns it off.
-func (r *Runner) Pings(to *notify.Pings) { r.pings = to }
+func (r *Runner) Pings(to *report.Pings) { r.pings = to }
 
 // Watch gives the limits, schedules and sources by which the status is read before a ping.
 func (r *Runner) Watch(q status.Query) { r.health.query = q }
@@ -62,7 +62,7 @@ func (r *Runner) pingDone(task, needs string) {
 	}
 	switch {
 	case needs == "":
-		r.pings.Ping(task, notify.Succeeded)
+		r.pings.Ping(task, report.PingSucceeded)
 	case !r.health.inPass:
 		r.pings.Fail(task, needs)
 	}
@@ -80,9 +80,9 @@ func (r *Runner) pingAtEnd(ctx context.Context) {
 			r.pings.Fail(task.(string), needs)
 		case succeeded.(bool):
 		case err == nil:
-			r.pings.Ping(task.(string), notify.Succeeded)
+			r.pings.Ping(task.(string), report.PingSucceeded)
 		default:
-			r.pings.Ping(task.(string), notify.Failed)
+			r.pings.Ping(task.(string), report.PingFailed)
 		}
 	}
 }
@@ -94,14 +94,14 @@ func (r *Runner) pingSlot(task string, state schedule.State) {
 	}
 	switch state {
 	case schedule.Running:
-		r.pings.Ping(task, notify.Started)
+		r.pings.Ping(task, report.PingStarted)
 	case schedule.Done:
 		if needs, err := r.needs(context.Background()); err == nil { // else the missing ping raises the alarm
 			r.pingDone(task, needs)
 		}
 	case schedule.Failed, schedule.Missed:
 		r.health.ended.Delete(task)
-		r.pings.Ping(task, notify.Failed)
+		r.pings.Ping(task, report.PingFailed)
 	}
 }
 

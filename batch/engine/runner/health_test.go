@@ -15,7 +15,7 @@ import (
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/status/notify"
+	"reprise.dev/reprise/batch/status/report"
 )
 
 // TestHealth_EachSchedule: the service hears of the start and of the end of a sweep, and of a replay when it is done.
@@ -43,7 +43,7 @@ func hearPings(t *testing.T, n int, want ...string) {
 	}))
 	t.Cleanup(service.Close)
 	r, st := b.Runner(), b.Store()
-	r.Pings(notify.NewPings(notify.Health{Ping: secret.Ref(service.URL + "/{schedule}")},
+	r.Pings(report.NewPings(report.Health{Ping: secret.Ref(service.URL + "/{schedule}")},
 		slog.New(slog.DiscardHandler)))
 	all := func() bool {
 		mu.Lock()

@@ -13,7 +13,7 @@ import (
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/batch/status/notify"
+	"reprise.dev/reprise/batch/status/report"
 )
 
 // TestReport_BesideTheWork: the end of a replay is reported once to each target, from any host; a target that refuses
@@ -30,11 +30,11 @@ func TestReport_BesideTheWork(t *testing.T) {
 	if err := os.WriteFile(url, []byte(refusing.URL), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	courier := &notify.Courier{
+	courier := &report.Courier{
 		Pool: b.Pool, Store: b.Store(), Ending: []replay.State{replay.Done, replay.Partial}, Zone: time.UTC,
-		To: map[string]notify.Target{
-			"folder":  notify.Folder(folder),
-			"webhook": notify.Webhook{URL: secret.Ref("file:" + url), Kind: "slack"},
+		To: map[string]report.Target{
+			"folder":  report.Folder(folder),
+			"webhook": report.Webhook{URL: secret.Ref("file:" + url), Kind: "slack"},
 		},
 	}
 	pass := func() {

@@ -20,7 +20,7 @@ import (
 	"reprise.dev/reprise/batch/judge/deploy"
 	"reprise.dev/reprise/batch/record/passes"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/status/notify"
+	"reprise.dev/reprise/batch/status/report"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/batch/store/job"
 	"reprise.dev/reprise/schema"
@@ -41,7 +41,7 @@ type Runner struct {
 	catching    catchingUp
 	deploys     *deploy.Watcher
 	replaced    func(context.Context) bool // nil: never
-	pings       *notify.Pings
+	pings       *report.Pings
 	health      health
 	pinged      *time.Time // end of the last reported replay of a schedule
 	client      *river.Client[pgx.Tx]

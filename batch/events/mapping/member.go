@@ -10,7 +10,7 @@ import (
 	"reprise.dev/reprise/batch/base/heading"
 	"reprise.dev/reprise/batch/events/decode"
 	"reprise.dev/reprise/batch/exports/outcome"
-	"reprise.dev/reprise/batch/teamcode/jqtree"
+	"reprise.dev/reprise/batch/teamcode/jq"
 )
 
 // role is what a member is to a seed.
@@ -138,9 +138,9 @@ func (x *export) roleOf(m *member, name string) role {
 
 // programReads does not count "{status}", which only passes the member on.
 func (x *export) programReads(name string) bool {
-	outline := jqtree.Of(x.Program)
-	isNamed := func(step jqtree.Step) bool { return step.Name == name && !step.IsShorthand }
-	hasName := func(path jqtree.Path) bool { return slices.ContainsFunc(path.Steps, isNamed) }
+	outline := jq.OutlineOf(x.Program)
+	isNamed := func(step jq.Step) bool { return step.Name == name && !step.IsShorthand }
+	hasName := func(path jq.Path) bool { return slices.ContainsFunc(path.Steps, isNamed) }
 	return slices.Contains(outline.Texts, name) || slices.ContainsFunc(outline.Paths, hasName)
 }
 

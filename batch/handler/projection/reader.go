@@ -11,8 +11,8 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/handler"
 	"reprise.dev/reprise/batch/handler/accepted"
-	"reprise.dev/reprise/batch/handler/sqlhandler"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record/scopesql"
@@ -65,7 +65,7 @@ type Reader struct {
 func NewReader(h replay.Handler, t *state.Table) *Reader {
 	reader := &Reader{
 		Handler: h, Table: t, Types: h.Types(), kinds: h.Kinds(), batch: 16,
-		byQuery: sqlhandler.Of(h) != nil,
+		byQuery: handler.QueryOf(h) != nil,
 	}
 	e := &reader.event
 	reader.columns = []any{
@@ -271,7 +271,7 @@ func (r *Reader) takeEvent(ctx context.Context, chunk []Event) ([]Event, error) 
 		r.unseen = append(r.unseen, event)
 		r.places = append(r.places, len(chunk))
 		chunk = append(chunk, result)
-		if len(r.unseen) < sqlhandler.LargestBatch {
+		if len(r.unseen) < handler.LargestQueryBatch {
 			return chunk, nil
 		}
 		return chunk, r.projectBatch(ctx, chunk)
@@ -337,7 +337,7 @@ func (r *Reader) projectBatch(ctx context.Context, chunk []Event) error {
 		return nil
 	}
 	began := time.Now()
-	results, err := Ask(sqlhandler.FromArchive(ctx), r.Handler, r.unseen)
+	results, err := Ask(handler.FromArchive(ctx), r.Handler, r.unseen)
 	if took := time.Since(began); took < batchTime/2 {
 		r.batch = min(2*r.batch, batchEvents)
 	} else if took > batchTime {

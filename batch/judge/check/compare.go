@@ -10,7 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/handler/tablesql"
+	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/record/lag"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/teamrows"
@@ -51,7 +51,7 @@ const IsCorrectedSQL = `exists (
 
 var partsText = `{{define "carried"}}` + carriedText + `{{end}}{{define "by currency"}}` + currenciesText + `{{end}}`
 
-var compareSQL = tablesql.Parse(compareText+partsText, template.FuncMap{
+var compareSQL = state.ParseSQL(compareText+partsText, template.FuncMap{
 	"isErased":        func() string { return IsErasedSQL },
 	"isCorrected":     func() string { return IsCorrectedSQL },
 	"lagCovers":       func() string { return lag.CoversSQL },

@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/handler/tablesql"
+	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -42,7 +42,7 @@ func OfDay(ctx context.Context, q db.Querier, handler string, schedules []string
 
 // countReportedRowsSQL counts how many of the given rows a simulation has reported with the values that they have now.
 // The template's value is the handler's state table.
-var countReportedRowsSQL = tablesql.Parse(`
+var countReportedRowsSQL = state.ParseSQL(`
 	select count(*) from unnest(@positions::bigint[]) given(posicao)
 	cross join lateral (select * from evento_arquivado where posicao = given.posicao limit 1) event
 	cross join lateral (

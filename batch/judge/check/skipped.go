@@ -12,7 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
-	"reprise.dev/reprise/batch/handler/tablesql"
+	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/teamrows"
@@ -20,7 +20,7 @@ import (
 
 // uncomparedSQL finds the check's events whose versions their rows have, and whose keys the diff lacks. The simulation
 // of a fold does not list its events without a state.
-var uncomparedSQL = tablesql.Parse(`
+var uncomparedSQL = state.ParseSQL(`
 	select event.posicao from (
 		select * from (
 		{{- if .Folds}}

@@ -17,12 +17,12 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/batch/status/notify"
+	"reprise.dev/reprise/batch/status/report"
 )
 
-type mailbox struct{ notify.Letter }
+type mailbox struct{ report.Letter }
 
-func (m *mailbox) Send(_ context.Context, l notify.Letter) error {
+func (m *mailbox) Send(_ context.Context, l report.Letter) error {
 	m.Letter = l
 	return nil
 }
@@ -34,7 +34,7 @@ func TestP16_Verdict_InLetters(t *testing.T) {
 	s.night(14)
 	s.Exec(`update verificacao set agenda = '<b>nightly'`)
 	var box mailbox
-	courier := notify.Courier{Pool: s.Pool, Store: s.Store(), To: map[string]notify.Target{"box": &box}}
+	courier := report.Courier{Pool: s.Pool, Store: s.Store(), To: map[string]report.Target{"box": &box}}
 	for _, id := range []string{"n14", ""} {
 		s.must(courier.Deliver(t.Context(), id, time.Now().Add(time.Hour), "box"))
 		for _, body := range []string{box.Brief, box.Text, box.HTML} {

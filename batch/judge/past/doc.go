@@ -27,4 +27,9 @@
 // Monday finds 100 effects that differ in "mail.text", and one row that differs in "total". The new code's digest of
 // "mail.text" differs from the stored one, and its digest of "total" does not. So the 100 texts count against the
 // deploy, and the total is an earlier fault.
+//
+// # Verify
+//
+// [Verifier] is the comparison of "reprise verify". It also compares the archive with counters and decisions, and
+// changes nothing.
 package past

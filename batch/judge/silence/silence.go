@@ -19,7 +19,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/roundtrip"
-	"reprise.dev/reprise/batch/handler/tablesql"
+	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/record/kinds"
 	"reprise.dev/reprise/batch/record/lag"
@@ -84,7 +84,7 @@ const (
 )
 
 // newestTraceSQL finds the newest event with a trace. The template's value is the handler's state table, or nil.
-var newestTraceSQL = tablesql.Parse(`
+var newestTraceSQL = state.ParseSQL(`
 	with applies as materialized (
 		select id from reprocessamento where manipulador = @handler and modo = 'aplicar'
 			and (terminado_em < @event_at::timestamptz) is not true

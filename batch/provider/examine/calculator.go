@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/teamcode/jq"
-	"reprise.dev/reprise/batch/teamcode/jqtree"
 )
 
 // Calculator computes the requests of a step from the text of its program alone, so it also serves for an earlier file.
@@ -19,7 +18,7 @@ var laterValue = regexp.MustCompile(`^(recipient|[a-z][a-z0-9_]*_(receipt|answer
 
 // NewCalculator takes the step's kind, the scheme of its URL at least, and its program, which may be empty.
 func NewCalculator(kind, url, program string) (Calculator, error) {
-	given := slices.DeleteFunc(slices.Clone(jqtree.Of(program).Names), func(name string) bool {
+	given := slices.DeleteFunc(slices.Clone(jq.OutlineOf(program).Names), func(name string) bool {
 		return !laterValue.MatchString(name)
 	})
 	slices.Sort(given)

@@ -17,7 +17,6 @@ import (
 	"reprise.dev/reprise/batch/provider/statement"
 	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/batch/teamcode/jq"
-	"reprise.dev/reprise/batch/teamcode/jqtree"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -60,7 +59,7 @@ func New(step Step, pool *pgxpool.Pool) (_ *Examiner, err error) {
 		isToSend: map[uint64]bool{}, placeholders: placeholdersOf(step), nulls: newNulls(),
 	}
 	x.requests, err = newRequests(step)
-	if declared := jqtree.WithoutNullDefaults(step.Program); err == nil && declared != "" {
+	if declared := jq.WithoutNullDefaults(step.Program); err == nil && declared != "" {
 		step.Program = declared
 		x.withoutNullDefaults, err = newRequests(step)
 	}

@@ -11,7 +11,6 @@ import (
 
 	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/batch/teamcode/jq"
-	"reprise.dev/reprise/batch/teamcode/jqtree"
 )
 
 // These bound the memory for contents that use data as the names of their members.
@@ -201,7 +200,7 @@ func (x *Examiner) concludeNulls(ctx context.Context) {
 	}
 	// In this program, all nulls come from the input.
 	withoutLiterals := *x.requests
-	if program, err := jq.CompileGiven("", jqtree.WithoutChosenNulls(x.step.Program), x.step.Given...); err == nil {
+	if program, err := jq.CompileGiven("", jq.WithoutChosenNulls(x.step.Program), x.step.Given...); err == nil {
 		withoutLiterals.program = program
 	}
 	for _, name := range []slips.Name{slips.MissingMember, slips.AbsentMember} {
@@ -254,8 +253,8 @@ func (n *nulls) findMissingMember(ctx context.Context, r *requests, sample reque
 
 // isOptional reports whether the program reads a member of that name with a question mark.
 func (r *requests) isOptional(name string) bool {
-	isOptional := func(step jqtree.Step) bool { return step.Name == name && step.IsOptional }
-	return slices.ContainsFunc(jqtree.Of(r.step.Program).Paths, func(path jqtree.Path) bool {
+	isOptional := func(step jq.Step) bool { return step.Name == name && step.IsOptional }
+	return slices.ContainsFunc(jq.OutlineOf(r.step.Program).Paths, func(path jq.Path) bool {
 		return slices.ContainsFunc(path.Steps, isOptional)
 	})
 }

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/teamcode/jq"
-	"reprise.dev/reprise/batch/teamcode/jqtree"
 )
 
 // request is what a program has made of one input.
@@ -33,7 +32,7 @@ type requests struct {
 }
 
 func newRequests(step Step) (r *requests, err error) {
-	outline := jqtree.Of(step.Program)
+	outline := jq.OutlineOf(step.Program)
 	words := slices.Sorted(slices.Values(slices.Concat(outline.Names, outline.Texts)))
 	r = &requests{step: step, words: slices.Compact(words)}
 	r.given = slices.DeleteFunc(slices.Clone(step.Given), func(name string) bool {

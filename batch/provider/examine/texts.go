@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/teamcode/jqtree"
+	"reprise.dev/reprise/batch/teamcode/jq"
 )
 
 // placeholdersIn returns what other languages would replace by the value of a column, and a "\(…)" that has lost its
@@ -27,7 +27,7 @@ func placeholdersIn(text string, columns []string) (placeholders []string) {
 
 // placeholdersOf returns those in the constant texts of a step's program.
 func placeholdersOf(step Step) []string {
-	outline := jqtree.Of(step.Program)
+	outline := jq.OutlineOf(step.Program)
 	return placeholdersIn(strings.Join(slices.Concat(outline.Texts, outline.Keys), "\n"), step.Columns)
 }
 

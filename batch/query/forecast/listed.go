@@ -10,14 +10,14 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/handler/tablesql"
+	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )
 
 // listedSQL reads the effects that were open during a simulation, with all that decides their fates now. The template's
 // value is the handler's table, or nil.
-var listedSQL = tablesql.Parse(`
+var listedSQL = state.ParseSQL(`
 	with listed as materialized (
 		select list.tipo_efeito, list.destino, coalesce(shown.parte, '') as parte, shown.conteudo, event.posicao, event.id,
 			event.pedido_id, event.versao, event.ocorrido_em, event.payload = expurgo_marca() as is_erased,

@@ -23,7 +23,6 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/state"
-	"reprise.dev/reprise/batch/handler/tablesql"
 )
 
 // MayExistSQL is false on a site where no repair has written beside a handler.
@@ -100,7 +99,7 @@ const storeWrittenSQL = `
 
 // collectRowsSQL reads the whole table once, or the rows of the keys if it gets some. After a whole reading it marks
 // the transactions as complete of which it has found all rows.
-var collectRowsSQL = tablesql.Parse(familySQL+`, step as materialized (
+var collectRowsSQL = state.ParseSQL(familySQL+`, step as materialized (
 		select numero, unnest(transacoes) as number, `+repairOfStepsSQL+` as repair, criada_em
 		from reparo_transacao where numero = any(@numbers::bigint[])
 	), written as materialized (
@@ -120,7 +119,7 @@ var collectRowsSQL = tablesql.Parse(familySQL+`, step as materialized (
 		and found.rows >= `+expectedRowsSQL, nil)
 
 // storeNamedSQL stores the rows that steps have named, by key with the number of each one's transaction.
-var storeNamedSQL = tablesql.Parse(`
+var storeNamedSQL = state.ParseSQL(`
 	insert into reparo_escrita (manipulador, chave, reparo, versao, resumos, escrita_em)
 	select @handler, named.key, `+repairOfStepsSQL+`,
 		coalesce(stored.{{.Version}}, (select max(versao) from evento_arquivado where pedido_id = named.key)),

@@ -9,7 +9,6 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/handler/state"
-	"reprise.dev/reprise/batch/handler/tablesql"
 	"reprise.dev/reprise/batch/record/slips"
 )
 
@@ -24,7 +23,7 @@ const ownStepSQL = familySQL + `
 
 // storeOwnRowsSQL takes the rows of some keys that this very transaction has written, or with no keys all such rows. It
 // marks the transaction as complete if there can be no others.
-var storeOwnRowsSQL = tablesql.Parse(`
+var storeOwnRowsSQL = state.ParseSQL(`
 	with step as materialized (
 		select numero, unnest(@in_progress::bigint[]) as number, `+repairOfStepsSQL+` as repair, criada_em
 		from reparo_transacao where numero = @number

@@ -7,7 +7,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/handler/state"
-	"reprise.dev/reprise/batch/handler/tablesql"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/teamrows"
 )
@@ -28,7 +27,7 @@ const incompleteStepsSQL = familySQL + `,
 			and ((@handler <> all(completa_para) and ` + expectedRowsSQL + ` > 0) or ` + hasDeletedChildrenSQL + `)
 		group by 1)`
 
-var untoldRowsSQL = tablesql.Parse(incompleteStepsSQL+`, overwritten as not materialized (
+var untoldRowsSQL = state.ParseSQL(incompleteStepsSQL+`, overwritten as not materialized (
 		select * from reprocessamento_diff
 		where execucao_id = @simulation and (pedido_id = any(@without::text[])) is not true and antes_versao is not null
 			and (antes, antes_estado) is distinct from (depois, depois_estado)

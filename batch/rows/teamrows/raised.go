@@ -13,7 +13,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
-	"reprise.dev/reprise/batch/handler/tablesql"
+	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -47,7 +47,7 @@ const ComparedVersionSQL = `
 
 // movedRowsSQL finds the wrong rows of some simulations that have a later version now than the state with which they
 // were compared. The template's value is the handler's state table.
-var movedRowsSQL = tablesql.Parse(`
+var movedRowsSQL = state.ParseSQL(`
 	select diff.pedido_id as key, `+ComparedVersionSQL+` as state_version, stored.{{.Version}} as stored_version,
 		present.image, kept.columns as kept_columns,
 		exists (select from evento_arquivado where pedido_id = diff.pedido_id and versao = stored.{{.Version}} offset 0)

@@ -14,7 +14,6 @@ import (
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/giveway"
-	"reprise.dev/reprise/batch/rows/stepwise"
 	"reprise.dev/reprise/batch/teamcode/teamsql"
 	"reprise.dev/reprise/schema/failpoint"
 )
@@ -31,7 +30,7 @@ type keyBatch struct {
 	states []*projection.Event
 	// events has the keys' events that are in scope.
 	events  []countedEvent
-	history stepwise.History
+	history StepHistory
 	guard   giveway.Guard
 
 	hasRepairFiles bool
@@ -117,7 +116,7 @@ func (t *writerTurn) writeBatch(ctx context.Context, shard *heldShard, offered k
 			return t.advanceShard(ctx, tx, &next, batch.counts)
 		})
 	}
-	err := stepwise.ErrNeeded
+	err := errStepsNeeded
 	if !t.needsSteps && !offered.together {
 		err = transaction(t.writeAtOnce)
 	}
@@ -136,7 +135,7 @@ func (t *writerTurn) writeBatch(ctx context.Context, shard *heldShard, offered k
 }
 
 // needsSteps reports whether a write of all keys at once must be repeated stepwise.
-func needsSteps(err error) bool { return errors.Is(err, stepwise.ErrNeeded) || stepwise.Refused(err) }
+func needsSteps(err error) bool { return errors.Is(err, errStepsNeeded) || Refused(err) }
 
 // prepareStates computes the final states of a batch. A fold calls the handler for that, so no row is locked yet.
 func (t *writerTurn) prepareStates(ctx context.Context, tx pgx.Tx, batch *keyBatch) error {
@@ -209,8 +208,8 @@ func (b *keyBatch) freeStates(table *state.Table) (free []*projection.Event, err
 // whenever it cannot be sure of the result, so that the transaction rolls back.
 func (t *writerTurn) writeAtOnce(ctx context.Context, tx pgx.Tx, _ *heldShard, batch *keyBatch) error {
 	table := t.target.Table
-	if err := stepwise.Bypass(ctx, tx, table); err != nil {
-		t.needsSteps = errors.Is(err, stepwise.ErrNeeded)
+	if err := Bypass(ctx, tx, table); err != nil {
+		t.needsSteps = errors.Is(err, errStepsNeeded)
 		return err
 	}
 	if err := t.prepareStates(ctx, tx, batch); err != nil {
@@ -221,7 +220,7 @@ func (t *writerTurn) writeAtOnce(ctx context.Context, tx pgx.Tx, _ *heldShard, b
 		return err
 	}
 	if slices.ContainsFunc(states, func(p *projection.Event) bool { return p.Delete }) {
-		return stepwise.ErrNeeded
+		return errStepsNeeded
 	}
 	_, given := projection.Given(table, states)
 	statement := state.WithoutWaiting(table.WriteSome)
@@ -235,7 +234,7 @@ func (t *writerTurn) writeAtOnce(ctx context.Context, tx pgx.Tx, _ *heldShard, b
 		return err
 	}
 	if !did.Sure {
-		return stepwise.ErrNeeded
+		return errStepsNeeded
 	}
 	if err := t.doubtCreated(ctx, tx, states, did.CreatedAt); err != nil {
 		return err

@@ -8,7 +8,6 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/rows/stepwise"
 	"reprise.dev/reprise/batch/rows/write"
 )
 
@@ -174,7 +173,7 @@ func TestP7_Batches_TooManyRefused(t *testing.T) {
 	s.fill()
 	r, _ := s.project(1)
 	s.exec(`update reprocessamento_parte set chaves_recusadas = 998`)
-	if _, err := writeForASecond(t.Context(), s.writer, r); !errors.Is(err, stepwise.ErrTooMany) {
+	if _, err := writeForASecond(t.Context(), s.writer, r); !errors.Is(err, write.ErrTooManySteps) {
 		t.Errorf("three more refusals gave %v", err)
 	}
 	s.exec(`update reprocessamento_parte set chaves_recusadas = 997`)

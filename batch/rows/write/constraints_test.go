@@ -9,7 +9,6 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
-	"reprise.dev/reprise/batch/rows/stepwise"
 	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -55,10 +54,10 @@ func TestP8_Table_TooManyRefused(t *testing.T) {
 	tx, err := s.pool.Begin(t.Context())
 	s.must(err)
 	defer tx.Rollback(t.Context())
-	w := stepwise.Writer{Tx: tx, Table: r.Table, Most: 1}
+	w := write.StepWriter{Tx: tx, Table: r.Table, Most: 1}
 	w.History = func(map[string]bool, func(projection.Event)) error { return nil }
 	err = w.Write(t.Context(), map[string]*projection.Event{"A": &chunk[0], "B": &chunk[1]})
-	if !errors.Is(err, stepwise.ErrTooMany) {
+	if !errors.Is(err, write.ErrTooManySteps) {
 		t.Error(err)
 	}
 }
@@ -152,7 +151,7 @@ func TestP7_P8_Table_OneAtATime(t *testing.T) {
 	}
 }
 
-func (s *site) compareBatch(random *rand.Rand, versions map[string]int, write func(int64) map[string]string) {
+func (s *site) compareBatch(random *rand.Rand, versions map[string]int, writeRows func(int64) map[string]string) {
 	rows := func(table string) map[string]string {
 		all, err := db.Pairs[string, string](s.Context(), s.pool, `select id, versao || ' ' || n from `+table)
 		s.must(err)
@@ -170,11 +169,11 @@ func (s *site) compareBatch(random *rand.Rand, versions map[string]int, write fu
 			payload, sql, final[key] = remove, `delete from gemea where id = $1`, ""
 		}
 		s.event(key, versions[key], payload)
-		if _, err := s.pool.Exec(s.Context(), sql, key); !stepwise.Refused(err) {
+		if _, err := s.pool.Exec(s.Context(), sql, key); !write.Refused(err) {
 			s.must(err)
 		}
 	}
-	failed := write(first)
+	failed := writeRows(first)
 	got, twin := rows("conta"), rows("gemea")
 	for key, want := range final {
 		ok := got[key] == want

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/handler/projection"
-	"reprise.dev/reprise/batch/rows/stepwise"
+	"reprise.dev/reprise/batch/rows/write"
 )
 
 func TestP7_Delete(t *testing.T) {
@@ -36,8 +36,8 @@ func TestP7_Delete_BesideOthers(t *testing.T) {
 	tx, err := s.pool.Begin(t.Context())
 	s.must(err)
 	defer tx.Rollback(t.Context())
-	s.must(stepwise.Begin(t.Context(), tx, r.Table))
-	s.must((&stepwise.Writer{Tx: tx, Table: r.Table}).Write(t.Context(), map[string]*projection.Event{"A": &chunk[0]}))
+	s.must(write.Begin(t.Context(), tx, r.Table))
+	s.must((&write.StepWriter{Tx: tx, Table: r.Table}).Write(t.Context(), map[string]*projection.Event{"A": &chunk[0]}))
 	older := s.event("A", 1, set(1))
 	s.during(tx, func() { s.wantFailed(s.live(older)) })
 	s.exec(`alter table conta rename to nova`)

@@ -7,7 +7,6 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
-	"reprise.dev/reprise/batch/rows/stepwise"
 )
 
 // An apply does not bring back a row that the team's consumer has deleted for a later event. Only the handler can tell
@@ -37,7 +36,7 @@ func (t *writerTurn) doubtCreated(ctx context.Context, tx pgx.Tx, states []*proj
 	var hasLaterEvent bool
 	err := tx.QueryRow(ctx, hasLaterEventSQL, keys, versions, t.target.Events.Types).Scan(&hasLaterEvent)
 	if hasLaterEvent {
-		return stepwise.ErrNeeded
+		return errStepsNeeded
 	}
 	return err
 }

@@ -36,4 +36,16 @@
 // has locked that of C. The batch writes A, counts the event of B as superseded, and stores C among the shard's busy
 // keys. If the process dies now, the next job goes on after this batch, and still knows of C. The shard is done once a
 // later batch has settled C.
+//
+// # Step by step
+//
+// Where one statement for all keys does not do, [StepWriter] deletes rows, finds the keys that the database refuses,
+// and follows the order of events where rows depend on each other.
+//
+// A refused key keeps its row, unless another key depends on one of its earlier states. For example, A gives up a user
+// name, B takes it, and the database refuses the next event of A. A cannot keep its old name, so it ends at its last
+// state that the database took.
+//
+// Keys that meet a constraint between rows are written last and together, up to 250,000 events. Under a deferrable
+// constraint, the sequence of the events decides who gets a contested value only up to 20,000 events.
 package write

@@ -13,7 +13,6 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/rows/stepwise"
 	"reprise.dev/reprise/schema/failpoint"
 )
 
@@ -131,7 +130,7 @@ func (t *writerTurn) foldBatch(ctx context.Context, tx pgx.Tx, batch *keyBatch) 
 // foldKeys folds keys over their events, and returns their final states. It stores the effects of the events in scope,
 // and passes each of these events to see.
 func (t *writerTurn) foldKeys(ctx context.Context, tx pgx.Tx, scoped []scopedThread, see func(*projection.Event)) (
-	[]projection.Event, stepwise.History, error,
+	[]projection.Event, StepHistory, error,
 ) {
 	target := t.target
 	keepScoped := func(ctx context.Context, scoped []projection.Event) error {
@@ -152,7 +151,7 @@ func (t *writerTurn) foldKeys(ctx context.Context, tx pgx.Tx, scoped []scopedThr
 // long.
 func foldThreads(ctx context.Context, tx pgx.Tx, folder *projection.Folder,
 	threads []*projection.Thread,
-) ([]projection.Event, stepwise.History, error) {
+) ([]projection.Event, StepHistory, error) {
 	starts := make([]projection.Thread, len(threads))
 	for i, t := range threads {
 		starts[i] = *t

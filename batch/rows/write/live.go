@@ -14,7 +14,6 @@ import (
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/rows/giveway"
-	"reprise.dev/reprise/batch/rows/stepwise"
 	"reprise.dev/reprise/batch/teamcode/teamsql"
 	"reprise.dev/reprise/ledger/sleep"
 )
@@ -104,7 +103,7 @@ func (w *Writer) followBatch(ctx context.Context, target *Target, chunk []projec
 			return w.followInTx(ctx, tx, target, attempted, batch, steps)
 		})
 	}
-	err := stepwise.ErrNeeded
+	err := errStepsNeeded
 	if target.Table.Follow != "" && !target.Table.SetsUnique() {
 		err = write(false)
 	}
@@ -123,7 +122,7 @@ func (w *Writer) followInTx(ctx context.Context, tx pgx.Tx, target *Target, chun
 	steps bool,
 ) (err error) {
 	if !steps {
-		if err := stepwise.Bypass(ctx, tx, target.Table); err != nil {
+		if err := Bypass(ctx, tx, target.Table); err != nil {
 			return err
 		}
 	}
@@ -172,7 +171,7 @@ func writeFollowed(ctx context.Context, tx pgx.Tx, table *state.Table, batch *li
 	steps bool,
 ) error {
 	if steps {
-		if err := stepwise.Begin(ctx, tx, table); err != nil {
+		if err := Begin(ctx, tx, table); err != nil {
 			return err
 		}
 	}
@@ -182,7 +181,7 @@ func writeFollowed(ctx context.Context, tx pgx.Tx, table *state.Table, batch *li
 	if !steps {
 		return followAtOnce(ctx, tx, table, final)
 	}
-	writer := stepwise.Writer{Tx: tx, Table: table, History: batch.history, Partial: batch.partial}
+	writer := StepWriter{Tx: tx, Table: table, History: batch.history, Partial: batch.partial}
 	if err := writer.Write(ctx, final); err != nil || len(writer.Dependent) == 0 {
 		return err
 	}
@@ -193,7 +192,7 @@ func writeFollowed(ctx context.Context, tx pgx.Tx, table *state.Table, batch *li
 func followAtOnce(ctx context.Context, tx pgx.Tx, table *state.Table, final map[string]*projection.Event) error {
 	for _, p := range final {
 		if p.Delete {
-			return stepwise.ErrNeeded
+			return errStepsNeeded
 		}
 	}
 	_, given := projection.GivenBy(table, final)
@@ -221,7 +220,7 @@ func followAtOnce(ctx context.Context, tx pgx.Tx, table *state.Table, final map[
 	for key, event := range rest {
 		switch {
 		case stored[key] < event.Version:
-			return stepwise.ErrNeeded
+			return errStepsNeeded
 		case stored[key] > event.Version:
 			event.Fate = projection.Newer
 		default:
@@ -230,7 +229,7 @@ func followAtOnce(ctx context.Context, tx pgx.Tx, table *state.Table, final map[
 	}
 	wrong, err := tx.Exec(ctx, table.Wrong, given...)
 	if err == nil && wrong.RowsAffected() > 0 {
-		return stepwise.ErrNeeded
+		return errStepsNeeded
 	}
 	return err
 }

@@ -10,13 +10,12 @@ import (
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/rows/stepwise"
 )
 
 // followFold folds the keys of a live chunk over their events and returns the final states. It starts from the
 // stored state if that is older than the chunk's events.
 func (w *Writer) followFold(ctx context.Context, tx pgx.Tx, target *Target, chunk []projection.Event) (
-	[]projection.Event, stepwise.History, error,
+	[]projection.Event, StepHistory, error,
 ) {
 	places := map[int64]int{}
 	oldest := map[string]int64{}

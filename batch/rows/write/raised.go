@@ -8,7 +8,6 @@ import (
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/rows/giveway"
-	"reprise.dev/reprise/batch/rows/stepwise"
 	"reprise.dev/reprise/batch/rows/teamrows"
 )
 
@@ -35,7 +34,7 @@ func (t *writerTurn) requireNoRaised(ctx context.Context, tx pgx.Tx, states []*p
 	}
 	mayBeRaised, err := t.rows.MayBeRaised(ctx, tx, t.approvedSimulations(), newer)
 	if mayBeRaised {
-		return stepwise.ErrNeeded
+		return errStepsNeeded
 	}
 	return err
 }

@@ -9,7 +9,6 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
-	"reprise.dev/reprise/batch/rows/stepwise"
 )
 
 // A batch is written stepwise if its table has deletions, or if the database refuses its one statement. Keys whose rows
@@ -53,7 +52,7 @@ func (t *writerTurn) writeSteps(ctx context.Context, tx pgx.Tx, shard *heldShard
 	if err := t.raiseStates(ctx, tx, batch); err != nil {
 		return err
 	}
-	if err := stepwise.Begin(ctx, tx, target.Table); err != nil {
+	if err := Begin(ctx, tx, target.Table); err != nil {
 		return err
 	}
 	states, err := batch.freeStates(target.Table)
@@ -64,7 +63,7 @@ func (t *writerTurn) writeSteps(ctx context.Context, tx pgx.Tx, shard *heldShard
 	for _, p := range states {
 		final[p.Order] = p
 	}
-	steps := stepwise.Writer{
+	steps := StepWriter{
 		Tx: tx, Table: target.Table, Execution: &target.Execution, History: batch.history, Most: mostRefused,
 		Refused: shard.Refused,
 	}
@@ -143,7 +142,7 @@ func newestOf(events []projection.Event) map[string]*projection.Event {
 }
 
 // historyOf returns the history of events that each carry their own state.
-func historyOf(events []projection.Event) stepwise.History {
+func historyOf(events []projection.Event) StepHistory {
 	return func(keys map[string]bool, see func(projection.Event)) error {
 		for i := range events {
 			if p := &events[i]; p.Leads() && keys[p.Order] {

@@ -10,7 +10,6 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/state"
-	"reprise.dev/reprise/batch/handler/tablesql"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )
@@ -57,7 +56,7 @@ const (
 // unrecordedSQL suspects the effects for which there is a sign of another sender. That comes first, because one look-up
 // clears most of them. Outside the covered time, any record of a consumer is a later one. The template's value is the
 // handler's table, or nil.
-var unrecordedSQL = tablesql.Parse(`, suspect as materialized (`+withConsumerSQL+`
+var unrecordedSQL = state.ParseSQL(`, suspect as materialized (`+withConsumerSQL+`
 	and case when since is not null then true
 	{{- if .}}
 		-- This replay brings the row to the event, so nobody has before.

@@ -1,5 +1,7 @@
 // Package report describes a replay, or a night, for people who did not watch it: as text, as JSON, and as one
 // self-contained HTML file. All three have the same content.
+//
+// A [Courier] delivers reports to a folder, by mail, to a chat or to another webhook.
 package report
 
 import (

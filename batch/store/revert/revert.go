@@ -14,7 +14,7 @@ import (
 	"reprise.dev/reprise/batch/judge/check"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/rows/stepwise"
+	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/store/internal/base"
 	"reprise.dev/reprise/batch/store/lifecycle"
 )
@@ -163,7 +163,7 @@ func (r *revertRun) endRevert(ctx context.Context, stay []string) error {
 		if err := r.holdReplay(ctx, tx); err != nil {
 			return err
 		}
-		if err := stepwise.Begin(ctx, tx, r.table); err != nil {
+		if err := write.Begin(ctx, tx, r.table); err != nil {
 			return err
 		}
 		if _, err := tx.Exec(ctx, unburySQL, pgx.StrictNamedArgs{"apply": r.id, "stay": stay}); err != nil {

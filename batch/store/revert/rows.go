@@ -12,8 +12,8 @@ import (
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/rows/giveway"
-	"reprise.dev/reprise/batch/rows/stepwise"
 	"reprise.dev/reprise/batch/rows/throttle"
+	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/ledger/sleep"
 	"reprise.dev/reprise/schema/failpoint"
 )
@@ -44,7 +44,7 @@ type revertPass struct {
 	backwards bool
 	restored  int64
 	busy      []string
-	// stay and refused collect the keys that [stepwise.Restored] reports under these names.
+	// stay and refused collect the keys that [write.Restored] reports under these names.
 	stay, refused []string
 }
 
@@ -175,7 +175,7 @@ func (p *revertPass) tradeValues(ctx context.Context) (answered bool, err error)
 	// The batch adds those of the refused keys again that it cannot restore.
 	p.stay = withoutKeys(stay, refused)
 	p.refused = nil
-	err = p.commitBatch(ctx, permit, refused, giveway.Hope, stepwise.RevertAtOnce)
+	err = p.commitBatch(ctx, permit, refused, giveway.Hope, write.RevertAtOnce)
 	if giveway.Met(err) {
 		p.stay = stay
 		p.refused = refused
@@ -193,7 +193,7 @@ func withoutKeys(keys, sorted []string) []string {
 }
 
 // rowRestorer restores the rows of some keys within a transaction.
-type rowRestorer func(context.Context, pgx.Tx, *state.Table, string, []string) (stepwise.Restored, error)
+type rowRestorer func(context.Context, pgx.Tx, *state.Table, string, []string) (write.Restored, error)
 
 // mostBisected bounds a batch that searches for its refused keys. That takes up to two statements for each, with all
 // its rows locked.
@@ -204,12 +204,12 @@ var errSplit = errors.New("the batch must be split")
 
 // restoreBatch is the usual [rowRestorer]. It searches only a small batch for refused keys, and has a larger one split.
 func restoreBatch(ctx context.Context, tx pgx.Tx, table *state.Table, id string, keys []string) (
-	stepwise.Restored, error,
+	write.Restored, error,
 ) {
 	if len(keys) <= mostBisected {
-		return stepwise.Revert(ctx, tx, table, id, keys)
+		return write.Revert(ctx, tx, table, id, keys)
 	}
-	did, err := stepwise.RevertAtOnce(ctx, tx, table, id, keys)
+	did, err := write.RevertAtOnce(ctx, tx, table, id, keys)
 	if err == nil && len(did.Refused) > 0 {
 		err = errSplit
 	}
@@ -224,17 +224,17 @@ func (p *revertPass) commitBatch(ctx context.Context, permit throttle.Permit, ke
 	restoreRows rowRestorer,
 ) error {
 	var busy []string
-	var did stepwise.Restored
+	var did write.Restored
 	var locked time.Time
 	err := giveway.InTx(ctx, p.Pool, p.table, way, func(tx pgx.Tx, guard giveway.Guard) (err error) {
 		if err := p.holdReplay(ctx, tx); err != nil {
 			return err
 		}
-		if err := stepwise.Begin(ctx, tx, p.table); err != nil {
+		if err := write.Begin(ctx, tx, p.table); err != nil {
 			return err
 		}
 		locked = time.Now()
-		did = stepwise.Restored{}
+		did = write.Restored{}
 		busy, err = guard(p.table, keys)
 		if err != nil {
 			return err

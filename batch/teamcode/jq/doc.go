@@ -4,4 +4,12 @@
 //
 // In addition to jq's own functions there is round_half_up, which rounds halves towards plus infinity like JavaScript's
 // Math.round; jq's round rounds them away from zero.
+//
+// # Outlines
+//
+// [OutlineOf] tells from the syntax tree of a program what it reads and what it gives, without running it. All
+// guards that depend on a program ask here, so that a comment, a text or another spelling cannot mislead them.
+//
+// For example, `.content as $row | {body: {cents: ($row["cents"] // 0)}}` reads the path content.cents with a default,
+// and gives an object with a body. Where the walk cannot tell which parts of a value matter, it reads all of it.
 package jq

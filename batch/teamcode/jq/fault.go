@@ -7,8 +7,6 @@ import (
 	"strings"
 
 	"github.com/itchyny/gojq"
-
-	"reprise.dev/reprise/batch/teamcode/jqtree"
 )
 
 // SyntaxError is an error in the text of a program.
@@ -43,7 +41,7 @@ func (e impureError) Error() string { return e.word + " is not allowed: " + impu
 func pure(query *gojq.Query) error {
 	defined, used := map[string]bool{}, []string(nil)
 	var formats []string
-	jqtree.EachNode(query, func(node any) {
+	EachNode(query, func(node any) {
 		switch n := node.(type) {
 		case *gojq.FuncDef:
 			defined[n.Name] = true

@@ -10,7 +10,6 @@ import (
 	"github.com/itchyny/gojq"
 
 	"reprise.dev/reprise/batch/base/nesting"
-	"reprise.dev/reprise/batch/teamcode/jqtree"
 )
 
 // guards replaces the functions of gojq that can allocate gigabytes in one step, before the interpreter is weighed.
@@ -32,7 +31,7 @@ var guards = func() string {
 
 // guardOperators does the same for "x" * 1e9 and .[1e8] = 1, which are no calls.
 func guardOperators(query *gojq.Query) {
-	jqtree.EachNode(query, func(node any) {
+	EachNode(query, func(node any) {
 		q, ok := node.(*gojq.Query)
 		if !ok {
 			return
@@ -41,7 +40,7 @@ func guardOperators(query *gojq.Query) {
 		case gojq.OpMul:
 			*q = gojq.Query{FuncDefs: q.FuncDefs, Term: call("_multiply", q.Left, q.Right).Term}
 		case gojq.OpAssign, gojq.OpModify, gojq.OpUpdateAdd, gojq.OpUpdateAlt: // the others fail on null
-			jqtree.EachNode(q.Left, func(node any) {
+			EachNode(q.Left, func(node any) {
 				if i, ok := node.(*gojq.Index); ok && i.Start != nil && !i.IsSlice {
 					i.Start = &gojq.Query{Left: i.Start, Op: gojq.OpPipe, Right: call("_fits_index")}
 				}

@@ -4,8 +4,6 @@ import (
 	"slices"
 
 	"github.com/itchyny/gojq"
-
-	"reprise.dev/reprise/batch/teamcode/jqtree"
 )
 
 // A null that a request takes from a given value, such as "recipient.email", would leave in the place of an address or
@@ -37,7 +35,7 @@ func pathsInto(tree any, names []string) []*gojq.Term {
 
 // nullableParts returns the parts of a program in which a null is expected.
 func nullableParts(tree any) (parts []*gojq.Query) {
-	jqtree.EachNode(tree, func(node any) {
+	EachNode(tree, func(node any) {
 		switch node := node.(type) {
 		case *gojq.If:
 			parts = append(parts, node.Cond)
@@ -68,7 +66,7 @@ func nullableParts(tree any) (parts []*gojq.Query) {
 }
 
 func isTest(query *gojq.Query) (isFound bool) {
-	jqtree.EachNode(query, func(node any) {
+	EachNode(query, func(node any) {
 		switch node := node.(type) {
 		case *gojq.If:
 			isFound = true

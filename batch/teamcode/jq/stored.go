@@ -8,8 +8,6 @@ import (
 	"sync"
 
 	"github.com/itchyny/gojq"
-
-	"reprise.dev/reprise/batch/teamcode/jqtree"
 )
 
 // Stored keys, ids and contents were computed by gojq 0.12.20, which releases up to 0.8.0 had. Where a later gojq only
@@ -116,12 +114,12 @@ func dependsOnPlace(index *gojq.Index) bool {
 	if index.Str != nil {
 		keys = index.Str.Queries
 	}
-	isOfVariable := func(path jqtree.Path) bool { return path.IsUntraced() || strings.HasPrefix(path.Root, "$") }
+	isOfVariable := func(path Path) bool { return path.IsUntraced() || strings.HasPrefix(path.Root, "$") }
 	for _, key := range keys {
 		if key == nil {
 			continue
 		}
-		for _, path := range jqtree.Of(key.String()).Paths {
+		for _, path := range OutlineOf(key.String()).Paths {
 			if !isOfVariable(path) {
 				return true
 			}

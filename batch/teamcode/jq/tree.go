@@ -1,14 +1,10 @@
 package jq
 
-import (
-	"github.com/itchyny/gojq"
-
-	"reprise.dev/reprise/batch/teamcode/jqtree"
-)
+import "github.com/itchyny/gojq"
 
 // nodesOf returns the nodes of one type, the parents first. A rewrite that loops over them never meets its own nodes.
 func nodesOf[Node any](tree any) (nodes []*Node) {
-	jqtree.EachNode(tree, func(node any) {
+	EachNode(tree, func(node any) {
 		if found, isWanted := node.(*Node); isWanted {
 			nodes = append(nodes, found)
 		}

@@ -3,7 +3,7 @@ package doctor
 import (
 	"context"
 
-	"reprise.dev/reprise/batch/judge/verify"
+	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/sheet"
 )
@@ -14,7 +14,7 @@ func (d *doctor) deletion(ctx context.Context, a *app.App) {
 	if err != nil {
 		return // [checkState] has said so.
 	}
-	found, err := verify.FindDeletion(ctx, a.Pool, store.Reader)
+	found, err := past.FindDeletion(ctx, a.Pool, store.Reader)
 	warnings, faults := sheet.DescribeDeletion(found)
 	if err != nil {
 		warnings = append(warnings, err)

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"reprise.dev/reprise/batch/config"
-	"reprise.dev/reprise/batch/judge/verify"
+	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/batch/text"
@@ -12,15 +12,15 @@ import (
 )
 
 // Verify compares a scope with state and ledger, with progress.
-func Verify(ctx context.Context, a *app.App, h replay.Handler, scope replay.Scope, head string) (verify.Report, error) {
+func Verify(ctx context.Context, a *app.App, h replay.Handler, scope replay.Scope, head string) (past.Report, error) {
 	effects, err := a.Ledger(ctx)
 	if err != nil {
-		return verify.Report{}, err
+		return past.Report{}, err
 	}
 	line := a.StatusLine()
 	out := a.Sheet()
 	defer line.Done()
-	v := verify.Verifier{
+	v := past.Verifier{
 		Pool: a.Pool, Reader: a.Opened.Reader, Ledger: effects, Rules: a.Config.Rules(), Lag: a.Config.LagOf(h.Name()),
 	}
 	return v.Run(ctx, h, scope, head, func(n int64) {

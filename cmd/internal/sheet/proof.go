@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/judge/verify"
+	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/replay"
@@ -44,7 +44,7 @@ var LabelArchive = text.Text{"archive", "arquivo"}
 
 // DescribeDeletion words what doctor and verify have found. A deletion alone is a warning, because it does no harm
 // where events bring their own versions and no handler folds.
-func DescribeDeletion(d verify.Deletion) (warnings, faults []error) {
+func DescribeDeletion(d past.Deletion) (warnings, faults []error) {
 	remedy := bilingual.New(
 		"a key's versions may restart, and its row then stays stale; put the events back with their positions and "+
 			"versions (\"Old events must stay\" in cmd/manual/database.md)",
@@ -90,7 +90,7 @@ func (s Sheet) Totals(t faultprovider.Totals) {
 }
 
 // Verified prints a proof together with how much was read, and with the state of the chain of decisions.
-func (s Sheet) Verified(r verify.Report, h replay.Handler, took time.Duration) error {
+func (s Sheet) Verified(r past.Report, h replay.Handler, took time.Duration) error {
 	s.Fact(LabelArchive, text.Text{"%s {event|events} read in %s", "%s {evento lido|eventos lidos} em %s"}, r.Events, took)
 	err := s.Proof(r, h)
 	switch label := (text.Text{"decisions", "decisões"}); {
@@ -103,7 +103,7 @@ func (s Sheet) Verified(r verify.Report, h replay.Handler, took time.Duration) e
 }
 
 // Proof prints how state and ledger compare with the handler's results.
-func (s Sheet) Proof(r verify.Report, h replay.Handler) error {
+func (s Sheet) Proof(r past.Report, h replay.Handler) error {
 	if s.Shows(r.Poison) {
 		s.Fact(LabelArchive, AsIs, message.Poison(r.Poison))
 	}
@@ -212,14 +212,14 @@ func SomeKeys(keys []string, all int64) string {
 	return strings.Join(keys, ", ")
 }
 
-func (s Sheet) Answered(provider string, r verify.ProviderReport) {
+func (s Sheet) Answered(provider string, r past.ProviderReport) {
 	s.Line(text.Text{
 		"%s was asked about %s of %s {effect|effects}: %s {is|are} as the ledger says, %s without a conclusive answer",
 		"%s foi consultado sobre %s de %s {efeito|efeitos}: %s {está|estão} como diz o ledger, %s sem resposta conclusiva",
 	}, provider, r.Asked, r.Effects, r.Agreed, r.Unanswered)
 	for _, list := range []struct {
 		what    text.Text
-		effects []verify.Compared
+		effects []past.Compared
 	}{
 		{text.Text{
 			"%s {is|are} done in the ledger, and unknown to the provider:", "%s {está feito|estão feitos} no ledger, e o provedor não {o|os} conhece:",

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/handler/sqlhandler"
+	"reprise.dev/reprise/batch/handler"
 )
 
 // features are counted where they take part in a history, not where they are merely configured.
@@ -76,7 +76,7 @@ func (w *world) meetRequest(r *request, k knowledge) {
 		"canary":     run.limit > 0 && run.begun+1 >= run.limit,
 		"resend":     k.allowed,
 		"put off":    w.putsOff(r.name),
-		"query":      sqlhandler.Of(w.handler()) != nil,
+		"query":      handler.QueryOf(w.handler()) != nil,
 		"statement":  w.statement,
 
 		"strict isolation": w.strict && (w.statement || w.hasTwoKeyColumns()),

@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/handler/sqlhandler"
+	"reprise.dev/reprise/batch/handler"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/pgtest"
 	"reprise.dev/reprise/schema/roles"
@@ -118,7 +118,7 @@ type site struct {
 	played   int
 	isStrict bool
 
-	queries map[string]*sqlhandler.Query // by their texts
+	queries map[string]*handler.Query // by their texts
 
 	statements atomic.Int64 // since the engine was last called
 	halt       atomic.Pointer[func()]
@@ -128,7 +128,7 @@ type site struct {
 const mostStatements = 3000
 
 func open(t *testing.T, urls map[string]string) *site {
-	s := &site{ctx: t.Context(), pools: map[string]*pgxpool.Pool{}, queries: map[string]*sqlhandler.Query{}}
+	s := &site{ctx: t.Context(), pools: map[string]*pgxpool.Pool{}, queries: map[string]*handler.Query{}}
 	for person, url := range urls {
 		model := must(schema.Open(s.ctx, url, schema.Options{ApplicationName: person, MaxConns: 4, Lazy: true}))
 		c := model.Config()

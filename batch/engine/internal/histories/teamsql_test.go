@@ -9,7 +9,6 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/handler"
-	"reprise.dev/reprise/batch/handler/sqlhandler"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )
@@ -33,7 +32,7 @@ func (w *world) handler() replay.Handler {
 	}
 	text := fmt.Sprintf(wantsSQL, w.program, w.parts, w.mails)
 	if w.queries[text] == nil {
-		w.queries[text] = must(sqlhandler.New(text, inGo.Types(), time.Minute,
+		w.queries[text] = must(handler.NewQuery(text, inGo.Types(), time.Minute,
 			func(context.Context) (*pgxpool.Pool, error) { return w.pools["witness"], nil }))
 	}
 	return handler.New(handlerName, inGo.Types(), inGo.Kinds(), nil, w.queries[text]).InOrder(w.ordered)

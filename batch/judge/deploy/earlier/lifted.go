@@ -1,15 +1,13 @@
 package earlier
 
-import (
-	"reprise.dev/reprise/batch/handler/tablesql"
-)
+import "reprise.dev/reprise/batch/handler/state"
 
 // Whoever lifts an override says that its values are wrong, and the next pass repeats the checks that then report them.
 // If a deploy comes first, those checks run the new code, and cannot tell these values from the deploy's doing.
 
 // liftedValuesSQL reads the members that still have the values of a lifted override, each with one of its keys. The
 // template's value is the handler's state table, or nil.
-var liftedValuesSQL = tablesql.Parse(`
+var liftedValuesSQL = state.ParseSQL(`
 	select 'override-' || lifted.numero as where, member.kind, member.name, min(kept.chave) as key, true as was_lifted
 	from excecao lifted
 	-- These are the days that the earlier code has checked in full since the lift. A verdict outlasts its simulation,

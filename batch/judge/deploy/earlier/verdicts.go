@@ -12,7 +12,6 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/accepted"
 	"reprise.dev/reprise/batch/handler/state"
-	"reprise.dev/reprise/batch/handler/tablesql"
 	"reprise.dev/reprise/batch/judge/check"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
@@ -63,7 +62,7 @@ const (
 
 // wrongColumnsSQL reads the columns that still have a value which a check found wrong, each with one of its keys. The
 // template's value is the handler's state table, or nil.
-var wrongColumnsSQL = tablesql.Parse(`
+var wrongColumnsSQL = state.ParseSQL(`
 	with verdict as (select linhas_contadas from verificacao where execucao_id = @check and removida_em is null)
 	select @check::text as where, coalesce(member.key, '*') as name, min(diff.pedido_id) as key
 	from reprocessamento_diff diff

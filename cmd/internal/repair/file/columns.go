@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/teamcode/jqtree"
+	"reprise.dev/reprise/batch/teamcode/jq"
 	"reprise.dev/reprise/cmd/internal/repair/rowquery"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -135,10 +135,10 @@ func isOfGroup(step *Step) bool { return step.Per != "" }
 // spellings are left to the examination of the plan, because a released file may use them for a column that is
 // optional.
 func spelledMembers(program, holder string) (names []string) {
-	outline := jqtree.Of(program)
+	outline := jq.OutlineOf(program)
 	for _, path := range outline.Paths {
 		for i, step := range path.Steps {
-			before := jqtree.Path{Steps: path.Steps[:i]}
+			before := jq.Path{Steps: path.Steps[:i]}
 			mayBeAssigned := outline.HasComputedKeys && slices.Contains(outline.Keys, step.Name) // as by ".content += {…}"
 			isSpelled := step.IsChained && !step.IsAny && !mayBeAssigned
 			for back := i - 1; back > 0 && path.Steps[back].Name != "content"; back-- {

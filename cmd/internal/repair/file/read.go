@@ -12,7 +12,6 @@ import (
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/teamcode/jq"
-	"reprise.dev/reprise/batch/teamcode/jqtree"
 	"reprise.dev/reprise/cmd/internal/repair/rowquery"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -116,8 +115,8 @@ func (r *Read) Destination() string { return hostOf(r.Provider.URL) }
 // Uses reports whether the read may depend on a column.
 func (r *Read) Uses(column string) bool {
 	request := r.Provider.Request
-	isAsked := request != "" && (jqtree.Of(request).Reads("content", column) || sendsContent(request, http.MethodGet))
-	return column == r.When || isAsked || jqtree.Of(r.Columns).Reads("content", column)
+	isAsked := request != "" && (jq.OutlineOf(request).Reads("content", column) || sendsContent(request, http.MethodGet))
+	return column == r.When || isAsked || jq.OutlineOf(r.Columns).Reads("content", column)
 }
 
 // DigestOfReads changes with whatever may give a row other columns. It is empty for a file without reads.
@@ -158,7 +157,7 @@ func (f *File) CheckColumnsOfReads(ofQuery []rowquery.Column, given []string) er
 		}
 		var ofLater []string
 		for _, later := range f.Reads[i+1:] {
-			ofLater = append(ofLater, jqtree.Of(later.Columns).Keys...)
+			ofLater = append(ofLater, jq.OutlineOf(later.Columns).Keys...)
 		}
 		known = slices.Concat(known, namesInReads(f.Reads[i:i+1]), slices.DeleteFunc(slices.Clone(given),
 			func(name string) bool { return slices.Contains(ofLater, name) }))
@@ -170,7 +169,7 @@ func (f *File) CheckColumnsOfReads(ofQuery []rowquery.Column, given []string) er
 // namesInReads returns the columns that some reads write out, although no row may have got them yet.
 func namesInReads(reads []*Read) (names []string) {
 	for _, read := range reads {
-		outline := jqtree.Of(read.Columns)
+		outline := jq.OutlineOf(read.Columns)
 		names = append(names, outline.Keys...)
 		if outline.HasComputedKeys {
 			names = slices.Concat(names, outline.Texts, outline.Names)

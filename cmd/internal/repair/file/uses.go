@@ -7,13 +7,13 @@ import (
 	"strings"
 	"unicode"
 
-	"reprise.dev/reprise/batch/teamcode/jqtree"
+	"reprise.dev/reprise/batch/teamcode/jq"
 	"reprise.dev/reprise/cmd/internal/repair/rowquery"
 )
 
 // Mentions reports whether the step's SQL or program takes a value by its name.
 func (s *Step) Mentions(name string) bool {
-	outline := jqtree.Of(s.Provider.Request)
+	outline := jq.OutlineOf(s.Provider.Request)
 	// A string in the program may name the value too, if the program takes members by computed keys.
 	isText := slices.Contains(outline.Texts, name) && s.isReadByProgram(name)
 	return isText || slices.Contains(outline.Names, name) || len(s.pathsOfSQLInto(name)) > 0
@@ -38,13 +38,13 @@ func (s *Step) Uses(column string) bool {
 }
 
 func (s *Step) isReadByProgram(column string) bool {
-	outline := jqtree.Of(s.Provider.Request)
+	outline := jq.OutlineOf(s.Provider.Request)
 	return outline.Reads("content", column) || (s.Per != "" && outline.Reads("content", "rows", "[]", column))
 }
 
 // sendsContent reports whether an HTTP request may name no body, and so has the whole content as its body.
 func sendsContent(program, usualMethod string) bool {
-	outline := jqtree.Of(program)
+	outline := jq.OutlineOf(program)
 	without := 0
 	for _, request := range outline.Results {
 		_, hasBody := request["body"]
@@ -126,7 +126,7 @@ func passesItemsOn(tokens []string, at int) bool {
 // pathsInto returns the members of a named value that the step reads, such as "data.id". "" is the whole value.
 func (s *Step) pathsInto(name string) []string {
 	paths := s.pathsOfSQLInto(name)
-	outline := jqtree.Of(s.Provider.Request)
+	outline := jq.OutlineOf(s.Provider.Request)
 	for _, path := range outline.Paths {
 		names := []string{path.Root}
 		for _, step := range path.Steps {

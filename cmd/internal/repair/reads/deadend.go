@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/teamcode/jqtree"
+	"reprise.dev/reprise/batch/teamcode/jq"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -46,7 +46,7 @@ const strictLength = `def usual_length: length;
 // countsNull reports whether all paths end at nulls, and the program takes one of those for an empty list. One that
 // tests for the null first, or gives it a default, never asks for its length.
 func (m *answerMembers) countsNull(ctx context.Context, input map[string]any) bool {
-	findsValue := func(path jqtree.Path) bool {
+	findsValue := func(path jq.Path) bool {
 		path.Steps = append(slices.Clip(path.Steps), path.Steps[0])
 		return reachOf(path, input["body"]) != toNull
 	}
@@ -59,12 +59,12 @@ func (m *answerMembers) countsNull(ctx context.Context, input map[string]any) bo
 
 // findDeadEnd returns a path without a default that leads nowhere, if no other path finds anything in the answer. The
 // program would then decide by nulls alone. A program that tests for the null has a path that ends at it.
-func findDeadEnd(paths []jqtree.Path, body any) (deadEnd jqtree.Path, how reach) {
+func findDeadEnd(paths []jq.Path, body any) (deadEnd jq.Path, how reach) {
 	how = toValue
 	for _, path := range paths {
 		reached := reachOf(path, body)
 		if reached >= toEmptyList && !isOnlyHolder(path, paths, body) {
-			return jqtree.Path{}, toValue
+			return jq.Path{}, toValue
 		}
 		isFirstOrNull := how == toValue || (how == toAbsentMember && reached == toNull)
 		if reached < toEmptyList && isFirstOrNull && !hasDefaultWhereItEnds(path, body) {
@@ -77,8 +77,8 @@ func findDeadEnd(paths []jqtree.Path, body any) (deadEnd jqtree.Path, how reach)
 
 // isOnlyHolder reports whether a path ends before the null that cuts another one off. That ".body.data" is there says
 // nothing about ".body.data.order.refunded".
-func isOnlyHolder(path jqtree.Path, others []jqtree.Path, body any) bool {
-	return slices.ContainsFunc(others, func(other jqtree.Path) bool {
+func isOnlyHolder(path jq.Path, others []jq.Path, body any) bool {
+	return slices.ContainsFunc(others, func(other jq.Path) bool {
 		depth := len(path.Steps)
 		if len(other.Steps) <= depth || beginningOf(other, depth).String() != path.String() {
 			return false
@@ -88,7 +88,7 @@ func isOnlyHolder(path jqtree.Path, others []jqtree.Path, body any) bool {
 }
 
 // hasDefaultWhereItEnds reports whether a default covers the last value that a path finds, or anything behind it.
-func hasDefaultWhereItEnds(path jqtree.Path, body any) bool {
+func hasDefaultWhereItEnds(path jq.Path, body any) bool {
 	found := len(path.Steps) - 1
 	for found > 1 && reachOf(beginningOf(path, found), body) != toValue {
 		found--

@@ -16,7 +16,6 @@ import (
 
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/teamcode/jq"
-	"reprise.dev/reprise/batch/teamcode/jqtree"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -34,7 +33,7 @@ type bodyMember struct {
 	// isTaken says that some run has taken it.
 	isTaken bool
 	// path leads to it, unless the program has computed what it takes the member from.
-	path jqtree.Path
+	path jq.Path
 	// hasMetEmptyList and hasMetItems say what the answers have had where a list stands on its way.
 	hasMetEmptyList, hasMetItems bool
 }
@@ -58,7 +57,7 @@ type answerMembers struct {
 	// words are the names and texts that the program spells.
 	words []string
 	// paths are all the paths by which the program reads the body.
-	paths []jqtree.Path
+	paths []jq.Path
 	// underStrictLength is the program after [strictLength], or nil.
 	underStrictLength *jq.Program
 	// taken and refused count the plain successes by whether they had the expected members.
@@ -85,13 +84,13 @@ func newAnswerMembers(program string) *answerMembers {
 
 // membersOf finds the members that a program spells.
 func membersOf(program string) *answerMembers {
-	outline := jqtree.Of(program)
+	outline := jq.OutlineOf(program)
 	m := &answerMembers{
 		unseen: map[string]bodyMember{}, otherStatuses: map[int]int{},
 		readsRow: slices.Contains(outline.Names, "content"),
 		words:    slices.Concat(outline.Names, outline.Texts),
 	}
-	var untraced []jqtree.Path
+	var untraced []jq.Path
 	accounted := slices.Clone(outline.Keys)
 	hasDefault := false
 	for _, path := range outline.Paths {
@@ -134,7 +133,7 @@ func membersOf(program string) *answerMembers {
 }
 
 // expect notes the members of a path into the body.
-func (m *answerMembers) expect(path jqtree.Path) {
+func (m *answerMembers) expect(path jq.Path) {
 	isOutermost := true
 	isChained := true
 	for i := 1; i < len(path.Steps); i++ {
@@ -166,7 +165,7 @@ func (m *answerMembers) expect(path jqtree.Path) {
 
 // defaultsOf reports whether a default covers a step, as that of ".a.b // 0" covers a. With one on any other step of
 // the path, as in ".a[]?", the program may still expect to miss the member.
-func defaultsOf(path jqtree.Path, at int) (hasDefault, mayHaveDefault bool) {
+func defaultsOf(path jq.Path, at int) (hasDefault, mayHaveDefault bool) {
 	isPastList := false
 	for i, step := range path.Steps {
 		isPastList = isPastList || (i > at && step.IsAny)
@@ -254,7 +253,7 @@ func refuseLacked(lacked []bodyMember, answer provider.Reading) error {
 // ".body.refunded?". A gateway's greeting may then pass, and read as "not refunded".
 func TakesAnyAnswer(program string) bool {
 	isOfAnswer := func(member bodyMember) bool { return !member.mayBeOfRow }
-	return jqtree.Of(program).Reads("body") && !slices.ContainsFunc(membersOf(program).expected, isOfAnswer)
+	return jq.OutlineOf(program).Reads("body") && !slices.ContainsFunc(membersOf(program).expected, isOfAnswer)
 }
 
 // findLostPrefix returns a member such as ".body.refunded" that a program reads as ".refunded", or "". It copies the

@@ -6,7 +6,7 @@ import (
 
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/teamcode/jqtree"
+	"reprise.dev/reprise/batch/teamcode/jq"
 )
 
 // A read fetches one page. If the refund that its program looks for stands on a later page, the program would take the
@@ -50,7 +50,7 @@ func (m *answerMembers) findNextPage(answer provider.Reading, body any) string {
 func (m *answerMembers) isReadByProgram(sign string) bool {
 	name := sign[strings.LastIndex(sign, ".")+1:]
 	if vagueCountName.MatchString(foldedName(name)) {
-		return slices.ContainsFunc(m.paths, func(path jqtree.Path) bool { return path.String() == sign })
+		return slices.ContainsFunc(m.paths, func(path jq.Path) bool { return path.String() == sign })
 	}
 	return slices.Contains(m.words, name)
 }
@@ -60,7 +60,7 @@ const noList = -1
 
 // holdersOfList returns the objects through which a path leads, from the body on, and the length of the list that it
 // comes to. A path that ends at an object counts as coming to the longest list in it.
-func holdersOfList(path jqtree.Path, body any) (holders []map[string]any, items int) {
+func holdersOfList(path jq.Path, body any) (holders []map[string]any, items int) {
 	value := body
 	for at := 1; ; at++ {
 		object, isObject := value.(map[string]any)

@@ -1,6 +1,6 @@
 package reads
 
-import "reprise.dev/reprise/batch/teamcode/jqtree"
+import "reprise.dev/reprise/batch/teamcode/jq"
 
 // reach says how far a path leads into the body of an answer. Through a list it leads as far as the best item does.
 type reach int
@@ -15,9 +15,9 @@ const (
 )
 
 // reachOf follows a path that begins at ".body".
-func reachOf(path jqtree.Path, body any) reach { return reachFrom(path, 1, body) }
+func reachOf(path jq.Path, body any) reach { return reachFrom(path, 1, body) }
 
-func reachFrom(path jqtree.Path, at int, value any) (best reach) {
+func reachFrom(path jq.Path, at int, value any) (best reach) {
 	if at == len(path.Steps) {
 		return toValue
 	}
@@ -50,7 +50,7 @@ func reachFrom(path jqtree.Path, at int, value any) (best reach) {
 }
 
 // listsOn reports whether a path meets an empty list, and whether it meets one with items, on its way or at its end.
-func listsOn(path jqtree.Path, body any) (hasEmpty, hasItems bool) {
+func listsOn(path jq.Path, body any) (hasEmpty, hasItems bool) {
 	value := body
 	for at := 1; ; at++ {
 		if list, isList := value.([]any); isList {
@@ -84,6 +84,6 @@ func (m *answerMembers) listsBefore(member bodyMember, body any) (hasEmpty, hasI
 	return hasEmpty, hasItems
 }
 
-func beginningOf(path jqtree.Path, steps int) jqtree.Path {
-	return jqtree.Path{Steps: path.Steps[:steps]}
+func beginningOf(path jq.Path, steps int) jq.Path {
+	return jq.Path{Steps: path.Steps[:steps]}
 }

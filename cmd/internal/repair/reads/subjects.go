@@ -15,7 +15,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/provider"
-	"reprise.dev/reprise/batch/teamcode/jqtree"
+	"reprise.dev/reprise/batch/teamcode/jq"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 )
 
@@ -52,7 +52,7 @@ func (s *subjects) note(ctx context.Context, row json.RawMessage, request string
 		return nil
 	}
 	values := gjson.ParseBytes(row).Map()
-	outline := jqtree.Of(s.read.Provider.Request)
+	outline := jq.OutlineOf(s.read.Provider.Request)
 	asked := slices.DeleteFunc(slices.Sorted(maps.Keys(values)), func(column string) bool {
 		return !outline.Reads("content", column)
 	})

@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/judge/verify"
+	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair"
@@ -92,7 +92,7 @@ func (r *repairing) nameUndecided(ctx context.Context, last replay.Replay) error
 }
 
 // nameUnproven notes what the proof has found beside the differences that a replay could mend.
-func (r *repairing) nameUnproven(ctx context.Context, proof verify.Report, last replay.Replay) error {
+func (r *repairing) nameUnproven(ctx context.Context, proof past.Report, last replay.Replay) error {
 	var refused int64
 	for _, counted := range proof.Effects {
 		refused += counted.Refused

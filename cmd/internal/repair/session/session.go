@@ -13,7 +13,7 @@ import (
 	"reprise.dev/reprise/batch/events/mapping"
 	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/exports/seed"
-	"reprise.dev/reprise/batch/judge/verify"
+	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/record/slips"
@@ -88,7 +88,7 @@ type Report struct {
 	Requests []service.TriedRequest  `json:",omitempty"`
 	Apply    *replay.Replay          `json:",omitempty"`
 	Answers  []repair.Answer         `json:",omitempty"` // to the canary
-	Proof    *verify.Report          `json:",omitempty"`
+	Proof    *past.Report            `json:",omitempty"`
 	Warnings []string                `json:",omitempty"` // beside those of the plan
 	Record   []repair.Entry          `json:",omitempty"` // of the runs before this one
 	Doubts   []slips.Finding         `json:",omitempty"` // and faults
