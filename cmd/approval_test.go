@@ -8,7 +8,7 @@ import (
 
 	"github.com/creack/pty"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 )
 
@@ -102,7 +102,7 @@ func TestApproval_Warns(t *testing.T) {
 	m.cover()
 	printed := m.want(exitDone, "replay", "approve", "sim", "--dry-run", "--json",
 		"--without-order", "P-1", "--without-order", "P-2").out
-	p := decode[replay.ApprovalPreview](t, printed)
+	p := decode[record.ApprovalPreview](t, printed)
 	if len(p.Warnings) > 0 || len(p.Sends) != 1 || p.Sends[0].Effects != 1 || p.Sends[0].Age < 48*time.Hour {
 		t.Errorf("warnings %v, sends %+v", p.Warnings, p.Sends)
 	}

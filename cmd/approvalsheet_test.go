@@ -13,7 +13,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 )
 
@@ -67,10 +67,10 @@ func (m *team) attempt(position int, kind, failure string, wrongBy int) {
 		pgx.StrictNamedArgs{"position": position, "kind": kind, "failure": failure, "wrong_by": wrongBy})
 }
 
-func (m *team) sheetOf(arguments ...string) replay.ApprovalSheet {
+func (m *team) sheetOf(arguments ...string) record.ApprovalSheet {
 	m.t.Helper()
 	shown := m.want(exitDone, slices.Concat([]string{"replay", "approve", "--dry-run", "--json"}, arguments)...)
-	return decode[replay.ApprovalPreview](m.t, shown.out).AsSheet()
+	return decode[record.ApprovalPreview](m.t, shown.out).AsSheet()
 }
 
 // drawnBilling is a site on which consumers, reviewers, repair files and people have had their hands.
@@ -195,7 +195,7 @@ func (f figures) add(number int, name ...string) {
 	}
 }
 
-func figuresOfSheet(sheet replay.ApprovalSheet) figures {
+func figuresOfSheet(sheet record.ApprovalSheet) figures {
 	whole := func(number string) int {
 		value, _ := strconv.Atoi(number)
 		return value

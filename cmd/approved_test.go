@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/failpoint"
 )
 
@@ -277,7 +277,7 @@ func TestApproval_SumsByKind(t *testing.T) {
 	m.configure(`effects = ["notificar-vendedor"]`, `effects = ["notificar-vendedor", "receipt"]`)
 	m.simulateFix(feeResult + ` | .effects += [{kind: "receipt", part: "a:b", content: {$fee}}]`)
 	printed := m.want(exitDone, "replay", "approve", "sim", "--dry-run", "--json").out
-	preview := decode[replay.ApprovalPreview](t, printed)
+	preview := decode[record.ApprovalPreview](t, printed)
 	if got := fmt.Sprint(preview.Told); got != "[{fee 150 1500 notificar-vendedor <nil>} {fee 150 1500 receipt <nil>}]" {
 		t.Errorf("sums: %s", got)
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -50,7 +50,7 @@ func TestP14_Canary(t *testing.T) {
 			approver(exitDone, "replay resume fix --limit-effects 12", "")
 			runner(exitPartial, "replay run fix", "limit of 12 effects is reached")
 			requester(exitPartial, "status", "limit of 12 effects is reached")
-			r := decode[replay.Replay](t, requester(exitDone, "replay cancel fix --json", "cancelado"))
+			r := decode[record.Replay](t, requester(exitDone, "replay cancel fix --json", "cancelado"))
 			if n := s.provider.Totals().Deliveries; n != 12 || r.Summary.Effects[notify].Applied != 12 {
 				t.Errorf("%d deliveries, want 12: %+v", n, r.Summary)
 			}

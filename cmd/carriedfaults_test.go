@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 )
 
@@ -70,7 +70,7 @@ func TestP16_Check_CarriedRowStaysWrong(t *testing.T) {
 			m.buildOnRow("P-1")
 			m.buildOnRow("P-2")
 			m.pass(status.Check)
-			if v := m.verdict(day); v.State != replay.VerdictOpen || v.Left.Wrong != 1 || v.Left.Amount != "401" {
+			if v := m.verdict(day); v.State != record.VerdictOpen || v.Left.Wrong != 1 || v.Left.Amount != "401" {
 				t.Fatalf("want an open verdict with one row that lacks 401: %+v", v)
 			}
 			end(m, day)

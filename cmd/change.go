@@ -8,8 +8,8 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/batch/store/finding"
 	"reprise.dev/reprise/batch/text"
@@ -227,7 +227,7 @@ func findChange(ctx context.Context, a *app.App, args []string) (change.Change, 
 	case len(all) == 0:
 		return change.Change{}, bilingual.Errorf(
 			"no runner has seen a handler with a scheduled check yet: %w",
-			"nenhum executor viu ainda um manipulador com verificação agendada: %w", replay.ErrNotFound)
+			"nenhum executor viu ainda um manipulador com verificação agendada: %w", record.ErrNotFound)
 	}
 	names := make([]string, len(all))
 	for i, c := range all {

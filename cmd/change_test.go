@@ -11,8 +11,8 @@ import (
 
 	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/provider/faultprovider"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/failpoint"
@@ -73,10 +73,10 @@ func (m *team) sell(daysAgo, n int) string {
 	return fmt.Sprintf("%d:%d", m.events-n+1, m.events)
 }
 
-func (m *team) replay(id, positions string, flags ...string) replay.Replay {
+func (m *team) replay(id, positions string, flags ...string) record.Replay {
 	m.t.Helper()
 	m.want(exitDone, append([]string{"replay", "queue", "--id", id, "--positions", positions, "--handler", "fees"}, flags...)...)
-	return decode[replay.Replay](m.t, m.want(exitDone, "replay", "run", id, "--json").out)
+	return decode[record.Replay](m.t, m.want(exitDone, "replay", "run", id, "--json").out)
 }
 
 func (m *team) trade(daysAgo, n int) {
@@ -99,9 +99,9 @@ func (m *team) check(daysAgo int) string {
 	return "nightly-" + m.date(daysAgo)
 }
 
-func (m *team) verdict(id string) replay.Verdict {
+func (m *team) verdict(id string) record.Verdict {
 	m.t.Helper()
-	return *decode[replay.Progress](m.t, m.want(exitDone, "replay", "show", id, "--json").out).Replay.Verdict
+	return *decode[record.Progress](m.t, m.want(exitDone, "replay", "show", id, "--json").out).Replay.Verdict
 }
 
 func (s *site) change() change.Change {
@@ -219,7 +219,7 @@ mode = "apply"`)
 	covered, kept := m.check(1), m.check(2)
 	m.want(exitDone, "schedule", "run", "mend")
 	m.pass(status.Change, status.Check)
-	if v := m.verdict(covered); v.State != replay.VerdictReplaced {
+	if v := m.verdict(covered); v.State != record.VerdictReplaced {
 		t.Errorf("one change is two findings: %+v", v)
 	}
 	if out := m.want(exitDone, "replay", "show", kept).out; strings.Contains(out, "to repair") ||
@@ -236,7 +236,7 @@ mode = "apply"`)
 	m.deploy(feeRule + feeResult + " # fixed")
 	m.pass(status.Check)
 	m.wantChange(change.Harmless, 0)
-	if state := m.state("mend-" + m.date(1)); state != string(replay.Done) || m.verdict(kept).State == replay.VerdictOpen {
+	if state := m.state("mend-" + m.date(1)); state != string(record.Done) || m.verdict(kept).State == record.VerdictOpen {
 		t.Errorf("the apply is %s, and the bug's verdict %+v", state, m.verdict(kept))
 	}
 	m.wantCorrected()
@@ -456,7 +456,7 @@ mode = "apply"`)
 	m.want(exitDone, "change", "accept", "--note", "meant")
 	m.answers("replay approve "+shown, exitRefused, "was accepted after this simulation")
 	m.pass()
-	if state := m.state("mend-" + m.date(1)); state != string(replay.Done) {
+	if state := m.state("mend-" + m.date(1)); state != string(record.Done) {
 		t.Errorf("the scheduled apply is %s", state)
 	}
 	m.wantCorrected()

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/screen/overview"
@@ -39,7 +39,7 @@ func TestP16_Check_FromFindingToRemoval(t *testing.T) {
 	s.exec(`update evento_arquivado set ocorrido_em = (select janela_ate - interval '1 second' from reprocessamento)`)
 	says(s.want(exitPartial, "run", "--once"), "3 effects are missing")
 	says(s.want(exitPartial, "status"), "+R$ 1.50")
-	id := decode[[]replay.Verdict](t, s.want(exitDone, "schedule", "checks", "--json").out)[0].Replay
+	id := decode[[]record.Verdict](t, s.want(exitDone, "schedule", "checks", "--json").out)[0].Replay
 	says(s.want(exitRefused, "replay", "delete", id), "open finding")
 	says(s.want(exitUsage, "replay", "acknowledge", id), "note")
 	says(s.want(exitDone, "replay", "acknowledge", id, "--note", "test orders"), "test orders")

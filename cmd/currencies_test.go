@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 )
 
@@ -57,7 +57,7 @@ func TestCurrencies_AreNeverAdded(t *testing.T) {
 				t.Errorf("the released fields must keep their values: %+v", found)
 			}
 			shown := m.want(exitDone, "replay", "approve", check, "--dry-run", "--json").out
-			if preview := decode[replay.ApprovalPreview](t, shown); preview.Totals.ChangedBefore != "6130" ||
+			if preview := decode[record.ApprovalPreview](t, shown); preview.Totals.ChangedBefore != "6130" ||
 				preview.Told[0].Told != "6130" {
 				t.Errorf("the released fields must keep their values: %+v", preview)
 			}

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/schema/failpoint"
 )
@@ -68,7 +68,7 @@ func TestP21_Deploy_DoesNotStart(t *testing.T) {
 		m.answers("run --once", exitError, "syntax error")
 	}
 	needs := decode[status.Status](t, m.want(exitPartial, "status", "--json").out).Needs
-	if len(needs) != 1 || needs[0].Kind != status.Change || m.verdict(id).State != replay.VerdictClean ||
+	if len(needs) != 1 || needs[0].Kind != status.Change || m.verdict(id).State != record.VerdictClean ||
 		m.int(`select count(*) from mudanca`) != 2 {
 		t.Errorf("%+v, %+v", needs, m.verdict(id))
 	}
@@ -85,15 +85,15 @@ func TestP21_Deploy_ChecksTakeTheNewCode(t *testing.T) {
 	m.pass()
 	unbegun, begun := m.check(1), m.check(2)
 	m.env = []string{"REPRISE_FAILPOINT=" + failpoint.BeforeConclude}
-	if r := m.run("replay", "run", begun); r.code != -1 || m.state(begun) != string(replay.Running) {
+	if r := m.run("replay", "run", begun); r.code != -1 || m.state(begun) != string(record.Running) {
 		t.Fatalf("not killed: %+v", r)
 	}
 	m.env = nil
 	m.exec(`update reprocessamento set condutor = null, condutor_ate = null; delete from executor`)
 	m.deploy(feeRule + feeResult + " # a comment")
 	m.pass()
-	for id, want := range map[string]replay.VerdictState{
-		unbegun: replay.VerdictClean, begun: replay.VerdictReplaced, begun + ".2": replay.VerdictClean,
+	for id, want := range map[string]record.VerdictState{
+		unbegun: record.VerdictClean, begun: record.VerdictReplaced, begun + ".2": record.VerdictClean,
 	} {
 		if v := m.verdict(id); v.State != want {
 			t.Errorf("%s: %+v", id, v)
@@ -142,7 +142,7 @@ func TestP21_Deploy_ApprovalCarriesOver(t *testing.T) {
 						posicao_ate, particoes, politica, simulacao_id, significado)
 					select $1::text, manipulador, 'aplicar', 'cancelado', 1, 5, 1, politica, id, significado || jsonb_build_object($1, 'x')
 					from reprocessamento where id = 'sim'`, key)
-				if (err == nil) != allowed || allowed != (replay.Difference{Key: key}).OfCode() {
+				if (err == nil) != allowed || allowed != (record.Difference{Key: key}).OfCode() {
 					t.Errorf("%s: %v", key, err)
 				}
 			}
@@ -217,7 +217,7 @@ mode = "suprimir"`)
 	id := m.check(1)
 	m.pass(status.Check)
 	mails := m.verdict(id + "-mails")
-	if m.verdict(id+"-fees").State != replay.VerdictClean || mails.Left.Missing != 2 ||
+	if m.verdict(id+"-fees").State != record.VerdictClean || mails.Left.Missing != 2 ||
 		!slices.Equal(mails.Omits.Kinds, []string{"sms"}) {
 		t.Errorf("%+v", mails)
 	}

@@ -5,7 +5,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/store"
 )
@@ -21,7 +21,7 @@ func newTeamWithHeldRows(t *testing.T) (m *team, check string) {
 	return m, check
 }
 
-func (m *team) wantHolders(id string, want map[string]replay.RowHolder) {
+func (m *team) wantHolders(id string, want map[string]record.RowHolder) {
 	m.t.Helper()
 	reader, err := store.New(m.pool, store.Options{})
 	m.must(err)
@@ -34,15 +34,15 @@ func (m *team) wantHolders(id string, want map[string]replay.RowHolder) {
 
 func TestP30_RowHolders_FollowRepairsAndOverrides(t *testing.T) {
 	m, check := newTeamWithHeldRows(t)
-	want := map[string]replay.RowHolder{"P-1": {Repair: "promise"}, "P-2": {Repair: "promise"}}
+	want := map[string]record.RowHolder{"P-1": {Repair: "promise"}, "P-2": {Repair: "promise"}}
 	m.wantHolders(check, want)
 
 	m.want(exitDone, "override", "add", "P-1", "--note", "promised")
 	m.want(exitDone, "override", "add", "P-3", "--member", "fee", "--note", "goodwill")
 	m.want(exitDone, "override", "add", "P-4", "--note", "deleted on purpose")
-	want["P-1"] = replay.RowHolder{Override: "override-1"} // Its recount has ended the repair's hold on the row.
-	want["P-3"] = replay.RowHolder{Override: "override-2", IsPartial: true}
-	want["P-4"] = replay.RowHolder{Override: "override-3"}
+	want["P-1"] = record.RowHolder{Override: "override-1"} // Its recount has ended the repair's hold on the row.
+	want["P-3"] = record.RowHolder{Override: "override-2", IsPartial: true}
+	want["P-4"] = record.RowHolder{Override: "override-3"}
 	m.wantHolders(check, want)
 
 	m.want(exitDone, "override", "lift", "override-3", "--note", "a mistake")
@@ -51,7 +51,7 @@ func TestP30_RowHolders_FollowRepairsAndOverrides(t *testing.T) {
 
 	// A later simulation counts with the overrides, so its apply would write what it shows of P-3.
 	m.replay("later", "1:4")
-	m.wantHolders("later", map[string]replay.RowHolder{"P-1": {Override: "override-1"}, "P-2": {Repair: "promise"}})
+	m.wantHolders("later", map[string]record.RowHolder{"P-1": {Override: "override-1"}, "P-2": {Repair: "promise"}})
 
 	// The next event of a key ends its override.
 	m.archiveNext("P-1", 2)

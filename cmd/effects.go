@@ -7,7 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
@@ -68,7 +68,7 @@ func newEffects(a *app.App) *cobra.Command {
 			}
 			if namesReplay := q.Execution != "" && q.Execution != ledger.Live; namesReplay && len(list) == 0 {
 				// A mistyped name must not pass for a replay without such effects.
-				if _, err := st.Replay(cmd.Context(), q.Execution); errors.Is(err, replay.ErrNotFound) {
+				if _, err := st.Replay(cmd.Context(), q.Execution); errors.Is(err, record.ErrNotFound) {
 					a.Tell(err)
 				}
 			}

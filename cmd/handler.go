@@ -13,6 +13,7 @@ import (
 
 	"reprise.dev/reprise/batch/handler"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
@@ -74,7 +75,7 @@ func newHandlerShow(a *app.App) *cobra.Command {
 			out.Fact(text.Text{"state", "estado"}, sheet.AsIs, v.table())
 			rules := a.Config.Rules()
 			for _, kind := range v.Effects {
-				rule, known := replay.RuleOf(rules, kind)
+				rule, known := record.RuleOf(rules, kind)
 				if !known {
 					out.Fact(text.LabelEffect, text.Text{"%s: no policy, suppressed", "%s: sem política, suprimido"}, kind)
 					continue

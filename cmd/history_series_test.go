@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 )
 
-func sayConclusion(c replay.Conclusion) string {
+func sayConclusion(c record.Conclusion) string {
 	return strings.TrimSuffix(fmt.Sprint(c.Kind, " ", c.Faults), " 0")
 }
 
@@ -82,8 +82,8 @@ func TestHistory_NightFromFaultsToRepairAndRevert(t *testing.T) {
 	m.wantNight(2, "reverted")
 	wantPhrases(t, m.want(exitPartial, "status").out, "mend: reverted")
 	wantPhrases(t, m.want(exitDone, "replay", "list").out, "reverted")
-	stored := decode[[]replay.Replay](t, m.want(exitDone, "replay", "list", "--json").out)[0]
-	if stored.State != replay.Done {
+	stored := decode[[]record.Replay](t, m.want(exitDone, "replay", "list", "--json").out)[0]
+	if stored.State != record.Done {
 		t.Errorf("the stored state of %s is %s", stored.ID, stored.State)
 	}
 

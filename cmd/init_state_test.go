@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/setup"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -69,7 +69,7 @@ func TestInit_OrdersWithLines(t *testing.T) {
 	wantPhrases(t, written, `events = ["LineAdded", "Placed"]`, `touched = "updated_at"`, `key = ["sku"]`, `versions = "consecutive"`)
 
 	s.want(exitPartial, "run", "--once")
-	verdict := decode[[]replay.Verdict](t, s.run("schedule", "checks", "--json").out)[0]
+	verdict := decode[[]record.Verdict](t, s.run("schedule", "checks", "--json").out)[0]
 	if verdict.Left.Wrong != 3 || verdict.Left.Absent != 1 {
 		t.Fatalf("%+v", verdict)
 	}

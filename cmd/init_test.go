@@ -11,7 +11,7 @@ import (
 	"github.com/creack/pty"
 
 	"reprise.dev/reprise/batch/config"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -66,8 +66,8 @@ func TestInit_ToAVerdict(t *testing.T) {
 	}
 	s.url = "" // as under cron
 	wantPhrases(t, s.want(exitDone, "run", "--once", "--verbose").out, "18 suppressed")
-	verdicts := decode[[]replay.Verdict](t, s.want(exitDone, "schedule", "checks", "--json").out)
-	if len(verdicts) == 0 || verdicts[0].State != replay.VerdictClean || verdicts[0].Events != 24 {
+	verdicts := decode[[]record.Verdict](t, s.want(exitDone, "schedule", "checks", "--json").out)
+	if len(verdicts) == 0 || verdicts[0].State != record.VerdictClean || verdicts[0].Events != 24 {
 		t.Errorf("%+v", verdicts)
 	}
 

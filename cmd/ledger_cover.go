@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
@@ -30,7 +30,7 @@ func newLedgerCover(a *app.App) *cobra.Command {
 			"  reprise ledger cover notice --from 2026-10-14 --to 2026-10-15 --note \"the consumer was down\"",
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			var scope replay.Scope
+			var scope record.Scope
 			if err := window.Parse(&scope, a.Times()); err != nil {
 				return err
 			}

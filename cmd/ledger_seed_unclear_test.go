@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/events/mapping"
+	"reprise.dev/reprise/batch/exports/exportfile"
 	"reprise.dev/reprise/cmd/internal/sheet"
 )
 
@@ -56,8 +56,8 @@ func TestP1_Seed_SecondThoughts(t *testing.T) {
 }
 
 func TestSeed_AdviceForErrorOrReceipt(t *testing.T) {
-	column := mapping.UnclearColumn{
-		Column: "ref", Values: []mapping.UnclearValue{{Value: "*", Lines: 6}, {Lines: 2}}, Suspects: []string{"*"},
+	column := exportfile.UnclearColumn{
+		Column: "ref", Values: []exportfile.UnclearValue{{Value: "*", Lines: 6}, {Lines: 2}}, Suspects: []string{"*"},
 	}
 	wantPhrases(t, sheet.UnclearAdvice(column, "").Error(), "'ref=*' if a value is an error", "ref=", "if it is a receipt")
 }

@@ -3,7 +3,7 @@ package cmd
 import (
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
@@ -25,7 +25,7 @@ func newLiveDismiss(a *app.App) *cobra.Command {
 				return exit.AsUsage(bilingual.New("say which failures: --positions A:B",
 					"diga quais falhas: --positions A:B"))
 			}
-			var scope replay.Scope
+			var scope record.Scope
 			if err := flags.ParseScope(&scope, "", "", positions, "", a.Times()); err != nil {
 				return exit.AsUsage(err)
 			}

@@ -21,7 +21,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
@@ -364,15 +364,15 @@ func TestJSONOutput(t *testing.T) {
 	t.Parallel()
 	s := newStorySite(t, ledger.Keep, "")
 	s.archive(20)
-	r := decode[replay.Replay](t, s.want(exitDone, "replay", "queue", "--id", "a", "--positions", "1:20", "--json").out)
-	if r.State != replay.Queued || r.Mode != replay.Simulate {
+	r := decode[record.Replay](t, s.want(exitDone, "replay", "queue", "--id", "a", "--positions", "1:20", "--json").out)
+	if r.State != record.Queued || r.Mode != record.Simulate {
 		t.Fatalf("%+v", r)
 	}
-	r = decode[replay.Replay](t, s.want(exitDone, "replay", "run", "a", "--json").out)
-	if r.State != replay.Done || r.Summary.Read != 20 {
+	r = decode[record.Replay](t, s.want(exitDone, "replay", "run", "a", "--json").out)
+	if r.State != record.Done || r.Summary.Read != 20 {
 		t.Fatalf("%+v", r)
 	}
-	if list := decode[[]replay.Replay](t, s.want(exitDone, "replay", "list", "--json").out); len(list) != 1 {
+	if list := decode[[]record.Replay](t, s.want(exitDone, "replay", "list", "--json").out); len(list) != 1 {
 		t.Fatalf("%+v", list)
 	}
 }

@@ -3,8 +3,8 @@ package cmd
 import (
 	"testing"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 )
 
@@ -26,7 +26,7 @@ func TestP16_Check_OutlastsDoubtedCode(t *testing.T) {
 
 	m.want(exitDone, "change", "acknowledge", "--trust", "--note", "these events are not ours any more")
 	m.pass()
-	if v := m.verdict(skipped); v.State != replay.VerdictReplaced {
+	if v := m.verdict(skipped); v.State != record.VerdictReplaced {
 		t.Errorf("trusted code has not replaced the verdict: %+v", v)
 	}
 }

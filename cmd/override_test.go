@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/judge/past"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 )
 
@@ -124,25 +124,25 @@ func TestP16_OneAnswer(t *testing.T) {
 	const checkpoint = `insert into reprocessamento_checkpoint values ('ao-vivo/fees', 2, now() - interval `
 	for name, c := range map[string]struct {
 		facts string
-		want  replay.Findings
+		want  record.Findings
 		sends int64 // an apply also does what the consumer has not reached
 	}{
-		"a wrong row":     {`update fees set fee = 1 where id = 'P-1'`, replay.Findings{Wrong: 1}, 0},
-		"a missing row":   {`delete from fees where id = 'P-1'`, replay.Findings{Absent: 1}, 0},
-		"a missed event":  {sellThird, replay.Findings{Absent: 1, Missing: 1}, 1},
-		"a slow consumer": {sellThird + checkpoint + `'1 second')`, replay.Findings{Lag: 1}, 1},
+		"a wrong row":     {`update fees set fee = 1 where id = 'P-1'`, record.Findings{Wrong: 1}, 0},
+		"a missing row":   {`delete from fees where id = 'P-1'`, record.Findings{Absent: 1}, 0},
+		"a missed event":  {sellThird, record.Findings{Absent: 1, Missing: 1}, 1},
+		"a slow consumer": {sellThird + checkpoint + `'1 second')`, record.Findings{Lag: 1}, 1},
 		"a slow row": {
 			`delete from fees where id = 'P-2';
 			insert into reprocessamento_checkpoint values ('ao-vivo/fees', 1, now())`,
-			replay.Findings{Lag: 1},
+			record.Findings{Lag: 1},
 			0,
 		},
 		"a slow message": {
 			sellThird + `insert into fees values ('P-3', 1, 500, 'fee');` + checkpoint + `'1 second')`,
-			replay.Findings{Lag: 1},
+			record.Findings{Lag: 1},
 			1,
 		},
-		"a stuck consumer": {sellThird + checkpoint + `'2 days')`, replay.Findings{Absent: 1, Missing: 1}, 1},
+		"a stuck consumer": {sellThird + checkpoint + `'2 days')`, record.Findings{Absent: 1, Missing: 1}, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := newTeam(t, "")
@@ -155,7 +155,7 @@ func TestP16_OneAnswer(t *testing.T) {
 
 			checked := m.verdict(day).Left
 			verified := decode[past.Report](t, m.run("verify", "--json").out).Comparison.Differences
-			for _, fault := range replay.Faults() {
+			for _, fault := range record.Faults() {
 				if want := c.want.Of(fault); checked.Of(fault) != want || *verified.Of(fault) != want {
 					t.Errorf("%s: the check has %d and verify %d, want %d", fault, checked.Of(fault), *verified.Of(fault), want)
 				}

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/ledger"
 )
@@ -61,7 +61,7 @@ func TestP8_Progress_EachEventOnce(t *testing.T) {
 					}
 				}
 				s.wantPromises(policy, events)
-				r := decode[struct{ Replay replay.Replay }](t,
+				r := decode[struct{ Replay record.Replay }](t,
 					s.want(exitDone, "replay", "show", "a", "--json").out).Replay
 				if r.Summary == nil || r.Summary.Read != events || r.Summary.Events != events || !r.Summary.Balanced() {
 					t.Errorf("the account: %+v", r.Summary)
@@ -88,7 +88,7 @@ func (s *site) watchProgress(id string, events int64) func() {
 			s.t.Errorf("progress: %v", err)
 			return
 		}
-		if p.Total.Read > events || p.StageDone > p.StageAll || p.StageAll > events && p.Stage != replay.Writing {
+		if p.Total.Read > events || p.StageDone > p.StageAll || p.StageAll > events && p.Stage != record.Writing {
 			s.t.Errorf("progress beyond what there is: %d of %d in stage %s, %d events", p.StageDone, p.StageAll,
 				p.Stage, p.Total.Read)
 		}
@@ -108,7 +108,7 @@ func (s *site) watchProgress(id string, events int64) func() {
 				s.t.Errorf("partition %d: %d of %d events settled, after %d", part.Index, part.Settled, part.Events,
 					settledBefore[part.Index])
 			}
-			if settledBefore[part.Index] = part.Settled; p.Replay.State == replay.Partial { // another pass starts anew
+			if settledBefore[part.Index] = part.Settled; p.Replay.State == record.Partial { // another pass starts anew
 				delete(settledBefore, part.Index)
 			}
 		}

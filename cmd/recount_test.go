@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/status/remedy"
 )
@@ -186,7 +186,7 @@ func TestP16_Recount_OnAHostWithOtherRules(t *testing.T) {
 	m.configure("notificar-vendedor]\nmode = \"aplicar\"", "notificar-vendedor]\nmode = \"suprimir\"")
 	said := m.want(exitDone, "override", "add", "P-1", "--handler", "fees", "--note", "waived")
 	wantPhrases(t, said.errout, "the next pass counts the findings anew")
-	if verdict := m.verdict(check); verdict.State != replay.VerdictOpen {
+	if verdict := m.verdict(check); verdict.State != record.VerdictOpen {
 		t.Errorf("the finding is %s", verdict.State)
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store/recovery"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
@@ -154,13 +154,13 @@ func recoveryOf(a *app.App, said statement, now time.Time) (recovery.Recovery, e
 }
 
 // replayedScope reads a window or a range of positions, with the bounds of "replay queue".
-func replayedScope(a *app.App, typed string) (s replay.Scope, ok bool) {
+func replayedScope(a *app.App, typed string) (s record.Scope, ok bool) {
 	if from, to, window := strings.Cut(typed, ".."); window {
 		err := flags.ParseScope(&s, from, to, "", "", a.Times())
 		return s, err == nil && s.From != nil && s.To != nil && s.From.Before(*s.To)
 	}
 	err := flags.ParseScope(&s, "", "", typed, "", a.Times())
-	return s, err == nil && s.FirstPos != nil && *s.FirstPos <= *s.LastPos && *s.LastPos <= replay.MaxPosition
+	return s, err == nil && s.FirstPos != nil && *s.FirstPos <= *s.LastPos && *s.LastPos <= record.MaxPosition
 }
 
 func recoverFrom(a *app.App, cmd *cobra.Command, said statement) error {

@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"reprise.dev/reprise/batch/config"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // firstRelease has schema 6.
@@ -66,7 +66,7 @@ func (s *story) wantRequests(want map[string]int) {
 	}
 }
 
-func (s *story) meanings(configuration string) map[string]replay.Meaning {
+func (s *story) meanings(configuration string) map[string]record.Meaning {
 	c, err := config.Parse(configuration)
 	s.must(err)
 	s.must(c.Validate())
@@ -116,20 +116,20 @@ func TestRelease_Data(t *testing.T) {
 // moveProvider checks that the release's configuration still means what its replays have stored. Then it gives them
 // the address of this test's provider, whose port is another.
 func (s *story) moveProvider(from string) {
-	meanings := func(address, file string) map[string]replay.Meaning {
+	meanings := func(address, file string) map[string]record.Meaning {
 		return s.meanings(fmt.Sprintf(storyConfig, address) + storyConfigs[file])
 	}
-	for handler, file := range map[string]string{replay.Original: "reprise.toml", "totals": "own.toml"} {
+	for handler, file := range map[string]string{record.Original: "reprise.toml", "totals": "own.toml"} {
 		for _, stored := range column(s.t, s.pool, `select significado::text from reprocessamento
 			where significado is not null and id in ('sim', 'own') and manipulador = '`+handler+`'`) {
-			if moved := decode[replay.Meaning](s.t, stored).Differences(meanings(from, file)[handler]); len(moved) > 0 {
+			if moved := decode[record.Meaning](s.t, stored).Differences(meanings(from, file)[handler]); len(moved) > 0 {
 				s.t.Fatalf("the same configuration means something else: %+v", moved)
 			}
 		}
 	}
 	s.exec(fmt.Sprintf(`begin; set local session_replication_role = replica;
 		update reprocessamento set significado = jsonb_set(significado, '{providers.p.url}', '%q', false); commit`,
-		meanings(s.provider.URL, "reprise.toml")[replay.Original]["providers.p.url"]))
+		meanings(s.provider.URL, "reprise.toml")[record.Original]["providers.p.url"]))
 }
 
 // abandonCallsInFlight ends the reservations and leases of the process that a story has killed.

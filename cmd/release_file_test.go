@@ -15,7 +15,7 @@ import (
 
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/handler"
 )
@@ -242,7 +242,7 @@ func inheritFiles(t *testing.T, folder string) *story {
 }
 
 // meaningOfFile leaves the file with that address.
-func (s *story) meaningOfFile(name, text, address string) replay.Meaning {
+func (s *story) meaningOfFile(name, text, address string) record.Meaning {
 	s.writeRepairFile(name, text, address)
 	main := config.Default()
 	file, err := file.Load(filepath.Join(s.dir, name+file.Suffix), &main)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -79,7 +79,7 @@ func TestRelease_CommandLinesOfTheFirst(t *testing.T) {
 		"--order P-1 --order P-2": 2, "--order P-1,P-3": 1, "--type T --type pedido.pago": 21,
 	} {
 		r := s.expect(exitDone, "replay queue --positions 1:21 --dry-run --json "+flags)
-		if got := decode[replay.Preview](t, r.out).Events; got != want {
+		if got := decode[record.Preview](t, r.out).Events; got != want {
 			t.Errorf("%s: %d events, want %d", flags, got, want)
 		}
 	}

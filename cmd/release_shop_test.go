@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 const shopConfig = `
@@ -222,7 +222,7 @@ func (s *story) providerOf(folder string) (address string) {
 }
 
 // moveMeaning replaces each setting in which two meanings differ, wherever its former value is stored.
-func (s *story) moveMeaning(then, now replay.Meaning) {
+func (s *story) moveMeaning(then, now record.Meaning) {
 	for _, d := range then.Differences(now) {
 		s.exec(fmt.Sprintf(`begin; set local session_replication_role = replica;
 			update reprocessamento set significado = significado || '{%[1]q: %[3]q}' where significado @> '{%[1]q: %[2]q}';

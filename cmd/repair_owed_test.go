@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/pgtest"
@@ -89,12 +89,12 @@ func (s *site) approveShown(exitOfRun int, flags ...string) {
 }
 
 // loseFourRefunds runs the shown plan while the joined table lacks four rows.
-func (s *site) loseFourRefunds() replay.Replay {
+func (s *site) loseFourRefunds() record.Replay {
 	s.t.Helper()
 	s.repairs(exitDone, "", "--nothing-sent")
 	s.exec(`delete from taxes where id > 'K2'`)
 	apply := s.repairs(exitPartial, "owed", sends...).Apply
-	if apply.State != replay.Partial || apply.Summary.Unmet != (replay.Unmet{Owed: 4}) {
+	if apply.State != record.Partial || apply.Summary.Unmet != (record.Unmet{Owed: 4}) {
 		s.t.Errorf("the apply is %s with %+v", apply.State, apply.Summary.Unmet)
 	}
 	return apply

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/provider/faultprovider"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/ledger"
@@ -36,7 +36,7 @@ func repairArgs(more ...string) []string {
 // repaired is the part of a repair's JSON that tests read.
 type repaired struct {
 	Outcome string
-	Apply   replay.Replay
+	Apply   record.Replay
 	Answers []struct{ Key, Outcome string }
 	Needs   []struct {
 		Kind string
@@ -212,11 +212,11 @@ func TestRepair_RunsOnlyItsOwnReplays(t *testing.T) {
 	s := newOwing(t, "")
 	s.want(exitDone, "replay", "queue", "--id", "other", "--positions", "1:2", "--apply")
 	if r := s.repairs(exitDone, "", "--nothing-sent", "--yes"); r.Outcome != "done" || len(r.Answers) != 3 ||
-		r.Apply.State != replay.Done {
+		r.Apply.State != record.Done {
 		t.Errorf("%+v", r)
 	}
 	s.wantEachOnce()
-	if state := s.state("other"); state != string(replay.Queued) {
+	if state := s.state("other"); state != string(record.Queued) {
 		t.Errorf("the other replay is %s", state)
 	}
 }

@@ -3,7 +3,7 @@ package cmd
 import (
 	"testing"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // Releases up to 0.8.0 found no rate with this program, and stored its text without a mark.
@@ -14,7 +14,7 @@ func TestP29_RepairFile_CorrectedProgramIsAnEdit(t *testing.T) {
 	s.wantGot("/refund", "1:20 2:60")
 	s.repairs(exitDone, "", "--yes")
 	s.exec(`set local session_replication_role = replica; update reprocessamento
-		set significado = significado - 'providers.coupon.refund.request` + replay.CorrectedJQ + `'`)
+		set significado = significado - 'providers.coupon.refund.request` + record.CorrectedJQ + `'`)
 	s.repairs(exitPartial, "earlier-file=1,2", "--yes")
 	s.edit("]? //", "] //")
 	s.repairs(exitPartial, "earlier-file=1,2", "--yes")

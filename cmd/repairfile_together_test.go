@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -25,7 +25,7 @@ func TestP26_RepairFile_LeavesTheLogAlone(t *testing.T) {
 		t.Errorf("the live consumer has met the repair:\n%s", live.errout)
 	}
 	s.want(exitDone, "replay", "queue", "--id", "day", "--from", "2026-10-14", "--to", "2026-10-15")
-	day := decode[replay.Replay](t, s.want(exitDone, "replay", "run", "day", "--json").out)
+	day := decode[record.Replay](t, s.want(exitDone, "replay", "run", "day", "--json").out)
 	if day.Summary.Events != 1 || day.Summary.GapCount != 0 {
 		t.Errorf("the day has %d events and %d gaps", day.Summary.Events, day.Summary.GapCount)
 	}

@@ -13,9 +13,9 @@ import (
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
@@ -45,7 +45,7 @@ func newReplay(a *app.App) *cobra.Command {
 func newReplayQueue(a *app.App) *cobra.Command {
 	var accepted []string
 	var (
-		q               replay.Request
+		q               record.Request
 		scope           flags.Scope
 		simulate, apply bool
 		with            string
@@ -75,9 +75,9 @@ func newReplayQueue(a *app.App) *cobra.Command {
 				return err
 			}
 			if apply {
-				q.Mode = replay.Apply
+				q.Mode = record.Apply
 			} else if throttle.Given() {
-				return message.Refuse(message.ThrottleUnused(), replay.ErrUsage)
+				return message.Refuse(message.ThrottleUnused(), record.ErrUsage)
 			}
 			if err := scope.Parse(&q.Scope, a.Times()); err != nil {
 				return err
@@ -115,11 +115,11 @@ func newReplayQueue(a *app.App) *cobra.Command {
 				return printPreview(a, cmd, p)
 			}
 			isDoubted := slices.ContainsFunc(p.Warnings, message.CodeInDoubt(p.Request.Handler).Equal)
-			if isDoubted && p.Request.Mode == replay.Apply && !slices.Contains(accepted, change.Key) {
-				return message.Refuse(message.DoubtNotAccepted(p.Request.Handler), replay.ErrNotAllowed)
+			if isDoubted && p.Request.Mode == record.Apply && !slices.Contains(accepted, change.Key) {
+				return message.Refuse(message.DoubtNotAccepted(p.Request.Handler), record.ErrNotAllowed)
 			}
 			p.Request.Partitions = q.Partitions // The preview names the upper limit of a number that was left open.
-			var r replay.Replay
+			var r record.Replay
 			err = a.Noted(cmd.Context(), func() (err error) {
 				r, err = store.Try(cmd.Context(), p.Request, experiment)
 				return err
@@ -152,7 +152,7 @@ func newReplayQueue(a *app.App) *cobra.Command {
 	f.StringArrayVar(&accepted, "accept", nil, "with the `name` change, apply although the handler's new code may be a new bug")
 	f.BoolVar(&apply, "apply", false, "write state and send effects")
 	f.IntVar(&q.Partitions, "partitions", 0,
-		fmt.Sprintf("`number` of parallel partitions (default: %d, and fewer for a small scope)", replay.DefaultPartitions))
+		fmt.Sprintf("`number` of parallel partitions (default: %d, and fewer for a small scope)", record.DefaultPartitions))
 	f.Int64Var(&q.Limits.Effects, "limit-effects", 0, "stop after exactly this `number` of effects (0: no limit)")
 	f.IntVar(&q.Priority, "priority", 0, "`number` from 1, which goes first, to 4 (default 2)")
 	f.StringVar(&with, "with", "", "simulate what this configuration `file` says, and not that of the runners")
@@ -187,7 +187,7 @@ func experimentOf(a *app.App, other *config.Config, handler string) (json.RawMes
 	return experiment, nil
 }
 
-func printPreview(a *app.App, cmd *cobra.Command, p replay.Preview) error {
+func printPreview(a *app.App, cmd *cobra.Command, p record.Preview) error {
 	if a.JSON {
 		return console.PrintJSON(cmd.OutOrStdout(), p)
 	}
@@ -196,14 +196,14 @@ func printPreview(a *app.App, cmd *cobra.Command, p replay.Preview) error {
 		"%s (simulate: nothing is changed, no provider is called)",
 		"%s (simulação: nada muda, nenhum provedor é chamado)",
 	}
-	if p.Request.Mode == replay.Apply {
+	if p.Request.Mode == record.Apply {
 		what = text.Text{
 			"%s (APPLY: state is written and effects are sent)",
 			"%s (APLICAÇÃO: o estado é gravado e os efeitos são enviados)",
 		}
 	}
 	out.Fact(text.Text{"replay", "replay"}, what, p.Request.ID)
-	if p.Request.Mode == replay.Apply {
+	if p.Request.Mode == record.Apply {
 		out.Fact(text.Text{"database", "banco"}, sheet.AsIs, a.Database.Name())
 	}
 	if p.UTCFrom != nil {
@@ -229,7 +229,7 @@ func printPreview(a *app.App, cmd *cobra.Command, p replay.Preview) error {
 		if out.Shows(k.Uncertain) {
 			said += out.Say(text.Text{" (%s uncertain)", " (%s {incerto|incertos})"}, k.Uncertain)
 		}
-		if k.Rule.Mode == replay.ModeApply && a.Config.Providers[k.Rule.Provider].Statement == "" {
+		if k.Rule.Mode == record.ModeApply && a.Config.Providers[k.Rule.Provider].Statement == "" {
 			said += out.Say(text.Text{"; on failure: %s", "; em caso de falha: %s"}, k.Rule.OnFailure)
 		}
 		out.Fact(text.Text{"effects", "efeitos"}, sheet.AsIs, said)
@@ -262,7 +262,7 @@ func newReplayList(a *app.App) *cobra.Command {
 			rows := make([][]any, len(list))
 			for i, r := range list {
 				end, _, _ := facts.OfEnd(r)
-				does := replay.Activity(end)
+				does := record.Activity(end)
 				if r.FinishedAt == nil {
 					p, err := st.Progress(cmd.Context(), r.ID)
 					if err != nil {

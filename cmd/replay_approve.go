@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store/approval"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
@@ -22,7 +22,7 @@ import (
 )
 
 func newReplayApprove(a *app.App) *cobra.Command {
-	var approval replay.Approval
+	var approval record.Approval
 	var dry, again, yes bool
 	var limit int64
 	var throttle flags.Throttle
@@ -56,10 +56,10 @@ func newReplayApprove(a *app.App) *cobra.Command {
 				return err
 			}
 			if limit < 0 {
-				return message.Refuse(message.BadLimit(limit), replay.ErrUsage)
+				return message.Refuse(message.BadLimit(limit), record.ErrUsage)
 			}
 			if approval.Simulation = args[0]; cmd.Flags().Changed("limit-effects") {
-				approval.Limits = &replay.Limits{Effects: limit}
+				approval.Limits = &record.Limits{Effects: limit}
 			}
 			switch {
 			case again && dry:
@@ -98,8 +98,8 @@ func newReplayApprove(a *app.App) *cobra.Command {
 }
 
 // showApproval prints what an approval would start. mayAsk lets a person at a terminal decline after a warning.
-func showApproval(a *app.App, cmd *cobra.Command, approval replay.Approval, isDry, mayAsk bool) (
-	replay.ApprovalPreview, error,
+func showApproval(a *app.App, cmd *cobra.Command, approval record.Approval, isDry, mayAsk bool) (
+	record.ApprovalPreview, error,
 ) {
 	p, err := service.ApprovalPreview(cmd.Context(), a, a.Opened, approval)
 	if err == nil {
@@ -110,7 +110,7 @@ func showApproval(a *app.App, cmd *cobra.Command, approval replay.Approval, isDr
 		return p, err
 	case p.HasNewWork && !isDry:
 		service.Recount(cmd.Context(), a)
-		return p, message.Wrap(message.Approving(approval.Simulation), replay.ErrNewWork)
+		return p, message.Wrap(message.Approving(approval.Simulation), record.ErrNewWork)
 	case a.JSON && isDry:
 		return p, console.PrintJSON(cmd.OutOrStdout(), p)
 	case !a.JSON:
@@ -125,10 +125,10 @@ func showApproval(a *app.App, cmd *cobra.Command, approval replay.Approval, isDr
 
 // refuseMisspeltAnswer keeps an approval from holding back what its approver meant to let go. A key of the
 // configuration has a dot, and a doubt has a colon.
-func refuseMisspeltAnswer(p replay.ApprovalPreview, accepted []string) error {
+func refuseMisspeltAnswer(p record.ApprovalPreview, accepted []string) error {
 	for _, name := range accepted {
-		isMoved := slices.ContainsFunc(p.Moved, func(d replay.Difference) bool { return d.Key == name })
-		isKnown := replay.IsQuestion(name) || name == replay.AcceptStop || name == change.Key || isMoved
+		isMoved := slices.ContainsFunc(p.Moved, func(d record.Difference) bool { return d.Key == name })
+		isKnown := record.IsQuestion(name) || name == record.AcceptStop || name == change.Key || isMoved
 		if p.HasOpenQuestion() && !isKnown && !strings.ContainsAny(name, ".:") {
 			return exit.AsUsage(bilingual.Errorf("--accept %s: no warning has that name; --dry-run prints the names",
 				"--accept %s: nenhum aviso tem esse nome; --dry-run mostra os nomes", name))
@@ -138,13 +138,13 @@ func refuseMisspeltAnswer(p replay.ApprovalPreview, accepted []string) error {
 }
 
 // refuseStoppedPlan keeps a script from passing what has stopped a repair.
-func refuseStoppedPlan(p replay.ApprovalPreview, isAgreed bool, accepted []string) error {
-	if !p.IsStopped || isAgreed || slices.Contains(accepted, replay.AcceptStop) {
+func refuseStoppedPlan(p record.ApprovalPreview, isAgreed bool, accepted []string) error {
+	if !p.IsStopped || isAgreed || slices.Contains(accepted, record.AcceptStop) {
 		return nil
 	}
 	return bilingual.Errorf("nothing was queued, because the repair has stopped at %s; if that plan is right, add --accept stop",
 		"nada foi posto na fila, porque o reparo parou em %s; se esse plano está certo, acrescente --accept stop",
-		p.Simulation.ID).Because(replay.ErrNotAllowed)
+		p.Simulation.ID).Because(record.ErrNotAllowed)
 }
 
 // confirmWarnings prints the warnings of an approval, and reports whether a person has agreed in spite of them. It
@@ -177,8 +177,8 @@ func confirmWarnings(a *app.App, cmd *cobra.Command, warnings []message.Message,
 	return false, exit.Silent(exit.Refused)
 }
 
-func approveSimulation(a *app.App, cmd *cobra.Command, approval replay.Approval, throttle flags.Throttle,
-	shown replay.ApprovalPreview,
+func approveSimulation(a *app.App, cmd *cobra.Command, approval record.Approval, throttle flags.Throttle,
+	shown record.ApprovalPreview,
 ) error {
 	r, err := service.Service{Store: a.Opened, App: a}.ApproveAs(cmd.Context(), approval)
 	if err == nil {
@@ -191,7 +191,7 @@ func approveSimulation(a *app.App, cmd *cobra.Command, approval replay.Approval,
 }
 
 // reportQueued prints an apply, and returns the exit code of its approval.
-func reportQueued(a *app.App, apply replay.Replay, shown replay.ApprovalPreview) error {
+func reportQueued(a *app.App, apply record.Replay, shown record.ApprovalPreview) error {
 	if !a.JSON {
 		a.Sheet().Queued(apply)
 	} else if err := console.PrintJSON(a.Stdout, apply); err != nil {
@@ -203,7 +203,7 @@ func reportQueued(a *app.App, apply replay.Replay, shown replay.ApprovalPreview)
 	return nil
 }
 
-func approveAgain(a *app.App, cmd *cobra.Command, approved replay.Approval, throttle flags.Throttle, mayAsk bool,
+func approveAgain(a *app.App, cmd *cobra.Command, approved record.Approval, throttle flags.Throttle, mayAsk bool,
 ) error {
 	ctx, line, out := cmd.Context(), a.StatusLine(), a.Sheet()
 	carry := approval.Carry{
@@ -212,13 +212,13 @@ func approveAgain(a *app.App, cmd *cobra.Command, approved replay.Approval, thro
 			line.Show(out.Say(text.Text{"compare: %s {event|events}", "comparando: %s {evento|eventos}"}, n))
 		},
 	}
-	var shown replay.ApprovalPreview
-	carry.Warn = func(p replay.ApprovalPreview) error {
+	var shown record.ApprovalPreview
+	carry.Warn = func(p record.ApprovalPreview) error {
 		shown = p
 		isAgreed, err := confirmWarnings(a, cmd, p.Warnings, mayAsk)
 		return cmp.Or(err, refuseStoppedPlan(p, isAgreed, approved.Accepted))
 	}
-	var r replay.Replay
+	var r record.Replay
 	var ended []string
 	err := a.Noted(ctx, func() (err error) {
 		r, ended, err = a.Opened.ApproveAgain(ctx, carry)
@@ -240,7 +240,7 @@ func approveAgain(a *app.App, cmd *cobra.Command, approved replay.Approval, thro
 	return reportQueued(a, r, shown)
 }
 
-func printApproval(a *app.App, out sheet.Sheet, p replay.ApprovalPreview) {
+func printApproval(a *app.App, out sheet.Sheet, p record.ApprovalPreview) {
 	out.Planned(p, text.LabelLimit)
 	out.Fact(text.Text{"apply", "aplicar"}, text.Text{"%s, from %s", "%s, de %s"}, p.NewID, p.Simulation.ID)
 	out.Fact(text.Text{"database", "banco"}, sheet.AsIs, a.Database.Name())

@@ -10,7 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/export"
 	"reprise.dev/reprise/batch/query/compare"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
@@ -115,6 +115,6 @@ func comparisonWriter(w io.Writer, a, b, format string) (order func(compare.Row)
 	return nil, nil, nil, bilingual.Errorf(
 		"export as %q: use csv, excel-br or json: %w",
 		"exportar como %q: use csv, excel-br ou json: %w",
-		format, replay.ErrUsage,
+		format, record.ErrUsage,
 	)
 }

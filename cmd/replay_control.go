@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
@@ -16,7 +16,7 @@ import (
 )
 
 func replayCommand(a *app.App, verb, short string,
-	do func(*store.Store, context.Context, string) (replay.Replay, error),
+	do func(*store.Store, context.Context, string) (record.Replay, error),
 ) *cobra.Command {
 	return &cobra.Command{
 		Use: verb + " ID", Short: short, Example: "  reprise replay " + verb + " fix-14", Args: cobra.ExactArgs(1),
@@ -53,12 +53,12 @@ func newReplayResume(a *app.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			var limits *replay.Limits
+			var limits *record.Limits
 			if cmd.Flags().Changed("limit-effects") {
-				limits = &replay.Limits{Effects: limit}
+				limits = &record.Limits{Effects: limit}
 			}
 			warnOfRevert(cmd.Context(), a, args[0])
-			var r replay.Replay
+			var r record.Replay
 			err = a.Noted(cmd.Context(), func() (err error) {
 				r, err = store.Resume(cmd.Context(), args[0], limits)
 				return err
@@ -80,7 +80,7 @@ func newReplayResume(a *app.App) *cobra.Command {
 // warnOfRevert warns before a reverted apply goes on. If it cannot be read, the command itself reports that.
 func warnOfRevert(ctx context.Context, a *app.App, id string) {
 	r, err := a.Opened.Replay(ctx, id)
-	if err == nil && r.StaysReverted() && (r.State == replay.Partial || r.State == replay.Failed) {
+	if err == nil && r.StaysReverted() && (r.State == record.Partial || r.State == record.Failed) {
 		a.Tell(bilingual.Errorf(
 			"warning: %s was reverted; going on with it writes its state again, and sends its effects",
 			"atenção: %s foi revertido; continuá-lo grava o estado de novo, e envia os seus efeitos", id))
@@ -108,13 +108,13 @@ func newReplayCancel(a *app.App) *cobra.Command {
 			}
 			if a.JSON {
 				return console.PrintJSON(cmd.OutOrStdout(), struct {
-					replay.Replay
+					record.Replay
 					Unsent query.Unsent
 				}{r, unsent})
 			}
 			out := a.Sheet()
 			out.Line(text.Text{"%s is %s", "%s está %s"}, r.ID, r.State)
-			if r.Mode == replay.Apply {
+			if r.Mode == record.Apply {
 				out.Unsent(r.ID, unsent)
 			}
 			passed, err := st.PassedConsumer(cmd.Context(), r)

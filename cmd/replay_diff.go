@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
@@ -16,14 +16,14 @@ import (
 )
 
 // diffSorts has the English names of the columns. The Portuguese ones are their stored values.
-var diffSorts = map[string]replay.DiffSort{
-	"key": replay.ByOrder, "change": replay.ByChange, "percent": replay.ByPercent, "before": replay.ByBefore,
-	"after": replay.ByAfter, "version": replay.ByVersion,
+var diffSorts = map[string]record.DiffSort{
+	"key": record.ByOrder, "change": record.ByChange, "percent": record.ByPercent, "before": record.ByBefore,
+	"after": record.ByAfter, "version": record.ByVersion,
 }
 
 func newReplayDiff(a *app.App) *cobra.Command {
 	var (
-		q            replay.DiffQuery
+		q            record.DiffQuery
 		sort, export string
 		mismatched   bool
 		totals       bool
@@ -46,7 +46,7 @@ func newReplayDiff(a *app.App) *cobra.Command {
 				a.Tell(bilingual.Errorf("%s has not ended, so its diff is not complete: reprise replay run %[1]s",
 					"%s não terminou, e as diferenças não estão completas: reprise replay run %[1]s", r.ID))
 			}
-			q.Execution, q.Sort = args[0], cmp.Or(diffSorts[sort], replay.DiffSort(sort))
+			q.Execution, q.Sort = args[0], cmp.Or(diffSorts[sort], record.DiffSort(sort))
 			switch {
 			case export != "" && mismatched:
 				return store.ExportDivergences(ctx, args[0], export, w)
@@ -59,7 +59,7 @@ func newReplayDiff(a *app.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			var page []replay.DiffRow
+			var page []record.DiffRow
 			if !totals {
 				if page, err = store.Diff(ctx, q); err != nil {
 					return err
@@ -67,8 +67,8 @@ func newReplayDiff(a *app.App) *cobra.Command {
 			}
 			if a.JSON {
 				return console.PrintJSON(w, struct {
-					Totals replay.DiffTotals
-					Rows   []replay.DiffRow
+					Totals record.DiffTotals
+					Rows   []record.DiffRow
 				}{t, page})
 			}
 			if r.EffectsOnly() && !r.Scope.IsOfRepairFile() {
@@ -94,7 +94,7 @@ func newReplayDiff(a *app.App) *cobra.Command {
 				fresh += ", " + out.MeasureSums(m, t.NewSums())
 			}
 			told := out.Value(t.Told)
-			if t.Corrected > 0 && r.Mode == replay.Simulate {
+			if t.Corrected > 0 && r.Mode == record.Simulate {
 				told += out.Say(text.Text{", %s would be corrected", ", %s {seria corrigido|seriam corrigidos}"}, t.Corrected)
 			} else if t.Corrected > 0 {
 				told += out.Say(text.Text{", %s with a correction", ", %s com correção"}, t.Corrected)

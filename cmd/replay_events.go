@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
@@ -59,7 +59,7 @@ func newReplayEvents(a *app.App) *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringVar((*string)(&q.Outcome), "outcome", string(replay.Unchanged), "`counter`: unchanged, newer or other-type")
+	f.StringVar((*string)(&q.Outcome), "outcome", string(record.Unchanged), "`counter`: unchanged, newer or other-type")
 	f.IntVar(&q.Limit, "limit", 100, "maximum `number` of events")
 	return c
 }

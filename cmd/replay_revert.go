@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/batch/store/revert"
 	"reprise.dev/reprise/batch/text"
@@ -55,7 +55,7 @@ func newReplayRevert(a *app.App) *cobra.Command {
 			if confirm != args[0] {
 				return previewRevert(a, cmd, store, args[0], unsent)
 			}
-			if _, err := throttle.ApplyTo(cmd.Context(), store, replay.Replay{ID: args[0]}); err != nil {
+			if _, err := throttle.ApplyTo(cmd.Context(), store, record.Replay{ID: args[0]}); err != nil {
 				return err
 			}
 			reverted, left, err := revertApply(a, cmd, store, args[0])
@@ -99,7 +99,7 @@ func revertApply(a *app.App, cmd *cobra.Command, st *store.Store, id string) (re
 		line.Show(said)
 	})
 	line.Done()
-	if err != nil && began && !errors.Is(err, replay.ErrHeld) {
+	if err != nil && began && !errors.Is(err, record.ErrHeld) {
 		a.Tell(bilingual.Errorf(
 			"the revert has not ended; to go on: reprise replay revert %[1]s --confirm %[1]s",
 			"a reversão não terminou; para continuar: reprise replay revert %[1]s --confirm %[1]s", id))
@@ -113,7 +113,7 @@ func previewRevert(a *app.App, cmd *cobra.Command, st *store.Store, id string, u
 	if err != nil {
 		return err
 	}
-	if p.Replay.Mode != replay.Apply {
+	if p.Replay.Mode != record.Apply {
 		_, _, err := st.Revert(cmd.Context(), id)
 		return err // nothing to undo
 	}
@@ -121,7 +121,7 @@ func previewRevert(a *app.App, cmd *cobra.Command, st *store.Store, id string, u
 	if err != nil {
 		return err
 	}
-	sent := replay.SentBy(p.Replay, p.Total)
+	sent := record.SentBy(p.Replay, p.Total)
 	if a.JSON {
 		return console.PrintJSON(cmd.OutOrStdout(), map[string]any{
 			"changed": t.Changed, "new": t.New, "sent": sent, "unsent": unsent,

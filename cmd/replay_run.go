@@ -3,7 +3,7 @@ package cmd
 import (
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/service"
@@ -34,12 +34,12 @@ func newReplayRun(a *app.App) *cobra.Command {
 			warnOfRevert(cmd.Context(), a, args[0])
 			line := a.StatusLine()
 			r, err := runner.Replay(cmd.Context(), args[0],
-				func(p replay.Progress) { line.Show(a.Sheet().ProgressLine(p)) })
+				func(p record.Progress) { line.Show(a.Sheet().ProgressLine(p)) })
 			line.Done()
 			if err != nil {
 				return err
 			}
-			if err := service.PrintReplay(cmd.Context(), a, r, replay.Activity(r.State)); err != nil {
+			if err := service.PrintReplay(cmd.Context(), a, r, record.Activity(r.State)); err != nil {
 				return err
 			}
 			if err := service.NameFailures(cmd.Context(), a, r); err != nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
@@ -36,19 +36,19 @@ func newReplayShow(a *app.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			does := replay.ActivityOf(p.Replay, p.Signs())
+			does := record.ActivityOf(p.Replay, p.Signs())
 			if a.JSON {
 				when, err := st.Timeline(cmd.Context(), p.Replay)
 				if err != nil {
 					return err
 				}
 				return console.PrintJSON(cmd.OutOrStdout(), struct {
-					replay.Progress
-					Does     replay.Activity // whether it makes progress
-					Failures []replay.Failure
+					record.Progress
+					Does     record.Activity // whether it makes progress
+					Failures []record.Failure
 					Timeline change.Timeline `json:",omitzero"`
 					Ways     remedy.Ways     `json:",omitempty"`
-				}{p, does, list, when, remedy.ForVerdict(*cmp.Or(p.Replay.Verdict, &replay.Verdict{}))})
+				}{p, does, list, when, remedy.ForVerdict(*cmp.Or(p.Replay.Verdict, &record.Verdict{}))})
 			}
 			hasVerdict := p.Replay.Verdict != nil && p.Replay.Summary != nil && !p.Replay.Verdict.Left.Unfinished
 			if hasVerdict && !a.Verbose && !cmd.Flags().Changed("failures") {
@@ -56,9 +56,9 @@ func newReplayShow(a *app.App) *cobra.Command {
 			}
 			awaitsPass := service.ActivityOf(cmd.Context(), a, p) != does
 			if awaitsPass {
-				does = replay.Waiting
+				does = record.Waiting
 			}
-			isUnderWay := p.Replay.Summary == nil && p.Replay.State != replay.Queued
+			isUnderWay := p.Replay.Summary == nil && p.Replay.State != record.Queued
 			out := a.SheetOf(p.Replay.Handler)
 			if isUnderWay && !awaitsPass {
 				fmt.Fprintln(out.Writer, text.CleanLine(a.Sheet().ProgressLine(p)))

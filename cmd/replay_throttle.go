@@ -3,7 +3,7 @@ package cmd
 import (
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
@@ -43,7 +43,7 @@ func newReplayThrottle(a *app.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			r, err := flags.ApplyTo(cmd.Context(), st, replay.Replay{ID: args[0]})
+			r, err := flags.ApplyTo(cmd.Context(), st, record.Replay{ID: args[0]})
 			if err != nil {
 				return err
 			}

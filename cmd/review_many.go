@@ -11,8 +11,8 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
@@ -180,10 +180,10 @@ func (m *manyDecisions) run(ctx context.Context, a *app.App, decision ledger.Dec
 		if decision.Verdict == ledger.Confirm && isLostWrite[effect.Key] && m.query.Kind == "" {
 			refusal = errLostWrite
 		}
-		var record ledger.DecisionRecord
+		var recorded ledger.DecisionRecord
 		if refusal == nil && !m.DryRun {
-			record, refusal = data.Decide(ctx, decision)
-			if refusal != nil && !ledger.DecisionRefused(refusal) && !errors.Is(refusal, replay.ErrState) {
+			recorded, refusal = data.Decide(ctx, decision)
+			if refusal != nil && !ledger.DecisionRefused(refusal) && !errors.Is(refusal, record.ErrState) {
 				err = refusal
 				break
 			}
@@ -194,7 +194,7 @@ func (m *manyDecisions) run(ctx context.Context, a *app.App, decision ledger.Dec
 		switch {
 		case refusal != nil:
 			m.Failed = append(m.Failed, notDecided{effect.Key, message.Of(refusal)})
-		case record.Requested:
+		case recorded.Requested:
 			m.Requested++
 		default:
 			m.Decided++

@@ -11,7 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/exports/match"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
@@ -152,13 +152,13 @@ func (m *matching) decide(ctx context.Context, data service.Service, note string
 	m.Reopened = reopened
 	ready, _, _ := m.Decidable()
 	for i, effect := range ready {
-		record, err := data.Decide(ctx, effect.Decision(m.File, note, app.Origin(data.App.Version)))
+		recorded, err := data.Decide(ctx, effect.Decision(m.File, note, app.Origin(data.App.Version)))
 		switch {
-		case ledger.DecisionRefused(err), errors.Is(err, replay.ErrState):
+		case ledger.DecisionRefused(err), errors.Is(err, record.ErrState):
 			m.Failed = append(m.Failed, notDecided{effect.Key, message.Of(err)})
 		case err != nil:
 			return err
-		case record.Requested:
+		case recorded.Requested:
 			m.Requested++
 		case effect.Verdict == ledger.Confirm:
 			m.Confirmed++

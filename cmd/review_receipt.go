@@ -7,7 +7,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
@@ -39,7 +39,7 @@ func checkReceipt(ctx context.Context, a *app.App, l *ledger.Ledger, d ledger.De
 	contract.QuotedPaths = []string{""}
 	if answer, own := contract.ReadStored(stored); own != nil && (answer != nil || given[0] != '{') {
 		return bilingual.Errorf("%s has the provider's own receipt, %s: %w",
-			"%s tem o recibo do próprio provedor, %s: %w", d.Key, string(own), replay.ErrNotAllowed)
+			"%s tem o recibo do próprio provedor, %s: %w", d.Key, string(own), record.ErrNotAllowed)
 	}
 	return nil
 }

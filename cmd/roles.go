@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/handler/state"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/upgrade"
@@ -149,7 +149,7 @@ func stateTables(ctx context.Context, a *app.App, pool *pgxpool.Pool) ([]roles.T
 	}
 	var tables []roles.Table
 	for name, h := range c.Handlers() {
-		if name == replay.Original || h.State() == nil {
+		if name == record.Original || h.State() == nil {
 			continue
 		}
 		t, err := state.Read(ctx, pool, name, *h.State())

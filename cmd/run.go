@@ -9,7 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/runner"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
@@ -98,7 +98,7 @@ func printOnce(a *app.App, cmd *cobra.Command, report runner.OnceReport) error {
 		out := a.Sheet()
 		out.PassIntake(report)
 		for _, r := range append(out.PassChecks(report.Replays, night.Changes), report.Waiting...) {
-			if err := service.PrintReplay(cmd.Context(), a, r, replay.Activity(r.State)); err != nil {
+			if err := service.PrintReplay(cmd.Context(), a, r, record.Activity(r.State)); err != nil {
 				return err
 			}
 		}

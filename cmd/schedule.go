@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
@@ -97,7 +97,7 @@ func newScheduleRun(a *app.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			f := replay.Firing{Task: args[0], Slot: time.Now()}
+			f := record.Firing{Task: args[0], Slot: time.Now()}
 			if cmd.Flags().Changed("day") {
 				var did schedule.Outcome
 				did, err = a.Config.RunDay(cmd.Context(), store, args[0], day)
@@ -105,11 +105,11 @@ func newScheduleRun(a *app.App) *cobra.Command {
 			} else {
 				f, err = service.RunNow(cmd.Context(), a, store, args[0])
 			}
-			if existsOK && errors.Is(err, replay.ErrExists) {
-				f = replay.Firing{Task: args[0], Slot: time.Now(), State: schedule.Done, Detail: message.Of(err)}
+			if existsOK && errors.Is(err, record.ErrExists) {
+				f = record.Firing{Task: args[0], Slot: time.Now(), State: schedule.Done, Detail: message.Of(err)}
 				err = nil
 			}
-			if errors.Is(err, replay.ErrExists) {
+			if errors.Is(err, record.ErrExists) {
 				return bilingual.Errorf("%w; --day checks a day again", "%w; --day verifica um dia de novo", err)
 			}
 			if err != nil {

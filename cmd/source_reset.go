@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/events/source"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
@@ -40,7 +40,7 @@ func newSourceReset(a *app.App) *cobra.Command {
 				return err
 			}
 			for _, id := range simulations { // a check of the same day takes the id again
-				if _, err := st.Delete(cmd.Context(), id, nil); err != nil && !errors.Is(err, replay.ErrNotFound) {
+				if _, err := st.Delete(cmd.Context(), id, nil); err != nil && !errors.Is(err, record.ErrNotFound) {
 					a.Tell(err)
 				}
 			}

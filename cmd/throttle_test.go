@@ -11,7 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/failpoint"
 )
@@ -87,7 +87,7 @@ func TestP24_Apply_GivesWay(t *testing.T) {
 		if n := s.repaired(); n != 30-before {
 			t.Errorf("%s: %d orders are repaired at the end", line, n)
 		}
-		r := decode[replay.Progress](t, s.expect(exitDone, "replay show fix --json").out).Replay
+		r := decode[record.Progress](t, s.expect(exitDone, "replay show fix --json").out).Replay
 		if !r.Waiting.IsZero() || r.Reverting {
 			t.Errorf("%s: at the end it waits for %q; reverting: %t", line, r.Waiting, r.Reverting)
 		}
@@ -151,7 +151,7 @@ func TestP7_P8_KilledBetweenBatches(t *testing.T) {
 	}
 	kill("replay run fix", 20)
 	s.expect(exitDone, "replay show fix", "20 of 30 events", "20 read = 20 written")
-	r := decode[replay.Replay](t, s.expect(exitDone, "replay run fix --json").out)
+	r := decode[record.Replay](t, s.expect(exitDone, "replay run fix --json").out)
 	if sum := r.Summary; sum.Written != orders || !sum.Balanced() || s.repaired() != orders {
 		t.Fatalf("%d orders are repaired; the account: %+v", s.repaired(), sum)
 	}

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/judge/past"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
@@ -43,7 +43,7 @@ func newVerify(a *app.App) *cobra.Command {
 			"  reprise verify --provider mail --from 2026-10-14 --to 2026-10-15 --limit 500",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			var scope replay.Scope
+			var scope record.Scope
 			if err := flags.ParseScope(&scope, from, to, positions, zone, a.Times()); err != nil {
 				return exit.AsUsage(err)
 			}

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/judge/past"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
@@ -44,7 +44,7 @@ func verifyProvider(a *app.App, cmd *cobra.Command, name string, q past.Sample) 
 	if err != nil {
 		return exit.AsUsage(err)
 	}
-	q.Corrections = replay.Corrections(a.Config.Rules())
+	q.Corrections = record.Corrections(a.Config.Rules())
 	for kind, rule := range a.Config.Rules() {
 		if rule.Provider == name {
 			q.Kinds = append(q.Kinds, kind)

@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/theme"
@@ -105,7 +105,7 @@ func TestApprove_GivenName(t *testing.T) {
 // anyName is a world that has a simulation of every name.
 type anyName struct{ *tuitest.Store }
 
-func (a anyName) ApprovePreview(ctx context.Context, id, newID string) (replay.ApprovalPreview, error) {
+func (a anyName) ApprovePreview(ctx context.Context, id, newID string) (record.ApprovalPreview, error) {
 	p, err := a.Store.ApprovePreview(ctx, "simular-2026-10-14", newID)
 	p.Simulation.ID = id
 	return p, err
@@ -126,40 +126,40 @@ func TestApprove_NameInTheReadersLanguage(t *testing.T) {
 // staged is a world whose running apply is in an early stage.
 type staged struct {
 	*tuitest.Store
-	stage *replay.Stage
+	stage *record.Stage
 }
 
-func (s staged) Progress(ctx context.Context, id string) (replay.Progress, error) {
+func (s staged) Progress(ctx context.Context, id string) (record.Progress, error) {
 	p, err := s.Store.Progress(ctx, id)
 	p.Stage = *s.stage
 	switch p.Stage {
-	case replay.Projecting:
+	case record.Projecting:
 		p.StageDone = p.StageAll / 2
-	case replay.Writing:
+	case record.Writing:
 		p.StageDone, p.StageAll = 3, 4
-	case replay.Working:
+	case record.Working:
 		return p, err
 	}
 	for i := range p.Partitions {
 		part := &p.Partitions[i]
 		part.Projection, part.ProjectedAll = part.Counters, part.Done
-		part.Counters, part.Done = replay.Counters{}, false
+		part.Counters, part.Done = record.Counters{}, false
 	}
-	p.Total = replay.Counters{}
+	p.Total = record.Counters{}
 	return p, err
 }
 
 func TestProgress_Stage(t *testing.T) {
-	stage := replay.Projecting
+	stage := record.Projecting
 	r := newRig(t, rigOptions{w: 100, h: 40, data: func(s *tuitest.Store) Data { return staged{s, &stage} }})
 	r.advance(2 * time.Second)
 	r.sees("1/3 50%")
 	r.open(screen.Progress, "aplicar-2026-10-14-v2")
 	r.sees("stage 1 of 3: reading the events", "49.9%", "computed", "done")
-	stage = replay.Writing
+	stage = record.Writing
 	r.advance(2 * time.Second)
 	r.sees("stage 2 of 3: writing the state", "75.0%  3 of 4 parts", "rate —")
-	stage = replay.Working
+	stage = record.Working
 	r.advance(2 * time.Second)
 	r.sees("stage 3 of 3: sending effects", "of 48,213 events", "written")
 	r.seesNot("would be")
@@ -186,7 +186,7 @@ func TestForm_CtrlSSubmits(t *testing.T) {
 // cutShort is a world in which the partial apply had settled a quarter of its events when it ended.
 type cutShort struct{ *tuitest.Store }
 
-func (s cutShort) Progress(ctx context.Context, id string) (replay.Progress, error) {
+func (s cutShort) Progress(ctx context.Context, id string) (record.Progress, error) {
 	p, err := s.Store.Progress(ctx, id)
 	if id == "aplicar-2026-10-14-v1" && err == nil {
 		p.Settled = *p.Replay.Events / 4
@@ -200,7 +200,7 @@ type slowing struct {
 	settled int64
 }
 
-func (s *slowing) Progress(ctx context.Context, id string) (replay.Progress, error) {
+func (s *slowing) Progress(ctx context.Context, id string) (record.Progress, error) {
 	p, err := s.Store.Progress(ctx, id)
 	if id == "aplicar-2026-10-14-v2" && err == nil {
 		p.Settled = s.settled
@@ -336,7 +336,7 @@ func TestApprove_SaysWhatTheSimulationLacks(t *testing.T) {
 // lacking is a world whose simulations ended partial.
 type lacking struct{ *tuitest.Store }
 
-func (l lacking) ApprovePreview(ctx context.Context, id, newID string) (replay.ApprovalPreview, error) {
+func (l lacking) ApprovePreview(ctx context.Context, id, newID string) (record.ApprovalPreview, error) {
 	p, err := l.Store.ApprovePreview(ctx, id, newID)
 	if s := p.Simulation.Summary; s != nil {
 		changed := *s
@@ -363,9 +363,9 @@ func TestApprove_KeysThatMoved(t *testing.T) {
 // moved is a world whose configuration is not the simulation's any more.
 type moved struct{ *tuitest.Store }
 
-func (m moved) ApprovePreview(ctx context.Context, id, newID string) (replay.ApprovalPreview, error) {
+func (m moved) ApprovePreview(ctx context.Context, id, newID string) (record.ApprovalPreview, error) {
 	p, err := m.Store.ApprovePreview(ctx, id, newID)
-	p.Moved = []replay.Difference{{Key: "commission.divisor", Want: "100", Have: "1000"}}
+	p.Moved = []record.Difference{{Key: "commission.divisor", Want: "100", Have: "1000"}}
 	p.Drift = append(p.Drift, message.ConfigMoved("commission.divisor", "100", "1000"))
 	return p, err
 }

@@ -9,7 +9,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/theme"
 	"reprise.dev/reprise/tui/tuitest"
@@ -237,43 +237,43 @@ func TestBack_LeadsBack(t *testing.T) {
 // odd is a data source with a given replay.
 type odd struct {
 	*tuitest.Store
-	progress replay.Progress
+	progress record.Progress
 }
 
-func (o odd) Progress(context.Context, string) (replay.Progress, error) { return o.progress, nil }
+func (o odd) Progress(context.Context, string) (record.Progress, error) { return o.progress, nil }
 
 func TestProgress_OddNumbers(t *testing.T) {
 	at := tuitest.Noon.Add(-time.Minute)
 	n := func(v int64) *int64 { return &v }
-	base := replay.Replay{ID: "r", State: replay.Running, Mode: replay.Apply, StartedAt: &at}
+	base := record.Replay{ID: "r", State: record.Running, Mode: record.Apply, StartedAt: &at}
 	for name, c := range map[string]struct {
-		replay func(*replay.Replay)
-		total  replay.Counters
+		replay func(*record.Replay)
+		total  record.Counters
 		sees   []string
 	}{
 		"nothing in scope": {
-			func(r *replay.Replay) { r.Events = n(0) },
-			replay.Counters{},
+			func(r *record.Replay) { r.Events = n(0) },
+			record.Counters{},
 			[]string{"Nothing to do", "left —"},
 		},
 		"read twice": {
-			func(r *replay.Replay) { r.Events = n(10) },
-			replay.Counters{Read: 12},
+			func(r *record.Replay) { r.Events = n(10) },
+			record.Counters{Read: 12},
 			[]string{"100%", "10 of 10 events"},
 		},
 		"not planned": {
-			func(r *replay.Replay) { r.State = replay.Queued; r.StartedAt = nil },
-			replay.Counters{},
+			func(r *record.Replay) { r.State = record.Queued; r.StartedAt = nil },
+			record.Counters{},
 			[]string{"not planned yet", "elapsed —"},
 		},
 		"just started": {
-			func(r *replay.Replay) { r.Events = n(10); r.StartedAt = &tuitest.Noon },
-			replay.Counters{},
+			func(r *record.Replay) { r.Events = n(10); r.StartedAt = &tuitest.Noon },
+			record.Counters{},
 			[]string{"0.0%", "left —", "rate —"},
 		},
 		"limit reached": {
-			func(r *replay.Replay) { r.Events = n(100); r.Limits.Effects = 10 },
-			replay.Counters{Read: 50, Effects: map[string]replay.EffectCounters{"x": {Applied: 11}}},
+			func(r *record.Replay) { r.Events = n(100); r.Limits.Effects = 10 },
+			record.Counters{Read: 50, Effects: map[string]record.EffectCounters{"x": {Applied: 11}}},
 			[]string{"10 of 10 effects"},
 		},
 	} {
@@ -281,7 +281,7 @@ func TestProgress_OddNumbers(t *testing.T) {
 			r := base
 			c.replay(&r)
 			rig := newRig(t, rigOptions{data: func(s *tuitest.Store) Data {
-				return odd{s, replay.Progress{Replay: r, Settled: c.total.Read, Total: c.total, At: tuitest.Noon}}
+				return odd{s, record.Progress{Replay: r, Settled: c.total.Read, Total: c.total, At: tuitest.Noon}}
 			}})
 			rig.open(screen.Progress, "r")
 			rig.sees(c.sees...)
@@ -321,7 +321,7 @@ func TestLists_CountRows(t *testing.T) {
 
 func TestReplays_StageShareFits(t *testing.T) {
 	r := newRig(t, rigOptions{data: func(s *tuitest.Store) Data {
-		return odd{s, replay.Progress{Stage: replay.Writing, StageDone: 4, StageAll: 4}}
+		return odd{s, record.Progress{Stage: record.Writing, StageDone: 4, StageAll: 4}}
 	}})
 	r.advance(time.Second)
 	r.sees(" 2/3 100% ")
@@ -329,10 +329,10 @@ func TestReplays_StageShareFits(t *testing.T) {
 
 func TestProgress_ProvisionalMovesBars(t *testing.T) {
 	n := int64(10)
-	p := replay.Progress{
-		Replay: replay.Replay{ID: "r", Mode: replay.Apply, State: replay.Running, Events: &n}, At: tuitest.Noon,
-		Stage: replay.Working, StageDone: 3, StageAll: n, Settled: 3,
-		Partitions: []replay.Partition{{Events: n, Last: n, Owner: "h", ProjectedAll: true, Settled: 3}},
+	p := record.Progress{
+		Replay: record.Replay{ID: "r", Mode: record.Apply, State: record.Running, Events: &n}, At: tuitest.Noon,
+		Stage: record.Working, StageDone: 3, StageAll: n, Settled: 3,
+		Partitions: []record.Partition{{Events: n, Last: n, Owner: "h", ProjectedAll: true, Settled: 3}},
 	}
 	r := newRig(t, rigOptions{data: func(s *tuitest.Store) Data { return odd{s, p} }})
 	r.open(screen.Progress, "r")
@@ -342,10 +342,10 @@ func TestProgress_ProvisionalMovesBars(t *testing.T) {
 }
 
 func TestProgress_MapAggregates(t *testing.T) {
-	p := replay.Progress{Replay: replay.Replay{ID: "r", State: replay.Running}, At: tuitest.Noon}
+	p := record.Progress{Replay: record.Replay{ID: "r", State: record.Running}, At: tuitest.Noon}
 	for i := range 4096 {
 		p.Partitions = append(p.Partitions,
-			replay.Partition{Index: i, Events: 10, Done: i < 2000, Owner: map[bool]string{true: "h"}[i == 2001]})
+			record.Partition{Index: i, Events: 10, Done: i < 2000, Owner: map[bool]string{true: "h"}[i == 2001]})
 	}
 	r := newRig(t, rigOptions{data: func(s *tuitest.Store) Data { return odd{s, p} }})
 	r.open(screen.Progress, "r")

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/tuitest"
 )
@@ -35,21 +35,21 @@ func TestApprove_WithLimit(t *testing.T) {
 // withTotals is a database whose diffs have these totals.
 type withTotals struct {
 	*tuitest.Store
-	totals replay.DiffTotals
+	totals record.DiffTotals
 }
 
-func (d withTotals) DiffTotals(context.Context, string) (replay.DiffTotals, error) {
+func (d withTotals) DiffTotals(context.Context, string) (record.DiffTotals, error) {
 	return d.totals, nil
 }
 
 func TestDiff_OpensOnItsFindings(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		totals             replay.DiffTotals
+		totals             record.DiffTotals
 		first, leave, then string
 	}{
-		{replay.DiffTotals{New: 435, Told: 1}, "New orders of", "c", "All orders of"},
-		{replay.DiffTotals{Same: 435, Told: 1}, "WOULD", "esc", "Changed orders of"},
+		{record.DiffTotals{New: 435, Told: 1}, "New orders of", "c", "All orders of"},
+		{record.DiffTotals{Same: 435, Told: 1}, "WOULD", "esc", "Changed orders of"},
 	} {
 		r := newRig(t, rigOptions{data: func(s *tuitest.Store) Data { return withTotals{s, c.totals} }})
 		r.open(screen.Diff, "simular-2026-10-14")

@@ -8,8 +8,8 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/screen/action"
 	"reprise.dev/reprise/tui/tuitest"
@@ -36,7 +36,7 @@ func (d *deployed) Status(ctx context.Context) (status.Status, error) {
 	return s, nil
 }
 
-func (d *deployed) Timeline(context.Context, replay.Replay) (change.Timeline, error) {
+func (d *deployed) Timeline(context.Context, record.Replay) (change.Timeline, error) {
 	return d.Change.Timeline(d.SeenAt), nil
 }
 
@@ -60,7 +60,7 @@ func (d *deployed) TrustChange(_ context.Context, _ change.Change, note string) 
 	return nil
 }
 
-func (d *deployed) ApprovePreview(ctx context.Context, id, _ string) (replay.ApprovalPreview, error) {
+func (d *deployed) ApprovePreview(ctx context.Context, id, _ string) (record.ApprovalPreview, error) {
 	p, err := d.Store.ApprovePreview(ctx, id, "fix")
 	p.Doubted = d.Doubted
 	if d.Doubted {
@@ -69,7 +69,7 @@ func (d *deployed) ApprovePreview(ctx context.Context, id, _ string) (replay.App
 	return p, err
 }
 
-func (d *deployed) Approve(ctx context.Context, id, newID string, accepted ...string) (replay.Replay, error) {
+func (d *deployed) Approve(ctx context.Context, id, newID string, accepted ...string) (record.Replay, error) {
 	d.accepted = accepted
 	return d.Store.Approve(ctx, id, newID)
 }

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/screen/action"
@@ -19,33 +19,33 @@ import (
 // checked has 29 clean nights, and then one with a finding.
 type checked struct {
 	*tuitest.Store
-	last replay.Verdict
+	last record.Verdict
 }
 
 func (c *checked) Status(context.Context) (status.Status, error) {
-	s := status.Status{At: tuitest.Noon, Verdicts: []replay.Verdict{c.last}, Passes: &status.Passes{}}
+	s := status.Status{At: tuitest.Noon, Verdicts: []record.Verdict{c.last}, Passes: &status.Passes{}}
 	if c.last.Open() {
 		s.Needs = []status.Finding{status.OfVerdict(c.last)}
 	}
 	return s, nil
 }
 
-func (c *checked) Hosts(context.Context) ([]replay.Host, error) { return nil, nil }
+func (c *checked) Hosts(context.Context) ([]record.Host, error) { return nil, nil }
 
-func (c *checked) Verdicts(_ context.Context, newest int) ([]replay.Verdict, error) {
-	clean := replay.Verdict{Schedule: c.last.Schedule, State: replay.VerdictClean, Events: 800}
-	return append(slices.Repeat([]replay.Verdict{clean}, newest-1), c.last), nil
+func (c *checked) Verdicts(_ context.Context, newest int) ([]record.Verdict, error) {
+	clean := record.Verdict{Schedule: c.last.Schedule, State: record.VerdictClean, Events: 800}
+	return append(slices.Repeat([]record.Verdict{clean}, newest-1), c.last), nil
 }
 
-func (c *checked) Acknowledge(_ context.Context, id, note string, seen *replay.Findings) error {
+func (c *checked) Acknowledge(_ context.Context, id, note string, seen *record.Findings) error {
 	if id != c.last.Replay || *seen != c.last.Left {
-		return replay.ErrState
+		return record.ErrState
 	}
-	c.last.State, c.last.Note = replay.VerdictAcknowledged, note
+	c.last.State, c.last.Note = record.VerdictAcknowledged, note
 	return nil
 }
 
-func (c *checked) AcknowledgeKeepingRows(ctx context.Context, id, note string, seen *replay.Findings,
+func (c *checked) AcknowledgeKeepingRows(ctx context.Context, id, note string, seen *record.Findings,
 ) (change.Override, error) {
 	err := c.Acknowledge(ctx, id, note, seen)
 	if err != nil {
@@ -62,10 +62,10 @@ func checkRig(t *testing.T, o Options) (*rig, *checked) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		found := replay.Findings{Missing: 793, Absent: 435}
-		c.Store, c.last = s, replay.Verdict{
+		found := record.Findings{Missing: 793, Absent: 435}
+		c.Store, c.last = s, record.Verdict{
 			Replay: list[slices.IndexFunc(list, action.CanApprove)].ID, Schedule: "night\x1b[2Jly",
-			State: replay.VerdictOpen, Found: found, Left: found,
+			State: record.VerdictOpen, Found: found, Left: found,
 		}
 		return c
 	}})
@@ -81,7 +81,7 @@ func TestP16_Overview_ClosesFinding(t *testing.T) {
 		t.Fatalf("enter leads to:\n%s", r.frame())
 	}
 	r.press("esc", "a")
-	r.sees("Approve", replay.NameOfApply(c.last.Replay, "apply"))
+	r.sees("Approve", record.NameOfApply(c.last.Replay, "apply"))
 	r.press("esc", "x", "ctrl+s")
 	if !c.last.Open() {
 		t.Fatal("acknowledged without a note")

@@ -7,7 +7,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/screen"
@@ -198,7 +198,7 @@ func (a *app) control(name, arg string) tea.Cmd {
 }
 
 // named returns the replay with this id, or the selected one.
-func (a *app) named(id string) replay.Replay {
+func (a *app) named(id string) record.Replay {
 	list, ok := a.screens[screen.Replays].(*replays.Model)
 	if id == "" && ok && a.current == screen.Replays {
 		r, _ := list.Selected()
@@ -206,7 +206,7 @@ func (a *app) named(id string) replay.Replay {
 	}
 	id = cmp.Or(id, a.replay)
 	if !ok {
-		return replay.Replay{ID: id}
+		return record.Replay{ID: id}
 	}
 	return list.Find(id)
 }

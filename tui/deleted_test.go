@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/tuitest"
 )
@@ -14,7 +14,7 @@ import (
 // deleting is a store whose replays delete the first row of each page.
 type deleting struct{ *tuitest.Store }
 
-func (s deleting) Diff(ctx context.Context, q replay.DiffQuery) ([]replay.DiffRow, error) {
+func (s deleting) Diff(ctx context.Context, q record.DiffQuery) ([]record.DiffRow, error) {
 	rows, err := s.Store.Diff(ctx, q)
 	if len(rows) > 0 {
 		rows[0].After, rows[0].AfterState = 0, json.RawMessage("null")
@@ -22,7 +22,7 @@ func (s deleting) Diff(ctx context.Context, q replay.DiffQuery) ([]replay.DiffRo
 	return rows, err
 }
 
-func (s deleting) DiffTotals(ctx context.Context, id string) (replay.DiffTotals, error) {
+func (s deleting) DiffTotals(ctx context.Context, id string) (record.DiffTotals, error) {
 	t, err := s.Store.DiffTotals(ctx, id)
 	t.Deleted = 1
 	return t, err

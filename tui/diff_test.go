@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/tuitest"
 )
@@ -115,11 +115,11 @@ func TestDiff_Beyond64Bits(t *testing.T) {
 	r.sees("↑ +R$ 180,000,000,000,000,000.00", "↓ -R$ 180,000,000,000,000,000.00", " -R$ 90,000,000,000,000,000.00")
 }
 
-func (wideMoney) Diff(_ context.Context, q replay.DiffQuery) ([]replay.DiffRow, error) {
+func (wideMoney) Diff(_ context.Context, q record.DiffQuery) ([]record.DiffRow, error) {
 	if q.After != nil {
 		return nil, nil
 	}
 	low, high := int64(-9_000_000_000_000_000_000), int64(9_000_000_000_000_000_000)
-	return []replay.DiffRow{{OrderID: "P-1", Before: &low, After: high}, {OrderID: "P-2", Before: &high, After: low}},
+	return []record.DiffRow{{OrderID: "P-1", Before: &low, After: high}, {OrderID: "P-2", Before: &high, After: low}},
 		nil
 }

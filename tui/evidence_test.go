@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/tui/tuitest"
 )
 
@@ -38,8 +38,8 @@ func wrongRowsRig(t *testing.T, o Options) (*rig, *checked) {
 	t.Helper()
 	r, c := checkRig(t, o)
 	first, last := tuitest.Noon.Add(-30*time.Hour), tuitest.Noon.Add(-20*time.Hour)
-	c.last.Events, c.last.Measure = 48_190, replay.Measure{Column: "fee", Unit: "R$", Places: 2}
-	c.last.Left = replay.Findings{
+	c.last.Events, c.last.Measure = 48_190, record.Measure{Column: "fee", Unit: "R$", Places: 2}
+	c.last.Left = record.Findings{
 		Missing: 793, Wrong: 2, Lag: 4, Amount: "-125000", Absolute: "130000", First: &first, Last: &last,
 	}
 	r.reread()

@@ -8,8 +8,8 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/tuitest"
@@ -18,13 +18,13 @@ import (
 // fortnight is a world with some nights behind it.
 type fortnight struct {
 	*tuitest.Store
-	list  []replay.Replay
+	list  []record.Replay
 	night *status.Status
 }
 
 func (f fortnight) Status(context.Context) (status.Status, error) { return *f.night, nil }
 
-func (f fortnight) Replays(_ context.Context, q query.Replays) ([]replay.Replay, error) {
+func (f fortnight) Replays(_ context.Context, q query.Replays) ([]record.Replay, error) {
 	if !q.FoldsSeries || !q.Before.IsZero() {
 		return nil, nil
 	}
@@ -36,21 +36,21 @@ func startOfDay(daysAgo int) time.Time {
 	return time.Date(year, month, day-daysAgo, 0, 0, 0, 0, tuitest.Zone)
 }
 
-func endedOn(daysAgo int, id string, mode replay.Mode) replay.Replay {
+func endedOn(daysAgo int, id string, mode record.Mode) record.Replay {
 	at := startOfDay(daysAgo - 1).Add(3 * time.Hour)
-	return replay.Replay{
-		ID: id, Mode: mode, State: replay.Done, CreatedAt: at, FinishedAt: &at, Events: new(int64(150)), Partitions: 4,
-		Scope: replay.Scope{
+	return record.Replay{
+		ID: id, Mode: mode, State: record.Done, CreatedAt: at, FinishedAt: &at, Events: new(int64(150)), Partitions: 4,
+		Scope: record.Scope{
 			From: new(startOfDay(daysAgo)), To: new(startOfDay(daysAgo - 1)), Zone: tuitest.Zone.String(),
 		},
-		RequestedBy: "cron", Summary: &replay.Summary{Events: 150, Counters: replay.Counters{Read: 150, Unchanged: 150}},
+		RequestedBy: "cron", Summary: &record.Summary{Events: 150, Counters: record.Counters{Read: 150, Unchanged: 150}},
 	}
 }
 
-func checkOn(daysAgo int, state replay.VerdictState, found, left int64) replay.Replay {
-	check := endedOn(daysAgo, "nightly-"+startOfDay(daysAgo).Format(time.DateOnly), replay.Simulate)
-	check.Verdict = &replay.Verdict{
-		State: state, Found: replay.Findings{Wrong: found}, Left: replay.Findings{Wrong: left},
+func checkOn(daysAgo int, state record.VerdictState, found, left int64) record.Replay {
+	check := endedOn(daysAgo, "nightly-"+startOfDay(daysAgo).Format(time.DateOnly), record.Simulate)
+	check.Verdict = &record.Verdict{
+		State: state, Found: record.Findings{Wrong: found}, Left: record.Findings{Wrong: left},
 	}
 	if found > 0 {
 		check.Verdict.OpenedAt = check.FinishedAt
@@ -58,43 +58,43 @@ func checkOn(daysAgo int, state replay.VerdictState, found, left int64) replay.R
 	return check
 }
 
-func seriesOf(kind replay.ConclusionKind, faults int64, members ...replay.Replay) replay.Replay {
+func seriesOf(kind record.ConclusionKind, faults int64, members ...record.Replay) record.Replay {
 	newest := members[0]
 	first := members[len(members)-1]
-	newest.Series = &replay.Series{
+	newest.Series = &record.Series{
 		Name: first.ID, IsDeploy: first.Verdict == nil, Replays: members,
-		Conclusion: replay.Conclusion{Kind: kind, Faults: faults},
+		Conclusion: record.Conclusion{Kind: kind, Faults: faults},
 	}
 	return newest
 }
 
 func newFortnight(store *tuitest.Store) fortnight {
-	reverted := endedOn(3, "undone-apply", replay.Apply)
+	reverted := endedOn(3, "undone-apply", record.Apply)
 	reverted.RevertedAt = reverted.FinishedAt
-	canary := endedOn(4, "canary", replay.Apply)
-	canary.State = replay.Partial
-	settled := endedOn(5, "settled-apply", replay.Apply)
-	settled.State = replay.Partial
+	canary := endedOn(4, "canary", record.Apply)
+	canary.State = record.Partial
+	settled := endedOn(5, "settled-apply", record.Apply)
+	settled.State = record.Partial
 	settled.Summary.Missing = []message.Message{message.Uncertain(2)}
 	settled.Settled = true
-	f := fortnight{Store: store, night: &status.Status{At: tuitest.Noon}, list: []replay.Replay{
-		seriesOf(replay.ConclusionOpen, 32, checkOn(1, replay.VerdictOpen, 32, 32)),
-		seriesOf(replay.ConclusionClean, 0, checkOn(2, replay.VerdictClean, 0, 0)),
-		seriesOf(replay.ConclusionReverted, 0, reverted, checkOn(3, replay.VerdictOpen, 48, 48)),
-		seriesOf(replay.ConclusionRepaired, 0, canary, checkOn(4, replay.VerdictRepaired, 9, 0)),
-		seriesOf(replay.ConclusionRepaired, 0, settled, checkOn(5, replay.VerdictRepaired, 9, 0)),
-		seriesOf(replay.ConclusionAccepted, 0,
-			endedOn(6, "change-3.2", replay.Simulate), endedOn(6, "change-3", replay.Simulate)),
+	f := fortnight{Store: store, night: &status.Status{At: tuitest.Noon}, list: []record.Replay{
+		seriesOf(record.ConclusionOpen, 32, checkOn(1, record.VerdictOpen, 32, 32)),
+		seriesOf(record.ConclusionClean, 0, checkOn(2, record.VerdictClean, 0, 0)),
+		seriesOf(record.ConclusionReverted, 0, reverted, checkOn(3, record.VerdictOpen, 48, 48)),
+		seriesOf(record.ConclusionRepaired, 0, canary, checkOn(4, record.VerdictRepaired, 9, 0)),
+		seriesOf(record.ConclusionRepaired, 0, settled, checkOn(5, record.VerdictRepaired, 9, 0)),
+		seriesOf(record.ConclusionAccepted, 0,
+			endedOn(6, "change-3.2", record.Simulate), endedOn(6, "change-3", record.Simulate)),
 	}}
-	unusual := map[int]replay.ConclusionKind{
-		3: replay.ConclusionPutOff, 4: replay.ConclusionRepaired, 6: replay.ConclusionAccepted,
-		9: replay.ConclusionReverted, 11: replay.ConclusionUnjudged,
+	unusual := map[int]record.ConclusionKind{
+		3: record.ConclusionPutOff, 4: record.ConclusionRepaired, 6: record.ConclusionAccepted,
+		9: record.ConclusionReverted, 11: record.ConclusionUnjudged,
 	}
 	for daysAgo := 15; daysAgo > 0; daysAgo-- {
-		for _, kind := range []replay.ConclusionKind{unusual[daysAgo], replay.ConclusionClean} {
+		for _, kind := range []record.ConclusionKind{unusual[daysAgo], record.ConclusionClean} {
 			if daysAgo != 7 && kind != "" {
 				f.night.Nights = append(f.night.Nights,
-					query.Night{Day: startOfDay(daysAgo), Conclusion: replay.Conclusion{Kind: kind}})
+					query.Night{Day: startOfDay(daysAgo), Conclusion: record.Conclusion{Kind: kind}})
 			}
 		}
 	}
@@ -103,8 +103,8 @@ func newFortnight(store *tuitest.Store) fortnight {
 		What: message.ResendsWait(116, message.DueAt(message.Text("the next pass"), startOfDay(-1))),
 	}}
 	f.night.Fired = []status.Outcome{{
-		Name: "nightly", At: startOfDay(0), State: message.Word(replay.Done),
-		Conclusion: replay.Conclusion{Kind: replay.ConclusionClean},
+		Name: "nightly", At: startOfDay(0), State: message.Word(record.Done),
+		Conclusion: record.Conclusion{Kind: record.ConclusionClean},
 	}}
 	return f
 }
@@ -186,9 +186,9 @@ type atRepair struct {
 
 func (a atRepair) Status(context.Context) (status.Status, error) { return *a.night, nil }
 
-func (a atRepair) Progress(ctx context.Context, _ string) (replay.Progress, error) {
+func (a atRepair) Progress(ctx context.Context, _ string) (record.Progress, error) {
 	p, err := a.repairSource.Progress(ctx, innerApply)
-	p.Replay.State = replay.Done
+	p.Replay.State = record.Done
 	return p, err
 }
 
@@ -209,7 +209,7 @@ func TestOverview_RepairHasNoInnerName(t *testing.T) {
 	night := &status.Status{
 		At: tuitest.Noon,
 		Active: []status.Activity{
-			{Replay: asInner(replay.Replay{ID: inner, Mode: replay.Apply, State: replay.Running})},
+			{Replay: asInner(record.Replay{ID: inner, Mode: record.Apply, State: record.Running})},
 		},
 		Needs: []status.Finding{{
 			Kind: status.Paused, Subject: inner, Repair: "coupon", What: message.Paused(inner),

@@ -11,7 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/schema/pgtest"
 	"reprise.dev/reprise/tui/tuitest"
@@ -51,8 +51,8 @@ func (n night) running(waits message.Message) {
 	n.exec(standing)
 }
 
-func (n night) ended(id string, state replay.State, lacks ...message.Message) {
-	sum := replay.Summary{Events: 48_000, Missing: lacks}
+func (n night) ended(id string, state record.State, lacks ...message.Message) {
+	sum := record.Summary{Events: 48_000, Missing: lacks}
 	sum.Read = sum.Events
 	raw, _ := json.Marshal(sum)
 	n.exec(over, id, state, raw, query.MissingColumn(lacks))
@@ -66,7 +66,7 @@ func TestNight_Overview(t *testing.T) {
 		"good": func(n night) {
 			n.runner("2 seconds")
 			n.exec(nightly, "concluido")
-			n.ended("fix-13", replay.Done)
+			n.ended("fix-13", record.Done)
 		},
 		"no-runner": func(n night) {
 			n.runner("190 minutes")
@@ -80,11 +80,11 @@ func TestNight_Overview(t *testing.T) {
 		"poison": func(n night) {
 			n.runner("2 seconds")
 			n.exec(nightly, "concluido")
-			n.ended("fix-13", replay.Partial, message.Poison(8))
+			n.ended("fix-13", record.Partial, message.Poison(8))
 		},
 		"missed-slot": func(n night) {
 			n.runner("2 seconds")
-			n.ended("fix-13", replay.Done)
+			n.ended("fix-13", record.Done)
 			n.exec(nightly, "perdido")
 		},
 	} {
@@ -97,8 +97,8 @@ func TestNight_Overview(t *testing.T) {
 					t.Fatalf("%s: %v", sql, err)
 				}
 			}})
-			s, err := status.Read(t.Context(), pool, status.Query{Next: func(now time.Time) []replay.NextFiring {
-				return []replay.NextFiring{
+			s, err := status.Read(t.Context(), pool, status.Query{Next: func(now time.Time) []record.NextFiring {
+				return []record.NextFiring{
 					{Task: "sweep", Next: now.Add(4*time.Minute + 29*time.Second), Sweeps: true},
 					{Task: "nightly", Next: now.Add(12*time.Hour + 27*time.Minute + 29*time.Second).In(zoneOfNoon(now))},
 				}

@@ -11,7 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/tuitest"
@@ -20,22 +20,22 @@ import (
 // oneReplay is a database with a single replay, which the test moves.
 type oneReplay struct {
 	*tuitest.Store
-	p     *replay.Progress
-	hosts []replay.Host
+	p     *record.Progress
+	hosts []record.Host
 }
 
-func (s oneReplay) Replays(_ context.Context, q query.Replays) ([]replay.Replay, error) {
+func (s oneReplay) Replays(_ context.Context, q query.Replays) ([]record.Replay, error) {
 	if !q.Before.IsZero() {
 		return nil, nil
 	}
-	return []replay.Replay{s.p.Replay}, nil
+	return []record.Replay{s.p.Replay}, nil
 }
 
 func (s oneReplay) ReplayCount(context.Context, query.Replays) (query.Count, error) {
 	return query.Count{Rows: 1}, nil
 }
 
-func (s oneReplay) Progress(context.Context, string) (replay.Progress, error) {
+func (s oneReplay) Progress(context.Context, string) (record.Progress, error) {
 	p := *s.p
 	p.Hosts = s.hosts
 	p.Partitions = slices.Clone(p.Partitions)
@@ -46,21 +46,21 @@ func (s oneReplay) Status(ctx context.Context) (status.Status, error) {
 	p, _ := s.Progress(ctx, s.p.Replay.ID)
 	out := status.Status{Hosts: s.hosts}
 	switch r := s.p.Replay; r.State {
-	case replay.Queued, replay.Running, replay.Paused:
+	case record.Queued, record.Running, record.Paused:
 		out.Active = []status.Activity{{
-			Replay: r, Completion: replay.CompletionOf(r, s.p), Does: replay.ActivityOf(r, p.Signs()),
+			Replay: r, Completion: record.CompletionOf(r, s.p), Does: record.ActivityOf(r, p.Signs()),
 		}}
-	case replay.Done, replay.Partial, replay.Failed, replay.Cancelled:
+	case record.Done, record.Partial, record.Failed, record.Cancelled:
 	}
 	return out, nil
 }
 
-func (s oneReplay) Hosts(context.Context) ([]replay.Host, error) { return s.hosts, nil }
+func (s oneReplay) Hosts(context.Context) ([]record.Host, error) { return s.hosts, nil }
 
 // life moves a replay from queued to one of its ends, a step at a time.
 type life struct {
 	rng *rand.Rand
-	p   *replay.Progress
+	p   *record.Progress
 	now func() time.Time
 }
 
@@ -71,40 +71,40 @@ func (l *life) step() (over bool) {
 	now := l.now()
 	r.UpdatedAt = &now
 	switch r.State {
-	case replay.Queued:
+	case record.Queued:
 		n := int64(lifeEvents)
-		r.State, r.Events, r.StartedAt = replay.Running, &n, &now
-		p.Stage, p.StageAll = replay.Working, n
-		if r.Mode == replay.Apply {
-			p.Stage = replay.Projecting
+		r.State, r.Events, r.StartedAt = record.Running, &n, &now
+		p.Stage, p.StageAll = record.Working, n
+		if r.Mode == record.Apply {
+			p.Stage = record.Projecting
 		}
-		p.Partitions = []replay.Partition{{Events: n, Last: n, Owner: "h"}}
-	case replay.Paused:
-		r.State = replay.Running
+		p.Partitions = []record.Partition{{Events: n, Last: n, Owner: "h"}}
+	case record.Paused:
+		r.State = record.Running
 		r.Generation++
-	case replay.Running:
+	case record.Running:
 		if l.rng.IntN(5) == 0 {
-			r.State = replay.Paused
+			r.State = record.Paused
 			return false
 		}
 		step := int64(l.rng.IntN(lifeEvents))
 		switch p.Stage {
-		case replay.Projecting:
+		case record.Projecting:
 			if p.StageDone = min(p.StageDone+step, lifeEvents); p.StageDone == lifeEvents {
-				p.Stage, p.StageDone, p.StageAll = replay.Writing, 0, 4
+				p.Stage, p.StageDone, p.StageAll = record.Writing, 0, 4
 			}
-		case replay.Writing:
+		case record.Writing:
 			if p.StageDone++; p.StageDone > 4 {
-				p.Stage, p.StageDone, p.StageAll = replay.Working, 0, lifeEvents
+				p.Stage, p.StageDone, p.StageAll = record.Working, 0, lifeEvents
 			}
-		case replay.Working:
+		case record.Working:
 			p.Settled = min(p.Settled+step, lifeEvents)
 			p.StageDone, p.Partitions[0].Settled = p.Settled, p.Settled
 			if p.Settled == lifeEvents || l.rng.IntN(6) == 0 {
 				l.end()
 			}
 		}
-	case replay.Done, replay.Partial, replay.Failed, replay.Cancelled:
+	case record.Done, record.Partial, record.Failed, record.Cancelled:
 		return true
 	}
 	return false
@@ -115,21 +115,21 @@ func (l *life) end() {
 	now := l.now()
 	r.FinishedAt = &now
 	p.Partitions[0].Owner = ""
-	s := &replay.Summary{Events: lifeEvents}
+	s := &record.Summary{Events: lifeEvents}
 	s.Read = lifeEvents
 	switch {
 	case p.Settled < lifeEvents:
-		r.State = []replay.State{replay.Failed, replay.Cancelled}[l.rng.IntN(2)]
-		if r.Mode == replay.Apply && l.rng.IntN(2) == 0 {
-			r.State, r.Summary = replay.Partial, s
+		r.State = []record.State{record.Failed, record.Cancelled}[l.rng.IntN(2)]
+		if r.Mode == record.Apply && l.rng.IntN(2) == 0 {
+			r.State, r.Summary = record.Partial, s
 			s.Missing = []message.Message{message.Text("it was stopped")}
 		}
 	case l.rng.IntN(2) == 0:
-		r.State, r.Summary = replay.Partial, s
+		r.State, r.Summary = record.Partial, s
 		s.Poison, s.GapCount = 8, int64(l.rng.IntN(2)*4)
 		s.Missing = []message.Message{message.Poison(8)}
 	default:
-		r.State, r.Summary = replay.Done, s
+		r.State, r.Summary = record.Done, s
 	}
 }
 
@@ -160,12 +160,12 @@ func TestNumbers_ScreensAgree(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(rounds(60)) {
 		rng := rand.New(rand.NewPCG(seed, 18))
-		mode := []replay.Mode{replay.Simulate, replay.Apply}[rng.IntN(2)]
-		p := &replay.Progress{Replay: replay.Replay{
-			ID: "the-one", Mode: mode, State: replay.Queued,
+		mode := []record.Mode{record.Simulate, record.Apply}[rng.IntN(2)]
+		p := &record.Progress{Replay: record.Replay{
+			ID: "the-one", Mode: mode, State: record.Queued,
 			CreatedAt: tuitest.Noon, Partitions: 1,
 		}}
-		s := oneReplay{p: p, hosts: []replay.Host{{ID: "h", Role: "run", SeenAt: tuitest.Noon.Add(time.Hour)}}}
+		s := oneReplay{p: p, hosts: []record.Host{{ID: "h", Role: "run", SeenAt: tuitest.Noon.Add(time.Hour)}}}
 		r := newRig(t, rigOptions{data: func(world *tuitest.Store) Data { s.Store = world; return s }})
 		l := &life{rng: rng, p: p, now: func() time.Time { return r.now }}
 		quick := rng.IntN(2) == 0 // the replay lives shorter than a list is read
@@ -185,7 +185,7 @@ func TestNumbers_ScreensAgree(t *testing.T) {
 				bar = m[1]
 			}
 			want := bar
-			if d := replay.CompletionOf(p.Replay, p); d.Early {
+			if d := record.CompletionOf(p.Replay, p); d.Early {
 				want = strings.Split(strings.TrimSuffix(bar, "%"), ".")[0] + "%"
 			}
 			if list != want {
@@ -198,7 +198,7 @@ func TestNumbers_ScreensAgree(t *testing.T) {
 				t.Fatalf("seed %d, %s %s: the overview says %s, the bar %s\n%s", seed, mode, p.Replay.State, said, bar,
 					r.frame())
 			}
-			if d := replay.CompletionOf(p.Replay, p); p.Replay.State == replay.Done && bar != "100%" ||
+			if d := record.CompletionOf(p.Replay, p); p.Replay.State == record.Done && bar != "100%" ||
 				d.Part == d.Whole && d.Known && bar != "100%" {
 				t.Fatalf("seed %d: all is done, the bar says %s", seed, bar)
 			}
@@ -208,7 +208,7 @@ func TestNumbers_ScreensAgree(t *testing.T) {
 		}
 		r.open(screen.Replays, "")
 		r.advance(2 * time.Hour)
-		if got := listedShare(r.frame()); p.Replay.State == replay.Done && got != "100%" {
+		if got := listedShare(r.frame()); p.Replay.State == record.Done && got != "100%" {
 			t.Fatalf("seed %d: two hours after its end it is %s done", seed, got)
 		}
 	}
@@ -217,55 +217,55 @@ func TestNumbers_ScreensAgree(t *testing.T) {
 func TestActivity_IsHonest(t *testing.T) {
 	t.Parallel()
 	n, at := int64(100), tuitest.Noon.Add(-time.Minute)
-	up := []replay.Host{{ID: "h", Machine: "m", Role: "run", SeenAt: tuitest.Noon.Add(time.Hour)}}
+	up := []record.Host{{ID: "h", Machine: "m", Role: "run", SeenAt: tuitest.Noon.Add(time.Hour)}}
 	for name, c := range map[string]struct {
-		change func(*replay.Progress)
-		hosts  []replay.Host
+		change func(*record.Progress)
+		hosts  []record.Host
 		word   string
 	}{
-		"moves":     {func(p *replay.Progress) {}, up, "▸ running"},
-		"no runner": {func(p *replay.Progress) {}, nil, "▲ stalled"},
+		"moves":     {func(p *record.Progress) {}, up, "▸ running"},
+		"no runner": {func(p *record.Progress) {}, nil, "▲ stalled"},
 		"live only": {
-			func(p *replay.Progress) {},
-			[]replay.Host{{Role: "live", SeenAt: tuitest.Noon.Add(time.Hour)}},
+			func(p *record.Progress) {},
+			[]record.Host{{Role: "live", SeenAt: tuitest.Noon.Add(time.Hour)}},
 			"▲ stalled",
 		},
 		"silent runner": {
-			func(p *replay.Progress) {},
-			[]replay.Host{{Role: "run", SeenAt: tuitest.Noon.Add(-time.Minute)}},
+			func(p *record.Progress) {},
+			[]record.Host{{Role: "run", SeenAt: tuitest.Noon.Add(-time.Minute)}},
 			"▲ stalled",
 		},
-		"in foreground": {func(p *replay.Progress) { p.Replay.Holder = "pid 1" }, nil, "▸ running"},
-		"queued":        {func(p *replay.Progress) { p.Replay.State = replay.Queued }, nil, "▲ stalled"},
-		"provider is down": {func(p *replay.Progress) {
+		"in foreground": {func(p *record.Progress) { p.Replay.Holder = "pid 1" }, nil, "▸ running"},
+		"queued":        {func(p *record.Progress) { p.Replay.State = record.Queued }, nil, "▲ stalled"},
+		"provider is down": {func(p *record.Progress) {
 			p.Replay.Waiting = message.Provider("avisos",
 				message.Failing(50))
 		}, up, "○ waiting"},
 		"pausing": {
-			func(p *replay.Progress) { p.Replay.State = replay.Paused; p.Partitions[0].Owner = "h" },
+			func(p *record.Progress) { p.Replay.State = record.Paused; p.Partitions[0].Owner = "h" },
 			up, "‖ pausing…",
 		},
-		"paused": {func(p *replay.Progress) { p.Replay.State = replay.Paused }, up, "‖ paused"},
-		"poison only": {func(p *replay.Progress) {
-			p.Replay.State, p.Replay.Summary = replay.Partial,
-				&replay.Summary{
-					Counters: replay.Counters{Read: 100, Poison: 8}, Events: 100,
+		"paused": {func(p *record.Progress) { p.Replay.State = record.Paused }, up, "‖ paused"},
+		"poison only": {func(p *record.Progress) {
+			p.Replay.State, p.Replay.Summary = record.Partial,
+				&record.Summary{
+					Counters: record.Counters{Read: 100, Poison: 8}, Events: 100,
 					Missing: []message.Message{message.Poison(8)},
 				}
 		}, up, "◐ 8 failures"},
-		"half is missing": {func(p *replay.Progress) {
-			p.Replay.State, p.Replay.Summary = replay.Partial,
-				&replay.Summary{Counters: replay.Counters{Read: 50}, Events: 100, Missing: []message.Message{message.Text("stopped")}}
+		"half is missing": {func(p *record.Progress) {
+			p.Replay.State, p.Replay.Summary = record.Partial,
+				&record.Summary{Counters: record.Counters{Read: 50}, Events: 100, Missing: []message.Message{message.Text("stopped")}}
 		}, up, "◐ partial"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := &replay.Progress{
-				Replay: replay.Replay{
-					ID: "the-one", Mode: replay.Apply, State: replay.Running, Events: &n,
+			p := &record.Progress{
+				Replay: record.Replay{
+					ID: "the-one", Mode: record.Apply, State: record.Running, Events: &n,
 					StartedAt: &at, CreatedAt: at, UpdatedAt: &at,
 				},
-				Stage: replay.Working, Settled: 10, StageDone: 10, StageAll: n,
-				Partitions: []replay.Partition{{Events: n, Last: n, Settled: 10}},
+				Stage: record.Working, Settled: 10, StageDone: 10, StageAll: n,
+				Partitions: []record.Partition{{Events: n, Last: n, Settled: 10}},
 			}
 			c.change(p)
 			r := newRig(t, rigOptions{
@@ -283,17 +283,17 @@ func TestActivity_IsHonest(t *testing.T) {
 // TestProgress_SaysWhatHoldsTheWrites: the whole reason is on the smallest screen, also for the revert of a done apply.
 func TestProgress_SaysWhatHoldsTheWrites(t *testing.T) {
 	at, n := tuitest.Noon, int64(100)
-	p := &replay.Progress{
-		Replay: replay.Replay{
-			ID: "the-one", Mode: replay.Apply, State: replay.Running, Events: &n, StartedAt: &at, CreatedAt: at,
-			UpdatedAt: &at, Waiting: message.LagHidden("runner"), Throttle: replay.Throttle{RowsPerSecond: 50},
+	p := &record.Progress{
+		Replay: record.Replay{
+			ID: "the-one", Mode: record.Apply, State: record.Running, Events: &n, StartedAt: &at, CreatedAt: at,
+			UpdatedAt: &at, Waiting: message.LagHidden("runner"), Throttle: record.Throttle{RowsPerSecond: 50},
 		},
-		Stage: replay.Writing, StageAll: 1, StateEvents: n, StateEventsDone: 40,
-		Partitions: []replay.Partition{{Events: n, Last: n, ProjectedAll: true}},
+		Stage: record.Writing, StageAll: 1, StateEvents: n, StateEventsDone: 40,
+		Partitions: []record.Partition{{Events: n, Last: n, ProjectedAll: true}},
 	}
 	reverted := *p
-	reverted.Replay.State, reverted.Replay.Reverting, reverted.Replay.Reverted = replay.Done, true, 7
-	for shown, progress := range map[string]*replay.Progress{"40 of 100 events": p, "7 orders are restored": &reverted} {
+	reverted.Replay.State, reverted.Replay.Reverting, reverted.Replay.Reverted = record.Done, true, 7
+	for shown, progress := range map[string]*record.Progress{"40 of 100 events": p, "7 orders are restored": &reverted} {
 		data := func(s *tuitest.Store) Data { return oneReplay{s, progress, nil} }
 		r := newRig(t, rigOptions{w: 80, h: 24, data: data})
 		r.open(screen.Progress, "the-one")

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/tui/screen"
 )
 
@@ -43,7 +43,7 @@ func TestP21_Acknowledge_TrustsOnlyIfAsked(t *testing.T) {
 func TestP22_Acknowledge_KeepsRowsOnlyIfAsked(t *testing.T) {
 	r, c := wrongRowsRig(t, Options{})
 	r.press("x", `"goodwill"`, "ctrl+s")
-	if c.last.State != replay.VerdictAcknowledged || len(c.Commanded()) > 0 {
+	if c.last.State != record.VerdictAcknowledged || len(c.Commanded()) > 0 {
 		t.Errorf("got state %s and commands %q, want only an acknowledgement", c.last.State, c.Commanded())
 	}
 	r, c = wrongRowsRig(t, Options{})

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"reprise.dev/reprise/batch/exports/match"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
@@ -19,23 +19,23 @@ type watching struct{ Data }
 var errWatching = bilingual.Errorf("this dashboard is read-only (--read-only)", "este painel é somente para leitura (--read-only)")
 
 func (watching) Pause(context.Context, string) error                  { return errWatching }
-func (watching) Resume(context.Context, string, *replay.Limits) error { return errWatching }
+func (watching) Resume(context.Context, string, *record.Limits) error { return errWatching }
 func (watching) Cancel(context.Context, string) error                 { return errWatching }
 
 func (watching) Revert(context.Context, string) (reverted, left int64, err error) {
 	return 0, 0, errWatching
 }
 
-func (watching) Queue(context.Context, replay.Request) (replay.Replay, error) {
-	return replay.Replay{}, errWatching
+func (watching) Queue(context.Context, record.Request) (record.Replay, error) {
+	return record.Replay{}, errWatching
 }
 
-func (watching) Approve(context.Context, string, string, ...string) (replay.Replay, error) {
-	return replay.Replay{}, errWatching
+func (watching) Approve(context.Context, string, string, ...string) (record.Replay, error) {
+	return record.Replay{}, errWatching
 }
 
-func (watching) RunNow(context.Context, string) (replay.Firing, error) {
-	return replay.Firing{}, errWatching
+func (watching) RunNow(context.Context, string) (record.Firing, error) {
+	return record.Firing{}, errWatching
 }
 
 func (watching) Decide(context.Context, ledger.Decision) (ledger.DecisionRecord, error) {
@@ -49,7 +49,7 @@ func (watching) Undo(context.Context, int64, string, string) (ledger.DecisionRec
 func (watching) AskProviders(context.Context, []string) (int64, error) { return 0, errWatching }
 
 // Verdicts implements [schedule.History], which is no part of [Data].
-func (w watching) Verdicts(ctx context.Context, newest int) ([]replay.Verdict, error) {
+func (w watching) Verdicts(ctx context.Context, newest int) ([]record.Verdict, error) {
 	if h, ok := w.Data.(schedule.History); ok {
 		return h.Verdicts(ctx, newest)
 	}
@@ -69,7 +69,7 @@ func (w watching) Repair(ctx context.Context, name string) (status.Repair, error
 	if source, ok := w.Data.(repair.Source); ok {
 		return source.Repair(ctx, name)
 	}
-	return status.Repair{}, replay.ErrNotFound
+	return status.Repair{}, record.ErrNotFound
 }
 
 func (w watching) RepairRows(ctx context.Context, name string, after *status.RepairRow,
@@ -81,7 +81,7 @@ func (w watching) RepairRows(ctx context.Context, name string, after *status.Rep
 	return nil, nil
 }
 
-func (w watching) RowHolders(ctx context.Context, id string, keys []string) (map[string]replay.RowHolder, error) {
+func (w watching) RowHolders(ctx context.Context, id string, keys []string) (map[string]record.RowHolder, error) {
 	if source, ok := w.Data.(diff.HolderSource); ok {
 		return source.RowHolders(ctx, id, keys)
 	}

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/tuitest"
@@ -24,21 +24,21 @@ type repairSource struct {
 
 const innerApply = "aplicar-2026-10-14-v2"
 
-func asInner(r replay.Replay) replay.Replay {
+func asInner(r record.Replay) record.Replay {
 	r.Handler = "coupon"
-	r.Scope = replay.Scope{LastPos: new(int64(-2e15))}
+	r.Scope = record.Scope{LastPos: new(int64(-2e15))}
 	return r
 }
 
-func (s repairSource) Replays(ctx context.Context, q query.Replays) ([]replay.Replay, error) {
+func (s repairSource) Replays(ctx context.Context, q query.Replays) ([]record.Replay, error) {
 	p, err := s.Progress(ctx, innerApply)
 	if !q.FoldsRepairs || !q.Before.IsZero() {
 		return nil, err
 	}
-	return []replay.Replay{p.Replay}, err
+	return []record.Replay{p.Replay}, err
 }
 
-func (s repairSource) Progress(ctx context.Context, id string) (replay.Progress, error) {
+func (s repairSource) Progress(ctx context.Context, id string) (record.Progress, error) {
 	p, err := s.Store.Progress(ctx, id)
 	p.Replay = asInner(p.Replay)
 	return p, err
@@ -51,8 +51,8 @@ func (s repairSource) Repairs(ctx context.Context, names ...string) ([]status.Re
 
 func (s repairSource) Repair(ctx context.Context, name string) (status.Repair, error) {
 	p, err := s.Progress(ctx, innerApply)
-	canary := asInner(replay.Replay{ID: "canary", Mode: replay.Apply, State: replay.Partial})
-	return status.Repair{Name: name, State: status.RepairRunning, Rows: 300, Replays: []replay.Replay{
+	canary := asInner(record.Replay{ID: "canary", Mode: record.Apply, State: record.Partial})
+	return status.Repair{Name: name, State: status.RepairRunning, Rows: 300, Replays: []record.Replay{
 		p.Replay,
 		canary,
 	}, Steps: []status.RepairStep{

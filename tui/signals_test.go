@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/tui/screen"
 )
 
@@ -80,7 +80,7 @@ func TestReplays_QueuedElsewhere(t *testing.T) {
 	r := newRig(t, rigOptions{w: 120, h: 40})
 	r.open(screen.Replays, "")
 	r.advance(5 * time.Minute)
-	if _, err := r.store.Queue(context.Background(), replay.Request{ID: "from-elsewhere"}); err != nil {
+	if _, err := r.store.Queue(context.Background(), record.Request{ID: "from-elsewhere"}); err != nil {
 		t.Fatal(err)
 	}
 	r.seesNot("from-elsewhere")

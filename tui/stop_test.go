@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/screen"
@@ -185,19 +185,19 @@ func TestP25_Effects_SettlesWhatIsOwed(t *testing.T) {
 // closed changes the replay whose progress is shown.
 type closed struct {
 	*tuitest.Store
-	change func(*replay.Replay)
+	change func(*record.Replay)
 }
 
-func (c closed) Progress(ctx context.Context, id string) (replay.Progress, error) {
+func (c closed) Progress(ctx context.Context, id string) (record.Progress, error) {
 	p, err := c.Store.Progress(ctx, id)
 	c.change(&p.Replay)
 	return p, err
 }
 
 func TestResume_NotOfferedWhenNothingIsOwed(t *testing.T) {
-	for why, change := range map[string]func(*replay.Replay){
-		"it was reverted": func(r *replay.Replay) { r.RevertedAt = r.FinishedAt },
-		"a later apply":   func(r *replay.Replay) { r.Repaired = true },
+	for why, change := range map[string]func(*record.Replay){
+		"it was reverted": func(r *record.Replay) { r.RevertedAt = r.FinishedAt },
+		"a later apply":   func(r *record.Replay) { r.Repaired = true },
 	} {
 		r := newRig(t, rigOptions{w: 120, h: 40, data: func(s *tuitest.Store) Data { return closed{s, change} }})
 		r.open(screen.Progress, "aplicar-2026-10-14-v1")

@@ -11,7 +11,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/toast"
@@ -61,7 +61,7 @@ func (a *app) title() string {
 		parts = append(parts, "▲"+a.env.Int(n))
 	}
 	for _, one := range a.night.Value.Active {
-		if one.Replay.State == replay.Running {
+		if one.Replay.State == record.Running {
 			parts = append(parts, history.Name(a.env.Printer, one.Replay)+" "+a.env.Completion(one.Completion))
 			break
 		}
@@ -70,7 +70,7 @@ func (a *app) title() string {
 }
 
 // stopped reports that a running replay has stopped.
-type stopped struct{ replay replay.Replay }
+type stopped struct{ replay record.Replay }
 
 // announce updates the terminal's title, and detects replays that have stopped since the last read.
 func (a *app) announce() tea.Cmd {
@@ -84,7 +84,7 @@ func (a *app) announce() tea.Cmd {
 	}
 	running := map[string]bool{}
 	for _, one := range a.night.Value.Active {
-		running[one.Replay.ID] = one.Replay.State == replay.Running
+		running[one.Replay.ID] = one.Replay.State == record.Running
 	}
 	for id := range a.atWork {
 		if !running[id] {
@@ -105,20 +105,20 @@ func (a *app) howItEnded(id string) tea.Cmd {
 }
 
 // ring reports the end or pause of a replay once, with the bell.
-func (a *app) ring(r replay.Replay) tea.Cmd {
-	if r.State == replay.Running || r.State == replay.Queued { // it was resumed meanwhile
+func (a *app) ring(r record.Replay) tea.Cmd {
+	if r.State == record.Running || r.State == record.Queued { // it was resumed meanwhile
 		return nil
 	}
-	_, word, _ := a.env.ActivityOf(r, replay.Activity(r.State))
-	if r.Scope.IsOfRepairFile() && r.State == replay.Done { // The end of an inner replay is not that of the repair.
+	_, word, _ := a.env.ActivityOf(r, record.Activity(r.State))
+	if r.Scope.IsOfRepairFile() && r.State == record.Done { // The end of an inner replay is not that of the repair.
 		word = a.env.S(text.HistoryRepairPart)
-		if r.Mode == replay.Simulate {
+		if r.Mode == record.Simulate {
 			word = a.env.RepairState(status.RepairPlanned)
 		}
 	}
 	said := fmt.Sprintf("%s: %s", history.Name(a.env.Printer, r), word)
 	kind := toast.Good
-	if r.State != replay.Done || r.Verdict.Open() {
+	if r.State != record.Done || r.Verdict.Open() {
 		kind = toast.Warn
 	}
 	a.toasts.Add(toast.Message{Kind: kind, Text: said}, a.env.Local())

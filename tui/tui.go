@@ -19,7 +19,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 	"github.com/charmbracelet/x/term"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/noprobe"
 	"reprise.dev/reprise/tui/screen"
@@ -48,7 +48,7 @@ type Options struct {
 	Zone           *time.Location // for times on the screen and for windows; nil: the machine's
 
 	// Handlers have the team's words for a key; without them the screens say "order".
-	Handlers replay.Handlers
+	Handlers record.Handlers
 	// Statements names the providers that are statements in the database.
 	Statements []string
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/tui/tuitest"
@@ -17,8 +17,8 @@ type stoppedConsumer struct{ *tuitest.Store }
 
 func (stoppedConsumer) Status(context.Context) (status.Status, error) {
 	since := tuitest.Noon.Add(-16 * time.Hour)
-	undone := status.OfVerdict(replay.Verdict{
-		Replay: "nightly-14", State: replay.VerdictOpen, Left: replay.Findings{Missing: 32},
+	undone := status.OfVerdict(record.Verdict{
+		Replay: "nightly-14", State: record.VerdictOpen, Left: record.Findings{Missing: 32},
 	})
 	undone.Follows = true
 	silent := status.Finding{

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/ledger"
@@ -24,7 +25,7 @@ func TestScreens_UseTheTeamsWord(t *testing.T) {
 	t.Parallel()
 	builtInNoun := regexp.MustCompile(`(?i)[ │]orders?[ ,.:].{0,30}`)
 	for _, s := range scenes {
-		r := newRig(t, rigOptions{Options: Options{Handlers: replay.Handlers{"comissao": accountsHandler{}}}, w: 120, h: 40})
+		r := newRig(t, rigOptions{Options: Options{Handlers: record.Handlers{"comissao": accountsHandler{}}}, w: 120, h: 40})
 		r.open(s.screen, s.replay)
 		for _, key := range s.keys {
 			r.press(key)
@@ -43,12 +44,12 @@ func (byPasses) Status(context.Context) (status.Status, error) {
 	return status.Status{At: tuitest.Noon, Passes: &status.Passes{}}, nil
 }
 
-func (d byPasses) Progress(ctx context.Context, id string) (replay.Progress, error) {
+func (d byPasses) Progress(ctx context.Context, id string) (record.Progress, error) {
 	p, err := d.Store.Progress(ctx, id)
 	p.Hosts = nil
-	if p.Replay.State == replay.Partial {
-		p.Replay.Summary = &replay.Summary{Missing: []message.Message{message.Limit(3), message.Unfinished()}}
-		p.Replay.Summary.Effects = map[string]replay.EffectCounters{"mail": {Applied: 3}}
+	if p.Replay.State == record.Partial {
+		p.Replay.Summary = &record.Summary{Missing: []message.Message{message.Limit(3), message.Unfinished()}}
+		p.Replay.Summary.Effects = map[string]record.EffectCounters{"mail": {Applied: 3}}
 	}
 	return p, err
 }
@@ -72,7 +73,7 @@ func TestApprove_AStatementIsNeverUncertain(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, rigOptions{Options: Options{Statements: []string{"books"}}})
 	for provider, want := range map[string]string{"books": "exactly once", "mail": "go to review"} {
-		rule := replay.Rule{Mode: replay.ModeApply, Provider: provider, Policy: ledger.Policy{OnFailure: ledger.Keep}}
+		rule := record.Rule{Mode: record.ModeApply, Provider: provider, Policy: ledger.Policy{OnFailure: ledger.Keep}}
 		if got := action.Rule(r.app.env, rule); !strings.Contains(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}

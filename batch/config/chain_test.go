@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 func TestAfter(t *testing.T) {
@@ -26,7 +26,7 @@ func TestAfter(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if after := c.Rules()["a"].After; after != "old" || !replay.IsOrdered(c.Handlers()["h"]) {
+	if after := c.Rules()["a"].After; after != "old" || !record.IsOrdered(c.Handlers()["h"]) {
 		t.Errorf("after %q, or not ordered", after)
 	}
 }

@@ -1,11 +1,9 @@
 package config
 
-import (
-	"reprise.dev/reprise/batch/replay"
-)
+import "reprise.dev/reprise/batch/record"
 
-func (s Schedule) tolerance() replay.Tolerance {
-	return replay.Tolerance{
+func (s Schedule) tolerance() record.Tolerance {
+	return record.Tolerance{
 		Missing: s.TolerateMissing, OtherValue: s.TolerateOtherValue, State: s.TolerateState, Amount: s.TolerateAmount,
 		Failures: s.TolerateFailures, EmptyDay: s.TolerateEmptyDay, Lag: s.TolerateLag,
 	}
@@ -46,7 +44,7 @@ func (s Schedule) validateCheck(p *problems, where string) {
 		"%s: compare_days é para agendamentos que põem simulações na fila: remova-o daqui",
 		where,
 	)
-	p.say(!s.checks() && (s.Keep != 0 || s.tolerance() != replay.Tolerance{}),
+	p.say(!s.checks() && (s.Keep != 0 || s.tolerance() != record.Tolerance{}),
 		"%s: keep and tolerate_… are for schedules that queue simulations: remove them here",
 		"%s: keep e tolerate_… são para agendamentos que põem simulações na fila: remova-os daqui",
 		where,

@@ -20,7 +20,7 @@ import (
 	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/exports/seed"
 	"reprise.dev/reprise/batch/provider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/status/report"
 	"reprise.dev/reprise/ledger"
@@ -71,7 +71,7 @@ type Config struct {
 
 	commission bool     // the file has the table of the built-in handler
 	added      []string // handlers in Go
-	handlers   replay.Handlers
+	handlers   record.Handlers
 	queries    *queryDatabase
 	renamed    map[string]renames // by section
 	misspelt   problems           // keys with capitals, and durations in nanoseconds
@@ -126,9 +126,9 @@ type Effect struct {
 	Formerly *[]string `toml:"formerly" local:"true"`
 	// Log describes the provider's log for a seed, if its lines have no event ids.
 	Log *seed.Log `toml:"log" local:"true"`
-	// IsNotice is [replay.Rule.IsNotice].
+	// IsNotice is [record.Rule.IsNotice].
 	IsNotice bool `toml:"notice" local:"true" json:",omitempty"`
-	// IsStep is [replay.Rule.IsStep].
+	// IsStep is [record.Rule.IsStep].
 	IsStep bool `toml:"-" json:",omitempty"`
 }
 
@@ -147,7 +147,7 @@ type Schedule struct {
 	Mode    string   `toml:"mode"`
 	Handler string   `toml:"handler"`
 	Types   []string `toml:"types"`
-	// For simulations; see [replay.Tolerance].
+	// For simulations; see [record.Tolerance].
 	Keep               int           `toml:"keep"`
 	CompareDays        int           `toml:"compare_days"`
 	RotateEvents       int64         `toml:"rotate_events"`
@@ -196,10 +196,10 @@ func Default() Config {
 // Defaults of tables that may occur several times.
 var (
 	defaultEffect = Effect{
-		Mode: replay.ModeSuppress, OnFailure: string(ledger.Keep), When: replay.WhenAlways,
+		Mode: record.ModeSuppress, OnFailure: string(ledger.Keep), When: record.WhenAlways,
 		MaxAttempts: ledger.DefaultMaxAttempts,
 	}
-	defaultSchedule = Schedule{Deadline: time.Hour, Mode: string(replay.Simulate), DaysAgo: 1, CompareDays: 30}
+	defaultSchedule = Schedule{Deadline: time.Hour, Mode: string(record.Simulate), DaysAgo: 1, CompareDays: 30}
 )
 
 // Parse reads a file's text over the defaults. It refuses unknown keys, because a misspelt rule would never apply.
@@ -261,7 +261,7 @@ func Parse(text string) (Config, error) {
 	}
 	for i := range c.Schedules {
 		fillZero(&c.Schedules[i], defaultSchedule)
-		c.Schedules[i].Mode = stored(c.Schedules[i].Mode, string(replay.Simulate), string(replay.Apply))
+		c.Schedules[i].Mode = stored(c.Schedules[i].Mode, string(record.Simulate), string(record.Apply))
 	}
 	return c, nil
 }

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 const shortQuarantine = "[effects.avisar]\nmode = \"aplicar\"\nprovider = \"p\"\n" +
@@ -96,7 +96,7 @@ func TestP2_DefaultWindow_KeepsTheMeaning(t *testing.T) {
 	if len(c.Warnings) > 0 {
 		t.Errorf("got the warnings %v, want none", c.Warnings)
 	}
-	if got := c.Meanings()[replay.Original]["providers.p.dedup_window"]; got != "0s" {
+	if got := c.Meanings()[record.Original]["providers.p.dedup_window"]; got != "0s" {
 		t.Errorf("a replay stores the window %q, want 0s", got)
 	}
 	late, err := Parse(text + "[ledger]\nsweep_age = \"25h\"\n")

@@ -8,6 +8,7 @@ import (
 	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/handler"
 	"reprise.dev/reprise/batch/handler/commission"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -35,7 +36,7 @@ func (c *Config) Experiment(configured replay.Handler) (json.RawMessage, error) 
 	described, own := c.Described[name]
 	switch {
 	case !reflect.DeepEqual(here.State(), configured.State()) || len(described.Command) > 0 || described.isQuery():
-	case !own && name == replay.Original:
+	case !own && name == record.Original:
 		e.Commission = &c.Commission
 	case own:
 		e.Events, e.Program, e.Ordered = described.Events, described.Program, described.Ordered
@@ -54,7 +55,7 @@ func (c *Config) Experiment(configured replay.Handler) (json.RawMessage, error) 
 
 // OpenExperiment returns the handler of a simulation that tests another configuration. configured is this host's own.
 func OpenExperiment(configured replay.Handler, raw json.RawMessage) (replay.Handler, error) {
-	if string(raw) == replay.HostHandler {
+	if string(raw) == record.HostHandler {
 		return configured, nil
 	}
 	var e experiment

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/provider"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )
@@ -62,7 +63,7 @@ func readRenames[T any](p *problems, section string, entries map[string]T, forme
 func (c *Config) validateRenames(p *problems) map[string]renames {
 	handlers, schedules := map[string]Handler{}, map[string]Schedule{}
 	if c.commission {
-		handlers[replay.Original] = Handler{}
+		handlers[record.Original] = Handler{}
 	}
 	maps.Copy(handlers, c.Described)
 	for _, s := range c.Schedules {
@@ -130,9 +131,9 @@ type renamedKinds struct {
 }
 
 func (h renamedKinds) Kinds() []string { return h.firsts }
-func (h renamedKinds) Ordered() bool   { return replay.IsOrdered(h.Handler) }
+func (h renamedKinds) Ordered() bool   { return record.IsOrdered(h.Handler) }
 
-func (h renamedKinds) IgnoredTypes() []string { return replay.IgnoredTypes(h.Handler) }
+func (h renamedKinds) IgnoredTypes() []string { return record.IgnoredTypes(h.Handler) }
 
 func (c *Config) withFirstKinds(h replay.Handler) replay.Handler {
 	if firsts := c.renamed["effects"].firsts(h.Kinds()); !slices.Equal(firsts, h.Kinds()) {

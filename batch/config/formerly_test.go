@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -52,7 +52,7 @@ func TestFormerly_KeepsTheMeaning(t *testing.T) {
 			t.Errorf("%s: %v", name, want.Differences(have))
 		}
 	}
-	if names := replay.KindNames(after.Rules(), "k3"); !slices.Equal(names, []string{"k1", "k2", "k3"}) {
+	if names := record.KindNames(after.Rules(), "k3"); !slices.Equal(names, []string{"k1", "k2", "k3"}) {
 		t.Error(names)
 	}
 	request, err := after.Providers[after.StoredName("providers", "p2")].Asked(t.Context(),
@@ -65,7 +65,7 @@ func TestFormerly_KeepsTheMeaning(t *testing.T) {
 func TestFormerly_KindOfAHandlerInGo(t *testing.T) {
 	t.Parallel()
 	c, err := validated("[effects.notificar-vendedor]\nformerly = ['avisar']")
-	if kinds := c.Handlers()[replay.Original].Kinds(); err != nil || !slices.Equal(kinds, []string{"avisar"}) {
+	if kinds := c.Handlers()[record.Original].Kinds(); err != nil || !slices.Equal(kinds, []string{"avisar"}) {
 		t.Errorf("%v %v", kinds, err)
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"reprise.dev/reprise/batch/handler"
 	"reprise.dev/reprise/batch/handler/commission"
 	"reprise.dev/reprise/batch/handler/process"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -54,7 +55,7 @@ var defaultHandler = Handler{Timeout: 3 * time.Second, MemoryMB: 1024}
 func (c *Config) Add(h replay.Handler) error {
 	handlers := c.Handlers()
 	if !c.commission {
-		delete(handlers, replay.Original)
+		delete(handlers, record.Original)
 	}
 	if _, taken := handlers[h.Name()]; taken {
 		return bilingual.Errorf(
@@ -68,7 +69,7 @@ func (c *Config) Add(h replay.Handler) error {
 }
 
 // Handlers returns the handlers of this program.
-func (c *Config) Handlers() replay.Handlers {
+func (c *Config) Handlers() record.Handlers {
 	if c.handlers == nil {
 		var none problems // [Load] has refused invalid ones
 		c.openHandlers(&none)
@@ -87,9 +88,9 @@ func (c *Config) CheckHandlers(ctx context.Context) error {
 }
 
 func (c *Config) openHandlers(p *problems) {
-	c.handlers = replay.Handlers{}
+	c.handlers = record.Handlers{}
 	if c.commission || len(c.Described) == 0 {
-		c.handlers[replay.Original] = c.withFirstKinds(commission.New(commission.Options(c.Commission)))
+		c.handlers[record.Original] = c.withFirstKinds(commission.New(commission.Options(c.Commission)))
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.Described)) {
 		described := c.Described[name]

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
 )
@@ -81,7 +82,7 @@ program = '{effects: [{kind: "mail", content: 1}]}'
 			t.Errorf("%s: kinds %q, want %q", listed, got, kinds)
 		}
 		err = store.CheckEffects(all, c.Rules())
-		if shared := listed == ""; errors.Is(err, replay.ErrUsage) != shared {
+		if shared := listed == ""; errors.Is(err, record.ErrUsage) != shared {
 			t.Errorf("%s: %v", listed, err)
 		} else if shared {
 			continue

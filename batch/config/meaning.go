@@ -14,18 +14,18 @@ import (
 
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/base/secret"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/teamcode/jq"
 )
 
 // Meanings returns, for each handler, the settings that determine the result of its replays. They are all keys whose
-// field and table lack the tag local:"true". It also returns the settings of each schedule: see [replay.OfSchedule].
-func (c *Config) Meanings() map[string]replay.Meaning {
-	all := map[string]replay.Meaning{}
+// field and table lack the tag local:"true". It also returns the settings of each schedule: see [record.OfSchedule].
+func (c *Config) Meanings() map[string]record.Meaning {
+	all := map[string]record.Meaning{}
 	for name, h := range c.Handlers() {
-		m := replay.Meaning{}
+		m := record.Meaning{}
 		section := "handlers." + name
-		if name == replay.Original {
+		if name == record.Original {
 			section = "commission"
 		}
 		for key, value := range h.Meaning() {
@@ -39,7 +39,7 @@ func (c *Config) Meanings() map[string]replay.Meaning {
 		if listed := c.Described[name].Effects; listed != nil {
 			m[section+".effects"] = written(listed)
 		}
-		if replay.IsOrdered(h) {
+		if record.IsOrdered(h) {
 			m[section+".ordered"] = "true"
 		}
 		mean(m, "ledger", c.Ledger)
@@ -54,13 +54,13 @@ func (c *Config) Meanings() map[string]replay.Meaning {
 				continue
 			}
 			mean(m, "effects."+kind, e)
-			if e.Mode == replay.ModeApply {
+			if e.Mode == record.ModeApply {
 				mean(m, "providers."+e.Provider, c.Providers[e.Provider])
 			}
 		}
 		all[name] = m
-		for _, later := range replay.LaterNames(h) { // for replays that were queued before the rename was declared
-			all[later] = replay.Meaning{}
+		for _, later := range record.LaterNames(h) { // for replays that were queued before the rename was declared
+			all[later] = record.Meaning{}
 			for key, value := range m {
 				if rest, own := strings.CutPrefix(key, section+"."); own {
 					key = "handlers." + later + "." + rest
@@ -70,16 +70,16 @@ func (c *Config) Meanings() map[string]replay.Meaning {
 		}
 	}
 	for _, s := range c.Schedules {
-		m := replay.Meaning{}
+		m := record.Meaning{}
 		s.Zone = schedule.Rules(c.zoneOf(s))
 		mean(m, "schedule."+s.Name, s)
-		all[replay.OfSchedule(s.Name)] = m
+		all[record.OfSchedule(s.Name)] = m
 	}
 	return all
 }
 
 // mean adds the keys of a table that hosts must share.
-func mean(m replay.Meaning, table string, v any) {
+func mean(m record.Meaning, table string, v any) {
 	of := reflect.ValueOf(v)
 	for _, f := range reflect.VisibleFields(of.Type()) {
 		// A file without this key has to mean what it meant to releases that lack it.
@@ -101,16 +101,16 @@ var quotes = map[string]string{
 }
 
 // meanProgram adds what the text of a program does not say about its results.
-func meanProgram(m replay.Meaning, key, program, quote string) {
+func meanProgram(m record.Meaning, key, program, quote string) {
 	meanLines(m, key, program, quote)
 	if isJQ := quote == `"`; isJQ && jq.IsCorrected(program) {
-		m[key+replay.CorrectedJQ] = "true"
+		m[key+record.CorrectedJQ] = "true"
 	}
 }
 
 // meanLines makes a program that was saved on Windows mean the same as elsewhere, unless a line ends inside a quoted
 // text: that line end is part of a result.
-func meanLines(m replay.Meaning, key, program, quote string) {
+func meanLines(m record.Meaning, key, program, quote string) {
 	if !strings.Contains(program, "\r\n") {
 		return
 	}
@@ -119,7 +119,7 @@ func meanLines(m replay.Meaning, key, program, quote string) {
 			return
 		}
 	}
-	m[key], m[key+replay.AsWritten] = shortened(strings.ReplaceAll(program, "\r\n", "\n")), m[key]
+	m[key], m[key+record.AsWritten] = shortened(strings.ReplaceAll(program, "\r\n", "\n")), m[key]
 }
 
 // local is the tag of a key that may differ between hosts.

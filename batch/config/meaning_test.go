@@ -15,7 +15,7 @@ import (
 	"reprise.dev/reprise/batch/handler"
 	"reprise.dev/reprise/batch/handler/commission"
 	"reprise.dev/reprise/batch/provider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -150,7 +150,7 @@ func TestP13_Hosts_EveryPair(t *testing.T) {
 	}
 	last := int64(1)
 	queued, err := host(whole()).Queue(t.Context(),
-		replay.Request{Scope: replay.Scope{FirstPos: &last, LastPos: &last}})
+		record.Request{Scope: record.Scope{FirstPos: &last, LastPos: &last}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -246,7 +246,7 @@ func TestP13_Meaning_EveryHandlerKey(t *testing.T) {
 		"state.snapshot.version": {from(Snapshot{}), from(Snapshot{Version: "v"})},
 		"state.snapshot.columns": {from(Snapshot{}), from(Snapshot{Columns: map[string]string{"a": "b"}})},
 	}
-	means := func(h Handler) replay.Meaning {
+	means := func(h Handler) record.Meaning {
 		h.Timeout, h.MemoryMB = defaultHandler.Timeout, defaultHandler.MemoryMB
 		c := Default()
 		c.Described = map[string]Handler{"h": h}
@@ -254,7 +254,7 @@ func TestP13_Meaning_EveryHandlerKey(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c.handlers = replay.Handlers{"h": handler.New("h", h.Events, nil, h.State.table(), source).InOrder(h.Ordered)}
+		c.handlers = record.Handlers{"h": handler.New("h", h.Events, nil, h.State.table(), source).InOrder(h.Ordered)}
 		return c.Meanings()["h"]
 	}
 	for prefix, of := range map[string]reflect.Type{
@@ -279,7 +279,7 @@ func TestP13_Meaning_EveryHandlerKey(t *testing.T) {
 // without that schedule differs in nothing.
 func TestP13_Schedule_EveryKey(t *testing.T) {
 	nightly := Schedule{Name: "nightly", Spec: "30 2 * * *", Task: "queue", Mode: "simular"}
-	meanings := func(zone string, all ...Schedule) map[string]replay.Meaning {
+	meanings := func(zone string, all ...Schedule) map[string]record.Meaning {
 		c := whole()
 		c.Zone, c.Schedules = zone, all
 		return c.Meanings()
@@ -297,22 +297,22 @@ func TestP13_Schedule_EveryKey(t *testing.T) {
 			value = reflect.ValueOf("America/Santiago")
 		}
 		reflect.ValueOf(&other).Elem().Field(i).Set(value)
-		if moved := replay.DifferencesOf(mine, meanings("America/Sao_Paulo", other)); len(moved) != 1 ||
+		if moved := record.DifferencesOf(mine, meanings("America/Sao_Paulo", other)); len(moved) != 1 ||
 			moved[0].Key != "schedule.nightly."+key {
 			t.Errorf("%s: %+v", key, moved)
 		}
 	}
-	if moved := replay.DifferencesOf(mine, meanings("UTC", nightly)); len(moved) != 1 {
+	if moved := record.DifferencesOf(mine, meanings("UTC", nightly)); len(moved) != 1 {
 		t.Errorf("another zone for all: %+v", moved)
 	}
-	if moved := replay.DifferencesOf(mine, meanings("UTC")); len(moved) != 0 {
+	if moved := record.DifferencesOf(mine, meanings("UTC")); len(moved) != 0 {
 		t.Errorf("without the schedule: %+v", moved)
 	}
 }
 
 // TestP13_Headers_PartOfTheMeaning: a header may name whose customers get an effect. Its value may be a secret.
 func TestP13_Headers_PartOfTheMeaning(t *testing.T) {
-	with := func(value secret.Ref) replay.Meaning {
+	with := func(value secret.Ref) record.Meaning {
 		c, p := whole(), whole().Providers["p"]
 		p.Headers = map[string]secret.Ref{"X-Tenant": value}
 		c.Providers = map[string]provider.Config{"p": p}
@@ -341,7 +341,7 @@ func TestP13_Meaning_ACorrectedProgramIsADeploy(t *testing.T) {
 		c.Providers["p"] = sender
 		today := c.Meanings()["fees"]
 		stored := maps.Clone(today)
-		maps.DeleteFunc(stored, func(key, _ string) bool { return strings.HasSuffix(key, replay.CorrectedJQ) })
+		maps.DeleteFunc(stored, func(key, _ string) bool { return strings.HasSuffix(key, record.CorrectedJQ) })
 		if differs := stored.Differences(today); len(differs) != want || len(today.Differences(stored)) != want {
 			t.Errorf("%s differs by %+v, want %d keys", program, differs, want)
 		}

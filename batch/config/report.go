@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status/report"
 	"reprise.dev/reprise/batch/store"
 )
@@ -47,9 +47,9 @@ func (c *Config) OpenCourier(pool *pgxpool.Pool, st *store.Store) *report.Courie
 	}
 	switch c.Report.Replays {
 	case "all":
-		courier.Ending = []replay.State{replay.Done, replay.Partial, replay.Failed, replay.Cancelled}
+		courier.Ending = []record.State{record.Done, record.Partial, record.Failed, record.Cancelled}
 	case "attention":
-		courier.Ending = []replay.State{replay.Partial, replay.Failed}
+		courier.Ending = []record.State{record.Partial, record.Failed}
 	}
 	return courier
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/provider/recipient"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/teamcode/jq"
 )
 
@@ -50,7 +50,7 @@ func (c *Config) validateRecipients(p *problems) {
 func (c *Config) CheckRecipients(ctx context.Context, pool *pgxpool.Pool) error {
 	var bad problems
 	for _, kind := range slices.Sorted(maps.Keys(c.Effects)) {
-		if e := c.Effects[kind]; e.Recipient != "" && e.Mode == replay.ModeApply {
+		if e := c.Effects[kind]; e.Recipient != "" && e.Mode == record.ModeApply {
 			query, err := recipient.Parse(e.Recipient)
 			if err == nil {
 				err = query.Check(ctx, pool)

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -29,13 +29,13 @@ func (c *Config) OpenSchedules(st *store.Store) []timetable.Schedule {
 			schedules[i].Reports = true
 			schedules[i].Task = st.ReportSchedule(c.targets())
 		default:
-			schedules[i].Queues, schedules[i].Applies = true, replay.Mode(s.Mode) == replay.Apply
+			schedules[i].Queues, schedules[i].Applies = true, record.Mode(s.Mode) == record.Apply
 			schedules[i].Handler, _ = c.handlerOf(s) // Without one, each slot fails and says why.
-			schedules[i].ScopeOf = func(slot time.Time) replay.Scope { return c.request(s, slot).Scope }
+			schedules[i].ScopeOf = func(slot time.Time) record.Scope { return c.request(s, slot).Scope }
 			schedules[i].Watches, schedules[i].Tolerance = c.watches(s), new(s.tolerance())
 			schedules[i].Task = st.CheckEach(c.checksOf(s),
-				func(slot time.Time) []replay.Request { return c.forEach(s, c.request(s, slot)) })
-			schedules[i].CheckDay = st.CheckDay(c.checksOf(s), func(day schedule.Day) []replay.Request {
+				func(slot time.Time) []record.Request { return c.forEach(s, c.request(s, slot)) })
+			schedules[i].CheckDay = st.CheckDay(c.checksOf(s), func(day schedule.Day) []record.Request {
 				q := c.requestFor(s, day, time.Now())
 				if names := c.checked(s); len(names) == 1 {
 					q.Handler = names[0]
@@ -65,10 +65,10 @@ func (c *Config) checksOf(s Schedule) timetable.Checks {
 
 // forEach returns a schedule's request once for each handler that it checks. Where there are several, their names end
 // the ids.
-func (c *Config) forEach(s Schedule, q replay.Request) (list []replay.Request) {
+func (c *Config) forEach(s Schedule, q record.Request) (list []record.Request) {
 	names := c.checked(s)
 	if len(names) < 2 {
-		return []replay.Request{q}
+		return []record.Request{q}
 	}
 	for _, name := range names {
 		one := q
@@ -86,7 +86,7 @@ func (c *Config) RunDay(ctx context.Context, st *store.Store, name, date string)
 	i := slices.IndexFunc(c.Schedules, func(s Schedule) bool { return s.Name == c.StoredName("schedule", name) })
 	if i < 0 || c.Schedules[i].Task != "queue" {
 		return schedule.Outcome{}, bilingual.Errorf("%q is no schedule that queues replays: %w",
-			"%q não é um agendamento que põe replays na fila: %w", name, replay.ErrUsage)
+			"%q não é um agendamento que põe replays na fila: %w", name, record.ErrUsage)
 	}
 	s := c.Schedules[i]
 	now, err := st.Now(ctx)
@@ -97,7 +97,7 @@ func (c *Config) RunDay(ctx context.Context, st *store.Store, name, date string)
 	day := schedule.DayOf(noon, c.zoneOf(s))
 	if err != nil || day.Start().After(now) {
 		return schedule.Outcome{}, bilingual.Errorf("%q is no date up to today, such as 2026-10-14: %w",
-			"%q não é uma data até hoje, como 2026-10-14: %w", date, replay.ErrUsage)
+			"%q não é uma data até hoje, como 2026-10-14: %w", date, record.ErrUsage)
 	}
 	if !s.checks() {
 		return st.ApplyDay(ctx, c.checksOf(s), day.String(), c.requestFor(s, day, now))
@@ -119,7 +119,7 @@ const (
 )
 
 // request returns the replay of a slot: one whole local day, some days before the day of the slot.
-func (c *Config) request(s Schedule, slot time.Time) replay.Request {
+func (c *Config) request(s Schedule, slot time.Time) record.Request {
 	zone := c.zoneOf(s)
 	day := schedule.DayOf(slot, zone)
 	if spec, err := schedule.Parse(s.Spec); err == nil {
@@ -128,12 +128,12 @@ func (c *Config) request(s Schedule, slot time.Time) replay.Request {
 	return c.requestFor(s, day.Add(-s.DaysAgo), slot)
 }
 
-func (c *Config) requestFor(s Schedule, day schedule.Day, slot time.Time) replay.Request {
+func (c *Config) requestFor(s Schedule, day schedule.Day, slot time.Time) record.Request {
 	from, to := day.Window()
 	id := strings.NewReplacer(placeDay, day.String(), placeSlot, slot.UTC().Format("20060102T150405Z"))
-	return replay.Request{
-		ID: id.Replace(s.replayID()), Handler: s.Handler, Mode: replay.Mode(s.Mode),
-		Scope: replay.Scope{From: &from, To: &to, Zone: c.zoneOf(s).String(), Types: s.Types},
+	return record.Request{
+		ID: id.Replace(s.replayID()), Handler: s.Handler, Mode: record.Mode(s.Mode),
+		Scope: record.Scope{From: &from, To: &to, Zone: c.zoneOf(s).String(), Types: s.Types},
 	}
 }
 
@@ -159,14 +159,14 @@ func (c *Config) CheckSchedules() error {
 }
 
 // NextFirings returns the next firing of each schedule.
-func (c *Config) NextFirings(now time.Time) []replay.NextFiring {
-	next := make([]replay.NextFiring, 0, len(c.Schedules))
+func (c *Config) NextFirings(now time.Time) []record.NextFiring {
+	next := make([]record.NextFiring, 0, len(c.Schedules))
 	for _, s := range c.Schedules {
 		spec, err := schedule.Parse(s.Spec)
 		if err != nil {
 			continue
 		}
-		next = append(next, replay.NextFiring{
+		next = append(next, record.NextFiring{
 			Task: s.Name, Spec: s.Spec, Next: schedule.Next(spec, c.zoneOf(s), now), Sweeps: s.Task == "sweep",
 		})
 	}
@@ -192,7 +192,7 @@ func (c *Config) validateSchedule(p *problems, i int, s Schedule) {
 		"%s: task = \"report\", e nenhum relatório é enviado: defina report.folder, mail.host ou webhook.url",
 		where,
 	)
-	p.oneOf(where+": mode", s.Mode, string(replay.Simulate), string(replay.Apply))
+	p.oneOf(where+": mode", s.Mode, string(record.Simulate), string(record.Apply))
 	p.value(s.DaysAgo < 0, where+": days_ago", s.DaysAgo, "not negative", "não pode ser negativo")
 	s.validateCheck(p, where)
 }

@@ -13,7 +13,7 @@ import (
 	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/handler"
 	"reprise.dev/reprise/batch/provider/statement"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -64,7 +64,7 @@ func (c *Config) openQuery(where string, h Handler, uid int) (handler.Source, er
 func (c *Config) statements() iter.Seq2[string, *statement.Statement] {
 	used := map[string]bool{}
 	for _, e := range c.Effects {
-		used[e.Provider] = used[e.Provider] || e.Mode == replay.ModeApply
+		used[e.Provider] = used[e.Provider] || e.Mode == record.ModeApply
 	}
 	return func(yield func(string, *statement.Statement) bool) {
 		for _, name := range slices.Sorted(maps.Keys(c.Providers)) {

@@ -13,7 +13,7 @@ import (
 	"github.com/BurntSushi/toml"
 
 	"reprise.dev/reprise/batch/base/when"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -78,8 +78,8 @@ func (c *Config) typed(bad *problems, path string, v any, t reflect.Type) any {
 
 // english has the stored value for each word that the manual uses for it.
 var english = map[string]string{
-	"apply": replay.ModeApply, "suppress": replay.ModeSuppress, "simulate": string(replay.Simulate),
-	"always": replay.WhenAlways, "if-written": replay.WhenWritten,
+	"apply": record.ModeApply, "suppress": record.ModeSuppress, "simulate": string(record.Simulate),
+	"always": record.WhenAlways, "if-written": record.WhenWritten,
 	"retry": string(ledger.Release), "review": string(ledger.Keep), "look-up": string(ledger.LookUp),
 }
 
@@ -104,7 +104,7 @@ func stored(value string, choices ...string) string {
 }
 
 func (e *Effect) translate() {
-	e.Mode = stored(e.Mode, replay.ModeApply, replay.ModeSuppress)
-	e.When = stored(e.When, replay.WhenAlways, replay.WhenWritten)
+	e.Mode = stored(e.Mode, record.ModeApply, record.ModeSuppress)
+	e.When = stored(e.When, record.WhenAlways, record.WhenWritten)
 	e.OnFailure = stored(e.OnFailure, string(ledger.Release), string(ledger.Keep), string(ledger.LookUp))
 }

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 const typedFile = `[handlers.h]
@@ -103,7 +103,7 @@ func TestTyped_Warnings(t *testing.T) {
 }
 
 func TestMeaning_LineEnds(t *testing.T) {
-	meaning := func(text, end string) replay.Meaning {
+	meaning := func(text, end string) record.Meaning {
 		return loadValid(t, strings.ReplaceAll(text, "\n", end)).Meanings()["h"]
 	}
 	unix, windows := meaning(typedFile, "\n"), meaning(typedFile, "\r\n")

@@ -14,7 +14,7 @@ import (
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/provider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -131,14 +131,14 @@ func (c *Config) validateEffect(problems *problems, kind string) {
 	e := c.Effects[kind]
 	where := "effects." + kind
 	problems.at(where, ledger.ValidKind(kind))
-	problems.oneOf(where+".mode", e.Mode, replay.ModeApply, replay.ModeSuppress)
-	problems.oneOf(where+".when", e.When, replay.WhenAlways, replay.WhenWritten)
+	problems.oneOf(where+".mode", e.Mode, record.ModeApply, record.ModeSuppress)
+	problems.oneOf(where+".when", e.When, record.WhenAlways, record.WhenWritten)
 	if e.Log != nil {
 		*problems = append(*problems, e.Log.Problems(where+".log")...)
 	}
 	policies := []string{string(ledger.Release), string(ledger.Keep), string(ledger.LookUp)}
 	problems.oneOf(where+".on_failure", e.OnFailure, policies...)
-	if e.Mode != replay.ModeApply || !slices.Contains(policies, e.OnFailure) {
+	if e.Mode != record.ModeApply || !slices.Contains(policies, e.OnFailure) {
 		return
 	}
 	p, ok := c.Providers[e.Provider]

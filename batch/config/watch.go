@@ -15,11 +15,11 @@ import (
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/handler"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/replay"
 )
 
-func (s Schedule) checks() bool { return s.Task == "queue" && s.Mode == string(replay.Simulate) }
+func (s Schedule) checks() bool { return s.Task == "queue" && s.Mode == string(record.Simulate) }
 
 // checked returns the handlers that a schedule checks: the one that it names, or all that take its types.
 func (c *Config) checked(s Schedule) (names []string) {
@@ -76,7 +76,7 @@ func (c *Config) Codes() map[string]string {
 
 // code returns a digest of all that determines a handler's results. For a handler in Go that includes the program
 // itself: nobody has to remember to raise a version.
-func (c *Config) code(name string, m replay.Meaning) string {
+func (c *Config) code(name string, m record.Meaning) string {
 	if slices.Contains(c.added, name) {
 		return m.CodeDigest(program())
 	}
@@ -136,8 +136,8 @@ func (c *Config) Close() {
 }
 
 // omissions returns what no check compares, as far as it concerns a schedule; nil if there is nothing.
-func (c *Config) omissions(of Schedule, now time.Time) *replay.Omissions {
-	var o replay.Omissions
+func (c *Config) omissions(of Schedule, now time.Time) *record.Omissions {
+	var o record.Omissions
 	mine, checked, covered := c.checked(of), map[string]bool{}, map[time.Weekday]bool{}
 	for _, s := range c.Schedules {
 		theirs := c.checked(s)

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/handler/commission"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 const nightly = "[[schedule]]\nname = \"nightly\"\nspec = \"@daily\"\ntask = \"queue\"\n"
@@ -24,7 +24,7 @@ func TestP21_Code(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return c.Codes()[replay.Original]
+		return c.Codes()[record.Original]
 	}
 	plain, built := code("", false), code("", true)
 	if plain == "" || plain != code("[ledger]\nsweep_age = \"20m\"\n", false) || plain == code("[commission]\ndivisor = 1000\n", false) {

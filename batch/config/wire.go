@@ -11,7 +11,7 @@ import (
 	"reprise.dev/reprise/batch/base/clock"
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/provider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -39,8 +39,8 @@ func (c *Config) PoolSize() int {
 }
 
 // Rules returns the rule of each kind of effect. A kind without a rule is suppressed and reported.
-func (c *Config) Rules() map[string]replay.Rule {
-	rules := make(map[string]replay.Rule, len(c.Effects))
+func (c *Config) Rules() map[string]record.Rule {
+	rules := make(map[string]record.Rule, len(c.Effects))
 	for kind := range c.Effects {
 		rules[kind] = c.rule(kind)
 	}
@@ -52,7 +52,7 @@ func (c *Config) Rules() map[string]replay.Rule {
 	return rules
 }
 
-func (c *Config) rule(kind string) replay.Rule {
+func (c *Config) rule(kind string) record.Rule {
 	e := c.Effects[kind]
 	p := c.Providers[e.Provider]
 	policy := ledger.Policy{
@@ -66,7 +66,7 @@ func (c *Config) rule(kind string) replay.Rule {
 	if p.Deduplicates {
 		memory = cmp.Or(p.DedupWindow, ledger.DefaultDedupWindow)
 	}
-	return replay.Rule{
+	return record.Rule{
 		LacksMode: c.lacksKey(kind, "mode"), LacksWhen: c.lacksKey(kind, "when"),
 		ProvidersMemory: memory,
 		Recipient:       e.Recipient,

@@ -9,7 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // TestAccount_CancelledWithCallsInFlight: calls in flight at a cancellation end after it, and the run's summary
@@ -18,14 +18,14 @@ func TestAccount_CancelledWithCallsInFlight(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Archive(batchtest.UpTo(40)...)
-	id := b.QueueWith(replay.Request{Mode: replay.Apply, Scope: batchtest.Positions(1, 40), Partitions: 4})
+	id := b.QueueWith(record.Request{Mode: record.Apply, Scope: batchtest.Positions(1, 40), Partitions: 4})
 	var once sync.Once
 	begun, cancelled := make(chan struct{}), make(chan struct{})
 	b.Provider.OnRequest(func(string) {
 		once.Do(func() { close(begun) })
 		<-cancelled
 	})
-	ended := make(chan replay.Replay, 1)
+	ended := make(chan record.Replay, 1)
 	go func() { ended <- b.Run(id) }()
 	<-begun
 	r, err := b.Store().Cancel(context.Background(), id)
@@ -41,7 +41,7 @@ func TestAccount_CancelledWithCallsInFlight(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b.WantState(r, replay.Cancelled)
+	b.WantState(r, record.Cancelled)
 	delivered := int64(0)
 	for p := range int64(40) {
 		delivered += int64(b.Provider.Delivered(batchtest.Key(p + 1)))
@@ -60,16 +60,16 @@ func TestAccount_LimitedWithCallsInFlight(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Archive(batchtest.UpTo(40)...)
-	id := b.QueueWith(replay.Request{
-		Mode: replay.Apply, Scope: batchtest.Positions(1, 40), Partitions: 4,
-		Limits: replay.Limits{Effects: 10},
+	id := b.QueueWith(record.Request{
+		Mode: record.Apply, Scope: batchtest.Positions(1, 40), Partitions: 4,
+		Limits: record.Limits{Effects: 10},
 	})
 	b.Provider.OnRequest(func(k string) {
 		if k == batchtest.Key(1) {
 			b.Until(`select estado = 'parcial' from reprocessamento where id = $1`, id)
 		}
 	})
-	b.WantState(b.Run(id), replay.Partial)
+	b.WantState(b.Run(id), record.Partial)
 	r, err := b.Store().Replay(context.Background(), id)
 	if err != nil {
 		t.Fatal(err)
@@ -92,8 +92,8 @@ func TestAccount_StaysAfterTheEnd(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Event(1, "P-1", 1, `{}`)
-	r := b.Replay(replay.Apply, 1)
-	b.WantState(r, replay.Partial)
+	r := b.Replay(record.Apply, 1)
+	b.WantState(r, record.Partial)
 	b.Host().AccountAgain(context.Background(), r.ID)
 	again, err := b.Store().Replay(context.Background(), r.ID)
 	if err != nil {
@@ -122,8 +122,8 @@ func TestAccount_CancelledWhileWritingState(t *testing.T) {
 	if _, err := tx.Exec(ctx, `select pg_advisory_xact_lock(7)`); err != nil {
 		t.Fatal(err)
 	}
-	id := b.Queue(replay.Apply, 4)
-	ended := make(chan replay.Replay, 1)
+	id := b.Queue(record.Apply, 4)
+	ended := make(chan record.Replay, 1)
 	go func() { ended <- b.Run(id) }()
 	b.Until(`select exists (select from pg_stat_activity where datname = current_database() and wait_event = 'PgSleep')`)
 	r, err := b.Store().Cancel(ctx, id)

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -55,7 +56,7 @@ func withOrders(t *testing.T, stateful bool) *batchtest.Bench {
 			Columns: []replay.Column{{Name: "status"}, {Name: "total", Source: "valor.total"}},
 		}
 	}
-	b.Handlers = replay.Handlers{h.Name(): h}
+	b.Handlers = record.Handlers{h.Name(): h}
 	return b
 }
 
@@ -75,8 +76,8 @@ func TestAnyState(t *testing.T) {
 	const stored = `select string_agg(concat_ws(' ', id, versao, status, total), ', ' order by id) from pedido`
 	before := batchtest.Scan[string](b, stored)
 
-	sim := b.Replay(replay.Simulate, 7)
-	b.WantState(sim, replay.Partial)
+	sim := b.Replay(record.Simulate, 7)
+	b.WantState(sim, record.Partial)
 	if s := sim.Summary; s.Poison != 2 || s.Orders != 3 || s.Changed != 2 || s.Unchanged != 1 {
 		t.Errorf("%+v", s)
 	}
@@ -101,8 +102,8 @@ func TestAnyState(t *testing.T) {
 		t.Errorf("%v %v", err, preview.Drift)
 	}
 	b.Exec(`update pedido set total = 30 where id = 'P-3'`)
-	apply := b.Replay(replay.Apply, 7)
-	b.WantState(apply, replay.Partial)
+	apply := b.Replay(record.Apply, 7)
+	b.WantState(apply, record.Partial)
 	if s := apply.Summary; s.Poison != 2 || s.Written != 2 || s.Unchanged != 2 || s.Newer != 1 {
 		t.Errorf("%+v", s)
 	}
@@ -134,8 +135,8 @@ func TestAnyState(t *testing.T) {
 
 func diffOf(b *batchtest.Bench, id string) string {
 	b.T.Helper()
-	shape := replay.Shape{Columns: []string{"status", "total"}}
-	page, err := b.Store().Diff(b.T.Context(), replay.DiffQuery{Execution: id})
+	shape := record.Shape{Columns: []string{"status", "total"}}
+	page, err := b.Store().Diff(b.T.Context(), record.DiffQuery{Execution: id})
 	if err != nil {
 		b.T.Fatal(err)
 	}
@@ -158,9 +159,9 @@ func TestEffectsOnly(t *testing.T) {
 	for p := range int64(40) {
 		b.Event(p+1, fmt.Sprintf("P-%d", p), 1, `{"total":1}`)
 	}
-	b.WantState(b.Replay(replay.Simulate, 40), replay.Done)
-	b.WantState(b.Replay(replay.Apply, 20), replay.Done)
-	id := b.Queue(replay.Apply, 42)
+	b.WantState(b.Replay(record.Simulate, 40), record.Done)
+	b.WantState(b.Replay(record.Apply, 20), record.Done)
+	id := b.Queue(record.Apply, 42)
 	var late atomic.Bool
 	b.Provider.OnRequest(func(string) {
 		if !late.Swap(true) { // while the replay runs
@@ -168,13 +169,13 @@ func TestEffectsOnly(t *testing.T) {
 		}
 	})
 	r := b.Run(id)
-	b.WantState(r, replay.Done)
+	b.WantState(r, record.Done)
 	s := r.Summary
 	if e := s.Effects[batchtest.Notify]; s.Read != 41 || s.Unchanged != 41 || e.Applied != 21 || e.Registered != 20 {
 		t.Errorf("%+v", s)
 	}
 	b.WantDelivered(1, batchtest.UpTo(41)...)
-	if _, _, err := b.Store().Revert(t.Context(), r.ID); !errors.Is(err, replay.ErrState) ||
+	if _, _, err := b.Store().Revert(t.Context(), r.ID); !errors.Is(err, record.ErrState) ||
 		!strings.Contains(err.Error(), "effects only") {
 		t.Error(err)
 	}
@@ -192,7 +193,7 @@ func TestCheckState_Effects(t *testing.T) {
 		t.Error(err)
 	}
 	rule := b.Rules[batchtest.Notify]
-	rule.When = replay.WhenWritten
+	rule.When = record.WhenWritten
 	b.Rules[batchtest.Notify] = rule
 	b.Handlers["outro"] = orders{}
 	err := b.Store().CheckState(t.Context())
@@ -200,7 +201,7 @@ func TestCheckState_Effects(t *testing.T) {
 		"handlers outro and pedidos may both want effect " + batchtest.Notify,
 		"handler pedidos keeps none",
 	} {
-		if !errors.Is(err, replay.ErrUsage) || !strings.Contains(fmt.Sprint(err), want) {
+		if !errors.Is(err, record.ErrUsage) || !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // TestP14_FourEyes_EveryCommand: the rule applies to a direct apply, to one's own simulation, to a later change of
@@ -17,9 +17,9 @@ func TestP14_FourEyes_EveryCommand(t *testing.T) {
 	ctx := context.Background()
 	b.Archive(batchtest.UpTo(6)...)
 	s := b.Store()
-	request := replay.Request{
-		ID: "before", Mode: replay.Apply, Scope: batchtest.Positions(1, 3),
-		Limits: replay.Limits{Effects: 1},
+	request := record.Request{
+		ID: "before", Mode: record.Apply, Scope: batchtest.Positions(1, 3),
+		Limits: record.Limits{Effects: 1},
 	}
 	if _, err := s.Queue(ctx, request); err != nil {
 		t.Fatal(err)
@@ -27,11 +27,11 @@ func TestP14_FourEyes_EveryCommand(t *testing.T) {
 	b.Exec(`insert into quatro_olhos (acao) values ('aplicar')`)
 	for what, act := range map[string]func() error{
 		"queue an apply": func() error {
-			_, err := s.Queue(ctx, replay.Request{ID: "direct", Mode: replay.Apply, Scope: batchtest.Positions(1, 3)})
+			_, err := s.Queue(ctx, record.Request{ID: "direct", Mode: record.Apply, Scope: batchtest.Positions(1, 3)})
 			return err
 		},
 		"approve one's own": func() error {
-			sim := b.Replay(replay.Simulate, 3)
+			sim := b.Replay(record.Simulate, 3)
 			_, err := s.Approve(ctx, sim.ID, "own")
 			return err
 		},
@@ -39,11 +39,11 @@ func TestP14_FourEyes_EveryCommand(t *testing.T) {
 			if _, err := s.Pause(ctx, "before"); err != nil {
 				return err
 			}
-			_, err := s.Resume(ctx, "before", &replay.Limits{})
+			_, err := s.Resume(ctx, "before", &record.Limits{})
 			return err
 		},
 	} {
-		if err := act(); !errors.Is(err, replay.ErrNotAllowed) {
+		if err := act(); !errors.Is(err, record.ErrNotAllowed) {
 			t.Errorf("%s: %v", what, err)
 		}
 	}
@@ -63,7 +63,7 @@ func TestP14_FourEyes_EveryCommand(t *testing.T) {
 		t.Fatal(err)
 	}
 	r, err := s.Replay(ctx, "before")
-	if err != nil || r.State != replay.Paused {
+	if err != nil || r.State != record.Paused {
 		t.Errorf("it is %v, %v", r.State, err)
 	}
 	if n := b.Provider.Totals().Requests; n != 0 {

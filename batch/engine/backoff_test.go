@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -28,7 +28,7 @@ func TestP2_Backoff_ReplayWaits(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	id := b.QueueWith(replay.Request{Mode: replay.Apply, Scope: batchtest.Positions(1, 2), Partitions: 1})
+	id := b.QueueWith(record.Request{Mode: record.Apply, Scope: batchtest.Positions(1, 2), Partitions: 1})
 	runner, ended := b.Runner(), make(chan error, 1)
 	go func() {
 		_, err := runner.Replay(t.Context(), id, nil)

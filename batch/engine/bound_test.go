@@ -13,6 +13,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -49,12 +50,12 @@ func tell(b *batchtest.Bench, contents ...string) {
 }
 
 // inOne runs a replay of the first hundred positions in one partition.
-func inOne(b *batchtest.Bench, mode replay.Mode) replay.Replay {
+func inOne(b *batchtest.Bench, mode record.Mode) record.Replay {
 	b.T.Helper()
-	return b.Run(b.QueueWith(replay.Request{Mode: mode, Scope: batchtest.Positions(1, 100), Partitions: 1}))
+	return b.Run(b.QueueWith(record.Request{Mode: mode, Scope: batchtest.Positions(1, 100), Partitions: 1}))
 }
 
-func applyOf(b *batchtest.Bench, sim replay.Replay) replay.Replay {
+func applyOf(b *batchtest.Bench, sim record.Replay) record.Replay {
 	b.T.Helper()
 	return b.Run(must(b.Store().Approve(b.T.Context(), sim.ID, "")).ID)
 }
@@ -79,7 +80,7 @@ func wantTotal(b *batchtest.Bench, deliveries int64) {
 	}
 }
 
-func wantDrift(b *batchtest.Bench, sim replay.Replay, m message.Message) {
+func wantDrift(b *batchtest.Bench, sim record.Replay, m message.Message) {
 	b.T.Helper()
 	if drift := must(b.Store().ApprovalPreview(b.T.Context(), sim.ID, "")).Drift; !slices.ContainsFunc(drift, m.Equal) {
 		b.T.Errorf("the approval says %v, want %s", drift, m)
@@ -91,21 +92,21 @@ func TestP17_Approval_Binds(t *testing.T) {
 	b := batchtest.New(t)
 	b.Archive(1, 2, 3, 5, 6, 7)
 	tell(b, "1", "1", "!", "", "", "a=1", "19.90")
-	sim := inOne(b, replay.Simulate)
+	sim := inOne(b, record.Simulate)
 	b.Archive(4, 8) // no simulation covered these
 	tell(b, "1", "2", "1", "1", "1", "a=1 b=2", "19.9", "1")
 	r := applyOf(b, sim)
 	for range 2 {
-		b.WantState(r, replay.Partial)
-		wantEffects(t, r, batchtest.Notify, replay.EffectCounters{Applied: 3, Pending: 6, Barred: 6, Held: 6})
+		b.WantState(r, record.Partial)
+		wantEffects(t, r, batchtest.Notify, record.EffectCounters{Applied: 3, Pending: 6, Barred: 6, Held: 6})
 		wantHeld(b, r.ID, 2, 3, 4, 5, 6, 8)
 		wantTotal(b, 3)
-		if _, err := b.Store().Resume(t.Context(), sim.ID, nil); !errors.Is(err, replay.ErrState) {
+		if _, err := b.Store().Resume(t.Context(), sim.ID, nil); !errors.Is(err, record.ErrState) {
 			t.Fatalf("the approved simulation runs again: %v", err)
 		}
 		r = b.Run(must(b.Store().Resume(t.Context(), r.ID, nil)).ID)
 	}
-	b.WantState(applyOf(b, inOne(b, replay.Simulate)), replay.Done)
+	b.WantState(applyOf(b, inOne(b, record.Simulate)), record.Done)
 	wantTotal(b, 9)
 }
 
@@ -114,9 +115,9 @@ func TestP17_Approval_BindsCorrections(t *testing.T) {
 	b := correcting(t)
 	b.Archive(1, 2, 3, 4, 5)
 	tell(b, "1", "1", "1", "1", "1")
-	inOne(b, replay.Apply)
+	inOne(b, record.Apply)
 	tell(b, "2", "", "2", "1", "1")
-	sim := inOne(b, replay.Simulate)
+	sim := inOne(b, record.Simulate)
 	tell(b, "2", "", "3", "2", "")
 	wantHeld(b, applyOf(b, sim).ID, 3, 4, 5)
 	wantTotal(b, 7)
@@ -128,7 +129,7 @@ func TestP17_Approval_BindsTheSweep(t *testing.T) {
 	b := batchtest.New(t)
 	b.Archive(1, 2)
 	tell(b, "1", "1")
-	r := must(b.Store().Approve(t.Context(), inOne(b, replay.Simulate).ID, ""))
+	r := must(b.Store().Approve(t.Context(), inOne(b, record.Simulate).ID, ""))
 	b.Exec(`insert into efeito_aplicado
 			(chave, evento_id, tipo_efeito, estado, execucao_id, ao_falhar, livre, pode_ter_saido)
 		select id || ':' || $1, id, $1, 'reservado', $2, 'manter', true, false from evento_arquivado`,
@@ -146,7 +147,7 @@ func TestP17_Approval_EarlierSimulations(t *testing.T) {
 	b := batchtest.New(t)
 	b.Archive(1, 2)
 	tell(b, "1", "")
-	listed, unlisted := inOne(b, replay.Simulate), inOne(b, replay.Simulate)
+	listed, unlisted := inOne(b, record.Simulate), inOne(b, record.Simulate)
 	b.Exec(`delete from reprocessamento_evento`)
 	b.Exec(`delete from reprocessamento_efeito where execucao_id = $1`, unlisted.ID)
 	b.Exec(`update reprocessamento set sem_lista = true`)
@@ -160,17 +161,17 @@ func TestP17_Approval_EarlierSimulations(t *testing.T) {
 func TestP17_Approval_ChangedSnapshot(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
-	b.Handlers = replay.Handlers{"contas": accounts{&replay.Snapshot{Table: "abertura"}}}
+	b.Handlers = record.Handlers{"contas": accounts{&replay.Snapshot{Table: "abertura"}}}
 	b.Exec(`create table conta (
 			id text primary key, versao bigint not null, saldo numeric(12,2), movimentos int, ultimo text);
 		create table abertura (like conta including all);
 		insert into abertura values ('A', 1, 500, 1, 'x'), ('B', 1, 500, 1, 'x')`)
 	b.Event(1, "A", 2, `{"Add":1000}`)
 	b.Event(2, "B", 2, `{"Add":1000}`)
-	sim := inOne(b, replay.Simulate)
+	sim := inOne(b, record.Simulate)
 	b.Exec(`update abertura set saldo = 7000 where id = 'A'`)
 	r := applyOf(b, sim)
-	wantEffects(t, r, batchtest.Notify, replay.EffectCounters{Applied: 1, Pending: 1, Barred: 1, Held: 1})
+	wantEffects(t, r, batchtest.Notify, record.EffectCounters{Applied: 1, Pending: 1, Barred: 1, Held: 1})
 	// The row is the graver fault, and does not end when somebody sends the effect.
 	failures := must(b.Store().Failures(t.Context(), r.ID, nil, 10))
 	if len(failures) != 1 || !failures[0].Reason.Equal(message.RowAstray(sim.ID)) {
@@ -196,8 +197,8 @@ func TestP17_WithoutSimulation_EvaluatesTwice(t *testing.T) {
 			}
 			return []replay.Wanted{w}, nil
 		}}
-		r := b.Replay(replay.Apply, 3)
-		if r.State != replay.Failed || !r.Error.Equal(message.Impure("comissao", "ev-3", 3)) {
+		r := b.Replay(record.Apply, 3)
+		if r.State != record.Failed || !r.Error.Equal(message.Impure("comissao", "ev-3", 3)) {
 			t.Errorf("%s: %s: %s", name, r.State, r.Error)
 		}
 	}
@@ -216,16 +217,16 @@ func TestCorrections_OnlyForRealDifferences(t *testing.T) {
 		from (values ('ev-1', '19.90', '19.90'), ('ev-2', '[1,2]', '[1, 2]'), ('ev-3', '5', null), ('ev-4', null, null))
 			v(id, content, hashed)`, batchtest.Notify)
 	tell(b, "19.9", "[1,2]", "7.50", "1")
-	for _, mode := range []replay.Mode{replay.Simulate, replay.Apply} {
-		wantEffects(t, inOne(b, mode), batchtest.Notify, replay.EffectCounters{Registered: 4, Differs: 1, Unknown: 1})
+	for _, mode := range []record.Mode{record.Simulate, record.Apply} {
+		wantEffects(t, inOne(b, mode), batchtest.Notify, record.EffectCounters{Registered: 4, Differs: 1, Unknown: 1})
 	}
 	tell(b, "19.9", "[1,2]", "7.5", "1")
-	inOne(b, replay.Apply)
+	inOne(b, record.Apply)
 	wantTotal(b, 1)
 	if got := b.Provider.Count(correctionKey(3, 1)).Body; got != `{"told":5,"true":7.50}` {
 		t.Error(got)
 	}
-	c := must(b.Verify(b.Handlers["comissao"], replay.Scope{})).Effects[batchtest.Notify]
+	c := must(b.Verify(b.Handlers["comissao"], record.Scope{})).Effects[batchtest.Notify]
 	if c.Differs != 0 || c.Unknown != 1 {
 		t.Errorf("verified: %+v", c)
 	}
@@ -242,10 +243,10 @@ func TestCorrections_SimulationOfAnOutdatedRetry(t *testing.T) {
 	b := correcting(t)
 	b.Archive(1)
 	tell(b, "1")
-	inOne(b, replay.Apply)
+	inOne(b, record.Apply)
 	b.Exec(`insert into efeito_aplicado
 			(chave, evento_id, tipo_efeito, estado, execucao_id, ao_falhar, livre, conteudo, conteudo_hash)
 		values ($1, 'ev-1', $2, 'reservado', 'x', 'liberar', true, '2', sha256('2'))`, correctionKey(1, 1), correct)
 	tell(b, "3")
-	wantEffects(t, inOne(b, replay.Simulate), correct, replay.EffectCounters{Applied: 1})
+	wantEffects(t, inOne(b, record.Simulate), correct, record.EffectCounters{Applied: 1})
 }

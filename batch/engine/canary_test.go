@@ -10,7 +10,7 @@ import (
 	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/query/compare"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store/job"
 )
 
@@ -30,7 +30,7 @@ func wantCounted(b *batchtest.Bench, id string, want int64) {
 			b.T.Errorf("%s: %d, want %d", what, n, want)
 		}
 	}
-	if v, err := b.Verify(b.Handlers[replay.Original], replay.Scope{}); err != nil || len(v.Runs) > 0 {
+	if v, err := b.Verify(b.Handlers[record.Original], record.Scope{}); err != nil || len(v.Runs) > 0 {
 		b.T.Errorf("verify: %v, %v", v.Runs, err)
 	}
 }
@@ -43,8 +43,8 @@ func givesBack(b *batchtest.Bench) {
 
 func canary(b *batchtest.Bench, limit int64) string {
 	b.T.Helper()
-	return b.QueueWith(replay.Request{
-		Mode: replay.Apply, Scope: batchtest.Positions(1, 9), Partitions: 1, Limits: replay.Limits{Effects: limit},
+	return b.QueueWith(record.Request{
+		Mode: record.Apply, Scope: batchtest.Positions(1, 9), Partitions: 1, Limits: record.Limits{Effects: limit},
 	})
 }
 
@@ -56,13 +56,13 @@ func TestP8_GivenUp_CountsAllThatWasSent(t *testing.T) {
 	b.Config.BreakerAfter, b.Config.BreakerWait = 5, time.Hour
 	b.Config.RefusedStatuses, b.Engine.GiveUpAfter = []int{422}, time.Nanosecond
 	b.Archive(batchtest.UpTo(9)...)
-	simulation := b.Replay(replay.Simulate, 9)
+	simulation := b.Replay(record.Simulate, 9)
 	b.Provider.SetRules(faultprovider.Rule{Fault: faultprovider.Unavailable, Match: "ev-1:"},
 		faultprovider.Rule{Fault: faultprovider.Refuse, Match: "ev-2:"},
 		faultprovider.Rule{Fault: faultprovider.Drop, Match: "ev-3:"})
 	r := b.Run(canary(b, 0))
-	b.WantState(r, replay.Partial)
-	want := replay.EffectCounters{Applied: 6, Refused: 1, Uncertain: 1, Pending: 1, Waiting: 1}
+	b.WantState(r, record.Partial)
+	want := record.EffectCounters{Applied: 6, Refused: 1, Uncertain: 1, Pending: 1, Waiting: 1}
 	if got := r.Summary.Effects[batchtest.Notify]; got != want {
 		t.Errorf("%+v, want %+v", got, want)
 	}
@@ -128,10 +128,10 @@ func TestCanary_DoneAfterReview(t *testing.T) {
 	id := b.Run(canary(b, 3)).ID
 	b.Exec(`select efeito_decide(chave, 'confirmar', 'it arrived', atualizado_em, true, '', '0')
 		from efeito_aplicado where estado = 'incerto'`)
-	if _, err := b.Store().Resume(t.Context(), id, &replay.Limits{}); err != nil {
+	if _, err := b.Store().Resume(t.Context(), id, &record.Limits{}); err != nil {
 		t.Fatal(err)
 	}
-	b.WantState(b.Run(id), replay.Done)
+	b.WantState(b.Run(id), record.Done)
 	wantCounted(b, id, 9)
 }
 
@@ -154,7 +154,7 @@ func TestP8_InterruptedApply_HoldsItsHandlerOnly(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = b.Store().Resume(t.Context(), r.ID, nil)
-	if !errors.Is(err, replay.ErrHeld) || !strings.Contains(err.Error(), "in use by "+rival.ID+" until") {
+	if !errors.Is(err, record.ErrHeld) || !strings.Contains(err.Error(), "in use by "+rival.ID+" until") {
 		t.Errorf("resumed beside another apply of its handler: %v", err)
 	}
 }

@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store/lifecycle"
 	"reprise.dev/reprise/schema/failpoint"
 )
@@ -54,7 +54,7 @@ func (e *Engine) advanceStage(ctx context.Context, tx pgx.Tx, stage partitionSta
 	if err != nil {
 		return err
 	}
-	if err := e.writeCheckpoint(ctx, tx, stage, lease, true); err != nil || locked.State != replay.Running {
+	if err := e.writeCheckpoint(ctx, tx, stage, lease, true); err != nil || locked.State != record.Running {
 		return err
 	}
 	var othersRemain bool
@@ -77,7 +77,7 @@ func (e *Engine) writeCheckpoint(ctx context.Context, tx pgx.Tx, stage partition
 		return fmt.Errorf("checkpoint of partition %d of %s: %w", lease.partition, lease.execution, err)
 	}
 	if tag.RowsAffected() == 0 {
-		return replay.ErrFenced
+		return record.ErrFenced
 	}
 	return nil
 }

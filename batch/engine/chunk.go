@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/recheck"
 	"reprise.dev/reprise/batch/send"
 	"reprise.dev/reprise/batch/store/lifecycle"
@@ -39,7 +39,7 @@ func (e *Engine) nextChunkSize(events, bytes int, took time.Duration) int {
 }
 
 func (run *sliceRun) hasSlowQuery() bool {
-	return run.Mode == replay.Apply && recheck.IsSlow(run.Handler)
+	return run.Mode == record.Apply && recheck.IsSlow(run.Handler)
 }
 
 // workChunk sends the effects of a chunk, and moves the checkpoint over the events whose effects are finished or wait
@@ -111,8 +111,8 @@ func (e *Engine) workChunk(ctx context.Context, run *sliceRun, lease *partitionL
 
 // countEvents counts the chunk's events. It also counts the effects that are suppressed or superseded under the rule of
 // their kind.
-func countEvents(run *sliceRun, chunk []projection.Event) replay.Counters {
-	counters := replay.Counters{Effects: send.CountRuledOut(run.Rules, chunk)}
+func countEvents(run *sliceRun, chunk []projection.Event) record.Counters {
+	counters := record.Counters{Effects: send.CountRuledOut(run.Rules, chunk)}
 	for i := range chunk {
 		event := &chunk[i]
 		counters.Read++

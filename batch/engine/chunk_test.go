@@ -8,6 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )
@@ -36,8 +37,8 @@ func TestPlaces_AllUsed(t *testing.T) {
 		}
 	})
 	b.Archive(batchtest.UpTo(events)...)
-	r := b.Run(b.QueueWith(replay.Request{Mode: replay.Apply, Scope: batchtest.Positions(1, events), Partitions: 1}))
-	b.WantState(r, replay.Done)
+	r := b.Run(b.QueueWith(record.Request{Mode: record.Apply, Scope: batchtest.Positions(1, events), Partitions: 1}))
+	b.WantState(r, record.Done)
 	b.WantDelivered(1, batchtest.UpTo(events)...)
 }
 
@@ -85,18 +86,18 @@ func (h slowly) Project(ctx context.Context, events []replay.Event) ([]replay.Re
 // done and the replay continues.
 func TestP9_Slice_EndsWithFullChunk(t *testing.T) {
 	t.Parallel()
-	for _, mode := range []replay.Mode{replay.Simulate, replay.Apply} {
+	for _, mode := range []record.Mode{record.Simulate, record.Apply} {
 		t.Run(string(mode), func(t *testing.T) {
 			t.Parallel()
 			b := batchtest.New(t)
 			b.Archive(batchtest.UpTo(12)...)
-			b.Handlers = replay.Handlers{"comissao": slowly{b.Handlers["comissao"], 10 * time.Millisecond}}
+			b.Handlers = record.Handlers{"comissao": slowly{b.Handlers["comissao"], 10 * time.Millisecond}}
 			b.Engine.Chunk, b.Engine.Slice = 3, 20*time.Millisecond
 			r := b.Replay(mode, 12)
-			if r.State != replay.Done || r.Summary.Read != 12 {
+			if r.State != record.Done || r.Summary.Read != 12 {
 				t.Errorf("%s: %+v", r.State, r.Summary)
 			}
-			if n := b.Provider.Totals().Deliveries; mode == replay.Apply && n != 12 {
+			if n := b.Provider.Totals().Deliveries; mode == record.Apply && n != 12 {
 				t.Errorf("%d deliveries, want 12", n)
 			}
 		})

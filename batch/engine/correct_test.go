@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/handler/commission"
 	"reprise.dev/reprise/batch/provider/faultprovider"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store/recovery"
 	"reprise.dev/reprise/ledger"
@@ -42,7 +43,7 @@ func correctingWith(t *testing.T, o faultprovider.Options, policy ledger.Policy)
 // divide returns a handler that divides by n instead of 100.
 func divide(b *batchtest.Bench, n int64) {
 	h := commission.New(commission.Options{Divisor: n})
-	b.Handlers = replay.Handlers{h.Name(): h}
+	b.Handlers = record.Handlers{h.Name(): h}
 }
 
 func correctionKey(position int64, n int) string {
@@ -50,7 +51,7 @@ func correctionKey(position int64, n int) string {
 }
 
 // wantEffects asserts the account of a kind of effect.
-func wantEffects(t *testing.T, r replay.Replay, kind string, want replay.EffectCounters) {
+func wantEffects(t *testing.T, r record.Replay, kind string, want record.EffectCounters) {
 	t.Helper()
 	if got := r.Summary.Effects[kind]; got != want {
 		t.Errorf("%s, %s: %+v, want %+v", r.ID, kind, got, want)
@@ -65,29 +66,29 @@ func TestCorrections(t *testing.T) {
 	b := correcting(t)
 	b.Archive(batchtest.UpTo(events)...)
 	divide(b, 1000)
-	b.WantState(b.Replay(replay.Apply, events/2), replay.Done)
+	b.WantState(b.Replay(record.Apply, events/2), record.Done)
 
 	divide(b, 100)
-	sim := b.Replay(replay.Simulate, events)
-	b.WantState(sim, replay.Done)
-	wantEffects(t, sim, batchtest.Notify, replay.EffectCounters{Applied: 10, Registered: 10, Differs: 10})
-	wantEffects(t, sim, correct, replay.EffectCounters{Applied: 10})
+	sim := b.Replay(record.Simulate, events)
+	b.WantState(sim, record.Done)
+	wantEffects(t, sim, batchtest.Notify, record.EffectCounters{Applied: 10, Registered: 10, Differs: 10})
+	wantEffects(t, sim, correct, record.EffectCounters{Applied: 10})
 	if n := b.Provider.Totals().Deliveries; n != events/2 {
 		t.Errorf("%d deliveries after a simulation, want %d", n, events/2)
 	}
 	for n, divisor := range []int64{100, 1000, 100} {
 		divide(b, divisor)
-		r := b.Replay(replay.Apply, events/2)
-		b.WantState(r, replay.Done)
-		wantEffects(t, r, batchtest.Notify, replay.EffectCounters{Registered: 10, Differs: 10})
-		wantEffects(t, r, correct, replay.EffectCounters{Applied: 10})
+		r := b.Replay(record.Apply, events/2)
+		b.WantState(r, record.Done)
+		wantEffects(t, r, batchtest.Notify, record.EffectCounters{Registered: 10, Differs: 10})
+		wantEffects(t, r, correct, record.EffectCounters{Applied: 10})
 		report, err := b.Verify(b.Handlers["comissao"], batchtest.Positions(1, events/2))
 		if c := report.Effects[batchtest.Notify]; err != nil || c.Done != events/2 || c.Differs != 0 {
 			t.Errorf("verified: %v %+v", err, c)
 		}
-		again := b.Replay(replay.Apply, events/2)
-		wantEffects(t, again, batchtest.Notify, replay.EffectCounters{Registered: 10})
-		wantEffects(t, again, correct, replay.EffectCounters{Registered: 10})
+		again := b.Replay(record.Apply, events/2)
+		wantEffects(t, again, batchtest.Notify, record.EffectCounters{Registered: 10})
+		wantEffects(t, again, correct, record.EffectCounters{Registered: 10})
 		was := map[int64]int{100: 50, 1000: 500}[divisor]
 		want := fmt.Sprintf(`{"told":{"pedidoId":"P-3","valorCentavos":%d},"true":{"pedidoId":"P-3","valorCentavos":%d}}`, was,
 			550-was)
@@ -108,21 +109,21 @@ func TestCorrections_NotOfWhatIsInDoubt(t *testing.T) {
 	b.Archive(1, 2)
 	b.Provider.Script(batchtest.Key(1), faultprovider.ActThenDrop)
 	divide(b, 1000)
-	b.WantState(b.Replay(replay.Apply, 2), replay.Partial)
+	b.WantState(b.Replay(record.Apply, 2), record.Partial)
 
 	divide(b, 100)
-	r := b.Replay(replay.Apply, 2)
-	b.WantState(r, replay.Partial)
-	wantEffects(t, r, batchtest.Notify, replay.EffectCounters{Registered: 1, Uncertain: 1, Differs: 1, Unsure: 1})
-	wantEffects(t, r, correct, replay.EffectCounters{Applied: 1})
+	r := b.Replay(record.Apply, 2)
+	b.WantState(r, record.Partial)
+	wantEffects(t, r, batchtest.Notify, record.EffectCounters{Registered: 1, Uncertain: 1, Differs: 1, Unsure: 1})
+	wantEffects(t, r, correct, record.EffectCounters{Applied: 1})
 	b.WantDelivered(1, 1, 2)
 	if b.Provider.Delivered(correctionKey(1, 1)) != 0 || b.Provider.Delivered(correctionKey(2, 1)) != 1 {
 		t.Error("the wrong one was corrected")
 	}
 	settle(b, batchtest.Key(1), ledger.Confirm)
-	r = b.Replay(replay.Apply, 2)
-	b.WantState(r, replay.Done)
-	wantEffects(t, r, correct, replay.EffectCounters{Applied: 1, Registered: 1})
+	r = b.Replay(record.Apply, 2)
+	b.WantState(r, record.Done)
+	wantEffects(t, r, correct, record.EffectCounters{Applied: 1, Registered: 1})
 }
 
 func settle(b *batchtest.Bench, key string, v ledger.Verdict) {
@@ -158,10 +159,10 @@ func (buyers) Project(_ context.Context, events []replay.Event) ([]replay.Result
 func TestCorrections_Retraction(t *testing.T) {
 	t.Parallel()
 	b := correcting(t)
-	b.Handlers = replay.Handlers{"pedidos": buyers{}}
+	b.Handlers = record.Handlers{"pedidos": buyers{}}
 	b.Event(1, "P-1", 1, `{"To":["a","b"]}`)
 	b.Event(2, "P-2", 1, `{"To":["a"]}`)
-	b.WantState(b.Replay(replay.Apply, 2), replay.Done)
+	b.WantState(b.Replay(record.Apply, 2), record.Done)
 	takenBack := func(want int, part string) {
 		t.Helper()
 		key := ledger.PartKey("ev-1", retract, part)
@@ -172,19 +173,19 @@ func TestCorrections_Retraction(t *testing.T) {
 		}
 	}
 	b.Exec(`update evento_arquivado set payload = '{"To":[]}' where id = 'ev-1'`)
-	sim := b.Replay(replay.Simulate, 2)
-	wantEffects(t, sim, retract, replay.EffectCounters{Applied: 2})
+	sim := b.Replay(record.Simulate, 2)
+	wantEffects(t, sim, retract, record.EffectCounters{Applied: 2})
 	list, err := b.Store().Divergences(t.Context(), sim.ID, "", 10)
 	if err != nil || len(list) != 2 || list[0].WouldSend != "" || list[0].Correction != ledger.PartKey("ev-1", retract, "a.1") {
 		t.Errorf("%v %+v", err, list)
 	}
 	for range 2 {
-		b.WantState(b.Replay(replay.Apply, 2), replay.Done)
+		b.WantState(b.Replay(record.Apply, 2), record.Done)
 		takenBack(1, "a.1")
 		takenBack(1, "b.1")
 	}
 	b.Exec(`update evento_arquivado set payload = '{"To":["b"]}' where id = 'ev-1'`)
-	b.WantState(b.Replay(replay.Apply, 2), replay.Done)
+	b.WantState(b.Replay(record.Apply, 2), record.Done)
 	takenBack(0, "a.2")
 	if got := b.Provider.Count(ledger.PartKey("ev-1", correct, "b.2")); got.Body != `{"told":null,"true":{"To":["b"]}}` {
 		t.Errorf("%+v", got)
@@ -204,7 +205,7 @@ func TestP2_Corrections_RetryAfterAnotherFix(t *testing.T) {
 			b := correctingWith(t, faultprovider.Options{KeepBodies: true, Dedup: true},
 				ledger.Policy{OnFailure: ledger.Release, CallTimeout: 5 * time.Second})
 			b.Archive(1)
-			b.WantState(b.Replay(replay.Apply, 1), replay.Done) // sent 500
+			b.WantState(b.Replay(record.Apply, 1), record.Done) // sent 500
 			// A replay with the bug may have sent 50 as a correction, and died.
 			b.Exec(`insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, ao_falhar, livre, conteudo,
 					conteudo_hash, atualizado_em)
@@ -213,8 +214,8 @@ func TestP2_Corrections_RetryAfterAnotherFix(t *testing.T) {
 			if swept {
 				b.Sweep()
 			}
-			r := b.Replay(replay.Apply, 1)
-			b.WantState(r, replay.Done)
+			r := b.Replay(record.Apply, 1)
+			b.WantState(r, record.Done)
 			for n, want := range []string{
 				`{"told":{"pedidoId":"P-1","valorCentavos":500},"true":{"pedidoId":"P-1","valorCentavos":50}}`,
 				`{"told":{"pedidoId":"P-1","valorCentavos":50},"true":{"pedidoId":"P-1","valorCentavos":500}}`,
@@ -237,8 +238,8 @@ func TestCorrections_WantedByAnEvent(t *testing.T) {
 	rule.Correction = batchtest.Notify
 	b.Rules[correct] = rule
 	b.Archive(1)
-	r := b.Replay(replay.Apply, 1)
-	b.WantState(r, replay.Partial)
+	r := b.Replay(record.Apply, 1)
+	b.WantState(r, record.Partial)
 	failures, err := b.Store().Failures(t.Context(), r.ID, nil, 10)
 	if err != nil || len(failures) != 1 || !strings.Contains(failures[0].Reason.String(), "a handler must not return them") {
 		t.Errorf("%v %+v", err, failures)
@@ -252,13 +253,13 @@ func TestCorrections_Thread(t *testing.T) {
 	b := correcting(t)
 	b.Archive(1)
 	divide(b, 1000)
-	b.WantState(b.Replay(replay.Apply, 1), replay.Done)
+	b.WantState(b.Replay(record.Apply, 1), record.Done)
 	divide(b, 100)
 	b.Provider.Script(correctionKey(1, 1), faultprovider.Drop)
-	fix := b.Replay(replay.Apply, 1)
-	b.WantState(fix, replay.Partial)
+	fix := b.Replay(record.Apply, 1)
+	b.WantState(fix, record.Partial)
 	divide(b, 1000)
-	sim := b.Replay(replay.Simulate, 1)
+	sim := b.Replay(record.Simulate, 1)
 	for _, key := range []string{batchtest.Key(1), correctionKey(1, 1)} {
 		thread, err := b.Store().Thread(t.Context(), b.Books(), key)
 		if err != nil {
@@ -291,9 +292,9 @@ func TestP1_Corrections_InDoubt(t *testing.T) {
 	b := correcting(t)
 	b.Archive(1, 2)
 	divide(b, 1000)
-	b.WantState(b.Replay(replay.Apply, 2), replay.Done)
+	b.WantState(b.Replay(record.Apply, 2), record.Done)
 	divide(b, 100)
-	b.WantState(b.Replay(replay.Apply, 2), replay.Done)
+	b.WantState(b.Replay(record.Apply, 2), record.Done)
 	if err := pgtest.Unguarded(t.Context(), b.Pool, `delete from efeito_aplicado where chave = $1`,
 		correctionKey(2, 1)); err != nil {
 		t.Fatal(err)
@@ -306,12 +307,12 @@ func TestP1_Corrections_InDoubt(t *testing.T) {
 	if _, err := s.Recover(t.Context(), recovery.Recovery{Since: &since, Note: "restored"}, nil); err != nil {
 		t.Fatal(err)
 	}
-	for _, mode := range []replay.Mode{replay.Simulate, replay.Apply} {
-		wantEffects(t, b.Replay(mode, 2), correct, replay.EffectCounters{Registered: 1, Uncertain: 1, Unsure: 1})
+	for _, mode := range []record.Mode{record.Simulate, record.Apply} {
+		wantEffects(t, b.Replay(mode, 2), correct, record.EffectCounters{Registered: 1, Uncertain: 1, Unsure: 1})
 	}
 	settle(b, correctionKey(2, 1), ledger.Confirm)
 	// Nobody knows what it said, so it is not taken for right. The next one may have been lost too.
-	wantEffects(t, b.Replay(replay.Apply, 2), correct, replay.EffectCounters{Registered: 1, Uncertain: 1, Unsure: 1})
+	wantEffects(t, b.Replay(record.Apply, 2), correct, record.EffectCounters{Registered: 1, Uncertain: 1, Unsure: 1})
 	if n := b.Provider.Totals(); n.Deliveries != 4 || n.Twice != 0 {
 		t.Errorf("%+v", n)
 	}
@@ -321,7 +322,7 @@ func TestP1_Corrections_InDoubt(t *testing.T) {
 		`{"told":"unknown","true":{"pedidoId":"P-2","valorCentavos":500}}`; len(got) != 1 || string(got[0]) != want {
 		t.Errorf("the next correction is %s, want %s", got, want)
 	}
-	wantEffects(t, b.Replay(replay.Apply, 2), correct, replay.EffectCounters{Registered: 2})
+	wantEffects(t, b.Replay(record.Apply, 2), correct, record.EffectCounters{Registered: 2})
 }
 
 // TestCorrections_Purged: if a purge removed the contents, no correction is sent; after another bug the correction has
@@ -332,17 +333,17 @@ func TestCorrections_Purged(t *testing.T) {
 	pgtest.Partition(t, b.Pool)
 	b.Archive(1, 2)
 	divide(b, 1000)
-	b.WantState(b.Replay(replay.Apply, 2), replay.Done)
+	b.WantState(b.Replay(record.Apply, 2), record.Done)
 	divide(b, 100)
-	b.WantState(b.Replay(replay.Apply, 1), replay.Done)
+	b.WantState(b.Replay(record.Apply, 1), record.Done)
 	b.Exec(`update efeito_aplicado set conteudo = expurgo_marca()`)
-	wantEffects(t, b.Replay(replay.Apply, 2), correct, replay.EffectCounters{Applied: 1, Registered: 1})
+	wantEffects(t, b.Replay(record.Apply, 2), correct, record.EffectCounters{Applied: 1, Registered: 1})
 	if got := b.Provider.Count(correctionKey(2, 1)).Body; got !=
 		`{"told":"unknown","true":{"pedidoId":"P-2","valorCentavos":500}}` {
 		t.Error(got)
 	}
 	divide(b, 1000)
-	wantEffects(t, b.Replay(replay.Apply, 2), correct, replay.EffectCounters{Applied: 2})
+	wantEffects(t, b.Replay(record.Apply, 2), correct, record.EffectCounters{Applied: 2})
 	if got := b.Provider.Count(correctionKey(1, 2)).Body; got !=
 		`{"told":"unknown","true":{"pedidoId":"P-1","valorCentavos":50}}` {
 		t.Error(got)
@@ -355,22 +356,22 @@ func TestCorrections_Limit(t *testing.T) {
 	b := correcting(t)
 	b.Archive(batchtest.UpTo(10)...)
 	divide(b, 1000)
-	b.WantState(b.Replay(replay.Apply, 8), replay.Done)
+	b.WantState(b.Replay(record.Apply, 8), record.Done)
 	divide(b, 100)
-	r := b.Run(b.QueueWith(replay.Request{
-		Mode: replay.Apply, Scope: batchtest.Positions(1, 10), Limits: replay.Limits{Effects: 5},
+	r := b.Run(b.QueueWith(record.Request{
+		Mode: record.Apply, Scope: batchtest.Positions(1, 10), Limits: record.Limits{Effects: 5},
 	}))
-	b.WantState(r, replay.Partial)
+	b.WantState(r, record.Partial)
 	if n := b.Provider.Totals().Deliveries; n != 8+5 {
 		t.Errorf("%d deliveries at the limit", n)
 	}
-	if _, err := b.Store().Resume(t.Context(), r.ID, &replay.Limits{}); err != nil {
+	if _, err := b.Store().Resume(t.Context(), r.ID, &record.Limits{}); err != nil {
 		t.Fatal(err)
 	}
 	r = b.Run(r.ID)
-	b.WantState(r, replay.Done)
-	wantEffects(t, r, batchtest.Notify, replay.EffectCounters{Applied: 2, Registered: 8, Differs: 8})
-	wantEffects(t, r, correct, replay.EffectCounters{Applied: 8})
+	b.WantState(r, record.Done)
+	wantEffects(t, r, batchtest.Notify, record.EffectCounters{Applied: 2, Registered: 8, Differs: 8})
+	wantEffects(t, r, correct, record.EffectCounters{Applied: 8})
 	if n := b.Provider.Totals(); n.Deliveries != 18 || n.Twice != 0 {
 		t.Errorf("%+v", n)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // readings hears of each statement that asks the ledger for effects of a kind, before it is sent.
@@ -60,7 +60,7 @@ func TestP1_Corrections_ReadFails(t *testing.T) {
 			b := correcting(t)
 			b.Archive(batchtest.UpTo(events)...)
 			divide(b, 1000)
-			b.WantState(b.Replay(replay.Apply, events/2), replay.Done)
+			b.WantState(b.Replay(record.Apply, events/2), record.Done)
 			divide(b, 100)
 
 			other, once, sent, ended := *b, sync.Once{}, int64(0), make(chan struct{})
@@ -87,16 +87,16 @@ func TestP1_Corrections_ReadFails(t *testing.T) {
 					}()
 				})
 			})
-			r := b.Run(b.QueueWith(replay.Request{
-				Mode: replay.Apply, Scope: batchtest.Positions(1, events), Partitions: 1,
+			r := b.Run(b.QueueWith(record.Request{
+				Mode: record.Apply, Scope: batchtest.Positions(1, events), Partitions: 1,
 			}))
 			<-ended
 			if sent != events/2 {
 				t.Fatalf("%d effects were sent before it failed, want the first replay's %d", sent, events/2)
 			}
-			b.WantState(r, replay.Done)
-			wantEffects(t, r, batchtest.Notify, replay.EffectCounters{Applied: 3, Registered: 3, Differs: 3})
-			wantEffects(t, r, correct, replay.EffectCounters{Applied: 3})
+			b.WantState(r, record.Done)
+			wantEffects(t, r, batchtest.Notify, record.EffectCounters{Applied: 3, Registered: 3, Differs: 3})
+			wantEffects(t, r, correct, record.EffectCounters{Applied: 3})
 			b.WantDelivered(1, batchtest.UpTo(events)...)
 			for position := range int64(events / 2) {
 				if n := b.Provider.Delivered(correctionKey(position+1, 1)); n != 1 {
@@ -120,17 +120,17 @@ func TestCorrections_FirstReadAtOnce(t *testing.T) {
 	rule.Retraction = ""
 	b.Rules[batchtest.Notify] = rule
 	b.Archive(batchtest.UpTo(events)...)
-	b.WantState(b.Replay(replay.Apply, events), replay.Done) // sent 500
+	b.WantState(b.Replay(record.Apply, events), record.Done) // sent 500
 	b.Exec(`insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo, conteudo, conteudo_hash)
 		select id || ':' || $1 || '~1', id, $1, 'incerto', 'x', 'conexao', c::jsonb, sha256(c::bytea)
 		from evento_arquivado, format('{"pedidoId":"%s","valorCentavos":50}', pedido_id) c`, correct)
 	var mu sync.Mutex
 	read := 0
 	hearing(b, batchtest.Notify, func(string) { mu.Lock(); defer mu.Unlock(); read++ })
-	r := b.Run(b.QueueWith(replay.Request{
-		Mode: replay.Apply, Scope: batchtest.Positions(1, events), Partitions: 1,
+	r := b.Run(b.QueueWith(record.Request{
+		Mode: record.Apply, Scope: batchtest.Positions(1, events), Partitions: 1,
 	}))
-	wantEffects(t, r, correct, replay.EffectCounters{Uncertain: events, Unsure: events})
+	wantEffects(t, r, correct, record.EffectCounters{Uncertain: events, Unsure: events})
 	if read != 1 {
 		t.Errorf("%d statements read what was told first, want 1", read)
 	}

@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -89,28 +89,28 @@ func wantDiffCosts(b *batchtest.Bench) {
 	b.T.Helper()
 	const page = 20
 	store := b.Store()
-	diff := func(q replay.DiffQuery) func() (int, error) {
+	diff := func(q record.DiffQuery) func() (int, error) {
 		q.Execution, q.Limit = "r-7", page
 		return func() (int, error) {
 			list, err := store.Diff(b.T.Context(), q)
 			return len(list), err
 		}
 	}
-	middle := &replay.DiffRow{OrderID: "P-25000", Before: new(int64), After: 16}
+	middle := &record.DiffRow{OrderID: "P-25000", Before: new(int64), After: 16}
 	for _, descending := range []bool{false, true} {
-		for what, q := range map[string]replay.DiffQuery{
+		for what, q := range map[string]record.DiffQuery{
 			"first page": {}, "deep page": {After: middle}, "prefix": {Prefix: "P-399"},
 			"deep in a prefix": {Prefix: "P-2", After: middle}, "changed only": {ChangedOnly: true},
 		} {
 			q.Descending = descending
 			wantCost(b, "reprocessamento_diff", fmt.Sprintf("%s, descending %v", what, descending), page, diff(q))
 		}
-		for _, sort := range []replay.DiffSort{
-			replay.ByDelta, replay.ByPercent, replay.ByBefore, replay.ByAfter,
-			replay.ByVersion,
+		for _, sort := range []record.DiffSort{
+			record.ByDelta, record.ByPercent, record.ByBefore, record.ByAfter,
+			record.ByVersion,
 		} {
-			for _, after := range []*replay.DiffRow{nil, middle} {
-				q := replay.DiffQuery{Sort: sort, Descending: descending, After: after}
+			for _, after := range []*record.DiffRow{nil, middle} {
+				q := record.DiffQuery{Sort: sort, Descending: descending, After: after}
 				n := pgtest.Blocks(b.T, b.Pool, "reprocessamento_diff", func() {
 					if _, err := diff(q)(); err != nil {
 						b.T.Fatal(err)
@@ -134,7 +134,7 @@ func wantCosts(b *batchtest.Bench) {
 	b.T.Helper()
 	st, ctx := b.Store(), b.T.Context()
 	wantCost(b, "reprocessamento_falha", "failures", 50, func() (int, error) {
-		list, err := st.Failures(ctx, "r-7", &replay.Failure{Execution: "r-7", Position: 2500}, 50)
+		list, err := st.Failures(ctx, "r-7", &record.Failure{Execution: "r-7", Position: 2500}, 50)
 		return len(list), err
 	})
 	wantCost(b, "reprocessamento_divergencia", "told otherwise", 50, func() (int, error) {
@@ -149,12 +149,12 @@ func wantCosts(b *batchtest.Bench) {
 		list, err := st.OrderHistory(ctx, "P-77")
 		return len(list), err
 	})
-	for what, scope := range map[string]replay.Scope{
+	for what, scope := range map[string]record.Scope{
 		"positions": batchtest.Positions(50_000, 50_099),
 		"window":    batchtest.Window(50_000, 50_100),
 	} {
 		preview := func() (int, error) {
-			p, err := st.Preview(ctx, replay.Request{Mode: replay.Apply, Scope: scope})
+			p, err := st.Preview(ctx, record.Request{Mode: record.Apply, Scope: scope})
 			if err == nil && p.Kinds[0].Registered != 100 {
 				b.T.Errorf("preview of %s: %+v", what, p.Kinds)
 			}

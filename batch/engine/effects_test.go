@@ -7,7 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -27,14 +27,14 @@ func TestP1_Replay_SendsOnlyMissing(t *testing.T) {
 			t.Fatal(done, err)
 		}
 	}
-	first := b.Replay(replay.Apply, 5)
-	b.WantState(first, replay.Done)
+	first := b.Replay(record.Apply, 5)
+	b.WantState(first, record.Done)
 	if e := first.Summary.Effects[batchtest.Notify]; e.Applied != 2 || e.Registered != 3 {
 		t.Errorf("first pass: %+v, want 2 applied and 3 registered", e)
 	}
 	b.WantDelivered(0, 1, 2, 3)
 	b.WantDelivered(1, 4, 5)
-	second := b.Replay(replay.Apply, 5)
+	second := b.Replay(record.Apply, 5)
 	if e := second.Summary.Effects[batchtest.Notify]; e.Applied != 0 || e.Registered != 5 {
 		t.Errorf("second pass: %+v, want 0 applied and 5 registered", e)
 	}
@@ -46,11 +46,11 @@ func TestP1_Suppressed_CountedNeverSent(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	rule := b.Rules[batchtest.Notify]
-	rule.Mode = replay.ModeSuppress
+	rule.Mode = record.ModeSuppress
 	b.Rules[batchtest.Notify] = rule
 	b.Archive(1, 2, 4, 7)
 	for _, last := range []int64{7, 100} {
-		r := b.Replay(replay.Apply, last)
+		r := b.Replay(record.Apply, last)
 		if got := r.Summary.Effects[batchtest.Notify].Suppressed; got != 4 {
 			t.Errorf("bound %d: %d suppressed, want 4", last, got)
 		}
@@ -68,7 +68,7 @@ func TestP1_NoAnswer_UncertainOnce(t *testing.T) {
 	b.Archive(1)
 	b.Provider.Script(batchtest.Key(1), faultprovider.ActThenHang)
 	for range 5 {
-		b.WantState(b.Replay(replay.Apply, 1), replay.Partial)
+		b.WantState(b.Replay(record.Apply, 1), record.Partial)
 		b.Sweep()
 	}
 	b.WantDelivered(1, 1)
@@ -88,7 +88,7 @@ func TestP1_UnlistedStatus_NeverNotSent(t *testing.T) {
 	b.Provider.Script(batchtest.Key(1), faultprovider.ActThenFail)
 	b.Provider.Script(batchtest.Key(2), faultprovider.Unavailable)
 	for range 5 {
-		b.Replay(replay.Apply, 2)
+		b.Replay(record.Apply, 2)
 	}
 	b.WantDelivered(1, 1, 2)
 	b.WantEffect(1, ledger.Uncertain)
@@ -102,12 +102,12 @@ func TestP1_Refusal_FinalAndVisible(t *testing.T) {
 	b.Config.RefusedStatuses = []int{422}
 	b.Archive(1)
 	b.Provider.Script(batchtest.Key(1), faultprovider.Refuse, faultprovider.Refuse)
-	r := b.Replay(replay.Apply, 1)
-	b.WantState(r, replay.Done)
+	r := b.Replay(record.Apply, 1)
+	b.WantState(r, record.Done)
 	if e := r.Summary.Effects[batchtest.Notify]; e.Refused != 1 {
 		t.Errorf("account: %+v", e)
 	}
-	b.Replay(replay.Apply, 1)
+	b.Replay(record.Apply, 1)
 	if n := b.Provider.Requests(batchtest.Key(1)); n != 1 {
 		t.Errorf("%d requests, want 1", n)
 	}
@@ -123,7 +123,7 @@ func TestP1_MissingReceipt_Uncertain(t *testing.T) {
 	b.Config.Receipt = "recibo"
 	b.Archive(1)
 	b.Provider.Script(batchtest.Key(1), faultprovider.Empty)
-	b.Replay(replay.Apply, 1)
+	b.Replay(record.Apply, 1)
 	b.WantEffect(1, ledger.Uncertain)
 }
 
@@ -134,7 +134,7 @@ func TestP2_LostAnswer_RetriedInWindow(t *testing.T) {
 		ledger.Policy{OnFailure: ledger.Release, DedupWindow: time.Hour, CallTimeout: 5 * time.Second})
 	b.Archive(1)
 	b.Provider.Script(batchtest.Key(1), faultprovider.ActThenDrop)
-	b.WantState(b.Replay(replay.Apply, 1), replay.Done)
+	b.WantState(b.Replay(record.Apply, 1), record.Done)
 	b.WantDelivered(1, 1)
 	if n := b.Provider.Requests(batchtest.Key(1)); n != 2 {
 		t.Errorf("%d requests, want 2", n)
@@ -154,7 +154,7 @@ func TestP2_CachedFailure_EndsInReview(t *testing.T) {
 		})
 	b.Archive(1)
 	b.Provider.Script(batchtest.Key(1), faultprovider.ActThenFail)
-	b.WantState(b.Replay(replay.Apply, 1), replay.Partial)
+	b.WantState(b.Replay(record.Apply, 1), record.Partial)
 	b.WantEffect(1, ledger.Uncertain)
 	if n := b.Provider.Requests(batchtest.Key(1)); n != 3 {
 		t.Errorf("%d requests, want 3", n)

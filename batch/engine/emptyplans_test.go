@@ -10,7 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // TestPlans_TablesOnceEmpty: the server thinks that a table which was empty when it was analyzed is so still. What
@@ -18,13 +18,13 @@ import (
 func TestPlans_TablesOnceEmpty(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
-	b.Rules[batchtest.Notify] = replay.Rule{Mode: replay.ModeSuppress}
+	b.Rules[batchtest.Notify] = record.Rule{Mode: record.ModeSuppress}
 	b.Archive(1, 2, 3)
 	b.Exec(`vacuum analyze`)
 	plans := explainAll(b)
-	for _, mode := range []replay.Mode{replay.Simulate, replay.Apply} {
-		id := b.QueueWith(replay.Request{Mode: mode, Scope: batchtest.Positions(1, 3)})
-		b.WantState(byHosts(b, 1, id), replay.Done)
+	for _, mode := range []record.Mode{record.Simulate, record.Apply} {
+		id := b.QueueWith(record.Request{Mode: mode, Scope: batchtest.Positions(1, 3)})
+		b.WantState(byHosts(b, 1, id), record.Done)
 	}
 	scan := regexp.MustCompile(`(Insert on reprocessamento_diff[\s\S]*)Seq Scan on (comissao|reprocessamento_\w+)`)
 	seen := 0

@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/base/clock"
 	"reprise.dev/reprise/batch/base/process"
 	"reprise.dev/reprise/batch/base/roundtrip"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/recheck"
 	"reprise.dev/reprise/batch/rows/write"
@@ -56,12 +57,12 @@ type Options struct {
 	// PollEvery is the interval at which the engine looks for changes that it is not notified of.
 	PollEvery time.Duration
 
-	Handlers replay.Handlers
+	Handlers record.Handlers
 	// Experiment returns the handler of a simulation that tests another configuration.
 	Experiment func(configured replay.Handler, experiment json.RawMessage) (replay.Handler, error)
 	// Rules has the rule of each kind, as configured on this host. The live consumer and the sweep use these rules. A
 	// replay uses the rules that are stored with it instead.
-	Rules map[string]replay.Rule
+	Rules map[string]record.Rule
 	// Version is the version of the program.
 	Version string
 	// Clock tells the database's time. Providers may share it.
@@ -113,9 +114,9 @@ func New(pool *pgxpool.Pool, store *store.Store, l *ledger.Ledger, providers map
 	return e
 }
 
-func (e *Engine) handlerOf(r replay.Replay) (replay.Handler, error) {
+func (e *Engine) handlerOf(r record.Replay) (replay.Handler, error) {
 	handler, err := e.opts.Handlers.Get(r.Handler)
-	if err != nil || r.Experiment == nil || r.Mode != replay.Simulate {
+	if err != nil || r.Experiment == nil || r.Mode != record.Simulate {
 		return handler, err
 	}
 	return e.opts.Experiment(handler, r.Experiment)

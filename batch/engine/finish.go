@@ -11,8 +11,8 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/debt"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/teamrows"
 	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/send/hold"
@@ -49,7 +49,7 @@ func (e *Engine) Finish(ctx context.Context, a job.FinishArgs) error {
 			return err
 		}
 	}
-	if replay.Total(partitions).Waiting > 0 {
+	if record.Total(partitions).Waiting > 0 {
 		if _, _, err := e.sendUnblocked(ctx, r.ID, time.Now().Add(longestUnblocking)); err != nil {
 			return err
 		}
@@ -59,7 +59,7 @@ func (e *Engine) Finish(ctx context.Context, a job.FinishArgs) error {
 }
 
 // endReplay writes the replay's diff, its summary and its final state.
-func (e *Engine) endReplay(ctx context.Context, r replay.Replay, gaps gapReport) error {
+func (e *Engine) endReplay(ctx context.Context, r record.Replay, gaps gapReport) error {
 	deviating, err := e.findDeviatingRows(ctx, r)
 	if err != nil {
 		return err
@@ -102,8 +102,8 @@ func (e *Engine) endReplay(ctx context.Context, r replay.Replay, gaps gapReport)
 
 // completeDiff computes the diff of a simulation. It does nothing for an apply, because an apply writes its diff while
 // it writes the states.
-func (e *Engine) completeDiff(ctx context.Context, tx pgx.Tx, r replay.Replay) error {
-	if r.Mode == replay.Apply {
+func (e *Engine) completeDiff(ctx context.Context, tx pgx.Tx, r record.Replay) error {
+	if r.Mode == record.Apply {
 		return nil
 	}
 	simulation, err := e.newReplayRun(ctx, r)
@@ -184,7 +184,7 @@ func (e *Engine) refreshSummary(ctx context.Context, id string) {
 // earlier.
 func amendSummary(ctx context.Context, tx pgx.Tx, id string, newReasons ...message.Message) error {
 	locked, err := lifecycle.LockReplay(ctx, tx, id)
-	isIncomplete := locked.State == replay.Partial || locked.State == replay.Cancelled
+	isIncomplete := locked.State == record.Partial || locked.State == record.Cancelled
 	if err != nil || locked.Summary == nil || !isIncomplete {
 		return err
 	}
@@ -193,7 +193,7 @@ func amendSummary(ctx context.Context, tx pgx.Tx, id string, newReasons ...messa
 		return err
 	}
 	summary.Elapsed = locked.Summary.Elapsed
-	if locked.State == replay.Partial {
+	if locked.State == record.Partial {
 		earlierReasons := slices.DeleteFunc(locked.Summary.Missing, func(line message.Message) bool {
 			return !line.EndsRun() || slices.ContainsFunc(newReasons, line.Equal)
 		})

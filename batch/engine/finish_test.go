@@ -10,7 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -29,10 +29,10 @@ func TestP8_LateEvent_Processed(t *testing.T) {
 	if _, err := tx.Exec(ctx, `insert into evento_arquivado select 2, 'ev-2', 'pedido.pago', 'P-2', 1, payload, ocorrido_em from evento_arquivado where posicao = 1`); err != nil {
 		t.Fatal(err)
 	}
-	id := b.Queue(replay.Apply, 3)
+	id := b.Queue(record.Apply, 3)
 	host := b.Runner()
 	committed := false
-	r, err := host.Replay(ctx, id, func(p replay.Progress) {
+	r, err := host.Replay(ctx, id, func(p record.Progress) {
 		if !committed && p.Replay.Waiting.Code() == message.Gap(1).Code() {
 			committed = true
 			if err := tx.Commit(ctx); err != nil {
@@ -43,7 +43,7 @@ func TestP8_LateEvent_Processed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b.WantState(r, replay.Done)
+	b.WantState(r, record.Done)
 	if !committed || r.Summary.Read != 3 || r.Summary.Late != 1 {
 		t.Errorf("waited for the gap: %v; account %+v", committed, r.Summary)
 	}
@@ -64,12 +64,12 @@ func TestP8_OpenTransaction_NeverDone(t *testing.T) {
 	if _, err := tx.Exec(ctx, `insert into evento_arquivado select 2, 'ev-2', 'pedido.pago', 'P-2', 1, payload, ocorrido_em from evento_arquivado where posicao = 1`); err != nil {
 		t.Fatal(err)
 	}
-	id := b.Queue(replay.Apply, 3)
-	b.WantState(b.Run(id), replay.Partial)
+	id := b.Queue(record.Apply, 3)
+	b.WantState(b.Run(id), record.Partial)
 	if err := tx.Commit(ctx); err != nil {
 		t.Fatal(err)
 	}
-	b.WantState(b.Run(id), replay.Done)
+	b.WantState(b.Run(id), record.Done)
 	b.WantDelivered(1, 1, 2, 3)
 }
 
@@ -89,9 +89,9 @@ func TestP8_DeadGap_Listed(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.Archive(1, 2, 3, 4, 6, 7, 8, 9, 10)
-	r := b.Replay(replay.Apply, 10)
-	b.WantState(r, replay.Done)
-	if diff := cmp.Diff([]replay.Gap{{First: 5, Last: 5}}, r.Summary.Gaps); diff != "" {
+	r := b.Replay(record.Apply, 10)
+	b.WantState(r, record.Done)
+	if diff := cmp.Diff([]record.Gap{{First: 5, Last: 5}}, r.Summary.Gaps); diff != "" {
 		t.Error(diff)
 	}
 }
@@ -106,8 +106,8 @@ func TestP8_Poison_RecordedRestContinues(t *testing.T) {
 	b.Event(4, "P-4", 1, `{"valorCentavos":1e2,"percentual":5}`)
 	b.Archive(5)
 	b.Exec(`update evento_arquivado set ocorrido_em = 'infinity' where posicao = 5`)
-	r := b.Replay(replay.Apply, 5)
-	b.WantState(r, replay.Partial)
+	r := b.Replay(record.Apply, 5)
+	b.WantState(r, record.Partial)
 	failures, err := b.Store().Failures(context.Background(), r.ID, nil, 10)
 	if err != nil || len(failures) != 3 || failures[0].Position != 2 || failures[1].Position != 3 ||
 		failures[2].Position != 5 {
@@ -136,8 +136,8 @@ func TestP8_Event_BetweenStages(t *testing.T) {
 	}
 	var once sync.Once
 	b.Provider.OnRequest(func(string) { once.Do(func() { b.Archive(30) }) })
-	r := b.Run(b.QueueWith(replay.Request{Mode: replay.Apply, Scope: batchtest.Positions(1, 40), Partitions: 2}))
-	b.WantState(r, replay.Done)
+	r := b.Run(b.QueueWith(record.Request{Mode: record.Apply, Scope: batchtest.Positions(1, 40), Partitions: 2}))
+	b.WantState(r, record.Done)
 	b.WantDelivered(1, batchtest.UpTo(40)...)
 	if n := batchtest.Scan[int](b, `select count(*) from comissao`); n != 40 || r.Summary.Read != 40 ||
 		r.Summary.Written != 40 {
@@ -154,8 +154,8 @@ func TestP8_LateEvent_BesideFullPartitions(t *testing.T) {
 		var once sync.Once
 		b.Provider.OnRequest(func(string) { once.Do(func() { b.Archive(late) }) })
 		at := batchtest.Scan[time.Time](b, `select min(ocorrido_em) from evento_arquivado`)
-		window := replay.Scope{From: new(at.Add(-time.Hour)), To: new(at.Add(time.Hour))}
-		b.WantState(b.Run(b.QueueWith(replay.Request{Mode: replay.Apply, Scope: window})), replay.Done)
+		window := record.Scope{From: new(at.Add(-time.Hour)), To: new(at.Add(time.Hour))}
+		b.WantState(b.Run(b.QueueWith(record.Request{Mode: record.Apply, Scope: window})), record.Done)
 		b.WantDelivered(1, 2, 3, late)
 	}
 }

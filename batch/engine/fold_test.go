@@ -15,6 +15,7 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -143,7 +144,7 @@ func TestP7_P8_P9_Fold(t *testing.T) {
 			if seed%2 == 1 {
 				handler.opening = &replay.Snapshot{Table: "abertura", Key: "conta", Columns: map[string]string{"saldo": "valor"}}
 			}
-			b.Handlers = replay.Handlers{"contas": handler}
+			b.Handlers = record.Handlers{"contas": handler}
 			b.Exec(`create table conta (id text primary key, versao bigint not null, saldo numeric(12,2) not null, movimentos int not null, ultimo text)`)
 			b.Exec(`create table abertura (conta text primary key, versao bigint not null, valor numeric(12,2), movimentos int, ultimo text)`)
 			b.Engine.Chunk = 1 + int(seed)*7
@@ -182,8 +183,8 @@ func TestP7_P8_P9_Fold(t *testing.T) {
 			var said []string
 			for _, workers := range []int{1, 2, 4, 8} {
 				b.Engine.Workers = workers
-				sim := b.Run(b.QueueWith(replay.Request{
-					Mode: replay.Simulate, Scope: batchtest.Positions(first, last),
+				sim := b.Run(b.QueueWith(record.Request{
+					Mode: record.Simulate, Scope: batchtest.Positions(first, last),
 					Partitions: 1 + 4*(workers-1),
 				}))
 				said = append(said, batchtest.Scan[string](b,
@@ -200,8 +201,8 @@ func TestP7_P8_P9_Fold(t *testing.T) {
 				t.Errorf("a simulation wrote or sent %d times", n)
 			}
 
-			r := b.Run(b.QueueWith(replay.Request{
-				Mode: replay.Apply, Scope: batchtest.Positions(first, last),
+			r := b.Run(b.QueueWith(record.Request{
+				Mode: record.Apply, Scope: batchtest.Positions(first, last),
 				Partitions: 3,
 			}))
 			var failed int64
@@ -220,7 +221,7 @@ func TestP7_P8_P9_Fold(t *testing.T) {
 				}
 			}
 			if r.Summary.Poison != failed || r.Summary.Read != last-first+1 ||
-				(r.State == replay.Done) != (failed == 0) {
+				(r.State == record.Done) != (failed == 0) {
 				t.Errorf("%s: %d poison, want %d: %+v", r.State, r.Summary.Poison, failed, r.Summary)
 			}
 			const stored = `select coalesce(string_agg(concat_ws(' ', id, versao, saldo, movimentos, ultimo), E'\n' order by id), '') from conta`
@@ -248,7 +249,7 @@ func sameNumber(a, b string) bool {
 func TestFold_Live(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
-	b.Handlers = replay.Handlers{"contas": accounts{}}
+	b.Handlers = record.Handlers{"contas": accounts{}}
 	b.Exec(`create table conta (id text primary key, versao bigint not null, saldo numeric(12,2) not null, movimentos int not null, ultimo text)`)
 	from := int64(0)
 	follower, err := b.Host().Follow(t.Context(), accounts{}, &from)
@@ -283,7 +284,7 @@ func TestFold_Live_Snapshot(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	handler := accounts{&replay.Snapshot{Table: "abertura"}}
-	b.Handlers = replay.Handlers{"contas": handler}
+	b.Handlers = record.Handlers{"contas": handler}
 	for _, table := range []string{"conta", "abertura"} {
 		b.Exec(`create table ` + table + ` (id text primary key, versao bigint not null, saldo numeric(12,2) not null, movimentos int not null, ultimo text)`)
 	}
@@ -323,7 +324,7 @@ func TestP8_Fold_RefusedRow(t *testing.T) {
 			t.Run(fmt.Sprint(name, "/live ", live), func(t *testing.T) {
 				t.Parallel()
 				b := batchtest.New(t)
-				b.Handlers = replay.Handlers{"contas": accounts{}}
+				b.Handlers = record.Handlers{"contas": accounts{}}
 				b.Exec(`create table conta (id text primary key, versao bigint not null, saldo numeric(12,2) not null, movimentos int not null, ultimo text)`)
 				b.Exec(constraint)
 				for p := range int64(12) {
@@ -342,8 +343,8 @@ func TestP8_Fold_RefusedRow(t *testing.T) {
 						}
 					}
 				} else {
-					r := b.Replay(replay.Apply, 12)
-					b.WantState(r, replay.Partial)
+					r := b.Replay(record.Apply, 12)
+					b.WantState(r, record.Partial)
 					execution = r.ID
 					if r.Summary.Poison != 3 {
 						t.Errorf("%+v", r.Summary)

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // A crash leaves in doubt what the last commit left reserved.
@@ -20,7 +20,7 @@ func TestP1_InDoubt_AtMostTheConcurrency(t *testing.T) {
 		create constraint trigger note after insert on efeito_aplicado initially deferred
 			for each row execute function note()`)
 	b.Config.Concurrency = concurrency
-	b.WantState(b.Replay(replay.Apply, events), replay.Done)
+	b.WantState(b.Replay(record.Apply, events), record.Done)
 	b.WantDelivered(1, batchtest.UpTo(events)...)
 	if n := batchtest.Scan[int](b, `select max(n) from in_doubt`); n > concurrency {
 		t.Errorf("%d effects in doubt with %d calls in flight", n, concurrency)
@@ -36,8 +36,8 @@ func TestSimulation_ListIsCompressed(t *testing.T) {
 		t.Skip("left out: the server was built without lz4")
 	}
 	b.Archive(batchtest.UpTo(events)...)
-	request := replay.Request{Mode: replay.Simulate, Scope: batchtest.Positions(1, events), Partitions: 1}
-	b.WantState(b.Run(b.QueueWith(request)), replay.Done)
+	request := record.Request{Mode: record.Simulate, Scope: batchtest.Positions(1, events), Partitions: 1}
+	b.WantState(b.Run(b.QueueWith(request)), record.Done)
 	if n := batchtest.Scan[int](b, `select sum(pg_column_size(conteudos)) from reprocessamento_efeito`); n > 20*events {
 		t.Errorf("%d bytes for the contents of %d effects", n, events)
 	}

@@ -11,8 +11,7 @@ import (
 	"reprise.dev/reprise/batch/events/gapsearch"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger/sleep"
 )
 
@@ -27,7 +26,7 @@ type gapReport struct {
 // open now have ended, but no longer than [Options.GapWait]. An event gets its position inside the transaction that
 // inserts it, and later transactions get later positions. So only a transaction that is already open can still fill a
 // gap.
-func (e *Engine) waitForGaps(ctx context.Context, r replay.Replay, partitions []replay.Partition) (gapReport, error) {
+func (e *Engine) waitForGaps(ctx context.Context, r record.Replay, partitions []record.Partition) (gapReport, error) {
 	var report gapReport
 	last := partitions[len(partitions)-1].Last
 	first, err := e.startOfGapSearch(ctx, r.Scope, partitions[0].First, last)
@@ -35,7 +34,7 @@ func (e *Engine) waitForGaps(ctx context.Context, r replay.Replay, partitions []
 		return report, err
 	}
 	err = db.LongTx(ctx, e.pool, func(tx pgx.Tx) (err error) {
-		_, report.missingPositions, err = query.MissingPositions(ctx, tx, first, last, 1)
+		_, report.missingPositions, err = gapsearch.MissingPositions(ctx, tx, first, last, 1)
 		return err
 	})
 	if err != nil {
@@ -62,7 +61,7 @@ func (e *Engine) waitForGaps(ctx context.Context, r replay.Replay, partitions []
 		case <-ctx.Done():
 			return report, ctx.Err()
 		case <-e.stopping:
-			return report, replay.ErrStopped
+			return report, record.ErrStopped
 		case <-time.After(100 * time.Millisecond):
 		}
 	}
@@ -74,7 +73,7 @@ func (e *Engine) waitForGaps(ctx context.Context, r replay.Replay, partitions []
 // gap is worth waiting for only while an open transaction could fill it. The function therefore waits up to a second
 // for the open transactions to end. If they end in time, the search covers only the newest positions. Otherwise it
 // covers the whole range.
-func (e *Engine) startOfGapSearch(ctx context.Context, scope replay.Scope, first, last int64) (int64, error) {
+func (e *Engine) startOfGapSearch(ctx context.Context, scope record.Scope, first, last int64) (int64, error) {
 	start, err := gapsearch.Start(ctx, e.pool, scope, first, last)
 	if err != nil || start == nil {
 		return first, err
@@ -111,7 +110,7 @@ func (e *Engine) countBeforeOpenGap(ctx context.Context, chunk []projection.Even
 	if countConsecutive(chunk, after) == len(chunk) {
 		return len(chunk), nil
 	}
-	ignored, err := db.Collect(ctx, e.pool, pgx.RowToStructByName[replay.Gap], ignoredPositionsSQL, after+1,
+	ignored, err := db.Collect(ctx, e.pool, pgx.RowToStructByName[record.Gap], ignoredPositionsSQL, after+1,
 		chunk[len(chunk)-1].Position)
 	if err != nil {
 		return 0, fmt.Errorf("ignored positions: %w", err)

@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/ledger"
@@ -71,17 +72,17 @@ func wantNeeds(b *batchtest.Bench, want string) {
 func TestP20_LeftBehind_EveryRule(t *testing.T) {
 	t.Parallel()
 	key := batchtest.Key(1)
-	change := func(b *batchtest.Bench, f func(*replay.Rule)) {
+	change := func(b *batchtest.Bench, f func(*record.Rule)) {
 		r := b.Rules[batchtest.Notify]
 		f(&r)
 		b.Rules[batchtest.Notify] = r
 	}
 	rules := map[message.Word]func(*batchtest.Bench){
 		message.WithdrawnSuppressed: func(b *batchtest.Bench) {
-			change(b, func(r *replay.Rule) { r.Mode = replay.ModeSuppress })
+			change(b, func(r *record.Rule) { r.Mode = record.ModeSuppress })
 		},
 		message.WithdrawnSuperseded: func(b *batchtest.Bench) {
-			change(b, func(r *replay.Rule) { r.When = replay.WhenWritten })
+			change(b, func(r *record.Rule) { r.When = record.WhenWritten })
 			b.Exec(`insert into comissao values ('P-1', 1, 2)`)
 		},
 		message.WithdrawnUnwanted: func(b *batchtest.Bench) { tell(b, "") },
@@ -104,7 +105,7 @@ func TestP20_LeftBehind_EveryRule(t *testing.T) {
 				b := batchtest.New(t)
 				b.Archive(1)
 				if way.name == "retry" {
-					change(b, func(r *replay.Rule) { r.OnFailure = ledger.Release })
+					change(b, func(r *record.Rule) { r.OnFailure = ledger.Release })
 				}
 				leave(b, key, ledger.Live, way.failure)
 				rule(b)
@@ -135,10 +136,10 @@ func stopped(t *testing.T) (*batchtest.Bench, string) {
 	b := batchtest.NewWith(t, faultprovider.Options{},
 		ledger.Policy{OnFailure: ledger.Release, CallTimeout: 5 * time.Second})
 	b.Archive(1, 2, 3)
-	id := b.QueueWith(replay.Request{
-		Mode: replay.Apply, Scope: batchtest.Positions(1, 3), Partitions: 1, Limits: replay.Limits{Effects: 1},
+	id := b.QueueWith(record.Request{
+		Mode: record.Apply, Scope: batchtest.Positions(1, 3), Partitions: 1, Limits: record.Limits{Effects: 1},
 	})
-	b.WantState(b.Run(id), replay.Partial)
+	b.WantState(b.Run(id), record.Partial)
 	leave(b, batchtest.Key(2), id, errBusy)
 	leave(b, batchtest.Key(3), id, errSilent)
 	b.Exec(`update efeito_aplicado set espera = null`)
@@ -187,7 +188,7 @@ func TestP20_EndedApply_Withdraws(t *testing.T) {
 			settle(b, batchtest.Key(3), ledger.Resend) // the reviewer's own call
 			b.Sweep()
 			b.WantDelivered(1, 3)
-			b.WantState(b.Replay(replay.Apply, 3), replay.Done)
+			b.WantState(b.Replay(record.Apply, 3), record.Done)
 			b.WantDelivered(1, 1, 2, 3)
 			wantNeeds(b, "")
 		})
@@ -214,7 +215,7 @@ func TestP20_EndedApply_RefusalStays(t *testing.T) {
 	s := newShop(t, true)
 	s.add("A1 pay", "A2 pay")
 	s.Provider.Script("A1:pay", faultprovider.Refuse)
-	id := s.Run(s.queue(replay.Apply, 1, 2, 1)).ID
+	id := s.Run(s.queue(record.Apply, 1, 2, 1)).ID
 	s.must(s.decide("A1:pay", 1, ledger.Resend))
 	must(s.Store().Cancel(t.Context(), id))
 	s.Sweep()
@@ -233,7 +234,7 @@ func TestP20_Unwanted_FreesItsKey(t *testing.T) {
 			s := newShop(t, true)
 			s.add("A1 pay", "A2 pay")
 			s.Provider.SetRules(faultprovider.Rule{Fault: faultprovider.Unavailable})
-			f := follower{must(s.host().Follow(t.Context(), s.Handlers[replay.Original], new(int64))), s.Bench}
+			f := follower{must(s.host().Follow(t.Context(), s.Handlers[record.Original], new(int64))), s.Bench}
 			must(f.Slice(t.Context(), nil))
 			s.Provider.SetRules()
 			s.Exec(`update evento_arquivado set payload = '""' where id = 'A1'`)
@@ -252,10 +253,10 @@ func TestP20_Unwanted_FreesItsKey(t *testing.T) {
 // TestP19_Unwanted_MayHaveLeft_Holds: until a person has said what became of it.
 func TestP19_Unwanted_MayHaveLeft_Holds(t *testing.T) {
 	s := newShop(t, true)
-	s.rule("pay", func(r *replay.Rule) { r.OnFailure, r.Provider = ledger.Release, "q" })
+	s.rule("pay", func(r *record.Rule) { r.OnFailure, r.Provider = ledger.Release, "q" })
 	s.add("A1 pay", "A2 mail")
 	s.closed.Store(true)
-	f := follower{must(s.host().Follow(t.Context(), s.Handlers[replay.Original], new(int64))), s.Bench}
+	f := follower{must(s.host().Follow(t.Context(), s.Handlers[record.Original], new(int64))), s.Bench}
 	must(f.Slice(t.Context(), nil))
 	leave(s.Bench, "A1:pay", ledger.Live, errSilent)
 	s.Exec(`update evento_arquivado set payload = '""' where id = 'A1'`)
@@ -270,7 +271,7 @@ func TestP19_Unwanted_MayHaveLeft_Holds(t *testing.T) {
 // TestP19_Unwanted_MayHaveLeft_HoldsInTheSweep: one sweep finds both versions, so only its plan keeps the order.
 func TestP19_Unwanted_MayHaveLeft_HoldsInTheSweep(t *testing.T) {
 	s := newShop(t, true)
-	s.rule("pay", func(r *replay.Rule) { r.OnFailure, r.Provider = ledger.Release, "q" })
+	s.rule("pay", func(r *record.Rule) { r.OnFailure, r.Provider = ledger.Release, "q" })
 	s.add("A1", "A2 mail")
 	leave(s.Bench, "A1:pay", "another-program", errSilent)
 	leave(s.Bench, "A2:mail", "another-program", errBusy)
@@ -287,18 +288,18 @@ func TestWithdrawn_Refusal_OwedAgain(t *testing.T) {
 	wantNeeds(s.Bench, "refused")
 	s.must(s.decide("A1:pay", 0, ledger.Resend))
 	s.Sweep()
-	s.WantState(s.Run(s.queue(replay.Apply, 1, 2, 1)), replay.Done)
+	s.WantState(s.Run(s.queue(record.Apply, 1, 2, 1)), record.Done)
 	s.wantRequests("A2:pay")
 	wantNeeds(s.Bench, "")
 	s.Exec(`update evento_arquivado set payload = '"pay"' where id = 'A1'`)
-	s.Run(s.queue(replay.Apply, 1, 2, 1))
+	s.Run(s.queue(record.Apply, 1, 2, 1))
 	wantNeeds(s.Bench, "refused")
 }
 
 // TestWithdrawn_Refusal_FollowerWaits: the queue finds it wanted again. A purge leaves what a resend needs.
 func TestWithdrawn_Refusal_FollowerWaits(t *testing.T) {
 	s := newShop(t, false)
-	s.rule("mail", func(r *replay.Rule) { r.After = "pay" })
+	s.rule("mail", func(r *record.Rule) { r.After = "pay" })
 	s.add("A1 pay mail")
 	s.Provider.Script("A1:pay", faultprovider.Refuse)
 	s.live(1)
@@ -315,12 +316,12 @@ func TestWithdrawn_Refusal_FollowerWaits(t *testing.T) {
 // TestWithdrawn_Refusal_LeadsNothing: its follower does not wait for a decision that nobody is asked for.
 func TestWithdrawn_Refusal_LeadsNothing(t *testing.T) {
 	s := newShop(t, false)
-	s.rule("mail", func(r *replay.Rule) { r.After = "pay" })
+	s.rule("mail", func(r *record.Rule) { r.After = "pay" })
 	s.add("A1 mail")
 	leave(s.Bench, "A1:pay", ledger.Live, errNo)
 	s.must(s.decide("A1:pay", 0, ledger.Resend))
 	s.Sweep()
-	r := s.Run(s.queue(replay.Apply, 1, 1, 1))
+	r := s.Run(s.queue(record.Apply, 1, 1, 1))
 	s.wantWaiting("")
 	if f := must(s.Store().Failures(t.Context(), r.ID, nil, 9)); len(f) != 1 ||
 		!f[0].Reason.Equal(message.NoPrerequisite("A1:mail", "pay")) {
@@ -333,7 +334,7 @@ func TestWithdrawn_Refusal_LeadsNothing(t *testing.T) {
 // failures, and does not wait for ever.
 func TestChain_NewLeader_WhileItWaits(t *testing.T) {
 	s := newShop(t, false)
-	s.rule("mail", func(r *replay.Rule) { r.After = "pay" })
+	s.rule("mail", func(r *record.Rule) { r.After = "pay" })
 	s.add("A1 pay~x mail")
 	s.Provider.Script("A1:pay~x", faultprovider.ActThenDrop)
 	s.live(1)
@@ -341,7 +342,7 @@ func TestChain_NewLeader_WhileItWaits(t *testing.T) {
 	s.must(s.decide("A1:pay~x", 1, ledger.Confirm))
 	s.live(0)
 	wantNeeds(s.Bench, "live-poison")
-	s.Run(s.queue(replay.Apply, 1, 1, 1))
+	s.Run(s.queue(record.Apply, 1, 1, 1))
 	s.wantRequests("A1:pay~x A1:pay~y A1:mail")
 	wantNeeds(s.Bench, "")
 }
@@ -349,12 +350,12 @@ func TestChain_NewLeader_WhileItWaits(t *testing.T) {
 // TestChain_SuppressedPart: that another part is in the ledger does not let the follower go.
 func TestChain_SuppressedPart(t *testing.T) {
 	s := newShop(t, false)
-	s.rule("mail", func(r *replay.Rule) { r.After = "pay" })
+	s.rule("mail", func(r *record.Rule) { r.After = "pay" })
 	s.add("A1 pay~x pay~y mail~x mail")
 	leave(s.Bench, "A1:pay~x", ledger.Live, nil)
-	s.rule("pay", func(r *replay.Rule) { r.Mode = replay.ModeSuppress })
-	r := s.Run(s.queue(replay.Apply, 1, 1, 1))
-	wantEffects(t, r, "mail", replay.EffectCounters{Applied: 1, Pending: 1, Barred: 1})
+	s.rule("pay", func(r *record.Rule) { r.Mode = record.ModeSuppress })
+	r := s.Run(s.queue(record.Apply, 1, 1, 1))
+	wantEffects(t, r, "mail", record.EffectCounters{Applied: 1, Pending: 1, Barred: 1})
 	s.wantRequests("A1:mail~x")
 }
 
@@ -374,17 +375,17 @@ func TestP20_Fold_SweepAfterADeploy(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	deploy := func(h replay.Handler, version string) {
-		b.Handlers = replay.Handlers{"contas": h}
-		b.Meanings = map[string]replay.Meaning{"contas": {"handlers.contas.program": version}}
+		b.Handlers = record.Handlers{"contas": h}
+		b.Meanings = map[string]record.Meaning{"contas": {"handlers.contas.program": version}}
 	}
 	deploy(accounts{}, "1")
 	b.Exec(`create table conta (id text primary key, versao bigint not null, saldo numeric(12,2) not null,
 		movimentos int not null, ultimo text)`)
 	b.Event(1, "C", 1, `{"add":1}`)
 	b.Event(2, "C", 2, `{"add":2}`)
-	canary := b.Run(b.QueueWith(replay.Request{
-		Mode: replay.Apply, Handler: "contas", Scope: batchtest.Positions(1, 2), Partitions: 1,
-		Limits: replay.Limits{Effects: 1},
+	canary := b.Run(b.QueueWith(record.Request{
+		Mode: record.Apply, Handler: "contas", Scope: batchtest.Positions(1, 2), Partitions: 1,
+		Limits: record.Limits{Effects: 1},
 	}))
 	key := batchtest.Key(2)
 	if b.Provider.Delivered(key) > 0 {
@@ -402,7 +403,7 @@ func TestP12_Discard_Waiting(t *testing.T) {
 	s := newShop(t, true)
 	s.add("A1 pay", "A2 pay", "A3 pay")
 	s.Provider.Script("A1:pay", faultprovider.Refuse)
-	id := s.queue(replay.Apply, 1, 3, 1)
+	id := s.queue(record.Apply, 1, 3, 1)
 	s.Run(id)
 	wantNeeds(s.Bench, "refused replay")
 	must(s.Store().StopSending(t.Context(), "", "n"))
@@ -417,15 +418,15 @@ func TestP12_Discard_Waiting(t *testing.T) {
 	s.Sweep()
 	s.wantRequests("A1:pay A3:pay")
 	r := must(s.Store().Replay(t.Context(), id))
-	s.WantState(r, replay.Done)
-	wantEffects(t, r, "pay", replay.EffectCounters{Applied: 1, Registered: 1, Refused: 1})
+	s.WantState(r, record.Done)
+	wantEffects(t, r, "pay", record.EffectCounters{Applied: 1, Registered: 1, Refused: 1})
 	wantNeeds(s.Bench, "")
 }
 
 // TestP12_Undo_FollowerWasDropped: taking the discard back would lose the effect that came after it.
 func TestP12_Undo_FollowerWasDropped(t *testing.T) {
 	s := newShop(t, false)
-	s.rule("mail", func(r *replay.Rule) { r.After = "pay" })
+	s.rule("mail", func(r *record.Rule) { r.After = "pay" })
 	s.add("A1 pay mail")
 	s.Provider.Script("A1:pay", faultprovider.Drop)
 	s.live(1)
@@ -446,20 +447,20 @@ func TestP12_Undo_FollowerWasDropped(t *testing.T) {
 func TestRepairedApply_StopsAlarming(t *testing.T) {
 	s := newShop(t, true)
 	s.add("A1 pay", "A2 pay", "B1 pay mail")
-	s.Run(s.QueueWith(replay.Request{
-		Mode: replay.Apply, Scope: batchtest.Positions(1, 3), Partitions: 1, Limits: replay.Limits{Effects: 1},
+	s.Run(s.QueueWith(record.Request{
+		Mode: record.Apply, Scope: batchtest.Positions(1, 3), Partitions: 1, Limits: record.Limits{Effects: 1},
 	}))
 	wantNeeds(s.Bench, "replay")
 	if n := batchtest.Scan[int](s.Bench, `select expurga_payloads('infinity', null, '{}', '{A1,A2,B1}')`); n != 0 {
 		t.Errorf("a purge would take %d payloads of the canary", n)
 	}
-	s.Run(s.queue(replay.Apply, 1, 2, 1))
+	s.Run(s.queue(record.Apply, 1, 2, 1))
 	wantNeeds(s.Bench, "replay")
-	s.rule("mail", func(r *replay.Rule) { r.Mode = replay.ModeSuppress })
-	s.Run(s.queue(replay.Apply, 1, 3, 1))
+	s.rule("mail", func(r *record.Rule) { r.Mode = record.ModeSuppress })
+	s.Run(s.queue(record.Apply, 1, 3, 1))
 	wantNeeds(s.Bench, "replay")
-	s.rule("mail", func(r *replay.Rule) { r.Mode = replay.ModeApply })
-	s.Run(s.queue(replay.Apply, 1, 3, 1))
+	s.rule("mail", func(r *record.Rule) { r.Mode = record.ModeApply })
+	s.Run(s.queue(record.Apply, 1, 3, 1))
 	wantNeeds(s.Bench, "")
 	if n := batchtest.Scan[int](s.Bench, `select expurga_payloads('infinity', null, '{}', '{A1,A2,B1}')`); n != 3 {
 		t.Errorf("a purge would take %d payloads", n)

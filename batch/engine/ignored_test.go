@@ -8,8 +8,8 @@ import (
 
 	"reprise.dev/reprise/batch/engine"
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/events/gapsearch"
+	"reprise.dev/reprise/batch/record"
 )
 
 // TestP8_IgnoredPositions_OnlyLossesShow, whichever way ranges overlap each other, events and the scope's ends.
@@ -23,15 +23,15 @@ func TestP8_IgnoredPositions_OnlyLossesShow(t *testing.T) {
 		{0, 20}: "[{0 0} {8 9}] 9", {20, 19}: "[] 0",
 		{1<<63 - 2, 1<<63 - 1}: "[{9223372036854775806 9223372036854775806}] 1",
 	} {
-		gaps, n, err := query.MissingPositions(t.Context(), b.Pool, scope[0], scope[1], 2)
+		gaps, n, err := gapsearch.MissingPositions(t.Context(), b.Pool, scope[0], scope[1], 2)
 		if got := fmt.Sprint(gaps, n); err != nil || got != want {
 			t.Errorf("%v: %s, want %s; %v", scope, got, want, err)
 		}
 	}
-	if s := b.Replay(replay.Simulate, 14).Summary; fmt.Sprint(s.Gaps, s.GapCount) != "[{8 9}] 2" {
+	if s := b.Replay(record.Simulate, 14).Summary; fmt.Sprint(s.Gaps, s.GapCount) != "[{8 9}] 2" {
 		t.Errorf("replay: %+v", s)
 	}
-	v, err := b.Verify(b.Handlers[replay.Original], replay.Scope{})
+	v, err := b.Verify(b.Handlers[record.Original], record.Scope{})
 	if err != nil || fmt.Sprint(v.Gaps, v.GapCount) != "[{8 9}] 2" {
 		t.Errorf("verify: %+v, %v", v, err)
 	}
@@ -52,7 +52,7 @@ func TestP8_IgnoredPositions_NobodyWaits(t *testing.T) {
 	if _, err := open.Exec(t.Context(), `lock evento_arquivado in row exclusive mode`); err != nil {
 		t.Fatal(err)
 	}
-	b.WantState(b.Replay(replay.Simulate, 7), replay.Done)
+	b.WantState(b.Replay(record.Simulate, 7), record.Done)
 	live, reached := follow(b, new(int64)), int64(0)
 	_, err = live.Slice(t.Context(), func(p engine.LiveProgress) {
 		if open.Rollback(t.Context()) == nil {

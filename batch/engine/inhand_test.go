@@ -11,22 +11,22 @@ import (
 	"reprise.dev/reprise/batch/engine"
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
 // runBesideOneElsewhere runs an apply of four events in one partition, of which one's effect is in flight elsewhere.
-func runBesideOneElsewhere(t *testing.T, position int64) (b *batchtest.Bench, id string, ended <-chan replay.Replay) {
+func runBesideOneElsewhere(t *testing.T, position int64) (b *batchtest.Bench, id string, ended <-chan record.Replay) {
 	t.Helper()
 	b = batchtest.NewWith(t, faultprovider.Options{KeepBodies: true},
 		ledger.Policy{OnFailure: ledger.Keep, CallTimeout: 20 * time.Second})
 	b.Ledger.SweepAge, b.Engine.Slice = 40*time.Second, 20*time.Second
 	b.Cover(batchtest.Notify)
 	b.Archive(batchtest.UpTo(4)...)
-	id = b.QueueWith(replay.Request{Mode: replay.Apply, Scope: batchtest.Positions(1, 4), Partitions: 1})
+	id = b.QueueWith(record.Request{Mode: record.Apply, Scope: batchtest.Positions(1, 4), Partitions: 1})
 	b.Exec(`insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id) values ($1, $2, $3, 'reservado', 'elsewhere')`,
 		batchtest.Key(position), batchtest.EventID(position), batchtest.Notify)
-	end := make(chan replay.Replay, 1)
+	end := make(chan record.Replay, 1)
 	go func() { end <- b.Run(id) }()
 	return b, id, end
 }
@@ -51,7 +51,7 @@ func TestProgress_EffectsShownAtOnce(t *testing.T) {
 	}
 	b.Exec(`update efeito_aplicado set estado = 'concluido' where chave = $1`, batchtest.Key(1))
 	r := <-ended
-	b.WantState(r, replay.Done)
+	b.WantState(r, record.Done)
 	if got := r.Summary.Effects[batchtest.Notify]; got.Applied != 3 || got.Registered != 1 {
 		t.Fatalf("counted: %+v", got)
 	}
@@ -69,7 +69,7 @@ func TestProgress_AheadOfCheckpoint(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if p.Stage == replay.Working && p.Total.Effects[batchtest.Notify].Waiting == 1 {
+		if p.Stage == record.Working && p.Total.Effects[batchtest.Notify].Waiting == 1 {
 			if p.Settled != 3 || p.StageDone != 3 || p.Partitions[0].Settled != 3 || checkpointOf(b, id) != 2 {
 				t.Fatalf("settled %d, done %d of %d, checkpoint %d", p.Settled, p.StageDone, p.StageAll, checkpointOf(b, id))
 			}
@@ -80,7 +80,7 @@ func TestProgress_AheadOfCheckpoint(t *testing.T) {
 		}
 	}
 	b.Exec(`update efeito_aplicado set estado = 'concluido' where chave = $1`, batchtest.Key(3))
-	b.WantState(<-ended, replay.Done)
+	b.WantState(<-ended, record.Done)
 	if p, err := store.Progress(context.Background(), id); err != nil || p.Settled != 4 {
 		t.Fatalf("in the end: %d, %v", p.Settled, err)
 	}
@@ -93,7 +93,7 @@ func TestProgress_NeverGoesBack(t *testing.T) {
 	b := batchtest.New(t)
 	const events, settled = 300, 290
 	b.Archive(batchtest.UpTo(events)...)
-	id := b.QueueWith(replay.Request{Mode: replay.Apply, Scope: batchtest.Positions(1, events), Partitions: 1})
+	id := b.QueueWith(record.Request{Mode: record.Apply, Scope: batchtest.Positions(1, events), Partitions: 1})
 	store := b.Store()
 	var mu sync.Mutex
 	requests, least, looked := 0, int64(settled), 0
@@ -111,7 +111,7 @@ func TestProgress_NeverGoesBack(t *testing.T) {
 			looked++
 		}
 	})
-	b.WantState(b.Run(id), replay.Done)
+	b.WantState(b.Run(id), record.Done)
 	if looked == 0 {
 		t.Fatal("nobody looked while the checkpoint was behind")
 	}
@@ -123,7 +123,7 @@ func TestProgress_ProvisionalCountsExpire(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Archive(batchtest.UpTo(4)...)
-	r := b.Replay(replay.Apply, 4)
+	r := b.Replay(record.Apply, 4)
 	const counted = `select contadores::text from reprocessamento_particao where execucao_id = $1 and particao = 0`
 	before, epoch := batchtest.Scan[string](b, counted, r.ID),
 		batchtest.Scan[int64](b, `select epoca from reprocessamento_particao where execucao_id = $1 and particao = 0`, r.ID)

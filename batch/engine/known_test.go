@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -25,7 +25,7 @@ func TestP9_SimulationFindsWhatTheLedgerKnows(t *testing.T) {
 	known(ledger.Done, 17, 17, 1)
 	known(ledger.Done, 21, 60, 1) // two whole chunks
 	known(ledger.Done, 90, 100, 10)
-	e := b.Replay(replay.Simulate, 100).Summary.Effects[batchtest.Notify]
+	e := b.Replay(record.Simulate, 100).Summary.Effects[batchtest.Notify]
 	if e.Registered != 43 || e.Uncertain != 1 || e.Applied != 56 {
 		t.Errorf("%+v", e)
 	}
@@ -43,7 +43,7 @@ func TestP9_SimulationFindsWhatWasSaid(t *testing.T) {
 		from generate_series(1, 100) g,
 			lateral (select format('{"pedidoId":"P-%s","valorCentavos":%s}', g, case when g = 7 or g > 20 and g <= 60 then 50 else 500 end)) s(said)`,
 		batchtest.Notify)
-	r := b.Replay(replay.Simulate, 100)
+	r := b.Replay(record.Simulate, 100)
 	// A refused effect did not reach its recipient: of 41 differing values four were refused.
 	if e := r.Summary.Effects[batchtest.Notify]; e.Registered != 90 || e.Refused != 10 || e.Differs != 37 {
 		t.Errorf("%+v", e)

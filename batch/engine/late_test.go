@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine"
 	"reprise.dev/reprise/batch/engine/batchtest"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -82,7 +83,7 @@ func TestP8_Live_LateEventWaits(t *testing.T) {
 func TestFold_Live_LatePosition(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
-	b.Handlers = replay.Handlers{"contas": accounts{}}
+	b.Handlers = record.Handlers{"contas": accounts{}}
 	b.Exec(`create table conta (id text primary key, versao bigint not null, saldo numeric(12,2) not null,
 		movimentos int not null, ultimo text)`)
 	live, err := b.Host().Follow(t.Context(), accounts{}, nil)

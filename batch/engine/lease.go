@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store/job"
 )
 
@@ -25,7 +25,7 @@ type partitionLease struct {
 	// A partition has one checkpoint for computing states and another for sending effects, each with its own counters.
 	// These fields hold the checkpoint and counters of the stage that this slice works on.
 	Checkpoint int64
-	Counters   replay.Counters
+	Counters   record.Counters
 }
 
 func (l *partitionLease) hasUnread() bool { return l.Checkpoint < l.LastPosition }
@@ -59,7 +59,7 @@ const leasePartitionSQL = `
 // stage, either computing states or sending effects. The result is also false if the partition has finished that stage.
 func (e *Engine) leasePartition(ctx context.Context, a job.SliceArgs) (partitionLease, bool, error) {
 	lease, err := db.One[partitionLease](ctx, e.pool, leasePartitionSQL, pgx.StrictNamedArgs{
-		"execution": a.Execution, "partition": a.Partition, "projects": a.Stage == replay.Projecting,
+		"execution": a.Execution, "partition": a.Partition, "projects": a.Stage == record.Projecting,
 		"host": e.host, "duration": e.leaseDuration(),
 	})
 	if db.IsNoRows(err) {

@@ -9,7 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -18,18 +18,18 @@ func TestP1_ExactlyTheLimit(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Archive(batchtest.UpTo(200)...)
-	id := b.QueueWith(replay.Request{
-		Mode: replay.Apply, Scope: batchtest.Positions(1, 200),
-		Limits: replay.Limits{Effects: 10},
+	id := b.QueueWith(record.Request{
+		Mode: record.Apply, Scope: batchtest.Positions(1, 200),
+		Limits: record.Limits{Effects: 10},
 	})
-	b.WantState(b.Run(id), replay.Partial)
+	b.WantState(b.Run(id), record.Partial)
 	if n := b.Provider.Totals().Deliveries; n != 10 {
 		t.Fatalf("%d deliveries, want 10", n)
 	}
-	if _, err := b.Store().Resume(context.Background(), id, &replay.Limits{}); err != nil {
+	if _, err := b.Store().Resume(context.Background(), id, &record.Limits{}); err != nil {
 		t.Fatal(err)
 	}
-	b.WantState(b.Run(id), replay.Done)
+	b.WantState(b.Run(id), record.Done)
 	b.WantDelivered(1, batchtest.UpTo(200)...)
 }
 
@@ -41,7 +41,7 @@ func TestP1_Pause_AfterCallsInFlight(t *testing.T) {
 	b.Config.Concurrency = 1
 	b.Engine.PollEvery = 20 * time.Millisecond // a pooler swallows the notification
 	b.Archive(batchtest.UpTo(100)...)
-	id := b.QueueWith(replay.Request{Mode: replay.Apply, Scope: batchtest.Positions(1, 100), Partitions: 1})
+	id := b.QueueWith(record.Request{Mode: record.Apply, Scope: batchtest.Positions(1, 100), Partitions: 1})
 	store := b.Store()
 	var atPause atomic.Int64
 	var once sync.Once
@@ -57,7 +57,7 @@ func TestP1_Pause_AfterCallsInFlight(t *testing.T) {
 			})
 		}
 	})
-	b.WantState(b.Run(id), replay.Paused)
+	b.WantState(b.Run(id), record.Paused)
 	// The notification travels while a call is in flight; one more may have begun.
 	if n := b.Provider.Totals().Requests; n > atPause.Load()+3 {
 		t.Errorf("%d requests when paused, %d at the end", atPause.Load(), n)
@@ -65,7 +65,7 @@ func TestP1_Pause_AfterCallsInFlight(t *testing.T) {
 	if _, err := store.Resume(context.Background(), id, nil); err != nil {
 		t.Fatal(err)
 	}
-	b.WantState(b.Run(id), replay.Done)
+	b.WantState(b.Run(id), record.Done)
 	b.WantDelivered(1, batchtest.UpTo(100)...)
 }
 
@@ -77,7 +77,7 @@ func TestP1_FailingProvider_OpensBreaker(t *testing.T) {
 	b.Engine.GiveUpAfter = time.Second
 	b.Archive(batchtest.UpTo(1000)...)
 	b.Provider.SetRules(faultprovider.Rule{Fault: faultprovider.ActThenFail, Share: 1})
-	b.WantState(b.Replay(replay.Apply, 1000), replay.Partial)
+	b.WantState(b.Replay(record.Apply, 1000), record.Partial)
 	if n := b.Provider.Totals().Requests; n > 10 {
 		t.Errorf("%d requests after 5 failures in a row", n)
 	}

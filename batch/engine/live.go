@@ -15,6 +15,7 @@ import (
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/write"
@@ -26,7 +27,7 @@ import (
 // LiveProgress is the progress of a live consumer.
 type LiveProgress struct {
 	Position int64
-	Counters replay.Counters
+	Counters record.Counters
 	Waiting  message.Message
 }
 
@@ -73,11 +74,11 @@ func (e *Engine) Follow(ctx context.Context, handler replay.Handler, from *int64
 	case err != nil:
 		return nil, err
 	case wouldSkipEvents && from == nil:
-		return nil, message.Refuse(renameWarning, replay.ErrNotAllowed)
+		return nil, message.Refuse(renameWarning, record.ErrNotAllowed)
 	case !renameWarning.IsZero():
 		e.log.Warn("a handler may have been renamed", "why", renameWarning)
 	}
-	args := pgx.StrictNamedArgs{"execution": replay.LiveCheckpoint(handler.Name()), "from": from}
+	args := pgx.StrictNamedArgs{"execution": record.LiveCheckpoint(handler.Name()), "from": from}
 	if _, err := e.pool.Exec(ctx, startLiveSQL, args); err != nil {
 		return nil, fmt.Errorf("live consumer: %w", err)
 	}
@@ -88,7 +89,7 @@ func (e *Engine) Follow(ctx context.Context, handler replay.Handler, from *int64
 	for _, kind := range retired {
 		e.log.Warn("a kind of effect may have been renamed", "why", message.KindGone(kind))
 	}
-	return &Follower{engine: e, handler: handler, retiredKinds: &retired, nextGapPageBefore: replay.MaxPosition}, nil
+	return &Follower{engine: e, handler: handler, retiredKinds: &retired, nextGapPageBefore: record.MaxPosition}, nil
 }
 
 const leaseLiveSQL = `
@@ -116,7 +117,7 @@ const liveStatusSQL = `
 // process has the consumer's lease.
 func (f *Follower) Slice(ctx context.Context, watch func(LiveProgress)) (more bool, err error) {
 	e := f.engine
-	execution := replay.LiveCheckpoint(f.handler.Name())
+	execution := record.LiveCheckpoint(f.handler.Name())
 	lease, err := db.One[partitionLease](ctx, e.pool, leaseLiveSQL,
 		pgx.StrictNamedArgs{"execution": execution, "host": e.host, "duration": e.leaseDuration()})
 	if db.IsNoRows(err) {
@@ -138,7 +139,7 @@ func (f *Follower) Slice(ctx context.Context, watch func(LiveProgress)) (more bo
 		queueOutlook, err = e.sender.Outlook(ctx, &run.Run)
 	}
 	switch {
-	case errors.Is(err, replay.ErrFenced):
+	case errors.Is(err, record.ErrFenced):
 		// Another process has taken the lease over, and reports the status.
 		return false, nil
 	case errors.Is(err, state.ErrAltered):
@@ -178,7 +179,7 @@ func (f *Follower) newLiveRun(ctx context.Context, lease *partitionLease) (*slic
 	}
 	run := &sliceRun{Run: send.Run{
 		Target: write.Target{
-			Execution: ledger.Live, Mode: replay.Apply, Handler: f.handler, Table: table,
+			Execution: ledger.Live, Mode: record.Apply, Handler: f.handler, Table: table,
 			Events: projection.NewReader(f.handler, table), Rules: e.opts.Rules, Reached: lease.Checkpoint,
 		},
 		Holder: ledger.Live, Live: true, Retired: *f.retiredKinds,

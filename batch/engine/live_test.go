@@ -12,7 +12,7 @@ import (
 	"reprise.dev/reprise/batch/engine"
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/events/importer"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // follower is a live consumer that a test drives by hand.
@@ -93,8 +93,8 @@ func TestLiveHistory(t *testing.T) {
 		b.WantDelivered(1, 4, 5, 6, 1201)
 		b.WantDelivered(0, append(span(1001, 1200), 1, 2, 3)...)
 		b.Cover(batchtest.Notify)
-		if r := b.Run(b.QueueWith(replay.Request{
-			Mode:  replay.Apply,
+		if r := b.Run(b.QueueWith(record.Request{
+			Mode:  record.Apply,
 			Scope: batchtest.Positions(1001, 1200),
 		})); r.Summary.Effects[batchtest.Notify].Applied != 200 {
 			t.Errorf("a replay of the history: %+v", r.Summary)

@@ -9,9 +9,9 @@ import (
 
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/kinds"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/write"
 )
 
@@ -104,15 +104,15 @@ var closeRepairedFailuresSQL = `
 			where waiting.execucao_id = @apply and waiting.posicao = failure.posicao)`
 
 // closeRepairedFailures closes the live consumer's failures for the events that an apply has now processed.
-func (e *Engine) closeRepairedFailures(ctx context.Context, tx pgx.Tx, r replay.Replay, summary replay.Summary) error {
-	if r.Mode != replay.Apply || len(replay.UnknownKinds(r.Rules, summary.Counters)) > 0 {
+func (e *Engine) closeRepairedFailures(ctx context.Context, tx pgx.Tx, r record.Replay, summary record.Summary) error {
+	if r.Mode != record.Apply || len(record.UnknownKinds(r.Rules, summary.Counters)) > 0 {
 		return nil
 	}
 	handler, err := e.handlerOf(r)
 	if err != nil {
 		return err
 	}
-	args := pgx.StrictNamedArgs{"live": replay.LiveCheckpoint(r.Handler), "apply": r.ID, "types": handler.Types()}
+	args := pgx.StrictNamedArgs{"live": record.LiveCheckpoint(r.Handler), "apply": r.ID, "types": handler.Types()}
 	if _, err := tx.Exec(ctx, closeRepairedFailuresSQL, scopesql.Args(r.Scope, args)); err != nil {
 		return fmt.Errorf("close the failures that %s repaired: %w", r.ID, err)
 	}

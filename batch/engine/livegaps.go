@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/handler/projection"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // These constants limit the search for late events. A live consumer remembers every gap that its checkpoint passes,
@@ -89,7 +89,7 @@ func (f *Follower) findLatePositions(ctx context.Context, lease partitionLease) 
 		return positions, err
 	}
 	f.lastGapPageAt = time.Now()
-	f.nextGapPageBefore = replay.MaxPosition
+	f.nextGapPageBefore = record.MaxPosition
 	if nextPage != nil {
 		f.nextGapPageBefore = *nextPage
 	}

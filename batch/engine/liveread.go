@@ -7,7 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // readNewEvents reads the live consumer's next events, up to the first gap that may still be filled. The consumer
@@ -18,7 +18,7 @@ func (f *Follower) readNewEvents(ctx context.Context, run *sliceRun, after int64
 	const gapPollPause = 200 * time.Millisecond
 	e := f.engine
 	var writers []string
-	last := int64(replay.MaxPosition)
+	last := int64(record.MaxPosition)
 	for round := 0; ; round++ {
 		chunk, bytes, err = f.readPastHistory(ctx, run, after, last, limit)
 		if err != nil || len(chunk) == 0 {
@@ -80,7 +80,7 @@ func (f *Follower) readPastHistory(ctx context.Context, run *sliceRun, after, la
 	from := after
 	skippedKnownHistory := false
 	for !run.Halted() {
-		chunk, bytes, _, err := run.Events.ReadChunk(ctx, f.engine.pool, replay.Scope{}, from, last, limit)
+		chunk, bytes, _, err := run.Events.ReadChunk(ctx, f.engine.pool, record.Scope{}, from, last, limit)
 		if err != nil || len(chunk) == 0 {
 			return nil, 0, err
 		}

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -22,8 +22,8 @@ func TestP8_LongName_IsPoison(t *testing.T) {
 			b.Exec(`update evento_arquivado set `+column+` = (
 				select string_agg(chr(33 + (random() * 90)::int), '') from generate_series(1, $1)) where posicao = 4`,
 				size)
-			r := b.Replay(replay.Apply, 10)
-			b.WantState(r, replay.Partial)
+			r := b.Replay(record.Apply, 10)
+			b.WantState(r, record.Partial)
 			if r.Summary.Poison != 1 || r.Summary.Effects[batchtest.Notify].Applied != 9 {
 				t.Errorf("%+v", r.Summary)
 			}

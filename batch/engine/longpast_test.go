@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -50,7 +50,7 @@ func TestP19_LongPast_Holds(t *testing.T) {
 			s.markPaid("A5")
 			s.addVersions(101, 101)
 			s.Exec(`insert into reprocessamento_checkpoint values ('ao-vivo', 101, now() - interval '1 hour');` + cause)
-			s.Run(s.queue(replay.Apply, 101, 101, 1))
+			s.Run(s.queue(record.Apply, 101, 101, 1))
 			if cause == "" {
 				s.wantRequests("A101:pay")
 				return
@@ -72,10 +72,10 @@ func TestP19_LongPast_Simulation(t *testing.T) {
 	s.markPaid("A5")
 	s.inDoubt("A7:mail")
 	s.addVersions(101, 116)
-	wantEffects(t, s.Run(s.queue(replay.Simulate, 101, 116, 16)), "pay",
-		replay.EffectCounters{Applied: 16, Blocked: 16, EarlierMissing: 16})
-	wantEffects(t, s.Run(s.queue(replay.Simulate, 5, 116, 16)), "pay",
-		replay.EffectCounters{Applied: 17, Registered: 95, Unknown: 95, Blocked: 16, LaterSent: 1})
+	wantEffects(t, s.Run(s.queue(record.Simulate, 101, 116, 16)), "pay",
+		record.EffectCounters{Applied: 16, Blocked: 16, EarlierMissing: 16})
+	wantEffects(t, s.Run(s.queue(record.Simulate, 5, 116, 16)), "pay",
+		record.EffectCounters{Applied: 17, Registered: 95, Unknown: 95, Blocked: 16, LaterSent: 1})
 }
 
 // TestCost_LongPast: an apply does not read the settled past of a key, and a simulation not once for each partition.
@@ -86,16 +86,16 @@ func TestCost_LongPast(t *testing.T) {
 	s.markPaid("")
 	s.addVersions(past+1, past+32)
 	s.Exec(`analyze`)
-	blocksOf := func(mode replay.Mode, partitions int) int64 {
+	blocksOf := func(mode record.Mode, partitions int) int64 {
 		id := s.queue(mode, past+1, past+32, partitions)
-		return pgtest.Blocks(t, s.Pool, "efeito_aplicado", func() { s.WantState(s.Run(id), replay.Done) })
+		return pgtest.Blocks(t, s.Pool, "efeito_aplicado", func() { s.WantState(s.Run(id), record.Done) })
 	}
 	// The partitions that begin together each read the past.
-	whole, divided := blocksOf(replay.Simulate, 1), blocksOf(replay.Simulate, 32)
+	whole, divided := blocksOf(record.Simulate, 1), blocksOf(record.Simulate, 32)
 	if divided > 12*whole {
 		t.Errorf("32 partitions read %d blocks of the ledger, and one reads %d", divided, whole)
 	}
-	if blocks := blocksOf(replay.Apply, 1); blocks > past {
+	if blocks := blocksOf(record.Apply, 1); blocks > past {
 		t.Errorf("an apply reads %d blocks of the ledger, want fewer than the key's %d earlier events", blocks, past)
 	}
 }

@@ -6,7 +6,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -20,7 +20,7 @@ func TestP1_LookUp_SettlesOrEscalates(t *testing.T) {
 	b.Archive(1, 2)
 	b.Provider.Script(batchtest.Key(1), faultprovider.ActThenDrop)
 	b.Provider.Script(batchtest.Key(2), faultprovider.Drop)
-	b.WantState(b.Replay(replay.Apply, 2), replay.Partial)
+	b.WantState(b.Replay(record.Apply, 2), record.Partial)
 	b.WantEffect(1, ledger.Uncertain)
 	b.WantEffect(2, ledger.Uncertain)
 	due := func() {

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // TestP8_TablesChange_DuringReplay: new columns go unnoticed, and a plan that became obsolete is refused before
@@ -31,8 +31,8 @@ func TestP8_TablesChange_DuringReplay(t *testing.T) {
 			changed.Add(1)
 		}
 	})
-	r := b.Replay(replay.Apply, 300)
-	b.WantState(r, replay.Done)
+	r := b.Replay(record.Apply, 300)
+	b.WantState(r, record.Done)
 	b.WantDelivered(1, batchtest.UpTo(300)...)
 	if n := changed.Load(); n != int64(len(changes)) {
 		t.Errorf("%d changes were made", n)
@@ -51,10 +51,10 @@ func TestP8_TablesChange_AtTheEnd(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Archive(batchtest.UpTo(20)...)
-	id := b.Queue(replay.Apply, 20)
+	id := b.Queue(record.Apply, 20)
 	changed := false
-	r, err := b.Runner().Replay(t.Context(), id, func(p replay.Progress) {
-		if p.Replay.State == replay.Done && !changed {
+	r, err := b.Runner().Replay(t.Context(), id, func(p record.Progress) {
+		if p.Replay.State == record.Done && !changed {
 			changed = true
 			b.Exec(`alter table reprocessamento alter column espera type varchar, alter column versao_codigo type varchar`)
 		}
@@ -62,5 +62,5 @@ func TestP8_TablesChange_AtTheEnd(t *testing.T) {
 	if err != nil || !changed {
 		t.Fatal(changed, err)
 	}
-	b.WantState(r, replay.Done)
+	b.WantState(r, record.Done)
 }

@@ -7,7 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store/recovery"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -31,12 +31,12 @@ func TestCost_OneOrder(t *testing.T) {
 	young := map[string]int64{}
 	for _, last := range []int64{12_000, 60_000} {
 		b := orderAtBothEnds(t, last)
-		gap := replay.Gap{First: last - 5, Last: last - 5}
-		for name, scope := range map[string]replay.Scope{"alone": {}, "wide": batchtest.Positions(1, 99_999_999)} {
+		gap := record.Gap{First: last - 5, Last: last - 5}
+		for name, scope := range map[string]record.Scope{"alone": {}, "wide": batchtest.Positions(1, 99_999_999)} {
 			scope.Orders = []string{"long"}
 			blocks := pgtest.Blocks(t, b.Pool, "evento_arquivado", func() {
-				r := b.Run(b.QueueWith(replay.Request{Mode: replay.Apply, Scope: scope}))
-				b.WantState(r, replay.Done)
+				r := b.Run(b.QueueWith(record.Request{Mode: record.Apply, Scope: scope}))
+				b.WantState(r, record.Done)
 				s := r.Summary
 				if s.Read != 2 || !slices.Contains(s.Gaps, gap) || s.GapsFrom == nil || *s.GapsFrom != last-10_000 {
 					t.Errorf("%s: got %+v, want 2 events, and gap %v in a search from %d", name, s, gap, last-10_000)
@@ -61,7 +61,7 @@ func TestCost_OneOrder(t *testing.T) {
 func TestP8_OneOrder_ListsAllGapsOfAShortRange(t *testing.T) {
 	t.Parallel()
 	b := orderAtBothEnds(t, 100)
-	r := b.Run(b.QueueWith(replay.Request{Mode: replay.Simulate, Scope: replay.Scope{Orders: []string{"long"}}}))
+	r := b.Run(b.QueueWith(record.Request{Mode: record.Simulate, Scope: record.Scope{Orders: []string{"long"}}}))
 	if r.Summary.GapCount != 2 || r.Summary.GapsFrom != nil {
 		t.Errorf("got %+v, want 2 gaps in a whole search", r.Summary)
 	}
@@ -82,8 +82,8 @@ func TestP8_OneOrder_WaitsForAnOldGap(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := b.Run(b.QueueWith(replay.Request{Mode: replay.Apply, Scope: replay.Scope{Orders: []string{"long"}}}))
-	b.WantState(r, replay.Partial)
+	r := b.Run(b.QueueWith(record.Request{Mode: record.Apply, Scope: record.Scope{Orders: []string{"long"}}}))
+	b.WantState(r, record.Partial)
 	if got, want := r.Summary.Missing[0].String(), message.OpenGap(1, time.Millisecond).String(); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -94,6 +94,6 @@ func TestP1_OneOrder_Recover(t *testing.T) {
 	s := newShop(t, false)
 	s.add("A1 pay", "B1 pay", "A2 pay")
 	s.Exec(`insert into reprocessamento_checkpoint values ('ao-vivo', 3)`)
-	s.QueueWith(replay.Request{Mode: replay.Apply, Scope: replay.Scope{Orders: []string{"A"}}})
+	s.QueueWith(record.Request{Mode: record.Apply, Scope: record.Scope{Orders: []string{"A"}}})
 	s.wantInDoubt(recovery.Recovery{Backup: new(s.restore())}, "A1:pay A2:pay")
 }

@@ -7,7 +7,7 @@ import (
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -16,10 +16,10 @@ func correctable(t *testing.T) *shop {
 	t.Helper()
 	s := newShop(t, true)
 	s.Rules["fix"] = s.Rules["pay"]
-	s.rule("pay", func(r *replay.Rule) { r.Correction = "fix" })
+	s.rule("pay", func(r *record.Rule) { r.Correction = "fix" })
 	s.add("B1 mail", "A1 pay")
 	s.live(0)
-	s.Handlers[replay.Original] = listing{ordered: true, content: 7}
+	s.Handlers[record.Original] = listing{ordered: true, content: 7}
 	return s
 }
 
@@ -27,13 +27,13 @@ func correctable(t *testing.T) *shop {
 func TestP19_Correction_HoldsLive(t *testing.T) {
 	s := correctable(t)
 	s.Exec(`update evento_arquivado set payload = '"mail sms"' where id = 'B1'`) // it takes the canary's one permit
-	canary := s.QueueWith(replay.Request{
-		Mode: replay.Apply, Scope: batchtest.Positions(1, 2), Partitions: 1, Limits: replay.Limits{Effects: 1},
+	canary := s.QueueWith(record.Request{
+		Mode: record.Apply, Scope: batchtest.Positions(1, 2), Partitions: 1, Limits: record.Limits{Effects: 1},
 	})
-	s.WantState(s.Run(canary), replay.Partial)
+	s.WantState(s.Run(canary), record.Partial)
 	s.add("A2 pay")
 	s.live(1)
-	must(s.Store().Resume(t.Context(), canary, &replay.Limits{}))
+	must(s.Store().Resume(t.Context(), canary, &record.Limits{}))
 	s.Run(canary)
 	s.live(0)
 	s.wantRequests("A1:pay A1:fix~1 A2:pay B1:mail B1:sms")
@@ -43,8 +43,8 @@ func TestP19_Correction_HoldsLive(t *testing.T) {
 func TestP19_Correction_HoldsLive_InItsChunk(t *testing.T) {
 	s := correctable(t)
 	s.Exec(`update evento_arquivado set payload = '"mail sms"' where id = 'B1'`)
-	s.Run(s.QueueWith(replay.Request{
-		Mode: replay.Apply, Scope: batchtest.Positions(1, 2), Partitions: 1, Limits: replay.Limits{Effects: 1},
+	s.Run(s.QueueWith(record.Request{
+		Mode: record.Apply, Scope: batchtest.Positions(1, 2), Partitions: 1, Limits: record.Limits{Effects: 1},
 	}))
 	s.add("A2 pay")
 	s.Exec(`update reprocessamento_checkpoint set ultima_posicao = 1 where execucao_id = 'ao-vivo'`)
@@ -57,9 +57,9 @@ func TestP19_HeldCorrection_HoldsOtherPartitions(t *testing.T) {
 	s := correctable(t)
 	s.add("C1", "A2 pay")
 	s.Exec(`update reprocessamento_checkpoint set ultima_posicao = 4 where execucao_id = 'ao-vivo'`)
-	sim := s.Run(s.queue(replay.Simulate, 1, 4, 2))
+	sim := s.Run(s.queue(record.Simulate, 1, 4, 2))
 	s.Exec(`update reprocessamento_efeito set conteudos = '{8}' where tipo_efeito = 'fix'`)
-	s.WantState(applyOf(s.Bench, sim), replay.Partial)
+	s.WantState(applyOf(s.Bench, sim), record.Partial)
 	s.wantRequests("A1:pay B1:mail")
 	s.wantWaiting("A2:pay")
 	s.Exec(`delete from efeito_espera`) // the failure alone keeps the event of the held correction
@@ -74,9 +74,9 @@ func TestP19_OutdatedCorrection_HoldsNothing(t *testing.T) {
 	t.Run("refused", func(t *testing.T) {
 		s := correctable(t)
 		s.Provider.Script("A1:fix~1", faultprovider.Refuse)
-		s.Run(s.queue(replay.Apply, 2, 2, 1))
-		s.Handlers[replay.Original] = listing{ordered: true, content: 8}
-		s.Run(s.queue(replay.Apply, 2, 2, 1))
+		s.Run(s.queue(record.Apply, 2, 2, 1))
+		s.Handlers[record.Original] = listing{ordered: true, content: 8}
+		s.Run(s.queue(record.Apply, 2, 2, 1))
 		s.add("A2 pay")
 		s.live(0)
 		s.wantRequests("A1:pay A1:fix~1 A1:fix~2 A2:pay B1:mail")
@@ -85,7 +85,7 @@ func TestP19_OutdatedCorrection_HoldsNothing(t *testing.T) {
 	t.Run("given back", func(t *testing.T) {
 		s := correctable(t)
 		leave(s.Bench, "A1:fix~1", "another-program", errBusy)
-		s.Handlers[replay.Original] = listing{ordered: true}
+		s.Handlers[record.Original] = listing{ordered: true}
 		s.Sweep()
 		s.add("A2 pay")
 		s.live(0)
@@ -102,14 +102,14 @@ func TestP20_Correction_ItsOwnRule(t *testing.T) {
 			t.Parallel()
 			b := correcting(t)
 			rule := b.Rules[kind]
-			rule.When = replay.WhenWritten
+			rule.When = record.WhenWritten
 			b.Rules[kind] = rule
 			b.Event(1, "P", 1, `{"valorCentavos":10000,"percentual":5}`)
 			b.Event(2, "P", 2, `{"valorCentavos":10000,"percentual":5}`)
 			tell(b, "1", "1")
-			inOne(b, replay.Apply)
+			inOne(b, record.Apply)
 			tell(b, content, content)
-			wantEffects(t, inOne(b, replay.Apply), kind, replay.EffectCounters{Applied: 1, Superseded: 1})
+			wantEffects(t, inOne(b, record.Apply), kind, record.EffectCounters{Applied: 1, Superseded: 1})
 			if b.Provider.Delivered(ledger.PartKey("ev-2", kind, "1")) != 1 {
 				t.Error("the newest version was not put right")
 			}
@@ -126,7 +126,7 @@ func TestResend_OtherContent_WithoutARunner(t *testing.T) {
 	leave(b, batchtest.Key(1), ledger.Live, errSilent)
 	settle(b, batchtest.Key(1), ledger.Resend)
 	tell(b, "2")
-	b.WantState(inOne(b, replay.Apply), replay.Done)
+	b.WantState(inOne(b, record.Apply), record.Done)
 	if got := b.Provider.Bodies(batchtest.Key(1)); len(got) != 1 || string(got[0]) != "2" {
 		t.Errorf("the provider got %s, want today's content", got)
 	}
@@ -139,7 +139,7 @@ func TestP17_ListGone_HoldsEverything(t *testing.T) {
 	b := batchtest.New(t)
 	b.Archive(1, 2)
 	tell(b, "1", "1", "1")
-	sim := inOne(b, replay.Simulate)
+	sim := inOne(b, record.Simulate)
 	apply := must(b.Store().Approve(t.Context(), sim.ID, "")).ID
 	if spared := batchtest.Scan[string](b, `select expurgo_poupa()::text`); !strings.Contains(spared, sim.ID) {
 		t.Errorf("a purge spares %s, and not the list of the approval", spared)
@@ -147,7 +147,7 @@ func TestP17_ListGone_HoldsEverything(t *testing.T) {
 	b.Exec(`delete from reprocessamento_efeito`)
 	b.Archive(3)
 	wantDrift(b, sim, message.ListGone(sim.ID))
-	b.WantState(b.Run(apply), replay.Partial)
+	b.WantState(b.Run(apply), record.Partial)
 	wantHeld(b, apply, 1, 2, 3)
 	wantTotal(b, 0)
 }
@@ -157,8 +157,8 @@ func TestCanary_LimitAfterADecision(t *testing.T) {
 	s := newShop(t, true)
 	s.add("A1 pay", "A2 pay", "A3 pay")
 	s.Provider.Script("A1:pay", faultprovider.ActThenDrop)
-	id := s.Run(s.QueueWith(replay.Request{
-		Mode: replay.Apply, Scope: batchtest.Positions(1, 3), Partitions: 1, Limits: replay.Limits{Effects: 2},
+	id := s.Run(s.QueueWith(record.Request{
+		Mode: record.Apply, Scope: batchtest.Positions(1, 3), Partitions: 1, Limits: record.Limits{Effects: 2},
 	})).ID
 	s.must(s.decide("A1:pay", 2, ledger.Confirm))
 	s.Sweep()
@@ -173,13 +173,13 @@ func TestCanary_LimitAfterADecision(t *testing.T) {
 // TestP17_DroppedFollower_NeedsNoApproval: no simulation would ever show it as one to send.
 func TestP17_DroppedFollower_NeedsNoApproval(t *testing.T) {
 	s := newShop(t, false)
-	s.rule("mail", func(r *replay.Rule) { r.After = "pay" })
+	s.rule("mail", func(r *record.Rule) { r.After = "pay" })
 	s.add("A1 pay mail")
 	leave(s.Bench, "A1:pay", ledger.Live, errNo)
 	s.must(s.decide("A1:pay", 0, ledger.Discard))
-	r := applyOf(s.Bench, s.Run(s.queue(replay.Simulate, 1, 1, 1)))
-	s.WantState(r, replay.Done)
-	wantEffects(t, r, "mail", replay.EffectCounters{Suppressed: 1})
+	r := applyOf(s.Bench, s.Run(s.queue(record.Simulate, 1, 1, 1)))
+	s.WantState(r, record.Done)
+	wantEffects(t, r, "mail", record.EffectCounters{Suppressed: 1})
 	wantTotal(s.Bench, 0)
 }
 
@@ -196,10 +196,10 @@ func TestUncertainCorrection_NextOneIsOwed(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := correctable(t)
 			doubt(s)
-			s.Run(s.queue(replay.Apply, 2, 2, 1))
+			s.Run(s.queue(record.Apply, 2, 2, 1))
 			settle(s.Bench, "A1:fix~1", ledger.Confirm)
 			wantNeeds(s.Bench, "replay")
-			s.Run(s.queue(replay.Apply, 2, 2, 1))
+			s.Run(s.queue(record.Apply, 2, 2, 1))
 			s.wantRequests("A1:pay A1:fix~2 B1:mail")
 			wantNeeds(s.Bench, "")
 		})

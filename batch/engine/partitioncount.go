@@ -5,7 +5,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/recheck"
 )
 
@@ -21,7 +21,7 @@ const adjustableSQL = `
 
 // choosePartitionCount returns the number of partitions for a scope of so many events. A number that somebody has asked
 // for is kept, and the default is only an upper limit.
-func (e *Engine) choosePartitionCount(ctx context.Context, tx pgx.Tx, r replay.Replay, events int64) (int, error) {
+func (e *Engine) choosePartitionCount(ctx context.Context, tx pgx.Tx, r record.Replay, events int64) (int, error) {
 	var isAdjustable bool
 	var runners int
 	if err := tx.QueryRow(ctx, adjustableSQL, r.ID).Scan(&isAdjustable, &runners); err != nil || !isAdjustable {
@@ -32,7 +32,7 @@ func (e *Engine) choosePartitionCount(ctx context.Context, tx pgx.Tx, r replay.R
 		return 1, nil
 	}
 	// Each partition would run a slow query of its own.
-	if r.Mode == replay.Apply && recheck.IsSlow(e.opts.Handlers[r.Handler]) {
+	if r.Mode == record.Apply && recheck.IsSlow(e.opts.Handlers[r.Handler]) {
 		return 1, nil
 	}
 	return min(partitionsForWorkers(events, e.opts.Workers*max(runners, 1)), r.Partitions), nil

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store/job"
 )
 
@@ -24,7 +24,7 @@ func TestPlan_PartitionsFollowTheScope(t *testing.T) {
 		"just too small for a second round": {events: 19_999, want: 4},
 		"two rounds":                        {events: 20_000, want: 8},
 		"three runners":                     {events: 100, runners: 3, want: 12},
-		"more workers than the default":     {events: 100, runners: 9, want: replay.DefaultPartitions},
+		"more workers than the default":     {events: 100, runners: 9, want: record.DefaultPartitions},
 		"a number that was asked for":       {events: 100, requested: 32, want: 32},
 	} {
 		b.Exec(`delete from executor`)
@@ -33,7 +33,7 @@ func TestPlan_PartitionsFollowTheScope(t *testing.T) {
 			union all values ('dead', 'host', 0, 'run', 'test', now() - interval '1 hour'), ('live', 'host', 0, 'live', 'test', now())`,
 			c.runners)
 		queued, err := b.Store().Queue(t.Context(),
-			replay.Request{ID: strings.ReplaceAll(name, " ", "-"), Scope: batchtest.Positions(1, c.events), Partitions: c.requested})
+			record.Request{ID: strings.ReplaceAll(name, " ", "-"), Scope: batchtest.Positions(1, c.events), Partitions: c.requested})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -54,10 +54,10 @@ func TestPlan_PartitionsFollowTheScope(t *testing.T) {
 
 func TestPlan_ApplyIsCutLikeItsSimulation(t *testing.T) {
 	t.Parallel()
-	for requested, want := range map[int]int{0: 4, replay.DefaultPartitions: 6} {
+	for requested, want := range map[int]int{0: 4, record.DefaultPartitions: 6} {
 		b := batchtest.New(t)
 		b.Archive(batchtest.UpTo(6)...)
-		request := replay.Request{Scope: batchtest.Positions(1, 6), Partitions: requested}
+		request := record.Request{Scope: batchtest.Positions(1, 6), Partitions: requested}
 		simulation, err := b.Store().Queue(t.Context(), request)
 		if err != nil {
 			t.Fatal(err)
@@ -67,9 +67,9 @@ func TestPlan_ApplyIsCutLikeItsSimulation(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		b.WantState(b.Run(apply.ID), replay.Done)
+		b.WantState(b.Run(apply.ID), record.Done)
 		got := batchtest.Scan[int](b, `select count(*) from reprocessamento_particao where execucao_id = $1`, apply.ID)
-		if got != want || apply.Partitions != replay.DefaultPartitions {
+		if got != want || apply.Partitions != record.DefaultPartitions {
 			t.Errorf("asked for %d: %d partitions of %d, want %d", requested, got, apply.Partitions, want)
 		}
 	}

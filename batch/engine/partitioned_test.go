@@ -7,7 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/pgtest"
@@ -24,7 +24,7 @@ func TestPartitionedTables(t *testing.T) {
 	// Across the borders of the archive's partitions, which are at 1000 and 2000.
 	before, after := []int64{1, 2, 998, 999, 1000}, []int64{1001, 1999, 2000, 2001, 5000}
 	b.Archive(before...)
-	b.Run(b.QueueWith(replay.Request{Mode: replay.Apply, Scope: batchtest.Positions(1, 999)}))
+	b.Run(b.QueueWith(record.Request{Mode: record.Apply, Scope: batchtest.Positions(1, 999)}))
 	b.WantDelivered(1, 1, 2, 998, 999)
 
 	pgtest.Partition(t, b.Pool)
@@ -39,12 +39,12 @@ func TestPartitionedTables(t *testing.T) {
 	}
 	b.Archive(after...)
 	b.Provider.Script(batchtest.Key(2001), faultprovider.ActThenDrop)
-	r := b.Run(b.QueueWith(replay.Request{Mode: replay.Simulate, Scope: batchtest.Positions(1, 5000)}))
+	r := b.Run(b.QueueWith(record.Request{Mode: record.Simulate, Scope: batchtest.Positions(1, 5000)}))
 	if r.Summary == nil || r.Summary.Read != 10 || r.Summary.Effects[batchtest.Notify].Registered != 4 ||
 		r.Summary.Effects[batchtest.Notify].Applied != 6 {
 		t.Fatalf("simulation is %s: %+v", r.State, r.Summary)
 	}
-	r = b.Run(b.QueueWith(replay.Request{Mode: replay.Apply, Scope: batchtest.Positions(1, 5000), Partitions: 3}))
+	r = b.Run(b.QueueWith(record.Request{Mode: record.Apply, Scope: batchtest.Positions(1, 5000), Partitions: 3}))
 	if e := r.Summary.Effects[batchtest.Notify]; r.Summary.Read != 10 || e.Registered != 4 || e.Applied != 5 ||
 		e.Uncertain != 1 {
 		t.Fatalf("apply is %s: %+v", r.State, r.Summary)
@@ -75,7 +75,7 @@ func TestPartitionedTables(t *testing.T) {
 	b.WantEffect(2001, ledger.Done)
 	b.WantDelivered(2, 2001)
 
-	v, err := b.Verify(b.Handlers["comissao"], replay.Scope{})
+	v, err := b.Verify(b.Handlers["comissao"], record.Scope{})
 	if err != nil || !v.OK() || v.Events != 10 || v.Effects[batchtest.Notify].Done != 10 {
 		t.Errorf("verify: %+v, %v", v, err)
 	}

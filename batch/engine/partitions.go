@@ -6,8 +6,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/write"
 )
 
@@ -20,7 +20,7 @@ var scopeExtentSQL = `
 
 // partitionLayout is a scope that has been cut into partitions.
 type partitionLayout struct {
-	partitions []replay.Partition
+	partitions []record.Partition
 	events     int64
 	// sampledKeys is a sample of the events' keys, from which the borders of the shards are chosen.
 	sampledKeys []string
@@ -28,7 +28,7 @@ type partitionLayout struct {
 
 // coverAllPositions extends each partition up to the next one, and the outer ones to the scope's own limits. An event
 // that becomes visible later then belongs to some partition.
-func (l *partitionLayout) coverAllPositions(scope replay.Scope) {
+func (l *partitionLayout) coverAllPositions(scope record.Scope) {
 	for i := range l.partitions {
 		isLast := i+1 == len(l.partitions)
 		if !isLast {
@@ -55,7 +55,7 @@ const sampleKeysSQL = `
 	select pedido_id from evento_arquivado where posicao = any(array(select generate_series($1::bigint, $2, $3)))`
 
 // cutIntoPartitions cuts a replay's scope into partitions with equal numbers of events.
-func (e *Engine) cutIntoPartitions(ctx context.Context, tx pgx.Tx, r replay.Replay) (partitionLayout, error) {
+func (e *Engine) cutIntoPartitions(ctx context.Context, tx pgx.Tx, r record.Replay) (partitionLayout, error) {
 	extent, err := db.One[scopeExtent](ctx, tx, scopeExtentSQL, scopesql.Args(r.Scope, nil))
 	if err != nil || extent.Events == 0 {
 		return partitionLayout{}, err
@@ -72,7 +72,7 @@ func (e *Engine) cutIntoPartitions(ctx context.Context, tx pgx.Tx, r replay.Repl
 	for i := range count {
 		from := extent.First + i*extent.Events/count
 		to := extent.First + (i+1)*extent.Events/count
-		layout.partitions = append(layout.partitions, replay.Partition{First: from, Last: to - 1, Events: to - from})
+		layout.partitions = append(layout.partitions, record.Partition{First: from, Last: to - 1, Events: to - from})
 	}
 	layout.sampledKeys, err = db.Collect(ctx, tx, pgx.RowTo[string], sampleKeysSQL,
 		extent.First, extent.Last, write.SampledEvery)
@@ -107,7 +107,7 @@ type cutPoint struct {
 
 // cutSparseScope cuts a scope into partitions by counting its events. Equal ranges of positions would give uneven
 // partitions, because the events may be dense in one range and sparse in another.
-func cutSparseScope(ctx context.Context, tx pgx.Tx, r replay.Replay, extent scopeExtent) (partitionLayout, error) {
+func cutSparseScope(ctx context.Context, tx pgx.Tx, r record.Replay, extent scopeExtent) (partitionLayout, error) {
 	layout := partitionLayout{events: extent.Events}
 	rows, err := tx.Query(ctx, cutPointsSQL,
 		scopesql.Args(r.Scope, pgx.StrictNamedArgs{"partitions": r.Partitions, "sample_every": write.SampledEvery}))
@@ -133,7 +133,7 @@ func cutSparseScope(ctx context.Context, tx pgx.Tx, r replay.Replay, extent scop
 			layout.partitions[len(layout.partitions)-1].Events -= remaining
 		}
 		layout.partitions = append(layout.partitions,
-			replay.Partition{First: point.Position, Last: point.LastPosition, Events: remaining})
+			record.Partition{First: point.Position, Last: point.LastPosition, Events: remaining})
 		layout.events = point.TotalEvents
 	}
 	return layout, rows.Err()

@@ -10,6 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store/recovery"
 	"reprise.dev/reprise/ledger"
@@ -43,7 +44,7 @@ func (sellers) Project(_ context.Context, events []replay.Event) ([]replay.Resul
 func TestP1_Parts(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
-	b.Handlers = replay.Handlers{"pedidos": sellers{}}
+	b.Handlers = record.Handlers{"pedidos": sellers{}}
 	b.Rules[tellBuyer] = b.Rules[batchtest.Notify]
 	b.Event(1, "P-1", 1, `{"Sellers":["loja 1","loja:2"]}`)
 	b.Event(2, "P-2", 1, `{"Sellers":["loja 1"]}`)
@@ -54,8 +55,8 @@ func TestP1_Parts(t *testing.T) {
 	}
 	b.Provider.Script(key(1, "loja:2"), faultprovider.ActThenDrop)
 
-	r := b.Replay(replay.Apply, 3)
-	b.WantState(r, replay.Partial)
+	r := b.Replay(record.Apply, 3)
+	b.WantState(r, record.Partial)
 	if s := r.Summary; s.Poison != 1 || s.Effects[tellBuyer].Applied != 2 || s.Effects[batchtest.Notify].Applied != 2 ||
 		s.Effects[batchtest.Notify].Uncertain != 1 {
 		t.Errorf("%+v", s)
@@ -79,11 +80,11 @@ func TestP1_Parts(t *testing.T) {
 	if body := b.Provider.Count(key(4, "loja 2")).Body; !strings.Contains(body, `"loja 2"`) {
 		t.Error(body)
 	}
-	again := b.Replay(replay.Apply, 2).Summary.Effects[batchtest.Notify]
+	again := b.Replay(record.Apply, 2).Summary.Effects[batchtest.Notify]
 	if again.Registered != 2 || again.Uncertain != 1 {
 		t.Errorf("%+v", again)
 	}
-	preview, err := b.Store().Preview(t.Context(), replay.Request{Mode: replay.Apply, Scope: batchtest.Positions(1, 2)})
+	preview, err := b.Store().Preview(t.Context(), record.Request{Mode: record.Apply, Scope: batchtest.Positions(1, 2)})
 	if err != nil || preview.Kinds[0].Registered != 3 || preview.Kinds[0].Uncertain != 1 {
 		t.Errorf("%v, preview %+v", err, preview.Kinds)
 	}
@@ -100,7 +101,7 @@ func TestP1_Parts_InDoubt(t *testing.T) {
 			if partitioned {
 				pgtest.Partition(t, b.Pool)
 			}
-			b.Handlers = replay.Handlers{"pedidos": sellers{}}
+			b.Handlers = record.Handlers{"pedidos": sellers{}}
 			b.Rules[tellBuyer] = b.Rules[batchtest.Notify]
 			for p := range int64(5) {
 				b.Event(p+1, fmt.Sprintf("P-%d", p+1), 1, `{"Sellers":["a","b"]}`)
@@ -109,7 +110,7 @@ func TestP1_Parts_InDoubt(t *testing.T) {
 				return ledger.PartKey(batchtest.EventID(position), batchtest.Notify, seller)
 			}
 			since := batchtest.Scan[time.Time](b, `select ocorrido_em from evento_arquivado where posicao = 2`)
-			b.WantState(b.Replay(replay.Apply, 4), replay.Done)
+			b.WantState(b.Replay(record.Apply, 4), record.Done)
 			if err := pgtest.Unguarded(t.Context(), b.Pool, `delete from efeito_aplicado where evento_id in ('ev-3', 'ev-4')
 				or chave = $1`, key(2, "b")); err != nil {
 				t.Fatal(err)
@@ -123,11 +124,11 @@ func TestP1_Parts_InDoubt(t *testing.T) {
 				t.Fatal(err)
 			}
 
-			r := b.Replay(replay.Simulate, 5)
+			r := b.Replay(record.Simulate, 5)
 			if e := r.Summary.Effects[batchtest.Notify]; e.Uncertain != 5 || e.Registered != 3 || e.Applied != 2 {
 				t.Errorf("simulated: %+v", e)
 			}
-			r = b.Replay(replay.Apply, 5)
+			r = b.Replay(record.Apply, 5)
 			if e := r.Summary.Effects[batchtest.Notify]; e.Uncertain != 5 || e.Registered != 3 || e.Applied != 2 {
 				t.Errorf("%+v", e)
 			}
@@ -138,7 +139,7 @@ func TestP1_Parts_InDoubt(t *testing.T) {
 			}); err != nil {
 				t.Fatal(err)
 			}
-			b.Replay(replay.Apply, 5)
+			b.Replay(record.Apply, 5)
 			for p := range int64(5) {
 				for _, seller := range []string{"a", "b"} {
 					want := 1

@@ -11,7 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/store/job"
 	"reprise.dev/reprise/batch/store/lifecycle"
@@ -31,7 +31,7 @@ func (e *Engine) Plan(ctx context.Context, a job.PlanArgs) error {
 		if err != nil {
 			return err
 		}
-		isActive := locked.State == replay.Queued || locked.State == replay.Running
+		isActive := locked.State == record.Queued || locked.State == record.Running
 		needsPlan = isActive && locked.Generation == a.Generation && locked.PlannedAt == nil
 		if !needsPlan {
 			return nil
@@ -66,7 +66,7 @@ const beginCheckpointSQL = `
 	insert into reprocessamento_checkpoint (execucao_id, ultima_posicao) values ($1, $2)
 	on conflict (execucao_id) do update set ultima_posicao = excluded.ultima_posicao, atualizado_em = now()`
 
-func (e *Engine) planReplay(ctx context.Context, tx pgx.Tx, r replay.Replay) error {
+func (e *Engine) planReplay(ctx context.Context, tx pgx.Tx, r record.Replay) error {
 	layout, err := e.cutIntoPartitions(ctx, tx, r)
 	if err != nil {
 		return err
@@ -77,7 +77,7 @@ func (e *Engine) planReplay(ctx context.Context, tx pgx.Tx, r replay.Replay) err
 		return err
 	}
 	hasState := handler.State() != nil
-	isStaged := r.Mode == replay.Apply || (hasState && handler.State().Fold)
+	isStaged := r.Mode == record.Apply || (hasState && handler.State().Fold)
 	first, last := layout.positionRange()
 	_, err = tx.Exec(ctx, markPlannedSQL, pgx.StrictNamedArgs{
 		"execution": r.ID, "events": layout.events, "first": first, "beyond": last + 1,
@@ -109,7 +109,7 @@ func (e *Engine) planReplay(ctx context.Context, tx pgx.Tx, r replay.Replay) err
 	return lifecycle.Notify(ctx, tx, r.ID)
 }
 
-func insertPartitions(ctx context.Context, tx pgx.Tx, id string, partitions []replay.Partition, hasState bool) error {
+func insertPartitions(ctx context.Context, tx pgx.Tx, id string, partitions []record.Partition, hasState bool) error {
 	_, err := tx.CopyFrom(ctx, pgx.Identifier{"reprocessamento_particao"},
 		[]string{"execucao_id", "particao", "posicao_de", "posicao_ate", "ultima_posicao", "eventos", "projetada_ate"},
 		pgx.CopyFromSlice(len(partitions), func(i int) ([]any, error) {

@@ -8,10 +8,11 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/events/gapsearch"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/store/lifecycle"
 	"reprise.dev/reprise/schema/pgtest"
@@ -22,7 +23,7 @@ import (
 func TestPlans_CostWhatTheyReturn(t *testing.T) {
 	pool := pgtest.New(t)
 	first, last := int64(50_000), int64(50_100)
-	scope := replay.Scope{FirstPos: &first, LastPos: &last}
+	scope := record.Scope{FirstPos: &first, LastPos: &last}
 	lease := pgx.NamedArgs{
 		"execution": "r-7", "partition": 3, "host": "host", "duration": time.Minute, "projects": true,
 		"epoch": int64(1), "checkpoint": int64(5), "counters": "{}", "done": false,
@@ -37,7 +38,7 @@ func TestPlans_CostWhatTheyReturn(t *testing.T) {
 		"partitions": {query.PartitionsSQL, []any{"r-7"}},
 		"read":       {projection.ReadSQL, []any{scopesql.Args(scope, pgx.StrictNamedArgs{"limit": 100})}},
 		"recount":    {recountSQL, []any{scopesql.Args(scope, borders)}},
-		"gaps":       {query.MissingPositionsSQL, []any{first, last, 100}},
+		"gaps":       {gapsearch.MissingPositionsSQL, []any{first, last, 100}},
 		"ignored":    {ignoredPositionsSQL, []any{first, last}},
 		"part":       {write.OpenPartSQL, []any{"r-7"}},
 		"project":    {lifecycle.OpenProjectionSQL, []any{"r-7"}},

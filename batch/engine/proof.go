@@ -11,7 +11,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/write"
 )
 
@@ -26,7 +26,7 @@ const chooseJoinSQL = `
 // differs, it returns one event of the row's order, marked as a failure. It reads the team's table directly, so it
 // finds a difference whatever the cause. For example, a trigger may have altered the row, or the handler may have read
 // changed data.
-func (e *Engine) findDeviatingRows(ctx context.Context, r replay.Replay) ([]projection.Event, error) {
+func (e *Engine) findDeviatingRows(ctx context.Context, r record.Replay) ([]projection.Event, error) {
 	if r.Simulation == "" {
 		return nil, nil
 	}

@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger/canonical"
@@ -30,10 +31,10 @@ var errImpure = errors.New("the handler is not pure")
 // An impure handler may put the current time or a random number into an effect. Every replay would then see a different
 // effect, and would send it again or send a correction. An approved apply skips this test if each of its effects will
 // be compared with the simulation anyway.
-func checkPurity(ctx context.Context, tx pgx.Tx, r replay.Replay, handler replay.Handler,
-	partitions []replay.Partition,
+func checkPurity(ctx context.Context, tx pgx.Tx, r record.Replay, handler replay.Handler,
+	partitions []record.Partition,
 ) error {
-	if r.Mode != replay.Apply || !replay.Sends(r.Rules) || len(partitions) == 0 {
+	if r.Mode != record.Apply || !record.Sends(r.Rules) || len(partitions) == 0 {
 		return nil
 	}
 	if r.Simulation != "" {
@@ -105,8 +106,8 @@ var puritySampleSQL = `
 	-- Go cannot represent an infinite time, and huge payloads would make the sample costly.
 	where isfinite(event.ocorrido_em) and octet_length(event.payload::text) < 262144`
 
-func readPuritySample(ctx context.Context, tx pgx.Tx, scope replay.Scope, types []string,
-	partitions []replay.Partition,
+func readPuritySample(ctx context.Context, tx pgx.Tx, scope record.Scope, types []string,
+	partitions []record.Partition,
 ) ([]replay.Event, error) {
 	sampled := min(len(partitions), puritySampleSize)
 	var firsts, lasts []int64
@@ -125,7 +126,7 @@ func readPuritySample(ctx context.Context, tx pgx.Tx, scope replay.Scope, types 
 
 // hasExtraEffect reports whether any effect in the first list lacks a match in the second. A match has the same kind,
 // part and content. Kinds that are not sent are ignored.
-func hasExtraEffect(rules map[string]replay.Rule, one, other []replay.Wanted) bool {
+func hasExtraEffect(rules map[string]record.Rule, one, other []replay.Wanted) bool {
 	type kindAndPart struct{ kind, part string }
 	otherContents := map[kindAndPart][]byte{}
 	for _, wanted := range other {
@@ -133,6 +134,6 @@ func hasExtraEffect(rules map[string]replay.Rule, one, other []replay.Wanted) bo
 	}
 	return slices.ContainsFunc(one, func(wanted replay.Wanted) bool {
 		content, found := otherContents[kindAndPart{wanted.Kind, wanted.Part}]
-		return rules[wanted.Kind].Mode == replay.ModeApply && (!found || !canonical.Equal(content, wanted.Content))
+		return rules[wanted.Kind].Mode == record.ModeApply && (!found || !canonical.Equal(content, wanted.Content))
 	})
 }

@@ -7,7 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -21,7 +21,7 @@ func puttingOff(t *testing.T) *shop {
 }
 
 func (s *shop) follower() follower {
-	return follower{must(s.host().Follow(s.T.Context(), s.Handlers[replay.Original], new(int64))), s.Bench}
+	return follower{must(s.host().Follow(s.T.Context(), s.Handlers[record.Original], new(int64))), s.Bench}
 }
 
 // slices works the live consumer until a condition holds.
@@ -69,13 +69,13 @@ func TestP8_PutOff_ByAProviderThatFails(t *testing.T) {
 
 func TestPutOff_Discarded_FollowersAreNotMissing(t *testing.T) {
 	s := puttingOff(t)
-	s.rule("sms", func(r *replay.Rule) { r.After = "mail" })
-	s.rule("pay", func(r *replay.Rule) { r.After = "sms" })
+	s.rule("sms", func(r *record.Rule) { r.After = "mail" })
+	s.rule("pay", func(r *record.Rule) { r.After = "sms" })
 	s.add("A1 mail sms pay")
 	s.follower().slices(s.Bench, `select count(*) = 3 from efeito_espera`)
 	s.must(s.decide("A1:mail", 2, ledger.Discard))
 	s.live(0)
-	c := must(s.Verify(s.Handlers[replay.Original], replay.Scope{})).Comparison
+	c := must(s.Verify(s.Handlers[record.Original], record.Scope{})).Comparison
 	if c.Differences.Missing != 0 || c.Omitted.Suppressed != 2 {
 		t.Errorf("%+v", c)
 	}
@@ -99,8 +99,8 @@ func TestP8_PutOff_Live_ManyAndRestarts(t *testing.T) {
 // Effects that were put off stay known as such while their provider is closed.
 func TestP8_PutOff_AcrossClosedHours(t *testing.T) {
 	s := puttingOff(t)
-	s.rule("mail", func(r *replay.Rule) { r.Provider = "q" })
-	s.rule("sms", func(r *replay.Rule) { r.Provider = "q" })
+	s.rule("mail", func(r *record.Rule) { r.Provider = "q" })
+	s.rule("sms", func(r *record.Rule) { r.Provider = "q" })
 	f := s.follower()
 	s.add("A1 mail")
 	f.slices(s.Bench, `select count(*) = 1 from efeito_espera`)
@@ -119,16 +119,16 @@ func TestP8_PutOff_AcrossClosedHours(t *testing.T) {
 func TestP8_PutOff_Replay_WaitsForTheHoursOfOthers(t *testing.T) {
 	s := puttingOff(t)
 	s.Engine.GiveUpAfter = time.Nanosecond
-	s.rule("sms", func(r *replay.Rule) { r.Provider = "q" })
+	s.rule("sms", func(r *record.Rule) { r.Provider = "q" })
 	s.closed.Store(true)
 	s.add("A1 mail", "B1 sms")
-	ended := s.start(s.queue(replay.Apply, 1, 2, 1))
+	ended := s.start(s.queue(record.Apply, 1, 2, 1))
 	s.Until(`with due as (update efeito_espera set vez = now() where motivo = 'nao-enviado')
 		select exists (select from efeito_espera where voltas > 4) or estado = 'parcial' from reprocessamento`)
 	s.closed.Store(false)
 	r := ended()
-	s.WantState(r, replay.Partial)
-	wantEffects(t, r, "sms", replay.EffectCounters{Applied: 1})
+	s.WantState(r, record.Partial)
+	wantEffects(t, r, "sms", record.EffectCounters{Applied: 1})
 }
 
 func TestP8_PutOff_Sweep_ClosesNoProvider(t *testing.T) {
@@ -162,14 +162,14 @@ func TestP8_Refusals_PauseTheProvider(t *testing.T) {
 	s.Engine.GiveUpAfter = time.Nanosecond
 	s.Provider.SetRules(faultprovider.Rule{Fault: faultprovider.Refuse})
 	s.add("A1 pay", "B1 pay", "C1 pay", "D1 pay", "E1 pay", "F1 pay")
-	id := s.queue(replay.Apply, 1, 6, 1)
+	id := s.queue(record.Apply, 1, 6, 1)
 	r := s.start(id)()
-	if s.WantState(r, replay.Partial); !strings.Contains(r.Lacks()[0].String(), "refused 4 effects in a row") {
+	if s.WantState(r, record.Partial); !strings.Contains(r.Lacks()[0].String(), "refused 4 effects in a row") {
 		t.Error(r.Lacks())
 	}
 	s.Provider.SetRules()
 	s.wantRequests("A1:pay B1:pay C1:pay D1:pay")
 	must(s.Store().Cancel(t.Context(), id))
-	wantEffects(t, s.Run(s.queue(replay.Apply, 1, 6, 1)), "pay",
-		replay.EffectCounters{Applied: 2, Refused: 4, RefusedBefore: 4})
+	wantEffects(t, s.Run(s.queue(record.Apply, 1, 6, 1)), "pay",
+		record.EffectCounters{Applied: 2, Refused: 4, RefusedBefore: 4})
 }

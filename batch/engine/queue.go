@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/send"
 	"reprise.dev/reprise/batch/store/job"
 	"reprise.dev/reprise/batch/store/lifecycle"
@@ -82,7 +82,7 @@ func (e *Engine) resumeWaiting(ctx context.Context, run *sliceRun, lease *partit
 			return fmt.Errorf("count the effects that waited: %w", err)
 		}
 		if tag.RowsAffected() == 0 {
-			return replay.ErrFenced
+			return record.ErrFenced
 		}
 		result := chunkResult{run: run, lease: *lease, settled: &settled}
 		if err := result.recordWith(ctx, tx, run.steps.afterResume); err != nil {

@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // TestRate_AsCountedByProvider compares the arrivals at the provider with the configured rate, over several slices and
@@ -28,10 +28,10 @@ func TestRate_AsCountedByProvider(t *testing.T) {
 		defer mu.Unlock()
 		at = append(at, time.Now())
 	})
-	b.WantState(b.Run(b.QueueWith(replay.Request{
-		Mode: replay.Apply, Scope: batchtest.Positions(1, events),
+	b.WantState(b.Run(b.QueueWith(record.Request{
+		Mode: record.Apply, Scope: batchtest.Positions(1, events),
 		Partitions: 4,
-	})), replay.Done)
+	})), record.Done)
 	b.WantDelivered(1, batchtest.UpTo(events)...)
 
 	// At the end only repetitions are left, which wait for other reasons than the rate. This machine holds some

@@ -7,8 +7,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store/lifecycle"
 )
 
@@ -22,7 +22,7 @@ var recountSQL = `
 // recountPartitions counts the scope's events that the archive now has in each partition. The result is keyed by the
 // partition's index. Events before the first partition are counted under -1, and those after the last one under
 // len(partitions).
-func (e *Engine) recountPartitions(ctx context.Context, r replay.Replay, partitions []replay.Partition) (
+func (e *Engine) recountPartitions(ctx context.Context, r record.Replay, partitions []record.Partition) (
 	map[int]scopeExtent, error,
 ) {
 	var borders []int64
@@ -57,7 +57,7 @@ func (e *Engine) recountPartitions(ctx context.Context, r replay.Replay, partiti
 // hasReadEveryPosition reports whether the replay can skip the costly search for gaps and late events. It can if the
 // partitions have read an event at every position, and the scope has no other events. If the replay reads its events
 // twice, both reads must have been complete.
-func (e *Engine) hasReadEveryPosition(ctx context.Context, r replay.Replay, partitions []replay.Partition) (
+func (e *Engine) hasReadEveryPosition(ctx context.Context, r record.Replay, partitions []record.Partition) (
 	bool, error,
 ) {
 	readsTwice, err := e.hasProjectionStage(r)
@@ -84,14 +84,14 @@ func (e *Engine) hasReadEveryPosition(ctx context.Context, r replay.Replay, part
 }
 
 // hasProjectionStage reports whether the replay reads its events twice: for their states, and then for their effects.
-func (e *Engine) hasProjectionStage(r replay.Replay) (bool, error) {
+func (e *Engine) hasProjectionStage(r record.Replay) (bool, error) {
 	handler, err := e.handlerOf(r)
 	return err == nil && r.Staged && handler.State() != nil, err
 }
 
 // grownPartition is a partition that has gained events, with its new limits.
 type grownPartition struct {
-	replay.Partition
+	record.Partition
 	// startsOver says that the partition has to be read again from its beginning. That is not needed if all new events
 	// lie after its checkpoint.
 	startsOver bool
@@ -100,7 +100,7 @@ type grownPartition struct {
 // reopenForLateEvents reopens the partitions that have gained events, and reports whether there were any. A reopened
 // partition may have to be read again from its beginning. That is safe: the events that were processed before already
 // have current states, and the ledger shows which of their effects were sent. So only the late events change anything.
-func (e *Engine) reopenForLateEvents(ctx context.Context, r replay.Replay, partitions []replay.Partition) (
+func (e *Engine) reopenForLateEvents(ctx context.Context, r record.Replay, partitions []record.Partition) (
 	bool, error,
 ) {
 	archived, err := e.recountPartitions(ctx, r, partitions)
@@ -152,7 +152,7 @@ const widenRangeSQL = `
 		where execucao_id = replay.id)
 	where id = @execution`
 
-func (e *Engine) reopenPartitions(ctx context.Context, tx pgx.Tx, r replay.Replay, grown []grownPartition) error {
+func (e *Engine) reopenPartitions(ctx context.Context, tx pgx.Tx, r record.Replay, grown []grownPartition) error {
 	locked, err := lifecycle.LockReplay(ctx, tx, r.ID)
 	if err != nil || !isCurrent(locked, r.Generation) {
 		return err

@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/ledger"
 )
@@ -23,7 +23,7 @@ func TestP1_P12_Resend_TwoReviewersAtOnce(t *testing.T) {
 	for i := range int64(rounds) {
 		b.Provider.Script(batchtest.Key(i+1), faultprovider.Drop)
 	}
-	b.Replay(replay.Apply, rounds)
+	b.Replay(record.Apply, rounds)
 	books := b.Books()
 	for i := range int64(rounds) {
 		e, found, err := books.UncertainByKey(context.Background(), batchtest.Key(i+1))

@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine"
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -49,10 +49,10 @@ func TestP8_RefusedRow(t *testing.T) {
 			b.Ledger.SweepAge = b.Config.Timeout + 2*time.Second
 			b.Archive(batchtest.UpTo(20)...)
 			b.Exec(c.refuse)
-			r := b.Replay(replay.Apply, 20)
-			b.WantState(r, replay.Partial)
+			r := b.Replay(record.Apply, 20)
+			b.WantState(r, record.Partial)
 			wantRefused(b, r.ID, c.reason, c.sent)
-			b.WantState(b.Run(r.ID), replay.Partial) // taken up again, it comes to the same
+			b.WantState(b.Run(r.ID), record.Partial) // taken up again, it comes to the same
 			wantRefused(b, r.ID, c.reason, c.sent)
 		})
 		t.Run("live/"+name, func(t *testing.T) {
@@ -106,8 +106,8 @@ func TestP8_RefusedOrders(t *testing.T) {
 	b.Event(11, "P-x", 2, `{"valorCentavos":200,"percentual":10}`)
 	b.Event(12, "P-x", 3, `{"valorCentavos":90000,"percentual":10}`)
 	b.Exec(`alter table comissao add constraint pequena check (valor_centavos < 5000)`)
-	r := b.Replay(replay.Apply, 20)
-	b.WantState(r, replay.Partial)
+	r := b.Replay(record.Apply, 20)
+	b.WantState(r, record.Partial)
 	if r.Summary.Poison != 3 || r.Summary.Written != 2 {
 		t.Errorf("%+v", r.Summary)
 	}

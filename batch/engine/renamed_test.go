@@ -10,6 +10,7 @@ import (
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -42,28 +43,28 @@ func TestP1_Rename_Kind(t *testing.T) {
 	b := batchtest.New(t)
 	b.Archive(1, 2, 3)
 	configure(b, "h", "mail", "fix", 1)
-	inOne(b, replay.Apply)
+	inOne(b, record.Apply)
 
 	b.Archive(4)
 	configure(b, "h", "receipt", "fix", 1)
-	sim := inOne(b, replay.Simulate)
-	b.WantState(sim, replay.Partial)
-	wantEffects(t, sim, "receipt", replay.EffectCounters{Applied: 4, Repeats: 3})
+	sim := inOne(b, record.Simulate)
+	b.WantState(sim, record.Partial)
+	wantEffects(t, sim, "receipt", record.EffectCounters{Applied: 4, Repeats: 3})
 	wantDrift(b, sim, message.Orphans("mail", 3))
-	wantHeld(b, inOne(b, replay.Apply).ID, 1, 2, 3)
+	wantHeld(b, inOne(b, record.Apply).ID, 1, 2, 3)
 	wantTotal(b, 4) // the fourth under the new name
 
 	b.Archive(5)
 	configure(b, "h", "receipt<mail", "fix", 1)
-	b.WantState(applyOf(b, inOne(b, replay.Simulate)), replay.Done)
+	b.WantState(applyOf(b, inOne(b, record.Simulate)), record.Done)
 	wantTotal(b, 5)
 	if b.Provider.Delivered("ev-5:mail") != 1 {
 		t.Error("a new effect does not have the key that a host with the former name gives it")
 	}
 	h := configure(b, "h", "receipt<mail", "fix", 2)
-	inOne(b, replay.Apply)
+	inOne(b, record.Apply)
 	wantTotal(b, 10)
-	got := must(b.Verify(h, replay.Scope{})).Effects
+	got := must(b.Verify(h, record.Scope{})).Effects
 	if old, later := got["mail"], got["receipt"]; old.Done != 4 || later.Done != 1 || old.Differs+later.Differs != 0 {
 		t.Errorf("verified: %+v", got)
 	}
@@ -74,14 +75,14 @@ func TestP1_Rename_Correction(t *testing.T) {
 	b := batchtest.New(t)
 	b.Archive(1, 2)
 	configure(b, "h", "mail", "fix", 1)
-	inOne(b, replay.Apply)
+	inOne(b, record.Apply)
 	configure(b, "h", "mail", "fix", 2)
-	b.Replay(replay.Apply, 1)
+	b.Replay(record.Apply, 1)
 	configure(b, "h", "mail", "amend", 2)
-	wantHeld(b, inOne(b, replay.Apply).ID, 1)
+	wantHeld(b, inOne(b, record.Apply).ID, 1)
 	wantTotal(b, 4)
 	configure(b, "h", "mail", "amend<fix", 3)
-	b.WantState(inOne(b, replay.Apply), replay.Done)
+	b.WantState(inOne(b, record.Apply), record.Done)
 	wantTotal(b, 6)
 	for _, key := range []string{"ev-1:fix~2", "ev-2:fix~2"} {
 		if got := b.Provider.Count(key).Body; got != `{"told":2,"true":3}` {
@@ -95,18 +96,18 @@ func TestP1_Rename_Part(t *testing.T) {
 	b := batchtest.New(t)
 	b.Archive(1, 2, 3)
 	tell(b, "1", "a=1", "a=1")
-	inOne(b, replay.Apply)
+	inOne(b, record.Apply)
 	tell(b, "a=2", "b=1", "b=2") // the third is another message to another recipient
-	r := inOne(b, replay.Apply)
+	r := inOne(b, record.Apply)
 	wantHeld(b, r.ID, 1, 2)
 	if n := r.Summary.Orphans[batchtest.Notify]; n != 3 {
 		t.Errorf("%d orphans", n)
 	}
 	wantTotal(b, 4)
-	applyOf(b, inOne(b, replay.Simulate))
+	applyOf(b, inOne(b, record.Simulate))
 	wantTotal(b, 4)
-	approval := replay.Approval{Simulation: inOne(b, replay.Simulate).ID, Accepted: []string{replay.AcceptRepeat}}
-	b.WantState(b.Run(must(b.Store().ApproveAs(t.Context(), approval)).ID), replay.Done)
+	approval := record.Approval{Simulation: inOne(b, record.Simulate).ID, Accepted: []string{record.AcceptRepeat}}
+	b.WantState(b.Run(must(b.Store().ApproveAs(t.Context(), approval)).ID), record.Done)
 	wantTotal(b, 6)
 }
 
@@ -121,16 +122,16 @@ func TestP1_Rename_Live(t *testing.T) {
 	h = configure(b, "mails", "mail", "fix", 1)
 	gone := message.HandlerGone("mails", "h", 1)
 	_, err := b.Host().Follow(t.Context(), h, nil)
-	if !errors.Is(err, replay.ErrNotAllowed) || !message.Of(err).Equal(gone) {
+	if !errors.Is(err, record.ErrNotAllowed) || !message.Of(err).Equal(gone) {
 		t.Fatalf("it starts at the end: %v", err)
 	}
-	wantDrift(b, inOne(b, replay.Simulate), gone)
+	wantDrift(b, inOne(b, record.Simulate), gone)
 	h = configure(b, "mails<h", "mail", "fix", 1)
 	must(must(b.Host().Follow(t.Context(), h, nil)).Slice(t.Context(), nil))
 	wantTotal(b, 2)
 
 	b.Archive(3)
-	b.Run(b.QueueWith(replay.Request{Handler: "mails", Mode: replay.Apply, Scope: batchtest.Positions(3, 3)}))
+	b.Run(b.QueueWith(record.Request{Handler: "mails", Mode: record.Apply, Scope: batchtest.Positions(3, 3)}))
 	h = configure(b, "mails<h", "receipt", "fix", 1)
 	var log strings.Builder
 	host := b.HostLogging(slog.New(slog.NewTextHandler(&log, nil)))

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // TestP8_NoRequest: an effect of which the provider's program makes no request is listed with its reason, by a
@@ -14,9 +14,9 @@ func TestP8_NoRequest(t *testing.T) {
 	b := batchtest.New(t)
 	b.Archive(batchtest.UpTo(5)...)
 	b.Config.Request = `if .content.pedidoId == "P-3" then error("no address") else {form: {order: .content.pedidoId}} end`
-	for _, mode := range []replay.Mode{replay.Simulate, replay.Apply} {
+	for _, mode := range []record.Mode{record.Simulate, record.Apply} {
 		r := b.Replay(mode, 5)
-		b.WantState(r, replay.Partial)
+		b.WantState(r, record.Partial)
 		if got := batchtest.Scan[string](b, `select string_agg(evento_id || ': ' || motivo, '; ') from reprocessamento_falha
 			where execucao_id = $1`, r.ID); got != "ev-3: no request can be made of its effect notificar-vendedor: "+
 			"the program failed: no address" {
@@ -30,6 +30,6 @@ func TestP8_NoRequest(t *testing.T) {
 		t.Errorf("sent %q", got)
 	}
 	b.Config.Request = `{form: {order: .content.pedidoId}}`
-	b.WantState(b.Replay(replay.Apply, 5), replay.Done)
+	b.WantState(b.Replay(record.Apply, 5), record.Done)
 	b.WantDelivered(1, batchtest.UpTo(5)...)
 }

@@ -8,6 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store/recovery"
 	"reprise.dev/reprise/ledger"
@@ -44,9 +45,9 @@ func TestP1_Recover_WhatWasOwed(t *testing.T) {
 			s.Provider.Script("A1:pay", faultprovider.Drop)
 			s.live(1)
 			canary := func(first, last int64) string {
-				return s.Run(s.QueueWith(replay.Request{
-					Mode: replay.Apply, Scope: batchtest.Positions(first, last), Partitions: 1,
-					Limits: replay.Limits{Effects: 1},
+				return s.Run(s.QueueWith(record.Request{
+					Mode: record.Apply, Scope: batchtest.Positions(first, last), Partitions: 1,
+					Limits: record.Limits{Effects: 1},
 				})).ID
 			}
 			canary(3, 4)
@@ -67,22 +68,22 @@ func TestP1_Recover_WhatWasOwed(t *testing.T) {
 // TestP1_Recover_Backup: the live consumer's lag, events that the archive lacks, and a replay that it cannot know of.
 func TestP1_Recover_Backup(t *testing.T) {
 	s := newShop(t, false)
-	s.rule("sms", func(r *replay.Rule) { r.Mode = replay.ModeSuppress })
+	s.rule("sms", func(r *record.Rule) { r.Mode = record.ModeSuppress })
 	s.add("A1 pay", "B1 pay", "C1 pay", "D1 mail~a mail~b sms", "E1", "F1 pay")
 	s.Exec(`insert into reprocessamento_checkpoint values ('ao-vivo', 3);
 		insert into ao_vivo_lacuna (execucao_id, de, ate) values ('ao-vivo', 3, 3);
 		update evento_arquivado set historico = true where id = 'F1'`)
 	at := s.restore()
-	s.wantInDoubt(recovery.Recovery{Backup: &at, Replayed: &[]replay.Scope{batchtest.Positions(2, 2)}},
+	s.wantInDoubt(recovery.Recovery{Backup: &at, Replayed: &[]record.Scope{batchtest.Positions(2, 2)}},
 		"B1:pay C1:pay D1:mail~a D1:mail~b F1:pay")
 
 	s.add("G1 pay", "H1 pay")
 	s.Exec(`update evento_arquivado set ocorrido_em = now() - interval '1 day', historico = true where id = 'G1'`)
-	s.rule("sms", func(r *replay.Rule) { r.Mode = replay.ModeApply })
-	for _, mode := range []replay.Mode{replay.Simulate, replay.Apply} {
+	s.rule("sms", func(r *record.Rule) { r.Mode = record.ModeApply })
+	for _, mode := range []record.Mode{record.Simulate, record.Apply} {
 		r := s.Run(s.queue(mode, 1, 8, 1))
-		wantEffects(t, r, "pay", replay.EffectCounters{Applied: 2, Uncertain: 4})
-		wantEffects(t, r, "sms", replay.EffectCounters{Uncertain: 1})
+		wantEffects(t, r, "pay", record.EffectCounters{Applied: 2, Uncertain: 4})
+		wantEffects(t, r, "sms", record.EffectCounters{Uncertain: 1})
 	}
 	s.wantRequests("A1:pay H1:pay")
 }
@@ -103,7 +104,7 @@ func (anyKind) Kinds() []string { return nil }
 
 func TestP1_Recover_UndeclaredKinds(t *testing.T) {
 	s := newShop(t, false)
-	s.Handlers[replay.Original] = anyKind{}
+	s.Handlers[record.Original] = anyKind{}
 	s.add("A1 pay mail", "B1 pay")
 	leave(s.Bench, "B1:pay", ledger.Live, nil)
 	at := s.restore().Add(-48 * time.Hour)
@@ -120,7 +121,7 @@ func (absent) Project(context.Context, []replay.Event) ([]replay.Result, error) 
 func TestP1_Recover_HandlerCannotRun(t *testing.T) {
 	s := newShop(t, false)
 	delete(s.Rules, batchtest.Notify)
-	s.Handlers[replay.Original] = absent{}
+	s.Handlers[record.Original] = absent{}
 	s.add("A1 pay")
 	at := s.restore().Add(-48 * time.Hour)
 	s.wantInDoubt(recovery.Recovery{Since: &at}, "A1:mail A1:pay A1:sms")
@@ -136,7 +137,7 @@ func TestResend_Restored_OtherKindOfCorrection(t *testing.T) {
 			b := correcting(t)
 			b.Archive(1)
 			tell(b, "1")
-			inOne(b, replay.Apply)
+			inOne(b, record.Apply)
 			key := ledger.PartKey("ev-1", c.inDoubt, "1")
 			b.Exec(`insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo)
 				values ($1, 'ev-1', $2, 'incerto', 'ao-vivo', 'restaurado')`, key, c.inDoubt)
@@ -146,7 +147,7 @@ func TestResend_Restored_OtherKindOfCorrection(t *testing.T) {
 			wantTotal(b, 1)
 			wantRow(b, key, "incerto/retirado-indesejado retirado-indesejado")
 			settle(b, key, ledger.Discard)
-			b.WantState(inOne(b, replay.Apply), replay.Done)
+			b.WantState(inOne(b, record.Apply), record.Done)
 			if b.Provider.Delivered(ledger.PartKey("ev-1", c.needed, "2")) != 1 {
 				t.Error("the truth was not told")
 			}
@@ -161,7 +162,7 @@ func TestP1_Recover_FromLastEffect(t *testing.T) {
 	s.add("A1 pay", "B1 pay", "C1 pay mail", "D1 pay", "E1 mail")
 	leave(s.Bench, "B1:pay", "their-own-name", nil)
 	leave(s.Bench, "E1:mail", ledger.Live, nil)
-	s.Run(s.queue(replay.Apply, 4, 4, 1)) // A replay's effect says nothing about the consumer.
+	s.Run(s.queue(record.Apply, 4, 4, 1)) // A replay's effect says nothing about the consumer.
 	s.restore()
 	s.Exec(`update evento_arquivado set ocorrido_em = now() - (6 - posicao) * interval '6 hours'`)
 	s.wantInDoubt(recovery.Recovery{Backup: new(must(s.Store().Now(t.Context())))}, "C1:pay")
@@ -187,9 +188,9 @@ func TestP1_Recover_TypeWithoutHandler(t *testing.T) {
 func TestP1_Recover_AwaitedApproval(t *testing.T) {
 	s := newShop(t, false)
 	s.add("A1 pay", "B1 pay", "C1 pay")
-	s.Run(s.queue(replay.Simulate, 1, 1, 1))
+	s.Run(s.queue(record.Simulate, 1, 1, 1))
 	s.Exec(`update reprocessamento set criado_em = now() - interval '30 days'`)
-	s.Run(s.queue(replay.Simulate, 2, 2, 1))
+	s.Run(s.queue(record.Simulate, 2, 2, 1))
 	at := s.restore()
 	s.wantInDoubt(recovery.Recovery{Backup: &at}, "B1:pay")
 }

@@ -9,7 +9,7 @@ import (
 	"reprise.dev/reprise/batch/handler/accepted"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/send"
 )
@@ -28,8 +28,8 @@ type sliceRun struct {
 }
 
 // isCurrent reports whether a job of the given generation may still work on a replay.
-func isCurrent(r replay.Replay, generation int) bool {
-	return r.State == replay.Running && r.Generation == generation
+func isCurrent(r record.Replay, generation int) bool {
+	return r.State == record.Running && r.Generation == generation
 }
 
 // loadRun loads the replay of a job, and watches it for a pause or a cancellation until unwatch is called. It returns a
@@ -41,7 +41,7 @@ func (e *Engine) loadRun(ctx context.Context, execution string, generation int) 
 	if err != nil || !isCurrent(stored, generation) {
 		return nil, nil, err
 	}
-	if stored.Mode == replay.Apply {
+	if stored.Mode == record.Apply {
 		maySend, err := e.store.MaySend(ctx, execution)
 		if err != nil {
 			return nil, nil, err
@@ -62,7 +62,7 @@ func (e *Engine) loadRun(ctx context.Context, execution string, generation int) 
 
 const isCheckSQL = `select` + query.IsCheck + ` from reprocessamento r where id = $1`
 
-func (e *Engine) newReplayRun(ctx context.Context, stored replay.Replay) (*sliceRun, error) {
+func (e *Engine) newReplayRun(ctx context.Context, stored record.Replay) (*sliceRun, error) {
 	handler, err := e.handlerOf(stored)
 	if err != nil {
 		return nil, err
@@ -86,7 +86,7 @@ func (e *Engine) newReplayRun(ctx context.Context, stored replay.Replay) (*slice
 				Execution: stored.ID, Mode: stored.Mode, Scope: stored.Scope, Rules: stored.Rules,
 				Handler: handler, Table: table, Events: events,
 			},
-			Corrections: replay.Corrections(stored.Rules), Limits: stored.Limits,
+			Corrections: record.Corrections(stored.Rules), Limits: stored.Limits,
 			Simulation: stored.Simulation, CreatedAt: stored.CreatedAt,
 			Deadline: time.Now().Add(e.opts.Slice), Stopped: new(atomic.Bool), Stopping: e.stopping,
 		},
@@ -95,7 +95,7 @@ func (e *Engine) newReplayRun(ctx context.Context, stored replay.Replay) (*slice
 		hasWaitReason: !stored.Waiting.IsZero(),
 	}
 	run.steps = e.replaySteps(run)
-	if stored.Mode == replay.Simulate {
+	if stored.Mode == record.Simulate {
 		err = e.pool.QueryRow(ctx, isCheckSQL, stored.ID).Scan(&run.Checks)
 	}
 	return run, err

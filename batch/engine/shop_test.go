@@ -17,6 +17,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send"
 	"reprise.dev/reprise/ledger"
@@ -29,7 +30,7 @@ type listing struct {
 	content int
 }
 
-func (listing) Name() string    { return replay.Original }
+func (listing) Name() string    { return record.Original }
 func (listing) Kinds() []string { return []string{"pay", "mail", "sms"} }
 func (h listing) Ordered() bool { return h.ordered }
 
@@ -63,7 +64,7 @@ func newShop(t *testing.T, ordered bool) *shop {
 		ledger.Policy{OnFailure: ledger.Keep, CallTimeout: 2 * time.Minute})}
 	s.Ledger.SweepAge, s.Engine.Slice = time.Hour, time.Minute
 	s.Config.RefusedStatuses, s.Config.NotSentStatuses = []int{422}, []int{503}
-	s.Handlers[replay.Original] = listing{ordered: ordered}
+	s.Handlers[record.Original] = listing{ordered: ordered}
 	s.Rules["pay"], s.Rules["mail"], s.Rules["sms"] = s.Rules[batchtest.Notify], s.Rules[batchtest.Notify],
 		s.Rules[batchtest.Notify]
 	s.Provider.OnRequest(func(key string) {
@@ -74,7 +75,7 @@ func newShop(t *testing.T, ordered bool) *shop {
 	return s
 }
 
-func (s *shop) rule(kind string, change func(*replay.Rule)) {
+func (s *shop) rule(kind string, change func(*record.Rule)) {
 	r := s.Rules[kind]
 	change(&r)
 	s.Rules[kind] = r
@@ -88,7 +89,7 @@ type closable struct {
 func (c closable) Acquire(ctx context.Context, holder string) (func(), error) {
 	if c.closed.Load() {
 		why := message.ClosedHours("08:00-20:00", time.UTC)
-		return nil, &replay.ClosedError{Why: why, Until: time.Now().Add(time.Hour)}
+		return nil, &record.ClosedError{Why: why, Until: time.Now().Add(time.Hour)}
 	}
 	return c.Provider.Acquire(ctx, holder)
 }
@@ -108,14 +109,14 @@ func (s *shop) add(events ...string) {
 		from unnest($1::text[]) with ordinality u(e, n)`, events)
 }
 
-func (s *shop) queue(mode replay.Mode, first, last int64, partitions int) string {
-	return s.QueueWith(replay.Request{Mode: mode, Scope: batchtest.Positions(first, last), Partitions: partitions})
+func (s *shop) queue(mode record.Mode, first, last int64, partitions int) string {
+	return s.QueueWith(record.Request{Mode: mode, Scope: batchtest.Positions(first, last), Partitions: partitions})
 }
 
 // start works a replay in the background.
-func (s *shop) start(id string) (ended func() replay.Replay) {
+func (s *shop) start(id string) (ended func() record.Replay) {
 	var running sync.WaitGroup
-	var r replay.Replay
+	var r record.Replay
 	runner := s.RunnerOf(s.host())
 	running.Go(func() {
 		var err error
@@ -124,13 +125,13 @@ func (s *shop) start(id string) (ended func() replay.Replay) {
 		}
 	})
 	s.T.Cleanup(running.Wait)
-	return func() replay.Replay { running.Wait(); return r }
+	return func() record.Replay { running.Wait(); return r }
 }
 
 // live works the live consumer until so many effects wait, none of them for a call or for its turn.
 func (s *shop) live(waiting int) {
 	s.T.Helper()
-	f := follower{must(s.host().Follow(s.T.Context(), s.Handlers[replay.Original], new(int64))), s.Bench}
+	f := follower{must(s.host().Follow(s.T.Context(), s.Handlers[record.Original], new(int64))), s.Bench}
 	for end := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
 		if f.catchUp(); batchtest.Scan[bool](s.Bench, `
 			select count(*) = $1 and count(*) filter (where motivo in ('em-andamento', 'aguarda-anterior')) = 0

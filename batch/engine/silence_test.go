@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 )
 
@@ -122,19 +122,19 @@ func TestP16_Live_RepairedFailureCloses(t *testing.T) {
 	follow(b, new(int64)).catchUp()
 	b.Exec(`update reprocessamento_falha set criado_em = now() - interval '1 week';
 		insert into reprocessamento_falha values ('ao-vivo/other', 1, 'ev-1', 'P-1', 'x')`)
-	b.Replay(replay.Apply, 3) // fails on them too
+	b.Replay(record.Apply, 3) // fails on them too
 	b.Exec(`update evento_arquivado set payload = '{"valorCentavos":10000,"percentual":5}'`)
-	b.Replay(replay.Simulate, 3)
+	b.Replay(record.Simulate, 3)
 	rules := b.Rules
-	b.Rules = map[string]replay.Rule{}
-	b.Replay(replay.Apply, 3) // has no policy for their effects
+	b.Rules = map[string]record.Rule{}
+	b.Replay(record.Apply, 3) // has no policy for their effects
 	b.Rules = rules
 	wantOfLive(b, "4 events")
 	some := batchtest.Positions(1, 3)
 	some.Orders = []string{"P-1", "P-3"}
-	b.Run(b.QueueWith(replay.Request{Mode: replay.Apply, Scope: some}))
+	b.Run(b.QueueWith(record.Request{Mode: record.Apply, Scope: some}))
 	wantOfLive(b, "2 events")
-	b.Replay(replay.Apply, 3)
+	b.Replay(record.Apply, 3)
 	wantOfLive(b, "1 event") // of the other handler
 	b.WantDelivered(1, 1, 2, 3)
 }

@@ -12,7 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -30,13 +30,13 @@ func TestP9_Simulation_WritesOwnTablesOnly(t *testing.T) {
 	var outputs []string
 	for _, workers := range []int{1, 2, 4, 8} {
 		b.Engine.Workers = workers
-		r := b.Run(b.QueueWith(replay.Request{
-			Mode: replay.Simulate, Scope: batchtest.Positions(1, 300),
+		r := b.Run(b.QueueWith(record.Request{
+			Mode: record.Simulate, Scope: batchtest.Positions(1, 300),
 			Partitions: workers * 2,
 		}))
-		b.WantState(r, replay.Done)
+		b.WantState(r, record.Done)
 		var out strings.Builder
-		if err := b.Store().ExportDiff(context.Background(), replay.DiffQuery{Execution: r.ID}, "json", &out); err != nil {
+		if err := b.Store().ExportDiff(context.Background(), record.DiffQuery{Execution: r.ID}, "json", &out); err != nil {
 			t.Fatal(err)
 		}
 		r.Summary.Elapsed = 0
@@ -71,7 +71,7 @@ func TestApprove_AppliesTheSimulation(t *testing.T) {
 	b.Archive(batchtest.UpTo(20)...)
 	b.Exec(`insert into comissao (pedido_id, valor_centavos, versao_evento) select 'P-' || g, 50, 1 from generate_series(1, 10) g`)
 	ctx, store := context.Background(), b.Store()
-	sim := b.Replay(replay.Simulate, 20)
+	sim := b.Replay(record.Simulate, 20)
 	if sim.Summary.Changed != 20 || sim.Summary.Orders != 20 || sim.Summary.Effects[batchtest.Notify].Applied != 20 {
 		t.Fatalf("%+v", sim.Summary)
 	}
@@ -88,7 +88,7 @@ func TestApprove_AppliesTheSimulation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b.WantState(b.Run(r.ID), replay.Done)
+	b.WantState(b.Run(r.ID), record.Done)
 	if n := batchtest.Scan[int64](b, `select count(*) from comissao where valor_centavos = 500`); n != 20 {
 		t.Errorf("%d orders corrected", n)
 	}
@@ -118,8 +118,8 @@ func TestFourEyes(t *testing.T) {
 	b := batchtest.New(t)
 	b.FourEyes = true
 	b.Archive(1)
-	sim := b.Replay(replay.Simulate, 1)
-	if _, err := b.Store().Approve(context.Background(), sim.ID, ""); !errors.Is(err, replay.ErrNotAllowed) {
+	sim := b.Replay(record.Simulate, 1)
+	if _, err := b.Store().Approve(context.Background(), sim.ID, ""); !errors.Is(err, record.ErrNotAllowed) {
 		t.Errorf("the requester approved: %v", err)
 	}
 }
@@ -138,7 +138,7 @@ func TestToldOtherwise(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, mode := range []replay.Mode{replay.Simulate, replay.Apply} {
+	for _, mode := range []record.Mode{record.Simulate, record.Apply} {
 		r := b.Replay(mode, 2)
 		if e := r.Summary.Effects[batchtest.Notify]; e.Differs != 1 || e.Registered != 1 || e.Applied != 1 {
 			t.Errorf("%s: %+v", mode, e)

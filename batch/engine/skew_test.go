@@ -7,17 +7,17 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // plannedParts plans a replay, and works it until it is planned or, at the latest, ended.
-func plannedParts(b *batchtest.Bench, q replay.Request) []replay.Partition {
+func plannedParts(b *batchtest.Bench, q record.Request) []record.Partition {
 	b.T.Helper()
 	id := b.QueueWith(q)
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	var parts []replay.Partition
-	_, err := b.Runner().Replay(ctx, id, func(p replay.Progress) {
+	var parts []record.Partition
+	_, err := b.Runner().Replay(ctx, id, func(p record.Progress) {
 		if parts = p.Partitions; len(parts) > 0 {
 			cancel()
 		}
@@ -35,7 +35,7 @@ func TestPartitionsEvenOut(t *testing.T) {
 	const billion = 1_000_000_000
 	for name, tc := range map[string]struct {
 		positions string // of event g of 10,000
-		scope     replay.Scope
+		scope     record.Scope
 		events    int64
 	}{
 		"dense":                        {"g", batchtest.Positions(1, 10_000), 10_000},
@@ -58,7 +58,7 @@ func TestPartitionsEvenOut(t *testing.T) {
 		"more and more sparse": {"g::bigint * g * g / 1000 + g", batchtest.Positions(1, 11*billion), 10_000},
 		"one type of event among others": {
 			"g * 2",
-			replay.Scope{FirstPos: new(int64), LastPos: pointer(int64(30_000)), Types: []string{"pedido.pago"}},
+			record.Scope{FirstPos: new(int64), LastPos: pointer(int64(30_000)), Types: []string{"pedido.pago"}},
 			1_000,
 		},
 	} {
@@ -70,7 +70,7 @@ func TestPartitionsEvenOut(t *testing.T) {
 				`, 'ev-' || g, case when g % 10 = 0 then 'pedido.pago' else 'pedido.criado' end, 'P-' || g, 1, '{}',
 					'epoch'::timestamptz + g * interval '1 second' from generate_series(1, 10000) g`)
 			const most = 32
-			parts := plannedParts(b, replay.Request{Mode: replay.Simulate, Scope: tc.scope, Partitions: most})
+			parts := plannedParts(b, record.Request{Mode: record.Simulate, Scope: tc.scope, Partitions: most})
 			if want := min(most, int(tc.events)); len(parts) != want {
 				t.Fatalf("%d partitions, want %d", len(parts), want)
 			}
@@ -102,7 +102,7 @@ func TestEmptyRanges_CostNothing(t *testing.T) {
 	b := batchtest.New(t)
 	const billion = 1_000_000_000
 	b.Archive(1, 2, billion, billion+1, 7*billion)
-	r := b.Run(b.QueueWith(replay.Request{Mode: replay.Apply, Scope: batchtest.Positions(1, 1<<62)}))
+	r := b.Run(b.QueueWith(record.Request{Mode: record.Apply, Scope: batchtest.Positions(1, 1<<62)}))
 	if r.Summary == nil || r.Summary.Read != 5 || r.Summary.Effects[batchtest.Notify].Applied != 5 {
 		t.Errorf("%s: %+v", r.State, r.Summary)
 	}
@@ -120,8 +120,8 @@ func TestP7_OneOrder_AllEvents(t *testing.T) {
 	b.Exec(`create table written (n int); create function note() returns trigger language plpgsql as $$ begin insert into written values (1); return null; end $$;
 		create trigger note after insert or update on comissao for each row execute function note()`)
 	b.Config.Concurrency = 64
-	r := b.Run(b.QueueWith(replay.Request{Mode: replay.Apply, Scope: batchtest.Positions(1, events), Partitions: 16}))
-	b.WantState(r, replay.Done)
+	r := b.Run(b.QueueWith(record.Request{Mode: record.Apply, Scope: batchtest.Positions(1, events), Partitions: 16}))
+	b.WantState(r, record.Done)
 	if got := batchtest.Scan[int64](b, `select valor_centavos from comissao where pedido_id = 'P-1' and versao_evento = $1`, events); got != events*5 {
 		t.Errorf("the order's commission is %d", got)
 	}
@@ -139,7 +139,7 @@ func TestP8_Slice_ProgressesOnSlowReads(t *testing.T) {
 	b.Engine.Slice = 500 * time.Millisecond
 	b.Exec(`alter table evento_arquivado rename to archived;
 		create view evento_arquivado as select * from archived where pg_sleep(0.2)::text = ''`)
-	b.WantState(b.Run(b.QueueWith(replay.Request{Mode: replay.Apply, Scope: batchtest.Positions(1, 6), Partitions: 1})),
-		replay.Done)
+	b.WantState(b.Run(b.QueueWith(record.Request{Mode: record.Apply, Scope: batchtest.Positions(1, 6), Partitions: 1})),
+		record.Done)
 	b.WantDelivered(1, batchtest.UpTo(6)...)
 }

@@ -13,7 +13,7 @@ import (
 	"reprise.dev/reprise/batch/base/trace"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/recheck"
 	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/send"
@@ -40,7 +40,7 @@ func (e *Engine) Slice(ctx context.Context, a job.SliceArgs) (SliceEnd, error) {
 	}
 	defer unwatch()
 	run.Holder = partitionName(a)
-	if a.Stage == replay.Projecting || run.Mode == replay.Simulate {
+	if a.Stage == record.Projecting || run.Mode == record.Simulate {
 		run.Borders, err = write.ReadBorders(ctx, e.pool, run.Execution)
 		if err != nil {
 			return SliceWait, err
@@ -51,7 +51,7 @@ func (e *Engine) Slice(ctx context.Context, a job.SliceArgs) (SliceEnd, error) {
 		return SliceWait, err
 	}
 	workStage := e.sendPartition
-	if a.Stage == replay.Projecting {
+	if a.Stage == record.Projecting {
 		workStage = e.projectPartition
 	}
 	readBefore := lease.Counters.Read
@@ -62,11 +62,11 @@ func (e *Engine) Slice(ctx context.Context, a job.SliceArgs) (SliceEnd, error) {
 	if end != sliceDone {
 		e.releaseLease(ctx, lease)
 	}
-	if lease.Counters.Read != readBefore || run.Mode == replay.Apply {
+	if lease.Counters.Read != readBefore || run.Mode == record.Apply {
 		e.refreshSummary(ctx, run.Execution)
 	}
 	switch {
-	case errors.Is(err, replay.ErrFenced):
+	case errors.Is(err, record.ErrFenced):
 		e.log.Warn("another slice took the partition over", "replay", a.Execution, "partition", a.Partition)
 		return SliceWait, nil
 	case errors.Is(err, state.ErrAltered):
@@ -137,7 +137,7 @@ func (e *Engine) sendPartition(ctx context.Context, run *sliceRun, lease *partit
 		if wide, isKnown := e.wideChunks.Load(run.Execution); isKnown && run.hasSlowQuery() {
 			chunkSize = wide.(int)
 		}
-		if run.Mode == replay.Apply {
+		if run.Mode == record.Apply {
 			chunkSize = recheck.AtOnce(run.Handler, chunkSize)
 		}
 		began := time.Now()
@@ -167,7 +167,7 @@ func (e *Engine) sendPartition(ctx context.Context, run *sliceRun, lease *partit
 
 // noteProgress clears the replay's reason for waiting. If an effect was sent, it also resets the timer for
 // [Options.GiveUpAfter].
-func (e *Engine) noteProgress(ctx context.Context, run *sliceRun, before, after replay.Counters) error {
+func (e *Engine) noteProgress(ctx context.Context, run *sliceRun, before, after record.Counters) error {
 	if after.AllEffects().Applied > before.AllEffects().Applied {
 		e.watcher.clearDelays(run.Execution)
 	}

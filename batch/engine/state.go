@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/handler/accepted"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/store/job"
 	"reprise.dev/reprise/batch/store/lifecycle"
@@ -27,7 +27,7 @@ func (e *Engine) WriteState(ctx context.Context, a job.StateArgs) (SliceEnd, err
 	if err != nil {
 		return SliceWait, err
 	}
-	if run.Mode == replay.Apply {
+	if run.Mode == record.Apply {
 		if err := accepted.StoreBeforeWriting(ctx, e.pool, run.Handler, run.Table); err != nil {
 			return SliceWait, err
 		}

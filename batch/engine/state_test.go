@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/seedsql"
 )
 
@@ -30,7 +30,7 @@ const wantedStateSQL = `
 func TestP7_State_ManyPartsManyHosts(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
-	b.Rules[batchtest.Notify] = replay.Rule{Mode: replay.ModeSuppress}
+	b.Rules[batchtest.Notify] = record.Rule{Mode: record.ModeSuppress}
 	const events, orders = 40_000, 9_001
 	b.Exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
 		select g, 'ev-' || g, 'pedido.pago', 'P-' || g % $2::int, (g / $2::int * 2 + g % $2::int) % 5,
@@ -44,9 +44,9 @@ func TestP7_State_ManyPartsManyHosts(t *testing.T) {
 	b.Exec(`delete from comissao where right(pedido_id, 1) in ('4', '5', '6')`)
 	b.Exec(`create table antes as table comissao`)
 
-	id := b.QueueWith(replay.Request{Mode: replay.Apply, Scope: batchtest.Positions(1, events), Partitions: 6})
+	id := b.QueueWith(record.Request{Mode: record.Apply, Scope: batchtest.Positions(1, events), Partitions: 6})
 	r := byHosts(b, 2, id)
-	b.WantState(r, replay.Done)
+	b.WantState(r, record.Done)
 	if s := r.Summary; !s.Balanced() || s.Read != events || s.Written == 0 || s.Unchanged == 0 || s.Newer == 0 {
 		t.Errorf("account: %+v", s)
 	}
@@ -72,7 +72,7 @@ func TestP7_P8_Part_CannotBeMarked(t *testing.T) {
 	t.Parallel()
 	outcome := func(fail bool) []string {
 		b := batchtest.New(t)
-		b.Rules[batchtest.Notify] = replay.Rule{Mode: replay.ModeSuppress}
+		b.Rules[batchtest.Notify] = record.Rule{Mode: record.ModeSuppress}
 		const events, orders = 20_000, 3_001 // two parts
 		b.Exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
 			select g, 'ev-' || g, 'pedido.pago', 'P-' || g % $2::int, g / $2::int,
@@ -89,8 +89,8 @@ func TestP7_P8_Part_CannotBeMarked(t *testing.T) {
 				end $$`)
 			b.Exec(`create trigger falha before update on reprocessamento_parte for each row when (new.concluida) execute function falha()`)
 		}
-		r := b.Run(b.QueueWith(replay.Request{ID: "a", Mode: replay.Apply, Scope: batchtest.Positions(1, events)}))
-		b.WantState(r, replay.Done)
+		r := b.Run(b.QueueWith(record.Request{ID: "a", Mode: record.Apply, Scope: batchtest.Positions(1, events)}))
+		b.WantState(r, record.Done)
 		if n := batchtest.Scan[int](b, `select count(*) from reprocessamento_parte where concluida`); n != 2 {
 			t.Errorf("%d parts were written, want 2", n)
 		}
@@ -111,7 +111,7 @@ func TestP7_P8_Part_CannotBeMarked(t *testing.T) {
 }
 
 // byHosts works a replay on daemons side by side until it ends.
-func byHosts(b *batchtest.Bench, n int, id string) replay.Replay {
+func byHosts(b *batchtest.Bench, n int, id string) record.Replay {
 	b.T.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	var hosts sync.WaitGroup
@@ -130,7 +130,7 @@ func byHosts(b *batchtest.Bench, n int, id string) replay.Replay {
 		if err != nil {
 			b.T.Fatal(err)
 		}
-		if r.State != replay.Queued && r.State != replay.Running {
+		if r.State != record.Queued && r.State != record.Running {
 			return r
 		}
 		if time.Now().After(limit) {
@@ -145,7 +145,7 @@ func TestP7_Resume_AfterRevert(t *testing.T) {
 	b := batchtest.New(t)
 	b.Config.Concurrency = 1
 	b.Archive(batchtest.UpTo(40)...)
-	id := b.Queue(replay.Apply, 40)
+	id := b.Queue(record.Apply, 40)
 	var once sync.Once
 	b.Provider.OnRequest(func(string) {
 		once.Do(func() {
@@ -154,7 +154,7 @@ func TestP7_Resume_AfterRevert(t *testing.T) {
 			}
 		})
 	})
-	b.WantState(b.Run(id), replay.Paused)
+	b.WantState(b.Run(id), record.Paused)
 	if n := batchtest.Scan[int64](b, `select count(*) from comissao`); n != 40 {
 		t.Fatalf("%d orders written before the first effect, want all 40", n)
 	}
@@ -169,7 +169,7 @@ func TestP7_Resume_AfterRevert(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := b.Run(id)
-	b.WantState(r, replay.Done)
+	b.WantState(r, record.Done)
 	if n := batchtest.Scan[int64](b, `select count(*) from comissao where valor_centavos = 500`); n != 40 ||
 		r.Summary.Written != 40 {
 		t.Errorf("%d orders are written again; %+v", n, r.Summary)
@@ -184,7 +184,7 @@ func TestP9_WhenWritten_SimulatedAsApplied(t *testing.T) {
 	b := batchtest.New(t)
 	b.Cover(batchtest.Notify)
 	rule := b.Rules[batchtest.Notify]
-	rule.When = replay.WhenWritten
+	rule.When = record.WhenWritten
 	b.Rules[batchtest.Notify] = rule
 	// Position, version: the newest comes first, in the middle, last; one order holds a newer version already, one
 	// this very version.
@@ -195,8 +195,8 @@ func TestP9_WhenWritten_SimulatedAsApplied(t *testing.T) {
 		b.Event(int64(i)+1, e.order, e.version, `{"valorCentavos":10000,"percentual":5}`)
 	}
 	b.Exec(`insert into comissao (pedido_id, valor_centavos, versao_evento) values ('D', 1, 2), ('E', 500, 1)`)
-	simulated := b.Replay(replay.Simulate, 11).Summary.Effects[batchtest.Notify]
-	applied := b.Replay(replay.Apply, 11).Summary.Effects[batchtest.Notify]
+	simulated := b.Replay(record.Simulate, 11).Summary.Effects[batchtest.Notify]
+	applied := b.Replay(record.Apply, 11).Summary.Effects[batchtest.Notify]
 	b.WantDelivered(1, 1, 5, 9, 11)
 	b.WantDelivered(0, 2, 3, 4, 6, 7, 8, 10)
 	if simulated != applied {
@@ -217,7 +217,7 @@ func TestP7_OlderVersion_NeverWins(t *testing.T) {
 		Pool: b.Pool, Execution: seedsql.Live, Policy: seedsql.Policy{},
 		Gateway: func(context.Context, string, []byte) error { return nil },
 	}
-	id := b.Queue(replay.Apply, 2*rounds)
+	id := b.Queue(record.Apply, 2*rounds)
 	var live sync.WaitGroup
 	live.Go(func() {
 		for i := range int64(rounds) {
@@ -232,7 +232,7 @@ func TestP7_OlderVersion_NeverWins(t *testing.T) {
 	})
 	b.Run(id)
 	live.Wait()
-	if s := b.Replay(replay.Apply, 2*rounds).Summary; s.Newer != rounds || s.Unchanged != rounds || s.Written != 0 {
+	if s := b.Replay(record.Apply, 2*rounds).Summary; s.Newer != rounds || s.Unchanged != rounds || s.Written != 0 {
 		t.Errorf("account: %+v", s)
 	}
 	if n := batchtest.Scan[int64](b, `select count(*) from comissao where valor_centavos = 250 and versao_evento = 2`); n != rounds {

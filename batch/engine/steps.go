@@ -6,7 +6,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/handler/projection"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/send"
 	"reprise.dev/reprise/batch/store/lifecycle"
@@ -20,7 +20,7 @@ type chunkSteps struct {
 	firstChunkSize int
 	readChunk      func(ctx context.Context, after, last int64, limit int) ([]projection.Event, int, bool, error)
 	beforeEffects  []chunkPreparer
-	countState     func(*replay.Counters, *projection.Event)
+	countState     func(*record.Counters, *projection.Event)
 	afterEffects   []chunkRecorder
 
 	// afterResume runs instead of afterEffects when a slice has worked on waiting effects from the partition's queue.
@@ -59,7 +59,7 @@ func (e *Engine) liveSteps(run *sliceRun) chunkSteps {
 		afterEffects:   []chunkRecorder{recordSkipped, recordPoison, recordEffects},
 		afterResume:    []chunkRecorder{recordEffects},
 	}
-	if replay.IsOrdered(run.Handler) {
+	if record.IsOrdered(run.Handler) {
 		steps.beforeEffects = append(steps.beforeEffects, e.blockBehindMissedHistory(run))
 	}
 	// An effect may be superseded because its order's state row has a newer version or is marked as deleted. The live
@@ -72,7 +72,7 @@ func (e *Engine) liveSteps(run *sliceRun) chunkSteps {
 }
 
 func (e *Engine) replaySteps(run *sliceRun) chunkSteps {
-	isApply := run.Mode == replay.Apply
+	isApply := run.Mode == record.Apply
 	isFold := run.Table != nil && run.Table.Folds()
 	steps := chunkSteps{
 		afterProjection: []chunkRecorder{recordStates},
@@ -86,12 +86,12 @@ func (e *Engine) replaySteps(run *sliceRun) chunkSteps {
 		steps.firstChunkSize = smallestChunk
 		steps.beforeEffects = []chunkPreparer{e.noteAttempt}
 		// Nothing is counted here, because an apply counts its states in the stage that writes them.
-		steps.countState = func(*replay.Counters, *projection.Event) {}
+		steps.countState = func(*record.Counters, *projection.Event) {}
 	}
 	if !isApply || run.Table == nil {
 		steps.afterEffects = append(steps.afterEffects, recordStateless)
 	}
-	if !replay.Sends(run.Rules) {
+	if !record.Sends(run.Rules) {
 		// Suppressed effects are normally recorded in the stage that sends effects. An apply that sends nothing does
 		// not have that stage, so it records them in the projection stage.
 		steps.afterProjection = append(steps.afterProjection, recordRuledOut)
@@ -164,7 +164,7 @@ func recordRuledOut(ctx context.Context, tx pgx.Tx, result chunkResult) error {
 	return send.KeepRuledOut(ctx, tx, &result.run.Run, lease.partition, result.chunk)
 }
 
-func countSimulatedState(counters *replay.Counters, event *projection.Event) {
+func countSimulatedState(counters *record.Counters, event *projection.Event) {
 	if event.Fate == projection.Unchanged {
 		counters.Unchanged++
 	} else {
@@ -172,7 +172,7 @@ func countSimulatedState(counters *replay.Counters, event *projection.Event) {
 	}
 }
 
-func countLiveState(counters *replay.Counters, event *projection.Event) {
+func countLiveState(counters *record.Counters, event *projection.Event) {
 	if event.Fate == projection.Newer {
 		counters.Newer++
 	} else {

@@ -10,7 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/seedsql"
 )
@@ -28,7 +28,7 @@ func TestP20_Stop_InTheMiddle(t *testing.T) {
 			s.add("A1 pay mail", "B1 pay mail", "C1 pay mail")
 			var once sync.Once
 			s.Provider.OnRequest(func(string) { once.Do(func() { must(s.Store().StopSending(t.Context(), kind, "n")) }) })
-			ended := s.start(s.queue(replay.Apply, 1, 3, 1))
+			ended := s.start(s.queue(record.Apply, 1, 3, 1))
 			s.Until(`select (espera = $1) is true from reprocessamento`, message.EmergencyStop(kind).String())
 			wantTotal(s.Bench, map[string]int64{"": 1, "pay": 4}[kind])
 			if open := batchtest.Scan[int](s.Bench, `select count(*) from efeito_aplicado where estado <> 'concluido'`); open > 0 {
@@ -37,8 +37,8 @@ func TestP20_Stop_InTheMiddle(t *testing.T) {
 			wantNeeds(s.Bench, "stopped")
 			must(s.Store().LiftStop(t.Context(), kind, "n"))
 			r := ended()
-			s.WantState(r, replay.Done)
-			wantEffects(t, r, "pay", replay.EffectCounters{Applied: 3})
+			s.WantState(r, record.Done)
+			wantEffects(t, r, "pay", record.EffectCounters{Applied: 3})
 			wantTotal(s.Bench, 6)
 			if got := batchtest.Scan[string](s.Bench,
 				`select string_agg(decisao, ' ' order by id) from efeito_revisao`); got != "parar suspender-parada" {

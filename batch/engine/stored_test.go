@@ -7,7 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // TestMessages_StoredBesideTheirText: messages of a replay are stored as a code, with the English text for psql; a row
@@ -17,8 +17,8 @@ func TestMessages_StoredBesideTheirText(t *testing.T) {
 	ctx, b := context.Background(), batchtest.New(t)
 	b.Event(1, "P-1", 1, `{"percentual":5}`)
 	b.Archive(2)
-	r := b.Replay(replay.Apply, 2)
-	b.WantState(r, replay.Partial)
+	r := b.Replay(record.Apply, 2)
+	b.WantState(r, record.Partial)
 	said := func() (missing, reason string) {
 		t.Helper()
 		r, err := b.Store().Replay(ctx, r.ID)

@@ -12,7 +12,7 @@ import (
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -83,7 +83,7 @@ func TestP6_Resend_OnceByRunner(t *testing.T) {
 	b := batchtest.New(t)
 	b.Archive(1)
 	b.Provider.Script(batchtest.Key(1), faultprovider.Drop)
-	b.Replay(replay.Apply, 1)
+	b.Replay(record.Apply, 1)
 	b.WantEffect(1, ledger.Uncertain)
 	ctx, store, books := context.Background(), b.Store(), b.Books()
 	e, found, err := books.UncertainByKey(ctx, batchtest.Key(1))

@@ -13,7 +13,7 @@ import (
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger/sleep"
 )
 
@@ -130,7 +130,7 @@ func (u *unblockingRound) workReplay(ctx context.Context, blocked blockedReplay)
 			err = u.workQueue(ctx, run, &lease)
 			u.releaseLease(ctx, lease)
 		}
-		if db.IsNoRows(err) || errors.Is(err, replay.ErrFenced) {
+		if db.IsNoRows(err) || errors.Is(err, record.ErrFenced) {
 			u.worthRetrying = true
 		} else if err != nil {
 			return err
@@ -170,7 +170,7 @@ func (u *unblockingRound) workQueue(ctx context.Context, run *sliceRun, lease *p
 
 // opensSoon reports whether a closed provider is healthy and opens within a minute. Such a provider is worth waiting
 // for. The effects of any other closed provider are left to a later sweep.
-func opensSoon(closed *replay.ClosedError) bool {
+func opensSoon(closed *record.ClosedError) bool {
 	return !closed.Failing && time.Until(closed.Until) < time.Minute
 }
 
@@ -206,7 +206,7 @@ func (u *unblockingRound) updateEndedReplay(ctx context.Context, tx pgx.Tx, resu
 		return err
 	}
 	stored, err := query.ReadReplay(ctx, tx, result.run.Execution)
-	if err != nil || stored.State != replay.Partial || stored.Summary == nil {
+	if err != nil || stored.State != record.Partial || stored.Summary == nil {
 		return err
 	}
 	if err := u.closeRepairedFailures(ctx, tx, stored, *stored.Summary); err != nil || len(stored.Summary.Missing) > 0 {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -15,7 +15,7 @@ import (
 func twoProviders(t *testing.T) *shop {
 	t.Helper()
 	s := newShop(t, false)
-	s.rule("sms", func(r *replay.Rule) { r.Provider = "q" })
+	s.rule("sms", func(r *record.Rule) { r.Provider = "q" })
 	s.Engine.Chunk, s.Engine.Workers = 2, 1
 	s.add("A1 sms mail", "B1 sms mail", "C1 sms mail", "D1 sms mail", "E1 sms mail", "F1 sms mail")
 	return s
@@ -26,7 +26,7 @@ const mailsSQL = `select count(*) = 6 from efeito_aplicado where tipo_efeito = '
 func TestWaiting_ClosedProvider_Replay(t *testing.T) {
 	s := twoProviders(t)
 	s.closed.Store(true)
-	id := s.queue(replay.Apply, 1, 6, 2)
+	id := s.queue(record.Apply, 1, 6, 2)
 	ended := s.start(id)
 	s.Until(mailsSQL)
 	s.Until(`select (espera like '%sending hours%') is true from reprocessamento`)
@@ -35,9 +35,9 @@ func TestWaiting_ClosedProvider_Replay(t *testing.T) {
 	}
 	s.closed.Store(false)
 	r := ended()
-	s.WantState(r, replay.Done)
-	wantEffects(t, r, "sms", replay.EffectCounters{Applied: 6})
-	wantEffects(t, s.Run(id), "mail", replay.EffectCounters{Applied: 6})
+	s.WantState(r, record.Done)
+	wantEffects(t, r, "sms", record.EffectCounters{Applied: 6})
+	wantEffects(t, s.Run(id), "mail", record.EffectCounters{Applied: 6})
 	wantTotal(s.Bench, 12)
 }
 
@@ -45,14 +45,14 @@ func TestWaiting_ClosedProvider_Replay(t *testing.T) {
 func TestWaiting_Cancelled_CountsWhatLeft(t *testing.T) {
 	s := twoProviders(t)
 	s.closed.Store(true)
-	id := s.queue(replay.Apply, 1, 6, 1)
+	id := s.queue(record.Apply, 1, 6, 1)
 	ended := s.start(id)
 	s.Until(`select count(*) = 6 from efeito_espera where tipo_efeito = 'sms'`)
 	must(s.Store().Pause(t.Context(), id))
 	ended()
 	s.Exec(`insert into efeito_aplicado values ('B1:sms', 'B1', 'sms', 'concluido', $1)`, id)
 	wantEffects(t, must(s.Store().Cancel(t.Context(), id)), "sms",
-		replay.EffectCounters{Applied: 1, Pending: 5, Waiting: 5})
+		record.EffectCounters{Applied: 1, Pending: 5, Waiting: 5})
 	wantRow(s.Bench, "A1:sms", "absent retirado-cancelado")
 	wantRow(s.Bench, "B1:sms", "concluido")
 }
@@ -70,7 +70,7 @@ func TestWaiting_ClosedProvider_Live(t *testing.T) {
 		update evento_arquivado set payload = '"poison"' where id = 'D1';
 		delete from evento_arquivado where id = 'E1';
 		update efeito_espera set vez = now() + interval '1 day' where chave = 'F1:sms'`) // the clock was ahead
-	s.Handlers[replay.Original] = listing{content: 7}
+	s.Handlers[record.Original] = listing{content: 7}
 	s.closed.Store(false)
 	s.live(0)
 	s.wantRequests("A1:mail A1:sms B1:mail B1:sms~new C1:mail D1:mail E1:mail F1:mail F1:sms")
@@ -95,10 +95,10 @@ func TestWaiting_SlowProvider(t *testing.T) {
 				}
 			})
 			if mode == "replay" {
-				ended := s.start(s.queue(replay.Apply, 1, 6, 2))
+				ended := s.start(s.queue(record.Apply, 1, 6, 2))
 				s.Until(mailsSQL)
 				answer()
-				wantEffects(t, ended(), "sms", replay.EffectCounters{Applied: 6})
+				wantEffects(t, ended(), "sms", record.EffectCounters{Applied: 6})
 			} else {
 				go func() { defer answer(); s.Until(mailsSQL) }()
 				s.live(0)
@@ -114,14 +114,14 @@ func TestWaiting_EndlessFailure(t *testing.T) {
 	s.Config.Concurrency, s.Engine.Chunk, s.Engine.GiveUpAfter = 1, 1, time.Nanosecond
 	s.add("A1 pay", "B1 pay", "C1 pay")
 	s.Provider.SetRules(faultprovider.Rule{Fault: faultprovider.Unavailable, Match: "A1"})
-	ended := s.start(s.queue(replay.Apply, 1, 3, 1))
+	ended := s.start(s.queue(record.Apply, 1, 3, 1))
 	s.Until(`with u as (update efeito_espera set voltas = 9) select estado = 'parcial' from reprocessamento`)
-	wantEffects(t, ended(), "pay", replay.EffectCounters{Applied: 2, Pending: 1, Waiting: 1})
+	wantEffects(t, ended(), "pay", record.EffectCounters{Applied: 2, Pending: 1, Waiting: 1})
 }
 
 func TestWaiting_Retry_LiveReadsOn(t *testing.T) {
 	s := newShop(t, false)
-	s.rule("pay", func(r *replay.Rule) { r.OnFailure = ledger.Release })
+	s.rule("pay", func(r *record.Rule) { r.OnFailure = ledger.Release })
 	s.add("A1 pay", "B1 pay")
 	s.Exec(`insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, ao_falhar, livre, espera)
 		values ('A1:pay', 'A1', 'pay', 'reservado', 'ao-vivo', 'liberar', true, '30 minutes')`)
@@ -140,7 +140,7 @@ func TestWaiting_Pages(t *testing.T) {
 	s.Engine.Chunk = 2
 	s.add("A1 pay", "B1 pay", "C1 pay", "A2 pay mail sms", "A3 pay", "A4 pay", "B2 pay", "B3 pay", "B4 pay", "C2 pay")
 	s.inDoubt("A1:pay", "B1:pay", "C1:pay")
-	s.Run(s.queue(replay.Apply, 1, 10, 1))
+	s.Run(s.queue(record.Apply, 1, 10, 1))
 	s.must(s.decide("B1:pay", 3, ledger.Confirm))
 	s.Sweep()
 	s.wantRequests("B2:pay B3:pay B4:pay")
@@ -152,8 +152,8 @@ func TestWaiting_Pages(t *testing.T) {
 
 func TestWaiting_ForData(t *testing.T) {
 	s := newShop(t, true)
-	s.rule("mail", func(r *replay.Rule) { r.Recipient = `select id from seller where id = @event_key` })
-	s.rule("sms", func(r *replay.Rule) { r.After = "pay" })
+	s.rule("mail", func(r *record.Rule) { r.Recipient = `select id from seller where id = @event_key` })
+	s.rule("sms", func(r *record.Rule) { r.After = "pay" })
 	s.Config.Receipt, s.Config.Request = "recibo", `if .kind == "sms" then {body: after_receipt} else {} end`
 	s.Exec(`create table seller (id text); insert into efeito_aplicado values ('C1:pay', 'C1', 'pay', 'concluido', 'x')`)
 	s.add("A1 mail", "A2 pay", "B1 mail", "C1 sms")

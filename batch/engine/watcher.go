@@ -12,7 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // replayWatcher has what the slices of one process share about their replays: the signal to stop, and how long each
@@ -112,7 +112,7 @@ func (w *replayWatcher) stopOutdatedSlices(ctx context.Context, pool *pgxpool.Po
 	defer cancel()
 	type replayRow struct {
 		ID         string
-		State      replay.State
+		State      record.State
 		Generation int
 	}
 	rows, err := db.Collect(ctx, pool, pgx.RowToStructByName[replayRow], watchedReplaysSQL, ids)
@@ -120,7 +120,7 @@ func (w *replayWatcher) stopOutdatedSlices(ctx context.Context, pool *pgxpool.Po
 	defer w.mu.Unlock()
 	for _, row := range rows {
 		watched, ok := w.watched[row.ID]
-		if ok && (row.State != replay.Running || row.Generation != watched.generation) {
+		if ok && (row.State != record.Running || row.Generation != watched.generation) {
 			watched.stopped.Store(true)
 		}
 	}

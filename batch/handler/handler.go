@@ -47,7 +47,7 @@ func (h *Handler) InOrder(ordered bool) *Handler {
 	return h
 }
 
-// Ordered serves [replay.IsOrdered].
+// Ordered serves [record.IsOrdered].
 func (h *Handler) Ordered() bool { return h.ordered }
 
 // Ignoring sets the types of event of which the team has said that they do not change the state.
@@ -56,7 +56,7 @@ func (h *Handler) Ignoring(types []string) *Handler {
 	return h
 }
 
-// IgnoredTypes serves [replay.IgnoredTypes].
+// IgnoredTypes serves [record.IgnoredTypes].
 func (h *Handler) IgnoredTypes() []string { return h.ignored }
 
 // RenamedTo makes the handler answer to the names that it got after its first one.

@@ -64,5 +64,5 @@ func resultOf(o jq.Output) replay.Result {
 }
 
 func failed(err error) replay.Result {
-	return replay.Result{Err: message.Refuse(message.Failed(Excerpt(err.Error())), err)}
+	return replay.Result{Err: message.Refuse(message.Failed(message.Excerpt(err.Error())), err)}
 }

@@ -86,7 +86,7 @@ func (c *collector) effectOf(kind, content, part []byte) (wanted replay.Wanted, 
 	var known bool
 	if wanted.Kind, known = c.kinds[string(kind)]; !known {
 		if wanted.Kind = string(kind); ledger.ValidKind(wanted.Kind) != nil {
-			return wanted, message.BadKind("kind", Excerpt(cmp.Or(wanted.Kind, "null")))
+			return wanted, message.BadKind("kind", message.Excerpt(cmp.Or(wanted.Kind, "null")))
 		}
 		c.kinds[wanted.Kind] = wanted.Kind
 	}

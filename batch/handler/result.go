@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/tidwall/gjson"
 
@@ -50,13 +49,13 @@ func (p *parser) result(said gjson.Result) (r replay.Result) {
 			case v.IsObject():
 				r.State, says = p.stored(name, v), true
 			case v.Type != gjson.Null:
-				p.fail(message.Expected(p.path(name), Excerpt(v.Raw), message.ObjectOrNull()))
+				p.fail(message.Expected(p.path(name), message.Excerpt(v.Raw), message.ObjectOrNull()))
 			}
 		case "effects":
 			r.Effects, says = p.effects(v), true
 		case "delete":
 			if !v.IsBool() {
-				p.fail(message.Expected(p.path(name), Excerpt(v.Raw), message.Text("true/false")))
+				p.fail(message.Expected(p.path(name), message.Excerpt(v.Raw), message.Text("true/false")))
 			}
 			r.Delete = v.Bool()
 			says = says || r.Delete
@@ -83,7 +82,7 @@ const maxEffects = 10_000
 
 func (p *parser) effects(list gjson.Result) (effects []replay.Wanted) {
 	if !list.IsArray() {
-		p.fail(message.Expected(p.path("effects"), Excerpt(list.Raw), message.List()))
+		p.fail(message.Expected(p.path("effects"), message.Excerpt(list.Raw), message.List()))
 		return nil
 	}
 	seen := map[[2]string]bool{}
@@ -110,7 +109,7 @@ func (p *parser) one(effect gjson.Result) (w replay.Wanted) {
 		switch name {
 		case "kind":
 			if w.Kind = p.name(name, v); p.err == nil && ledger.ValidKind(w.Kind) != nil {
-				p.fail(message.BadKind(p.path(name), Excerpt(v.Raw)))
+				p.fail(message.BadKind(p.path(name), message.Excerpt(v.Raw)))
 			}
 		case "part":
 			w.Part = p.name(name, v)
@@ -139,7 +138,7 @@ func (p *parser) object(v gjson.Result, member func(string, gjson.Result)) {
 		return
 	}
 	if !v.IsObject() {
-		p.fail(message.Expected(p.path(""), Excerpt(v.Raw), message.Object()))
+		p.fail(message.Expected(p.path(""), message.Excerpt(v.Raw), message.Object()))
 		return
 	}
 	seen := make([]string, 0, 3)
@@ -155,7 +154,7 @@ func (p *parser) object(v gjson.Result, member func(string, gjson.Result)) {
 
 func (p *parser) name(name string, v gjson.Result) string {
 	if v.Type != gjson.String || v.Str == "" || len(v.Str) > ledger.MaxName || strings.ContainsRune(v.Str, 0) {
-		p.fail(message.Expected(p.path(name), Excerpt(v.Raw), message.Name(ledger.MaxName)))
+		p.fail(message.Expected(p.path(name), message.Excerpt(v.Raw), message.Name(ledger.MaxName)))
 	}
 	return v.Str
 }
@@ -186,17 +185,4 @@ func (p *parser) path(name string) string {
 		return name
 	}
 	return "result"
-}
-
-// Excerpt returns the beginning of a foreign text.
-func Excerpt(text string) string {
-	const most = 200 // characters
-	for i, n := 0, 0; i < len(text); n++ {
-		if n == most {
-			return text[:i] + "…"
-		}
-		_, size := utf8.DecodeRuneInString(text[i:])
-		i += size
-	}
-	return text
 }

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/base/secret"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/sleep"
 )
@@ -33,7 +33,7 @@ func mustAcquire(t *testing.T, p *Provider) func() {
 func wantClosed(t *testing.T, p *Provider, failing bool, until time.Time) {
 	t.Helper()
 	_, err := p.Acquire(t.Context(), "a")
-	var closed *replay.ClosedError
+	var closed *record.ClosedError
 	if !errors.As(err, &closed) || closed.Failing != failing || closed.Why.IsZero() {
 		t.Fatalf("got %v, want closed, failing %v", err, failing)
 	}
@@ -367,7 +367,7 @@ func TestRetryAfter(t *testing.T) {
 						t.Fatalf("%v", err)
 					}
 				}
-				var closed *replay.ClosedError
+				var closed *record.ClosedError
 				if _, err := p.Acquire(t.Context(), "a"); !errors.As(err, &closed) || closed.Failing ||
 					!strings.Contains(closed.Why.String(), "429") {
 					t.Fatalf("%v", err)

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -28,7 +28,7 @@ func wantOpen(t *testing.T, p *Provider) {
 func wantClosedFor(t *testing.T, p *Provider, words ...string) {
 	t.Helper()
 	_, err := p.Acquire(t.Context(), "a")
-	closed, ok := errors.AsType[*replay.ClosedError](err)
+	closed, ok := errors.AsType[*record.ClosedError](err)
 	if !ok || !closed.Failing || !message.Provider("p", closed.Why).Troubled() {
 		t.Fatalf("got %v, want a provider that fails", err)
 	}

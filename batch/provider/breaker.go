@@ -9,7 +9,7 @@ import (
 	"github.com/sony/gobreaker/v2"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -117,17 +117,17 @@ func (b *breaker) enough(probe, putOff bool) bool {
 }
 
 // closed returns the reason why no call may start.
-func (b *breaker) closed(until time.Time, probing bool) *replay.ClosedError {
+func (b *breaker) closed(until time.Time, probing bool) *record.ClosedError {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	why := b.why
 	if probing {
 		why = message.Probing()
 	}
-	return &replay.ClosedError{Why: message.LastSaid(why, b.words), Until: until, Failing: true}
+	return &record.ClosedError{Why: message.LastSaid(why, b.words), Until: until, Failing: true}
 }
 
-// failing returns a [*replay.ClosedError] while the breaker is open.
+// failing returns a [*record.ClosedError] while the breaker is open.
 func (b *breaker) failing() error {
 	if b.circuit.State() != gobreaker.StateOpen {
 		return nil
@@ -136,7 +136,7 @@ func (b *breaker) failing() error {
 }
 
 // trouble returns why the breaker has opened, until a call has succeeded; else nil.
-func (b *breaker) trouble() *replay.ClosedError {
+func (b *breaker) trouble() *record.ClosedError {
 	if b.circuit.State() == gobreaker.StateClosed {
 		return nil
 	}

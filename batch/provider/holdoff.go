@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // longestHoldOff limits how long a provider's request for a pause is respected.
@@ -74,13 +74,13 @@ func (h *holds) endFor(key string) time.Time {
 	return h.byKey[key].until
 }
 
-// on returns a [*replay.ClosedError] during a pause of an effect, or of all.
+// on returns a [*record.ClosedError] during a pause of an effect, or of all.
 func (h *holds) on(key string) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, key := range [...]string{everybody, key} {
 		if asked, ok := h.byKey[key]; ok && time.Now().Before(asked.until) {
-			return &replay.ClosedError{Why: message.AskedToWait(asked.status, asked.until), Until: asked.until}
+			return &record.ClosedError{Why: message.AskedToWait(asked.status, asked.until), Until: asked.until}
 		}
 	}
 	return nil

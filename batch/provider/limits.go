@@ -9,7 +9,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/sleep"
 )
@@ -66,7 +66,7 @@ func (l *limits) openNow() error {
 	now := l.Clock.Now()
 	if open, until := l.hours.open(now); !open {
 		why := message.ClosedHours(l.hours.text, l.hours.zone)
-		return &replay.ClosedError{Why: why, Until: time.Now().Add(until.Sub(now))}
+		return &record.ClosedError{Why: why, Until: time.Now().Add(until.Sub(now))}
 	}
 	if err := l.holds.on(everybody); err != nil {
 		return err
@@ -81,7 +81,7 @@ func (l *limits) waitForRate(ctx context.Context) error {
 	turn, wait := l.takeTurn(longestWait)
 	if wait > longestWait {
 		why := message.RateUsedUp(l.Rate)
-		return &replay.ClosedError{Why: why, Until: time.Now().Add(wait)}
+		return &record.ClosedError{Why: why, Until: time.Now().Add(wait)}
 	}
 	if wait > 0 && !sleep.For(ctx, wait) {
 		turn.Cancel()

@@ -9,7 +9,7 @@ import (
 	"errors"
 	"fmt"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // Provider is the client. It implements send.Provider, and is safe for concurrent use.
@@ -48,14 +48,14 @@ func New(c Config) (*Provider, error) {
 	return p, nil
 }
 
-// Acquire waits for one of the holder's places and for the rate limit. It returns a [*replay.ClosedError] outside
+// Acquire waits for one of the holder's places and for the rate limit. It returns a [*record.ClosedError] outside
 // sending hours, while the breaker is open, or if the rate limit requires a long wait.
 func (p *Provider) Acquire(ctx context.Context, holder string) (release func(), err error) {
 	return p.limits.acquire(ctx, holder)
 }
 
 // Trouble returns why the circuit breaker has opened, also while single calls test the provider; nil if it is closed.
-func (p *Provider) Trouble() *replay.ClosedError { return p.limits.breaker.trouble() }
+func (p *Provider) Trouble() *record.ClosedError { return p.limits.breaker.trouble() }
 
 // Close ends the connections and processes that no call is using.
 func (p *Provider) Close() { p.transport.close() }

@@ -13,7 +13,6 @@ import (
 
 	webhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
-	"reprise.dev/reprise/batch/handler"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/provider/mailer"
 	"reprise.dev/reprise/batch/provider/statement"
@@ -172,7 +171,7 @@ func (s *shaper) ask(ctx context.Context, kind string, a ledger.Attempt) (any, e
 		return nil, message.Refuse(message.TakesNull(null.Path), err)
 	}
 	if err != nil {
-		return nil, message.Refuse(message.Failed(handler.Excerpt(err.Error())), err)
+		return nil, message.Refuse(message.Failed(message.Excerpt(err.Error())), err)
 	}
 	if len(values) != 1 {
 		return nil, message.NewError(message.NotOne(len(values)))

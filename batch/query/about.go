@@ -12,7 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/provider/sentkey"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -20,7 +20,7 @@ import (
 type About struct {
 	Key, Order string
 	Now        *Outdated      // the correct content, if the newest replay found that something else was sent
-	Measure    replay.Measure // of the handler's state
+	Measure    record.Measure // of the handler's state
 
 	Corrects bool  // it corrects another effect
 	Behind   int64 // effects that wait behind it
@@ -90,19 +90,19 @@ type aboutRow struct {
 	SinceAttempt *time.Duration
 
 	Handler      string
-	Meaning      replay.Meaning
+	Meaning      record.Meaning
 	HasOtherCode bool
 }
 
 // isOfPresentCode is false for a figure of code that is replaced or in doubt, which nobody may take for the truth.
 func (s *Reader) isOfPresentCode(row aboutRow) bool {
 	differences := row.Meaning.Differences(s.meanings[row.Handler])
-	return !row.HasOtherCode && !slices.ContainsFunc(differences, replay.Difference.OfCode)
+	return !row.HasOtherCode && !slices.ContainsFunc(differences, record.Difference.OfCode)
 }
 
 // measures maps each kind of effect to the measure of its handler's state.
-func (s *Reader) measures(ctx context.Context) map[string]replay.Measure {
-	list := map[string]replay.Measure{}
+func (s *Reader) measures(ctx context.Context) map[string]record.Measure {
+	list := map[string]record.Measure{}
 	for name, h := range s.handlers {
 		for _, kind := range h.Kinds() {
 			list[kind] = s.shape(ctx, name).Measure

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // TestAbout_WouldSendNow: a reviewer learns the order of an effect, and what today's code would send in its place, from
@@ -23,7 +23,7 @@ func TestAbout_WouldSendNow(t *testing.T) {
 		about[2].Order != "" || about[0].Measure.Column != "valor_centavos" {
 		t.Fatalf("%+v, %v", about, err)
 	}
-	id := b.Replay(replay.Simulate, 3).ID
+	id := b.Replay(record.Simulate, 3).ID
 	if about, err = b.Store().About(t.Context(), keys); err != nil || about[0].Now == nil ||
 		about[0].Now.Replay != id || len(about[0].Now.Content) == 0 {
 		t.Errorf("%+v, %v", about, err)

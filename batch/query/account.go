@@ -12,18 +12,18 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/events/gapsearch"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/debt"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // account sums up a replay. An apply may end before all events are settled: then every event counts by the result of
 // its state, and the effects are those that it has begun.
-func account(ctx context.Context, q db.Querier, r replay.Replay, parts []replay.Partition) (replay.Counters, error) {
-	settled := replay.Total(parts)
-	if r.Mode == replay.Simulate {
+func account(ctx context.Context, q db.Querier, r record.Replay, parts []record.Partition) (record.Counters, error) {
+	settled := record.Total(parts)
+	if r.Mode == record.Simulate {
 		return settled, nil
 	}
-	var sum replay.Counters
+	var sum record.Counters
 	for _, p := range parts {
 		sum.Add(p.Projection)
 		settled.AddEffects(p.Counters.InHand)
@@ -42,7 +42,7 @@ const writtenSQL = `
 	from reprocessamento_parte where execucao_id = $1`
 
 // countWritten adds the results of an apply's states to the counters. Replays of handlers with effects only have none.
-func countWritten(ctx context.Context, q db.Querier, id string, c *replay.Counters) (hasState bool, err error) {
+func countWritten(ctx context.Context, q db.Querier, id string, c *record.Counters) (hasState bool, err error) {
 	sum, err := db.One[struct{ Parts, Written, Unchanged, Newer, Poison int64 }](ctx, q, writtenSQL, id)
 	if err != nil {
 		return false, fmt.Errorf("state written by %s: %w", id, err)
@@ -63,16 +63,16 @@ const erasedFailuresSQL = `
 	where failure.execucao_id = $1 and event.payload = expurgo_marca() and event.metadados_origem ? 'apagado'`
 
 // Summarize sums up a replay and lists what is missing. whole: no position is missing, as an earlier check found.
-func Summarize(ctx context.Context, tx pgx.Tx, r replay.Replay, whole bool) (replay.Summary, error) {
+func Summarize(ctx context.Context, tx pgx.Tx, r record.Replay, whole bool) (record.Summary, error) {
 	parts, err := Partitions(ctx, tx, r.ID)
 	if err != nil {
-		return replay.Summary{}, err
+		return record.Summary{}, err
 	}
 	counters, err := account(ctx, tx, r, parts)
 	if err != nil {
-		return replay.Summary{}, err
+		return record.Summary{}, err
 	}
-	sum := replay.Summary{Counters: counters, Events: counters.Read}
+	sum := record.Summary{Counters: counters, Events: counters.Read}
 	if r.StartedAt != nil {
 		var elapsed float64
 		if err := tx.QueryRow(ctx, `select extract(epoch from clock_timestamp() - $1::timestamptz)::float8`,
@@ -94,7 +94,7 @@ func Summarize(ctx context.Context, tx pgx.Tx, r replay.Replay, whole bool) (rep
 		first, last := parts[0].First, parts[len(parts)-1].Last
 		sum.GapsFrom, err = gapsearch.Start(ctx, tx, r.Scope, first, last)
 		if err == nil && !whole {
-			sum.Gaps, sum.GapCount, err = MissingPositions(ctx, tx, *cmp.Or(sum.GapsFrom, &first), last, 100)
+			sum.Gaps, sum.GapCount, err = gapsearch.MissingPositions(ctx, tx, *cmp.Or(sum.GapsFrom, &first), last, 100)
 		}
 		if err != nil {
 			return sum, err
@@ -106,7 +106,7 @@ func Summarize(ctx context.Context, tx pgx.Tx, r replay.Replay, whole bool) (rep
 		}
 	}
 	var erased int64
-	if sum.Poison > 0 && r.Mode == replay.Apply {
+	if sum.Poison > 0 && r.Mode == record.Apply {
 		if err := tx.QueryRow(ctx, erasedFailuresSQL, r.ID).Scan(&erased); err != nil {
 			return sum, fmt.Errorf("summary of %s: %w", r.ID, err)
 		}
@@ -126,7 +126,7 @@ func Summarize(ctx context.Context, tx pgx.Tx, r replay.Replay, whole bool) (rep
 		say(vanished, message.Owed)
 	}
 	var doubt, waiting, barred, held, unapproved, repeats int64
-	corrections := replay.Corrections(r.Rules)
+	corrections := record.Corrections(r.Rules)
 	for kind, c := range sum.Effects {
 		doubt, waiting, barred = doubt+c.Uncertain, waiting+c.Pending-c.Barred-c.Waiting, barred+c.Barred
 		unapproved, repeats = unapproved+c.Held, repeats+c.Repeats
@@ -136,10 +136,10 @@ func Summarize(ctx context.Context, tx pgx.Tx, r replay.Replay, whole bool) (rep
 	}
 	say(barred-unapproved, message.Barred)
 	say(unapproved, message.EffectsHeld)
-	if r.Mode == replay.Simulate {
+	if r.Mode == record.Simulate {
 		say(repeats, message.WouldRepeat)
 	}
-	if r.Mode == replay.Apply {
+	if r.Mode == record.Apply {
 		say(doubt, message.Uncertain)
 		say(sum.AllEffects().TooOld, message.LeftToReview)
 		say(sum.AllEffects().Overtaken, message.EffectsOvertaken)
@@ -147,7 +147,7 @@ func Summarize(ctx context.Context, tx pgx.Tx, r replay.Replay, whole bool) (rep
 		say(sum.AllEffects().Waiting, message.EffectsWait)
 		say(held, message.NotCorrected)
 	}
-	if unknown := replay.UnknownKinds(r.Rules, sum.Counters); len(unknown) > 0 {
+	if unknown := record.UnknownKinds(r.Rules, sum.Counters); len(unknown) > 0 {
 		sum.Missing = append(sum.Missing, message.NoPolicy(unknown))
 	}
 	for _, p := range parts {
@@ -156,7 +156,7 @@ func Summarize(ctx context.Context, tx pgx.Tx, r replay.Replay, whole bool) (rep
 			break
 		}
 	}
-	if r.Mode == replay.Apply {
+	if r.Mode == record.Apply {
 		err = ruleOutRemedies(ctx, tx, r.ID, &sum)
 	}
 	return sum, err
@@ -169,7 +169,7 @@ const failuresAmongSQL = `
 	from (select coalesce(motivo_msg->>'codigo', '') as code from reprocessamento_falha where execucao_id = $1) failure`
 
 // ruleOutRemedies notes what cannot help an apply that lacks nothing but its listed events.
-func ruleOutRemedies(ctx context.Context, q db.Querier, id string, sum *replay.Summary) error {
+func ruleOutRemedies(ctx context.Context, q db.Querier, id string, sum *record.Summary) error {
 	lacksMore := slices.ContainsFunc(sum.Missing, func(m message.Message) bool {
 		return !m.IsOfListedEvents() && !m.Settles()
 	})

@@ -6,7 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -37,13 +37,13 @@ func BenchmarkProgress(b *testing.B) {
 
 // BenchmarkFold adds up the partitions alone.
 func BenchmarkFold(b *testing.B) {
-	parts := make([]replay.Partition, 4096)
+	parts := make([]record.Partition, 4096)
 	for i := range parts {
-		parts[i].Counters = replay.Counters{Read: 1000, Effects: map[string]replay.EffectCounters{"k": {Applied: 1000}}}
+		parts[i].Counters = record.Counters{Read: 1000, Effects: map[string]record.EffectCounters{"k": {Applied: 1000}}}
 	}
 	b.ReportAllocs()
 	for b.Loop() {
-		if sum := replay.Total(parts); sum.Read != 4096_000 || sum.Effects["k"].Applied != sum.Read {
+		if sum := record.Total(parts); sum.Read != 4096_000 || sum.Effects["k"].Applied != sum.Read {
 			b.Fatalf("%+v", sum)
 		}
 	}
@@ -63,11 +63,11 @@ func BenchmarkDiff(b *testing.B) {
 		pgx.CopyFromRows(rows)); err != nil {
 		b.Fatal(err)
 	}
-	for _, sort := range []replay.DiffSort{replay.ByOrder, replay.ByDelta, replay.ByPercent} {
+	for _, sort := range []record.DiffSort{record.ByOrder, record.ByDelta, record.ByPercent} {
 		b.Run(string(sort), func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				q := replay.DiffQuery{Execution: "r", Sort: sort, Limit: n}
+				q := record.DiffQuery{Execution: "r", Sort: sort, Limit: n}
 				page, err := s.Diff(b.Context(), q)
 				if err != nil || len(page) != n || sortKey(q, page[n-1]) == "" {
 					b.Fatal(len(page), err)

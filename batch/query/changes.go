@@ -9,8 +9,8 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -77,7 +77,7 @@ func ReadChange(ctx context.Context, q db.Querier, name string) (change.Change, 
 		return change.Change{}, bilingual.Errorf(
 			"%s is neither a change nor a handler with a scheduled check that a runner has seen: %w",
 			"%s não é uma mudança, nem um manipulador com verificação agendada que um executor tenha visto: %w",
-			name, replay.ErrNotFound)
+			name, record.ErrNotFound)
 	}
 	return list[0], nil
 }

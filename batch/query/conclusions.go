@@ -9,18 +9,18 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/kept"
-	"reprise.dev/reprise/batch/replay"
 )
 
-// This file adds what [replay.Replay.Conclusion] needs from the ledger and the overrides. Only readers for people pay
+// This file adds what [record.Replay.Conclusion] needs from the ledger and the overrides. Only readers for people pay
 // for it, and only for the few replays that had something left.
 
 const replaysByIDSQL = `select ` + replayColumns + `
 	from reprocessamento where id = any($1) order by criado_em desc, id`
 
-// ReadWithConclusions reads some replays, newest first, with all that [replay.Replay.Conclusion] needs.
-func ReadWithConclusions(ctx context.Context, q db.Querier, ids []string) ([]replay.Replay, error) {
+// ReadWithConclusions reads some replays, newest first, with all that [record.Replay.Conclusion] needs.
+func ReadWithConclusions(ctx context.Context, q db.Querier, ids []string) ([]record.Replay, error) {
 	if len(ids) == 0 {
 		return nil, nil
 	}
@@ -31,7 +31,7 @@ func ReadWithConclusions(ctx context.Context, q db.Querier, ids []string) ([]rep
 	return list, completeConclusions(ctx, q, list)
 }
 
-func completeConclusions(ctx context.Context, q db.Querier, list []replay.Replay) error {
+func completeConclusions(ctx context.Context, q db.Querier, list []record.Replay) error {
 	if err := markSettled(ctx, q, list); err != nil {
 		return fmt.Errorf("leftovers of applies: %w", err)
 	}
@@ -64,13 +64,13 @@ const settledSQL = `
 			where execucao_id = apply.id and destino in ('refused', 'uncertain')) end`
 
 // lacksOnlyDecisions reports whether an apply is partial for no other reason than effects that a person settles.
-func lacksOnlyDecisions(r replay.Replay) bool {
+func lacksOnlyDecisions(r record.Replay) bool {
 	lacks := r.Lacks()
-	return r.Mode == replay.Apply && r.State == replay.Partial && !r.Closed() && len(lacks) > 0 &&
+	return r.Mode == record.Apply && r.State == record.Partial && !r.Closed() && len(lacks) > 0 &&
 		!slices.ContainsFunc(lacks, func(reason message.Message) bool { return !reason.Settles() })
 }
 
-func markSettled(ctx context.Context, q db.Querier, list []replay.Replay) error {
+func markSettled(ctx context.Context, q db.Querier, list []record.Replay) error {
 	var applies []string
 	for _, r := range list {
 		if lacksOnlyDecisions(r) {
@@ -94,8 +94,8 @@ const keptFaultsSQL = `
 		lateral (select * from verificacao where execucao_id = asked.id and removida_em is null limit 1) verdict,
 		lateral ` + kept.FaultsSQL + ` kept`
 
-func countKept(ctx context.Context, q db.Querier, list []replay.Replay) error {
-	closed := map[string]*replay.Verdict{}
+func countKept(ctx context.Context, q db.Querier, list []record.Replay) error {
+	closed := map[string]*record.Verdict{}
 	var checks []string
 	for _, r := range list {
 		if v := r.Verdict; v != nil && v.OpenedAt != nil && !v.Open() {

@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -81,8 +81,8 @@ func TestReplays_FoundByText(t *testing.T) {
 		{query.Replays{Text: "ana"}, []string{"fix-2", "fix-1", "sim-1"}},
 		{query.Replays{Text: "pausa"}, []string{"fix-2"}},
 		{query.Replays{Text: "simula"}, []string{"sim-2", "sim-1"}},
-		{query.Replays{Text: "done", States: []replay.State{replay.Done}}, []string{"sim-1"}},
-		{query.Replays{Text: "apply", Modes: []replay.Mode{replay.Apply}}, []string{"fix-2", "fix-1"}},
+		{query.Replays{Text: "done", States: []record.State{record.Done}}, []string{"sim-1"}},
+		{query.Replays{Text: "apply", Modes: []record.Mode{record.Apply}}, []string{"fix-2", "fix-1"}},
 		{query.Replays{Text: "%"}, nil},
 		{query.Replays{Text: "nobody"}, nil},
 	} {

@@ -15,7 +15,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/export"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -33,24 +33,24 @@ const diffSelectSQL = `
 
 // sortedBy are the sort keys of a diff, never null. New orders have no value before and come first. Rows without a
 // percentage come last.
-var sortedBy = map[replay.DiffSort]string{
-	replay.ByOrder:   `0::numeric`,
-	replay.ByDelta:   `(depois - coalesce(antes, 0)::numeric)`,
-	replay.ByBefore:  `coalesce(antes, -9223372036854775808)::numeric`,
-	replay.ByAfter:   `depois::numeric`,
-	replay.ByPercent: percentSQL,
-	replay.ByVersion: `coalesce(depois_versao, 0)::numeric`,
-	replay.ByChange:  `abs(depois - coalesce(antes, 0)::numeric)`,
+var sortedBy = map[record.DiffSort]string{
+	record.ByOrder:   `0::numeric`,
+	record.ByDelta:   `(depois - coalesce(antes, 0)::numeric)`,
+	record.ByBefore:  `coalesce(antes, -9223372036854775808)::numeric`,
+	record.ByAfter:   `depois::numeric`,
+	record.ByPercent: percentSQL,
+	record.ByVersion: `coalesce(depois_versao, 0)::numeric`,
+	record.ByChange:  `abs(depois - coalesce(antes, 0)::numeric)`,
 }
 
 // diffSQL reads a page in the order of a sort key, then of the order id. A page continues after the key and id of the
 // previous page's last row ($6, $5; $7: there is one). $8 is the limit.
-func diffSQL(by replay.DiffSort, descending bool) string {
+func diffSQL(by record.DiffSort, descending bool) string {
 	beyond, direction := `>`, ``
 	if descending {
 		beyond, direction = `<`, ` desc`
 	}
-	if by == replay.ByOrder { // primary key
+	if by == record.ByOrder { // primary key
 		return diffSelectSQL + ` and (not $7 or pedido_id ` + beyond +
 			` $5 and $6::numeric is not null) order by pedido_id` + direction + ` limit $8`
 	}
@@ -62,7 +62,7 @@ func diffSQL(by replay.DiffSort, descending bool) string {
 // percentSQL is the change in millionths of the old value, rounded exactly as the Go code does.
 const percentSQL = `case when coalesce(antes, 0) = 0 then 1e30 else round((depois - antes::numeric) * 1000000 / abs(antes::numeric)) end`
 
-func percent(r replay.DiffRow) string {
+func percent(r record.DiffRow) string {
 	if r.Before == nil || *r.Before == 0 {
 		return "1e30"
 	}
@@ -79,22 +79,22 @@ func percent(r replay.DiffRow) string {
 }
 
 // sortKey returns a row's sort value, as text: a difference may exceed 64 bits.
-func sortKey(q replay.DiffQuery, r replay.DiffRow) string {
+func sortKey(q record.DiffQuery, r record.DiffRow) string {
 	switch q.Sort {
-	case replay.ByDelta:
+	case record.ByDelta:
 		return r.Delta()
-	case replay.ByChange:
+	case record.ByChange:
 		return strings.TrimPrefix(r.Delta(), "-")
-	case replay.ByBefore:
+	case record.ByBefore:
 		if r.Before == nil {
 			return "-9223372036854775808"
 		}
 		return strconv.FormatInt(*r.Before, 10)
-	case replay.ByPercent:
+	case record.ByPercent:
 		return percent(r)
-	case replay.ByVersion:
+	case record.ByVersion:
 		return strconv.FormatInt(*cmp.Or(r.AfterVersion, new(int64)), 10)
-	case replay.ByAfter:
+	case record.ByAfter:
 		return strconv.FormatInt(r.After, 10)
 	default:
 		return "0"
@@ -102,23 +102,23 @@ func sortKey(q replay.DiffQuery, r replay.DiffRow) string {
 }
 
 // Diff reads a page of a diff.
-func (s *Reader) Diff(ctx context.Context, q replay.DiffQuery) ([]replay.DiffRow, error) {
+func (s *Reader) Diff(ctx context.Context, q record.DiffQuery) ([]record.DiffRow, error) {
 	if q.Sort == "" {
-		q.Sort = replay.ByOrder
+		q.Sort = record.ByOrder
 	}
 	if _, ok := sortedBy[q.Sort]; !ok {
 		return nil, bilingual.Errorf(
 			"sort diff by %q: use %s, %s, %s, %s, %s, %s or %s: %w",
 			"ordenar as diferenças por %q: use %s, %s, %s, %s, %s, %s ou %s: %w",
-			q.Sort, replay.ByOrder,
-			replay.ByChange, replay.ByDelta, replay.ByPercent, replay.ByBefore, replay.ByAfter, replay.ByVersion,
-			replay.ErrUsage,
+			q.Sort, record.ByOrder,
+			record.ByChange, record.ByDelta, record.ByPercent, record.ByBefore, record.ByAfter, record.ByVersion,
+			record.ErrUsage,
 		)
 	}
 	if q.Limit == 0 {
 		q.Limit = 100
 	}
-	after, key := replay.DiffRow{}, "0"
+	after, key := record.DiffRow{}, "0"
 	if q.After != nil {
 		after, key = *q.After, sortKey(q, *q.After)
 	}
@@ -126,7 +126,7 @@ func (s *Reader) Diff(ctx context.Context, q replay.DiffQuery) ([]replay.DiffRow
 	if err != nil {
 		return nil, err
 	}
-	page, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[replay.DiffRow], sql,
+	page, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[record.DiffRow], sql,
 		q.Execution, q.Prefix, q.NewOnly, q.ChangedOnly, after.OrderID, key, q.After != nil, q.Limit, q.DifferingOnly)
 	if err != nil {
 		return nil, fmt.Errorf("diff of %s: %w", q.Execution, err)
@@ -163,18 +163,18 @@ const diffHistogramSQL = `
 	group by 1, 2`
 
 // DiffTotals returns the totals of a diff.
-func (s *Reader) DiffTotals(ctx context.Context, id string) (replay.DiffTotals, error) {
+func (s *Reader) DiffTotals(ctx context.Context, id string) (record.DiffTotals, error) {
 	sql, err := s.overPlannedRows(ctx, id, diffTotalsSQL)
 	if err != nil {
-		return replay.DiffTotals{}, err
+		return record.DiffTotals{}, err
 	}
-	return s.diffTotals(ctx, sql, id, replay.Exclusion{})
+	return s.diffTotals(ctx, sql, id, record.Exclusion{})
 }
 
 // TotalsWithout returns [Reader.DiffTotals] and [Reader.ToldSums] of a simulation, without the part that an approval
 // leaves out. The histogram is that of the whole diff.
-func (s *Reader) TotalsWithout(ctx context.Context, id string, x replay.Exclusion) (
-	replay.DiffTotals, []replay.ToldSum, error,
+func (s *Reader) TotalsWithout(ctx context.Context, id string, x record.Exclusion) (
+	record.DiffTotals, []record.ToldSum, error,
 ) {
 	totals, err := s.diffTotals(ctx, diffTotalsSQL, id, x)
 	if err != nil {
@@ -184,14 +184,14 @@ func (s *Reader) TotalsWithout(ctx context.Context, id string, x replay.Exclusio
 	return totals, sums, err
 }
 
-func (s *Reader) diffTotals(ctx context.Context, sql, id string, x replay.Exclusion) (replay.DiffTotals, error) {
+func (s *Reader) diffTotals(ctx context.Context, sql, id string, x record.Exclusion) (record.DiffTotals, error) {
 	shape, err := s.ShapeOf(ctx, id)
 	if err != nil {
-		return replay.DiffTotals{}, err
+		return record.DiffTotals{}, err
 	}
-	totals, err := db.Collect(ctx, s.pool, pgx.RowToStructByNameLax[replay.DiffTotals], sql, id, x.Orders, x.Kinds)
+	totals, err := db.Collect(ctx, s.pool, pgx.RowToStructByNameLax[record.DiffTotals], sql, id, x.Orders, x.Kinds)
 	if err != nil {
-		return replay.DiffTotals{}, fmt.Errorf("totals of %s: %w", id, err)
+		return record.DiffTotals{}, fmt.Errorf("totals of %s: %w", id, err)
 	}
 	t := totals[0]
 	t.Shape = shape
@@ -213,14 +213,14 @@ type magnitude struct {
 }
 
 // histogram returns the buckets, sorted by change.
-func histogram(changes []magnitude) []replay.DiffBucket {
-	var buckets []replay.DiffBucket
+func histogram(changes []magnitude) []record.DiffBucket {
+	var buckets []record.DiffBucket
 	for _, c := range changes {
 		low := int64(1)
 		for range c.Power {
 			low *= 10
 		}
-		b := replay.DiffBucket{From: low, To: 10 * low, Orders: c.Orders, Least: c.Least, Greatest: c.Greatest}
+		b := record.DiffBucket{From: low, To: 10 * low, Orders: c.Orders, Least: c.Least, Greatest: c.Greatest}
 		if c.Sign < 0 {
 			b.From, b.To = 1-10*low, 1-low
 		} else if c.Sign == 0 {
@@ -228,21 +228,21 @@ func histogram(changes []magnitude) []replay.DiffBucket {
 		}
 		buckets = append(buckets, b)
 	}
-	slices.SortFunc(buckets, func(a, b replay.DiffBucket) int { return cmp.Compare(a.From, b.From) })
+	slices.SortFunc(buckets, func(a, b record.DiffBucket) int { return cmp.Compare(a.From, b.From) })
 	return buckets
 }
 
 // ExportDiff writes all selected rows as "csv" or "json" (one object a line), page by page from the first row. In CSV
 // each value has two columns, before and after; the measure comes first, in its smallest unit. "csv-legacy" has the
 // stored names of the columns, and no quotes around plain ids. See also [export.ExcelBR].
-func (s *Reader) ExportDiff(ctx context.Context, q replay.DiffQuery, format string, w io.Writer) error {
+func (s *Reader) ExportDiff(ctx context.Context, q record.DiffQuery, format string, w io.Writer) error {
 	id := q.Execution
-	var write func(replay.DiffRow) error
+	var write func(record.DiffRow) error
 	flush := func() error { return nil }
 	switch format {
 	case "json":
 		enc := export.NewJSON(w)
-		write = func(r replay.DiffRow) error { return enc.Encode(r) }
+		write = func(r record.DiffRow) error { return enc.Encode(r) }
 	case "csv", export.ExcelBR, "csv-legacy":
 		shape, err := s.ShapeOf(ctx, id)
 		if err != nil {
@@ -262,7 +262,7 @@ func (s *Reader) ExportDiff(ctx context.Context, q replay.DiffQuery, format stri
 		if err := c.End(); err != nil {
 			return err
 		}
-		write = func(r replay.DiffRow) error {
+		write = func(r record.DiffRow) error {
 			text(r.OrderID)
 			if shape.Measure.Column == "" {
 				c.Number("", "", "")
@@ -280,10 +280,10 @@ func (s *Reader) ExportDiff(ctx context.Context, q replay.DiffQuery, format stri
 		}
 		flush = c.Flush
 	default:
-		return fmt.Errorf("export as %q: use csv, excel-br or json: %w", format, replay.ErrUsage)
+		return fmt.Errorf("export as %q: use csv, excel-br or json: %w", format, record.ErrUsage)
 	}
 	q.Limit = exportPage
-	return exportPages(func(after *replay.DiffRow) ([]replay.DiffRow, error) {
+	return exportPages(func(after *record.DiffRow) ([]record.DiffRow, error) {
 		q.After = after
 		return s.Diff(ctx, q)
 	}, write, flush)

@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // TestDiff_NewNegativeAndHugeValues: an order without a value has none before, not 0; new orders and changes have
@@ -32,8 +32,8 @@ func TestDiff_NewNegativeAndHugeValues(t *testing.T) {
 	}
 	b.Exec(`insert into comissao (pedido_id, valor_centavos, versao_evento) values
 		('back', 50, 1), ('down', 9200000000000000000, 1), ('up', 1, 1), ('up-2', 1, 1), ('cent', 34, 1)`)
-	r := b.Replay(replay.Simulate, 8)
-	b.WantState(r, replay.Done)
+	r := b.Replay(record.Simulate, 8)
+	b.WantState(r, record.Done)
 	if r.Summary.OtherMode != 1 {
 		t.Errorf("%d events differ in exact arithmetic", r.Summary.OtherMode)
 	}
@@ -48,15 +48,15 @@ func TestDiff_NewNegativeAndHugeValues(t *testing.T) {
 		}
 	}
 	totals.Histogram = nil
-	want := replay.DiffTotals{
-		Shape: replay.Shape{Measure: replay.Measure{Column: "valor_centavos", Unit: "R$", Places: 2}}, New: 3,
+	want := record.DiffTotals{
+		Shape: record.Shape{Measure: record.Measure{Column: "valor_centavos", Unit: "R$", Places: 2}}, New: 3,
 		Changed: 4, Same: 1, NewAfter: "18400000000000000500", ChangedBefore: "9200000000000000052",
 		ChangedAfter: "9199999999999999500",
 	}
 	if diff := cmp.Diff(want, totals); diff != "" {
 		t.Error(diff)
 	}
-	page, err := store.Diff(ctx, replay.DiffQuery{Execution: r.ID, Sort: replay.ByDelta})
+	page, err := store.Diff(ctx, record.DiffQuery{Execution: r.ID, Sort: record.ByDelta})
 	if err != nil {
 		t.Fatal(err)
 	}

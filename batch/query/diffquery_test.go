@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // TestDiff_PagesInEveryOrder: paging by key, forwards and backwards, gives each row once, in one order.
@@ -24,15 +24,15 @@ func TestDiff_PagesInEveryOrder(t *testing.T) {
 		from generate_series(1, 300) g`)
 	b.Exec(`insert into reprocessamento_diff values ('x', 'P-min', -9223372036854775808, 9223372036854775807), ('x', 'P-max', 9223372036854775807, -9223372036854775808)`)
 	store, ctx := b.Store(), context.Background()
-	for _, sort := range []replay.DiffSort{
-		replay.ByOrder, replay.ByDelta, replay.ByPercent, replay.ByBefore,
-		replay.ByAfter, replay.ByVersion, replay.ByChange,
+	for _, sort := range []record.DiffSort{
+		record.ByOrder, record.ByDelta, record.ByPercent, record.ByBefore,
+		record.ByAfter, record.ByVersion, record.ByChange,
 	} {
 		t.Run(string(sort), func(t *testing.T) {
 			read := func(descending bool, limit int) []string {
 				t.Helper()
 				var ids []string
-				q := replay.DiffQuery{Execution: "x", Sort: sort, Descending: descending, Limit: limit}
+				q := record.DiffQuery{Execution: "x", Sort: sort, Descending: descending, Limit: limit}
 				for {
 					page, err := store.Diff(ctx, q)
 					if err != nil {
@@ -60,24 +60,24 @@ func TestDiff_PagesInEveryOrder(t *testing.T) {
 			}
 		})
 	}
-	if _, err := store.Diff(ctx, replay.DiffQuery{Execution: "x", Sort: "nonsense"}); err == nil {
+	if _, err := store.Diff(ctx, record.DiffQuery{Execution: "x", Sort: "nonsense"}); err == nil {
 		t.Error("unknown order accepted")
 	}
 	totals, err := store.DiffTotals(ctx, "x")
 	if err != nil || totals.New != 42 {
 		t.Errorf("%+v, %v", totals, err)
 	}
-	changed, err := store.Diff(ctx, replay.DiffQuery{Execution: "x", ChangedOnly: true, Limit: 1000})
+	changed, err := store.Diff(ctx, record.DiffQuery{Execution: "x", ChangedOnly: true, Limit: 1000})
 	if err != nil || int64(len(changed)) != totals.Changed {
 		t.Errorf("%d changed orders are listed and %d are counted, %v", len(changed), totals.Changed, err)
 	}
 	var csv strings.Builder
 	b.Exec(`insert into reprocessamento_diff values ('y', '=HYPERLINK("x")' || chr(27) || '[2J', null, 1)`)
-	if err := store.ExportDiff(ctx, replay.DiffQuery{Execution: "y"}, "csv", &csv); err != nil {
+	if err := store.ExportDiff(ctx, record.DiffQuery{Execution: "y"}, "csv", &csv); err != nil {
 		t.Fatal(err)
 	}
 	var shown strings.Builder
-	if err := store.ExportDiff(ctx, replay.DiffQuery{Execution: "x", Sort: replay.ByChange, Descending: true, Prefix: "P-m"},
+	if err := store.ExportDiff(ctx, record.DiffQuery{Execution: "x", Sort: record.ByChange, Descending: true, Prefix: "P-m"},
 		"json", &shown); err != nil || strings.Count(shown.String(), "\n") != 2 {
 		t.Errorf("exported %s, %v", shown.String(), err)
 	}

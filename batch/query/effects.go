@@ -13,7 +13,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -118,7 +118,7 @@ func (s *Reader) Effects(ctx context.Context, q Effects) ([]Effect, error) {
 	}
 	if slices.Contains(OfReplay, q.Outcome) {
 		return nil, bilingual.Errorf("outcome %q is of one replay, name it: %w", "resultado %q é de um só replay, diga qual: %w",
-			q.Outcome, replay.ErrUsage)
+			q.Outcome, record.ErrUsage)
 	}
 	sql, ok := effectsByOutcome[q.Outcome]
 	if !ok {
@@ -126,7 +126,7 @@ func (s *Reader) Effects(ctx context.Context, q Effects) ([]Effect, error) {
 			"outcome %q: use %s: %w",
 			"resultado %q: use %s: %w",
 			q.Outcome,
-			strings.Join(slices.Concat(Outcomes, []string{missingOutcome}, OfReplay), ", "), replay.ErrUsage,
+			strings.Join(slices.Concat(Outcomes, []string{missingOutcome}, OfReplay), ", "), record.ErrUsage,
 		)
 	}
 	var after *time.Time

@@ -8,6 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -20,7 +21,7 @@ const eventColumns = `
 func (s *Reader) Event(ctx context.Context, id string) (replay.Event, error) {
 	ev, err := readEvent(ctx, s.pool, id)
 	if db.IsNoRows(err) {
-		return ev, message.Refuse(message.EventNotFound(id), replay.ErrNotFound)
+		return ev, message.Refuse(message.EventNotFound(id), record.ErrNotFound)
 	}
 	return ev, err
 }

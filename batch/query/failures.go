@@ -9,7 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -58,30 +58,30 @@ const (
 )
 
 type failureRow struct {
-	replay.Failure
+	record.Failure
 	Text string
 	Code []byte
 }
 
 // Failures lists the events that a replay could not process, by position, after the given one (nil: from the first).
-func (s *Reader) Failures(ctx context.Context, id string, after *replay.Failure, limit int) ([]replay.Failure, error) {
+func (s *Reader) Failures(ctx context.Context, id string, after *record.Failure, limit int) ([]record.Failure, error) {
 	if after == nil {
-		after = &replay.Failure{Position: math.MinInt64}
+		after = &record.Failure{Position: math.MinInt64}
 	}
 	return s.failures(ctx, id, failuresSQL, after.Position, after.Execution, limit)
 }
 
 // LiveFailures lists the open failures of the live consumers, latest position first.
-func (s *Reader) LiveFailures(ctx context.Context, limit int) ([]replay.Failure, error) {
+func (s *Reader) LiveFailures(ctx context.Context, limit int) ([]record.Failure, error) {
 	return s.failures(ctx, ledger.Live, newestFailuresSQL, limit)
 }
 
-func (s *Reader) failures(ctx context.Context, of, sql string, args ...any) ([]replay.Failure, error) {
+func (s *Reader) failures(ctx context.Context, of, sql string, args ...any) ([]record.Failure, error) {
 	ids, err := FailingIDs(ctx, s.pool, of)
 	if err != nil {
 		return nil, err
 	}
-	failures, err := db.Collect(ctx, s.pool, func(row pgx.CollectableRow) (replay.Failure, error) {
+	failures, err := db.Collect(ctx, s.pool, func(row pgx.CollectableRow) (record.Failure, error) {
 		w, err := pgx.RowToStructByNameLax[failureRow](row)
 		w.Reason = message.Read(w.Text, w.Code)
 		return w.Failure, err

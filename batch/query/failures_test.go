@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/ledger"
 )
@@ -14,11 +14,11 @@ import (
 func TestFailures_EveryLiveConsumer(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
-	for _, handler := range []string{replay.Original, "mails", "stock"} {
+	for _, handler := range []string{record.Original, "mails", "stock"} {
 		b.Exec(`insert into reprocessamento_checkpoint (execucao_id, ultima_posicao) values ($1, 9)`,
-			replay.LiveCheckpoint(handler))
+			record.LiveCheckpoint(handler))
 		b.Exec(`insert into reprocessamento_falha select $1, i, 'ev-' || i, 'P-' || i, 'x' from generate_series(1, 3) i`,
-			replay.LiveCheckpoint(handler))
+			record.LiveCheckpoint(handler))
 	}
 	b.Exec(`insert into reprocessamento_falha values ('fix-1', 1, 'ev-1', 'P-1', 'x')`)
 	st, ctx := b.Store(), t.Context()
@@ -27,7 +27,7 @@ func TestFailures_EveryLiveConsumer(t *testing.T) {
 		t.Errorf("the newest are %+v, %v", newest, err)
 	}
 	seen := map[string]int{}
-	for after := (*replay.Failure)(nil); ; { // three handlers failed over each event
+	for after := (*record.Failure)(nil); ; { // three handlers failed over each event
 		page, err := st.Failures(ctx, ledger.Live, after, 2)
 		if err != nil {
 			t.Fatal(err)

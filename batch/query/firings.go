@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 const firingsSQL = `
@@ -18,21 +18,21 @@ const firingsSQL = `
 	order by previsto_para desc, tarefa limit $3`
 
 type firingRow struct {
-	replay.Firing
+	record.Firing
 	Text string
 	Code []byte
 }
 
 // Firings lists slots, newest first, after the given one (nil: from the newest).
-func (s *Reader) Firings(ctx context.Context, limit int, after *replay.Firing) ([]replay.Firing, error) {
+func (s *Reader) Firings(ctx context.Context, limit int, after *record.Firing) ([]record.Firing, error) {
 	if after == nil {
-		after = &replay.Firing{Slot: time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)}
+		after = &record.Firing{Slot: time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)}
 	}
 	rows, err := s.pool.Query(ctx, firingsSQL, after.Slot, after.Task, limit)
 	if err != nil {
 		return nil, fmt.Errorf("firings: %w", err)
 	}
-	firings, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (replay.Firing, error) {
+	firings, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (record.Firing, error) {
 		w, err := pgx.RowToStructByNameLax[firingRow](row)
 		w.Detail = message.Read(w.Text, w.Code)
 		return w.Firing, err

@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 const hostsSQL = `
@@ -17,14 +17,14 @@ const hostsSQL = `
 	from executor where visto_em > clock_timestamp() - interval '30 seconds' order by iniciado_em, id`
 
 // Hosts lists the processes with a recent heartbeat.
-func (s *Reader) Hosts(ctx context.Context) ([]replay.Host, error) {
-	hosts, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[replay.Host], hostsSQL)
+func (s *Reader) Hosts(ctx context.Context) ([]record.Host, error) {
+	hosts, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[record.Host], hostsSQL)
 	if err != nil {
 		return nil, fmt.Errorf("hosts: %w", err)
 	}
 	for i := range hosts {
 		if !hosts[i].Outdated { // an older program has other keys, whatever its file says
-			hosts[i].Differs = replay.DifferencesOf(s.meanings, hosts[i].Meanings)
+			hosts[i].Differs = record.DifferencesOf(s.meanings, hosts[i].Meanings)
 		}
 	}
 	return hosts, nil

@@ -11,13 +11,13 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Mismatch returns the configuration keys because of which this process must not work a replay.
-func (s *Reader) Mismatch(r replay.Replay) []replay.Difference {
+func (s *Reader) Mismatch(r record.Replay) []record.Difference {
 	return r.Mismatch(s.meanings[r.Handler])
 }
 
@@ -30,20 +30,20 @@ func (s *Reader) StoredMeanings() any {
 }
 
 // Differences returns the configuration keys that differ between a replay and this process.
-func (s *Reader) Differences(r replay.Replay) []replay.Difference {
+func (s *Reader) Differences(r record.Replay) []record.Difference {
 	return r.Meaning.Differences(s.meanings[r.Handler])
 }
 
 // CheckMeaning refuses a replay that this process must not work.
-func (s *Reader) CheckMeaning(r replay.Replay) error {
+func (s *Reader) CheckMeaning(r record.Replay) error {
 	if moved := s.Mismatch(r); len(moved) > 0 {
-		return message.Refuse(message.OtherMeaning(OtherValues(moved)), replay.ErrNotAllowed)
+		return message.Refuse(message.OtherMeaning(OtherValues(moved)), record.ErrNotAllowed)
 	}
 	return nil
 }
 
 // UnknownMeaning returns a warning for a replay whose configuration this process cannot compare with its own.
-func (s *Reader) UnknownMeaning(r replay.Replay) error {
+func (s *Reader) UnknownMeaning(r record.Replay) error {
 	if r.Meaning != nil || s.meanings == nil {
 		return nil
 	}
@@ -55,7 +55,7 @@ func (s *Reader) UnknownMeaning(r replay.Replay) error {
 }
 
 // OtherValues describes differences as messages.
-func OtherValues(moved []replay.Difference) []message.Message {
+func OtherValues(moved []record.Difference) []message.Message {
 	said := make([]message.Message, len(moved))
 	for i, d := range moved {
 		said[i] = message.OtherValue(d.Key, d.Want, d.Have)
@@ -82,29 +82,29 @@ func (s *Reader) MayActFor(ctx context.Context, execution string, allowed bool) 
 	}
 	type process struct {
 		Role  string
-		Meant map[string]replay.Meaning
+		Meant map[string]record.Meaning
 	}
 	processes, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[process], expectedSQL)
 	if err != nil {
 		return false, fmt.Errorf("running processes: %w", err)
 	}
-	up := map[string][]map[string]replay.Meaning{}
+	up := map[string][]map[string]record.Meaning{}
 	for _, p := range processes {
 		up[p.Role] = append(up[p.Role], p.Meant)
 	}
 	of, ended := up["live"][max(0, len(up["live"])-1):], false // the newest live consumer
 	if execution != ledger.Live && !strings.HasPrefix(execution, ledger.Live+"/") {
 		r, err := s.Replay(ctx, execution)
-		if errors.Is(err, replay.ErrNotFound) {
+		if errors.Is(err, record.ErrNotFound) {
 			return true, nil // from another program
 		}
 		if err != nil {
 			return false, err
 		}
-		of, ended = []map[string]replay.Meaning{{r.Handler: r.Meaning}}, r.FinishedAt != nil
+		of, ended = []map[string]record.Meaning{{r.Handler: r.Meaning}}, r.FinishedAt != nil
 	}
 	for _, run := range of {
-		same := func(host map[string]replay.Meaning) bool { return meansSame(run, host, allowed) }
+		same := func(host map[string]record.Meaning) bool { return meansSame(run, host, allowed) }
 		if !same(s.meanings) && (!allowed && !ended || slices.ContainsFunc(up["run"], same)) {
 			return false, nil
 		}
@@ -113,9 +113,9 @@ func (s *Reader) MayActFor(ctx context.Context, execution string, allowed bool) 
 }
 
 // meansSame compares the configurations of a replay and a host; with sending, only the settings for sending effects.
-func meansSame(run, host map[string]replay.Meaning, sending bool) bool {
+func meansSame(run, host map[string]record.Meaning, sending bool) bool {
 	for handler, meaning := range run {
-		if replay.IsSchedule(handler) {
+		if record.IsSchedule(handler) {
 			continue
 		}
 		for _, d := range meaning.Differences(host[handler]) {
@@ -135,12 +135,12 @@ const earlierSQL = `
 
 // Earlier returns a process with the same role that started before host and has other settings for a handler or a
 // schedule; "" if there is none.
-func (s *Reader) Earlier(ctx context.Context, host, role, of string) (other string, moved []replay.Difference,
+func (s *Reader) Earlier(ctx context.Context, host, role, of string) (other string, moved []record.Difference,
 	err error,
 ) {
 	type process struct {
 		ID      string
-		Meaning replay.Meaning
+		Meaning record.Meaning
 	}
 	earlier, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[process], earlierSQL, host, of, role)
 	if err != nil {

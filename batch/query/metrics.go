@@ -8,8 +8,8 @@ import (
 
 	"reprise.dev/reprise/batch/base/clock"
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // NewCollector returns the runner's metrics. Each scrape reads them from the database, so every host reports the same.
@@ -73,7 +73,7 @@ type measured struct {
 	Oldest                       float64
 
 	live    map[string]int64       // checkpoints of the live consumers
-	replays map[replay.State]int64 // unfinished ones
+	replays map[record.State]int64 // unfinished ones
 	left    []Abandoned
 	now     time.Time     // by the database's clock
 	ahead   time.Duration // how far this host's clock is ahead
@@ -85,12 +85,12 @@ func (s *Reader) measure(ctx context.Context) (m measured, err error) {
 	}
 	consumers := make([]string, 0, len(s.handlers))
 	for name := range s.handlers {
-		consumers = append(consumers, replay.LiveCheckpoint(name))
+		consumers = append(consumers, record.LiveCheckpoint(name))
 	}
 	if m.live, err = db.Pairs[string, int64](ctx, s.pool, livePositionsSQL, consumers); err != nil {
 		return m, err
 	}
-	if m.replays, err = db.Pairs[replay.State, int64](ctx, s.pool, unfinishedSQL); err != nil {
+	if m.replays, err = db.Pairs[record.State, int64](ctx, s.pool, unfinishedSQL); err != nil {
 		return m, err
 	}
 	if m.left, err = s.Abandoned(ctx); err != nil {
@@ -120,7 +120,7 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 		return
 	}
 	gauge(c.failed, 0)
-	for _, state := range []replay.State{replay.Queued, replay.Running, replay.Paused} {
+	for _, state := range []record.State{record.Queued, record.Running, record.Paused} {
 		gauge(c.replays, float64(m.replays[state]), string(state))
 	}
 	gauge(c.reserved, float64(m.Reserved))

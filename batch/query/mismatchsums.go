@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/money"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // toldSumsSQL sums up each top-level number of the contents that differs now. It keeps apart whatever may name a
@@ -27,25 +27,25 @@ var toldSumsSQL = `
 
 // ToldSums sums up the numbers that were sent with another value than a replay would send, by their kinds and their
 // names in the contents; at most ten.
-func (s *Reader) ToldSums(ctx context.Context, id string) ([]replay.ToldSum, error) {
-	return s.toldSums(ctx, id, replay.Exclusion{})
+func (s *Reader) ToldSums(ctx context.Context, id string) ([]record.ToldSum, error) {
+	return s.toldSums(ctx, id, record.Exclusion{})
 }
 
-func (s *Reader) toldSums(ctx context.Context, id string, x replay.Exclusion) ([]replay.ToldSum, error) {
+func (s *Reader) toldSums(ctx context.Context, id string, x record.Exclusion) ([]record.ToldSum, error) {
 	const mostSums = 10
 	type partOfSum struct {
-		replay.ToldSum
+		record.ToldSum
 		ToldCurrencies, TrueCurrencies []byte
 	}
 	parts, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[partOfSum], toldSumsSQL, id, x.Orders, x.Kinds)
 	if err != nil {
 		return nil, fmt.Errorf("sums of what was sent with another value in %s: %w", id, err)
 	}
-	sums := []replay.ToldSum{}
+	sums := []record.ToldSum{}
 	var shifts money.Shifts
 	for _, part := range parts {
 		if len(sums) == 0 || sums[len(sums)-1].Path() != part.Path() {
-			sums = append(sums, replay.ToldSum{Name: part.Name, Kind: part.Kind})
+			sums = append(sums, record.ToldSum{Name: part.Name, Kind: part.Kind})
 			shifts = nil
 		}
 		shifts = shifts.Plus(money.ShiftOf(part.Told, money.CurrencyIn(part.ToldCurrencies, part.Name),

@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // Night is what a schedule's checks of one day have come to, for all its handlers.
@@ -17,7 +17,7 @@ type Night struct {
 	Schedule string
 	// Day is the start of the checked window.
 	Day        time.Time
-	Conclusion replay.Conclusion
+	Conclusion record.Conclusion
 }
 
 // nightsSQL steps from schedule to schedule in the index, so its cost depends only on the days that are asked for. A
@@ -45,10 +45,10 @@ func ReadNights(ctx context.Context, q db.Querier, firstDay, lastDay time.Time) 
 		Schedule        string
 		Day             time.Time
 		Checks, Applies []string
-		Removed         []replay.Verdict
+		Removed         []record.Verdict
 	}
 	all, err := db.Collect(ctx, q, pgx.RowToStructByName[nightOfHandler], nightsSQL,
-		pgx.StrictNamedArgs{"first_day": firstDay, "last_day": lastDay, "rotation": replay.RotationSuffix})
+		pgx.StrictNamedArgs{"first_day": firstDay, "last_day": lastDay, "rotation": record.RotationSuffix})
 	if err != nil {
 		return nil, fmt.Errorf("nights: %w", err)
 	}
@@ -61,14 +61,14 @@ func ReadNights(ctx context.Context, q db.Querier, firstDay, lastDay time.Time) 
 		return nil, err
 	}
 	for _, one := range all {
-		var members []replay.Replay
+		var members []record.Replay
 		for _, id := range slices.Concat(one.Checks, one.Applies) {
 			members = append(members, byID[id])
 		}
 		for _, verdict := range one.Removed {
-			members = append(members, replay.Replay{CreatedAt: verdict.JudgedAt, Verdict: &verdict})
+			members = append(members, record.Replay{CreatedAt: verdict.JudgedAt, Verdict: &verdict})
 		}
-		slices.SortStableFunc(members, func(a, b replay.Replay) int { return b.CreatedAt.Compare(a.CreatedAt) })
+		slices.SortStableFunc(members, func(a, b record.Replay) int { return b.CreatedAt.Compare(a.CreatedAt) })
 		last := len(nights) - 1
 		if last < 0 || nights[last].Schedule != one.Schedule || !nights[last].Day.Equal(one.Day) {
 			nights = append(nights, Night{Schedule: one.Schedule, Day: one.Day})

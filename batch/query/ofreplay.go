@@ -10,19 +10,19 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
 // counted maps an outcome to its counter.
-var counted = map[string]func(replay.EffectCounters) int64{
-	"applied":    func(c replay.EffectCounters) int64 { return c.Applied },
-	"registered": func(c replay.EffectCounters) int64 { return c.Registered },
-	"suppressed": func(c replay.EffectCounters) int64 { return c.Suppressed },
-	"superseded": func(c replay.EffectCounters) int64 { return c.Superseded },
-	"uncertain":  func(c replay.EffectCounters) int64 { return c.Uncertain },
-	"reserved":   func(c replay.EffectCounters) int64 { return c.Pending - c.Barred - c.Waiting },
+var counted = map[string]func(record.EffectCounters) int64{
+	"applied":    func(c record.EffectCounters) int64 { return c.Applied },
+	"registered": func(c record.EffectCounters) int64 { return c.Registered },
+	"suppressed": func(c record.EffectCounters) int64 { return c.Suppressed },
+	"superseded": func(c record.EffectCounters) int64 { return c.Superseded },
+	"uncertain":  func(c record.EffectCounters) int64 { return c.Uncertain },
+	"reserved":   func(c record.EffectCounters) int64 { return c.Pending - c.Barred - c.Waiting },
 }
 
 // unsettled maps an outcome to the ledger state of effects that still have it.
@@ -59,7 +59,7 @@ func (e keptEffect) key() string { return ledger.PartKey(e.Event, e.Kind, e.Part
 
 // ofReplay lists the effects behind one counter of a replay. Effects beyond a checkpoint appear when it moves, or
 // when the replay ends.
-func (s *Reader) ofReplay(ctx context.Context, q Effects, count func(replay.EffectCounters) int64) ([]Effect, error) {
+func (s *Reader) ofReplay(ctx context.Context, q Effects, count func(record.EffectCounters) int64) ([]Effect, error) {
 	run, err := s.Replay(ctx, q.Execution)
 	if err != nil {
 		return nil, err
@@ -107,7 +107,7 @@ func (s *Reader) ofReplay(ctx context.Context, q Effects, count func(replay.Effe
 	return found, nil
 }
 
-func countIn(kinds map[string]replay.EffectCounters, only string, count func(replay.EffectCounters) int64) (n int64) {
+func countIn(kinds map[string]record.EffectCounters, only string, count func(record.EffectCounters) int64) (n int64) {
 	for kind, c := range kinds {
 		if only == "" || kind == only {
 			n += count(c)
@@ -120,13 +120,13 @@ func unkept(id string) error {
 	return bilingual.Errorf(
 		"only the numbers of its effects are known: %s ran before each was kept, or a purge removed them: %w",
 		"só se sabe quantos efeitos houve: %s rodou antes de cada um ser guardado, ou um expurgo os removeu: %w",
-		id, replay.ErrNotAllowed,
+		id, record.ErrNotAllowed,
 	)
 }
 
 // addLedgerState adds the ledger's current state to effects that have a row, and drops those that the query does not
 // select. Uncertain and reserved effects are listed until they are settled.
-func (s *Reader) addLedgerState(ctx context.Context, run replay.Replay, q Effects, page []keptEffect) ([]Effect,
+func (s *Reader) addLedgerState(ctx context.Context, run record.Replay, q Effects, page []keptEffect) ([]Effect,
 	error,
 ) {
 	type row struct {
@@ -134,7 +134,7 @@ func (s *Reader) addLedgerState(ctx context.Context, run replay.Replay, q Effect
 		State ledger.State
 	}
 	known := map[string]row{}
-	if would := q.Outcome == "applied" && run.Mode == replay.Simulate; !would && q.Outcome != "suppressed" &&
+	if would := q.Outcome == "applied" && run.Mode == record.Simulate; !would && q.Outcome != "suppressed" &&
 		q.Outcome != "superseded" {
 		keys := make([]string, len(page))
 		for i, e := range page {

@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/handler/commission"
 	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/pgtest"
@@ -37,7 +38,7 @@ func list(t *testing.T, b *batchtest.Bench, q query.Effects) (all []query.Effect
 }
 
 // wantCounted asserts that behind each count of a replay there are as many effects, each once.
-func wantCounted(t *testing.T, b *batchtest.Bench, when string, r replay.Replay) {
+func wantCounted(t *testing.T, b *batchtest.Bench, when string, r record.Replay) {
 	t.Helper()
 	for kind, c := range r.Summary.Effects {
 		for outcome, want := range map[string]int64{
@@ -73,7 +74,7 @@ func TestEffects_AreWhatWasCounted(t *testing.T) {
 		ledger.Policy{OnFailure: ledger.Keep, CallTimeout: 5 * time.Second})
 	rule := b.Rules[batchtest.Notify]
 	b.Rules[correct] = rule
-	set := func(change func(*replay.Rule)) {
+	set := func(change func(*record.Rule)) {
 		r := rule
 		r.Correction = correct
 		change(&r)
@@ -81,7 +82,7 @@ func TestEffects_AreWhatWasCounted(t *testing.T) {
 	}
 	divide := func(n int64) {
 		h := commission.New(commission.Options{Divisor: n})
-		b.Handlers = replay.Handlers{h.Name(): h}
+		b.Handlers = record.Handlers{h.Name(): h}
 	}
 	const events = 60
 	for i := range int64(events) {
@@ -91,21 +92,21 @@ func TestEffects_AreWhatWasCounted(t *testing.T) {
 	b.Exec(`insert into efeito_aplicado (chave, evento_id, tipo_efeito, execucao_id, estado, motivo)
 		select 'ev-' || i || ':' || $1, 'ev-' || i, $1, 'ao-vivo', 'incerto', 'sem-resposta' from unnest('{3,50}'::int[]) i`,
 		batchtest.Notify)
-	var runs []replay.Replay
-	run := func(mode replay.Mode, last int64) {
+	var runs []record.Replay
+	run := func(mode record.Mode, last int64) {
 		runs = append(runs, b.Replay(mode, last))
 	}
-	set(func(*replay.Rule) {})
+	set(func(*record.Rule) {})
 	divide(1000)
-	run(replay.Simulate, events)
-	run(replay.Apply, events/2)
+	run(record.Simulate, events)
+	run(record.Apply, events/2)
 	divide(100)
-	run(replay.Simulate, events)
-	set(func(r *replay.Rule) { r.Mode = replay.ModeSuppress })
-	run(replay.Apply, events)
-	set(func(r *replay.Rule) { r.When = replay.WhenWritten })
-	run(replay.Simulate, events)
-	run(replay.Apply, events)
+	run(record.Simulate, events)
+	set(func(r *record.Rule) { r.Mode = record.ModeSuppress })
+	run(record.Apply, events)
+	set(func(r *record.Rule) { r.When = record.WhenWritten })
+	run(record.Simulate, events)
+	run(record.Apply, events)
 	for i, r := range runs {
 		wantCounted(t, b, fmt.Sprint("run ", i+1), r)
 		wantEvents(t, b, r)
@@ -125,13 +126,13 @@ func TestEffects_OfFold(t *testing.T) {
 	h := handler.New("contas", []string{commission.OrderPaid}, []string{batchtest.Notify}, &replay.Table{
 		Name: "conta", Key: "id", Version: "versao", Fold: true, Columns: []replay.Column{{Name: "saldo"}},
 	}, p)
-	b.Handlers = replay.Handlers{h.Name(): h}
+	b.Handlers = record.Handlers{h.Name(): h}
 	for i := range int64(40) {
 		b.Event(i+1, fmt.Sprintf("C-%d", i%3), i/3+1, `{"valorCentavos":10}`)
 	}
 	first, last := int64(11), int64(40)
-	sim := b.Run(b.QueueWith(replay.Request{
-		Handler: "contas", Mode: replay.Simulate, Scope: replay.Scope{FirstPos: &first, LastPos: &last},
+	sim := b.Run(b.QueueWith(record.Request{
+		Handler: "contas", Mode: record.Simulate, Scope: record.Scope{FirstPos: &first, LastPos: &last},
 	}))
 	wantCounted(t, b, "fold", sim)
 	all := list(t, b, query.Effects{Outcome: "applied", Execution: sim.ID, Text: "C-0"})
@@ -145,21 +146,21 @@ func TestEffects_Refused(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Archive(1, 2, 3)
-	sim := b.Replay(replay.Simulate, 3).ID
+	sim := b.Replay(record.Simulate, 3).ID
 	effects := func(q query.Effects) error {
 		_, err := b.Store().Reader.Effects(t.Context(), q)
 		return err
 	}
 	for _, execution := range []string{"", ledger.Live} {
-		if err := effects(query.Effects{Outcome: "applied", Execution: execution}); !errors.Is(err, replay.ErrUsage) {
+		if err := effects(query.Effects{Outcome: "applied", Execution: execution}); !errors.Is(err, record.ErrUsage) {
 			t.Errorf("of %q: %v", execution, err)
 		}
 	}
-	if err := effects(query.Effects{Outcome: "applied", Execution: "none"}); !errors.Is(err, replay.ErrNotFound) {
+	if err := effects(query.Effects{Outcome: "applied", Execution: "none"}); !errors.Is(err, record.ErrNotFound) {
 		t.Error(err)
 	}
 	b.Exec(`delete from reprocessamento_efeito`)
-	if err := effects(query.Effects{Outcome: "applied", Execution: sim}); !errors.Is(err, replay.ErrNotAllowed) {
+	if err := effects(query.Effects{Outcome: "applied", Execution: sim}); !errors.Is(err, record.ErrNotAllowed) {
 		t.Errorf("what was purged: %v", err)
 	}
 }
@@ -171,7 +172,7 @@ func TestEffects_CostWhatTheyShow(t *testing.T) {
 	b := batchtest.New(t)
 	b.Exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
 		select i, 'ev-' || i, 'pedido.pago', 'P-' || i, 1, '{}', now() from generate_series(1, 20000) i`)
-	id := b.Queue(replay.Apply, 20_000)
+	id := b.Queue(record.Apply, 20_000)
 	b.Exec(`insert into efeito_aplicado (chave, evento_id, tipo_efeito, execucao_id, estado)
 		select 'ev-' || i || ':' || $1, 'ev-' || i, $1, case when i > 19900 then $2 else 'ao-vivo' end, 'concluido'
 		from generate_series(1, 20000) i`, batchtest.Notify, id)

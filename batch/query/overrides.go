@@ -8,8 +8,8 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -71,7 +71,7 @@ func ReadOverride(ctx context.Context, q db.Querier, name string) (change.Overri
 	}
 	if len(list) == 0 {
 		return change.Override{}, bilingual.Errorf("%q is no override; see \"reprise override list\"",
-			"%q não é uma exceção; veja \"reprise override list\"", name).Because(replay.ErrNotFound)
+			"%q não é uma exceção; veja \"reprise override list\"", name).Because(record.ErrNotFound)
 	}
 	return list[0], nil
 }

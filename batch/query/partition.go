@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // PartitionsSQL reads what [Partitions] returns.
@@ -21,8 +21,8 @@ const PartitionsSQL = `
 	from reprocessamento_particao where execucao_id = $1 and posicao_de is not null order by particao`
 
 // Partitions returns the partitions of a replay, in archive order.
-func Partitions(ctx context.Context, q db.Querier, id string) ([]replay.Partition, error) {
-	parts, err := db.Collect(ctx, q, pgx.RowToStructByNameLax[replay.Partition], PartitionsSQL, id)
+func Partitions(ctx context.Context, q db.Querier, id string) ([]record.Partition, error) {
+	parts, err := db.Collect(ctx, q, pgx.RowToStructByNameLax[record.Partition], PartitionsSQL, id)
 	if err != nil {
 		return nil, fmt.Errorf("partitions of %s: %w", id, err)
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // A repair file writes no state, so it stores no diff. Its planned rows are shown in that place, each as a new one.
@@ -35,7 +35,7 @@ const plannedColumnsSQL = `
 	from reprocessamento replay where id = @id and posicao_ate < @first_of_log`
 
 // plannedShape returns the columns of a repair file's rows. isPlanned is false for any other replay.
-func (s *Reader) plannedShape(ctx context.Context, id string) (shape replay.Shape, isPlanned bool, err error) {
+func (s *Reader) plannedShape(ctx context.Context, id string) (shape record.Shape, isPlanned bool, err error) {
 	args := pgx.StrictNamedArgs{"id": id, "first_of_log": int64(logrange.First)}
 	err = s.pool.QueryRow(ctx, plannedColumnsSQL, args).Scan(&shape.Columns)
 	if db.IsNoRows(err) {

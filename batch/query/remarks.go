@@ -9,9 +9,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/record/replayid"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // This file adds to verdicts and changes what depends on other records. The text of [SelectReplaysSQL] is released, so
@@ -87,7 +87,7 @@ const (
 // checkedCode is what is known of the code behind an open verdict.
 type checkedCode struct {
 	Replay  string
-	Rules   map[string]replay.Rule
+	Rules   map[string]record.Rule
 	Present *int64
 	// FewestLeftOut counts the keys that an apply has left out, if one has tried all kinds of effect, and stands.
 	FewestLeftOut *int64
@@ -101,7 +101,7 @@ type checkedCode struct {
 
 // explains reports whether a deploy can have caused all that a check has found. It can if it has caused faults of each
 // sort. Nobody can say more until the deploy is decided, and the verdict then stands by itself again.
-func (c checkedCode) explains(found replay.Findings) bool {
+func (c checkedCode) explains(found record.Findings) bool {
 	var caused change.Tally
 	for _, tally := range c.OfDeploys {
 		caused.Add(tally)
@@ -110,7 +110,7 @@ func (c checkedCode) explains(found replay.Findings) bool {
 	if caused.Absent > 0 || slices.ContainsFunc(caused.Members, func(m change.Member) bool { return m.Kind == "" }) {
 		caused.Wrong++
 	}
-	hasOtherCause := slices.ContainsFunc(replay.Faults(), func(fault replay.Fault) bool {
+	hasOtherCause := slices.ContainsFunc(record.Faults(), func(fault record.Fault) bool {
 		return found.Of(fault) > 0 && *caused.Of(fault) == 0
 	})
 	lacksEvents := found.Usual > 0 || found.Vanished != nil || found.Unfinished
@@ -118,8 +118,8 @@ func (c checkedCode) explains(found replay.Findings) bool {
 }
 
 // completeVerdicts adds what the checks left out, and how open ones stand to the present code. Some may be nil.
-func completeVerdicts(ctx context.Context, q db.Querier, verdicts []*replay.Verdict) error {
-	byID := map[string]*replay.Verdict{}
+func completeVerdicts(ctx context.Context, q db.Querier, verdicts []*record.Verdict) error {
+	byID := map[string]*record.Verdict{}
 	for _, verdict := range verdicts {
 		if verdict != nil && !verdict.Removed {
 			byID[verdict.Replay] = verdict
@@ -130,7 +130,7 @@ func completeVerdicts(ctx context.Context, q db.Querier, verdicts []*replay.Verd
 	}
 	type verdictRemark struct {
 		Replay, Handler string
-		Omits           *replay.Omissions
+		Omits           *record.Omissions
 	}
 	remarks, err := db.Collect(ctx, q, pgx.RowToStructByName[verdictRemark], remarksSQL,
 		pgx.StrictNamedArgs{"checks": slices.Collect(maps.Keys(byID))})
@@ -150,7 +150,7 @@ func completeVerdicts(ctx context.Context, q db.Querier, verdicts []*replay.Verd
 	return nil
 }
 
-func completeOpenVerdicts(ctx context.Context, q db.Querier, byID map[string]*replay.Verdict,
+func completeOpenVerdicts(ctx context.Context, q db.Querier, byID map[string]*record.Verdict,
 	handlers map[string]string,
 ) error {
 	codes, err := db.Collect(ctx, q, pgx.RowToStructByName[checkedCode], checkedCodeSQL,
@@ -177,7 +177,7 @@ func completeOpenVerdicts(ctx context.Context, q db.Querier, byID map[string]*re
 		switch {
 		case !code.WasApproved || err != nil:
 		case verdict.Left.Repaired != nil, code.HasLeftOutRows: // The earlier apply has ended well without those rows.
-			verdict.Repair.ApplyID, err = replayid.Free(ctx, q, replay.NameOfApply(code.Replay, "apply"))
+			verdict.Repair.ApplyID, err = replayid.Free(ctx, q, record.NameOfApply(code.Replay, "apply"))
 		default:
 			verdict.Repair.ApplyID, err = replayid.OfNextApply(ctx, q, code.Replay)
 		}
@@ -186,7 +186,7 @@ func completeOpenVerdicts(ctx context.Context, q db.Querier, byID map[string]*re
 }
 
 // sparedRows counts the rows that an approval leaves out without being asked.
-func sparedRows(found replay.Findings) (count int64) {
+func sparedRows(found record.Findings) (count int64) {
 	if found.Repaired != nil {
 		count += found.Repaired.Count
 	}
@@ -201,13 +201,13 @@ func completeChange(ctx context.Context, q db.Querier, c *change.Change) error {
 	if !c.NeedsPerson() || c.Simulation == "" {
 		return nil
 	}
-	var rules map[string]replay.Rule
+	var rules map[string]record.Rule
 	err := q.QueryRow(ctx, simulatedRulesSQL, c.Simulation).Scan(&rules)
 	c.Repair.MendsNothing = !c.Differences.Repairable(rules)
 	if err != nil {
 		return err
 	}
-	rows, err := db.One[replay.OfRepairs](ctx, q, repairedRowsSQL, pgx.StrictNamedArgs{"simulation": c.Simulation})
+	rows, err := db.One[record.OfRepairs](ctx, q, repairedRowsSQL, pgx.StrictNamedArgs{"simulation": c.Simulation})
 	c.Repair.Repaired = rows.OrNil()
 	return err
 }

@@ -13,14 +13,14 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 const endedSinceSQL = SelectReplaysSQL + `
 	where terminado_em >= $1 or estado in ('enfileirado', 'executando') order by criado_em, id`
 
 // EndedSince lists the replays that ended since an instant, and the unfinished ones.
-func (s *Reader) EndedSince(ctx context.Context, since time.Time) ([]replay.Replay, error) {
+func (s *Reader) EndedSince(ctx context.Context, since time.Time) ([]record.Replay, error) {
 	return SelectReplays(ctx, roundtrip.Unprepared(s.pool), endedSinceSQL, since)
 }
 
@@ -29,7 +29,7 @@ const finishedAppliesSQL = `
 	where modo = 'aplicar' and estado in ('concluido', 'parcial') order by criado_em`
 
 // FinishedApplies lists the finished applies, oldest first.
-func (s *Reader) FinishedApplies(ctx context.Context) ([]replay.Replay, error) {
+func (s *Reader) FinishedApplies(ctx context.Context) ([]record.Replay, error) {
 	list, err := db.Collect(ctx, s.pool, scanReplay, finishedAppliesSQL)
 	if err != nil {
 		return nil, fmt.Errorf("finished applies: %w", err)
@@ -63,16 +63,16 @@ const storedColumns = `
 const SelectReplaysSQL = `select ` + storedColumns + ` from reprocessamento`
 
 // SelectReplays reads the replays that a statement selects.
-func SelectReplays(ctx context.Context, q db.Querier, sql string, args ...any) ([]replay.Replay, error) {
+func SelectReplays(ctx context.Context, q db.Querier, sql string, args ...any) ([]record.Replay, error) {
 	list, err := db.Collect(ctx, q, scanReplay, sql, args...)
 	if err != nil {
 		return nil, fmt.Errorf("replays: %w", err)
 	}
 	var applies []string
-	verdicts := make([]*replay.Verdict, len(list))
+	verdicts := make([]*record.Verdict, len(list))
 	for i := range list {
 		verdicts[i] = list[i].Verdict
-		if list[i].Mode == replay.Apply {
+		if list[i].Mode == record.Apply {
 			applies = append(applies, list[i].ID)
 		}
 	}
@@ -83,7 +83,7 @@ func SelectReplays(ctx context.Context, q db.Querier, sql string, args ...any) (
 	if err != nil {
 		return nil, fmt.Errorf("replays: %w", err)
 	}
-	later := make(map[string]replay.Replay, len(rows))
+	later := make(map[string]record.Replay, len(rows))
 	for _, row := range rows {
 		later[row.ID] = row.replay()
 	}
@@ -101,8 +101,8 @@ const laterColumnsSQL = `select ` + laterColumns + ` id from reprocessamento whe
 type replayRow struct {
 	ID                      string
 	Handler                 string
-	Mode                    replay.Mode
-	State                   replay.State
+	Mode                    record.Mode
+	State                   record.State
 	WindowFrom, WindowTo    *time.Time
 	Zone                    string
 	FirstPos, LastPos       *int64
@@ -110,8 +110,8 @@ type replayRow struct {
 	Events                  *int64
 	Partitions              int
 	Staged                  bool
-	Rules                   map[string]replay.Rule
-	Limits                  replay.Limits
+	Rules                   map[string]record.Rule
+	Limits                  record.Limits
 	Priority                int
 	Simulation              string
 	RequestedBy, ApprovedBy string
@@ -119,7 +119,7 @@ type replayRow struct {
 	HolderSince             *time.Time
 	Waits, Failed           string // the English text beside each code
 	WaitsCode, FailedCode   []byte
-	Summary                 *replay.Summary
+	Summary                 *record.Summary
 	MissingCode             []byte // of the summary's missing reasons
 	CodeVersion             string
 	Generation              int
@@ -133,18 +133,18 @@ type replayRow struct {
 	RowsPerSecond           int64
 	CallsPerSecond          int64
 	MaxReplicaLag           time.Duration
-	Meaning                 replay.Meaning
+	Meaning                 record.Meaning
 	Experiment              []byte
-	Verdict                 *replay.Verdict
+	Verdict                 *record.Verdict
 }
 
-func (w replayRow) replay() replay.Replay {
+func (w replayRow) replay() record.Replay {
 	if w.Summary != nil {
 		w.Summary.Missing = readMissing(w.Summary.Missing, w.MissingCode)
 	}
-	return replay.Replay{
+	return record.Replay{
 		ID: w.ID, Handler: w.Handler, Mode: w.Mode, State: w.State,
-		Scope: replay.Scope{
+		Scope: record.Scope{
 			From: w.WindowFrom, To: w.WindowTo, Zone: w.Zone, FirstPos: w.FirstPos, LastPos: w.LastPos, Types: w.Types,
 			Orders: w.Orders,
 		},
@@ -157,36 +157,36 @@ func (w replayRow) replay() replay.Replay {
 		RevertedAt: w.RevertedAt, RevertedBy: w.RevertedBy, Reverted: w.Reverted,
 		FinishedAt: w.FinishedAt, UpdatedAt: w.UpdatedAt, Meaning: w.Meaning, Experiment: w.Experiment,
 		Verdict: w.Verdict, Repaired: w.Repaired, Reverting: w.Reverting,
-		Throttle: replay.Throttle{
+		Throttle: record.Throttle{
 			RowsPerSecond: w.RowsPerSecond, MaxReplicaLag: w.MaxReplicaLag, CallsPerSecond: w.CallsPerSecond,
 		},
 	}
 }
 
-func scanReplay(row pgx.CollectableRow) (replay.Replay, error) {
+func scanReplay(row pgx.CollectableRow) (record.Replay, error) {
 	w, err := pgx.RowToStructByNameLax[replayRow](row)
 	return w.replay(), err
 }
 
 // Replay reads one replay.
-func (s *Reader) Replay(ctx context.Context, id string) (replay.Replay, error) {
+func (s *Reader) Replay(ctx context.Context, id string) (record.Replay, error) {
 	return ReadReplay(ctx, s.pool, id)
 }
 
-// ReadReplay reads one replay, or returns [replay.ErrNotFound].
-func ReadReplay(ctx context.Context, q db.Querier, id string) (replay.Replay, error) {
+// ReadReplay reads one replay, or returns [record.ErrNotFound].
+func ReadReplay(ctx context.Context, q db.Querier, id string) (record.Replay, error) {
 	rows, err := q.Query(ctx, `select `+replayColumns+` from reprocessamento where id = $1`, id)
 	if err != nil {
-		return replay.Replay{}, fmt.Errorf("replay %s: %w", id, err)
+		return record.Replay{}, fmt.Errorf("replay %s: %w", id, err)
 	}
 	r, err := pgx.CollectExactlyOneRow(rows, scanReplay)
 	if errors.Is(err, pgx.ErrNoRows) {
-		return r, fmt.Errorf("replay %s: %w", id, replay.ErrNotFound)
+		return r, fmt.Errorf("replay %s: %w", id, record.ErrNotFound)
 	}
 	if err != nil {
 		return r, fmt.Errorf("replay %s: %w", id, err)
 	}
-	return r, completeVerdicts(ctx, q, []*replay.Verdict{r.Verdict})
+	return r, completeVerdicts(ctx, q, []*record.Verdict{r.Verdict})
 }
 
 // Replays is a filter for replays; the zero value selects the newest.
@@ -195,14 +195,14 @@ type Replays struct {
 	// case. "" matches all; a "!" before it selects what does not match.
 	Text string
 	// States and Modes match in addition, e.g. because their translated names contain Text.
-	States []replay.State
-	Modes  []replay.Mode
+	States []record.State
+	Modes  []record.Mode
 
 	Before time.Time // zero: start with the newest
 	Limit  int       // 0: 50
 	// FoldsRepairs leaves only the newest of the inner replays of each repair file.
 	FoldsRepairs bool
-	// FoldsSeries leaves only the newest replay of each night and deploy, with the others in [replay.Replay.Series].
+	// FoldsSeries leaves only the newest replay of each night and deploy, with the others in [record.Replay.Series].
 	// What is folded has the text if one of its replays has.
 	FoldsSeries bool
 }
@@ -236,7 +236,7 @@ const (
 )
 
 // Replays lists replays, newest first. It examines at most CountLimit replays.
-func (s *Reader) Replays(ctx context.Context, q Replays) ([]replay.Replay, error) {
+func (s *Reader) Replays(ctx context.Context, q Replays) ([]record.Replay, error) {
 	q.Limit = cmp.Or(q.Limit, 50)
 	if q.folds() {
 		return s.foldedReplays(ctx, q)

@@ -9,7 +9,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/handler/state"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // withCurrenciesSQL joins each row "diff" with its "stored" row, and with its "currency" before and after.
@@ -85,7 +85,7 @@ const withOverriddenSQL = `
 type rowGroup struct {
 	IsNew, IsDeleted, HasNewBasis bool
 	CurrencyBefore, CurrencyAfter string
-	Hindrance                     replay.HoldReason
+	Hindrance                     record.HoldReason
 	Rows                          int64
 	Before, After                 string
 }
@@ -105,7 +105,7 @@ func readRowGroups(ctx context.Context, q db.Querier, table *state.Table, id str
 }
 
 // sumUpRows adds up the groups that nothing hinders.
-func sumUpRows(groups []rowGroup) (rows replay.RowsToWrite) {
+func sumUpRows(groups []rowGroup) (rows record.RowsToWrite) {
 	for _, group := range groups {
 		switch {
 		case group.Hindrance != "":
@@ -138,7 +138,7 @@ func (s *Reader) tableOfReplay(ctx context.Context, id string) (*state.Table, er
 }
 
 // splitByCurrency completes the totals of a diff whose rows name their currencies.
-func (s *Reader) splitByCurrency(ctx context.Context, totals *replay.DiffTotals, id string, without []string) error {
+func (s *Reader) splitByCurrency(ctx context.Context, totals *record.DiffTotals, id string, without []string) error {
 	if totals.Shape.Currency == "" {
 		return nil
 	}
@@ -161,7 +161,7 @@ var currenciesOfRowsSQL = state.ParseSQL(`
 	withCurrenciesSQL, nil)
 
 // noteCurrencies gives the rows of a page their currencies.
-func (s *Reader) noteCurrencies(ctx context.Context, id string, page []replay.DiffRow) error {
+func (s *Reader) noteCurrencies(ctx context.Context, id string, page []record.DiffRow) error {
 	table, err := s.tableOfReplay(ctx, id)
 	if err != nil {
 		return nil //nolint:nilerr // A diff is stored, and can be read although its table has changed or is gone.
@@ -170,7 +170,7 @@ func (s *Reader) noteCurrencies(ctx context.Context, id string, page []replay.Di
 }
 
 // NoteCurrencies gives some rows of a table their currencies, if it has a column for that. table may be nil.
-func NoteCurrencies(ctx context.Context, q db.Querier, table *state.Table, rows []replay.DiffRow) error {
+func NoteCurrencies(ctx context.Context, q db.Querier, table *state.Table, rows []record.DiffRow) error {
 	if table == nil || table.CurrencyColumn() == "" || len(rows) == 0 {
 		return nil
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // recent is how many samples tell the speed of a running replay: at least the last quarter of an hour.
@@ -20,8 +20,8 @@ const samplesSQL = `
 	order by at`
 
 // Samples returns the newest samples of a replay's progress, oldest first; with most = 0 all.
-func Samples(ctx context.Context, q db.Querier, id string, most int) ([]replay.Sample, error) {
-	list, err := db.Collect(ctx, q, pgx.RowToStructByName[replay.Sample], samplesSQL, id, most)
+func Samples(ctx context.Context, q db.Querier, id string, most int) ([]record.Sample, error) {
+	list, err := db.Collect(ctx, q, pgx.RowToStructByName[record.Sample], samplesSQL, id, most)
 	if err != nil {
 		return nil, fmt.Errorf("samples of %s: %w", id, err)
 	}

@@ -3,11 +3,11 @@ package query
 import (
 	"time"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // InUTC returns the scope in a normal form, for comparisons.
-func InUTC(s replay.Scope) replay.Scope {
+func InUTC(s record.Scope) record.Scope {
 	utc := func(t *time.Time) *time.Time {
 		if t == nil {
 			return nil

@@ -9,9 +9,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/record/logrange"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // This file folds the list of replays, so that a repair file, a night and a deploy are one line each.
@@ -78,7 +78,7 @@ type foldedLine struct {
 }
 
 // foldedReplays returns the newest replay of each line.
-func (s *Reader) foldedReplays(ctx context.Context, q Replays) (list []replay.Replay, err error) {
+func (s *Reader) foldedReplays(ctx context.Context, q Replays) (list []record.Replay, err error) {
 	args := q.foldingArgs(CountLimit)
 	args["most"] = q.Limit
 	err = db.Snapshot(ctx, s.pool, func(tx pgx.Tx) error {
@@ -94,7 +94,7 @@ func (s *Reader) foldedReplays(ctx context.Context, q Replays) (list []replay.Re
 		if err != nil {
 			return err
 		}
-		list = make([]replay.Replay, len(lines))
+		list = make([]record.Replay, len(lines))
 		for i, line := range lines {
 			list[i] = byID[line.IDs[0]]
 			list[i].Series = line.series(byID)
@@ -107,9 +107,9 @@ func (s *Reader) foldedReplays(ctx context.Context, q Replays) (list []replay.Re
 	return list, nil
 }
 
-func readByID(ctx context.Context, q db.Querier, ids []string) (map[string]replay.Replay, error) {
+func readByID(ctx context.Context, q db.Querier, ids []string) (map[string]record.Replay, error) {
 	list, err := ReadWithConclusions(ctx, q, ids)
-	byID := make(map[string]replay.Replay, len(list))
+	byID := make(map[string]record.Replay, len(list))
 	for _, r := range list {
 		byID[r.ID] = r
 	}
@@ -117,11 +117,11 @@ func readByID(ctx context.Context, q db.Querier, ids []string) (map[string]repla
 }
 
 // series returns nil for a repair file and for a replay that stands alone.
-func (l foldedLine) series(byID map[string]replay.Replay) *replay.Series {
+func (l foldedLine) series(byID map[string]record.Replay) *record.Series {
 	if l.Kind != "night" && l.Kind != "deploy" {
 		return nil
 	}
-	series := &replay.Series{Name: l.Name, IsDeploy: l.DeployState != nil}
+	series := &record.Series{Name: l.Name, IsDeploy: l.DeployState != nil}
 	for _, id := range l.IDs {
 		series.Replays = append(series.Replays, byID[id])
 	}
@@ -134,34 +134,34 @@ func (l foldedLine) series(byID map[string]replay.Replay) *replay.Series {
 }
 
 // newestApply returns the last apply that may have changed something, and whether there is one.
-func newestApply(members []replay.Replay) (replay.Replay, bool) {
+func newestApply(members []record.Replay) (record.Replay, bool) {
 	for _, r := range members {
-		if r.Mode == replay.Apply && (r.StartedAt != nil || r.RevertedAt != nil) {
+		if r.Mode == record.Apply && (r.StartedAt != nil || r.RevertedAt != nil) {
 			return r, true
 		}
 	}
-	return replay.Replay{}, false
+	return record.Replay{}, false
 }
 
 // revertStands reports whether an apply was reverted, and no later decision or comparison has had the last word.
-func revertStands(apply replay.Replay, answeredAt time.Time) bool {
+func revertStands(apply record.Replay, answeredAt time.Time) bool {
 	isReverted := apply.Reverting || apply.StaysReverted()
 	return isReverted && !answeredAt.After(*apply.RevertedAt)
 }
 
 // conclusionOfNight lets an open verdict speak before a newer one, because it stays open only if the newer check cannot
 // show that its faults are gone.
-func conclusionOfNight(members []replay.Replay) replay.Conclusion {
-	var verdicts []*replay.Verdict
+func conclusionOfNight(members []record.Replay) record.Conclusion {
+	var verdicts []*record.Verdict
 	for _, r := range members {
 		if r.Verdict != nil {
 			verdicts = append(verdicts, r.Verdict)
 		}
 	}
 	if len(verdicts) == 0 {
-		return replay.Conclusion{Kind: replay.ConclusionUnjudged}
+		return record.Conclusion{Kind: record.ConclusionUnjudged}
 	}
-	speaker := verdicts[max(slices.IndexFunc(verdicts, (*replay.Verdict).Open), 0)]
+	speaker := verdicts[max(slices.IndexFunc(verdicts, (*record.Verdict).Open), 0)]
 	var answeredAt time.Time
 	if speaker.ClosedAt != nil && !speaker.Open() {
 		answeredAt = *speaker.ClosedAt
@@ -173,7 +173,7 @@ func conclusionOfNight(members []replay.Replay) replay.Conclusion {
 		return apply.Conclusion()
 	}
 	conclusion := speaker.Conclusion()
-	if conclusion.Kind != replay.ConclusionClean {
+	if conclusion.Kind != record.ConclusionClean {
 		return conclusion
 	}
 	// A repeat finds nothing once the faults are answered, and the night was not clean for all that.
@@ -184,33 +184,33 @@ func conclusionOfNight(members []replay.Replay) replay.Conclusion {
 	}
 	switch {
 	case kept > 0 && kept >= found:
-		conclusion.Kind = replay.ConclusionAccepted
+		conclusion.Kind = record.ConclusionAccepted
 	case kept > 0,
-		slices.ContainsFunc(verdicts, func(v *replay.Verdict) bool { return v.State == replay.VerdictRepaired }),
-		wasApplied && slices.ContainsFunc(verdicts, func(v *replay.Verdict) bool { return v.OpenedAt != nil }):
-		conclusion.Kind = replay.ConclusionRepaired
+		slices.ContainsFunc(verdicts, func(v *record.Verdict) bool { return v.State == record.VerdictRepaired }),
+		wasApplied && slices.ContainsFunc(verdicts, func(v *record.Verdict) bool { return v.OpenedAt != nil }):
+		conclusion.Kind = record.ConclusionRepaired
 	}
 	return conclusion
 }
 
-func (l foldedLine) conclusionOfDeploy(members []replay.Replay) replay.Conclusion {
+func (l foldedLine) conclusionOfDeploy(members []record.Replay) record.Conclusion {
 	state := *l.DeployState
 	apply, wasApplied := newestApply(members)
 	switch {
 	case state == change.Accepted:
-		return replay.Conclusion{Kind: replay.ConclusionAccepted}
+		return record.Conclusion{Kind: record.ConclusionAccepted}
 	case revertStands(apply, time.Time{}):
 		return apply.Conclusion()
-	case state == change.Repaired, state == change.Acknowledged && wasApplied && apply.State == replay.Done:
-		return replay.Conclusion{Kind: replay.ConclusionRepaired}
+	case state == change.Repaired, state == change.Acknowledged && wasApplied && apply.State == record.Done:
+		return record.Conclusion{Kind: record.ConclusionRepaired}
 	case state == change.Acknowledged:
-		return replay.Conclusion{Kind: replay.ConclusionPutOff}
+		return record.Conclusion{Kind: record.ConclusionPutOff}
 	case state == change.Harmless:
-		return replay.Conclusion{Kind: replay.ConclusionClean}
+		return record.Conclusion{Kind: record.ConclusionClean}
 	case l.IsReplaced:
-		return replay.Conclusion{Kind: replay.ConclusionReplaced}
+		return record.Conclusion{Kind: record.ConclusionReplaced}
 	case state == change.Open:
-		return replay.Conclusion{Kind: replay.ConclusionOpen, Faults: l.Differences.Count()}
+		return record.Conclusion{Kind: record.ConclusionOpen, Faults: l.Differences.Count()}
 	}
-	return replay.Conclusion{Kind: replay.ConclusionUnjudged}
+	return record.Conclusion{Kind: record.ConclusionUnjudged}
 }

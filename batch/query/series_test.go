@@ -8,7 +8,7 @@ import (
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -59,8 +59,8 @@ func TestReplays_SettledApply(t *testing.T) {
 	b.Archive(1, 2, 3)
 	b.Provider.Script(batchtest.Key(1), faultprovider.ActThenDrop)
 	b.Provider.Script(batchtest.Key(3), faultprovider.ActThenDrop)
-	first := b.Replay(replay.Apply, 3)
-	second := b.Run(b.QueueWith(replay.Request{ID: "second", Mode: replay.Apply, Scope: batchtest.Positions(1, 2)}))
+	first := b.Replay(record.Apply, 3)
+	second := b.Run(b.QueueWith(record.Request{ID: "second", Mode: record.Apply, Scope: batchtest.Positions(1, 2)}))
 	wantSettled := func(when string, want map[string]bool) {
 		t.Helper()
 		list, err := b.Store().Replays(t.Context(), query.Replays{})
@@ -69,8 +69,8 @@ func TestReplays_SettledApply(t *testing.T) {
 		}
 		for _, r := range list {
 			progress, err := b.Store().Progress(t.Context(), r.ID)
-			isSettled := r.Conclusion().Kind == replay.ConclusionSettled
-			if err != nil || r.State != replay.Partial || isSettled != want[r.ID] ||
+			isSettled := r.Conclusion().Kind == record.ConclusionSettled
+			if err != nil || r.State != record.Partial || isSettled != want[r.ID] ||
 				progress.Replay.Settled != isSettled {
 				t.Errorf("%s, %s is %s and %+v; %v", when, r.ID, r.State, r.Conclusion(), err)
 			}

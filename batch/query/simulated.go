@@ -5,13 +5,13 @@ import (
 	"fmt"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 const listedSQL = `select coalesce(sum(cardinality(posicoes)), 0) from reprocessamento_efeito where execucao_id = $1`
 
 // Binds reports whether a simulation lists all the effects that it counted, so that an apply can be held to them.
-func Binds(ctx context.Context, q db.Querier, simulation replay.Replay) (bool, error) {
+func Binds(ctx context.Context, q db.Querier, simulation record.Replay) (bool, error) {
 	var listed int64
 	if err := q.QueryRow(ctx, listedSQL, simulation.ID).Scan(&listed); err != nil {
 		return false, fmt.Errorf("effects of %s: %w", simulation.ID, err)

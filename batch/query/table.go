@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -92,13 +93,13 @@ func (s *Reader) Tables(ctx context.Context) (map[string]*state.Table, error) {
 
 // ShapeOf returns the columns of a replay's diff. A replay that another program created counts as one of the original
 // handler.
-func (s *Reader) ShapeOf(ctx context.Context, id string) (replay.Shape, error) {
-	handler := replay.Original
-	var scope replay.Scope
+func (s *Reader) ShapeOf(ctx context.Context, id string) (record.Shape, error) {
+	handler := record.Original
+	var scope record.Scope
 	err := s.pool.QueryRow(ctx, `select manipulador, posicao_ate from reprocessamento where id = $1`, id).
 		Scan(&handler, &scope.LastPos)
 	if err != nil && !db.IsNoRows(err) {
-		return replay.Shape{}, fmt.Errorf("handler of %s: %w", id, err)
+		return record.Shape{}, fmt.Errorf("handler of %s: %w", id, err)
 	}
 	if scope.IsOfRepairFile() {
 		shape, _, err := s.plannedShape(ctx, id)
@@ -109,8 +110,8 @@ func (s *Reader) ShapeOf(ctx context.Context, id string) (replay.Shape, error) {
 
 // shape returns the columns of a handler's diffs. A handler that is unknown here, or whose table changed, has plain
 // numbers.
-func (s *Reader) shape(ctx context.Context, handler string) replay.Shape {
-	plain := replay.Shape{Measure: replay.Measure{Column: "depois"}}
+func (s *Reader) shape(ctx context.Context, handler string) record.Shape {
+	plain := record.Shape{Measure: record.Measure{Column: "depois"}}
 	h, ok := s.handlers[handler]
 	if !ok {
 		return plain
@@ -120,7 +121,7 @@ func (s *Reader) shape(ctx context.Context, handler string) replay.Shape {
 	case err != nil:
 		return plain
 	case t == nil:
-		return replay.Shape{}
+		return record.Shape{}
 	}
 	return t.Shape()
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // affectedSQL reads when the events occurred for which a simulation found something, in Unix microseconds: states with
@@ -47,8 +47,8 @@ const marksSQL = `
 
 // Timeline returns the differences of an ended simulation over the time of their events. It is empty for other replays,
 // and for the plan of a repair file, whose rows all have the time of that plan.
-func (s *Reader) Timeline(ctx context.Context, r replay.Replay) (t change.Timeline, err error) {
-	if r.Mode != replay.Simulate || r.Summary == nil || r.Scope.IsOfRepairFile() {
+func (s *Reader) Timeline(ctx context.Context, r record.Replay) (t change.Timeline, err error) {
+	if r.Mode != record.Simulate || r.Summary == nil || r.Scope.IsOfRepairFile() {
 		return t, nil
 	}
 	type mark struct {
@@ -77,7 +77,7 @@ func (s *Reader) Timeline(ctx context.Context, r replay.Replay) (t change.Timeli
 }
 
 // countAffected returns a timeline without marks. It spans the simulation's window and all affected events.
-func countAffected(ctx context.Context, tx pgx.Tx, r replay.Replay, inMemory int) (t change.Timeline, err error) {
+func countAffected(ctx context.Context, tx pgx.Tx, r record.Replay, inMemory int) (t change.Timeline, err error) {
 	var held [][]int64
 	total, first, last := 0, int64(math.MaxInt64), int64(math.MinInt64)
 	err = eachAffected(ctx, tx, r, func(instants []int64) {
@@ -118,8 +118,8 @@ func countAffected(ctx context.Context, tx pgx.Tx, r replay.Replay, inMemory int
 }
 
 // eachAffected passes the rows of affectedSQL that are not empty.
-func eachAffected(ctx context.Context, tx pgx.Tx, r replay.Replay, take func(instants []int64)) error {
-	corrections := slices.AppendSeq([]string{}, maps.Keys(replay.Corrections(r.Rules)))
+func eachAffected(ctx context.Context, tx pgx.Tx, r record.Replay, take func(instants []int64)) error {
+	corrections := slices.AppendSeq([]string{}, maps.Keys(record.Corrections(r.Rules)))
 	rows, err := tx.Query(ctx, affectedSQL, r.ID, corrections)
 	if err != nil {
 		return err

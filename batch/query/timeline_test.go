@@ -9,8 +9,8 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -20,7 +20,7 @@ func TestTimeline(t *testing.T) {
 	b := batchtest.New(t)
 	b.Archive(2, 3, 4, 95)
 	noon := time.Date(2026, 10, 14, 12, 0, 0, 0, time.UTC)
-	r := b.Run(b.QueueWith(replay.Request{Mode: replay.Simulate, Scope: batchtest.Window(noon.Unix(), noon.Unix()+96)}))
+	r := b.Run(b.QueueWith(record.Request{Mode: record.Simulate, Scope: batchtest.Window(noon.Unix(), noon.Unix()+96)}))
 	want := change.Timeline{
 		From: noon, To: noon.Add(96 * time.Second), First: noon.Add(2 * time.Second), Last: noon.Add(95 * time.Second),
 		Counts: []int64{1: 4, 2: 2, 47: 2},

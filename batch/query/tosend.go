@@ -11,20 +11,20 @@ import (
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query/forecast"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // DescribeSending completes the preview of an approval by its sheet, which says what its apply would write and send. It
 // warns of effects that are too old or erased.
-func (s *Reader) DescribeSending(ctx context.Context, p *replay.ApprovalPreview, withoutKeys []string) (err error) {
+func (s *Reader) DescribeSending(ctx context.Context, p *record.ApprovalPreview, withoutKeys []string) (err error) {
 	if p.Sheet == nil {
-		p.Sheet = &replay.ApprovalSheet{}
+		p.Sheet = &record.ApprovalSheet{}
 	}
 	request := forecast.Request{
 		Simulation: p.Simulation.ID, Rules: p.Rules, SparedKeys: withoutKeys, Held: p.HeldEffects,
 	}
 	if handler, isKnown := s.handlers[p.Simulation.Handler]; isKnown {
-		request.IsOrdered = replay.IsOrdered(handler)
+		request.IsOrdered = record.IsOrdered(handler)
 		request.Table, err = s.Table(ctx, handler)
 		if err != nil {
 			return err
@@ -43,7 +43,7 @@ func (s *Reader) DescribeSending(ctx context.Context, p *replay.ApprovalPreview,
 	}
 	for _, kind := range kinds {
 		stopsIt := func(stop Stop) bool {
-			return stop.Kind == "" || slices.Contains(replay.KindNames(p.Rules, kind.ToSend.Kind), stop.Kind)
+			return stop.Kind == "" || slices.Contains(record.KindNames(p.Rules, kind.ToSend.Kind), stop.Kind)
 		}
 		kind.ToSend.IsStopped = slices.ContainsFunc(stops, stopsIt)
 		if kind.ToSend.Count > 0 {
@@ -56,7 +56,7 @@ func (s *Reader) DescribeSending(ctx context.Context, p *replay.ApprovalPreview,
 }
 
 // describeWriting puts the rows on the sheet. table is nil if the handler has none.
-func (s *Reader) describeWriting(ctx context.Context, p *replay.ApprovalPreview, table *state.Table,
+func (s *Reader) describeWriting(ctx context.Context, p *record.ApprovalPreview, table *state.Table,
 	withoutKeys []string,
 ) error {
 	if table == nil {
@@ -73,10 +73,10 @@ func (s *Reader) describeWriting(ctx context.Context, p *replay.ApprovalPreview,
 			p.Sheet.RowsOnNewBasis += group.Rows
 		}
 	}
-	for _, reason := range []replay.HoldReason{
-		replay.HoldOverridden, replay.HoldRowless, replay.HoldNewer, replay.HoldRight,
+	for _, reason := range []record.HoldReason{
+		record.HoldOverridden, record.HoldRowless, record.HoldNewer, record.HoldRight,
 	} {
-		held := replay.HeldBack{Reason: reason}
+		held := record.HeldBack{Reason: reason}
 		for _, group := range groups {
 			if group.Hindrance == reason {
 				held.Count += group.Rows
@@ -88,31 +88,31 @@ func (s *Reader) describeWriting(ctx context.Context, p *replay.ApprovalPreview,
 }
 
 // countSending brings the preview's counts of effects up to date, and adds the warnings.
-func countSending(p *replay.ApprovalPreview, kinds []forecast.Kind) {
+func countSending(p *record.ApprovalPreview, kinds []forecast.Kind) {
 	var erased int64
 	p.Sums = map[string]map[string]json.Number{}
 	for _, kind := range kinds {
 		name := kind.ToSend.Kind
 		rule := p.Rules[name]
-		if rule.Mode != replay.ModeApply || p.Effects == nil {
+		if rule.Mode != record.ModeApply || p.Effects == nil {
 			continue
 		}
-		erased += kind.HeldFor(replay.HoldErased)
+		erased += kind.HeldFor(record.HoldErased)
 		counted := p.Effects[name]
 		// Those that wait behind another effect count as in a simulation, because the approval covers them.
-		counted.Applied = kind.ToSend.Count + kind.HeldFor(replay.HoldBehind)
+		counted.Applied = kind.ToSend.Count + kind.HeldFor(record.HoldBehind)
 		counted.Registered += kind.FatesOfUnsent.Settled
 		counted.Uncertain += kind.FatesOfUnsent.Uncertain
 		p.Effects[name] = counted
 		if counted.Applied > 0 {
 			p.Sends = append(p.Sends,
-				replay.KindToSend{Kind: name, Effects: counted.Applied, Oldest: kind.Oldest, Age: kind.Age})
+				record.KindToSend{Kind: name, Effects: counted.Applied, Oldest: kind.Oldest, Age: kind.Age})
 		}
 		// A correction's content has the whole right amount, and not what it moves.
 		if len(kind.PlainSums) > 0 && !kind.ToSend.IsCorrection {
 			p.Sums[name] = kind.PlainSums
 		}
-		if tooOld := kind.HeldFor(replay.HoldTooOld); tooOld > 0 {
+		if tooOld := kind.HeldFor(record.HoldTooOld); tooOld > 0 {
 			p.Warnings = append(p.Warnings, message.WouldBeTooOld(name, tooOld, rule.MaxAge))
 		}
 	}

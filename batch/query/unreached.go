@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/lag"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // unreachedSQL counts the events that lag excuses, among those whose rows were behind or whose effects were unsent
@@ -39,8 +39,8 @@ const unreachedSQL = `
 // Unreached counts the events whose results an ended simulation shows as missing, and which are the live consumer's
 // lag. The limit is how long an event may wait, or 0 for the default. Other replays give 0, and so does a check,
 // because its verdict names the lag.
-func (s *Reader) Unreached(ctx context.Context, r replay.Replay, limit time.Duration) (events int64, err error) {
-	if r.Mode != replay.Simulate || r.Summary == nil || r.Verdict != nil {
+func (s *Reader) Unreached(ctx context.Context, r record.Replay, limit time.Duration) (events int64, err error) {
+	if r.Mode != record.Simulate || r.Summary == nil || r.Verdict != nil {
 		return 0, nil
 	}
 	err = db.LongTx(ctx, s.pool, func(tx pgx.Tx) error {
@@ -50,7 +50,7 @@ func (s *Reader) Unreached(ctx context.Context, r replay.Replay, limit time.Dura
 		}
 		args := pgx.StrictNamedArgs{
 			"simulation": r.ID, "since_instant": excuse.Since.UnixMicro(),
-			"corrections": slices.AppendSeq([]string{}, maps.Keys(replay.Corrections(r.Rules))),
+			"corrections": slices.AppendSeq([]string{}, maps.Keys(record.Corrections(r.Rules))),
 		}
 		maps.Copy(args, excuse.Args())
 		return tx.QueryRow(ctx, unreachedSQL, args).Scan(&events)

@@ -10,7 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -28,7 +28,7 @@ type Event struct {
 // together is listed together, in the order of the log.
 type Events struct {
 	Execution string
-	Outcome   replay.Outcome
+	Outcome   record.Outcome
 	After     *Event // the last one of the page before; nil: from the first
 	Limit     int    // 0: 100
 }
@@ -48,12 +48,12 @@ const eventsSQL = `
 
 // Events lists events of which a replay changed no state.
 func (s *Reader) Events(ctx context.Context, q Events) ([]Event, error) {
-	if !slices.Contains(replay.Outcomes, q.Outcome) {
+	if !slices.Contains(record.Outcomes, q.Outcome) {
 		return nil, bilingual.Errorf("outcome %q of events: use %s, %s or %s: %w",
 			"resultado %q de eventos: use %s, %s ou %s: %w",
-			q.Outcome, replay.Unchanged, replay.Newer, replay.OtherType, replay.ErrUsage)
+			q.Outcome, record.Unchanged, record.Newer, record.OtherType, record.ErrUsage)
 	}
-	after := Event{Chunk: -replay.MaxPosition, Position: -replay.MaxPosition}
+	after := Event{Chunk: -record.MaxPosition, Position: -record.MaxPosition}
 	if q.After != nil {
 		after = *q.After
 	}
@@ -68,7 +68,7 @@ func (s *Reader) Events(ctx context.Context, q Events) ([]Event, error) {
 	r, err := s.Replay(ctx, q.Execution)
 	if err == nil && r.Summary != nil && q.Outcome.Of(r.Summary.Counters) > 0 {
 		err = bilingual.Errorf("only the number of these events is known: %s ran before each was kept: %w",
-			"só se sabe quantos eventos são: %s rodou antes de cada um ser guardado: %w", q.Execution, replay.ErrNotAllowed)
+			"só se sabe quantos eventos são: %s rodou antes de cada um ser guardado: %w", q.Execution, record.ErrNotAllowed)
 	}
 	return list, err
 }

@@ -7,11 +7,11 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // events reads the ids of all that a query selects, in pages of seven.
-func events(t *testing.T, b *batchtest.Bench, id string, o replay.Outcome) (ids []string) {
+func events(t *testing.T, b *batchtest.Bench, id string, o record.Outcome) (ids []string) {
 	t.Helper()
 	for q := (query.Events{Execution: id, Outcome: o, Limit: 7}); ; {
 		page, err := b.Store().Events(t.Context(), q)
@@ -29,9 +29,9 @@ func events(t *testing.T, b *batchtest.Bench, id string, o replay.Outcome) (ids 
 }
 
 // wantEvents asserts that behind each count there are as many events, each once.
-func wantEvents(t *testing.T, b *batchtest.Bench, r replay.Replay) {
+func wantEvents(t *testing.T, b *batchtest.Bench, r record.Replay) {
 	t.Helper()
-	for _, o := range replay.Outcomes {
+	for _, o := range record.Outcomes {
 		ids := events(t, b, r.ID, o)
 		if want := o.Of(r.Summary.Counters); int64(len(ids)) != want {
 			t.Errorf("%s: %d events are listed as %s, %d were counted: %q", r.ID, len(ids), o, want, ids)
@@ -57,10 +57,10 @@ func TestEvents_ByOutcome(t *testing.T) {
 	b.Event(6, "P-e", 1, payload)
 	b.Exec(`update evento_arquivado set tipo = 'pedido.visto' where posicao = 4`)
 	b.Exec(`insert into comissao (pedido_id, valor_centavos, versao_evento) values ('P-b', 1, 9), ('P-e', 500, 1)`)
-	want := func(when string, r replay.Replay, same, newer, other []string) {
+	want := func(when string, r record.Replay, same, newer, other []string) {
 		t.Helper()
-		for o, ids := range map[replay.Outcome][]string{
-			replay.Unchanged: same, replay.Newer: newer, replay.OtherType: other,
+		for o, ids := range map[record.Outcome][]string{
+			record.Unchanged: same, record.Newer: newer, record.OtherType: other,
 		} {
 			if got := events(t, b, r.ID, o); !slices.Equal(got, ids) {
 				t.Errorf("%s, %s: %q, want %q", when, o, got, ids)
@@ -68,15 +68,15 @@ func TestEvents_ByOutcome(t *testing.T) {
 		}
 		wantEvents(t, b, r)
 	}
-	first := b.Replay(replay.Apply, 6)
-	b.WantState(first, replay.Partial)
+	first := b.Replay(record.Apply, 6)
+	b.WantState(first, record.Partial)
 	want("apply", first, []string{"ev-6"}, []string{"ev-1", "ev-3"}, []string{"ev-4"})
 
 	b.Exec(`update evento_arquivado set payload = $1 where posicao = 5`, payload)
 	resumed := b.Run(first.ID)
 	want("resumed", resumed, []string{"ev-6"}, []string{"ev-1", "ev-3"}, []string{"ev-4"})
 
-	second := b.Replay(replay.Apply, 6)
+	second := b.Replay(record.Apply, 6)
 	want("again", second, []string{"ev-2", "ev-5", "ev-6"}, []string{"ev-1", "ev-3"}, []string{"ev-4"})
 	want("before", resumed, []string{"ev-6"}, []string{"ev-1", "ev-3"}, []string{"ev-4"})
 }
@@ -86,20 +86,20 @@ func TestEvents_Refused(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Archive(1, 2)
-	b.Replay(replay.Apply, 2)
-	again := b.Replay(replay.Apply, 2).ID
+	b.Replay(record.Apply, 2)
+	again := b.Replay(record.Apply, 2).ID
 	read := func(q query.Events) error {
 		_, err := b.Store().Events(t.Context(), q)
 		return err
 	}
-	if err := read(query.Events{Execution: again, Outcome: "lost"}); !errors.Is(err, replay.ErrUsage) {
+	if err := read(query.Events{Execution: again, Outcome: "lost"}); !errors.Is(err, record.ErrUsage) {
 		t.Error(err)
 	}
-	if err := read(query.Events{Execution: "none", Outcome: replay.Newer}); !errors.Is(err, replay.ErrNotFound) {
+	if err := read(query.Events{Execution: "none", Outcome: record.Newer}); !errors.Is(err, record.ErrNotFound) {
 		t.Error(err)
 	}
 	b.Exec(`delete from reprocessamento_evento`)
-	if err := read(query.Events{Execution: again, Outcome: replay.Unchanged}); !errors.Is(err, replay.ErrNotAllowed) {
+	if err := read(query.Events{Execution: again, Outcome: record.Unchanged}); !errors.Is(err, record.ErrNotAllowed) {
 		t.Errorf("only the number is known: %v", err)
 	}
 }

@@ -8,10 +8,10 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
-// verdictObject is the row v of verificacao as a [replay.Verdict].
+// verdictObject is the row v of verificacao as a [record.Verdict].
 const verdictObject = ` jsonb_build_object(
 	'Replay', v.execucao_id, 'Schedule', v.agenda, 'Day', v.dia, 'State', v.estado, 'Events', v.eventos,
 	'Measure', v.medida, 'Found', v.achado, 'Left', v.restante, 'Tolerance', v.tolerancia, 'JudgedAt', v.julgada_em,
@@ -48,12 +48,12 @@ const Nights = 30
 
 // ReadVerdicts returns the newest verdicts of each schedule up to a time (nil: now), and older ones that are open or
 // have lag. They are sorted by schedule and day.
-func ReadVerdicts(ctx context.Context, q db.Querier, newest int, until *time.Time) ([]replay.Verdict, error) {
-	list, err := db.Collect(ctx, q, pgx.RowTo[replay.Verdict], verdictsSQL, newest, until)
+func ReadVerdicts(ctx context.Context, q db.Querier, newest int, until *time.Time) ([]record.Verdict, error) {
+	list, err := db.Collect(ctx, q, pgx.RowTo[record.Verdict], verdictsSQL, newest, until)
 	if err != nil {
 		return nil, fmt.Errorf("verdicts: %w", err)
 	}
-	all := make([]*replay.Verdict, len(list))
+	all := make([]*record.Verdict, len(list))
 	for i := range list {
 		all[i] = &list[i]
 	}
@@ -61,12 +61,12 @@ func ReadVerdicts(ctx context.Context, q db.Querier, newest int, until *time.Tim
 }
 
 // Verdicts is [ReadVerdicts] up to now.
-func (s *Reader) Verdicts(ctx context.Context, newest int) ([]replay.Verdict, error) {
+func (s *Reader) Verdicts(ctx context.Context, newest int) ([]record.Verdict, error) {
 	return ReadVerdicts(ctx, s.pool, newest, nil)
 }
 
 // BySchedule splits the result of [ReadVerdicts] into the last [Nights] verdicts of each schedule.
-func BySchedule(list []replay.Verdict) (groups [][]replay.Verdict) {
+func BySchedule(list []record.Verdict) (groups [][]record.Verdict) {
 	first := 0
 	for i, v := range list {
 		if end := i + 1; end == len(list) || list[end].Schedule != v.Schedule {

@@ -10,9 +10,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/debt"
 	"reprise.dev/reprise/batch/record/kinds"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send/binding"
 	"reprise.dev/reprise/ledger"
 )
@@ -149,13 +149,13 @@ func (s *Sender) groupAbandoned(ctx context.Context, rows []ledger.Retakable, re
 		needsConfiguration := row.Content == nil || row.Resend
 		rule, hasRule := s.Rules[row.Kind]
 		switch {
-		case reservation.ApplyState == string(replay.Paused):
+		case reservation.ApplyState == string(record.Paused):
 			report.countUnfinished(message.HeldByPause(row.Execution))
 		case reservation.ApplyState != "":
 			ofEndedApplies[row.Key] = message.WithdrawnEnded
 		case !hasRule:
 			report.countUnfinished(message.UnknownKind(row.Kind))
-		case rule.Mode == replay.ModeApply && s.Providers[rule.Provider] == nil:
+		case rule.Mode == record.ModeApply && s.Providers[rule.Provider] == nil:
 			report.countUnfinished(message.NoProvider(row.Kind, rule.Provider))
 		case permissionErr != nil:
 			report.countUnfinished(message.Of(permissionErr))
@@ -182,7 +182,7 @@ func (s *Sender) groupAbandoned(ctx context.Context, rows []ledger.Retakable, re
 // findHandler returns the handler that processes the reservation's event type and owns its kind of effect. If no
 // handler does both, it returns the first handler that processes the event type, and ownsKind is false.
 func (s *Sender) findHandler(reservation abandonedReservation) (name string, ownsKind bool) {
-	kind := cmp.Or(replay.Corrections(s.Rules)[reservation.Kind], replay.StoredKind(s.Rules, reservation.Kind))
+	kind := cmp.Or(record.Corrections(s.Rules)[reservation.Kind], record.StoredKind(s.Rules, reservation.Kind))
 	for _, candidate := range slices.Sorted(maps.Keys(s.Handlers)) {
 		handler := s.Handlers[candidate]
 		if reservation.Position == nil || !slices.Contains(handler.Types(), reservation.EventType) {

@@ -7,7 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger/canonical"
 )
 
@@ -70,7 +70,7 @@ func (s *Sender) readApprovedEffects(ctx context.Context, run *Run, chunk []proj
 		// To save memory, only the rows of the events being checked are kept. Events from a queue can lie far apart, so
 		// the range of positions may include many other events.
 		if isAsked[address.position] {
-			address.kind = replay.StoredKind(run.Rules, address.kind)
+			address.kind = record.StoredKind(run.Rules, address.kind)
 			approved[address] = content
 		}
 		return nil
@@ -89,7 +89,7 @@ func (s *Sender) holdUnapproved(ctx context.Context, run *Run, chunk []projectio
 		return err
 	}
 	for _, task := range tasks {
-		kind := replay.StoredKind(run.Rules, task.effect.Kind)
+		kind := record.StoredKind(run.Rules, task.effect.Kind)
 		content, wasShown := approved[effectAddress{chunk[task.eventIndex].Position, kind, task.effect.Part}]
 		switch {
 		case !wasShown:

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/handler/projection"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/ledger"
@@ -63,7 +64,7 @@ func BenchmarkRead(b *testing.B) {
 	reader := projection.NewReader(instant{replay.Result{Effects: wanted()}}, nil)
 	b.ReportAllocs()
 	for b.Loop() {
-		chunk, _, _, err := reader.Read(b.Context(), pool, replay.Scope{}, 0, n, n, func(int) bool { return false })
+		chunk, _, _, err := reader.Read(b.Context(), pool, record.Scope{}, 0, n, n, func(int) bool { return false })
 		if err != nil || len(chunk) != n {
 			b.Fatal(len(chunk), err)
 		}
@@ -85,7 +86,7 @@ func BenchmarkKeep(b *testing.B) {
 	for i := range 63 {
 		at = append(at, fmt.Sprintf("P-%d", 1000+i*140))
 	}
-	r := &write.Target{Execution: "r", Mode: replay.Apply, Borders: at}
+	r := &write.Target{Execution: "r", Mode: record.Apply, Borders: at}
 	b.ReportAllocs()
 	for b.Loop() {
 		if err := write.Keep(b.Context(), tx, r, 0, chunk); err != nil {
@@ -99,11 +100,11 @@ func BenchmarkKeep(b *testing.B) {
 func BenchmarkTasks(b *testing.B) {
 	const n = 10_000
 	chunk := benchChunk(n)
-	rules := map[string]replay.Rule{benchKind: {
-		Mode: replay.ModeApply, When: replay.WhenAlways, Provider: "p",
+	rules := map[string]record.Rule{benchKind: {
+		Mode: record.ModeApply, When: record.WhenAlways, Provider: "p",
 		Policy: ledger.Policy{OnFailure: ledger.Keep},
 	}}
-	r := &Run{Target: write.Target{Mode: replay.Apply, Rules: rules}}
+	r := &Run{Target: write.Target{Mode: record.Apply, Rules: rules}}
 	b.ReportAllocs()
 	for b.Loop() {
 		tasks := wantedTasks("r", rules, chunk)

@@ -11,7 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/ledger"
 )
@@ -69,11 +69,11 @@ func (r *Run) blockerArgs(others pgx.NamedArgs) pgx.NamedArgs {
 	args := pgx.NamedArgs{
 		"kinds":             r.allKindNames(),
 		"types":             r.Handler.Types(),
-		"handler_names":     append([]string{r.Handler.Name()}, replay.LaterNames(r.Handler)...),
-		"live":              replay.LiveCheckpoint(r.Handler.Name()),
+		"handler_names":     append([]string{r.Handler.Name()}, record.LaterNames(r.Handler)...),
+		"live":              record.LiveCheckpoint(r.Handler.Name()),
 		"own":               ownCheckpoint,
-		"is_ordered":        replay.IsOrdered(r.Handler),
-		"skips_corrections": r.Live && len(r.Corrections) < len(replay.Corrections(r.Rules)),
+		"is_ordered":        record.IsOrdered(r.Handler),
+		"skips_corrections": r.Live && len(r.Corrections) < len(record.Corrections(r.Rules)),
 	}
 	maps.Copy(args, others)
 	return args
@@ -94,8 +94,8 @@ func (w *chunkWork) takeUnplanned() tasksByKey {
 		}
 	}
 	// The rows of a repair file have a sequence of their own, and a sweep without a handler knows no keys.
-	keepsOwnSequence := w.Mode == replay.Apply && w.Events != nil && !w.Scope.IsOfRepairFile()
-	if !hasNewTask || (!keepsOwnSequence && !replay.IsOrdered(w.Handler)) {
+	keepsOwnSequence := w.Mode == record.Apply && w.Events != nil && !w.Scope.IsOfRepairFile()
+	if !hasNewTask || (!keepsOwnSequence && !record.IsOrdered(w.Handler)) {
 		return nil
 	}
 	unsent := tasksByKey{}
@@ -256,7 +256,7 @@ func (s *Sender) inspectEvents(ctx context.Context, run *Run, events []earlierEv
 	}
 	inspection := &Run{Target: run.Target, Live: run.Live}
 	if slices.ContainsFunc(events, func(event earlierEvent) bool { return event.MayBeCorrected }) {
-		inspection.Corrections = replay.Corrections(run.Rules)
+		inspection.Corrections = record.Corrections(run.Rules)
 	}
 	chunk, err := s.recomputeEvents(ctx, run, positions)
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -41,7 +41,7 @@ func TestCall_AnswerNotRecorded(t *testing.T) {
 			var s Sender
 			s.Pool, s.Ledger = pool, ledger.New(pool, ledger.Options{})
 			t.Cleanup(s.Ledger.Close)
-			call := &effectCall{task: effectTask{rule: &replay.Rule{}, effect: ledger.Effect{
+			call := &effectCall{task: effectTask{rule: &record.Rule{}, effect: ledger.Effect{
 				EventID: "ev-1", Kind: "mail", Execution: "r", Content: json.RawMessage(`{}`),
 				Policy: ledger.Policy{OnFailure: ledger.Keep, CallTimeout: time.Minute},
 			}}}

@@ -7,7 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -16,7 +16,7 @@ import (
 // sent.
 
 // planChains discards the previous plan, and makes each follower wait for its prerequisites.
-func planChains(rules map[string]replay.Rule, chunk []projection.Event, tasks []effectTask) {
+func planChains(rules map[string]record.Rule, chunk []projection.Event, tasks []effectTask) {
 	for i := range tasks {
 		tasks[i].plan = taskPlan{rank: i}
 	}
@@ -29,7 +29,7 @@ func planChains(rules map[string]replay.Rule, chunk []projection.Event, tasks []
 
 // planFollower makes a task wait for its prerequisites among the other tasks of its event. If a prerequisite was
 // discarded or superseded, the task is dropped. If nobody will send a prerequisite, the task is barred.
-func planFollower(rules map[string]replay.Rule, event *projection.Event, siblings []effectTask, task *effectTask) {
+func planFollower(rules map[string]record.Rule, event *projection.Event, siblings []effectTask, task *effectTask) {
 	isPlanned := task.plan.node != nil
 	if task.rule.After == "" || task.outcome != outcomeUnsent || isPlanned {
 		return
@@ -80,14 +80,14 @@ func (t *effectTask) hasNoSender() bool {
 // prerequisitesOf returns the effects that must be sent before a follower. Normally these are all of the event's
 // effects of the prerequisite kind. If one of them has the same part as the follower, such as the same recipient, only
 // that one is returned.
-func prerequisitesOf(rules map[string]replay.Rule, siblings []effectTask, follower *effectTask) []*effectTask {
+func prerequisitesOf(rules map[string]record.Rule, siblings []effectTask, follower *effectTask) []*effectTask {
 	if follower.rule.IsStep {
 		return earlierSteps(rules, siblings, follower)
 	}
 	var ofKind []*effectTask
 	for i := range siblings {
 		sibling := &siblings[i]
-		if replay.StoredKind(rules, sibling.effect.Kind) != follower.rule.After {
+		if record.StoredKind(rules, sibling.effect.Kind) != follower.rule.After {
 			continue
 		}
 		if sibling.effect.Part == follower.effect.Part {
@@ -112,7 +112,7 @@ func (s *Sender) addPrerequisites(ctx context.Context, work *chunkWork) error {
 			continue
 		}
 		eventID := task.effect.EventID
-		for _, kind := range replay.KindNames(work.Rules, task.rule.After) {
+		for _, kind := range record.KindNames(work.Rules, task.rule.After) {
 			if key := ledger.Key(eventID, kind); !isAsked[key] {
 				asked.add(eventID, kind)
 				isAsked[key] = true
@@ -163,16 +163,16 @@ func (s *Sender) addPrerequisites(ctx context.Context, work *chunkWork) error {
 
 func newObservedTask(eventIndex int, effect ledger.Effect, outcome effectOutcome) effectTask {
 	return effectTask{
-		role: roleObserved, eventIndex: eventIndex, effect: effect, rule: &replay.Rule{}, outcome: outcome,
+		role: roleObserved, eventIndex: eventIndex, effect: effect, rule: &record.Rule{}, outcome: outcome,
 	}
 }
 
 // kindsInChain returns the given kind and all kinds before it in its chain. The result includes the former names of
 // these kinds.
-func kindsInChain(rules map[string]replay.Rule, kind string) []string {
+func kindsInChain(rules map[string]record.Rule, kind string) []string {
 	var names []string
 	for kind != "" && !slices.Contains(names, kind) {
-		names = append(names, replay.KindNames(rules, kind)...)
+		names = append(names, record.KindNames(rules, kind)...)
 		kind = rules[kind].After
 	}
 	return names

@@ -8,23 +8,23 @@ import (
 
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
 // sentEffect is an effect that was sent for an event of the chunk, with the corrections that have followed it.
 type sentEffect struct {
-	replay.Thread
+	record.Thread
 	eventIndex int
-	rule       replay.Rule
+	rule       record.Rule
 	// rightContent is what the effect should have said. It is nil if the effect should not have been sent at all.
 	rightContent   json.RawMessage
-	nextCorrection replay.Correction
+	nextCorrection record.Correction
 }
 
 // wantedCorrection describes a task that corrects or retracts a sent effect.
 type wantedCorrection struct {
-	replay.Correction
+	record.Correction
 	original *sentEffect
 	// hasWrongKind says that an unfinished attempt in the ledger has lost its content in a restore, and is also of the
 	// wrong kind. Either the attempt is a retraction and a correction is needed now, or the other way round. An attempt
@@ -73,7 +73,7 @@ func (w *chunkWork) collectCorrectable() {
 		case task.isCorrectable() && task.wasSent() && mayBeWrong:
 			w.toCorrect = append(w.toCorrect, sentEffect{
 				eventIndex: task.eventIndex, rule: *task.rule, rightContent: task.effect.Content,
-				Thread: replay.Thread{
+				Thread: record.Thread{
 					EventID: task.effect.EventID, Kind: task.effect.Kind, Part: task.effect.Part,
 					First: task.status.Content, Right: !task.status.Differs,
 				},
@@ -92,7 +92,7 @@ func (s *Sender) findCorrections(ctx context.Context, work *chunkWork) ([]effect
 	for i := range work.toCorrect {
 		sent := &work.toCorrect[i]
 		next := sent.nextCorrection
-		expectation := work.chunk[sent.eventIndex].Expectation(replay.StoredKind(work.Rules, sent.Kind), sent.Part)
+		expectation := work.chunk[sent.eventIndex].Expectation(record.StoredKind(work.Rules, sent.Kind), sent.Part)
 
 		// If a correction may already have reached the provider, this run must finish and report it, even if a person
 		// has since accepted the uncorrected content.
@@ -102,7 +102,7 @@ func (s *Sender) findCorrections(ctx context.Context, work *chunkWork) ([]effect
 			// A person has accepted the sent content, so this run sends no correction. If a correction is already
 			// reserved, this run leaves it alone. That correction may belong to an apply with --rewrite-accepted, which
 			// corrects even accepted content.
-			sent.nextCorrection = replay.Correction{Of: next.Of, Told: next.Told}
+			sent.nextCorrection = record.Correction{Of: next.Of, Told: next.Told}
 		case sent.rightContent == nil && sent.rule.Retraction == "":
 			if next.Differs {
 				work.unretractable = append(work.unretractable, *sent)
@@ -121,8 +121,8 @@ func (s *Sender) findCorrections(ctx context.Context, work *chunkWork) ([]effect
 // correction that the effect needs now. If this run leaves that one out, a refusal stays too, because nothing else
 // would show that the recipient has a wrong value.
 func (w *chunkWork) withdrawReplacedCorrections(sent *sentEffect) {
-	rule, _ := replay.RuleOf(w.Rules, sent.nextCorrection.Kind)
-	isLeftOut := sent.nextCorrection.Kind != "" && rule.Mode != replay.ModeApply
+	rule, _ := record.RuleOf(w.Rules, sent.nextCorrection.Kind)
+	isLeftOut := sent.nextCorrection.Kind != "" && rule.Mode != record.ModeApply
 	for _, entry := range sent.Later {
 		isReplacedRefusal := entry.Result == ledger.Refused && !isLeftOut
 		isUnsent := (entry.State == ledger.Reserved && !entry.MayHaveLeft) || isReplacedRefusal
@@ -135,8 +135,8 @@ func (w *chunkWork) withdrawReplacedCorrections(sent *sentEffect) {
 
 func (w *chunkWork) newCorrectionTask(sent *sentEffect, expectation projection.Expectation) effectTask {
 	next := sent.nextCorrection
-	rule, _ := replay.RuleOf(w.Rules, next.Kind)
-	isRetraction := slices.Contains(replay.KindNames(w.Rules, sent.rule.Retraction), next.Kind)
+	rule, _ := record.RuleOf(w.Rules, next.Kind)
+	isRetraction := slices.Contains(record.KindNames(w.Rules, sent.rule.Retraction), next.Kind)
 	needsRetraction := sent.rightContent == nil
 	task := effectTask{
 		eventIndex: sent.eventIndex,
@@ -215,13 +215,13 @@ func (e *sentEffect) wasCorrectedBy(execution string) bool {
 func (s *Sender) readEarlierCorrections(ctx context.Context, run *Run, effects []sentEffect) error {
 	var asked entryQuery
 	for _, sent := range effects {
-		asked.add(sent.EventID, replay.KindNames(run.Rules, sent.rule.Correction, sent.rule.Retraction)...)
+		asked.add(sent.EventID, record.KindNames(run.Rules, sent.rule.Correction, sent.rule.Retraction)...)
 	}
 	entries, err := s.readEntries(ctx, asked)
 	if err != nil {
 		return fmt.Errorf("look for corrections: %w", err)
 	}
-	byOriginal := replay.Threads(run.Corrections, entries)
+	byOriginal := record.Threads(run.Corrections, entries)
 	for i := range effects {
 		sent := &effects[i]
 		sent.Follow(run.Rules, byOriginal)
@@ -263,7 +263,7 @@ func (s *Sender) readOriginalContents(ctx context.Context, run *Run, effects []s
 // compareWithLastSent updates the status of corrected effects. Whether such an effect counts as sent with another value
 // depends on its last correction, and not on its first content.
 func compareWithLastSent(tasks []effectTask, effects []sentEffect) {
-	byOriginal := make(map[string]*replay.Correction, len(effects))
+	byOriginal := make(map[string]*record.Correction, len(effects))
 	for i := range effects {
 		next := &effects[i].nextCorrection
 		byOriginal[next.Of] = next
@@ -290,7 +290,7 @@ func (w *chunkWork) clearAcceptedDifferences() {
 	for i := range w.tasks {
 		task := &w.tasks[i]
 		if task.correction == nil && task.status.Differs && task.outcome.isConcluded() {
-			kind := replay.StoredKind(w.Rules, task.effect.Kind)
+			kind := record.StoredKind(w.Rules, task.effect.Kind)
 			task.status.Differs = !w.eventOf(task).Expectation(kind, task.effect.Part).Stays
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/handler/projection"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // effectLists groups the effects of a chunk by kind and outcome. Each group is stored as one row of arrays, which is
@@ -73,7 +73,7 @@ func (l effectLists) addRuledOut(run *Run, chunk []projection.Event) {
 	for i := range chunk {
 		event := &chunk[i]
 		for _, wanted := range event.Effects {
-			rule, _ := replay.RuleOf(run.Rules, wanted.Kind)
+			rule, _ := record.RuleOf(run.Rules, wanted.Kind)
 			if outcome := outcomeByRule(&rule, event); outcome != outcomeUnsent {
 				l.add(wanted.Kind, outcome, event, wanted.Part, wanted.Content)
 			}
@@ -89,7 +89,7 @@ func (l effectLists) store(ctx context.Context, tx pgx.Tx, run *Run, partition i
 	for group, list := range l {
 		// The event times are optional: they only speed up the timeline in a simulation's summary. They are stored only
 		// for a simulation, and only if all are known. Without them, the timeline reads the times from the archive.
-		if run.Mode != replay.Simulate || len(list.instants) != len(list.positions) {
+		if run.Mode != record.Simulate || len(list.instants) != len(list.positions) {
 			list.instants = nil
 		}
 		rows = append(rows, []any{

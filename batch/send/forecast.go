@@ -9,8 +9,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // sequenceForecast holds a simulation's warnings that the apply would delay an effect or send it out of sequence.
@@ -21,7 +21,7 @@ type sequenceForecast struct {
 	laterSent      bool // A later effect of the key may have been sent already.
 }
 
-func (f sequenceForecast) addTo(counters *replay.EffectCounters) {
+func (f sequenceForecast) addTo(counters *record.EffectCounters) {
 	if f.blocked {
 		counters.Blocked++
 	}

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/events/archive"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send/forestalled"
 	"reprise.dev/reprise/batch/send/hold"
 )
@@ -161,7 +161,7 @@ func (s *Sender) collectWrittenRows(ctx context.Context, work *chunkWork) {
 	hasRun := func(task effectTask) bool {
 		return task.outcome == outcomeApplied && s.statementOf(task.rule.Provider) != nil
 	}
-	if work.Mode != replay.Apply || len(work.tasks) == 0 || !work.tasks[0].rule.IsStep {
+	if work.Mode != record.Apply || len(work.tasks) == 0 || !work.tasks[0].rule.IsStep {
 		return
 	}
 	first := slices.IndexFunc(work.tasks, hasRun)

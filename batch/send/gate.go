@@ -9,7 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // This file is the gate: the only way to send an effect. Effects pass the numbered guards below from top to bottom,
@@ -65,7 +65,7 @@ func (s *Sender) passGate(ctx context.Context, work *chunkWork) error {
 		if work.hasEnded() || nothingMoreToCall {
 			return nil
 		}
-		if work.Mode == replay.Apply {
+		if work.Mode == record.Apply {
 			err = s.noteAndDispatch(ctx, work, ready)
 		} else {
 			err = s.predictCalls(ctx, work)
@@ -81,7 +81,7 @@ func (s *Sender) readTasks(ctx context.Context, work *chunkWork) error {
 	// Guard 4: An effect that the ledger shows as done or uncertain is not sent again. If it was sent with another
 	// value, it gets a correction. The correction has a kind of its own, whose rule may suppress or supersede it.
 	readLedger := s.readLedgerForSimulation
-	if work.Mode == replay.Apply {
+	if work.Mode == record.Apply {
 		readLedger = s.readLedgerForApply
 	}
 	if err := s.findOwedEffects(ctx, work, readLedger); err != nil {
@@ -124,7 +124,7 @@ func (s *Sender) readTasks(ctx context.Context, work *chunkWork) error {
 		return fmt.Errorf("look for effects of renamed events: %w", err)
 	}
 
-	if work.Mode != replay.Apply {
+	if work.Mode != record.Apply {
 		return nil
 	}
 	if err := s.holdRepeats(ctx, work, candidates); err != nil {
@@ -155,9 +155,9 @@ func (s *Sender) planTasks(ctx context.Context, work *chunkWork) ([]*effectTask,
 	// Guard 9: An effect waits for those of its key's earlier versions that this run has for the same provider. With an
 	// ordered handler it waits for all of them, whoever has to send them. A simulation only reports the latter.
 	readSequence := s.forecastSequence
-	if work.Mode == replay.Apply {
+	if work.Mode == record.Apply {
 		readSequence = s.findDelays
-		if replay.IsOrdered(work.Handler) {
+		if record.IsOrdered(work.Handler) {
 			readSequence = s.findOutsideBlockers
 		}
 	}
@@ -281,7 +281,7 @@ func (s *Sender) makeCall(ctx context.Context, run *Run, call *effectCall, relea
 
 	// Guard 16: The effect's recipient must exist, and have the credential of any attempt that may have arrived. The
 	// provider's client must be able to build the request.
-	if err := s.loadRequestContext(ctx, task, replay.Apply); err != nil || task.outcome == outcomeBarred {
+	if err := s.loadRequestContext(ctx, task, record.Apply); err != nil || task.outcome == outcomeBarred {
 		return errors.Join(err, s.returnPermit(ctx, run, call))
 	}
 	if isKept, err := s.keepOvertakenInDoubt(ctx, run, call); isKept || err != nil {

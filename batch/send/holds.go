@@ -10,7 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/send/hold"
 )
 
@@ -18,9 +18,9 @@ import (
 
 func (w *chunkWork) describeForHold(task *effectTask) hold.Effect {
 	event := w.eventOf(task)
-	kind := replay.StoredKind(w.Rules, task.effect.Kind)
+	kind := record.StoredKind(w.Rules, task.effect.Kind)
 	if task.correction != nil {
-		kind = replay.StoredKind(w.Rules, task.correction.original.Kind)
+		kind = record.StoredKind(w.Rules, task.correction.original.Kind)
 	}
 	return hold.Effect{
 		Key: task.effect.Key(), Kind: kind, IsCorrection: task.correction != nil,
@@ -58,7 +58,7 @@ func (s *Sender) holdRepeats(ctx context.Context, work *chunkWork, tasks []*effe
 	if len(repeats) == 0 {
 		return nil
 	}
-	repeats, err = s.findUnanswered(ctx, work.Run, replay.AcceptRepeat,
+	repeats, err = s.findUnanswered(ctx, work.Run, record.AcceptRepeat,
 		func(pgx.Tx) (hold.Found, error) { return repeats, nil })
 	for _, task := range tasks {
 		if _, isHeld := repeats[task.effect.Key()]; isHeld {
@@ -101,7 +101,7 @@ func (s *Sender) holdUnrecorded(ctx context.Context, work *chunkWork, tasks []*e
 	}
 	var asked []hold.Effect
 	for _, task := range tasks {
-		since, hasConsumer := consumers[replay.StoredKind(work.Rules, task.effect.Kind)]
+		since, hasConsumer := consumers[record.StoredKind(work.Rules, task.effect.Kind)]
 		if (hasConsumer && work.eventOf(task).At.Before(since)) || (!hasConsumer && work.Table != nil) {
 			asked = append(asked, work.describeForHold(task))
 		}
@@ -110,7 +110,7 @@ func (s *Sender) holdUnrecorded(ctx context.Context, work *chunkWork, tasks []*e
 		return nil
 	}
 	apply := hold.Replay{ID: work.Execution, Handler: work.Handler.Name(), Table: work.Table}
-	unrecorded, err := s.findUnanswered(ctx, work.Run, replay.AcceptUnrecorded, func(tx pgx.Tx) (hold.Found, error) {
+	unrecorded, err := s.findUnanswered(ctx, work.Run, record.AcceptUnrecorded, func(tx pgx.Tx) (hold.Found, error) {
 		return hold.These(asked).Unrecorded(ctx, tx, apply, consumers)
 	})
 	for _, task := range tasks {
@@ -133,7 +133,7 @@ func (s *Sender) findOvertaken(ctx context.Context, work *chunkWork) (hold.Found
 	if len(asked) == 0 {
 		return nil, nil
 	}
-	return s.findUnanswered(ctx, work.Run, replay.AcceptOvertaken, func(tx pgx.Tx) (hold.Found, error) {
+	return s.findUnanswered(ctx, work.Run, record.AcceptOvertaken, func(tx pgx.Tx) (hold.Found, error) {
 		return hold.These(asked).Overtaken(ctx, tx, s.Rules, work.Simulation)
 	})
 }

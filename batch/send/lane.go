@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/recheck"
 )
 
@@ -95,7 +95,7 @@ func (d *callDispatcher) keepFeeding(lane *providerLane) bool {
 // closeLane handles an error from [Provider.Acquire]. If the provider is closed, its effects stay unsent, and calls to
 // other providers continue. Any other error ends the whole dispatch. The caller holds the lock.
 func (d *callDispatcher) closeLane(lane *providerLane, err error) {
-	closed, isClosed := errors.AsType[*replay.ClosedError](err)
+	closed, isClosed := errors.AsType[*record.ClosedError](err)
 	if !isClosed {
 		if !d.work.hasYielded() {
 			d.endDispatch(nil, fmt.Errorf("provider %s: %w", lane.name, err))

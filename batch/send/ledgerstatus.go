@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -188,7 +188,7 @@ func (s *Sender) sweepExpired(ctx context.Context, run *Run, tasks []effectTask)
 	return s.readStatuses(ctx, withoutConcluded(expired))
 }
 
-func policiesByKind(rules map[string]replay.Rule) map[string]ledger.Policy {
+func policiesByKind(rules map[string]record.Rule) map[string]ledger.Policy {
 	policies := make(map[string]ledger.Policy, len(rules))
 	for kind, rule := range rules {
 		policies[kind] = rule.Policy

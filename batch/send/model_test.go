@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/handler/projection"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // The model check runs the real plan and its dependencies in every interleaving of workers that share the three
@@ -73,7 +73,7 @@ func (w worker) mayCall() (calls []int) {
 		outcomes := [...]effectOutcome{
 			free: outcomeUnsent, flying: outcomePending, inDoubt: outcomeUncertain, cleared: outcomeSettledBefore,
 		}
-		tasks = append(tasks, effectTask{eventIndex: v, rule: &replay.Rule{}, outcome: outcomes[w.seen[v]]})
+		tasks = append(tasks, effectTask{eventIndex: v, rule: &record.Rule{}, outcome: outcomes[w.seen[v]]})
 		if links = append(links, sequencedEvent{eventIndex: v, isFirstOfKey: len(links) == 0}); w.barrier[v] {
 			links[len(links)-1].outsideBlocker = &blockingEffect{}
 		}

@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
@@ -153,17 +154,17 @@ func (r *Run) seemsToRepeat(task *effectTask, orphan ledger.Entry) bool {
 // belongs to another handler.
 func (s *Sender) isOrphan(run *Run, event *projection.Event, key string) bool {
 	_, kind, _ := ledger.SplitKey(key)
-	kind = replay.StoredKind(run.Rules, kind)
+	kind = record.StoredKind(run.Rules, kind)
 	part := ledger.PartOf(key)
 	isWanted := slices.ContainsFunc(event.Effects, func(wanted replay.Wanted) bool {
-		return wanted.Part == part && replay.StoredKind(run.Rules, wanted.Kind) == kind
+		return wanted.Part == part && record.StoredKind(run.Rules, wanted.Kind) == kind
 	})
 	if isWanted || run.Corrections[kind] != "" {
 		return false
 	}
 	if slices.Contains(run.Handler.Kinds(), kind) {
 		retraction := run.Rules[kind].Retraction
-		return run.Rules[retraction].Mode != replay.ModeApply
+		return run.Rules[retraction].Mode != record.ModeApply
 	}
 	for name, other := range s.Handlers {
 		if name != run.Handler.Name() && slices.Contains(other.Kinds(), kind) {
@@ -178,7 +179,7 @@ func (s *Sender) findSuspectKinds(ctx context.Context, run *Run, chunk []project
 	[]string, error,
 ) {
 	var err error
-	checkpoint := replay.LiveCheckpoint(run.Handler.Name())
+	checkpoint := record.LiveCheckpoint(run.Handler.Name())
 	if run.Live {
 		if len(run.Retired) > 0 && run.earlierKinds == nil {
 			run.earlierKinds, err = s.readEarlierLiveKinds(ctx, checkpoint)
@@ -215,7 +216,7 @@ func (s *Sender) findSuspectKinds(ctx context.Context, run *Run, chunk []project
 // It looks in two places: the consumer's counters, and the ledger rows for events near the consumer's checkpoint. A
 // kind is omitted if other consumers have counters for it and this consumer has none.
 func (s *Sender) Retired(ctx context.Context, handler string) ([]string, error) {
-	checkpoint := replay.LiveCheckpoint(handler)
+	checkpoint := record.LiveCheckpoint(handler)
 	earlierKinds, err := s.readEarlierLiveKinds(ctx, checkpoint)
 	var eventIDs, keys []string
 	if err == nil {
@@ -249,7 +250,7 @@ func (s *Sender) readKeysOfEvents(ctx context.Context, eventIDs []string) ([]str
 	return db.Collect(ctx, s.Pool, pgx.RowTo[string], keysOfEventsSQL, pgx.StrictNamedArgs{"events": eventIDs})
 }
 
-func ownKindsWithoutRule(rules map[string]replay.Rule, earlierKinds map[string]bool) []string {
+func ownKindsWithoutRule(rules map[string]record.Rule, earlierKinds map[string]bool) []string {
 	var withoutRule []string
 	for kind, isOwn := range earlierKinds {
 		if _, hasRule := rules[kind]; isOwn && !hasRule {
@@ -285,7 +286,7 @@ const storeRepeatsSQL = `
 func (s *Settled) storeRepeats(ctx context.Context, tx pgx.Tx, run *Run, partition int) error {
 	var positions []int64
 	for i := range s.tasks {
-		if task := &s.tasks[i]; task.isRepeat() && run.Mode == replay.Simulate {
+		if task := &s.tasks[i]; task.isRepeat() && run.Mode == record.Simulate {
 			positions = append(positions, s.chunk[task.eventIndex].Position)
 		}
 	}

@@ -1,6 +1,6 @@
 package send
 
-import "reprise.dev/reprise/batch/replay"
+import "reprise.dev/reprise/batch/record"
 
 // effectOutcome says what has become of an effect while its chunk is processed. An effect with outcomeUnsent or
 // outcomePending is called open, and any other is called concluded. The checkpoint may pass an event only when all its
@@ -50,7 +50,7 @@ func (o effectOutcome) String() string {
 	}
 }
 
-func countOutcome(counters *replay.EffectCounters, outcome effectOutcome) {
+func countOutcome(counters *record.EffectCounters, outcome effectOutcome) {
 	switch outcome {
 	case outcomeApplied:
 		counters.Applied++

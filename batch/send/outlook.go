@@ -11,7 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/provider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // sectionHead is the first effect in a section of a queue. A section holds effects that wait for the same reason.
@@ -112,7 +112,7 @@ func (e waitingEffect) describeWait(effects int64) message.Message {
 // While the breaker is open, the run names the provider as its reason for waiting. If the run named an effect that was
 // put off, a reviewer might discard that effect, although the provider is at fault.
 func (s *Sender) providerTrouble(name string) (closure providerClosure, isFailing bool) {
-	if provider, ok := s.Providers[name].(interface{ Trouble() *replay.ClosedError }); ok {
+	if provider, ok := s.Providers[name].(interface{ Trouble() *record.ClosedError }); ok {
 		closure.Closed = provider.Trouble()
 	}
 	if closure.Closed == nil {
@@ -135,5 +135,5 @@ func (s *Sender) describePutOff(ctx context.Context, name, key string) (*Blocked
 	}
 	quote := provider.ShortWords(message.Text(strings.TrimPrefix(answer, "not sent: ")))
 	why := message.LastSaid(message.PutOff(key), quote)
-	return &Blocked{Why: message.Provider(name, why), Closed: &replay.ClosedError{Why: why, Failing: true}}, nil
+	return &Blocked{Why: message.Provider(name, why), Closed: &record.ClosedError{Why: why, Failing: true}}, nil
 }

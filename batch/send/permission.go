@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/send/binding"
 	"reprise.dev/reprise/ledger"
 )
@@ -37,7 +37,7 @@ type runPermissionKey struct {
 }
 
 type runPermission struct {
-	apply  *replay.Replay // It is nil for a live consumer, and for another program.
+	apply  *record.Replay // It is nil for a live consumer, and for another program.
 	mayAct bool
 	err    error
 }
@@ -86,7 +86,7 @@ func (f *permissionFinder) permissionOfRun(ctx context.Context, key runPermissio
 		apply, err := f.Reader.Replay(ctx, key.execution)
 		if err == nil {
 			run.apply = &apply
-		} else if !errors.Is(err, replay.ErrNotFound) {
+		} else if !errors.Is(err, record.ErrNotFound) {
 			run.err = cmp.Or(run.err, err)
 		}
 	}
@@ -100,11 +100,11 @@ func (s *Sender) hasHandler(name string) bool {
 }
 
 // departures compares this host's configuration of a handler with another, as [binding.KeysThatMatter] does.
-func (s *Sender) departures(handler string, bound replay.Meaning, kind string) (computing, sending []string) {
+func (s *Sender) departures(handler string, bound record.Meaning, kind string) (computing, sending []string) {
 	if !s.hasHandler(handler) {
 		return []string{"handlers." + handler}, nil
 	}
-	return binding.KeysThatMatter(s.Reader.Differences(replay.Replay{Handler: handler, Meaning: bound}), bound, kind)
+	return binding.KeysThatMatter(s.Reader.Differences(record.Replay{Handler: handler, Meaning: bound}), bound, kind)
 }
 
 // noteStatements records the statements that a sweep is about to run in the name of an apply.

@@ -2,7 +2,7 @@ package send
 
 import (
 	"reprise.dev/reprise/batch/handler/projection"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // taskPlan says when an effect may be sent relative to the other effects of its chunk. [planChunk] computes it anew
@@ -124,7 +124,7 @@ func (t *effectTask) blockerForFollowers(event *projection.Event, foundSoFar *bl
 // planChunk works out which tasks must wait for others, and returns the tasks that can be sent now. A waiting task gets
 // a blocker and a node in the dependency graph. The graph makes the task ready once the earlier effects are sent.
 // planChunk does no I/O.
-func planChunk(rules map[string]replay.Rule, chunk []projection.Event, tasks []effectTask,
+func planChunk(rules map[string]record.Rule, chunk []projection.Event, tasks []effectTask,
 	sequences []keySequence,
 ) []*effectTask {
 	planChains(rules, chunk, tasks)

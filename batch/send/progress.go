@@ -4,14 +4,14 @@ import (
 	"maps"
 	"sync"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // chunkProgress counts the finished effects of the current chunk for progress displays. The stored counters change only
 // when the checkpoint moves, which can take long with a slow provider.
 type chunkProgress struct {
 	mu     sync.Mutex
-	byKind map[string]replay.EffectCounters
+	byKind map[string]record.EffectCounters
 	// openByEvent[i] counts the unfinished effects of the chunk's event i. The list ends at the last event that has
 	// effects.
 	openByEvent []int32
@@ -25,7 +25,7 @@ type chunkProgress struct {
 func (p *chunkProgress) reset(tasks []effectTask) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.byKind = map[string]replay.EffectCounters{}
+	p.byKind = map[string]record.EffectCounters{}
 	p.openByEvent = nil
 	p.finishedEvents = 0
 	if len(tasks) > 0 {
@@ -65,7 +65,7 @@ func (p *chunkProgress) countConcluded(task *effectTask) {
 
 // InHand returns the counters of the current chunk by kind, and the number of its events that the checkpoint could pass
 // now. The counters are nil if nothing has changed since the last call.
-func (r *Run) InHand() (kinds map[string]replay.EffectCounters, settled int64) {
+func (r *Run) InHand() (kinds map[string]record.EffectCounters, settled int64) {
 	progress := &r.progress
 	progress.mu.Lock()
 	defer progress.mu.Unlock()

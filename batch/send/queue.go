@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -18,7 +18,7 @@ type Queue struct {
 	Checkpoint string
 	Partition  int
 	// Counted are the partition's counters as they were last recorded.
-	Counted *replay.Counters
+	Counted *record.Counters
 	// Turn limits how long [Sender.Resume] keeps starting requests before it returns, so that new events get their turn
 	// too.
 	Turn time.Duration

@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // queueChanges are the changes that the work on one chunk makes to its queue.
@@ -22,21 +22,21 @@ type queueChanges struct {
 	// counters is a delta for the partition's counters. An effect that is resumed from the queue has already been
 	// counted as waiting, and the chunk's result counts it again under its new outcome. The delta subtracts the earlier
 	// count, so that the effect is not counted twice.
-	counters replay.Counters
+	counters record.Counters
 }
 
 // diffQueue computes how processing a chunk changes the queue. The arguments list the chunk's waiting effects before
 // and after processing. Both lists must be sorted by position.
 func (r *Run) diffQueue(before, after []waitingEffect) queueChanges {
-	byKind := map[string]replay.EffectCounters{}
+	byKind := map[string]record.EffectCounters{}
 	changes := queueChanges{
 		partition: r.Queue.Partition,
-		counters:  replay.Counters{Waiting: countEvents(after) - countEvents(before), Effects: byKind},
+		counters:  record.Counters{Waiting: countEvents(after) - countEvents(before), Effects: byKind},
 	}
 	formerRows := make(map[string]waitingEffect, len(before))
 	for _, effect := range before {
 		formerRows[effect.Key] = effect
-		byKind[effect.Kind] = byKind[effect.Kind].Plus(replay.EffectCounters{Pending: -1, Waiting: -1})
+		byKind[effect.Kind] = byKind[effect.Kind].Plus(record.EffectCounters{Pending: -1, Waiting: -1})
 	}
 	for _, effect := range after {
 		former := formerRows[effect.Key]

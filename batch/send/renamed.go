@@ -6,7 +6,7 @@ import (
 
 	"reprise.dev/reprise/batch/events/archive"
 	"reprise.dev/reprise/batch/events/source"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // findUnderOwnIDs notes the effects of renamed events that may have left under the id that the source gave them. The
@@ -28,7 +28,7 @@ func (s *Sender) findUnderOwnIDs(ctx context.Context, work *chunkWork, tasks []*
 		}
 		for _, renaming := range renamings {
 			for _, id := range renaming.OwnIDs(task.effect.EventID) {
-				asked.add(id, replay.KindNames(work.Rules, task.effect.Kind)...)
+				asked.add(id, record.KindNames(work.Rules, task.effect.Kind)...)
 				tasksByOwnID[id] = append(tasksByOwnID[id], task)
 			}
 		}
@@ -40,7 +40,7 @@ func (s *Sender) findUnderOwnIDs(ctx context.Context, work *chunkWork, tasks []*
 	for _, entry := range entries {
 		for _, task := range tasksByOwnID[entry.EventID] {
 			isAlike := entry.Part == task.effect.Part &&
-				replay.StoredKind(work.Rules, entry.Kind) == replay.StoredKind(work.Rules, task.effect.Kind)
+				record.StoredKind(work.Rules, entry.Kind) == record.StoredKind(work.Rules, task.effect.Kind)
 			// The older event was gone from the source before the renamed one occurred.
 			mayBeOfRenamed := entry.FirstAttempt.After(work.eventOf(task).At) || entry.HasContent(task.effect.Content)
 			if isAlike && mayBeOfRenamed && mayBeSent(entry) {

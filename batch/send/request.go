@@ -12,8 +12,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"reprise.dev/reprise/batch/provider/sentkey"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/teamcode/jq"
 	"reprise.dev/reprise/ledger"
 )
@@ -76,7 +76,7 @@ func (s *Sender) loadRequestContexts(ctx context.Context, tasks []effectTask) er
 	for i := range tasks {
 		task := &tasks[i]
 		if task.outcome == outcomeUnsent && task.effect.Context == nil && !s.contextNeedsOf(task).isEmpty() {
-			group.Go(func() error { return s.loadRequestContext(ctx, task, replay.Simulate) })
+			group.Go(func() error { return s.loadRequestContext(ctx, task, record.Simulate) })
 		}
 	}
 	return group.Wait()
@@ -94,12 +94,12 @@ type referredEffects struct {
 // loadRequestContext reads the extra data for an effect's request, such as the recipient and earlier receipts. If the
 // query for the recipient finds no row, the effect is barred. A missing receipt causes an error only later, and only if
 // the request uses that receipt.
-func (s *Sender) loadRequestContext(ctx context.Context, task *effectTask, mode replay.Mode) (err error) {
+func (s *Sender) loadRequestContext(ctx context.Context, task *effectTask, mode record.Mode) (err error) {
 	needs := s.contextNeedsOf(task)
 	if needs.isEmpty() {
 		return nil
 	}
-	if mode != replay.Apply && needs == (contextNeeds{sentKey: true}) {
+	if mode != record.Apply && needs == (contextNeeds{sentKey: true}) {
 		task.effect.Context, err = json.Marshal(map[string]string{sentkey.Member: keyOfSimulation})
 		return err
 	}
@@ -148,7 +148,7 @@ func (s *Sender) loadRequestContext(ctx context.Context, task *effectTask, mode 
 	// because the apply may still send the prerequisite. So a simulation adds the key, answer and receipt only if they
 	// are final. They are final if there is a single prerequisite and it has already been sent.
 	areFinal := len(prerequisites.keys) == 1 && !prerequisites.byPart && exchanges[prerequisites.keys[0]].Sent
-	if mode == replay.Apply || areFinal {
+	if mode == record.Apply || areFinal {
 		s.describeEffects(values, task, prerequisites, exchanges)
 	}
 	for _, step := range steps {
@@ -167,7 +167,7 @@ func (s *Sender) loadRequestContext(ctx context.Context, task *effectTask, mode 
 // readPrerequisiteKeys finds a follower's prerequisites in the ledger, by the same rule as [prerequisitesOf].
 func (s *Sender) readPrerequisiteKeys(ctx context.Context, task *effectTask) (referredEffects, error) {
 	var asked entryQuery
-	asked.add(task.effect.EventID, replay.KindNames(s.Rules, task.rule.After)...)
+	asked.add(task.effect.EventID, record.KindNames(s.Rules, task.rule.After)...)
 	entries, err := s.readEntries(ctx, asked)
 	ofKind := referredEffects{prefix: prerequisitePrefix}
 	for _, entry := range entries {
@@ -227,7 +227,7 @@ func (s *Sender) barIfNoRequest(ctx context.Context, task *effectTask) {
 		// cannot be built, a person should learn that an approval would not help. The request needs data such as the
 		// recipient, so that data is loaded first.
 		heldError := task.barError
-		if s.loadRequestContext(ctx, task, replay.Simulate) != nil || !errors.Is(task.barError, heldError) {
+		if s.loadRequestContext(ctx, task, record.Simulate) != nil || !errors.Is(task.barError, heldError) {
 			return
 		}
 	}

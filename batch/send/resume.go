@@ -7,7 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/recheck"
 	"reprise.dev/reprise/ledger"
 )
@@ -127,7 +127,7 @@ func (w *chunkWork) addVanishedEffects(needsTask map[string]bool) {
 			eventID, _, _ := ledger.SplitKey(effect.Key)
 			indexByPosition[effect.Position] = len(w.chunk)
 			w.chunk = append(w.chunk, projection.Event{
-				Position: effect.Position, ID: eventID, Fate: projection.Poison, Reason: message.Of(replay.ErrNotFound),
+				Position: effect.Position, ID: eventID, Fate: projection.Poison, Reason: message.Of(record.ErrNotFound),
 			})
 		}
 		eventIndex := indexByPosition[effect.Position]
@@ -143,7 +143,7 @@ func (w *chunkWork) addVanishedEffects(needsTask map[string]bool) {
 // effect is barred so that a person sees it.
 func (w *chunkWork) newVanishedTask(eventIndex int, effect waitingEffect) effectTask {
 	event := &w.chunk[eventIndex]
-	rule, hasRule := replay.RuleOf(w.Rules, effect.Kind)
+	rule, hasRule := record.RuleOf(w.Rules, effect.Kind)
 	task := effectTask{eventIndex: eventIndex, rule: &rule, effect: ledger.Effect{
 		EventID: event.ID, Kind: effect.Kind, Part: ledger.PartOf(effect.Key), Execution: w.Execution,
 	}}

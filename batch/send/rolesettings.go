@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -29,7 +29,7 @@ func (s *Sender) holdCorrectionsOfSettings(ctx context.Context, work *chunkWork)
 	isCandidate := func(task effectTask) bool {
 		return task.correction != nil && task.outcome == outcomeUnsent && task.stage < stageAdmitted && !task.wasBegun()
 	}
-	isUnapproved := work.Mode == replay.Apply && work.Simulation == ""
+	isUnapproved := work.Mode == record.Apply && work.Simulation == ""
 	if !isUnapproved || !slices.ContainsFunc(work.tasks, isCandidate) || work.Handler.Meaning()["query"] == "" {
 		return nil
 	}

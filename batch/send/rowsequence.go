@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // sequenceKeeper is the handler of a repair file. Its replays have one partition if its rows keep a sequence.
@@ -18,7 +18,7 @@ type sequenceKeeper interface {
 // keepsSequenceOfRows is false for effects that have waited for a person. Later rows have left long before those.
 func (w *chunkWork) keepsSequenceOfRows() bool {
 	keeper, isOfFile := w.Handler.(sequenceKeeper)
-	if !isOfFile || w.Mode != replay.Apply || w.isResumed() {
+	if !isOfFile || w.Mode != record.Apply || w.isResumed() {
 		return false
 	}
 	return slices.ContainsFunc(w.Scope.Types, keeper.KeepsSequence)

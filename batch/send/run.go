@@ -7,6 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/kinds"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/write"
@@ -30,7 +31,7 @@ type Run struct {
 	// Retired has the kinds of effect that a live consumer used to send, and that no longer have a rule. See
 	// [Sender.Retired].
 	Retired []string
-	Limits  replay.Limits
+	Limits  record.Limits
 	// CreatedAt is the time at which the replay was queued. It is zero for a live consumer.
 	CreatedAt time.Time
 	Deadline  time.Time
@@ -55,7 +56,7 @@ type Blocked struct {
 	Why message.Message
 	// Closed is set if calls are not possible for now: the provider is closed, it keeps putting an effect off, or
 	// sending is stopped.
-	Closed *replay.ClosedError
+	Closed *record.ClosedError
 	// Limited says that the replay has reached its limit of effects, and ends.
 	Limited bool
 	// Follows says that this partition is only waiting for another run or partition. For example, its remaining effects
@@ -85,7 +86,7 @@ func (r *Run) allKindNames() []string {
 	var names []string
 	for _, kind := range kinds.Of(r.Handler, nil, r.Rules) {
 		rule := r.Rules[kind]
-		names = append(names, replay.KindNames(r.Rules, kind, rule.Correction, rule.Retraction)...)
+		names = append(names, record.KindNames(r.Rules, kind, rule.Correction, rule.Retraction)...)
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
@@ -95,10 +96,10 @@ func (r *Run) allKindNames() []string {
 // that correction.
 func (r *Run) providerNames() []string {
 	var names []string
-	configuredCorrections := replay.Corrections(r.Rules)
+	configuredCorrections := record.Corrections(r.Rules)
 	for _, kind := range r.allKindNames() {
 		rule := r.Rules[kind]
-		sendsKind := rule.Mode == replay.ModeApply && configuredCorrections[kind] == r.Corrections[kind]
+		sendsKind := rule.Mode == record.ModeApply && configuredCorrections[kind] == r.Corrections[kind]
 		if sendsKind && !slices.Contains(names, rule.Provider) {
 			names = append(names, rule.Provider)
 		}
@@ -114,9 +115,9 @@ func (r *Run) providerNames() []string {
 func (r *Run) originalKey(key string) string {
 	eventID, kind, _ := ledger.SplitKey(key)
 	if corrected := r.Corrections[kind]; corrected != "" {
-		return ledger.PartKey(eventID, corrected, replay.Corrected(ledger.PartOf(key)))
+		return ledger.PartKey(eventID, corrected, record.Corrected(ledger.PartOf(key)))
 	}
-	return ledger.PartKey(eventID, replay.StoredKind(r.Rules, kind), ledger.PartOf(key))
+	return ledger.PartKey(eventID, record.StoredKind(r.Rules, kind), ledger.PartOf(key))
 }
 
 // indexOfWanted looks up an effect's key in event.Effects, and returns the index. If the key belongs to a correction,

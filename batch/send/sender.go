@@ -13,7 +13,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -21,7 +21,7 @@ import (
 type Provider interface {
 	// Acquire waits until the concurrency limit, rate limit, sending hours and circuit breaker allow a call. The call
 	// then counts towards the concurrency limit until release is called. If the provider is closed, Acquire returns a
-	// [*replay.ClosedError].
+	// [*record.ClosedError].
 	Acquire(ctx context.Context, holder string) (release func(), err error)
 	// Check returns an error with a message if no request can be made for an effect. It does not contact the provider.
 	Check(ctx context.Context, e ledger.Effect) error
@@ -36,10 +36,10 @@ type Sender struct {
 	Pool     *pgxpool.Pool
 	Reader   *query.Reader
 	Ledger   *ledger.Ledger
-	Handlers replay.Handlers
+	Handlers record.Handlers
 	// Rules has the rule of each kind, as configured on this host. The live consumer and the sweep use these rules. A
 	// replay uses the rules that are stored with it instead.
-	Rules     map[string]replay.Rule
+	Rules     map[string]record.Rule
 	Providers map[string]Provider
 	// Chunk is the greatest number of events that are read at a time.
 	Chunk int

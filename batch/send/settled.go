@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/write"
 )
 
@@ -83,7 +83,7 @@ const noteHeldSQL = `
 
 // Counters returns what has to be added to the partition's counters. It omits the effects that were already suppressed
 // or superseded when their events were first read. The caller counts those with [CountRuledOut].
-func (s *Settled) Counters() replay.Counters {
+func (s *Settled) Counters() record.Counters {
 	counters := countEffects(s.tasks)
 	if s.isResumed {
 		// The orphans were counted when their events were first read.
@@ -99,8 +99,8 @@ func (s *Settled) Empty() bool {
 		!slices.ContainsFunc(s.tasks, func(task effectTask) bool { return task.outcome != outcomeWaiting })
 }
 
-func countEffects(tasks []effectTask) replay.Counters {
-	total := replay.Counters{Effects: map[string]replay.EffectCounters{}, Orphans: countOrphans(tasks)}
+func countEffects(tasks []effectTask) record.Counters {
+	total := record.Counters{Effects: map[string]record.EffectCounters{}, Orphans: countOrphans(tasks)}
 	for i := range tasks {
 		task := &tasks[i]
 		counters := total.Effects[task.effect.Kind]
@@ -116,7 +116,7 @@ func countEffects(tasks []effectTask) replay.Counters {
 
 // countDetails adds the effect to the counters that give more detail than its outcome, such as whether it was too old,
 // held, or sent with another value.
-func (t *effectTask) countDetails(counters *replay.EffectCounters) {
+func (t *effectTask) countDetails(counters *record.EffectCounters) {
 	isOriginal := t.correction == nil
 	switch {
 	case t.outcome == outcomeApplied:

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/handler/projection"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )
@@ -14,7 +15,7 @@ import (
 
 // ruleOfStep returns the rule of a step for one event: it comes after the nearest earlier step that the event wants. A
 // step that an approval has left out is still wanted, so its followers are barred as in any chain.
-func ruleOfStep(rules map[string]replay.Rule, rule *replay.Rule, event *projection.Event) *replay.Rule {
+func ruleOfStep(rules map[string]record.Rule, rule *record.Rule, event *projection.Event) *record.Rule {
 	after := rule.After
 	isPrerequisite := func(wanted replay.Wanted) bool { return wanted.Kind == after }
 	for range len(rules) {
@@ -33,7 +34,7 @@ func ruleOfStep(rules map[string]replay.Rule, rule *replay.Rule, event *projecti
 
 // earlierSteps returns all steps of a row before a follower. The nearest one would not do, because an export may have
 // shown that one as sent while another is still open. It returns none if this run does not send the nearest one.
-func earlierSteps(rules map[string]replay.Rule, siblings []effectTask, follower *effectTask) (earlier []*effectTask) {
+func earlierSteps(rules map[string]record.Rule, siblings []effectTask, follower *effectTask) (earlier []*effectTask) {
 	kinds := kindsInChain(rules, follower.rule.After)
 	hasNearest := false
 	for i := range siblings {

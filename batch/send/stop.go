@@ -11,7 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // The database enforces an emergency stop by refusing to reserve the stopped effects. The sender nevertheless reads the
@@ -31,7 +31,7 @@ type stoppedKind string
 // stop. It reports the obstacle as a provider that is closed for an hour. A long-lived runner then checks again from
 // time to time, and a pass ends instead of waiting.
 func blockedUntilPersonActs(reason message.Message) *Blocked {
-	return &Blocked{Why: reason, Closed: &replay.ClosedError{Why: reason, Until: time.Now().Add(time.Hour)}}
+	return &Blocked{Why: reason, Closed: &record.ClosedError{Why: reason, Until: time.Now().Add(time.Hour)}}
 }
 
 // readEmergencyStops returns the kinds that are stopped. If all kinds are stopped, it also marks the chunk as blocked,
@@ -44,7 +44,7 @@ func (s *Sender) readEmergencyStops(ctx context.Context, work *chunkWork) (map[s
 	// A stop applies to every name of a renamed kind. The host that stored the stop may not have known all those names,
 	// so they are added here.
 	for stopped, name := range maps.Clone(stops) {
-		for _, other := range replay.KindNames(work.Rules, stopped) {
+		for _, other := range record.KindNames(work.Rules, stopped) {
 			stops[other] = name
 		}
 	}

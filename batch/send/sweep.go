@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/failpoint"
 )
@@ -52,7 +52,7 @@ func (s *Sender) Sweep(ctx context.Context) (SweepReport, error) {
 		defer func() { page = nil }()
 		select {
 		case <-s.Stopping:
-			return replay.ErrStopped
+			return record.ErrStopped
 		default:
 			return s.finishAbandoned(ctx, page, &report)
 		}
@@ -76,7 +76,7 @@ func (s *Sender) Sweep(ctx context.Context) (SweepReport, error) {
 	}
 	report.Unknown = swept.Unknown
 	report.Stuck = swept.Stuck
-	if errors.Is(err, replay.ErrStopped) {
+	if errors.Is(err, record.ErrStopped) {
 		return report, nil
 	}
 	if err != nil {
@@ -144,7 +144,7 @@ func (s *Sender) Resend(ctx context.Context, key string) (wait bool, err error) 
 		return true, err
 	}
 	if report.NoEvent > 0 {
-		return true, message.Refuse(message.EventNotFound(row.EventID), replay.ErrNotFound)
+		return true, message.Refuse(message.EventNotFound(row.EventID), record.ErrNotFound)
 	}
 	if !report.Waiting.IsZero() {
 		s.Log.Info("re-send waits", "effect", key, "why", report.Waiting)

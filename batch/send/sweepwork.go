@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/handler/accepted"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/ledger"
@@ -38,9 +39,9 @@ func (absentHandler) Kinds() []string { return []string{} }
 
 // newSweepRun reconstructs the run that reserved a group of effects, with its scope and its approval.
 func (s *Sender) newSweepRun(ctx context.Context, group reservationGroup) (*Run, error) {
-	target := write.Target{Execution: group.execution, Mode: replay.Apply, Handler: absentHandler{}, Rules: s.Rules}
+	target := write.Target{Execution: group.execution, Mode: record.Apply, Handler: absentHandler{}, Rules: s.Rules}
 	run := &Run{
-		Target: target, Corrections: replay.Corrections(s.Rules), Holder: sweepHolder, Live: true,
+		Target: target, Corrections: record.Corrections(s.Rules), Holder: sweepHolder, Live: true,
 		Stopped: new(atomic.Bool), Stopping: s.Stopping,
 	}
 	var acceptances accepted.Changes
@@ -54,7 +55,7 @@ func (s *Sender) newSweepRun(ctx context.Context, group reservationGroup) (*Run,
 			acceptances, err = accepted.OfReplay(ctx, s.Pool, apply.ID)
 		}
 		// An id that names no replay belongs to another program, which is treated like a live consumer.
-		if err != nil && !errors.Is(err, replay.ErrNotFound) {
+		if err != nil && !errors.Is(err, record.ErrNotFound) {
 			return nil, err
 		}
 	}
@@ -96,7 +97,7 @@ func (s *Sender) newSweepWork(ctx context.Context, group reservationGroup, reser
 	for _, reservation := range reservations {
 		event := eventsByID[reservation.EventID]
 		if event == nil {
-			return nil, message.Refuse(message.EventNotFound(reservation.EventID), replay.ErrNotFound)
+			return nil, message.Refuse(message.EventNotFound(reservation.EventID), record.ErrNotFound)
 		}
 		reservation.isOwnKind = reservation.isOwnKind && !isPoison[reservation.EventID]
 		// A reviewer who resends a returned step has seen its newest values, which then replace the approved ones.

@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/provider/recipient"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -53,7 +53,7 @@ type effectTask struct {
 	// These fields describe the wanted effect.
 	eventIndex int
 	effect     ledger.Effect
-	rule       *replay.Rule
+	rule       *record.Rule
 	correction *wantedCorrection // The correction is nil for an effect that the handler returned.
 	// recipient is today's row of the recipient, with the credentials that the effect's context has only as digests.
 	recipient json.RawMessage

@@ -3,7 +3,7 @@ package send
 import (
 	"time"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/throttle"
 	"reprise.dev/reprise/ledger/sleep"
 )
@@ -43,7 +43,7 @@ func (d *callDispatcher) awaitThrottle(lane *providerLane) (admission throttle.A
 		d.endDispatch(nil, err)
 		return admission, false
 	}
-	closed := &replay.ClosedError{Why: admission.Held, Until: time.Now().Add(time.Second)}
+	closed := &record.ClosedError{Why: admission.Held, Until: time.Now().Add(time.Second)}
 	if admission.HeldFor > longestLagWait {
 		closed.Until = time.Now().Add(2 * longestLagWait)
 	}

@@ -8,8 +8,8 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send/binding"
 )
 
@@ -23,7 +23,7 @@ func (s *Sender) holdUnplannedSteps(ctx context.Context, work *chunkWork) error 
 			steps = append(steps, task)
 		}
 	}
-	if len(steps) == 0 || work.Mode != replay.Apply {
+	if len(steps) == 0 || work.Mode != record.Apply {
 		return nil
 	}
 	repair := work.Handler.Name()
@@ -31,7 +31,7 @@ func (s *Sender) holdUnplannedSteps(ctx context.Context, work *chunkWork) error 
 	if err != nil {
 		return err
 	}
-	refusal := binding.RefuseReplacedFile(repair, s.Reader.Differences(replay.Replay{Handler: repair, Meaning: newest}))
+	refusal := binding.RefuseReplacedFile(repair, s.Reader.Differences(record.Replay{Handler: repair, Meaning: newest}))
 	if refusal != nil {
 		for _, task := range steps {
 			task.bar(refusal)
@@ -113,7 +113,7 @@ const agreementSQL = `
 // file of the apply whose steps it sweeps. A resend may have other values than that apply, so only a plan can show
 // that the two have agreed to it.
 func (s *Sender) readAgreement(ctx context.Context, work *chunkWork) (needsTwo, hasAgreedFile bool, err error) {
-	agreed := replay.Replay{Handler: work.Handler.Name()}
+	agreed := record.Replay{Handler: work.Handler.Name()}
 	err = s.Pool.QueryRow(ctx, agreementSQL, work.Execution).Scan(&needsTwo, &agreed.Meaning)
 	return needsTwo, agreed.Meaning != nil && len(s.Reader.Differences(agreed)) == 0, err
 }

@@ -7,9 +7,9 @@ import (
 
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/debt"
 	"reprise.dev/reprise/batch/record/kinds"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -23,8 +23,8 @@ func (s *Sender) retractableKinds(run *Run) []string {
 	}
 	var names []string
 	for _, kind := range kinds.Owned(run.Handler, s.Handlers, run.Rules) {
-		if rule := run.Rules[kind]; rule.Mode == replay.ModeApply && (rule.Retraction != "" || run.Checks) {
-			names = append(names, replay.KindNames(run.Rules, kind)...)
+		if rule := run.Rules[kind]; rule.Mode == record.ModeApply && (rule.Retraction != "" || run.Checks) {
+			names = append(names, record.KindNames(run.Rules, kind)...)
 		}
 	}
 	return names
@@ -56,7 +56,7 @@ func (s *Sender) findUnwanted(ctx context.Context, run *Run, chunk []projection.
 		indexByID[event.ID] = i
 		asked.add(event.ID, searchedKinds...)
 		for _, wanted := range event.Effects {
-			isExplained[ledger.PartKey(event.ID, replay.StoredKind(run.Rules, wanted.Kind), wanted.Part)] = true
+			isExplained[ledger.PartKey(event.ID, record.StoredKind(run.Rules, wanted.Kind), wanted.Part)] = true
 		}
 	}
 	entries, err := s.readEntries(ctx, asked)
@@ -64,7 +64,7 @@ func (s *Sender) findUnwanted(ctx context.Context, run *Run, chunk []projection.
 		return nil, nil, fmt.Errorf("look for effects to retract: %w", err)
 	}
 	for _, entry := range entries {
-		key := ledger.PartKey(entry.EventID, replay.StoredKind(run.Rules, entry.Kind), entry.Part)
+		key := ledger.PartKey(entry.EventID, record.StoredKind(run.Rules, entry.Kind), entry.Part)
 		rule := run.Rules[entry.Kind]
 		if isExplained[key] || (rule.Retraction == "" && !kinds.WasWanted(entry)) {
 			continue
@@ -75,7 +75,7 @@ func (s *Sender) findUnwanted(ctx context.Context, run *Run, chunk []projection.
 			// If a kind was renamed, the ledger may have the same effect under several names. Marking the key makes
 			// sure that the effect gets only one retraction.
 			isExplained[key] = true
-			sent = append(sent, sentEffect{eventIndex: eventIndex, rule: rule, Thread: replay.Thread{
+			sent = append(sent, sentEffect{eventIndex: eventIndex, rule: rule, Thread: record.Thread{
 				EventID: entry.EventID, Kind: entry.Kind, Part: entry.Part, First: entry.Content,
 			}})
 		case entry.State == ledger.Uncertain, entry.State == ledger.Reserved && entry.MayHaveLeft:
@@ -100,7 +100,7 @@ func (s *Sender) withoutSettledDebts(ctx context.Context, sent []sentEffect) ([]
 
 // newMaybeSentTask returns the task for an unwanted effect that may have been sent. The ledger shows such an effect as
 // uncertain or reserved. If the effect is reserved, the task is marked as dropped, so that nobody retries the call.
-func newMaybeSentTask(run *Run, eventIndex int, rule replay.Rule, entry ledger.Entry) effectTask {
+func newMaybeSentTask(run *Run, eventIndex int, rule record.Rule, entry ledger.Entry) effectTask {
 	task := effectTask{
 		eventIndex: eventIndex, rule: &rule, outcome: outcomeUncertain,
 		effect: ledger.Effect{EventID: entry.EventID, Kind: entry.Kind, Part: entry.Part, Execution: run.Execution},

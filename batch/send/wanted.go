@@ -3,20 +3,20 @@ package send
 import (
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
 // outcomeByRule applies a kind's rule to an effect, and returns whether the effect is suppressed or superseded. If the
 // effect may be sent, the result is outcomeUnsent.
-func outcomeByRule(rule *replay.Rule, event *projection.Event) effectOutcome {
+func outcomeByRule(rule *record.Rule, event *projection.Event) effectOutcome {
 	stateIsNewer := event.Fate == projection.Newer || event.Overtaken
 	switch {
-	case rule.Mode != replay.ModeApply:
+	case rule.Mode != record.ModeApply:
 		return outcomeSuppressed
 	case event.RowMarked:
 		return outcomeSuperseded
-	case rule.When == replay.WhenWritten && stateIsNewer:
+	case rule.When == record.WhenWritten && stateIsNewer:
 		return outcomeSuperseded
 	}
 	return outcomeUnsent
@@ -33,8 +33,8 @@ func (w *chunkWork) dropIfRuledOut(task *effectTask) {
 }
 
 // wantedTasks returns a task for each effect that the chunk's events want and the rules allow.
-func wantedTasks(execution string, rules map[string]replay.Rule, chunk []projection.Event) []effectTask {
-	if !replay.Sends(rules) {
+func wantedTasks(execution string, rules map[string]record.Rule, chunk []projection.Event) []effectTask {
+	if !record.Sends(rules) {
 		return nil
 	}
 	total := 0
@@ -42,13 +42,13 @@ func wantedTasks(execution string, rules map[string]replay.Rule, chunk []project
 		total += len(chunk[i].Effects)
 	}
 	tasks := make([]effectTask, 0, total)
-	sharedRules := map[string]*replay.Rule{}
+	sharedRules := map[string]*record.Rule{}
 	for i := range chunk {
 		event := &chunk[i]
 		for _, wanted := range event.Effects {
 			rule := sharedRules[wanted.Kind]
 			if rule == nil {
-				found, _ := replay.RuleOf(rules, wanted.Kind)
+				found, _ := record.RuleOf(rules, wanted.Kind)
 				rule = &found
 				sharedRules[wanted.Kind] = rule
 			}
@@ -86,7 +86,7 @@ func barDirectCorrections(run *Run, tasks []effectTask) {
 func barContradictions(run *Run, chunk []projection.Event, tasks []effectTask) {
 	for i := range tasks {
 		task := &tasks[i]
-		kind := replay.StoredKind(run.Rules, task.effect.Kind)
+		kind := record.StoredKind(run.Rules, task.effect.Kind)
 		if chunk[task.eventIndex].Expectation(kind, task.effect.Part).Untold {
 			task.bar(message.NewError(message.EffectHeld()))
 		}
@@ -94,11 +94,11 @@ func barContradictions(run *Run, chunk []projection.Event, tasks []effectTask) {
 }
 
 // CountRuledOut counts, by kind, the effects of a chunk that are suppressed or superseded under the rule of their kind.
-func CountRuledOut(rules map[string]replay.Rule, chunk []projection.Event) map[string]replay.EffectCounters {
-	byKind := map[string]replay.EffectCounters{}
+func CountRuledOut(rules map[string]record.Rule, chunk []projection.Event) map[string]record.EffectCounters {
+	byKind := map[string]record.EffectCounters{}
 	for i := range chunk {
 		for _, wanted := range chunk[i].Effects {
-			rule, _ := replay.RuleOf(rules, wanted.Kind)
+			rule, _ := record.RuleOf(rules, wanted.Kind)
 			if outcome := outcomeByRule(&rule, &chunk[i]); outcome != outcomeUnsent {
 				counters := byKind[wanted.Kind]
 				countOutcome(&counters, outcome)

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/debt"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/failpoint"
 )
@@ -129,7 +129,7 @@ func (w *chunkWork) vanishedEffects() (vanished []debt.Effect) {
 // uncertain or in flight, and so is still a blocker for the later effects of its order.
 func (s *Sender) withdrawDropped(ctx context.Context, work *chunkWork) (stillBlocks bool, err error) {
 	lacksConfiguration := work.swept != nil && work.swept.lacksConfiguration
-	if work.Mode != replay.Apply || lacksConfiguration {
+	if work.Mode != record.Apply || lacksConfiguration {
 		return false, nil
 	}
 	discardedPrerequisites := work.requestWithdrawals()

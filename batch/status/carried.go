@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // A fold builds on a wrong row, so each later day with an event of that key finds the row again, with one more wrong
@@ -55,7 +55,7 @@ func (r *reader) readCarriedFaults(ctx context.Context) (carriedFaults, error) {
 }
 
 // take names a check in the finding whose wrong rows include all of its faulty keys. It reports false if there is none.
-func (c carriedFaults) take(v replay.Verdict, needs []Finding) bool {
+func (c carriedFaults) take(v record.Verdict, needs []Finding) bool {
 	earlier, isKnown := c[v.Replay]
 	for i, f := range needs {
 		newer := c[f.Subject]

@@ -10,8 +10,8 @@ import (
 	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status/remedy"
 )
 
@@ -70,10 +70,10 @@ const spokenForSQL = `
 
 // spokenFor returns those of some partial simulations for which something else speaks: the finding of their change, or
 // the apply that was approved from them.
-func (r *reader) spokenFor(ctx context.Context, replays []replay.Replay) (map[string]bool, error) {
+func (r *reader) spokenFor(ctx context.Context, replays []record.Replay) (map[string]bool, error) {
 	var ids []string
 	for _, one := range replays {
-		if one.State == replay.Partial {
+		if one.State == record.Partial {
 			ids = append(ids, one.ID)
 		}
 	}

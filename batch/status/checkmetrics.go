@@ -4,11 +4,11 @@ import (
 	"math"
 	"strconv"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // ofOpen sums up a number over the open verdicts of each schedule; 0 for a schedule without any.
-func ofOpen(s Status, number func(replay.Verdict) float64) map[string]float64 {
+func ofOpen(s Status, number func(record.Verdict) float64) map[string]float64 {
 	sums := map[string]float64{}
 	for _, v := range s.Verdicts {
 		var n float64
@@ -30,20 +30,20 @@ func ofSchedules(name, help string, values func(Status) map[string]float64) metr
 }
 
 // faults are the values of the label "what".
-var faults = map[string]func(replay.Verdict) float64{
-	"missing":           func(v replay.Verdict) float64 { return float64(v.Left.Missing) },
-	"other-value":       func(v replay.Verdict) float64 { return float64(v.Left.OtherValue) },
-	"wrong-state":       func(v replay.Verdict) float64 { return float64(v.Left.Wrong) },
-	"absent-state":      func(v replay.Verdict) float64 { return float64(v.Left.Absent) },
-	"failures":          func(v replay.Verdict) float64 { return float64(v.Left.Failures) },
-	"unwanted":          func(v replay.Verdict) float64 { return float64(v.Left.Unwanted) },
-	"unexplained-state": func(v replay.Verdict) float64 { return float64(v.Left.Unexplained) },
-	"empty-day":         func(v replay.Verdict) float64 { return float64(min(v.Left.Usual, 1)) },
+var faults = map[string]func(record.Verdict) float64{
+	"missing":           func(v record.Verdict) float64 { return float64(v.Left.Missing) },
+	"other-value":       func(v record.Verdict) float64 { return float64(v.Left.OtherValue) },
+	"wrong-state":       func(v record.Verdict) float64 { return float64(v.Left.Wrong) },
+	"absent-state":      func(v record.Verdict) float64 { return float64(v.Left.Absent) },
+	"failures":          func(v record.Verdict) float64 { return float64(v.Left.Failures) },
+	"unwanted":          func(v record.Verdict) float64 { return float64(v.Left.Unwanted) },
+	"unexplained-state": func(v record.Verdict) float64 { return float64(v.Left.Unexplained) },
+	"empty-day":         func(v record.Verdict) float64 { return float64(min(v.Left.Usual, 1)) },
 }
 
 var checkMetrics = []metric{
 	ofSchedules("checks_open", "Checks whose finding is neither repaired nor acknowledged.",
-		func(s Status) map[string]float64 { return ofOpen(s, func(replay.Verdict) float64 { return 1 }) }),
+		func(s Status) map[string]float64 { return ofOpen(s, func(record.Verdict) float64 { return 1 }) }),
 	newMetric("check_findings", "What the open checks found.", []string{"schedule", "what"},
 		func(s Status, set func(float64, ...string)) {
 			for what, count := range faults {
@@ -54,7 +54,7 @@ var checkMetrics = []metric{
 		}),
 	ofSchedules("check_amount", "Sum of the open checks' differences, without signs, in whole units.",
 		func(s Status) map[string]float64 {
-			return ofOpen(s, func(v replay.Verdict) float64 {
+			return ofOpen(s, func(v record.Verdict) float64 {
 				units, _ := strconv.ParseFloat(v.Left.Absolute, 64) // 0 without an amount
 				return units / math.Pow10(v.Measure.Places)
 			})

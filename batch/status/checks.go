@@ -6,7 +6,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status/remedy"
 )
 
@@ -19,7 +19,7 @@ func (r *reader) checks(ctx context.Context) (err error) {
 		return err
 	}
 	newest := slices.Clone(r.Verdicts)
-	slices.SortStableFunc(newest, func(a, b replay.Verdict) int { return b.Day.Compare(a.Day) })
+	slices.SortStableFunc(newest, func(a, b record.Verdict) int { return b.Day.Compare(a.Day) })
 	newest, err = r.listUnderConsumers(ctx, newest)
 	if err != nil {
 		return err
@@ -53,7 +53,7 @@ func (r *reader) checks(ctx context.Context) (err error) {
 			}
 			f.Count = v.Left.Ahead
 			r.note(f)
-		case v.State == replay.VerdictClean && v.Left.Count() > 0 && !v.JudgedAt.Before(r.Since):
+		case v.State == record.VerdictClean && v.Left.Count() > 0 && !v.JudgedAt.Before(r.Since):
 			f.What = message.Tolerated(f.What)
 			r.note(f)
 		}
@@ -67,7 +67,7 @@ func (r *reader) checks(ctx context.Context) (err error) {
 }
 
 // noteNewTypes names the types that a check of the period has met first. An open finding has them among its details.
-func (r *reader) noteNewTypes(v replay.Verdict) {
+func (r *reader) noteNewTypes(v record.Verdict) {
 	if v.Left.NewTypes != nil && !v.Open() && !v.JudgedAt.Before(r.Since) {
 		r.note(Finding{
 			Kind: Check, Subject: v.Replay, Since: &v.JudgedAt, Handler: v.Handler,
@@ -96,7 +96,7 @@ func (r *reader) omissions() {
 }
 
 // isUnderRejects names a check in the finding of the source whose rejects keep it from judging a fold.
-func (r *reader) isUnderRejects(v replay.Verdict) bool {
+func (r *reader) isUnderRejects(v record.Verdict) bool {
 	if v.Omits == nil || v.Omits.Rejecting == "" {
 		return false
 	}
@@ -113,7 +113,7 @@ func (r *reader) needsFor(id string) bool {
 }
 
 // OfVerdict describes what is left of a check's findings.
-func OfVerdict(v replay.Verdict) Finding {
+func OfVerdict(v record.Verdict) Finding {
 	f := Finding{
 		Kind: Check, Subject: v.Replay, Since: &v.JudgedAt, Count: v.Left.Count(), Poison: v.Left.Failures > 0,
 		Handler: v.Handler,
@@ -124,7 +124,7 @@ func OfVerdict(v replay.Verdict) Finding {
 		f.What = message.About(message.Text(v.Replay), message.About(
 			inBothLanguages("outdated figures, by replaced code", "números superados, de código substituído"),
 			message.Join(v.Left.Counts())))
-		f.Details = v.Left.Details(replay.Measure{})
+		f.Details = v.Left.Details(record.Measure{})
 	}
 	if v.Open() {
 		f.Since = v.OpenedAt

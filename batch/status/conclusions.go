@@ -9,7 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // This file says what has come of the newest slots, replays and nights.
@@ -52,9 +52,9 @@ func (r *reader) readFired(ctx context.Context, sweeps []string) error {
 			return err
 		}
 		// Without a verdict, a state such as "running" or "failed" says more, unless it passes for one.
-		seemsWell := replay.State(slot.State) == replay.Done
+		seemsWell := record.State(slot.State) == record.Done
 		for _, night := range nights {
-			if night.Schedule == slot.Name && (night.Conclusion.Kind != replay.ConclusionUnjudged || seemsWell) {
+			if night.Schedule == slot.Name && (night.Conclusion.Kind != record.ConclusionUnjudged || seemsWell) {
 				r.Fired[i].Conclusion = night.Conclusion
 			}
 		}

@@ -3,7 +3,7 @@ package status
 import (
 	"strings"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // explainedChecks has the open checks that each undecided deploy explains, newest first. They are no findings of their
@@ -12,7 +12,7 @@ type explainedChecks map[string][]string
 
 // take puts a check under its deploy. It reports false if the check has to stand for the deploy, which is so for the
 // newest one of a deploy that was put off.
-func (e explainedChecks) take(v replay.Verdict, needs []Finding) bool {
+func (e explainedChecks) take(v record.Verdict, needs []Finding) bool {
 	e[v.Under] = append(e[v.Under], v.Replay)
 	return e.findingOf(v.Under, needs) != nil
 }

@@ -11,8 +11,8 @@ import (
 	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/store/sending"
 	"reprise.dev/reprise/ledger"
@@ -95,7 +95,7 @@ func (r *reader) live(ctx context.Context) error {
 			return fmt.Errorf("backlog of %s: %w", id, err)
 		}
 		_, handler, _ := strings.Cut(id, "/")
-		r.judgeBacklog(cmp.Or(handler, replay.Original), b)
+		r.judgeBacklog(cmp.Or(handler, record.Original), b)
 	}
 	return nil
 }

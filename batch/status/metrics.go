@@ -11,7 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // metric is derived from a status.
@@ -28,7 +28,7 @@ func newMetric(name, help string, labels []string, values func(Status, func(floa
 func ofRunning(name, help string, value func(a Activity) float64) metric {
 	return newMetric(name, help, []string{"replay"}, func(s Status, set func(float64, ...string)) {
 		for _, a := range s.Active[:min(len(s.Active), mostPaces)] {
-			if a.Replay.State == replay.Running {
+			if a.Replay.State == record.Running {
 				set(value(a), a.Replay.ID)
 			}
 		}
@@ -138,7 +138,7 @@ const outcomesSQL = `
 // Collector exports the status of the last 24 hours as metrics, read at each scrape.
 type Collector struct {
 	Pool *pgxpool.Pool
-	Next func(time.Time) []replay.NextFiring // the configured schedules
+	Next func(time.Time) []record.NextFiring // the configured schedules
 
 	Limits  Limits
 	Sources []string // the configured ones

@@ -12,7 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 )
 
@@ -21,7 +21,7 @@ func TestCollector(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Archive(batchtest.UpTo(5)...)
-	b.Replay(replay.Apply, 5)
+	b.Replay(record.Apply, 5)
 	registry := prometheus.NewPedanticRegistry()
 	registry.MustRegister(query.NewCollector(b.Store().Reader), &status.Collector{Pool: b.Pool, Next: schedules})
 	families, err := registry.Gather()

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/passes"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // Passes describes the passes that serve a database in place of a daemon.
@@ -52,10 +52,10 @@ func (r *reader) passes(ctx context.Context) error {
 func (r *reader) leftBy(last *passes.Pass) {
 	rare := last.Interval() > time.Hour && len(last.Starts) > 1
 	for i, a := range r.Active {
-		if a.Does != replay.Stalled || a.Replay.Scope.IsOfRepairFile() {
+		if a.Does != record.Stalled || a.Replay.Scope.IsOfRepairFile() {
 			continue
 		}
-		r.Active[i].Does = replay.Waiting
+		r.Active[i].Does = record.Waiting
 		one := a.Replay
 		said := slices.ContainsFunc(r.Needs, func(f Finding) bool { return f.Subject == one.ID })
 		if rare && !said && !one.Waiting.IsZero() && one.CreatedAt.Before(last.Starts[1]) &&

@@ -13,7 +13,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // clockTolerance is the difference of clocks that is reported.
@@ -66,14 +66,14 @@ const (
 
 func (r *reader) processes(ctx context.Context) error {
 	type process struct {
-		replay.Host
+		record.Host
 		Up bool
 	}
 	known, err := db.Collect(ctx, r.from, pgx.RowToStructByNameLax[process], processesSQL)
 	if err != nil {
 		return fmt.Errorf("processes: %w", err)
 	}
-	var gone []replay.Host
+	var gone []record.Host
 	for _, p := range known {
 		if p.Up {
 			r.Hosts = append(r.Hosts, p.Host)
@@ -82,7 +82,7 @@ func (r *reader) processes(ctx context.Context) error {
 		}
 	}
 	for i, a := range r.Active {
-		r.Active[i].Does = replay.ActivityOf(a.Replay, replay.Signs{
+		r.Active[i].Does = record.ActivityOf(a.Replay, record.Signs{
 			Now: r.At, Hosts: r.Hosts, Read: true, Owned: a.owned, Moves: a.Speed.Moves(),
 		})
 	}
@@ -102,7 +102,7 @@ func (r *reader) processes(ctx context.Context) error {
 		})
 		f := Finding{Kind: NoRunner, What: message.NoRunner(), Command: "reprise run"}
 		for _, h := range gone {
-			if h.Role != replay.RoleLive && (f.Since == nil || h.SeenAt.After(*f.Since)) {
+			if h.Role != record.RoleLive && (f.Since == nil || h.SeenAt.After(*f.Since)) {
 				f.Since = &h.SeenAt
 			}
 		}
@@ -114,11 +114,11 @@ func (r *reader) processes(ctx context.Context) error {
 			Kind: ProcessGone, What: message.RunnerDied(h.Machine), Since: &h.SeenAt, Subject: h.Machine,
 			Command: "reprise schedule list",
 		}
-		if h.Role == replay.RoleLive {
+		if h.Role == record.RoleLive {
 			f.What = message.LiveDied(h.Machine)
 		}
 		// Another process replaced it, or the finding above says that none did.
-		if h.Role == replay.RoleLive && !r.served(replay.RoleLive) {
+		if h.Role == record.RoleLive && !r.served(record.RoleLive) {
 			f.Command = "reprise live"
 			r.need(f)
 		} else {
@@ -159,17 +159,17 @@ func (r *reader) unreached(reasons map[string]error) {
 // compareSettings looks for processes that mean something else than the one that was up first: they leave replays and
 // schedules to it.
 func (r *reader) compareSettings() {
-	current := slices.DeleteFunc(slices.Clone(r.Hosts), func(h replay.Host) bool {
+	current := slices.DeleteFunc(slices.Clone(r.Hosts), func(h record.Host) bool {
 		_, awaitsRestart := r.ReplacedCode(h)
 		return h.Outdated || awaitsRestart // Both have a finding of their own.
 	})
 	for _, h := range current {
-		if moved := replay.DifferencesOf(current[0].Meanings, h.Meanings); len(moved) > 0 {
+		if moved := record.DifferencesOf(current[0].Meanings, h.Meanings); len(moved) > 0 {
 			f := Finding{
 				Kind: Settings, What: message.OtherSettings(h.Machine, h.PID, query.OtherValues(moved)),
 				Subject: h.Machine, Command: "reprise doctor",
 			}
-			if first := current[0]; first.Role == "live" && replay.OnlyCode(moved) {
+			if first := current[0]; first.Role == "live" && record.OnlyCode(moved) {
 				f.Details = []message.Message{message.RestartLive(first.Machine, first.PID)}
 			}
 			r.need(f)
@@ -181,12 +181,12 @@ func (r *reader) compareSettings() {
 }
 
 func (r *reader) served(role string) bool {
-	return slices.ContainsFunc(r.Hosts, func(h replay.Host) bool { return h.Role == role })
+	return slices.ContainsFunc(r.Hosts, func(h record.Host) bool { return h.Role == role })
 }
 
 // waitsForRunner reports whether a replay needs a runner.
 func (r *reader) waitsForRunner() bool {
 	return slices.ContainsFunc(r.Active, func(a Activity) bool {
-		return a.Replay.State != replay.Paused && a.Replay.Holder == "" && !a.Replay.Scope.IsOfRepairFile()
+		return a.Replay.State != record.Paused && a.Replay.Holder == "" && !a.Replay.Scope.IsOfRepairFile()
 	})
 }

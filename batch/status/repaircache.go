@@ -10,7 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // RepairCache reads repair files for a program that asks again and again. It counts one that has ended only once, for
@@ -71,7 +71,7 @@ func (c *RepairCache) Repair(ctx context.Context, pool *pgxpool.Pool, name strin
 		return Repair{}, err
 	}
 	if len(found) == 0 {
-		return Repair{}, fmt.Errorf("repair %s: %w", name, replay.ErrNotFound)
+		return Repair{}, fmt.Errorf("repair %s: %w", name, record.ErrNotFound)
 	}
 	return found[0], nil
 }

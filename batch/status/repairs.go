@@ -12,8 +12,8 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query/account"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status/remedy"
 )
 
@@ -48,7 +48,7 @@ func (r *reader) nameRepairs(ctx context.Context) error {
 // command ends them.
 func (r *reader) stalledRepairs() {
 	for _, a := range r.Active {
-		if !a.Replay.Scope.IsOfRepairFile() || a.Does != replay.Stalled {
+		if !a.Replay.Scope.IsOfRepairFile() || a.Does != record.Stalled {
 			continue
 		}
 		id := a.Replay.ID

@@ -11,7 +11,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/query/account"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // This file says where a repair file stands, what it needs of a person, and which commands go on.
@@ -23,7 +23,7 @@ func (r *Repair) judge(ctx context.Context, tx pgx.Tx) error {
 	}
 	current := r.Current()
 	isWorked := isUnended(current) && current.Holder != ""
-	if current.State == replay.Running && !isWorked {
+	if current.State == record.Running && !isWorked {
 		progress, err := query.ReadProgress(ctx, tx, current.ID)
 		if err != nil {
 			return err
@@ -31,7 +31,7 @@ func (r *Repair) judge(ctx context.Context, tx pgx.Tx) error {
 		isWorked = progress.Signs().Owned
 	}
 	r.State = r.state(isWorked)
-	if current.State == replay.Failed && !r.HasEnded() && !current.Error.IsZero() {
+	if current.State == record.Failed && !r.HasEnded() && !current.Error.IsZero() {
 		r.Notes = append(r.Notes, current.Error)
 	}
 	switch isOfUndo := isOfUndo(r.Name, current); {
@@ -100,7 +100,7 @@ func (r Repair) HasEnded() bool {
 	return r.State == RepairComplete || r.State == RepairUndone || r.State == RepairPartlyUndone
 }
 
-func isOfUndo(name string, inner replay.Replay) bool {
+func isOfUndo(name string, inner record.Replay) bool {
 	return len(inner.Scope.Types) > 0 && strings.HasPrefix(inner.Scope.Types[0], name+".undo")
 }
 
@@ -141,11 +141,11 @@ func (r *Repair) findNeeds(ctx context.Context, tx pgx.Tx) error {
 func (r *Repair) state(isWorked bool) RepairState {
 	current := r.Current()
 	isNewerThanAccount := current.CreatedAt.After(r.account.At)
-	isPlanWithWork := current.Mode == replay.Simulate && current.State == replay.Done &&
+	isPlanWithWork := current.Mode == record.Simulate && current.State == record.Done &&
 		current.Summary != nil && current.Summary.AllEffects().Applied > 0
 	hasUnendedSteps := slices.ContainsFunc(r.Steps, func(step RepairStep) bool { return step.Unended > 0 })
 	switch {
-	case current.State == replay.Paused:
+	case current.State == record.Paused:
 		return RepairPaused
 	case isWorked:
 		return RepairRunning
@@ -153,7 +153,7 @@ func (r *Repair) state(isWorked bool) RepairState {
 		return RepairNeedsPerson
 	case isPlanWithWork && (isNewerThanAccount || !r.account.IsComplete()):
 		return RepairPlanned
-	case current.State == replay.Cancelled && !r.account.IsComplete():
+	case current.State == record.Cancelled && !r.account.IsComplete():
 		return RepairCancelled
 	case isUnended(current), hasUnendedSteps, !r.account.IsComplete():
 		return RepairUnfinished

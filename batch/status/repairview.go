@@ -15,9 +15,9 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/query/account"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/record/logrange"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // This file shows a repair file as the one job that it is to a person. It reads only Reprise's tables, and not the
@@ -53,7 +53,7 @@ type Repair struct {
 	// Notes says why it stands where it does.
 	Notes []message.Message `json:",omitempty"`
 	// Replays has its newest inner replays, newest first.
-	Replays []replay.Replay `json:"-"`
+	Replays []record.Replay `json:"-"`
 
 	account account.Account
 }
@@ -90,7 +90,7 @@ func (s RepairStep) inLedger() int64 { return s.Ended() + s.Uncertain + s.Refuse
 func (s RepairStep) Unsent() int64 { return s.Planned - s.inLedger() }
 
 // Current returns the inner replay that a pause, a cancellation or an approval of the repair is about.
-func (r Repair) Current() (current replay.Replay) {
+func (r Repair) Current() (current record.Replay) {
 	if at := slices.IndexFunc(r.Replays, isUnended); at >= 0 {
 		return r.Replays[at]
 	}
@@ -100,13 +100,13 @@ func (r Repair) Current() (current replay.Replay) {
 	return current
 }
 
-func isUnended(r replay.Replay) bool {
-	return r.State == replay.Queued || r.State == replay.Running || r.State == replay.Paused
+func isUnended(r record.Replay) bool {
+	return r.State == record.Queued || r.State == record.Running || r.State == record.Paused
 }
 
 // Completion counts the steps that have ended. It is unknown while some groups are not planned, because the last step
 // for the rows is not the end.
-func (r Repair) Completion() (whole replay.Completion) {
+func (r Repair) Completion() (whole record.Completion) {
 	whole.Known = true
 	for _, step := range r.Steps {
 		if step.IsUndo && step.inLedger() == 0 {
@@ -184,7 +184,7 @@ func ReadRepairs(ctx context.Context, pool *pgxpool.Pool, names ...string) (repa
 	return repairs, err
 }
 
-// ReadRepair returns one repair file with its sums, or [replay.ErrNotFound].
+// ReadRepair returns one repair file with its sums, or [record.ErrNotFound].
 func ReadRepair(ctx context.Context, pool *pgxpool.Pool, name string) (repair Repair, err error) {
 	err = db.Snapshot(ctx, pool, func(tx pgx.Tx) error {
 		found, err := readRepairs(ctx, tx, []string{name})
@@ -192,7 +192,7 @@ func ReadRepair(ctx context.Context, pool *pgxpool.Pool, name string) (repair Re
 			return err
 		}
 		if len(found) == 0 {
-			return fmt.Errorf("repair %s: %w", name, replay.ErrNotFound)
+			return fmt.Errorf("repair %s: %w", name, record.ErrNotFound)
 		}
 		repair = found[0]
 		return repair.readSums(ctx, tx)
@@ -292,9 +292,9 @@ func (r *Repair) countPlanned() {
 	for i := range r.Steps {
 		step := &r.Steps[i]
 		step.Planned = step.inLedger()
-		at := slices.IndexFunc(r.Replays, func(plan replay.Replay) bool {
-			return plan.Mode == replay.Simulate && plan.Summary != nil && !strings.Contains(plan.ID, ".canary") &&
-				plan.Summary.Effects[step.Kind] != (replay.EffectCounters{})
+		at := slices.IndexFunc(r.Replays, func(plan record.Replay) bool {
+			return plan.Mode == record.Simulate && plan.Summary != nil && !strings.Contains(plan.ID, ".canary") &&
+				plan.Summary.Effects[step.Kind] != (record.EffectCounters{})
 		})
 		if at >= 0 && !r.HasEnded() {
 			counted := r.Replays[at].Summary.Effects[step.Kind]

@@ -12,7 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // rollingDeploy is how long the processes of an ordinary deploy may have different code.
@@ -50,7 +50,7 @@ type consumedHandler struct {
 // A process does not record which handler it consumes, so consumers that share a configuration are named together. A
 // new build with handlers in Go is told by time: runners still had the earlier build ten minutes after the consumer's
 // start.
-func (s Status) ReplacedCode(process replay.Host) (Finding, bool) {
+func (s Status) ReplacedCode(process record.Host) (Finding, bool) {
 	for _, f := range slices.Concat(s.Needs, s.Notes) {
 		if f.Kind == Settings && f.Subject == process.ID {
 			return f, true
@@ -61,7 +61,7 @@ func (s Status) ReplacedCode(process replay.Host) (Finding, bool) {
 
 // replacedCode finds the live consumers that were not restarted after a deploy.
 func (r *reader) replacedCode(ctx context.Context) error {
-	if !r.served(replay.RoleLive) {
+	if !r.served(record.RoleLive) {
 		return nil
 	}
 	handlers, err := r.consumedHandlers(ctx)
@@ -70,7 +70,7 @@ func (r *reader) replacedCode(ctx context.Context) error {
 	}
 	for _, process := range r.Hosts {
 		// An outdated program has a finding of its own, and describes the same code with other keys.
-		if process.Role == replay.RoleLive && !process.Outdated {
+		if process.Role == record.RoleLive && !process.Outdated {
 			r.judgeConsumerCode(process, handlers)
 		}
 	}
@@ -85,7 +85,7 @@ func (r *reader) consumedHandlers(ctx context.Context) ([]consumedHandler, error
 	handlers := make([]consumedHandler, len(ids))
 	for i, id := range ids {
 		_, name, _ := strings.Cut(id, "/")
-		name = cmp.Or(name, replay.Original)
+		name = cmp.Or(name, record.Original)
 		versions, err := db.Collect(ctx, r.from, pgx.RowToStructByName[codeVersion], codeVersionsSQL, name)
 		if err != nil {
 			return nil, fmt.Errorf("versions of the code of %s: %w", name, err)
@@ -95,7 +95,7 @@ func (r *reader) consumedHandlers(ctx context.Context) ([]consumedHandler, error
 	return handlers, nil
 }
 
-func (r *reader) judgeConsumerCode(consumer replay.Host, handlers []consumedHandler) {
+func (r *reader) judgeConsumerCode(consumer record.Host, handlers []consumedHandler) {
 	var names []string
 	var replacements []time.Time
 	for _, handler := range handlers {
@@ -124,12 +124,12 @@ func (r *reader) judgeConsumerCode(consumer replay.Host, handlers []consumedHand
 }
 
 // replacedInRunners returns the start of each runner that came up after the consumer, and has other code.
-func (h consumedHandler) replacedInRunners(consumer replay.Host, processes []replay.Host) []time.Time {
+func (h consumedHandler) replacedInRunners(consumer record.Host, processes []record.Host) []time.Time {
 	var starts []time.Time
 	for _, process := range processes {
 		isRunner := (process.Role == roleRun || process.Role == rolePass) && !process.Outdated
 		differences := consumer.Meanings[h.name].Differences(process.Meanings[h.name])
-		hasOtherCode := slices.ContainsFunc(differences, replay.Difference.OfCode)
+		hasOtherCode := slices.ContainsFunc(differences, record.Difference.OfCode)
 		if isRunner && hasOtherCode && process.StartedAt.After(consumer.StartedAt) {
 			starts = append(starts, process.StartedAt)
 		}
@@ -138,7 +138,7 @@ func (h consumedHandler) replacedInRunners(consumer replay.Host, processes []rep
 }
 
 // replacedInVersions returns the time at which runners gave up the consumer's code, or nothing.
-func (h consumedHandler) replacedInVersions(consumer replay.Host) []time.Time {
+func (h consumedHandler) replacedInVersions(consumer record.Host) []time.Time {
 	meaning := consumer.Meanings[h.name]
 	if meaning == nil || len(h.versions) == 0 {
 		return nil

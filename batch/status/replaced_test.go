@@ -10,7 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 )
 
@@ -41,7 +41,7 @@ func configWithDivisor(t *testing.T, divisor int) *config.Config {
 func TestP21_Status_ReplacedCode(t *testing.T) {
 	t.Parallel()
 	earlier, later := configWithDivisor(t, 100), configWithDivisor(t, 1000)
-	earlierCode, laterCode := earlier.Codes()[replay.Original], later.Codes()[replay.Original]
+	earlierCode, laterCode := earlier.Codes()[record.Original], later.Codes()[record.Original]
 	// All times are minutes before now.
 	started := func(role string, c *config.Config, start int) string {
 		settings, _ := json.Marshal(c.Meanings())
@@ -111,7 +111,7 @@ func TestP21_Status_ReplacedCode(t *testing.T) {
 			if kinds(s.RunnerNeeds()) != c.needs || kinds(s.Notes) != c.note {
 				t.Fatalf("got needs %q and notes %q, want %q and %q", kinds(s.Needs), kinds(s.Notes), c.needs, c.note)
 			}
-			f, _ := s.ReplacedCode(replay.Host{ID: "live-1"})
+			f, _ := s.ReplacedCode(record.Host{ID: "live-1"})
 			named := strings.Contains(f.What.String(), "host-a:7 still has code of comissao")
 			if named != (c.needs+c.note == "settings") {
 				t.Errorf("got %q about the consumer", f.What)

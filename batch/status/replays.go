@@ -11,7 +11,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status/remedy"
 )
 
@@ -35,7 +35,7 @@ func (r *reader) active(ctx context.Context) error {
 		return err
 	}
 	for i, one := range list {
-		a := Activity{Replay: one, Completion: replay.CompletionOf(one, nil)}
+		a := Activity{Replay: one, Completion: record.CompletionOf(one, nil)}
 		if one.PlannedAt != nil && i < mostPaces {
 			if err := r.pace(ctx, &a); err != nil {
 				return err
@@ -44,11 +44,11 @@ func (r *reader) active(ctx context.Context) error {
 		r.Active = append(r.Active, a)
 		f := Finding{Subject: one.ID, Since: one.UpdatedAt, Command: "reprise replay show " + one.ID}
 		switch {
-		case one.State == replay.Paused:
+		case one.State == record.Paused:
 			f.Kind, f.What, f.Command = Paused, message.Paused(one.ID), "reprise replay resume "+one.ID
 		case one.Waiting.WaitsForPerson():
 			f.Kind, f.What = Waits, message.About(message.Text(one.ID), one.Waiting)
-		case one.State != replay.Running || a.Speed.Still < stalled || a.Completion.Left() == 0:
+		case one.State != record.Running || a.Speed.Still < stalled || a.Completion.Left() == 0:
 			continue
 		case one.Waiting.IsZero():
 			f.Kind, f.What = Stalled, message.StandsStill(one.ID)
@@ -73,7 +73,7 @@ func (r *reader) pace(ctx context.Context, a *Activity) error {
 	if err != nil {
 		return err
 	}
-	a.Completion = replay.CompletionOf(p.Replay, &p)
+	a.Completion = record.CompletionOf(p.Replay, &p)
 	a.Speed, a.owned = p.Speed, p.Signs().Owned
 	return nil
 }
@@ -130,14 +130,14 @@ func (r *reader) ended(ctx context.Context) error {
 	}
 	var short int64 // beyond those that are listed
 	for _, c := range r.Ended {
-		if len(list) == mostEnded && c.Mode == replay.Simulate &&
-			(c.State == replay.Partial || c.State == replay.Failed) {
+		if len(list) == mostEnded && c.Mode == record.Simulate &&
+			(c.State == record.Partial || c.State == record.Failed) {
 			short += c.Replays
 		}
 	}
 	listed := 0
 	for _, one := range append(owing, list...) {
-		if len(list) == mostEnded && one.Mode == replay.Simulate && one.State != replay.Done {
+		if len(list) == mostEnded && one.Mode == record.Simulate && one.State != record.Done {
 			short--
 		}
 		switch f := ofEnded(one); {
@@ -162,7 +162,7 @@ func (r *reader) ended(ctx context.Context) error {
 }
 
 // OfReplay returns the part of [Status.Needs] that is about one replay that has ended.
-func OfReplay(one replay.Replay, effects query.Undecided) (needs []Finding) {
+func OfReplay(one record.Replay, effects query.Undecided) (needs []Finding) {
 	if f := ofEnded(one); !f.What.IsZero() && !one.Closed() {
 		needs = append(needs, f)
 	}
@@ -194,49 +194,49 @@ func OfReplay(one replay.Replay, effects query.Undecided) (needs []Finding) {
 }
 
 // ofEnded describes a replay that failed or is partial; What is empty if it needs nobody.
-func ofEnded(one replay.Replay) Finding {
+func ofEnded(one record.Replay) Finding {
 	f := Finding{Kind: Replay, Subject: one.ID, Since: one.FinishedAt, Command: "reprise replay show " + one.ID}
 	if one.Scope.IsOfRepairFile() {
 		f.Decisions = remedy.OfRepairFile(one.Handler, isOfUndo(one.Handler, one))
 	}
 	why := lacks(one)
-	if one.State == replay.Done || why.IsZero() {
+	if one.State == record.Done || why.IsZero() {
 		return f
 	}
 	if one.Summary != nil {
 		why, f.Poison = message.PoisonOf(why, one.Summary.Events)
 	}
 	f.What = message.EndedBut(one.ID, why)
-	if one.State == replay.Failed {
+	if one.State == record.Failed {
 		f.What = message.ReplayFailed(one.ID, why)
 	}
-	if one.Mode == replay.Apply {
+	if one.Mode == record.Apply {
 		f.Details = []message.Message{remedyOf(one)}
 	}
 	return f
 }
 
 // remedyOf names the ways to settle an apply that has ended early, without those that cannot help it.
-func remedyOf(apply replay.Replay) message.Message {
+func remedyOf(apply record.Replay) message.Message {
 	sum := apply.Summary
 	switch {
 	case apply.Scope.IsOfRepairFile():
 		return inBothLanguages("run its \"reprise repair\" again, which says what is left",
 			"repita o \"reprise repair\" dele, que diz o que falta")
-	case sum == nil || apply.State == replay.Failed:
+	case sum == nil || apply.State == record.Failed:
 		return message.StillOwed()
 	case slices.ContainsFunc(sum.Missing, message.Message.IsLimit):
 		return message.RaiseLimit()
 	case sum.ReplayInVain:
 		return message.OnlyCancel()
-	case sum.ResumeInVain, len(replay.UnknownKinds(apply.Rules, sum.Counters)) > 0: // it keeps its rules
+	case sum.ResumeInVain, len(record.UnknownKinds(apply.Rules, sum.Counters)) > 0: // it keeps its rules
 		return message.SimulateAgain()
 	}
 	return message.StillOwed()
 }
 
 // lacks returns why a replay failed or is partial; empty if the findings about effects and checks cover it.
-func lacks(r replay.Replay) message.Message {
+func lacks(r record.Replay) message.Message {
 	if !r.Error.IsZero() {
 		return r.Error
 	}

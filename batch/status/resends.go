@@ -10,7 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // Resends are the effects that a person has decided to send again, and that have not left.
@@ -77,9 +77,9 @@ func (r *reader) resends(ctx context.Context) error {
 func (r *reader) nextSender() (by string, at *time.Time) {
 	switch {
 	case r.served(roleRun):
-		sweeps := slices.DeleteFunc(slices.Clone(r.Next), func(next replay.NextFiring) bool { return !next.Sweeps })
+		sweeps := slices.DeleteFunc(slices.Clone(r.Next), func(next record.NextFiring) bool { return !next.Sweeps })
 		if len(sweeps) > 0 {
-			at = new(slices.MinFunc(sweeps, func(a, b replay.NextFiring) int { return a.Next.Compare(b.Next) }).Next)
+			at = new(slices.MinFunc(sweeps, func(a, b record.NextFiring) int { return a.Next.Compare(b.Next) }).Next)
 		}
 		return byRunner, at
 	case r.served(rolePass):

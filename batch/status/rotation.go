@@ -10,7 +10,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // RowCoverage says how much of a handler's table the rotation has compared.
@@ -30,7 +30,7 @@ type RowCoverage struct {
 	// StillSince is the time of its last turn, if it has missed three nights and no finding of a deploy says so.
 	StillSince *time.Time `json:",omitempty"`
 	// Ahead has the rows that had a version of no archived event at their last turn, and whose event is still missing.
-	Ahead *replay.RowsAhead `json:",omitempty"`
+	Ahead *record.RowsAhead `json:",omitempty"`
 }
 
 const rowCoverageSQL = `

@@ -8,7 +8,7 @@ import (
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 )
 
@@ -38,7 +38,7 @@ func TestP16_ArchiveAndSchedules(t *testing.T) {
 			insert into passada (executor, inicios, dispara, terminada_em)
 			values ('a', array[now() - interval '1 hour'], true, now())`, nightly, ""},
 		{"the pass lacks the schedule", `update passada set inicios = array[now()]`, nightly, "slots"},
-		{"a pass outside sending hours", open(replay.Running, closed), "", ""},
+		{"a pass outside sending hours", open(record.Running, closed), "", ""},
 		{"every pass outside them", `update reprocessamento set criado_em = now() - interval '30 hours';
 			update passada set inicios[2] = now() - interval '1 day'`, "", "waits"},
 		{"frequent passes will meet them", `update passada set intervalo = '10 minutes'`, "", ""},

@@ -13,7 +13,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status/remedy"
 )
 
@@ -34,7 +34,7 @@ func (r *reader) silentConsumers(ctx context.Context) error {
 	}
 	for _, silent := range consumers {
 		_, handler, _ := strings.Cut(silent.Consumer, "/")
-		handler = cmp.Or(handler, replay.Original)
+		handler = cmp.Or(handler, record.Original)
 		report := r.need
 		// A consumer that obeys an emergency stop is silent for that reason.
 		if slices.ContainsFunc(r.Needs, func(f Finding) bool { return f.Kind == Stopped }) {

@@ -15,8 +15,8 @@ import (
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/schema"
 )
@@ -33,10 +33,10 @@ type Status struct {
 	Fired  []Outcome  // the newest slot of each schedule in the period, except sweeps
 	Newest []Outcome  // the newest replays that ended in the period
 	Ended  []Count    // all replays that ended in the period
-	Next   []replay.NextFiring
-	Hosts  []replay.Host // running processes
+	Next   []record.NextFiring
+	Hosts  []record.Host // running processes
 
-	Verdicts []replay.Verdict `json:",omitempty"` // the newest of each schedule, and all that are open or have lag
+	Verdicts []record.Verdict `json:",omitempty"` // the newest of each schedule, and all that are open or have lag
 
 	Changes []change.Change `json:",omitempty"` // of code: those that are being compared, or need a person
 
@@ -47,7 +47,7 @@ type Status struct {
 	Sources []SourceState `json:",omitempty"`
 
 	// Covered says for which events the ledger has all that was sent of each kind.
-	Covered []replay.Coverage `json:",omitempty"`
+	Covered []record.Coverage `json:",omitempty"`
 
 	Rows []RowCoverage `json:",omitempty"` // of each handler whose rows are compared in rotation
 
@@ -144,10 +144,10 @@ func (s Status) RunnerNeeds() []Finding {
 
 // Activity is an unfinished replay.
 type Activity struct {
-	Replay     replay.Replay
-	Completion replay.Completion
-	Speed      replay.Speed
-	Does       replay.Activity // whether it makes progress
+	Replay     record.Replay
+	Completion record.Completion
+	Speed      record.Speed
+	Does       record.Activity // whether it makes progress
 
 	owned bool // a process works on a partition
 }
@@ -158,15 +158,15 @@ type Outcome struct {
 	At    time.Time    // the slot, or the replay's end
 	State message.Word // of the replay that the slot queued, if it queued one
 	// Conclusion is that of the replay, or of the night that the slot has checked.
-	Conclusion replay.Conclusion `json:",omitzero" db:"-"`
+	Conclusion record.Conclusion `json:",omitzero" db:"-"`
 	// Repair names the repair file of an inner replay.
 	Repair string `json:",omitempty" db:"-"`
 }
 
 // Count is a number of replays.
 type Count struct {
-	Mode    replay.Mode
-	State   replay.State
+	Mode    record.Mode
+	State   record.State
 	Replays int64
 	Seconds float64 // total duration
 }
@@ -175,7 +175,7 @@ type Count struct {
 type Query struct {
 	Since time.Time // zero: the last 24 hours
 	// Next returns the next firings of the configured schedules. nil: there are none.
-	Next func(now time.Time) []replay.NextFiring
+	Next func(now time.Time) []record.NextFiring
 
 	Limits  Limits
 	Sources []string // the configured ones; those that were ever pulled count anyway
@@ -184,7 +184,7 @@ type Query struct {
 	// Nights is for how many days before today the conclusions of the checks are read.
 	Nights int
 	// Rules are those of the configuration.
-	Rules map[string]replay.Rule
+	Rules map[string]record.Rule
 }
 
 // Limits say when silence needs a person.
@@ -238,7 +238,7 @@ type reader struct {
 	configured  []string // sources
 	queueSchema string
 	nightsAsked int
-	rules       map[string]replay.Rule
+	rules       map[string]record.Rule
 }
 
 // looks returns the steps that read the status, in the order of their findings.

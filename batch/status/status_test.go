@@ -11,15 +11,15 @@ import (
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
 // schedules are one that sweeps and one that queues a replay a day, in a zone where it is noon.
-func schedules(now time.Time) []replay.NextFiring {
+func schedules(now time.Time) []record.NextFiring {
 	noon := time.FixedZone("", int((12*time.Hour - now.Sub(now.UTC().Truncate(24*time.Hour))).Seconds()))
-	return []replay.NextFiring{
+	return []record.NextFiring{
 		{Task: "sweep", Next: now.Add(time.Minute), Sweeps: true},
 		{Task: "nightly", Next: now.Add(time.Hour).In(noon)},
 	}
@@ -36,8 +36,8 @@ const (
 )
 
 // ended is a replay that ended so long ago.
-func ended(state replay.State, ago string, gaps int64, lacks ...message.Message) string {
-	sum, _ := json.Marshal(replay.Summary{Missing: lacks, GapCount: gaps})
+func ended(state record.State, ago string, gaps int64, lacks ...message.Message) string {
+	sum, _ := json.Marshal(record.Summary{Missing: lacks, GapCount: gaps})
 	coded := "null"
 	if c := query.MissingColumn(lacks); c != nil {
 		coded = "'" + *c + "'"
@@ -53,7 +53,7 @@ func ended(state replay.State, ago string, gaps int64, lacks ...message.Message)
 }
 
 // open is an unfinished replay with its reason for waiting.
-func open(state replay.State, waits message.Message) string {
+func open(state record.State, waits message.Message) string {
 	text, coded := waits.Columns()
 	columns := "null, null"
 	if text != nil {
@@ -131,47 +131,47 @@ func TestStatus_EachFinding(t *testing.T) {
 			needs: "live-poison",
 		},
 
-		"done": {is: []string{runnerUp, ended(replay.Done, "3 hours", 0)}},
+		"done": {is: []string{runnerUp, ended(record.Done, "3 hours", 0)}},
 		"cancelled": {is: []string{
 			runnerUp,
-			ended(replay.Cancelled, "3 hours", 0, message.Unfinished()),
+			ended(record.Cancelled, "3 hours", 0, message.Unfinished()),
 		}},
 		"failed": {
-			is:    []string{runnerUp, ended(replay.Failed, "3 hours", 0, message.Unfinished())},
+			is:    []string{runnerUp, ended(record.Failed, "3 hours", 0, message.Unfinished())},
 			needs: "replay",
 		},
 		"partial for poison": {
-			is:    []string{runnerUp, ended(replay.Partial, "3 hours", 0, message.Poison(8))},
+			is:    []string{runnerUp, ended(record.Partial, "3 hours", 0, message.Poison(8))},
 			needs: "replay",
 		},
 		"partial, only for effects": {is: []string{
 			runnerUp,
-			ended(replay.Partial, "3 hours", 0, message.Uncertain(8)),
+			ended(record.Partial, "3 hours", 0, message.Uncertain(8)),
 		}},
 		"partial, then simulated again": {is: []string{
-			runnerUp, ended(replay.Partial, "3 hours", 0, message.Poison(8)),
-			strings.Replace(ended(replay.Done, "2 hours", 0), "fix-1", "fix-2", 1),
+			runnerUp, ended(record.Partial, "3 hours", 0, message.Poison(8)),
+			strings.Replace(ended(record.Done, "2 hours", 0), "fix-1", "fix-2", 1),
 		}},
 		"partial, then simulated with another handler": {
 			is: []string{
-				runnerUp, ended(replay.Partial, "3 hours", 0, message.Poison(8)),
-				strings.NewReplacer("fix-1", "fix-2", "comissao", "other").Replace(ended(replay.Done, "2 hours", 0)),
+				runnerUp, ended(record.Partial, "3 hours", 0, message.Poison(8)),
+				strings.NewReplacer("fix-1", "fix-2", "comissao", "other").Replace(ended(record.Done, "2 hours", 0)),
 			},
 			needs: "replay",
 		},
-		"partial long ago": {is: []string{runnerUp, ended(replay.Partial, "3 days", 0, message.Poison(8))}},
-		"gaps":             {is: []string{runnerUp, ended(replay.Done, "3 hours", 4)}, note: "gaps"},
-		"paused":           {is: []string{runnerUp, open(replay.Paused, message.Message{})}, needs: "paused"},
+		"partial long ago": {is: []string{runnerUp, ended(record.Partial, "3 days", 0, message.Poison(8))}},
+		"gaps":             {is: []string{runnerUp, ended(record.Done, "3 hours", 4)}, note: "gaps"},
+		"paused":           {is: []string{runnerUp, open(record.Paused, message.Message{})}, needs: "paused"},
 		"waits for its hours": {is: []string{
 			runnerUp,
-			open(replay.Running, message.Provider("p", message.ClosedHours("08:00-20:00", time.UTC))),
+			open(record.Running, message.Provider("p", message.ClosedHours("08:00-20:00", time.UTC))),
 		}},
 		"waits for configuration": {
-			is:    []string{runnerUp, open(replay.Running, message.NoProvider("x", "p"))},
+			is:    []string{runnerUp, open(record.Running, message.NoProvider("x", "p"))},
 			needs: "waits",
 		},
 
-		"waits for a host": {is: []string{runnerUp, open(replay.Running, message.NoHostMeans(nil))}, needs: "waits"},
+		"waits for a host": {is: []string{runnerUp, open(record.Running, message.NoHostMeans(nil))}, needs: "waits"},
 
 		"missed sweep, made good": {is: []string{
 			runnerUp, fmt.Sprintf(slot, "sweep", "3 hours", "perdido"),
@@ -246,7 +246,7 @@ func TestStatus_Outcomes(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Exec(runnerUp)
-	b.Exec(ended(replay.Partial, "1 hour", 0, message.Poison(8)))
+	b.Exec(ended(record.Partial, "1 hour", 0, message.Poison(8)))
 	for _, late := range []bool{false, true} {
 		did := message.Queued("fix-1")
 		if late {
@@ -257,7 +257,7 @@ func TestStatus_Outcomes(t *testing.T) {
 		b.Exec(`insert into agenda_disparo (tarefa, previsto_para, estado, executor, detalhe, detalhe_msg)
 			values ('nightly', now() - interval '2 hours', 'concluido', 'a', $1, $2)`, text, coded)
 		s, err := status.Read(t.Context(), b.Pool, status.Query{Next: schedules})
-		if err != nil || len(s.Fired) != 1 || s.Fired[0].State != message.Word(replay.Partial) ||
+		if err != nil || len(s.Fired) != 1 || s.Fired[0].State != message.Word(record.Partial) ||
 			len(s.Newest) != 1 || s.Newest[0].Name != "fix-1" || len(s.Needs) != 1 || !s.Needs[0].Poison {
 			t.Errorf("%+v, %+v, %+v, %v", s.Fired, s.Newest, s.Needs, err)
 		}
@@ -280,7 +280,7 @@ func TestStatus_Stalled(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Exec(runnerUp)
-	b.Exec(open(replay.Running, message.Message{}))
+	b.Exec(open(record.Running, message.Message{}))
 	b.Exec(`update reprocessamento set planejado_em = now()`)
 	b.Exec(`insert into reprocessamento_ritmo (execucao_id, em, geracao, etapa, feitos, total, efeitos)
 		select 'fix-1', now() - i * interval '1 minute', 1, 'efeitos', 0, 100, 0 from generate_series(1, 30) i`)
@@ -304,7 +304,7 @@ func TestStatus_Troubled(t *testing.T) {
 	} {
 		b := batchtest.New(t)
 		b.Exec(runnerUp)
-		b.Exec(open(replay.Running, waits))
+		b.Exec(open(record.Running, waits))
 		b.Exec(`update reprocessamento set planejado_em = now()`)
 		sample := `insert into reprocessamento_ritmo (execucao_id, em, geracao, etapa, feitos, total, efeitos)
 			select 'fix-1', now() - i * interval '1 minute', 1, 'efeitos', 0, 100, 0 from generate_series(%d, %d) i`

@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // undoneWorkSQL finds the open checks that have only found what a consumer leaves undone when it stops: rows and
@@ -34,18 +34,18 @@ const undoneWorkSQL = `
 // listUnderConsumers lists such checks behind the finding about their consumer, so that one cause counts once. They
 // keep their own answers, because a repair can do the consumer's work while it is down. The oldest stands first,
 // because a fold has to be repaired in that sequence. The function takes verdicts newest first, and returns the others.
-func (r *reader) listUnderConsumers(ctx context.Context, verdicts []replay.Verdict) ([]replay.Verdict, error) {
+func (r *reader) listUnderConsumers(ctx context.Context, verdicts []record.Verdict) ([]record.Verdict, error) {
 	for at := 0; at < len(r.Needs); at++ {
 		consumer := r.Needs[at]
 		if consumer.Kind != LiveLag {
 			continue
 		}
 		checks, err := db.Collect(ctx, r.from, pgx.RowTo[string], undoneWorkSQL,
-			pgx.StrictNamedArgs{"handler": consumer.Subject, "consumer": replay.LiveCheckpoint(consumer.Subject)})
+			pgx.StrictNamedArgs{"handler": consumer.Subject, "consumer": record.LiveCheckpoint(consumer.Subject)})
 		if err != nil {
 			return nil, fmt.Errorf("what the live consumer has left undone: %w", err)
 		}
-		isUndoneWork := func(v replay.Verdict) bool {
+		isUndoneWork := func(v record.Verdict) bool {
 			return v.Open() && !v.Removed && v.Under == "" && !v.Left.Unfinished && slices.Contains(checks, v.Replay)
 		}
 		var undone []Finding

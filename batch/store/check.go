@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // CheckState refuses handlers whose states do not fit their tables, whose tables this database role cannot write, or
@@ -22,15 +22,15 @@ func (s *Store) CheckState(ctx context.Context) error {
 
 // CheckEffects refuses effects that would silently never be sent: a kind that two handlers share, and a kind that
 // depends on a written state of a handler without state.
-func CheckEffects(handlers replay.Handlers, rules map[string]replay.Rule) error {
+func CheckEffects(handlers record.Handlers, rules map[string]record.Rule) error {
 	var wrong []error
 	names := slices.Sorted(maps.Keys(handlers))
 	for i, name := range names {
 		handler := handlers[name]
 		for _, kind := range handler.Kinds() {
 			for _, follows := range []string{kind, rules[kind].Correction, rules[kind].Retraction} {
-				if handler.State() == nil && rules[follows].When == replay.WhenWritten {
-					wrong = append(wrong, message.Refuse(message.NothingToFollow(name, follows), replay.ErrUsage))
+				if handler.State() == nil && rules[follows].When == record.WhenWritten {
+					wrong = append(wrong, message.Refuse(message.NothingToFollow(name, follows), record.ErrUsage))
 				}
 			}
 			for _, other := range names[:i] {
@@ -38,7 +38,7 @@ func CheckEffects(handlers replay.Handlers, rules map[string]replay.Rule) error 
 				sharesType := slices.ContainsFunc(handler.Types(),
 					func(t string) bool { return slices.Contains(otherHandler.Types(), t) })
 				if sharesType && slices.Contains(otherHandler.Kinds(), kind) {
-					wrong = append(wrong, message.Refuse(message.SharedEffect(other, name, kind), replay.ErrUsage))
+					wrong = append(wrong, message.Refuse(message.SharedEffect(other, name, kind), record.ErrUsage))
 				}
 			}
 		}

@@ -16,7 +16,7 @@
 //   - A store needs no provider and no secret, so command line and dashboard use it directly. Whatever must be sent
 //     becomes a job for a runner.
 //   - A command and the job that carries it out are stored in one transaction.
-//   - A refusal wraps an error of package replay, such as [replay.ErrState], by which callers tell its reason.
+//   - A refusal wraps an error of package replay, such as [record.ErrState], by which callers tell its reason.
 //
 // # An example
 //

@@ -4,18 +4,18 @@ import (
 	"context"
 	"errors"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/repaired"
 )
 
 // RowHolders returns, by key, the repair file or the override that holds some rows of a simulation's diff. Nothing
 // holds the rows of an apply, whose diff has what it has written.
-func (s *Store) RowHolders(ctx context.Context, id string, keys []string) (map[string]replay.RowHolder, error) {
+func (s *Store) RowHolders(ctx context.Context, id string, keys []string) (map[string]record.RowHolder, error) {
 	run, err := s.Replay(ctx, id)
-	if errors.Is(err, replay.ErrNotFound) { // Another program may have stored the diff.
+	if errors.Is(err, record.ErrNotFound) { // Another program may have stored the diff.
 		return nil, nil
 	}
-	if err != nil || run.Mode == replay.Apply || run.Scope.IsOfRepairFile() {
+	if err != nil || run.Mode == record.Apply || run.Scope.IsOfRepairFile() {
 		return nil, err
 	}
 	return repaired.Holders(ctx, s.env.Pool, run, s.folds(run.Handler), keys)

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // TestClock_JobsAreDue: jobs are due at once by the database's clock, regardless of the host's.
@@ -17,8 +17,8 @@ func TestClock_JobsAreDue(t *testing.T) {
 		s := b.Store()
 		asked := s.ShiftClock(by)
 		if _, err := s.Queue(t.Context(),
-			replay.Request{
-				ID: "r" + by.String(), Mode: replay.Simulate, Scope: batchtest.Positions(1, 1),
+			record.Request{
+				ID: "r" + by.String(), Mode: record.Simulate, Scope: batchtest.Positions(1, 1),
 				Partitions: 1,
 			}); err != nil {
 			t.Fatal(err)

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // TestWindow_HalfOpenInZone: exactly the local day, regardless of the server's time zone.
@@ -26,9 +26,9 @@ func TestWindow_HalfOpenInZone(t *testing.T) {
 		t.Fatal(err)
 	}
 	from, to := time.Date(2026, 10, 14, 0, 0, 0, 0, zone), time.Date(2026, 10, 15, 0, 0, 0, 0, zone)
-	r := b.Run(b.QueueWith(replay.Request{
-		Mode:  replay.Apply,
-		Scope: replay.Scope{From: &from, To: &to, Zone: zone.String()},
+	r := b.Run(b.QueueWith(record.Request{
+		Mode:  record.Apply,
+		Scope: record.Scope{From: &from, To: &to, Zone: zone.String()},
 	}))
 	if r.Summary.Read != 2 {
 		t.Errorf("%d events", r.Summary.Read)
@@ -43,18 +43,18 @@ func TestQueue_TwiceIsOne(t *testing.T) {
 	b := batchtest.New(t)
 	b.Archive(1)
 	ctx, store := context.Background(), b.Store()
-	q := replay.Request{ID: "x", Scope: batchtest.Positions(1, 1)}
+	q := record.Request{ID: "x", Scope: batchtest.Positions(1, 1)}
 	for range 2 {
 		if _, err := store.Queue(ctx, q); err != nil {
 			t.Fatal(err)
 		}
 	}
 	q.Scope = batchtest.Positions(1, 2)
-	if _, err := store.Queue(ctx, q); !errors.Is(err, replay.ErrExists) {
+	if _, err := store.Queue(ctx, q); !errors.Is(err, record.ErrExists) {
 		t.Errorf("another scope under the same id: %v", err)
 	}
-	if _, err := store.Queue(ctx, replay.Request{ID: "ao-vivo", Scope: batchtest.Positions(1, 1)}); !errors.Is(err,
-		replay.ErrUsage) {
+	if _, err := store.Queue(ctx, record.Request{ID: "ao-vivo", Scope: batchtest.Positions(1, 1)}); !errors.Is(err,
+		record.ErrUsage) {
 		t.Errorf("the live consumer's id: %v", err)
 	}
 }
@@ -64,7 +64,7 @@ func TestHolders_AreOthers(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Archive(batchtest.UpTo(5)...)
-	id := b.Queue(replay.Apply, 5)
+	id := b.Queue(record.Apply, 5)
 	b.Exec(`update reprocessamento set estado = 'executando', faixa = int8range(1, 6) where id = $1`, id)
 	r, err := b.Store().Replay(t.Context(), id)
 	if err != nil {

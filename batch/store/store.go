@@ -4,7 +4,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store/approval"
 	"reprise.dev/reprise/batch/store/finding"
 	"reprise.dev/reprise/batch/store/internal/base"
@@ -32,13 +32,13 @@ type Store struct {
 
 // Options configure a [Store].
 type Options struct {
-	Handlers replay.Handlers
+	Handlers record.Handlers
 	// Rules has the rule of each kind of effect. Each new replay gets a copy.
-	Rules map[string]replay.Rule
+	Rules map[string]record.Rule
 	// Meanings has the meaning of each handler, which is copied too. If it is nil, meanings are not compared.
-	Meanings map[string]replay.Meaning
+	Meanings map[string]record.Meaning
 	// Throttle is that of each new apply.
-	Throttle replay.Throttle
+	Throttle record.Throttle
 	// FourEyes forbids the requester of a simulation to approve it. The database may enforce this itself.
 	FourEyes bool
 	// Origin names the host and user that are recorded with decisions.
@@ -47,11 +47,11 @@ type Options struct {
 	// Codes returns the digests of this process's code, for the handlers that a schedule checks. It may be nil.
 	Codes func() map[string]string
 	// CompareSources lets findings and approvals warn of events that have changed in their source. It may be nil.
-	CompareSources replay.SourceComparer
+	CompareSources record.SourceComparer
 }
 
 // Rules returns the rules that new replays get, by kind of effect.
-func (s *Store) Rules() map[string]replay.Rule { return s.env.Rules }
+func (s *Store) Rules() map[string]record.Rule { return s.env.Rules }
 
 // New returns a store on a migrated database.
 func New(pool *pgxpool.Pool, options Options) (*Store, error) {

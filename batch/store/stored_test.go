@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // TestP13_Approve_PolicyOfAnotherVersion: the stored rule lacks a field of today's, and has one that today's lacks.
@@ -14,7 +14,7 @@ func TestP13_Approve_PolicyOfAnotherVersion(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Archive(1)
-	id := b.Run(b.Queue(replay.Simulate, 1)).ID
+	id := b.Run(b.Queue(record.Simulate, 1)).ID
 	b.Exec(`begin; set local session_replication_role = replica;
 		update reprocessamento set politica = jsonb_set(politica #- '{notificar-vendedor,Deduplicator}',
 			'{notificar-vendedor,Other}', '0'); commit`)
@@ -35,10 +35,10 @@ func TestP13_Approve_PolicyOfAnotherVersion(t *testing.T) {
 func TestP13_ScheduledReplayKeepsItsMeaning(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
-	b.Meanings = map[string]replay.Meaning{replay.Original: {"commission.divisor": "100"}}
+	b.Meanings = map[string]record.Meaning{record.Original: {"commission.divisor": "100"}}
 	s := b.Store()
-	task := batchtest.CheckTask(s, timetable.Checks{Schedule: "night"}, func(time.Time) replay.Request {
-		return replay.Request{ID: "x", Scope: batchtest.Positions(1, 1)}
+	task := batchtest.CheckTask(s, timetable.Checks{Schedule: "night"}, func(time.Time) record.Request {
+		return record.Request{ID: "x", Scope: batchtest.Positions(1, 1)}
 	})
 	night := timetable.Schedule{Name: "night", Spec: "0 3 * * *", Zone: time.UTC, Task: task}
 	if _, err := s.RunNow(t.Context(), night, "test"); err != nil {

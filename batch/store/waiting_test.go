@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store/recovery"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -22,18 +22,18 @@ func TestCost_EndsOfAScope(t *testing.T) {
 			$1::timestamptz - (30001 - n) * interval '1 second', true
 		from generate_series(1, 30000) n`, end)
 	b.Exec(`analyze evento_arquivado`)
-	b.QueueWith(replay.Request{Mode: replay.Apply, Scope: batchtest.Positions(29_001, 30_000)})
+	b.QueueWith(record.Request{Mode: record.Apply, Scope: batchtest.Positions(29_001, 30_000)})
 	st := b.Store()
 	const most = 60 // The scope fills about 15 blocks, and the archive 400.
 	for name, find := range map[string]func(){
 		"an apply that waits": func() {
-			window := replay.Scope{From: new(end.Add(-1000 * time.Second)), To: &end}
-			if _, err := st.Holders(t.Context(), replay.Replay{Handler: "comissao", Scope: window}); err != nil {
+			window := record.Scope{From: new(end.Add(-1000 * time.Second)), To: &end}
+			if _, err := st.Holders(t.Context(), record.Replay{Handler: "comissao", Scope: window}); err != nil {
 				t.Error(err)
 			}
 		},
 		"a recovery": func() {
-			if _, err := st.Recover(t.Context(), recovery.Recovery{Since: &end}, nil); !errors.Is(err, replay.ErrState) {
+			if _, err := st.Recover(t.Context(), recovery.Recovery{Since: &end}, nil); !errors.Is(err, record.ErrState) {
 				t.Errorf("got %v, want a refusal because of the unfinished apply", err)
 			}
 		},

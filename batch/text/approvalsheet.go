@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // SheetPart is one of the parts with which an approval begins. Its lines are clean, and not yet wrapped.
@@ -20,7 +20,7 @@ type SheetPart struct {
 
 // ApprovalSheet words what an apply will write, what it will send, and what it holds back. limits are those that the
 // approver has chosen.
-func (p *Printer) ApprovalSheet(preview replay.ApprovalPreview, limits replay.Limits) (parts []SheetPart) {
+func (p *Printer) ApprovalSheet(preview record.ApprovalPreview, limits record.Limits) (parts []SheetPart) {
 	sheet := preview.AsSheet()
 	if !preview.Simulation.EffectsOnly() {
 		written := p.rowsToWrite(sheet.Rows, preview.Totals.Shape.Measure)
@@ -51,10 +51,10 @@ func (p *Printer) ApprovalSheet(preview replay.ApprovalPreview, limits replay.Li
 
 // allHeldBack gives each entry a line. In a longer list the kinds that are held for one reason share a line, so that it
 // still fits a small screen.
-func (p *Printer) allHeldBack(entries []replay.HeldBack) (lines []string) {
+func (p *Printer) allHeldBack(entries []record.HeldBack) (lines []string) {
 	const mostApart = 3
 	for i, held := range entries {
-		hasSameWords := func(other replay.HeldBack) bool {
+		hasSameWords := func(other record.HeldBack) bool {
 			return other.Kind != "" && other.Reason == held.Reason && other.Sums == nil && other.Repairs == nil
 		}
 		switch {
@@ -73,14 +73,14 @@ func (p *Printer) allHeldBack(entries []replay.HeldBack) (lines []string) {
 	return lines
 }
 
-func (p *Printer) rowsToWrite(rows replay.RowsToWrite, measure replay.Measure) (lines []string) {
+func (p *Printer) rowsToWrite(rows record.RowsToWrite, measure record.Measure) (lines []string) {
 	// Without a unit, only its column says what a sum counts.
 	name := ""
 	if measure.Unit == "" {
 		name = CleanLine(measure.Column) + " "
 	}
 	if rows.Changed > 0 {
-		line := p.S(sheetChanged, p.ChangedRows(replay.DiffTotals{Changed: rows.Changed, Deleted: rows.Deleted}))
+		line := p.S(sheetChanged, p.ChangedRows(record.DiffTotals{Changed: rows.Changed, Deleted: rows.Deleted}))
 		if measure.Column != "" {
 			line += "; " + name + p.MeasureShifts(measure, rows.ChangedSums, Text{"from %s to %s", "de %s para %s"})
 		}
@@ -99,13 +99,13 @@ func (p *Printer) rowsToWrite(rows replay.RowsToWrite, measure replay.Measure) (
 	return lines
 }
 
-func (p *Printer) effectsToSend(sheet replay.ApprovalSheet, limits replay.Limits,
-	wordKind func(replay.EffectsToSend) string,
+func (p *Printer) effectsToSend(sheet record.ApprovalSheet, limits record.Limits,
+	wordKind func(record.EffectsToSend) string,
 ) (lines []string) {
 	if len(sheet.Effects) == 0 {
 		return []string{p.S(sheetNoEffect)}
 	}
-	if all := sheet.CountEffects(replay.Limits{}); sheet.CountEffects(limits) < all {
+	if all := sheet.CountEffects(record.Limits{}); sheet.CountEffects(limits) < all {
 		lines = append(lines, p.S(sheetLimited, p.Int(limits.Effects), p.Int(all)))
 	}
 	for _, effects := range sheet.Effects {
@@ -118,12 +118,12 @@ func (p *Printer) effectsToSend(sheet replay.ApprovalSheet, limits replay.Limits
 	return lines
 }
 
-func (p *Printer) kindInFull(effects replay.EffectsToSend) string {
+func (p *Printer) kindInFull(effects record.EffectsToSend) string {
 	return p.S(sheetEffects, CleanLine(effects.Kind), p.Int(effects.Count), CleanLine(effects.Provider)) +
 		p.recipientsOf(effects) + p.amountsOf(effects, p.SumsByCurrency)
 }
 
-func (p *Printer) kindInBrief(effects replay.EffectsToSend) string {
+func (p *Printer) kindInBrief(effects record.EffectsToSend) string {
 	said := CleanLine(effects.Kind) + ": " + p.Int(effects.Count) + p.recipientsOf(effects)
 	if effects.IsCorrection {
 		return said + p.amountsOf(effects, p.briefSums)
@@ -147,7 +147,7 @@ func (p *Printer) briefSums(sums facts.Sums) string {
 }
 
 // recipientsOf names one or two recipients, and counts more.
-func (p *Printer) recipientsOf(effects replay.EffectsToSend) string {
+func (p *Printer) recipientsOf(effects record.EffectsToSend) string {
 	const mostNamed = 2
 	const widestName = 32
 	whom := effects.Recipients
@@ -169,7 +169,7 @@ func (p *Printer) recipientsOf(effects replay.EffectsToSend) string {
 	return p.S(sheetFor, strings.Join(names, ", "))
 }
 
-func (p *Printer) amountsOf(effects replay.EffectsToSend, wordSums func(facts.Sums) string) string {
+func (p *Printer) amountsOf(effects record.EffectsToSend, wordSums func(facts.Sums) string) string {
 	sums := facts.SumsOf(effects.Sums)
 	toldSums := facts.SumsOf(effects.ToldSums)
 	if !effects.IsCorrection {
@@ -194,7 +194,7 @@ func (p *Printer) inParentheses(format Text, sums facts.Sums) string {
 	return ""
 }
 
-func (p *Printer) heldBack(held replay.HeldBack) string {
+func (p *Printer) heldBack(held record.HeldBack) string {
 	reasons := heldEffects
 	subject := CleanLine(held.Kind) + ": "
 	if held.Kind == "" {

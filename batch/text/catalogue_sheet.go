@@ -1,6 +1,6 @@
 package text
 
-import "reprise.dev/reprise/batch/replay"
+import "reprise.dev/reprise/batch/record"
 
 // These are the words of an approval's sheet.
 var (
@@ -40,69 +40,69 @@ var (
 	}
 )
 
-var heldRows = map[replay.HoldReason]Text{
-	replay.HoldLeftOut: {"%s {row is|rows are} left out", "%s {linha fica|linhas ficam} de fora"},
-	replay.HoldRepaired: {
+var heldRows = map[record.HoldReason]Text{
+	record.HoldLeftOut: {"%s {row is|rows are} left out", "%s {linha fica|linhas ficam} de fora"},
+	record.HoldRepaired: {
 		"%s {row stays|rows stay} as a repair wrote {it|them}", "%s {linha fica|linhas ficam} como um reparo gravou",
 	},
-	replay.HoldDoubtful: {
+	record.HoldDoubtful: {
 		"%s {row stays|rows stay}, because {its|their} history is in doubt",
 		"%s {linha fica|linhas ficam}, porque o histórico está em dúvida",
 	},
-	replay.HoldEdited: {
+	record.HoldEdited: {
 		"%s {row stays|rows stay} as edited since the simulation",
 		"%s {linha fica como editada|linhas ficam como editadas} após a simulação",
 	},
-	replay.HoldOverridden: {"%s {row stays|rows stay} as overridden", "%s {linha fica como fixada|linhas ficam como fixadas}"},
-	replay.HoldRowless: {
+	record.HoldOverridden: {"%s {row stays|rows stay} as overridden", "%s {linha fica como fixada|linhas ficam como fixadas}"},
+	record.HoldRowless: {
 		"%s missing {row|rows} cannot be created", "%s {linha ausente não pode ser criada|linhas ausentes não podem ser criadas}",
 	},
-	replay.HoldNewer: {"%s {row has|rows have} a newer event by now", "%s {linha já tem|linhas já têm} um evento mais novo"},
-	replay.HoldQuestioned: {
+	record.HoldNewer: {"%s {row has|rows have} a newer event by now", "%s {linha já tem|linhas já têm} um evento mais novo"},
+	record.HoldQuestioned: {
 		"%s {row stays|rows stay} until a warning is answered", "%s {linha fica|linhas ficam} até que um aviso tenha resposta",
 	},
-	replay.HoldRight: {"%s {row is|rows are} right by now", "%s {linha já está certa|linhas já estão certas}"},
+	record.HoldRight: {"%s {row is|rows are} right by now", "%s {linha já está certa|linhas já estão certas}"},
 }
 
-var heldEffects = map[replay.HoldReason]Text{
-	replay.HoldLeftOut: {"%s {is|are} left out", "%s {fica|ficam} de fora"},
-	replay.HoldKeyStays: {
+var heldEffects = map[record.HoldReason]Text{
+	record.HoldLeftOut: {"%s {is|are} left out", "%s {fica|ficam} de fora"},
+	record.HoldKeyStays: {
 		"%s {is|are} not sent, because {its row stays|their rows stay}",
 		"%s não {sai|saem}, porque {sua linha fica|suas linhas ficam}",
 	},
-	replay.HoldForestalled: {
+	record.HoldForestalled: {
 		"%s {goes|go} to review, because a repair may have sent {it|them}",
 		"%s {vai|vão} para a revisão, porque um reparo pode {tê-lo|tê-los} enviado",
 	},
-	replay.HoldUncertain: {
+	record.HoldUncertain: {
 		"%s {is|are} left to review, because {it|they} may have left",
 		"%s {fica|ficam} para a revisão, porque {pode|podem} ter saído",
 	},
-	replay.HoldRefused: {
+	record.HoldRefused: {
 		"%s {was|were} refused, and {waits|wait} for a reviewer", "%s {foi recusado, e espera|foram recusados, e esperam} um revisor",
 	},
-	replay.HoldTooOld: {
+	record.HoldTooOld: {
 		"%s {is|are} too old, and will wait for a reviewer", "%s {é antigo demais, e vai|são antigos demais, e vão} esperar um revisor",
 	},
-	replay.HoldOvertaken: {
+	record.HoldOvertaken: {
 		"%s will wait for a reviewer, because a later one has left",
 		"%s {vai|vão} esperar um revisor, porque um posterior já saiu",
 	},
-	replay.HoldUnrecorded: {
+	record.HoldUnrecorded: {
 		"%s {is|are} held, because {it|they} may have left without the ledger",
 		"%s {fica retido, porque pode|ficam retidos, porque podem} ter saído sem o registro",
 	},
-	replay.HoldBehind: {
+	record.HoldBehind: {
 		"%s will go once the effect before {it|them} is settled", "%s {irá|irão} quando o efeito anterior se resolver",
 	},
-	replay.HoldHeadless: {
+	record.HoldHeadless: {
 		"%s cannot go without the effect before {it|them}; the apply will end partial",
 		"%s não {sai|saem} sem o efeito anterior; a aplicação terminará parcial",
 	},
-	replay.HoldUnderWay: {"%s {is|are} with another sender", "%s {está|estão} com outro remetente"},
-	replay.HoldErased:   {"%s {belongs|belong} to erased events", "%s {é|são} de eventos apagados"},
-	replay.HoldNewer:    {"%s {is|are} not wanted after a newer version", "%s {é dispensado|são dispensados} por versão mais nova"},
-	replay.HoldDropped: {
+	record.HoldUnderWay: {"%s {is|are} with another sender", "%s {está|estão} com outro remetente"},
+	record.HoldErased:   {"%s {belongs|belong} to erased events", "%s {é|são} de eventos apagados"},
+	record.HoldNewer:    {"%s {is|are} not wanted after a newer version", "%s {é dispensado|são dispensados} por versão mais nova"},
+	record.HoldDropped: {
 		"%s {is|are} dropped with the effect before {it|them}", "%s {cai|caem} junto com o efeito anterior",
 	},
 }

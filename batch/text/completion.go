@@ -1,23 +1,23 @@
 package text
 
-import "reprise.dev/reprise/batch/replay"
+import "reprise.dev/reprise/batch/record"
 
 // Activity returns the name of what a replay does.
-func (p *Printer) Activity(does replay.Activity) string {
+func (p *Printer) Activity(does record.Activity) string {
 	switch does {
-	case replay.Stalled:
+	case record.Stalled:
 		return p.S(StateStalled)
-	case replay.Waiting:
+	case record.Waiting:
 		return p.S(StateWaiting)
-	case replay.Pausing:
+	case record.Pausing:
 		return p.S(StatePausing)
 	}
 	return p.Word(string(does))
 }
 
 // Rate returns the events per second; "" if it is unknown, nothing moves, or the stage does not count events.
-func (p *Printer) Rate(d replay.Completion, v replay.Speed) string {
-	if !v.Moves() || d.Stage == replay.Writing {
+func (p *Printer) Rate(d record.Completion, v record.Speed) string {
+	if !v.Moves() || d.Stage == record.Writing {
 		return ""
 	}
 	return p.S(PerSecond, p.PerSecond(v.PerSecond))
@@ -32,11 +32,11 @@ func (p *Printer) PerSecond(rate float64) string {
 }
 
 // Completion returns the completion in few columns: the stage of an apply before its effects, or a percentage.
-func (p *Printer) Completion(d replay.Completion) string {
+func (p *Printer) Completion(d record.Completion) string {
 	switch {
 	case !d.Known || d.Whole == 0:
 		return None
-	case d.Early && d.Stage == replay.Projecting:
+	case d.Early && d.Stage == record.Projecting:
 		return "1/3 " + p.Share(d.Part, d.Whole)
 	case d.Early:
 		return "2/3 " + p.Share(d.Part, d.Whole)
@@ -49,7 +49,7 @@ var AtMost = Text{"at most %s", "no máximo %s"}
 
 // Left says how long a replay still takes, or "" if that is not known. Before the last stage only the end of the
 // present one can be foreseen, and that must not pass for the end of the replay.
-func (p *Printer) Left(d replay.Completion, v replay.Speed) string {
+func (p *Printer) Left(d record.Completion, v record.Speed) string {
 	switch {
 	case v.Left <= 0:
 		return ""

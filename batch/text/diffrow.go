@@ -1,6 +1,6 @@
 package text
 
-import "reprise.dev/reprise/batch/replay"
+import "reprise.dev/reprise/batch/record"
 
 // DiffDeleted stands for the values of a deleted row.
 var DiffDeleted = Text{"deleted", "apagado"}
@@ -11,7 +11,7 @@ var DiffDeletedWord = Text{"deleted", "apagados"}
 var diffDeletions = Text{" (%s of them deleted)", " (apagados: %s)"}
 
 // MeasuredAfter returns the new measure of a row, or says that the row is deleted.
-func (p *Printer) MeasuredAfter(m replay.Measure, r replay.DiffRow) string {
+func (p *Printer) MeasuredAfter(m record.Measure, r record.DiffRow) string {
 	if r.Deleted() {
 		return p.S(DiffDeleted)
 	}
@@ -19,12 +19,12 @@ func (p *Printer) MeasuredAfter(m replay.Measure, r replay.DiffRow) string {
 }
 
 // MeasuredBefore writes the measure of a row before a replay, in its currency.
-func (p *Printer) MeasuredBefore(m replay.Measure, r replay.DiffRow) string {
+func (p *Printer) MeasuredBefore(m record.Measure, r record.DiffRow) string {
 	return p.MeasuredOr(m.In(r.BeforeCurrency), r.Before)
 }
 
 // GainOf writes what a replay adds to the measure of a row. There is no such amount if its currency changes.
-func (p *Printer) GainOf(m replay.Measure, r replay.DiffRow) string {
+func (p *Printer) GainOf(m record.Measure, r record.DiffRow) string {
 	if r.ChangesCurrency() {
 		return None
 	}
@@ -32,7 +32,7 @@ func (p *Printer) GainOf(m replay.Measure, r replay.DiffRow) string {
 }
 
 // ChangedRows returns the number of changed rows, and how many of them are deleted, if any.
-func (p *Printer) ChangedRows(t replay.DiffTotals) string {
+func (p *Printer) ChangedRows(t record.DiffTotals) string {
 	if t.Deleted == 0 {
 		return p.Int(t.Changed)
 	}

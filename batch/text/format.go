@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // None is shown for missing values.
@@ -59,7 +59,7 @@ func (p *Printer) Decimal(f float64, places int) string {
 }
 
 // Measured writes a number in a measure's smallest units, which may exceed 64 bits; other text is returned clean.
-func (p *Printer) Measured(m replay.Measure, units string) string {
+func (p *Printer) Measured(m record.Measure, units string) string {
 	sign, digits := "", units
 	if strings.HasPrefix(units, "-") {
 		sign, digits = "-", units[1:]
@@ -74,7 +74,7 @@ func (p *Printer) Measured(m replay.Measure, units string) string {
 }
 
 // Gained is Measured with "+" for positive numbers.
-func (p *Printer) Gained(m replay.Measure, units string) string {
+func (p *Printer) Gained(m record.Measure, units string) string {
 	if units != "" && units[0] >= '1' && units[0] <= '9' {
 		return "+" + p.Measured(m, units)
 	}
@@ -82,13 +82,13 @@ func (p *Printer) Gained(m replay.Measure, units string) string {
 }
 
 // Amount is Gained without the unit.
-func (p *Printer) Amount(m replay.Measure, units int64) string {
+func (p *Printer) Amount(m record.Measure, units int64) string {
 	m.Unit = ""
 	return p.Gained(m, strconv.FormatInt(units, 10))
 }
 
 // MeasuredOr is Measured, or None.
-func (p *Printer) MeasuredOr(m replay.Measure, units *int64) string {
+func (p *Printer) MeasuredOr(m record.Measure, units *int64) string {
 	if units == nil {
 		return None
 	}

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // Language is a language of the catalogue.
@@ -54,7 +54,7 @@ type Printer struct {
 	Key       message.Words
 	IsVerbose bool
 	// Handlers have the words for [Printer.For]. It may be nil.
-	Handlers *replay.Handlers
+	Handlers *record.Handlers
 }
 
 // For returns a printer with one handler's word for a key.

@@ -1,9 +1,9 @@
 package text
 
-import "reprise.dev/reprise/batch/replay"
+import "reprise.dev/reprise/batch/record"
 
 // Limit tells the approver of a simulation what the limits of its apply mean.
-func (p *Printer) Limit(l replay.Limits, simulation replay.Replay) string {
+func (p *Printer) Limit(l record.Limits, simulation record.Replay) string {
 	if l.Effects == 0 {
 		return p.S(Text{"no limit of effects", "sem limite de efeitos"})
 	}

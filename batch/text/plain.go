@@ -11,8 +11,8 @@ import (
 
 	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // Sums writes exact sums beside their members' names, as in "cents 4,350; tax 12.50".
@@ -101,7 +101,7 @@ var InUnknownCurrencies = Text{"in unknown currencies", "em moedas desconhecidas
 
 // MeasureShifts writes the sums of a measure before and after a repair, one currency after the other. The format
 // takes these two sums.
-func (p *Printer) MeasureShifts(m replay.Measure, shifts money.Shifts, format Text) string {
+func (p *Printer) MeasureShifts(m record.Measure, shifts money.Shifts, format Text) string {
 	said := make([]string, len(shifts))
 	for i, shift := range shifts {
 		own := m.In(shift.Currency)
@@ -114,7 +114,7 @@ func (p *Printer) MeasureShifts(m replay.Measure, shifts money.Shifts, format Te
 }
 
 // MeasureSums is [Printer.MeasureShifts] for new rows, which have only a sum afterwards.
-func (p *Printer) MeasureSums(m replay.Measure, shifts money.Shifts) string {
+func (p *Printer) MeasureSums(m record.Measure, shifts money.Shifts) string {
 	said := make([]string, len(shifts))
 	for i, shift := range shifts {
 		said[i] = p.Measured(m.In(shift.Currency), shift.After)

@@ -18,10 +18,10 @@ import (
 
 	"pgregory.net/rapid"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
-var reais = replay.Measure{Unit: "R$", Places: 2}
+var reais = record.Measure{Unit: "R$", Places: 2}
 
 func TestClean(t *testing.T) {
 	for in, want := range map[string]string{
@@ -158,8 +158,8 @@ func TestFormats(t *testing.T) {
 		{pt.Measured(reais, "123456789"), "R$ 1.234.567,89"},
 		{en.Measured(reais, "123456789012345678901"), "R$ 1,234,567,890,123,456,789.01"},
 		{en.Measured(reais, ""), None},
-		{en.Measured(replay.Measure{Places: 3}, "-5"), "-0.005"},
-		{en.Measured(replay.Measure{}, "1234567"), "1,234,567"},
+		{en.Measured(record.Measure{Places: 3}, "-5"), "-0.005"},
+		{en.Measured(record.Measure{}, "1234567"), "1,234,567"},
 		{en.MeasuredOr(reais, nil), None},
 		{en.Gained(reais, "100"), "+R$ 1.00"},
 		{en.Amount(reais, -100), "-1.00"},

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // Texts about the batches in which applies and reverts write.
@@ -17,7 +17,7 @@ var (
 )
 
 // Throttle says how fast an apply may write.
-func (p *Printer) Throttle(t replay.Throttle) string {
+func (p *Printer) Throttle(t record.Throttle) string {
 	var limits []string
 	if t.RowsPerSecond > 0 {
 		limits = append(limits, p.S(Text{"at most %s {row|rows} a second", "no máximo %s {linha|linhas} por segundo"},

@@ -15,7 +15,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -153,13 +153,13 @@ func TestP1_Clients_RaceAnApply(t *testing.T) {
 					})
 				})
 				b.Provider.OnRequest(func(string) { race() })
-				b.Run(b.QueueWith(replay.Request{Mode: replay.Apply, Scope: batchtest.Positions(first, first+round-1)}))
+				b.Run(b.QueueWith(record.Request{Mode: record.Apply, Scope: batchtest.Positions(first, first+round-1)}))
 				race()
 				racing.Wait()
 			}
 			t.Log(statuses)
 			b.WantDelivered(1, all...)
-			got := must(b.Verify(b.Handlers["comissao"], replay.Scope{})).Effects[batchtest.Notify]
+			got := must(b.Verify(b.Handlers["comissao"], record.Scope{})).Effects[batchtest.Notify]
 			if got.Uncertain != *kills || got.Differs+got.Unknown != 0 ||
 				got.Done != statuses[applied]+statuses[registered]+statuses[pending] {
 				t.Errorf("verify: %+v", got)

@@ -10,7 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/devserver"
@@ -95,9 +95,9 @@ func TestManual_Applier(t *testing.T) {
 
 	rule := b.Rules[batchtest.Notify]
 	b.Rules["corrigir"], rule.Correction = rule, "corrigir"
-	for _, mode := range []replay.Mode{replay.Simulate, replay.Apply} {
+	for _, mode := range []record.Mode{record.Simulate, record.Apply} {
 		got := b.Replay(mode, 7).Summary.Effects[batchtest.Notify]
-		if got != (replay.EffectCounters{Registered: 7, Differs: 3, Unknown: 1}) {
+		if got != (record.EffectCounters{Registered: 7, Differs: 3, Unknown: 1}) {
 			t.Errorf("%s: %+v", mode, got)
 		}
 		b.Rules[batchtest.Notify] = rule // the simulation counts also without a correction
@@ -105,7 +105,7 @@ func TestManual_Applier(t *testing.T) {
 	if got := strings.Join(b.Provider.Keys(), " "); got != "ev-2:corrigir~1 ev-3:corrigir~1 ev-4:corrigir~1" {
 		t.Errorf("the replay sent %s", got)
 	}
-	got := must(b.Verify(b.Handlers["comissao"], replay.Scope{})).Effects[batchtest.Notify]
+	got := must(b.Verify(b.Handlers["comissao"], record.Scope{})).Effects[batchtest.Notify]
 	if got.Differs != 0 || got.Unknown != 1 {
 		t.Errorf("verify: %+v", got)
 	}

@@ -14,7 +14,7 @@ import (
 	"reprise.dev/reprise/batch/handler"
 	"reprise.dev/reprise/batch/handler/commission"
 	"reprise.dev/reprise/batch/handler/process"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // TestWays_SameLedger: a handler in Go, one in jq and one in a process of any language leave the same diff, states,
@@ -50,7 +50,7 @@ func TestWays_SameLedger(t *testing.T) {
 		c.ConnectQueries(func(context.Context) (*pgxpool.Pool, error) { return b.Pool, nil })
 		h := commission.New(commission.Options{})
 		query := c.Handlers()["query"].(*handler.Handler).Source
-		b.Handlers = replay.Handlers{h.Name(): handler.New(h.Name(), h.Types(), h.Kinds(), nil, query)}
+		b.Handlers = record.Handlers{h.Name(): handler.New(h.Name(), h.Types(), h.Kinds(), nil, query)}
 		if diff := cmp.Diff(want.Effects, replayedOn(t, b).Effects); diff != "" {
 			t.Errorf("not as the handler in Go (-Go +this):\n%s", diff)
 		}
@@ -87,7 +87,7 @@ func replayed(t *testing.T, source handler.Source) traces {
 	b := batchtest.New(t)
 	if source != nil {
 		h := commission.New(commission.Options{})
-		b.Handlers = replay.Handlers{h.Name(): handler.New(h.Name(), h.Types(), h.Kinds(), h.State(), source)}
+		b.Handlers = record.Handlers{h.Name(): handler.New(h.Name(), h.Types(), h.Kinds(), h.State(), source)}
 	}
 	return replayedOn(t, b)
 }
@@ -100,10 +100,10 @@ func replayedOn(t *testing.T, b *batchtest.Bench) (left traces) {
 		b.Event(int64(i)+1, e.OrderID, e.Version, string(e.Payload))
 	}
 	last := int64(len(events))
-	b.WantState(b.Run(b.QueueWith(replay.Request{ID: "sim", Mode: replay.Simulate, Scope: batchtest.Positions(1, last)})),
-		replay.Partial)
-	b.WantState(b.Run(b.QueueWith(replay.Request{ID: "fix", Mode: replay.Apply, Scope: batchtest.Positions(1, last)})),
-		replay.Partial)
+	b.WantState(b.Run(b.QueueWith(record.Request{ID: "sim", Mode: record.Simulate, Scope: batchtest.Positions(1, last)})),
+		record.Partial)
+	b.WantState(b.Run(b.QueueWith(record.Request{ID: "fix", Mode: record.Apply, Scope: batchtest.Positions(1, last)})),
+		record.Partial)
 	const ofState = 2 // statements
 	for i, sql := range []string{
 		`select concat_ws(' ', execucao_id, pedido_id, antes, depois, antes_versao, depois_versao, antes_estado, depois_estado)
@@ -115,7 +115,7 @@ func replayedOn(t *testing.T, b *batchtest.Bench) (left traces) {
 	} {
 		rows := batchtest.Scan[[]string](b, `select array(`+sql+`)`)
 		switch {
-		case len(rows) == 0 && (i >= ofState || b.Handlers[replay.Original].State() != nil):
+		case len(rows) == 0 && (i >= ofState || b.Handlers[record.Original].State() != nil):
 			t.Fatalf("nothing: %s", sql)
 		case i < ofState:
 			left.State = append(left.State, rows...)

@@ -7,8 +7,8 @@ const (
 	answerFailures  = "../batch/exports/seed/amounts.go"
 	answerDoubts    = "../cmd/internal/repair/session/doubts.go"
 	answerArrivals  = "../batch/exports/match/outcomes.go"
-	answerCompounds = "../batch/events/mapping/member.go"
-	answerPayments  = "../batch/events/mapping/outcomes.go"
+	answerCompounds = "../batch/exports/exportfile/member.go"
+	answerPayments  = "../batch/exports/exportfile/outcomes.go"
 	answerListed    = "../batch/exports/seed/listed.go"
 	answerMatched   = "../batch/exports/match/failures.go"
 )

@@ -51,7 +51,7 @@ var approving = []mutant{
 	{"desk: a stop binds every name", approvedStops, "stops[other] = name", "_, _ = other, name"},
 	{"desk: a recovery needs some handler", approvedRecovery, "len(untaken) > 0 && !takesSome", "false"},
 	{"desk: the ledger shows a consumer", approvedRecovery, "where entry.evento_id = event.id", "where false"},
-	{"desk: unknown handlers are in doubt", approvedRecovery, "len(list) > 0 && !replay.Sends(s.Rules)", "false"},
+	{"desk: unknown handlers are in doubt", approvedRecovery, "len(list) > 0 && !record.Sends(s.Rules)", "false"},
 	{"recovery: approved corrections", approvedDoubts, "return s.markApproved(ctx, loss)", "return nil"},
 	{"overtake: sources before the plan", approvedJobs, "r.catchUpToPlan(ctx);", "ctx.Err();"},
 	{"overtake: sources before the write", approvedJobs, "r.catchUpToWrite(ctx, job.Args.Execution);", "ctx.Err();"},

@@ -72,11 +72,11 @@ var gate = []mutant{
 	{"gate: a dropped follower needs no approval", gateRules, "planChains(work.Rules, work.chunk, work.tasks)", ""},
 	{
 		"gate: an apply's correction holds", orderFind,
-		"inspection.Corrections = replay.Corrections(run.Rules)", "inspection.Corrections = nil",
+		"inspection.Corrections = record.Corrections(run.Rules)", "inspection.Corrections = nil",
 	},
 	{"gate: in doubt by position", covers, " and (d.posicoes @> p_posicao) is not false", ""},
 	{"gate: in doubt after a late cancellation", function("restore/reprocessamento_duvidoso"), "when 'retirado' then", "when 'retirado' then false and"},
-	{"gate: in doubt, what an apply owes", gateDoubts, "if !replay.Sends(apply.Rules) {", "if true {"},
+	{"gate: in doubt, what an apply owes", gateDoubts, "if !record.Sends(apply.Rules) {", "if true {"},
 	{"gate: in doubt, a blind consumer's lag", gateDoubts, "if !checkpoint {", "if false {"},
 
 	{"in doubt: of that event", portal, "where e.id = new.evento_id and t", "where t"},

@@ -24,7 +24,7 @@ const (
 const verifier = "chain/chain.go"
 
 // thread chooses the correction that follows the sent content.
-const thread = "../batch/replay/thread.go"
+const thread = "../batch/record/thread.go"
 
 // mutants lists each condition of the ledger's statements and triggers, with the change that removes it.
 var mutants = slices.Concat(

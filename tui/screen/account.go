@@ -4,8 +4,8 @@ import (
 	"math/big"
 	"strings"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/internal/outcome"
 	"reprise.dev/reprise/tui/layout"
@@ -13,7 +13,7 @@ import (
 )
 
 // CountersOf shows the counters of events, in the words that fit a replay.
-func (e *Env) CountersOf(r replay.Replay, c replay.Counters, simulation bool, w int) layout.Block {
+func (e *Env) CountersOf(r record.Replay, c record.Counters, simulation bool, w int) layout.Block {
 	t := e.Theme
 	type part struct {
 		n     int64
@@ -54,10 +54,10 @@ func (e *Env) CountersOf(r replay.Replay, c replay.Counters, simulation bool, w 
 }
 
 // Account shows the summary of a replay; see [Attention] for problems.
-func Account(e *Env, r replay.Replay, w int) layout.Block {
+func Account(e *Env, r record.Replay, w int) layout.Block {
 	s, t := r.Summary, e.Theme
 	out := layout.Block{e.Section(e.S(text.SectionAccount), e.S(text.AccountEvents, e.Int(s.Events)), w)}
-	out = append(out, e.CountersOf(r, s.Counters, r.Mode == replay.Simulate || r.EffectsOnly(), w)...)
+	out = append(out, e.CountersOf(r, s.Counters, r.Mode == record.Simulate || r.EffectsOnly(), w)...)
 	var more []string
 	if s.Orders > 0 {
 		more = append(more, e.For(r.Handler).S(text.AccountOrders, e.Int(s.Orders), e.Int(s.Changed)))
@@ -75,13 +75,13 @@ func Account(e *Env, r replay.Replay, w int) layout.Block {
 		out = append(out, e.Paragraph(strings.Join(more, " "+t.Dot+" "), t.Muted, w)...)
 	}
 	if len(s.Effects) > 0 {
-		out = append(out, e.Effects(s.Effects, r.Mode == replay.Simulate, w)...)
+		out = append(out, e.Effects(s.Effects, r.Mode == record.Simulate, w)...)
 	}
 	return out
 }
 
 // Attention lists what needs a person in a replay, one paragraph each. It comes first on small screens.
-func Attention(e *Env, r replay.Replay, w int) layout.Block {
+func Attention(e *Env, r record.Replay, w int) layout.Block {
 	t := e.Theme
 	var out layout.Block
 	say := func(symbol, s string, style theme.Style) { out = append(out, e.Paragraph(symbol+" "+s, style, w)...) }
@@ -101,7 +101,7 @@ func Attention(e *Env, r replay.Replay, w int) layout.Block {
 	}
 	for _, missing := range reasons {
 		said := e.Message(missing)
-		if missing.IsLimit() && r.State == replay.Partial && !r.Closed() {
+		if missing.IsLimit() && r.State == record.Partial && !r.Closed() {
 			said = e.S(text.Text{
 				"The canary has sent %s. %s lists its effects, and %s sends the rest.",
 				"O canário enviou %s. %s lista os efeitos dele, e %s envia o resto.",
@@ -123,7 +123,7 @@ func Attention(e *Env, r replay.Replay, w int) layout.Block {
 }
 
 // Gaps says how many positions are missing, and lists the first.
-func (e *Env) Gaps(s *replay.Summary) string {
+func (e *Env) Gaps(s *record.Summary) string {
 	const most = 3
 	said := e.N(text.AccountGaps, s.GapCount)
 	var parts []string
@@ -155,9 +155,9 @@ func Difference(a, b string) string {
 }
 
 // NothingOwed says why the rest of an apply that ended early is not offered; it is empty for all other replays.
-func NothingOwed(r replay.Replay) text.Text {
+func NothingOwed(r record.Replay) text.Text {
 	switch {
-	case r.State != replay.Partial && r.State != replay.Failed:
+	case r.State != record.Partial && r.State != record.Failed:
 	case r.StaysReverted():
 		return text.RestReverted
 	case r.Repaired:

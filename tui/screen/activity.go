@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/internal/history"
 	"reprise.dev/reprise/tui/theme"
@@ -16,10 +16,10 @@ import (
 const HostSilent = 20 * time.Second
 
 // ActivityOf returns the symbol, name and style of what a replay does, what has come of it, or why it is partial.
-func (e *Env) ActivityOf(r replay.Replay, does replay.Activity) (symbol, word string, style theme.Style) {
+func (e *Env) ActivityOf(r record.Replay, does record.Activity) (symbol, word string, style theme.Style) {
 	t := e.Theme
-	if does == replay.Stalled && e.IsServedByPasses != nil && e.IsServedByPasses() && !r.Scope.IsOfRepairFile() {
-		does = replay.Waiting
+	if does == record.Stalled && e.IsServedByPasses != nil && e.IsServedByPasses() && !r.Scope.IsOfRepairFile() {
+		does = record.Waiting
 	}
 	if conclusion := r.Conclusion(); conclusion.Kind != "" {
 		symbol, style = history.Mark(t, conclusion.Kind)
@@ -27,14 +27,14 @@ func (e *Env) ActivityOf(r replay.Replay, does replay.Activity) (symbol, word st
 	}
 	r.State, _, _ = facts.OfEnd(r)
 	switch does {
-	case replay.Stalled:
+	case record.Stalled:
 		return t.Warning, e.Activity(does), t.Warn
-	case replay.Waiting:
+	case record.Waiting:
 		return t.Queued, e.Activity(does), t.Info
-	case replay.Pausing:
+	case record.Pausing:
 		return t.Paused, e.Activity(does), t.Warn
 	}
-	if n := onlyPoison(r); r.State == replay.Partial && n > 0 {
+	if n := onlyPoison(r); r.State == record.Partial && n > 0 {
 		return t.Partial, e.N(text.CountPoison, n), t.Text
 	}
 	return e.StateOf(r.State)
@@ -42,7 +42,7 @@ func (e *Env) ActivityOf(r replay.Replay, does replay.Activity) (symbol, word st
 
 // onlyPoison returns the number of events that could not be processed, if they are the only reason why a replay is not
 // done.
-func onlyPoison(r replay.Replay) int64 {
+func onlyPoison(r record.Replay) int64 {
 	if s := r.Summary; s != nil && len(s.Missing) == 1 {
 		if _, only := message.PoisonOf(s.Missing[0], s.Events); only {
 			return s.Poison

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 )
 
@@ -39,7 +39,7 @@ func (e *Env) Changes(sent, would string) string {
 
 // AmountIn returns the number of a measure in a content, in its smallest units; "" if there is none. It ignores how
 // words are joined: valor_centavos matches valorCentavos.
-func AmountIn(m replay.Measure, content []byte) string {
+func AmountIn(m record.Measure, content []byte) string {
 	var fields map[string]json.RawMessage
 	if m.Column == "" || len(content) > readable || json.Unmarshal(content, &fields) != nil {
 		return ""
@@ -53,7 +53,7 @@ func AmountIn(m replay.Measure, content []byte) string {
 }
 
 // CurrencyIn returns the currency of the number that [AmountIn] finds, or "" if the content names none.
-func CurrencyIn(m replay.Measure, content []byte) string {
+func CurrencyIn(m record.Measure, content []byte) string {
 	for _, amount := range facts.AmountsIn(content) {
 		if plainName(amount.Member) == plainName(m.Column) {
 			return amount.Currency
@@ -65,7 +65,7 @@ func CurrencyIn(m replay.Measure, content []byte) string {
 func plainName(s string) string { return strings.ToLower(strings.ReplaceAll(s, "_", "")) }
 
 // ToldSum says what was told in all, and what is true in its place.
-func (e *Env) ToldSum(m replay.Measure, s replay.ToldSum) string {
+func (e *Env) ToldSum(m record.Measure, s record.ToldSum) string {
 	var told, truth []string
 	for _, sum := range s.Sums() {
 		if m.Column != "" && plainName(s.Name) == plainName(m.Column) {

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/layout"
@@ -108,33 +108,33 @@ func (e *Env) Indented(s string, style theme.Style, w int) layout.Block {
 }
 
 // StateOf returns the symbol, name and style of a replay's state.
-func (e *Env) StateOf(s replay.State) (symbol, word string, style theme.Style) {
+func (e *Env) StateOf(s record.State) (symbol, word string, style theme.Style) {
 	t := e.Theme
 	switch s {
-	case replay.Queued:
+	case record.Queued:
 		return t.Queued, e.S(text.StateQueued), t.Info
-	case replay.Running:
+	case record.Running:
 		return t.Running, e.S(text.StateRunning), t.Accent
-	case replay.Paused:
+	case record.Paused:
 		return t.Paused, e.S(text.StatePaused), t.Warn
-	case replay.Done:
+	case record.Done:
 		return t.Done, e.S(text.StateDone), t.Good
-	case replay.Partial:
+	case record.Partial:
 		return t.Partial, e.S(text.StatePartial), t.Warn
-	case replay.Failed:
+	case record.Failed:
 		return t.Failed, e.S(text.StateFailed), t.Bad
-	case replay.Cancelled:
+	case record.Cancelled:
 		return t.Cancelled, e.S(text.StateCancelled), t.Muted
 	}
 	return t.Dot, text.Clean(string(s)), t.Muted
 }
 
 // Mode returns the name of a mode.
-func (e *Env) Mode(m replay.Mode) string {
+func (e *Env) Mode(m record.Mode) string {
 	switch m {
-	case replay.Simulate:
+	case record.Simulate:
 		return e.S(text.ModeSimulate)
-	case replay.Apply:
+	case record.Apply:
 		return e.S(text.ModeApply)
 	}
 	return text.Clean(string(m))
@@ -156,12 +156,12 @@ func (e *Env) Verdict(v ledger.Verdict) string {
 }
 
 // Scope describes the scope of a replay in one line.
-func (e *Env) Scope(s replay.Scope) string {
+func (e *Env) Scope(s record.Scope) string {
 	return cmp.Or(text.Clean(strings.Join(facts.OfScope(s, e.Voice()), " "+e.Theme.Dot+" ")), text.None)
 }
 
 // ScopeUTC returns the scope's window as UTC instants, or "".
-func (e *Env) ScopeUTC(s replay.Scope) string {
+func (e *Env) ScopeUTC(s record.Scope) string {
 	if s.From == nil || s.To == nil {
 		return ""
 	}

@@ -8,8 +8,8 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/internal/outcome"
 	"reprise.dev/reprise/tui/layout"
@@ -20,20 +20,20 @@ type outcomeColumn struct {
 	label  text.Text
 	symbol string
 	style  theme.Style
-	count  func(replay.EffectCounters) int64
+	count  func(record.EffectCounters) int64
 }
 
 func (e *Env) outcomes(simulation bool) (columns []outcomeColumn) {
-	for i, count := range facts.OfEffects(replay.EffectCounters{}, simulation) {
+	for i, count := range facts.OfEffects(record.EffectCounters{}, simulation) {
 		symbol, style := outcome.Look(e.Theme, count)
-		number := func(c replay.EffectCounters) int64 { return facts.OfEffects(c, simulation)[i].Number }
+		number := func(c record.EffectCounters) int64 { return facts.OfEffects(c, simulation)[i].Number }
 		columns = append(columns, outcomeColumn{text.Text(count.Label), symbol, style, number})
 	}
 	return columns
 }
 
 // Effects shows the counts of effects by kind: as a table if there is room, otherwise as text.
-func (e *Env) Effects(effects map[string]replay.EffectCounters, simulation bool, w int) layout.Block {
+func (e *Env) Effects(effects map[string]record.EffectCounters, simulation bool, w int) layout.Block {
 	kinds := slices.Sorted(maps.Keys(effects))
 	if len(kinds) == 0 {
 		return layout.Block{e.Theme.Muted.Render(text.Truncate(e.S(text.EffectsNone), w))}
@@ -86,7 +86,7 @@ func (e *Env) Effects(effects map[string]replay.EffectCounters, simulation bool,
 	return out
 }
 
-func (e *Env) effectsInWords(effects map[string]replay.EffectCounters, kinds []string, columns []outcomeColumn,
+func (e *Env) effectsInWords(effects map[string]record.EffectCounters, kinds []string, columns []outcomeColumn,
 	names, w int,
 ) layout.Block {
 	names = min(names, w/3)
@@ -122,7 +122,7 @@ func (e *Env) effectsInWords(effects map[string]replay.EffectCounters, kinds []s
 }
 
 // ToEffects opens the effects of a replay: the refused ones, else the uncertain ones, else those that it has sent.
-func ToEffects(r replay.Replay, counted map[string]replay.EffectCounters) tea.Cmd {
+func ToEffects(r record.Replay, counted map[string]record.EffectCounters) tea.Cmd {
 	by := query.Effects{Outcome: "applied", Execution: r.ID}
 	if r.Summary != nil {
 		counted = r.Summary.Effects

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/theme"
 )
@@ -33,7 +33,7 @@ func TestScope_Window(t *testing.T) {
 	} {
 		for language, want := range map[text.Language]string{text.English: c.en, text.Portuguese: c.pt} {
 			e := &Env{Printer: text.NewPrinter(language, time.UTC), Theme: theme.Fixed(theme.Dark)}
-			if got := e.Scope(replay.Scope{From: &c.from, To: &c.to, Zone: zone.String()}); got != want {
+			if got := e.Scope(record.Scope{From: &c.from, To: &c.to, Zone: zone.String()}); got != want {
 				t.Errorf("%q, want %q", got, want)
 			}
 		}

@@ -13,10 +13,11 @@ import (
 	"strconv"
 	"strings"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 )
 
-func (s *Store) Diff(ctx context.Context, q replay.DiffQuery) ([]replay.DiffRow, error) {
+func (s *Store) Diff(ctx context.Context, q record.DiffQuery) ([]record.DiffRow, error) {
 	if err := s.call(ctx); err != nil {
 		return nil, err
 	}
@@ -38,7 +39,7 @@ func (s *Store) Diff(ctx context.Context, q replay.DiffQuery) ([]replay.DiffRow,
 			}
 		}
 	}
-	var out []replay.DiffRow
+	var out []record.DiffRow
 	for i := start; i < len(rows) && len(out) < q.Limit; i++ {
 		r := rows[place(i)]
 		isNew := r.Before == nil
@@ -52,35 +53,35 @@ func (s *Store) Diff(ctx context.Context, q replay.DiffQuery) ([]replay.DiffRow,
 	return out, nil
 }
 
-func (s *Store) order(by replay.DiffSort) []replay.DiffRow {
+func (s *Store) order(by record.DiffSort) []record.DiffRow {
 	if rows, ok := s.sorted[by]; ok {
 		return rows
 	}
 	rows := slices.Clone(s.diff)
-	before := func(r replay.DiffRow) int64 {
+	before := func(r record.DiffRow) int64 {
 		if r.Before == nil {
-			if by == replay.ByChange { // As in the database, a new order changes by its whole value.
+			if by == record.ByChange { // As in the database, a new order changes by its whole value.
 				return 0
 			}
 			return math.MinInt64 / 2
 		}
 		return *r.Before
 	}
-	slices.SortStableFunc(rows, func(a, b replay.DiffRow) int {
+	slices.SortStableFunc(rows, func(a, b record.DiffRow) int {
 		c := 0
 		switch by {
-		case replay.ByBefore:
+		case record.ByBefore:
 			c = cmp.Compare(before(a), before(b))
-		case replay.ByAfter:
+		case record.ByAfter:
 			c = cmp.Compare(a.After, b.After)
-		case replay.ByDelta, replay.ByPercent:
+		case record.ByDelta, record.ByPercent:
 			c = cmp.Compare(a.After-before(a), b.After-before(b))
-		case replay.ByChange:
-			size := func(r replay.DiffRow) int64 { return max(r.After-before(r), before(r)-r.After) }
+		case record.ByChange:
+			size := func(r record.DiffRow) int64 { return max(r.After-before(r), before(r)-r.After) }
 			c = cmp.Compare(size(a), size(b))
-		case replay.ByVersion:
+		case record.ByVersion:
 			c = cmp.Compare(*a.AfterVersion, *b.AfterVersion)
-		case replay.ByOrder:
+		case record.ByOrder:
 		}
 		return cmp.Or(c, strings.Compare(a.OrderID, b.OrderID))
 	})
@@ -89,10 +90,10 @@ func (s *Store) order(by replay.DiffSort) []replay.DiffRow {
 }
 
 // commissions are the columns of every diff.
-var commissions = replay.Shape{Measure: replay.Measure{Column: "valor_centavos", Unit: "R$", Places: 2}}
+var commissions = record.Shape{Measure: record.Measure{Column: "valor_centavos", Unit: "R$", Places: 2}}
 
-func (s *Store) totals() replay.DiffTotals {
-	t := replay.DiffTotals{Shape: commissions, Told: 11_884}
+func (s *Store) totals() record.DiffTotals {
+	t := record.DiffTotals{Shape: commissions, Told: 11_884}
 	var fresh, before, after int64
 	buckets := make([]int64, 8)
 	edges := []int64{-1 << 40, -20_000, -5_000, 0, 5_000, 20_000, 50_000, 100_000, 1 << 40}
@@ -119,29 +120,29 @@ func (s *Store) totals() replay.DiffTotals {
 		strconv.FormatInt(after, 10)
 	edges[0], edges[8] = -80_000, 200_000
 	for i, n := range buckets {
-		t.Histogram = append(t.Histogram, replay.DiffBucket{
+		t.Histogram = append(t.Histogram, record.DiffBucket{
 			From: edges[i], To: edges[i+1], Orders: n, Least: edges[i], Greatest: edges[i+1] - 1,
 		})
 	}
 	return t
 }
 
-func (s *Store) DiffTotals(ctx context.Context, _ string) (replay.DiffTotals, error) {
+func (s *Store) DiffTotals(ctx context.Context, _ string) (record.DiffTotals, error) {
 	if err := s.call(ctx); err != nil {
-		return replay.DiffTotals{}, err
+		return record.DiffTotals{}, err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.totals(), nil
 }
 
-func (s *Store) Divergences(ctx context.Context, _, after string, limit int) ([]replay.Divergence, error) {
+func (s *Store) Divergences(ctx context.Context, _, after string, limit int) ([]record.Divergence, error) {
 	if err := s.call(ctx); err != nil {
 		return nil, err
 	}
-	var out []replay.Divergence
+	var out []record.Divergence
 	for i := 100; i < 140 && len(out) < limit; i++ {
-		d := replay.Divergence{
+		d := record.Divergence{
 			Key: s.text(fmt.Sprintf("ev-%d:notificar-vendedor", 1000+i)), OrderID: s.text(fmt.Sprintf("P-%d", 1000+i)),
 			Sent:      s.text(fmt.Sprintf(`{"pedidoId":"P-%d","valorCentavos":%d}`, 1000+i, i*7)),
 			WouldSend: s.text(fmt.Sprintf(`{"pedidoId":"P-%d","valorCentavos":%d}`, 1000+i, i*70)),
@@ -180,7 +181,7 @@ func (s *Store) ExportDivergences(ctx context.Context, id, _ string, w io.Writer
 	return json.NewEncoder(w).Encode(list)
 }
 
-func (s *Store) ExportDiff(ctx context.Context, _ replay.DiffQuery, format string, w io.Writer) error {
+func (s *Store) ExportDiff(ctx context.Context, _ record.DiffQuery, format string, w io.Writer) error {
 	if err := s.call(ctx); err != nil {
 		return err
 	}

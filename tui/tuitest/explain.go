@@ -9,7 +9,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query/compare"
 	"reprise.dev/reprise/batch/query/explain"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -18,7 +18,7 @@ func (s *Store) Explain(ctx context.Context, order string) (explain.Order, error
 		order = s.text("P-" + strings.TrimPrefix(event, "ev-"))
 	}
 	if !strings.HasPrefix(order, "P-") {
-		return explain.Order{}, message.Refuse(message.OrderUnknown(order), replay.ErrNotFound)
+		return explain.Order{}, message.Refuse(message.OrderUnknown(order), record.ErrNotFound)
 	}
 	events, err := s.OrderHistory(ctx, order)
 	if err != nil {
@@ -26,10 +26,10 @@ func (s *Store) Explain(ctx context.Context, order string) (explain.Order, error
 	}
 	then, before, after := s.started.Add(-2*time.Hour), int64(795), int64(7950)
 	fix := explain.Run{
-		ID: s.text("aplicar-2026-10-14-v1"), Handler: replay.Original, Mode: replay.Apply, State: replay.Done, At: then,
+		ID: s.text("aplicar-2026-10-14-v1"), Handler: record.Original, Mode: record.Apply, State: record.Done, At: then,
 		RequestedBy: s.text("carla"), ApprovedBy: s.text("davi"),
-		Diff:  &replay.DiffRow{OrderID: order, Before: &before, After: after, AfterVersion: num(2)},
-		Shape: replay.Shape{Measure: replay.Measure{Column: "valor_centavos", Unit: "R$", Places: 2}},
+		Diff:  &record.DiffRow{OrderID: order, Before: &before, After: after, AfterVersion: num(2)},
+		Shape: record.Shape{Measure: record.Measure{Column: "valor_centavos", Unit: "R$", Places: 2}},
 	}
 	o := explain.Order{
 		ID: order,
@@ -37,7 +37,7 @@ func (s *Store) Explain(ctx context.Context, order string) (explain.Order, error
 			message.StateStands(2, fix.ID, &then), message.NewerWaits(3, message.Message{}),
 			message.WentOutLast("notificar-vendedor", 2, ledger.Live, then.Add(-20*time.Hour), true),
 		},
-		States: []explain.State{{Handler: replay.Original, Table: "comissao", Version: 2, Values: json.RawMessage(`{"valor_centavos": 7950}`)}},
+		States: []explain.State{{Handler: record.Original, Table: "comissao", Version: 2, Values: json.RawMessage(`{"valor_centavos": 7950}`)}},
 		Runs:   []explain.Run{fix},
 	}
 	for _, e := range events {
@@ -60,10 +60,10 @@ func (s *Store) Compare(ctx context.Context, a, b string, most int) (compare.Rep
 		return compare.Report{}, err
 	}
 	r := compare.Report{
-		A:            compare.Run{ID: s.text(a), Mode: replay.Simulate, State: replay.Partial, Events: 12_031},
-		B:            compare.Run{ID: s.text(b), Mode: replay.Simulate, State: replay.Done, Events: 12_031},
+		A:            compare.Run{ID: s.text(a), Mode: record.Simulate, State: record.Partial, Events: 12_031},
+		B:            compare.Run{ID: s.text(b), Mode: record.Simulate, State: record.Done, Events: 12_031},
 		Orders:       compare.Orders{Counts: compare.Counts{Same: 254, Other: 4556, OnlyB: 2}, SumA: "9907374", SumB: "44602720"},
-		Effects:      []compare.Effects{{Kind: "notificar-vendedor", A: replay.EffectCounters{Applied: 145}, B: replay.EffectCounters{Applied: 147}}},
+		Effects:      []compare.Effects{{Kind: "notificar-vendedor", A: record.EffectCounters{Applied: 145}, B: record.EffectCounters{Applied: 147}}},
 		EffectCounts: compare.Counts{Same: 12, Other: 133, OnlyB: 2},
 		EffectRows: []compare.Effect{
 			{
@@ -72,7 +72,7 @@ func (s *Store) Compare(ctx context.Context, a, b string, most int) (compare.Rep
 			},
 			{Key: s.text("ev-9:notificar-vendedor"), Order: s.text("P-9"), In: "b", B: json.RawMessage(s.text(`{"valorCentavos":310}`))},
 		},
-		Failures: compare.Counts{OnlyA: 2}, Shape: replay.Shape{Measure: replay.Measure{Column: "valor_centavos", Unit: "R$", Places: 2}},
+		Failures: compare.Counts{OnlyA: 2}, Shape: record.Shape{Measure: record.Measure{Column: "valor_centavos", Unit: "R$", Places: 2}},
 		Failed: []compare.Failure{{Position: 9, EventID: s.text("ev-9"), Order: s.text("P-9"), A: message.NotJSON()}},
 	}
 	for i, d := range s.diff[:min(most, 3)] {

@@ -10,7 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/screen"
@@ -42,8 +42,8 @@ func (s *Store) Status(ctx context.Context) (status.Status, error) {
 func (s *Store) active(out *status.Status) {
 	for _, r := range s.replays {
 		switch r.State {
-		case replay.Queued, replay.Running, replay.Paused:
-		case replay.Done, replay.Partial, replay.Failed, replay.Cancelled:
+		case record.Queued, record.Running, record.Paused:
+		case record.Done, record.Partial, record.Failed, record.Cancelled:
 			if r.FinishedAt != nil && r.FinishedAt.After(out.Since) {
 				out.Ended = append(out.Ended, status.Count{Mode: r.Mode, State: r.State, Replays: 1})
 				out.Newest = append(out.Newest, status.Outcome{
@@ -54,7 +54,7 @@ func (s *Store) active(out *status.Status) {
 		}
 		p, _ := s.progress(r.ID)
 		out.Active = append(out.Active, status.Activity{
-			Replay: r, Completion: replay.CompletionOf(r, &p), Speed: p.Speed, Does: replay.ActivityOf(r, p.Signs()),
+			Replay: r, Completion: record.CompletionOf(r, &p), Speed: p.Speed, Does: record.ActivityOf(r, p.Signs()),
 		})
 	}
 	slices.SortStableFunc(out.Active, func(a, b status.Activity) int {
@@ -63,13 +63,13 @@ func (s *Store) active(out *status.Status) {
 }
 
 // order is the order in which replays are worked.
-var order = map[replay.State]int{replay.Running: 0, replay.Queued: 1, replay.Paused: 2}
+var order = map[record.State]int{record.Running: 0, record.Queued: 1, record.Paused: 2}
 
 // found adds the findings of this world.
 func (s *Store) found(out *status.Status) {
 	need := func(f status.Finding) { out.Needs = append(out.Needs, f) }
 	for _, a := range out.Active {
-		if r := a.Replay; r.State == replay.Paused {
+		if r := a.Replay; r.State == record.Paused {
 			need(status.Finding{
 				Kind: status.Paused, Subject: r.ID, Since: r.UpdatedAt, What: s.said(message.Paused(r.ID)),
 				Command: "reprise replay resume " + r.ID,
@@ -104,7 +104,7 @@ func (s *Store) found(out *status.Status) {
 		})
 	}
 	for _, r := range s.replays {
-		if r.State != replay.Partial || r.Summary == nil || !r.FinishedAt.After(out.Since) {
+		if r.State != record.Partial || r.Summary == nil || !r.FinishedAt.After(out.Since) {
 			continue
 		}
 		need(status.Finding{

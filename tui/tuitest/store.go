@@ -17,7 +17,7 @@ import (
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/screen"
 )
@@ -44,15 +44,15 @@ type Store struct {
 	mu        sync.Mutex
 	err       error
 	delay     time.Duration
-	replays   []replay.Replay
-	diff      []replay.DiffRow
-	sorted    map[replay.DiffSort][]replay.DiffRow
+	replays   []record.Replay
+	diff      []record.DiffRow
+	sorted    map[record.DiffSort][]record.DiffRow
 	uncertain []ledger.UncertainEffect // oldest first
 	decided   []ledger.UncertainEffect // before their decision
 	decisions map[string][]ledger.DecisionRecord
 	threads   map[string]query.Thread
-	failures  []replay.Failure
-	firings   []replay.Firing
+	failures  []record.Failure
+	firings   []record.Firing
 	contents  map[string]json.RawMessage
 	started   time.Time
 	commanded []string
@@ -79,7 +79,7 @@ func New(o Options) *Store {
 	}
 	s := &Store{
 		now: o.Now, text: o.Text, started: o.Now(), decisions: map[string][]ledger.DecisionRecord{},
-		sorted: map[replay.DiffSort][]replay.DiffRow{}, contents: map[string]json.RawMessage{},
+		sorted: map[record.DiffSort][]record.DiffRow{}, contents: map[string]json.RawMessage{},
 	}
 	s.makeReplays()
 	s.makeDiff(o.Orders)
@@ -150,13 +150,13 @@ func (s *Store) Identity(ctx context.Context) (screen.Identity, error) {
 	return screen.Identity{Database: "reprise", Server: "localhost:5432", Role: "revisor_a"}, s.call(ctx)
 }
 
-func (s *Store) Replays(ctx context.Context, q query.Replays) ([]replay.Replay, error) {
+func (s *Store) Replays(ctx context.Context, q query.Replays) ([]record.Replay, error) {
 	if err := s.call(ctx); err != nil {
 		return nil, err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var out []replay.Replay
+	var out []record.Replay
 	for _, r := range s.replays {
 		if (q.Before.IsZero() || r.CreatedAt.Before(q.Before)) && len(out) < q.Limit && listed(q, r) {
 			out = append(out, r)
@@ -166,7 +166,7 @@ func (s *Store) Replays(ctx context.Context, q query.Replays) ([]replay.Replay, 
 	return out, nil
 }
 
-func listed(q query.Replays, r replay.Replay) bool {
+func listed(q query.Replays, r record.Replay) bool {
 	all := strings.ToLower(strings.Join([]string{r.ID, string(r.State), string(r.Mode), r.RequestedBy, r.ApprovedBy},
 		"\n"))
 	return (strings.Contains(all, strings.ToLower(strings.TrimPrefix(q.Text, "!"))) || slices.Contains(q.States, r.State) ||
@@ -216,7 +216,7 @@ func (s *Store) Events(ctx context.Context, q query.Events) ([]query.Event, erro
 	return out, nil
 }
 
-func (s *Store) find(id string) *replay.Replay {
+func (s *Store) find(id string) *record.Replay {
 	for i := range s.replays {
 		if s.replays[i].ID == id {
 			return &s.replays[i]
@@ -225,7 +225,7 @@ func (s *Store) find(id string) *replay.Replay {
 	return nil
 }
 
-func (s *Store) command(ctx context.Context, verb, id string, from []replay.State, to replay.State) error {
+func (s *Store) command(ctx context.Context, verb, id string, from []record.State, to record.State) error {
 	if err := s.call(ctx); err != nil {
 		return err
 	}
@@ -233,10 +233,10 @@ func (s *Store) command(ctx context.Context, verb, id string, from []replay.Stat
 	defer s.mu.Unlock()
 	r := s.find(id)
 	if r == nil {
-		return fmt.Errorf("%s %s: %w", verb, id, replay.ErrNotFound)
+		return fmt.Errorf("%s %s: %w", verb, id, record.ErrNotFound)
 	}
 	if !slices.Contains(from, r.State) {
-		return fmt.Errorf("%s %s: %w: it is %s", verb, id, replay.ErrState, r.State)
+		return fmt.Errorf("%s %s: %w: it is %s", verb, id, record.ErrState, r.State)
 	}
 	at := s.now()
 	r.State, r.UpdatedAt = to, &at
@@ -245,39 +245,39 @@ func (s *Store) command(ctx context.Context, verb, id string, from []replay.Stat
 }
 
 func (s *Store) Pause(ctx context.Context, id string) error {
-	return s.command(ctx, "pause", id, []replay.State{replay.Running, replay.Queued}, replay.Paused)
+	return s.command(ctx, "pause", id, []record.State{record.Running, record.Queued}, record.Paused)
 }
 
-func (s *Store) Resume(ctx context.Context, id string, limits *replay.Limits) error {
+func (s *Store) Resume(ctx context.Context, id string, limits *record.Limits) error {
 	verb := "resume"
 	if limits != nil {
 		verb = fmt.Sprintf("resume up to %d", limits.Effects)
 	}
-	return s.command(ctx, verb, id, []replay.State{replay.Paused, replay.Partial, replay.Failed}, replay.Running)
+	return s.command(ctx, verb, id, []record.State{record.Paused, record.Partial, record.Failed}, record.Running)
 }
 
 func (s *Store) Revert(ctx context.Context, id string) (reverted, left int64, err error) {
-	err = s.command(ctx, "revert", id, []replay.State{replay.Partial}, replay.Partial)
+	err = s.command(ctx, "revert", id, []record.State{record.Partial}, record.Partial)
 	return 4_781, 31, err
 }
 
-func (s *Store) RunNow(ctx context.Context, task string) (replay.Firing, error) {
+func (s *Store) RunNow(ctx context.Context, task string) (record.Firing, error) {
 	if err := s.call(ctx); err != nil {
-		return replay.Firing{}, err
+		return record.Firing{}, err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, f := range s.firings {
 		if f.Task == task && f.State == schedule.Running {
-			return replay.Firing{}, fmt.Errorf("run %s now: it is worked by %s since %s: %w", task, f.Host,
-				f.ClaimedAt.Format("15:04:05"), replay.ErrHeld)
+			return record.Firing{}, fmt.Errorf("run %s now: it is worked by %s since %s: %w", task, f.Host,
+				f.ClaimedAt.Format("15:04:05"), record.ErrHeld)
 		}
 	}
-	f := replay.Firing{
+	f := record.Firing{
 		Task: task, Slot: s.now(), State: schedule.Running, Host: "revisor_a@bastion-1",
 		ClaimedAt: s.now(),
 	}
-	s.firings = append([]replay.Firing{f}, s.firings...)
+	s.firings = append([]record.Firing{f}, s.firings...)
 	s.commanded = append(s.commanded, "run "+task)
 	return f, nil
 }
@@ -286,25 +286,25 @@ func (s *Store) Handlers() []string { return []string{"comissao", "estoque"} }
 
 func (s *Store) Cancel(ctx context.Context, id string) error {
 	return s.command(ctx, "cancel", id,
-		[]replay.State{replay.Running, replay.Queued, replay.Paused, replay.Partial, replay.Failed}, replay.Cancelled)
+		[]record.State{record.Running, record.Queued, record.Paused, record.Partial, record.Failed}, record.Cancelled)
 }
 
-func (s *Store) Preview(ctx context.Context, q replay.Request) (replay.Preview, error) {
+func (s *Store) Preview(ctx context.Context, q record.Request) (record.Preview, error) {
 	if err := s.call(ctx); err != nil {
-		return replay.Preview{}, err
+		return record.Preview{}, err
 	}
 	if q.ID == "" {
 		q.ID = string(q.Mode) + "-2026-10-14-140231"
 	}
 	if q.Partitions == 0 {
-		q.Partitions = replay.DefaultPartitions
+		q.Partitions = record.DefaultPartitions
 	}
 	q.Handler = cmp.Or(q.Handler, "comissao")
 	first, last := s.now().Add(-37*time.Hour), s.now().Add(-14*time.Hour)
-	p := replay.Preview{
+	p := record.Preview{
 		Request: q, Events: 48_213, Orders: 41_007, First: 1_204_551, Last: 1_252_763, FirstAt: &first, LastAt: &last,
 		UTCFrom: q.Scope.From, UTCTo: q.Scope.To,
-		Kinds: []replay.KindPreview{
+		Kinds: []record.KindPreview{
 			{
 				Kind: "notificar-vendedor", Rule: rules()["notificar-vendedor"], Wanted: 46_880, Registered: 23_102,
 				Uncertain: 42,
@@ -312,77 +312,77 @@ func (s *Store) Preview(ctx context.Context, q replay.Request) (replay.Preview, 
 			{Kind: "publicar-extrato", Rule: rules()["publicar-extrato"], Wanted: 46_880},
 		},
 	}
-	if q.Mode == replay.Apply {
+	if q.Mode == record.Apply {
 		p.Overlaps = []string{"aplicar-2026-10-14-v2"}
 		p.Warnings = []message.Message{message.SuppressedBefore("aplicar-2026-10-14-v1", "publicar-extrato")}
 	}
 	return p, nil
 }
 
-func (s *Store) Queue(ctx context.Context, q replay.Request) (replay.Replay, error) {
+func (s *Store) Queue(ctx context.Context, q record.Request) (record.Replay, error) {
 	if err := s.call(ctx); err != nil {
-		return replay.Replay{}, err
+		return record.Replay{}, err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.find(q.ID) != nil {
-		return replay.Replay{}, fmt.Errorf("queue %s: %w; choose another id", q.ID, replay.ErrExists)
+		return record.Replay{}, fmt.Errorf("queue %s: %w; choose another id", q.ID, record.ErrExists)
 	}
-	r := replay.Replay{
-		ID: q.ID, Handler: q.Handler, Mode: q.Mode, State: replay.Queued, Scope: q.Scope, Rules: rules(),
+	r := record.Replay{
+		ID: q.ID, Handler: q.Handler, Mode: q.Mode, State: record.Queued, Scope: q.Scope, Rules: rules(),
 		Limits:     q.Limits,
 		Partitions: q.Partitions, Priority: max(q.Priority, 1), RequestedBy: "operador_b", CreatedAt: s.now(),
 		CodeVersion: "1.4.0",
 	}
-	s.replays = append([]replay.Replay{r}, s.replays...)
+	s.replays = append([]record.Replay{r}, s.replays...)
 	s.commanded = append(s.commanded, "queue "+q.ID)
 	return r, nil
 }
 
-func (s *Store) ApprovePreview(ctx context.Context, id, newID string) (replay.ApprovalPreview, error) {
+func (s *Store) ApprovePreview(ctx context.Context, id, newID string) (record.ApprovalPreview, error) {
 	if err := s.call(ctx); err != nil {
-		return replay.ApprovalPreview{}, err
+		return record.ApprovalPreview{}, err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r := s.find(id)
 	if r == nil {
-		return replay.ApprovalPreview{}, fmt.Errorf("approve %s: %w", id, replay.ErrNotFound)
+		return record.ApprovalPreview{}, fmt.Errorf("approve %s: %w", id, record.ErrNotFound)
 	}
-	return replay.ApprovalPreview{
-		Simulation: *r, NewID: cmp.Or(newID, replay.NameOfApply(id, "apply")), Totals: s.totals(), Effects: simulated(),
+	return record.ApprovalPreview{
+		Simulation: *r, NewID: cmp.Or(newID, record.NameOfApply(id, "apply")), Totals: s.totals(), Effects: simulated(),
 		Rules: rules(),
 		Hours: s.text("08:00–20:00 America/Sao_Paulo"), RequestedBy: r.RequestedBy,
 		Drift: []message.Message{s.said(message.StateMoved(31))},
 	}, nil
 }
 
-func (s *Store) Approve(ctx context.Context, id, newID string, accepted ...string) (replay.Replay, error) {
+func (s *Store) Approve(ctx context.Context, id, newID string, accepted ...string) (record.Replay, error) {
 	if err := s.call(ctx); err != nil {
-		return replay.Replay{}, err
+		return record.Replay{}, err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	sim := s.find(id)
 	if sim == nil {
-		return replay.Replay{}, fmt.Errorf("approve %s: %w", id, replay.ErrNotFound)
+		return record.Replay{}, fmt.Errorf("approve %s: %w", id, record.ErrNotFound)
 	}
 	r := *sim
-	r.ID, r.Mode, r.State, r.Simulation, r.ApprovedBy, r.CreatedAt = newID, replay.Apply, replay.Queued, id,
+	r.ID, r.Mode, r.State, r.Simulation, r.ApprovedBy, r.CreatedAt = newID, record.Apply, record.Queued, id,
 		"operador_b", s.now()
 	r.StartedAt, r.FinishedAt, r.Summary = nil, nil, nil
-	s.replays = append([]replay.Replay{r}, s.replays...)
+	s.replays = append([]record.Replay{r}, s.replays...)
 	s.commanded = append(s.commanded, strings.Join(append([]string{"approve", id, newID}, accepted...), " "))
 	return r, nil
 }
 
 // PreviewOf is [Store.ApprovePreview] for an approval that leaves a part out. Then it also lists what would be sent.
-func (s *Store) PreviewOf(ctx context.Context, a replay.Approval) (replay.ApprovalPreview, error) {
+func (s *Store) PreviewOf(ctx context.Context, a record.Approval) (record.ApprovalPreview, error) {
 	p, err := s.ApprovePreview(ctx, a.Simulation, a.NewID)
 	if p.LeftOut = a.LeftOut; !a.LeftOut.IsZero() {
 		const age = 50 * time.Hour
 		for _, kind := range slices.Sorted(maps.Keys(p.Effects)) {
-			p.Sends = append(p.Sends, replay.KindToSend{
+			p.Sends = append(p.Sends, record.KindToSend{
 				Kind: kind, Effects: p.Effects[kind].Applied, Oldest: s.now().Add(-age), Age: age,
 			})
 		}
@@ -391,13 +391,13 @@ func (s *Store) PreviewOf(ctx context.Context, a replay.Approval) (replay.Approv
 }
 
 // ApproveAs is [Store.ApproveLimited] for an approval that leaves a part out.
-func (s *Store) ApproveAs(ctx context.Context, a replay.Approval) (replay.Replay, error) {
+func (s *Store) ApproveAs(ctx context.Context, a record.Approval) (record.Replay, error) {
 	without := slices.Concat([]string{"without"}, a.LeftOut.Orders, a.LeftOut.Kinds, a.Accepted)
 	return s.ApproveLimited(ctx, a.Simulation, a.NewID, a.Limits, without...)
 }
 
-func (s *Store) ApproveLimited(ctx context.Context, id, newID string, limits *replay.Limits, accepted ...string,
-) (replay.Replay, error) {
+func (s *Store) ApproveLimited(ctx context.Context, id, newID string, limits *record.Limits, accepted ...string,
+) (record.Replay, error) {
 	if limits != nil {
 		accepted = append([]string{fmt.Sprintf("up to %d", limits.Effects)}, accepted...)
 	}

@@ -8,43 +8,43 @@ import (
 
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
 func at(t time.Time) *time.Time { return &t }
 func num(n int64) *int64        { return &n }
 
-func rules() map[string]replay.Rule {
-	return map[string]replay.Rule{
+func rules() map[string]record.Rule {
+	return map[string]record.Rule{
 		"notificar-vendedor": {
-			Mode: replay.ModeApply, When: replay.WhenAlways, Provider: "avisos",
+			Mode: record.ModeApply, When: record.WhenAlways, Provider: "avisos",
 			Policy: ledger.Policy{OnFailure: ledger.Keep, CallTimeout: 10 * time.Second},
 		},
 		"publicar-extrato": {
-			Mode: replay.ModeApply, When: replay.WhenWritten, Provider: "extratos",
+			Mode: record.ModeApply, When: record.WhenWritten, Provider: "extratos",
 			Policy: ledger.Policy{OnFailure: ledger.LookUp, CallTimeout: 5 * time.Second},
 		},
 	}
 }
 
-func simulated() map[string]replay.EffectCounters {
-	return map[string]replay.EffectCounters{
+func simulated() map[string]record.EffectCounters {
+	return map[string]record.EffectCounters{
 		"notificar-vendedor": {Applied: 23_736, Registered: 23_102, Uncertain: 42, Differs: 11_884},
 		"publicar-extrato":   {Applied: 46_849, Superseded: 31},
 	}
 }
 
 func (s *Store) makeReplays() {
-	day := func(d int) replay.Scope {
+	day := func(d int) record.Scope {
 		from := time.Date(2026, 10, d, 0, 0, 0, 0, Zone)
-		return replay.Scope{From: at(from), To: at(from.AddDate(0, 0, 1)), Zone: "America/Sao_Paulo"}
+		return record.Scope{From: at(from), To: at(from.AddDate(0, 0, 1)), Zone: "America/Sao_Paulo"}
 	}
 	now := s.now()
-	add := func(id string, mode replay.Mode, state replay.State, scope replay.Scope, events int64, by string,
+	add := func(id string, mode record.Mode, state record.State, scope record.Scope, events int64, by string,
 		ago time.Duration,
-	) *replay.Replay {
-		r := replay.Replay{
+	) *record.Replay {
+		r := record.Replay{
 			ID: id, Handler: "comissao", Mode: mode, State: state, Scope: scope, Rules: rules(), Partitions: 32,
 			Priority: 2,
 			Events:   num(events), RequestedBy: s.text(by), CreatedAt: now.Add(-ago),
@@ -54,58 +54,58 @@ func (s *Store) makeReplays() {
 		s.replays = append(s.replays, r)
 		return &s.replays[len(s.replays)-1]
 	}
-	q := add("simular-2026-10-15-1140", replay.Simulate, replay.Queued,
-		replay.Scope{FirstPos: num(1_252_764), LastPos: num(1_260_000), Types: []string{"pedido.pago"}}, 0, "operador_b",
+	q := add("simular-2026-10-15-1140", record.Simulate, record.Queued,
+		record.Scope{FirstPos: num(1_252_764), LastPos: num(1_260_000), Types: []string{"pedido.pago"}}, 0, "operador_b",
 		90*time.Second)
 	q.Events, q.PlannedAt, q.StartedAt = nil, nil, nil
 	q.Waiting = s.said(message.Retry(message.Text("count events: canceling statement due to lock timeout")))
 
-	run := add("aplicar-2026-10-14-v2", replay.Apply, replay.Running, day(14), 48_213, "operador_a", 9*time.Minute+
+	run := add("aplicar-2026-10-14-v2", record.Apply, record.Running, day(14), 48_213, "operador_a", 9*time.Minute+
 		12*time.Second)
 	run.ApprovedBy, run.Simulation, run.Limits.Effects, run.Partitions = s.text("operador_b"), "simular-2026-10-14",
 		60_000, 96
 	run.Waiting = s.said(message.Provider("avisos", message.RateUsedUp(40)))
 
-	sim := add("simular-2026-10-14", replay.Simulate, replay.Done, day(14), 48_213, "operador_a", 55*time.Minute)
+	sim := add("simular-2026-10-14", record.Simulate, record.Done, day(14), 48_213, "operador_a", 55*time.Minute)
 	sim.FinishedAt = at(now.Add(-52 * time.Minute))
-	sim.Summary = &replay.Summary{Counters: replay.Counters{
+	sim.Summary = &record.Summary{Counters: record.Counters{
 		Read: 48_213, Passed: 1_333, Written: 46_842, Unchanged: 7,
 		Newer: 31, Effects: simulated(),
 	}, Events: 48_213, Orders: 41_007, Changed: 40_969, Elapsed: 3 * time.Minute}
 
-	part := add("aplicar-2026-10-14-v1", replay.Apply, replay.Partial, day(14), 48_190, "operador_a", 21*time.Hour)
+	part := add("aplicar-2026-10-14-v1", record.Apply, record.Partial, day(14), 48_190, "operador_a", 21*time.Hour)
 	part.FinishedAt = at(now.Add(-20*time.Hour - 31*time.Minute))
-	part.Summary = &replay.Summary{
-		Counters: replay.Counters{
+	part.Summary = &record.Summary{
+		Counters: record.Counters{
 			Read: 48_190, Passed: 1_333, Written: 46_806, Newer: 28, Poison: 23,
-			Effects: map[string]replay.EffectCounters{
+			Effects: map[string]record.EffectCounters{
 				"notificar-vendedor": {Applied: 23_060, Registered: 42, Uncertain: 42, Refused: 3, Differs: 11_884},
 				"publicar-extrato":   {Suppressed: 46_806},
 			},
 		},
-		Events: 48_190, Gaps: []replay.Gap{{First: 1_219_004, Last: 1_219_006}}, GapCount: 3, Late: 2, Orders: 41_007,
+		Events: 48_190, Gaps: []record.Gap{{First: 1_219_004, Last: 1_219_006}}, GapCount: 3, Late: 2, Orders: 41_007,
 		Changed: 40_958,
 		Missing: []message.Message{s.said(message.Poison(23)), s.said(message.Uncertain(42))},
 		Elapsed: 29 * time.Minute,
 	}
-	held := add("aplicar-2026-10-13-v1", replay.Apply, replay.Paused, day(13), 39_120, "operador_c", 26*time.Hour)
+	held := add("aplicar-2026-10-13-v1", record.Apply, record.Paused, day(13), 39_120, "operador_c", 26*time.Hour)
 	held.Holder, held.HolderSince = s.text("bastion-2 pid 4188"), at(now.Add(-25*time.Hour))
-	bad := add("simular-2026-10-12", replay.Simulate, replay.Failed, day(12), 41_388, "operador_c", 3*24*time.Hour)
+	bad := add("simular-2026-10-12", record.Simulate, record.Failed, day(12), 41_388, "operador_c", 3*24*time.Hour)
 	bad.Error = s.said(message.Text("plan: archive read after 1139002: canceling statement due to statement timeout"))
 	bad.FinishedAt = at(now.Add(-3*24*time.Hour + 4*time.Minute))
-	add("aplicar-2026-10-11-v1", replay.Apply, replay.Cancelled, day(11), 40_001, "operador_b",
+	add("aplicar-2026-10-11-v1", record.Apply, record.Cancelled, day(11), 40_001, "operador_b",
 		4*24*time.Hour).FinishedAt = at(now.Add(-4*24*time.Hour + 8*time.Minute))
-	empty := add("simular-2026-10-10-031452-vazio", replay.Simulate, replay.Done, day(10), 0, "operador_b",
+	empty := add("simular-2026-10-10-031452-vazio", record.Simulate, record.Done, day(10), 0, "operador_b",
 		5*24*time.Hour)
-	empty.Summary = &replay.Summary{}
+	empty.Summary = &record.Summary{}
 	empty.FinishedAt = at(now.Add(-5*24*time.Hour + 2*time.Second))
 	for i := range 400 {
-		r := add(fmt.Sprintf("aplicar-2026-%03d", 400-i), replay.Apply, replay.Done, day(1+i%28), 40_000+int64(i)*37,
+		r := add(fmt.Sprintf("aplicar-2026-%03d", 400-i), record.Apply, record.Done, day(1+i%28), 40_000+int64(i)*37,
 			"operador_a", time.Duration(6+i)*24*time.Hour)
 		r.FinishedAt = at(r.CreatedAt.Add(22 * time.Minute))
 	}
 	for i := range s.replays {
-		if s.replays[i].State == replay.Queued {
+		if s.replays[i].State == record.Queued {
 			continue
 		}
 		s.replays[i].Scope.Types = nil
@@ -113,41 +113,41 @@ func (s *Store) makeReplays() {
 }
 
 // Progress returns a replay's progress; the running replay advances with the clock.
-func (s *Store) Progress(ctx context.Context, id string) (replay.Progress, error) {
+func (s *Store) Progress(ctx context.Context, id string) (record.Progress, error) {
 	if err := s.call(ctx); err != nil {
-		return replay.Progress{}, err
+		return record.Progress{}, err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.progress(id)
 }
 
-func (s *Store) progress(id string) (replay.Progress, error) {
+func (s *Store) progress(id string) (record.Progress, error) {
 	r := s.find(id)
 	if r == nil {
-		return replay.Progress{}, fmt.Errorf("replay %s: %w", id, replay.ErrNotFound)
+		return record.Progress{}, fmt.Errorf("replay %s: %w", id, record.ErrNotFound)
 	}
-	p := replay.Progress{Replay: *r, At: s.now(), Hosts: s.hosts(), Shape: commissions}
+	p := record.Progress{Replay: *r, At: s.now(), Hosts: s.hosts(), Shape: commissions}
 	if r.Events == nil {
 		return p, nil
 	}
 	share := 1.0
 	switch r.State {
-	case replay.Running:
+	case record.Running:
 		share = min(0.618+s.now().Sub(s.started).Seconds()/600, 0.999)
-	case replay.Paused, replay.Cancelled:
+	case record.Paused, record.Cancelled:
 		share = 0.31
-	case replay.Failed:
+	case record.Failed:
 		share = 0.04
-	case replay.Queued:
+	case record.Queued:
 		share = 0
-	case replay.Done, replay.Partial:
+	case record.Done, record.Partial:
 	}
 	rng := rand.New(rand.NewPCG(7, uint64(len(id))))
 	each := *r.Events / int64(r.Partitions)
 	for i := range r.Partitions {
 		first := 1_204_551 + int64(i)*each
-		part := replay.Partition{Index: i, First: first, Last: first + each - 1, Events: each, Epoch: int64(1 + i%3)}
+		part := record.Partition{Index: i, First: first, Last: first + each - 1, Events: each, Epoch: int64(1 + i%3)}
 		if i == r.Partitions-1 {
 			part.Events += *r.Events - each*int64(r.Partitions)
 		}
@@ -158,32 +158,32 @@ func (s *Store) progress(id string) (replay.Progress, error) {
 		read := int64(done * float64(part.Events))
 		part.Done = done == 1
 		part.Position = first + read
-		if done > 0 && done < 1 && r.State == replay.Running {
+		if done > 0 && done < 1 && r.State == record.Running {
 			part.Owner = []string{"h1", "h2"}[i%2]
 		}
-		part.Counters = replay.Counters{
+		part.Counters = record.Counters{
 			Read: read, Passed: read / 36, Written: read - read/36,
-			Effects: map[string]replay.EffectCounters{
+			Effects: map[string]record.EffectCounters{
 				"notificar-vendedor": {Applied: read * 49 / 100, Registered: read * 48 / 100, Differs: read / 4},
 				"publicar-extrato":   {Applied: read * 94 / 100, Pending: read / 300},
 			},
 		}
-		if r.Summary != nil && r.Summary.Poison > 0 && i%11 == 5 || r.State == replay.Running && i == 17 {
+		if r.Summary != nil && r.Summary.Poison > 0 && i%11 == 5 || r.State == record.Running && i == 17 {
 			part.Counters.Poison, part.Counters.Written = 3, part.Counters.Written-3
 		}
-		if i%13 == 4 && read > 0 && r.Mode == replay.Apply {
+		if i%13 == 4 && read > 0 && r.Mode == record.Apply {
 			e := part.Counters.Effects["notificar-vendedor"]
 			e.Uncertain++
 			part.Counters.Effects["notificar-vendedor"] = e
 		}
 		part.Settled = read
-		if r.Mode == replay.Apply {
+		if r.Mode == record.Apply {
 			part.Projection, part.ProjectedAll = part.Counters, true
 			part.Projection.Read = part.Events
 		}
 		p.Partitions = append(p.Partitions, part)
 	}
-	p.Total = replay.Counters{Effects: map[string]replay.EffectCounters{}}
+	p.Total = record.Counters{Effects: map[string]record.EffectCounters{}}
 	for _, part := range p.Partitions {
 		c := part.Counters
 		p.Total.Read += c.Read
@@ -203,20 +203,20 @@ func (s *Store) progress(id string) (replay.Progress, error) {
 	if r.Summary != nil {
 		p.Total = r.Summary.Counters
 	}
-	p.Stage, p.Settled, p.StageDone, p.StageAll = replay.Working, p.Total.Read, p.Total.Read, *r.Events
-	if r.State == replay.Running {
-		p.Speed = replay.Speed{PerSecond: 80, Effects: 78, Left: time.Duration(*r.Events-p.Settled) * time.Second / 80}
+	p.Stage, p.Settled, p.StageDone, p.StageAll = record.Working, p.Total.Read, p.Total.Read, *r.Events
+	if r.State == record.Running {
+		p.Speed = record.Speed{PerSecond: 80, Effects: 78, Left: time.Duration(*r.Events-p.Settled) * time.Second / 80}
 		for i := range int64(40) {
 			at := p.At.Add(time.Duration(i-40) * 5 * time.Second)
-			p.Samples = append(p.Samples, replay.Sample{At: at, Stage: p.Stage, Done: i*400 + i%7*i%5*30})
+			p.Samples = append(p.Samples, record.Sample{At: at, Stage: p.Stage, Done: i*400 + i%7*i%5*30})
 		}
 	}
 	return p, nil
 }
 
-func (s *Store) hosts() []replay.Host {
+func (s *Store) hosts() []record.Host {
 	now := s.now()
-	return []replay.Host{
+	return []record.Host{
 		{
 			ID: "h1", Machine: s.text("bastion-1"), Role: s.text("run"), Version: s.text("1.4.0"), PID: 2207,
 			StartedAt: now.Add(-51 * time.Hour), SeenAt: now.Add(-2 * time.Second),
@@ -236,7 +236,7 @@ func (s *Store) hosts() []replay.Host {
 	}
 }
 
-func (s *Store) Hosts(ctx context.Context) ([]replay.Host, error) {
+func (s *Store) Hosts(ctx context.Context) ([]record.Host, error) {
 	if err := s.call(ctx); err != nil {
 		return nil, err
 	}
@@ -255,7 +255,7 @@ func (s *Store) makeDiff(n int) {
 		if rng.IntN(12) == 0 {
 			after *= 11
 		}
-		row := replay.DiffRow{
+		row := record.DiffRow{
 			OrderID: s.text(fmt.Sprintf("P-%d", 1042+i)), After: after,
 			AfterVersion: num(1 + rng.Int64N(3)),
 		}
@@ -279,7 +279,7 @@ func (s *Store) makeFailures() {
 	}
 	for i := range 23 {
 		n := int64(1_300 + i*17)
-		s.failures = append(s.failures, replay.Failure{
+		s.failures = append(s.failures, record.Failure{
 			Execution: "aplicar-2026-10-14-v1", Position: 1_204_000 + n, EventID: s.text(fmt.Sprintf("ev-%d", n)),
 			OrderID: s.text(fmt.Sprintf("P-%d", n)),
 			Reason:  s.said(message.BadPayload("pedido.pago", reasons[i%3])), At: s.now().Add(-20 * time.Hour),
@@ -287,13 +287,13 @@ func (s *Store) makeFailures() {
 	}
 }
 
-func (s *Store) Failures(ctx context.Context, _ string, after *replay.Failure, limit int) ([]replay.Failure,
+func (s *Store) Failures(ctx context.Context, _ string, after *record.Failure, limit int) ([]record.Failure,
 	error,
 ) {
 	if err := s.call(ctx); err != nil {
 		return nil, err
 	}
-	var out []replay.Failure
+	var out []record.Failure
 	for _, f := range s.failures {
 		if (after == nil || f.Position > after.Position) && len(out) < limit {
 			out = append(out, f)
@@ -306,7 +306,7 @@ func (s *Store) makeFirings() {
 	now := s.now()
 	for i := range 300 {
 		slot := now.Add(-time.Duration(i) * 5 * time.Minute).Truncate(5 * time.Minute)
-		f := replay.Firing{
+		f := record.Firing{
 			Task: s.text("varredura"), Slot: slot, State: schedule.Done,
 			Host: s.text([]string{"bastion-1", "bastion-2"}[i%2]), ClaimedAt: slot.Add(300 * time.Millisecond),
 			FinishedAt: at(slot.Add(time.Duration(2+i%5) * time.Second)),
@@ -328,7 +328,7 @@ func (s *Store) makeFirings() {
 		s.firings = append(s.firings, f)
 		if i%144 == 30 {
 			s.firings = append(s.firings,
-				replay.Firing{
+				record.Firing{
 					Task: s.text("reprocessar-ontem"), Slot: slot.Add(-time.Minute), State: schedule.Done,
 					Host: s.text("bastion-1"), ClaimedAt: slot.Add(3 * time.Minute), FinishedAt: at(slot.Add(31 * time.Minute)),
 					Detail: s.said(message.Late(message.Queued("simular-2026-10-14"), 4*time.Minute)),
@@ -337,7 +337,7 @@ func (s *Store) makeFirings() {
 	}
 }
 
-func (s *Store) Firings(ctx context.Context, limit int, after *replay.Firing) ([]replay.Firing, error) {
+func (s *Store) Firings(ctx context.Context, limit int, after *record.Firing) ([]record.Firing, error) {
 	if err := s.call(ctx); err != nil {
 		return nil, err
 	}
@@ -349,13 +349,13 @@ func (s *Store) Firings(ctx context.Context, limit int, after *replay.Firing) ([
 			}
 		}
 	}
-	return append([]replay.Firing(nil), s.firings[start:min(len(s.firings), start+limit)]...), nil
+	return append([]record.Firing(nil), s.firings[start:min(len(s.firings), start+limit)]...), nil
 }
 
-func (s *Store) NextFirings() []replay.NextFiring {
+func (s *Store) NextFirings() []record.NextFiring {
 	now := s.now()
 	tomorrow := time.Date(now.Year(), now.Month(), now.Day()+1, 2, 0, 0, 0, Zone)
-	return []replay.NextFiring{
+	return []record.NextFiring{
 		{
 			Task: s.text("varredura"), Spec: s.text("*/5 * * * *"),
 			Next: now.Truncate(5 * time.Minute).Add(5 * time.Minute), Sweeps: true,

@@ -17,6 +17,7 @@ import (
 	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/provider/faultprovider"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send"
@@ -35,9 +36,9 @@ type Bench struct {
 	Pool     *pgxpool.Pool
 	Provider *faultprovider.Server
 	Config   provider.Config
-	Rules    map[string]replay.Rule
-	Handlers replay.Handlers
-	Meanings map[string]replay.Meaning // nil: hosts do not compare configurations
+	Rules    map[string]record.Rule
+	Handlers record.Handlers
+	Meanings map[string]record.Meaning // nil: hosts do not compare configurations
 	Ledger   ledger.Options
 	Engine   engine.Options
 	FourEyes bool
@@ -64,11 +65,11 @@ func NewWith(t *testing.T, o faultprovider.Options, policy ledger.Policy) *Bench
 			Name: "p", URL: p.URL + "/notify", Timeout: policy.CallTimeout, Concurrency: 16,
 			BreakerAfter: 1 << 30,
 		},
-		Rules: map[string]replay.Rule{Notify: {
-			Mode: replay.ModeApply, When: replay.WhenAlways, Provider: "p",
+		Rules: map[string]record.Rule{Notify: {
+			Mode: record.ModeApply, When: record.WhenAlways, Provider: "p",
 			Policy: policy,
 		}},
-		Handlers: replay.Handlers{h.Name(): h},
+		Handlers: record.Handlers{h.Name(): h},
 		Ledger:   ledger.Options{SweepAge: 15 * time.Second, Margin: 500 * time.Millisecond},
 		Engine:   engine.Options{Slice: 2 * time.Second, GapWait: 2 * time.Second, PollEvery: 100 * time.Millisecond},
 	}
@@ -146,7 +147,7 @@ func (b *Bench) Books() *ledger.Ledger {
 }
 
 // Verify compares the database with a handler's results for the events in scope.
-func (b *Bench) Verify(h replay.Handler, scope replay.Scope) (past.Report, error) {
+func (b *Bench) Verify(h replay.Handler, scope record.Scope) (past.Report, error) {
 	b.T.Helper()
 	v := past.Verifier{Pool: b.Pool, Reader: b.Store().Reader, Ledger: b.Books(), Rules: b.Rules}
 	return v.Run(b.T.Context(), h, scope, "", nil)
@@ -195,15 +196,15 @@ func Scan[T any](b *Bench, sql string, args ...any) T {
 	return v
 }
 
-func Positions(first, last int64) replay.Scope { return replay.Scope{FirstPos: &first, LastPos: &last} }
+func Positions(first, last int64) record.Scope { return record.Scope{FirstPos: &first, LastPos: &last} }
 
 // Queue queues a replay over positions 1 to last.
-func (b *Bench) Queue(mode replay.Mode, last int64) string {
+func (b *Bench) Queue(mode record.Mode, last int64) string {
 	b.T.Helper()
-	return b.QueueWith(replay.Request{Mode: mode, Scope: Positions(1, last)})
+	return b.QueueWith(record.Request{Mode: mode, Scope: Positions(1, last)})
 }
 
-func (b *Bench) QueueWith(q replay.Request) string {
+func (b *Bench) QueueWith(q record.Request) string {
 	b.T.Helper()
 	if q.ID == "" {
 		q.ID = fmt.Sprintf("%s-%x", q.Mode, rand.Uint64())
@@ -219,7 +220,7 @@ func (b *Bench) QueueWith(q replay.Request) string {
 }
 
 // Run works a replay on a new host and returns it when it has ended.
-func (b *Bench) Run(id string) replay.Replay {
+func (b *Bench) Run(id string) record.Replay {
 	b.T.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
@@ -238,7 +239,7 @@ func (b *Bench) Run(id string) replay.Replay {
 		if kept != 0 {
 			b.T.Errorf("%s: it keeps %d effects more than it counts: %+v", id, kept, r.Summary)
 		}
-		for _, o := range replay.Outcomes {
+		for _, o := range record.Outcomes {
 			kept := Scan[int64](b, `select count(distinct p) from reprocessamento_evento, unnest(posicoes) p
 				where execucao_id = $1 and destino = $2`, id, o)
 			if kept != o.Of(r.Summary.Counters) {
@@ -250,7 +251,7 @@ func (b *Bench) Run(id string) replay.Replay {
 }
 
 // Replay queues and runs a replay.
-func (b *Bench) Replay(mode replay.Mode, last int64) replay.Replay {
+func (b *Bench) Replay(mode record.Mode, last int64) record.Replay {
 	b.T.Helper()
 	return b.Run(b.Queue(mode, last))
 }
@@ -273,7 +274,7 @@ func (b *Bench) Age() {
 		quarentena_ate = quarentena_ate - interval '1 hour' where estado = 'reservado'`)
 }
 
-func (b *Bench) WantState(r replay.Replay, want replay.State) {
+func (b *Bench) WantState(r record.Replay, want record.State) {
 	b.T.Helper()
 	if r.State != want {
 		b.T.Fatalf("%s is %s, want %s; %+v %s", r.ID, r.State, want, r.Summary, r.Error)
@@ -315,6 +316,6 @@ func (b *Bench) Cover(kinds ...string) {
 }
 
 // CheckTask returns the task of a schedule that queues one check for each slot.
-func CheckTask(commands *store.Store, checks timetable.Checks, request func(slot time.Time) replay.Request) timetable.Task {
-	return commands.CheckEach(checks, func(slot time.Time) []replay.Request { return []replay.Request{request(slot)} })
+func CheckTask(commands *store.Store, checks timetable.Checks, request func(slot time.Time) record.Request) timetable.Task {
+	return commands.CheckEach(checks, func(slot time.Time) []record.Request { return []record.Request{request(slot)} })
 }

@@ -12,7 +12,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // dueSQL selects the running replays without a recent sample. The interval grows with the duration, up to a minute: a
@@ -36,7 +36,7 @@ func Record(ctx context.Context, pool *pgxpool.Pool) error {
 		return fmt.Errorf("sample the progress: %w", err)
 	}
 	for _, id := range due {
-		var p replay.Progress
+		var p record.Progress
 		err := db.Snapshot(ctx, pool, func(tx pgx.Tx) (err error) {
 			p, err = query.ReadProgress(ctx, tx, id)
 			return err
@@ -44,7 +44,7 @@ func Record(ctx context.Context, pool *pgxpool.Pool) error {
 		if err != nil {
 			return fmt.Errorf("sample the progress: %w", err)
 		}
-		s := replay.SampleOf(p)
+		s := record.SampleOf(p)
 		if _, err := pool.Exec(ctx, insertSQL, id, s.At, s.Generation, s.Stage, s.Done, s.All, s.Effects); err != nil {
 			return fmt.Errorf("sample the progress of %s: %w", id, err)
 		}

@@ -6,7 +6,7 @@ import (
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/engine/pace"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // TestRecord: a running replay gets a sample at once and then regularly; one that does not run gets none.
@@ -14,7 +14,7 @@ func TestRecord(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Archive(batchtest.UpTo(20)...)
-	id := b.Replay(replay.Simulate, 20).ID
+	id := b.Replay(record.Simulate, 20).ID
 	record := func() int {
 		t.Helper()
 		if err := pace.Record(t.Context(), b.Pool); err != nil {

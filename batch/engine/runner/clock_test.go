@@ -10,7 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/clock"
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // TestClock_Differs: a replay that yields between slices continues at once, regardless of the host's clock.
@@ -29,11 +29,11 @@ func TestClock_Differs(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 			defer cancel()
 			began := time.Now()
-			done, err := r.Replay(ctx, b.Queue(replay.Apply, 60), nil)
+			done, err := r.Replay(ctx, b.Queue(record.Apply, 60), nil)
 			if err != nil {
 				t.Fatal(err)
 			}
-			b.WantState(done, replay.Done)
+			b.WantState(done, record.Done)
 			b.WantDelivered(1, batchtest.UpTo(60)...)
 			if asked.Load() < 30 {
 				t.Errorf("the clock was read %d times: the job engine has another one", asked.Load())
@@ -55,7 +55,7 @@ func TestClock_FromTheFuture(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Archive(batchtest.UpTo(20)...)
-	id := b.Queue(replay.Apply, 20)
+	id := b.Queue(record.Apply, 20)
 	b.Exec(`insert into executor (esquema, id, maquina, pid, papel, versao, visto_em) values (9999, 'gone-1', 'gone', 1, 'run', 'test', now() + interval '2 hours')`)
 	b.Exec(`update river.river_job set state = 'running', attempt = 1, attempted_by = '{gone-1-0-v9999}', attempted_at = now() + interval '2 hours'`)
 	b.Exec(`update reprocessamento set condutor = 'gone-1', condutor_ate = now() + interval '2 hours' where id = $1`,
@@ -117,6 +117,6 @@ func TestClock_SendingHours(t *testing.T) {
 	b.Config.Hours = now.Add(-time.Hour).Format("15:04") + "-" + now.Add(time.Hour).Format("15:04")
 	b.Config.Clock = &clock.Clock{Host: func() time.Time { return time.Now().Add(6 * time.Hour) }}
 	b.Engine.Clock = b.Config.Clock
-	b.WantState(b.Replay(replay.Apply, 1), replay.Done)
+	b.WantState(b.Replay(record.Apply, 1), record.Done)
 	b.WantDelivered(1, 1)
 }

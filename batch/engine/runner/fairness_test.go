@@ -9,7 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/send"
 	"reprise.dev/reprise/ledger"
 )
@@ -78,12 +78,12 @@ func (r *rivals) compete(provider string, priority, partitions int) *rival {
 
 	rule := r.Rules[batchtest.Notify]
 	rule.Provider = provider
-	r.Rules = map[string]replay.Rule{batchtest.Notify: rule}
+	r.Rules = map[string]record.Rule{batchtest.Notify: rule}
 	for p := one.first; p <= one.last; p++ {
 		r.Archive(p)
 	}
-	r.QueueWith(replay.Request{
-		ID: one.id, Mode: replay.Apply, Scope: batchtest.Positions(one.first, one.last),
+	r.QueueWith(record.Request{
+		ID: one.id, Mode: record.Apply, Scope: batchtest.Positions(one.first, one.last),
 		Priority: priority, Partitions: partitions,
 	})
 	return one
@@ -175,7 +175,7 @@ func TestReplays_ShareProvider(t *testing.T) {
 			r.work()
 			for _, x := range []*rival{one, other} { // before the first answer of any
 				r.Until(`
-					select exists (select from river.river_job where args->>'execucao' = $1 and args->>'etapa' = $2 and state = 'running')`, x.id, replay.Working)
+					select exists (select from river.river_job where args->>'execucao' = $1 and args->>'etapa' = $2 and state = 'running')`, x.id, record.Working)
 			}
 			one.open()
 			other.open()

@@ -12,7 +12,7 @@ import (
 	"reprise.dev/reprise/batch/base/process"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store/job"
 	"reprise.dev/reprise/batch/store/lifecycle"
 )
@@ -39,9 +39,9 @@ const (
 
 // Replay works one replay in the foreground until it ends, is paused, or ctx ends. It regularly passes the progress to
 // watch. It returns [ErrHeld] if another process works the replay.
-func (r *Runner) Replay(ctx context.Context, id string, watch func(replay.Progress)) (replay.Replay, error) {
+func (r *Runner) Replay(ctx context.Context, id string, watch func(record.Progress)) (record.Replay, error) {
 	held, err := r.hold(ctx, id)
-	if err != nil || held.State == replay.Done || held.State == replay.Cancelled {
+	if err != nil || held.State == record.Done || held.State == record.Cancelled {
 		return held, err
 	}
 	var lost error
@@ -72,7 +72,7 @@ func (r *Runner) Replay(ctx context.Context, id string, watch func(replay.Progre
 		if watch != nil {
 			watch(p)
 		}
-		if p.Replay.State != replay.Queued && p.Replay.State != replay.Running {
+		if p.Replay.State != record.Queued && p.Replay.State != record.Running {
 			end()
 		}
 	})
@@ -91,33 +91,33 @@ func (r *Runner) Replay(ctx context.Context, id string, watch func(replay.Progre
 }
 
 // hold reserves a replay for this process.
-func (r *Runner) hold(ctx context.Context, id string) (replay.Replay, error) {
-	var out replay.Replay
+func (r *Runner) hold(ctx context.Context, id string) (record.Replay, error) {
+	var out record.Replay
 	err := db.InTx(ctx, r.pool, func(tx pgx.Tx) error {
 		now, err := lifecycle.LockReplay(ctx, tx, id)
 		if err != nil {
 			return err
 		}
-		if now.State != replay.Done && now.State != replay.Cancelled {
+		if now.State != record.Done && now.State != record.Cancelled {
 			if err := r.store.CheckMeaning(now); err != nil {
 				return err
 			}
 		}
 		switch now.State {
-		case replay.Done, replay.Cancelled:
+		case record.Done, record.Cancelled:
 			out = now
 			return nil
-		case replay.Paused:
-			return message.Refuse(message.IsPaused(id), replay.ErrState)
-		case replay.Partial, replay.Failed:
+		case record.Paused:
+			return message.Refuse(message.IsPaused(id), record.ErrState)
+		case record.Partial, record.Failed:
 			if now.PlannedAt != nil {
 				if err := r.store.ReopenIncomplete(ctx, tx, now); err != nil {
 					return err
 				}
 			}
-			to := replay.Running
+			to := record.Running
 			if now.PlannedAt == nil {
-				to = replay.Queued
+				to = record.Queued
 			}
 			if err := lifecycle.SetState(ctx, tx, id, to); err != nil {
 				return err
@@ -127,7 +127,7 @@ func (r *Runner) hold(ctx context.Context, id string) (replay.Replay, error) {
 			return err
 		}
 		if now.Holder != "" && !process.IsDead(now.Holder) {
-			return message.Refuse(message.HeldBy(now.Holder, *now.HolderSince), replay.ErrHeld)
+			return message.Refuse(message.HeldBy(now.Holder, *now.HolderSince), record.ErrHeld)
 		}
 		if err := r.clearLeases(ctx, tx, id); err != nil {
 			return err
@@ -143,7 +143,7 @@ func (r *Runner) hold(ctx context.Context, id string) (replay.Replay, error) {
 		return err
 	})
 	if err != nil {
-		return replay.Replay{}, message.Wrap(message.Working(id), err)
+		return record.Replay{}, message.Wrap(message.Working(id), err)
 	}
 	return out, nil
 }
@@ -160,7 +160,7 @@ func (r *Runner) clearLeases(ctx context.Context, tx pgx.Tx, id string) error {
 		if process.IsDead(owner) {
 			return nil
 		}
-		return message.Refuse(message.HeldBy(owner, since), replay.ErrHeld)
+		return message.Refuse(message.HeldBy(owner, since), record.ErrHeld)
 	})
 	if err != nil {
 		return err
@@ -183,10 +183,10 @@ func (r *Runner) renewForeground(ctx context.Context, id string) error {
 			r.log.Warn("read the holder of the replay", "replay", id, "error", err)
 			return nil // the next check decides
 		}
-		if now.State != replay.Queued && now.State != replay.Running {
+		if now.State != record.Queued && now.State != record.Running {
 			return nil // the replay ended, and so did the reservation
 		}
-		return message.Wrap(message.Working(id), message.Refuse(message.TakenOver(now.Holder), replay.ErrHeld))
+		return message.Wrap(message.Working(id), message.Refuse(message.TakenOver(now.Holder), record.ErrHeld))
 	}
 	return nil
 }
@@ -202,20 +202,20 @@ func (r *Runner) releaseForeground(ctx context.Context, id string) {
 }
 
 // refuseHeld refuses a scheduled replay that a runner would not begin either with this code.
-func (r *Runner) refuseHeld(ctx context.Context, tx pgx.Tx, one replay.Replay) error {
+func (r *Runner) refuseHeld(ctx context.Context, tx pgx.Tx, one record.Replay) error {
 	var scheduled, inDoubt bool
 	if err := tx.QueryRow(ctx, heldSQL, one.ID).Scan(&scheduled, &inDoubt); err != nil {
 		return err
 	}
 	if inDoubt {
-		return message.Refuse(message.WaitsForCode(one.Handler), replay.ErrNotAllowed)
+		return message.Refuse(message.WaitsForCode(one.Handler), record.ErrNotAllowed)
 	}
-	if !scheduled || one.Mode != replay.Apply {
+	if !scheduled || one.Mode != record.Apply {
 		return nil
 	}
 	isBehind, err := r.store.HasReplacedCode(ctx, tx, one.Handler)
 	if err == nil && isBehind {
-		return message.Refuse(message.WaitsForDeploy(machineName(), one.Handler), replay.ErrNotAllowed)
+		return message.Refuse(message.WaitsForDeploy(machineName(), one.Handler), record.ErrNotAllowed)
 	}
 	return err
 }

@@ -15,6 +15,7 @@ import (
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/judge/deploy"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
@@ -133,28 +134,28 @@ func (b *remembering) measure() map[string]int64 {
 	id := func(i int) string { return fmt.Sprintf("r-%d", 1+i*b.past.replays/times) }
 
 	b.cost("replays", func() error {
-		return enough[replay.Replay](page)(st.Replays(ctx,
+		return enough[record.Replay](page)(st.Replays(ctx,
 			query.Replays{Limit: page}))
 	})
 	b.cost("older replays", func() error {
-		return enough[replay.Replay](page)(st.Replays(ctx, query.Replays{Limit: page, Before: middle}))
+		return enough[record.Replay](page)(st.Replays(ctx, query.Replays{Limit: page, Before: middle}))
 	})
 	b.repeat("progress", times, func(i int) error { _, err := st.Progress(ctx, id(i)); return err })
 	b.repeat("failures", times, func(i int) error {
-		return enough[replay.Failure](page)(st.Failures(ctx, id(i), &replay.Failure{Position: 10}, page))
+		return enough[record.Failure](page)(st.Failures(ctx, id(i), &record.Failure{Position: 10}, page))
 	})
 	b.repeat("told otherwise", times, func(i int) error {
-		return enough[replay.Divergence](page)(st.Divergences(ctx,
+		return enough[record.Divergence](page)(st.Divergences(ctx,
 			id(i), "ev-2", page))
 	})
-	after := &replay.DiffRow{OrderID: "P-00025", Before: new(int64), After: 16}
+	after := &record.DiffRow{OrderID: "P-00025", Before: new(int64), After: 16}
 	for _, descending := range []bool{false, true} {
-		for _, q := range []replay.DiffQuery{{}, {After: after}, {Sort: replay.ByDelta}} {
+		for _, q := range []record.DiffQuery{{}, {After: after}, {Sort: record.ByDelta}} {
 			q.Descending, q.Limit = descending, page
 			b.repeat(fmt.Sprintf("diff by %q, descending %v, deep %v", q.Sort, descending, q.After != nil), times,
 				func(i int) error {
 					q.Execution = id(i)
-					return enough[replay.DiffRow](page)(st.Diff(ctx, q))
+					return enough[record.DiffRow](page)(st.Diff(ctx, q))
 				})
 		}
 	}
@@ -166,12 +167,12 @@ func (b *remembering) measure() map[string]int64 {
 	b.repeat("an order's history", times, func(i int) error {
 		return enough[replay.Event](1)(st.OrderHistory(ctx, fmt.Sprintf("P-%d", 1+i*b.past.events/2/times)))
 	})
-	for what, scope := range map[string]replay.Scope{
+	for what, scope := range map[string]record.Scope{
 		"positions": batchtest.Positions(501, 504),
 		"window":    batchtest.Window(501, 505),
 	} {
 		b.cost("preview of "+what, func() error {
-			p, err := st.Preview(ctx, replay.Request{Mode: replay.Apply, Scope: scope})
+			p, err := st.Preview(ctx, record.Request{Mode: record.Apply, Scope: scope})
 			if p.Events != 4 || p.Kinds[0].Registered != 4 {
 				return errors.Join(err, fmt.Errorf("%+v", p))
 			}
@@ -179,10 +180,10 @@ func (b *remembering) measure() map[string]int64 {
 		})
 	}
 	b.repeat("applies of a simulation", times, func(i int) error { _, err := st.AppliedAs(ctx, id(i)); return err })
-	b.cost("slots", func() error { return enough[replay.Firing](page)(st.Firings(ctx, page, nil)) })
+	b.cost("slots", func() error { return enough[record.Firing](page)(st.Firings(ctx, page, nil)) })
 	b.cost("older slots", func() error {
-		return enough[replay.Firing](page)(st.Firings(ctx, page,
-			&replay.Firing{Task: "t-0", Slot: time.Date(2026, 1, 1, 0, b.past.slots/4, 0, 0, time.UTC)}))
+		return enough[record.Firing](page)(st.Firings(ctx, page,
+			&record.Firing{Task: "t-0", Slot: time.Date(2026, 1, 1, 0, b.past.slots/4, 0, 0, time.UTC)}))
 	})
 	b.cost("metrics", func() error {
 		ch := make(chan prometheus.Metric, 100)
@@ -214,14 +215,14 @@ func (b *remembering) repeat(what string, times int, f func(i int) error) {
 // commands are a person's commands, and a runner's polling.
 func (b *remembering) commands() {
 	store, ctx := b.Store(), b.T.Context()
-	for what, command := range map[string]func(context.Context, string) (replay.Replay, error){
+	for what, command := range map[string]func(context.Context, string) (record.Replay, error){
 		"pause":  store.Pause,
 		"cancel": store.Cancel,
 	} {
 		id := fmt.Sprintf("new-%s-%d", what, b.round)
 		b.cost("queue and "+what, func() error {
 			if _, err := store.Queue(ctx,
-				replay.Request{ID: id, Mode: replay.Apply, Scope: batchtest.Positions(1, 10)}); err != nil {
+				record.Request{ID: id, Mode: record.Apply, Scope: batchtest.Positions(1, 10)}); err != nil {
 				return err
 			}
 			_, err := command(ctx, id)
@@ -240,8 +241,8 @@ func (b *remembering) commands() {
 		}
 		defer tx.Rollback(ctx)
 		checks := timetable.Checks{Schedule: "nightly", Keep: 1}
-		_, err = batchtest.CheckTask(store, checks, func(time.Time) replay.Request {
-			return replay.Request{Mode: replay.Simulate, Scope: batchtest.Positions(1, 10)}
+		_, err = batchtest.CheckTask(store, checks, func(time.Time) record.Request {
+			return record.Request{Mode: record.Simulate, Scope: batchtest.Positions(1, 10)}
 		})(ctx, tx, time.Now())
 		return err
 	})
@@ -377,8 +378,8 @@ func (b *remembering) replayed() map[string]int64 {
 			'{"valorCentavos":20000,"percentual":5}', '2026-10-14'
 		from generate_series(0, $2::int - 1) i`, first, events)
 	before := b.blocksByTable()
-	r := b.Run(b.QueueWith(replay.Request{Mode: replay.Apply, Scope: batchtest.Positions(first, last)}))
-	b.WantState(r, replay.Done)
+	r := b.Run(b.QueueWith(record.Request{Mode: record.Apply, Scope: batchtest.Positions(first, last)}))
+	b.WantState(r, record.Done)
 	if r.Summary.Written != events || r.Summary.Effects[batchtest.Notify].Applied != events {
 		b.T.Fatalf("%+v", r.Summary)
 	}

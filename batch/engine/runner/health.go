@@ -11,7 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/schedule"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/status/report"
 )
@@ -131,7 +131,7 @@ func (r *Runner) pingEnded(ctx context.Context) {
 		return // the next call finds them again
 	}
 	for _, e := range ended {
-		r.pingDone(strings.TrimSuffix(e.Task, replay.RotationSuffix), needs)
+		r.pingDone(strings.TrimSuffix(e.Task, record.RotationSuffix), needs)
 		r.pinged = &e.At
 	}
 }

@@ -13,8 +13,8 @@ import (
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/engine/batchtest"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status/report"
 )
 
@@ -32,7 +32,7 @@ func hearPings(t *testing.T, n int, want ...string) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Archive(batchtest.UpTo(6)...)
-	b.Replay(replay.Apply, 5)
+	b.Replay(record.Apply, 5)
 	var mu sync.Mutex
 	heard, changed := map[string]bool{}, make(chan struct{}, 100)
 	service := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
@@ -50,11 +50,11 @@ func hearPings(t *testing.T, n int, want ...string) {
 		defer mu.Unlock()
 		return !slices.ContainsFunc(want, func(path string) bool { return !heard[path] })
 	}
-	request := func(at time.Time) replay.Request {
-		return replay.Request{ID: "nightly-" + at.Format("150405"), Scope: batchtest.Positions(1, 5)}
+	request := func(at time.Time) record.Request {
+		return record.Request{ID: "nightly-" + at.Format("150405"), Scope: batchtest.Positions(1, 5)}
 	}
-	unsent := func(at time.Time) replay.Request {
-		return replay.Request{ID: "finds-" + at.Format("150405"), Scope: batchtest.Positions(6, 6)}
+	unsent := func(at time.Time) record.Request {
+		return record.Request{ID: "finds-" + at.Format("150405"), Scope: batchtest.Positions(6, 6)}
 	}
 	schedules := []timetable.Schedule{
 		{Name: "sweep", Spec: "@every 1s", Zone: time.UTC, Task: st.SweepSchedule("sweep")},
@@ -62,7 +62,7 @@ func hearPings(t *testing.T, n int, want ...string) {
 		{Name: "finds", Spec: "@every 1s", Zone: time.UTC, Queues: true, Task: batchtest.CheckTask(st, timetable.Checks{Schedule: "finds"}, unsent)},
 		{
 			Name: "bad", Spec: "@every 1s", Zone: time.UTC, Queues: true,
-			Task: batchtest.CheckTask(st, timetable.Checks{Schedule: "bad"}, func(time.Time) replay.Request { return replay.Request{} }),
+			Task: batchtest.CheckTask(st, timetable.Checks{Schedule: "bad"}, func(time.Time) record.Request { return record.Request{} }),
 		},
 	}
 	if n == 2 { // one slot each: a busy machine misses slots of a second, and then no ping is a success again

@@ -10,7 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -21,15 +21,15 @@ func TestP8_HeldReplay_NamesHolder(t *testing.T) {
 		ledger.Policy{OnFailure: ledger.Keep, CallTimeout: 5 * time.Second})
 	b.Config.Concurrency = 2
 	b.Archive(batchtest.UpTo(200)...)
-	id := b.Queue(replay.Apply, 200)
+	id := b.Queue(record.Apply, 200)
 	started := make(chan struct{})
 	var once sync.Once
 	b.Provider.OnRequest(func(string) { once.Do(func() { close(started) }) })
 	var first sync.WaitGroup
-	first.Go(func() { b.WantState(b.Run(id), replay.Done) })
+	first.Go(func() { b.WantState(b.Run(id), record.Done) })
 	<-started
 	_, err := b.Runner().Replay(context.Background(), id, nil)
-	if !errors.Is(err, replay.ErrHeld) || !strings.Contains(err.Error(), "since") {
+	if !errors.Is(err, record.ErrHeld) || !strings.Contains(err.Error(), "since") {
 		t.Errorf("second start: %v", err)
 	}
 	first.Wait()
@@ -43,22 +43,22 @@ func TestP8_OverlappingApplies_Exclude(t *testing.T) {
 		ledger.Policy{OnFailure: ledger.Keep, CallTimeout: 5 * time.Second})
 	b.Config.Concurrency = 2
 	b.Archive(batchtest.UpTo(100)...)
-	first, second := b.Queue(replay.Apply, 100), b.Queue(replay.Apply, 50)
+	first, second := b.Queue(record.Apply, 100), b.Queue(record.Apply, 50)
 	started := make(chan struct{})
 	var once sync.Once
 	b.Provider.OnRequest(func(string) { once.Do(func() { close(started) }) })
 	var both sync.WaitGroup
-	both.Go(func() { b.WantState(b.Run(first), replay.Done) })
+	both.Go(func() { b.WantState(b.Run(first), record.Done) })
 	<-started
 	waited := false
-	r, err := b.Runner().Replay(context.Background(), second, func(p replay.Progress) {
+	r, err := b.Runner().Replay(context.Background(), second, func(p record.Progress) {
 		waited = waited || strings.Contains(p.Replay.Waiting.String(), first)
 	})
 	both.Wait()
 	if err != nil {
 		t.Fatal(err)
 	}
-	b.WantState(r, replay.Done)
+	b.WantState(r, record.Done)
 	if !waited {
 		t.Error("the second did not say for whom it waits")
 	}

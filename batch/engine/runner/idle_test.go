@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema"
 )
 
@@ -37,11 +37,11 @@ func TestPass_EndsWithItsLastJob(t *testing.T) {
 	b := batchtest.New(t)
 	b.Engine.PollEvery = time.Hour
 	b.Archive(batchtest.UpTo(20)...)
-	id := b.Queue(replay.Simulate, 20)
+	id := b.Queue(record.Simulate, 20)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	if report, err := b.Runner().Pass(ctx, nil, 0); err != nil || report.TimeUp {
 		t.Errorf("the pass waited for its next poll: %+v, %v", report, err)
 	}
-	wantEnd(b, id, replay.Done)
+	wantEnd(b, id, record.Done)
 }

@@ -10,8 +10,8 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -28,11 +28,11 @@ var belongings = map[string]belonging{
 		"planejar", "reprocessamento", "true", `select count(*) from reprocessamento`,
 		func(b *batchtest.Bench) error {
 			_, err := b.Store().Queue(context.Background(),
-				replay.Request{ID: "r", Mode: replay.Apply, Scope: batchtest.Positions(1, 20), Partitions: 1})
+				record.Request{ID: "r", Mode: record.Apply, Scope: batchtest.Positions(1, 20), Partitions: 1})
 			return err
 		},
 		func(b *batchtest.Bench) {
-			wantAllOf(b, b.QueueWith(replay.Request{ID: "r", Mode: replay.Apply, Scope: batchtest.Positions(1, 20)}))
+			wantAllOf(b, b.QueueWith(record.Request{ID: "r", Mode: record.Apply, Scope: batchtest.Positions(1, 20)}))
 		},
 	},
 	"plan": {
@@ -84,10 +84,10 @@ func TestP8_Job_StoredWithItsReplay(t *testing.T) {
 				b.Archive(batchtest.UpTo(20)...)
 				if name == "decide" {
 					b.Provider.Script(batchtest.Key(1), faultprovider.Drop)
-					b.Replay(replay.Apply, 1)
+					b.Replay(record.Apply, 1)
 				} else if name != "queue" {
-					b.QueueWith(replay.Request{
-						ID: "r", Mode: replay.Apply, Scope: batchtest.Positions(1, 20),
+					b.QueueWith(record.Request{
+						ID: "r", Mode: record.Apply, Scope: batchtest.Positions(1, 20),
 						Partitions: 1,
 					})
 				}
@@ -115,7 +115,7 @@ func TestP8_Job_StoredWithItsReplay(t *testing.T) {
 
 func wantAllOf(b *batchtest.Bench, id string) {
 	b.T.Helper()
-	b.WantState(b.Run(id), replay.Done)
+	b.WantState(b.Run(id), record.Done)
 	b.WantDelivered(1, batchtest.UpTo(20)...)
 }
 
@@ -124,7 +124,7 @@ func workUntilAJobFails(b *batchtest.Bench) error {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	var failed string
-	_, err := b.Runner().Replay(ctx, "r", func(replay.Progress) {
+	_, err := b.Runner().Replay(ctx, "r", func(record.Progress) {
 		failed = batchtest.Scan[string](b,
 			`select coalesce(string_agg(errors::text, '; '), '') from river.river_job where errors is not null`)
 		if failed != "" {
@@ -176,7 +176,7 @@ func TestJob_Unique(t *testing.T) {
 		select g, 'ev-' || g, case when g % $2 = 0 then 'pedido.pago' else 'pedido.criado' end, 'P-' || g, 1,
 			'{"valorCentavos":10000,"percentual":5}', '2026-10-14'
 		from generate_series(1, $1::bigint) g`, events, each)
-	request := replay.Request{ID: "r", Mode: replay.Apply, Scope: batchtest.Positions(1, events), Partitions: parts}
+	request := record.Request{ID: "r", Mode: record.Apply, Scope: batchtest.Positions(1, events), Partitions: parts}
 	store := b.Store()
 	var all sync.WaitGroup
 	for range 8 {
@@ -198,7 +198,7 @@ func TestJob_Unique(t *testing.T) {
 	b.Provider.OnRequest(func(string) { <-gate })
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	r, err := b.Runner().Replay(ctx, "r", func(replay.Progress) {
+	r, err := b.Runner().Replay(ctx, "r", func(record.Progress) {
 		if batchtest.Scan[int](b, `select count(*) from river.river_job where kind = 'gravar' and state = 'completed'`) == 2 {
 			open()
 		}
@@ -206,16 +206,16 @@ func TestJob_Unique(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b.WantState(r, replay.Done)
+	b.WantState(r, record.Done)
 	const jobsSQL = `select count(*) from river.river_job where kind = $1 and coalesce(args->>'etapa', '') = $2`
 	for _, want := range []struct {
 		kind, stage string
 		n           int
 	}{
 		{"planejar", "", 2},
-		{"fatiar", string(replay.Projecting), parts},
+		{"fatiar", string(record.Projecting), parts},
 		{"gravar", "", 2},
-		{"fatiar", string(replay.Working), parts},
+		{"fatiar", string(record.Working), parts},
 		{"concluir", "", 1},
 	} {
 		if n := batchtest.Scan[int](b, jobsSQL, want.kind, want.stage); n != want.n {

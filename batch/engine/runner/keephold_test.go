@@ -11,7 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -37,7 +37,7 @@ func TestP8_Hold_CannotBeKept(t *testing.T) {
 				ledger.Policy{OnFailure: ledger.Keep, CallTimeout: time.Minute})
 			b.Ledger = ledger.Options{} // the first call takes until the hold was to be kept
 			b.Archive(batchtest.UpTo(20)...)
-			id := b.Queue(replay.Apply, 20)
+			id := b.Queue(record.Apply, 20)
 			logged := make(chan struct{})
 			log := slog.New(&noting{text: c.logged, seen: sync.OnceFunc(func() { close(logged) })})
 			host := b.HostLogging(log)
@@ -60,7 +60,7 @@ func TestP8_Hold_CannotBeKept(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			b.WantState(r, replay.Done)
+			b.WantState(r, record.Done)
 			b.WantDelivered(1, batchtest.UpTo(20)...)
 		})
 	}
@@ -73,12 +73,12 @@ func TestP8_Hold_TakenByAnother(t *testing.T) {
 		ledger.Policy{OnFailure: ledger.Keep, CallTimeout: 5 * time.Second})
 	b.Config.Concurrency = 1
 	b.Archive(batchtest.UpTo(100)...)
-	id := b.Queue(replay.Apply, 100)
+	id := b.Queue(record.Apply, 100)
 	var once sync.Once
 	b.Provider.OnRequest(func(string) {
 		once.Do(func() { b.Exec(`update reprocessamento set condutor = 'elsewhere:1:1'`) })
 	})
-	if r, err := b.Runner().Replay(context.Background(), id, nil); !errors.Is(err, replay.ErrHeld) ||
+	if r, err := b.Runner().Replay(context.Background(), id, nil); !errors.Is(err, record.ErrHeld) ||
 		!strings.Contains(err.Error(), "taken over by elsewhere:1:1") {
 		t.Errorf("%+v %v", r, err)
 	}

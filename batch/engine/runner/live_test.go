@@ -10,6 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine"
 	"reprise.dev/reprise/batch/engine/batchtest"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -64,7 +65,7 @@ func TestLive_FollowsArchive(t *testing.T) {
 	cancel()
 	live.Wait()
 	b.WantDelivered(1, batchtest.UpTo(12)...)
-	r := b.Replay(replay.Apply, 12)
+	r := b.Replay(record.Apply, 12)
 	if e := r.Summary.Effects[batchtest.Notify]; e.Registered != 12 || e.Applied != 0 {
 		t.Errorf("%+v", e)
 	}

@@ -9,7 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/engine/runner"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 const (
@@ -27,10 +27,10 @@ func TestP8_LostJobs(t *testing.T) {
 	for name, interrupted := range map[string]bool{"queued": false, "half-way": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			for how, state := range map[string]replay.State{deleteJobs: replay.Done, giveUpJobs: replay.Failed} {
+			for how, state := range map[string]record.State{deleteJobs: record.Done, giveUpJobs: record.Failed} {
 				b := batchtest.New(t)
 				b.Archive(batchtest.UpTo(60)...)
-				id := b.Queue(replay.Apply, 60)
+				id := b.Queue(record.Apply, 60)
 				if interrupted {
 					ctx, cancel := context.WithCancel(context.Background())
 					b.Provider.OnRequest(func(string) { cancel() })
@@ -42,13 +42,13 @@ func TestP8_LostJobs(t *testing.T) {
 				b.Exec(how)
 				pass(b)
 				r := wantEnd(b, id, state)
-				if state == replay.Failed {
+				if state == record.Failed {
 					if !strings.Contains(r.Error.String(), "no luck") {
 						t.Errorf("it does not say why: %s", r.Error)
 					}
 					r = b.Run(id)
 				}
-				b.WantState(r, replay.Done)
+				b.WantState(r, record.Done)
 				b.WantDelivered(1, batchtest.UpTo(60)...)
 			}
 		})
@@ -59,7 +59,7 @@ func TestP8_LostJobs(t *testing.T) {
 		b.Archive(batchtest.UpTo(60)...)
 		var once sync.Once
 		b.Provider.OnRequest(func(string) { once.Do(func() { b.Exec(deleteJobs) }) })
-		b.WantState(b.Replay(replay.Apply, 60), replay.Done)
+		b.WantState(b.Replay(record.Apply, 60), record.Done)
 		b.WantDelivered(1, batchtest.UpTo(60)...)
 	})
 }
@@ -69,16 +69,16 @@ func TestP8_Pass_Ends(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		code  string
-		state replay.State
+		state record.State
 	}{
-		"an error that lasts fails the replay": {"23514", replay.Failed},
-		"an error that may pass is left":       {"53100", replay.Queued},
+		"an error that lasts fails the replay": {"23514", record.Failed},
+		"an error that may pass is left":       {"53100", record.Queued},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			b := batchtest.New(t)
 			b.Archive(batchtest.UpTo(20)...)
-			id := b.Queue(replay.Apply, 20)
+			id := b.Queue(record.Apply, 20)
 			b.Exec(strings.Replace(raiseAtPlan, "%s", c.code, 1))
 			report := pass(b)
 			r := wantEnd(b, id, c.state)
@@ -94,7 +94,7 @@ func TestP8_Pass_Ends(t *testing.T) {
 		t.Parallel()
 		b := batchtest.New(t)
 		b.Archive(batchtest.UpTo(20)...)
-		first := b.Queue(replay.Apply, 20)
+		first := b.Queue(record.Apply, 20)
 		ctx, cancel := context.WithCancel(context.Background())
 		b.Provider.OnRequest(func(string) { cancel() })
 		if _, err := b.Runner().Replay(ctx, first, nil); err == nil {
@@ -103,9 +103,9 @@ func TestP8_Pass_Ends(t *testing.T) {
 		if _, err := b.Store().Pause(context.Background(), first); err != nil {
 			t.Fatal(err)
 		}
-		second := b.Queue(replay.Apply, 10)
+		second := b.Queue(record.Apply, 10)
 		pass(b)
-		if r := wantEnd(b, second, replay.Queued); !strings.Contains(r.Waiting.String(), first) {
+		if r := wantEnd(b, second, record.Queued); !strings.Contains(r.Waiting.String(), first) {
 			t.Errorf("it does not say for whom it waits: %q", r.Waiting)
 		}
 	})
@@ -114,7 +114,7 @@ func TestP8_Pass_Ends(t *testing.T) {
 		b := batchtest.New(t)
 		b.Config.Concurrency = 1
 		b.Archive(batchtest.UpTo(60)...)
-		id := b.Queue(replay.Apply, 60)
+		id := b.Queue(record.Apply, 60)
 		ctx, timeUp := context.WithTimeout(context.Background(), 2*time.Second)
 		defer timeUp()
 		b.Provider.OnRequest(func(string) { <-ctx.Done() })
@@ -143,7 +143,7 @@ func pass(b *batchtest.Bench) runner.OnceReport {
 	return report
 }
 
-func wantEnd(b *batchtest.Bench, id string, state replay.State) replay.Replay {
+func wantEnd(b *batchtest.Bench, id string, state record.State) record.Replay {
 	b.T.Helper()
 	r, err := b.Store().Replay(context.Background(), id)
 	if err != nil {

@@ -17,8 +17,8 @@ import (
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/handler/commission"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -27,8 +27,8 @@ func twoMeanings(t *testing.T) (hundred, thousand *batchtest.Bench) {
 	b := batchtest.New(t)
 	with := func(divisor int64) *batchtest.Bench {
 		one, h := *b, commission.New(commission.Options{Divisor: divisor})
-		one.Handlers = replay.Handlers{h.Name(): h}
-		one.Meanings = map[string]replay.Meaning{h.Name(): {"commission.divisor": strconv.FormatInt(divisor, 10)}}
+		one.Handlers = record.Handlers{h.Name(): h}
+		one.Meanings = map[string]record.Meaning{h.Name(): {"commission.divisor": strconv.FormatInt(divisor, 10)}}
 		return &one
 	}
 	return with(100), with(1000)
@@ -52,14 +52,14 @@ func TestP13_Hosts_OtherConfigurationDoesNotWork(t *testing.T) {
 	t.Parallel()
 	hundred, thousand := twoMeanings(t)
 	hundred.Archive(batchtest.UpTo(50)...)
-	sim := hundred.Queue(replay.Simulate, 50)
-	own := thousand.Queue(replay.Simulate, 50)
+	sim := hundred.Queue(record.Simulate, 50)
+	own := thousand.Queue(record.Simulate, 50)
 	defer daemon(thousand)()
 	hundred.Until(`select estado = 'concluido' from reprocessamento where id = $1`, own)
 	hundred.Until(`select espera like '%commission.divisor is 1000 instead of 100%' from reprocessamento where id = $1`,
 		sim)
 
-	if _, err := thousand.Runner().Replay(t.Context(), sim, nil); !errors.Is(err, replay.ErrNotAllowed) ||
+	if _, err := thousand.Runner().Replay(t.Context(), sim, nil); !errors.Is(err, record.ErrNotAllowed) ||
 		!strings.Contains(err.Error(), "commission.divisor") {
 		t.Errorf("worked in the foreground: %v", err)
 	}
@@ -79,15 +79,15 @@ func TestP13_Approve_KeysThatMoved(t *testing.T) {
 	t.Parallel()
 	hundred, thousand := twoMeanings(t)
 	hundred.Archive(1)
-	sim := hundred.Replay(replay.Simulate, 1)
+	sim := hundred.Replay(record.Simulate, 1)
 	ctx, moved := t.Context(), thousand.Store()
 	p, err := moved.ApprovalPreview(ctx, sim.ID, "")
 	if err != nil || len(p.Moved) != 1 ||
-		p.Moved[0] != (replay.Difference{Key: "commission.divisor", Want: "100", Have: "1000"}) {
+		p.Moved[0] != (record.Difference{Key: "commission.divisor", Want: "100", Have: "1000"}) {
 		t.Fatalf("%+v %v", p.Moved, err)
 	}
 	for _, accepted := range [][]string{nil, {"commission.arithmetic"}} {
-		if _, err := moved.Approve(ctx, sim.ID, "fix", accepted...); !errors.Is(err, replay.ErrNotAllowed) ||
+		if _, err := moved.Approve(ctx, sim.ID, "fix", accepted...); !errors.Is(err, record.ErrNotAllowed) ||
 			!strings.Contains(err.Error(), "commission.divisor") {
 			t.Fatalf("accepted %v: %v", accepted, err)
 		}
@@ -95,10 +95,10 @@ func TestP13_Approve_KeysThatMoved(t *testing.T) {
 	if _, err := moved.Approve(ctx, sim.ID, "fix", "commission.divisor"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := thousand.Runner().Replay(ctx, "fix", nil); !errors.Is(err, replay.ErrNotAllowed) {
+	if _, err := thousand.Runner().Replay(ctx, "fix", nil); !errors.Is(err, record.ErrNotAllowed) {
 		t.Errorf("worked as it was not simulated: %v", err)
 	}
-	hundred.WantState(hundred.Run("fix"), replay.Done)
+	hundred.WantState(hundred.Run("fix"), record.Done)
 	if got := batchtest.Scan[int64](hundred, `select valor_centavos from comissao`); got != 500 {
 		t.Errorf("wrote %d", got)
 	}
@@ -112,7 +112,7 @@ func TestP13_Sweep_LeavesWhatOthersMean(t *testing.T) {
 	hundred.Archive(1)
 	hundred.Exec(`insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, ao_falhar, livre, pode_ter_saido)
 		values ($1, $2, $3, 'reservado', $4, 'manter', true, false)`,
-		batchtest.Key(1), batchtest.EventID(1), batchtest.Notify, hundred.Queue(replay.Apply, 1))
+		batchtest.Key(1), batchtest.EventID(1), batchtest.Notify, hundred.Queue(record.Apply, 1))
 	if report := thousand.Sweep(); report.LeftOver != 1 || report.Waiting.IsZero() {
 		t.Errorf("%+v", report)
 	}
@@ -188,8 +188,8 @@ func TestP13_Schedule_OneMeaningAtATime(t *testing.T) {
 	const name, mode = "nightly", "schedule.nightly.mode"
 	first := batchtest.New(t)
 	second := *first
-	first.Meanings = map[string]replay.Meaning{replay.OfSchedule(name): {mode: "simular"}}
-	second.Meanings = map[string]replay.Meaning{replay.OfSchedule(name): {mode: "aplicar"}}
+	first.Meanings = map[string]record.Meaning{record.OfSchedule(name): {mode: "simular"}}
+	second.Meanings = map[string]record.Meaning{record.OfSchedule(name): {mode: "aplicar"}}
 	first.Exec(`insert into executor (esquema, id, maquina, pid, papel, versao, significado, iniciado_em, visto_em)
 		values (9999, 'other:1:1', 'other', 1, 'run', 'test', $1, clock_timestamp() - interval '1 hour', clock_timestamp() + interval '1 hour')`, first.Store().StoredMeanings())
 	leaves := make(chan struct{})

@@ -14,8 +14,8 @@ import (
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/jobqueue"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send"
 	"reprise.dev/reprise/batch/store/job"
 )
@@ -23,13 +23,13 @@ import (
 // OnceReport is the result of one pass.
 type OnceReport struct {
 	Sweep   send.SweepReport
-	Replays []replay.Replay // ended by this pass
-	Waiting []replay.Replay // wait for something outside this pass, or were not reached
+	Replays []record.Replay // ended by this pass
+	Waiting []record.Replay // wait for something outside this pass, or were not reached
 	TimeUp  bool            // the pass reached its time limit
 
 	Interrupted bool // the database was restored: nothing is sent
 
-	Slots []replay.Firing // fired by this pass, or found missed
+	Slots []record.Firing // fired by this pass, or found missed
 
 	Sources []source.Report `json:",omitempty"`
 }
@@ -42,7 +42,7 @@ const (
 		order by iniciado_em`
 )
 
-// TakePass reserves the database for the pass of this process; [Runner.Pass] follows. It returns [replay.ErrHeld]
+// TakePass reserves the database for the pass of this process; [Runner.Pass] follows. It returns [record.ErrHeld]
 // during another pass. Of two concurrent callers, one sees the other.
 func (r *Runner) TakePass(ctx context.Context) error {
 	return db.InTx(ctx, r.pool, func(tx pgx.Tx) error {
@@ -59,7 +59,7 @@ func (r *Runner) TakePass(ctx context.Context) error {
 			if process.IsDead(id) {
 				return nil
 			}
-			return message.Refuse(message.OtherPass(id, since), replay.ErrHeld)
+			return message.Refuse(message.OtherPass(id, since), record.ErrHeld)
 		})
 		if err != nil {
 			return err
@@ -119,7 +119,7 @@ func (r *Runner) idle(ctx context.Context) (bool, error) {
 		Held       bool
 		Scheduled  bool
 		Handler    string
-		Meaning    replay.Meaning
+		Meaning    record.Meaning
 		Experiment []byte
 	}
 	replays, err := db.Collect(ctx, r.pool, pgx.RowToStructByName[workable], workableSQL)
@@ -132,7 +132,7 @@ func (r *Runner) idle(ctx context.Context) (bool, error) {
 	}
 	var applies []string // not planned yet
 	for _, w := range replays {
-		one := replay.Replay{Handler: w.Handler, Meaning: w.Meaning, Experiment: w.Experiment}
+		one := record.Replay{Handler: w.Handler, Meaning: w.Meaning, Experiment: w.Experiment}
 		switch {
 		case len(r.store.Mismatch(one)) > 0: // for other hosts
 		case w.Held, w.Scheduled && r.deploys.MissedDeploy(w.Handler), r.engine.ClosedByRule(w.ID):

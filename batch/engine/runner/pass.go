@@ -10,9 +10,9 @@ import (
 
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/passes"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store/slots"
 )
 
@@ -186,7 +186,7 @@ func (p *pass) fireSince(ctx context.Context, s timetable.Schedule) error {
 		}
 		if did.State != "" {
 			p.holding = p.holding || s.Queues
-			p.result.Slots = append(p.result.Slots, replay.Firing{
+			p.result.Slots = append(p.result.Slots, record.Firing{
 				Task: s.Name, Slot: slot, State: did.State, Detail: did.Detail, Host: p.engine.Host(), ClaimedAt: now,
 			})
 		}

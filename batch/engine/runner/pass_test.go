@@ -16,8 +16,8 @@ import (
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/engine/runner"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 )
 
@@ -110,8 +110,8 @@ func TestPass_EveryTenMinutes(t *testing.T) {
 		b.Exec(`update passada set inicios = array(
 			select now() - n * interval '10 minutes' from generate_series(1, cardinality(inicios)) n)`)
 	}
-	b.Queue(replay.Simulate, 1)
-	if s := wantNeeds(b); s.Passes.Every != 10*time.Minute || s.Active[0].Does != replay.Waiting {
+	b.Queue(record.Simulate, 1)
+	if s := wantNeeds(b); s.Passes.Every != 10*time.Minute || s.Active[0].Does != record.Waiting {
 		t.Errorf("%+v, %s", s.Passes, s.Active[0].Does)
 	}
 	later(b, "20 minutes")
@@ -191,7 +191,7 @@ func TestP10_Pass_BesideOthers(t *testing.T) {
 type failingOnce struct{ tries atomic.Int64 }
 
 func (*failingOnce) Targets() []string      { return []string{"mail"} }
-func (*failingOnce) States() []replay.State { return []replay.State{replay.Done} }
+func (*failingOnce) States() []record.State { return []record.State{record.Done} }
 func (f *failingOnce) Deliver(context.Context, string, time.Time, string) error {
 	if f.tries.Add(1) == 1 {
 		return errors.New("mailbox full")
@@ -204,7 +204,7 @@ func TestPass_TendsTheJobQueue(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Archive(1)
-	b.Queue(replay.Simulate, 1)
+	b.Queue(record.Simulate, 1)
 	mail := new(failingOnce)
 	pass := func() {
 		t.Helper()
@@ -236,9 +236,9 @@ func TestP10_FailedApply_Stays(t *testing.T) {
 	b := batchtest.New(t)
 	apply := daily("apply", 30*time.Minute)
 	apply.Applies = true
-	apply.ScopeOf = func(slot time.Time) replay.Scope {
+	apply.ScopeOf = func(slot time.Time) record.Scope {
 		from, to := schedule.DayOf(slot, time.UTC).Add(-1).Window()
-		return replay.Scope{From: &from, To: &to}
+		return record.Scope{From: &from, To: &to}
 	}
 	apply.Task = func(context.Context, pgx.Tx, time.Time) (schedule.Outcome, error) {
 		return schedule.Outcome{}, errors.New("no handler")

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -50,8 +50,8 @@ func TestCost_IdlePassAndStatus(t *testing.T) {
 		}
 	}
 	look := func() {
-		s, err := status.Read(t.Context(), b.Pool, status.Query{Next: func(now time.Time) []replay.NextFiring {
-			return []replay.NextFiring{{Task: nightly.Name, Spec: nightly.Spec, Next: now.UTC()}}
+		s, err := status.Read(t.Context(), b.Pool, status.Query{Next: func(now time.Time) []record.NextFiring {
+			return []record.NextFiring{{Task: nightly.Name, Spec: nightly.Spec, Next: now.UTC()}}
 		}})
 		if err != nil || !s.Well() {
 			t.Fatalf("%+v, %v", s.Needs, err)

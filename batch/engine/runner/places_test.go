@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -47,9 +47,9 @@ func TestPlaces_HungPartitions(t *testing.T) {
 		mu.Unlock()
 	})
 	b.Archive(batchtest.UpTo(4 * partition)...)
-	r := b.Run(b.QueueWith(replay.Request{
-		Mode: replay.Apply, Scope: batchtest.Positions(1, 4*partition), Partitions: 4,
+	r := b.Run(b.QueueWith(record.Request{
+		Mode: record.Apply, Scope: batchtest.Positions(1, 4*partition), Partitions: 4,
 	}))
-	b.WantState(r, replay.Done)
+	b.WantState(r, record.Done)
 	b.WantDelivered(1, batchtest.UpTo(4*partition)...)
 }

@@ -13,7 +13,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store/job"
 	"reprise.dev/reprise/batch/store/lifecycle"
 )
@@ -45,7 +45,7 @@ func (r *Runner) followQueues(ctx context.Context) error {
 		Held       bool
 		Scheduled  bool
 		Handler    string
-		Meaning    replay.Meaning
+		Meaning    record.Meaning
 		Experiment []byte
 	}
 	replays, err := db.Collect(ctx, r.pool, pgx.RowToStructByName[active], activeSQL)
@@ -61,7 +61,7 @@ func (r *Runner) followQueues(ctx context.Context) error {
 			}
 			continue
 		}
-		one := replay.Replay{ID: a.ID, Handler: a.Handler, Meaning: a.Meaning, Experiment: a.Experiment}
+		one := record.Replay{ID: a.ID, Handler: a.Handler, Meaning: a.Meaning, Experiment: a.Experiment}
 		if a.Scheduled && r.deploys.MissedDeploy(a.Handler) && len(r.store.Mismatch(one)) == 0 {
 			if err := r.store.WaitFor(ctx, a.ID, message.WaitsForDeploy(machineName(), a.Handler)); err != nil {
 				return err

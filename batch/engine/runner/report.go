@@ -6,14 +6,14 @@ import (
 
 	"github.com/riverqueue/river"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store/job"
 )
 
 // Reporter creates reports and delivers them to their targets.
 type Reporter interface {
 	Targets() []string
-	States() []replay.State // final states that are reported
+	States() []record.State // final states that are reported
 	// Deliver sends the report of a replay, or of the night before until if id is "". Sending it twice is harmless.
 	Deliver(ctx context.Context, id string, until time.Time, target string) error
 }

@@ -11,7 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/status/report"
 )
@@ -31,7 +31,7 @@ func TestReport_BesideTheWork(t *testing.T) {
 		t.Fatal(err)
 	}
 	courier := &report.Courier{
-		Pool: b.Pool, Store: b.Store(), Ending: []replay.State{replay.Done, replay.Partial}, Zone: time.UTC,
+		Pool: b.Pool, Store: b.Store(), Ending: []record.State{record.Done, record.Partial}, Zone: time.UTC,
 		To: map[string]report.Target{
 			"folder":  report.Folder(folder),
 			"webhook": report.Webhook{URL: secret.Ref("file:" + url), Kind: "slack"},
@@ -45,8 +45,8 @@ func TestReport_BesideTheWork(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	before := b.Replay(replay.Simulate, 20).ID // by a process that sends none
-	queued := b.Queue(replay.Apply, 20)
+	before := b.Replay(record.Simulate, 20).ID // by a process that sends none
+	queued := b.Queue(record.Apply, 20)
 	pass()
 	pass()
 	for _, id := range []string{before, queued} {

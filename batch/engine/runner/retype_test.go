@@ -17,8 +17,8 @@ import (
 	"reprise.dev/reprise/batch/engine/runner"
 	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -93,18 +93,18 @@ func TestP8_TypesChange_WhileRunning(t *testing.T) {
 	changes := []int64{15, 40, 80}
 	for name, work := range map[string]func(*batchtest.Bench){
 		"foreground": func(b *batchtest.Bench) {
-			b.WantState(b.Run(b.Queue(replay.Apply, events)), replay.Done)
+			b.WantState(b.Run(b.Queue(record.Apply, events)), record.Done)
 		},
 		"one pass": func(b *batchtest.Bench) {
-			b.Queue(replay.Apply, events)
+			b.Queue(record.Apply, events)
 			report, err := b.Runner().Pass(context.Background(), nil, 0)
 			if err != nil || len(report.Replays) != 1 {
 				b.T.Fatalf("%+v %v", report, err)
 			}
-			b.WantState(report.Replays[0], replay.Done)
+			b.WantState(report.Replays[0], record.Done)
 		},
 		"daemon": func(b *batchtest.Bench) {
-			id := b.Queue(replay.Apply, events)
+			id := b.Queue(record.Apply, events)
 			aside(b, func(ctx context.Context, host *runner.Runner) error {
 				return host.Daemon(ctx, []timetable.Schedule{{
 					Name: "sweep", Spec: "@every 1s", Zone: time.UTC,
@@ -158,14 +158,14 @@ func TestTypesChange_DashboardReadsOn(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Archive(batchtest.UpTo(10)...)
-	id := b.Queue(replay.Simulate, 10)
+	id := b.Queue(record.Simulate, 10)
 	b.Run(id)
 	st, books, ctx := b.Store(), b.Books(), context.Background()
 	reads := map[string]func() (any, error){
 		"replays":   func() (any, error) { return st.Replays(ctx, query.Replays{Limit: 10, Text: "o"}) },
 		"replay":    func() (any, error) { r, err := st.Replay(ctx, id); return r, err },
 		"progress":  func() (any, error) { p, err := st.Progress(ctx, id); return p.Replay, err },
-		"diff":      func() (any, error) { return st.Diff(ctx, replay.DiffQuery{Execution: id, Limit: 10}) },
+		"diff":      func() (any, error) { return st.Diff(ctx, record.DiffQuery{Execution: id, Limit: 10}) },
 		"totals":    func() (any, error) { return st.DiffTotals(ctx, id) },
 		"failures":  func() (any, error) { return st.Failures(ctx, id, nil, 10) },
 		"event":     func() (any, error) { return st.Event(ctx, "ev-1") },

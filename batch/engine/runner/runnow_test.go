@@ -14,8 +14,8 @@ import (
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // TestP10_RunNow_RefusedBesideWork: of several concurrent calls one starts the task, and the others get the name of its
@@ -33,7 +33,7 @@ func TestP10_RunNow_RefusedBesideWork(t *testing.T) {
 			switch {
 			case err == nil:
 				ran.Add(1)
-			case errors.Is(err, replay.ErrHeld) && strings.Contains(err.Error(), "maria@bastion-1"):
+			case errors.Is(err, record.ErrHeld) && strings.Contains(err.Error(), "maria@bastion-1"):
 				refused.Add(1)
 			default:
 				t.Error(err)
@@ -122,7 +122,7 @@ func TestP10_RunNow_SeesOpenClaim(t *testing.T) {
 	if err := tx.Commit(ctx); err != nil {
 		t.Fatal(err)
 	}
-	if err := <-answer; !errors.Is(err, replay.ErrHeld) || !strings.Contains(err.Error(), "bastion-2") {
+	if err := <-answer; !errors.Is(err, record.ErrHeld) || !strings.Contains(err.Error(), "bastion-2") {
 		t.Fatalf("got %v", err)
 	}
 }
@@ -226,7 +226,7 @@ func TestP8_DeadProcess_WorkTakenOver(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Archive(1, 2, 3)
-	id := b.Queue(replay.Apply, 3)
+	id := b.Queue(record.Apply, 3)
 	sweep := timetable.Schedule{
 		Name: "varredura", Spec: "* * * * *", Zone: time.UTC,
 		Task: b.Store().SweepSchedule("varredura"),
@@ -241,7 +241,7 @@ func TestP8_DeadProcess_WorkTakenOver(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	report, err := b.Runner().Pass(ctx, nil, 0)
-	if err != nil || len(report.Replays) != 1 || report.Replays[0].State != replay.Done {
+	if err != nil || len(report.Replays) != 1 || report.Replays[0].State != record.Done {
 		t.Fatalf("%s: %+v, %v", id, report, err)
 	}
 	b.WantDelivered(1, 1, 2, 3)

@@ -14,8 +14,8 @@ import (
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store/slots"
 	"reprise.dev/reprise/ledger/sleep"
 )
@@ -58,7 +58,7 @@ func (r *Runner) fireLoop(ctx context.Context, s timetable.Schedule) {
 
 // leavesSchedule reports whether a process with a role started earlier and defines a schedule differently.
 func (r *Runner) leavesSchedule(ctx context.Context, role string, s timetable.Schedule) bool {
-	return r.leavesTo(ctx, role, replay.OfSchedule(s.Name),
+	return r.leavesTo(ctx, role, record.OfSchedule(s.Name),
 		"a host that started earlier defines this schedule differently: that host runs it")
 }
 
@@ -115,7 +115,7 @@ func (r *Runner) lastSlot(ctx context.Context, s timetable.Schedule, now time.Ti
 	if err != nil {
 		return nil, err
 	}
-	if _, said := r.othersSaid.LoadOrStore(replay.OfSchedule(s.Name), true); last == nil && !said {
+	if _, said := r.othersSaid.LoadOrStore(record.OfSchedule(s.Name), true); last == nil && !said {
 		former, err := r.store.FormerSchedules(ctx, s.Name)
 		if err != nil {
 			return nil, err

@@ -17,8 +17,8 @@ import (
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/engine/runner"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // TestP10_Slot_OnceOnTwoHosts: a hundred slots, both hosts at the same moment.
@@ -195,14 +195,14 @@ func TestP10_Slot_IDTaken(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	first := instant(t, "2026-06-01T00:00:00Z")
-	for name, window := range map[string]func(time.Time) replay.Scope{
-		"another day": func(slot time.Time) replay.Scope { return batchtest.Window(slot.Unix(), slot.Unix()+60) },
-		"the same":    func(time.Time) replay.Scope { return batchtest.Window(1, 2) },
+	for name, window := range map[string]func(time.Time) record.Scope{
+		"another day": func(slot time.Time) record.Scope { return batchtest.Window(slot.Unix(), slot.Unix()+60) },
+		"the same":    func(time.Time) record.Scope { return batchtest.Window(1, 2) },
 	} {
 		s := timetable.Schedule{
 			Name: name, Spec: "*/5 * * * *", Zone: time.UTC,
-			Task: batchtest.CheckTask(b.Store(), timetable.Checks{Schedule: name}, func(slot time.Time) replay.Request {
-				return replay.Request{ID: strings.ReplaceAll(name, " ", "-"), Scope: window(slot)}
+			Task: batchtest.CheckTask(b.Store(), timetable.Checks{Schedule: name}, func(slot time.Time) record.Request {
+				return record.Request{ID: strings.ReplaceAll(name, " ", "-"), Scope: window(slot)}
 			}),
 		}
 		slotOnRecord(b, name, first)
@@ -214,7 +214,7 @@ func TestP10_Slot_IDTaken(t *testing.T) {
 		if got := slots(b, name); got != "concluido falhou falhou" {
 			t.Errorf("%s: %s", name, got)
 		}
-		if _, err := b.Store().RunNow(t.Context(), s, "maria@bastion-1"); !errors.Is(err, replay.ErrExists) {
+		if _, err := b.Store().RunNow(t.Context(), s, "maria@bastion-1"); !errors.Is(err, record.ErrExists) {
 			t.Errorf("%s by hand: %v", name, err)
 		}
 	}

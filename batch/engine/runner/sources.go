@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/events/source"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger/sleep"
 )
 
@@ -36,7 +36,7 @@ func (r *Runner) pull(ctx context.Context, sources []*source.Source) []source.Re
 	for i, s := range source.Together(sources) {
 		all.Go(func() {
 			var err error
-			if reports[i], err = s.Pull(ctx, s.LogProgress()); err != nil && !errors.Is(err, replay.ErrHeld) {
+			if reports[i], err = s.Pull(ctx, s.LogProgress()); err != nil && !errors.Is(err, record.ErrHeld) {
 				r.log.Warn("pull", "source", s.Name, "error", err)
 			}
 		})

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/pgtest"
 	"reprise.dev/reprise/schema/seedsql"
 )
@@ -31,7 +31,7 @@ func TestP1_LiveBesideTwoReplays(t *testing.T) {
 			select g, 'ev-' || g, 'pedido.pago', 'P-' || g, 1, '{"valorCentavos":10000,"percentual":5}',
 				'2026-10-14T12:00:00Z'
 			from generate_series($1::bigint, $2::bigint) g`, first, last)
-		request := replay.Request{Mode: replay.Apply, Scope: batchtest.Positions(first, last)}
+		request := record.Request{Mode: record.Apply, Scope: batchtest.Positions(first, last)}
 		replays := []string{b.QueueWith(request), b.QueueWith(request)}
 		start := make(chan struct{})
 		var all sync.WaitGroup
@@ -49,7 +49,7 @@ func TestP1_LiveBesideTwoReplays(t *testing.T) {
 			all.Go(func() {
 				<-start
 				r := b.Run(id)
-				b.WantState(r, replay.Done)
+				b.WantState(r, record.Done)
 				e := r.Summary.Effects[batchtest.Notify]
 				if e.Applied+e.Registered != events {
 					t.Errorf("%s: %+v", id, e)

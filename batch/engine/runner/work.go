@@ -11,7 +11,7 @@ import (
 	"reprise.dev/reprise/batch/base/trace"
 	"reprise.dev/reprise/batch/engine"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store/job"
 )
 
@@ -54,7 +54,7 @@ func (r *Runner) writeState(ctx context.Context, job *river.Job[job.StateArgs]) 
 
 func (r *Runner) finish(ctx context.Context, job *river.Job[job.FinishArgs]) error {
 	err := r.engine.Finish(ctx, job.Args)
-	if errors.Is(err, replay.ErrStopped) {
+	if errors.Is(err, record.ErrStopped) {
 		return river.JobSnooze(0)
 	}
 	return err

@@ -7,8 +7,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -99,7 +99,7 @@ func Removable(ctx context.Context, tx pgx.Tx, positions string) (r Removal, err
 	switch err := tx.QueryRow(ctx, referrerSQL, positions).Scan(&kind, &name); {
 	case err == nil:
 		return r, bilingual.Errorf("its events have to stay: %w", "os eventos dela têm de ficar: %w",
-			bilingual.Errorf(referrers[kind][0], referrers[kind][1], name)).Because(replay.ErrState)
+			bilingual.Errorf(referrers[kind][0], referrers[kind][1], name)).Because(record.ErrState)
 	case !db.IsNoRows(err):
 		return r, fmt.Errorf("what refers to the events: %w", err)
 	}

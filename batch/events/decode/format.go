@@ -6,7 +6,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/base/value"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -100,5 +100,5 @@ func Elements(path string) func(*Decoder, gjson.Result) []Part {
 }
 
 // ErrFormat: the format of the file is unknown, or differs from the stated one. Name the right one, or write a mapping.
-// It is a [replay.ErrUsage].
-var ErrFormat = bilingual.Errorf("%w: format", "%w: formato", replay.ErrUsage)
+// It is a [record.ErrUsage].
+var ErrFormat = bilingual.Errorf("%w: format", "%w: formato", record.ErrUsage)

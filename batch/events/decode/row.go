@@ -5,7 +5,6 @@ import (
 
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/events/input"
-	"reprise.dev/reprise/batch/exports/outcome"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )
@@ -19,10 +18,10 @@ type Row struct {
 	Kind     []byte // the type of event
 	Order    []byte
 	Payload  []byte
-	Original []byte        // source of a converted payload; nil if unchanged
-	Metadata []byte        // an object: headers, tenant; nil if there is none
-	Receipt  []byte        // of an effect that was sent: the provider's id, as JSON; nil if there is none
-	Delivery *outcome.Line // of a line in a file of sent effects, also one that is ignored; only package seed reads it
+	Original []byte // source of a converted payload; nil if unchanged
+	Metadata []byte // an object: headers, tenant; nil if there is none
+	Receipt  []byte // of an effect that was sent: the provider's id, as JSON; nil if there is none
+	Delivery any    // how a line in a file of sent effects has ended, also one that is ignored; only its format knows the type
 	At       value.Instant
 	OtherAt  int64   // with [Decoder.Ordered]: the other instant that a local time may mean; else 0
 	Former   *Former // set with [Decoder.Former]

@@ -8,10 +8,12 @@ import (
 )
 
 // Record converts a table's record to a JSON object of texts. An empty field is null.
-func Record(names []string, fields [][]byte) gjson.Result { return record(names, fields, false) }
+func Record(names []string, fields [][]byte) gjson.Result {
+	return objectOfFields(names, fields, false)
+}
 
-// record does the same. With texts, a field that is empty but not nil is an empty text.
-func record(names []string, fields [][]byte, texts bool) gjson.Result {
+// objectOfFields does the same. With texts, a field that is empty but not nil is an empty text.
+func objectOfFields(names []string, fields [][]byte, texts bool) gjson.Result {
 	doc := []byte{'{'}
 	for i, name := range names {
 		if i >= len(fields) {
@@ -54,7 +56,7 @@ func (d *Decoder) tableRows(t *input.Table) func(emit func(Row, *value.Fault)) e
 			emit(r, f)
 			return nil
 		}
-		d.events(l, record(t.Names, fields, texts), emit)
+		d.events(l, objectOfFields(t.Names, fields, texts), emit)
 		return nil
 	}
 }

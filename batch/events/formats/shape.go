@@ -14,7 +14,7 @@ import (
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/events/decode"
 	"reprise.dev/reprise/batch/events/input"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -40,7 +40,7 @@ func Shape(s *input.Source, list string, columns []string) error {
 		return nil
 	case text[0] != '{' && (len(columns) > 0 || input.IsTable(text)):
 		s.Table, err = s.AsTable(columns, archiveRow)
-		if err != nil && !errors.Is(err, replay.ErrUsage) {
+		if err != nil && !errors.Is(err, record.ErrUsage) {
 			err = fmt.Errorf("%w csv: %w", error(decode.ErrFormat), err)
 		}
 		return err

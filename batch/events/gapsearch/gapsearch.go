@@ -1,5 +1,5 @@
-// Package gapsearch bounds the search for missing positions in a scope of orders. The events of one order may lie years
-// apart, and a search between them would read the whole archive.
+// Package gapsearch finds the positions that have no event. It bounds the search in a scope of orders, because the events
+// of one order may lie years apart, and a search between them would read the whole archive.
 package gapsearch
 
 import (
@@ -7,7 +7,7 @@ import (
 	"fmt"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 const searchedEvents = 10_000
@@ -17,7 +17,7 @@ const startSQL = `
 
 // Start returns the position at which the search from first to last begins, or nil if it covers them all. A caller
 // that reports gaps must report this position too, because nothing is known about those before it.
-func Start(ctx context.Context, q db.Querier, s replay.Scope, first, last int64) (start *int64, err error) {
+func Start(ctx context.Context, q db.Querier, s record.Scope, first, last int64) (start *int64, err error) {
 	if len(s.Orders) > 0 {
 		err = q.QueryRow(ctx, startSQL, first, last, searchedEvents-1).Scan(&start)
 	}

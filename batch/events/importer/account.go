@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/events/gapsearch"
 )
 
 const (
@@ -67,14 +67,14 @@ func account(ctx context.Context, pool db.Beginner, r *Report) error {
 		}
 		r.Orders, r.VersionGaps, r.Headless = found.Orders, found.VersionGaps, found.Headless
 		if found.Held < r.Last-r.First+1 {
-			r.FirstGaps, r.Gaps, err = query.MissingPositions(ctx, tx, r.First, r.Last, maxGaps)
+			r.FirstGaps, r.Gaps, err = gapsearch.MissingPositions(ctx, tx, r.First, r.Last, maxGaps)
 		}
 		return err
 	})
 }
 
-// record stores a file in table importacao; the format includes the rule for derived numbers.
-func record(ctx context.Context, pool *pgxpool.Pool, f *fileRun, rule string, o *Options) error {
+// recordImport stores a file in table importacao; the format includes the rule for derived numbers.
+func recordImport(ctx context.Context, pool *pgxpool.Pool, f *fileRun, rule string, o *Options) error {
 	format := f.Format
 	if rule != "" {
 		format += " (" + rule + ")"

@@ -12,7 +12,7 @@ import (
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/events/decode"
 	"reprise.dev/reprise/batch/events/importer"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -94,7 +94,7 @@ func TestCSV_Headers(t *testing.T) {
 	} {
 		_, err := importer.Import(t.Context(), pool,
 			importer.Options{Files: []string{write(t, "day.csv", header, row)}})
-		if !errors.Is(err, decode.ErrFormat) || !errors.Is(err, replay.ErrUsage) {
+		if !errors.Is(err, decode.ErrFormat) || !errors.Is(err, record.ErrUsage) {
 			t.Errorf("%s: %v", header, err)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/events/importer"
 	"reprise.dev/reprise/batch/events/number"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -77,7 +77,7 @@ func TestOrder_OpenIsAsked(t *testing.T) {
 	for name, c := range cases {
 		path := write(t, "day", c.lines...)
 		_, err := importer.Import(t.Context(), pool, importer.Options{Files: []string{path}})
-		if !errors.Is(err, number.ErrOrder) || !errors.Is(err, replay.ErrUsage) ||
+		if !errors.Is(err, number.ErrOrder) || !errors.Is(err, record.ErrUsage) ||
 			!strings.Contains(err.Error(), "--order-by file") || len(archived(t, pool)) != 0 {
 			t.Errorf("%s: %v", name, err)
 		}

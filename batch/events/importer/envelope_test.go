@@ -15,7 +15,7 @@ import (
 	"reprise.dev/reprise/batch/events/decode"
 	"reprise.dev/reprise/batch/events/importer"
 	"reprise.dev/reprise/batch/events/number"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -186,7 +186,7 @@ func TestKeys(t *testing.T) {
 	}
 	for range 2 { // a refused import does not make its category known
 		_, err = importer.Import(t.Context(), pool, importer.Options{Files: []string{streams}, Category: "cont"})
-		if !errors.Is(err, replay.ErrUsage) ||
+		if !errors.Is(err, record.ErrUsage) ||
 			!strings.Contains(err.Error(), `no event is of "cont"; there are events of pedido, conta`) {
 			t.Errorf("a category that does not exist: %v", err)
 		}

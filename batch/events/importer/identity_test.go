@@ -17,8 +17,8 @@ import (
 	"reprise.dev/reprise/schema/pgtest"
 )
 
-// record is a line of kcat, sent some seconds after the usual one.
-func record(offset, after int, headers string) string {
+// kcatLine is a line of kcat, sent some seconds after the usual one.
+func kcatLine(offset, after int, headers string) string {
 	return fmt.Sprintf(`{"topic":"t","partition":0,"offset":%d,"tstype":"create","ts":%d,"headers":[%s],"key":"P","payload":"{}"}`,
 		offset, (second+after)*1000, headers)
 }
@@ -36,19 +36,19 @@ func TestP18_OneEventOneID(t *testing.T) {
 	pool := pgtest.New(t)
 	const id, ce = `"id","e1"`, `"ce_id","1","ce_source","s"`
 	const row = `{"id":7,"aggregatetype":"a","aggregateid":5,"type":"t","payload":{},"created_at":"2026-10-14T12:00:00Z"}`
-	binary, structured := record(0, 0, ce), cloudEvent("1", "P", second)
+	binary, structured := kcatLine(0, 0, ce), cloudEvent("1", "P", second)
 	for name, c := range map[string]struct {
 		first, then, between, prefix string
 		ids                          string
 		rejected                     int64
 		together                     bool
 	}{
-		"headers, then none":     {first: record(0, 0, id), then: record(0, 0, ""), ids: "e1", together: true},
-		"no headers, then some":  {first: record(0, 0, ""), then: record(0, 0, id), ids: "t-0-0"},
-		"sent again later":       {first: record(0, 0, id), then: record(1, 9, id), ids: "e1", together: true},
-		"topic made anew":        {first: record(0, 0, ""), then: record(0, 9, ""), ids: "t-0-0", rejected: 1, together: true},
-		"the same with a prefix": {first: record(0, 0, ""), then: record(0, 9, ""), prefix: "b-", ids: "t-0-0 b-t-0-0"},
-		"the same with ids":      {first: record(0, 0, ""), then: record(0, 9, id), ids: "t-0-0 e1"},
+		"headers, then none":     {first: kcatLine(0, 0, id), then: kcatLine(0, 0, ""), ids: "e1", together: true},
+		"no headers, then some":  {first: kcatLine(0, 0, ""), then: kcatLine(0, 0, id), ids: "t-0-0"},
+		"sent again later":       {first: kcatLine(0, 0, id), then: kcatLine(1, 9, id), ids: "e1", together: true},
+		"topic made anew":        {first: kcatLine(0, 0, ""), then: kcatLine(0, 9, ""), ids: "t-0-0", rejected: 1, together: true},
+		"the same with a prefix": {first: kcatLine(0, 0, ""), then: kcatLine(0, 9, ""), prefix: "b-", ids: "t-0-0 b-t-0-0"},
+		"the same with ids":      {first: kcatLine(0, 0, ""), then: kcatLine(0, 9, id), ids: "t-0-0 e1"},
 		"a prefix too many":      {first: row, then: row, prefix: "b-", ids: "7"},
 		"binary, structured":     {first: binary, then: structured, ids: "1"},
 		"structured, binary":     {first: structured, then: binary, ids: "s#1", together: true},
@@ -56,7 +56,7 @@ func TestP18_OneEventOneID(t *testing.T) {
 			first: binary, between: "update evento_arquivado set metadados_origem = null", then: structured, ids: "1",
 		},
 		"binary of two sources": {
-			first: binary, then: record(1, 0, `"ce_id","1","ce_source","z"`), ids: "1 z#1", together: true,
+			first: binary, then: kcatLine(1, 0, `"ce_id","1","ce_source","z"`), ids: "1 z#1", together: true,
 		},
 		"structured of another source": {first: binary, then: strings.Replace(structured, `"s"`, `"z"`, 1), ids: "1 z#1"},
 		"purged": {
@@ -118,7 +118,7 @@ func TestP18_Positions(t *testing.T) {
 		insert into reprocessamento_checkpoint (execucao_id, ultima_posicao) values ('ao-vivo', 3300);
 		insert into ao_vivo (execucao_id) values ('ao-vivo'); insert into ao_vivo_lacuna values ('ao-vivo', 8, 8)`)
 	for _, c := range [][2]int{{7, 8}, {5, 3301}} { // the live consumer awaits the first only
-		r := do(t, pool, importer.Options{Files: []string{write(t, "news", record(c[0], 0, ""))}, FeedLive: true})
+		r := do(t, pool, importer.Options{Files: []string{write(t, "news", kcatLine(c[0], 0, ""))}, FeedLive: true})
 		if r.Last != int64(c[1]) {
 			t.Errorf("offset %d is at %d", c[0], r.Last)
 		}
@@ -130,7 +130,7 @@ func TestPipe_StoresAsItGoes(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ lines, want []string }{
 		"numbered": {[]string{v1, v2}, []string{"1 a P 1", "3 d P 3"}},
-		"derived":  {[]string{record(4, 5, ""), record(6, 0, "")}, []string{"5 t-0-4 P 1", "7 t-0-6 P 2"}},
+		"derived":  {[]string{kcatLine(4, 5, ""), kcatLine(6, 0, "")}, []string{"5 t-0-4 P 1", "7 t-0-6 P 2"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -164,12 +164,12 @@ func TestMetadata(t *testing.T) {
 	pool := pgtest.New(t)
 	const message = `{"global_position":1,"position":0,"id":"m","type":"t","stream_name":"a-1","data":{},"time":"2026-10-14 12:00:00",`
 	for line, want := range map[string]string{
-		record(0, 0, `"tenant","x","Authorization","Bearer 1","none",null`): `{"tenant": "x"}`,
-		message + `"metadata":{"a":1},"tenant_id":7}`:                       `{"a": 1, "tenant_id": 7}`,
-		message + `"metadata":"{\"a\":1}"}`:                                 `{"a": 1}`,
-		message + `"metadata":"--- yaml"}`:                                  `{"metadata": "--- yaml"}`,
-		message + `"metadata":null}`:                                        "",
-		`{"metadados_origem":{"a":1},` + v1[1:]:                             `{"a": 1}`,
+		kcatLine(0, 0, `"tenant","x","Authorization","Bearer 1","none",null`): `{"tenant": "x"}`,
+		message + `"metadata":{"a":1},"tenant_id":7}`:                         `{"a": 1, "tenant_id": 7}`,
+		message + `"metadata":"{\"a\":1}"}`:                                   `{"a": 1}`,
+		message + `"metadata":"--- yaml"}`:                                    `{"metadata": "--- yaml"}`,
+		message + `"metadata":null}`:                                          "",
+		`{"metadados_origem":{"a":1},` + v1[1:]:                               `{"a": 1}`,
 	} {
 		do(t, pool, importer.Options{Files: []string{write(t, "day", line)}})
 		var got []byte

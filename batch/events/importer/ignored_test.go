@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"reprise.dev/reprise/batch/events/gapsearch"
 	"reprise.dev/reprise/batch/events/importer"
-	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -56,7 +56,7 @@ func TestP8_IgnoredPositions_AreNoGaps(t *testing.T) {
 			if got := fmt.Sprint(r.FirstGaps); got != c.want || r.Gaps != int64(len(r.FirstGaps)) {
 				t.Errorf("%s, dry run %t: %d missing: %s, want %s", c.name, o.DryRun, r.Gaps, got, c.want)
 			}
-			_, missing, err := query.MissingPositions(t.Context(), pool, 1, 2000, 1)
+			_, missing, err := gapsearch.MissingPositions(t.Context(), pool, 1, 2000, 1)
 			if err != nil || o.DryRun && missing != 2000 {
 				t.Errorf("%s: a dry run left %d positions missing, %v", c.name, missing, err)
 			}

@@ -14,7 +14,7 @@ import (
 	"reprise.dev/reprise/batch/events/formats"
 	"reprise.dev/reprise/batch/events/mapping"
 	"reprise.dev/reprise/batch/events/number"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -64,18 +64,18 @@ type Options struct {
 // check fills in defaults and refuses contradictory options.
 func (o *Options) check() error {
 	if len(o.Files) == 0 {
-		return bilingual.Errorf("%w: no file to import", "%w: nenhum arquivo a importar", replay.ErrUsage)
+		return bilingual.Errorf("%w: no file to import", "%w: nenhum arquivo a importar", record.ErrUsage)
 	}
 	for i, name := range o.Files {
 		if slices.Contains(o.Files[:i], name) {
-			return bilingual.Errorf("%w: %s is named twice", "%w: %s foi citado duas vezes", replay.ErrUsage, name)
+			return bilingual.Errorf("%w: %s is named twice", "%w: %s foi citado duas vezes", record.ErrUsage, name)
 		}
 	}
 	if o.Rejects != "" && slices.Contains(o.Files, o.Rejects) {
 		return bilingual.Errorf(
 			"%w: %s is a file to import; rejects need another",
 			"%w: %s é um arquivo a importar; as rejeições precisam de outro",
-			replay.ErrUsage, o.Rejects,
+			record.ErrUsage, o.Rejects,
 		)
 	}
 	if o.Format != "" && o.Format != formats.FormatAuto {
@@ -87,21 +87,21 @@ func (o *Options) check() error {
 		return bilingual.Errorf(
 			"%w: order by %q: it is time, id or file",
 			"%w: ordenar por %q: use time, id ou file",
-			replay.ErrUsage, o.OrderBy,
+			record.ErrUsage, o.OrderBy,
 		)
 	}
 	if !slices.Contains([]decode.KeyBy{decode.KeyDefault, decode.KeyID, decode.KeyCategory, decode.KeyRaw}, o.Key) {
 		return bilingual.Errorf(
 			"%w: key %q: it is id, category or raw",
 			"%w: chave %q: use id, category ou raw",
-			replay.ErrUsage, o.Key,
+			record.ErrUsage, o.Key,
 		)
 	}
 	if !slices.Contains([]value.Dates{"", value.DayFirst, value.MonthFirst}, o.Dates) {
 		return bilingual.Errorf(
 			"%w: dates %q: it is day-first or month-first",
 			"%w: datas %q: use day-first ou month-first",
-			replay.ErrUsage, o.Dates,
+			record.ErrUsage, o.Dates,
 		)
 	}
 	if o.Stdin == nil {
@@ -168,7 +168,7 @@ func Import(ctx context.Context, pool *pgxpool.Pool, o Options) (Report, error) 
 				"queue a simulation, and let another role approve it",
 			"%w: aqui o que é enviado precisa de duas pessoas, e --feed-live faz enviar efeitos: importe sem essa opção, "+
 				"ponha uma simulação na fila, e peça que outro usuário do banco a aprove",
-			replay.ErrNotAllowed,
+			record.ErrNotAllowed,
 		)
 	}
 	return r.report, err

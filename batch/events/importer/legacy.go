@@ -15,7 +15,7 @@ import (
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/events/archive"
 	"reprise.dev/reprise/batch/events/decode"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -98,7 +98,7 @@ func (r *run) refuseSplit(ctx context.Context, p *parcel) error {
 			"Say whether that is one order (--key %s) or two (--key %s)",
 		"%w: %s: o arquivo de eventos tem o pedido %s, como uma versão anterior o chamava, e esta importação o "+
 			"chamaria de %s. Diga se isso é um pedido só (--key %s) ou dois (--key %s)",
-		replay.ErrUsage, p.file.Name, value.Excerpt(was), value.Excerpt(is), same, other,
+		record.ErrUsage, p.file.Name, value.Excerpt(was), value.Excerpt(is), same, other,
 	))
 }
 

@@ -10,7 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/events/decode"
 	"reprise.dev/reprise/batch/events/importer"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -44,7 +44,7 @@ func wantLastEvent(t *testing.T, pool *pgxpool.Pool, want string) {
 func wantQuestion(t *testing.T, pool *pgxpool.Pool, files []string, want string) {
 	t.Helper()
 	r, err := importer.Import(t.Context(), pool, importer.Options{Files: files})
-	if !errors.Is(err, replay.ErrUsage) || !strings.Contains(err.Error(), want) || r.Imported > 0 {
+	if !errors.Is(err, record.ErrUsage) || !strings.Contains(err.Error(), want) || r.Imported > 0 {
 		t.Errorf("%d imported, error %v, want %s", r.Imported, err, want)
 	}
 }

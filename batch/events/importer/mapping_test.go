@@ -14,7 +14,7 @@ import (
 	"reprise.dev/reprise/batch/events/formats"
 	"reprise.dev/reprise/batch/events/importer"
 	mappings "reprise.dev/reprise/batch/events/mapping"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -99,7 +99,7 @@ func TestMapping_Refused(t *testing.T) {
 			m += "x"
 		}
 		if _, err := importer.Import(t.Context(), pool,
-			importer.Options{Files: []string{path}, Mapping: m}); !errors.Is(err, replay.ErrUsage) {
+			importer.Options{Files: []string{path}, Mapping: m}); !errors.Is(err, record.ErrUsage) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/events/importer"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -292,7 +292,7 @@ func TestGapsAreReported(t *testing.T) {
 	}
 	path := write(t, "day.ndjson", version(12, 6), version(5, 2), event(7, paid), version(6, 3), version(20, 9))
 	r := do(t, pool, importer.Options{Files: []string{path}})
-	want := []replay.Gap{{First: 8, Last: 11}, {First: 13, Last: 19}}
+	want := []record.Gap{{First: 8, Last: 11}, {First: 13, Last: 19}}
 	if diff := cmp.Diff(want, r.FirstGaps); diff != "" || r.Gaps != 11 || r.Orders != 2 || r.VersionGaps != 4 ||
 		r.First != 5 || r.Last != 20 || r.Headless != 1 {
 		t.Errorf("%s %+v", diff, r)

@@ -5,6 +5,7 @@ import (
 
 	"reprise.dev/reprise/batch/events/decode"
 	"reprise.dev/reprise/batch/events/number"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -36,7 +37,7 @@ type Report struct {
 	// Of the archive between First and Last; in a dry run, of the imported events only.
 	Orders      int64
 	Gaps        int64        // missing positions
-	FirstGaps   []replay.Gap // at most 100
+	FirstGaps   []record.Gap // at most 100
 	VersionGaps int64        // versions missing between an order's first and last
 	Headless    int64        // orders without a first version in the archive
 	// Unexamined is the reason why gaps and orders were not counted, if so.

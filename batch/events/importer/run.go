@@ -368,7 +368,7 @@ func (r *run) finish(ctx context.Context, f *fileRun) (err error) {
 	if r.o.DryRun {
 		return nil
 	}
-	return record(ctx, r.pool, f, r.rule(f), &r.o)
+	return recordImport(ctx, r.pool, f, r.rule(f), &r.o)
 }
 
 // rule returns how the numbers of a file's events were derived; "" if they were not.

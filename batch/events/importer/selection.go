@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgerrcode"
 
 	"reprise.dev/reprise/batch/base/value"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -38,5 +38,5 @@ func (r *run) checkSelection(ctx context.Context) error {
 		return nil
 	}
 	return bilingual.Errorf("%w: no event is of %q; there are events of %s", "%w: nenhum evento é de %q; há eventos de %s",
-		replay.ErrUsage, r.o.Category+r.o.Tenant, value.Excerpt(strings.Join(r.shared.Others, ", ")))
+		record.ErrUsage, r.o.Category+r.o.Tenant, value.Excerpt(strings.Join(r.shared.Others, ", ")))
 }

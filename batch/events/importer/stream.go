@@ -10,7 +10,7 @@ import (
 	"reprise.dev/reprise/batch/events/formats"
 	"reprise.dev/reprise/batch/events/input"
 	"reprise.dev/reprise/batch/events/mapping"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/teamcode/jq"
 )
 
@@ -50,7 +50,7 @@ func (s *Stream) Mapping() string {
 		return ""
 	}
 	if jq.IsCorrected(s.run.mapped.Program) { // It may give other ids than it gave when a source pinned it.
-		return s.run.mapped.Digest() + replay.CorrectedJQ
+		return s.run.mapped.Digest() + record.CorrectedJQ
 	}
 	return s.run.mapped.Digest()
 }

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"reprise.dev/reprise/batch/base/value"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -28,7 +28,7 @@ type encoding struct {
 	sample         string
 }
 
-var errEncoding = bilingual.Errorf("%w: encoding", "%w: codificação", replay.ErrUsage)
+var errEncoding = bilingual.Errorf("%w: encoding", "%w: codificação", record.ErrUsage)
 
 // SetEncoding names the code page of the lines that are not UTF-8; with "utf-8" they stay invalid. Without a name a
 // table may be in Windows-1252. Call it before the first read.

@@ -22,10 +22,10 @@ func (t *Table) nextOfList() ([][]byte, Line, *value.Fault, error) {
 	if err != nil {
 		return nil, line, nil, err
 	}
-	return t.unlessTotals(record{fields, line, fault})
+	return t.unlessTotals(tableRecord{fields, line, fault})
 }
 
-func (t *Table) unlessTotals(read record) ([][]byte, Line, *value.Fault, error) {
+func (t *Table) unlessTotals(read tableRecord) ([][]byte, Line, *value.Fault, error) {
 	if read.fault == nil && t.totals.areIn(read, t.Names) {
 		fields, line, fault, err := t.nextFilled()
 		if errors.Is(err, io.EOF) {
@@ -34,7 +34,7 @@ func (t *Table) unlessTotals(read record) ([][]byte, Line, *value.Fault, error) 
 		if err != nil {
 			return nil, line, nil, err
 		}
-		t.afterTotals = &record{fields, line, fault}
+		t.afterTotals = &tableRecord{fields, line, fault}
 	}
 	t.totals.add(read.fields)
 	return read.fields, read.line, read.fault, nil

@@ -18,8 +18,8 @@ type Table struct {
 	// TellsNull: it quotes only where needed, as PostgreSQL does, so a quoted empty field is a text.
 	TellsNull bool
 
-	first []record // read in advance
-	order []int    // positions of the named fields, if a later header changed them
+	first []tableRecord // read in advance
+	order []int         // positions of the named fields, if a later header changed them
 
 	titled int64 // the line of a header under a title
 	// The arguments of [Source.AsTable].
@@ -28,10 +28,10 @@ type Table struct {
 
 	totals totals
 	// afterTotals is the record that has shown a row of totals not to be the last one.
-	afterTotals *record
+	afterTotals *tableRecord
 }
 
-type record struct {
+type tableRecord struct {
 	fields [][]byte
 	line   Line
 	fault  *value.Fault
@@ -72,7 +72,7 @@ func (s *Source) AsTable(names []string, isRow func([][]byte) []string) (*Table,
 	}
 	if t.Names != nil {
 		if header, _ := t.header(fields); !header {
-			t.first = []record{{fields, l, nil}}
+			t.first = []tableRecord{{fields, l, nil}}
 			t.totals.add(fields)
 		}
 		return t, nil
@@ -116,7 +116,7 @@ func (t *Table) Peek() ([][]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		t.first = append(t.first, record{fields, l, fault})
+		t.first = append(t.first, tableRecord{fields, l, fault})
 	}
 	return t.first[0].fields, nil
 }

@@ -85,7 +85,7 @@ func (t *totals) add(fields [][]byte) {
 }
 
 // areIn reports whether a record has nothing but totals.
-func (t *totals) areIn(read record, names []string) bool {
+func (t *totals) areIn(read tableRecord, names []string) bool {
 	isCutOff := read.line.Unfinished && len(read.fields) < len(names)
 	if isCutOff || len(read.fields) > min(len(names), len(t.columns)) {
 		return false

@@ -50,7 +50,7 @@ func (m *Mapping) check() (problems []error) {
 		if !slices.Contains([]string{"", "json", "base64", "hex"}, c.Decode) {
 			problem("columns.%s.decode is json, base64 or hex", "columns.%s.decode é json, base64 ou hex", name)
 		}
-		if _, known := units[c.Unit]; !known && c.Unit != "" {
+		if _, known := TimeUnits[c.Unit]; !known && c.Unit != "" {
 			problem("columns.%s.unit is s, ms or us", "columns.%s.unit é s, ms ou us", name)
 		}
 		if _, err := schedule.Zone(c.Zone); err != nil {
@@ -92,15 +92,15 @@ func (c Column) of(name string) Column {
 		only.Add = c.Add
 	case "pedido_id":
 		only.CutAfter, only.PrefixFrom, only.Parts = c.CutAfter, c.PrefixFrom, c.Parts
-	case eventID:
+	case EffectEvent:
 		only.CutAfter = c.CutAfter
 	case "tipo":
 		only.Translate, only.Value = c.Translate, c.Value
-	case effectKind:
+	case EffectKind:
 		only.Translate = c.Translate
-	case "payload", content:
+	case "payload", EffectContent:
 		only.Decode = c.Decode
-	case ocorridoEm, sentAt:
+	case ocorridoEm, EffectSentAt:
 		only.Zone, only.Unit, only.DayFirst = c.Zone, c.Unit, c.DayFirst
 	}
 	return only

@@ -16,8 +16,8 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// split returns the events of a document: from its list, and from the program's output for each.
-func (m *Mapping) split(d *decode.Decoder, doc gjson.Result) []decode.Part {
+// Split returns the events of a document: from its list, and from the program's output for each.
+func (m *Mapping) Split(d *decode.Decoder, doc gjson.Result) []decode.Part {
 	parts := decode.Elements(m.Events)(d, doc)
 	if m.program == nil {
 		return parts
@@ -113,10 +113,10 @@ func (m *Mapping) decode(c *decode.Document, r *decode.Row, base *decode.Format)
 		c.Fail(value.CodeMissing, "%s is missing", "falta %s", version.From)
 	}
 	if from := m.Columns["id"].From; from != "" {
-		r.ID = m.identifier(c, from)
+		r.ID = m.Identifier(c, from)
 	}
 	if kind := m.Columns["tipo"]; kind.From != "" {
-		r.Kind = m.identifier(c, kind.From)
+		r.Kind = m.Identifier(c, kind.From)
 		if to, known := kind.Translate[string(r.Kind)]; known {
 			r.Kind = []byte(to)
 		}
@@ -171,7 +171,7 @@ func (m *Mapping) order(c *decode.Document, r *decode.Row) {
 		r.Order = m.joinedKey(c, column.Parts)
 		return
 	}
-	r.Order = m.identifier(c, column.From)
+	r.Order = m.Identifier(c, column.From)
 	if column.CutAfter != "" {
 		_, id, found := strings.Cut(string(r.Order), column.CutAfter)
 		if r.Order = []byte(id); !found || id == "" {
@@ -183,17 +183,18 @@ func (m *Mapping) order(c *decode.Document, r *decode.Row) {
 		}
 	}
 	if column.PrefixFrom != "" && len(r.Order) > 0 {
-		r.Order = slices.Concat(m.identifier(c, column.PrefixFrom), []byte("-"), r.Order)
+		r.Order = slices.Concat(m.Identifier(c, column.PrefixFrom), []byte("-"), r.Order)
 	}
 }
 
 func (m *Mapping) time(c *decode.Document, r *decode.Row) {
 	if column := m.Columns[ocorridoEm]; column.From != "" {
-		r.At = column.instant(c)
+		r.At = column.Instant(c)
 	}
 }
 
-func (column Column) instant(c *decode.Document) value.Instant {
+// Instant reads the column as a time.
+func (column Column) Instant(c *decode.Document) value.Instant {
 	switch v := c.Get(column.From); {
 	case column.DayFirst:
 		c.D.Dates = value.DayFirst
@@ -202,7 +203,7 @@ func (column Column) instant(c *decode.Document) value.Instant {
 		if v.Type == gjson.String { // tables hold numbers as text
 			v = gjson.Result{Type: gjson.Number, Raw: strings.TrimSpace(v.Str)}
 		}
-		return c.Epoch(v, units[column.Unit])
+		return c.Epoch(v, TimeUnits[column.Unit])
 	default:
 		return c.Instant(column.From)
 	}
@@ -210,15 +211,16 @@ func (column Column) instant(c *decode.Document) value.Instant {
 
 func (m *Mapping) payload(c *decode.Document, r *decode.Row) {
 	if len(m.Payload) > 0 {
-		r.Payload, r.Original = m.built(c), []byte(c.Raw)
+		r.Payload, r.Original = m.BuildPayload(c), []byte(c.Raw)
 		return
 	}
 	if column := m.Columns["payload"]; column.From != "" {
-		r.Payload = column.json(c)
+		r.Payload = column.JSON(c)
 	}
 }
 
-func (column Column) json(c *decode.Document) []byte {
+// JSON reads the column as JSON, after its decoding.
+func (column Column) JSON(c *decode.Document) []byte {
 	switch column.Decode {
 	case "json":
 		return c.Embedded(column.From)
@@ -231,8 +233,8 @@ func (column Column) json(c *decode.Document) []byte {
 	}
 }
 
-// built returns a payload composed of several values.
-func (m *Mapping) built(c *decode.Document) []byte {
+// BuildPayload returns a payload composed of several values.
+func (m *Mapping) BuildPayload(c *decode.Document) []byte {
 	names := make([]string, 0, len(m.Payload))
 	for name := range m.Payload {
 		names = append(names, name)

@@ -18,7 +18,7 @@ import (
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/events/decode"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/teamcode/jq"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -104,7 +104,7 @@ func Read(path string) (*Mapping, error) { return read(path, decode.ColumnNames[
 func read(path string, columns []string) (*Mapping, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", replay.ErrUsage, err)
+		return nil, fmt.Errorf("%w: %w", record.ErrUsage, err)
 	}
 	m := &Mapping{columns: columns, text: string(text)}
 	meta, err := toml.Decode(string(text), m)
@@ -113,7 +113,7 @@ func read(path string, columns []string) (*Mapping, error) {
 			`%w; uma coluna se escreve id = { from = "CAMINHO" }`, err)
 	}
 	if err != nil {
-		return nil, bilingual.Errorf("%w: mapping %s: %w", "%w: mapeamento %s: %w", replay.ErrUsage, path, err)
+		return nil, bilingual.Errorf("%w: mapping %s: %w", "%w: mapeamento %s: %w", record.ErrUsage, path, err)
 	}
 	problems := m.check()
 	for _, key := range meta.Undecoded() {
@@ -123,7 +123,7 @@ func read(path string, columns []string) (*Mapping, error) {
 		problems = append(problems, m.compile(path))
 	}
 	if err := errors.Join(problems...); err != nil {
-		return nil, bilingual.Errorf("%w: mapping %s: %w", "%w: mapeamento %s: %w", replay.ErrUsage, path, err)
+		return nil, bilingual.Errorf("%w: mapping %s: %w", "%w: mapeamento %s: %w", record.ErrUsage, path, err)
 	}
 	m.name = fmt.Sprintf("mapping %x", sha256.Sum256(append(text, m.Program...)))[:len("mapping ")+16]
 	return m, nil
@@ -143,7 +143,7 @@ func (m *Mapping) Digest() string {
 
 // compile compiles the program, if there is one.
 func (m *Mapping) compile(path string) (err error) {
-	if zone := cmp.Or(m.Columns[ocorridoEm].Zone, m.Columns[sentAt].Zone); zone != "" {
+	if zone := cmp.Or(m.Columns[ocorridoEm].Zone, m.Columns[EffectSentAt].Zone); zone != "" {
 		m.zone, _ = schedule.Zone(zone) // checked
 	}
 	file := path
@@ -195,7 +195,7 @@ var derived = bilingual.New(
 
 // Format returns the mapping as a format, on top of the file's own format unless the mapping is complete.
 func (m *Mapping) Format(base *decode.Format) (*decode.Format, error) {
-	f := &decode.Format{Name: m.name, Zone: m.zone, Split: m.split, Wide: true}
+	f := &decode.Format{Name: m.name, Zone: m.zone, Split: m.Split, Wide: true}
 	if m.Complete() {
 		base, f.Closed, f.EmptyTexts = nil, m.program != nil, true
 	}
@@ -218,13 +218,13 @@ func (m *Mapping) Format(base *decode.Format) (*decode.Format, error) {
 	}
 	if base != nil && base.Split != nil {
 		f.Split = func(d *decode.Decoder, doc gjson.Result) (parts []decode.Part) {
-			for _, p := range m.split(d, doc) {
+			for _, p := range m.Split(d, doc) {
 				parts = append(parts, base.Split(d, p.Doc)...)
 			}
 			return parts
 		}
 	}
-	m.locate(f)
+	m.Locate(f)
 	if base != nil && base.Split != nil {
 		f.Bind = nil // the paths are not those of a record
 	}
@@ -235,13 +235,14 @@ func (m *Mapping) Format(base *decode.Format) (*decode.Format, error) {
 	return f, nil
 }
 
-var units = map[string]int64{"s": value.UnitSeconds, "ms": value.UnitMillis, "us": value.UnitMicros}
+// TimeUnits has the units of times that are counted from 1970, by their names in a mapping.
+var TimeUnits = map[string]int64{"s": value.UnitSeconds, "ms": value.UnitMillis, "us": value.UnitMicros}
 
 // Agrees refuses options that the mapping would overrule.
 func (m *Mapping) Agrees(dates value.Dates, zone *time.Location) error {
 	var option, setting string
 	switch {
-	case dates == value.MonthFirst && (m.Columns[ocorridoEm].DayFirst || m.Columns[sentAt].DayFirst):
+	case dates == value.MonthFirst && (m.Columns[ocorridoEm].DayFirst || m.Columns[EffectSentAt].DayFirst):
 		option, setting = "--dates "+string(dates), "day_first"
 	case zone != nil && m.zone != nil && zone.String() != m.zone.String():
 		option, setting = "--zone "+zone.String(), fmt.Sprintf("zone = %q", m.zone)
@@ -249,5 +250,11 @@ func (m *Mapping) Agrees(dates value.Dates, zone *time.Location) error {
 		return nil
 	}
 	return bilingual.Errorf("%w: %s contradicts %s in the mapping; remove the wrong one",
-		"%w: %s contradiz %s no mapeamento; tire o que está errado", replay.ErrUsage, option, setting)
+		"%w: %s contradiz %s no mapeamento; tire o que está errado", record.ErrUsage, option, setting)
 }
+
+// Zone returns the zone of the times that name none, or nil.
+func (m *Mapping) Zone() *time.Location { return m.zone }
+
+// HasProgram reports whether a program in jq converts each line first.
+func (m *Mapping) HasProgram() bool { return m.program != nil }

@@ -30,7 +30,7 @@ func (c Column) checkParts(name string) (problems []error) {
 func (m *Mapping) joinedKey(c *decode.Document, paths []string) []byte {
 	key := make([]byte, 0, 64)
 	for i, path := range paths {
-		part := m.identifier(c, path)
+		part := m.Identifier(c, path)
 		if len(part) == 0 { // the document has the reason
 			return nil
 		}

@@ -19,8 +19,8 @@ const syntax = `@#|*?!{}[]()"'<>=%~`
 // isPath refuses what was meant as a query or a modifier. All other signs are part of a key.
 func isPath(p string) bool { return !strings.Contains(p, ".@") && !strings.Contains(p, ".#") }
 
-// literal returns a path for gjson in which only dots and backslashes have a meaning.
-func literal(path string) string {
+// LiteralPath returns a path for gjson in which only dots and backslashes have a meaning.
+func LiteralPath(path string) string {
 	var b strings.Builder
 	escaped := false
 	for _, c := range []byte(path) {
@@ -37,8 +37,8 @@ func (c Column) paths() []string {
 	return append([]string{c.From, c.Order, c.Log, c.PrefixFrom}, c.Parts...)
 }
 
-// paths lists all that the mapping reads.
-func (m *Mapping) paths() (list []string) {
+// Paths lists all that the mapping reads.
+func (m *Mapping) Paths() (list []string) {
 	for _, c := range m.Columns {
 		list = append(list, c.paths()...)
 	}
@@ -49,11 +49,11 @@ func (m *Mapping) paths() (list []string) {
 	return slices.DeleteFunc(slices.Compact(list), func(p string) bool { return p == "" || p == "." })
 }
 
-// locate tells a format where the mapping's paths lead.
-func (m *Mapping) locate(f *decode.Format) {
+// Locate tells a format where the mapping's paths lead.
+func (m *Mapping) Locate(f *decode.Format) {
 	f.Paths = map[string]string{}
-	for _, path := range m.paths() {
-		if plain := literal(path); plain != path {
+	for _, path := range m.Paths() {
+		if plain := LiteralPath(path); plain != path {
 			f.Paths[path] = plain
 		}
 	}
@@ -62,8 +62,8 @@ func (m *Mapping) locate(f *decode.Format) {
 	}
 	f.Bind = func(d *decode.Decoder, names []string) error {
 		var absent []string
-		for _, path := range m.paths() {
-			found, rest := columnsOf(names, path)
+		for _, path := range m.Paths() {
+			found, rest := ColumnsOf(names, path)
 			switch {
 			case len(found) == 0:
 				absent = append(absent, path)
@@ -76,16 +76,16 @@ func (m *Mapping) locate(f *decode.Format) {
 				return bilingual.Errorf("%q may be column %q or %q; write it in the mapping as the file does",
 					"%q pode ser a coluna %q ou %q; escreva no mapeamento como está no arquivo", path, found[0], found[1])
 			}
-			if plain := gjson.Escape(found[0]) + literal(rest); plain != path {
+			if plain := gjson.Escape(found[0]) + LiteralPath(rest); plain != path {
 				f.Paths[path] = plain
 			}
 		}
-		return lacks(absent, names)
+		return LacksColumns(absent, names)
 	}
 }
 
-// columnsOf returns the columns at which a path may begin, and the rest of it, which leads into JSON.
-func columnsOf(names []string, path string) (found []string, rest string) {
+// ColumnsOf returns the columns at which a path may begin, and the rest of it, which leads into JSON.
+func ColumnsOf(names []string, path string) (found []string, rest string) {
 	for end := 1; end <= len(path); end++ {
 		if end < len(path) && (path[end] != '.' || path[end-1] == '\\') {
 			continue
@@ -98,20 +98,21 @@ func columnsOf(names []string, path string) (found []string, rest string) {
 	return found, rest
 }
 
-// lacks returns the error for absent columns; nil without any.
-func lacks(absent, names []string) error {
+// LacksColumns returns the error for absent columns; nil without any.
+func LacksColumns(absent, names []string) error {
 	if len(absent) == 0 {
 		return nil
 	}
 	return bilingual.Errorf("the mapping reads %s, which the file lacks; it has %s",
-		"o mapeamento lê %s, que o arquivo não tem; há %s", listed(absent), listed(names))
+		"o mapeamento lê %s, que o arquivo não tem; há %s", ListNames(absent), ListNames(names))
 }
 
-func listed(names []string) string { return value.Printable(strings.Join(names, ", "), maxShown) }
+// ListNames joins names for a message.
+func ListNames(names []string) string { return value.Printable(strings.Join(names, ", "), maxShown) }
 
-// identifier reads an id, a type or a key. In a cell, outer spaces may be a slip,
+// Identifier reads an id, a type or a key. In a cell, outer spaces may be a slip,
 // or part of names that are archived already.
-func (m *Mapping) identifier(c *decode.Document, path string) []byte {
+func (m *Mapping) Identifier(c *decode.Document, path string) []byte {
 	text := c.Scalar(path)
 	bare := bytes.TrimSpace(text)
 	switch {

@@ -85,10 +85,10 @@ func at(doc gjson.Result, path string) gjson.Result {
 	if path == "." {
 		return doc
 	}
-	v := doc.Get(literal(path))
+	v := doc.Get(LiteralPath(path))
 	for i := 1; i < len(path) && !v.Exists(); i++ {
 		if path[i] == '.' && path[i-1] != '\\' {
-			if inner, is := jsonIn(doc.Get(literal(path[:i]))); is {
+			if inner, is := jsonIn(doc.Get(LiteralPath(path[:i]))); is {
 				return at(inner, path[i+1:])
 			}
 		}
@@ -142,7 +142,7 @@ func timeOf(v gjson.Result) (more string, known bool) {
 		}
 	}
 	for _, unit := range []string{"s", "ms", "us"} {
-		if _, f := value.InstantOf([]byte(decode.Written(v)), units[unit]); f == nil {
+		if _, f := value.InstantOf([]byte(decode.Written(v)), TimeUnits[unit]); f == nil {
 			return fmt.Sprintf("unit = %q", unit), true
 		}
 	}

@@ -45,7 +45,7 @@ func (o Rows) Mapping() (*Mapping, error) {
 func (m *Mapping) decodeRow(c *decode.Document, r *decode.Row) {
 	m.place(c, r)
 	r.Kind = []byte(m.Columns["tipo"].Value)
-	if id := m.identifier(c, m.Columns["id"].From); len(id) > 0 {
+	if id := m.Identifier(c, m.Columns["id"].From); len(id) > 0 {
 		r.ID = slices.Concat(r.Kind, []byte("-"), id)
 		r.Order = r.ID
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -27,7 +27,7 @@ func newSurvey(k Known, events []gjson.Result) (*survey, error) {
 		return nil, bilingual.Errorf(
 			"its events have %d columns and members, and a mapping is proposed for at most %d; write one, and name it with --mapping",
 			"os eventos têm %d colunas e membros, e um mapeamento é proposto para até %d; escreva um, e indique-o com --mapping",
-			len(s.paths), mostColumns).Because(replay.ErrUsage)
+			len(s.paths), mostColumns).Because(record.ErrUsage)
 	}
 	if half := mostValues / max(len(s.paths), 1) / 2; len(events) > 2*half {
 		s.events = slices.Concat(events[:half], events[len(events)-half:])

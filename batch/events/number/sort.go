@@ -9,23 +9,23 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/value"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Errors of [Stage.Sort]. Nothing was imported.
 var (
-	// ErrOrder: the order of some events is open; choose a rule ([By]). It is a [replay.ErrUsage].
+	// ErrOrder: the order of some events is open; choose a rule ([By]). It is a [record.ErrUsage].
 	ErrOrder = bilingual.Errorf(
 		"%w: which event came first is open",
 		"%w: não se sabe qual evento veio antes",
-		replay.ErrUsage,
+		record.ErrUsage,
 	)
-	// ErrShared: events of two topics or sources have the same key. It is a [replay.ErrUsage].
+	// ErrShared: events of two topics or sources have the same key. It is a [record.ErrUsage].
 	ErrShared = bilingual.Errorf(
 		"%w: two categories share a key",
 		"%w: duas categorias têm a mesma chave",
-		replay.ErrUsage,
+		record.ErrUsage,
 	)
 	// ErrFull: there is no position left after the last archived event.
 	ErrFull = bilingual.Errorf("the archive has no positions left", "o arquivo de eventos não tem mais posições livres")

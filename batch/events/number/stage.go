@@ -15,7 +15,7 @@ import (
 
 	"reprise.dev/reprise/batch/events/copyin"
 	"reprise.dev/reprise/batch/events/decode"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -110,7 +110,7 @@ func (s *Stage) do(ctx context.Context, sql string, args ...any) error {
 
 func (s *Stage) in(ctx context.Context, f func(pgx.Tx) error) error {
 	err := pgx.BeginFunc(ctx, s.db, f)
-	if err != nil && !errors.Is(err, replay.ErrUsage) {
+	if err != nil && !errors.Is(err, record.ErrUsage) {
 		return fmt.Errorf("sort events: %w", err)
 	}
 	return err

@@ -11,7 +11,7 @@ import (
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/events/archive"
 	"reprise.dev/reprise/batch/events/decode"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -114,7 +114,7 @@ func (s *readSession) appendEvents(ctx context.Context, tx pgx.Tx, batch message
 		if positionIsTaken && batch.usesNumberAsPosition(&batch.Rows[i]) {
 			return nil, bilingual.Errorf("the archive holds another log at its positions (%w); set renumber = true",
 				"o arquivo de eventos tem outro log nas posições dela (%w); use renumber = true",
-				outcome.Fault.Reason).Because(replay.ErrUsage)
+				outcome.Fault.Reason).Because(record.ErrUsage)
 		}
 	}
 	return outcomes, nil

@@ -14,8 +14,8 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/events/decode"
 	"reprise.dev/reprise/batch/events/feed"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // A team may mend an event in its store after Reprise has archived it. A repair would then undo that correction, so the
@@ -26,8 +26,8 @@ import (
 const longestSilence = 20 * time.Second
 
 // Comparer returns the means to compare events with some sources, which it opens only when they are needed.
-func Comparer(open func(context.Context) ([]*Source, error)) replay.SourceComparer {
-	return func(ctx context.Context, keys []string, limit time.Duration) (*replay.ChangedEvents, []string) {
+func Comparer(open func(context.Context) ([]*Source, error)) record.SourceComparer {
+	return func(ctx context.Context, keys []string, limit time.Duration) (*record.ChangedEvents, []string) {
 		ctx, cancel := context.WithTimeout(ctx, limit+longestSilence)
 		defer cancel()
 		sources, err := open(ctx)
@@ -61,10 +61,10 @@ type changeSearch struct {
 	unmet map[string]string
 
 	changedKeys map[string]bool
-	first       replay.ChangedEvents
+	first       record.ChangedEvents
 }
 
-func (c *changeSearch) result() *replay.ChangedEvents {
+func (c *changeSearch) result() *record.ChangedEvents {
 	if len(c.changedKeys) == 0 {
 		return nil
 	}
@@ -165,7 +165,7 @@ func (c *changeSearch) compareRows(ctx context.Context, session *readSession, ro
 
 func (c *changeSearch) noteChange(source, event, key string) {
 	if len(c.changedKeys) == 0 {
-		c.first = replay.ChangedEvents{Source: source, Event: event}
+		c.first = record.ChangedEvents{Source: source, Event: event}
 	}
 	c.changedKeys[key] = true
 }

@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -27,7 +27,7 @@ const (
 		where nome = @source`
 )
 
-var errNeverPulled = bilingual.New("it has never been pulled", "ela nunca foi lida").Because(replay.ErrState)
+var errNeverPulled = bilingual.New("it has never been pulled", "ela nunca foi lida").Because(record.ErrState)
 
 // recordDecision carries out a person's decision about a source, and records it in the same transaction. The record
 // includes the description that carryOut returns.
@@ -35,7 +35,7 @@ func (s *Source) recordDecision(ctx context.Context, decision, note string,
 	carryOut func(pgx.Tx) (about string, err error),
 ) error {
 	if strings.TrimSpace(note) == "" {
-		return bilingual.New("say why: --note", "diga por quê: --note").Because(replay.ErrUsage)
+		return bilingual.New("say why: --note", "diga por quê: --note").Because(record.ErrUsage)
 	}
 	return db.InTx(ctx, s.pool, func(tx pgx.Tx) error {
 		about, err := carryOut(tx)
@@ -69,7 +69,7 @@ func (s *Source) Accept(ctx context.Context, note string) (accepted message.Mess
 			accepted, err = s.closeMissed(ctx, tx)
 			if err == nil && accepted.IsZero() {
 				err = bilingual.New("it is not stopped: there is nothing to accept",
-					"ela não está parada: não há o que aceitar").Because(replay.ErrState)
+					"ela não está parada: não há o que aceitar").Because(record.ErrState)
 			}
 			return accepted.String(), err
 		default:

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -54,7 +55,7 @@ type editedRows struct {
 // batch, visit gets the number of rows read so far and the events that differ: first as they are archived, and then as
 // the table has them today. It also gets the rows of the scope that came in behind the cursor, and so are not archived.
 // The result counts the events whose rows are gone. For a log, Edited does nothing.
-func (s *Source) Edited(ctx context.Context, scope replay.Scope,
+func (s *Source) Edited(ctx context.Context, scope record.Scope,
 	visit func(read int64, archived, today, unarchived []replay.Event) error,
 ) (deleted int64, err error) {
 	if !s.config.isOrdinaryTable() {
@@ -98,7 +99,7 @@ func (b *messageBatch) idsAndTimes() (ids []string, times []time.Time) {
 
 // findUnarchived returns the events that the rows of a scope would be, if neither the archive nor the rejects have
 // them. A range of positions has no such rows.
-func (s *readSession) findUnarchived(ctx context.Context, tx pgx.Tx, scope replay.Scope, batch messageBatch) (
+func (s *readSession) findUnarchived(ctx context.Context, tx pgx.Tx, scope record.Scope, batch messageBatch) (
 	[]replay.Event, error,
 ) {
 	if isOfPositions := scope.From == nil && scope.FirstPos != nil; isOfPositions {
@@ -124,7 +125,7 @@ func (s *readSession) findUnarchived(ctx context.Context, tx pgx.Tx, scope repla
 	return unarchived, err
 }
 
-func findEdited(ctx context.Context, tx pgx.Tx, scope replay.Scope, batch messageBatch) (edited editedRows, err error) {
+func findEdited(ctx context.Context, tx pgx.Tx, scope record.Scope, batch messageBatch) (edited editedRows, err error) {
 	ids, times := batch.idsAndTimes()
 	var payloads []string
 	for i := range batch.Rows {

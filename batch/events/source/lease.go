@@ -11,7 +11,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/process"
 	"reprise.dev/reprise/batch/events/feed"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/schema/failpoint"
 )
@@ -48,14 +48,14 @@ const (
 )
 
 var errFenced = bilingual.New("another process or a person has taken it over",
-	"outro processo ou uma pessoa a assumiu").Because(replay.ErrHeld)
+	"outro processo ou uma pessoa a assumiu").Because(record.ErrHeld)
 
 const fourEyesCode = "RP001"
 
 var errFourEyes = bilingual.New(
 	"what is sent needs two people here, and feed_live has effects sent: leave this source to a runner",
 	"aqui o que é enviado precisa de duas pessoas, e feed_live faz enviar efeitos: deixe esta fonte para um executor",
-).Because(replay.ErrNotAllowed)
+).Because(record.ErrNotAllowed)
 
 func (s *Source) takeLease(ctx context.Context) (sourceRow, error) {
 	before, err := s.readRow(ctx)
@@ -70,7 +70,7 @@ func (s *Source) takeLease(ctx context.Context) (sourceRow, error) {
 		pgx.StrictNamedArgs{"source": s.Name, "origin": s.config.origin(), "host": s.host, "dead_holder": deadHolder})
 	if db.IsNoRows(err) {
 		err = bilingual.Errorf("another process pulls it: %s", "outro processo a está lendo: %s",
-			before.LeaseHolder).Because(replay.ErrHeld)
+			before.LeaseHolder).Because(record.ErrHeld)
 	}
 	return row, err
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger/sleep"
 	"reprise.dev/reprise/schema/failpoint"
 )
@@ -20,7 +20,7 @@ const longestPauseAfterError = 30 * time.Second
 // reading. Pull then returns early instead of waiting. The optional callback watch receives the report after each
 // batch.
 //
-// Pull returns [replay.ErrHeld] if another process is pulling the source. Other errors are returned and also stored, so
+// Pull returns [record.ErrHeld] if another process is pulling the source. Other errors are returned and also stored, so
 // that the source's status can show them.
 func (s *Source) Pull(ctx context.Context, watch func(Report)) (Report, error) {
 	return s.pullWithLease(ctx, true, watch)
@@ -41,7 +41,7 @@ func (s *Source) Follow(ctx context.Context) {
 			return
 		}
 		pause = min(2*pause, longestPauseAfterError)
-		if errors.Is(err, replay.ErrHeld) {
+		if errors.Is(err, record.ErrHeld) {
 			pause = 5 * pollEvery
 		} else if loggedError != err.Error() {
 			loggedError = err.Error()

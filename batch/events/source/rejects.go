@@ -10,7 +10,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/events/feed"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -173,7 +173,7 @@ func (s *Source) Dismiss(ctx context.Context, offsets []string, note string) (di
 		tag, err := tx.Exec(ctx, dismissSQL, pgx.StrictNamedArgs{"source": s.Name, "offsets": offsets})
 		dismissed = tag.RowsAffected()
 		if err == nil && dismissed == 0 {
-			err = bilingual.New("there is no such rejected message", "não há essa mensagem rejeitada").Because(replay.ErrState)
+			err = bilingual.New("there is no such rejected message", "não há essa mensagem rejeitada").Because(record.ErrState)
 		}
 		return fmt.Sprint(dismissed, offsets), err
 	})

@@ -10,8 +10,8 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/process"
 	"reprise.dev/reprise/batch/events/archive"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -48,7 +48,7 @@ func (s *Source) Reset(ctx context.Context, how Resetting) (removed int64, err e
 			return "", bilingual.Errorf(
 				"it has archived %d events, and has only %d messages left to read again; --force gives up the others",
 				"ela arquivou %d eventos, e só tem %d mensagens para ler de novo; --force abre mão dos outros",
-				removed, rereadable).Because(replay.ErrState)
+				removed, rereadable).Because(record.ErrState)
 		}
 		if err := how.Results(ctx, tx, events.Positions, events.Types); err != nil {
 			return "", err
@@ -108,7 +108,7 @@ func (s *Source) lockOwnEvents(ctx context.Context, tx pgx.Tx) (archive.Removal,
 	}
 	if !isOwner {
 		return none, bilingual.New("only the owner of the tables may remove events",
-			"só o dono das tabelas pode remover eventos").Because(replay.ErrNotAllowed)
+			"só o dono das tabelas pode remover eventos").Because(record.ErrNotAllowed)
 	}
 	if err := archive.Freeze(ctx, tx); err != nil {
 		return none, err
@@ -122,10 +122,10 @@ func (s *Source) lockOwnEvents(ctx context.Context, tx pgx.Tx) (archive.Removal,
 		return none, err
 	case isLeased && !process.IsDead(holder):
 		return none, bilingual.Errorf("%s is pulling it, and would do so again with the same settings: stop that first",
-			"%s a está lendo, e leria de novo com os mesmos ajustes: pare-o antes", holder).Because(replay.ErrHeld)
+			"%s a está lendo, e leria de novo com os mesmos ajustes: pare-o antes", holder).Because(record.ErrHeld)
 	case positions == nil:
 		return none, bilingual.New("an earlier release pulled it, and its events cannot be told from the archive's others",
-			"uma versão anterior a leu, e não há como distinguir os eventos dela dos outros").Because(replay.ErrState)
+			"uma versão anterior a leu, e não há como distinguir os eventos dela dos outros").Because(record.ErrState)
 	}
 	return archive.Removable(ctx, tx, *positions)
 }
@@ -142,7 +142,7 @@ func (s *Source) countRereadable(ctx context.Context, how Resetting) (int64, err
 	case row.Origin != s.config.origin():
 		return 0, bilingual.Errorf("its events came from %s, so nothing shows that %s has them too; --force removes them anyway",
 			"os eventos dela vieram de %s, e nada mostra que %s também os tem; --force os remove mesmo assim",
-			row.Origin, s.config.origin()).Because(replay.ErrState)
+			row.Origin, s.config.origin()).Because(record.ErrState)
 	}
 	// Counting the messages may take hours, so a dry run first checks whether the reset would be refused anyway. The
 	// dry run has its own transaction, so the archive does not stay locked during the count.

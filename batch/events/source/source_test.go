@@ -12,7 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/events/importer"
 	"reprise.dev/reprise/batch/events/source"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/pgtest"
 	"reprise.dev/reprise/schema/roles"
 )
@@ -94,7 +94,7 @@ func TestP18_RejectsAndSettings(t *testing.T) {
 	if _, err := by(runner).Accept(ctx, "n"); err == nil {
 		t.Error("a runner decided")
 	}
-	if _, err := by(operator).Accept(ctx, " "); !errors.Is(err, replay.ErrUsage) {
+	if _, err := by(operator).Accept(ctx, " "); !errors.Is(err, record.ErrUsage) {
 		t.Errorf("without a note: %v", err)
 	}
 	_, err = by(operator).Accept(ctx, "n")
@@ -103,7 +103,7 @@ func TestP18_RejectsAndSettings(t *testing.T) {
 	if r, err := by(operator).Retry(ctx, false, nil); err != nil || r.Imported != 1 || r.Rejected != 1 {
 		t.Errorf("%+v, %v", r, err)
 	}
-	if _, err := by(operator).Dismiss(ctx, []string{"2"}, "n"); !errors.Is(err, replay.ErrState) {
+	if _, err := by(operator).Dismiss(ctx, []string{"2"}, "n"); !errors.Is(err, record.ErrState) {
 		t.Errorf("an archived message: %v", err)
 	}
 	_, err = by(operator).Dismiss(ctx, nil, "n")

@@ -7,7 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/events/source"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -93,7 +93,7 @@ func TestTable_Unfit(t *testing.T) {
 		{"odd", "seq", "give the source a mapping"},
 	} {
 		s.Table, s.Cursor = c[0], c[1]
-		s.refused(replay.ErrUsage, c[2])
+		s.refused(record.ErrUsage, c[2])
 		s.needs(c[2])
 	}
 	s.Table = "outbox"
@@ -142,7 +142,7 @@ func TestP18_Table_TiesAcrossBatches(t *testing.T) {
 	if s.archived() != "1 2" || err == nil {
 		t.Fatalf("after the lease was lost: %s, %v", s.archived(), err)
 	}
-	s.refused(replay.ErrHeld, "another process")
+	s.refused(record.ErrHeld, "another process")
 	s.exec("update fonte set ocupada_ate = now()")
 	s.pull("1 2 3")
 }
@@ -158,7 +158,7 @@ func TestTable_OwnPositions(t *testing.T) {
 		t.Errorf("a rollback left a gap: %q", got)
 	}
 	s.exec("select evento_arquivado_acrescenta('other', 't', 'P', '{}');" + rows("c"))
-	s.refused(replay.ErrUsage, "renumber")
+	s.refused(record.ErrUsage, "renumber")
 	s.Renumber = true
 	s.pull("a b other! c")
 }

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/exports/match"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 var (
@@ -239,7 +239,7 @@ func TestP1_Match_DrawnExports(t *testing.T) {
 		text := o.drawFile()
 		preview, err := w.match("list", text, o.options)
 		var faults []string
-		if err != nil && (len(o.flaws) == 0 || !errors.Is(err, replay.ErrUsage)) {
+		if err != nil && (len(o.flaws) == 0 || !errors.Is(err, record.ErrUsage)) {
 			faults = append(faults, err.Error())
 		}
 		for _, effect := range preview.Arrived.Effects {

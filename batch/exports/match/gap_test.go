@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/exports/match"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 func TestMatch_WarnsOnlyOfAGapWithAnEmptySecond(t *testing.T) {
@@ -42,7 +42,7 @@ func TestMatch_NamesTheKindsThatFit(t *testing.T) {
 	w.tried(refundOfA, with(refundOfA, func(a *attempt) { a.kind = "cancel" }))
 	_, err := w.match("list.csv", w.withTimes(usualList, time.RFC3339), match.Options{})
 	var several *match.SeveralKindsError
-	if !errors.As(err, &several) || !slices.Equal(several.Kinds, []string{"cancel", "refund"}) || !errors.Is(err, replay.ErrUsage) {
+	if !errors.As(err, &several) || !slices.Equal(several.Kinds, []string{"cancel", "refund"}) || !errors.Is(err, record.ErrUsage) {
 		t.Errorf("the refusal is %#v", err)
 	}
 }

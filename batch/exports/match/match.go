@@ -12,11 +12,11 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/base/value"
-	"reprise.dev/reprise/batch/events/mapping"
+	"reprise.dev/reprise/batch/exports/exportfile"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/provider"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
@@ -35,7 +35,7 @@ type Options struct {
 	Zone     *time.Location
 	Dates    value.Dates
 	Encoding string
-	Meanings mapping.Meanings
+	Meanings exportfile.Meanings
 	// ReceiptColumn overrules the column that is found.
 	ReceiptColumn string
 	// CompleteUntil is the time until which a person vouches that the list lacks no line, although it ends earlier.
@@ -114,7 +114,7 @@ func (p Preview) Decidable() (ready []Effect, waiting int64, wait time.Duration)
 }
 
 // Run reads a list, and compares it with the ledger. It changes nothing. A list that fits no uncertain effect, or fits
-// in two ways, is a [replay.ErrUsage].
+// in two ways, is a [record.ErrUsage].
 func Run(ctx context.Context, pool *pgxpool.Pool, effects *store.Store, o Options) (Preview, error) {
 	sheet, err := readList(ctx, &o)
 	if err != nil {
@@ -200,5 +200,5 @@ func doubtResends(ctx context.Context, effects *store.Store, verdicts []*verdict
 }
 
 func refuse(english, portuguese string, args ...any) error {
-	return bilingual.Errorf("nothing is decided: "+english, "nada é decidido: "+portuguese, args...).Because(replay.ErrUsage)
+	return bilingual.Errorf("nothing is decided: "+english, "nada é decidido: "+portuguese, args...).Because(record.ErrUsage)
 }

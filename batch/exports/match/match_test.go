@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/exports/match"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -198,7 +198,7 @@ func TestP1_Match_Rules(t *testing.T) {
 		preview, err := w.match("list.csv", list, c.options)
 		if got := summary(preview); err == nil && got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
-		} else if err != nil && (!errors.Is(err, replay.ErrUsage) || !strings.Contains(err.Error(), c.want)) {
+		} else if err != nil && (!errors.Is(err, record.ErrUsage) || !strings.Contains(err.Error(), c.want)) {
 			t.Errorf("%s: got %v, want %q", name, err, c.want)
 		}
 	}
@@ -213,7 +213,7 @@ func TestP1_Match_APageIsNoWholeList(t *testing.T) {
 		page := fmt.Sprintf(`{"object": "list", "has_more": %v, "data": [{"id": "re_y", "charge": "ch_y", "created": %d},
 			{"id": "re_a", "charge": "ch_a", "created": %d}, {"id": "re_z", "charge": "ch_z", "created": %d}]}`,
 			hasMore, at-7200, at+11, at+7200)
-		if _, err := w.match("pages.json", "["+page+"]", match.Options{}); !errors.Is(err, replay.ErrUsage) {
+		if _, err := w.match("pages.json", "["+page+"]", match.Options{}); !errors.Is(err, record.ErrUsage) {
 			t.Errorf("pages in an array are taken for lines: %v", err)
 		}
 		preview, err := w.match("page.json", page, match.Options{})
@@ -238,7 +238,7 @@ func TestP1_Match_SaysThatAnEffectHasNoAttempt(t *testing.T) {
 	wantRefusal := func(want string) {
 		t.Helper()
 		_, err := w.match("list.csv", w.withTimes(usualList, time.RFC3339), match.Options{})
-		if !errors.Is(err, replay.ErrUsage) || !strings.Contains(err.Error(), want) {
+		if !errors.Is(err, record.ErrUsage) || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}

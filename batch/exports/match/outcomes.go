@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/base/heading"
-	"reprise.dev/reprise/batch/events/mapping"
+	"reprise.dev/reprise/batch/exports/exportfile"
 	"reprise.dev/reprise/batch/exports/outcome"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
@@ -18,7 +18,7 @@ func (t *timing) checkOutcomes(isUnderstood func(column string) bool) error {
 		return refuse("%w", "%w", err)
 	}
 	hasStatuses := !slices.ContainsFunc(t.stamps, func(s stamp) bool { return !s.at.IsZero() && s.delivery.Status == "" })
-	isFailure := func(v mapping.UnclearValue) bool { return outcome.StepOf(v.Value) == outcome.Failed }
+	isFailure := func(v exportfile.UnclearValue) bool { return outcome.StepOf(v.Value) == outcome.Failed }
 	for _, column := range unclear {
 		isHarmless := hasStatuses && !slices.ContainsFunc(column.Values, isFailure)
 		if !isHarmless && !isUnderstood(column.Column) {
@@ -74,7 +74,7 @@ func (j *judge) doubtArrivals(verdicts []*verdict) error {
 	return nil
 }
 
-func explainColumn(column mapping.UnclearColumn) error {
+func explainColumn(column exportfile.UnclearColumn) error {
 	return bilingual.Errorf(
 		"a column may show that some lines were not sent, or are payments: %s. Name those with --not-sent COLUMN=VALUE, or call it harmless with --sent %q",
 		"uma coluna pode mostrar que algumas linhas não foram enviadas, ou são pagamentos: %s. Indique-as com --not-sent COLUNA=VALOR, ou diga que ela é inofensiva com --sent %q",

@@ -10,6 +10,7 @@ import (
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/events/decode"
 	"reprise.dev/reprise/batch/events/mapping"
+	"reprise.dev/reprise/batch/exports/exportfile"
 	"reprise.dev/reprise/batch/exports/outcome"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -26,7 +27,7 @@ type timing struct {
 	first, last time.Time
 	// hasZone is false if the times were read as UTC for want of a zone.
 	hasZone  bool
-	outcomes *mapping.Outcomes
+	outcomes *exportfile.Outcomes
 }
 
 // stamp is what a line says of its time and of its outcome.
@@ -111,15 +112,15 @@ func (l *list) readTiming(ctx context.Context, column int, zone *time.Location) 
 	read *timing, lacksZone bool, err error,
 ) {
 	read = &timing{
-		column: column, stamps: make([]stamp, len(l.lines)), outcomes: &mapping.Outcomes{Meanings: l.options.Meanings},
+		column: column, stamps: make([]stamp, len(l.lines)), outcomes: &exportfile.Outcomes{Meanings: l.options.Meanings},
 	}
-	log := mapping.Log{Time: l.columns[column], IgnoresKeys: true}
+	log := exportfile.Log{Time: l.columns[column], IgnoresKeys: true}
 	for _, from := range l.files {
 		if !from.hasColumn(column) {
 			continue
 		}
 		errChanged := refuse("%s has changed while it was read", "%s mudou enquanto era lido", from.path)
-		format, _ := new(mapping.Mapping).EffectsOrLog("", read.outcomes, []mapping.Log{log})
+		format, _ := exportfile.EffectsOrLog(new(mapping.Mapping), "", read.outcomes, []exportfile.Log{log})
 		unread := from.lines
 		_, err = from.read(ctx, l.options, format, zone, func(row decode.Row, fault *value.Fault) error {
 			if len(unread) == 0 {
@@ -143,8 +144,8 @@ func (l *list) readTiming(ctx context.Context, column int, zone *time.Location) 
 }
 
 func (t *timing) stampOf(row decode.Row, fault *value.Fault) (found stamp) {
-	if row.Delivery != nil {
-		found.delivery = *row.Delivery
+	if exportfile.DeliveryOf(&row) != nil {
+		found.delivery = *exportfile.DeliveryOf(&row)
 		found.delivery.Tokens = nil // They would keep the text of the whole line in memory.
 	}
 	switch {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 const amendSQL = `select semeadura_emenda($1, $2, $3, $4)`
@@ -16,12 +16,12 @@ const amendSQL = `select semeadura_emenda($1, $2, $3, $4)`
 // amend gives the effects of logs that an earlier seed has recorded their present contents, and returns their keys.
 // Otherwise the members of a first draft of the handler would count as told, and be corrected. Without a record it only
 // lists them.
-func (o *Options) amend(ctx context.Context, pool *pgxpool.Pool, record *int64, p *page, report *Report) (
+func (o *Options) amend(ctx context.Context, pool *pgxpool.Pool, seedID *int64, p *page, report *Report) (
 	amended []string, err error,
 ) {
 	hasLog := map[string]bool{}
 	for kind := range report.Logs {
-		hasLog[replay.StoredKind(o.Rules, kind)] = true
+		hasLog[record.StoredKind(o.Rules, kind)] = true
 	}
 	var keys []string
 	var contents []*string
@@ -33,8 +33,8 @@ func (o *Options) amend(ctx context.Context, pool *pgxpool.Pool, record *int64, 
 	if len(keys) == 0 {
 		return nil, nil
 	}
-	corrections := slices.Collect(maps.Keys(replay.Corrections(o.Rules)))
-	if err := pool.QueryRow(ctx, amendSQL, record, keys, contents, corrections).Scan(&amended); err != nil {
+	corrections := slices.Collect(maps.Keys(record.Corrections(o.Rules)))
+	if err := pool.QueryRow(ctx, amendSQL, seedID, keys, contents, corrections).Scan(&amended); err != nil {
 		return nil, fmt.Errorf("amend the sent effects: %w", err)
 	}
 	return amended, nil

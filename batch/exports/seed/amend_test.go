@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/exports/seed"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // TestP1_Seed_Amends: the same log with other settings replaces what a seed has recorded, and nothing else.
@@ -21,7 +21,7 @@ func TestP1_Seed_Amends(t *testing.T) {
 	draft := byRecipient
 	draft.Told = nil
 	o := seed.Options{
-		Logs: map[string]seed.Log{"sms": draft}, Rules: map[string]replay.Rule{"sms": {Correction: "fix"}, "fix": {}},
+		Logs: map[string]seed.Log{"sms": draft}, Rules: map[string]record.Rule{"sms": {Correction: "fix"}, "fix": {}},
 		Files: []string{x.file("To,Body,SentDate\ncorrected,x,@1s\npurged,x,@1s\nseeded,x,@1s\nsent,x,@1s")},
 	}
 	must(x.seed(t, o))

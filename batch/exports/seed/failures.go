@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/failpoint"
 )
 
@@ -248,8 +248,8 @@ func (s *stage) judgeFailures(ctx context.Context, report *Report) error {
 }
 
 // reopenFailures makes the staged effects uncertain in the ledger.
-func (o *Options) reopenFailures(ctx context.Context, pool *pgxpool.Pool, s *stage, record *int64) error {
-	corrections := db.JSON(replay.Corrections(o.Rules))
+func (o *Options) reopenFailures(ctx context.Context, pool *pgxpool.Pool, s *stage, seedID *int64) error {
+	corrections := db.JSON(record.Corrections(o.Rules))
 	for after := ""; ; {
 		var page string
 		err := s.tx.QueryRow(ctx, reopenedPageSQL, pgx.StrictNamedArgs{"files": o.Files, "after": after, "size": atOnce}).
@@ -258,7 +258,7 @@ func (o *Options) reopenFailures(ctx context.Context, pool *pgxpool.Pool, s *sta
 			return nil
 		}
 		if err == nil {
-			_, err = pool.Exec(ctx, `select semeadura_reabre($1, $2::text::json, $3::jsonb)`, record, page, corrections)
+			_, err = pool.Exec(ctx, `select semeadura_reabre($1, $2::text::json, $3::jsonb)`, seedID, page, corrections)
 		}
 		if err != nil {
 			return fmt.Errorf("put failed effects before a reviewer: %w", err)

@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/exports/seed"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // attempt records that Reprise has sent an event's effect, for which the provider gave the receipt "own-NAME1".
@@ -235,7 +235,7 @@ func TestP27_Seed_CorrectionFails(t *testing.T) {
 	t.Parallel()
 	x := newTexts(t)
 	o := x.begin(exportCase{events: oneEvent})
-	o.Rules = map[string]replay.Rule{"sms": {Mode: replay.ModeApply, Correction: "again"}}
+	o.Rules = map[string]record.Rule{"sms": {Mode: record.ModeApply, Correction: "again"}}
 	x.attempt("a", time.Second)
 	must(x.pool.Exec(t.Context(), `insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, conteudo, tentativa_em)
 		values ('1-a:again~1', '1-a', 'again', 'concluido', 'r', '{"to": "a"}', $1)`, x.at(50*time.Hour)))

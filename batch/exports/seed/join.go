@@ -9,8 +9,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send/doubt"
 )
 
@@ -203,7 +203,7 @@ func (m *matcher) args() pgx.NamedArgs {
 		s.reach += lead
 	}
 	unknown := cmp.Or(m.Unknown, new(Window))
-	rule, _ := replay.RuleOf(m.Rules, m.stored)
+	rule, _ := record.RuleOf(m.Rules, m.stored)
 	args := pgx.NamedArgs{
 		"kind": m.kind, "stored": m.stored, "most": mostKeys, "receipt": m.lines.receiptColumn,
 		"skew": exact(lead), "span": exact(s.span), "twice": exact(s.twice), "reach": exact(s.reach),
@@ -211,12 +211,12 @@ func (m *matcher) args() pgx.NamedArgs {
 		"shared": doubt.SharedLine, "several": doubt.SeveralLines, "outside": doubt.OutsideSpan, "spelling": doubt.Respelled,
 		"unchecked": doubt.Unchecked, "open": doubt.OpenOutcome, "opened": doubt.OnlyOpened,
 		"has_scope": m.Scope != nil, "unknown_from": unknown.From, "unknown_to": unknown.To,
-		"with_corrections": replay.KindNames(m.Rules, m.stored, rule.Correction, rule.Retraction),
+		"with_corrections": record.KindNames(m.Rules, m.stored, rule.Correction, rule.Retraction),
 		"has_steps":        m.lines.hasSteps(), "has_failures": m.hasFailures,
 		// A status that all lines share counts as sent, and the report names it as unclear.
 		"takes_unfinished": m.lines.unfinished == m.lines.sent && len(m.report.Unclear) > 0,
 	}
-	maps.Copy(args, scopesql.Args(*cmp.Or(m.Scope, new(replay.Scope)), nil))
+	maps.Copy(args, scopesql.Args(*cmp.Or(m.Scope, new(record.Scope)), nil))
 	return args
 }
 

@@ -16,8 +16,8 @@ import (
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/events/copyin"
 	"reprise.dev/reprise/batch/events/decode"
-	"reprise.dev/reprise/batch/events/mapping"
 	"reprise.dev/reprise/batch/exports/cell"
+	"reprise.dev/reprise/batch/exports/exportfile"
 	"reprise.dev/reprise/batch/exports/outcome"
 )
 
@@ -34,9 +34,9 @@ func (l Log) members() (matched, told []string) {
 }
 
 // columns describes a log for the reader of files.
-func (l Log) columns(kind string) mapping.Log {
-	m := mapping.Log{
-		Kind: kind, Time: l.Time, Receipt: l.Receipt, Meanings: mapping.Meanings{Sent: l.Sent, NotSent: l.NotSent},
+func (l Log) columns(kind string) exportfile.Log {
+	m := exportfile.Log{
+		Kind: kind, Time: l.Time, Receipt: l.Receipt, Meanings: exportfile.Meanings{Sent: l.Sent, NotSent: l.NotSent},
 	}
 	matched, told := l.members()
 	for _, member := range matched {
@@ -48,7 +48,7 @@ func (l Log) columns(kind string) mapping.Log {
 	return m
 }
 
-func (o *Options) logColumns() (logs []mapping.Log) {
+func (o *Options) logColumns() (logs []exportfile.Log) {
 	for _, kind := range slices.Sorted(maps.Keys(o.Logs)) {
 		logs = append(logs, o.Logs[kind].columns(kind))
 	}
@@ -65,7 +65,7 @@ func (l Log) valuesIn(content []byte) (matched, told []gjson.Result) {
 }
 
 // addLine stages a line of a log; file counts from 0.
-func (s *stage) addLine(log *mapping.Log, file int, row *decode.Row) {
+func (s *stage) addLine(log *exportfile.Log, file int, row *decode.Row) {
 	cells := gjson.ParseBytes(row.Payload).Array()
 	matched, told := cells[:len(log.Match)], cells[len(log.Match):]
 	likeness := alike(matched)
@@ -74,15 +74,16 @@ func (s *stage) addLine(log *mapping.Log, file int, row *decode.Row) {
 		s.logs[log.Kind] = new(logLines)
 	}
 	seen := s.logs[log.Kind]
-	seen.count(row.Delivery)
+	delivery := exportfile.DeliveryOf(row)
+	seen.count(delivery)
 	seen.hasPartialLines = seen.hasPartialLines || !isWhole
 	if isWhole {
-		seen.finder.Add(likeness, row.At.Micros, row.Delivery)
+		seen.finder.Add(likeness, row.At.Micros, delivery)
 	}
 	if outcome.IsPlaceholder(gjson.ParseBytes(row.Receipt).String()) {
 		row.Receipt = nil
 	}
-	if row.Receipt == nil && row.Delivery.Step.CountsAsSent() && row.Delivery.Status == "" {
+	if row.Receipt == nil && delivery.Step.CountsAsSent() && delivery.Status == "" {
 		seen.withoutProof++
 	}
 	b := s.lines.row(17)
@@ -94,11 +95,11 @@ func (s *stage) addLine(log *mapping.Log, file int, row *decode.Row) {
 	b.JSONB(list(append(cell.Readings(matched), cell.CaselessReadings(matched)...)))
 	b.Text(row.Payload)
 	optional(b, row.Receipt)
-	b.Text([]byte(row.Delivery.Step))
-	b.Bool(row.Delivery.Step.CountsAsSent())
-	b.Bool(row.Delivery.IsFinal)
+	b.Text([]byte(delivery.Step))
+	b.Bool(delivery.Step.CountsAsSent())
+	b.Bool(delivery.IsFinal)
 	b.Bool(isWhole)
-	b.JSONB(tokenObject(row.Delivery.Tokens))
+	b.JSONB(tokenObject(delivery.Tokens))
 	b.Text(bigintArray(cell.MessageClues(matched, told)))
 	if wording := cell.Wording(told); wording != "" {
 		b.Bigint(int64(xxhash.Sum64String(wording)))
@@ -106,15 +107,15 @@ func (s *stage) addLine(log *mapping.Log, file int, row *decode.Row) {
 		b.Null()
 	}
 	optionalTime(b, reversesUntil(row, matched))
-	b.Text(tokenObject(row.Delivery.Amounts))
-	seen.hasReversals = seen.hasReversals || row.Delivery.IsReversal
-	seen.hasAmounts = seen.hasAmounts || len(row.Delivery.Amounts) > 0
+	b.Text(tokenObject(delivery.Amounts))
+	seen.hasReversals = seen.hasReversals || delivery.IsReversal
+	seen.hasAmounts = seen.hasAmounts || len(delivery.Amounts) > 0
 }
 
 // reversesUntil returns the time of the latest message that a line may take back, or 0. A recipient also gets messages
 // of other kinds, and a fee has the time of its refund, so in those cases the line has to say that it is a reversal.
 func reversesUntil(row *decode.Row, matched []gjson.Result) int64 {
-	switch line := row.Delivery; {
+	switch line := exportfile.DeliveryOf(row); {
 	case line.IsReversal:
 		return cmp.Or(row.At.Micros, value.EndMicro)
 	case line.Step == outcome.Withheld && row.At.Micros != 0 && cell.HasReference(matched):

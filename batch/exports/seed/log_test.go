@@ -17,7 +17,7 @@ import (
 	"reprise.dev/reprise/batch/events/mapping"
 	"reprise.dev/reprise/batch/exports/seed"
 	"reprise.dev/reprise/batch/handler"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -67,8 +67,8 @@ func (x *texts) ledger() (rows string) {
 	return must(rows, err)
 }
 
-func payloadsAsTexts() replay.Handlers {
-	return replay.Handlers{"mails": mails{Program: must(handler.Compile("test",
+func payloadsAsTexts() record.Handlers {
+	return record.Handlers{"mails": mails{Program: must(handler.Compile("test",
 		`if .payload.broken then error("broken") else {effects: [{kind: "sms", content: .payload}]} end`, false))}}
 }
 
@@ -156,7 +156,7 @@ func TestP1_Seed_Log(t *testing.T) {
 		{name: "explained status", files: header + "bob,x,@5s,queued\nbob,y,@6s,relayed", log: &explained, ledger: `z="y"`},
 		{name: "no time", files: first + "bob,x,,sent", refused: true, says: "SentDate is empty"},
 		{name: "the handler fails", events: `a 0s {"broken":true};b 9h {"broken":true}`, files: first + "+1555,x,@5s,sent", ledger: `a? z="right"`, says: "unchecked:2"},
-		{name: "no handler here", files: first, o: seed.Options{Handlers: replay.Handlers{"mails": absent{}}}, refused: true, says: "no such program"},
+		{name: "no handler here", files: first, o: seed.Options{Handlers: record.Handlers{"mails": absent{}}}, refused: true, says: "no such program"},
 		{name: "nobody's", files: header + "eve,x,@5s,sent", refused: true, says: `a line has to = "eve", and an effect of that time has to = "bob"`},
 		{name: "another zone", files: header + "bob,x,@3h,sent", refused: true, says: "Check the time zone"},
 		{name: "no events", files: header + "bob,x,@100h,sent", refused: true, says: "Import the events first"},
@@ -197,7 +197,7 @@ func TestP1_Seed_Log(t *testing.T) {
 			if got := x.ledger(); got != c.ledger || (err != nil) != c.refused || !strings.Contains(said, c.says) {
 				t.Errorf("the ledger has %s, want %s and %q: %s", got, c.ledger, c.says, said)
 			}
-			if err != nil && o.Handlers == nil && !errors.Is(err, replay.ErrUsage) {
+			if err != nil && o.Handlers == nil && !errors.Is(err, record.ErrUsage) {
 				t.Errorf("no error of usage: %v", err)
 			}
 			if err == nil && r.Partial() != strings.Contains(c.ledger, "?") {

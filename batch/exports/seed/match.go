@@ -15,6 +15,7 @@ import (
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send/doubt"
 	"reprise.dev/reprise/ledger"
@@ -138,7 +139,7 @@ func (o *Options) ask(ctx context.Context, q db.Querier, h replay.Handler, claim
 				c.made = append(c.made, c.Keys...)
 			}
 			for _, w := range e.Effects {
-				c.made = append(c.made, ledger.PartKey(c.ID, replay.StoredKind(o.Rules, w.Kind), w.Part))
+				c.made = append(c.made, ledger.PartKey(c.ID, record.StoredKind(o.Rules, w.Kind), w.Part))
 			}
 		}
 		return nil
@@ -173,7 +174,7 @@ func project(ctx context.Context, q db.Querier, h replay.Handler, claims map[int
 		}
 		t.Since, t.Until = min(t.Since, c.Version), max(t.Until, c.Version)
 	}
-	return projection.NewFolder(h, table, replay.Scope{}, atOnce, keep).Fold(ctx, q,
+	return projection.NewFolder(h, table, record.Scope{}, atOnce, keep).Fold(ctx, q,
 		slices.Collect(maps.Values(threads)))
 }
 

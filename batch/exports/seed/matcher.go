@@ -17,7 +17,7 @@ import (
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/exports/amounts"
 	"reprise.dev/reprise/batch/exports/cell"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/send/doubt"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -85,7 +85,7 @@ func (o *Options) matchLogs(ctx context.Context, pool *pgxpool.Pool, s *stage, r
 	for _, kind := range slices.Sorted(maps.Keys(s.logs)) {
 		m := matcher{
 			Options: o, pool: pool, stage: s, report: report, log: o.Logs[kind], kind: kind, lines: s.logs[kind],
-			stored: replay.StoredKind(o.Rules, kind), result: report.Logs[kind], fractions: map[string]bool{},
+			stored: record.StoredKind(o.Rules, kind), result: report.Logs[kind], fractions: map[string]bool{},
 		}
 		if err := m.run(ctx); err != nil {
 			return bilingual.Errorf("the log of %s: %w", "o log de %s: %w", kind, err)
@@ -143,7 +143,7 @@ func (m *matcher) conclude(ctx context.Context) error {
 	if m.lines.hasAssumedZone && shifted > 0 && shifted >= m.result.Account.Matched {
 		return bilingual.Errorf("its times have no zone, and most do not fit as UTC: name the zone with %s",
 			"os horários não têm fuso, e a maioria não serve como UTC: informe o fuso com %s",
-			cmp.Or(m.ZoneFlag, "--zone")).Because(replay.ErrUsage)
+			cmp.Or(m.ZoneFlag, "--zone")).Because(record.ErrUsage)
 	}
 	hasSuspects, err := m.findFailures(ctx)
 	if err != nil {
@@ -274,7 +274,7 @@ func (m *matcher) noMatch(ctx context.Context, first, last time.Time) error {
 			m.matched(func(member string) string { return cell.Text(cell.Member(m.example, member)) }))
 	}
 	return bilingual.Errorf("no line matches an effect, so nothing is recorded: %w",
-		"nenhuma linha corresponde a um efeito, e nada é registrado: %w", hint).Because(replay.ErrUsage)
+		"nenhuma linha corresponde a um efeito, e nada é registrado: %w", hint).Because(record.ErrUsage)
 }
 
 // matched lists the matched members with their values.

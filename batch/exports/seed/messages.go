@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/events/mapping"
+	"reprise.dev/reprise/batch/exports/exportfile"
 	"reprise.dev/reprise/batch/exports/outcome"
 	"reprise.dev/reprise/batch/exports/receipt"
 	"reprise.dev/reprise/schema/bilingual"
@@ -151,10 +151,10 @@ func (r *reader) findReceipts() {
 	for kind, lines := range r.stage.logs {
 		if named := r.Logs[kind].Receipt; named != "" && lines.withoutProof > 0 {
 			// A list of all orders has no receipt for those that are still owed.
-			values := []mapping.UnclearValue{
+			values := []exportfile.UnclearValue{
 				{Lines: lines.withoutProof}, {Value: outcome.Others, Lines: lines.sent - lines.withoutProof},
 			}
-			r.report.Splitting = append(r.report.Splitting, mapping.UnclearColumn{Column: named, Values: values})
+			r.report.Splitting = append(r.report.Splitting, exportfile.UnclearColumn{Column: named, Values: values})
 		}
 		lines.receiptColumn = lines.finder.Column()
 		lines.finder = receipt.Finder{}
@@ -178,8 +178,8 @@ func (r *reader) excuseColumns() {
 		}
 	}
 	var excused []string
-	r.report.Unclear = slices.DeleteFunc(r.report.Unclear, func(column mapping.UnclearColumn) bool {
-		isFailure := func(cell mapping.UnclearValue) bool { return outcome.StepOf(cell.Value) == outcome.Failed }
+	r.report.Unclear = slices.DeleteFunc(r.report.Unclear, func(column exportfile.UnclearColumn) bool {
+		isFailure := func(cell exportfile.UnclearValue) bool { return outcome.StepOf(cell.Value) == outcome.Failed }
 		if slices.ContainsFunc(column.Values, isFailure) {
 			return false
 		}

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/events/mapping"
+	"reprise.dev/reprise/batch/exports/exportfile"
 	"reprise.dev/reprise/batch/exports/seed"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // exportCase is a story with events, each as NAME TIME RECIPIENT, and with files that a form feed separates.
@@ -32,8 +32,8 @@ func (x *texts) begin(c exportCase) seed.Options {
 		log.Match["cents"] = amount
 	}
 	return seed.Options{
-		Logs: map[string]seed.Log{"sms": log}, Meanings: mapping.Meanings{NotSent: strings.Fields(c.notSent)},
-		Scope: &replay.Scope{From: new(x.at(0)), To: new(x.at(9 * 24 * time.Hour))}, StopIfUnclear: true, Apply: true, Note: "n",
+		Logs: map[string]seed.Log{"sms": log}, Meanings: exportfile.Meanings{NotSent: strings.Fields(c.notSent)},
+		Scope: &record.Scope{From: new(x.at(0)), To: new(x.at(9 * 24 * time.Hour))}, StopIfUnclear: true, Apply: true, Note: "n",
 		Handlers: payloadsAsTexts(), Files: x.files(c.files),
 	}
 }

@@ -12,13 +12,14 @@ import (
 	"pgregory.net/rapid"
 
 	"reprise.dev/reprise/batch/events/mapping"
+	"reprise.dev/reprise/batch/exports/exportfile"
 	"reprise.dev/reprise/batch/exports/seed"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // logged begins a story with the events a, b and c, and returns the options for its files. In those, ID stands for the
 // columns that identify an effect, and <a> for their values: an event id, or what a provider's log has instead.
-func (x *texts) logged(hasIDs bool) func(files string, said mapping.Meanings) seed.Options {
+func (x *texts) logged(hasIDs bool) func(files string, said exportfile.Meanings) seed.Options {
 	x.stories++
 	pairs := []string{"ID", "To,Body,SentDate"}
 	if hasIDs {
@@ -32,7 +33,7 @@ func (x *texts) logged(hasIDs bool) func(files string, said mapping.Meanings) se
 		}
 		pairs = append(pairs, "{<"+name+">", "{"+members, "<"+name+">", cells)
 	}
-	return func(files string, said mapping.Meanings) seed.Options {
+	return func(files string, said exportfile.Meanings) seed.Options {
 		o := seed.Options{Kind: "sms", Logs: map[string]seed.Log{"sms": byRecipient}, Meanings: said}
 		for text := range strings.SplitSeq(strings.NewReplacer(pairs...).Replace(files), "\f") {
 			o.Files = append(o.Files, x.file(text))
@@ -117,7 +118,7 @@ func TestP1_Seed_Outcomes(t *testing.T) {
 	} {
 		for _, hasIDs := range []bool{true, false} {
 			t.Run(fmt.Sprint(c.name, " ids=", hasIDs), func(t *testing.T) {
-				said := mapping.Meanings{Sent: strings.Fields(c.sent), NotSent: strings.Fields(c.notSent)}
+				said := exportfile.Meanings{Sent: strings.Fields(c.sent), NotSent: strings.Fields(c.notSent)}
 				o := x.logged(hasIDs)(c.files, said)
 				o.StopIfUnclear = true
 				r, err := x.seed(t, o)
@@ -135,7 +136,7 @@ func TestP1_Seed_Outcomes(t *testing.T) {
 				if got := strings.Join(unclear, "; "); got != c.unclear || x.recorded() != c.recorded {
 					t.Errorf("recorded %q with unclear %s, want %q with %s (%v)", x.recorded(), got, c.recorded, c.unclear, err)
 				}
-				if errors.Is(err, replay.ErrUsage) != (c.refusal != "") || !strings.Contains(fmt.Sprint(err, r.Rejects), c.refusal) {
+				if errors.Is(err, record.ErrUsage) != (c.refusal != "") || !strings.Contains(fmt.Sprint(err, r.Rejects), c.refusal) {
 					t.Errorf("got %v %v, want %q", err, r.Rejects, c.refusal)
 				}
 			})
@@ -146,7 +147,7 @@ func TestP1_Seed_Outcomes(t *testing.T) {
 // TestP1_Seed_OutcomesAndSettings: a flag outranks the log's settings, and reaches what a program reads or makes.
 func TestP1_Seed_OutcomesAndSettings(t *testing.T) {
 	x := newTexts(t)
-	o := x.logged(false)("ID,x\n<a>,up\n<b>,down\n<c>,late", mapping.Meanings{Sent: []string{"x=late"}})
+	o := x.logged(false)("ID,x\n<a>,up\n<b>,down\n<c>,late", exportfile.Meanings{Sent: []string{"x=late"}})
 	log := byRecipient
 	log.Sent, log.NotSent = []string{"x=up"}, []string{"x=down", "x=late"}
 	o.Logs["sms"] = log
@@ -154,7 +155,7 @@ func TestP1_Seed_OutcomesAndSettings(t *testing.T) {
 		t.Errorf("recorded %q, want ac: %v", x.recorded(), err)
 	}
 	for flag, want := range map[string]string{"x=false": "a", "made=false": "a", "": "ab"} {
-		o = x.logged(true)(`{<a>,"x":true}`+"\n"+`{<b>,"x":false}`, mapping.Meanings{NotSent: strings.Fields(flag)})
+		o = x.logged(true)(`{<a>,"x":true}`+"\n"+`{<b>,"x":false}`, exportfile.Meanings{NotSent: strings.Fields(flag)})
 		o.Mapping, o.StopIfUnclear = must(mapping.ReadEffects(x.file(`program = '{evento_id: .event_id, made: .x}'`))), true
 		if r, err := x.seed(t, o); err != nil || x.recorded() != want {
 			t.Errorf("with %q it recorded %q, want %q: %v %v", flag, x.recorded(), want, err, r.Rejects)
@@ -169,7 +170,7 @@ func TestP1_Seed_StatusThatIsAnObject(t *testing.T) {
 		`{<a>,"status":"sent"}` + "\n" + `{<b>,"status":{"why":"a"}}`:                     "a",
 		`{<a>,"status":{"state":"sent"}}` + "\n" + `{<b>,"status":{"state":"delivered"}}`: "ab",
 	} {
-		o := x.logged(false)(lines, mapping.Meanings{NotSent: []string{"status=*"}})
+		o := x.logged(false)(lines, exportfile.Meanings{NotSent: []string{"status=*"}})
 		if _, err := x.seed(t, o); err != nil || x.recorded() != want {
 			t.Errorf("recorded %q, want %q (%v):\n%s", x.recorded(), want, err, lines)
 		}
@@ -234,16 +235,16 @@ func TestP1_Seed_AnyColumnName(t *testing.T) {
 			file.WriteString(outcomeLine(layout, event, name, v))
 		}
 		options := x.logged(hasIDs)
-		o := options(file.String(), mapping.Meanings{})
+		o := options(file.String(), exportfile.Meanings{})
 		o.StopIfUnclear = true
 		r, err := x.seed(t, o)
-		isAsked := slices.ContainsFunc(r.Unclear, func(u mapping.UnclearColumn) bool { return u.Column == column })
+		isAsked := slices.ContainsFunc(r.Unclear, func(u exportfile.UnclearColumn) bool { return u.Column == column })
 		isStatus := strings.Contains(strings.ToLower(name), "status")
-		isJudged := errors.Is(err, replay.ErrUsage) || len(r.Ignored) > 0 // by the rules for statuses
+		isJudged := errors.Is(err, record.ErrUsage) || len(r.Ignored) > 0 // by the rules for statuses
 		if isLoud := isAsked || (isStatus && isJudged); !isLoud {
 			t.Fatalf("recorded %q in silence (%v):\n%s", x.recorded(), err, &file)
 		}
-		said := mapping.Meanings{NotSent: []string{column + "=" + f.flag}}
+		said := exportfile.Meanings{NotSent: []string{column + "=" + f.flag}}
 		if isStatus { // each value of a status needs its meaning
 			said.Sent = []string{column + "=" + strings.Trim(fmt.Sprint(f.sent), "[]"), column + "=*"}
 			if f.sent == nil {

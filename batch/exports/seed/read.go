@@ -15,10 +15,10 @@ import (
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/events/decode"
 	"reprise.dev/reprise/batch/events/input"
-	"reprise.dev/reprise/batch/events/mapping"
+	"reprise.dev/reprise/batch/exports/exportfile"
 	"reprise.dev/reprise/batch/exports/listfile"
 	"reprise.dev/reprise/batch/exports/outcome"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/canonical"
 	"reprise.dev/reprise/schema/bilingual"
@@ -34,7 +34,7 @@ type reader struct {
 	Options
 	stage       *stage
 	report      *Report
-	outcomes    mapping.Outcomes
+	outcomes    exportfile.Outcomes
 	total       int64 // bytes of all files; 0 is unknown
 	read        int64 // of finished files
 	past        decode.Past
@@ -65,7 +65,7 @@ func (r *reader) file(ctx context.Context, name string) error {
 	if err := keysAlone(s, r.Columns); err != nil {
 		return err
 	}
-	format, chosen := r.Mapping.EffectsOrLog(r.Kind, &r.outcomes, r.logColumns())
+	format, chosen := exportfile.EffectsOrLog(r.Mapping, r.Kind, &r.outcomes, r.logColumns())
 	d := &decode.Decoder{
 		Format: format, File: filepath.Base(name), Zone: r.Zone, Dates: r.Dates,
 		Past:   r.past,
@@ -157,13 +157,14 @@ func (r *reader) isOfLine(member string) bool {
 }
 
 // addUnsent stages a line that does not count as sent, and may end the message of one that does.
-func (r *reader) addUnsent(log *mapping.Log, row *decode.Row, fault *value.Fault, kinds []string) {
+func (r *reader) addUnsent(log *exportfile.Log, row *decode.Row, fault *value.Fault, kinds []string) {
 	isReadable := fault.Code == value.CodeIgnored || fault.Code == value.CodeUndelivered
-	if !isReadable || row.Delivery == nil || row.Delivery.Step.CountsAsSent() {
+	delivery := exportfile.DeliveryOf(row)
+	if !isReadable || delivery == nil || delivery.Step.CountsAsSent() {
 		return
 	}
 	file := len(r.report.Files)
-	if row.Delivery.Step == outcome.Failed {
+	if delivery.Step == outcome.Failed {
 		r.failedLines[file]++
 	}
 	if log != nil {
@@ -178,7 +179,7 @@ func (r *reader) addUnsent(log *mapping.Log, row *decode.Row, fault *value.Fault
 
 // files reads all files.
 func (r *reader) files(ctx context.Context) (err error) {
-	r.outcomes = mapping.Outcomes{Meanings: r.Meanings, SentFlag: r.SentFlag}
+	r.outcomes = exportfile.Outcomes{Meanings: r.Meanings, SentFlag: r.SentFlag}
 	for _, name := range r.Files {
 		if err := r.file(ctx, name); err != nil {
 			return err
@@ -204,7 +205,7 @@ func (r *reader) refuseEmpty() (err error) {
 		return nil
 	}
 	err = bilingual.Errorf("%w: no effect found in %s", "%w: nenhum efeito encontrado em %s",
-		replay.ErrUsage, strings.Join(r.Files, ", "))
+		record.ErrUsage, strings.Join(r.Files, ", "))
 	switch ignored := len(r.report.Ignored) > 0; {
 	case ignored && len(r.report.Logs) == 0 && r.Meanings.NotSent != nil:
 		err = bilingual.Errorf("%w: no line counts as sent", "%w: nenhuma linha conta como enviada", err)

@@ -10,14 +10,14 @@ import (
 
 	"reprise.dev/reprise/batch/exports/cell"
 	"reprise.dev/reprise/batch/provider/recipient"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // withRecipient returns a content for matching. A team may keep addresses out of its contents, so a matched member that
 // the content lacks is taken from the recipient's row, as "email" or as "recipient.email". sentTo is the row to which
 // the effect has left, or nil for today's.
 func (m *matcher) withRecipient(ctx context.Context, event string, content, sentTo []byte) ([]byte, error) {
-	rule, _ := replay.RuleOf(m.Rules, m.stored)
+	rule, _ := record.RuleOf(m.Rules, m.stored)
 	if rule.Recipient == "" {
 		return content, nil
 	}

@@ -16,10 +16,11 @@ import (
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/events/archive"
 	"reprise.dev/reprise/batch/events/mapping"
+	"reprise.dev/reprise/batch/exports/exportfile"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/record/kinds"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -32,7 +33,7 @@ type Options struct {
 	Zone    *time.Location   // of times without one; nil rejects those
 	Stdin   io.Reader
 
-	Meanings mapping.Meanings // of statuses that are no known success or failure
+	Meanings exportfile.Meanings // of statuses that are no known success or failure
 	// SentFlag is what messages call the option for Meanings.Sent; "" is --sent.
 	SentFlag string
 	// ZoneFlag is what messages call the option for Zone; "" is --zone.
@@ -46,16 +47,16 @@ type Options struct {
 	Encoding string      // code page of lines that are not UTF-8; "" recognises tables in Windows-1252
 
 	// Handlers define the kinds of effect and the event types that lead to them.
-	Handlers replay.Handlers
+	Handlers record.Handlers
 	// Rules tell the first names of renamed kinds.
-	Rules map[string]replay.Rule
+	Rules map[string]record.Rule
 	// Logs describe, by kind, the files whose lines have neither event ids nor keys.
 	Logs map[string]Log
 	// Unknown is a window of events that the files do not cover: their effects become uncertain unless a file or the
 	// ledger has them.
 	Unknown *Window
 	// Scope has the events that are about to be replayed, for which a log must account; nil: those of its own time.
-	Scope *replay.Scope
+	Scope *record.Scope
 	// EachSkipped may be nil. It visits the values of the rows in the scope that need no effect, because a provider has
 	// said so. A line of such a row is no stray one.
 	EachSkipped func(ctx context.Context, visit func(values []byte)) error
@@ -118,11 +119,11 @@ type Report struct {
 	Contradicted int64 `json:"contradicted,omitempty"`
 
 	// Unclear are the columns that may show unsent effects. Their lines count as sent.
-	Unclear []mapping.UnclearColumn `json:"unclear_columns,omitempty"`
+	Unclear []exportfile.UnclearColumn `json:"unclear_columns,omitempty"`
 	// Splitting are the columns that part the sent lines by a few words, which may or may not be outcomes.
-	Splitting []mapping.UnclearColumn `json:"splitting_columns,omitempty"`
+	Splitting []exportfile.UnclearColumn `json:"splitting_columns,omitempty"`
 	// Failing are the columns in which some of the sent lines have a word such as "PayoutFailed", or are payments.
-	Failing []mapping.UnclearColumn `json:"failing_columns,omitempty"`
+	Failing []exportfile.UnclearColumn `json:"failing_columns,omitempty"`
 
 	// Overrecorded are the files whose unsent lines an earlier seed has recorded as sent.
 	Overrecorded []Overrecorded `json:"overrecorded,omitempty"`
@@ -258,18 +259,18 @@ func Run(ctx context.Context, pool *pgxpool.Pool, o Options) (report Report, err
 func (o *Options) check() error {
 	switch {
 	case len(o.Files) == 0 && o.Unknown == nil:
-		return message.Refuse(message.SeedNothing(), replay.ErrUsage)
+		return message.Refuse(message.SeedNothing(), record.ErrUsage)
 	case o.Unknown != nil && !o.Unknown.From.Before(o.Unknown.To):
-		return message.Refuse(message.SeedEmptyWindow(), replay.ErrUsage)
+		return message.Refuse(message.SeedEmptyWindow(), record.ErrUsage)
 	case o.Kind != "" && !slices.Contains(o.kinds(), o.Kind):
-		return message.Refuse(message.SeedUnknownKind(o.Kind, o.kinds()), replay.ErrUsage)
+		return message.Refuse(message.SeedUnknownKind(o.Kind, o.kinds()), record.ErrUsage)
 	case o.Dates != "" && o.Dates != value.DayFirst && o.Dates != value.MonthFirst:
 		return bilingual.Errorf("%w: dates %q: it is day-first or month-first", "%w: datas %q: use day-first ou month-first",
-			replay.ErrUsage, o.Dates)
+			record.ErrUsage, o.Dates)
 	}
 	for kind, log := range o.Logs {
 		if problems := log.Problems("effects." + kind + ".log"); problems != nil {
-			return fmt.Errorf("%w: %w", replay.ErrUsage, error(bilingual.List(problems)))
+			return fmt.Errorf("%w: %w", record.ErrUsage, error(bilingual.List(problems)))
 		}
 	}
 	if o.Progress == nil {
@@ -295,7 +296,7 @@ const recordSQL = `select semeadura_registra($1, $2, $3)`
 // refuseRejects stops a seed that would leave rejected lines to a replay, unless a person has allowed that.
 func (o *Options) refuseRejects(report *Report) error {
 	if o.Apply && len(report.Rejects) > 0 && !o.SkipRejected {
-		return message.Refuse(message.SeedRejected(report.RejectedTotal()), replay.ErrUsage)
+		return message.Refuse(message.SeedRejected(report.RejectedTotal()), record.ErrUsage)
 	}
 	return nil
 }
@@ -310,7 +311,7 @@ func (o *Options) compare(ctx context.Context, pool *pgxpool.Pool, s *stage, rep
 		return err
 	}
 	for kind := range report.Logs {
-		seeded = append(seeded, replay.StoredKind(o.Rules, kind))
+		seeded = append(seeded, record.StoredKind(o.Rules, kind))
 	}
 	report.Kinds = slices.Compact(slices.Sorted(slices.Values(seeded)))
 	if err := s.applyKeyedFailures(ctx, report); err != nil {
@@ -320,7 +321,7 @@ func (o *Options) compare(ctx context.Context, pool *pgxpool.Pool, s *stage, rep
 		return fmt.Errorf("compare the keys with those of the handlers: %w", err)
 	}
 	if !archived && !o.Unarchived && s.rows > 0 {
-		return message.Refuse(message.SeedUnarchived(), replay.ErrUsage)
+		return message.Refuse(message.SeedUnarchived(), record.ErrUsage)
 	}
 	if err := o.matchLogs(ctx, pool, s, report); err != nil {
 		return err

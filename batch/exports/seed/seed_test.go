@@ -13,8 +13,10 @@ import (
 
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/events/mapping"
+	"reprise.dev/reprise/batch/exports/exportfile"
 	"reprise.dev/reprise/batch/exports/seed"
 	"reprise.dev/reprise/batch/handler"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -46,8 +48,8 @@ func must[T any](v T, err error) T {
 func TestP1_Seed_Files(t *testing.T) {
 	pool, ctx := pgtest.New(t), t.Context()
 	must(pool.Exec(ctx, `create table counts (k text primary key, v bigint not null, n bigint not null)`))
-	program := func(text string, table *replay.Table) replay.Handlers {
-		return replay.Handlers{"mails": mails{must(handler.Compile("test", text, table != nil)), table}}
+	program := func(text string, table *replay.Table) record.Handlers {
+		return record.Handlers{"mails": mails{must(handler.Compile("test", text, table != nil)), table}}
 	}
 	buyer := program(`{effects: [{kind: "mail", part: "buyer", content: {}}]}`, nil)
 	plain := seed.Options{Kind: "mail", Handlers: program(`{effects: [{kind: "mail", content: {}}]}`, nil)}
@@ -55,7 +57,7 @@ func TestP1_Seed_Files(t *testing.T) {
 		&replay.Table{Name: "counts", Key: "k", Version: "v", Columns: []replay.Column{{Name: "n"}}, Fold: true})}
 	skipping := seed.Options{SkipRejected: true}
 	saying := func(sent, notSent string) seed.Options {
-		return seed.Options{Meanings: mapping.Meanings{Sent: []string{sent}, NotSent: []string{notSent}}}
+		return seed.Options{Meanings: exportfile.Meanings{Sent: []string{sent}, NotSent: []string{notSent}}}
 	}
 	manual := string(must(os.ReadFile("../../cmd/manual/seeding.md")))
 	_, providers, _ := strings.Cut(manual, "## Mappings for providers")
@@ -100,10 +102,10 @@ func TestP1_Seed_Files(t *testing.T) {
 		{files: right + "\n@0 :sms", ends: partial, says: "unarchived @0:sms", recorded: "@0 :sms " + right},
 		{files: "@9:sms", o: seed.Options{Unarchived: true}, ends: done, recorded: "@9:sms"},
 		{files: right, o: seed.Options{Handlers: program(`error("broken")`, nil)}, ends: partial, says: "unchecked", recorded: right},
-		{files: right, o: seed.Options{Handlers: replay.Handlers{"mails": absent{}}}, ends: partial, says: "no such program", recorded: right},
+		{files: right, o: seed.Options{Handlers: record.Handlers{"mails": absent{}}}, ends: partial, says: "no such program", recorded: right},
 		{files: "@:mail~2", o: fold, ends: done, recorded: "@:mail~2"},
 		{files: "@:mail~1", o: fold, ends: partial, says: "near-miss @:mail~2"},
-		{files: "@:sms~buyer", o: seed.Options{Rules: map[string]replay.Rule{"mail": {StoredAs: "sms"}}}, ends: done, recorded: "@:sms~buyer"},
+		{files: "@:sms~buyer", o: seed.Options{Rules: map[string]record.Rule{"mail": {StoredAs: "sms"}}}, ends: done, recorded: "@:sms~buyer"},
 		{files: header + "@,mail,buyer", mapping: mapped, ends: refused, says: "reads to, which the file lacks"},
 		{files: object, mapping: mapped, ends: refused, says: "reads to, which the file lacks"},
 
@@ -179,7 +181,7 @@ func TestP1_Seed_Files(t *testing.T) {
 		r, err := seed.Run(ctx, pool, o)
 		ends, recorded := done, ""
 		switch {
-		case errors.Is(err, replay.ErrUsage):
+		case errors.Is(err, record.ErrUsage):
 			ends = refused
 		case err != nil:
 			t.Fatalf("%q: %v", c.files, err)

@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // Unconfirmed counts the steps of a repair file that an earlier export has recorded as sent, and that the present files
@@ -40,7 +40,7 @@ func (o *Options) findUnconfirmed(ctx context.Context, s *stage, report *Report)
 	}
 	for kind, log := range report.Logs {
 		found, err := db.Collect(ctx, s.tx, pgx.RowToStructByName[Unconfirmed], unconfirmedSQL, pgx.StrictNamedArgs{
-			"kind": replay.StoredKind(o.Rules, kind), "first": o.Scope.FirstPos, "last": o.Scope.LastPos,
+			"kind": record.StoredKind(o.Rules, kind), "first": o.Scope.FirstPos, "last": o.Scope.LastPos,
 			"from": log.Account.First, "to": log.Account.Last,
 		})
 		if err != nil {

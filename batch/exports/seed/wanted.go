@@ -17,6 +17,7 @@ import (
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send/doubt"
 	"reprise.dev/reprise/ledger"
@@ -89,7 +90,7 @@ func (m *matcher) ranges(h replay.Handler, from, to time.Time) []doubt.Range {
 	return []doubt.Range{period, before, after}
 }
 
-func (m *matcher) isKind(kind string) bool { return replay.StoredKind(m.Rules, kind) == m.stored }
+func (m *matcher) isKind(kind string) bool { return record.StoredKind(m.Rules, kind) == m.stored }
 
 func (m *matcher) addEvent(ctx context.Context, wanted *copier, e *projection.Event) error {
 	if e.Fate == projection.Poison && !e.Purged() {

@@ -9,8 +9,8 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/handler/state"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger/canonical"
 )
 
@@ -37,7 +37,7 @@ func OfStates(stored, computed json.RawMessage) []Difference {
 }
 
 // OfRow returns the columns in which a stored row differs from the expected one.
-func OfRow(t *state.Table, d replay.DiffRow) []Difference {
+func OfRow(t *state.Table, d record.DiffRow) []Difference {
 	if !t.Integer() {
 		return OfStates(d.BeforeState, d.AfterState)
 	}

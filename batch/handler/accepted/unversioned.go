@@ -7,8 +7,8 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/state"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -34,7 +34,7 @@ func (a Acceptance) refuseUnversionedLag(ctx context.Context, tx pgx.Tx, handler
 	table *state.Table,
 ) error {
 	keys, err := db.Collect(ctx, tx, pgx.RowTo[string], unprovenKeysSQL, pgx.StrictNamedArgs{
-		"types": types, "up_to": a.UpTo, "consumer": replay.LiveCheckpoint(handler),
+		"types": types, "up_to": a.UpTo, "consumer": record.LiveCheckpoint(handler),
 	})
 	if err != nil {
 		return err
@@ -47,7 +47,7 @@ func (a Acceptance) refuseUnversionedLag(ctx context.Context, tx pgx.Tx, handler
 					"once the consumer has caught up and a pass has run, or give the row the version that it holds: %w",
 				"a linha de %q tem a versão 0, e nada mostra se contém seu evento mais novo; tente de novo com o "+
 					"consumidor em dia e após uma passada, ou dê à linha a versão que ela contém: %w",
-				key, replay.ErrState)
+				key, record.ErrState)
 		}
 	}
 	return err

@@ -12,8 +12,8 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/state"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -112,7 +112,7 @@ func StoreValues(ctx context.Context, tx pgx.Tx, handler string, types []string,
 	watch func(keys int64),
 ) error {
 	unstored, err := db.Collect(ctx, tx, pgx.RowToStructByNameLax[Acceptance], unstoredSQL, handler,
-		replay.LiveCheckpoint(handler))
+		record.LiveCheckpoint(handler))
 	if err == nil && len(unstored) > 0 {
 		err = db.RaiseLimits(ctx, tx)
 	}

@@ -31,7 +31,7 @@ const (
 type Options struct {
 	Arithmetic string // [IEEE], the default, or [Exact]
 	Divisor    int64  // divisor of percentual: 100, the default, for per cent; 1000 for per mille
-	Ordered    bool   // see [replay.IsOrdered]
+	Ordered    bool   // see [record.IsOrdered]
 }
 
 type handler struct {

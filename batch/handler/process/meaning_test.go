@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // tree writes files, and links for contents that begin with an arrow.
@@ -77,7 +77,7 @@ func TestDigest_OfEarlierReleases(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		now, then := replay.Meaning{}, replay.Meaning{}
+		now, then := record.Meaning{}, record.Meaning{}
 		for key, value := range p.Meaning() {
 			now["handlers.h."+key] = value
 		}

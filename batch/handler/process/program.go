@@ -11,6 +11,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/teamcode/child"
 	"reprise.dev/reprise/schema/bilingual"
@@ -79,7 +80,7 @@ func (p *Program) Meaning() map[string]string {
 		"command": strings.Join(p.o.Command, " "), "files": p.files.files, "env": hashOf(strings.Join(p.env, "\n")),
 	}
 	if then := p.files.asWritten; then != "" && then != p.files.files {
-		m["files"+replay.AsWritten] = then
+		m["files"+record.AsWritten] = then
 	}
 	return m
 }

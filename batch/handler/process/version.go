@@ -9,7 +9,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/handler"
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -72,7 +72,7 @@ func checkVersion(stated gjson.Result) error {
 		return bilingual.Errorf(
 			"it states the version %s, which must be a text of 1 to %d characters without spaces",
 			"ele declara a versão %s, que deve ser um texto de 1 a %d caracteres sem espaços",
-			handler.Excerpt(stated.Raw), longestVersion).Because(errOtherVersion)
+			message.Excerpt(stated.Raw), longestVersion).Because(errOtherVersion)
 	}
 	return nil
 }

@@ -46,7 +46,7 @@ func (w *worker) ask(ctx context.Context, events []replay.Event, timeout time.Du
 		}
 		switch {
 		case next < 0:
-			return message.NewError(message.NoAnswer(handler.Excerpt(string(line))))
+			return message.NewError(message.NoAnswer(message.Excerpt(string(line))))
 		case !open[next]:
 			return message.NewError(message.AnsweredTwice())
 		}
@@ -69,7 +69,7 @@ func (w *worker) ask(ctx context.Context, events []replay.Event, timeout time.Du
 func (w *worker) hear(line []byte) error {
 	stated, is := statement(line)
 	if !is {
-		return message.NewError(message.NoAnswer(handler.Excerpt(string(line))))
+		return message.NewError(message.NoAnswer(message.Excerpt(string(line))))
 	}
 	if err := checkVersion(stated); err != nil {
 		return err
@@ -100,7 +100,7 @@ func read(line []byte) (a answer, ok bool) {
 		case name.Str == "result", name.Str == "error":
 			a.wrong = message.NewError(message.Repeated(name.Str))
 		default:
-			a.wrong = message.NewError(message.UnknownMember(handler.Excerpt(name.Str), "id, result, error"))
+			a.wrong = message.NewError(message.UnknownMember(message.Excerpt(name.Str), "id, result, error"))
 		}
 		return true
 	})
@@ -112,7 +112,7 @@ func (a answer) result() replay.Result {
 		return replay.Result{Err: message.Refuse(message.BadResult(message.Of(a.wrong)), a.wrong)}
 	}
 	if a.failed.Exists() {
-		return replay.Result{Err: message.NewError(message.Failed(handler.Excerpt(a.failed.String())))}
+		return replay.Result{Err: message.NewError(message.Failed(message.Excerpt(a.failed.String())))}
 	}
 	r, err := handler.ReadResult(a.said)
 	r.Err = err

@@ -8,6 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/accepted"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
@@ -65,7 +66,7 @@ func (e *Event) setExpectation(name effectName, expectation Expectation) {
 type toldReader struct {
 	*Reader
 	Ledger *ledger.Ledger
-	Rules  map[string]replay.Rule
+	Rules  map[string]record.Rule
 }
 
 // coveredEvent is an event from before some decision, with what the decisions cover.
@@ -103,7 +104,7 @@ func (c coveredEvent) membersFor(entry ledger.Entry) (members accepted.Members) 
 
 // ExpectEffects turns the effects that the handler gave for a chunk into the expected ones, under their stored names.
 // The reader is nil for events that no handler takes, about which nothing can have been decided.
-func (r *Reader) ExpectEffects(ctx context.Context, q db.Querier, effects *ledger.Ledger, rules map[string]replay.Rule,
+func (r *Reader) ExpectEffects(ctx context.Context, q db.Querier, effects *ledger.Ledger, rules map[string]record.Rule,
 	chunk []Event,
 ) error {
 	if err := UseStoredKinds(ctx, effects, rules, chunk); err != nil || len(chunk) == 0 || r == nil {
@@ -183,12 +184,12 @@ func joinMembers(some, more accepted.Members) accepted.Members {
 func (r toldReader) kindsOf(covered coveredEvent) (kinds []string) {
 	for kind := range covered.members {
 		if kind != "" {
-			kinds = append(kinds, replay.StoredKind(r.Rules, kind))
+			kinds = append(kinds, record.StoredKind(r.Rules, kind))
 		}
 	}
 	for key := range covered.byKey {
 		event, kind, _ := ledger.SplitKey(key)
-		kind = replay.StoredKind(r.Rules, kind)
+		kind = record.StoredKind(r.Rules, kind)
 		if event == covered.ID && !slices.Contains(kinds, kind) {
 			kinds = append(kinds, kind)
 		}
@@ -220,7 +221,7 @@ func (r toldReader) readTold(ctx context.Context, q db.Querier, covered []covere
 	for _, event := range covered {
 		for _, kind := range r.kindsOf(event) {
 			if namesOf[kind] == nil {
-				namesOf[kind] = replay.KindNames(r.Rules, kind, r.Rules[kind].Correction, r.Rules[kind].Retraction)
+				namesOf[kind] = record.KindNames(r.Rules, kind, r.Rules[kind].Correction, r.Rules[kind].Retraction)
 			}
 			for _, name := range namesOf[kind] {
 				events = append(events, event.ID)
@@ -235,8 +236,8 @@ func (r toldReader) readTold(ctx context.Context, q db.Querier, covered []covere
 	if err != nil {
 		return told, err
 	}
-	corrects := replay.Corrections(r.Rules)
-	told.later = replay.Threads(corrects, entries)
+	corrects := record.Corrections(r.Rules)
+	told.later = record.Threads(corrects, entries)
 	told.byEvent = make(map[string][]ledger.Entry, len(covered))
 	for _, entry := range entries {
 		if corrects[entry.Kind] == "" {
@@ -244,7 +245,7 @@ func (r toldReader) readTold(ctx context.Context, q db.Querier, covered []covere
 		}
 	}
 	if len(withNewKinds) > 0 {
-		told.waiting, err = db.Pairs[string, bool](ctx, q, waitingSQL, replay.LiveCheckpoint(r.Handler.Name()),
+		told.waiting, err = db.Pairs[string, bool](ctx, q, waitingSQL, record.LiveCheckpoint(r.Handler.Name()),
 			withNewKinds)
 	}
 	return told, err
@@ -262,7 +263,7 @@ func (r toldReader) expectOf(covered coveredEvent, told toldEffects) {
 	entries := told.byEvent[covered.ID]
 	expected := make([]replay.Wanted, 0, len(covered.Effects))
 	for _, wanted := range covered.Effects {
-		name := effectName{replay.StoredKind(r.Rules, wanted.Kind), wanted.Part}
+		name := effectName{record.StoredKind(r.Rules, wanted.Kind), wanted.Part}
 		key := ledger.PartKey(covered.ID, wanted.Kind, wanted.Part)
 		at := slices.IndexFunc(entries, func(entry ledger.Entry) bool { return entry.Key == key })
 		byKind := covered.members
@@ -283,9 +284,9 @@ func (r toldReader) expectOf(covered coveredEvent, told toldEffects) {
 		expected = append(expected, wanted)
 	}
 	for _, entry := range entries {
-		name := effectName{replay.StoredKind(r.Rules, entry.Kind), entry.Part}
+		name := effectName{record.StoredKind(r.Rules, entry.Kind), entry.Part}
 		isWanted := slices.ContainsFunc(expected, func(w replay.Wanted) bool {
-			return name == effectName{replay.StoredKind(r.Rules, w.Kind), w.Part}
+			return name == effectName{record.StoredKind(r.Rules, w.Kind), w.Part}
 		})
 		kept := slices.Concat(r.membersOf(covered.membersFor(entry), name.kind), covered.byKey[entry.Key])
 		if !isWanted && entry.WasSent() && slices.Contains(kept, change.Whole) {
@@ -309,7 +310,7 @@ func hasAcceptedValues(entry ledger.Entry, wanted replay.Wanted) bool {
 // membersOf returns the accepted members of a kind, under whichever of its names they were accepted.
 func (r toldReader) membersOf(byKind accepted.Members, kind string) (members []string) {
 	for name, list := range byKind {
-		if name != "" && replay.StoredKind(r.Rules, name) == kind {
+		if name != "" && record.StoredKind(r.Rules, name) == kind {
 			members = append(members, list...)
 		}
 	}
@@ -325,7 +326,7 @@ func valueMembers(members []string) []string {
 func (r toldReader) expectTold(event *Event, wanted replay.Wanted, first ledger.Entry, told toldEffects,
 	members []string,
 ) replay.Wanted {
-	name := effectName{replay.StoredKind(r.Rules, wanted.Kind), wanted.Part}
+	name := effectName{record.StoredKind(r.Rules, wanted.Kind), wanted.Part}
 	last := first
 	for _, correction := range told.later[ledger.PartKey(event.ID, name.kind, name.part)] {
 		mayHaveBeenSent := correction.State != ledger.Done && correction.MayHaveLeft
@@ -333,7 +334,7 @@ func (r toldReader) expectTold(event *Event, wanted replay.Wanted, first ledger.
 			last = correction
 		}
 	}
-	isRetracted := replay.StoredKind(r.Rules, last.Kind) == r.Rules[name.kind].Retraction
+	isRetracted := record.StoredKind(r.Rules, last.Kind) == r.Rules[name.kind].Retraction
 	computed, err := canonical.JSON(wanted.Content)
 	if err != nil || isRetracted || last.HasContent(computed) {
 		return wanted

@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -44,7 +45,7 @@ var nextSQL = `
 type Folder struct {
 	events *Reader
 	// scope selects the events whose effects count.
-	scope replay.Scope
+	scope record.Scope
 	// Last is the last position to read.
 	Last int64
 	// page is the number of events in one read.
@@ -62,17 +63,17 @@ type Folder struct {
 
 // NewFolder returns a Folder that reads at most that many events at a time. keep receives the results of events in
 // scope.
-func NewFolder(handler replay.Handler, table *state.Table, scope replay.Scope, most int,
+func NewFolder(handler replay.Handler, table *state.Table, scope record.Scope, most int,
 	keep func(context.Context, []Event) error,
 ) *Folder {
 	return &Folder{
-		events: NewReader(handler, table), scope: scope, Last: replay.MaxPosition,
+		events: NewReader(handler, table), scope: scope, Last: record.MaxPosition,
 		page: min(foldedEvents, most), keep: keep,
 	}
 }
 
 // NewFolder returns a Folder of the reader's handler, which expects the values of the same accepted changes.
-func (r *Reader) NewFolder(s replay.Scope, most int, keep func(context.Context, []Event) error) *Folder {
+func (r *Reader) NewFolder(s record.Scope, most int, keep func(context.Context, []Event) error) *Folder {
 	f := NewFolder(r.Handler, r.Table, s, most, keep)
 	f.events.Accepted = r.Accepted
 	return f

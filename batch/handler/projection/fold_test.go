@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"reprise.dev/reprise/batch/handler/state"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -109,7 +110,7 @@ func TestP7_Fold_GoesOnFromSnapshots(t *testing.T) {
 			}
 		}
 		got, at := map[int64]string{}, map[string]string{}
-		folder := NewFolder(way{}, table, replay.Scope{FirstPos: &first, LastPos: &last},
+		folder := NewFolder(way{}, table, record.Scope{FirstPos: &first, LastPos: &last},
 			rapid.IntRange(1, 12).Draw(rt, "page"), func(_ context.Context, scoped []Event) error {
 				for _, p := range scoped {
 					if got[p.Position] != "" {

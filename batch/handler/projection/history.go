@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
@@ -226,7 +227,7 @@ func (f *Folder) reachRows(ctx context.Context, q db.Querier, probes []*Thread, 
 		}
 	}
 	_, given := GivenBy(f.events.Table, reached)
-	wrong, err := db.Collect(ctx, q, pgx.RowToStructByName[replay.DiffRow], f.events.Table.Wrong, given...)
+	wrong, err := db.Collect(ctx, q, pgx.RowToStructByName[record.DiffRow], f.events.Table.Wrong, given...)
 	if err != nil {
 		return nil, fmt.Errorf("read state: %w", err)
 	}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // raisedByIgnoredSQL returns those keys whose rows have the version of an ignored event, with only such events since
@@ -18,7 +18,7 @@ const raisedByIgnoredSQL = `
 // followIgnored moves threads on to the versions of their rows, where only events of ignored types lie between. A
 // consumer may store the version of any event. Without this, such a row would pass as newer, however wrong it is.
 func (f *Folder) followIgnored(ctx context.Context, q db.Querier, group []*Thread) error {
-	ignored := replay.IgnoredTypes(f.events.Handler)
+	ignored := record.IgnoredTypes(f.events.Handler)
 	if len(ignored) == 0 {
 		return nil
 	}

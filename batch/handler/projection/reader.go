@@ -15,6 +15,7 @@ import (
 	"reprise.dev/reprise/batch/handler/accepted"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
@@ -102,7 +103,7 @@ const (
 
 // ReadChunk reads and projects the next events of a partition. bytes is the size of their payloads; more reports that
 // further events may follow up to last.
-func (r *Reader) ReadChunk(ctx context.Context, q db.Querier, scope replay.Scope, after, last int64,
+func (r *Reader) ReadChunk(ctx context.Context, q db.Querier, scope record.Scope, after, last int64,
 	limit int,
 ) (chunk []Event, bytes int, more bool, err error) {
 	began := time.Now()
@@ -117,7 +118,7 @@ func (r *Reader) ReadChunk(ctx context.Context, q db.Querier, scope replay.Scope
 
 // Read reads and projects events up to the limit, or until a chunk's size or time is reached: then early is true, and
 // it closes the connection to drop the remaining rows.
-func (r *Reader) Read(ctx context.Context, q db.Querier, scope replay.Scope, after, last int64, limit int,
+func (r *Reader) Read(ctx context.Context, q db.Querier, scope record.Scope, after, last int64, limit int,
 	enough func(bytes int) bool,
 ) (chunk []Event, bytes int, early bool, err error) {
 	reading, giveUp := context.WithCancel(ctx)

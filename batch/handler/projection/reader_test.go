@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -43,7 +44,7 @@ func TestChunk_EndsAtPayloadLimit(t *testing.T) {
 		var chunk []Event
 		var bytes int
 		var err error
-		chunk, bytes, more, err = reader.ReadChunk(t.Context(), pool, replay.Scope{}, after, events, 1000)
+		chunk, bytes, more, err = reader.ReadChunk(t.Context(), pool, record.Scope{}, after, events, 1000)
 		if err != nil {
 			t.Fatal(err)
 		}

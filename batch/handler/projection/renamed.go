@@ -5,16 +5,16 @@ import (
 	"fmt"
 	"slices"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
 // UseStoredKinds gives the wanted effects of renamed kinds the name that their keys have. That is the first name,
 // unless the ledger has the effect under a later one, from a time when the rename was not declared.
-func UseStoredKinds(ctx context.Context, effects *ledger.Ledger, rules map[string]replay.Rule, chunk []Event) error {
+func UseStoredKinds(ctx context.Context, effects *ledger.Ledger, rules map[string]record.Rule, chunk []Event) error {
 	names := map[string][]string{}
 	for kind := range rules {
-		if all := replay.KindNames(rules, kind); len(all) > 1 {
+		if all := record.KindNames(rules, kind); len(all) > 1 {
 			names[kind] = all
 		}
 	}

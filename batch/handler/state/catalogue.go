@@ -11,6 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/teamcode/teamsql"
 )
@@ -209,7 +210,7 @@ func isBadName(err error) bool {
 
 // misfitError refuses a table that does not fit its handler's description, with all the reasons.
 func misfitError(handler, table string, wrong ...message.Message) error {
-	return message.Refuse(message.StateMisfit(handler, table, wrong), replay.ErrUsage)
+	return message.Refuse(message.StateMisfit(handler, table, wrong), record.ErrUsage)
 }
 
 // CheckRights refuses a role that cannot write the states. Reading diffs does not need this permission.
@@ -225,5 +226,5 @@ func refuseLacks(handler, table string, lacks []message.Message) error {
 	if len(lacks) == 0 {
 		return nil
 	}
-	return message.Refuse(message.StateMisfit(handler, table, lacks), replay.ErrNotAllowed)
+	return message.Refuse(message.StateMisfit(handler, table, lacks), record.ErrNotAllowed)
 }

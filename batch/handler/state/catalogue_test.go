@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/handler/state"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -118,7 +119,7 @@ func TestRead_Misfits(t *testing.T) {
 		switch {
 		case tc.want == "" && err != nil:
 			t.Errorf("%s: %v", name, err)
-		case tc.want != "" && (!errors.Is(err, replay.ErrUsage) || !strings.Contains(err.Error(), tc.want) ||
+		case tc.want != "" && (!errors.Is(err, record.ErrUsage) || !strings.Contains(err.Error(), tc.want) ||
 			!strings.Contains(err.Error(), "handler pedidos")):
 			t.Errorf("%s: got %v\nwant %s", name, err, tc.want)
 		}
@@ -146,7 +147,7 @@ func TestRead_SnapshotMisfits(t *testing.T) {
 			Name: "conta", Key: "id", Version: "versao", Columns: []replay.Column{{Name: "saldo"}}, Fold: true,
 			Snapshot: &replay.Snapshot{Table: "antes", Columns: map[string]string{"saldo": "valor"}},
 		})
-		if tc.want == "" && err != nil || tc.want != "" && (!errors.Is(err, replay.ErrUsage) ||
+		if tc.want == "" && err != nil || tc.want != "" && (!errors.Is(err, record.ErrUsage) ||
 			!strings.Contains(err.Error(), tc.want)) {
 			t.Errorf("%s: got %v\nwant %s", name, err, tc.want)
 		}
@@ -165,7 +166,7 @@ func TestCheckRights(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := table.CheckRights("pedidos"); !errors.Is(err, replay.ErrNotAllowed) ||
+	if err := table.CheckRights("pedidos"); !errors.Is(err, record.ErrNotAllowed) ||
 		!strings.Contains(err.Error(), "may not insert column status") {
 		t.Error(err)
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -176,11 +177,11 @@ func (t *Table) AvoidsUpserts() bool {
 func (t *Table) Folds() bool { return t.described.Fold }
 
 // Shape describes the columns of a diff.
-func (t *Table) Shape() replay.Shape {
-	shape := replay.Shape{Word: t.described.Word}
+func (t *Table) Shape() record.Shape {
+	shape := record.Shape{Word: t.described.Word}
 	if t.measure >= 0 {
 		m := t.Columns[t.measure]
-		shape.Measure = replay.Measure{
+		shape.Measure = record.Measure{
 			Column: m.Name, Unit: t.described.Unit,
 			Places: t.described.Places + m.kind.measurePlaces(),
 		}
@@ -191,7 +192,7 @@ func (t *Table) Shape() replay.Shape {
 	}
 	for _, c := range t.described.Children {
 		shape.Columns = append(shape.Columns, c.Name)
-		shape.Lists = append(shape.Lists, replay.List{Name: c.Name, Key: c.Key})
+		shape.Lists = append(shape.Lists, record.List{Name: c.Name, Key: c.Key})
 	}
 	return shape
 }

@@ -7,9 +7,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/lag"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // This file finds rows of the team's table that are ahead of the archive.
@@ -72,7 +72,7 @@ const countRowsAheadSQL = `
 // countRowsAhead counts the state rows whose version matches no archived event. It looks only at the check's keys.
 // While the missing event may still arrive, the row counts as awaited. After that time, the row counts as unexplained
 // and is a fault.
-func (c *endedCheck) countRowsAhead(ctx context.Context, tx pgx.Tx, now *replay.Findings) error {
+func (c *endedCheck) countRowsAhead(ctx context.Context, tx pgx.Tx, now *record.Findings) error {
 	names := []any{c.table.Name, c.table.MatchEvent("stored", "event.pedido_id"), c.table.Version}
 	isOfRotation := c.verdict.IsOfRotation() && c.Scope.From == nil
 	// A simulation omits a row from its diff if the row is newer than the simulated events. If the diff has a row for

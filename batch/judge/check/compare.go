@@ -11,8 +11,8 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/state"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/lag"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/teamrows"
 )
 
@@ -61,7 +61,7 @@ var compareSQL = state.ParseSQL(compareText+partsText, template.FuncMap{
 
 // checkComparison has the faults of a check as they are now.
 type checkComparison struct {
-	replay.Findings
+	record.Findings
 	// hasUnlistedFaults says that some wrong values were written after the simulation ran. The simulation does not list
 	// those faults.
 	hasUnlistedFaults bool
@@ -132,16 +132,16 @@ func (c *endedCheck) compareArgs(excuse lag.Excuse, raisedKeys []string) pgx.Nam
 	ifWritten := []string{}
 	sends := map[string]any{}
 	for kind, rule := range c.Rules {
-		if rule.When == replay.WhenWritten {
+		if rule.When == record.WhenWritten {
 			ifWritten = append(ifWritten, kind)
 		}
-		if rule.Mode == replay.ModeApply {
+		if rule.Mode == record.ModeApply {
 			sends[kind] = map[string]string{"Mode": rule.Mode}
 		}
 	}
 	args := pgx.NamedArgs{
 		"id": c.ID, "handler": c.Handler, "queued": c.CreatedAt, "if_written": ifWritten, "sends": db.JSON(sends),
-		"corrections": slices.AppendSeq([]string{}, maps.Keys(replay.Corrections(c.Rules))),
+		"corrections": slices.AppendSeq([]string{}, maps.Keys(record.Corrections(c.Rules))),
 		"raised_keys": raisedKeys, "modeless": c.modelessKinds,
 	}
 	// An earlier release did not list the rows that it counted, so each wrong row of its open verdict may be one.

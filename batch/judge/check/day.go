@@ -9,13 +9,13 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // DayVerdict is the newest verdict of a day.
 type DayVerdict struct {
-	State     replay.VerdictState
-	Remaining replay.Findings
+	State     record.VerdictState
+	Remaining record.Findings
 	Handler   string
 	// Simulation is the id of the check's simulation. It is empty if the simulation was removed.
 	Simulation string
@@ -70,7 +70,7 @@ func (v DayVerdict) Accounts(ctx context.Context, q db.Querier, reader *query.Re
 	switch {
 	case v.IsPending():
 		return true, nil
-	case v.State == replay.VerdictReplaced || v.Remaining.Count() < faults:
+	case v.State == record.VerdictReplaced || v.Remaining.Count() < faults:
 		return false, nil
 	case len(rows) == 0:
 		return true, nil

@@ -1,6 +1,6 @@
 // Package check judges the simulations of schedules. A verdict always comes from comparing a simulation's results with
 // ledger and state as they are now. So one and the same comparison finds a fault, notices that lag has lasted too long,
-// and proves a repair. The faults are those of [replay.Fault], and package lag says what is lag.
+// and proves a repair. The faults are those of [record.Fault], and package lag says what is lag.
 //
 // Start reading at judge.go. The comparison itself is compare.sql.
 //

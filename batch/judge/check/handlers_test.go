@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/config"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // The comparison is generated from the handler's table, and a handler may have none.
@@ -43,7 +43,7 @@ func TestP16_Verdict_OtherHandlers(t *testing.T) {
 			s.must(os.WriteFile(path, []byte("[handlers.totals]\nevents = ['pedido.pago']\n"+c.config), 0o600))
 			loaded, err := config.Load(path)
 			s.must(err)
-			s.Handlers = replay.Handlers{"totals": loaded.Handlers()["totals"]}
+			s.Handlers = record.Handlers{"totals": loaded.Handlers()["totals"]}
 			s.Exec(`create table totals (id bigint primary key, version bigint not null, total numeric(9, 2), status text)`)
 			s.Exec(`insert into totals values (1, 1, 12.5, 'paid'), (2, 1, 12.5, null)`)
 			s.Cover("notificar-vendedor")

@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/events/archive"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -23,7 +24,7 @@ const insertVerdictSQL = `
 	on conflict (execucao_id) where removida_em is null do nothing`
 
 // Expect gives a replay a pending verdict, if it is the simulation of a schedule and has none yet.
-func Expect(ctx context.Context, tx pgx.Tx, id string, t replay.Tolerance) error {
+func Expect(ctx context.Context, tx pgx.Tx, id string, t record.Tolerance) error {
 	if _, err := tx.Exec(ctx, insertVerdictSQL, pgx.StrictNamedArgs{"check": id, "tolerance": db.JSON(t)}); err != nil {
 		return fmt.Errorf("check %s: %w", id, err)
 	}
@@ -83,8 +84,8 @@ func Judge(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string) erro
 
 // endedCheck is a check whose simulation has ended, with its verdict so far.
 type endedCheck struct {
-	replay.Replay
-	verdict replay.Verdict
+	record.Replay
+	verdict record.Verdict
 	// countedRows has the rows of a fold that the last comparison counted as faults.
 	countedRows    []int64
 	hasRepairFiles bool
@@ -100,7 +101,7 @@ type endedCheck struct {
 
 // isComplete reports whether the simulation went through all of its events.
 func (c *endedCheck) isComplete() bool {
-	return c.Summary != nil && (c.State == replay.Done || c.State == replay.Partial)
+	return c.Summary != nil && (c.State == record.Done || c.State == record.Partial)
 }
 
 // isFirstJudgement reports whether the results of the complete simulation have never been compared.
@@ -185,13 +186,13 @@ func judgeCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string)
 	if err := check.addObjections(ctx, tx, reader, &now); err != nil {
 		return err
 	}
-	omitted := replay.Omissions{Kinds: check.suppressedKinds(), Changed: now.changedRows}
+	omitted := record.Omissions{Kinds: check.suppressedKinds(), Changed: now.changedRows}
 	if check.table != nil && check.table.Folds() {
 		omitted.Rejecting = check.rejectingSource
 	}
 	if omitted.Rejecting != "" {
 		// The simulation may have folded a part of each history, so it shows neither that a row is right nor wrong.
-		now = checkComparison{Findings: replay.Findings{Unfinished: true}}
+		now = checkComparison{Findings: record.Findings{Unfinished: true}}
 	}
 	verdict := nextVerdict(check.verdict, now.Findings)
 	_, err = tx.Exec(ctx, storeVerdictSQL, pgx.StrictNamedArgs{
@@ -231,18 +232,18 @@ func (c *endedCheck) suppressedKinds() []string {
 
 // nextVerdict returns the verdict updated with the faults of a new comparison. It decides every change of state, except
 // the changes to acknowledged and to replaced.
-func nextVerdict(verdict replay.Verdict, now replay.Findings) replay.Verdict {
+func nextVerdict(verdict record.Verdict, now record.Findings) record.Verdict {
 	isTolerated := verdict.Tolerance.Allows(now)
 	wasEverOpen := verdict.OpenedAt != nil
 	switch {
-	case verdict.State == replay.VerdictAcknowledged && (isTolerated || !now.Beyond(verdict.Left)):
+	case verdict.State == record.VerdictAcknowledged && (isTolerated || !now.Beyond(verdict.Left)):
 		// The acknowledgement stands as long as nothing has got worse.
 	case !isTolerated:
-		verdict.State = replay.VerdictOpen
+		verdict.State = record.VerdictOpen
 	case wasEverOpen:
-		verdict.State = replay.VerdictRepaired
+		verdict.State = record.VerdictRepaired
 	default:
-		verdict.State = replay.VerdictClean
+		verdict.State = record.VerdictClean
 	}
 	// Once the verdict has opened, Found keeps the worst result so far. People can then still see what was wrong, even
 	// after it has been repaired.

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/retention"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -62,7 +62,7 @@ func TestDelete_WhatStays(t *testing.T) {
 		apply: "an apply", "n1": "approved", "n2": "open finding", "n3": "not final", "n4": "not ended",
 	} {
 		_, err := s.Store().Delete(t.Context(), id, nil)
-		if !errors.Is(err, replay.ErrNotAllowed) || !strings.Contains(err.Error(), why) {
+		if !errors.Is(err, record.ErrNotAllowed) || !strings.Contains(err.Error(), why) {
 			t.Errorf("delete %s: %v", id, err)
 		}
 		_, err = other.Exec(t.Context(), `delete from reprocessamento where id = $1`, id)
@@ -71,7 +71,7 @@ func TestDelete_WhatStays(t *testing.T) {
 		}
 		s.Exec(`insert into reprocessamento_remocao values ($1)`, id)
 	}
-	if _, err := s.Store().Delete(t.Context(), "ao-vivo", nil); !errors.Is(err, replay.ErrNotFound) {
+	if _, err := s.Store().Delete(t.Context(), "ao-vivo", nil); !errors.Is(err, record.ErrNotFound) {
 		t.Errorf("delete the live consumer: %v", err)
 	}
 	s.must(retention.ClearAll(t.Context(), s.Pool))
@@ -85,7 +85,7 @@ func TestDelete_InBatchesAndInterrupted(t *testing.T) {
 	s.sell(14, 1, 3)
 	s.Exec(`update evento_arquivado set payload = '{}' where posicao = 2`)
 	s.Exec(`update evento_arquivado set tipo = 'other' where posicao = 3`)
-	id := s.Replay(replay.Simulate, 3).ID
+	id := s.Replay(record.Simulate, 3).ID
 	s.Exec(`insert into reprocessamento_diff select $1, p, 1, 2 from generate_series(1, 21000) p`, id)
 	all := s.rows(id)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -98,10 +98,10 @@ func TestDelete_InBatchesAndInterrupted(t *testing.T) {
 	if !errors.Is(err, context.Canceled) || first > 10100 {
 		t.Fatalf("%d rows, %v", first, err)
 	}
-	if _, err := s.Store().Approve(t.Context(), id, ""); !errors.Is(err, replay.ErrNotFound) {
+	if _, err := s.Store().Approve(t.Context(), id, ""); !errors.Is(err, record.ErrNotFound) {
 		t.Errorf("approve half a simulation: %v", err)
 	}
-	again := replay.Request{ID: id, Scope: batchtest.Positions(1, 1)}
+	again := record.Request{ID: id, Scope: batchtest.Positions(1, 1)}
 	if _, err := s.Store().Queue(t.Context(), again); err == nil || !strings.Contains(err.Error(), "being removed") {
 		t.Errorf("queue over its rows: %v", err)
 	}
@@ -109,5 +109,5 @@ func TestDelete_InBatchesAndInterrupted(t *testing.T) {
 	if err != nil || first+rest != all || s.rows(id) != 0 {
 		t.Errorf("removed %d and %d of %d rows, %v", first, rest, all, err)
 	}
-	s.WantState(s.Run(s.QueueWith(again)), replay.Done)
+	s.WantState(s.Run(s.QueueWith(again)), record.Done)
 }

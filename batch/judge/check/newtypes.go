@@ -8,8 +8,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // newTypesSQL returns the types of a check's day that no earlier day is known to have. It goes by the counts of earlier
@@ -27,8 +27,8 @@ const newTypesSQL = `
 	order by name limit 20`
 
 // readNewTypes returns nil unless the check's day is the first with a type that the handler neither lists nor ignores.
-func (c *endedCheck) readNewTypes(ctx context.Context, tx pgx.Tx) (*replay.NewTypes, error) {
-	known := slices.Concat(c.handler.Types(), replay.IgnoredTypes(c.handler))
+func (c *endedCheck) readNewTypes(ctx context.Context, tx pgx.Tx) (*record.NewTypes, error) {
+	known := slices.Concat(c.handler.Types(), record.IgnoredTypes(c.handler))
 	var names []string
 	var err error
 	switch mayHaveOthers := c.Summary.Passed > 0 || len(c.Scope.Types) > 0; {
@@ -45,5 +45,5 @@ func (c *endedCheck) readNewTypes(ctx context.Context, tx pgx.Tx) (*replay.NewTy
 	if len(names) == 0 {
 		return nil, nil
 	}
-	return &replay.NewTypes{Names: names}, nil
+	return &record.NewTypes{Names: names}, nil
 }

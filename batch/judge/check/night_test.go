@@ -11,8 +11,8 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/judge/check"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/schema/seedsql"
 )
@@ -22,7 +22,7 @@ const paid = `{"valorCentavos":10000,"percentual":5}`
 // shop has a schedule that checks single days of March 2020, whose first is a Sunday.
 type shop struct {
 	*batchtest.Bench
-	tolerance replay.Tolerance
+	tolerance record.Tolerance
 	keep      int
 }
 
@@ -70,16 +70,16 @@ func (s *shop) checkpoint(position int64) {
 		on conflict (execucao_id) do update set ultima_posicao = excluded.ultima_posicao`, position)
 }
 
-func window(from time.Time) replay.Scope {
-	return replay.Scope{From: &from, To: new(from.Add(24 * time.Hour))}
+func window(from time.Time) record.Scope {
+	return record.Scope{From: &from, To: new(from.Add(24 * time.Hour))}
 }
 
 // fire runs the task of a slot.
 func (s *shop) fire(id string, from time.Time) string {
 	s.T.Helper()
 	checks := timetable.Checks{Schedule: "nightly", Tolerance: s.tolerance, Keep: s.keep}
-	task := batchtest.CheckTask(s.Store(), checks, func(time.Time) replay.Request {
-		return replay.Request{ID: id, Scope: window(from), Partitions: 1}
+	task := batchtest.CheckTask(s.Store(), checks, func(time.Time) record.Request {
+		return record.Request{ID: id, Scope: window(from), Partitions: 1}
 	})
 	s.must(pgx.BeginFunc(s.T.Context(), s.Pool, func(tx pgx.Tx) error {
 		_, err := task(s.T.Context(), tx, from)
@@ -112,7 +112,7 @@ func (s *shop) needs() []status.Finding {
 }
 
 // want compares the state and counts of a verdict, and that the status has one finding exactly if it is open.
-func (s *shop) want(id string, state replay.VerdictState, counts replay.Findings) replay.Verdict {
+func (s *shop) want(id string, state record.VerdictState, counts record.Findings) record.Verdict {
 	s.T.Helper()
 	r, err := s.Store().Replay(s.T.Context(), id)
 	s.must(err)
@@ -126,7 +126,7 @@ func (s *shop) want(id string, state replay.VerdictState, counts replay.Findings
 		s.T.Fatalf("%s is %s with %+v, want %s with %+v", id, r.Verdict.State, got, state, counts)
 	}
 	found := slices.DeleteFunc(s.needs(), func(f status.Finding) bool { return f.Subject != id })
-	if open := state == replay.VerdictOpen; len(found) > 1 || open != (len(found) == 1) || open == r.Well() {
+	if open := state == record.VerdictOpen; len(found) > 1 || open != (len(found) == 1) || open == r.Well() {
 		s.T.Fatalf("%s is %s, well: %v, and the status has %v", id, state, r.Well(), found)
 	}
 	return *r.Verdict
@@ -134,6 +134,6 @@ func (s *shop) want(id string, state replay.VerdictState, counts replay.Findings
 
 // reports queues the reports that need attention, and returns how many there are by now.
 func (s *shop) reports() int {
-	s.must(s.Store().ReportEnded(s.T.Context(), []replay.State{replay.Partial, replay.Failed}, []string{"folder"}))
+	s.must(s.Store().ReportEnded(s.T.Context(), []record.State{record.Partial, record.Failed}, []string{"folder"}))
 	return batchtest.Scan[int](s.Bench, `select count(*) from river.river_job where kind = 'relatar'`)
 }

@@ -9,7 +9,7 @@ import (
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/judge/objection"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/doubtful"
 	"reprise.dev/reprise/batch/send/hold"
 )
@@ -49,13 +49,13 @@ func (c *endedCheck) addObjections(ctx context.Context, tx pgx.Tx, reader *query
 	return err
 }
 
-func (c *endedCheck) findUnrecorded(ctx context.Context, tx pgx.Tx) ([]replay.UnrecordedKind, error) {
+func (c *endedCheck) findUnrecorded(ctx context.Context, tx pgx.Tx) ([]record.UnrecordedKind, error) {
 	kinds := hold.CoverableKinds(c.Rules)
 	consumers, err := hold.ReadConsumers(ctx, tx, c.Rules)
 	if err != nil {
 		return nil, err
 	}
-	unrecorded, err := hold.InSimulation(c.ID, c.Rules, replay.KindNames(c.Rules, kinds...), nil).
+	unrecorded, err := hold.InSimulation(c.ID, c.Rules, record.KindNames(c.Rules, kinds...), nil).
 		Unrecorded(ctx, tx, hold.Replay{ID: c.ID, Handler: c.Handler, Table: c.table}, consumers)
 	return unrecorded.ByKind(), err
 }
@@ -80,7 +80,7 @@ func (c *endedCheck) readDoubts(ctx context.Context, tx pgx.Tx, now *checkCompar
 	return doubts, err
 }
 
-func countWithoutBeginning(rows *replay.DoubtfulRows) int64 {
+func countWithoutBeginning(rows *record.DoubtfulRows) int64 {
 	if rows == nil {
 		return 0
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/handler/projection"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/teamrows"
 )
 
@@ -49,7 +49,7 @@ func (c *endedCheck) noteStatelessRows(ctx context.Context, tx pgx.Tx) error {
 		return nil
 	}
 	sql := fmt.Sprintf(noteStatelessRowsSQL, c.table.Name, c.table.MatchEvent("stored", "event.pedido_id"), c.table.Version)
-	if _, err := tx.Exec(ctx, sql, pgx.StrictNamedArgs{"check": c.ID, "without_state": replay.Unchanged}); err != nil {
+	if _, err := tx.Exec(ctx, sql, pgx.StrictNamedArgs{"check": c.ID, "without_state": record.Unchanged}); err != nil {
 		return fmt.Errorf("rows with the version of an event without a state: %w", err)
 	}
 	return nil

@@ -7,7 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // isUndecidedSQL is appended to the state column of a change. The condition is true while the change is being compared
@@ -119,7 +119,7 @@ const replaceByDeploySQL = `
 
 func faultNames() []string {
 	var names []string
-	for _, fault := range replay.Faults() {
+	for _, fault := range record.Faults() {
 		names = append(names, string(fault))
 	}
 	return names

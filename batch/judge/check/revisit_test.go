@@ -7,7 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/handler/commission"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // A check has seen a wrong effect, an apply has corrected it, and the transactions that end the two overlap.
@@ -18,8 +18,8 @@ func TestP16_Verdict_EndsTogetherWithApply(t *testing.T) {
 			s := newShop(t)
 			s.sell(14, 1, 1)
 			right := s.Handlers
-			s.Handlers = replay.Handlers{replay.Original: commission.New(commission.Options{Divisor: 1000})}
-			s.Replay(replay.Apply, 1)
+			s.Handlers = record.Handlers{record.Original: commission.New(commission.Options{Divisor: 1000})}
+			s.Replay(record.Apply, 1)
 			s.Handlers = right
 			rule := s.Rules[batchtest.Notify]
 			s.Rules["corrigir"] = rule
@@ -29,7 +29,7 @@ func TestP16_Verdict_EndsTogetherWithApply(t *testing.T) {
 			// The check and the apply do all their work, and are then put back to the moment before their ends.
 			check := s.Run(s.fire("check", day(14)))
 			s.want(check.ID, open, found{OtherValue: 1, Wrong: 1})
-			apply := s.Replay(replay.Apply, 1)
+			apply := s.Replay(record.Apply, 1)
 			s.Exec(`update reprocessamento set estado = 'executando', terminado_em = null where id in ($1, $2)`,
 				check.ID, apply.ID)
 			s.Exec(`update verificacao set estado = 'aberta', fechada_em = null`)
@@ -45,7 +45,7 @@ func TestP16_Verdict_EndsTogetherWithApply(t *testing.T) {
 }
 
 // endTogether commits the end of the first replay only when the second one has ended too, or waits for a lock.
-func (s *shop) endTogether(first, second replay.Replay) {
+func (s *shop) endTogether(first, second record.Replay) {
 	ctx := s.T.Context()
 	replays := s.Store()
 	secondEnded := make(chan error, 1)

@@ -13,8 +13,8 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/handler/state"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/teamrows"
 )
 
@@ -53,7 +53,7 @@ func (c *endedCheck) addSkippedRows(ctx context.Context, tx pgx.Tx, now *checkCo
 	}
 	positions, err := db.Collect(ctx, tx, pgx.RowTo[int64], uncomparedSQL(c.table),
 		pgx.NamedArgs(scopesql.Args(c.Scope, pgx.StrictNamedArgs{
-			"check": c.ID, "without_state": replay.Unchanged, "types": c.handler.Types(),
+			"check": c.ID, "without_state": record.Unchanged, "types": c.handler.Types(),
 		})))
 	if err != nil {
 		return fmt.Errorf("rows with the version of an event without a state: %w", err)
@@ -69,13 +69,13 @@ func (c *endedCheck) addSkippedRows(ctx context.Context, tx pgx.Tx, now *checkCo
 		now.addAmount(row.DiffRow)
 	}
 	keys := slices.Sorted(maps.Keys(now.skippedRows))
-	now.Skipped = &replay.SkippedRows{Count: int64(len(keys)), Keys: keys[:min(len(keys), mostNamedKeys)]}
+	now.Skipped = &record.SkippedRows{Count: int64(len(keys)), Keys: keys[:min(len(keys), mostNamedKeys)]}
 	now.Wrong += now.Skipped.Count
 	return nil
 }
 
 // addAmount adds what a row is off by to the sums of a comparison.
-func (now *checkComparison) addAmount(row replay.DiffRow) {
+func (now *checkComparison) addAmount(row record.DiffRow) {
 	off := big.NewInt(row.After)
 	if row.Before != nil {
 		off.Sub(off, big.NewInt(*row.Before))

@@ -15,7 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/status/report"
 )
@@ -51,7 +51,7 @@ func TestP16_Verdict_InLetters(t *testing.T) {
 			t.Errorf("%d nights in the chart of %s", n, box.HTML)
 		}
 		var data struct {
-			Replay, Night struct{ Verdicts []replay.Verdict }
+			Replay, Night struct{ Verdicts []record.Verdict }
 		}
 		s.must(json.Unmarshal(box.JSON, &data))
 		verdicts := slices.Concat(data.Replay.Verdicts, data.Night.Verdicts)

@@ -11,6 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/judge/past"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -68,8 +69,8 @@ type typesOfDay struct {
 // vanishedType returns an event type of the handler that has vanished, or nil if there is none. It considers only types
 // that usually occur. A type has vanished if it is absent on the check's day, or if it seems to have been renamed to an
 // unhandled type.
-func vanishedType(ctx context.Context, tx pgx.Tx, r replay.Replay, types []string, all replay.Handlers) (
-	*replay.VanishedType, error,
+func vanishedType(ctx context.Context, tx pgx.Tx, r record.Replay, types []string, all record.Handlers) (
+	*record.VanishedType, error,
 ) {
 	var counted any
 	if hasOneType := len(types) == 1 && len(r.Scope.Types) == 0 && r.Summary.Passed == 0; hasOneType {
@@ -107,13 +108,13 @@ func vanishedType(ctx context.Context, tx pgx.Tx, r replay.Replay, types []strin
 //
 // Today's counts are compared with those of the earlier days. The days must be sorted newest first.
 func findVanished(today map[string]int64, days []typesOfDay, types []string, isHandled func(string) bool,
-) *replay.VanishedType {
+) *record.VanishedType {
 	for _, name := range types {
 		earlier := days
 		if last := slices.IndexFunc(days, func(d typesOfDay) bool { return d.Acknowledged == name }); last >= 0 {
 			earlier = days[:last+1]
 		}
-		found := replay.VanishedType{Type: name, Events: today[name], Usual: usualEvents(earlier, name)}
+		found := record.VanishedType{Type: name, Events: today[name], Usual: usualEvents(earlier, name)}
 		lacks := found.Usual - found.Events
 		isBeyondChance := float64(lacks) >= 2*math.Sqrt(float64(found.Usual))
 		if lacks <= 0 || (found.Events > 0 && !isBeyondChance) {

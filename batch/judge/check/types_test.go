@@ -5,7 +5,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 func TestP16_VanishedType(t *testing.T) {
@@ -15,11 +15,11 @@ func TestP16_VanishedType(t *testing.T) {
 	acknowledged := func(name string) []typesOfDay {
 		return append([]typesOfDay{{Events: events{"viewed": 500}, Ago: 1, Acknowledged: name}}, days...)
 	}
-	gone := &replay.VanishedType{Type: "paid", Usual: 20}
+	gone := &record.VanishedType{Type: "paid", Usual: 20}
 	for name, c := range map[string]struct {
 		today   events
 		earlier []typesOfDay
-		want    *replay.VanishedType
+		want    *record.VanishedType
 	}{
 		"a usual day":                   {usual, days, nil},
 		"a rare type is absent":         {events{"paid": 20, "viewed": 500}, days, nil},
@@ -33,7 +33,7 @@ func TestP16_VanishedType(t *testing.T) {
 		"half of the producers have renamed it": {
 			events{"paid": 10, "paid.v2": 10, "refunded": 2},
 			days,
-			&replay.VanishedType{Type: "paid", Events: 10, Usual: 20, Successor: "paid.v2", SuccessorEvents: 10},
+			&record.VanishedType{Type: "paid", Events: 10, Usual: 20, Successor: "paid.v2", SuccessorEvents: 10},
 		},
 	} {
 		got := findVanished(c.today, c.earlier, []string{"paid", "refunded"}, func(name string) bool {

@@ -11,18 +11,19 @@ import (
 	"reprise.dev/reprise/batch/handler/commission"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/provider/faultprovider"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
-type found = replay.Findings
+type found = record.Findings
 
 const (
-	clean        = replay.VerdictClean
-	open         = replay.VerdictOpen
-	repaired     = replay.VerdictRepaired
-	acknowledged = replay.VerdictAcknowledged
+	clean        = record.VerdictClean
+	open         = record.VerdictOpen
+	repaired     = record.VerdictRepaired
+	acknowledged = record.VerdictAcknowledged
 
 	tenth = `{"valorCentavos":10000,"percentual":0.5}`
 )
@@ -44,7 +45,7 @@ func TestP16_Verdict_OpenUntilRepaired(t *testing.T) {
 		t.Errorf("%d reports, then %d", first, second)
 	}
 
-	s.Replay(replay.Apply, 4)
+	s.Replay(record.Apply, 4)
 	s.want(id, open, found{Missing: 1, Absent: 1})
 	apply := s.repair(id)
 	if v := s.want(id, repaired, found{}); v.Found.Count() != 6 || v.Found.Amount != "1350" {
@@ -62,8 +63,8 @@ func TestP16_Verdict_NeitherSuppressingNorPurgingRepairs(t *testing.T) {
 	s.sell(14, 1, 2)
 	id := s.night(14)
 	sends := s.Rules
-	s.Rules = map[string]replay.Rule{batchtest.Notify: {Mode: replay.ModeSuppress}}
-	s.Run(s.QueueWith(replay.Request{Mode: replay.Apply, Scope: window(day(14))}))
+	s.Rules = map[string]record.Rule{batchtest.Notify: {Mode: record.ModeSuppress}}
+	s.Run(s.QueueWith(record.Request{Mode: record.Apply, Scope: window(day(14))}))
 	s.want(id, open, found{Missing: 2})
 	s.Exec(`delete from reprocessamento_efeito`)
 	s.revisit()
@@ -71,17 +72,17 @@ func TestP16_Verdict_NeitherSuppressingNorPurgingRepairs(t *testing.T) {
 	s.Rules = sends
 	s.repair(id) // without its list the approval holds everything
 	s.want(id, open, found{Missing: 2})
-	s.Run(s.QueueWith(replay.Request{Mode: replay.Apply, Scope: window(day(14))}))
+	s.Run(s.QueueWith(record.Request{Mode: record.Apply, Scope: window(day(14))}))
 	s.want(id, repaired, found{})
 }
 
 // The second event is sent wrongly only after the check has counted it as lag.
 func TestP16_Verdict_OtherValueNeedsCorrection(t *testing.T) {
 	s := newShop(t)
-	right, wrong := s.Handlers, replay.Handlers{replay.Original: commission.New(commission.Options{Divisor: 1000})}
+	right, wrong := s.Handlers, record.Handlers{record.Original: commission.New(commission.Options{Divisor: 1000})}
 	sendWrongly := func(last int64) {
 		s.Handlers = wrong
-		s.Replay(replay.Apply, last)
+		s.Replay(record.Apply, last)
 		s.Handlers = right
 	}
 	s.sell(14, 1, 2)
@@ -107,7 +108,7 @@ func TestP16_Lag(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		then    func(*shop)
-		state   replay.VerdictState
+		state   record.VerdictState
 		left    found
 		reports int
 	}{
@@ -119,7 +120,7 @@ func TestP16_Lag(t *testing.T) {
 		}, open, found{Missing: 2, Absent: 2}, 1},
 		"history": {func(s *shop) {
 			s.Exec(`update evento_arquivado set historico = true where posicao = 3`)
-			_, err := s.Host().Follow(s.T.Context(), s.Handlers[replay.Original], nil)
+			_, err := s.Host().Follow(s.T.Context(), s.Handlers[record.Original], nil)
 			s.must(err)
 		}, open, found{Missing: 1, Absent: 1, Lag: 1}, 1},
 	} {
@@ -166,10 +167,10 @@ func TestP16_Acknowledge(t *testing.T) {
 			t.Fatalf("acknowledge %s with %q: %v, want %v", id, note, err, want)
 		}
 	}
-	ask(id, " ", replay.ErrUsage)
-	ask("other", "test order", replay.ErrNotFound)
+	ask(id, " ", record.ErrUsage)
+	ask("other", "test order", record.ErrNotFound)
 	ask(id, "test order", nil)
-	ask(id, "twice", replay.ErrState)
+	ask(id, "twice", record.ErrState)
 	s.revisit()
 	v := s.want(id, acknowledged, found{Missing: 1, Absent: 1, Lag: 1})
 	if !batchtest.Scan[bool](s.Bench, `select count(*) = 1 from efeito_revisao
@@ -185,7 +186,7 @@ func TestP16_Acknowledge(t *testing.T) {
 	if v = s.want(id, open, found{Missing: 2, Absent: 2}); !v.Left.Last.Equal(at(2)) {
 		t.Errorf("last affected: %s", v.Left.Last)
 	}
-	ask(id, "test order", replay.ErrState)
+	ask(id, "test order", record.ErrState)
 	if _, err := s.Pool.Exec(t.Context(), `update verificacao set estado = 'reconhecida', nota = ' '`); err == nil {
 		t.Error("acknowledged without a note")
 	}
@@ -196,12 +197,12 @@ func TestP16_Acknowledge_ThenRevert(t *testing.T) {
 	s := newShop(t)
 	s.sell(14, 1, 4)
 	id := s.night(14)
-	before := s.Replay(replay.Apply, 3)
+	before := s.Replay(record.Apply, 3)
 	seen := s.want(id, open, found{Missing: 1, Absent: 1}).Left
 	s.must(s.Store().Acknowledge(t.Context(), id, "a test order", &seen))
 
 	// This apply changes nothing, so its revert brings no fault back.
-	after := s.Replay(replay.Apply, 3)
+	after := s.Replay(record.Apply, 3)
 	_, _, err := s.Store().Revert(t.Context(), after.ID)
 	s.must(err)
 	if needs := s.needs(); len(needs) != 0 {
@@ -225,12 +226,12 @@ func TestP16_Verdict_Failures(t *testing.T) {
 	s.repair(id)
 	s.want(id, open, found{Failures: 2})
 	s.Exec(`update evento_arquivado set payload = $1`, paid)
-	s.Replay(replay.Apply, 2)
+	s.Replay(record.Apply, 2)
 	s.want(id, repaired, found{Failures: 1})
 }
 
 func TestTolerance(t *testing.T) {
-	tolerance := replay.Tolerance{Missing: 1, OtherValue: 2, State: 3, Failures: 4, Amount: 100}
+	tolerance := record.Tolerance{Missing: 1, OtherValue: 2, State: 3, Failures: 4, Amount: 100}
 	if f := (found{Missing: 1, OtherValue: 2, Wrong: 2, Absent: 1, Failures: 4, Absolute: "100"}); !tolerance.Allows(f) {
 		t.Errorf("%+v is refused", f)
 	}
@@ -295,8 +296,8 @@ func TestVerdict_OneFindingADay(t *testing.T) {
 	s.sell(14, 1, 1)
 	first := s.night(14)
 	s.want(s.Run(s.fire("again", day(14))).ID, open, found{Missing: 1, Absent: 1})
-	s.want(first, replay.VerdictReplaced, found{Missing: 1, Absent: 1})
-	if r := s.Replay(replay.Simulate, 1); r.Verdict != nil {
+	s.want(first, record.VerdictReplaced, found{Missing: 1, Absent: 1})
+	if r := s.Replay(record.Simulate, 1); r.Verdict != nil {
 		t.Errorf("a simulation by hand has the verdict %+v", r.Verdict)
 	}
 }
@@ -304,7 +305,7 @@ func TestVerdict_OneFindingADay(t *testing.T) {
 func TestVerdict_NewerVersionSupersedes(t *testing.T) {
 	s := newShop(t)
 	rule := s.Rules[batchtest.Notify]
-	rule.When = replay.WhenWritten
+	rule.When = record.WhenWritten
 	s.Rules[batchtest.Notify] = rule
 	s.sell(14, 1, 2)
 	id := s.night(14)
@@ -362,16 +363,16 @@ func TestP16_Verdict_UncertainWithAnotherValue(t *testing.T) {
 	s.Rules["corrigir"], rule.Correction = rule, "corrigir"
 	s.Rules[batchtest.Notify] = rule
 	s.sell(14, 1, 1)
-	s.Handlers = replay.Handlers{replay.Original: commission.New(commission.Options{Divisor: 1000})}
+	s.Handlers = record.Handlers{record.Original: commission.New(commission.Options{Divisor: 1000})}
 	s.Provider.Script(batchtest.Key(1), faultprovider.ActThenDrop)
-	s.Replay(replay.Apply, 1)
+	s.Replay(record.Apply, 1)
 	s.Handlers = right
 	id := s.night(14)
 	s.repair(id)
 	s.decide(batchtest.Key(1), ledger.Confirm)
 	s.revisit()
 	s.want(id, open, found{OtherValue: 1})
-	s.Replay(replay.Apply, 1)
+	s.Replay(record.Apply, 1)
 	s.want(id, repaired, found{})
 }
 
@@ -392,7 +393,7 @@ func TestP16_Verdict_FollowerOfADiscard(t *testing.T) {
 	s := newShop(t)
 	mail := s.Rules[batchtest.Notify]
 	mail.After = batchtest.Notify
-	s.Rules["mail"], s.Handlers[replay.Original] = mail, twoSteps{s.Handlers[replay.Original]}
+	s.Rules["mail"], s.Handlers[record.Original] = mail, twoSteps{s.Handlers[record.Original]}
 	s.sell(14, 1, 1)
 	id := s.night(14)
 	s.Provider.Script(batchtest.Key(1), faultprovider.Drop)

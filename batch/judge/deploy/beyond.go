@@ -8,7 +8,7 @@ import (
 	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/judge/rotation"
 	"reprise.dev/reprise/batch/judge/silence"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // lookBeyondDays looks for what the check of a day cannot see: a live consumer that has gone silent, and rows that have
@@ -21,7 +21,7 @@ func (w *Watcher) lookBeyondDays(ctx context.Context, round Round, watched *watc
 	if err == nil && handler.State() != nil && (round.Yield == nil || round.Yield(ctx)) {
 		rows := rotation.Rotation{
 			Watch: watched.Watch, Pool: w.Pool, Store: w.Store, Schedules: watched.schedules, Zone: watched.zone,
-			Tolerance: *cmp.Or(w.tolerances[watched.schedules[0]], &replay.Tolerance{}), NewComparer: newComparer,
+			Tolerance: *cmp.Or(w.tolerances[watched.schedules[0]], &record.Tolerance{}), NewComparer: newComparer,
 			PostponedAt: &watched.rotationPostponedAt,
 		}
 		queued, err = rows.Tend(ctx)

@@ -11,10 +11,10 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/judge/check"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/record/debt"
 	"reprise.dev/reprise/batch/record/replayid"
-	"reprise.dev/reprise/batch/replay"
 )
 
 const (
@@ -201,9 +201,9 @@ func (w *Watcher) ensureSimulation(ctx context.Context, tx pgx.Tx, v codeVersion
 	if v.Simulation != "" {
 		name = replayid.After(v.Simulation)
 	}
-	r, err := w.Store.QueueIn(ctx, tx, replay.Request{
+	r, err := w.Store.QueueIn(ctx, tx, record.Request{
 		ID: name, Handler: v.Change.Handler, Priority: 4,
-		Scope: replay.Scope{From: &from, To: &to, Zone: v.zone.String()},
+		Scope: record.Scope{From: &from, To: &to, Zone: v.zone.String()},
 	})
 	if err == nil {
 		_, err = tx.Exec(ctx, linkSimulationSQL, v.Number, r.ID)
@@ -220,7 +220,7 @@ func (w *Watcher) removeSimulation(ctx context.Context, id string) error {
 	if err == nil {
 		_, err = w.Store.Delete(ctx, id, nil)
 	}
-	if errors.Is(err, replay.ErrNotFound) || errors.Is(err, replay.ErrNotAllowed) || errors.Is(err, replay.ErrState) {
+	if errors.Is(err, record.ErrNotFound) || errors.Is(err, record.ErrNotAllowed) || errors.Is(err, record.ErrState) {
 		return nil
 	}
 	return err

@@ -13,9 +13,9 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/judge/past"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/record/logrange"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/failpoint"
 )
 
@@ -193,10 +193,10 @@ func (w *Watcher) digestAndCompare(ctx context.Context, v codeVersion, comparer 
 	slices.Reverse(days)
 	from := days[0].From
 	to := days[len(days)-1].To
-	firstPosition := int64(-replay.MaxPosition)
+	firstPosition := int64(-record.MaxPosition)
 	q := past.Query{
-		Scope:       replay.Scope{From: &from, To: &to},
-		Within:      &replay.Scope{From: &v.From, To: &v.To, FirstPos: &firstPosition, LastPos: &v.Position},
+		Scope:       record.Scope{From: &from, To: &to},
+		Within:      &record.Scope{From: &v.From, To: &v.To, FirstPos: &firstPosition, LastPos: &v.Position},
 		DigestsOnly: !slices.ContainsFunc(days, func(d dueDay) bool { return d.need == needsComparison }),
 		ByMember:    true, Lag: v.Lag, LostTypes: v.earlier.LostTypes(comparer.Handlers),
 	}

@@ -15,9 +15,9 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/ledger/canonical"
 )
@@ -27,7 +27,7 @@ import (
 type Watcher struct {
 	Pool  *pgxpool.Pool
 	Store *store.Store
-	Rules map[string]replay.Rule
+	Rules map[string]record.Rule
 	Log   *slog.Logger
 	// Machine is the name of this host.
 	Machine string
@@ -36,7 +36,7 @@ type Watcher struct {
 
 	handlers []*watchedHandler
 	// tolerances says, by the name of each schedule, which faults its checks allow without opening a finding.
-	tolerances map[string]*replay.Tolerance
+	tolerances map[string]*record.Tolerance
 }
 
 // watchedHandler is a handler with all schedules that check it. The first schedule's time zone defines its days.
@@ -54,7 +54,7 @@ type watchedHandler struct {
 // Watch registers every handler that one of the given schedules checks.
 func (w *Watcher) Watch(schedules []timetable.Schedule) {
 	of := map[string]*watchedHandler{}
-	w.tolerances = map[string]*replay.Tolerance{}
+	w.tolerances = map[string]*record.Tolerance{}
 	for _, s := range schedules {
 		w.tolerances[s.Name] = s.Tolerance
 		for _, one := range s.Watches {

@@ -10,8 +10,8 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/judge/past"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -66,7 +66,7 @@ func (w *Watcher) requireRunnersRules(ctx context.Context, watched *watchedHandl
 		return err
 	}
 	// The code is known to be that of the runners, although it may have been deployed since that check.
-	if moved := slices.DeleteFunc(w.Store.Differences(newest), replay.Difference.OfCode); len(moved) > 0 {
+	if moved := slices.DeleteFunc(w.Store.Differences(newest), record.Difference.OfCode); len(moved) > 0 {
 		return bilingual.Errorf("this host has another %s than the check %s had",
 			"esta máquina tem outro %s do que a verificação %s tinha", moved[0].Key, newest.ID)
 	}

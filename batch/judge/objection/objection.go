@@ -18,26 +18,26 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/handler/state"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // Search describes the apply against which objections are sought.
 type Search struct {
-	Simulation replay.Replay
+	Simulation record.Replay
 	// Table is nil if the handler has no state.
 	Table *state.Table
 	// Rules are those of the apply, and Without has the keys that it leaves out.
-	Rules   map[string]replay.Rule
+	Rules   map[string]record.Rule
 	Without []string
 
 	// CompareSources may be nil. It gets SourceLimit as its time.
-	CompareSources replay.SourceComparer
+	CompareSources record.SourceComparer
 	SourceLimit    time.Duration
 }
 
 // Result is what a search has found.
 type Result struct {
-	replay.Objections
+	record.Objections
 	// RepeatKeys, KeptKeys, SourceKeys and RepairKeys have all keys that the objections concern, by question.
 	RepeatKeys, KeptKeys, SourceKeys, RepairKeys []string
 	// UnfinishedSources names the sources that could be compared only in part.

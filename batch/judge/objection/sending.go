@@ -8,8 +8,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // missingSQL is the relation "missing": the effects of the kind @kind that the apply would send. The ledger has them
@@ -94,9 +94,9 @@ const sharesHostSQL = `
 			and exists (select from reparo_valor where destino = other.destino offset 0))`
 
 func (s Search) objectToSending(ctx context.Context, tx pgx.Tx, found *Result) error {
-	corrections := replay.Corrections(s.Rules)
+	corrections := record.Corrections(s.Rules)
 	for _, kind := range slices.Sorted(maps.Keys(s.Simulation.Summary.Effects)) {
-		isSent := s.Rules[kind].Mode == replay.ModeApply && s.Simulation.Summary.Effects[kind].Applied > 0
+		isSent := s.Rules[kind].Mode == record.ModeApply && s.Simulation.Summary.Effects[kind].Applied > 0
 		if !isSent || corrections[kind] != "" {
 			continue
 		}
@@ -112,13 +112,13 @@ func (s Search) objectToSending(ctx context.Context, tx pgx.Tx, found *Result) e
 }
 
 func (s Search) kindArgs(kind string) pgx.StrictNamedArgs {
-	return pgx.StrictNamedArgs{"stored_kind": replay.StoredKind(s.Rules, kind)}
+	return pgx.StrictNamedArgs{"stored_kind": record.StoredKind(s.Rules, kind)}
 }
 
 // missingArgs returns the arguments of [missingSQL], together with some others.
 func (s Search) missingArgs(kind string, others pgx.StrictNamedArgs) pgx.StrictNamedArgs {
 	args := pgx.StrictNamedArgs{
-		"simulation": s.Simulation.ID, "kind": kind, "stored_kind": replay.StoredKind(s.Rules, kind), "without": s.Without,
+		"simulation": s.Simulation.ID, "kind": kind, "stored_kind": record.StoredKind(s.Rules, kind), "without": s.Without,
 	}
 	maps.Copy(args, others)
 	return args
@@ -126,7 +126,7 @@ func (s Search) missingArgs(kind string, others pgx.StrictNamedArgs) pgx.StrictN
 
 func (s Search) findTwins(ctx context.Context, tx pgx.Tx, kind string, found *Result) error {
 	type twins struct {
-		replay.TwinEffects
+		record.TwinEffects
 		Keys []string
 	}
 	pairs, err := db.Collect(ctx, tx, pgx.RowToStructByName[twins], twinsSQL,
@@ -149,7 +149,7 @@ func (s Search) findSentByOtherPath(ctx context.Context, tx pgx.Tx, kind string,
 	if err != nil || !sharesHost {
 		return err
 	}
-	var sent replay.OfRepairs
+	var sent record.OfRepairs
 	var keys []string
 	err = tx.QueryRow(ctx, byOtherPathSQL, s.missingArgs(kind, nil)).Scan(&sent.Count, &sent.Repairs, &keys)
 	found.RepeatKeys = append(found.RepeatKeys, keys...)
@@ -168,7 +168,7 @@ func (s Search) findOfKeptRows(ctx context.Context, tx pgx.Tx, kind string, foun
 	keys, err := db.Collect(ctx, tx, pgx.RowTo[string], ofKeptRowsSQL,
 		s.missingArgs(kind, pgx.StrictNamedArgs{"handler": s.Simulation.Handler, "folds": s.Table.Folds()}))
 	found.KeptKeys = slices.Compact(slices.Sorted(slices.Values(append(keys, found.KeptKeys...))))
-	found.OfKeptRows = replay.SomeKeys{}
+	found.OfKeptRows = record.SomeKeys{}
 	for _, key := range found.KeptKeys {
 		found.OfKeptRows.Add(key)
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // eventVersionsSQL takes events of any type and day, because the comparison may have met only some of a key's.
@@ -17,13 +17,13 @@ const eventVersionsSQL = `
 	from jsonb_to_recordset($1::jsonb) ahead("Key" text, "Version" bigint) order by 1`
 
 // nameRowsAhead returns nil if no row is ahead of its events.
-func (v *Verifier) nameRowsAhead(ctx context.Context, found Result) (*replay.RowsAhead, error) {
+func (v *Verifier) nameRowsAhead(ctx context.Context, found Result) (*record.RowsAhead, error) {
 	if found.AheadN == 0 {
 		return nil, nil
 	}
-	rows, err := db.Collect(ctx, v.Pool, pgx.RowToStructByName[replay.RowAhead], eventVersionsSQL, db.JSON(found.Ahead))
+	rows, err := db.Collect(ctx, v.Pool, pgx.RowToStructByName[record.RowAhead], eventVersionsSQL, db.JSON(found.Ahead))
 	if err != nil {
 		return nil, fmt.Errorf("rows ahead of their events: %w", err)
 	}
-	return &replay.RowsAhead{Count: found.AheadN, Rows: rows}, nil
+	return &record.RowsAhead{Count: found.AheadN, Rows: rows}, nil
 }

@@ -2,8 +2,8 @@ package past
 
 import (
 	"reprise.dev/reprise/batch/base/money"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // noteCurrencies gives the members of one difference the currencies that its two contents name.
@@ -18,7 +18,7 @@ func noteCurrencies(members []change.Member, recorded, computed []byte) {
 
 // noteCurrenciesOfRow is [noteCurrencies] for a row. A diff has only the handler's columns. If the currency is in
 // another one, the members show no sums, unless the team has given the measure a unit.
-func (p *rangeWork) noteCurrenciesOfRow(members []change.Member, row replay.DiffRow) {
+func (p *rangeWork) noteCurrenciesOfRow(members []change.Member, row record.DiffRow) {
 	shape := p.Table.Shape()
 	isUnknown := shape.Currency != "" && !p.Table.HasColumn(shape.Currency) && shape.Measure.Unit == ""
 	if !isUnknown {

@@ -14,6 +14,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
@@ -106,11 +107,11 @@ func FindDeletion(ctx context.Context, pool *pgxpool.Pool, reader *query.Reader)
 		handlers = append(handlers, reader.Handlers()[name])
 	}
 	v := Verifier{Pool: pool, Reader: reader}
-	return v.findDeletion(ctx, handlers, replay.Scope{}, newestOfArchive)
+	return v.findDeletion(ctx, handlers, record.Scope{}, newestOfArchive)
 }
 
 // checkDeletion reads the scope again only if events are gone and the comparison has met rows ahead of the archive.
-func (v *Verifier) checkDeletion(ctx context.Context, h replay.Handler, s replay.Scope, r Report) (Deletion, error) {
+func (v *Verifier) checkDeletion(ctx context.Context, h replay.Handler, s record.Scope, r Report) (Deletion, error) {
 	var handlers []replay.Handler
 	if r.Comparison.Omitted.Unexplained+r.Comparison.Differences.Unexplained > 0 {
 		handlers = append(handlers, h)
@@ -118,7 +119,7 @@ func (v *Verifier) checkDeletion(ctx context.Context, h replay.Handler, s replay
 	return v.findDeletion(ctx, handlers, s, newestOfScope)
 }
 
-func (v *Verifier) findDeletion(ctx context.Context, handlers []replay.Handler, s replay.Scope, newest int) (
+func (v *Verifier) findDeletion(ctx context.Context, handlers []replay.Handler, s record.Scope, newest int) (
 	found Deletion, err error,
 ) {
 	err = v.Pool.QueryRow(ctx, deletionSQL).Scan(&found.Position, &found.AtLeast)
@@ -141,7 +142,7 @@ func (v *Verifier) findDeletion(ctx context.Context, handlers []replay.Handler, 
 	return found, nil
 }
 
-func (v *Verifier) keysAhead(ctx context.Context, h replay.Handler, s replay.Scope, newest int) (keys []KeyAhead,
+func (v *Verifier) keysAhead(ctx context.Context, h replay.Handler, s record.Scope, newest int) (keys []KeyAhead,
 	err error,
 ) {
 	table, err := v.Reader.Table(ctx, h)

@@ -5,7 +5,7 @@ import (
 
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/judge/past"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -14,7 +14,7 @@ func TestDeletion_DetachedPartition(t *testing.T) {
 	b := batchtest.New(t)
 	pgtest.Partition(t, b.Pool)
 	b.Archive(1, 2, 1001, 1002)
-	b.WantState(b.Replay(replay.Apply, 1002), replay.Done)
+	b.WantState(b.Replay(record.Apply, 1002), record.Done)
 	b.Exec(`alter table evento_arquivado detach partition evento_arquivado_ate_1000`)
 	found, err := past.FindDeletion(t.Context(), b.Pool, b.Store().Reader)
 	if err != nil || found.Position == nil || *found.Position != 1 {

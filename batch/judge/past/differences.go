@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/handler/projection"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // Day is a time window for which a comparison keeps separate counts.
@@ -36,7 +36,7 @@ type Counts struct {
 
 // resultDifference is one row or effect that is missing, unwanted, or has other values than expected.
 type resultDifference struct {
-	fault replay.Fault
+	fault record.Fault
 	event *projection.Event
 	// kind is the effect's kind, by the name under which the ledger stores it. It is empty if the difference is in a
 	// state row.
@@ -60,7 +60,7 @@ type resultDifference struct {
 // Grouping saves memory. A comparison can tell which differences the deploy caused only at the end, when the digests
 // are complete. It decides once for each group, so it need not keep the individual differences.
 type groupKey struct {
-	fault                     replay.Fault
+	fault                     record.Fault
 	kind, members             string
 	digested, isNotOfCode     bool
 	isOfAnyDay, isUnversioned bool
@@ -113,7 +113,7 @@ func (c *Counts) addDifference(d resultDifference) {
 	group := c.groupFor(key)
 	*group.tally.Of(d.fault)++
 	group.tally.Note(d.examples[0])
-	if d.fault == replay.FaultWrong || d.fault == replay.FaultAbsent {
+	if d.fault == record.FaultWrong || d.fault == record.FaultAbsent {
 		group.rows.add(d.event.Position)
 	}
 	for i, m := range d.members {
@@ -186,8 +186,8 @@ func (c *Counts) Causes(evidence, ofAllDays Evidence, recent Lineage, accepted [
 ) (causes Causes) {
 	for _, key := range c.sortedKeys() {
 		group := c.groups[key]
-		isMissing := key.fault == replay.FaultMissing || key.fault == replay.FaultAbsent
-		isOfNewKind := key.fault == replay.FaultMissing &&
+		isMissing := key.fault == record.FaultMissing || key.fault == record.FaultAbsent
+		isOfNewKind := key.fault == record.FaultMissing &&
 			!slices.Contains(evidence.Given, IDOf(key.kind, change.Whole))
 		canBeAccepted := !isMissing || isOfNewKind
 		var ofDeploy, earlier change.Tally
@@ -201,7 +201,7 @@ func (c *Counts) Causes(evidence, ofAllDays Evidence, recent Lineage, accepted [
 			ofDeploy = group.tally
 		case key.isOfAnyDay:
 			ofDeploy, earlier = group.splitByCause(key, ofAllDays)
-		case key.fault == replay.FaultWrong:
+		case key.fault == record.FaultWrong:
 			ofDeploy, earlier = group.splitByCause(key, evidence.ForRows(recent))
 		default:
 			ofDeploy, earlier = group.splitByCause(key, evidence)
@@ -238,9 +238,9 @@ func (g *differenceGroup) differsOnlyIn(paths []string) bool {
 // splitByCause splits the group's tally in two. The result ofDeploy has the members that the deploy changed, and
 // earlier has the other members.
 func (g *differenceGroup) splitByCause(key groupKey, evidence Evidence) (ofDeploy, earlier change.Tally) {
-	if key.fault != replay.FaultWrong && key.fault != replay.FaultOtherValue {
+	if key.fault != record.FaultWrong && key.fault != record.FaultOtherValue {
 		member := change.Whole
-		if key.fault == replay.FaultFailure {
+		if key.fault == record.FaultFailure {
 			member = poisonMember
 		}
 		if evidence.Shows(IDOf(key.kind, member), true) {

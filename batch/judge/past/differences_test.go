@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/handler/projection"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // A difference that no code can have caused is not blamed on the deploy, however many other differences there are.
@@ -16,11 +16,11 @@ func TestP21_Causes_BeyondTheLimitOfGroups(t *testing.T) {
 	examples := []change.Example{{}}
 	for i := range mostGroups {
 		counts.addDifference(resultDifference{
-			fault: replay.FaultWrong, event: event, examples: examples, members: []change.Member{{Name: fmt.Sprint(i)}},
+			fault: record.FaultWrong, event: event, examples: examples, members: []change.Member{{Name: fmt.Sprint(i)}},
 		})
 	}
 	counts.addDifference(resultDifference{
-		fault: replay.FaultUnexplained, event: event, examples: examples, isNotOfCode: true,
+		fault: record.FaultUnexplained, event: event, examples: examples, isNotOfCode: true,
 	})
 	causes := counts.Causes(Evidence{}, Evidence{}, nil, nil, false)
 	if causes.Deploy.Count() != mostGroups || causes.Earlier.Count() != 1 {
@@ -33,7 +33,7 @@ func TestP21_Causes_BeyondTheLimitOfGroups(t *testing.T) {
 func TestP21_Causes_AnotherDayIsVoid(t *testing.T) {
 	counts := Counts{digestedUpTo: 1}
 	counts.addDifference(resultDifference{
-		fault: replay.FaultWrong, event: &projection.Event{Position: 1}, examples: []change.Example{{}},
+		fault: record.FaultWrong, event: &projection.Event{Position: 1}, examples: []change.Example{{}},
 		members: []change.Member{{Name: "total"}}, isOfAnyDay: true,
 	})
 	var ofAllDays Evidence

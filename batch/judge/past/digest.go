@@ -13,8 +13,8 @@ import (
 	"reprise.dev/reprise/batch/handler/accepted"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/handler/state"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger/canonical"
 )
 
@@ -84,7 +84,7 @@ type digestBuilder struct {
 	windows  []digestWindow
 	byMember bool
 	table    *state.Table
-	rules    map[string]replay.Rule
+	rules    map[string]record.Rule
 }
 
 // digestWindow computes several digests of one time window. Each digest ends at a different position. The digests share
@@ -195,7 +195,7 @@ func (d digestBuilder) addEvent(sum *digestSum, e *projection.Event) {
 		if err != nil {
 			content = effect.Content
 		}
-		kind := replay.StoredKind(d.rules, effect.Kind)
+		kind := record.StoredKind(d.rules, effect.Kind)
 		result := add(kind, append(append(append(append(event, 'e'), kind...), '~'), effect.Part...), content)
 		if d.byMember {
 			sum.addMembers(kind, "", result, gjson.ParseBytes(content))

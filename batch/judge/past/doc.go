@@ -8,7 +8,7 @@
 // Each expected row or effect gets one of these answers:
 //
 //   - It agrees with the record. No details of it are stored.
-//   - It differs in some members, is missing, or is unwanted. Each of these is a [replay.Fault].
+//   - It differs in some members, is missing, or is unwanted. Each of these is a [record.Fault].
 //   - It is lag, because the live consumer has not reached its event. Package lag decides that.
 //   - It cannot be compared, and [change.Omitted] says why.
 //

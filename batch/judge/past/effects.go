@@ -12,6 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/handler/accepted"
 	"reprise.dev/reprise/batch/handler/projection"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/record/debt"
 	"reprise.dev/reprise/batch/record/kinds"
@@ -28,7 +29,7 @@ func (p *rangeWork) compareEffects(ctx context.Context, tx pgx.Tx, chunk []proje
 	}
 	var owned []string
 	for _, kind := range kinds.Owned(p.Handler, p.Handlers, p.Rules) {
-		owned = append(owned, replay.KindNames(p.Rules, kind)...)
+		owned = append(owned, record.KindNames(p.Rules, kind)...)
 	}
 	recorded, err := p.readLedger(ctx, tx, chunk, owned)
 	if err != nil {
@@ -100,9 +101,9 @@ func (p *rangeWork) compareEffects(ctx context.Context, tx pgx.Tx, chunk []proje
 
 // followsAny reports whether an effect has a direct or indirect prerequisite whose effect key is in keys.
 func (p *rangeWork) followsAny(event *projection.Event, effect replay.Wanted, keys map[string]bool) bool {
-	rule, _ := replay.RuleOf(p.Rules, effect.Kind)
+	rule, _ := record.RuleOf(p.Rules, effect.Kind)
 	leaders := slices.DeleteFunc(slices.Clone(event.Effects), func(l replay.Wanted) bool {
-		return replay.StoredKind(p.Rules, l.Kind) != rule.After
+		return record.StoredKind(p.Rules, l.Kind) != rule.After
 	})
 	if i := slices.IndexFunc(leaders, func(l replay.Wanted) bool { return l.Part == effect.Part }); i >= 0 {
 		leaders = leaders[i : i+1]
@@ -151,11 +152,11 @@ func (p *rangeWork) judgeFinished(effect wantedEffect, entry ledger.Entry, recor
 	if err != nil {
 		truth = effect.Content
 	}
-	differences, told, last := p.compareLastSent(replay.Thread{
+	differences, told, last := p.compareLastSent(record.Thread{
 		EventID: effect.event.ID, Kind: effect.Kind, Part: effect.Part,
 		First: entry.Content, Right: entry.HasContent(truth),
 	}, truth, recorded)
-	kind := replay.StoredKind(p.Rules, effect.Kind)
+	kind := record.StoredKind(p.Rules, effect.Kind)
 	expectation := effect.event.Expectation(kind, effect.Part)
 	if differences == nil || expectation.Stays {
 		return
@@ -173,7 +174,7 @@ func (p *rangeWork) judgeFinished(effect wantedEffect, entry ledger.Entry, recor
 		return slices.Contains(expectation.Reworded, d.Member)
 	})
 	key := ledger.PartKey(effect.event.ID, effect.Kind, effect.Part)
-	found := p.describeDifference(replay.FaultOtherValue, effect.event, key, kind, differences, nil)
+	found := p.describeDifference(record.FaultOtherValue, effect.event, key, kind, differences, nil)
 	noteCurrencies(found.members, told, truth)
 	p.addDifference(found)
 	p.listToldOtherwise(effect.event, key, differences)
@@ -212,7 +213,7 @@ const (
 
 // compareLastSent returns the members in which a sent effect differs from its expected content. The argument truth is
 // the expected content. If corrections were sent, the latest correction is compared instead of the original effect.
-func (p *rangeWork) compareLastSent(t replay.Thread, truth json.RawMessage,
+func (p *rangeWork) compareLastSent(t record.Thread, truth json.RawMessage,
 	recorded ledgerRows,
 ) (differences []accepted.Difference, told json.RawMessage, last correctionState) {
 	t.Follow(p.Rules, recorded.corrections)
@@ -237,22 +238,22 @@ func (p *rangeWork) compareLastSent(t replay.Thread, truth json.RawMessage,
 }
 
 func (p *rangeWork) judgeUnwanted(event *projection.Event, entry ledger.Entry, recorded ledgerRows) {
-	kind := replay.StoredKind(p.Rules, entry.Kind)
+	kind := record.StoredKind(p.Rules, entry.Kind)
 	isWantedUnderOtherName := slices.ContainsFunc(event.Effects, func(effect replay.Wanted) bool {
-		return effect.Part == entry.Part && replay.StoredKind(p.Rules, effect.Kind) == kind
+		return effect.Part == entry.Part && record.StoredKind(p.Rules, effect.Kind) == kind
 	})
 	if isWantedUnderOtherName {
 		return
 	}
 	differences, _, last := p.compareLastSent(
-		replay.Thread{EventID: event.ID, Kind: entry.Kind, Part: entry.Part, First: entry.Content}, nil, recorded)
+		record.Thread{EventID: event.ID, Kind: entry.Kind, Part: entry.Part, First: entry.Content}, nil, recorded)
 	if differences == nil || last == correctionDiscarded || event.Expectation(kind, entry.Part).Stays {
 		return
 	}
 	if last == correctionUnsettled {
 		p.countsOf(event).Unsettled++
 	}
-	p.addDifference(p.describeDifference(replay.FaultUnwanted, event, entry.Key, kind, differences, nil))
+	p.addDifference(p.describeDifference(record.FaultUnwanted, event, entry.Key, kind, differences, nil))
 	p.listToldOtherwise(event, entry.Key, differences)
 }
 
@@ -261,10 +262,10 @@ func (p *rangeWork) judgeUnsent(ctx context.Context, tx pgx.Tx, unsent []wantedE
 	var reserved []ledger.Effect
 	ifWritten := map[string]int64{}
 	for _, effect := range unsent {
-		rule, _ := replay.RuleOf(p.Rules, effect.Kind)
+		rule, _ := record.RuleOf(p.Rules, effect.Kind)
 		if effect.reserved {
 			// The ledger needs a valid policy to read an effect's status. Any will do here, because nothing is sent.
-			if rule.Mode != replay.ModeApply {
+			if rule.Mode != record.ModeApply {
 				rule.Policy = ledger.Policy{OnFailure: ledger.Keep, CallTimeout: time.Millisecond}
 			}
 			reserved = append(reserved, ledger.Effect{
@@ -272,7 +273,7 @@ func (p *rangeWork) judgeUnsent(ctx context.Context, tx pgx.Tx, unsent []wantedE
 				Content: effect.Content,
 				Policy:  rule.Policy,
 			})
-		} else if rule.When == replay.WhenWritten && p.Table != nil {
+		} else if rule.When == record.WhenWritten && p.Table != nil {
 			ifWritten[effect.event.Order] = max(ifWritten[effect.event.Order], effect.event.Version)
 		}
 	}
@@ -293,16 +294,16 @@ func (p *rangeWork) judgeMissing(effect wantedEffect, overtaken bool) {
 		p.found.effectCounts(effect.Kind).Missing++
 	}
 	counts := p.countsOf(effect.event)
-	switch rule, _ := replay.RuleOf(p.Rules, effect.Kind); {
-	case rule.Mode != replay.ModeApply && !rule.LacksMode:
+	switch rule, _ := record.RuleOf(p.Rules, effect.Kind); {
+	case rule.Mode != record.ModeApply && !rule.LacksMode:
 		counts.Omitted.Suppressed++
-	case rule.When == replay.WhenWritten && overtaken && !effect.reserved:
+	case rule.When == record.WhenWritten && overtaken && !effect.reserved:
 		// The effect is superseded, so it was right to leave it unsent.
 		p.found.effectCounts(effect.Kind).Superseded++
 	case p.isLag(effect.event):
 		counts.Omitted.Lag++
 	default:
-		kind := replay.StoredKind(p.Rules, effect.Kind)
+		kind := record.StoredKind(p.Rules, effect.Kind)
 		example := change.Example{
 			At: effect.event.At, Key: ledger.PartKey(effect.event.ID, effect.Kind, effect.Part),
 			Computed: excerpt(string(effect.Content)),
@@ -311,7 +312,7 @@ func (p *rangeWork) judgeMissing(effect wantedEffect, overtaken bool) {
 		// days have been compared. For now the difference is counted under change.New, a placeholder for a member's
 		// name.
 		counts.addDifference(resultDifference{
-			fault: replay.FaultMissing, event: effect.event, kind: kind, isNotOfCode: effect.reserved,
+			fault: record.FaultMissing, event: effect.event, kind: kind, isNotOfCode: effect.reserved,
 			members: []change.Member{{Kind: kind, Name: change.New, Count: 1}}, examples: []change.Example{example},
 		})
 	}

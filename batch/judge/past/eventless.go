@@ -9,6 +9,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/events/archive"
 	"reprise.dev/reprise/batch/handler/state"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -23,7 +24,7 @@ var eventlessSQL = state.ParseSQL(`
 
 // checkTable finds what no comparison of events can show: events that a fold may lack, and rows without an event. The
 // search for those costs a tenth of the whole command. So it waits for a comparison that may show that there are none.
-func (v *Verifier) checkTable(ctx context.Context, h replay.Handler, s replay.Scope, report *Report) error {
+func (v *Verifier) checkTable(ctx context.Context, h replay.Handler, s record.Scope, report *Report) error {
 	table, err := v.Reader.Table(ctx, h)
 	if err != nil || table == nil {
 		return err

@@ -11,13 +11,13 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
 // NewLedger returns a ledger for a comparison to read from. A ledger requires each rule's call timeout to be well below
 // the sweep age, even if nothing is sent. NewLedger therefore sets the sweep age to at least twice the longest timeout.
-func NewLedger(pool *pgxpool.Pool, rules map[string]replay.Rule, log *slog.Logger) *ledger.Ledger {
+func NewLedger(pool *pgxpool.Pool, rules map[string]record.Rule, log *slog.Logger) *ledger.Ledger {
 	options := ledger.Options{Logger: log, Margin: time.Nanosecond, SweepAge: ledger.DefaultSweepAge}
 	for _, rule := range rules {
 		options.SweepAge = max(options.SweepAge, 2*rule.CallTimeout)
@@ -102,7 +102,7 @@ func (p *rangeWork) readLedger(ctx context.Context, tx pgx.Tx, chunk []projectio
 	for _, entry := range entries {
 		recorded.entries[entry.Key] = entry
 	}
-	recorded.corrections = replay.Threads(replay.Corrections(p.Rules), entries)
+	recorded.corrections = record.Threads(record.Corrections(p.Rules), entries)
 	return recorded, nil
 }
 

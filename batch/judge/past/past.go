@@ -15,6 +15,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/state"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/lag"
 	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
@@ -29,15 +30,15 @@ type Comparer struct {
 	Handler replay.Handler
 	// Handlers has all configured handlers. Without them, the comparison could mistake another handler's effects for
 	// unwanted ones.
-	Handlers replay.Handlers
+	Handlers record.Handlers
 	// Table is nil if the handler has effects only.
 	Table *state.Table
-	Rules map[string]replay.Rule
+	Rules map[string]record.Rule
 }
 
 // Query selects what is compared.
 type Query struct {
-	Scope replay.Scope
+	Scope record.Scope
 	// Within is set when a comparison is split into several queries. Within then covers the whole comparison, and Scope
 	// covers only this query.
 	//
@@ -46,7 +47,7 @@ type Query struct {
 	// the query uses only the key's newest event in those 30 days.
 	//
 	// The comparison of a fold cannot be split, so for a fold Scope must include all of Within.
-	Within *replay.Scope
+	Within *record.Scope
 	// Days divides Scope into windows whose results are counted apart, oldest first.
 	Days []Day
 
@@ -58,7 +59,7 @@ type Query struct {
 	// ListsKeys makes the result list every key that differs. These lists have no size limit, so the scope must be
 	// small.
 	ListsKeys bool
-	// FindsSkipped asks for [Result.Skipped]. No replay can repair those rows, so they are no [replay.Fault].
+	// FindsSkipped asks for [Result.Skipped]. No replay can repair those rows, so they are no [record.Fault].
 	FindsSkipped bool
 
 	// LostTypes are types of event that the handler no longer takes. Their events count as having no results.

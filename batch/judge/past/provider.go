@@ -13,8 +13,8 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/provider/sentkey"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -25,9 +25,9 @@ type LookUpProvider interface {
 
 // Sample selects the effects for look-ups at a provider.
 type Sample struct {
-	Scope replay.Scope // events
+	Scope record.Scope // events
 	Kinds []string     // kinds of effect that the provider sends
-	// Corrections maps each kind that corrects another one to that one; see [replay.Corrections].
+	// Corrections maps each kind that corrects another one to that one; see [record.Corrections].
 	Corrections map[string]string
 	Most        int // maximum of requests; of more effects it takes an even sample
 }
@@ -82,7 +82,7 @@ const (
 )
 
 // AskProvider compares the ledger with a provider's answers. It writes nothing; watch receives the number of look-ups so far.
-func AskProvider(ctx context.Context, pool *pgxpool.Pool, handlers replay.Handlers, p LookUpProvider, q Sample,
+func AskProvider(ctx context.Context, pool *pgxpool.Pool, handlers record.Handlers, p LookUpProvider, q Sample,
 	watch func(int64),
 ) (ProviderReport, error) {
 	var a ProviderReport
@@ -136,7 +136,7 @@ func (a *ProviderReport) compare(before, now Compared, answer ledger.LookUpVerdi
 }
 
 // scope selects the effects to look up.
-func (a *ProviderReport) scope(ctx context.Context, pool *pgxpool.Pool, handlers replay.Handlers,
+func (a *ProviderReport) scope(ctx context.Context, pool *pgxpool.Pool, handlers record.Handlers,
 	q Sample,
 ) (list []Compared, err error) {
 	var types, kinds []string

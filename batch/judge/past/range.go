@@ -13,10 +13,10 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/record/lag"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/teamrows"
 )
 
@@ -33,7 +33,7 @@ type rangeWork struct {
 	Query
 	found Result
 
-	within replay.Scope
+	within record.Scope
 	excuse lag.Excuse
 	// unrepaired may show that a row was wrong before its version was raised. A fold needs none.
 	unrepaired teamrows.Unrepaired
@@ -183,7 +183,7 @@ func (p *rangeWork) countEvent(event *projection.Event) {
 		p.found.Poison++
 		example := change.Example{At: event.At, Key: event.ID, Failure: shorten(event.Reason.String(), longestFailure)}
 		counts.addDifference(resultDifference{
-			fault: replay.FaultFailure, event: event, examples: []change.Example{example},
+			fault: record.FaultFailure, event: event, examples: []change.Example{example},
 		})
 	}
 }
@@ -272,7 +272,7 @@ func (p *rangeWork) notePlaces(scoped []projection.Event) {
 
 // KeysToFold selects the keys to fold with this chunk, and returns a starting point for each fold. A key is selected if
 // the chunk contains the key's newest event. Events outside the scope are ignored.
-func KeysToFold(ctx context.Context, tx pgx.Tx, events *projection.Reader, scope replay.Scope, chunk []projection.Event,
+func KeysToFold(ctx context.Context, tx pgx.Tx, events *projection.Reader, scope record.Scope, chunk []projection.Event,
 ) ([]*projection.Thread, error) {
 	here := map[string]int64{}
 	for i := range chunk {

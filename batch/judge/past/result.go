@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // mostListed limits the lists of wrong and incomplete keys in a [Result].
@@ -29,21 +29,21 @@ type Result struct {
 	Effects map[string]*Effects
 	// Wrong lists the state rows that differ from the result of their key's newest event, unless lag explains the
 	// difference. It has at most [mostListed] entries, and WrongN is the full count.
-	Wrong       []replay.DiffRow
+	Wrong       []record.DiffRow
 	WrongN      int64
 	Incomplete  []Incomplete
 	IncompleteN int64
 	// Skipped lists rows that keep the values of an event that the handler skips, if [Query.FindsSkipped] is set.
-	Skipped  []replay.DiffRow
+	Skipped  []record.DiffRow
 	SkippedN int64
 	// Ahead lists the rows whose version no archived event has, and AheadN counts them.
-	Ahead  []replay.RowAhead
+	Ahead  []record.RowAhead
 	AheadN int64
 
 	// These lists are filled only if [Query.ListsKeys] is set. Rows has every row that differs. Lagging has every key
 	// for which the live consumer is behind. Told has every effect that was sent with another value.
-	Rows    []replay.DiffRow
-	ahead   []replay.DiffRow
+	Rows    []record.DiffRow
+	ahead   []record.DiffRow
 	Lagging []string
 	Told    []ToldOtherwise
 

@@ -14,14 +14,14 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/handler/state"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/lag"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/teamrows"
 )
 
 // DifferingRow is a row that is missing, or is not what its key's newest event gives.
 type DifferingRow struct {
-	replay.DiffRow
+	record.DiffRow
 	// Position and At are those of that event, or of a skipped one whose values the row has.
 	Position int64
 	At       time.Time
@@ -102,7 +102,7 @@ func (p *rangeWork) listDiffering(states []projection.Event, storedVersions map[
 ) (differing []DifferingRow, compared int64) {
 	found := map[string]DifferingRow{}
 	for _, key := range p.found.Lagging {
-		found[key] = DifferingRow{DiffRow: replay.DiffRow{OrderID: key}, IsLagging: true}
+		found[key] = DifferingRow{DiffRow: record.DiffRow{OrderID: key}, IsLagging: true}
 	}
 	for _, row := range p.found.Rows {
 		found[row.OrderID] = DifferingRow{DiffRow: row, IsLagging: found[row.OrderID].IsLagging}

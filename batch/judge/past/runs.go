@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 const (
@@ -36,7 +36,7 @@ const discardedSQL = `
 // since, unless nil, leaves out the applies that ended before it.
 func (v *Verifier) checkRuns(ctx context.Context, since *time.Time) ([]string, error) {
 	runs, err := v.Reader.FinishedApplies(ctx)
-	runs = slices.DeleteFunc(runs, func(r replay.Replay) bool {
+	runs = slices.DeleteFunc(runs, func(r record.Replay) bool {
 		endedBefore := since != nil && r.FinishedAt != nil && r.FinishedAt.Before(*since)
 		return endedBefore || r.Summary == nil
 	})
@@ -54,7 +54,7 @@ func (v *Verifier) checkRuns(ctx context.Context, since *time.Time) ([]string, e
 }
 
 // compareCounters counts the effects and decisions since an instant, or all if that is nil.
-func (v *Verifier) compareCounters(ctx context.Context, runs []replay.Replay, since *time.Time) ([]string, error) {
+func (v *Verifier) compareCounters(ctx context.Context, runs []record.Replay, since *time.Time) ([]string, error) {
 	sql, args := doneSQL, []any{}
 	if since != nil {
 		sql, args = doneSinceSQL, []any{*since}

@@ -13,8 +13,8 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/handler/state"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // isMostOfArchiveSQL goes by positions, which needs no count.
@@ -129,6 +129,6 @@ func (p *rangeWork) judgeSpared(ctx context.Context, tx pgx.Tx) error {
 		return err
 	}
 	_, given := projection.GivenBy(p.Table, newest)
-	ahead, err := db.Collect(ctx, tx, pgx.RowToStructByName[replay.DiffRow], p.Table.Compare, given...)
+	ahead, err := db.Collect(ctx, tx, pgx.RowToStructByName[record.DiffRow], p.Table.Compare, given...)
 	return cmp.Or(err, p.judgeAhead(ctx, tx, newest, ahead))
 }

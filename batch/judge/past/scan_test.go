@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // A scope that is most of a large archive reads ledger and rows in one pass each. It must find what look-ups find.
@@ -12,15 +12,15 @@ func TestVerify_ScanAgreesWithLookUps(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Archive(batchtest.UpTo(2)...)
-	b.WantState(b.Replay(replay.Apply, 2), replay.Done)
+	b.WantState(b.Replay(record.Apply, 2), record.Done)
 	b.Archive(3, 4, 5, 6, 20_000)
 	b.Exec(`insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, conteudo, conteudo_hash)
 		select id || ':' || $1, id, $1, 'concluido', case posicao when 5 then 'semeadura/1' else 'ao-vivo' end, '{}',
 			case when posicao <> 4 then sha256('{}') end from evento_arquivado where posicao in (3, 4, 5)`, batchtest.Notify)
 	b.Exec(`update efeito_aplicado set execucao_id = 'semeadura/1' where chave = (select min(chave) from efeito_aplicado)`)
 	b.Exec(`update comissao set versao_evento = 99 where pedido_id = 'P-1'`)
-	byLookUps := replay.Scope{Orders: batchtest.Scan[[]string](b, `select array_agg(pedido_id) from evento_arquivado`)}
-	for _, scope := range []replay.Scope{byLookUps, {}} {
+	byLookUps := record.Scope{Orders: batchtest.Scan[[]string](b, `select array_agg(pedido_id) from evento_arquivado`)}
+	for _, scope := range []record.Scope{byLookUps, {}} {
 		report, err := b.Verify(b.Handlers["comissao"], scope)
 		if report.Comparison.Omitted.Unexplained != 1 || report.WrongN != 5 {
 			t.Errorf("%+v: want a row ahead and five missing: %+v", scope, report)

@@ -14,10 +14,10 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/accepted"
 	"reprise.dev/reprise/batch/handler/projection"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/record/lag"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // compareStates compares the expected states of a chunk with the rows of the team's table. A key's expected state comes
@@ -59,7 +59,7 @@ func (p *rangeWork) compareStates(ctx context.Context, tx pgx.Tx, chunk []projec
 	slices.SortFunc(events, func(a, b *projection.Event) int { return strings.Compare(a.Order, b.Order) })
 	p.found.States += int64(len(newest))
 	_, given := projection.Given(p.Table, append(events, deletions...))
-	rows, err := db.Collect(ctx, tx, pgx.RowToStructByName[replay.DiffRow], p.Table.Compare, given...)
+	rows, err := db.Collect(ctx, tx, pgx.RowToStructByName[record.DiffRow], p.Table.Compare, given...)
 	lags := func(event *projection.Event) bool { return lagging[event.Order] || (!p.isFold() && p.isLag(event)) }
 	waiting := map[string]int64{}
 	for key, event := range newest {
@@ -76,8 +76,8 @@ func (p *rangeWork) compareStates(ctx context.Context, tx pgx.Tx, chunk []projec
 	if err != nil {
 		return err
 	}
-	slices.SortFunc(rows, func(a, b replay.DiffRow) int { return cmp.Compare(a.OrderID, b.OrderID) })
-	var ahead []replay.DiffRow
+	slices.SortFunc(rows, func(a, b record.DiffRow) int { return cmp.Compare(a.OrderID, b.OrderID) })
+	var ahead []record.DiffRow
 	for _, row := range rows {
 		event := newest[row.OrderID]
 		if !lags(event) {
@@ -119,7 +119,7 @@ const unexplainedSQL = `
 // consumer before it reached the archive. So the row becomes a fault only when the event is no longer expected. The
 // rows of a fold are counted but never become faults here, because folding already reports missing events.
 func (p *rangeWork) judgeAhead(ctx context.Context, tx pgx.Tx, newest map[string]*projection.Event,
-	ahead []replay.DiffRow,
+	ahead []record.DiffRow,
 ) (err error) {
 	if p.ListsKeys {
 		p.found.ahead = append(p.found.ahead, ahead...)
@@ -137,7 +137,7 @@ func (p *rangeWork) judgeAhead(ctx context.Context, tx pgx.Tx, newest map[string
 	}
 	for _, row := range ahead {
 		event := newest[row.OrderID]
-		p.found.Ahead = appendLimited(p.found.Ahead, replay.RowAhead{Key: row.OrderID, Version: *row.BeforeVersion})
+		p.found.Ahead = appendLimited(p.found.Ahead, record.RowAhead{Key: row.OrderID, Version: *row.BeforeVersion})
 		p.found.AheadN++
 		if !unexplained[row.OrderID] {
 			p.countsOf(event).Omitted.Unexplained++
@@ -145,7 +145,7 @@ func (p *rangeWork) judgeAhead(ctx context.Context, tx pgx.Tx, newest map[string
 		}
 		example := change.Example{At: event.At, Key: event.Order, Recorded: describeRow(row.BeforeState, row.Before)}
 		p.addDifference(resultDifference{
-			fault: replay.FaultUnexplained, event: event, examples: []change.Example{example}, isNotOfCode: true,
+			fault: record.FaultUnexplained, event: event, examples: []change.Example{example}, isNotOfCode: true,
 		})
 	}
 	return err
@@ -183,7 +183,7 @@ func (p *rangeWork) countStateless(ctx context.Context, tx pgx.Tx, chunk []proje
 
 // judgeState classifies a row that differs from the expected state as lag, as wrong or as absent. The caller must not
 // pass a row whose version is higher than the event's. Such rows go to [rangeWork.judgeAhead].
-func (p *rangeWork) judgeState(event *projection.Event, row replay.DiffRow, lags bool) {
+func (p *rangeWork) judgeState(event *projection.Event, row record.DiffRow, lags bool) {
 	hasVersion := row.BeforeVersion != nil && *row.BeforeVersion == *row.AfterVersion
 	if !hasVersion && lags {
 		p.countsOf(event).Omitted.Lag++
@@ -200,7 +200,7 @@ func (p *rangeWork) judgeState(event *projection.Event, row replay.DiffRow, lags
 	// A row of version 0 is from before its consumer wrote versions, so a deploy may have made its values differ.
 	isUnversioned := !hasVersion && p.Within != nil && row.BeforeVersion != nil && *row.BeforeVersion == 0
 	if (hasVersion || isUnversioned) && !row.Deleted() {
-		wrong := p.describeDifference(replay.FaultWrong, event, event.Order, "", accepted.OfRow(p.Table, row), &row)
+		wrong := p.describeDifference(record.FaultWrong, event, event.Order, "", accepted.OfRow(p.Table, row), &row)
 		p.noteCurrenciesOfRow(wrong.members, row)
 		wrong.isOfAnyDay = p.lastCompared[event.Order].isStateless
 		wrong.isUnversioned = isUnversioned
@@ -216,7 +216,7 @@ func (p *rangeWork) judgeState(event *projection.Event, row replay.DiffRow, lags
 	lacksOnlyLaterEvents := p.isFold() && !hasVersion && row.BeforeVersion != nil &&
 		*row.BeforeVersion >= p.lastCompared[event.Order].version
 	p.addDifference(resultDifference{
-		fault: replay.FaultAbsent, event: event, examples: []change.Example{example}, isNotOfCode: lacksOnlyLaterEvents,
+		fault: record.FaultAbsent, event: event, examples: []change.Example{example}, isNotOfCode: lacksOnlyLaterEvents,
 	})
 }
 
@@ -230,8 +230,8 @@ func describeRow(state []byte, measure *int64) string {
 var decimalPattern = regexp.MustCompile(`^-?[0-9]{1,40}(\.[0-9]{1,40})?$`)
 
 // describeDifference describes a row or an effect that differs in some members. The row is nil for an effect.
-func (p *rangeWork) describeDifference(fault replay.Fault, event *projection.Event, key, kind string,
-	differences []accepted.Difference, row *replay.DiffRow,
+func (p *rangeWork) describeDifference(fault record.Fault, event *projection.Event, key, kind string,
+	differences []accepted.Difference, row *record.DiffRow,
 ) resultDifference {
 	found := resultDifference{fault: fault, event: event, kind: kind}
 	for _, d := range differences {
@@ -266,13 +266,13 @@ func (p *rangeWork) describeDifference(fault replay.Fault, event *projection.Eve
 
 // firstDifferingChild returns the first difference in a list of child rows, to be shown as an example. The whole list
 // would be a poor example, because it is shortened for display and the difference might be cut off.
-func (p *rangeWork) firstDifferingChild(row *replay.DiffRow, member string) (first replay.Change, is bool) {
+func (p *rangeWork) firstDifferingChild(row *record.DiffRow, member string) (first record.Change, is bool) {
 	if row == nil || len(p.Table.Children) == 0 {
 		return first, false
 	}
 	for _, c := range row.Changes(p.Table.Shape()) {
 		if strings.HasPrefix(c.Column, member+"[") {
-			return replay.Change{Column: c.Column, Before: cmp.Or(c.Before, "null"), After: cmp.Or(c.After, "null")}, true
+			return record.Change{Column: c.Column, Before: cmp.Or(c.Before, "null"), After: cmp.Or(c.After, "null")}, true
 		}
 	}
 	return first, false
@@ -288,9 +288,9 @@ func formatScaled(units int64, places int) string {
 // withoutOvertaken removes the rows that were compared with an outdated event. That is the case if a later event in the
 // comparison's scope sets the key's state, or if the row is missing because a later event deleted it. If the later event is
 // lag, its key and version are noted in waiting.
-func (p *rangeWork) withoutOvertaken(ctx context.Context, tx pgx.Tx, suspects []replay.DiffRow,
+func (p *rangeWork) withoutOvertaken(ctx context.Context, tx pgx.Tx, suspects []record.DiffRow,
 	waiting map[string]int64,
-) ([]replay.DiffRow, error) {
+) ([]record.DiffRow, error) {
 	versions := make(map[string]int64, len(suspects))
 	for _, row := range suspects {
 		versions[row.OrderID] = *row.AfterVersion
@@ -309,7 +309,7 @@ func (p *rangeWork) withoutOvertaken(ctx context.Context, tx pgx.Tx, suspects []
 		}
 	}
 	deleted, err := p.rows.Deleted(ctx, tx, missing)
-	return slices.DeleteFunc(suspects, func(row replay.DiffRow) bool {
+	return slices.DeleteFunc(suspects, func(row record.DiffRow) bool {
 		return newer[row.OrderID] != nil || deleted[row.OrderID]
 	}), err
 }

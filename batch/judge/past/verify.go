@@ -15,6 +15,7 @@ import (
 	"reprise.dev/reprise/batch/events/gapsearch"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send/binding"
@@ -27,16 +28,16 @@ type Verifier struct {
 	Pool   *pgxpool.Pool
 	Reader *query.Reader
 	Ledger *ledger.Ledger
-	Rules  map[string]replay.Rule // by kind of effect
-	Lag    time.Duration          // as in [replay.Tolerance]
+	Rules  map[string]record.Rule // by kind of effect
+	Lag    time.Duration          // as in [record.Tolerance]
 }
 
 // Report is the result of a check.
 type Report struct {
 	Events  int64
 	Poison  int64
-	Wrong   []replay.DiffRow // orders whose state contradicts their newest event; the first hundred
-	Shape   replay.Shape     // of these rows
+	Wrong   []record.DiffRow // orders whose state contradicts their newest event; the first hundred
+	Shape   record.Shape     // of these rows
 	WrongN  int64
 	Effects map[string]EffectCheck
 	Runs    []string // applies whose counters disagree with the ledger
@@ -45,9 +46,9 @@ type Report struct {
 	Settled  []ledger.Unreconciled
 	SettledN int64
 	// Gaps are the positions between the events that have none, and that no import ignored; the first hundred ranges.
-	Gaps     []replay.Gap
+	Gaps     []record.Gap
 	GapCount int64
-	GapsFrom *int64 `json:",omitempty"` // as in [replay.Summary]
+	GapsFrom *int64 `json:",omitempty"` // as in [record.Summary]
 	// Incomplete lists keys of a fold that cannot be checked, because the archive lacks events; a hundred of them.
 	Incomplete  []IncompleteReplay `json:",omitempty"`
 	IncompleteN int64
@@ -56,10 +57,10 @@ type Report struct {
 	// Deletion is about the whole archive, but its keys are those of the scope.
 	Deletion Deletion `json:",omitzero"`
 	// Skipped lists rows that keep the values of an event that the handler now skips; the first hundred.
-	Skipped  []replay.DiffRow `json:",omitempty"`
+	Skipped  []record.DiffRow `json:",omitempty"`
 	SkippedN int64            `json:",omitempty"`
 	// Restated lists the effects that ran under another statement than their kind has now.
-	Restated []replay.Restated `json:",omitempty"`
+	Restated []record.Restated `json:",omitempty"`
 	// Eventless has the keys of rows for which no event is archived; the first hundred. Nothing can say whether they
 	// are right, so they count as no difference. Only a comparison of the whole archive looks for them.
 	Eventless  []string `json:",omitempty"`
@@ -67,7 +68,7 @@ type Report struct {
 	// Rejecting names a source with rejected messages of unknown key, if the state is a fold. No row is proven then.
 	Rejecting string `json:",omitempty"`
 	// Ahead has the rows whose version no archived event has; the first hundred. Their values are not compared.
-	Ahead *replay.RowsAhead `json:",omitempty"`
+	Ahead *record.RowsAhead `json:",omitempty"`
 
 	blind bool
 	// awaitsEventless says that the search for such rows is put off, and hasMetAllRows that it is needless.
@@ -111,7 +112,7 @@ func (r Report) Differs() bool {
 // Run passes the whole archive, or a part of it, through a handler and compares everything in one snapshot. It only
 // reads, so a read-only role or a standby is enough, and it calls no provider. head, unless "", is a noted head of the
 // chain of decisions. With a window, it leaves out the applies and decisions from before that began.
-func (v *Verifier) Run(ctx context.Context, h replay.Handler, s replay.Scope, head string,
+func (v *Verifier) Run(ctx context.Context, h replay.Handler, s record.Scope, head string,
 	watch func(events int64),
 ) (Report, error) {
 	// The comparison begins on one core, so the other checks of the ledger run beside it if connections are to spare.
@@ -149,7 +150,7 @@ func (v *Verifier) Run(ctx context.Context, h replay.Handler, s replay.Scope, he
 }
 
 // checkLedger compares the ledger with the counters of applies and with the chain of decisions.
-func (v *Verifier) checkLedger(ctx context.Context, s replay.Scope, head string, report *Report) (err error) {
+func (v *Verifier) checkLedger(ctx context.Context, s record.Scope, head string, report *Report) (err error) {
 	if report.Runs, err = v.checkRuns(ctx, s.From); err != nil {
 		return err
 	}
@@ -166,7 +167,7 @@ func (v *Verifier) checkLedger(ctx context.Context, s replay.Scope, head string,
 }
 
 // compare compares the handler with the record, and with the versions of its code that runners have seen.
-func (v *Verifier) compare(ctx context.Context, h replay.Handler, s replay.Scope, watch func(int64)) (Report, error) {
+func (v *Verifier) compare(ctx context.Context, h replay.Handler, s record.Scope, watch func(int64)) (Report, error) {
 	table, err := v.Reader.Table(ctx, h)
 	if err != nil {
 		return Report{}, err
@@ -221,7 +222,7 @@ func (v *Verifier) compare(ctx context.Context, h replay.Handler, s replay.Scope
 		if report.GapsFrom, err = gapsearch.Start(ctx, tx, s, first, last); err != nil {
 			return err
 		}
-		report.Gaps, report.GapCount, err = query.MissingPositions(ctx, tx, *cmp.Or(report.GapsFrom, &first), last, 100)
+		report.Gaps, report.GapCount, err = gapsearch.MissingPositions(ctx, tx, *cmp.Or(report.GapsFrom, &first), last, 100)
 		return err
 	})
 	return report, err
@@ -231,7 +232,7 @@ func reportOf(found Result) Report {
 	all := &found.Days[0]
 	r := Report{
 		Events: all.Events, Poison: found.Poison, Effects: map[string]EffectCheck{},
-		Wrong: append([]replay.DiffRow{}, found.Wrong...), WrongN: found.WrongN, IncompleteN: found.IncompleteN,
+		Wrong: append([]record.DiffRow{}, found.Wrong...), WrongN: found.WrongN, IncompleteN: found.IncompleteN,
 		Comparison: change.Comparison{Events: all.Compared, Differences: all.Differences(), Omitted: all.Omitted},
 		Skipped:    found.Skipped, SkippedN: found.SkippedN,
 		blind: found.States > 0 && all.Omitted.Unexplained == found.States, hasMetAllRows: found.HasMetAllRows,

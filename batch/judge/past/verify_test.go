@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -13,7 +13,7 @@ func TestVerify_NeedsNoReplay(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Archive(batchtest.UpTo(3)...)
-	b.WantState(b.Replay(replay.Apply, 3), replay.Done)
+	b.WantState(b.Replay(record.Apply, 3), record.Done)
 	b.Exec(`insert into reprocessamento_projetado (execucao_id, particao, parte, pedidos, versoes, depois) values ('verify', 0, 0, '{P-1}', '{9}', '{1}')`)
 	b.Exec(`insert into reprocessamento_diff (execucao_id, pedido_id, depois) values ('verify', 'P-2', 1)`)
 	report, err := b.Verify(b.Handlers["comissao"], batchtest.Positions(1, 3))
@@ -37,10 +37,10 @@ func TestVerify_AnyPolicy(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Archive(batchtest.UpTo(3)...)
-	b.WantState(b.Replay(replay.Apply, 3), replay.Done)
-	for name, rules := range map[string]map[string]replay.Rule{
+	b.WantState(b.Replay(record.Apply, 3), record.Done)
+	for name, rules := range map[string]map[string]record.Rule{
 		"none":       {},
-		"suppressed": {batchtest.Notify: {Mode: replay.ModeSuppress, When: replay.WhenAlways}},
+		"suppressed": {batchtest.Notify: {Mode: record.ModeSuppress, When: record.WhenAlways}},
 	} {
 		b.Rules = rules
 		report, err := b.Verify(b.Handlers["comissao"], batchtest.Positions(1, 3))
@@ -55,12 +55,12 @@ func TestVerifyReadsOnly(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Archive(batchtest.UpTo(3)...)
-	b.WantState(b.Replay(replay.Apply, 3), replay.Done)
+	b.WantState(b.Replay(record.Apply, 3), record.Done)
 	auditor, name := pgtest.As(t, b.Pool, `grant select on all tables in schema public to %s`,
 		`alter role %s set default_transaction_read_only = on`)
 	owner := b.Pool
 	b.Pool = auditor
-	report, err := b.Verify(b.Handlers["comissao"], replay.Scope{})
+	report, err := b.Verify(b.Handlers["comissao"], record.Scope{})
 	b.Pool = owner
 	if err != nil || !report.OK() || report.Events != 3 {
 		t.Errorf("as %s: %+v, %v", name, report, err)
@@ -75,20 +75,20 @@ func TestVerify_NewestEventDecides(t *testing.T) {
 	for name, c := range map[string]struct {
 		events []string // versions 1, 2, … of one order
 		state  string   // value, version; "": none
-		scope  replay.Scope
+		scope  record.Scope
 		wrong  bool
 	}{
-		"right":                                {[]string{other, good}, `100, 2`, replay.Scope{}, false},
-		"another value":                        {[]string{other, good}, `200, 2`, replay.Scope{}, true},
-		"no state":                             {[]string{good}, ``, replay.Scope{}, true},
-		"left behind":                          {[]string{other, good}, `200, 1`, replay.Scope{}, true},
-		"left behind, at the same value":       {[]string{good, other, good}, `100, 1`, replay.Scope{}, false},
-		"newer than the archive":               {[]string{good}, `900, 9`, replay.Scope{}, false},
-		"newest cannot be processed":           {[]string{other, good, bad, bad}, `100, 2`, replay.Scope{}, false},
-		"newest cannot be processed, is wrong": {[]string{other, good, bad, bad}, `200, 2`, replay.Scope{}, true},
-		"wrong before what cannot be":          {[]string{good, bad, other, bad}, `100, 1`, replay.Scope{}, true},
+		"right":                                {[]string{other, good}, `100, 2`, record.Scope{}, false},
+		"another value":                        {[]string{other, good}, `200, 2`, record.Scope{}, true},
+		"no state":                             {[]string{good}, ``, record.Scope{}, true},
+		"left behind":                          {[]string{other, good}, `200, 1`, record.Scope{}, true},
+		"left behind, at the same value":       {[]string{good, other, good}, `100, 1`, record.Scope{}, false},
+		"newer than the archive":               {[]string{good}, `900, 9`, record.Scope{}, false},
+		"newest cannot be processed":           {[]string{other, good, bad, bad}, `100, 2`, record.Scope{}, false},
+		"newest cannot be processed, is wrong": {[]string{other, good, bad, bad}, `200, 2`, record.Scope{}, true},
+		"wrong before what cannot be":          {[]string{good, bad, other, bad}, `100, 1`, record.Scope{}, true},
 		"newer out of scope":                   {[]string{good, other}, `300, 1`, batchtest.Positions(1, 1), true},
-		"nothing to be done":                   {[]string{bad}, ``, replay.Scope{}, false},
+		"nothing to be done":                   {[]string{bad}, ``, record.Scope{}, false},
 	} {
 		b := batchtest.New(t)
 		for i, payload := range c.events {

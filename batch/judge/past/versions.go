@@ -10,8 +10,8 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/accepted"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // mostVersions limits how many earlier versions new code is compared with. The newest ones are used.
@@ -117,7 +117,7 @@ func (l Lineage) UnsettledSince(seen time.Time) time.Time {
 
 // LostTypes returns the event types that used to have a handler and now have none. It looks back as far as the last
 // trusted version. The usual cause of a lost type is a misspelt name in the configuration.
-func (l Lineage) LostTypes(handlers replay.Handlers) []string {
+func (l Lineage) LostTypes(handlers record.Handlers) []string {
 	for i, earlier := range slices.Backward(l) {
 		if earlier.Settled {
 			return l[i:].unhandledTypes(handlers)
@@ -127,7 +127,7 @@ func (l Lineage) LostTypes(handlers replay.Handlers) []string {
 }
 
 // TypesLostSince is like [Lineage.LostTypes], but looks back as far as the last trusted version from before a time.
-func (l Lineage) TypesLostSince(since time.Time, handlers replay.Handlers) []string {
+func (l Lineage) TypesLostSince(since time.Time, handlers record.Handlers) []string {
 	later := slices.IndexFunc(l, func(v EarlierVersion) bool { return v.SeenAt.After(since) })
 	if later < 0 {
 		later = len(l)
@@ -135,7 +135,7 @@ func (l Lineage) TypesLostSince(since time.Time, handlers replay.Handlers) []str
 	return slices.Concat(l[:later].LostTypes(handlers), l[later:].unhandledTypes(handlers))
 }
 
-func (l Lineage) unhandledTypes(handlers replay.Handlers) (lost []string) {
+func (l Lineage) unhandledTypes(handlers record.Handlers) (lost []string) {
 	for _, earlier := range l {
 		lost = append(lost, earlier.Types...)
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -14,7 +14,7 @@ func TestVerify_Window(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Archive(1, 2, 3)
-	b.Replay(replay.Apply, 3)
+	b.Replay(record.Apply, 3)
 	lastHour := batchtest.Window(time.Now().Unix()-3600, time.Now().Unix()+3600)
 	const dateBack = `update efeito_aplicado set atualizado_em = atualizado_em - interval '1 day';`
 	for _, step := range []struct {
@@ -52,8 +52,8 @@ func TestVerify_Window(t *testing.T) {
 		if err := pgtest.Unguarded(t.Context(), b.Pool, step.sql); err != nil {
 			t.Fatal(err)
 		}
-		for scope, want := range map[*replay.Scope][2]int{&lastHour: step.inWindow, {}: step.inAll} {
-			report, err := b.Verify(b.Handlers[replay.Original], *scope)
+		for scope, want := range map[*record.Scope][2]int{&lastHour: step.inWindow, {}: step.inAll} {
+			report, err := b.Verify(b.Handlers[record.Original], *scope)
 			if got := [2]int{len(report.Runs), len(report.Settled)}; err != nil || got != want {
 				t.Errorf("%s, from %v: got %v, %v; want %v", step.name, scope.From, got, err, want)
 			}

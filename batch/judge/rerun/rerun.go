@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/batch/handler/accepted"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/judge/past"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger/canonical"
@@ -54,10 +55,10 @@ func (u mismatchError) Error() string { return string(u) }
 // simulationRerun compares a handler with the stored results of a simulation.
 type simulationRerun struct {
 	*past.Comparer
-	scope      replay.Scope
+	scope      record.Scope
 	events     *projection.Reader
 	watch      func(events int64)
-	simulation replay.Replay
+	simulation record.Replay
 	// matchedRows counts the rows of the simulation's diff for which the rerun has produced a state with the same key
 	// and version.
 	matchedRows int64
@@ -66,7 +67,7 @@ type simulationRerun struct {
 // Unlike runs the handler over the events of a simulation, and returns the first event or key whose result differs from
 // the simulated one. If only the totals differ, it returns the simulation's id. It returns "" if all results are the
 // same.
-func Unlike(ctx context.Context, c *past.Comparer, simulation replay.Replay, watch func(int64)) (string, error) {
+func Unlike(ctx context.Context, c *past.Comparer, simulation record.Replay, watch func(int64)) (string, error) {
 	err := db.Snapshot(ctx, c.Pool, func(tx pgx.Tx) (err error) {
 		if err := errors.Join(db.RaiseLimits(ctx, tx), db.DisableSeqScan(ctx, tx)); err != nil {
 			return err
@@ -183,13 +184,13 @@ func (a *simulationRerun) requireSameEffects(ctx context.Context, tx pgx.Tx, chu
 		return err
 	}
 	met := map[int64]int{}
-	corrects := replay.Corrections(a.Rules)
+	corrects := record.Corrections(a.Rules)
 	for _, then := range listed {
 		if corrects[then.Kind] != "" {
 			continue
 		}
 		if !slices.ContainsFunc(at[then.Position].Effects, func(effect replay.Wanted) bool {
-			return replay.StoredKind(a.Rules, effect.Kind) == replay.StoredKind(a.Rules, then.Kind) &&
+			return record.StoredKind(a.Rules, effect.Kind) == record.StoredKind(a.Rules, then.Kind) &&
 				effect.Part == then.Part &&
 				canonical.Equal(effect.Content, []byte(then.Content))
 		}) {
@@ -211,14 +212,14 @@ func (a *simulationRerun) requireSameEffects(ctx context.Context, tx pgx.Tx, chu
 }
 
 func (a *simulationRerun) readDiffRows(ctx context.Context, tx pgx.Tx, events []projection.Event) (
-	map[string]replay.DiffRow, error,
+	map[string]record.DiffRow, error,
 ) {
 	keys := make([]string, len(events))
 	for i := range events {
 		keys[i] = events[i].Order
 	}
-	rows, err := db.Collect(ctx, tx, pgx.RowToStructByNameLax[replay.DiffRow], diffRowsSQL, a.simulation.ID, keys)
-	then := make(map[string]replay.DiffRow, len(rows))
+	rows, err := db.Collect(ctx, tx, pgx.RowToStructByNameLax[record.DiffRow], diffRowsSQL, a.simulation.ID, keys)
+	then := make(map[string]record.DiffRow, len(rows))
 	for _, row := range rows {
 		then[row.OrderID] = row
 	}
@@ -261,7 +262,7 @@ func (a *simulationRerun) requireSameStates(ctx context.Context, tx pgx.Tx, chun
 		return mismatchError(other[0])
 	}
 	_, given = projection.GivenBy(a.Table, unlisted)
-	wrong, err := db.Collect(ctx, tx, pgx.RowToStructByName[replay.DiffRow], a.Table.Wrong, given...)
+	wrong, err := db.Collect(ctx, tx, pgx.RowToStructByName[record.DiffRow], a.Table.Wrong, given...)
 	// These keys are not in the simulation's diff. If the handler now wants to change the row of one of them, an apply
 	// would write a value that nobody has approved.
 	if err == nil && len(wrong) > 0 {

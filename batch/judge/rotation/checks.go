@@ -10,9 +10,9 @@ import (
 
 	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/replayid"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/replay"
 )
 
 const replaceCheckSQL = `
@@ -98,12 +98,12 @@ func (t *nightTurn) queueCheck(ctx context.Context) error {
 		return err
 	}
 	positions := slices.Collect(maps.Values(t.spoiled))
-	request := replay.Request{ID: id, Handler: t.Handler, Scope: replay.Scope{
+	request := record.Request{ID: id, Handler: t.Handler, Scope: record.Scope{
 		Orders:   slices.Sorted(maps.Keys(t.spoiled)),
 		FirstPos: new(slices.Min(positions)), LastPos: new(slices.Max(positions)),
 	}}
-	queue := t.Store.CheckEach(timetable.Checks{Schedule: name + replay.RotationSuffix, Tolerance: t.Tolerance},
-		func(time.Time) []replay.Request { return []replay.Request{request} })
+	queue := t.Store.CheckEach(timetable.Checks{Schedule: name + record.RotationSuffix, Tolerance: t.Tolerance},
+		func(time.Time) []record.Request { return []record.Request{request} })
 	_, err = queue(ctx, t.tx, t.Now)
 	return err
 }

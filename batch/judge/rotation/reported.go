@@ -8,7 +8,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/judge/check"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 const reportingVerdictsSQL = `
@@ -24,7 +24,7 @@ const reportingVerdictsSQL = `
 func HasReported(ctx context.Context, q db.Querier, reader *query.Reader, handler, schedule string, rows []int64,
 ) (bool, error) {
 	verdicts, err := db.Collect(ctx, q, pgx.RowToStructByName[check.DayVerdict], reportingVerdictsSQL,
-		pgx.StrictNamedArgs{"handler": handler, "schedule": schedule + replay.RotationSuffix})
+		pgx.StrictNamedArgs{"handler": handler, "schedule": schedule + record.RotationSuffix})
 	for _, verdict := range verdicts {
 		if hasAll, err := verdict.Accounts(ctx, q, reader, int64(len(rows)), rows); err != nil || hasAll {
 			return hasAll, err

@@ -17,10 +17,10 @@ import (
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/events/archive"
 	"reprise.dev/reprise/batch/judge/past"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/repaired"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/schema/failpoint"
@@ -43,7 +43,7 @@ type Rotation struct {
 	// Schedules are those that check the handler. The first gives its name, Zone and Tolerance to the rotation.
 	Schedules []string
 	Zone      *time.Location
-	Tolerance replay.Tolerance
+	Tolerance record.Tolerance
 	// PostponedAt is when this process last found that a check could not be renewed yet. It then rests for a minute.
 	PostponedAt *time.Time
 	// NewComparer is called only if there is work.
@@ -180,7 +180,7 @@ func (r *Rotation) Tend(ctx context.Context) (queued bool, err error) {
 
 func (r *Rotation) readProgress(ctx context.Context, q db.Querier) (progress lapProgress, hasWork bool, err error) {
 	progress, err = db.One[lapProgress](ctx, q, progressSQL, pgx.StrictNamedArgs{
-		"handler": r.Handler, "code": r.Code, "schedules": r.Schedules, "suffix": replay.RotationSuffix,
+		"handler": r.Handler, "code": r.Code, "schedules": r.Schedules, "suffix": record.RotationSuffix,
 	})
 	if db.IsNoRows(err) {
 		return progress, false, nil

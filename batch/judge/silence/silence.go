@@ -21,11 +21,11 @@ import (
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/judge/past"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/kinds"
 	"reprise.dev/reprise/batch/record/lag"
 	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/replay"
 )
 
 const (
@@ -118,7 +118,7 @@ var newestTraceSQL = state.ParseSQL(`
 func Listen(ctx context.Context, pool *pgxpool.Pool, watched timetable.Watch, since time.Time,
 	newComparer func() (*past.Comparer, error),
 ) (err error) {
-	look := consumerLook{consumer: replay.LiveCheckpoint(watched.Handler)}
+	look := consumerLook{consumer: record.LiveCheckpoint(watched.Handler)}
 	look.lastTrace, err = db.One[lastTrace](ctx, roundtrip.Unprepared(pool), lastTraceSQL,
 		pgx.StrictNamedArgs{"consumer": look.consumer, "since": since})
 	if db.IsNoRows(err) {
@@ -166,7 +166,7 @@ func (l *consumerLook) searchEvents(ctx context.Context, q db.Querier, args pgx.
 	maps.DeleteFunc(keys, func(_ int64, key string) bool { return l.Table == nil || l.Table.CheckKey(key) != nil })
 	args["fitting"] = slices.Collect(maps.Keys(keys))
 	args["handler"] = l.Handler.Name()
-	args["kinds"] = replay.KindNames(l.Rules, kinds.Owned(l.Handler, l.Handlers, l.Rules)...)
+	args["kinds"] = record.KindNames(l.Rules, kinds.Owned(l.Handler, l.Handlers, l.Rules)...)
 	err = q.QueryRow(ctx, newestTraceSQL(l.Table), args).Scan(&l.EventAt, &l.Position, &sentAt)
 	return sentAt, err
 }
@@ -203,7 +203,7 @@ func (l *consumerLook) judgeSilence(ctx context.Context, toleratedLag time.Durat
 	}
 	args := l.laterEventsArgs(deadline)
 	args["compared"] = mostCompared
-	var overdue replay.Scope
+	var overdue record.Scope
 	err := l.Pool.QueryRow(ctx, overdueEventsSQL, args).
 		Scan(&overdue.From, &overdue.To, &overdue.FirstPos, &overdue.LastPos)
 	if err != nil || overdue.From == nil {

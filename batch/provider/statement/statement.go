@@ -203,7 +203,7 @@ func (p parameter) valueOfStep(a ledger.Attempt) (gjson.Result, error) {
 	return gjson.Result{}, &jq.AbsentError{Name: name}
 }
 
-// The members of a correction's body: see [replay.Correction.Body].
+// The members of a correction's body: see [record.Correction.Body].
 const told, truth = "told", "true"
 
 func isCorrection(content gjson.Result) bool {

@@ -16,7 +16,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // Report lists the differences. "Only" means: in the diff or the lists of one replay, but not of the other.
@@ -34,14 +34,14 @@ type Report struct {
 	Told     Counts       `json:"told"` // effects that were sent with another content than the replay would send
 	Failures Counts       `json:"failures"`
 	Failed   []Failure    `json:"failed"` // the first events that failed in one replay only, or for different reasons
-	Shape    replay.Shape `json:"-"`
+	Shape    record.Shape `json:"-"`
 }
 
 // Run is one of the two replays.
 type Run struct {
 	ID     string       `json:"id"`
-	Mode   replay.Mode  `json:"mode"`
-	State  replay.State `json:"state"`
+	Mode   record.Mode  `json:"mode"`
+	State  record.State `json:"state"`
 	Events int64        `json:"events"`
 }
 
@@ -75,8 +75,8 @@ type Row struct {
 // Effects are the counts of one kind.
 type Effects struct {
 	Kind string                `json:"kind"`
-	A    replay.EffectCounters `json:"a"`
-	B    replay.EffectCounters `json:"b"`
+	A    record.EffectCounters `json:"a"`
+	B    record.EffectCounters `json:"b"`
 }
 
 // Failure is an event that could not be processed; "" is a replay that could process it.
@@ -134,7 +134,7 @@ const (
 )
 
 // Read compares two ended replays in one snapshot. It lists at most that many orders, effects and events. It returns
-// [replay.ErrState] if one is still running.
+// [record.ErrState] if one is still running.
 func Read(ctx context.Context, pool *pgxpool.Pool, from *query.Reader, a, b string, most int) (r Report, err error) {
 	runs, err := ended(ctx, from, a, b)
 	if err != nil {
@@ -229,32 +229,32 @@ func snapshot(ctx context.Context, pool *pgxpool.Pool, f func(pgx.Tx) error) err
 }
 
 // ended reads both replays, and refuses a running one, whose diff is incomplete.
-func ended(ctx context.Context, from *query.Reader, ids ...string) (runs []replay.Replay, err error) {
+func ended(ctx context.Context, from *query.Reader, ids ...string) (runs []record.Replay, err error) {
 	for _, id := range ids {
 		r, err := from.Replay(ctx, id)
 		if err != nil {
 			return nil, err
 		}
 		if r.Summary == nil {
-			return nil, message.Refuse(message.NotEnded(id, message.Word(r.State)), replay.ErrState)
+			return nil, message.Refuse(message.NotEnded(id, message.Word(r.State)), record.ErrState)
 		}
 		runs = append(runs, r)
 	}
 	if runs[0].Handler != runs[1].Handler {
-		return nil, message.Refuse(message.OtherHandlers(runs[0].Handler, runs[1].Handler), replay.ErrUsage)
+		return nil, message.Refuse(message.OtherHandlers(runs[0].Handler, runs[1].Handler), record.ErrUsage)
 	}
 	return runs, nil
 }
 
-func runOf(r replay.Replay) Run {
+func runOf(r record.Replay) Run {
 	return Run{ID: r.ID, Mode: r.Mode, State: r.State, Events: r.Summary.Events}
 }
 
 // effects returns the kinds with different counts.
-func effects(a, b *replay.Summary) (list []Effects) {
+func effects(a, b *record.Summary) (list []Effects) {
 	kinds := maps.Clone(a.Effects)
 	if kinds == nil {
-		kinds = map[string]replay.EffectCounters{}
+		kinds = map[string]record.EffectCounters{}
 	}
 	maps.Copy(kinds, b.Effects)
 	for _, kind := range slices.Sorted(maps.Keys(kinds)) {

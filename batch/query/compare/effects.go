@@ -6,7 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // Effect is an effect that differs between the replays: it is in one of them only, or has another content.
@@ -23,7 +23,7 @@ type Effect struct {
 const keptSQL = `select coalesce(sum(cardinality(posicoes)), 0) from reprocessamento_efeito where execucao_id = $1`
 
 // unknown lists the replays without stored effects: they ran before effects were stored, or a purge removed them.
-func unknown(ctx context.Context, tx pgx.Tx, runs []replay.Replay) (ids []string, err error) {
+func unknown(ctx context.Context, tx pgx.Tx, runs []record.Replay) (ids []string, err error) {
 	for _, r := range runs {
 		var kept, counted int64
 		for _, c := range r.Summary.Effects {
@@ -40,7 +40,7 @@ func unknown(ctx context.Context, tx pgx.Tx, runs []replay.Replay) (ids []string
 }
 
 // readEffects compares the stored effects.
-func (r *Report) readEffects(ctx context.Context, tx pgx.Tx, runs []replay.Replay, most int) (err error) {
+func (r *Report) readEffects(ctx context.Context, tx pgx.Tx, runs []record.Replay, most int) (err error) {
 	if r.Unkept, err = unknown(ctx, tx, runs); err != nil || len(r.Unkept) > 0 {
 		return err
 	}

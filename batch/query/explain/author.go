@@ -7,7 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/repaired"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -17,7 +17,7 @@ func (r *reader) author(s *State) {
 	var last time.Time
 	for _, run := range r.Runs {
 		d := run.Diff
-		if run.Mode != replay.Apply || run.Handler != s.Handler || d == nil {
+		if run.Mode != record.Apply || run.Handler != s.Handler || d == nil {
 			continue
 		}
 		if run.is(s, d.AfterVersion, &d.After, d.AfterState) && !run.At.Before(last) {

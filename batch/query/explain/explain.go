@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
@@ -75,14 +76,14 @@ const (
 type Run struct {
 	ID          string          `json:"id"`
 	Handler     string          `json:"handler"`
-	Mode        replay.Mode     `json:"mode"`
-	State       replay.State    `json:"state"`
+	Mode        record.Mode     `json:"mode"`
+	State       record.State    `json:"state"`
 	At          time.Time       `json:"at"` // start, or time of the request
 	RequestedBy string          `json:"requested_by"`
 	ApprovedBy  string          `json:"approved_by,omitempty"`
 	Reverted    *time.Time      `json:"reverted,omitempty"`
-	Diff        *replay.DiffRow `json:"diff,omitempty"`
-	Shape       replay.Shape    `json:"-"`
+	Diff        *record.DiffRow `json:"diff,omitempty"`
+	Shape       record.Shape    `json:"-"`
 	Positions   []int64         `json:"-"` // of its events
 }
 
@@ -125,13 +126,13 @@ type Entry struct {
 
 // Reader supplies the handlers, their tables and the kinds of correction.
 type Reader interface {
-	Handlers() replay.Handlers
+	Handlers() record.Handlers
 	Corrections() map[string]string
 	Table(ctx context.Context, h replay.Handler) (*state.Table, error)
 }
 
 // Read reads the history of an order from one snapshot. The order may also be given by one of its events, or by the key
-// of an effect. It returns [replay.ErrNotFound] for an unknown order.
+// of an effect. It returns [record.ErrNotFound] for an unknown order.
 func Read(ctx context.Context, pool *pgxpool.Pool, from Reader, order string) (Order, error) {
 	tables := map[string]*state.Table{}
 	for name, h := range from.Handlers() {
@@ -162,7 +163,7 @@ func Read(ctx context.Context, pool *pgxpool.Pool, from Reader, order string) (O
 		return r.Order, err
 	}
 	if len(r.Events) == 0 && len(r.States) == 0 {
-		return r.Order, message.Refuse(message.OrderUnknown(order), replay.ErrNotFound)
+		return r.Order, message.Refuse(message.OrderUnknown(order), record.ErrNotFound)
 	}
 	r.outcomes()
 	r.Why = append(r.why(), r.decided...)
@@ -173,9 +174,9 @@ func Read(ctx context.Context, pool *pgxpool.Pool, from Reader, order string) (O
 type reader struct {
 	Order
 	tx          pgx.Tx
-	handlers    replay.Handlers
+	handlers    record.Handlers
 	tables      map[string]*state.Table
-	corrections map[string]string   // result of [replay.Corrections]
+	corrections map[string]string   // result of [record.Corrections]
 	failed      map[int64][]Outcome // by position
 	deleted     []message.Message   // rows that events deleted
 	decided     []message.Message   // what people decided about its rows

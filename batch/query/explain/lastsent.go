@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -49,7 +49,7 @@ func (r *reader) threads() (all []thread) {
 		for j := range e.Effects {
 			f := &e.Effects[j]
 			if of := r.corrections[f.Kind]; of != "" {
-				f.Corrects = ledger.PartKey(e.ID, of, replay.Corrected(ledger.PartOf(f.Key)))
+				f.Corrects = ledger.PartKey(e.ID, of, record.Corrected(ledger.PartOf(f.Key)))
 			} else {
 				rank[f.Key] = len(rank)
 			}

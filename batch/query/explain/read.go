@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )
@@ -77,7 +78,7 @@ func (r *reader) runs(ctx context.Context) (err error) {
 	r.Runs, err = db.Collect(ctx, r.tx, func(row pgx.CollectableRow) (run Run, err error) {
 		var changed bool
 		var before, after *string
-		d := replay.DiffRow{OrderID: r.ID}
+		d := record.DiffRow{OrderID: r.ID}
 		err = row.Scan(&run.ID, &run.Handler, &run.Mode, &run.State, &run.At, &run.RequestedBy, &run.ApprovedBy,
 			&run.Reverted, &run.Positions, &changed, &d.Before, &d.After, &d.BeforeVersion, &d.AfterVersion,
 			&before, &after)
@@ -151,7 +152,7 @@ const failuresSQL = `
 func (r *reader) failures(ctx context.Context) error {
 	ids := r.runIDs()
 	for name := range r.handlers {
-		ids = append(ids, replay.LiveCheckpoint(name))
+		ids = append(ids, record.LiveCheckpoint(name))
 	}
 	var positions []int64
 	for _, e := range r.Events {
@@ -259,7 +260,7 @@ func (r *reader) divergences(ctx context.Context) error {
 func (r *reader) looked(e *Effect) (id string) {
 	at := slices.IndexFunc(r.Events, func(event Event) bool { return event.ID == e.EventID })
 	for _, run := range r.Runs {
-		if h := r.handlers[run.Handler]; (run.State == replay.Done || run.State == replay.Partial) && h != nil &&
+		if h := r.handlers[run.Handler]; (run.State == record.Done || run.State == record.Partial) && h != nil &&
 			slices.Contains(h.Kinds(), e.Kind) && slices.Contains(run.Positions, r.Events[at].Position) {
 			id = run.ID
 		}

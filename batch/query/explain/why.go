@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -16,7 +16,7 @@ func (r *reader) outcomes() {
 		failed := r.failed[e.Position]
 		for _, run := range r.Runs {
 			isOf := func(o Outcome) bool { return o.Run == run.ID }
-			if run.State == replay.Queued || !slices.Contains(run.Positions, e.Position) ||
+			if run.State == record.Queued || !slices.Contains(run.Positions, e.Position) ||
 				slices.ContainsFunc(failed, isOf) {
 				continue
 			}

@@ -3,12 +3,12 @@ package forecast
 import (
 	"slices"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
 // effectFate is the reason for which an apply holds an effect back, or one of the fates below.
-type effectFate = replay.HoldReason
+type effectFate = record.HoldReason
 
 const (
 	fateLeaves    effectFate = ""
@@ -19,8 +19,8 @@ const (
 // needsPerson reports whether the effects that follow one with this fate have to wait for a decision.
 func needsPerson(fate effectFate) bool {
 	return slices.Contains([]effectFate{
-		replay.HoldForestalled, replay.HoldUncertain, replay.HoldRefused, replay.HoldTooOld, replay.HoldBehind,
-		replay.HoldOvertaken,
+		record.HoldForestalled, record.HoldUncertain, record.HoldRefused, record.HoldTooOld, record.HoldBehind,
+		record.HoldOvertaken,
 	}, fate)
 }
 
@@ -32,11 +32,11 @@ func (f *forecaster) fateOf(effect listedEffect, siblings []listedEffect) effect
 	for _, earlier := range f.prerequisitesOf(effect, siblings) {
 		switch fate := f.fateOf(earlier, siblings); {
 		case needsPerson(fate):
-			return replay.HoldBehind
-		case fate == replay.HoldLeftOut, fate == replay.HoldHeadless, fate == replay.HoldUnrecorded:
-			return replay.HoldHeadless
-		case fate == fateDiscarded, fate == replay.HoldNewer, fate == replay.HoldDropped:
-			return replay.HoldDropped
+			return record.HoldBehind
+		case fate == record.HoldLeftOut, fate == record.HoldHeadless, fate == record.HoldUnrecorded:
+			return record.HoldHeadless
+		case fate == fateDiscarded, fate == record.HoldNewer, fate == record.HoldDropped:
+			return record.HoldDropped
 		}
 	}
 	followsStuckVersion := f.stuck.rowKey == effect.rowKey && f.stuck.version < effect.version
@@ -45,11 +45,11 @@ func (f *forecaster) fateOf(effect listedEffect, siblings []listedEffect) effect
 	case f.Held[effect.key] != "":
 		return f.Held[effect.key]
 	case f.IsOrdered && (effect.isBehindStuck || followsStuckVersion):
-		return replay.HoldBehind
+		return record.HoldBehind
 	case effect.forestalledBy != "":
-		return replay.HoldForestalled
+		return record.HoldForestalled
 	case maxAge > 0 && f.now.Sub(effect.occurredAt) > maxAge && !effect.hasNoAgeLimit:
-		return replay.HoldTooOld
+		return record.HoldTooOld
 	}
 	return fateLeaves
 }
@@ -61,21 +61,21 @@ func (f *forecaster) fateBeforeCall(effect listedEffect) effectFate {
 	switch {
 	// An apply reopens a refusal that was withdrawn, because it wants the effect again.
 	case effect.state == ledger.Done && effect.result == ledger.Refused:
-		return replay.HoldRefused
+		return record.HoldRefused
 	case effect.state == ledger.Done && effect.result == ledger.Discarded:
 		return fateDiscarded
 	case effect.state == ledger.Done:
 		return fateDone
 	case effect.state == ledger.Uncertain, isInDoubt:
-		return replay.HoldUncertain
+		return record.HoldUncertain
 	case f.isSpared[effect.rowKey]:
-		return replay.HoldKeyStays
-	case f.Rules[effect.kind].Mode != replay.ModeApply:
-		return replay.HoldLeftOut
+		return record.HoldKeyStays
+	case f.Rules[effect.kind].Mode != record.ModeApply:
+		return record.HoldLeftOut
 	case effect.isErased:
-		return replay.HoldErased
+		return record.HoldErased
 	case effect.isSuperseded:
-		return replay.HoldNewer
+		return record.HoldNewer
 	case effect.state == ledger.Reserved:
 		return f.fateOfReservation(effect)
 	}
@@ -86,13 +86,13 @@ func (f *forecaster) fateOfReservation(effect listedEffect) effectFate {
 	switch standing, isKnown := f.standings[effect.key]; {
 	case !isKnown:
 		f.unknownReservations = append(f.unknownReservations, effect)
-		return replay.HoldUnderWay
+		return record.HoldUnderWay
 	case standing == ledger.Absent:
 		return fateLeaves
 	case standing == ledger.NeedsReview, standing == ledger.AlreadyUncertain:
-		return replay.HoldUncertain
+		return record.HoldUncertain
 	}
-	return replay.HoldUnderWay
+	return record.HoldUnderWay
 }
 
 // prerequisitesOf returns the open effects of an event that have to be sent before a follower.
@@ -110,7 +110,7 @@ func (f *forecaster) prerequisitesOf(follower listedEffect, siblings []listedEff
 	for _, sibling := range siblings {
 		// A follower with a part follows the effect with the same part. If that one is not open, it is done.
 		isOfOtherPart := follower.part != "" && sibling.part != "" && sibling.part != follower.part
-		if slices.Contains(kinds, replay.StoredKind(f.Rules, sibling.kind)) && !isOfOtherPart {
+		if slices.Contains(kinds, record.StoredKind(f.Rules, sibling.kind)) && !isOfOtherPart {
 			earlier = append(earlier, sibling)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/state"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -21,20 +21,20 @@ import (
 type Request struct {
 	Simulation string
 	// Rules are those of the apply, so they suppress the kinds that its approver leaves out.
-	Rules map[string]replay.Rule
+	Rules map[string]record.Rule
 	// Table is nil if the handler has none.
 	Table     *state.Table
 	IsOrdered bool
 	// SparedKeys are the keys that the apply leaves alone.
 	SparedKeys []string
 	// Held has the keys of the effects that wait for an answer of the approver.
-	Held map[string]replay.HoldReason
+	Held map[string]record.HoldReason
 }
 
 // Kind is the forecast for the effects of one kind.
 type Kind struct {
-	ToSend replay.EffectsToSend
-	Held   []replay.HeldBack
+	ToSend record.EffectsToSend
+	Held   []record.HeldBack
 	// Oldest is when the oldest event of those that leave or wait has occurred, and Age is by the database's clock.
 	Oldest time.Time
 	Age    time.Duration
@@ -45,7 +45,7 @@ type Kind struct {
 }
 
 // HeldFor counts the effects that are held back for a reason.
-func (k Kind) HeldFor(reason replay.HoldReason) (count int64) {
+func (k Kind) HeldFor(reason record.HoldReason) (count int64) {
 	for _, held := range k.Held {
 		if held.Reason == reason {
 			count += held.Count
@@ -89,7 +89,7 @@ func Read(ctx context.Context, pool *pgxpool.Pool, request Request) ([]Kind, err
 }
 
 // optionsOfLook let a ledger that only reads accept the policies of any rules.
-func optionsOfLook(rules map[string]replay.Rule) ledger.Options {
+func optionsOfLook(rules map[string]record.Rule) ledger.Options {
 	options := ledger.Options{Margin: time.Nanosecond, SweepAge: ledger.DefaultSweepAge}
 	for _, rule := range rules {
 		options.SweepAge = max(options.SweepAge, 2*rule.CallTimeout)
@@ -113,7 +113,7 @@ func (f *forecaster) countFates(ctx context.Context, pool *pgxpool.Pool) (kinds 
 			for _, effect := range ofEvent {
 				fate := f.fateOf(effect, ofEvent)
 				// An effect that lacks the one before it becomes a failure, and that holds the key's later events too.
-				holdsKey := needsPerson(fate) || fate == replay.HoldHeadless || fate == replay.HoldUnrecorded
+				holdsKey := needsPerson(fate) || fate == record.HoldHeadless || fate == record.HoldUnrecorded
 				if holdsKey && f.stuck.rowKey != effect.rowKey {
 					f.stuck = effect
 				}
@@ -124,7 +124,7 @@ func (f *forecaster) countFates(ctx context.Context, pool *pgxpool.Pool) (kinds 
 			}
 		})
 	})
-	corrections := replay.Corrections(f.Rules)
+	corrections := record.Corrections(f.Rules)
 	for _, name := range slices.Sorted(maps.Keys(tallies)) {
 		kind := tallies[name].result(name, corrections[name] != "")
 		kind.ToSend.Provider = f.Rules[name].Provider

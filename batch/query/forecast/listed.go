@@ -11,7 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/state"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -89,7 +89,7 @@ type listedEffect struct {
 func (f *forecaster) eachEvent(ctx context.Context, tx pgx.Tx, visit func([]listedEffect)) error {
 	ifWritten := []string{}
 	for kind, rule := range f.Rules {
-		if rule.When == replay.WhenWritten {
+		if rule.When == record.WhenWritten {
 			ifWritten = append(ifWritten, kind)
 		}
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/base/money"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/addresses"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -22,7 +22,7 @@ type kindTally struct {
 	// seenAddresses has hashes, which take less memory than a million addresses.
 	seenAddresses map[uint64]bool
 	lastRowKey    string
-	held          map[replay.HoldReason]*replay.HeldBack
+	held          map[record.HoldReason]*record.HeldBack
 }
 
 // plainTotal is the sum of a member at the top of the contents.
@@ -40,11 +40,11 @@ func (t *kindTally) add(effect listedEffect, fate effectFate, told string) {
 		switch {
 		case effect.state == ledger.Done:
 			t.FatesOfUnsent.Settled++
-		case fate == replay.HoldUncertain, fate == replay.HoldForestalled:
+		case fate == record.HoldUncertain, fate == record.HoldForestalled:
 			t.FatesOfUnsent.Uncertain++
 		}
 	}
-	mayLeave := fate == fateLeaves || fate == replay.HoldBehind
+	mayLeave := fate == fateLeaves || fate == record.HoldBehind
 	if mayLeave && (t.Oldest.IsZero() || effect.occurredAt.Before(t.Oldest)) {
 		t.Oldest = effect.occurredAt
 	}
@@ -100,19 +100,19 @@ func (t *kindTally) addPlainNumbers(effect listedEffect) {
 	})
 }
 
-func (t *kindTally) addHeld(effect listedEffect, reason replay.HoldReason) {
+func (t *kindTally) addHeld(effect listedEffect, reason record.HoldReason) {
 	if t.held == nil {
-		t.held = map[replay.HoldReason]*replay.HeldBack{}
+		t.held = map[record.HoldReason]*record.HeldBack{}
 	}
 	if t.held[reason] == nil {
-		t.held[reason] = &replay.HeldBack{Kind: effect.kind, Reason: reason}
+		t.held[reason] = &record.HeldBack{Kind: effect.kind, Reason: reason}
 	}
 	held := t.held[reason]
 	held.Count++
-	if reason == replay.HoldForestalled && !slices.Contains(held.Repairs, effect.forestalledBy) {
+	if reason == record.HoldForestalled && !slices.Contains(held.Repairs, effect.forestalledBy) {
 		held.Repairs = append(held.Repairs, effect.forestalledBy)
 	}
-	if reason == replay.HoldBehind {
+	if reason == record.HoldBehind {
 		t.waitingSums.Add(effect.content, effect.rowKey, effect.eventID)
 	}
 }
@@ -131,7 +131,7 @@ func (t *kindTally) result(name string, isCorrection bool) Kind {
 	}
 	for _, reason := range slices.Sorted(maps.Keys(t.held)) {
 		held := *t.held[reason]
-		if reason == replay.HoldBehind && !isCorrection {
+		if reason == record.HoldBehind && !isCorrection {
 			held.Sums = t.waitingSums.Sums()
 		}
 		kind.Held = append(kind.Held, held)

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // State is the state of a change.
@@ -61,7 +61,7 @@ type Change struct {
 	// DoubtReason names the line of the manual's table that puts the code in doubt, such as "unbacked".
 	DoubtReason string `json:",omitempty"`
 	// Repair has the facts on which the advice to repair depends.
-	Repair replay.RepairOutlook `json:"-" db:"-"`
+	Repair record.RepairOutlook `json:"-" db:"-"`
 
 	AcceptedUpTo *int64 `json:",omitempty"` // the last position whose results stay
 	// AcceptedMembers are named as by [Member.Path].

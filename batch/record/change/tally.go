@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/base/money"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // Tally sums up the results that differ between a handler and the record. Its size does not grow with their number.
@@ -97,21 +97,21 @@ const (
 )
 
 // Of returns the count of a fault.
-func (t *Tally) Of(fault replay.Fault) *int64 {
+func (t *Tally) Of(fault record.Fault) *int64 {
 	switch fault {
-	case replay.FaultMissing:
+	case record.FaultMissing:
 		return &t.Missing
-	case replay.FaultOtherValue:
+	case record.FaultOtherValue:
 		return &t.OtherValue
-	case replay.FaultUnwanted:
+	case record.FaultUnwanted:
 		return &t.Unwanted
-	case replay.FaultWrong:
+	case record.FaultWrong:
 		return &t.Wrong
-	case replay.FaultAbsent:
+	case record.FaultAbsent:
 		return &t.Absent
-	case replay.FaultUnexplained:
+	case record.FaultUnexplained:
 		return &t.Unexplained
-	case replay.FaultFailure:
+	case record.FaultFailure:
 		return &t.Failures
 	}
 	panic("a tally has no count of the fault " + fault)
@@ -120,7 +120,7 @@ func (t *Tally) Of(fault replay.Fault) *int64 {
 // Count is the number of results that differ.
 func (t Tally) Count() int64 {
 	n := t.Unproven
-	for _, fault := range replay.Faults() {
+	for _, fault := range record.Faults() {
 		n += *t.Of(fault)
 	}
 	return n
@@ -161,7 +161,7 @@ func (t Tally) Without(accepted []Member) Tally {
 }
 
 // Repairable reports whether an apply with these rules would mend any of the differences.
-func (t Tally) Repairable(rules map[string]replay.Rule) bool {
+func (t Tally) Repairable(rules map[string]record.Rule) bool {
 	return t.Wrong+t.Missing+t.Absent > 0 || slices.ContainsFunc(t.Members, func(m Member) bool {
 		return m.Name == Whole && rules[m.Kind].Retraction != "" || m.Name != Whole && rules[m.Kind].Correction != ""
 	})
@@ -221,7 +221,7 @@ func (t *Tally) Sum(m Member) {
 
 // Add adds another tally.
 func (t *Tally) Add(more Tally) {
-	for _, fault := range replay.Faults() {
+	for _, fault := range record.Faults() {
 		*t.Of(fault) += *more.Of(fault)
 	}
 	t.Unproven += more.Unproven

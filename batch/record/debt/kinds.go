@@ -1,6 +1,6 @@
 package debt
 
-import "reprise.dev/reprise/batch/replay"
+import "reprise.dev/reprise/batch/record"
 
 // sortedKinds has the kinds of effect that an apply sends.
 type sortedKinds struct {
@@ -11,14 +11,14 @@ type sortedKinds struct {
 	afterIfWritten []string
 }
 
-func kindsOf(rules map[string]replay.Rule) sortedKinds {
+func kindsOf(rules map[string]record.Rule) sortedKinds {
 	kinds := sortedKinds{sent: []string{}, ifWritten: []string{}, afterIfWritten: []string{}}
 	for kind, rule := range rules {
-		if rule.Mode != replay.ModeApply {
+		if rule.Mode != record.ModeApply {
 			continue
 		}
 		kinds.sent = append(kinds.sent, kind)
-		if rule.When == replay.WhenWritten {
+		if rule.When == record.WhenWritten {
 			kinds.ifWritten = append(kinds.ifWritten, kind)
 		} else if MayBeSuperseded(rules, kind) {
 			kinds.afterIfWritten = append(kinds.afterIfWritten, kind)
@@ -29,9 +29,9 @@ func kindsOf(rules map[string]replay.Rule) sortedKinds {
 
 // MayBeSuperseded reports whether a kind, or one before it in its chain, is sent only for a state that was written.
 // The rest of another chain that has begun is owed even if its row is marked as deleted.
-func MayBeSuperseded(rules map[string]replay.Rule, kind string) bool {
+func MayBeSuperseded(rules map[string]record.Rule, kind string) bool {
 	for range len(rules) {
-		if rules[kind].When == replay.WhenWritten {
+		if rules[kind].When == record.WhenWritten {
 			return true
 		}
 		kind = rules[kind].After

@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // listedSQL defines "listed" as the effects in the lists of an apply and of its simulation. The two lists are grouped
@@ -107,14 +107,14 @@ const recordSQL = listedSQL + `,
 		count(*) filter (where fate in (@vanished, @left_out_cause)) as owed
 	from judged`
 
-func record(ctx context.Context, tx pgx.Tx, apply replay.Replay, hasEnded bool) (replay.Unmet, error) {
+func recordUnmet(ctx context.Context, tx pgx.Tx, apply record.Replay, hasEnded bool) (record.Unmet, error) {
 	kinds := kindsOf(apply.Rules)
-	unmet, err := db.One[replay.Unmet](ctx, tx, recordSQL, pgx.StrictNamedArgs{
+	unmet, err := db.One[record.Unmet](ctx, tx, recordSQL, pgx.StrictNamedArgs{
 		"apply": apply.ID, "simulation": apply.Simulation, "has_ended": hasEnded, "folds": apply.Folds(),
 		"left_out":   apply.LeftOut,
 		"sent_kinds": kinds.sent, "if_written": kinds.ifWritten, "after_if_written": kinds.afterIfWritten,
 		"vanished": string(Vanished), "barred": string(Barred), "interrupted": string(Interrupted),
-		"left_out_cause": string(LeftOut), "handler": apply.Handler, "corrected": db.JSON(replay.Corrections(apply.Rules)),
+		"left_out_cause": string(LeftOut), "handler": apply.Handler, "corrected": db.JSON(record.Corrections(apply.Rules)),
 	})
 	if err != nil {
 		return unmet, fmt.Errorf("record what %s owes: %w", apply.ID, err)
@@ -124,8 +124,8 @@ func record(ctx context.Context, tx pgx.Tx, apply replay.Replay, hasEnded bool) 
 
 // AtEnd records the debts of an apply that has read all its events, and closes those of earlier applies that it has
 // made void.
-func AtEnd(ctx context.Context, tx pgx.Tx, apply replay.Replay) (unmet replay.Unmet, err error) {
-	if apply.Mode != replay.Apply || !replay.Sends(apply.Rules) {
+func AtEnd(ctx context.Context, tx pgx.Tx, apply record.Replay) (unmet record.Unmet, err error) {
+	if apply.Mode != record.Apply || !record.Sends(apply.Rules) {
 		return unmet, nil
 	}
 	var hasUnmet bool
@@ -136,7 +136,7 @@ func AtEnd(ctx context.Context, tx pgx.Tx, apply replay.Replay) (unmet replay.Un
 		}
 	}
 	if hasUnmet {
-		unmet, err = record(ctx, tx, apply, true)
+		unmet, err = recordUnmet(ctx, tx, apply, true)
 	}
 	if err != nil {
 		return unmet, err
@@ -146,16 +146,16 @@ func AtEnd(ctx context.Context, tx pgx.Tx, apply replay.Replay) (unmet replay.Un
 
 // AtStop records the rest of the events that an apply has begun, when it stops before its end. These debts open only if
 // the apply never goes on.
-func AtStop(ctx context.Context, tx pgx.Tx, apply replay.Replay) error {
+func AtStop(ctx context.Context, tx pgx.Tx, apply record.Replay) error {
 	if apply.Simulation == "" {
 		return nil
 	}
-	_, err := record(ctx, tx, apply, false)
+	_, err := recordUnmet(ctx, tx, apply, false)
 	return err
 }
 
 // AtCancel is [AtStop] for a cancellation. A person who cancels gives up the effects whose failures were listed.
-func AtCancel(ctx context.Context, tx pgx.Tx, apply replay.Replay) error {
+func AtCancel(ctx context.Context, tx pgx.Tx, apply record.Replay) error {
 	if apply.Simulation == "" {
 		return nil
 	}
@@ -192,7 +192,7 @@ const forgetClosedSQL = `
 					and (event.pedido_id = any(newer.pedidos_excluidos)) is not true
 				offset 0)))`
 
-func forgetClosed(ctx context.Context, tx pgx.Tx, apply replay.Replay) error {
+func forgetClosed(ctx context.Context, tx pgx.Tx, apply record.Replay) error {
 	var hasDebts bool
 	err := tx.QueryRow(ctx, `select exists (select from efeito_devido)`).Scan(&hasDebts)
 	if err == nil && hasDebts {

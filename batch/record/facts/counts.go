@@ -2,7 +2,7 @@ package facts
 
 import (
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // Count is a number of events or effects that have one outcome.
@@ -19,8 +19,8 @@ type Count struct {
 }
 
 // OfEvents returns how many events a replay has read, and what became of them. It returns zeros too.
-func OfEvents(c replay.Counters, writesState bool) (read int64, counts []Count) {
-	count := func(outcome replay.Outcome, number int64, label message.Words, english, portuguese string) {
+func OfEvents(c record.Counters, writesState bool) (read int64, counts []Count) {
+	count := func(outcome record.Outcome, number int64, label message.Words, english, portuguese string) {
 		counts = append(counts, Count{
 			Outcome: string(outcome), Number: number, Label: label, Phrase: message.Words{english, portuguese},
 		})
@@ -28,16 +28,16 @@ func OfEvents(c replay.Counters, writesState bool) (read int64, counts []Count) 
 	}
 	if writesState {
 		count("written", c.Written, message.Label("written"), "%s written", "%s {gravado|gravados}")
-		count(replay.Unchanged, c.Unchanged, message.Words{"already correct", "já corretos"},
+		count(record.Unchanged, c.Unchanged, message.Words{"already correct", "já corretos"},
 			"%s already correct", "%s já {correto|corretos}")
 	} else {
 		count("written", c.Written, message.Label("computed"), "%s computed", "%s {calculado|calculados}")
-		count(replay.Unchanged, c.Unchanged, message.Words{"without a state", "sem estado"},
+		count(record.Unchanged, c.Unchanged, message.Words{"without a state", "sem estado"},
 			"%s without a state", "%s sem estado")
 	}
-	count(replay.Newer, c.Newer, message.Words{"newer version kept", "com versão mais nova"},
+	count(record.Newer, c.Newer, message.Words{"newer version kept", "com versão mais nova"},
 		"%s with a newer version kept", "%s com versão mais nova mantida")
-	count(replay.OtherType, c.Passed, message.Words{"other types", "outros tipos"},
+	count(record.OtherType, c.Passed, message.Words{"other types", "outros tipos"},
 		"%s of other types", "%s de outros tipos")
 	count("failures", c.Poison, message.Label("failures"), "%s {failure|failures}", "%s {falha|falhas}")
 	// While the state is written, no partition has counted its events as read.
@@ -46,10 +46,10 @@ func OfEvents(c replay.Counters, writesState bool) (read int64, counts []Count) 
 
 // OfReplayEvents is [OfEvents] for a replay. An apply counts the events of the keys that its approval has left out
 // together with those that its handler does not take, so that count then names both.
-func OfReplayEvents(r replay.Replay, c replay.Counters, writesState bool) (read int64, counts []Count) {
+func OfReplayEvents(r record.Replay, c record.Counters, writesState bool) (read int64, counts []Count) {
 	read, counts = OfEvents(c, writesState)
 	for i := range counts {
-		if len(r.LeftOut) > 0 && counts[i].Outcome == string(replay.OtherType) {
+		if len(r.LeftOut) > 0 && counts[i].Outcome == string(record.OtherType) {
 			counts[i].Label = message.Words{"left out, or other types", "de fora, ou outros tipos"}
 			counts[i].Phrase = message.Words{
 				"%s left out by the approval or of other types", "%s {deixado|deixados} de fora pela aprovação ou de outros tipos",
@@ -61,7 +61,7 @@ func OfReplayEvents(r replay.Replay, c replay.Counters, writesState bool) (read 
 
 // OfEffects returns what became of the effects of one kind. It always returns the same outcomes in the same sequence,
 // so that they can be the columns of a table.
-func OfEffects(c replay.EffectCounters, isSimulation bool) (counts []Count) {
+func OfEffects(c record.EffectCounters, isSimulation bool) (counts []Count) {
 	count := func(outcome string, number int64, label message.Words, english, portuguese string) {
 		counts = append(counts, Count{
 			Outcome: outcome, Number: number, Label: label, Phrase: message.Words{english, portuguese},
@@ -94,13 +94,13 @@ func OfEffects(c replay.EffectCounters, isSimulation bool) (counts []Count) {
 
 // OfEnd returns how a replay has ended for its reader, and why it is partial. A check is done if it has only left out
 // erased events, because nobody can or needs to do anything about those; erased is their number.
-func OfEnd(r replay.Replay) (state replay.State, reasons []message.Message, erased int64) {
+func OfEnd(r record.Replay) (state record.State, reasons []message.Message, erased int64) {
 	if r.Summary == nil {
 		return r.State, nil, 0
 	}
-	if r.State == replay.Partial && r.Verdict != nil && len(r.Lacks()) == 0 && r.Summary.Poison > 0 {
+	if r.State == record.Partial && r.Verdict != nil && len(r.Lacks()) == 0 && r.Summary.Poison > 0 {
 		if found := r.Verdict.Found; found.Failures+found.Lag+r.Verdict.Left.Failures+r.Verdict.Left.Lag == 0 {
-			return replay.Done, nil, r.Summary.Poison
+			return record.Done, nil, r.Summary.Poison
 		}
 	}
 	return r.State, message.WithoutImplied(r.Summary.Missing), 0

@@ -6,12 +6,13 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 )
 
 func TestOfEffects_AddsUp(t *testing.T) {
 	t.Parallel()
-	counters := replay.EffectCounters{
+	counters := record.EffectCounters{
 		Applied: 1, Registered: 2, Uncertain: 4, Refused: 24, TooOld: 8,
 		Pending: 224, Waiting: 32, Held: 64, Barred: 64,
 		Suppressed: 256, Superseded: 512, Differs: 2,
@@ -31,19 +32,19 @@ func TestOfEffects_AddsUp(t *testing.T) {
 func TestOfEnd_OnlyErasedEventsLeaveACheckDone(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		verdict *replay.Verdict
+		verdict *record.Verdict
 		more    []message.Message
-		want    replay.State
+		want    record.State
 	}{
-		"erased":      {&replay.Verdict{}, nil, replay.Done},
-		"no check":    {nil, nil, replay.Partial},
-		"failed":      {&replay.Verdict{Found: replay.Findings{Failures: 1}}, nil, replay.Partial},
-		"lag":         {&replay.Verdict{Left: replay.Findings{Lag: 1}}, nil, replay.Partial},
-		"an open gap": {&replay.Verdict{}, []message.Message{message.OpenGap(1, time.Hour)}, replay.Partial},
+		"erased":      {&record.Verdict{}, nil, record.Done},
+		"no check":    {nil, nil, record.Partial},
+		"failed":      {&record.Verdict{Found: record.Findings{Failures: 1}}, nil, record.Partial},
+		"lag":         {&record.Verdict{Left: record.Findings{Lag: 1}}, nil, record.Partial},
+		"an open gap": {&record.Verdict{}, []message.Message{message.OpenGap(1, time.Hour)}, record.Partial},
 	} {
-		summary := &replay.Summary{Counters: replay.Counters{Poison: 1}, Missing: append(c.more, message.Poison(1))}
-		state, reasons, erased := OfEnd(replay.Replay{State: replay.Partial, Verdict: c.verdict, Summary: summary})
-		if state != c.want || (erased == 1) != (state == replay.Done) || (erased == 1) != (len(reasons) == 0) {
+		summary := &record.Summary{Counters: record.Counters{Poison: 1}, Missing: append(c.more, message.Poison(1))}
+		state, reasons, erased := OfEnd(record.Replay{State: record.Partial, Verdict: c.verdict, Summary: summary})
+		if state != c.want || (erased == 1) != (state == record.Done) || (erased == 1) != (len(reasons) == 0) {
 			t.Errorf("%s: %s, %v, %d erased", name, state, reasons, erased)
 		}
 	}
@@ -52,10 +53,10 @@ func TestOfEnd_OnlyErasedEventsLeaveACheckDone(t *testing.T) {
 func TestOfScope(t *testing.T) {
 	t.Parallel()
 	midnight := time.Date(2026, 10, 14, 3, 0, 0, 0, time.UTC)
-	lasting := func(d time.Duration) replay.Scope {
-		return replay.Scope{From: &midnight, To: new(midnight.Add(d)), Zone: "America/Sao_Paulo"}
+	lasting := func(d time.Duration) record.Scope {
+		return record.Scope{From: &midnight, To: new(midnight.Add(d)), Zone: "America/Sao_Paulo"}
 	}
-	for want, scope := range map[string]replay.Scope{
+	for want, scope := range map[string]record.Scope{
 		"day 2026-10-14 -03":                                 lasting(24 * time.Hour),
 		"days 2026-10-14 to 2026-10-15 -03":                  lasting(48 * time.Hour),
 		"2026-10-14 00:00 -03 to 2026-10-14 01:00 -03":       lasting(time.Hour),
@@ -83,10 +84,10 @@ func TestKeyWord(t *testing.T) {
 		"credit note": {Name: `billing."CreditNotes"`}, "policy": {Name: "policies"}, "address": {Name: "addresses"},
 		"order status": {Name: "order_status"}, "order": {Name: "comissao", Key: "pedido_id"}, "key": {Name: "fees_v2"},
 	}
-	all := replay.Handlers{}
+	all := record.Handlers{}
 	for want, table := range tables {
 		all[want] = tableHandler{table: table}
-		besideMails := replay.Handlers{"rows": all[want], "mails": tableHandler{}}
+		besideMails := record.Handlers{"rows": all[want], "mails": tableHandler{}}
 		for _, got := range []message.Words{KeyWord(all, want), KeyWord(besideMails, "")} {
 			if got[message.English] != want {
 				t.Errorf("got %q, want %q", got, want)

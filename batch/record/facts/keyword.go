@@ -6,6 +6,7 @@ import (
 	"unicode"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -13,7 +14,7 @@ var anyKey = message.Words{"key", "chave"}
 
 // KeyWord returns what a team calls the keys of a handler: its configured word, or else the name of its table in the
 // singular. If no handler of that name has a table, it returns the word that all tables share, or else "key".
-func KeyWord(handlers replay.Handlers, name string) message.Words {
+func KeyWord(handlers record.Handlers, name string) message.Words {
 	if named := handlers[name]; named != nil && named.State() != nil {
 		return wordOfTable(named.State())
 	}

@@ -9,12 +9,12 @@ import (
 
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // OfScope describes each condition of a scope. Its window is in the zone in which it was asked for, and whole days
 // are named as days. Keys and types are the team's text, which the caller must make safe.
-func OfScope(scope replay.Scope, voice message.Voice) (conditions []string) {
+func OfScope(scope record.Scope, voice message.Voice) (conditions []string) {
 	say := func(english, portuguese string, args ...any) {
 		conditions = append(conditions, fmt.Sprintf(voice.Words(message.Words{english, portuguese}), args...))
 	}
@@ -40,7 +40,7 @@ func OfScope(scope replay.Scope, voice message.Voice) (conditions []string) {
 	return conditions
 }
 
-func describeWindow(scope replay.Scope, voice message.Voice) string {
+func describeWindow(scope record.Scope, voice message.Voice) string {
 	zone := cmp.Or(voice.Zone, time.UTC)
 	if asked, err := schedule.Zone(scope.Zone); err == nil && scope.Zone != "" {
 		zone = asked

@@ -16,7 +16,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // These say how long a missing result counts as lag, unless a schedule sets its own limit.
@@ -93,7 +93,7 @@ const (
 func Read(ctx context.Context, q db.Querier, handler string, limit time.Duration, check string) (x Excuse, err error) {
 	var checkpoint, overdue *int64
 	var moved *time.Time
-	err = q.QueryRow(ctx, consumerSQL, replay.LiveCheckpoint(handler)).Scan(&x.Now, &checkpoint, &moved,
+	err = q.QueryRow(ctx, consumerSQL, record.LiveCheckpoint(handler)).Scan(&x.Now, &checkpoint, &moved,
 		&x.SkipsHistory)
 	if err != nil {
 		return x, fmt.Errorf("lag of the live consumer: %w", err)

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 var numbered = regexp.MustCompile(`\.[0-9]+$`)
@@ -67,7 +67,7 @@ func OfApply(ctx context.Context, q db.Querier, simulation, id string) (string, 
 // OfNextApply returns a name for a further apply of a simulation, if the one with the default name is cancelled or
 // reverted. Otherwise it returns "".
 func OfNextApply(ctx context.Context, q db.Querier, simulation string) (string, error) {
-	id, err := OfApply(ctx, q, simulation, replay.NameOfApply(simulation, "apply"))
+	id, err := OfApply(ctx, q, simulation, record.NameOfApply(simulation, "apply"))
 	if err != nil {
 		return "", err
 	}

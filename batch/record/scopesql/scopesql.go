@@ -6,8 +6,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // HasEvent is the SQL condition that the archive's row with the alias "event" is in the scope. A window is half-open:
@@ -24,13 +24,13 @@ const HasEvent = `
 const FromScope = ` from (select posicao, ocorrido_em from evento_arquivado event where` + HasEvent + ` offset 0) event`
 
 // Args returns the arguments of [HasEvent] for a whole scope, together with the statement's other arguments.
-func Args(scope replay.Scope, others pgx.StrictNamedArgs) pgx.StrictNamedArgs {
+func Args(scope record.Scope, others pgx.StrictNamedArgs) pgx.StrictNamedArgs {
 	first, last := Bounds(scope)
 	return ArgsBetween(scope, first, last, others)
 }
 
 // ArgsBetween is [Args] for the part of a scope between two positions.
-func ArgsBetween(scope replay.Scope, first, last int64, others pgx.StrictNamedArgs) pgx.StrictNamedArgs {
+func ArgsBetween(scope record.Scope, first, last int64, others pgx.StrictNamedArgs) pgx.StrictNamedArgs {
 	args := pgx.StrictNamedArgs{
 		"scope_from": scope.From, "scope_to": scope.To, "scope_first": first, "scope_last": last,
 		"scope_types": emptyForNil(scope.Types), "scope_orders": emptyForNil(scope.Orders),
@@ -48,13 +48,13 @@ func emptyForNil(list []string) []string {
 }
 
 // Bounds returns the positions of a scope, or those of the whole log.
-func Bounds(s replay.Scope) (first, last int64) {
+func Bounds(s record.Scope) (first, last int64) {
 	if s.FirstPos == nil {
-		return logrange.First, replay.MaxPosition
+		return logrange.First, record.MaxPosition
 	}
-	return *s.FirstPos, min(*s.LastPos, replay.MaxPosition)
+	return *s.FirstPos, min(*s.LastPos, record.MaxPosition)
 }
 
 // IsOfRotation is the SQL condition that the replay with the alias "simulation" is a check of the rotation. A team's own
 // schedule may have a name with the same ending, but its checks have a time window.
-const IsOfRotation = `(simulation.agenda like '%` + replay.RotationSuffix + `' and simulation.janela_de is null)`
+const IsOfRotation = `(simulation.agenda like '%` + record.RotationSuffix + `' and simulation.janela_de is null)`

@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/schedule"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // Schedule is one entry of the configuration.
@@ -37,9 +37,9 @@ type Schedule struct {
 	// CheckDay is nil unless the schedule checks.
 	CheckDay DayCheck
 	// Tolerance is that of its checks. It is nil unless the task queues replays.
-	Tolerance *replay.Tolerance
+	Tolerance *record.Tolerance
 	// ScopeOf returns the scope of the replays that a slot queues. It is nil unless the task queues some.
-	ScopeOf func(slot time.Time) replay.Scope
+	ScopeOf func(slot time.Time) record.Scope
 }
 
 // Task is a schedule's action for a slot. It runs inside the transaction that claims the slot, and only writes the work
@@ -52,9 +52,9 @@ type DayCheck func(ctx context.Context, tx pgx.Tx, handler string, day schedule.
 // Checks describes the replays of a schedule.
 type Checks struct {
 	Schedule  string
-	Tolerance replay.Tolerance
+	Tolerance record.Tolerance
 	// Omits says what the checks leave out. It is nil if they leave out nothing.
-	Omits *replay.Omissions
+	Omits *record.Omissions
 	// Keep is the number of slots whose simulations stay. With 0, all stay.
 	Keep int
 }

@@ -13,7 +13,7 @@ import (
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // Doubt says why a key's row may hold more than its fold gives.
@@ -166,7 +166,7 @@ func (e *Examiner) readHistories(ctx context.Context, q db.Querier, keys []strin
 	if err != nil {
 		return nil, err
 	}
-	knownTypes := slices.Concat(handler.Types(), replay.IgnoredTypes(handler))
+	knownTypes := slices.Concat(handler.Types(), record.IgnoredTypes(handler))
 	histories := make(map[string]*keyHistory, len(keys))
 	for _, own := range types {
 		decidedVersion, isDecided := decidedVersions[own.Key]

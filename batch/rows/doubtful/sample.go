@@ -11,9 +11,9 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/handler/state"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/lag"
 	"reprise.dev/reprise/batch/record/logrange"
-	"reprise.dev/reprise/batch/replay"
 )
 
 const (
@@ -144,7 +144,7 @@ func (e *Examiner) compareNeighbours(ctx context.Context, q db.Querier, neighbou
 }
 
 func (e *Examiner) compareAt(ctx context.Context, q db.Querier, versions map[string]int64) error {
-	states, err := e.events.NewFolder(replay.Scope{}, foldedAtOnce, nil).StatesAt(ctx, q, versions)
+	states, err := e.events.NewFolder(record.Scope{}, foldedAtOnce, nil).StatesAt(ctx, q, versions)
 	if err != nil || len(states) == 0 {
 		return err
 	}
@@ -153,7 +153,7 @@ func (e *Examiner) compareAt(ctx context.Context, q db.Querier, versions map[str
 		e.agreements[key] = new(true)
 	}
 	_, given := projection.GivenBy(e.events.Table, states)
-	wrong, err := db.Collect(ctx, q, pgx.RowToStructByName[replay.DiffRow], e.events.Table.Wrong, given...)
+	wrong, err := db.Collect(ctx, q, pgx.RowToStructByName[record.DiffRow], e.events.Table.Wrong, given...)
 	for _, row := range wrong {
 		e.agreements[row.OrderID] = new(false)
 	}

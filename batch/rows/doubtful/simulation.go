@@ -10,7 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // keysOfOneExamination bounds the memory of an examination.
@@ -82,13 +82,13 @@ func (d Doubts) WeakKeys() []string {
 }
 
 // Held sums up the rows of [Doubts.HeldKeys]. It returns nil if there are none.
-func (d Doubts) Held() *replay.DoubtfulRows { return d.sumUp(false) }
+func (d Doubts) Held() *record.DoubtfulRows { return d.sumUp(false) }
 
 // Weak sums up the other rows. It returns nil if there are none.
-func (d Doubts) Weak() *replay.DoubtfulRows { return d.sumUp(true) }
+func (d Doubts) Weak() *record.DoubtfulRows { return d.sumUp(true) }
 
-func (d Doubts) sumUp(wantsWeak bool) *replay.DoubtfulRows {
-	var rows replay.DoubtfulRows
+func (d Doubts) sumUp(wantsWeak bool) *record.DoubtfulRows {
+	var rows record.DoubtfulRows
 	for _, key := range slices.Sorted(maps.Keys(d)) {
 		switch doubt := d[key]; {
 		case doubt.IsWeak != wantsWeak:

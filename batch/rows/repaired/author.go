@@ -12,7 +12,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/handler/state"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/teamrows"
 )
 
@@ -48,13 +48,13 @@ const (
 )
 
 // InSimulation counts the rows that an apply of a simulation leaves to a repair, and lists so many of their keys.
-func InSimulation(ctx context.Context, tx pgx.Tx, simulation replay.Replay, table *state.Table, mostKeys int) (
-	replay.OfRepairs, error,
+func InSimulation(ctx context.Context, tx pgx.Tx, simulation record.Replay, table *state.Table, mostKeys int) (
+	record.OfRepairs, error,
 ) {
 	if err := Collect(ctx, tx, simulation.Handler, table, nil); err != nil {
-		return replay.OfRepairs{}, err
+		return record.OfRepairs{}, err
 	}
-	found, err := db.One[replay.OfRepairs](ctx, tx, inSimulationSQL, pgx.StrictNamedArgs{
+	found, err := db.One[record.OfRepairs](ctx, tx, inSimulationSQL, pgx.StrictNamedArgs{
 		"simulation": simulation.ID, "handler": simulation.Handler, "is_fold": table.Folds(), "most": mostKeys,
 	})
 	if err != nil {
@@ -64,7 +64,7 @@ func InSimulation(ctx context.Context, tx pgx.Tx, simulation replay.Replay, tabl
 }
 
 // Release records that a person has chosen to have an apply rewrite such rows of its simulation.
-func Release(ctx context.Context, tx pgx.Tx, apply replay.Replay, table *state.Table) error {
+func Release(ctx context.Context, tx pgx.Tx, apply record.Replay, table *state.Table) error {
 	if err := Collect(ctx, tx, apply.Handler, table, nil); err != nil {
 		return err
 	}
@@ -76,7 +76,7 @@ func Release(ctx context.Context, tx pgx.Tx, apply replay.Replay, table *state.T
 }
 
 // ForgetRightRows forgets the rows that a simulation has found right. A later fault in them is not the repair's.
-func ForgetRightRows(ctx context.Context, tx pgx.Tx, simulation replay.Replay) error {
+func ForgetRightRows(ctx context.Context, tx pgx.Tx, simulation record.Replay) error {
 	_, err := tx.Exec(ctx, forgetRightSQL, pgx.StrictNamedArgs{"simulation": simulation.ID, "handler": simulation.Handler})
 	return err
 }
@@ -143,7 +143,7 @@ const (
 )
 
 // HasWrittenSince reports whether a repair has written one of a simulation's wrong rows after that was queued.
-func HasWrittenSince(ctx context.Context, tx pgx.Tx, simulation replay.Replay) (has bool, err error) {
+func HasWrittenSince(ctx context.Context, tx pgx.Tx, simulation record.Replay) (has bool, err error) {
 	err = tx.QueryRow(ctx, writtenSinceSQL, pgx.StrictNamedArgs{
 		"simulation": simulation.ID, "handler": simulation.Handler, "queued": simulation.CreatedAt,
 	}).Scan(&has)

@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/teamrows"
 )
 
@@ -43,12 +43,12 @@ const holdersSQL = `
 
 // Holders returns what holds the rows of some keys in a simulation's diff. It goes by what is stored, and only reads,
 // so that a viewer may ask.
-func Holders(ctx context.Context, q db.Querier, simulation replay.Replay, isFold bool, keys []string) (
-	map[string]replay.RowHolder, error,
+func Holders(ctx context.Context, q db.Querier, simulation record.Replay, isFold bool, keys []string) (
+	map[string]record.RowHolder, error,
 ) {
 	type heldRow struct {
 		Key string
-		replay.RowHolder
+		record.RowHolder
 	}
 	rows, err := db.Collect(ctx, q, pgx.RowToStructByName[heldRow], holdersSQL, pgx.StrictNamedArgs{
 		"simulation": simulation.ID, "handler": simulation.Handler, "is_fold": isFold, "keys": keys,
@@ -57,7 +57,7 @@ func Holders(ctx context.Context, q db.Querier, simulation replay.Replay, isFold
 	if err != nil {
 		return nil, fmt.Errorf("rows of %s that a repair or an override holds: %w", simulation.ID, err)
 	}
-	holders := make(map[string]replay.RowHolder, len(rows))
+	holders := make(map[string]record.RowHolder, len(rows))
 	for _, row := range rows {
 		holders[row.Key] = row.RowHolder
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/handler/state"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/teamrows"
 )
 
@@ -68,9 +68,9 @@ var untoldRowsSQL = state.ParseSQL(incompleteStepsSQL+`, overwritten as not mate
 
 // UntoldInSimulation counts the untold rows that an apply of a simulation would overwrite, apart from some keys. Call
 // it after [Collect].
-func UntoldInSimulation(ctx context.Context, tx pgx.Tx, simulation replay.Replay, table *state.Table, without []string,
+func UntoldInSimulation(ctx context.Context, tx pgx.Tx, simulation record.Replay, table *state.Table, without []string,
 	mostKeys int,
-) (found replay.OfRepairs, err error) {
+) (found record.OfRepairs, err error) {
 	err = tx.QueryRow(ctx, untoldRowsSQL(table), pgx.StrictNamedArgs{
 		"simulation": simulation.ID, "handler": simulation.Handler, "without": without, "most": mostKeys,
 		"tables": table.Tables(), "checked_columns": table.UsedColumns(), "parent_columns": parentColumnsOf(table),

@@ -11,8 +11,8 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/lag"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // Lag excuses a row for the events that wait for the consumer, and for nothing else. So a lagging row is compared at
@@ -37,14 +37,14 @@ type LaggingRow struct {
 
 // WrongRow is a row that differs from the expected state of its due version.
 type WrongRow struct {
-	replay.DiffRow
+	record.DiffRow
 	// Event has that version.
 	Event *projection.Event
 }
 
 // WrongAtDueVersion compares lagging rows, and returns the wrong and the missing ones. A fold's row has all earlier
 // events in it, so it is compared whatever the scope. Any other row is compared with an event in scope.
-func (r *Rows) WrongAtDueVersion(ctx context.Context, q db.Querier, scope replay.Scope, excuse lag.Excuse,
+func (r *Rows) WrongAtDueVersion(ctx context.Context, q db.Querier, scope record.Scope, excuse lag.Excuse,
 	lagging []LaggingRow,
 ) (wrong []WrongRow, err error) {
 	if len(lagging) == 0 {
@@ -78,9 +78,9 @@ func (r *Rows) WrongAtDueVersion(ctx context.Context, q db.Querier, scope replay
 
 // compareWith returns the rows that are missing or differ from the given states, sorted by key.
 func (r *Rows) compareWith(ctx context.Context, q db.Querier, states map[string]*projection.Event,
-) ([]replay.DiffRow, error) {
+) ([]record.DiffRow, error) {
 	_, given := projection.GivenBy(r.Events.Table, states)
-	return db.Collect(ctx, q, pgx.RowToStructByName[replay.DiffRow], r.Events.Table.Wrong+" order by order_id", given...)
+	return db.Collect(ctx, q, pgx.RowToStructByName[record.DiffRow], r.Events.Table.Wrong+" order by order_id", given...)
 }
 
 // dueVersionsSQL returns the due version of each row. No consumer is expected to process an event that was imported as
@@ -111,7 +111,7 @@ func (r *Rows) dueVersions(ctx context.Context, q db.Querier, excuse lag.Excuse,
 }
 
 // dueStates returns the expected results of rows at their due versions, as far as those results are known.
-func (r *Rows) dueStates(ctx context.Context, q db.Querier, scope replay.Scope, excuse lag.Excuse, lagging []LaggingRow,
+func (r *Rows) dueStates(ctx context.Context, q db.Querier, scope record.Scope, excuse lag.Excuse, lagging []LaggingRow,
 ) (map[string]*projection.Event, error) {
 	due, err := r.dueVersions(ctx, q, excuse, lagging)
 	if err != nil {
@@ -132,7 +132,7 @@ func (r *Rows) dueStates(ctx context.Context, q db.Querier, scope replay.Scope, 
 
 // deletedAfterDueVersion returns the keys of the missing rows that a later event deletes. A consumer may be ahead of
 // its checkpoint, or keep none, so it may have processed that event already.
-func (r *Rows) deletedAfterDueVersion(ctx context.Context, q db.Querier, differing []replay.DiffRow,
+func (r *Rows) deletedAfterDueVersion(ctx context.Context, q db.Querier, differing []record.DiffRow,
 ) (map[string]bool, error) {
 	missing := map[string]int64{}
 	for _, row := range differing {
@@ -157,5 +157,5 @@ func (r *Rows) deletedAfterDueVersion(ctx context.Context, q db.Querier, differi
 }
 
 func (r *Rows) newFolder() *projection.Folder {
-	return r.Events.NewFolder(replay.Scope{}, foldedAtOnce, nil)
+	return r.Events.NewFolder(record.Scope{}, foldedAtOnce, nil)
 }

@@ -11,8 +11,8 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // Deleted returns the keys whose rows are missing because of a later event that deletes them. A team's consumer leaves
@@ -31,7 +31,7 @@ func (r *Rows) Deleted(ctx context.Context, q db.Querier, missing map[string]int
 	// The consumer may have yet to reach events that create the row again.
 	const mostLaterEvents = 16
 	deletes := func(e *projection.Event) bool { return e.Leads() && e.Delete }
-	deletions, err := r.findNewest(ctx, q, replay.Scope{}, spansAfter(missing), mostLaterEvents, deletes)
+	deletions, err := r.findNewest(ctx, q, record.Scope{}, spansAfter(missing), mostLaterEvents, deletes)
 	deleted := map[string]bool{}
 	for key := range deletions {
 		deleted[key] = true
@@ -89,7 +89,7 @@ var betweenSQL = `
 		order by event.versao desc limit 1) event`
 
 // NewestStates returns the newest event in a scope that sets the state of each key, if that is after the key's version.
-func (r *Rows) NewestStates(ctx context.Context, q db.Querier, scope replay.Scope, versions map[string]int64) (
+func (r *Rows) NewestStates(ctx context.Context, q db.Querier, scope record.Scope, versions map[string]int64) (
 	map[string]*projection.Event, error,
 ) {
 	return r.findNewest(ctx, q, scope, spansAfter(versions), math.MaxInt, (*projection.Event).Leads)
@@ -107,7 +107,7 @@ func spansAfter(versions map[string]int64) map[string]versionSpan {
 }
 
 // findNewest goes back through so many of the events in each key's span, until one matches.
-func (r *Rows) findNewest(ctx context.Context, q db.Querier, scope replay.Scope, spans map[string]versionSpan, most int,
+func (r *Rows) findNewest(ctx context.Context, q db.Querier, scope record.Scope, spans map[string]versionSpan, most int,
 	matches func(*projection.Event) bool,
 ) (map[string]*projection.Event, error) {
 	newest := map[string]*projection.Event{}

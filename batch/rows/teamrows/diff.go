@@ -8,9 +8,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/lag"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // This file amends the diff of a simulation with what is known of the team's consumer.
@@ -96,8 +96,8 @@ const (
 
 // NoteWrongBehind adds the expected values of [Rows.WrongAtDueVersion] to the diff of a check. Only a check tells lag
 // from faults. Any other simulation shows both as rows to change.
-func (r *Rows) NoteWrongBehind(ctx context.Context, tx pgx.Tx, simulation replay.Replay) error {
-	var tolerance replay.Tolerance
+func (r *Rows) NoteWrongBehind(ctx context.Context, tx pgx.Tx, simulation record.Replay) error {
+	var tolerance record.Tolerance
 	err := tx.QueryRow(ctx, toleranceSQL, simulation.ID).Scan(&tolerance)
 	if db.IsNoRows(err) {
 		return nil
@@ -134,7 +134,7 @@ func (r *Rows) NoteWrongBehind(ctx context.Context, tx pgx.Tx, simulation replay
 }
 
 // expectationOf returns the value of the column antes_esperado for a row that was compared with the state of a version.
-func expectationOf(row replay.DiffRow, version int64, lagged bool) map[string]any {
+func expectationOf(row record.DiffRow, version int64, lagged bool) map[string]any {
 	return map[string]any{
 		"Version": version, "Measure": row.After, "State": row.AfterState, "Deleted": row.Deleted(), "Lagged": lagged,
 	}
@@ -158,7 +158,7 @@ var addRaisedSQL = `
 
 // AddRaised adds the raised rows to the diff of a simulation, which has left them out as newer. So a new check of the
 // day reports them too, and an approval repairs them.
-func (r *Rows) AddRaised(ctx context.Context, tx pgx.Tx, simulation replay.Replay) error {
+func (r *Rows) AddRaised(ctx context.Context, tx pgx.Tx, simulation record.Replay) error {
 	if r.Events.Table.Folds() {
 		return nil
 	}

@@ -14,8 +14,8 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/handler/state"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // Some consumers raise a row's version for every event, also for one that gives no state. Without a fold, such a row is
@@ -232,7 +232,7 @@ func (r *Rows) lastStates(ctx context.Context, q db.Querier, moved map[string]mo
 		}
 		return event.Leads() || event.Fate == projection.Poison
 	}
-	states, err = r.findNewest(ctx, q, replay.Scope{}, spans, math.MaxInt, mayGiveState)
+	states, err = r.findNewest(ctx, q, record.Scope{}, spans, math.MaxInt, mayGiveState)
 	return states, hasFailure, err
 }
 
@@ -257,7 +257,7 @@ func (r *Rows) keepOtherColumns(state *projection.Event, row movedRow) (isCompar
 }
 
 // CompareRaised returns those raised rows that differ from their expected states, sorted by key.
-func (r *Rows) CompareRaised(ctx context.Context, q db.Querier, raised map[string]RaisedRow) ([]replay.DiffRow, error) {
+func (r *Rows) CompareRaised(ctx context.Context, q db.Querier, raised map[string]RaisedRow) ([]record.DiffRow, error) {
 	if len(raised) == 0 {
 		return nil, nil
 	}

@@ -12,8 +12,8 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // A handler is often mended by skipping events, such as test orders or duplicates. A row that such an event wrote last
@@ -42,7 +42,7 @@ const knownEventsSQL = `
 // state before that event. stateless are events without a state, and withStates are the positions of some events that
 // have one. For a fold, pass only the events of keys that have no state at all, because the others are compared anyway.
 func (r *Rows) Skipped(ctx context.Context, q db.Querier, stateless []projection.Event, withStates []int64) (
-	[]replay.DiffRow, error,
+	[]record.DiffRow, error,
 ) {
 	lastWritten, err := r.eventsAtRowVersions(ctx, q, stateless)
 	if err != nil || len(lastWritten) == 0 {
@@ -55,7 +55,7 @@ func (r *Rows) Skipped(ctx context.Context, q db.Querier, stateless []projection
 	handler := r.Events.Handler.Name()
 	hasBeginning, err := db.Pairs[string, bool](ctx, q, knownEventsSQL, pgx.StrictNamedArgs{
 		"positions": positions, "with_states": withStates, "handler": handler,
-		"live_consumer": replay.LiveCheckpoint(handler),
+		"live_consumer": record.LiveCheckpoint(handler),
 	})
 	if err != nil {
 		return nil, fmt.Errorf("events that the handler skips: %w", err)
@@ -67,7 +67,7 @@ func (r *Rows) Skipped(ctx context.Context, q db.Querier, stateless []projection
 		}
 	}
 	mayGiveState := func(e *projection.Event) bool { return e.Leads() || e.Fate == projection.Poison || e.Purged() }
-	earlier, err := r.findNewest(ctx, q, replay.Scope{}, spans, math.MaxInt, mayGiveState)
+	earlier, err := r.findNewest(ctx, q, record.Scope{}, spans, math.MaxInt, mayGiveState)
 	if err != nil {
 		return nil, err
 	}
@@ -114,7 +114,7 @@ func (r *Rows) eventsAtRowVersions(ctx context.Context, q db.Querier, events []p
 
 // SkippedRow is a result of [Rows.SkippedAt], with the event that the handler skips.
 type SkippedRow struct {
-	replay.DiffRow
+	record.DiffRow
 	Position int64
 	At       time.Time
 }
@@ -180,7 +180,7 @@ func (r *Rows) eachResult(ctx context.Context, q db.Querier, positions []int64, 
 		}
 		return nil
 	}
-	return threads, r.Events.NewFolder(replay.Scope{}, foldedAtOnce, keep).Fold(ctx, q, threads)
+	return threads, r.Events.NewFolder(record.Scope{}, foldedAtOnce, keep).Fold(ctx, q, threads)
 }
 
 // sampleWithStates returns the positions of some events that give states, and have the types of some others.

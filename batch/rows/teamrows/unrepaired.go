@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // UnrepairedSimulation is a simulation whose wrong rows may still be wrong.
@@ -51,7 +51,7 @@ const unrepairedSQL = `
 
 // ReadUnrepaired reads the simulations of a handler that may show rows of a scope. The scope's events lie between the
 // positions first and last.
-func ReadUnrepaired(ctx context.Context, q db.Querier, handler string, scope replay.Scope, first, last int64,
+func ReadUnrepaired(ctx context.Context, q db.Querier, handler string, scope record.Scope, first, last int64,
 ) (Unrepaired, error) {
 	simulations, err := db.Collect(ctx, q, pgx.RowToStructByName[UnrepairedSimulation], unrepairedSQL,
 		pgx.StrictNamedArgs{"handler": handler, "from": scope.From, "to": scope.To, "first": first, "last": last})

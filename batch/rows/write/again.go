@@ -9,7 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 const foldedAtSQL = `
@@ -33,7 +33,7 @@ func (w *Writer) Recompute(ctx context.Context, target *Target, positions []int6
 // findRemovedRows supersedes the events of an apply whose rows somebody has deleted, where an effect depends on the
 // state. The apply had written each row before it came to the effects. A team's consumer need not have done so.
 func (w *Writer) findRemovedRows(ctx context.Context, target *Target, chunk []projection.Event) error {
-	if target.Table == nil || target.Mode != replay.Apply {
+	if target.Table == nil || target.Mode != record.Apply {
 		return nil
 	}
 	var written []*projection.Event
@@ -144,7 +144,7 @@ func (w *Writer) foldAgain(ctx context.Context, q db.Querier, target *Target, ch
 			at[event.Position] = event
 		}
 	}
-	scope := replay.Scope{FirstPos: &chunk[0].Position, LastPos: &chunk[len(chunk)-1].Position}
+	scope := record.Scope{FirstPos: &chunk[0].Position, LastPos: &chunk[len(chunk)-1].Position}
 	keep := func(_ context.Context, scoped []projection.Event) error {
 		for _, folded := range scoped {
 			if event := at[folded.Position]; event != nil {

@@ -12,7 +12,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/handler/state"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/giveway"
 	"reprise.dev/reprise/batch/teamcode/teamsql"
 	"reprise.dev/reprise/schema/failpoint"
@@ -274,8 +274,8 @@ func (t *writerTurn) countEvents(ctx context.Context, tx pgx.Tx, batch *keyBatch
 	if err := t.recordRefused(ctx, tx, batch, refused); err != nil {
 		return err
 	}
-	if err := keepUnwritten(ctx, tx, t.target.Execution, replay.Newer, nil, batch.counts.newer); err != nil {
+	if err := keepUnwritten(ctx, tx, t.target.Execution, record.Newer, nil, batch.counts.newer); err != nil {
 		return err
 	}
-	return keepUnwritten(ctx, tx, t.target.Execution, replay.Unchanged, nil, batch.counts.unchanged)
+	return keepUnwritten(ctx, tx, t.target.Execution, record.Unchanged, nil, batch.counts.unchanged)
 }

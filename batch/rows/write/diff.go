@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/state"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 const lockPartitionsSQL = `
@@ -19,7 +19,7 @@ const lockPartitionsSQL = `
 // Diff computes the diff of a simulation shard by shard, on separate connections with one snapshot. It replaces the
 // results of an earlier attempt; concurrent attempts take turns by locking the rows of the partitions, which no other
 // statement needs by now. The replay's own row stays free for heartbeats and commands.
-func (w *Writer) Diff(ctx context.Context, tx pgx.Tx, run replay.Replay, table *state.Table) error {
+func (w *Writer) Diff(ctx context.Context, tx pgx.Tx, run record.Replay, table *state.Table) error {
 	tag, err := tx.Exec(ctx, lockPartitionsSQL, run.ID, run.Generation)
 	if err != nil || tag.RowsAffected() == 0 {
 		return err

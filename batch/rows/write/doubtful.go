@@ -9,7 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // leaveDoubtful fails the keys of a batch whose rows or effects would come from a history that is in doubt.
@@ -48,11 +48,11 @@ func (t *writerTurn) keysToLeave(ctx context.Context, tx pgx.Tx, doubted map[str
 	if isApproved := t.simulation != ""; !isApproved || len(keys) == 0 {
 		return keys, nil
 	}
-	differing, err := db.Collect(ctx, tx, pgx.RowToStructByName[replay.DiffRow], t.target.Table.Wrong, given...)
+	differing, err := db.Collect(ctx, tx, pgx.RowToStructByName[record.DiffRow], t.target.Table.Wrong, given...)
 	var acceptedVersions map[string]int64
 	if err == nil {
 		acceptedVersions, err = db.Pairs[string, int64](ctx, tx, shownVersionsSQL, pgx.StrictNamedArgs{
-			"simulation": t.simulation, "keys": keys, "apply": t.target.Execution, "name": replay.AcceptHistory,
+			"simulation": t.simulation, "keys": keys, "apply": t.target.Execution, "name": record.AcceptHistory,
 		})
 	}
 	for _, row := range differing {

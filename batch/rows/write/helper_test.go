@@ -16,6 +16,7 @@ import (
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/store"
@@ -102,7 +103,7 @@ func (s *site) read(first int64) (*write.Target, []projection.Event) {
 	table, err := state.Read(s.Context(), s.pool, h.Name(), s.table)
 	s.must(err)
 	r := &write.Target{
-		Mode: replay.Apply, Scope: replay.Scope{FirstPos: &first, LastPos: &s.last}, Handler: h, Table: table,
+		Mode: record.Apply, Scope: record.Scope{FirstPos: &first, LastPos: &s.last}, Handler: h, Table: table,
 		Events: projection.NewReader(h, table), Borders: s.borders,
 	}
 	chunk, _, _, err := r.Events.Read(s.Context(), s.pool, r.Scope, first-1, s.last, 20_000,
@@ -178,7 +179,7 @@ func (s *site) eachWay(test func(write func(first int64) map[string]string)) {
 func (s *site) commands(pool *pgxpool.Pool) *store.Store {
 	s.exec(`insert into reprocessamento (id, manipulador, modo, estado, particoes, politica, terminado_em)
 		values ($1, 'contas', 'aplicar', 'concluido', 1, '{}', now()) on conflict do nothing`, fmt.Sprint(s.applies))
-	commands, err := store.New(pool, store.Options{Handlers: replay.Handlers{"contas": s.handler()}})
+	commands, err := store.New(pool, store.Options{Handlers: record.Handlers{"contas": s.handler()}})
 	s.must(err)
 	return commands
 }

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"reprise.dev/reprise/batch/handler/projection"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // rowKeeper is the handler of a repair file, whose events stand for rows that others may change at any time.
@@ -31,7 +31,7 @@ func findLeftRows(ctx context.Context, target *Target, chunk []projection.Event)
 	if len(positions) == 0 {
 		return nil
 	}
-	isLeft, watched, err := keeper.FindLeft(ctx, positions, target.Mode == replay.Apply)
+	isLeft, watched, err := keeper.FindLeft(ctx, positions, target.Mode == record.Apply)
 	if err != nil {
 		return fmt.Errorf("ask for the rows of %s again: %w", target.Handler.Name(), err)
 	}

@@ -9,7 +9,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/handler/state"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // followFold folds the keys of a live chunk over their events and returns the final states. It starts from the
@@ -52,7 +52,7 @@ func (w *Writer) followFold(ctx context.Context, tx pgx.Tx, target *Target, chun
 		}
 		return nil
 	}
-	scope := replay.Scope{FirstPos: &first, LastPos: &last}
+	scope := record.Scope{FirstPos: &first, LastPos: &last}
 	folder := projection.NewFolder(target.Handler, target.Table, scope, w.chunk, keepInChunk)
 	folder.Last = max(last, target.Reached)
 	folder.Live = true

@@ -10,6 +10,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/handler/state"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/teamrows"
@@ -59,14 +60,14 @@ func (w *Writer) FindOvertaken(ctx context.Context, target *Target, chunk []proj
 	orders = slices.Compact(orders)
 	newest, err := readVersions(ctx, w.pool, target.Table, orders)
 	// Reprise's own live consumer leaves tombstones, and its role may not read what tells of another consumer.
-	if err == nil && target.Execution != replay.LiveCheckpoint(replay.Original) {
+	if err == nil && target.Execution != record.LiveCheckpoint(record.Original) {
 		rows := teamrows.Rows{Events: target.Events}
 		err = rows.AddDeleted(ctx, w.pool, asked, newest)
 	}
 	if err != nil {
 		return err
 	}
-	if target.Mode == replay.Simulate {
+	if target.Mode == record.Simulate {
 		scoped, err := db.Pairs[string, int64](ctx, w.pool, projection.NewestSQL,
 			scopesql.Args(target.Scope, pgx.StrictNamedArgs{"keys": orders, "types": target.Handler.Types()}))
 		if err != nil {
@@ -87,11 +88,11 @@ func (w *Writer) FindOvertaken(ctx context.Context, target *Target, chunk []proj
 }
 
 // dependsOnState reports whether an event wants an effect that a newer state supersedes.
-func dependsOnState(rules map[string]replay.Rule, p *projection.Event) bool {
+func dependsOnState(rules map[string]record.Rule, p *projection.Event) bool {
 	return slices.ContainsFunc(p.Effects, func(w replay.Wanted) bool { return followsState(rules[w.Kind]) })
 }
 
 // followsState reports whether a kind of effect is sent only if its event's state is written.
-func followsState(rule replay.Rule) bool {
-	return rule.Mode == replay.ModeApply && rule.When == replay.WhenWritten
+func followsState(rule record.Rule) bool {
+	return rule.Mode == record.ModeApply && rule.When == record.WhenWritten
 }

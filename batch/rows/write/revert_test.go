@@ -8,7 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -48,7 +48,7 @@ func TestRevert_UnseenChild(t *testing.T) {
 	blind, err := pgxpool.New(t.Context(), url)
 	s.must(err)
 	defer blind.Close()
-	if _, err := s.revert(blind); !errors.Is(err, replay.ErrNotAllowed) {
+	if _, err := s.revert(blind); !errors.Is(err, record.ErrNotAllowed) {
 		t.Error("a role that cannot see the children:", err)
 	}
 	tx, err := s.pool.Begin(t.Context())

@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/handler/projection"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // Keep stores the results of a chunk. It only appends: the newest state of each order is determined later, for all
@@ -52,7 +52,7 @@ func keepInShards(ctx context.Context, tx pgx.Tx, target *Target, partition int,
 			default:
 				arrays.values = append(arrays.values, event.Values)
 			}
-			if target.Mode == replay.Apply {
+			if target.Mode == record.Apply {
 				arrays.positions = append(arrays.positions, event.Position)
 			} else if !target.Table.Folds() {
 				// A fold gets no times, because its state may have the version of another event.

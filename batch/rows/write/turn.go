@@ -12,7 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/doubtful"
 	"reprise.dev/reprise/batch/rows/giveway"
 	"reprise.dev/reprise/batch/rows/teamrows"
@@ -87,7 +87,7 @@ func (w *Writer) WriteShards(ctx context.Context, target *Target, job Turn) (Tur
 	turn := &writerTurn{Writer: w, Turn: job, target: target, sizer: w.sizerOf(target.Table), tried: []int{}}
 	turn.rows.Events = target.Events
 	next := turn.foldShard
-	if target.Mode != replay.Simulate {
+	if target.Mode != record.Simulate {
 		var err error
 		turn.gaps, err = readSourceGaps(ctx, w.pool, target.Execution)
 		if err == nil {

@@ -13,9 +13,9 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/lag"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // A team's own consumer of a fold computes the effects of an event from the row before it. Once a replay has moved the
@@ -64,7 +64,7 @@ const simulatedSQL = `
 type simulatedRules struct {
 	// ID names the simulation. It is empty if no kind is left out.
 	ID    string
-	Rules map[string]replay.Rule
+	Rules map[string]record.Rule
 	// FirstUnshown is the position after the simulation's last event. It is nil without a simulation.
 	FirstUnshown *int64
 }
@@ -103,7 +103,7 @@ func (t *writerTurn) stopBeforeConsumer(ctx context.Context, tx pgx.Tx, threads 
 	if err != nil {
 		return nil, err
 	}
-	if !replay.Sends(simulated.Rules) {
+	if !record.Sends(simulated.Rules) {
 		return nil, t.stopRotationAtRows(ctx, tx, threads)
 	}
 	byKey := make(map[string]scopedThread, len(threads))
@@ -162,7 +162,7 @@ func (t *writerTurn) findUnreached(ctx context.Context, tx pgx.Tx, byKey map[str
 	}
 	var kinds []string
 	for kind := range target.Rules {
-		kinds = append(kinds, replay.StoredKind(target.Rules, kind))
+		kinds = append(kinds, record.StoredKind(target.Rules, kind))
 	}
 	followed, err := t.rows.Find(ctx, tx, slices.Compact(behind), kinds)
 	return slices.DeleteFunc(unreached, func(event unreachedEvent) bool {
@@ -221,12 +221,12 @@ func (t *writerTurn) findOwing(ctx context.Context, tx pgx.Tx, unreached []unrea
 			rule := simulated.Rules[effect.Kind]
 			isShown := simulated.FirstUnshown == nil || event.Position < *simulated.FirstUnshown
 			isSentByReplay := facts[event.Position].IsInScope && isShown &&
-				target.Rules[effect.Kind].Mode == replay.ModeApply
-			isSuperseded := rule.When == replay.WhenWritten && event.Version < byKey[event.Order].lastInScope
-			if rule.Mode == replay.ModeApply && !isSuperseded && !isSentByReplay {
+				target.Rules[effect.Kind].Mode == record.ModeApply
+			isSuperseded := rule.When == record.WhenWritten && event.Version < byKey[event.Order].lastInScope
+			if rule.Mode == record.ModeApply && !isSuperseded && !isSentByReplay {
 				wantedAt = append(wantedAt, event.Position)
 				ids = append(ids, event.ID)
-				kinds = append(kinds, replay.StoredKind(target.Rules, effect.Kind))
+				kinds = append(kinds, record.StoredKind(target.Rules, effect.Kind))
 				parts = append(parts, effect.Part)
 			}
 		}

@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/handler/projection"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // A person can list the events that a replay has counted as changing no state. For that, their positions are kept in
@@ -18,7 +18,7 @@ const keepUnwrittenSQL = `
 	insert into reprocessamento_evento (execucao_id, destino, primeira, particao, posicoes)
 	values ($1, $2, $3, $4, $5)`
 
-func keepUnwritten(ctx context.Context, tx pgx.Tx, execution string, outcome replay.Outcome, partition *int,
+func keepUnwritten(ctx context.Context, tx pgx.Tx, execution string, outcome record.Outcome, partition *int,
 	positions []int64,
 ) error {
 	if len(positions) == 0 {
@@ -43,8 +43,8 @@ func KeepStateless(ctx context.Context, tx pgx.Tx, execution string, partition i
 			unchanged = append(unchanged, event.Position)
 		}
 	}
-	if err := keepUnwritten(ctx, tx, execution, replay.OtherType, &partition, other); err != nil {
+	if err := keepUnwritten(ctx, tx, execution, record.OtherType, &partition, other); err != nil {
 		return err
 	}
-	return keepUnwritten(ctx, tx, execution, replay.Unchanged, &partition, unchanged)
+	return keepUnwritten(ctx, tx, execution, record.Unchanged, &partition, unchanged)
 }

@@ -8,6 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/handler/state"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/giveway"
 	"reprise.dev/reprise/batch/rows/throttle"
@@ -16,13 +17,13 @@ import (
 // Target is a replay or a live consumer whose events lead to states.
 type Target struct {
 	Execution string
-	Mode      replay.Mode
-	Scope     replay.Scope
+	Mode      record.Mode
+	Scope     record.Scope
 	Handler   replay.Handler
 	// Table is nil if the handler has only effects.
 	Table  *state.Table
 	Events *projection.Reader
-	Rules  map[string]replay.Rule
+	Rules  map[string]record.Rule
 	// Borders divide the stored results into shards.
 	Borders Borders
 	// Reached is the checkpoint of a live consumer. The fold of a late event includes the events up to there, which

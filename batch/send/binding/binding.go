@@ -16,11 +16,11 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // Meanings has the configurations of some handlers, by their names.
-type Meanings map[string]replay.Meaning
+type Meanings map[string]record.Meaning
 
 // bindResendSQL stores the reviewer's configuration of each handler that sends the effect's kind. For the effect of a
 // replay, only that replay's handler counts.
@@ -55,7 +55,7 @@ func OfResendSQL(key string) string {
 
 // KeysThatMatter returns the configuration keys of those differences that bear on an effect of a kind. The first list
 // is about the handler, which computes the effect. The second is about the kind and its provider, which send it.
-func KeysThatMatter(differences []replay.Difference, bound replay.Meaning, kind string) (computing, sending []string) {
+func KeysThatMatter(differences []record.Difference, bound record.Meaning, kind string) (computing, sending []string) {
 	sendingTables := []string{"effects." + kind, "providers." + bound["effects."+kind+".provider"]}
 	for _, difference := range differences {
 		isIn := func(table string) bool { return strings.HasPrefix(difference.Key+".", table+".") }

@@ -12,13 +12,13 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // All steps of a repair file are bound to the file of its newest plan, whoever has approved or resent them.
 
 // NewestFile returns the configuration of a repair's newest plan. It is nil if no plan has recorded one.
-func NewestFile(ctx context.Context, q db.Querier, repair string) (newest replay.Meaning, err error) {
+func NewestFile(ctx context.Context, q db.Querier, repair string) (newest record.Meaning, err error) {
 	err = q.QueryRow(ctx, `select (select significado from reparo where nome = $1)`, repair).Scan(&newest)
 	if err != nil {
 		return nil, fmt.Errorf("read the file of repair %s: %w", repair, err)
@@ -28,8 +28,8 @@ func NewestFile(ctx context.Context, q db.Querier, repair string) (newest replay
 
 // RefuseReplacedFile returns an error if some differences from the [NewestFile] are those of the file. The others come
 // from a host's main configuration.
-func RefuseReplacedFile(repair string, differences []replay.Difference) error {
-	isOfFile := func(difference replay.Difference) bool {
+func RefuseReplacedFile(repair string, differences []record.Difference) error {
+	isOfFile := func(difference record.Difference) bool {
 		table, _, _ := strings.Cut(difference.Key, ".")
 		return table != "ledger" && table != "review"
 	}
@@ -37,7 +37,7 @@ func RefuseReplacedFile(repair string, differences []replay.Difference) error {
 	if at < 0 {
 		return nil
 	}
-	return message.Refuse(message.FileReplaced(repair, differences[at].Key), replay.ErrNotAllowed)
+	return message.Refuse(message.FileReplaced(repair, differences[at].Key), record.ErrNotAllowed)
 }
 
 // unreadExportSQL relies on this: a step's export has the zero time until the ledger has what it shows.

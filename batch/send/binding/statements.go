@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // The ledger stores the content of an effect. For a statement that is only half of what was done, because its text
@@ -71,14 +71,14 @@ var restatedSQL = `
 
 // Restated returns the effects of a scope that ran under another statement than this host has for their kind, and that
 // no person has acknowledged. meanings is the host's configuration as JSON.
-func Restated(ctx context.Context, tx pgx.Tx, handler string, rules map[string]replay.Rule, scope replay.Scope,
+func Restated(ctx context.Context, tx pgx.Tx, handler string, rules map[string]record.Rule, scope record.Scope,
 	meanings any,
-) ([]replay.Restated, error) {
+) ([]record.Restated, error) {
 	kinds, err := db.Collect(ctx, tx, pgx.RowTo[string], restatedKindsSQL,
 		pgx.StrictNamedArgs{"kinds": slices.Collect(maps.Keys(rules)), "handler": handler, "meanings": meanings})
 	if err != nil || len(kinds) == 0 {
 		return nil, err
 	}
-	return db.Collect(ctx, tx, pgx.RowToStructByName[replay.Restated], restatedSQL,
+	return db.Collect(ctx, tx, pgx.RowToStructByName[record.Restated], restatedSQL,
 		scopesql.Args(scope, pgx.StrictNamedArgs{"kinds": kinds, "handler": handler, "meanings": meanings}))
 }

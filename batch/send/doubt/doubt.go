@@ -24,6 +24,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/kinds"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/write"
@@ -44,7 +45,7 @@ type Range struct {
 }
 
 // KindsOf returns every kind that a handler may have sent. It may return one that it does not declare.
-func KindsOf(h replay.Handler, all replay.Handlers, rules map[string]replay.Rule) []string {
+func KindsOf(h replay.Handler, all record.Handlers, rules map[string]record.Rule) []string {
 	return slices.Concat(h.Kinds(), kinds.Unclaimed(h, all, rules))
 }
 
@@ -100,7 +101,7 @@ const (
 type Lister struct {
 	Pool   *pgxpool.Pool
 	Reader *query.Reader
-	Rules  map[string]replay.Rule
+	Rules  map[string]record.Rule
 }
 
 // Each calls visit with each page of the effects that a range's events want, unless their rule would not send them.
@@ -144,7 +145,7 @@ func (l Lister) Results(ctx context.Context, r Range, visit func([]projection.Ev
 func (l Lister) asker(ctx context.Context, h replay.Handler) (func([]int64) ([]projection.Event, error), error) {
 	table, err := l.Reader.Table(ctx, h)
 	target := &write.Target{
-		Mode: replay.Apply, Handler: h, Table: table, Rules: l.Rules, Events: projection.NewReader(h, table),
+		Mode: record.Apply, Handler: h, Table: table, Rules: l.Rules, Events: projection.NewReader(h, table),
 	}
 	writer := write.New(l.Pool, pageSize, slog.New(slog.DiscardHandler))
 	return func(positions []int64) ([]projection.Event, error) {
@@ -195,7 +196,7 @@ func (l Lister) wanted(r Range, chunk []projection.Event) (page Page) {
 	for i := range chunk {
 		p := &chunk[i]
 		for _, w := range p.Effects {
-			kind := replay.StoredKind(l.Rules, w.Kind)
+			kind := record.StoredKind(l.Rules, w.Kind)
 			if !WouldLeave(l.Rules, kind, p) || !slices.Contains(r.Kinds, kind) {
 				continue
 			}
@@ -207,10 +208,10 @@ func (l Lister) wanted(r Range, chunk []projection.Event) (page Page) {
 }
 
 // WouldLeave reports whether the rule of a kind lets an event's effect be sent.
-func WouldLeave(rules map[string]replay.Rule, kind string, event *projection.Event) bool {
+func WouldLeave(rules map[string]record.Rule, kind string, event *projection.Event) bool {
 	rule, hasRule := rules[kind]
-	isSuperseded := rule.When == replay.WhenWritten && event.Overtaken
-	return !isSuperseded && (!hasRule || rule.Mode == replay.ModeApply)
+	isSuperseded := rule.When == record.WhenWritten && event.Overtaken
+	return !isSuperseded && (!hasRule || rule.Mode == record.ModeApply)
 }
 
 func collect[T any](ctx context.Context, pool *pgxpool.Pool, sql string, args pgx.NamedArgs) (rows []T, err error) {

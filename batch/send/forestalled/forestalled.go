@@ -20,7 +20,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // NoteDestinations records where the effects of each kind go. It returns the kinds whose destination a repair has used.
@@ -99,11 +99,11 @@ const inSimulationSQL = `
 			where chave = event.id || ':' || list.tipo_efeito and estado <> 'reservado' offset 0)`
 
 // InSimulation counts the effects that a simulation would send, and that its apply puts into review instead.
-func InSimulation(ctx context.Context, q db.Querier, simulation string) (replay.OfRepairs, error) {
-	found, err := db.Collect(ctx, q, pgx.RowToStructByNameLax[replay.OfRepairs], inSimulationSQL,
+func InSimulation(ctx context.Context, q db.Querier, simulation string) (record.OfRepairs, error) {
+	found, err := db.Collect(ctx, q, pgx.RowToStructByNameLax[record.OfRepairs], inSimulationSQL,
 		pgx.StrictNamedArgs{"simulation": simulation})
 	if err != nil {
-		return replay.OfRepairs{}, fmt.Errorf("effects of %s that a repair may have sent: %w", simulation, err)
+		return record.OfRepairs{}, fmt.Errorf("effects of %s that a repair may have sent: %w", simulation, err)
 	}
 	return found[0], nil
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // RowKeys returns the keys of the events, sorted and each once.
@@ -33,7 +33,7 @@ const noteUnansweredSQL = `
 	on conflict do nothing`
 
 // NoteUnanswered records the keys that an apply leaves out for want of an answer, so that the status can name them.
-func NoteUnanswered(ctx context.Context, tx pgx.Tx, apply replay.Replay, name string, rowKeys []string) error {
+func NoteUnanswered(ctx context.Context, tx pgx.Tx, apply record.Replay, name string, rowKeys []string) error {
 	_, err := tx.Exec(ctx, noteUnansweredSQL,
 		pgx.StrictNamedArgs{"apply": apply.ID, "simulation": apply.Simulation, "name": name, "keys": rowKeys})
 	if err != nil {

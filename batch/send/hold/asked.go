@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // Effect is a missing effect, or a correction.
@@ -85,12 +85,12 @@ const simulatedSQL = `
 
 // InSimulation asks about the effects of some kinds that a simulation would send, and that nobody has begun since. It
 // leaves out those of some keys.
-func InSimulation(simulation string, rules map[string]replay.Rule, kinds, withoutKeys []string) Asked {
+func InSimulation(simulation string, rules map[string]record.Rule, kinds, withoutKeys []string) Asked {
 	originals := map[string]string{}
 	corrections := []string{}
-	corrected := replay.Corrections(rules)
+	corrected := record.Corrections(rules)
 	for _, kind := range kinds {
-		originals[kind] = replay.StoredKind(rules, kind)
+		originals[kind] = record.StoredKind(rules, kind)
 		if corrected[kind] != "" {
 			originals[kind] = corrected[kind]
 			corrections = append(corrections, kind)

@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // The ledger covers a kind from the event of a consumer's first record on, in the spans of seeds, and where a person
@@ -52,10 +52,10 @@ type Consumers map[string]time.Time
 
 // namesOf returns a JSON object with all names of each stored kind. A consumer may have recorded a kind under its new
 // name, before anybody wrote "formerly".
-func namesOf(rules map[string]replay.Rule, storedKinds []string) any {
+func namesOf(rules map[string]record.Rule, storedKinds []string) any {
 	names := map[string][]string{}
 	for _, kind := range storedKinds {
-		names[kind] = replay.KindNames(rules, kind)
+		names[kind] = record.KindNames(rules, kind)
 	}
 	return db.JSON(names)
 }
@@ -68,7 +68,7 @@ const consumersSQL = `
 	where isfinite(since) group by 1`
 
 // ReadConsumers finds the consumers of the [CoverableKinds].
-func ReadConsumers(ctx context.Context, q db.Querier, rules map[string]replay.Rule) (Consumers, error) {
+func ReadConsumers(ctx context.Context, q db.Querier, rules map[string]record.Rule) (Consumers, error) {
 	consumers, err := db.Pairs[string, time.Time](ctx, q, consumersSQL,
 		pgx.StrictNamedArgs{"names": namesOf(rules, CoverableKinds(rules))})
 	if err != nil {
@@ -88,7 +88,7 @@ const noteSearchSQL = `
 	on conflict (tipo_efeito) do update set ate = excluded.ate where known.ate < excluded.ate`
 
 // NoteSearch spares later searches for a consumer the records that seeds and replays have made so far.
-func NoteSearch(ctx context.Context, tx pgx.Tx, rules map[string]replay.Rule) error {
+func NoteSearch(ctx context.Context, tx pgx.Tx, rules map[string]record.Rule) error {
 	if _, err := tx.Exec(ctx, noteSearchSQL, pgx.StrictNamedArgs{"kinds": CoverableKinds(rules)}); err != nil {
 		return fmt.Errorf("note the search for consumers: %w", err)
 	}
@@ -115,9 +115,9 @@ const coverageSQL = `
 	from unnest(@kinds::text[]) kind(name)`
 
 // ReadCoverage returns the coverage of the [CoverableKinds], each with its periods in sequence.
-func ReadCoverage(ctx context.Context, q db.Querier, rules map[string]replay.Rule) ([]replay.Coverage, error) {
+func ReadCoverage(ctx context.Context, q db.Querier, rules map[string]record.Rule) ([]record.Coverage, error) {
 	kinds := CoverableKinds(rules)
-	list, err := db.Collect(ctx, q, pgx.RowToStructByName[replay.Coverage], coverageSQL,
+	list, err := db.Collect(ctx, q, pgx.RowToStructByName[record.Coverage], coverageSQL,
 		pgx.StrictNamedArgs{"kinds": kinds, "names": namesOf(rules, kinds)})
 	if err != nil {
 		return nil, fmt.Errorf("times that the ledger covers: %w", err)
@@ -126,7 +126,7 @@ func ReadCoverage(ctx context.Context, q db.Querier, rules map[string]replay.Rul
 }
 
 // Cover records a person's word that nothing of a kind left unrecorded for the events of a period.
-func Cover(ctx context.Context, pool *pgxpool.Pool, kind string, period replay.Period, note string) error {
+func Cover(ctx context.Context, pool *pgxpool.Pool, kind string, period record.Period, note string) error {
 	_, err := pool.Exec(ctx, `insert into efeito_cobertura (tipo_efeito, periodo, nota) values ($1, tstzrange($2, $3), $4)`,
 		kind, period.From, period.To, note)
 	return err

@@ -10,18 +10,18 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // AsksIfOvertaken reports whether an overtaken effect of a kind needs a person, because no "when" says what to do. A
 // correction also goes by a "when" that sends every effect of the corrected kind. Pass the rules of this host.
-func AsksIfOvertaken(rules map[string]replay.Rule, handler, kind string) bool {
-	if !rules[kind].LacksWhen || handler == replay.Original {
+func AsksIfOvertaken(rules map[string]record.Rule, handler, kind string) bool {
+	if !rules[kind].LacksWhen || handler == record.Original {
 		return false
 	}
 	for _, rule := range rules {
 		if isCorrected := rule.Correction == kind || rule.Retraction == kind; isCorrected {
-			return rule.LacksWhen || rule.When != replay.WhenAlways
+			return rule.LacksWhen || rule.When != record.WhenAlways
 		}
 	}
 	return true
@@ -63,7 +63,7 @@ const willBeCorrectedSQL = `first.is_correction and exists (
 
 // Overtaken returns the effects after which a later one of their kind and key may have left. Pass the simulation that
 // is being approved or applied, or else "".
-func (a Asked) Overtaken(ctx context.Context, q db.Querier, rules map[string]replay.Rule, simulation string) (
+func (a Asked) Overtaken(ctx context.Context, q db.Querier, rules map[string]record.Rule, simulation string) (
 	Found, error,
 ) {
 	exception := "false"

@@ -10,17 +10,17 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/state"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
 // CoverableKinds returns the stored kinds that are sent, and that somebody else might send too. Only Reprise sends
 // corrections, and a repair file has exports of its own.
-func CoverableKinds(rules map[string]replay.Rule) []string {
-	corrections := replay.Corrections(rules)
+func CoverableKinds(rules map[string]record.Rule) []string {
+	corrections := record.Corrections(rules)
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(rules)), func(kind string) bool {
 		rule := rules[kind]
-		return rule.Mode != replay.ModeApply || rule.IsStep || rule.StoredAs != "" || corrections[kind] != ""
+		return rule.Mode != record.ModeApply || rule.IsStep || rule.StoredAs != "" || corrections[kind] != ""
 	})
 }
 
@@ -104,14 +104,14 @@ func (a Asked) Uncovered(ctx context.Context, q db.Querier, consumers Consumers)
 }
 
 // ByKind counts the effects of each kind, sorted by name.
-func (f Found) ByKind() (kinds []replay.UnrecordedKind) {
+func (f Found) ByKind() (kinds []record.UnrecordedKind) {
 	counts := map[string]int64{}
 	for key := range f {
 		_, kind, _ := ledger.SplitKey(key)
 		counts[kind]++
 	}
 	for _, kind := range slices.Sorted(maps.Keys(counts)) {
-		kinds = append(kinds, replay.UnrecordedKind{Kind: kind, Effects: counts[kind]})
+		kinds = append(kinds, record.UnrecordedKind{Kind: kind, Effects: counts[kind]})
 	}
 	return kinds
 }

@@ -7,9 +7,9 @@ import (
 
 	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/record/trust"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // ForChange returns the ways out of a deploy's finding, or of the doubt that it has left. They do not say which side is
@@ -71,7 +71,7 @@ func takeRepairBack(c change.Change) (ways Ways) {
 	for _, way := range repairPast(c) {
 		if way.Action == Approve {
 			ways = append(ways, Way{
-				Answer: Repair, Place: InApproval, Command: way.Command + " --accept " + replay.AcceptRepair,
+				Answer: Repair, Place: InApproval, Command: way.Command + " --accept " + record.AcceptRepair,
 				What: say("to take back the rows of repair %s as well", "para desfazer também as linhas do reparo %s",
 					strings.Join(c.Repair.Repaired.Repairs, ", ")),
 			})

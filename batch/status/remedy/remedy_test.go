@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // outline requires the three answers in their order, and returns the commands of the decisions.
@@ -30,34 +30,34 @@ func outline(t *testing.T, name string, ways Ways) string {
 }
 
 func TestP28_Ways_OfVerdicts(t *testing.T) {
-	row := replay.Findings{Wrong: 1}
-	inVain := replay.RepairOutlook{MendsNothing: true}
+	row := record.Findings{Wrong: 1}
+	inVain := record.RepairOutlook{MendsNothing: true}
 	for name, c := range map[string]struct {
-		verdict replay.Verdict
+		verdict record.Verdict
 		want    string
 	}{
-		"a row": {replay.Verdict{Left: row}, "approve n; acknowledge n --keep-rows"},
+		"a row": {record.Verdict{Left: row}, "approve n; acknowledge n --keep-rows"},
 		"a row and a message": {
-			replay.Verdict{Left: replay.Findings{Wrong: 1, Unwanted: 1}}, "approve n; acknowledge n --keep-rows --keep-messages",
+			record.Verdict{Left: record.Findings{Wrong: 1, Unwanted: 1}}, "approve n; acknowledge n --keep-rows --keep-messages",
 		},
-		"no correction":         {replay.Verdict{Left: replay.Findings{OtherValue: 1}, Repair: inVain}, "acknowledge n --keep-messages"},
-		"a row that never came": {replay.Verdict{Left: replay.Findings{Absent: 1}}, "approve n"},
+		"no correction":         {record.Verdict{Left: record.Findings{OtherValue: 1}, Repair: inVain}, "acknowledge n --keep-messages"},
+		"a row that never came": {record.Verdict{Left: record.Findings{Absent: 1}}, "approve n"},
 		"a row that went": {
-			replay.Verdict{Left: replay.Findings{Absent: 1}, Schedule: "n/rows"}, "approve n; acknowledge n --keep-rows",
+			record.Verdict{Left: record.Findings{Absent: 1}, Schedule: "n/rows"}, "approve n; acknowledge n --keep-rows",
 		},
-		"a dead consumer":  {replay.Verdict{Left: row, Repair: replay.RepairOutlook{HasRowsBehind: true}}, "approve n"},
-		"code in doubt":    {replay.Verdict{Left: row, Doubted: "h"}, ""},
-		"under a fix":      {replay.Verdict{Left: row, Under: "change-3"}, ""},
-		"of replaced code": {replay.Verdict{Left: row, Outdated: true}, ""},
-		"unfinished":       {replay.Verdict{Left: replay.Findings{Unfinished: true}}, ""},
-		"an empty day":     {replay.Verdict{Left: replay.Findings{Usual: 9}, Repair: inVain}, ""},
+		"a dead consumer":  {record.Verdict{Left: row, Repair: record.RepairOutlook{HasRowsBehind: true}}, "approve n"},
+		"code in doubt":    {record.Verdict{Left: row, Doubted: "h"}, ""},
+		"under a fix":      {record.Verdict{Left: row, Under: "change-3"}, ""},
+		"of replaced code": {record.Verdict{Left: row, Outdated: true}, ""},
+		"unfinished":       {record.Verdict{Left: record.Findings{Unfinished: true}}, ""},
+		"an empty day":     {record.Verdict{Left: record.Findings{Usual: 9}, Repair: inVain}, ""},
 		"after a revert and a harmless deploy": {
-			replay.Verdict{Left: replay.Findings{Missing: 1}, Repair: replay.RepairOutlook{HasOtherCode: true, ApplyID: "a.2"}},
+			record.Verdict{Left: record.Findings{Missing: 1}, Repair: record.RepairOutlook{HasOtherCode: true, ApplyID: "a.2"}},
 			"approve n --again --id a.2",
 		},
 	} {
 		c.verdict.Replay = "n"
-		c.verdict.State = replay.VerdictOpen
+		c.verdict.State = record.VerdictOpen
 		if got := outline(t, name, ForVerdict(c.verdict)); got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}

@@ -6,11 +6,11 @@ import (
 
 	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // ForVerdict returns the ways out of a check's finding. A verdict that is not open has none.
-func ForVerdict(v replay.Verdict) Ways {
+func ForVerdict(v record.Verdict) Ways {
 	if !v.Open() {
 		return nil
 	}
@@ -25,7 +25,7 @@ func ForVerdict(v replay.Verdict) Ways {
 }
 
 // settleDoubtfulRows offers the approval only while it has something else to mend, because it leaves those rows alone.
-func settleDoubtfulRows(v replay.Verdict, approval Way) (ways Ways) {
+func settleDoubtfulRows(v record.Verdict, approval Way) (ways Ways) {
 	rows := v.Left.Doubtful
 	if rows.WithTypes.Count > 0 {
 		ways = append(ways, Way{Answer: Repair, What: say(
@@ -34,7 +34,7 @@ func settleDoubtfulRows(v replay.Verdict, approval Way) (ways Ways) {
 			strings.Join(rows.Types, ", "))})
 	}
 	if rows.WithoutBeginning.Count > 0 {
-		command := approval.Command + " --accept " + replay.AcceptHistory
+		command := approval.Command + " --accept " + record.AcceptHistory
 		ways = append(ways, Way{Answer: Repair, Place: InApproval, Command: command, What: say(
 			"import the first events of these keys; only if none is missing, rebuild the rows",
 			"importe os primeiros eventos destas chaves; só se nenhum faltar, refaça as linhas")})
@@ -47,7 +47,7 @@ func settleDoubtfulRows(v replay.Verdict, approval Way) (ways Ways) {
 }
 
 // keepRepairedRows keeps what a repair file has written, and none of the finding's other faults.
-func keepRepairedRows(v replay.Verdict) Way {
+func keepRepairedRows(v record.Verdict) Way {
 	rows := v.Left.Repaired
 	way := declareVerdictRight(v)
 	switch {
@@ -64,7 +64,7 @@ func keepRepairedRows(v replay.Verdict) Way {
 	return way
 }
 
-func overrideRepairedRows(rows replay.OfRepairs, handler string) Way {
+func overrideRepairedRows(rows record.OfRepairs, handler string) Way {
 	command := "reprise override add"
 	for _, key := range rows.Keys {
 		command += " " + shellword.Quote(key)
@@ -75,14 +75,14 @@ func overrideRepairedRows(rows replay.OfRepairs, handler string) Way {
 	return Way{Answer: Right, Place: InRepairedRows, Command: command + withNote, What: keepsRowsOf(rows)}
 }
 
-func keepsRowsOf(rows replay.OfRepairs) message.Message {
+func keepsRowsOf(rows record.OfRepairs) message.Message {
 	return say("keep the rows as written by repair %s", "mantenha as linhas como gravadas pelo reparo %s",
 		strings.Join(rows.Repairs, ", "))
 }
 
 // repairBesideFile offers to take a repair file back only if the finding has nothing else to mend, or if an approval
 // has mended what it could.
-func repairBesideFile(v replay.Verdict) Way {
+func repairBesideFile(v record.Verdict) Way {
 	way := repairVerdict(v)
 	switch {
 	case way.Action != Approve:
@@ -93,16 +93,16 @@ func repairBesideFile(v replay.Verdict) Way {
 		way.Place = InApproval
 		way.What = say("take back the rows of repair %s", "desfaça o que o reparo %s gravou",
 			strings.Join(v.Left.Repaired.Repairs, ", "))
-		way.Command += " --accept " + replay.AcceptRepair
+		way.Command += " --accept " + record.AcceptRepair
 	}
 	return way
 }
 
-func acknowledgeCheck(v replay.Verdict, flags ...string) string {
+func acknowledgeCheck(v record.Verdict, flags ...string) string {
 	return strings.Join(append([]string{"reprise replay acknowledge", v.Replay}, flags...), " ") + withNote
 }
 
-func repairVerdict(v replay.Verdict) Way {
+func repairVerdict(v record.Verdict) Way {
 	way := Way{Answer: Repair}
 	switch left := v.Left; {
 	case v.Under != "" || v.Doubted != "":
@@ -157,14 +157,14 @@ func repairVerdict(v replay.Verdict) Way {
 }
 
 // Keepable says what "this is right" keeps of a check's finding.
-func Keepable(v replay.Verdict) (rows, messages bool) {
+func Keepable(v record.Verdict) (rows, messages bool) {
 	// The rotation reports a missing row only if the row was there before.
 	hasDeletedRows := v.Left.Absent > 0 && v.IsOfRotation()
 	hasOnlySkipped := v.Left.Skipped != nil && v.Left.Skipped.Count == v.Left.Wrong
 	return (v.Left.Wrong > 0 && !hasOnlySkipped) || hasDeletedRows, v.Left.OtherValue+v.Left.Unwanted > 0
 }
 
-func declareVerdictRight(v replay.Verdict) Way {
+func declareVerdictRight(v record.Verdict) Way {
 	keep := func(what message.Message, flags ...string) Way {
 		return Way{Answer: Right, Action: Keep, What: what, Command: acknowledgeCheck(v, flags...)}
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // chart is an SVG inside the file, 1000 units wide.
@@ -77,7 +77,7 @@ func (w writer) progressChart(r Replay) *chart {
 		s.to = *r.FinishedAt
 		last := samples[len(samples)-1]
 		last.At = s.to
-		if r.State == replay.Done || r.State == replay.Partial {
+		if r.State == record.Done || r.State == record.Partial {
 			last.Done = last.All
 		}
 		samples = append(samples[:len(samples):len(samples)], last)
@@ -103,8 +103,8 @@ func (w writer) progressChart(r Replay) *chart {
 }
 
 // stage says what a line counts. An apply goes through its events three times, a simulation once.
-func (w writer) stage(mode replay.Mode, s replay.Stage) string {
-	if mode == replay.Simulate {
+func (w writer) stage(mode record.Mode, s record.Stage) string {
+	if mode == record.Simulate {
 		return ""
 	}
 	return w.say(stages[s])

@@ -5,7 +5,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 var (
@@ -17,9 +17,9 @@ var (
 		"✓ clean · ▲ open · ● repaired · ○ acknowledged or checked again",
 		"✓ em ordem · ▲ em aberto · ● reparada · ○ reconhecida ou verificada de novo",
 	}
-	marks = map[replay.VerdictState]string{
-		replay.VerdictClean: "✓", replay.VerdictOpen: "▲", replay.VerdictRepaired: "●",
-		replay.VerdictAcknowledged: "○", replay.VerdictReplaced: "○",
+	marks = map[record.VerdictState]string{
+		record.VerdictClean: "✓", record.VerdictOpen: "▲", record.VerdictRepaired: "●",
+		record.VerdictAcknowledged: "○", record.VerdictReplaced: "○",
 	}
 )
 
@@ -37,7 +37,7 @@ type nightBars struct {
 	Open                bool
 }
 
-func (w writer) histories(verdicts []replay.Verdict) (list []history) {
+func (w writer) histories(verdicts []record.Verdict) (list []history) {
 	for _, nights := range query.BySchedule(verdicts) {
 		var mostEvents, mostFound int64
 		for _, v := range nights {
@@ -72,7 +72,7 @@ func barHeight(n, most int64) float64 {
 	return max(3, 50*float64(n)/float64(most))
 }
 
-func (w writer) verdictRow(v replay.Verdict) []string {
+func (w writer) verdictRow(v record.Verdict) []string {
 	found := "–"
 	counts := v.Found.Counts()
 	if v.Open() {
@@ -86,7 +86,7 @@ func (w writer) verdictRow(v replay.Verdict) []string {
 
 // checks lists the newest verdict of each schedule, and the charted ones that needed a person. Mail programs and the
 // text have no chart.
-func (w writer) checks(verdicts []replay.Verdict) section {
+func (w writer) checks(verdicts []record.Verdict) section {
 	s := section{
 		Title: w.say(checks), Left: 3,
 		Head: []string{w.say(titleReplay), w.say(checkVerdict), w.say(findings), w.say(events)},
@@ -101,7 +101,7 @@ func (w writer) checks(verdicts []replay.Verdict) section {
 	return s
 }
 
-func (r Report) verdicts() []replay.Verdict {
+func (r Report) verdicts() []record.Verdict {
 	if r.Replay != nil {
 		return r.Replay.Verdicts
 	}

@@ -12,7 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/schema/bilingual"
@@ -22,22 +22,22 @@ import (
 type Courier struct {
 	Pool     *pgxpool.Pool
 	Store    *store.Store
-	Next     func(time.Time) []replay.NextFiring // the configured schedules
+	Next     func(time.Time) []record.NextFiring // the configured schedules
 	Limits   status.Limits
 	Sources  []string // the configured ones
 	Language message.Language
 	Zone     *time.Location
-	Handlers replay.Handlers // for the words of a report; may be nil
+	Handlers record.Handlers // for the words of a report; may be nil
 
 	To     map[string]Target // by name
-	Ending []replay.State    // final states that are reported
+	Ending []record.State    // final states that are reported
 }
 
 // Targets returns the names of the targets.
 func (c *Courier) Targets() []string { return slices.Sorted(maps.Keys(c.To)) }
 
 // States returns the final states that are reported.
-func (c *Courier) States() []replay.State { return c.Ending }
+func (c *Courier) States() []record.State { return c.Ending }
 
 // Deliver sends the report of a replay, or of the 24 hours before until if id is "".
 func (c *Courier) Deliver(ctx context.Context, id string, until time.Time, target string) error {

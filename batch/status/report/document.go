@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 )
 
@@ -78,7 +78,7 @@ func (w writer) replay(d *document, r Replay) {
 	end, _, _ := facts.OfEnd(r.Replay)
 	d.Verdict = w.word(string(end))
 	switch needed := len(r.needs()) > 0; {
-	case needed && (r.State == replay.Done || r.Closed()), r.Verdict.Open() && !r.Verdict.Left.Unfinished:
+	case needed && (r.State == record.Done || r.Closed()), r.Verdict.Open() && !r.Verdict.Left.Unfinished:
 		d.Verdict = w.say(needsPerson) // the state alone would not say so
 	case r.StaysReverted():
 		d.Verdict = w.say(wasReverted)
@@ -101,7 +101,7 @@ func (w writer) replay(d *document, r Replay) {
 	}
 	d.Sections = []section{
 		w.lacks(r),
-		w.effects(r.Account, r.Mode == replay.Simulate),
+		w.effects(r.Account, r.Mode == record.Simulate),
 		w.changes(r),
 		w.mismatched(r),
 		w.failures(r),
@@ -111,7 +111,7 @@ func (w writer) replay(d *document, r Replay) {
 
 // tiles returns the headline numbers that are not zero.
 func (w writer) tiles(r Replay) []tile {
-	isSimulation := r.Mode == replay.Simulate
+	isSimulation := r.Mode == record.Simulate
 	read, ofEvents := facts.OfReplayEvents(r.Replay, r.Account, !isSimulation && !r.EffectsOnly())
 	_, _, erased := facts.OfEnd(r.Replay)
 	tiles := []tile{{Value: w.number(read), Label: w.say(events)}}
@@ -150,7 +150,7 @@ func (w writer) lacks(r Replay) section {
 }
 
 // effects has a column for each outcome that some kind has.
-func (w writer) effects(c replay.Counters, isSimulation bool) section {
+func (w writer) effects(c record.Counters, isSimulation bool) section {
 	s := section{Title: w.say(effects), Left: 1, Head: []string{w.say(kind)}}
 	totals := facts.OfEffects(c.AllEffects(), isSimulation)
 	for _, total := range totals {
@@ -221,7 +221,7 @@ func (w writer) changes(r Replay) section {
 }
 
 // changedValues describes the old and new value of each column that differs, as JSON.
-func changedValues(row replay.DiffRow, s replay.Shape) string {
+func changedValues(row record.DiffRow, s record.Shape) string {
 	var said []string
 	for _, c := range row.Changes(s) {
 		said = append(said, clean(c.Column+" "+cmp.Or(c.Before, "–")+" → "+cmp.Or(c.After, "–")))
@@ -288,9 +288,9 @@ func (w writer) night(d *document, n Night) {
 		end, _, _ := facts.OfEnd(r)
 		row := []string{clean(r.ID), w.word(string(r.Mode)), w.word(string(end)), "–", "–", "–", "–", "–"}
 		if sum := r.Summary; sum != nil {
-			var all replay.EffectCounters // a simulation sent none
+			var all record.EffectCounters // a simulation sent none
 			for _, e := range sum.Effects {
-				if r.Mode == replay.Apply {
+				if r.Mode == record.Apply {
 					all = all.Plus(e)
 				}
 			}
@@ -317,7 +317,7 @@ func (w writer) night(d *document, n Night) {
 			), w.word(string(a.Replay.Mode)), w.word(string(a.Replay.State)), w.some(a.Completion.Whole),
 		})
 	}
-	soonest := slices.SortedFunc(slices.Values(s.Next), func(a, b replay.NextFiring) int {
+	soonest := slices.SortedFunc(slices.Values(s.Next), func(a, b record.NextFiring) int {
 		return a.Next.Compare(b.Next)
 	})
 	firings := section{Title: w.say(next), Left: 2, Head: []string{w.say(when), w.say(scheduled)}}

@@ -8,8 +8,8 @@ import (
 
 	"reprise.dev/reprise/batch/base/export"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // writer formats values for a language.
@@ -17,7 +17,7 @@ type writer struct {
 	language message.Language
 	zone     *time.Location
 	key      message.Words
-	handlers *replay.Handlers
+	handlers *record.Handlers
 }
 
 // about returns the writer with one handler's word for a key.

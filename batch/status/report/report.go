@@ -19,8 +19,8 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/store"
 )
@@ -32,20 +32,20 @@ type Report struct {
 	Night    *Night           `json:",omitempty"`
 	Language message.Language `json:"-"`
 	Zone     *time.Location   `json:"-"` // in which times are written
-	Handlers *replay.Handlers `json:"-"` // They give the word for a key; without them it is "order".
+	Handlers *record.Handlers `json:"-"` // They give the word for a key; without them it is "order".
 }
 
 // Replay is a replay with the first rows of each of its lists.
 type Replay struct {
-	replay.Replay
-	Completion replay.Completion
-	Account    replay.Counters
-	Progress   []replay.Sample
-	Verdicts   []replay.Verdict `json:",omitempty"` // the last 30 of its schedule
-	Diff       replay.DiffTotals
-	Changes    []replay.DiffRow    // the largest changes
-	Mismatched []replay.Divergence // effects that were sent with another value
-	Failures   []replay.Failure
+	record.Replay
+	Completion record.Completion
+	Account    record.Counters
+	Progress   []record.Sample
+	Verdicts   []record.Verdict `json:",omitempty"` // the last 30 of its schedule
+	Diff       record.DiffTotals
+	Changes    []record.DiffRow    // the largest changes
+	Mismatched []record.Divergence // effects that were sent with another value
+	Failures   []record.Failure
 	Decisions  []Decision // about its effects, newest first
 	Undecided  query.Undecided
 	Timeline   change.Timeline `json:",omitzero"`  // of a simulation
@@ -64,8 +64,8 @@ type Decision struct {
 type Night struct {
 	Until    time.Time
 	Status   status.Status
-	Replays  []replay.Replay  // ended in the period, by start
-	Verdicts []replay.Verdict `json:",omitempty"` // the last 30 of each schedule
+	Replays  []record.Replay  // ended in the period, by start
+	Verdicts []record.Verdict `json:",omitempty"` // the last 30 of each schedule
 }
 
 // rows is the length of each list, short enough for a telephone.
@@ -77,7 +77,7 @@ func OfReplay(ctx context.Context, pool *pgxpool.Pool, st *store.Store, id strin
 	if err != nil {
 		return Report{}, err
 	}
-	r := &Replay{Replay: p.Replay, Completion: replay.CompletionOf(p.Replay, &p), Account: p.Total}
+	r := &Replay{Replay: p.Replay, Completion: record.CompletionOf(p.Replay, &p), Account: p.Total}
 	if r.Summary != nil {
 		r.Account = r.Summary.Counters
 	}
@@ -105,20 +105,20 @@ func OfReplay(ctx context.Context, pool *pgxpool.Pool, st *store.Store, id strin
 	}
 	if c, err := st.Change(ctx, r.Handler); err == nil && c.Simulation == id && c.NeedsPerson() {
 		r.Change = &c
-	} else if err != nil && !errors.Is(err, replay.ErrNotFound) {
+	} else if err != nil && !errors.Is(err, record.ErrNotFound) {
 		return Report{}, err
 	}
 	if r.Decisions, err = decisions(ctx, pool, r.Replay); err != nil || r.Verdict == nil {
 		return Report{At: p.At, Replay: r}, err
 	}
 	verdicts, err := query.ReadVerdicts(ctx, pool, query.Nights, &r.Verdict.JudgedAt)
-	r.Verdicts = slices.DeleteFunc(verdicts, func(v replay.Verdict) bool { return v.Schedule != r.Verdict.Schedule })
+	r.Verdicts = slices.DeleteFunc(verdicts, func(v record.Verdict) bool { return v.Schedule != r.Verdict.Schedule })
 	return Report{At: p.At, Replay: r}, err
 }
 
 // largest returns the changed and new orders with the largest absolute change.
-func largest(ctx context.Context, st *store.Store, id string) ([]replay.DiffRow, error) {
-	query := replay.DiffQuery{Execution: id, Sort: replay.ByChange, Descending: true, Limit: rows}
+func largest(ctx context.Context, st *store.Store, id string) ([]record.DiffRow, error) {
+	query := record.DiffQuery{Execution: id, Sort: record.ByChange, Descending: true, Limit: rows}
 	query.ChangedOnly = true
 	all, err := st.Diff(ctx, query)
 	if err != nil {
@@ -130,13 +130,13 @@ func largest(ctx context.Context, st *store.Store, id string) ([]replay.DiffRow,
 		return nil, err
 	}
 	all = append(all, fresh...)
-	size := func(r replay.DiffRow) *big.Int {
+	size := func(r record.DiffRow) *big.Int {
 		n, _ := new(big.Int).SetString(r.Delta(), 10)
 		return n.Abs(n)
 	}
 	slices.SortFunc(
 		all,
-		func(a, b replay.DiffRow) int { return cmp.Or(size(b).Cmp(size(a)), cmp.Compare(a.OrderID, b.OrderID)) },
+		func(a, b record.DiffRow) int { return cmp.Or(size(b).Cmp(size(a)), cmp.Compare(a.OrderID, b.OrderID)) },
 	)
 	return all[:min(len(all), rows)], nil
 }
@@ -149,7 +149,7 @@ const decisionsSQL = `
 	  and exists (select from efeito_aplicado e where e.chave = r.chave and e.execucao_id = $1)
 	order by r.id desc limit $3`
 
-func decisions(ctx context.Context, pool *pgxpool.Pool, r replay.Replay) ([]Decision, error) {
+func decisions(ctx context.Context, pool *pgxpool.Pool, r record.Replay) ([]Decision, error) {
 	list, err := db.Collect(ctx, pool, pgx.RowToStructByName[Decision], decisionsSQL, r.ID, r.CreatedAt, rows)
 	if err != nil {
 		return nil, fmt.Errorf("decisions about effects of %s: %w", r.ID, err)
@@ -173,13 +173,13 @@ func OfStatus(ctx context.Context, pool *pgxpool.Pool, q status.Query, until tim
 	if n.Replays, err = query.SelectReplays(ctx, pool, endedSQL, s.Since, until); err != nil {
 		return Report{}, err
 	}
-	slices.SortFunc(n.Replays, func(a, b replay.Replay) int { return began(a).Compare(began(b)) })
+	slices.SortFunc(n.Replays, func(a, b record.Replay) int { return began(a).Compare(began(b)) })
 	n.Verdicts, err = query.ReadVerdicts(ctx, pool, query.Nights, &until)
 	return Report{At: s.At, Night: n}, err
 }
 
 // began returns the start of a replay, or the time of its request if it never started.
-func began(r replay.Replay) time.Time {
+func began(r record.Replay) time.Time {
 	if r.StartedAt != nil {
 		return *r.StartedAt
 	}

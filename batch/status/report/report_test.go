@@ -10,7 +10,7 @@ import (
 	"reprise.dev/reprise/batch/engine/batchtest"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/status/report"
 	"reprise.dev/reprise/ledger"
@@ -30,7 +30,7 @@ func reports(t *testing.T) []report.Report {
 		b.Provider.Script(batchtest.Key(position), fault)
 	}
 	b.Config.RefusedStatuses = []int{422}
-	r := b.Replay(replay.Apply, 5)
+	r := b.Replay(record.Apply, 5)
 	b.Exec(`insert into reprocessamento_ritmo (execucao_id, em, geracao, etapa, feitos, total, efeitos)
 		select id, iniciado_em, geracao, 'efeitos', 2, 5, 2 from reprocessamento`)
 	b.Exec(
@@ -58,8 +58,8 @@ func reports(t *testing.T) []report.Report {
 		t.Fatal(err)
 	}
 	night, err := report.OfStatus(t.Context(), b.Pool, status.Query{
-		Next: func(now time.Time) []replay.NextFiring {
-			return []replay.NextFiring{{Task: evil, Next: now}}
+		Next: func(now time.Time) []record.NextFiring {
+			return []record.NextFiring{{Task: evil, Next: now}}
 		},
 	}, time.Time{})
 	if err != nil {
@@ -148,7 +148,7 @@ func TestNight_SimulationAppliesNothing(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Archive(batchtest.UpTo(7)...)
-	b.Replay(replay.Simulate, 7)
+	b.Replay(record.Simulate, 7)
 	night, err := report.OfStatus(t.Context(), b.Pool, status.Query{}, time.Time{})
 	if err != nil {
 		t.Fatal(err)

@@ -2,7 +2,7 @@ package report
 
 import (
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // Texts around the numbers.
@@ -19,10 +19,10 @@ var (
 	took        = message.Words{"took", "durou"}
 	madeAt      = message.Words{"Made by Reprise at", "Feito pelo Reprise em"}
 	progress    = message.Label("Progress")
-	stages      = map[replay.Stage]message.Words{
-		replay.Projecting: {"reading events", "lendo eventos"},
-		replay.Writing:    {"writing state", "gravando o estado"},
-		replay.Working:    {"sending effects", "enviando efeitos"},
+	stages      = map[record.Stage]message.Words{
+		record.Projecting: {"reading events", "lendo eventos"},
+		record.Writing:    {"writing state", "gravando o estado"},
+		record.Working:    {"sending effects", "enviando efeitos"},
 	}
 	timeline   = message.Words{"When what ran", "O que rodou quando"}
 	effects    = message.Label("Effects")

@@ -11,23 +11,23 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/record/replayid"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // ApproveAs queues an apply of the scope and policy of a finished simulation, with the approver's limits, and without
 // the part that the approver leaves out.
-func (s Approver) ApproveAs(ctx context.Context, a replay.Approval) (replay.Replay, error) {
+func (s Approver) ApproveAs(ctx context.Context, a record.Approval) (record.Replay, error) {
 	preview, err := s.outlineApproval(ctx, a)
 	if err != nil {
-		return replay.Replay{}, err
+		return record.Replay{}, err
 	}
 	request, apply, err := s.prepareApply(ctx, preview, a.Accepted, false)
 	if err != nil {
-		return replay.Replay{}, err
+		return record.Replay{}, err
 	}
-	var queued replay.Replay
+	var queued record.Replay
 	err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
 		if err := s.guardPlan(ctx, tx, request, apply, a.Accepted); err != nil {
 			return err
@@ -38,7 +38,7 @@ func (s Approver) ApproveAs(ctx context.Context, a replay.Approval) (replay.Repl
 		}
 		return s.storeAnswers(ctx, tx, queued, preview, a)
 	})
-	if errors.Is(err, replay.ErrExists) {
+	if errors.Is(err, record.ErrExists) {
 		return s.replays.InsertReplay(ctx, s.Pool, request, apply) // It returns an equal apply, and refuses another.
 	}
 	return queued, err
@@ -54,8 +54,8 @@ const approverSQL = `select session_user, exists (select from quatro_olhos where
 
 // prepareApply checks that an approval is allowed, and returns the apply that is to be queued. With again, the apply is
 // for this process's code, even if the simulation ran with other code.
-func (s Approver) prepareApply(ctx context.Context, preview replay.ApprovalPreview, accepted []string, again bool) (
-	request replay.Request, apply replay.Replay, err error,
+func (s Approver) prepareApply(ctx context.Context, preview record.ApprovalPreview, accepted []string, again bool) (
+	request record.Request, apply record.Replay, err error,
 ) {
 	id := preview.Simulation.ID
 	var approver string
@@ -67,7 +67,7 @@ func (s Approver) prepareApply(ctx context.Context, preview replay.ApprovalPrevi
 	isLeftToDatabase := hasRuleForFiles && preview.Simulation.Scope.IsOfRepairFile()
 	if s.FourEyes && approver == preview.RequestedBy && !isLeftToDatabase {
 		return request, apply, s.RecordRefusal(ctx, id, "aprovar",
-			message.Wrap(message.Approving(id), message.Wrap(message.FourEyes(approver), replay.ErrNotAllowed)))
+			message.Wrap(message.Approving(id), message.Wrap(message.FourEyes(approver), record.ErrNotAllowed)))
 	}
 	if err := s.requireDeployed(ctx, preview); err != nil {
 		return request, apply, message.Wrap(message.Approving(id), err)
@@ -76,34 +76,34 @@ func (s Approver) prepareApply(ctx context.Context, preview replay.ApprovalPrevi
 		return request, apply, message.Wrap(message.Approving(id), err)
 	}
 	if preview.HasNewWork && !again {
-		return request, apply, message.Wrap(message.Approving(id), replay.ErrNewWork)
+		return request, apply, message.Wrap(message.Approving(id), record.ErrNewWork)
 	}
 	simulation := preview.Simulation
 	meaning := preview.Simulation.Meaning
-	if again && replay.OnlyCode(preview.Moved) {
+	if again && record.OnlyCode(preview.Moved) {
 		preview.Moved = nil
 		meaning = meaning.WithCodeOf(s.Meanings[simulation.Handler])
 	}
-	preview.Moved = slices.DeleteFunc(preview.Moved, func(d replay.Difference) bool {
+	preview.Moved = slices.DeleteFunc(preview.Moved, func(d record.Difference) bool {
 		return slices.Contains(accepted, d.Key)
 	})
 	if len(preview.Moved) > 0 {
 		refusal := message.NotAccepted(query.OtherValues(preview.Moved))
-		if replay.OnlyCode(s.Differences(simulation)) {
+		if record.OnlyCode(s.Differences(simulation)) {
 			refusal = message.Lines([]message.Message{refusal, message.CarryOver(id)})
 		}
-		return request, apply, message.Wrap(message.Approving(id), message.Refuse(refusal, replay.ErrNotAllowed))
+		return request, apply, message.Wrap(message.Approving(id), message.Refuse(refusal, record.ErrNotAllowed))
 	}
 	if preview.Doubted && !slices.Contains(accepted, change.Key) {
 		return request, apply, message.Wrap(message.Approving(id),
-			message.Refuse(message.DoubtNotAccepted(simulation.Handler), replay.ErrNotAllowed))
+			message.Refuse(message.DoubtNotAccepted(simulation.Handler), record.ErrNotAllowed))
 	}
-	request, err = s.replays.CompleteRequest(replay.Request{
-		ID: preview.NewID, Handler: simulation.Handler, Mode: replay.Apply, Scope: simulation.Scope,
+	request, err = s.replays.CompleteRequest(record.Request{
+		ID: preview.NewID, Handler: simulation.Handler, Mode: record.Apply, Scope: simulation.Scope,
 		Partitions: simulation.Partitions,
 		Limits:     preview.Limits, Priority: simulation.Priority,
 	})
-	return request, replay.Replay{
+	return request, record.Replay{
 		Rules: preview.Rules, Meaning: meaning, Simulation: id, RequestedBy: simulation.RequestedBy,
 		ApprovedBy: approver,
 		LeftOut:    preview.LeftOut.Orders,
@@ -112,7 +112,7 @@ func (s Approver) prepareApply(ctx context.Context, preview replay.ApprovalPrevi
 
 // requireDeployed refuses a simulation of a configuration that the runners do not have yet. The approver cannot accept
 // such differences, because no runner would take the apply.
-func (s Approver) requireDeployed(ctx context.Context, p replay.ApprovalPreview) error {
+func (s Approver) requireDeployed(ctx context.Context, p record.ApprovalPreview) error {
 	simulation := p.Simulation
 	moved := p.Moved
 	if simulation.Experiment == nil {
@@ -128,7 +128,7 @@ func (s Approver) requireDeployed(ctx context.Context, p replay.ApprovalPreview)
 		}
 	}
 	if len(moved) > 0 {
-		return message.Refuse(message.NotDeployed(query.OtherValues(moved)), replay.ErrNotAllowed)
+		return message.Refuse(message.NotDeployed(query.OtherValues(moved)), record.ErrNotAllowed)
 	}
 	return nil
 }
@@ -148,12 +148,12 @@ func (s Approver) MaySend(ctx context.Context, id string) (may bool, err error) 
 // Approve queues an apply of exactly the scope and policy of a finished simulation. With four-eyes on, the database
 // role that requested the simulation cannot approve it. accepted are the changed configuration keys that the approver
 // saw: if another key has changed, Approve refuses.
-func (s Approver) Approve(ctx context.Context, id, newID string, accepted ...string) (replay.Replay, error) {
+func (s Approver) Approve(ctx context.Context, id, newID string, accepted ...string) (record.Replay, error) {
 	return s.ApproveLimited(ctx, id, newID, nil, accepted...)
 }
 
 // ApproveLimited is [Approver.Approve] with the approver's limits; nil keeps those of the simulation.
-func (s Approver) ApproveLimited(ctx context.Context, id, newID string, limits *replay.Limits, accepted ...string,
-) (replay.Replay, error) {
-	return s.ApproveAs(ctx, replay.Approval{Simulation: id, NewID: newID, Limits: limits, Accepted: accepted})
+func (s Approver) ApproveLimited(ctx context.Context, id, newID string, limits *record.Limits, accepted ...string,
+) (record.Replay, error) {
+	return s.ApproveAs(ctx, record.Approval{Simulation: id, NewID: newID, Limits: limits, Accepted: accepted})
 }

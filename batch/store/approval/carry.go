@@ -12,8 +12,8 @@ import (
 	"reprise.dev/reprise/batch/judge/rerun"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/replayid"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store/lifecycle"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -29,18 +29,18 @@ type Carry struct {
 	// NewID names the new apply. If it is empty, the apply gets the id of the earlier one, with a number.
 	NewID string
 	// Limits replaces the limits of the simulation, unless it is nil.
-	Limits   *replay.Limits
+	Limits   *record.Limits
 	Accepted []string
 	// Watch, unless it is nil, is told how many events have been compared.
 	Watch func(events int64)
 	// Warn, unless nil, gets the warnings of the approval before anything is queued. Its error ends the approval.
-	Warn func(replay.ApprovalPreview) error
+	Warn func(record.ApprovalPreview) error
 }
 
 // ApproveAgain approves a simulation for the handler's present code, if that gives the same results. It cancels the
 // unfinished applies of the simulation, which it returns; the new one sends what they have not, and leaves out
 // what they left out.
-func (s Approver) ApproveAgain(ctx context.Context, carry Carry) (run replay.Replay, ended []string, err error) {
+func (s Approver) ApproveAgain(ctx context.Context, carry Carry) (run record.Replay, ended []string, err error) {
 	simulation, err := s.Replay(ctx, carry.ID)
 	if err == nil && simulation.Simulation != "" {
 		simulation, err = s.Replay(ctx, simulation.Simulation)
@@ -56,7 +56,7 @@ func (s Approver) ApproveAgain(ctx context.Context, carry Carry) (run replay.Rep
 	if err != nil {
 		return run, nil, err
 	}
-	again := replay.Approval{
+	again := record.Approval{
 		Simulation: simulation.ID, NewID: carry.NewID, Limits: carry.Limits,
 		Accepted: carry.Accepted,
 	}
@@ -92,7 +92,7 @@ func (s Approver) ApproveAgain(ctx context.Context, carry Carry) (run replay.Rep
 			if err != nil {
 				return err
 			}
-			if now.State != replay.Done && now.State != replay.Cancelled {
+			if now.State != record.Done && now.State != record.Cancelled {
 				if err := lifecycle.CancelLocked(ctx, tx, now); err != nil {
 					return err
 				}
@@ -113,17 +113,17 @@ func (s Approver) ApproveAgain(ctx context.Context, carry Carry) (run replay.Rep
 }
 
 // nameAgain returns the id of the new apply. It refuses to lift the limit of a canary unasked.
-func (s Approver) nameAgain(ctx context.Context, carry Carry, simulation replay.Replay, earlier []replay.Replay) (
+func (s Approver) nameAgain(ctx context.Context, carry Carry, simulation record.Replay, earlier []record.Replay) (
 	string, error,
 ) {
-	name := replay.NameOfApply(simulation.ID, "apply")
+	name := record.NameOfApply(simulation.ID, "apply")
 	for _, old := range earlier {
 		name = old.ID
 		if old.Limits.Effects > 0 && carry.Limits == nil {
 			return "", bilingual.Errorf(
 				"%s is a canary: say with --limit-effects how many more effects may be sent, or 0 for all: %w",
 				"%s é um canário: diga com --limit-effects quantos efeitos mais podem sair, ou 0 para todos: %w",
-				old.ID, replay.ErrUsage)
+				old.ID, record.ErrUsage)
 		}
 	}
 	if carry.NewID != "" {
@@ -134,7 +134,7 @@ func (s Approver) nameAgain(ctx context.Context, carry Carry, simulation replay.
 
 // requireSameResults computes a simulation again with the present code, and refuses if any result differs. The approver
 // has seen only the earlier results.
-func (s Approver) requireSameResults(ctx context.Context, simulation replay.Replay, watch func(int64)) error {
+func (s Approver) requireSameResults(ctx context.Context, simulation record.Replay, watch func(int64)) error {
 	handler, err := s.Handlers.Get(simulation.Handler)
 	if err != nil {
 		return err
@@ -156,7 +156,7 @@ func (s Approver) requireSameResults(ctx context.Context, simulation replay.Repl
 				"since has that effect too; simulate again: %w",
 			"não se pôde mostrar que o código atual dá os resultados da simulação, por exemplo para %s; um apagamento "+
 				"desde então também tem esse efeito; simule de novo: %w",
-			other, replay.ErrNotAllowed)
+			other, record.ErrNotAllowed)
 	}
 	return nil
 }

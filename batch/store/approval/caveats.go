@@ -9,13 +9,14 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 )
 
 // listCaveats lists what an approver must know beyond the numbers of a simulation: signs of a rename,
 // and that the apply cannot be held to its effects.
-func (s Approver) listCaveats(ctx context.Context, simulation replay.Replay, h replay.Handler,
-	sheet *replay.ApprovalSheet,
+func (s Approver) listCaveats(ctx context.Context, simulation record.Replay, h replay.Handler,
+	sheet *record.ApprovalSheet,
 ) (list []message.Message, err error) {
 	former, _, err := s.replays.FormerConsumer(ctx, h)
 	if err != nil || simulation.Summary == nil {
@@ -29,7 +30,7 @@ func (s Approver) listCaveats(ctx context.Context, simulation replay.Replay, h r
 	}
 	// The simulation's count of effects that wait is outdated once a reviewer has freed their way.
 	counted := simulation.Summary.AllEffects()
-	if !slices.ContainsFunc(sheet.Held, func(held replay.HeldBack) bool { return held.Reason == replay.HoldBehind }) {
+	if !slices.ContainsFunc(sheet.Held, func(held record.HeldBack) bool { return held.Reason == record.HoldBehind }) {
 		counted.Blocked = 0
 	}
 	list = append(list, message.OrderWarnings(counted.Blocked, counted.EarlierMissing, counted.LaterSent)...)

@@ -7,7 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -45,5 +45,5 @@ func (s Approver) refuseBeforeAcceptance(ctx context.Context, id string) error {
 	return bilingual.Errorf(
 		"%s was accepted after this simulation, so an apply would do less than it shows; simulate again",
 		"%s foi aceita depois desta simulação, e uma aplicação faria menos do que ela mostra; simule de novo",
-		since[0]).Because(replay.ErrNotAllowed)
+		since[0]).Because(record.ErrNotAllowed)
 }

@@ -11,14 +11,14 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
 // ruleMoved reports whether the configured rule differs from a stored one. A value that this version of the program
 // derives, and that the storing version left empty, does not count as a difference.
-func ruleMoved(then, now replay.Rule) bool {
+func ruleMoved(then, now record.Rule) bool {
 	then.Deduplicator = cmp.Or(then.Deduplicator, now.Deduplicator)
 	then.Quarantine = cmp.Or(then.Quarantine, now.Quarantine)
 	then.LacksMode = now.LacksMode
@@ -51,7 +51,7 @@ func (s Approver) AppliedAs(ctx context.Context, id string) ([]message.Message, 
 // listDrift lists what has changed since a simulation, so that the approver knows how far its figures still hold. It
 // looks at earlier applies of it, the rows of its diff, the events in its scope, and the configuration. Events that
 // have arrived since also go on the sheet.
-func (s Approver) listDrift(ctx context.Context, simulation replay.Replay, sheet *replay.ApprovalSheet) (
+func (s Approver) listDrift(ctx context.Context, simulation record.Replay, sheet *record.ApprovalSheet) (
 	[]message.Message, error,
 ) {
 	handler, err := s.Handlers.Get(simulation.Handler)

@@ -9,8 +9,8 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger/canonical"
 )
 
@@ -21,15 +21,15 @@ const outsideScopeSQL = `
 
 // checkExclusion returns what an approval leaves out in its stored form: sorted, and each kind with its corrections.
 // It refuses a name that the simulation lacks, because the apply would then change what the approver meant to spare.
-func (s Approver) checkExclusion(ctx context.Context, simulation replay.Replay, leftOut replay.Exclusion) (
-	replay.Exclusion, error,
+func (s Approver) checkExclusion(ctx context.Context, simulation record.Replay, leftOut record.Exclusion) (
+	record.Exclusion, error,
 ) {
 	for _, kind := range leftOut.Kinds {
-		if simulation.Rules[kind].Mode != replay.ModeApply {
-			return leftOut, message.Refuse(message.KindNotSent(kind), replay.ErrUsage)
+		if simulation.Rules[kind].Mode != record.ModeApply {
+			return leftOut, message.Refuse(message.KindNotSent(kind), record.ErrUsage)
 		}
 	}
-	leftOut.Kinds = replay.WithCorrections(simulation.Rules, leftOut.Kinds)
+	leftOut.Kinds = record.WithCorrections(simulation.Rules, leftOut.Kinds)
 	leftOut.Orders = slices.Compact(slices.Sorted(slices.Values(leftOut.Orders)))
 	for i, key := range leftOut.Orders {
 		leftOut.Orders[i] = canonical.Text(key)
@@ -43,7 +43,7 @@ func (s Approver) checkExclusion(ctx context.Context, simulation replay.Replay, 
 		return leftOut, fmt.Errorf("keys to leave out of %s: %w", simulation.ID, err)
 	}
 	if len(outside) > 0 {
-		return leftOut, message.Refuse(message.KeyNotSimulated(outside[0]), replay.ErrUsage)
+		return leftOut, message.Refuse(message.KeyNotSimulated(outside[0]), record.ErrUsage)
 	}
 	return leftOut, nil
 }

@@ -9,7 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/send/binding"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -28,7 +28,7 @@ const unrecordedExport = "unrecorded-export"
 var errUnrecordedExport = bilingual.New(
 	"a later export could not be recorded, so what it shows would leave again; run the repair with that export until it is",
 	"uma exportação posterior não pôde ser registrada, e o que ela mostra sairia de novo; repita o reparo com ela até que seja",
-).Because(replay.ErrNotAllowed)
+).Because(record.ErrNotAllowed)
 
 // stopWarnings has the reasons that an approver may know better about. Each text takes the plan's name.
 var stopWarnings = map[string][2]string{
@@ -66,7 +66,7 @@ func readStops(ctx context.Context, q db.Querier, simulation string) (stops []pl
 }
 
 // warnOfStops repeats to an approver why the plan's own command has not sent it.
-func (s Approver) warnOfStops(ctx context.Context, preview *replay.ApprovalPreview) error {
+func (s Approver) warnOfStops(ctx context.Context, preview *record.ApprovalPreview) error {
 	stops, err := readStops(ctx, s.Pool, preview.Simulation.ID)
 	for _, stop := range stops {
 		texts, isWarning := stopWarnings[stop.Kind]
@@ -81,7 +81,7 @@ func (s Approver) warnOfStops(ctx context.Context, preview *replay.ApprovalPrevi
 
 // guardPlan refuses an apply that would be wrong whatever its approver knows. Call it in the transaction that queues
 // the apply.
-func (s Approver) guardPlan(ctx context.Context, tx pgx.Tx, request replay.Request, apply replay.Replay,
+func (s Approver) guardPlan(ctx context.Context, tx pgx.Tx, request record.Request, apply record.Replay,
 	accepted []string,
 ) error {
 	stops, err := readStops(ctx, tx, apply.Simulation)
@@ -135,7 +135,7 @@ func refuseUnreadExport(ctx context.Context, tx pgx.Tx, repair, simulation strin
 	return errUnrecordedExport
 }
 
-func guardPlanOfFile(ctx context.Context, tx pgx.Tx, repair string, apply replay.Replay, shown []planStop) error {
+func guardPlanOfFile(ctx context.Context, tx pgx.Tx, repair string, apply record.Replay, shown []planStop) error {
 	if _, err := tx.Exec(ctx, approveInTurnSQL); err != nil {
 		return err
 	}
@@ -160,7 +160,7 @@ func guardPlanOfFile(ctx context.Context, tx pgx.Tx, repair string, apply replay
 			return bilingual.Errorf(
 				"%s is equal to %s, which may have run for %d of the same ids, and the plan did not show that; run the repair again",
 				"%s é igual a %s, que pode ter sido executado para %d dos mesmos ids, e o plano não mostrou isso; repita o reparo",
-				repeat.Step, repeat.Earlier, repeat.Count).Because(replay.ErrNotAllowed)
+				repeat.Step, repeat.Earlier, repeat.Count).Because(record.ErrNotAllowed)
 		}
 	}
 	return err

@@ -12,7 +12,7 @@ import (
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/judge/objection"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/doubtful"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -41,15 +41,15 @@ func (s Approver) askAboutHistories(ctx context.Context, q *questioner) error {
 	})
 	switch held := doubts.Held(); {
 	case held == nil:
-	case slices.Contains(q.accepted, replay.AcceptHistory):
-		q.ask(replay.AcceptHistory, doubts.HeldKeys(), held.AsOverwritten()...)
+	case slices.Contains(q.accepted, record.AcceptHistory):
+		q.ask(record.AcceptHistory, doubts.HeldKeys(), held.AsOverwritten()...)
 	default:
 		preview.Warnings = append(preview.Warnings, held.AsHeld()...)
-		preview.Sheet.Hold(replay.HeldBack{Reason: replay.HoldDoubtful, Count: held.Count()})
+		preview.Sheet.Hold(record.HeldBack{Reason: record.HoldDoubtful, Count: held.Count()})
 		preview.LeftOut.Orders = slices.Sorted(slices.Values(append(doubts.HeldKeys(), preview.LeftOut.Orders...)))
 	}
 	if weak := doubts.Weak(); weak != nil {
-		q.askAboutKeys(replay.AcceptHistory, doubts.WeakKeys(), weak.AsOverwritten()...)
+		q.askAboutKeys(record.AcceptHistory, doubts.WeakKeys(), weak.AsOverwritten()...)
 	}
 	return err
 }
@@ -72,15 +72,15 @@ func (s Approver) askAboutObjections(ctx context.Context, q *questioner) error {
 		found, err = search.Find(ctx, tx)
 		return err
 	})
-	ask := func(name string, keys []string, some replay.Objections) {
+	ask := func(name string, keys []string, some record.Objections) {
 		q.askAboutKeys(name, keys, some.Messages()...)
 	}
-	ask(replay.AcceptRepeat, found.RepeatKeys,
-		replay.Objections{Twins: found.Twins, SentByOtherPath: found.SentByOtherPath})
-	ask(replay.AcceptEdit, found.KeptKeys, replay.Objections{OfKeptRows: found.OfKeptRows})
-	ask(replay.AcceptSource, found.SourceKeys,
-		replay.Objections{Source: found.Source, Placeholders: found.Placeholders})
-	ask(replay.AcceptRepair, found.RepairKeys, replay.Objections{MaybeRepaired: found.MaybeRepaired})
+	ask(record.AcceptRepeat, found.RepeatKeys,
+		record.Objections{Twins: found.Twins, SentByOtherPath: found.SentByOtherPath})
+	ask(record.AcceptEdit, found.KeptKeys, record.Objections{OfKeptRows: found.OfKeptRows})
+	ask(record.AcceptSource, found.SourceKeys,
+		record.Objections{Source: found.Source, Placeholders: found.Placeholders})
+	ask(record.AcceptRepair, found.RepairKeys, record.Objections{MaybeRepaired: found.MaybeRepaired})
 	if len(found.UnfinishedSources) > 0 {
 		q.Drift = append(q.Drift, message.Of(bilingual.Errorf(
 			`source %s is too large to be searched for changed events now; "reprise source verify" reads all of it`,

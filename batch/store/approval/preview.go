@@ -12,16 +12,16 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/debt"
 	"reprise.dev/reprise/batch/record/replayid"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store/internal/base"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
 // PreviewOf describes the apply that an approval would start, and what has changed since its simulation. Its figures
 // are without the part that is left out, and without the rows that the apply leaves as edited.
-func (s Approver) PreviewOf(ctx context.Context, approved replay.Approval) (replay.ApprovalPreview, error) {
+func (s Approver) PreviewOf(ctx context.Context, approved record.Approval) (record.ApprovalPreview, error) {
 	preview, err := s.outlineApproval(ctx, approved)
 	if err != nil {
 		return preview, err
@@ -30,7 +30,7 @@ func (s Approver) PreviewOf(ctx context.Context, approved replay.Approval) (repl
 	if err != nil {
 		return preview, err
 	}
-	spared := replay.Exclusion{Orders: slices.Concat(preview.LeftOut.Orders, edited), Kinds: preview.LeftOut.Kinds}
+	spared := record.Exclusion{Orders: slices.Concat(preview.LeftOut.Orders, edited), Kinds: preview.LeftOut.Kinds}
 	preview.Totals, preview.Told, err = s.TotalsWithout(ctx, approved.Simulation, spared)
 	if err != nil {
 		return preview, err
@@ -40,7 +40,7 @@ func (s Approver) PreviewOf(ctx context.Context, approved replay.Approval) (repl
 	}
 	countSends(&preview, spared)
 	mayNotSendAll := preview.Limits.Effects > 0 || len(spared.Kinds) > 0
-	if mayNotSendAll && replay.Sends(preview.Simulation.Rules) {
+	if mayNotSendAll && record.Sends(preview.Simulation.Rules) {
 		advanced, err := s.advancedRows(ctx, preview.Simulation, spared.Orders)
 		if err != nil {
 			return preview, err
@@ -53,13 +53,13 @@ func (s Approver) PreviewOf(ctx context.Context, approved replay.Approval) (repl
 		return preview, err
 	}
 	warnOfForestalled(&preview)
-	if outdated := s.refuseBeforeAcceptance(ctx, approved.Simulation); errors.Is(outdated, replay.ErrNotAllowed) {
+	if outdated := s.refuseBeforeAcceptance(ctx, approved.Simulation); errors.Is(outdated, record.ErrNotAllowed) {
 		preview.Warnings = slices.Insert(preview.Warnings, 0, message.Of(outdated))
 	} else if outdated != nil {
 		return preview, outdated
 	}
 	if preview.HasNewWork {
-		preview.Warnings = slices.Insert(preview.Warnings, 0, message.Of(replay.ErrNewWork))
+		preview.Warnings = slices.Insert(preview.Warnings, 0, message.Of(record.ErrNewWork))
 	}
 	if err := s.warnOfSlips(ctx, &preview); err != nil {
 		return preview, err
@@ -72,18 +72,18 @@ func (s Approver) PreviewOf(ctx context.Context, approved replay.Approval) (repl
 const hasNewWorkSQL = `select ` + debt.HasNewWorkSQL + ` from reprocessamento simulation where id = $1`
 
 // outlineApproval returns the part of a preview that decides whether an approval is allowed, and what it holds back.
-func (s Approver) outlineApproval(ctx context.Context, approved replay.Approval) (
-	preview replay.ApprovalPreview, err error,
+func (s Approver) outlineApproval(ctx context.Context, approved record.Approval) (
+	preview record.ApprovalPreview, err error,
 ) {
 	simulation, err := s.Replay(ctx, approved.Simulation)
 	if err != nil {
 		return preview, err
 	}
-	hasEnded := simulation.State == replay.Done || simulation.State == replay.Partial
-	if simulation.Mode != replay.Simulate || !hasEnded {
+	hasEnded := simulation.State == record.Done || simulation.State == record.Partial
+	if simulation.Mode != record.Simulate || !hasEnded {
 		return preview, message.Wrap(message.Approving(simulation.ID),
 			message.Wrap(message.NotSimulation(message.Word(simulation.Mode), message.Word(simulation.State)),
-				replay.ErrState))
+				record.ErrState))
 	}
 	leftOut, err := s.checkExclusion(ctx, simulation, approved.LeftOut)
 	if err != nil {
@@ -93,16 +93,16 @@ func (s Approver) outlineApproval(ctx context.Context, approved replay.Approval)
 	if err != nil {
 		return preview, err
 	}
-	preview = replay.ApprovalPreview{
+	preview = record.ApprovalPreview{
 		Simulation: simulation, NewID: newID,
 		RequestedBy: simulation.RequestedBy,
 		Rules:       base.SuppressKinds(simulation.Rules, leftOut.Kinds),
 		Limits:      *cmp.Or(approved.Limits, &simulation.Limits),
 		LeftOut:     leftOut,
 		Moved:       s.Differences(simulation), Drift: []message.Message{},
-		Sheet: &replay.ApprovalSheet{},
+		Sheet: &record.ApprovalSheet{},
 	}
-	preview.Sheet.Hold(replay.HeldBack{Reason: replay.HoldLeftOut, Count: int64(len(leftOut.Orders))})
+	preview.Sheet.Hold(record.HeldBack{Reason: record.HoldLeftOut, Count: int64(len(leftOut.Orders))})
 	if simulation.Summary != nil {
 		preview.Effects = maps.Clone(simulation.Summary.Effects)
 	}
@@ -132,19 +132,19 @@ func (s Approver) nameApply(ctx context.Context, simulation, asked string) (stri
 	if isChosenName(simulation, asked) {
 		return asked, nil
 	}
-	return replayid.OfApply(ctx, s.Pool, simulation, cmp.Or(asked, replay.NameOfApply(simulation, "apply")))
+	return replayid.OfApply(ctx, s.Pool, simulation, cmp.Or(asked, record.NameOfApply(simulation, "apply")))
 }
 
 func isChosenName(simulation, asked string) bool {
-	defaults := []string{"", replay.NameOfApply(simulation, "apply"), replay.NameOfApply(simulation, replay.ModeApply)}
+	defaults := []string{"", record.NameOfApply(simulation, "apply"), record.NameOfApply(simulation, record.ModeApply)}
 	return !slices.Contains(defaults, asked)
 }
 
 // countSends takes what an approval spares out of the simulation's counts of effects to send.
-func countSends(preview *replay.ApprovalPreview, spared replay.Exclusion) {
+func countSends(preview *record.ApprovalPreview, spared record.Exclusion) {
 	var corrections int64
 	for kind, counted := range preview.Effects {
-		isSent := slices.ContainsFunc(preview.Sends, func(k replay.KindToSend) bool { return k.Kind == kind })
+		isSent := slices.ContainsFunc(preview.Sends, func(k record.KindToSend) bool { return k.Kind == kind })
 		switch {
 		case isSent:
 		case slices.Contains(spared.Kinds, kind):
@@ -154,7 +154,7 @@ func countSends(preview *replay.ApprovalPreview, spared replay.Exclusion) {
 			counted.Applied = 0
 		}
 		preview.Effects[kind] = counted
-		if replay.Corrections(preview.Rules)[kind] != "" {
+		if record.Corrections(preview.Rules)[kind] != "" {
 			corrections += counted.Applied
 		}
 	}
@@ -163,7 +163,7 @@ func countSends(preview *replay.ApprovalPreview, spared replay.Exclusion) {
 }
 
 // tableOf returns the state table of a replay's handler, or nil if the handler has none.
-func (s Approver) tableOf(ctx context.Context, r replay.Replay) (*state.Table, error) {
+func (s Approver) tableOf(ctx context.Context, r record.Replay) (*state.Table, error) {
 	handler, err := s.Handlers.Get(r.Handler)
 	if err != nil && r.Scope.IsOfRepairFile() {
 		return nil, bilingual.Errorf("%s is the plan of a repair file, so name that file with --config",
@@ -176,6 +176,6 @@ func (s Approver) tableOf(ctx context.Context, r replay.Replay) (*state.Table, e
 }
 
 // ApprovalPreview describes the apply that approving a simulation would start, and what changed since the simulation.
-func (s Approver) ApprovalPreview(ctx context.Context, id, newID string) (replay.ApprovalPreview, error) {
-	return s.PreviewOf(ctx, replay.Approval{Simulation: id, NewID: newID})
+func (s Approver) ApprovalPreview(ctx context.Context, id, newID string) (record.ApprovalPreview, error) {
+	return s.PreviewOf(ctx, record.Approval{Simulation: id, NewID: newID})
 }

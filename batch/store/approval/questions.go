@@ -8,8 +8,8 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/replayid"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send/hold"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -19,7 +19,7 @@ import (
 
 // questioner collects the questions of one approval.
 type questioner struct {
-	*replay.ApprovalPreview
+	*record.ApprovalPreview
 	accepted []string
 	// toLeaveOut has the keys of the open questions about rows. They are left out at the end, so that an approver sees
 	// all questions about a key at once.
@@ -31,7 +31,7 @@ func (q *questioner) ask(name string, keys []string, reasons ...message.Message)
 	if len(keys) == 0 {
 		return false
 	}
-	question := replay.Question{
+	question := record.Question{
 		Name: name, IsAccepted: slices.Contains(q.accepted, name),
 		AllKeys: slices.Compact(slices.Sorted(slices.Values(keys))),
 	}
@@ -51,7 +51,7 @@ func (q *questioner) askAboutKeys(name string, keys []string, reasons ...message
 }
 
 // askQuestions finds what speaks against the apply, and leaves out the keys that wait for an answer.
-func (s Approver) askQuestions(ctx context.Context, preview *replay.ApprovalPreview, approved replay.Approval) error {
+func (s Approver) askQuestions(ctx context.Context, preview *record.ApprovalPreview, approved record.Approval) error {
 	q := &questioner{ApprovalPreview: preview, accepted: approved.Accepted}
 	if err := s.leaveRepairedRows(ctx, preview, q.accepted); err != nil {
 		return err
@@ -69,7 +69,7 @@ func (s Approver) askQuestions(ctx context.Context, preview *replay.ApprovalPrev
 	before := len(preview.LeftOut.Orders)
 	leftOut := slices.Compact(slices.Sorted(slices.Values(append(q.toLeaveOut, preview.LeftOut.Orders...))))
 	preview.LeftOut.Orders = leftOut
-	preview.Sheet.Hold(replay.HeldBack{Reason: replay.HoldQuestioned, Count: int64(len(leftOut) - before)})
+	preview.Sheet.Hold(record.HeldBack{Reason: record.HoldQuestioned, Count: int64(len(leftOut) - before)})
 	return nil
 }
 
@@ -84,7 +84,7 @@ func (s Approver) askAboutRepeats(ctx context.Context, q *questioner) error {
 	}
 	var repeats int64
 	for kind, counted := range q.Simulation.Summary.Effects {
-		if q.Rules[kind].Mode == replay.ModeApply {
+		if q.Rules[kind].Mode == record.ModeApply {
 			repeats += counted.Repeats
 		}
 	}
@@ -93,7 +93,7 @@ func (s Approver) askAboutRepeats(ctx context.Context, q *questioner) error {
 	}
 	return db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
 		keys, err := db.Collect(ctx, tx, pgx.RowTo[string], repeatingKeysSQL, q.Simulation.ID, q.LeftOut.Orders)
-		q.askAboutKeys(replay.AcceptRepeat, keys, message.WouldRepeat(repeats))
+		q.askAboutKeys(record.AcceptRepeat, keys, message.WouldRepeat(repeats))
 		return err
 	})
 }
@@ -110,11 +110,11 @@ func (s Approver) askAboutEffects(ctx context.Context, q *questioner, coveredKin
 	}
 	var coverable, sequenced []string
 	for kind, rule := range q.Rules {
-		stored := replay.StoredKind(q.Rules, kind)
+		stored := record.StoredKind(q.Rules, kind)
 		if slices.Contains(hold.CoverableKinds(q.Rules), stored) && !slices.Contains(coveredKinds, stored) {
 			coverable = append(coverable, kind)
 		}
-		if rule.Mode == replay.ModeApply && hold.AsksIfOvertaken(s.Rules, simulation.Handler, kind) {
+		if rule.Mode == record.ModeApply && hold.AsksIfOvertaken(s.Rules, simulation.Handler, kind) {
 			sequenced = append(sequenced, kind)
 		}
 	}
@@ -133,19 +133,19 @@ func (s Approver) askAboutEffects(ctx context.Context, q *questioner, coveredKin
 			Overtaken(ctx, tx, q.Rules, simulation.ID)
 		return err
 	})
-	q.HeldEffects = map[string]replay.HoldReason{}
-	if q.ask(replay.AcceptOvertaken, overtaken.RowKeys(), message.Of(bilingual.Errorf(
+	q.HeldEffects = map[string]record.HoldReason{}
+	if q.ask(record.AcceptOvertaken, overtaken.RowKeys(), message.Of(bilingual.Errorf(
 		`effects that would arrive after a later one of their kind and key: %d. If that does no harm, give the kind `+
 			`when = "always"; to drop them, give it when = "if-written"`,
 		`efeitos que chegariam depois de um posterior do mesmo tipo e chave: %d. Se isso não faz mal, dê ao tipo `+
 			`when = "always"; para descartá-los, dê-lhe when = "if-written"`, len(overtaken)))) {
 		for key := range overtaken {
-			q.HeldEffects[key] = replay.HoldOvertaken
+			q.HeldEffects[key] = record.HoldOvertaken
 		}
 	}
-	if q.ask(replay.AcceptUnrecorded, unrecorded.RowKeys(), replay.DescribeUnrecorded(unrecorded.ByKind())...) {
+	if q.ask(record.AcceptUnrecorded, unrecorded.RowKeys(), record.DescribeUnrecorded(unrecorded.ByKind())...) {
 		for key := range unrecorded {
-			q.HeldEffects[key] = replay.HoldUnrecorded
+			q.HeldEffects[key] = record.HoldUnrecorded
 		}
 	}
 	return err
@@ -160,7 +160,7 @@ const answeredAppliesSQL = `
 
 // nameForAnswers returns the name of the apply. An approval that is repeated returns the earlier apply, but that one
 // holds what its own approver has not accepted. So a new answer needs a new apply.
-func (s Approver) nameForAnswers(ctx context.Context, preview replay.ApprovalPreview, asked string) (string, error) {
+func (s Approver) nameForAnswers(ctx context.Context, preview record.ApprovalPreview, asked string) (string, error) {
 	var names, keys []string
 	for _, question := range preview.Questions {
 		if question.IsAccepted {
@@ -178,14 +178,14 @@ func (s Approver) nameForAnswers(ctx context.Context, preview replay.ApprovalPre
 	}
 	if isChosenName(preview.Simulation.ID, asked) {
 		return "", bilingual.Errorf("%s was approved without that answer; name another apply with --id: %w",
-			"%s foi aprovada sem essa resposta; indique outra aplicação com --id: %w", asked, replay.ErrState)
+			"%s foi aprovada sem essa resposta; indique outra aplicação com --id: %w", asked, record.ErrState)
 	}
 	return replayid.Free(ctx, s.Pool, preview.NewID)
 }
 
 // storeAnswers lets a new apply write and send what its approver has accepted, and notes what it leaves out.
-func (s Approver) storeAnswers(ctx context.Context, tx pgx.Tx, apply replay.Replay, preview replay.ApprovalPreview,
-	approved replay.Approval,
+func (s Approver) storeAnswers(ctx context.Context, tx pgx.Tx, apply record.Replay, preview record.ApprovalPreview,
+	approved record.Approval,
 ) error {
 	for _, question := range slices.Concat(preview.Questions, approved.Shown) {
 		var err error
@@ -193,7 +193,7 @@ func (s Approver) storeAnswers(ctx context.Context, tx pgx.Tx, apply replay.Repl
 		case question.IsAccepted:
 			err = hold.Accept(ctx, tx, apply.ID, question.Name, question.AllKeys)
 		// The gate lists the effects of those two by itself.
-		case question.Name != replay.AcceptUnrecorded && question.Name != replay.AcceptOvertaken:
+		case question.Name != record.AcceptUnrecorded && question.Name != record.AcceptOvertaken:
 			err = hold.NoteUnanswered(ctx, tx, apply, question.Name, question.AllKeys)
 		}
 		if err != nil {

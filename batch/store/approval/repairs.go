@@ -9,14 +9,14 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/repaired"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
 // leaveRepairedRows adds the rows that a repair file has written to what an approval leaves out. The apply would leave
 // them anyway, but would then end partial.
-func (s Approver) leaveRepairedRows(ctx context.Context, preview *replay.ApprovalPreview, accepted []string) error {
+func (s Approver) leaveRepairedRows(ctx context.Context, preview *record.ApprovalPreview, accepted []string) error {
 	simulation := preview.Simulation
 	if simulation.Summary == nil || simulation.Summary.Changed == 0 {
 		return nil
@@ -29,20 +29,20 @@ func (s Approver) leaveRepairedRows(ctx context.Context, preview *replay.Approva
 	if err != nil || table == nil {
 		return err
 	}
-	var rows replay.OfRepairs
+	var rows record.OfRepairs
 	err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) (err error) {
 		rows, err = repaired.InSimulation(ctx, tx, simulation, table, mostEditedKeys)
 		return err
 	})
 	switch {
 	case err != nil || rows.Count == 0:
-	case slices.Contains(accepted, replay.AcceptRepair):
+	case slices.Contains(accepted, record.AcceptRepair):
 		preview.Warnings = append(preview.Warnings, message.Of(bilingual.Errorf(
 			"this takes back what repair %s has written; rows: %d", "isto desfaz o que o reparo %s gravou; linhas: %d",
 			strings.Join(rows.Repairs, ", "), rows.Count)))
 	default:
 		preview.Warnings = append(preview.Warnings, rows.AsRows())
-		preview.Sheet.Hold(replay.HeldBack{Reason: replay.HoldRepaired, Count: rows.Count, Repairs: rows.Repairs})
+		preview.Sheet.Hold(record.HeldBack{Reason: record.HoldRepaired, Count: rows.Count, Repairs: rows.Repairs})
 		preview.Sheet.IsUpperBound = rows.Count > int64(len(rows.Keys))
 		preview.LeftOut.Orders = slices.Compact(slices.Sorted(slices.Values(append(rows.Keys,
 			preview.LeftOut.Orders...))))
@@ -51,8 +51,8 @@ func (s Approver) leaveRepairedRows(ctx context.Context, preview *replay.Approva
 }
 
 // releaseRepairedRows lets a new apply rewrite those rows, if its approver has chosen so.
-func (s Approver) releaseRepairedRows(ctx context.Context, tx pgx.Tx, apply replay.Replay, accepted []string) error {
-	if !slices.Contains(accepted, replay.AcceptRepair) {
+func (s Approver) releaseRepairedRows(ctx context.Context, tx pgx.Tx, apply record.Replay, accepted []string) error {
+	if !slices.Contains(accepted, record.AcceptRepair) {
 		return nil
 	}
 	table, err := s.tableOf(ctx, apply)
@@ -63,10 +63,10 @@ func (s Approver) releaseRepairedRows(ctx context.Context, tx pgx.Tx, apply repl
 }
 
 // warnOfForestalled names the repairs that may have sent some of the effects.
-func warnOfForestalled(preview *replay.ApprovalPreview) {
-	var effects replay.OfRepairs
+func warnOfForestalled(preview *record.ApprovalPreview) {
+	var effects record.OfRepairs
 	for _, held := range preview.Sheet.Held {
-		if held.Reason == replay.HoldForestalled {
+		if held.Reason == record.HoldForestalled {
 			effects.Count += held.Count
 			effects.Repairs = slices.Compact(slices.Sorted(slices.Values(append(effects.Repairs, held.Repairs...))))
 		}

@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/events/archive"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/lag"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
@@ -106,7 +107,7 @@ const overridesOfRowSQL = `
 
 // warnOfRows names the sources that fail, and the rows that may hold what the simulation does not know of. It returns
 // the keys of those that were edited since.
-func (s Approver) warnOfRows(ctx context.Context, preview *replay.ApprovalPreview) (editedKeys []string, err error) {
+func (s Approver) warnOfRows(ctx context.Context, preview *record.ApprovalPreview) (editedKeys []string, err error) {
 	unread, err := archive.UnreadSince(ctx, s.Pool, preview.Simulation.CreatedAt)
 	if err != nil {
 		return nil, err
@@ -137,7 +138,7 @@ func (s Approver) warnOfRows(ctx context.Context, preview *replay.ApprovalPrevie
 		return nil, err
 	}
 	warn(edited, message.KeepsEdited)
-	preview.Sheet.Hold(replay.HeldBack{Reason: replay.HoldEdited, Count: edited.Count})
+	preview.Sheet.Hold(record.HeldBack{Reason: record.HoldEdited, Count: edited.Count})
 	preview.Sheet.IsUpperBound = preview.Sheet.IsUpperBound || edited.Count > int64(len(edited.Keys))
 	if len(table.Required()) == 0 {
 		return edited.Keys, nil
@@ -160,11 +161,11 @@ func (s Approver) askAboutRows(ctx context.Context, q *questioner) error {
 		reason    func(int64, []string) message.Message
 	}{
 		{
-			replay.AcceptEdit, fmt.Sprintf(leftEditedSQL, message.RowEdited().Code(), table.Folds()),
+			record.AcceptEdit, fmt.Sprintf(leftEditedSQL, message.RowEdited().Code(), table.Folds()),
 			message.UndoesEdited,
 		},
-		{replay.AcceptEdit, fmt.Sprintf(acknowledgedSQL, table.Folds()), message.UndoesAcknowledged},
-		{replay.AcceptUnversioned, unversionedSQL, message.RowsUnversioned},
+		{record.AcceptEdit, fmt.Sprintf(acknowledgedSQL, table.Folds()), message.UndoesAcknowledged},
+		{record.AcceptUnversioned, unversionedSQL, message.RowsUnversioned},
 	} {
 		rows, err := s.nameRows(ctx, concern.sql, id,
 			pgx.StrictNamedArgs{"replay": id, "most": math.MaxInt32, "without": q.LeftOut.Orders})
@@ -178,7 +179,7 @@ func (s Approver) askAboutRows(ctx context.Context, q *questioner) error {
 }
 
 // warnOfRejects says beforehand why the apply of a fold will write no row.
-func (s Approver) warnOfRejects(ctx context.Context, preview *replay.ApprovalPreview, table *state.Table) error {
+func (s Approver) warnOfRejects(ctx context.Context, preview *record.ApprovalPreview, table *state.Table) error {
 	if !table.Folds() {
 		return nil
 	}
@@ -202,7 +203,7 @@ const advancedSQL = `
 				and ocorrido_em > @lag_since offset 0))`
 
 // advancedRows returns the rows that a replay of a fold moves past events, which a team's own consumer then skips.
-func (s Approver) advancedRows(ctx context.Context, run replay.Replay, without []string) (namedRows, error) {
+func (s Approver) advancedRows(ctx context.Context, run record.Replay, without []string) (namedRows, error) {
 	handler, err := s.Handlers.Get(run.Handler)
 	if err != nil || handler.State() == nil || !handler.State().Fold {
 		return namedRows{}, nil //nolint:nilerr // A host without the handler cannot tell, and may still cancel.
@@ -211,7 +212,7 @@ func (s Approver) advancedRows(ctx context.Context, run replay.Replay, without [
 }
 
 // rowsPastConsumer is [Service.advancedRows] for any state.
-func (s Approver) rowsPastConsumer(ctx context.Context, run replay.Replay, handler replay.Handler, without []string) (
+func (s Approver) rowsPastConsumer(ctx context.Context, run record.Replay, handler replay.Handler, without []string) (
 	namedRows, error,
 ) {
 	excuse, err := lag.Read(ctx, s.Pool, handler.Name(), 0, "")
@@ -227,9 +228,9 @@ func (s Approver) rowsPastConsumer(ctx context.Context, run replay.Replay, handl
 
 // PassedConsumer warns of an apply that has ended before it sent all effects, after it moved rows of a fold past their
 // events. The message is empty for any other replay.
-func (s Approver) PassedConsumer(ctx context.Context, run replay.Replay) (message.Message, error) {
+func (s Approver) PassedConsumer(ctx context.Context, run record.Replay) (message.Message, error) {
 	isUnfinished := slices.ContainsFunc(run.Lacks(), message.Unfinished().Equal)
-	if run.Mode != replay.Apply || !isUnfinished || !replay.Sends(run.Rules) {
+	if run.Mode != record.Apply || !isUnfinished || !record.Sends(run.Rules) {
 		return message.Message{}, nil
 	}
 	advanced, err := s.advancedRows(ctx, run, nil)
@@ -243,7 +244,7 @@ func (s Approver) PassedConsumer(ctx context.Context, run replay.Replay) (messag
 // does not come back to them after a revert. The message is empty if there are none.
 func (s Approver) RevertWarning(ctx context.Context, id string) (message.Message, error) {
 	run, err := s.Replay(ctx, id)
-	if err != nil || run.Mode != replay.Apply {
+	if err != nil || run.Mode != record.Apply {
 		return message.Message{}, err
 	}
 	handler, err := s.Handlers.Get(run.Handler)

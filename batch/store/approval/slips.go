@@ -9,20 +9,20 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
 const plannedKindsSQL = `select distinct tipo_efeito from reprocessamento_efeito where execucao_id = $1 order by 1`
 
 // eachSlipRecord visits the steps of a simulation that an approval with some rules would send.
-func eachSlipRecord(ctx context.Context, q db.Querier, simulation string, rules map[string]replay.Rule,
+func eachSlipRecord(ctx context.Context, q db.Querier, simulation string, rules map[string]record.Rule,
 	visit func(kind string, record slips.Record) error,
 ) error {
 	kinds, err := db.Collect(ctx, q, pgx.RowTo[string], plannedKindsSQL, simulation)
 	for _, kind := range kinds {
-		if rules[kind].Mode != replay.ModeApply {
+		if rules[kind].Mode != record.ModeApply {
 			continue
 		}
 		record, err := slips.ReadRecord(ctx, q, kind)
@@ -36,7 +36,7 @@ func eachSlipRecord(ctx context.Context, q db.Querier, simulation string, rules 
 	return err
 }
 
-func (s Approver) warnOfSlips(ctx context.Context, preview *replay.ApprovalPreview) error {
+func (s Approver) warnOfSlips(ctx context.Context, preview *record.ApprovalPreview) error {
 	if !preview.Simulation.Scope.IsOfRepairFile() {
 		return nil
 	}
@@ -54,7 +54,7 @@ const requestSumsSQL = `
 	from reparo, jsonb_path_query(passos -> @kind::text, '$.RequestsToDo[*] ? (exists(@.Total))') sum where nome = @repair`
 
 // warnOfRequestSums is for a step whose requests compute their own numbers. A preview has only the sums of the columns.
-func (s Approver) warnOfRequestSums(ctx context.Context, preview *replay.ApprovalPreview, kind string) error {
+func (s Approver) warnOfRequestSums(ctx context.Context, preview *record.ApprovalPreview, kind string) error {
 	var sums *string
 	names := pgx.StrictNamedArgs{"repair": preview.Simulation.Handler, "kind": kind}
 	if err := s.Pool.QueryRow(ctx, requestSumsSQL, names).Scan(&sums); err != nil || sums == nil {
@@ -82,7 +82,7 @@ const countingNamesSQL = `
 
 // acceptSlips refuses a plan with a finding that stops it. Otherwise it records what the approver has accepted, for the
 // findings that only the statements will show.
-func acceptSlips(ctx context.Context, tx pgx.Tx, apply replay.Replay, accepted []string) error {
+func acceptSlips(ctx context.Context, tx pgx.Tx, apply record.Replay, accepted []string) error {
 	accepted, err := db.Collect(ctx, tx, pgx.RowTo[string], countingNamesSQL,
 		pgx.StrictNamedArgs{"simulation": apply.Simulation, "accepted": accepted})
 	if err != nil {
@@ -110,7 +110,7 @@ func acceptSlips(ctx context.Context, tx pgx.Tx, apply replay.Replay, accepted [
 	case err != nil:
 		return err
 	case refusals != nil:
-		return message.Refuse(message.Lines(refusals), replay.ErrNotAllowed)
+		return message.Refuse(message.Lines(refusals), record.ErrNotAllowed)
 	}
 	_, err = tx.Exec(ctx, noteAnswersSQL, apply.Simulation, accepted)
 	return err
@@ -132,7 +132,7 @@ const newerRelativeSQL = `
 			where shown.simulacao_id = @simulation and list.reparo = regexp_replace(shown.reparo, '\.canary$', '')))`
 
 // refuseOvertakenPlan stands in for the comparison of requests, which only the file's own command can make.
-func refuseOvertakenPlan(ctx context.Context, tx pgx.Tx, apply replay.Replay, kind string) error {
+func refuseOvertakenPlan(ctx context.Context, tx pgx.Tx, apply record.Replay, kind string) error {
 	var other *string
 	repair, _, _ := strings.Cut(kind, ".")
 	err := tx.QueryRow(ctx, newerRelativeSQL,
@@ -143,5 +143,5 @@ func refuseOvertakenPlan(ctx context.Context, tx pgx.Tx, apply replay.Replay, ki
 	return bilingual.Errorf(
 		`%s: repair %s was approved after this plan was shown, and may do the same work; run "reprise repair" again to compare them`,
 		`%s: o reparo %s foi aprovado depois de este plano ser mostrado, e pode fazer o mesmo trabalho; repita "reprise repair" para compará-los`,
-		slips.OtherRepair, *other).Because(replay.ErrNotAllowed)
+		slips.OtherRepair, *other).Because(record.ErrNotAllowed)
 }

@@ -14,9 +14,9 @@ import (
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/judge/deploy/earlier"
 	"reprise.dev/reprise/batch/judge/past"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/record/trust"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -78,7 +78,7 @@ func (s Decider) storedPaths(c change.Change, paths []string) []string {
 	paths = slices.Clone(paths)
 	for _, member := range c.Differences.Members {
 		renamed := member
-		for _, renamed.Kind = range replay.KindNames(s.Rules, member.Kind) {
+		for _, renamed.Kind = range record.KindNames(s.Rules, member.Kind) {
 			if at := slices.Index(paths, renamed.Path()); at >= 0 {
 				paths[at] = member.Path()
 			}
@@ -96,7 +96,7 @@ func chooseMembers(deployed change.Change, paths []string) ([]change.Member, err
 		return nil, bilingual.Errorf(
 			"%s has no differing values to accept (%w); \"reprise change acknowledge\" closes other findings: %w",
 			"%s não tem valores diferentes a aceitar (%w); \"reprise change acknowledge\" fecha outros achados: %w",
-			deployed.Name(), headlineAsError(deployed), replay.ErrState)
+			deployed.Name(), headlineAsError(deployed), record.ErrState)
 	}
 	var all []string
 	var chosen []change.Member
@@ -110,14 +110,14 @@ func chooseMembers(deployed change.Change, paths []string) ([]change.Member, err
 	for _, path := range paths {
 		if !slices.Contains(all, path) {
 			return nil, bilingual.Errorf("%s does not differ in %q, only in %s: %w",
-				"%s não difere em %q, só em %s: %w", deployed.Name(), path, strings.Join(all, ", "), replay.ErrUsage)
+				"%s não difere em %q, só em %s: %w", deployed.Name(), path, strings.Join(all, ", "), record.ErrUsage)
 		}
 	}
 	if len(chosen) == 0 {
 		return nil, bilingual.Errorf(
 			"%s: nothing shows that the deploy changed %s, so these may be faults; if it did, name them with --member: %w",
 			"%s: nada mostra que a implantação mudou %s, e podem ser falhas; se mudou, indique-os com --member: %w",
-			deployed.Name(), strings.Join(all, ", "), replay.ErrState)
+			deployed.Name(), strings.Join(all, ", "), record.ErrState)
 	}
 	return chosen, nil
 }
@@ -156,7 +156,7 @@ func refuseBesideRepair(ctx context.Context, tx pgx.Tx, deployed change.Change) 
 		return bilingual.Errorf(
 			"%s: the apply %s would go on rewriting the past; finish or cancel it first: %w",
 			"%s: a aplicação %s continuaria a regravar o passado; termine-a ou cancele-a antes: %w",
-			deployed.Name(), repairing[0], replay.ErrState)
+			deployed.Name(), repairing[0], record.ErrState)
 	}
 	return nil
 }
@@ -192,7 +192,7 @@ func earlierFaultError(deployed change.Change, member change.Member, fault earli
 			"%s: uma linha falta ou está atrasada (%s), e após aceitar um reparo lhe daria o novo %s para todo o "+
 				"seu passado; dê à linha os valores do código anterior, à mão ou por um reparo com ele, ou "+
 				"reconheça esse achado: %w",
-			deployed.Name(), fault.Where, member.Path(), replay.ErrState)
+			deployed.Name(), fault.Where, member.Path(), record.ErrState)
 	}
 	if fault.OfFix {
 		return bilingual.Errorf(
@@ -200,7 +200,7 @@ func earlierFaultError(deployed change.Change, member change.Member, fault earli
 				"acknowledge its finding, and deploy again: %w",
 			"%s: %s, uma correção, achou valores errados de %s, e aceitar os manteria; volte àquele código, repare ou "+
 				"reconheça seu achado, e implante de novo: %w",
-			deployed.Name(), fault.Where, member.Path(), replay.ErrState)
+			deployed.Name(), fault.Where, member.Path(), record.ErrState)
 	}
 	if fault.WasLifted {
 		return bilingual.Errorf(
@@ -208,7 +208,7 @@ func earlierFaultError(deployed change.Change, member change.Member, fault earli
 				"from that value, mend the row and override it, or go back to the earlier code and repair it: %w",
 			"%s: %s foi suspenso, e aceitar manteria seu %s, por exemplo para %q; conserte a linha; se um fold continuou "+
 				"desse valor, conserte a linha e fixe-a, ou volte ao código anterior e repare-a: %w",
-			deployed.Name(), fault.Where, member.Path(), fault.Key, replay.ErrState)
+			deployed.Name(), fault.Where, member.Path(), fault.Key, record.ErrState)
 	}
 	wrongValue := bilingual.Errorf("%s had a wrong value before the deploy (%s)",
 		"%s tinha um valor errado antes da implantação (%s)", member.Path(), fault.Where)
@@ -222,7 +222,7 @@ func earlierFaultError(deployed change.Change, member change.Member, fault earli
 		"%s: %w, e aceitar o manteria; conserte a linha, fixe-a ou "+
 			"reconheça esse achado, e tente de novo após a próxima passada; ou aceite outros membros com --member; "+
 			"se a linha de um fold teve outro evento desde então, conserte-a e também reconheça o achado: %w",
-		deployed.Name(), wrongValue, replay.ErrState)
+		deployed.Name(), wrongValue, record.ErrState)
 }
 
 // recordAcceptance adds members to those that are accepted already, and stores what remains of the finding and of the
@@ -245,7 +245,7 @@ func recordAcceptance(ctx context.Context, tx pgx.Tx, deployed change.Change, ch
 		return bilingual.Errorf(
 			"%s: these members are accepted already, and what still differs in them needs a repair: %w",
 			"%s: estes membros já foram aceitos, e o que ainda difere neles precisa de reparo: %w", deployed.Name(),
-			replay.ErrState)
+			record.ErrState)
 	}
 	left := deployed.Differences.Without(chosen)
 	after := change.Open

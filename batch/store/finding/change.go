@@ -11,8 +11,8 @@ import (
 	"reprise.dev/reprise/batch/judge/check"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store/internal/base"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -57,7 +57,7 @@ func (s Decider) acknowledgeChange(ctx context.Context, seen change.Change, note
 
 func noOpenFinding(c change.Change) error {
 	return bilingual.Errorf("%s has no open finding (%w): %w", "%s não tem achado em aberto (%w): %w",
-		c.Name(), headlineAsError(c), replay.ErrState)
+		c.Name(), headlineAsError(c), record.ErrState)
 }
 
 // decideChange refuses a decision about anything but the finding that the person saw.
@@ -66,7 +66,7 @@ func (s Decider) decideChange(ctx context.Context, seen change.Change, note stri
 ) error {
 	if !isNote(note) {
 		return bilingual.Errorf("%s: write a note that says why: %w", "%s: escreva uma nota que diga por quê: %w",
-			seen.Name(), replay.ErrUsage)
+			seen.Name(), record.ErrUsage)
 	}
 	return db.InTx(ctx, s.Pool, func(tx pgx.Tx) error {
 		if _, err := tx.Exec(ctx, lockChangeSQL, seen.Number); err != nil {
@@ -79,10 +79,10 @@ func (s Decider) decideChange(ctx context.Context, seen change.Change, note stri
 		case deployed.ReplacedAt != nil:
 			return bilingual.Errorf("%s: a later deploy has replaced it; see \"reprise change show\": %w",
 				"%s: uma implantação posterior a substituiu; veja \"reprise change show\": %w", deployed.Name(),
-				replay.ErrState)
+				record.ErrState)
 		case deployed.Differences.Count() > seen.Differences.Count():
 			return bilingual.Errorf("%s: more was found since it was shown; look again: %w",
-				"%s: há mais achados do que os mostrados; olhe de novo: %w", deployed.Name(), replay.ErrState)
+				"%s: há mais achados do que os mostrados; olhe de novo: %w", deployed.Name(), record.ErrState)
 		}
 		if _, err := tx.Exec(ctx, base.NameOriginSQL, s.Origin); err != nil {
 			return err

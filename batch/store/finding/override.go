@@ -11,8 +11,8 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/judge/check"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/repaired"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -38,7 +38,7 @@ const (
 func (s Decider) Override(ctx context.Context, request change.OverrideRequest) (change.Override, error) {
 	if !isNote(request.Note) {
 		return change.Override{}, bilingual.Errorf("write a note that says why the rows are right: %w",
-			"escreva uma nota que diga por que as linhas estão certas: %w", replay.ErrUsage)
+			"escreva uma nota que diga por que as linhas estão certas: %w", record.ErrUsage)
 	}
 	handler, err := s.Handlers.Get(request.Handler)
 	if err != nil {
@@ -50,14 +50,14 @@ func (s Decider) Override(ctx context.Context, request change.OverrideRequest) (
 	}
 	if len(refusals) > 0 {
 		return change.Override{}, fmt.Errorf("%w: %w",
-			error(bilingual.List(refusals[:min(len(refusals), 10)])), replay.ErrState)
+			error(bilingual.List(refusals[:min(len(refusals), 10)])), record.ErrState)
 	}
 	return s.recordOverride(ctx, handler.Name(), rows, request.Note, func(pgx.Tx) error { return nil })
 }
 
 // AcknowledgeKeeping is [Service.Acknowledge], and also overrides the rows in which the check found other values, or
 // the messages, or both.
-func (s Decider) AcknowledgeKeeping(ctx context.Context, id, note string, seen *replay.Findings,
+func (s Decider) AcknowledgeKeeping(ctx context.Context, id, note string, seen *record.Findings,
 	keepsRows, keepsMessages bool,
 ) (change.Override, error) {
 	run, err := s.Replay(ctx, id)
@@ -91,15 +91,15 @@ func (s Decider) AcknowledgeKeeping(ctx context.Context, id, note string, seen *
 	refusals = slices.DeleteFunc(refusals, isAgreement)
 	if len(refusals) > 0 {
 		return change.Override{}, fmt.Errorf("%w: %w",
-			error(bilingual.List(refusals[:min(len(refusals), 10)])), replay.ErrState)
+			error(bilingual.List(refusals[:min(len(refusals), 10)])), record.ErrState)
 	}
 	if len(rows) == 0 && keepsMessages {
 		return change.Override{}, bilingual.Errorf("%s lists no message with other values to keep: %w",
-			"%s não lista mensagem com outros valores a manter: %w", id, replay.ErrState)
+			"%s não lista mensagem com outros valores a manter: %w", id, record.ErrState)
 	}
 	if len(rows) == 0 {
 		return change.Override{}, bilingual.Errorf("%s has no row with other values to keep: %w",
-			"%s não tem linha com outros valores a manter: %w", id, replay.ErrState)
+			"%s não tem linha com outros valores a manter: %w", id, record.ErrState)
 	}
 	return s.recordOverride(ctx, handler.Name(), rows, note, func(tx pgx.Tx) error {
 		return s.acknowledgeIn(ctx, tx, id, note, seen)
@@ -117,7 +117,7 @@ func (s Decider) OverrideRepairedRows(ctx context.Context, id, note string) (cha
 		return change.Override{}, err
 	}
 	table, err := s.Table(ctx, handler)
-	var rows replay.OfRepairs
+	var rows record.OfRepairs
 	if err == nil && table != nil {
 		err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) (err error) {
 			rows, err = repaired.InSimulation(ctx, tx, simulation, table, math.MaxInt32)
@@ -129,7 +129,7 @@ func (s Decider) OverrideRepairedRows(ctx context.Context, id, note string) (cha
 	}
 	if rows.Count == 0 {
 		return change.Override{}, bilingual.Errorf("%s has no row that a repair has written: %w",
-			"%s não tem linha que um reparo tenha gravado: %w", id, replay.ErrState)
+			"%s não tem linha que um reparo tenha gravado: %w", id, record.ErrState)
 	}
 	return s.Override(ctx, change.OverrideRequest{Handler: handler.Name(), Keys: rows.Keys, Note: note})
 }
@@ -165,7 +165,7 @@ func afterOverride(ctx context.Context, tx pgx.Tx, name string) (change.Override
 	}
 	if len(writing) > 0 && override.LiftedAt == nil {
 		return override, bilingual.Errorf("the apply %s may still write these rows; finish or cancel it first: %w",
-			"a aplicação %s ainda pode gravar estas linhas; termine-a ou cancele-a antes: %w", writing[0], replay.ErrState)
+			"a aplicação %s ainda pode gravar estas linhas; termine-a ou cancele-a antes: %w", writing[0], record.ErrState)
 	}
 	return override, check.AfterOverride(ctx, tx, override.Number)
 }
@@ -179,7 +179,7 @@ func (s Decider) ApproveOverride(ctx context.Context, name, note string) (change
 func (s Decider) LiftOverride(ctx context.Context, name, note string) (change.Override, error) {
 	if !isNote(note) {
 		return change.Override{}, bilingual.Errorf("%s: write a note that says why: %w",
-			"%s: escreva uma nota que diga por quê: %w", name, replay.ErrUsage)
+			"%s: escreva uma nota que diga por quê: %w", name, record.ErrUsage)
 	}
 	return s.decideOverride(ctx, name, false, note)
 }
@@ -205,17 +205,17 @@ func (s Decider) decideOverride(ctx context.Context, name string, approves bool,
 		case "mesma-pessoa":
 			return bilingual.Errorf("%s: %s has asked for it, so another role has to approve it: %w",
 				"%s: %s o pediu, então outro usuário do banco tem de aprová-lo: %w", name, override.DecidedBy,
-				replay.ErrNotAllowed)
+				record.ErrNotAllowed)
 		case "vigente":
-			return bilingual.Errorf("%s is in force already: %w", "%s já está em vigor: %w", name, replay.ErrState)
+			return bilingual.Errorf("%s is in force already: %w", "%s já está em vigor: %w", name, record.ErrState)
 		}
-		return bilingual.Errorf("%s was lifted: %w", "%s foi suspenso: %w", name, replay.ErrState)
+		return bilingual.Errorf("%s was lifted: %w", "%s foi suspenso: %w", name, record.ErrState)
 	})
 	return override, err
 }
 
 // AcknowledgeKeepingRows is [Decider.Acknowledge], and also overrides the rows in which the check found other values.
-func (s Decider) AcknowledgeKeepingRows(ctx context.Context, id, note string, seen *replay.Findings) (
+func (s Decider) AcknowledgeKeepingRows(ctx context.Context, id, note string, seen *record.Findings) (
 	change.Override, error,
 ) {
 	return s.AcknowledgeKeeping(ctx, id, note, seen, true, false)

@@ -10,6 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/judge/past"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
@@ -44,7 +45,7 @@ func (s Decider) membersToOverride(ctx context.Context, handler replay.Handler, 
 	}
 	isFound := map[[2]string]bool{}
 	rows, err = s.addMessages(ctx, handler, keys, rows, func(told past.ToldOtherwise, member string) (isNamed bool) {
-		for _, kind := range replay.KindNames(s.Rules, told.Kind) {
+		for _, kind := range record.KindNames(s.Rules, told.Kind) {
 			for _, path := range paths {
 				if isInPath(change.Member{Kind: kind, Name: member}.Path(), path) {
 					isFound[[2]string{told.Key, path}] = true

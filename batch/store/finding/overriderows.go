@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/repaired"
@@ -78,27 +79,27 @@ func (s Decider) compareKeys(ctx context.Context, handler replay.Handler, keys [
 	comparer := past.Comparer{
 		Pool: s.Pool, Ledger: effects, Handler: handler, Handlers: s.Handlers, Table: table, Rules: s.Rules,
 	}
-	return comparer.Run(ctx, past.Query{Scope: replay.Scope{Orders: keys}, ListsKeys: true})
+	return comparer.Run(ctx, past.Query{Scope: record.Scope{Orders: keys}, ListsKeys: true})
 }
 
 // checkOverride refuses keys and columns that the handler's table cannot have.
 func checkOverride(handler replay.Handler, table *state.Table, keys, columns []string) error {
 	if table == nil {
 		return bilingual.Errorf("the handler %s has no state, so it has no row to override: %w",
-			"o manipulador %s não tem estado, logo não tem linha a fixar: %w", handler.Name(), replay.ErrUsage)
+			"o manipulador %s não tem estado, logo não tem linha a fixar: %w", handler.Name(), record.ErrUsage)
 	}
 	if len(keys) == 0 {
-		return bilingual.Errorf("name the keys to override: %w", "indique as chaves a fixar: %w", replay.ErrUsage)
+		return bilingual.Errorf("name the keys to override: %w", "indique as chaves a fixar: %w", record.ErrUsage)
 	}
 	for _, key := range keys {
 		if err := table.CheckKey(key); err != nil {
-			return fmt.Errorf("%w: %w", err, replay.ErrUsage)
+			return fmt.Errorf("%w: %w", err, record.ErrUsage)
 		}
 	}
 	for _, column := range columns {
 		if !table.HasColumn(column) {
 			return bilingual.Errorf("%q is no column of the state of %s: %w", "%q não é coluna do estado de %s: %w",
-				column, handler.Name(), replay.ErrUsage)
+				column, handler.Name(), record.ErrUsage)
 		}
 	}
 	return nil
@@ -111,7 +112,7 @@ type keyFacts struct {
 	// stored is nil if the key has no row.
 	stored *state.Stored
 	// diff is nil if the row is the expected one, lags, or cannot be compared.
-	diff *replay.DiffRow
+	diff *record.DiffRow
 	lags bool
 	// isRepaired says that a repair file has written the row.
 	isRepaired bool
@@ -128,7 +129,7 @@ func keyFactsOf(key string, table *state.Table, found *past.Result, stored []sta
 	if at := slices.IndexFunc(stored, func(s state.Stored) bool { return s.Key == key }); at >= 0 {
 		facts.stored = &stored[at]
 	}
-	if at := slices.IndexFunc(found.Rows, func(d replay.DiffRow) bool { return d.OrderID == key }); at >= 0 {
+	if at := slices.IndexFunc(found.Rows, func(d record.DiffRow) bool { return d.OrderID == key }); at >= 0 {
 		facts.diff = &found.Rows[at]
 	}
 	for _, told := range found.Told {

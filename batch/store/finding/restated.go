@@ -6,7 +6,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/send/binding"
 	"reprise.dev/reprise/batch/store/internal/base"
 	"reprise.dev/reprise/schema/bilingual"
@@ -20,11 +20,11 @@ const (
 
 // acknowledgeRestated records that a person has checked the effects of an apply that ran under another statement. It
 // reports false if the apply has none. The caller holds the apply's row lock.
-func (s Decider) acknowledgeRestated(ctx context.Context, tx pgx.Tx, apply replay.Replay, note string) (bool, error) {
+func (s Decider) acknowledgeRestated(ctx context.Context, tx pgx.Tx, apply record.Replay, note string) (bool, error) {
 	if !isNote(note) {
 		return false, bilingual.Errorf(
 			"acknowledge %s: write a note that says what became of its effects: %w",
-			"reconhecer %s: escreva uma nota que diga o que foi feito dos efeitos: %w", apply.ID, replay.ErrUsage)
+			"reconhecer %s: escreva uma nota que diga o que foi feito dos efeitos: %w", apply.ID, record.ErrUsage)
 	}
 	if err := db.RaiseLimits(ctx, tx); err != nil {
 		return false, err

@@ -8,7 +8,7 @@ import (
 	"github.com/riverqueue/river"
 	"github.com/riverqueue/river/rivertype"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // ControlQueue holds jobs without a replay: sweeps and re-sends.
@@ -32,7 +32,7 @@ func (PlanArgs) Kind() string { return "planejar" }
 // SliceArgs works one partition, in one stage, for some seconds.
 type SliceArgs struct {
 	Execution  string       `json:"execucao" river:"unique"`
-	Stage      replay.Stage `json:"etapa" river:"unique"`
+	Stage      record.Stage `json:"etapa" river:"unique"`
 	Partition  int          `json:"particao" river:"unique"`
 	Generation int          `json:"geracao" river:"unique"`
 	Pass       int          `json:"passagem" river:"unique"`

@@ -10,18 +10,18 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/canonical"
 )
 
 // SummarizeStopped sums up a replay that ends before its partitions do. The caller holds the replay's row lock.
-func SummarizeStopped(ctx context.Context, tx pgx.Tx, run replay.Replay) (replay.Summary, error) {
+func SummarizeStopped(ctx context.Context, tx pgx.Tx, run record.Replay) (record.Summary, error) {
 	if err := db.RaiseLimits(ctx, tx); err != nil {
-		return replay.Summary{}, err
+		return record.Summary{}, err
 	}
 	if err := countAhead(ctx, tx, run); err != nil {
-		return replay.Summary{}, err
+		return record.Summary{}, err
 	}
 	// Each slice that ends later sums up again, and need not search the whole scope for gaps.
 	sum, err := query.Summarize(ctx, tx, run, run.Summary != nil)
@@ -87,7 +87,7 @@ type begunRange struct {
 
 // countAhead counts and lists the effects that an apply has begun beyond its checkpoints. A checkpoint stays before the
 // first unsettled effect while later ones go out, and a process may die before it moves: only the ledger knows them.
-func countAhead(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
+func countAhead(ctx context.Context, tx pgx.Tx, run record.Replay) error {
 	list, err := db.Collect(ctx, tx, pgx.RowToStructByName[begunRange], begunRangesSQL,
 		pgx.StrictNamedArgs{"replay": run.ID})
 	if err == nil {
@@ -103,9 +103,9 @@ func countAhead(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
 }
 
 // countEffects lists the effects that the ledger has for the range, and stores their counts with the partition.
-func (b begunRange) countEffects(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
+func (b begunRange) countEffects(ctx context.Context, tx pgx.Tx, run record.Replay) error {
 	kinds := slices.Collect(maps.Keys(run.Rules))
-	counted := map[string]replay.EffectCounters{}
+	counted := map[string]record.EffectCounters{}
 	end := b.Last
 	for after := b.After; after < b.Last; after = end {
 		if err := tx.QueryRow(ctx, pageEndSQL, after, b.Last).Scan(&end); err != nil {
@@ -133,7 +133,7 @@ func (b begunRange) countEffects(ctx context.Context, tx pgx.Tx, run replay.Repl
 			return err
 		}
 		n := int64(len(group.Keys))
-		counted[group.Kind] = counted[group.Kind].Plus(group.toCounters()).Plus(replay.EffectCounters{
+		counted[group.Kind] = counted[group.Kind].Plus(group.toCounters()).Plus(record.EffectCounters{
 			Pending: -n,
 			Waiting: -n,
 		})
@@ -150,9 +150,9 @@ type effectGroup struct {
 }
 
 // toCounters returns what the group adds to the counters of its kind.
-func (g effectGroup) toCounters() replay.EffectCounters {
+func (g effectGroup) toCounters() record.EffectCounters {
 	n := int64(len(g.Keys))
-	return map[string]replay.EffectCounters{
+	return map[string]record.EffectCounters{
 		"applied": {Applied: n}, "refused": {Refused: n}, "uncertain": {Uncertain: n}, "reserved": {Pending: n},
 		"registered": {Registered: n},
 	}[g.Outcome]

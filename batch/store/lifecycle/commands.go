@@ -8,25 +8,25 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/debt"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store/internal/base"
 )
 
 // Pause stops a replay after the calls in flight. Its partitions keep their checkpoints.
-func (s Keeper) Pause(ctx context.Context, id string) (replay.Replay, error) {
-	return s.ChangeState(ctx, id, message.Pausing(id), []replay.State{replay.Queued, replay.Running},
-		func(tx pgx.Tx, _ replay.Replay) error {
-			return SetState(ctx, tx, id, replay.Paused)
+func (s Keeper) Pause(ctx context.Context, id string) (record.Replay, error) {
+	return s.ChangeState(ctx, id, message.Pausing(id), []record.State{record.Queued, record.Running},
+		func(tx pgx.Tx, _ record.Replay) error {
+			return SetState(ctx, tx, id, record.Paused)
 		})
 }
 
 // Resume continues a paused, partial or failed replay from its checkpoints. limits, if not nil, replaces its limits;
 // with four-eyes on, that takes another database role than the requester's.
-func (s Keeper) Resume(ctx context.Context, id string, limits *replay.Limits) (replay.Replay, error) {
+func (s Keeper) Resume(ctx context.Context, id string, limits *record.Limits) (record.Replay, error) {
 	run, err := s.ChangeState(ctx, id, message.Resuming(id),
-		[]replay.State{replay.Paused, replay.Partial, replay.Failed},
-		func(tx pgx.Tx, run replay.Replay) error {
+		[]record.State{record.Paused, record.Partial, record.Failed},
+		func(tx pgx.Tx, run record.Replay) error {
 			if err := keepApproved(ctx, tx, id); err != nil {
 				return err
 			}
@@ -35,11 +35,11 @@ func (s Keeper) Resume(ctx context.Context, id string, limits *replay.Limits) (r
 					return err
 				}
 			}
-			to := replay.Running
+			to := record.Running
 			if run.PlannedAt == nil {
-				to = replay.Queued
+				to = record.Queued
 			}
-			if run.State != replay.Paused && run.PlannedAt != nil {
+			if run.State != record.Paused && run.PlannedAt != nil {
 				if err := s.ReopenIncomplete(ctx, tx, run); err != nil {
 					return err
 				}
@@ -73,7 +73,7 @@ func reactivateReplay(ctx context.Context, tx pgx.Tx, id string) error {
 		return err
 	}
 	if rivals != nil {
-		return message.Refuse(message.Overlap(*rivals), replay.ErrHeld)
+		return message.Refuse(message.Overlap(*rivals), record.ErrHeld)
 	}
 	_, err := tx.Exec(ctx, forgetEndSQL, id)
 	return err
@@ -81,20 +81,20 @@ func reactivateReplay(ctx context.Context, tx pgx.Tx, id string) error {
 
 // Cancel ends a replay that is not done for good, after the calls in flight. Its results stay, and the
 // effects that it has not sent are withdrawn.
-func (s Keeper) Cancel(ctx context.Context, id string) (replay.Replay, error) {
-	from := []replay.State{replay.Queued, replay.Running, replay.Paused, replay.Partial, replay.Failed}
+func (s Keeper) Cancel(ctx context.Context, id string) (record.Replay, error) {
+	from := []record.State{record.Queued, record.Running, record.Paused, record.Partial, record.Failed}
 	return s.ChangeState(ctx, id, message.Cancelling(id), from,
-		func(tx pgx.Tx, r replay.Replay) error { return CancelLocked(ctx, tx, r) })
+		func(tx pgx.Tx, r record.Replay) error { return CancelLocked(ctx, tx, r) })
 }
 
 // CancelLocked cancels a replay whose row the caller has locked.
-func CancelLocked(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
+func CancelLocked(ctx context.Context, tx pgx.Tx, run record.Replay) error {
 	// This may take long, because each waiting effect gets a record.
 	if err := db.RaiseLimits(ctx, tx); err != nil {
 		return err
 	}
 	// A partial replay has its summary already.
-	if run.PlannedAt != nil && run.State != replay.Partial {
+	if run.PlannedAt != nil && run.State != record.Partial {
 		sum, err := SummarizeStopped(ctx, tx, run)
 		if err != nil {
 			return err
@@ -103,7 +103,7 @@ func CancelLocked(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
 			return err
 		}
 	}
-	if err := SetState(ctx, tx, run.ID, replay.Cancelled); err != nil {
+	if err := SetState(ctx, tx, run.ID, record.Cancelled); err != nil {
 		return err
 	}
 	return debt.AtCancel(ctx, tx, run)
@@ -116,12 +116,12 @@ const (
 )
 
 // changeLimits replaces the limits of an apply whose row the caller has locked.
-func (s Keeper) changeLimits(ctx context.Context, tx pgx.Tx, apply replay.Replay, to replay.Limits) error {
+func (s Keeper) changeLimits(ctx context.Context, tx pgx.Tx, apply record.Replay, to record.Limits) error {
 	switch {
-	case apply.Mode == replay.Simulate:
-		return message.Refuse(message.FixedLimits(), replay.ErrNotAllowed)
+	case apply.Mode == record.Simulate:
+		return message.Refuse(message.FixedLimits(), record.ErrNotAllowed)
 	case to.Effects < 0:
-		return message.Refuse(message.BadLimit(to.Effects), replay.ErrUsage)
+		return message.Refuse(message.BadLimit(to.Effects), record.ErrUsage)
 	case to == apply.Limits:
 		return nil
 	}
@@ -133,7 +133,7 @@ func (s Keeper) changeLimits(ctx context.Context, tx pgx.Tx, apply replay.Replay
 	raises := apply.Limits.Effects > 0 && (to.Effects == 0 || to.Effects > apply.Limits.Effects)
 	needsSecondPerson := hasDatabaseRule || (s.FourEyes && raises)
 	if needsSecondPerson && apply.Simulation != "" && who == apply.RequestedBy {
-		return base.OwnLimitError{Refusal: message.Refuse(message.OwnLimit(who), replay.ErrNotAllowed)}
+		return base.OwnLimitError{Refusal: message.Refuse(message.OwnLimit(who), record.ErrNotAllowed)}
 	}
 	if _, err := tx.Exec(ctx, base.NameOriginSQL, s.Origin); err != nil {
 		return err
@@ -152,7 +152,7 @@ func keepApproved(ctx context.Context, tx pgx.Tx, id string) error {
 		return fmt.Errorf("applies of %s: %w", id, err)
 	}
 	if apply != nil {
-		return message.Refuse(message.BindsApply(*apply), replay.ErrState)
+		return message.Refuse(message.BindsApply(*apply), record.ErrState)
 	}
 	return nil
 }

@@ -9,10 +9,10 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/jobqueue"
 	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/record/retention"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store/job"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -71,7 +71,7 @@ func releaseSimulation(ctx context.Context, tx pgx.Tx, id string) (isReleased bo
 func (s Keeper) Delete(ctx context.Context, id string, progress func(rows int64)) (int64, error) {
 	err := db.InTx(ctx, s.Pool, func(tx pgx.Tx) error {
 		_, err := LockReplay(ctx, tx, id)
-		if errors.Is(err, replay.ErrNotFound) {
+		if errors.Is(err, record.ErrNotFound) {
 			var begun bool
 			if err := tx.QueryRow(ctx, releasedSQL, id).Scan(&begun); err != nil || begun {
 				return err
@@ -85,7 +85,7 @@ func (s Keeper) Delete(ctx context.Context, id string, progress func(rows int64)
 			return err
 		}
 		if why != "" {
-			return bilingual.Errorf("%s is kept: %w: %w", "%s fica: %w: %w", id, keptBecause[why], replay.ErrNotAllowed)
+			return bilingual.Errorf("%s is kept: %w: %w", "%s fica: %w: %w", id, keptBecause[why], record.ErrNotAllowed)
 		}
 		_, err = releaseSimulation(ctx, tx, id)
 		return err
@@ -147,7 +147,7 @@ func (s Keeper) Void(ctx context.Context, tx pgx.Tx, positions string, types []s
 		return nil, bilingual.Errorf(
 			"the check %s has an open finding, and its day has other events too; repair or acknowledge it first",
 			"a verificação %s tem um achado em aberto, e seu dia tem outros eventos; repare-o ou reconheça-o antes",
-			shared[0]).Because(replay.ErrState)
+			shared[0]).Because(record.ErrState)
 	}
 	if _, err := tx.Exec(ctx, voidChangesSQL,
 		pgx.StrictNamedArgs{"handlers": handlers, "positions": positions}); err != nil {
@@ -165,7 +165,7 @@ func (s Keeper) Void(ctx context.Context, tx pgx.Tx, positions string, types []s
 		if !isReleased {
 			return nil, bilingual.Errorf("simulation %s covers the events, and has to stay: see \"reprise replay delete %[1]s\"",
 				"a simulação %s abrange os eventos, e tem de ficar: veja \"reprise replay delete %[1]s\"",
-				id).Because(replay.ErrState)
+				id).Because(record.ErrState)
 		}
 	}
 	return ids, nil

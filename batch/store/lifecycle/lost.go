@@ -8,8 +8,8 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/jobqueue"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store/job"
 )
 
@@ -37,7 +37,7 @@ func (s Keeper) ReplaceLostJobs(ctx context.Context, ids []string) (replaced []s
 		again := false
 		err := db.InTx(ctx, s.Pool, func(tx pgx.Tx) error {
 			run, err := LockReplay(ctx, tx, id)
-			isActive := run.State == replay.Queued || run.State == replay.Running
+			isActive := run.State == record.Queued || run.State == record.Running
 			if err != nil || !isActive {
 				return err
 			}

@@ -11,8 +11,8 @@ import (
 	"reprise.dev/reprise/batch/judge/check"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/debt"
-	"reprise.dev/reprise/batch/replay"
 )
 
 const failSQL = `update reprocessamento set erro = $2::text, erro_msg = $3::jsonb, condutor = null, condutor_ate = null where id = $1`
@@ -21,7 +21,7 @@ const failSQL = `update reprocessamento set erro = $2::text, erro_msg = $3::json
 func (s Keeper) Fail(ctx context.Context, id string, why message.Message) error {
 	return pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
 		r, err := LockReplay(ctx, tx, id)
-		isActive := r.State == replay.Queued || r.State == replay.Running
+		isActive := r.State == record.Queued || r.State == record.Running
 		if err != nil || !isActive {
 			return err
 		}
@@ -45,7 +45,7 @@ func failLocked(ctx context.Context, tx pgx.Tx, id string, why message.Message) 
 	if _, err := tx.Exec(ctx, failSQL, id, text, coded); err != nil {
 		return fmt.Errorf("replay %s: %w", id, err)
 	}
-	if err := SetState(ctx, tx, id, replay.Failed); err != nil {
+	if err := SetState(ctx, tx, id, record.Failed); err != nil {
 		return err
 	}
 	return Notify(ctx, tx, id)
@@ -59,10 +59,10 @@ const endReplaySQL = `
 		where id = @replay`
 
 // End moves a replay to Done or, if something is missing, to Partial.
-func (s Keeper) End(ctx context.Context, tx pgx.Tx, run replay.Replay, sum replay.Summary) error {
-	state := replay.Done
+func (s Keeper) End(ctx context.Context, tx pgx.Tx, run record.Replay, sum record.Summary) error {
+	state := record.Done
 	if len(sum.Missing) > 0 {
-		state = replay.Partial
+		state = record.Partial
 	}
 	_, err := tx.Exec(ctx, endReplaySQL, pgx.StrictNamedArgs{
 		"replay": run.ID, "state": state, "summary": db.JSON(sum), "missing": query.MissingColumn(sum.Missing),
@@ -80,7 +80,7 @@ func (s Keeper) End(ctx context.Context, tx pgx.Tx, run replay.Replay, sum repla
 const amendSummarySQL = `update reprocessamento set resumo = $2, resumo_msg = $3::jsonb where id = $1`
 
 // AmendSummary writes the summary of a replay that has ended or is about to end.
-func AmendSummary(ctx context.Context, tx pgx.Tx, id string, sum replay.Summary) error {
+func AmendSummary(ctx context.Context, tx pgx.Tx, id string, sum record.Summary) error {
 	if _, err := tx.Exec(ctx, amendSummarySQL, id, db.JSON(sum), query.MissingColumn(sum.Missing)); err != nil {
 		return fmt.Errorf("account of %s: %w", id, err)
 	}
@@ -89,17 +89,17 @@ func AmendSummary(ctx context.Context, tx pgx.Tx, id string, sum replay.Summary)
 
 // ChangeState runs a person's command under the replay's row lock, if the replay is in one of the states from. It
 // returns the replay as it is afterwards. asked names the command in a refusal.
-func (s Keeper) ChangeState(ctx context.Context, id string, asked message.Message, from []replay.State,
-	command func(pgx.Tx, replay.Replay) error,
-) (replay.Replay, error) {
-	var after replay.Replay
+func (s Keeper) ChangeState(ctx context.Context, id string, asked message.Message, from []record.State,
+	command func(pgx.Tx, record.Replay) error,
+) (record.Replay, error) {
+	var after record.Replay
 	err := pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
 		run, err := LockReplay(ctx, tx, id)
 		if err != nil {
 			return err
 		}
 		if !slices.Contains(from, run.State) {
-			return message.Wrap(asked, message.Wrap(message.IsInState(message.Word(run.State)), replay.ErrState))
+			return message.Wrap(asked, message.Wrap(message.IsInState(message.Word(run.State)), record.ErrState))
 		}
 		if err := command(tx, run); err != nil {
 			return message.Wrap(asked, err)
@@ -115,13 +115,13 @@ func (s Keeper) ChangeState(ctx context.Context, id string, asked message.Messag
 
 // SetState moves a replay to another state. It also deletes the stored results of a cancelled replay, and the account
 // of one that continues.
-func SetState(ctx context.Context, tx pgx.Tx, id string, to replay.State) error {
-	if to == replay.Cancelled {
+func SetState(ctx context.Context, tx pgx.Tx, id string, to record.State) error {
+	if to == record.Cancelled {
 		if _, err := tx.Exec(ctx, ForgetProjectionSQL, id); err != nil {
 			return err
 		}
 	}
-	if to == replay.Running || to == replay.Queued {
+	if to == record.Running || to == record.Queued {
 		if err := reactivateReplay(ctx, tx, id); err != nil {
 			return err
 		}
@@ -162,23 +162,23 @@ func MoveCheckpoint(ctx context.Context, tx pgx.Tx, id string) error {
 }
 
 // LockReplay reads a replay and locks its row until the transaction ends.
-func LockReplay(ctx context.Context, tx pgx.Tx, id string) (replay.Replay, error) {
+func LockReplay(ctx context.Context, tx pgx.Tx, id string) (record.Replay, error) {
 	if _, err := tx.Exec(ctx, `select 1 from reprocessamento where id = $1 for update`, id); err != nil {
-		return replay.Replay{}, fmt.Errorf("replay %s: %w", id, err)
+		return record.Replay{}, fmt.Errorf("replay %s: %w", id, err)
 	}
 	return query.ReadReplay(ctx, tx, id)
 }
 
 // judgeEnded records the verdicts that follow from the end of a replay. It runs in the transaction that ends it, so
 // nobody sees an ended check without its verdict.
-func (s Keeper) judgeEnded(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
-	if run.Mode == replay.Apply {
+func (s Keeper) judgeEnded(ctx context.Context, tx pgx.Tx, run record.Replay) error {
+	if run.Mode == record.Apply {
 		// A verdict must not keep an apply from ending. It stays open, and a runner repeats this and logs the error.
 		_ = pgx.BeginFunc(ctx, tx, func(tx pgx.Tx) error { return check.AfterApply(ctx, tx, s.Reader, run.ID) })
 		return nil
 	}
 	// An earlier version of the program may have queued the check without a row for its verdict.
-	if err := check.Expect(ctx, tx, run.ID, replay.Tolerance{}); err != nil {
+	if err := check.Expect(ctx, tx, run.ID, record.Tolerance{}); err != nil {
 		return err
 	}
 	return check.Judge(ctx, tx, s.Reader, run.ID)

@@ -11,8 +11,8 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 )
 
 var previewSQL = `
@@ -42,14 +42,14 @@ type scopeExtent struct {
 }
 
 // Preview describes a replay before it is queued.
-func (s Keeper) Preview(ctx context.Context, request replay.Request) (replay.Preview, error) {
+func (s Keeper) Preview(ctx context.Context, request record.Request) (record.Preview, error) {
 	request, err := s.CompleteRequest(request)
 	if err != nil {
-		return replay.Preview{}, err
+		return record.Preview{}, err
 	}
 	handler, err := s.Handlers.Get(request.Handler)
 	if err != nil {
-		return replay.Preview{}, err
+		return record.Preview{}, err
 	}
 	var found scopeExtent
 	err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) (err error) {
@@ -58,23 +58,23 @@ func (s Keeper) Preview(ctx context.Context, request replay.Request) (replay.Pre
 		return err
 	})
 	if err != nil {
-		return replay.Preview{}, fmt.Errorf("preview: %w", err)
+		return record.Preview{}, fmt.Errorf("preview: %w", err)
 	}
-	request.Partitions = cmp.Or(request.Partitions, replay.DefaultPartitions)
-	preview := replay.Preview{
+	request.Partitions = cmp.Or(request.Partitions, record.DefaultPartitions)
+	preview := record.Preview{
 		Request: request, Events: found.Events, Orders: found.Orders, First: found.First, Last: found.Last,
 		FirstAt: found.FirstAt, LastAt: found.LastAt,
 		UTCFrom: query.InUTC(request.Scope).From, UTCTo: query.InUTC(request.Scope).To,
 	}
 	for _, kind := range handler.Kinds() {
-		rule, known := replay.RuleOf(s.Rules, kind)
-		ofKind := replay.KindPreview{Kind: kind, Rule: rule, Wanted: found.Wanted}
+		rule, known := record.RuleOf(s.Rules, kind)
+		ofKind := record.KindPreview{Kind: kind, Rule: rule, Wanted: found.Wanted}
 		err := db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
 			return tx.QueryRow(ctx, registeredSQL, scopesql.Args(request.Scope, pgx.StrictNamedArgs{"kind": kind})).
 				Scan(&ofKind.Registered, &ofKind.Uncertain)
 		})
 		if err != nil {
-			return replay.Preview{}, fmt.Errorf("preview: effects %s: %w", kind, err)
+			return record.Preview{}, fmt.Errorf("preview: effects %s: %w", kind, err)
 		}
 		if !known {
 			preview.Warnings = append(preview.Warnings, message.UnknownKind(kind))
@@ -88,23 +88,23 @@ func (s Keeper) Preview(ctx context.Context, request replay.Request) (replay.Pre
 		preview.Warnings = append(preview.Warnings, message.NoneTaken(handler.Name(), handler.Types()))
 	}
 	if former, _, err := s.FormerConsumer(ctx, handler); err != nil {
-		return replay.Preview{}, err
+		return record.Preview{}, err
 	} else if !former.IsZero() {
 		preview.Warnings = append(preview.Warnings, former)
 	}
-	if request.Mode == replay.Apply {
+	if request.Mode == record.Apply {
 		preview.Overlaps, err = s.overlappingApplies(ctx, request.Handler, preview.First, preview.Last)
 		if err != nil {
-			return replay.Preview{}, err
+			return record.Preview{}, err
 		}
 		again, err := s.suppressedBefore(ctx, preview.First, preview.Last)
 		if err != nil {
-			return replay.Preview{}, err
+			return record.Preview{}, err
 		}
 		preview.Warnings = append(preview.Warnings, again...)
 		standing, err := s.ReadCodeStanding(ctx, s.Pool, handler.Name())
 		if err != nil {
-			return replay.Preview{}, fmt.Errorf("preview: %w", err)
+			return record.Preview{}, fmt.Errorf("preview: %w", err)
 		}
 		if standing.Doubted {
 			preview.Warnings = append(preview.Warnings, message.CodeInDoubt(handler.Name()))
@@ -138,7 +138,7 @@ const earlierSQL = `
 func (s Keeper) suppressedBefore(ctx context.Context, first, last int64) ([]message.Message, error) {
 	type earlierApply struct {
 		ID     string
-		Policy map[string]replay.Rule
+		Policy map[string]record.Rule
 	}
 	earlier, err := db.Collect(ctx, s.Pool, pgx.RowToStructByName[earlierApply], earlierSQL, first, last)
 	if err != nil {
@@ -148,8 +148,8 @@ func (s Keeper) suppressedBefore(ctx context.Context, first, last int64) ([]mess
 	for _, other := range earlier {
 		for kind, now := range s.Rules {
 			before, ok := other.Policy[kind]
-			wasSuppressed := !ok || before.Mode == replay.ModeSuppress
-			if now.Mode == replay.ModeApply && now.StoredAs == "" && wasSuppressed {
+			wasSuppressed := !ok || before.Mode == record.ModeSuppress
+			if now.Mode == record.ModeApply && now.StoredAs == "" && wasSuppressed {
 				warnings = append(warnings, message.SuppressedBefore(other.ID, kind))
 			}
 		}

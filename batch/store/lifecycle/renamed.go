@@ -10,6 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -36,12 +37,12 @@ func (s Keeper) FormerConsumer(ctx context.Context, handler replay.Handler) (
 ) {
 	configured := []string{}
 	for name := range s.Handlers {
-		configured = append(configured, replay.LiveCheckpoint(name))
+		configured = append(configured, record.LiveCheckpoint(name))
 	}
 	var id string
 	var position int64
 	err = s.Pool.QueryRow(ctx, formerConsumerSQL, pgx.StrictNamedArgs{
-		"consumer": replay.LiveCheckpoint(handler.Name()), "configured": configured, "types": handler.Types(),
+		"consumer": record.LiveCheckpoint(handler.Name()), "configured": configured, "types": handler.Types(),
 	}).
 		Scan(&id, &position, &skips)
 	if db.IsNoRows(err) {
@@ -51,5 +52,5 @@ func (s Keeper) FormerConsumer(ctx context.Context, handler replay.Handler) (
 		return warning, false, fmt.Errorf("earlier live consumers: %w", err)
 	}
 	_, name, _ := strings.Cut(id, "/")
-	return message.HandlerGone(handler.Name(), cmp.Or(name, replay.Original), position), skips, nil
+	return message.HandlerGone(handler.Name(), cmp.Or(name, record.Original), position), skips, nil
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/debt"
-	"reprise.dev/reprise/batch/replay"
 )
 
 const reopenPartitionSQL = `
@@ -35,7 +35,7 @@ const (
 
 // ReopenPartition makes a finished partition workable again, up to p.Last: from its checkpoint, or with restart from
 // p.First. A slice that still works it is fenced off.
-func ReopenPartition(ctx context.Context, tx pgx.Tx, id string, partition replay.Partition, restart bool) error {
+func ReopenPartition(ctx context.Context, tx pgx.Tx, id string, partition record.Partition, restart bool) error {
 	if _, err := tx.Exec(ctx, reopenPartitionSQL, pgx.StrictNamedArgs{
 		"replay": id, "partition": partition.Index, "first": partition.First, "last": partition.Last,
 		"restart": restart,
@@ -54,7 +54,7 @@ func ReopenPartition(ctx context.Context, tx pgx.Tx, id string, partition replay
 
 // ReopenIncomplete reopens the incomplete partitions of a partial replay: a newer program may be able to read its
 // poison events, uncertain effects may have been decided, and the handler may return vanished effects again.
-func (s Keeper) ReopenIncomplete(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
+func (s Keeper) ReopenIncomplete(ctx context.Context, tx pgx.Tx, run record.Replay) error {
 	parts, err := query.Partitions(ctx, tx, run.ID)
 	if err != nil {
 		return err

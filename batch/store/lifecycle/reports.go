@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store/job"
 )
 
@@ -34,7 +34,7 @@ const takeEndedSQL = `
 
 // ReportEnded inserts report jobs for replays that ended in one of these states and were not reported yet, and for
 // checks whose finding has opened.
-func (s Keeper) ReportEnded(ctx context.Context, states []replay.State, targets []string) error {
+func (s Keeper) ReportEnded(ctx context.Context, states []record.State, targets []string) error {
 	// Without prepared statements, pgx cannot send a list of a named type.
 	names := make([]string, len(states))
 	for i, state := range states {

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -16,9 +16,9 @@ var idPattern = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._:-]{0,99}$`)
 
 // CompleteRequest fills in the defaults of a request and refuses invalid ones. It leaves an open number of partitions
 // open, because the plan may then choose one.
-func (s Keeper) CompleteRequest(request replay.Request) (replay.Request, error) {
+func (s Keeper) CompleteRequest(request record.Request) (record.Request, error) {
 	if request.Mode == "" {
-		request.Mode = replay.Simulate
+		request.Mode = record.Simulate
 	}
 	if request.Priority == 0 {
 		request.Priority = 2
@@ -26,13 +26,13 @@ func (s Keeper) CompleteRequest(request replay.Request) (replay.Request, error) 
 	if request.Handler == "" {
 		name, err := s.Handlers.For(request.Scope.Types)
 		if err != nil {
-			return request, message.Refuse(message.RequestWrong([]message.Message{message.Of(err)}), replay.ErrUsage)
+			return request, message.Refuse(message.RequestWrong([]message.Message{message.Of(err)}), record.ErrUsage)
 		}
 		request.Handler = name
 	}
 	handler, err := s.Handlers.Get(request.Handler)
 	if err != nil {
-		return request, message.Refuse(message.RequestWrong([]message.Message{message.Of(err)}), replay.ErrUsage)
+		return request, message.Refuse(message.RequestWrong([]message.Message{message.Of(err)}), record.ErrUsage)
 	}
 	// The request uses a later name of a renamed handler, and the replay is stored under the first.
 	if s.Handlers[request.Handler] == nil {
@@ -41,17 +41,17 @@ func (s Keeper) CompleteRequest(request replay.Request) (replay.Request, error) 
 	if request.ID == "" {
 		request.ID = defaultID(request)
 	}
-	if last := int64(replay.MaxPosition); request.Scope.LastPos != nil && *request.Scope.LastPos > last {
+	if last := int64(record.MaxPosition); request.Scope.LastPos != nil && *request.Scope.LastPos > last {
 		request.Scope.LastPos = &last
 	}
 	if wrong := requestFaults(request); len(wrong) > 0 {
-		return request, message.Refuse(message.RequestWrong(wrong), replay.ErrUsage)
+		return request, message.Refuse(message.RequestWrong(wrong), record.ErrUsage)
 	}
 	return request, nil
 }
 
 // requestFaults lists the errors of a request.
-func requestFaults(request replay.Request) (wrong []message.Message) {
+func requestFaults(request record.Request) (wrong []message.Message) {
 	say := func(bad bool, m message.Message) {
 		if bad {
 			wrong = append(wrong, m)
@@ -60,7 +60,7 @@ func requestFaults(request replay.Request) (wrong []message.Message) {
 	scope := request.Scope
 	say(!idPattern.MatchString(request.ID), message.BadID(request.ID))
 	say(request.ID == ledger.Live, message.LiveID(request.ID))
-	say(request.Mode != replay.Simulate && request.Mode != replay.Apply, message.BadMode(string(request.Mode)))
+	say(request.Mode != record.Simulate && request.Mode != record.Apply, message.BadMode(string(request.Mode)))
 	say(request.Partitions < 0 || request.Partitions > 4096, message.BadPartitions(request.Partitions))
 	say(request.Priority < 1 || request.Priority > 4, message.BadPriority(request.Priority))
 	say(request.Limits.Effects < 0, message.BadLimit(request.Limits.Effects))
@@ -78,7 +78,7 @@ func requestFaults(request replay.Request) (wrong []message.Message) {
 }
 
 // defaultID generates an id from mode and scope, e.g. "simular-2026-10-14-153012".
-func defaultID(request replay.Request) string {
+func defaultID(request record.Request) string {
 	what := string(request.Mode)
 	switch {
 	case request.Scope.From != nil:

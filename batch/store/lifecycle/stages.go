@@ -8,13 +8,13 @@ import (
 	"github.com/riverqueue/river"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store/job"
 )
 
 // EnqueueJobs raises the replay's generation and inserts the jobs that continue it: the plan, the unfinished
 // partitions, or the finish. Jobs of older generations become void. The caller holds the replay's row lock.
-func (s Keeper) EnqueueJobs(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
+func (s Keeper) EnqueueJobs(ctx context.Context, tx pgx.Tx, run record.Replay) error {
 	var planned bool
 	err := tx.QueryRow(ctx, `
 		update reprocessamento set geracao = geracao + 1, espera = null, espera_msg = null,
@@ -32,7 +32,7 @@ func (s Keeper) EnqueueJobs(ctx context.Context, tx pgx.Tx, run replay.Replay) e
 }
 
 // insertFinish inserts the job that counts the archive again and ends the replay.
-func (s Keeper) insertFinish(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
+func (s Keeper) insertFinish(ctx context.Context, tx pgx.Tx, run record.Replay) error {
 	pass, err := passOf(ctx, tx, run.ID)
 	if err != nil {
 		return err
@@ -72,7 +72,7 @@ const (
 
 // EnqueueNextStage inserts the jobs that continue a replay: those of the first unfinished stage, or the finish. The
 // caller holds the replay's row lock.
-func (s Keeper) EnqueueNextStage(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
+func (s Keeper) EnqueueNextStage(ctx context.Context, tx pgx.Tx, run record.Replay) error {
 	if err := s.enqueueStage(ctx, tx, run); err != nil {
 		return err
 	}
@@ -82,9 +82,9 @@ func (s Keeper) EnqueueNextStage(ctx context.Context, tx pgx.Tx, run replay.Repl
 
 // enqueueStage inserts the jobs of the first stage that has work left. The stages project the events, write the states,
 // send the effects, and finish the replay.
-func (s Keeper) enqueueStage(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
+func (s Keeper) enqueueStage(ctx context.Context, tx pgx.Tx, run record.Replay) error {
 	if run.Staged {
-		n, err := s.insertSlices(ctx, tx, run, replay.Projecting, OpenProjectionSQL)
+		n, err := s.insertSlices(ctx, tx, run, record.Projecting, OpenProjectionSQL)
 		if err != nil || n > 0 {
 			return err
 		}
@@ -92,13 +92,13 @@ func (s Keeper) enqueueStage(ctx context.Context, tx pgx.Tx, run replay.Replay) 
 		if err != nil || open {
 			return err
 		}
-		if run.Mode == replay.Apply && !replay.Sends(run.Rules) {
+		if run.Mode == record.Apply && !record.Sends(run.Rules) {
 			if _, err := tx.Exec(ctx, settleAllSQL, pgx.StrictNamedArgs{"replay": run.ID}); err != nil {
 				return fmt.Errorf("settle %s: %w", run.ID, err)
 			}
 		}
 	}
-	n, err := s.insertSlices(ctx, tx, run, replay.Working, OpenWorkSQL)
+	n, err := s.insertSlices(ctx, tx, run, record.Working, OpenWorkSQL)
 	if err != nil || n > 0 {
 		return err
 	}
@@ -106,7 +106,7 @@ func (s Keeper) enqueueStage(ctx context.Context, tx pgx.Tx, run replay.Replay) 
 }
 
 // insertSlices inserts a job for each partition with work in this stage.
-func (s Keeper) insertSlices(ctx context.Context, tx pgx.Tx, run replay.Replay, stage replay.Stage, sql string) (
+func (s Keeper) insertSlices(ctx context.Context, tx pgx.Tx, run record.Replay, stage record.Stage, sql string) (
 	int, error,
 ) {
 	rows, err := tx.Query(ctx, sql, run.ID)
@@ -132,7 +132,7 @@ func (s Keeper) insertSlices(ctx context.Context, tx pgx.Tx, run replay.Replay, 
 }
 
 // insertWriters inserts the jobs that write the states, unless all are written.
-func (s Keeper) insertWriters(ctx context.Context, tx pgx.Tx, run replay.Replay) (open bool, err error) {
+func (s Keeper) insertWriters(ctx context.Context, tx pgx.Tx, run record.Replay) (open bool, err error) {
 	var left int
 	if err := tx.QueryRow(ctx, OpenPartsSQL, run.ID).Scan(&left); err != nil || left == 0 {
 		return false, err

@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/throttle"
 )
 
@@ -22,12 +22,12 @@ const setThrottleSQL = `
 
 // Throttle changes the throttle of an apply, also while it runs or is reverted. A nil limit stays, and 0 lifts one.
 func (s Keeper) Throttle(ctx context.Context, id string, rowsPerSecond *int64, maxReplicaLag *time.Duration) (
-	replay.Replay, error,
+	record.Replay, error,
 ) {
 	negativeRate := rowsPerSecond != nil && *rowsPerSecond < 0
 	negativeLag := maxReplicaLag != nil && *maxReplicaLag < 0
 	if negativeRate || negativeLag {
-		return replay.Replay{}, message.Refuse(message.BadThrottle(), replay.ErrUsage)
+		return record.Replay{}, message.Refuse(message.BadThrottle(), record.ErrUsage)
 	}
 	var lag *int64
 	if maxReplicaLag != nil {
@@ -44,20 +44,20 @@ const setCallRateSQL = `
 	where id = @apply`
 
 // ThrottleCalls changes how many requests an apply may make in a second, also while it runs. 0 lifts the limit.
-func (s Keeper) ThrottleCalls(ctx context.Context, id string, callsPerSecond int64) (replay.Replay, error) {
+func (s Keeper) ThrottleCalls(ctx context.Context, id string, callsPerSecond int64) (record.Replay, error) {
 	if callsPerSecond < 0 {
-		return replay.Replay{}, message.Refuse(message.BadThrottle(), replay.ErrUsage)
+		return record.Replay{}, message.Refuse(message.BadThrottle(), record.ErrUsage)
 	}
 	return s.changeThrottle(ctx, id, setCallRateSQL, pgx.StrictNamedArgs{"apply": id, "rate": callsPerSecond})
 }
 
-func (s Keeper) changeThrottle(ctx context.Context, id, sql string, args pgx.StrictNamedArgs) (replay.Replay, error) {
-	anyState := []replay.State{
-		replay.Queued, replay.Running, replay.Paused, replay.Done, replay.Partial, replay.Failed, replay.Cancelled,
+func (s Keeper) changeThrottle(ctx context.Context, id, sql string, args pgx.StrictNamedArgs) (record.Replay, error) {
+	anyState := []record.State{
+		record.Queued, record.Running, record.Paused, record.Done, record.Partial, record.Failed, record.Cancelled,
 	}
-	return s.ChangeState(ctx, id, message.Text(id), anyState, func(tx pgx.Tx, r replay.Replay) error {
-		if r.Mode != replay.Apply {
-			return message.Refuse(message.ThrottleUnused(), replay.ErrUsage)
+	return s.ChangeState(ctx, id, message.Text(id), anyState, func(tx pgx.Tx, r record.Replay) error {
+		if r.Mode != record.Apply {
+			return message.Refuse(message.ThrottleUnused(), record.ErrUsage)
 		}
 		_, err := tx.Exec(ctx, sql, args)
 		return err

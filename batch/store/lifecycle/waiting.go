@@ -11,8 +11,8 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 )
 
 const waitForSQL = `
@@ -55,7 +55,7 @@ const spanSQL = `select min(event.posicao), max(event.posicao)` + scopesql.FromS
 
 // Holders lists the other applies of its handler that hold positions of a replay's scope. A queued apply waits for
 // them.
-func (s Keeper) Holders(ctx context.Context, run replay.Replay) ([]string, error) {
+func (s Keeper) Holders(ctx context.Context, run record.Replay) ([]string, error) {
 	first := run.Scope.FirstPos
 	last := run.Scope.LastPos
 	if first == nil || last == nil {
@@ -75,12 +75,12 @@ const waitForHostSQL = `
 	where id = $1 and estado in ('enfileirado', 'executando') and espera is distinct from $2::text`
 
 // WaitForHost records that no runner has the replay's configuration, unless one does.
-func (s Keeper) WaitForHost(ctx context.Context, run replay.Replay) error {
+func (s Keeper) WaitForHost(ctx context.Context, run record.Replay) error {
 	if served, err := s.HasRunner(ctx, run); err != nil || served {
 		return err
 	}
 	differences := query.OtherValues(s.Mismatch(run))
-	if run.Simulation != "" && replay.OnlyCode(s.Mismatch(run)) {
+	if run.Simulation != "" && record.OnlyCode(s.Mismatch(run)) {
 		differences = append(differences, message.CarryOver(run.ID))
 	}
 	text, coded := message.NoHostMeans(differences).Columns()
@@ -91,9 +91,9 @@ func (s Keeper) WaitForHost(ctx context.Context, run replay.Replay) error {
 }
 
 // HasRunner reports whether a runner with a replay's configuration is up.
-func (s Keeper) HasRunner(ctx context.Context, run replay.Replay) (bool, error) {
+func (s Keeper) HasRunner(ctx context.Context, run record.Replay) (bool, error) {
 	hosts, err := s.Hosts(ctx)
-	return slices.ContainsFunc(hosts, func(h replay.Host) bool {
+	return slices.ContainsFunc(hosts, func(h record.Host) bool {
 		return h.Role != "live" && !h.Outdated && h.Meanings != nil && len(run.Mismatch(h.Meanings[run.Handler])) == 0
 	}), err
 }

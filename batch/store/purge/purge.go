@@ -15,7 +15,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // atOnce is the number of rows for one statement.
@@ -52,7 +52,7 @@ func (r Rows) Sum() (n int64) {
 }
 
 // Folded returns the types of events that folds use: a fold needs all events of a key as long as new ones may come.
-func Folded(handlers replay.Handlers) []string {
+func Folded(handlers record.Handlers) []string {
 	types := []string{}
 	for _, h := range handlers {
 		if t := h.State(); t != nil && t.Fold {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store/purge"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -131,7 +131,7 @@ func TestErasure_FindsEveryDiff(t *testing.T) {
 			t.Parallel()
 			b := batchtest.New(t)
 			b.Archive(1)
-			b.Replay(replay.Simulate, 1)
+			b.Replay(record.Simulate, 1)
 			b.Event(2, "P-1", 2, `{}`)
 			b.Exec(change)
 			if rows := erase(b, "P-1"); rows["reprocessamento_diff"] != 1 {

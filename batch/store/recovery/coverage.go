@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/send/doubt"
 )
 
@@ -43,12 +43,12 @@ func (s Recoverer) Coverage(ctx context.Context) (coverage Coverage, err error) 
 			coverage.Unlisted = append(coverage.Unlisted, events.Handler.Types()...)
 		}
 		var checkpoint bool
-		args := pgx.StrictNamedArgs{"consumer": replay.LiveCheckpoint(name)}
+		args := pgx.StrictNamedArgs{"consumer": record.LiveCheckpoint(name)}
 		if err := s.Pool.QueryRow(ctx, unreadSQL, args).Scan(nil, &checkpoint); err != nil {
 			return coverage, fmt.Errorf("lag of the live consumer: %w", err)
 		}
 		// The built-in handler of a host without a configuration is nobody's consumer.
-		isUnused := name == replay.Original && !replay.Sends(s.Rules)
+		isUnused := name == record.Original && !record.Sends(s.Rules)
 		if checkpoint && name != "" {
 			coverage.Followed = append(coverage.Followed, name)
 		} else if !isStandIn(events.Handler) && !isUnused {

@@ -10,9 +10,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send/doubt"
 )
 
@@ -74,7 +74,7 @@ func (s Recoverer) rangesInDoubt(ctx context.Context, loss Recovery) (ranges []d
 			from := *loss.Backup
 			var checkpoint bool
 			err := s.Pool.QueryRow(ctx, unreadSQL,
-				pgx.StrictNamedArgs{"consumer": replay.LiveCheckpoint(events.Handler.Name())}).
+				pgx.StrictNamedArgs{"consumer": record.LiveCheckpoint(events.Handler.Name())}).
 				Scan(&unread.Positions, &checkpoint)
 			if err != nil {
 				return nil, fmt.Errorf("lag of the live consumer: %w", err)
@@ -125,7 +125,7 @@ func (s Recoverer) rangesInDoubt(ctx context.Context, loss Recovery) (ranges []d
 		if err != nil {
 			return nil, err
 		}
-		if !replay.Sends(apply.Rules) {
+		if !record.Sends(apply.Rules) {
 			continue
 		}
 		name := apply.Handler
@@ -156,7 +156,7 @@ func (s Recoverer) handlersInDoubt(ctx context.Context) (ranges []doubt.Range, e
 }
 
 // narrowToScope narrows a range to the scope of a replay.
-func narrowToScope(events doubt.Range, scope replay.Scope) doubt.Range {
+func narrowToScope(events doubt.Range, scope record.Scope) doubt.Range {
 	events.From = scope.From
 	events.To = scope.To
 	events.Types = scope.Types

@@ -11,15 +11,15 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store/slots"
 )
 
 // LostApply is the scope of an apply that a schedule may have queued in the time that a restore has lost.
 type LostApply struct {
 	Schedule string
-	Scope    replay.Scope
+	Scope    record.Scope
 }
 
 // lastScheduledSQL returns the newest apply of each schedule that this host lacks, and that has queued one in the five
@@ -63,7 +63,7 @@ func (s Recoverer) LostApplies(ctx context.Context, schedules []timetable.Schedu
 		return nil, fmt.Errorf("applies of schedules: %w", err)
 	}
 	for _, other := range others {
-		lost = append(lost, LostApply{other.Schedule, replay.Scope{From: &other.Since, To: &now, Types: other.Types}})
+		lost = append(lost, LostApply{other.Schedule, record.Scope{From: &other.Since, To: &now, Types: other.Types}})
 	}
 	return lost, nil
 }

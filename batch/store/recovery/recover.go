@@ -14,8 +14,8 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -52,11 +52,11 @@ type Recovery struct {
 	Backup *time.Time
 	// Replayed are the scopes of applies that were queued in the lost time, of which the database knows nothing. A
 	// pointer keeps the type comparable.
-	Replayed *[]replay.Scope
+	Replayed *[]record.Scope
 }
 
 // Scopes returns the scopes of Replayed, or nil if there are none.
-func (r Recovery) Scopes() []replay.Scope {
+func (r Recovery) Scopes() []record.Scope {
 	if r.Replayed == nil {
 		return nil
 	}
@@ -77,13 +77,13 @@ const (
 // those that the statement names, those that waited, were refused or were uncertain, and those of open applies. watch
 // receives their number so far. An interrupted call may be repeated.
 //
-// It fails with [replay.ErrState] if nothing is in doubt, or if Since alone is given
+// It fails with [record.ErrState] if nothing is in doubt, or if Since alone is given
 // and a running apply covers earlier events.
 func (s Recoverer) Recover(ctx context.Context, loss Recovery, watch func(marked int64)) (marked int64, err error) {
 	from := cmp.Or(loss.Backup, loss.Since)
 	if from == nil && len(loss.Scopes()) > 0 {
 		return 0, bilingual.Errorf("recover: replays in the lost time need the time of the backup: %w",
-			"recuperar: replays no tempo perdido pedem a hora do backup: %w", replay.ErrUsage)
+			"recuperar: replays no tempo perdido pedem a hora do backup: %w", record.ErrUsage)
 	}
 	if loss.Backup == nil && loss.Since != nil {
 		if err := s.coversUnfinished(ctx, *loss.Since); err != nil {
@@ -125,7 +125,7 @@ func (s Recoverer) coversUnfinished(ctx context.Context, since time.Time) error 
 			return fmt.Errorf("first event of %s: %w", id, err)
 		}
 		if earliest != nil && earliest.Before(since) {
-			return message.Refuse(message.UnfinishedApply(id, *earliest), replay.ErrState)
+			return message.Refuse(message.UnfinishedApply(id, *earliest), record.ErrState)
 		}
 	}
 	return nil
@@ -135,7 +135,7 @@ func (s Recoverer) coversUnfinished(ctx context.Context, since time.Time) error 
 func refusedRecovery(err error) error {
 	var said *pgconn.PgError
 	if errors.As(err, &said) && said.Code == knownServerCode {
-		return message.Refuse(message.NothingInDoubt(), replay.ErrState)
+		return message.Refuse(message.NothingInDoubt(), record.ErrState)
 	}
 	if err != nil {
 		return fmt.Errorf("recover: %w", err)

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send/doubt"
@@ -81,7 +82,7 @@ const (
 func (s Recoverer) standIns(ctx context.Context) (list []standIn, err error) {
 	type recordedHandler struct {
 		Handler string
-		Meaning replay.Meaning
+		Meaning record.Meaning
 	}
 	atWork, err := db.Collect(ctx, s.Pool, pgx.RowToStructByName[recordedHandler], recordedSQL,
 		pgx.StrictNamedArgs{"checkpoint_prefix": ledger.Live + "/"})
@@ -93,7 +94,7 @@ func (s Recoverer) standIns(ctx context.Context) (list []standIn, err error) {
 		taken = append(taken, h.Types()...)
 	}
 	for _, settings := range atWork {
-		if _, err := s.Handlers.Get(settings.Handler); err == nil || replay.IsSchedule(settings.Handler) {
+		if _, err := s.Handlers.Get(settings.Handler); err == nil || record.IsSchedule(settings.Handler) {
 			continue
 		}
 		handler, isKnown := standInFor(settings.Handler, settings.Meaning)
@@ -112,14 +113,14 @@ func (s Recoverer) standIns(ctx context.Context) (list []standIn, err error) {
 		list = append(list, standIn{types: others})
 	}
 	// Without any configuration nothing rules out a handler, or a type, that began its work in the lost time.
-	if len(list) > 0 && !replay.Sends(s.Rules) {
+	if len(list) > 0 && !record.Sends(s.Rules) {
 		list = append(list, standIn{types: []string{doubt.Any}})
 	}
 	return list, nil
 }
 
 // standInFor reads the types from the stored settings of a handler.
-func standInFor(name string, meaning replay.Meaning) (handler standIn, isKnown bool) {
+func standInFor(name string, meaning record.Meaning) (handler standIn, isKnown bool) {
 	handler.name = name
 	for _, section := range []string{"handlers." + name, "commission"} {
 		isKnown = isKnown || json.Unmarshal([]byte(meaning[section+".events"]), &handler.types) == nil
@@ -154,7 +155,7 @@ func (s Recoverer) untakenTypes(ctx context.Context, handlers []doubt.Range) (un
 			"recover: neither this configuration nor the database knows a handler for the archived events, such as "+
 				"those of type %q; use the configuration of the runners: %w",
 			"recuperar: nem esta configuração nem o banco conhece um manipulador para os eventos arquivados, como os "+
-				"do tipo %q; use a configuração dos executores: %w", untaken[0], replay.ErrState)
+				"do tipo %q; use a configuração dos executores: %w", untaken[0], record.ErrState)
 	}
 	if slices.Contains(taken, doubt.Any) {
 		return nil, nil
@@ -168,5 +169,5 @@ func unknownHandler(name string) error {
 			"configuration of the runners, or run \"reprise live forget\" if its consumer is gone: %w",
 		"recuperar: falta nesta configuração o manipulador %q, e o banco não sabe o que ele envia; use a "+
 			"configuração dos executores, ou rode \"reprise live forget\" se o consumidor dele não existe mais: %w",
-		name, replay.ErrState)
+		name, record.ErrState)
 }

@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/judge/check"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/store/internal/base"
@@ -41,8 +42,8 @@ func (s Reverter) RevertWatched(ctx context.Context, id string, watch func(Progr
 		return 0, 0, err
 	}
 	reverting := &revertRun{Env: s.Env, id: id, watch: watch}
-	finished := []replay.State{replay.Done, replay.Partial, replay.Failed, replay.Cancelled, replay.Paused}
-	_, err = s.replays.ChangeState(ctx, id, message.Reverting(id), finished, func(tx pgx.Tx, r replay.Replay) error {
+	finished := []record.State{record.Done, record.Partial, record.Failed, record.Cancelled, record.Paused}
+	_, err = s.replays.ChangeState(ctx, id, message.Reverting(id), finished, func(tx pgx.Tx, r record.Replay) error {
 		return reverting.beginRevert(ctx, tx, r, handler)
 	})
 	if err != nil {
@@ -104,25 +105,25 @@ type revertRun struct {
 
 // beginRevert ends the apply and withdraws its effects, before any row is restored. The caller holds the replay's row
 // lock.
-func (r *revertRun) beginRevert(ctx context.Context, tx pgx.Tx, apply replay.Replay, handler replay.Handler) (
+func (r *revertRun) beginRevert(ctx context.Context, tx pgx.Tx, apply record.Replay, handler replay.Handler) (
 	err error,
 ) {
-	if apply.Mode != replay.Apply {
-		return message.Wrap(message.ChangedNothing(), replay.ErrState)
+	if apply.Mode != record.Apply {
+		return message.Wrap(message.ChangedNothing(), record.ErrState)
 	}
 	if handler.State() == nil {
-		return message.Wrap(message.NoState(handler.Name()), replay.ErrState)
+		return message.Wrap(message.NoState(handler.Name()), record.ErrState)
 	}
 	if err := db.RaiseLimits(ctx, tx); err != nil {
 		return err
 	}
-	if apply.State == replay.Paused && apply.PlannedAt != nil {
+	if apply.State == record.Paused && apply.PlannedAt != nil {
 		sum, err := lifecycle.SummarizeStopped(ctx, tx, apply)
 		if err != nil {
 			return err
 		}
 		if err := errors.Join(lifecycle.AmendSummary(ctx, tx, r.id, sum),
-			lifecycle.SetState(ctx, tx, r.id, replay.Partial)); err != nil {
+			lifecycle.SetState(ctx, tx, r.id, record.Partial)); err != nil {
 			return err
 		}
 	}
@@ -144,7 +145,7 @@ func (r *revertRun) beginRevert(ctx context.Context, tx pgx.Tx, apply replay.Rep
 		return err
 	}
 	if hidden := r.table.HiddenReferrer(created); hidden != "" {
-		return message.Refuse(message.HiddenReferrer(hidden), replay.ErrNotAllowed)
+		return message.Refuse(message.HiddenReferrer(hidden), record.ErrNotAllowed)
 	}
 	if _, err := tx.Exec(ctx, base.NameOriginSQL, r.Origin); err != nil {
 		return err
@@ -186,7 +187,7 @@ const holdRevertSQL = `select from reprocessamento where id = $1 and revertendo 
 func (r *revertRun) holdReplay(ctx context.Context, tx pgx.Tx) error {
 	tag, err := tx.Exec(ctx, holdRevertSQL, r.id, r.began)
 	if err == nil && tag.RowsAffected() == 0 {
-		return message.Refuse(message.RevertOvertaken(), replay.ErrHeld)
+		return message.Refuse(message.RevertOvertaken(), record.ErrHeld)
 	}
 	return err
 }

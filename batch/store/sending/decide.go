@@ -7,8 +7,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/debt"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send/binding"
 	"reprise.dev/reprise/batch/store/job"
 	"reprise.dev/reprise/ledger"
@@ -88,7 +88,7 @@ func (s Reviewer) hasOutdatedContent(ctx context.Context, decision ledger.Decisi
 func (s Reviewer) AskProviders(ctx context.Context, effects *ledger.Ledger, keys []string) (int64, error) {
 	var kinds []string
 	for kind, rule := range s.Rules {
-		if rule.Mode == replay.ModeApply && rule.Policy.OnFailure == ledger.LookUp {
+		if rule.Mode == record.ModeApply && rule.Policy.OnFailure == ledger.LookUp {
 			kinds = append(kinds, kind)
 		}
 	}

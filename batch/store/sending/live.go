@@ -9,7 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 const dismissSQL = `
@@ -20,19 +20,19 @@ const dismissSQL = `
 // number. The events stay unprocessed.
 func (s Reviewer) DismissFailures(ctx context.Context, handler string, first, last int64, note string) (int64, error) {
 	if strings.TrimSpace(note) == "" {
-		return 0, message.Refuse(message.DismissNeedsNote(), replay.ErrUsage)
+		return 0, message.Refuse(message.DismissNeedsNote(), record.ErrUsage)
 	}
-	consumers := []string{replay.LiveCheckpoint(handler)}
+	consumers := []string{record.LiveCheckpoint(handler)}
 	// The handler may have been renamed.
 	if h, err := s.Handlers.Get(handler); err == nil {
-		consumers = append(consumers, replay.LiveCheckpoint(h.Name()))
+		consumers = append(consumers, record.LiveCheckpoint(h.Name()))
 	}
 	tag, err := s.Pool.Exec(ctx, dismissSQL, consumers, first, last, note)
 	if err != nil {
 		return 0, fmt.Errorf("dismiss failures of %s: %w", handler, err)
 	}
 	if tag.RowsAffected() == 0 {
-		return 0, message.Refuse(message.NoOpenFailure(handler), replay.ErrState)
+		return 0, message.Refuse(message.NoOpenFailure(handler), record.ErrState)
 	}
 	return tag.RowsAffected(), nil
 }
@@ -50,20 +50,20 @@ func (s Reviewer) ForgetLive(ctx context.Context, handler string) (position int6
 	err = db.InTx(ctx, s.Pool, func(tx pgx.Tx) error {
 		var up bool
 		err := tx.QueryRow(ctx, liveToForgetSQL,
-			pgx.StrictNamedArgs{"consumer": replay.LiveCheckpoint(handler)}).Scan(&position, &up)
+			pgx.StrictNamedArgs{"consumer": record.LiveCheckpoint(handler)}).Scan(&position, &up)
 		absent := db.IsNoRows(err)
 		hasStopped := err == nil && !up
 		if absent || hasStopped {
 			// A role that may not forget is told so, whether or not there is a checkpoint.
-			_, err = tx.Exec(ctx, `select ao_vivo_esquece($1, $2)`, replay.LiveCheckpoint(handler), s.Origin)
+			_, err = tx.Exec(ctx, `select ao_vivo_esquece($1, $2)`, record.LiveCheckpoint(handler), s.Origin)
 		}
 		switch {
 		case err != nil:
 			return fmt.Errorf("forget the live consumer of %s: %w", handler, err)
 		case absent:
-			return message.Refuse(message.NoLive(handler), replay.ErrState)
+			return message.Refuse(message.NoLive(handler), record.ErrState)
 		case up:
-			return message.Refuse(message.LiveStillUp(handler), replay.ErrHeld)
+			return message.Refuse(message.LiveStillUp(handler), record.ErrHeld)
 		}
 		return nil
 	})

@@ -6,7 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/canonical"
 	"reprise.dev/reprise/schema/bilingual"
@@ -47,5 +47,5 @@ func refuseReplannedStep(ctx context.Context, tx pgx.Tx, decision ledger.Decisio
 	return bilingual.Errorf(
 		"%s was refused with other values than its plan has now: plan it with those values again before you confirm it, or discard it",
 		"%s foi recusado com outros valores que os do plano atual: planeje-o de novo com aqueles valores antes de confirmar, ou descarte-o",
-		decision.Key).Because(replay.ErrNotAllowed)
+		decision.Key).Because(record.ErrNotAllowed)
 }

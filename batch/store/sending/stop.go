@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/canonical"
 	"reprise.dev/reprise/schema/bilingual"
@@ -20,7 +20,7 @@ import (
 func (s Reviewer) StopSending(ctx context.Context, kind, note string) (stopped bool, err error) {
 	if kind != "" {
 		if err := ledger.ValidKind(kind); err != nil {
-			return false, fmt.Errorf("%w: %w", err, replay.ErrUsage)
+			return false, fmt.Errorf("%w: %w", err, record.ErrUsage)
 		}
 	}
 	names, err := s.namesOfKind(ctx, kind)
@@ -39,7 +39,7 @@ func (s Reviewer) StopSending(ctx context.Context, kind, note string) (stopped b
 func (s Reviewer) LiftStop(ctx context.Context, kind, note string) (lifted bool, err error) {
 	if strings.TrimSpace(note) == "" {
 		return false, bilingual.Errorf("lift the stop: a note must say why: %w",
-			"suspender a parada: uma nota precisa dizer por quê: %w", replay.ErrUsage)
+			"suspender a parada: uma nota precisa dizer por quê: %w", record.ErrUsage)
 	}
 	// A host with another configuration may have stored the stop under another name of the kind.
 	names, err := s.namesOfKind(ctx, canonical.Text(kind))
@@ -68,7 +68,7 @@ func (s Reviewer) namesOfKind(ctx context.Context, kind string) ([]string, error
 			return nil, err
 		}
 	}
-	return replay.KindNames(rules, kind), nil
+	return record.KindNames(rules, kind), nil
 }
 
 // recordedKindsSQL returns the kinds that the newest replays and the processes have.

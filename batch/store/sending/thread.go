@@ -5,19 +5,19 @@ import (
 
 	"reprise.dev/reprise/batch/provider/recipient"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
 // Corrections maps each kind of effect that puts another one right to that one.
-func (s Reviewer) Corrections() map[string]string { return replay.Corrections(s.Rules) }
+func (s Reviewer) Corrections() map[string]string { return record.Corrections(s.Rules) }
 
 // originalEffect names the effect that a correction corrects; any other effect is its own original.
 func (s Reviewer) originalEffect(key string) (event, kind, part string) {
 	event, kind, _ = ledger.SplitKey(key)
 	part = ledger.PartOf(key)
 	if corrected := s.Corrections()[kind]; corrected != "" {
-		return event, corrected, replay.Corrected(part)
+		return event, corrected, record.Corrected(part)
 	}
 	return event, kind, part
 }
@@ -35,7 +35,7 @@ func (s Reviewer) About(ctx context.Context, keys []string) ([]query.About, erro
 func (s Reviewer) Thread(ctx context.Context, effects *ledger.Ledger, key string) (query.Thread, error) {
 	event, kind, part := s.originalEffect(key)
 	corrections := s.Corrections()
-	kinds := replay.KindNames(s.Rules, kind, s.Rules[kind].Correction, s.Rules[kind].Retraction)
+	kinds := record.KindNames(s.Rules, kind, s.Rules[kind].Correction, s.Rules[kind].Retraction)
 	events := make([]string, len(kinds))
 	for i := range events {
 		events[i] = event
@@ -45,14 +45,14 @@ func (s Reviewer) Thread(ctx context.Context, effects *ledger.Ledger, key string
 		return query.Thread{}, err
 	}
 	first := ledger.PartKey(event, kind, part)
-	stored := ledger.PartKey(event, replay.StoredKind(s.Rules, kind), part)
+	stored := ledger.PartKey(event, record.StoredKind(s.Rules, kind), part)
 	var thread query.Thread
 	for _, e := range entries {
 		if e.Key == first {
 			thread.Entries = append(thread.Entries, e)
 		}
 	}
-	thread.Entries = append(thread.Entries, replay.Threads(corrections, entries)[stored]...)
+	thread.Entries = append(thread.Entries, record.Threads(corrections, entries)[stored]...)
 	keys := []string{key}
 	for _, e := range thread.Entries {
 		keys = append(keys, e.Key)

@@ -13,22 +13,22 @@ import (
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/judge/check"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/replayid"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store/internal/base"
 	"reprise.dev/reprise/batch/store/lifecycle"
 )
 
 // CheckEach returns the task that queues the replays of a slot, one for each handler.
-func (s Scheduler) CheckEach(c timetable.Checks, requests func(slot time.Time) []replay.Request) timetable.Task {
+func (s Scheduler) CheckEach(c timetable.Checks, requests func(slot time.Time) []record.Request) timetable.Task {
 	return func(ctx context.Context, tx pgx.Tx, slot time.Time) (schedule.Outcome, error) {
 		return s.queueChecks(ctx, tx, c, requests(slot), s.queueForSlot)
 	}
 }
 
 // CheckAgain queues checks beside any earlier ones of their days; an id that is taken gets a number.
-func (s Scheduler) CheckAgain(ctx context.Context, checks timetable.Checks, requests []replay.Request) (
+func (s Scheduler) CheckAgain(ctx context.Context, checks timetable.Checks, requests []record.Request) (
 	did schedule.Outcome, err error,
 ) {
 	err = db.InTx(ctx, s.Pool, func(tx pgx.Tx) error {
@@ -41,7 +41,7 @@ func (s Scheduler) CheckAgain(ctx context.Context, checks timetable.Checks, requ
 }
 
 // CheckDay returns the [DayCheck] of a schedule. Its ids always have a number, since the day's slot may still come.
-func (s Scheduler) CheckDay(checks timetable.Checks, requests func(schedule.Day) []replay.Request) timetable.DayCheck {
+func (s Scheduler) CheckDay(checks timetable.Checks, requests func(schedule.Day) []record.Request) timetable.DayCheck {
 	return func(ctx context.Context, tx pgx.Tx, handler string, day schedule.Day) error {
 		for _, request := range requests(day) {
 			h, err := s.Handlers.Get(request.Handler)
@@ -58,8 +58,8 @@ func (s Scheduler) CheckDay(checks timetable.Checks, requests func(schedule.Day)
 }
 
 // queueChecks queues each request with the given function, and then removes the schedule's oldest simulations.
-func (s Scheduler) queueChecks(ctx context.Context, tx pgx.Tx, checks timetable.Checks, requests []replay.Request,
-	queue func(context.Context, pgx.Tx, timetable.Checks, replay.Request) (string, error),
+func (s Scheduler) queueChecks(ctx context.Context, tx pgx.Tx, checks timetable.Checks, requests []record.Request,
+	queue func(context.Context, pgx.Tx, timetable.Checks, record.Request) (string, error),
 ) (schedule.Outcome, error) {
 	said := make([]message.Message, len(requests))
 	for i, q := range requests {
@@ -83,18 +83,18 @@ const (
 )
 
 // queueCheck queues one replay in the name of a schedule. It fails if the id is taken.
-func (s Scheduler) queueCheck(ctx context.Context, tx pgx.Tx, checks timetable.Checks, request replay.Request) (string, error) {
+func (s Scheduler) queueCheck(ctx context.Context, tx pgx.Tx, checks timetable.Checks, request record.Request) (string, error) {
 	request, err := s.replays.CompleteRequest(request)
 	if err != nil {
 		return "", err
 	}
 	rules := s.Rules
-	if strings.HasSuffix(checks.Schedule, replay.RotationSuffix) && request.Scope.From == nil {
+	if strings.HasSuffix(checks.Schedule, record.RotationSuffix) && request.Scope.From == nil {
 		rules = base.SuppressKinds(rules, s.Kinds())
 	}
-	_, err = s.replays.InsertNew(ctx, tx, request, replay.Replay{Rules: rules, Meaning: s.Meanings[request.Handler]})
-	if errors.Is(err, replay.ErrExists) {
-		return "", message.Refuse(message.QueuedBefore(request.ID), replay.ErrExists)
+	_, err = s.replays.InsertNew(ctx, tx, request, record.Replay{Rules: rules, Meaning: s.Meanings[request.Handler]})
+	if errors.Is(err, record.ErrExists) {
+		return "", message.Refuse(message.QueuedBefore(request.ID), record.ErrExists)
 	}
 	if err == nil {
 		_, err = tx.Exec(ctx, ofScheduleSQL, request.ID, checks.Schedule)
@@ -122,7 +122,7 @@ type askedNow struct{}
 
 // queueForSlot queues the replay of a slot. If a person has had its day checked before, the slot checks it again
 // instead of failing unattended.
-func (s Scheduler) queueForSlot(ctx context.Context, tx pgx.Tx, checks timetable.Checks, request replay.Request) (string, error) {
+func (s Scheduler) queueForSlot(ctx context.Context, tx pgx.Tx, checks timetable.Checks, request record.Request) (string, error) {
 	var wasOutOfTurn bool
 	if err := tx.QueryRow(ctx, outOfTurnSQL,
 		pgx.StrictNamedArgs{"replay": request.ID, "schedule": checks.Schedule}).Scan(&wasOutOfTurn); err != nil {
@@ -135,7 +135,7 @@ func (s Scheduler) queueForSlot(ctx context.Context, tx pgx.Tx, checks timetable
 }
 
 // queueAgain queues a check under the next free id, beside the earlier checks of its day.
-func (s Scheduler) queueAgain(ctx context.Context, tx pgx.Tx, checks timetable.Checks, request replay.Request) (
+func (s Scheduler) queueAgain(ctx context.Context, tx pgx.Tx, checks timetable.Checks, request record.Request) (
 	_ string, err error,
 ) {
 	request.ID, err = replayid.Free(ctx, tx, request.ID)

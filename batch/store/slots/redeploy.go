@@ -12,9 +12,9 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/judge/check"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store/lifecycle"
 )
 
@@ -24,7 +24,7 @@ const claimOutdatedSQL = `
 
 // RecheckUnder queues the day of an outdated check again, unless another runner has, and reports whether it did. A nil
 // tolerance keeps that of the earlier check.
-func (s Scheduler) RecheckUnder(ctx context.Context, id string, tolerance *replay.Tolerance) (queued bool, err error) {
+func (s Scheduler) RecheckUnder(ctx context.Context, id string, tolerance *record.Tolerance) (queued bool, err error) {
 	err = db.InTx(ctx, s.Pool, func(tx pgx.Tx) error {
 		run, err := lifecycle.LockReplay(ctx, tx, id)
 		if err != nil {
@@ -38,10 +38,10 @@ func (s Scheduler) RecheckUnder(ctx context.Context, id string, tolerance *repla
 		if tolerance != nil {
 			checks.Tolerance = *tolerance
 		}
-		_, err = s.queueAgain(ctx, tx, checks, replay.Request{ID: id, Handler: run.Handler, Scope: run.Scope})
+		_, err = s.queueAgain(ctx, tx, checks, record.Request{ID: id, Handler: run.Handler, Scope: run.Scope})
 		return err
 	})
-	if db.IsNoRows(err) || errors.Is(err, replay.ErrNotFound) {
+	if db.IsNoRows(err) || errors.Is(err, record.ErrNotFound) {
 		return false, nil
 	}
 	if err != nil {
@@ -74,10 +74,10 @@ func (s Scheduler) Redeploy(ctx context.Context, handler string, before time.Tim
 	for _, run := range list {
 		moved := s.Mismatch(run)
 		// An apply keeps its rules, and finishes what it has begun with the code that it had.
-		follows := replay.OnlyCode(moved) && run.PlannedAt == nil
-		if run.Mode == replay.Simulate {
-			mayStartAnew := run.PlannedAt == nil || run.State != replay.Paused
-			follows = slices.ContainsFunc(moved, replay.Difference.OfCode) && mayStartAnew
+		follows := record.OnlyCode(moved) && run.PlannedAt == nil
+		if run.Mode == record.Simulate {
+			mayStartAnew := run.PlannedAt == nil || run.State != record.Paused
+			follows = slices.ContainsFunc(moved, record.Difference.OfCode) && mayStartAnew
 		}
 		if !follows {
 			continue
@@ -97,7 +97,7 @@ func (s Scheduler) Redeploy(ctx context.Context, handler string, before time.Tim
 
 // redeployReplay gives this process's code to a replay that is not planned yet. It cancels any other, and marks its day
 // to be checked again.
-func (s Scheduler) redeployReplay(ctx context.Context, run replay.Replay) error {
+func (s Scheduler) redeployReplay(ctx context.Context, run record.Replay) error {
 	if run.PlannedAt == nil {
 		_, err := s.Pool.Exec(ctx, renewSQL, pgx.StrictNamedArgs{
 			"replay": run.ID, "meaning": db.JSON(s.Meanings[run.Handler]), "rules": db.JSON(s.Rules),

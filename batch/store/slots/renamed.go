@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // tasksSQL lists the schedules that have slots, with one index look-up for each.
@@ -29,7 +29,7 @@ func (s Scheduler) FormerSchedules(ctx context.Context, task string) (list []mes
 		return nil, fmt.Errorf("earlier schedules: %w", err)
 	}
 	for _, name := range names {
-		if s.Meanings[replay.OfSchedule(name)] == nil {
+		if s.Meanings[record.OfSchedule(name)] == nil {
 			list = append(list, message.ScheduleGone(task, name))
 		}
 	}

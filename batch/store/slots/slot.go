@@ -11,9 +11,9 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/jobqueue"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store/job"
 )
 
@@ -74,13 +74,13 @@ func (s Scheduler) EndSlot(ctx context.Context, task string, slot time.Time, sta
 }
 
 // RunNow starts a schedule's task at once. It uses the slot that is due and did not run, or creates one. While the task
-// runs it fails with [replay.ErrHeld], naming who started it. by is the caller's name.
-func (s Scheduler) RunNow(ctx context.Context, entry timetable.Schedule, by string) (replay.Firing, error) {
+// runs it fails with [record.ErrHeld], naming who started it. by is the caller's name.
+func (s Scheduler) RunNow(ctx context.Context, entry timetable.Schedule, by string) (record.Firing, error) {
 	spec, err := schedule.Parse(entry.Spec)
 	if err != nil {
-		return replay.Firing{}, message.Wrap(message.RunningNow(entry.Name), fmt.Errorf("%w: %w", replay.ErrUsage, err))
+		return record.Firing{}, message.Wrap(message.RunningNow(entry.Name), fmt.Errorf("%w: %w", record.ErrUsage, err))
 	}
-	firing := replay.Firing{Task: entry.Name, State: schedule.Running, Host: by}
+	firing := record.Firing{Task: entry.Name, State: schedule.Running, Host: by}
 	err = pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
 		// This waits for a concurrent claim of a slot, and then sees it.
 		if _, err := tx.Exec(ctx, `lock table agenda_disparo in share row exclusive mode`); err != nil {
@@ -91,7 +91,7 @@ func (s Scheduler) RunNow(ctx context.Context, entry timetable.Schedule, by stri
 			return err
 		}
 		if busy {
-			return message.Wrap(message.AtWork(holder, since), replay.ErrHeld)
+			return message.Wrap(message.AtWork(holder, since), record.ErrHeld)
 		}
 		if err := tx.QueryRow(ctx, `select clock_timestamp()`).Scan(&firing.Slot); err != nil {
 			return err
@@ -132,7 +132,7 @@ func (s Scheduler) RunNow(ctx context.Context, entry timetable.Schedule, by stri
 		return err
 	})
 	if err != nil {
-		return replay.Firing{}, message.Wrap(message.RunningNow(entry.Name), err)
+		return record.Firing{}, message.Wrap(message.RunningNow(entry.Name), err)
 	}
 	return firing, nil
 }

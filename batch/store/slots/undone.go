@@ -11,9 +11,9 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/record/undonedays"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -79,20 +79,20 @@ func lockUndoneDays(ctx context.Context, tx pgx.Tx, task, date string) (dates []
 	switch {
 	case len(dates) == 0:
 		return nil, bilingual.Errorf("schedule %q has no day left to apply",
-			"o agendamento %q não tem nenhum dia por aplicar", task).Because(replay.ErrState)
+			"o agendamento %q não tem nenhum dia por aplicar", task).Because(record.ErrState)
 	case date == "":
 		return dates, nil
 	case !slices.Contains(dates, date):
 		return nil, bilingual.Errorf("%q is no day that schedule %q has left to apply; the first is %s",
 			"%q não é um dia que o agendamento %q tem por aplicar; o primeiro é %s",
-			date, task, dates[0]).Because(replay.ErrState)
+			date, task, dates[0]).Because(record.ErrState)
 	}
 	return []string{date}, nil
 }
 
 // ApplyDay queues a schedule's apply of an undone day. It refuses any other day, since nobody has seen what that would
 // send.
-func (s Scheduler) ApplyDay(ctx context.Context, checks timetable.Checks, date string, request replay.Request) (
+func (s Scheduler) ApplyDay(ctx context.Context, checks timetable.Checks, date string, request record.Request) (
 	did schedule.Outcome, err error,
 ) {
 	err = db.InTx(ctx, s.Pool, func(tx pgx.Tx) error {
@@ -100,7 +100,7 @@ func (s Scheduler) ApplyDay(ctx context.Context, checks timetable.Checks, date s
 			return err
 		}
 		checks.Keep = 0
-		did, err = s.queueChecks(ctx, tx, checks, []replay.Request{request}, s.queueAgain)
+		did, err = s.queueChecks(ctx, tx, checks, []record.Request{request}, s.queueAgain)
 		return err
 	})
 	return did, err
@@ -112,7 +112,7 @@ const closeDaysSQL = `insert into agenda_decisao (tarefa, dia, nota) select $1, 
 // closes all undone days of the schedule.
 func (s Scheduler) CloseDays(ctx context.Context, task, date, note string) (dates []string, err error) {
 	if strings.TrimSpace(note) == "" {
-		return nil, bilingual.New("say why: --note", "diga por quê: --note").Because(replay.ErrUsage)
+		return nil, bilingual.New("say why: --note", "diga por quê: --note").Because(record.ErrUsage)
 	}
 	err = db.InTx(ctx, s.Pool, func(tx pgx.Tx) (err error) {
 		dates, err = lockUndoneDays(ctx, tx, task, date)

@@ -15,7 +15,6 @@ import (
 	"syscall"
 	"time"
 
-	"reprise.dev/reprise/batch/handler"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -112,7 +111,7 @@ func (p *Process) Ping(ctx context.Context) error {
 		if p.greets != nil && p.greets(line) {
 			return nil
 		}
-		return message.NewError(message.NoAnswer(handler.Excerpt(string(line))))
+		return message.NewError(message.NoAnswer(message.Excerpt(string(line))))
 	})
 }
 

@@ -15,6 +15,7 @@ import (
 	"reprise.dev/reprise/batch/engine/runner"
 	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/provider"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send"
 	"reprise.dev/reprise/batch/store"
@@ -160,7 +161,7 @@ func (a *App) storeOptions(c *config.Config) store.Options {
 	return store.Options{
 		Handlers: c.Handlers(), Rules: c.Rules(),
 		FourEyes: a.Config.Review.FourEyes, Origin: Origin(a.Version), CodeVersion: a.Version,
-		Throttle: replay.Throttle{RowsPerSecond: c.Run.RowsPerSecond, MaxReplicaLag: c.Run.MaxReplicaLag},
+		Throttle: record.Throttle{RowsPerSecond: c.Run.RowsPerSecond, MaxReplicaLag: c.Run.MaxReplicaLag},
 		// The caller holds a connection of the main pool, so in that pool all workers could wait for each other.
 		CompareSources: source.Comparer(func(ctx context.Context) ([]*source.Source, error) {
 			if len(c.Sources) == 0 {

@@ -6,7 +6,7 @@ import (
 	"github.com/charmbracelet/x/term"
 
 	"reprise.dev/reprise/batch/base/schedule"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/sheet"
 )
@@ -35,13 +35,13 @@ func (a *App) SheetOf(handler string) sheet.Sheet {
 
 // OwnHandlers returns the handlers whose words the output uses. A configuration that says nothing of events, as
 // beside a repair file, has the built-in handler by default, but its reader has no orders.
-func (a *App) OwnHandlers() replay.Handlers {
+func (a *App) OwnHandlers() record.Handlers {
 	if a.Config == nil {
-		return replay.Handlers{}
+		return record.Handlers{}
 	}
 	handlers := a.Config.Handlers()
 	if hasOnlyDefault := len(handlers) == 1 && handlers["comissao"] != nil; hasOnlyDefault && len(a.Config.Effects) == 0 {
-		return replay.Handlers{}
+		return record.Handlers{}
 	}
 	return handlers
 }

@@ -16,7 +16,7 @@ import (
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store/recovery"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
@@ -168,7 +168,7 @@ func (d *doctor) database(ctx context.Context, a *app.App, pool *pgxpool.Pool) {
 
 // lastPosition names an event that SQL put where no range ends; an import rejects it.
 func (d *doctor) lastPosition(ctx context.Context, pool *pgxpool.Pool) {
-	const beyond int64 = replay.MaxPosition + 1
+	const beyond int64 = record.MaxPosition + 1
 	var id string
 	// An error is no finding: there is no such event, or this role does not read the archive.
 	if pool.QueryRow(ctx, `select id from evento_arquivado where posicao = $1`, beyond).Scan(&id) == nil {
@@ -244,7 +244,7 @@ func (d *doctor) environment(ctx context.Context, a *app.App, pool *pgxpool.Pool
 // work it.
 func (d *doctor) hosts(ctx context.Context, a *app.App, pool *pgxpool.Pool) {
 	st, err := a.NewStore(pool)
-	var up []replay.Host
+	var up []record.Host
 	if err == nil {
 		up, err = st.Hosts(ctx)
 	}

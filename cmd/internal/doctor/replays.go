@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -42,7 +42,7 @@ func (d *doctor) replays(ctx context.Context, c *config.Config, pool *pgxpool.Po
 		d.warn(text.Text{"checks", "verificações"}, message.NewError(omitted))
 	}
 	for _, s := range c.Schedules {
-		if s.Task == "queue" && s.Mode == string(replay.Simulate) && s.Keep == 0 {
+		if s.Task == "queue" && s.Mode == string(record.Simulate) && s.Keep == 0 {
 			d.warn(label, bilingual.Errorf(
 				"schedule %q keeps every simulation: set its keep, for instance to 30",
 				"o agendamento %q guarda todas as simulações: defina o keep dele, por exemplo como 30", s.Name))

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
@@ -38,10 +38,10 @@ func CodeOf(err error) int {
 		return int(code)
 	case errors.Is(err, context.Canceled):
 		return Interrupted
-	case errors.As(err, &usage), errors.Is(err, replay.ErrUsage):
+	case errors.As(err, &usage), errors.Is(err, record.ErrUsage):
 		return Usage
-	case errors.Is(err, replay.ErrHeld), errors.Is(err, replay.ErrState), errors.Is(err, replay.ErrNotAllowed),
-		errors.Is(err, replay.ErrExists),
+	case errors.Is(err, record.ErrHeld), errors.Is(err, record.ErrState), errors.Is(err, record.ErrNotAllowed),
+		errors.Is(err, record.ErrExists),
 		errors.Is(err, ledger.ErrStale), errors.Is(err, ledger.ErrQuarantined), errors.Is(err, ledger.ErrNotUncertain),
 		errors.Is(err, ledger.ErrSecondPerson), errors.Is(err, ledger.ErrFollowed), errors.Is(err, ledger.ErrBuiltOn),
 		errors.Is(err, ledger.ErrEarlierAttempt), errors.Is(err, schema.ErrEnvironment):
@@ -67,13 +67,13 @@ func Interruption(ctx context.Context, err error) error {
 }
 
 // OfReplay returns the exit code for an ended replay; the reason is printed already.
-func OfReplay(r replay.Replay) error {
+func OfReplay(r record.Replay) error {
 	switch r.State {
-	case replay.Partial:
+	case record.Partial:
 		return Silent(Partial)
-	case replay.Failed:
+	case record.Failed:
 		return Silent(Error)
-	case replay.Paused, replay.Cancelled:
+	case record.Paused, record.Cancelled:
 		return Silent(Refused)
 	}
 	return nil

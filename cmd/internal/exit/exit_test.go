@@ -6,7 +6,7 @@ import (
 	"net"
 	"testing"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // TestInterruption checks the exit code and message of a command that a signal interrupts, also if its error only says
@@ -25,7 +25,7 @@ func TestInterruption(t *testing.T) {
 		{interrupted, closed, Interrupted, "interrupted: " + closed.Error()},
 		{interrupted, fmt.Errorf("day, line 4100: %w", context.Canceled), Interrupted, "interrupted"},
 		{interrupted, Silent(Partial), Partial, ""},
-		{interrupted, replay.ErrHeld, Refused, replay.ErrHeld.Error()},
+		{interrupted, record.ErrHeld, Refused, record.ErrHeld.Error()},
 	} {
 		err := Interruption(c.ctx, c.err)
 		if code := CodeOf(err); code != c.code || err.Error() != c.says {

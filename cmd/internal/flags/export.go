@@ -10,6 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/events/mapping"
+	"reprise.dev/reprise/batch/exports/exportfile"
 	"reprise.dev/reprise/batch/exports/seed"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -94,7 +95,7 @@ func unknownWindow(a *app.App, from, to string) (*seed.Window, error) {
 }
 
 // CheckMeanings refuses a value of these flags that is not COLUMN=VALUE.
-func CheckMeanings(said mapping.Meanings, sentFlag string) error {
+func CheckMeanings(said exportfile.Meanings, sentFlag string) error {
 	for _, pair := range slices.Concat(said.Sent, said.NotSent) {
 		if strings.Index(pair, "=") < 1 {
 			return exit.AsUsage(bilingual.Errorf("%s and --not-sent take COLUMN=VALUE, not %q",

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -48,10 +48,10 @@ func ParseTypeMap(values []string) (map[string]string, error) {
 
 // RefuseLists refuses a value of --type or --order that has a comma and names nothing. Such a value is meant as a list,
 // and the replay would silently lack its items.
-func RefuseLists(ctx context.Context, q db.Querier, scope replay.Scope, handlers replay.Handlers) error {
+func RefuseLists(ctx context.Context, q db.Querier, scope record.Scope, handlers record.Handlers) error {
 	refusal := func(flag, value string) error {
 		return bilingual.Errorf("%s %q names nothing: for several values, repeat the flag",
-			"%s %q não nomeia nada: para vários valores, repita a opção", flag, value).Because(replay.ErrUsage)
+			"%s %q não nomeia nada: para vários valores, repita a opção", flag, value).Because(record.ErrUsage)
 	}
 	var taken []string
 	for _, handler := range handlers {

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/base/schedule"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -17,7 +17,7 @@ import (
 // Scope select the events of a replay, and their handler.
 type Scope struct{ From, To, Positions, Zone string }
 
-func (s *Scope) Define(c *cobra.Command, q *replay.Request) {
+func (s *Scope) Define(c *cobra.Command, q *record.Request) {
 	f := c.Flags()
 	f.StringVar(&s.From, "from", "", "`start` of the window, inclusive: date, local time, or timestamp with offset")
 	f.StringVar(&s.To, "to", "", "`end` of the window, exclusive")
@@ -30,7 +30,7 @@ func (s *Scope) Define(c *cobra.Command, q *replay.Request) {
 	f.StringVar(&q.Handler, "handler", "", "`handler` to use (default: the one for these event types)")
 }
 
-func (s *Scope) Parse(scope *replay.Scope, times schedule.Reader) error {
+func (s *Scope) Parse(scope *record.Scope, times schedule.Reader) error {
 	if err := ParseScope(scope, s.From, s.To, s.Positions, s.Zone, times); err != nil {
 		return exit.AsUsage(err)
 	}
@@ -38,7 +38,7 @@ func (s *Scope) Parse(scope *replay.Scope, times schedule.Reader) error {
 }
 
 // ParseScope reads the flags of a scope.
-func ParseScope(s *replay.Scope, from, to, positions, zone string, times schedule.Reader) error {
+func ParseScope(s *record.Scope, from, to, positions, zone string, times schedule.Reader) error {
 	if zone != "" {
 		var err error
 		if times.Zone, err = schedule.Zone(zone); err != nil {

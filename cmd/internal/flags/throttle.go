@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/cmd/internal/app"
 )
@@ -32,7 +32,7 @@ func (f *Throttle) Define(c *cobra.Command) {
 // Read takes the flags that were given, and refuses wrong values.
 func (f *Throttle) Read(cmd *cobra.Command) error {
 	if f.rowsValue < 0 || f.lagValue < 0 {
-		return message.Refuse(message.BadThrottle(), replay.ErrUsage)
+		return message.Refuse(message.BadThrottle(), record.ErrUsage)
 	}
 	if cmd.Flags().Changed("rows-per-second") {
 		f.Rows = &f.rowsValue
@@ -73,7 +73,7 @@ func (f *Throttle) Overrule(a *app.App) error {
 }
 
 // ApplyTo gives the flags to an apply that may have been there before the command, with a throttle of its own.
-func (f *Throttle) ApplyTo(ctx context.Context, st *store.Store, r replay.Replay) (replay.Replay, error) {
+func (f *Throttle) ApplyTo(ctx context.Context, st *store.Store, r record.Replay) (record.Replay, error) {
 	if !f.Given() {
 		return r, nil
 	}
@@ -87,8 +87,8 @@ func (f *Throttle) ApplyTo(ctx context.Context, st *store.Store, r replay.Replay
 
 // Keep takes over the throttle that an apply has now, as if its flags had been given. A repair has several applies, and
 // an operator who has slowed one means them all.
-func (f *Throttle) Keep(now replay.Throttle) {
-	if now != (replay.Throttle{}) || f.Given() {
+func (f *Throttle) Keep(now record.Throttle) {
+	if now != (record.Throttle{}) || f.Given() {
 		f.Rows = &now.RowsPerSecond
 		f.Lag = &now.MaxReplicaLag
 		f.Calls = &now.CallsPerSecond

@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/handler/projection"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
@@ -43,8 +44,8 @@ func (a CopyAge) LacksEffects() bool { return a.Unplanned.Count > 0 || len(a.Una
 type CopyCheck struct {
 	Database db.Querier
 	Handler  replay.Handler
-	Rules    map[string]replay.Rule
-	Scope    replay.Scope
+	Rules    map[string]record.Rule
+	Scope    record.Scope
 
 	Age CopyAge
 
@@ -149,8 +150,8 @@ func (c *CopyCheck) wantedBy(ctx context.Context, events []replay.Event) ([]map[
 		isAfter := c.Scope.To != nil && !event.OccurredAt.Before(*c.Scope.To)
 		wanted[i] = map[string][]byte{}
 		for _, effect := range results[i].Effects {
-			if !isBefore && !isAfter && c.Rules[effect.Kind].Mode == replay.ModeApply {
-				key := ledger.PartKey(event.ID, replay.StoredKind(c.Rules, effect.Kind), effect.Part)
+			if !isBefore && !isAfter && c.Rules[effect.Kind].Mode == record.ModeApply {
+				key := ledger.PartKey(event.ID, record.StoredKind(c.Rules, effect.Kind), effect.Part)
 				wanted[i][key] = effect.Content
 			}
 		}

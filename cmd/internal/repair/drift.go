@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/canonical"
@@ -29,7 +30,7 @@ type sentEffect struct {
 
 // Drifted returns the key of an effect that an apply has just carried out, and that its handler no longer returns as it
 // was; "" if it finds none. That happens if the handler reads what its own effects change.
-func Drifted(ctx context.Context, q db.Querier, h replay.Handler, apply replay.Replay) (key string, err error) {
+func Drifted(ctx context.Context, q db.Querier, h replay.Handler, apply record.Replay) (key string, err error) {
 	if h.State() != nil {
 		return "", nil
 	}
@@ -54,7 +55,7 @@ func Drifted(ctx context.Context, q db.Querier, h replay.Handler, apply replay.R
 			return slices.ContainsFunc(e.Effects, func(w replay.Wanted) bool {
 				now, _ := canonical.JSON(w.Content) // a content without that form equals none
 				was, _ := canonical.JSON(effect.Content)
-				return ledger.PartKey(e.ID, replay.StoredKind(apply.Rules, w.Kind), w.Part) == effect.Key &&
+				return ledger.PartKey(e.ID, record.StoredKind(apply.Rules, w.Kind), w.Part) == effect.Key &&
 					canonical.Equal(now, was)
 			})
 		}

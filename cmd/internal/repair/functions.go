@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // The text of a statement may stay the same while a function that it calls is replaced. So the record of a plan has a
@@ -67,14 +67,14 @@ const ranBySQL = `
 
 // RanOtherFunctions returns the effects of the repair's applies that ran before a function of their statement changed.
 func (h History) RanOtherFunctions(ctx context.Context, q db.Querier, now Functions) (
-	all []replay.Restated, err error,
+	all []record.Restated, err error,
 ) {
 	for _, entry := range h.Record {
 		kinds := entry.ChangedKinds(now)
 		if entry.Apply == "" || len(kinds) == 0 {
 			continue
 		}
-		found, err := db.Collect(ctx, q, pgx.RowToStructByName[replay.Restated], ranBySQL,
+		found, err := db.Collect(ctx, q, pgx.RowToStructByName[record.Restated], ranBySQL,
 			pgx.StrictNamedArgs{"apply": entry.Apply, "shown_at": entry.ShownAt, "kinds": kinds, "now": db.JSON(now)})
 		if err != nil {
 			return nil, fmt.Errorf("effects that %s ran with other functions: %w", entry.Apply, err)

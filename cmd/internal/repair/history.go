@@ -13,12 +13,12 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // Name returns what the simulations of a repair are named after. It does not depend on how the scope was written.
-func Name(q replay.Request) string {
+func Name(q record.Request) string {
 	scope := query.InUTC(q.Scope)
 	scope.Zone = ""
 	scope.Types = slices.Compact(slices.Sorted(slices.Values(scope.Types)))
@@ -31,19 +31,19 @@ func Name(q replay.Request) string {
 // History is what earlier runs of a repair have left.
 type History struct {
 	// Simulation is the newest one, unless it was approved or cancelled.
-	Simulation *replay.Replay
+	Simulation *record.Replay
 	// Record has the plans that were shown, oldest first.
 	Record []Entry
 	// Shown is the simulation of the last of those; nil if there is none, or if it was removed.
-	Shown *replay.Replay
+	Shown *record.Replay
 	// LeftOut is what the newest approval has left out, with the keys beyond its scope that earlier ones have.
-	LeftOut replay.Exclusion
+	LeftOut record.Exclusion
 	// Unfinished has the applies that still have something to do, whoever approved them; oldest first.
-	Unfinished []replay.Replay
+	Unfinished []record.Replay
 	// Held are the other applies that have ended with effects which no approval covered.
-	Held []replay.Replay
+	Held []record.Replay
 	// Last is the newest apply; nil without one.
-	Last *replay.Replay
+	Last *record.Replay
 	// NextID is the name for a new simulation.
 	NextID string
 
@@ -75,12 +75,12 @@ func Read(ctx context.Context, q db.Querier, name string) (History, error) {
 			h.LeftOut.Orders = slices.Concat(beyondScope, h.LeftOut.Orders)
 			if IsUnfinished(r) {
 				h.Unfinished = append(h.Unfinished, r)
-			} else if r.State == replay.Partial && !r.Closed() && r.Summary != nil && r.Summary.AllEffects().Held > 0 {
+			} else if r.State == record.Partial && !r.Closed() && r.Summary != nil && r.Summary.AllEffects().Held > 0 {
 				h.Held = append(h.Held, r)
 			}
 		case err == nil:
 			last, h.Simulation = max(last, n), nil
-			if r.Mode == replay.Simulate && r.State != replay.Cancelled {
+			if r.Mode == record.Simulate && r.State != record.Cancelled {
 				h.Simulation = &r
 			}
 		}
@@ -97,7 +97,7 @@ func Read(ctx context.Context, q db.Querier, name string) (History, error) {
 }
 
 // keysBeyond returns those of some keys that a scope does not cover, and of which its approval therefore says nothing.
-func keysBeyond(scope replay.Scope, keys []string) []string {
+func keysBeyond(scope record.Scope, keys []string) []string {
 	isCovered := func(key string) bool { return len(scope.Orders) == 0 || slices.Contains(scope.Orders, key) }
 	return slices.DeleteFunc(slices.Clone(keys), isCovered)
 }
@@ -116,7 +116,7 @@ const movedSQL = `
 		where f.atualizado_em > @queued_at and` + scopesql.HasEvent + `)`
 
 // HasLedgerMoved reports whether an effect of a simulation's events was seeded, sent or decided since it was queued.
-func HasLedgerMoved(ctx context.Context, q db.Querier, simulation replay.Replay) (moved bool, err error) {
+func HasLedgerMoved(ctx context.Context, q db.Querier, simulation record.Replay) (moved bool, err error) {
 	args := scopesql.Args(simulation.Scope, pgx.StrictNamedArgs{"queued_at": simulation.CreatedAt})
 	err = q.QueryRow(ctx, movedSQL, args).Scan(&moved)
 	return moved, err
@@ -130,7 +130,7 @@ const decidedSinceSQL = `
 	from excecao where manipulador = $1 and vigente_em > $2`
 
 // DecidedSince returns the decisions that a replay may not know of.
-func DecidedSince(ctx context.Context, q db.Querier, r replay.Replay) (Decided, error) {
+func DecidedSince(ctx context.Context, q db.Querier, r record.Replay) (Decided, error) {
 	return db.One[Decided](ctx, q, decidedSinceSQL, r.Handler, r.CreatedAt)
 }
 
@@ -141,7 +141,7 @@ var purgedSQL = `
 
 // WasPurged reports whether a purge by age may have taken the list or the events of a simulation. Its plan would then
 // look empty, although its effects are still owed. An erasure takes only what nobody owes any more.
-func WasPurged(ctx context.Context, q db.Querier, simulation replay.Replay) (wasPurged bool, err error) {
+func WasPurged(ctx context.Context, q db.Querier, simulation record.Replay) (wasPurged bool, err error) {
 	hasList, err := query.Binds(ctx, q, simulation)
 	if err != nil || !hasList {
 		return true, err

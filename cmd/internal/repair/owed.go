@@ -9,8 +9,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // Keys counts some effects, and names the first twenty.
@@ -44,7 +44,7 @@ var owedSQL = `
 			and` + scopesql.HasEvent + `)` + asKeysSQL
 
 // Owed returns the approved effects in the scope of a replay that no run is going to send.
-func Owed(ctx context.Context, q db.Querier, last replay.Replay) (Keys, error) {
+func Owed(ctx context.Context, q db.Querier, last record.Replay) (Keys, error) {
 	var kinds []string
 	if last.Summary != nil {
 		kinds = slices.Collect(maps.Keys(last.Summary.Effects))
@@ -83,7 +83,7 @@ const (
 
 // Unsettled returns the effects of earlier applies in the scope of a replay that have an open outcome. It does not ask
 // whether the handler still returns them.
-func Unsettled(ctx context.Context, q db.Querier, last replay.Replay, outcome OpenOutcome) (Keys, error) {
+func Unsettled(ctx context.Context, q db.Querier, last record.Replay, outcome OpenOutcome) (Keys, error) {
 	return db.One[Keys](ctx, q, unsettledSQL, scopesql.Args(last.Scope, pgx.StrictNamedArgs{
 		"handler": last.Handler, "outcome": string(outcome), "kinds": slices.Collect(maps.Keys(last.Rules)),
 	}))
@@ -105,14 +105,14 @@ const droppedSQL = `
 			and not exists (select from efeito_aplicado where chave = named.chave offset 0)
 			and not exists (select from reprocessamento_falha where execucao_id = @newer and posicao = lost.posicao))`
 
-func droppedArgs(earlier, newer string, leftOut replay.Exclusion) pgx.StrictNamedArgs {
+func droppedArgs(earlier, newer string, leftOut record.Exclusion) pgx.StrictNamedArgs {
 	return pgx.StrictNamedArgs{
 		"earlier": earlier, "newer": newer, "left_out_keys": leftOut.Orders, "left_out_kinds": leftOut.Kinds,
 	}
 }
 
 // Dropped returns the effects that an earlier plan had, that have not left, and that a newer plan lacks.
-func Dropped(ctx context.Context, q db.Querier, earlier, newer string, leftOut replay.Exclusion) (Keys, error) {
+func Dropped(ctx context.Context, q db.Querier, earlier, newer string, leftOut record.Exclusion) (Keys, error) {
 	dropped, err := db.One[Keys](ctx, q, droppedSQL+asKeysSQL, droppedArgs(earlier, newer, leftOut))
 	if err != nil {
 		return dropped, fmt.Errorf("compare the plans %s and %s: %w", earlier, newer, err)
@@ -128,7 +128,7 @@ const keepDroppedSQL = droppedSQL + `
 // KeepDropped records as debts the effects that an apply had, and that the newer plan lacks. It does so only if both
 // have the same query: no person has then taken the effects out, and the query may lack them only because its tables
 // have changed.
-func KeepDropped(ctx context.Context, tx pgx.Tx, apply, newer replay.Replay, leftOut replay.Exclusion) error {
+func KeepDropped(ctx context.Context, tx pgx.Tx, apply, newer record.Replay, leftOut record.Exclusion) error {
 	key := "handlers." + apply.Handler + ".query"
 	if apply.Meaning[key] == "" || apply.Meaning[key] != newer.Meaning[key] {
 		return nil
@@ -154,7 +154,7 @@ const noteRestatedSQL = `
 	insert into reprocessamento_comando (execucao_id, efeitos) select * from found on conflict do nothing`
 
 // NoteRestated records for the status which applies have run another statement than the repair has now.
-func NoteRestated(ctx context.Context, tx pgx.Tx, name string, found []replay.Restated) error {
+func NoteRestated(ctx context.Context, tx pgx.Tx, name string, found []record.Restated) error {
 	var applies []string
 	var effects []int64
 	for _, restated := range found {

@@ -11,8 +11,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // Entry is one plan in the record of a repair. A plan that was approved twice has two entries.
@@ -26,7 +26,7 @@ type Entry struct {
 
 	Apply    string           `json:",omitempty"`
 	AgreedBy string           `json:",omitempty"`
-	LeftOut  replay.Exclusion `json:",omitzero"`
+	LeftOut  record.Exclusion `json:",omitzero"`
 }
 
 const shownPlansSQL = `
@@ -35,7 +35,7 @@ const shownPlansSQL = `
 	from reparo_plano where reparo = $1 order by mostrado_em, simulacao_id`
 
 // readRecord returns the shown plans of a repair, oldest first. replays are the repair's simulations and applies.
-func readRecord(ctx context.Context, q db.Querier, name string, replays []replay.Replay) ([]Entry, error) {
+func readRecord(ctx context.Context, q db.Querier, name string, replays []record.Replay) ([]Entry, error) {
 	shown, err := db.Collect(ctx, q, pgx.RowToStructByNameLax[Entry], shownPlansSQL, name)
 	if err != nil {
 		return nil, fmt.Errorf("the plans of %s: %w", name, err)
@@ -58,16 +58,16 @@ func readRecord(ctx context.Context, q db.Querier, name string, replays []replay
 	return record, nil
 }
 
-func find(replays []replay.Replay, id string) *replay.Replay {
-	if i := slices.IndexFunc(replays, func(r replay.Replay) bool { return r.ID == id }); i >= 0 {
+func find(replays []record.Replay, id string) *record.Replay {
+	if i := slices.IndexFunc(replays, func(r record.Replay) bool { return r.ID == id }); i >= 0 {
 		return &replays[i]
 	}
 	return nil
 }
 
 // exclusionOf returns what the approval of an apply has left out of its simulation, which is among the replays.
-func exclusionOf(apply replay.Replay, replays []replay.Replay) replay.Exclusion {
-	return apply.LeftOutOf(*cmp.Or(find(replays, apply.Simulation), &replay.Replay{}))
+func exclusionOf(apply record.Replay, replays []record.Replay) record.Exclusion {
+	return apply.LeftOutOf(*cmp.Or(find(replays, apply.Simulation), &record.Replay{}))
 }
 
 // noteShownSQL records that a plan was shown. If it was shown before, it keeps the digests of its functions, because a
@@ -108,18 +108,18 @@ var leftOutKindsSQL = `
 
 // LastingExclusion returns what a new plan leaves out, because an earlier approval did. What the approval of another
 // repair has left out counts too, except the keys that the plan's scope names.
-func (h History) LastingExclusion(ctx context.Context, q db.Querier, plan replay.Replay) (replay.Exclusion, error) {
+func (h History) LastingExclusion(ctx context.Context, q db.Querier, plan record.Replay) (record.Exclusion, error) {
 	var wantedKinds []string
 	if plan.Summary != nil {
 		wantedKinds = slices.Collect(maps.Keys(plan.Summary.Effects))
 	}
-	var lasting replay.Exclusion
+	var lasting record.Exclusion
 	kinds, err := db.Collect(ctx, q, pgx.RowTo[string], leftOutKindsSQL,
 		scopesql.Args(plan.Scope, pgx.StrictNamedArgs{"kinds": wantedKinds, "prefix": h.name + "-"}))
 	if err != nil {
 		return lasting, fmt.Errorf("kinds that earlier approvals have left out: %w", err)
 	}
-	isNotSent := func(kind string) bool { return plan.Rules[kind].Mode != replay.ModeApply }
+	isNotSent := func(kind string) bool { return plan.Rules[kind].Mode != record.ModeApply }
 	kinds = slices.DeleteFunc(append(kinds, h.LeftOut.Kinds...), isNotSent)
 	lasting.Kinds = slices.Compact(slices.Sorted(slices.Values(kinds)))
 	if len(plan.Scope.Orders) > 0 {

@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -28,7 +29,7 @@ const plannedSQL = `
 			and (event.pedido_id = any(@left_out::text[])) is not true)`
 
 // plannedArgs returns the arguments of [plannedSQL], and the types of event that a handler takes.
-func plannedArgs(plan replay.ApprovalPreview, h replay.Handler) pgx.StrictNamedArgs {
+func plannedArgs(plan record.ApprovalPreview, h replay.Handler) pgx.StrictNamedArgs {
 	return pgx.StrictNamedArgs{"simulation": plan.Simulation.ID, "left_out": plan.LeftOut.Orders, "types": h.Types()}
 }
 
@@ -53,7 +54,7 @@ const sameRowSQL = plannedSQL + `, earlier as materialized (
 
 // SentUnderOtherIDs returns the effects of a plan that seem to have left for the same rows of a table, when a source
 // read those under another name.
-func SentUnderOtherIDs(ctx context.Context, q db.Querier, plan replay.ApprovalPreview, h replay.Handler) (Keys, error) {
+func SentUnderOtherIDs(ctx context.Context, q db.Querier, plan record.ApprovalPreview, h replay.Handler) (Keys, error) {
 	found, err := db.One[Keys](ctx, q, sameRowSQL, plannedArgs(plan, h))
 	if err != nil {
 		return found, fmt.Errorf("look for the rows of %s under other ids: %w", plan.Simulation.ID, err)
@@ -76,7 +77,7 @@ const afterPurgeSQL = plannedSQL + `, purged as materialized (
 
 // SentForPurgedEvents returns the effects of a plan that may have left already as a part of the effect of a purged
 // event. That can happen only to a query that reads several events for one effect.
-func SentForPurgedEvents(ctx context.Context, q db.Querier, plan replay.ApprovalPreview, h replay.Handler) (
+func SentForPurgedEvents(ctx context.Context, q db.Querier, plan record.ApprovalPreview, h replay.Handler) (
 	Keys, error,
 ) {
 	found, err := db.One[Keys](ctx, q, afterPurgeSQL, plannedArgs(plan, h))
@@ -111,7 +112,7 @@ var outsideSQL = `
 	select exists (select from evento_arquivado event where event.tipo = any(@types::text[]) and not (` + scopesql.HasEvent + `))`
 
 // HasEventsOutside reports whether the archive has events of some types outside a scope.
-func HasEventsOutside(ctx context.Context, q db.Querier, scope replay.Scope, types []string) (has bool, err error) {
+func HasEventsOutside(ctx context.Context, q db.Querier, scope record.Scope, types []string) (has bool, err error) {
 	err = q.QueryRow(ctx, outsideSQL, scopesql.Args(scope, pgx.StrictNamedArgs{"types": types})).Scan(&has)
 	return has, err
 }
@@ -141,12 +142,12 @@ var movedEffectsSQL = plannedSQL + `, owed as materialized (
 // MovedToOtherEvents returns the effects of a plan that may have left already, or may be owed, for another event of
 // their group. An earlier effect whose kind has a retraction does not count, because the plan takes it back, unless
 // that effect was a debt.
-func MovedToOtherEvents(ctx context.Context, q db.Querier, plan replay.Replay, leftOut replay.Exclusion) (Keys, error) {
+func MovedToOtherEvents(ctx context.Context, q db.Querier, plan record.Replay, leftOut record.Exclusion) (Keys, error) {
 	var kinds []string
 	retractedKinds := []string{}
 	for kind, rule := range plan.Rules {
 		isPlanned := plan.Summary != nil && plan.Summary.Effects[kind].Applied > 0
-		if isPlanned && !slices.Contains(leftOut.Kinds, kind) && replay.Corrections(plan.Rules)[kind] == "" {
+		if isPlanned && !slices.Contains(leftOut.Kinds, kind) && record.Corrections(plan.Rules)[kind] == "" {
 			kinds = append(kinds, kind)
 		}
 		if rule.Retraction != "" {

@@ -6,7 +6,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // reversedSQL finds the applies of repairs that have sent an effect, or a correction of it, which the simulation $1
@@ -25,9 +25,9 @@ const reversedSQL = query.SelectReplaysSQL + `
 	order by criado_em desc`
 
 // Reversed returns the applies of earlier repairs, of any scope, whose effects a simulation would correct or retract.
-func Reversed(ctx context.Context, q db.Querier, simulation replay.Replay) ([]replay.Replay, error) {
+func Reversed(ctx context.Context, q db.Querier, simulation record.Replay) ([]record.Replay, error) {
 	var kinds, corrected []string
-	for kind, of := range replay.Corrections(simulation.Rules) {
+	for kind, of := range record.Corrections(simulation.Rules) {
 		kinds, corrected = append(kinds, kind), append(corrected, of)
 	}
 	if kinds == nil {

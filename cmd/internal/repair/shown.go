@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // departsSQL compares what the events want, and not what is left to send. So a seed changes nothing here, although it
@@ -43,7 +43,7 @@ const departsFromOtherScopeSQL = `
 // Departs reports whether a plan goes beyond the one that was shown last: it has another configuration or other
 // functions, wants other effects, or changes a row in another way. The first plan of a repair departs only from the
 // contents that were shown for its events under another scope, which may be the same one in other words.
-func (h History) Departs(ctx context.Context, q db.Querier, plan replay.Replay, functions Functions) (
+func (h History) Departs(ctx context.Context, q db.Querier, plan record.Replay, functions Functions) (
 	departs bool, err error,
 ) {
 	shown := h.Shown
@@ -58,7 +58,7 @@ func (h History) Departs(ctx context.Context, q db.Querier, plan replay.Replay, 
 	case len(shown.Meaning.Differences(plan.Meaning)) > 0, h.HasOtherFunctions(shown.ID, functions):
 		return true, nil
 	}
-	corrections := slices.AppendSeq([]string{}, maps.Keys(replay.Corrections(plan.Rules)))
+	corrections := slices.AppendSeq([]string{}, maps.Keys(record.Corrections(plan.Rules)))
 	err = q.QueryRow(ctx, departsSQL, shown.ID, plan.ID, corrections).Scan(&departs)
 	return departs, err
 }

@@ -11,7 +11,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/events/source"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/ledger/sleep"
 )
@@ -39,7 +39,7 @@ func CatchUp(ctx context.Context, a *app.App, settings *config.Config) (began ti
 	var followed []string
 	_, failures := PullAll(ctx, a, pulled, (*source.Source).Pull)
 	for i, failure := range failures {
-		if errors.Is(failure, replay.ErrHeld) {
+		if errors.Is(failure, record.ErrHeld) {
 			followed = append(followed, pulled[i].Name)
 		} else if failure != nil {
 			a.Tell(failure)

@@ -4,8 +4,8 @@ import (
 	"context"
 	"strings"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
@@ -13,7 +13,7 @@ import (
 )
 
 // PrintCheck prints a scheduled check that has a verdict: what it has found, some of that, and the ways to answer it.
-func PrintCheck(ctx context.Context, a *app.App, p replay.Progress, failures []replay.Failure) error {
+func PrintCheck(ctx context.Context, a *app.App, p record.Progress, failures []record.Failure) error {
 	const examples = 3
 	r := p.Replay
 	left := r.Verdict.Left
@@ -24,7 +24,7 @@ func PrintCheck(ctx context.Context, a *app.App, p replay.Progress, failures []r
 	}
 	// The diff also has rows that were lag, or were mended since. Only without those is each of its rows a wrong one.
 	if wrongRows != "" && left.Wrong > 0 && left.Wrong+left.Absent == r.Summary.Changed {
-		rows, err := a.Opened.Diff(ctx, replay.DiffQuery{Execution: r.ID, ChangedOnly: true, Limit: examples})
+		rows, err := a.Opened.Diff(ctx, record.DiffQuery{Execution: r.ID, ChangedOnly: true, Limit: examples})
 		if err != nil {
 			return err
 		}

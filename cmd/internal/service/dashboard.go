@@ -12,7 +12,7 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/query/compare"
 	"reprise.dev/reprise/batch/query/explain"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/batch/store/approval"
@@ -82,7 +82,7 @@ func (d Service) Pause(ctx context.Context, id string) error {
 	return err
 }
 
-func (d Service) Resume(ctx context.Context, id string, limits *replay.Limits) error {
+func (d Service) Resume(ctx context.Context, id string, limits *record.Limits) error {
 	return d.App.Noted(ctx, func() error {
 		_, err := d.Store.Resume(ctx, id, limits)
 		return err
@@ -94,11 +94,11 @@ func (d Service) Cancel(ctx context.Context, id string) error {
 	return err
 }
 
-func (d Service) ApprovePreview(ctx context.Context, id, newID string) (replay.ApprovalPreview, error) {
-	return d.PreviewOf(ctx, replay.Approval{Simulation: id, NewID: newID})
+func (d Service) ApprovePreview(ctx context.Context, id, newID string) (record.ApprovalPreview, error) {
+	return d.PreviewOf(ctx, record.Approval{Simulation: id, NewID: newID})
 }
 
-func (d Service) PreviewOf(ctx context.Context, a replay.Approval) (replay.ApprovalPreview, error) {
+func (d Service) PreviewOf(ctx context.Context, a record.Approval) (record.ApprovalPreview, error) {
 	return ApprovalPreview(ctx, d.App, d.Store, a)
 }
 
@@ -153,29 +153,29 @@ func (d Service) Thread(ctx context.Context, key string) (query.Thread, error) {
 	return d.Store.Thread(ctx, d.Ledger, key)
 }
 
-func (d Service) Approve(ctx context.Context, id, newID string, accepted ...string) (replay.Replay, error) {
+func (d Service) Approve(ctx context.Context, id, newID string, accepted ...string) (record.Replay, error) {
 	return d.ApproveLimited(ctx, id, newID, nil, accepted...)
 }
 
-func (d Service) ApproveLimited(ctx context.Context, id, newID string, limits *replay.Limits, accepted ...string,
-) (replay.Replay, error) {
-	return d.ApproveAs(ctx, replay.Approval{Simulation: id, NewID: newID, Limits: limits, Accepted: accepted})
+func (d Service) ApproveLimited(ctx context.Context, id, newID string, limits *record.Limits, accepted ...string,
+) (record.Replay, error) {
+	return d.ApproveAs(ctx, record.Approval{Simulation: id, NewID: newID, Limits: limits, Accepted: accepted})
 }
 
-func (d Service) ApproveAs(ctx context.Context, a replay.Approval) (replay.Replay, error) {
-	var r replay.Replay
+func (d Service) ApproveAs(ctx context.Context, a record.Approval) (record.Replay, error) {
+	var r record.Replay
 	err := d.App.Noted(ctx, func() (err error) {
 		r, err = d.Store.ApproveAs(ctx, a)
 		return err
 	})
-	if errors.Is(err, replay.ErrNewWork) {
+	if errors.Is(err, record.ErrNewWork) {
 		_ = d.Recounter.after(nil)
 	}
 	return r, err
 }
 
 // ApproveForPresentCode is "replay approve --again".
-func (d Service) ApproveForPresentCode(ctx context.Context, a replay.Approval) (apply replay.Replay, err error) {
+func (d Service) ApproveForPresentCode(ctx context.Context, a record.Approval) (apply record.Replay, err error) {
 	err = d.App.Noted(ctx, func() (err error) {
 		apply, _, err = d.ApproveAgain(ctx,
 			approval.Carry{ID: a.Simulation, NewID: a.NewID, Limits: a.Limits, Accepted: a.Accepted})
@@ -192,17 +192,17 @@ func (d Service) Compare(ctx context.Context, a, b string, most int) (compare.Re
 	return compare.Read(ctx, d.App.Pool, d.Store.Reader, a, b, most)
 }
 
-func (d Service) NextFirings() []replay.NextFiring { return d.App.Config.NextFirings(time.Now()) }
+func (d Service) NextFirings() []record.NextFiring { return d.App.Config.NextFirings(time.Now()) }
 
-func (d Service) RunNow(ctx context.Context, task string) (replay.Firing, error) {
+func (d Service) RunNow(ctx context.Context, task string) (record.Firing, error) {
 	return RunNow(ctx, d.App, d.Store, task)
 }
 
 func (d Service) Handlers() []string { return slices.Sorted(maps.Keys(d.App.Config.Handlers())) }
 
 // ApprovalPreview describes the apply that an approval would start, and its sending hours.
-func ApprovalPreview(ctx context.Context, a *app.App, store *store.Store, approval replay.Approval) (
-	replay.ApprovalPreview, error,
+func ApprovalPreview(ctx context.Context, a *app.App, store *store.Store, approval record.Approval) (
+	record.ApprovalPreview, error,
 ) {
 	p, err := store.PreviewOf(ctx, approval)
 	if err == nil {
@@ -212,11 +212,11 @@ func ApprovalPreview(ctx context.Context, a *app.App, store *store.Store, approv
 }
 
 // sendingHours lists the providers with sending hours, and those hours; "" if there are none.
-func sendingHours(a *app.App, rules map[string]replay.Rule) string {
+func sendingHours(a *app.App, rules map[string]record.Rule) string {
 	found := map[string]bool{}
 	for _, r := range rules {
 		p := a.Config.Providers[r.Provider]
-		if r.Mode != replay.ModeApply || p.Hours == "" {
+		if r.Mode != record.ModeApply || p.Hours == "" {
 			continue
 		}
 		zone := p.Zone

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/batch/store/finding"
 	"reprise.dev/reprise/cmd/internal/app"
@@ -87,7 +87,7 @@ func (d Service) Override(ctx context.Context, request change.OverrideRequest) (
 	return d.override(ctx, func() (change.Override, error) { return d.Store.Override(ctx, request) })
 }
 
-func (d Service) AcknowledgeKeepingRows(ctx context.Context, id, note string, seen *replay.Findings) (
+func (d Service) AcknowledgeKeepingRows(ctx context.Context, id, note string, seen *record.Findings) (
 	change.Override, error,
 ) {
 	return d.override(ctx, func() (change.Override, error) {
@@ -95,7 +95,7 @@ func (d Service) AcknowledgeKeepingRows(ctx context.Context, id, note string, se
 	})
 }
 
-func (d Service) AcknowledgeKeeping(ctx context.Context, id, note string, seen *replay.Findings,
+func (d Service) AcknowledgeKeeping(ctx context.Context, id, note string, seen *record.Findings,
 	rows, messages bool,
 ) (change.Override, error) {
 	return d.override(ctx, func() (change.Override, error) {
@@ -103,7 +103,7 @@ func (d Service) AcknowledgeKeeping(ctx context.Context, id, note string, seen *
 	})
 }
 
-func (d Service) Acknowledge(ctx context.Context, id, note string, seen *replay.Findings) error {
+func (d Service) Acknowledge(ctx context.Context, id, note string, seen *record.Findings) error {
 	return d.App.Noted(ctx, func() error { return d.Store.Acknowledge(ctx, id, note, seen) })
 }
 
@@ -147,21 +147,21 @@ func (d Service) DiscardedPrerequisite(ctx context.Context, key string) (string,
 }
 
 // RunNow starts a configured schedule's task.
-func RunNow(ctx context.Context, a *app.App, store *store.Store, task string) (replay.Firing, error) {
+func RunNow(ctx context.Context, a *app.App, store *store.Store, task string) (record.Firing, error) {
 	for _, s := range a.Config.OpenSchedules(store) {
 		if s.Name != a.Config.StoredName("schedule", task) {
 			continue
 		}
 		by, err := person(ctx, a)
 		if err != nil {
-			return replay.Firing{}, err
+			return record.Firing{}, err
 		}
 		return store.RunNow(ctx, s, by)
 	}
-	return replay.Firing{}, bilingual.Errorf(
+	return record.Firing{}, bilingual.Errorf(
 		"schedule %q is not in the configuration: %w",
 		"o agendamento %q não está na configuração: %w",
-		task, replay.ErrUsage,
+		task, record.ErrUsage,
 	)
 }
 

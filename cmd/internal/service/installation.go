@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/schema"
@@ -75,12 +75,12 @@ func refuseInstallation(ctx context.Context, pool *pgxpool.Pool, danger error, p
 	command := "reprise migrate --schema " + console.ShellWord(place) + flags
 	if exists {
 		return bilingual.Errorf("nothing was installed: %w. To install all the same: %s",
-			"nada foi instalado: %w. Para instalar mesmo assim: %s", danger, command).Because(replay.ErrNotAllowed)
+			"nada foi instalado: %w. Para instalar mesmo assim: %s", danger, command).Because(record.ErrNotAllowed)
 	}
 	return bilingual.Errorf(
 		`nothing was installed: %w. To install all the same, run "create schema %s" in psql, and then: %s`,
 		`nada foi instalado: %w. Para instalar mesmo assim, execute "create schema %s" no psql, e depois: %s`,
-		danger, quoted, command).Because(replay.ErrNotAllowed)
+		danger, quoted, command).Because(record.ErrNotAllowed)
 }
 
 // heirsSQL lists the roles that could use a table which this role creates in a schema. Such a role needs a default

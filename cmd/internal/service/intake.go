@@ -7,7 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/exports/seed"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
@@ -32,7 +32,7 @@ func OfSource(name string, err error) error {
 	}
 	named := bilingual.Errorf("source %s: %w", "fonte %s: %w", name, err)
 	if errors.Is(err, source.ErrStopped) {
-		return named.Because(replay.ErrState)
+		return named.Because(record.ErrState)
 	}
 	return named
 }

@@ -12,7 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/exports/match"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -51,7 +51,7 @@ func (d Service) NoteFailures(ctx context.Context, failures match.Failures, note
 	}
 	err = d.App.Pool.QueryRow(ctx, reopenSQL, pgx.StrictNamedArgs{
 		"note": note, "origin": app.Origin(d.App.Version), "lines": db.JSON(lines),
-		"corrections": db.JSON(replay.Corrections(d.App.Config.Rules())),
+		"corrections": db.JSON(record.Corrections(d.App.Config.Rules())),
 	}).Scan(&reopened)
 	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
 		return 0, bilingual.Errorf("put failed effects before a reviewer: %w",

@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/exports/match"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/repair/sent"
@@ -28,7 +28,7 @@ func (d Service) Match(ctx context.Context, o match.Options) (match.Preview, err
 		return match.Preview{}, err
 	}
 	if o.Kind != "" {
-		o.Kind = replay.StoredKind(d.App.Config.Rules(), o.Kind)
+		o.Kind = record.StoredKind(d.App.Config.Rules(), o.Kind)
 	}
 	o.ContractOf = d.App.ContractOf
 	o.NeedsReceipt = needsReceipt

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/engine/runner"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
@@ -42,14 +42,14 @@ func RecountAfterRevert(ctx context.Context, a *app.App, applyID string) {
 }
 
 // RecountQuietly is [Recount] for a command that has something else to print first. It returns the new simulations.
-func RecountQuietly(ctx context.Context, a *app.App) []replay.Replay {
+func RecountQuietly(ctx context.Context, a *app.App) []record.Replay {
 	if !a.Attended() {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, longestUnattendedRecount)
 		defer cancel()
 	}
 	line := a.StatusLine()
-	renewed, err := recount(ctx, a, func(p replay.Progress) { line.Show(a.Sheet().ProgressLine(p)) })
+	renewed, err := recount(ctx, a, func(p record.Progress) { line.Show(a.Sheet().ProgressLine(p)) })
 	line.Done()
 	if err != nil {
 		a.Tell(bilingual.Errorf("the next pass counts the findings anew, because that did not end here: %w",
@@ -59,7 +59,7 @@ func RecountQuietly(ctx context.Context, a *app.App) []replay.Replay {
 }
 
 // recount returns the new simulations that it has worked.
-func recount(ctx context.Context, a *app.App, watch func(replay.Progress)) (worked []replay.Replay, err error) {
+func recount(ctx context.Context, a *app.App, watch func(record.Progress)) (worked []record.Replay, err error) {
 	st, err := a.Store(ctx)
 	if err != nil {
 		return nil, err
@@ -77,7 +77,7 @@ func recount(ctx context.Context, a *app.App, watch func(replay.Progress)) (work
 		for _, callee := range a.Callees {
 			callee.Close()
 		}
-		if isTakenByRunner := errors.Is(err, replay.ErrHeld); isTakenByRunner {
+		if isTakenByRunner := errors.Is(err, record.ErrHeld); isTakenByRunner {
 			continue
 		}
 		if err != nil {
@@ -89,7 +89,7 @@ func recount(ctx context.Context, a *app.App, watch func(replay.Progress)) (work
 }
 
 // PrintRecounted prints the finding that a new simulation stands for, with its answers.
-func PrintRecounted(ctx context.Context, a *app.App, simulation replay.Replay) {
+func PrintRecounted(ctx context.Context, a *app.App, simulation record.Replay) {
 	if a.JSON {
 		return
 	}

@@ -3,7 +3,7 @@ package service
 import (
 	"context"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/tui/screen/action"
@@ -28,7 +28,7 @@ func (d Service) RepairRows(ctx context.Context, name string, after *status.Repa
 // SetRates implements [action.Throttler].
 func (d Service) SetRates(ctx context.Context, id string, rowsPerSecond, callsPerSecond int64) error {
 	rates := flags.Throttle{Rows: &rowsPerSecond, Calls: &callsPerSecond}
-	_, err := rates.ApplyTo(ctx, d.Store, replay.Replay{ID: id})
+	_, err := rates.ApplyTo(ctx, d.Store, record.Replay{ID: id})
 	return err
 }
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
@@ -13,9 +13,9 @@ import (
 )
 
 // NameFailures lists the first failed events of a partial replay. "replay show" lists more.
-func NameFailures(ctx context.Context, a *app.App, r replay.Replay) error {
+func NameFailures(ctx context.Context, a *app.App, r record.Replay) error {
 	const most = 10
-	if a.JSON || r.State != replay.Partial {
+	if a.JSON || r.State != record.Partial {
 		return nil
 	}
 	list, err := a.Opened.Failures(ctx, r.ID, nil, most+1)
@@ -30,7 +30,7 @@ func NameFailures(ctx context.Context, a *app.App, r replay.Replay) error {
 }
 
 // PrintReplay prints a replay with its summary.
-func PrintReplay(ctx context.Context, a *app.App, r replay.Replay, does replay.Activity) error {
+func PrintReplay(ctx context.Context, a *app.App, r record.Replay, does record.Activity) error {
 	if a.JSON {
 		return console.PrintJSON(a.Stdout, r)
 	}
@@ -76,7 +76,7 @@ func PrintReplay(ctx context.Context, a *app.App, r replay.Replay, does replay.A
 }
 
 // plannedEffects returns how many effects were approved for a canary; 0 if its simulation cannot tell.
-func plannedEffects(ctx context.Context, a *app.App, apply replay.Replay) (planned int64) {
+func plannedEffects(ctx context.Context, a *app.App, apply record.Replay) (planned int64) {
 	if apply.Limits.Effects == 0 || apply.Simulation == "" {
 		return 0
 	}
@@ -88,7 +88,7 @@ func plannedEffects(ctx context.Context, a *app.App, apply replay.Replay) (plann
 }
 
 // PrintSummary prints what a replay that has ended did with its events.
-func PrintSummary(ctx context.Context, a *app.App, out sheet.Sheet, r replay.Replay) error {
+func PrintSummary(ctx context.Context, a *app.App, out sheet.Sheet, r record.Replay) error {
 	out.Account(r, *r.Summary)
 	when, err := a.Opened.Timeline(ctx, r)
 	if err != nil {
@@ -101,7 +101,7 @@ func PrintSummary(ctx context.Context, a *app.App, out sheet.Sheet, r replay.Rep
 	return printAccepted(ctx, a, out, r)
 }
 
-func printAccepted(ctx context.Context, a *app.App, out sheet.Sheet, r replay.Replay) error {
+func printAccepted(ctx context.Context, a *app.App, out sheet.Sheet, r record.Replay) error {
 	kept, err := a.Opened.Accepted(ctx, r.ID)
 	if err == nil && !kept.IsZero() {
 		out.Fact(text.Text{"accepted", "aceitos"}, sheet.AsIs, kept)
@@ -110,7 +110,7 @@ func printAccepted(ctx context.Context, a *app.App, out sheet.Sheet, r replay.Re
 }
 
 // printLag explains why a simulation would do more than a check or verify finds wrong.
-func printLag(ctx context.Context, a *app.App, out sheet.Sheet, r replay.Replay) error {
+func printLag(ctx context.Context, a *app.App, out sheet.Sheet, r record.Replay) error {
 	events, err := a.Opened.Unreached(ctx, r, a.Config.LagOf(r.Handler))
 	if events > 0 {
 		out.Fact(text.Text{"lag", "atraso"}, text.Text{

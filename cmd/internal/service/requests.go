@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/teamcode/jq"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
@@ -53,9 +53,9 @@ func RequestsOf(ctx context.Context, a *app.App, event string, said json.RawMess
 	}
 	rules := a.Config.Rules()
 	for _, e := range result.Effects {
-		rule, known := replay.RuleOf(rules, e.Kind)
+		rule, known := record.RuleOf(rules, e.Kind)
 		effect := ledger.Effect{
-			EventID: event, Kind: replay.StoredKind(rules, e.Kind), Part: e.Part, Content: e.Content,
+			EventID: event, Kind: record.StoredKind(rules, e.Kind), Part: e.Part, Content: e.Content,
 		}
 		if !known {
 			all = append(all, TriedRequest{Effect: effect.Key(), Error: message.UnknownKind(e.Kind)})
@@ -65,7 +65,7 @@ func RequestsOf(ctx context.Context, a *app.App, event string, said json.RawMess
 		switch absent, ok := errors.AsType[*jq.AbsentError](err); {
 		case ok && (absent.Name == "recipient" && rule.Recipient != "" ||
 			strings.HasPrefix(absent.Name, "after_") && rule.After != "" ||
-			strings.HasPrefix(absent.Name, "original_") && replay.Corrections(rules)[e.Kind] != ""):
+			strings.HasPrefix(absent.Name, "original_") && record.Corrections(rules)[e.Kind] != ""):
 			all = append(all, TriedRequest{Effect: effect.Key(), Needs: absent.Name})
 		case err != nil:
 			all = append(all, TriedRequest{Effect: effect.Key(), Error: message.Of(err), Barred: true})

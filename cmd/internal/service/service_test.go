@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/app/apptest"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/pgtest"
@@ -32,7 +32,7 @@ func TestFindExecution(t *testing.T) {
 	} {
 		wantStored(name, want)
 	}
-	if _, err := replays.Queue(t.Context(), replay.Request{ID: "live", Scope: replay.Scope{Orders: []string{"P-1"}}}); err != nil {
+	if _, err := replays.Queue(t.Context(), record.Request{ID: "live", Scope: record.Scope{Orders: []string{"P-1"}}}); err != nil {
 		t.Fatal(err)
 	}
 	wantStored("live", "live")

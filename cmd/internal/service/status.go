@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/base/when"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -58,15 +58,15 @@ func Since(ctx context.Context, a *app.App, flag, said string) (time.Time, error
 }
 
 // ActivityOf returns what a replay does in the eyes of the status, which knows that a pass will come for it.
-func ActivityOf(ctx context.Context, a *app.App, p replay.Progress) replay.Activity {
-	does := replay.ActivityOf(p.Replay, p.Signs())
-	if does != replay.Stalled {
+func ActivityOf(ctx context.Context, a *app.App, p record.Progress) record.Activity {
+	does := record.ActivityOf(p.Replay, p.Signs())
+	if does != record.Stalled {
 		return does
 	}
 	overview, _ := status.Read(ctx, a.Pool, status.Query{}) // A role that may not read it sees the replay as stalled.
 	for _, active := range overview.Active {
-		if active.Replay.ID == p.Replay.ID && active.Does == replay.Waiting {
-			return replay.Waiting
+		if active.Replay.ID == p.Replay.ID && active.Does == record.Waiting {
+			return record.Waiting
 		}
 	}
 	return does

@@ -6,8 +6,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/app"
 )
 
@@ -29,7 +29,7 @@ const successorSQL = `
 
 // RecountedCheck returns the check that has replaced another since the last pass, unless it has found more. Otherwise
 // it returns nil.
-func RecountedCheck(ctx context.Context, a *app.App, id string) (*replay.Replay, error) {
+func RecountedCheck(ctx context.Context, a *app.App, id string) (*record.Replay, error) {
 	var successorID string
 	err := a.Pool.QueryRow(ctx, successorSQL, pgx.StrictNamedArgs{"check": id}).Scan(&successorID)
 	if db.IsNoRows(err) {

@@ -5,6 +5,7 @@ import (
 
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/judge/past"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/batch/text"
@@ -12,7 +13,7 @@ import (
 )
 
 // Verify compares a scope with state and ledger, with progress.
-func Verify(ctx context.Context, a *app.App, h replay.Handler, scope replay.Scope, head string) (past.Report, error) {
+func Verify(ctx context.Context, a *app.App, h replay.Handler, scope record.Scope, head string) (past.Report, error) {
 	effects, err := a.Ledger(ctx)
 	if err != nil {
 		return past.Report{}, err

@@ -12,7 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/events/mapping"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -102,7 +102,7 @@ func (t *Table) inspectRows(ctx context.Context, tx pgx.Tx, chosen map[string]st
 func (t *Table) findSerial(ctx context.Context, tx pgx.Tx, all fields) (cursor, error) {
 	for _, f := range all.where(func(f field) bool { return f.Serial }) {
 		trial := Table{Name: t.Name, Cursor: f.Name}
-		if by, err := trial.findCursor(ctx, tx); !errors.Is(err, replay.ErrUsage) {
+		if by, err := trial.findCursor(ctx, tx); !errors.Is(err, record.ErrUsage) {
 			return by, err
 		}
 	}

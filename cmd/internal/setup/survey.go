@@ -28,7 +28,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/events/mapping"
 	"reprise.dev/reprise/batch/events/source"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -242,7 +242,7 @@ func (t *Table) findCursor(ctx context.Context, tx pgx.Tx) (cursor, error) {
 		check = source.CheckCursorOfRows
 	}
 	for _, c := range columns {
-		if err = check(ctx, tx, t.Name, c.Name); !errors.Is(err, replay.ErrUsage) {
+		if err = check(ctx, tx, t.Name, c.Name); !errors.Is(err, record.ErrUsage) {
 			return c, err
 		}
 		t.Notes = append(t.Notes, err)

@@ -4,15 +4,15 @@ import (
 	"cmp"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/text"
 )
 
 // Check prints a scheduled check by what it has found. wrongRows describes some of its rows, and may be empty.
-func (s Sheet) Check(r replay.Replay, wrongRows string) {
+func (s Sheet) Check(r record.Replay, wrongRows string) {
 	s.Line(text.Text{"%s: check of %s, %s, %s", "%s: verificação de %s, %s, %s"},
 		r.ID, r.Handler, s.Scope(r.Scope), s.checkedEvents(r.Summary))
 	s.Indent = "  "
@@ -31,37 +31,37 @@ func (s Sheet) Check(r replay.Replay, wrongRows string) {
 }
 
 // checkedEvents counts the events that a check has looked at apart from those that its handler has passed over.
-func (s Sheet) checkedEvents(sum *replay.Summary) string {
+func (s Sheet) checkedEvents(sum *record.Summary) string {
 	said := s.Counted(CountOf(sum.Events-sum.Passed, "%s {event|events}", "%s {evento|eventos}"),
 		CountOf(sum.Passed, "%s erased or of other types", "%s {apagado|apagados} ou de outros tipos"))
 	return cmp.Or(said, s.S(text.Text{"no events", "nenhum evento"}))
 }
 
 // Verdict prints the verdict of a check, if there is one, and the ways to close it.
-func (s Sheet) Verdict(v *replay.Verdict) {
+func (s Sheet) Verdict(v *record.Verdict) {
 	if v != nil {
 		s.findings(v)
 		s.Ways(remedy.ForVerdict(*v))
 	}
 }
 
-func (s Sheet) findings(v *replay.Verdict) {
+func (s Sheet) findings(v *record.Verdict) {
 	s.Fact(text.Text{"verdict", "veredito"}, AsIs, message.Word(v.State))
 	if v.Outdated {
 		s.Under(AsIs, status.OfVerdict(*v).What)
-	} else if v.State == replay.VerdictReplaced && !s.IsVerbose {
+	} else if v.State == record.VerdictReplaced && !s.IsVerbose {
 		s.Under(text.Text{
 			"a newer comparison has taken its place: reprise status", "uma comparação mais nova tomou o lugar desta: reprise status",
 		})
 		return
-	} else if v.State != replay.VerdictRepaired {
+	} else if v.State != record.VerdictRepaired {
 		s.brief(text.Text{}, v.Left.Counts())
 		s.brief(text.Text{}, v.Left.Details(v.Measure))
 	}
-	if v.State == replay.VerdictRepaired || v.Found.Beyond(v.Left) {
+	if v.State == record.VerdictRepaired || v.Found.Beyond(v.Left) {
 		s.Under(text.Text{"at first: %s", "no início: %s"}, message.Join(v.Found.Counts()))
 	}
-	if v.State == replay.VerdictAcknowledged {
+	if v.State == record.VerdictAcknowledged {
 		s.Under(text.Text{"by %s at %s: %s", "por %s em %s: %s"}, v.AcknowledgedBy, v.ClosedAt, v.Note)
 	}
 	if omitted := v.Omits.Messages(); len(omitted) > 0 {

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strings"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 )
 
@@ -50,9 +50,9 @@ func inSentences(counts []facts.Count) (worded []Count) {
 }
 
 // effectOutcomes lists what became of the effects of one kind.
-func (s Sheet) effectOutcomes(r replay.Replay, c replay.EffectCounters) string {
+func (s Sheet) effectOutcomes(r record.Replay, c record.EffectCounters) string {
 	var parts, subsets []facts.Count
-	for _, count := range facts.OfEffects(c, r.Mode == replay.Simulate) {
+	for _, count := range facts.OfEffects(c, r.Mode == record.Simulate) {
 		if count.IsSubset {
 			subsets = append(subsets, count)
 		} else {

@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"strings"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 )
 
 // CoveredTimes says for which events the ledger has all that was sent of a kind.
-func (s Sheet) CoveredTimes(kind replay.Coverage) string {
+func (s Sheet) CoveredTimes(kind record.Coverage) string {
 	const mostPeriods = 3
 	var periods []string
 	if len(kind.Periods) > mostPeriods {
@@ -24,7 +24,7 @@ func (s Sheet) CoveredTimes(kind replay.Coverage) string {
 	return s.Say(text.Text{"%s: %s", "%s: %s"}, kind.Kind, strings.Join(periods, ", "))
 }
 
-func (s Sheet) printCovered(kinds []replay.Coverage) {
+func (s Sheet) printCovered(kinds []record.Coverage) {
 	if len(kinds) == 0 {
 		return
 	}
@@ -35,7 +35,7 @@ func (s Sheet) printCovered(kinds []replay.Coverage) {
 	s.printMore(len(kinds))
 }
 
-func (s Sheet) period(p replay.Period) string {
+func (s Sheet) period(p record.Period) string {
 	switch {
 	case p.From == nil && p.To == nil:
 		return s.S(text.Text{"for all events", "para todos os eventos"})

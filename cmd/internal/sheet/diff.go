@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 )
 
 // Diff prints rows of a diff: the measure, and every other changed value.
-func (s Sheet) Diff(shape replay.Shape, page []replay.DiffRow) error {
+func (s Sheet) Diff(shape record.Shape, page []record.DiffRow) error {
 	titles := []text.Text{text.ColOrder}
 	if shape.Word != "" {
 		word := strings.ToUpper(shape.Word)
@@ -21,7 +21,7 @@ func (s Sheet) Diff(shape replay.Shape, page []replay.DiffRow) error {
 		titles = append(titles, text.ColBefore, text.ColAfter, text.ColDelta)
 	}
 	// A version tells the reader something only where no value explains why the row is listed.
-	showsVersions := s.IsVerbose || slices.ContainsFunc(page, func(r replay.DiffRow) bool {
+	showsVersions := s.IsVerbose || slices.ContainsFunc(page, func(r record.DiffRow) bool {
 		hasOtherVersion := digitsOr(r.BeforeVersion) != digitsOr(r.AfterVersion)
 		return hasOtherVersion && r.Before != nil && r.Delta() == "0" && len(r.Changes(shape)) == 0
 	})
@@ -50,7 +50,7 @@ func (s Sheet) Diff(shape replay.Shape, page []replay.DiffRow) error {
 }
 
 // changes describes the old and new value of each changed column, as JSON.
-func changes(r replay.DiffRow, s replay.Shape, deleted string) string {
+func changes(r record.DiffRow, s record.Shape, deleted string) string {
 	var said []string
 	for _, c := range r.Changes(s) {
 		said = append(said, fmt.Sprintf("%s %s → %s", c.Column, cmp.Or(c.Before, "—"), cmp.Or(c.After, deleted)))
@@ -59,7 +59,7 @@ func changes(r replay.DiffRow, s replay.Shape, deleted string) string {
 }
 
 // ToldSums prints the total error of the effects that were sent with another value.
-func (s Sheet) ToldSums(sums []replay.ToldSum) {
+func (s Sheet) ToldSums(sums []record.ToldSum) {
 	for _, sum := range sums {
 		for _, shift := range sum.Sums() {
 			s.Fact(text.LabelTold, text.ToldSum, sum.Path(), s.InCurrency(shift.Before, shift.Currency),
@@ -76,7 +76,7 @@ func digitsOr(n *int64) any {
 }
 
 // SomeRows describes a few rows of a diff in one line.
-func (s Sheet) SomeRows(shape replay.Shape, rows []replay.DiffRow) string {
+func (s Sheet) SomeRows(shape record.Shape, rows []record.DiffRow) string {
 	const widestRow = 120
 	var said []string
 	for _, row := range rows {

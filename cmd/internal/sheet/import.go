@@ -14,7 +14,7 @@ import (
 	"reprise.dev/reprise/batch/events/importer"
 	"reprise.dev/reprise/batch/events/mapping"
 	"reprise.dev/reprise/batch/events/number"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/schema/bilingual"
@@ -265,7 +265,7 @@ func (s Sheet) ProposeMapping(unknown *formats.UnknownError, path string, err er
 	return nil
 }
 
-func gapText(gaps []replay.Gap, all int64) string {
+func gapText(gaps []record.Gap, all int64) string {
 	var parts []string
 	var listed int64
 	for _, g := range gaps {

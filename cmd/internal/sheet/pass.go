@@ -7,9 +7,9 @@ import (
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/engine/runner"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send"
 	"reprise.dev/reprise/batch/text"
 )
@@ -44,7 +44,7 @@ func (s Sheet) PassIntake(report runner.OnceReport) {
 
 // PassChecks sums up the checks of a pass in one line, and returns its other replays. What a check or a deploy has
 // found stands once, among the things that need a person.
-func (s Sheet) PassChecks(replays []replay.Replay, changes []change.Change) (others []replay.Replay) {
+func (s Sheet) PassChecks(replays []record.Replay, changes []change.Change) (others []record.Replay) {
 	var checked []string
 	for _, r := range replays {
 		isOfDeploy := slices.ContainsFunc(changes, func(c change.Change) bool { return c.Simulation == r.ID })
@@ -63,12 +63,12 @@ func (s Sheet) PassChecks(replays []replay.Replay, changes []change.Change) (oth
 	return others
 }
 
-func (s Sheet) checkInBrief(r replay.Replay) string {
+func (s Sheet) checkInBrief(r record.Replay) string {
 	v := r.Verdict
 	s.Printer = s.For(r.Handler)
 	said := []string{s.Say(text.Text{"%s: %s, %s", "%s: %s, %s"},
 		r.ID, message.Word(v.State), s.checkedEvents(r.Summary))}
-	if v.State != replay.VerdictClean {
+	if v.State != record.VerdictClean {
 		return said[0]
 	}
 	// No finding will say what a clean verdict tolerates or leaves out.

@@ -8,19 +8,19 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 )
 
-func (s Sheet) PreviewWarnings(p replay.Preview) {
+func (s Sheet) PreviewWarnings(p record.Preview) {
 	for _, warning := range p.Warnings {
 		s.Fact(text.Text{"warning", "atenção"}, AsIs, warning)
 	}
 }
 
 // Queued explains how a queued replay gets worked.
-func (s Sheet) Queued(r replay.Replay) {
-	if r.State == replay.Done || r.State == replay.Cancelled {
+func (s Sheet) Queued(r record.Replay) {
+	if r.State == record.Done || r.State == record.Cancelled {
 		s.Line(text.Text{
 			"%s is %s, so nothing was queued; for a new replay give another --id",
 			"%s está %s, por isso nada foi posto na fila; para um novo replay dê outro --id",
@@ -28,7 +28,7 @@ func (s Sheet) Queued(r replay.Replay) {
 		return
 	}
 	s.PrintThrottle(r.Throttle)
-	if r.State == replay.Partial || r.State == replay.Failed || r.State == replay.Paused {
+	if r.State == record.Partial || r.State == record.Failed || r.State == record.Paused {
 		s.Line(text.Text{
 			"%s is %s, so nothing was queued; to go on with it: reprise replay resume %s",
 			"%s está %s, por isso nada foi posto na fila; para continuá-lo: reprise replay resume %s",
@@ -49,7 +49,7 @@ func (s Sheet) Queued(r replay.Replay) {
 }
 
 // QueuedElsewhere explains which hosts work a simulation whose handler runners do not accept from a replay.
-func (s Sheet) QueuedElsewhere(r replay.Replay, with string) {
+func (s Sheet) QueuedElsewhere(r record.Replay, with string) {
 	s.Line(text.Text{
 		"%s is %s; runners take no command and no table from a replay, so work it here: reprise --config %s replay run %s",
 		"%s está %s; executores não aceitam comando nem tabela de um replay, então execute-o aqui: reprise --config %s replay run %s",
@@ -57,7 +57,7 @@ func (s Sheet) QueuedElsewhere(r replay.Replay, with string) {
 }
 
 // Planned prints the sheet of an approval, and then its details. limit is the label of its limit.
-func (s Sheet) Planned(p replay.ApprovalPreview, limit text.Text) {
+func (s Sheet) Planned(p record.ApprovalPreview, limit text.Text) {
 	for _, part := range s.ApprovalSheet(p, p.Limits) {
 		label := part.Label
 		for _, line := range part.Lines {
@@ -73,8 +73,8 @@ func (s Sheet) Planned(p replay.ApprovalPreview, limit text.Text) {
 	}
 	sends := p.Sends
 	if len(sends) > 0 && !s.IsVerbose {
-		oldest := slices.MaxFunc(sends, func(a, b replay.KindToSend) int { return cmp.Compare(a.Age, b.Age) })
-		sends = []replay.KindToSend{oldest}
+		oldest := slices.MaxFunc(sends, func(a, b record.KindToSend) int { return cmp.Compare(a.Age, b.Age) })
+		sends = []record.KindToSend{oldest}
 	}
 	for _, k := range sends {
 		s.Fact(text.LabelOldest, text.OldestOfKind, k.Kind, k.Oldest, s.AgeInWords(k.Age))
@@ -111,12 +111,12 @@ func (s Sheet) Planned(p replay.ApprovalPreview, limit text.Text) {
 
 // PrintLimit prints a replay's limit of effects and, if that has stopped it, the ways on. planned is the number of
 // effects in its approval, or 0 if that is not known.
-func (s Sheet) PrintLimit(r replay.Replay, planned int64) {
+func (s Sheet) PrintLimit(r record.Replay, planned int64) {
 	if r.Limits.Effects == 0 {
 		return
 	}
 	s.Fact(text.LabelLimit, AsIs, s.N(text.LimitEffects, r.Limits.Effects))
-	if r.State == replay.Partial && r.Summary != nil && !r.Closed() && hasRest(*r.Summary) {
+	if r.State == record.Partial && r.Summary != nil && !r.Closed() && hasRest(*r.Summary) {
 		if sent := r.Summary.AllEffects().Applied; planned > sent {
 			s.Under(text.Text{"the canary has sent %s of the %s in its plan", "o canário enviou %s dos %s do plano"}, sent, planned)
 		}
@@ -127,7 +127,7 @@ func (s Sheet) PrintLimit(r replay.Replay, planned int64) {
 
 // hasRest reports whether a higher limit may send more. Effects that waited for a decision and then met the limit only
 // count as pending.
-func hasRest(sum replay.Summary) bool {
+func hasRest(sum record.Summary) bool {
 	for _, e := range sum.Effects {
 		if e.Pending > e.Barred {
 			return true
@@ -159,8 +159,8 @@ func (s Sheet) Unsent(id string, n query.Unsent) {
 }
 
 // PrintThrottle prints a throttle, if there is one.
-func (s Sheet) PrintThrottle(t replay.Throttle) {
-	if t != (replay.Throttle{}) {
+func (s Sheet) PrintThrottle(t record.Throttle) {
+	if t != (record.Throttle{}) {
 		s.Fact(text.LabelThrottle, AsIs, s.Throttle(t))
 	}
 }

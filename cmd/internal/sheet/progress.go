@@ -4,35 +4,35 @@ import (
 	"cmp"
 	"sort"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 )
 
 // stages describe the work of a running replay.
-var stages = map[replay.Stage]text.Text{
-	replay.Projecting: {"reading events", "lendo eventos"},
-	replay.Writing:    {"writing state", "gravando o estado"},
-	replay.Working:    {"effects", "efeitos"},
+var stages = map[record.Stage]text.Text{
+	record.Projecting: {"reading events", "lendo eventos"},
+	record.Writing:    {"writing state", "gravando o estado"},
+	record.Working:    {"effects", "efeitos"},
 }
 
-func (s Sheet) ProgressLine(p replay.Progress) string {
+func (s Sheet) ProgressLine(p record.Progress) string {
 	done := 0
 	for _, part := range p.Partitions {
 		if part.Done {
 			done++
 		}
 	}
-	d := replay.CompletionOf(p.Replay, &p)
-	line := s.Say(text.Text{"%s %s", "%s %s"}, p.Replay.ID, replay.ActivityOf(p.Replay, p.Signs()))
-	if p.Replay.Staged && p.Replay.State == replay.Running {
+	d := record.CompletionOf(p.Replay, &p)
+	line := s.Say(text.Text{"%s %s", "%s %s"}, p.Replay.ID, record.ActivityOf(p.Replay, p.Signs()))
+	if p.Replay.Staged && p.Replay.State == record.Running {
 		stage := stages[p.Stage]
-		if p.Replay.Mode == replay.Simulate && p.Stage == replay.Writing {
+		if p.Replay.Mode == record.Simulate && p.Stage == record.Writing {
 			stage = text.Text{"computing state", "calculando o estado"}
 		}
 		line += ", " + s.S(stage)
 	}
 	unit := text.Text{"%s of %s {event|events}", "%s de %s {evento|eventos}"}
-	if p.Stage == replay.Writing && p.StateEvents == 0 {
+	if p.Stage == record.Writing && p.StateEvents == 0 {
 		unit = text.Text{"%s of %s parts", "%s de %s partes"}
 	}
 	line += " " + s.Percent(d.Part, d.Whole) + "  " + s.Say(unit, d.Part, d.Whole)
@@ -54,7 +54,7 @@ func (s Sheet) ProgressLine(p replay.Progress) string {
 	return line
 }
 
-func Kinds(c replay.Counters) []string {
+func Kinds(c record.Counters) []string {
 	names := make([]string, 0, len(c.Effects))
 	for k := range c.Effects {
 		names = append(names, k)

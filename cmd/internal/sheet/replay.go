@@ -8,14 +8,14 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
 )
 
 // Failures lists events that could not be processed.
-func (s Sheet) Failures(list []replay.Failure) error {
+func (s Sheet) Failures(list []record.Failure) error {
 	rows := make([][]any, len(list))
 	for i, f := range list {
 		rows[i] = []any{Digits(f.Position), f.EventID, f.OrderID, f.Reason}
@@ -27,14 +27,14 @@ func (s Sheet) Failures(list []replay.Failure) error {
 }
 
 // Differences prints the differences between two configurations.
-func (s Sheet) Differences(label text.Text, moved []replay.Difference) {
+func (s Sheet) Differences(label text.Text, moved []record.Difference) {
 	for _, m := range query.OtherValues(moved) {
 		s.Fact(label, AsIs, m)
 	}
 }
 
 // Account prints the results of a replay's events.
-func (s Sheet) Account(r replay.Replay, sum replay.Summary) {
+func (s Sheet) Account(r record.Replay, sum record.Summary) {
 	s.Counters(r, sum.Counters)
 	if len(r.LeftOut) > 0 {
 		s.Fact(text.LabelLeftOut, text.LeftOutCounted, firstKeys(r.LeftOut))
@@ -60,9 +60,9 @@ func (s Sheet) Account(r replay.Replay, sum replay.Summary) {
 	s.Undone(sum)
 }
 
-func (s Sheet) changedRows(r replay.Replay, sum replay.Summary) {
+func (s Sheet) changedRows(r record.Replay, sum record.Summary) {
 	said := text.Text{"%s {order has|orders have} changed", "%s {pedido mudou|pedidos mudaram}"}
-	if r.Mode == replay.Simulate {
+	if r.Mode == record.Simulate {
 		said = text.Text{"%s {order|orders} would change", "%s {pedido mudaria|pedidos mudariam}"}
 	}
 	if sum.Changed > 0 {
@@ -73,7 +73,7 @@ func (s Sheet) changedRows(r replay.Replay, sum replay.Summary) {
 var labelState = text.Text{"state", "estado"}
 
 // unmet says what became of the approved effects that an apply has not met.
-func (s Sheet) unmet(unmet replay.Unmet) {
+func (s Sheet) unmet(unmet record.Unmet) {
 	terms := s.joinCounts([]Count{
 		CountOf(unmet.Owed, "%s unsent", "%s sem envio"),
 		CountOf(unmet.SentBefore, "%s in the ledger from before", "%s no registro desde antes"),
@@ -81,7 +81,7 @@ func (s Sheet) unmet(unmet replay.Unmet) {
 		CountOf(unmet.Superseded, "%s superseded", "%s {superado|superados}"),
 		CountOf(unmet.Discarded, "%s discarded", "%s {descartado|descartados}"),
 	}, " + ")
-	if terms != "" && unmet != (replay.Unmet{}) {
+	if terms != "" && unmet != (record.Unmet{}) {
 		s.Fact(text.Text{"approved", "aprovados"}, text.Text{
 			"beside those, the plan had %s", "além desses, o plano tinha %s",
 		}, terms)
@@ -89,7 +89,7 @@ func (s Sheet) unmet(unmet replay.Unmet) {
 }
 
 // Undone prints what a replay could not do.
-func (s Sheet) Undone(sum replay.Summary) {
+func (s Sheet) Undone(sum record.Summary) {
 	if sum.GapCount > 0 {
 		s.Fact(text.Text{"gaps", "lacunas"}, text.Text{
 			"%s {position is|positions are} not in the archive: %s", "%s {posição não está|posições não estão} no arquivo: %s",
@@ -104,8 +104,8 @@ func (s Sheet) Undone(sum replay.Summary) {
 }
 
 // Counters prints what became of the events and effects of a replay.
-func (s Sheet) Counters(r replay.Replay, c replay.Counters) {
-	writesState := r.Mode != replay.Simulate && !r.EffectsOnly()
+func (s Sheet) Counters(r record.Replay, c record.Counters) {
+	writesState := r.Mode != record.Simulate && !r.EffectsOnly()
 	read, fates := facts.OfReplayEvents(r, c, writesState)
 	if isPlain := read == 0 || (!writesState && read == c.Written+c.Unchanged); isPlain && !s.IsVerbose {
 		s.Fact(text.LabelEvents, text.Text{"%s read", "%s {lido|lidos}"}, read)
@@ -133,7 +133,7 @@ func (s Sheet) Counters(r replay.Replay, c replay.Counters) {
 	s.counterWarnings(c)
 }
 
-func (s Sheet) counterWarnings(c replay.Counters) {
+func (s Sheet) counterWarnings(c record.Counters) {
 	for _, warning := range c.OrderWarnings() {
 		s.Fact(text.Text{"warning", "aviso"}, AsIs, warning)
 	}
@@ -152,7 +152,7 @@ func (s Sheet) unknownContent(n int64) {
 }
 
 // Scope describes the events of a replay. Under --verbose its window is also given in UTC.
-func (s Sheet) Scope(scope replay.Scope) string {
+func (s Sheet) Scope(scope record.Scope) string {
 	conditions := facts.OfScope(scope, s.Voice())
 	if s.IsVerbose && scope.From != nil && scope.To != nil {
 		conditions[0] += s.Say(text.Text{" (UTC %s to %s)", " (UTC %s a %s)"}, scope.From.UTC().Format(time.RFC3339),
@@ -163,11 +163,11 @@ func (s Sheet) Scope(scope replay.Scope) string {
 
 // Done prints in one line what an apply has written and sent. It reports false, and prints nothing, if that would not
 // be the whole result.
-func (s Sheet) Done(apply replay.Replay) bool {
+func (s Sheet) Done(apply record.Replay) bool {
 	sum := apply.Summary
 	all := sum.AllEffects()
-	isPlain := all == replay.EffectCounters{Applied: all.Applied, Registered: all.Registered, Differs: all.Differs}
-	if !isPlain || sum.Unmet != (replay.Unmet{}) || sum.Late+sum.OtherMode > 0 || len(apply.LeftOut) > 0 {
+	isPlain := all == record.EffectCounters{Applied: all.Applied, Registered: all.Registered, Differs: all.Differs}
+	if !isPlain || sum.Unmet != (record.Unmet{}) || sum.Late+sum.OtherMode > 0 || len(apply.LeftOut) > 0 {
 		return false
 	}
 	var said []string
@@ -176,7 +176,7 @@ func (s Sheet) Done(apply replay.Replay) bool {
 	}
 	for _, kind := range Kinds(sum.Counters) {
 		if applied := sum.Effects[kind].Applied; applied > 0 {
-			said = append(said, kind+": "+s.effectOutcomes(apply, replay.EffectCounters{Applied: applied}))
+			said = append(said, kind+": "+s.effectOutcomes(apply, record.EffectCounters{Applied: applied}))
 		}
 	}
 	if len(said) > 0 {
@@ -187,9 +187,9 @@ func (s Sheet) Done(apply replay.Replay) bool {
 }
 
 // Remedies prints what the status advises for an apply that has ended early. A canary has its ways beside its limit.
-func (s Sheet) Remedies(r replay.Replay) {
+func (s Sheet) Remedies(r record.Replay) {
 	isCanary := slices.ContainsFunc(r.Lacks(), message.Message.IsLimit)
-	if r.Mode != replay.Apply || r.State == replay.Cancelled || isCanary {
+	if r.Mode != record.Apply || r.State == record.Cancelled || isCanary {
 		return
 	}
 	for _, finding := range status.OfReplay(r, query.Undecided{}) {

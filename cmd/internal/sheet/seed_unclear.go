@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/base/shellword"
-	"reprise.dev/reprise/batch/events/mapping"
+	"reprise.dev/reprise/batch/exports/exportfile"
 	"reprise.dev/reprise/batch/exports/seed"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -17,7 +17,7 @@ import (
 )
 
 // MeaningFlags writes meanings as a command line has them.
-func MeaningFlags(said mapping.Meanings, sentFlag string) string {
+func MeaningFlags(said exportfile.Meanings, sentFlag string) string {
 	var words []string
 	for _, pair := range said.Sent {
 		words = append(words, cmp.Or(sentFlag, "--sent"), shellword.Quote(pair))
@@ -29,25 +29,25 @@ func MeaningFlags(said mapping.Meanings, sentFlag string) string {
 }
 
 // UnclearAdvice describes a column with its counts, and the flags that settle it either way.
-func UnclearAdvice(u mapping.UnclearColumn, sentFlag string) error {
-	var suspects mapping.Meanings
+func UnclearAdvice(u exportfile.UnclearColumn, sentFlag string) error {
+	var suspects exportfile.Meanings
 	for _, value := range u.Suspects {
 		suspects.NotSent = append(suspects.NotSent, u.Pair(value))
 	}
 	var naming any = MeaningFlags(suspects, sentFlag)
 	// A text in some lines only may be an error or a receipt, and the wrong guess would repeat effects.
-	isBlank := func(v mapping.UnclearValue) bool { return v.Value == "" }
+	isBlank := func(v exportfile.UnclearValue) bool { return v.Value == "" }
 	if slices.Equal(u.Suspects, []string{"*"}) && slices.ContainsFunc(u.Values, isBlank) {
 		naming = bilingual.Errorf("%s if a value is an error, or %s if it is a receipt",
 			"%s se um valor é um erro, ou %s se é um recibo",
-			naming, MeaningFlags(mapping.Meanings{NotSent: []string{u.Pair("")}}, sentFlag))
+			naming, MeaningFlags(exportfile.Meanings{NotSent: []string{u.Pair("")}}, sentFlag))
 	}
 	return bilingual.Errorf(
 		"a column may show that some effects were not sent: %s. If it does, name those lines, as with %s; "+
 			"if they were all sent, say %s",
 		"uma coluna pode mostrar que alguns efeitos não foram enviados: %s. Se mostra, indique essas linhas, como com %s; "+
 			"se todas foram enviadas, use %s",
-		u.Counts(), naming, MeaningFlags(mapping.Meanings{Sent: []string{u.Pair("*")}}, sentFlag))
+		u.Counts(), naming, MeaningFlags(exportfile.Meanings{Sent: []string{u.Pair("*")}}, sentFlag))
 }
 
 // SeedAsking runs a seed, and again with a person's answers as long as it stops at unclear columns. The answers stay
@@ -59,7 +59,7 @@ func (s Sheet) SeedAsking(ctx context.Context, o *seed.Options, run func() (seed
 			return report, err
 		}
 		// An answer may take lines from the other columns, but only a new reading would tell.
-		var answers mapping.Meanings
+		var answers exportfile.Meanings
 		for _, u := range report.Unclear {
 			if asked[u.Column] {
 				return report, err
@@ -91,7 +91,7 @@ func canReadAgain(files []string) bool {
 }
 
 // askColumn asks what the values of a column mean, and adds that to the answers.
-func (s Sheet) askColumn(ctx context.Context, u mapping.UnclearColumn, answers *mapping.Meanings) error {
+func (s Sheet) askColumn(ctx context.Context, u exportfile.UnclearColumn, answers *exportfile.Meanings) error {
 	s.Line(text.Text{
 		"A column may show that some effects were not sent: %s",
 		"Uma coluna pode mostrar que alguns efeitos não foram enviados: %s",

@@ -11,7 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
 )
@@ -107,11 +107,11 @@ func (s Sheet) Value(v any) string {
 		return s.Message(v)
 	case message.Word:
 		return s.Word(string(v))
-	case replay.Activity:
+	case record.Activity:
 		return s.Activity(v)
-	case replay.State:
+	case record.State:
 		return s.Word(string(v))
-	case replay.Mode:
+	case record.Mode:
 		return s.Word(string(v))
 	case schedule.State:
 		return s.Word(string(v))

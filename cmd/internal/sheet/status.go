@@ -9,7 +9,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/screen/overview"
@@ -53,7 +53,7 @@ func (s Sheet) PrintStatus(night status.Status) {
 		}, s.Short(night.Passes.Last.Truncate(time.Minute)), s.Short(night.Passes.Next.Truncate(time.Minute))))
 	}
 	next := slices.SortedFunc(slices.Values(night.Next),
-		func(a, b replay.NextFiring) int { return a.Next.Compare(b.Next) })
+		func(a, b record.NextFiring) int { return a.Next.Compare(b.Next) })
 	for _, n := range next[:min(len(next), mostLines)] {
 		when := s.S(text.StatusIn, s.Until(n.Next, night.At))
 		if wait := n.Next.Sub(night.At); wait >= 48*time.Hour {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
 )
@@ -14,7 +14,7 @@ import (
 // TestStatus_ReasonOnce: a replay's reason for waiting is among the tasks for a person, and is not repeated below.
 func TestStatus_ReasonOnce(t *testing.T) {
 	t.Parallel()
-	r := replay.Replay{ID: "fix-14", State: replay.Running, Waiting: message.NoHostMeans(nil)}
+	r := record.Replay{ID: "fix-14", State: record.Running, Waiting: message.NoHostMeans(nil)}
 	waits := status.Finding{Kind: status.Waits, Subject: r.ID, What: message.About(message.Text(r.ID), r.Waiting)}
 	for _, needs := range [][]status.Finding{nil, {waits}} {
 		var out strings.Builder

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/base/money"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
 )
@@ -26,9 +26,9 @@ func (sums EffectSums) Add(effectKey, eventKey string, content json.RawMessage) 
 
 // PrintSums prints a line for each kind that has amounts. As in a plan, corrections have no sum: their contents are the
 // right values, and not what moves.
-func (s Sheet) PrintSums(sums EffectSums, rules map[string]replay.Rule) {
+func (s Sheet) PrintSums(sums EffectSums, rules map[string]record.Rule) {
 	for _, kind := range slices.Sorted(maps.Keys(sums)) {
-		if totals := s.SumsByCurrency(facts.SumsOf(sums[kind].Sums())); totals != "" && replay.Corrections(rules)[kind] == "" {
+		if totals := s.SumsByCurrency(facts.SumsOf(sums[kind].Sums())); totals != "" && record.Corrections(rules)[kind] == "" {
 			s.Line(text.Text{"sum of the listed %s: %s", "soma dos %s listados: %s"}, kind, totals)
 		}
 	}

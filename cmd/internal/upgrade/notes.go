@@ -14,7 +14,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -41,7 +41,7 @@ func announce(from int64, c *config.Config, tell func(error)) {
 	}
 	var applies []string
 	for _, s := range c.Schedules {
-		if s.Task == "queue" && replay.Mode(s.Mode) == replay.Apply {
+		if s.Task == "queue" && record.Mode(s.Mode) == record.Apply {
 			applies = append(applies, s.Name)
 		}
 	}
@@ -142,7 +142,7 @@ func NameOlder(ctx context.Context, pool *pgxpool.Pool, took time.Duration, tell
 	if err := pool.QueryRow(ctx, seesProcessesSQL).Scan(&sees); err != nil || !sees {
 		return err
 	}
-	older, err := db.Collect(ctx, pool, pgx.RowToStructByNameLax[replay.Host], olderSQL, took)
+	older, err := db.Collect(ctx, pool, pgx.RowToStructByNameLax[record.Host], olderSQL, took)
 	if err != nil {
 		return fmt.Errorf("look for older processes: %w", err)
 	}

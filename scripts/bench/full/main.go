@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/seedsql"
 	"reprise.dev/reprise/scripts/bench/rig"
 )
@@ -142,7 +142,7 @@ func (b *bench) replay(ctx context.Context, ids, statistics string) error {
 	if err != nil {
 		return err
 	}
-	var r replay.Replay
+	var r record.Replay
 	if err := json.Unmarshal(out, &r); err != nil {
 		return err
 	}

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/events/sample"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/scripts/bench/rig"
 )
 
@@ -156,11 +156,11 @@ func simulate(ctx context.Context, r *rig.Rig, config, id string, events int) (t
 	if err != nil {
 		return 0, err
 	}
-	var done replay.Replay
+	var done record.Replay
 	if err := json.Unmarshal(out, &done); err != nil {
 		return 0, err
 	}
-	if done.State != replay.Done || done.Summary.Read != int64(events) || done.Summary.Orders == 0 {
+	if done.State != record.Done || done.Summary.Read != int64(events) || done.Summary.Orders == 0 {
 		return 0, fmt.Errorf("%s is %s: %+v", id, done.State, done.Summary)
 	}
 	return done.Summary.Elapsed, nil

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/scripts/bench/rig"
 )
 
@@ -127,12 +127,12 @@ func (b *bench) apply(ctx context.Context, work, config string, events int, shap
 	if err != nil {
 		return row{}, err
 	}
-	var r replay.Replay
+	var r record.Replay
 	out, err := rig.Output(cmd)
 	if err := cmp.Or(err, json.Unmarshal(out, &r)); err != nil {
 		return row{}, err
 	}
-	if n := b.provider.Totals().Deliveries; r.State != replay.Done || n != int64(events) {
+	if n := b.provider.Totals().Deliveries; r.State != record.Done || n != int64(events) {
 		return row{}, fmt.Errorf("%s: %s after %d deliveries", work, r.State, n)
 	}
 	return row{Work: work, Rate: float64(events) / r.Summary.Elapsed.Seconds(), RSS: rig.Peak(cmd.ProcessState)}, nil

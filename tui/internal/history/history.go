@@ -2,38 +2,38 @@
 package history
 
 import (
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/theme"
 )
 
 // Mark returns the symbol and the style of a conclusion. Conclusions that mean something else to a reader differ in
 // their symbols too, so that no colour is needed.
-func Mark(t *theme.Theme, kind replay.ConclusionKind) (string, theme.Style) {
+func Mark(t *theme.Theme, kind record.ConclusionKind) (string, theme.Style) {
 	switch kind {
-	case replay.ConclusionClean, replay.ConclusionSettled:
+	case record.ConclusionClean, record.ConclusionSettled:
 		return t.Done, t.Good
-	case replay.ConclusionOpen:
+	case record.ConclusionOpen:
 		return t.Warning, t.Warn
-	case replay.ConclusionRepaired:
+	case record.ConclusionRepaired:
 		return t.Mark, t.Info
-	case replay.ConclusionAccepted:
+	case record.ConclusionAccepted:
 		return "=", t.Info
-	case replay.ConclusionReverted, replay.ConclusionReverting:
+	case record.ConclusionReverted, record.ConclusionReverting:
 		return t.Left, t.Warn
-	case replay.ConclusionPutOff:
+	case record.ConclusionPutOff:
 		return t.Queued, t.Warn
-	case replay.ConclusionReplaced:
+	case record.ConclusionReplaced:
 		return t.Right, t.Muted
-	case replay.ConclusionLagging:
+	case record.ConclusionLagging:
 		return t.Partial, t.Text
-	case replay.ConclusionUnjudged:
+	case record.ConclusionUnjudged:
 	}
 	return "?", t.Warn
 }
 
 // Name returns what a person calls a replay: its id, or the repair file that it works for.
-func Name(p *text.Printer, r replay.Replay) string {
+func Name(p *text.Printer, r record.Replay) string {
 	if r.Scope.IsOfRepairFile() {
 		return p.S(text.HistoryRepair, text.Clean(r.Handler))
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/text"
@@ -32,14 +32,14 @@ type binding struct {
 func bindings(e *screen.Env, r status.Repair) []binding {
 	k := e.Keys
 	current := r.Current()
-	isUnderWay := current.State == replay.Running || current.State == replay.Queued
+	isUnderWay := current.State == record.Running || current.State == record.Queued
 	review := k.ToEffects
 	review.SetHelp(review.Help().Key, e.S(text.Text{"its review", "a revisão dele"}))
 	decide := k.Revert
 	decide.SetHelp(decide.Help().Key, e.S(text.Text{"go on or undo", "seguir ou desfazer"}))
 	return []binding{
 		{"pause", k.Pause, isUnderWay},
-		{"resume", k.Resume, current.State == replay.Paused},
+		{"resume", k.Resume, current.State == record.Paused},
 		{"cancel", k.Cancel, len(cancellable(r)) > 0},
 		{"approve", k.Approve, action.CanApprove(current) && !r.HasEnded()},
 		{"throttle", k.Throttle, action.CanThrottle(current)},
@@ -101,12 +101,12 @@ func Act(e *screen.Env, actions Actions, r status.Repair, command string) (cmd t
 }
 
 // cancellable returns the inner replays that have work left, newest first.
-func cancellable(r status.Repair) []replay.Replay {
+func cancellable(r status.Repair) []record.Replay {
 	if r.HasEnded() {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(r.Replays), func(inner replay.Replay) bool {
-		return inner.State == replay.Done || inner.State == replay.Cancelled ||
+	return slices.DeleteFunc(slices.Clone(r.Replays), func(inner record.Replay) bool {
+		return inner.State == record.Done || inner.State == record.Cancelled ||
 			screen.NothingOwed(inner) != (text.Text{})
 	})
 }
@@ -114,7 +114,7 @@ func cancellable(r status.Repair) []replay.Replay {
 // wholeRepair cancels every inner replay, since a canary and the rest may both be unfinished.
 type wholeRepair struct {
 	action.Controller
-	inner []replay.Replay
+	inner []record.Replay
 }
 
 func (w wholeRepair) Cancel(ctx context.Context, _ string) error {

@@ -21,7 +21,7 @@ import (
 type Source interface {
 	// Repairs returns the named ones, without their sums.
 	Repairs(ctx context.Context, names ...string) ([]status.Repair, error)
-	// Repair returns [replay.ErrNotFound] for an unknown name.
+	// Repair returns [record.ErrNotFound] for an unknown name.
 	Repair(ctx context.Context, name string) (status.Repair, error)
 	RepairRows(ctx context.Context, name string, after *status.RepairRow, most int) ([]status.RepairRow, error)
 }

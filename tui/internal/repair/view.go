@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/chart"
@@ -28,14 +28,14 @@ func StateOf(e *screen.Env, r status.Repair) (symbol, word string, style theme.S
 		symbol = t.Queued
 		style = t.Info
 	case status.RepairRunning:
-		symbol, _, style = e.StateOf(replay.Running)
+		symbol, _, style = e.StateOf(record.Running)
 	case status.RepairPaused:
 		symbol = t.Paused
 	case status.RepairComplete, status.RepairUndone:
 		symbol = t.Done
 		style = t.Good
 	case status.RepairCancelled:
-		symbol, _, style = e.StateOf(replay.Cancelled)
+		symbol, _, style = e.StateOf(record.Cancelled)
 	case status.RepairPartlyUndone:
 		symbol = t.Partial
 	case status.RepairNeedsPerson, status.RepairUnfinished:
@@ -63,7 +63,7 @@ func Account(e *screen.Env, r status.Repair, w int) (out layout.Block) {
 		facts.Add(text.LabelWaiting, e.Message(current.Waiting), t.Info).Add(text.LabelHolder,
 			text.CleanLine(current.Holder))
 	}
-	if action.CanThrottle(current) && current.Throttle != (replay.Throttle{}) {
+	if action.CanThrottle(current) && current.Throttle != (record.Throttle{}) {
 		facts.Add(text.LabelThrottle, e.Throttle(current.Throttle))
 	}
 	for i, command := range r.Commands {

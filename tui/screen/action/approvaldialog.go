@@ -8,8 +8,8 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
@@ -33,9 +33,9 @@ type approvalDialog struct {
 	env      *screen.Env
 	approver Approver
 	// asked is the approval for which the preview was read.
-	asked   replay.Approval
-	preview replay.ApprovalPreview
-	sheet   replay.ApprovalSheet
+	asked   record.Approval
+	preview record.ApprovalPreview
+	sheet   record.ApprovalSheet
 }
 
 func (d approvalDialog) form() *form.Form {
@@ -72,7 +72,7 @@ func (d approvalDialog) form() *form.Form {
 	}, e.Theme, e.Printer, e.Keys)
 }
 
-func (d approvalDialog) limitsOf(values form.Values) replay.Limits {
+func (d approvalDialog) limitsOf(values form.Values) record.Limits {
 	limits, _ := parseLimit(values["limit"])
 	return *cmp.Or(limits, &d.preview.Simulation.Limits)
 }
@@ -120,7 +120,7 @@ func (d approvalDialog) acceptanceFields() (fields []form.Field) {
 		}
 		_, mayCarry := d.approver.(LaterCodeApprover)
 		// That needs no acceptance, because it is refused unless the present code gives the results on this sheet.
-		if mayCarry && replay.OnlyCode(d.preview.Moved) && d.asked.LeftOut.IsZero() {
+		if mayCarry && record.OnlyCode(d.preview.Moved) && d.asked.LeftOut.IsZero() {
 			moved.Options[0] = form.Option{Value: presentCode, Label: e.S(text.Text{"use the present code", "usar o código atual"})}
 		}
 		fields = append(fields, moved)
@@ -160,8 +160,8 @@ func (d approvalDialog) submit(values form.Values) (run func() (tea.Msg, error),
 	}, ""
 }
 
-func (d approvalDialog) approve(ctx context.Context, chosen replay.Approval, values form.Values) (
-	replay.Replay, error,
+func (d approvalDialog) approve(ctx context.Context, chosen record.Approval, values form.Values) (
+	record.Replay, error,
 ) {
 	chosen.NewID = d.preview.NewID
 	if values[movedField] == yes {
@@ -187,7 +187,7 @@ func (d approvalDialog) approve(ctx context.Context, chosen replay.Approval, val
 	return d.approver.Approve(ctx, chosen.Simulation, chosen.NewID, chosen.Accepted...)
 }
 
-func (d approvalDialog) toastOf(apply replay.Replay) screen.Toast {
+func (d approvalDialog) toastOf(apply record.Replay) screen.Toast {
 	e := d.env
 	name := history.Name(d.env.Printer, apply)
 	if apply.FinishedAt == nil {

@@ -6,7 +6,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/component/toast"
@@ -16,55 +16,55 @@ import (
 // Approver turns a simulation into an apply.
 type Approver interface {
 	// ApprovePreview describes the apply that an approval would start; with newID "" the program chooses its id.
-	ApprovePreview(ctx context.Context, id, newID string) (replay.ApprovalPreview, error)
+	ApprovePreview(ctx context.Context, id, newID string) (record.ApprovalPreview, error)
 	// Approve queues the apply; accepted are the accepted configuration keys that changed since the simulation.
-	Approve(ctx context.Context, id, newID string, accepted ...string) (replay.Replay, error)
+	Approve(ctx context.Context, id, newID string, accepted ...string) (record.Replay, error)
 }
 
 // LimitApprover is an [Approver] that lets the approver choose the limits of the apply.
 type LimitApprover interface {
-	ApproveLimited(ctx context.Context, id, newID string, limits *replay.Limits,
-		accepted ...string) (replay.Replay, error)
+	ApproveLimited(ctx context.Context, id, newID string, limits *record.Limits,
+		accepted ...string) (record.Replay, error)
 }
 
 // CanApprove reports whether a replay is a finished simulation with a diff.
-func CanApprove(r replay.Replay) bool {
-	return r.Mode == replay.Simulate && (r.State == replay.Done || r.State == replay.Partial)
+func CanApprove(r record.Replay) bool {
+	return r.Mode == record.Simulate && (r.State == record.Done || r.State == record.Partial)
 }
 
 // LaterCodeApprover is an [Approver] that can approve a simulation for code that was deployed since, if that gives the
 // same results.
 type LaterCodeApprover interface {
-	ApproveForPresentCode(ctx context.Context, a replay.Approval) (replay.Replay, error)
+	ApproveForPresentCode(ctx context.Context, a record.Approval) (record.Replay, error)
 }
 
 // Approve shows the sheet of an approval, and has the approver type the number of its effects. newID is the id of the
 // apply; "": the program chooses one.
-func Approve(e *screen.Env, a Approver, r replay.Replay, newID string) tea.Cmd {
+func Approve(e *screen.Env, a Approver, r record.Replay, newID string) tea.Cmd {
 	return ApproveWithout(e, a, r, newID, nil)
 }
 
 // ApproveWithout is [Approve] for an apply that leaves some keys out. With keys, a must be a [PartApprover].
-func ApproveWithout(e *screen.Env, a Approver, r replay.Replay, newID string, keys []string) tea.Cmd {
+func ApproveWithout(e *screen.Env, a Approver, r record.Replay, newID string, keys []string) tea.Cmd {
 	id := text.Clean(r.ID)
-	if r.Mode == replay.Apply {
+	if r.Mode == record.Apply {
 		return e.Tell(toast.Warn, text.ApproveNotSimulation, id)
 	}
-	if r.State != "" && r.State != replay.Done && r.State != replay.Partial {
+	if r.State != "" && r.State != record.Done && r.State != record.Partial {
 		_, word, _ := e.StateOf(r.State)
 		return e.Tell(toast.Warn, text.ActionNotNow, id, word)
 	}
 	if newID == "" && r.ID != "" {
-		newID = replay.NameOfApply(r.ID, e.Mode(replay.Apply))
+		newID = record.NameOfApply(r.ID, e.Mode(record.Apply))
 	}
-	asked := replay.Approval{Simulation: r.ID, NewID: newID, LeftOut: replay.Exclusion{Orders: keys}}
+	asked := record.Approval{Simulation: r.ID, NewID: newID, LeftOut: record.Exclusion{Orders: keys}}
 	return tea.Batch(
 		e.Tell(toast.Info, text.ApproveLooking, id),
 		e.Await(e.Call(screen.Long, func(ctx context.Context) (tea.Msg, error) { return showSheet(ctx, e, a, asked) })))
 }
 
 // showSheet reads the preview of an approval, and returns the message that opens its dialog.
-func showSheet(ctx context.Context, e *screen.Env, a Approver, asked replay.Approval) (msg tea.Msg, err error) {
+func showSheet(ctx context.Context, e *screen.Env, a Approver, asked record.Approval) (msg tea.Msg, err error) {
 	dialog := approvalDialog{approver: a, asked: asked}
 	hasChoices := !asked.LeftOut.IsZero() || len(asked.Accepted) > 0
 	if inPart, takesChoices := a.(PartApprover); takesChoices && hasChoices {
@@ -83,8 +83,8 @@ func showSheet(ctx context.Context, e *screen.Env, a Approver, asked replay.Appr
 }
 
 // Rule describes the policy of a kind of effect in a few words.
-func Rule(e *screen.Env, r replay.Rule) string {
-	if r.Mode == replay.ModeSuppress {
+func Rule(e *screen.Env, r record.Rule) string {
+	if r.Mode == record.ModeSuppress {
 		return e.S(text.RuleSuppress)
 	}
 	after := text.Clean(string(r.OnFailure))
@@ -100,7 +100,7 @@ func Rule(e *screen.Env, r replay.Rule) string {
 		after = e.S(text.Text{"a statement: it runs exactly once", "um comando: é executado exatamente uma vez"})
 	}
 	when := ""
-	if r.When == replay.WhenWritten {
+	if r.When == record.WhenWritten {
 		when = e.S(text.RuleWhenWritten)
 	}
 	if r.Provider == "" {

@@ -7,7 +7,7 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
@@ -20,24 +20,24 @@ import (
 type Controller interface {
 	Pause(ctx context.Context, id string) error
 	// Resume continues a replay, with new limits if given.
-	Resume(ctx context.Context, id string, limits *replay.Limits) error
+	Resume(ctx context.Context, id string, limits *record.Limits) error
 	Cancel(ctx context.Context, id string) error
 	// Revert restores the state from before an apply, where it is still current.
 	Revert(ctx context.Context, id string) (reverted, left int64, err error)
 }
 
 // The actions that each state allows. An unknown state ("") allows all: the database decides.
-func canPause(s replay.State) bool { return s == "" || s == replay.Running || s == replay.Queued }
+func canPause(s record.State) bool { return s == "" || s == record.Running || s == record.Queued }
 
-func canResume(s replay.State) bool {
-	return s == "" || s == replay.Paused || s == replay.Partial || s == replay.Failed
+func canResume(s record.State) bool {
+	return s == "" || s == record.Paused || s == record.Partial || s == record.Failed
 }
 
-func canCancel(s replay.State) bool { return canPause(s) || canResume(s) }
+func canCancel(s record.State) bool { return canPause(s) || canResume(s) }
 
 // Keys returns the keys for actions on a replay, except revert, separated into allowed and disallowed ones with the
 // reason. There are none for a replay that was not read yet.
-func Keys(k *keys.Map, r replay.Replay) (able []key.Binding, unable []screen.Unable) {
+func Keys(k *keys.Map, r record.Replay) (able []key.Binding, unable []screen.Unable) {
 	if r.State == "" {
 		return nil, nil
 	}
@@ -69,7 +69,7 @@ func Keys(k *keys.Map, r replay.Replay) (able []key.Binding, unable []screen.Una
 
 type verb struct {
 	title, what, button, done text.Text
-	allowed                   func(replay.State) bool
+	allowed                   func(record.State) bool
 	danger                    bool
 	fields                    []form.Field
 	run                       func(ctx context.Context, id string, v form.Values) error
@@ -80,7 +80,7 @@ func plain(run func(context.Context, string) error) func(context.Context, string
 }
 
 // Pause asks whether to pause a replay.
-func Pause(e *screen.Env, c Controller, r replay.Replay) tea.Cmd {
+func Pause(e *screen.Env, c Controller, r record.Replay) tea.Cmd {
 	return ask(e, r, verb{
 		text.PauseTitle, text.PauseWhat, text.PauseButton, text.PauseDone, canPause, false, nil,
 		plain(c.Pause),
@@ -88,12 +88,12 @@ func Pause(e *screen.Env, c Controller, r replay.Replay) tea.Cmd {
 }
 
 // Resume asks whether to resume a replay.
-func Resume(e *screen.Env, c Controller, r replay.Replay) tea.Cmd {
+func Resume(e *screen.Env, c Controller, r record.Replay) tea.Cmd {
 	if why := screen.NothingOwed(r); why != (text.Text{}) {
 		return e.Tell(toast.Warn, text.Text{"%s: %s", "%s: %s"}, e.S(text.LabelRest), e.S(why))
 	}
 	what := text.ResumeWhat
-	if r.State == replay.Partial || r.State == replay.Failed {
+	if r.State == record.Partial || r.State == record.Failed {
 		what = text.ResumeAgainWhat
 	}
 	if r.Scope.IsOfRepairFile() {
@@ -109,14 +109,14 @@ func Resume(e *screen.Env, c Controller, r replay.Replay) tea.Cmd {
 			return c.Resume(ctx, id, limits)
 		},
 	}
-	if r.Limits.Effects > 0 && r.Mode != replay.Simulate { // the limit may have stopped it
+	if r.Limits.Effects > 0 && r.Mode != record.Simulate { // the limit may have stopped it
 		v.fields = []form.Field{limitField(e, r.Limits)}
 	}
 	return ask(e, r, v)
 }
 
 // limitField asks for a limit of effects in place of the current one.
-func limitField(e *screen.Env, now replay.Limits) form.Field {
+func limitField(e *screen.Env, now record.Limits) form.Field {
 	hint := e.S(text.Text{"empty: no limit; a few for a canary", "vazio: sem limite; poucos para um canário"})
 	if now.Effects > 0 {
 		hint = e.S(text.ResumeLimitHint, e.Int(now.Effects))
@@ -130,12 +130,12 @@ func limitField(e *screen.Env, now replay.Limits) form.Field {
 }
 
 // Cancel asks whether to cancel a replay.
-func Cancel(e *screen.Env, c Controller, r replay.Replay) tea.Cmd {
+func Cancel(e *screen.Env, c Controller, r record.Replay) tea.Cmd {
 	what := text.CancelApplyWhat
-	if r.Mode == replay.Simulate {
+	if r.Mode == record.Simulate {
 		what = text.CancelSimulationWhat
 	}
-	if r.State == replay.Partial || r.State == replay.Failed {
+	if r.State == record.Partial || r.State == record.Failed {
 		what = text.Text{
 			"It ended incomplete, and the missing work is given up. Cancelling undoes nothing. " +
 				"A cancelled replay cannot be resumed or approved.",
@@ -143,7 +143,7 @@ func Cancel(e *screen.Env, c Controller, r replay.Replay) tea.Cmd {
 				"Um replay cancelado não pode ser retomado nem aprovado.",
 		}
 	}
-	if r.Mode != replay.Simulate {
+	if r.Mode != record.Simulate {
 		for language := range what {
 			what[language] += " " + text.Withdraws[language]
 		}
@@ -154,7 +154,7 @@ func Cancel(e *screen.Env, c Controller, r replay.Replay) tea.Cmd {
 	})
 }
 
-func ask(e *screen.Env, r replay.Replay, v verb) tea.Cmd {
+func ask(e *screen.Env, r record.Replay, v verb) tea.Cmd {
 	id := nameOf(e, r)
 	if !v.allowed(r.State) {
 		_, word, _ := e.StateOf(r.State)
@@ -189,7 +189,7 @@ func ask(e *screen.Env, r replay.Replay, v verb) tea.Cmd {
 const mostEffects = 1 << 50
 
 // parseLimit reads a new limit of effects; "" keeps the current one, 0 removes it.
-func parseLimit(s string) (*replay.Limits, bool) {
+func parseLimit(s string) (*record.Limits, bool) {
 	if s == "" {
 		return nil, true
 	}
@@ -197,5 +197,5 @@ func parseLimit(s string) (*replay.Limits, bool) {
 	if err != nil || n < 0 || n > mostEffects {
 		return nil, false
 	}
-	return &replay.Limits{Effects: n}, true
+	return &record.Limits{Effects: n}, true
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"
 )
@@ -15,8 +15,8 @@ import (
 
 // PartApprover is an [Approver] that can leave keys and kinds of effect out of an apply.
 type PartApprover interface {
-	PreviewOf(ctx context.Context, a replay.Approval) (replay.ApprovalPreview, error)
-	ApproveAs(ctx context.Context, a replay.Approval) (replay.Replay, error)
+	PreviewOf(ctx context.Context, a record.Approval) (record.ApprovalPreview, error)
+	ApproveAs(ctx context.Context, a record.Approval) (record.Replay, error)
 }
 
 const leftOutField = "without"
@@ -25,7 +25,7 @@ const leftOutField = "without"
 type answer struct {
 	accepted string
 	// reason is that of the rows which are held without a question. It may be empty.
-	reason        replay.HoldReason
+	reason        record.HoldReason
 	label         text.Text
 	holds, letsGo text.Text
 }
@@ -38,19 +38,19 @@ var (
 )
 
 var answers = []answer{
-	{replay.AcceptRepair, replay.HoldRepaired, text.Text{"a repair's rows", "linhas de reparo"}, leaveRows, rewriteRows},
-	{replay.AcceptHistory, replay.HoldDoubtful, text.Text{"rows in doubt", "linhas em dúvida"}, leaveRows, rewriteRows},
-	{replay.AcceptEdit, "", text.Text{"edited rows", "linhas editadas"}, leaveRows, rewriteRows},
-	{replay.AcceptUnversioned, "", text.Text{"rows of version 0", "linhas de versão 0"}, leaveRows, rewriteRows},
-	{replay.AcceptSource, "", text.Text{"rows of changed events", "linhas de eventos alterados"}, leaveRows, rewriteRows},
-	{replay.AcceptRepeat, "", text.Text{"possible repeats", "possíveis repetições"}, holdEffects, sendEffects},
-	{replay.AcceptUnrecorded, "", text.Text{"unrecorded effects", "efeitos sem registro"}, holdEffects, sendEffects},
-	{replay.AcceptOvertaken, "", text.Text{"overtaken effects", "efeitos ultrapassados"}, holdEffects, sendEffects},
+	{record.AcceptRepair, record.HoldRepaired, text.Text{"a repair's rows", "linhas de reparo"}, leaveRows, rewriteRows},
+	{record.AcceptHistory, record.HoldDoubtful, text.Text{"rows in doubt", "linhas em dúvida"}, leaveRows, rewriteRows},
+	{record.AcceptEdit, "", text.Text{"edited rows", "linhas editadas"}, leaveRows, rewriteRows},
+	{record.AcceptUnversioned, "", text.Text{"rows of version 0", "linhas de versão 0"}, leaveRows, rewriteRows},
+	{record.AcceptSource, "", text.Text{"rows of changed events", "linhas de eventos alterados"}, leaveRows, rewriteRows},
+	{record.AcceptRepeat, "", text.Text{"possible repeats", "possíveis repetições"}, holdEffects, sendEffects},
+	{record.AcceptUnrecorded, "", text.Text{"unrecorded effects", "efeitos sem registro"}, holdEffects, sendEffects},
+	{record.AcceptOvertaken, "", text.Text{"overtaken effects", "efeitos ultrapassados"}, holdEffects, sendEffects},
 }
 
 // isAskedFor reports whether the sheet holds something back for want of an answer.
 func (d approvalDialog) isAskedFor(one answer) bool {
-	isOfAnswer := func(question replay.Question) bool { return question.Name == one.accepted }
+	isOfAnswer := func(question record.Question) bool { return question.Name == one.accepted }
 	return slices.ContainsFunc(d.preview.Questions, isOfAnswer) || (one.reason != "" && d.sheet.Holds(one.reason))
 }
 
@@ -101,7 +101,7 @@ func (d approvalDialog) kindsField() form.Field {
 func kindsOf(typed string) []string { return strings.Fields(strings.ReplaceAll(typed, ",", " ")) }
 
 // chosenApproval returns the approval that the present inputs ask for.
-func (d approvalDialog) chosenApproval(values form.Values) replay.Approval {
+func (d approvalDialog) chosenApproval(values form.Values) record.Approval {
 	chosen := d.asked
 	chosen.LeftOut.Kinds = kindsOf(values[leftOutField])
 	chosen.Limits, _ = parseLimit(values["limit"])

@@ -7,7 +7,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
@@ -17,8 +17,8 @@ import (
 
 // Queuer previews and queues requests.
 type Queuer interface {
-	Preview(ctx context.Context, q replay.Request) (replay.Preview, error)
-	Queue(ctx context.Context, q replay.Request) (replay.Replay, error)
+	Preview(ctx context.Context, q record.Request) (record.Preview, error)
+	Queue(ctx context.Context, q record.Request) (record.Replay, error)
 	// Handlers returns the names of the configured handlers.
 	Handlers() []string
 }
@@ -41,9 +41,9 @@ func Queue(e *screen.Env, q Queuer) tea.Cmd {
 			return field, problem
 		},
 		Fields: []form.Field{
-			{Name: "mode", Label: e.S(text.QueueMode), Value: string(replay.Simulate), Options: []form.Option{
-				{Value: string(replay.Simulate), Label: e.S(text.ModeSimulate)},
-				{Value: string(replay.Apply), Label: e.S(text.ModeApply)},
+			{Name: "mode", Label: e.S(text.QueueMode), Value: string(record.Simulate), Options: []form.Option{
+				{Value: string(record.Simulate), Label: e.S(text.ModeSimulate)},
+				{Value: string(record.Apply), Label: e.S(text.ModeApply)},
 			}},
 			{Name: "from", Label: e.S(text.QueueFrom), Hint: day},
 			{Name: "to", Label: e.S(text.QueueTo), Hint: e.S(text.QueueToHint)},
@@ -53,7 +53,7 @@ func Queue(e *screen.Env, q Queuer) tea.Cmd {
 			{Name: "types", Label: e.S(text.QueueTypes), Hint: e.S(text.QueueAllHint)},
 			{Name: "orders", Label: e.S(text.QueueOrders), Hint: e.S(text.QueueAllHint)},
 			{Name: "limit", Label: e.S(text.QueueLimit), Hint: e.S(text.QueueNoLimit)},
-			{Name: "partitions", Label: e.S(text.QueuePartitions), Hint: e.Int(replay.DefaultPartitions)},
+			{Name: "partitions", Label: e.S(text.QueuePartitions), Hint: e.Int(record.DefaultPartitions)},
 			{
 				Name: "priority", Label: e.S(text.QueuePriority), Value: "2",
 				Options: []form.Option{
@@ -110,7 +110,7 @@ func windowLine(e *screen.Env, v form.Values, w int) string {
 }
 
 // generatedID names a request by mode, day and current time, in the reader's language and zone.
-func generatedID(e *screen.Env, q replay.Request) string {
+func generatedID(e *screen.Env, q record.Request) string {
 	day := e.Now()
 	if q.Scope.From != nil {
 		day = *q.Scope.From
@@ -119,7 +119,7 @@ func generatedID(e *screen.Env, q replay.Request) string {
 }
 
 // preview shows what a request would do. To queue an apply, the user types its id.
-func preview(e *screen.Env, q Queuer, p replay.Preview, typedPartitions int) *form.Form {
+func preview(e *screen.Env, q Queuer, p record.Preview, typedPartitions int) *form.Form {
 	request := p.Request
 	request.Partitions = typedPartitions // The preview names the upper limit of a number that was left open.
 	spec := form.Spec{
@@ -141,14 +141,14 @@ func preview(e *screen.Env, q Queuer, p replay.Preview, typedPartitions int) *fo
 			}, ""
 		},
 	}
-	if request.Mode == replay.Apply {
+	if request.Mode == record.Apply {
 		spec.Danger = true
 		spec.Fields = []form.Field{signature(e, request.ID)}
 	}
 	return form.New(spec, e.Theme, e.Printer, e.Keys)
 }
 
-func previewBody(e *screen.Env, p replay.Preview, w int) layout.Block {
+func previewBody(e *screen.Env, p record.Preview, w int) layout.Block {
 	warnings := previewWarnings(e, p, w)
 	f := e.Facts().Add(text.QueueHandler, text.Clean(p.Request.Handler)).Add(text.LabelScope, e.Scope(p.Request.Scope))
 	if p.UTCFrom != nil && p.UTCTo != nil {
@@ -176,14 +176,14 @@ func previewBody(e *screen.Env, p replay.Preview, w int) layout.Block {
 		body = append(body, e.Indented(line, e.Theme.Text, w)...)
 		body = append(body, e.Indented(Rule(e, k.Rule), e.Theme.Muted, w)...)
 	}
-	if p.Request.Mode == replay.Simulate {
+	if p.Request.Mode == record.Simulate {
 		body = append(body, e.Paragraph(e.S(text.PreviewSimulates), e.Theme.Good, w)...)
 	}
 	return body
 }
 
 // previewWarnings come first, because the end may not fit.
-func previewWarnings(e *screen.Env, p replay.Preview, w int) layout.Block {
+func previewWarnings(e *screen.Env, p record.Preview, w int) layout.Block {
 	var lines []string
 	if len(p.Overlaps) > 0 {
 		ids := make([]string, len(p.Overlaps))

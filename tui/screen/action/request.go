@@ -10,7 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/base/when"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/screen"
@@ -18,8 +18,8 @@ import (
 
 // parseRequest reads the form. With an error it also returns the valid part, for the preview of the window, and the
 // field with the error.
-func parseRequest(e *screen.Env, v form.Values) (q replay.Request, field, problem string) {
-	q = replay.Request{ID: v["id"], Handler: v["handler"], Mode: replay.Mode(v["mode"])}
+func parseRequest(e *screen.Env, v form.Values) (q record.Request, field, problem string) {
+	q = record.Request{ID: v["id"], Handler: v["handler"], Mode: record.Mode(v["mode"])}
 	wrong := func(name string, m text.Text, args ...any) {
 		if problem == "" {
 			field, problem = name, e.S(m, args...)

@@ -3,7 +3,7 @@ package action
 import (
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
@@ -12,19 +12,19 @@ import (
 )
 
 // CanRevert reports whether a replay is an apply that is not running.
-func CanRevert(r replay.Replay) bool {
+func CanRevert(r record.Replay) bool {
 	switch r.State {
-	case replay.Done, replay.Partial, replay.Failed, replay.Cancelled, replay.Paused,
+	case record.Done, record.Partial, record.Failed, record.Cancelled, record.Paused,
 		"": // "": unknown; the database decides
-		return r.Mode != replay.Simulate
-	case replay.Running, replay.Queued:
+		return r.Mode != record.Simulate
+	case record.Running, record.Queued:
 	}
 	return false
 }
 
 // Revert asks for a replay's id before it restores the state from before it. The dialog says that later changes stay,
 // and that effects cannot be undone.
-func Revert(e *screen.Env, c Controller, r replay.Replay) tea.Cmd {
+func Revert(e *screen.Env, c Controller, r record.Replay) tea.Cmd {
 	id := text.Clean(r.ID)
 	if r.Scope.IsOfRepairFile() {
 		return e.Tell(toast.Warn, text.Text{
@@ -34,7 +34,7 @@ func Revert(e *screen.Env, c Controller, r replay.Replay) tea.Cmd {
 	}
 	if !CanRevert(r) {
 		_, word, _ := e.StateOf(r.State)
-		if r.Mode == replay.Simulate {
+		if r.Mode == record.Simulate {
 			return e.Tell(toast.Warn, text.RevertSimulation, id)
 		}
 		return e.Tell(toast.Warn, text.ActionNotNow, id, word)
@@ -48,7 +48,7 @@ func Revert(e *screen.Env, c Controller, r replay.Replay) tea.Cmd {
 				body = append(body, e.Facts().
 					Add(text.LabelChanges, e.S(text.AccountOrders, e.Int(s.Orders), e.Int(s.Changed))).Block(w)...)
 				body = append(body, e.Effects(s.Effects, false, w)...)
-				for _, sent := range replay.SentBy(r, s.Counters) {
+				for _, sent := range record.SentBy(r, s.Counters) {
 					said := e.S(text.RevertNothing, text.Clean(sent.Kind))
 					if sent.Correction != "" {
 						said = e.S(text.RevertCorrects, text.Clean(sent.Kind), text.Clean(sent.Correction))

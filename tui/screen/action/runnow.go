@@ -5,7 +5,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
@@ -15,9 +15,9 @@ import (
 
 // Scheduler lists the schedules and starts their tasks.
 type Scheduler interface {
-	NextFirings() []replay.NextFiring
-	// RunNow starts a task; replay.ErrHeld names the process that is already running it.
-	RunNow(ctx context.Context, task string) (replay.Firing, error)
+	NextFirings() []record.NextFiring
+	// RunNow starts a task; record.ErrHeld names the process that is already running it.
+	RunNow(ctx context.Context, task string) (record.Firing, error)
 }
 
 // RunNow asks which schedule's task to start now; the given one is preselected.

@@ -5,7 +5,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
@@ -19,12 +19,12 @@ type Throttler interface {
 }
 
 // CanThrottle reports whether a replay is an apply that has not ended.
-func CanThrottle(r replay.Replay) bool {
-	return r.Mode == replay.Apply && (r.State == replay.Running || r.State == replay.Queued || r.State == replay.Paused)
+func CanThrottle(r record.Replay) bool {
+	return r.Mode == record.Apply && (r.State == record.Running || r.State == record.Queued || r.State == record.Paused)
 }
 
 // Throttle asks for the rates of an apply.
-func Throttle(e *screen.Env, c Controller, r replay.Replay) tea.Cmd {
+func Throttle(e *screen.Env, c Controller, r record.Replay) tea.Cmd {
 	throttler, canSet := c.(Throttler)
 	if !canSet || !CanThrottle(r) {
 		return e.Tell(toast.Warn, text.Text{
@@ -88,7 +88,7 @@ func parseRate(typed string, now int64) (rate int64, isValid bool) {
 }
 
 // nameOf calls an inner replay by its repair, which is what a person means.
-func nameOf(e *screen.Env, r replay.Replay) string {
+func nameOf(e *screen.Env, r record.Replay) string {
 	if r.Scope.IsOfRepairFile() {
 		return e.S(text.ModeRepair) + " " + text.Clean(r.Handler)
 	}

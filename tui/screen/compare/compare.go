@@ -12,8 +12,8 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query/compare"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/screen"
 )
@@ -108,7 +108,7 @@ func (a *account) counts(what text.Text, c compare.Counts) {
 
 // effects describes a kind of effect with different counts.
 func (a *account) effects(e compare.Effects) {
-	areSimulations := a.r.A.Mode == replay.Simulate && a.r.B.Mode == replay.Simulate
+	areSimulations := a.r.A.Mode == record.Simulate && a.r.B.Mode == record.Simulate
 	later := facts.OfEffects(e.B, areSimulations)
 	var said []string
 	for i, first := range facts.OfEffects(e.A, areSimulations) {
@@ -123,13 +123,13 @@ func (a *account) effects(e compare.Effects) {
 func (a *account) row(r compare.Row) {
 	m, said := a.r.Shape.Measure, ""
 	if m.Column != "" {
-		both := replay.DiffRow{Before: r.A, BeforeState: r.StateA, AfterState: r.StateB}.WithCurrencies(a.r.Shape)
+		both := record.DiffRow{Before: r.A, BeforeState: r.StateA, AfterState: r.StateB}.WithCurrencies(a.r.Shape)
 		said = a.MeasuredBefore(m, both) + " → " + a.MeasuredOr(m.In(both.AfterCurrency), r.B)
 		if r.A != nil && r.B != nil && !both.ChangesCurrency() {
 			said += "  " + a.Gained(m.In(both.AfterCurrency), less(strconv.FormatInt(*r.B, 10), strconv.FormatInt(*r.A, 10)))
 		}
 	}
-	for _, c := range (replay.DiffRow{BeforeState: r.StateA, AfterState: r.StateB}).Changes(a.r.Shape) {
+	for _, c := range (record.DiffRow{BeforeState: r.StateA, AfterState: r.StateB}).Changes(a.r.Shape) {
 		if c.Column != m.Column {
 			said += "  " + text.CleanLine(c.Column+" "+value(c.Before)+" → "+value(c.After))
 		}

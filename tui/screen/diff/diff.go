@@ -12,8 +12,8 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/paged"
 	"reprise.dev/reprise/tui/component/table"
@@ -26,14 +26,14 @@ import (
 type Source interface {
 	// Diff returns a page. Descending reverses the whole order, ties and absent values included, so that reading
 	// backwards equals reading with Descending flipped.
-	Diff(ctx context.Context, q replay.DiffQuery) ([]replay.DiffRow, error)
-	DiffTotals(ctx context.Context, id string) (replay.DiffTotals, error)
+	Diff(ctx context.Context, q record.DiffQuery) ([]record.DiffRow, error)
+	DiffTotals(ctx context.Context, id string) (record.DiffTotals, error)
 	// Divergences lists the effects that were sent with another value, by key, after the given one.
-	Divergences(ctx context.Context, id, after string, limit int) ([]replay.Divergence, error)
+	Divergences(ctx context.Context, id, after string, limit int) ([]record.Divergence, error)
 	// Progress returns the replay.
-	Progress(ctx context.Context, id string) (replay.Progress, error)
+	Progress(ctx context.Context, id string) (record.Progress, error)
 	// ExportDiff writes all selected rows; format is "csv" or "json".
-	ExportDiff(ctx context.Context, q replay.DiffQuery, format string, w io.Writer) error
+	ExportDiff(ctx context.Context, q record.DiffQuery, format string, w io.Writer) error
 	// ExportDivergences writes all that Divergences lists.
 	ExportDivergences(ctx context.Context, id, format string, w io.Writer) error
 	action.Approver
@@ -42,7 +42,7 @@ type Source interface {
 // Dated is a [Source] that knows when the events of a simulation's differences occurred. The screen shows that if its
 // source is one.
 type Dated interface {
-	Timeline(ctx context.Context, r replay.Replay) (change.Timeline, error)
+	Timeline(ctx context.Context, r record.Replay) (change.Timeline, error)
 }
 
 const page = 60
@@ -66,8 +66,8 @@ type Model struct {
 	table  table.Table
 	list   *paged.List[listedRow]
 	wide   [4]int // widths of before, after, delta and percentage so far
-	totals *feed.Feed[replay.DiffTotals]
-	of     *feed.Feed[replay.Progress]
+	totals *feed.Feed[record.DiffTotals]
+	of     *feed.Feed[record.Progress]
 	when   *feed.Feed[change.Timeline] // nil: the source is not [Dated]
 	show   what
 	chosen bool // a person has chosen what to show
@@ -82,18 +82,18 @@ type Model struct {
 // New makes the screen of a replay.
 func New(env *screen.Env, source Source, id string) *Model {
 	m := &Model{env: env, source: source, id: id, marked: map[string]bool{}}
-	m.table = env.Table("diff", table.Order{By: string(replay.ByChange), Desc: true})
+	m.table = env.Table("diff", table.Order{By: string(record.ByChange), Desc: true})
 	m.list = paged.New(env.Ctx, page, m.fetch(), true)
-	m.totals = feed.New(env.Ctx, func(ctx context.Context) (replay.DiffTotals,
+	m.totals = feed.New(env.Ctx, func(ctx context.Context) (record.DiffTotals,
 		error,
 	) {
 		return source.DiffTotals(ctx, id)
 	}).
 		Every(30 * time.Second)
-	m.of = feed.New(env.Ctx, func(ctx context.Context) (replay.Progress, error) {
+	m.of = feed.New(env.Ctx, func(ctx context.Context) (record.Progress, error) {
 		p, err := source.Progress(ctx, id)
-		if errors.Is(err, replay.ErrNotFound) {
-			return replay.Progress{Replay: replay.Replay{ID: id}}, nil
+		if errors.Is(err, record.ErrNotFound) {
+			return record.Progress{Replay: record.Replay{ID: id}}, nil
 		}
 		return p, err
 	})
@@ -111,7 +111,7 @@ func New(env *screen.Env, source Source, id string) *Model {
 }
 
 // shape returns the columns of the diff, if known.
-func (m *Model) shape() replay.Shape {
+func (m *Model) shape() record.Shape {
 	if m.totals.Loaded {
 		return m.totals.Value.Shape
 	}
@@ -120,16 +120,16 @@ func (m *Model) shape() replay.Shape {
 
 func (m *Model) columns() {
 	e, shape := m.env, m.shape()
-	size, delta := "", replay.ByDelta // the size is written between bars
-	if m.table.By == string(replay.ByChange) {
-		size, delta = "|", replay.ByChange
+	size, delta := "", record.ByDelta // the size is written between bars
+	if m.table.By == string(record.ByChange) {
+		size, delta = "|", record.ByChange
 	}
-	columns := []table.Column{{Title: keyTitle(e, shape), Width: 16, Grow: 1, Max: 40, By: string(replay.ByOrder)}}
+	columns := []table.Column{{Title: keyTitle(e, shape), Width: 16, Grow: 1, Max: 40, By: string(record.ByOrder)}}
 	if shape.Measure.Column != "" {
-		percent := numberColumn("%", m.wide[3], replay.ByPercent)
+		percent := numberColumn("%", m.wide[3], record.ByPercent)
 		percent.Keep = 2
-		columns = append(columns, numberColumn(e.S(text.ColBefore), m.wide[0], replay.ByBefore),
-			numberColumn(e.S(text.ColAfter), m.wide[1], replay.ByAfter),
+		columns = append(columns, numberColumn(e.S(text.ColBefore), m.wide[0], record.ByBefore),
+			numberColumn(e.S(text.ColAfter), m.wide[1], record.ByAfter),
 			numberColumn(size+e.S(text.ColDelta)+size, m.wide[2], delta), percent)
 	}
 	if len(shape.Columns) > 0 {
@@ -141,18 +141,18 @@ func (m *Model) columns() {
 	}
 	m.table.Columns = append(columns, table.Column{
 		Title: e.S(text.ColVersion), Width: 8, Right: true, Keep: 1,
-		By: string(replay.ByVersion),
+		By: string(record.ByVersion),
 	})
 }
 
 // numberColumn insists only on the room of its longest number, so that a narrow screen has the rest for the changes.
-func numberColumn(title string, longest int, by replay.DiffSort) table.Column {
+func numberColumn(title string, longest int, by record.DiffSort) table.Column {
 	width := max(text.Width(title)+1, longest) // The title may get the arrow of the order.
 	return table.Column{Title: title, Width: width, Max: max(20, width), Grow: 1, Right: true, By: string(by)}
 }
 
 // keyTitle returns the handler's name for its keys.
-func keyTitle(e *screen.Env, s replay.Shape) string {
+func keyTitle(e *screen.Env, s record.Shape) string {
 	if s.Word == "" {
 		return e.S(text.ColOrder)
 	}
@@ -177,9 +177,9 @@ func (m *Model) measure() {
 	m.columns()
 }
 
-func (m *Model) query() replay.DiffQuery {
-	return replay.DiffQuery{
-		Execution: m.id, Sort: replay.DiffSort(m.table.By), Descending: m.table.Desc, Prefix: m.prefix,
+func (m *Model) query() record.DiffQuery {
+	return record.DiffQuery{
+		Execution: m.id, Sort: record.DiffSort(m.table.By), Descending: m.table.Desc, Prefix: m.prefix,
 		NewOnly: m.show == fresh, ChangedOnly: m.show == changed, DifferingOnly: m.show == faults,
 	}
 }
@@ -228,7 +228,7 @@ func (m *Model) Sort() tea.Cmd {
 	if m.differing != nil {
 		return m.differing.sort()
 	}
-	size, change := string(replay.ByChange), string(replay.ByDelta)
+	size, change := string(record.ByChange), string(record.ByDelta)
 	switch t := &m.table; t.Order {
 	case table.Order{By: size}:
 		t.Order = table.Order{By: change, Desc: true}
@@ -338,13 +338,13 @@ func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
 	return nil
 }
 
-func (m *Model) selected() (replay.DiffRow, bool) {
+func (m *Model) selected() (record.DiffRow, bool) {
 	for _, r := range m.list.Rows() {
 		if r.OrderID == m.table.Selected() {
 			return r.DiffRow, true
 		}
 	}
-	return replay.DiffRow{}, false
+	return record.DiffRow{}, false
 }
 
 // Command executes "export FORMAT FILE", and "told", which lists the effects that were sent with another value.

@@ -6,7 +6,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/paged"
 	"reprise.dev/reprise/tui/component/table"
@@ -17,15 +17,15 @@ import (
 // differing lists the effects that were sent with another value.
 type differing struct {
 	env   *screen.Env
-	list  *paged.List[replay.Divergence]
+	list  *paged.List[record.Divergence]
 	table table.Table
 }
 
 func openDiffering(env *screen.Env, source Source, id string) *differing {
 	d := &differing{env: env}
-	d.list = paged.New(env.Ctx, page, func(ctx context.Context, after *replay.Divergence, _ bool,
+	d.list = paged.New(env.Ctx, page, func(ctx context.Context, after *record.Divergence, _ bool,
 		limit int,
-	) ([]replay.Divergence, error) {
+	) ([]record.Divergence, error) {
 		key := ""
 		if after != nil {
 			key = after.Key
@@ -54,11 +54,11 @@ func (d *differing) accept(msg tea.Msg) bool {
 }
 
 func (d *differing) sort() tea.Cmd {
-	return screen.Sort(d.env, &d.table, d.list, screen.Orders[replay.Divergence]{
-		"key":       screen.By(func(v replay.Divergence) string { return v.Key }),
-		"order":     screen.By(func(v replay.Divergence) string { return v.OrderID }),
-		"sent":      screen.By(func(v replay.Divergence) string { return v.Sent }),
-		"corrected": screen.By(func(v replay.Divergence) string { return corrected(v)[0] }),
+	return screen.Sort(d.env, &d.table, d.list, screen.Orders[record.Divergence]{
+		"key":       screen.By(func(v record.Divergence) string { return v.Key }),
+		"order":     screen.By(func(v record.Divergence) string { return v.OrderID }),
+		"sent":      screen.By(func(v record.Divergence) string { return v.Sent }),
+		"corrected": screen.By(func(v record.Divergence) string { return corrected(v)[0] }),
 	})
 }
 
@@ -77,7 +77,7 @@ func (d *differing) Row(i int) table.Row {
 }
 
 // corrected describes the correction of an effect.
-func corrected(v replay.Divergence) text.Text {
+func corrected(v record.Divergence) text.Text {
 	switch {
 	case v.Unsure:
 		return text.CorrectedLater
@@ -87,11 +87,11 @@ func corrected(v replay.Divergence) text.Text {
 	return text.CorrectedNo
 }
 
-func (d *differing) selected() (replay.Divergence, bool) {
+func (d *differing) selected() (record.Divergence, bool) {
 	if i := d.table.Index(); i < d.Len() {
 		return d.list.Rows()[i], true
 	}
-	return replay.Divergence{}, false
+	return record.Divergence{}, false
 }
 
 func (d *differing) key(msg tea.KeyMsg) tea.Cmd {

@@ -3,7 +3,7 @@ package diff
 import (
 	"context"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/screen"
 )
@@ -11,24 +11,24 @@ import (
 // HolderSource is a [Source] that knows which rows a repair file or an override holds. The screen shows that if its
 // source is one.
 type HolderSource interface {
-	RowHolders(ctx context.Context, id string, keys []string) (map[string]replay.RowHolder, error)
+	RowHolders(ctx context.Context, id string, keys []string) (map[string]record.RowHolder, error)
 }
 
 var holderTitle = text.Text{"HELD BY", "MANTIDO POR"}
 
 // listedRow is a row of the diff, with what holds it.
 type listedRow struct {
-	replay.DiffRow
-	holder replay.RowHolder
+	record.DiffRow
+	holder record.RowHolder
 }
 
 // readPage reads the rows together with their holders, so that no row is ever shown as free for want of an answer.
-func readPage(ctx context.Context, source Source, q replay.DiffQuery) ([]listedRow, error) {
+func readPage(ctx context.Context, source Source, q record.DiffQuery) ([]listedRow, error) {
 	found, err := source.Diff(ctx, q)
 	if err != nil || len(found) == 0 {
 		return nil, err
 	}
-	var holders map[string]replay.RowHolder
+	var holders map[string]record.RowHolder
 	if knowing, ok := source.(HolderSource); ok {
 		keys := make([]string, len(found))
 		for i, row := range found {
@@ -47,7 +47,7 @@ func readPage(ctx context.Context, source Source, q replay.DiffQuery) ([]listedR
 }
 
 // describeHolder names what holds a row. An override of the whole row is a person's later word on a repair's row.
-func describeHolder(e *screen.Env, holder replay.RowHolder) string {
+func describeHolder(e *screen.Env, holder record.RowHolder) string {
 	switch {
 	case holder.Override != "" && !holder.IsPartial:
 		return holder.Override

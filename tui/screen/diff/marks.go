@@ -6,7 +6,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/tui/screen/action"
 )
 
@@ -31,7 +31,7 @@ func (m *Model) toggleMark() {
 
 // approve opens the dialog that approves the simulation without the marked rows.
 func (m *Model) approve() tea.Cmd {
-	r := replay.Replay{ID: m.id}
+	r := record.Replay{ID: m.id}
 	if m.of.Loaded {
 		r = m.of.Value.Replay
 	}

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/base/money"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/layout"
@@ -77,7 +77,7 @@ func (m *Model) changedSums(lead string, w int) (lines layout.Block) {
 }
 
 // difference returns by how much a sum changes.
-func difference(e *screen.Env, measure replay.Measure, before, after string) (string, theme.Style) {
+func difference(e *screen.Env, measure record.Measure, before, after string) (string, theme.Style) {
 	d := screen.Difference(before, after)
 	switch {
 	case d == "" || d == "0":
@@ -90,7 +90,7 @@ func difference(e *screen.Env, measure replay.Measure, before, after string) (st
 
 // histogramMeasure returns the measure of the histogram. There is none for rows of several currencies, whose changes
 // have no common scale.
-func (m *Model) histogramMeasure() (measure replay.Measure, hasHistogram bool) {
+func (m *Model) histogramMeasure() (measure record.Measure, hasHistogram bool) {
 	totals := m.totals.Value
 	sums := totals.ChangedSums()
 	hasOneCurrency := len(sums) == 1 && sums[0].Currency != money.UnknownCurrency
@@ -98,7 +98,7 @@ func (m *Model) histogramMeasure() (measure replay.Measure, hasHistogram bool) {
 }
 
 // deltas is the title of a histogram, whose numbers have no unit of their own.
-func deltas(e *screen.Env, m replay.Measure) string {
+func deltas(e *screen.Env, m record.Measure) string {
 	if m.Unit == "" {
 		return e.S(text.DiffDeltas)
 	}

@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/component/table"
@@ -65,9 +65,9 @@ func (r rows) Row(i int) table.Row {
 
 // changes describes each changed value with its old and new one. The measure comes last, because it has columns of its
 // own.
-func changes(t *theme.Theme, row replay.DiffRow, s replay.Shape) []string {
+func changes(t *theme.Theme, row record.DiffRow, s record.Shape) []string {
 	all := row.Changes(s)
-	if at := slices.IndexFunc(all, func(c replay.Change) bool { return c.Column == s.Measure.Column }); at >= 0 {
+	if at := slices.IndexFunc(all, func(c record.Change) bool { return c.Column == s.Measure.Column }); at >= 0 {
 		all = slices.Concat(all[:at], all[at+1:], all[at:at+1])
 	}
 	said := make([]string, len(all))
@@ -93,7 +93,7 @@ func value(raw string) string {
 	return raw
 }
 
-func versions(t *theme.Theme, row replay.DiffRow) string {
+func versions(t *theme.Theme, row record.DiffRow) string {
 	one := func(v *int64) string {
 		if v == nil {
 			return text.None

@@ -12,7 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/component/paged"
@@ -30,7 +30,7 @@ type Source interface {
 	// Occurrences are the effect's, oldest first.
 	Occurrences(ctx context.Context, key string) ([]ledger.Occurrence, error)
 	// Progress returns the replay with its counts.
-	Progress(ctx context.Context, id string) (replay.Progress, error)
+	Progress(ctx context.Context, id string) (record.Progress, error)
 }
 
 const page = 60
@@ -44,7 +44,7 @@ type Model struct {
 	list   *paged.List[query.Effect]
 	table  table.Table
 	about  string                      // the replay or live consumer; "": all
-	of     *feed.Feed[replay.Progress] // nil: effects of all replays
+	of     *feed.Feed[record.Progress] // nil: effects of all replays
 	log    *detail.Feed[log]
 	pane   detail.Pane
 
@@ -94,7 +94,7 @@ func (m *Model) narrowed() {
 		m.about, m.of = id, nil
 	}
 	if source, id := m.source, m.about; m.of == nil && id != "" && id != ledger.Live {
-		m.of = feed.New(m.env.Ctx, func(ctx context.Context) (replay.Progress, error) {
+		m.of = feed.New(m.env.Ctx, func(ctx context.Context) (record.Progress, error) {
 			return source.Progress(ctx, id)
 		}).Every(time.Minute)
 	}

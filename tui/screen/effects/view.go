@@ -7,7 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/component/table"
@@ -23,7 +23,7 @@ var outcomes = map[string]text.Text{
 	"superseded": text.EffectSuperseded, "waiting": text.EffectWaiting, "owed": {"owed", "devidos"},
 }
 
-func (m *Model) simulated() bool { return m.of != nil && m.of.Value.Replay.Mode == replay.Simulate }
+func (m *Model) simulated() bool { return m.of != nil && m.of.Value.Replay.Mode == record.Simulate }
 
 func (m *Model) name(outcome string) text.Text {
 	if outcome == "applied" && m.simulated() {
@@ -41,7 +41,7 @@ func (m *Model) total() query.Count {
 	if s := m.of.Value.Replay.Summary; s != nil {
 		counted = s.Effects
 	}
-	var c replay.EffectCounters
+	var c record.EffectCounters
 	for kind, some := range counted {
 		if m.by.Kind == "" || m.by.Kind == kind {
 			c = c.Plus(some)

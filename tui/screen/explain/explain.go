@@ -10,7 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query/explain"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/canonical"
@@ -19,7 +19,7 @@ import (
 
 // Source provides the data of the screen.
 type Source interface {
-	// Explain returns the history of an order; replay.ErrNotFound if it is unknown.
+	// Explain returns the history of an order; record.ErrNotFound if it is unknown.
 	Explain(ctx context.Context, order string) (explain.Order, error)
 }
 
@@ -112,7 +112,7 @@ func (a *account) outcome(o explain.Outcome, purged bool) {
 			return
 		}
 		said := text.ExplainWrote
-		if run.Mode == replay.Simulate {
+		if run.Mode == record.Simulate {
 			said = text.ExplainWouldWrite
 		}
 		a.say(2, said, who, a.change(run))

@@ -8,7 +8,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/query/explain"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/feed"
 	"reprise.dev/reprise/tui/layout"
@@ -36,7 +36,7 @@ type answer struct {
 func New(env *screen.Env, source Source, name string) *Model {
 	return &Model{env: env, name: name, page: 1, feed: feed.New(env.Ctx, func(ctx context.Context) (answer, error) {
 		o, err := source.Explain(ctx, name)
-		if errors.Is(err, replay.ErrNotFound) {
+		if errors.Is(err, record.ErrNotFound) {
 			return answer{missing: env.Error(err)}, nil
 		}
 		return answer{Order: o}, err

@@ -12,6 +12,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/paged"
@@ -26,12 +27,12 @@ import (
 // Source provides the data of the screen.
 type Source interface {
 	// Failures lists them in order of position, after the given one.
-	Failures(ctx context.Context, id string, after *replay.Failure, limit int) ([]replay.Failure, error)
+	Failures(ctx context.Context, id string, after *record.Failure, limit int) ([]record.Failure, error)
 	FailureCount(ctx context.Context, id string) (query.Count, error)
 	// Events lists those that changed no state.
 	Events(ctx context.Context, q query.Events) ([]query.Event, error)
-	Progress(ctx context.Context, id string) (replay.Progress, error)
-	// Event reads an archived event by its id; replay.ErrNotFound if there is none.
+	Progress(ctx context.Context, id string) (record.Progress, error)
+	// Event reads an archived event by its id; record.ErrNotFound if there is none.
 	Event(ctx context.Context, id string) (replay.Event, error)
 }
 
@@ -42,7 +43,7 @@ type Model struct {
 	env    *screen.Env
 	source Source
 	id     string
-	by     replay.Outcome // "": those that could not be processed
+	by     record.Outcome // "": those that could not be processed
 	list   *paged.List[event]
 	total  *feed.Feed[query.Count]
 	table  table.Table
@@ -53,7 +54,7 @@ type Model struct {
 
 // event is a row of the list.
 type event struct {
-	replay.Failure
+	record.Failure
 	query.Event
 }
 
@@ -70,7 +71,7 @@ func New(env *screen.Env, source Source, id string) *Model {
 	m.event = detail.NewFeed(env, time.Minute, func(id string) func(context.Context) (found, error) {
 		return func(ctx context.Context) (found, error) {
 			ev, err := source.Event(ctx, id)
-			if errors.Is(err, replay.ErrNotFound) {
+			if errors.Is(err, record.ErrNotFound) {
 				return found{Event: replay.Event{ID: id}, missing: true}, nil
 			}
 			return found{Event: ev}, err
@@ -109,13 +110,13 @@ func (m *Model) fetch() paged.Fetch[event] {
 			}
 			page, err := source.Events(ctx, q)
 			for _, e := range page {
-				list = append(list, event{Event: e, Failure: replay.Failure{
+				list = append(list, event{Event: e, Failure: record.Failure{
 					Execution: id, Position: e.Position, EventID: e.ID, OrderID: e.OrderID, At: e.OccurredAt,
 				}})
 			}
 			return list, err
 		}
-		var last *replay.Failure
+		var last *record.Failure
 		if after != nil {
 			last = &after.Failure
 		}
@@ -139,11 +140,11 @@ func (m *Model) count() func(context.Context) (query.Count, error) {
 }
 
 // outcomes are those that can be chosen.
-var outcomes = append([]replay.Outcome{""}, replay.Outcomes...)
+var outcomes = append([]record.Outcome{""}, record.Outcomes...)
 
 // Command shows the events of an outcome.
 func (m *Model) Command(name, _ string) (cmd tea.Cmd, known bool) {
-	by := replay.Outcome(name)
+	by := record.Outcome(name)
 	if name == "failures" {
 		by = ""
 	}
@@ -153,7 +154,7 @@ func (m *Model) Command(name, _ string) (cmd tea.Cmd, known bool) {
 	return m.show(by), true
 }
 
-func (m *Model) show(by replay.Outcome) tea.Cmd {
+func (m *Model) show(by record.Outcome) tea.Cmd {
 	m.by = by
 	m.columns()
 	m.table.Jump(table.First)
@@ -289,9 +290,9 @@ func (r rows) Row(i int) table.Row {
 	}}
 }
 
-var titles = map[replay.Outcome]text.Text{
-	"": text.FailuresTitle, replay.Unchanged: text.UnchangedTitle, replay.Newer: text.NewerTitle,
-	replay.OtherType: text.OtherTypeTitle,
+var titles = map[record.Outcome]text.Text{
+	"": text.FailuresTitle, record.Unchanged: text.UnchangedTitle, record.Newer: text.NewerTitle,
+	record.OtherType: text.OtherTypeTitle,
 }
 
 // View draws the list and the selected event.

@@ -7,8 +7,8 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"
@@ -65,7 +65,7 @@ func (m *Model) closeFinding(pressed tea.KeyMsg) tea.Cmd {
 	case !key.Matches(pressed, m.closingKeys(e)...):
 		return nil
 	case e.change != nil && key.Matches(pressed, k.Approve):
-		return action.Approve(m.env, approver, replay.Replay{ID: e.change.Simulation}, "")
+		return action.Approve(m.env, approver, record.Replay{ID: e.change.Simulation}, "")
 	case e.change != nil && key.Matches(pressed, k.Override):
 		return m.keepRepairedRows(e.change.Simulation, *e.change.Repair.Repaired)
 	case e.change != nil:
@@ -75,7 +75,7 @@ func (m *Model) closeFinding(pressed tea.KeyMsg) tea.Cmd {
 		commander, _ := m.source.(action.Commander)
 		return action.Decide(m.env, commander, e.about, e.decisions)
 	case key.Matches(pressed, k.Approve):
-		return action.Approve(m.env, approver, replay.Replay{ID: e.verdict.Replay}, e.verdict.Repair.ApplyID)
+		return action.Approve(m.env, approver, record.Replay{ID: e.verdict.Replay}, e.verdict.Repair.ApplyID)
 	case key.Matches(pressed, k.Override):
 		return m.keepRepairedRows(e.verdict.Replay, *e.verdict.Left.Repaired)
 	}
@@ -84,7 +84,7 @@ func (m *Model) closeFinding(pressed tea.KeyMsg) tea.Cmd {
 }
 
 // keepRepairedRows asks for a note, and overrides the rows of a simulation that repair files have written.
-func (m *Model) keepRepairedRows(simulation string, rows replay.OfRepairs) tea.Cmd {
+func (m *Model) keepRepairedRows(simulation string, rows record.OfRepairs) tea.Cmd {
 	e := m.env
 	keeper, _ := m.source.(repairKeeper)
 	said := e.S(text.Text{

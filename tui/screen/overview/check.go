@@ -7,8 +7,8 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/text"
@@ -23,18 +23,18 @@ import (
 type Closer interface {
 	action.Approver
 	// Acknowledge closes a finding without a repair; it refuses if there is more than was seen.
-	Acknowledge(ctx context.Context, id, note string, seen *replay.Findings) error
+	Acknowledge(ctx context.Context, id, note string, seen *record.Findings) error
 }
 
 // RowKeeper is a [Closer] that can declare the wrong states of a verdict right. The dialog offers that if its source is
 // one.
 type RowKeeper interface {
 	// AcknowledgeKeepingRows acknowledges a finding, and overrides the rows that have another state.
-	AcknowledgeKeepingRows(ctx context.Context, id, note string, seen *replay.Findings) (change.Override, error)
+	AcknowledgeKeepingRows(ctx context.Context, id, note string, seen *record.Findings) (change.Override, error)
 }
 
 // verdictOf returns the verdict behind a finding, or nil.
-func verdictOf(s status.Status, f status.Finding) *replay.Verdict {
+func verdictOf(s status.Status, f status.Finding) *record.Verdict {
 	for _, v := range s.Verdicts {
 		if f.Kind == status.Check && v.Replay == f.Subject && !v.Removed {
 			return &v
@@ -44,7 +44,7 @@ func verdictOf(s status.Status, f status.Finding) *replay.Verdict {
 }
 
 // faultsScreen returns the screen that lists a check's faults: the diff, unless that would show none of them.
-func faultsScreen(v replay.Verdict) screen.Go {
+func faultsScreen(v record.Verdict) screen.Go {
 	switch f := v.Left; {
 	case f.Wrong+f.Absent+f.OtherValue+f.Unwanted > 0:
 		return screen.Go{Screen: screen.Diff, Replay: v.Replay}
@@ -58,18 +58,18 @@ func faultsScreen(v replay.Verdict) screen.Go {
 
 // messageKeeper is a [RowKeeper] that can declare the messages of a verdict right too.
 type messageKeeper interface {
-	AcknowledgeKeeping(ctx context.Context, id, note string, seen *replay.Findings, rows, messages bool) (
+	AcknowledgeKeeping(ctx context.Context, id, note string, seen *record.Findings, rows, messages bool) (
 		change.Override, error)
 }
 
 // canKeep reports whether a verdict offers to keep what it has found, and its source can do that.
-func canKeep(source any, v replay.Verdict) bool {
+func canKeep(source any, v record.Verdict) bool {
 	_, keepsRows := source.(RowKeeper)
 	_, keepsMessages := source.(messageKeeper)
 	return remedy.ForVerdict(v).Offer(remedy.Keep) && (keepsMessages || (keepsRows && v.Left.Wrong > 0))
 }
 
-func acknowledge(e *screen.Env, closer Closer, v replay.Verdict) tea.Cmd {
+func acknowledge(e *screen.Env, closer Closer, v record.Verdict) tea.Cmd {
 	var fields []form.Field
 	if canKeep(closer, v) {
 		fields = append(fields, answerField(e, keepField))
@@ -95,7 +95,7 @@ func acknowledge(e *screen.Env, closer Closer, v replay.Verdict) tea.Cmd {
 	})
 }
 
-func recordAcknowledgement(e *screen.Env, closer Closer, v replay.Verdict, values form.Values) (tea.Msg, error) {
+func recordAcknowledgement(e *screen.Env, closer Closer, v record.Verdict, values form.Values) (tea.Msg, error) {
 	ctx, cancel := context.WithTimeout(e.Ctx, screen.Long)
 	defer cancel()
 	acknowledged := e.S(text.AcknowledgeDone, text.Clean(v.Replay))
@@ -117,7 +117,7 @@ var keepsWhat = text.Text{
 	"Você diz às verificações e aos reparos: %s. Essa exceção pode ser suspensa.",
 }
 
-func keepFound(ctx context.Context, closer Closer, v replay.Verdict, note string) (change.Override, error) {
+func keepFound(ctx context.Context, closer Closer, v record.Verdict, note string) (change.Override, error) {
 	if keeper, keepsMessages := closer.(messageKeeper); keepsMessages {
 		rows, messages := remedy.Keepable(v)
 		return keeper.AcknowledgeKeeping(ctx, v.Replay, note, &v.Left, rows, messages)

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/chart"
@@ -58,7 +58,7 @@ func (s *sheet) addChange(c change.Change, details []message.Message) {
 		return
 	}
 	found := c.Differences
-	times := replay.Findings{First: found.First, Last: found.Last}.Details(replay.Measure{})
+	times := record.Findings{First: found.First, Last: found.Last}.Details(record.Measure{})
 	timeline := chart.WhenByDay(t, e.Printer, c.MarkedTimeline(), s.width)
 	examples := make([]message.Message, len(found.Examples))
 	for i, example := range found.Examples {
@@ -81,14 +81,14 @@ func (s *sheet) speakOf(handler string) {
 }
 
 // addVerdict appends the facts of a check.
-func (s *sheet) addVerdict(v replay.Verdict, details []message.Message) {
+func (s *sheet) addVerdict(v record.Verdict, details []message.Message) {
 	s.speakOf(v.Handler)
 	t, left := s.env.Theme, v.Left
 	amount := left.Amounts(v.Measure)
 	if v.Outdated {
 		amount = nil
 	}
-	times := replay.Findings{First: left.First, Last: left.Last}.Details(v.Measure)
+	times := record.Findings{First: left.First, Last: left.Last}.Details(v.Measure)
 	s.add(text.EvidenceFound, s.listed(left.Counts(), t.Text))
 	s.add(text.EvidenceAmount, s.listed(amount, t.Text))
 	s.add(text.EvidenceWhen, s.listed(times, t.Text))

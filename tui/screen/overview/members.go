@@ -4,8 +4,8 @@ import (
 	"regexp"
 	"strings"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
@@ -66,7 +66,7 @@ func byCurrency(members []change.Member) (split []change.Member) {
 			part := member
 			part.Recorded = sum.Before
 			part.Computed = sum.After
-			part.Unit = replay.Measure{Unit: member.Unit}.In(sum.Currency).Unit
+			part.Unit = record.Measure{Unit: member.Unit}.In(sum.Currency).Unit
 			if i > 0 {
 				part.Count = countedAbove
 			}
@@ -100,7 +100,7 @@ func memberRows(e *screen.Env, members []change.Member) []memberRow {
 		recorded: e.S(text.MemberRecorded), computed: e.S(text.MemberComputed),
 	}}
 	for _, member := range members {
-		format := replay.Measure{Unit: member.Unit, Places: places}
+		format := record.Measure{Unit: member.Unit, Places: places}
 		row := memberRow{
 			name: text.Clean(member.Path()), count: e.Int(member.Count),
 			recorded: formatSum(e, format, member.Recorded), computed: formatSum(e, format, member.Computed),
@@ -129,7 +129,7 @@ func decimalPlaces(number string) int {
 }
 
 // formatSum writes a decimal number that has at most the places of the format. A member without numbers has no sum.
-func formatSum(e *screen.Env, format replay.Measure, number string) string {
+func formatSum(e *screen.Env, format record.Measure, number string) string {
 	if !decimalNumber.MatchString(number) {
 		return text.None
 	}

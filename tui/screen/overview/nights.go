@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/internal/history"
 	"reprise.dev/reprise/tui/layout"
@@ -21,7 +21,7 @@ const Nights = 14
 // glance has the conclusions of the last days. A day that no schedule has checked has an empty one.
 type glance struct {
 	days        [Nights]time.Time
-	conclusions [Nights]replay.Conclusion
+	conclusions [Nights]record.Conclusion
 }
 
 // glanceOf ends with yesterday, so that a night which did not run leaves a gap, or with today if that is checked.
@@ -30,7 +30,7 @@ func glanceOf(nights []query.Night, now time.Time, zone *time.Location) (g glanc
 		year, month, day := at.In(zone).Date()
 		return time.Date(year, month, day, 12, 0, 0, 0, zone)
 	}
-	byDate := map[int64]replay.Conclusion{}
+	byDate := map[int64]record.Conclusion{}
 	for _, night := range nights {
 		date := dateOf(night.Day.Add(12 * time.Hour)).Unix()
 		byDate[date] = byDate[date].Join(night.Conclusion)
@@ -46,7 +46,7 @@ func glanceOf(nights []query.Night, now time.Time, zone *time.Location) (g glanc
 	return g
 }
 
-func (m *Model) markOfNight(kind replay.ConclusionKind) (string, theme.Style) {
+func (m *Model) markOfNight(kind record.ConclusionKind) (string, theme.Style) {
 	if kind == "" {
 		return m.env.Theme.Dot, m.env.Theme.Muted
 	}
@@ -60,8 +60,8 @@ func (m *Model) nights(w int) []entry {
 	t := e.Theme
 	g := glanceOf(m.night.Value.Nights, e.Now(), cmp.Or(e.Zone, time.UTC))
 	var days, marks string
-	var kinds []replay.ConclusionKind
-	totals := map[replay.ConclusionKind]replay.Conclusion{}
+	var kinds []record.ConclusionKind
+	totals := map[record.ConclusionKind]record.Conclusion{}
 	for i, conclusion := range g.conclusions {
 		symbol, style := m.markOfNight(conclusion.Kind)
 		days += text.PadLeft(g.days[i].Format("2"), 2) + " "

@@ -7,8 +7,8 @@ import (
 
 	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/text"
@@ -32,7 +32,7 @@ type entry struct {
 	command string    // shows the same, or settles it
 	remedy  string    // what the command does, if it settles it
 
-	verdict *replay.Verdict // of a check
+	verdict *record.Verdict // of a check
 	change  *change.Change  // of code, if it needs a person
 	details []message.Message
 }
@@ -329,15 +329,15 @@ func (m *Model) activity(a status.Activity, w int) entry {
 func showRepair(name string) string { return "reprise repair --list " + shellword.Quote(name) }
 
 // upcoming returns the next firings, soonest first.
-func upcoming(s status.Status) []replay.NextFiring {
-	return slices.SortedFunc(slices.Values(s.Next), func(a, b replay.NextFiring) int { return a.Next.Compare(b.Next) })
+func upcoming(s status.Status) []record.NextFiring {
+	return slices.SortedFunc(slices.Values(s.Next), func(a, b record.NextFiring) int { return a.Next.Compare(b.Next) })
 }
 
 // unbroken is a space at which no line is broken.
 const unbroken = "\u00a0"
 
 // firings describes the next firings in as few lines as possible, each in one line.
-func (m *Model) firings(next []replay.NextFiring, w int) entry {
+func (m *Model) firings(next []record.NextFiring, w int) entry {
 	e := m.env
 	const id = "next"
 	parts, explained := make([]string, len(next)), false

@@ -8,8 +8,8 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/modal"
 	"reprise.dev/reprise/tui/component/table"
@@ -35,7 +35,7 @@ type count struct {
 	to    screen.Go
 }
 
-func openCounts(e *screen.Env, p replay.Progress) {
+func openCounts(e *screen.Env, p record.Progress) {
 	c := &counts{env: e, id: p.Replay.ID, list: counted(e, p)}
 	c.table = table.Table{Theme: e.Theme, Empty: e.S(text.CountsEmpty), Columns: []table.Column{
 		{Title: e.S(text.ColCount), Width: 10, Right: true},
@@ -46,7 +46,7 @@ func openCounts(e *screen.Env, p replay.Progress) {
 }
 
 // counted returns the counts that are not zero: events and effects, then the events that changed nothing.
-func counted(e *screen.Env, p replay.Progress) []count {
+func counted(e *screen.Env, p record.Progress) []count {
 	t, r, c := e.Theme, p.Replay, p.Counted()
 	listOf := func(fact facts.Count, kind string) screen.Go {
 		switch {
@@ -61,18 +61,18 @@ func counted(e *screen.Env, p replay.Progress) []count {
 		return screen.Go{Screen: screen.Effects, Effects: by}
 	}
 	var all, unchanged []count
-	_, events := facts.OfReplayEvents(r, c, r.Mode != replay.Simulate && !r.EffectsOnly())
+	_, events := facts.OfReplayEvents(r, c, r.Mode != record.Simulate && !r.EffectsOnly())
 	for _, fact := range events {
 		_, style := outcome.Look(t, fact)
 		row := count{fact.Number, e.S(text.Text(fact.Label)), style, "", listOf(fact, "")}
-		if slices.Contains(replay.Outcomes, replay.Outcome(fact.Outcome)) {
+		if slices.Contains(record.Outcomes, record.Outcome(fact.Outcome)) {
 			unchanged = append(unchanged, row)
 		} else {
 			all = append(all, row)
 		}
 	}
 	for _, kind := range slices.Sorted(maps.Keys(c.Effects)) {
-		for _, fact := range facts.OfEffects(c.Effects[kind], r.Mode == replay.Simulate) {
+		for _, fact := range facts.OfEffects(c.Effects[kind], r.Mode == record.Simulate) {
 			symbol, style := outcome.Look(t, fact)
 			label := symbol + " " + e.S(text.Text(fact.Label))
 			all = append(all, count{fact.Number, label, style, kind, listOf(fact, kind)})

@@ -12,7 +12,7 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/heatmap"
@@ -25,7 +25,7 @@ import (
 
 // Source provides the data and commands of the screen.
 type Source interface {
-	Progress(ctx context.Context, id string) (replay.Progress, error)
+	Progress(ctx context.Context, id string) (record.Progress, error)
 	action.Controller
 	action.Approver
 	action.Queuer
@@ -41,7 +41,7 @@ type Model struct {
 	led    bool // the user moved the cursor; until then it follows the work
 	bars   bool
 	table  table.Table
-	parts  []replay.Partition // in the table's order
+	parts  []record.Partition // in the table's order
 	grid   heatmap.Grid       // as last drawn
 	// ofRepair takes the place of everything else if the replay is one of a repair file.
 	ofRepair *repair.Model
@@ -49,7 +49,7 @@ type Model struct {
 
 // snapshot is the progress of a replay, or the fact that it does not exist.
 type snapshot struct {
-	replay.Progress
+	record.Progress
 	missing bool
 	repair  *status.Repair
 }
@@ -69,7 +69,7 @@ func readRepair(ctx context.Context, source Source, name string, isOpen *atomic.
 		return &found[0], nil
 	}
 	found, err := repairs.Repair(ctx, name)
-	if errors.Is(err, replay.ErrNotFound) {
+	if errors.Is(err, record.ErrNotFound) {
 		return nil, nil
 	}
 	return &found, err
@@ -81,7 +81,7 @@ func New(env *screen.Env, source Source, id string) *Model {
 	var isOpen atomic.Bool
 	m.feed = feed.New(env.Ctx, func(ctx context.Context) (snapshot, error) {
 		p, err := source.Progress(ctx, id)
-		if errors.Is(err, replay.ErrNotFound) {
+		if errors.Is(err, record.ErrNotFound) {
 			named, err := readRepair(ctx, source, id, &isOpen)
 			return snapshot{missing: named == nil, repair: named}, err
 		}
@@ -112,7 +112,7 @@ func New(env *screen.Env, source Source, id string) *Model {
 }
 
 // active reports whether a replay in this state may make progress.
-func active(s replay.State) bool { return s == replay.Running || s == replay.Queued }
+func active(s record.State) bool { return s == record.Running || s == record.Queued }
 
 func (m *Model) ID() screen.ID { return screen.Progress }
 
@@ -133,14 +133,14 @@ func (m *Model) Pollers() []feed.Poller {
 // Live is true while the running time is shown.
 func (m *Model) Live() bool {
 	r := m.feed.Value.Replay
-	return r.StartedAt != nil && (active(r.State) || r.State == replay.Paused)
+	return r.StartedAt != nil && (active(r.State) || r.State == record.Paused)
 }
 
 // does returns what the replay does.
-func (m *Model) does() replay.Activity {
+func (m *Model) does() record.Activity {
 	s := m.feed.Value.Signs()
 	s.Now = m.env.Now()
-	return replay.ActivityOf(m.feed.Value.Replay, s)
+	return record.ActivityOf(m.feed.Value.Replay, s)
 }
 
 func (m *Model) Back() bool {
@@ -272,7 +272,7 @@ func (m *Model) follow() {
 func (m *Model) moveInTable(msg tea.KeyMsg) {
 	screen.Scroll(m.env.Keys, msg, &m.table, rows{m}, screen.Whole{}, m.env.Local())
 	m.led = true
-	m.cursor = max(0, slices.IndexFunc(m.feed.Value.Partitions, func(p replay.Partition) bool {
+	m.cursor = max(0, slices.IndexFunc(m.feed.Value.Partitions, func(p record.Partition) bool {
 		return id(p) == m.table.Selected()
 	}))
 }
@@ -317,7 +317,7 @@ func (m *Model) cells() heatmap.Map {
 	return heatmap.Map{Items: items, Cursor: m.cursor}
 }
 
-func (m *Model) item(p replay.Partition) heatmap.Item {
+func (m *Model) item(p record.Partition) heatmap.Item {
 	c, done := m.inHand(p)
 	i := heatmap.Item{Share: 1, Active: p.Owner != "" && !done}
 	if !done && p.Events > 0 {

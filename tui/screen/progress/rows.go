@@ -6,7 +6,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/component/table"
@@ -30,13 +30,13 @@ func (m *Model) Sort() tea.Cmd {
 // arrange sorts the partitions, and keeps the selected one.
 func (m *Model) arrange() {
 	m.parts = slices.Clone(m.feed.Value.Partitions)
-	slices.SortStableFunc(m.parts, screen.Orders[replay.Partition]{
-		"index":  screen.By(func(p replay.Partition) int { return p.Index }),
-		"done":   screen.By(func(p replay.Partition) float64 { return float64(m.doneOf(p)) / float64(max(p.Events, 1)) }),
-		"read":   screen.By(func(p replay.Partition) int64 { c, _ := m.inHand(p); return c.Read }),
-		"events": screen.By(func(p replay.Partition) int64 { return p.Events }),
-		"poison": screen.By(func(p replay.Partition) int64 { c, _ := m.inHand(p); return c.Poison }),
-		"owner":  screen.By(func(p replay.Partition) string { return p.Owner }),
+	slices.SortStableFunc(m.parts, screen.Orders[record.Partition]{
+		"index":  screen.By(func(p record.Partition) int { return p.Index }),
+		"done":   screen.By(func(p record.Partition) float64 { return float64(m.doneOf(p)) / float64(max(p.Events, 1)) }),
+		"read":   screen.By(func(p record.Partition) int64 { c, _ := m.inHand(p); return c.Read }),
+		"events": screen.By(func(p record.Partition) int64 { return p.Events }),
+		"poison": screen.By(func(p record.Partition) int64 { c, _ := m.inHand(p); return c.Poison }),
+		"owner":  screen.By(func(p record.Partition) string { return p.Owner }),
 	}.In(m.table.Order))
 	m.table.Sync(rows{m})
 }
@@ -49,7 +49,7 @@ func (m *Model) point() {
 	}
 }
 
-func id(p replay.Partition) string { return strconv.Itoa(p.Index) }
+func id(p record.Partition) string { return strconv.Itoa(p.Index) }
 
 type rows struct{ *Model }
 

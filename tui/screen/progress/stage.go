@@ -1,7 +1,7 @@
 package progress
 
 import (
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/layout"
@@ -11,9 +11,9 @@ import (
 // stages are the stages of an apply: it computes the results of all events, then writes all states, and then sends
 // effects. A simulation has one stage, unless its states are folds, which are computed first.
 var stages = []struct {
-	stage replay.Stage
+	stage record.Stage
 	name  text.Text
-}{{replay.Projecting, text.StageProjecting}, {replay.Writing, text.StageWriting}, {replay.Working, text.StageWorking}}
+}{{record.Projecting, text.StageProjecting}, {record.Writing, text.StageWriting}, {record.Working, text.StageWorking}}
 
 // stageBars has a bar for each stage, so that none goes back when the next stage begins. A simulation with one stage
 // has only one, and so has any replay before its start and after its end.
@@ -26,13 +26,13 @@ func (m *Model) stageBars(w int, style theme.Style) (out layout.Block) {
 		if s.stage == m.feed.Value.Stage {
 			present = i
 		}
-		if r.Mode == replay.Simulate && s.stage == replay.Writing {
+		if r.Mode == record.Simulate && s.stage == record.Writing {
 			s.name = text.StageFolding
 		}
 		names[i] = e.S(text.StageOf, i+1, len(stages), e.S(s.name)) + " "
 		widest = max(widest, text.Width(names[i]))
 	}
-	if hasStages := r.Mode == replay.Apply || r.Staged; !hasStages || r.Summary != nil || r.StartedAt == nil ||
+	if hasStages := r.Mode == record.Apply || r.Staged; !hasStages || r.Summary != nil || r.StartedAt == nil ||
 		present < 0 {
 		return layout.Block{m.bar(w, style)}
 	}
@@ -54,17 +54,17 @@ func (m *Model) stageBars(w int, style theme.Style) (out layout.Block) {
 }
 
 // done returns the completion of the replay.
-func (m *Model) done() replay.Completion {
-	return replay.CompletionOf(m.feed.Value.Replay, &m.feed.Value.Progress)
+func (m *Model) done() record.Completion {
+	return record.CompletionOf(m.feed.Value.Replay, &m.feed.Value.Progress)
 }
 
 // early reports whether an apply has not reached its effects, so that nothing is settled yet.
 func (m *Model) early() bool { return m.done().Early }
 
 // counters returns the counts of events in this stage; foreseen: they are predictions.
-func (m *Model) counters() (c replay.Counters, foreseen bool) {
+func (m *Model) counters() (c record.Counters, foreseen bool) {
 	p := m.feed.Value
-	if p.Replay.Mode == replay.Simulate {
+	if p.Replay.Mode == record.Simulate {
 		return p.Total, true
 	}
 	if p.Replay.EffectsOnly() && !m.early() { // no state is written, so none can be called correct
@@ -82,7 +82,7 @@ func (m *Model) counters() (c replay.Counters, foreseen bool) {
 }
 
 // inHand returns the counts of one partition in this stage.
-func (m *Model) inHand(p replay.Partition) (c replay.Counters, done bool) {
+func (m *Model) inHand(p record.Partition) (c record.Counters, done bool) {
 	if m.early() {
 		return p.Projection, p.ProjectedAll
 	}

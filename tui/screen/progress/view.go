@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/component/heatmap"
@@ -31,14 +31,14 @@ func (m *Model) View(w, h int) layout.Block {
 		out = append(out, e.Section(e.S(text.SectionPartitions), m.legend(), w))
 		return layout.Fit(append(out, m.table.View(rows{m}, w, max(h-len(out), 2), true)...), w, h)
 	}
-	if r := m.feed.Value.Replay; r.Summary != nil && (r.State == replay.Done || r.State == replay.Partial) {
+	if r := m.feed.Value.Replay; r.Summary != nil && (r.State == record.Done || r.State == record.Partial) {
 		// Of a replay that has ended, a reader wants the result. Its partitions are a key away.
 		return layout.Fit(append(out, m.account(w)...), w, h)
 	}
 	effects := m.effects(w)
 	room := h - len(out) - len(effects)
 	s := m.feed.Value.Replay.State
-	moves := active(s) || s == replay.Paused // an ended replay needs no hosts
+	moves := active(s) || s == record.Paused // an ended replay needs no hosts
 	if w >= 130 && moves {
 		side := w * 2 / 5
 		hosts := m.hosts(side)
@@ -119,10 +119,10 @@ func (m *Model) delays(w int) (out layout.Block) {
 	if r.Reverting {
 		fact(text.LabelReverted, e.Message(message.RevertUnfinished(r.ID, r.Reverted)), e.Theme.Warn)
 	}
-	if active(r.State) || r.State == replay.Paused || r.Reverting { // an ended replay waits for nothing
+	if active(r.State) || r.State == record.Paused || r.Reverting { // an ended replay waits for nothing
 		fact(text.LabelWaiting, e.Message(r.Waiting), e.Theme.Info)
 		fact(text.LabelHolder, text.CleanLine(r.Holder), e.Theme.Warn)
-		if r.Throttle != (replay.Throttle{}) {
+		if r.Throttle != (record.Throttle{}) {
 			fact(text.LabelThrottle, e.Throttle(r.Throttle), e.Theme.Text)
 		}
 	}
@@ -145,7 +145,7 @@ func (m *Model) bar(w int, style theme.Style) string {
 func (m *Model) barLabel() string {
 	e, d := m.env, m.done()
 	unit := text.OfEvents
-	if d.Early && d.Stage == replay.Writing && m.feed.Value.StateEvents == 0 {
+	if d.Early && d.Stage == record.Writing && m.feed.Value.StateEvents == 0 {
 		unit = text.StageParts
 	}
 	return "  " + e.Percent(d.Part, d.Whole) + "  " + e.S(unit, e.Int(d.Part), e.Int(d.Whole))
@@ -161,14 +161,14 @@ func (m *Model) paceLine(w int) string {
 		return t.Muted.Render(e.S(label)+" ") + t.Text.Render(value)
 	}
 	parts := []string{fact(text.LabelElapsed, m.elapsed())}
-	rates := replay.Rates(p.Samples, mostRates)
-	if r.State == replay.Running {
+	rates := record.Rates(p.Samples, mostRates)
+	if r.State == record.Running {
 		d, left := m.done(), text.None
 		rate := e.Rate(d, p.Speed)
 		switch {
 		case rate == "":
 			rate = text.None
-		case r.Mode == replay.Apply && !d.Early:
+		case r.Mode == record.Apply && !d.Early:
 			rate += " " + t.Dot + " " + e.S(text.EffectsPerSecond, e.PerSecond(p.Speed.Effects))
 		}
 		if p.Speed.Left > 0 {
@@ -184,7 +184,7 @@ func (m *Model) paceLine(w int) string {
 	}
 	line := strings.Join(parts, "   ")
 	room := min(w-text.Width(line)-2, len(rates))
-	if room > 0 && r.State == replay.Running {
+	if room > 0 && r.State == record.Running {
 		return layout.Ends(line, chart.Spark(t, rates, room, t.Accent), w)
 	}
 	return text.Pad(line, w)
@@ -206,7 +206,7 @@ func (m *Model) elapsed() string {
 func (m *Model) limit(w int) string {
 	e, p := m.env, m.feed.Value
 	most := p.Replay.Limits.Effects
-	if most <= 0 || p.Replay.Mode == replay.Simulate {
+	if most <= 0 || p.Replay.Mode == record.Simulate {
 		return ""
 	}
 	var sent int64
@@ -233,9 +233,9 @@ func (m *Model) legend() string {
 	}
 	begun, left := text.PartBegun, text.PartWaiting
 	switch m.feed.Value.Replay.State {
-	case replay.Partial, replay.Failed, replay.Cancelled:
+	case record.Partial, record.Failed, record.Cancelled:
 		begun, left = text.PartCut, text.PartLeft
-	case replay.Queued, replay.Running, replay.Paused, replay.Done:
+	case record.Queued, record.Running, record.Paused, record.Done:
 	}
 	var parts []string
 	for _, s := range []struct {
@@ -306,7 +306,7 @@ func (m *Model) pointed(w int) string {
 	return text.Truncate(line, w)
 }
 
-func (m *Model) doneOf(p replay.Partition) int64 {
+func (m *Model) doneOf(p record.Partition) int64 {
 	c, done := m.inHand(p)
 	if done {
 		return p.Events
@@ -320,7 +320,7 @@ func (m *Model) effects(w int) layout.Block {
 		return nil
 	}
 	out := layout.Block{e.Section(e.S(text.SectionEffects), "", w)}
-	return append(out, e.Effects(p.Total.Effects, p.Replay.Mode == replay.Simulate, w)...)
+	return append(out, e.Effects(p.Total.Effects, p.Replay.Mode == record.Simulate, w)...)
 }
 
 // hosts lists the working processes with their numbers of partitions.
@@ -336,7 +336,7 @@ func (m *Model) hosts(w int) layout.Block {
 	}
 	if len(p.Hosts) == 0 && e.IsServedByPasses != nil && e.IsServedByPasses() && !p.Replay.Scope.IsOfRepairFile() {
 		said := text.Text{"Queued for the next pass.", "Na fila para a próxima passada."}
-		if p.Replay.State == replay.Paused {
+		if p.Replay.State == record.Paused {
 			said = text.Text{"Once it is resumed, the next pass goes on.", "Depois de retomado, a próxima passada continua."}
 		}
 		return append(out, t.Info.Render(text.Truncate(e.S(said), w)))

@@ -7,7 +7,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/tui/screen"
 )
 
@@ -22,17 +22,17 @@ type settled map[string]int64
 
 // short reports whether a replay may have ended before all of its events were settled. Its progress tells; the summary
 // of an apply counts all events by the result of their state.
-func short(r replay.Replay) bool {
+func short(r record.Replay) bool {
 	switch r.State {
-	case replay.Partial, replay.Failed, replay.Cancelled:
-		return r.Events != nil && (r.State != replay.Partial || r.Mode == replay.Apply)
-	case replay.Queued, replay.Running, replay.Paused, replay.Done:
+	case record.Partial, record.Failed, record.Cancelled:
+		return r.Events != nil && (r.State != record.Partial || r.Mode == record.Apply)
+	case record.Queued, record.Running, record.Paused, record.Done:
 	}
 	return false
 }
 
 // endedKey identifies one end of a replay, which may be resumed and end again.
-func endedKey(r replay.Replay) string {
+func endedKey(r record.Replay) string {
 	at := ""
 	if r.UpdatedAt != nil {
 		at = r.UpdatedAt.Format(time.RFC3339Nano)
@@ -42,7 +42,7 @@ func endedKey(r replay.Replay) string {
 
 // readEnded reads their progress: once, or until it no longer changes. Failed reads are repeated with the next list.
 func (m *Model) readEnded() tea.Cmd {
-	var todo []replay.Replay
+	var todo []record.Replay
 	for i, r := range m.inMemory() {
 		_, known := m.ended[endedKey(r)]
 		fresh := r.UpdatedAt != nil && m.env.Now().Sub(*r.UpdatedAt) < moving

@@ -6,7 +6,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/table"
@@ -45,7 +45,7 @@ func (m *Model) followRepairs() {
 }
 
 // repairOf returns the repair for which a replay stands. Its state is empty until it has been read.
-func (m *Model) repairOf(r replay.Replay) (_ status.Repair, isRepair bool) {
+func (m *Model) repairOf(r record.Replay) (_ status.Repair, isRepair bool) {
 	if !r.Scope.IsOfRepairFile() || !slices.Contains(m.repairNames, r.Handler) {
 		return status.Repair{}, false
 	}
@@ -65,7 +65,7 @@ func (m *Model) selectedRepair() (status.Repair, bool) {
 	return m.repairOf(r)
 }
 
-func (m *Model) repairRow(r replay.Replay, of status.Repair) table.Row {
+func (m *Model) repairRow(r record.Replay, of status.Repair) table.Row {
 	e := m.env
 	t := e.Theme
 	symbol, word, style := repair.StateOf(e, of)

@@ -12,7 +12,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/paged"
@@ -28,11 +28,11 @@ import (
 // Source provides the data and commands of the screen.
 type Source interface {
 	// Replays lists replays, newest first.
-	Replays(ctx context.Context, q query.Replays) ([]replay.Replay, error)
+	Replays(ctx context.Context, q query.Replays) ([]record.Replay, error)
 	ReplayCount(ctx context.Context, q query.Replays) (query.Count, error)
 	// Progress is read for the few running replays only.
-	Progress(ctx context.Context, id string) (replay.Progress, error)
-	Hosts(ctx context.Context) ([]replay.Host, error)
+	Progress(ctx context.Context, id string) (record.Progress, error)
+	Hosts(ctx context.Context) ([]record.Host, error)
 	action.Controller
 	action.Queuer
 	action.Approver
@@ -48,14 +48,14 @@ type Model struct {
 	env    *screen.Env
 	source Source
 	table  table.Table
-	list   *paged.List[replay.Replay]
+	list   *paged.List[record.Replay]
 	lines  []line
 	// unfolded has the series whose replays stand beneath them, by the id of their line.
 	unfolded map[string]bool
 	total    *feed.Feed[query.Count]
 	runs     *feed.Feed[map[string]run]
 	runIDs   []string
-	hosts    *feed.Feed[[]replay.Host]
+	hosts    *feed.Feed[[]record.Host]
 	ended    settled
 	// reading is set while ended is being extended.
 	reading bool
@@ -70,7 +70,7 @@ type Model struct {
 
 // run is the progress of a running or paused replay.
 type run struct {
-	replay.Progress
+	record.Progress
 	owned bool // a process works on a partition
 }
 
@@ -112,9 +112,9 @@ func (m *Model) columns() {
 	}
 }
 
-func (m *Model) fetch() paged.Fetch[replay.Replay] {
+func (m *Model) fetch() paged.Fetch[record.Replay] {
 	query, source := m.query(), m.source
-	return func(ctx context.Context, after *replay.Replay, _ bool, limit int) ([]replay.Replay, error) {
+	return func(ctx context.Context, after *record.Replay, _ bool, limit int) ([]record.Replay, error) {
 		q := query
 		q.Limit = limit
 		if after != nil {
@@ -146,7 +146,7 @@ func (m *Model) Pollers() []feed.Poller {
 		out = append(out, m.runs)
 	}
 	if slices.ContainsFunc(m.inMemory(),
-		func(r replay.Replay) bool { return r.State == replay.Running || r.State == replay.Queued }) {
+		func(r record.Replay) bool { return r.State == record.Running || r.State == record.Queued }) {
 		out = append(out, m.hosts)
 	}
 	return out
@@ -155,29 +155,29 @@ func (m *Model) Pollers() []feed.Poller {
 func (m *Model) Table() *table.Table { return &m.table }
 
 // orders compare replays. Their progress is read for the visible ones only, so nothing sorts by it.
-var orders = screen.Orders[replay.Replay]{
+var orders = screen.Orders[record.Replay]{
 	"state":     screen.By(stateToSortBy),
 	"id":        screen.By(idToSortBy),
 	"mode":      screen.By(modeToSortBy),
 	"scope":     compareScopes,
-	"events":    screen.By(func(r replay.Replay) int64 { return deref(r.Events) }),
-	"requester": screen.By(func(r replay.Replay) string { return r.RequestedBy }),
-	"age":       screen.ByAge(func(r replay.Replay) time.Time { return r.CreatedAt }),
+	"events":    screen.By(func(r record.Replay) int64 { return deref(r.Events) }),
+	"requester": screen.By(func(r record.Replay) string { return r.RequestedBy }),
+	"age":       screen.ByAge(func(r record.Replay) time.Time { return r.CreatedAt }),
 }
 
-func stateToSortBy(listed replay.Replay) string {
+func stateToSortBy(listed record.Replay) string {
 	head := headOf(listed)
 	return cmp.Or(string(head.conclusion().Kind), string(head.replay.State))
 }
 
-func idToSortBy(listed replay.Replay) string {
+func idToSortBy(listed record.Replay) string {
 	if listed.Series != nil {
 		return listed.Series.Name
 	}
 	return listed.ID
 }
 
-func modeToSortBy(listed replay.Replay) string {
+func modeToSortBy(listed record.Replay) string {
 	if listed.Series != nil {
 		return "series " + strconv.FormatBool(listed.Series.IsDeploy)
 	}
@@ -185,8 +185,8 @@ func modeToSortBy(listed replay.Replay) string {
 }
 
 // compareScopes compares by the start: first windows of time, then positions.
-func compareScopes(a, b replay.Replay) int {
-	from := func(r replay.Replay) time.Time { return deref(r.Scope.From) }
+func compareScopes(a, b record.Replay) int {
+	from := func(r record.Replay) time.Time { return deref(r.Scope.From) }
 	return cmp.Or(from(a).Compare(from(b)), cmp.Compare(deref(a.Scope.FirstPos), deref(b.Scope.FirstPos)))
 }
 
@@ -240,7 +240,7 @@ func (m *Model) ask() {
 }
 
 // Selected returns the replay under the cursor. On the line of a night or a deploy, it is the one that matters now.
-func (m *Model) Selected() (replay.Replay, bool) {
+func (m *Model) Selected() (record.Replay, bool) {
 	selected, isThere := m.selectedLine()
 	return selected.replay, isThere
 }
@@ -298,7 +298,7 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 func (m *Model) followRunning() {
 	var ids []string
 	for _, r := range m.inMemory() {
-		if (r.State == replay.Running || r.State == replay.Paused) && len(ids) < maxRuns {
+		if (r.State == record.Running || r.State == record.Paused) && len(ids) < maxRuns {
 			ids = append(ids, r.ID)
 		}
 	}
@@ -330,9 +330,9 @@ func (m *Model) followRunning() {
 }
 
 // snapshot returns a row's replay, with its progress if it runs, both from the same read.
-func (m *Model) snapshot(i int) (replay.Replay, *run) {
+func (m *Model) snapshot(i int) (record.Replay, *run) {
 	r := m.lines[i].replay
-	if r.State != replay.Running && r.State != replay.Paused {
+	if r.State != record.Running && r.State != record.Paused {
 		return r, nil
 	}
 	found, ok := m.runs.Value[r.ID]
@@ -393,13 +393,13 @@ func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
 }
 
 // Find returns a replay in memory, or one with only the id.
-func (m *Model) Find(id string) replay.Replay {
+func (m *Model) Find(id string) record.Replay {
 	for _, r := range m.inMemory() {
 		if r.ID == id {
 			return r
 		}
 	}
-	return replay.Replay{ID: id}
+	return record.Replay{ID: id}
 }
 
 // IDs returns the ids in memory, for completion.

@@ -8,7 +8,7 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/paged"
 )
@@ -19,9 +19,9 @@ import (
 // line is a row of the table.
 type line struct {
 	// replay is the one that the detail shows, and that the keys act on.
-	replay replay.Replay
+	replay record.Replay
 	// series is nil for a replay that stands alone, and for a repair.
-	series   *replay.Series
+	series   *record.Series
 	isMember bool
 	// listed is the index in the list, which the lines of a series share.
 	listed int
@@ -40,29 +40,29 @@ func (l line) id() string {
 	return l.replay.ID
 }
 
-func seriesID(series *replay.Series) string {
+func seriesID(series *record.Series) string {
 	return "series " + series.Name + " " + series.Replays[0].Handler
 }
 
 // isUnderWay reports whether a replay has not ended, or is an apply that has left something open.
-func isUnderWay(r replay.Replay) bool {
+func isUnderWay(r record.Replay) bool {
 	switch r.State {
-	case replay.Queued, replay.Running, replay.Paused:
+	case record.Queued, record.Running, record.Paused:
 		return true
-	case replay.Partial, replay.Failed:
-		return r.Mode == replay.Apply && r.Conclusion().Kind == ""
-	case replay.Done, replay.Cancelled:
+	case record.Partial, record.Failed:
+		return r.Mode == record.Apply && r.Conclusion().Kind == ""
+	case record.Done, record.Cancelled:
 	}
 	return false
 }
 
 // currentOf returns the replay of a series that a person most likely means: one that is under way, else the
 // simulation of an open finding, else the newest.
-func currentOf(series *replay.Series) replay.Replay {
-	needsRepair := series.Conclusion.Kind == replay.ConclusionOpen ||
-		series.Conclusion.Kind == replay.ConclusionReverted
-	hasFinding := func(r replay.Replay) bool {
-		return r.Verdict.Open() || (series.IsDeploy && needsRepair && r.Mode == replay.Simulate)
+func currentOf(series *record.Series) record.Replay {
+	needsRepair := series.Conclusion.Kind == record.ConclusionOpen ||
+		series.Conclusion.Kind == record.ConclusionReverted
+	hasFinding := func(r record.Replay) bool {
+		return r.Verdict.Open() || (series.IsDeploy && needsRepair && r.Mode == record.Simulate)
 	}
 	at := slices.IndexFunc(series.Replays, isUnderWay)
 	if at < 0 {
@@ -72,7 +72,7 @@ func currentOf(series *replay.Series) replay.Replay {
 }
 
 // headOf returns the line of a listed replay while it is folded.
-func headOf(listed replay.Replay) line {
+func headOf(listed record.Replay) line {
 	if listed.Series == nil {
 		return line{replay: listed}
 	}
@@ -80,13 +80,13 @@ func headOf(listed replay.Replay) line {
 }
 
 // conclusion is empty while the state of the line's replay says more. So a verdict never hides an unfinished apply.
-func (l line) conclusion() replay.Conclusion {
-	hasFailed := l.replay.State == replay.Failed || l.replay.State == replay.Cancelled
+func (l line) conclusion() record.Conclusion {
+	hasFailed := l.replay.State == record.Failed || l.replay.State == record.Cancelled
 	switch {
 	case !l.isHead():
 		return l.replay.Conclusion()
-	case isUnderWay(l.replay), hasFailed && l.series.Conclusion.Kind == replay.ConclusionUnjudged:
-		return replay.Conclusion{}
+	case isUnderWay(l.replay), hasFailed && l.series.Conclusion.Kind == record.ConclusionUnjudged:
+		return record.Conclusion{}
 	}
 	return l.series.Conclusion
 }
@@ -123,7 +123,7 @@ func (m *Model) layOut() {
 }
 
 // inMemory returns all replays of the list, also the folded ones.
-func (m *Model) inMemory() (all []replay.Replay) {
+func (m *Model) inMemory() (all []record.Replay) {
 	for _, listed := range m.list.Rows() {
 		if listed.Series == nil {
 			all = append(all, listed)
@@ -173,7 +173,7 @@ func (m *Model) toggleFolding(pressed tea.KeyMsg) bool {
 
 // linesWindow lets the list follow a cursor that counts lines.
 type linesWindow struct {
-	*paged.List[replay.Replay]
+	*paged.List[record.Replay]
 	lines []line
 }
 

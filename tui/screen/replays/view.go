@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/table"
 	"reprise.dev/reprise/tui/internal/history"
@@ -38,7 +38,7 @@ func (m *Model) Row(i int) table.Row {
 		word = e.Conclusion(conclusion)
 	}
 	done := e.Completion(m.done(r, found))
-	if kind := shown.conclusion().Kind; kind == replay.ConclusionReverted || kind == replay.ConclusionReverting {
+	if kind := shown.conclusion().Kind; kind == record.ConclusionReverted || kind == record.ConclusionReverting {
 		done = text.None
 	}
 	events := text.None
@@ -46,7 +46,7 @@ func (m *Model) Row(i int) table.Row {
 		events = e.Int(*r.Events)
 	}
 	idStyle := t.Text
-	if r.State == replay.Running {
+	if r.State == record.Running {
 		idStyle = t.Bold
 	}
 	mode := table.Cell{Text: e.Mode(r.Mode), Style: t.Muted}
@@ -55,7 +55,7 @@ func (m *Model) Row(i int) table.Row {
 		mode.Text = e.S(text.HistoryDeploy)
 	case shown.isHead() && !isUnderWay(r):
 		mode.Text = e.S(text.HistoryCheck)
-	case r.Mode == replay.Apply:
+	case r.Mode == record.Apply:
 		mode.Style = t.Text
 	}
 	return table.Row{Cells: []table.Cell{
@@ -71,23 +71,23 @@ func (m *Model) Row(i int) table.Row {
 }
 
 // done returns a replay's completion; for an apply that ended early it is read separately.
-func (m *Model) done(r replay.Replay, found *run) replay.Completion {
+func (m *Model) done(r record.Replay, found *run) record.Completion {
 	switch settled, known := m.ended[endedKey(r)]; {
 	case found != nil:
-		return replay.CompletionOf(r, &found.Progress)
+		return record.CompletionOf(r, &found.Progress)
 	case short(r) && known:
-		return replay.CompletionOf(r, &replay.Progress{Settled: settled, Stage: replay.Working})
+		return record.CompletionOf(r, &record.Progress{Settled: settled, Stage: record.Working})
 	}
-	return replay.CompletionOf(r, nil)
+	return record.CompletionOf(r, nil)
 }
 
 // activity returns the symbol, name and style of a row's activity.
-func (m *Model) activity(r replay.Replay, found *run) (symbol, word string, style theme.Style) {
-	s := replay.Signs{Now: m.env.Now(), Hosts: m.hosts.Value, Read: m.hosts.Loaded}
+func (m *Model) activity(r record.Replay, found *run) (symbol, word string, style theme.Style) {
+	s := record.Signs{Now: m.env.Now(), Hosts: m.hosts.Value, Read: m.hosts.Loaded}
 	if found != nil {
 		s.Owned, s.Moves = found.owned, found.Speed.Moves()
 	}
-	return m.env.ActivityOf(r, replay.ActivityOf(r, s))
+	return m.env.ActivityOf(r, record.ActivityOf(r, s))
 }
 
 // View draws the list, with the selected replay below or, on a wide screen, at its right.
@@ -109,7 +109,7 @@ func (m *Model) View(w, h int) layout.Block {
 }
 
 // detailBlock draws the selected replay, with scrolling.
-func (m *Model) detailBlock(r replay.Replay, ok bool, w, h int) layout.Block {
+func (m *Model) detailBlock(r record.Replay, ok bool, w, h int) layout.Block {
 	if !ok {
 		return layout.Fit(nil, w, h)
 	}
@@ -144,7 +144,7 @@ func (m *Model) listBlock(w, h int) layout.Block {
 }
 
 // detail begins with the items that need a person.
-func (m *Model) detail(r replay.Replay, w int) layout.Block {
+func (m *Model) detail(r record.Replay, w int) layout.Block {
 	e := m.env
 	t := e.Theme
 	if of, isRepair := m.repairOf(r); isRepair {
@@ -152,7 +152,7 @@ func (m *Model) detail(r replay.Replay, w int) layout.Block {
 	}
 	out := append(m.verdictLines(r, w), screen.Attention(e, r, w)...)
 	f := e.Facts()
-	if !r.Waiting.IsZero() && (r.State == replay.Running || r.State == replay.Queued || r.State == replay.Paused) {
+	if !r.Waiting.IsZero() && (r.State == record.Running || r.State == record.Queued || r.State == record.Paused) {
 		f.Add(text.LabelWaiting, e.Message(r.Waiting), t.Info)
 	}
 	if r.Holder != "" {
@@ -178,7 +178,7 @@ func (m *Model) detail(r replay.Replay, w int) layout.Block {
 		}
 		f.Add(text.LabelReverted, by, t.Warn)
 	}
-	if r.Throttle != (replay.Throttle{}) {
+	if r.Throttle != (record.Throttle{}) {
 		f.Add(text.LabelThrottle, e.Throttle(r.Throttle))
 	}
 	f.Add(text.LabelSimulation, text.Clean(r.Simulation))
@@ -207,7 +207,7 @@ func (m *Model) detail(r replay.Replay, w int) layout.Block {
 }
 
 // verdictLines says what a check has found, and who has closed its finding.
-func (m *Model) verdictLines(r replay.Replay, w int) layout.Block {
+func (m *Model) verdictLines(r record.Replay, w int) layout.Block {
 	v := r.Verdict
 	if v == nil || v.OpenedAt == nil || r.Conclusion().Kind == "" {
 		return nil
@@ -226,7 +226,7 @@ func (m *Model) verdictLines(r replay.Replay, w int) layout.Block {
 }
 
 // cut shows the number of partitions, the priority and the limit.
-func (m *Model) cut(r replay.Replay) string {
+func (m *Model) cut(r record.Replay) string {
 	e := m.env
 	parts := []string{e.S(text.AtMost, e.Int(int64(r.Partitions))), e.S(text.CountPriority, r.Priority)}
 	if r.Limits.Effects > 0 {

@@ -9,7 +9,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/tui/screen"
 )
 
@@ -66,7 +66,7 @@ func (m *Model) amount(it item) (said string, differs bool) {
 }
 
 // amountIn returns the member of a content that has the measure's name, or else all of its numbers.
-func (m *Model) amountIn(measure replay.Measure, content []byte) string {
+func (m *Model) amountIn(measure record.Measure, content []byte) string {
 	if amount := screen.AmountIn(measure, content); amount != "" {
 		return m.env.Measured(measure.In(screen.CurrencyIn(measure, content)), amount)
 	}

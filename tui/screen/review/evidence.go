@@ -13,6 +13,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )
@@ -70,7 +71,7 @@ func collect(ctx context.Context, source Source, key string, now func() time.Tim
 		id, _, _ = ledger.SplitKey(key)
 	}
 	v.Event, err = source.Event(ctx, id)
-	if errors.Is(err, replay.ErrNotFound) {
+	if errors.Is(err, record.ErrNotFound) {
 		v.NoEvent, err = true, nil
 	} else if err == nil {
 		event := v.Event

@@ -46,7 +46,7 @@ type Source interface {
 	About(ctx context.Context, keys []string) ([]query.About, error)
 	// Thread returns the effect with its corrections, and the correct content.
 	Thread(ctx context.Context, key string) (query.Thread, error)
-	// Event reads an archived event by its id; replay.ErrNotFound if there is none.
+	// Event reads an archived event by its id; record.ErrNotFound if there is none.
 	Event(ctx context.Context, id string) (replay.Event, error)
 }
 

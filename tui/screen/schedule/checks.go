@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/feed"
@@ -17,11 +17,11 @@ import (
 // History is a [Source] that knows the verdicts of checks. The screen charts them if its source is one.
 type History interface {
 	// Verdicts returns the newest verdicts of each schedule, sorted by schedule and day.
-	Verdicts(ctx context.Context, newest int) ([]replay.Verdict, error)
+	Verdicts(ctx context.Context, newest int) ([]record.Verdict, error)
 }
 
-func verdictsOf(ctx context.Context, source Source) *feed.Feed[[]replay.Verdict] {
-	return feed.New(ctx, func(ctx context.Context) ([]replay.Verdict, error) {
+func verdictsOf(ctx context.Context, source Source) *feed.Feed[[]record.Verdict] {
+	return feed.New(ctx, func(ctx context.Context) ([]record.Verdict, error) {
 		if h, ok := source.(History); ok {
 			return h.Verdicts(ctx, query.Nights)
 		}
@@ -35,7 +35,7 @@ func (m *Model) checksBlock(w, h int) (out layout.Block) {
 	all := query.BySchedule(m.verdicts.Value)
 	shown := min(len(all), max(h/lines, 1))
 	slot, _ := m.selected()
-	if i := slices.IndexFunc(all, func(of []replay.Verdict) bool { return of[0].Schedule == slot.Task }); i >= shown {
+	if i := slices.IndexFunc(all, func(of []record.Verdict) bool { return of[0].Schedule == slot.Task }); i >= shown {
 		all[shown-1] = all[i]
 	}
 	for _, nights := range all[:shown] {
@@ -48,7 +48,7 @@ func (m *Model) checksBlock(w, h int) (out layout.Block) {
 }
 
 // nightsBlock has a column for each verdict, the newest at the right.
-func (m *Model) nightsBlock(nights []replay.Verdict, w int) layout.Block {
+func (m *Model) nightsBlock(nights []record.Verdict, w int) layout.Block {
 	e, t := m.env, m.env.Theme
 	var events, found []float64
 	var marks strings.Builder
@@ -72,15 +72,15 @@ func (m *Model) nightsBlock(nights []replay.Verdict, w int) layout.Block {
 	}
 }
 
-func mark(t *theme.Theme, s replay.VerdictState) string {
+func mark(t *theme.Theme, s record.VerdictState) string {
 	switch s {
-	case replay.VerdictClean:
+	case record.VerdictClean:
 		return t.Good.Render(t.Done)
-	case replay.VerdictOpen:
+	case record.VerdictOpen:
 		return t.Warn.Render(t.Warning)
-	case replay.VerdictRepaired:
+	case record.VerdictRepaired:
 		return t.Info.Render(t.Mark)
-	case replay.VerdictAcknowledged, replay.VerdictReplaced:
+	case record.VerdictAcknowledged, record.VerdictReplaced:
 	}
 	return t.Muted.Render(t.Queued)
 }

@@ -3,7 +3,7 @@ package schedule
 import (
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/table"
 	"reprise.dev/reprise/tui/screen"
@@ -22,7 +22,7 @@ func (m *Model) SetFilter(s string) tea.Cmd {
 // narrow filters what is asked for next.
 func (m *Model) narrow(s string) {
 	m.filter = s
-	screen.Keep(m.list, s, func(f replay.Firing) []string {
+	screen.Keep(m.list, s, func(f record.Firing) []string {
 		_, state, _ := m.state(f.State)
 		return []string{f.Task, state, f.Host, m.env.Voice().Say(f.Detail)}
 	})

@@ -9,7 +9,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/paged"
@@ -22,10 +22,10 @@ import (
 // Source provides the data of the screen.
 type Source interface {
 	// Firings lists slots, newest first (ties by task), after the given one (nil: from the newest).
-	Firings(ctx context.Context, limit int, after *replay.Firing) ([]replay.Firing, error)
+	Firings(ctx context.Context, limit int, after *record.Firing) ([]record.Firing, error)
 	FiringCount(ctx context.Context) (query.Count, error)
 	action.Scheduler
-	Hosts(ctx context.Context) ([]replay.Host, error)
+	Hosts(ctx context.Context) ([]record.Host, error)
 }
 
 const page = 60
@@ -34,28 +34,28 @@ const page = 60
 type Model struct {
 	env    *screen.Env
 	source Source
-	list   *paged.List[replay.Firing]
+	list   *paged.List[record.Firing]
 	total  *feed.Feed[query.Count]
 	table  table.Table
-	hosts  *feed.Feed[[]replay.Host]
-	next   *feed.Feed[[]replay.NextFiring]
+	hosts  *feed.Feed[[]record.Host]
+	next   *feed.Feed[[]record.NextFiring]
 	filter string
 
-	verdicts *feed.Feed[[]replay.Verdict]
+	verdicts *feed.Feed[[]record.Verdict]
 	night    *feed.Feed[status.Status] // may be nil
 }
 
 // New makes the screen.
 func New(env *screen.Env, source Source) *Model {
 	m := &Model{env: env, source: source, verdicts: verdictsOf(env.Ctx, source)}
-	m.list = paged.New(env.Ctx, page, func(ctx context.Context, after *replay.Firing, _ bool,
+	m.list = paged.New(env.Ctx, page, func(ctx context.Context, after *record.Firing, _ bool,
 		limit int,
-	) ([]replay.Firing, error) {
+	) ([]record.Firing, error) {
 		return source.Firings(ctx, limit, after)
 	}, false)
 	m.total = screen.Total(env.Ctx, source.FiringCount)
 	m.hosts = feed.New(env.Ctx, source.Hosts)
-	m.next = feed.New(env.Ctx, func(context.Context) ([]replay.NextFiring, error) { return source.NextFirings(), nil })
+	m.next = feed.New(env.Ctx, func(context.Context) ([]record.NextFiring, error) { return source.NextFirings(), nil })
 	m.table = env.Table("schedule", table.Order{By: "slot", Desc: true},
 		table.Column{Title: env.S(text.ColSlot), Width: 16, By: "slot", Large: true},
 		table.Column{Title: env.S(text.ColTask), Width: 10, Grow: 1, Max: 28, By: "task"},
@@ -85,18 +85,18 @@ func (m *Model) Pollers() []feed.Poller {
 
 func (m *Model) Table() *table.Table { return &m.table }
 
-var orders = screen.Orders[replay.Firing]{
-	"slot":  func(a, b replay.Firing) int { return a.Slot.Compare(b.Slot) },
-	"task":  screen.By(func(f replay.Firing) string { return f.Task }),
-	"state": screen.By(func(f replay.Firing) string { return string(f.State) }),
-	"took": screen.By(func(f replay.Firing) time.Duration {
+var orders = screen.Orders[record.Firing]{
+	"slot":  func(a, b record.Firing) int { return a.Slot.Compare(b.Slot) },
+	"task":  screen.By(func(f record.Firing) string { return f.Task }),
+	"state": screen.By(func(f record.Firing) string { return string(f.State) }),
+	"took": screen.By(func(f record.Firing) time.Duration {
 		if f.FinishedAt == nil {
 			return 0
 		}
 		return f.FinishedAt.Sub(f.ClaimedAt)
 	}),
-	"late": screen.By(func(f replay.Firing) time.Duration { return f.ClaimedAt.Sub(f.Slot) }),
-	"host": screen.By(func(f replay.Firing) string { return f.Host }),
+	"late": screen.By(func(f record.Firing) time.Duration { return f.ClaimedAt.Sub(f.Slot) }),
+	"host": screen.By(func(f record.Firing) string { return f.Host }),
 }
 
 func (m *Model) Sort() tea.Cmd { return screen.Sort(m.env, &m.table, m.list, orders) }

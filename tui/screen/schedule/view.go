@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/base/schedule"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/table"
 	"reprise.dev/reprise/tui/layout"
@@ -100,11 +100,11 @@ func (m *Model) title() string {
 	return e.S(text.SectionFirings) + " /" + text.Clean(m.filter)
 }
 
-func (m *Model) selected() (replay.Firing, bool) {
+func (m *Model) selected() (record.Firing, bool) {
 	if i := m.table.Index(); i < len(m.list.Rows()) {
 		return m.list.Rows()[i], true
 	}
-	return replay.Firing{}, false
+	return record.Firing{}, false
 }
 
 func (m *Model) nextBlock(w int) layout.Block {

@@ -5,8 +5,8 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/judge/past"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -93,7 +93,7 @@ func (w *world) judgeComparison() {
 	books := ledger.New(w.pools["runner"], ledger.Options{})
 	defer books.Close()
 	v := past.Verifier{Pool: w.pools["runner"], Reader: w.storeOf("runner").Reader, Ledger: books, Rules: w.productRules()}
-	if d := must(v.Run(w.ctx, w.handler(), replay.Scope{}, "", nil)).Comparison.Differences; d.OtherValue+d.Unwanted != untrue {
+	if d := must(v.Run(w.ctx, w.handler(), record.Scope{}, "", nil)).Comparison.Differences; d.OtherValue+d.Unwanted != untrue {
 		w.fail("comparison", "%d recipients were told something else than the truth, and it finds %+v", untrue, d)
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -50,7 +50,7 @@ func (w *world) throttleStep(s step) {
 		w.say("throttle %s", id)
 		must(w.storeOf("requester").Throttle(w.ctx, id, new(int64(19)), nil))
 		w.meet("throttle")
-	}, replay.Queued, replay.Running, replay.Paused, replay.Partial)
+	}, record.Queued, record.Running, record.Paused, record.Partial)
 }
 
 // write sets a key's row and its child rows, as the application would.

@@ -8,7 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -134,24 +134,24 @@ func (c config) chained() bool      { return c.mails && c.chain }
 func (c config) deduplicates() bool { return policies[c.policy] == ledger.Release }
 
 // productRules translates the configuration for the product.
-func (c config) productRules() map[string]replay.Rule {
-	rules := map[string]replay.Rule{}
+func (c config) productRules() map[string]record.Rule {
+	rules := map[string]record.Rule{}
 	for i, kind := range kinds {
 		if !c.has(kind) {
 			continue
 		}
-		r := replay.Rule{
-			Mode: replay.ModeApply, When: replay.WhenAlways, Provider: "p",
+		r := record.Rule{
+			Mode: record.ModeApply, When: record.WhenAlways, Provider: "p",
 			Policy: ledger.Policy{OnFailure: policies[c.policy], CallTimeout: 10 * time.Second},
 		}
 		if c.deduplicates() {
 			r.DedupWindow, r.ProvidersMemory = dedupWindow, dedupWindow
 		}
 		if c.rules[i].suppressed {
-			r.Mode = replay.ModeSuppress
+			r.Mode = record.ModeSuppress
 		}
 		if c.rules[i].ifWritten {
-			r.When = replay.WhenWritten
+			r.When = record.WhenWritten
 		}
 		r.LacksWhen = c.lacksWhen(kind)
 		if c.rules[i].recipient {
@@ -175,12 +175,12 @@ func (c config) productRules() map[string]replay.Rule {
 }
 
 // meanings keeps a host from working a replay that was queued with another handler or other rules.
-func (c config) meanings() map[string]replay.Meaning {
-	m := replay.Meaning{"handlers." + handlerName + ".program": strconv.Itoa(c.program)}
+func (c config) meanings() map[string]record.Meaning {
+	m := record.Meaning{"handlers." + handlerName + ".program": strconv.Itoa(c.program)}
 	m["handlers."+handlerName+".events"] = fmt.Sprintf("[%q]", eventType)
 	for kind, r := range c.productRules() {
 		m["effects."+kind+".mode"], m["effects."+kind+".when"] = r.Mode, r.When
 		m["effects."+kind+".correction"], m["effects."+kind+".retraction"] = r.Correction, r.Retraction
 	}
-	return map[string]replay.Meaning{handlerName: m}
+	return map[string]record.Meaning{handlerName: m}
 }

@@ -9,17 +9,17 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/engine"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/jobqueue"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/batch/store/job"
 	"reprise.dev/reprise/ledger"
 )
 
-var liveID = replay.LiveCheckpoint(handlerName)
+var liveID = record.LiveCheckpoint(handlerName)
 
-func (w *world) handlers() replay.Handlers { return replay.Handlers{handlerName: w.handler()} }
+func (w *world) handlers() record.Handlers { return record.Handlers{handlerName: w.handler()} }
 
 func (w *world) storeOf(person string) *store.Store {
 	return must(store.New(w.pools[person], store.Options{
@@ -29,7 +29,7 @@ func (w *world) storeOf(person string) *store.Store {
 
 // atDesk returns the store of a host that has nothing but the database's URL.
 func (w *world) atDesk(person string) *store.Store {
-	return must(store.New(w.pools[person], store.Options{Handlers: replay.Handlers{}, CodeVersion: "test"}))
+	return must(store.New(w.pools[person], store.Options{Handlers: record.Handlers{}, CodeVersion: "test"}))
 }
 
 // host runs work in a process of its own, which remembers nothing of earlier ones.
@@ -143,7 +143,7 @@ func argsOf[T any](j queuedJob) (args T) {
 }
 
 func (w *world) turn(j queuedJob) (done bool) {
-	idle := j.Replay != "" && !w.runs[j.Replay].apply || argsOf[job.SliceArgs](j).Stage == replay.Projecting
+	idle := j.Replay != "" && !w.runs[j.Replay].apply || argsOf[job.SliceArgs](j).Stage == record.Projecting
 	if !idle { // else it neither sends nor writes
 		defer w.look()
 	}

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // debt is an effect that a run has taken on.
@@ -127,7 +127,7 @@ func (w *world) forgive() {
 	maps.DeleteFunc(w.debts, func(d debt, _ bool) bool {
 		run, replayed := w.runs[d.by]
 		for id, later := range w.runs {
-			ended := w.states[id] == replay.Done || w.states[id] == replay.Partial && later.limit == 0
+			ended := w.states[id] == record.Done || w.states[id] == record.Partial && later.limit == 0
 			if replayed && later.apply && later.queued > run.queued && later.covers(d.event) && ended &&
 				later.withoutKind == "" {
 				return true

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	client "reprise.dev/reprise/batch/provider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -151,7 +151,7 @@ func (w *world) newProvider() *provider {
 
 func (p *provider) Acquire(ctx context.Context, holder string) (func(), error) {
 	release, err := p.Provider.Acquire(ctx, holder)
-	if errors.As(err, new(*replay.ClosedError)) {
+	if errors.As(err, new(*record.ClosedError)) {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		if p.meet("closed provider"); len(p.failed) < breakerAfter {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/ledger"
 )
@@ -139,7 +139,7 @@ func (w *world) remedyReplay(f status.Finding) (again bool) {
 		return true
 	case f.Kind == status.Paused:
 		w.resume(id, r.limit)
-	case stored.State == replay.Failed || stored.State == replay.Partial && cutShort:
+	case stored.State == record.Failed || stored.State == record.Partial && cutShort:
 		w.resume(id, 0)
 	case f.Kind == status.Replay:
 		w.addressStep(step{})

@@ -7,13 +7,13 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
 // accepted reports whether a command was carried out. The state of a replay may rightly refuse it.
 func (w *world) accepted(err error) bool {
-	if errors.Is(err, replay.ErrState) || errors.Is(err, replay.ErrHeld) {
+	if errors.Is(err, record.ErrState) || errors.Is(err, record.ErrHeld) {
 		w.say("    refused: %v", err)
 		return false
 	}
@@ -21,8 +21,8 @@ func (w *world) accepted(err error) bool {
 	return true
 }
 
-func scopeOf(first, last int) replay.Scope {
-	return replay.Scope{FirstPos: new(int64(first)), LastPos: new(int64(last))}
+func scopeOf(first, last int) record.Scope {
+	return record.Scope{FirstPos: new(int64(first)), LastPos: new(int64(last))}
 }
 
 // scope is mostly all that the source has written.
@@ -49,10 +49,10 @@ func (w *world) newID(prefix string) string {
 	return fmt.Sprint(prefix, w.queued)
 }
 
-func (w *world) queue(id string, mode replay.Mode, r run) {
-	must(w.storeOf("requester").Queue(w.ctx, replay.Request{
+func (w *world) queue(id string, mode record.Mode, r run) {
+	must(w.storeOf("requester").Queue(w.ctx, record.Request{
 		ID: id, Mode: mode, Scope: scopeOf(r.first, r.last), Partitions: 1 + w.partitions,
-		Limits: replay.Limits{Effects: int64(r.limit)},
+		Limits: record.Limits{Effects: int64(r.limit)},
 	}))
 	w.enter(id, r)
 }
@@ -83,7 +83,7 @@ const shownSQL = `
 func (w *world) simulate(first, last int) string {
 	id := w.newID("sim")
 	w.say("simulate %s over %d to %d", id, first, last)
-	w.queue(id, replay.Simulate, run{first: first, last: last, shown: map[string]int{}})
+	w.queue(id, record.Simulate, run{first: first, last: last, shown: map[string]int{}})
 	for round := 0; w.work(id, everyJob); round++ {
 		if round == 3 {
 			check(fmt.Errorf("simulation %s does not end", id))
@@ -115,17 +115,17 @@ func (w *world) approveDrawn(simulation string, s step) string {
 
 func (w *world) approveAs(asked run) string {
 	id, of := w.newID("apply"), w.runs[asked.simulation]
-	without := replay.Exclusion{Orders: strings.Fields(asked.withoutKey), Kinds: strings.Fields(asked.withoutKind)}
+	without := record.Exclusion{Orders: strings.Fields(asked.withoutKey), Kinds: strings.Fields(asked.withoutKind)}
 	w.say("approve %s as %s, limit %d, without %v", asked.simulation, id, asked.limit, without)
 	var accepted []string
 	if w.concluding { // The approver has asked the provider by then.
-		accepted = []string{replay.AcceptUnrecorded, replay.AcceptRepeat, replay.AcceptEdit}
+		accepted = []string{record.AcceptUnrecorded, record.AcceptRepeat, record.AcceptEdit}
 	}
-	_, err := w.storeOf("approver").ApproveAs(w.ctx, replay.Approval{
+	_, err := w.storeOf("approver").ApproveAs(w.ctx, record.Approval{
 		Accepted:   accepted,
-		Simulation: asked.simulation, NewID: id, Limits: &replay.Limits{Effects: int64(asked.limit)}, LeftOut: without,
+		Simulation: asked.simulation, NewID: id, Limits: &record.Limits{Effects: int64(asked.limit)}, LeftOut: without,
 	})
-	if of.queued < w.acceptance.at && errors.Is(err, replay.ErrNotAllowed) || errors.Is(err, replay.ErrNewWork) {
+	if of.queued < w.acceptance.at && errors.Is(err, record.ErrNotAllowed) || errors.Is(err, record.ErrNewWork) {
 		// The simulation shows corrections that the acceptance has ruled out, or lacks what a decision has made due.
 		w.say("    refused: %v", err)
 		return ""
@@ -145,7 +145,7 @@ func (w *world) simulateStep(s step) { w.simulate(w.scope(s)) }
 
 func (w *world) approveStep(s step) {
 	id, found := pick(w.find(func(id string, r run) bool {
-		return !r.apply && r.config == w.config && w.states[id] != replay.Cancelled
+		return !r.apply && r.config == w.config && w.states[id] != record.Cancelled
 	}), s.a)
 	if found {
 		w.approveDrawn(id, s)
@@ -165,7 +165,7 @@ func (w *world) begin(s step, turns int) {
 	} else {
 		id = w.newID("apply")
 		w.say("queue %s over %d to %d, limit %d", id, first, last, limitOf(s))
-		w.queue(id, replay.Apply, run{apply: true, first: first, last: last, limit: limitOf(s)})
+		w.queue(id, record.Apply, run{apply: true, first: first, last: last, limit: limitOf(s)})
 	}
 	w.say("  work %s, %d turns", id, turns)
 	w.work(id, turns)
@@ -183,7 +183,7 @@ func (w *world) find(where func(string, run) bool) (ids []string) {
 }
 
 // command picks an apply in one of some states.
-func (w *world) command(s step, do func(id string), states ...replay.State) {
+func (w *world) command(s step, do func(id string), states ...record.State) {
 	id, found := pick(w.find(func(id string, r run) bool {
 		return r.apply && slices.Contains(states, w.states[id])
 	}), s.a)
@@ -210,7 +210,7 @@ func (w *world) pauseStep(s step) {
 		w.say("pause %s", id)
 		_, err := w.storeOf("requester").Pause(w.ctx, id)
 		w.update(id, "pause", err, func(r *run) { r.paused = true })
-	}, replay.Queued, replay.Running)
+	}, record.Queued, record.Running)
 }
 
 func (w *world) resumeStep(s step) {
@@ -220,12 +220,12 @@ func (w *world) resumeStep(s step) {
 			limit = old + 1
 		}
 		w.resume(id, limit)
-	}, replay.Paused, replay.Partial, replay.Failed)
+	}, record.Paused, record.Partial, record.Failed)
 }
 
 func (w *world) resume(id string, limit int) {
 	w.say("resume %s, limit %d", id, limit)
-	_, err := w.storeOf("approver").Resume(w.ctx, id, &replay.Limits{Effects: int64(limit)})
+	_, err := w.storeOf("approver").Resume(w.ctx, id, &record.Limits{Effects: int64(limit)})
 	w.update(id, "resume", err, func(r *run) {
 		r.resumed = w.now()
 		if r.stopped > 0 {
@@ -236,7 +236,7 @@ func (w *world) resume(id string, limit int) {
 }
 
 func (w *world) cancelStep(s step) {
-	w.command(s, w.cancel, replay.Queued, replay.Running, replay.Paused, replay.Partial, replay.Failed)
+	w.command(s, w.cancel, record.Queued, record.Running, record.Paused, record.Partial, record.Failed)
 }
 
 func (w *world) cancel(id string) {
@@ -250,7 +250,7 @@ func (w *world) revertStep(s step) {
 		w.say("revert %s", id)
 		_, _, err := w.storeOf("requester").Revert(w.ctx, id)
 		w.update(id, "revert", err, func(r *run) { r.stopped, w.reverted = w.now(), w.now() })
-	}, replay.Done, replay.Partial, replay.Failed, replay.Cancelled, replay.Paused)
+	}, record.Done, record.Partial, record.Failed, record.Cancelled, record.Paused)
 }
 
 // loseListStep removes the list of an approved simulation, as a purge of an earlier release did.
@@ -261,5 +261,5 @@ func (w *world) loseListStep(s step) {
 			check(pgtest.Unguarded(w.ctx, w.pools["owner"], `delete from reprocessamento_efeito where execucao_id = $1`, simulation))
 			w.meet("lost list")
 		}
-	}, replay.Queued, replay.Running, replay.Paused, replay.Partial)
+	}, record.Queued, record.Running, record.Paused, record.Partial)
 }

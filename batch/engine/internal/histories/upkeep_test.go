@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/exports/seed"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store/purge"
 	"reprise.dev/reprise/batch/store/recovery"
 )
@@ -81,7 +81,7 @@ func (w *world) purgeStep(s step) {
 	before := w.purged
 	w.look()
 	lost := w.owed(func(d debt) bool {
-		return w.purged[d.id] && !before[d.id] && d.by != liveID && w.states[d.by] != replay.Done
+		return w.purged[d.id] && !before[d.id] && d.by != liveID && w.states[d.by] != record.Done
 	})
 	if len(lost) > 0 {
 		w.fail("purged while owed", "%v", lost)
@@ -93,7 +93,7 @@ type backup struct {
 	tick     int
 	at       time.Time // on the world's clock
 	passed   time.Duration
-	replayed []replay.Scope // of the applies that were queued since
+	replayed []record.Scope // of the applies that were queued since
 }
 
 func (w *world) backupStep(step) {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // event is one event of the source. Its position is its index in the world's list, plus one.
@@ -117,7 +117,7 @@ type world struct {
 
 	// What the database showed before the engine was last called.
 	ledger   map[string]row
-	states   map[string]replay.State
+	states   map[string]record.State
 	versions map[string]int // of the state, by key
 	purged   map[string]bool
 

@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -98,7 +98,7 @@ func (l Log) describe(ctx context.Context, tx pgx.Tx) (relation, error) {
 	t, err := db.One[relation](ctx, tx, describeSQL, l.Table, l.Column)
 	if db.IsNoRows(err) {
 		return t, bilingual.Errorf("there is no table or view %s; name it with its schema",
-			"não existe tabela nem view %s; indique também o schema", l.Table).Because(replay.ErrUsage)
+			"não existe tabela nem view %s; indique também o schema", l.Table).Because(record.ErrUsage)
 	}
 	if err == nil && t.Controls {
 		err = tx.QueryRow(ctx, systemSQL).Scan(&t.identity)
@@ -111,7 +111,7 @@ func (l Log) describe(ctx context.Context, tx pgx.Tx) (relation, error) {
 		t.identity += "/" + t.OID // a view may be defined anew
 	}
 	if why := l.unfit(t); why != nil {
-		return t, why.Because(replay.ErrUsage)
+		return t, why.Because(record.ErrUsage)
 	}
 	return t, nil
 }

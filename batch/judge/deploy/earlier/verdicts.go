@@ -13,8 +13,8 @@ import (
 	"reprise.dev/reprise/batch/handler/accepted"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/judge/check"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // This file finds the members in which the open verdicts from before a deploy still have wrong values. A verdict stays
@@ -106,8 +106,8 @@ var wrongColumnsSQL = state.ParseSQL(`
 
 type openVerdict struct {
 	ID        string
-	Rules     map[string]replay.Rule
-	Remaining replay.Findings
+	Rules     map[string]record.Rule
+	Remaining record.Findings
 	// Unlisted says that the check found wrong values before the deploy, but cannot tell which members they are in. The
 	// values were written after the check's simulation ran, so the simulation does not list them.
 	Unlisted bool
@@ -122,7 +122,7 @@ func (v openVerdict) unknownMembers() (faults []Fault) {
 	}
 	for kind := range v.Rules {
 		if v.Unlisted && v.Remaining.OtherValue > 0 {
-			faults = append(faults, Fault{Kind: replay.StoredKind(v.Rules, kind), Name: change.Any, Where: v.ID})
+			faults = append(faults, Fault{Kind: record.StoredKind(v.Rules, kind), Name: change.Any, Where: v.ID})
 		}
 	}
 	return faults
@@ -176,7 +176,7 @@ func (v openVerdict) wrongMembers(ctx context.Context, q db.Querier, handler str
 	for _, d := range list {
 		kind, _, _ := strings.Cut(d.Key[strings.LastIndexByte(d.Key, ':')+1:], "~")
 		for _, difference := range accepted.OfContents(d.Told, json.RawMessage(d.Expected)) {
-			fault := Fault{Kind: replay.StoredKind(v.Rules, kind), Name: difference.Member, Where: v.ID}
+			fault := Fault{Kind: record.StoredKind(v.Rules, kind), Name: difference.Member, Where: v.ID}
 			// An accepted text differs only because the expected correction has today's wording.
 			isReworded := slices.ContainsFunc(d.Accepted, func(members accepted.Members) bool {
 				return slices.Contains(members[fault.Kind], fault.Name)

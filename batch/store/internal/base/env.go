@@ -4,7 +4,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store/job"
 )
 
@@ -14,10 +14,10 @@ type Env struct {
 	Pool *pgxpool.Pool
 	Jobs job.Inserter
 
-	Handlers        replay.Handlers
-	Rules           map[string]replay.Rule
-	Meanings        map[string]replay.Meaning
-	DefaultThrottle replay.Throttle
+	Handlers        record.Handlers
+	Rules           map[string]record.Rule
+	Meanings        map[string]record.Meaning
+	DefaultThrottle record.Throttle
 	FourEyes        bool
 	Origin          string
 	CodeVersion     string

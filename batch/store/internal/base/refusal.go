@@ -7,7 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // OwnLimitError refuses a requester's change of the limit that another person approved.
@@ -25,7 +25,7 @@ const NameOriginSQL = `select set_config('reprise.origem', $1, true)`
 
 const recordRefusalSQL = `select reprocessamento_recusa($1, $2, $3, $4)`
 
-// RecordIfUnapproved converts the database's refusal of an apply to [replay.ErrNotAllowed], and records it.
+// RecordIfUnapproved converts the database's refusal of an apply to [record.ErrNotAllowed], and records it.
 func (e *Env) RecordIfUnapproved(ctx context.Context, id, what string, err error) error {
 	if errors.As(err, new(OwnLimitError)) {
 		return e.RecordRefusal(ctx, id, what, err)
@@ -34,7 +34,7 @@ func (e *Env) RecordIfUnapproved(ctx context.Context, id, what string, err error
 	if !errors.As(err, &said) || said.Code != notApprovedCode {
 		return err
 	}
-	return e.RecordRefusal(ctx, id, what, fmt.Errorf("%s; %s: %w", said.Message, said.Hint, replay.ErrNotAllowed))
+	return e.RecordRefusal(ctx, id, what, fmt.Errorf("%s; %s: %w", said.Message, said.Hint, record.ErrNotAllowed))
 }
 
 // RecordRefusal writes a refusal into the chain of decisions after its transaction was rolled back. It returns the

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/provider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/edits"
 	"reprise.dev/reprise/cmd/internal/repair/file"
@@ -33,7 +33,7 @@ type Surveyor interface {
 // Counting has the options of [Count].
 type Counting struct {
 	// LeftOut is what an approval has left out. Later approvals leave it out too.
-	LeftOut replay.Exclusion
+	LeftOut record.Exclusion
 	// Survey tells which rows were left. Without a survey, every row counts as it was planned, and the steps for groups
 	// count as they will be if all rows are repaired.
 	Survey Surveyor

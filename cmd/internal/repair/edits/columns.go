@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/rowquery"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
@@ -133,7 +133,7 @@ func (h *History) AskEarlierQuery(ctx context.Context, query string, rows []*row
 		ids = append(ids, row.Label())
 	}
 	found, err = rowquery.Query(text).Again(ctx, h.Tables, ids)
-	if errors.Is(err, replay.ErrUsage) {
+	if errors.Is(err, record.ErrUsage) {
 		return nil, false, nil
 	}
 	return found, err == nil, err

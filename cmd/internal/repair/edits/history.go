@@ -20,7 +20,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/rowquery"
@@ -32,7 +32,7 @@ import (
 type fileVersion struct {
 	// Name is the id of the apply, or the key of the effect that a sweep has sent in the name of Apply.
 	Name, Apply string
-	Meaning     replay.Meaning
+	Meaning     record.Meaning
 	// Statement is the text that a sweep has run. It is nil for an apply.
 	Statement *string
 	// Functions are those of the apply's plan, which was shown at ShownAt.
@@ -92,7 +92,7 @@ type Today struct {
 	File *file.File
 	// Pool is Reprise's own, and Tables has the connections for the file's query.
 	Pool, Tables *pgxpool.Pool
-	Meaning      replay.Meaning
+	Meaning      record.Meaning
 	Functions    repair.Functions
 	Columns      []rowquery.Column
 }
@@ -193,18 +193,18 @@ func ReadHistory(ctx context.Context, today Today) (*History, error) {
 
 // digestOfFile returns the digest of a file's settings. It leaves out those of the main configuration, and the spelling
 // of line ends.
-func digestOfFile(meaning replay.Meaning) string {
+func digestOfFile(meaning record.Meaning) string {
 	var settings strings.Builder
 	for _, key := range slices.Sorted(maps.Keys(meaning)) {
 		table, _, _ := strings.Cut(key, ".")
-		if table != "ledger" && table != "review" && !strings.HasSuffix(key, replay.AsWritten) {
+		if table != "ledger" && table != "review" && !strings.HasSuffix(key, record.AsWritten) {
 			fmt.Fprintf(&settings, "%q %q\n", key, meaning[key])
 		}
 	}
 	return digestOfText(settings.String())
 }
 
-// digestOfText is the digest with which a [replay.Meaning] ends a long text.
+// digestOfText is the digest with which a [record.Meaning] ends a long text.
 func digestOfText(text string) string {
 	sum := sha256.Sum256([]byte(text))
 	return fmt.Sprintf("%x", sum[:6])
@@ -229,7 +229,7 @@ func (h *History) textOf(setting string) (text string, isKnown bool) {
 	return text, isKnown
 }
 
-func DigestOfQuery(name string, meaning replay.Meaning) string {
+func DigestOfQuery(name string, meaning record.Meaning) string {
 	return digestOfSetting(meaning["handlers."+name+".repair_rows"])
 }
 

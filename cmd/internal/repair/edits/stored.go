@@ -1,7 +1,7 @@
 package edits
 
 import (
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/teamcode/jq"
 )
 
@@ -10,5 +10,5 @@ import (
 func (h *History) wasMiscomputed(version *fileVersion, kind string) bool {
 	key := "providers." + kind + ".request"
 	program, _ := h.textOf(version.Meaning[key]) // An unknown text is not today's, and counts as different anyway.
-	return version.Meaning[key+replay.CorrectedJQ] == "" && jq.IsCorrected(program)
+	return version.Meaning[key+record.CorrectedJQ] == "" && jq.IsCorrected(program)
 }

@@ -27,7 +27,7 @@ import (
 	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/provider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/repair/rowquery"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -151,7 +151,7 @@ func (f *File) ErrorInRows(err error) error {
 
 // BlameRows gives an error the query's line, if the query is at fault.
 func (f *File) BlameRows(err error) error {
-	if errors.Is(err, replay.ErrUsage) {
+	if errors.Is(err, record.ErrUsage) {
 		return f.ErrorInRows(err)
 	}
 	return err

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/provider"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/teamcode/jq"
 	"reprise.dev/reprise/cmd/internal/repair/rowquery"
 	"reprise.dev/reprise/schema/bilingual"
@@ -130,7 +130,7 @@ func (f *File) DigestOfReads() string {
 			fmt.Fprintf(sum, "%q", strings.ReplaceAll(text, "\r\n", "\n"))
 		}
 		if jq.IsCorrected(read.Provider.Request) || jq.IsCorrected(read.Columns) {
-			fmt.Fprint(sum, replay.CorrectedJQ)
+			fmt.Fprint(sum, record.CorrectedJQ)
 		}
 	}
 	return fmt.Sprintf("%x", sum.Sum(nil)[:6])

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/query/account"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
@@ -59,7 +59,7 @@ func TestP29_Judge_EachFactGivesItsNeed(t *testing.T) {
 		LeftOut:            func(f *Facts) { f.Lists[0].Tally.LeftOut = oneRow },
 		Owed:               func(f *Facts) { f.Lists[0].Owed = oneRow },
 		UnfinishedUndo:     func(f *Facts) { f.Undos = []*counts.Tally{{HalfDone: oneRow}} },
-		OtherStatement:     func(f *Facts) { f.Survey.Restated = []replay.Restated{{Effects: 1}} },
+		OtherStatement:     func(f *Facts) { f.Survey.Restated = []record.Restated{{Effects: 1}} },
 		NewRows:            func(f *Facts) { f.Survey.Unplanned = oneRow },
 		EarlierFile:        func(f *Facts) { f.Survey.EarlierFile = oneRow },
 		HiddenRows:         func(f *Facts) { f.Survey.Hidden = oneRow },

@@ -16,7 +16,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/edits"
 	"reprise.dev/reprise/cmd/internal/repair/file"
@@ -40,7 +40,7 @@ type Repair struct {
 	// needed.
 	NeedsReceipt func(kind string) bool
 	// Meaning is the file as a replay stores it, and Functions has what its statements call now.
-	Meaning   replay.Meaning
+	Meaning   record.Meaning
 	Functions repair.Functions
 
 	// Columns has the queryColumns, and then the readColumns. [Repair.CheckQuery] sets it.
@@ -128,11 +128,11 @@ func (r *Repair) MendedAt(list rowstore.List) time.Time { return r.Record.Lists[
 func (r *Repair) NameOf(list rowstore.List) string { return r.File.Name + "." + string(list) }
 
 // ScopeOf returns the scope of a replay over a whole list. isEmpty says that the list has no event.
-func (r *Repair) ScopeOf(list rowstore.List) (scope replay.Scope, isEmpty bool) {
+func (r *Repair) ScopeOf(list rowstore.List) (scope record.Scope, isEmpty bool) {
 	first := r.Record.FirstOf(list)
 	events := r.Record.Lists[list].Events
 	last := first + events - 1
-	return replay.Scope{FirstPos: &first, LastPos: &last, Types: []string{r.NameOf(list)}}, events == 0
+	return record.Scope{FirstPos: &first, LastPos: &last, Types: []string{r.NameOf(list)}}, events == 0
 }
 
 // CheckQuery compares the file with the columns of its query.
@@ -169,7 +169,7 @@ func (r *Repair) CheckQuery(ctx context.Context) (err error) {
 	return r.File.BlameRows(err)
 }
 
-func asUsage(err error) error { return bilingual.Errorf("%w", "%w", err).Because(replay.ErrUsage) }
+func asUsage(err error) error { return bilingual.Errorf("%w", "%w", err).Because(record.ErrUsage) }
 
 const purgedSQL = `
 	select exists (select from efeito_revisao where decisao = 'expurgar' and criado_em > @created_at) and exists (
@@ -183,7 +183,7 @@ func (r *Repair) CheckRecord(ctx context.Context) error {
 			return bilingual.Errorf(
 				"%s: step %s has run with per = %q, so with another one it would happen again for the same rows",
 				"%s: o passo %s foi executado com per = %q, e com outro ele aconteceria de novo para as mesmas linhas",
-				r.File.Path, step.Name, recorded.Per).Because(replay.ErrUsage)
+				r.File.Path, step.Name, recorded.Per).Because(record.ErrUsage)
 		}
 	}
 	if len(r.BegunKinds) == 0 {
@@ -199,7 +199,7 @@ func (r *Repair) CheckRecord(ctx context.Context) error {
 		return bilingual.Errorf(
 			"a purge has removed the values of repair %s, so it can neither go on nor be undone; give a new repair a new name",
 			"um expurgo removeu os valores do reparo %s, por isso ele não continua nem é desfeito; dê outro nome a um reparo novo",
-			r.File.Name).Because(replay.ErrState)
+			r.File.Name).Because(record.ErrState)
 	}
 	return err
 }
@@ -216,7 +216,7 @@ func (r *Repair) CheckUnchanged(ctx context.Context, list rowstore.List) error {
 
 func (r *Repair) ErrNewerPlan() error {
 	return bilingual.Errorf("another run has made a newer plan of repair %s; run this command again",
-		"outra execução fez um plano mais novo do reparo %s; repita este comando", r.File.Name).Because(replay.ErrState)
+		"outra execução fez um plano mais novo do reparo %s; repita este comando", r.File.Name).Because(record.ErrState)
 }
 
 // builtInTypes leaves out the types of a team or an extension, whose numbers change when a dump is restored. It also

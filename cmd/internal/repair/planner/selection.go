@@ -6,7 +6,7 @@ import (
 	"errors"
 	"slices"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -73,7 +73,7 @@ func (r *Repair) Choose(ctx context.Context, choice Choice, rows []*rowstore.Eve
 		return chosen, nil
 	}
 	indexes, err := r.File.Rows.WithNulls(r.TypesBeyondQuery()).Matching(ctx, r.Tables, choice.Condition, values)
-	if errors.Is(err, replay.ErrUsage) {
+	if errors.Is(err, record.ErrUsage) {
 		return nil, bilingual.Errorf("--where: %w", "--where: %w", err)
 	}
 	for _, index := range indexes {
@@ -110,7 +110,7 @@ func (r *Repair) GroupsOf(ctx context.Context, rows Selection) (Selection, error
 }
 
 // HasWorkBeyond reports whether an apply would still send something for a row or group outside a selection.
-func (r *Repair) HasWorkBeyond(ctx context.Context, list rowstore.List, apply replay.Replay, only Selection,
+func (r *Repair) HasWorkBeyond(ctx context.Context, list rowstore.List, apply record.Replay, only Selection,
 ) (bool, error) {
 	if only == nil {
 		return false, nil

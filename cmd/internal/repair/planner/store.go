@@ -12,7 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/repair/edits"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/rowquery"
@@ -62,7 +62,7 @@ func (r *Repair) Store(ctx context.Context, list rowstore.List, plan func(*rowst
 	})
 	if refusal, isRefused := errors.AsType[*pgconn.PgError](err); isRefused && refusal.Code == pgerrcode.ObjectInUse {
 		return changes, bilingual.Errorf("another process works on repair %s; run this command again once it has ended",
-			"outro processo trabalha no reparo %s; repita este comando quando ele terminar", name).Because(replay.ErrHeld)
+			"outro processo trabalha no reparo %s; repita este comando quando ele terminar", name).Because(record.ErrHeld)
 	}
 	return changes, err
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/query/account"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/edits"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
@@ -125,12 +125,12 @@ func (s *Survey) noteRestated(found edits.Departure) {
 		return
 	}
 	s.isRestated[found.Key] = true
-	at := slices.IndexFunc(s.Restated, func(restated replay.Restated) bool {
+	at := slices.IndexFunc(s.Restated, func(restated record.Restated) bool {
 		return restated.Apply == found.RestatedIn.Apply && restated.Kind == found.Kind
 	})
 	if at < 0 {
 		at = len(s.Restated)
-		s.Restated = append(s.Restated, replay.Restated{Apply: found.RestatedIn.Apply, Kind: found.Kind})
+		s.Restated = append(s.Restated, record.Restated{Apply: found.RestatedIn.Apply, Kind: found.Kind})
 	}
 	restated := &s.Restated[at]
 	restated.Effects++

@@ -13,7 +13,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/query/account"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/edits"
@@ -44,7 +44,7 @@ type Survey struct {
 	// already, by a step that has been edited since.
 	ToldBefore repair.Keys `json:"-"`
 	// Restated has the effects that ran under another statement. Their rows are not among those of EarlierFile.
-	Restated []replay.Restated `json:"-"`
+	Restated []record.Restated `json:"-"`
 	// Undoable has those named rows that an undo would take back whole, and Redoable those that a redo would take.
 	Undoable, Redoable map[account.Standing]*repair.Keys `json:"-"`
 	// Accepted are the rows of which this run has recorded that they are right.

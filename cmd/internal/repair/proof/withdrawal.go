@@ -6,7 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/schema/bilingual"
@@ -65,7 +65,7 @@ func errOpenApply(ctx context.Context, events rowstore.Reader, name string) erro
 		"nothing was recorded, because an approved plan is unfinished and may send those rows; end it with "+
 			`"reprise replay cancel %s", and run this command again`,
 		"nada foi registrado, pois um plano aprovado está inacabado e pode enviar essas linhas; encerre-o com "+
-			`"reprise replay cancel %s", e repita este comando`, apply).Because(replay.ErrState)
+			`"reprise replay cancel %s", e repita este comando`, apply).Because(record.ErrState)
 }
 
 // findUnbegunRedos returns the rows with some ids whose redo has not begun. It leaves out a row whose former round

@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/teamcode/teamsql"
 )
 
@@ -34,7 +34,7 @@ func (q Query) ChangedColumns(ctx context.Context, pool *pgxpool.Pool, earlier Q
 	then, err := earlier.describe(ctx, pool)
 	// The earlier text may no longer fit the tables, and then only its words can be compared.
 	stillRuns := err == nil
-	if err != nil && !errors.Is(err, replay.ErrUsage) {
+	if err != nil && !errors.Is(err, record.ErrUsage) {
 		return changes, err
 	}
 	definedNow := definitionsOf(q)
@@ -53,7 +53,7 @@ func (q Query) ChangedColumns(ctx context.Context, pool *pgxpool.Pool, earlier Q
 		return changes, nil
 	}
 	differs, err := q.compareValues(ctx, pool, earlier)
-	if errors.Is(err, replay.ErrUsage) {
+	if errors.Is(err, record.ErrUsage) {
 		return changes, nil
 	}
 	changes.HasCommonRows = len(differs) > 0

@@ -10,7 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/teamcode/teamsql"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -42,7 +42,7 @@ func (q Query) blameNUL(ctx context.Context, pool *pgxpool.Pool, columns []Colum
 					`in a request with fromjson; or leave the row out`,
 				`a linha %q tem um caractere NUL (\u0000) no JSON da coluna %s: selecione essa coluna com ::text, e leia-a `+
 					`em um request com fromjson; ou deixe a linha de fora`,
-				found[0][0], column.Name).Because(replay.ErrUsage)
+				found[0][0], column.Name).Because(record.ErrUsage)
 		}
 	}
 	return nil

@@ -18,12 +18,12 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/teamcode/teamsql"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// Query is the text of a select. An error that is the query's own fault is a [replay.ErrUsage].
+// Query is the text of a select. An error that is the query's own fault is a [record.ErrUsage].
 type Query string
 
 // Column describes a column of the query.
@@ -71,7 +71,7 @@ func (q Query) Columns(ctx context.Context, pool *pgxpool.Pool) ([]Column, error
 	if !teamsql.IsSelect(string(q)) || teamsql.HasNumbered(string(q)) {
 		return nil, bilingual.New(
 			"write one select that only reads, without parameters; paste a list of ids into it, as in: where id in (7, 12, 31)",
-			"escreva um único select que só lê, sem parâmetros; cole nele uma lista de ids, como em: where id in (7, 12, 31)").Because(replay.ErrUsage)
+			"escreva um único select que só lê, sem parâmetros; cole nele uma lista de ids, como em: where id in (7, 12, 31)").Because(record.ErrUsage)
 	}
 	fields, err := q.describe(ctx, pool)
 	if err != nil {
@@ -199,9 +199,9 @@ func Tokens(sql string) (texts []string) {
 func explained(err error) error {
 	switch {
 	case teamsql.HidesRows(err):
-		return message.Refuse(teamsql.LacksRight(err), replay.ErrUsage)
+		return message.Refuse(teamsql.LacksRight(err), record.ErrUsage)
 	case teamsql.AboutValues(err), teamsql.AboutSQL(err):
-		return message.Refuse(message.Text(teamsql.Reply(err).Message), replay.ErrUsage)
+		return message.Refuse(message.Text(teamsql.Reply(err).Message), record.ErrUsage)
 	}
 	return err
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/repair/rowquery"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -143,7 +143,7 @@ func TestP26_Matching(t *testing.T) {
 		}
 	}
 	for _, condition := range []string{"cnets > 0", "cents", "flag(id) = 1"} {
-		if _, err := query.Matching(t.Context(), pool, condition, rows); !errors.Is(err, replay.ErrUsage) {
+		if _, err := query.Matching(t.Context(), pool, condition, rows); !errors.Is(err, record.ErrUsage) {
 			t.Errorf("%s: got %v, want a fault of its user", condition, err)
 		}
 	}

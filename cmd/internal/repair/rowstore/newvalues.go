@@ -15,7 +15,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -115,7 +115,7 @@ func ReadNewValues(ctx context.Context, pool *pgxpool.Pool, key, row string, set
 }
 
 func refuseSetting(english, portuguese string, args ...any) error {
-	return bilingual.Errorf("--set: "+english, "--set: "+portuguese, args...).Because(replay.ErrUsage)
+	return bilingual.Errorf("--set: "+english, "--set: "+portuguese, args...).Because(record.ErrUsage)
 }
 
 // valueLike reads a text as a value of the same sort as an earlier one. A null says nothing of its column, so in its
@@ -156,11 +156,11 @@ func (v NewValues) Store(ctx context.Context, pool *pgxpool.Pool) error {
 	switch {
 	case isRefused && refusal.Code == pgerrcode.ObjectInUse:
 		return bilingual.New("--set: an apply of this repair is unfinished; finish or cancel it first",
-			"--set: uma aplicação deste reparo está inacabada; termine-a ou cancele-a antes").Because(replay.ErrHeld)
+			"--set: uma aplicação deste reparo está inacabada; termine-a ou cancele-a antes").Because(record.ErrHeld)
 	case isRefused && (refusal.Code == pgerrcode.InvalidParameterValue || refusal.Code == pgerrcode.NoDataFound):
 		return bilingual.Errorf("--set: only a refused step takes new values, because any other may have left; %s is none",
 			"--set: só um passo recusado aceita valores novos, porque qualquer outro pode ter saído; %s não é um", v.key).
-			Because(replay.ErrState)
+			Because(record.ErrState)
 	}
 	return err
 }

@@ -9,7 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -215,7 +215,7 @@ func (w *Writer) Append(ctx context.Context, added []WantedEvent) error {
 	if list.Events > MostRows {
 		return bilingual.Errorf("a repair holds at most %d rows: divide them among files with different names",
 			"um reparo comporta no máximo %d linhas: divida-as entre arquivos com nomes diferentes", MostRows).
-			Because(replay.ErrUsage)
+			Because(record.ErrUsage)
 	}
 	w.Lists[w.list] = list
 	var ids, keys, payloads []string

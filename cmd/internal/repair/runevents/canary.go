@@ -11,7 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
@@ -63,7 +63,7 @@ func (r *repairing) settleCanary(ctx context.Context, apply string) error {
 
 // repeatLostCanary sends another canary if a process was killed after it had taken the whole limit, and before any of
 // those effects reached the ledger.
-func (r *repairing) repeatLostCanary(ctx context.Context, apply replay.Replay) (isRepeated bool, err error) {
+func (r *repairing) repeatLostCanary(ctx context.Context, apply record.Replay) (isRepeated bool, err error) {
 	if !r.isResumed || r.Canary == 0 || !repair.HasMetLimit(apply) {
 		return false, nil
 	}
@@ -88,7 +88,7 @@ func (r *repairing) repeatLostCanary(ctx context.Context, apply replay.Replay) (
 // changeLimit resumes the apply with another limit; 0 is none.
 func (r *repairing) changeLimit(ctx context.Context, limit int64) error {
 	return r.Noted(ctx, func() error {
-		resumed, err := r.Opened.Resume(ctx, r.facts.Apply.ID, &replay.Limits{Effects: limit})
+		resumed, err := r.Opened.Resume(ctx, r.facts.Apply.ID, &record.Limits{Effects: limit})
 		if err == nil {
 			r.setApply(&resumed)
 			r.facts.IsWorked = false
@@ -98,7 +98,7 @@ func (r *repairing) changeLimit(ctx context.Context, limit int64) error {
 }
 
 // releaseRest shows the answers to a canary, asks, and lifts the limit.
-func (r *repairing) releaseRest(ctx context.Context, apply replay.Replay) error {
+func (r *repairing) releaseRest(ctx context.Context, apply record.Replay) error {
 	isGood, err := r.showCanary(ctx, apply)
 	if err != nil {
 		return err
@@ -131,7 +131,7 @@ func (r *repairing) releaseRest(ctx context.Context, apply replay.Replay) error 
 
 // nameWithdrawnRefusals notes the refused effects among a canary's answers, unless the run has named refusals already.
 // No other count has a refusal that a sweep has withdrawn.
-func (r *repairing) nameWithdrawnRefusals(apply replay.Replay) {
+func (r *repairing) nameWithdrawnRefusals(apply record.Replay) {
 	var refused repair.Keys
 	for _, answer := range r.Report.Answers {
 		if answer.Outcome == string(repair.Refused) && !r.Report.Needs.Has(needs.Refused) {
@@ -150,7 +150,7 @@ const failuresOfCodeSQL = `select count(*) from reprocessamento_falha where exec
 
 // showCanary prints the provider's answers. A canary is good if a call has succeeded, no other is unsettled, and no
 // more events have failed than the plan showed.
-func (r *repairing) showCanary(ctx context.Context, apply replay.Replay) (isGood bool, err error) {
+func (r *repairing) showCanary(ctx context.Context, apply record.Replay) (isGood bool, err error) {
 	err = db.LongTx(ctx, r.Pool, func(tx pgx.Tx) (err error) {
 		r.Report.Answers, err = repair.Answers(ctx, tx, apply.ID, canaryAnswers)
 		return err

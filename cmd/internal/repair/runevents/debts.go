@@ -9,7 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/judge/past"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
@@ -20,7 +20,7 @@ import (
 // This file names such effects from the record and the ledger.
 
 // nameOwed notes the approved effects of the scope that no run is going to send.
-func (r *repairing) nameOwed(ctx context.Context, last replay.Replay) error {
+func (r *repairing) nameOwed(ctx context.Context, last record.Replay) error {
 	var owed repair.Keys
 	err := db.LongTx(ctx, r.Pool, func(tx pgx.Tx) (err error) {
 		owed, err = repair.Owed(ctx, tx, last)
@@ -51,7 +51,7 @@ func (r *repairing) nameOwed(ctx context.Context, last replay.Replay) error {
 }
 
 // sendResends sends the effects of the scope that were resent or given back and that no plan has, or names them.
-func (r *repairing) sendResends(ctx context.Context, last replay.Replay) error {
+func (r *repairing) sendResends(ctx context.Context, last record.Replay) error {
 	released, err := repair.Unsettled(ctx, r.Pool, last, repair.Free)
 	if err == nil && released.Count > 0 && r.facts.MayAct() && r.facts.MaySend && !repair.IsUnfinished(last) {
 		if err := r.sweepLedger(ctx); err != nil {
@@ -72,7 +72,7 @@ func (r *repairing) sendResends(ctx context.Context, last replay.Replay) error {
 
 // nameUndecided notes the uncertain and refused effects of the scope that the handler no longer returns. Neither the
 // last replay nor the proof has met them.
-func (r *repairing) nameUndecided(ctx context.Context, last replay.Replay) error {
+func (r *repairing) nameUndecided(ctx context.Context, last record.Replay) error {
 	for _, outcome := range []repair.OpenOutcome{repair.Uncertain, repair.Refused} {
 		if r.Report.Needs.Has(needs.Kind(outcome)) {
 			continue
@@ -92,7 +92,7 @@ func (r *repairing) nameUndecided(ctx context.Context, last replay.Replay) error
 }
 
 // nameUnproven notes what the proof has found beside the differences that a replay could mend.
-func (r *repairing) nameUnproven(ctx context.Context, proof past.Report, last replay.Replay) error {
+func (r *repairing) nameUnproven(ctx context.Context, proof past.Report, last record.Replay) error {
 	var refused int64
 	for _, counted := range proof.Effects {
 		refused += counted.Refused
@@ -121,14 +121,14 @@ func (r *repairing) nameUnproven(ctx context.Context, proof past.Report, last re
 }
 
 // nameRestated notes the effects that ran under another text of their statement, or before a change of its functions.
-func (r *repairing) nameRestated(ctx context.Context, byText []replay.Restated) error {
+func (r *repairing) nameRestated(ctx context.Context, byText []record.Restated) error {
 	return db.LongTx(ctx, r.Pool, func(tx pgx.Tx) error {
 		byFunction, err := r.history.RanOtherFunctions(ctx, tx, r.functions)
 		if err != nil {
 			return err
 		}
-		byFunction = slices.DeleteFunc(byFunction, func(found replay.Restated) bool {
-			isSame := func(other replay.Restated) bool { return other.Apply == found.Apply && other.Kind == found.Kind }
+		byFunction = slices.DeleteFunc(byFunction, func(found record.Restated) bool {
+			isSame := func(other record.Restated) bool { return other.Apply == found.Apply && other.Kind == found.Kind }
 			return slices.ContainsFunc(byText, isSame)
 		})
 		all := slices.Concat(byText, byFunction)
@@ -146,13 +146,13 @@ func (r *repairing) nameRestated(ctx context.Context, byText []replay.Restated) 
 }
 
 // nameLeftOut notes that the proof finds differences while an approval has left a part out.
-func (r *repairing) nameLeftOut(ctx context.Context, apply replay.Replay) error {
+func (r *repairing) nameLeftOut(ctx context.Context, apply record.Replay) error {
 	// This run may have resumed an apply, and then it has no plan with the name of the warning.
-	plain, err := r.Opened.PreviewOf(ctx, replay.Approval{Simulation: cmp.Or(apply.Simulation, apply.ID)})
+	plain, err := r.Opened.PreviewOf(ctx, record.Approval{Simulation: cmp.Or(apply.Simulation, apply.ID)})
 	if err != nil {
 		return err
 	}
-	if len(plain.Questions) > 0 && apply.Mode == replay.Apply {
+	if len(plain.Questions) > 0 && apply.Mode == record.Apply {
 		question := plain.Questions[0]
 		r.Need(needs.LeftOut, question.Keys.Count, "", text.Text{
 			"A warning holds back %s. To let that go, run this command with --accept %s. If it needs nothing: " +

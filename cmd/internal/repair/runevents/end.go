@@ -10,7 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/shellword"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
@@ -19,7 +19,7 @@ import (
 )
 
 // prove compares the scope with state and ledger, and notes what is still open. last is the newest replay.
-func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
+func (r *repairing) prove(ctx context.Context, last record.Replay) error {
 	h, err := r.Handler(last.Handler)
 	if err != nil {
 		return err
@@ -59,7 +59,7 @@ func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
 	}
 	isExplained, differences := len(r.Report.Needs) > before, proof.Comparison.Differences
 	switch {
-	case repair.IsUnfinished(last) || last.State != replay.Done && !isExplained:
+	case repair.IsUnfinished(last) || last.State != record.Done && !isExplained:
 		r.Need(needs.Unfinished, 0, "reprise replay show "+last.ID, text.Text{
 			"%s has not done everything. Once the cause is gone, run this command again.",
 			"%s não fez tudo. Quando a causa acabar, repita este comando.",
@@ -98,7 +98,7 @@ func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
 }
 
 // leftOut returns what this run has left out of its scope.
-func (r *repairing) leftOut() replay.Exclusion {
+func (r *repairing) leftOut() record.Exclusion {
 	if r.Report.Plan != nil {
 		return r.Report.Plan.LeftOut
 	}
@@ -126,7 +126,7 @@ func (r *repairing) nameSeededDoubts(ctx context.Context) error {
 }
 
 // nameUnread notes the sources that may have more events for a window or an order. The proof knows only the archive.
-func (r *repairing) nameUnread(ctx context.Context, scope replay.Scope) error {
+func (r *repairing) nameUnread(ctx context.Context, scope record.Scope) error {
 	if isOfPositions := scope.From == nil && scope.FirstPos != nil; isOfPositions {
 		return nil
 	}
@@ -142,8 +142,8 @@ func (r *repairing) nameUnread(ctx context.Context, scope replay.Scope) error {
 
 // nameDrift notes a handler whose results have changed under its own apply. Such a handler may drop the remaining
 // effects of an event, and a later run would correct or retract what is right.
-func (r *repairing) nameDrift(ctx context.Context, apply replay.Replay) (hasDrifted bool, err error) {
-	if apply.Mode != replay.Apply {
+func (r *repairing) nameDrift(ctx context.Context, apply record.Replay) (hasDrifted bool, err error) {
+	if apply.Mode != record.Apply {
 		return false, nil
 	}
 	key, err := r.drifted(ctx, apply)
@@ -160,7 +160,7 @@ func (r *repairing) nameDrift(ctx context.Context, apply replay.Replay) (hasDrif
 	return key != "", err
 }
 
-func (r *repairing) drifted(ctx context.Context, apply replay.Replay) (key string, err error) {
+func (r *repairing) drifted(ctx context.Context, apply record.Replay) (key string, err error) {
 	h, err := r.Handler(apply.Handler)
 	if err != nil {
 		return "", err
@@ -173,7 +173,7 @@ func (r *repairing) drifted(ctx context.Context, apply replay.Replay) (key strin
 }
 
 // nameUnsettled notes the effects and events of a replay that wait for a person.
-func (r *repairing) nameUnsettled(ctx context.Context, of replay.Replay) error {
+func (r *repairing) nameUnsettled(ctx context.Context, of record.Replay) error {
 	open, err := r.Opened.Undecided(ctx, of.ID)
 	if err != nil {
 		return err

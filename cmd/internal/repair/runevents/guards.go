@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
@@ -23,7 +24,7 @@ import (
 )
 
 // judgePlan finds what stands between a shown plan and its approval, and warns of it.
-func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) (*PlanFacts, error) {
+func (r *repairing) judgePlan(ctx context.Context, plan record.ApprovalPreview) (*PlanFacts, error) {
 	simulation := plan.Simulation
 	var err error
 	r.uncovered, err = r.Opened.UncoveredKinds(ctx, plan)
@@ -67,14 +68,14 @@ func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) 
 }
 
 // isIncomplete reports whether a simulation lacks something. Its possible repeats are a question of the approval.
-func isIncomplete(simulation replay.Replay) bool {
+func isIncomplete(simulation record.Replay) bool {
 	isOfEvents := func(lack message.Message) bool { return lack.Code() != message.WouldRepeat(0).Code() }
 	lacks := simulation.Lacks()
-	return simulation.State != replay.Done && (len(lacks) == 0 || slices.ContainsFunc(lacks, isOfEvents))
+	return simulation.State != record.Done && (len(lacks) == 0 || slices.ContainsFunc(lacks, isOfEvents))
 }
 
 // nameForgottenRuns notes that a restore may have lost an earlier run of this repair, unless a person rules that out.
-func (r *repairing) nameForgottenRuns(ctx context.Context, plan replay.ApprovalPreview) (mayRepeat bool, err error) {
+func (r *repairing) nameForgottenRuns(ctx context.Context, plan record.ApprovalPreview) (mayRepeat bool, err error) {
 	recoveredAt, err := r.RecoveryAgainstNothingSent(ctx)
 	if err != nil || recoveredAt == nil || slices.Contains(r.Accepted, string(slips.ForgottenRun)) {
 		return false, err
@@ -98,16 +99,16 @@ func (r *repairing) nameForgottenRuns(ctx context.Context, plan replay.ApprovalP
 
 // hasWork reports whether an apply of the plan would do anything. An effect that is too old or held, or that a repair
 // file may have sent, counts as work although it is not sent, because only an apply hands it to a person.
-func hasWork(plan replay.ApprovalPreview) bool {
+func hasWork(plan record.ApprovalPreview) bool {
 	isOfAge := func(warning message.Message) bool { return warning.Code() == message.WouldBeTooOld("", 0, 0).Code() }
-	goesToReview := slices.ContainsFunc(plan.Warnings, isOfAge) || plan.AsSheet().Holds(replay.HoldForestalled) ||
+	goesToReview := slices.ContainsFunc(plan.Warnings, isOfAge) || plan.AsSheet().Holds(record.HoldForestalled) ||
 		plan.HasOpenQuestion()
 	return len(plan.Sends) > 0 || plan.Totals.New+plan.Totals.Changed > 0 || goesToReview
 }
 
 // warnOfDropped names the effects that an unfinished apply has, and that the plan lacks. Under --yes it does the same
 // for the plan that was shown last.
-func (r *repairing) warnOfDropped(ctx context.Context, tx pgx.Tx, plan replay.ApprovalPreview) (drops bool, err error) {
+func (r *repairing) warnOfDropped(ctx context.Context, tx pgx.Tx, plan record.ApprovalPreview) (drops bool, err error) {
 	var earlierPlans []string
 	for _, apply := range r.history.Unfinished {
 		earlierPlans = append(earlierPlans, apply.Simulation)
@@ -134,7 +135,7 @@ func (r *repairing) warnOfDropped(ctx context.Context, tx pgx.Tx, plan replay.Ap
 // judgeReversal warns of a plan that takes back what a repair has done. If the configuration is the same, such a plan
 // comes about by itself when somebody mends the rows in which a query has found the bug, so --yes never agrees to it.
 // If the configuration has changed, --yes agrees once the plan has been shown.
-func (r *repairing) judgeReversal(ctx context.Context, tx pgx.Tx, simulation replay.Replay, facts *PlanFacts,
+func (r *repairing) judgeReversal(ctx context.Context, tx pgx.Tx, simulation record.Replay, facts *PlanFacts,
 ) error {
 	reversed, err := repair.Reversed(ctx, tx, simulation)
 	if err != nil || len(reversed) == 0 {
@@ -146,7 +147,7 @@ func (r *repairing) judgeReversal(ctx context.Context, tx pgx.Tx, simulation rep
 		"este plano altera ou desfaz o que %s fez. Se o manipulador lê linhas que foram corrigidas depois, tire-as " +
 			"do payload do evento",
 	}, reversed[0].ID)
-	hasSameSettings := func(apply replay.Replay) bool { return len(r.Opened.Differences(apply)) == 0 }
+	hasSameSettings := func(apply record.Replay) bool { return len(r.Opened.Differences(apply)) == 0 }
 	facts.IsReversal = slices.ContainsFunc(reversed, hasSameSettings)
 	isUnseen := simulation.ID == r.history.NextID
 	facts.Departs = facts.Departs || (isUnseen && !facts.IsReversal)
@@ -155,7 +156,7 @@ func (r *repairing) judgeReversal(ctx context.Context, tx pgx.Tx, simulation rep
 
 // nameRepeats notes the effects of a plan that may have left before, under keys that the ledger cannot connect with
 // theirs.
-func (r *repairing) nameRepeats(ctx context.Context, tx pgx.Tx, plan replay.ApprovalPreview) (bool, error) {
+func (r *repairing) nameRepeats(ctx context.Context, tx pgx.Tx, plan record.ApprovalPreview) (bool, error) {
 	h, err := r.Handler(plan.Simulation.Handler)
 	if err != nil {
 		return false, err
@@ -317,17 +318,17 @@ func (r *repairing) stopAtStaleCopy(context.Context) error {
 }
 
 // approvalOfStop returns the command that approves a plan in spite of what has stopped this run.
-func (r *repairing) approvalOfStop(plan replay.ApprovalPreview) string {
+func (r *repairing) approvalOfStop(plan record.ApprovalPreview) string {
 	command := r.approvalByHand(plan.WithRepeats())
-	isOpenRepeat := func(q replay.Question) bool { return q.Name == replay.AcceptRepeat && !q.IsAccepted }
+	isOpenRepeat := func(q record.Question) bool { return q.Name == record.AcceptRepeat && !q.IsAccepted }
 	if slices.ContainsFunc(plan.Questions, isOpenRepeat) {
-		command += " --accept " + replay.AcceptRepeat
+		command += " --accept " + record.AcceptRepeat
 	}
-	return command + " --accept " + replay.AcceptStop
+	return command + " --accept " + record.AcceptStop
 }
 
 // approvalByHand returns the command that approves a plan as this run would.
-func (r *repairing) approvalByHand(plan replay.ApprovalPreview) string {
+func (r *repairing) approvalByHand(plan record.ApprovalPreview) string {
 	command := fmt.Sprintf("reprise replay approve %s --limit-effects %d", plan.Simulation.ID, r.Canary)
 	for _, key := range plan.LeftOut.Orders {
 		command += " --without-order " + console.ShellWord(key)
@@ -341,7 +342,7 @@ func (r *repairing) approvalByHand(plan replay.ApprovalPreview) string {
 		}
 	}
 	if len(r.uncovered) > 0 && len(r.coveredKinds(plan.Rules)) > 0 {
-		command += " --accept " + replay.AcceptUnrecorded
+		command += " --accept " + record.AcceptUnrecorded
 	}
 	return command
 }
@@ -356,8 +357,8 @@ func (r *repairing) stopAtUnseenKinds(ctx context.Context) error {
 	}
 	for _, k := range r.unseenKinds(plan) {
 		need := needs.UnseenKind
-		stored := replay.StoredKind(plan.Rules, k.Kind)
-		isCoveredAtTimes := func(one replay.Coverage) bool { return one.Kind == stored && len(one.Periods) > 0 }
+		stored := record.StoredKind(plan.Rules, k.Kind)
+		isCoveredAtTimes := func(one record.Coverage) bool { return one.Kind == stored && len(one.Periods) > 0 }
 		if r.Config.Effects[stored].Log == nil && slices.ContainsFunc(coverage, isCoveredAtTimes) {
 			need = needs.UnseenTime
 		}
@@ -413,13 +414,13 @@ func (r *repairing) stopAtReversal(context.Context) error {
 }
 
 // coveredKinds returns the stored kinds of which the command line says what has left.
-func (r *repairing) coveredKinds(rules map[string]replay.Rule) (covered []string) {
-	corrections := replay.Corrections(rules)
+func (r *repairing) coveredKinds(rules map[string]record.Rule) (covered []string) {
+	corrections := record.Corrections(rules)
 	for kind, rule := range rules {
 		isSeeded := r.Report.Seed != nil && slices.Contains(r.Report.Seed.Kinds, kind)
-		isSaid := r.NothingSent || slices.Contains(r.Accepted, replay.AcceptUnrecorded) || isSeeded ||
+		isSaid := r.NothingSent || slices.Contains(r.Accepted, record.AcceptUnrecorded) || isSeeded ||
 			(len(r.Sent) > 0 && r.isStatement(rule.Provider))
-		if isSaid && rule.Mode == replay.ModeApply && rule.StoredAs == "" && corrections[kind] == "" {
+		if isSaid && rule.Mode == record.ModeApply && rule.StoredAs == "" && corrections[kind] == "" {
 			covered = append(covered, kind)
 		}
 	}
@@ -427,19 +428,19 @@ func (r *repairing) coveredKinds(rules map[string]replay.Rule) (covered []string
 }
 
 // unseenKinds counts the effects of which the ledger cannot tell, and about which the command line says nothing.
-func (r *repairing) unseenKinds(plan replay.ApprovalPreview) []replay.UnrecordedKind {
+func (r *repairing) unseenKinds(plan record.ApprovalPreview) []record.UnrecordedKind {
 	unseen := slices.Clone(r.uncovered)
 	for _, k := range plan.Sends {
 		// An export is matched only with the effects that were wanted at the time. So for a kind with a log, an earlier
 		// seed says nothing of today's effects.
-		hasLog := r.Config.Effects[replay.StoredKind(plan.Rules, k.Kind)].Log != nil
-		if hasLog && !slices.ContainsFunc(unseen, func(one replay.UnrecordedKind) bool { return one.Kind == k.Kind }) {
-			unseen = append(unseen, replay.UnrecordedKind{Kind: k.Kind, Effects: k.Effects})
+		hasLog := r.Config.Effects[record.StoredKind(plan.Rules, k.Kind)].Log != nil
+		if hasLog && !slices.ContainsFunc(unseen, func(one record.UnrecordedKind) bool { return one.Kind == k.Kind }) {
+			unseen = append(unseen, record.UnrecordedKind{Kind: k.Kind, Effects: k.Effects})
 		}
 	}
 	covered := r.coveredKinds(plan.Rules)
-	return slices.DeleteFunc(unseen, func(one replay.UnrecordedKind) bool {
-		return slices.Contains(covered, replay.StoredKind(plan.Rules, one.Kind))
+	return slices.DeleteFunc(unseen, func(one record.UnrecordedKind) bool {
+		return slices.Contains(covered, record.StoredKind(plan.Rules, one.Kind))
 	})
 }
 

@@ -12,7 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
@@ -42,7 +42,7 @@ func (r *repairing) readRecord(ctx context.Context) (err error) {
 	if r.functions, err = repair.ReadFunctions(ctx, r.Pool, statements); err != nil {
 		return err
 	}
-	var apply *replay.Replay
+	var apply *record.Replay
 	unfinished := r.history.Unfinished
 	if len(unfinished) > 0 && unfinished[len(unfinished)-1].ID == r.history.Last.ID {
 		apply = r.history.Last
@@ -59,10 +59,10 @@ func (r *repairing) readRecord(ctx context.Context) (err error) {
 	return err
 }
 
-func (r *repairing) setApply(apply *replay.Replay) { r.facts.Apply, r.Report.Apply = apply, apply }
+func (r *repairing) setApply(apply *record.Replay) { r.facts.Apply, r.Report.Apply = apply, apply }
 
 // tellIfOutdated says why the plan of an earlier replay no longer holds. apply is that replay again, if it is an apply.
-func (r *repairing) tellIfOutdated(ctx context.Context, earlier, apply *replay.Replay) (isOutdated bool, err error) {
+func (r *repairing) tellIfOutdated(ctx context.Context, earlier, apply *record.Replay) (isOutdated bool, err error) {
 	if earlier == nil {
 		return false, nil
 	}
@@ -87,7 +87,7 @@ func (r *repairing) tellIfOutdated(ctx context.Context, earlier, apply *replay.R
 			"A function that a statement calls has changed since the plan of %s.",
 			"Uma função que um comando chama mudou desde o plano de %s.",
 		}, earlier.ID)
-	case earlier.State == replay.Partial && earlier.Summary != nil && earlier.Summary.AllEffects().Held > 0:
+	case earlier.State == record.Partial && earlier.Summary != nil && earlier.Summary.AllEffects().Held > 0:
 		r.Out.Line(text.Text{
 			"The handler now gives other effects than the plan of %s showed.",
 			"O manipulador agora dá outros efeitos que os do plano de %s.",
@@ -111,7 +111,7 @@ func (r *repairing) tellIfOutdated(ctx context.Context, earlier, apply *replay.R
 }
 
 // cancelReplaced cancels the unfinished applies of other plans than the one that is carried out now.
-func (r *repairing) cancelReplaced(ctx context.Context, plan replay.Replay) error {
+func (r *repairing) cancelReplaced(ctx context.Context, plan record.Replay) error {
 	for _, apply := range r.history.Unfinished {
 		if apply.Simulation == plan.ID {
 			continue
@@ -123,7 +123,7 @@ func (r *repairing) cancelReplaced(ctx context.Context, plan replay.Replay) erro
 			err = r.Cancel(ctx, apply.ID)
 		}
 		switch {
-		case errors.Is(err, replay.ErrState): // It has ended by itself meanwhile.
+		case errors.Is(err, record.ErrState): // It has ended by itself meanwhile.
 		case err != nil:
 			return err
 		default:
@@ -174,7 +174,7 @@ func (r *repairing) endWithoutApply(ctx context.Context) error {
 }
 
 // hasUnplannedEvents reports whether an unfinished apply would take in events whose effects it has to hold.
-func (r *repairing) hasUnplannedEvents(ctx context.Context, apply *replay.Replay) (bool, error) {
+func (r *repairing) hasUnplannedEvents(ctx context.Context, apply *record.Replay) (bool, error) {
 	if apply == nil {
 		return false, nil
 	}
@@ -183,9 +183,9 @@ func (r *repairing) hasUnplannedEvents(ctx context.Context, apply *replay.Replay
 }
 
 // approvalOf returns the approval that this run would give to a simulation.
-func (r *repairing) approvalOf(ctx context.Context, simulation replay.Replay) (replay.Approval, error) {
-	approval := replay.Approval{
-		Simulation: simulation.ID, Limits: &replay.Limits{Effects: r.Canary},
+func (r *repairing) approvalOf(ctx context.Context, simulation record.Replay) (record.Approval, error) {
+	approval := record.Approval{
+		Simulation: simulation.ID, Limits: &record.Limits{Effects: r.Canary},
 		Accepted: r.Accepted, CoveredKinds: r.coveredKinds(simulation.Rules),
 	}
 	err := db.LongTx(ctx, r.Pool, func(tx pgx.Tx) (err error) {
@@ -207,9 +207,9 @@ func (r *repairing) approvalOf(ctx context.Context, simulation replay.Replay) (r
 }
 
 // showPlan prints what an approval of the simulation would do, with examples.
-func (r *repairing) showPlan(ctx context.Context, simulation replay.Replay) (plan replay.ApprovalPreview, err error) {
+func (r *repairing) showPlan(ctx context.Context, simulation record.Replay) (plan record.ApprovalPreview, err error) {
 	r.Heading(text.Text{"Plan %s", "Plano %s"}, simulation.ID)
-	if simulation.State != replay.Done && simulation.State != replay.Partial {
+	if simulation.State != record.Done && simulation.State != record.Partial {
 		return plan, r.EndedEarly(ctx, simulation)
 	}
 	approval, err := r.approvalOf(ctx, simulation)
@@ -227,14 +227,14 @@ func (r *repairing) showPlan(ctx context.Context, simulation replay.Replay) (pla
 		r.Out.Fact(text.Text{"warning", "aviso"}, sheet.AsIs, warning)
 	}
 	if plan.Totals.New+plan.Totals.Changed > 0 {
-		rows, err := r.Opened.Diff(ctx, replay.DiffQuery{
+		rows, err := r.Opened.Diff(ctx, record.DiffQuery{
 			Execution: simulation.ID, ChangedOnly: plan.Totals.Changed > 0,
 			Limit: planExamples + len(plan.LeftOut.Orders),
 		})
 		if err != nil {
 			return plan, err
 		}
-		isLeftOut := func(row replay.DiffRow) bool { return slices.Contains(plan.LeftOut.Orders, row.OrderID) }
+		isLeftOut := func(row record.DiffRow) bool { return slices.Contains(plan.LeftOut.Orders, row.OrderID) }
 		rows = slices.DeleteFunc(rows, isLeftOut)
 		rows = rows[:min(len(rows), planExamples)]
 		r.Out.Fact(text.Text{"rows", "linhas"}, text.Text{"%s; all: %s", "%s; todas: %s"}, r.Out.SomeRows(plan.Totals.Shape, rows),
@@ -263,7 +263,7 @@ func (r *repairing) showRecord() {
 }
 
 // showRequests prints the first requests of each kind, as they would leave.
-func (r *repairing) showRequests(ctx context.Context, plan replay.ApprovalPreview) error {
+func (r *repairing) showRequests(ctx context.Context, plan record.ApprovalPreview) error {
 	if len(plan.Sends) > 0 {
 		r.Out.Line(text.Text{"Requests, of all in %s:", "Chamadas, de todas em %s:"},
 			"reprise effects --outcome applied --replay "+plan.Simulation.ID)
@@ -314,15 +314,15 @@ func (r *repairing) showRequests(ctx context.Context, plan replay.ApprovalPrevie
 }
 
 // wantsNothing reports whether a handler without state has returned no effect that is ever sent.
-func (r *repairing) wantsNothing(simulation replay.Replay) bool {
+func (r *repairing) wantsNothing(simulation record.Replay) bool {
 	effects := simulation.Summary.AllEffects()
 	effects.Suppressed = 0
 	h, err := r.Handler(simulation.Handler)
-	return err == nil && h.State() == nil && effects == replay.EffectCounters{}
+	return err == nil && h.State() == nil && effects == record.EffectCounters{}
 }
 
 // refuseEmptyPlan keeps a query that finds nothing from passing for a repair that is complete.
-func (r *repairing) refuseEmptyPlan(simulation replay.Replay) error {
+func (r *repairing) refuseEmptyPlan(simulation record.Replay) error {
 	if n := simulation.Summary.AllEffects().Suppressed; n > 0 {
 		r.Need(needs.NoEffects, n, "", text.Text{
 			`The handler's %s {effect is|effects are} suppressed, so nothing is repaired. Give the kind mode = "apply".`,
@@ -340,12 +340,12 @@ func (r *repairing) refuseEmptyPlan(simulation replay.Replay) error {
 
 // withoutReleasedRows ends the exclusion of the rows that an approval leaves out by itself, once a person accepts
 // something. Those that still have an open question are left out anew.
-func (r *repairing) withoutReleasedRows(ctx context.Context, simulation replay.Replay, keys []string) ([]string,
+func (r *repairing) withoutReleasedRows(ctx context.Context, simulation record.Replay, keys []string) ([]string,
 	error,
 ) {
 	if len(keys) == 0 || len(r.Accepted) == 0 {
 		return keys, nil
 	}
-	plain, err := r.Opened.PreviewOf(ctx, replay.Approval{Simulation: simulation.ID})
+	plain, err := r.Opened.PreviewOf(ctx, record.Approval{Simulation: simulation.ID})
 	return slices.DeleteFunc(keys, func(key string) bool { return slices.Contains(plain.LeftOut.Orders, key) }), err
 }

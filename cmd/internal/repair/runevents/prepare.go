@@ -8,7 +8,7 @@ import (
 	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/flags"
@@ -26,7 +26,7 @@ func (r *repairing) pullSources(ctx context.Context) (err error) {
 	reports, errs := service.PullAll(ctx, r.App, r.Config.OpenSources(r.Pool, r.Log), r.pullWhole)
 	r.Report.Sources = reports
 	for i, pulled := range reports {
-		if errs[i] != nil && !errors.Is(errs[i], replay.ErrHeld) {
+		if errs[i] != nil && !errors.Is(errs[i], record.ErrHeld) {
 			return errs[i]
 		}
 		// The rejects of earlier pulls count too. Their times may be unreadable, so any of them may be in the scope.
@@ -97,7 +97,7 @@ func (r *repairing) findScope(ctx context.Context) error {
 	}
 	for _, warning := range p.Warnings {
 		if warning.Equal(message.NoEvents()) || warning.Equal(message.NoneTaken(h.Name(), h.Types())) {
-			return r.refuseScope(ctx, message.Refuse(warning, replay.ErrUsage))
+			return r.refuseScope(ctx, message.Refuse(warning, record.ErrUsage))
 		}
 	}
 	return nil
@@ -117,13 +117,13 @@ func (r *repairing) refuseScope(ctx context.Context, refusal error) error {
 func (r *repairing) takeFinding(ctx context.Context) error {
 	id, name := r.Finding, r.Finding
 	switch c, err := r.Opened.Change(ctx, r.Finding); {
-	case errors.Is(err, replay.ErrNotFound):
+	case errors.Is(err, record.ErrNotFound):
 	case err != nil:
 		return err
 	default:
 		id, name = c.Simulation, c.Name()
 	}
-	r.Name = repair.Name(replay.Request{Handler: "finding " + name})
+	r.Name = repair.Name(record.Request{Handler: "finding " + name})
 	past, err := repair.Read(ctx, r.Pool, r.Name)
 	if err != nil {
 		return err
@@ -133,10 +133,10 @@ func (r *repairing) takeFinding(ctx context.Context) error {
 	}
 	if id == "" {
 		return bilingual.Errorf(`%s has no range to repair; see "reprise change show %s"`,
-			`%s não tem trecho a reparar; veja "reprise change show %s"`, name, name).Because(replay.ErrState)
+			`%s não tem trecho a reparar; veja "reprise change show %s"`, name, name).Because(record.ErrState)
 	}
 	found, err := r.Opened.ApprovalPreview(ctx, id, "")
-	if errors.Is(err, replay.ErrNotFound) {
+	if errors.Is(err, record.ErrNotFound) {
 		return exit.AsUsage(bilingual.Errorf(`%q is neither a change nor a simulation; "reprise status" lists the findings`,
 			`%q não é uma mudança nem uma simulação; "reprise status" lista os achados`, r.Finding))
 	}
@@ -147,9 +147,9 @@ func (r *repairing) takeFinding(ctx context.Context) error {
 	if found.Simulation.Verdict.IsOfRotation() {
 		return bilingual.Errorf(`%s is about rows alone, and its repair must send nothing: use "reprise replay approve %s"`,
 			`%s trata só de linhas, e seu reparo nada deve enviar: use "reprise replay approve %s"`, id, id).
-			Because(replay.ErrState)
+			Because(record.ErrState)
 	}
-	r.Request = replay.Request{Handler: found.Simulation.Handler, Scope: found.Simulation.Scope}
+	r.Request = record.Request{Handler: found.Simulation.Handler, Scope: found.Simulation.Scope}
 	return nil
 }
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/flags"
@@ -36,7 +36,7 @@ type repairing struct {
 	history   repair.History
 	copyAge   repair.CopyAge
 	functions repair.Functions
-	uncovered []replay.UnrecordedKind // counts the plan's effects of which the ledger cannot tell
+	uncovered []record.UnrecordedKind // counts the plan's effects of which the ledger cannot tell
 	facts     Facts
 }
 
@@ -52,7 +52,7 @@ func (r *repairing) checkFlags(scope flags.Scope) error {
 		return exit.AsUsage(bilingual.New("a finding has its own scope and handler: name it, or give those",
 			"um achado tem seu próprio escopo e manipulador: informe o achado, ou esses"))
 	case (scope.From == "") != (scope.To == ""):
-		return message.Refuse(message.HalfWindow(), replay.ErrUsage)
+		return message.Refuse(message.HalfWindow(), record.ErrUsage)
 	}
 	return r.CheckCommonFlags()
 }

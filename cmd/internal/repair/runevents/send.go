@@ -3,7 +3,7 @@ package runevents
 import (
 	"context"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
@@ -45,7 +45,7 @@ func (r *repairing) approve(ctx context.Context) error {
 		return err
 	}
 	apply, err := service.Service{Store: r.Opened, App: r.App}.ApproveAs(ctx,
-		replay.Approval{
+		record.Approval{
 			Simulation: plan.Simulation.ID, Limits: &plan.Limits, LeftOut: plan.LeftOut, Shown: plan.Questions,
 			Accepted: r.Accepted, CoveredKinds: r.coveredKinds(plan.Rules),
 		})
@@ -56,7 +56,7 @@ func (r *repairing) approve(ctx context.Context) error {
 }
 
 // takeUp makes an apply the one that this run carries out.
-func (r *repairing) takeUp(ctx context.Context, apply replay.Replay) (err error) {
+func (r *repairing) takeUp(ctx context.Context, apply record.Replay) (err error) {
 	r.setApply(&apply)
 	r.facts.IsAgreed = true
 	apply, err = r.Throttle.ApplyTo(ctx, r.Opened, apply)
@@ -105,13 +105,13 @@ func (r *repairing) goOn(ctx context.Context) error {
 // stopForRunner names the command with which a runner takes the apply to its next stop.
 func (r *repairing) stopForRunner(context.Context) error {
 	apply := r.facts.Apply
-	if apply.State == replay.Paused {
+	if apply.State == record.Paused {
 		return r.Stop(needs.Replay, 0, "reprise replay resume "+apply.ID, text.Text{
 			"%s is paused. Resume it, then run this command again.", "%s está pausado. Retome-o, e depois repita este comando.",
 		}, apply.ID)
 	}
 	next := "reprise replay run " + apply.ID
-	if apply.State == replay.Partial && apply.Summary != nil && apply.Summary.AllEffects().Waiting > 0 {
+	if apply.State == record.Partial && apply.Summary != nil && apply.Summary.AllEffects().Waiting > 0 {
 		next = "reprise sweep; " + next // See [repairing.sendReleased].
 	}
 	return r.StopUntilRunner(next)
@@ -120,7 +120,7 @@ func (r *repairing) stopForRunner(context.Context) error {
 // send works the apply up to its limit.
 func (r *repairing) send(ctx context.Context) (err error) {
 	apply := r.facts.Apply
-	if apply.State == replay.Partial {
+	if apply.State == record.Partial {
 		// Ordered effects may wait behind one that a reviewer has released, which only a sweep or a runner sends.
 		if *apply, err = r.sendReleased(ctx, *apply); err != nil {
 			return err
@@ -137,7 +137,7 @@ func (r *repairing) send(ctx context.Context) (err error) {
 func (r *repairing) showResult(ctx context.Context) error {
 	apply := *r.facts.Apply
 	r.Heading(text.Text{"Result %s", "Resultado %s"}, apply.ID)
-	if apply.State != replay.Done && apply.State != replay.Partial {
+	if apply.State != record.Done && apply.State != record.Partial {
 		return r.EndedEarly(ctx, apply)
 	}
 	if err := r.printApply(ctx, apply); err != nil {
@@ -151,9 +151,9 @@ func (r *repairing) showResult(ctx context.Context) error {
 }
 
 // printApply does not repeat the plan's handler and scope for an apply that is done.
-func (r *repairing) printApply(ctx context.Context, apply replay.Replay) error {
-	if apply.State != replay.Done || apply.Summary == nil || r.Verbose || r.JSON {
-		return service.PrintReplay(ctx, r.App, apply, replay.Activity(apply.State))
+func (r *repairing) printApply(ctx context.Context, apply record.Replay) error {
+	if apply.State != record.Done || apply.Summary == nil || r.Verbose || r.JSON {
+		return service.PrintReplay(ctx, r.App, apply, record.Activity(apply.State))
 	}
 	if r.Out.Done(apply) {
 		return nil
@@ -162,7 +162,7 @@ func (r *repairing) printApply(ctx context.Context, apply replay.Replay) error {
 }
 
 // sendReleased sweeps if effects of an apply wait, and returns the apply as it is then.
-func (r *repairing) sendReleased(ctx context.Context, apply replay.Replay) (replay.Replay, error) {
+func (r *repairing) sendReleased(ctx context.Context, apply record.Replay) (record.Replay, error) {
 	if apply.Summary == nil || apply.Summary.AllEffects().Waiting == 0 {
 		return apply, nil
 	}

@@ -1,7 +1,7 @@
 package runevents
 
 import (
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/repair"
 )
 
@@ -39,7 +39,7 @@ type Facts struct {
 	Plan *PlanFacts
 
 	// Apply is the one that the run carries out. It is nil until a plan is approved, and if that plan is outdated.
-	Apply *replay.Replay
+	Apply *record.Replay
 	// IsAgreed says that this run may go on with the apply, and IsWorked that it has worked it up to its present limit.
 	IsAgreed, IsWorked bool
 }

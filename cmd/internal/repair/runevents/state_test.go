@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 )
 
 // TestStateOf_Plans has the state of each plan in a script, under --yes, and at a terminal.
@@ -33,11 +33,11 @@ func TestStateOf_Plans(t *testing.T) {
 
 func TestStateOf_Applies(t *testing.T) {
 	t.Parallel()
-	queued := &replay.Replay{State: replay.Queued}
-	done := &replay.Replay{State: replay.Done}
-	canary := &replay.Replay{
-		State: replay.Partial, Limits: replay.Limits{Effects: 3},
-		Summary: &replay.Summary{Missing: []message.Message{message.Limit(3)}},
+	queued := &record.Replay{State: record.Queued}
+	done := &record.Replay{State: record.Done}
+	canary := &record.Replay{
+		State: record.Partial, Limits: record.Limits{Effects: 3},
+		Summary: &record.Summary{Missing: []message.Message{message.Limit(3)}},
 	}
 	for facts, want := range map[Facts]State{
 		{}:                              Unplanned,

@@ -8,8 +8,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -68,7 +68,7 @@ var secondAcceptance = text.Text{
 
 // stopAtOneAcceptance takes findings that this run's person has accepted, and that have come up after an approval. It
 // ends the run if two people are needed, and have not both accepted them.
-func (r *fileRun) stopAtOneAcceptance(ctx context.Context, apply replay.Replay, findings []slips.Finding) error {
+func (r *fileRun) stopAtOneAcceptance(ctx context.Context, apply record.Replay, findings []slips.Finding) error {
 	agreements, err := r.readAgreements(ctx, apply.Simulation)
 	lacking := notAcceptedByTwo(agreements, findings)
 	if err != nil || !r.session.NeedsAgreements() || lacking == nil {

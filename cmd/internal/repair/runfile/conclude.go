@@ -6,7 +6,7 @@ import (
 	"errors"
 
 	"reprise.dev/reprise/batch/query/account"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
@@ -93,7 +93,7 @@ func (r *fileRun) storeAccountAtStop(ctx context.Context) error {
 	}
 	return r.show.WithProgress(func() error {
 		survey, _, err := r.countRows(ctx)
-		if errors.Is(err, replay.ErrUsage) {
+		if errors.Is(err, record.ErrUsage) {
 			return nil // The run has its own reason to stop, and the next one meets this fault of the query.
 		}
 		if err != nil {

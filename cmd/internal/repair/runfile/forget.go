@@ -3,7 +3,7 @@ package runfile
 import (
 	"context"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/schema/bilingual"
@@ -38,7 +38,7 @@ func (r *fileRun) forgetExports(ctx context.Context) error {
 		return bilingual.Errorf(
 			"nothing was taken back: %s has recorded no export since it last approved or sent something",
 			"nada foi retirado: %s não registrou nenhuma exportação desde que aprovou ou enviou algo pela última vez",
-			r.file.Name).Because(replay.ErrState)
+			r.file.Name).Because(record.ErrState)
 	}
 	session.Report.Outcome = "done"
 	r.show.Report.Forgotten = steps

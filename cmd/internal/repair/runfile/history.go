@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
@@ -23,7 +23,7 @@ type histories struct {
 	// kindsLeftWithRows are the steps of groups that an approval of their rows has left out.
 	kindsLeftWithRows []string
 	// approvalsOfRows are the newest applies of those rows.
-	approvalsOfRows []*replay.Replay
+	approvalsOfRows []*record.Replay
 }
 
 func (r *fileRun) readHistories(ctx context.Context, list rowstore.List) (h histories, err error) {
@@ -46,7 +46,7 @@ func (r *fileRun) readHistories(ctx context.Context, list rowstore.List) (h hist
 		if err != nil {
 			return h, err
 		}
-		h.approvalsOfRows = []*replay.Replay{ofRows.plans.Last, ofRows.canaries.Last}
+		h.approvalsOfRows = []*record.Replay{ofRows.plans.Last, ofRows.canaries.Last}
 		for _, kind := range ofRows.leftOut().Kinds {
 			if r.planner.Record.Steps[kind].Per != "" {
 				h.kindsLeftWithRows = append(h.kindsLeftWithRows, kind)
@@ -54,7 +54,7 @@ func (r *fileRun) readHistories(ctx context.Context, list rowstore.List) (h hist
 		}
 	}
 	for _, of := range []*repair.History{&h.plans, &h.canaries} {
-		if of.Simulation == nil || of.Simulation.State != replay.Done {
+		if of.Simulation == nil || of.Simulation.State != record.Done {
 			continue
 		}
 		// A purge may have removed the simulation's list of effects, to which an approval is bound. Such a simulation
@@ -74,14 +74,14 @@ func (r *fileRun) nameOfCanary(list rowstore.List) string {
 	return r.planner.NameOf(list) + ".canary"
 }
 
-func (h histories) unfinished() []replay.Replay {
+func (h histories) unfinished() []record.Replay {
 	return slices.Concat(h.canaries.Unfinished, h.plans.Unfinished)
 }
 
 // leftOut returns what the approvals have left out. Whoever names such a row in a redo asks for it after all.
-func (h histories) leftOut() replay.Exclusion {
+func (h histories) leftOut() record.Exclusion {
 	isNamed := func(key string) bool { return slices.Contains(h.namedKeys, key) }
-	return replay.Exclusion{
+	return record.Exclusion{
 		Orders: slices.DeleteFunc(slices.Concat(h.plans.LeftOut.Orders, h.canaries.LeftOut.Orders), isNamed),
 		Kinds:  slices.Concat(h.plans.LeftOut.Kinds, h.canaries.LeftOut.Kinds, h.kindsLeftWithRows),
 	}
@@ -89,12 +89,12 @@ func (h histories) leftOut() replay.Exclusion {
 
 // wasApprovedWith reports whether the file of one of the newest approvals had a step.
 func (h histories) wasApprovedWith(kind string) bool {
-	hasStep := func(apply *replay.Replay) bool { return apply != nil && apply.Rules[kind].IsStep }
+	hasStep := func(apply *record.Replay) bool { return apply != nil && apply.Rules[kind].IsStep }
 	return hasStep(h.plans.Last) || hasStep(h.canaries.Last) || slices.ContainsFunc(h.approvalsOfRows, hasStep)
 }
 
 // openCanary returns the newest canary, unless the rest has followed it.
-func (h histories) openCanary() *replay.Replay {
+func (h histories) openCanary() *record.Replay {
 	canary := h.canaries.Last
 	if canary == nil || (h.plans.Last != nil && h.plans.Last.CreatedAt.After(canary.CreatedAt)) {
 		return nil
@@ -104,7 +104,7 @@ func (h histories) openCanary() *replay.Replay {
 
 // waitingCanary returns the simulation of a plan's canary while nobody has approved it. The canary of an earlier plan
 // does not count, because whoever asked for it has not seen this plan.
-func (h histories) waitingCanary(plan replay.Replay) *replay.Replay {
+func (h histories) waitingCanary(plan record.Replay) *record.Replay {
 	canary := h.canaries.Simulation
 	if canary == nil || !canary.CreatedAt.After(plan.CreatedAt) {
 		return nil
@@ -113,14 +113,14 @@ func (h histories) waitingCanary(plan replay.Replay) *replay.Replay {
 }
 
 // hasSameFile reports whether a replay of a history has the file and its functions as they are now.
-func (r *fileRun) hasSameFile(of repair.History, one replay.Replay) bool {
+func (r *fileRun) hasSameFile(of repair.History, one record.Replay) bool {
 	plan := cmp.Or(one.Simulation, one.ID)
 	return len(r.session.Opened.Differences(one)) == 0 && !of.HasOtherFunctions(plan, r.planner.Functions)
 }
 
 // isCurrent reports whether a finished simulation has the file as it is now, and is newer than a change of its events.
-func (r *fileRun) isCurrent(simulation *replay.Replay, of repair.History, changedAt time.Time) bool {
-	return simulation != nil && simulation.State == replay.Done && simulation.CreatedAt.After(changedAt) &&
+func (r *fileRun) isCurrent(simulation *record.Replay, of repair.History, changedAt time.Time) bool {
+	return simulation != nil && simulation.State == record.Done && simulation.CreatedAt.After(changedAt) &&
 		r.hasSameFile(of, *simulation)
 }
 

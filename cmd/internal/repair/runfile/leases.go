@@ -5,7 +5,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -20,7 +20,7 @@ const shortenLeasesSQL = `
 
 // shortenLeases lets the calls that a crash has left open be repeated once their time-out has passed. That is safe only
 // at a provider which tells a repeat that the first request still runs, so any other step keeps its whole lease.
-func (r *fileRun) shortenLeases(ctx context.Context, apply replay.Replay) error {
+func (r *fileRun) shortenLeases(ctx context.Context, apply record.Replay) error {
 	if !r.session.Role.Sends || session.IsInUse(apply) {
 		return nil
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/base/export"
-	"reprise.dev/reprise/batch/events/mapping"
+	"reprise.dev/reprise/batch/exports/exportfile"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/repair/file"
@@ -50,7 +50,7 @@ func (r *fileRun) ignoreExport() {
 	}
 	given := &r.session.Options
 	given.Sent = nil
-	given.Meanings = mapping.Meanings{}
+	given.Meanings = exportfile.Meanings{}
 	given.Reading = flags.Export{}
 	given.IsSentComplete = false
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
@@ -29,8 +29,8 @@ type listPass struct {
 	// canary is what has become of the open canary, if there is one.
 	canary           counts.Canary
 	hasShownCanary   bool
-	canarySimulation replay.Replay
-	simulation       replay.Replay
+	canarySimulation record.Replay
+	simulation       record.Replay
 	findings         []slips.Finding
 	agreements       []agreement
 	// coveredKinds are those that the export of an earlier approval has covered for these rows.
@@ -210,25 +210,25 @@ func (r *fileRun) canaryRows() int { return int(min(r.session.Canary, 1000)) }
 // cancelAbandonedSimulation cancels a history's simulation if that is not done and no process works on it. It would
 // otherwise stay in the queue, or among the problems of the status.
 func (r *fileRun) cancelAbandonedSimulation(ctx context.Context, of repair.History) error {
-	if earlier := of.Simulation; earlier != nil && earlier.State != replay.Done && !repair.IsAttended(*earlier) {
+	if earlier := of.Simulation; earlier != nil && earlier.State != record.Done && !repair.IsAttended(*earlier) {
 		return r.session.Cancel(ctx, earlier.ID)
 	}
 	return nil
 }
 
 // simulate returns an ended simulation of a scope.
-func (p *listPass) simulate(ctx context.Context, of repair.History, scope replay.Scope) (replay.Replay, error) {
+func (p *listPass) simulate(ctx context.Context, of repair.History, scope record.Scope) (record.Replay, error) {
 	session := p.Session
 	if err := p.run.cancelAbandonedSimulation(ctx, of); err != nil {
-		return replay.Replay{}, err
+		return record.Replay{}, err
 	}
-	request := replay.Request{ID: of.NextID, Handler: p.run.file.Name, Scope: scope}
+	request := record.Request{ID: of.NextID, Handler: p.run.file.Name, Scope: scope}
 	// Several partitions would all ask a provider at once, and their readings would get old while they wait to send.
 	// Rows that may change each other must not be written by several processes at once either.
 	if p.KeepsSequence() || len(p.run.file.Reads) > 0 || p.run.file.OwnWrites().ReachesOthers {
 		request.Partitions = 1
 	}
-	var queued replay.Replay
+	var queued record.Replay
 	err := session.Noted(ctx, func() (err error) {
 		queued, err = session.Opened.Queue(ctx, request)
 		return err
@@ -237,7 +237,7 @@ func (p *listPass) simulate(ctx context.Context, of repair.History, scope replay
 		return queued, err
 	}
 	ended, err := session.Work(ctx, queued)
-	if err == nil && ended.State != replay.Done && ended.State != replay.Partial {
+	if err == nil && ended.State != record.Done && ended.State != record.Partial {
 		return ended, session.EndedEarly(ctx, ended)
 	}
 	return ended, err
@@ -298,7 +298,7 @@ func (p *listPass) showAndJudge(ctx context.Context) (err error) {
 		return err
 	}
 	facts.isShown = true
-	facts.isIncomplete = p.simulation.State != replay.Done
+	facts.isIncomplete = p.simulation.State != record.Done
 	facts.hasUnseenSteps = len(p.unseenSteps()) > 0
 	facts.needsSecondPerson = p.Session.NeedsSecondPerson(p.simulation)
 	facts.hasColleaguesCanary = p.hasColleaguesCanary()
@@ -316,7 +316,7 @@ func (p *listPass) showPlan(ctx context.Context) error {
 	p.run.show.Report.Planned = p.Tally.Steps
 	differing := p.simulation.Summary.AllEffects().Differs
 	hasNoNewExport := len(session.Sent) == 0 || p.isAgreedInEarlierRound()
-	isAsShown := hasNoNewExport && p.simulation.State == replay.Done && differing == 0
+	isAsShown := hasNoNewExport && p.simulation.State == record.Done && differing == 0
 	isRedone := p.run.hasAgreedToRedo && p.isAgreed() && p.List == rowstore.Rows
 	if p.isAgreed() && isAsShown && (isRedone || (!session.Verbose && !session.JSON)) {
 		return nil

@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
@@ -82,7 +82,7 @@ func (r *fileRun) proveUndo(ctx context.Context, facts *needs.Facts) error {
 	facts.Undo.IsOfSomeRows = r.choice.IsGiven()
 	facts.Undo.WasAtRest = r.wasAtRest
 	survey, _, err := r.countRows(ctx)
-	if errors.Is(err, replay.ErrUsage) {
+	if errors.Is(err, record.ErrUsage) {
 		r.session.Warn(text.Text{"the account was not renewed: %s", "a conta não foi renovada: %s"}, err)
 	} else if err != nil {
 		return err
@@ -122,7 +122,7 @@ func (r *fileRun) readOwed(ctx context.Context, lists []needs.ListFacts) error {
 	return db.LongTx(ctx, r.session.Pool, func(tx pgx.Tx) (err error) {
 		for i, list := range r.lists() {
 			if scope, isEmpty := r.planner.ScopeOf(list); err == nil && !isEmpty && !lists[i].Tally.IsOpen() {
-				lists[i].Owed, err = repair.Owed(ctx, tx, replay.Replay{Handler: r.file.Name, Scope: scope})
+				lists[i].Owed, err = repair.Owed(ctx, tx, record.Replay{Handler: r.file.Name, Scope: scope})
 			}
 		}
 		return err
@@ -131,7 +131,7 @@ func (r *fileRun) readOwed(ctx context.Context, lists []needs.ListFacts) error {
 
 // noteRestated records the effects that ran under another statement, so that "replay acknowledge" finds them without
 // the file.
-func (r *fileRun) noteRestated(ctx context.Context, all []replay.Restated) error {
+func (r *fileRun) noteRestated(ctx context.Context, all []record.Restated) error {
 	return db.InTx(ctx, r.session.Pool, func(tx pgx.Tx) error {
 		for _, list := range []rowstore.List{rowstore.Rows, rowstore.Groups} {
 			for _, name := range []string{r.planner.NameOf(list), r.nameOfCanary(list)} {

@@ -3,8 +3,8 @@ package runfile
 import (
 	"context"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
@@ -32,7 +32,7 @@ func (r *fileRun) finishActiveApply(ctx context.Context) error {
 			return err
 		}
 		for i, apply := range of.unfinished() {
-			if apply.State == replay.Partial || apply.State == replay.Failed {
+			if apply.State == record.Partial || apply.State == record.Failed {
 				continue
 			}
 			if err := r.resume(ctx, list, of, apply, i < len(of.canaries.Unfinished)); err != nil {
@@ -56,13 +56,13 @@ func (r *fileRun) selectionOf(ctx context.Context, list rowstore.List) (planner.
 	return r.chosenRows, nil
 }
 
-func (r *fileRun) readApplyFacts(ctx context.Context, list rowstore.List, of histories, apply replay.Replay) (
+func (r *fileRun) readApplyFacts(ctx context.Context, list rowstore.List, of histories, apply record.Replay) (
 	facts applyFacts, err error,
 ) {
 	facts = applyFacts{
 		mayAct: r.session.MayAct(), lacksSecret: r.lackingSecrets() != nil, isAsked: r.session.IsAsked(),
 		awaitsRecovery:   r.session.Role.AwaitsRecovery,
-		isPaused:         apply.State == replay.Paused,
+		isPaused:         apply.State == record.Paused,
 		isOfOtherCommand: list.IsUndo() != r.options.Undo,
 		hasOtherFile:     !r.hasSameFile(of.plans, apply) || !r.hasSameFile(of.canaries, apply),
 	}
@@ -73,7 +73,7 @@ func (r *fileRun) readApplyFacts(ctx context.Context, list rowstore.List, of his
 	return facts, err
 }
 
-func (r *fileRun) resume(ctx context.Context, list rowstore.List, of histories, apply replay.Replay,
+func (r *fileRun) resume(ctx context.Context, list rowstore.List, of histories, apply record.Replay,
 	isCanary bool,
 ) error {
 	session := r.session
@@ -127,7 +127,7 @@ func (r *fileRun) resume(ctx context.Context, list rowstore.List, of histories, 
 }
 
 // checkApply returns the doubts that have come up since an apply was approved, and that nobody has accepted.
-func (r *fileRun) checkApply(ctx context.Context, list rowstore.List, apply replay.Replay) ([]slips.Finding, error) {
+func (r *fileRun) checkApply(ctx context.Context, list rowstore.List, apply record.Replay) ([]slips.Finding, error) {
 	if _, err := r.recallAnswers(ctx, list); err != nil {
 		return nil, err
 	}
@@ -161,7 +161,7 @@ func (r *fileRun) checkApply(ctx context.Context, list rowstore.List, apply repl
 	return detecting.OfInterruptedApply(ctx)
 }
 
-func (r *fileRun) stopAtApply(stop action, apply replay.Replay) error {
+func (r *fileRun) stopAtApply(stop action, apply record.Replay) error {
 	session := r.session
 	cancellation := "reprise replay cancel " + apply.ID
 	name := r.nameOfApply(apply)
@@ -198,7 +198,7 @@ func (r *fileRun) stopAtApply(stop action, apply replay.Replay) error {
 }
 
 // nameOfApply returns the words with which a sentence about an apply begins.
-func (r *fileRun) nameOfApply(apply replay.Replay) string {
+func (r *fileRun) nameOfApply(apply record.Replay) string {
 	if r.session.Verbose {
 		return apply.ID
 	}
@@ -206,9 +206,9 @@ func (r *fileRun) nameOfApply(apply replay.Replay) string {
 }
 
 // showProgress says how far an apply is. One that waits for its first run has no counts yet, and is not stalled.
-func (r *fileRun) showProgress(ctx context.Context, apply replay.Replay) error {
+func (r *fileRun) showProgress(ctx context.Context, apply record.Replay) error {
 	out := r.session.Out
-	if apply.State == replay.Queued && apply.StartedAt == nil {
+	if apply.State == record.Queued && apply.StartedAt == nil {
 		out.Line(text.Text{"A plan is approved by %s, and has not begun.", "Um plano foi aprovado por %s, e não começou."},
 			apply.ApprovedBy)
 		return nil

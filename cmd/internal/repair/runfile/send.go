@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
@@ -19,7 +19,7 @@ import (
 )
 
 // approve makes sure that the events are still those that this run has shown, and works their apply.
-func (p *listPass) approve(ctx context.Context, simulation replay.Replay, leftOut replay.Exclusion) error {
+func (p *listPass) approve(ctx context.Context, simulation record.Replay, leftOut record.Exclusion) error {
 	planner := p.run.planner
 	if err := planner.NoteVanishedRows(ctx); err != nil {
 		return err
@@ -27,7 +27,7 @@ func (p *listPass) approve(ctx context.Context, simulation replay.Replay, leftOu
 	if err := planner.CheckUnchanged(ctx, p.List); err != nil {
 		return err
 	}
-	isGone := func(kind string) bool { return simulation.Rules[kind].Mode != replay.ModeApply }
+	isGone := func(kind string) bool { return simulation.Rules[kind].Mode != record.ModeApply }
 	leftOut.Kinds = slices.DeleteFunc(leftOut.Kinds, isGone)
 	if scope := simulation.Scope.Orders; len(scope) > 0 {
 		leftOut.Orders = slices.DeleteFunc(leftOut.Orders, func(key string) bool {
@@ -35,7 +35,7 @@ func (p *listPass) approve(ctx context.Context, simulation replay.Replay, leftOu
 		})
 	}
 	apply, err := service.Service{Store: p.Session.Opened, App: p.Session.App}.ApproveAs(ctx,
-		replay.Approval{Simulation: simulation.ID, LeftOut: leftOut, Accepted: p.Session.Answers()})
+		record.Approval{Simulation: simulation.ID, LeftOut: leftOut, Accepted: p.Session.Answers()})
 	if err != nil {
 		return err
 	}
@@ -132,9 +132,9 @@ func (p *listPass) approveCanary(ctx context.Context) error {
 }
 
 // watchCanary approves the simulation of a canary, and notes how it has gone.
-func (p *listPass) watchCanary(ctx context.Context, simulation replay.Replay) error {
+func (p *listPass) watchCanary(ctx context.Context, simulation record.Replay) error {
 	err := p.watchRows(ctx, simulation.Scope.Orders, func() error {
-		return p.approve(ctx, simulation, replay.Exclusion{Kinds: p.past.leftOut().Kinds})
+		return p.approve(ctx, simulation, record.Exclusion{Kinds: p.past.leftOut().Kinds})
 	})
 	p.facts.hasGoodCanary = p.canary.IsGood
 	p.facts.hasBadCanary = !p.canary.IsGood
@@ -142,7 +142,7 @@ func (p *listPass) watchCanary(ctx context.Context, simulation replay.Replay) er
 }
 
 // currentCanary returns the canary that an earlier run has simulated, or nil if that does not fit the shown plan.
-func (p *listPass) currentCanary() *replay.Replay {
+func (p *listPass) currentCanary() *record.Replay {
 	earlier := p.past.waitingCanary(p.simulation)
 	isCurrent := p.run.isCurrent(earlier, p.past.canaries, p.run.planner.ChangedAt(p.List))
 	if !isCurrent || earlier.Partitions != p.simulation.Partitions {
@@ -161,7 +161,7 @@ func (p *listPass) planCanary(ctx context.Context) error {
 	if err != nil || p.facts.isCanaryLeft {
 		return err
 	}
-	var simulation replay.Replay
+	var simulation record.Replay
 	if earlier := p.currentCanary(); earlier != nil && slices.Equal(earlier.Scope.Orders, keys) {
 		simulation = *earlier
 	} else {

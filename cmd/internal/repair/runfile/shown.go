@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
@@ -143,7 +143,7 @@ func (p *listPass) departs(ctx context.Context) (bool, error) {
 }
 
 // isOfColleague reports whether two people are needed, and the other one has asked for a simulation, which may be nil.
-func (p *listPass) isOfColleague(simulation *replay.Replay) bool {
+func (p *listPass) isOfColleague(simulation *record.Replay) bool {
 	return simulation != nil && p.Session.HasFourEyes() && !p.Session.NeedsSecondPerson(*simulation)
 }
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/file"
@@ -22,7 +22,7 @@ import (
 // nameRepeats notes the steps that may have happened under another name.
 func (p *listPass) nameRepeats(repeats []planner.Repeat) (mayRepeat bool) {
 	session := p.Session
-	approval := p.run.show.WithFile("replay approve " + p.simulation.ID + " --accept " + replay.AcceptStop)
+	approval := p.run.show.WithFile("replay approve " + p.simulation.ID + " --accept " + record.AcceptStop)
 	for _, repeat := range repeats {
 		if !repeat.IsEqual {
 			continue
@@ -115,7 +115,7 @@ func (p *listPass) stopAtOpenUndo(ctx context.Context) error {
 }
 
 func (p *listPass) stopAtSequence(context.Context) error {
-	return p.Session.Stop(needs.OutOfSequence, 0, p.run.show.WithFile("replay approve "+p.simulation.ID+" --accept "+replay.AcceptStop), text.Text{
+	return p.Session.Stop(needs.OutOfSequence, 0, p.run.show.WithFile("replay approve "+p.simulation.ID+" --accept "+record.AcceptStop), text.Text{
 		"Rows leave in the sequence in which they were first planned, and the query now has them in another. Nothing was " +
 			"sent. Narrow rows to those that have to go first, and widen it afterwards. If the sequence does not matter, " +
 			"approve the plan, and run this command again.",
@@ -145,7 +145,7 @@ func (p *listPass) stopAtFailedRows(ctx context.Context) error {
 }
 
 func (p *listPass) stopAtReplacedSteps() error {
-	approval := p.ApprovalWithout(p.Tally.KeysOfReplaced, " --accept "+replay.AcceptRepeat)
+	approval := p.ApprovalWithout(p.Tally.KeysOfReplaced, " --accept "+record.AcceptRepeat)
 	return p.Session.Stop(needs.Simulation, 0, approval, text.Text{
 		"Some rows have had a step that the file no longer gives them, and would now get another. Nothing was sent. " +
 			"Approve the plan, with --without-order for each row that it would pay twice, and run this command again.",

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
@@ -28,7 +28,7 @@ func (r *fileRun) withdrawUnwanted(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		waits := func(apply replay.Replay) bool {
+		waits := func(apply record.Replay) bool {
 			return apply.Summary != nil && apply.Summary.AllEffects().Waiting > 0
 		}
 		hasUnwanted = hasUnwanted || slices.ContainsFunc(of.unfinished(), waits)
@@ -85,7 +85,7 @@ func (r *fileRun) closeUndoneApplies(ctx context.Context) error {
 // cancelOvertaken cancels the applies of a list that have ended as partial or failed. It reads the history again after
 // each cancel, because an apply that the cancelled one had made up for counts as unfinished once more.
 func (r *fileRun) cancelOvertaken(ctx context.Context, list rowstore.List) error {
-	hasEnded := func(apply replay.Replay) bool { return apply.State == replay.Partial || apply.State == replay.Failed }
+	hasEnded := func(apply record.Replay) bool { return apply.State == record.Partial || apply.State == record.Failed }
 	for r.session.MayAct() {
 		of, err := r.readHistories(ctx, list)
 		if err != nil {

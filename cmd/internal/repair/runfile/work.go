@@ -5,8 +5,8 @@ import (
 	"context"
 	"slices"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
@@ -18,7 +18,7 @@ import (
 type applyWork struct {
 	run   *fileRun
 	list  rowstore.List
-	apply replay.Replay
+	apply record.Replay
 	facts workFacts
 	// openNames are the findings of its statements that nobody has accepted.
 	openNames []slips.Name
@@ -28,7 +28,7 @@ type applyWork struct {
 }
 
 // workApply works an apply to its end.
-func (r *fileRun) workApply(ctx context.Context, list rowstore.List, apply replay.Replay) (err error) {
+func (r *fileRun) workApply(ctx context.Context, list rowstore.List, apply record.Replay) (err error) {
 	w := &applyWork{
 		run: r, list: list, apply: apply,
 		facts: workFacts{maySend: r.session.Role.Sends, saysYes: r.session.Yes},
@@ -73,8 +73,8 @@ func (w *applyWork) send(ctx context.Context) (err error) {
 	}
 	r.session.Throttle.Keep(w.apply.Throttle)
 	w.facts.isWorked = true
-	w.facts.hasEnded = w.apply.State == replay.Done || w.apply.State == replay.Partial
-	if w.apply.State == replay.Failed {
+	w.facts.hasEnded = w.apply.State == record.Done || w.apply.State == record.Partial
+	if w.apply.State == record.Failed {
 		findings := r.showStatementFindings()
 		w.openNames = r.session.OpenNames(findings)
 		if w.openNames == nil {

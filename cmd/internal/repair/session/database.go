@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
@@ -70,7 +70,7 @@ func (s *Session) offerMigration(ctx context.Context) error {
 			`a plan needs Reprise's tables, and a migration would change schema %s, which is in use: `+
 				`run "reprise migrate" first, or use a terminal`,
 			`um plano precisa das tabelas do Reprise, e uma migração mudaria o schema %s, que está em uso: `+
-				`execute "reprise migrate" antes, ou use um terminal`, place).Because(replay.ErrNotAllowed)
+				`execute "reprise migrate" antes, ou use um terminal`, place).Because(record.ErrNotAllowed)
 	}
 	if err != nil {
 		return err

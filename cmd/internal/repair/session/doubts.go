@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/events/mapping"
+	"reprise.dev/reprise/batch/exports/exportfile"
 	"reprise.dev/reprise/batch/exports/seed"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
@@ -24,7 +24,7 @@ import (
 // like any other that the run does not raise.
 func (s *Session) checkAccepted() error {
 	for _, name := range s.Accepted {
-		if !replay.IsQuestion(name) && !slips.IsName(name) {
+		if !record.IsQuestion(name) && !slips.IsName(name) {
 			return exit.AsUsage(bilingual.Errorf(
 				"--accept %q: write the name of a warning, such as edit, repeat or overtaken, or one of %v",
 				"--accept %q: escreva o nome de um aviso, como edit, repeat ou overtaken, ou um de %v",
@@ -124,7 +124,7 @@ func (s *Session) StopAtFindings(names []slips.Name) error {
 func (s *Session) settleExportColumns(ctx context.Context, export seed.Report) error {
 	var findings []slips.Finding
 	var named []string
-	doubt := func(name slips.Name, columns []mapping.UnclearColumn) {
+	doubt := func(name slips.Name, columns []exportfile.UnclearColumn) {
 		for _, column := range columns {
 			if !column.TellsNoOutcome() && !slices.Contains(named, column.Column) {
 				named = append(named, column.Column)

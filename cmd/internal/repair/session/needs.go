@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -39,15 +39,15 @@ func (s *Session) Stop(kind needs.Kind, count int64, next string, what text.Text
 func (s *Session) Exit() error { return exit.Silent(s.Report.Needs.ExitCode()) }
 
 // EndedEarly ends the run with a replay that has failed, or that somebody has paused or cancelled.
-func (s *Session) EndedEarly(ctx context.Context, one replay.Replay) error {
-	if err := service.PrintReplay(ctx, s.App, one, replay.Activity(one.State)); err != nil {
+func (s *Session) EndedEarly(ctx context.Context, one record.Replay) error {
+	if err := service.PrintReplay(ctx, s.App, one, record.Activity(one.State)); err != nil {
 		return err
 	}
 	kind := needs.Replay
 	switch one.State {
-	case replay.Failed:
+	case record.Failed:
 		kind = needs.FailedReplay
-	case replay.Paused, replay.Cancelled:
+	case record.Paused, record.Cancelled:
 		kind = needs.HaltedReplay
 	}
 	return s.Stop(kind, 0, "reprise replay show "+one.ID, text.Text{

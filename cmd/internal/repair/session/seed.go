@@ -13,7 +13,7 @@ import (
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/exports/seed"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
@@ -43,7 +43,7 @@ func (s *Session) SeedOptions() (o seed.Options, err error) {
 
 // SeedScope records in the ledger what the files of --sent show as sent. If that fails, it marks the repair's earlier
 // plans, so that nobody approves one without learning of the export.
-func (s *Session) SeedScope(ctx context.Context, scope replay.Scope) error {
+func (s *Session) SeedScope(ctx context.Context, scope record.Scope) error {
 	err := s.recordExport(ctx, scope)
 	isInterruptedEarly := ctx.Err() != nil && !s.exportShowsSentEffects()
 	if err != nil && !isInterruptedEarly {
@@ -54,7 +54,7 @@ func (s *Session) SeedScope(ctx context.Context, scope replay.Scope) error {
 
 // recordExport reads the files once to count, and then again to record. Nothing may be recorded while a question is
 // open, and a ledger with only a part of an export would look seeded to a later run that lacks --sent.
-func (s *Session) recordExport(ctx context.Context, scope replay.Scope) error {
+func (s *Session) recordExport(ctx context.Context, scope record.Scope) error {
 	o, err := s.SeedOptions()
 	if err != nil {
 		return err

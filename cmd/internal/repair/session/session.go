@@ -10,14 +10,14 @@ import (
 	"io"
 	"time"
 
-	"reprise.dev/reprise/batch/events/mapping"
 	"reprise.dev/reprise/batch/events/source"
+	"reprise.dev/reprise/batch/exports/exportfile"
 	"reprise.dev/reprise/batch/exports/seed"
 	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
@@ -32,12 +32,12 @@ import (
 
 // Options are what the command line says about a repair.
 type Options struct {
-	Request     replay.Request
+	Request     record.Request
 	Scope       flags.Scope
 	Finding     string // It names a change, a check or a repair file.
 	Sent        []string
 	SentZone    string
-	Meanings    mapping.Meanings
+	Meanings    exportfile.Meanings
 	Reading     flags.Export
 	NothingSent bool
 	Yes         bool
@@ -84,9 +84,9 @@ type Report struct {
 	Outcome  string                  // "planned", "done", "nothing-to-do" or "stopped"
 	Sources  []source.Report         `json:",omitempty"`
 	Seed     *seed.Report            `json:",omitempty"`
-	Plan     *replay.ApprovalPreview `json:",omitempty"`
+	Plan     *record.ApprovalPreview `json:",omitempty"`
 	Requests []service.TriedRequest  `json:",omitempty"`
-	Apply    *replay.Replay          `json:",omitempty"`
+	Apply    *record.Replay          `json:",omitempty"`
 	Answers  []repair.Answer         `json:",omitempty"` // to the canary
 	Proof    *past.Report            `json:",omitempty"`
 	Warnings []string                `json:",omitempty"` // beside those of the plan
@@ -127,7 +127,7 @@ func (s *Session) RunAndReport(ctx context.Context, run func(context.Context) er
 func (s *Session) CheckCommonFlags() error {
 	switch {
 	case s.Canary < 0:
-		return message.Refuse(message.BadLimit(s.Canary), replay.ErrUsage)
+		return message.Refuse(message.BadLimit(s.Canary), record.ErrUsage)
 	case len(s.Sent) == 0 && len(s.Meanings.Sent)+len(s.Meanings.NotSent) > 0:
 		return exit.AsUsage(bilingual.New("--sent-if and --not-sent explain the files of --sent: name one",
 			"--sent-if e --not-sent explicam os arquivos de --sent: informe um"))
@@ -198,6 +198,6 @@ func (s *Session) HasFourEyes() bool {
 	return (s.Role.FourEyes || s.Config.Review.FourEyes) && !s.NeedsAgreements()
 }
 
-func (s *Session) NeedsSecondPerson(of replay.Replay) bool {
+func (s *Session) NeedsSecondPerson(of record.Replay) bool {
 	return s.HasFourEyes() && of.RequestedBy == s.Role.Name
 }

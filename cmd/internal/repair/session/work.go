@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/base/process"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/ledger/sleep"
@@ -16,8 +16,8 @@ import (
 const Poll = time.Second / 2
 
 // Work runs a replay to its end, with progress. If a runner has taken it up first, it watches that one.
-func (s *Session) Work(ctx context.Context, one replay.Replay) (replay.Replay, error) {
-	if one.State == replay.Done {
+func (s *Session) Work(ctx context.Context, one record.Replay) (record.Replay, error) {
+	if one.State == record.Done {
 		return one, nil
 	}
 	// An engine stops with its replay, so each replay gets a new one.
@@ -28,13 +28,13 @@ func (s *Session) Work(ctx context.Context, one replay.Replay) (replay.Replay, e
 	runner.Sources(s.Config.OpenSources(s.Pool, s.Log))
 	line := s.StatusLine()
 	defer line.Done()
-	watch := func(p replay.Progress) { line.Show(s.ProgressLine(p)) }
+	watch := func(p record.Progress) { line.Show(s.ProgressLine(p)) }
 	for {
 		ended, refusal := runner.Replay(ctx, one.ID, watch)
 		if refusal == nil {
 			return ended, nil
 		}
-		if !errors.Is(refusal, replay.ErrHeld) {
+		if !errors.Is(refusal, record.ErrHeld) {
 			return one, refusal
 		}
 		if !sleep.For(ctx, Poll) {
@@ -55,7 +55,7 @@ func (s *Session) Work(ctx context.Context, one replay.Replay) (replay.Replay, e
 
 // ProgressLine returns the line that shows a replay's progress. For a repair file it has the repair's name, because the
 // replay's id means nothing to a reader.
-func (s *Session) ProgressLine(progress replay.Progress) string {
+func (s *Session) ProgressLine(progress record.Progress) string {
 	if s.IsOfFile && !s.Verbose {
 		progress.Replay.ID = progress.Replay.Handler
 	}
@@ -68,9 +68,9 @@ func (s *Session) Cancel(ctx context.Context, id string) error {
 
 // IsInUse reports whether another process may be at work on a replay. Its open calls are then under way, and not left
 // by a crash.
-func IsInUse(one replay.Replay) bool { return one.Holder != "" && !process.IsDead(one.Holder) }
+func IsInUse(one record.Replay) bool { return one.Holder != "" && !process.IsDead(one.Holder) }
 
-func (s *Session) TellOfOpenCalls(apply replay.Replay, reserved repair.Reservations) {
+func (s *Session) TellOfOpenCalls(apply record.Replay, reserved repair.Reservations) {
 	if reserved.Open > 0 && !IsInUse(apply) {
 		s.Out.Line(text.Text{
 			"%s {call has|calls have} no recorded result, as after a crash. The repair waits for the lease, at most " +
@@ -82,7 +82,7 @@ func (s *Session) TellOfOpenCalls(apply replay.Replay, reserved repair.Reservati
 }
 
 // FailedEvents counts what a replay lists as failures.
-func FailedEvents(of replay.Replay) int64 {
+func FailedEvents(of record.Replay) int64 {
 	if of.Summary == nil {
 		return 0
 	}

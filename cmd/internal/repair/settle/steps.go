@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
@@ -214,11 +214,11 @@ func (a *Asker) record(ctx context.Context, data service.Service, decisions []le
 	for i, decision := range decisions {
 		line.Show(out.Say(text.Text{"deciding: %s of %s", "decidindo: %s de %s"}, i, len(decisions)))
 		refusal, err := guard(decision)
-		var record ledger.DecisionRecord
+		var recorded ledger.DecisionRecord
 		if refusal == nil && err == nil {
-			record, err = data.Decide(ctx, decision)
+			recorded, err = data.Decide(ctx, decision)
 		}
-		if ledger.DecisionRefused(err) || errors.Is(err, replay.ErrState) || errors.Is(err, replay.ErrNotAllowed) {
+		if ledger.DecisionRefused(err) || errors.Is(err, record.ErrState) || errors.Is(err, record.ErrNotAllowed) {
 			refusal = err
 		} else if err != nil {
 			line.Done()
@@ -228,14 +228,14 @@ func (a *Asker) record(ctx context.Context, data service.Service, decisions []le
 		// again.
 		isOutdated := errors.Is(refusal, ledger.ErrStale) || errors.Is(refusal, ledger.ErrNotUncertain)
 		a.isDecided[decision.Key] = refusal == nil || isOutdated
-		a.answers.HasDecisions = a.answers.HasDecisions || isOutdated || (refusal == nil && !record.Requested)
+		a.answers.HasDecisions = a.answers.HasDecisions || isOutdated || (refusal == nil && !recorded.Requested)
 		switch {
 		case refusal != nil && failed == 0:
 			firstRefusal = refusal
 			failed++
 		case refusal != nil:
 			failed++
-		case record.Requested:
+		case recorded.Requested:
 			requested++
 		default:
 			decided++

@@ -7,7 +7,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
@@ -37,7 +37,7 @@ func (p *Plan) Counted(n int64) string {
 }
 
 // NameFailedRows prints why the first steps of a replay cannot be sent.
-func (r *Printer) NameFailedRows(ctx context.Context, of replay.Replay) error {
+func (r *Printer) NameFailedRows(ctx context.Context, of record.Replay) error {
 	const most = 10
 	if session.FailedEvents(of) == 0 {
 		return nil
