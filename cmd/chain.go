@@ -6,7 +6,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/ledger/chain"
@@ -79,7 +78,7 @@ func newChainCheck(a *app.App) *cobra.Command {
 				)
 			}
 			out := a.Sheet()
-			out.Line(text.Text{"the seal is good; %s", "o selo confere; %s"}, out.Chain(report))
+			out.Line(bilingual.Text{"the seal is good; %s", "o selo confere; %s"}, out.Chain(report))
 			return nil
 		},
 	}
@@ -97,7 +96,7 @@ func wholeChain(a *app.App, cmd *cobra.Command, head string) (chain.Report, erro
 	report, err := l.VerifyChain(cmd.Context(), head)
 	if err == nil && !report.OK() {
 		out := a.Sheet()
-		fmt.Fprintln(cmd.ErrOrStderr(), out.Say(text.Text{"decisions: %s", "decisões: %s"}, out.Chain(report)))
+		fmt.Fprintln(cmd.ErrOrStderr(), out.Say(bilingual.Text{"decisions: %s", "decisões: %s"}, out.Chain(report)))
 		return report, exit.Silent(exit.Partial)
 	}
 	return report, err

@@ -70,15 +70,15 @@ func newChangeList(a *app.App) *cobra.Command {
 				return console.PrintJSON(cmd.OutOrStdout(), list)
 			}
 			if len(list) == 0 {
-				a.Sheet().Line(text.Text{"no versions to list", "nenhuma versão a listar"})
+				a.Sheet().Line(bilingual.Text{"no versions to list", "nenhuma versão a listar"})
 				return nil
 			}
-			heading := []text.Text{
+			heading := []bilingual.Text{
 				{"CHANGE", "MUDANÇA"}, {"HANDLER", "MANIPULADOR"}, {"SEEN", "VISTA"}, text.ColState, {"DIFFERED", "DIFERIAM"},
 			}
 			statesVersions := slices.ContainsFunc(list, func(c change.Change) bool { return c.StatedVersion != "" })
 			if statesVersions {
-				heading = append(heading, text.Text{"VERSION", "VERSÃO"})
+				heading = append(heading, bilingual.Text{"VERSION", "VERSÃO"})
 			}
 			rows := make([][]any, len(list))
 			for i, c := range list {
@@ -98,9 +98,9 @@ func newChangeList(a *app.App) *cobra.Command {
 func standing(c change.Change) any {
 	switch {
 	case c.Since == nil && c.State == change.Harmless:
-		return text.Text{"the first", "a primeira"}
+		return bilingual.Text{"the first", "a primeira"}
 	case c.ReplacedAt != nil && !c.State.Settled():
-		return text.Text{"replaced", "substituída"}
+		return bilingual.Text{"replaced", "substituída"}
 	}
 	return message.Word(c.State)
 }
@@ -111,7 +111,7 @@ func newChangeAccept(a *app.App) *cobra.Command {
 		line, out := a.StatusLine(), sheet.Sheet{Printer: a.Printer()}
 		defer line.Done()
 		err := st.Accept(ctx, seen, finding.Acceptance{Members: members, Note: note, Watch: func(keys int64) {
-			line.Show(out.Say(text.Text{"keeping the values of %s keys", "guardando os valores de %s chaves"}, keys))
+			line.Show(out.Say(bilingual.Text{"keeping the values of %s keys", "guardando os valores de %s chaves"}, keys))
 		}})
 		var lacksValues bool
 		if err == nil && a.Pool.QueryRow(ctx, service.LacksValuesSQL).Scan(&lacksValues) == nil && lacksValues {

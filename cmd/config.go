@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -63,19 +62,19 @@ func newConfig(a *app.App) *cobra.Command {
 			}
 			out := a.Sheet()
 			if c.Path == "" {
-				out.Line(text.Text{"no configuration file: defaults", "nenhum arquivo de configuração: valem os padrões"})
+				out.Line(bilingual.Text{"no configuration file: defaults", "nenhum arquivo de configuração: valem os padrões"})
 			} else {
-				out.Line(text.Text{"%s is fine", "%s está em ordem"}, c.Path)
+				out.Line(bilingual.Text{"%s is fine", "%s está em ordem"}, c.Path)
 			}
-			out.Line(text.Text{"database %s", "banco %s"}, database)
+			out.Line(bilingual.Text{"database %s", "banco %s"}, database)
 			for _, name := range slices.Sorted(maps.Keys(c.Handlers())) {
 				v := viewOf(c.Handlers()[name])
-				out.Line(text.Text{"handler %s: %s, by %s, state %s", "manipulador %s: %s, por %s, estado %s"}, v.Name,
+				out.Line(bilingual.Text{"handler %s: %s, by %s, state %s", "manipulador %s: %s, por %s, estado %s"}, v.Name,
 					strings.Join(v.Events, ", "), v.way(), v.table())
 			}
 			rules := c.Rules()
 			if len(rules) == 0 {
-				out.Line(text.Text{
+				out.Line(bilingual.Text{
 					"no kind of effect is configured: all are suppressed",
 					"nenhum tipo de efeito está configurado: todos são suprimidos",
 				})
@@ -83,26 +82,26 @@ func newConfig(a *app.App) *cobra.Command {
 			for _, kind := range slices.Sorted(maps.Keys(rules)) {
 				r := rules[kind]
 				if r.StoredAs != "" {
-					out.Line(text.Text{
+					out.Line(bilingual.Text{
 						"effects %s: stored and listed as %s", "efeitos %s: guardados e listados como %s",
 					}, kind, r.StoredAs)
 					continue
 				}
 				if c.Providers[r.Provider].Statement != "" {
-					out.Line(text.Text{"effects %s: %s, %s, provider %s, a statement", "efeitos %s: %s, %s, provedor %s, um comando"},
+					out.Line(bilingual.Text{"effects %s: %s, %s, provider %s, a statement", "efeitos %s: %s, %s, provedor %s, um comando"},
 						kind, message.Word(r.Mode), message.Word(r.When), r.Provider)
 					continue
 				}
-				out.Line(text.Text{
+				out.Line(bilingual.Text{
 					"effects %s: %s, %s, provider %s, on failure %s", "efeitos %s: %s, %s, provedor %s, em caso de falha %s",
 				}, kind, message.Word(r.Mode), message.Word(r.When), r.Provider, r.OnFailure)
 			}
 			showContracts(out, providers)
 			for _, n := range next {
-				out.Line(text.Text{"schedule %s (%s): next %s", "agendamento %s (%s): próximo disparo %s"}, n.Task, n.Spec, n.Next)
+				out.Line(bilingual.Text{"schedule %s (%s): next %s", "agendamento %s (%s): próximo disparo %s"}, n.Task, n.Spec, n.Next)
 			}
 			for _, omitted := range c.Unchecked(time.Now()) {
-				out.Line(text.Text{"schedule %s", "agendamento %s"}, omitted)
+				out.Line(bilingual.Text{"schedule %s", "agendamento %s"}, omitted)
 			}
 			return nil
 		},

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/provider"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // providersAndReads returns the configured providers, and those of a repair file's reads once it has checked them.
@@ -39,21 +39,21 @@ func showContracts(out sheet.Sheet, providers map[string]provider.Config) {
 	for _, name := range slices.Sorted(maps.Keys(providers)) {
 		configured := providers[name]
 		if advice := configured.AdviceOnContract(); advice != nil {
-			out.Line(text.Text{"provider %s: %s", "provedor %s: %s"}, name, advice)
+			out.Line(bilingual.Text{"provider %s: %s", "provedor %s: %s"}, name, advice)
 		}
 		if configured.Like == "" {
 			continue
 		}
 		contract := configured.Contract()
-		out.Line(text.Text{"provider %s is like %s, for %s:", "provedor %s é como %s, para %s:"}, name, configured.Like,
-			cmp.Or(contract.Route, out.S(text.Text{"any path", "qualquer caminho"})))
+		out.Line(bilingual.Text{"provider %s is like %s, for %s:", "provedor %s é como %s, para %s:"}, name, configured.Like,
+			cmp.Or(contract.Route, out.S(bilingual.Text{"any path", "qualquer caminho"})))
 		for i, term := range contract.Terms {
 			if i == 0 || contract.Terms[i-1].Source != term.Source {
-				out.Line(text.Text{"  # %s", "  # %s"}, term.Source)
+				out.Line(bilingual.Text{"  # %s", "  # %s"}, term.Source)
 			}
-			line := text.Text{"  %s = %s", "  %s = %s"}
+			line := bilingual.Text{"  %s = %s", "  %s = %s"}
 			if term.IsOverruled {
-				line = text.Text{"  %s = %s, but your own key wins", "  %s = %s, mas vale a sua própria chave"}
+				line = bilingual.Text{"  %s = %s, but your own key wins", "  %s = %s, mas vale a sua própria chave"}
 			}
 			out.Line(line, term.Key, term.Value)
 		}

@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 func newEffects(a *app.App) *cobra.Command {
@@ -61,7 +62,7 @@ func newEffects(a *app.App) *cobra.Command {
 				return console.PrintJSON(cmd.OutOrStdout(), list)
 			}
 			if !cmd.Flags().Changed("outcome") {
-				defer a.Sheet().Line(text.Text{
+				defer a.Sheet().Line(bilingual.Text{
 					"This lists refused effects only. For others, add --outcome uncertain, waiting or owed, or with --replay, missing or applied.",
 					"Isto lista só os efeitos recusados. Para outros, acrescente --outcome uncertain, waiting ou owed, ou com --replay, missing ou applied.",
 				})
@@ -73,7 +74,7 @@ func newEffects(a *app.App) *cobra.Command {
 				}
 			}
 			if len(list) == 0 {
-				a.Sheet().Line(text.Text{"no effect is %s", "nenhum efeito está %s"}, q.Outcome)
+				a.Sheet().Line(bilingual.Text{"no effect is %s", "nenhum efeito está %s"}, q.Outcome)
 				return nil
 			}
 			sums := sheet.EffectSums{}
@@ -95,7 +96,7 @@ func newEffects(a *app.App) *cobra.Command {
 					text.Truncate(a.Sheet().Value(e.Answer), 80),
 				}
 			}
-			return a.Sheet().Table([]text.Text{
+			return a.Sheet().Table([]bilingual.Text{
 				text.ColEffect, text.ColOrder, text.ColReplay, text.ColReason,
 				{"AT", "QUANDO"},
 				text.ColContent,

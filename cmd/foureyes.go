@@ -3,7 +3,6 @@ package cmd
 import (
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/schema"
@@ -50,10 +49,10 @@ func newFourEyes(a *app.App) *cobra.Command {
 			}
 			out := a.Sheet()
 			if len(rules) == 0 {
-				out.Line(text.Text{"nothing needs two people", "nada precisa de duas pessoas"})
+				out.Line(bilingual.Text{"nothing needs two people", "nada precisa de duas pessoas"})
 			}
 			for _, r := range rules {
-				out.Fact(text.Text{typedAction(r.Action), r.Action}, text.Text{
+				out.Fact(bilingual.Text{typedAction(r.Action), r.Action}, bilingual.Text{
 					"needs two people, set by %s %s", "precisa de duas pessoas, definido por %s %s",
 				}, r.SetBy, r.SetAt)
 			}

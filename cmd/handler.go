@@ -49,7 +49,7 @@ func newHandlerList(a *app.App) *cobra.Command {
 			if a.JSON {
 				return console.PrintJSON(cmd.OutOrStdout(), all)
 			}
-			return a.Sheet().Table([]text.Text{
+			return a.Sheet().Table([]bilingual.Text{
 				{"HANDLER", "MANIPULADOR"}, text.ColEvents, text.ColState, {"BY", "POR"},
 			}, rows)
 		},
@@ -70,17 +70,17 @@ func newHandlerShow(a *app.App) *cobra.Command {
 			if a.JSON {
 				return console.PrintJSON(out.Writer, v)
 			}
-			out.Line(text.Text{"%s takes %s", "%s aceita %s"}, v.Name, strings.Join(v.Events, ", "))
+			out.Line(bilingual.Text{"%s takes %s", "%s aceita %s"}, v.Name, strings.Join(v.Events, ", "))
 			out.Indent = "  "
-			out.Fact(text.Text{"state", "estado"}, sheet.AsIs, v.table())
+			out.Fact(bilingual.Text{"state", "estado"}, sheet.AsIs, v.table())
 			rules := a.Config.Rules()
 			for _, kind := range v.Effects {
 				rule, known := record.RuleOf(rules, kind)
 				if !known {
-					out.Fact(text.LabelEffect, text.Text{"%s: no policy, suppressed", "%s: sem política, suprimido"}, kind)
+					out.Fact(text.LabelEffect, bilingual.Text{"%s: no policy, suppressed", "%s: sem política, suprimido"}, kind)
 					continue
 				}
-				out.Fact(text.LabelEffect, text.Text{"%s: %s, on failure %s", "%s: %s, em caso de falha %s"}, kind,
+				out.Fact(text.LabelEffect, bilingual.Text{"%s: %s, on failure %s", "%s: %s, em caso de falha %s"}, kind,
 					message.Word(rule.Mode), rule.OnFailure)
 			}
 			for _, key := range slices.Sorted(maps.Keys(v.Meaning)) {
@@ -179,7 +179,7 @@ func newHandlerTest(a *app.App) *cobra.Command {
 			if tested == 0 {
 				return exit.AsUsage(bilingual.Errorf("no case in %s", "nenhum caso em %s", strings.Join(args, ", ")))
 			}
-			a.Sheet().Line(text.Text{"%s of %s {case|cases} as expected", "%s de %s {caso|casos} com o resultado esperado"}, tested-failed, tested)
+			a.Sheet().Line(bilingual.Text{"%s of %s {case|cases} as expected", "%s de %s {caso|casos} com o resultado esperado"}, tested-failed, tested)
 			if failed > 0 {
 				return exit.Silent(exit.Error)
 			}
@@ -206,7 +206,7 @@ func viewOf(h replay.Handler) handlerView {
 // table returns the state's table, for a sheet.
 func (v handlerView) table() any {
 	if v.State == nil {
-		return text.Text{"none: effects only", "nenhum: só efeitos"}
+		return bilingual.Text{"none: effects only", "nenhum: só efeitos"}
 	}
 	columns := make([]string, len(v.State.Columns))
 	for i, c := range v.State.Columns {
@@ -219,9 +219,9 @@ func (v handlerView) table() any {
 func (v handlerView) way() any {
 	switch {
 	case v.Meaning["program"] != "":
-		return text.Text{"a program in jq", "um programa em jq"}
+		return bilingual.Text{"a program in jq", "um programa em jq"}
 	case v.Meaning["query"] != "":
-		return text.Text{"a query", "uma consulta"}
+		return bilingual.Text{"a query", "uma consulta"}
 	case v.Meaning["command"] != "":
 		return v.Meaning["command"]
 	}
@@ -327,8 +327,8 @@ func printTrial(a *app.App, cmd *cobra.Command, events []replay.Event, said []js
 			}
 		}
 		if !a.JSON {
-			out.Line(text.Text{"%s  %s of %s, version %s", "%s  %s de %s, versão %s"}, e.ID, e.Type, e.OrderID, sheet.Digits(e.Version))
-			out.Line(text.Text{"    %s", "    %s"}, string(said[i]))
+			out.Line(bilingual.Text{"%s  %s of %s, version %s", "%s  %s de %s, versão %s"}, e.ID, e.Type, e.OrderID, sheet.Digits(e.Version))
+			out.Line(bilingual.Text{"    %s", "    %s"}, string(said[i]))
 			for _, r := range requests {
 				r.Print(out)
 			}

@@ -13,7 +13,6 @@ import (
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/events/formats"
 	"reprise.dev/reprise/batch/events/importer"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -94,7 +93,7 @@ func newImport(a *app.App) *cobra.Command {
 			}
 			if err == nil && propose != "" {
 				for _, f := range report.Files {
-					out.Line(text.Text{
+					out.Line(bilingual.Text{
 						"%s is of format %s and needs no mapping; nothing was imported",
 						"%s é do formato %s e não precisa de mapeamento; nada foi importado",
 					}, f.Name, f.Format)
@@ -106,7 +105,7 @@ func newImport(a *app.App) *cobra.Command {
 					out.Imported(report, time.Since(began))
 				}
 				if !o.DryRun && cmd.Context().Err() != nil {
-					fmt.Fprintln(cmd.ErrOrStderr(), out.Say(text.Text{
+					fmt.Fprintln(cmd.ErrOrStderr(), out.Say(bilingual.Text{
 						"interrupted after %s {event was|events were} imported; the same command imports the rest",
 						"interrompido após importar %s {evento|eventos}; o mesmo comando importa o resto",
 					}, report.Read))

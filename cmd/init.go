@@ -18,7 +18,6 @@ import (
 
 	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/config"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -186,14 +185,14 @@ func (n *initializer) askDatabase(ctx context.Context) (err error) {
 	if n.Database, err = n.NamedDatabase(); err != nil || n.Database.URL != "" || !n.Attended() {
 		return err
 	}
-	typed, err := n.out.Ask(ctx, text.Text{
+	typed, err := n.out.Ask(ctx, bilingual.Text{
 		"Database, as postgres://user@host/name", "Banco, como postgres://usuário@máquina/nome",
 	}, "")
 	if err != nil {
 		return err
 	}
 	if u, wrong := url.Parse(typed); wrong == nil && u.User != nil && !schema.HasPassword(typed) {
-		password, err := n.out.AskHidden(ctx, text.Text{"Password, if it needs one", "Senha, se precisar"})
+		password, err := n.out.AskHidden(ctx, bilingual.Text{"Password, if it needs one", "Senha, se precisar"})
 		if err != nil {
 			return err
 		}
@@ -257,7 +256,7 @@ func (n *initializer) survey(ctx context.Context) error {
 	line := n.StatusLine()
 	tables, others, err := setup.Survey(ctx, n.events, n.choice, func(name string) {
 		if n.plan.Name == "" { // else it reads the same table again
-			line.Show(n.out.Say(text.Text{"reading %s", "lendo %s"}, name))
+			line.Show(n.out.Say(bilingual.Text{"reading %s", "lendo %s"}, name))
 		}
 	})
 	if line.Done(); err != nil {
@@ -307,14 +306,14 @@ func (n *initializer) choose(ctx context.Context, tables []setup.Table) (setup.T
 		return setup.Table{}, exit.AsUsage(errors.Join(said...))
 	}
 	for i, t := range tables {
-		n.out.Line(text.Text{"  %s  %s: %s", "  %s  %s: %s"}, i+1, t.Name, n.types(t))
+		n.out.Line(bilingual.Text{"  %s  %s: %s", "  %s  %s: %s"}, i+1, t.Name, n.types(t))
 	}
-	i, err := n.askNumber(ctx, text.Text{"Number of the table", "Número da tabela"}, "1", len(tables))
+	i, err := n.askNumber(ctx, bilingual.Text{"Number of the table", "Número da tabela"}, "1", len(tables))
 	return tables[i], err
 }
 
 // askNumber asks until it gets a number from 1 to most, and returns its index.
-func (n *initializer) askNumber(ctx context.Context, question text.Text, proposal string, most int) (int, error) {
+func (n *initializer) askNumber(ctx context.Context, question bilingual.Text, proposal string, most int) (int, error) {
 	for {
 		answer, err := n.out.Ask(ctx, question, proposal)
 		if err != nil {
@@ -323,7 +322,7 @@ func (n *initializer) askNumber(ctx context.Context, question text.Text, proposa
 		if i, err := strconv.Atoi(answer); err == nil && i >= 1 && i <= most {
 			return i - 1, nil
 		}
-		n.out.Line(text.Text{"Type a number from 1 to %s.", "Digite um número de 1 a %s."}, most)
+		n.out.Line(bilingual.Text{"Type a number from 1 to %s.", "Digite um número de 1 a %s."}, most)
 	}
 }
 
@@ -331,7 +330,7 @@ func (n *initializer) askNumber(ctx context.Context, question text.Text, proposa
 // looks like the original, and would send its effects again.
 func (n *initializer) askEnvironment(ctx context.Context) error {
 	for n.Attended() && n.plan.Environment == "" {
-		name, err := n.out.Ask(ctx, text.Text{
+		name, err := n.out.Ask(ctx, bilingual.Text{
 			"Name of this environment, so that no copy of it sends",
 			"Nome deste ambiente, para que nenhuma cópia dele envie",
 		}, "production")
@@ -341,7 +340,7 @@ func (n *initializer) askEnvironment(ctx context.Context) error {
 		if config.IsEnvironmentName(name) {
 			n.plan.Environment, n.namesDatabase = name, true
 		} else {
-			n.out.Line(text.Text{
+			n.out.Line(bilingual.Text{
 				"Type up to 63 letters, digits, dots, hyphens and underscores.",
 				"Digite até 63 letras, dígitos, pontos, hífens e sublinhados.",
 			})

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/events/mapping"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/setup"
@@ -49,13 +48,13 @@ func (n *initializer) settleColumns(ctx context.Context) error {
 		}
 		places := append([]mapping.Guess{doubts[0]}, doubts[0].Rivals...)
 		part := setup.Part(doubts[0].Column)
-		n.out.Line(text.Text{
+		n.out.Line(bilingual.Text{
 			"In %s, each of these could be an event's %s:", "Em %s, cada uma destas pode ser o %s de um evento:",
 		}, n.plan.Name, part)
 		for i, g := range places {
-			n.out.Line(text.Text{"  %s  %s: %s", "  %s  %s: %s"}, i+1, g.From, strings.Join(g.Samples, ", "))
+			n.out.Line(bilingual.Text{"  %s  %s: %s", "  %s  %s: %s"}, i+1, g.From, strings.Join(g.Samples, ", "))
 		}
-		i, err := n.askNumber(ctx, text.Text{"Number of the column", "Número da coluna"}, "", len(places))
+		i, err := n.askNumber(ctx, bilingual.Text{"Number of the column", "Número da coluna"}, "", len(places))
 		if err != nil {
 			return err
 		}

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/setup"
@@ -50,11 +49,11 @@ func (n *initializer) askConcerns(ctx context.Context, concerns []setup.Concern)
 		}
 		n.out.Line(sheet.AsIs, c.Reason)
 		for i, r := range c.Remedies {
-			n.out.Line(text.Text{"  %s  %s: %s", "  %s  %s: %s"}, i+1, flagOf(r), r.Evidence)
+			n.out.Line(bilingual.Text{"  %s  %s: %s", "  %s  %s: %s"}, i+1, flagOf(r), r.Evidence)
 		}
 		keep := len(c.Remedies)
-		n.out.Line(text.Text{"  %s  keep it as it is\n  %s  stop", "  %s  manter como está\n  %s  parar"}, keep+1, keep+2)
-		i, err := n.askNumber(ctx, text.Text{"Number of your choice", "Número da sua escolha"}, "", keep+2)
+		n.out.Line(bilingual.Text{"  %s  keep it as it is\n  %s  stop", "  %s  manter como está\n  %s  parar"}, keep+1, keep+2)
+		i, err := n.askNumber(ctx, bilingual.Text{"Number of your choice", "Número da sua escolha"}, "", keep+2)
 		switch {
 		case err != nil:
 			return false, err
@@ -120,6 +119,6 @@ func (n *initializer) warnOfConcerns(concerns []setup.Concern) {
 // reportEvidence says what the rows showed for the guesses that passed.
 func (n *initializer) reportEvidence() {
 	for _, evidence := range n.findings.Evidence {
-		n.out.Fact(text.Text{"tested", "testado"}, sheet.AsIs, evidence)
+		n.out.Fact(bilingual.Text{"tested", "testado"}, sheet.AsIs, evidence)
 	}
 }

@@ -55,9 +55,9 @@ func (n *initializer) chooseRelation(ctx context.Context, d app.Database, all []
 			"qual tabela tem uma linha para cada coisa a reparar? Execute de novo com uma destas:"), offered)
 	}
 	for i, r := range offered {
-		n.out.Line(text.Text{"  %s  %s", "  %s  %s"}, i+1, r.Name)
+		n.out.Line(bilingual.Text{"  %s  %s", "  %s  %s"}, i+1, r.Name)
 	}
-	i, err := n.askNumber(ctx, text.Text{
+	i, err := n.askNumber(ctx, bilingual.Text{
 		"Number of the table with a row for each thing to repair", "Número da tabela com uma linha para cada coisa a reparar",
 	}, "", len(offered))
 	return &offered[i], err
@@ -79,25 +79,25 @@ func (n *initializer) reportRepair(files []string) error {
 	if n.JSON {
 		return console.PrintJSON(out.Writer, map[string]any{"table": t, "schema": n.plan.Schema, "files": files, "next": []string{next}})
 	}
-	events := text.Text{"events", "eventos"}
+	events := bilingual.Text{"events", "eventos"}
 	if rows := t.Rows; rows != nil {
-		out.Fact(events, text.Text{
+		out.Fact(events, bilingual.Text{
 			"the rows of %s, sorted by %s; each is copied whole into the archive",
 			"as linhas de %s, na ordem de %s; cada uma é copiada inteira para o arquivo de eventos",
 		}, t.Name, t.Cursor)
 		n.reportChosen("id", rows.ID, rows.OtherIDs)
 		n.reportChosen("time", rows.Time, rows.OtherTimes)
 	} else {
-		out.Fact(events, text.Text{"%s, sorted by %s: %s", "%s, na ordem de %s: %s"}, t.Name, t.Cursor, n.types(t))
+		out.Fact(events, bilingual.Text{"%s, sorted by %s: %s", "%s, na ordem de %s: %s"}, t.Name, t.Cursor, n.types(t))
 		n.reportColumns()
 	}
 	n.reportSchema()
-	out.Fact(text.Text{"written", "gravados"}, sheet.AsIs, strings.Join(files, ", "))
-	out.Line(text.Text{
+	out.Fact(bilingual.Text{"written", "gravados"}, sheet.AsIs, strings.Join(files, ", "))
+	out.Line(bilingual.Text{
 		"\nThe query will find events like this one in reprise_events:\n  %s",
 		"\nA consulta achará eventos como este em reprise_events:\n  %s",
 	}, text.Truncate(t.Event, mostOfEvent))
-	out.Line(text.Text{
+	out.Line(bilingual.Text{
 		"\nNext, edit the query in %s, and give its effect a provider.\n" +
 			"Then repair the days of the bug. It shows the plan, and asks before it sends anything:",
 		"\nAgora edite a consulta em %s, e dê um provedor ao efeito dela.\n" +
@@ -109,8 +109,8 @@ func (n *initializer) reportRepair(files []string) error {
 
 // reportChosen names the column that was taken for a part of the events, and the flag for each other one that fits.
 func (n *initializer) reportChosen(part, column string, others []string) {
-	n.out.Fact(text.Text{part, part}, sheet.AsIs, column)
+	n.out.Fact(bilingual.Text{part, part}, sheet.AsIs, column)
 	for _, other := range others {
-		n.out.Under(text.Text{"or --column %s", "ou --column %s"}, part+"="+console.ShellWord(other))
+		n.out.Under(bilingual.Text{"or --column %s", "ou --column %s"}, part+"="+console.ShellWord(other))
 	}
 }

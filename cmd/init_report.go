@@ -70,34 +70,34 @@ func (n *initializer) report(files []string) error {
 		}
 		return console.PrintJSON(out.Writer, result)
 	}
-	out.Fact(text.Text{"events", "eventos"}, text.Text{"%s, sorted by %s", "%s, na ordem de %s"}, t.Name, t.Cursor)
-	out.Fact(text.Text{"types", "tipos"}, text.Text{"%s, in a sample of %s {row|rows}", "%s, em uma amostra de %s {linha|linhas}"},
+	out.Fact(bilingual.Text{"events", "eventos"}, bilingual.Text{"%s, sorted by %s", "%s, na ordem de %s"}, t.Name, t.Cursor)
+	out.Fact(bilingual.Text{"types", "tipos"}, bilingual.Text{"%s, in a sample of %s {row|rows}", "%s, em uma amostra de %s {linha|linhas}"},
 		n.types(t), t.Sampled)
 	n.reportColumns()
 	n.reportState()
 	n.reportSchema()
-	out.Fact(text.Text{"written", "gravados"}, sheet.AsIs, strings.Join(files, ", "))
-	out.Line(text.Text{
+	out.Fact(bilingual.Text{"written", "gravados"}, sheet.AsIs, strings.Join(files, ", "))
+	out.Line(bilingual.Text{
 		"\nA handler will get events like this one, whose key is %s:\n  %s",
 		"\nUm manipulador receberá eventos como este, cuja chave é %s:\n  %s",
 	}, t.Key, text.Truncate(t.Event, mostOfEvent))
 	if !t.Archive {
-		out.Line(text.Text{
+		out.Line(bilingual.Text{
 			"The first pull pins ids and keys. Until an effect or an apply uses them, \"reprise source reset\" takes it back.",
 			"A primeira leitura fixa ids e chaves. Até um efeito ou uma aplicação usá-los, \"reprise source reset\" a desfaz.",
 		})
 	}
 	n.reportVersion()
 	n.reportConsumerPath()
-	out.Line(text.Text{
+	out.Line(bilingual.Text{
 		"\nNext, check last night. No effect is sent:", "\nAgora verifique a última noite. Nenhum efeito é enviado:",
 	})
 	for _, command := range next {
 		fmt.Fprintln(out.Writer, "  "+text.CleanLine(command))
 	}
-	out.Line(text.Text{"\nFor every night (%s):\n  %s", "\nPara todas as noites (%s):\n  %s"}, crontab, cron)
+	out.Line(bilingual.Text{"\nFor every night (%s):\n  %s", "\nPara todas as noites (%s):\n  %s"}, crontab, cron)
 	if !t.Commission {
-		out.Line(text.Text{
+		out.Line(bilingual.Text{
 			"\nThe handler is a skeleton: so far a verdict says only that events arrive and can\n" +
 				"be read. Give it your rules, best before the first pass: later ones count as a\n" +
 				"deploy. To try it:\n  %[1]ssource pull\n  %[1]shandler try %s",
@@ -126,17 +126,17 @@ const mostOfEvent = 600
 // reportColumns says where each part of an event was found.
 func (n *initializer) reportColumns() {
 	for _, part := range setup.Parts {
-		g, label := n.plan.Column(part[1]), text.Text{part[0], part[0]}
+		g, label := n.plan.Column(part[1]), bilingual.Text{part[0], part[0]}
 		switch {
 		case g.Column == "":
 		case g.Value != "":
-			n.out.Fact(label, text.Text{"always %s", "sempre %s"}, g.Value)
+			n.out.Fact(label, bilingual.Text{"always %s", "sempre %s"}, g.Value)
 		case g.Parts != nil:
-			n.out.Fact(label, text.Text{"%s, joined by /", "%s, unidas por /"}, strings.Join(g.Parts, ", "))
+			n.out.Fact(label, bilingual.Text{"%s, joined by /", "%s, unidas por /"}, strings.Join(g.Parts, ", "))
 		case g.From == "":
-			n.out.Fact(label, text.Text{"counted for each key, from 1", "contada por chave, a partir de 1"})
+			n.out.Fact(label, bilingual.Text{"counted for each key, from 1", "contada por chave, a partir de 1"})
 		case g.More != "":
-			n.out.Fact(label, text.Text{"%s, with %s", "%s, com %s"}, g.From, g.More)
+			n.out.Fact(label, bilingual.Text{"%s, with %s", "%s, com %s"}, g.From, g.More)
 		default:
 			n.out.Fact(label, sheet.AsIs, g.From)
 		}
@@ -149,13 +149,13 @@ func (n *initializer) reportState() {
 	if s == nil {
 		return
 	}
-	n.out.Fact(text.Text{"state", "estado"}, text.Text{"%s: %s", "%s: %s"}, s.Table, strings.Join(s.Columns, ", "))
-	n.out.Under(text.Text{
+	n.out.Fact(bilingual.Text{"state", "estado"}, bilingual.Text{"%s: %s", "%s: %s"}, s.Table, strings.Join(s.Columns, ", "))
+	n.out.Under(bilingual.Text{
 		"key %sX is the row whose %s is X; %s of %s sampled {key has|keys have} one",
 		"a chave %sX é a linha cujo %s é X; %s de %s {chave da amostra tem|chaves da amostra têm} uma",
 	}, s.KeyPrefix, s.Key+strings.Join(s.KeyColumns, cmp.Or(s.KeySeparator, "/")), s.Rows, s.Keys)
 	for _, c := range s.Children {
-		n.out.Under(text.Text{"list %s in %s, by %s: %s", "lista %s em %s, por %s: %s"},
+		n.out.Under(bilingual.Text{"list %s in %s, by %s: %s", "lista %s em %s, por %s: %s"},
 			c.Name, c.Table, c.Parent+strings.Join(c.ParentColumns, " + "), strings.Join(c.Columns, ", "))
 	}
 	for _, evidence := range s.Evidence {
@@ -174,24 +174,24 @@ func (n *initializer) reportVersion() {
 			fmt.Fprintln(out.Writer, "  "+text.CleanLine(line))
 		}
 	}
-	out.Line(text.Text{
+	out.Line(bilingual.Text{
 		"\n%s needs a version in each row, so that no older event overwrites a row. Run this first:",
 		"\n%s precisa de uma versão em cada linha, para que nenhum evento mais antigo sobrescreva uma linha. Execute antes:",
 	}, s.Table)
 	statement(s.Alter)
-	version := out.S(text.Text{"the event's version, as above", "a versão do evento, como acima"})
+	version := out.S(bilingual.Text{"the event's version, as above", "a versão do evento, como acima"})
 	if g := n.plan.Column("versao"); g.From != "" {
 		version = g.From + strings.Replace(g.More, "add =", " +", 1)
 	} else if n.plan.Counted() {
-		version = out.S(text.Text{"the number of the key's events so far", "o número de eventos da chave até ali"})
+		version = out.S(bilingual.Text{"the number of the key's events so far", "o número de eventos da chave até ali"})
 	}
-	out.Line(text.Text{
+	out.Line(bilingual.Text{
 		"Your consumer then writes a row like this, with %s as %s:",
 		"Seu consumidor passa a gravar uma linha assim, com %s como %s:",
 	}, version, s.Version)
 	statement(s.Upsert)
 	if len(s.Children) > 0 {
-		out.Line(text.Text{
+		out.Line(bilingual.Text{
 			"It writes the child rows in the same transaction, and only if that statement has changed a row.",
 			"Ele grava as linhas filhas na mesma transação, e só se esse comando alterou uma linha.",
 		})

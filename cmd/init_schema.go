@@ -84,14 +84,14 @@ func (n *initializer) isSchemaOutOfReach(ctx context.Context) bool {
 
 // reportSchema says where Reprise's tables are, if the configuration names that place.
 func (n *initializer) reportSchema() {
-	place := text.Text{
+	place := bilingual.Text{
 		"%s will hold Reprise's tables; none of yours changes", "%s terá as tabelas do Reprise; nenhuma das suas muda",
 	}
 	if n.installedIn != "" {
-		place = text.Text{"%s has Reprise's tables already", "%s já tem as tabelas do Reprise"}
+		place = bilingual.Text{"%s has Reprise's tables already", "%s já tem as tabelas do Reprise"}
 	}
 	if n.plan.Schema != "" {
-		n.out.Fact(text.Text{"schema", "schema"}, place, n.plan.Schema)
+		n.out.Fact(bilingual.Text{"schema", "schema"}, place, n.plan.Schema)
 	}
 }
 
@@ -136,7 +136,7 @@ func (n *initializer) reportConsumerPath() {
 	if n.consumerPath == "" {
 		return
 	}
-	n.out.Line(text.Text{
+	n.out.Line(bilingual.Text{
 		"\nYour consumer finds the ledger if you give its client the option schema: %s.\nOr let its connections run:",
 		"\nSeu consumidor acha o registro se você der ao cliente dele a opção schema: %s.\nOu faça as conexões dele executarem:",
 	}, n.plan.Schema)

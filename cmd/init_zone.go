@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/base/schedule"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
@@ -16,7 +15,7 @@ import (
 
 func (n *initializer) findZone(ctx context.Context) (err error) {
 	if n.plan.Zone == "" && n.Attended() {
-		n.plan.Zone, err = n.askZone(ctx, text.Text{"Time zone of your days", "Fuso horário dos seus dias"}, machineZone())
+		n.plan.Zone, err = n.askZone(ctx, bilingual.Text{"Time zone of your days", "Fuso horário dos seus dias"}, machineZone())
 		return err
 	}
 	n.plan.Zone = cmp.Or(n.plan.Zone, machineZone())
@@ -47,7 +46,7 @@ func (n *initializer) findSourceZone(ctx context.Context) (err error) {
 			"%s: os horários dela não têm fuso, e um errado poria eventos em outro dia; nada foi gravado\n"+
 				"acrescente --source-zone UTC, ou o fuso em que a sua aplicação os grava", plan.Name))
 	}
-	plan.SourceZone, err = n.askZone(ctx, text.Text{
+	plan.SourceZone, err = n.askZone(ctx, bilingual.Text{
 		"The table's times have no zone. Zone in which they are written, such as UTC",
 		"Os horários da tabela não têm fuso. Fuso em que são gravados, como UTC",
 	}, "")
@@ -62,7 +61,7 @@ func checkZone(flag, name string) error {
 }
 
 // askZone asks until it gets the name of a time zone.
-func (n *initializer) askZone(ctx context.Context, question text.Text, proposal string) (string, error) {
+func (n *initializer) askZone(ctx context.Context, question bilingual.Text, proposal string) (string, error) {
 	for {
 		name, err := n.out.Ask(ctx, question, proposal)
 		if err != nil {

@@ -8,7 +8,6 @@ import (
 
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -77,11 +76,11 @@ func coverKind(ctx context.Context, a *app.App, statement store.Cover) error {
 		return console.PrintJSON(a.Stdout, coverage)
 	}
 	if len(coverage) == 0 {
-		a.Sheet().Line(text.Text{`no kind has mode = "apply"`, `nenhum tipo tem mode = "apply"`})
+		a.Sheet().Line(bilingual.Text{`no kind has mode = "apply"`, `nenhum tipo tem mode = "apply"`})
 	}
 	out := a.Sheet()
 	for _, kind := range coverage {
-		out.Fact(text.Text{"covered", "coberto"}, sheet.AsIs, out.CoveredTimes(kind))
+		out.Fact(bilingual.Text{"covered", "coberto"}, sheet.AsIs, out.CoveredTimes(kind))
 	}
 	return nil
 }

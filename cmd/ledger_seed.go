@@ -10,7 +10,6 @@ import (
 
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/exports/seed"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -97,7 +96,7 @@ func newLedgerSeed(a *app.App) *cobra.Command {
 			}
 			o.Handlers, o.Rules, o.Logs = a.Config.Handlers(), a.Config.Rules(), a.Config.SeedLogs()
 			if w := o.Unknown; w != nil && !a.JSON {
-				a.Sheet().Line(text.Text{"unknown window: %s to %s", "janela desconhecida: %s a %s"}, w.From, w.To)
+				a.Sheet().Line(bilingual.Text{"unknown window: %s to %s", "janela desconhecida: %s a %s"}, w.From, w.To)
 			}
 			o.StopIfUnclear = a.Attended() || o.Apply
 			out := a.Sheet()

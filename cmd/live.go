@@ -7,11 +7,11 @@ import (
 
 	"reprise.dev/reprise/batch/engine"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 func newLive(a *app.App) *cobra.Command {
@@ -44,15 +44,15 @@ func newLive(a *app.App) *cobra.Command {
 			line, out := a.StatusLine(), a.Sheet()
 			a.Log.Info("live consumer started", "host", eng.Host())
 			err = runner.Live(cmd.Context(), h, begin, func(p engine.LiveProgress) {
-				said := out.Say(text.Text{"live: position %s, %s {event|events}", "ao vivo: posição %s, %s {evento|eventos}"},
+				said := out.Say(bilingual.Text{"live: position %s, %s {event|events}", "ao vivo: posição %s, %s {evento|eventos}"},
 					sheet.Digits(p.Position), p.Counters.Read)
 				for _, kind := range sheet.Kinds(p.Counters) {
 					e := p.Counters.Effects[kind]
-					said += out.Say(text.Text{", %s %s applied, %s uncertain", ", %s %s {aplicado|aplicados}, %s {incerto|incertos}"}, e.Applied,
+					said += out.Say(bilingual.Text{", %s %s applied, %s uncertain", ", %s %s {aplicado|aplicados}, %s {incerto|incertos}"}, e.Applied,
 						kind, e.Uncertain)
 				}
 				if !p.Waiting.IsZero() {
-					said += out.Say(text.Text{", waits: %s", ", espera: %s"}, p.Waiting)
+					said += out.Say(bilingual.Text{", waits: %s", ", espera: %s"}, p.Waiting)
 				}
 				line.Show(said)
 			})
@@ -88,7 +88,7 @@ func newLiveFailures(a *app.App) *cobra.Command {
 				return console.PrintJSON(cmd.OutOrStdout(), list)
 			}
 			if len(list) == 0 {
-				a.Sheet().Line(text.Text{
+				a.Sheet().Line(bilingual.Text{
 					"the live consumer has no open failure",
 					"o consumidor ao vivo não tem falha aberta",
 				})

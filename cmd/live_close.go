@@ -4,7 +4,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -47,7 +46,7 @@ func newLiveDismiss(a *app.App) *cobra.Command {
 			if a.JSON {
 				return console.PrintJSON(cmd.OutOrStdout(), struct{ Dismissed int64 }{n})
 			}
-			a.Sheet().Line(text.Text{"failures dismissed: %s", "falhas dispensadas: %s"}, n)
+			a.Sheet().Line(bilingual.Text{"failures dismissed: %s", "falhas dispensadas: %s"}, n)
 			return nil
 		},
 	}
@@ -81,7 +80,7 @@ func newLiveForget(a *app.App) *cobra.Command {
 			if a.JSON {
 				return console.PrintJSON(cmd.OutOrStdout(), struct{ Position int64 }{position})
 			}
-			a.Sheet().Line(text.Text{
+			a.Sheet().Line(bilingual.Text{
 				"the consumer is forgotten; it was at position %s", "o consumidor foi esquecido; estava na posição %s",
 			}, sheet.Digits(position))
 			return nil

@@ -3,12 +3,12 @@ package cmd
 import (
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/schema"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 func newMigrate(a *app.App) *cobra.Command {
@@ -61,9 +61,9 @@ func newMigrate(a *app.App) *cobra.Command {
 			switch {
 			case environment == "" || was == environment:
 			case was == "":
-				out.Line(text.Text{"it is %s from now on", "ele é %s daqui em diante"}, environment)
+				out.Line(bilingual.Text{"it is %s from now on", "ele é %s daqui em diante"}, environment)
 			default:
-				out.Line(text.Text{
+				out.Line(bilingual.Text{
 					"it is %s from now on, and was %s: cancel what that left unfinished (reprise replay list), or it is worked here",
 					"ele é %s daqui em diante, e era %s: cancele o que aquele deixou inacabado (reprise replay list), ou será executado aqui",
 				}, environment, was)

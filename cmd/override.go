@@ -107,7 +107,7 @@ func decideOverride(a *app.App, cmd *cobra.Command,
 	}
 	kept, err := st.AcceptedSinceOverride(cmd.Context(), o.Number)
 	if kept > 0 {
-		sheet.Sheet{Printer: a.Printer(), Writer: cmd.ErrOrStderr()}.Line(text.Text{
+		sheet.Sheet{Printer: a.Printer(), Writer: cmd.ErrOrStderr()}.Line(bilingual.Text{
 			"A later acceptance still keeps the values of %s {key|keys}. Set the right ones by hand, and override those.",
 			"Um aceite posterior ainda mantém os valores de %s {chave|chaves}. Grave os certos à mão, e fixe-os.",
 		}, kept)
@@ -162,14 +162,14 @@ func printOverrides(a *app.App, cmd *cobra.Command, list []change.Override) erro
 		return console.PrintJSON(cmd.OutOrStdout(), list)
 	}
 	if len(list) == 0 {
-		a.Sheet().Line(text.Text{"no overrides to list", "nenhuma exceção a listar"})
+		a.Sheet().Line(bilingual.Text{"no overrides to list", "nenhuma exceção a listar"})
 		return nil
 	}
 	rows := make([][]any, len(list))
 	for i, o := range list {
 		rows[i] = []any{o.Name(), o.Handler, o.Keys, sheet.OverrideStanding(o), o.DecidedBy, o.DecidedAt, o.Note}
 	}
-	return a.Sheet().Table([]text.Text{
+	return a.Sheet().Table([]bilingual.Text{
 		{"OVERRIDE", "EXCEÇÃO"},
 		{"HANDLER", "MANIPULADOR"},
 		{"KEYS", "CHAVES"},

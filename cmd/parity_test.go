@@ -110,7 +110,7 @@ func TestParity_EveryReasonExplained(t *testing.T) {
 		provider.ReasonGarbled, provider.ReasonIncomplete, provider.ReasonNoReceipt, provider.ReasonBadKey,
 		string(ledger.Found), string(ledger.NotFound), string(ledger.Unreachable),
 	} {
-		for _, language := range []text.Language{text.English, text.Portuguese} {
+		for _, language := range []message.Language{message.English, message.Portuguese} {
 			if name, means := text.NewPrinter(language, nil).Reason(reason); name == "" || means == "" {
 				t.Errorf("%s is not explained", reason)
 			}

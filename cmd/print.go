@@ -6,7 +6,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -22,9 +21,9 @@ func printCount(a *app.App, cmd *cobra.Command, printed, limit int,
 	if err != nil || all.Rows <= int64(printed) {
 		return err
 	}
-	said := text.Text{"%s of %s", "%s de %s"}
+	said := bilingual.Text{"%s of %s", "%s de %s"}
 	if all.More {
-		said = text.Text{"%s of %s or more", "%s de %s ou mais"}
+		said = bilingual.Text{"%s of %s or more", "%s de %s ou mais"}
 	}
 	a.Sheet().Line(said, printed, all.Rows)
 	return nil

@@ -14,7 +14,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/provider/faultprovider"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -70,7 +69,7 @@ func newProvider(a *app.App) *cobra.Command {
 				}
 			}
 			out := a.Sheet()
-			out.Line(text.Text{"provider listening on %s", "provedor escutando em %s"}, server.URL)
+			out.Line(bilingual.Text{"provider listening on %s", "provedor escutando em %s"}, server.URL)
 			err = server.Wait(cmd.Context())
 			out.Totals(server.Totals())
 			return err
@@ -147,7 +146,7 @@ func newProviderFaults(a *app.App) *cobra.Command {
 			if err := askProvider(cmd.Context(), http.MethodPut, args[0], "/_faults", body, &rules); err != nil {
 				return err
 			}
-			a.Sheet().Line(text.Text{"%s {fault|faults} in force", "%s {falha|falhas} em vigor"}, len(rules))
+			a.Sheet().Line(bilingual.Text{"%s {fault|faults} in force", "%s {falha|falhas} em vigor"}, len(rules))
 			return nil
 		},
 	}
@@ -169,7 +168,7 @@ func newProviderDelivered(a *app.App) *cobra.Command {
 					return err
 				}
 			} else {
-				a.Sheet().Line(text.Text{"%s: %s {request|requests}, %s {delivery|deliveries}", "%s: %s {chamada|chamadas}, %s {entrega|entregas}"}, args[1],
+				a.Sheet().Line(bilingual.Text{"%s: %s {request|requests}, %s {delivery|deliveries}", "%s: %s {chamada|chamadas}, %s {entrega|entregas}"}, args[1],
 					about.Requests, about.Delivered)
 			}
 			if about.Delivered == 0 {

@@ -12,7 +12,6 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/store/purge"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -70,15 +69,15 @@ func newPurge(a *app.App) *cobra.Command {
 				Origin: app.Origin(a.Version),
 			}
 			line := a.StatusLine()
-			watch := func(doing text.Text) func(purge.Rows) {
+			watch := func(doing bilingual.Text) func(purge.Rows) {
 				return func(r purge.Rows) {
-					line.Show(a.Sheet().Say(text.Text{"%s: %s {row|rows}", "%s: %s {linha|linhas}"}, doing, r.Sum()))
+					line.Show(a.Sheet().Say(bilingual.Text{"%s: %s {row|rows}", "%s: %s {linha|linhas}"}, doing, r.Sum()))
 				}
 			}
-			rows, err := p.Count(ctx, a.Pool, watch(text.Text{"count", "conta"}))
+			rows, err := p.Count(ctx, a.Pool, watch(bilingual.Text{"count", "conta"}))
 			if err == nil && apply && rows.Sum() > 0 {
 				err = a.Noted(ctx, func() (err error) {
-					rows, err = p.Apply(ctx, a.Pool, rows, watch(text.Text{"purge", "expurga"}))
+					rows, err = p.Apply(ctx, a.Pool, rows, watch(bilingual.Text{"purge", "expurga"}))
 					return err
 				})
 			}
@@ -102,7 +101,7 @@ func newPurge(a *app.App) *cobra.Command {
 			}
 			fmt.Fprintln(cmd.OutOrStdout(), a.Printer().Message(said))
 			if len(spared) > 0 {
-				a.Sheet().Line(text.Text{
+				a.Sheet().Line(bilingual.Text{
 					"still needed, so their events and lists stay until they end, are cancelled or acknowledged: %s",
 					"ainda necessários, e por isso seus eventos e listas ficam até terminarem, serem cancelados ou reconhecidos: %s",
 				}, strings.Join(spared, ", "))

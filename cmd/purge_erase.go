@@ -6,7 +6,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/store/purge"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -32,10 +31,10 @@ func eraseKeys(a *app.App, cmd *cobra.Command, e purge.Erasure, apply bool, acce
 	if e.Began, err = service.CatchUp(cmd.Context(), a, a.Config); err != nil {
 		return err
 	}
-	line.Show(out.Say(text.Text{"counting, in the whole ledger", "contando, no ledger inteiro"}))
+	line.Show(out.Say(bilingual.Text{"counting, in the whole ledger", "contando, no ledger inteiro"}))
 	r, err := e.Count(ctx, pool)
 	if err == nil && apply {
-		line.Show(out.Say(text.Text{"erasing %s {row|rows}", "apagando %s {linha|linhas}"}, r.Rows.Sum()))
+		line.Show(out.Say(bilingual.Text{"erasing %s {row|rows}", "apagando %s {linha|linhas}"}, r.Rows.Sum()))
 		err = a.Noted(ctx, func() (err error) {
 			r, err = e.Apply(ctx, pool, r.Rows)
 			return err

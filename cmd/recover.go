@@ -11,7 +11,6 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store/recovery"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/flags"
@@ -83,7 +82,7 @@ func newRecover(a *app.App) *cobra.Command {
 				a.Sheet().Line(sheet.AsIs, message.NothingInDoubt())
 				return nil
 			}
-			a.Sheet().Line(text.Text{
+			a.Sheet().Line(bilingual.Text{
 				"%s\nlast sign of a runner that it knows: %s\nstate the time of the backup: reprise recover --backup TIME --note WHY",
 				"%s\núltimo sinal de um executor que ele conhece: %s\ninforme a hora do backup: reprise recover --backup HORA --note MOTIVO",
 			}, message.Interrupted(), seen)
@@ -194,25 +193,25 @@ func recoverFrom(a *app.App, cmd *cobra.Command, said statement) error {
 	case err != nil:
 		return err
 	case r.Backup != nil:
-		out.Line(text.Text{
+		out.Line(bilingual.Text{
 			"in doubt now: %s {effect|effects} that may have left since the backup of %s; sending resumes for all others",
 			"em dúvida agora: %s {efeito que pode|efeitos que podem} ter saído desde o backup de %s; todos os outros voltam a ser enviados",
 		}, marked, r.Backup)
 		out.Coverage(stated, covered, scheduled)
 	case r.Since != nil:
-		out.Line(text.Text{
+		out.Line(bilingual.Text{
 			"in doubt now: %s {effect|effects} of events since %s; sending resumes for all others",
 			"em dúvida agora: %s {efeito|efeitos} de eventos desde %s; todos os outros voltam a ser enviados",
 		}, marked, r.Since)
 	default:
-		out.Line(text.Text{
+		out.Line(bilingual.Text{
 			"on record: nothing was lost; sending resumes",
 			"registrado: nada se perdeu; os efeitos voltam a ser enviados",
 		})
 	}
 	out.Uncovered(r, covered)
 	if !said.nothingLost {
-		out.Line(text.Text{
+		out.Line(bilingual.Text{
 			"The restore has undone every erasure, stop, cancellation and decision of the lost time: repeat them. " +
 				"But repeat no resend before you have asked the provider again, because it may have been carried out.",
 			"A restauração desfez todo apagamento, parada, cancelamento e decisão do tempo perdido: repita-os. " +
@@ -225,7 +224,7 @@ func recoverFrom(a *app.App, cmd *cobra.Command, said statement) error {
 	case marked == 0:
 		return exit.Silent(exit.Partial)
 	}
-	out.Line(text.Text{
+	out.Line(bilingual.Text{
 		`settle them with: reprise review list --reason "database restored"`,
 		"decida-os com: reprise review list --reason restaurado",
 	})
@@ -237,7 +236,7 @@ func markDoubts(ctx context.Context, a *app.App, out sheet.Sheet, r recovery.Rec
 	defer line.Done()
 	err = a.Noted(ctx, func() (err error) {
 		marked, err = a.Opened.Recover(ctx, r, func(n int64) {
-			line.Show(out.Say(text.Text{"%s {effect is|effects are} in doubt so far", "%s {efeito|efeitos} em dúvida até agora"}, n))
+			line.Show(out.Say(bilingual.Text{"%s {effect is|effects are} in doubt so far", "%s {efeito|efeitos} em dúvida até agora"}, n))
 		})
 		return err
 	})

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"reprise.dev/reprise/batch/base/trace"
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/status"
@@ -32,7 +33,7 @@ func explainedRoot() *cobra.Command {
 
 func helpOf(c *cobra.Command) string {
 	var b strings.Builder
-	help.Print(&b, text.NewPrinter(text.English, time.UTC), c)
+	help.Print(&b, text.NewPrinter(message.English, time.UTC), c)
 	return b.String()
 }
 

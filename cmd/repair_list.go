@@ -51,7 +51,7 @@ func listRepairs(cmd *cobra.Command, a *app.App, args []string) error {
 	}
 	out := a.FittedSheet()
 	if len(repairs) == 0 {
-		out.Line(text.Text{"no repair file has been planned", "nenhum arquivo de reparo foi planejado"})
+		out.Line(bilingual.Text{"no repair file has been planned", "nenhum arquivo de reparo foi planejado"})
 		return nil
 	}
 	var rows [][]any
@@ -62,28 +62,28 @@ func listRepairs(cmd *cobra.Command, a *app.App, args []string) error {
 			strings.Join(repair.Commands[:min(1, len(repair.Commands))], ""),
 		})
 	}
-	return out.Table([]text.Text{
+	return out.Table([]bilingual.Text{
 		{"REPAIR", "REPARO"}, text.ColState, {"ROWS", "LINHAS"}, text.ColProgress, {"FIRST PLAN", "PRIMEIRO PLANO"}, {"NEXT", "A SEGUIR"},
 	}, rows)
 }
 
 func printRepair(out sheet.Sheet, repair status.Repair) error {
-	out.Line(text.Text{"%s: %s, %s {row|rows}", "%s: %s, %s {linha|linhas}"}, repair.Name, out.RepairState(repair.State), repair.Rows)
+	out.Line(bilingual.Text{"%s: %s, %s {row|rows}", "%s: %s, %s {linha|linhas}"}, repair.Name, out.RepairState(repair.State), repair.Rows)
 	var rows [][]any
 	for _, step := range repair.Steps {
 		rows = append(rows, []any{step.Name, out.StepOutcomes(step), out.SumsByCurrency(step.Sums)})
 	}
-	err := out.Table([]text.Text{
+	err := out.Table([]bilingual.Text{
 		{"STEP", "PASSO"}, {"OUTCOME", "RESULTADO"}, {"PLANNED VALUES OF WHAT IS DONE", "VALORES PLANEJADOS DO QUE FOI FEITO"},
 	}, rows)
 	for _, need := range repair.Needs {
-		out.Fact(text.Text{"needs", "requer"}, sheet.AsIs, need)
+		out.Fact(bilingual.Text{"needs", "requer"}, sheet.AsIs, need)
 	}
 	for _, note := range repair.Notes {
-		out.Fact(text.Text{"note", "nota"}, sheet.AsIs, note)
+		out.Fact(bilingual.Text{"note", "nota"}, sheet.AsIs, note)
 	}
 	for _, command := range repair.Commands {
-		out.Fact(text.Text{"next", "a seguir"}, sheet.AsIs, command)
+		out.Fact(bilingual.Text{"next", "a seguir"}, sheet.AsIs, command)
 	}
 	return err
 }

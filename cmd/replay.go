@@ -192,51 +192,51 @@ func printPreview(a *app.App, cmd *cobra.Command, p record.Preview) error {
 		return console.PrintJSON(cmd.OutOrStdout(), p)
 	}
 	out := a.SheetOf(p.Request.Handler)
-	what := text.Text{
+	what := bilingual.Text{
 		"%s (simulate: nothing is changed, no provider is called)",
 		"%s (simulação: nada muda, nenhum provedor é chamado)",
 	}
 	if p.Request.Mode == record.Apply {
-		what = text.Text{
+		what = bilingual.Text{
 			"%s (APPLY: state is written and effects are sent)",
 			"%s (APLICAÇÃO: o estado é gravado e os efeitos são enviados)",
 		}
 	}
-	out.Fact(text.Text{"replay", "replay"}, what, p.Request.ID)
+	out.Fact(bilingual.Text{"replay", "replay"}, what, p.Request.ID)
 	if p.Request.Mode == record.Apply {
-		out.Fact(text.Text{"database", "banco"}, sheet.AsIs, a.Database.Name())
+		out.Fact(bilingual.Text{"database", "banco"}, sheet.AsIs, a.Database.Name())
 	}
 	if p.UTCFrom != nil {
 		zone, err := time.LoadLocation(p.Request.Scope.Zone)
 		if err != nil {
 			zone = time.UTC
 		}
-		out.In(zone).Fact(text.Text{"window", "janela"},
-			text.Text{"%s to %s, end not included", "%s a %s, fim não incluído"}, p.UTCFrom, p.UTCTo)
-		out.Fact(text.Text{"as UTC", "em UTC"}, text.Text{"%s to %s", "%s a %s"}, p.UTCFrom.Format(time.RFC3339Nano),
+		out.In(zone).Fact(bilingual.Text{"window", "janela"},
+			bilingual.Text{"%s to %s, end not included", "%s a %s, fim não incluído"}, p.UTCFrom, p.UTCTo)
+		out.Fact(bilingual.Text{"as UTC", "em UTC"}, bilingual.Text{"%s to %s", "%s a %s"}, p.UTCFrom.Format(time.RFC3339Nano),
 			p.UTCTo.Format(time.RFC3339Nano))
 	}
-	events := out.Say(text.Text{"%s, for %s {order|orders}", "%s, de %s {pedido|pedidos}"}, p.Events, p.Orders)
+	events := out.Say(bilingual.Text{"%s, for %s {order|orders}", "%s, de %s {pedido|pedidos}"}, p.Events, p.Orders)
 	if p.Events > 0 && a.Verbose {
-		events += out.Say(text.Text{", positions %s to %s", ", posições %s a %s"}, sheet.Digits(p.First), sheet.Digits(p.Last))
+		events += out.Say(bilingual.Text{", positions %s to %s", ", posições %s a %s"}, sheet.Digits(p.First), sheet.Digits(p.Last))
 	}
 	out.Fact(text.LabelEvents, sheet.AsIs, events)
 	for _, k := range p.Kinds {
-		said := out.Say(text.Text{"%s: %s, at most %s", "%s: %s, no máximo %s"}, k.Kind, message.Word(k.Rule.Mode), k.Wanted)
+		said := out.Say(bilingual.Text{"%s: %s, at most %s", "%s: %s, no máximo %s"}, k.Kind, message.Word(k.Rule.Mode), k.Wanted)
 		if out.Shows(k.Registered) {
-			said += out.Say(text.Text{", of which %s {is|are} in the ledger", ", dos quais %s {está|estão} no registro"}, k.Registered)
+			said += out.Say(bilingual.Text{", of which %s {is|are} in the ledger", ", dos quais %s {está|estão} no registro"}, k.Registered)
 		}
 		if out.Shows(k.Uncertain) {
-			said += out.Say(text.Text{" (%s uncertain)", " (%s {incerto|incertos})"}, k.Uncertain)
+			said += out.Say(bilingual.Text{" (%s uncertain)", " (%s {incerto|incertos})"}, k.Uncertain)
 		}
 		if k.Rule.Mode == record.ModeApply && a.Config.Providers[k.Rule.Provider].Statement == "" {
-			said += out.Say(text.Text{"; on failure: %s", "; em caso de falha: %s"}, k.Rule.OnFailure)
+			said += out.Say(bilingual.Text{"; on failure: %s", "; em caso de falha: %s"}, k.Rule.OnFailure)
 		}
-		out.Fact(text.Text{"effects", "efeitos"}, sheet.AsIs, said)
+		out.Fact(bilingual.Text{"effects", "efeitos"}, sheet.AsIs, said)
 	}
 	for _, o := range p.Overlaps {
-		out.Fact(text.Text{"waits", "espera"},
-			text.Text{"%s works some of these positions now", "%s processa algumas destas posições agora"}, o)
+		out.Fact(bilingual.Text{"waits", "espera"},
+			bilingual.Text{"%s works some of these positions now", "%s processa algumas destas posições agora"}, o)
 	}
 	out.PreviewWarnings(p)
 	return nil
@@ -275,7 +275,7 @@ func newReplayList(a *app.App) *cobra.Command {
 					r.ID, r.Handler, r.Mode, does, conclusion, r.Events, r.CreatedAt, r.RequestedBy, r.Waiting,
 				}
 			}
-			if err := a.Sheet().Table([]text.Text{
+			if err := a.Sheet().Table([]bilingual.Text{
 				{"ID", "ID"},
 				{"HANDLER", "MANIPULADOR"},
 				text.ColMode, text.ColState,

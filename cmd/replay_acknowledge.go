@@ -5,7 +5,6 @@ import (
 
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/store"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -78,14 +77,14 @@ func newReplayAcknowledge(a *app.App) *cobra.Command {
 			}
 			out := a.SheetOf(r.Handler)
 			if r.Verdict == nil {
-				out.Line(text.Text{
+				out.Line(bilingual.Text{
 					"what %s has left open is acknowledged", "o que %s deixou em aberto está reconhecido",
 				}, r.ID)
 				return nil
 			}
 			out.Verdict(r.Verdict)
 			if keepsRows && r.Verdict.Left.Absent > 0 && !r.Verdict.IsOfRotation() {
-				out.Under(text.Text{
+				out.Under(bilingual.Text{
 					"orders without a row are not kept so; if one was deleted on purpose: reprise override add KEY --note TEXT",
 					"pedidos sem linha não ficam assim; se um foi apagado de propósito: reprise override add CHAVE --note TEXTO",
 				})
@@ -94,7 +93,7 @@ func newReplayAcknowledge(a *app.App) *cobra.Command {
 				out.Override(kept)
 			}
 			if !keepsRows && r.Verdict.Left.Wrong > 0 {
-				out.Under(text.Text{
+				out.Under(bilingual.Text{
 					"a later repair still rewrites these rows; to keep one: reprise override add KEY --note TEXT",
 					"um reparo posterior ainda regrava estas linhas; para manter uma: reprise override add CHAVE --note TEXTO",
 				})

@@ -157,7 +157,7 @@ func confirmWarnings(a *app.App, cmd *cobra.Command, warnings []message.Message,
 		out.Writer = cmd.ErrOrStderr()
 	}
 	for _, warning := range warnings {
-		out.Fact(text.Text{"warning", "aviso"}, sheet.AsIs, warning)
+		out.Fact(bilingual.Text{"warning", "aviso"}, sheet.AsIs, warning)
 	}
 	if !mayAsk || a.JSON || !a.Attended() || len(warnings) == 0 {
 		return false, nil
@@ -166,14 +166,14 @@ func confirmWarnings(a *app.App, cmd *cobra.Command, warnings []message.Message,
 	if origin == console.StartedByScript { // It would wait for ever.
 		return false, nil
 	}
-	agrees, err := out.Agrees(cmd.Context(), text.Text{"Queue the apply? (y/n)", "Pôr a aplicação na fila? (s/n)"})
+	agrees, err := out.Agrees(cmd.Context(), bilingual.Text{"Queue the apply? (y/n)", "Pôr a aplicação na fila? (s/n)"})
 	if hadNoInput := origin == console.FedByProgram && err != nil && cmd.Context().Err() == nil; hadNoInput {
 		return false, nil
 	}
 	if err != nil || agrees {
 		return agrees, err
 	}
-	out.Line(text.Text{"nothing was queued", "nada foi posto na fila"})
+	out.Line(bilingual.Text{"nothing was queued", "nada foi posto na fila"})
 	return false, exit.Silent(exit.Refused)
 }
 
@@ -209,7 +209,7 @@ func approveAgain(a *app.App, cmd *cobra.Command, approved record.Approval, thro
 	carry := approval.Carry{
 		ID: approved.Simulation, NewID: approved.NewID, Limits: approved.Limits, Accepted: approved.Accepted,
 		Watch: func(n int64) {
-			line.Show(out.Say(text.Text{"compare: %s {event|events}", "comparando: %s {evento|eventos}"}, n))
+			line.Show(out.Say(bilingual.Text{"compare: %s {event|events}", "comparando: %s {evento|eventos}"}, n))
 		},
 	}
 	var shown record.ApprovalPreview
@@ -233,15 +233,15 @@ func approveAgain(a *app.App, cmd *cobra.Command, approved record.Approval, thro
 	if a.JSON {
 		return reportQueued(a, r, shown)
 	}
-	out.Line(text.Text{"the present code gives the results of %s", "o código atual dá os resultados de %s"}, r.Simulation)
+	out.Line(bilingual.Text{"the present code gives the results of %s", "o código atual dá os resultados de %s"}, r.Simulation)
 	for _, old := range ended {
-		out.Line(text.Text{"%s is cancelled; what it did stays", "%s foi cancelado; o que ele fez permanece"}, old)
+		out.Line(bilingual.Text{"%s is cancelled; what it did stays", "%s foi cancelado; o que ele fez permanece"}, old)
 	}
 	return reportQueued(a, r, shown)
 }
 
 func printApproval(a *app.App, out sheet.Sheet, p record.ApprovalPreview) {
 	out.Planned(p, text.LabelLimit)
-	out.Fact(text.Text{"apply", "aplicar"}, text.Text{"%s, from %s", "%s, de %s"}, p.NewID, p.Simulation.ID)
-	out.Fact(text.Text{"database", "banco"}, sheet.AsIs, a.Database.Name())
+	out.Fact(bilingual.Text{"apply", "aplicar"}, bilingual.Text{"%s, from %s", "%s, de %s"}, p.NewID, p.Simulation.ID)
+	out.Fact(bilingual.Text{"database", "banco"}, sheet.AsIs, a.Database.Name())
 }

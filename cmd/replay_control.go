@@ -8,7 +8,6 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/store"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/sheet"
@@ -32,7 +31,7 @@ func replayCommand(a *app.App, verb, short string,
 			if a.JSON {
 				return console.PrintJSON(cmd.OutOrStdout(), r)
 			}
-			a.Sheet().Line(text.Text{"%s is %s", "%s está %s"}, r.ID, r.State)
+			a.Sheet().Line(bilingual.Text{"%s is %s", "%s está %s"}, r.ID, r.State)
 			return nil
 		},
 	}
@@ -113,13 +112,13 @@ func newReplayCancel(a *app.App) *cobra.Command {
 				}{r, unsent})
 			}
 			out := a.Sheet()
-			out.Line(text.Text{"%s is %s", "%s está %s"}, r.ID, r.State)
+			out.Line(bilingual.Text{"%s is %s", "%s está %s"}, r.ID, r.State)
 			if r.Mode == record.Apply {
 				out.Unsent(r.ID, unsent)
 			}
 			passed, err := st.PassedConsumer(cmd.Context(), r)
 			if !passed.IsZero() {
-				out.Fact(text.Text{"warning", "aviso"}, sheet.AsIs, passed)
+				out.Fact(bilingual.Text{"warning", "aviso"}, sheet.AsIs, passed)
 			}
 			return err
 		},

@@ -3,9 +3,9 @@ package cmd
 import (
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 func newReplayDelete(a *app.App) *cobra.Command {
@@ -23,7 +23,7 @@ func newReplayDelete(a *app.App) *cobra.Command {
 			}
 			out, line := a.Sheet(), a.StatusLine()
 			rows, err := st.Delete(cmd.Context(), args[0], func(rows int64) {
-				line.Show(out.Say(text.Text{"%s: rows removed: %s", "%s: linhas removidas: %s"}, args[0], rows))
+				line.Show(out.Say(bilingual.Text{"%s: rows removed: %s", "%s: linhas removidas: %s"}, args[0], rows))
 			})
 			line.Done()
 			if err != nil {
@@ -32,7 +32,7 @@ func newReplayDelete(a *app.App) *cobra.Command {
 			if a.JSON {
 				return console.PrintJSON(cmd.OutOrStdout(), map[string]any{"deleted": args[0], "rows": rows})
 			}
-			out.Line(text.Text{"%s was removed, with %s {row|rows}", "%s foi removida, com %s {linha|linhas}"}, args[0], rows)
+			out.Line(bilingual.Text{"%s was removed, with %s {row|rows}", "%s foi removida, com %s {linha|linhas}"}, args[0], rows)
 			return nil
 		},
 	}

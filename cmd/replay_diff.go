@@ -72,7 +72,7 @@ func newReplayDiff(a *app.App) *cobra.Command {
 				}{t, page})
 			}
 			if r.EffectsOnly() && !r.Scope.IsOfRepairFile() {
-				a.Sheet().Line(text.Text{
+				a.Sheet().Line(bilingual.Text{
 					"handler %s keeps no state; effects that were sent with another value: %s",
 					"o manipulador %s não guarda estado; efeitos enviados com outro valor: %s",
 				}, r.Handler, t.Told)
@@ -90,26 +90,26 @@ func newReplayDiff(a *app.App) *cobra.Command {
 			out := a.Sheet()
 			changed, fresh := out.ChangedRows(t), out.Value(t.New)
 			if m := t.Shape.Measure; m.Column != "" {
-				changed += ", " + out.MeasureShifts(m, t.ChangedSums(), text.Text{"from %s to %s", "de %s para %s"})
+				changed += ", " + out.MeasureShifts(m, t.ChangedSums(), bilingual.Text{"from %s to %s", "de %s para %s"})
 				fresh += ", " + out.MeasureSums(m, t.NewSums())
 			}
 			told := out.Value(t.Told)
 			if t.Corrected > 0 && r.Mode == record.Simulate {
-				told += out.Say(text.Text{", %s would be corrected", ", %s {seria corrigido|seriam corrigidos}"}, t.Corrected)
+				told += out.Say(bilingual.Text{", %s would be corrected", ", %s {seria corrigido|seriam corrigidos}"}, t.Corrected)
 			} else if t.Corrected > 0 {
-				told += out.Say(text.Text{", %s with a correction", ", %s com correção"}, t.Corrected)
+				told += out.Say(bilingual.Text{", %s with a correction", ", %s com correção"}, t.Corrected)
 			}
 			var said []string
-			add := func(count int64, what text.Text, value any) {
+			add := func(count int64, what bilingual.Text, value any) {
 				if out.Shows(count) {
 					said = append(said, out.Say(what, value))
 				}
 			}
-			add(t.Changed, text.Text{"changed %s", "com mudança %s"}, changed)
-			add(t.New, text.Text{"new %s", "sem valor anterior %s"}, fresh)
-			add(t.Same, text.Text{"unchanged %s", "iguais %s"}, t.Same)
-			add(t.Told, text.Text{"sent with another value %s", "enviados com outro valor %s"}, told)
-			out.Line(sheet.AsIs, cmp.Or(strings.Join(said, "; "), out.S(text.Text{"the diff is empty", "não há diferenças"})))
+			add(t.Changed, bilingual.Text{"changed %s", "com mudança %s"}, changed)
+			add(t.New, bilingual.Text{"new %s", "sem valor anterior %s"}, fresh)
+			add(t.Same, bilingual.Text{"unchanged %s", "iguais %s"}, t.Same)
+			add(t.Told, bilingual.Text{"sent with another value %s", "enviados com outro valor %s"}, told)
+			out.Line(sheet.AsIs, cmp.Or(strings.Join(said, "; "), out.S(bilingual.Text{"the diff is empty", "não há diferenças"})))
 			return nil
 		},
 	}
@@ -143,7 +143,7 @@ func printDivergences(a *app.App, cmd *cobra.Command, store *store.Store, id str
 		}
 		rows[i] = []any{d.Key, d.OrderID, d.Sent, cmp.Or(d.WouldSend, text.None), by}
 	}
-	if err := out.Table([]text.Text{
+	if err := out.Table([]bilingual.Text{
 		text.ColEffect, text.ColOrder,
 		{"WENT OUT", "FOI ENVIADO"},
 		{"WOULD GO OUT NOW", "SERIA ENVIADO AGORA"},

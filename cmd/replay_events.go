@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 func newReplayEvents(a *app.App) *cobra.Command {
@@ -46,7 +47,7 @@ func newReplayEvents(a *app.App) *cobra.Command {
 					sheet.Digits(e.Position), e.ID, e.OrderID, sheet.Digits(e.Version), e.Type, e.OccurredAt,
 				}
 			}
-			err = a.Sheet().Table([]text.Text{
+			err = a.Sheet().Table([]bilingual.Text{
 				text.ColPosition, text.ColEvent, text.ColOrder, text.ColVersion, text.ColType, {"AT", "QUANDO"},
 			}, rows)
 			if err != nil {

@@ -50,7 +50,7 @@ func newReplayRevert(a *app.App) *cobra.Command {
 			if !warning.IsZero() {
 				out := a.Sheet()
 				out.Writer = cmd.ErrOrStderr()
-				out.Fact(text.Text{"warning", "aviso"}, sheet.AsIs, warning)
+				out.Fact(bilingual.Text{"warning", "aviso"}, sheet.AsIs, warning)
 			}
 			if confirm != args[0] {
 				return previewRevert(a, cmd, store, args[0], unsent)
@@ -67,10 +67,10 @@ func newReplayRevert(a *app.App) *cobra.Command {
 				return console.PrintJSON(cmd.OutOrStdout(), map[string]any{"reverted": reverted, "left": left, "unsent": unsent})
 			}
 			out := a.Sheet()
-			said := out.Say(text.Text{"%s {order is|orders are} as before %s", "%s {pedido está|pedidos estão} como antes de %s"},
+			said := out.Say(bilingual.Text{"%s {order is|orders are} as before %s", "%s {pedido está|pedidos estão} como antes de %s"},
 				reverted, args[0])
 			if out.Shows(left) {
-				said += out.Say(text.Text{
+				said += out.Say(bilingual.Text{
 					"; %s {stays|stay}, because of a later change, a trigger or a constraint",
 					"; %s {fica|ficam}, por uma mudança posterior, um gatilho ou uma restrição",
 				}, left)
@@ -91,10 +91,10 @@ func revertApply(a *app.App, cmd *cobra.Command, st *store.Store, id string) (re
 	began := false
 	reverted, left, err = st.RevertWatched(cmd.Context(), id, func(p revert.Progress) {
 		began = true
-		said := out.Say(text.Text{"%s: %s of %s {order|orders} restored", "%s: %s de %s {pedido restaurado|pedidos restaurados}"},
+		said := out.Say(bilingual.Text{"%s: %s of %s {order|orders} restored", "%s: %s de %s {pedido restaurado|pedidos restaurados}"},
 			id, p.Restored, p.Orders)
 		if !p.Waiting.IsZero() {
-			said += out.Say(text.Text{"  waits: %s", "  espera: %s"}, p.Waiting)
+			said += out.Say(bilingual.Text{"  waits: %s", "  espera: %s"}, p.Waiting)
 		}
 		line.Show(said)
 	})
@@ -133,19 +133,19 @@ func previewRevert(a *app.App, cmd *cobra.Command, st *store.Store, id string, u
 		sheet.CountOf(t.Same, "%s {order gets|orders get} only the former version", "%s {pedido volta|pedidos voltam} só à versão de antes"),
 		sheet.CountOf(t.New, "%s {order is|orders are} deleted", "%s {pedido é apagado|pedidos são apagados}"))
 	if restored != "" {
-		out.Fact(text.Text{"state", "estado"}, text.Text{
+		out.Fact(bilingual.Text{"state", "estado"}, bilingual.Text{
 			"%s. What others have changed since, or refer to, stays",
 			"%s. O que outros mudaram desde então, ou a que se referem, fica",
 		}, restored)
 	}
 	if p.Replay.Reverting {
-		out.Under(text.Text{
+		out.Under(bilingual.Text{
 			"%s of these {is|are} restored already, by a revert that has not ended",
 			"%s destes já {foi restaurado|foram restaurados}, por uma reversão que não terminou",
 		}, p.Replay.Reverted)
 	}
 	for _, s := range sent {
-		out.Fact(text.Text{"sent", "enviado"}, text.Text{"%s: %s; that cannot be undone", "%s: %s; isso não se desfaz"}, s.Kind,
+		out.Fact(bilingual.Text{"sent", "enviado"}, bilingual.Text{"%s: %s; that cannot be undone", "%s: %s; isso não se desfaz"}, s.Kind,
 			out.Counted(sheet.CountOf(s.Sent, "%s {was|were} sent", "%s {saiu|saíram}"),
 				sheet.CountOf(s.Unsure, "%s may have been sent", "%s {pode|podem} ter saído")))
 		if s.Correction != "" {
@@ -155,7 +155,7 @@ func previewRevert(a *app.App, cmd *cobra.Command, st *store.Store, id string, u
 		}
 	}
 	out.Unsent(id, unsent)
-	out.Line(text.Text{
+	out.Line(bilingual.Text{
 		"nothing was changed; to do it: reprise replay revert %s --confirm %s",
 		"nada foi mudado; para fazê-lo: reprise replay revert %s --confirm %s",
 	}, id, id)

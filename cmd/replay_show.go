@@ -16,6 +16,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 func newReplayShow(a *app.App) *cobra.Command {
@@ -67,22 +68,22 @@ func newReplayShow(a *app.App) *cobra.Command {
 				return err
 			}
 			out.Indent = "  "
-			out.Differences(text.Text{"setting", "definição"}, st.Differences(p.Replay))
+			out.Differences(bilingual.Text{"setting", "definição"}, st.Differences(p.Replay))
 			for _, h := range p.Hosts {
 				if moved := p.Replay.Meaning.Differences(h.Meanings[p.Replay.Handler]); len(moved) > 0 &&
 					p.Replay.FinishedAt == nil {
-					out.Fact(text.Text{"not by", "não por"}, text.Text{
+					out.Fact(bilingual.Text{"not by", "não por"}, bilingual.Text{
 						"%s, %s, process %s: it has another configuration",
 						"%s, %s, processo %s: tem outra configuração",
 					}, h.Machine, h.Role, sheet.Digits(h.PID))
-					out.Differences(text.Text{}, moved)
+					out.Differences(bilingual.Text{}, moved)
 				}
 			}
 			if isUnderWay {
 				out.Counters(p.Replay, p.Total)
 			}
 			if awaitsPass {
-				out.Line(text.Text{"Queued for the next pass.", "Na fila para a próxima passada."})
+				out.Line(bilingual.Text{"Queued for the next pass.", "Na fila para a próxima passada."})
 			}
 			defer out.Remedies(p.Replay)
 			if len(list) == 0 {

@@ -51,7 +51,7 @@ func newReplayThrottle(a *app.App) *cobra.Command {
 				return console.PrintJSON(cmd.OutOrStdout(), r)
 			}
 			out := a.Sheet()
-			out.Line(text.Text{"%s is %s", "%s está %s"}, r.ID, r.State)
+			out.Line(bilingual.Text{"%s is %s", "%s está %s"}, r.ID, r.State)
 			out.Fact(text.LabelThrottle, sheet.AsIs, out.Throttle(r.Throttle))
 			return nil
 		},

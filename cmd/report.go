@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/status/report"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/schema/bilingual"
@@ -103,7 +102,7 @@ func sendReport(a *app.App, cmd *cobra.Command, night bool, args []string) error
 			failed = errors.Join(failed, err)
 			continue
 		}
-		a.Sheet().Line(text.Text{"sent to %s", "enviado a %s"}, strings.TrimPrefix(target, "mail to "))
+		a.Sheet().Line(bilingual.Text{"sent to %s", "enviado a %s"}, strings.TrimPrefix(target, "mail to "))
 	}
 	return failed
 }

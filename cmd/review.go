@@ -87,7 +87,7 @@ func newReviewList(a *app.App) *cobra.Command {
 					e.Since, out.Decidable(e), e.Content, now,
 				}
 			}
-			titles, rows := withHolds(about, []text.Text{
+			titles, rows := withHolds(about, []bilingual.Text{
 				text.ColEffect, text.ColOrder, text.ColReason, text.ColReplay,
 				{"ATTEMPTS", "TENTATIVAS"},
 				{"SINCE", "DESDE"},
@@ -97,13 +97,13 @@ func newReviewList(a *app.App) *cobra.Command {
 			}, rows)
 			err = out.Table(withSentKeys(about, titles, rows))
 			out.PrintSums(sums, a.Config.Rules())
-			out.Line(text.Text{
+			out.Line(bilingual.Text{
 				"Ask the provider, then: reprise review decide EFFECT confirm|resend|discard --note TEXT",
 				"Pergunte ao provedor, e então: reprise review decide EFEITO confirm|resend|discard --note TEXTO",
 			})
 			out.LostWrites(about)
 			if len(list) > 1 {
-				out.Line(text.Text{
+				out.Line(bilingual.Text{
 					"For many at once: reprise review match FILE, or review decide with this list's filters",
 					"Para muitos de uma vez: reprise review match ARQUIVO, ou review decide com os filtros desta lista",
 				})
@@ -139,7 +139,7 @@ func printCounts(a *app.App, cmd *cobra.Command, l *ledger.Ledger, q ledger.Unce
 	for i, c := range list {
 		rows[i] = []any{c.Kind, message.Word(c.Reason), c.Effects, c.Oldest}
 	}
-	return a.Sheet().Table([]text.Text{
+	return a.Sheet().Table([]bilingual.Text{
 		text.ColKind, text.ColReason, {"EFFECTS", "EFEITOS"}, {"OLDEST", "MAIS ANTIGO"},
 	}, rows)
 }
@@ -207,27 +207,27 @@ func newReviewShow(a *app.App) *cobra.Command {
 			if found {
 				out.Uncertain(e)
 			} else {
-				out.Line(text.Text{"%s is not uncertain", "%s não está incerto"}, key)
+				out.Line(bilingual.Text{"%s is not uncertain", "%s não está incerto"}, key)
 				out.Indent = "  "
 			}
 			if about[0].IsLostWrite {
-				out.Fact(text.Text{"warning", "atenção"}, text.LostWrite)
+				out.Fact(bilingual.Text{"warning", "atenção"}, text.LostWrite)
 			}
 			if found && unclear != nil {
-				out.Fact(text.Text{"log", "log"}, sheet.AsIs, unclear.Why)
+				out.Fact(bilingual.Text{"log", "log"}, sheet.AsIs, unclear.Why)
 			}
 			out.Standing(standing)
 			if thread.Behind > 0 {
-				out.Fact(text.Text{"blocks", "bloqueia"}, text.HoldsOthers, thread.Behind)
+				out.Fact(bilingual.Text{"blocks", "bloqueia"}, text.HoldsOthers, thread.Behind)
 			}
 			if sentKey != key {
-				out.Fact(text.Text{"sent as", "enviado como"}, sheet.AsIs, sentKey)
+				out.Fact(bilingual.Text{"sent as", "enviado como"}, sheet.AsIs, sentKey)
 			}
 			if found && about[0].MayLackKey {
-				out.Fact(text.Text{"warning", "atenção"}, text.RestoreMayLoseKey)
+				out.Fact(bilingual.Text{"warning", "atenção"}, text.RestoreMayLoseKey)
 			}
 			if request != nil {
-				out.Fact(text.Text{"request", "chamada"}, sheet.AsIs, string(request))
+				out.Fact(bilingual.Text{"request", "chamada"}, sheet.AsIs, string(request))
 			}
 			show.Readings(out, readings)
 			out.Exchange(thread.Exchanges[key])
@@ -240,32 +240,32 @@ func newReviewShow(a *app.App) *cobra.Command {
 			}
 			if found || standing.Refused {
 				for _, caveat := range out.ResendCaveats(standing) {
-					out.Fact(text.Text{"warning", "atenção"}, sheet.AsIs, caveat)
+					out.Fact(bilingual.Text{"warning", "atenção"}, sheet.AsIs, caveat)
 				}
 			}
 			if eventErr == nil {
-				out.Fact(text.Text{"event", "evento"}, text.Text{
+				out.Fact(bilingual.Text{"event", "evento"}, bilingual.Text{
 					"%s, %s, order %s version %s, %s", "%s, %s, pedido %s versão %s, %s",
 				}, event.ID, event.Type, event.OrderID, sheet.Digits(event.Version), event.OccurredAt)
-				out.Fact(text.Text{"payload", "conteúdo"}, sheet.AsIs, event.Payload)
+				out.Fact(bilingual.Text{"payload", "conteúdo"}, sheet.AsIs, event.Payload)
 			} else {
-				out.Fact(text.Text{"event", "evento"}, sheet.AsIs, message.Of(eventErr))
+				out.Fact(bilingual.Text{"event", "evento"}, sheet.AsIs, message.Of(eventErr))
 			}
 			for _, o := range occurrences {
 				reason, detail, _ := strings.Cut(strings.TrimPrefix(o.Text, "not sent: "), ": ") // its kind says that
-				out.Line(text.Text{"  %s  %s %s %s", "  %s  %s %s %s"}, o.At, message.Word(o.Kind),
+				out.Line(bilingual.Text{"  %s  %s %s %s", "  %s  %s %s %s"}, o.At, message.Word(o.Kind),
 					strings.TrimSuffix(out.Word(reason)+": "+detail, ": "),
 					strings.TrimPrefix(strings.TrimPrefix(out.Value(o.Answer), out.Word(reason)), ": "))
 			}
 			for _, d := range decisions {
 				if d.Undoes != 0 {
-					out.Line(text.Text{"  %s  %s took decision %s back: %s (%s)", "  %s  %s desfez a decisão %s: %s (%s)"}, d.At,
+					out.Line(bilingual.Text{"  %s  %s took decision %s back: %s (%s)", "  %s  %s desfez a decisão %s: %s (%s)"}, d.At,
 						d.Reviewer, sheet.Digits(d.Undoes), d.Note, d.Origin)
 					continue
 				}
-				said := text.Text{"  %s  %s decided %s: %s (%s)", "  %s  %s decidiu %s: %s (%s)"}
+				said := bilingual.Text{"  %s  %s decided %s: %s (%s)", "  %s  %s decidiu %s: %s (%s)"}
 				if d.Requested {
-					said = text.Text{
+					said = bilingual.Text{
 						"  %s  %s asked a second person to decide %s: %s (%s)",
 						"  %s  %s pediu a uma segunda pessoa que decida %s: %s (%s)",
 					}

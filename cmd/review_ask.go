@@ -3,11 +3,11 @@ package cmd
 import (
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 func newReviewAsk(a *app.App) *cobra.Command {
@@ -33,7 +33,7 @@ func newReviewAsk(a *app.App) *cobra.Command {
 			if a.JSON {
 				return console.PrintJSON(cmd.OutOrStdout(), map[string]int64{"requested": asked})
 			}
-			a.Sheet().Line(text.Text{
+			a.Sheet().Line(bilingual.Text{
 				"%s of %s requested; the others are not uncertain, or their provider has no look-up",
 				"%s de %s pedidas; os outros não estão incertos, ou o provedor não tem consulta",
 			}, sheet.Digits(asked), sheet.Digits(int64(len(args))))

@@ -6,9 +6,10 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
-var goOn = text.Text{
+var goOn = bilingual.Text{
 	"effects that waited for it: %s; a runner sends those of replays, and the live consumer its own",
 	"efeitos que esperavam por ele: %s; um executor envia os de replays, e o consumidor ao vivo os seus",
 }
@@ -31,7 +32,7 @@ func withBehind(list []ledger.UncertainEffect, about []query.About) []holding {
 }
 
 // withHolds adds that number to a table, after effect and order, if any row has one.
-func withHolds(about []query.About, titles []text.Text, rows [][]any) ([]text.Text, [][]any) {
+func withHolds(about []query.About, titles []bilingual.Text, rows [][]any) ([]bilingual.Text, [][]any) {
 	if !slices.ContainsFunc(about, func(a query.About) bool { return a.Behind > 0 }) {
 		return titles, rows
 	}

@@ -178,7 +178,7 @@ func (b *bulk) matching(ctx context.Context, q query.Effects) error {
 			}
 			// A person has left it out, perhaps because it was paid by hand. Only an explicit reason selects it.
 			if b.verdict == ledger.Resend && e.Reason == message.LeftOutOfRepair && q.Reason == "" {
-				b.warn(b.out.Say(text.Text{
+				b.warn(b.out.Say(bilingual.Text{
 					`what an approval has left out is not sent; name it, or add --reason "left out"`,
 					"o que uma aprovação deixou de fora não é enviado; indique-o, ou acrescente --reason excluido",
 				}))
@@ -198,7 +198,7 @@ func (b *bulk) matching(ctx context.Context, q query.Effects) error {
 			}
 		}
 		q.After = &page[len(page)-1]
-		line.Show(b.out.Say(text.Text{"%s: %s {effect|effects}", "%s: %s {efeito|efeitos}"}, b.verdict, b.decided+b.Requested))
+		line.Show(b.out.Say(bilingual.Text{"%s: %s {effect|effects}", "%s: %s {efeito|efeitos}"}, b.verdict, b.decided+b.Requested))
 	}
 }
 
@@ -207,7 +207,7 @@ func (b *bulk) warnOfUncertain(ctx context.Context, q query.Effects) error {
 	q.Outcome, q.Limit = "uncertain", 1
 	left, err := b.data.Store.Effects(ctx, q)
 	if len(left) > 0 && !sheet.IsLateFailure(string(left[0].Reason)) {
-		b.warn(b.out.Say(text.Text{
+		b.warn(b.out.Say(bilingual.Text{
 			`uncertain effects match too, and stay as they are; "reprise review match" and "reprise review decide --all" take those`,
 			`há também efeitos incertos, que ficam como estão; "reprise review match" e "reprise review decide --all" tratam deles`,
 		}))
@@ -229,7 +229,7 @@ func (b *bulk) named(ctx context.Context, keys []string) error {
 		switch {
 		case err != nil:
 		case givenUpWith != "":
-			b.warn(b.out.Say(text.Text{
+			b.warn(b.out.Say(bilingual.Text{
 				"%s was given up already, with %s", "%s já foi descartado, com %s",
 			}, key, givenUpWith))
 		case b.waiting && !standing.Waits():
@@ -338,28 +338,28 @@ func (b *bulk) report() error {
 func (b *bulk) print() {
 	out := b.out
 	for _, f := range b.Failed {
-		out.Line(text.Text{"%s: %s", "%s: %s"}, f.Key, f.Error)
+		out.Line(bilingual.Text{"%s: %s", "%s: %s"}, f.Key, f.Error)
 	}
 	for _, caveat := range b.caveats {
-		out.Line(text.Text{"warning: %s", "atenção: %s"}, caveat)
+		out.Line(bilingual.Text{"warning: %s", "atenção: %s"}, caveat)
 	}
 	done := text.RefusedReleased
-	follows := []text.Text{whatResendSends(b.hasStepOfFile), whichKeyResendHas(b.hasStepOfFile)}
+	follows := []bilingual.Text{whatResendSends(b.hasStepOfFile), whichKeyResendHas(b.hasStepOfFile)}
 	switch {
 	case b.DryRun && b.waiting:
-		done = text.Text{"waiting effects selected: %s; nothing changed", "efeitos em espera selecionados: %s; nada mudou"}
+		done = bilingual.Text{"waiting effects selected: %s; nothing changed", "efeitos em espera selecionados: %s; nada mudou"}
 	case b.DryRun && b.owed:
-		done = text.Text{"owed effects selected: %s; nothing changed", "efeitos devidos selecionados: %s; nada mudou"}
+		done = bilingual.Text{"owed effects selected: %s; nothing changed", "efeitos devidos selecionados: %s; nada mudou"}
 	case b.owed && b.verdict == ledger.Resend:
-		done = text.Text{"owed effects released: %s", "efeitos devidos liberados: %s"}
-		follows = []text.Text{{
+		done = bilingual.Text{"owed effects released: %s", "efeitos devidos liberados: %s"}
+		follows = []bilingual.Text{{
 			`the repair or a runner with this configuration sends them as they were approved`,
 			`o reparo ou um executor com esta configuração os envia como foram aprovados`,
 		}}
 	case b.DryRun:
-		done = text.Text{"refused effects selected: %s; nothing changed", "efeitos recusados selecionados: %s; nada mudou"}
+		done = bilingual.Text{"refused effects selected: %s; nothing changed", "efeitos recusados selecionados: %s; nada mudou"}
 	case b.verdict == ledger.Discard:
-		done, follows = text.GiveUpDone, []text.Text{text.DiscardAll}
+		done, follows = text.GiveUpDone, []bilingual.Text{text.DiscardAll}
 	}
 	out.Line(done, b.decided)
 	if b.Requested > 0 {

@@ -16,7 +16,7 @@ import (
 	"reprise.dev/reprise/tui/screen/review"
 )
 
-var runnerGoesOn = text.Text{
+var runnerGoesOn = bilingual.Text{
 	`the runner takes it up: a running "reprise run", or the next "reprise run --once"; in a repair, run its command again`,
 	`o executor o assume: um "reprise run" em execução, ou o próximo "reprise run --once"; num reparo, repita o comando dele`,
 }
@@ -120,15 +120,15 @@ func newReviewDecide(a *app.App) *cobra.Command {
 				return console.PrintJSON(cmd.OutOrStdout(), rec)
 			}
 			out := a.Sheet()
-			out.Line(text.Text{"decision %s by %s: %s %s", "decisão %s de %s: %s %s"}, sheet.Digits(rec.ID), rec.Reviewer,
+			out.Line(bilingual.Text{"decision %s by %s: %s %s", "decisão %s de %s: %s %s"}, sheet.Digits(rec.ID), rec.Reviewer,
 				rec.Verdict, rec.Key)
 			if rec.Requested {
-				out.Line(text.Text{
+				out.Line(bilingual.Text{
 					"nothing happens yet: a second person must decide the same",
 					"nada acontece ainda: uma segunda pessoa precisa decidir o mesmo",
 				})
 				if d.Receipt != "" {
-					out.Line(text.Text{"that person must give the receipt", "essa pessoa precisa informar o recibo"})
+					out.Line(bilingual.Text{"that person must give the receipt", "essa pessoa precisa informar o recibo"})
 				}
 				return exit.Silent(exit.Partial)
 			}
@@ -136,7 +136,7 @@ func newReviewDecide(a *app.App) *cobra.Command {
 			if rec.Reason == string(ledger.Refused) && verdict == ledger.Resend {
 				warning = whatResendSends(standing.IsOfRepairFile)
 			}
-			if warning != (text.Text{}) {
+			if warning != (bilingual.Text{}) {
 				out.Line(warning)
 			}
 			if instead := about[0].Instead(); verdict == ledger.Resend && instead != nil && instead.IsOwedAfterResend &&
@@ -145,7 +145,7 @@ func newReviewDecide(a *app.App) *cobra.Command {
 			}
 			if verdict == ledger.Resend {
 				for _, caveat := range out.ResendCaveats(standing) {
-					out.Line(text.Text{"warning: %s", "atenção: %s"}, caveat)
+					out.Line(bilingual.Text{"warning: %s", "atenção: %s"}, caveat)
 				}
 			}
 			if n := about[0].Behind; n > 0 {

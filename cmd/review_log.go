@@ -10,6 +10,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 func newReviewLog(a *app.App) *cobra.Command {
@@ -47,9 +48,9 @@ func newReviewLog(a *app.App) *cobra.Command {
 			}
 			subject := text.ColEffect
 			if stops {
-				subject = text.Text{"OF", "DE"}
+				subject = bilingual.Text{"OF", "DE"}
 			}
-			return out.Table([]text.Text{
+			return out.Table([]bilingual.Text{
 				{"NUMBER", "NÚMERO"}, {"AT", "QUANDO"}, text.ColDecision, text.ColBy, subject, text.ColNote,
 			}, rows)
 		},

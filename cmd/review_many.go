@@ -68,17 +68,17 @@ func (q *queueFilters) tellOfNone(ctx context.Context, a *app.App, l *ledger.Led
 	switch {
 	case err != nil:
 	case len(refused) > 0:
-		a.Sheet().Line(text.Text{
+		a.Sheet().Line(bilingual.Text{
 			"no uncertain effect matches, but refused ones wait: reprise effects --outcome refused",
 			"nenhum efeito incerto corresponde, mas há recusados à espera: reprise effects --outcome refused",
 		})
 	case q.areGiven():
-		a.Sheet().Line(text.Text{
+		a.Sheet().Line(bilingual.Text{
 			"no uncertain effect matches; the whole queue: reprise review list",
 			"nenhum efeito incerto corresponde; a fila inteira: reprise review list",
 		})
 	default:
-		a.Sheet().Line(text.Text{"the review queue is empty", "a fila de revisão está vazia"})
+		a.Sheet().Line(bilingual.Text{"the review queue is empty", "a fila de revisão está vazia"})
 	}
 	return err
 }
@@ -200,7 +200,7 @@ func (m *manyDecisions) run(ctx context.Context, a *app.App, decision ledger.Dec
 			m.Decided++
 			sums.Add(effect.Content)
 			if m.DryRun && !a.JSON {
-				out.Line(text.Text{"%s  %s", "%s  %s"}, effect.Key, effect.Content)
+				out.Line(bilingual.Text{"%s  %s", "%s  %s"}, effect.Key, effect.Content)
 			}
 		}
 	}
@@ -228,19 +228,19 @@ func (m *manyDecisions) report(a *app.App, verdict ledger.Verdict, sums facts.Su
 
 func (m *manyDecisions) print(out sheet.Sheet, verdict ledger.Verdict, sums facts.Sums) {
 	for _, failed := range m.Failed {
-		out.Line(text.Text{"%s: %s", "%s: %s"}, failed.Key, failed.Error)
+		out.Line(bilingual.Text{"%s: %s", "%s: %s"}, failed.Key, failed.Error)
 	}
-	said := map[ledger.Verdict]text.Text{
+	said := map[ledger.Verdict]bilingual.Text{
 		ledger.Confirm: {"uncertain effects confirmed: %s", "efeitos incertos confirmados: %s"},
 		ledger.Resend:  {"uncertain effects to be sent again: %s", "efeitos incertos a reenviar: %s"},
 		ledger.Discard: {"uncertain effects discarded: %s", "efeitos incertos descartados: %s"},
 	}[verdict]
 	if m.DryRun {
-		said = text.Text{"uncertain effects selected: %s; nothing changed", "efeitos incertos selecionados: %s; nada mudou"}
+		said = bilingual.Text{"uncertain effects selected: %s; nothing changed", "efeitos incertos selecionados: %s; nada mudou"}
 	}
 	out.Line(said, m.Decided)
 	if len(sums) > 0 {
-		out.Line(text.Text{"In all: %s", "No total: %s"}, out.SumsByCurrency(sums))
+		out.Line(bilingual.Text{"In all: %s", "No total: %s"}, out.SumsByCurrency(sums))
 	}
 	if m.Requested > 0 {
 		out.Line(text.RefusedRequested, m.Requested)

@@ -71,7 +71,7 @@ func newReviewMatch(a *app.App) *cobra.Command {
 			out := a.FittedSheet()
 			line := a.StatusLine()
 			o.Stdin = cmd.InOrStdin()
-			o.Progress = func(lines int64) { line.Show(out.Say(text.Text{"reading: %s lines", "lendo: %s linhas"}, lines)) }
+			o.Progress = func(lines int64) { line.Show(out.Say(bilingual.Text{"reading: %s lines", "lendo: %s linhas"}, lines)) }
 			result.Preview, err = data.Match(ctx, o)
 			line.Done()
 			if err != nil {
@@ -112,7 +112,7 @@ func printMatch(out sheet.Sheet, preview match.Preview) error {
 	for _, group := range out.MatchGroups(preview) {
 		for i, effect := range group.Effects {
 			if i == examples && !out.IsVerbose {
-				rest := out.Say(text.Text{"and %s more: --verbose", "e mais %s: --verbose"}, len(group.Effects)-examples)
+				rest := out.Say(bilingual.Text{"and %s more: --verbose", "e mais %s: --verbose"}, len(group.Effects)-examples)
 				rows = append(rows, []any{group.Label, rest, "", "", "", ""})
 				break
 			}
@@ -128,7 +128,7 @@ func printMatch(out sheet.Sheet, preview match.Preview) error {
 			})
 		}
 	}
-	err := out.Table([]text.Text{
+	err := out.Table([]bilingual.Text{
 		{"GROUP", "GRUPO"}, text.ColEffect, {"VALUE", "VALOR"}, {"LINE", "LINHA"}, {"RECEIPT", "RECIBO"}, {"CAUSE", "CAUSA"},
 	}, rows)
 	fmt.Fprintln(out.Writer)
@@ -138,7 +138,7 @@ func printMatch(out sheet.Sheet, preview match.Preview) error {
 	return err
 }
 
-var decidingProgress = text.Text{"deciding: %s of %s", "decidindo: %s de %s"}
+var decidingProgress = bilingual.Text{"deciding: %s of %s", "decidindo: %s de %s"}
 
 // decide returns only errors that would meet the next effect too.
 func (m *matching) decide(ctx context.Context, data service.Service, note string) error {
@@ -182,12 +182,12 @@ func (m *matching) report(a *app.App) error {
 	case m.Applied:
 		m.printDecisions(out)
 	case len(m.Failures.OfOpen)+len(m.Failures.OfDone)+len(m.Failures.MadeUpFor) > 0:
-		out.Line(text.Text{
+		out.Line(bilingual.Text{
 			"Nothing was recorded. Add --apply --note TEXT before you resend, so that the ledger learns what the list shows of failures.",
 			"Nada foi registrado. Acrescente --apply --note TEXTO antes de reenviar, para que o ledger saiba o que a lista mostra sobre falhas.",
 		})
 	case len(ready) > 0:
-		out.Line(text.Text{
+		out.Line(bilingual.Text{
 			"Nothing was decided. To do so, add --apply --note TEXT.", "Nada foi decidido. Para isso, acrescente --apply --note TEXTO.",
 		})
 	}
@@ -199,14 +199,14 @@ func (m *matching) report(a *app.App) error {
 
 func (m *matching) printDecisions(out sheet.Sheet) {
 	for _, failed := range m.Failed {
-		out.Line(text.Text{"%s: %s", "%s: %s"}, failed.Key, failed.Error)
+		out.Line(bilingual.Text{"%s: %s", "%s: %s"}, failed.Key, failed.Error)
 	}
-	out.Line(text.Text{"confirmed: %s; to be sent again: %s", "confirmados: %s; a reenviar: %s"}, m.Confirmed, m.Resent)
+	out.Line(bilingual.Text{"confirmed: %s; to be sent again: %s", "confirmados: %s; a reenviar: %s"}, m.Confirmed, m.Resent)
 	if m.Reopened > 0 {
 		out.Line(sheet.BackInReview, m.Reopened)
 	}
 	if m.Requested > 0 {
-		out.Line(text.Text{
+		out.Line(bilingual.Text{
 			"%s {waits|wait} for a second person, who gives the same list", "%s {aguarda|aguardam} uma segunda pessoa, que informa a mesma lista",
 		}, m.Requested)
 	}

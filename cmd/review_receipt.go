@@ -8,7 +8,6 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -49,7 +48,7 @@ func checkReceipt(ctx context.Context, a *app.App, l *ledger.Ledger, d ledger.De
 func warnOfReceipt(ctx context.Context, data service.Service, key string) error {
 	needsReceipt, err := data.ReceiptNeeds(ctx)
 	if _, kind, _ := ledger.SplitKey(key); err == nil && needsReceipt(kind) {
-		data.App.Sheet().Line(text.Text{
+		data.App.Sheet().Line(bilingual.Text{
 			"warning: a later step waits for its receipt; give it with: reprise review decide %s confirm --receipt ID --note TEXT",
 			"atenção: um passo seguinte espera o recibo; informe-o com: reprise review decide %s confirm --receipt ID --note TEXTO",
 		}, console.ShellWord(key))

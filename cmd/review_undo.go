@@ -7,7 +7,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -46,12 +45,12 @@ func newReviewUndo(a *app.App) *cobra.Command {
 			if a.JSON {
 				return console.PrintJSON(cmd.OutOrStdout(), rec)
 			}
-			said := text.Text{
+			said := bilingual.Text{
 				"decision %s is undone: %s is uncertain again", "decisão %s desfeita: %s está incerto de novo",
 			}
 			_, refused, err := refusedEntry(cmd.Context(), l, rec.Key)
 			if refused {
-				said = text.Text{
+				said = bilingual.Text{
 					"decision %s is undone: %s is refused again", "decisão %s desfeita: %s está recusado de novo",
 				}
 			}

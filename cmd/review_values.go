@@ -11,11 +11,11 @@ import (
 )
 
 // whatResendSends says who sends a refused effect again, and with which content.
-func whatResendSends(isStepOfFile bool) text.Text {
+func whatResendSends(isStepOfFile bool) bilingual.Text {
 	if !isStepOfFile {
 		return text.RefusedWhat
 	}
-	return text.Text{
+	return bilingual.Text{
 		"The next run of a repair file sends its steps. A row that has begun keeps its planned values, unless --set gives others.",
 		"A próxima execução de um arquivo de reparo envia os passos dele. Uma linha já começada mantém os valores " +
 			"planejados, a menos que --set dê outros.",
@@ -49,7 +49,7 @@ func (b *bulk) resendWithValues(ctx context.Context, key string) error {
 	for _, change := range given.Changes {
 		columns = append(columns, change.Column)
 		if !b.data.App.JSON {
-			b.out.Line(text.Text{"%s: %s → %s", "%s: %s → %s"}, change.Column, string(change.Planned), string(change.Found))
+			b.out.Line(bilingual.Text{"%s: %s → %s", "%s: %s → %s"}, change.Column, string(change.Planned), string(change.Found))
 		}
 	}
 	standing, err := b.data.Standing(ctx, key)

@@ -12,7 +12,6 @@ import (
 
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/upgrade"
 	"reprise.dev/reprise/schema"
@@ -82,7 +81,7 @@ func newRoles(a *app.App) *cobra.Command {
 				return err
 			}
 			for _, r := range list {
-				a.Sheet().Line(text.Text{"%s%s: %s", "%s%s: %s"}, prefix, r.Name, text.Text(r.Does))
+				a.Sheet().Line(bilingual.Text{"%s%s: %s", "%s%s: %s"}, prefix, r.Name, r.Does)
 				if err := tellUnreadable(cmd.Context(), a, pool, prefix+r.Name, r.Reads(place)); err != nil {
 					return err
 				}

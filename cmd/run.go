@@ -19,6 +19,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 func newRun(a *app.App) *cobra.Command {
@@ -106,7 +107,7 @@ func printOnce(a *app.App, cmd *cobra.Command, report runner.OnceReport) error {
 			out.Line(sheet.AsIs, message.Interrupted())
 		}
 		if report.TimeUp {
-			out.Line(text.Text{
+			out.Line(bilingual.Text{
 				"the time of this pass is over; the next one carries on",
 				"o tempo desta passada acabou; a próxima continua",
 			})
@@ -115,7 +116,7 @@ func printOnce(a *app.App, cmd *cobra.Command, report runner.OnceReport) error {
 			fmt.Fprintf(out.Writer, "\n%s\n", out.N(text.StatusNeeds, status.Status{Needs: needs}.Causes()))
 			out.PrintFindings(night, needs)
 		} else if unread == nil && !partial {
-			out.Line(text.Text{"Nothing needs a person.", "Nada precisa de uma pessoa."})
+			out.Line(bilingual.Text{"Nothing needs a person.", "Nada precisa de uma pessoa."})
 		}
 	}
 	if partial && unread == nil {

@@ -47,26 +47,26 @@ func newScheduleList(a *app.App) *cobra.Command {
 			}
 			out := a.Sheet()
 			for _, n := range next {
-				out.Fact(text.Text{"next", "próximo"}, text.Text{"%s  %s (%s)", "%s  %s (%s)"}, n.Next, n.Task, n.Spec)
+				out.Fact(bilingual.Text{"next", "próximo"}, bilingual.Text{"%s  %s (%s)", "%s  %s (%s)"}, n.Next, n.Task, n.Spec)
 			}
 			for _, h := range hosts {
-				out.Fact(text.Text{"host", "máquina"}, text.Text{
+				out.Fact(bilingual.Text{"host", "máquina"}, bilingual.Text{
 					"%s, %s, process %s, version %s, seen %s", "%s, %s, processo %s, versão %s, vista em %s",
 				}, h.Machine, h.Role, sheet.Digits(h.PID), h.Version, h.SeenAt)
-				out.Differences(text.Text{"  differs", "  difere"}, h.Differs)
+				out.Differences(bilingual.Text{"  differs", "  difere"}, h.Differs)
 				if h.Outdated {
 					out.Line(sheet.AsIs, message.OlderProcess(h.Role, h.Machine, h.PID, h.Version))
 				}
 			}
 			if len(slots) == 0 {
-				out.Line(text.Text{"no slot fired yet", "nenhum horário disparou ainda"})
+				out.Line(bilingual.Text{"no slot fired yet", "nenhum horário disparou ainda"})
 				return nil
 			}
 			rows := make([][]any, len(slots))
 			for i, f := range slots {
 				rows[i] = []any{f.Slot, f.Task, f.State, f.Host, f.FinishedAt, f.Detail}
 			}
-			if err := out.Table([]text.Text{
+			if err := out.Table([]bilingual.Text{
 				text.ColSlot, text.ColTask, text.ColState,
 				{"BY", "POR"},
 				{"ENDED", "TERMINOU"},
@@ -119,9 +119,9 @@ func newScheduleRun(a *app.App) *cobra.Command {
 				return console.PrintJSON(cmd.OutOrStdout(), f)
 			}
 			if f.State == schedule.Done && !f.Detail.IsZero() { // its replay is not done yet
-				a.Sheet().Line(text.Text{"%s: %s", "%s: %s"}, f.Task, f.Detail)
+				a.Sheet().Line(bilingual.Text{"%s: %s", "%s: %s"}, f.Task, f.Detail)
 			} else {
-				a.Sheet().Line(text.Text{"%s (%s) %s", "%s (%s) %s"}, f.Task, f.State, f.Detail)
+				a.Sheet().Line(bilingual.Text{"%s (%s) %s", "%s (%s) %s"}, f.Task, f.State, f.Detail)
 			}
 			return nil
 		},

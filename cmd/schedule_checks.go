@@ -5,7 +5,6 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -36,7 +35,7 @@ func newScheduleChecks(a *app.App) *cobra.Command {
 			}
 			out := a.Sheet()
 			if len(list) == 0 {
-				out.Line(text.Text{"no verdicts to list", "nenhum veredito a listar"})
+				out.Line(bilingual.Text{"no verdicts to list", "nenhum veredito a listar"})
 				return nil
 			}
 			rows := make([][]any, len(list))
@@ -51,7 +50,7 @@ func newScheduleChecks(a *app.App) *cobra.Command {
 				said := out.For(v.Handler).Message(message.Join(found))
 				rows[i] = []any{v.Replay, message.Word(v.State), v.Events, said}
 			}
-			return out.Table([]text.Text{
+			return out.Table([]bilingual.Text{
 				{"SIMULATION", "SIMULAÇÃO"}, {"VERDICT", "VEREDITO"}, {"EVENTS", "EVENTOS"}, {"FOUND", "ACHADOS"},
 			}, rows)
 		},

@@ -5,7 +5,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -36,7 +35,7 @@ func newScheduleClose(a *app.App) *cobra.Command {
 			if a.JSON {
 				return console.PrintJSON(cmd.OutOrStdout(), struct{ Closed []string }{closed})
 			}
-			a.Sheet().Line(text.Text{"%s: closed without an apply: %s", "%s: encerrado sem aplicação: %s"},
+			a.Sheet().Line(bilingual.Text{"%s: closed without an apply: %s", "%s: encerrado sem aplicação: %s"},
 				args[0], strings.Join(closed, ", "))
 			return nil
 		},

@@ -13,7 +13,6 @@ import (
 	"reprise.dev/reprise/batch/events/importer"
 	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -99,7 +98,7 @@ func newSourceList(a *app.App) *cobra.Command {
 				rows = append(rows,
 					[]any{s.Name, s.Place, s.Format, s.Imported, s.Behind, s.Lag.Round(time.Second), s.Holder})
 			}
-			err = out.Table([]text.Text{
+			err = out.Table([]bilingual.Text{
 				{"SOURCE", "FONTE"},
 				{"READS", "LÊ"},
 				{"FORMAT", "FORMATO"},

@@ -8,7 +8,6 @@ import (
 
 	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -52,7 +51,7 @@ func newSourceRejects(a *app.App) *cobra.Command {
 			for _, r := range rejects {
 				rows = append(rows, []any{r.Offset, r.Code, r.Reason})
 			}
-			return a.Sheet().Table([]text.Text{{"OFFSET", "OFFSET"}, {"CODE", "CÓDIGO"}, {"REASON", "MOTIVO"}}, rows)
+			return a.Sheet().Table([]bilingual.Text{{"OFFSET", "OFFSET"}, {"CODE", "CÓDIGO"}, {"REASON", "MOTIVO"}}, rows)
 		}),
 	}
 	c.Flags().Uint16Var(&limit, "limit", 100, "list at most this `number` of messages")
@@ -107,7 +106,7 @@ func newSourceDismiss(a *app.App) *cobra.Command {
 					Released  *source.Report `json:",omitempty"`
 				}{n, released}))
 			}
-			a.Sheet().Line(text.Text{"messages dismissed: %s", "mensagens dispensadas: %s"}, n)
+			a.Sheet().Line(bilingual.Text{"messages dismissed: %s", "mensagens dispensadas: %s"}, n)
 			if released != nil && err == nil {
 				a.Sheet().Pulled(*released)
 			}
@@ -137,7 +136,7 @@ func newSourceAccept(a *app.App) *cobra.Command {
 			if a.JSON {
 				return console.PrintJSON(cmd.OutOrStdout(), struct{ Accepted message.Message }{what})
 			}
-			a.Sheet().Line(text.Text{"accepted: %s", "aceito: %s"}, what)
+			a.Sheet().Line(bilingual.Text{"accepted: %s", "aceito: %s"}, what)
 			return nil
 		}),
 	}
@@ -165,7 +164,7 @@ func newSourceForget(a *app.App) *cobra.Command {
 			if a.JSON {
 				return console.PrintJSON(cmd.OutOrStdout(), struct{ Forgotten string }{args[0]})
 			}
-			a.Sheet().Line(text.Text{"source %s is forgotten; its events stay", "a fonte %s foi esquecida; os eventos ficam"},
+			a.Sheet().Line(bilingual.Text{"source %s is forgotten; its events stay", "a fonte %s foi esquecida; os eventos ficam"},
 				args[0])
 			return nil
 		},

@@ -9,9 +9,9 @@ import (
 
 	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 func newSourceReset(a *app.App) *cobra.Command {
@@ -47,13 +47,13 @@ func newSourceReset(a *app.App) *cobra.Command {
 			if a.JSON {
 				return console.PrintJSON(out.Writer, struct{ Removed int64 }{removed})
 			}
-			out.Line(text.Text{
+			out.Line(bilingual.Text{
 				"events of source %s removed: %s; their simulations and verdicts too\nnext: reprise source pull",
 				"eventos da fonte %s removidos: %s; as simulações e os vereditos deles também\ndepois: reprise source pull",
 			}, s.Name, removed)
 			for _, schedule := range a.Config.Schedules {
 				if schedule.Task == "queue" {
-					out.Line(text.Text{
+					out.Line(bilingual.Text{
 						"to check last night again: reprise schedule run %s",
 						"para verificar de novo a última noite: reprise schedule run %s",
 					}, console.ShellWord(schedule.Name))

@@ -53,7 +53,7 @@ func newStop(a *app.App) *cobra.Command {
 				known = st.Kinds()
 			}
 			warnOfKind(a, kind, known)
-			said := []text.Text{text.StopDone, text.StopWhat, stopsClients}
+			said := []bilingual.Text{text.StopDone, text.StopWhat, stopsClients}
 			if !stopped {
 				said[0] = text.StopAlready
 			}
@@ -65,7 +65,7 @@ func newStop(a *app.App) *cobra.Command {
 	return c
 }
 
-var stopsClients = text.Text{
+var stopsClients = bilingual.Text{
 	"Your own consumers get SQLSTATE RP012 when they reserve an effect.",
 	"Os seus próprios consumidores recebem o SQLSTATE RP012 ao reservar um efeito.",
 }
@@ -122,7 +122,7 @@ func newLift(a *app.App) *cobra.Command {
 }
 
 // printStops prints some sentences, the first about the result's kind, and then the stops in force.
-func printStops(a *app.App, cmd *cobra.Command, r stopResult, said ...text.Text) (err error) {
+func printStops(a *app.App, cmd *cobra.Command, r stopResult, said ...bilingual.Text) (err error) {
 	if r.Stops, err = a.Opened.Stops(cmd.Context()); err != nil {
 		return err
 	}
@@ -138,9 +138,9 @@ func printStops(a *app.App, cmd *cobra.Command, r stopResult, said ...text.Text)
 		out.Line(text.StopsNone)
 	}
 	for _, s := range r.Stops {
-		out.Line(text.Text{"since %s: %s, %s", "desde %s: %s, %s"}, s.Since,
+		out.Line(bilingual.Text{"since %s: %s, %s", "desde %s: %s, %s"}, s.Since,
 			message.EmergencyStop(s.Kind), message.StoppedBy(s.By, s.Note))
-		out.Line(text.Text{"  $ %s", "  $ %s"}, status.OfStop(s).Command)
+		out.Line(bilingual.Text{"  $ %s", "  $ %s"}, status.OfStop(s).Command)
 	}
 	return nil
 }

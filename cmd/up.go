@@ -7,7 +7,6 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/service"
@@ -59,12 +58,12 @@ func newUp(a *app.App) *cobra.Command {
 					map[string]any{"url": server.URL(name), "dir": server.Dir(), "pid": pid, "migrations": report})
 			}
 			out := a.Sheet()
-			out.Line(text.Text{
+			out.Line(bilingual.Text{
 				"development server is up (process %s, files in %s)",
 				"servidor de desenvolvimento no ar (processo %s, arquivos em %s)",
 			}, sheet.Digits(pid), server.Dir())
 			out.Migrated(report)
-			out.Line(text.Text{"REPRISE_DATABASE_URL=%s", "REPRISE_DATABASE_URL=%s"}, server.URL(name))
+			out.Line(bilingual.Text{"REPRISE_DATABASE_URL=%s", "REPRISE_DATABASE_URL=%s"}, server.URL(name))
 			return nil
 		},
 	}
@@ -101,13 +100,13 @@ func newDown(a *app.App) *cobra.Command {
 			}
 			err = server.Stop(cmd.Context())
 			if errors.Is(err, devserver.ErrNotRunning) {
-				a.Sheet().Line(text.Text{"development server is not running", "o servidor de desenvolvimento não está no ar"})
+				a.Sheet().Line(bilingual.Text{"development server is not running", "o servidor de desenvolvimento não está no ar"})
 				return nil
 			}
 			if err != nil {
 				return err
 			}
-			a.Sheet().Line(text.Text{
+			a.Sheet().Line(bilingual.Text{
 				"development server stopped; its data stays in %s", "servidor de desenvolvimento parado; os dados dele ficam em %s",
 			}, server.Dir())
 			return nil

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/help"
@@ -43,7 +43,7 @@ func explainUsage(a *app.App, root *cobra.Command) {
 // language: the commands themselves print those.
 func translate(a *app.App, root *cobra.Command) {
 	a.Tell = func(error) {}
-	if a.Printer().Language == text.Portuguese {
+	if a.Printer().Language == message.Portuguese {
 		if err := help.Translate(root); err != nil {
 			a.Log.Error("the Portuguese help cannot be read", "error", err)
 		}

@@ -7,7 +7,6 @@ import (
 
 	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -84,7 +83,7 @@ func newVerify(a *app.App) *cobra.Command {
 				return err
 			}
 			if !a.JSON && !strict && report.Comparison.Differences.Repairable(a.Config.Rules()) {
-				a.Sheet().Way(text.Text{
+				a.Sheet().Way(bilingual.Text{
 					"If the handler is right, plan a repair of those days; if a row is, \"reprise override add\" keeps it.",
 					"Se o manipulador está certo, planeje o reparo desses dias; se uma linha está, \"reprise override add\" a mantém.",
 				}, "reprise repair --handler "+console.ShellWord(h.Name())+" --from DAY --to DAY")
@@ -125,7 +124,7 @@ func verifyChain(a *app.App, cmd *cobra.Command, head string) error {
 		err = console.PrintJSON(cmd.OutOrStdout(), report)
 	} else {
 		out := a.Sheet()
-		out.Fact(text.Text{"decisions", "decisões"}, sheet.AsIs, out.Chain(report))
+		out.Fact(bilingual.Text{"decisions", "decisões"}, sheet.AsIs, out.Chain(report))
 	}
 	if err == nil && !report.OK() {
 		return exit.Silent(exit.Partial)

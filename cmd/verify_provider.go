@@ -10,7 +10,6 @@ import (
 
 	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -59,13 +58,13 @@ func verifyProvider(a *app.App, cmd *cobra.Command, name string, q past.Sample) 
 		before := now.Add(-24 * time.Hour)
 		q.Scope.From, q.Scope.To = &before, &now
 		if !a.JSON {
-			out.Line(text.Text{
+			out.Line(bilingual.Text{
 				"events of the last 24 hours; for others: --from and --to", "eventos das últimas 24 horas; para outros: --from e --to",
 			})
 		}
 	}
 	r, err := past.AskProvider(cmd.Context(), a.Pool, a.Config.Handlers(), providers[name], q, func(n int64) {
-		line.Show(out.Say(text.Text{"%s {effect|effects} asked about", "%s {efeito consultado|efeitos consultados}"}, n))
+		line.Show(out.Say(bilingual.Text{"%s {effect|effects} asked about", "%s {efeito consultado|efeitos consultados}"}, n))
 	})
 	line.Done()
 	if err != nil {

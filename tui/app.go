@@ -7,6 +7,7 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
@@ -94,7 +95,7 @@ func newApp(ctx context.Context, o Options, th *theme.Theme) *app {
 }
 
 // setLanguage restarts the screens in another language.
-func (a *app) setLanguage(ctx context.Context, l text.Language, th *theme.Theme) {
+func (a *app) setLanguage(ctx context.Context, l message.Language, th *theme.Theme) {
 	p := text.NewPrinter(l, a.opts.Zone)
 	if a.opts.Handlers != nil {
 		p.Handlers = &a.opts.Handlers

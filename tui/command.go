@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/screen/action"
@@ -21,7 +22,7 @@ import (
 type command struct {
 	names []string
 	usage string
-	help  text.Text
+	help  bilingual.Text
 }
 
 var commands = []command{
@@ -44,7 +45,7 @@ var commands = []command{
 	},
 	{[]string{"approve", "aprovar"}, "approve [ID [NAME]]", text.CommandApprove},
 	{[]string{"revert", "reverter"}, "revert [ID]", text.CommandRevert},
-	{[]string{"throttle", "limitar"}, "throttle", text.Text{"slow the apply's rows and calls", "limitar linhas e chamadas da aplicação"}},
+	{[]string{"throttle", "limitar"}, "throttle", bilingual.Text{"slow the apply's rows and calls", "limitar linhas e chamadas da aplicação"}},
 	{[]string{"now", "agora"}, "now [TASK]", text.CommandRunNow},
 	{[]string{"export", "exportar"}, "export csv|json FILE", text.CommandExport},
 	{[]string{"explain", "explicar"}, "explain [ORDER]", text.CommandExplain},
@@ -55,7 +56,7 @@ var commands = []command{
 		"confirm resend discard",
 		text.CommandDecide,
 	},
-	{[]string{"match", "conferir"}, "match FILE", text.Text{"settle the queue by a provider's list", "resolver a fila pela lista do provedor"}},
+	{[]string{"match", "conferir"}, "match FILE", bilingual.Text{"settle the queue by a provider's list", "resolver a fila pela lista do provedor"}},
 	{[]string{"hide", "ocultar"}, "hide [COLUMN]", text.CommandHide},
 	{
 		[]string{"save", "filter", "forget", "salvar", "filtro", "esquecer"},

@@ -9,6 +9,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/input"
 	"reprise.dev/reprise/tui/component/modal"
 	"reprise.dev/reprise/tui/component/pager"
@@ -26,7 +27,7 @@ type help struct {
 }
 
 type helpGroup struct {
-	title text.Text
+	title bilingual.Text
 	// nameWidth is the width of the column that has the keys or commands.
 	nameWidth int
 	entries   []helpEntry
@@ -134,7 +135,7 @@ func (h *help) Keys() []key.Binding {
 		return []key.Binding{k.Dismiss, k.Submit, k.PageDown}
 	}
 	search := k.Filter
-	search.SetHelp(search.Help().Key, h.env.S(text.Text{"search", "buscar"}))
+	search.SetHelp(search.Help().Key, h.env.S(bilingual.Text{"search", "buscar"}))
 	return []key.Binding{k.Dismiss, search, k.Up, k.Down, k.PageDown}
 }
 
@@ -173,7 +174,7 @@ func (h *help) View(w, height int) layout.Block {
 		lines = arrange(h.search.Value())
 	}
 	if len(lines) == 0 {
-		lines = layout.Block{e.Theme.Muted.Render(e.S(text.Text{"Nothing here has these words.", "Nada aqui tem essas palavras."}))}
+		lines = layout.Block{e.Theme.Muted.Render(e.S(bilingual.Text{"Nothing here has these words.", "Nada aqui tem essas palavras."}))}
 	}
 	body = append(body, h.text.View(e.Theme, "help "+h.search.Value(), lines, inner, room-len(body))...)
 	return modal.Box(e.Theme, e.S(text.HelpTitle), body, w)

@@ -2,6 +2,7 @@ package tui
 
 import (
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/screen"
 )
 
@@ -10,7 +11,7 @@ import (
 
 // describeKey returns what the key with a hint does on a screen. A hint without a sentence stands for itself.
 func describeKey(e *screen.Env, on screen.ID, hint string) string {
-	for _, sentences := range []map[text.Text]text.Text{keySentencesByScreen[on], keySentences} {
+	for _, sentences := range []map[bilingual.Text]bilingual.Text{keySentencesByScreen[on], keySentences} {
 		for known, sentence := range sentences {
 			if e.S(known) == hint {
 				return e.S(sentence)
@@ -20,7 +21,7 @@ func describeKey(e *screen.Env, on screen.ID, hint string) string {
 	return hint
 }
 
-var keySentencesByScreen = map[screen.ID]map[text.Text]text.Text{
+var keySentencesByScreen = map[screen.ID]map[bilingual.Text]bilingual.Text{
 	screen.Overview: {
 		text.KeyApprove:                        {"approve the repair of the selected finding", "aprovar o reparo do achado selecionado"},
 		{"keep the repair", "manter o reparo"}: {"keep the rows that a repair file has written", "manter as linhas que um arquivo de reparo gravou"},
@@ -38,7 +39,7 @@ var keySentencesByScreen = map[screen.ID]map[text.Text]text.Text{
 	},
 }
 
-var keySentences = map[text.Text]text.Text{
+var keySentences = map[bilingual.Text]bilingual.Text{
 	text.KeyScreen:  {"go to the screen with this number", "ir para a tela com este número"},
 	text.KeyHelp:    {"show or close this help", "mostrar ou fechar esta ajuda"},
 	text.KeyFilter:  {"filter the list, or search the open text", "filtrar a lista, ou buscar no texto aberto"},

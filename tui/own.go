@@ -12,6 +12,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/toast"
@@ -29,7 +30,7 @@ var ownName = regexp.MustCompile(`^[a-z][a-z0-9_-]*$`)
 
 // Check says what is wrong with the keys and commands of a configuration.
 func Check(bound, own map[string][]string) error {
-	problems := []error{keys.New(text.NewPrinter(text.English, nil)).Rebind(bound)}
+	problems := []error{keys.New(text.NewPrinter(message.English, nil)).Rebind(bound)}
 	say := func(english, portuguese string, args ...any) {
 		problems = append(problems, bilingual.Errorf(english, portuguese, args...))
 	}

@@ -8,6 +8,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/input"
 	"reprise.dev/reprise/tui/component/pager"
 	"reprise.dev/reprise/tui/component/toast"
@@ -20,12 +21,12 @@ type prompt struct {
 	command bool
 	text    *pager.Pager // the text to search, or nil
 	line    input.Line
-	before  string    // the filter before
-	in      text.Text // the fields that a filter searches
-	turn    int       // number of the last key press
-	tab     int       // how often completion was requested
-	stem    string    // the text before completion
-	past    int       // position in the history
+	before  string         // the filter before
+	in      bilingual.Text // the fields that a filter searches
+	turn    int            // number of the last key press
+	tab     int            // how often completion was requested
+	stem    string         // the text before completion
+	past    int            // position in the history
 }
 
 func newCommandPrompt() *prompt { return &prompt{command: true, line: input.New("")} }

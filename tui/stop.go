@@ -8,6 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen/action"
@@ -34,7 +35,7 @@ func (a *app) switchSending(name, kind string) tea.Cmd {
 	stopper, ok := a.opts.Data.(action.Stopper)
 	switch {
 	case a.opts.ReadOnly:
-		return a.env.Tell(toast.Warn, text.Text{"%s", "%s"}, a.env.Error(errWatching))
+		return a.env.Tell(toast.Warn, bilingual.Text{"%s", "%s"}, a.env.Error(errWatching))
 	case !ok:
 		return a.env.Tell(toast.Warn, text.UnknownCommand, name)
 	case name == "stop":

@@ -19,6 +19,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 	"github.com/charmbracelet/x/term"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/noprobe"
@@ -156,7 +157,7 @@ func (w *watched) Read(p []byte) (int, error) {
 }
 
 // language returns the configured language, or that of the environment.
-func language(s string) text.Language {
+func language(s string) message.Language {
 	if s == "" || s == "auto" {
 		return text.FromEnvironment()
 	}

@@ -1,6 +1,10 @@
 package message
 
-import "time"
+import (
+	"time"
+
+	"reprise.dev/reprise/schema/bilingual"
+)
 
 // TooOld is the reason of an effect that Reprise itself has refused, because of the max_age of its kind.
 const TooOld Word = "antigo"
@@ -13,31 +17,31 @@ const (
 
 var ages = catalogue{
 	effectsTooOld: counts(
-		Words{
+		bilingual.Text{
 			"{n} effect is too old to leave unasked, and waits for a person",
 			"{n} efeito é antigo demais para sair sem pergunta, e espera por uma pessoa",
 		},
-		Words{
+		bilingual.Text{
 			"{n} effects are too old to leave unasked, and wait for a person",
 			"{n} efeitos são antigos demais para sair sem pergunta, e esperam por uma pessoa",
 		},
 	),
 	leftToReview: counts(
-		Words{
+		bilingual.Text{
 			"{n} effect was too old, and was left to a reviewer",
 			"{n} efeito era antigo demais, e ficou para um revisor",
 		},
-		Words{
+		bilingual.Text{
 			"{n} effects were too old, and were left to a reviewer",
 			"{n} efeitos eram antigos demais, e ficaram para um revisor",
 		},
 	),
 	wouldBeTooOld: counts(
-		Words{
+		bilingual.Text{
 			"{n} effect of kind {tipo} is older than {idade}, and will wait for a person",
 			"{n} efeito do tipo {tipo} tem mais de {idade}, e vai esperar por uma pessoa",
 		},
-		Words{
+		bilingual.Text{
 			"{n} effects of kind {tipo} are older than {idade}, and will wait for a person",
 			"{n} efeitos do tipo {tipo} têm mais de {idade}, e vão esperar por uma pessoa",
 		},

@@ -1,5 +1,7 @@
 package message
 
+import "reprise.dev/reprise/schema/bilingual"
+
 // What an approver must know before an apply is queued, and why a part cannot be left out.
 const (
 	keepsEdited       Code = "mantem-editadas"
@@ -15,11 +17,11 @@ const (
 
 var approvals = catalogue{
 	keepsEdited: counts(
-		Words{
+		bilingual.Text{
 			"somebody has edited {n} row since the simulation ({chaves}); the apply leaves it, and ends partial",
 			"alguém editou {n} linha desde a simulação ({chaves}); a aplicação a deixa, e termina parcial",
 		},
-		Words{
+		bilingual.Text{
 			"somebody has edited {n} rows since the simulation ({chaves}); the apply leaves them, and ends partial",
 			"alguém editou {n} linhas desde a simulação ({chaves}); a aplicação as deixa, e termina parcial",
 		},
@@ -31,13 +33,13 @@ var approvals = catalogue{
 			"antes \"reprise override add\", ou use --without-order",
 	),
 	rowsUnversioned: counts(
-		Words{
+		bilingual.Text{
 			"{n} row has version 0 ({chaves}), and would lose whatever it holds beyond the archive; import the newest " +
 				"events first",
 			"{n} linha tem a versão 0 ({chaves}), e perderia o que contiver além do arquivo; importe antes os " +
 				"eventos mais novos",
 		},
-		Words{
+		bilingual.Text{
 			"{n} rows have version 0 ({chaves}), and would lose whatever they hold beyond the archive; import the newest " +
 				"events first",
 			"{n} linhas têm a versão 0 ({chaves}), e perderiam o que contiverem além do arquivo; importe antes os " +
@@ -45,11 +47,11 @@ var approvals = catalogue{
 		},
 	),
 	effectsErased: counts(
-		Words{
+		bilingual.Text{
 			"{n} effect of the simulation was erased since, and is not sent",
 			"{n} efeito da simulação foi apagado desde então, e não é enviado",
 		},
-		Words{
+		bilingual.Text{
 			"{n} effects of the simulation were erased since, and are not sent",
 			"{n} efeitos da simulação foram apagados desde então, e não são enviados",
 		},

@@ -1,5 +1,7 @@
 package message
 
+import "reprise.dev/reprise/schema/bilingual"
+
 // Ways in which a row departs from the simulation that was approved.
 const (
 	rowEdited  Code = "linha-editada"
@@ -21,11 +23,11 @@ var approvedRows = catalogue{
 			"manipulador lê, depois simule de novo",
 	),
 	rowsAstray: counts(
-		Words{
+		bilingual.Text{
 			"{n} row has not ended as the simulation showed: its event is listed",
 			"{n} linha não terminou como a simulação mostrou: o evento dela está na lista",
 		},
-		Words{
+		bilingual.Text{
 			"{n} rows have not ended as the simulation showed: their events are listed",
 			"{n} linhas não terminaram como a simulação mostrou: os eventos delas estão na lista",
 		},

@@ -1,6 +1,10 @@
 package message
 
-import "strings"
+import (
+	"strings"
+
+	"reprise.dev/reprise/schema/bilingual"
+)
 
 // Findings before a request, and changes since a simulation.
 const (
@@ -43,21 +47,21 @@ var drifts = catalogue{
 		"já foi aprovada antes, como {replay} ({estado})",
 	),
 	stateMoved: counts(
-		Words{
+		bilingual.Text{
 			"the state of {n} order changed since the simulation",
 			"o estado de {n} pedido mudou desde a simulação",
 		},
-		Words{
+		bilingual.Text{
 			"the state of {n} orders changed since the simulation",
 			"o estado de {n} pedidos mudou desde a simulação",
 		},
 	),
 	scopeMoved: counts(
-		Words{
+		bilingual.Text{
 			"the scope holds {n} event, the simulation saw {antes}",
 			"o escopo tem {n} evento, a simulação viu {antes}",
 		},
-		Words{
+		bilingual.Text{
 			"the scope holds {n} events, the simulation saw {antes}",
 			"o escopo tem {n} eventos, a simulação viu {antes}",
 		},

@@ -1,6 +1,10 @@
 package message
 
-import "maps"
+import (
+	"maps"
+
+	"reprise.dev/reprise/schema/bilingual"
+)
 
 // sentence is the text of a code. An argument stands in braces: {n}; a list may name its separator, by default a comma:
 // {itens|; }.
@@ -8,20 +12,20 @@ import "maps"
 // English and Portuguese both have two forms, singular and plural, so the forms are written out here instead of using a
 // plural library, and a translator sees both languages at once.
 type sentence struct {
-	one, more Words  // one: for n = 1
-	stored    string // the text stored beside the code, if that is not the English one: the live consumer's own text
+	one, more bilingual.Text // one: for n = 1
+	stored    string         // the text stored beside the code, if that is not the English one: the live consumer's own text
 }
 
 type catalogue map[Code]sentence
 
 // says returns a sentence without a plural.
 func says(english, portuguese string) sentence {
-	w := Words{english, portuguese}
+	w := bilingual.Text{english, portuguese}
 	return sentence{one: w, more: w}
 }
 
 // counts returns a sentence about {n} things, with its singular and plural.
-func counts(one, more Words) sentence { return sentence{one: one, more: more} }
+func counts(one, more bilingual.Text) sentence { return sentence{one: one, more: more} }
 
 // asStored sets a stored text that is not the English one.
 func (s sentence) asStored(text string) sentence {

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // What a change of a handler's code does to the past.
@@ -61,20 +63,20 @@ var changes = catalogue{
 	codeHarmless: says(
 		"the code of {h} changed, and no result differs", "o código de {h} mudou, e nenhum resultado difere"),
 	codeDiffers: counts(
-		Words{
+		bilingual.Text{
 			"the code of {h} changed, and {n} earlier result differs", "o código de {h} mudou, e {n} resultado anterior difere",
 		},
-		Words{
+		bilingual.Text{
 			"the code of {h} changed, and {n} earlier results differ",
 			"o código de {h} mudou, e {n} resultados anteriores diferem",
 		},
 	),
 	codeDiffered: counts(
-		Words{
+		bilingual.Text{
 			"the code of {h} changed, and {n} earlier result differed",
 			"o código de {h} mudou, e {n} resultado anterior diferia",
 		},
-		Words{
+		bilingual.Text{
 			"the code of {h} changed, and {n} earlier results differed",
 			"o código de {h} mudou, e {n} resultados anteriores diferiam",
 		},
@@ -84,16 +86,16 @@ var changes = catalogue{
 		"o código de {h} dá outros resultados que antes, e o registro não mostra quais estão certos",
 	),
 	resultsUnproven: counts(
-		Words{"{n} result may differ, and cannot be compared", "{n} resultado pode diferir, e não há como comparar"},
-		Words{"{n} results may differ, and cannot be compared", "{n} resultados podem diferir, e não há como comparar"},
+		bilingual.Text{"{n} result may differ, and cannot be compared", "{n} resultado pode diferir, e não há como comparar"},
+		bilingual.Text{"{n} results may differ, and cannot be compared", "{n} resultados podem diferir, e não há como comparar"},
 	),
 	omitStateless: counts(
-		Words{"{n} order whose last event gives no state", "{n} pedido cujo último evento não dá estado"},
-		Words{"{n} orders whose last event gives no state", "{n} pedidos cujo último evento não dá estado"},
+		bilingual.Text{"{n} order whose last event gives no state", "{n} pedido cujo último evento não dá estado"},
+		bilingual.Text{"{n} orders whose last event gives no state", "{n} pedidos cujo último evento não dá estado"},
 	),
 	omitLost: counts(
-		Words{"{n} event of a type that the code no longer takes", "{n} evento de um tipo que o código não trata mais"},
-		Words{"{n} events of a type that the code no longer takes", "{n} eventos de um tipo que o código não trata mais"},
+		bilingual.Text{"{n} event of a type that the code no longer takes", "{n} evento de um tipo que o código não trata mais"},
+		bilingual.Text{"{n} events of a type that the code no longer takes", "{n} eventos de um tipo que o código não trata mais"},
 	),
 	restartLive: says(
 		"the live consumer {processo} keeps the code that it started with: restart it after a deploy",
@@ -115,12 +117,12 @@ var changes = catalogue{
 	),
 	waitsForCode: says("it waits, because {que}", "espera, porque {que}"),
 	statesOther: counts(
-		Words{"{n} order has another state", "{n} pedido tem outro estado"},
-		Words{"{n} orders have another state", "{n} pedidos têm outro estado"},
+		bilingual.Text{"{n} order has another state", "{n} pedido tem outro estado"},
+		bilingual.Text{"{n} orders have another state", "{n} pedidos têm outro estado"},
 	),
 	statesBehind: counts(
-		Words{"{n} order is not at its newest event", "{n} pedido não está no seu evento mais novo"},
-		Words{"{n} orders are not at their newest event", "{n} pedidos não estão no seu evento mais novo"},
+		bilingual.Text{"{n} order is not at its newest event", "{n} pedido não está no seu evento mais novo"},
+		bilingual.Text{"{n} orders are not at their newest event", "{n} pedidos não estão no seu evento mais novo"},
 	),
 	memberDiffers: says("{nome}: {n}", "{nome}: {n}"),
 	memberChanged: says(
@@ -145,28 +147,28 @@ var changes = catalogue{
 	contradicts:    says("contradicts {que}", "contradiz {que}"),
 	noCommonEvents: says("shares no event with {que}", "não tem evento em comum com {que}"),
 	omitPurged: counts(
-		Words{"{n} purged event", "{n} evento expurgado"}, Words{"{n} purged events", "{n} eventos expurgados"}),
+		bilingual.Text{"{n} purged event", "{n} evento expurgado"}, bilingual.Text{"{n} purged events", "{n} eventos expurgados"}),
 	omitUnreadable: counts(
-		Words{"{n} event that the handler cannot be given", "{n} evento que não pode ser dado ao manipulador"},
-		Words{"{n} events that the handler cannot be given", "{n} eventos que não podem ser dados ao manipulador"},
+		bilingual.Text{"{n} event that the handler cannot be given", "{n} evento que não pode ser dado ao manipulador"},
+		bilingual.Text{"{n} events that the handler cannot be given", "{n} eventos que não podem ser dados ao manipulador"},
 	),
 	omitLag: counts(
-		Words{"{n} result that the live consumer has not reached", "{n} resultado a que o consumidor ao vivo não chegou"},
-		Words{
+		bilingual.Text{"{n} result that the live consumer has not reached", "{n} resultado a que o consumidor ao vivo não chegou"},
+		bilingual.Text{
 			"{n} results that the live consumer has not reached", "{n} resultados a que o consumidor ao vivo não chegou",
 		},
 	),
 	omitUnknown: counts(
-		Words{"{n} effect with an unknown content", "{n} efeito de conteúdo desconhecido"},
-		Words{"{n} effects with an unknown content", "{n} efeitos de conteúdo desconhecido"},
+		bilingual.Text{"{n} effect with an unknown content", "{n} efeito de conteúdo desconhecido"},
+		bilingual.Text{"{n} effects with an unknown content", "{n} efeitos de conteúdo desconhecido"},
 	),
 	omitSuppressed: counts(
-		Words{"{n} effect of a suppressed kind", "{n} efeito de um tipo suprimido"},
-		Words{"{n} effects of suppressed kinds", "{n} efeitos de tipos suprimidos"},
+		bilingual.Text{"{n} effect of a suppressed kind", "{n} efeito de um tipo suprimido"},
+		bilingual.Text{"{n} effects of suppressed kinds", "{n} efeitos de tipos suprimidos"},
 	),
 	omitAccepted: counts(
-		Words{"{n} result that a decision keeps", "{n} resultado que uma decisão mantém"},
-		Words{"{n} results that a decision keeps", "{n} resultados que uma decisão mantém"},
+		bilingual.Text{"{n} result that a decision keeps", "{n} resultado que uma decisão mantém"},
+		bilingual.Text{"{n} results that a decision keeps", "{n} resultados que uma decisão mantém"},
 	),
 	keepsAccepted: says(
 		"results from before the change that was accepted at {em} stay as they are; "+

@@ -1,5 +1,7 @@
 package message
 
+import "reprise.dev/reprise/schema/bilingual"
+
 // What an approval owes, and what a statement must not do twice.
 const (
 	owed           Code = "devidos"
@@ -8,11 +10,11 @@ const (
 
 var debts = catalogue{
 	owed: counts(
-		Words{
+		bilingual.Text{
 			"{n} approved effect was not sent, because the handler no longer returns it",
 			"{n} efeito aprovado não foi enviado, porque o manipulador não o devolve mais",
 		},
-		Words{
+		bilingual.Text{
 			"{n} approved effects were not sent, because the handler no longer returns them",
 			"{n} efeitos aprovados não foram enviados, porque o manipulador não os devolve mais",
 		},

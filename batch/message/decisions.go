@@ -4,6 +4,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // What people decided about results, and what changed around the code.
@@ -38,21 +40,21 @@ const (
 
 var decisions = catalogue{
 	dataDiffers: counts(
-		Words{
+		bilingual.Text{
 			"the code of {h} is unchanged, but its data is not: {n} earlier result differs",
 			"o código de {h} não mudou, mas seus dados sim: {n} resultado anterior difere",
 		},
-		Words{
+		bilingual.Text{
 			"the code of {h} is unchanged, but its data is not: {n} earlier results differ",
 			"o código de {h} não mudou, mas seus dados sim: {n} resultados anteriores diferem",
 		},
 	),
 	dataDiffered: counts(
-		Words{
+		bilingual.Text{
 			"the data that {h} reads changed, and {n} earlier result differed",
 			"os dados que {h} lê mudaram, e {n} resultado anterior diferia",
 		},
-		Words{
+		bilingual.Text{
 			"the data that {h} reads changed, and {n} earlier results differed",
 			"os dados que {h} lê mudaram, e {n} resultados anteriores diferiam",
 		},
@@ -86,15 +88,15 @@ var decisions = catalogue{
 	),
 	kindIsNew: says("{nome}: {n}, a new kind of effect", "{nome}: {n}, um novo tipo de efeito"),
 	omitOverridden: counts(
-		Words{"{n} order that a person has overridden", "{n} pedido que uma pessoa fixou"},
-		Words{"{n} orders that a person has overridden", "{n} pedidos que uma pessoa fixou"},
+		bilingual.Text{"{n} order that a person has overridden", "{n} pedido que uma pessoa fixou"},
+		bilingual.Text{"{n} orders that a person has overridden", "{n} pedidos que uma pessoa fixou"},
 	),
 	omitEarlier: counts(
-		Words{
+		bilingual.Text{
 			"{n} difference that this change did not cause, which is left to the check of its day",
 			"{n} diferença que esta mudança não causou, e que fica para a verificação do seu dia",
 		},
-		Words{
+		bilingual.Text{
 			"{n} differences that this change did not cause, which are left to the checks of their days",
 			"{n} diferenças que esta mudança não causou, e que ficam para as verificações dos seus dias",
 		},
@@ -124,21 +126,21 @@ var decisions = catalogue{
 			"aceita: {novos}",
 	),
 	keepsOverridden: counts(
-		Words{
+		bilingual.Text{
 			"{n} order was overridden after the simulation, and keeps those values: {chaves}",
 			"{n} pedido foi fixado depois da simulação, e fica com esses valores: {chaves}",
 		},
-		Words{
+		bilingual.Text{
 			"{n} orders were overridden after the simulation, and keep those values: {chaves}",
 			"{n} pedidos foram fixados depois da simulação, e ficam com esses valores: {chaves}",
 		},
 	),
 	undoesAcknowledged: counts(
-		Words{
+		bilingual.Text{
 			"it rewrites {n} order whose state a person has acknowledged: {chaves}; \"reprise override add\" keeps it",
 			"regrava {n} pedido cujo estado uma pessoa reconheceu: {chaves}; \"reprise override add\" o mantém",
 		},
-		Words{
+		bilingual.Text{
 			"it rewrites {n} orders whose state a person has acknowledged: {chaves}; \"reprise override add\" keeps them",
 			"regrava {n} pedidos cujo estado uma pessoa reconheceu: {chaves}; \"reprise override add\" os mantém",
 		},

@@ -1,6 +1,10 @@
 package message
 
-import "time"
+import (
+	"time"
+
+	"reprise.dev/reprise/schema/bilingual"
+)
 
 // The explanation of an order, and reasons why two replays cannot be compared.
 const (
@@ -54,10 +58,10 @@ var explains = catalogue{
 		"last sent: {tipo} of version {versao}, {quem}, {quando}, with another content than the current one",
 		"saiu por último {tipo} da versão {versao}, {quem}, {quando}, com outro conteúdo do que teria agora",
 	),
-	correctedSince: counts(Words{
+	correctedSince: counts(bilingual.Text{
 		"{tipo} of version {versao} was sent ({quem}, {quando}), and {n} correction since, by {por} ({depois})",
 		"{tipo} da versão {versao} saiu ({quem}, {quando}), e {n} correção depois, por {por} ({depois})",
-	}, Words{
+	}, bilingual.Text{
 		"{tipo} of version {versao} was sent ({quem}, {quando}), and {n} corrections since, the last by {por} ({depois})",
 		"{tipo} da versão {versao} saiu ({quem}, {quando}), e {n} correções depois, a última por {por} ({depois})",
 	}),

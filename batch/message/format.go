@@ -4,6 +4,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Commands, the dashboard and reports write all times, durations and amounts with the functions of this file.
@@ -25,7 +27,7 @@ const (
 	BareMinute                // 09:30
 )
 
-var layouts = [...]Words{
+var layouts = [...]bilingual.Text{
 	DateSecond:  {"2006-01-02 15:04:05 MST", "02/01/2006 15:04:05 MST"},
 	DateMinute:  {"2006-01-02 15:04 MST", "02/01/2006 15:04 MST"},
 	DateOnly:    {"2006-01-02 MST", "02/01/2006 MST"},

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"sync"
 	"unicode"
+
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // The catalogues call the subject of an event an order, and this file puts a team's own word in that place. It works on
@@ -20,7 +22,7 @@ var keyNouns = sync.OnceValue(func() [languages]*regexp.Regexp {
 })
 
 // isAboutKeys reports whether "order" means a key in a text. Where it means a sequence, Portuguese has another word.
-func isAboutKeys(words Words) bool {
+func isAboutKeys(words bilingual.Text) bool {
 	mayHaveNoun := strings.Contains(words[Portuguese], "edido") || strings.Contains(words[Portuguese], "EDIDO")
 	// A text that has the English noun on both sides was put together from data.
 	return mayHaveNoun && hasEnglishNoun(words[English]) && !hasEnglishNoun(words[Portuguese])
@@ -31,7 +33,7 @@ func hasEnglishNoun(text string) bool {
 	return slices.ContainsFunc(keyNouns()[English].FindAllStringSubmatch(text, -1), isNoun)
 }
 
-func withKeyNoun(words Words, l Language, key Words) string {
+func withKeyNoun(words bilingual.Text, l Language, key bilingual.Text) string {
 	text := words[l]
 	if key[l] == "" || !isAboutKeys(words) {
 		return text
@@ -116,9 +118,9 @@ var pluralEndings = [languages][]struct{ one, many string }{
 
 func pluralOf(noun string, l Language) string {
 	// In "conta de luz" the first word is the one that counts.
-	head, rest, isCompound := strings.Cut(noun, Words{" of ", " de "}[l])
+	head, rest, isCompound := strings.Cut(noun, bilingual.Text{" of ", " de "}[l])
 	if isCompound {
-		return pluralOf(head, l) + Words{" of ", " de "}[l] + rest
+		return pluralOf(head, l) + bilingual.Text{" of ", " de "}[l] + rest
 	}
 	for _, ending := range pluralEndings[l] {
 		if stem, ends := strings.CutSuffix(noun, ending.one); ends {

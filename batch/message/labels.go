@@ -1,10 +1,16 @@
 package message
 
-import "cmp"
+import (
+	"cmp"
+
+	"reprise.dev/reprise/schema/bilingual"
+)
 
 // Label returns, by its English text, a heading that reports share with commands and the dashboard. An unknown one
 // stays English.
-func Label(english string) Words { return Words{english, cmp.Or(labels[english], english)} }
+func Label(english string) bilingual.Text {
+	return bilingual.Text{english, cmp.Or(labels[english], english)}
+}
 
 var labels = map[string]string{
 	"Effects":                 "Efeitos",

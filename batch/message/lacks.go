@@ -1,6 +1,10 @@
 package message
 
-import "time"
+import (
+	"time"
+
+	"reprise.dev/reprise/schema/bilingual"
+)
 
 // Reasons why a replay is partial.
 const (
@@ -18,54 +22,54 @@ const (
 
 var lacks = catalogue{
 	poison: counts(
-		Words{"{n} event could not be processed", "{n} evento não pôde ser processado"},
-		Words{"{n} events could not be processed", "{n} eventos não puderam ser processados"},
+		bilingual.Text{"{n} event could not be processed", "{n} evento não pôde ser processado"},
+		bilingual.Text{"{n} events could not be processed", "{n} eventos não puderam ser processados"},
 	),
 	poisonOf: says(
 		"{falhas} of {eventos} events could not be processed",
 		"não foi possível processar {falhas} de {eventos} eventos",
 	),
 	uncertain: counts(
-		Words{"{n} effect is uncertain and waits for review", "{n} efeito está incerto e aguarda revisão"},
-		Words{"{n} effects are uncertain and wait for review", "{n} efeitos estão incertos e aguardam revisão"},
+		bilingual.Text{"{n} effect is uncertain and waits for review", "{n} efeito está incerto e aguarda revisão"},
+		bilingual.Text{"{n} effects are uncertain and wait for review", "{n} efeitos estão incertos e aguardam revisão"},
 	),
 	pending: counts(
-		Words{"{n} effect is pending", "{n} efeito está pendente"},
-		Words{"{n} effects are pending", "{n} efeitos estão pendentes"},
+		bilingual.Text{"{n} effect is pending", "{n} efeito está pendente"},
+		bilingual.Text{"{n} effects are pending", "{n} efeitos estão pendentes"},
 	),
 	barred: counts(
-		Words{
+		bilingual.Text{
 			"{n} effect cannot be sent as it is: its event is listed with the reason",
 			"{n} efeito não pode ser enviado como está: o evento dele está na lista, com o motivo",
 		},
-		Words{
+		bilingual.Text{
 			"{n} effects cannot be sent as they are: their events are listed with the reasons",
 			"{n} efeitos não podem ser enviados como estão: os eventos deles estão na lista, com os motivos",
 		},
 	),
 	notRight: counts(
-		Words{
+		bilingual.Text{
 			"{n} effect may have been sent with another value: once it is settled, another replay corrects it",
 			"{n} efeito pode ter saído com outro valor: depois de resolvido, outro reprocessamento o corrige",
 		},
-		Words{
+		bilingual.Text{
 			"{n} effects may have been sent with another value: once they are settled, another replay corrects them",
 			"{n} efeitos podem ter saído com outro valor: depois de resolvidos, outro reprocessamento os corrige",
 		},
 	),
 	openGap: counts(
-		Words{
+		bilingual.Text{
 			"{n} position is missing and a transaction that may still fill it has been open for more than {espera}",
 			"falta {n} posição, e uma transação que ainda pode preenchê-la está aberta há mais de {espera}",
 		},
-		Words{
+		bilingual.Text{
 			"{n} positions are missing and a transaction that may still fill them has been open for more than {espera}",
 			"faltam {n} posições, e uma transação que ainda pode preenchê-las está aberta há mais de {espera}",
 		},
 	),
 	limit: counts(
-		Words{"the limit of {n} effect is reached", "o limite de {n} efeito foi atingido"},
-		Words{"the limit of {n} effects is reached", "o limite de {n} efeitos foi atingido"},
+		bilingual.Text{"the limit of {n} effect is reached", "o limite de {n} efeito foi atingido"},
+		bilingual.Text{"the limit of {n} effects is reached", "o limite de {n} efeitos foi atingido"},
 	),
 	noPolicy: says(
 		"no policy for effects of kind {tipos}: they were suppressed",

@@ -9,6 +9,3 @@ const (
 	Portuguese
 	languages
 )
-
-// Words is a text in every language, in the order of the constants above.
-type Words [languages]string

@@ -32,7 +32,7 @@ func TestCodes_BothLanguages(t *testing.T) {
 			t.Errorf("%s: no constructor makes it", code)
 			continue
 		}
-		for _, w := range []Words{s.one, s.more, {s.stored, s.stored}} {
+		for _, w := range []bilingual.Text{s.one, s.more, {s.stored, s.stored}} {
 			for l, text := range w {
 				if text == "" && s.stored == w[0] {
 					continue // its text is the English one
@@ -282,7 +282,7 @@ func TestReasons_HaveWords(t *testing.T) {
 			}
 		}
 	}
-	for _, words := range []map[Word]Words{vocabulary, explanations} {
+	for _, words := range []map[Word]bilingual.Text{vocabulary, explanations} {
 		for w, in := range words {
 			if in[English] == "" || in[Portuguese] == "" {
 				t.Errorf("%s: %q", w, in)

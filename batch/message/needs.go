@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Findings that need a person, and notes.
@@ -58,38 +60,38 @@ var needs = catalogue{
 		"os relógios desta máquina e do banco diferem em {tempo}",
 	),
 	refused: counts(
-		Words{
+		bilingual.Text{
 			"{n} effect was refused by its provider: it was not delivered",
 			"{n} efeito foi recusado pelo provedor: não foi entregue",
 		},
-		Words{
+		bilingual.Text{
 			"{n} effects were refused by their provider: they were not delivered",
 			"{n} efeitos foram recusados pelo provedor: não foram entregues",
 		},
 	),
 	asked: counts(
-		Words{
+		bilingual.Text{
 			"{n} effect is uncertain, and waits for a look-up at its provider",
 			"{n} efeito está incerto, e o provedor está sendo consultado",
 		},
-		Words{
+		bilingual.Text{
 			"{n} effects are uncertain, and wait for a look-up at their provider",
 			"{n} efeitos estão incertos, e o provedor está sendo consultado",
 		},
 	),
 	abandoned: counts(
-		Words{
+		bilingual.Text{
 			"{n} effect has been reserved for more than {tempo}, and no sweep settled it",
 			"{n} efeito está reservado há mais de {tempo}, e nenhuma varredura o resolveu",
 		},
-		Words{
+		bilingual.Text{
 			"{n} effects have been reserved for more than {tempo}, and no sweep settled them",
 			"{n} efeitos estão reservados há mais de {tempo}, e nenhuma varredura os resolveu",
 		},
 	),
 	livePoison: counts(
-		Words{"the live consumer could not process {n} event", "o consumidor ao vivo não pôde processar {n} evento"},
-		Words{"the live consumer could not process {n} events", "o consumidor ao vivo não pôde processar {n} eventos"},
+		bilingual.Text{"the live consumer could not process {n} event", "o consumidor ao vivo não pôde processar {n} evento"},
+		bilingual.Text{"the live consumer could not process {n} events", "o consumidor ao vivo não pôde processar {n} eventos"},
 	),
 	endedBut:  says("{replay} ended, but {porque}", "{replay} terminou, mas {porque}"),
 	runFailed: says("{replay} failed: {porque}", "{replay} falhou: {porque}"),
@@ -99,16 +101,16 @@ var needs = catalogue{
 		"retoma sozinho quando o provedor voltar a responder",
 	),
 	moreEnded: counts(
-		Words{"{n} more replay failed or is partial", "mais {n} replay falhou ou ficou parcial"},
-		Words{"{n} more replays failed or are partial", "mais {n} replays falharam ou ficaram parciais"},
+		bilingual.Text{"{n} more replay failed or is partial", "mais {n} replay falhou ou ficou parcial"},
+		bilingual.Text{"{n} more replays failed or are partial", "mais {n} replays falharam ou ficaram parciais"},
 	),
 	paused:      says("{replay} is paused until a person resumes it", "{replay} está pausado até que alguém o retome"),
 	standsStill: says("{replay} does not move, for no known reason", "{replay} está travado, sem motivo conhecido"),
 	awaitsFile: says("{replay} is unfinished, and no running process has its repair file",
 		"{replay} não terminou, e nenhum processo em execução tem o arquivo do reparo"),
 	notInArchive: counts(
-		Words{"{replay}: {n} position is not in the archive", "{replay}: {n} posição não está no arquivo"},
-		Words{"{replay}: {n} positions are not in the archive", "{replay}: {n} posições não estão no arquivo"},
+		bilingual.Text{"{replay}: {n} position is not in the archive", "{replay}: {n} posição não está no arquivo"},
+		bilingual.Text{"{replay}: {n} positions are not in the archive", "{replay}: {n} posições não estão no arquivo"},
 	),
 	slotMissed: says(
 		`schedule "{tarefa}" did not run at {ultimo|15:04}`,
@@ -119,11 +121,11 @@ var needs = catalogue{
 		`agendamento "{tarefa}" não rodou {n} vezes, a última às {ultimo|15:04}`,
 	),
 	daysUndone: counts(
-		Words{
+		bilingual.Text{
 			`schedule "{tarefa}" has not applied {n} day: {dia}`,
 			`agendamento "{tarefa}" não aplicou {n} dia: {dia}`,
 		},
-		Words{
+		bilingual.Text{
 			`schedule "{tarefa}" has not applied {n} days, the first of them {dia}`,
 			`agendamento "{tarefa}" não aplicou {n} dias, o primeiro deles {dia}`,
 		},
@@ -135,8 +137,8 @@ var needs = catalogue{
 		`agendamento "{tarefa}" falhou {n} vezes; o último motivo: {porque}`,
 	),
 	reportsLeft: counts(
-		Words{"{n} report could not be sent: {porque}", "{n} relatório não pôde ser enviado: {porque}"},
-		Words{
+		bilingual.Text{"{n} report could not be sent: {porque}", "{n} relatório não pôde ser enviado: {porque}"},
+		bilingual.Text{
 			"{n} reports could not be sent, the last one because: {porque}",
 			"{n} relatórios não puderam ser enviados, o último porque: {porque}",
 		},

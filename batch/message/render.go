@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // reader holds the formats of a text.
@@ -14,7 +16,7 @@ type reader struct {
 	zone     *time.Location
 	stored   bool                // for the column beside the code and for logs: numbers as Go writes them, times in UTC
 	clean    func(string) string // fits foreign text into a line; nil: unchanged
-	key      Words               // see [Voice]
+	key      bilingual.Text      // see [Voice]
 	isBrief  bool
 }
 

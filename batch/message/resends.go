@@ -1,6 +1,10 @@
 package message
 
-import "time"
+import (
+	"time"
+
+	"reprise.dev/reprise/schema/bilingual"
+)
 
 // What a decided resend waits for.
 const (
@@ -10,8 +14,8 @@ const (
 
 var resends = catalogue{
 	resendsWait: counts(
-		Words{"{n} decided resend waits for {o}", "{n} reenvio decidido espera {o}"},
-		Words{"{n} decided resends wait for {o}", "{n} reenvios decididos esperam {o}"},
+		bilingual.Text{"{n} decided resend waits for {o}", "{n} reenvio decidido espera {o}"},
+		bilingual.Text{"{n} decided resends wait for {o}", "{n} reenvios decididos esperam {o}"},
 	),
 	dueAt: says("{o}, due at {previsto}", "{o}, prevista para {previsto}"),
 }

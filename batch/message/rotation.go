@@ -2,6 +2,8 @@ package message
 
 import (
 	"time"
+
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // These codes say what "all is well" covers.
@@ -29,11 +31,11 @@ var rotation = catalogue{
 		"linhas de {h} não comparadas no rodízio: cerca de {n} de {total}; as outras foram comparadas desde {desde}",
 	),
 	rowsKnownToDiffer: counts(
-		Words{
+		bilingual.Text{
 			"{n} row differs without a finding: it was put off, or no check ever saw it right",
 			"{n} linha difere sem um achado: ficou para depois, ou nenhuma verificação a viu certa",
 		},
-		Words{
+		bilingual.Text{
 			"{n} rows differ without a finding: they were put off, or no check ever saw them right",
 			"{n} linhas diferem sem um achado: ficaram para depois, ou nenhuma verificação as viu certas",
 		},

@@ -1,5 +1,7 @@
 package message
 
+import "reprise.dev/reprise/schema/bilingual"
+
 // What Reprise says about a table that belongs to the application.
 const (
 	keyColumnsNotUnique Code = "chaves-sem-indice-unico"
@@ -57,8 +59,8 @@ var rowKeys = catalogue{
 		"a linha dele em {tabela} está marcada como apagada, e por isso não é gravada nem recebe efeitos",
 	),
 	omitMarked: counts(
-		Words{"{n} event of a row that is marked as deleted", "{n} evento de uma linha marcada como apagada"},
-		Words{"{n} events of rows that are marked as deleted", "{n} eventos de linhas marcadas como apagadas"},
+		bilingual.Text{"{n} event of a row that is marked as deleted", "{n} evento de uma linha marcada como apagada"},
+		bilingual.Text{"{n} events of rows that are marked as deleted", "{n} eventos de linhas marcadas como apagadas"},
 	),
 	rowNeeded: says(
 		"{tabela} has no row for its key, and the handler has no value for the required {colunas}: let the "+
@@ -67,11 +69,11 @@ var rowKeys = catalogue{
 			"deixe a aplicação criar a linha, depois reprocesse a chave",
 	),
 	rowsNeeded: counts(
-		Words{
+		bilingual.Text{
 			"{n} order has no row and will fail, because only the application can create one: {chaves}",
 			"{n} pedido não tem linha e vai falhar, porque só a aplicação pode criá-la: {chaves}",
 		},
-		Words{
+		bilingual.Text{
 			"{n} orders have no row and will fail, because only the application can create one: {chaves}",
 			"{n} pedidos não têm linha e vão falhar, porque só a aplicação pode criá-la: {chaves}",
 		},

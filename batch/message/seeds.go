@@ -1,6 +1,10 @@
 package message
 
-import "strings"
+import (
+	"strings"
+
+	"reprise.dev/reprise/schema/bilingual"
+)
 
 // Reasons for refusing to record earlier effects.
 const (
@@ -26,13 +30,13 @@ var seeds = catalogue{
 		"nenhum manipulador da configuração quer efeitos do tipo {tipo}; existem {tipos}",
 	),
 	seedRejected: counts(
-		Words{
+		bilingual.Text{
 			"{n} line was rejected, so nothing was written: a replay would send its effect again. Correct it, or leave it out " +
 				"(--skip-rejected)",
 			"{n} linha foi rejeitada, então nada foi escrito: um replay enviaria seu efeito de novo. Corrija-a ou deixe-a de fora " +
 				"(--skip-rejected)",
 		},
-		Words{
+		bilingual.Text{
 			"{n} lines were rejected, so nothing was written: a replay would send their effects again. Correct them, or leave them " +
 				"out (--skip-rejected)",
 			"{n} linhas foram rejeitadas, então nada foi escrito: um replay enviaria seus efeitos de novo. Corrija-as ou deixe-as de " +

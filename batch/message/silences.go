@@ -3,6 +3,8 @@ package message
 import (
 	"strconv"
 	"time"
+
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Findings about work that has stopped, or was skipped, without an error.
@@ -53,8 +55,8 @@ var silences = catalogue{
 		"o arquivo não recebe eventos: o mais recente é de {ultimo}, e status.archive_age permite {limite}",
 	),
 	liveBehind: counts(
-		Words{"{n} event waits for the live consumer of {de}", "{n} evento espera o consumidor ao vivo de {de}"},
-		Words{"{n} events wait for the live consumer of {de}", "{n} eventos esperam o consumidor ao vivo de {de}"},
+		bilingual.Text{"{n} event waits for the live consumer of {de}", "{n} evento espera o consumidor ao vivo de {de}"},
+		bilingual.Text{"{n} events wait for the live consumer of {de}", "{n} eventos esperam o consumidor ao vivo de {de}"},
 	),
 	liveStuck: says("the live consumer of {de} cannot work", "o consumidor ao vivo de {de} não consegue trabalhar"),
 	liveBeyond: says(

@@ -1,6 +1,10 @@
 package message
 
-import "time"
+import (
+	"time"
+
+	"reprise.dev/reprise/schema/bilingual"
+)
 
 // Results of a schedule's slots and of sweeps.
 const (
@@ -29,16 +33,16 @@ var slots = catalogue{
 	queued:       says("queued {replay}", "{replay} foi posto na fila"),
 	queuedBefore: says("already queued as {replay}", "já estava na fila como {replay}"),
 	swept: counts(
-		Words{"{n} moved to review", "{n} levado à revisão"}, Words{"{n} moved to review", "{n} levados à revisão"},
+		bilingual.Text{"{n} moved to review", "{n} levado à revisão"}, bilingual.Text{"{n} moved to review", "{n} levados à revisão"},
 	),
 	settled: counts(
-		Words{"{n} finished", "{n} concluído"}, Words{"{n} finished", "{n} concluídos"},
+		bilingual.Text{"{n} finished", "{n} concluído"}, bilingual.Text{"{n} finished", "{n} concluídos"},
 	),
-	deferred: counts(Words{"{n} deferred", "{n} ficou pendente"}, Words{"{n} deferred", "{n} ficaram pendentes"}),
-	lookedUp: counts(Words{"{n} looked up", "{n} consultado"}, Words{"{n} looked up", "{n} consultados"}),
+	deferred: counts(bilingual.Text{"{n} deferred", "{n} ficou pendente"}, bilingual.Text{"{n} deferred", "{n} ficaram pendentes"}),
+	lookedUp: counts(bilingual.Text{"{n} looked up", "{n} consultado"}, bilingual.Text{"{n} looked up", "{n} consultados"}),
 	strange: counts(
-		Words{"{n} effect of a kind without policy", "{n} efeito de um tipo sem política"},
-		Words{"{n} effects of a kind without policy", "{n} efeitos de um tipo sem política"},
+		bilingual.Text{"{n} effect of a kind without policy", "{n} efeito de um tipo sem política"},
+		bilingual.Text{"{n} effects of a kind without policy", "{n} efeitos de um tipo sem política"},
 	),
 	noEvent:      says("{n} without event", "{n} sem evento"),
 	oldestLeft:   says("the oldest has waited for {idade}", "o que restou espera há até {idade}"),

@@ -1,5 +1,7 @@
 package message
 
+import "reprise.dev/reprise/schema/bilingual"
+
 // Findings about the sources of the archive.
 const (
 	sourceStopped  Code = "fonte-parada"
@@ -21,12 +23,12 @@ var sources = catalogue{
 	sourceUnpulled: says("no runner pulls source {fonte}", "nenhum executor lê a fonte {fonte}"),
 	sourceWaits:    says("source {fonte} cannot catch up", "a fonte {fonte} não consegue ficar em dia"),
 	sourceBehind: counts(
-		Words{"source {fonte} has about {n} message left to pull", "falta ler cerca de {n} mensagem da fonte {fonte}"},
-		Words{"source {fonte} has about {n} messages left to pull", "falta ler cerca de {n} mensagens da fonte {fonte}"},
+		bilingual.Text{"source {fonte} has about {n} message left to pull", "falta ler cerca de {n} mensagem da fonte {fonte}"},
+		bilingual.Text{"source {fonte} has about {n} messages left to pull", "falta ler cerca de {n} mensagens da fonte {fonte}"},
 	),
 	sourceRejects: counts(
-		Words{"{n} message of source {fonte} was rejected", "{n} mensagem da fonte {fonte} foi rejeitada"},
-		Words{"{n} messages of source {fonte} were rejected", "{n} mensagens da fonte {fonte} foram rejeitadas"},
+		bilingual.Text{"{n} message of source {fonte} was rejected", "{n} mensagem da fonte {fonte} foi rejeitada"},
+		bilingual.Text{"{n} messages of source {fonte} were rejected", "{n} mensagens da fonte {fonte} foram rejeitadas"},
 	),
 }
 

@@ -3,6 +3,8 @@ package message
 import (
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Faults of the query of a handler, and of the statement of a provider.
@@ -46,11 +48,11 @@ var teamSQL = catalogue{
 		"a coluna content da consulta não é JSON: monte-a com jsonb_build_object",
 	),
 	querySlow: counts(
-		Words{
+		bilingual.Text{
 			"the query takes longer than {limite} for {n} event: add an index for what it joins",
 			"a consulta leva mais de {limite} para {n} evento: crie um índice para o que ela junta",
 		},
-		Words{
+		bilingual.Text{
 			"the query takes longer than {limite} for {n} events: add an index for what it joins",
 			"a consulta leva mais de {limite} para {n} eventos: crie um índice para o que ela junta",
 		},

@@ -3,6 +3,8 @@ package message
 import (
 	"slices"
 	"time"
+
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Reasons why the writes of an apply, a revert or a live consumer wait, and what is said of a revert.
@@ -26,24 +28,24 @@ const namedRows = 3
 
 var throttles = catalogue{
 	rowsBusy: counts(
-		Words{
+		bilingual.Text{
 			"{n} busy row is tried again: another transaction holds a lock that the row of {chaves} in {tabela} needs",
 			"{n} linha ocupada é tentada de novo: outra transação tem um bloqueio de que a linha de {chaves} em " +
 				"{tabela} precisa",
 		},
-		Words{
+		bilingual.Text{
 			"{n} busy rows are tried again: other transactions hold locks that rows in {tabela} need, such as {chaves}",
 			"{n} linhas ocupadas são tentadas de novo: outras transações têm bloqueios de que linhas em {tabela} " +
 				"precisam, como {chaves}",
 		},
 	),
 	rowRateUsedUp: counts(
-		Words{"throttled to {n} row a second", "limitado a {n} linha por segundo"},
-		Words{"throttled to {n} rows a second", "limitado a {n} linhas por segundo"},
+		bilingual.Text{"throttled to {n} row a second", "limitado a {n} linha por segundo"},
+		bilingual.Text{"throttled to {n} rows a second", "limitado a {n} linhas por segundo"},
 	),
 	callRateUsedUp: counts(
-		Words{"throttled to {n} call a second", "limitado a {n} chamada por segundo"},
-		Words{"throttled to {n} calls a second", "limitado a {n} chamadas por segundo"},
+		bilingual.Text{"throttled to {n} call a second", "limitado a {n} chamada por segundo"},
+		bilingual.Text{"throttled to {n} calls a second", "limitado a {n} chamadas por segundo"},
 	),
 	replicaLags: says(
 		"throttled: replica {replica} is {atraso} behind, and {limite} is allowed",
@@ -80,11 +82,11 @@ var throttles = catalogue{
 		"uma simulação não grava nenhuma linha sua: limite a aplicação dela, por exemplo ao aprová-la",
 	),
 	revertUnfinished: counts(
-		Words{
+		bilingual.Text{
 			"the revert of {replay} has not ended; {n} order is restored so far",
 			"a reversão de {replay} não terminou; {n} pedido foi restaurado até agora",
 		},
-		Words{
+		bilingual.Text{
 			"the revert of {replay} has not ended; {n} orders are restored so far",
 			"a reversão de {replay} não terminou; {n} pedidos foram restaurados até agora",
 		},

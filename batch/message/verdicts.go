@@ -4,6 +4,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // What a check found.
@@ -36,54 +38,54 @@ const (
 
 var verdicts = catalogue{
 	effectsMissing: counts(
-		Words{"{n} effect is missing", "falta {n} efeito"},
-		Words{"{n} effects are missing", "faltam {n} efeitos"},
+		bilingual.Text{"{n} effect is missing", "falta {n} efeito"},
+		bilingual.Text{"{n} effects are missing", "faltam {n} efeitos"},
 	),
 	effectsDiffer: counts(
-		Words{"{n} effect was sent with another value", "{n} efeito saiu com outro valor"},
-		Words{"{n} effects were sent with another value", "{n} efeitos saíram com outro valor"},
+		bilingual.Text{"{n} effect was sent with another value", "{n} efeito saiu com outro valor"},
+		bilingual.Text{"{n} effects were sent with another value", "{n} efeitos saíram com outro valor"},
 	),
 	statesWrong: counts(
-		Words{"{n} order has a wrong state", "{n} pedido tem o estado errado"},
-		Words{"{n} orders have a wrong state", "{n} pedidos têm o estado errado"},
+		bilingual.Text{"{n} order has a wrong state", "{n} pedido tem o estado errado"},
+		bilingual.Text{"{n} orders have a wrong state", "{n} pedidos têm o estado errado"},
 	),
 	statesAbsent: counts(
-		Words{"{n} order has no state", "{n} pedido está sem estado"},
-		Words{"{n} orders have no state", "{n} pedidos estão sem estado"},
+		bilingual.Text{"{n} order has no state", "{n} pedido está sem estado"},
+		bilingual.Text{"{n} orders have no state", "{n} pedidos estão sem estado"},
 	),
 	omitsChangedRows: counts(
-		Words{
+		bilingual.Text{
 			"{n} wrong order that an event without a state may have changed",
 			"{n} pedido errado que um evento sem estado pode ter mudado",
 		},
-		Words{
+		bilingual.Text{
 			"{n} wrong orders that events without a state may have changed",
 			"{n} pedidos errados que eventos sem estado podem ter mudado",
 		},
 	),
 	effectsUnwanted: counts(
-		Words{"{n} effect was sent that no event wants", "saiu {n} efeito que nenhum evento pede"},
-		Words{"{n} effects were sent that no event wants", "saíram {n} efeitos que nenhum evento pede"},
+		bilingual.Text{"{n} effect was sent that no event wants", "saiu {n} efeito que nenhum evento pede"},
+		bilingual.Text{"{n} effects were sent that no event wants", "saíram {n} efeitos que nenhum evento pede"},
 	),
 	statesUnexplained: counts(
-		Words{"{n} order has a version that no archived event has", "{n} pedido tem uma versão que nenhum evento arquivado tem"},
-		Words{
+		bilingual.Text{"{n} order has a version that no archived event has", "{n} pedido tem uma versão que nenhum evento arquivado tem"},
+		bilingual.Text{
 			"{n} orders have a version that no archived event has", "{n} pedidos têm uma versão que nenhum evento arquivado tem",
 		},
 	),
 	statesAhead: counts(
-		Words{
+		bilingual.Text{
 			"{n} order is ahead of the archive, and is not compared yet",
 			"{n} pedido está à frente do arquivo, e ainda não foi comparado",
 		},
-		Words{
+		bilingual.Text{
 			"{n} orders are ahead of the archive, and are not compared yet",
 			"{n} pedidos estão à frente do arquivo, e ainda não foram comparados",
 		},
 	),
 	aheadSince: counts(
-		Words{"{n} row has been ahead of its events since {desde}", "{n} linha está à frente dos seus eventos desde {desde}"},
-		Words{
+		bilingual.Text{"{n} row has been ahead of its events since {desde}", "{n} linha está à frente dos seus eventos desde {desde}"},
+		bilingual.Text{
 			"{n} rows are ahead of their events, the first since {desde}",
 			"{n} linhas estão à frente dos seus eventos, a primeira desde {desde}",
 		},
@@ -102,8 +104,8 @@ var verdicts = catalogue{
 		"o dia não foi verificado, porque a simulação não chegou ao fim",
 	),
 	notReached: counts(
-		Words{"the live consumer has not reached {n} event yet", "o consumidor ao vivo ainda não chegou a {n} evento"},
-		Words{
+		bilingual.Text{"the live consumer has not reached {n} event yet", "o consumidor ao vivo ainda não chegou a {n} evento"},
+		bilingual.Text{
 			"the live consumer has not reached {n} events yet", "o consumidor ao vivo ainda não chegou a {n} eventos",
 		},
 	),
@@ -117,8 +119,8 @@ var verdicts = catalogue{
 	decimalAmount: says("{antes}{inteiro}.{fracao}", "{antes}{inteiro},{fracao}"),
 	tolerated:     says("{que}; that is tolerated", "{que}; isso é tolerado"),
 	moreFindings: counts(
-		Words{"{n} earlier check has an open finding", "{n} verificação anterior tem um achado em aberto"},
-		Words{"{n} earlier checks have open findings", "{n} verificações anteriores têm achados em aberto"},
+		bilingual.Text{"{n} earlier check has an open finding", "{n} verificação anterior tem um achado em aberto"},
+		bilingual.Text{"{n} earlier checks have open findings", "{n} verificações anteriores têm achados em aberto"},
 	),
 }
 

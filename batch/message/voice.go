@@ -8,6 +8,8 @@ import (
 	"sync"
 	"time"
 	"unicode"
+
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Voice says how a text is worded for one reader. What is stored, and what JSON has, never depends on it.
@@ -15,7 +17,7 @@ type Voice struct {
 	Language Language
 	Zone     *time.Location
 	// Key is the team's word for what an event is about, such as "account". If it is empty, texts say "order".
-	Key Words
+	Key bilingual.Text
 	// IsVerbose keeps what only tells how the work was done, such as the digests of two versions of the code.
 	IsVerbose bool
 	// Clean makes a foreign text safe. Without it the result may contain any character.
@@ -28,24 +30,24 @@ func (v Voice) Say(m Message) string {
 }
 
 // Words returns one of the program's own texts, with the team's word in the place of "order".
-func (v Voice) Words(words Words) string { return withKeyNoun(words, v.Language, v.Key) }
+func (v Voice) Words(words bilingual.Text) string { return withKeyNoun(words, v.Language, v.Key) }
 
 // briefly returns the wording of a message without what only tells how the work was done.
-func (m Message) briefly(whole Words) Words {
+func (m Message) briefly(whole bilingual.Text) bilingual.Text {
 	switch {
 	case m.code == affected && isSameSecond(m.args["de"], m.args["ate"]):
-		return Words{"events at {de}", "eventos em {de}"}
+		return bilingual.Text{"events at {de}", "eventos em {de}"}
 	case m.code == unfinished:
-		return Words{"not every event was reached", "nem todos os eventos foram alcançados"}
+		return bilingual.Text{"not every event was reached", "nem todos os eventos foram alcançados"}
 	case m.code == raiseLimit:
-		return Words{
+		return bilingual.Text{
 			"it is a canary: resume it with --limit-effects 0 to send the rest, or cancel it",
 			"é um canário: retome com --limit-effects 0 para enviar o resto, ou cancele",
 		}
 	case m.code == otherValue && (isDigest(m.args["aqui"]) || isDigest(m.args["la"])):
-		return Words{"{chave} differs", "{chave} difere"}
+		return bilingual.Text{"{chave} differs", "{chave} difere"}
 	case m.code == configMoved && (isDigest(m.args["antes"]) || isDigest(m.args["agora"])):
-		return Words{"{chave} has changed since the simulation", "{chave} mudou desde a simulação"}
+		return bilingual.Text{"{chave} has changed since the simulation", "{chave} mudou desde a simulação"}
 	}
 	return whole
 }
@@ -83,7 +85,7 @@ func durationInWords(d time.Duration, l Language) string {
 	if d < 2*day || isSettingWithHours {
 		return Duration(d)
 	}
-	return Group(strconv.FormatInt(int64(d/day), 10), l) + Words{" days", " dias"}[l]
+	return Group(strconv.FormatInt(int64(d/day), 10), l) + bilingual.Text{" days", " dias"}[l]
 }
 
 // WithUnit puts a unit where readers expect it: "-R$ 5.00" and "USD 5.00", but "-500 cents".

@@ -4,26 +4,28 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 func TestVoice_KeyNoun(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		word       string
-		text, want Words
+		text, want bilingual.Text
 	}{
-		{"policy", Words{"Orders of an order", "Pedidos de um pedido"}, Words{"Policies of a policy", "Policys de um policy"}},
-		{"account", Words{"an order (--order)", "um pedido (--order)"}, Words{"an account (--order)", "um account (--order)"}},
-		{"user", Words{"an order", "um pedido"}, Words{"a user", "um user"}},
-		{"conta", Words{"No order is selected", "Nenhum pedido selecionado"}, Words{"No conta is selected", "Nenhuma conta selecionada"}},
-		{"comissão", Words{"ORDERS", "PEDIDOS"}, Words{"COMISSÕES", "COMISSÕES"}},
-		{"box", Words{"%s {order|orders}", "%s {pedido|pedidos}"}, Words{"%s {box|boxes}", "%s {box|boxs}"}},
-		{"%s{n}\x1b", Words{"order", "pedido"}, Words{"sn", "sn"}},
-		{"fee", Words{"in archive order", "na ordem do arquivo"}, Words{"in archive order", "na ordem do arquivo"}},
-		{"fee", Words{"pedido=order? (y/n)", "pedido=order? (s/n)"}, Words{"pedido=order? (y/n)", "pedido=order? (s/n)"}},
+		{"policy", bilingual.Text{"Orders of an order", "Pedidos de um pedido"}, bilingual.Text{"Policies of a policy", "Policys de um policy"}},
+		{"account", bilingual.Text{"an order (--order)", "um pedido (--order)"}, bilingual.Text{"an account (--order)", "um account (--order)"}},
+		{"user", bilingual.Text{"an order", "um pedido"}, bilingual.Text{"a user", "um user"}},
+		{"conta", bilingual.Text{"No order is selected", "Nenhum pedido selecionado"}, bilingual.Text{"No conta is selected", "Nenhuma conta selecionada"}},
+		{"comissão", bilingual.Text{"ORDERS", "PEDIDOS"}, bilingual.Text{"COMISSÕES", "COMISSÕES"}},
+		{"box", bilingual.Text{"%s {order|orders}", "%s {pedido|pedidos}"}, bilingual.Text{"%s {box|boxes}", "%s {box|boxs}"}},
+		{"%s{n}\x1b", bilingual.Text{"order", "pedido"}, bilingual.Text{"sn", "sn"}},
+		{"fee", bilingual.Text{"in archive order", "na ordem do arquivo"}, bilingual.Text{"in archive order", "na ordem do arquivo"}},
+		{"fee", bilingual.Text{"pedido=order? (y/n)", "pedido=order? (s/n)"}, bilingual.Text{"pedido=order? (y/n)", "pedido=order? (s/n)"}},
 	} {
 		for l := range languages {
-			if got := (Voice{Language: l, Key: Words{c.word, c.word}}).Words(c.text); got != c.want[l] {
+			if got := (Voice{Language: l, Key: bilingual.Text{c.word, c.word}}).Words(c.text); got != c.want[l] {
 				t.Errorf("%q: got %q, want %q", c.word, got, c.want[l])
 			}
 		}
@@ -32,9 +34,9 @@ func TestVoice_KeyNoun(t *testing.T) {
 
 func TestVoice_NoSentenceKeepsOrder(t *testing.T) {
 	t.Parallel()
-	voice := Voice{Key: Words{"account", "conta"}}
+	voice := Voice{Key: bilingual.Text{"account", "conta"}}
 	for code, sentence := range all {
-		for _, words := range []Words{sentence.one, sentence.more} {
+		for _, words := range []bilingual.Text{sentence.one, sentence.more} {
 			if said := voice.Words(words); hasEnglishNoun(said) {
 				t.Errorf("%s: %s", code, said)
 			}
@@ -59,7 +61,7 @@ func TestVoice_LeavesDataAndJSONAlone(t *testing.T) {
 		{ClocksDiffer(age), "17 days", "419h0m38s"},
 		{ClocksDiffer(76 * time.Hour), "3d4h", "76h"},
 	} {
-		if said := "^" + (Voice{Key: Words{"fee", "taxa"}}).Say(c.message); !strings.Contains(said, c.said) {
+		if said := "^" + (Voice{Key: bilingual.Text{"fee", "taxa"}}).Say(c.message); !strings.Contains(said, c.said) {
 			t.Errorf("got %q, want %q", said, c.said)
 		}
 		if stored := c.message.String(); !strings.Contains(stored, c.stored) {

@@ -3,6 +3,8 @@ package message
 import (
 	"strconv"
 	"time"
+
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Reasons why a replay waits, and why a provider takes no calls.
@@ -33,28 +35,28 @@ const (
 
 var waits = catalogue{
 	gap: counts(
-		Words{
+		bilingual.Text{
 			"{n} position is missing; waiting for open transactions that may fill it",
 			"falta {n} posição; aguardando transações abertas que podem preenchê-la",
 		},
-		Words{
+		bilingual.Text{
 			"{n} positions are missing; waiting for open transactions that may fill them",
 			"faltam {n} posições; aguardando transações abertas que podem preenchê-las",
 		},
 	),
 	inFlight: counts(
-		Words{
+		bilingual.Text{
 			"{n} effect is in flight elsewhere; it is settled at the latest when it reaches the sweep age",
 			"{n} efeito está em curso em outro lugar; resolve-se no máximo ao atingir a idade da varredura",
 		},
-		Words{
+		bilingual.Text{
 			"{n} effects are in flight elsewhere; they are settled at the latest when they reach the sweep age",
 			"{n} efeitos estão em curso em outro lugar; resolvem-se no máximo ao atingirem a idade da varredura",
 		},
 	),
 	backoff: counts(
-		Words{"{n} effect failed and waits for its next attempt", "{n} efeito falhou e aguarda a próxima tentativa"},
-		Words{
+		bilingual.Text{"{n} effect failed and waits for its next attempt", "{n} efeito falhou e aguarda a próxima tentativa"},
+		bilingual.Text{
 			"{n} effects failed and wait for their next attempt",
 			"{n} efeitos falharam e aguardam a próxima tentativa",
 		},
@@ -76,8 +78,8 @@ var waits = catalogue{
 		"a fila de trabalho desistiu dele: {erro}; retome-o para tentar de novo",
 	),
 	failing: counts(
-		Words{"failed {n} time in a row", "falhou {n} vez seguida"},
-		Words{"failed {n} times in a row", "falhou {n} vezes seguidas"},
+		bilingual.Text{"failed {n} time in a row", "falhou {n} vez seguida"},
+		bilingual.Text{"failed {n} times in a row", "falhou {n} vezes seguidas"},
 	),
 	refusing: says("refused {n} effects in a row", "recusou {n} efeitos seguidos"),
 	shutOut:  says("takes nothing from this sender", "não aceita nada deste remetente"),
@@ -109,8 +111,8 @@ var waits = catalogue{
 	askedToWait: says("answered {status} and asks to wait until {ate}",
 		"respondeu {status} e pede que não haja chamadas até {ate}"),
 	rateUsedUp: counts(
-		Words{"is at its limit of {n} call a second", "está no limite de {n} chamada por segundo"},
-		Words{"is at its limit of {n} calls a second", "está no limite de {n} chamadas por segundo"},
+		bilingual.Text{"is at its limit of {n} call a second", "está no limite de {n} chamada por segundo"},
+		bilingual.Text{"is at its limit of {n} calls a second", "está no limite de {n} chamadas por segundo"},
 	),
 }
 

@@ -3,10 +3,12 @@ package message
 import (
 	"slices"
 	"strings"
+
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // vocabulary translates stored values: states, modes, verdicts, and log entries of effects.
-var vocabulary = map[Word]Words{
+var vocabulary = map[Word]bilingual.Text{
 	// States of replays, slots and effects.
 	"enfileirado": {"queued", "na fila"},
 	"executando":  {"running", "executando"},
@@ -162,20 +164,20 @@ var vocabulary = map[Word]Words{
 // status is the prefix of a reason with an HTTP status.
 const status = "resposta-"
 
-var answeredWord = Words{"answer ", "resposta "}
+var answeredWord = bilingual.Text{"answer ", "resposta "}
 
 // seededBy is the prefix of the execution of seeded effects; the number is that of the record in the chain of
 // decisions.
 const seededBy = "semeadura/"
 
-var seededWord = Words{"decision ", "decisão "}
+var seededWord = bilingual.Text{"decision ", "decisão "}
 
 // heldForRepair is the prefix of the reason of an effect that a repair file may have sent; its name follows.
 const heldForRepair = "reparo/"
 
 var (
-	repairWord      = Words{"repair ", "reparo "}
-	explainedRepair = Words{
+	repairWord      = bilingual.Text{"repair ", "reparo "}
+	explainedRepair = bilingual.Text{
 		" has sent a request with the same address or id to this provider; confirm the effect if that was the same message",
 		" fez uma chamada com o mesmo endereço ou id a este provedor; confirme o efeito se era a mesma mensagem",
 	}
@@ -201,7 +203,7 @@ func (w Word) in(l Language) string {
 }
 
 // Words returns the translations of the value.
-func (w Word) Words() (words Words) {
+func (w Word) Words() (words bilingual.Text) {
 	for l := range languages {
 		words[l] = w.in(l)
 	}
@@ -236,7 +238,7 @@ func Reason(said string) string {
 }
 
 // formerAbandoned are words that scripts may still give for a reservation without a result.
-var formerAbandoned = Words{"process died", "processo morreu"}
+var formerAbandoned = bilingual.Text{"process died", "processo morreu"}
 
 // withStatus returns the stored reason for a name such as "answer 422"; "" for other names.
 func withStatus(said string) string {
@@ -273,7 +275,7 @@ func Reasons(text string) []string {
 }
 
 // explanations describe the reasons of uncertain effects, and the answers to look-ups.
-var explanations = map[Word]Words{
+var explanations = map[Word]bilingual.Text{
 	AwaitsProvider: {"its provider is closed, down or slow", "o provedor está fechado, fora do ar ou lento"},
 	AwaitsAnswer:   {"an attempt is under way", "uma tentativa está em curso"},
 	AwaitsEarlier:  {"an earlier effect is on its way", "um efeito anterior está a caminho"},

@@ -6,11 +6,12 @@ import (
 
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // SheetPart is one of the parts with which an approval begins. Its lines are clean, and not yet wrapped.
 type SheetPart struct {
-	Label Text
+	Label bilingual.Text
 	Lines []string
 	// BriefLines has the same figures in fewer words, for a small screen. It may be nil.
 	BriefLines []string
@@ -82,7 +83,7 @@ func (p *Printer) rowsToWrite(rows record.RowsToWrite, measure record.Measure) (
 	if rows.Changed > 0 {
 		line := p.S(sheetChanged, p.ChangedRows(record.DiffTotals{Changed: rows.Changed, Deleted: rows.Deleted}))
 		if measure.Column != "" {
-			line += "; " + name + p.MeasureShifts(measure, rows.ChangedSums, Text{"from %s to %s", "de %s para %s"})
+			line += "; " + name + p.MeasureShifts(measure, rows.ChangedSums, bilingual.Text{"from %s to %s", "de %s para %s"})
 		}
 		lines = append(lines, line)
 	}
@@ -187,7 +188,7 @@ func (p *Printer) amountsOf(effects record.EffectsToSend, wordSums func(facts.Su
 	return p.inParentheses(sheetRightSum, right)
 }
 
-func (p *Printer) inParentheses(format Text, sums facts.Sums) string {
+func (p *Printer) inParentheses(format bilingual.Text, sums facts.Sums) string {
 	if said := p.SumsByCurrency(sums); said != "" {
 		return p.S(format, said)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 )
 
@@ -15,7 +16,7 @@ func TestApprovalSheet_JoinsKindsInALongListOfHolds(t *testing.T) {
 		{Kind: "charge", Reason: record.HoldErased, Count: 5},
 		{Kind: "mail", Reason: record.HoldLeftOut, Count: 4},
 	}}
-	parts := (&Printer{Language: English}).ApprovalSheet(record.ApprovalPreview{Sheet: &sheet}, record.Limits{})
+	parts := (&Printer{Language: message.English}).ApprovalSheet(record.ApprovalPreview{Sheet: &sheet}, record.Limits{})
 	want := []string{"1 row is left out", "charge + mail: 6 are left out", "charge: 5 belong to erased events"}
 	if got := parts[len(parts)-1].Lines; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
@@ -33,7 +34,7 @@ func TestApprovalSheet_HasEachAmountInBrief(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	parts := (&Printer{Language: English}).ApprovalSheet(record.ApprovalPreview{Sheet: &sheet}, record.Limits{})
+	parts := (&Printer{Language: message.English}).ApprovalSheet(record.ApprovalPreview{Sheet: &sheet}, record.Limits{})
 	want := []string{"charge: 7, for 7 orders (1,600 CHF; -27.5 EUR)", "mail: 1 (fee 3 EUR; tax 1 EUR)"}
 	if got := parts[len(parts)-1].BriefLines; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)

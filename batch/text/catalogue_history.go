@@ -1,22 +1,24 @@
 package text
 
+import "reprise.dev/reprise/schema/bilingual"
+
 // What has come of nights, deploys and applies.
 var (
-	HistoryCheck  = Text{"check", "verif."}
-	HistoryDeploy = Text{"deploy", "implant."}
-	HistoryUnfold = Text{"its replays", "os replays"}
-	HistoryFold   = Text{"fold", "recolher"}
+	HistoryCheck  = bilingual.Text{"check", "verif."}
+	HistoryDeploy = bilingual.Text{"deploy", "implant."}
+	HistoryUnfold = bilingual.Text{"its replays", "os replays"}
+	HistoryFold   = bilingual.Text{"fold", "recolher"}
 
-	HistoryFound   = Text{"%s; it had found: %s", "%s; tinha achado: %s"}
-	HistorySettled = Text{
+	HistoryFound   = bilingual.Text{"%s; it had found: %s", "%s; tinha achado: %s"}
+	HistorySettled = bilingual.Text{
 		"It ended partial. Each effect that it left to a person has been settled since.",
 		"Terminou parcial. Cada efeito que deixou para uma pessoa foi resolvido depois.",
 	}
 
-	HistoryNights    = Text{"Last %s nights", "Últimas %s noites"}
-	HistoryUnchecked = Text{"not checked", "sem verificação"}
+	HistoryNights    = bilingual.Text{"Last %s nights", "Últimas %s noites"}
+	HistoryUnchecked = bilingual.Text{"not checked", "sem verificação"}
 
-	HistoryRepair     = Text{"repair %s", "reparo %s"}
-	HistoryRepairPart = Text{"a part is done", "uma parte terminou"}
-	HistoryRepairRan  = Text{"has run", "executou"}
+	HistoryRepair     = bilingual.Text{"repair %s", "reparo %s"}
+	HistoryRepairPart = bilingual.Text{"a part is done", "uma parte terminou"}
+	HistoryRepairRan  = bilingual.Text{"has run", "executou"}
 )

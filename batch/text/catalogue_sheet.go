@@ -1,46 +1,49 @@
 package text
 
-import "reprise.dev/reprise/batch/record"
+import (
+	"reprise.dev/reprise/batch/record"
+	"reprise.dev/reprise/schema/bilingual"
+)
 
 // These are the words of an approval's sheet.
 var (
-	labelWrites  = Text{"writes", "grava"}
-	labelSends   = Text{"sends", "envia"}
-	labelBesides = Text{"besides", "além"}
-	labelHolds   = Text{"holds", "retém"}
+	labelWrites  = bilingual.Text{"writes", "grava"}
+	labelSends   = bilingual.Text{"sends", "envia"}
+	labelBesides = bilingual.Text{"besides", "além"}
+	labelHolds   = bilingual.Text{"holds", "retém"}
 
-	sheetChanged  = Text{"orders that change: %s", "pedidos que mudam: %s"}
-	sheetNew      = Text{"new orders: %s", "pedidos novos: %s"}
-	sheetNoRow    = Text{"no row will be written", "nenhuma linha será gravada"}
-	sheetNoEffect = Text{"none will be sent", "nenhum será enviado"}
-	sheetLimited  = Text{"at first only %s of these %s:", "por ora só %s destes %s:"}
+	sheetChanged  = bilingual.Text{"orders that change: %s", "pedidos que mudam: %s"}
+	sheetNew      = bilingual.Text{"new orders: %s", "pedidos novos: %s"}
+	sheetNoRow    = bilingual.Text{"no row will be written", "nenhuma linha será gravada"}
+	sheetNoEffect = bilingual.Text{"none will be sent", "nenhum será enviado"}
+	sheetLimited  = bilingual.Text{"at first only %s of these %s:", "por ora só %s destes %s:"}
 
-	sheetEffects   = Text{"%s: %s will go to provider %s", "%s: %s {irá|irão} para o provedor %s"}
-	sheetFor       = Text{", for %s", ", para %s"}
-	sheetAddresses = Text{", for %s addresses", ", para %s endereços"}
-	sheetKeys      = Text{", for %s orders", ", para %s pedidos"}
-	sheetStopped   = Text{", once the emergency stop is lifted", ", quando a parada de emergência for suspensa"}
+	sheetEffects   = bilingual.Text{"%s: %s will go to provider %s", "%s: %s {irá|irão} para o provedor %s"}
+	sheetFor       = bilingual.Text{", for %s", ", para %s"}
+	sheetAddresses = bilingual.Text{", for %s addresses", ", para %s endereços"}
+	sheetKeys      = bilingual.Text{", for %s orders", ", para %s pedidos"}
+	sheetStopped   = bilingual.Text{", once the emergency stop is lifted", ", quando a parada de emergência for suspensa"}
 
-	sheetSum          = Text{" (sum to send: %s)", " (soma a enviar: %s)"}
-	sheetRightSum     = Text{" (right values: %s)", " (valores certos: %s)"}
-	sheetCorrectedSum = Text{" (%s, in place of %s)", " (%s, no lugar de %s)"}
-	sheetRetractedSum = Text{" (taking back %s)", " (retirando %s)"}
+	sheetSum          = bilingual.Text{" (sum to send: %s)", " (soma a enviar: %s)"}
+	sheetRightSum     = bilingual.Text{" (right values: %s)", " (valores certos: %s)"}
+	sheetCorrectedSum = bilingual.Text{" (%s, in place of %s)", " (%s, no lugar de %s)"}
+	sheetRetractedSum = bilingual.Text{" (taking back %s)", " (retirando %s)"}
 
-	sheetLaterEvents = Text{
+	sheetLaterEvents = bilingual.Text{
 		"the rows of %s {event|events} that arrived after the simulation, in no figure; their effects are held",
 		"as linhas de %s {evento que chegou|eventos que chegaram} após a simulação, fora dos números; seus efeitos ficam retidos",
 	}
-	sheetNewBasis = Text{
+	sheetNewBasis = bilingual.Text{
 		"the sums do not hold for %s {row|rows} with an event or an override since the simulation: simulate again",
 		"as somas não valem para %s {linha|linhas} com um evento ou um valor fixado após a simulação: simule de novo",
 	}
-	sheetUpperBound = Text{
+	sheetUpperBound = bilingual.Text{
 		"so many rows stay that the figures above include some of them",
 		"tantas linhas ficam que os números acima incluem algumas delas",
 	}
 )
 
-var heldRows = map[record.HoldReason]Text{
+var heldRows = map[record.HoldReason]bilingual.Text{
 	record.HoldLeftOut: {"%s {row is|rows are} left out", "%s {linha fica|linhas ficam} de fora"},
 	record.HoldRepaired: {
 		"%s {row stays|rows stay} as a repair wrote {it|them}", "%s {linha fica|linhas ficam} como um reparo gravou",
@@ -64,7 +67,7 @@ var heldRows = map[record.HoldReason]Text{
 	record.HoldRight: {"%s {row is|rows are} right by now", "%s {linha já está certa|linhas já estão certas}"},
 }
 
-var heldEffects = map[record.HoldReason]Text{
+var heldEffects = map[record.HoldReason]bilingual.Text{
 	record.HoldLeftOut: {"%s {is|are} left out", "%s {fica|ficam} de fora"},
 	record.HoldKeyStays: {
 		"%s {is|are} not sent, because {its row stays|their rows stay}",

@@ -59,7 +59,7 @@ func TestCatalogue_NoDeadTexts(t *testing.T) {
 		})
 		return nil
 	}
-	for _, folder := range []string{"..", "../../cmd"} {
+	for _, folder := range []string{"..", "../../tui", "../../cmd"} {
 		if err := filepath.WalkDir(folder, look); err != nil {
 			t.Fatal(err)
 		}
@@ -90,14 +90,14 @@ func TestCatalogue_SharedLabels(t *testing.T) {
 		}
 		return found
 	}
-	const reports = "../../batch/status/report/*.go"
-	own := find("*.go", `= Text\{("[^"%]+")`)
-	for english := range find(reports, `Words\{("[^"%]+")`) {
+	const reports = "../status/report/*.go"
+	own := find("*.go", `= bilingual\.Text\{("[^"%]+")`)
+	for english := range find(reports, `bilingual\.Text\{("[^"%]+")`) {
 		if own[english] {
 			t.Errorf("%s is translated here and in reports: use message.Label", english)
 		}
 	}
-	known := find("../../batch/message/labels.go", `("[^"]+"):`)
+	known := find("../message/labels.go", `("[^"]+"):`)
 	for _, files := range []string{"*.go", reports} {
 		for english := range find(files, `\b[lL]abel\(("[^"]+")\)`) {
 			if !known[english] {

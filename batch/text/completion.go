@@ -1,6 +1,9 @@
 package text
 
-import "reprise.dev/reprise/batch/record"
+import (
+	"reprise.dev/reprise/batch/record"
+	"reprise.dev/reprise/schema/bilingual"
+)
 
 // Activity returns the name of what a replay does.
 func (p *Printer) Activity(does record.Activity) string {
@@ -45,7 +48,7 @@ func (p *Printer) Completion(d record.Completion) string {
 }
 
 // AtMost is for the partitions that a replay asks for, because a small scope gets fewer.
-var AtMost = Text{"at most %s", "no máximo %s"}
+var AtMost = bilingual.Text{"at most %s", "no máximo %s"}
 
 // Left says how long a replay still takes, or "" if that is not known. Before the last stage only the end of the
 // present one can be foreseen, and that must not pass for the end of the replay.
@@ -54,7 +57,7 @@ func (p *Printer) Left(d record.Completion, v record.Speed) string {
 	case v.Left <= 0:
 		return ""
 	case d.Early:
-		return p.S(Text{"stage ends in %s", "etapa acaba em %s"}, p.Duration(v.Left))
+		return p.S(bilingual.Text{"stage ends in %s", "etapa acaba em %s"}, p.Duration(v.Left))
 	}
 	return p.S(StatusLeft, p.Duration(v.Left))
 }

@@ -1,8 +1,11 @@
 package text
 
-import "reprise.dev/reprise/batch/record"
+import (
+	"reprise.dev/reprise/batch/record"
+	"reprise.dev/reprise/schema/bilingual"
+)
 
-var conclusionWords = map[record.ConclusionKind]Text{
+var conclusionWords = map[record.ConclusionKind]bilingual.Text{
 	record.ConclusionClean: {"clean", "em ordem"}, record.ConclusionSettled: {"settled", "resolvido"},
 	record.ConclusionRepaired: {"repaired", "reparada"}, record.ConclusionAccepted: {"accepted", "aceita"},
 	record.ConclusionReplaced: {"replaced", "substituída"}, record.ConclusionPutOff: {"put off", "adiada"},
@@ -15,7 +18,7 @@ var conclusionWords = map[record.ConclusionKind]Text{
 // conclusion.
 func (p *Printer) Conclusion(conclusion record.Conclusion) string {
 	if conclusion.Faults > 0 {
-		return p.S(Text{"%s {fault|faults}", "%s {falha|falhas}"}, p.Int(conclusion.Faults))
+		return p.S(bilingual.Text{"%s {fault|faults}", "%s {falha|falhas}"}, p.Int(conclusion.Faults))
 	}
 	return p.S(conclusionWords[conclusion.Kind])
 }

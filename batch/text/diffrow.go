@@ -1,14 +1,17 @@
 package text
 
-import "reprise.dev/reprise/batch/record"
+import (
+	"reprise.dev/reprise/batch/record"
+	"reprise.dev/reprise/schema/bilingual"
+)
 
 // DiffDeleted stands for the values of a deleted row.
-var DiffDeleted = Text{"deleted", "apagado"}
+var DiffDeleted = bilingual.Text{"deleted", "apagado"}
 
 // DiffDeletedWord follows a number of rows.
-var DiffDeletedWord = Text{"deleted", "apagados"}
+var DiffDeletedWord = bilingual.Text{"deleted", "apagados"}
 
-var diffDeletions = Text{" (%s of them deleted)", " (apagados: %s)"}
+var diffDeletions = bilingual.Text{" (%s of them deleted)", " (apagados: %s)"}
 
 // MeasuredAfter returns the new measure of a row, or says that the row is deleted.
 func (p *Printer) MeasuredAfter(m record.Measure, r record.DiffRow) string {

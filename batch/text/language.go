@@ -13,45 +13,34 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-)
-
-// Language is a language of the catalogue.
-type Language = message.Language
-
-// The languages.
-const (
-	English    = message.English
-	Portuguese = message.Portuguese
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // ParseLanguage reads a setting such as "pt", "pt_BR.UTF-8" or "en"; the default is English.
-func ParseLanguage(s string) Language {
+func ParseLanguage(s string) message.Language {
 	s = strings.ToLower(s)
 	if s == "pt" || strings.HasPrefix(s, "pt_") || strings.HasPrefix(s, "pt-") || strings.HasPrefix(s, "pt.") {
-		return Portuguese
+		return message.Portuguese
 	}
-	return English
+	return message.English
 }
 
 // FromEnvironment returns the language from LC_ALL, else LC_MESSAGES, else LANG, as in POSIX.
-func FromEnvironment() Language {
+func FromEnvironment() message.Language {
 	for _, name := range []string{"LC_ALL", "LC_MESSAGES", "LANG"} {
 		if v := os.Getenv(name); v != "" {
 			return ParseLanguage(v)
 		}
 	}
-	return English
+	return message.English
 }
-
-// Text is a format in every language, in the order of the constants above.
-type Text [2]string
 
 // Printer writes texts for one language and time zone.
 type Printer struct {
-	Language Language
+	Language message.Language
 	Zone     *time.Location
 	// Key and IsVerbose are those of [message.Voice].
-	Key       message.Words
+	Key       bilingual.Text
 	IsVerbose bool
 	// Handlers have the words for [Printer.For]. It may be nil.
 	Handlers *record.Handlers
@@ -73,7 +62,7 @@ func (p *Printer) Voice() message.Voice {
 }
 
 // NewPrinter returns a printer; the default zone is the machine's.
-func NewPrinter(l Language, zone *time.Location) *Printer {
+func NewPrinter(l message.Language, zone *time.Location) *Printer {
 	if zone == nil {
 		zone = time.Local
 	}
@@ -82,8 +71,8 @@ func NewPrinter(l Language, zone *time.Location) *Printer {
 
 // S returns a text with its arguments. Clean arguments from data first. "%s {call|calls}" takes the first form if the
 // argument before it is 1.
-func (p *Printer) S(m Text, args ...any) string {
-	format := p.Voice().Words(message.Words(m))
+func (p *Printer) S(m bilingual.Text, args ...any) string {
+	format := p.Voice().Words(m)
 	if len(args) == 0 {
 		return format
 	}
@@ -114,7 +103,7 @@ func inflect(format string, args []any) string {
 }
 
 // Plural is a singular and a plural.
-type Plural struct{ One, Many Text }
+type Plural struct{ One, Many bilingual.Text }
 
 // N returns a plural for n, which is the first argument of the format.
 func (p *Printer) N(m Plural, n int64, args ...any) string {

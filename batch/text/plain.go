@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Sums writes exact sums beside their members' names, as in "cents 4,350; tax 12.50".
@@ -39,13 +40,13 @@ func (p *Printer) AgeInWords(age time.Duration) string {
 	count := func(unit time.Duration) string { return p.Int(int64(max(age, 0) / unit)) }
 	switch {
 	case age >= 2*day:
-		return p.S(Text{"%s days", "%s dias"}, count(day))
+		return p.S(bilingual.Text{"%s days", "%s dias"}, count(day))
 	case age >= 2*time.Hour:
-		return p.S(Text{"%s hours", "%s horas"}, count(time.Hour))
+		return p.S(bilingual.Text{"%s hours", "%s horas"}, count(time.Hour))
 	case age >= time.Minute:
-		return p.S(Text{"%s {minute|minutes}", "%s {minuto|minutos}"}, count(time.Minute))
+		return p.S(bilingual.Text{"%s {minute|minutes}", "%s {minuto|minutos}"}, count(time.Minute))
 	}
-	return p.S(Text{"%s {second|seconds}", "%s {segundo|segundos}"}, count(time.Second))
+	return p.S(bilingual.Text{"%s {second|seconds}", "%s {segundo|segundos}"}, count(time.Second))
 }
 
 // Stored words the JSON that Reprise itself stores in the place of an answer or a content, whose members have
@@ -54,18 +55,18 @@ func (p *Printer) Stored(value []byte) (said string, isOwn bool) {
 	members := gjson.ParseBytes(value).Map()
 	switch {
 	case len(members) == 1 && members["linhas"].Type == gjson.Number:
-		return p.S(Text{"%s {row|rows}", "%s {linha|linhas}"}, p.Int(members["linhas"].Int())), true
+		return p.S(bilingual.Text{"%s {row|rows}", "%s {linha|linhas}"}, p.Int(members["linhas"].Int())), true
 	case len(members) == 1 && members["expurgado"].Str == "removed by reprise purge":
-		return p.S(Text{"removed by reprise purge", "removido por reprise purge"}), true
+		return p.S(bilingual.Text{"removed by reprise purge", "removido por reprise purge"}), true
 	case len(members) == 1 && message.Word(members["motivo"].Str).Known():
 		return p.Word(members["motivo"].Str), true
 	case len(members) == 2 && members["motivo"].Exists() && members["resposta"].Exists():
 		answer, _ := p.Stored([]byte(members["resposta"].Raw))
 		return p.Word(members["motivo"].String()) + ": " + answer, true
 	case members["recibo_informado"].Exists():
-		said = p.S(Text{"receipt %s", "recibo %s"}, CleanLine(members["recibo_informado"].Raw))
+		said = p.S(bilingual.Text{"receipt %s", "recibo %s"}, CleanLine(members["recibo_informado"].Raw))
 		if reviewer := members["revisor"].Str; reviewer != "" {
-			said += p.S(Text{", recorded by %s", ", registrado por %s"}, CleanLine(reviewer))
+			said += p.S(bilingual.Text{", recorded by %s", ", registrado por %s"}, CleanLine(reviewer))
 		}
 		if answer := members["resposta"]; answer.Type != gjson.Null {
 			said += "; " + CleanLine(answer.Raw)
@@ -97,11 +98,11 @@ func (p *Printer) InCurrency(number, currency string) string {
 }
 
 // InUnknownCurrencies stands in place of a sum.
-var InUnknownCurrencies = Text{"in unknown currencies", "em moedas desconhecidas"}
+var InUnknownCurrencies = bilingual.Text{"in unknown currencies", "em moedas desconhecidas"}
 
 // MeasureShifts writes the sums of a measure before and after a repair, one currency after the other. The format
 // takes these two sums.
-func (p *Printer) MeasureShifts(m record.Measure, shifts money.Shifts, format Text) string {
+func (p *Printer) MeasureShifts(m record.Measure, shifts money.Shifts, format bilingual.Text) string {
 	said := make([]string, len(shifts))
 	for i, shift := range shifts {
 		own := m.In(shift.Currency)

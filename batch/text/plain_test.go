@@ -4,11 +4,13 @@ import (
 	"encoding/json"
 	"testing"
 	"time"
+
+	"reprise.dev/reprise/batch/message"
 )
 
 func TestPrinter_SumsAndAges(t *testing.T) {
-	english := &Printer{Language: English}
-	portuguese := &Printer{Language: Portuguese}
+	english := &Printer{Language: message.English}
+	portuguese := &Printer{Language: message.Portuguese}
 	sums := map[string]json.Number{"tax": "-0.05", "cents": "92233720368547758080", "fee": "1234.50"}
 	for _, c := range [][2]string{
 		{english.Sums(sums), "cents 92,233,720,368,547,758,080; fee 1,234.50; tax -0.05"},

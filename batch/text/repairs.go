@@ -4,9 +4,10 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
-var repairStates = map[status.RepairState]Text{
+var repairStates = map[status.RepairState]bilingual.Text{
 	status.RepairPlanned: {"planned", "planejado"}, status.RepairRunning: {"running", "executando"},
 	status.RepairPaused: {"paused", "pausado"}, status.RepairNeedsPerson: {"needs you", "requer ação"},
 	status.RepairUnfinished: {"unfinished", "inacabado"}, status.RepairComplete: {"complete", "completo"},
@@ -22,27 +23,27 @@ func (p *Printer) StepOutcomes(step status.RepairStep) string {
 	var said []string
 	for _, outcome := range []struct {
 		effects int64
-		phrase  Text
+		phrase  bilingual.Text
 	}{
-		{step.Done, Text{"%s done", "%s {feito|feitos}"}},
-		{step.Undone, Text{"%s undone", "%s {desfeito|desfeitos}"}},
-		{step.Uncertain, Text{"%s uncertain", "%s {incerto|incertos}"}},
-		{step.Refused, Text{"%s refused", "%s {recusado|recusados}"}},
-		{step.GivenUp, Text{"%s given up", "%s {descartado|descartados}"}},
-		{step.Unended + step.Unsent(), Text{"%s not sent yet", "%s ainda não {enviado|enviados}"}},
+		{step.Done, bilingual.Text{"%s done", "%s {feito|feitos}"}},
+		{step.Undone, bilingual.Text{"%s undone", "%s {desfeito|desfeitos}"}},
+		{step.Uncertain, bilingual.Text{"%s uncertain", "%s {incerto|incertos}"}},
+		{step.Refused, bilingual.Text{"%s refused", "%s {recusado|recusados}"}},
+		{step.GivenUp, bilingual.Text{"%s given up", "%s {descartado|descartados}"}},
+		{step.Unended + step.Unsent(), bilingual.Text{"%s not sent yet", "%s ainda não {enviado|enviados}"}},
 	} {
 		if outcome.effects > 0 {
 			said = append(said, p.S(outcome.phrase, p.Int(outcome.effects)))
 		}
 	}
 	if len(said) == 0 {
-		return p.S(Text{"none planned so far", "nenhum planejado até agora"})
+		return p.S(bilingual.Text{"none planned so far", "nenhum planejado até agora"})
 	}
 	if step.MayGrow {
-		said = append(said, p.S(Text{"more once their rows have ended", "outros quando as linhas deles terminarem"}))
+		said = append(said, p.S(bilingual.Text{"more once their rows have ended", "outros quando as linhas deles terminarem"}))
 	}
 	return strings.Join(said, ", ")
 }
 
 // ModeRepair stands where a replay has its mode.
-var ModeRepair = Text{"repair", "reparo"}
+var ModeRepair = bilingual.Text{"repair", "reparo"}

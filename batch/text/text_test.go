@@ -18,7 +18,9 @@ import (
 
 	"pgregory.net/rapid"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 var reais = record.Measure{Unit: "R$", Places: 2}
@@ -141,7 +143,7 @@ func TestInspect(t *testing.T) {
 
 func TestFormats(t *testing.T) {
 	zone := time.FixedZone("-03", -3*3600)
-	en, pt := NewPrinter(English, zone), NewPrinter(Portuguese, zone)
+	en, pt := NewPrinter(message.English, zone), NewPrinter(message.Portuguese, zone)
 	at := time.Date(2026, 10, 14, 3, 5, 9, 0, time.UTC)
 	before := int64(-200)
 	for _, c := range []struct{ got, want string }{
@@ -199,8 +201,8 @@ func TestFormats(t *testing.T) {
 		{en.Elapsed(4 * time.Second), "4s"},
 		{en.Age(5 * time.Hour), "5h"},
 		{en.Age(80 * time.Hour), "3d"},
-		{en.N(Plural{Text{"%s order", "%s pedido"}, Text{"%s orders", "%s pedidos"}}, 1), "1 order"},
-		{en.N(Plural{Text{"%s order", "%s pedido"}, Text{"%s orders", "%s pedidos"}}, 1000), "1,000 orders"},
+		{en.N(Plural{bilingual.Text{"%s order", "%s pedido"}, bilingual.Text{"%s orders", "%s pedidos"}}, 1), "1 order"},
+		{en.N(Plural{bilingual.Text{"%s order", "%s pedido"}, bilingual.Text{"%s orders", "%s pedidos"}}, 1000), "1,000 orders"},
 	} {
 		if c.got != c.want {
 			t.Errorf("%q, want %q", c.got, c.want)
@@ -210,7 +212,7 @@ func TestFormats(t *testing.T) {
 
 // TestAge_FitsItsColumn: every age up to a century takes at most the six columns that lists have for it.
 func TestAge_FitsItsColumn(t *testing.T) {
-	for _, l := range []Language{English, Portuguese} {
+	for _, l := range []message.Language{message.English, message.Portuguese} {
 		p := NewPrinter(l, nil)
 		for d := time.Duration(0); d < 100*365*24*time.Hour; d += d/50 + time.Second {
 			if got := p.Age(d); Width(got) > 6 {
@@ -245,9 +247,9 @@ func TestJSON(t *testing.T) {
 }
 
 func TestLanguages(t *testing.T) {
-	for in, want := range map[string]Language{
-		"pt": Portuguese, "pt_BR.UTF-8": Portuguese, "pt-PT": Portuguese,
-		"en": English, "C": English, "": English, "ptx": English,
+	for in, want := range map[string]message.Language{
+		"pt": message.Portuguese, "pt_BR.UTF-8": message.Portuguese, "pt-PT": message.Portuguese,
+		"en": message.English, "C": message.English, "": message.English, "ptx": message.English,
 	} {
 		if got := ParseLanguage(in); got != want {
 			t.Errorf("%q: %v", in, got)
@@ -256,7 +258,7 @@ func TestLanguages(t *testing.T) {
 	t.Setenv("LC_ALL", "")
 	t.Setenv("LC_MESSAGES", "pt_BR.UTF-8")
 	t.Setenv("LANG", "en_US.UTF-8")
-	if FromEnvironment() != Portuguese {
+	if FromEnvironment() != message.Portuguese {
 		t.Error("LC_MESSAGES does not win over LANG")
 	}
 }
@@ -354,8 +356,8 @@ func TestEnds(t *testing.T) {
 }
 
 func TestSingulars(t *testing.T) {
-	p := NewPrinter(English, time.UTC)
-	calls := Text{"%s: %s%%, %s {call|calls}, %s {is|are} late; %[3]s {was|were} made"}
+	p := NewPrinter(message.English, time.UTC)
+	calls := bilingual.Text{"%s: %s%%, %s {call|calls}, %s {is|are} late; %[3]s {was|were} made"}
 	for want, args := range map[string][]any{
 		"1: 1%, 2 calls, 1 is late; 2 were made":     {"1", "1", "2", "1"},
 		"{a|b}: 5%, 1 call, 11 are late; 1 was made": {"{a|b}", "5", "1", "11"},

@@ -5,12 +5,13 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Texts about the batches in which applies and reverts write.
 var (
-	LabelThrottle    = Text{"throttle", "vazão"}
-	RevertUnfinished = Text{
+	LabelThrottle    = bilingual.Text{"throttle", "vazão"}
+	RevertUnfinished = bilingual.Text{
 		"the revert has not ended; unless it is still running, go on with: reprise replay revert %s --confirm %s",
 		"a reversão não terminou; se ela não está mais em execução, continue com: reprise replay revert %s --confirm %s",
 	}
@@ -20,19 +21,19 @@ var (
 func (p *Printer) Throttle(t record.Throttle) string {
 	var limits []string
 	if t.RowsPerSecond > 0 {
-		limits = append(limits, p.S(Text{"at most %s {row|rows} a second", "no máximo %s {linha|linhas} por segundo"},
+		limits = append(limits, p.S(bilingual.Text{"at most %s {row|rows} a second", "no máximo %s {linha|linhas} por segundo"},
 			p.Int(t.RowsPerSecond)))
 	}
 	if t.CallsPerSecond > 0 {
-		limits = append(limits, p.S(Text{"at most %s {call|calls} a second", "no máximo %s {chamada|chamadas} por segundo"},
+		limits = append(limits, p.S(bilingual.Text{"at most %s {call|calls} a second", "no máximo %s {chamada|chamadas} por segundo"},
 			p.Int(t.CallsPerSecond)))
 	}
 	if t.MaxReplicaLag > 0 {
-		limits = append(limits, p.S(Text{"replicas at most %s behind", "réplicas no máximo %s atrasadas"},
+		limits = append(limits, p.S(bilingual.Text{"replicas at most %s behind", "réplicas no máximo %s atrasadas"},
 			message.Duration(t.MaxReplicaLag)))
 	}
 	if len(limits) == 0 {
-		return p.S(Text{"none", "sem limite"})
+		return p.S(bilingual.Text{"none", "sem limite"})
 	}
 	return strings.Join(limits, "; ")
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/message"
 )
 
 // monthFirst matches the locales of countries where many write 10/14/2026.
@@ -16,5 +17,5 @@ var monthFirst = regexp.MustCompile(`^[a-z]+[_-](US|AS|GU|MP|PR|UM|VI|CA|FM|MH|P
 // reads it first under any locale.
 func (p *Printer) Times(zone *time.Location) schedule.Reader {
 	locale := cmp.Or(os.Getenv("LC_ALL"), os.Getenv("LC_TIME"), os.Getenv("LANG"))
-	return schedule.Reader{Zone: zone, MonthFirst: p.Language != Portuguese && monthFirst.MatchString(locale)}
+	return schedule.Reader{Zone: zone, MonthFirst: p.Language != message.Portuguese && monthFirst.MatchString(locale)}
 }

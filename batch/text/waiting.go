@@ -1,9 +1,11 @@
 package text
 
+import "reprise.dev/reprise/schema/bilingual"
+
 // Effects that wait.
 var (
-	EffectWaiting = Text{"waiting", "em espera"}
-	ColBehind     = Text{"BEHIND", "ATRÁS DE"}
-	ColHolds      = Text{"BLOCKS", "BLOQUEIA"}
-	HoldsOthers   = Text{"later effects that wait for this one: %s", "efeitos posteriores que esperam por este: %s"}
+	EffectWaiting = bilingual.Text{"waiting", "em espera"}
+	ColBehind     = bilingual.Text{"BEHIND", "ATRÁS DE"}
+	ColHolds      = bilingual.Text{"BLOCKS", "BLOQUEIA"}
+	HoldsOthers   = bilingual.Text{"later effects that wait for this one: %s", "efeitos posteriores que esperam por este: %s"}
 )

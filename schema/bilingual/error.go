@@ -1,4 +1,4 @@
-// Package bilingual makes errors with an English and a Portuguese text, for errors in the command line, the
+// Package bilingual has texts and errors in English and Portuguese, for the command line, the dashboard, the
 // configuration and the environment. Stored texts have a code in batch/message instead, which also translates these
 // errors.
 package bilingual
@@ -10,7 +10,7 @@ import (
 
 // Error has one text in each language, with the same arguments.
 type Error struct {
-	formats [2]string // English and Portuguese
+	formats Text
 	args    []any
 	error         // the English error, with those that it wraps
 	cause   error // a further cause, or nil
@@ -18,7 +18,7 @@ type Error struct {
 
 // Errorf is fmt.Errorf in both languages. Logs contain the English text.
 func Errorf(english, portuguese string, args ...any) *Error {
-	return &Error{formats: [2]string{english, portuguese}, args: args, error: fmt.Errorf(english, args...)}
+	return &Error{formats: Text{english, portuguese}, args: args, error: fmt.Errorf(english, args...)}
 }
 
 // Because adds a cause, which the text need not mention.

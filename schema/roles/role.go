@@ -2,12 +2,16 @@
 // every program and configuration.
 package roles
 
-import "slices"
+import (
+	"slices"
+
+	"reprise.dev/reprise/schema/bilingual"
+)
 
 // Role is a group of privileges. People and machines connect with their own roles, which are members of it.
 type Role struct {
-	Name   string    // without the prefix
-	Does   [2]string // in English and in Portuguese
+	Name   string         // without the prefix
+	Does   bilingual.Text // in English and in Portuguese
 	grants []grant
 	queue  []string // privileges on all tables of the job queue
 	makes  bool     // creates and owns the objects
@@ -137,7 +141,7 @@ const (
 var All = []Role{
 	{
 		Name: "owner",
-		Does: [2]string{
+		Does: bilingual.Text{
 			"creates and upgrades the tables, sets the rules that need two people, purges old data; not for everyday work",
 			"cria e atualiza as tabelas, define as regras que exigem duas pessoas, expurga dados antigos; não é para o dia a dia",
 		},
@@ -145,7 +149,7 @@ var All = []Role{
 	},
 	{
 		Name: "runner",
-		Does: [2]string{
+		Does: bilingual.Text{
 			"runs replays, schedules and sweeps; the only one that holds secrets of providers",
 			"executa replays, agendas e varreduras; o único que tem segredos de provedores",
 		},
@@ -165,7 +169,7 @@ var All = []Role{
 	},
 	{
 		Name: "operator",
-		Does: [2]string{
+		Does: bilingual.Text{
 			"imports archives; queues, simulates, approves, pauses, resumes, cancels and reverts replays; sends nothing",
 			"importa eventos; põe replays na fila, simula, aprova, pausa, retoma, cancela e reverte; não envia nada",
 		},
@@ -188,7 +192,7 @@ var All = []Role{
 	},
 	{
 		Name: "reviewer",
-		Does: [2]string{
+		Does: bilingual.Text{
 			"settles effects that are uncertain, and says what went out, with a note, under its own name",
 			"resolve efeitos incertos e diz o que saiu, com uma nota, em seu próprio nome",
 		},
@@ -202,7 +206,7 @@ var All = []Role{
 	},
 	{
 		Name: "viewer",
-		Does: [2]string{
+		Does: bilingual.Text{
 			"looks at the dashboard and the lists, changes nothing",
 			"vê o painel e as listas, não muda nada",
 		},
@@ -212,7 +216,7 @@ var All = []Role{
 	},
 	{
 		Name: "auditor",
-		Does: [2]string{
+		Does: bilingual.Text{
 			"reads everything and verifies it, changes nothing",
 			"lê tudo e confere, não muda nada",
 		},
@@ -221,7 +225,7 @@ var All = []Role{
 	},
 	{
 		Name: "consumer",
-		Does: [2]string{
+		Does: bilingual.Text{
 			"the live consumer: Reprise's own, the library in a program of the team, or one that runs the original statements",
 			"o consumidor ao vivo: o do Reprise, a biblioteca em um programa da equipe, ou um que executa os comandos originais",
 		},

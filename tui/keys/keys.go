@@ -5,6 +5,7 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Map holds all key bindings. A key has the same meaning everywhere.
@@ -38,7 +39,7 @@ type Map struct {
 
 // New makes the map with its help in one language.
 func New(p *text.Printer) *Map {
-	b := func(shown string, help text.Text, keys ...string) key.Binding {
+	b := func(shown string, help bilingual.Text, keys ...string) key.Binding {
 		return key.NewBinding(key.WithKeys(keys...), key.WithHelp(shown, p.S(help)))
 	}
 	return &Map{
@@ -78,7 +79,7 @@ func New(p *text.Printer) *Map {
 
 		Counts:   b("enter", text.KeyCounts, "enter"),
 		View:     b("v", text.KeyView, "v"),
-		Throttle: b("t", text.Text{"throttle", "limitar"}, "t"),
+		Throttle: b("t", bilingual.Text{"throttle", "limitar"}, "t"),
 
 		Sort:    b("s", text.KeySort, "s"),
 		Show:    b("c", text.KeyShow, "c"),
@@ -103,7 +104,7 @@ func New(p *text.Printer) *Map {
 		Ask:       b("a", text.KeyAsk, "a"),
 		Mark:      b("space", text.KeyMark, " "),
 		MarkAll:   b("A", text.KeyMarkAll, "A"),
-		MarkRange: b("m", text.Text{"mark up to here", "marcar até aqui"}, "m"),
+		MarkRange: b("m", bilingual.Text{"mark up to here", "marcar até aqui"}, "m"),
 		Unmark:    b("u", text.KeyUnmark, "u"),
 		Kind:      b("K", text.KeyKind, "K"),
 		Reason:    b("w", text.KeyReason, "w"),

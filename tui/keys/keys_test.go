@@ -7,11 +7,12 @@ import (
 
 	"github.com/charmbracelet/bubbles/key"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/text"
 )
 
 func TestKeys_HelpInBothLanguages(t *testing.T) {
-	for _, l := range []text.Language{text.English, text.Portuguese} {
+	for _, l := range []message.Language{message.English, message.Portuguese} {
 		v := reflect.ValueOf(*New(text.NewPrinter(l, nil)))
 		for i := range v.NumField() {
 			b := v.Field(i).Interface().(key.Binding)
@@ -24,7 +25,7 @@ func TestKeys_HelpInBothLanguages(t *testing.T) {
 
 // TestKeys_NoConflicts: keys that work at the same time do one thing each.
 func TestKeys_NoConflicts(t *testing.T) {
-	if clashes := New(text.NewPrinter(text.English, nil)).clashes(); len(clashes) > 0 {
+	if clashes := New(text.NewPrinter(message.English, nil)).clashes(); len(clashes) > 0 {
 		t.Errorf("%q", clashes)
 	}
 }
@@ -47,7 +48,7 @@ func TestRebind(t *testing.T) {
 		"the space bar has a name": {map[string][]string{"run_now": {"space"}}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			m := New(text.NewPrinter(text.English, nil))
+			m := New(text.NewPrinter(message.English, nil))
 			err := m.Rebind(c.by)
 			if c.says == "" && err != nil || c.says != "" && (err == nil || !strings.Contains(err.Error(), c.says)) {
 				t.Errorf("said %v, want %q", err, c.says)

@@ -7,6 +7,7 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/internal/outcome"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/theme"
@@ -24,7 +25,7 @@ func (e *Env) CountersOf(r record.Replay, c record.Counters, simulation bool, w 
 	parts := []part{{read, e.Int(read) + " " + e.S(text.CountRead), t.Bold}}
 	for _, count := range counts {
 		_, style := outcome.Look(t, count)
-		parts = append(parts, part{count.Number, e.S(text.Text(count.Phrase), e.Int(count.Number)), style})
+		parts = append(parts, part{count.Number, e.S(count.Phrase, e.Int(count.Number)), style})
 	}
 	parts = append(parts, part{c.OtherMode, e.N(text.CountOtherMode, c.OtherMode), t.Warn})
 	var out layout.Block
@@ -88,7 +89,7 @@ func Attention(e *Env, r record.Replay, w int) layout.Block {
 	if !r.Error.IsZero() {
 		say(t.Failed, e.Message(r.Error), t.Bad)
 	}
-	if why := NothingOwed(r); why != (text.Text{}) {
+	if why := NothingOwed(r); why != (bilingual.Text{}) {
 		say(t.Dot, e.S(text.LabelRest)+": "+e.S(why), t.Text)
 	}
 	if r.Summary == nil {
@@ -102,7 +103,7 @@ func Attention(e *Env, r record.Replay, w int) layout.Block {
 	for _, missing := range reasons {
 		said := e.Message(missing)
 		if missing.IsLimit() && r.State == record.Partial && !r.Closed() {
-			said = e.S(text.Text{
+			said = e.S(bilingual.Text{
 				"The canary has sent %s. %s lists its effects, and %s sends the rest.",
 				"O canário enviou %s. %s lista os efeitos dele, e %s envia o resto.",
 			}, e.Int(r.Summary.AllEffects().Applied), e.Keys.ToEffects.Help().Key, e.Keys.Resume.Help().Key)
@@ -155,7 +156,7 @@ func Difference(a, b string) string {
 }
 
 // NothingOwed says why the rest of an apply that ended early is not offered; it is empty for all other replays.
-func NothingOwed(r record.Replay) text.Text {
+func NothingOwed(r record.Replay) bilingual.Text {
 	switch {
 	case r.State != record.Partial && r.State != record.Failed:
 	case r.StaysReverted():
@@ -163,5 +164,5 @@ func NothingOwed(r record.Replay) text.Text {
 	case r.Repaired:
 		return text.RestRepaired
 	}
-	return text.Text{}
+	return bilingual.Text{}
 }

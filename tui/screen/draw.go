@@ -9,6 +9,7 @@ import (
 	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/theme"
 )
@@ -55,7 +56,7 @@ type fact struct {
 func (e *Env) Facts() *Facts { return &Facts{env: e} }
 
 // Add appends a clean or styled value, unless it is empty.
-func (f *Facts) Add(label text.Text, value string, style ...theme.Style) *Facts {
+func (f *Facts) Add(label bilingual.Text, value string, style ...theme.Style) *Facts {
 	if value == "" {
 		return f
 	}

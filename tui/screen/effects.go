@@ -11,13 +11,14 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/internal/outcome"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/theme"
 )
 
 type outcomeColumn struct {
-	label  text.Text
+	label  bilingual.Text
 	symbol string
 	style  theme.Style
 	count  func(record.EffectCounters) int64
@@ -27,7 +28,7 @@ func (e *Env) outcomes(simulation bool) (columns []outcomeColumn) {
 	for i, count := range facts.OfEffects(record.EffectCounters{}, simulation) {
 		symbol, style := outcome.Look(e.Theme, count)
 		number := func(c record.EffectCounters) int64 { return facts.OfEffects(c, simulation)[i].Number }
-		columns = append(columns, outcomeColumn{text.Text(count.Label), symbol, style, number})
+		columns = append(columns, outcomeColumn{count.Label, symbol, style, number})
 	}
 	return columns
 }

@@ -11,6 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/paged"
 	"reprise.dev/reprise/tui/component/pager"
 	"reprise.dev/reprise/tui/component/table"
@@ -149,7 +150,7 @@ func ScrollText(k *keys.Map, msg tea.KeyMsg, p *pager.Pager) bool {
 }
 
 // Nothing returns the text of an empty list, which differs for a filtered one.
-func (e *Env) Nothing(m text.Text, filtered bool) string {
+func (e *Env) Nothing(m bilingual.Text, filtered bool) string {
 	if filtered {
 		m = text.NothingMatches
 	}

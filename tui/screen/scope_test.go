@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/theme"
@@ -31,7 +32,7 @@ func TestScope_Window(t *testing.T) {
 			"15/12/2026 00:00 -03 a 15/12/2026 09:00 -03",
 		},
 	} {
-		for language, want := range map[text.Language]string{text.English: c.en, text.Portuguese: c.pt} {
+		for language, want := range map[message.Language]string{message.English: c.en, message.Portuguese: c.pt} {
 			e := &Env{Printer: text.NewPrinter(language, time.UTC), Theme: theme.Fixed(theme.Dark)}
 			if got := e.Scope(record.Scope{From: &c.from, To: &c.to, Zone: zone.String()}); got != want {
 				t.Errorf("%q, want %q", got, want)

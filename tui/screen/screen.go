@@ -12,6 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/modal"
 	"reprise.dev/reprise/tui/component/pager"
@@ -46,8 +47,8 @@ var All = []ID{Overview, Replays, Progress, Diff, Review, Schedule, Failures, Ef
 func (id ID) HasKey() bool { return id <= Failures }
 
 // Name returns the title of the screen.
-func (id ID) Name() text.Text {
-	return map[ID]text.Text{
+func (id ID) Name() bilingual.Text {
+	return map[ID]bilingual.Text{
 		Overview: text.ScreenOverview, Replays: text.ScreenReplays, Progress: text.ScreenProgress,
 		Diff: text.ScreenDiff, Review: text.ScreenReview, Schedule: text.ScreenSchedule, Failures: text.ScreenFailures,
 		Effects: text.SectionEffects, Order: text.ScreenOrder,
@@ -77,7 +78,7 @@ type Filterer interface {
 	Filter() string
 	SetFilter(s string) tea.Cmd
 	// Searched says where the filter is looked for.
-	Searched() text.Text
+	Searched() bilingual.Text
 }
 
 // Narrower is a screen whose filters can be saved and restored.
@@ -117,7 +118,7 @@ type Copier interface {
 // Unable is a key that does not work now, with the condition for using it.
 type Unable struct {
 	Key key.Binding
-	Why text.Text
+	Why bilingual.Text
 }
 
 // Explainer is a screen with keys that do not work now.
@@ -205,7 +206,7 @@ func (e *Env) Call(timeout time.Duration, run func(ctx context.Context) (tea.Msg
 }
 
 // Tell shows a message.
-func (e *Env) Tell(kind toast.Kind, m text.Text, args ...any) tea.Cmd {
+func (e *Env) Tell(kind toast.Kind, m bilingual.Text, args ...any) tea.Cmd {
 	return Send(Toast{Kind: kind, Text: e.S(m, args...)})
 }
 

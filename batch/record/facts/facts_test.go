@@ -8,6 +8,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 func TestOfEffects_AddsUp(t *testing.T) {
@@ -64,7 +65,7 @@ func TestOfScope(t *testing.T) {
 		"account order %s; types order.paid":                 {Orders: []string{"order %s"}, Types: []string{"order.paid"}},
 		"6 accounts":                                         {Orders: strings.Fields("a b c d e f")},
 	} {
-		if got := strings.Join(OfScope(scope, message.Voice{Key: message.Words{"account", "conta"}}), "; "); got != want {
+		if got := strings.Join(OfScope(scope, message.Voice{Key: bilingual.Text{"account", "conta"}}), "; "); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -88,7 +89,7 @@ func TestKeyWord(t *testing.T) {
 	for want, table := range tables {
 		all[want] = tableHandler{table: table}
 		besideMails := record.Handlers{"rows": all[want], "mails": tableHandler{}}
-		for _, got := range []message.Words{KeyWord(all, want), KeyWord(besideMails, "")} {
+		for _, got := range []bilingual.Text{KeyWord(all, want), KeyWord(besideMails, "")} {
 			if got[message.English] != want {
 				t.Errorf("got %q, want %q", got, want)
 			}

@@ -5,20 +5,20 @@ import (
 	"strings"
 	"unicode"
 
-	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
-var anyKey = message.Words{"key", "chave"}
+var anyKey = bilingual.Text{"key", "chave"}
 
 // KeyWord returns what a team calls the keys of a handler: its configured word, or else the name of its table in the
 // singular. If no handler of that name has a table, it returns the word that all tables share, or else "key".
-func KeyWord(handlers record.Handlers, name string) message.Words {
+func KeyWord(handlers record.Handlers, name string) bilingual.Text {
 	if named := handlers[name]; named != nil && named.State() != nil {
 		return wordOfTable(named.State())
 	}
-	var words []message.Words
+	var words []bilingual.Text
 	for _, other := range handlers {
 		if other.State() != nil {
 			words = append(words, wordOfTable(other.State()))
@@ -51,7 +51,7 @@ var singularEndings = []struct{ many, one string }{
 	{"s", ""},
 }
 
-func wordOfTable(table *replay.Table) message.Words {
+func wordOfTable(table *replay.Table) bilingual.Text {
 	word := table.Word
 	if word == "" && table.Key == archiveKeyColumn {
 		word = "order"
@@ -60,11 +60,11 @@ func wordOfTable(table *replay.Table) message.Words {
 	}
 	switch word {
 	case "order", "pedido":
-		return message.Words{"order", "pedido"}
+		return bilingual.Text{"order", "pedido"}
 	case "":
 		return anyKey
 	}
-	return message.Words{word, word}
+	return bilingual.Text{word, word}
 }
 
 // archiveKeyColumn is the key of the built-in handler's table, which is about orders whatever its name is.

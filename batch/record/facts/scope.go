@@ -10,13 +10,14 @@ import (
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // OfScope describes each condition of a scope. Its window is in the zone in which it was asked for, and whole days
 // are named as days. Keys and types are the team's text, which the caller must make safe.
 func OfScope(scope record.Scope, voice message.Voice) (conditions []string) {
 	say := func(english, portuguese string, args ...any) {
-		conditions = append(conditions, fmt.Sprintf(voice.Words(message.Words{english, portuguese}), args...))
+		conditions = append(conditions, fmt.Sprintf(voice.Words(bilingual.Text{english, portuguese}), args...))
 	}
 	if scope.From != nil && scope.To != nil {
 		conditions = append(conditions, describeWindow(scope, voice))
@@ -47,17 +48,17 @@ func describeWindow(scope record.Scope, voice message.Voice) string {
 	}
 	from := *scope.From
 	to := *scope.To
-	until := voice.Words(message.Words{" to ", " a "})
+	until := voice.Words(bilingual.Text{" to ", " a "})
 	firstDay := schedule.DayOf(from, zone)
 	lastDay := schedule.DayOf(to.Add(-1), zone)
 	_, endOfLastDay := lastDay.Window()
 	if firstDay.Start().Equal(from) && endOfLastDay.Equal(to) && from.Before(to) {
 		last := message.DateOnly.Format(lastDay.Start(), voice.Language, zone)
 		if firstDay == lastDay {
-			return voice.Words(message.Words{"day ", "dia "}) + last
+			return voice.Words(bilingual.Text{"day ", "dia "}) + last
 		}
 		first, _, _ := strings.Cut(message.DateOnly.Format(from, voice.Language, zone), " ")
-		return voice.Words(message.Words{"days ", "dias "}) + first + until + last
+		return voice.Words(bilingual.Text{"days ", "dias "}) + first + until + last
 	}
 	precision := message.DateMinute
 	if from.Second()+to.Second() > 0 {

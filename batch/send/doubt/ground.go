@@ -23,7 +23,7 @@ type Ground struct {
 	Line  int64  `json:"linha"`
 }
 
-var causes = map[string][2]string{
+var causes = map[string]bilingual.Text{
 	SharedLine: {"may be of this effect or of another", "pode ser deste efeito ou de outro"},
 	SeveralLines: {
 		"is one of several lines that may be of this effect", "é uma de várias linhas que podem ser deste efeito",

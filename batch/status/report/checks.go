@@ -6,14 +6,15 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 var (
-	lastChecks   = message.Words{"The last checks of", "As últimas verificações de"}
+	lastChecks   = bilingual.Text{"The last checks of", "As últimas verificações de"}
 	checkVerdict = message.Label("verdict")
 	findings     = message.Label("findings")
-	checks       = message.Words{"Checks", "Verificações"}
-	markLegend   = message.Words{
+	checks       = bilingual.Text{"Checks", "Verificações"}
+	markLegend   = bilingual.Text{
 		"✓ clean · ▲ open · ● repaired · ○ acknowledged or checked again",
 		"✓ em ordem · ▲ em aberto · ● reparada · ○ reconhecida ou verificada de novo",
 	}

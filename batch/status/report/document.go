@@ -10,12 +10,13 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // The verdicts on an apply that owes nothing any more.
 var (
-	wasReverted = message.Words{"was reverted", "foi revertido"}
-	wasRepaired = message.Words{"repaired by a later apply", "reparado por uma aplicação posterior"}
+	wasReverted = bilingual.Text{"was reverted", "foi revertido"}
+	wasRepaired = bilingual.Text{"repaired by a later apply", "reparado por uma aplicação posterior"}
 )
 
 // document is the content of a report, independent of its format.
@@ -132,7 +133,7 @@ func (w writer) tiles(r Replay) []tile {
 	if rows := r.Diff.Changed + r.Diff.New; rows > 0 && !r.Scope.IsOfRepairFile() {
 		label := changed
 		if isSimulation {
-			label = message.Words{"orders would change", "pedidos mudariam"}
+			label = bilingual.Text{"orders would change", "pedidos mudariam"}
 		}
 		tiles = append(tiles, tile{Value: w.number(rows), Label: w.say(label)})
 	}
@@ -178,7 +179,7 @@ func (w writer) changes(r Replay) section {
 		s.Head[0] = clean(shape.Word)
 	}
 	if r.Scope.IsOfRepairFile() {
-		s.Title = w.say(message.Words{"Some rows of the plan", "Algumas linhas do plano"})
+		s.Title = w.say(bilingual.Text{"Some rows of the plan", "Algumas linhas do plano"})
 	}
 	if m.Unit != "" && shape.Currency == "" {
 		s.Title += ", " + clean(m.Unit)
@@ -329,7 +330,7 @@ func (w writer) night(d *document, n Night) {
 	}
 }
 
-func (w writer) findings(title message.Words, list []status.Finding, alert bool) section {
+func (w writer) findings(title bilingual.Text, list []status.Finding, alert bool) section {
 	s := section{Title: w.say(title), Alert: alert}
 	for _, f := range list {
 		one := item{Text: w.about(f.Handler).message(f.What), Command: clean(f.Command)}

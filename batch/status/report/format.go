@@ -10,13 +10,14 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // writer formats values for a language.
 type writer struct {
 	language message.Language
 	zone     *time.Location
-	key      message.Words
+	key      bilingual.Text
 	handlers *record.Handlers
 }
 
@@ -32,7 +33,7 @@ func (w writer) voice() message.Voice {
 	return message.Voice{Language: w.language, Zone: w.zone, Key: w.key}
 }
 
-func (w writer) say(words message.Words) string   { return w.voice().Words(words) }
+func (w writer) say(words bilingual.Text) string  { return w.voice().Words(words) }
 func (w writer) word(stored string) string        { return clean(message.Word(stored).In(w.language)) }
 func (w writer) message(m message.Message) string { return clean(w.voice().Say(m)) }
 func (w writer) number(n int64) string            { return message.Group(strconv.FormatInt(n, 10), w.language) }

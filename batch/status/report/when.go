@@ -5,11 +5,12 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record/change"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 var (
-	whenTitle  = message.Words{"Differences by the time of their events", "Diferenças pela hora de seus eventos"}
-	whenLegend = message.Words{"a line marks a change of code", "uma linha marca uma mudança de código"}
+	whenTitle  = bilingual.Text{"Differences by the time of their events", "Diferenças pela hora de seus eventos"}
+	whenLegend = bilingual.Text{"a line marks a change of code", "uma linha marca uma mudança de código"}
 )
 
 // whenChart is the chart of a simulation's differences over event time. Y is the height of a bar.

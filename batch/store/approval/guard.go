@@ -31,7 +31,7 @@ var errUnrecordedExport = bilingual.New(
 ).Because(record.ErrNotAllowed)
 
 // stopWarnings has the reasons that an approver may know better about. Each text takes the plan's name.
-var stopWarnings = map[string][2]string{
+var stopWarnings = map[string]bilingual.Text{
 	"unseen-kind": {
 		"the repair stopped at %s, because nobody has said which of its requests left before; this approval says that none did",
 		"o reparo parou em %s, porque ninguém disse quais das chamadas já saíram; esta aprovação diz que nenhuma saiu",
@@ -52,7 +52,7 @@ var stopWarnings = map[string][2]string{
 	"purged-events": mayRepeat,
 }
 
-var mayRepeat = [2]string{
+var mayRepeat = bilingual.Text{
 	"the repair stopped at %s, because it may repeat effects that have left under other keys",
 	"o reparo parou em %s, porque ele pode repetir efeitos que saíram com outras chaves",
 }

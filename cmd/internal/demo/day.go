@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/sandbox"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 const (
@@ -75,7 +76,7 @@ func (d *demo) history(ctx context.Context) error {
 		return err
 	}
 	d.Provider.SetRules()
-	d.say(text.Text{
+	d.say(bilingual.Text{
 		"A shop tells its sellers their commissions. Its live consumer and Reprise run the same code. The provider of " +
 			"the messages does not deduplicate, and has dropped two calls.",
 		"Uma loja avisa as comissões aos vendedores. O consumidor ao vivo e o Reprise rodam o mesmo código. O provedor " +
@@ -91,7 +92,7 @@ func (d *demo) bug(ctx context.Context) error {
 	if err := d.deploy(ctx, 1000, 0, demoBugFrom); err != nil {
 		return err
 	}
-	d.say(text.Text{
+	d.say(bilingual.Text{
 		"Yesterday a deploy began to divide by 1,000, not by 100. The next pass said:",
 		"Ontem uma implantação passou a dividir por 1.000, não por 100. A passada seguinte:",
 	})
@@ -107,7 +108,7 @@ func (d *demo) fix(ctx context.Context) error {
 	if err := d.deploy(ctx, 100, rate, 0); err != nil {
 		return err
 	}
-	d.say(text.Text{
+	d.say(bilingual.Text{
 		"The fix comes today. The finding shrinks to what the bug touched:",
 		"A correção chega hoje. O achado encolhe para o que o bug atingiu:",
 	})
@@ -141,7 +142,7 @@ func (d *demo) deploy(ctx context.Context, divisor, rate, at int) error {
 // tell prints the main lines of "reprise change show".
 func (d *demo) tell(sums bool) {
 	c, out := d.finding, d.out
-	out.Line(text.Text{"  %s", "  %s"}, c.Headline())
+	out.Line(bilingual.Text{"  %s", "  %s"}, c.Headline())
 	if sums {
 		out.Indent = "  "
 		out.Printer = &text.Printer{Language: out.Language, Zone: out.Zone, IsVerbose: true} // It draws the timeline.
@@ -149,14 +150,14 @@ func (d *demo) tell(sums bool) {
 	}
 	for _, m := range c.Differences.Members {
 		if sums && m.Kind == "" {
-			out.Line(text.Text{"  %s", "  %s"}, m.Message())
+			out.Line(bilingual.Text{"  %s", "  %s"}, m.Message())
 		}
 	}
 	for _, stance := range c.Stances() {
-		out.Line(text.Text{"  %s", "  %s"}, stance)
+		out.Line(bilingual.Text{"  %s", "  %s"}, stance)
 	}
 	if c.Doubted {
-		out.Line(text.Text{"  %s", "  %s"}, message.Unbacked())
+		out.Line(bilingual.Text{"  %s", "  %s"}, message.Unbacked())
 	}
 }
 

@@ -36,7 +36,7 @@ func newDemo(a *app.App) *demo {
 	console.OutliveReaders() // "| head" must not leave a server behind
 	a.Tell = func(error) {}  // of the user's configuration only the language counts
 	d := &demo{out: a.Sheet(), attended: a.Attended(), began: time.Now().UTC()}
-	d.out.Key = message.Words{} // The story is about orders, whatever the user's tables hold.
+	d.out.Key = bilingual.Text{} // The story is about orders, whatever the user's tables hold.
 	if a.JSON {
 		d.out.Writer = console.Stderr()
 	}
@@ -62,7 +62,7 @@ func (d *demo) play(ctx context.Context) error {
 
 // playScenes opens the sandbox first.
 func (d *demo) playScenes(ctx context.Context, scenes ...func(context.Context) error) error {
-	d.out.Line(text.Text{
+	d.out.Line(bilingual.Text{
 		"Starting a temporary PostgreSQL. No database of yours is touched.",
 		"Iniciando um PostgreSQL temporário. Nenhum banco seu é tocado.",
 	})
@@ -77,7 +77,7 @@ func (d *demo) playScenes(ctx context.Context, scenes ...func(context.Context) e
 }
 
 func (d *demo) repair(ctx context.Context) error {
-	d.say(text.Text{
+	d.say(bilingual.Text{
 		"The operator approves the repair: one correction for each wrong message.",
 		"O operador aprova o reparo: uma correção para cada mensagem errada.",
 	})
@@ -90,7 +90,7 @@ func (d *demo) repair(ctx context.Context) error {
 	if err := d.crash(ctx, "run", "--once"); err != nil {
 		return err
 	}
-	d.say(text.Text{
+	d.say(bilingual.Text{
 		"The runner is killed (kill -9) after %s corrections, with calls in flight. The demo skips the minutes in " +
 			"which those may still arrive. The next runner sends the rest, and repeats no call whose outcome is unknown.",
 		"O executor é morto (kill -9) após %s correções, com chamadas em curso. A demonstração pula os minutos em " +
@@ -138,15 +138,15 @@ func (d *demo) review(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.say(text.Text{
+	d.say(bilingual.Text{
 		"A reviewer looks each one up in the provider's records, and decides.",
 		"Um revisor procura cada um nos registros do provedor, e decide.",
 	})
 	decided := map[string]int{}
 	for _, e := range queue {
-		verdict, note := "resend", text.Text{"absent", "ausente"}
+		verdict, note := "resend", bilingual.Text{"absent", "ausente"}
 		if d.Provider.Delivered(e.Key) > 0 {
-			verdict, note = "confirm", text.Text{"delivered", "entregue"}
+			verdict, note = "confirm", bilingual.Text{"delivered", "entregue"}
 		}
 		args := []string{"review", "decide", e.Key, verdict, "--note", d.out.S(note)}
 		if decided[verdict]++; decided[verdict] == 1 {
@@ -156,14 +156,14 @@ func (d *demo) review(ctx context.Context) error {
 			return err
 		}
 	}
-	d.out.Line(text.Text{"  in all: %s confirmed, %s to send again", "  ao todo: %s confirmados, %s a reenviar"},
+	d.out.Line(bilingual.Text{"  in all: %s confirmed, %s to send again", "  ao todo: %s confirmados, %s a reenviar"},
 		decided["confirm"], decided["resend"])
 	return nil
 }
 
 // handOver opens the dashboard, with runners behind it.
 func (d *demo) handOver(ctx context.Context) error {
-	d.out.Line(text.Text{
+	d.out.Line(bilingual.Text{
 		`
 Your turn, in the dashboard:
   j  moves down to the finding; there the key a approves the repair
@@ -181,7 +181,7 @@ Sua vez, no painel:
 `,
 	})
 	return sandbox.Beside(ctx, d.runners, func(ctx context.Context) error {
-		if _, err := d.out.Ask(ctx, text.Text{"Press enter", "Tecle enter"}, ""); err != nil {
+		if _, err := d.out.Ask(ctx, bilingual.Text{"Press enter", "Tecle enter"}, ""); err != nil {
 			return err
 		}
 		c := d.Command(ctx, sandbox.Operator, "tui")
@@ -205,7 +205,7 @@ func (d *demo) runners(ctx context.Context) error {
 }
 
 func (d *demo) count(ctx context.Context) error {
-	d.say(text.Text{
+	d.say(bilingual.Text{
 		"A last pass sends what is due, and compares again.",
 		"Uma última passada envia o que falta, e compara de novo.",
 	})
@@ -220,12 +220,12 @@ func (d *demo) count(ctx context.Context) error {
 	}
 	totals := d.Provider.Totals()
 	if totals.Twice > 0 && d.attended {
-		d.say(text.Text{
+		d.say(bilingual.Text{
 			"If a reviewer sends again what was delivered, it arrives twice: ask the provider first.",
 			"Se um revisor reenvia o que foi entregue, chega duas vezes: consulte o provedor antes.",
 		})
 	}
-	d.say(text.Text{
+	d.say(bilingual.Text{
 		`"reprise init" sets this up for your events. The provider's own counts:`,
 		`"reprise init" prepara isto para os seus eventos. As contagens do provedor:`,
 	})
@@ -238,7 +238,7 @@ func (d *demo) count(ctx context.Context) error {
 }
 
 // say prints a paragraph of the story.
-func (d *demo) say(format text.Text, args ...any) {
+func (d *demo) say(format bilingual.Text, args ...any) {
 	fmt.Fprintf(d.out.Writer, "\n%s\n", strings.Join(text.WrapWords(d.out.Say(format, args...), 80), "\n"))
 }
 
@@ -262,7 +262,7 @@ func (d *demo) printIndented(lines string) {
 
 // languageCode is the reader's language, as a configuration names it.
 func (d *demo) languageCode() string {
-	if d.out.Language == text.Portuguese {
+	if d.out.Language == message.Portuguese {
 		return "pt"
 	}
 	return "en"

@@ -12,10 +12,10 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // couponFile is the repair file of the README.
@@ -86,7 +86,7 @@ func (r *repairDemo) showRepair(ctx context.Context, flags ...string) error {
 }
 
 func (r *repairDemo) showSlip(ctx context.Context) error {
-	r.demo.say(text.Text{
+	r.demo.say(bilingual.Text{
 		"A bug has overcharged 40 orders of 30 customers. This file refunds each order, stores the refund's id, and " +
 			"mails each customer. It was written in a hurry: it says .cents for .content.cents. Both providers are mocks.",
 		"Um bug cobrou a mais 40 pedidos de 30 clientes. Este arquivo estorna cada pedido, guarda o id do estorno, e " +
@@ -97,7 +97,7 @@ func (r *repairDemo) showSlip(ctx context.Context) error {
 	if err := r.writeFile(couponFileName, hurriedFile); err != nil {
 		return err
 	}
-	r.demo.say(text.Text{
+	r.demo.say(bilingual.Text{
 		"A refund without an amount would give back the whole charge. The plan catches that, and nothing is sent:",
 		"Um estorno sem valor devolveria a cobrança inteira. O plano percebe isso, e nada é enviado:",
 	})
@@ -105,7 +105,7 @@ func (r *repairDemo) showSlip(ctx context.Context) error {
 }
 
 func (r *repairDemo) send(ctx context.Context) error {
-	r.demo.say(text.Text{
+	r.demo.say(bilingual.Text{
 		"The author writes amount: .content.cents, and reads the plan again:",
 		"O autor escreve amount: .content.cents, e lê o plano de novo:",
 	})
@@ -115,7 +115,7 @@ func (r *repairDemo) send(ctx context.Context) error {
 	if err := r.showRepair(ctx); err != nil {
 		return err
 	}
-	r.demo.say(text.Text{
+	r.demo.say(bilingual.Text{
 		"The plan is right. Three orders go first, and then the rest. The mail service leaves two requests without an answer:",
 		"O plano está certo. Três pedidos vão primeiro, e depois o resto. O serviço de e-mail deixa duas requisições sem resposta:",
 	})
@@ -123,7 +123,7 @@ func (r *repairDemo) send(ctx context.Context) error {
 }
 
 func (r *repairDemo) settleByList(ctx context.Context) error {
-	r.demo.say(text.Text{
+	r.demo.say(bilingual.Text{
 		"Reprise does not guess whether those two mails have arrived. An hour later, which the demo skips, a reviewer " +
 			"exports the mail service's list:",
 		"O Reprise não adivinha se esses dois e-mails chegaram. Uma hora depois, que a demonstração pula, um revisor " +
@@ -135,12 +135,12 @@ func (r *repairDemo) settleByList(ctx context.Context) error {
 	if err := r.writeFile(mailListName, r.providers.mailList()); err != nil {
 		return err
 	}
-	note := r.demo.out.S(text.Text{"export", "exportado"})
+	note := r.demo.out.S(bilingual.Text{"export", "exportado"})
 	return r.demo.show(ctx, "review", "match", mailListName, "--apply", "--note", note)
 }
 
 func (r *repairDemo) prove(ctx context.Context) error {
-	r.demo.say(text.Text{
+	r.demo.say(bilingual.Text{
 		"The same command sends only the absent mail, and proves that nothing is left:",
 		"O mesmo comando envia só o e-mail ausente, e prova que nada falta:",
 	})
@@ -148,7 +148,7 @@ func (r *repairDemo) prove(ctx context.Context) error {
 		return err
 	}
 	counted := r.providers.counts()
-	r.demo.say(text.Text{
+	r.demo.say(bilingual.Text{
 		`The providers have counted %s refunds, %s mails, and %s repeats. "reprise repair --new NAME" starts a file of your own.`,
 		`Os provedores contaram %s estornos, %s e-mails, e %s repetições. "reprise repair --new NOME" começa um arquivo seu.`,
 	}, counted.Refunds, counted.Mails, counted.Repeats)

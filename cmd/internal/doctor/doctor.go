@@ -32,7 +32,7 @@ import (
 // Run prints a line for each check, and fails if one of them has found a fault.
 func Run(ctx context.Context, a *app.App) error {
 	d := doctor{Sheet: a.Sheet()}
-	a.Tell = func(what error) { d.warn(text.Text{"caution", "cuidado"}, what) }
+	a.Tell = func(what error) { d.warn(bilingual.Text{"caution", "cuidado"}, what) }
 	c, err := a.Settings()
 	if err != nil {
 		d.fail(configuration, err)
@@ -41,7 +41,7 @@ func Run(ctx context.Context, a *app.App) error {
 	}
 	pool, err := a.Open(ctx, schema.Options{MaxConns: 4})
 	if err != nil {
-		d.fail(text.Text{"database", "banco"}, err)
+		d.fail(bilingual.Text{"database", "banco"}, err)
 	} else {
 		d.database(ctx, a, pool)
 	}
@@ -51,7 +51,7 @@ func Run(ctx context.Context, a *app.App) error {
 	return nil
 }
 
-var configuration = text.Text{"configuration", "configuração"}
+var configuration = bilingual.Text{"configuration", "configuração"}
 
 // doctor prints its findings, one a line.
 type doctor struct {
@@ -60,7 +60,7 @@ type doctor struct {
 }
 
 // check prints an error, or that the item is fine.
-func (d *doctor) check(what text.Text, err error, well text.Text, args ...any) {
+func (d *doctor) check(what bilingual.Text, err error, well bilingual.Text, args ...any) {
 	if err != nil {
 		d.fail(what, err)
 		return
@@ -68,15 +68,15 @@ func (d *doctor) check(what text.Text, err error, well text.Text, args ...any) {
 	d.print("✓", what, d.Say(well, args...))
 }
 
-func (d *doctor) fail(what text.Text, err error) {
+func (d *doctor) fail(what bilingual.Text, err error) {
 	d.bad++
 	d.print("✗", what, d.Lines(schema.Explain(err)))
 }
 
 // warn prints a risk that is not an error.
-func (d *doctor) warn(what text.Text, warning error) { d.print("!", what, d.Lines(warning)) }
+func (d *doctor) warn(what bilingual.Text, warning error) { d.print("!", what, d.Lines(warning)) }
 
-func (d *doctor) print(mark string, what text.Text, said string) {
+func (d *doctor) print(mark string, what bilingual.Text, said string) {
 	const width = 14
 	said = strings.ReplaceAll(said, "\n", "\n"+strings.Repeat(" ", width+1))
 	fmt.Fprintf(d.Writer, "%s %s %s\n", mark, text.Pad(d.S(what), width), said)
@@ -84,13 +84,13 @@ func (d *doctor) print(mark string, what text.Text, said string) {
 
 func (d *doctor) configuration(ctx context.Context, a *app.App, c *config.Config) {
 	if c.Path == "" {
-		d.check(configuration, nil, text.Text{"none, defaults", "nenhuma, valem os padrões"})
+		d.check(configuration, nil, bilingual.Text{"none, defaults", "nenhuma, valem os padrões"})
 	} else {
 		d.check(configuration, nil, sheet.AsIs, c.Path)
 	}
 	_, err := a.OpenProviders(ctx, c)
-	d.check(text.Text{"providers", "provedores"}, err, sheet.AsIs, len(c.Providers))
-	d.check(text.Text{"handlers", "manipuladores"}, service.CheckHandlers(ctx, c), sheet.AsIs,
+	d.check(bilingual.Text{"providers", "provedores"}, err, sheet.AsIs, len(c.Providers))
+	d.check(bilingual.Text{"handlers", "manipuladores"}, service.CheckHandlers(ctx, c), sheet.AsIs,
 		strings.Join(slices.Sorted(maps.Keys(c.Handlers())), ", "))
 }
 
@@ -98,33 +98,33 @@ func (d *doctor) database(ctx context.Context, a *app.App, pool *pgxpool.Pool) {
 	var version, name, role string
 	err := pool.QueryRow(ctx, `select current_setting('server_version'), current_database()::text, session_user::text`).
 		Scan(&version, &name, &role)
-	d.check(text.Text{"database", "banco"}, err, text.Text{
+	d.check(bilingual.Text{"database", "banco"}, err, bilingual.Text{
 		"PostgreSQL %s, database %s, role %s", "PostgreSQL %s, banco %s, usuário %s",
 	}, version, name, role)
 	used, err := schema.InUse(ctx, pool)
-	d.check(text.Text{"schema", "schema"}, errors.Join(err, schema.Check(ctx, pool)), text.Text{
+	d.check(bilingual.Text{"schema", "schema"}, errors.Join(err, schema.Check(ctx, pool)), bilingual.Text{
 		"%s, as this program needs it", "%s, como este programa precisa",
 	}, used)
 	if err := schema.CheckPlace(ctx, pool); err != nil {
-		d.warn(text.Text{"other schemas", "outros schemas"}, err)
+		d.warn(bilingual.Text{"other schemas", "outros schemas"}, err)
 	}
 	d.jobQueue(ctx, pool)
-	d.check(text.Text{"encoding", "codificação"}, schema.CheckEncoding(ctx, pool), text.Text{"UTF8", "UTF8"})
-	d.check(text.Text{"tables", "tabelas"}, schema.CheckSuitable(ctx, pool), text.Text{
+	d.check(bilingual.Text{"encoding", "codificação"}, schema.CheckEncoding(ctx, pool), bilingual.Text{"UTF8", "UTF8"})
+	d.check(bilingual.Text{"tables", "tabelas"}, schema.CheckSuitable(ctx, pool), bilingual.Text{
 		"the consumer's tables accept all rows (tested, and rolled back)",
 		"as do consumidor aceitam o que é gravado (testado, e desfeito)",
 	})
-	d.check(text.Text{"functions", "funções"}, schema.CheckFunctions(ctx, pool), text.Text{
+	d.check(bilingual.Text{"functions", "funções"}, schema.CheckFunctions(ctx, pool), bilingual.Text{
 		"none runs with its owner's rights for everybody", "nenhuma roda para todos com os direitos do dono",
 	})
-	d.check(text.Text{"everybody", "todos"}, roles.CheckEverybody(ctx, pool), text.Text{
+	d.check(bilingual.Text{"everybody", "todos"}, roles.CheckEverybody(ctx, pool), bilingual.Text{
 		"no public right bypasses the limits of the roles", "nenhum direito público contorna os limites dos papéis",
 	})
-	d.check(text.Text{"state", "estado"}, checkState(ctx, a), text.Text{
+	d.check(bilingual.Text{"state", "estado"}, checkState(ctx, a), bilingual.Text{
 		"the tables of all handlers are as they need them", "as tabelas de todos os manipuladores estão como eles precisam",
 	})
 	for _, warning := range tableWarnings(ctx, a) {
-		d.warn(text.Text{"state", "estado"}, warning)
+		d.warn(bilingual.Text{"state", "estado"}, warning)
 	}
 	if a.Config != nil && schema.Check(ctx, pool) == nil { // otherwise reported above
 		d.environment(ctx, a, pool)
@@ -133,13 +133,13 @@ func (d *doctor) database(ctx context.Context, a *app.App, pool *pgxpool.Pool) {
 		d.sources(ctx, a, pool)
 	}
 	if warning, err := roles.CheckShared(ctx, pool); warning != nil {
-		d.warn(text.Text{"role", "usuário"}, warning)
+		d.warn(bilingual.Text{"role", "usuário"}, warning)
 	} else {
-		d.check(text.Text{"role", "usuário"}, err, text.Text{
+		d.check(bilingual.Text{"role", "usuário"}, err, bilingual.Text{
 			"one among others, with rights of its own", "um entre outros, com seus próprios direitos",
 		})
 	}
-	d.check(text.Text{"continuity", "continuidade"}, continuity(ctx, pool), text.Text{
+	d.check(bilingual.Text{"continuity", "continuidade"}, continuity(ctx, pool), bilingual.Text{
 		"the ledger is on the server that it knows", "o registro de efeitos está no servidor que ele conhece",
 	})
 	d.pooler(ctx, pool)
@@ -151,7 +151,7 @@ func (d *doctor) database(ctx context.Context, a *app.App, pool *pgxpool.Pool) {
 	err = pool.QueryRow(ctx, `
 		select (select count(*) from (select 1 from efeito_aplicado where estado = 'reservado' limit 100000) r),
 			(select count(*) from (select 1 from efeito_aplicado where estado = 'incerto' limit 100000) u)`).Scan(&reserved, &uncertain)
-	d.check(text.Text{"ledger", "registro"}, err, text.Text{"%s reserved, %s uncertain", "%s reservados, %s {incerto|incertos}"},
+	d.check(bilingual.Text{"ledger", "registro"}, err, bilingual.Text{"%s reserved, %s uncertain", "%s reservados, %s {incerto|incertos}"},
 		reserved, uncertain)
 	if a.Config != nil && schema.Check(ctx, pool) == nil {
 		d.stops(ctx, a)
@@ -227,7 +227,7 @@ func tableWarnings(ctx context.Context, a *app.App) (warnings []error) {
 
 // environment compares the names; without a name, a copy of the database cannot be detected.
 func (d *doctor) environment(ctx context.Context, a *app.App, pool *pgxpool.Pool) {
-	label := text.Text{"environment", "ambiente"}
+	label := bilingual.Text{"environment", "ambiente"}
 	err := schema.CheckEnvironment(ctx, pool, a.Config.Environment)
 	if err == nil && a.Config.Environment == "" {
 		d.warn(label, bilingual.New(
@@ -254,14 +254,14 @@ func (d *doctor) hosts(ctx context.Context, a *app.App, pool *pgxpool.Pool) {
 		replaced, hasReplacedCode := overview.ReplacedCode(h)
 		if h.Outdated {
 			different++
-			d.fail(text.Text{"host", "máquina"}, message.NewError(message.OlderProcess(h.Role, h.Machine, h.PID, h.Version)))
+			d.fail(bilingual.Text{"host", "máquina"}, message.NewError(message.OlderProcess(h.Role, h.Machine, h.PID, h.Version)))
 		} else if hasReplacedCode {
 			different++
 			said := slices.Concat([]message.Message{replaced.What}, replaced.Details, query.OtherValues(h.Differs))
-			d.warn(text.Text{"host", "máquina"}, message.NewError(message.Join(said)))
+			d.warn(bilingual.Text{"host", "máquina"}, message.NewError(message.Join(said)))
 		} else if len(h.Differs) > 0 {
 			different++
-			d.warn(text.Text{"host", "máquina"}, bilingual.Errorf(
+			d.warn(bilingual.Text{"host", "máquina"}, bilingual.Errorf(
 				"%s %s, pid %d, has another configuration than the one here: %w",
 				"%s %s, pid %d, tem outra configuração que a daqui: %w",
 				h.Machine, h.Role, h.PID, message.NewError(message.Join(query.OtherValues(h.Differs))),
@@ -269,7 +269,7 @@ func (d *doctor) hosts(ctx context.Context, a *app.App, pool *pgxpool.Pool) {
 		}
 	}
 	if err != nil || different == 0 {
-		d.check(text.Text{"hosts", "máquinas"}, err, text.Text{
+		d.check(bilingual.Text{"hosts", "máquinas"}, err, bilingual.Text{
 			"%s running, configured as here", "%s no ar, configuradas como aqui",
 		}, len(up))
 	}
@@ -298,7 +298,7 @@ func (d *doctor) durability(ctx context.Context, pool *pgxpool.Pool) {
 			"isto é uma réplica: o registro de efeitos precisa ser lido e gravado no servidor primário",
 		)
 	}
-	d.check(text.Text{"durability", "durabilidade"}, err, text.Text{
+	d.check(bilingual.Text{"durability", "durabilidade"}, err, bilingual.Text{
 		"synchronous_commit %s, fsync %s", "synchronous_commit %s, fsync %s",
 	}, commit, fsync)
 }
@@ -307,7 +307,7 @@ func (d *doctor) durability(ctx context.Context, pool *pgxpool.Pool) {
 // host's.
 func (d *doctor) clock(ctx context.Context, pool *pgxpool.Pool) {
 	var c clock.Clock
-	label := text.Text{"clock", "relógio"}
+	label := bilingual.Text{"clock", "relógio"}
 	ahead, err := c.Read(ctx, pool)
 	if err == nil && ahead.Abs() >= clock.Tolerance {
 		d.warn(label, bilingual.Errorf(
@@ -319,7 +319,7 @@ func (d *doctor) clock(ctx context.Context, pool *pgxpool.Pool) {
 		))
 		return
 	}
-	d.check(label, err, text.Text{"this machine's agrees with the database's", "o desta máquina bate com o do banco"})
+	d.check(label, err, bilingual.Text{"this machine's agrees with the database's", "o desta máquina bate com o do banco"})
 }
 
 // continuity returns an error after an unconfirmed restore or fail-over.
@@ -343,7 +343,7 @@ func (d *doctor) withheld(ctx context.Context, pool *pgxpool.Pool) {
 		missing = bilingual.New("control file", "arquivo de controle")
 	}
 	if noLog || noControl {
-		d.warn(text.Text{"continuity", "continuidade"}, bilingual.Errorf(
+		d.warn(bilingual.Text{"continuity", "continuidade"}, bilingual.Errorf(
 			"the server withholds the functions of its %w, so a restore or a fail-over may go unnoticed: "+
 				"after one, run \"reprise recover --snapshot\" before anything sends",
 			"o servidor nega as funções do %w, e uma restauração ou um fail-over pode passar despercebido: "+

@@ -11,7 +11,6 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
@@ -20,7 +19,7 @@ import (
 
 // live says whether each live consumer keeps up.
 func (d *doctor) live(ctx context.Context, a *app.App) {
-	label := text.Text{"live", "ao vivo"}
+	label := bilingual.Text{"live", "ao vivo"}
 	s, err := service.Status(ctx, a, "24h")
 	var refusal *pgconn.PgError
 	if errors.As(err, &refusal) && refusal.Code == pgerrcode.InsufficientPrivilege {
@@ -38,17 +37,17 @@ func (d *doctor) live(ctx context.Context, a *app.App) {
 			d.warn(label, message.NewError(message.Join(slices.Insert(s.Needs[i].Details, 0, s.Needs[i].What))))
 			continue
 		}
-		d.check(label, nil, text.Text{"%s at position %s, backlog %s", "%s na posição %s, pendentes: %s"},
+		d.check(label, nil, bilingual.Text{"%s at position %s, backlog %s", "%s na posição %s, pendentes: %s"},
 			c.Handler, sheet.Digits(c.Position), c.Backlog)
 	}
 }
 
 // stops fails for each emergency stop, as for the stop after a restore: nothing is sent, however well the rest is.
 func (d *doctor) stops(ctx context.Context, a *app.App) {
-	label := text.Text{"sending", "envio"}
+	label := bilingual.Text{"sending", "envio"}
 	stops, err := query.ReadStops(ctx, a.Pool)
 	if len(stops) == 0 {
-		d.check(label, err, text.Text{"no emergency stop", "sem parada de emergência"})
+		d.check(label, err, bilingual.Text{"no emergency stop", "sem parada de emergência"})
 	}
 	for _, s := range stops {
 		f := status.OfStop(s)

@@ -7,7 +7,6 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -21,14 +20,14 @@ func (d *doctor) pooler(ctx context.Context, pool *pgxpool.Pool) {
 	if !schema.BehindPooler(pool) {
 		return
 	}
-	label := text.Text{"pooler", "pooler"}
+	label := bilingual.Text{"pooler", "pooler"}
 	if got := transactionsAtOnce(ctx, pool, leastPooled); got < leastPooled {
 		d.warn(label, bilingual.Errorf(
 			"it gave %d connections at once, and an import may stall with fewer than %d: raise its pool_size",
 			"ele deu %d conexões de uma vez, e uma importação pode travar com menos de %d: aumente o pool_size dele",
 			got, leastPooled))
 	} else {
-		d.check(label, nil, text.Text{"it gives %s {connection|connections} at once", "ele dá %s {conexão|conexões} de uma vez"}, got)
+		d.check(label, nil, bilingual.Text{"it gives %s {connection|connections} at once", "ele dá %s {conexão|conexões} de uma vez"}, got)
 	}
 	var compiles bool
 	var role string

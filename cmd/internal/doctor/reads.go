@@ -7,16 +7,16 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/config"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/service"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // recipients tries the recipient queries, if there are any.
 func (d *doctor) recipients(ctx context.Context, c *config.Config, pool *pgxpool.Pool) {
 	for _, e := range c.Effects {
 		if e.Recipient != "" {
-			d.check(text.Text{"recipients", "destinatários"}, c.CheckRecipients(ctx, pool), text.Text{
+			d.check(bilingual.Text{"recipients", "destinatários"}, c.CheckRecipients(ctx, pool), bilingual.Text{
 				"this role can run the queries", "este usuário consegue executar as consultas",
 			})
 			return
@@ -28,7 +28,7 @@ func (d *doctor) recipients(ctx context.Context, c *config.Config, pool *pgxpool
 func (d *doctor) statements(ctx context.Context, c *config.Config, pool *pgxpool.Pool) {
 	for _, p := range c.Providers {
 		if p.Statement != "" {
-			d.check(text.Text{"statements", "comandos"}, c.CheckStatements(ctx, pool), text.Text{
+			d.check(bilingual.Text{"statements", "comandos"}, c.CheckStatements(ctx, pool), bilingual.Text{
 				"they are valid; this role may run them if it sends effects",
 				"são válidos; este usuário pode executá-los se envia efeitos",
 			})
@@ -45,8 +45,8 @@ func (d *doctor) sources(ctx context.Context, a *app.App, pool *pgxpool.Pool) {
 	}
 	for _, s := range a.Config.OpenSources(pool, a.Log) {
 		limited, cancel := context.WithTimeout(ctx, 15*time.Second)
-		d.check(text.Text{"source", "fonte"}, service.OfSource(s.Name, s.Try(limited)),
-			text.Text{"%s can be read", "%s pode ser lida"}, s.Name)
+		d.check(bilingual.Text{"source", "fonte"}, service.OfSource(s.Name, s.Try(limited)),
+			bilingual.Text{"%s can be read", "%s pode ser lida"}, s.Name)
 		cancel()
 	}
 }

@@ -9,7 +9,6 @@ import (
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -23,7 +22,7 @@ const occupiedSQL = `
 
 // replays says what the tables of replays occupy, and which schedules fill them without end.
 func (d *doctor) replays(ctx context.Context, c *config.Config, pool *pgxpool.Pool) {
-	label := text.Text{"replays", "replays"}
+	label := bilingual.Text{"replays", "replays"}
 	var may bool // a live consumer's role may not
 	err := pool.QueryRow(ctx, `select has_table_privilege('verificacao', 'select')`).Scan(&may)
 	if err == nil && !may {
@@ -34,12 +33,12 @@ func (d *doctor) replays(ctx context.Context, c *config.Config, pool *pgxpool.Po
 	if err == nil {
 		err = pool.QueryRow(ctx, occupiedSQL).Scan(&size, &applies, &simulations, &removable)
 	}
-	d.check(label, err, text.Text{
+	d.check(label, err, bilingual.Text{
 		"occupy %s; applies: %s, simulations: %s, removable: %s",
 		"ocupam %s; aplicações: %s, simulações: %s, removíveis: %s",
 	}, size, applies, simulations, removable)
 	for _, omitted := range c.Unchecked(time.Now()) {
-		d.warn(text.Text{"checks", "verificações"}, message.NewError(omitted))
+		d.warn(bilingual.Text{"checks", "verificações"}, message.NewError(omitted))
 	}
 	for _, s := range c.Schedules {
 		if s.Task == "queue" && s.Mode == string(record.Simulate) && s.Keep == 0 {

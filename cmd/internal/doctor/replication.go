@@ -9,7 +9,6 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/store/lifecycle"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -25,7 +24,7 @@ const publicationsSQL = `
 
 // publications warns that logical replication takes Reprise's copies of personal data to other systems.
 func (d *doctor) publications(ctx context.Context, pool *pgxpool.Pool) {
-	what := text.Text{"publication", "publicação"}
+	what := bilingual.Text{"publication", "publicação"}
 	names, err := db.Collect(ctx, pool, pgx.RowTo[string], publicationsSQL)
 	if err != nil {
 		d.fail(what, err)
@@ -64,7 +63,7 @@ func (d *doctor) replicaIdentities(ctx context.Context, a *app.App, pool *pgxpoo
 	for _, t := range tables {
 		names = append(names, t.Tables()...)
 	}
-	what := text.Text{"publication", "publicação"}
+	what := bilingual.Text{"publication", "publicação"}
 	lacking, err := db.Collect(ctx, pool, pgx.RowTo[string], unidentifiedSQL, names)
 	if err != nil {
 		d.fail(what, err)
@@ -84,11 +83,11 @@ func (d *doctor) replicas(ctx context.Context, a *app.App, pool *pgxpool.Pool) {
 	if most == 0 {
 		return
 	}
-	what := text.Text{"replicas", "réplicas"}
+	what := bilingual.Text{"replicas", "réplicas"}
 	held, err := lifecycle.ReplicasHold(ctx, pool, most)
 	if err == nil && !held.IsZero() {
 		d.print("!", what, d.Message(held))
 		return
 	}
-	d.check(what, err, text.Text{"this role reads their lag, and it is within the limit", "este usuário lê o atraso delas, e ele está no limite"})
+	d.check(what, err, bilingual.Text{"this role reads their lag, and it is within the limit", "este usuário lê o atraso delas, e ele está no limite"})
 }

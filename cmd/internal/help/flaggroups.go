@@ -8,32 +8,33 @@ import (
 	"github.com/spf13/pflag"
 
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
-var ungroupedFlags = text.Text{"Flags:", "Opções:"}
+var ungroupedFlags = bilingual.Text{"Flags:", "Opções:"}
 
 // flagGroups are by the path of the command. A command needs them only if its flags fill more than a screen.
 var flagGroups = map[string][]group{
 	"reprise repair": {
-		{text.Text{"Flags of most repairs:", "Opções da maioria dos reparos:"}, "new nothing-sent yes canary accept order"},
+		{bilingual.Text{"Flags of most repairs:", "Opções da maioria dos reparos:"}, "new nothing-sent yes canary accept order"},
 		{
-			text.Text{"Flags for a repair file that has run:", "Opções para um arquivo de reparo já executado:"},
+			bilingual.Text{"Flags for a repair file that has run:", "Opções para um arquivo de reparo já executado:"},
 			"list export undo redo where is-right",
 		},
 		{
-			text.Text{"Flags that say what was sent before:", "Opções que dizem o que foi enviado antes:"},
+			bilingual.Text{"Flags that say what was sent before:", "Opções que dizem o que foi enviado antes:"},
 			"sent sent-is-complete sent-if not-sent unknown-from unknown-to forget-sent",
 		},
 		{
-			text.Text{"Flags to read the files of --sent:", "Opções para ler os arquivos de --sent:"},
+			bilingual.Text{"Flags to read the files of --sent:", "Opções para ler os arquivos de --sent:"},
 			"sent-zone dates encoding columns mapping kind skip-rejected unarchived unmatched",
 		},
 		{
-			text.Text{"Flags for a repair of events:", "Opções para um reparo de eventos:"},
+			bilingual.Text{"Flags for a repair of events:", "Opções para um reparo de eventos:"},
 			"from to zone positions type handler rewrite-accepted",
 		},
 		{
-			text.Text{"Flags to spare a busy database:", "Opções para poupar um banco ocupado:"},
+			bilingual.Text{"Flags to spare a busy database:", "Opções para poupar um banco ocupado:"},
 			"rows-per-second max-replica-lag",
 		},
 	},
@@ -41,7 +42,7 @@ var flagGroups = map[string][]group{
 
 // flagTable is a heading with the names and descriptions of its flags.
 type flagTable struct {
-	title text.Text
+	title bilingual.Text
 	rows  [][2]string
 }
 

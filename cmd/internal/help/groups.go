@@ -7,29 +7,30 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // group is a heading with the names of its commands or flags, everyday ones first.
 type group struct {
-	title text.Text
+	title bilingual.Text
 	names string
 }
 
-var ungrouped = text.Text{"Commands:", "Comandos:"}
+var ungrouped = bilingual.Text{"Commands:", "Comandos:"}
 
 // groups are by the path of the command above.
 var groups = map[string][]group{
 	"reprise": {
 		{
-			text.Text{"Commands for a repair or a nightly check:", "Comandos para um reparo ou uma verificação noturna:"},
+			bilingual.Text{"Commands for a repair or a nightly check:", "Comandos para um reparo ou uma verificação noturna:"},
 			"demo repair review init run status change verify",
 		},
-		{text.Text{"Commands to set up:", "Comandos para preparar:"}, "doctor config up down help"},
-		{text.Text{"Commands to replay:", "Comandos para reprocessar:"}, "replay override tui explain history handler import"},
-		{text.Text{"Commands to report:", "Comandos para relatar:"}, "effects report"},
-		{text.Text{"Commands to operate:", "Comandos para operar:"}, "stop lift schedule source live sweep"},
+		{bilingual.Text{"Commands to set up:", "Comandos para preparar:"}, "doctor config up down help"},
+		{bilingual.Text{"Commands to replay:", "Comandos para reprocessar:"}, "replay override tui explain history handler import"},
+		{bilingual.Text{"Commands to report:", "Comandos para relatar:"}, "effects report"},
+		{bilingual.Text{"Commands to operate:", "Comandos para operar:"}, "stop lift schedule source live sweep"},
 		{
-			text.Text{"Commands to administer:", "Comandos para administrar:"},
+			bilingual.Text{"Commands to administer:", "Comandos para administrar:"},
 			"migrate roles four-eyes ledger purge recover chain provider completion",
 		},
 	},
@@ -41,9 +42,9 @@ var groups = map[string][]group{
 }
 
 // commands returns the subcommands under their headings. Those that no group names come last, by alphabet.
-func commands(c *cobra.Command) (titles []text.Text, rows map[text.Text][][2]string) {
-	rows = map[text.Text][][2]string{}
-	add := func(title text.Text, sub *cobra.Command) {
+func commands(c *cobra.Command) (titles []bilingual.Text, rows map[bilingual.Text][][2]string) {
+	rows = map[bilingual.Text][][2]string{}
+	add := func(title bilingual.Text, sub *cobra.Command) {
 		if rows[title] == nil {
 			titles = append(titles, title)
 		}

@@ -8,13 +8,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Man returns the help of a command as a page of section 1, with its name.
 func Man(p *text.Printer, c *cobra.Command) (name, page string) {
 	var b strings.Builder
-	section := func(title text.Text) { fmt.Fprintf(&b, ".SH \"%s\"\n", p.S(title)) }
-	list := func(title text.Text, rows [][2]string) {
+	section := func(title bilingual.Text) { fmt.Fprintf(&b, ".SH \"%s\"\n", p.S(title)) }
+	list := func(title bilingual.Text, rows [][2]string) {
 		if len(rows) > 0 {
 			section(title)
 		}
@@ -24,15 +25,15 @@ func Man(p *text.Printer, c *cobra.Command) (name, page string) {
 	}
 	name = manName(c)
 	fmt.Fprintf(&b, ".\\\" -*- coding: UTF-8 -*-\n.TH %s 1 \"\" Reprise\n.nh\n.ad l\n", strings.ToUpper(name))
-	section(text.Text{"NAME", "NOME"})
+	section(bilingual.Text{"NAME", "NOME"})
 	fmt.Fprintf(&b, "%s \\- %s\n", name, roff(c.Short))
-	section(text.Text{"SYNOPSIS", "SINOPSE"})
+	section(bilingual.Text{"SYNOPSIS", "SINOPSE"})
 	usage := Usage(c)
 	if !c.Runnable() {
-		usage += p.S(text.Text{" COMMAND", " COMANDO"})
+		usage += p.S(bilingual.Text{" COMMAND", " COMANDO"})
 	}
-	fmt.Fprintf(&b, "\\fB%s\\fR%s\n", roff(usage), p.S(text.Text{" [flags]", " [opções]"}))
-	section(text.Text{"DESCRIPTION", "DESCRIÇÃO"})
+	fmt.Fprintf(&b, "\\fB%s\\fR%s\n", roff(usage), p.S(bilingual.Text{" [flags]", " [opções]"}))
+	section(bilingual.Text{"DESCRIPTION", "DESCRIÇÃO"})
 	for line := range strings.SplitSeq(fill(cmp.Or(c.Long, c.Short), c.Annotations), "\n") {
 		if tag := item.FindString(line); tag != "" {
 			b.WriteString(tagged(tag, line[len(tag):]))
@@ -46,13 +47,13 @@ func Man(p *text.Printer, c *cobra.Command) (name, page string) {
 			commands = append(commands, [2]string{manName(sub) + "(1)", sub.Short})
 		}
 	}
-	list(text.Text{"COMMANDS", "COMANDOS"}, commands)
-	list(text.Text{"OPTIONS", "OPÇÕES"}, append(flags(p, c.LocalFlags()), flags(p, c.InheritedFlags())...))
+	list(bilingual.Text{"COMMANDS", "COMANDOS"}, commands)
+	list(bilingual.Text{"OPTIONS", "OPÇÕES"}, append(flags(p, c.LocalFlags()), flags(p, c.InheritedFlags())...))
 	if c.Example != "" {
-		section(text.Text{"EXAMPLES", "EXEMPLOS"})
+		section(bilingual.Text{"EXAMPLES", "EXEMPLOS"})
 		fmt.Fprintf(&b, ".nf\n%s\n.fi\n", roff(c.Example))
 	}
-	section(text.Text{"SEE ALSO", "VEJA TAMBÉM"})
+	section(bilingual.Text{"SEE ALSO", "VEJA TAMBÉM"})
 	if c.HasParent() {
 		fmt.Fprintf(&b, ".BR %s (1),\n", manName(c.Parent()))
 	}

@@ -13,6 +13,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Print writes the help of a command, for a width that every terminal has.
@@ -24,15 +25,15 @@ func Print(w io.Writer, p *text.Printer, c *cobra.Command) {
 	} else {
 		paragraphs(w, fill(cmp.Or(c.Long, c.Short), c.Annotations))
 	}
-	fmt.Fprintf(w, "\n%s\n", p.S(text.Text{"Usage:", "Uso:"}))
+	fmt.Fprintf(w, "\n%s\n", p.S(bilingual.Text{"Usage:", "Uso:"}))
 	if c.Runnable() {
-		fmt.Fprintf(w, "  %s%s\n", Usage(c), p.S(text.Text{" [flags]", " [opções]"}))
+		fmt.Fprintf(w, "  %s%s\n", Usage(c), p.S(bilingual.Text{" [flags]", " [opções]"}))
 	}
 	if c.HasAvailableSubCommands() {
-		fmt.Fprintf(w, "  %s%s\n", c.CommandPath(), p.S(text.Text{" COMMAND", " COMANDO"}))
+		fmt.Fprintf(w, "  %s%s\n", c.CommandPath(), p.S(bilingual.Text{" COMMAND", " COMANDO"}))
 	}
 	if c.Example != "" {
-		fmt.Fprintf(w, "\n%s\n%s\n", p.S(text.Text{"Examples:", "Exemplos:"}), c.Example)
+		fmt.Fprintf(w, "\n%s\n%s\n", p.S(bilingual.Text{"Examples:", "Exemplos:"}), c.Example)
 	}
 	if describesLater {
 		fmt.Fprintln(w)
@@ -45,20 +46,20 @@ func Print(w io.Writer, p *text.Printer, c *cobra.Command) {
 	for _, own := range ownFlagTables(p, c) {
 		table(w, p.S(own.title), own.rows)
 	}
-	table(w, p.S(text.Text{"Flags of every command:", "Opções de todos os comandos:"}), flags(p, c.InheritedFlags()))
+	table(w, p.S(bilingual.Text{"Flags of every command:", "Opções de todos os comandos:"}), flags(p, c.InheritedFlags()))
 	if !c.HasParent() {
 		fmt.Fprintln(w)
 		paragraph(w, p.S(exitCodes))
 	}
 	if len(titles) > 0 {
-		fmt.Fprintf(w, "\n%s\n", p.S(text.Text{
+		fmt.Fprintf(w, "\n%s\n", p.S(bilingual.Text{
 			`"%s COMMAND --help" says more about a command.`, `"%s COMANDO --help" diz mais sobre um comando.`,
 		}, c.CommandPath()))
 	}
 }
 
 // exitCodes stand at the end of the program's help, so that its first screen has room for the everyday commands.
-var exitCodes = text.Text{
+var exitCodes = bilingual.Text{
 	"Exit codes: 0 done, 1 error, 2 usage or configuration, 3 partial (something needs a person), 4 refused (in use " +
 		"by another, stale, not allowed), 130 interrupted.",
 	"Códigos de saída: 0 feito, 1 erro, 2 uso ou configuração, 3 parcial (algo exige ação), 4 recusado (está com " +
@@ -153,7 +154,7 @@ func flags(p *text.Printer, set *pflag.FlagSet) (rows [][2]string) {
 		switch preset {
 		case "", "0", "0s", "false", "[]":
 		default:
-			said += p.S(text.Text{" (default: %s)", " (padrão: %s)"}, preset)
+			said += p.S(bilingual.Text{" (default: %s)", " (padrão: %s)"}, preset)
 		}
 		rows = append(rows, [2]string{name, said})
 	})

@@ -7,9 +7,9 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/status/remedy"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // PrintCheck prints a scheduled check that has a verdict: what it has found, some of that, and the ways to answer it.
@@ -29,7 +29,7 @@ func PrintCheck(ctx context.Context, a *app.App, p record.Progress, failures []r
 			return err
 		}
 		if int64(len(rows)) < r.Summary.Changed {
-			wrongRows = out.Say(text.Text{"%s; all: %s", "%s; todas: %s"}, out.SomeRows(p.Shape, rows), wrongRows)
+			wrongRows = out.Say(bilingual.Text{"%s; all: %s", "%s; todas: %s"}, out.SomeRows(p.Shape, rows), wrongRows)
 		} else {
 			wrongRows = out.SomeRows(p.Shape, rows)
 		}
@@ -44,18 +44,18 @@ func PrintCheck(ctx context.Context, a *app.App, p record.Progress, failures []r
 		lists = append(lists, "reprise replay diff "+r.ID+" --mismatched")
 	}
 	if len(lists) > 0 && r.Verdict.Open() && !r.Verdict.Outdated {
-		out.Fact(text.Text{"effects", "efeitos"}, sheet.AsIs, strings.Join(lists, "; "))
+		out.Fact(bilingual.Text{"effects", "efeitos"}, sheet.AsIs, strings.Join(lists, "; "))
 	}
 	if err := printAccepted(ctx, a, out, r); err != nil {
 		return err
 	}
-	out.Differences(text.Text{"setting", "definição"}, a.Opened.Differences(r))
+	out.Differences(bilingual.Text{"setting", "definição"}, a.Opened.Differences(r))
 	if _, _, erased := facts.OfEnd(r); erased == 0 && len(failures) > 0 {
 		if err := out.Failures(failures[:min(len(failures), examples)]); err != nil {
 			return err
 		}
 		if len(failures) > examples {
-			out.Line(text.Text{"there are more: %s", "há mais: %s"}, "reprise replay show "+r.ID+" --verbose")
+			out.Line(bilingual.Text{"there are more: %s", "há mais: %s"}, "reprise replay show "+r.ID+" --verbose")
 		}
 	}
 	out.Ways(remedy.ForVerdict(*r.Verdict))

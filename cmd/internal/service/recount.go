@@ -10,7 +10,6 @@ import (
 	"reprise.dev/reprise/batch/engine/runner"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -102,10 +101,10 @@ func PrintRecounted(ctx context.Context, a *app.App, simulation record.Replay) {
 	out := a.SheetOf(simulation.Handler)
 	switch {
 	case finding.Command != "":
-		out.Line(text.Text{"counted anew: %s", "contado de novo: %s"}, finding.What)
+		out.Line(bilingual.Text{"counted anew: %s", "contado de novo: %s"}, finding.What)
 		out.Ways(finding.Ways)
 	case simulation.Verdict != nil:
-		out.Line(text.Text{"counted anew: %s has no open fault", "contado de novo: %s não tem falha em aberto"}, simulation.ID)
+		out.Line(bilingual.Text{"counted anew: %s has no open fault", "contado de novo: %s não tem falha em aberto"}, simulation.ID)
 	}
 }
 

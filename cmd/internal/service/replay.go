@@ -9,6 +9,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/screen"
 )
 
@@ -25,7 +26,7 @@ func NameFailures(ctx context.Context, a *app.App, r record.Replay) error {
 	if err := a.SheetOf(r.Handler).Failures(list[:min(len(list), most)]); err != nil || len(list) <= most {
 		return err
 	}
-	a.Sheet().Line(text.Text{"there are more: %s", "há mais: %s"}, "reprise replay show "+r.ID)
+	a.Sheet().Line(bilingual.Text{"there are more: %s", "há mais: %s"}, "reprise replay show "+r.ID)
 	return nil
 }
 
@@ -35,13 +36,13 @@ func PrintReplay(ctx context.Context, a *app.App, r record.Replay, does record.A
 		return console.PrintJSON(a.Stdout, r)
 	}
 	out := a.SheetOf(r.Handler)
-	head := out.Say(text.Text{"%s: %s, %s", "%s: %s, %s"}, r.ID, r.Mode, does)
+	head := out.Say(bilingual.Text{"%s: %s, %s", "%s: %s, %s"}, r.ID, r.Mode, does)
 	if r.Simulation != "" {
-		head += out.Say(text.Text{", from simulation %s", ", da simulação %s"}, r.Simulation)
+		head += out.Say(bilingual.Text{", from simulation %s", ", da simulação %s"}, r.Simulation)
 	}
-	head += out.Say(text.Text{"; requested by %s", "; solicitado por %s"}, r.RequestedBy)
+	head += out.Say(bilingual.Text{"; requested by %s", "; solicitado por %s"}, r.RequestedBy)
 	if r.ApprovedBy != "" {
-		head += out.Say(text.Text{", approved by %s", ", aprovado por %s"}, r.ApprovedBy)
+		head += out.Say(bilingual.Text{", approved by %s", ", aprovado por %s"}, r.ApprovedBy)
 	}
 	fmt.Fprintln(out.Writer, head)
 	out.Indent = "  "
@@ -51,19 +52,19 @@ func PrintReplay(ctx context.Context, a *app.App, r record.Replay, does record.A
 	if r.Reverting {
 		out.Under(text.RevertUnfinished, r.ID, r.ID)
 	}
-	out.Fact(text.LabelScope, text.Text{"%s, handler %s", "%s, manipulador %s"}, out.Scope(r.Scope), r.Handler)
+	out.Fact(text.LabelScope, bilingual.Text{"%s, handler %s", "%s, manipulador %s"}, out.Scope(r.Scope), r.Handler)
 	out.PrintThrottle(r.Throttle)
-	if why := screen.NothingOwed(r); why != (text.Text{}) {
+	if why := screen.NothingOwed(r); why != (bilingual.Text{}) {
 		out.Fact(text.LabelRest, why)
 	}
 	if r.Holder != "" {
-		out.Fact(text.Text{"worked by", "com"}, text.Text{"%s since %s", "%s desde %s"}, r.Holder, r.HolderSince)
+		out.Fact(bilingual.Text{"worked by", "com"}, bilingual.Text{"%s since %s", "%s desde %s"}, r.Holder, r.HolderSince)
 	}
 	if !r.Waiting.IsZero() {
-		out.Fact(text.Text{"waits", "espera"}, sheet.AsIs, r.Waiting)
+		out.Fact(bilingual.Text{"waits", "espera"}, sheet.AsIs, r.Waiting)
 	}
 	if !r.Error.IsZero() {
-		out.Fact(text.Text{"error", "erro"}, sheet.AsIs, r.Error)
+		out.Fact(bilingual.Text{"error", "erro"}, sheet.AsIs, r.Error)
 	}
 	if r.Summary != nil {
 		if err := PrintSummary(ctx, a, out, r); err != nil {
@@ -104,7 +105,7 @@ func PrintSummary(ctx context.Context, a *app.App, out sheet.Sheet, r record.Rep
 func printAccepted(ctx context.Context, a *app.App, out sheet.Sheet, r record.Replay) error {
 	kept, err := a.Opened.Accepted(ctx, r.ID)
 	if err == nil && !kept.IsZero() {
-		out.Fact(text.Text{"accepted", "aceitos"}, sheet.AsIs, kept)
+		out.Fact(bilingual.Text{"accepted", "aceitos"}, sheet.AsIs, kept)
 	}
 	return err
 }
@@ -113,7 +114,7 @@ func printAccepted(ctx context.Context, a *app.App, out sheet.Sheet, r record.Re
 func printLag(ctx context.Context, a *app.App, out sheet.Sheet, r record.Replay) error {
 	events, err := a.Opened.Unreached(ctx, r, a.Config.LagOf(r.Handler))
 	if events > 0 {
-		out.Fact(text.Text{"lag", "atraso"}, text.Text{
+		out.Fact(bilingual.Text{"lag", "atraso"}, bilingual.Text{
 			"these counts include %s {event|events} that the live consumer had not reached, which is no fault yet",
 			"estas contagens incluem %s {evento|eventos} a que o consumidor ao vivo não tinha chegado, " +
 				"o que ainda não é falha",

@@ -9,10 +9,10 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/teamcode/jq"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // TriedRequest is the request that a provider's program builds for an effect.
@@ -27,16 +27,16 @@ type TriedRequest struct {
 func (t TriedRequest) Print(out sheet.Sheet) {
 	switch {
 	case t.Barred:
-		out.Line(text.Text{"    %s cannot be sent: %s", "    %s não pode ser enviado: %s"}, t.Effect, t.Error)
+		out.Line(bilingual.Text{"    %s cannot be sent: %s", "    %s não pode ser enviado: %s"}, t.Effect, t.Error)
 	case t.Needs != "":
-		out.Line(text.Text{
+		out.Line(bilingual.Text{
 			"    %s is not tried: its request needs %s, from the database",
 			"    %s não é testado: a chamada precisa de %s, que vem do banco",
 		}, t.Effect, t.Needs)
 	case t.Request == nil:
-		out.Line(text.Text{"    %s is not sent: %s", "    %s não é enviado: %s"}, t.Effect, t.Error)
+		out.Line(bilingual.Text{"    %s is not sent: %s", "    %s não é enviado: %s"}, t.Effect, t.Error)
 	default:
-		out.Line(text.Text{"    %s is sent as %s", "    %s é enviado como %s"}, t.Effect, string(t.Request))
+		out.Line(bilingual.Text{"    %s is sent as %s", "    %s é enviado como %s"}, t.Effect, string(t.Request))
 	}
 }
 

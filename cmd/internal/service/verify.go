@@ -8,8 +8,8 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Verify compares a scope with state and ledger, with progress.
@@ -25,7 +25,7 @@ func Verify(ctx context.Context, a *app.App, h replay.Handler, scope record.Scop
 		Pool: a.Pool, Reader: a.Opened.Reader, Ledger: effects, Rules: a.Config.Rules(), Lag: a.Config.LagOf(h.Name()),
 	}
 	return v.Run(ctx, h, scope, head, func(n int64) {
-		line.Show(out.Say(text.Text{"verify: %s {event|events}", "conferindo: %s {evento|eventos}"}, n))
+		line.Show(out.Say(bilingual.Text{"verify: %s {event|events}", "conferindo: %s {evento|eventos}"}, n))
 	})
 }
 

@@ -14,10 +14,11 @@ import (
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Ask returns a line from the terminal, or the proposal for an empty one.
-func (s Sheet) Ask(ctx context.Context, question text.Text, proposal string) (string, error) {
+func (s Sheet) Ask(ctx context.Context, question bilingual.Text, proposal string) (string, error) {
 	prompt := s.S(question)
 	if proposal != "" {
 		prompt += " [" + text.CleanLine(proposal) + "]"
@@ -28,7 +29,7 @@ func (s Sheet) Ask(ctx context.Context, question text.Text, proposal string) (st
 }
 
 // Agrees reports whether the answer is yes, in either language. An empty one is no.
-func (s Sheet) Agrees(ctx context.Context, question text.Text) (bool, error) {
+func (s Sheet) Agrees(ctx context.Context, question bilingual.Text) (bool, error) {
 	answer, err := s.Ask(ctx, question, "n")
 	return err == nil && IsYes(answer), err
 }
@@ -39,7 +40,7 @@ func IsYes(answer string) bool {
 }
 
 // AskHidden returns a line that the terminal does not show.
-func (s Sheet) AskHidden(ctx context.Context, question text.Text) (string, error) {
+func (s Sheet) AskHidden(ctx context.Context, question bilingual.Text) (string, error) {
 	state, err := term.GetState(os.Stdin.Fd())
 	if err != nil {
 		return "", err

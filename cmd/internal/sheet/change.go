@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/theme"
 )
@@ -18,7 +19,7 @@ import (
 // Comparison prints what a version of the code does to the past.
 func (s Sheet) Comparison(c change.Comparison, when change.Timeline) {
 	d := c.Differences
-	s.brief(text.Text{"differ", "diferem"}, d.Counts())
+	s.brief(bilingual.Text{"differ", "diferem"}, d.Counts())
 	s.Timeline(when)
 	// Members and examples share a few lines. Every member is named, because a decision about the deploy covers it.
 	room := 3 - min(len(c.Omitted.Counts()), 1)
@@ -34,22 +35,22 @@ func (s Sheet) Comparison(c change.Comparison, when change.Timeline) {
 			otherNames = append(otherNames, member.Path())
 		}
 	}
-	s.facts(text.Text{"members", "membros"}, members)
+	s.facts(bilingual.Text{"members", "membros"}, members)
 	if len(otherNames) > 0 {
 		const mostNames = 12
-		s.Under(text.Text{"also %s; --verbose has their sums", "também %s; --verbose mostra as somas"},
+		s.Under(bilingual.Text{"also %s; --verbose has their sums", "também %s; --verbose mostra as somas"},
 			SomeKeys(otherNames[:min(len(otherNames), mostNames)], int64(len(otherNames))))
 	}
 	for _, example := range d.Examples[:min(len(d.Examples), max(room-len(d.Members), 0))] {
 		examples = append(examples, example.Message())
 	}
-	s.facts(text.Text{"examples", "exemplos"}, examples)
-	s.brief(text.Text{"versions", "versões"}, c.Stances())
-	s.brief(text.Text{"left out", "de fora"}, c.Omitted.Counts())
+	s.facts(bilingual.Text{"examples", "exemplos"}, examples)
+	s.brief(bilingual.Text{"versions", "versões"}, c.Stances())
+	s.brief(bilingual.Text{"left out", "de fora"}, c.Omitted.Counts())
 }
 
 // brief prints messages in one line, or under --verbose one below the other.
-func (s Sheet) brief(label text.Text, said []message.Message) {
+func (s Sheet) brief(label bilingual.Text, said []message.Message) {
 	if !s.IsVerbose {
 		said = joinPhrases(said)
 	}
@@ -73,10 +74,10 @@ func joinPhrases(said []message.Message) (joined []message.Message) {
 }
 
 // facts prints messages under one label.
-func (s Sheet) facts(label text.Text, said []message.Message) {
+func (s Sheet) facts(label bilingual.Text, said []message.Message) {
 	for _, m := range said {
 		s.Fact(label, AsIs, m)
-		label = text.Text{}
+		label = bilingual.Text{}
 	}
 }
 
@@ -85,7 +86,7 @@ func (s Sheet) Timeline(when change.Timeline) {
 	if when.Counts == nil {
 		return
 	}
-	s.Fact(text.Text{"when", "quando"}, AsIs, message.Affected(when.First, when.Last))
+	s.Fact(bilingual.Text{"when", "quando"}, AsIs, message.Affected(when.First, when.Last))
 	if !s.IsVerbose {
 		return
 	}
@@ -107,34 +108,34 @@ func (s Sheet) command(line string) string {
 }
 
 // Way prints one way out, with its command if it has one.
-func (s Sheet) Way(when text.Text, command string) {
-	if when != (text.Text{}) {
-		s.Line(text.Text{"%s", "%s"}, when)
+func (s Sheet) Way(when bilingual.Text, command string) {
+	if when != (bilingual.Text{}) {
+		s.Line(bilingual.Text{"%s", "%s"}, when)
 	}
 	if command != "" {
 		s.PrintCommand(s.command(command))
 	}
 }
 
-func OverrideStanding(o change.Override) text.Text {
+func OverrideStanding(o change.Override) bilingual.Text {
 	switch {
 	case o.LiftedAt != nil:
-		return text.Text{"lifted", "suspensa"}
+		return bilingual.Text{"lifted", "suspensa"}
 	case o.AwaitsApproval():
-		return text.Text{"awaits a second person", "aguarda uma segunda pessoa"}
+		return bilingual.Text{"awaits a second person", "aguarda uma segunda pessoa"}
 	}
-	return text.Text{"in force", "em vigor"}
+	return bilingual.Text{"in force", "em vigor"}
 }
 
 func (s Sheet) Override(o change.Override) {
-	s.Line(text.Text{"%s of %s: %s", "%s de %s: %s"}, o.Name(), o.Handler, OverrideStanding(o))
+	s.Line(bilingual.Text{"%s of %s: %s", "%s de %s: %s"}, o.Name(), o.Handler, OverrideStanding(o))
 	s.Indent = "  "
-	s.Fact(text.Text{"decided", "decidida"}, text.Text{"by %s at %s: %s", "por %s em %s: %s"}, o.DecidedBy, o.DecidedAt, o.Note)
+	s.Fact(bilingual.Text{"decided", "decidida"}, bilingual.Text{"by %s at %s: %s", "por %s em %s: %s"}, o.DecidedBy, o.DecidedAt, o.Note)
 	if o.ApprovedBy != "" {
-		s.Fact(text.Text{"approved", "aprovada"}, text.Text{"by %s at %s", "por %s em %s"}, o.ApprovedBy, o.InForceAt)
+		s.Fact(bilingual.Text{"approved", "aprovada"}, bilingual.Text{"by %s at %s", "por %s em %s"}, o.ApprovedBy, o.InForceAt)
 	}
 	if o.LiftedAt != nil {
-		s.Fact(text.Text{"lifted", "suspensa"}, text.Text{"by %s at %s", "por %s em %s"}, o.LiftedBy, o.LiftedAt)
+		s.Fact(bilingual.Text{"lifted", "suspensa"}, bilingual.Text{"by %s at %s", "por %s em %s"}, o.LiftedBy, o.LiftedAt)
 	}
 	var rows []message.Message
 	for _, row := range o.Rows {
@@ -143,16 +144,16 @@ func (s Sheet) Override(o change.Override) {
 			rows = append(rows, message.StayAsTold(strings.Join(slices.Sorted(maps.Keys(row.Effects)), ", ")))
 		}
 	}
-	label := text.Text{"keeps", "mantém"}
+	label := bilingual.Text{"keeps", "mantém"}
 	if o.LiftedAt != nil {
-		label = text.Text{"kept", "mantinha"}
+		label = bilingual.Text{"kept", "mantinha"}
 	}
 	s.facts(label, rows)
 	if more := o.Keys - int64(len(o.Rows)); more > 0 {
 		s.Under(text.StatusMore, more)
 	}
 	if o.AwaitsApproval() {
-		s.Line(text.Text{
+		s.Line(bilingual.Text{
 			"Another person puts it in force with: reprise override approve %s",
 			"Outra pessoa a põe em vigor com: reprise override approve %s",
 		}, o.Name())
@@ -170,7 +171,7 @@ func (s Sheet) Ways(ways remedy.Ways) {
 	for i, way := range ways {
 		advice += s.Message(way.What)
 		if way.IsFinal {
-			advice += s.S(text.Text{" (cannot be undone)", " (não pode ser desfeito)"})
+			advice += s.S(bilingual.Text{" (cannot be undone)", " (não pode ser desfeito)"})
 		}
 		if sharesLine := way.Command == "" && i+1 < len(ways) && ways[i+1].Answer == way.Answer; sharesLine {
 			advice += "; "
@@ -186,7 +187,7 @@ func (s Sheet) Ways(ways remedy.Ways) {
 		advice = ""
 		command, needsNote := strings.CutSuffix(text.CleanLine(way.Command), " TEXT")
 		if needsNote {
-			command += s.S(text.Text{" TEXT", " TEXTO"})
+			command += s.S(bilingual.Text{" TEXT", " TEXTO"})
 		}
 		if command != "" {
 			fmt.Fprintln(s.Writer, text.Pad("", answerWidth)+"$ "+command)

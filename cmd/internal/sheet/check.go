@@ -9,16 +9,17 @@ import (
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Check prints a scheduled check by what it has found. wrongRows describes some of its rows, and may be empty.
 func (s Sheet) Check(r record.Replay, wrongRows string) {
-	s.Line(text.Text{"%s: check of %s, %s, %s", "%s: verificação de %s, %s, %s"},
+	s.Line(bilingual.Text{"%s: check of %s, %s, %s", "%s: verificação de %s, %s, %s"},
 		r.ID, r.Handler, s.Scope(r.Scope), s.checkedEvents(r.Summary))
 	s.Indent = "  "
 	s.findings(r.Verdict)
 	if wrongRows != "" {
-		s.Fact(text.Text{"rows", "linhas"}, AsIs, wrongRows)
+		s.Fact(bilingual.Text{"rows", "linhas"}, AsIs, wrongRows)
 	}
 	if _, _, erased := facts.OfEnd(r); erased > 0 {
 		s.Under(text.ErasedLeftOut, erased)
@@ -34,7 +35,7 @@ func (s Sheet) Check(r record.Replay, wrongRows string) {
 func (s Sheet) checkedEvents(sum *record.Summary) string {
 	said := s.Counted(CountOf(sum.Events-sum.Passed, "%s {event|events}", "%s {evento|eventos}"),
 		CountOf(sum.Passed, "%s erased or of other types", "%s {apagado|apagados} ou de outros tipos"))
-	return cmp.Or(said, s.S(text.Text{"no events", "nenhum evento"}))
+	return cmp.Or(said, s.S(bilingual.Text{"no events", "nenhum evento"}))
 }
 
 // Verdict prints the verdict of a check, if there is one, and the ways to close it.
@@ -46,23 +47,23 @@ func (s Sheet) Verdict(v *record.Verdict) {
 }
 
 func (s Sheet) findings(v *record.Verdict) {
-	s.Fact(text.Text{"verdict", "veredito"}, AsIs, message.Word(v.State))
+	s.Fact(bilingual.Text{"verdict", "veredito"}, AsIs, message.Word(v.State))
 	if v.Outdated {
 		s.Under(AsIs, status.OfVerdict(*v).What)
 	} else if v.State == record.VerdictReplaced && !s.IsVerbose {
-		s.Under(text.Text{
+		s.Under(bilingual.Text{
 			"a newer comparison has taken its place: reprise status", "uma comparação mais nova tomou o lugar desta: reprise status",
 		})
 		return
 	} else if v.State != record.VerdictRepaired {
-		s.brief(text.Text{}, v.Left.Counts())
-		s.brief(text.Text{}, v.Left.Details(v.Measure))
+		s.brief(bilingual.Text{}, v.Left.Counts())
+		s.brief(bilingual.Text{}, v.Left.Details(v.Measure))
 	}
 	if v.State == record.VerdictRepaired || v.Found.Beyond(v.Left) {
-		s.Under(text.Text{"at first: %s", "no início: %s"}, message.Join(v.Found.Counts()))
+		s.Under(bilingual.Text{"at first: %s", "no início: %s"}, message.Join(v.Found.Counts()))
 	}
 	if v.State == record.VerdictAcknowledged {
-		s.Under(text.Text{"by %s at %s: %s", "por %s em %s: %s"}, v.AcknowledgedBy, v.ClosedAt, v.Note)
+		s.Under(bilingual.Text{"by %s at %s: %s", "por %s em %s: %s"}, v.AcknowledgedBy, v.ClosedAt, v.Note)
 	}
 	if omitted := v.Omits.Messages(); len(omitted) > 0 {
 		s.Under(AsIs, message.NotCompared(omitted))

@@ -6,18 +6,18 @@ import (
 
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Count is a number with the text that says what it counts.
 type Count struct {
 	number int64
-	said   text.Text
+	said   bilingual.Text
 }
 
 // CountOf returns a count. Its texts take the number as their only argument.
 func CountOf(number int64, english, portuguese string) Count {
-	return Count{number, text.Text{english, portuguese}}
+	return Count{number, bilingual.Text{english, portuguese}}
 }
 
 // Shows reports whether a count is worth printing.
@@ -44,7 +44,7 @@ func (s Sheet) joinCounts(counts []Count, separator string) string {
 // inSentences words the counts of a report.
 func inSentences(counts []facts.Count) (worded []Count) {
 	for _, count := range counts {
-		worded = append(worded, Count{count.Number, text.Text(count.Phrase)})
+		worded = append(worded, Count{count.Number, count.Phrase})
 	}
 	return worded
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // CoveredTimes says for which events the ledger has all that was sent of a kind.
@@ -19,16 +19,16 @@ func (s Sheet) CoveredTimes(kind record.Coverage) string {
 		periods = append(periods, s.period(period))
 	}
 	if periods == nil {
-		return s.Say(text.Text{"%s: for no time", "%s: em época nenhuma"}, kind.Kind)
+		return s.Say(bilingual.Text{"%s: for no time", "%s: em época nenhuma"}, kind.Kind)
 	}
-	return s.Say(text.Text{"%s: %s", "%s: %s"}, kind.Kind, strings.Join(periods, ", "))
+	return s.Say(bilingual.Text{"%s: %s", "%s: %s"}, kind.Kind, strings.Join(periods, ", "))
 }
 
 func (s Sheet) printCovered(kinds []record.Coverage) {
 	if len(kinds) == 0 {
 		return
 	}
-	fmt.Fprintf(s.Writer, "\n%s\n", s.S(text.Text{"The ledger covers", "O registro cobre"}))
+	fmt.Fprintf(s.Writer, "\n%s\n", s.S(bilingual.Text{"The ledger covers", "O registro cobre"}))
 	for _, kind := range kinds[:min(len(kinds), mostLines)] {
 		s.printWrapped("  ", s.CoveredTimes(kind))
 	}
@@ -38,11 +38,11 @@ func (s Sheet) printCovered(kinds []record.Coverage) {
 func (s Sheet) period(p record.Period) string {
 	switch {
 	case p.From == nil && p.To == nil:
-		return s.S(text.Text{"for all events", "para todos os eventos"})
+		return s.S(bilingual.Text{"for all events", "para todos os eventos"})
 	case p.From == nil:
-		return s.Say(text.Text{"until %s", "até %s"}, *p.To)
+		return s.Say(bilingual.Text{"until %s", "até %s"}, *p.To)
 	case p.To == nil:
-		return s.Say(text.Text{"since %s", "desde %s"}, *p.From)
+		return s.Say(bilingual.Text{"since %s", "desde %s"}, *p.From)
 	}
-	return s.Say(text.Text{"from %s to %s", "de %s a %s"}, *p.From, *p.To)
+	return s.Say(bilingual.Text{"from %s to %s", "de %s a %s"}, *p.From, *p.To)
 }

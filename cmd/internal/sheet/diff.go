@@ -8,14 +8,15 @@ import (
 
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Diff prints rows of a diff: the measure, and every other changed value.
 func (s Sheet) Diff(shape record.Shape, page []record.DiffRow) error {
-	titles := []text.Text{text.ColOrder}
+	titles := []bilingual.Text{text.ColOrder}
 	if shape.Word != "" {
 		word := strings.ToUpper(shape.Word)
-		titles[0] = text.Text{word, word}
+		titles[0] = bilingual.Text{word, word}
 	}
 	if shape.Measure.Column != "" {
 		titles = append(titles, text.ColBefore, text.ColAfter, text.ColDelta)
@@ -26,7 +27,7 @@ func (s Sheet) Diff(shape record.Shape, page []record.DiffRow) error {
 		return hasOtherVersion && r.Before != nil && r.Delta() == "0" && len(r.Changes(shape)) == 0
 	})
 	if showsVersions {
-		titles = append(titles, text.ColVersion, text.Text{"NEW VERSION", "VERSÃO NOVA"})
+		titles = append(titles, text.ColVersion, bilingual.Text{"NEW VERSION", "VERSÃO NOVA"})
 	}
 	if len(shape.Columns) > 0 { // last, so that one long row widens no other
 		titles = append(titles, text.ColChanges)

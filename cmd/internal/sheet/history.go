@@ -10,13 +10,14 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // OrderHistory prints the pages as one table.
 func (s Sheet) OrderHistory(ctx context.Context, archive *query.Reader, order string) error {
 	titles := []any{
 		text.ColVersion, text.ColEvent, text.ColType, text.ColOccurred, text.ColPosition,
-		text.Text{"PAYLOAD", "CONTEÚDO"},
+		bilingual.Text{"PAYLOAD", "CONTEÚDO"},
 	}
 	shown := func(row []any) []any {
 		const positionColumn = 4
@@ -40,7 +41,7 @@ func (s Sheet) OrderHistory(ctx context.Context, archive *query.Reader, order st
 		return s.tablePage(widths, rows)
 	})
 	if err == nil && isEmpty {
-		s.Line(text.Text{"the archive holds no event of order %s", "o arquivo não tem evento do pedido %s"}, order)
+		s.Line(bilingual.Text{"the archive holds no event of order %s", "o arquivo não tem evento do pedido %s"}, order)
 	}
 	return err
 }

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // LostWrites names the kinds of the listed effects about which no provider can be asked, if there are any.
@@ -20,7 +20,7 @@ func (s Sheet) LostWrites(listed []query.About) {
 	if len(kinds) == 0 {
 		return
 	}
-	s.Line(text.Text{
+	s.Line(bilingual.Text{
 		"But the effects of %s are SQL statements, and the restore has undone whatever they wrote after the backup. " +
 			"For those, look at your table, and resend them if their writes are missing.",
 		"Mas os efeitos de %s são comandos SQL, e a restauração desfez o que eles gravaram depois do backup. " +

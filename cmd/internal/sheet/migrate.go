@@ -1,28 +1,28 @@
 package sheet
 
 import (
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Migrated prints the result of a migration.
 func (s Sheet) Migrated(r schema.Report) {
-	said := text.Text{
+	said := bilingual.Text{
 		"schema %s is at version %s: %s {migration|migrations} applied", "o schema %s está na versão %s: %s {migração aplicada|migrações aplicadas}",
 	}
 	if len(r.Applied) == 1 {
-		said = text.Text{
+		said = bilingual.Text{
 			"schema %s is at version %s: %s migration applied", "o schema %s está na versão %s: %s migração aplicada",
 		}
 	}
 	if r.Adopted {
-		said = text.Text{
+		said = bilingual.Text{
 			"schema %s is at version %s: %s {migration|migrations} applied, the existing tables were adopted with their rows",
 			"o schema %s está na versão %s: %s {migração aplicada|migrações aplicadas}, as tabelas existentes foram adotadas com suas linhas",
 		}
 	}
 	if len(r.Applied) == 0 {
-		s.Line(text.Text{"schema %s is at version %s: nothing to do", "o schema %s está na versão %s: nada a fazer"}, r.Schema,
+		s.Line(bilingual.Text{"schema %s is at version %s: nothing to do", "o schema %s está na versão %s: nada a fazer"}, r.Schema,
 			Digits(r.To))
 		return
 	}

@@ -12,12 +12,13 @@ import (
 	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/send"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // PassIntake prints what a pass has swept, pulled and fired. Whatever went as usual takes at most a line each.
 func (s Sheet) PassIntake(report runner.OnceReport) {
 	if swept := report.Sweep.Message(); s.IsVerbose || !swept.Equal(send.SweepReport{}.Message()) {
-		s.Line(text.Text{"sweep: %s", "varredura: %s"}, swept)
+		s.Line(bilingual.Text{"sweep: %s", "varredura: %s"}, swept)
 	}
 	s.SweepDetails(report.Sweep)
 	var imported []string
@@ -25,7 +26,7 @@ func (s Sheet) PassIntake(report runner.OnceReport) {
 		if s.Shows(pulled.Rejected+pulled.RejectedBefore+pulled.Muted+pulled.Ignored) || !pulled.Waiting.IsZero() {
 			s.Pulled(pulled)
 		} else if pulled.Imported > 0 {
-			imported = append(imported, s.Say(text.Text{"source %s: %s imported", "fonte %s: %s {importada|importadas}"},
+			imported = append(imported, s.Say(bilingual.Text{"source %s: %s imported", "fonte %s: %s {importada|importadas}"},
 				pulled.Source, pulled.Imported))
 		}
 	}
@@ -34,11 +35,11 @@ func (s Sheet) PassIntake(report runner.OnceReport) {
 	}
 	for _, slot := range report.Slots {
 		if s.IsVerbose || slot.State != schedule.Done {
-			s.Line(text.Text{"schedule %s, slot %s: %s", "agendamento %s, disparo de %s: %s"}, slot.Task, slot.Slot, slot.Detail)
+			s.Line(bilingual.Text{"schedule %s, slot %s: %s", "agendamento %s, disparo de %s: %s"}, slot.Task, slot.Slot, slot.Detail)
 		}
 	}
 	if s.IsVerbose && len(report.Replays)+len(report.Waiting) == 0 {
-		s.Line(text.Text{"replays: nothing was queued", "replays: nada estava na fila"})
+		s.Line(bilingual.Text{"replays: nothing was queued", "replays: nada estava na fila"})
 	}
 }
 
@@ -66,7 +67,7 @@ func (s Sheet) PassChecks(replays []record.Replay, changes []change.Change) (oth
 func (s Sheet) checkInBrief(r record.Replay) string {
 	v := r.Verdict
 	s.Printer = s.For(r.Handler)
-	said := []string{s.Say(text.Text{"%s: %s, %s", "%s: %s, %s"},
+	said := []string{s.Say(bilingual.Text{"%s: %s, %s", "%s: %s, %s"},
 		r.ID, message.Word(v.State), s.checkedEvents(r.Summary))}
 	if v.State != record.VerdictClean {
 		return said[0]

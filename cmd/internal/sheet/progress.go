@@ -6,10 +6,11 @@ import (
 
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // stages describe the work of a running replay.
-var stages = map[record.Stage]text.Text{
+var stages = map[record.Stage]bilingual.Text{
 	record.Projecting: {"reading events", "lendo eventos"},
 	record.Writing:    {"writing state", "gravando o estado"},
 	record.Working:    {"effects", "efeitos"},
@@ -23,17 +24,17 @@ func (s Sheet) ProgressLine(p record.Progress) string {
 		}
 	}
 	d := record.CompletionOf(p.Replay, &p)
-	line := s.Say(text.Text{"%s %s", "%s %s"}, p.Replay.ID, record.ActivityOf(p.Replay, p.Signs()))
+	line := s.Say(bilingual.Text{"%s %s", "%s %s"}, p.Replay.ID, record.ActivityOf(p.Replay, p.Signs()))
 	if p.Replay.Staged && p.Replay.State == record.Running {
 		stage := stages[p.Stage]
 		if p.Replay.Mode == record.Simulate && p.Stage == record.Writing {
-			stage = text.Text{"computing state", "calculando o estado"}
+			stage = bilingual.Text{"computing state", "calculando o estado"}
 		}
 		line += ", " + s.S(stage)
 	}
-	unit := text.Text{"%s of %s {event|events}", "%s de %s {evento|eventos}"}
+	unit := bilingual.Text{"%s of %s {event|events}", "%s de %s {evento|eventos}"}
 	if p.Stage == record.Writing && p.StateEvents == 0 {
-		unit = text.Text{"%s of %s parts", "%s de %s partes"}
+		unit = bilingual.Text{"%s of %s parts", "%s de %s partes"}
 	}
 	line += " " + s.Percent(d.Part, d.Whole) + "  " + s.Say(unit, d.Part, d.Whole)
 	if rate := s.Rate(d, p.Speed); rate != "" {
@@ -43,13 +44,13 @@ func (s Sheet) ProgressLine(p record.Progress) string {
 		line += "  " + left
 	}
 	if s.IsVerbose {
-		line += s.Say(text.Text{"  partitions %s/%s", "  partições %s/%s"}, done, len(p.Partitions))
+		line += s.Say(bilingual.Text{"  partitions %s/%s", "  partições %s/%s"}, done, len(p.Partitions))
 	}
 	for _, kind := range Kinds(p.Total) {
 		line += "  " + text.CleanLine(kind) + ": " + cmp.Or(s.effectOutcomes(p.Replay, p.Total.Effects[kind]), text.None)
 	}
 	if !p.Replay.Waiting.IsZero() {
-		line += s.Say(text.Text{"  waits: %s", "  espera: %s"}, p.Replay.Waiting)
+		line += s.Say(bilingual.Text{"  waits: %s", "  espera: %s"}, p.Replay.Waiting)
 	}
 	return line
 }

@@ -7,53 +7,53 @@ import (
 
 	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/store/purge"
-	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 func (s Sheet) Erased(r purge.Erased, applied bool, tables []string) {
 	s.PurgedRows(r.Rows)
 	if applied {
-		s.Line(text.Text{
+		s.Line(bilingual.Text{
 			"rows erased: %s. Keys and ids stay, so that nothing is sent twice",
 			"linhas apagadas: %s. Chaves e ids ficam, para que nada seja enviado duas vezes",
 		}, r.Rows.Sum())
 	} else {
-		s.Line(text.Text{"rows to erase: %s. --apply erases them for good", "linhas a apagar: %s. --apply as apaga de vez"},
+		s.Line(bilingual.Text{"rows to erase: %s. --apply erases them for good", "linhas a apagar: %s. --apply as apaga de vez"},
 			r.Rows.Sum())
 	}
-	list := func(what text.Text, names []string) {
+	list := func(what bilingual.Text, names []string) {
 		if len(names) > 0 {
 			s.Line(what, strings.Join(names, ", "))
 		}
 	}
-	list(text.Text{
+	list(bilingual.Text{
 		"unknown, and so not erased; pull the sources first, or check the spelling: %s",
 		"desconhecidos, e por isso não apagados; leia antes as fontes, ou confira a grafia: %s",
 	}, r.Unknown)
 	if applied && r.Rows["fonte_mensagem"] > 0 {
-		s.Line(text.Text{
+		s.Line(bilingual.Text{
 			"if others wait behind its rejected messages, this archives those: %s",
 			"se as mensagens rejeitadas retinham outras, isto as arquiva: %s",
 		}, "reprise source retry SOURCE")
 	}
 	if r.Rows["reprocessamento_diff"] > 0 {
-		list(text.Text{
+		list(bilingual.Text{
 			"no revert of an earlier apply restores the state of: %s",
 			"nenhuma reversão de uma aplicação anterior restaura o estado de: %s",
 		}, r.Keys)
 	}
-	list(text.Text{
+	list(bilingual.Text{
 		"a fold needs all events, so no replay or check can compute these keys again; a live consumer goes on from their rows: %s",
 		"um fold precisa de todos os eventos, então nenhum replay ou verificação recalcula estas chaves; o consumidor ao vivo segue das linhas delas: %s",
 	}, r.Folded)
-	list(text.Text{"yours to mask, with backups and exports: %s", "cabe a você mascarar, com backups e exportações: %s"}, tables)
+	list(bilingual.Text{"yours to mask, with backups and exports: %s", "cabe a você mascarar, com backups e exportações: %s"}, tables)
 	s.leftByErasure(r)
 }
 
 func (s Sheet) leftByErasure(r purge.Erased) {
 	const most = 20
 	if r.UnarchivedSince > 0 {
-		s.Line(text.Text{
+		s.Line(bilingual.Text{
 			"%s newer {effect has|effects have} no archived event. If any may be of these keys, " +
 				"erase again once its event is archived",
 			"%s {efeito mais novo não tem|efeitos mais novos não têm} evento arquivado. Se algum pode ser destas chaves, " +
@@ -61,10 +61,10 @@ func (s Sheet) leftByErasure(r purge.Erased) {
 		}, r.UnarchivedSince)
 	}
 	if len(r.Left)+len(r.Unread) > 0 || r.Unarchived > 0 {
-		s.Line(text.Text{"left for now; settle these, and erase again:", "fica por ora; resolva isto, e apague de novo:"})
+		s.Line(bilingual.Text{"left for now; settle these, and erase again:", "fica por ora; resolva isto, e apague de novo:"})
 	}
 	if r.Unarchived > 0 {
-		s.Line(text.Text{
+		s.Line(bilingual.Text{
 			"  %s {effect has|effects have} no archived event, and may be of these keys: pull or import the events up to now",
 			"  %s {efeito não tem|efeitos não têm} evento arquivado, e {pode|podem} ser destas chaves: leia ou importe os eventos até agora",
 		}, r.Unarchived)
@@ -72,32 +72,32 @@ func (s Sheet) leftByErasure(r purge.Erased) {
 	for _, l := range r.Left[:min(len(r.Left), most)] {
 		switch by := shellword.Quote(l.By); l.Need {
 		case purge.ByEffect:
-			s.Line(text.Text{"  event %s: an effect is still owed: %s", "  evento %s: um efeito ainda é devido: %s"},
+			s.Line(bilingual.Text{"  event %s: an effect is still owed: %s", "  evento %s: um efeito ainda é devido: %s"},
 				l.Event, "reprise review show "+by)
 		case purge.ByReplay:
-			s.Line(text.Text{
+			s.Line(bilingual.Text{
 				"  event %s: finish or cancel a replay that needs it: %s",
 				"  evento %s: termine ou cancele um replay que precisa dele: %s",
 			}, l.Event, "reprise replay show "+by)
 		case purge.ByLive:
-			s.Line(text.Text{
+			s.Line(bilingual.Text{
 				"  event %s: the live consumer %s has not come to it", "  evento %s: o consumidor ao vivo %s não chegou a ele",
 			}, l.Event, l.By)
 		}
 	}
 	for _, m := range r.Unread[:min(len(r.Unread), most)] {
-		s.Line(text.Text{
+		s.Line(bilingual.Text{
 			"  a rejected message has no legible key; retry it, or: %s",
 			"  uma mensagem rejeitada não tem chave legível; tente-a de novo, ou: %s",
 		}, "reprise source dismiss "+shellword.Quote(m.Source)+" "+shellword.Quote(m.Offset)+" --note erased")
 	}
 	if max(len(r.Left), len(r.Unread)) > most {
-		s.Line(text.Text{"  there are more; --json lists all", "  há mais; --json lista tudo"})
+		s.Line(bilingual.Text{"  there are more; --json lists all", "  há mais; --json lista tudo"})
 	}
 }
 
 // contentsOfTables says what each table with personal data holds.
-var contentsOfTables = map[string]text.Text{
+var contentsOfTables = map[string]bilingual.Text{
 	"agenda_disparo":              {"results of schedules", "resultados de agendamentos"},
 	"ao_vivo":                     {"notes of live consumers", "notas de consumidores ao vivo"},
 	"efeito_aplicado":             {"contents and answers of effects", "conteúdos e respostas de efeitos"},

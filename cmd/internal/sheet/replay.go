@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Failures lists events that could not be processed.
@@ -20,14 +21,14 @@ func (s Sheet) Failures(list []record.Failure) error {
 	for i, f := range list {
 		rows[i] = []any{Digits(f.Position), f.EventID, f.OrderID, f.Reason}
 	}
-	return s.Table([]text.Text{
+	return s.Table([]bilingual.Text{
 		text.ColPosition, text.ColEvent, text.ColOrder,
 		{"COULD NOT BE PROCESSED BECAUSE", "NÃO PÔDE SER PROCESSADO PORQUE"},
 	}, rows)
 }
 
 // Differences prints the differences between two configurations.
-func (s Sheet) Differences(label text.Text, moved []record.Difference) {
+func (s Sheet) Differences(label bilingual.Text, moved []record.Difference) {
 	for _, m := range query.OtherValues(moved) {
 		s.Fact(label, AsIs, m)
 	}
@@ -43,34 +44,34 @@ func (s Sheet) Account(r record.Replay, sum record.Summary) {
 	if !r.EffectsOnly() && !s.IsVerbose {
 		s.changedRows(r, sum)
 	} else if !r.EffectsOnly() {
-		s.Fact(text.Text{"orders", "pedidos"}, text.Text{
+		s.Fact(bilingual.Text{"orders", "pedidos"}, bilingual.Text{
 			"%s in the diff, %s changed or new", "%s nas diferenças, %s com mudança ou sem linha antes",
 		}, sum.Orders, sum.Changed)
 	}
 	if sum.Late > 0 {
-		s.Fact(text.Text{"late", "tardios"}, text.Text{
+		s.Fact(bilingual.Text{"late", "tardios"}, bilingual.Text{
 			"%s {event|events} became visible behind a checkpoint and {was|were} processed",
 			"%s {evento apareceu|eventos apareceram} atrás de um checkpoint e {foi processado|foram processados}",
 		}, sum.Late)
 	}
 	if s.IsVerbose && sum.Elapsed > 0 {
-		s.Fact(text.Text{"took", "durou"}, text.Text{"%s (%s events/s)", "%s (%s eventos/s)"}, sum.Elapsed,
+		s.Fact(bilingual.Text{"took", "durou"}, bilingual.Text{"%s (%s events/s)", "%s (%s eventos/s)"}, sum.Elapsed,
 			int64(float64(sum.Read)/sum.Elapsed.Seconds()))
 	}
 	s.Undone(sum)
 }
 
 func (s Sheet) changedRows(r record.Replay, sum record.Summary) {
-	said := text.Text{"%s {order has|orders have} changed", "%s {pedido mudou|pedidos mudaram}"}
+	said := bilingual.Text{"%s {order has|orders have} changed", "%s {pedido mudou|pedidos mudaram}"}
 	if r.Mode == record.Simulate {
-		said = text.Text{"%s {order|orders} would change", "%s {pedido mudaria|pedidos mudariam}"}
+		said = bilingual.Text{"%s {order|orders} would change", "%s {pedido mudaria|pedidos mudariam}"}
 	}
 	if sum.Changed > 0 {
-		s.Fact(labelState, text.Text{"%s: %s", "%s: %s"}, s.Say(said, sum.Changed), "reprise replay diff "+r.ID)
+		s.Fact(labelState, bilingual.Text{"%s: %s", "%s: %s"}, s.Say(said, sum.Changed), "reprise replay diff "+r.ID)
 	}
 }
 
-var labelState = text.Text{"state", "estado"}
+var labelState = bilingual.Text{"state", "estado"}
 
 // unmet says what became of the approved effects that an apply has not met.
 func (s Sheet) unmet(unmet record.Unmet) {
@@ -82,7 +83,7 @@ func (s Sheet) unmet(unmet record.Unmet) {
 		CountOf(unmet.Discarded, "%s discarded", "%s {descartado|descartados}"),
 	}, " + ")
 	if terms != "" && unmet != (record.Unmet{}) {
-		s.Fact(text.Text{"approved", "aprovados"}, text.Text{
+		s.Fact(bilingual.Text{"approved", "aprovados"}, bilingual.Text{
 			"beside those, the plan had %s", "além desses, o plano tinha %s",
 		}, terms)
 	}
@@ -91,7 +92,7 @@ func (s Sheet) unmet(unmet record.Unmet) {
 // Undone prints what a replay could not do.
 func (s Sheet) Undone(sum record.Summary) {
 	if sum.GapCount > 0 {
-		s.Fact(text.Text{"gaps", "lacunas"}, text.Text{
+		s.Fact(bilingual.Text{"gaps", "lacunas"}, bilingual.Text{
 			"%s {position is|positions are} not in the archive: %s", "%s {posição não está|posições não estão} no arquivo: %s",
 		}, sum.GapCount, gapText(sum.Gaps, sum.GapCount))
 	}
@@ -99,7 +100,7 @@ func (s Sheet) Undone(sum record.Summary) {
 		s.Fact(text.LabelPositions, text.AccountGapsFrom, Digits(*sum.GapsFrom))
 	}
 	for _, m := range message.WithoutImplied(sum.Missing) {
-		s.Fact(text.Text{"missing", "falta"}, AsIs, m)
+		s.Fact(bilingual.Text{"missing", "falta"}, AsIs, m)
 	}
 }
 
@@ -108,12 +109,12 @@ func (s Sheet) Counters(r record.Replay, c record.Counters) {
 	writesState := r.Mode != record.Simulate && !r.EffectsOnly()
 	read, fates := facts.OfReplayEvents(r, c, writesState)
 	if isPlain := read == 0 || (!writesState && read == c.Written+c.Unchanged); isPlain && !s.IsVerbose {
-		s.Fact(text.LabelEvents, text.Text{"%s read", "%s {lido|lidos}"}, read)
+		s.Fact(text.LabelEvents, bilingual.Text{"%s read", "%s {lido|lidos}"}, read)
 	} else {
-		s.Fact(text.LabelEvents, text.Text{"%s read = %s", "%s {lido|lidos} = %s"}, read, s.addends(inSentences(fates)))
+		s.Fact(text.LabelEvents, bilingual.Text{"%s read = %s", "%s {lido|lidos} = %s"}, read, s.addends(inSentences(fates)))
 	}
 	if c.OtherMode > 0 {
-		s.Fact(text.Text{"cents", "centavos"}, text.Text{
+		s.Fact(bilingual.Text{"cents", "centavos"}, bilingual.Text{
 			"%s {event gives|events give} another value in the other arithmetic (IEEE against exact)",
 			"%s {evento dá|eventos dão} outro valor na outra aritmética (IEEE contra exata)",
 		}, c.OtherMode)
@@ -121,10 +122,10 @@ func (s Sheet) Counters(r record.Replay, c record.Counters) {
 	for _, kind := range Kinds(c) {
 		e := c.Effects[kind]
 		if outcomes := s.effectOutcomes(r, e); outcomes != "" {
-			s.Fact(text.Text{"effects", "efeitos"}, text.Text{"%s: %s", "%s: %s"}, kind, outcomes)
+			s.Fact(bilingual.Text{"effects", "efeitos"}, bilingual.Text{"%s: %s", "%s: %s"}, kind, outcomes)
 		}
 		if e.Unsure > 0 {
-			s.Under(text.Text{
+			s.Under(bilingual.Text{
 				"%s may have been sent with another value", "%s {pode ter sido enviado|podem ter sido enviados} com outro valor",
 			}, e.Unsure)
 		}
@@ -135,16 +136,16 @@ func (s Sheet) Counters(r record.Replay, c record.Counters) {
 
 func (s Sheet) counterWarnings(c record.Counters) {
 	for _, warning := range c.OrderWarnings() {
-		s.Fact(text.Text{"warning", "aviso"}, AsIs, warning)
+		s.Fact(bilingual.Text{"warning", "aviso"}, AsIs, warning)
 	}
 	for _, kind := range slices.Sorted(maps.Keys(c.Orphans)) {
-		s.Fact(text.Text{"warning", "aviso"}, AsIs, message.Orphans(kind, c.Orphans[kind]))
+		s.Fact(bilingual.Text{"warning", "aviso"}, AsIs, message.Orphans(kind, c.Orphans[kind]))
 	}
 }
 
 func (s Sheet) unknownContent(n int64) {
 	if n > 0 {
-		s.Under(text.Text{
+		s.Under(bilingual.Text{
 			"sent with unknown content, so neither compared nor corrected: %s",
 			"enviados com conteúdo desconhecido, e por isso nem comparados nem corrigidos: %s",
 		}, n)
@@ -155,7 +156,7 @@ func (s Sheet) unknownContent(n int64) {
 func (s Sheet) Scope(scope record.Scope) string {
 	conditions := facts.OfScope(scope, s.Voice())
 	if s.IsVerbose && scope.From != nil && scope.To != nil {
-		conditions[0] += s.Say(text.Text{" (UTC %s to %s)", " (UTC %s a %s)"}, scope.From.UTC().Format(time.RFC3339),
+		conditions[0] += s.Say(bilingual.Text{" (UTC %s to %s)", " (UTC %s a %s)"}, scope.From.UTC().Format(time.RFC3339),
 			scope.To.UTC().Format(time.RFC3339))
 	}
 	return text.CleanLine(strings.Join(conditions, "; "))
@@ -172,7 +173,7 @@ func (s Sheet) Done(apply record.Replay) bool {
 	}
 	var said []string
 	if sum.Changed > 0 {
-		said = append(said, s.Say(text.Text{"%s {order has|orders have} changed", "%s {pedido mudou|pedidos mudaram}"}, sum.Changed))
+		said = append(said, s.Say(bilingual.Text{"%s {order has|orders have} changed", "%s {pedido mudou|pedidos mudaram}"}, sum.Changed))
 	}
 	for _, kind := range Kinds(sum.Counters) {
 		if applied := sum.Effects[kind].Applied; applied > 0 {
@@ -180,7 +181,7 @@ func (s Sheet) Done(apply record.Replay) bool {
 		}
 	}
 	if len(said) > 0 {
-		s.Fact(text.Text{"done", "feito"}, AsIs, strings.Join(said, "; "))
+		s.Fact(bilingual.Text{"done", "feito"}, AsIs, strings.Join(said, "; "))
 		s.counterWarnings(sum.Counters)
 	}
 	return len(said) > 0
@@ -193,6 +194,6 @@ func (s Sheet) Remedies(r record.Replay) {
 		return
 	}
 	for _, finding := range status.OfReplay(r, query.Undecided{}) {
-		s.facts(text.Text{"next", "a seguir"}, finding.Details)
+		s.facts(bilingual.Text{"next", "a seguir"}, finding.Details)
 	}
 }

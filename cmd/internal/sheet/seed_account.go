@@ -8,42 +8,43 @@ import (
 
 	"reprise.dev/reprise/batch/exports/seed"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // seedRow prints a line of a seed's report, with a count or nothing in its margin.
-func (s Sheet) seedRow(margin string, what text.Text, args ...any) {
+func (s Sheet) seedRow(margin string, what bilingual.Text, args ...any) {
 	fmt.Fprintf(s.Writer, "%12s  %s\n", margin, s.Say(what, args...))
 }
 
 // printAccount prints what a log covers, and what is left over on either side.
 func (s Sheet) printAccount(kind string, account seed.Account) {
-	s.Line(text.Text{"the log of %s has messages from %s to %s:", "o log de %s tem mensagens de %s a %s:"},
+	s.Line(bilingual.Text{"the log of %s has messages from %s to %s:", "o log de %s tem mensagens de %s a %s:"},
 		kind, account.First, account.Last)
 	for _, gap := range account.Gaps {
-		s.seedRow("", text.Text{"none from %s to %s", "nenhuma de %s a %s"}, gap.From, gap.To)
+		s.seedRow("", bilingual.Text{"none from %s to %s", "nenhuma de %s a %s"}, gap.From, gap.To)
 	}
-	s.seedRow(s.Int(account.Matched), text.Text{"matched", "com correspondência"})
+	s.seedRow(s.Int(account.Matched), bilingual.Text{"matched", "com correspondência"})
 	if account.Failed > 0 {
-		s.seedRow(s.Int(account.Failed), text.Text{"failed, and count as not sent", "falharam, e contam como não enviadas"})
+		s.seedRow(s.Int(account.Failed), bilingual.Text{"failed, and count as not sent", "falharam, e contam como não enviadas"})
 	}
 	if account.OfSkipped > 0 {
-		s.seedRow(s.Int(account.OfSkipped), text.Text{"of rows that a read has skipped", "de linhas que uma leitura pulou"})
+		s.seedRow(s.Int(account.OfSkipped), bilingual.Text{"of rows that a read has skipped", "de linhas que uma leitura pulou"})
 	}
 	if s.Shows(account.WithoutEffect) {
-		s.seedRow(s.Int(account.WithoutEffect), text.Text{"messages without an effect", "mensagens sem efeito"})
+		s.seedRow(s.Int(account.WithoutEffect), bilingual.Text{"messages without an effect", "mensagens sem efeito"})
 	}
 	if s.Shows(account.WithoutMessage) {
-		s.seedRow(s.Int(account.WithoutMessage), text.Text{"effects without a message", "efeitos sem mensagem"})
+		s.seedRow(s.Int(account.WithoutMessage), bilingual.Text{"effects without a message", "efeitos sem mensagem"})
 	}
 	if len(account.Closest) > 0 {
-		s.seedRow("", text.Text{"the closest of those, effect beside message:", "os mais próximos, efeito ao lado da mensagem:"})
+		s.seedRow("", bilingual.Text{"the closest of those, effect beside message:", "os mais próximos, efeito ao lado da mensagem:"})
 		s.printPairs(account.Closest...)
 	}
 	if pair := account.OtherUnit; pair != nil {
-		s.seedRow("", text.Text{"an amount, as wanted and as told:", "um valor, como é desejado e como foi dito:"})
+		s.seedRow("", bilingual.Text{"an amount, as wanted and as told:", "um valor, como é desejado e como foi dito:"})
 		s.printPairs(*pair)
 	} else if pair := account.ToldOtherwise; pair != nil {
-		s.seedRow("", text.Text{"no message says what is wanted, for example:", "nenhuma mensagem diz o desejado, por exemplo:"})
+		s.seedRow("", bilingual.Text{"no message says what is wanted, for example:", "nenhuma mensagem diz o desejado, por exemplo:"})
 		s.printPairs(*pair)
 	}
 }
@@ -56,14 +57,14 @@ func (s Sheet) printPairs(pairs ...seed.Pair) {
 		fmt.Fprintf(s.Writer, "    %-*s | %s\n", widthOfSide+2, text.CleanLine(wanted), text.CleanLine(found))
 	}
 	for _, pair := range pairs {
-		s.Line(text.Text{})
-		beside(pair.Key, s.Say(text.Text{"%s line %s", "%s linha %s"}, pair.Line.File, Digits(pair.Line.Line)))
+		s.Line(bilingual.Text{})
+		beside(pair.Key, s.Say(bilingual.Text{"%s line %s", "%s linha %s"}, pair.Line.File, Digits(pair.Line.Line)))
 		beside(s.Value(pair.At), s.Value(pair.Line.At))
 		for _, column := range slices.Sorted(maps.Keys(pair.Values)) {
 			beside(whereDifferent([]rune(pair.Values[column]), []rune(pair.Line.Values[column])))
 		}
 	}
-	s.Line(text.Text{})
+	s.Line(bilingual.Text{})
 }
 
 // whereDifferent cuts two long texts to the place at which they part, such as a footer at the end of one.
@@ -91,30 +92,30 @@ func whereDifferent(wanted, found []rune) (string, string) {
 
 // ExportDoubts returns why some files may lack messages that have left. Only a person can say whether they do.
 func (s Sheet) ExportDoubts(report seed.Report) (doubts []string) {
-	add := func(isOpen bool, what text.Text, args ...any) {
+	add := func(isOpen bool, what bilingual.Text, args ...any) {
 		if isOpen {
 			doubts = append(doubts, s.Say(what, args...))
 		}
 	}
-	add(report.Unended != "", text.Text{
+	add(report.Unended != "", bilingual.Text{
 		"%s has a next page, and no file is the empty page with which such a list ends",
 		"%s tem uma próxima página, e nenhum arquivo é a página vazia com que uma lista dessas termina",
 	}, report.Unended)
 	for _, kind := range slices.Sorted(maps.Keys(report.Logs)) {
 		account := report.Logs[kind].Account
-		add(account.Before > 0, text.Text{
+		add(account.Before > 0, bilingual.Text{
 			"%s {effect|effects} without a message may have left before %s, where the log of %s begins",
 			"%s {efeito sem mensagem pode|efeitos sem mensagem podem} ter saído antes de %s, onde o log de %s começa",
 		}, account.Before, account.First, kind)
-		add(account.After > 0, text.Text{
+		add(account.After > 0, bilingual.Text{
 			"%s {effect|effects} without a message may have left after %s, where the log of %s ends",
 			"%s {efeito sem mensagem pode|efeitos sem mensagem podem} ter saído depois de %s, onde o log de %s termina",
 		}, account.After, account.Last, kind)
-		add(account.InGaps > 0, text.Text{
+		add(account.InGaps > 0, bilingual.Text{
 			"%s {effect|effects} without a message {falls|fall} into gaps of the log of %s: an outage, or a missing page",
 			"%s {efeito sem mensagem cai|efeitos sem mensagem caem} em lacunas do log de %s: uma pane, ou uma página que falta",
 		}, account.InGaps, kind)
-		add(account.WithoutMessage > 0 && account.WithoutEffect > 0, text.Text{
+		add(account.WithoutMessage > 0 && account.WithoutEffect > 0, bilingual.Text{
 			"the log of %s leaves %s {effect|effects} without a message and %s {message|messages} without an effect, which " +
 				"may belong together",
 			"o log de %s deixa %s {efeito|efeitos} sem mensagem e %s {mensagem|mensagens} sem efeito, que podem se corresponder",
@@ -127,7 +128,7 @@ func (s Sheet) ExportDoubts(report seed.Report) (doubts []string) {
 func (s Sheet) ResendDoubts(report seed.Report) (doubts []string) {
 	for _, kind := range slices.Sorted(maps.Keys(report.Logs)) {
 		if released := report.Logs[kind].Account.Released; released > 0 {
-			doubts = append(doubts, s.Say(text.Text{
+			doubts = append(doubts, s.Say(bilingual.Text{
 				`%s {effect waits|effects wait} to be sent again, although the log of %s has a message that may be {its|their} ` +
 					`own; "reprise review undo" takes a resend back`,
 				`%s {efeito espera|efeitos esperam} um novo envio, embora o log de %s tenha uma mensagem que pode ser {dele|deles}; ` +
@@ -143,14 +144,14 @@ func (s Sheet) ToldWarnings(report seed.Report) (warnings []string) {
 	for _, kind := range slices.Sorted(maps.Keys(report.Logs)) {
 		switch account := report.Logs[kind].Account; {
 		case account.OtherUnit != nil:
-			warnings = append(warnings, s.Say(text.Text{
+			warnings = append(warnings, s.Say(bilingual.Text{
 				"the log of %s may have its amounts in another unit, so that a correction would pay them again; if so, " +
 					"convert them with a mapping's program, or take them out of told",
 				"o log de %s pode ter os valores em outra unidade, e uma correção os pagaria de novo; nesse caso, " +
 					"converta-os com o programa de um mapeamento, ou tire-os de told",
 			}, kind))
 		case account.ToldOtherwise != nil:
-			warnings = append(warnings, s.Say(text.Text{
+			warnings = append(warnings, s.Say(bilingual.Text{
 				"every matched message of %s counts as wrong; if only the export has changed the texts, take them out of told",
 				"toda mensagem correspondente de %s conta como errada; se só a exportação mudou os textos, tire-os de told",
 			}, kind))
@@ -164,7 +165,7 @@ func (s Sheet) OtherAmounts(log *seed.LogReport) string {
 	const mostLines = 5
 	var lines []string
 	for _, found := range log.FirstOtherAmounts[:min(len(log.FirstOtherAmounts), mostLines)] {
-		lines = append(lines, s.Say(text.Text{"%s line %s (%s)", "%s linha %s (%s)"},
+		lines = append(lines, s.Say(bilingual.Text{"%s line %s (%s)", "%s linha %s (%s)"},
 			filepath.Base(found.File), Digits(found.Line), text.CleanLine(found.Amounts)))
 	}
 	return SomeKeys(lines, log.OtherAmounts)
@@ -173,14 +174,14 @@ func (s Sheet) OtherAmounts(log *seed.LogReport) string {
 // LineWarnings returns why some lines that count as sent may not be. A repair has its doubts for that.
 func (s Sheet) LineWarnings(report seed.Report) (warnings []string) {
 	for _, column := range report.Failing {
-		warnings = append(warnings, s.Say(text.Text{
+		warnings = append(warnings, s.Say(bilingual.Text{
 			"some lines may have failed or be payments, and count as sent: %s. Name those with --not-sent COLUMN=VALUE",
 			"algumas linhas podem ter falhado ou ser pagamentos, e contam como enviadas: %s. Indique-as com --not-sent COLUNA=VALOR",
 		}, column.Counts()))
 	}
 	for _, kind := range slices.Sorted(maps.Keys(report.Logs)) {
 		if log := report.Logs[kind]; log.OtherAmounts > 0 {
-			warnings = append(warnings, s.Say(text.Text{
+			warnings = append(warnings, s.Say(bilingual.Text{
 				"some lines have other amounts than their effects of %s, and count as sent: %s",
 				"algumas linhas têm valores diferentes dos de seus efeitos de %s, e contam como enviadas: %s",
 			}, kind, s.OtherAmounts(log)))
@@ -205,19 +206,19 @@ const ResendFailedLater = `reprise review resend --all --reason "failed later" -
 // printLateFailures prints the effects that failed lines put in review.
 func (s Sheet) printLateFailures(report seed.Report) {
 	if report.Contradicted > 0 {
-		s.seedRow(s.Int(report.Contradicted), text.Text{
+		s.seedRow(s.Int(report.Contradicted), bilingual.Text{
 			"effects have a failed line after a sent one: uncertain, for a person to decide",
 			"efeitos têm uma linha com falha depois de uma enviada: incertos, para uma pessoa decidir",
 		})
 	}
 	if report.MayHaveFailed > 0 {
-		s.seedRow(s.Int(report.MayHaveFailed), text.Text{
+		s.seedRow(s.Int(report.MayHaveFailed), bilingual.Text{
 			"effects may have failed, or were made up for since: for a reviewer, with reprise review list",
 			"efeitos podem ter falhado, ou já foram compensados: para um revisor, com reprise review list",
 		})
 	}
 	if report.FailedLater > 0 {
-		s.seedRow(s.Int(report.FailedLater), text.Text{
+		s.seedRow(s.Int(report.FailedLater), bilingual.Text{
 			"effects were done, and have failed since: a reviewer can resend them",
 			"efeitos estavam concluídos, e falharam depois: um revisor pode reenviá-los",
 		})
@@ -228,7 +229,7 @@ func (s Sheet) printLateFailures(report seed.Report) {
 }
 
 // BackInReview takes the number of effects that a provider's list has put before a reviewer again.
-var BackInReview = text.Text{
+var BackInReview = bilingual.Text{
 	"%s {effect is|effects are} in review as \"may have failed\": the list shows a failure, or a later line that may make up for one.",
 	"%s {efeito está|efeitos estão} em revisão como \"pode ter falhado\": a lista mostra uma falha, ou uma linha posterior que pode compensá-la.",
 }

@@ -11,7 +11,6 @@ import (
 	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/exports/exportfile"
 	"reprise.dev/reprise/batch/exports/seed"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -77,7 +76,7 @@ func (s Sheet) SeedAsking(ctx context.Context, o *seed.Options, run func() (seed
 			return seed.Report{}, exit.AsUsage(bilingual.Errorf("a pipe cannot be read twice: repeat the command with %s",
 				"um pipe não pode ser lido duas vezes: repita o comando com %s", flags))
 		}
-		s.Line(text.Text{"To answer so in advance, add: %s", "Para responder assim de antemão, acrescente: %s"}, flags)
+		s.Line(bilingual.Text{"To answer so in advance, add: %s", "Para responder assim de antemão, acrescente: %s"}, flags)
 		o.Meanings.Sent = slices.Concat(o.Meanings.Sent, answers.Sent)
 		o.Meanings.NotSent = slices.Concat(o.Meanings.NotSent, answers.NotSent)
 	}
@@ -92,11 +91,11 @@ func canReadAgain(files []string) bool {
 
 // askColumn asks what the values of a column mean, and adds that to the answers.
 func (s Sheet) askColumn(ctx context.Context, u exportfile.UnclearColumn, answers *exportfile.Meanings) error {
-	s.Line(text.Text{
+	s.Line(bilingual.Text{
 		"A column may show that some effects were not sent: %s",
 		"Uma coluna pode mostrar que alguns efeitos não foram enviados: %s",
 	}, u.Counts())
-	allSent, err := s.Decides(ctx, s.Say(text.Text{"Were all these lines sent?", "Todas essas linhas foram enviadas?"}))
+	allSent, err := s.Decides(ctx, s.Say(bilingual.Text{"Were all these lines sent?", "Todas essas linhas foram enviadas?"}))
 	if err != nil || allSent {
 		answers.Sent = append(answers.Sent, u.Pair("*"))
 		return err
@@ -104,7 +103,7 @@ func (s Sheet) askColumn(ctx context.Context, u exportfile.UnclearColumn, answer
 	for _, v := range u.Values {
 		isSent := false
 		if len(u.Values) > 1 {
-			isSent, err = s.Decides(ctx, s.Say(text.Text{`Does "%s" mean sent?`, `"%s" significa enviado?`}, u.Pair(v.Value)))
+			isSent, err = s.Decides(ctx, s.Say(bilingual.Text{`Does "%s" mean sent?`, `"%s" significa enviado?`}, u.Pair(v.Value)))
 		}
 		switch {
 		case err != nil:
@@ -122,7 +121,7 @@ func (s Sheet) askColumn(ctx context.Context, u exportfile.UnclearColumn, answer
 // other repeats them.
 func (s Sheet) Decides(ctx context.Context, question string) (bool, error) {
 	for {
-		answer, err := s.Ask(ctx, text.Text{question + " (y/n)", question + " (s/n)"}, "")
+		answer, err := s.Ask(ctx, bilingual.Text{question + " (y/n)", question + " (s/n)"}, "")
 		switch answer = strings.ToLower(answer); {
 		case err != nil:
 			return false, err

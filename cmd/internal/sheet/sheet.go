@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Sheet prints results in the reader's language. Its formats only use %s: the sheet formats numbers, times and stored
@@ -27,22 +28,22 @@ type Sheet struct {
 }
 
 // Line prints a line.
-func (s Sheet) Line(format text.Text, args ...any) {
+func (s Sheet) Line(format bilingual.Text, args ...any) {
 	fmt.Fprintln(s.Writer, s.fitted(s.Say(format, args...)))
 }
 
 // Fact prints a line with a label.
-func (s Sheet) Fact(label, format text.Text, args ...any) {
+func (s Sheet) Fact(label, format bilingual.Text, args ...any) {
 	fmt.Fprintln(s.Writer, s.hanging(s.Indent+text.Pad(s.S(label), LabelWidth)+" ", s.Say(format, args...)))
 }
 
 // Under prints a line below a fact, without a label.
-func (s Sheet) Under(format text.Text, args ...any) { s.Fact(text.Text{}, format, args...) }
+func (s Sheet) Under(format bilingual.Text, args ...any) { s.Fact(bilingual.Text{}, format, args...) }
 
 const LabelWidth = 9
 
 // AsIs prints a plain value.
-var AsIs = text.Text{"%s", "%s"}
+var AsIs = bilingual.Text{"%s", "%s"}
 
 // In returns the sheet for times of another zone.
 func (s Sheet) In(zone *time.Location) Sheet {
@@ -52,7 +53,7 @@ func (s Sheet) In(zone *time.Location) Sheet {
 	return s
 }
 
-func (s Sheet) Say(format text.Text, args ...any) string {
+func (s Sheet) Say(format bilingual.Text, args ...any) string {
 	said := make([]any, len(args))
 	for i, arg := range args {
 		said[i] = s.Value(arg)
@@ -81,7 +82,7 @@ func (s Sheet) Value(v any) string {
 			return s.Word(string(v))
 		}
 		return text.CleanLine(string(v))
-	case text.Text:
+	case bilingual.Text:
 		return s.S(v)
 	case int:
 		return s.Int(int64(v))
@@ -128,7 +129,7 @@ func (s Sheet) Value(v any) string {
 }
 
 // Table prints aligned columns with titles. Positions, and columns without any value, appear only under --verbose.
-func (s Sheet) Table(titles []text.Text, rows [][]any) error {
+func (s Sheet) Table(titles []bilingual.Text, rows [][]any) error {
 	lines := make([][]string, len(rows)+1)
 	for column, title := range titles {
 		cells := []string{s.S(title)}

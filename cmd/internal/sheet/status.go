@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/screen/overview"
 )
 
@@ -48,7 +49,7 @@ func (s Sheet) PrintStatus(night status.Status) {
 	if night.Still() {
 		fmt.Fprintf(s.Writer, "  %s\n", s.S(text.OverviewPlanned))
 	} else if night.Passes != nil {
-		fmt.Fprintf(s.Writer, "  %s\n", s.S(text.Text{
+		fmt.Fprintf(s.Writer, "  %s\n", s.S(bilingual.Text{
 			"by passes: the last at %s, the next by %s", "por passadas: a última em %s, a próxima até %s",
 		}, s.Short(night.Passes.Last.Truncate(time.Minute)), s.Short(night.Passes.Next.Truncate(time.Minute))))
 	}

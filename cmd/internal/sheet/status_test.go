@@ -18,7 +18,7 @@ func TestStatus_ReasonOnce(t *testing.T) {
 	waits := status.Finding{Kind: status.Waits, Subject: r.ID, What: message.About(message.Text(r.ID), r.Waiting)}
 	for _, needs := range [][]status.Finding{nil, {waits}} {
 		var out strings.Builder
-		Sheet{Printer: text.NewPrinter(text.English, time.UTC), Writer: &out}.
+		Sheet{Printer: text.NewPrinter(message.English, time.UTC), Writer: &out}.
 			PrintStatus(status.Status{Needs: needs, Active: []status.Activity{{Replay: r}}})
 		if strings.Count(out.String(), "no running host") != 1 {
 			t.Errorf("\n%s", &out)
@@ -28,7 +28,7 @@ func TestStatus_ReasonOnce(t *testing.T) {
 
 func TestCommand_NamesItsReasonAsListsDo(t *testing.T) {
 	t.Parallel()
-	out := Sheet{Printer: text.NewPrinter(text.English, time.UTC)}
+	out := Sheet{Printer: text.NewPrinter(message.English, time.UTC)}
 	for stored, want := range map[string]string{
 		"reprise effects --reason excluido --all": "reprise effects --reason 'left out' --all",
 		"reprise effects --reason no-such-seller": "reprise effects --reason no-such-seller",

@@ -10,8 +10,8 @@ import (
 	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // EffectSums adds up the numbers in the contents of the listed effects, by their kinds.
@@ -29,7 +29,7 @@ func (sums EffectSums) Add(effectKey, eventKey string, content json.RawMessage) 
 func (s Sheet) PrintSums(sums EffectSums, rules map[string]record.Rule) {
 	for _, kind := range slices.Sorted(maps.Keys(sums)) {
 		if totals := s.SumsByCurrency(facts.SumsOf(sums[kind].Sums())); totals != "" && record.Corrections(rules)[kind] == "" {
-			s.Line(text.Text{"sum of the listed %s: %s", "soma dos %s listados: %s"}, kind, totals)
+			s.Line(bilingual.Text{"sum of the listed %s: %s", "soma dos %s listados: %s"}, kind, totals)
 		}
 	}
 }

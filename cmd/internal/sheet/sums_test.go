@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 )
@@ -17,7 +18,7 @@ func TestEffectSums(t *testing.T) {
 	sums.Add("b:fix~1", "8", []byte(`{"cents": 5}`))
 	sums.Add("c:mail", "9", []byte(`[1, 2]`))
 	var out strings.Builder
-	Sheet{Printer: text.NewPrinter(text.English, time.UTC), Writer: &out}.
+	Sheet{Printer: text.NewPrinter(message.English, time.UTC), Writer: &out}.
 		PrintSums(sums, map[string]record.Rule{"refund": {Correction: "fix"}})
 	if want := "sum of the listed refund: cents 9,007,199,254,740,992; tax 0.3\n"; out.String() != want {
 		t.Errorf("got %q, want %q", &out, want)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/theme"
 )
@@ -53,7 +54,7 @@ func TestSpark(t *testing.T) {
 }
 
 func TestHistogram(t *testing.T) {
-	p := text.NewPrinter(text.English, nil)
+	p := text.NewPrinter(message.English, nil)
 	buckets := []Bucket{
 		{Label: "a", Value: 1},
 		{Label: "bb", Value: 1000},

@@ -9,6 +9,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 	"github.com/charmbracelet/x/ansi"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/keys"
 	"reprise.dev/reprise/tui/layout"
@@ -18,7 +19,7 @@ import (
 type ran struct{ values Values }
 
 func build(spec Spec, outcome error) *Form {
-	p := text.NewPrinter(text.English, nil)
+	p := text.NewPrinter(message.English, nil)
 	if spec.Do == nil {
 		spec.Do = func(v Values) (func() (tea.Msg, error), string) {
 			return func() (tea.Msg, error) { return ran{v}, outcome }, ""

@@ -8,6 +8,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 	"github.com/charmbracelet/x/ansi"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/modal"
@@ -61,7 +62,7 @@ func TestBox_Straight(t *testing.T) {
 
 // dialog asks for a name and does something dangerous.
 func dialog(did *int) modal.Modal {
-	p := text.NewPrinter(text.English, nil)
+	p := text.NewPrinter(message.English, nil)
 	return form.New(form.Spec{
 		Title: "Remove a thing for good?", Submit: "Remove", Danger: true,
 		Body: func(_ form.Values, w int) layout.Block {

@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/screen/action"
@@ -34,9 +35,9 @@ func bindings(e *screen.Env, r status.Repair) []binding {
 	current := r.Current()
 	isUnderWay := current.State == record.Running || current.State == record.Queued
 	review := k.ToEffects
-	review.SetHelp(review.Help().Key, e.S(text.Text{"its review", "a revisão dele"}))
+	review.SetHelp(review.Help().Key, e.S(bilingual.Text{"its review", "a revisão dele"}))
 	decide := k.Revert
-	decide.SetHelp(decide.Help().Key, e.S(text.Text{"go on or undo", "seguir ou desfazer"}))
+	decide.SetHelp(decide.Help().Key, e.S(bilingual.Text{"go on or undo", "seguir ou desfazer"}))
 	return []binding{
 		{"pause", k.Pause, isUnderWay},
 		{"resume", k.Resume, current.State == record.Paused},
@@ -80,10 +81,10 @@ func Act(e *screen.Env, actions Actions, r status.Repair, command string) (cmd t
 	case command == "revert" && !runsCommands:
 		return action.Revert(e, actions, current), true
 	case !all[at].works:
-		said := text.Text{"Not now. Repair %s: %s.", "Agora não. Reparo %s: %s."}
+		said := bilingual.Text{"Not now. Repair %s: %s.", "Agora não. Reparo %s: %s."}
 		return e.Tell(toast.Warn, said, text.Clean(r.Name), e.RepairState(r.State)), true
 	case command == "revert":
-		about := e.S(text.Text{"Repair %s: %s.", "Reparo %s: %s."}, text.Clean(r.Name), e.RepairState(r.State))
+		about := e.S(bilingual.Text{"Repair %s: %s.", "Reparo %s: %s."}, text.Clean(r.Name), e.RepairState(r.State))
 		return action.Decide(e, commander, about, remedy.OfRepairFile(r.Name, false)), true
 	case command == "pause":
 		return action.Pause(e, actions, current), true
@@ -107,7 +108,7 @@ func cancellable(r status.Repair) []record.Replay {
 	}
 	return slices.DeleteFunc(slices.Clone(r.Replays), func(inner record.Replay) bool {
 		return inner.State == record.Done || inner.State == record.Cancelled ||
-			screen.NothingOwed(inner) != (text.Text{})
+			screen.NothingOwed(inner) != (bilingual.Text{})
 	})
 }
 

@@ -8,12 +8,13 @@ import (
 	"reprise.dev/reprise/batch/query/account"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/table"
 )
 
 // outcomeWords has the words for what has become of a row's step, and for the row's standing in the account. An
 // unknown one is shown as it is stored.
-var outcomeWords = map[string]text.Text{
+var outcomeWords = map[string]bilingual.Text{
 	"done": {"done", "feito"}, "uncertain": {"uncertain", "incerto"}, "refused": {"refused", "recusado"},
 	"given-up": {"given up", "descartado"}, "discarded": {"given up", "descartado"}, "undone": {"undone", "desfeito"},
 	"unended": {"to be sent", "a enviar"}, "unsent": {"to be sent", "a enviar"}, "in-flight": {"to be sent", "a enviar"},
@@ -63,7 +64,7 @@ func (m *Model) fitRowColumns() {
 			Grow: 1, Max: 24, Keep: i,
 		})
 	}
-	m.rowTable.Columns = append(m.rowTable.Columns, table.Column{Title: m.env.S(text.Text{"ACCOUNT", "CONTA"}), Width: 14, Grow: 1, Max: 20})
+	m.rowTable.Columns = append(m.rowTable.Columns, table.Column{Title: m.env.S(bilingual.Text{"ACCOUNT", "CONTA"}), Width: 14, Grow: 1, Max: 20})
 }
 
 type plannedRows struct{ *Model }

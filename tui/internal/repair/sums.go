@@ -6,6 +6,7 @@ import (
 	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/internal/history"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
@@ -14,12 +15,12 @@ import (
 // sumLines gives each member of a step's sums a line of its own, beside what the sums are of.
 func sumLines(e *screen.Env, step status.RepairStep, w int) (lines layout.Block) {
 	for _, part := range []struct {
-		label text.Text
+		label bilingual.Text
 		sums  facts.Sums
 	}{
-		{text.Text{"done, as planned:", "feito, como planejado:"}, step.Sums},
-		{text.Text{"sent as:", "enviado como:"}, step.RequestsDone},
-		{text.Text{"requests of the last plan:", "chamadas do último plano:"}, step.RequestsToDo},
+		{bilingual.Text{"done, as planned:", "feito, como planejado:"}, step.Sums},
+		{bilingual.Text{"sent as:", "enviado como:"}, step.RequestsDone},
+		{bilingual.Text{"requests of the last plan:", "chamadas do último plano:"}, step.RequestsToDo},
 	} {
 		label := e.S(part.label) + " "
 		for _, amounts := range amountsByMember(e, part.sums) {

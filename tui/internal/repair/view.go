@@ -7,6 +7,7 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
@@ -14,7 +15,7 @@ import (
 	"reprise.dev/reprise/tui/theme"
 )
 
-var partNames = map[part]text.Text{
+var partNames = map[part]bilingual.Text{
 	accountPart: {"account", "conta"}, rowsPart: {"rows", "linhas"}, replaysPart: {"inner replays", "replays internos"},
 }
 
@@ -45,7 +46,7 @@ func StateOf(e *screen.Env, r status.Repair) (symbol, word string, style theme.S
 
 // Size says how many rows a repair has.
 func Size(e *screen.Env, r status.Repair) string {
-	return e.S(text.Text{"%s planned {row|rows}", "%s {linha planejada|linhas planejadas}"}, e.Int(r.Rows))
+	return e.S(bilingual.Text{"%s planned {row|rows}", "%s {linha planejada|linhas planejadas}"}, e.Int(r.Rows))
 }
 
 // Account shows what needs a person, the commands that go on, and each step.
@@ -67,14 +68,14 @@ func Account(e *screen.Env, r status.Repair, w int) (out layout.Block) {
 		facts.Add(text.LabelThrottle, e.Throttle(current.Throttle))
 	}
 	for i, command := range r.Commands {
-		label := text.Text{"next", "a seguir"}
+		label := bilingual.Text{"next", "a seguir"}
 		if i > 0 {
-			label = text.Text{"then", "depois"}
+			label = bilingual.Text{"then", "depois"}
 		}
 		facts.Add(label, text.CleanLine(command), t.Accent)
 	}
 	out = append(out, facts.Block(w)...)
-	out = append(out, e.Section(e.S(text.Text{"Steps", "Passos"}), "", w))
+	out = append(out, e.Section(e.S(bilingual.Text{"Steps", "Passos"}), "", w))
 	names := 0
 	for _, step := range r.Steps {
 		names = min(max(names, text.Width(step.Name)), w/3)
@@ -96,7 +97,7 @@ func stepLines(e *screen.Env, step status.RepairStep, names, w int) layout.Block
 	head := t.Bold.Render(text.Pad(text.Clean(step.Name), names)) + "  "
 	if step.Planned > 0 {
 		const labelWidth = 22
-		label := e.S(text.Text{"%s of %s", "%s de %s"}, e.Int(step.Ended()), e.Int(step.Planned))
+		label := e.S(bilingual.Text{"%s of %s", "%s de %s"}, e.Int(step.Ended()), e.Int(step.Planned))
 		if step.MayGrow {
 			label += "+"
 		}
@@ -105,7 +106,7 @@ func stepLines(e *screen.Env, step status.RepairStep, names, w int) layout.Block
 	}
 	said := e.StepOutcomes(step)
 	if step.Per != "" {
-		said = e.S(text.Text{"one for each %s: %s", "um para cada %s: %s"}, text.Clean(step.Per), said)
+		said = e.S(bilingual.Text{"one for each %s: %s", "um para cada %s: %s"}, text.Clean(step.Per), said)
 	}
 	lines := layout.Block{text.Truncate(head, w)}
 	room := max(w-names-2, 1)
@@ -127,11 +128,11 @@ func (m *Model) View(w, h int) layout.Block {
 	switch m.shown {
 	case rowsPart:
 		place := screen.Place(e, m.rowTable.Index(), len(m.rows.Rows()), query.Count{Rows: r.Rows}, m.rows)
-		title := text.Text{"Rows; those of groups and the account are as of the last run", "Linhas; grupos e conta são da última execução"}
+		title := bilingual.Text{"Rows; those of groups and the account are as of the last run", "Linhas; grupos e conta são da última execução"}
 		out = append(out, e.Section(e.S(title), place, w))
 		out = append(out, m.rowTable.View(plannedRows{m}, w, max(h-len(out), 2), true)...)
 	case replaysPart:
-		out = append(out, e.Section(e.S(text.Text{"Inner replays", "Replays internos"}), "", w))
+		out = append(out, e.Section(e.S(bilingual.Text{"Inner replays", "Replays internos"}), "", w))
 		out = append(out, m.innerTable.View(innerRows{m}, w, max(h-len(out), 2), true)...)
 	default:
 		out = append(out, m.account.View(t, r.Name, Account(e, r, w-1), w, max(h-len(out), 1))...)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
@@ -15,7 +16,7 @@ import (
 func (d approvalDialog) body(values form.Values, w int) layout.Block {
 	e := d.env
 	if d.needsNewSheet(values) {
-		return e.Paragraph(e.S(text.Text{
+		return e.Paragraph(e.S(bilingual.Text{
 			"These choices change what the apply does. Go on to see its new sheet; nothing is queued yet.",
 			"Estas escolhas mudam o que a aplicação faz. Continue para ver o novo resumo; nada entra na fila ainda.",
 		}), e.Theme.Text, w)
@@ -45,7 +46,7 @@ func (d approvalDialog) sheetBlock(values form.Values, w int, isBrief bool) layo
 		}
 		for _, line := range lines {
 			sheet.Add(label, line, style)
-			label = text.Text{}
+			label = bilingual.Text{}
 		}
 	}
 	return sheet.Block(w)
@@ -64,7 +65,7 @@ func (d approvalDialog) reminder() string {
 	}
 	var said []string
 	if rows+effects > 0 {
-		said = append(said, e.S(text.Text{
+		said = append(said, e.S(bilingual.Text{
 			"held: %s {row|rows}, %s {effect|effects}", "retém %s {linha|linhas}, %s {efeito|efeitos}",
 		}, e.Int(rows), e.Int(effects)))
 	}
@@ -109,7 +110,7 @@ func (d approvalDialog) listWarnings(w int) (lines layout.Block, counted string)
 		return strings.Contains(line, e.Theme.Warning+" ") || strings.Contains(line, e.Theme.Failed+" ")
 	}
 	count := len(lines) - len(slices.DeleteFunc(slices.Clone(lines), beginsWarning))
-	return lines, e.S(text.Text{"%s {warning|warnings}", "%s {aviso|avisos}"}, e.Int(int64(count)))
+	return lines, e.S(bilingual.Text{"%s {warning|warnings}", "%s {aviso|avisos}"}, e.Int(int64(count)))
 }
 
 func (d approvalDialog) details(values form.Values, w int) layout.Block {
@@ -118,7 +119,7 @@ func (d approvalDialog) details(values form.Values, w int) layout.Block {
 	simulation := p.Simulation
 	facts := e.Facts()
 	if !simulation.Scope.IsOfRepairFile() {
-		facts.Add(text.Text{"apply", "aplicação"}, text.Clean(p.NewID))
+		facts.Add(bilingual.Text{"apply", "aplicação"}, text.Clean(p.NewID))
 	}
 	if limits := d.limitsOf(values); limits.Effects > 0 || simulation.Limits.Effects > 0 {
 		facts.Add(text.LabelLimit, e.Limit(limits, simulation))
@@ -130,7 +131,7 @@ func (d approvalDialog) details(values form.Values, w int) layout.Block {
 	if p.Totals.Told > 0 {
 		facts.Add(text.LabelTold, e.S(text.ApproveTold, e.Int(p.Totals.Told), e.Int(p.Totals.Corrected)), e.Theme.Warn)
 		for _, sum := range p.Told {
-			facts.Add(text.Text{}, e.ToldSum(p.Totals.Shape.Measure, sum))
+			facts.Add(bilingual.Text{}, e.ToldSum(p.Totals.Shape.Measure, sum))
 		}
 	}
 	for _, k := range p.Sends {
@@ -144,7 +145,7 @@ func (d approvalDialog) details(values form.Values, w int) layout.Block {
 		Add(text.LabelScope, e.Scope(simulation.Scope)).
 		Add(text.LabelUTC, e.ScopeUTC(simulation.Scope)).
 		Add(text.LabelRequestedBy, text.Clean(p.RequestedBy))
-	lines := append(layout.Block{e.Section(e.S(text.Text{"Details", "Detalhes"}), "", w)}, facts.Block(w)...)
+	lines := append(layout.Block{e.Section(e.S(bilingual.Text{"Details", "Detalhes"}), "", w)}, facts.Block(w)...)
 	if summary := simulation.Summary; summary != nil && summary.GapsFrom != nil {
 		lines = append(lines, e.Paragraph(e.S(text.AccountGapsFrom, e.Int(*summary.GapsFrom)), e.Theme.Muted, w)...)
 	}

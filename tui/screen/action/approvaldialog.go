@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/internal/history"
@@ -52,7 +53,7 @@ func (d approvalDialog) form() *form.Form {
 	}
 	title := e.S(text.ApproveTitle, text.Clean(d.asked.Simulation))
 	if simulation.Scope.IsOfRepairFile() {
-		title = e.S(text.Text{"Approve the plan of repair %s", "Aprovar o plano do reparo %s"}, text.Clean(simulation.Handler))
+		title = e.S(bilingual.Text{"Approve the plan of repair %s", "Aprovar o plano do reparo %s"}, text.Clean(simulation.Handler))
 	}
 	return form.New(form.Spec{
 		Title:    title,
@@ -63,7 +64,7 @@ func (d approvalDialog) form() *form.Form {
 		Submit:   e.S(text.ApproveButton),
 		SubmitFor: func(values form.Values) string {
 			if d.needsNewSheet(values) {
-				return e.S(text.Text{"Show the new sheet", "Mostrar o novo resumo"})
+				return e.S(bilingual.Text{"Show the new sheet", "Mostrar o novo resumo"})
 			}
 			return ""
 		},
@@ -78,12 +79,12 @@ func (d approvalDialog) limitsOf(values form.Values) record.Limits {
 }
 
 // numberToType returns the number of effects that will leave, or else that of the rows, and the label that asks for it.
-func (d approvalDialog) numberToType(values form.Values) (number int64, label text.Text) {
+func (d approvalDialog) numberToType(values form.Values) (number int64, label bilingual.Text) {
 	if effects := d.sheet.CountEffects(d.limitsOf(values)); effects > 0 {
-		return effects, text.Text{"type %s to send {it|them}", "digite %s para enviar"}
+		return effects, bilingual.Text{"type %s to send {it|them}", "digite %s para enviar"}
 	}
 	if rows := d.sheet.Rows.Changed + d.sheet.Rows.New; rows > 0 {
-		return rows, text.Text{"type %s to write {it|them}", "digite %s para gravar"}
+		return rows, bilingual.Text{"type %s to write {it|them}", "digite %s para gravar"}
 	}
 	return 0, text.ApproveType
 }
@@ -121,7 +122,7 @@ func (d approvalDialog) acceptanceFields() (fields []form.Field) {
 		_, mayCarry := d.approver.(LaterCodeApprover)
 		// That needs no acceptance, because it is refused unless the present code gives the results on this sheet.
 		if mayCarry && record.OnlyCode(d.preview.Moved) && d.asked.LeftOut.IsZero() {
-			moved.Options[0] = form.Option{Value: presentCode, Label: e.S(text.Text{"use the present code", "usar o código atual"})}
+			moved.Options[0] = form.Option{Value: presentCode, Label: e.S(bilingual.Text{"use the present code", "usar o código atual"})}
 		}
 		fields = append(fields, moved)
 	}
@@ -194,6 +195,6 @@ func (d approvalDialog) toastOf(apply record.Replay) screen.Toast {
 		return screen.Toast{Kind: toast.Good, Text: e.S(text.ApproveDone, name)}
 	}
 	_, state, _ := e.StateOf(apply.State)
-	before := text.Text{"%s was approved before, and has ended: %s.", "%s já foi aprovado antes, e terminou: %s."}
+	before := bilingual.Text{"%s was approved before, and has ended: %s.", "%s já foi aprovado antes, e terminou: %s."}
 	return screen.Toast{Kind: toast.Warn, Text: e.S(before, name, state)}
 }

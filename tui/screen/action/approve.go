@@ -9,6 +9,7 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/screen"
 )
@@ -97,7 +98,7 @@ func Rule(e *screen.Env, r record.Rule) string {
 		after = e.S(text.RuleLookUp)
 	}
 	if slices.Contains(e.Statements, r.Provider) {
-		after = e.S(text.Text{"a statement: it runs exactly once", "um comando: é executado exatamente uma vez"})
+		after = e.S(bilingual.Text{"a statement: it runs exactly once", "um comando: é executado exatamente uma vez"})
 	}
 	when := ""
 	if r.When == record.WhenWritten {

@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/keys"
@@ -42,13 +43,13 @@ func Keys(k *keys.Map, r record.Replay) (able []key.Binding, unable []screen.Una
 		return nil, nil
 	}
 	resumes, onlyResumes := canResume(r.State), text.OnlyResume
-	if screen.NothingOwed(r) != (text.Text{}) {
+	if screen.NothingOwed(r) != (bilingual.Text{}) {
 		resumes, onlyResumes = false, text.OnlyOwed
 	}
 	for _, action := range []struct {
 		key     key.Binding
 		allowed bool
-		only    text.Text
+		only    bilingual.Text
 	}{
 		{k.Pause, canPause(r.State), text.OnlyPause},
 		{k.Resume, resumes, onlyResumes},
@@ -68,7 +69,7 @@ func Keys(k *keys.Map, r record.Replay) (able []key.Binding, unable []screen.Una
 }
 
 type verb struct {
-	title, what, button, done text.Text
+	title, what, button, done bilingual.Text
 	allowed                   func(record.State) bool
 	danger                    bool
 	fields                    []form.Field
@@ -89,15 +90,15 @@ func Pause(e *screen.Env, c Controller, r record.Replay) tea.Cmd {
 
 // Resume asks whether to resume a replay.
 func Resume(e *screen.Env, c Controller, r record.Replay) tea.Cmd {
-	if why := screen.NothingOwed(r); why != (text.Text{}) {
-		return e.Tell(toast.Warn, text.Text{"%s: %s", "%s: %s"}, e.S(text.LabelRest), e.S(why))
+	if why := screen.NothingOwed(r); why != (bilingual.Text{}) {
+		return e.Tell(toast.Warn, bilingual.Text{"%s: %s", "%s: %s"}, e.S(text.LabelRest), e.S(why))
 	}
 	what := text.ResumeWhat
 	if r.State == record.Partial || r.State == record.Failed {
 		what = text.ResumeAgainWhat
 	}
 	if r.Scope.IsOfRepairFile() {
-		what = text.Text{
+		what = bilingual.Text{
 			"The repair goes on when its own command runs again, or with a runner that has its file.",
 			"O reparo continua quando o comando dele for repetido, ou com um executor que tenha o arquivo.",
 		}
@@ -117,7 +118,7 @@ func Resume(e *screen.Env, c Controller, r record.Replay) tea.Cmd {
 
 // limitField asks for a limit of effects in place of the current one.
 func limitField(e *screen.Env, now record.Limits) form.Field {
-	hint := e.S(text.Text{"empty: no limit; a few for a canary", "vazio: sem limite; poucos para um canário"})
+	hint := e.S(bilingual.Text{"empty: no limit; a few for a canary", "vazio: sem limite; poucos para um canário"})
 	if now.Effects > 0 {
 		hint = e.S(text.ResumeLimitHint, e.Int(now.Effects))
 	}
@@ -136,7 +137,7 @@ func Cancel(e *screen.Env, c Controller, r record.Replay) tea.Cmd {
 		what = text.CancelSimulationWhat
 	}
 	if r.State == record.Partial || r.State == record.Failed {
-		what = text.Text{
+		what = bilingual.Text{
 			"It ended incomplete, and the missing work is given up. Cancelling undoes nothing. " +
 				"A cancelled replay cannot be resumed or approved.",
 			"Terminou com pendências, e o que falta não será feito. Cancelar não desfaz nada. " +

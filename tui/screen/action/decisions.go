@@ -11,6 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
@@ -29,7 +30,7 @@ const (
 )
 
 // flagQuestions has the label and the hint for the text that each flag takes.
-var flagQuestions = map[string][2]text.Text{
+var flagQuestions = map[string][2]bilingual.Text{
 	"--note":     {text.AcknowledgeNote, {"say why", "diga por quê"}},
 	"--backup":   {{"time", "hora"}, {"such as 2026-10-14 03:00", "como 2026-10-14 03:00"}},
 	"--is-right": {{"row", "linha"}, {"its id, or all", "o id dela, ou all"}},
@@ -45,22 +46,22 @@ func Decide(e *screen.Env, commander Commander, about string, decisions []remedy
 	}
 	fields := decisionFields(e, decisions, chosen)
 	return e.Form(form.Spec{
-		Title: e.S(text.Text{"Decide", "Decidir"}),
+		Title: e.S(bilingual.Text{"Decide", "Decidir"}),
 		Body: func(values form.Values, w int) layout.Block {
 			return slices.Concat(e.Paragraph(about, e.Theme.Bold, w),
-				e.Paragraph(e.S(text.Text{"Your answer: %s.", "Sua resposta: %s."}, e.Message(chosen(values).What)), e.Theme.Text, w),
-				e.Paragraph(e.S(text.Text{
+				e.Paragraph(e.S(bilingual.Text{"Your answer: %s.", "Sua resposta: %s."}, e.Message(chosen(values).What)), e.Theme.Text, w),
+				e.Paragraph(e.S(bilingual.Text{
 					"The dashboard makes way while that runs, and comes back afterwards.",
 					"O painel cede a tela enquanto isso executa, e volta depois.",
 				}), e.Theme.Muted, w))
 		},
 		Fields: fields,
-		Submit: e.S(text.Text{"Run", "Executar"}),
+		Submit: e.S(bilingual.Text{"Run", "Executar"}),
 		Danger: true,
 		Do: func(values form.Values) (func() (tea.Msg, error), string) {
 			return func() (tea.Msg, error) {
 				command, err := commander.Command(argumentsOf(chosen(values), values))
-				prompt := e.S(text.Text{"Press Enter to go back to the dashboard.", "Tecle Enter para voltar ao painel."})
+				prompt := e.S(bilingual.Text{"Press Enter to go back to the dashboard.", "Tecle Enter para voltar ao painel."})
 				return screen.Changed{Then: screen.Exec{Command: command, Prompt: prompt}}, err
 			}, ""
 		},
@@ -71,7 +72,7 @@ func decisionFields(e *screen.Env, decisions []remedy.Decision, chosen func(form
 	fields []form.Field,
 ) {
 	if len(decisions) > 1 {
-		choice := form.Field{Name: decisionField, Label: e.S(text.Text{"answer", "resposta"})}
+		choice := form.Field{Name: decisionField, Label: e.S(bilingual.Text{"answer", "resposta"})}
 		for i, decision := range decisions {
 			choice.Options = append(choice.Options,
 				form.Option{Value: strconv.Itoa(i), Label: e.Message(decision.What)})
@@ -102,10 +103,10 @@ func decisionFields(e *screen.Env, decisions []remedy.Decision, chosen func(form
 // repairFileField asks where a repair's file is, because the database knows only its name.
 func repairFileField(e *screen.Env, name string) form.Field {
 	return form.Field{
-		Name: fileField, Label: e.S(text.Text{"file", "arquivo"}), Value: name + ".toml",
+		Name: fileField, Label: e.S(bilingual.Text{"file", "arquivo"}), Value: name + ".toml",
 		Check: func(path string) string {
 			if strings.TrimSuffix(filepath.Base(path), ".toml") != name {
-				return e.S(text.Text{"Give the path of %s.toml.", "Indique o caminho de %s.toml."}, text.Clean(name))
+				return e.S(bilingual.Text{"Give the path of %s.toml.", "Indique o caminho de %s.toml."}, text.Clean(name))
 			}
 			return ""
 		},

@@ -7,6 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/form"
 )
 
@@ -26,26 +27,26 @@ type answer struct {
 	accepted string
 	// reason is that of the rows which are held without a question. It may be empty.
 	reason        record.HoldReason
-	label         text.Text
-	holds, letsGo text.Text
+	label         bilingual.Text
+	holds, letsGo bilingual.Text
 }
 
 var (
-	leaveRows   = text.Text{"leave them", "deixá-las"}
-	rewriteRows = text.Text{"rewrite them", "regravá-las"}
-	holdEffects = text.Text{"hold them", "retê-los"}
-	sendEffects = text.Text{"send them", "enviá-los"}
+	leaveRows   = bilingual.Text{"leave them", "deixá-las"}
+	rewriteRows = bilingual.Text{"rewrite them", "regravá-las"}
+	holdEffects = bilingual.Text{"hold them", "retê-los"}
+	sendEffects = bilingual.Text{"send them", "enviá-los"}
 )
 
 var answers = []answer{
-	{record.AcceptRepair, record.HoldRepaired, text.Text{"a repair's rows", "linhas de reparo"}, leaveRows, rewriteRows},
-	{record.AcceptHistory, record.HoldDoubtful, text.Text{"rows in doubt", "linhas em dúvida"}, leaveRows, rewriteRows},
-	{record.AcceptEdit, "", text.Text{"edited rows", "linhas editadas"}, leaveRows, rewriteRows},
-	{record.AcceptUnversioned, "", text.Text{"rows of version 0", "linhas de versão 0"}, leaveRows, rewriteRows},
-	{record.AcceptSource, "", text.Text{"rows of changed events", "linhas de eventos alterados"}, leaveRows, rewriteRows},
-	{record.AcceptRepeat, "", text.Text{"possible repeats", "possíveis repetições"}, holdEffects, sendEffects},
-	{record.AcceptUnrecorded, "", text.Text{"unrecorded effects", "efeitos sem registro"}, holdEffects, sendEffects},
-	{record.AcceptOvertaken, "", text.Text{"overtaken effects", "efeitos ultrapassados"}, holdEffects, sendEffects},
+	{record.AcceptRepair, record.HoldRepaired, bilingual.Text{"a repair's rows", "linhas de reparo"}, leaveRows, rewriteRows},
+	{record.AcceptHistory, record.HoldDoubtful, bilingual.Text{"rows in doubt", "linhas em dúvida"}, leaveRows, rewriteRows},
+	{record.AcceptEdit, "", bilingual.Text{"edited rows", "linhas editadas"}, leaveRows, rewriteRows},
+	{record.AcceptUnversioned, "", bilingual.Text{"rows of version 0", "linhas de versão 0"}, leaveRows, rewriteRows},
+	{record.AcceptSource, "", bilingual.Text{"rows of changed events", "linhas de eventos alterados"}, leaveRows, rewriteRows},
+	{record.AcceptRepeat, "", bilingual.Text{"possible repeats", "possíveis repetições"}, holdEffects, sendEffects},
+	{record.AcceptUnrecorded, "", bilingual.Text{"unrecorded effects", "efeitos sem registro"}, holdEffects, sendEffects},
+	{record.AcceptOvertaken, "", bilingual.Text{"overtaken effects", "efeitos ultrapassados"}, holdEffects, sendEffects},
 }
 
 // isAskedFor reports whether the sheet holds something back for want of an answer.

@@ -7,6 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/layout"
@@ -55,7 +56,7 @@ func OverrideToast(e *screen.Env, override change.Override) screen.Toast {
 }
 
 // NoteField is the field "note" of a decision. It must not be empty, and hint says what belongs in it.
-func NoteField(e *screen.Env, hint text.Text) form.Field {
+func NoteField(e *screen.Env, hint bilingual.Text) form.Field {
 	return form.Field{
 		Name: "note", Label: e.S(text.AcknowledgeNote), Hint: e.S(hint),
 		Check: func(note string) string {

@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/base/when"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/screen"
 )
@@ -20,12 +21,12 @@ import (
 // field with the error.
 func parseRequest(e *screen.Env, v form.Values) (q record.Request, field, problem string) {
 	q = record.Request{ID: v["id"], Handler: v["handler"], Mode: record.Mode(v["mode"])}
-	wrong := func(name string, m text.Text, args ...any) {
+	wrong := func(name string, m bilingual.Text, args ...any) {
 		if problem == "" {
 			field, problem = name, e.S(m, args...)
 		}
 	}
-	number := func(name string, label text.Text, least, most int64) int64 {
+	number := func(name string, label bilingual.Text, least, most int64) int64 {
 		if v[name] == "" {
 			return 0
 		}
@@ -35,7 +36,7 @@ func parseRequest(e *screen.Env, v form.Values) (q record.Request, field, proble
 		}
 		return n
 	}
-	values := func(name string, label text.Text) []string {
+	values := func(name string, label bilingual.Text) []string {
 		list, err := parseList(v[name])
 		if err != nil {
 			wrong(name, text.QueueBadList, e.S(label))
@@ -104,7 +105,7 @@ func parseNumber(s string) (int64, error) {
 var groupedDigits = regexp.MustCompile(`^-?[1-9]\d{0,2}([., ]\d{3})+$`)
 
 // badTime describes the error of a time.
-func badTime(err error) text.Text {
+func badTime(err error) bilingual.Text {
 	if errors.Is(err, when.ErrClockChange) {
 		return text.QueueClockChange
 	}

@@ -6,13 +6,14 @@ import (
 	"testing"
 	"time"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/screen"
 )
 
 func TestParseRequest(t *testing.T) {
-	e := &screen.Env{Printer: text.NewPrinter(text.English, time.UTC)}
+	e := &screen.Env{Printer: text.NewPrinter(message.English, time.UTC)}
 	for name, c := range map[string]struct {
 		values   form.Values
 		from, to string

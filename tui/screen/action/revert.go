@@ -5,6 +5,7 @@ import (
 
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/layout"
@@ -27,7 +28,7 @@ func CanRevert(r record.Replay) bool {
 func Revert(e *screen.Env, c Controller, r record.Replay) tea.Cmd {
 	id := text.Clean(r.ID)
 	if r.Scope.IsOfRepairFile() {
-		return e.Tell(toast.Warn, text.Text{
+		return e.Tell(toast.Warn, bilingual.Text{
 			"A repair is taken back by its file: reprise repair %s.toml --undo",
 			"Um reparo é desfeito pelo arquivo dele: reprise repair %s.toml --undo",
 		}, text.Clean(r.Handler))

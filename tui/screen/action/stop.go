@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/layout"
@@ -80,7 +81,7 @@ func Lift(e *screen.Env, s Stopper, stops []status.Finding, kind string) tea.Cmd
 }
 
 // switchSending returns the action of a form that stops or lifts.
-func switchSending(e *screen.Env, do func(ctx context.Context, kind, note string) (bool, error), done, inVain text.Text,
+func switchSending(e *screen.Env, do func(ctx context.Context, kind, note string) (bool, error), done, inVain bilingual.Text,
 ) func(form.Values) (func() (tea.Msg, error), string) {
 	return func(v form.Values) (func() (tea.Msg, error), string) {
 		return func() (tea.Msg, error) {

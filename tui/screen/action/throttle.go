@@ -7,6 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/layout"
@@ -27,25 +28,25 @@ func CanThrottle(r record.Replay) bool {
 func Throttle(e *screen.Env, c Controller, r record.Replay) tea.Cmd {
 	throttler, canSet := c.(Throttler)
 	if !canSet || !CanThrottle(r) {
-		return e.Tell(toast.Warn, text.Text{
+		return e.Tell(toast.Warn, bilingual.Text{
 			"Only an apply that has not ended can be throttled, and not from a read-only dashboard.",
 			"Só uma aplicação que não terminou pode ser limitada, e não em um painel somente para leitura.",
 		})
 	}
 	name := nameOf(e, r)
 	return e.Form(form.Spec{
-		Title: e.S(text.Text{"Throttle %s", "Limitar %s"}, name),
+		Title: e.S(bilingual.Text{"Throttle %s", "Limitar %s"}, name),
 		Body: func(_ form.Values, w int) layout.Block {
-			return e.Paragraph(e.S(text.Text{
+			return e.Paragraph(e.S(bilingual.Text{
 				"Rows are those that state and statements write. Calls are requests to providers. The limits hold for all hosts together, within a second.",
 				"Linhas são as que o estado e os comandos gravam. Chamadas são as feitas a provedores. Os limites valem para todas as máquinas juntas, em até um segundo.",
 			}), e.Theme.Text, w)
 		},
 		Fields: []form.Field{
-			rateField(e, "rows", text.Text{"rows a second", "linhas por segundo"}, r.Throttle.RowsPerSecond),
-			rateField(e, "calls", text.Text{"calls a second", "chamadas por segundo"}, r.Throttle.CallsPerSecond),
+			rateField(e, "rows", bilingual.Text{"rows a second", "linhas por segundo"}, r.Throttle.RowsPerSecond),
+			rateField(e, "calls", bilingual.Text{"calls a second", "chamadas por segundo"}, r.Throttle.CallsPerSecond),
 		},
-		Submit: e.S(text.Text{"Set", "Definir"}),
+		Submit: e.S(bilingual.Text{"Set", "Definir"}),
 		Do: func(values form.Values) (func() (tea.Msg, error), string) {
 			rates := r.Throttle
 			rates.RowsPerSecond, _ = parseRate(values["rows"], rates.RowsPerSecond)
@@ -63,10 +64,10 @@ func Throttle(e *screen.Env, c Controller, r record.Replay) tea.Cmd {
 	})
 }
 
-func rateField(e *screen.Env, name string, label text.Text, now int64) form.Field {
-	hint := e.S(text.Text{"no limit now", "sem limite agora"})
+func rateField(e *screen.Env, name string, label bilingual.Text, now int64) form.Field {
+	hint := e.S(bilingual.Text{"no limit now", "sem limite agora"})
 	if now > 0 {
-		hint = e.S(text.Text{"now %s; 0 lifts it", "agora %s; 0 o retira"}, e.Int(now))
+		hint = e.S(bilingual.Text{"now %s; 0 lifts it", "agora %s; 0 o retira"}, e.Int(now))
 	}
 	return form.Field{Name: name, Label: e.S(label), Hint: hint, Check: func(typed string) string {
 		if _, isValid := parseRate(typed, now); !isValid {

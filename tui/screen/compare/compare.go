@@ -15,6 +15,7 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/screen"
 )
 
@@ -44,7 +45,7 @@ type account struct {
 	lines []screen.Line
 }
 
-func (a *account) say(indent int, m text.Text, args ...any) {
+func (a *account) say(indent int, m bilingual.Text, args ...any) {
 	a.lines = append(a.lines, screen.Line{Indent: indent, Text: a.S(m, args...)})
 }
 
@@ -89,20 +90,20 @@ func (a *account) run(r compare.Run) string {
 }
 
 // counts describes the counts of both replays; nothing if they are zero.
-func (a *account) counts(what text.Text, c compare.Counts) {
+func (a *account) counts(what bilingual.Text, c compare.Counts) {
 	if c != (compare.Counts{}) {
 		var said []string
-		add := func(n int64, phrase text.Text, args ...any) {
+		add := func(n int64, phrase bilingual.Text, args ...any) {
 			if n > 0 || a.IsVerbose {
 				said = append(said, a.S(phrase, append([]any{a.Int(n)}, args...)...))
 			}
 		}
-		onlyIn := text.Text{"%s only in %s", "%s só em %s"}
-		add(c.Same, text.Text{"%s equal", "%s {igual|iguais}"})
-		add(c.Other, text.Text{"%s {differs|differ}", "%s {difere|diferem}"})
+		onlyIn := bilingual.Text{"%s only in %s", "%s só em %s"}
+		add(c.Same, bilingual.Text{"%s equal", "%s {igual|iguais}"})
+		add(c.Other, bilingual.Text{"%s {differs|differ}", "%s {difere|diferem}"})
 		add(c.OnlyA, onlyIn, text.CleanLine(a.r.A.ID))
 		add(c.OnlyB, onlyIn, text.CleanLine(a.r.B.ID))
-		a.say(2, text.Text{"%s: %s", "%s: %s"}, a.S(what), strings.Join(said, ", "))
+		a.say(2, bilingual.Text{"%s: %s", "%s: %s"}, a.S(what), strings.Join(said, ", "))
 	}
 }
 
@@ -113,10 +114,10 @@ func (a *account) effects(e compare.Effects) {
 	var said []string
 	for i, first := range facts.OfEffects(e.A, areSimulations) {
 		if first.Number != later[i].Number {
-			said = append(said, a.S(text.Text(first.Label))+" "+a.Int(first.Number)+" → "+a.Int(later[i].Number))
+			said = append(said, a.S(first.Label)+" "+a.Int(first.Number)+" → "+a.Int(later[i].Number))
 		}
 	}
-	a.say(2, text.Text{"%s: %s", "%s: %s"}, text.CleanLine(e.Kind), strings.Join(said, ", "))
+	a.say(2, bilingual.Text{"%s: %s", "%s: %s"}, text.CleanLine(e.Kind), strings.Join(said, ", "))
 }
 
 // row describes a differing order: the measure, or the differing values.
@@ -134,7 +135,7 @@ func (a *account) row(r compare.Row) {
 			said += "  " + text.CleanLine(c.Column+" "+value(c.Before)+" → "+value(c.After))
 		}
 	}
-	a.say(2, text.Text{"%s  %s", "%s  %s"}, text.CleanLine(r.Order), said)
+	a.say(2, bilingual.Text{"%s  %s", "%s  %s"}, text.CleanLine(r.Order), said)
 }
 
 // effect describes an effect that only one replay has, or whose content differs.

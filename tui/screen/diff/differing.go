@@ -8,6 +8,7 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/paged"
 	"reprise.dev/reprise/tui/component/table"
 	"reprise.dev/reprise/tui/layout"
@@ -77,7 +78,7 @@ func (d *differing) Row(i int) table.Row {
 }
 
 // corrected describes the correction of an effect.
-func corrected(v record.Divergence) text.Text {
+func corrected(v record.Divergence) bilingual.Text {
 	switch {
 	case v.Unsure:
 		return text.CorrectedLater

@@ -5,6 +5,7 @@ import (
 
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/screen"
 )
 
@@ -14,7 +15,7 @@ type HolderSource interface {
 	RowHolders(ctx context.Context, id string, keys []string) (map[string]record.RowHolder, error)
 }
 
-var holderTitle = text.Text{"HELD BY", "MANTIDO POR"}
+var holderTitle = bilingual.Text{"HELD BY", "MANTIDO POR"}
 
 // listedRow is a row of the diff, with what holds it.
 type listedRow struct {
@@ -52,9 +53,9 @@ func describeHolder(e *screen.Env, holder record.RowHolder) string {
 	case holder.Override != "" && !holder.IsPartial:
 		return holder.Override
 	case holder.Repair != "":
-		return e.S(text.Text{"repair %s", "reparo %s"}, text.Clean(holder.Repair))
+		return e.S(bilingual.Text{"repair %s", "reparo %s"}, text.Clean(holder.Repair))
 	case holder.Override != "":
-		return e.S(text.Text{"%s, in part", "%s, em parte"}, holder.Override)
+		return e.S(bilingual.Text{"%s, in part", "%s, em parte"}, holder.Override)
 	}
 	return ""
 }

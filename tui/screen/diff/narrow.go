@@ -4,6 +4,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/screen"
 )
 
@@ -11,7 +12,7 @@ import (
 func (m *Model) Filter() string { return m.prefix }
 
 // Searched says where it is looked for.
-func (m *Model) Searched() text.Text { return text.SearchedDiff }
+func (m *Model) Searched() bilingual.Text { return text.SearchedDiff }
 
 // SetFilter shows the orders with a prefix.
 func (m *Model) SetFilter(s string) tea.Cmd {

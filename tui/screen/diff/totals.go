@@ -6,6 +6,7 @@ import (
 	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
@@ -60,7 +61,7 @@ func (m *Model) changedSums(lead string, w int) (lines layout.Block) {
 	sums := totals.ChangedSums()
 	for i, sum := range sums {
 		if i == mostLines-1 && len(sums) > mostLines {
-			more := e.S(text.Text{"and %s more currencies", "e mais %s moedas"}, e.Int(int64(len(sums)-i)))
+			more := e.S(bilingual.Text{"and %s more currencies", "e mais %s moedas"}, e.Int(int64(len(sums)-i)))
 			return append(lines, lead+e.Theme.Muted.Render(more))
 		}
 		measure := totals.Shape.Measure.In(sum.Currency)

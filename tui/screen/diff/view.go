@@ -10,6 +10,7 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/component/table"
 	"reprise.dev/reprise/tui/layout"
@@ -155,7 +156,7 @@ func (m *Model) listBlock(w, h int) layout.Block {
 	nothing := text.DiffEmpty
 	switch totals := m.totals.Value; {
 	case m.show == faults && totals.Same > 0:
-		nothing = text.Text{"No order differs. c shows all orders.", "Nenhum pedido difere. c mostra todos."}
+		nothing = bilingual.Text{"No order differs. c shows all orders.", "Nenhum pedido difere. c mostra todos."}
 	case m.show == changed && totals.New+totals.Same > 0:
 		nothing = text.DiffNoChange
 	}
@@ -164,7 +165,7 @@ func (m *Model) listBlock(w, h int) layout.Block {
 }
 
 // title says which rows are listed. For the faults it names only the sorts that there are.
-func (m *Model) title() text.Text {
+func (m *Model) title() bilingual.Text {
 	totals := m.totals.Value
 	switch {
 	case m.show == all:
@@ -174,7 +175,7 @@ func (m *Model) title() text.Text {
 	case m.show == fresh, m.totals.Loaded && totals.Changed == 0:
 		return text.DiffNewOnly
 	}
-	return text.Text{"Changed and new orders of %s", "Pedidos alterados e novos de %s"}
+	return bilingual.Text{"Changed and new orders of %s", "Pedidos alterados e novos de %s"}
 }
 
 // total returns the length of the list; 0 while unknown, and for a filtered list.

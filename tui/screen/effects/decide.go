@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/layout"
@@ -46,22 +47,22 @@ func (m *Model) discards() bool {
 // offer is a decision that the screen offers, with its words.
 type offer struct {
 	verdict                   ledger.Verdict
-	title, button, done, left text.Text
-	what                      []text.Text
+	title, button, done, left bilingual.Text
+	what                      []bilingual.Text
 }
 
 var (
 	resend = offer{
 		ledger.Resend, text.RefusedTitle, text.ResendButton, text.RefusedReleased, text.RefusedLeft,
-		[]text.Text{text.RefusedWhat, text.ResendSameKey},
+		[]bilingual.Text{text.RefusedWhat, text.ResendSameKey},
 	}
 	sendOwed = offer{
 		ledger.Resend,
-		text.Text{"Send what is owed?", "Enviar o que é devido?"},
-		text.Text{"Send", "Enviar"},
-		text.Text{"owed effects to be sent: %s", "efeitos devidos a enviar: %s"},
+		bilingual.Text{"Send what is owed?", "Enviar o que é devido?"},
+		bilingual.Text{"Send", "Enviar"},
+		bilingual.Text{"owed effects to be sent: %s", "efeitos devidos a enviar: %s"},
 		text.RefusedLeft,
-		[]text.Text{{
+		[]bilingual.Text{{
 			"A runner with this configuration sends the content that was approved, whatever the handler returns now. " +
 				"Only a new plan sends a correction.",
 			"Um executor com esta configuração envia o conteúdo que foi aprovado, seja qual for o resultado do " +
@@ -73,7 +74,7 @@ var (
 
 	discard = offer{
 		ledger.Discard, text.GiveUpTitle, text.DiscardButton, text.GiveUpDone, text.GiveUpLeft,
-		[]text.Text{text.GiveUpWhat},
+		[]bilingual.Text{text.GiveUpWhat},
 	}
 )
 

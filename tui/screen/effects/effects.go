@@ -15,6 +15,7 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/paged"
 	"reprise.dev/reprise/tui/component/pager"
 	"reprise.dev/reprise/tui/component/table"
@@ -193,7 +194,7 @@ func (m *Model) Back() bool {
 func (m *Model) Filter() string { return m.by.Text }
 
 // Searched says where the filter is looked for.
-func (m *Model) Searched() text.Text { return text.SearchedEffects }
+func (m *Model) Searched() bilingual.Text { return text.SearchedEffects }
 
 func (m *Model) SetFilter(s string) tea.Cmd {
 	m.by.Text = s

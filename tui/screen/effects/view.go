@@ -10,6 +10,7 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/table"
 	"reprise.dev/reprise/tui/internal/detail"
 	"reprise.dev/reprise/tui/layout"
@@ -17,7 +18,7 @@ import (
 )
 
 // outcomes are the names of the outcomes.
-var outcomes = map[string]text.Text{
+var outcomes = map[string]bilingual.Text{
 	"refused": text.EffectRefused, "uncertain": text.EffectUncertain, "reserved": text.EffectReserved,
 	"applied": text.EffectApplied, "registered": text.EffectRegistered, "suppressed": text.EffectSuppressed,
 	"superseded": text.EffectSuperseded, "waiting": text.EffectWaiting, "owed": {"owed", "devidos"},
@@ -25,7 +26,7 @@ var outcomes = map[string]text.Text{
 
 func (m *Model) simulated() bool { return m.of != nil && m.of.Value.Replay.Mode == record.Simulate }
 
-func (m *Model) name(outcome string) text.Text {
+func (m *Model) name(outcome string) bilingual.Text {
 	if outcome == "applied" && m.simulated() {
 		return text.EffectWouldApply
 	}
@@ -177,7 +178,7 @@ func (m *Model) detail(w, h int) layout.Block {
 	return m.pane.View(e, out, effect.Key, lines, w, h)
 }
 
-var receiptBy = text.Text{"Receipt recorded by %s", "Recibo registrado por %s"}
+var receiptBy = bilingual.Text{"Receipt recorded by %s", "Recibo registrado por %s"}
 
 // answer shows what the provider answered, and apart from that a receipt that a person recorded.
 func (m *Model) answer(stored json.RawMessage, w int) (out layout.Block) {

@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/canonical"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/screen"
 )
 
@@ -32,7 +33,7 @@ type account struct {
 
 func (a *account) head(s string) { a.lines = append(a.lines, screen.Line{Head: true, Text: s}) }
 
-func (a *account) say(indent int, m text.Text, args ...any) {
+func (a *account) say(indent int, m bilingual.Text, args ...any) {
 	a.lines = append(a.lines, screen.Line{Indent: indent, Text: a.S(m, args...)})
 }
 
@@ -159,7 +160,7 @@ func (a *account) effect(f explain.Effect) {
 		a.lines[len(a.lines)-1].Replay = f.Execution
 	}
 	if len(f.Content) > 0 {
-		a.say(4, text.Text{"%s", "%s"}, a.short(f.Content))
+		a.say(4, bilingual.Text{"%s", "%s"}, a.short(f.Content))
 	}
 	if len(f.Answer) > 0 {
 		a.say(4, text.AnswerWas, a.short(f.Answer))
@@ -181,7 +182,7 @@ func (a *account) effect(f explain.Effect) {
 		if l.Note != "" {
 			said += ": " + text.CleanLine(l.Note)
 		}
-		a.say(4, text.Text{"%s  %s", "%s  %s"}, a.Time(l.At), said)
+		a.say(4, bilingual.Text{"%s  %s", "%s  %s"}, a.Time(l.At), said)
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/paged"
 	"reprise.dev/reprise/tui/component/pager"
 	"reprise.dev/reprise/tui/component/table"
@@ -290,7 +291,7 @@ func (r rows) Row(i int) table.Row {
 	}}
 }
 
-var titles = map[record.Outcome]text.Text{
+var titles = map[record.Outcome]bilingual.Text{
 	"": text.FailuresTitle, record.Unchanged: text.UnchangedTitle, record.Newer: text.NewerTitle,
 	record.OtherType: text.OtherTypeTitle,
 }

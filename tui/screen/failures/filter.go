@@ -4,6 +4,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/table"
 	"reprise.dev/reprise/tui/screen"
 )
@@ -11,7 +12,7 @@ import (
 // Filter returns the text of the filter.
 func (m *Model) Filter() string { return m.filter }
 
-func (m *Model) Searched() text.Text { return text.SearchedFailures }
+func (m *Model) Searched() bilingual.Text { return text.SearchedFailures }
 
 func (m *Model) SetFilter(s string) tea.Cmd {
 	m.narrow(s)

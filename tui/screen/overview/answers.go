@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
@@ -48,11 +49,11 @@ func (m *Model) keysOf(ways remedy.Ways) (keys []key.Binding) {
 	}
 	if _, canKeep := m.source.(repairKeeper); canKeep && ways.LeadTo(remedy.InRepairedRows) {
 		keep := e.Keys.Override
-		keep.SetHelp(keep.Help().Key, e.S(text.Text{"keep the repair", "manter o reparo"}))
+		keep.SetHelp(keep.Help().Key, e.S(bilingual.Text{"keep the repair", "manter o reparo"}))
 		keys = append(keys, keep)
 	}
 	decide := e.Keys.Cancel
-	decide.SetHelp(decide.Help().Key, e.S(text.Text{"decide", "decidir"}))
+	decide.SetHelp(decide.Help().Key, e.S(bilingual.Text{"decide", "decidir"}))
 	return append(keys, decide)
 }
 
@@ -87,12 +88,12 @@ func (m *Model) closeFinding(pressed tea.KeyMsg) tea.Cmd {
 func (m *Model) keepRepairedRows(simulation string, rows record.OfRepairs) tea.Cmd {
 	e := m.env
 	keeper, _ := m.source.(repairKeeper)
-	said := e.S(text.Text{
+	said := e.S(bilingual.Text{
 		"You tell checks and repairs to keep the %s {row|rows} that repair %s has written. The finding's other faults stay open. That override can be lifted.",
 		"Você diz às verificações e aos reparos que mantenham %s {linha gravada|linhas gravadas} pelo reparo %s. As outras falhas do achado seguem abertas. Essa exceção pode ser suspensa.",
 	}, e.Int(rows.Count), text.Clean(strings.Join(rows.Repairs, ", ")))
 	return e.Form(form.Spec{
-		Title:  e.S(text.Text{"Keep the rows of a repair", "Manter as linhas de um reparo"}),
+		Title:  e.S(bilingual.Text{"Keep the rows of a repair", "Manter as linhas de um reparo"}),
 		Body:   func(_ form.Values, w int) layout.Block { return e.Paragraph(said, e.Theme.Text, w) },
 		Fields: []form.Field{action.NoteField(e, text.OverrideWhy)},
 		Submit: e.S(text.OverrideButton),

@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/layout"
@@ -112,7 +113,7 @@ func recordAcknowledgement(e *screen.Env, closer Closer, v record.Verdict, value
 	return screen.Changed{Toast: outcome}, nil
 }
 
-var keepsWhat = text.Text{
+var keepsWhat = bilingual.Text{
 	"You tell checks and repairs: %s. That override can be lifted.",
 	"Você diz às verificações e aos reparos: %s. Essa exceção pode ser suspensa.",
 }

@@ -10,6 +10,7 @@ import (
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/layout"
@@ -30,13 +31,13 @@ const (
 )
 
 // noOrYes returns the options of a choice that is no at first.
-func noOrYes(e *screen.Env, noLabel, yesLabel text.Text) []form.Option {
+func noOrYes(e *screen.Env, noLabel, yesLabel bilingual.Text) []form.Option {
 	return []form.Option{{Value: no, Label: e.S(noLabel)}, {Value: yes, Label: e.S(yesLabel)}}
 }
 
 // answerField returns the choice between "later" and "this is right". It is "later" at first, which decides nothing.
 func answerField(e *screen.Env, name string) form.Field {
-	return form.Field{Name: name, Label: e.S(text.Text{"Your answer", "Sua resposta"}), Options: []form.Option{
+	return form.Field{Name: name, Label: e.S(bilingual.Text{"Your answer", "Sua resposta"}), Options: []form.Option{
 		{Value: no, Label: e.Message(remedy.Later.Message())}, {Value: yes, Label: e.Message(remedy.Right.Message())},
 	}}
 }
@@ -107,7 +108,7 @@ func (d changeDialog) body(values form.Values, w int) layout.Block {
 	e := d.env
 	body := e.Paragraph(e.Message(d.change.Headline()), e.Theme.Bold, w)
 	if d.change.Doubted && isFinal(values) {
-		doubt := e.S(text.Text{"In doubt: %s.", "Em dúvida: %s."}, e.Message(d.change.Doubt()))
+		doubt := e.S(bilingual.Text{"In doubt: %s.", "Em dúvida: %s."}, e.Message(d.change.Doubt()))
 		body = append(body, e.Paragraph(doubt, e.Theme.Warn, w)...)
 	}
 	if accepts(values) {

@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/pager"
 	"reprise.dev/reprise/tui/feed"
 	"reprise.dev/reprise/tui/internal/detail"
@@ -176,14 +177,14 @@ func behind(f status.Finding) (to screen.Go, leads bool) {
 const showSchedules = "reprise schedule list"
 
 // remedies describe the commands that settle a finding instead of showing it.
-var remedies = map[status.Kind]text.Text{
+var remedies = map[status.Kind]bilingual.Text{
 	status.Interrupted: text.DoesRecover, status.NoRunner: text.DoesStart, status.ProcessGone: text.DoesLive,
 	status.Abandoned: text.DoesSweep, status.Paused: text.DoesResume, status.Slots: text.DoesRun,
 	status.Reports: text.DoesSend, status.Pass: text.DoesPass, status.Stopped: text.DoesLift,
 }
 
 // words are short names of findings.
-var words = map[status.Kind]text.Text{
+var words = map[status.Kind]bilingual.Text{
 	status.Interrupted: text.ShortInterrupted, status.NoRunner: text.ShortNoRunner,
 	status.ProcessGone: text.ShortProcessGone, status.Versions: text.ShortVersions, status.Settings: text.ShortSettings,
 	status.Clock: text.ShortClock, status.Gaps: text.ShortGaps,

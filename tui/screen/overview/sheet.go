@@ -5,6 +5,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/theme"
@@ -22,7 +23,7 @@ type sheet struct {
 }
 
 // add appends lines that are clean and styled. An airy sheet leaves an empty line between its parts.
-func (s *sheet) add(label text.Text, content layout.Block) {
+func (s *sheet) add(label bilingual.Text, content layout.Block) {
 	if s.airy && len(s.lines) > 0 && len(content) > 0 {
 		s.lines = append(s.lines, "")
 	}

@@ -7,6 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/layout"
 )
 
@@ -51,9 +52,9 @@ func (m *Model) wayLines(ways remedy.Ways, working []key.Binding, w int) (lines 
 		what := e.Message(way.What)
 		switch {
 		case keys[i] != "" && way.Place == remedy.InDiff:
-			what += e.S(text.Text{", with %s in the diff", ", com %s nas diferenças"}, e.Keys.Override.Help().Key)
+			what += e.S(bilingual.Text{", with %s in the diff", ", com %s nas diferenças"}, e.Keys.Override.Help().Key)
 		case keys[i] != "" && way.Place == remedy.InRepairedRows:
-			what = e.S(text.Text{"keep the rows that it has written", "mantenha as linhas que ele gravou"})
+			what = e.S(bilingual.Text{"keep the rows that it has written", "mantenha as linhas que ele gravou"})
 		case keys[i] == "" && way.Action == "" && way.Command != "" && way.Place != remedy.InOtherFinding:
 			what += ": " + text.Clean(way.Command)
 		}

@@ -7,6 +7,7 @@ import (
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // These texts are the same on the screen and in "reprise status".
@@ -14,7 +15,7 @@ import (
 // Since says how long a finding has lasted, or how long ago it happened.
 func Since(p *text.Printer, f status.Finding, now time.Time) string {
 	if f.Follows {
-		return p.S(text.Text{"therefore", "por isso"})
+		return p.S(bilingual.Text{"therefore", "por isso"})
 	}
 	if f.Since == nil {
 		return ""

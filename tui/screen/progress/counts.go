@@ -64,7 +64,7 @@ func counted(e *screen.Env, p record.Progress) []count {
 	_, events := facts.OfReplayEvents(r, c, r.Mode != record.Simulate && !r.EffectsOnly())
 	for _, fact := range events {
 		_, style := outcome.Look(t, fact)
-		row := count{fact.Number, e.S(text.Text(fact.Label)), style, "", listOf(fact, "")}
+		row := count{fact.Number, e.S(fact.Label), style, "", listOf(fact, "")}
 		if slices.Contains(record.Outcomes, record.Outcome(fact.Outcome)) {
 			unchanged = append(unchanged, row)
 		} else {
@@ -74,7 +74,7 @@ func counted(e *screen.Env, p record.Progress) []count {
 	for _, kind := range slices.Sorted(maps.Keys(c.Effects)) {
 		for _, fact := range facts.OfEffects(c.Effects[kind], r.Mode == record.Simulate) {
 			symbol, style := outcome.Look(t, fact)
-			label := symbol + " " + e.S(text.Text(fact.Label))
+			label := symbol + " " + e.S(fact.Label)
 			all = append(all, count{fact.Number, label, style, kind, listOf(fact, kind)})
 		}
 	}

@@ -3,6 +3,7 @@ package progress
 import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/theme"
@@ -12,7 +13,7 @@ import (
 // effects. A simulation has one stage, unless its states are folds, which are computed first.
 var stages = []struct {
 	stage record.Stage
-	name  text.Text
+	name  bilingual.Text
 }{{record.Projecting, text.StageProjecting}, {record.Writing, text.StageWriting}, {record.Working, text.StageWorking}}
 
 // stageBars has a bar for each stage, so that none goes back when the next stage begins. A simulation with one stage

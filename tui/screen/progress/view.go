@@ -6,6 +6,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/component/heatmap"
 	"reprise.dev/reprise/tui/layout"
@@ -104,7 +105,7 @@ func (m *Model) summary(w int) layout.Block {
 // delays says what the replay or its revert waits for. A reason may end with its remedy, so it is wrapped and not cut.
 func (m *Model) delays(w int) (out layout.Block) {
 	e, r := m.env, m.feed.Value.Replay
-	fact := func(label text.Text, said string, style theme.Style) {
+	fact := func(label bilingual.Text, said string, style theme.Style) {
 		const mostLines = 3
 		if said == "" {
 			return
@@ -157,7 +158,7 @@ const mostRates = 60 // in the chart
 func (m *Model) paceLine(w int) string {
 	e, p := m.env, m.feed.Value
 	t, r := e.Theme, p.Replay
-	fact := func(label text.Text, value string) string {
+	fact := func(label bilingual.Text, value string) string {
 		return t.Muted.Render(e.S(label)+" ") + t.Text.Render(value)
 	}
 	parts := []string{fact(text.LabelElapsed, m.elapsed())}
@@ -241,7 +242,7 @@ func (m *Model) legend() string {
 	for _, s := range []struct {
 		state  heatmap.State
 		symbol string
-		label  text.Text
+		label  bilingual.Text
 	}{
 		{heatmap.Done, e.Theme.CellDone, text.PartDone},
 		{heatmap.Active, e.Theme.CellActive, text.PartActive},
@@ -335,9 +336,9 @@ func (m *Model) hosts(w int) layout.Block {
 		}
 	}
 	if len(p.Hosts) == 0 && e.IsServedByPasses != nil && e.IsServedByPasses() && !p.Replay.Scope.IsOfRepairFile() {
-		said := text.Text{"Queued for the next pass.", "Na fila para a próxima passada."}
+		said := bilingual.Text{"Queued for the next pass.", "Na fila para a próxima passada."}
 		if p.Replay.State == record.Paused {
-			said = text.Text{"Once it is resumed, the next pass goes on.", "Depois de retomado, a próxima passada continua."}
+			said = bilingual.Text{"Once it is resumed, the next pass goes on.", "Depois de retomado, a próxima passada continua."}
 		}
 		return append(out, t.Info.Render(text.Truncate(e.S(said), w)))
 	}

@@ -15,6 +15,7 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/paged"
 	"reprise.dev/reprise/tui/component/pager"
 	"reprise.dev/reprise/tui/component/table"
@@ -219,7 +220,7 @@ func (m *Model) Back() bool {
 func (m *Model) Filter() string { return m.filter }
 
 // Searched says where the filter is looked for.
-func (m *Model) Searched() text.Text { return text.SearchedReplays }
+func (m *Model) Searched() bilingual.Text { return text.SearchedReplays }
 
 func (m *Model) SetFilter(s string) tea.Cmd {
 	m.filter = s

@@ -10,6 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/layout"
@@ -63,7 +64,7 @@ func (m *Model) decideMany(v ledger.Verdict) tea.Cmd {
 	hasRefused := slices.ContainsFunc(all, func(mk mark) bool { return mk.IsRefused })
 	if hasRefused && v == ledger.Confirm {
 		// After "mark all" nobody has looked at them, and a confirmed one is never sent.
-		return e.Tell(toast.Warn, text.Text{
+		return e.Tell(toast.Warn, bilingual.Text{
 			"Some marked effects were refused, so they have not happened. Unmark them, or confirm them one by one.",
 			"Alguns efeitos marcados foram recusados, e não aconteceram. Desmarque-os, ou confirme um por um.",
 		})

@@ -2,6 +2,7 @@ package review
 
 import (
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/table"
 )
 
@@ -12,10 +13,10 @@ const widestAmount = 32
 // key and recipient, but no amount, because a truncated number would be wrong.
 func (m *Model) columns() {
 	e := m.env
-	key := table.Column{Title: e.S(text.Text{"KEY", "CHAVE"})}
+	key := table.Column{Title: e.S(bilingual.Text{"KEY", "CHAVE"})}
 	kind := table.Column{Title: e.S(text.ColKind)}
 	recipient := table.Column{Title: e.S(text.ColOrder), By: byOrder}
-	titleOfAddresses := e.S(text.Text{"TO", "PARA"})
+	titleOfAddresses := e.S(bilingual.Text{"TO", "PARA"})
 	amounts := text.Width(e.S(text.ColAmount)) + 1
 	if isNamedLikeKey := recipient.Title == key.Title; isNamedLikeKey || len(m.shown) == 0 {
 		recipient.Title = titleOfAddresses

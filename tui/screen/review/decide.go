@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/layout"
@@ -21,10 +22,10 @@ import (
 
 // wording holds the texts of a decision, for one effect and for many.
 type wording struct {
-	title, what, button, done text.Text
+	title, what, button, done bilingual.Text
 	titleMany                 text.Plural
-	whatMany                  text.Text
-	outdated                  text.Text // the consequence of the decision if the current content differs
+	whatMany                  bilingual.Text
+	outdated                  bilingual.Text // the consequence of the decision if the current content differs
 }
 
 var words = map[ledger.Verdict]wording{
@@ -44,13 +45,13 @@ var words = map[ledger.Verdict]wording{
 
 // Follows says what a decision on one effect leads to, and warns if the effect's content is not correct any more.
 // corrects: the effect is a correction.
-func Follows(v ledger.Verdict, instead *query.Outdated, corrects bool) (what, warning text.Text) {
+func Follows(v ledger.Verdict, instead *query.Outdated, corrects bool) (what, warning bilingual.Text) {
 	w := words[v]
 	switch {
 	case instead == nil, v == ledger.Discard && instead.Content == nil:
-		return w.what, text.Text{}
+		return w.what, bilingual.Text{}
 	case v == ledger.Resend && instead.IsOwedAfterResend:
-		return text.Text{"It did not arrive, so it is missing.", "Ele não chegou, e por isso falta."}, text.Text{
+		return bilingual.Text{"It did not arrive, so it is missing.", "Ele não chegou, e por isso falta."}, bilingual.Text{
 			"Its content is outdated, so nothing is sent now: the next approval sends today's content.",
 			"O conteúdo está desatualizado, e nada sai agora: a próxima aprovação envia o conteúdo de hoje.",
 		}
@@ -63,29 +64,29 @@ func Follows(v ledger.Verdict, instead *query.Outdated, corrects bool) (what, wa
 }
 
 // followsForRefused is [Follows] for an effect that has not happened, so that a resend has today's content.
-func followsForRefused(v ledger.Verdict) (what, warning text.Text) {
+func followsForRefused(v ledger.Verdict) (what, warning bilingual.Text) {
 	switch v {
 	case ledger.Resend:
-		return text.RefusedWhat, text.Text{}
+		return text.RefusedWhat, bilingual.Text{}
 	case ledger.Confirm:
-		return text.ConfirmWhat, text.Text{
+		return text.ConfirmWhat, bilingual.Text{
 			"The provider has refused it. Confirm it only if somebody has done it in another way.",
 			"O provedor o recusou. Confirme-o só se alguém o fez de outra maneira.",
 		}
 	default:
-		return text.GiveUpWhat, text.Text{}
+		return text.GiveUpWhat, bilingual.Text{}
 	}
 }
 
 // Unwanted warns of resending an effect that was withdrawn for this reason because nothing wants it; else it is empty.
-func Unwanted(reason message.Word) text.Text {
+func Unwanted(reason message.Word) bilingual.Text {
 	switch reason {
 	case message.WithdrawnSuppressed, message.WithdrawnSuperseded, message.WithdrawnUnwanted, message.WithdrawnFollower:
 		return text.ResendUnwanted
 	case message.Withdrawn:
 		return text.ResendNotOwed
 	}
-	return text.Text{}
+	return bilingual.Text{}
 }
 
 // decide asks for a decision on the marked rows, or on the selected one.
@@ -160,10 +161,10 @@ func (m *Model) decision(v ledger.Verdict, mk mark) form.Spec {
 				what, warning = followsForRefused(v)
 			}
 			if v == ledger.Resend && mk.Reason == string(message.WithdrawnEnded) {
-				what = text.Text{what[0] + " " + text.ResendOwnCall[0], what[1] + " " + text.ResendOwnCall[1]}
+				what = bilingual.Text{what[0] + " " + text.ResendOwnCall[0], what[1] + " " + text.ResendOwnCall[1]}
 			}
 			body = append(body, e.Paragraph(e.S(what), e.Theme.Text, width)...)
-			if warning != (text.Text{}) {
+			if warning != (bilingual.Text{}) {
 				body = append(body, e.Paragraph(e.Theme.Warning+" "+e.S(warning), e.Theme.Warn, width)...)
 			}
 			if shown := m.evidence.Value.Effect; v == ledger.Resend && shown.Key == mk.Key &&

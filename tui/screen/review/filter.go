@@ -10,6 +10,7 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/table"
 	"reprise.dev/reprise/tui/screen"
 )
@@ -86,7 +87,7 @@ func (m *Model) requery() {
 func (m *Model) Filter() string { return m.by.text }
 
 // Searched says where it is looked for.
-func (m *Model) Searched() text.Text { return text.SearchedReview }
+func (m *Model) Searched() bilingual.Text { return text.SearchedReview }
 
 // SetFilter shows the effects that have some terms.
 func (m *Model) SetFilter(s string) tea.Cmd {

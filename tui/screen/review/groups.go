@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/table"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
@@ -29,7 +30,7 @@ func newGroups(m *Model) *groups {
 	return &groups{Model: m, table: e.Table("review", table.Order{},
 		table.Column{Title: e.S(text.ColReason), Width: 16, Grow: 2, Max: 40, By: "reason"},
 		table.Column{Title: e.S(text.ColKind), Width: 14, Grow: 2, Max: 40, By: "kind"},
-		table.Column{Title: e.S(text.Text{"ANSWER", "RESPOSTA"}), Width: 14, Grow: 3, Max: 80},
+		table.Column{Title: e.S(bilingual.Text{"ANSWER", "RESPOSTA"}), Width: 14, Grow: 3, Max: 80},
 		table.Column{Title: e.S(text.ColEffects), Width: 9, Right: true, Grow: 1, Max: 14, By: "effects"},
 		table.Column{Title: e.S(text.ColOldest), Width: 12, Right: true, Keep: 1, By: "oldest"},
 	)}

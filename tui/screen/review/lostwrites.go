@@ -6,6 +6,7 @@ import (
 
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
 )
@@ -13,7 +14,7 @@ import (
 // A lost write is an SQL statement that a restore has put in doubt. Once confirmed or discarded it never runs, so its
 // table would lack the write for good.
 
-var lostWritesAreMarked = map[ledger.Verdict]text.Text{
+var lostWritesAreMarked = map[ledger.Verdict]bilingual.Text{
 	ledger.Confirm: {
 		"Marked SQL statements whose writes the restore has undone: %s. Unmark them, or confirm them one by one.",
 		"Comandos SQL marcados cujas gravações a restauração desfez: %s. Desmarque-os, ou confirme um por um.",
@@ -24,7 +25,7 @@ var lostWritesAreMarked = map[ledger.Verdict]text.Text{
 	},
 }
 
-var nothingWasConfirmed = text.Text{
+var nothingWasConfirmed = bilingual.Text{
 	"Nothing was confirmed, because some marked effects are SQL statements whose writes the restore has undone.",
 	"Nada foi confirmado, pois alguns efeitos marcados são comandos SQL cujas gravações a restauração desfez.",
 }

@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
 )
@@ -37,7 +38,7 @@ func (m *Model) listMarks(all []mark, width int) (lines layout.Block) {
 	return lines
 }
 
-var andMore = text.Text{"and %s more", "e mais %s"}
+var andMore = bilingual.Text{"and %s more", "e mais %s"}
 
 // sumsOfMarks adds up the numbers in the contents of the marked rows.
 func (m *Model) sumsOfMarks(all []mark) string {
@@ -54,10 +55,10 @@ func (m *Model) sumsOfMarks(all []mark) string {
 	case said == "":
 		return ""
 	case longContents > 0:
-		return m.env.S(text.Text{"In all: %s, without %s long {content|contents}", "No total: %s, sem %s {conteúdo longo|conteúdos longos}"},
+		return m.env.S(bilingual.Text{"In all: %s, without %s long {content|contents}", "No total: %s, sem %s {conteúdo longo|conteúdos longos}"},
 			said, m.env.Int(longContents))
 	}
-	return m.env.S(text.Text{"In all: %s", "No total: %s"}, said)
+	return m.env.S(bilingual.Text{"In all: %s", "No total: %s"}, said)
 }
 
 // warningsOfMarks has what the dialog of one of these rows would have warned of.
@@ -71,17 +72,17 @@ func (m *Model) warningsOfMarks(verdict ledger.Verdict, all []mark, counts *coun
 		if row.Under != m.by && !m.by.none() {
 			elsewhere++
 		}
-		if verdict == ledger.Resend && Unwanted(message.Word(row.Reason)) != (text.Text{}) {
+		if verdict == ledger.Resend && Unwanted(message.Word(row.Reason)) != (bilingual.Text{}) {
 			unwanted++
 		}
 	}
 	for _, warning := range []struct {
 		rows int64
-		says text.Text
+		says bilingual.Text
 	}{
-		{elsewhere, text.Text{"Marked under another filter, and decided too: %s.", "Marcados com outro filtro, e decididos também: %s."}},
-		{unwanted, text.Text{"No longer wanted, and sent all the same: %s.", "Não mais desejados, e enviados mesmo assim: %s."}},
-		{counts.outdated.Load(), text.Text{
+		{elsewhere, bilingual.Text{"Marked under another filter, and decided too: %s.", "Marcados com outro filtro, e decididos também: %s."}},
+		{unwanted, bilingual.Text{"No longer wanted, and sent all the same: %s.", "Não mais desejados, e enviados mesmo assim: %s."}},
+		{counts.outdated.Load(), bilingual.Text{
 			"With a content that is not the correct one any more: %s.",
 			"Com um conteúdo que não é mais o correto: %s.",
 		}},

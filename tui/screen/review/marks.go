@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/screen"
 )
@@ -131,7 +132,7 @@ func (m *Model) markRange() tea.Cmd {
 	to, isSelected := m.Selected()
 	from, hasStart := m.marks.byKey[m.marks.newest]
 	if !isSelected || !hasStart || from.Under != m.by {
-		return m.env.Tell(toast.Info, text.Text{
+		return m.env.Tell(toast.Info, bilingual.Text{
 			"Mark the first row with %s, move to the last one, and press this key.",
 			"Marque a primeira linha com %s, vá até a última, e pressione esta tecla.",
 		}, m.env.Keys.Mark.Help().Key)

@@ -10,6 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/exports/match"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/layout"
@@ -37,7 +38,7 @@ func (m *Model) matchList(arguments string) tea.Cmd {
 	m.groups.shown = false
 	m.pane.Open = false
 	return tea.Batch(
-		e.Tell(toast.Info, text.Text{"Reading the list…", "Lendo a lista…"}),
+		e.Tell(toast.Info, bilingual.Text{"Reading the list…", "Lendo a lista…"}),
 		e.Await(e.Call(screen.Long, func(ctx context.Context) (tea.Msg, error) {
 			return m.matchDialog(ctx, source, arguments), nil
 		})))
@@ -73,20 +74,20 @@ func (m *Model) kindForm(arguments string, kinds []string) form.Spec {
 	}
 	checkChosen := func(kind string) string {
 		if kind == "" {
-			return e.S(text.Text{"Choose a kind with the arrow keys.", "Escolha um tipo com as setas."})
+			return e.S(bilingual.Text{"Choose a kind with the arrow keys.", "Escolha um tipo com as setas."})
 		}
 		return ""
 	}
 	return form.Spec{
-		Title: e.S(text.Text{"Which effects does the list have?", "Quais efeitos a lista tem?"}),
+		Title: e.S(bilingual.Text{"Which effects does the list have?", "Quais efeitos a lista tem?"}),
 		Body: func(_ form.Values, w int) layout.Block {
-			return e.Paragraph(e.S(text.Text{
+			return e.Paragraph(e.S(bilingual.Text{
 				"Its lines fit more than one kind. Choose the one that this provider has received. Nothing is decided yet.",
 				"As linhas dela servem a mais de um tipo. Escolha o que este provedor recebeu. Nada é decidido ainda.",
 			}), e.Theme.Text, w)
 		},
 		Fields: []form.Field{{Name: "kind", Label: e.S(text.KeyKind), Options: options, Check: checkChosen}},
-		Submit: e.S(text.Text{"Compare", "Comparar"}),
+		Submit: e.S(bilingual.Text{"Compare", "Comparar"}),
 		Do: func(values form.Values) (func() (tea.Msg, error), string) {
 			again := matchAgain{arguments + ` --kind "` + values["kind"] + `"`}
 			return func() (tea.Msg, error) { return screen.Changed{Then: again}, nil }, ""
@@ -97,7 +98,7 @@ func (m *Model) kindForm(arguments string, kinds []string) form.Spec {
 // notice is a dialog that decides nothing.
 func (m *Model) notice(body func(w int) layout.Block) form.Spec {
 	return form.Spec{
-		Title: m.env.S(text.Text{"The list decides nothing", "A lista não decide nada"}), Submit: "OK",
+		Title: m.env.S(bilingual.Text{"The list decides nothing", "A lista não decide nada"}), Submit: "OK",
 		Body: func(_ form.Values, w int) layout.Block { return body(w) },
 		Do: func(form.Values) (func() (tea.Msg, error), string) {
 			return func() (tea.Msg, error) { return screen.Changed{}, nil }, ""
@@ -110,7 +111,7 @@ func (m *Model) notice(body func(w int) layout.Block) form.Spec {
 func (m *Model) overtakenNotice(effects []overtaken) form.Spec {
 	e := m.env
 	spec := m.notice(func(w int) layout.Block {
-		body := append(e.Paragraph(e.S(text.Text{
+		body := append(e.Paragraph(e.S(bilingual.Text{
 			"The list was not applied to these effects. Match it again: it names each resend that should be undone.",
 			"A lista não foi aplicada a estes efeitos. Compare-a de novo: ela aponta cada reenvio que deve ser desfeito.",
 		}), e.Theme.Warn, w), "")
@@ -119,7 +120,7 @@ func (m *Model) overtakenNotice(effects []overtaken) form.Spec {
 		}
 		return body
 	})
-	spec.Title = e.S(text.Text{"Others were first", "Outros chegaram antes"})
+	spec.Title = e.S(bilingual.Text{"Others were first", "Outros chegaram antes"})
 	return spec
 }
 
@@ -131,10 +132,10 @@ func (m *Model) matchForm(preview match.Preview) form.Spec {
 		return m.notice(body)
 	}
 	return form.Spec{
-		Title:  e.S(text.Text{"Decide %s {effect|effects} by %s?", "Decidir %s {efeito|efeitos} por %s?"}, e.Int(int64(len(ready))), text.Clean(filepath.Base(preview.File))),
+		Title:  e.S(bilingual.Text{"Decide %s {effect|effects} by %s?", "Decidir %s {efeito|efeitos} por %s?"}, e.Int(int64(len(ready))), text.Clean(filepath.Base(preview.File))),
 		Body:   func(_ form.Values, w int) layout.Block { return body(w) },
 		Fields: append([]form.Field{noteField(e)}, numberField(e, len(ready))...),
-		Submit: e.S(text.Text{"Decide", "Decidir"}),
+		Submit: e.S(bilingual.Text{"Decide", "Decidir"}),
 		Danger: true,
 		Do: func(values form.Values) (func() (tea.Msg, error), string) {
 			b := &bulk{total: len(ready), isOfList: true}

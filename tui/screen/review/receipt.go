@@ -3,6 +3,7 @@ package review
 import (
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/form"
 )
 
@@ -32,12 +33,12 @@ func (m *Model) receiptField(v ledger.Verdict, key string) []form.Field {
 const mostReceiptFields = 10
 
 var (
-	labelWithoutReceipts = text.Text{"without receipts", "sem recibos"}
-	receiptsHaveUse      = text.Text{
+	labelWithoutReceipts = bilingual.Text{"without receipts", "sem recibos"}
+	receiptsHaveUse      = bilingual.Text{
 		"A later effect that needs a receipt waits until it is given.",
 		"Um efeito posterior que precisa de um recibo espera até que ele seja informado.",
 	}
-	receiptsAreNeeded = text.Text{
+	receiptsAreNeeded = bilingual.Text{
 		"Later effects need the receipts of %d of these, and would wait for them. Use :match with the provider's list, confirm at most %d at a time, or choose yes.",
 		"Efeitos posteriores precisam dos recibos de %d destes, e esperariam por eles. Use :match com a lista do provedor, confirme até %d por vez, ou escolha sim.",
 	}
@@ -67,7 +68,7 @@ func (m *Model) receiptFieldsOfMarks(verdict ledger.Verdict, all []mark) (fields
 	return []form.Field{{
 		Name: "without receipts", Label: m.env.S(labelWithoutReceipts), Value: "no",
 		Options: []form.Option{
-			{Value: "no", Label: m.env.S(text.Text{"no", "não"})}, {Value: "yes", Label: m.env.S(text.Text{"yes", "sim"})},
+			{Value: "no", Label: m.env.S(bilingual.Text{"no", "não"})}, {Value: "yes", Label: m.env.S(bilingual.Text{"yes", "sim"})},
 		},
 		Check: func(chosen string) string {
 			if chosen == "yes" {
@@ -84,7 +85,7 @@ func (m *Model) findRepeatedReceipt(all []mark, values form.Values) (field, prob
 	for _, row := range all {
 		field := receiptFieldName(row.Key)
 		if values[field] != "" && isGiven[values[field]] {
-			return field, m.env.S(text.Text{
+			return field, m.env.S(bilingual.Text{
 				"Another effect has this receipt. If both do, confirm them one by one.",
 				"Outro efeito tem este recibo. Se é de ambos, confirme um por um.",
 			})

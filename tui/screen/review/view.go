@@ -7,6 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/component/table"
 	"reprise.dev/reprise/tui/layout"
@@ -33,7 +34,7 @@ func (r rows) Row(i int) table.Row {
 	}
 	reason := r.shortReason(it.Reason, it.IsRefused)
 	// A tick would look like "arrived".
-	ready, style := e.S(text.Text{"now", "já"}), t.Muted
+	ready, style := e.S(bilingual.Text{"now", "já"}), t.Muted
 	if left := it.Until.Sub(e.Now()); left > 0 {
 		ready, style = e.S(text.NextIn, e.Duration(left)), t.Warn
 	}
@@ -157,7 +158,7 @@ func (m *Model) tally(n tally, w int) layout.Block {
 	line := t.Bold.Render(e.S(text.ReviewCount, e.Int(n.total))) + t.Muted.Render("  "+strings.Join(parts, " "+t.Dot+" "))
 	out := layout.Block{layout.Ends(line, t.Muted.Render("  "+e.S(text.ReviewOldest, e.Ago(n.oldest))), w)}
 	if _, canMatch := m.source.(Matcher); canMatch && n.uncertain > 1 {
-		hint := text.Text{":match FILE settles uncertain ones by the provider's list", ":match ARQUIVO resolve os incertos pela lista do provedor"}
+		hint := bilingual.Text{":match FILE settles uncertain ones by the provider's list", ":match ARQUIVO resolve os incertos pela lista do provedor"}
 		out = append(out, t.Muted.Render(text.Truncate(e.S(hint), w)))
 	}
 	return out
@@ -197,7 +198,7 @@ func (m *Model) detail(it item, w int) layout.Block {
 	}
 	since := text.LabelSince
 	if row.IsRefused {
-		since = text.Text{"refused at", "recusado em"}
+		since = bilingual.Text{"refused at", "recusado em"}
 	}
 	f := e.Facts().
 		Add(text.ColReason, m.longReason(row.Reason, row.IsRefused), t.Warn).
@@ -206,10 +207,10 @@ func (m *Model) detail(it item, w int) layout.Block {
 		Add(text.ColRun, text.Clean(e.Run(row.Execution))).
 		Add(text.LabelPolicy, m.policy(row.OnFailure))
 	if sent := m.sentKey(it); sent != it.Key {
-		f.Add(text.Text{"provider's key", "chave no provedor"}, sent)
+		f.Add(bilingual.Text{"provider's key", "chave no provedor"}, sent)
 	}
 	if until := m.about.Value[it.Key].RepeatsUntil; e.Now().Before(until) {
-		f.Add(text.Text{"resend works from", "reenvio vale após"}, e.Time(until), t.Warn)
+		f.Add(bilingual.Text{"resend works from", "reenvio vale após"}, e.Time(until), t.Warn)
 	}
 	if known && v.Thread.Behind > 0 {
 		f.Add(text.ColHolds, e.S(text.HoldsOthers, e.Int(v.Thread.Behind)), t.Warn)
@@ -242,7 +243,7 @@ func (m *Model) proof(v evidence, w int) layout.Block {
 		out = append(append(out, ""), m.contents(v, w)...)
 	}
 	if answer := v.Thread.Exchanges[v.Effect.Key].Answer; v.Effect.IsRefused && answer != nil {
-		out = append(append(out, "", e.Section(e.S(text.Text{"Answer", "Resposta"}), "", w)), e.JSON(answer, w)...)
+		out = append(append(out, "", e.Section(e.S(bilingual.Text{"Answer", "Resposta"}), "", w)), e.JSON(answer, w)...)
 	}
 	if with := v.Thread.Exchanges[v.Effect.Key].Context; with != nil {
 		out = append(append(out, "", e.Section(e.S(text.SectionSentWith), "", w)), e.JSON(with, w)...)

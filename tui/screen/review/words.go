@@ -5,6 +5,7 @@ import (
 
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/screen"
 )
 
@@ -34,7 +35,7 @@ func (m *Model) reason(code string) string {
 func (m *Model) shortReason(code string, isRefused bool) string {
 	name, _ := m.env.Reason(code)
 	if isRefused {
-		return m.env.S(text.Text{"refused: %s", "recusado: %s"}, strings.TrimPrefix(strings.TrimPrefix(name, "answer "), "resposta "))
+		return m.env.S(bilingual.Text{"refused: %s", "recusado: %s"}, strings.TrimPrefix(strings.TrimPrefix(name, "answer "), "resposta "))
 	}
 	return name
 }
@@ -56,7 +57,7 @@ func describeCause(e *screen.Env, answer string) string {
 // longReason is [Model.reason] for an effect that may be refused.
 func (m *Model) longReason(code string, isRefused bool) string {
 	if isRefused {
-		return m.shortReason(code, true) + "; " + m.env.S(text.Text{"it has not happened", "ele não aconteceu"})
+		return m.shortReason(code, true) + "; " + m.env.S(bilingual.Text{"it has not happened", "ele não aconteceu"})
 	}
 	return m.reason(code)
 }

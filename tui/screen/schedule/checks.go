@@ -8,6 +8,7 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/feed"
 	"reprise.dev/reprise/tui/layout"
@@ -56,10 +57,10 @@ func (m *Model) nightsBlock(nights []record.Verdict, w int) layout.Block {
 		events, found = append(events, float64(v.Events)), append(found, float64(v.Found.Count()))
 		marks.WriteString(mark(t, v.State))
 	}
-	row := func(label text.Text, drawn, legend string) string {
+	row := func(label bilingual.Text, drawn, legend string) string {
 		return t.Text.Render(text.Pad(e.S(label), 10)) + drawn + "  " + t.Muted.Render(legend)
 	}
-	spark := func(label text.Text, values []float64, style theme.Style) string {
+	spark := func(label bilingual.Text, values []float64, style theme.Style) string {
 		return row(label, chart.Spark(t, values, len(values), style),
 			e.S(text.ChecksUpTo, e.Int(int64(slices.Max(values)))))
 	}

@@ -5,6 +5,7 @@ import (
 
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/component/table"
 	"reprise.dev/reprise/tui/screen"
 )
@@ -12,7 +13,7 @@ import (
 // Filter returns the text of the filter.
 func (m *Model) Filter() string { return m.filter }
 
-func (m *Model) Searched() text.Text { return text.SearchedSchedule }
+func (m *Model) Searched() bilingual.Text { return text.SearchedSchedule }
 
 func (m *Model) SetFilter(s string) tea.Cmd {
 	m.narrow(s)

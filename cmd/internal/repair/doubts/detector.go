@@ -6,10 +6,10 @@ import (
 	"context"
 
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/show"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Detector finds the doubts that come from the past of a repair, and from its surroundings.
@@ -63,9 +63,9 @@ func (p *Detector) OfInterruptedApply(ctx context.Context) ([]slips.Finding, err
 }
 
 // doubt prints and notes a doubt about the whole plan, for which the run has better words than its name alone.
-func (p *Detector) doubt(name slips.Name, what text.Text, args ...any) {
+func (p *Detector) doubt(name slips.Name, what bilingual.Text, args ...any) {
 	found := slips.Finding{Name: name, Example: p.Session.Out.Say(what, args...)}
-	p.Session.Warn(text.Text{"%s: %s", "%s: %s"}, string(name), found.Example)
+	p.Session.Warn(bilingual.Text{"%s: %s", "%s: %s"}, string(name), found.Example)
 	p.Session.NoteFinding(found)
 	p.findings = append(p.findings, found)
 }

@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/show"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // doubtEqualResults is for the work that another repair has done under other ids or in another spelling.
@@ -23,7 +24,7 @@ func (p *Detector) doubtEqualResults(context.Context) error {
 		if isNamedByID {
 			continue
 		}
-		p.doubt(slips.OtherRepair, text.Text{
+		p.doubt(slips.OtherRepair, bilingual.Text{
 			"%s would do for %s {row|rows} just what %s has done in the last 30 days, or is about to: %s. Leave {it|them} " +
 				"out of the query, unless that is meant. The first has %s",
 			"%s faria para %s {linha|linhas} exatamente o que %s fez nos últimos 30 dias, ou está para fazer: %s. " +
@@ -58,7 +59,7 @@ func (p *Detector) doubtOwnWrites(ctx context.Context) error {
 	}
 	hasJoinedRows, err := p.Printer.Planner.HasJoinedRows(ctx)
 	if hasJoinedRows {
-		p.doubt(name, text.Text{
+		p.doubt(name, bilingual.Text{
 			"rows have joined the plan after the repair began to write, so their %s may be its own doing. That is right for a " +
 				"balance that several rows add to, and wrong for two values that are swapped",
 			"linhas entraram no plano depois de o reparo começar a gravar, por isso o valor de %s pode ser obra dele. Isso está " +
@@ -66,7 +67,7 @@ func (p *Detector) doubtOwnWrites(ctx context.Context) error {
 		}, used)
 	}
 	if file.OwnWrites().NeedsSequence && p.Tally.HalfDone.Count > 0 && p.Tally.Overdue.Count > 0 {
-		p.doubt(name, text.Text{
+		p.doubt(name, bilingual.Text{
 			"%s {row has|rows have} begun, and would go on with the planned %s, which later rows may have changed since: %s. " +
 				`If that value is outdated, mend the row by hand, and give its step up with "reprise review decide KEY discard"`,
 			"%s {linha começou, e continuaria|linhas começaram, e continuariam} com o %s planejado, que linhas posteriores podem " +

@@ -13,10 +13,10 @@ import (
 
 // template has each comment in both languages, and between them the lines of the file.
 var template = []struct {
-	comment [2]string
+	comment bilingual.Text
 	lines   string
 }{
-	{[2]string{
+	{bilingual.Text{
 		"The rows to repair, as plain SQL that you can try in psql. The column \"id\" names each row for good.\n" +
 			"Leave out what is repaired already, so that a row which somebody mends meanwhile is left alone.",
 		"As linhas a reparar, em SQL comum que você pode testar no psql. A coluna \"id\" identifica cada linha para sempre.\n" +
@@ -25,7 +25,7 @@ var template = []struct {
   select id, charge, cents, email
   from orders
   where refund_id is null and false'''`},
-	{[2]string{
+	{bilingual.Text{
 		"The steps happen in this sequence, once for each row. A request is a program in jq, with the row as .content.\n" +
 			"With when = \"COLUMN\", a step is skipped where that column is not true.\n" +
 			"\"like\" says how a known provider answers. For any other, put receipt and refused_statuses in its place.",
@@ -38,14 +38,14 @@ like = "stripe"
 url = "https://payments.example.com/v1/refunds"
 secret = "env:STRIPE_KEY"
 request = '{form: {charge: .content.charge, amount: .content.cents}}'`},
-	{[2]string{
+	{bilingual.Text{
 		"A statement has the columns as parameters, and the receipts of earlier steps. \"reprise repair --undo\" runs its undo.",
 		"Um comando tem as colunas como parâmetros, e os recibos dos passos anteriores. \"reprise repair --undo\" executa o undo.",
 	}, `[[step]]
 name = "note"
 statement = "update orders set refund_id = @refund_receipt where id = @id and refund_id is null"
 undo = "update orders set refund_id = null where id = @id and refund_id = @refund_receipt"`},
-	{[2]string{
+	{bilingual.Text{
 		"A step with \"per\" happens once for each value of that column, with the rows that were really repaired.",
 		"Um passo com \"per\" acontece uma vez para cada valor dessa coluna, com as linhas que de fato foram reparadas.",
 	}, `[[step]]

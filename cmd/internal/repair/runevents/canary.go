@@ -12,7 +12,6 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
@@ -20,6 +19,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/sleep"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // A canary shows at most this many answers.
@@ -45,7 +45,7 @@ func (r *repairing) settleCanary(ctx context.Context, apply string) error {
 	line := r.StatusLine()
 	reserved, err := repair.ReservationsOf(ctx, r.Pool, apply)
 	for err == nil && reserved.Leased > 0 && sleep.For(ctx, session.Poll) {
-		line.Show(r.Out.Say(text.Text{
+		line.Show(r.Out.Say(bilingual.Text{
 			"%s {call is|calls are} reserved until %s", "%s {chamada está reservada|chamadas estão reservadas} até %s",
 		}, reserved.Leased, reserved.Until))
 		reserved, err = repair.ReservationsOf(ctx, r.Pool, apply)
@@ -75,7 +75,7 @@ func (r *repairing) repeatLostCanary(ctx context.Context, apply record.Replay) (
 	if r.NeedsSecondPerson(apply) {
 		return false, r.stopForSecondPerson(fmt.Sprintf("reprise replay resume %s --limit-effects %d", apply.ID, limit))
 	}
-	question := text.Text{
+	question := bilingual.Text{
 		"The canary was interrupted before it left. Send it now?", "O canário foi interrompido antes de sair. Enviá-lo agora?",
 	}
 	if err := r.Confirm(ctx, exit.Refused, question); err != nil {
@@ -113,7 +113,7 @@ func (r *repairing) releaseRest(ctx context.Context, apply record.Replay) error 
 			return err
 		}
 		r.nameWithdrawnRefusals(apply)
-		return r.Stop(needs.Canary, 0, "", text.Text{
+		return r.Stop(needs.Canary, 0, "", bilingual.Text{
 			"The canary did not go well, so the rest was not sent. Settle it and run this command again, or add " +
 				"--canary 0 to send the rest anyway.",
 			"O canário não foi bem, por isso o resto não foi enviado. Resolva isso e repita este comando, ou " +
@@ -123,7 +123,7 @@ func (r *repairing) releaseRest(ctx context.Context, apply record.Replay) error 
 	if r.NeedsSecondPerson(apply) {
 		return r.stopForSecondPerson("reprise replay resume " + apply.ID + " --limit-effects 0")
 	}
-	if err := r.Confirm(ctx, exit.Partial, text.Text{"Send the rest?", "Enviar o resto?"}); err != nil {
+	if err := r.Confirm(ctx, exit.Partial, bilingual.Text{"Send the rest?", "Enviar o resto?"}); err != nil {
 		return err
 	}
 	return r.changeLimit(ctx, 0)
@@ -139,7 +139,7 @@ func (r *repairing) nameWithdrawnRefusals(apply record.Replay) {
 			refused.First = append(refused.First, answer.Key)
 		}
 	}
-	r.NeedKeys(needs.Refused, refused, "reprise effects --outcome refused --replay "+apply.ID, text.Text{
+	r.NeedKeys(needs.Refused, refused, "reprise effects --outcome refused --replay "+apply.ID, bilingual.Text{
 		`%s {effect was|effects were} refused: %s. Name {it|them} to "reprise review resend" or "reprise review discard".`,
 		`%s {efeito foi recusado|efeitos foram recusados}: %s. {Informe-o|Informe-os} a "reprise review resend" ou ` +
 			`"reprise review discard".`,
@@ -162,21 +162,21 @@ func (r *repairing) showCanary(ctx context.Context, apply record.Replay) (isGood
 	if err != nil {
 		return false, err
 	}
-	r.Heading(text.Text{"Canary %s", "Canário %s"}, apply.ID)
+	r.Heading(bilingual.Text{"Canary %s", "Canário %s"}, apply.ID)
 	for _, a := range r.Report.Answers {
 		said := r.Out.Say(canaryOutcomes[a.Outcome], a.Key)
 		if a.Reason != "" {
-			said += r.Out.Say(text.Text{" (%s)", " (%s)"}, a.Reason)
+			said += r.Out.Say(bilingual.Text{" (%s)", " (%s)"}, a.Reason)
 		}
 		if len(a.Answer) > 0 {
 			said += ": " + r.Out.Value(a.Answer)
 		}
-		r.Out.Line(text.Text{"    %s", "    %s"}, said)
+		r.Out.Line(bilingual.Text{"    %s", "    %s"}, said)
 	}
 	for _, kind := range slices.Sorted(maps.Keys(simulation.Summary.Effects)) {
 		hasAllAnswers := len(r.Report.Answers) < canaryAnswers
 		if hasAllAnswers && simulation.Summary.Effects[kind].Applied > 0 && !r.hasAnswerOf(kind) {
-			r.Out.Line(text.Text{"    the canary has no %s", "    o canário não tem nenhum %s"}, kind)
+			r.Out.Line(bilingual.Text{"    the canary has no %s", "    o canário não tem nenhum %s"}, kind)
 		}
 	}
 	hasArrived := len(r.Report.Answers) > 0 && r.Report.Answers[0].Outcome == repair.Applied
@@ -200,7 +200,7 @@ func (r *repairing) hasAnswerOf(kind string) bool {
 	})
 }
 
-var canaryOutcomes = map[string]text.Text{
+var canaryOutcomes = map[string]bilingual.Text{
 	"applied":   {"%s was sent", "%s foi enviado"},
 	"refused":   {"%s was refused", "%s foi recusado"},
 	"uncertain": {"%s may have been sent", "%s pode ter sido enviado"},

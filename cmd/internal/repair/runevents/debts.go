@@ -10,10 +10,10 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/session"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // The proof asks the same handler as the apply does, so it cannot see an effect that the handler has stopped wanting.
@@ -34,7 +34,7 @@ func (r *repairing) nameOwed(ctx context.Context, last record.Replay) error {
 		return err
 	}
 	groupsEvents, err := repair.ReadsOtherEvents(ctx, h)
-	advice := text.Text{
+	advice := bilingual.Text{
 		"%s approved {effect was|effects were} never sent: %s. If the handler should still return {it|them}, mend its " +
 			`tables or its query, and run this command again. Otherwise decide with "reprise review resend --owed", which ` +
 			`sends what was approved, or "reprise review discard --owed".`,
@@ -60,7 +60,7 @@ func (r *repairing) sendResends(ctx context.Context, last record.Replay) error {
 		released, err = repair.Unsettled(ctx, r.Pool, last, repair.Free)
 	}
 	if !repair.IsUnfinished(last) {
-		r.NeedKeys(needs.Resend, released, "reprise sweep", text.Text{
+		r.NeedKeys(needs.Resend, released, "reprise sweep", bilingual.Text{
 			"%s {effect was|effects were} resent or given back, and {has|have} not left yet: %s. A runner with the " +
 				"configuration that the status names sends {it|them}. Then run this command again.",
 			"%s {efeito reenviado ou devolvido ainda não saiu|efeitos reenviados ou devolvidos ainda não saíram}: %s. Um " +
@@ -81,7 +81,7 @@ func (r *repairing) nameUndecided(ctx context.Context, last record.Replay) error
 		if err != nil {
 			return err
 		}
-		r.NeedKeys(needs.Kind(outcome), undecided, "reprise effects --outcome "+string(outcome), text.Text{
+		r.NeedKeys(needs.Kind(outcome), undecided, "reprise effects --outcome "+string(outcome), bilingual.Text{
 			`%s {effect|effects} of an earlier apply still {waits|wait} for a decision: %s. Decide with "reprise review ` +
 				`decide", then run this command again.`,
 			`%s {efeito de uma aplicação anterior ainda espera|efeitos de uma aplicação anterior ainda esperam} uma decisão: ` +
@@ -100,14 +100,14 @@ func (r *repairing) nameUnproven(ctx context.Context, proof past.Report, last re
 	// Another host may have withdrawn a refused effect, and no list of refusals has it then. The proof still counts it,
 	// because the handler wants it.
 	if refused > 0 && !r.Report.Needs.Has(needs.Refused) {
-		r.Need(needs.Refused, refused, "reprise effects --outcome refused --replay "+last.ID, text.Text{
+		r.Need(needs.Refused, refused, "reprise effects --outcome refused --replay "+last.ID, bilingual.Text{
 			`%s {effect was|effects were} refused; name {it|them} to "reprise review resend" or "reprise review discard".`,
 			`%s {efeito foi recusado|efeitos foram recusados}; {informe-o|informe-os} a "reprise review resend" ou ` +
 				`"reprise review discard".`,
 		}, refused)
 	}
 	if proof.SkippedN > 0 {
-		r.Need(needs.SkippedRows, proof.SkippedN, "", text.Text{
+		r.Need(needs.SkippedRows, proof.SkippedN, "", bilingual.Text{
 			"%s {row keeps|rows keep} the values of an event that the handler now skips, which no replay can mend. " +
 				"Have the handler return the right state or a deletion for that event, or edit the rows as the proof " +
 				`shows. "reprise override add KEY --member COLUMN" keeps a row as it is. Then run this command again.`,
@@ -154,7 +154,7 @@ func (r *repairing) nameLeftOut(ctx context.Context, apply record.Replay) error 
 	}
 	if len(plain.Questions) > 0 && apply.Mode == record.Apply {
 		question := plain.Questions[0]
-		r.Need(needs.LeftOut, question.Keys.Count, "", text.Text{
+		r.Need(needs.LeftOut, question.Keys.Count, "", bilingual.Text{
 			"A warning holds back %s. To let that go, run this command with --accept %s. If it needs nothing: " +
 				"reprise replay acknowledge %s --note TEXT",
 			"Um aviso retém %s. Para liberar isso, execute este comando com --accept %s. Se não precisa de nada: " +
@@ -162,7 +162,7 @@ func (r *repairing) nameLeftOut(ctx context.Context, apply record.Replay) error 
 		}, question.Keys.String(), question.Name, apply.ID)
 		return nil
 	}
-	r.Need(needs.LeftOut, 0, "reprise effects --outcome owed --reason excluido", text.Text{
+	r.Need(needs.LeftOut, 0, "reprise effects --outcome owed --reason excluido", bilingual.Text{
 		`The proof still finds differences, and an approval has left a part out. If that part needs nothing, close its ` +
 			`effects with "reprise review discard --owed --all --reason 'left out'", and keep its rows with "reprise ` +
 			`override add". To repair a key after all, run this command with --order KEY; for a kind, use ` +

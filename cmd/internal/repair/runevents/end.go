@@ -11,11 +11,11 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/shellword"
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/cmd/internal/service"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // prove compares the scope with state and ledger, and notes what is still open. last is the newest replay.
@@ -34,7 +34,7 @@ func (r *repairing) prove(ctx context.Context, last record.Replay) error {
 		return err
 	}
 	r.Report.Proof = &proof
-	r.Heading(text.Text{"Proof", "Prova"})
+	r.Heading(bilingual.Text{"Proof", "Prova"})
 	if r.Verbose || !proof.OK() {
 		err = r.Out.Verified(proof, h, time.Since(began))
 	} else {
@@ -60,7 +60,7 @@ func (r *repairing) prove(ctx context.Context, last record.Replay) error {
 	isExplained, differences := len(r.Report.Needs) > before, proof.Comparison.Differences
 	switch {
 	case repair.IsUnfinished(last) || last.State != record.Done && !isExplained:
-		r.Need(needs.Unfinished, 0, "reprise replay show "+last.ID, text.Text{
+		r.Need(needs.Unfinished, 0, "reprise replay show "+last.ID, bilingual.Text{
 			"%s has not done everything. Once the cause is gone, run this command again.",
 			"%s não fez tudo. Quando a causa acabar, repita este comando.",
 		}, last.ID)
@@ -69,16 +69,16 @@ func (r *repairing) prove(ctx context.Context, last record.Replay) error {
 			return err
 		}
 	case proof.OK() && !isExplained && differences.Repairable(last.Rules):
-		r.Need(needs.Proof, 0, "", text.Text{
+		r.Need(needs.Proof, 0, "", bilingual.Text{
 			"The proof above still finds differences. Run this command again to plan their repair.",
 			"A prova acima ainda encontra diferenças. Repita este comando para planejar o reparo delas.",
 		})
 	case !proof.OK():
-		r.Need(needs.Proof, 0, "", text.Text{
+		r.Need(needs.Proof, 0, "", bilingual.Text{
 			"The proof above still finds differences.", "A prova acima ainda encontra diferenças.",
 		})
 	case !isExplained && differences.OtherValue+differences.Unwanted > 0:
-		r.Need(needs.Uncorrected, differences.OtherValue+differences.Unwanted, "", text.Text{
+		r.Need(needs.Uncorrected, differences.OtherValue+differences.Unwanted, "", bilingual.Text{
 			"%s {effect was|effects were} sent with another value, or {is|are} not wanted. If the handler reads rows " +
 				"that were mended since, take those from the event's payload. If it is right, give the kind a " +
 				"correction or a retraction; for a statement, that needs a statement of its own. Then run this command again.",
@@ -117,7 +117,7 @@ func (r *repairing) nameSeededDoubts(ctx context.Context) error {
 	var n int64
 	err := r.Pool.QueryRow(ctx, seededDoubtsSQL, r.Report.Seed.Kinds).Scan(&n)
 	if n > 0 {
-		r.Need(needs.Uncertain, n, "reprise review list", text.Text{
+		r.Need(needs.Uncertain, n, "reprise review list", bilingual.Text{
 			"By the files, %s {effect|effects} outside the scope may have been sent.",
 			"Pelos arquivos, %s {efeito fora do escopo pode ter sido enviado|efeitos fora do escopo podem ter sido enviados}.",
 		}, n)
@@ -132,7 +132,7 @@ func (r *repairing) nameUnread(ctx context.Context, scope record.Scope) error {
 	}
 	unread, err := repair.UnreadSources(ctx, r.Pool, slices.Collect(maps.Keys(r.Config.Sources)), r.began)
 	for _, name := range unread {
-		r.Need(needs.UnreadSource, 0, "reprise source pull "+shellword.Quote(name), text.Text{
+		r.Need(needs.UnreadSource, 0, "reprise source pull "+shellword.Quote(name), bilingual.Text{
 			"Source %s could not be read to its end, so events may be missing. Once it can, run this command again.",
 			"A fonte %s não pôde ser lida até o fim, e podem faltar eventos. Quando puder, repita este comando.",
 		}, name)
@@ -148,7 +148,7 @@ func (r *repairing) nameDrift(ctx context.Context, apply record.Replay) (hasDrif
 	}
 	key, err := r.drifted(ctx, apply)
 	if key != "" {
-		r.Need(needs.DriftingHandler, 0, "", text.Text{
+		r.Need(needs.DriftingHandler, 0, "", bilingual.Text{
 			"The handler no longer returns %s as it was sent, so it may also lose effects that are still owed. Does it " +
 				"read a value that the repair changes? Take that from the event's payload, or, if the row has changed " +
 				"since it was archived, from a table that the repair leaves alone. Then run this command again.",
@@ -179,19 +179,19 @@ func (r *repairing) nameUnsettled(ctx context.Context, of record.Replay) error {
 		return err
 	}
 	if n := open.Uncertain; n > 0 {
-		r.Need(needs.Uncertain, n, "reprise review list", session.WithMatchAdvice(n, text.Text{
+		r.Need(needs.Uncertain, n, "reprise review list", session.WithMatchAdvice(n, bilingual.Text{
 			"%s {effect|effects} may have been sent. Decide, then run this command again.",
 			"%s {efeito pode ter sido enviado|efeitos podem ter sido enviados}. Decida, e depois repita este comando.",
 		}), n)
 	}
 	if n := open.Refused; n > 0 {
-		r.Need(needs.Refused, n, "reprise effects --outcome refused --replay "+of.ID, text.Text{
+		r.Need(needs.Refused, n, "reprise effects --outcome refused --replay "+of.ID, bilingual.Text{
 			`%s {effect was|effects were} refused; "reprise review" resends or discards {it|them}.`,
 			`%s {efeito foi recusado|efeitos foram recusados}; "reprise review" {o|os} reenvia ou descarta.`,
 		}, n)
 	}
 	if n := session.FailedEvents(of); n > 0 {
-		r.Need(needs.FailedEvents, n, "reprise replay show "+of.ID, text.Text{
+		r.Need(needs.FailedEvents, n, "reprise replay show "+of.ID, bilingual.Text{
 			"%s {event or effect has|events or effects have} failed, or {differs|differ} from the plan. " +
 				"See why, then run this command again.",
 			"%s {evento ou efeito falhou|eventos ou efeitos falharam}, ou {difere|diferem} do plano. " +

@@ -15,12 +15,12 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // judgePlan finds what stands between a shown plan and its approval, and warns of it.
@@ -90,7 +90,7 @@ func (r *repairing) nameForgottenRuns(ctx context.Context, plan record.ApprovalP
 		return false, nil
 	}
 	r.Warn(session.ForgottenRuns, *recoveredAt, strings.Join(kinds, ", "))
-	r.Need(needs.UnseenTime, 0, "", text.Text{
+	r.Need(needs.UnseenTime, 0, "", bilingual.Text{
 		"Nothing was sent. If this repair did not run in the lost time, add --accept %s.",
 		"Nada foi enviado. Se este reparo não rodou no tempo perdido, acrescente --accept %s.",
 	}, string(slips.ForgottenRun))
@@ -123,7 +123,7 @@ func (r *repairing) warnOfDropped(ctx context.Context, tx pgx.Tx, plan record.Ap
 		}
 		if dropped.Count > 0 {
 			drops = true
-			r.Out.Fact(session.LabelWarning, text.Text{
+			r.Out.Fact(session.LabelWarning, bilingual.Text{
 				"this plan lacks %s unsent {effect|effects} that %s had: %s",
 				"este plano não tem %s {efeito não enviado|efeitos não enviados} que %s tinha: %s",
 			}, dropped.Count, earlier, sheet.SomeKeys(dropped.First, dropped.Count))
@@ -141,7 +141,7 @@ func (r *repairing) judgeReversal(ctx context.Context, tx pgx.Tx, simulation rec
 	if err != nil || len(reversed) == 0 {
 		return err
 	}
-	r.Out.Fact(session.LabelWarning, text.Text{
+	r.Out.Fact(session.LabelWarning, bilingual.Text{
 		"this plan changes or takes back what %s did. If the handler reads rows that were mended since, take those " +
 			"from the event's payload",
 		"este plano altera ou desfaz o que %s fez. Se o manipulador lê linhas que foram corrigidas depois, tire-as " +
@@ -175,7 +175,7 @@ func (r *repairing) nameRepeats(ctx context.Context, tx pgx.Tx, plan record.Appr
 	if err == nil && groupsEvents {
 		moved, err = repair.MovedToOtherEvents(ctx, tx, plan.Simulation, plan.LeftOut)
 	}
-	r.NeedKeys(needs.MovedEffects, moved, r.approvalOfStop(plan), text.Text{
+	r.NeedKeys(needs.MovedEffects, moved, r.approvalOfStop(plan), bilingual.Text{
 		"%s {effect|effects} may have left already, or be owed, for another event of the same group, which the query no " +
 			"longer returns: %s. Nothing was sent. Hang each effect on the event with the lowest position. If an owed " +
 			`effect covers the same rows, mend the query's tables, or give it up with "reprise review discard --owed". ` +
@@ -185,7 +185,7 @@ func (r *repairing) nameRepeats(ctx context.Context, tx pgx.Tx, plan record.Appr
 			`devido cobre as mesmas linhas, corrija as tabelas da consulta, ou desista dele com "reprise review discard ` +
 			`--owed". Senão, aprove o plano, com --without-order para o que aconteceria duas vezes, e repita este comando.`,
 	})
-	r.NeedKeys(needs.RenamedSource, renamed, r.approvalOfStop(plan), text.Text{
+	r.NeedKeys(needs.RenamedSource, renamed, r.approvalOfStop(plan), bilingual.Text{
 		"%s {effect seems|effects seem} to have left already, when a source read the same rows under another type: %s. " +
 			"Nothing was sent. Give the source its former rows.type and rows.id. If the rows are others, approve the plan " +
 			"and run this command again.",
@@ -193,7 +193,7 @@ func (r *repairing) nameRepeats(ctx context.Context, tx pgx.Tx, plan record.Appr
 			"Nada foi enviado. Devolva à fonte o rows.type e o rows.id anteriores. Se as linhas são outras, aprove o " +
 			"plano e repita este comando.",
 	})
-	r.NeedKeys(needs.PurgedEvents, regrouped, r.approvalOfStop(plan), text.Text{
+	r.NeedKeys(needs.PurgedEvents, regrouped, r.approvalOfStop(plan), bilingual.Text{
 		"%s {effect|effects} may have left already with an event that is purged now, because the query reads several " +
 			"events for one effect: %s. Nothing was sent. If none has left, approve the plan and run this command again; " +
 			"--without-order leaves out those that have.",
@@ -213,7 +213,7 @@ func (r *repairing) warnOfOtherEvents(ctx context.Context, tx pgx.Tx, h replay.H
 	}
 	seesMore, err := repair.HasEventsOutside(ctx, tx, r.Request.Scope, h.Types())
 	if seesMore {
-		r.Warn(text.Text{
+		r.Warn(bilingual.Text{
 			"the query groups or joins events, and sees those outside the scope too. So a sum may include other days, and " +
 				"an effect that hangs on an event outside is not sent. Repeat the scope in the query, as a condition on " +
 				"reprise_events",
@@ -243,7 +243,7 @@ func (r *repairing) compareCopy(ctx context.Context) error {
 	check := repair.CopyCheck{Database: r.Pool, Handler: h, Rules: r.Config.Rules(), Scope: r.Request.Scope}
 	for _, table := range r.copiedTables(h) {
 		err := check.Compare(ctx, table, r.began, func(rows int64) {
-			line.Show(r.Out.Say(text.Text{
+			line.Show(r.Out.Say(bilingual.Text{
 				"%s: %s {row|rows} compared with the archive", "%s: %s {linha comparada|linhas comparadas} com o arquivo",
 			}, table.Name, rows))
 		})
@@ -257,26 +257,26 @@ func (r *repairing) compareCopy(ctx context.Context) error {
 
 func (r *repairing) warnOfCopy() {
 	if age := r.copyAge; age.Edited+age.Deleted > 0 {
-		r.Warn(text.Text{
+		r.Warn(bilingual.Text{
 			"since the rows were archived, %s {has|have} changed and %s {was|were} deleted; the plan goes by the archived ones",
 			"desde que as linhas foram arquivadas, %s {mudou|mudaram} e %s {foi apagada|foram apagadas}; o plano segue as arquivadas",
 		}, age.Edited, age.Deleted)
 	}
 	if outdated := r.copyAge.Outdated; outdated.Count > 0 {
-		r.Warn(text.Text{
+		r.Warn(bilingual.Text{
 			"today's rows give %s {effect|effects} another content: %s",
 			"as linhas de hoje dão outro conteúdo a %s {efeito|efeitos}: %s",
 		}, outdated.Count, sheet.SomeKeys(outdated.First, outdated.Count))
 	}
 	if unplanned := r.copyAge.Unplanned; unplanned.Count > 0 {
-		r.Warn(text.Text{
+		r.Warn(bilingual.Text{
 			"today's rows want %s {effect|effects} that the plan lacks: %s",
 			"as linhas de hoje pedem %s {efeito|efeitos} que o plano não tem: %s",
 		}, unplanned.Count, sheet.SomeKeys(unplanned.First, unplanned.Count))
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.copyAge.Unarchived)) {
 		rows := r.copyAge.Unarchived[name]
-		r.Warn(text.Text{
+		r.Warn(bilingual.Text{
 			"the plan lacks %s {row|rows} that the archive does not have: %s",
 			"o plano não tem %s {linha|linhas} que o arquivo não tem: %s",
 		}, rows.Count, sheet.SomeKeys(rows.First, rows.Count))
@@ -287,14 +287,14 @@ func (r *repairing) warnOfCopy() {
 func (r *repairing) nameUnplanned() {
 	for _, name := range slices.Sorted(maps.Keys(r.copyAge.Unarchived)) {
 		pull := "reprise source pull " + console.ShellWord(name) + " --again"
-		r.NeedKeys(needs.UnarchivedRows, r.copyAge.Unarchived[name], pull, text.Text{
+		r.NeedKeys(needs.UnarchivedRows, r.copyAge.Unarchived[name], pull, bilingual.Text{
 			"%s {row|rows} of the scope came into the table after the source had read past {it|them}: %s. " +
 				"Archive {it|them}, and run this command again.",
 			"%s {linha do escopo entrou|linhas do escopo entraram} na tabela depois que a fonte passou por {ela|elas}: %s. " +
 				"{Arquive-a|Arquive-as}, e repita este comando.",
 		})
 	}
-	r.NeedKeys(needs.StaleRows, r.copyAge.Unplanned, "", text.Text{
+	r.NeedKeys(needs.StaleRows, r.copyAge.Unplanned, "", bilingual.Text{
 		"Today's rows want %s {effect|effects} that their archived copies do not: %s. Have the query join the table by " +
 			"the row's id, in place of the payload. A row whose archived time lies outside the window needs a repair with " +
 			"--order. If nothing has left yet, a source with a new name and rows.type copies the table anew.",
@@ -306,7 +306,7 @@ func (r *repairing) nameUnplanned() {
 
 func (r *repairing) stopAtStaleCopy(context.Context) error {
 	r.nameUnplanned()
-	r.NeedKeys(needs.OutdatedRows, r.copyAge.Outdated, r.approvalOfStop(*r.Report.Plan), text.Text{
+	r.NeedKeys(needs.OutdatedRows, r.copyAge.Outdated, r.approvalOfStop(*r.Report.Plan), bilingual.Text{
 		"Today's rows give %s {effect|effects} another content than their archived copies: %s. Nothing was sent. If " +
 			"today's values are right, have the query join the table by the row's id. If the archived ones are, repair on " +
 			"a terminal, or approve the plan and run this command again.",
@@ -362,7 +362,7 @@ func (r *repairing) stopAtUnseenKinds(ctx context.Context) error {
 		if r.Config.Effects[stored].Log == nil && slices.ContainsFunc(coverage, isCoveredAtTimes) {
 			need = needs.UnseenTime
 		}
-		r.Need(need, k.Effects, "", text.Text{
+		r.Need(need, k.Effects, "", bilingual.Text{
 			"For %s, the ledger cannot tell which of these %s left before. Give a log of that kind " +
 				"with --sent FILE, or say --nothing-sent.",
 			"De %s, o ledger não sabe quais destes %s já saíram. Informe um log desse tipo com " +
@@ -374,14 +374,14 @@ func (r *repairing) stopAtUnseenKinds(ctx context.Context) error {
 
 func (r *repairing) stopAtFailedEvents(context.Context) error {
 	simulation := r.Report.Plan.Simulation
-	return r.Stop(needs.Simulation, simulation.Summary.Poison, "reprise replay show "+simulation.ID, text.Text{
+	return r.Stop(needs.Simulation, simulation.Summary.Poison, "reprise replay show "+simulation.ID, bilingual.Text{
 		"The simulation is incomplete, so nothing was sent. Mend the cause, or repair the rest on a terminal.",
 		"A simulação está incompleta, por isso nada foi enviado. Corrija a causa, ou repare o resto num terminal.",
 	})
 }
 
 func (r *repairing) stopAtDoubtedCode(context.Context) error {
-	return r.Stop(needs.DoubtedCode, 0, "reprise change show "+r.Request.Handler, text.Text{
+	return r.Stop(needs.DoubtedCode, 0, "reprise change show "+r.Request.Handler, bilingual.Text{
 		"The handler's new code may be a new bug, so nothing was sent. Check it, and repair without --yes.",
 		"O código novo do manipulador pode ser um novo erro, por isso nada foi enviado. Confira, e repare sem --yes.",
 	})
@@ -389,12 +389,12 @@ func (r *repairing) stopAtDoubtedCode(context.Context) error {
 
 func (r *repairing) stopAtNewPlan(context.Context) error {
 	if len(r.history.Record) == 0 {
-		return r.Stop(needs.NewPlan, 0, "", text.Text{
+		return r.Stop(needs.NewPlan, 0, "", bilingual.Text{
 			"This plan changes what an earlier repair showed or did, so nothing was sent. If it is right, run the same command again.",
 			"Este plano altera o que um reparo anterior mostrou ou fez, por isso nada foi enviado. Se estiver certo, repita o comando.",
 		})
 	}
-	return r.Stop(needs.NewPlan, 0, "", text.Text{
+	return r.Stop(needs.NewPlan, 0, "", bilingual.Text{
 		"This plan replaces the one that was shown, so nothing was sent. If it is right, run the same command again.",
 		"Este plano substitui o que foi mostrado, por isso nada foi enviado. Se estiver certo, repita o comando.",
 	})
@@ -405,7 +405,7 @@ func (r *repairing) stopForApprover(context.Context) error {
 }
 
 func (r *repairing) stopAtReversal(context.Context) error {
-	return r.Stop(needs.Reversal, 0, r.approvalOfStop(*r.Report.Plan), text.Text{
+	return r.Stop(needs.Reversal, 0, r.approvalOfStop(*r.Report.Plan), bilingual.Text{
 		"Changed data makes this plan take back an earlier repair, so nothing was sent. If the plan is right, " +
 			"repair on a terminal without --yes, or approve it and run this command again.",
 		"Dados alterados fazem este plano desfazer um reparo anterior, por isso nada foi enviado. Se o plano " +

@@ -13,13 +13,13 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // A plan has this many rows, and requests of each kind. Without --verbose it prints one of those requests.
@@ -51,7 +51,7 @@ func (r *repairing) readRecord(ctx context.Context) (err error) {
 	if !isOutdated {
 		r.setApply(apply)
 	} else if apply != nil {
-		r.Out.Way(text.Text{
+		r.Out.Way(bilingual.Text{
 			"That apply stays in force until somebody agrees to the new plan. To end it now:",
 			"Essa aplicação continua valendo até que alguém aceite o novo plano. Para encerrá-la agora:",
 		}, "reprise replay cancel "+apply.ID)
@@ -80,28 +80,28 @@ func (r *repairing) tellIfOutdated(ctx context.Context, earlier, apply *record.R
 	warnedOfRows := func(entry repair.Entry) bool { return entry.Apply == earlier.ID && entry.HadOutdatedRows }
 	switch moved := r.Opened.Differences(*earlier); {
 	case len(moved) > 0:
-		r.Out.Line(text.Text{"The configuration has changed since %s:", "A configuração mudou desde %s:"}, earlier.ID)
-		r.Out.Differences(text.Text{}, moved)
+		r.Out.Line(bilingual.Text{"The configuration has changed since %s:", "A configuração mudou desde %s:"}, earlier.ID)
+		r.Out.Differences(bilingual.Text{}, moved)
 	case r.history.HasOtherFunctions(cmp.Or(earlier.Simulation, earlier.ID), r.functions):
-		r.Out.Line(text.Text{
+		r.Out.Line(bilingual.Text{
 			"A function that a statement calls has changed since the plan of %s.",
 			"Uma função que um comando chama mudou desde o plano de %s.",
 		}, earlier.ID)
 	case earlier.State == record.Partial && earlier.Summary != nil && earlier.Summary.AllEffects().Held > 0:
-		r.Out.Line(text.Text{
+		r.Out.Line(bilingual.Text{
 			"The handler now gives other effects than the plan of %s showed.",
 			"O manipulador agora dá outros efeitos que os do plano de %s.",
 		}, earlier.ID)
 	case apply != nil && r.copyAge.Outdated.Count > 0 && !slices.ContainsFunc(r.history.Record, warnedOfRows):
-		r.Out.Line(text.Text{
+		r.Out.Line(bilingual.Text{
 			"Rows have changed since the plan of %s.", "Linhas mudaram desde o plano de %s.",
 		}, earlier.ID)
 	case hasFailedCanary && decided.HasOverride:
-		r.Out.Line(text.Text{
+		r.Out.Line(bilingual.Text{
 			"Rows were overridden since the canary of %s.", "Linhas ganharam exceções desde o canário de %s.",
 		}, earlier.ID)
 	case hasUnplanned:
-		r.Out.Line(text.Text{
+		r.Out.Line(bilingual.Text{
 			"The scope has gained events since the plan of %s.", "O escopo ganhou eventos desde o plano de %s.",
 		}, earlier.ID)
 	default:
@@ -127,7 +127,7 @@ func (r *repairing) cancelReplaced(ctx context.Context, plan record.Replay) erro
 		case err != nil:
 			return err
 		default:
-			r.Out.Line(text.Text{"%s is cancelled; what it did stays", "%s foi cancelado; o que ele fez permanece"}, apply.ID)
+			r.Out.Line(bilingual.Text{"%s is cancelled; what it did stays", "%s foi cancelado; o que ele fez permanece"}, apply.ID)
 		}
 	}
 	return nil
@@ -163,13 +163,13 @@ func (r *repairing) endWithoutApply(ctx context.Context) error {
 		}
 	} else if len(r.history.Unfinished) > 0 {
 		apply := r.history.Unfinished[0]
-		r.Need(needs.Unfinished, 0, "reprise replay cancel "+apply.ID, text.Text{
+		r.Need(needs.Unfinished, 0, "reprise replay cancel "+apply.ID, bilingual.Text{
 			"%s is unfinished, and has another plan. If nobody goes on with it, cancel it.",
 			"%s está inacabado, e tem outro plano. Se ninguém vai continuá-lo, cancele.",
 		}, apply.ID)
 	}
 	r.Report.Outcome = "nothing-to-do"
-	r.Out.Line(text.Text{"There is nothing to write or send.", "Não há nada a gravar nem a enviar."})
+	r.Out.Line(bilingual.Text{"There is nothing to write or send.", "Não há nada a gravar nem a enviar."})
 	return r.prove(ctx, simulation)
 }
 
@@ -208,7 +208,7 @@ func (r *repairing) approvalOf(ctx context.Context, simulation record.Replay) (r
 
 // showPlan prints what an approval of the simulation would do, with examples.
 func (r *repairing) showPlan(ctx context.Context, simulation record.Replay) (plan record.ApprovalPreview, err error) {
-	r.Heading(text.Text{"Plan %s", "Plano %s"}, simulation.ID)
+	r.Heading(bilingual.Text{"Plan %s", "Plano %s"}, simulation.ID)
 	if simulation.State != record.Done && simulation.State != record.Partial {
 		return plan, r.EndedEarly(ctx, simulation)
 	}
@@ -220,11 +220,11 @@ func (r *repairing) showPlan(ctx context.Context, simulation record.Replay) (pla
 		return plan, err
 	}
 	r.Report.Plan = &plan
-	r.Out.Planned(plan, text.Text{"canary", "canário"})
-	r.Out.Fact(text.Text{"database", "banco"}, sheet.AsIs, r.Database.Name())
+	r.Out.Planned(plan, bilingual.Text{"canary", "canário"})
+	r.Out.Fact(bilingual.Text{"database", "banco"}, sheet.AsIs, r.Database.Name())
 	r.showRecord()
 	for _, warning := range plan.Warnings {
-		r.Out.Fact(text.Text{"warning", "aviso"}, sheet.AsIs, warning)
+		r.Out.Fact(bilingual.Text{"warning", "aviso"}, sheet.AsIs, warning)
 	}
 	if plan.Totals.New+plan.Totals.Changed > 0 {
 		rows, err := r.Opened.Diff(ctx, record.DiffQuery{
@@ -237,7 +237,7 @@ func (r *repairing) showPlan(ctx context.Context, simulation record.Replay) (pla
 		isLeftOut := func(row record.DiffRow) bool { return slices.Contains(plan.LeftOut.Orders, row.OrderID) }
 		rows = slices.DeleteFunc(rows, isLeftOut)
 		rows = rows[:min(len(rows), planExamples)]
-		r.Out.Fact(text.Text{"rows", "linhas"}, text.Text{"%s; all: %s", "%s; todas: %s"}, r.Out.SomeRows(plan.Totals.Shape, rows),
+		r.Out.Fact(bilingual.Text{"rows", "linhas"}, bilingual.Text{"%s; all: %s", "%s; todas: %s"}, r.Out.SomeRows(plan.Totals.Shape, rows),
 			"reprise replay diff "+simulation.ID)
 	}
 	if err := r.showRequests(ctx, plan); err != nil {
@@ -252,11 +252,11 @@ func (r *repairing) showRecord() {
 		if entry.Apply == "" {
 			continue
 		}
-		r.Out.Fact(text.Text{"earlier", "antes"}, text.Text{
+		r.Out.Fact(bilingual.Text{"earlier", "antes"}, bilingual.Text{
 			"%s was shown to %s at %s, and %s agreed", "%s foi mostrado a %s em %s, e %s concordou",
 		}, entry.Plan, entry.ShownTo, entry.ShownAt, entry.AgreedBy)
 		if !entry.LeftOut.IsZero() {
-			r.Out.Under(text.Text{"without %s", "sem %s"},
+			r.Out.Under(bilingual.Text{"without %s", "sem %s"},
 				strings.Join(slices.Concat(entry.LeftOut.Orders, entry.LeftOut.Kinds), ", "))
 		}
 	}
@@ -265,7 +265,7 @@ func (r *repairing) showRecord() {
 // showRequests prints the first requests of each kind, as they would leave.
 func (r *repairing) showRequests(ctx context.Context, plan record.ApprovalPreview) error {
 	if len(plan.Sends) > 0 {
-		r.Out.Line(text.Text{"Requests, of all in %s:", "Chamadas, de todas em %s:"},
+		r.Out.Line(bilingual.Text{"Requests, of all in %s:", "Chamadas, de todas em %s:"},
 			"reprise effects --outcome applied --replay "+plan.Simulation.ID)
 	}
 	for _, k := range plan.Sends {
@@ -304,7 +304,7 @@ func (r *repairing) showRequests(ctx context.Context, plan record.ApprovalPrevie
 				request.Print(r.Out)
 				continue
 			}
-			r.Out.Line(text.Text{
+			r.Out.Line(bilingual.Text{
 				"    %s has the content %s; its request also takes %s, when it is sent",
 				"    %s tem o conteúdo %s; a chamada também recebe %s, na hora do envio",
 			}, e.Key, string(e.Content), request.Needs)
@@ -324,13 +324,13 @@ func (r *repairing) wantsNothing(simulation record.Replay) bool {
 // refuseEmptyPlan keeps a query that finds nothing from passing for a repair that is complete.
 func (r *repairing) refuseEmptyPlan(simulation record.Replay) error {
 	if n := simulation.Summary.AllEffects().Suppressed; n > 0 {
-		r.Need(needs.NoEffects, n, "", text.Text{
+		r.Need(needs.NoEffects, n, "", bilingual.Text{
 			`The handler's %s {effect is|effects are} suppressed, so nothing is repaired. Give the kind mode = "apply".`,
 			`%s {efeito do manipulador está suprimido|efeitos do manipulador estão suprimidos}, e nada é reparado. ` +
 				`Dê ao tipo mode = "apply".`,
 		}, n)
 	} else {
-		r.Need(needs.NoEffects, 0, "", text.Text{
+		r.Need(needs.NoEffects, 0, "", bilingual.Text{
 			"The handler returns no effect for these events, so nothing is repaired. Check its query, and the scope.",
 			"O manipulador não devolve nenhum efeito para estes eventos, e nada é reparado. Confira a consulta e o escopo.",
 		})

@@ -35,7 +35,7 @@ func (r *repairing) pullSources(ctx context.Context) (err error) {
 			return err
 		}
 		if n > 0 {
-			r.Need(needs.RejectedMessages, n, "reprise source rejects "+shellword.Quote(pulled.Source), text.Text{
+			r.Need(needs.RejectedMessages, n, "reprise source rejects "+shellword.Quote(pulled.Source), bilingual.Text{
 				"%s {message|messages} of a source could not be archived, and {is|are} not repaired.",
 				"%s {mensagem|mensagens} de uma fonte não {pôde ser arquivada|puderam ser arquivadas}, e {fica|ficam} sem reparo.",
 			}, n)
@@ -84,7 +84,7 @@ func (r *repairing) findScope(ctx context.Context) error {
 		return err
 	}
 	r.Out = r.SheetOf(h.Name())
-	r.Out.Fact(text.LabelScope, text.Text{"%s: %s {event|events}, handler %s", "%s: %s {evento|eventos}, manipulador %s"},
+	r.Out.Fact(text.LabelScope, bilingual.Text{"%s: %s {event|events}, handler %s", "%s: %s {evento|eventos}, manipulador %s"},
 		r.Out.Scope(p.Request.Scope), p.Events, h.Name())
 	// A mistyped scope must not end with "nothing to do".
 	unknown, err := repair.UnknownOrders(ctx, r.Pool, r.Request.Scope.Orders)

@@ -4,12 +4,12 @@ import (
 	"context"
 
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // approve asks, and approves the plan with the canary as its limit.
@@ -23,19 +23,19 @@ func (r *repairing) approve(ctx context.Context) error {
 		return r.StopAtRestore(ctx)
 	}
 	if r.Role.NeedsAgreements && !r.HasFourEyes() {
-		r.Warn(text.Text{
+		r.Warn(bilingual.Text{
 			`"four-eyes on repair" holds only for repair files; for archived events, switch "four-eyes on apply" on too`,
 			`"four-eyes on repair" só vale para arquivos de reparo; para eventos arquivados, ligue também "four-eyes on apply"`,
 		})
 	}
-	sending := r.Out.Say(text.Text{"%s {effect|effects}", "%s {efeito|efeitos}"}, effects)
+	sending := r.Out.Say(bilingual.Text{"%s {effect|effects}", "%s {efeito|efeitos}"}, effects)
 	if r.Canary > 0 && r.Canary < effects {
-		sending = r.Out.Say(text.Text{"a canary of %s of the %s effects", "um canário de %s dos %s efeitos"},
+		sending = r.Out.Say(bilingual.Text{"a canary of %s of the %s effects", "um canário de %s dos %s efeitos"},
 			r.Canary, effects)
 	}
-	question, args := text.Text{"Send %s?", "Enviar %s?"}, []any{sending}
+	question, args := bilingual.Text{"Send %s?", "Enviar %s?"}, []any{sending}
 	if rows > 0 {
-		question = text.Text{"Write %s {row|rows}, and send %s?", "Gravar %s {linha|linhas}, e enviar %s?"}
+		question = bilingual.Text{"Write %s {row|rows}, and send %s?", "Gravar %s {linha|linhas}, e enviar %s?"}
 		args = []any{rows, sending}
 	}
 	if err := r.Confirm(ctx, exit.Refused, question, args...); err != nil {
@@ -67,7 +67,7 @@ func (r *repairing) takeUp(ctx context.Context, apply record.Replay) (err error)
 func (r *repairing) goOn(ctx context.Context) error {
 	apply := *r.facts.Apply
 	r.isResumed = true
-	r.Heading(text.Text{"Unfinished", "Inacabado"})
+	r.Heading(bilingual.Text{"Unfinished", "Inacabado"})
 	progress, err := r.Opened.Progress(ctx, apply.ID)
 	if err != nil {
 		return err
@@ -79,7 +79,7 @@ func (r *repairing) goOn(ctx context.Context) error {
 	}
 	r.TellOfOpenCalls(apply, reserved)
 	if !r.MayAct() {
-		return r.Stop(needs.Unfinished, 0, "", text.Text{
+		return r.Stop(needs.Unfinished, 0, "", bilingual.Text{
 			"%s is unfinished, and nothing was sent now. To go on, add --yes or use a terminal.",
 			"%s está inacabado, e nada foi enviado agora. Para continuar, acrescente --yes ou use um terminal.",
 		}, apply.ID)
@@ -88,7 +88,7 @@ func (r *repairing) goOn(ctx context.Context) error {
 		return r.StopAtRestore(ctx)
 	}
 	if !repair.HasMetLimit(apply) || reserved.Open+reserved.Free > 0 { // Else nothing leaves before the next question.
-		if err := r.Confirm(ctx, exit.Refused, text.Text{"Go on with %s?", "Continuar %s?"}, apply.ID); err != nil {
+		if err := r.Confirm(ctx, exit.Refused, bilingual.Text{"Go on with %s?", "Continuar %s?"}, apply.ID); err != nil {
 			return err
 		}
 	}
@@ -106,7 +106,7 @@ func (r *repairing) goOn(ctx context.Context) error {
 func (r *repairing) stopForRunner(context.Context) error {
 	apply := r.facts.Apply
 	if apply.State == record.Paused {
-		return r.Stop(needs.Replay, 0, "reprise replay resume "+apply.ID, text.Text{
+		return r.Stop(needs.Replay, 0, "reprise replay resume "+apply.ID, bilingual.Text{
 			"%s is paused. Resume it, then run this command again.", "%s está pausado. Retome-o, e depois repita este comando.",
 		}, apply.ID)
 	}
@@ -136,7 +136,7 @@ func (r *repairing) send(ctx context.Context) (err error) {
 // showResult prints how the apply has ended, and proves the scope.
 func (r *repairing) showResult(ctx context.Context) error {
 	apply := *r.facts.Apply
-	r.Heading(text.Text{"Result %s", "Resultado %s"}, apply.ID)
+	r.Heading(bilingual.Text{"Result %s", "Resultado %s"}, apply.ID)
 	if apply.State != record.Done && apply.State != record.Partial {
 		return r.EndedEarly(ctx, apply)
 	}
@@ -181,13 +181,13 @@ func (r *repairing) sweepLedger(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.Out.Fact(text.Text{"sweep", "varredura"}, sheet.AsIs, swept.Message())
+	r.Out.Fact(bilingual.Text{"sweep", "varredura"}, sheet.AsIs, swept.Message())
 	r.Out.SweepDetails(swept)
 	return nil
 }
 
 func (r *repairing) stopForSecondPerson(command string) error {
-	return r.Stop(needs.SecondPerson, 0, command, text.Text{
+	return r.Stop(needs.SecondPerson, 0, command, bilingual.Text{
 		"This needs two people. Another role than %s runs the following, then you run this command again.",
 		"Isto exige duas pessoas. Outro papel que não %s executa o seguinte, e depois você repete este comando.",
 	}, r.Role.Name)

@@ -10,7 +10,6 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
@@ -61,7 +60,7 @@ func notAcceptedByTwo(agreements []agreement, findings []slips.Finding) (lacking
 	return lacking
 }
 
-var secondAcceptance = text.Text{
+var secondAcceptance = bilingual.Text{
 	"%s counts only once two people have accepted it. Each of them runs this command with --accept %s.",
 	"%s só vale quando duas pessoas o aceitam. Cada uma delas executa este comando com --accept %s.",
 }
@@ -76,7 +75,7 @@ func (r *fileRun) stopAtOneAcceptance(ctx context.Context, apply record.Replay, 
 	}
 	r.session.Need(needs.SecondPerson, 0, "", secondAcceptance, lacking[0], lacking[0])
 	if apply.FinishedAt == nil {
-		r.session.Need(needs.Unfinished, 0, "reprise replay cancel "+apply.ID, text.Text{
+		r.session.Need(needs.Unfinished, 0, "reprise replay cancel "+apply.ID, bilingual.Text{
 			"Cancel the approved plan first. The next one has whatever it still owes.",
 			"Cancele antes o plano aprovado. O próximo terá o que ele ainda deve.",
 		})
@@ -107,16 +106,16 @@ func (p *listPass) judgeAgreements(ctx context.Context) (err error) {
 }
 
 func (p *listPass) showAgreements() {
-	label := text.Text{"agreed", "aceito"}
+	label := bilingual.Text{"agreed", "aceito"}
 	switch out := p.Session.Out; {
 	case !p.Session.NeedsAgreements() || p.isAgreed():
 	case len(p.agreements) == 0:
-		out.Fact(label, text.Text{"by nobody yet; two people have to say yes", "por ninguém ainda; duas pessoas precisam dizer sim"})
+		out.Fact(label, bilingual.Text{"by nobody yet; two people have to say yes", "por ninguém ainda; duas pessoas precisam dizer sim"})
 	case p.Session.Canary != p.run.given.Canary:
-		out.Fact(label, text.Text{"by %s, with a canary of %s", "por %s, com um canário de %s"},
+		out.Fact(label, bilingual.Text{"by %s, with a canary of %s", "por %s, com um canário de %s"},
 			strings.Join(p.run.show.Report.Agreed, ", "), p.Session.Canary)
 	default:
-		out.Fact(label, text.Text{"by %s", "por %s"}, strings.Join(p.run.show.Report.Agreed, ", "))
+		out.Fact(label, bilingual.Text{"by %s", "por %s"}, strings.Join(p.run.show.Report.Agreed, ", "))
 	}
 }
 
@@ -135,12 +134,12 @@ func (p *listPass) giveAgreement(ctx context.Context) error {
 		return nil
 	}
 	if isBlindToRedo := p.Tally.OfRedo.Count > 0 && session.Yes && !p.run.options.Redo; isBlindToRedo && !isOnRecord {
-		return session.Stop(needs.SecondPerson, 0, p.run.show.Command("--redo"), text.Text{
+		return session.Stop(needs.SecondPerson, 0, p.run.show.Command("--redo"), bilingual.Text{
 			"This plan has rows of a redo, so --yes alone does not agree to it. If you agree, add --redo.",
 			"Este plano tem linhas de um redo, por isso --yes sozinho não concorda com ele. Se você concorda, acrescente --redo.",
 		})
 	}
-	question := text.Text{"Do you agree to this for %s?", "Você concorda com isto para %s?"}
+	question := bilingual.Text{"Do you agree to this for %s?", "Você concorda com isto para %s?"}
 	completesTwo := slices.ContainsFunc(p.agreements, func(given agreement) bool { return !p.isOwn(given) })
 	if completesTwo && session.Role.Sends {
 		question = carryOutQuestion
@@ -174,7 +173,7 @@ func (p *listPass) awaitSecondYes(ctx context.Context) (err error) {
 	}
 	var waits bool
 	if p.Session.IsAsked() && p.Session.Role.Sends {
-		waits, err = p.Session.Out.Agrees(ctx, text.Text{
+		waits, err = p.Session.Out.Agrees(ctx, bilingual.Text{
 			"A second person has to run this command and say yes. Wait here for that? (y/n)",
 			"Uma segunda pessoa precisa executar este comando e dizer sim. Esperar aqui por isso? (s/n)",
 		})
@@ -183,14 +182,14 @@ func (p *listPass) awaitSecondYes(ctx context.Context) (err error) {
 		return err
 	}
 	if !waits {
-		return p.Session.Stop(needs.SecondPerson, 0, "reprise replay delete "+p.simulation.ID, text.Text{
+		return p.Session.Stop(needs.SecondPerson, 0, "reprise replay delete "+p.simulation.ID, bilingual.Text{
 			"You have agreed as %s, and nothing was sent. A second person runs the same command with a role of their own, " +
 				"and says yes. Then either of you can send it. To withdraw your yes, remove the plan:",
 			"Você concordou como %s, e nada foi enviado. Uma segunda pessoa executa o mesmo comando com um papel próprio, " +
 				"e diz sim. Depois qualquer uma das duas pode enviar. Para retirar o seu sim, remova o plano:",
 		}, p.Session.Role.Name)
 	}
-	p.Session.Out.Line(text.Text{"Waiting. Ctrl-C ends this, and your yes stands.", "Esperando. Ctrl-C encerra, e o seu sim permanece."})
+	p.Session.Out.Line(bilingual.Text{"Waiting. Ctrl-C ends this, and your yes stands.", "Esperando. Ctrl-C encerra, e o seu sim permanece."})
 	for p.facts.lacksSecondYes {
 		if !sleep.For(ctx, session.Poll) {
 			return exit.Silent(exit.Interrupted)
@@ -202,10 +201,10 @@ func (p *listPass) awaitSecondYes(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	p.Session.Out.Line(text.Text{"Agreed by %s.", "Aceito por %s."}, strings.Join(p.run.show.Report.Agreed, ", "))
+	p.Session.Out.Line(bilingual.Text{"Agreed by %s.", "Aceito por %s."}, strings.Join(p.run.show.Report.Agreed, ", "))
 	// If the second person may send, their run goes on by itself, and two runs would only get in each other's way.
 	if slices.ContainsFunc(p.agreements, func(given agreement) bool { return !p.isOwn(given) && given.MaySend }) {
-		return p.Session.Stop(needs.Runner, 0, "", text.Text{
+		return p.Session.Stop(needs.Runner, 0, "", bilingual.Text{
 			"The second person may send too, so this run leaves it to theirs. If that sends nothing, run this command again.",
 			"A segunda pessoa também pode enviar, por isso esta execução deixa isso para a dela. Se ela nada enviar, repita este comando.",
 		})
@@ -216,7 +215,7 @@ func (p *listPass) awaitSecondYes(ctx context.Context) (err error) {
 // stopForSender ends a run whose role may not send. It leaves the approval to the person who can, so that this person
 // also sees the canary.
 func (p *listPass) stopForSender(context.Context) error {
-	return p.Session.Stop(needs.Runner, 0, "", text.Text{
+	return p.Session.Stop(needs.Runner, 0, "", bilingual.Text{
 		"Two people have agreed, and %s cannot send from here. Whoever can runs this same command now.",
 		"Duas pessoas concordaram, e %s não pode enviar daqui. Quem pode executa agora este mesmo comando.",
 	}, p.Session.Role.Name)

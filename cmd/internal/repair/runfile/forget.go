@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -18,7 +17,7 @@ func (r *fileRun) tellOfForgetting() {
 	hasRecordedSteps := seeded != nil && seeded.Applied && seeded.New+seeded.Settled > 0
 	if hasRecordedSteps && !r.hasApprovedExport {
 		out := r.session.Out
-		out.Hint(out.S(text.Text{
+		out.Hint(out.S(bilingual.Text{
 			"If the export was wrong, take it back before anything is approved:",
 			"Se a exportação estava errada, retire-a antes que algo seja aprovado:",
 		}), r.show.Command("--forget-sent"))
@@ -42,7 +41,7 @@ func (r *fileRun) forgetExports(ctx context.Context) error {
 	}
 	session.Report.Outcome = "done"
 	r.show.Report.Forgotten = steps
-	session.Out.Line(text.Text{
+	session.Out.Line(bilingual.Text{
 		"%s {step no longer counts|steps no longer count} as sent. Run the repair again, with the right export if there is one.",
 		"%s {passo deixa de contar como enviado|passos deixam de contar como enviados}. Repita o reparo, com a exportação certa, se houver.",
 	}, *steps)

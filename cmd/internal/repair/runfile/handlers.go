@@ -5,9 +5,9 @@ import (
 	"maps"
 	"slices"
 
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/service"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // This file keeps a repair in step with the handlers of the main configuration.
@@ -26,7 +26,7 @@ func (r *fileRun) catchUpWithHandlers(ctx context.Context) {
 		unread, err = repair.UnreadSources(ctx, r.session.Pool, unread, began)
 	}
 	if (err != nil || len(unread) > 0) && ctx.Err() == nil {
-		r.session.Warn(text.Text{
+		r.session.Warn(bilingual.Text{
 			`not every source is read to its end, so a consumer that lags may repeat this repair's messages; run "reprise source pull" first`,
 			`nem toda fonte foi lida até o fim, e um consumidor atrasado pode repetir as mensagens deste reparo; execute antes "reprise source pull"`,
 		})
@@ -46,7 +46,7 @@ func (r *fileRun) collectWrittenRows(ctx context.Context) {
 		err = main.ForgetRightRows(ctx, r.session.Pool, r.file.Name)
 	}
 	if err != nil && ctx.Err() == nil {
-		r.session.Warn(text.Text{
+		r.session.Warn(bilingual.Text{
 			"the rows that this repair wrote are compared only by the next check: %s",
 			"as linhas que este reparo gravou só são comparadas pela próxima verificação: %s",
 		}, err)

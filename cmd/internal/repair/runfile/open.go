@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair/edits"
@@ -29,7 +28,7 @@ func (r *fileRun) writeTemplate() error {
 		return console.PrintJSON(session.Stdout, struct{ Path string }{path})
 	}
 	out := session.Sheet()
-	out.Way(text.Text{"The file is written. Edit it, then look at its plan:", "O arquivo foi gravado. Edite-o, e depois veja o plano:"},
+	out.Way(bilingual.Text{"The file is written. Edit it, then look at its plan:", "O arquivo foi gravado. Edite-o, e depois veja o plano:"},
 		"reprise repair "+console.ShellWord(path)+" --nothing-sent")
 	return nil
 }

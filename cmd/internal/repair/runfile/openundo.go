@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
@@ -29,7 +28,7 @@ func (r *fileRun) spareOpenUndo(ctx context.Context) error {
 		return err
 	}
 	if session.IsAsked() {
-		plans, err := session.Out.Agrees(ctx, text.Text{
+		plans, err := session.Out.Agrees(ctx, bilingual.Text{
 			"An undo of this repair is still open. Plan its undone rows anew all the same? (y/n)",
 			"Um undo deste reparo ainda está em aberto. Planejar de novo as linhas desfeitas mesmo assim? (s/n)",
 		})
@@ -41,7 +40,7 @@ func (r *fileRun) spareOpenUndo(ctx context.Context) error {
 		return err
 	}
 	r.show.Advise(open)
-	session.Need(needs.OpenUndo, 0, "", text.Text{
+	session.Need(needs.OpenUndo, 0, "", bilingual.Text{
 		"An undo of this repair is open, so nothing was planned. End it first, with the --undo command that began it.",
 		"Um undo deste reparo está em aberto, por isso nada foi planejado. Encerre-o antes, com o comando --undo que o começou.",
 	})

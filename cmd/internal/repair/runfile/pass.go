@@ -9,13 +9,13 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/doubts"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/show"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // listPass takes one list of a repair file from its plan to its end.
@@ -325,7 +325,7 @@ func (p *listPass) showPlan(ctx context.Context) error {
 		return err
 	}
 	if differing > 0 {
-		session.Warn(text.Text{
+		session.Warn(bilingual.Text{
 			"%s {step was|steps were} done with other values than this plan has, and {is|are} not done again",
 			"%s {passo foi feito|passos foram feitos} com outros valores que os deste plano, e não se {repete|repetem}",
 		}, differing)

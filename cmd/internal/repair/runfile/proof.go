@@ -8,12 +8,12 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // This file reads the facts by which a run is judged. It sends and cancels nothing.
@@ -83,7 +83,7 @@ func (r *fileRun) proveUndo(ctx context.Context, facts *needs.Facts) error {
 	facts.Undo.WasAtRest = r.wasAtRest
 	survey, _, err := r.countRows(ctx)
 	if errors.Is(err, record.ErrUsage) {
-		r.session.Warn(text.Text{"the account was not renewed: %s", "a conta não foi renovada: %s"}, err)
+		r.session.Warn(bilingual.Text{"the account was not renewed: %s", "a conta não foi renovada: %s"}, err)
 	} else if err != nil {
 		return err
 	} else {

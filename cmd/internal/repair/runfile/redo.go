@@ -3,7 +3,6 @@ package runfile
 import (
 	"context"
 
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
@@ -38,7 +37,7 @@ func (r *fileRun) prepareRedo(ctx context.Context) error {
 		stopAtNewPlan:       r.newPass(rowstore.Rows).stopAtNewPlan,
 		stopAtLackingSecret: r.newPass(rowstore.Rows).stopAtLackingSecrets,
 		agreeToRedo: func(ctx context.Context) error {
-			err := r.session.Confirm(ctx, exit.Refused, text.Text{"Redo %s {row|rows}?", "Refazer %s {linha|linhas}?"},
+			err := r.session.Confirm(ctx, exit.Refused, bilingual.Text{"Redo %s {row|rows}?", "Refazer %s {linha|linhas}?"},
 				redo.Added()+redo.Unsent().Count)
 			if err != nil {
 				return err
@@ -55,7 +54,7 @@ func (r *fileRun) withdrawRedo(ctx context.Context) (err error) {
 	return err
 }
 
-var earlierRedoWarning = text.Text{
+var earlierRedoWarning = bilingual.Text{
 	"an earlier --redo has put %s of these rows into the plan, and any step that {it has|they have} had happens " +
 		"once more: %s. --is-right ID takes that back",
 	"um --redo anterior pôs %s destas linhas no plano, e cada passo que {ela já teve|elas já tiveram} acontece " +
@@ -70,7 +69,7 @@ func (p *listPass) warnOfEarlierRedo() {
 }
 
 func (r *fileRun) stopAtUnreadExport(context.Context) error {
-	return r.session.Stop(needs.UnseenKindOfRedo, 0, r.commandForExport(), text.Text{
+	return r.session.Stop(needs.UnseenKindOfRedo, 0, r.commandForExport(), bilingual.Text{
 		"An export has shown steps as sent, and was not recorded, so a redo may repeat them. Give it to the repair first.",
 		"Uma exportação mostrou passos como enviados, e não foi registrada, por isso um redo pode repeti-los. Informe-a antes ao reparo.",
 	})
@@ -98,7 +97,7 @@ func (r *fileRun) planRedo(ctx context.Context) (redo *proof.Redo, err error) {
 		}
 	}
 	if leftOut := redo.LeftOut; leftOut.Count > 0 {
-		r.session.Warn(text.Text{
+		r.session.Warn(bilingual.Text{
 			"an approval has left out %s {row|rows}, which a redo takes only if --order names {it|them}: %s",
 			"uma aprovação deixou de fora %s {linha|linhas}, que um redo só aceita se --order {a|as} nomear: %s",
 		}, leftOut.Count, show.SomeKeys(leftOut))
@@ -133,7 +132,7 @@ func (r *fileRun) showRedo(ctx context.Context, redo *proof.Redo) error {
 		return err
 	}
 	if redo.Repeated > 0 {
-		session.Warn(text.Text{
+		session.Warn(bilingual.Text{
 			"%s of these {has|have} had {its|their} steps already, and {gets|get} all of them once more",
 			"%s destas já {recebeu|receberam} os passos, e {recebe|recebem} todos mais uma vez",
 		}, redo.Repeated)
@@ -142,7 +141,7 @@ func (r *fileRun) showRedo(ctx context.Context, redo *proof.Redo) error {
 		session.Warn(earlierRedoWarning, unsent.Count, show.SomeKeys(unsent))
 	}
 	if before := redo.RedoneBefore; before.Count > 0 {
-		session.Warn(text.Text{
+		session.Warn(bilingual.Text{
 			"an earlier --redo has ended for %s of these, so this is a further one: %s",
 			"um --redo anterior já terminou para %s destas, e este é mais um: %s",
 		}, before.Count, show.SomeKeys(before))

@@ -5,7 +5,6 @@ import (
 
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
@@ -15,6 +14,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/sent"
 	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // resumedApply says which apply of an earlier run this one has finished.
@@ -77,11 +77,11 @@ func (r *fileRun) resume(ctx context.Context, list rowstore.List, of histories, 
 	isCanary bool,
 ) error {
 	session := r.session
-	session.Heading(text.Text{"Unfinished", "Inacabado"})
+	session.Heading(bilingual.Text{"Unfinished", "Inacabado"})
 	if err := r.showProgress(ctx, apply); err != nil {
 		return err
 	}
-	session.Out.Differences(text.Text{}, session.Opened.Differences(apply))
+	session.Out.Differences(bilingual.Text{}, session.Opened.Differences(apply))
 	facts, err := r.readApplyFacts(ctx, list, of, apply)
 	if err != nil {
 		return err
@@ -114,7 +114,7 @@ func (r *fileRun) resume(ctx context.Context, list rowstore.List, of histories, 
 	if err := r.stopAtOneAcceptance(ctx, apply, findings); err != nil {
 		return err
 	}
-	if err := session.Confirm(ctx, exit.Refused, text.Text{"Go on with it?", "Continuar?"}); err != nil {
+	if err := session.Confirm(ctx, exit.Refused, bilingual.Text{"Go on with it?", "Continuar?"}); err != nil {
 		return err
 	}
 	if err := r.planner.NoteVanishedRows(ctx); err != nil {
@@ -167,30 +167,30 @@ func (r *fileRun) stopAtApply(stop action, apply record.Replay) error {
 	name := r.nameOfApply(apply)
 	switch stop {
 	case stopAtEditedFile:
-		return session.Stop(needs.Unfinished, 0, cancellation, text.Text{
+		return session.Stop(needs.Unfinished, 0, cancellation, bilingual.Text{
 			"%s is unfinished, and the file or a function has changed since. Change that back, or cancel it: the next " +
 				"plan has whatever it still owes. Until then, a runner with the former file goes on sending it.",
 			"%s está inacabado, e o arquivo ou uma função mudou desde então. Desfaça a mudança, ou cancele-o: o próximo " +
 				"plano terá o que ele ainda deve. Até lá, um executor com o arquivo anterior continua a enviá-lo.",
 		}, name)
 	case stopAtOtherCommand:
-		return session.Stop(needs.Unfinished, 0, cancellation, text.Text{
+		return session.Stop(needs.Unfinished, 0, cancellation, bilingual.Text{
 			"%s is unfinished. Finish it with the command that began it, or cancel it.",
 			"%s está inacabado. Termine-o com o comando que o começou, ou cancele-o.",
 		}, name)
 	case stopAtWiderApply:
-		return session.Stop(needs.Unfinished, 0, cancellation, text.Text{
+		return session.Stop(needs.Unfinished, 0, cancellation, bilingual.Text{
 			"%s is unfinished, and has rows that this command does not name, so nothing was sent now. Finish it with the " +
 				"command that began it, or cancel it and run this command again.",
 			"%s está inacabado, e tem linhas que este comando não indica, por isso nada foi enviado agora. Termine-o com " +
 				"o comando que o começou, ou cancele-o e repita este comando.",
 		}, name)
 	case stopAtPause:
-		return session.Stop(needs.Replay, 0, "reprise replay resume "+apply.ID, text.Text{
+		return session.Stop(needs.Replay, 0, "reprise replay resume "+apply.ID, bilingual.Text{
 			"%s is paused. Resume it, then run this command again.", "%s está pausado. Retome-o, e depois repita este comando.",
 		}, name)
 	default:
-		return session.Stop(needs.Unfinished, 0, "", text.Text{
+		return session.Stop(needs.Unfinished, 0, "", bilingual.Text{
 			"%s is unfinished, and nothing was sent now. To go on, add --yes or use a terminal.",
 			"%s está inacabado, e nada foi enviado agora. Para continuar, acrescente --yes ou use um terminal.",
 		}, name)
@@ -202,14 +202,14 @@ func (r *fileRun) nameOfApply(apply record.Replay) string {
 	if r.session.Verbose {
 		return apply.ID
 	}
-	return r.session.Out.Say(text.Text{"An approved plan of %s", "Um plano aprovado de %s"}, r.file.Name)
+	return r.session.Out.Say(bilingual.Text{"An approved plan of %s", "Um plano aprovado de %s"}, r.file.Name)
 }
 
 // showProgress says how far an apply is. One that waits for its first run has no counts yet, and is not stalled.
 func (r *fileRun) showProgress(ctx context.Context, apply record.Replay) error {
 	out := r.session.Out
 	if apply.State == record.Queued && apply.StartedAt == nil {
-		out.Line(text.Text{"A plan is approved by %s, and has not begun.", "Um plano foi aprovado por %s, e não começou."},
+		out.Line(bilingual.Text{"A plan is approved by %s, and has not begun.", "Um plano foi aprovado por %s, e não começou."},
 			apply.ApprovedBy)
 		return nil
 	}

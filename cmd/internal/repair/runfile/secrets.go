@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // allowLackingSecrets lets the providers be opened without their secrets. A secret is needed only to send or to read,
@@ -49,7 +49,7 @@ func (r *fileRun) leaveSendingToOthers() {
 	}
 }
 
-var cannotSendFromHere = text.Text{"nothing can be sent from here: %s", "nada pode ser enviado daqui: %s"}
+var cannotSendFromHere = bilingual.Text{"nothing can be sent from here: %s", "nada pode ser enviado daqui: %s"}
 
 func (p *listPass) stopAtLackingSecrets(context.Context) error { return p.run.lackingSecrets() }
 

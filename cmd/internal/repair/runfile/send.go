@@ -10,12 +10,12 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/service"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // approve makes sure that the events are still those that this run has shown, and works their apply.
@@ -56,7 +56,7 @@ func (p *listPass) approvePlan(ctx context.Context) error {
 }
 
 // askToBegin asks for the first yes of a pass. It does not ask about work that somebody has agreed to in this run.
-func (p *listPass) askToBegin(ctx context.Context, question text.Text, args ...any) error {
+func (p *listPass) askToBegin(ctx context.Context, question bilingual.Text, args ...any) error {
 	if p.isAgreed() || p.hasSaidYes {
 		p.hasSaidYes = true
 		return nil
@@ -66,7 +66,7 @@ func (p *listPass) askToBegin(ctx context.Context, question text.Text, args ...a
 	return err
 }
 
-var carryOutQuestion = text.Text{"Carry this out for %s?", "Executar isto para %s?"}
+var carryOutQuestion = bilingual.Text{"Carry this out for %s?", "Executar isto para %s?"}
 
 // sendAll sends a plan without a canary. If the plan is no larger than a canary, it prints the answers as it would for
 // one.
@@ -86,7 +86,7 @@ func (p *listPass) sendRest(ctx context.Context) error {
 	// A person is asked again only after the first canary of a file. A later canary only tests the provider.
 	awaitsVerdict := p.hasShownCanary && !p.hasPassedCanary
 	if !p.isAgreedWithRows() && !p.isAgreedInEarlierRound() && (!p.hasSaidYes || awaitsVerdict) {
-		if err := p.Session.Confirm(ctx, exit.Partial, text.Text{"Go on with the rest?", "Continuar com o resto?"}); err != nil {
+		if err := p.Session.Confirm(ctx, exit.Partial, bilingual.Text{"Go on with the rest?", "Continuar com o resto?"}); err != nil {
 			return err
 		}
 	}
@@ -104,7 +104,7 @@ func (p *listPass) askForCanary(ctx context.Context, rows int64) error {
 	if p.hasPassedCanary {
 		return p.askToBegin(ctx, carryOutQuestion, p.Counted(p.Tally.Work))
 	}
-	return p.askToBegin(ctx, text.Text{"Begin with a canary of %s of the %s?", "Começar com um canário de %s de %s?"},
+	return p.askToBegin(ctx, bilingual.Text{"Begin with a canary of %s of the %s?", "Começar com um canário de %s de %s?"},
 		rows, p.Counted(p.Tally.Work))
 }
 

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
@@ -134,7 +133,7 @@ func (r *fileRun) callRight(ctx context.Context, ids []string) error {
 		return r.planner.WhileAsking(ctx, nil, func() error {
 			survey, _, err := r.countRows(ctx)
 			if err == nil && survey.Accepted.Count > 0 {
-				r.session.Out.Line(text.Text{"Recorded as right: %s.", "Registrado como certo: %s."}, show.SomeKeys(survey.Accepted))
+				r.session.Out.Line(bilingual.Text{"Recorded as right: %s.", "Registrado como certo: %s."}, show.SomeKeys(survey.Accepted))
 			}
 			return err
 		})

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
@@ -17,6 +16,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/cmd/internal/repair/show"
 	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // nameRepeats notes the steps that may have happened under another name.
@@ -28,7 +28,7 @@ func (p *listPass) nameRepeats(repeats []planner.Repeat) (mayRepeat bool) {
 			continue
 		}
 		mayRepeat = true
-		session.Need(needs.EqualStep, repeat.Rows.Count, approval, text.Text{
+		session.Need(needs.EqualStep, repeat.Rows.Count, approval, bilingual.Text{
 			"%s is equal to %s, which has run or may have for %s of the same ids: %s. Nothing was sent. If it is the same " +
 				"repair, give it its former names. If it really has to happen again, approve the plan, and run this command again.",
 			"%s é igual a %s, que foi ou pode ter sido executado para %s dos mesmos ids: %s. Nada foi enviado. Se é o mesmo " +
@@ -42,7 +42,7 @@ func (p *listPass) nameRepeats(repeats []planner.Repeat) (mayRepeat bool) {
 	former := p.run.planner.FormerSteps()
 	mayBeRenamed := !p.run.options.Undo && len(former) > 0 && slices.ContainsFunc(p.Tally.Steps, isNew)
 	if mayBeRenamed && !mayRepeat {
-		session.Need(needs.RenamedStep, 0, approval, text.Text{
+		session.Need(needs.RenamedStep, 0, approval, bilingual.Text{
 			"The file no longer has %s, which has run, and has a new step. Nothing was sent. A renamed step would happen " +
 				"again, so give it its former name. If it really is another, approve the plan, and run this command again.",
 			"O arquivo não tem mais %s, que foi executado, e tem um passo novo. Nada foi enviado. Um passo renomeado " +
@@ -66,7 +66,7 @@ func (p *listPass) nameRenamedLeftOut(approval string) (mayBeRenamed bool) {
 	if gone == nil || p.run.options.Undo || !slices.ContainsFunc(p.Tally.Steps, isNew) {
 		return false
 	}
-	p.Session.Need(needs.RenamedStep, 0, approval, text.Text{
+	p.Session.Need(needs.RenamedStep, 0, approval, bilingual.Text{
 		"The file no longer has %s, which an approval has left out, and has a new step. Nothing was sent. If it is the " +
 			"same step, give it its former name. If it is to be sent, approve the plan, and run this command again.",
 		"O arquivo não tem mais %s, que uma aprovação deixou de fora, e tem um passo novo. Nada foi enviado. Se é o " +
@@ -82,7 +82,7 @@ func (p *listPass) stopAtOpenSeed(context.Context) error {
 func (p *listPass) stopAtUnseenSteps(context.Context) error {
 	for _, count := range p.unseenSteps() {
 		if p.lacksExport(count) {
-			p.Session.Need(needs.UnseenKind, count.Work(), "", text.Text{
+			p.Session.Need(needs.UnseenKind, count.Work(), "", bilingual.Text{
 				"An earlier run had an export that may concern %s, and was not matched with all of these %s. Give it again " +
 					"with --sent FILE, for which the step needs its log.",
 				"Uma execução anterior tinha uma exportação que pode ser de %s, e não foi comparada com todos estes %s. " +
@@ -90,7 +90,7 @@ func (p *listPass) stopAtUnseenSteps(context.Context) error {
 			}, count.Step.Name, count.Work())
 			continue
 		}
-		p.Session.Need(needs.UnseenKind, count.Work(), "", text.Text{
+		p.Session.Need(needs.UnseenKind, count.Work(), "", bilingual.Text{
 			"For %s, the ledger cannot tell which of these %s left before. Say --nothing-sent, or give the step a log and " +
 				"the provider's export with --sent FILE.",
 			"De %s, o ledger não sabe quais destes %s já saíram. Diga --nothing-sent, ou dê ao passo um log e informe a " +
@@ -106,7 +106,7 @@ func (p *listPass) stopAtOpenUndo(ctx context.Context) error {
 		return err
 	}
 	p.run.show.Advise(needs.OfOpenUndos(undos))
-	return p.Session.Stop(needs.OpenUndo, 0, "", text.Text{
+	return p.Session.Stop(needs.OpenUndo, 0, "", bilingual.Text{
 		"Nothing was sent, because the steps for other rows could take a row out of the query while its undo is open. " +
 			"End that undo, and run this command again.",
 		"Nada foi enviado, pois os passos de outras linhas poderiam tirar da consulta uma linha cujo undo está em aberto. " +
@@ -115,7 +115,7 @@ func (p *listPass) stopAtOpenUndo(ctx context.Context) error {
 }
 
 func (p *listPass) stopAtSequence(context.Context) error {
-	return p.Session.Stop(needs.OutOfSequence, 0, p.run.show.WithFile("replay approve "+p.simulation.ID+" --accept "+record.AcceptStop), text.Text{
+	return p.Session.Stop(needs.OutOfSequence, 0, p.run.show.WithFile("replay approve "+p.simulation.ID+" --accept "+record.AcceptStop), bilingual.Text{
 		"Rows leave in the sequence in which they were first planned, and the query now has them in another. Nothing was " +
 			"sent. Narrow rows to those that have to go first, and widen it afterwards. If the sequence does not matter, " +
 			"approve the plan, and run this command again.",
@@ -138,7 +138,7 @@ func (p *listPass) stopAtFailedRows(ctx context.Context) error {
 	if failed == 0 && len(p.simulation.Summary.Orphans) > 0 {
 		return p.stopAtReplacedSteps()
 	}
-	return p.Session.Stop(needs.Simulation, failed, "reprise replay show "+p.simulation.ID, text.Text{
+	return p.Session.Stop(needs.Simulation, failed, "reprise replay show "+p.simulation.ID, bilingual.Text{
 		"Some steps cannot be sent, so nothing was. Mend what fails, or repair the rest on a terminal.",
 		"Alguns passos não podem ser enviados, por isso nada foi. Corrija o que falha, ou repare o resto num terminal.",
 	})
@@ -146,7 +146,7 @@ func (p *listPass) stopAtFailedRows(ctx context.Context) error {
 
 func (p *listPass) stopAtReplacedSteps() error {
 	approval := p.ApprovalWithout(p.Tally.KeysOfReplaced, " --accept "+record.AcceptRepeat)
-	return p.Session.Stop(needs.Simulation, 0, approval, text.Text{
+	return p.Session.Stop(needs.Simulation, 0, approval, bilingual.Text{
 		"Some rows have had a step that the file no longer gives them, and would now get another. Nothing was sent. " +
 			"Approve the plan, with --without-order for each row that it would pay twice, and run this command again.",
 		"Algumas linhas tiveram um passo que o arquivo não lhes dá mais, e agora receberiam outro. Nada foi enviado. " +
@@ -155,14 +155,14 @@ func (p *listPass) stopAtReplacedSteps() error {
 }
 
 func (p *listPass) stopAtNewPlan(context.Context) error {
-	return p.Session.Stop(needs.NewPlan, 0, "", text.Text{
+	return p.Session.Stop(needs.NewPlan, 0, "", bilingual.Text{
 		"This plan is not the one that was shown last, so nothing of it was sent. If it is right, run the same command again.",
 		"Este plano não é o último que foi mostrado, por isso nada dele foi enviado. Se estiver certo, repita o comando.",
 	})
 }
 
 func (p *listPass) stopAtLackingColumn(context.Context) error {
-	p.Session.NeedKeys(needs.LackingColumn, p.Tally.Outdated, "", text.Text{
+	p.Session.NeedKeys(needs.LackingColumn, p.Tally.Outdated, "", bilingual.Text{
 		"%s {row has|rows have} begun without a column that a step now needs, and {keeps|keep} the planned values: %s. " +
 			"Nothing was sent. Give the column its former name, or put the new step into a repair of its own.",
 		"%s {linha começou|linhas começaram} sem uma coluna de que um passo agora precisa, e {mantém|mantêm} os valores " +
@@ -184,7 +184,7 @@ func (p *listPass) stopForApprover(ctx context.Context) (err error) {
 }
 
 func (p *listPass) stopForOtherRole() error {
-	return p.Session.Stop(needs.SecondPerson, 0, "", text.Text{
+	return p.Session.Stop(needs.SecondPerson, 0, "", bilingual.Text{
 		"This needs two people. Another role than %s runs the same command, and agrees to this plan. This run counts " +
 			"as your own agreement. To withdraw that, remove your plan and its canary with reprise replay delete ID.",
 		"Isto exige duas pessoas. Outro papel que não %s executa o mesmo comando, e aceita este plano. Esta execução " +
@@ -198,7 +198,7 @@ func (p *listPass) stopAtBadCanary(ctx context.Context) error {
 	if err := p.nameUndecided(ctx, p.canary.Rows); err != nil {
 		return err
 	}
-	return p.Session.Stop(needs.Canary, 0, "", text.Text{
+	return p.Session.Stop(needs.Canary, 0, "", bilingual.Text{
 		"The canary did not go well, so the rest was not sent. Settle it and run this command again, or add " +
 			"--canary 0 to send the rest anyway.",
 		"O canário não foi bem, por isso o resto não foi enviado. Resolva isso e repita este comando, ou " +
@@ -212,7 +212,7 @@ func (p *listPass) stopAtLeftCanary(ctx context.Context) error {
 	if _, err := p.run.planner.PlanRows(ctx); err != nil {
 		return err
 	}
-	return p.Session.Stop(needs.LeftRows, 0, "", text.Text{
+	return p.Session.Stop(needs.LeftRows, 0, "", bilingual.Text{
 		"The first rows of this plan have all changed since it was made, so nothing was sent. Run this command again for a new plan.",
 		"As primeiras linhas deste plano mudaram todas desde que ele foi feito, por isso nada foi enviado. Repita este " +
 			"comando para obter um plano novo.",

@@ -7,11 +7,11 @@ import (
 
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // applyWork takes one approved apply to its end.
@@ -93,7 +93,7 @@ func (w *applyWork) send(ctx context.Context) (err error) {
 }
 
 func (w *applyWork) tellOfRollback() {
-	w.run.session.Out.Line(text.Text{
+	w.run.session.Out.Line(bilingual.Text{
 		"That statement was rolled back, and nothing more is sent. The steps that had happened by then stand: %s",
 		"Esse comando foi desfeito, e nada mais é enviado. Os passos que já tinham acontecido permanecem: %s",
 	}, w.run.show.Command("--export", "csv"))
@@ -113,7 +113,7 @@ func (w *applyWork) stopAtUnlistedStatus(ctx context.Context) error {
 	if err := w.run.newPass(w.list).nameUndecided(ctx, nil); err != nil {
 		return err
 	}
-	return w.run.session.Stop(needs.UnlistedStatus, 0, "", text.Text{
+	return w.run.session.Stop(needs.UnlistedStatus, 0, "", bilingual.Text{
 		"%s. The same command goes on with the rest.", "%s. O mesmo comando continua com o resto.",
 	}, w.unlistedStatus)
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/service"
@@ -54,11 +53,11 @@ func (s *Session) offerMigration(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	question := text.Text{
+	question := bilingual.Text{
 		"Create Reprise's tables in schema %s of %s?", "Criar as tabelas do Reprise no schema %s de %s?",
 	}
 	if versions.Database > 0 {
-		question = text.Text{
+		question = bilingual.Text{
 			"Upgrade Reprise's tables in schema %s of %s? Runners of the older version then get no more work.",
 			"Atualizar as tabelas do Reprise no schema %s de %s? Executores da versão anterior ficam sem trabalho.",
 		}

@@ -12,7 +12,6 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/sheet"
@@ -56,7 +55,7 @@ func (s *Session) Answers() []string {
 func (s *Session) tellOfUnraised(given []string) {
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(given))) {
 		if slips.IsName(name) && !slices.Contains(s.raised, slips.Name(name)) {
-			s.Warn(text.Text{
+			s.Warn(bilingual.Text{
 				"--accept %s was not needed: this run has raised nothing of that name",
 				"--accept %s não foi necessário: esta execução não levantou nada com esse nome",
 			}, name)
@@ -72,7 +71,7 @@ func (s *Session) ShowFinding(found slips.Finding) {
 		return
 	}
 	said := s.Out.Say(sheet.AsIs, message.Of(found.Explain()))
-	s.Out.Fact(text.Text{"error", "erro"}, sheet.AsIs, said)
+	s.Out.Fact(bilingual.Text{"error", "erro"}, sheet.AsIs, said)
 	s.Report.Warnings = append(s.Report.Warnings, said)
 }
 
@@ -92,7 +91,7 @@ func (s *Session) AskAboutDoubts(ctx context.Context, names []slips.Name) error 
 	if s.Report.Apply != nil {
 		declined = exit.Partial
 	}
-	err := s.Confirm(ctx, declined, text.Text{"Go on in spite of these warnings?", "Continuar apesar destes avisos?"})
+	err := s.Confirm(ctx, declined, bilingual.Text{"Go on in spite of these warnings?", "Continuar apesar destes avisos?"})
 	for i := 0; err == nil && i < len(names); i++ {
 		s.Accepted = append(s.Accepted, string(names[i]))
 	}
@@ -105,12 +104,12 @@ func (s *Session) StopAtFindings(names []slips.Name) error {
 		switch {
 		case !name.Stops(s.Accepted):
 		case !slices.Contains(slips.Acceptable(), name):
-			s.Need(needs.Kind(name), 0, "", text.Text{
+			s.Need(needs.Kind(name), 0, "", bilingual.Text{
 				"The repair has stopped at %s. Mend the file, and run this command again.",
 				"O reparo parou em %s. Corrija o arquivo, e repita este comando.",
 			}, string(name))
 		default:
-			s.Need(needs.Kind(name), 0, "", text.Text{
+			s.Need(needs.Kind(name), 0, "", bilingual.Text{
 				"The repair has stopped at %s. Mend what its line above names, and run this command again. If it is meant, add --accept %[1]s.",
 				"O reparo parou em %s. Corrija o que a linha acima aponta, e repita este comando. Se é de propósito, acrescente --accept %[1]s.",
 			}, string(name))
@@ -158,7 +157,7 @@ func (s *Session) settleOtherExports(ctx context.Context, export seed.Report) er
 	for _, lacking := range export.Unconfirmed {
 		event, _, _ := ledger.SplitKey(lacking.FirstKey)
 		_, row, _ := strings.Cut(event, "/")
-		found := slips.Finding{Name: OtherExport, Count: lacking.Effects, Row: row, Example: s.Out.Say(text.Text{
+		found := slips.Finding{Name: OtherExport, Count: lacking.Effects, Row: row, Example: s.Out.Say(bilingual.Text{
 			"%s has its line, and %s has not", "%s tem a linha, e %s não tem",
 		}, lacking.EarlierFiles, strings.Join(s.Sent, ", "))}
 		s.ShowFinding(found)
@@ -180,7 +179,7 @@ func (s *Session) settleOlderExport(ctx context.Context, export seed.Report) err
 	ends := endsOfLogs(export)
 	for _, kind := range slices.Sorted(maps.Keys(s.EndsOfUnreadExports)) {
 		if unreadEnd := s.EndsOfUnreadExports[kind]; ends[kind].Before(unreadEnd) {
-			found := slips.Finding{Name: OlderExport, Kind: kind, Example: s.Out.Say(text.Text{
+			found := slips.Finding{Name: OlderExport, Kind: kind, Example: s.Out.Say(bilingual.Text{
 				"the fresher one has lines until %s", "a mais recente tem linhas até %s",
 			}, unreadEnd)}
 			s.ShowFinding(found)

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // recentRecoverySQL finds the last recovery that lost something. After a month, a repair of the lost time is hardly run
@@ -14,7 +14,7 @@ const recentRecoverySQL = `
 
 // ForgottenRuns is the warning that a restore may have lost an earlier run. Its arguments are the time of
 // [Session.RecoveryAgainstNothingSent], and the kinds or steps that may be repeated.
-var ForgottenRuns = text.Text{
+var ForgottenRuns = bilingual.Text{
 	`"reprise recover" ran at %s, so the database has forgotten what ran after its backup. If this repair ran then, ` +
 		"--nothing-sent is wrong and repeats %s. In that case give the provider's export with --sent FILE, as " +
 		`the manual tells ("Restore" in cmd/manual/operation.md)`,

@@ -14,7 +14,6 @@ import (
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/exports/seed"
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -23,6 +22,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 func (s *Session) SeedOptions() (o seed.Options, err error) {
@@ -76,7 +76,7 @@ func (s *Session) recordExport(ctx context.Context, scope record.Scope) error {
 	if err := s.refuseFlawedExport(o, *found, err); err != nil {
 		return err
 	}
-	s.Heading(text.Text{"Sent before", "Enviado antes"})
+	s.Heading(bilingual.Text{"Sent before", "Enviado antes"})
 	hasNews := found.New+found.Settled+found.Amended+found.Reviews()+found.Receipts+found.Doubted > 0 ||
 		found.FailedReceipts > 0
 	// If an earlier run has shown these files, their counts are printed again only for a person who must answer a
@@ -102,7 +102,7 @@ func (s *Session) recordExport(ctx context.Context, scope record.Scope) error {
 
 func (s *Session) showSeeded(found seed.Report) {
 	if !found.Applied && !found.Partial() && found.Known == found.Effects() && found.Known > 0 {
-		s.Out.Line(text.Text{
+		s.Out.Line(bilingual.Text{
 			"the ledger has what the files say already: %s {effect|effects}",
 			"o ledger já tem o que os arquivos dizem: %s {efeito|efeitos}",
 		}, found.Known)
@@ -111,7 +111,7 @@ func (s *Session) showSeeded(found seed.Report) {
 		s.Out.PrintSeed(found)
 	}
 	for _, file := range found.Overrecorded {
-		s.Need(needs.RecordedAsSent, file.Lines, "", text.Text{
+		s.Need(needs.RecordedAsSent, file.Lines, "", bilingual.Text{
 			"Unsent lines of %s were recorded as sent before, so this repair does not send their effects.",
 			"Linhas não enviadas de %s foram registradas antes como enviadas, por isso este reparo não envia seus efeitos.",
 		}, file.File)
@@ -121,7 +121,7 @@ func (s *Session) showSeeded(found seed.Report) {
 		if found.FailedLater == 0 {
 			next = "reprise review list"
 		}
-		s.Need(needs.FailedLater, failed, next, text.Text{
+		s.Need(needs.FailedLater, failed, next, bilingual.Text{
 			"The files show a failure for %s {effect|effects} that {was|were} done. Nothing is sent again without a reviewer.",
 			"Os arquivos mostram uma falha para %s {efeito concluído|efeitos concluídos}. Nada é reenviado sem um revisor.",
 		}, failed)
@@ -132,7 +132,7 @@ func (s *Session) showSeeded(found seed.Report) {
 func (s *Session) refuseFlawedExport(o seed.Options, found seed.Report, err error) error {
 	if errors.Is(err, seed.ErrUnclear) {
 		for _, column := range found.Unclear {
-			s.Need(needs.UnclearColumn, 0, "", text.Text{"Nothing was recorded, because %s.", "Nada foi registrado, porque %s."},
+			s.Need(needs.UnclearColumn, 0, "", bilingual.Text{"Nothing was recorded, because %s.", "Nada foi registrado, porque %s."},
 				sheet.UnclearAdvice(column, sentIfFlag))
 		}
 		return s.Exit()
@@ -142,12 +142,12 @@ func (s *Session) refuseFlawedExport(o seed.Options, found seed.Report, err erro
 		return nil
 	}
 	if found.Lines > 0 || err == nil {
-		s.Heading(text.Text{"Sent before", "Enviado antes"})
+		s.Heading(bilingual.Text{"Sent before", "Enviado antes"})
 		s.Out.SeedLogs(found)
 		s.Out.PrintSeed(found)
 	}
 	if found.Rejected[value.CodeNoZone] > 0 {
-		return s.Stop(needs.FlawedExport, 0, "", text.Text{
+		return s.Stop(needs.FlawedExport, 0, "", bilingual.Text{
 			"The files have times without a zone, so nothing was recorded. Name it with --sent-zone; here --zone is " +
 				"that of the window.",
 			"Os arquivos têm horários sem fuso, por isso nada foi registrado. Informe-o com --sent-zone; aqui --zone é " +
@@ -157,7 +157,7 @@ func (s *Session) refuseFlawedExport(o seed.Options, found seed.Report, err erro
 	if err != nil {
 		return err
 	}
-	return s.Stop(needs.FlawedExport, 0, s.seedByHand(o), text.Text{
+	return s.Stop(needs.FlawedExport, 0, s.seedByHand(o), bilingual.Text{
 		"%s may lack effects that have left, so nothing was recorded. Mend that, and run this command again.",
 		"Em %s podem faltar efeitos que saíram, por isso nada foi registrado. Corrija isso, e repita este comando.",
 	}, strings.Join(s.Sent, ", "))
@@ -205,7 +205,7 @@ func (s *Session) settleExportDoubts(ctx context.Context, found seed.Report) (er
 	}
 	var mayGoOn bool
 	if s.IsAsked() {
-		mayGoOn, err = s.Out.Decides(ctx, s.Out.Say(text.Text{
+		mayGoOn, err = s.Out.Decides(ctx, s.Out.Say(bilingual.Text{
 			"Is the export complete, so that the effects without a message never left?",
 			"A exportação está completa, de modo que os efeitos sem mensagem nunca saíram?",
 		}))
@@ -217,7 +217,7 @@ func (s *Session) settleExportDoubts(ctx context.Context, found seed.Report) (er
 	for _, log := range found.Logs {
 		lacking += log.Account.WithoutMessage
 	}
-	return s.Stop(needs.ExportDoubt, lacking, "", text.Text{
+	return s.Stop(needs.ExportDoubt, lacking, "", bilingual.Text{
 		"The export does not show that the effects without a message never left, so nothing of it was recorded. Export " +
 			"a longer period or mend match. If you know that they never left, add --sent-is-complete.",
 		"A exportação não mostra que os efeitos sem mensagem nunca saíram, por isso nada dela foi registrado. Exporte " +
@@ -252,7 +252,7 @@ func (s *Session) guardResends(found seed.Report) error {
 	if !isStopped {
 		return nil
 	}
-	return s.Stop(needs.ExportDoubt, found.Left, "reprise review undo KEY --note TEXT", text.Text{
+	return s.Stop(needs.ExportDoubt, found.Left, "reprise review undo KEY --note TEXT", bilingual.Text{
 		"The export shows a step as sent that is to be resent, among: %s. Nothing was sent. Take the resend back, and " +
 			"discard the step if it was refused. If that line is of something else, take it out of the export.",
 		"A exportação mostra como enviado um passo que seria reenviado, entre: %s. Nada foi enviado. Desfaça o reenvio, e " +
@@ -272,7 +272,7 @@ func (s *Session) MayLackSeed(ctx context.Context) (bool, error) {
 // StopAtOpenSeed ends a run after an earlier one may have recorded only a part of its files. next is the command that
 // records them, or "" if this command can take them with --sent.
 func (s *Session) StopAtOpenSeed(next string) error {
-	return s.Stop(needs.InterruptedSeed, 0, next, text.Text{
+	return s.Stop(needs.InterruptedSeed, 0, next, bilingual.Text{
 		"An earlier run may have recorded only a part of its files. Give them again with --sent.",
 		"Uma execução anterior pode ter registrado só uma parte dos arquivos. Informe-os de novo com --sent.",
 	})

@@ -18,7 +18,6 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/record/slips"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -148,28 +147,28 @@ func (s *Session) MayAct() bool { return s.Yes || s.Attended() }
 func (s *Session) IsAsked() bool { return s.Attended() && !s.Yes }
 
 // Confirm asks a question, and fails with an exit code unless the answer is yes.
-func (s *Session) Confirm(ctx context.Context, declined exit.Silent, question text.Text, args ...any) error {
+func (s *Session) Confirm(ctx context.Context, declined exit.Silent, question bilingual.Text, args ...any) error {
 	if s.Yes {
 		return nil
 	}
 	asked := s.Out.Say(question, args...)
 	s.BeginPart()
-	agrees, err := s.Out.Agrees(ctx, text.Text{asked + " (y/n)", asked + " (s/n)"})
+	agrees, err := s.Out.Agrees(ctx, bilingual.Text{asked + " (y/n)", asked + " (s/n)"})
 	if err != nil || agrees {
 		return err
 	}
-	s.Out.Line(text.Text{
+	s.Out.Line(bilingual.Text{
 		"Stopped. The same command goes on from here.", "Parado. O mesmo comando continua daqui.",
 	})
 	return declined
 }
 
 // Heading prints the title of the next part of the output.
-func (s *Session) Heading(title text.Text, args ...any) {
+func (s *Session) Heading(title bilingual.Text, args ...any) {
 	if s.Verbose || s.IsLaidOut() {
-		s.Out.Line(text.Text{})
+		s.Out.Line(bilingual.Text{})
 	}
-	s.Out.Line(text.Text{"== %s", "== %s"}, s.Out.Say(title, args...))
+	s.Out.Line(bilingual.Text{"== %s", "== %s"}, s.Out.Say(title, args...))
 }
 
 // IsLaidOut reports whether the output is for a person who has yet to decide. A log of --yes stays compact.
@@ -178,14 +177,14 @@ func (s *Session) IsLaidOut() bool { return s.IsOfFile && !s.Yes }
 // BeginPart sets the next lines apart.
 func (s *Session) BeginPart() {
 	if s.IsLaidOut() {
-		s.Out.Line(text.Text{})
+		s.Out.Line(bilingual.Text{})
 	}
 }
 
-var LabelWarning = text.Text{"warning", "aviso"}
+var LabelWarning = bilingual.Text{"warning", "aviso"}
 
 // Warn prints a warning of the plan, and adds it to the report.
-func (s *Session) Warn(what text.Text, args ...any) {
+func (s *Session) Warn(what bilingual.Text, args ...any) {
 	s.Out.Fact(LabelWarning, what, args...)
 	s.Report.Warnings = append(s.Report.Warnings, s.Out.Say(what, args...))
 }

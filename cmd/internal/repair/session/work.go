@@ -7,9 +7,9 @@ import (
 
 	"reprise.dev/reprise/batch/base/process"
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/ledger/sleep"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Poll is how often a repair looks at what another process holds.
@@ -72,7 +72,7 @@ func IsInUse(one record.Replay) bool { return one.Holder != "" && !process.IsDea
 
 func (s *Session) TellOfOpenCalls(apply record.Replay, reserved repair.Reservations) {
 	if reserved.Open > 0 && !IsInUse(apply) {
-		s.Out.Line(text.Text{
+		s.Out.Line(bilingual.Text{
 			"%s {call has|calls have} no recorded result, as after a crash. The repair waits for the lease, at most " +
 				"until %s. What cannot be repeated safely then goes to review.",
 			"%s {chamada está|chamadas estão} sem resultado registrado, como após uma queda. O reparo espera a reserva " +

@@ -14,12 +14,12 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/cmd/internal/repair/show"
 	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Asker asks the questions of one run.
@@ -100,36 +100,36 @@ func (a *Asker) beginGroup(line string) {
 	if a.hasHeading {
 		a.session.BeginPart()
 	} else {
-		a.session.Heading(text.Text{"To settle", "A resolver"})
+		a.session.Heading(bilingual.Text{"To settle", "A resolver"})
 	}
 	a.hasHeading = true
-	a.session.Out.Line(text.Text{"%s", "%s"}, line)
+	a.session.Out.Line(bilingual.Text{"%s", "%s"}, line)
 }
 
 // choice is one answer to a question. A person types its word, in either language.
-type choice struct{ word, meaning text.Text }
+type choice struct{ word, meaning bilingual.Text }
 
 func (c *choice) isTypedAs(typed string) bool {
 	return slices.Contains(c.word[:], strings.ToLower(strings.Join(strings.Fields(typed), " ")))
 }
 
 // choose returns the choice that a person has typed, or else the text. That is empty after Enter.
-func (a *Asker) choose(ctx context.Context, choices []*choice, otherwise text.Text) (*choice, string, error) {
+func (a *Asker) choose(ctx context.Context, choices []*choice, otherwise bilingual.Text) (*choice, string, error) {
 	out := a.session.Out
 	out.Indent = "  "
 	for _, offered := range choices {
 		out.Fact(offered.word, sheet.AsIs, offered.meaning)
 	}
-	if otherwise != (text.Text{}) {
-		out.Fact(text.Text{"FILE", "ARQUIVO"}, sheet.AsIs, otherwise)
+	if otherwise != (bilingual.Text{}) {
+		out.Fact(bilingual.Text{"FILE", "ARQUIVO"}, sheet.AsIs, otherwise)
 	}
 	for {
-		typed, err := out.Ask(ctx, text.Text{"Your answer, or Enter to leave it", "Sua resposta, ou Enter para deixar assim"}, "")
+		typed, err := out.Ask(ctx, bilingual.Text{"Your answer, or Enter to leave it", "Sua resposta, ou Enter para deixar assim"}, "")
 		if err != nil || typed == "" {
 			return nil, "", err
 		}
 		if a.show.File.WasWrittenSince() {
-			out.Line(text.Text{
+			out.Line(bilingual.Text{
 				"The file was saved during this run, so nothing is decided. Press Enter, and run this command again.",
 				"O arquivo foi salvo durante esta execução, por isso nada é decidido. Tecle Enter, e repita este comando.",
 			})
@@ -139,9 +139,9 @@ func (a *Asker) choose(ctx context.Context, choices []*choice, otherwise text.Te
 		if at := slices.IndexFunc(choices, isTyped); at >= 0 {
 			return choices[at], typed, nil
 		}
-		if otherwise != (text.Text{}) {
+		if otherwise != (bilingual.Text{}) {
 			return nil, typed, nil
 		}
-		out.Line(text.Text{"Type one of the words above.", "Digite uma das palavras acima."})
+		out.Line(bilingual.Text{"Type one of the words above.", "Digite uma das palavras acima."})
 	}
 }

@@ -8,14 +8,15 @@ import (
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 var (
-	resendOwn = &choice{text.Text{"resend", "reenviar"}, text.Text{
+	resendOwn = &choice{bilingual.Text{"resend", "reenviar"}, bilingual.Text{
 		"the first attempt has made this change, or the step is still owed; it keeps its key",
 		"a primeira tentativa fez esta mudança, ou o passo ainda é devido; ele mantém a chave",
 	}}
-	leaveRest = &choice{text.Text{"later", "depois"}, text.Text{"leave this row and the next ones", "deixar esta linha e as seguintes"}}
+	leaveRest = &choice{bilingual.Text{"later", "depois"}, bilingual.Text{"leave this row and the next ones", "deixar esta linha e as seguintes"}}
 )
 
 const readingsSQL = `
@@ -48,7 +49,7 @@ func (a *Asker) showReadings(ctx context.Context, key string) error {
 		return err
 	}
 	out := a.session.Out
-	out.Fact(text.Text{"planned", "planejada"}, text.Text{"%s", "%s"}, text.CleanLine(gjson.Get(readings, "planned").String()))
-	out.Fact(text.Text{"found", "encontrada"}, text.Text{"%s", "%s"}, text.CleanLine(gjson.Get(readings, "today").String()))
+	out.Fact(bilingual.Text{"planned", "planejada"}, bilingual.Text{"%s", "%s"}, text.CleanLine(gjson.Get(readings, "planned").String()))
+	out.Fact(bilingual.Text{"found", "encontrada"}, bilingual.Text{"%s", "%s"}, text.CleanLine(gjson.Get(readings, "today").String()))
 	return nil
 }

@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/exports/match"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // matchList settles the uncertain effects of a group's step by a provider's list. typed is its path, perhaps with the
@@ -28,7 +28,7 @@ func (a *Asker) matchList(ctx context.Context, group *counts.Leftover, typed str
 		return nil
 	}
 	if _, fault := os.Stat(options.File); fault != nil {
-		out.Line(text.Text{"%s is neither one of the words above nor a file.", "%s não é uma das palavras acima, nem um arquivo."},
+		out.Line(bilingual.Text{"%s is neither one of the words above nor a file.", "%s não é uma das palavras acima, nem um arquivo."},
 			options.File)
 		return nil //nolint:nilerr // The person can type it again.
 	}
@@ -47,7 +47,7 @@ func (a *Asker) matchList(ctx context.Context, group *counts.Leftover, typed str
 	}
 	mayBeComplete := slices.ContainsFunc(filesOf(preview), isSavedSince) && !time.Now().Before(needed)
 	if !needed.IsZero() && mayBeComplete {
-		isComplete, err := out.Decides(ctx, out.Say(text.Text{
+		isComplete, err := out.Decides(ctx, out.Say(bilingual.Text{
 			"The list's last line is of %s. Is it complete until %s, so that what it lacks has not arrived?",
 			"A última linha da lista é de %s. Ela está completa até %s, de modo que o que falta nela não chegou?",
 		}, preview.Last, needed))
@@ -85,15 +85,15 @@ func (a *Asker) compare(ctx context.Context, data service.Service, options match
 ) {
 	out := a.session.Out
 	line := a.session.StatusLine()
-	options.Progress = func(lines int64) { line.Show(out.Say(text.Text{"reading: %s lines", "lendo: %s linhas"}, lines)) }
+	options.Progress = func(lines int64) { line.Show(out.Say(bilingual.Text{"reading: %s lines", "lendo: %s linhas"}, lines)) }
 	preview, err := data.Match(ctx, options)
 	line.Done()
 	switch {
 	case err != nil:
 		out.Line(sheet.AsIs, err)
-		out.Line(text.Text{"A flag can follow the path.", "Uma opção pode vir depois do caminho."})
+		out.Line(bilingual.Text{"A flag can follow the path.", "Uma opção pode vir depois do caminho."})
 	case preview.Kind != group.Kind:
-		out.Line(text.Text{"That is the list of %s, so nothing is decided.", "Essa é a lista de %s, por isso nada é decidido."},
+		out.Line(bilingual.Text{"That is the list of %s, so nothing is decided.", "Essa é a lista de %s, por isso nada é decidido."},
 			preview.Kind)
 	}
 	return preview, err == nil && preview.Kind == group.Kind
@@ -106,7 +106,7 @@ func (a *Asker) decideByList(ctx context.Context, data service.Service, preview 
 	}
 	out := a.session.Out
 	arrived := len(preview.Arrived.Effects)
-	agrees, err := out.Decides(ctx, out.Say(text.Text{"Confirm %s, and resend %s?", "Confirmar %s, e reenviar %s?"},
+	agrees, err := out.Decides(ctx, out.Say(bilingual.Text{"Confirm %s, and resend %s?", "Confirmar %s, e reenviar %s?"},
 		arrived, len(ready)-arrived))
 	if err != nil || !agrees {
 		return err
@@ -115,7 +115,7 @@ func (a *Asker) decideByList(ctx context.Context, data service.Service, preview 
 	for _, path := range filesOf(preview) {
 		names = append(names, filepath.Base(path))
 	}
-	note := out.Say(text.Text{"the provider's list %s", "a lista %s do provedor"}, strings.Join(names, ", "))
+	note := out.Say(bilingual.Text{"the provider's list %s", "a lista %s do provedor"}, strings.Join(names, ", "))
 	note, err = a.askForNote(ctx, note)
 	if err != nil {
 		return err

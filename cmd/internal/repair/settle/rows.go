@@ -4,15 +4,15 @@ import (
 	"context"
 
 	"reprise.dev/reprise/batch/query/account"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 var (
-	callRight = &choice{text.Text{"is right", "certo"}, text.Text{
+	callRight = &choice{bilingual.Text{"is right", "certo"}, bilingual.Text{
 		"nothing is needed, or you have mended it by hand", "nada é preciso, ou você corrigiu à mão",
 	}}
-	takeToday = &choice{text.Text{"today", "hoje"}, text.Text{
+	takeToday = &choice{bilingual.Text{"today", "hoje"}, bilingual.Text{
 		"plan anew with today's values", "planejar de novo com os valores de hoje",
 	}}
 )
@@ -31,9 +31,9 @@ func (a *Asker) askAboutRows(ctx context.Context, need needs.Need) error {
 	out := a.session.Out
 	a.beginGroup(need.Said)
 	if standing == account.Unread {
-		out.Line(text.Text{"%s", "%s"}, need.Ways[0].What)
+		out.Line(bilingual.Text{"%s", "%s"}, need.Ways[0].What)
 	}
-	undo := &choice{text.Text{"undo", "desfazer"}, a.forRows(len(named.Undoable), text.Text{
+	undo := &choice{bilingual.Text{"undo", "desfazer"}, a.forRows(len(named.Undoable), bilingual.Text{
 		"take back all steps of %s {row|rows}, after a plan", "desfazer todos os passos de %s {linha|linhas}, após um plano",
 	})}
 	redo := a.redoOf(len(named.Redoable))
@@ -47,7 +47,7 @@ func (a *Asker) askAboutRows(ctx context.Context, need needs.Need) error {
 	if standing == account.OwnWrite {
 		choices = append(choices, takeToday)
 	}
-	chosen, _, err := a.choose(ctx, choices, text.Text{})
+	chosen, _, err := a.choose(ctx, choices, bilingual.Text{})
 	// The rows count as left alone whatever the answer is. Otherwise a person who says no to the plan of an undo or a
 	// redo would be asked again.
 	a.leftAlone[identityOfRows(need)] = true
@@ -65,12 +65,12 @@ func (a *Asker) askAboutRows(ctx context.Context, need needs.Need) error {
 }
 
 func (a *Asker) redoOf(rows int) *choice {
-	return &choice{text.Text{"redo", "refazer"}, a.forRows(rows, text.Text{
+	return &choice{bilingual.Text{"redo", "refazer"}, a.forRows(rows, bilingual.Text{
 		"take %s {row|rows} through all steps, after a plan", "levar %s {linha|linhas} por todos os passos, após um plano",
 	})}
 }
 
-func (a *Asker) forRows(rows int, format text.Text) text.Text {
+func (a *Asker) forRows(rows int, format bilingual.Text) bilingual.Text {
 	said := a.session.Out.Say(format, rows)
-	return text.Text{said, said}
+	return bilingual.Text{said, said}
 }

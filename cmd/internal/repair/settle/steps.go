@@ -15,16 +15,17 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 var (
-	resendRefused = &choice{text.Text{"resend", "reenviar"}, text.Text{"the cause is mended", "a causa foi corrigida"}}
-	resendLost    = &choice{text.Text{"resend", "reenviar"}, text.Text{
+	resendRefused = &choice{bilingual.Text{"resend", "reenviar"}, bilingual.Text{"the cause is mended", "a causa foi corrigida"}}
+	resendLost    = &choice{bilingual.Text{"resend", "reenviar"}, bilingual.Text{
 		"you know that none has arrived; any that has will happen twice",
 		"você sabe que nenhum chegou; o que tiver chegado acontecerá duas vezes",
 	}}
-	confirm = &choice{text.Text{"arrived", "chegou"}, text.Text{"you know that all have arrived", "você sabe que todos chegaram"}}
-	giveUp  = &choice{text.Text{"give up", "desistir"}, text.Text{
+	confirm = &choice{bilingual.Text{"arrived", "chegou"}, bilingual.Text{"you know that all have arrived", "você sabe que todos chegaram"}}
+	giveUp  = &choice{bilingual.Text{"give up", "desistir"}, bilingual.Text{
 		"never send this step, nor the later ones of the row", "nunca enviar este passo, nem os seguintes da linha",
 	}}
 	verdicts = map[*choice]ledger.Verdict{
@@ -65,7 +66,7 @@ func (a *Asker) askAboutSteps(ctx context.Context, need needs.Need, group *count
 			}
 		}
 		if len(open.Effects) < len(group.Effects) {
-			out.Line(text.Text{"Still open: %s.", "Ainda em aberto: %s."}, len(open.Effects))
+			out.Line(bilingual.Text{"Still open: %s.", "Ainda em aberto: %s."}, len(open.Effects))
 		}
 		redo := a.redoOf(len(open.Effects))
 		choices, otherwise := choicesFor(&open, redo)
@@ -99,27 +100,27 @@ func (a *Asker) explain(need needs.Need, group *counts.Leftover) {
 	isStatement := group.Step != nil && group.Step.IsStatement()
 	isUnusualRefusal := need.Kind == needs.FutileRefusal || need.Kind == needs.HiddenRefusal
 	if isUnusualRefusal || (need.Kind == needs.Uncertain && isStatement) {
-		a.session.Out.Line(text.Text{"%s", "%s"}, need.Said)
+		a.session.Out.Line(bilingual.Text{"%s", "%s"}, need.Said)
 	}
 	if need.Kind == needs.Uncertain && group.Resend == counts.IsWithdrawn {
-		a.session.Out.Line(text.Text{
+		a.session.Out.Line(bilingual.Text{
 			"The row is gone or has changed, or no longer wants this step, so a resend would not leave.",
 			"A linha sumiu ou mudou, ou não pede mais este passo, por isso um reenvio não sairia.",
 		})
 	}
 	for _, remark := range a.show.RemarksOn(group) {
-		a.session.Out.Line(text.Text{"%s", "%s"}, remark)
+		a.session.Out.Line(bilingual.Text{"%s", "%s"}, remark)
 	}
 }
 
 // choicesFor returns the words for a group, and what any other text means.
-func choicesFor(group *counts.Leftover, redo *choice) (choices []*choice, otherwise text.Text) {
+func choicesFor(group *counts.Leftover, redo *choice) (choices []*choice, otherwise bilingual.Text) {
 	resend := resendRefused
 	if group.Outcome == rowstore.Uncertain {
 		resend = resendLost
 		choices = []*choice{confirm}
 		if group.Step == nil || !group.Step.IsStatement() {
-			otherwise = text.Text{
+			otherwise = bilingual.Text{
 				"the path of the provider's list, which settles each by itself", "o caminho da lista do provedor, que resolve um a um",
 			}
 		}
@@ -146,7 +147,7 @@ func (a *Asker) openReview(ctx context.Context) (data service.Service, err error
 }
 
 func (a *Asker) askForNote(ctx context.Context, proposal string) (string, error) {
-	return a.session.Out.Ask(ctx, text.Text{"Note for the record", "Nota para o registro"}, proposal)
+	return a.session.Out.Ask(ctx, bilingual.Text{"Note for the record", "Nota para o registro"}, proposal)
 }
 
 // decideAll records the same decision for each effect of a group.
@@ -157,7 +158,7 @@ func (a *Asker) decideAll(ctx context.Context, group *counts.Leftover, verdict l
 		return err
 	}
 	if time.Now().Before(group.QuarantineEnd) {
-		out.Line(text.Text{"That is too early. Answer again after %s.", "É cedo demais. Responda de novo depois de %s."},
+		out.Line(bilingual.Text{"That is too early. Answer again after %s.", "É cedo demais. Responda de novo depois de %s."},
 			group.QuarantineEnd.Add(time.Second))
 		return nil
 	}
@@ -168,16 +169,16 @@ func (a *Asker) decideAll(ctx context.Context, group *counts.Leftover, verdict l
 	decision := ledger.Decision{Verdict: verdict, Origin: app.Origin(a.session.Version)}
 	if verdict == ledger.Confirm && needsReceipt(group.Kind) {
 		if len(group.Effects) > 1 {
-			out.Line(text.Text{
+			out.Line(bilingual.Text{
 				"A later step needs the receipt of each, so give the provider's list.",
 				"Um passo seguinte precisa do recibo de cada um, por isso informe a lista do provedor.",
 			})
 			return nil
 		}
-		decision.Receipt, err = out.Ask(ctx, text.Text{"Its receipt, for a later step", "O recibo, para um passo seguinte"}, "")
+		decision.Receipt, err = out.Ask(ctx, bilingual.Text{"Its receipt, for a later step", "O recibo, para um passo seguinte"}, "")
 		_, unusable := ledger.ParseReceipt(decision.Receipt)
 		if err != nil || unusable != nil || isVerdict(decision.Receipt) {
-			out.Line(text.Text{"Without a receipt nothing is decided.", "Sem um recibo nada é decidido."})
+			out.Line(bilingual.Text{"Without a receipt nothing is decided.", "Sem um recibo nada é decidido."})
 			return err
 		}
 		if err := data.WarnOfFailedReceipt(ctx, group.Effects[0].Key, decision.Receipt); err != nil {
@@ -212,7 +213,7 @@ func (a *Asker) record(ctx context.Context, data service.Service, decisions []le
 	var decided, requested, failed int
 	var firstRefusal error
 	for i, decision := range decisions {
-		line.Show(out.Say(text.Text{"deciding: %s of %s", "decidindo: %s de %s"}, i, len(decisions)))
+		line.Show(out.Say(bilingual.Text{"deciding: %s of %s", "decidindo: %s de %s"}, i, len(decisions)))
 		refusal, err := guard(decision)
 		var recorded ledger.DecisionRecord
 		if refusal == nil && err == nil {
@@ -243,13 +244,13 @@ func (a *Asker) record(ctx context.Context, data service.Service, decisions []le
 	}
 	line.Done()
 	if decided > 0 {
-		out.Line(text.Text{"Decided: %s.", "Decididos: %s."}, decided)
+		out.Line(bilingual.Text{"Decided: %s.", "Decididos: %s."}, decided)
 	}
 	if requested > 0 {
 		out.Line(text.RefusedRequested, requested)
 	}
 	if failed > 0 {
-		out.Line(text.Text{"Not decided: %s. The first: %s", "Sem decisão: %s. O primeiro: %s"}, failed, message.Of(firstRefusal))
+		out.Line(bilingual.Text{"Not decided: %s. The first: %s", "Sem decisão: %s. O primeiro: %s"}, failed, message.Of(firstRefusal))
 	}
 	return nil
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/query/account"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
@@ -12,6 +11,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/planner"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Advise words some needs, and adds them to those of the run.
@@ -42,10 +42,10 @@ func (r *Printer) Advise(open needs.List) {
 }
 
 // adviceFor adds to the text of a kind what depends on the file or the command line.
-func (r *Printer) adviceFor(need needs.Need) text.Text {
+func (r *Printer) adviceFor(need needs.Need) bilingual.Text {
 	advice := adviceTexts[need.Kind]
 	add := func(english, portuguese string) {
-		advice = text.Text{advice[0] + " " + english, advice[1] + " " + portuguese}
+		advice = bilingual.Text{advice[0] + " " + english, advice[1] + " " + portuguese}
 	}
 	// These needs end with another run. Repeating this command line would not end them if it is limited to other rows,
 	// or sends nothing at all.
@@ -118,20 +118,20 @@ func (r *Printer) nextCommand(need needs.Need) string {
 // waysFor returns the answers that can work for the named rows of a standing. Each command has the ids of the rows for
 // which that answer works.
 func (r *Printer) waysFor(survey *proof.Survey, standing account.Standing) (ways []needs.Way) {
-	add := func(flag string, rows *repair.Keys, what text.Text) {
+	add := func(flag string, rows *repair.Keys, what bilingual.Text) {
 		if rows == nil {
 			return
 		}
 		said := r.Session.Out.S(what)
 		if rows.Count > int64(len(rows.First)) {
-			said += r.Session.Out.Say(text.Text{
+			said += r.Session.Out.Say(bilingual.Text{
 				" That works for %s rows; --where SQL chooses many.", " Isso serve para %s linhas; --where SQL escolhe muitas.",
 			}, rows.Count)
 		}
 		ways = append(ways, needs.Way{What: said, Command: r.commandFor(flag, rows.First)})
 	}
 	if proof.CanBeMendedByUndo(standing) {
-		add("--undo", survey.Undoable[standing], text.Text{
+		add("--undo", survey.Undoable[standing], bilingual.Text{
 			"Take all steps back; the next run repairs what the query then finds.",
 			"Desfaça todos os passos; a próxima execução repara o que a consulta então encontrar.",
 		})
@@ -139,34 +139,34 @@ func (r *Printer) waysFor(survey *proof.Survey, standing account.Standing) (ways
 	switch standing {
 	case account.EarlierFile:
 		if survey.Rehearsed.Count > 0 {
-			add("--redo", &survey.Rehearsed, text.Text{
+			add("--redo", &survey.Rehearsed, bilingual.Text{
 				"A row with a test key is still owed. First take back what its statements wrote, by hand or with --undo, so that the query finds it. Then send it.",
 				"Uma linha com chave de teste ainda é devida. Antes desfaça o que os comandos gravaram, à mão ou com --undo, para que a consulta a encontre. Depois envie-a.",
 			})
 		}
 	case account.Hidden, account.Erased:
-		add("--redo", survey.Redoable[standing], text.Text{"If the steps are still owed, send them.", "Se os passos ainda são devidos, envie-os."})
+		add("--redo", survey.Redoable[standing], bilingual.Text{"If the steps are still owed, send them.", "Se os passos ainda são devidos, envie-os."})
 	case account.OwnWrite:
-		add("--redo", survey.Redoable[standing], text.Text{
+		add("--redo", survey.Redoable[standing], bilingual.Text{
 			"If the planned values are right, as for two values that are swapped, send those.",
 			"Se os valores planejados estão certos, como em uma troca de dois valores, envie-os.",
 		})
-		ways = append(ways, needs.Way{Command: r.Command("--accept", string(needs.OwnWrites)), What: r.Session.Out.S(text.Text{
+		ways = append(ways, needs.Way{Command: r.Command("--accept", string(needs.OwnWrites)), What: r.Session.Out.S(bilingual.Text{
 			"If today's values are right, as for a balance that several rows add to, plan these rows anew.",
 			"Se os valores de hoje estão certos, como em um saldo a que várias linhas somam, planeje essas linhas de novo.",
 		})})
 	case account.LostWrite, account.StillFound:
-		add("--redo", survey.Redoable[standing], text.Text{
+		add("--redo", survey.Redoable[standing], bilingual.Text{
 			"If the writes are missing, run all statements once more.", "Se as gravações faltam, execute todos os comandos mais uma vez.",
 		})
 	case account.Returned, account.OtherValues:
-		add("--redo", survey.Redoable[standing], text.Text{
+		add("--redo", survey.Redoable[standing], bilingual.Text{
 			"If all steps are owed once more, with today's values, send them.",
 			"Se todos os passos são devidos mais uma vez, com os valores de hoje, envie-os.",
 		})
 	}
 	if standing == account.Hidden && survey.Stale.Count > 0 {
-		ways = append(ways, needs.Way{Command: r.Command(), What: r.Session.Out.Say(text.Text{
+		ways = append(ways, needs.Way{Command: r.Command(), What: r.Session.Out.Say(bilingual.Text{
 			"An earlier query has computed the values of %s, so no redo sends them. If the steps are still owed, edit rows " +
 				"so that it finds those ids again.",
 			"Uma consulta anterior calculou os valores de %s, por isso nenhum redo os envia. Se os passos ainda são devidos, " +
@@ -174,7 +174,7 @@ func (r *Printer) waysFor(survey *proof.Survey, standing account.Standing) (ways
 		}, SomeKeys(survey.Stale))})
 	}
 	return append(ways, needs.Way{
-		What: r.Session.Out.S(text.Text{
+		What: r.Session.Out.S(bilingual.Text{
 			`If it needs nothing, or you have mended it by hand, say that it is right; "all" says so of every named row.`,
 			`Se não precisa de nada, ou você corrigiu à mão, diga que está certo; "all" vale para todas as linhas apontadas.`,
 		}),
@@ -183,16 +183,16 @@ func (r *Printer) waysFor(survey *proof.Survey, standing account.Standing) (ways
 }
 
 func (r *Printer) waysForUnread(reads counts.ReadCount) []needs.Way {
-	cure := text.Text{"For %s, %s. Mend the cause, and run the repair again.", "Para %s, %s. Corrija a causa, e repita o reparo."}
+	cure := bilingual.Text{"For %s, %s. Mend the cause, and run the repair again.", "Para %s, %s. Corrija a causa, e repita o reparo."}
 	if reads.FirstFailure.Cause == planner.SharedReading {
-		cure = text.Text{
+		cure = bilingual.Text{
 			"For %s, %s. If it is still owed, mend it by hand, or make the read tell it from the other rows and run the repair again.",
 			"Para %s, %s. Se ainda é devida, corrija-a à mão, ou faça a leitura distingui-la das outras linhas e repita o reparo.",
 		}
 	}
 	return []needs.Way{
 		{Command: r.Command(), What: r.Session.Out.Say(cure, reads.Unread.First[0], reads.FirstFailure.Err())},
-		{Command: r.Command("--is-right", "ID"), What: r.Session.Out.S(text.Text{
+		{Command: r.Command("--is-right", "ID"), What: r.Session.Out.S(bilingual.Text{
 			"If a row needs nothing, or you have mended it by hand, say that it is right. This repair then never takes it.",
 			"Se uma linha não precisa de nada, ou você a corrigiu à mão, diga que está certa. Este reparo então nunca a pega.",
 		})},

@@ -1,19 +1,19 @@
 package show
 
 import (
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/session"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
-var heldGroupsAdvice = text.Text{
+var heldGroupsAdvice = bilingual.Text{
 	"%s {group waits|groups wait} until all {its|their} rows have ended: %s.",
 	"%s {grupo espera|grupos esperam} até que todas as linhas terminem: %s.",
 }
 
 // adviceTexts has a text for each need of a proof. It takes the number and the names of its keys, if the need has any
 // and they stand in no group.
-var adviceTexts = map[needs.Kind]text.Text{
+var adviceTexts = map[needs.Kind]bilingual.Text{
 	needs.OtherStatement:     session.OtherStatementAdvice,
 	needs.HeldGroups:         heldGroupsAdvice,
 	needs.HeldGroupsOfChange: heldGroupsAdvice,

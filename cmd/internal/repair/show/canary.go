@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // PrintCanary prints the answers to a canary. isAgreed says that no question follows it.
@@ -23,12 +24,12 @@ func (p *Plan) PrintCanary(results []counts.Result, isAgreed bool) {
 	// A person who is asked next sees every answer. Otherwise, if the canary went well, one answer of each step is
 	// enough.
 	isBrief := !p.Session.Verbose && (p.Session.Yes || isAgreed) && !slices.ContainsFunc(results, isUnusual)
-	title := p.Session.Out.S(text.Text{"Canary", "Canário"})
+	title := p.Session.Out.S(bilingual.Text{"Canary", "Canário"})
 	if p.Printer.IsUndo {
-		title += p.Session.Out.S(text.Text{" of the undo", " do undo"})
+		title += p.Session.Out.S(bilingual.Text{" of the undo", " do undo"})
 	}
 	if isBrief {
-		title += p.Session.Out.S(text.Text{", one answer of each step", ", uma resposta de cada passo"})
+		title += p.Session.Out.S(bilingual.Text{", one answer of each step", ", uma resposta de cada passo"})
 	}
 	if !isBrief || !isAgreed {
 		p.Session.Heading(sheet.AsIs, title)
@@ -55,12 +56,12 @@ func (p *Plan) PrintCanary(results []counts.Result, isAgreed bool) {
 		isStatement := p.Session.Config.Providers[ledgerKind(result.Key)].Statement != ""
 		switch rule := gjson.GetBytes(result.Answer, "resposta.regra").Str; {
 		case isStatement && result.Outcome == rowstore.Refused && rule != "":
-			said += p.Session.Out.Say(text.Text{
+			said += p.Session.Out.Say(bilingual.Text{
 				"; rule %s runs in its place, and its rows may not count: write the rule's own statement",
 				"; a regra %s roda no lugar dele, e as linhas dela podem não contar: escreva o comando da própria regra",
 			}, rule)
 		case result.Receipt != nil && result.Outcome == rowstore.Done:
-			said += p.Session.Out.Say(text.Text{", receipt %s", ", recibo %s"}, string(result.Receipt))
+			said += p.Session.Out.Say(bilingual.Text{", receipt %s", ", recibo %s"}, string(result.Receipt))
 		case len(result.Answer) > 0 && (!isStatement || result.Outcome != rowstore.Done):
 			said += ", " + text.Truncate(p.Session.Out.Value(result.Answer), widestRequest)
 		}
@@ -80,7 +81,7 @@ func (p *Plan) warnOfTestMode(results []counts.Result) {
 		}
 		if sign := p.Session.Config.Providers[kind].ExplainTestMode(result.Answer); sign != nil {
 			isNamed[kind] = true
-			p.Session.Warn(text.Text{
+			p.Session.Warn(bilingual.Text{
 				"step %s runs in test mode: %s. Nothing real happens, and a run with the live key will name these rows",
 				"o passo %s roda em modo de teste: %s. Nada de real acontece, e uma execução com a chave real vai apontar estas linhas",
 			}, result.Step, sign)
@@ -120,7 +121,7 @@ func (p *Plan) showChangedRows(changes json.RawMessage) {
 		written = append(written, table.Str)
 	}
 	if len(written) > 0 {
-		p.Session.Out.Line(text.Text{"    also written: %s", "    também gravou: %s"}, strings.Join(written, ", "))
+		p.Session.Out.Line(bilingual.Text{"    also written: %s", "    também gravou: %s"}, strings.Join(written, ", "))
 	}
 	for _, table := range changed.Get("Others").Array() {
 		p.showRowsOfTable(table)
@@ -134,9 +135,9 @@ func (p *Plan) showRowsOfTable(changed gjson.Result) {
 	}
 	switch more := changed.Get("MoreRows").Int(); {
 	case more > 0 && changed.Get("Rows.0").Exists():
-		p.Session.Out.Line(text.Text{"    and %s more {row|rows}", "    e mais %s {linha|linhas}"}, more)
+		p.Session.Out.Line(bilingual.Text{"    and %s more {row|rows}", "    e mais %s {linha|linhas}"}, more)
 	case more > 0 && table != "":
-		p.Session.Out.Line(text.Text{"    %s: %s {row|rows}", "    %s: %s {linha|linhas}"}, table, more)
+		p.Session.Out.Line(bilingual.Text{"    %s: %s {row|rows}", "    %s: %s {linha|linhas}"}, table, more)
 	}
 }
 
@@ -160,14 +161,14 @@ func (p *Plan) showChangedRow(table string, row gjson.Result) {
 		}
 		return true
 	})
-	what := text.Text{"    %s: %s", "    %s: %s"}
+	what := bilingual.Text{"    %s: %s", "    %s: %s"}
 	switch {
 	case !after.IsObject():
-		what = text.Text{"    %s, deleted: %s", "    %s, apagada: %s"}
+		what = bilingual.Text{"    %s, deleted: %s", "    %s, apagada: %s"}
 	case !before.IsObject():
-		what = text.Text{"    %s, now: %s", "    %s, agora: %s"}
+		what = bilingual.Text{"    %s, now: %s", "    %s, agora: %s"}
 	case len(said) == 0:
-		said = []string{p.Session.Out.Say(text.Text{"no column has changed", "nenhuma coluna mudou"})}
+		said = []string{p.Session.Out.Say(bilingual.Text{"no column has changed", "nenhuma coluna mudou"})}
 	}
 	if len(key) > 0 {
 		said[len(said)-1] += " (" + strings.Join(key, ", ") + ")"

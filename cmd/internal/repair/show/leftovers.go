@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // DescribeLeftover returns the line of a group, such as "refund: 1 refused, 400 charge_disputed (row 90); cents 500".
@@ -28,7 +29,7 @@ func (r *Printer) AnswerOf(group *counts.Leftover) string {
 	out := r.Session.Out
 	cause := group.Cause
 	if group.HasSeveralCauses {
-		cause = out.S(text.Text{"and various words", "e palavras diversas"})
+		cause = out.S(bilingual.Text{"and various words", "e palavras diversas"})
 	}
 	if status, isStatus := strings.CutPrefix(group.Reason, "resposta-"); isStatus && strings.Trim(status, "0123456789") == "" {
 		return strings.TrimSpace(status + " " + cause)
@@ -46,9 +47,9 @@ func (r *Printer) rowsOf(group *counts.Leftover) string {
 	case group.Step != nil && group.Step.Per != "":
 		return text.CleanLine(group.Step.Per) + " " + said
 	case group.Count == 1:
-		return r.Session.Out.Say(text.Text{"row %s", "linha %s"}, said)
+		return r.Session.Out.Say(bilingual.Text{"row %s", "linha %s"}, said)
 	}
-	return r.Session.Out.Say(text.Text{"rows %s", "linhas %s"}, said)
+	return r.Session.Out.Say(bilingual.Text{"rows %s", "linhas %s"}, said)
 }
 
 // nameOfKind returns the name of a step or its undo. It needs only the kind, so it also serves for a step that the file
@@ -56,7 +57,7 @@ func (r *Printer) rowsOf(group *counts.Leftover) string {
 func (r *Printer) nameOfKind(kind string) string {
 	name, isUndo := strings.CutSuffix(strings.TrimPrefix(kind, r.File.Name+"."), ".undo")
 	if isUndo {
-		return r.Session.Out.Say(text.Text{"undo of %s", "undo de %s"}, name)
+		return r.Session.Out.Say(bilingual.Text{"undo of %s", "undo de %s"}, name)
 	}
 	return name
 }
@@ -87,9 +88,9 @@ func (r *Printer) withoutKey(name string) string {
 	}
 	list, row, _ := strings.Cut(event, "/")
 	if strings.Contains(list, "#") {
-		return r.Session.Out.Say(text.Text{"%s of a group", "%s de um grupo"}, r.nameOfKind(kind))
+		return r.Session.Out.Say(bilingual.Text{"%s of a group", "%s de um grupo"}, r.nameOfKind(kind))
 	}
-	return r.Session.Out.Say(text.Text{"%s of row %s", "%s da linha %s"}, r.nameOfKind(kind), row)
+	return r.Session.Out.Say(bilingual.Text{"%s of row %s", "%s da linha %s"}, r.nameOfKind(kind), row)
 }
 
 // linesOfLeftovers has each group with the commands that settle all of it, and then the need's advice.
@@ -104,7 +105,7 @@ func (r *Printer) linesOfLeftovers(need needs.Need, open needs.List) (lines []ne
 		}
 		commands, selected := r.commandsFor(need, group, open)
 		if selected < group.Count {
-			lines = append(lines, needs.Way{What: "  " + r.Session.Out.Say(text.Text{
+			lines = append(lines, needs.Way{What: "  " + r.Session.Out.Say(bilingual.Text{
 				"These commands name only the first %s. The next run names the others.",
 				"Estes comandos indicam só %s. A próxima execução indica os outros.",
 			}, selected)})
@@ -121,32 +122,32 @@ func (r *Printer) linesOfLeftovers(need needs.Need, open needs.List) (lines []ne
 func (r *Printer) RemarksOn(group *counts.Leftover) (remarks []string) {
 	out := r.Session.Out
 	if group.Reason == ledger.ReasonUnknown && group.Step != nil && len(group.Step.Provider.Command) > 0 {
-		remarks = append(remarks, out.S(text.Text{
+		remarks = append(remarks, out.S(bilingual.Text{
 			"The command has failed without a result. Where nothing can have left, as at a refused connection, let it return not_sent.",
 			"O comando falhou sem um resultado. Onde nada pode ter saído, como em uma conexão recusada, faça-o devolver not_sent.",
 		}))
 	}
 	if group.Reason == sheet.FailedReceipt {
-		remarks = append(remarks, out.S(text.Text{
+		remarks = append(remarks, out.S(bilingual.Text{
 			"The provider has only repeated its first answer, so the resend did nothing. Ask it whether that receipt has failed.",
 			"O provedor só repetiu a primeira resposta, e o reenvio nada fez. Pergunte a ele se esse recibo falhou.",
 		}))
 	} else if time.Now().Before(group.QuarantineEnd) {
-		remarks = append(remarks, out.Say(text.Text{
+		remarks = append(remarks, out.Say(bilingual.Text{
 			"A call may still arrive until %s. A list can confirm at once; anything else needs a list or an answer from after that time.",
 			"Uma chamada ainda pode chegar até %s. Uma lista confirma já; o resto precisa de uma lista ou resposta posterior a esse horário.",
 		}, group.QuarantineEnd.Add(time.Second)))
 	}
 	if group.Reason == string(message.ValueChanged) || group.Reason == string(message.UndoOverwrites) {
-		remarks = append(remarks, out.Say(text.Text{
+		remarks = append(remarks, out.Say(bilingual.Text{
 			`Here %s. "reprise review show KEY" has the values.`, `Aqui %s. "reprise review show CHAVE" tem os valores.`,
 		}, message.Word(group.Reason).Explain(out.Language)))
 	}
 	if group.Reason == string(message.OtherCredential) {
-		remarks = append(remarks, out.Say(text.Text{"Here %s.", "Aqui %s."}, message.OtherCredential.Explain(out.Language)))
+		remarks = append(remarks, out.Say(bilingual.Text{"Here %s.", "Aqui %s."}, message.OtherCredential.Explain(out.Language)))
 	}
 	if group.IsOfChangedRows() {
-		remarks = append(remarks, out.S(text.Text{
+		remarks = append(remarks, out.S(bilingual.Text{
 			"The first attempt may have changed the row, or somebody else may have done the step, which a resend would then repeat.",
 			"A primeira tentativa pode ter mudado a linha, ou outra pessoa pode ter feito o passo, e então um reenvio o repetiria.",
 		}))

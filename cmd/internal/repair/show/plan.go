@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // A cell of a table, and a request, are cut to so many columns.
@@ -24,16 +25,16 @@ const (
 )
 
 var (
-	labelRows = text.Text{"rows", "linhas"}
-	labelStep = text.Text{"step", "passo"}
+	labelRows = bilingual.Text{"rows", "linhas"}
+	labelStep = bilingual.Text{"step", "passo"}
 )
 
 // Counted returns a number with its noun, such as "3 rows" or "1 group", according to the plan's list.
 func (p *Plan) Counted(n int64) string {
 	if p.List == rowstore.Groups || p.List == rowstore.UndoOfGroups {
-		return p.Session.Out.Say(text.Text{"%s {group|groups}", "%s {grupo|grupos}"}, n)
+		return p.Session.Out.Say(bilingual.Text{"%s {group|groups}", "%s {grupo|grupos}"}, n)
 	}
-	return p.Session.Out.Say(text.Text{"%s {row|rows}", "%s {linha|linhas}"}, n)
+	return p.Session.Out.Say(bilingual.Text{"%s {row|rows}", "%s {linha|linhas}"}, n)
 }
 
 // NameFailedRows prints why the first steps of a replay cannot be sent.
@@ -48,10 +49,10 @@ func (r *Printer) NameFailedRows(ctx context.Context, of record.Replay) error {
 		if !r.Session.Verbose {
 			row = strings.TrimPrefix(row, r.File.Name+"/")
 		}
-		r.Session.Out.Fact(text.Text{"fails", "falha"}, text.Text{"%s: %s", "%s: %s"}, row, failure.Reason)
+		r.Session.Out.Fact(bilingual.Text{"fails", "falha"}, bilingual.Text{"%s: %s", "%s: %s"}, row, failure.Reason)
 	}
 	if len(failures) > most {
-		r.Session.Out.Line(text.Text{"there are more: %s", "há mais: %s"}, "reprise replay show "+of.ID)
+		r.Session.Out.Line(bilingual.Text{"there are more: %s", "há mais: %s"}, "reprise replay show "+of.ID)
 	}
 	return err
 }
@@ -59,10 +60,10 @@ func (r *Printer) NameFailedRows(ctx context.Context, of record.Replay) error {
 // PrintWork prints what the tally would send.
 func (p *Plan) PrintWork(ctx context.Context) error {
 	session := p.Session
-	session.Heading(text.Text{"Plan %s", "Plano %s"}, p.title())
+	session.Heading(bilingual.Text{"Plan %s", "Plano %s"}, p.title())
 	isFirstPlan := !p.FollowsRows
 	if isFirstPlan {
-		session.Out.Fact(text.Text{"database", "banco"}, sheet.AsIs, session.Database.Name())
+		session.Out.Fact(bilingual.Text{"database", "banco"}, sheet.AsIs, session.Database.Name())
 		p.showRowCounts()
 		p.PrintGone()
 		if err := p.showReads(ctx); err != nil {
@@ -79,10 +80,10 @@ func (p *Plan) PrintWork(ctx context.Context) error {
 		return err
 	}
 	if p.List == rowstore.UndoOfGroups {
-		session.Out.Line(text.Text{"The rows have a plan of their own afterwards.", "As linhas têm depois um plano próprio."})
+		session.Out.Line(bilingual.Text{"The rows have a plan of their own afterwards.", "As linhas têm depois um plano próprio."})
 	}
 	if p.Printer.IsRedo && p.List == rowstore.Rows && len(p.Printer.File.GroupColumns()) > 0 {
-		session.Out.Line(text.Text{
+		session.Out.Line(bilingual.Text{
 			"Groups that were not told yet have a plan of their own afterwards.",
 			"Os grupos ainda não avisados têm depois um plano próprio.",
 		})
@@ -101,13 +102,13 @@ func (p *Plan) title() string {
 	case p.Session.Verbose:
 		return p.ID
 	case p.List == rowstore.Groups:
-		return out.Say(text.Text{"for the groups of %s", "para os grupos de %s"}, name)
+		return out.Say(bilingual.Text{"for the groups of %s", "para os grupos de %s"}, name)
 	case p.List.IsUndo():
-		return out.Say(text.Text{"for the undo of %s", "para o undo de %s"}, name)
+		return out.Say(bilingual.Text{"for the undo of %s", "para o undo de %s"}, name)
 	case p.Printer.IsRedo:
-		return out.Say(text.Text{"for a redo of %s", "para um redo de %s"}, name)
+		return out.Say(bilingual.Text{"for a redo of %s", "para um redo de %s"}, name)
 	}
-	return out.Say(text.Text{"for %s", "para %s"}, name)
+	return out.Say(bilingual.Text{"for %s", "para %s"}, name)
 }
 
 // showExamples prints some rows and one request of each step, unless a person has agreed to the same file and rows
@@ -116,7 +117,7 @@ func (p *Plan) showExamples(ctx context.Context) error {
 	session := p.Session
 	if p.WasAgreedBefore && !session.Verbose && !session.JSON {
 		session.BeginPart()
-		session.Out.Line(text.Text{
+		session.Out.Line(bilingual.Text{
 			"The file and these rows are as in the plan that was agreed to; --verbose shows them again.",
 			"O arquivo e estas linhas são os do plano que foi aceito; --verbose os mostra de novo.",
 		})
@@ -142,26 +143,26 @@ func (p *Plan) showRowCounts() {
 	work := p.Counted(p.Tally.Work)
 	switch changes := p.Printer.Report.Changes; {
 	case p.Printer.IsUndo:
-		p.Session.Out.Fact(labelRows, text.Text{"%s to undo", "%s a desfazer"}, work)
+		p.Session.Out.Fact(labelRows, bilingual.Text{"%s to undo", "%s a desfazer"}, work)
 	case p.Printer.IsRedo:
-		p.Session.Out.Fact(labelRows, text.Text{"%s to redo", "%s a refazer"}, work)
+		p.Session.Out.Fact(labelRows, bilingual.Text{"%s to redo", "%s a refazer"}, work)
 	case changes == nil:
-		p.Session.Out.Fact(labelRows, text.Text{"%s to go, of the plan that was shown", "%s a fazer, do plano que foi mostrado"}, work)
+		p.Session.Out.Fact(labelRows, bilingual.Text{"%s to go, of the plan that was shown", "%s a fazer, do plano que foi mostrado"}, work)
 	default:
-		said := p.Session.Out.Say(text.Text{"%s found", "%s {encontrada|encontradas}"}, changes.Found)
+		said := p.Session.Out.Say(bilingual.Text{"%s found", "%s {encontrada|encontradas}"}, changes.Found)
 		since := p.Session.Out.Counted(sheet.CountOf(changes.New, "%s new", "%s {nova|novas}"),
 			sheet.CountOf(changes.Changed, "%s changed", "%s {alterada|alteradas}"))
 		if since != "" && (p.HasPredecessor || p.Session.Verbose) {
-			said += p.Session.Out.Say(text.Text{", %s since the last plan", ", %s desde o último plano"}, since)
+			said += p.Session.Out.Say(bilingual.Text{", %s since the last plan", ", %s desde o último plano"}, since)
 		}
-		p.Session.Out.Fact(labelRows, text.Text{"%s; %s to go", "%s; %s a fazer"}, said, work)
+		p.Session.Out.Fact(labelRows, bilingual.Text{"%s; %s to go", "%s; %s a fazer"}, said, work)
 	}
 }
 
 func (p *Plan) PrintGone() {
 	if p.List == rowstore.Rows && p.Changes != nil && p.Changes.Gone.Count > 0 {
 		gone := p.Changes.Gone
-		p.Session.Out.Fact(text.Text{"gone", "sumiram"}, text.Text{
+		p.Session.Out.Fact(bilingual.Text{"gone", "sumiram"}, bilingual.Text{
 			"%s {row|rows} of the last plan {is|are} no longer found, and {is|are} left alone: %s",
 			"%s {linha do último plano não é mais encontrada, e fica|linhas do último plano não são mais encontradas, e ficam} de fora: %s",
 		}, gone.Count, sheet.SomeKeys(gone.First, gone.Count))
@@ -171,12 +172,12 @@ func (p *Plan) PrintGone() {
 func (p *Plan) showStepsToDo() error {
 	var rows [][]any
 	for _, count := range p.Tally.Steps {
-		way := p.Session.Out.Say(text.Text{"statement", "comando"})
+		way := p.Session.Out.Say(bilingual.Text{"statement", "comando"})
 		if !count.Step.IsStatement() {
 			way = count.Step.Destination()
 		}
 		if count.Step.Per != "" {
-			way += p.Session.Out.Say(text.Text{", once per %s", ", uma vez por %s"}, count.Step.Per)
+			way += p.Session.Out.Say(bilingual.Text{", once per %s", ", uma vez por %s"}, count.Step.Per)
 		}
 		before := maps.Clone(count.Outcomes)
 		delete(before, rowstore.Unsent)
@@ -188,14 +189,14 @@ func (p *Plan) showStepsToDo() error {
 		}
 		rows = append(rows, row)
 	}
-	return p.Session.Out.Table([]text.Text{labelStep, {"to do", "a fazer"}, {"sums", "somas"}, {"by", "por"}, {"so far", "até agora"}}, rows)
+	return p.Session.Out.Table([]bilingual.Text{labelStep, {"to do", "a fazer"}, {"sums", "somas"}, {"by", "por"}, {"so far", "até agora"}}, rows)
 }
 
 func (r *Printer) titleOf(step *file.Step) string {
 	if !step.IsUndo() {
 		return step.Name
 	}
-	return r.Session.Out.Say(text.Text{"undo of %s", "undo de %s"}, step.Name)
+	return r.Session.Out.Say(bilingual.Text{"undo of %s", "undo de %s"}, step.Name)
 }
 
 // accepted is printed for a step that is done, and whose outcome the provider decides later.
@@ -203,26 +204,26 @@ const accepted rowstore.Outcome = "accepted"
 
 var stepOutcomes = []struct {
 	outcome rowstore.Outcome
-	word    text.Text
+	word    bilingual.Text
 }{
-	{rowstore.Done, text.Text{"done", "feito"}},
-	{accepted, text.Text{"accepted", "aceito"}},
-	{rowstore.Seeded, text.Text{"sent before", "enviado antes"}},
-	{rowstore.Undone, text.Text{"undone", "desfeito"}},
-	{rowstore.Left, text.Text{"left alone", "deixado de fora"}},
-	{rowstore.Discarded, text.Text{"discarded", "descartado"}},
-	{rowstore.Refused, text.Text{"refused", "recusado"}},
-	{rowstore.Uncertain, text.Text{"uncertain", "incerto"}},
-	{rowstore.Waiting, text.Text{"waiting", "em espera"}},
-	{rowstore.InFlight, text.Text{"in flight", "em curso"}},
-	{rowstore.Unsent, text.Text{"not sent", "não enviado"}},
+	{rowstore.Done, bilingual.Text{"done", "feito"}},
+	{accepted, bilingual.Text{"accepted", "aceito"}},
+	{rowstore.Seeded, bilingual.Text{"sent before", "enviado antes"}},
+	{rowstore.Undone, bilingual.Text{"undone", "desfeito"}},
+	{rowstore.Left, bilingual.Text{"left alone", "deixado de fora"}},
+	{rowstore.Discarded, bilingual.Text{"discarded", "descartado"}},
+	{rowstore.Refused, bilingual.Text{"refused", "recusado"}},
+	{rowstore.Uncertain, bilingual.Text{"uncertain", "incerto"}},
+	{rowstore.Waiting, bilingual.Text{"waiting", "em espera"}},
+	{rowstore.InFlight, bilingual.Text{"in flight", "em curso"}},
+	{rowstore.Unsent, bilingual.Text{"not sent", "não enviado"}},
 }
 
 func (r *Printer) outcomes(counts map[rowstore.Outcome]int64) string {
 	var said []string
 	for _, known := range stepOutcomes {
 		if n := counts[known.outcome]; n > 0 {
-			said = append(said, r.Session.Out.Say(text.Text{"%[1]s %[2]s", "%[2]s: %[1]s"}, n, known.word))
+			said = append(said, r.Session.Out.Say(bilingual.Text{"%[1]s %[2]s", "%[2]s: %[1]s"}, n, known.word))
 		}
 	}
 	return strings.Join(said, ", ")
@@ -233,12 +234,12 @@ func (p *Plan) showExampleRows() error {
 	if len(p.Tally.Examples) == 0 || (p.Session.Yes && !p.Session.Verbose) {
 		return nil
 	}
-	var titles []text.Text
+	var titles []bilingual.Text
 	rows := make([][]any, len(p.Tally.Examples))
 	for _, column := range p.Printer.Planner.Columns {
 		// The table reads a title as a format, so "%" and braces in a column's name have to be replaced.
 		title := strings.NewReplacer("%", "%%", "{", "(", "}", ")").Replace(text.CleanLine(column.Name))
-		titles = append(titles, text.Text{title, title})
+		titles = append(titles, bilingual.Text{title, title})
 		for i, values := range p.Tally.Examples {
 			rows[i] = append(rows[i], AsCell(gjson.GetBytes(values, gjson.Escape(column.Name))))
 		}
@@ -247,9 +248,9 @@ func (p *Plan) showExampleRows() error {
 	err := p.Session.Out.Table(titles, rows)
 	switch more := p.Tally.Work - int64(len(rows)); {
 	case more > 0 && p.Printer.IsRedo:
-		p.Session.Out.Line(text.Text{"and %s more", "e mais %s"}, more)
+		p.Session.Out.Line(bilingual.Text{"and %s more", "e mais %s"}, more)
 	case more > 0:
-		p.Session.Out.Hint(p.Session.Out.Say(text.Text{"and %s more; all are in:", "e mais %s; todas estão em:"}, more),
+		p.Session.Out.Hint(p.Session.Out.Say(bilingual.Text{"and %s more; all are in:", "e mais %s; todas estão em:"}, more),
 			p.Printer.Command("--export", "csv"))
 	}
 	return err
@@ -272,6 +273,6 @@ func (p *Plan) showLastingSteps() {
 		}
 	}
 	if len(names) > 0 {
-		p.Session.Out.Line(text.Text{"Cannot be undone: %s.", "Não pode ser desfeito: %s."}, strings.Join(names, ", "))
+		p.Session.Out.Line(bilingual.Text{"Cannot be undone: %s.", "Não pode ser desfeito: %s."}, strings.Join(names, ", "))
 	}
 }

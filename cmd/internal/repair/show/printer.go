@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/query/account"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
@@ -17,6 +16,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Printer prints for one run of a repair file, and collects its JSON.
@@ -78,10 +78,10 @@ func (r *Printer) WithProgress(read func() error) error {
 	line := r.Session.StatusLine()
 	defer line.Done()
 	r.Planner.Progress = func(rows int64) {
-		line.Show(r.Session.Out.Say(text.Text{"%s: %s {row|rows} read", "%s: %s {linha lida|linhas lidas}"}, r.File.Name, rows))
+		line.Show(r.Session.Out.Say(bilingual.Text{"%s: %s {row|rows} read", "%s: %s {linha lida|linhas lidas}"}, r.File.Name, rows))
 	}
 	r.Planner.AskingProgress = func(progress planner.AskingProgress) {
-		line.Show(r.Session.Out.Say(text.Text{
+		line.Show(r.Session.Out.Say(bilingual.Text{
 			"%s: the provider was asked about %s of %s rows; failed: %s",
 			"%s: o provedor foi consultado sobre %s de %s linhas; falhas: %s",
 		}, r.File.Name, progress.Asked, progress.Rows, progress.Failed))

@@ -18,6 +18,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // showRequest prints one effect of a step as it would leave. A receipt that is still to come is shown as its name in
@@ -58,19 +59,19 @@ func (p *Plan) showRequest(ctx context.Context, step *file.Step, example counts.
 	}
 	if absent, isAbsent := errors.AsType[*jq.AbsentError](err); isAbsent {
 		shown.Needs = absent.Name
-		said += p.Session.Out.Say(text.Text{"; it also takes %s, when it is sent", "; também recebe %s, na hora do envio"}, absent.Name)
+		said += p.Session.Out.Say(bilingual.Text{"; it also takes %s, when it is sent", "; também recebe %s, na hora do envio"}, absent.Name)
 	} else if err != nil {
 		shown.Error = message.Of(err)
 		said = p.Session.Out.Say(sheet.AsIs, shown.Error)
 	}
 	p.Session.Report.Requests = append(p.Session.Report.Requests, shown)
 	p.Session.BeginPart()
-	p.Session.Out.Line(sheet.AsIs, strings.TrimSpace(p.Session.Out.Say(text.Text{"%s for %s: %s", "%s para %s: %s"},
+	p.Session.Out.Line(sheet.AsIs, strings.TrimSpace(p.Session.Out.Say(bilingual.Text{"%s for %s: %s", "%s para %s: %s"},
 		p.Printer.titleOf(step), example.Label, strings.TrimPrefix(said, "; "))))
 	if hasOwnLines {
 		for line := range strings.Lines(strings.Trim(step.Provider.Statement, "\r\n")) {
 			line = strings.ReplaceAll(strings.TrimRight(line, " \t\r\n"), "\t", "  ")
-			p.Session.Out.Line(text.Text{"    %s", "    %s"}, line)
+			p.Session.Out.Line(bilingual.Text{"    %s", "    %s"}, line)
 		}
 	}
 	if isLaidOut {
@@ -89,7 +90,7 @@ func (p *Plan) warnOfShownSecret(step *file.Step, request []byte) {
 	}
 	for _, one := range membersOf("", gjson.ParseBytes(request)) {
 		if secretPath.MatchString(one.path) && gjson.Parse(one.value).Str != "" {
-			p.Session.Warn(text.Text{
+			p.Session.Warn(bilingual.Text{
 				"the request of step %s has %s, and plans and reviewers see its value. If that is a credential, give it " +
 					`as secret = "env:NAME", or in the step's headers`,
 				"a chamada do passo %s tem %s, e planos e revisores veem o valor. Se é uma credencial, informe-a " +
@@ -129,11 +130,11 @@ func (p *Plan) layOutRequest(request []byte) {
 	}
 	for _, one := range shown {
 		if one.path != "" {
-			p.Session.Out.Line(text.Text{"    %s = %s", "    %s = %s"},
+			p.Session.Out.Line(bilingual.Text{"    %s = %s", "    %s = %s"},
 				one.path+strings.Repeat(" ", max(0, widestPath-text.Width(one.path))), text.Truncate(one.value, widestRequest))
 		}
 	}
 	if more := len(members) - len(shown); more > 0 {
-		p.Session.Out.Line(text.Text{"    and %s more {value|values}", "    e mais %s {valor|valores}"}, more)
+		p.Session.Out.Line(bilingual.Text{"    and %s more {value|values}", "    e mais %s {valor|valores}"}, more)
 	}
 }

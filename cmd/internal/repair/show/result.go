@@ -19,11 +19,12 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 func (r *Printer) PrintResult() error {
 	out := r.Session.Out
-	r.Session.Heading(text.Text{"Result", "Resultado"})
+	r.Session.Heading(bilingual.Text{"Result", "Resultado"})
 	var rows [][]any
 	for _, count := range r.Report.Steps {
 		outcomes := maps.Clone(count.Outcomes)
@@ -40,18 +41,18 @@ func (r *Printer) PrintResult() error {
 		planned := ""
 		if sums := r.sums(count.Earlier); sums != "" {
 			// These are the sums of the planned values. The earlier file's request may have sent other amounts.
-			planned = out.Say(text.Text{"apart, as planned then: %s", "à parte, como planejado então: %s"}, sums)
+			planned = out.Say(bilingual.Text{"apart, as planned then: %s", "à parte, como planejado então: %s"}, sums)
 		}
 		rows = append(rows, []any{
 			r.titleOf(count.Step),
-			out.Say(text.Text{"%s done under an earlier file", "feito com um arquivo anterior: %s"}, count.DoneEarlier),
+			out.Say(bilingual.Text{"%s done under an earlier file", "feito com um arquivo anterior: %s"}, count.DoneEarlier),
 			r.withRequests(planned, count.RequestsEarlier),
 		})
 	}
-	err := out.Table([]text.Text{labelStep, {"outcome", "resultado"}, {"sums of what is done", "somas do que foi feito"}}, rows)
+	err := out.Table([]bilingual.Text{labelStep, {"outcome", "resultado"}, {"sums of what is done", "somas do que foi feito"}}, rows)
 	for _, count := range r.Report.Steps {
 		if count.DoneErased > 0 && len(count.Done) > 0 {
-			r.Session.Warn(text.Text{
+			r.Session.Warn(bilingual.Text{
 				"the sums of %s lack %s whose values are erased", "as somas de %s não têm %s cujos valores foram apagados",
 			}, r.titleOf(count.Step), count.DoneErased)
 		}
@@ -59,7 +60,7 @@ func (r *Printer) PrintResult() error {
 	if survey := r.Report.Survey; survey != nil && len(r.File.Reads) > 0 {
 		r.showProofOfReads(survey)
 	} else if survey != nil && survey.StillFound > 0 {
-		out.Line(text.Text{
+		out.Line(bilingual.Text{
 			"The query still finds %s repaired {row|rows}, with the planned values. {It is|They are} not repaired again.",
 			"A consulta ainda encontra %s {linha reparada|linhas reparadas}, com os valores planejados. Isso não se repete.",
 		}, survey.StillFound)
@@ -68,10 +69,10 @@ func (r *Printer) PrintResult() error {
 		r.showDoubtsOfProof(survey)
 	}
 	if survey := r.Report.Survey; survey != nil && survey.Accepted.Count > 0 {
-		out.Line(text.Text{"Recorded as right: %s.", "Registrado como certo: %s."}, SomeKeys(survey.Accepted))
+		out.Line(bilingual.Text{"Recorded as right: %s.", "Registrado como certo: %s."}, SomeKeys(survey.Accepted))
 	}
 	r.warnOfFailedQuotes()
-	out.Hint(out.S(text.Text{"Who got what:", "Quem recebeu o quê:"}), r.Command("--export", "csv"))
+	out.Hint(out.S(bilingual.Text{"Who got what:", "Quem recebeu o quê:"}), r.Command("--export", "csv"))
 	return err
 }
 
@@ -80,7 +81,7 @@ func (r *Printer) showDoubtsOfProof(survey *proof.Survey) {
 		var changes []string
 		for _, change := range survey.OwnChanges {
 			planned := AsCell(gjson.ParseBytes(change.Planned))
-			changes = append(changes, r.Session.Out.Say(text.Text{
+			changes = append(changes, r.Session.Out.Say(bilingual.Text{
 				"row %s was planned with %s %s, and now has %s", "a linha %s foi planejada com %s %s, e agora tem %s",
 			}, change.Row, change.Column, planned, AsCell(gjson.ParseBytes(change.Found))))
 		}
@@ -89,7 +90,7 @@ func (r *Printer) showDoubtsOfProof(survey *proof.Survey) {
 		})
 	}
 	if rows := survey.Rehearsed; rows.Count > 0 {
-		r.Session.Warn(text.Text{
+		r.Session.Warn(bilingual.Text{
 			"%s {row has|rows have} had a request only with a test key, so nothing real has happened: %s",
 			"%s {linha teve|linhas tiveram} uma chamada só com uma chave de teste, e nada de real aconteceu: %s",
 		}, rows.Count, SomeKeys(rows))
@@ -107,7 +108,7 @@ func (r *Printer) warnOfFailedQuotes() {
 		for i, row := range quote.Rows {
 			names = append(names, text.CleanLine(row+" ("+quote.Receipts[i]+")"))
 		}
-		r.Session.Warn(text.Text{
+		r.Session.Warn(bilingual.Text{
 			"step %s has used receipts of %s that have failed since, and does not run again. Correct what it wrote or told " +
 				"for: %s. The export has today's receipts",
 			"o passo %s usou recibos de %s que falharam depois, e não é executado de novo. Corrija o que ele gravou ou " +
@@ -119,12 +120,12 @@ func (r *Printer) warnOfFailedQuotes() {
 func (r *Printer) warnOfGivenUp(lists []needs.ListFacts) {
 	for _, list := range lists {
 		if givenUp := list.Tally.GivenUp; givenUp.Count > 0 && r.IsUndo {
-			r.Session.Warn(text.Text{
+			r.Session.Warn(bilingual.Text{
 				"a person has given up the undo of %s, so {its|their} steps stand in part or in whole: %s",
 				"uma pessoa desistiu do undo de %s, e os passos permanecem, em parte ou no todo: %s",
 			}, givenUp.Count, SomeKeys(givenUp))
 		} else if givenUp.Count > 0 {
-			r.Session.Warn(text.Text{"a person has given up steps of %s: %s", "uma pessoa desistiu de passos de %s: %s"},
+			r.Session.Warn(bilingual.Text{"a person has given up steps of %s: %s", "uma pessoa desistiu de passos de %s: %s"},
 				givenUp.Count, SomeKeys(givenUp))
 		}
 	}
@@ -145,11 +146,11 @@ func (r *Printer) PrintComplete(ctx context.Context, lists []needs.ListFacts, st
 		r.Session.SayComplete(ctx)
 		return
 	}
-	r.Session.Out.Line(text.Text{
+	r.Session.Out.Line(bilingual.Text{
 		"The undo is complete. Nothing in it needs a person.", "O undo está completo. Nada nele precisa de uma pessoa.",
 	})
 	if stillNamed > 0 {
-		r.Session.Out.Line(text.Text{
+		r.Session.Out.Line(bilingual.Text{
 			"The repair itself still names %s {row|rows}: reprise status",
 			"O reparo em si ainda aponta %s {linha|linhas}: reprise status",
 		}, stillNamed)
@@ -174,7 +175,7 @@ func (r *Printer) withRequests(ofColumns string, sums facts.Sums) string {
 		}
 		said = append(said, amount)
 	}
-	ofRequests := r.Session.Out.Say(text.Text{"in the requests: %s", "nas chamadas: %s"}, strings.Join(said, ", "))
+	ofRequests := r.Session.Out.Say(bilingual.Text{"in the requests: %s", "nas chamadas: %s"}, strings.Join(said, ", "))
 	return strings.TrimPrefix(ofColumns+"; "+ofRequests, "; ")
 }
 
@@ -185,9 +186,9 @@ func (r *Printer) sumsWithRanges(sums []*counts.Sum) string {
 		case "":
 			return ""
 		case greatest:
-			return r.Session.Out.Say(text.Text{" (each %s)", " (cada %s)"}, r.amount(least))
+			return r.Session.Out.Say(bilingual.Text{" (each %s)", " (cada %s)"}, r.amount(least))
 		default:
-			return r.Session.Out.Say(text.Text{" (%s to %s)", " (%s a %s)"}, r.amount(least), r.amount(greatest))
+			return r.Session.Out.Say(bilingual.Text{" (%s to %s)", " (%s a %s)"}, r.amount(least), r.amount(greatest))
 		}
 	})
 }
