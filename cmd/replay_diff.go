@@ -71,14 +71,14 @@ func newReplayDiff(a *app.App) *cobra.Command {
 					Rows   []record.DiffRow
 				}{t, page})
 			}
-			if r.EffectsOnly() && !r.Scope.IsOfRepairFile() {
+			if r.EffectsOnly() && r.Abilities().WritesState {
 				a.Sheet().Line(bilingual.Text{
 					"handler %s keeps no state; effects that were sent with another value: %s",
 					"o manipulador %s não guarda estado; efeitos enviados com outro valor: %s",
 				}, r.Handler, t.Told)
 				return nil
 			}
-			if r.Scope.IsOfRepairFile() {
+			if !r.Abilities().WritesState {
 				a.Tell(bilingual.New(`these are the rows of the plan; "reprise repair FILE --export csv" says what became of each`,
 					`estas são as linhas do plano; "reprise repair ARQUIVO --export csv" diz o que houve com cada uma`))
 			}

@@ -110,7 +110,7 @@ func (a *app) ring(r record.Replay) tea.Cmd {
 		return nil
 	}
 	_, word, _ := a.env.ActivityOf(r, record.Activity(r.State))
-	if r.Scope.IsOfRepairFile() && r.State == record.Done { // The end of an inner replay is not that of the repair.
+	if !r.Abilities().StandsAlone && r.State == record.Done { // The end of an inner replay is not that of the repair.
 		word = a.env.S(text.HistoryRepairPart)
 		if r.Mode == record.Simulate {
 			word = a.env.RepairState(status.RepairPlanned)

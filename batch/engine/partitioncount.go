@@ -28,7 +28,7 @@ func (e *Engine) choosePartitionCount(ctx context.Context, tx pgx.Tx, r record.R
 		return r.Partitions, err
 	}
 	// The steps of a repair file cost nothing to compute, and one chunk keeps their providers busy.
-	if r.Scope.IsOfRepairFile() && events <= int64(min(smallestChunk, e.opts.Chunk)) {
+	if !r.Abilities().ReadsLog && events <= int64(min(smallestChunk, e.opts.Chunk)) {
 		return 1, nil
 	}
 	// Each partition would run a slow query of its own.

@@ -38,7 +38,7 @@ func (s *Reader) Progress(ctx context.Context, id string) (record.Progress, erro
 		return p, err
 	}
 	p.Shape = s.shape(ctx, p.Replay.Handler)
-	if p.Replay.Scope.IsOfRepairFile() {
+	if !p.Replay.Abilities().WritesState {
 		p.Shape = record.Shape{Word: plannedWord}
 	}
 	p.Hosts, err = s.Hosts(ctx)

@@ -101,7 +101,7 @@ func (s *Reader) ShapeOf(ctx context.Context, id string) (record.Shape, error) {
 	if err != nil && !db.IsNoRows(err) {
 		return record.Shape{}, fmt.Errorf("handler of %s: %w", id, err)
 	}
-	if scope.IsOfRepairFile() {
+	if !scope.Abilities().WritesState {
 		shape, _, err := s.plannedShape(ctx, id)
 		return shape, err
 	}

@@ -48,7 +48,7 @@ const marksSQL = `
 // Timeline returns the differences of an ended simulation over the time of their events. It is empty for other replays,
 // and for the plan of a repair file, whose rows all have the time of that plan.
 func (s *Reader) Timeline(ctx context.Context, r record.Replay) (t change.Timeline, err error) {
-	if r.Mode != record.Simulate || r.Summary == nil || r.Scope.IsOfRepairFile() {
+	if r.Mode != record.Simulate || r.Summary == nil || !r.Abilities().ReadsLog {
 		return t, nil
 	}
 	type mark struct {

@@ -49,7 +49,7 @@ func ActivityOf(r Replay, s Signs) Activity {
 
 func (s Signs) hasRunnerFor(r Replay) bool {
 	for _, h := range s.Hosts {
-		lacksRepairFile := r.Scope.IsOfRepairFile() && h.Meanings[r.Handler] == nil
+		lacksRepairFile := !r.Abilities().RunsAnywhere && h.Meanings[r.Handler] == nil
 		if h.Role != RoleLive && !h.Outdated && !lacksRepairFile && s.Now.Sub(h.SeenAt) <= hostGone {
 			return true
 		}

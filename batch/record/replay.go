@@ -6,7 +6,6 @@ import (
 
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/record/logrange"
 )
 
 // Mode says whether a replay only computes or also writes and sends.
@@ -50,10 +49,6 @@ type Scope struct {
 	Types    []string   `json:",omitempty"`
 	Orders   []string   `json:",omitempty"`
 }
-
-// IsOfRepairFile reports whether the events are planned rows of a repair file, whose positions mean nothing to a
-// reader.
-func (s Scope) IsOfRepairFile() bool { return s.LastPos != nil && *s.LastPos < logrange.First }
 
 // Limits bound a replay.
 type Limits struct {

@@ -94,7 +94,7 @@ func (w *chunkWork) takeUnplanned() tasksByKey {
 		}
 	}
 	// The rows of a repair file have a sequence of their own, and a sweep without a handler knows no keys.
-	keepsOwnSequence := w.Mode == record.Apply && w.Events != nil && !w.Scope.IsOfRepairFile()
+	keepsOwnSequence := w.Mode == record.Apply && w.Events != nil && w.Scope.Abilities().MeetsConsumer
 	if !hasNewTask || (!keepsOwnSequence && !record.IsOrdered(w.Handler)) {
 		return nil
 	}

@@ -23,7 +23,7 @@ func (r *reader) completeNewest(ctx context.Context) error {
 	for _, one := range list {
 		ended := &r.Newest[slices.Index(ids, one.ID)]
 		ended.Conclusion = one.Conclusion()
-		if one.Scope.IsOfRepairFile() {
+		if !one.Abilities().StandsAlone {
 			ended.Repair = one.Handler
 		}
 	}

@@ -52,7 +52,7 @@ func (r *reader) passes(ctx context.Context) error {
 func (r *reader) leftBy(last *passes.Pass) {
 	rare := last.Interval() > time.Hour && len(last.Starts) > 1
 	for i, a := range r.Active {
-		if a.Does != record.Stalled || a.Replay.Scope.IsOfRepairFile() {
+		if a.Does != record.Stalled || !a.Replay.Abilities().RunsAnywhere {
 			continue
 		}
 		r.Active[i].Does = record.Waiting

@@ -187,6 +187,6 @@ func (r *reader) served(role string) bool {
 // waitsForRunner reports whether a replay needs a runner.
 func (r *reader) waitsForRunner() bool {
 	return slices.ContainsFunc(r.Active, func(a Activity) bool {
-		return a.Replay.State != record.Paused && a.Replay.Holder == "" && !a.Replay.Scope.IsOfRepairFile()
+		return a.Replay.State != record.Paused && a.Replay.Holder == "" && a.Replay.Abilities().RunsAnywhere
 	})
 }

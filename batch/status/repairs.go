@@ -48,7 +48,7 @@ func (r *reader) nameRepairs(ctx context.Context) error {
 // command ends them.
 func (r *reader) stalledRepairs() {
 	for _, a := range r.Active {
-		if !a.Replay.Scope.IsOfRepairFile() || a.Does != record.Stalled {
+		if a.Replay.Abilities().RunsAnywhere || a.Does != record.Stalled {
 			continue
 		}
 		id := a.Replay.ID

@@ -196,7 +196,7 @@ func OfReplay(one record.Replay, effects query.Undecided) (needs []Finding) {
 // ofEnded describes a replay that failed or is partial; What is empty if it needs nobody.
 func ofEnded(one record.Replay) Finding {
 	f := Finding{Kind: Replay, Subject: one.ID, Since: one.FinishedAt, Command: "reprise replay show " + one.ID}
-	if one.Scope.IsOfRepairFile() {
+	if !one.Abilities().StandsAlone {
 		f.Decisions = remedy.OfRepairFile(one.Handler, isOfUndo(one.Handler, one))
 	}
 	why := lacks(one)
@@ -220,7 +220,7 @@ func ofEnded(one record.Replay) Finding {
 func remedyOf(apply record.Replay) message.Message {
 	sum := apply.Summary
 	switch {
-	case apply.Scope.IsOfRepairFile():
+	case !apply.Abilities().StandsAlone:
 		return inBothLanguages("run its \"reprise repair\" again, which says what is left",
 			"repita o \"reprise repair\" dele, que diz o que falta")
 	case sum == nil || apply.State == record.Failed:

@@ -15,7 +15,7 @@ func (s *Store) RowHolders(ctx context.Context, id string, keys []string) (map[s
 	if errors.Is(err, record.ErrNotFound) { // Another program may have stored the diff.
 		return nil, nil
 	}
-	if err != nil || run.Mode == record.Apply || run.Scope.IsOfRepairFile() {
+	if err != nil || run.Mode == record.Apply || !run.Abilities().WritesState {
 		return nil, err
 	}
 	return repaired.Holders(ctx, s.env.Pool, run, s.folds(run.Handler), keys)

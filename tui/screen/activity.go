@@ -18,7 +18,7 @@ const HostSilent = 20 * time.Second
 // ActivityOf returns the symbol, name and style of what a replay does, what has come of it, or why it is partial.
 func (e *Env) ActivityOf(r record.Replay, does record.Activity) (symbol, word string, style theme.Style) {
 	t := e.Theme
-	if does == record.Stalled && e.IsServedByPasses != nil && e.IsServedByPasses() && !r.Scope.IsOfRepairFile() {
+	if does == record.Stalled && e.IsServedByPasses != nil && e.IsServedByPasses() && r.Abilities().RunsAnywhere {
 		does = record.Waiting
 	}
 	if conclusion := r.Conclusion(); conclusion.Kind != "" {

@@ -31,7 +31,7 @@ func NoteBroken(ctx context.Context, pool *pgxpool.Pool, st *store.Store, schedu
 	if err != nil {
 		return err
 	}
-	w := deploy.Watcher{Pool: pool, Store: st, Log: log, Loaded: now, Machine: machineName()}
+	w := deploy.Watcher{Pool: pool, Reader: st.Reader, Queue: st, Log: log, Loaded: now, Machine: machineName()}
 	for _, s := range schedules {
 		s.Watches = slices.DeleteFunc(slices.Clone(s.Watches),
 			func(h timetable.Watch) bool { return broken[h.Handler] == nil })
@@ -44,7 +44,8 @@ func NoteBroken(ctx context.Context, pool *pgxpool.Pool, st *store.Store, schedu
 // apply finds new code in doubt.
 func (r *Runner) watchCode(ctx context.Context, schedules []timetable.Schedule, now time.Time) error {
 	r.deploys = &deploy.Watcher{
-		Pool: r.pool, Store: r.store, Rules: r.store.Rules(), Log: r.log, Loaded: now, Machine: machineName(),
+		Pool: r.pool, Reader: r.store.Reader, Queue: r.store, Rules: r.store.Rules(),
+		Log: r.log, Loaded: now, Machine: machineName(),
 	}
 	r.deploys.Watch(schedules)
 	return r.deploys.Notice(ctx, nil)

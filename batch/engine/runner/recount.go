@@ -29,7 +29,9 @@ func Recount(ctx context.Context, pool *pgxpool.Pool, st *store.Store, schedules
 	if err != nil {
 		return nil, err
 	}
-	watcher := deploy.Watcher{Pool: pool, Store: st, Rules: st.Rules(), Log: log, Loaded: began, Machine: machineName()}
+	watcher := deploy.Watcher{
+		Pool: pool, Reader: st.Reader, Queue: st, Rules: st.Rules(), Log: log, Loaded: began, Machine: machineName(),
+	}
 	watcher.Watch(schedules)
 	if !watcher.Watches() {
 		return nil, nil

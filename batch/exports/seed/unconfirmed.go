@@ -35,7 +35,7 @@ const unconfirmedSQL = `
 	group by seed.id, seed.motivo_antes order by seed.id`
 
 func (o *Options) findUnconfirmed(ctx context.Context, s *stage, report *Report) error {
-	if o.Scope == nil || !o.Scope.IsOfRepairFile() {
+	if o.Scope == nil || o.Scope.Abilities().TakesSeeds {
 		return nil
 	}
 	for kind, log := range report.Logs {

@@ -17,10 +17,11 @@ func (w *Watcher) lookBeyondDays(ctx context.Context, round Round, watched *watc
 	newComparer func() (*past.Comparer, error),
 ) (queued bool, err error) {
 	unheard := silence.Listen(ctx, w.Pool, watched.Watch, round.Since, newComparer)
-	handler, err := w.Store.Handlers().Get(watched.Handler)
+	handler, err := w.Reader.Handlers().Get(watched.Handler)
 	if err == nil && handler.State() != nil && (round.Yield == nil || round.Yield(ctx)) {
 		rows := rotation.Rotation{
-			Watch: watched.Watch, Pool: w.Pool, Store: w.Store, Schedules: watched.schedules, Zone: watched.zone,
+			Watch: watched.Watch, Pool: w.Pool, Reader: w.Reader, Queue: w.Queue,
+			Schedules: watched.schedules, Zone: watched.zone,
 			Tolerance: *cmp.Or(w.tolerances[watched.schedules[0]], &record.Tolerance{}), NewComparer: newComparer,
 			PostponedAt: &watched.rotationPostponedAt,
 		}

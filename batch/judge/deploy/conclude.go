@@ -98,7 +98,7 @@ func (w *Watcher) concludeChange(ctx context.Context, watched *watchedHandler) (
 		if err != nil {
 			return err
 		}
-		referred, err := v.referToChecks(ctx, tx, w.Store.Reader)
+		referred, err := v.referToChecks(ctx, tx, w.Reader)
 		if err != nil {
 			return err
 		}
@@ -201,7 +201,7 @@ func (w *Watcher) ensureSimulation(ctx context.Context, tx pgx.Tx, v codeVersion
 	if v.Simulation != "" {
 		name = replayid.After(v.Simulation)
 	}
-	r, err := w.Store.QueueIn(ctx, tx, record.Request{
+	r, err := w.Queue.QueueIn(ctx, tx, record.Request{
 		ID: name, Handler: v.Change.Handler, Priority: 4,
 		Scope: record.Scope{From: &from, To: &to, Zone: v.zone.String()},
 	})
@@ -213,12 +213,12 @@ func (w *Watcher) ensureSimulation(ctx context.Context, tx pgx.Tx, v codeVersion
 
 // removeSimulation removes a simulation that nobody will approve any more. One that was approved stays.
 func (w *Watcher) removeSimulation(ctx context.Context, id string) error {
-	r, err := w.Store.Replay(ctx, id)
+	r, err := w.Reader.Replay(ctx, id)
 	if err == nil && r.FinishedAt == nil {
-		_, err = w.Store.Cancel(ctx, id)
+		_, err = w.Queue.Cancel(ctx, id)
 	}
 	if err == nil {
-		_, err = w.Store.Delete(ctx, id, nil)
+		_, err = w.Queue.Delete(ctx, id, nil)
 	}
 	if errors.Is(err, record.ErrNotFound) || errors.Is(err, record.ErrNotAllowed) || errors.Is(err, record.ErrState) {
 		return nil

@@ -15,20 +15,32 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/base/schedule"
+	"reprise.dev/reprise/batch/judge/rotation"
+	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/record/timetable"
-	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/ledger/canonical"
 )
+
+// Queue carries out what a [Watcher] decides about checks, and about the simulation of a repair.
+type Queue interface {
+	rotation.CheckQueue
+	QueueIn(ctx context.Context, tx pgx.Tx, request record.Request) (record.Replay, error)
+	Cancel(ctx context.Context, id string) (record.Replay, error)
+	Delete(ctx context.Context, id string, progress func(rows int64)) (int64, error)
+	Redeploy(ctx context.Context, handler string, before time.Time) (changed bool, err error)
+	RecheckUnder(ctx context.Context, id string, tolerance *record.Tolerance) (queued bool, err error)
+}
 
 // Watcher detects when a handler's code changes, and compares the new code's results with the ledger and the state. It
 // watches only handlers that have a scheduled check.
 type Watcher struct {
-	Pool  *pgxpool.Pool
-	Store *store.Store
-	Rules map[string]record.Rule
-	Log   *slog.Logger
+	Pool   *pgxpool.Pool
+	Reader *query.Reader
+	Queue  Queue
+	Rules  map[string]record.Rule
+	Log    *slog.Logger
 	// Machine is the name of this host.
 	Machine string
 	// Loaded is when this process read its code, by the database's clock.
@@ -253,7 +265,7 @@ func (w *Watcher) insertVersion(ctx context.Context, tx pgx.Tx, watched *watched
 	// If the new code has failed to start, a daemon is still running the previous code. Asking the handler for its
 	// version label, such as a git commit, would then give the label of the previous code. So the handler is asked only
 	// if the new code has started.
-	if stating, ok := w.Store.Handlers()[watched.Handler].(interface{ StatedVersion() string }); ok && v.failure == "" {
+	if stating, ok := w.Reader.Handlers()[watched.Handler].(interface{ StatedVersion() string }); ok && v.failure == "" {
 		stated = stating.StatedVersion()
 	}
 	earlierDays, err := countDaysToCompare(ctx, tx, watched, today)
@@ -290,7 +302,7 @@ func countDaysToCompare(ctx context.Context, tx pgx.Tx, watched *watchedHandler,
 }
 
 func (w *Watcher) typesOf(watched *watchedHandler) []string {
-	handler, err := w.Store.Handlers().Get(watched.Handler)
+	handler, err := w.Reader.Handlers().Get(watched.Handler)
 	if err != nil {
 		return nil
 	}

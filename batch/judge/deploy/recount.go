@@ -61,12 +61,12 @@ func (w *Watcher) requireRunnersRules(ctx context.Context, watched *watchedHandl
 	if err != nil || at < 0 {
 		return err
 	}
-	newest, err := w.Store.Replay(ctx, *checks[at])
+	newest, err := w.Reader.Replay(ctx, *checks[at])
 	if err != nil {
 		return err
 	}
 	// The code is known to be that of the runners, although it may have been deployed since that check.
-	if moved := slices.DeleteFunc(w.Store.Differences(newest), record.Difference.OfCode); len(moved) > 0 {
+	if moved := slices.DeleteFunc(w.Reader.Differences(newest), record.Difference.OfCode); len(moved) > 0 {
 		return bilingual.Errorf("this host has another %s than the check %s had",
 			"esta máquina tem outro %s do que a verificação %s tinha", moved[0].Key, newest.ID)
 	}

@@ -66,7 +66,7 @@ func (w *Watcher) tendHandler(ctx context.Context, round Round, watched *watched
 	if err != nil {
 		return false, err
 	}
-	hasNewWork, err = w.Store.Redeploy(ctx, watched.Handler, w.Loaded)
+	hasNewWork, err = w.Queue.Redeploy(ctx, watched.Handler, w.Loaded)
 	if err != nil || hasNewWork {
 		// Scheduled replays that were queued with the old code have just been switched to the new code, or cancelled.
 		// The runner deals with them first, and the comparison waits for a later round.
@@ -123,7 +123,7 @@ func (w *Watcher) queueOutdatedChecks(ctx context.Context, round Round, watched 
 			return hasQueued, err
 		}
 		for _, id := range outdated {
-			queued, err := w.Store.RecheckUnder(ctx, id, w.tolerances[name])
+			queued, err := w.Queue.RecheckUnder(ctx, id, w.tolerances[name])
 			if err != nil {
 				return hasQueued, err
 			}
@@ -146,12 +146,12 @@ func (v codeVersion) isAtRest(round Round) bool {
 func (w *Watcher) comparerOf(ctx context.Context, watched *watchedHandler,
 	effects *ledger.Ledger,
 ) (*past.Comparer, error) {
-	handler, err := w.Store.Handlers().Get(watched.Handler)
+	handler, err := w.Reader.Handlers().Get(watched.Handler)
 	if err != nil {
 		return nil, err
 	}
-	table, err := w.Store.Table(ctx, handler)
+	table, err := w.Reader.Table(ctx, handler)
 	return &past.Comparer{
-		Pool: w.Pool, Ledger: effects, Handler: handler, Handlers: w.Store.Handlers(), Table: table, Rules: w.Rules,
+		Pool: w.Pool, Ledger: effects, Handler: handler, Handlers: w.Reader.Handlers(), Table: table, Rules: w.Rules,
 	}, err
 }

@@ -133,7 +133,7 @@ func (w *Watcher) readCurrentVersion(ctx context.Context, q db.Querier,
 	}
 	v.watchedHandler = watched
 	v.versionFacts = current.versionFacts
-	if handler, err := w.Store.Handlers().Get(watched.Handler); err == nil && handler.State() != nil {
+	if handler, err := w.Reader.Handlers().Get(watched.Handler); err == nil && handler.State() != nil {
 		v.isFold = handler.State().Fold
 		for _, column := range handler.State().Columns {
 			v.columns = append(v.columns, column.Name)

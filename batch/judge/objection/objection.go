@@ -47,7 +47,7 @@ type Result struct {
 // Find looks for all objections but the doubts about histories, which need the handler's code.
 func (s Search) Find(ctx context.Context, tx pgx.Tx) (Result, error) {
 	var found Result
-	if s.Simulation.Scope.IsOfRepairFile() || s.Simulation.Summary == nil {
+	if !s.Simulation.Abilities().MeetsConsumer || s.Simulation.Summary == nil {
 		return found, nil
 	}
 	err := s.objectToSending(ctx, tx, &found)

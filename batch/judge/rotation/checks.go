@@ -29,7 +29,7 @@ func (t *nightTurn) renewChecks(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		isOutdated := slices.Contains(t.OutdatedChecks, id) || len(t.Store.Differences(checked)) > 0
+		isOutdated := slices.Contains(t.OutdatedChecks, id) || len(t.Reader.Differences(checked)) > 0
 		if !isOutdated && len(checked.Scope.Orders)+len(t.spoiled) > mostMerged {
 			continue
 		}
@@ -88,7 +88,7 @@ func (t *nightTurn) queueCheck(ctx context.Context) error {
 	}
 	name := t.Schedules[0]
 	id := name
-	if len(t.Store.Handlers()) > 1 {
+	if len(t.Reader.Handlers()) > 1 {
 		id += "-" + t.Handler
 	}
 	id = unfitForID.ReplaceAllString(id, "-")
@@ -102,7 +102,7 @@ func (t *nightTurn) queueCheck(ctx context.Context) error {
 		Orders:   slices.Sorted(maps.Keys(t.spoiled)),
 		FirstPos: new(slices.Min(positions)), LastPos: new(slices.Max(positions)),
 	}}
-	queue := t.Store.CheckEach(timetable.Checks{Schedule: name + record.RotationSuffix, Tolerance: t.Tolerance},
+	queue := t.Queue.CheckEach(timetable.Checks{Schedule: name + record.RotationSuffix, Tolerance: t.Tolerance},
 		func(time.Time) []record.Request { return []record.Request{request} })
 	_, err = queue(ctx, t.tx, t.Now)
 	return err

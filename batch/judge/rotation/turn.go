@@ -17,12 +17,12 @@ import (
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/events/archive"
 	"reprise.dev/reprise/batch/judge/past"
+	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/rows/repaired"
-	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/schema/failpoint"
 )
 
@@ -35,11 +35,17 @@ const (
 	mostCountedRows = 100_000
 )
 
+// CheckQueue queues the checks that the rotation asks for.
+type CheckQueue interface {
+	CheckEach(checks timetable.Checks, requests func(slot time.Time) []record.Request) timetable.Task
+}
+
 // Rotation is the rotation of one handler with a state.
 type Rotation struct {
 	timetable.Watch
-	Pool  *pgxpool.Pool
-	Store *store.Store
+	Pool   *pgxpool.Pool
+	Reader *query.Reader
+	Queue  CheckQueue
 	// Schedules are those that check the handler. The first gives its name, Zone and Tolerance to the rotation.
 	Schedules []string
 	Zone      *time.Location

@@ -23,7 +23,7 @@ func OfScope(scope record.Scope, voice message.Voice) (conditions []string) {
 		conditions = append(conditions, describeWindow(scope, voice))
 	}
 	// The positions of a repair file's rows are Reprise's own, and mean nothing to a person.
-	if scope.FirstPos != nil && scope.LastPos != nil && !scope.IsOfRepairFile() {
+	if scope.FirstPos != nil && scope.LastPos != nil && scope.Abilities().ReadsLog {
 		say("positions %d to %d", "posições %d a %d", *scope.FirstPos, *scope.LastPos)
 	}
 	const mostKeys = 5

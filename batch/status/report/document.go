@@ -130,7 +130,7 @@ func (w writer) tiles(r Replay) []tile {
 	}
 	add(ofEvents, "")
 	// The diff of a repair file is its plan, which also has the rows that this replay has not touched.
-	if rows := r.Diff.Changed + r.Diff.New; rows > 0 && !r.Scope.IsOfRepairFile() {
+	if rows := r.Diff.Changed + r.Diff.New; rows > 0 && r.Abilities().WritesState {
 		label := changed
 		if isSimulation {
 			label = bilingual.Text{"orders would change", "pedidos mudariam"}
@@ -178,7 +178,7 @@ func (w writer) changes(r Replay) section {
 	if shape.Word != "" {
 		s.Head[0] = clean(shape.Word)
 	}
-	if r.Scope.IsOfRepairFile() {
+	if !r.Abilities().WritesState {
 		s.Title = w.say(bilingual.Text{"Some rows of the plan", "Algumas linhas do plano"})
 	}
 	if m.Unit != "" && shape.Currency == "" {

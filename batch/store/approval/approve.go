@@ -64,7 +64,7 @@ func (s Approver) prepareApply(ctx context.Context, preview record.ApprovalPrevi
 		return request, apply, message.Wrap(message.Approving(id), err)
 	}
 	// The database then wants two agreements, and either of the two may approve.
-	isLeftToDatabase := hasRuleForFiles && preview.Simulation.Scope.IsOfRepairFile()
+	isLeftToDatabase := hasRuleForFiles && preview.Simulation.Abilities().HasSlips
 	if s.FourEyes && approver == preview.RequestedBy && !isLeftToDatabase {
 		return request, apply, s.RecordRefusal(ctx, id, "aprovar",
 			message.Wrap(message.Approving(id), message.Wrap(message.FourEyes(approver), record.ErrNotAllowed)))

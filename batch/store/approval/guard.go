@@ -90,7 +90,7 @@ func (s Approver) guardPlan(ctx context.Context, tx pgx.Tx, request record.Reque
 	case err != nil:
 	case lacksExport:
 		err = errUnrecordedExport
-	case request.Scope.IsOfRepairFile():
+	case request.Scope.Abilities().HasSlips:
 		err = guardPlanOfFile(ctx, tx, request.Handler, apply, stops)
 		if err == nil {
 			err = acceptSlips(ctx, tx, apply, accepted)

@@ -56,7 +56,7 @@ func (s Approver) askAboutHistories(ctx context.Context, q *questioner) error {
 
 // askAboutObjections asks about what the finding of a check says against the apply.
 func (s Approver) askAboutObjections(ctx context.Context, q *questioner) error {
-	if q.Simulation.Scope.IsOfRepairFile() {
+	if !q.Simulation.Abilities().MeetsConsumer {
 		return nil
 	}
 	table, err := s.tableOf(ctx, q.Simulation)

@@ -165,7 +165,7 @@ func countSends(preview *record.ApprovalPreview, spared record.Exclusion) {
 // tableOf returns the state table of a replay's handler, or nil if the handler has none.
 func (s Approver) tableOf(ctx context.Context, r record.Replay) (*state.Table, error) {
 	handler, err := s.Handlers.Get(r.Handler)
-	if err != nil && r.Scope.IsOfRepairFile() {
+	if err != nil && !r.Abilities().RunsAnywhere {
 		return nil, bilingual.Errorf("%s is the plan of a repair file, so name that file with --config",
 			"%s é o plano de um arquivo de reparo; indique esse arquivo com --config", r.ID).Because(err)
 	}

@@ -37,7 +37,7 @@ func eachSlipRecord(ctx context.Context, q db.Querier, simulation string, rules 
 }
 
 func (s Approver) warnOfSlips(ctx context.Context, preview *record.ApprovalPreview) error {
-	if !preview.Simulation.Scope.IsOfRepairFile() {
+	if !preview.Simulation.Abilities().HasSlips {
 		return nil
 	}
 	warn := func(kind string, record slips.Record) error {

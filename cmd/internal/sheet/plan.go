@@ -36,7 +36,7 @@ func (s Sheet) Queued(r record.Replay) {
 		}, r.ID, r.State, r.ID)
 		return
 	}
-	if r.Scope.IsOfRepairFile() {
+	if !r.Abilities().RunsAnywhere {
 		s.Line(bilingual.Text{
 			`%s is %s; a runner with its file takes it up, or repeat the "reprise repair" that has made its plan`,
 			`%s está %s; um executor com o arquivo dele o assume, ou repita o "reprise repair" que fez o plano`,

@@ -34,7 +34,7 @@ func Mark(t *theme.Theme, kind record.ConclusionKind) (string, theme.Style) {
 
 // Name returns what a person calls a replay: its id, or the repair file that it works for.
 func Name(p *text.Printer, r record.Replay) string {
-	if r.Scope.IsOfRepairFile() {
+	if !r.Abilities().StandsAlone {
 		return p.S(text.HistoryRepair, text.Clean(r.Handler))
 	}
 	return text.Clean(r.ID)

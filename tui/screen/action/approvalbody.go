@@ -118,7 +118,7 @@ func (d approvalDialog) details(values form.Values, w int) layout.Block {
 	p := d.preview
 	simulation := p.Simulation
 	facts := e.Facts()
-	if !simulation.Scope.IsOfRepairFile() {
+	if simulation.Abilities().StandsAlone {
 		facts.Add(bilingual.Text{"apply", "aplicação"}, text.Clean(p.NewID))
 	}
 	if limits := d.limitsOf(values); limits.Effects > 0 || simulation.Limits.Effects > 0 {

@@ -52,7 +52,7 @@ func (d approvalDialog) form() *form.Form {
 		fields = append(fields, limit)
 	}
 	title := e.S(text.ApproveTitle, text.Clean(d.asked.Simulation))
-	if simulation.Scope.IsOfRepairFile() {
+	if !simulation.Abilities().StandsAlone {
 		title = e.S(bilingual.Text{"Approve the plan of repair %s", "Aprovar o plano do reparo %s"}, text.Clean(simulation.Handler))
 	}
 	return form.New(form.Spec{

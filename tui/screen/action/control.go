@@ -97,7 +97,7 @@ func Resume(e *screen.Env, c Controller, r record.Replay) tea.Cmd {
 	if r.State == record.Partial || r.State == record.Failed {
 		what = text.ResumeAgainWhat
 	}
-	if r.Scope.IsOfRepairFile() {
+	if !r.Abilities().RunsAnywhere {
 		what = bilingual.Text{
 			"The repair goes on when its own command runs again, or with a runner that has its file.",
 			"O reparo continua quando o comando dele for repetido, ou com um executor que tenha o arquivo.",

@@ -27,7 +27,7 @@ func CanRevert(r record.Replay) bool {
 // and that effects cannot be undone.
 func Revert(e *screen.Env, c Controller, r record.Replay) tea.Cmd {
 	id := text.Clean(r.ID)
-	if r.Scope.IsOfRepairFile() {
+	if !r.Abilities().WritesState {
 		return e.Tell(toast.Warn, bilingual.Text{
 			"A repair is taken back by its file: reprise repair %s.toml --undo",
 			"Um reparo é desfeito pelo arquivo dele: reprise repair %s.toml --undo",

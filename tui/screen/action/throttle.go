@@ -90,7 +90,7 @@ func parseRate(typed string, now int64) (rate int64, isValid bool) {
 
 // nameOf calls an inner replay by its repair, which is what a person means.
 func nameOf(e *screen.Env, r record.Replay) string {
-	if r.Scope.IsOfRepairFile() {
+	if !r.Abilities().StandsAlone {
 		return e.S(text.ModeRepair) + " " + text.Clean(r.Handler)
 	}
 	return text.Clean(r.ID)

@@ -317,7 +317,7 @@ func (m *Model) activity(a status.Activity, w int) entry {
 		body = append(body, e.Paragraph(e.Message(r.Waiting), t.Info, room)...)
 	}
 	command := "reprise replay show " + r.ID
-	if r.Scope.IsOfRepairFile() {
+	if !r.Abilities().StandsAlone {
 		command = showRepair(r.Handler)
 	}
 	return entry{

@@ -85,7 +85,7 @@ func New(env *screen.Env, source Source, id string) *Model {
 			named, err := readRepair(ctx, source, id, &isOpen)
 			return snapshot{missing: named == nil, repair: named}, err
 		}
-		if err == nil && p.Replay.Scope.IsOfRepairFile() {
+		if err == nil && !p.Replay.Abilities().StandsAlone {
 			if of, err := readRepair(ctx, source, p.Replay.Handler, &isOpen); of != nil || err != nil {
 				return snapshot{repair: of}, err
 			}

@@ -335,7 +335,7 @@ func (m *Model) hosts(w int) layout.Block {
 			held[part.Owner]++
 		}
 	}
-	if len(p.Hosts) == 0 && e.IsServedByPasses != nil && e.IsServedByPasses() && !p.Replay.Scope.IsOfRepairFile() {
+	if len(p.Hosts) == 0 && e.IsServedByPasses != nil && e.IsServedByPasses() && p.Replay.Abilities().RunsAnywhere {
 		said := bilingual.Text{"Queued for the next pass.", "Na fila para a próxima passada."}
 		if p.Replay.State == record.Paused {
 			said = bilingual.Text{"Once it is resumed, the next pass goes on.", "Depois de retomado, a próxima passada continua."}

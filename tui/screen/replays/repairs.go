@@ -24,7 +24,7 @@ func (m *Model) followRepairs() {
 	}
 	var names []string
 	for _, r := range m.list.Rows() {
-		if r.Scope.IsOfRepairFile() {
+		if !r.Abilities().StandsAlone {
 			names = append(names, r.Handler)
 		}
 	}
@@ -34,7 +34,7 @@ func (m *Model) followRepairs() {
 	}
 	selected, _ := m.Selected()
 	name := ""
-	if selected.Scope.IsOfRepairFile() {
+	if !selected.Abilities().StandsAlone {
 		name = selected.Handler
 	}
 	if name != m.summedName {
@@ -46,7 +46,7 @@ func (m *Model) followRepairs() {
 
 // repairOf returns the repair for which a replay stands. Its state is empty until it has been read.
 func (m *Model) repairOf(r record.Replay) (_ status.Repair, isRepair bool) {
-	if !r.Scope.IsOfRepairFile() || !slices.Contains(m.repairNames, r.Handler) {
+	if r.Abilities().StandsAlone || !slices.Contains(m.repairNames, r.Handler) {
 		return status.Repair{}, false
 	}
 	if m.summed.Value.Name == r.Handler {

@@ -34,7 +34,7 @@ func (l line) id() string {
 	switch {
 	case l.isHead():
 		return seriesID(l.series)
-	case l.replay.Scope.IsOfRepairFile():
+	case !l.replay.Abilities().StandsAlone:
 		return "repair " + l.replay.Handler
 	}
 	return l.replay.ID

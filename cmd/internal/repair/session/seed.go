@@ -166,7 +166,7 @@ func (s *Session) refuseFlawedExport(o seed.Options, found seed.Report, err erro
 // seedByHand returns the "ledger seed" command that only counts the same files. It returns "" for a repair file, or if
 // the command would need other flags than those for the meanings of columns.
 func (s *Session) seedByHand(o seed.Options) string {
-	if o.Scope.IsOfRepairFile() || s.Reading != (flags.Export{}) {
+	if !o.Scope.Abilities().TakesSeeds || s.Reading != (flags.Export{}) {
 		return ""
 	}
 	command := "reprise ledger seed"
