@@ -78,7 +78,7 @@ func TestErrors_BothLanguages(t *testing.T) {
 	t.Parallel()
 	sentence := regexp.MustCompile(`(?:errors\.New|fmt\.Errorf)\(\s*"[^"]*[a-z]{3,} [a-z]{2,}.*`)
 	for _, folder := range []string{
-		".", "help", "../batch/config", "internal/app", "internal/daemon", "internal/demo", "internal/doctor",
+		".", "internal/help", "../batch/config", "internal/app", "internal/daemon", "internal/demo", "internal/doctor",
 		"internal/flags", "internal/repair/runfile", "internal/repair/runevents", "internal/repair/session",
 		"internal/repair/show", "internal/repair/doubts", "internal/service", "internal/sheet",
 	} {

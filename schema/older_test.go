@@ -18,7 +18,7 @@ import (
 func TestP13_OlderRunner_NoJob(t *testing.T) {
 	t.Parallel()
 	pool := pgtest.New(t)
-	jobs, err := os.ReadFile("../batch/store/jobs.go")
+	jobs, err := os.ReadFile("../batch/store/job/jobs.go")
 	kinds := regexp.MustCompile(`Kind\(\) string { return "(\w+)"`).FindAllStringSubmatch(string(jobs), -1)
 	if len(kinds) == 0 {
 		t.Fatal("no kinds of job: ", err)

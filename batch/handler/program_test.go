@@ -50,7 +50,7 @@ func project(t *testing.T, program string, events ...replay.Event) []replay.Resu
 // TestProgram_AgreesWithBuiltIn over the vectors that JavaScript computed, as far as doubles are exact: beyond
 // 2^53 jq computes with whole numbers, which is another result than JavaScript's, and the better one.
 func TestProgram_AgreesWithBuiltIn(t *testing.T) {
-	text, err := os.ReadFile("../commission/testdata/vectors.json")
+	text, err := os.ReadFile("commission/testdata/vectors.json")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,7 +15,7 @@ import (
 
 // FuzzFormats: every event that a foreign format accepts can be stored.
 func FuzzFormats(f *testing.F) {
-	paths, err := filepath.Glob("../testdata/*.ndjson")
+	paths, err := filepath.Glob("../importer/testdata/*.ndjson")
 	if err != nil || len(paths) == 0 {
 		f.Fatal(paths, err)
 	}

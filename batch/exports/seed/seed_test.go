@@ -59,7 +59,7 @@ func TestP1_Seed_Files(t *testing.T) {
 	saying := func(sent, notSent string) seed.Options {
 		return seed.Options{Meanings: exportfile.Meanings{Sent: []string{sent}, NotSent: []string{notSent}}}
 	}
-	manual := string(must(os.ReadFile("../../cmd/manual/seeding.md")))
+	manual := string(must(os.ReadFile("../../../cmd/manual/seeding.md")))
 	_, providers, _ := strings.Cut(manual, "## Mappings for providers")
 	recipes := regexp.MustCompile("(?s)```toml\n(.*?)```").FindAllStringSubmatch(providers, -1)
 	logged := plain

@@ -10,7 +10,7 @@ import (
 // TestIsOwn_HasEveryKind: no runner would restart or remove the jobs of a kind that is missing.
 func TestIsOwn_HasEveryKind(t *testing.T) {
 	t.Parallel()
-	jobs, err := os.ReadFile("../../../store/jobs.go")
+	jobs, err := os.ReadFile("../../store/job/jobs.go")
 	kinds := regexp.MustCompile(`Kind\(\) string { return "(\w+)"`).FindAllStringSubmatch(string(jobs), -1)
 	if len(kinds) == 0 {
 		t.Fatal("no kinds of job: ", err)

@@ -46,7 +46,7 @@ func TestCountOpenReads(t *testing.T) {
 }
 
 func TestP30_ReadersOfTheLog_UseTheView(t *testing.T) {
-	const root = "../../../.."
+	const root = "../../.."
 	text, err := os.ReadFile("uses.txt")
 	if err != nil {
 		t.Fatal(err)

@@ -26,7 +26,7 @@ func TestP35_Table_EachNameStopsUntilAccepted(t *testing.T) {
 }
 
 func TestTable_IsInTheManual(t *testing.T) {
-	page, err := os.ReadFile("../../cmd/manual/slips.md")
+	page, err := os.ReadFile("../../../cmd/manual/slips.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +50,7 @@ func TestTable_HasEachDetectedName(t *testing.T) {
 	isName := regexp.MustCompile(`^"(fault|doubt):[\w-]+"$`)
 	visit := func(path string, _ fs.DirEntry, err error) error {
 		isProduct := strings.HasSuffix(path, ".go") && !strings.HasSuffix(path, "_test.go")
-		if err != nil || !isProduct || path == "../slips/table.go" || path == "../slips/stored.go" {
+		if err != nil || !isProduct || path == "../../record/slips/table.go" || path == "../../record/slips/stored.go" {
 			return err
 		}
 		source, err := os.ReadFile(path)
@@ -63,7 +63,7 @@ func TestTable_HasEachDetectedName(t *testing.T) {
 		}
 		return err
 	}
-	for _, root := range []string{"..", "../../cmd", "../../tui"} {
+	for _, root := range []string{"../..", "../../../cmd", "../../../tui"} {
 		if err := filepath.WalkDir(root, visit); err != nil {
 			t.Fatal(err)
 		}

@@ -55,7 +55,7 @@ func TestP28_Doubt_WaysEndIt(t *testing.T) {
 }
 
 func TestP28_Doubt_ManualHasTheTable(t *testing.T) {
-	page, err := os.ReadFile("../../../../cmd/manual/deploys.md")
+	page, err := os.ReadFile("../../../cmd/manual/deploys.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,7 +15,7 @@ import (
 // The manual's recipe keeps a sum per seller through an apply with parallel shards, a consumer beside it, and a revert.
 func TestManual_Totals(t *testing.T) {
 	t.Parallel()
-	manual, err := os.ReadFile("../../cmd/manual/handlers.md")
+	manual, err := os.ReadFile("../../../cmd/manual/handlers.md")
 	if err != nil {
 		t.Fatal(err)
 	}
