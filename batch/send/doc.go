@@ -2,7 +2,7 @@
 // consumers, one chunk of events at a time, and for sweeps, which finish abandoned reservations. Partitions and
 // checkpoints belong to package engine.
 //
-// Start reading at gate.go. It has the guards that every call must pass, in the sequence in which they apply.
+// Start reading at guards.go. It lists the guards that every call must pass, in the sequence in which they apply.
 //
 // # The stages of an effect
 //

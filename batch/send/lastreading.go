@@ -31,7 +31,8 @@ func (w *chunkWork) watchedRowOf(task *effectTask) slips.WatchedRow {
 	return row
 }
 
-// confirmRow reports whether a call may go on. Otherwise it has given the task its outcome.
+// confirmRow requires the row of a repair file to be as planned at its first step, and at a retry of that step.
+// Otherwise it gives the task its outcome.
 func (s *Sender) confirmRow(ctx context.Context, run *Run, call *effectCall) (mayGoOn bool, err error) {
 	if call.row == nil {
 		return true, nil

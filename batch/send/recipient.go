@@ -75,7 +75,8 @@ const isResentForSQL = `
 	select exists (select from efeito_aplicado where chave = $1 and livre and reenvio and $2 = (
 		select motivo_antes from efeito_revisao where chave = $1 and decisao = 'reenviar' order by id desc limit 1))`
 
-// confirmCredentials reports whether a call may go on. Otherwise it has given the task its outcome.
+// confirmCredentials requires the recipient to have the credential of any attempt that may have arrived. Otherwise it
+// gives the task its outcome.
 func (s *Sender) confirmCredentials(ctx context.Context, run *Run, call *effectCall) (mayGoOn bool, err error) {
 	task := &call.task
 	key := task.effect.Key()

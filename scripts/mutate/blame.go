@@ -31,10 +31,10 @@ var blame = []mutant{
 	{"blame: a quota refuses nothing", blameSender, "if end.AboutSender() {", "if false {"},
 	{"blame: a refusal with a cause is final", blameSender, "if !end.MayBeAboutSender() {", "if false {"},
 	{"blame: a second refusal is doubted", blameSender, `m.believedFor == "" && `, ""},
-	{"blame: also by the next process", blameSender, "deferral.Of(ctx).Again && ", "deferral.Of(ctx).Again && false && "},
+	{"blame: also by the next process", blameSender, "tryOf(ctx).Again && ", "tryOf(ctx).Again && false && "},
 	{"blame: until a mail is accepted", blameSender, " && !m.acceptedAny", ""},
 	{"blame: an accepted mail ends the doubt", blameSender, `m.acceptedAny, m.believedFor = true, ""`, "m.acceptedAny = true"},
-	{"blame: a sender for one recipient", blameMail, "!deferral.Of(ctx).Again", "deferral.Of(ctx).Again || true"},
+	{"blame: a sender for one recipient", blameMail, "!tryOf(ctx).Again", "tryOf(ctx).Again || true"},
 	{"blame: the queue remembers", blameCall, " wasPutOff: ready.wasPutOff,", ""},
 	{
 		"blame: also while the provider is closed", blameQueue,

@@ -6,7 +6,7 @@ const (
 	gateChain    = "../batch/send/chain.go"
 	gateRead     = "../batch/send/ledgerstatus.go"
 	gateCorrect  = "../batch/send/corrections.go"
-	gateRules    = "../batch/send/gate.go"
+	gateRules    = "../batch/send/guards.go"
 	gateChunk    = "../batch/send/chunk.go"
 	gateSweep    = "../batch/send/sweepwork.go"
 	gateDoubts   = "../batch/store/recovery/doubts.go"
@@ -69,7 +69,7 @@ var gate = []mutant{
 	{"gate: every part leads", gateChain, "if outcome != outcomeUnsent &&", "if false && outcome != outcomeUnsent &&"},
 	{"gate: a fold is asked anew after a deploy", gateChunk, "if run.wasRedeployed {", "if false {"},
 	{"gate: an apply sends what was released", gateRead, "work.tasks[i].adoptResend()", "_ = i"},
-	{"gate: a dropped follower needs no approval", gateRules, "planChains(work.Rules, work.chunk, work.tasks)", ""},
+	{"gate: a dropped follower needs no approval", gateRules, "(*Sender).dropBrokenChains,", ""},
 	{
 		"gate: an apply's correction holds", orderFind,
 		"inspection.Corrections = record.Corrections(run.Rules)", "inspection.Corrections = nil",
