@@ -9,7 +9,7 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// olderSQL is the heartbeat of the releases up to 0.3.0.
+// olderSQL is the heartbeat of the first releases.
 const olderSQL = `
 	insert into executor (id, maquina, pid, papel, versao, visto_em)
 	values ('forgotten:' || $1::text, 'forgotten', 77, $1, 'v0', now() + interval '1 hour')`

@@ -137,7 +137,7 @@ func (s *begunStory) noteToken(w http.ResponseWriter, r *http.Request) {
 	s.provider.ServeHTTP(w, r)
 }
 
-// keyOfPush spells out the key that release 0.8.0 sends for a step without "like".
+// keyOfPush spells out the key that an earlier release sends for a step without "like".
 func keyOfPush(repair string, order int) string {
 	return fmt.Sprintf("%s/%d:%[1]s.push", repair, order)
 }
@@ -206,7 +206,7 @@ func inheritBegunFiles(t *testing.T, folder string) *begunStory {
 }
 
 // digestsOfAddress returns what is stored of a file's requests and depends on the provider's address. It spells out the
-// deduplicator of release 0.8.0, because a retry needs the same one.
+// deduplicator of an earlier release, because a retry needs the same one.
 func (s *begunStory) digestsOfAddress(name string) (digests []string) {
 	main := config.Default()
 	loaded, err := file.Load(filepath.Join(s.dir, name+file.Suffix), &main)

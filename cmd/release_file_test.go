@@ -110,7 +110,7 @@ func (s *story) writeRepairFile(name, text, address string) {
 }
 
 // sentKeyOf returns the key that the provider gets for a step's first request. It is a digest if the step has a mark,
-// which it lacks before its first plan, and for good if a release up to 0.8.0 has begun it without "like".
+// which it lacks before its first plan, and for good if an earlier release has begun it without "like".
 func (s *story) sentKeyOf(key string) string {
 	_, kind, _ := strings.Cut(key, ":")
 	mark := s.text(`select coalesce(max(passos -> '` + kind + `' ->> 'KeyMark'), '') from reprise.reparo`)
@@ -120,7 +120,7 @@ func (s *story) sentKeyOf(key string) string {
 	return digestOfKey(mark, 0, key)
 }
 
-// digestOfKey spells out the keys that release 0.7.0 has introduced, because providers remember them.
+// digestOfKey spells out the keys that an earlier release has introduced, because providers remember them.
 func digestOfKey(mark string, refusals int, key string) string {
 	digest := sha256.Sum256(fmt.Appendf(nil, "%s %d %s", mark, refusals, key))
 	return fmt.Sprintf("%x", digest[:16])
@@ -182,7 +182,7 @@ func (s *story) tellUndoneFile() {
 }
 
 // tellEditedFile refunds the orders 31 to 33 a hundred times too much, and the orders 34 to 36 with a mended request.
-// Release 0.6.0 calls that complete. Naming the first rows is a corrected result, so nothing is noted here.
+// An earlier release calls that complete. Naming the first rows is a corrected result, so nothing is noted here.
 func (s *story) tellEditedFile() {
 	wrong := strings.Replace(storyFiles["edited"], "amount: .content.cents", "amount: (.content.cents * 100)", 1)
 	s.writeRepairFile("edited", wrong, s.provider.URL)
@@ -309,7 +309,7 @@ func (s *story) wantFinanceList(folder, name string) {
 	then := s.readCSV(textOfFile(s.t, filepath.Join(folder, name+".csv")))
 	now := s.readCSV(s.financeList(name))
 	for i, row := range now {
-		// Release 0.6.0 gave an undone step the time of its undo, which now has a column of its own.
+		// An earlier release gave an undone step the time of its undo, which now has a column of its own.
 		for at, title := range then[0] {
 			step, isOutcome := strings.CutSuffix(title, " outcome")
 			if !isOutcome || row[at] != "undone" || slices.Contains(then[0], step+" undo time") {
@@ -366,7 +366,8 @@ func (s *story) halfSentOwedAfter(folder string) map[string]int {
 	return owed
 }
 
-// keyOfHalfSentMail spells out the ledger's key that release 0.6.0 gives a group, because no later one may change it.
+// keyOfHalfSentMail spells out the ledger's key that an earlier release gives a group, because no later one may
+// change it.
 func keyOfHalfSentMail(customer int) string {
 	digest := sha256.Sum256(fmt.Appendf(nil, "customer%d@example.com", customer))
 	return fmt.Sprintf("half-sent#email/%x:half-sent.mail", digest[:12])

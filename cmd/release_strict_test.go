@@ -101,12 +101,14 @@ func keyOfRefund(repair string, order int) string {
 	return fmt.Sprintf("%s/%d:%[1]s.refund", repair, order)
 }
 
-// keyOfSecondRefund spells out the key that release 0.7.0 gives a second round, because no later one may change it.
+// keyOfSecondRefund spells out the key that an earlier release gives a second round, because no later one may
+// change it.
 func keyOfSecondRefund(order int) string {
 	return fmt.Sprintf("redone@3/%d:redone.refund", order)
 }
 
-// contractKeys spells out the keys that release 0.7.0 sends for a step with "like", because providers remember them.
+// contractKeys spells out the keys that an earlier release sends for a step with "like", because providers remember
+// them.
 // The plan has stored the installation's mark.
 func (s *story) contractKeys() func(order, refusals int) string {
 	mark := s.text(`select passos -> 'keyed.refund' ->> 'KeyMark' from reparo where nome = 'keyed'`)

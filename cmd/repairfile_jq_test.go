@@ -6,7 +6,7 @@ import (
 	"reprise.dev/reprise/batch/record"
 )
 
-// Releases up to 0.8.0 found no rate with this program, and stored its text without a mark.
+// Earlier releases found no rate with this program, and stored its text without a mark.
 func TestP29_RepairFile_CorrectedProgramIsAnEdit(t *testing.T) {
 	s := newCouponShop(t, "is null", "is null and id < 3",
 		rightAmount, `:\(.content.cents * ([5, 2, 3][.content.cents / 10]? // 1))"`)

@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// markAsUntyped leaves the repair as the migration leaves one of release 0.6.0.
+// markAsUntyped leaves the repair as the migration leaves one of an earlier release.
 func (s *couponShop) markAsUntyped() {
 	s.t.Helper()
 	s.want(exitDone, s.args()...)
@@ -173,7 +173,7 @@ func TestRepairFile_RequestMayAddToItsRow(t *testing.T) {
 	s.wantRepaired()
 }
 
-// TestRepairFile_Upgrade_ListsARepairWithoutAnAccount: release 0.6.0 stored none. The mails have no undo.
+// TestRepairFile_Upgrade_ListsARepairWithoutAnAccount: an earlier release stored none. The mails have no undo.
 func TestRepairFile_Upgrade_ListsARepairWithoutAnAccount(t *testing.T) {
 	s := newCouponShop(t, "refused_statuses = [422]", "undo = 'update credits set cents = cents + 1 where email = @email and @id > 0'")
 	for _, row := range []struct{ flags, want string }{

@@ -180,7 +180,7 @@ func TestP14_Roles_QueriesAndStatements(t *testing.T) {
 	}
 }
 
-// TestP26_Statement_JSONTextOfAnEarlierRelease: the apply is older than the first migration after release 0.5.0.
+// TestP26_Statement_JSONTextOfAnEarlierRelease: the apply is older than migration 89.
 func TestP26_Statement_JSONTextOfAnEarlierRelease(t *testing.T) {
 	t.Parallel()
 	s := billingSite(t, "Enqueue a job")

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// TestRelease_AcceptedFold: release 0.4.0 has accepted a fold's new rate without storing values. The effects of later
-// events leave with the numbers of their rows, whoever writes first.
+// TestRelease_AcceptedFold: an earlier release has accepted a fold's new rate without storing values. The effects
+// of later events leave with the numbers of their rows, whoever writes first.
 func TestRelease_AcceptedFold(t *testing.T) {
 	t.Parallel()
 	for name, write := range map[string]func(s *story){

@@ -10,7 +10,7 @@ import (
 	"reprise.dev/reprise/schema"
 )
 
-// TestP26_RoleSettings_HoldCorrections: the mail is older than the first migration after release 0.5.0.
+// TestP26_RoleSettings_HoldCorrections: the mail is older than migration 89.
 func TestP26_RoleSettings_HoldCorrections(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, ledger.Keep, `

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -166,17 +165,4 @@ func readPlainSession(ctx context.Context, pool *pgxpool.Pool) (plain plainSessi
 	}
 	err = json.Unmarshal(result.Rows[0][0], &plain)
 	return plain, err
-}
-
-// DifferingSettings names the settings in which the pool's role departs from Reprise's own connections, as far as they
-// change how a value is read or written as text. Release 0.5.0 ran a team's queries under Reprise's own.
-func DifferingSettings(ctx context.Context, pool *pgxpool.Pool) (names []string, err error) {
-	ofRole, err := ApplicationSettings(ctx, pool)
-	for _, own := range settings {
-		value, isRestored := ofRole[own.name]
-		if isRestored && own.name != defaultIsolation && !strings.EqualFold(value, own.value) {
-			names = append(names, own.name)
-		}
-	}
-	return names, err
 }

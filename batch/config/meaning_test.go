@@ -327,7 +327,7 @@ func TestP13_Headers_PartOfTheMeaning(t *testing.T) {
 	}
 }
 
-// Releases up to 0.8.0 stored the same text for a program whose results have been corrected since.
+// Earlier releases stored the same text for a program whose results have been corrected since.
 func TestP13_Meaning_ACorrectedProgramIsADeploy(t *testing.T) {
 	for program, want := range map[string]int{".rates[.tier]? // 0": 3, ".rates[.tier] // 0": 0} {
 		c := whole()

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// A replay stores these keys, so another value would keep a repair that release 0.7.0 has begun from going on.
+// A replay stores these keys, so another value would keep a repair that an earlier release has begun from going on.
 func TestP13_Like_KeepsTheReleasedKeys(t *testing.T) {
 	for _, released := range []struct{ like, path, digest string }{
 		{"adyen", "/v71/payments/p/refunds", "dad639fb"},

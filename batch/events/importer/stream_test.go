@@ -9,7 +9,7 @@ import (
 	mappings "reprise.dev/reprise/batch/events/mapping"
 )
 
-// Releases up to 0.8.0 have pinned the digest of the text, under which a corrected program may give other ids now.
+// Earlier releases have pinned the digest of the text, under which a corrected program may give other ids now.
 func TestStream_ACorrectedProgramIsAnotherMapping(t *testing.T) {
 	t.Parallel()
 	for program, isSame := range map[string]bool{"{id: .ids[.type]?}": false, "{id: .ids[.type]}": true} {

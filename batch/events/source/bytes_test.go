@@ -69,7 +69,7 @@ func TestP18_Kafka_RepeatedHeaders(t *testing.T) {
 	child := func(after int64, id string) {
 		s.produce(0, after, `{}`, header("id", "parent"), header("type", "old"), header("id", id), header("type", "new"))
 	}
-	// Release 0.3.0 archived the first of these under its first headers, and took the second for the same.
+	// An earlier release archived the first of these under its first headers, and took the second for the same.
 	s.exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em, historico, metadados_origem)
 		values (1, 'parent', 'old', 'P-1', 1, '{}', to_timestamp(1791981005.120), true, '{"id": "child1", "type": "new"}');
 		insert into evento_origem values ('t-0-0@1791981005120000', 'parent'), ('t-0-1@1791981005121000', 'parent')`)

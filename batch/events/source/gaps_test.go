@@ -163,7 +163,7 @@ func TestP18_Table_SameRow(t *testing.T) {
 	s.pull("a b")
 }
 
-// TestP18_Table_ReleasedCursor: a cursor of release 0.3.0 has no gaps, and one digest of its row.
+// TestP18_Table_ReleasedCursor: a cursor of an earlier release has no gaps, and one digest of its row.
 func TestP18_Table_ReleasedCursor(t *testing.T) {
 	t.Parallel()
 	s := newShop(t)

@@ -96,7 +96,7 @@ func TestP18_Reject_CorrectedInTheTable(t *testing.T) {
 	s.needs("")
 }
 
-// TestP18_Reject_ThatHeldNothing: a reject of release 0.3.0 does not pass an event with its own time.
+// TestP18_Reject_ThatHeldNothing: a reject of an earlier release does not pass an event with its own time.
 func TestP18_Reject_ThatHeldNothing(t *testing.T) {
 	t.Parallel()
 	s := newShop(t)

@@ -60,12 +60,3 @@ func (a anchor) agrees(row []byte, cursorColumn string) bool {
 	}
 	return false
 }
-
-// releasedAnchor returns the one digest that release 0.3.0 kept of a row.
-func releasedAnchor(row []byte) string {
-	h := sha256.New()
-	for _, v := range gjson.GetManyBytes(row, lasting...) {
-		h.Write([]byte(v.String() + "\x00"))
-	}
-	return fmt.Sprintf("%.8x", h.Sum(nil))
-}

@@ -8,8 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/jackc/pgx/v5"
-
 	"reprise.dev/reprise/batch/events/feed"
 )
 
@@ -122,26 +120,4 @@ func (r *reader) lookAgain(ctx context.Context, b *feed.Batch) (more bool, err e
 		size, before = size+len(row), n
 	}
 	return false, rows.Err()
-}
-
-const lastNumbersSQL = `
-	select * from (select NUMBER as n from TABLE where COLUMN <= $1::bigint order by COLUMN desc limit 50000) p order by n`
-
-// recall finds the recent gaps for the cursor of a release that kept none.
-func (r *reader) recall(ctx context.Context) error {
-	rows, err := r.tx.Query(ctx, r.table.sql(lastNumbersSQL), r.After)
-	if err != nil {
-		return err
-	}
-	numbers, err := pgx.CollectRows(rows, pgx.RowTo[int64])
-	r.Gaps = nil
-	for i, n := range numbers {
-		if i > 0 {
-			r.Gaps.add(numbers[i-1], n)
-		}
-		r.witness(n)
-	}
-	r.witness(r.After)
-	r.History = r.After
-	return err
 }

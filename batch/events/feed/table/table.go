@@ -40,7 +40,7 @@ type cursor struct {
 	Identity string `json:"identity"` // of server and table
 	After    int64  `json:"after"`
 	Row      anchor `json:"row,omitempty"`      // the one at After
-	Anchor   string `json:"anchor,omitempty"`   // of that row, in a cursor of release 0.3.0
+	Anchor   string `json:"anchor,omitempty"`   // of that row, in a cursor that only [releasedAnchor] can check
 	Backfill *int64 `json:"backfill,omitempty"` // where it ends; nil: it is over
 
 	// For numbers.

@@ -130,7 +130,7 @@ func FuzzLoad(f *testing.F) {
 	})
 }
 
-// Release 0.8.0 has stored the digest of the texts alone, and found nothing with the question mark.
+// An earlier release has stored the digest of the texts alone, and found nothing with the question mark.
 func TestDigestOfReads_ChangesWithACorrectedProgram(t *testing.T) {
 	for program, isSame := range map[string]bool{"{a: .body[.content.id]?}": false, "{a: .body[.content.id]}": true} {
 		stored := sha256.Sum256(fmt.Appendf(nil, `""""%q""`, program))

@@ -106,8 +106,7 @@ type recordedList struct {
 	// ReadColumns has every column that a read has given, and UnseenMembers what no answer for the newest plan has had.
 	ReadColumns   map[string]string
 	UnseenMembers []string
-	// OtherUnseenMembers has more of them in a plan of release 0.8.0.
-	OtherUnseenMembers []string
+	storedMembers
 	// FindingsOfReads has the other doubts that the reads for the newest plan have shown.
 	FindingsOfReads []slips.Finding
 	// LeavingSteps has each set of steps that has taken a row out of a query, after the digest of that query.
