@@ -55,74 +55,76 @@ linters:
           files: ["**/batch/**"]
           deny:
             - {pkg: reprise.dev/reprise/tui, desc: what happens to events does not know who watches}
-        schedule:
-          files: ["**/batch/base/schedule/**", "!$test"]
+        # The rooms of batch, from the bottom: none imports one above it. batch/doc.go has the same order.
+        below-base:
+          files: ["**/batch/message/**", "!$test"]
+          deny: [{pkg: reprise.dev/reprise/batch/base, desc: a room imports only those below it}]
+        below-replay:
+          files: ["**/batch/{message,base}/**", "!$test"]
+          deny: [{pkg: reprise.dev/reprise/batch/replay, desc: a room imports only those below it}]
+        below-record:
+          files: ["**/batch/{message,base,replay}/**", "!$test"]
+          deny: [{pkg: reprise.dev/reprise/batch/record, desc: a room imports only those below it}]
+        below-teamcode:
+          files: ["**/batch/{message,base,replay,record}/**", "!$test"]
+          deny: [{pkg: reprise.dev/reprise/batch/teamcode, desc: a room imports only those below it}]
+        below-events:
+          files: ["**/batch/{message,base,replay,record,teamcode}/**", "!$test"]
+          deny: [{pkg: reprise.dev/reprise/batch/events, desc: a room imports only those below it}]
+        below-handler:
+          files: ["**/batch/{message,base,replay,record,teamcode,events}/**", "!$test"]
+          deny: [{pkg: reprise.dev/reprise/batch/handler, desc: a room imports only those below it}]
+        below-rows:
+          files: ["**/batch/{message,base,replay,record,teamcode,events,handler}/**", "!$test"]
+          deny: [{pkg: reprise.dev/reprise/batch/rows, desc: a room imports only those below it}]
+        below-provider:
+          files: ["**/batch/{message,base,replay,record,teamcode,events,handler,rows}/**", "!$test"]
+          deny: [{pkg: reprise.dev/reprise/batch/provider, desc: a room imports only those below it}]
+        below-query:
+          files: ["**/batch/{message,base,replay,record,teamcode,events,handler,rows,provider}/**", "!$test"]
+          deny: [{pkg: reprise.dev/reprise/batch/query, desc: a room imports only those below it}]
+        below-send:
+          files: ["**/batch/{message,base,replay,record,teamcode,events,handler,rows,provider,query}/**", "!$test"]
+          deny: [{pkg: reprise.dev/reprise/batch/send, desc: a room imports only those below it}]
+        below-judge:
+          files: ["**/batch/{message,base,replay,record,teamcode,events,handler,rows,provider,query,send}/**", "!$test"]
+          deny: [{pkg: reprise.dev/reprise/batch/judge, desc: a room imports only those below it}]
+        below-store:
+          files: ["**/batch/{message,base,replay,record,teamcode,events,handler,rows,provider,query,send,judge}/**", "!$test"]
+          deny: [{pkg: reprise.dev/reprise/batch/store, desc: a room imports only those below it}]
+        below-exports:
+          files: ["**/batch/{message,base,replay,record,teamcode,events,handler,rows,provider,query,send,judge,store}/**", "!$test"]
+          deny: [{pkg: reprise.dev/reprise/batch/exports, desc: a room imports only those below it}]
+        below-status:
+          files: ["**/batch/{message,base,replay,record,teamcode,events,handler,rows,provider,query,send,judge,store,exports}/**", "!$test"]
+          deny: [{pkg: reprise.dev/reprise/batch/status, desc: a room imports only those below it}]
+        below-engine:
+          files: ["**/batch/{message,base,replay,record,teamcode,events,handler,rows,provider,query,send,judge,store,exports,status}/**", "!$test"]
+          deny: [{pkg: reprise.dev/reprise/batch/engine, desc: a room imports only those below it}]
+        below-text:
+          files: ["**/batch/{message,base,replay,record,teamcode,events,handler,rows,provider,query,send,judge,store,exports,status,engine}/**", "!$test"]
+          deny: [{pkg: reprise.dev/reprise/batch/text, desc: a room imports only those below it}]
+        below-config:
+          files: ["**/batch/{message,base,replay,record,teamcode,events,handler,rows,provider,query,send,judge,store,exports,status,engine,text}/**", "!$test"]
+          deny: [{pkg: reprise.dev/reprise/batch/config, desc: a room imports only those below it}]
+        vocabulary:
+          files: ["**/batch/{message,replay,base/schedule}/**", "**/batch/record/*.go", "!$test"]
           deny:
-            - {pkg: reprise.dev/reprise/batch/store, desc: calendar and slots know no tables}
-            - {pkg: reprise.dev/reprise/batch/engine, desc: calendar and slots know no engine}
-            - {pkg: reprise.dev/reprise/batch/engine/runner, desc: calendar and slots know no process}
-            - {pkg: github.com/jackc/pgx, desc: calendar and slots know no database}
-        message:
-          files: ["**/batch/message/**"]
+            - {pkg: github.com/jackc/pgx, desc: words and calendars know no database}
+        no-provider:
+          files: ["**/batch/{query,store}/**", "!$test"]
           deny:
-            - {pkg: github.com/jackc/pgx, desc: sentences know no database}
-        state:
-          files: ["**/batch/handler/state/**", "!$test"]
-          deny:
-            - {pkg: reprise.dev/reprise/batch/store, desc: the table of a handler knows no replays}
-            - {pkg: reprise.dev/reprise/batch/engine, desc: the table of a handler knows no engine}
-        # Inside batch: db, replay ← query ← store ← engine ← runner, and query ← projection ← write ← send ← engine.
-        db:
-          files: ["**/batch/base/db/**", "!$test"]
-          deny:
-            - {pkg: reprise.dev/reprise/batch, desc: transactions know no tables}
-        replay:
-          files: ["**/batch/replay/**", "!$test"]
-          deny:
-            - {pkg: github.com/jackc/pgx, desc: words know no database}
-            - {pkg: reprise.dev/reprise/batch/query, desc: words know no tables}
-            - {pkg: reprise.dev/reprise/batch/store, desc: words know no tables}
-            - {pkg: reprise.dev/reprise/batch/engine, desc: words know no engine}
-            - {pkg: reprise.dev/reprise/batch/engine/runner, desc: words know no process}
-        query:
-          files: ["**/batch/query/**", "!$test"]
-          deny:
-            - {pkg: reprise.dev/reprise/batch/store, desc: who reads does not command}
-            - {pkg: reprise.dev/reprise/batch/engine, desc: who reads does not execute}
-            - {pkg: reprise.dev/reprise/batch/engine/runner, desc: who reads does not execute}
-            - {pkg: reprise.dev/reprise/batch/provider, desc: who reads holds no provider}
-        store:
-          files: ["**/batch/store/**", "!$test"]
-          deny:
-            - {pkg: reprise.dev/reprise/batch/engine, desc: who asks and commands does not execute}
-            - {pkg: reprise.dev/reprise/batch/engine/runner, desc: who asks and commands does not execute}
-            - {pkg: reprise.dev/reprise/batch/provider, desc: who asks and commands holds no provider}
-        projection:
-          files: ["**/batch/handler/projection/**", "!$test"]
-          deny:
-            - {pkg: reprise.dev/reprise/batch/store, desc: what events lead to changes nothing}
-            - {pkg: reprise.dev/reprise/batch/rows/write, desc: what events lead to changes nothing}
-            - {pkg: reprise.dev/reprise/batch/engine, desc: what events lead to sends nothing}
+            - {pkg: reprise.dev/reprise/batch/provider$, desc: who reads or commands holds no provider}
         write:
           files: ["**/batch/rows/write/**", "!$test"]
           deny:
-            - {pkg: reprise.dev/reprise/batch/store, desc: the state of handlers is not that of replays}
-            - {pkg: reprise.dev/reprise/batch/engine, desc: who writes state sends nothing}
             - {pkg: reprise.dev/reprise/ledger$, desc: who writes state sends nothing}
-        send:
-          files: ["**/batch/send/**", "!$test"]
-          deny:
-            - {pkg: reprise.dev/reprise/batch/store, desc: who sends commands no replays}
-            - {pkg: reprise.dev/reprise/batch/engine, desc: who sends moves no checkpoint}
-            - {pkg: reprise.dev/reprise/batch/provider$, desc: who sends knows providers by what they can do}
-        verify:
+        past:
           files: ["**/batch/judge/past/**", "!$test"]
           deny:
-            - {pkg: reprise.dev/reprise/batch/store, desc: to verify is to read}
-            - {pkg: reprise.dev/reprise/batch/rows/write, desc: to verify is to read}
-            - {pkg: reprise.dev/reprise/batch/engine, desc: to verify is to read}
+            - {pkg: reprise.dev/reprise/batch/rows/write, desc: to compare is to read}
         engine:
-          files: ["**/batch/engine/**", "!$test"]
+          files: ["**/batch/engine/*.go", "!$test"]
           deny:
             - {pkg: reprise.dev/reprise/batch/engine/runner, desc: the engine knows no process}
         # A dashboard needs no provider's secret: it cannot even name what executes.
@@ -130,7 +132,6 @@ linters:
           files: ["**/tui/**", "!$test"]
           deny:
             - {pkg: reprise.dev/reprise/batch/engine, desc: the dashboard watches and commands}
-            - {pkg: reprise.dev/reprise/batch/engine/runner, desc: the dashboard watches and commands}
             - {pkg: reprise.dev/reprise/batch/send, desc: the dashboard watches and commands}
             - {pkg: reprise.dev/reprise/batch/provider, desc: the dashboard holds no provider}
             - {pkg: reprise.dev/reprise/batch/base/secret, desc: the dashboard holds no secret}

@@ -1,40 +1,46 @@
-// Package batch is the folder of what happens to archived events. It only forwards names that programs may still use;
-// the work is in its packages.
+// Package batch is the folder of what happens to archived events. It has no code of its own.
 //
-// # Packages by purpose
+// # The rooms
 //
-//	events come in     importer, source, sample, rowquery, internal/events
-//	what they mean     handler, jq, commission, projection, internal/teamcode
-//	replays            replay, store, engine, pace, internal/replays
-//	rows               state, write, internal/rows, internal/money
-//	effects            send, provider, slips, internal/effects
-//	what left before   seed, match, internal/seeding
-//	the judge          verify, change, remedy, internal/judge, internal/accepted
-//	running            runner, schedule, process, clock, trace
-//	what people read   query, facts, account, status, explain, compare, report, notify, export, message
-//	audit and privacy  notary, purge
-//	set-up             config, secret, db, internal/support
-//	tests              batchtest, faultprovider, internal/histories
+// Each folder is a room with one subject. A room imports only those below it, and the linter enforces that. The
+// indented lines name a room's further packages; "go doc" of each says more.
 //
-// CONTRIBUTING.md says where to begin reading, and cmd/manual has the glossary. Imports point one way:
+//	config    reads and checks the configuration file, and builds what it describes
+//	text      words, numbers and tables for people, which commands and dashboard print
+//	engine    works replays and live consumers: partitions, checkpoints, and the process that cron starts
+//	            runner batchtest
+//	status    says what needs a person, and how it can end: the status, metrics, reports and their delivery
+//	            remedy report
+//	exports   reads a provider's list of what it has sent: to seed the ledger, or to settle uncertain effects
+//	            exportfile seed match
+//	store     carries out what people decide: queue, approve, pause, revert, review, recover, purge
+//	            lifecycle approval finding slots revert recovery sending job purge
+//	judge     compares rows and ledger with the handler: nightly checks, deploys, and verify
+//	            check deploy past objection rerun
+//	send      decides whether an effect may leave now, and takes it through the ledger
+//	            hold doubt binding forestalled
+//	query     reads replays, diffs, effects and the history of a key, and changes nothing
+//	            account compare explain
+//	provider  makes one call, by HTTP, SMTP, SQL or a team's transport, and judges its answer
+//	            statement recipient sentkey mailer faultprovider
+//	rows      writes results into a team's tables, and decides which rows must be left alone
+//	            write teamrows doubtful repaired recheck giveway throttle
+//	handler   turns events into results, by jq, SQL or a process, and knows the columns of a handler's table
+//	            projection state accepted process commission numbered
+//	events    fills the archive from files, tables and Kafka: encodings, formats and mappings
+//	            importer input decode formats mapping number source feed archive gapsearch copyin sample
+//	teamcode  runs a team's jq, SQL and child processes safely, whatever they are for
+//	            jq teamsql child
+//	record    defines what is stored of a replay: its scope, states, counters and verdict, and the doubts of a plan
+//	            change facts slips debt lag trust kinds kept addresses timetable undonedays scopesql logrange
+//	            jobqueue passes replayid retention
+//	replay    is the contract that a handler in Go implements, and nothing else
+//	base      has helpers that know nothing of replays: database, times and calendars, money, secrets, CSV, JSON
+//	            db roundtrip clock when schedule money value heading nesting secret export shellword process
+//	            notary trace
+//	message   has the sentences that are stored in the database, each under a code
 //
-//	replay ← query ← store ← engine ← runner
-//	         query ← projection ← write ← send ← engine
-//
-// # The way of an event
-//
-//	queue        store.Queue             a replay with frozen rules is a row; its plan is a job
-//	plan         engine.Plan             counts the scope and cuts it into partitions
-//	project      engine.projectPartition reads chunks, asks the handler, keeps what they lead to
-//	write state  write.WritePart         one shard of keys a statement, guarded by version, with the image before
-//	work         engine.workPartition    chunk by chunk: look at the ledger, call, record, move the checkpoint
-//	  look       ledger.Look             what the ledger knows of each effect
-//	  reserve    ledger.Do               takes the key; one attempt, one request
-//	  call       provider.Call           classified by evidence from the wire
-//	  record     ledger.Do               done, refused, given back or uncertain
-//	finish       engine.Finish           counts the archive again, takes late events, lists gaps
-//	account      query.Summarize         every event in exactly one counter
-//	end          store.End               done, or partial with what is missing
+// What is particular to a repair file is in cmd/internal/repair. CONTRIBUTING.md follows one event through the rooms.
 //
 // # Terms
 //

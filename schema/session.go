@@ -62,7 +62,7 @@ func setRuntime(conn *pgx.ConnConfig, name, value string) {
 }
 
 func askFor(conn *pgx.ConnConfig, pooled bool) {
-	setRuntime(conn, timeZone, "UTC")
+	setRuntime(conn, "TimeZone", "UTC")
 	for _, s := range settings {
 		if s.tracked || !pooled {
 			setRuntime(conn, s.name, s.value)

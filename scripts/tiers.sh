@@ -81,7 +81,7 @@ sampled_tests() {
 all_tests() { tests ./cmd ./...; } # The slowest package starts first.
 
 # The race detector links each test program anew. So --full chooses the packages that send and write side by side.
-raced_folders='ledger|batch/(engine|handler|provider|runner|send|write)'
+raced_folders='ledger|batch/(engine|engine/runner|handler|handler/process|provider|send|rows/write)$'
 races() {
   local folders=$raced_folders
   [ "$tier" != --long ] || folders='ledger|batch'

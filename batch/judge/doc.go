@@ -6,11 +6,18 @@
 //   - deploy: notices new code, compares it day by day, and derives its finding.
 //   - past: compares a handler with ledger and state, and with the digests of earlier versions.
 //   - objection: what speaks against applying a simulation, for its finding and its approval alike.
-//   - trust: the table that says whether code is in doubt; no database.
-//   - lag: the one rule for lag, which checks, verify and the comparison of a deploy share.
+//   - rerun: whether the present code gives the results of a stored simulation.
 //   - arrival: which hours of the archive have gained events since a day was counted.
 //
-// Package accepted, which stores what people have decided, lies outside this folder because released types name it.
+// Two rules that other rooms need too are in package record: trust says whether code is in doubt, and lag whether an
+// absent result is only the consumer's lag.
+//
+// # A new kind of difference
+//
+//  1. Declare it as a record.Fault. Sums and tolerances follow from that declaration.
+//  2. Add a count of the same name to record.Findings and to change.Tally, and a case for it to Tally.Of.
+//  3. Put the text that verify and deploys print for it into Tally.Counts, and its metric into status/checkmetrics.go.
+//  4. Detect it in check/compare.sql for nightly checks, and in package past for verify and deploys.
 //
 // # Terms
 //

@@ -13,4 +13,16 @@
 //
 // A test that must stop, crash or restart its server starts its own with [Server]. Any other child process
 // comes from [Command], which gives it a deadline.
+//
+// # Sampled runs
+//
+// A plain "go test" runs everything. In "go test -short" and in "scripts/test --full", [IsSampled] is true: a slow test
+// then uses fewer rows, seeds or cases, or calls [SkipIfSampled] if another test covers the same rule.
+//
+// A fault matrix repeats one scenario with a failure at another step each time, and each case starts with a call of
+// matrixCase. With -short only the representative cases run, which pass true. CI adds a quarter of the others, or all
+// that start with wholeMatrixCase.
+//
+// TestP18_PgUpgrade runs pg_upgrade from the programs in REPRISE_PGTEST_UPGRADE_FROM to those in REPRISE_PG_BIN.
+// Without the first variable it uses the same version on both sides.
 package pgtest

@@ -3,6 +3,11 @@
 // and the provider fails. Then the faults end, all work is completed, and the provider's count is compared with the
 // ledger. The control runs the same faults on an applier without a ledger: unless it delivers an effect twice, the run
 // proves nothing.
+//
+//	scripts/chaos/run -for 10m    # -seed repeats a run
+//
+// It has four variants: a provider that deduplicates, one that does not, effects in sequence (-policy ordered), and
+// effects that are SQL statements (-policy statement).
 package main
 
 import (

@@ -4,6 +4,13 @@
 //
 // Statements for tables and triggers are written by hand, above and below the copies. With -amend it renews the
 // copies of the newest migration and keeps the rest, which is only for one that has not landed.
+//
+// Tables and columns go above the copies, triggers and grants below them. Use plain SQL that can run in one transaction
+// with all other migrations. Spell out the name of each table that you alter, because "reprise migrate" finds the
+// tables to lock in the migration's text. If you change a function's signature, add a "drop function" above the copies,
+// and repeat the function's grants below them.
+//
+// TestFunctions_Migrated in package schema catches a function that was changed without a migration.
 package main
 
 import (

@@ -5,8 +5,9 @@
 //	go run ./scripts/mutate -all      all tests for each (long)
 //	go run ./scripts/mutate -only sweep
 //	go run ./scripts/mutate -only .sql     those of functions and triggers; -only .go can run beside it
-//	go run ./scripts/mutate -since v0.7.0 -for 30m     those of the changed lines first, until the time is over
+//	go run ./scripts/mutate -since TAG -for 30m        those of the changed lines first, until the time is over
 //
+// To save time, it first tries the test that catchers.tsv names for a condition.
 // The files of the checkout are not touched.
 package main
 

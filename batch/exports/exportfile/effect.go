@@ -25,19 +25,6 @@ var spellings = map[string][]string{
 	mapping.EffectReceipt: {mapping.EffectReceipt, "receipt"},
 }
 
-// Effects returns the format of sent effects: from the mapping or, if that is nil, with the usual names. kind is the
-// default kind of effect. In its rows ID is the event, Kind the kind of effect, Order the part and Payload the content;
-// unknown values are empty. It serves one file.
-func Effects(m *mapping.Mapping, kind string) *decode.Format { return EffectsWith(m, kind, Meanings{}) }
-
-// EffectsWith is [Effects] for a file with statuses that a person has explained.
-func EffectsWith(m *mapping.Mapping, kind string, said Meanings) *decode.Format {
-	outcomes := &Outcomes{Meanings: said}
-	f, x := effects(m, kind, outcomes)
-	f.End = func(d *decode.Decoder) error { return cmp.Or(x.end(d), outcomes.remark(d)) }
-	return f
-}
-
 func effects(m *mapping.Mapping, kind string, outcomes *Outcomes) (*decode.Format, *export) {
 	f := &decode.Format{Name: "effects", Closed: true}
 	if m == nil {

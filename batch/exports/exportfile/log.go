@@ -27,9 +27,13 @@ type Log struct {
 	IgnoresKeys bool
 }
 
-// EffectsOrLog is [EffectsWith] for a file that may also be one of some logs. Its header or its first line
-// decides; from then on chosen returns that log, or nil. A row of a log has no ID, and its Payload is a list of the
-// cells of Match and Told. After the last file, ask [Outcomes.Unclear].
+// EffectsOrLog returns the format of one file of sent effects: from the mapping or, if that is nil, with the usual
+// names. kind is the default kind of effect. In its rows ID is the event, Kind the kind of effect, Order the part and
+// Payload the content; unknown values are empty.
+//
+// The file may also be one of some logs. Its header or its first line decides; from then on chosen returns that log, or
+// nil. A row of a log has no ID, and its Payload is a list of the cells of Match and Told. After the last file, ask
+// [Outcomes.Unclear].
 func EffectsOrLog(m *mapping.Mapping, kind string, outcomes *Outcomes, logs []Log) (f *decode.Format, chosen func() *Log) {
 	f, x := effects(m, kind, outcomes)
 	var (

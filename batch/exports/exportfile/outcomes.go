@@ -285,13 +285,3 @@ func (o *Outcomes) unexplained(values string) error {
 	}
 	return err.Because(record.ErrUsage)
 }
-
-// remark ends a file that is read by itself: unclear columns become notes.
-func (o *Outcomes) remark(d *decode.Decoder) error {
-	unclear, err := o.Unclear()
-	for _, u := range unclear {
-		d.Count(bilingual.Errorf("these lines count as sent, but may not be: %s",
-			"estas linhas contam como enviadas, mas podem não ter sido: %s", u.Counts()))
-	}
-	return err
-}

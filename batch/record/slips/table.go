@@ -8,6 +8,9 @@ type slip struct {
 }
 
 // table has every fault and doubt. A new one needs its line here, its detector, and its paragraph in the manual.
+//
+// The detectors about the past of a repair are in cmd/internal/repair/doubts, those about its requests in
+// batch/provider/internal/examine, and those about a running statement in batch/provider/statement.
 var table = []slip{
 	{
 		SharedRows,

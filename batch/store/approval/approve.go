@@ -13,7 +13,6 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/record/replayid"
 )
 
 // ApproveAs queues an apply of the scope and policy of a finished simulation, with the approver's limits, and without
@@ -42,12 +41,6 @@ func (s Approver) ApproveAs(ctx context.Context, a record.Approval) (record.Repl
 		return s.replays.InsertReplay(ctx, s.Pool, request, apply) // It returns an equal apply, and refuses another.
 	}
 	return queued, err
-}
-
-// NextApplyID returns a name for a further apply of a simulation, if the one with the default name is cancelled or
-// reverted. An approval under the default name would only return that old apply. Otherwise the result is "".
-func (s Approver) NextApplyID(ctx context.Context, simulation string) (string, error) {
-	return replayid.OfNextApply(ctx, s.Pool, simulation)
 }
 
 const approverSQL = `select session_user, exists (select from quatro_olhos where acao = 'reparar')`

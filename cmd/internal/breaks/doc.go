@@ -7,7 +7,12 @@
 //
 //	go test ./cmd ./cmd/internal/breaks -run 'TestRelease_(Surface|Examples)|TestIntended'
 //
-// A break that is meant needs a line in intended.txt, which names its upgrade step in the changelog.
+// # A break that is meant
+//
+//  1. Write its upgrade step under "What you must do" in the changelog's section Unreleased.
+//  2. Add a line to intended.txt, whose head has the form. The check fails if the changelog lacks its words, and if a
+//     line excuses nothing.
+//  3. After a break of JSON, run scripts/docs/renew.
 //
 // # Exemptions
 //

@@ -12,6 +12,16 @@
 // and what a person does about each need of a repair is in advice_test.go. The test of repair files, with groups and
 // undo, has the same three parts in file_test.go, filemodel_test.go and fileadvice_test.go.
 //
+// TestP25_Incidents draws a repair of events, and TestP25_FileIncidents one from a file. Each fails if anybody gets
+// something twice, if a repair calls itself complete too early, or if its advice does not lead to the model's values.
+//
+// TestP27_Exports draws which messages were really sent, and writes them as a provider would export them. It fails if a
+// repair that is given this file repeats or loses a message.
+//
+// TestP26_DrawnRightFiles draws correct files of many shapes, which must leave the tables as plain SQL would.
+// TestP26_DrawnSlips draws files with one mistake each, which must harm no more rows than the canary's, and must not
+// exit with 0.
+//
 // TestP29_AuthorIncidents gives the file a fallible author, who gets its request, its "when" or a column wrong, and who
 // narrows, respells, copies and renames it. Its query may read what the steps write in other rows, and rows may go
 // wrong again or be erased. The model goes by the bank's books. The steps are in authorsteps_test.go, the texts of the

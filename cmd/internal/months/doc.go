@@ -8,6 +8,11 @@
 //	go test ./cmd/internal/months -v -months 1 -months.from 77    # one again, with its story
 //	go test ./cmd/internal/months -months.binary /usr/bin/reprise # with another build of the program
 //
+// The test fails for a false all-clear, a false alarm, or a wrong row or message, and if following the program's advice
+// does not lead to the model's values. With -months.warm a proxy keeps sessions and query plans from one command to the
+// next, which saves about a third of the time; CI and -short use it too. A failure prints the month's story, and a
+// command that repeats it without the proxy.
+//
 // To add a step, give it a line in the table of steps_test.go. What the program must do after each step is in
 // oracle_test.go, and what a person does about a finding is in remedies_test.go.
 //

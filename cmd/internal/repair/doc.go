@@ -5,6 +5,7 @@
 //
 // The packages beneath it are these. Each imports only some of those above it.
 //
+//	rowquery   runs the query for the rows
 //	file       reads a repair file
 //	reads      asks providers about its rows
 //	rowstore   keeps its planned rows as events, and reads them with their outcomes
@@ -21,6 +22,26 @@
 //	settle     asks at a terminal about what a run of a file has left
 //	runfile    drives the repair of a file
 //	runevents  drives the repair of archived events
+//
+// # The way of a row
+//
+//	runfile/action.go               actionForList       a table chooses each action of the run
+//	planner/rows.go                 PlanRows            the query finds it
+//	reads/asker.go                  Ask                 a read gives it columns, or skips it
+//	rowstore/writer.go              Put                 it becomes an event
+//	counts/counter.go               Count               it is counted and examined
+//	show/plan.go                    PrintWork           the plan is shown
+//	doubts/detector.go              OfPlan              with its doubts
+//	handler/handler.go              Project             its steps are that event's effects
+//	handler/recheck.go              FindLeft            the query is asked for its chunk
+//	handler/watchedrow.go           Confirm             it is read again at its first step
+//	edits/earlier.go                DeparturesOf        what it has got is compared with today's file
+//	proof/query.go                  compareWithQuery    the proof compares it with the query
+//	proof/groups.go                 PlanGroups          its group is planned
+//	proof/account.go                lineOf              it gets one line of the account
+//	needs/judge.go                  Judge               the repair is complete, or has needs
+//
+// The approval of a plan is guarded in batch/store/approval, and its steps pass the gate in batch/send.
 //
 // # The record
 //
