@@ -16,7 +16,7 @@ const NewestSQL = `
 	cross join lateral (
 		select event.versao from evento_arquivado event
 		where event.pedido_id = u.pedido_id and event.tipo = any(@types::text[]) and` + scopesql.HasEvent + `
-		order by e.versao desc limit 1) n`
+		order by event.versao desc limit 1) n`
 
 // GivenBy returns the arguments of a statement that takes keys and their new states.
 func GivenBy(table *state.Table, newest map[string]*Event) (orders []string, args []any) {

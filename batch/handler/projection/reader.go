@@ -92,7 +92,7 @@ const (
 		event.historico is true`
 	fromScope = `
 	from evento_arquivado event where` + scopesql.HasEvent + `
-	order by e.posicao limit $7`
+	order by event.posicao limit @limit`
 )
 
 // A chunk ends early after this much payload or time, because the size of events is unknown beforehand.

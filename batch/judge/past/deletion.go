@@ -78,8 +78,8 @@ const (
 const newestKeysSQL = `
 	select distinct pedido_id
 	from (select pedido_id, tipo from evento_arquivado event where` + scopesql.HasEvent + `
-		order by ocorrido_em desc limit $7) e
-	where tipo = any($8::text[])`
+		order by ocorrido_em desc limit @newest) event
+	where tipo = any(@types::text[])`
 
 // keysAheadSQL is a format that takes the table, the condition that finds the row "c" of the key of "e", and its
 // version. A witness is a replay whose first event is gone.

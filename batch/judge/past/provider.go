@@ -58,8 +58,8 @@ func (t Compared) sent() bool {
 	return t.State == ledger.Done && t.Result != ledger.Refused && t.Result != ledger.Discarded
 }
 
-// Only the ledger knows the keys of corrections and of effects with a part. $7, $8, $9: types of events, the kinds that
-// they may lead to, and whether those are corrections; $10: how many. Sorting by a hash makes the sample independent of
+// Only the ledger knows the keys of corrections and of effects with a part. The lists have types of events, the kinds
+// that they may lead to, and whether those are corrections. Sorting by a hash makes the sample independent of
 // time.
 const (
 	scopedSQL = `
@@ -73,7 +73,7 @@ const (
 			where evento_id = event.id and tipo_efeito = t.efeito and chave <> evento_id || ':' || tipo_efeito) k
 		left join lateral (select estado, desfecho from efeito_aplicado where chave = k.chave limit 1) f on true
 	where` + scopesql.HasEvent + `
-	order by hashtextextended(k.chave, 0) limit $10`
+	order by hashtextextended(k.chave, 0) limit @most`
 
 	againSQL = `
 	select k.chave, coalesce(f.estado, ''), coalesce(f.desfecho, '')
