@@ -14,61 +14,18 @@ const (
 	plainNumber = 300   // characters without an exponent that both a double and a numeric can hold
 )
 
-// digits skips digits and reports whether there were any.
-func (s *Scanner) digits() bool {
-	from := s.i
-	for s.i < len(s.b) && '0' <= s.b[s.i] && s.b[s.i] <= '9' {
-		s.i++
+// unstorable returns why a valid number would change between archive and consumer.
+func unstorable(number []byte) error {
+	mantissa, exponent := number, []byte(nil)
+	if at := bytes.IndexAny(number, "eE"); at >= 0 {
+		mantissa = number[:at]
+		exponent = number[at:]
+	} else if len(number) <= plainNumber {
+		return nil
 	}
-	return s.i > from
-}
-
-func (s *Scanner) number() bool {
-	from := s.i
-	if s.b[s.i] == '-' {
-		s.i++
-	}
-	if !s.atEnd() && s.b[s.i] == '0' {
-		s.i++
-		if !s.atEnd() && '0' <= s.b[s.i] && s.b[s.i] <= '9' {
-			return s.fail(CodeBadJSON, "a number does not begin with 0", "um número não começa com 0")
-		}
-	} else if !s.digits() {
-		return s.unexpected("a digit", "um dígito")
-	}
-	fraction := 0
-	if !s.atEnd() && s.b[s.i] == '.' {
-		s.i++
-		dot := s.i
-		if !s.digits() {
-			return s.unexpected("a digit", "um dígito")
-		}
-		fraction = s.i - dot
-	}
-	exponent := s.i
-	if !s.atEnd() && (s.b[s.i] == 'e' || s.b[s.i] == 'E') {
-		s.i++
-		if !s.atEnd() && (s.b[s.i] == '+' || s.b[s.i] == '-') {
-			s.i++
-		}
-		if !s.digits() {
-			return s.unexpected("a digit", "um dígito")
-		}
-	}
-	if exponent == s.i && s.i-from <= plainNumber {
-		return true
-	}
-	if reason := unstorable(s.b[from:exponent], s.b[exponent:s.i], fraction); reason != nil {
-		text := Excerpt(s.b[from:s.i])
-		s.i = from
-		return s.fail(CodeNumber, "%s %w", "%s %w", text, reason)
-	}
-	return true
-}
-
-// unstorable returns why a number would change between archive and consumer.
-func unstorable(mantissa, exponent []byte, fraction int) error {
-	value, err := strconv.ParseFloat(string(mantissa)+string(exponent), 64)
+	_, decimals, _ := bytes.Cut(mantissa, []byte("."))
+	fraction := len(decimals)
+	value, err := strconv.ParseFloat(string(number), 64)
 	if errors.Is(err, strconv.ErrRange) {
 		return bilingual.New("is beyond the range of a double: a consumer would read infinity",
 			"passa do alcance de um double: um consumidor leria infinito")

@@ -13,7 +13,7 @@ var fuzzLines = []string{
 	`{"posicao":1,"id":"ev-1","tipo":"t","pedido_id":"P","versao":1,"payload":{"a":[1.5e2,-0,true,null,"\ud83d\ude00é"]},"ocorrido_em":"2026-10-14T12:30:05.123456789-03:00"}`,
 	`{"posicao":1,"id":"\u0000","tipo":"\ud800","pedido_id":"P","versao":1e400,"payload":{"a":1,"a":2},"ocorrido_em":"infinity"}`,
 	`[[[[{"":{}}]]]]`, `1e-400`, `"\u12"`, `{"a":01}`, "\"\xff\"", `tru`, `{"a":1,}`, `-`, `1.`, `1e`, "{\"a\":\"\t\"}",
-	`"\x"`, `{"a" 1}`, `[1 2]`, ` `, `0e-99999`,
+	`"\x"`, `{"a" 1}`, `[1 2]`, ` `, `0e-99999`, `"\\u0000"`, `"\\\u0000"`,
 }
 
 // FuzzScan: the scanner and encoding/json agree on whether a text is JSON.
@@ -23,7 +23,11 @@ func FuzzScan(f *testing.F) {
 	}
 	var s Scanner
 	f.Fuzz(func(t *testing.T, text []byte) {
+		before := string(text)
 		fault := s.Scan(text)
+		if string(text) != before {
+			t.Errorf("%q has become %q", before, text)
+		}
 		switch {
 		case fault == nil:
 			if !json.Valid(text) || !utf8.Valid(text) {
@@ -70,4 +74,20 @@ func FuzzInstant(f *testing.F) {
 func strangeOffset(t time.Time) bool {
 	_, seconds := t.Zone()
 	return seconds >= 16*3600 || seconds <= -16*3600
+}
+
+func TestScan_Codes(t *testing.T) {
+	var s Scanner
+	for text, want := range map[string]string{
+		`"\\u0000"`: "", `"\\\u0000"`: CodeNUL, `["\ud800"]`: CodeSurrogate, `["a",\ud800]`: CodeBadJSON,
+		`{"":1,"":2}`: CodeDuplicateKey, "{} \xff": CodeUTF8, `"\ud83d`: CodeBadJSON,
+	} {
+		var got string
+		if fault := s.Scan([]byte(text)); fault != nil {
+			got = fault.Code
+		}
+		if got != want {
+			t.Errorf("%s: %q, want %q", text, got, want)
+		}
+	}
 }
