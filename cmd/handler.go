@@ -3,7 +3,6 @@ package cmd
 import (
 	"encoding/json"
 	"fmt"
-	"io"
 	"maps"
 	"os"
 	"slices"
@@ -19,6 +18,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
@@ -92,7 +92,7 @@ func newHandlerShow(a *app.App) *cobra.Command {
 }
 
 func newHandlerTry(a *app.App) *cobra.Command {
-	var name string
+	var name, encoding string
 	c := &cobra.Command{
 		Use: "try EVENT… | -", Short: "Print a handler's results for events; nothing is written or sent",
 		Long: "Prints a handler's results for archived events, or for events from standard input (-): the new " +
@@ -108,7 +108,7 @@ func newHandlerTry(a *app.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			events, asked, fits, err := eventsToTry(a, cmd, h, args)
+			events, asked, fits, err := eventsToTry(a, cmd, h, args, encoding)
 			if err != nil {
 				return err
 			}
@@ -137,11 +137,12 @@ func newHandlerTry(a *app.App) *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&name, "handler", "", "`handler` to use (default: the only one)")
+	flags.DefineEncoding(c, &encoding)
 	return c
 }
 
 func newHandlerTest(a *app.App) *cobra.Command {
-	var name string
+	var name, encoding string
 	c := &cobra.Command{
 		Use: "test CASES…", Short: "Test a handler with events and their expected results",
 		Long: "Tests a handler: each file has cases, JSON objects one after the other or in an array, with an event and its expected result. Prints " +
@@ -156,7 +157,7 @@ func newHandlerTest(a *app.App) *cobra.Command {
 			}
 			tested, failed := 0, 0
 			for _, path := range args {
-				cases, err := readFile(path, handler.ReadCases)
+				cases, err := readCases(path, encoding)
 				if err != nil {
 					return err
 				}
@@ -187,6 +188,7 @@ func newHandlerTest(a *app.App) *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&name, "handler", "", "`handler` to test (default: the only one)")
+	flags.DefineEncoding(c, &encoding)
 	return c
 }
 
@@ -239,12 +241,12 @@ func indented(s string) string {
 
 // eventsToTry returns events from standard input or the archive. Events of a fold come with all earlier ones of their
 // key; asked marks those to show. fits returns why the handler's table cannot store a state; nil: it is not known.
-func eventsToTry(a *app.App, cmd *cobra.Command, h replay.Handler, ids []string) (events []replay.Event,
-	asked map[string]bool, fits func(key string, state any) error, err error,
+func eventsToTry(a *app.App, cmd *cobra.Command, h replay.Handler, ids []string, encoding string) (
+	events []replay.Event, asked map[string]bool, fits func(key string, state any) error, err error,
 ) {
 	asked = map[string]bool{}
 	if slices.Equal(ids, []string{"-"}) {
-		events, err = handler.ReadEvents(cmd.InOrStdin())
+		events, err = handler.ReadEvents(cmd.InOrStdin(), encoding)
 		if err != nil {
 			return nil, nil, nil, exit.AsUsage(bilingual.Errorf("standard input: %w", "entrada padrão: %w", err))
 		}
@@ -340,8 +342,8 @@ func printTrial(a *app.App, cmd *cobra.Command, events []replay.Event, said []js
 	return unsendable, err
 }
 
-// readFile reads a file, or standard input if its name is -.
-func readFile[T any](path string, read func(io.Reader) (T, error)) (all T, err error) {
+// readCases reads a file, or standard input if its name is -.
+func readCases(path, encoding string) (all []handler.Case, err error) {
 	in := os.Stdin
 	if path != "-" {
 		if in, err = os.Open(path); err != nil {
@@ -349,7 +351,7 @@ func readFile[T any](path string, read func(io.Reader) (T, error)) (all T, err e
 		}
 		defer in.Close()
 	}
-	if all, err = read(in); err != nil {
+	if all, err = handler.ReadCases(in, encoding); err != nil {
 		return all, exit.AsUsage(fmt.Errorf("%s: %w", path, err))
 	}
 	return all, nil

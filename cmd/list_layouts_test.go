@@ -89,6 +89,7 @@ const (
 
 var (
 	decimalCommas = []string{",", ";", ".00", ",00"}
+	asWindows     = []string{"--encoding", "windows-1252"}
 	dayFirst      = []string{"--dates", "day-first"}
 	shortCharges  = []string{"0009001", "0004113", "0004114", "0004115", "0009002"}
 )
@@ -99,7 +100,13 @@ var listLayouts = map[string]listLayout{
 	"UTF-16 with tabs": {
 		encoding: unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), edits: []string{",", "\t", "\n", "\r\n"},
 	},
-	"Windows-1252":       {head: brazilianHead, line: brazilianLine, log: brazilianLog, encoding: charmap.Windows1252},
+	"Windows-1252": {
+		head: brazilianHead, line: brazilianLine, log: brazilianLog, encoding: charmap.Windows1252, flags: asWindows,
+	},
+	"Windows-1252 that nobody names": {
+		head: brazilianHead, line: brazilianLine, log: brazilianLog, encoding: charmap.Windows1252,
+		want: refusal("--encoding windows-1252"),
+	},
 	"Brazilian headings": {head: brazilianHead, line: brazilianLine, log: brazilianLog},
 	"declared separator": {head: "sep=;\nid,Charge,Amount,Created,Status\n", edits: []string{",", ";"}},
 	"decimal commas":     {edits: decimalCommas},
@@ -194,7 +201,7 @@ var listLayouts = map[string]listLayout{
 		head: "sep=;\r\nRelatório de estornos\r\n\r\nCódigo;Cobrança;Valor;Data;Hora;Fuso;Situação\r\n",
 		line: "'%s;=\"%s\";R$ %s;%s;BRT;concluído\r\n", foot: "Total geral;;R$ 1.234,00;;;;\r\n;;;;;;\r\n",
 		times: "02.01.06;3:04:05 PM", hoursAhead: -3, edits: []string{".00", ",00"}, encoding: charmap.Windows1252,
-		parts: [][2]int{{0, 3}, {1, 4}}, log: brazilianLog, want: listEnding{says: skippedTotals},
+		parts: [][2]int{{0, 3}, {1, 4}}, log: brazilianLog, flags: asWindows, want: listEnding{says: skippedTotals},
 	},
 }
 

@@ -54,8 +54,8 @@ func (in input) event(n int) (replay.Event, error) {
 
 // ReadEvents reads events in the format of a program or of a native archive. Only type and payload are required; other
 // fields have defaults.
-func ReadEvents(r io.Reader) (events []replay.Event, err error) {
-	err = each(r, func(n int, in input) error {
+func ReadEvents(r io.Reader, encoding string) (events []replay.Event, err error) {
+	err = each(r, encoding, func(n int, in input) error {
 		e, err := in.event(n)
 		events = append(events, e)
 		return err
@@ -71,13 +71,13 @@ type Case struct {
 }
 
 // ReadCases reads cases: objects with a name, an event and the expected result.
-func ReadCases(r io.Reader) (cases []Case, err error) {
+func ReadCases(r io.Reader, encoding string) (cases []Case, err error) {
 	type written struct {
 		Name   string          `json:"name"`
 		Event  input           `json:"event"`
 		Expect json.RawMessage `json:"expect"`
 	}
-	err = each(r, func(n int, w written) error {
+	err = each(r, encoding, func(n int, w written) error {
 		e, err := w.Event.event(n)
 		if err != nil {
 			return err

@@ -17,8 +17,8 @@ import (
 )
 
 // each reads objects as an import does: one after the other, or in an array.
-func each[T any](r io.Reader, see func(n int, v T) error) error {
-	s, err := files.Open(context.Background(), "-", r)
+func each[T any](r io.Reader, encoding string, see func(n int, v T) error) error {
+	s, err := files.Open(context.Background(), "-", r, encoding)
 	if err != nil {
 		return err
 	}
@@ -51,6 +51,10 @@ func unmarshal(l files.Line, v any) error {
 		return files.TooLong().Reason
 	case !utf8.Valid(l.Text):
 		return bilingual.New("it is not UTF-8; save the file as UTF-8", "não é UTF-8; salve o arquivo como UTF-8")
+	case bytes.IndexByte(l.Text, 0) >= 0:
+		return bilingual.New(
+			"it has NUL bytes; for UTF-16 without a byte order mark, give --encoding utf-16le or --encoding utf-16be",
+			"tem bytes NUL; para UTF-16 sem marca de ordem de bytes, use --encoding utf-16le ou --encoding utf-16be")
 	case l.Text[0] != '{':
 		return bilingual.Errorf("%q is no JSON object", "%q não é um objeto JSON", value.Excerpt(l.Text))
 	}

@@ -25,8 +25,16 @@ var lists = []string{
 }
 
 // Shape determines how a file's events are written: one a line, as other JSON, or as records of a table. list is the
-// member that holds them, and columns are a table's names, if a person gave them.
+// member that holds them, and columns are a table's names, if a person gave them. It refuses a regular
+// file that is not in its encoding throughout.
 func Shape(s *input.Source, list string, columns []string) error {
+	if err := findShape(s, list, columns); err != nil {
+		return err
+	}
+	return s.CheckEncoding()
+}
+
+func findShape(s *input.Source, list string, columns []string) error {
 	head, err := s.Head()
 	if err != nil {
 		return Foreign(s.Name, err)

@@ -15,7 +15,7 @@
 //
 // # Files that were changed on the way
 //
-// Files are often joined, cut or saved again before they arrive. Reprise reads UTF-16, byte order marks, the line ends
+// Files are often joined, cut or saved again before they arrive. Reprise reads byte order marks, the line ends
 // of old Macs, files joined without a line end between them, tables that repeat their header (also rearranged), rows
 // without values, and pages of a service one after the other. A list, a compressed file or an archive that was cut off
 // is an error, and a list that says it has more is noted. Pipes work in every format. What is appended to a file while

@@ -36,7 +36,7 @@ type Options struct {
 	Zone *time.Location
 	// Dates is the order of day and month in times like 14/10/2026 12:30. "" rejects them, unless their file shows it.
 	Dates value.Dates
-	// Encoding is the code page of lines that are not UTF-8. "" recognises tables in Windows-1252.
+	// Encoding is that of files without a byte order mark; see [input.Open].
 	Encoding string
 	// FeedLive marks the events as new for live consumers, which then send their effects. Otherwise they are history:
 	// live consumers skip them, and replays process them.

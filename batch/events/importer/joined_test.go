@@ -49,13 +49,11 @@ func TestJoined(t *testing.T) {
 		"a mark before each array":                      mark + "[" + one + "]" + mark + "[" + two + "]",
 		"numbers as texts": strings.NewReplacer(`"posicao":1`, `"posicao":"1"`, `"versao":1`, `"versao":"1"`).
 			Replace(one + "\n" + two + "\n"),
-		"a list without its brackets":            one + ",\n" + two + ",\n",
-		"a page a line":                          `{"data":[` + one + "]}\n" + `{"data":[` + two + "]}\n",
-		"a list with an event a line":            `{"has_more":false,"data":[` + one + ",\n" + two + "]}\n",
-		"UTF-16 without a mark":                  wide(unicode.LittleEndian, one+"\n"+two+"\n"),
-		"UTF-16 without a mark, high byte first": wide(unicode.BigEndian, table),
-		"line ends of old Macs":                  strings.ReplaceAll(table, "\n", "\r"),
-		"a header before each table":             strings.Join([]string{header, rowOne, mark + header, rowTwo, ""}, "\n"),
+		"a list without its brackets": one + ",\n" + two + ",\n",
+		"a page a line":               `{"data":[` + one + "]}\n" + `{"data":[` + two + "]}\n",
+		"a list with an event a line": `{"has_more":false,"data":[` + one + ",\n" + two + "]}\n",
+		"line ends of old Macs":       strings.ReplaceAll(table, "\n", "\r"),
+		"a header before each table":  strings.Join([]string{header, rowOne, mark + header, rowTwo, ""}, "\n"),
 		"a second header in another order": strings.Join([]string{
 			header, rowOne, "posicao,tipo,id,pedido_id,versao,payload,ocorrido_em",
 			`2,pedido.pago,ev-2,P-2,1,"{""a"":1}",2026-10-14T12:30:05.12Z`,
@@ -72,11 +70,22 @@ func TestJoined(t *testing.T) {
 			t.Errorf("%s: %v %s%+v", name, err, diff, r.Rejects)
 		}
 	}
+	for name, text := range map[string]string{
+		"utf-16le": wide(unicode.LittleEndian, one+"\n"+two+"\n"), "utf-16be": wide(unicode.BigEndian, table),
+	} {
+		empty(t, pool)
+		r := do(t, pool, importer.Options{Files: []string{writeRaw(t, "day", text)}, Encoding: name})
+		if diff := cmp.Diff(want, archived(t, pool)); diff != "" || r.Partial() {
+			t.Errorf("%s: %s%+v", name, diff, r.Rejects)
+		}
+	}
 	for name, c := range map[string]struct{ text, says string }{
 		"a table of other columns follows": {
 			table + "posicao,id,tipo,pedido_id,versao,valor,ocorrido_em\n3,ev-3,t,P,1,5,2026-10-14T12:30:05Z\n",
 			"line 4: another table begins here",
 		},
+		"UTF-16 without a mark":        {wide(unicode.LittleEndian, one+"\n"+two+"\n"), "--encoding utf-16le"},
+		"the same, high byte first":    {wide(unicode.BigEndian, table), "--encoding utf-16be"},
 		"an array without its end":     {"[" + one + ",\n" + two + "\n", "ends before its list does"},
 		"a compressed file that broke": {gzipped(t, one+two)[:100], "was cut off"},
 		"a zip file that broke":        {"PK\x03\x04 and more", "does not end as one"},

@@ -128,7 +128,7 @@ func TestNative_UnstorableRejected(t *testing.T) {
 		{"offset of 99 hours", with("ocorrido_em", `"2026-02-03T00:00:00+99:00"`), value.CodeTime, ""},
 		{"named zone", with("ocorrido_em", `"2026-02-03T00:00:00 BRT"`), value.CodeTime, ""},
 		{"bare word", with("payload", `{"a":NaN}`), value.CodeBadJSON, `NaN`},
-		{"trailing comma", with("payload", `{"a":1,}`), value.CodeBadJSON, `},"oco`},
+		{"trailing comma", with("payload", `{"a":1,}`), value.CodeBadJSON, `,},"oco`},
 		{"leading zero", with("payload", `{"a":01}`), value.CodeBadJSON, `1},"oco`},
 		{"tab in a string", with("payload", "{\"a\":\"\t\"}"), value.CodeBadJSON, "\t"},
 		{"escape that does not exist", with("payload", `{"a":"\x41"}`), value.CodeBadJSON, `\x41`},
@@ -145,7 +145,11 @@ func TestNative_UnstorableRejected(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			empty(t, pool)
 			path := write(t, "day.ndjson", event(1, paid), c.line, event(3, paid))
-			r := do(t, pool, importer.Options{Files: []string{path}})
+			o := importer.Options{Files: []string{path}}
+			if c.code == value.CodeUTF8 {
+				o.Encoding = "utf-8"
+			}
+			r := do(t, pool, o)
 			if r.Imported != 2 || r.Read != 3 || !r.Partial() || r.Rejected[c.code] != 1 ||
 				len(archived(t, pool)) != 2 {
 				t.Fatalf("case %d: %+v", i, r)

@@ -132,7 +132,7 @@ func (r *run) close() {
 
 // first reads a file for the first time.
 func (r *run) first(ctx context.Context, name string) error {
-	s, err := input.Open(ctx, name, r.o.Stdin)
+	s, err := input.Open(ctx, name, r.o.Stdin, r.o.Encoding)
 	if err != nil {
 		return inFile(formats.Foreign(name, err))
 	}
@@ -156,10 +156,6 @@ func (r *run) first(ctx context.Context, name string) error {
 			f.columns = s.Table.Names
 		}
 		if f.format.Rule != nil {
-			if err := s.RefuseCodePage(); err != nil { // the other lines would take the numbers of such lines
-				f.format = nil
-				return inFile(err)
-			}
 			return r.place(ctx, f)
 		}
 		s.Once()
@@ -232,9 +228,6 @@ func (r *run) readMapping() (err error) {
 }
 
 func (r *run) shape(s *input.Source) error {
-	if err := s.SetEncoding(r.o.Encoding); err != nil {
-		return err
-	}
 	list := ""
 	if r.mapped != nil {
 		list = r.mapped.Events

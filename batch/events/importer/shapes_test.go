@@ -67,8 +67,9 @@ func TestWrappings(t *testing.T) {
 		says string // of the error; "" is none
 	}{
 		"members, one a line":      {gzipped(t, one) + gzipped(t, two), ""},
-		"zeros after the members":  {gzipped(t, one+two) + strings.Repeat("\x00", 600), ""},
-		"rubbish after a member":   {gzipped(t, one+two) + "rubbish", "not gzip"},
+		"zeros after the members":  {gzipped(t, one+two) + strings.Repeat("\x00", 600), "output of zcat"},
+		"rubbish after a member":   {gzipped(t, one+two) + "rubbish at the end", "not gzip"},
+		"a second member cut off":  {gzipped(t, one) + gzipped(t, two)[:5], "was cut off"},
 		"compressed twice":         {gzipped(t, gzipped(t, one+two)), ""},
 		"frames with one to skip":  {frame(one) + skippable + frame(two), ""},
 		"UTF-16, low byte first":   {wide(unicode.LittleEndian), ""},
@@ -79,10 +80,10 @@ func TestWrappings(t *testing.T) {
 		"a list that breaks off":   {`{"next":1,"events":[` + one + "," + two + "]", "outermost object"},
 		"a list that is followed":  {`{"events":[` + one + "," + two + `],"next":{"events":[1]}}`, ""},
 		"indented, one by one":     {strings.ReplaceAll(one+two, `,"`, ",\n \""), ""},
-		"xz":                       {"\xfd7zXZ\x00\x00", "xz -dc"},
+		"xz":                       {"\xfd7zXZ\x00\x00", "Reprise reads JSON"},
 		"a tar file": {
-			strings.Repeat("x", 257) + "ustar\x0000" + strings.Repeat("\x00", 248),
-			"tar -xOf",
+			strings.Repeat("x", 99) + strings.Repeat("\x00", 158) + "ustar\x0000" + strings.Repeat("\x00", 248),
+			"Reprise reads JSON",
 		},
 		"a printed table": {" id | tipo \n----+------\n 1  | t\n(1 row)\n", "psql --csv"},
 		"bytes":           {"\x01\x02\x00\x00\x03", "no text"},

@@ -41,6 +41,7 @@ func TestTables_NoWrongHalf(t *testing.T) {
 		o             importer.Options
 	}
 	page, mac, mixed := edits{"ã", "\xe3", "é", "\xe9"}, edits{"ã", "\x8b", "é", "\x8e"}, edits{"é", "\xe9"}
+	dos := edits{"ã", "\xc6", "é", "\x82"}
 	us, dayFirst := edits{"03/10", "10/03", "14/10", "10/14"}, edits{"zone", "day_first = true, zone"}
 	reais, padded := edits{"1599.50", "R$ 1.599,50", "5.5", "5,5"}, edits{"e2;P-1", "e2;P-1 "}
 	json := edits{orders, `{"id":"e1","order":"P-1","name":"Jo` + "\xe3" + `o","total":1599.5,"Created (UTC)":"03/10/2026 12:00"}
@@ -60,17 +61,22 @@ func TestTables_NoWrongHalf(t *testing.T) {
 		first  try
 		remedy *try
 	}{
-		{"was read as Windows-1252", try{file: page}, nil},
-		{"- was read as Windows-1252", try{page, dayFirst, importer.Options{Files: []string{"-"}}}, nil},
+		{"line 2 is not UTF-8", try{file: page}, &try{file: page, o: windows}},
+		{
+			"of -: line 2 is not UTF-8",
+			try{page, dayFirst, importer.Options{Files: []string{"-"}}},
+			&try{page, dayFirst, importer.Options{Files: []string{"-"}, Encoding: "windows-1252"}},
+		},
 		{"were read month-first", try{file: us}, nil},
 		{"is line 3", try{file: edits{"id;order", "Orders, October\n\nID; Órder", "1599.50", "1,599.50"}}, nil},
 		{"day-first", try{file: edits{"id;order", "[id];[order]"}}, nil},
 		{"macintosh", try{file: mac}, &try{file: mac, o: importer.Options{Encoding: "macintosh"}}},
-		{"cp850", try{file: edits{"ã", "\xc6"}}, &try{file: edits{"ã", "\xc6"}, o: importer.Options{Encoding: "cp850"}}},
-		{"line 2 is UTF-8, and line 3 is not", try{file: mixed}, &try{file: mixed, o: windows}},
-		{"waits for line 3", try{file: mixed, o: importer.Options{Encoding: "utf-8", Dates: value.DayFirst}}, &try{file: mixed, o: windows}},
+		{"cp850", try{file: dos}, &try{file: dos, o: importer.Options{Encoding: "cp850"}}},
+		{"line 3 is not UTF-8", try{file: mixed}, &try{}},
+		{"waits for line 3", try{file: mixed, o: importer.Options{Encoding: "utf-8", Dates: value.DayFirst}}, &try{}},
 		{"--encoding windows-1252", try{file: json}, &try{file: json, o: windows}},
-		{"name utf-8, or a code page", try{o: importer.Options{Encoding: "ansi"}}, &try{o: windows}},
+		{"name utf-8, or a code page", try{o: importer.Options{Encoding: "ansi"}}, &try{file: page, o: windows}},
+		{"the whole file is valid UTF-8", try{o: windows}, &try{}},
 		{"use --dates month-first", try{file: us, mapping: dayFirst}, &try{file: us, o: importer.Options{Dates: value.MonthFirst}}},
 		{"contradicts day_first", try{us, dayFirst, importer.Options{Dates: value.MonthFirst}}, &try{file: us}},
 		{"contradicts zone", try{o: importer.Options{Zone: time.FixedZone("west", -3600)}}, &try{}},

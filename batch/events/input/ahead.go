@@ -44,10 +44,8 @@ func (s *Source) Ahead() (*Source, error) {
 
 // Assumed lists what the reader concluded about the file, for a person to check.
 func (s *Source) Assumed() (list []error) {
-	if e := s.encoding; e.inPage > 0 {
-		list = append(list, bilingual.Errorf(
-			"%s was read as Windows-1252 (--encoding); line %d has %q",
-			"%s foi lido como Windows-1252 (--encoding); a linha %d tem %q", s.Name, e.inPage, e.sample))
+	if s.maybeGarbled != nil {
+		list = append(list, s.maybeGarbled)
 	}
 	if s.Table != nil && s.Table.titled > 0 {
 		list = append(list, bilingual.Errorf(

@@ -44,8 +44,9 @@ var (
 	zipMagic   = []byte("PK\x03\x04")
 )
 
-// expand decompresses, repeatedly if needed, converts Avro to lines, and UTF-16 to UTF-8.
+// expand decompresses, repeatedly if needed, converts Avro to lines, and the text to UTF-8.
 func (s *Source) expand(r *bufio.Reader, file *os.File) (*bufio.Reader, error) {
+	s.plain = true
 	for range maxWrappings {
 		expanded, err := s.unwrap(r, file)
 		if err != nil {
@@ -55,9 +56,10 @@ func (s *Source) expand(r *bufio.Reader, file *os.File) (*bufio.Reader, error) {
 			break
 		}
 		file = nil
+		s.plain = false
 		r = bufio.NewReaderSize(&bounded{r: expanded, stored: s.Stored}, readSize)
 	}
-	return asText(r)
+	return s.asText(r)
 }
 
 // unwrap returns nil for uncompressed data.
@@ -68,12 +70,7 @@ func (s *Source) unwrap(r *bufio.Reader, file *os.File) (io.Reader, error) {
 	}
 	switch {
 	case bytes.HasPrefix(magic, gzipMagic):
-		expanded, err := gzip.NewReader(r)
-		if err != nil {
-			return nil, err
-		}
-		expanded.Multistream(false)
-		return &members{r, expanded}, nil
+		return gzip.NewReader(r)
 	case bytes.HasPrefix(magic, zstdMagic):
 		expanded, err := zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(maxZstdMemory),
 			zstd.WithDecoderMaxWindow(maxZstdMemory/2))
@@ -94,46 +91,12 @@ func (s *Source) unwrap(r *bufio.Reader, file *os.File) (io.Reader, error) {
 			)
 		}
 		s.closers = append(s.closers, records.Close)
+		s.encoding.named = nil // The texts of Avro are always UTF-8.
 		return &avroLines{records: records}, nil
 	case bytes.Equal(magic, zipMagic) && file != nil:
 		return s.entries(file)
 	}
 	return nil, nil
-}
-
-// members reads the members of a gzip file in order. Like gzip itself it accepts trailing zeros.
-type members struct {
-	stored *bufio.Reader
-	member *gzip.Reader
-}
-
-func (m *members) Read(p []byte) (int, error) {
-	for {
-		n, err := m.member.Read(p)
-		if n > 0 || !errors.Is(err, io.EOF) {
-			return n, err
-		}
-		for {
-			c, err := m.stored.ReadByte()
-			if err != nil {
-				return 0, err
-			}
-			if c != 0 {
-				_ = m.stored.UnreadByte()
-				break
-			}
-		}
-		if next, _ := m.stored.Peek(len(gzipMagic)); !bytes.Equal(next, gzipMagic) {
-			return 0, bilingual.Errorf(
-				"what follows the compressed data is not gzip; all before it was read: if that is the whole file, import the output of zcat",
-				"o que vem depois dos dados comprimidos não é gzip; tudo o que vem antes foi lido: se isso é o arquivo inteiro, importe a saída do zcat",
-			)
-		}
-		if err := m.member.Reset(m.stored); err != nil {
-			return 0, err
-		}
-		m.member.Multistream(false)
-	}
 }
 
 // entries reads the files of a zip archive in order.
@@ -158,7 +121,9 @@ func (s *Source) entries(file *os.File) (io.Reader, error) {
 			strings.HasPrefix(path.Base(entry.Name), "."): // hidden files of desktops
 			continue
 		case strings.HasPrefix(entry.Name, "xl/"):
-			return nil, &ForeignError{[2]string{"an Excel workbook", "uma pasta de trabalho do Excel"}, saveSheet}
+			return nil, &ForeignError{
+				bilingual.Text{"an Excel workbook", "uma pasta de trabalho do Excel"}, saveSheet,
+			}
 		}
 		kinds[kindOf(entry.Name)] = true
 		list = append(list, &zipEntry{entry: entry, stored: s.Stored})
@@ -170,7 +135,7 @@ func (s *Source) entries(file *os.File) (io.Reader, error) {
 			kind = ".json*"
 		}
 		return nil, &ForeignError{
-			[2]string{
+			bilingual.Text{
 				"a zip file with several kinds of files (" + strings.Join(names, ", ") + ")",
 				"um arquivo zip com vários tipos de arquivos (" + strings.Join(names, ", ") + ")",
 			},
@@ -238,6 +203,12 @@ func (b *bounded) Read(p []byte) (int, error) {
 	b.n += int64(n)
 	if b.n > freeExpansion+maxExpansion*b.stored.N.Load() {
 		return 0, ErrExpansion
+	}
+	if errors.Is(err, gzip.ErrHeader) {
+		err = bilingual.Errorf(
+			"what follows the compressed data is not gzip; if the data before it is the whole file, import the output of zcat",
+			"o que vem depois dos dados comprimidos não é gzip; se os dados anteriores são o arquivo inteiro, importe a saída do zcat",
+		)
 	}
 	if errors.Is(err, io.ErrUnexpectedEOF) {
 		err = bilingual.Errorf(

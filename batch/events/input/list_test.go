@@ -11,7 +11,7 @@ import (
 // recordsOf returns the records of a table with a bar between their fields, and a question mark for a broken one.
 func recordsOf(t *testing.T, text string, isProviderList bool) (records []string, assumed []error) {
 	t.Helper()
-	source, err := Open(t.Context(), "-", strings.NewReader(text))
+	source, err := Open(t.Context(), "-", strings.NewReader(text), "")
 	if err != nil {
 		t.Fatal(err)
 	}

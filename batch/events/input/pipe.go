@@ -95,7 +95,7 @@ func (s *Source) OnPause(pause func() error) {
 
 // SoFar opens what a pipe has delivered, for a second read while the first goes on. See [Source.Twice].
 func (s *Source) SoFar(ctx context.Context) (*Source, error) {
-	again := &Source{Name: s.Name}
+	again := &Source{Name: s.Name, encoding: s.encoding}
 	return again, again.begin(ctx, io.NewSectionReader(s.spool.file, 0, s.Stored.N.Load()), nil)
 }
 

@@ -49,20 +49,34 @@ type Source struct {
 	block   []byte
 	spool   *spool // of inputs that can be read only once: standard input, pipes
 	pipe    *pipe
-	plain   bool // lines reads the stored bytes themselves
+	plain   bool // The stored bytes are not compressed.
 
 	// IsProviderList says that the file lists what a provider has done, and has no events. Its table may then end with
 	// a row of totals, and have ids such as ="007" or '007. Its dates with dots begin with the day.
 	IsProviderList bool
 
-	encoding encoding
+	encoding textEncoding
+	// isChecked says that [Source.CheckEncoding] has read the whole file.
+	isChecked bool
+	// maybeGarbled is the remark on a line that may be UTF-8 in spite of the named code page.
+	maybeGarbled error
+	// needsCodePage says that some line cannot be UTF-8.
+	needsCodePage bool
+
 	regular  bool // a file that can be opened once more
 	unhashed bool
 }
 
 // Open opens a file, "-" being stdin, and detects its compression. Reading ends with ctx.
-func Open(ctx context.Context, name string, stdin io.Reader) (*Source, error) {
-	s := &Source{Name: name}
+//
+// A byte order mark decides the encoding, else encodingName, else the file is UTF-8. A line in another encoding is an
+// [ErrEncoding], unless encodingName is "utf-8": then the line is returned as it is.
+func Open(ctx context.Context, name string, stdin io.Reader, encodingName string) (*Source, error) {
+	named, err := encodingNamed(encodingName)
+	if err != nil {
+		return nil, err
+	}
+	s := &Source{Name: name, encoding: named}
 	if name == "-" {
 		s.spool = &spool{r: s.newPipe(ctx, stdin)}
 		return s, s.begin(ctx, s.spool, nil)
@@ -122,7 +136,7 @@ func (s *Source) Twice() error {
 
 // Again reopens a source that was read to its end, without the data that was appended since.
 func (s *Source) Again(ctx context.Context) (*Source, error) {
-	again := &Source{Name: s.Name, encoding: s.encoding, regular: s.regular}
+	again := &Source{Name: s.Name, encoding: s.encoding, regular: s.regular, isChecked: s.isChecked}
 	if s.spool != nil {
 		if _, err := s.spool.file.Seek(0, io.SeekStart); err != nil {
 			return nil, spoolError(err)
@@ -149,11 +163,6 @@ func (s *Source) begin(ctx context.Context, stored io.Reader, file *os.File) (er
 	if s.lines, err = s.expand(raw, file); err != nil {
 		_ = s.Close()
 		return fmt.Errorf("%s: %w", s.Name, err)
-	}
-	s.plain = s.lines == raw
-	if mark, err := s.lines.Peek(len(byteOrderMark)); err == nil && bytes.Equal(mark, byteOrderMark) {
-		_, _ = s.lines.Discard(len(mark))
-		s.next.Offset, s.encoding.inUTF8 = int64(len(mark)), 1
 	}
 	return nil
 }
@@ -227,7 +236,7 @@ func (s *Source) ReadFresh() (Line, error) {
 		}
 		s.next.Number++
 		s.next.Offset += int64(total)
-		return s.recode(l)
+		return l, s.checkLine(l)
 	}
 }
 

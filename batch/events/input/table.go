@@ -43,9 +43,6 @@ const separators = ",;\t|"
 // first line that is data, and returns the names.
 func (s *Source) AsTable(names []string, isRow func([][]byte) []string) (*Table, error) {
 	t := &Table{Records: Records{Source: s}, Names: names, given: names, isRow: isRow}
-	if err := s.settleEncoding(); err != nil {
-		return nil, err
-	}
 	head, err := t.skipTitle()
 	if err != nil {
 		return nil, err

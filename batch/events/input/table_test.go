@@ -14,8 +14,12 @@ import (
 )
 
 // readTable returns the header and the records; a broken one is nil.
-func readTable(t *testing.T, text string) ([][]string, error) {
-	s := &Source{Name: "table", block: make([]byte, 0, 4*len(text))}
+func readTable(t *testing.T, text, encodingName string) ([][]string, error) {
+	named, err := encodingNamed(encodingName)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := &Source{Name: "table", encoding: named, block: make([]byte, 0, 4*len(text))}
 	if err := s.begin(t.Context(), strings.NewReader(text), nil); err != nil {
 		return nil, err
 	}
@@ -64,8 +68,10 @@ func TestTable_Property(t *testing.T) {
 		w.Comma = rune(comma[0])
 		err := w.WriteAll(want)
 		text := strings.ReplaceAll(b.String(), "\n", pick("\n", "\r\n", "\r"))
+		var named string
 		switch random.IntN(4) {
 		case 0:
+			named = "windows-1252"
 			text, err = charmap.Windows1252.NewEncoder().String(text)
 		case 1:
 			text, err = unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(text)
@@ -75,7 +81,7 @@ func TestTable_Property(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, err := readTable(t, text); err != nil || !reflect.DeepEqual(got, want) {
+		if got, err := readTable(t, text, named); err != nil || !reflect.DeepEqual(got, want) {
 			t.Fatalf("%q:\n%q, %v", text, got, err)
 		}
 	}
@@ -86,5 +92,5 @@ func FuzzTable(f *testing.F) {
 	for _, text := range []string{"t\n\na;b;c\n1;\"2\n\";Jo\xe3o\n", "sep=,\na,b\n1,2\nb,a\n3,4", "a\tb\n\\N\t\\", "\xff\xfea\x00"} {
 		f.Add(text)
 	}
-	f.Fuzz(func(t *testing.T, text string) { _, _ = readTable(t, text) })
+	f.Fuzz(func(t *testing.T, text string) { _, _ = readTable(t, text, "utf-8") })
 }

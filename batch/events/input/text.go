@@ -3,37 +3,31 @@ package input
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"errors"
 	"io"
 
+	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 )
 
-var (
-	byteOrderMark = []byte{0xef, 0xbb, 0xbf}
-	utf16Little   = []byte{0xff, 0xfe}
-	utf16Big      = []byte{0xfe, 0xff}
-)
+var byteOrderMark = []byte{0xef, 0xbb, 0xbf}
 
-// asText turns UTF-16 into UTF-8, and the line ends of old Macs into those of everybody else.
-func asText(r *bufio.Reader) (*bufio.Reader, error) {
-	head, err := r.Peek(4)
+// asText turns the file's encoding into UTF-8, and the line ends of old Macs into those of everybody else. A byte order
+// mark overrides the encoding that a person has named.
+func (s *Source) asText(r *bufio.Reader) (*bufio.Reader, error) {
+	head, err := r.Peek(len(byteOrderMark))
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, err
 	}
-	order, wide := unicode.LittleEndian, bytes.HasPrefix(head, utf16Little) || bytes.HasPrefix(head, utf16Big)
-	if !wide && len(head) == 4 { // without a mark, as SQL Server exports it: every other byte of the first letters is 0
-		switch [4]bool{head[0] != 0, head[1] != 0, head[2] != 0, head[3] != 0} {
-		case [4]bool{true, false, true, false}:
-			wide = true
-		case [4]bool{false, true, false, true}:
-			order, wide = unicode.BigEndian, true
-		}
+	if bytes.Equal(head, byteOrderMark) {
+		s.next.Offset = int64(len(byteOrderMark))
 	}
-	if wide {
-		r = bufio.NewReaderSize(transform.NewReader(r, unicode.UTF16(order, unicode.UseBOM).NewDecoder()), readSize)
-	}
+	s.encoding.isOverridden = s.next.Offset > 0 || bytes.HasPrefix(head, []byte("\xff\xfe")) ||
+		bytes.HasPrefix(head, []byte("\xfe\xff"))
+	decoder := cmp.Or(s.encoding.named, encoding.Nop).NewDecoder()
+	r = bufio.NewReaderSize(transform.NewReader(r, unicode.BOMOverride(decoder)), readSize)
 	head, err = peek(r, func(head []byte) bool { return bytes.IndexByte(head, '\n') >= 0 })
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, err

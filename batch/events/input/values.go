@@ -72,7 +72,7 @@ func (v *Values) Read() (Line, error) {
 		if err != nil {
 			return l, err
 		}
-		return v.Source.recode(l)
+		return l, v.Source.checkLine(l)
 	}
 }
 

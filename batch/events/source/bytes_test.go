@@ -2,12 +2,14 @@ package source_test
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"reprise.dev/reprise/batch/events/importer"
+	"reprise.dev/reprise/batch/events/input"
 )
 
 func header(name, value string) kgo.RecordHeader {
@@ -55,11 +57,15 @@ func TestP18_Kafka_Bytes(t *testing.T) {
 		`{"topic":"t","partition":0,"offset":20,"tstype":"create","ts":1791981005120,"headers":["h","a` + "\xe9" +
 			`"],"key":"z","payload":"\u0000\u0000\u0000\u0000` + "\xc8" + `{\"n\":1}"}`,
 	)}}
-	for _, encoding := range []string{"", "windows-1252"} {
-		o.Encoding = encoding
-		if r, err := importer.Import(t.Context(), s.pool, o); err != nil || r.Imported+r.Repeated != 1 {
-			t.Errorf("a file of kcat, with encoding %q: %+v, %v", encoding, r, err)
-		}
+	if r, err := importer.Import(t.Context(), s.pool, o); !errors.Is(err, input.ErrEncoding) || r.Imported > 0 {
+		t.Errorf("a file of kcat, without an encoding: %+v, %v", r, err)
+	}
+	o.Encoding = "utf-8"
+	if r, err := importer.Import(t.Context(), s.pool, o); err != nil || r.Imported != 1 {
+		t.Errorf("a file of kcat: %+v, %v", r, err)
+	}
+	if got := s.text(`select metadados_origem::text from evento_arquivado where id = 't-0-20'`); got != `{"h": "\\x61e9"}` {
+		t.Errorf("its binary header: %s", got)
 	}
 }
 

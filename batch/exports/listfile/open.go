@@ -38,7 +38,7 @@ type File struct {
 
 // Open takes "-" for standard input. The caller closes the file.
 func Open(ctx context.Context, name string, o Options) (*File, error) {
-	source, err := input.Open(ctx, name, o.Stdin)
+	source, err := input.Open(ctx, name, o.Stdin, o.Encoding)
 	if err != nil {
 		return nil, o.explainForeign(name, err)
 	}
@@ -53,9 +53,6 @@ func Open(ctx context.Context, name string, o Options) (*File, error) {
 func (f *File) findShape(o Options) error {
 	f.IsProviderList = true
 	f.Once()
-	if err := f.SetEncoding(o.Encoding); err != nil {
-		return err
-	}
 	head, err := f.Head()
 	if err != nil {
 		return err

@@ -44,7 +44,7 @@ type Options struct {
 	IsDoubted func(Report) bool
 
 	Dates    value.Dates // the order of day and month; "": as each file shows it
-	Encoding string      // code page of lines that are not UTF-8; "" recognises tables in Windows-1252
+	Encoding string      // of files without a byte order mark; "" is UTF-8
 
 	// Handlers define the kinds of effect and the event types that lead to them.
 	Handlers record.Handlers

@@ -90,7 +90,9 @@ func TestP1_Seed_Files(t *testing.T) {
 		o                    seed.Options
 		ends, says, recorded string
 	}{
-		{files: "Sent mail\n\nEvent ID;KIND;Part;Observa\xe7\xe3o\n@;mail;buyer;x", ends: done, says: "not used: Observação", recorded: right},
+		{files: header + "@,mail,buyer\n@0,mail,Jo\xe3o", ends: refused, says: "line 3 is not UTF-8"},
+		{files: object + "\n" + `{"key":"Jo` + "\xe3" + `o"}`, o: skipping, ends: refused, says: "--encoding windows-1252"},
+		{files: "Sent mail\n\nEvent ID;KIND;Part;Observa\xe7\xe3o\n@;mail;buyer;x", o: seed.Options{Encoding: "windows-1252"}, ends: done, says: "not used: Observação", recorded: right},
 		{files: `{"eventId":"@","Kind":"mail","Part":"buyer"}`, ends: done, recorded: right},
 		{files: "message_id,key\n<a@b>," + right, ends: done, recorded: right},
 		{files: "event_id,kind\n@,mail", ends: partial, says: "@:mail near-miss " + right},
@@ -118,7 +120,7 @@ func TestP1_Seed_Files(t *testing.T) {
 		{files: "@,mail,buyer", ends: refused, says: "--columns event_id,kind,part"},
 		{files: "@,mail,buyer", o: seed.Options{Columns: []string{"event_id", "kind", "part"}}, ends: done, recorded: right},
 		{files: twilio, mapping: `program = 'select(.status == "sent")'`, ends: refused, says: `events = "messages"`},
-		{files: "\xfd7zXZ\x00", ends: refused, says: "| reprise ledger seed -"},
+		{files: "\xfd7zXZ\x00", ends: refused, says: "Reprise reads JSON"},
 
 		{files: failed, ends: refused, says: "a failed delivery"},
 		{files: failed, o: seed.Options{SkipRejected: true}, ends: partial, says: `"delivered", which counts`, recorded: right},

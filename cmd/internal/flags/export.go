@@ -68,8 +68,13 @@ func (e Export) ApplyTo(o *seed.Options, a *app.App) (err error) {
 func DefineText(c *cobra.Command, dates *value.Dates, encoding *string) {
 	c.Flags().StringVar((*string)(dates), "dates", "",
 		"`form` of dates like 03/10/2026: day-first or month-first (default: as the file shows it, else reject them)")
+	DefineEncoding(c, encoding)
+}
+
+// DefineEncoding adds the flag that every message about a file's encoding names.
+func DefineEncoding(c *cobra.Command, encoding *string) {
 	c.Flags().StringVar(encoding, "encoding", "",
-		"code `page` of lines that are not UTF-8, or utf-8 to reject them (default: windows-1252, if a table looks like it)")
+		"`name` of the encoding, such as windows-1252; utf-8 rejects only bad lines (default: UTF-8, and a bad line stops the file)")
 }
 
 // unknownWindow returns the window of two flags; nil without them.
