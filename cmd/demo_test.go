@@ -77,13 +77,13 @@ func TestDemo_NamesThePackage(t *testing.T) {
 
 func TestMan_EveryCommand(t *testing.T) {
 	t.Parallel()
-	for language, flag := range map[string]string{"en": `\-\-table table`, "pt": `\-\-table tabela`} {
+	for language, flag := range map[string]string{"en": `--table\fP="table"`, "pt": `--table\fP="tabela"`} {
 		s, folder := &site{t: t, config: os.DevNull, env: []string{"LANG=" + language}}, t.TempDir()
 		s.want(exitDone, "__man", folder)
 		for _, path := range runnable(newRoot()) {
 			page, err := os.ReadFile(filepath.Join(folder, strings.ReplaceAll(path, " ", "-")+".1"))
 			s.must(err)
-			if wantPhrases(t, string(page), `\-\-config`); path == "reprise init" {
+			if wantPhrases(t, string(page), `--config`, ".char - \\-\n", `"1" "" "Reprise"`); path == "reprise init" {
 				wantPhrases(t, string(page), flag)
 			}
 		}

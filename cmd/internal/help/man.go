@@ -2,72 +2,70 @@ package help
 
 import (
 	"cmp"
-	"fmt"
+	"regexp"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/cobra/doc"
+	"github.com/spf13/pflag"
 
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// Man returns the help of a command as a page of section 1, with its name.
-func Man(p *text.Printer, c *cobra.Command) (name, page string) {
-	var b strings.Builder
-	section := func(title bilingual.Text) { fmt.Fprintf(&b, ".SH \"%s\"\n", p.S(title)) }
-	list := func(title bilingual.Text, rows [][2]string) {
-		if len(rows) > 0 {
-			section(title)
-		}
-		for _, r := range rows {
-			b.WriteString(tagged(r[0], r[1]))
-		}
+// PrepareMan rewrites the texts of a command, and of those below it, as the Markdown that [Man] needs. They are of no
+// use for the help afterwards.
+func PrepareMan(p *text.Printer, c *cobra.Command) {
+	var description strings.Builder
+	for line := range strings.Lines(fill(cmp.Or(c.Long, c.Short), c.Annotations)) {
+		description.WriteString(escapeMarkdown(strings.TrimSpace(line)) + "\n\n")
 	}
-	name = manName(c)
-	fmt.Fprintf(&b, ".\\\" -*- coding: UTF-8 -*-\n.TH %s 1 \"\" Reprise\n.nh\n.ad l\n", strings.ToUpper(name))
-	section(bilingual.Text{"NAME", "NOME"})
-	fmt.Fprintf(&b, "%s \\- %s\n", name, roff(c.Short))
-	section(bilingual.Text{"SYNOPSIS", "SINOPSE"})
-	usage := Usage(c)
-	if !c.Runnable() {
-		usage += p.S(bilingual.Text{" COMMAND", " COMANDO"})
-	}
-	fmt.Fprintf(&b, "\\fB%s\\fR%s\n", roff(usage), p.S(bilingual.Text{" [flags]", " [opções]"}))
-	section(bilingual.Text{"DESCRIPTION", "DESCRIÇÃO"})
-	for line := range strings.SplitSeq(fill(cmp.Or(c.Long, c.Short), c.Annotations), "\n") {
-		if tag := item.FindString(line); tag != "" {
-			b.WriteString(tagged(tag, line[len(tag):]))
-		} else if line != "" {
-			fmt.Fprintf(&b, ".PP\n%s\n", roff(line))
-		}
-	}
-	var commands [][2]string
+	c.Long = description.String()
+	c.Short = escapeMarkdown(c.Short)
+	c.DisableAutoGenTag = true
+	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+		value, said := describeFlag(p, f)
+		f.Usage = "\n> " + escapeMarkdown(said)            // A quotation is indented under its flag.
+		f.DefValue = escapeMarkdown(cmp.Or(value, "true")) // Cobra prints this where the value's name belongs.
+	})
 	for _, sub := range c.Commands() {
-		if sub.IsAvailableCommand() {
-			commands = append(commands, [2]string{manName(sub) + "(1)", sub.Short})
-		}
+		PrepareMan(p, sub)
 	}
-	list(bilingual.Text{"COMMANDS", "COMANDOS"}, commands)
-	list(bilingual.Text{"OPTIONS", "OPÇÕES"}, append(flags(p, c.LocalFlags()), flags(p, c.InheritedFlags())...))
-	if c.Example != "" {
-		section(bilingual.Text{"EXAMPLES", "EXEMPLOS"})
-		fmt.Fprintf(&b, ".nf\n%s\n.fi\n", roff(c.Example))
-	}
-	section(bilingual.Text{"SEE ALSO", "VEJA TAMBÉM"})
-	if c.HasParent() {
-		fmt.Fprintf(&b, ".BR %s (1),\n", manName(c.Parent()))
-	}
-	b.WriteString("/usr/share/doc/reprise/README.md\n")
-	return name, b.String()
 }
 
-func manName(c *cobra.Command) string { return strings.ReplaceAll(c.CommandPath(), " ", "-") }
+var markdownSign = regexp.MustCompile("[\\\\`*_{}\\[\\]()#+.!:|&<>~-]")
 
-func tagged(tag, said string) string {
-	return fmt.Sprintf(".TP\n\\fB%s\\fR\n%s\n", roff(strings.TrimSpace(tag)), roff(said))
+func escapeMarkdown(plain string) string { return markdownSign.ReplaceAllString(plain, `\$0`) }
+
+// cobraWords pairs what Cobra writes, always in English, with what the page says instead.
+var cobraWords = map[string]bilingual.Text{
+	".SH NAME\n":        {".SH NAME\n", ".SH NOME\n"},
+	".SH SYNOPSIS\n":    {".SH SYNOPSIS\n", ".SH SINOPSE\n"},
+	".SH DESCRIPTION\n": {".SH DESCRIPTION\n", ".SH DESCRIÇÃO\n"},
+	".SH OPTIONS\n":     {".SH OPTIONS\n", ".SH OPÇÕES\n"},
+	".SH EXAMPLE\n":     {".SH EXAMPLES\n", ".SH EXEMPLOS\n"},
+	".SH SEE ALSO\n":    {".SH SEE ALSO\n", ".SH VEJA TAMBÉM\n"},
+	" [flags]":          {" [flags]", " [opções]"},
+	`"Jan 1970"`:        {`""`, `""`},
+
+	".SH OPTIONS INHERITED FROM PARENT COMMANDS\n": {
+		".SH OPTIONS OF EVERY COMMAND\n", ".SH OPÇÕES DE TODOS OS COMANDOS\n",
+	},
 }
 
-var escapes = strings.NewReplacer(`\`, `\e`, "-", `\-`, "'", `\(aq`, "`", `\(ga`, "~", `\(ti`, "\n.", "\n\\&.")
+// manPreamble keeps groff from printing typographic signs, so that commands can be copied from the page.
+const manPreamble = ".\\\" -*- coding: UTF-8 -*-\n.char - \\-\n.char ' \\(aq\n.char ` \\(ga\n.char ~ \\(ti\n"
 
-// roff escapes a text, so that no line is taken for a request, and commands can be copied from the page.
-func roff(s string) string { return escapes.Replace("\n" + s)[1:] }
+// Man returns the help of a command as a page of section 1, with its name. Call [PrepareMan] first.
+func Man(p *text.Printer, c *cobra.Command) (name, page string, err error) {
+	var written strings.Builder
+	// A fixed date gives the same bytes in every build.
+	err = doc.GenMan(c, &doc.GenManHeader{Source: "Reprise", Date: new(time.Unix(0, 0).UTC())}, &written)
+	// The title resets these two requests. Without them groff would hyphenate paths and flags.
+	page = strings.Replace(written.String(), "\n.SH ", "\n.nh\n.ad l\n.SH ", 1)
+	for english, own := range cobraWords {
+		page = strings.Replace(page, english, p.S(own), 1)
+	}
+	return strings.ReplaceAll(c.CommandPath(), " ", "-"), manPreamble + page, err
+}

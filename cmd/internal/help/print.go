@@ -136,7 +136,7 @@ func flags(p *text.Printer, set *pflag.FlagSet) (rows [][2]string) {
 		if f.Hidden {
 			return
 		}
-		value, said := pflag.UnquoteUsage(f)
+		value, said := describeFlag(p, f)
 		name := "      --" + f.Name
 		if f.Shorthand != "" {
 			name = "  -" + f.Shorthand + ", --" + f.Name
@@ -147,16 +147,22 @@ func flags(p *text.Printer, set *pflag.FlagSet) (rows [][2]string) {
 		case value != "":
 			name += " " + value
 		}
-		preset := f.DefValue
-		if d, err := time.ParseDuration(preset); err == nil && d != 0 {
-			preset = message.Duration(d)
-		}
-		switch preset {
-		case "", "0", "0s", "false", "[]":
-		default:
-			said += p.S(bilingual.Text{" (default: %s)", " (padrão: %s)"}, preset)
-		}
 		rows = append(rows, [2]string{name, said})
 	})
 	return rows
+}
+
+// describeFlag returns the name of a flag's value, and the flag's text with its default.
+func describeFlag(p *text.Printer, f *pflag.Flag) (value, said string) {
+	value, said = pflag.UnquoteUsage(f)
+	preset := f.DefValue
+	if d, err := time.ParseDuration(preset); err == nil && d != 0 {
+		preset = message.Duration(d)
+	}
+	switch preset {
+	case "", "0", "0s", "false", "[]":
+	default:
+		said += p.S(bilingual.Text{" (default: %s)", " (padrão: %s)"}, preset)
+	}
+	return value, said
 }
