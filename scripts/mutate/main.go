@@ -171,7 +171,7 @@ func home(file string) string {
 		return "./batch/engine"
 	}
 	if file == thread {
-		return "./batch/replay"
+		return "./batch/record"
 	}
 	if strings.HasSuffix(file, ".sql") && file != undoing {
 		return "./schema"

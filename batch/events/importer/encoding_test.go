@@ -98,12 +98,20 @@ func TestEncoding_LateBadByte(t *testing.T) {
 	}
 }
 
-// The flag holds for every line, so the report must show a line that it may have garbled.
+// The flag holds for every line, so it would garble the lines of a mixed file that are in UTF-8.
 func TestEncoding_MixedFile(t *testing.T) {
 	t.Parallel()
-	path := writeRaw(t, "day.csv", nativeHeader+namedRow(1, "João")+namedRow(2, "Zo\xe9"))
-	r := do(t, pgtest.New(t), importer.Options{Files: []string{path}, Encoding: "windows-1252", DryRun: true})
-	if notes := fmt.Sprint(r.Notes); !strings.Contains(notes, "could be UTF-8") || !strings.Contains(notes, "JoÃ£o") {
-		t.Error(notes)
+	pool := pgtest.New(t)
+	mixed := nativeHeader + namedRow(1, "João") + namedRow(2, "Zo\xe9")
+	for name, o := range map[string]importer.Options{
+		"a file": {Files: []string{writeRaw(t, "day.csv", mixed)}},
+		"a pipe": {Files: []string{"-"}, Stdin: strings.NewReader(mixed)},
+	} {
+		o.Encoding = "windows-1252"
+		_, err := importer.Import(t.Context(), pool, o)
+		if !errors.Is(err, input.ErrEncoding) || !strings.Contains(err.Error(), "line 2 is valid UTF-8") ||
+			!strings.Contains(err.Error(), "JoÃ£o") || len(archived(t, pool)) > 0 {
+			t.Errorf("%s: %v, %v", name, err, archived(t, pool))
+		}
 	}
 }

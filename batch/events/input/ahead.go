@@ -44,9 +44,6 @@ func (s *Source) Ahead() (*Source, error) {
 
 // Assumed lists what the reader concluded about the file, for a person to check.
 func (s *Source) Assumed() (list []error) {
-	if s.maybeGarbled != nil {
-		list = append(list, s.maybeGarbled)
-	}
 	if s.Table != nil && s.Table.titled > 0 {
 		list = append(list, bilingual.Errorf(
 			"the header of %s is line %d; what is above it was skipped",

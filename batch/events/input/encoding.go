@@ -3,7 +3,6 @@ package input
 import (
 	"bytes"
 	"errors"
-	"io"
 	"strings"
 	"unicode/utf8"
 
@@ -76,14 +75,6 @@ func (s *Source) CheckEncoding() error {
 	if errors.Is(err, ErrEncoding) { // The read that counts meets any other error at its line.
 		return err
 	}
-	if errors.Is(err, io.EOF) && ahead.maybeGarbled != nil && !ahead.needsCodePage {
-		return bilingual.Errorf(
-			"%w of %s: the whole file is valid UTF-8, which %s would garble. Leave out --encoding; "+
-				"if the file really is in that code page, save it as UTF-8 first",
-			"%w de %s: o arquivo inteiro é UTF-8 válido, que %s estragaria. Tire --encoding; "+
-				"se o arquivo usa mesmo essa página de código, salve-o antes como UTF-8",
-			ErrEncoding, s.Name, s.encoding.name)
-	}
 	s.isChecked = true
 	return nil
 }
@@ -124,23 +115,24 @@ func (s *Source) checkLine(l Line) error {
 			"%w de %s: a linha %d tem um byte que não existe em %s. Indique outro --encoding, ou corrija a linha",
 			ErrEncoding, s.Name, lineAt(index), s.encoding.name)
 	}
-	s.noteUTF8(l)
-	return nil
+	return s.refuseTwoReadings(l)
 }
 
-// noteUTF8 remarks on the first line that a wrong --encoding may have garbled. It cannot refuse the line, because
-// words in a code page, such as SPÓŁKA, are valid UTF-8 too.
-func (s *Source) noteUTF8(l Line) {
-	if (s.maybeGarbled != nil && s.needsCodePage) || utf8.RuneCount(l.Text) == len(l.Text) {
-		return
+// refuseTwoReadings refuses a line of a code page that is valid UTF-8 too. Nothing tells which is meant: the file may
+// be mixed, but words in a code page, such as SPÓŁKA, can also be UTF-8 by chance.
+func (s *Source) refuseTwoReadings(l Line) error {
+	if utf8.RuneCount(l.Text) == len(l.Text) {
+		return nil
 	}
-	if stored, err := s.encoding.named.NewEncoder().Bytes(l.Text); err != nil || !utf8.Valid(stored) {
-		s.needsCodePage = true
-	} else if s.maybeGarbled == nil {
-		from := max(0, bytes.IndexFunc(l.Text, func(r rune) bool { return r >= utf8.RuneSelf })-20)
-		s.maybeGarbled = bilingual.Errorf(
-			"line %d of %s could be UTF-8, and was read as %s (--encoding): check %q",
-			"a linha %d de %s poderia ser UTF-8, e foi lida como %s (--encoding): confira %q",
-			l.Number, s.Name, s.encoding.name, value.Excerpt(l.Text[from:]))
+	stored, err := s.encoding.named.NewEncoder().Bytes(l.Text)
+	if isUTF8Too := err == nil && utf8.Valid(stored); !isUTF8Too {
+		return nil
 	}
+	from := max(0, bytes.IndexFunc(l.Text, func(r rune) bool { return r >= utf8.RuneSelf })-20)
+	return bilingual.Errorf(
+		"%w of %s: line %d is valid UTF-8, and %s would make %q of it. If that is garbled, leave out --encoding, and "+
+			"correct the lines that are then refused. If it is right, convert the file first: iconv -f %[4]s -t utf-8",
+		"%w de %s: a linha %d é UTF-8 válido, e %s faria dela %q. Se isso está estragado, tire --encoding, e corrija "+
+			"as linhas que forem recusadas. Se está certo, converta o arquivo antes: iconv -f %[4]s -t utf-8",
+		ErrEncoding, s.Name, l.Number, s.encoding.name, value.Excerpt(l.Text[from:]))
 }

@@ -58,10 +58,6 @@ type Source struct {
 	encoding textEncoding
 	// isChecked says that [Source.CheckEncoding] has read the whole file.
 	isChecked bool
-	// maybeGarbled is the remark on a line that may be UTF-8 in spite of the named code page.
-	maybeGarbled error
-	// needsCodePage says that some line cannot be UTF-8.
-	needsCodePage bool
 
 	regular  bool // a file that can be opened once more
 	unhashed bool
