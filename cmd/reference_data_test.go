@@ -73,7 +73,7 @@ func TestGenerated_JSON(t *testing.T) {
 		field   = regexp.MustCompile(`(?m)^json (.*): \$(\S*) ?(\w*)$`)
 		step    = regexp.MustCompile(`\[\]|[^.\[]+`)
 		variant = regexp.MustCompile(` --(dry-run|export json|mismatched|chain|confirm|once|provider|counts|night)`)
-		rename  = strings.NewReplacer("notificar-vendedor", "KIND", ".charge", ".KIND", "pedido.pago", "TYPE", "told-otherwise", "mismatched")
+		rename  = strings.NewReplacer("notificar-vendedor", "KIND", ".charge", ".KIND", "pedido.pago", "TYPE")
 	)
 	for _, list := range lists {
 		for _, m := range field.FindAllStringSubmatch(rename.Replace(list), -1) {

@@ -76,7 +76,7 @@ func TestTables_NoWrongHalf(t *testing.T) {
 		{"waits for line 3", try{file: mixed, o: importer.Options{Encoding: "utf-8", Dates: value.DayFirst}}, &try{}},
 		{"--encoding windows-1252", try{file: json}, &try{file: json, o: windows}},
 		{"name utf-8, or a code page", try{o: importer.Options{Encoding: "ansi"}}, &try{file: page, o: windows}},
-		{"the whole file is valid UTF-8", try{o: windows}, &try{}},
+		{"is valid UTF-8, and windows-1252 would make", try{o: windows}, &try{}},
 		{"use --dates month-first", try{file: us, mapping: dayFirst}, &try{file: us, o: importer.Options{Dates: value.MonthFirst}}},
 		{"contradicts day_first", try{us, dayFirst, importer.Options{Dates: value.MonthFirst}}, &try{file: us}},
 		{"contradicts zone", try{o: importer.Options{Zone: time.FixedZone("west", -3600)}}, &try{}},
