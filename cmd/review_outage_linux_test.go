@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"charm.land/cvt"
 	"github.com/charmbracelet/x/ansi"
 	"github.com/creack/pty"
 )
@@ -17,6 +18,7 @@ type reviewer struct {
 	shown      output
 	seenUpTo   int
 	keystrokes int
+	screens    strings.Builder // all that were looked at
 }
 
 func (s *site) openDashboard() *reviewer {
@@ -29,7 +31,7 @@ func (s *site) openDashboard() *reviewer {
 	go func() { _, _ = io.Copy(&r.shown, terminal) }() // It ends with an error when the program does.
 	s.t.Cleanup(func() {
 		if s.t.Failed() {
-			s.t.Logf("drawn since the last key:\n%s", r.drawn())
+			s.t.Logf("the screen:\n%s", r.drawn())
 		}
 		_ = process.Process.Kill()
 		_ = process.Wait()
@@ -39,13 +41,24 @@ func (s *site) openDashboard() *reviewer {
 	return r
 }
 
-func (r *reviewer) drawn() string { return ansi.Strip(r.shown.String()[r.seenUpTo:]) }
+// drawn returns the screen. That takes an emulator, because the dashboard writes only the cells that have changed.
+func (r *reviewer) drawn() string {
+	emulator := cvt.NewEmulator(80, 24)
+	defer emulator.Close()
+	go func() { _, _ = io.Copy(io.Discard, emulator) }() // The emulator blocks until its answers to queries are read.
+	_, _ = emulator.WriteString(r.shown.String())
+	screen := emulator.String()
+	r.screens.WriteString(screen)
+	return screen
+}
 
-// sees waits until some texts have been drawn since the last key.
+// sees waits until the screen has changed since the last key, and shows some texts.
 func (r *reviewer) sees(texts ...string) {
 	r.t.Helper()
 	for _, wanted := range texts {
-		r.waitUntil("the screen shows "+wanted, func() bool { return strings.Contains(r.drawn(), wanted) })
+		r.waitUntil("the screen shows "+wanted, func() bool {
+			return len(r.shown.String()) > r.seenUpTo && strings.Contains(r.drawn(), wanted)
+		})
 	}
 }
 
@@ -108,7 +121,8 @@ func TestP11_Dashboard_EmptiesTheQueueOfAnOutage(t *testing.T) {
 	r.sees("150 of 150")
 	r.presses("v")
 	r.sees("ACCOUNT", "1/300")
-	if all := ansi.Strip(r.shown.String()); strings.Contains(all, "already correct") || strings.Contains(all, "999,999") {
+	all := ansi.Strip(r.shown.String()) + r.screens.String()
+	if strings.Contains(all, "already correct") || strings.Contains(all, "999,999") {
 		t.Error("the dashboard has described the repair as a replay of events")
 	}
 }

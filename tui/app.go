@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
@@ -117,9 +117,13 @@ func (a *app) setLanguage(ctx context.Context, l message.Language, th *theme.The
 	}
 }
 
-// Init starts the clock.
+// Init starts the clock. It does not wait for the terminal's background, because some terminals never answer.
 func (a *app) Init() tea.Cmd {
-	return a.guard(tea.Batch(a.env.After(time.Second, tickMsg{}), a.poll()))
+	var askBackground tea.Cmd
+	if a.env.Theme.AwaitsBackground {
+		askBackground = tea.RequestBackgroundColor
+	}
+	return a.guard(tea.Batch(askBackground, a.env.After(time.Second, tickMsg{}), a.poll()))
 }
 
 // screen returns the current screen. Screens are created on first use.
@@ -185,12 +189,17 @@ func (a *app) update(msg tea.Msg) tea.Cmd {
 	case tea.WindowSizeMsg:
 		a.w, a.h = msg.Width, msg.Height
 		return nil
-	case tea.KeyMsg:
-		return a.keys(msg)
+	case tea.KeyPressMsg:
+		return a.key(msg)
+	case tea.PasteMsg:
+		return a.paste(msg)
+	case tea.BackgroundColorMsg:
+		a.env.Theme.SetBackground(msg.IsDark())
+		return nil
 	case tea.MouseMsg:
 		return a.mouse(msg)
 	case tea.ResumeMsg:
-		return tea.Batch(tea.ClearScreen, tea.WindowSize())
+		return tea.Batch(tea.ClearScreen, tea.RequestWindowSize)
 	case screen.Go:
 		return a.follow(msg)
 	case screen.Show:
@@ -280,26 +289,10 @@ func (a *app) done(msg form.Done) tea.Cmd {
 	return screen.Send(msg.Then)
 }
 
-// keys splits key presses that arrived in one read, so that each is handled on its own.
-func (a *app) keys(msg tea.KeyMsg) tea.Cmd {
-	if msg.Type != tea.KeyRunes || len(msg.Runes) < 2 || msg.Paste {
-		return a.key(msg)
-	}
-	var cmds []tea.Cmd
-	for _, r := range msg.Runes {
-		one := tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune{r}, Alt: msg.Alt}
-		if r == ' ' {
-			one.Type = tea.KeySpace
-		}
-		cmds = append(cmds, a.key(one))
-	}
-	return tea.Batch(cmds...)
-}
-
-func (a *app) key(msg tea.KeyMsg) tea.Cmd {
+func (a *app) key(msg tea.KeyPressMsg) tea.Cmd {
 	k := a.env.Keys
 	switch {
-	case msg.Type == tea.KeyCtrlC:
+	case msg.String() == "ctrl+c":
 		a.quitted = true
 		return nil
 	case key.Matches(msg, k.Suspend):
@@ -341,7 +334,7 @@ func (a *app) key(msg tea.KeyMsg) tea.Cmd {
 		a.hurry()
 		return tea.ClearScreen
 	case key.Matches(msg, k.Screen):
-		a.show(screen.ID(msg.Runes[0]-'0'), "")
+		a.show(screen.ID(msg.String()[0]-'0'), "")
 		return a.newest()
 	case key.Matches(msg, k.Back):
 		a.back()
@@ -353,7 +346,22 @@ func (a *app) key(msg tea.KeyMsg) tea.Cmd {
 	return a.screen().Update(msg)
 }
 
-func (a *app) modalKey(msg tea.KeyMsg) tea.Cmd {
+// paste gives text to the input that has the focus. Without one the text is ignored, because it must never act as keys.
+func (a *app) paste(msg tea.PasteMsg) tea.Cmd {
+	switch {
+	case a.tooSmall():
+	case a.prompt != nil:
+		return a.editPrompt(msg)
+	case a.dialog.awaiting > 0:
+		a.dropped(1)
+	case len(a.modals) > 0:
+		_, cmd := a.modals[len(a.modals)-1].Update(msg)
+		return cmd
+	}
+	return nil
+}
+
+func (a *app) modalKey(msg tea.KeyPressMsg) tea.Cmd {
 	last := len(a.modals) - 1
 	if f, ok := a.modals[last].(*form.Form); ok && f.Decides(msg) && a.unseen() {
 		a.dropped(1)

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
@@ -205,14 +205,6 @@ func TestCommandLine(t *testing.T) {
 	}
 }
 
-func TestKeys_SplitFromOneRead(t *testing.T) {
-	r := newRig(t, rigOptions{})
-	r.send(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune("4jjj")})
-	r.advance(time.Second)
-	r.send(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune("jjj c")})
-	r.sees("Confirm that 1 effect arrived?")
-}
-
 func TestBack_LeadsBack(t *testing.T) {
 	r := newRig(t, rigOptions{})
 	r.press("down", "enter")
@@ -365,7 +357,7 @@ func TestTheme_EveryMode(t *testing.T) {
 			if mode != theme.Plain {
 				continue
 			}
-			if view := r.app.View(); strings.Contains(view, "\x1b") {
+			if view := r.app.View().Content; strings.Contains(view, "\x1b") {
 				t.Fatalf("%s: a terminal without attributes gets some", s.name)
 			}
 		}

@@ -7,7 +7,7 @@ import (
 	"runtime/debug"
 	"time"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 )
 
 // CrashError reports a crash of the dashboard and the file with its details. The terminal is restored; replays are not

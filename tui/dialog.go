@@ -3,8 +3,8 @@ package tui
 import (
 	"time"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/modal"
@@ -67,7 +67,7 @@ func (a *app) awaitedCame(m awaited) tea.Cmd {
 }
 
 // keyBeforeDialog drops a key that was meant for a dialog that is not open yet; esc cancels the dialog.
-func (a *app) keyBeforeDialog(msg tea.KeyMsg) tea.Cmd {
+func (a *app) keyBeforeDialog(msg tea.KeyPressMsg) tea.Cmd {
 	if key.Matches(msg, a.env.Keys.Back) {
 		a.dialog.awaiting = 0
 		a.dialog.turn++

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	tea "charm.land/bubbletea/v2"
+
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/tuitest"
@@ -62,7 +64,7 @@ func TestDialog_BurstOfSeveralReads(t *testing.T) {
 	}
 	defer terminal.Close()
 	defer keyboard.Close()
-	input := &watched{File: terminal, announce: func(keysArrived) { r.send(keysArrived(r.now)) }}
+	input := &watched{File: terminal, send: func(tea.Msg) { r.send(keysArrived(r.now)) }}
 	typeAndReadSlowly := func(keys string) {
 		if _, err := keyboard.WriteString(keys); err != nil {
 			t.Fatal(err)
@@ -171,6 +173,7 @@ func TestDialog_ThatIsRead(t *testing.T) {
 // the end.
 func TestDialog_BurstsOnATerminal(t *testing.T) {
 	t.Parallel()
+	const esc = "\x1b[27u" // A bare ESC would merge with a key that follows within 50 ms, and leave the dialog open.
 	c := start(t, "decisions")
 	c.waitFor("aplicar-2026-10-14-v2")
 	c.types("4")
@@ -183,7 +186,7 @@ func TestDialog_BurstsOnATerminal(t *testing.T) {
 	c.forget()
 	c.typesAlone("d1 2 3 in one paste\r\rdrc\r\r")
 	c.waitFor("dropped")
-	c.typesAlone("\x1b")
+	c.typesAlone(esc)
 	rng := rand.New(rand.NewPCG(18, 4))
 	for range rounds(20) {
 		burst := ""
@@ -192,8 +195,8 @@ func TestDialog_BurstsOnATerminal(t *testing.T) {
 		}
 		c.typesAlone(burst)
 		time.Sleep(10 * seen) // A decision that the burst had started would now get through the slow data.
-		c.typesAlone("\x1b")
-		c.typesAlone("\x1b")
+		c.typesAlone(esc)
+		c.typesAlone(esc)
 		c.typesAlone("4")
 	}
 	c.types("\x03")

@@ -5,7 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/charmbracelet/bubbles/key"
+	tea "charm.land/bubbletea/v2"
+
+	"charm.land/bubbles/v2/key"
 	"github.com/charmbracelet/x/ansi"
 
 	"reprise.dev/reprise/batch/status"
@@ -29,8 +31,18 @@ var ascii = strings.NewReplacer(
 
 func (a *app) tooSmall() bool { return a.w < minWidth || a.h < minHeight }
 
-// View returns the frame. It is drawn again only after a change.
-func (a *app) View() (frame string) {
+// View returns the frame and the modes of the terminal.
+func (a *app) View() tea.View {
+	view := tea.NewView(a.render())
+	view.AltScreen = true
+	if a.opts.Mouse && !a.env.Theme.ASCII {
+		view.MouseMode = tea.MouseModeCellMotion
+	}
+	return view
+}
+
+// render returns the frame. It is drawn again only after a change.
+func (a *app) render() (frame string) {
 	defer func() {
 		if r := recover(); r != nil {
 			a.crash = crashed(a.opts.CrashDir, a.opts.Version, r)

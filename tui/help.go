@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
@@ -104,19 +104,22 @@ func (a *app) entriesOfCommands() (entries []helpEntry) {
 
 // Update searches, scrolls or closes. Leaving ends a search first.
 func (h *help) Update(msg tea.Msg) (done bool, cmd tea.Cmd) {
-	pressed, ok := msg.(tea.KeyMsg)
+	if _, isPaste := msg.(tea.PasteMsg); isPaste && h.isTyping {
+		h.search.Update(msg)
+	}
+	pressed, ok := msg.(tea.KeyPressMsg)
 	if !ok {
 		return false, nil
 	}
 	k := h.env.Keys
-	scrolls := []tea.KeyType{tea.KeyUp, tea.KeyDown, tea.KeyPgUp, tea.KeyPgDown}
+	scrolls := []string{"up", "down", "pgup", "pgdown"}
 	switch {
 	case key.Matches(pressed, k.Dismiss) && h.isSearching():
 		h.isTyping = false
 		h.search.Set("")
 	case h.isTyping && key.Matches(pressed, k.Submit):
 		h.isTyping = false
-	case h.isTyping && !slices.Contains(scrolls, pressed.Type):
+	case h.isTyping && !slices.Contains(scrolls, pressed.String()):
 		h.search.Update(pressed)
 	case key.Matches(pressed, k.Filter):
 		h.isTyping = true

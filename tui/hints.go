@@ -1,7 +1,7 @@
 package tui
 
 import (
-	"github.com/charmbracelet/bubbles/key"
+	"charm.land/bubbles/v2/key"
 
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/screen"

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/tui/tuitest"
 )
@@ -151,12 +151,12 @@ func TestHostile_Paste(t *testing.T) {
 	r := newRig(t, rigOptions{})
 	for _, s := range hostile {
 		r.press("/")
-		r.send(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(s), Paste: true})
+		r.send(tea.PasteMsg{Content: s})
 		r.frame()
 		r.press("left", "left", "home")
 		r.frame()
 		r.press("esc", "n", "tab")
-		r.send(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(s), Paste: true})
+		r.send(tea.PasteMsg{Content: s})
 		r.frame()
 		r.press("esc")
 	}

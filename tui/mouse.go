@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
 
 	"reprise.dev/reprise/tui/screen"
@@ -18,28 +18,30 @@ const (
 	tabsLine  = 1
 )
 
-func (a *app) mouse(msg tea.MouseMsg) tea.Cmd {
+func (a *app) mouse(event tea.MouseMsg) tea.Cmd {
+	_, isClick := event.(tea.MouseClickMsg)
+	msg := event.Mouse()
 	switch {
-	case msg.Button == tea.MouseButtonWheelUp:
+	case msg.Button == tea.MouseWheelUp:
 		return a.repeat(tea.KeyUp)
-	case msg.Button == tea.MouseButtonWheelDown:
+	case msg.Button == tea.MouseWheelDown:
 		return a.repeat(tea.KeyDown)
-	case msg.Button != tea.MouseButtonLeft || msg.Action != tea.MouseActionPress || a.tooSmall() || a.prompt != nil ||
+	case msg.Button != tea.MouseLeft || !isClick || a.tooSmall() || a.prompt != nil ||
 		len(a.modals) > 0 || a.dialog.awaiting > 0:
 		return nil
 	case msg.Y == tabsLine && a.current.HasKey():
 		if tab := a.tabAt(msg.X); tab != 0 {
-			return a.key(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune{tab}})
+			return a.key(tea.KeyPressMsg{Code: tab, Text: string(tab)})
 		}
 		return nil
 	}
 	return a.point(msg.X, msg.Y)
 }
 
-func (a *app) repeat(key tea.KeyType) tea.Cmd {
+func (a *app) repeat(key rune) tea.Cmd {
 	var cmds []tea.Cmd
 	for range wheelRows {
-		cmds = append(cmds, a.key(tea.KeyMsg{Type: key}))
+		cmds = append(cmds, a.key(tea.KeyPressMsg{Code: key}))
 	}
 	return tea.Batch(cmds...)
 }
@@ -64,7 +66,7 @@ func (a *app) tabAt(x int) rune {
 // point selects a row, or opens it if it is selected.
 func (a *app) point(x, y int) tea.Cmd {
 	if a.cursorAt(y, x) {
-		return a.key(tea.KeyMsg{Type: tea.KeyEnter})
+		return a.key(tea.KeyPressMsg{Code: tea.KeyEnter})
 	}
 	key := tea.KeyUp
 	for row := range y {
@@ -75,9 +77,9 @@ func (a *app) point(x, y int) tea.Cmd {
 	var cmds []tea.Cmd
 	for range a.h {
 		before := a.frame
-		cmds = append(cmds, a.key(tea.KeyMsg{Type: key}))
+		cmds = append(cmds, a.key(tea.KeyPressMsg{Code: key}))
 		a.dirty = true
-		if a.View(); a.cursorAt(y, x) || a.frame == before {
+		if a.render(); a.cursorAt(y, x) || a.frame == before {
 			break
 		}
 	}

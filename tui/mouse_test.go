@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/tui/screen"
 )
@@ -14,14 +14,14 @@ func TestMouse(t *testing.T) {
 	r := newRig(t, rigOptions{})
 	r.open(screen.Replays, "")
 	click := func(x, y int) {
-		r.send(tea.MouseMsg{X: x, Y: y, Button: tea.MouseButtonLeft, Action: tea.MouseActionPress})
-		r.send(tea.MouseMsg{X: x, Y: y, Button: tea.MouseButtonLeft, Action: tea.MouseActionRelease})
+		r.send(tea.MouseClickMsg{X: x, Y: y, Button: tea.MouseLeft})
+		r.send(tea.MouseReleaseMsg{X: x, Y: y, Button: tea.MouseLeft})
 		r.advance(time.Second)
 	}
 	r.sees("▌ ○ queued")
 	click(20, 6)
 	r.sees("▌ ✓ done       simular-2026-10-14")
-	r.send(tea.MouseMsg{Button: tea.MouseButtonWheelUp})
+	r.send(tea.MouseWheelMsg{Button: tea.MouseWheelUp})
 	r.sees("▌ ○ queued")
 	click(20, 6)
 	click(20, 6)

@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
@@ -53,16 +53,16 @@ func (a *app) openFilter() tea.Cmd {
 	return nil
 }
 
-func (a *app) promptKey(msg tea.KeyMsg) tea.Cmd {
+func (a *app) promptKey(msg tea.KeyPressMsg) tea.Cmd {
 	p := a.prompt
-	switch msg.Type {
-	case tea.KeyEsc:
+	switch msg.String() {
+	case "esc":
 		a.prompt = nil
 		if !p.command && p.text == nil {
 			return a.setFilter(p.before)
 		}
 		return nil
-	case tea.KeyEnter:
+	case "enter":
 		a.prompt = nil
 		switch {
 		case p.command:
@@ -71,21 +71,29 @@ func (a *app) promptKey(msg tea.KeyMsg) tea.Cmd {
 			return a.search(p.text, p.line.Value())
 		}
 		return a.setFilter(p.line.Value())
-	case tea.KeyTab:
+	case "tab":
 		if p.command {
 			p.complete(a.completions)
 		}
 		return nil
-	case tea.KeyUp, tea.KeyDown:
+	case "up", "down":
 		if p.command {
-			p.recall(a.typed, msg.Type == tea.KeyUp)
+			p.recall(a.typed, msg.String() == "up")
 		}
 		return nil
-	}
-	if !p.line.Update(msg) {
-		if msg.Type == tea.KeyBackspace && p.line.Value() == "" {
+	case "backspace":
+		if p.line.Value() == "" {
 			a.prompt = nil
+			return nil
 		}
+	}
+	return a.editPrompt(msg)
+}
+
+// editPrompt gives a key or a pasted text to the prompt's line.
+func (a *app) editPrompt(msg tea.Msg) tea.Cmd {
+	p := a.prompt
+	if !p.line.Update(msg) {
 		return nil
 	}
 	p.tab = 0

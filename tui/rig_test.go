@@ -10,7 +10,7 @@ import (
 	"time"
 	"unicode"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
 
 	"reprise.dev/reprise/schema/pgtest"
@@ -161,23 +161,26 @@ func (r *rig) press(names ...string) {
 	}
 }
 
-var keyTypes = map[string]tea.KeyType{
-	"enter": tea.KeyEnter, "esc": tea.KeyEsc, "tab": tea.KeyTab, "shift+tab": tea.KeyShiftTab, "up": tea.KeyUp,
-	"down": tea.KeyDown,
+var keyCodes = map[string]rune{
+	"enter": tea.KeyEnter, "esc": tea.KeyEsc, "tab": tea.KeyTab, "up": tea.KeyUp, "down": tea.KeyDown,
 	"left": tea.KeyLeft, "right": tea.KeyRight, "pgup": tea.KeyPgUp, "pgdown": tea.KeyPgDown, "home": tea.KeyHome,
-	"end":       tea.KeyEnd,
-	"backspace": tea.KeyBackspace, "ctrl+c": tea.KeyCtrlC, "ctrl+r": tea.KeyCtrlR, "ctrl+u": tea.KeyCtrlU,
-	"ctrl+s": tea.KeyCtrlS, "delete": tea.KeyDelete,
+	"end": tea.KeyEnd, "backspace": tea.KeyBackspace, "delete": tea.KeyDelete,
 }
 
-func keyOf(name string) tea.KeyMsg {
-	if kt, ok := keyTypes[name]; ok {
-		return tea.KeyMsg{Type: kt}
+func keyOf(name string) tea.KeyPressMsg {
+	if code, ok := keyCodes[name]; ok {
+		return tea.KeyPressMsg{Code: code}
 	}
-	if name == " " || name == "space" {
-		return tea.KeyMsg{Type: tea.KeySpace, Runes: []rune{' '}}
+	if letter, ok := strings.CutPrefix(name, "ctrl+"); ok {
+		return tea.KeyPressMsg{Code: rune(letter[0]), Mod: tea.ModCtrl}
 	}
-	return tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(name)}
+	switch name {
+	case "shift+tab":
+		return tea.KeyPressMsg{Code: tea.KeyTab, Mod: tea.ModShift}
+	case "space":
+		name = " "
+	}
+	return tea.KeyPressMsg{Code: []rune(name)[0], Text: name}
 }
 
 // open goes to a screen, about a replay, and lets it read.
@@ -189,7 +192,7 @@ func (r *rig) open(id screen.ID, replay string) {
 // frame returns the checked screen without styles.
 func (r *rig) frame() string {
 	r.t.Helper()
-	view := r.app.View()
+	view := r.app.View().Content
 	r.alive()
 	r.frames++
 	if wrong := faults(view, r.app.w, r.app.h); wrong != "" {

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 	"github.com/google/renameio/v2"
 
 	"reprise.dev/reprise/batch/text"

@@ -3,8 +3,8 @@ package tui
 import (
 	"strings"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/tui/component/table"
 	"reprise.dev/reprise/tui/screen"
@@ -22,7 +22,7 @@ func tableOf(s screen.Screen) *table.Table {
 }
 
 // sort sorts the list if the key is the letter of a column, or the key for the next column.
-func (a *app) sort(msg tea.KeyMsg) (cmd tea.Cmd, sorted bool) {
+func (a *app) sort(msg tea.KeyPressMsg) (cmd tea.Cmd, sorted bool) {
 	t := a.table()
 	if t == nil || !t.Press(msg.String()) && !(key.Matches(msg, a.env.Keys.Sort) && t.Next()) {
 		return nil, false

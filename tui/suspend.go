@@ -3,7 +3,7 @@ package tui
 import (
 	"os"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 	"golang.org/x/sys/unix"
 
 	"reprise.dev/reprise/batch/text"

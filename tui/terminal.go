@@ -9,7 +9,7 @@ import (
 	"os"
 	"strings"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"

@@ -62,6 +62,8 @@ func child(task string) int {
 		CrashDir: os.Getenv("CRASH_DIR"),
 	}
 	switch task {
+	case "auto":
+		o.Theme = "auto"
 	case "command":
 		o.Data = bursting{tuitest.New(tuitest.Options{Now: clock})}
 	case "decisions":
@@ -151,7 +153,7 @@ func start(t *testing.T, task string, shell ...string) *console {
 	args := append(shell, os.Args[0])
 	c.cmd = pgtest.Command(t, args[0], args[1:]...)
 	c.cmd.Env = append(os.Environ(), taskVariable+"="+task, "CRASH_DIR="+c.crashDir, "TERM=xterm-256color",
-		"LANG=C.UTF-8", "LC_ALL=")
+		"LANG=C.UTF-8", "LC_ALL=", "NO_COLOR=", "COLORTERM=", "TMUX=")
 	c.cmd.Stdin, c.cmd.Stdout, c.cmd.Stderr = tty, tty, tty
 	c.cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}
 	if err := c.cmd.Start(); err != nil {
@@ -202,8 +204,8 @@ func (c *console) types(s string) {
 	}
 }
 
-// typesAlone waits until the dashboard has read the keys. Otherwise a busy one would read esc together with the next
-// key, and take the two for that key with alt.
+// typesAlone waits until the dashboard has read the keys. Otherwise a busy one would read them together with the next
+// ones, as one burst.
 func (c *console) typesAlone(s string) {
 	c.t.Helper()
 	c.types(s)
@@ -366,10 +368,10 @@ func TestSuspend_RefusedWithoutShell(t *testing.T) {
 	}
 }
 
-// asking matches requests to the terminal: a device status report or an OSC with a question mark.
+// asking matches requests for the cursor's position or for a colour.
 var asking = regexp.MustCompile(`\x1b\[6n|\x1b\][0-9;]*\?`)
 
-func TestTerminal_IsNeverQueried(t *testing.T) {
+func TestTerminal_NamedThemeAsksForNoColour(t *testing.T) {
 	t.Parallel()
 	c := start(t, "plain")
 	c.waitFor("aplicar-2026-10-14-v2")
@@ -378,6 +380,45 @@ func TestTerminal_IsNeverQueried(t *testing.T) {
 	if q := asking.FindString(c.output()); q != "" {
 		t.Fatalf("asked %q: a late answer would be taken for keys", q)
 	}
+}
+
+func TestTerminal_StartsBeforeItKnowsTheBackground(t *testing.T) {
+	t.Parallel()
+	c := start(t, "auto")
+	c.waitFor("aplicar-2026-10-14-v2")
+	c.waitFor("\x1b]11;?")
+	c.forget()
+	c.types("\x1b]11;rgb:ffff/ffff/ffff\x07")
+	c.waitFor("48;5;254") // This is the top line of the light palette.
+	c.types("q")
+	if code := c.ends(); code != 0 {
+		t.Fatalf("exit code %d", code)
+	}
+	c.restored()
+}
+
+func TestTerminal_KeysOfOneReadActAndPastedOnesDoNot(t *testing.T) {
+	t.Parallel()
+	c := start(t, "plain")
+	c.waitFor("aplicar-2026-10-14-v2")
+	c.types("\x1b[200~q\x03\x1b[201~4jjj")
+	c.waitFor("ev-1042")
+	c.types("jjj c")
+	c.waitFor("Confirm that 1 effect arrived?")
+}
+
+// Before a suspension, bubbletea reads the answers to its queries while the event loop waits.
+func TestSuspend_WhileTheTerminalAnswers(t *testing.T) {
+	t.Parallel()
+	c := start(t, "auto", "/bin/sh", "-mc", `"$0"; echo "sto""pped"; fg >/dev/null; echo "en""ded $?"`)
+	c.waitFor("aplicar-2026-10-14-v2")
+	c.types("\x1a")
+	c.waitFor("\x1b[?1049l")
+	c.forget()
+	c.types("\x1b[?62c")
+	c.waitFor("aplicar-2026-10-14-v2")
+	c.types("q")
+	c.waitFor("ended 0")
 }
 
 // The time from a key to its frame on a real terminal, with a hundred thousand rows to review. It is printed, not

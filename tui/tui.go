@@ -16,19 +16,15 @@ import (
 	"syscall"
 	"time"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/term"
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
-	"reprise.dev/reprise/tui/noprobe"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/theme"
 )
-
-// bubbletea is initialised by now, so the terminal's name can be restored.
-func init() { noprobe.Restore() }
 
 var (
 	// ErrNoTerminal: there is no terminal; use the other commands, which print.
@@ -96,21 +92,17 @@ func Run(ctx context.Context, o Options) (err error) {
 	var p *tea.Program
 	in := o.In
 	if f, ok := in.(*os.File); ok {
-		in = &watched{File: f, gone: hangUp, announce: func(arrival keysArrived) { p.Send(arrival) }}
+		in = &watched{File: f, gone: hangUp, send: func(msg tea.Msg) { p.Send(msg) }}
 	}
-	options := []tea.ProgramOption{
+	p = tea.NewProgram(a,
 		tea.WithContext(ctx),
 		tea.WithInput(in),
 		tea.WithOutput(o.Out),
-		tea.WithAltScreen(),
+		tea.WithColorProfile(a.env.Theme.Profile),
 		tea.WithFPS(framesPerSecond),
 		tea.WithoutSignalHandler(), // SIGHUP has to restore the terminal too
 		tea.WithoutCatchPanics(),   // ours writes the stack to a file
-	}
-	if o.Mouse && !a.env.Theme.ASCII {
-		options = append(options, tea.WithMouseCellMotion())
-	}
-	p = tea.NewProgram(a, options...)
+	)
 	a.quit = p.Quit
 	_, err = p.Run()
 	switch {
@@ -126,34 +118,12 @@ func Run(ctx context.Context, o Options) (err error) {
 	return nil
 }
 
-// framesPerSecond is how often bubbletea checks for a new frame, which is all that an idle dashboard does. A key press
-// waits at most a thirtieth of a second for it.
+// framesPerSecond limits how often bubbletea draws. A key press waits at most a thirtieth of a second for its frame.
 const framesPerSecond = 30
 
 func isTerminal(v any) bool {
 	f, ok := v.(term.File)
 	return ok && term.IsTerminal(f.Fd())
-}
-
-// watched is the terminal's input. It detects a closed terminal, which reads as empty for ever, so that bubbletea would
-// wait for ever. It also announces the arrival of keys.
-type watched struct {
-	*os.File
-	gone        func()
-	announce    func(keysArrived)
-	burstGoesOn bool // the last read filled the buffer, so the next one returns keys that were already waiting
-}
-
-func (w *watched) Read(p []byte) (int, error) {
-	n, err := w.File.Read(p)
-	if n > 0 && !w.burstGoesOn {
-		w.announce(keysArrived(time.Now()))
-	}
-	w.burstGoesOn = n == len(p)
-	if err != nil && n == 0 {
-		w.gone()
-	}
-	return n, err
 }
 
 // language returns the configured language, or that of the environment.

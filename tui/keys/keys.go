@@ -2,7 +2,7 @@
 package keys
 
 import (
-	"github.com/charmbracelet/bubbles/key"
+	"charm.land/bubbles/v2/key"
 
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
@@ -102,7 +102,7 @@ func New(p *text.Printer) *Map {
 		Discard:   b("d", text.KeyDiscard, "d"),
 		Undo:      b("z", text.KeyUndo, "z"),
 		Ask:       b("a", text.KeyAsk, "a"),
-		Mark:      b("space", text.KeyMark, " "),
+		Mark:      b("space", text.KeyMark, "space"),
 		MarkAll:   b("A", text.KeyMarkAll, "A"),
 		MarkRange: b("m", bilingual.Text{"mark up to here", "marcar até aqui"}, "m"),
 		Unmark:    b("u", text.KeyUnmark, "u"),
@@ -117,7 +117,7 @@ func New(p *text.Printer) *Map {
 		Previous: b("shift+tab", text.KeyPrevious, "shift+tab", "up"),
 		Submit:   b("enter", text.KeySubmit, "enter"),
 		Finish:   b("ctrl+s", text.KeyFinish, "ctrl+s"),
-		Choose:   b("← →", text.KeyChoose, "left", "right", " "),
+		Choose:   b("← →", text.KeyChoose, "left", "right", "space"),
 		Dismiss:  b("esc", text.KeyDismiss, "esc"),
 		Yes:      b(p.S(text.KeyYesKey), text.KeyYes, "y", "s"),
 		No:       b("n", text.KeyNo, "n"),

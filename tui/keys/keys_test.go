@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/charmbracelet/bubbles/key"
+	"charm.land/bubbles/v2/key"
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/text"

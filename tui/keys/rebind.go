@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/charmbracelet/bubbles/key"
+	"charm.land/bubbles/v2/key"
 
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -90,8 +90,8 @@ func (m *Map) Rebind(by map[string][]string) error {
 				say("keys.%s: %q is not a key; write it like P, ctrl+p, f5 or pgdown",
 					"keys.%s: %q não é uma tecla; escreva como P, ctrl+p, f5 ou pgdown", name, k)
 			}
-			if k == "space" {
-				bound[i] = " "
+			if k == " " {
+				bound[i] = "space"
 			}
 		}
 		if len(bound) == 0 {

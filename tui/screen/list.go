@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/text"
@@ -97,7 +97,7 @@ func Sort[T any](e *Env, t *table.Table, l *paged.List[T], orders Orders[T]) tea
 }
 
 // Scroll moves a table's selection if the key is a movement, and lets the list follow.
-func Scroll(k *keys.Map, msg tea.KeyMsg, t *table.Table, s table.Source, w Window, now time.Time) (cmd tea.Cmd,
+func Scroll(k *keys.Map, msg tea.KeyPressMsg, t *table.Table, s table.Source, w Window, now time.Time) (cmd tea.Cmd,
 	moved bool,
 ) {
 	switch {
@@ -129,7 +129,7 @@ func Scroll(k *keys.Map, msg tea.KeyMsg, t *table.Table, s table.Source, w Windo
 }
 
 // ScrollText scrolls a text if the key is a movement.
-func ScrollText(k *keys.Map, msg tea.KeyMsg, p *pager.Pager) bool {
+func ScrollText(k *keys.Map, msg tea.KeyPressMsg, p *pager.Pager) bool {
 	switch {
 	case key.Matches(msg, k.Up):
 		p.Move(-1)

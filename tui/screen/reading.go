@@ -1,8 +1,8 @@
 package screen
 
 import (
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/modal"
@@ -51,7 +51,7 @@ func (e *Env) Read(title string, lines []Line) modal.Modal {
 
 // Update scrolls or closes.
 func (r *reading) Update(msg tea.Msg) (done bool, cmd tea.Cmd) {
-	k, ok := msg.(tea.KeyMsg)
+	k, ok := msg.(tea.KeyPressMsg)
 	if !ok || ScrollText(r.env.Keys, k, &r.text) {
 		return false, nil
 	}

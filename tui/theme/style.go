@@ -3,7 +3,7 @@ package theme
 import (
 	"strings"
 
-	"github.com/charmbracelet/lipgloss"
+	"charm.land/lipgloss/v2"
 )
 
 // Style adds an escape sequence before and after a text, which costs a fraction of laying it out with lipgloss.

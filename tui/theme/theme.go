@@ -3,12 +3,13 @@
 package theme
 
 import (
+	"image/color"
 	"io"
 	"os"
 	"strings"
 
-	"github.com/charmbracelet/lipgloss"
-	"github.com/muesli/termenv"
+	"charm.land/lipgloss/v2"
+	"github.com/charmbracelet/colorprofile"
 )
 
 // Mode is the kind of background, or a substitute for colour.
@@ -16,7 +17,7 @@ type Mode string
 
 // The modes.
 const (
-	Auto  Mode = "auto"  // query the terminal
+	Auto  Mode = "auto"  // follow the terminal's background
 	Dark  Mode = "dark"  // for dark backgrounds
 	Light Mode = "light" // for light backgrounds
 	Mono  Mode = "mono"  // bold and reverse only
@@ -39,20 +40,32 @@ type Theme struct {
 	Input, Caret             Style
 	Button, ButtonFocused    Style
 	Symbols
+	// Profile is what the terminal can show of colours and attributes.
+	Profile colorprofile.Profile
+	// AwaitsBackground is set until [Theme.SetBackground] has chosen the palette of the mode Auto.
+	AwaitsBackground bool
 }
 
 type palette struct {
-	text, muted, faint, accent, title, good, warn, bad, info, bar, barText, barMuted, selected, idle,
-	field lipgloss.TerminalColor
+	text, muted, faint, accent, title, good, warn, bad, info, bar, barText, barMuted, selected, idle, field colour
 }
 
-// pick returns a colour for terminals with true colour and with 256 colours. Automatic conversion would turn greys into
-// navy and teal.
-func pick(dark, dark256, light, light256 string) lipgloss.TerminalColor {
-	return lipgloss.CompleteAdaptiveColor{
-		Dark:  lipgloss.CompleteColor{TrueColor: dark, ANSI256: dark256, ANSI: ansi[dark256]},
-		Light: lipgloss.CompleteColor{TrueColor: light, ANSI256: light256, ANSI: ansi[light256]},
+// colour has a tone for each background. Its zero value is the terminal's own colour.
+type colour struct{ onDark, onLight tone }
+
+// tone is given for each kind of terminal, because automatic conversion would turn greys into navy and teal.
+type tone struct{ trueColour, of256, of16 string }
+
+func (c colour) resolve(profile colorprofile.Profile, mode Mode) color.Color {
+	t := c.onDark
+	if mode == Light {
+		t = c.onLight
 	}
+	return lipgloss.Complete(profile)(lipgloss.Color(t.of16), lipgloss.Color(t.of256), lipgloss.Color(t.trueColour))
+}
+
+func pick(dark, dark256, light, light256 string) colour {
+	return colour{onDark: tone{dark, dark256, ansi[dark256]}, onLight: tone{light, light256, ansi[light256]}}
 }
 
 // ansi maps the colours to those of terminals with sixteen.
@@ -81,13 +94,12 @@ var colours = palette{
 	field:    pick("#1f2430", "238", "#eef1f6", "254"),
 }
 
-// unknownBackground is the mode of a terminal that has not said what its background is, as in tmux.
+// unknownBackground is the mode of a terminal that has not said what its background is, or not yet.
 const unknownBackground Mode = "unknown"
 
 // anyBackground has the text in the terminal's own colour, and the rest in middle tones that stand out from both black
 // and white. What has a background of its own has a text colour of its own too.
 var anyBackground = palette{
-	text:     lipgloss.NoColor{},
 	muted:    middle("#7a8190", "244", ""),
 	faint:    middle("#7a8190", "244", ""),
 	accent:   middle("#4f7df0", "33", "12"),
@@ -104,85 +116,67 @@ var anyBackground = palette{
 	field:    middle("#3a4050", "238", "8"),
 }
 
-func middle(trueColour, of256, of16 string) lipgloss.TerminalColor {
-	return lipgloss.CompleteColor{TrueColor: trueColour, ANSI256: of256, ANSI: of16}
+func middle(trueColour, of256, of16 string) colour {
+	both := tone{trueColour, of256, of16}
+	return colour{onDark: both, onLight: both}
 }
 
-// backgroundOf asks the terminal. Any answer but a colour in red, green and blue is the library's guess.
-func backgroundOf(out io.Writer) Mode {
-	colour, hasAnswered := termenv.NewOutput(out).BackgroundColor().(termenv.RGBColor)
-	if !hasAnswered {
-		return unknownBackground
-	}
-	if _, _, lightness := termenv.ConvertToRGB(colour).Hsl(); lightness < 0.5 {
-		return Dark
-	}
-	return Light
-}
-
-// New returns a theme for a terminal. Auto queries the terminal's background, except for terminals that answer late or
-// never.
+// New returns a theme for a terminal, and sends no query to it. Auto suits any background until [Theme.SetBackground]
+// is called.
 func New(out io.Writer, mode Mode) *Theme {
 	term := os.Getenv("TERM")
-	if mode == "" {
-		mode = Auto
-	}
-	if mode == Auto && os.Getenv("NO_COLOR") != "" {
-		mode = Mono
-	}
-	if term == "dumb" || term == "" {
+	// NO_COLOR is kept from the detection, because a theme that the configuration names wins over it.
+	profile := colorprofile.Detect(out, append(os.Environ(), "NO_COLOR="))
+	hasColours := profile >= colorprofile.ANSI && !strings.HasPrefix(term, "vt")
+	isAuto := mode == "" || mode == Auto
+	switch {
+	case mode == Plain || term == "dumb" || term == "":
 		mode = Plain
-	}
-	r := lipgloss.NewRenderer(out)
-	profile := termenv.NewOutput(out).ColorProfile()
-	if mode != Plain && profile == termenv.Ascii { // a terminal without colours still has bold and reverse
+	case !hasColours || (isAuto && os.Getenv("NO_COLOR") != ""): // Bold and reverse remain.
 		mode = Mono
+	case isAuto:
+		mode = unknownBackground
 	}
-	if mode == Auto {
-		mode = backgroundOf(out)
-	}
-	switch mode {
-	case Plain:
-		profile = termenv.Ascii
-	case Mono:
-		profile = termenv.ANSI
-	case Dark, Light:
-		r.SetHasDarkBackground(mode == Dark)
-	}
-	t := build(r, profile, mode)
+	t := build(profile, mode)
 	if !utf8Locale() {
 		t.Symbols = asciiSymbols
 	}
 	return t
 }
 
-// Fixed returns a theme independent of the environment, for tests and pictures.
-func Fixed(mode Mode) *Theme { return fixed(mode, termenv.TrueColor) }
-
-func fixed(mode Mode, profile termenv.Profile) *Theme {
-	r := lipgloss.NewRenderer(io.Discard)
-	r.SetHasDarkBackground(mode != Light)
-	switch mode {
-	case Plain:
-		profile = termenv.Ascii
-	case Mono:
-		profile = termenv.ANSI
+// SetBackground takes the terminal's answer. It changes the theme in place, because all screens share it.
+func (t *Theme) SetBackground(isDark bool) {
+	if !t.AwaitsBackground {
+		return
 	}
-	return build(r, profile, mode)
+	mode := Light
+	if isDark {
+		mode = Dark
+	}
+	symbols := t.Symbols
+	*t = *build(t.Profile, mode)
+	t.Symbols = symbols
 }
 
-func build(r *lipgloss.Renderer, profile termenv.Profile, mode Mode) *Theme {
-	r.SetColorProfile(profile)
+// Fixed returns a theme independent of the environment, for tests and pictures.
+func Fixed(mode Mode) *Theme { return build(colorprofile.TrueColor, mode) }
+
+func build(profile colorprofile.Profile, mode Mode) *Theme {
 	c := colours
-	if mode == unknownBackground {
+	switch mode {
+	case Plain:
+		return &Theme{Symbols: asciiSymbols, Profile: colorprofile.NoTTY}
+	case Mono:
+		c = palette{}
+		profile = colorprofile.ANSI
+	case unknownBackground:
 		c = anyBackground
 	}
-	if mode == Mono || mode == Plain {
-		none := lipgloss.NoColor{}
-		c = palette{none, none, none, none, none, none, none, none, none, none, none, none, none, none, none}
-	}
-	s := func(fg lipgloss.TerminalColor) lipgloss.Style { return r.NewStyle().Foreground(fg) }
+	bare := lipgloss.NewStyle()
+	s := func(text colour) lipgloss.Style { return bare.Foreground(text.resolve(profile, mode)) }
+	on := func(text, back colour) lipgloss.Style { return s(text).Background(back.resolve(profile, mode)) }
 	t := &Theme{
+		Profile: profile, AwaitsBackground: mode == unknownBackground,
 		Text: newStyle(s(c.text)), Muted: newStyle(s(c.muted)), Faint: newStyle(s(c.faint)),
 		Bold:   newStyle(s(c.text).Bold(true)),
 		Accent: newStyle(s(c.accent)), Title: newStyle(s(c.title).Bold(true)),
@@ -190,31 +184,30 @@ func build(r *lipgloss.Renderer, profile termenv.Profile, mode Mode) *Theme {
 		Info:   newStyle(s(c.info)),
 		Key:    newStyle(s(c.accent).Bold(true)),
 		Letter: newStyle(s(c.muted).Underline(true)), LetterActive: newStyle(s(c.accent).Underline(true)),
-		Header: newStyle(s(c.barText).Background(c.bar)), HeaderMuted: newStyle(s(c.barMuted).Background(c.bar)),
-		Tab: newStyle(s(c.muted)), TabActive: newStyle(s(c.barText).Background(c.selected).Bold(true)),
-		Selected:     newStyle(r.NewStyle().Background(c.selected)),
-		SelectedIdle: newStyle(r.NewStyle().Background(c.idle)),
+		Header: newStyle(on(c.barText, c.bar)), HeaderMuted: newStyle(on(c.barMuted, c.bar)),
+		Tab: newStyle(s(c.muted)), TabActive: newStyle(on(c.barText, c.selected).Bold(true)),
+		Selected:     newStyle(on(colour{}, c.selected)),
+		SelectedIdle: newStyle(on(colour{}, c.idle)),
 		Marked:       newStyle(s(c.warn).Bold(true)), Banner: newStyle(s(c.bad).Bold(true)),
-		Input: newStyle(s(c.text).Background(c.field)), Caret: newStyle(r.NewStyle().Reverse(true)),
-		Button:        newStyle(s(c.text).Background(c.field)),
-		ButtonFocused: newStyle(s(c.barText).Background(c.selected).Bold(true)),
+		Input: newStyle(on(c.text, c.field)), Caret: newStyle(bare.Reverse(true)),
+		Button:        newStyle(on(c.text, c.field)),
+		ButtonFocused: newStyle(on(c.barText, c.selected).Bold(true)),
 		Symbols:       unicodeSymbols,
 	}
 	if mode == unknownBackground {
-		on := func(back lipgloss.TerminalColor) Style { return newStyle(s(c.barText).Background(back)) }
-		t.Selected, t.SelectedIdle, t.Input, t.Button = on(c.selected), on(c.idle), on(c.field), on(c.field)
+		t.Selected = newStyle(on(c.barText, c.selected))
+		t.SelectedIdle = newStyle(on(c.barText, c.idle))
+		t.Input = newStyle(on(c.barText, c.field))
+		t.Button = t.Input
 		// Reversing would take the terminal's own colours, and black does not stand out from a dark field.
-		t.Caret = on(c.accent)
-	}
-	if mode == Plain {
-		t.Symbols = asciiSymbols
+		t.Caret = newStyle(on(c.barText, c.accent))
 	}
 	if mode == Mono {
-		reverse := newStyle(r.NewStyle().Reverse(true))
+		reverse := newStyle(bare.Reverse(true))
 		t.Header, t.HeaderMuted, t.Selected, t.ButtonFocused, t.Banner = reverse, reverse, reverse, reverse, reverse
-		t.SelectedIdle = newStyle(r.NewStyle().Underline(true))
-		t.Faint = newStyle(r.NewStyle().Faint(true))
-		t.TabActive = newStyle(r.NewStyle().Bold(true).Underline(true))
+		t.SelectedIdle = newStyle(bare.Underline(true))
+		t.Faint = newStyle(bare.Faint(true))
+		t.TabActive = newStyle(bare.Bold(true).Underline(true))
 	}
 	return t
 }

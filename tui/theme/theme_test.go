@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/muesli/termenv"
+	"github.com/charmbracelet/colorprofile"
 )
 
 // TestTheme_256Colours: a terminal with 256 colours gets the colours that are named for it, greys as greys; a
@@ -16,7 +16,7 @@ import (
 func TestTheme_256Colours(t *testing.T) {
 	background := regexp.MustCompile(`48;5;([0-9]+)`)
 	for _, mode := range []Mode{Dark, Light} {
-		v := reflect.ValueOf(*fixed(mode, termenv.ANSI256))
+		v := reflect.ValueOf(*build(colorprofile.ANSI256, mode))
 		for i := range v.NumField() {
 			style, ok := v.Field(i).Interface().(Style)
 			if !ok {
@@ -62,9 +62,6 @@ func TestTheme_ASCII(t *testing.T) {
 }
 
 func TestUnknownBackground_TextHasTheTerminalsColourAndBarsTheirOwn(t *testing.T) {
-	if mode := backgroundOf(io.Discard); mode != unknownBackground {
-		t.Errorf("a terminal that does not answer has the background %q", mode)
-	}
 	theme := Fixed(unknownBackground)
 	if drawn := theme.Text.Render("x"); drawn != "x" {
 		t.Errorf("text is drawn as %q", drawn)
@@ -82,5 +79,36 @@ func TestUnknownBackground_CaretHasColoursOfItsOwn(t *testing.T) {
 	ofCaret := background.FindString(theme.Caret.on)
 	if ofCaret == "" || ofCaret == background.FindString(theme.Input.on) || !strings.Contains(theme.Caret.on, "38;2;") {
 		t.Errorf("the caret %q does not stand out from its field %q", theme.Caret.on, theme.Input.on)
+	}
+}
+
+func TestNew_FollowsEnvironmentAndBackground(t *testing.T) {
+	for name, c := range map[string]struct {
+		term, noColour string
+		mode           Mode
+		before, after  Mode // The terminal says that it is light in between.
+	}{
+		"auto":                   {"xterm-256color", "", Auto, unknownBackground, Light},
+		"a named theme stays":    {"xterm-256color", "", Dark, Dark, Dark},
+		"NO_COLOR":               {"xterm-256color", "yes", Auto, Mono, Mono},
+		"a name beats NO_COLOR":  {"xterm-256color", "1", Dark, Dark, Dark},
+		"a terminal of one tone": {"vt100", "", Dark, Mono, Mono},
+		"a dumb terminal":        {"dumb", "", Auto, Plain, Plain},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Setenv("TTY_FORCE", "1")
+			t.Setenv("COLORTERM", "truecolor")
+			t.Setenv("LC_ALL", "C.UTF-8")
+			t.Setenv("TERM", c.term)
+			t.Setenv("NO_COLOR", c.noColour)
+			got := New(io.Discard, c.mode)
+			if !reflect.DeepEqual(got, Fixed(c.before)) {
+				t.Errorf("at the start the theme is not %s: %#v", c.before, got)
+			}
+			got.SetBackground(false)
+			if !reflect.DeepEqual(got, Fixed(c.after)) {
+				t.Errorf("after the answer the theme is not %s: %#v", c.after, got)
+			}
+		})
 	}
 }

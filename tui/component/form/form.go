@@ -6,8 +6,8 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/input"
@@ -154,13 +154,24 @@ func (f *Form) Update(msg tea.Msg) (done bool, cmd tea.Cmd) {
 		}
 		then := msg.Then
 		return !f.spec.Stay, func() tea.Msg { return then }
-	case tea.KeyMsg:
+	case tea.KeyPressMsg:
 		return f.key(msg)
+	case tea.PasteMsg:
+		if !f.busy && f.focus < f.submit() && len(f.fields[f.focus].Options) == 0 {
+			f.edit(msg)
+		}
 	}
 	return false, nil
 }
 
-func (f *Form) key(msg tea.KeyMsg) (done bool, cmd tea.Cmd) {
+// edit gives a key or a pasted text to the field that has the focus.
+func (f *Form) edit(msg tea.Msg) {
+	if f.fields[f.focus].line.Update(msg) {
+		f.problem = ""
+	}
+}
+
+func (f *Form) key(msg tea.KeyPressMsg) (done bool, cmd tea.Cmd) {
 	k := f.keys
 	if key.Matches(msg, k.Dismiss) {
 		return true, nil // the action continues; the dashboard reports its result
@@ -181,7 +192,7 @@ func (f *Form) key(msg tea.KeyMsg) (done bool, cmd tea.Cmd) {
 		f.scroll = max(0, f.scroll-f.page)
 	case msg.String() == "pgdown":
 		f.scroll += f.page
-	case msg.Type == tea.KeyEnter:
+	case msg.String() == "enter":
 		switch {
 		case f.focus == f.cancel():
 			return true, nil
@@ -190,7 +201,7 @@ func (f *Form) key(msg tea.KeyMsg) (done bool, cmd tea.Cmd) {
 		case !f.wrong(f.focus, f.Values()): // an error is reported while its field has the focus
 			f.move(1)
 		}
-	case onButton && (msg.Type == tea.KeyLeft || msg.Type == tea.KeyRight):
+	case onButton && (msg.String() == "left" || msg.String() == "right"):
 		f.focus = f.submit() + f.cancel() - f.focus
 	case onButton && len(f.fields) == 0 && key.Matches(msg, k.Yes):
 		return f.carryOut()
@@ -200,22 +211,20 @@ func (f *Form) key(msg tea.KeyMsg) (done bool, cmd tea.Cmd) {
 	case len(f.fields[f.focus].Options) > 0:
 		f.choose(msg)
 	default:
-		if f.fields[f.focus].line.Update(msg) {
-			f.problem = ""
-		}
+		f.edit(msg)
 	}
 	return false, nil
 }
 
 // Decides reports whether a key would submit the form now.
-func (f *Form) Decides(msg tea.KeyMsg) bool {
+func (f *Form) Decides(msg tea.KeyPressMsg) bool {
 	k := f.keys
 	switch {
 	case f.busy:
 		return false
 	case key.Matches(msg, k.Finish):
 		return true
-	case msg.Type == tea.KeyEnter:
+	case msg.String() == "enter":
 		return f.focus == f.submit()
 	}
 	return len(f.fields) == 0 && f.focus >= f.submit() && key.Matches(msg, k.Yes)
@@ -229,10 +238,10 @@ func (f *Form) move(by int) {
 	}
 }
 
-func (f *Form) choose(msg tea.KeyMsg) {
+func (f *Form) choose(msg tea.KeyPressMsg) {
 	fl := &f.fields[f.focus]
 	switch {
-	case msg.Type == tea.KeyLeft:
+	case msg.String() == "left":
 		fl.choice = (fl.choice + len(fl.Options) - 1) % len(fl.Options)
 	case key.Matches(msg, f.keys.Choose):
 		fl.choice = (fl.choice + 1) % len(fl.Options)

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
 
 	"reprise.dev/reprise/batch/message"
@@ -32,16 +32,16 @@ func build(spec Spec, outcome error) *Form {
 // press sends keys and runs the commands that follow; it returns the last message.
 func press(f *Form, names ...string) (done bool, out tea.Msg) {
 	for _, name := range names {
-		msg := tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(name)}
+		msg := tea.KeyPressMsg{Code: []rune(name)[0], Text: name}
 		switch name {
 		case "enter":
-			msg = tea.KeyMsg{Type: tea.KeyEnter}
+			msg = tea.KeyPressMsg{Code: tea.KeyEnter}
 		case "tab":
-			msg = tea.KeyMsg{Type: tea.KeyTab}
+			msg = tea.KeyPressMsg{Code: tea.KeyTab}
 		case "esc":
-			msg = tea.KeyMsg{Type: tea.KeyEsc}
+			msg = tea.KeyPressMsg{Code: tea.KeyEsc}
 		case "right":
-			msg = tea.KeyMsg{Type: tea.KeyRight}
+			msg = tea.KeyPressMsg{Code: tea.KeyRight}
 		}
 		var cmd tea.Cmd
 		done, cmd = f.Update(msg)
@@ -127,9 +127,9 @@ func TestForm_BusyIgnoresKeys(t *testing.T) {
 		calls++
 		return func() (tea.Msg, error) { return nil, nil }, ""
 	}}, nil)
-	_, pending := f.Update(tea.KeyMsg{Type: tea.KeyEnter})
-	f.Update(tea.KeyMsg{Type: tea.KeyEnter})
-	f.Update(tea.KeyMsg{Type: tea.KeyEnter})
+	_, pending := f.Update(tea.KeyPressMsg{Code: tea.KeyEnter})
+	f.Update(tea.KeyPressMsg{Code: tea.KeyEnter})
+	f.Update(tea.KeyPressMsg{Code: tea.KeyEnter})
 	if calls != 1 || !f.Busy() {
 		t.Fatalf("%d calls", calls)
 	}
@@ -140,7 +140,7 @@ func TestForm_BusyIgnoresKeys(t *testing.T) {
 
 func TestForm_IgnoresOtherOutcomes(t *testing.T) {
 	a, b := build(Spec{}, nil), build(Spec{}, nil)
-	_, pending := a.Update(tea.KeyMsg{Type: tea.KeyEnter})
+	_, pending := a.Update(tea.KeyPressMsg{Code: tea.KeyEnter})
 	msg := pending().(Done)
 	if b.Owns(msg) || !a.Owns(msg) {
 		t.Fatal("wrong owner")
@@ -190,7 +190,7 @@ func TestForm_LowWindowShowsFocus(t *testing.T) {
 	}
 	for i := range 12 {
 		see(fmt.Sprintf("field-%02d", i))
-		f.Update(tea.KeyMsg{Type: tea.KeyEnter})
+		f.Update(tea.KeyPressMsg{Code: tea.KeyEnter})
 	}
 	see("[ Go ]")
 }

@@ -3,9 +3,8 @@
 package input
 
 import (
-	"github.com/charmbracelet/bubbles/cursor"
-	"github.com/charmbracelet/bubbles/textinput"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/textinput"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/theme"
@@ -18,7 +17,7 @@ type Line struct{ model textinput.Model }
 func New(value string) Line {
 	m := textinput.New()
 	m.CharLimit = 2000
-	m.Cursor.SetMode(cursor.CursorStatic) // a blinking cursor would cause work all night
+	m.SetVirtualCursor(false) // View draws the caret.
 	m.Prompt = ""
 	m.SetValue(value)
 	m.CursorEnd()
@@ -35,9 +34,9 @@ func (l *Line) Set(s string) {
 	l.model.CursorEnd()
 }
 
-// Update handles a key and reports whether the value changed. It ignores bubbles' commands, which read the clipboard:
-// the terminal does that.
-func (l *Line) Update(msg tea.KeyMsg) bool {
+// Update handles a key or a pasted text, and reports whether the value changed. It ignores bubbles' commands, which
+// read the clipboard: the terminal does that.
+func (l *Line) Update(msg tea.Msg) bool {
 	before := l.model.Value()
 	l.model, _ = l.model.Update(msg)
 	return l.model.Value() != before

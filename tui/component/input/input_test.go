@@ -5,7 +5,7 @@ import (
 	"testing"
 	"unicode"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
 	"pgregory.net/rapid"
 
@@ -13,18 +13,19 @@ import (
 	"reprise.dev/reprise/tui/theme"
 )
 
-var keyTypes = map[string]tea.KeyType{
-	"left": tea.KeyLeft, "right": tea.KeyRight, "home": tea.KeyHome, "end": tea.KeyEnd, "backspace": tea.KeyBackspace,
-	"delete": tea.KeyDelete,
-	"ctrl+u": tea.KeyCtrlU, "ctrl+w": tea.KeyCtrlW, "ctrl+v": tea.KeyCtrlV,
+var namedKeys = map[string]tea.KeyPressMsg{
+	"left": {Code: tea.KeyLeft}, "right": {Code: tea.KeyRight}, "home": {Code: tea.KeyHome}, "end": {Code: tea.KeyEnd},
+	"backspace": {Code: tea.KeyBackspace}, "delete": {Code: tea.KeyDelete},
+	"ctrl+u": {Code: 'u', Mod: tea.ModCtrl}, "ctrl+w": {Code: 'w', Mod: tea.ModCtrl},
+	"ctrl+v": {Code: 'v', Mod: tea.ModCtrl},
 }
 
 // press sends keys by name and anything else as typed; it reports whether the last one changed the value.
 func press(l *Line, names ...string) (changed bool) {
 	for _, name := range names {
-		msg := tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(name)}
-		if kt, ok := keyTypes[name]; ok {
-			msg = tea.KeyMsg{Type: kt}
+		msg := tea.KeyPressMsg{Code: []rune(name)[0], Text: name}
+		if named, ok := namedKeys[name]; ok {
+			msg = named
 		}
 		changed = l.Update(msg)
 	}
@@ -32,7 +33,7 @@ func press(l *Line, names ...string) (changed bool) {
 }
 
 func paste(l *Line, s string) bool {
-	return l.Update(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(s), Paste: true})
+	return l.Update(tea.PasteMsg{Content: s})
 }
 
 // plain returns the text as on a terminal without attributes, with the caret as a bar.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
 
 	"reprise.dev/reprise/batch/message"
@@ -82,13 +82,13 @@ func TestModal_FitsAndShowsFocus(t *testing.T) {
 		for h := 5; h <= 30; h++ {
 			d := dialog(new(int))
 			for _, step := range []struct {
-				key   tea.KeyMsg
+				key   tea.KeyPressMsg
 				shows string
 			}{
-				{tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune("r")}, "r|"},
-				{tea.KeyMsg{Type: tea.KeyTab}, "[ Remove ]"},
-				{tea.KeyMsg{Type: tea.KeyTab}, "[ B"},
-				{tea.KeyMsg{Type: tea.KeyTab}, "r|"},
+				{tea.KeyPressMsg{Code: 'r', Text: "r"}, "r|"},
+				{tea.KeyPressMsg{Code: tea.KeyTab}, "[ Remove ]"},
+				{tea.KeyPressMsg{Code: tea.KeyTab}, "[ B"},
+				{tea.KeyPressMsg{Code: tea.KeyTab}, "r|"},
 			} {
 				if done, _ := d.Update(step.key); done {
 					t.Fatal("over")
@@ -122,7 +122,7 @@ func TestModal_Keys(t *testing.T) {
 	if got := strings.Join(names, " "); got != "ctrl+s enter tab esc" {
 		t.Errorf("keys %s", got)
 	}
-	enter, tab, esc := tea.KeyMsg{Type: tea.KeyEnter}, tea.KeyMsg{Type: tea.KeyTab}, tea.KeyMsg{Type: tea.KeyEsc}
+	enter, tab, esc := tea.KeyPressMsg{Code: tea.KeyEnter}, tea.KeyPressMsg{Code: tea.KeyTab}, tea.KeyPressMsg{Code: tea.KeyEsc}
 	if done, _ := d.Update(esc); !done || did != 0 {
 		t.Errorf("esc: over %v, did it %d times", done, did)
 	}

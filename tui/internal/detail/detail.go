@@ -6,8 +6,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/tui/component/pager"
 	"reprise.dev/reprise/tui/component/table"
@@ -32,7 +32,7 @@ func (p *Pane) Text() *pager.Pager {
 }
 
 // Key opens, closes or scrolls the pane, and reports whether the key did. Only a selected row opens.
-func (p *Pane) Key(k *keys.Map, msg tea.KeyMsg, selected bool) bool {
+func (p *Pane) Key(k *keys.Map, msg tea.KeyPressMsg, selected bool) bool {
 	if key.Matches(msg, k.Open, k.Focus) {
 		p.Open = !p.Open && selected
 		return true

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
@@ -60,7 +60,7 @@ func Keys(e *screen.Env, r status.Repair) (keys []key.Binding) {
 }
 
 // Press is [Act] for a key.
-func Press(e *screen.Env, actions Actions, r status.Repair, pressed tea.KeyMsg) (cmd tea.Cmd, isAction bool) {
+func Press(e *screen.Env, actions Actions, r status.Repair, pressed tea.KeyPressMsg) (cmd tea.Cmd, isAction bool) {
 	for _, b := range bindings(e, r) {
 		if key.Matches(pressed, b.key) {
 			return Act(e, actions, r, b.command)

@@ -5,8 +5,8 @@ package repair
 import (
 	"context"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
@@ -103,7 +103,7 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 		m.rowTable.Sync(plannedRows{m})
 		return nil
 	}
-	pressed, isKey := msg.(tea.KeyMsg)
+	pressed, isKey := msg.(tea.KeyPressMsg)
 	if !isKey {
 		return nil
 	}

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
@@ -300,13 +300,13 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 	if m.when != nil && m.when.Accept(msg) || m.differing != nil && m.differing.accept(msg) {
 		return nil
 	}
-	if msg, ok := msg.(tea.KeyMsg); ok && m.id != "" {
+	if msg, ok := msg.(tea.KeyPressMsg); ok && m.id != "" {
 		return m.key(msg)
 	}
 	return nil
 }
 
-func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
+func (m *Model) key(msg tea.KeyPressMsg) tea.Cmd {
 	k := m.env.Keys
 	switch {
 	case key.Matches(msg, k.Export):

@@ -3,7 +3,7 @@ package diff
 import (
 	"context"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
@@ -95,7 +95,7 @@ func (d *differing) selected() (record.Divergence, bool) {
 	return record.Divergence{}, false
 }
 
-func (d *differing) key(msg tea.KeyMsg) tea.Cmd {
+func (d *differing) key(msg tea.KeyPressMsg) tea.Cmd {
 	cmd, _ := screen.Scroll(d.env.Keys, msg, &d.table, d, d.list, d.env.Local())
 	return cmd
 }

@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/component/form"

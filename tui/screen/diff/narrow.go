@@ -1,7 +1,7 @@
 package diff
 
 import (
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"

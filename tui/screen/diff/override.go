@@ -1,7 +1,7 @@
 package diff
 
 import (
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/tui/screen/action"
 )

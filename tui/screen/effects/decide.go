@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"sync/atomic"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"

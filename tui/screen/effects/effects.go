@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
@@ -247,7 +247,7 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 	if m.of != nil && m.of.Accept(msg) {
 		return nil
 	}
-	if msg, ok := msg.(tea.KeyMsg); ok {
+	if msg, ok := msg.(tea.KeyPressMsg); ok {
 		return tea.Batch(m.key(msg), m.ask())
 	}
 	return m.log.Update(msg)
@@ -258,7 +258,7 @@ func (m *Model) ask() tea.Cmd {
 	return m.log.Select(e.Key)
 }
 
-func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
+func (m *Model) key(msg tea.KeyPressMsg) tea.Cmd {
 	k := m.env.Keys
 	selected, ok := m.selected()
 	switch {

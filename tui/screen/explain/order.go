@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/query/explain"
 	"reprise.dev/reprise/batch/record"
@@ -90,7 +90,7 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 		m.move(0)
 		return nil
 	}
-	pressed, ok := msg.(tea.KeyMsg)
+	pressed, ok := msg.(tea.KeyPressMsg)
 	k := m.env.Keys
 	switch {
 	case !ok:

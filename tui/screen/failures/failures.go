@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
@@ -226,7 +226,7 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 	if m.total.Accept(msg) {
 		return nil
 	}
-	if msg, ok := msg.(tea.KeyMsg); ok {
+	if msg, ok := msg.(tea.KeyPressMsg); ok {
 		return tea.Batch(m.key(msg), m.ask())
 	}
 	return m.event.Update(msg)
@@ -237,7 +237,7 @@ func (m *Model) ask() tea.Cmd {
 	return m.event.Select(e.EventID)
 }
 
-func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
+func (m *Model) key(msg tea.KeyPressMsg) tea.Cmd {
 	k := m.env.Keys
 	selected, ok := m.selected()
 	switch {

@@ -4,8 +4,8 @@ import (
 	"context"
 	"strings"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
@@ -58,7 +58,7 @@ func (m *Model) keysOf(ways remedy.Ways) (keys []key.Binding) {
 }
 
 // closeFinding opens the dialog that a key asks for on the selected entry.
-func (m *Model) closeFinding(pressed tea.KeyMsg) tea.Cmd {
+func (m *Model) closeFinding(pressed tea.KeyPressMsg) tea.Cmd {
 	e, _ := m.current()
 	k := m.env.Keys
 	approver, _ := m.source.(action.Approver)

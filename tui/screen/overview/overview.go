@@ -6,8 +6,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/status"
@@ -78,7 +78,7 @@ func (m *Model) Keys() []key.Binding {
 
 // Update handles keys; the dashboard reads the status.
 func (m *Model) Update(msg tea.Msg) tea.Cmd {
-	pressed, ok := msg.(tea.KeyMsg)
+	pressed, ok := msg.(tea.KeyPressMsg)
 	if !ok {
 		return nil
 	}

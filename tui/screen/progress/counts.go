@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
@@ -95,7 +95,7 @@ func (c *counts) Row(i int) table.Row {
 
 func (c *counts) Update(msg tea.Msg) (done bool, cmd tea.Cmd) {
 	k := c.env.Keys
-	pressed, ok := msg.(tea.KeyMsg)
+	pressed, ok := msg.(tea.KeyPressMsg)
 	switch {
 	case !ok:
 		return false, nil

@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
@@ -189,7 +189,7 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 	if m.ofRepair != nil {
 		return m.ofRepair.Update(msg)
 	}
-	if msg, ok := msg.(tea.KeyMsg); ok {
+	if msg, ok := msg.(tea.KeyPressMsg); ok {
 		return m.key(msg)
 	}
 	return nil
@@ -218,7 +218,7 @@ func (m *Model) Command(name, arg string) (tea.Cmd, bool) {
 	return nil, false
 }
 
-func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
+func (m *Model) key(msg tea.KeyPressMsg) tea.Cmd {
 	k, r := m.env.Keys, m.feed.Value.Replay
 	switch {
 	case key.Matches(msg, k.New):
@@ -269,7 +269,7 @@ func (m *Model) follow() {
 	}
 }
 
-func (m *Model) moveInTable(msg tea.KeyMsg) {
+func (m *Model) moveInTable(msg tea.KeyPressMsg) {
 	screen.Scroll(m.env.Keys, msg, &m.table, rows{m}, screen.Whole{}, m.env.Local())
 	m.led = true
 	m.cursor = max(0, slices.IndexFunc(m.feed.Value.Partitions, func(p record.Partition) bool {
@@ -287,7 +287,7 @@ func (m *Model) worker(owner string) string {
 	return owner
 }
 
-func (m *Model) moveInMap(msg tea.KeyMsg) {
+func (m *Model) moveInMap(msg tea.KeyPressMsg) {
 	k, cells := m.env.Keys, m.cells()
 	before := m.cursor
 	defer func() { m.led = m.led || m.cursor != before }()

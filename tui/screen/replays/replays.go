@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
@@ -289,7 +289,7 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 		m.summed.Accept(msg) {
 		return nil
 	}
-	if msg, ok := msg.(tea.KeyMsg); ok {
+	if msg, ok := msg.(tea.KeyPressMsg); ok {
 		return m.key(msg)
 	}
 	return nil
@@ -346,7 +346,7 @@ func (m *Model) snapshot(i int) (record.Replay, *run) {
 	return r, &found
 }
 
-func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
+func (m *Model) key(msg tea.KeyPressMsg) tea.Cmd {
 	k := m.env.Keys
 	r, ok := m.Selected()
 	if !key.Matches(msg, k.Open) && m.pane.Key(k, msg, ok) { // Open leads to the progress

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
@@ -158,7 +158,7 @@ func (m *Model) foldingKey() (key.Binding, bool) {
 }
 
 // toggleFolding reports whether the key was the one of [Model.foldingKey].
-func (m *Model) toggleFolding(pressed tea.KeyMsg) bool {
+func (m *Model) toggleFolding(pressed tea.KeyPressMsg) bool {
 	binding, canFold := m.foldingKey()
 	if !canFold || !key.Matches(pressed, binding) {
 		return false

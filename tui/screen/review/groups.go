@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/text"
@@ -80,7 +80,7 @@ func (g *groups) Row(i int) table.Row {
 	}}
 }
 
-func (g *groups) key(msg tea.KeyMsg) tea.Cmd {
+func (g *groups) key(msg tea.KeyPressMsg) tea.Cmd {
 	k := g.env.Keys
 	if key.Matches(msg, k.Open) && g.table.Index() < g.Len() {
 		g.unfold(g.sorted()[g.table.Index()])

@@ -1,8 +1,8 @@
 package review
 
 import (
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
@@ -29,7 +29,7 @@ func (m *Model) Keys() []key.Binding {
 		k.Filter, k.Log, k.Pager, k.MarkRange, k.Unmark)
 }
 
-func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
+func (m *Model) key(msg tea.KeyPressMsg) tea.Cmd {
 	k := m.env.Keys
 	switch {
 	case key.Matches(msg, k.Undo) && !m.groups.shown:

@@ -4,7 +4,7 @@ import (
 	"context"
 	"strconv"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/text"
@@ -81,7 +81,7 @@ func (d *decisions) selected() (r ledger.DecisionRecord, ok bool) {
 	return r, false
 }
 
-func (d *decisions) key(msg tea.KeyMsg) tea.Cmd {
+func (d *decisions) key(msg tea.KeyPressMsg) tea.Cmd {
 	cmd, _ := screen.Scroll(d.env.Keys, msg, &d.table, d, d.list, d.env.Local())
 	return cmd
 }

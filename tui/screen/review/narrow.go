@@ -1,7 +1,7 @@
 package review
 
 import (
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/tui/screen"
 )

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"math/big"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/component/table"

@@ -5,8 +5,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
@@ -134,7 +134,7 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 	if m.hosts.Accept(msg) || m.next.Accept(msg) || m.total.Accept(msg) || m.verdicts.Accept(msg) {
 		return nil
 	}
-	if msg, ok := msg.(tea.KeyMsg); ok {
+	if msg, ok := msg.(tea.KeyPressMsg); ok {
 		if key.Matches(msg, m.env.Keys.RunNow) {
 			f, _ := m.selected()
 			return action.RunNow(m.env, m.source, f.Task)
