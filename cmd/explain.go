@@ -8,10 +8,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/query/explain"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
-	"reprise.dev/reprise/tui/screen"
-	account "reprise.dev/reprise/tui/screen/explain"
 )
 
 func newExplain(a *app.App) *cobra.Command {
@@ -33,14 +32,14 @@ func newExplain(a *app.App) *cobra.Command {
 			if a.JSON {
 				return console.PrintJSON(cmd.OutOrStdout(), order)
 			}
-			printLines(cmd.OutOrStdout(), account.Lines(a.Printer(), order))
+			printLines(cmd.OutOrStdout(), a.Printer().Explanation(order))
 			return nil
 		},
 	}
 }
 
 // printLines prints an explanation that the dashboard shows too.
-func printLines(w io.Writer, lines []screen.Line) {
+func printLines(w io.Writer, lines []text.Line) {
 	for _, line := range lines {
 		fmt.Fprintln(w, strings.Repeat(" ", line.Indent)+line.Text)
 	}

@@ -17,7 +17,6 @@ import (
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/schema/bilingual"
-	account "reprise.dev/reprise/tui/screen/compare"
 )
 
 func newReplayCompare(a *app.App) *cobra.Command {
@@ -46,7 +45,7 @@ func newReplayCompare(a *app.App) *cobra.Command {
 			if a.JSON {
 				err = console.PrintJSON(cmd.OutOrStdout(), r)
 			} else {
-				printLines(cmd.OutOrStdout(), account.Lines(a.Printer(), r))
+				printLines(cmd.OutOrStdout(), a.Printer().Comparison(r))
 			}
 			if err == nil && !r.Same() {
 				return exit.Silent(exit.Partial)

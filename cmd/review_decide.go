@@ -13,7 +13,6 @@ import (
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/screen/review"
 )
 
 var runnerGoesOn = bilingual.Text{
@@ -132,7 +131,7 @@ func newReviewDecide(a *app.App) *cobra.Command {
 				}
 				return exit.Silent(exit.Partial)
 			}
-			_, warning := review.Follows(verdict, about[0].Instead(), about[0].Corrects)
+			_, warning := text.Consequence(verdict, about[0].Instead(), about[0].Corrects)
 			if rec.Reason == string(ledger.Refused) && verdict == ledger.Resend {
 				warning = whatResendSends(standing.IsOfRepairFile)
 			}

@@ -228,7 +228,7 @@ func (a *app) tabs(w int) string {
 	if subject == "" {
 		return text.Pad(b.String(), w)
 	}
-	return layout.Ends(b.String(), t.Accent.Render(subject)+" ", w)
+	return text.Spread(b.String(), t.Accent.Render(subject)+" ", w)
 }
 
 // trail shows the path to the current screen, as far as it fits.
@@ -301,7 +301,7 @@ func (a *app) banner(w int) string {
 	tail := "  " + stale + " " + t.Dot + " " + retry + " "
 	line := " " + t.Warning + " " + e.S(what) + ": "
 	line += a.reason(h.Err, w-text.Width(line)-text.Width(tail))
-	return t.Banner.Render(layout.Ends(text.Truncate(line, max(w-text.Width(tail), w/3)), tail, w))
+	return t.Banner.Render(text.Spread(text.Truncate(line, max(w-text.Width(tail), w/3)), tail, w))
 }
 
 // footer shows the prompt, or the keys that work now.
@@ -322,5 +322,5 @@ func (a *app) footer(w int) string {
 	}
 	tail := hintLine(e, everywhere, w)
 	head := hintLine(e, hints, max(w-text.Width(tail)-2, 0))
-	return layout.Ends(head, tail, w)
+	return text.Spread(head, tail, w)
 }

@@ -12,7 +12,6 @@ import (
 	"reprise.dev/reprise/tui/component/input"
 	"reprise.dev/reprise/tui/component/pager"
 	"reprise.dev/reprise/tui/component/toast"
-	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
 )
 
@@ -177,7 +176,7 @@ func (p *prompt) view(e *screen.Env, w int, candidates string) string {
 	if room < 20 {
 		tail, room = "", w-text.Width(lead)-1
 	}
-	return layout.Ends(e.Theme.Key.Render(lead)+" "+p.line.View(e.Theme, room, true, ""), tail, w)
+	return text.Spread(e.Theme.Key.Render(lead)+" "+p.line.View(e.Theme, room, true, ""), tail, w)
 }
 
 // candidates lists the completions of a partly typed command.

@@ -74,5 +74,5 @@ func (a *app) stopBanner(w int) layout.Block {
 		hint = "  " + e.S(text.BannerLift) + " "
 	}
 	line := text.Truncate(" "+e.Theme.Warning+" "+said, w-text.Width(hint))
-	return layout.Block{e.Theme.Banner.Render(layout.Ends(line, hint, w))}
+	return layout.Block{e.Theme.Banner.Render(text.Spread(line, hint, w))}
 }

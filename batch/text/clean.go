@@ -160,3 +160,12 @@ func PadLeft(s string, w int) string {
 	}
 	return s
 }
+
+// Spread places two texts at the ends of a line of w columns; the left one is cut if necessary.
+func Spread(left, right string, w int) string {
+	rw := Width(right)
+	if rw >= w {
+		return Pad(right, w)
+	}
+	return Pad(left, w-rw) + right
+}

@@ -76,12 +76,3 @@ func Center(back, front Block) Block {
 
 // Join makes one string of a block.
 func Join(b Block) string { return strings.Join(b, "\n") }
-
-// Ends places two texts at the ends of a line of w columns; the left one is cut if necessary.
-func Ends(left, right string, w int) string {
-	rw := text.Width(right)
-	if rw >= w {
-		return text.Pad(right, w)
-	}
-	return text.Pad(left, w-rw) + right
-}

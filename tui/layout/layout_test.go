@@ -25,7 +25,7 @@ func TestLayout_BlocksKeepSize(t *testing.T) {
 		x := rapid.IntRange(0, w-min(fw, w)).Draw(t, "x")
 		for _, b := range []Block{
 			back, Over(back, front, x, rapid.IntRange(-2, 8).Draw(t, "y")), Center(back, front),
-			{Ends(front[0], "→ right", w)},
+			{text.Spread(front[0], "→ right", w)},
 		} {
 			for _, l := range b {
 				if got := ansi.StringWidth(l); got != w {

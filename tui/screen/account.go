@@ -89,7 +89,7 @@ func Attention(e *Env, r record.Replay, w int) layout.Block {
 	if !r.Error.IsZero() {
 		say(t.Failed, e.Message(r.Error), t.Bad)
 	}
-	if why := NothingOwed(r); why != (bilingual.Text{}) {
+	if why := text.NothingOwed(r); why != (bilingual.Text{}) {
 		say(t.Dot, e.S(text.LabelRest)+": "+e.S(why), t.Text)
 	}
 	if r.Summary == nil {
@@ -153,16 +153,4 @@ func Difference(a, b string) string {
 		return ""
 	}
 	return y.Sub(y, x).String()
-}
-
-// NothingOwed says why the rest of an apply that ended early is not offered; it is empty for all other replays.
-func NothingOwed(r record.Replay) bilingual.Text {
-	switch {
-	case r.State != record.Partial && r.State != record.Failed:
-	case r.StaysReverted():
-		return text.RestReverted
-	case r.Repaired:
-		return text.RestRepaired
-	}
-	return bilingual.Text{}
 }

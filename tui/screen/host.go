@@ -15,7 +15,7 @@ func HostName(h record.Host) string { return text.Clean(h.Machine) + " " + text.
 // HostLine returns a line about a process, with its full identity if there is room.
 func (e *Env) HostLine(line string, h record.Host, w int) string {
 	which := text.Truncate("pid "+strconv.Itoa(h.PID)+" "+text.Clean(h.Version), max(w-text.Width(line)-1, 0))
-	return layout.Ends(line, e.Theme.Muted.Render(which), w)
+	return text.Spread(line, e.Theme.Muted.Render(which), w)
 }
 
 // HostDiffers warns of a process with another configuration, listing its keys; empty without a difference.

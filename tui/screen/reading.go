@@ -10,17 +10,8 @@ import (
 	"reprise.dev/reprise/tui/layout"
 )
 
-// Line is a line of an explanation that the command line prints and the dashboard shows. Its text is clean.
-type Line struct {
-	Indent int // columns
-	Head   bool
-	Text   string
-	Replay string // the replay it is about; "": none
-	Event  []byte // the payload of the event that it names
-}
-
 // Line wraps a line with its indentation; an empty one stays one line.
-func (e *Env) Line(l Line, w int) layout.Block {
+func (e *Env) Line(l text.Line, w int) layout.Block {
 	if l.Text == "" {
 		return layout.Block{""}
 	}
@@ -40,12 +31,12 @@ func (e *Env) Line(l Line, w int) layout.Block {
 type reading struct {
 	env   *Env
 	title string
-	lines []Line
+	lines []text.Line
 	text  pager.Pager
 }
 
 // Read returns a dialog with a text.
-func (e *Env) Read(title string, lines []Line) modal.Modal {
+func (e *Env) Read(title string, lines []text.Line) modal.Modal {
 	return &reading{env: e, title: title, lines: lines}
 }
 

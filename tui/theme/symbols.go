@@ -1,5 +1,7 @@
 package theme
 
+import "reprise.dev/reprise/batch/text"
+
 // Symbols are the characters that the dashboard draws with. All are one column wide.
 type Symbols struct {
 	ASCII bool // only ASCII characters are safe
@@ -38,6 +40,6 @@ var asciiSymbols = Symbols{
 	Thumb: "#", Track: "|",
 	BarFull: "#", BarHalf: "", BarEmpty: ".",
 	Column: "#",
-	Spark:  []string{".", "-", ":", "=", "+", "*", "%", "#"}, SparkZero: "_",
+	Spark:  text.PlainChart.Levels, SparkZero: text.PlainChart.Zero,
 	Shades: []string{"-", "=", "%"},
 }

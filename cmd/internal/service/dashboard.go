@@ -16,6 +16,7 @@ import (
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/batch/store/approval"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
@@ -73,7 +74,7 @@ func (d Service) Identity(ctx context.Context) (tui.Identity, error) {
 // Status returns the data of "reprise status", and the nights that Overview shows.
 func (d Service) Status(ctx context.Context) (status.Status, error) {
 	asked := d.App.Config.StatusQuery(time.Time{})
-	asked.Nights = overview.Nights
+	asked.Nights = text.NightsAtAGlance
 	return status.Read(ctx, d.App.Pool, asked)
 }
 

@@ -10,7 +10,6 @@ import (
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/screen"
 )
 
 // NameFailures lists the first failed events of a partial replay. "replay show" lists more.
@@ -54,7 +53,7 @@ func PrintReplay(ctx context.Context, a *app.App, r record.Replay, does record.A
 	}
 	out.Fact(text.LabelScope, bilingual.Text{"%s, handler %s", "%s, manipulador %s"}, out.Scope(r.Scope), r.Handler)
 	out.PrintThrottle(r.Throttle)
-	if why := screen.NothingOwed(r); why != (bilingual.Text{}) {
+	if why := text.NothingOwed(r); why != (bilingual.Text{}) {
 		out.Fact(text.LabelRest, why)
 	}
 	if r.Holder != "" {

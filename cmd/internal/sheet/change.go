@@ -12,8 +12,6 @@ import (
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/component/chart"
-	"reprise.dev/reprise/tui/theme"
 )
 
 // Comparison prints what a version of the code does to the past.
@@ -91,7 +89,7 @@ func (s Sheet) Timeline(when change.Timeline) {
 		return
 	}
 	margin := s.Indent + strings.Repeat(" ", LabelWidth+1)
-	for _, line := range chart.When(theme.New(s.Writer, theme.Plain), s.Printer, when, StatusWidth-len(margin)) {
+	for _, line := range s.Printer.Timeline(text.PlainChart, when, StatusWidth-len(margin)) {
 		fmt.Fprintln(s.Writer, margin+line)
 	}
 }

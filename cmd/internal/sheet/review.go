@@ -10,7 +10,6 @@ import (
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/screen/review"
 )
 
 func (s Sheet) WaitingEffects(list []query.Effect) error {
@@ -63,7 +62,7 @@ func (s Sheet) Decisions(instead *query.Outdated, corrects bool) {
 		name    string
 		verdict ledger.Verdict
 	}{{"confirm", ledger.Confirm}, {"resend", ledger.Resend}, {"discard", ledger.Discard}} {
-		what, warning := review.Follows(d.verdict, instead, corrects)
+		what, warning := text.Consequence(d.verdict, instead, corrects)
 		s.Fact(bilingual.Text{d.name, d.name}, AsIs, strings.TrimSpace(s.S(what)+" "+s.S(warning)))
 	}
 }
@@ -151,7 +150,7 @@ func (s Sheet) ResendCaveats(e query.Standing) (caveats []string) {
 			"A aplicação %s está pausada. Um reenvio espera até que ela seja retomada.",
 		}, Execution(e.Execution)))
 	}
-	if caveat := review.Unwanted(e.Withdrawn); caveat != (bilingual.Text{}) {
+	if caveat := text.Unwanted(e.Withdrawn); caveat != (bilingual.Text{}) {
 		caveats = append(caveats, s.S(caveat))
 	}
 	return caveats

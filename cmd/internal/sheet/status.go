@@ -13,7 +13,6 @@ import (
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/screen/overview"
 )
 
 const (
@@ -74,7 +73,7 @@ func (s Sheet) PrintStatus(night status.Status) {
 // PrintFindings prints each finding with its age, and below it the command for details.
 func (s Sheet) PrintFindings(night status.Status, list []status.Finding) {
 	for _, f := range list[:min(len(list), mostLines)] {
-		s.printWrapped(text.PadLeft(overview.Since(s.Printer, f, night.At), ageWidth), s.For(f.Handler).Message(f.What))
+		s.printWrapped(text.PadLeft(s.FindingAge(f, night.At), ageWidth), s.For(f.Handler).Message(f.What))
 		for _, details := range joinPhrases(f.Details) {
 			s.printWrapped("", s.For(f.Handler).Message(details))
 		}
@@ -124,7 +123,7 @@ func (s Sheet) printActive(night status.Status) {
 			pace,
 		)
 		fmt.Fprintln(s.Writer, strings.TrimRight(line, " "))
-		if !r.Waiting.IsZero() && !overview.Explains(night.Needs[:min(len(night.Needs), mostLines)], r.ID) {
+		if !r.Waiting.IsZero() && !text.ExplainsWait(night.Needs[:min(len(night.Needs), mostLines)], r.ID) {
 			s.printWrapped("", s.Message(r.Waiting))
 		}
 	}
@@ -138,9 +137,9 @@ func (s Sheet) printEnded(night status.Status) {
 		fmt.Fprintf(s.Writer, "\n%s\n", s.S(text.StatusEnded))
 	}
 	if len(night.Fired) > 0 {
-		fmt.Fprintf(s.Writer, "  %s\n", text.Truncate(overview.Fired(s.Printer, night, room), room))
+		fmt.Fprintf(s.Writer, "  %s\n", text.Truncate(s.FiredSlots(night, room), room))
 	}
 	if len(night.Newest) > 0 {
-		fmt.Fprintf(s.Writer, "  %s\n", text.Truncate(overview.Ended(s.Printer, night, room), room))
+		fmt.Fprintf(s.Writer, "  %s\n", text.Truncate(s.EndedReplays(night, room), room))
 	}
 }

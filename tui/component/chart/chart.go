@@ -2,7 +2,6 @@
 package chart
 
 import (
-	"math"
 	"strings"
 
 	"reprise.dev/reprise/batch/text"
@@ -49,19 +48,16 @@ func Spark(t *theme.Theme, values []float64, w int, style theme.Style) string {
 	if len(values) > w {
 		values = values[len(values)-w:]
 	}
-	most := 0.0
-	for _, v := range values {
-		most = max(most, v)
+	look := Look(t)
+	look.Bars = style.Render
+	return strings.Repeat(" ", w-len(values)) + look.Spark(values)
+}
+
+// Look returns the theme's look for the charts that commands print too.
+func Look(t *theme.Theme) text.ChartLook {
+	return text.ChartLook{
+		Levels: t.Spark, Zero: t.SparkZero, Mark: t.Up, Bars: t.Warn.Render, Axis: t.Muted.Render, Marks: t.Info.Render,
 	}
-	var b strings.Builder
-	for _, v := range values {
-		if most <= 0 || v <= 0 {
-			b.WriteString(t.SparkZero)
-			continue
-		}
-		b.WriteString(t.Spark[max(min(int(math.Ceil(v/most*float64(len(t.Spark))))-1, len(t.Spark)-1), 0)])
-	}
-	return strings.Repeat(" ", w-len(values)) + style.Render(b.String())
 }
 
 // Bucket is one bar of a histogram.

@@ -108,7 +108,7 @@ func cancellable(r status.Repair) []record.Replay {
 	}
 	return slices.DeleteFunc(slices.Clone(r.Replays), func(inner record.Replay) bool {
 		return inner.State == record.Done || inner.State == record.Cancelled ||
-			screen.NothingOwed(inner) != (bilingual.Text{})
+			text.NothingOwed(inner) != (bilingual.Text{})
 	})
 }
 

@@ -43,7 +43,7 @@ func Keys(k *keys.Map, r record.Replay) (able []key.Binding, unable []screen.Una
 		return nil, nil
 	}
 	resumes, onlyResumes := canResume(r.State), text.OnlyResume
-	if screen.NothingOwed(r) != (bilingual.Text{}) {
+	if text.NothingOwed(r) != (bilingual.Text{}) {
 		resumes, onlyResumes = false, text.OnlyOwed
 	}
 	for _, action := range []struct {
@@ -90,7 +90,7 @@ func Pause(e *screen.Env, c Controller, r record.Replay) tea.Cmd {
 
 // Resume asks whether to resume a replay.
 func Resume(e *screen.Env, c Controller, r record.Replay) tea.Cmd {
-	if why := screen.NothingOwed(r); why != (bilingual.Text{}) {
+	if why := text.NothingOwed(r); why != (bilingual.Text{}) {
 		return e.Tell(toast.Warn, bilingual.Text{"%s: %s", "%s: %s"}, e.S(text.LabelRest), e.S(why))
 	}
 	what := text.ResumeWhat

@@ -50,7 +50,7 @@ func (m *Model) totalLines(w int) layout.Block {
 	if w < 70 || text.Width(fresh)+text.Width(same) >= w {
 		return append(changedLines, text.Truncate(fresh, w), text.Truncate(same, w))
 	}
-	return append(changedLines, layout.Ends(fresh, same, w))
+	return append(changedLines, text.Spread(fresh, same, w))
 }
 
 // changedSums has a line for each of the first currencies, and lead before the first.

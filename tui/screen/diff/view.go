@@ -136,7 +136,7 @@ func (m *Model) timeline(w, h int) layout.Block {
 	}
 	e, when := m.env, m.when.Value
 	said := e.Theme.Muted.Render(text.Truncate(e.Message(message.Affected(when.First, when.Last)), w))
-	return append(layout.Block{said}, chart.When(e.Theme, e.Printer, when, w)...)
+	return append(layout.Block{said}, e.Timeline(chart.Look(e.Theme), when, w)...)
 }
 
 func (m *Model) listBlock(w, h int) layout.Block {

@@ -1,3 +1,4 @@
+// Package explain shows the history of an order.
 package explain
 
 import (
@@ -15,12 +16,18 @@ import (
 	"reprise.dev/reprise/tui/screen"
 )
 
+// Source provides the data of the screen.
+type Source interface {
+	// Explain returns the history of an order; record.ErrNotFound if it is unknown.
+	Explain(ctx context.Context, order string) (explain.Order, error)
+}
+
 // Model is the screen of one order. A line that names a replay opens it, and one that names an event its payload.
 type Model struct {
 	env      *screen.Env
 	name     string // an order, or one of its events or effects
 	feed     *feed.Feed[answer]
-	lines    []screen.Line
+	lines    []text.Line
 	selected int // line
 	offset   int // first visible row
 	page     int // number of visible rows
@@ -74,18 +81,18 @@ func (m *Model) Keys() []key.Binding {
 	return keys
 }
 
-func (m *Model) line() screen.Line {
+func (m *Model) line() text.Line {
 	if m.selected < len(m.lines) {
 		return m.lines[m.selected]
 	}
-	return screen.Line{}
+	return text.Line{}
 }
 
 func (m *Model) Update(msg tea.Msg) tea.Cmd {
 	if m.feed.Accept(msg) {
 		m.lines = nil
 		if m.feed.Loaded && m.feed.Value.missing == "" {
-			m.lines = Lines(m.env.Printer, m.feed.Value.Order)
+			m.lines = m.env.Explanation(m.feed.Value.Order)
 		}
 		m.move(0)
 		return nil

@@ -59,7 +59,7 @@ func (s *sheet) addChange(c change.Change, details []message.Message) {
 	}
 	found := c.Differences
 	times := record.Findings{First: found.First, Last: found.Last}.Details(record.Measure{})
-	timeline := chart.WhenByDay(t, e.Printer, c.MarkedTimeline(), s.width)
+	timeline := e.TimelineByDay(chart.Look(t), c.MarkedTimeline(), s.width)
 	examples := make([]message.Message, len(found.Examples))
 	for i, example := range found.Examples {
 		examples[i] = example.Message()

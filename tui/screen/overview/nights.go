@@ -15,13 +15,10 @@ import (
 	"reprise.dev/reprise/tui/theme"
 )
 
-// Nights is how many nights the screen shows at a glance, if the status has them.
-const Nights = 14
-
 // glance has the conclusions of the last days. A day that no schedule has checked has an empty one.
 type glance struct {
-	days        [Nights]time.Time
-	conclusions [Nights]record.Conclusion
+	days        [text.NightsAtAGlance]time.Time
+	conclusions [text.NightsAtAGlance]record.Conclusion
 }
 
 // glanceOf ends with yesterday, so that a night which did not run leaves a gap, or with today if that is checked.
@@ -39,8 +36,8 @@ func glanceOf(nights []query.Night, now time.Time, zone *time.Location) (g glanc
 	if _, isChecked := byDate[last.Unix()]; !isChecked {
 		last = last.AddDate(0, 0, -1)
 	}
-	for i := range Nights {
-		g.days[i] = last.AddDate(0, 0, i+1-Nights)
+	for i := range text.NightsAtAGlance {
+		g.days[i] = last.AddDate(0, 0, i+1-text.NightsAtAGlance)
 		g.conclusions[i] = byDate[g.days[i].Unix()]
 	}
 	return g
@@ -84,9 +81,9 @@ func (m *Model) nights(w int) []entry {
 	for _, said := range history.Pack(legend, "  ", w-margin) {
 		body = append(body, t.Muted.Render(said))
 	}
-	span := strings.Join([]string{e.Day(g.days[0]), t.Right, e.Day(g.days[Nights-1])}, " ")
+	span := strings.Join([]string{e.Day(g.days[0]), t.Right, e.Day(g.days[text.NightsAtAGlance-1])}, " ")
 	return []entry{
-		{lines: layout.Block{e.Section(e.S(text.HistoryNights, e.Int(Nights)), span, w)}},
+		{lines: layout.Block{e.Section(e.S(text.HistoryNights, e.Int(text.NightsAtAGlance)), span, w)}},
 		{
 			id: id, lines: m.lay(id, " ", t.Muted, body), leads: true,
 			to: screen.Go{Screen: screen.Replays}, command: "reprise schedule checks",

@@ -128,7 +128,7 @@ func (m *Model) verdict(w int, more bool) string {
 	if more {
 		next = e.S(text.OverviewMore, e.Keys.Down.Help().Key) + " " + t.Dot + " " + next
 	}
-	return layout.Ends(line, t.Muted.Render(" "+next), w)
+	return text.Spread(line, t.Muted.Render(" "+next), w)
 }
 
 // remedy describes what enter opens, and the equivalent command.
@@ -146,7 +146,7 @@ func (m *Model) remedy(selected entry, w int) string {
 		}
 		command = t.Muted.Render(text.Truncate(said, room))
 	}
-	return layout.Ends(" "+opens, command+" ", w)
+	return text.Spread(" "+opens, command+" ", w)
 }
 
 // entries returns all entries, most important first.
@@ -196,10 +196,10 @@ func (m *Model) entries(w int) []entry {
 		title(e.S(text.OverviewDay))
 	}
 	if len(s.Fired) > 0 {
-		out = append(out, m.fact("fired", Fired(e.Printer, s, w-margin), screen.Schedule, showSchedules, w))
+		out = append(out, m.fact("fired", e.FiredSlots(s, w-margin), screen.Schedule, showSchedules, w))
 	}
 	if len(s.Newest) > 0 {
-		out = append(out, m.fact("ended", Ended(e.Printer, s, w-margin), screen.Replays, "reprise replay list", w))
+		out = append(out, m.fact("ended", e.EndedReplays(s, w-margin), screen.Replays, "reprise replay list", w))
 	}
 	for _, f := range notes {
 		out = append(out, m.finding(f, e.Theme.Dot, e.Theme.Text, w))
@@ -229,7 +229,7 @@ func (m *Model) lay(id, symbol string, style theme.Style, body layout.Block) lay
 
 func (m *Model) finding(f status.Finding, symbol string, style theme.Style, w int) entry {
 	e := m.env
-	ages := max(12, text.Width(Since(e.Printer, f, e.Now()))+2)
+	ages := max(12, text.Width(e.FindingAge(f, e.Now()))+2)
 	id := symbol + string(f.Kind) + " " + f.Subject // a kind may appear both as a task and as a note
 	said := e.Theme.Text
 	if id == m.selected {
@@ -240,7 +240,7 @@ func (m *Model) finding(f status.Finding, symbol string, style theme.Style, w in
 		what = strings.ReplaceAll(what, f.Subject, e.S(text.HistoryRepair, text.Clean(f.Repair)))
 	}
 	body := e.Paragraph(what, said, w-margin-ages)
-	body[0] = layout.Ends(body[0], e.Theme.Muted.Render(Since(e.Printer, f, e.Now())+" "), w-margin)
+	body[0] = text.Spread(body[0], e.Theme.Muted.Render(e.FindingAge(f, e.Now())+" "), w-margin)
 	out := entry{
 		id: id, command: f.Command, details: f.Details,
 		verdict: verdictOf(m.night.Value, f), change: changeOf(m.night.Value, f),
@@ -313,7 +313,7 @@ func (m *Model) activity(a status.Activity, w int) entry {
 			body = append(body, t.Muted.Render(text.Truncate(said, room)))
 		}
 	}
-	if !r.Waiting.IsZero() && !Explains(m.night.Value.Needs, r.ID) {
+	if !r.Waiting.IsZero() && !text.ExplainsWait(m.night.Value.Needs, r.ID) {
 		body = append(body, e.Paragraph(e.Message(r.Waiting), t.Info, room)...)
 	}
 	command := "reprise replay show " + r.ID

@@ -87,7 +87,7 @@ func (m *Model) summary(w int) layout.Block {
 		t.Muted.Render("  "+e.Mode(r.Mode)+"  ") + t.Text.Render(e.Scope(r.Scope))
 	out := layout.Block{text.Truncate(head, w)}
 	if utc := e.ScopeUTC(r.Scope); utc != "" && text.Width(head)+text.Width(utc)+6 <= w {
-		out[0] = layout.Ends(head, t.Muted.Render("UTC "+utc), w)
+		out[0] = text.Spread(head, t.Muted.Render("UTC "+utc), w)
 	}
 	out = append(out, m.delays(w)...)
 	out = append(out, m.stageBars(w, style)...)
@@ -186,7 +186,7 @@ func (m *Model) paceLine(w int) string {
 	line := strings.Join(parts, "   ")
 	room := min(w-text.Width(line)-2, len(rates))
 	if room > 0 && r.State == record.Running {
-		return layout.Ends(line, chart.Spark(t, rates, room, t.Accent), w)
+		return text.Spread(line, chart.Spark(t, rates, room, t.Accent), w)
 	}
 	return text.Pad(line, w)
 }

@@ -10,7 +10,6 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
@@ -22,48 +21,27 @@ import (
 
 // wording holds the texts of a decision, for one effect and for many.
 type wording struct {
-	title, what, button, done bilingual.Text
-	titleMany                 text.Plural
-	whatMany                  bilingual.Text
-	outdated                  bilingual.Text // the consequence of the decision if the current content differs
+	title, button, done bilingual.Text
+	titleMany           text.Plural
+	whatMany            bilingual.Text
 }
 
 var words = map[ledger.Verdict]wording{
 	ledger.Confirm: {
-		text.ConfirmTitle, text.ConfirmWhat, text.ConfirmButton, text.ConfirmDone, text.ConfirmMany,
-		text.ConfirmAll, text.ConfirmOutdated,
+		text.ConfirmTitle, text.ConfirmButton, text.ConfirmDone, text.ConfirmMany,
+		text.ConfirmAll,
 	},
 	ledger.Resend: {
-		text.ResendTitle, text.ResendWhat, text.ResendButton, text.ResendDone, text.ResendMany,
-		text.ResendAll, text.ResendOutdated,
+		text.ResendTitle, text.ResendButton, text.ResendDone, text.ResendMany,
+		text.ResendAll,
 	},
 	ledger.Discard: {
-		text.DiscardTitle, text.DiscardWhat, text.DiscardButton, text.DiscardDone, text.DiscardMany,
-		text.DiscardAll, text.DiscardOutdated,
+		text.DiscardTitle, text.DiscardButton, text.DiscardDone, text.DiscardMany,
+		text.DiscardAll,
 	},
 }
 
-// Follows says what a decision on one effect leads to, and warns if the effect's content is not correct any more.
-// corrects: the effect is a correction.
-func Follows(v ledger.Verdict, instead *query.Outdated, corrects bool) (what, warning bilingual.Text) {
-	w := words[v]
-	switch {
-	case instead == nil, v == ledger.Discard && instead.Content == nil:
-		return w.what, bilingual.Text{}
-	case v == ledger.Resend && instead.IsOwedAfterResend:
-		return bilingual.Text{"It did not arrive, so it is missing.", "Ele não chegou, e por isso falta."}, bilingual.Text{
-			"Its content is outdated, so nothing is sent now: the next approval sends today's content.",
-			"O conteúdo está desatualizado, e nada sai agora: a próxima aprovação envia o conteúdo de hoje.",
-		}
-	case v == ledger.Discard && corrects:
-		return w.what, text.DiscardCorrection
-	case v == ledger.Resend && instead.Content == nil:
-		return w.what, text.ResendInVain
-	}
-	return w.what, w.outdated
-}
-
-// followsForRefused is [Follows] for an effect that has not happened, so that a resend has today's content.
+// followsForRefused is [text.Consequence] for an effect that has not happened, so that a resend has today's content.
 func followsForRefused(v ledger.Verdict) (what, warning bilingual.Text) {
 	switch v {
 	case ledger.Resend:
@@ -76,17 +54,6 @@ func followsForRefused(v ledger.Verdict) (what, warning bilingual.Text) {
 	default:
 		return text.GiveUpWhat, bilingual.Text{}
 	}
-}
-
-// Unwanted warns of resending an effect that was withdrawn for this reason because nothing wants it; else it is empty.
-func Unwanted(reason message.Word) bilingual.Text {
-	switch reason {
-	case message.WithdrawnSuppressed, message.WithdrawnSuperseded, message.WithdrawnUnwanted, message.WithdrawnFollower:
-		return text.ResendUnwanted
-	case message.Withdrawn:
-		return text.ResendNotOwed
-	}
-	return bilingual.Text{}
 }
 
 // decide asks for a decision on the marked rows, or on the selected one.
@@ -153,9 +120,9 @@ func (m *Model) decision(v ledger.Verdict, mk mark) form.Spec {
 			}
 			body = append(body, m.restoreWarning(mk.Key, width)...)
 			body = append(body, "")
-			what, warning := Follows(v, now, m.evidence.Value.Thread.Corrects(mk.Key))
+			what, warning := text.Consequence(v, now, m.evidence.Value.Thread.Corrects(mk.Key))
 			if v == ledger.Resend {
-				warning = cmp.Or(Unwanted(message.Word(mk.Reason)), warning)
+				warning = cmp.Or(text.Unwanted(message.Word(mk.Reason)), warning)
 			}
 			if mk.IsRefused {
 				what, warning = followsForRefused(v)

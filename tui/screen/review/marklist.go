@@ -72,7 +72,7 @@ func (m *Model) warningsOfMarks(verdict ledger.Verdict, all []mark, counts *coun
 		if row.Under != m.by && !m.by.none() {
 			elsewhere++
 		}
-		if verdict == ledger.Resend && Unwanted(message.Word(row.Reason)) != (bilingual.Text{}) {
+		if verdict == ledger.Resend && text.Unwanted(message.Word(row.Reason)) != (bilingual.Text{}) {
 			unwanted++
 		}
 	}

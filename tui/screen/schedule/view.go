@@ -127,7 +127,7 @@ func (m *Model) nextBlock(w int) layout.Block {
 		line := t.Bold.Render(text.Pad(text.Clean(n.Task), names)) + "  " + t.Text.Render(e.Minute(n.Next)) +
 			t.Accent.Render("  "+in)
 		spec := text.Truncate(text.Clean(n.Spec), max(w-text.Width(line)-2, 0))
-		out = append(out, layout.Ends(line, t.Muted.Render(spec), w))
+		out = append(out, text.Spread(line, t.Muted.Render(spec), w))
 	}
 	return out
 }
