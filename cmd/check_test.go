@@ -5,16 +5,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/ledger"
-	"reprise.dev/reprise/tui/screen/overview"
-	"reprise.dev/reprise/tui/screen/schedule"
-)
-
-// The dashboard asks for these at run time.
-var (
-	_ overview.Closer  = service.Service{}
-	_ schedule.History = service.Service{}
 )
 
 const checkSchedule = `

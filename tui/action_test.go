@@ -105,8 +105,10 @@ func TestApprove_GivenName(t *testing.T) {
 // anyName is a world that has a simulation of every name.
 type anyName struct{ *tuitest.Store }
 
-func (a anyName) ApprovePreview(ctx context.Context, id, newID string) (record.ApprovalPreview, error) {
-	p, err := a.Store.ApprovePreview(ctx, "simular-2026-10-14", newID)
+func (a anyName) PreviewOf(ctx context.Context, asked record.Approval) (record.ApprovalPreview, error) {
+	id := asked.Simulation
+	asked.Simulation = "simular-2026-10-14"
+	p, err := a.Store.PreviewOf(ctx, asked)
 	p.Simulation.ID = id
 	return p, err
 }
@@ -336,8 +338,8 @@ func TestApprove_SaysWhatTheSimulationLacks(t *testing.T) {
 // lacking is a world whose simulations ended partial.
 type lacking struct{ *tuitest.Store }
 
-func (l lacking) ApprovePreview(ctx context.Context, id, newID string) (record.ApprovalPreview, error) {
-	p, err := l.Store.ApprovePreview(ctx, id, newID)
+func (l lacking) PreviewOf(ctx context.Context, asked record.Approval) (record.ApprovalPreview, error) {
+	p, err := l.Store.PreviewOf(ctx, asked)
 	if s := p.Simulation.Summary; s != nil {
 		changed := *s
 		changed.Missing = []message.Message{message.Poison(8), message.Text("4 positions are missing")}
@@ -351,21 +353,21 @@ func TestApprove_KeysThatMoved(t *testing.T) {
 	r := newRig(t, rigOptions{w: 120, h: 50, data: func(s *tuitest.Store) Data { return moved{s} }})
 	r.open(screen.Diff, "simular-2026-10-14")
 	r.press("a")
-	r.sees("commission.divisor was 100 in the simulation, and is 1000 here", "simulate again", "not accepted")
+	r.sees("effects.mail.attempts was 100 in the simulation, and is 1000 here", "simulate again", "not accepted")
 	r.press(`"aplicar-2026-10-14"`, "enter", "enter", "enter")
 	r.sees("Accept the changed configuration")
 	r.commanded()
 	r.press("shift+tab", "right", "enter", "enter")
 	r.advance(time.Second)
-	r.commanded("approve simular-2026-10-14 aplicar-2026-10-14 commission.divisor")
+	r.commanded("approve simular-2026-10-14 aplicar-2026-10-14 effects.mail.attempts")
 }
 
 // moved is a world whose configuration is not the simulation's any more.
 type moved struct{ *tuitest.Store }
 
-func (m moved) ApprovePreview(ctx context.Context, id, newID string) (record.ApprovalPreview, error) {
-	p, err := m.Store.ApprovePreview(ctx, id, newID)
-	p.Moved = []record.Difference{{Key: "commission.divisor", Want: "100", Have: "1000"}}
-	p.Drift = append(p.Drift, message.ConfigMoved("commission.divisor", "100", "1000"))
+func (m moved) PreviewOf(ctx context.Context, asked record.Approval) (record.ApprovalPreview, error) {
+	p, err := m.Store.PreviewOf(ctx, asked)
+	p.Moved = []record.Difference{{Key: "effects.mail.attempts", Want: "100", Have: "1000"}}
+	p.Drift = append(p.Drift, message.ConfigMoved("effects.mail.attempts", "100", "1000"))
 	return p, err
 }

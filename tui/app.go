@@ -72,7 +72,7 @@ func newApp(ctx context.Context, o Options, th *theme.Theme) *app {
 		o.Data = watching{o.Data}
 	}
 	a := &app{
-		opts: o, current: o.Start, replay: o.Replay, dirty: true, quit: func() {}, dialog: dialogKeys{seen: seen},
+		opts: o, current: o.start, replay: o.Replay, dirty: true, quit: func() {}, dialog: dialogKeys{seen: seen},
 		atWork: map[string]bool{},
 	}
 	a.after = func(d time.Duration, msg tea.Msg) tea.Cmd { return tea.Tick(d, func(time.Time) tea.Msg { return msg }) }
@@ -110,6 +110,7 @@ func (a *app) setLanguage(ctx context.Context, l message.Language, th *theme.The
 		Open:  a.openDialog, Await: a.await, Statements: a.opts.Statements,
 		IsServedByPasses: func() bool { return a.night.Value.Passes != nil && !a.night.Value.Still() },
 		WaitingResends:   a.waitingResends,
+		IsReadOnly:       a.opts.ReadOnly,
 	}
 	a.screens, a.history = map[screen.ID]screen.Screen{}, nil
 	if a.current == screen.Order { // an order must be chosen first

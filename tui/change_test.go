@@ -36,6 +36,11 @@ func (d *deployed) Status(ctx context.Context) (status.Status, error) {
 	return s, nil
 }
 
+// Repair is the store's method, which the change's field of that name would hide.
+func (d *deployed) Repair(ctx context.Context, name string) (status.Repair, error) {
+	return d.Store.Repair(ctx, name)
+}
+
 func (d *deployed) Timeline(context.Context, record.Replay) (change.Timeline, error) {
 	return d.Change.Timeline(d.SeenAt), nil
 }
@@ -60,8 +65,9 @@ func (d *deployed) TrustChange(_ context.Context, _ change.Change, note string) 
 	return nil
 }
 
-func (d *deployed) ApprovePreview(ctx context.Context, id, _ string) (record.ApprovalPreview, error) {
-	p, err := d.Store.ApprovePreview(ctx, id, "fix")
+func (d *deployed) PreviewOf(ctx context.Context, asked record.Approval) (record.ApprovalPreview, error) {
+	asked.NewID = "fix"
+	p, err := d.Store.PreviewOf(ctx, asked)
 	p.Doubted = d.Doubted
 	if d.Doubted {
 		p.Drift = append(p.Drift, message.CodeInDoubt(d.Handler))
@@ -69,9 +75,9 @@ func (d *deployed) ApprovePreview(ctx context.Context, id, _ string) (record.App
 	return p, err
 }
 
-func (d *deployed) Approve(ctx context.Context, id, newID string, accepted ...string) (record.Replay, error) {
-	d.accepted = accepted
-	return d.Store.Approve(ctx, id, newID)
+func (d *deployed) ApproveAs(ctx context.Context, a record.Approval) (record.Replay, error) {
+	d.accepted = a.Accepted
+	return d.Store.ApproveAs(ctx, a)
 }
 
 func changeRig(t *testing.T, o Options) (*rig, *deployed) {

@@ -45,7 +45,7 @@ func (c *checked) Acknowledge(_ context.Context, id, note string, seen *record.F
 	return nil
 }
 
-func (c *checked) AcknowledgeKeepingRows(ctx context.Context, id, note string, seen *record.Findings,
+func (c *checked) AcknowledgeKeeping(ctx context.Context, id, note string, seen *record.Findings, _, _ bool,
 ) (change.Override, error) {
 	err := c.Acknowledge(ctx, id, note, seen)
 	if err != nil {

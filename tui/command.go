@@ -241,8 +241,8 @@ func (a *app) arguments(name string) []string {
 	case "save", "filter", "forget":
 		return a.savedNames()
 	case "stop":
-		if s, ok := a.opts.Data.(action.Stopper); ok {
-			return s.Kinds()
+		if a.canStop() {
+			return a.opts.Data.Kinds()
 		}
 	case "lift":
 		return a.stoppedKinds()

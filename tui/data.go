@@ -4,6 +4,8 @@ import (
 	"context"
 	"time"
 
+	"reprise.dev/reprise/tui/screen/action"
+
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/screen/compare"
 	"reprise.dev/reprise/tui/screen/diff"
@@ -21,8 +23,11 @@ import (
 // have a deadline and may be concurrent. Lists are paged: a page has fewer than limit rows only at the end. Results
 // belong to the dashboard and must not change afterwards.
 type Data interface {
-	Clock
-	Session
+	// Now is the database's clock, the base of every age on the screen.
+	Now(ctx context.Context) (time.Time, error)
+	// Identity names the connected database and role. An error says why the database cannot be used.
+	Identity(ctx context.Context) (Identity, error)
+	action.Stopper
 	overview.Source
 	replays.Source
 	progress.Source
@@ -35,15 +40,5 @@ type Data interface {
 	compare.Source
 }
 
-// Session identifies the connected database and role. An error says why the database cannot be used.
-type Session interface {
-	Identity(ctx context.Context) (Identity, error)
-}
-
 // Identity is the database and the role that commands are recorded under.
 type Identity = screen.Identity
-
-// Clock is the database's clock, the base of every age on the screen.
-type Clock interface {
-	Now(ctx context.Context) (time.Time, error)
-}

@@ -71,7 +71,7 @@ func newRig(t *testing.T, o rigOptions) *rig {
 	r.now = tuitest.Noon.Add(o.late)
 	o.Options.Data = r.store
 	if !o.night {
-		o.Start = screen.Replays
+		o.start = screen.Replays
 	}
 	if o.data != nil {
 		o.Options.Data = o.data(r.store)

@@ -14,13 +14,10 @@ import (
 	"reprise.dev/reprise/tui/screen/action"
 )
 
-// stopCommand is offered if the data source is an [action.Stopper], which a read-only one never is.
+// stopCommand is offered unless the dashboard is read-only.
 var stopCommand = command{[]string{"stop", "lift", "parar", "suspender"}, "stop lift [KIND]", text.CommandStop}
 
-func (a *app) canStop() bool {
-	_, ok := a.opts.Data.(action.Stopper)
-	return ok
-}
+func (a *app) canStop() bool { return !a.opts.ReadOnly }
 
 // commands returns the built-in commands that this dashboard offers.
 func (a *app) commands() []command {
@@ -32,16 +29,13 @@ func (a *app) commands() []command {
 
 // switchSending opens the dialog of "stop" or "lift".
 func (a *app) switchSending(name, kind string) tea.Cmd {
-	stopper, ok := a.opts.Data.(action.Stopper)
 	switch {
 	case a.opts.ReadOnly:
 		return a.env.Tell(toast.Warn, bilingual.Text{"%s", "%s"}, a.env.Error(errWatching))
-	case !ok:
-		return a.env.Tell(toast.Warn, text.UnknownCommand, name)
 	case name == "stop":
-		return action.Stop(a.env, stopper, kind)
+		return action.Stop(a.env, a.opts.Data, kind)
 	}
-	return action.Lift(a.env, stopper, a.stops(), kind)
+	return action.Lift(a.env, a.opts.Data, a.stops(), kind)
 }
 
 // stops returns the emergency stops, that of all kinds first.

@@ -55,15 +55,16 @@ type Options struct {
 	// Origin is recorded with every decision: host, operating-system user and program version.
 	Origin string
 
-	Start    screen.ID // 0: the overview
-	Replay   string    // selected at the start
-	CrashDir string    // for the details of a panic; "": the user's cache directory
-	StateDir string    // for saved filters; "": the user's state directory
+	Replay   string // selected at the start
+	CrashDir string // for the details of a panic; "": the user's cache directory
+	StateDir string // for saved filters; "": the user's state directory
 
 	In  io.Reader // nil: standard input
 	Out io.Writer // nil: standard output
 	// Local returns this machine's time; nil: time.Now.
 	Local func() time.Time
+
+	start screen.ID // 0: the overview
 }
 
 // Run shows the dashboard until the user leaves it. It returns nil then, [ErrInterrupted] after SIGINT, SIGTERM,

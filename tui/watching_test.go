@@ -28,9 +28,9 @@ func TestReadOnly(t *testing.T) {
 
 // reads are the methods of [Data] that change nothing.
 var reads = strings.Fields(`Now Identity Status Effects Events Replays ReplayCount FiringCount FailureCount Progress Failures
-	Handlers Preview ApprovePreview Diff DiffTotals ExportDiff ExportDivergences Divergences Compare Explain
+	Handlers Preview PreviewOf Diff DiffTotals ExportDiff ExportDivergences Divergences Compare Explain
 	Event About Uncertain UncertainCounts UncertainByKey Occurrences Decisions Thread DecisionLog Firings
-	NextFirings Hosts`)
+	NextFirings Hosts Kinds Timeline RowHolders Repairs Repair RepairRows NeedsReceipt Verdicts`)
 
 // TestReadOnly_EveryCommand: all that does more than read is refused.
 func TestReadOnly_EveryCommand(t *testing.T) {

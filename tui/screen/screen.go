@@ -154,6 +154,8 @@ type Env struct {
 	WaitingResends func() string
 	// Statements names the providers that are statements in the database, whose outcome is never uncertain.
 	Statements []string
+	// IsReadOnly is set if the data source refuses every command, so that screens need not offer them.
+	IsReadOnly bool
 }
 
 // Identity is the database and the role that commands are recorded under.

@@ -339,7 +339,9 @@ func (s *Store) Queue(ctx context.Context, q record.Request) (record.Replay, err
 	return r, nil
 }
 
-func (s *Store) ApprovePreview(ctx context.Context, id, newID string) (record.ApprovalPreview, error) {
+// PreviewOf also lists what would be sent if the approval leaves a part out.
+func (s *Store) PreviewOf(ctx context.Context, a record.Approval) (record.ApprovalPreview, error) {
+	id := a.Simulation
 	if err := s.call(ctx); err != nil {
 		return record.ApprovalPreview{}, err
 	}
@@ -349,15 +351,25 @@ func (s *Store) ApprovePreview(ctx context.Context, id, newID string) (record.Ap
 	if r == nil {
 		return record.ApprovalPreview{}, fmt.Errorf("approve %s: %w", id, record.ErrNotFound)
 	}
-	return record.ApprovalPreview{
-		Simulation: *r, NewID: cmp.Or(newID, record.NameOfApply(id, "apply")), Totals: s.totals(), Effects: simulated(),
-		Rules: rules(),
+	p := record.ApprovalPreview{
+		Simulation: *r, NewID: cmp.Or(a.NewID, record.NameOfApply(id, "apply")), Totals: s.totals(),
+		Effects: simulated(), Rules: rules(), LeftOut: a.LeftOut,
 		Hours: s.text("08:00–20:00 America/Sao_Paulo"), RequestedBy: r.RequestedBy,
 		Drift: []message.Message{s.said(message.StateMoved(31))},
-	}, nil
+	}
+	if !a.LeftOut.IsZero() {
+		const age = 50 * time.Hour
+		for _, kind := range slices.Sorted(maps.Keys(p.Effects)) {
+			p.Sends = append(p.Sends, record.KindToSend{
+				Kind: kind, Effects: p.Effects[kind].Applied, Oldest: s.now().Add(-age), Age: age,
+			})
+		}
+	}
+	return p, nil
 }
 
-func (s *Store) Approve(ctx context.Context, id, newID string, accepted ...string) (record.Replay, error) {
+func (s *Store) ApproveAs(ctx context.Context, a record.Approval) (record.Replay, error) {
+	id, newID := a.Simulation, a.NewID
 	if err := s.call(ctx); err != nil {
 		return record.Replay{}, err
 	}
@@ -372,36 +384,19 @@ func (s *Store) Approve(ctx context.Context, id, newID string, accepted ...strin
 		"operador_b", s.now()
 	r.StartedAt, r.FinishedAt, r.Summary = nil, nil, nil
 	s.replays = append([]record.Replay{r}, s.replays...)
-	s.commanded = append(s.commanded, strings.Join(append([]string{"approve", id, newID}, accepted...), " "))
+	command := []string{"approve", id, newID}
+	if a.Limits != nil {
+		command = append(command, fmt.Sprintf("up to %d", a.Limits.Effects))
+	}
+	if !a.LeftOut.IsZero() {
+		command = slices.Concat(command, []string{"without"}, a.LeftOut.Orders, a.LeftOut.Kinds)
+	}
+	s.commanded = append(s.commanded, strings.Join(append(command, a.Accepted...), " "))
 	return r, nil
 }
 
-// PreviewOf is [Store.ApprovePreview] for an approval that leaves a part out. Then it also lists what would be sent.
-func (s *Store) PreviewOf(ctx context.Context, a record.Approval) (record.ApprovalPreview, error) {
-	p, err := s.ApprovePreview(ctx, a.Simulation, a.NewID)
-	if p.LeftOut = a.LeftOut; !a.LeftOut.IsZero() {
-		const age = 50 * time.Hour
-		for _, kind := range slices.Sorted(maps.Keys(p.Effects)) {
-			p.Sends = append(p.Sends, record.KindToSend{
-				Kind: kind, Effects: p.Effects[kind].Applied, Oldest: s.now().Add(-age), Age: age,
-			})
-		}
-	}
-	return p, err
-}
-
-// ApproveAs is [Store.ApproveLimited] for an approval that leaves a part out.
-func (s *Store) ApproveAs(ctx context.Context, a record.Approval) (record.Replay, error) {
-	without := slices.Concat([]string{"without"}, a.LeftOut.Orders, a.LeftOut.Kinds, a.Accepted)
-	return s.ApproveLimited(ctx, a.Simulation, a.NewID, a.Limits, without...)
-}
-
-func (s *Store) ApproveLimited(ctx context.Context, id, newID string, limits *record.Limits, accepted ...string,
-) (record.Replay, error) {
-	if limits != nil {
-		accepted = append([]string{fmt.Sprintf("up to %d", limits.Effects)}, accepted...)
-	}
-	return s.Approve(ctx, id, newID, accepted...)
+func (s *Store) ApproveForPresentCode(ctx context.Context, a record.Approval) (record.Replay, error) {
+	return s.ApproveAs(ctx, a)
 }
 
 // said returns a message, or its text after Options.Text.

@@ -21,10 +21,6 @@ import (
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/tui"
-	"reprise.dev/reprise/tui/screen/action"
-	"reprise.dev/reprise/tui/screen/diff"
-	"reprise.dev/reprise/tui/screen/overview"
-	"reprise.dev/reprise/tui/screen/review"
 )
 
 // Service supplies the dashboard with the same functions that the command line uses.
@@ -38,20 +34,7 @@ type Service struct {
 	RepairCache *status.RepairCache
 }
 
-var (
-	_ action.PartApprover      = Service{}
-	_ action.LimitApprover     = Service{}
-	_ action.LaterCodeApprover = Service{}
-	_ action.Commander         = Service{}
-	_ action.Stopper           = Service{}
-	_ overview.ChangeCloser    = Service{}
-	_ overview.MemberAccepter  = Service{}
-	_ overview.ChangeTruster   = Service{}
-	_ overview.RowKeeper       = Service{}
-	_ action.Overrider         = Service{}
-	_ diff.Dated               = Service{}
-	_ diff.HolderSource        = Service{}
-)
+var _ tui.Data = Service{}
 
 // Identity returns the database and role, or the reason why this program cannot use the database.
 func (d Service) Identity(ctx context.Context) (tui.Identity, error) {
@@ -93,10 +76,6 @@ func (d Service) Resume(ctx context.Context, id string, limits *record.Limits) e
 func (d Service) Cancel(ctx context.Context, id string) error {
 	_, err := d.Store.Cancel(ctx, id)
 	return err
-}
-
-func (d Service) ApprovePreview(ctx context.Context, id, newID string) (record.ApprovalPreview, error) {
-	return d.PreviewOf(ctx, record.Approval{Simulation: id, NewID: newID})
 }
 
 func (d Service) PreviewOf(ctx context.Context, a record.Approval) (record.ApprovalPreview, error) {
@@ -152,15 +131,6 @@ func (d Service) UncertainByKey(ctx context.Context, key string) (ledger.Uncerta
 
 func (d Service) Thread(ctx context.Context, key string) (query.Thread, error) {
 	return d.Store.Thread(ctx, d.Ledger, key)
-}
-
-func (d Service) Approve(ctx context.Context, id, newID string, accepted ...string) (record.Replay, error) {
-	return d.ApproveLimited(ctx, id, newID, nil, accepted...)
-}
-
-func (d Service) ApproveLimited(ctx context.Context, id, newID string, limits *record.Limits, accepted ...string,
-) (record.Replay, error) {
-	return d.ApproveAs(ctx, record.Approval{Simulation: id, NewID: newID, Limits: limits, Accepted: accepted})
 }
 
 func (d Service) ApproveAs(ctx context.Context, a record.Approval) (record.Replay, error) {
@@ -228,5 +198,3 @@ func sendingHours(a *app.App, rules map[string]record.Rule) string {
 	}
 	return strings.Join(slices.Sorted(maps.Keys(found)), ", ")
 }
-
-var _ review.Receipts = Service{}

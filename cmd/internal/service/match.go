@@ -12,10 +12,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/repair/sent"
-	"reprise.dev/reprise/tui/screen/review"
 )
-
-var _ review.Matcher = Service{}
 
 // Match compares the review queue with a provider's list.
 func (d Service) Match(ctx context.Context, o match.Options) (match.Preview, error) {
@@ -37,7 +34,7 @@ func (d Service) Match(ctx context.Context, o match.Options) (match.Preview, err
 	return match.Run(ctx, d.App.Pool, d.Store, o)
 }
 
-// MatchList implements [review.Matcher].
+// MatchList is "review match" for the dashboard, which passes the arguments as they were typed.
 func (d Service) MatchList(ctx context.Context, arguments string) (match.Preview, error) {
 	o, err := flags.ParseMatch(arguments)
 	if err != nil {

@@ -6,7 +6,6 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/cmd/internal/flags"
-	"reprise.dev/reprise/tui/screen/action"
 )
 
 // These let the dashboard show a repair file as one job.
@@ -25,11 +24,9 @@ func (d Service) RepairRows(ctx context.Context, name string, after *status.Repa
 	return status.ReadRepairRows(ctx, d.App.Pool, name, after, most)
 }
 
-// SetRates implements [action.Throttler].
+// SetRates slows an apply. A rate of 0 is no limit.
 func (d Service) SetRates(ctx context.Context, id string, rowsPerSecond, callsPerSecond int64) error {
 	rates := flags.Throttle{Rows: &rowsPerSecond, Calls: &callsPerSecond}
 	_, err := rates.ApplyTo(ctx, d.Store, record.Replay{ID: id})
 	return err
 }
-
-var _ action.Throttler = Service{}

@@ -21,6 +21,7 @@ import (
 type Actions interface {
 	action.Controller
 	action.Approver
+	action.Commander
 }
 
 // binding is an action of a repair under its key.
@@ -74,18 +75,17 @@ func Act(e *screen.Env, actions Actions, r status.Repair, command string) (cmd t
 	all := bindings(e, r)
 	at := slices.IndexFunc(all, func(b binding) bool { return b.command == command })
 	current := r.Current()
-	commander, runsCommands := actions.(action.Commander)
 	switch {
 	case at < 0:
 		return nil, false
-	case command == "revert" && !runsCommands:
+	case command == "revert" && e.IsReadOnly:
 		return action.Revert(e, actions, current), true
 	case !all[at].works:
 		said := bilingual.Text{"Not now. Repair %s: %s.", "Agora não. Reparo %s: %s."}
 		return e.Tell(toast.Warn, said, text.Clean(r.Name), e.RepairState(r.State)), true
 	case command == "revert":
 		about := e.S(bilingual.Text{"Repair %s: %s.", "Reparo %s: %s."}, text.Clean(r.Name), e.RepairState(r.State))
-		return action.Decide(e, commander, about, remedy.OfRepairFile(r.Name, false)), true
+		return action.Decide(e, actions, about, remedy.OfRepairFile(r.Name, false)), true
 	case command == "pause":
 		return action.Pause(e, actions, current), true
 	case command == "resume":

@@ -17,7 +17,7 @@ import (
 	"reprise.dev/reprise/tui/screen"
 )
 
-// Source reads repair files. A source without it shows their inner replays like any others.
+// Source reads repair files.
 type Source interface {
 	// Repairs returns the named ones, without their sums.
 	Repairs(ctx context.Context, names ...string) ([]status.Repair, error)

@@ -44,7 +44,7 @@ func (d approvalDialog) form() *form.Form {
 	simulation := d.preview.Simulation
 	// What few approvals need stands above the signature, so that the others need not pass it.
 	fields := d.choiceFields()
-	if _, mayLimit := d.approver.(LimitApprover); mayLimit {
+	if !e.IsReadOnly {
 		limit := limitField(e, simulation.Limits)
 		if d.asked.Limits != nil {
 			limit.Value = strconv.FormatInt(d.asked.Limits.Effects, 10)
@@ -119,9 +119,8 @@ func (d approvalDialog) acceptanceFields() (fields []form.Field) {
 				{Value: no, Label: e.S(text.ApproveMovedNo)}, {Value: yes, Label: e.S(text.ApproveMovedYes)},
 			},
 		}
-		_, mayCarry := d.approver.(LaterCodeApprover)
 		// That needs no acceptance, because it is refused unless the present code gives the results on this sheet.
-		if mayCarry && record.OnlyCode(d.preview.Moved) && d.asked.LeftOut.IsZero() {
+		if !e.IsReadOnly && record.OnlyCode(d.preview.Moved) && d.asked.LeftOut.IsZero() {
 			moved.Options[0] = form.Option{Value: presentCode, Label: e.S(bilingual.Text{"use the present code", "usar o código atual"})}
 		}
 		fields = append(fields, moved)
@@ -173,19 +172,15 @@ func (d approvalDialog) approve(ctx context.Context, chosen record.Approval, val
 	if d.preview.Doubted {
 		chosen.Accepted = append(chosen.Accepted, change.Key)
 	}
-	if carrier, mayCarry := d.approver.(LaterCodeApprover); mayCarry && values[movedField] == presentCode {
-		return carrier.ApproveForPresentCode(ctx, chosen)
+	if values[movedField] == presentCode {
+		return d.approver.ApproveForPresentCode(ctx, chosen)
 	}
 	// The apply also leaves out the keys that the sheet holds, even if their reason has gone meanwhile.
 	chosen.LeftOut.Orders = d.preview.LeftOut.Orders
-	chosen.Shown = d.preview.Questions
-	if inPart, takesChoices := d.approver.(PartApprover); takesChoices && !chosen.LeftOut.IsZero() {
-		return inPart.ApproveAs(ctx, chosen)
+	if !chosen.LeftOut.IsZero() {
+		chosen.Shown = d.preview.Questions
 	}
-	if limited, mayLimit := d.approver.(LimitApprover); mayLimit && chosen.Limits != nil {
-		return limited.ApproveLimited(ctx, chosen.Simulation, chosen.NewID, chosen.Limits, chosen.Accepted...)
-	}
-	return d.approver.Approve(ctx, chosen.Simulation, chosen.NewID, chosen.Accepted...)
+	return d.approver.ApproveAs(ctx, chosen)
 }
 
 func (d approvalDialog) toastOf(apply record.Replay) screen.Toast {

@@ -16,27 +16,17 @@ import (
 
 // Approver turns a simulation into an apply.
 type Approver interface {
-	// ApprovePreview describes the apply that an approval would start; with newID "" the program chooses its id.
-	ApprovePreview(ctx context.Context, id, newID string) (record.ApprovalPreview, error)
-	// Approve queues the apply; accepted are the accepted configuration keys that changed since the simulation.
-	Approve(ctx context.Context, id, newID string, accepted ...string) (record.Replay, error)
-}
-
-// LimitApprover is an [Approver] that lets the approver choose the limits of the apply.
-type LimitApprover interface {
-	ApproveLimited(ctx context.Context, id, newID string, limits *record.Limits,
-		accepted ...string) (record.Replay, error)
+	// PreviewOf describes the apply that an approval would start; without a NewID the program chooses its id.
+	PreviewOf(ctx context.Context, a record.Approval) (record.ApprovalPreview, error)
+	// ApproveAs queues the apply.
+	ApproveAs(ctx context.Context, a record.Approval) (record.Replay, error)
+	// ApproveForPresentCode approves a simulation for code that was deployed since, if that gives the same results.
+	ApproveForPresentCode(ctx context.Context, a record.Approval) (record.Replay, error)
 }
 
 // CanApprove reports whether a replay is a finished simulation with a diff.
 func CanApprove(r record.Replay) bool {
 	return r.Mode == record.Simulate && (r.State == record.Done || r.State == record.Partial)
-}
-
-// LaterCodeApprover is an [Approver] that can approve a simulation for code that was deployed since, if that gives the
-// same results.
-type LaterCodeApprover interface {
-	ApproveForPresentCode(ctx context.Context, a record.Approval) (record.Replay, error)
 }
 
 // Approve shows the sheet of an approval, and has the approver type the number of its effects. newID is the id of the
@@ -45,7 +35,7 @@ func Approve(e *screen.Env, a Approver, r record.Replay, newID string) tea.Cmd {
 	return ApproveWithout(e, a, r, newID, nil)
 }
 
-// ApproveWithout is [Approve] for an apply that leaves some keys out. With keys, a must be a [PartApprover].
+// ApproveWithout is [Approve] for an apply that leaves some keys out.
 func ApproveWithout(e *screen.Env, a Approver, r record.Replay, newID string, keys []string) tea.Cmd {
 	id := text.Clean(r.ID)
 	if r.Mode == record.Apply {
@@ -67,12 +57,7 @@ func ApproveWithout(e *screen.Env, a Approver, r record.Replay, newID string, ke
 // showSheet reads the preview of an approval, and returns the message that opens its dialog.
 func showSheet(ctx context.Context, e *screen.Env, a Approver, asked record.Approval) (msg tea.Msg, err error) {
 	dialog := approvalDialog{approver: a, asked: asked}
-	hasChoices := !asked.LeftOut.IsZero() || len(asked.Accepted) > 0
-	if inPart, takesChoices := a.(PartApprover); takesChoices && hasChoices {
-		dialog.preview, err = inPart.PreviewOf(ctx, asked)
-	} else {
-		dialog.preview, err = a.ApprovePreview(ctx, asked.Simulation, asked.NewID)
-	}
+	dialog.preview, err = a.PreviewOf(ctx, asked)
 	if err != nil {
 		return nil, err
 	}

@@ -25,6 +25,8 @@ type Controller interface {
 	Cancel(ctx context.Context, id string) error
 	// Revert restores the state from before an apply, where it is still current.
 	Revert(ctx context.Context, id string) (reverted, left int64, err error)
+	// SetRates slows an apply. A rate of 0 is no limit.
+	SetRates(ctx context.Context, id string, rowsPerSecond, callsPerSecond int64) error
 }
 
 // The actions that each state allows. An unknown state ("") allows all: the database decides.

@@ -17,8 +17,7 @@ import (
 	"reprise.dev/reprise/tui/screen"
 )
 
-// Commander can run this program's own commands on the dashboard's database. A finding or a repair offers its decisions
-// if the source is one.
+// Commander can run this program's own commands on the dashboard's database.
 type Commander interface {
 	Command(arguments []string) (*exec.Cmd, error)
 }

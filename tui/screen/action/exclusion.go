@@ -1,7 +1,6 @@
 package action
 
 import (
-	"context"
 	"slices"
 	"strings"
 
@@ -13,12 +12,6 @@ import (
 
 // This file has the choices of an approver that change what the apply does. Only the database can say how, so after
 // such a choice the dialog shows a new sheet before it approves anything.
-
-// PartApprover is an [Approver] that can leave keys and kinds of effect out of an apply.
-type PartApprover interface {
-	PreviewOf(ctx context.Context, a record.Approval) (record.ApprovalPreview, error)
-	ApproveAs(ctx context.Context, a record.Approval) (record.Replay, error)
-}
 
 const leftOutField = "without"
 
@@ -58,7 +51,7 @@ func (d approvalDialog) isAskedFor(one answer) bool {
 // choiceFields returns the choices that this sheet allows.
 func (d approvalDialog) choiceFields() (fields []form.Field) {
 	e := d.env
-	if _, takesChoices := d.approver.(PartApprover); !takesChoices {
+	if e.IsReadOnly {
 		return nil
 	}
 	if len(d.preview.Sends)+len(d.asked.LeftOut.Kinds) > 0 {

@@ -14,7 +14,7 @@ import (
 	"reprise.dev/reprise/tui/screen"
 )
 
-// Overrider can record that rows are right as they are. The diff offers that if its source is one.
+// Overrider can record that rows are right as they are.
 type Overrider interface {
 	Override(ctx context.Context, request change.OverrideRequest) (change.Override, error)
 }

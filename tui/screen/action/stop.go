@@ -16,7 +16,7 @@ import (
 	"reprise.dev/reprise/tui/screen"
 )
 
-// Stopper is a data source with an emergency stop. The kind "" stands for all.
+// Stopper works the emergency stop. The kind "" stands for all.
 type Stopper interface {
 	// Kinds returns the configured kinds of effect.
 	Kinds() []string

@@ -14,11 +14,6 @@ import (
 	"reprise.dev/reprise/tui/screen"
 )
 
-// Throttler is a [Controller] that can slow an apply. A rate of 0 is no limit.
-type Throttler interface {
-	SetRates(ctx context.Context, id string, rowsPerSecond, callsPerSecond int64) error
-}
-
 // CanThrottle reports whether a replay is an apply that has not ended.
 func CanThrottle(r record.Replay) bool {
 	return r.Mode == record.Apply && (r.State == record.Running || r.State == record.Queued || r.State == record.Paused)
@@ -26,8 +21,7 @@ func CanThrottle(r record.Replay) bool {
 
 // Throttle asks for the rates of an apply.
 func Throttle(e *screen.Env, c Controller, r record.Replay) tea.Cmd {
-	throttler, canSet := c.(Throttler)
-	if !canSet || !CanThrottle(r) {
+	if e.IsReadOnly || !CanThrottle(r) {
 		return e.Tell(toast.Warn, bilingual.Text{
 			"Only an apply that has not ended can be throttled, and not from a read-only dashboard.",
 			"Só uma aplicação que não terminou pode ser limitada, e não em um painel somente para leitura.",
@@ -54,7 +48,7 @@ func Throttle(e *screen.Env, c Controller, r record.Replay) tea.Cmd {
 			return func() (tea.Msg, error) {
 				ctx, cancel := context.WithTimeout(e.Ctx, screen.Quick)
 				defer cancel()
-				if err := throttler.SetRates(ctx, r.ID, rates.RowsPerSecond, rates.CallsPerSecond); err != nil {
+				if err := c.SetRates(ctx, r.ID, rates.RowsPerSecond, rates.CallsPerSecond); err != nil {
 					return nil, err
 				}
 				said := name + ", " + e.S(text.LabelThrottle) + ": " + e.Throttle(rates)

@@ -36,13 +36,12 @@ type Source interface {
 	ExportDiff(ctx context.Context, q record.DiffQuery, format string, w io.Writer) error
 	// ExportDivergences writes all that Divergences lists.
 	ExportDivergences(ctx context.Context, id, format string, w io.Writer) error
-	action.Approver
-}
-
-// Dated is a [Source] that knows when the events of a simulation's differences occurred. The screen shows that if its
-// source is one.
-type Dated interface {
+	// Timeline says when the events of a simulation's differences occurred.
 	Timeline(ctx context.Context, r record.Replay) (change.Timeline, error)
+	// RowHolders says which of the rows a repair file or an override holds.
+	RowHolders(ctx context.Context, id string, keys []string) (map[string]record.RowHolder, error)
+	action.Approver
+	action.Overrider
 }
 
 const page = 60
@@ -97,15 +96,13 @@ func New(env *screen.Env, source Source, id string) *Model {
 		}
 		return p, err
 	})
-	if dated, ok := source.(Dated); ok {
-		m.when = feed.New(env.Ctx, func(ctx context.Context) (change.Timeline, error) {
-			p, err := source.Progress(ctx, id)
-			if err != nil {
-				return change.Timeline{}, nil //nolint:nilerr // the feed of the replay reports it
-			}
-			return dated.Timeline(ctx, p.Replay)
-		}).Every(30 * time.Second)
-	}
+	m.when = feed.New(env.Ctx, func(ctx context.Context) (change.Timeline, error) {
+		p, err := source.Progress(ctx, id)
+		if err != nil {
+			return change.Timeline{}, nil //nolint:nilerr // the feed of the replay reports it
+		}
+		return source.Timeline(ctx, p.Replay)
+	}).Every(30 * time.Second)
 	m.columns()
 	return m
 }
@@ -209,7 +206,7 @@ func (m *Model) Pollers() []feed.Poller {
 		return nil
 	case m.differing != nil:
 		return []feed.Poller{m.differing.list.Poller()}
-	case m.when != nil && m.when.Value.Counts == nil: // that of an ended simulation does not change
+	case m.when.Value.Counts == nil: // that of an ended simulation does not change
 		return []feed.Poller{m.list.Poller(), m.totals, m.of, m.when}
 	}
 	return []feed.Poller{m.list.Poller(), m.totals, m.of}
@@ -297,7 +294,7 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 		m.measure()
 		return nil
 	}
-	if m.when != nil && m.when.Accept(msg) || m.differing != nil && m.differing.accept(msg) {
+	if m.when.Accept(msg) || m.differing != nil && m.differing.accept(msg) {
 		return nil
 	}
 	if msg, ok := msg.(tea.KeyPressMsg); ok && m.id != "" {

@@ -9,12 +9,6 @@ import (
 	"reprise.dev/reprise/tui/screen"
 )
 
-// HolderSource is a [Source] that knows which rows a repair file or an override holds. The screen shows that if its
-// source is one.
-type HolderSource interface {
-	RowHolders(ctx context.Context, id string, keys []string) (map[string]record.RowHolder, error)
-}
-
 var holderTitle = bilingual.Text{"HELD BY", "MANTIDO POR"}
 
 // listedRow is a row of the diff, with what holds it.
@@ -29,16 +23,13 @@ func readPage(ctx context.Context, source Source, q record.DiffQuery) ([]listedR
 	if err != nil || len(found) == 0 {
 		return nil, err
 	}
-	var holders map[string]record.RowHolder
-	if knowing, ok := source.(HolderSource); ok {
-		keys := make([]string, len(found))
-		for i, row := range found {
-			keys[i] = row.OrderID
-		}
-		holders, err = knowing.RowHolders(ctx, q.Execution, keys)
-		if err != nil {
-			return nil, err
-		}
+	keys := make([]string, len(found))
+	for i, row := range found {
+		keys[i] = row.OrderID
+	}
+	holders, err := source.RowHolders(ctx, q.Execution, keys)
+	if err != nil {
+		return nil, err
 	}
 	listed := make([]listedRow, len(found))
 	for i, row := range found {

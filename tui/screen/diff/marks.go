@@ -12,9 +12,8 @@ import (
 
 // canMark reports whether a person may mark the selected row, so that an approval leaves it out.
 func (m *Model) canMark() bool {
-	_, leavesOut := m.source.(action.PartApprover)
 	_, hasRow := m.selected()
-	return leavesOut && hasRow && m.of.Loaded && action.CanApprove(m.of.Value.Replay)
+	return !m.env.IsReadOnly && hasRow && m.of.Loaded && action.CanApprove(m.of.Value.Replay)
 }
 
 func (m *Model) toggleMark() {

@@ -9,10 +9,9 @@ import (
 // canOverride reports whether a person may say that the selected row is right as it is. An apply has already replaced
 // the values that its diff shows, so only a simulation offers that.
 func (m *Model) canOverride() bool {
-	_, takesOverrides := m.source.(action.Overrider)
 	_, hasRow := m.selected()
 	endedSimulation := m.of.Loaded && action.CanApprove(m.of.Value.Replay)
-	return takesOverrides && hasRow && endedSimulation && m.env.Keys.Override.Enabled()
+	return !m.env.IsReadOnly && hasRow && endedSimulation && m.env.Keys.Override.Enabled()
 }
 
 // override opens the dialog that keeps the selected row as it is.
@@ -20,7 +19,6 @@ func (m *Model) override() tea.Cmd {
 	if !m.canOverride() {
 		return nil
 	}
-	overrider, _ := m.source.(action.Overrider)
 	row, _ := m.selected()
-	return action.Override(m.env, overrider, m.of.Value.Replay.Handler, row.OrderID)
+	return action.Override(m.env, m.source, m.of.Value.Replay.Handler, row.OrderID)
 }

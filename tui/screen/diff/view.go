@@ -131,7 +131,7 @@ func (m *Model) View(w, h int) layout.Block {
 
 // timeline shows when the affected events occurred, if the screen has room.
 func (m *Model) timeline(w, h int) layout.Block {
-	if m.when == nil || m.when.Value.Counts == nil || h < 16 {
+	if m.when.Value.Counts == nil || h < 16 {
 		return nil
 	}
 	e, when := m.env, m.when.Value

@@ -8,7 +8,6 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
@@ -18,23 +17,16 @@ import (
 	"reprise.dev/reprise/tui/screen/action"
 )
 
-// repairKeeper can override the rows of a simulation that repair files have written, and no others.
-type repairKeeper interface {
-	OverrideRepairedRows(ctx context.Context, simulation, note string) (change.Override, error)
-}
-
 // closingKeys returns the keys that answer the finding of an entry. Deciding takes the key of "cancel", so it clashes
 // with no configured key.
 func (m *Model) closingKeys(e entry) []key.Binding {
-	_, closesChanges := m.source.(ChangeCloser)
-	_, closesChecks := m.source.(Closer)
-	_, runsCommands := m.source.(action.Commander)
 	switch {
-	case e.change != nil && closesChanges:
+	case m.env.IsReadOnly:
+	case e.change != nil:
 		return m.keysOf(remedy.ForChange(*e.change))
-	case e.verdict.Open() && closesChecks:
+	case e.verdict.Open():
 		return m.keysOf(remedy.ForVerdict(*e.verdict))
-	case len(e.decisions) > 0 && runsCommands:
+	case len(e.decisions) > 0:
 		return m.keysOf(nil)
 	}
 	return nil
@@ -47,7 +39,7 @@ func (m *Model) keysOf(ways remedy.Ways) (keys []key.Binding) {
 	if ways.Offer(remedy.Approve) || ways.LeadTo(remedy.InApproval) {
 		keys = append(keys, e.Keys.Approve)
 	}
-	if _, canKeep := m.source.(repairKeeper); canKeep && ways.LeadTo(remedy.InRepairedRows) {
+	if ways.LeadTo(remedy.InRepairedRows) {
 		keep := e.Keys.Override
 		keep.SetHelp(keep.Help().Key, e.S(bilingual.Text{"keep the repair", "manter o reparo"}))
 		keys = append(keys, keep)
@@ -61,33 +53,28 @@ func (m *Model) keysOf(ways remedy.Ways) (keys []key.Binding) {
 func (m *Model) closeFinding(pressed tea.KeyPressMsg) tea.Cmd {
 	e, _ := m.current()
 	k := m.env.Keys
-	approver, _ := m.source.(action.Approver)
 	switch {
 	case !key.Matches(pressed, m.closingKeys(e)...):
 		return nil
 	case e.change != nil && key.Matches(pressed, k.Approve):
-		return action.Approve(m.env, approver, record.Replay{ID: e.change.Simulation}, "")
+		return action.Approve(m.env, m.source, record.Replay{ID: e.change.Simulation}, "")
 	case e.change != nil && key.Matches(pressed, k.Override):
 		return m.keepRepairedRows(e.change.Simulation, *e.change.Repair.Repaired)
 	case e.change != nil:
-		closer, _ := m.source.(ChangeCloser)
-		return changeDialog{env: m.env, closer: closer, change: *e.change}.open()
+		return changeDialog{env: m.env, closer: m.source, change: *e.change}.open()
 	case !e.verdict.Open():
-		commander, _ := m.source.(action.Commander)
-		return action.Decide(m.env, commander, e.about, e.decisions)
+		return action.Decide(m.env, m.source, e.about, e.decisions)
 	case key.Matches(pressed, k.Approve):
-		return action.Approve(m.env, approver, record.Replay{ID: e.verdict.Replay}, e.verdict.Repair.ApplyID)
+		return action.Approve(m.env, m.source, record.Replay{ID: e.verdict.Replay}, e.verdict.Repair.ApplyID)
 	case key.Matches(pressed, k.Override):
 		return m.keepRepairedRows(e.verdict.Replay, *e.verdict.Left.Repaired)
 	}
-	closer, _ := m.source.(Closer)
-	return acknowledge(m.env, closer, *e.verdict)
+	return acknowledge(m.env, m.source, *e.verdict)
 }
 
 // keepRepairedRows asks for a note, and overrides the rows of a simulation that repair files have written.
 func (m *Model) keepRepairedRows(simulation string, rows record.OfRepairs) tea.Cmd {
 	e := m.env
-	keeper, _ := m.source.(repairKeeper)
 	said := e.S(bilingual.Text{
 		"You tell checks and repairs to keep the %s {row|rows} that repair %s has written. The finding's other faults stay open. That override can be lifted.",
 		"Você diz às verificações e aos reparos que mantenham %s {linha gravada|linhas gravadas} pelo reparo %s. As outras falhas do achado seguem abertas. Essa exceção pode ser suspensa.",
@@ -101,7 +88,7 @@ func (m *Model) keepRepairedRows(simulation string, rows record.OfRepairs) tea.C
 			return func() (tea.Msg, error) {
 				ctx, cancel := context.WithTimeout(e.Ctx, screen.Long)
 				defer cancel()
-				override, err := keeper.OverrideRepairedRows(ctx, simulation, values["note"])
+				override, err := m.source.OverrideRepairedRows(ctx, simulation, values["note"])
 				return screen.Changed{Toast: action.OverrideToast(e, override)}, err
 			}, ""
 		},

@@ -20,18 +20,13 @@ import (
 	"reprise.dev/reprise/tui/screen/action"
 )
 
-// Closer is a [Source] that can close the finding of a check. The screen offers that if its source is one.
+// Closer closes the finding of a check.
 type Closer interface {
-	action.Approver
 	// Acknowledge closes a finding without a repair; it refuses if there is more than was seen.
 	Acknowledge(ctx context.Context, id, note string, seen *record.Findings) error
-}
-
-// RowKeeper is a [Closer] that can declare the wrong states of a verdict right. The dialog offers that if its source is
-// one.
-type RowKeeper interface {
-	// AcknowledgeKeepingRows acknowledges a finding, and overrides the rows that have another state.
-	AcknowledgeKeepingRows(ctx context.Context, id, note string, seen *record.Findings) (change.Override, error)
+	// AcknowledgeKeeping also declares the rows or the messages of the finding right.
+	AcknowledgeKeeping(ctx context.Context, id, note string, seen *record.Findings, rows, messages bool) (
+		change.Override, error)
 }
 
 // verdictOf returns the verdict behind a finding, or nil.
@@ -57,22 +52,9 @@ func faultsScreen(v record.Verdict) screen.Go {
 	return screen.Go{Screen: screen.Progress, Replay: v.Replay}
 }
 
-// messageKeeper is a [RowKeeper] that can declare the messages of a verdict right too.
-type messageKeeper interface {
-	AcknowledgeKeeping(ctx context.Context, id, note string, seen *record.Findings, rows, messages bool) (
-		change.Override, error)
-}
-
-// canKeep reports whether a verdict offers to keep what it has found, and its source can do that.
-func canKeep(source any, v record.Verdict) bool {
-	_, keepsRows := source.(RowKeeper)
-	_, keepsMessages := source.(messageKeeper)
-	return remedy.ForVerdict(v).Offer(remedy.Keep) && (keepsMessages || (keepsRows && v.Left.Wrong > 0))
-}
-
 func acknowledge(e *screen.Env, closer Closer, v record.Verdict) tea.Cmd {
 	var fields []form.Field
-	if canKeep(closer, v) {
+	if remedy.ForVerdict(v).Offer(remedy.Keep) {
 		fields = append(fields, answerField(e, keepField))
 	}
 	fields = append(fields, action.NoteField(e, text.AcknowledgeWhy))
@@ -104,7 +86,8 @@ func recordAcknowledgement(e *screen.Env, closer Closer, v record.Verdict, value
 		err := closer.Acknowledge(ctx, v.Replay, values["note"], &v.Left)
 		return screen.Changed{Toast: screen.Toast{Kind: toast.Good, Text: acknowledged}}, err
 	}
-	override, err := keepFound(ctx, closer, v, values["note"])
+	rows, messages := remedy.Keepable(v)
+	override, err := closer.AcknowledgeKeeping(ctx, v.Replay, values["note"], &v.Left, rows, messages)
 	if err != nil {
 		return nil, err
 	}
@@ -116,13 +99,4 @@ func recordAcknowledgement(e *screen.Env, closer Closer, v record.Verdict, value
 var keepsWhat = bilingual.Text{
 	"You tell checks and repairs: %s. That override can be lifted.",
 	"Você diz às verificações e aos reparos: %s. Essa exceção pode ser suspensa.",
-}
-
-func keepFound(ctx context.Context, closer Closer, v record.Verdict, note string) (change.Override, error) {
-	if keeper, keepsMessages := closer.(messageKeeper); keepsMessages {
-		rows, messages := remedy.Keepable(v)
-		return keeper.AcknowledgeKeeping(ctx, v.Replay, note, &v.Left, rows, messages)
-	}
-	keeper, _ := closer.(RowKeeper)
-	return keeper.AcknowledgeKeepingRows(ctx, v.Replay, note, &v.Left)
 }

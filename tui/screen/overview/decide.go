@@ -132,9 +132,8 @@ func (d changeDialog) acceptFields() []form.Field {
 		return nil
 	}
 	fields := []form.Field{answerField(e, acceptField)}
-	_, canLimit := d.closer.(MemberAccepter)
 	paths := d.paths()
-	if !canLimit || len(paths) < 2 {
+	if len(paths) < 2 {
 		return fields
 	}
 	byDefault := text.ChangeMembersAll
@@ -158,8 +157,7 @@ func (d changeDialog) acceptFields() []form.Field {
 
 // trustFields returns the choice that ends the doubt about the code, if there is a doubt.
 func (d changeDialog) trustFields() []form.Field {
-	_, canTrust := d.closer.(ChangeTruster)
-	if !canTrust || !d.change.Doubted {
+	if !d.change.Doubted {
 		return nil
 	}
 	return []form.Field{{
@@ -188,15 +186,13 @@ func (d changeDialog) record(ctx context.Context, values form.Values) (string, e
 	e, name, note := d.env, d.change.Name(), values["note"]
 	switch {
 	case acceptsSome(values):
-		accepter, _ := d.closer.(MemberAccepter)
 		paths := d.chosenPaths(values)
 		outcome := e.S(text.ChangeAcceptedIn, name, text.Clean(strings.Join(paths, ", ")))
-		return outcome, accepter.AcceptMembers(ctx, d.change, paths, note)
+		return outcome, d.closer.AcceptMembers(ctx, d.change, paths, note)
 	case accepts(values):
 		return e.S(text.ChangeAccepted, name), d.closer.AcceptChange(ctx, d.change, note)
 	case trusts(values):
-		truster, _ := d.closer.(ChangeTruster)
-		return e.S(text.ChangeTrusted, name), truster.TrustChange(ctx, d.change, note)
+		return e.S(text.ChangeTrusted, name), d.closer.TrustChange(ctx, d.change, note)
 	}
 	return e.S(text.AcknowledgeDone, name), d.closer.AcknowledgeChange(ctx, d.change, note)
 }

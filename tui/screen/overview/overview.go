@@ -6,6 +6,8 @@ import (
 	"context"
 	"slices"
 
+	"reprise.dev/reprise/batch/record/change"
+
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 
@@ -24,7 +26,13 @@ import (
 // Source provides the data and commands of the screen.
 type Source interface {
 	Status(ctx context.Context) (status.Status, error)
+	// OverrideRepairedRows overrides the rows of a simulation that repair files have written, and no others.
+	OverrideRepairedRows(ctx context.Context, simulation, note string) (change.Override, error)
 	action.Queuer
+	action.Approver
+	action.Commander
+	Closer
+	ChangeCloser
 }
 
 // Model is the screen.

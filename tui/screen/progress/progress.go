@@ -29,6 +29,8 @@ type Source interface {
 	action.Controller
 	action.Approver
 	action.Queuer
+	action.Commander
+	repair.Source
 }
 
 // Model is the screen.
@@ -57,18 +59,14 @@ type snapshot struct {
 // readRepair returns the repair file that has this name, or nil. Its sums take much longer than its counts, so the
 // screen opens without them.
 func readRepair(ctx context.Context, source Source, name string, isOpen *atomic.Bool) (*status.Repair, error) {
-	repairs, knowsRepairs := source.(repair.Source)
-	if !knowsRepairs {
-		return nil, nil
-	}
 	if !isOpen.Swap(true) {
-		found, err := repairs.Repairs(ctx, name)
+		found, err := source.Repairs(ctx, name)
 		if err != nil || len(found) == 0 {
 			return nil, err
 		}
 		return &found[0], nil
 	}
-	found, err := repairs.Repair(ctx, name)
+	found, err := source.Repair(ctx, name)
 	if errors.Is(err, record.ErrNotFound) {
 		return nil, nil
 	}
@@ -196,12 +194,11 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 }
 
 func (m *Model) takeRepair(read *status.Repair) {
-	source, knowsRepairs := m.source.(repair.Source)
-	if read == nil || !knowsRepairs {
+	if read == nil {
 		return
 	}
 	if m.ofRepair == nil {
-		m.ofRepair = repair.New(m.env, source, m.source, read.Name)
+		m.ofRepair = repair.New(m.env, m.source, m.source, read.Name)
 		m.feed.Hurry() // The next reading has the sums.
 	}
 	m.ofRepair.Set(*read)

@@ -6,14 +6,12 @@ import (
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/tui/internal/repair"
 )
 
 // query applies the filter. It also searches the translated names of states and modes, which the database does not
 // have.
 func (m *Model) query() query.Replays {
-	_, knowsRepairs := m.source.(repair.Source)
-	q := query.Replays{FoldsRepairs: knowsRepairs, FoldsSeries: true}
+	q := query.Replays{FoldsRepairs: true, FoldsSeries: true}
 	if m.filter == "" || m.conclusionFilter() != nil {
 		return q
 	}

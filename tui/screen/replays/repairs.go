@@ -18,10 +18,7 @@ import (
 // followRepairs reads the repairs that the list has. Only the selected one gets its sums. They take much longer, so
 // they are read apart.
 func (m *Model) followRepairs() {
-	source, knowsRepairs := m.source.(repair.Source)
-	if !knowsRepairs {
-		return
-	}
+	source := m.source
 	var names []string
 	for _, r := range m.list.Rows() {
 		if !r.Abilities().StandsAlone {

@@ -37,6 +37,8 @@ type Source interface {
 	action.Controller
 	action.Queuer
 	action.Approver
+	action.Commander
+	repair.Source
 }
 
 const (

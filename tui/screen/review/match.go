@@ -17,20 +17,11 @@ import (
 	"reprise.dev/reprise/tui/screen"
 )
 
-// Matcher is a [Source] that can compare the queue with a provider's list.
-type Matcher interface {
-	// MatchList takes a file, and after it the flags of "reprise review match" that say how to read it.
-	MatchList(ctx context.Context, arguments string) (match.Preview, error)
-}
-
 // matchList reads a list, and shows what would follow from it. An error gets a dialog too, because its advice is
 // longer than a toast.
 func (m *Model) matchList(arguments string) tea.Cmd {
 	e := m.env
-	source, canMatch := m.source.(Matcher)
-	if !canMatch {
-		return e.Tell(toast.Warn, text.UnknownCommand, "match")
-	}
+	source := m.source
 	if m.bulk != nil {
 		return e.Tell(toast.Warn, text.BulkBusy)
 	}
@@ -45,7 +36,7 @@ func (m *Model) matchList(arguments string) tea.Cmd {
 }
 
 // matchDialog reads a list, and returns the message that shows the outcome.
-func (m *Model) matchDialog(ctx context.Context, source Matcher, arguments string) tea.Msg {
+func (m *Model) matchDialog(ctx context.Context, source Source, arguments string) tea.Msg {
 	e := m.env
 	preview, err := source.MatchList(ctx, arguments)
 	var spec form.Spec

@@ -7,15 +7,10 @@ import (
 	"reprise.dev/reprise/tui/component/form"
 )
 
-// Receipts is a [Source] that knows the kinds of effect whose receipts later effects need.
-type Receipts interface {
-	NeedsReceipt(kind string) bool
-}
-
 // receiptField asks for a receipt only where one has a use. It may stay empty.
 func (m *Model) receiptField(v ledger.Verdict, key string) []form.Field {
 	_, kind, _ := ledger.SplitKey(key)
-	if source, ok := m.source.(Receipts); !ok || v != ledger.Confirm || !source.NeedsReceipt(kind) {
+	if v != ledger.Confirm || !m.source.NeedsReceipt(kind) {
 		return nil
 	}
 	return []form.Field{{

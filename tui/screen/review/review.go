@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"reprise.dev/reprise/batch/exports/match"
+
 	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/query"
@@ -48,6 +50,11 @@ type Source interface {
 	Thread(ctx context.Context, key string) (query.Thread, error)
 	// Event reads an archived event by its id; record.ErrNotFound if there is none.
 	Event(ctx context.Context, id string) (replay.Event, error)
+	// NeedsReceipt reports whether later effects need the receipts of a kind.
+	NeedsReceipt(kind string) bool
+	// MatchList compares the queue with a provider's list. It takes a file, and after it the flags of
+	// "reprise review match" that say how to read it.
+	MatchList(ctx context.Context, arguments string) (match.Preview, error)
 }
 
 const page = 60

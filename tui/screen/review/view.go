@@ -157,7 +157,7 @@ func (m *Model) tally(n tally, w int) layout.Block {
 	}
 	line := t.Bold.Render(e.S(text.ReviewCount, e.Int(n.total))) + t.Muted.Render("  "+strings.Join(parts, " "+t.Dot+" "))
 	out := layout.Block{text.Spread(line, t.Muted.Render("  "+e.S(text.ReviewOldest, e.Ago(n.oldest))), w)}
-	if _, canMatch := m.source.(Matcher); canMatch && n.uncertain > 1 {
+	if n.uncertain > 1 {
 		hint := bilingual.Text{":match FILE settles uncertain ones by the provider's list", ":match ARQUIVO resolve os incertos pela lista do provedor"}
 		out = append(out, t.Muted.Render(text.Truncate(e.S(hint), w)))
 	}

@@ -15,18 +15,9 @@ import (
 	"reprise.dev/reprise/tui/theme"
 )
 
-// History is a [Source] that knows the verdicts of checks. The screen charts them if its source is one.
-type History interface {
-	// Verdicts returns the newest verdicts of each schedule, sorted by schedule and day.
-	Verdicts(ctx context.Context, newest int) ([]record.Verdict, error)
-}
-
 func verdictsOf(ctx context.Context, source Source) *feed.Feed[[]record.Verdict] {
 	return feed.New(ctx, func(ctx context.Context) ([]record.Verdict, error) {
-		if h, ok := source.(History); ok {
-			return h.Verdicts(ctx, query.Nights)
-		}
-		return nil, nil
+		return source.Verdicts(ctx, query.Nights)
 	})
 }
 

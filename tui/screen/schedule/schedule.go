@@ -24,6 +24,8 @@ type Source interface {
 	// Firings lists slots, newest first (ties by task), after the given one (nil: from the newest).
 	Firings(ctx context.Context, limit int, after *record.Firing) ([]record.Firing, error)
 	FiringCount(ctx context.Context) (query.Count, error)
+	// Verdicts returns the newest verdicts of each schedule, sorted by schedule and day.
+	Verdicts(ctx context.Context, newest int) ([]record.Verdict, error)
 	action.Scheduler
 	Hosts(ctx context.Context) ([]record.Host, error)
 }
