@@ -9,10 +9,10 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/tui/component/toast"
-	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/theme"
-	"reprise.dev/reprise/tui/tuitest"
+	"reprise.dev/reprise/tui/internal/component/toast"
+	"reprise.dev/reprise/tui/internal/screen"
+	"reprise.dev/reprise/tui/internal/theme"
+	"reprise.dev/reprise/tui/internal/tuitest"
 )
 
 func (r *rig) commanded(want ...string) {

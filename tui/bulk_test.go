@@ -7,8 +7,8 @@ import (
 
 	"reprise.dev/reprise/batch/exports/match"
 	"reprise.dev/reprise/ledger"
-	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/tuitest"
+	"reprise.dev/reprise/tui/internal/screen"
+	"reprise.dev/reprise/tui/internal/tuitest"
 )
 
 func TestBulk_MarkedRows(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/tuitest"
+	"reprise.dev/reprise/tui/internal/screen"
+	"reprise.dev/reprise/tui/internal/tuitest"
 )
 
 func TestApprove_WithLimit(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/tui/screen/action"
-	"reprise.dev/reprise/tui/tuitest"
+	"reprise.dev/reprise/tui/internal/screen/action"
+	"reprise.dev/reprise/tui/internal/tuitest"
 )
 
 // deployed has the finding of a fix, whose bug lasted a day and a half.

@@ -11,9 +11,9 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/screen/action"
-	"reprise.dev/reprise/tui/tuitest"
+	"reprise.dev/reprise/tui/internal/screen"
+	"reprise.dev/reprise/tui/internal/screen/action"
+	"reprise.dev/reprise/tui/internal/tuitest"
 )
 
 // checked has 29 clean nights, and then one with a finding.

@@ -10,12 +10,12 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/component/toast"
-	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/screen/action"
-	"reprise.dev/reprise/tui/screen/compare"
-	"reprise.dev/reprise/tui/screen/replays"
-	"reprise.dev/reprise/tui/screen/review"
+	"reprise.dev/reprise/tui/internal/component/toast"
+	"reprise.dev/reprise/tui/internal/screen"
+	"reprise.dev/reprise/tui/internal/screen/action"
+	"reprise.dev/reprise/tui/internal/screen/compare"
+	"reprise.dev/reprise/tui/internal/screen/replays"
+	"reprise.dev/reprise/tui/internal/screen/review"
 )
 
 // command is a command of the prompt.

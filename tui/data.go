@@ -4,19 +4,19 @@ import (
 	"context"
 	"time"
 
-	"reprise.dev/reprise/tui/screen/action"
+	"reprise.dev/reprise/tui/internal/screen/action"
 
-	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/screen/compare"
-	"reprise.dev/reprise/tui/screen/diff"
-	"reprise.dev/reprise/tui/screen/effects"
-	"reprise.dev/reprise/tui/screen/explain"
-	"reprise.dev/reprise/tui/screen/failures"
-	"reprise.dev/reprise/tui/screen/overview"
-	"reprise.dev/reprise/tui/screen/progress"
-	"reprise.dev/reprise/tui/screen/replays"
-	"reprise.dev/reprise/tui/screen/review"
-	"reprise.dev/reprise/tui/screen/schedule"
+	"reprise.dev/reprise/tui/internal/screen"
+	"reprise.dev/reprise/tui/internal/screen/compare"
+	"reprise.dev/reprise/tui/internal/screen/diff"
+	"reprise.dev/reprise/tui/internal/screen/effects"
+	"reprise.dev/reprise/tui/internal/screen/explain"
+	"reprise.dev/reprise/tui/internal/screen/failures"
+	"reprise.dev/reprise/tui/internal/screen/overview"
+	"reprise.dev/reprise/tui/internal/screen/progress"
+	"reprise.dev/reprise/tui/internal/screen/replays"
+	"reprise.dev/reprise/tui/internal/screen/review"
+	"reprise.dev/reprise/tui/internal/screen/schedule"
 )
 
 // Data is the complete data source and command interface of the dashboard; each screen declares its own part. Calls

@@ -7,8 +7,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/text"
-	"reprise.dev/reprise/tui/component/modal"
-	"reprise.dev/reprise/tui/component/toast"
+	"reprise.dev/reprise/tui/internal/component/modal"
+	"reprise.dev/reprise/tui/internal/component/toast"
 )
 
 // A key belongs to the screen that was visible when it was pressed. A key for a dialog opens it at once, so that the

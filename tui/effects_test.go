@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/internal/screen"
 )
 
 // TestEffects_ThereAndBack: a count opens its effects, an effect opens its replay, and esc returns through all previous

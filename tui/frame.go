@@ -12,10 +12,10 @@ import (
 
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
-	"reprise.dev/reprise/tui/layout"
-	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/screen/overview"
-	"reprise.dev/reprise/tui/theme"
+	"reprise.dev/reprise/tui/internal/layout"
+	"reprise.dev/reprise/tui/internal/screen"
+	"reprise.dev/reprise/tui/internal/screen/overview"
+	"reprise.dev/reprise/tui/internal/theme"
 )
 
 // The smallest usable window.

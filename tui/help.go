@@ -10,11 +10,11 @@ import (
 
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/component/input"
-	"reprise.dev/reprise/tui/component/modal"
-	"reprise.dev/reprise/tui/component/pager"
-	"reprise.dev/reprise/tui/layout"
-	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/internal/component/input"
+	"reprise.dev/reprise/tui/internal/component/modal"
+	"reprise.dev/reprise/tui/internal/component/pager"
+	"reprise.dev/reprise/tui/internal/layout"
+	"reprise.dev/reprise/tui/internal/screen"
 )
 
 // help lists all keys and commands with what they do. A search leaves only those that have its words.

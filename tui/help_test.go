@@ -3,7 +3,7 @@ package tui
 import (
 	"testing"
 
-	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/internal/screen"
 )
 
 func TestHelp_CanBeSearched(t *testing.T) {

@@ -3,7 +3,7 @@ package tui
 import (
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/internal/screen"
 )
 
 // The last line of a screen has room for a word about each key, and the help for a sentence. A screen may give a key

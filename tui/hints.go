@@ -4,7 +4,7 @@ import (
 	"charm.land/bubbles/v2/key"
 
 	"reprise.dev/reprise/batch/text"
-	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/internal/screen"
 )
 
 // hintLine shows as many keys as fit, most useful first.

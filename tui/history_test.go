@@ -11,8 +11,8 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/tuitest"
+	"reprise.dev/reprise/tui/internal/screen"
+	"reprise.dev/reprise/tui/internal/tuitest"
 )
 
 // fortnight is a world with some nights behind it.

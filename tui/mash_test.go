@@ -13,7 +13,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"reprise.dev/reprise/tui/tuitest"
+	"reprise.dev/reprise/tui/internal/tuitest"
 )
 
 // keys that a masher hits.

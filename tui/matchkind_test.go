@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/exports/match"
-	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/tuitest"
+	"reprise.dev/reprise/tui/internal/screen"
+	"reprise.dev/reprise/tui/internal/tuitest"
 )
 
 // listedTwice is a world in which a provider's list fits two kinds, until one is named.

@@ -7,7 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
 
-	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/internal/screen"
 )
 
 // The mouse is translated to keys: the wheel moves the cursor, a click selects a row or opens the selected one, and a

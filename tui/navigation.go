@@ -8,10 +8,10 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/screen/effects"
-	"reprise.dev/reprise/tui/screen/explain"
-	"reprise.dev/reprise/tui/screen/replays"
+	"reprise.dev/reprise/tui/internal/screen"
+	"reprise.dev/reprise/tui/internal/screen/effects"
+	"reprise.dev/reprise/tui/internal/screen/explain"
+	"reprise.dev/reprise/tui/internal/screen/replays"
 )
 
 // Navigation between screens. A previous screen keeps its state.

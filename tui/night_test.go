@@ -14,7 +14,7 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/schema/pgtest"
-	"reprise.dev/reprise/tui/tuitest"
+	"reprise.dev/reprise/tui/internal/tuitest"
 )
 
 // What a night leaves in the database, by the time at which a person looks.

@@ -13,8 +13,8 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/tuitest"
+	"reprise.dev/reprise/tui/internal/screen"
+	"reprise.dev/reprise/tui/internal/tuitest"
 )
 
 // oneReplay is a database with a single replay, which the test moves.

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"reprise.dev/reprise/schema/devserver"
-	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/tuitest"
+	"reprise.dev/reprise/tui/internal/screen"
+	"reprise.dev/reprise/tui/internal/tuitest"
 )
 
 // failing is a world whose database is away from the start.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/internal/screen"
 )
 
 // TestOverview_OneSelection: exactly one entry is selected, and enter opens its details.

@@ -15,9 +15,9 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/component/toast"
-	"reprise.dev/reprise/tui/keys"
-	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/internal/component/toast"
+	"reprise.dev/reprise/tui/internal/keys"
+	"reprise.dev/reprise/tui/internal/screen"
 )
 
 // Commands of one's own run a program about what is selected, e.g. to open a ticket. No shell reads the id, which comes

@@ -13,8 +13,8 @@ import (
 
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
-	"reprise.dev/reprise/tui/component/toast"
-	"reprise.dev/reprise/tui/feed"
+	"reprise.dev/reprise/tui/internal/component/toast"
+	"reprise.dev/reprise/tui/internal/feed"
 )
 
 // Polling: every second, and after every message, the due data of the current screen is read in commands. Without a

@@ -9,10 +9,10 @@ import (
 
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/component/input"
-	"reprise.dev/reprise/tui/component/pager"
-	"reprise.dev/reprise/tui/component/toast"
-	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/internal/component/input"
+	"reprise.dev/reprise/tui/internal/component/pager"
+	"reprise.dev/reprise/tui/internal/component/toast"
+	"reprise.dev/reprise/tui/internal/screen"
 )
 
 // prompt is the input line for a filter, which applies while typing, or a command.

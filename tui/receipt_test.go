@@ -7,8 +7,8 @@ import (
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/ledger"
-	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/tuitest"
+	"reprise.dev/reprise/tui/internal/screen"
+	"reprise.dev/reprise/tui/internal/tuitest"
 )
 
 // refunding is a source whose effects have a context, and whose receipts have a use.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"reprise.dev/reprise/ledger"
-	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/tuitest"
+	"reprise.dev/reprise/tui/internal/screen"
+	"reprise.dev/reprise/tui/internal/tuitest"
 )
 
 // resender notes resends. The effect of ev-1102 has changed since it was shown.

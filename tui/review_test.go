@@ -11,8 +11,8 @@ import (
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/ledger"
-	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/tuitest"
+	"reprise.dev/reprise/tui/internal/screen"
+	"reprise.dev/reprise/tui/internal/tuitest"
 )
 
 // other decides as another reviewer, on the row as it is now.

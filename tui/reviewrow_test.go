@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/tuitest"
+	"reprise.dev/reprise/tui/internal/screen"
+	"reprise.dev/reprise/tui/internal/tuitest"
 )
 
 // queue is the review queue, after its rows were read.

@@ -14,9 +14,9 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"reprise.dev/reprise/schema/pgtest"
-	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/theme"
-	"reprise.dev/reprise/tui/tuitest"
+	"reprise.dev/reprise/tui/internal/screen"
+	"reprise.dev/reprise/tui/internal/theme"
+	"reprise.dev/reprise/tui/internal/tuitest"
 )
 
 // rig drives the dashboard without a terminal and without real time: commands run at once, and what waits for

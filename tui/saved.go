@@ -14,8 +14,8 @@ import (
 	"github.com/google/renameio/v2"
 
 	"reprise.dev/reprise/batch/text"
-	"reprise.dev/reprise/tui/component/toast"
-	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/internal/component/toast"
+	"reprise.dev/reprise/tui/internal/screen"
 )
 
 // Saved filters are in a file of the user, never in the database.

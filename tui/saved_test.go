@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/internal/screen"
 )
 
 // TestSaved_Filters: filters are kept under a name, found by another dashboard of the same user, set again from any

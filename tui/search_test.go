@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/internal/screen"
 )
 
 // TestSearch_InText: the text with the focus is searched; n and N move between matches, and keep their meaning

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/internal/screen"
 )
 
 // told records the dashboard's output to the terminal apart from its frames.

@@ -6,8 +6,8 @@ import (
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 
-	"reprise.dev/reprise/tui/component/table"
-	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/internal/component/table"
+	"reprise.dev/reprise/tui/internal/screen"
 )
 
 // table returns the list that has the focus, or nil.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/internal/screen"
 )
 
 // TestSort_EveryList: a letter sorts each list by its column, again reverses it, and "?" lists the letters.

@@ -9,9 +9,9 @@ import (
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/component/toast"
-	"reprise.dev/reprise/tui/layout"
-	"reprise.dev/reprise/tui/screen/action"
+	"reprise.dev/reprise/tui/internal/component/toast"
+	"reprise.dev/reprise/tui/internal/layout"
+	"reprise.dev/reprise/tui/internal/screen/action"
 )
 
 // stopCommand is offered unless the dashboard is read-only.

@@ -7,7 +7,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"reprise.dev/reprise/batch/text"
-	"reprise.dev/reprise/tui/component/toast"
+	"reprise.dev/reprise/tui/internal/component/toast"
 )
 
 // suspend stops the process like any other program in a shell. Without a shell that could continue it (a session with

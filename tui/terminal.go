@@ -14,9 +14,9 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
-	"reprise.dev/reprise/tui/component/toast"
+	"reprise.dev/reprise/tui/internal/component/toast"
 	"reprise.dev/reprise/tui/internal/history"
-	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/internal/screen"
 )
 
 // Terminal sequences beside the frames: the clipboard, the title, the bell.

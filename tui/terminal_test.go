@@ -26,7 +26,7 @@ import (
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/pgtest"
-	"reprise.dev/reprise/tui/tuitest"
+	"reprise.dev/reprise/tui/internal/tuitest"
 )
 
 // The tests below run the dashboard in a process of its own on a real pseudo-terminal: this test binary, started

@@ -22,8 +22,8 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
-	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/theme"
+	"reprise.dev/reprise/tui/internal/screen"
+	"reprise.dev/reprise/tui/internal/theme"
 )
 
 var (

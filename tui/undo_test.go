@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/ledger"
-	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/internal/screen"
 )
 
 // TestUndo_LastDecision: z undoes the last decisions from here, one or a bulk of them; then there is nothing left to

@@ -9,7 +9,7 @@ import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/status/remedy"
-	"reprise.dev/reprise/tui/tuitest"
+	"reprise.dev/reprise/tui/internal/tuitest"
 )
 
 // stoppedConsumer has a silent consumer, and a check that lists its undone work.

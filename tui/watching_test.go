@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/internal/screen"
 )
 
 // TestReadOnly: no key changes any data, and the dashboard shows the reason.

@@ -2,7 +2,7 @@ package main
 
 const (
 	lostWrites       = "../cmd/internal/service/lostwrites.go"
-	lostWritesMarked = "../tui/screen/review/lostwrites.go"
+	lostWritesMarked = "../tui/internal/screen/review/lostwrites.go"
 	lostRuns         = "../cmd/internal/repair/session/restore.go"
 	lostRunsOfFile   = "../cmd/internal/repair/doubts/restore.go"
 )

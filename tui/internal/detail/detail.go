@@ -9,12 +9,12 @@ import (
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 
-	"reprise.dev/reprise/tui/component/pager"
-	"reprise.dev/reprise/tui/component/table"
-	"reprise.dev/reprise/tui/feed"
-	"reprise.dev/reprise/tui/keys"
-	"reprise.dev/reprise/tui/layout"
-	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/internal/component/pager"
+	"reprise.dev/reprise/tui/internal/component/table"
+	"reprise.dev/reprise/tui/internal/feed"
+	"reprise.dev/reprise/tui/internal/keys"
+	"reprise.dev/reprise/tui/internal/layout"
+	"reprise.dev/reprise/tui/internal/screen"
 )
 
 // Pane shows the selected row. The zero value is closed.

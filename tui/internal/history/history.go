@@ -4,7 +4,7 @@ package history
 import (
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
-	"reprise.dev/reprise/tui/theme"
+	"reprise.dev/reprise/tui/internal/theme"
 )
 
 // Mark returns the symbol and the style of a conclusion. Conclusions that mean something else to a reader differ in

@@ -3,7 +3,7 @@ package outcome
 
 import (
 	"reprise.dev/reprise/batch/record/facts"
-	"reprise.dev/reprise/tui/theme"
+	"reprise.dev/reprise/tui/internal/theme"
 )
 
 // Look returns the symbol and the style of a count.

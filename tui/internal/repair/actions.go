@@ -12,9 +12,9 @@ import (
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/component/toast"
-	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/screen/action"
+	"reprise.dev/reprise/tui/internal/component/toast"
+	"reprise.dev/reprise/tui/internal/screen"
+	"reprise.dev/reprise/tui/internal/screen/action"
 )
 
 // Actions are the commands that a repair needs of its screen's source.

@@ -10,11 +10,11 @@ import (
 
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
-	"reprise.dev/reprise/tui/component/paged"
-	"reprise.dev/reprise/tui/component/pager"
-	"reprise.dev/reprise/tui/component/table"
-	"reprise.dev/reprise/tui/feed"
-	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/internal/component/paged"
+	"reprise.dev/reprise/tui/internal/component/pager"
+	"reprise.dev/reprise/tui/internal/component/table"
+	"reprise.dev/reprise/tui/internal/feed"
+	"reprise.dev/reprise/tui/internal/screen"
 )
 
 // Source reads repair files.

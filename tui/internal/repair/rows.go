@@ -9,7 +9,7 @@ import (
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/component/table"
+	"reprise.dev/reprise/tui/internal/component/table"
 )
 
 // outcomeWords has the words for what has become of a row's step, and for the row's standing in the account. An

@@ -8,8 +8,8 @@ import (
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/internal/history"
-	"reprise.dev/reprise/tui/layout"
-	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/internal/layout"
+	"reprise.dev/reprise/tui/internal/screen"
 )
 
 // sumLines gives each member of a step's sums a line of its own, beside what the sums are of.

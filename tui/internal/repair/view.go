@@ -8,11 +8,11 @@ import (
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/component/chart"
-	"reprise.dev/reprise/tui/layout"
-	"reprise.dev/reprise/tui/screen"
-	"reprise.dev/reprise/tui/screen/action"
-	"reprise.dev/reprise/tui/theme"
+	"reprise.dev/reprise/tui/internal/component/chart"
+	"reprise.dev/reprise/tui/internal/layout"
+	"reprise.dev/reprise/tui/internal/screen"
+	"reprise.dev/reprise/tui/internal/screen/action"
+	"reprise.dev/reprise/tui/internal/theme"
 )
 
 var partNames = map[part]bilingual.Text{

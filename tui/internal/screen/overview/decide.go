@@ -1,0 +1,198 @@
+package overview
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	tea "charm.land/bubbletea/v2"
+
+	"reprise.dev/reprise/batch/record/change"
+	"reprise.dev/reprise/batch/status/remedy"
+	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/internal/component/form"
+	"reprise.dev/reprise/tui/internal/component/toast"
+	"reprise.dev/reprise/tui/internal/layout"
+	"reprise.dev/reprise/tui/internal/screen"
+	"reprise.dev/reprise/tui/internal/screen/action"
+)
+
+// The names of the choices in the dialogs that close a finding. Each is answered with yes or no.
+const (
+	acceptField  = "accept"
+	limitField   = "limit"
+	trustField   = "trust"
+	keepField    = "keep"
+	memberPrefix = "member " // followed by the member's path
+
+	yes = "yes"
+	no  = "no"
+)
+
+// noOrYes returns the options of a choice that is no at first.
+func noOrYes(e *screen.Env, noLabel, yesLabel bilingual.Text) []form.Option {
+	return []form.Option{{Value: no, Label: e.S(noLabel)}, {Value: yes, Label: e.S(yesLabel)}}
+}
+
+// answerField returns the choice between "later" and "this is right". It is "later" at first, which decides nothing.
+func answerField(e *screen.Env, name string) form.Field {
+	return form.Field{Name: name, Label: e.S(bilingual.Text{"Your answer", "Sua resposta"}), Options: []form.Option{
+		{Value: no, Label: e.Message(remedy.Later.Message())}, {Value: yes, Label: e.Message(remedy.Right.Message())},
+	}}
+}
+
+// changeDialog accepts or acknowledges a change. It is short, because the overview has shown the evidence.
+type changeDialog struct {
+	env    *screen.Env
+	closer ChangeCloser
+	change change.Change
+}
+
+func accepts(values form.Values) bool { return values[acceptField] == yes }
+
+func acceptsSome(values form.Values) bool { return accepts(values) && values[limitField] == yes }
+
+func trusts(values form.Values) bool { return !accepts(values) && values[trustField] == yes }
+
+// isFinal reports whether the choices make a decision that cannot be taken back.
+func isFinal(values form.Values) bool { return accepts(values) || trusts(values) }
+
+func (d changeDialog) open() tea.Cmd {
+	e := d.env
+	fields := slices.Concat(d.acceptFields(), d.trustFields(), []form.Field{action.NoteField(e, text.AcknowledgeWhy)})
+	return e.Form(form.Spec{
+		Title:  e.S(text.ChangeTitle, text.Clean(d.change.Handler)),
+		Body:   d.body,
+		Fields: append(fields, d.signatureField()),
+		Focus:  len(fields) - 1,
+		Submit: e.S(text.ChangeSubmit),
+		Check: func(values form.Values) (field, problem string) {
+			// The source would take an empty list for all members.
+			if acceptsSome(values) && len(d.chosenPaths(values)) == 0 {
+				return limitField, e.S(text.ChangeMembersNone)
+			}
+			return "", ""
+		},
+		Do: func(values form.Values) (func() (tea.Msg, error), string) {
+			return func() (tea.Msg, error) {
+				ctx, cancel := context.WithTimeout(e.Ctx, screen.Long)
+				defer cancel()
+				outcome, err := d.record(ctx, values)
+				if err != nil {
+					return nil, err
+				}
+				return screen.Changed{Toast: screen.Toast{Kind: toast.Good, Text: outcome}}, nil
+			}, ""
+		},
+	})
+}
+
+// signatureField has the person type the change's name before a decision that cannot be taken back.
+func (d changeDialog) signatureField() form.Field {
+	name := d.change.Name()
+	return form.Field{
+		Name: "signature", Label: d.env.S(text.ApproveType, name),
+		Hidden: func(values form.Values) bool { return !isFinal(values) },
+		Check: func(typed string) string {
+			if typed != name {
+				return d.env.S(text.ApproveMismatch, name)
+			}
+			return ""
+		},
+	}
+}
+
+// body says what the present choices will do.
+func (d changeDialog) body(values form.Values, w int) layout.Block {
+	e := d.env
+	body := e.Paragraph(e.Message(d.change.Headline()), e.Theme.Bold, w)
+	if d.change.Doubted && isFinal(values) {
+		doubt := e.S(bilingual.Text{"In doubt: %s.", "Em dúvida: %s."}, e.Message(d.change.Doubt()))
+		body = append(body, e.Paragraph(doubt, e.Theme.Warn, w)...)
+	}
+	if accepts(values) {
+		return append(body, e.Paragraph(e.S(text.ChangeAcceptWhat), e.Theme.Text, w)...)
+	}
+	body = append(body, e.Paragraph(e.S(text.AcknowledgeWhat), e.Theme.Text, w)...)
+	switch {
+	case trusts(values):
+		body = append(body, e.Paragraph(e.S(text.ChangeEndsDoubt), e.Theme.Warn, w)...)
+	case d.change.Doubted:
+		body = append(body, e.Paragraph(e.S(text.ChangeStaysDoubted), e.Theme.Warn, w)...)
+	}
+	return body
+}
+
+// acceptFields returns the choice between accepting and acknowledging, and those that limit an acceptance.
+func (d changeDialog) acceptFields() []form.Field {
+	const widestLabel = 28 // A longer label would cut the options in a window of 80 columns.
+	e := d.env
+	if !remedy.ForChange(d.change).Offer(remedy.Accept) {
+		return nil
+	}
+	fields := []form.Field{answerField(e, acceptField)}
+	paths := d.paths()
+	if len(paths) < 2 {
+		return fields
+	}
+	byDefault := text.ChangeMembersAll
+	if slices.ContainsFunc(d.change.Differences.Members, change.Member.NeedsNaming) {
+		byDefault = text.ChangeMembersLast
+	}
+	fields = append(fields, form.Field{
+		Name: limitField, Label: e.S(text.ChangeMembers),
+		Options: noOrYes(e, byDefault, text.ChangeMembersSome),
+		Hidden:  func(values form.Values) bool { return !accepts(values) },
+	})
+	for _, path := range paths {
+		fields = append(fields, form.Field{
+			Name: memberPrefix + path, Label: "  " + text.Ends(text.Clean(path), widestLabel),
+			Options: noOrYes(e, text.ChangeMemberOpen, text.ChangeMemberMeant),
+			Hidden:  func(values form.Values) bool { return !acceptsSome(values) },
+		})
+	}
+	return fields
+}
+
+// trustFields returns the choice that ends the doubt about the code, if there is a doubt.
+func (d changeDialog) trustFields() []form.Field {
+	if !d.change.Doubted {
+		return nil
+	}
+	return []form.Field{{
+		Name: trustField, Label: d.env.S(text.ChangeDoubtField),
+		Options: noOrYes(d.env, text.ChangeTrustNo, text.ChangeTrustYes), Hidden: accepts,
+	}}
+}
+
+// paths returns the path of each member once. The members that stand for a whole effect share theirs.
+func (d changeDialog) paths() []string {
+	var paths []string
+	for _, member := range d.change.Differences.Members {
+		if !slices.Contains(paths, member.Path()) {
+			paths = append(paths, member.Path())
+		}
+	}
+	return paths
+}
+
+func (d changeDialog) chosenPaths(values form.Values) []string {
+	return slices.DeleteFunc(d.paths(), func(path string) bool { return values[memberPrefix+path] != yes })
+}
+
+// record makes the decision, and returns the sentence that reports its success.
+func (d changeDialog) record(ctx context.Context, values form.Values) (string, error) {
+	e, name, note := d.env, d.change.Name(), values["note"]
+	switch {
+	case acceptsSome(values):
+		paths := d.chosenPaths(values)
+		outcome := e.S(text.ChangeAcceptedIn, name, text.Clean(strings.Join(paths, ", ")))
+		return outcome, d.closer.AcceptMembers(ctx, d.change, paths, note)
+	case accepts(values):
+		return e.S(text.ChangeAccepted, name), d.closer.AcceptChange(ctx, d.change, note)
+	case trusts(values):
+		return e.S(text.ChangeTrusted, name), d.closer.TrustChange(ctx, d.change, note)
+	}
+	return e.S(text.AcknowledgeDone, name), d.closer.AcknowledgeChange(ctx, d.change, note)
+}
