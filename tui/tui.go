@@ -1,9 +1,9 @@
 // Package tui is the dashboard. It shows replays and lets people settle what only a person can decide. Closing it never
 // stops work. It reads and commands only through [Data], its own interface, and contains no SQL.
 //
-// Each screen is a package below screen, each component one below component; styles are in theme, keys in keys, and
-// texts in text. The root model here routes messages, draws the frame around the screens, and polls for data: see
-// poll.go.
+// Each screen is a package below internal/screen, and each component one below internal/component. Styles are in
+// internal/theme, keys in internal/keys, and texts in batch/text. The root model here routes messages, draws the frame
+// around the screens, and polls for data: see poll.go.
 package tui
 
 import (
