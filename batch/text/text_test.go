@@ -224,12 +224,15 @@ func TestAge_FitsItsColumn(t *testing.T) {
 
 func TestJSON(t *testing.T) {
 	for in, want := range map[string]string{
-		`{"a":1,"b":[],"c":{"d":"x,y:{"}}`: "{\n  \"a\": 1,\n  \"b\": [],\n  \"c\": {\n    \"d\": \"x,y:{\"\n  }\n}",
-		`{ }`:                              "{}",
-		`"text"`:                           `"text"`,
-		`{"a":"q\"x"}`:                     "{\n  \"a\": \"q\\\"x\"\n}",
-		"{\"a\":\"\x1b\"":                  "{\n  \"a\": \"\\x1b\"",
-		"]]]":                              "]\n]\n]",
+		`{"a":1,"b":[],"c":{"d":"x,y:{"}}`:  "{\n  \"a\": 1,\n  \"b\": [],\n  \"c\": {\n    \"d\": \"x,y:{\"\n  }\n}",
+		`{ }`:                               "{}",
+		`"text"`:                            `"text"`,
+		`{"a":"q\"x"}`:                      "{\n  \"a\": \"q\\\"x\"\n}",
+		"{\"a\":\"\x1b\"":                   `{"a":"\x1b"`,
+		"]]]":                               "]]]",
+		`{"z":1.50,"z":1E400,"a":"\u00e9"}`: "{\n  \"z\": 1.50,\n  \"z\": 1E400,\n  \"a\": \"\\u00e9\"\n}",
+		"[\"\u202e\u009b\xff\"]":            "[\n  \"\\u202e\\u009b\\xff\"\n]",
+		" ":                                 "",
 	} {
 		lines, cut := JSON([]byte(in), 1000)
 		if got := strings.Join(lines, "\n"); got != want || cut {
@@ -238,11 +241,28 @@ func TestJSON(t *testing.T) {
 	}
 	deep := strings.Repeat(`{"a":`, 10_000)
 	lines, cut := JSON([]byte(deep), Excerpt)
-	if !cut || len(lines) == 0 || len(lines[len(lines)-1]) > 64 {
+	if !cut || len(lines) != 1 || lines[0] != deep[:Excerpt] {
 		t.Errorf("deep nesting: %d lines, cut %v", len(lines), cut)
+	}
+	deep = strings.Repeat("[", 2000) + strings.Repeat("]", 2000)
+	if lines, _ := JSON([]byte(deep), Excerpt); len(lines) != 1 || lines[0] != deep {
+		t.Errorf("a whole deep value has %d lines, want it as it is", len(lines))
 	}
 	if _, cut := JSON([]byte(strings.Repeat("é", Excerpt)), Excerpt-1); !cut {
 		t.Error("not cut")
+	}
+}
+
+func TestWrap_KeepsEveryCharacter(t *testing.T) {
+	if got, want := strings.Join(Wrap("  abcde  f漢字gh", 6), "|"), "  abcd|  e  f|  漢字|  gh"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestWrapWords_KeepsHyphenatedWordsWhole(t *testing.T) {
+	got := strings.Join(WrapWords("replay show fix-2026-10 --dry-run", 18), "|")
+	if want := "replay show|fix-2026-10|--dry-run"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
