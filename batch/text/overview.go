@@ -62,8 +62,8 @@ func (p *Printer) FiredSlots(s status.Status, w int) string {
 	return p.joinFitting(said, int64(len(said)), w)
 }
 
-// EndedReplays names the newest replays that ended, as far as they fit in w columns, and counts the others. The inner replays
-// of a repair file are one item.
+// EndedReplays names the newest replays that ended, as far as they fit in w columns, and counts the others. The inner
+// replays of a repair file are one item.
 func (p *Printer) EndedReplays(s status.Status, w int) string {
 	var all int64
 	for _, c := range s.Ended {

@@ -27,7 +27,8 @@ func WrapWords(s string, w int) []string {
 		if rest != "" && rest[0] == ' ' {
 			rest = rest[1:]
 		} else if i := strings.LastIndexByte(piece, ' '); rest != "" && i > 0 {
-			piece, rest = piece[:i], s[i+1:]
+			piece = piece[:i]
+			rest = s[i+1:]
 		}
 		out = append(out, piece)
 		s = rest

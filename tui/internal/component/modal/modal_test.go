@@ -122,7 +122,9 @@ func TestModal_Keys(t *testing.T) {
 	if got := strings.Join(names, " "); got != "ctrl+s enter tab esc" {
 		t.Errorf("keys %s", got)
 	}
-	enter, tab, esc := tea.KeyPressMsg{Code: tea.KeyEnter}, tea.KeyPressMsg{Code: tea.KeyTab}, tea.KeyPressMsg{Code: tea.KeyEsc}
+	enter := tea.KeyPressMsg{Code: tea.KeyEnter}
+	tab := tea.KeyPressMsg{Code: tea.KeyTab}
+	esc := tea.KeyPressMsg{Code: tea.KeyEsc}
 	if done, _ := d.Update(esc); !done || did != 0 {
 		t.Errorf("esc: over %v, did it %d times", done, did)
 	}
