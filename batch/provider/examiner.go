@@ -7,7 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/provider/examine"
+	"reprise.dev/reprise/batch/provider/internal/examine"
 	"reprise.dev/reprise/batch/record/slips"
 )
 

@@ -10,7 +10,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/query/forecast"
+	"reprise.dev/reprise/batch/query/internal/forecast"
 	"reprise.dev/reprise/batch/record"
 )
 

@@ -3,7 +3,7 @@ package main
 const (
 	answerKeys      = "../batch/provider/sentkey/past.go"
 	answerReceipts  = "../batch/send/failedreceipt.go"
-	answerAmounts   = "../batch/exports/amounts/columns.go"
+	answerAmounts   = "../batch/exports/internal/amounts/columns.go"
 	answerFailures  = "../batch/exports/seed/amounts.go"
 	answerDoubts    = "../cmd/internal/repair/session/doubts.go"
 	answerArrivals  = "../batch/exports/match/outcomes.go"

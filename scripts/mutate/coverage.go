@@ -1,10 +1,10 @@
 package main
 
 const (
-	rotationHistory = "../batch/judge/rotation/history.go"
-	rotationTurns   = "../batch/judge/rotation/turn.go"
+	rotationHistory = "../batch/judge/internal/rotation/history.go"
+	rotationTurns   = "../batch/judge/internal/rotation/turn.go"
 	rotationQueues  = "../batch/store/slots/checks.go"
-	silenceTraces   = "../batch/judge/silence/silence.go"
+	silenceTraces   = "../batch/judge/internal/silence/silence.go"
 	undoneWork      = "../batch/status/undone.go"
 	unversionedRows = "../batch/handler/accepted/unversioned.go"
 	rowsAhead       = "../batch/judge/check/ahead.go"

@@ -6,7 +6,7 @@ const (
 	sourceHold   = "../batch/events/source/blockers.go"
 	sourcePlace  = "../batch/events/source/sequence.go"
 	sourceStore  = "../batch/events/source/archive.go"
-	sourceMerge  = "../batch/events/merge/merge.go"
+	sourceMerge  = "../batch/events/internal/merge/merge.go"
 )
 
 var (

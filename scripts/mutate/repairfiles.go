@@ -26,7 +26,7 @@ const (
 	slipTrial    = "../batch/provider/statement/trial.go"
 	slipTypes    = "../batch/provider/statement/types.go"
 	slipShared   = "../batch/provider/statement/sharedrows.go"
-	slipNulls    = "../batch/provider/examine/nulls.go"
+	slipNulls    = "../batch/provider/internal/examine/nulls.go"
 	slipReplaced = "../cmd/internal/repair/counts/frozen.go"
 	slipWarnings = "../cmd/internal/repair/doubts/past.go"
 

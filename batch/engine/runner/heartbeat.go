@@ -12,7 +12,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/process"
 	"reprise.dev/reprise/batch/base/roundtrip"
-	"reprise.dev/reprise/batch/engine/pace"
+	"reprise.dev/reprise/batch/engine/internal/pace"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/schema"
 )

@@ -6,7 +6,7 @@ import (
 	"reprise.dev/reprise/batch/events/decode"
 	"reprise.dev/reprise/batch/events/feed"
 	"reprise.dev/reprise/batch/events/importer"
-	"reprise.dev/reprise/batch/events/merge"
+	"reprise.dev/reprise/batch/events/internal/merge"
 )
 
 // Together returns copies of the given sources that coordinate their writes to the archive. If several sources have

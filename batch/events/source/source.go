@@ -12,7 +12,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/process"
 	"reprise.dev/reprise/batch/events/importer"
-	"reprise.dev/reprise/batch/events/merge"
+	"reprise.dev/reprise/batch/events/internal/merge"
 	"reprise.dev/reprise/batch/message"
 )
 

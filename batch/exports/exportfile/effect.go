@@ -9,8 +9,8 @@ import (
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/events/decode"
 	"reprise.dev/reprise/batch/events/mapping"
-	"reprise.dev/reprise/batch/exports/outcome"
-	receipts "reprise.dev/reprise/batch/exports/receipt"
+	"reprise.dev/reprise/batch/exports/internal/outcome"
+	receipts "reprise.dev/reprise/batch/exports/internal/receipt"
 	"reprise.dev/reprise/ledger"
 )
 

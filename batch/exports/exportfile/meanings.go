@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/base/heading"
-	"reprise.dev/reprise/batch/exports/outcome"
+	"reprise.dev/reprise/batch/exports/internal/outcome"
 )
 
 // Meanings are what a person says of statuses, each as COLUMN=VALUE. The value may be empty, or * for all others. The

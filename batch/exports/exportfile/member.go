@@ -10,7 +10,7 @@ import (
 	"reprise.dev/reprise/batch/base/heading"
 	"reprise.dev/reprise/batch/events/decode"
 	"reprise.dev/reprise/batch/events/mapping"
-	"reprise.dev/reprise/batch/exports/outcome"
+	"reprise.dev/reprise/batch/exports/internal/outcome"
 	"reprise.dev/reprise/batch/teamcode/jq"
 )
 

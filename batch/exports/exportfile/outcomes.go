@@ -13,7 +13,7 @@ import (
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/events/decode"
 	"reprise.dev/reprise/batch/events/mapping"
-	"reprise.dev/reprise/batch/exports/outcome"
+	"reprise.dev/reprise/batch/exports/internal/outcome"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/schema/bilingual"
 )

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/base/heading"
-	"reprise.dev/reprise/batch/exports/amounts"
-	"reprise.dev/reprise/batch/exports/outcome"
+	"reprise.dev/reprise/batch/exports/internal/amounts"
+	"reprise.dev/reprise/batch/exports/internal/outcome"
 )
 
 // A provider's export often has a line for each step of a delivery. This file says which step a line is. Package seed

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"reprise.dev/reprise/batch/exports/amounts"
+	"reprise.dev/reprise/batch/exports/internal/amounts"
 	"reprise.dev/reprise/batch/record/facts"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/exports/coverage"
+	"reprise.dev/reprise/batch/exports/internal/coverage"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/schema/bilingual"
 )

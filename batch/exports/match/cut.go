@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"slices"
 
-	"reprise.dev/reprise/batch/exports/cell"
+	"reprise.dev/reprise/batch/exports/internal/cell"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )

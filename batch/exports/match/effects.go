@@ -15,9 +15,9 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/money"
-	"reprise.dev/reprise/batch/exports/amounts"
-	"reprise.dev/reprise/batch/exports/cell"
-	"reprise.dev/reprise/batch/exports/outcome"
+	"reprise.dev/reprise/batch/exports/internal/amounts"
+	"reprise.dev/reprise/batch/exports/internal/cell"
+	"reprise.dev/reprise/batch/exports/internal/outcome"
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/provider/sentkey"
 	"reprise.dev/reprise/ledger"

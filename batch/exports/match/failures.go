@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/exports/outcome"
+	"reprise.dev/reprise/batch/exports/internal/outcome"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

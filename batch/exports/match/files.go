@@ -16,7 +16,7 @@ import (
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/events/decode"
 	"reprise.dev/reprise/batch/events/input"
-	"reprise.dev/reprise/batch/exports/listfile"
+	"reprise.dev/reprise/batch/exports/internal/listfile"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )

@@ -11,9 +11,9 @@ import (
 	"github.com/cespare/xxhash/v2"
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/exports/amounts"
-	"reprise.dev/reprise/batch/exports/cell"
-	"reprise.dev/reprise/batch/exports/coverage"
+	"reprise.dev/reprise/batch/exports/internal/amounts"
+	"reprise.dev/reprise/batch/exports/internal/cell"
+	"reprise.dev/reprise/batch/exports/internal/coverage"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

@@ -11,10 +11,10 @@ import (
 
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/events/decode"
-	"reprise.dev/reprise/batch/exports/cell"
-	"reprise.dev/reprise/batch/exports/listfile"
-	"reprise.dev/reprise/batch/exports/outcome"
-	"reprise.dev/reprise/batch/exports/receipt"
+	"reprise.dev/reprise/batch/exports/internal/cell"
+	"reprise.dev/reprise/batch/exports/internal/listfile"
+	"reprise.dev/reprise/batch/exports/internal/outcome"
+	"reprise.dev/reprise/batch/exports/internal/receipt"
 )
 
 // mostLines bounds the memory, because a list is held whole.

@@ -5,7 +5,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/heading"
 	"reprise.dev/reprise/batch/exports/exportfile"
-	"reprise.dev/reprise/batch/exports/outcome"
+	"reprise.dev/reprise/batch/exports/internal/outcome"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )

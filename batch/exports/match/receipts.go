@@ -10,8 +10,8 @@ import (
 
 	"reprise.dev/reprise/batch/base/heading"
 	"reprise.dev/reprise/batch/base/money"
-	"reprise.dev/reprise/batch/exports/outcome"
-	"reprise.dev/reprise/batch/exports/receipt"
+	"reprise.dev/reprise/batch/exports/internal/outcome"
+	"reprise.dev/reprise/batch/exports/internal/receipt"
 )
 
 // A wrong receipt would be written into the team's tables, and quoted to the provider. So a column has to be borne out.

@@ -11,7 +11,7 @@ import (
 	"reprise.dev/reprise/batch/events/decode"
 	"reprise.dev/reprise/batch/events/mapping"
 	"reprise.dev/reprise/batch/exports/exportfile"
-	"reprise.dev/reprise/batch/exports/outcome"
+	"reprise.dev/reprise/batch/exports/internal/outcome"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/exports/coverage"
+	"reprise.dev/reprise/batch/exports/internal/coverage"
 )
 
 // Account says how far a provider's log can be trusted where it has no message. It counts messages, not lines.

@@ -8,8 +8,8 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/exports/amounts"
-	"reprise.dev/reprise/batch/exports/outcome"
+	"reprise.dev/reprise/batch/exports/internal/amounts"
+	"reprise.dev/reprise/batch/exports/internal/outcome"
 	"reprise.dev/reprise/batch/record/facts"
 )
 

@@ -7,7 +7,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/exports/cell"
+	"reprise.dev/reprise/batch/exports/internal/cell"
 	"reprise.dev/reprise/batch/send/doubt"
 	"reprise.dev/reprise/schema/bilingual"
 )

@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/exports/cell"
+	"reprise.dev/reprise/batch/exports/internal/cell"
 )
 
 // A newer export also has the messages of effects that the ledger knows. A repair has sent those long after their

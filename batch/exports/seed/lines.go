@@ -16,9 +16,9 @@ import (
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/events/copyin"
 	"reprise.dev/reprise/batch/events/decode"
-	"reprise.dev/reprise/batch/exports/cell"
 	"reprise.dev/reprise/batch/exports/exportfile"
-	"reprise.dev/reprise/batch/exports/outcome"
+	"reprise.dev/reprise/batch/exports/internal/cell"
+	"reprise.dev/reprise/batch/exports/internal/outcome"
 )
 
 // The lines of logs wait in semeadura_linha until all files are read, since any line may make a match unclear.

@@ -15,8 +15,8 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/value"
-	"reprise.dev/reprise/batch/exports/amounts"
-	"reprise.dev/reprise/batch/exports/cell"
+	"reprise.dev/reprise/batch/exports/internal/amounts"
+	"reprise.dev/reprise/batch/exports/internal/cell"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/send/doubt"
 	"reprise.dev/reprise/schema/bilingual"

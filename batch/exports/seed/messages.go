@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/exports/exportfile"
-	"reprise.dev/reprise/batch/exports/outcome"
-	"reprise.dev/reprise/batch/exports/receipt"
+	"reprise.dev/reprise/batch/exports/internal/outcome"
+	"reprise.dev/reprise/batch/exports/internal/receipt"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

@@ -8,7 +8,7 @@ import (
 	"maps"
 	"slices"
 
-	"reprise.dev/reprise/batch/exports/cell"
+	"reprise.dev/reprise/batch/exports/internal/cell"
 	"reprise.dev/reprise/batch/provider/recipient"
 	"reprise.dev/reprise/batch/record"
 )

@@ -5,7 +5,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/exports/cell"
+	"reprise.dev/reprise/batch/exports/internal/cell"
 )
 
 // A repair file may ask its provider about each row, and skip those that support has refunded already. The export then

@@ -10,7 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/roundtrip"
-	"reprise.dev/reprise/batch/judge/arrival"
+	"reprise.dev/reprise/batch/judge/internal/arrival"
 	"reprise.dev/reprise/batch/record/debt"
 	"reprise.dev/reprise/batch/record/logrange"
 )

@@ -5,9 +5,9 @@ import (
 	"context"
 	"errors"
 
+	"reprise.dev/reprise/batch/judge/internal/rotation"
+	"reprise.dev/reprise/batch/judge/internal/silence"
 	"reprise.dev/reprise/batch/judge/past"
-	"reprise.dev/reprise/batch/judge/rotation"
-	"reprise.dev/reprise/batch/judge/silence"
 	"reprise.dev/reprise/batch/record"
 )
 

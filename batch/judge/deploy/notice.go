@@ -15,7 +15,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/roundtrip"
 	"reprise.dev/reprise/batch/base/schedule"
-	"reprise.dev/reprise/batch/judge/rotation"
+	"reprise.dev/reprise/batch/judge/internal/rotation"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/logrange"

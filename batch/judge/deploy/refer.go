@@ -11,7 +11,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/judge/check"
-	"reprise.dev/reprise/batch/judge/rotation"
+	"reprise.dev/reprise/batch/judge/internal/rotation"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record/change"
 )

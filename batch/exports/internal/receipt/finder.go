@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/base/heading"
-	"reprise.dev/reprise/batch/exports/outcome"
+	"reprise.dev/reprise/batch/exports/internal/outcome"
 )
 
 // The sample has the lines of the first recipients, from wherever they stand in the files.

@@ -12,7 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/events/formats"
 	"reprise.dev/reprise/batch/events/input"
-	"reprise.dev/reprise/batch/exports/outcome"
+	"reprise.dev/reprise/batch/exports/internal/outcome"
 )
 
 // Options say what the file itself does not.

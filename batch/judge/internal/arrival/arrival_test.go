@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/judge/arrival"
+	"reprise.dev/reprise/batch/judge/internal/arrival"
 	"reprise.dev/reprise/schema/pgtest"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/engine/batchtest"
-	"reprise.dev/reprise/batch/engine/pace"
+	"reprise.dev/reprise/batch/engine/internal/pace"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
 )

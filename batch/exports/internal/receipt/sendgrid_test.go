@@ -3,7 +3,7 @@ package receipt_test
 import (
 	"testing"
 
-	"reprise.dev/reprise/batch/exports/receipt"
+	"reprise.dev/reprise/batch/exports/internal/receipt"
 )
 
 func TestAsAnswered(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 
 	"reprise.dev/reprise/batch/base/heading"
 	"reprise.dev/reprise/batch/base/money"
-	"reprise.dev/reprise/batch/exports/cell"
-	"reprise.dev/reprise/batch/exports/outcome"
+	"reprise.dev/reprise/batch/exports/internal/cell"
+	"reprise.dev/reprise/batch/exports/internal/outcome"
 	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/ledger"
 )

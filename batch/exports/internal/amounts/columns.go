@@ -15,8 +15,8 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/base/heading"
-	"reprise.dev/reprise/batch/exports/cell"
-	"reprise.dev/reprise/batch/exports/outcome"
+	"reprise.dev/reprise/batch/exports/internal/cell"
+	"reprise.dev/reprise/batch/exports/internal/outcome"
 )
 
 // link is a column that may have a member of the contents.

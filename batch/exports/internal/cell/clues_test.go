@@ -6,7 +6,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/exports/cell"
+	"reprise.dev/reprise/batch/exports/internal/cell"
 )
 
 func shareClue(ofEffect, ofMessage []int64) bool {

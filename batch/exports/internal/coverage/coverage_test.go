@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"reprise.dev/reprise/batch/exports/coverage"
+	"reprise.dev/reprise/batch/exports/internal/coverage"
 )
 
 func TestP27_Coverage(t *testing.T) {
