@@ -142,7 +142,7 @@ linters:
           deny:
             - {pkg: testing, desc: test helpers stay out of the program}
             - {pkg: reprise.dev/reprise/schema/pgtest, desc: test helpers stay out of the program}
-            - {pkg: reprise.dev/reprise/tui/tuitest, desc: test helpers stay out of the program}
+            - {pkg: reprise.dev/reprise/tui/internal/tuitest, desc: test helpers stay out of the program}
             - {pkg: reprise.dev/reprise/batch/engine/batchtest, desc: test helpers stay out of the program}
             - {pkg: reprise.dev/reprise/cmd/internal/app/apptest, desc: test helpers stay out of the program}
   exclusions:

@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/internal/component/form"
@@ -50,7 +51,7 @@ type app struct {
 	night  *feed.Feed[status.Status] // the status, of which every screen shows the urgent items
 	atWork map[string]bool           // replays that were running at the last read
 	clock  *feed.Feed[time.Duration] // difference between the database's clock and this one
-	who    *feed.Feed[Identity]
+	who    *feed.Feed[record.Identity]
 
 	frame   string // as last drawn
 	dirty   bool   // the frame must be drawn again

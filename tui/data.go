@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/tui/internal/screen/action"
 
-	"reprise.dev/reprise/tui/internal/screen"
 	"reprise.dev/reprise/tui/internal/screen/compare"
 	"reprise.dev/reprise/tui/internal/screen/diff"
 	"reprise.dev/reprise/tui/internal/screen/effects"
@@ -26,7 +26,7 @@ type Data interface {
 	// Now is the database's clock, the base of every age on the screen.
 	Now(ctx context.Context) (time.Time, error)
 	// Identity names the connected database and role. An error says why the database cannot be used.
-	Identity(ctx context.Context) (Identity, error)
+	Identity(ctx context.Context) (record.Identity, error)
 	action.Stopper
 	overview.Source
 	replays.Source
@@ -39,6 +39,3 @@ type Data interface {
 	explain.Source
 	compare.Source
 }
-
-// Identity is the database and the role that commands are recorded under.
-type Identity = screen.Identity

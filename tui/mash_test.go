@@ -13,6 +13,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/tui/internal/tuitest"
 )
 
@@ -123,8 +124,8 @@ func TestHostile_Data(t *testing.T) {
 	}}
 	for _, size := range [][2]int{{60, 12}, {80, 24}, {200, 80}} {
 		r := newRig(t, rigOptions{world: world, w: size[0], h: size[1]})
-		r.app.who.Ask(func(context.Context) (Identity, error) {
-			return Identity{Database: hostile[0], Server: hostile[1], Role: hostile[3]}, nil
+		r.app.who.Ask(func(context.Context) (record.Identity, error) {
+			return record.Identity{Database: hostile[0], Server: hostile[1], Role: hostile[3]}, nil
 		})
 		for _, s := range scenes {
 			r.app.modals, r.app.prompt = nil, nil

@@ -51,7 +51,7 @@ type Options struct {
 
 	// Shown in the first line.
 	Version, Host string
-	Identity      Identity // as known at the start
+	Identity      record.Identity // as known at the start
 	// Origin is recorded with every decision: host, operating-system user and program version.
 	Origin string
 

@@ -142,11 +142,5 @@ func (s Approver) MaySend(ctx context.Context, id string) (may bool, err error) 
 // role that requested the simulation cannot approve it. accepted are the changed configuration keys that the approver
 // saw: if another key has changed, Approve refuses.
 func (s Approver) Approve(ctx context.Context, id, newID string, accepted ...string) (record.Replay, error) {
-	return s.ApproveLimited(ctx, id, newID, nil, accepted...)
-}
-
-// ApproveLimited is [Approver.Approve] with the approver's limits; nil keeps those of the simulation.
-func (s Approver) ApproveLimited(ctx context.Context, id, newID string, limits *record.Limits, accepted ...string,
-) (record.Replay, error) {
-	return s.ApproveAs(ctx, record.Approval{Simulation: id, NewID: newID, Limits: limits, Accepted: accepted})
+	return s.ApproveAs(ctx, record.Approval{Simulation: id, NewID: newID, Accepted: accepted})
 }

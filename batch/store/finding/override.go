@@ -213,10 +213,3 @@ func (s Decider) decideOverride(ctx context.Context, name string, approves bool,
 	})
 	return override, err
 }
-
-// AcknowledgeKeepingRows is [Decider.Acknowledge], and also overrides the rows in which the check found other values.
-func (s Decider) AcknowledgeKeepingRows(ctx context.Context, id, note string, seen *record.Findings) (
-	change.Override, error,
-) {
-	return s.AcknowledgeKeeping(ctx, id, note, seen, true, false)
-}

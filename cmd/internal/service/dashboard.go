@@ -37,8 +37,8 @@ type Service struct {
 var _ tui.Data = Service{}
 
 // Identity returns the database and role, or the reason why this program cannot use the database.
-func (d Service) Identity(ctx context.Context) (tui.Identity, error) {
-	var who tui.Identity
+func (d Service) Identity(ctx context.Context) (record.Identity, error) {
+	var who record.Identity
 	if err := schema.Check(ctx, d.App.Pool); err != nil {
 		return who, err
 	}

@@ -87,14 +87,6 @@ func (d Service) Override(ctx context.Context, request change.OverrideRequest) (
 	return d.override(ctx, func() (change.Override, error) { return d.Store.Override(ctx, request) })
 }
 
-func (d Service) AcknowledgeKeepingRows(ctx context.Context, id, note string, seen *record.Findings) (
-	change.Override, error,
-) {
-	return d.override(ctx, func() (change.Override, error) {
-		return d.Store.AcknowledgeKeepingRows(ctx, id, note, seen)
-	})
-}
-
 func (d Service) AcknowledgeKeeping(ctx context.Context, id, note string, seen *record.Findings,
 	rows, messages bool,
 ) (change.Override, error) {

@@ -1,9 +1,9 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"strconv"
@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"charm.land/cvt"
 	"github.com/creack/pty"
 )
 
@@ -23,9 +24,12 @@ type terminal struct {
 	cmd    *exec.Cmd
 	master *os.File
 	mu     sync.Mutex
-	out    bytes.Buffer // since the last key
-	fresh  chan struct{}
-	gone   chan struct{}
+	// screen is an emulator, because the dashboard writes only the cells that have changed.
+	screen *cvt.Emulator
+	// hasDrawn says that there was output since the last key.
+	hasDrawn bool
+	fresh    chan struct{}
+	gone     chan struct{}
 }
 
 func open(cmd *exec.Cmd) (*terminal, error) {
@@ -36,6 +40,8 @@ func open(cmd *exec.Cmd) (*terminal, error) {
 		return nil, fmt.Errorf("terminal: %w", err)
 	}
 	t := &terminal{cmd: cmd, master: master, fresh: make(chan struct{}, 1), gone: make(chan struct{})}
+	t.screen = cvt.NewEmulator(200, 50)
+	go func() { _, _ = io.Copy(master, t.screen) }() // These are the answers to the dashboard's queries.
 	go t.read()
 	return t, nil
 }
@@ -49,7 +55,8 @@ func (t *terminal) read() {
 			return
 		}
 		t.mu.Lock()
-		t.out.Write(buf[:n])
+		_, _ = t.screen.Write(buf[:n])
+		t.hasDrawn = true
 		t.mu.Unlock()
 		select {
 		case t.fresh <- struct{}{}:
@@ -58,10 +65,10 @@ func (t *terminal) read() {
 	}
 }
 
-// press sends a key and waits for output that contains a text.
+// press sends a key and waits for a frame that has a text.
 func (t *terminal) press(key, want string) error {
 	t.mu.Lock()
-	t.out.Reset()
+	t.hasDrawn = false
 	t.mu.Unlock()
 	if _, err := t.master.WriteString(key); err != nil {
 		return err
@@ -72,12 +79,13 @@ func (t *terminal) press(key, want string) error {
 	return nil
 }
 
-// await waits until the output since the last key contains a text.
+// await waits until the screen has changed since the last key, and has a text.
 func (t *terminal) await(want string) error {
 	patience := time.After(20 * time.Second)
 	for {
 		t.mu.Lock()
-		seen := bytes.Contains(t.out.Bytes(), []byte(want))
+		shown := t.screen.String()
+		seen := t.hasDrawn && strings.Contains(shown, want)
 		t.mu.Unlock()
 		if seen {
 			return nil
@@ -85,14 +93,12 @@ func (t *terminal) await(want string) error {
 		select {
 		case <-t.fresh:
 		case <-t.gone:
-			return fmt.Errorf("the dashboard ended: %q", tail(t.out.String()))
+			return fmt.Errorf("the dashboard ended: %q", shown)
 		case <-patience:
-			return fmt.Errorf("no frame with %q: %q", want, tail(t.out.String()))
+			return fmt.Errorf("no frame with %q: %q", want, shown)
 		}
 	}
 }
-
-func tail(s string) string { return s[max(0, len(s)-200):] }
 
 // walk presses keys like a person who sometimes holds one down, and measures the time to the frame of each.
 func (t *terminal) walk(ctx context.Context, keys int) ([]time.Duration, error) {
@@ -148,4 +154,6 @@ func (t *terminal) close() {
 	_ = t.cmd.Process.Signal(syscall.SIGTERM)
 	_ = t.cmd.Wait()
 	_ = t.master.Close()
+	<-t.gone
+	_ = t.screen.Close()
 }

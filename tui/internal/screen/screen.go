@@ -158,12 +158,6 @@ type Env struct {
 	IsReadOnly bool
 }
 
-// Identity is the database and the role that commands are recorded under.
-type Identity struct {
-	Database, Environment, Server, Role string
-	Interrupted                         bool // the database was restored: nothing is sent
-}
-
 // Messages that a screen sends to the dashboard.
 type (
 	// Go opens a screen, and selects a replay if one is given.

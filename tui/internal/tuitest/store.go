@@ -19,7 +19,6 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
-	"reprise.dev/reprise/tui/internal/screen"
 )
 
 // Zone is the time zone of the data.
@@ -146,8 +145,8 @@ func (s *Store) returned(n int) {
 
 func (s *Store) Now(ctx context.Context) (time.Time, error) { return s.now(), s.call(ctx) }
 
-func (s *Store) Identity(ctx context.Context) (screen.Identity, error) {
-	return screen.Identity{Database: "reprise", Server: "localhost:5432", Role: "revisor_a"}, s.call(ctx)
+func (s *Store) Identity(ctx context.Context) (record.Identity, error) {
+	return record.Identity{Database: "reprise", Server: "localhost:5432", Role: "revisor_a"}, s.call(ctx)
 }
 
 func (s *Store) Replays(ctx context.Context, q query.Replays) ([]record.Replay, error) {
