@@ -42,13 +42,13 @@ func TestRestored_Banner(t *testing.T) {
 	for _, width := range []int{60, 120} {
 		r := newRig(t, rigOptions{w: width, h: 24})
 		r.seesNot("Nothing is sent")
-		r.app.who.Ask(func(context.Context) (record.Identity, error) { return Identity{Interrupted: true}, nil })
+		r.app.who.Ask(func(context.Context) (record.Identity, error) { return record.Identity{Interrupted: true}, nil })
 		r.advance(time.Second)
 		for _, key := range []string{"1", "4", "5"} {
 			r.press(key)
 			r.sees("Nothing is sent until you run reprise recover")
 		}
-		r.app.who.Ask(func(context.Context) (record.Identity, error) { return Identity{}, nil })
+		r.app.who.Ask(func(context.Context) (record.Identity, error) { return record.Identity{}, nil })
 		r.advance(time.Second)
 		r.seesNot("Nothing is sent")
 	}

@@ -1,16 +1,14 @@
 package message
 
-import "unicode/utf8"
-
 // Excerpt returns the beginning of a foreign text.
 func Excerpt(text string) string {
 	const most = 200 // characters
-	for i, n := 0, 0; i < len(text); n++ {
-		if n == most {
+	characters := 0
+	for i := range text {
+		if characters == most {
 			return text[:i] + "…"
 		}
-		_, size := utf8.DecodeRuneInString(text[i:])
-		i += size
+		characters++
 	}
 	return text
 }

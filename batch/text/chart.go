@@ -46,7 +46,8 @@ func (look ChartLook) Spark(values []float64) string {
 // Timeline draws differences over the time of their events, and marks the changes of code below them. The ends of the
 // axis stand beside it if w allows, else below. It returns nil if nothing differs, or if w is too narrow.
 func (p *Printer) Timeline(look ChartLook, when change.Timeline, w int) []string {
-	from, to := p.Short(when.From.Truncate(time.Minute)), p.Short(when.To.Truncate(time.Minute))
+	from := p.Short(when.From.Truncate(time.Minute))
+	to := p.Short(when.To.Truncate(time.Minute))
 	return p.timelineBetween(look, when, from, to, w)
 }
 
@@ -66,7 +67,8 @@ func (p *Printer) timelineBetween(look ChartLook, when change.Timeline, from, to
 	for i, count := range when.Counts {
 		values[i] = float64(count)
 	}
-	out, margin := []string{look.Spark(values)}, ""
+	out := []string{look.Spark(values)}
+	margin := ""
 	beside := Width(from)+Width(to)+n+2 <= w
 	if beside {
 		out[0] = look.Axis(from+" ") + out[0] + look.Axis(" "+to)

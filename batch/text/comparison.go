@@ -92,7 +92,8 @@ func (a *comparison) effects(e compare.Effects) {
 
 // row describes a differing order: the measure, or the differing values.
 func (a *comparison) row(r compare.Row) {
-	m, said := a.r.Shape.Measure, ""
+	m := a.r.Shape.Measure
+	said := ""
 	if m.Column != "" {
 		both := record.DiffRow{Before: r.A, BeforeState: r.StateA, AfterState: r.StateB}.WithCurrencies(a.r.Shape)
 		said = a.MeasuredBefore(m, both) + " → " + a.MeasuredOr(m.In(both.AfterCurrency), r.B)

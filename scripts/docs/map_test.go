@@ -81,7 +81,8 @@ func TestWalks_NameFunctionsThatExist(t *testing.T) {
 			t.Errorf("only %d steps were found in %s", len(steps), page)
 		}
 		for _, step := range steps {
-			file, function := walk.folder+step[1], step[2]
+			file := walk.folder + step[1]
+			function := step[2]
 			if !regexp.MustCompile(`(?m)^func (\([^)]*\) )?` + function + `\(`).MatchString(read(t, file)) {
 				t.Errorf("%s declares no %s", file, function)
 			}

@@ -163,7 +163,9 @@ func (r *Runner) fire(ctx context.Context, s timetable.Schedule, slot, now time.
 			did.Detail = message.Late(did.Detail, late)
 		}
 		text, coded := did.Detail.Columns()
-		_, err = tx.Exec(ctx, slots.TakeOutcomeSQL, s.Name, slot, did.State, text, coded)
+		_, err = tx.Exec(ctx, slots.TakeOutcomeSQL, pgx.StrictNamedArgs{
+			"task": s.Name, "slot": slot, "state": did.State, "text": text, "coded": coded,
+		})
 		if err != nil || failure == nil {
 			return err
 		}

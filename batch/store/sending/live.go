@@ -72,7 +72,7 @@ func (s Reviewer) ForgetLive(ctx context.Context, handler string) (position int6
 
 // LiveIsUp is the SQL condition that the live consumer of the checkpoint "c" is in a slice, or has just ended one.
 const LiveIsUp = ` (
-	exists (select from ao_vivo v
-		where v.execucao_id = c.execucao_id and v.visto_em > clock_timestamp() - interval '30 seconds')
-	or coalesce((select p.ocupada_ate > clock_timestamp() from reprocessamento_particao p
-		where p.execucao_id = c.execucao_id and p.particao = 0), false))`
+	exists (select from ao_vivo live
+		where live.execucao_id = c.execucao_id and live.visto_em > clock_timestamp() - interval '30 seconds')
+	or coalesce((select part.ocupada_ate > clock_timestamp() from reprocessamento_particao part
+		where part.execucao_id = c.execucao_id and part.particao = 0), false))`

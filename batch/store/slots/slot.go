@@ -128,7 +128,9 @@ func (s Scheduler) RunNow(ctx context.Context, entry timetable.Schedule, by stri
 			return nil
 		}
 		text, coded := firing.Detail.Columns()
-		_, err = tx.Exec(ctx, TakeOutcomeSQL, firing.Task, firing.Slot, firing.State, text, coded)
+		_, err = tx.Exec(ctx, TakeOutcomeSQL, pgx.StrictNamedArgs{
+			"task": firing.Task, "slot": firing.Slot, "state": firing.State, "text": text, "coded": coded,
+		})
 		return err
 	})
 	if err != nil {
@@ -146,6 +148,6 @@ const ClaimSlotSQL = `
 // TakeOutcomeSQL stores a task's result in the transaction that claims its slot.
 const TakeOutcomeSQL = `
 	update agenda_disparo
-	set estado = $3::text, detalhe = $4::text, detalhe_msg = $5::jsonb,
-		terminado_em = case when $3::text <> 'executando' then clock_timestamp() end
-	where tarefa = $1 and previsto_para = $2`
+	set estado = @state::text, detalhe = @text::text, detalhe_msg = @coded::jsonb,
+		terminado_em = case when @state::text <> 'executando' then clock_timestamp() end
+	where tarefa = @task and previsto_para = @slot`
