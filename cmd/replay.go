@@ -98,7 +98,8 @@ func newReplayQueue(a *app.App) *cobra.Command {
 					return err
 				}
 			}
-			if err := flags.RefuseLists(cmd.Context(), a.Pool, q.Scope, cmp.Or(other, a.Config).Handlers()); err != nil {
+			handlers := cmp.Or(other, a.Config).Handlers()
+			if err := flags.RefuseLists(cmd.Context(), a.Pool, q.Scope, handlers); err != nil {
 				return err
 			}
 			p, err := store.Preview(cmd.Context(), q)

@@ -87,8 +87,8 @@ const noteAttemptSQL = `
 	where execucao_id = $1 and particao = $2`
 
 // noteAttempt stores the last position of a chunk before the chunk's effects are sent. If the replay stops in the
-// middle of the chunk, effects may have been sent beyond the checkpoint. [lifecycle.SummarizeStopped] searches for them up
-// to the stored position.
+// middle of the chunk, effects may have been sent beyond the checkpoint. [lifecycle.SummarizeStopped] searches for them
+// up to the stored position.
 func (e *Engine) noteAttempt(ctx context.Context, lease partitionLease, chunk []projection.Event) error {
 	if len(chunk) == 0 {
 		return nil

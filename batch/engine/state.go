@@ -106,7 +106,8 @@ func (e *Engine) finishStateStage(ctx context.Context, a job.StateArgs) error {
 			return err
 		}
 		var openShards int
-		if err := tx.QueryRow(ctx, lifecycle.OpenPartsSQL, a.Execution).Scan(&openShards); err != nil || openShards > 0 {
+		row := tx.QueryRow(ctx, lifecycle.OpenPartsSQL, a.Execution)
+		if err := row.Scan(&openShards); err != nil || openShards > 0 {
 			return err
 		}
 		if !locked.Waiting.IsZero() {

@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	// LargestQueryBatch is the number of events for which a query runs at once. It is large, because each run pays for the
-	// joins anew.
+	// LargestQueryBatch is the number of events for which a query runs at once. It is large, because each run pays for
+	// the joins anew.
 	LargestQueryBatch = 16384
 	// A query that times out is tried with fewer events, down to smallestTimedBatch. Then it is too slow.
 	smallestTimedBatch = 256

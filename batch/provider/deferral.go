@@ -31,8 +31,8 @@ const LongestWords = 240
 
 var mailbox = regexp.MustCompile(`("[^"]*"|[^\s<>"]+)@`)
 
-// ShortWords shortens what a provider said, for logs and for the reason why a run waits. No erasure reaches those, so the
-// names of mailboxes are left out; the effect's own log has the whole text.
+// ShortWords shortens what a provider said, for logs and for the reason why a run waits. No erasure reaches those, so
+// the names of mailboxes are left out; the effect's own log has the whole text.
 func ShortWords(said message.Message) message.Message {
 	text := said.String()
 	short := mailbox.ReplaceAllLiteralString(strings.Join(strings.Fields(text), " "), "…@")

@@ -38,29 +38,30 @@ type Consumer struct {
 // The archive has no time of arrival. An event has waited since it occurred, but not since before the consumer last had
 // nothing to do; of another program only its last step is known.
 const backlogSQL = `
-	select c.ultima_posicao as position, b.history, b.seen >= $2 as more,
+	select checkpoint.ultima_posicao as position, b.history, b.seen >= $2 as more,
 		b.events + coalesce((select (contadores ->> 'Waiting')::bigint from reprocessamento_particao
 			where execucao_id = $1 and particao = 0), 0) as events,
 		least(coalesce(b.since, case when v.espera is not null then v.em_dia_em end),
 			(select desde from efeito_espera where execucao_id = $1 order by posicao limit 1)) as since,
 		exists (select from reprocessamento_particao p
-			where p.execucao_id = $1 and p.ultima_posicao = c.ultima_posicao) as ours,` + sending.LiveIsUp + ` as up,
+			where p.execucao_id = $1 and p.ultima_posicao = checkpoint.ultima_posicao) as ours,
+		` + sending.LiveIsUp + ` as up,
 		exists (select from efeito_espera where execucao_id = $1) as queued,
 		coalesce(v.espera, '') as why, v.espera_msg as code,
 		(select max(posicao) from` + logrange.View + `) as last
-	from reprocessamento_checkpoint c
+	from reprocessamento_checkpoint checkpoint
 	left join ao_vivo v using (execucao_id)
 	cross join lateral (
 		select count(*) as seen, count(*) filter (where waits) as events,
 			count(*) filter (where waits and historico) as history,
 			min(case when historico then ocorrido_em else greatest(
 				case when ocorrido_em <= clock_timestamp() then ocorrido_em end,
-				coalesce(v.em_dia_em, c.atualizado_em)) end) filter (where waits) as since
+				coalesce(v.em_dia_em, checkpoint.atualizado_em)) end) filter (where waits) as since
 		from (
-			(select posicao, ocorrido_em, historico from evento_arquivado where posicao > c.ultima_posicao
+			(select posicao, ocorrido_em, historico from evento_arquivado where posicao > checkpoint.ultima_posicao
 				order by posicao limit $2)
-			union (select posicao, ocorrido_em, historico from evento_arquivado where posicao > c.ultima_posicao
-				order by posicao desc limit $2)
+			union (select posicao, ocorrido_em, historico from evento_arquivado
+				where posicao > checkpoint.ultima_posicao order by posicao desc limit $2)
 			union (select e.*
 				from (select de, ate from ao_vivo_lacuna where execucao_id = $1 order by ate desc limit 8) g
 				cross join lateral (
@@ -68,8 +69,9 @@ const backlogSQL = `
 					order by posicao limit $2) e
 				limit $2)) e
 		cross join lateral (
-			select historico is not true or ocorrido_em between c.atualizado_em and clock_timestamp() as waits) w) b
-	where c.execucao_id = $1`
+			select historico is not true
+				or ocorrido_em between checkpoint.atualizado_em and clock_timestamp() as waits) w) b
+	where checkpoint.execucao_id = $1`
 
 type backlog struct {
 	Position, Events, History int64

@@ -33,7 +33,8 @@ func TestCost_EndsOfAScope(t *testing.T) {
 			}
 		},
 		"a recovery": func() {
-			if _, err := st.Recover(t.Context(), recovery.Recovery{Since: &end}, nil); !errors.Is(err, record.ErrState) {
+			loss := recovery.Recovery{Since: &end}
+			if _, err := st.Recover(t.Context(), loss, nil); !errors.Is(err, record.ErrState) {
 				t.Errorf("got %v, want a refusal because of the unfinished apply", err)
 			}
 		},

@@ -6,10 +6,10 @@ import (
 )
 
 // words returns the translations of a stored value.
-func words(stored message.Word) bilingual.Text { return bilingual.Text(stored.Words()) }
+func words(stored message.Word) bilingual.Text { return stored.Words() }
 
 // label returns a heading that reports have too.
-func label(english string) bilingual.Text { return bilingual.Text(message.Label(english)) }
+func label(english string) bilingual.Text { return message.Label(english) }
 
 // States, modes, and executions other than replays.
 var (
@@ -31,5 +31,6 @@ var (
 // Reason returns the short name and the explanation of a reason; an unknown one is its own name, without explanation.
 func (p *Printer) Reason(code string) (name, means string) {
 	w := message.Word(code)
-	return Clean(w.In(p.Language)), Clean(p.S(bilingual.Text{w.Explain(message.English), w.Explain(message.Portuguese)}))
+	explained := bilingual.Text{w.Explain(message.English), w.Explain(message.Portuguese)}
+	return Clean(w.In(p.Language)), Clean(p.S(explained))
 }

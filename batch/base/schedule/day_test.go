@@ -86,7 +86,8 @@ func TestInstants_Written(t *testing.T) {
 		"America/Sao_Paulo":   {"2018-11-04 00:00", "2018-02-17T23:30"},
 	} {
 		for _, text := range texts {
-			if at, _, err := (schedule.Reader{Zone: zoneOf(t, zone)}).Instant(text); !errors.Is(err, when.ErrClockChange) {
+			reader := schedule.Reader{Zone: zoneOf(t, zone)}
+			if at, _, err := reader.Instant(text); !errors.Is(err, when.ErrClockChange) {
 				t.Errorf("%s in %s: %s, %v", text, zone, at, err)
 			}
 		}
@@ -95,7 +96,8 @@ func TestInstants_Written(t *testing.T) {
 		"", "yesterday", "2026-02-30", "31/02/2026", "2026-10-14T25:00",
 		"2026-10-14T09:30:00-3",
 	} {
-		if at, _, err := (schedule.Reader{Zone: time.UTC}).Instant(text); err == nil || errors.Is(err, when.ErrClockChange) {
+		reader := schedule.Reader{Zone: time.UTC}
+		if at, _, err := reader.Instant(text); err == nil || errors.Is(err, when.ErrClockChange) {
 			t.Errorf("%q: %s, %v", text, at, err)
 		}
 	}

@@ -316,6 +316,7 @@ func (b *Bench) Cover(kinds ...string) {
 }
 
 // CheckTask returns the task of a schedule that queues one check for each slot.
-func CheckTask(commands *store.Store, checks timetable.Checks, request func(slot time.Time) record.Request) timetable.Task {
+func CheckTask(commands *store.Store, checks timetable.Checks, request func(slot time.Time) record.Request,
+) timetable.Task {
 	return commands.CheckEach(checks, func(slot time.Time) []record.Request { return []record.Request{request(slot)} })
 }

@@ -22,9 +22,9 @@ const renewedSQL = `
 
 // Recount does for the findings that a decision has outdated what the next pass would begin with. It returns the new
 // simulations, which the caller may work or leave to a runner. They are also returned beside an error.
-func Recount(ctx context.Context, pool *pgxpool.Pool, st *store.Store, schedules []timetable.Schedule, log *slog.Logger) (
-	renewed []string, err error,
-) {
+func Recount(ctx context.Context, pool *pgxpool.Pool, st *store.Store, schedules []timetable.Schedule,
+	log *slog.Logger,
+) (renewed []string, err error) {
 	began, err := st.Now(ctx)
 	if err != nil {
 		return nil, err

@@ -1,5 +1,5 @@
-// Package gapsearch finds the positions that have no event. It bounds the search in a scope of orders, because the events
-// of one order may lie years apart, and a search between them would read the whole archive.
+// Package gapsearch finds the positions that have no event. It bounds the search in a scope of orders, because the
+// events of one order may lie years apart, and a search between them would read the whole archive.
 package gapsearch
 
 import (

@@ -18,7 +18,9 @@ const (
 
 // ReadEffects reads a mapping of sent effects. Its program may skip those that were not sent.
 func ReadEffects(path string) (*Mapping, error) {
-	return read(path, []string{EffectKey, EffectEvent, EffectKind, EffectPart, EffectSentAt, EffectContent, EffectReceipt})
+	return read(path, []string{
+		EffectKey, EffectEvent, EffectKind, EffectPart, EffectSentAt, EffectContent, EffectReceipt,
+	})
 }
 
 func (m *Mapping) ofEffects() bool { return m.columns[0] == EffectKey }

@@ -34,7 +34,9 @@ type Log struct {
 // The file may also be one of some logs. Its header or its first line decides; from then on chosen returns that log, or
 // nil. A row of a log has no ID, and its Payload is a list of the cells of Match and Told. After the last file, ask
 // [Outcomes.Unclear].
-func EffectsOrLog(m *mapping.Mapping, kind string, outcomes *Outcomes, logs []Log) (f *decode.Format, chosen func() *Log) {
+func EffectsOrLog(m *mapping.Mapping, kind string, outcomes *Outcomes, logs []Log) (
+	f *decode.Format, chosen func() *Log,
+) {
 	f, x := effects(m, kind, outcomes)
 	var (
 		decided bool
@@ -88,7 +90,8 @@ func (x *export) identifies(names []string) bool {
 	usual := slices.Concat(spellings[mapping.EffectKey], spellings[mapping.EffectEvent])
 	return slices.ContainsFunc(names, func(name string) bool {
 		return slices.ContainsFunc(usual, func(u string) bool { return heading.Fold(u) == heading.Stem(name) })
-	}) || len(missing(names, x.Columns[mapping.EffectKey].From)) == 0 || len(missing(names, x.Columns[mapping.EffectEvent].From)) == 0
+	}) || len(missing(names, x.Columns[mapping.EffectKey].From)) == 0 ||
+		len(missing(names, x.Columns[mapping.EffectEvent].From)) == 0
 }
 
 // missing returns the paths that begin at none of the columns.
@@ -167,7 +170,8 @@ func (x *export) adopt(f *decode.Format, l Log, names []string) error {
 	}
 	own, timed := *x.Mapping, x.Columns[mapping.EffectSentAt]
 	timed.From = cmp.Or(l.Time, timed.From)
-	own.Columns, own.Payload = map[string]mapping.Column{mapping.EffectSentAt: timed, mapping.EffectReceipt: {From: l.Receipt}}, map[string]mapping.Field{}
+	own.Columns = map[string]mapping.Column{mapping.EffectSentAt: timed, mapping.EffectReceipt: {From: l.Receipt}}
+	own.Payload = map[string]mapping.Field{}
 	for i, path := range slices.Concat(l.Match, l.Told) {
 		own.Payload[strconv.Itoa(i)] = mapping.Field{From: path} // so that it counts as used, and as no status
 	}

@@ -112,7 +112,8 @@ func (l *list) readTiming(ctx context.Context, column int, zone *time.Location) 
 	read *timing, lacksZone bool, err error,
 ) {
 	read = &timing{
-		column: column, stamps: make([]stamp, len(l.lines)), outcomes: &exportfile.Outcomes{Meanings: l.options.Meanings},
+		column: column, stamps: make([]stamp, len(l.lines)),
+		outcomes: &exportfile.Outcomes{Meanings: l.options.Meanings},
 	}
 	log := exportfile.Log{Time: l.columns[column], IgnoresKeys: true}
 	for _, from := range l.files {

@@ -59,13 +59,13 @@ func (t Compared) sent() bool {
 }
 
 // Only the ledger knows the keys of corrections and of effects with a part. The lists have types of events, the kinds
-// that they may lead to, and whether those are corrections. Sorting by a hash makes the sample independent of
-// time.
+// that they may lead to, and whether those are corrections. Sorting by a hash makes the sample independent of time.
 const (
 	scopedSQL = `
 	select k.chave, coalesce(f.estado, ''), coalesce(f.desfecho, ''), count(*) over ()
 	from evento_arquivado event
-		join unnest(@types::text[], @kinds::text[], @corrects::boolean[]) t(tipo, efeito, corrige) on t.tipo = event.tipo
+		join unnest(@types::text[], @kinds::text[], @corrects::boolean[]) t(tipo, efeito, corrige)
+			on t.tipo = event.tipo
 		cross join lateral (
 			select event.id || ':' || t.efeito as chave where not t.corrige
 			union all

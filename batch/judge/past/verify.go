@@ -222,7 +222,8 @@ func (v *Verifier) compare(ctx context.Context, h replay.Handler, s record.Scope
 		if report.GapsFrom, err = gapsearch.Start(ctx, tx, s, first, last); err != nil {
 			return err
 		}
-		report.Gaps, report.GapCount, err = gapsearch.MissingPositions(ctx, tx, *cmp.Or(report.GapsFrom, &first), last, 100)
+		from := *cmp.Or(report.GapsFrom, &first)
+		report.Gaps, report.GapCount, err = gapsearch.MissingPositions(ctx, tx, from, last, 100)
 		return err
 	})
 	return report, err

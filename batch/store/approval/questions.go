@@ -101,7 +101,8 @@ func (s Approver) askAboutRepeats(ctx context.Context, q *questioner) error {
 // askAboutEffects asks about the effects that the gate of the apply would hold. Their rows are written all the same.
 func (s Approver) askAboutEffects(ctx context.Context, q *questioner, coveredKinds []string) error {
 	simulation := q.Simulation
-	if !simulation.Abilities().MeetsConsumer || simulation.Summary == nil || simulation.Summary.AllEffects().Applied == 0 {
+	if !simulation.Abilities().MeetsConsumer || simulation.Summary == nil ||
+		simulation.Summary.AllEffects().Applied == 0 {
 		return nil
 	}
 	table, err := s.tableOf(ctx, simulation)

@@ -39,7 +39,7 @@ func (s Reviewer) DismissFailures(ctx context.Context, handler string, first, la
 
 // liveToForgetSQL returns the position of a live consumer, and whether that consumer is still up.
 const liveToForgetSQL = `
-	select ultima_posicao,` + LiveIsUp + ` from reprocessamento_checkpoint c where execucao_id = @consumer
+	select ultima_posicao,` + LiveIsUp + ` from reprocessamento_checkpoint checkpoint where execucao_id = @consumer
 	union all
 	select posicao, false from ao_vivo_rastro where execucao_id = @consumer and posicao is not null and not esquecido
 		and not exists (select from reprocessamento_checkpoint where execucao_id = @consumer)`
@@ -70,9 +70,9 @@ func (s Reviewer) ForgetLive(ctx context.Context, handler string) (position int6
 	return position, err
 }
 
-// LiveIsUp is the SQL condition that the live consumer of the checkpoint "c" is in a slice, or has just ended one.
+// LiveIsUp is the SQL condition that the live consumer of the row "checkpoint" is in a slice, or has just ended one.
 const LiveIsUp = ` (
 	exists (select from ao_vivo live
-		where live.execucao_id = c.execucao_id and live.visto_em > clock_timestamp() - interval '30 seconds')
+		where live.execucao_id = checkpoint.execucao_id and live.visto_em > clock_timestamp() - interval '30 seconds')
 	or coalesce((select part.ocupada_ate > clock_timestamp() from reprocessamento_particao part
-		where part.execucao_id = c.execucao_id and part.particao = 0), false))`
+		where part.execucao_id = checkpoint.execucao_id and part.particao = 0), false))`

@@ -83,7 +83,9 @@ const (
 )
 
 // queueCheck queues one replay in the name of a schedule. It fails if the id is taken.
-func (s Scheduler) queueCheck(ctx context.Context, tx pgx.Tx, checks timetable.Checks, request record.Request) (string, error) {
+func (s Scheduler) queueCheck(ctx context.Context, tx pgx.Tx, checks timetable.Checks, request record.Request) (
+	string, error,
+) {
 	request, err := s.replays.CompleteRequest(request)
 	if err != nil {
 		return "", err
@@ -122,7 +124,9 @@ type askedNow struct{}
 
 // queueForSlot queues the replay of a slot. If a person has had its day checked before, the slot checks it again
 // instead of failing unattended.
-func (s Scheduler) queueForSlot(ctx context.Context, tx pgx.Tx, checks timetable.Checks, request record.Request) (string, error) {
+func (s Scheduler) queueForSlot(ctx context.Context, tx pgx.Tx, checks timetable.Checks, request record.Request) (
+	string, error,
+) {
 	var wasOutOfTurn bool
 	if err := tx.QueryRow(ctx, outOfTurnSQL,
 		pgx.StrictNamedArgs{"replay": request.ID, "schedule": checks.Schedule}).Scan(&wasOutOfTurn); err != nil {

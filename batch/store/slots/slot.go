@@ -62,8 +62,8 @@ const endSlotSQL = `
 	where tarefa = $1 and previsto_para = $2`
 
 // EndSlot records the result of a slot.
-func (s Scheduler) EndSlot(ctx context.Context, task string, slot time.Time, state schedule.State, detail message.Message,
-	summary any,
+func (s Scheduler) EndSlot(ctx context.Context, task string, slot time.Time, state schedule.State,
+	detail message.Message, summary any,
 ) error {
 	text, coded := detail.Columns()
 	_, err := s.Pool.Exec(ctx, endSlotSQL, task, slot, state, text, coded, db.JSON(summary))

@@ -2,8 +2,8 @@
 // database, and judges each request that the provider receives. Then it follows the remedies of the status until
 // nothing needs a person.
 //
-//	go test ./batch/engine/internal/histories                                    # the first histories, always the same
-//	go test ./batch/engine/internal/histories -v -timeout 2h -histories 5000     # more; each pair of features must be met
+//	go test ./batch/engine/internal/histories                                    # the first ones, always the same
+//	go test ./batch/engine/internal/histories -v -timeout 2h -histories 5000     # more, with each pair of features
 //	go test ./batch/engine/internal/histories -v -histories 1 -histories.from 77 # one again, shrunk if it fails
 //
 // To add a feature, give it a field in config or a line in actions, list it in features, and call meet where it takes

@@ -81,7 +81,8 @@ func Lift(e *screen.Env, s Stopper, stops []status.Finding, kind string) tea.Cmd
 }
 
 // switchSending returns the action of a form that stops or lifts.
-func switchSending(e *screen.Env, do func(ctx context.Context, kind, note string) (bool, error), done, inVain bilingual.Text,
+func switchSending(e *screen.Env, do func(ctx context.Context, kind, note string) (bool, error),
+	done, inVain bilingual.Text,
 ) func(form.Values) (func() (tea.Msg, error), string) {
 	return func(v form.Values) (func() (tea.Msg, error), string) {
 		return func() (tea.Msg, error) {
