@@ -6,7 +6,6 @@ import (
 
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/tui/internal/screen/action"
-
 	"reprise.dev/reprise/tui/internal/screen/compare"
 	"reprise.dev/reprise/tui/internal/screen/diff"
 	"reprise.dev/reprise/tui/internal/screen/effects"

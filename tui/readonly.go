@@ -4,10 +4,9 @@ import (
 	"context"
 	"os/exec"
 
-	"reprise.dev/reprise/batch/record/change"
-
 	"reprise.dev/reprise/batch/exports/match"
 	"reprise.dev/reprise/batch/record"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )

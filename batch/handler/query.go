@@ -58,8 +58,8 @@ func QueryOf(h replay.Handler) *Query {
 // Meaning returns the settings that determine the results.
 func (q *Query) Meaning() map[string]string { return map[string]string{"query": q.text} }
 
-// Check returns an [ErrFaulty] if the query is invalid, writes, has other columns than those of an effect, or reads
-// what the role may not. A database that cannot be reached is not the query's fault, and others report it.
+// Check returns an [ErrFaultyQuery] if the query is invalid, writes, has other columns than those of an effect, or
+// reads what the role may not. A database that cannot be reached is not the query's fault, and others report it.
 func (q *Query) Check(ctx context.Context) error {
 	pool, err := q.connect(ctx)
 	if err == nil {
@@ -77,7 +77,7 @@ func (q *Query) Relations(ctx context.Context, pool *pgxpool.Pool) ([]uint32, er
 	return named, blame(err)
 }
 
-// blame turns the database's refusal of the query into an [ErrFaulty] with the remedy. Other errors are temporary.
+// blame turns the database's refusal of the query into an [ErrFaultyQuery] with the remedy. Other errors are temporary.
 func blame(err error) error {
 	said := teamsql.Reply(err)
 	switch {

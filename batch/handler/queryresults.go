@@ -42,7 +42,7 @@ func (q *Query) limits() []any {
 	return []any{strconv.FormatInt(millis, 10), strconv.FormatInt(millis/2, 10)}
 }
 
-// Project returns the result of each event. Its error is an [ErrFaulty], or temporary.
+// Project returns the result of each event. Its error is an [ErrFaultyQuery], or temporary.
 func (q *Query) Project(ctx context.Context, events []replay.Event) ([]replay.Result, error) {
 	pool, err := q.connect(ctx)
 	if err != nil {

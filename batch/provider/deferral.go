@@ -20,7 +20,7 @@ type tryKey struct{}
 // WithTry returns the context of a call.
 func WithTry(ctx context.Context, t Try) context.Context { return context.WithValue(ctx, tryKey{}, t) }
 
-// tryOf returns what [With] has said, or the zero value.
+// tryOf returns what [WithTry] has said, or the zero value.
 func tryOf(ctx context.Context) Try {
 	t, _ := ctx.Value(tryKey{}).(Try)
 	return t

@@ -10,7 +10,7 @@ import (
 // List is a value of a state that holds the rows of a child table.
 type List struct {
 	Name string
-	Key  []string // as in [Child]
+	Key  []string // as in [replay.Child]
 }
 
 // changes compares two lists row by row. A row is called as in lines[A-17], and its value lines[A-17].quantity.

@@ -122,7 +122,7 @@ func (m Meaning) Differences(here Meaning) []Difference {
 	return slices.Compact(list)
 }
 
-// sameTable reports whether a key holds two descriptions of one [Table]. Versions of the program write different
+// sameTable reports whether a key holds two descriptions of one [replay.Table]. Versions of the program write different
 // fields, and one that is not set says nothing.
 func sameTable(key, want, have string) bool {
 	var a, b any

@@ -16,11 +16,11 @@
 //   - A store needs no provider and no secret, so command line and dashboard use it directly. Whatever must be sent
 //     becomes a job for a runner.
 //   - A command and the job that carries it out are stored in one transaction.
-//   - A refusal wraps an error of package replay, such as [record.ErrState], by which callers tell its reason.
+//   - A refusal wraps an error of package record, such as [record.ErrState], by which callers tell its reason.
 //
 // # An example
 //
-// A person queues a simulation of yesterday with [Store.Queue], and a runner computes it. [Store.ApprovalPreview] shows
-// what an apply would write and send, and [Store.Approve] queues that apply. If it proves wrong, [Store.Pause] stops
-// it, and [Store.Revert] restores its rows.
+// A person queues a simulation of yesterday with Store.Queue, and a runner computes it. Store.ApprovalPreview shows
+// what an apply would write and send, and Store.Approve queues that apply. If it proves wrong, Store.Pause stops
+// it, and Store.Revert restores its rows.
 package store

@@ -38,7 +38,7 @@ const (
 )
 
 // Replay works one replay in the foreground until it ends, is paused, or ctx ends. It regularly passes the progress to
-// watch. It returns [ErrHeld] if another process works the replay.
+// watch. It returns [record.ErrHeld] if another process works the replay.
 func (r *Runner) Replay(ctx context.Context, id string, watch func(record.Progress)) (record.Replay, error) {
 	held, err := r.hold(ctx, id)
 	if err != nil || held.State == record.Done || held.State == record.Cancelled {
@@ -169,7 +169,7 @@ func (r *Runner) clearLeases(ctx context.Context, tx pgx.Tx, id string) error {
 	return err
 }
 
-// renewForeground renews the reservation. It returns [ErrHeld] if another process has taken the replay over.
+// renewForeground renews the reservation. It returns [record.ErrHeld] if another process has taken the replay over.
 func (r *Runner) renewForeground(ctx context.Context, id string) error {
 	tag, err := r.pool.Exec(ctx, renewSQL, id, r.engine.Host(), holdFor)
 	if err != nil {

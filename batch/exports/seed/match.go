@@ -26,7 +26,7 @@ type Mismatch struct {
 	Key    string `json:"key"`
 	Cause  string `json:"cause"`
 	Near   string `json:"near,omitempty"`   // the key that may be meant
-	Reason string `json:"reason,omitempty"` // why it is [Unchecked]
+	Reason string `json:"reason,omitempty"` // why it is [doubt.Unchecked]
 	Why    error  `json:"-"`                // the reason, for people
 }
 

@@ -64,7 +64,7 @@ const (
 	tombstonesSQL = `select min(chave) is not null from estado_apagado where tabela = $1::text::regclass`
 )
 
-// Bypass lets a transaction use the statements that ignore tombstones, or returns [ErrNeeded].
+// Bypass lets a transaction use the statements that ignore tombstones, or returns [errStepsNeeded].
 func Bypass(ctx context.Context, tx pgx.Tx, t *state.Table) error {
 	if _, err := tx.Exec(ctx, shareSQL, t.Name); err != nil {
 		return err

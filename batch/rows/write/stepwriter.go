@@ -26,7 +26,7 @@ type StepWriter struct {
 	Table     *state.Table
 	Execution *string // the apply whose diff keeps the previous values; nil: none
 	History   StepHistory
-	Most      int  // refused keys beyond which it returns [ErrTooMany]; 0: any number
+	Most      int  // refused keys beyond which it returns [ErrTooManySteps]; 0: any number
 	Refused   int  // keys that earlier writers were refused; they count towards Most
 	Partial   bool // other keys are written later, and may lift a refusal
 

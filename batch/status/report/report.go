@@ -160,7 +160,7 @@ func decisions(ctx context.Context, pool *pgxpool.Pool, r record.Replay) ([]Deci
 const endedSQL = query.SelectReplaysSQL +
 	` where terminado_em >= $1 and terminado_em < $2 order by terminado_em desc limit 1000`
 
-// OfStatus is [OfNight] with all choices of a status.
+// OfStatus reports on a period, and on open tasks for a person. Without q.Since, the period is the last 24 hours.
 func OfStatus(ctx context.Context, pool *pgxpool.Pool, q status.Query, until time.Time) (Report, error) {
 	s, err := status.Read(ctx, pool, q)
 	if err != nil {

@@ -13,6 +13,6 @@
 //
 // # An example
 //
-// A simulation shows 100 wrong rows, and somebody then edits one of them by hand. [Service.PreviewOf] names that row,
-// and gives the totals of the other 99. [Service.ApproveAs] queues the apply, which will leave the edited row alone.
+// A simulation shows 100 wrong rows, and somebody then edits one of them by hand. [Approver.PreviewOf] names that row,
+// and gives the totals of the other 99. [Approver.ApproveAs] queues the apply, which will leave the edited row alone.
 package approval

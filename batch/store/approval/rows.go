@@ -211,7 +211,7 @@ func (s Approver) advancedRows(ctx context.Context, run record.Replay, without [
 	return s.rowsPastConsumer(ctx, run, handler, without)
 }
 
-// rowsPastConsumer is [Service.advancedRows] for any state.
+// rowsPastConsumer is [Approver.advancedRows] for any state.
 func (s Approver) rowsPastConsumer(ctx context.Context, run record.Replay, handler replay.Handler, without []string) (
 	namedRows, error,
 ) {

@@ -35,7 +35,7 @@ func (s Decider) AcknowledgeChange(ctx context.Context, seen change.Change, note
 	return s.acknowledgeChange(ctx, seen, note, false)
 }
 
-// TrustChange is [Service.AcknowledgeChange], and also ends the doubt about the code. Scheduled applies then go ahead,
+// TrustChange is [Decider.AcknowledgeChange], and also ends the doubt about the code. Scheduled applies then go ahead,
 // and repair what differs on their days.
 func (s Decider) TrustChange(ctx context.Context, seen change.Change, note string) error {
 	return s.acknowledgeChange(ctx, seen, note, true)

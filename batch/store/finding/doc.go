@@ -13,7 +13,7 @@
 //
 // # An example
 //
-// A deploy raises a fee from 4% to 5%, so every earlier row differs from what the new code gives. [Service.Accept]
+// A deploy raises a fee from 4% to 5%, so every earlier row differs from what the new code gives. [Decider.Accept]
 // stores the fees that those rows have, and later checks expect these. If a check had found one of them wrong before
 // the deploy, Accept refuses until that is dealt with.
 package finding

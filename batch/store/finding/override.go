@@ -55,7 +55,7 @@ func (s Decider) Override(ctx context.Context, request change.OverrideRequest) (
 	return s.recordOverride(ctx, handler.Name(), rows, request.Note, func(pgx.Tx) error { return nil })
 }
 
-// AcknowledgeKeeping is [Service.Acknowledge], and also overrides the rows in which the check found other values, or
+// AcknowledgeKeeping is [Decider.Acknowledge], and also overrides the rows in which the check found other values, or
 // the messages, or both.
 func (s Decider) AcknowledgeKeeping(ctx context.Context, id, note string, seen *record.Findings,
 	keepsRows, keepsMessages bool,

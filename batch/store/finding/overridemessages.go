@@ -19,7 +19,7 @@ import (
 // This file finds the messages that an override keeps as they were sent, such as a payout that had goodwill in it. The
 // ledger has their values, so the override stores only the names of their members.
 
-// membersToOverride is [Service.rowsToOverride] for members that may also be those of messages: "payout.cents" is one
+// membersToOverride is [Decider.rowsToOverride] for members that may also be those of messages: "payout.cents" is one
 // member, and "payout" is all in which a payout differs.
 func (s Decider) membersToOverride(ctx context.Context, handler replay.Handler, keys, members []string,
 ) (rows []change.OverriddenRow, refusals []error, err error) {

@@ -24,7 +24,7 @@ func (s Decider) Acknowledge(ctx context.Context, id, note string, seen *record.
 	return db.InTx(ctx, s.Pool, func(tx pgx.Tx) error { return s.acknowledgeIn(ctx, tx, id, note, seen) })
 }
 
-// acknowledgeIn is [Service.Acknowledge] in the caller's transaction.
+// acknowledgeIn is [Decider.Acknowledge] in the caller's transaction.
 func (s Decider) acknowledgeIn(ctx context.Context, tx pgx.Tx, id, note string, seen *record.Findings) error {
 	run, err := lifecycle.LockReplay(ctx, tx, id)
 	if err != nil {

@@ -131,7 +131,7 @@ const (
 
 // Void removes what was computed from events that leave the archive: the simulations over some positions, an
 // int8multirange, with their verdicts, and the digests of the handlers of some types. It returns the
-// simulations, whose rows [Service.Delete] or a runner clears after the commit.
+// simulations, whose rows [Keeper.Delete] or a runner clears after the commit.
 func (s Keeper) Void(ctx context.Context, tx pgx.Tx, positions string, types []string) ([]string, error) {
 	var handlers []string
 	for name, h := range s.Handlers {

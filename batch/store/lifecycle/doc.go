@@ -21,7 +21,7 @@
 //
 // # An example
 //
-// An apply ends as partial, because the handler could not read one event. [Service.Resume] reopens that event's
-// partition, raises the generation, and inserts new jobs. If the event can be read now, [Service.End] marks the apply
+// An apply ends as partial, because the handler could not read one event. [Keeper.Resume] reopens that event's
+// partition, raises the generation, and inserts new jobs. If the event can be read now, [Keeper.End] marks the apply
 // as done.
 package lifecycle

@@ -29,7 +29,7 @@ func (s Keeper) WaitFor(ctx context.Context, id string, why message.Message) err
 	return nil
 }
 
-// WaitWhileRunning is [Service.WaitFor] for a job that may have outlived its replay, whose revert may wait by then.
+// WaitWhileRunning is [Keeper.WaitFor] for a job that may have outlived its replay, whose revert may wait by then.
 func (s Keeper) WaitWhileRunning(ctx context.Context, id string, why message.Message) error {
 	text, coded := why.Columns()
 	if _, err := s.Pool.Exec(ctx, waitForSQL+` and estado = 'executando'`, id, text, coded); err != nil {
@@ -102,7 +102,7 @@ const foundHostSQL = `
 	update reprocessamento set espera = null, espera_msg = null, atualizado_em = clock_timestamp()
 	where id = $1 and espera_msg ->> 'codigo' in ($2, $3)`
 
-// FoundHost clears the reason that [Service.WaitForHost] recorded, and that of a replay that waited for its code.
+// FoundHost clears the reason that [Keeper.WaitForHost] recorded, and that of a replay that waited for its code.
 func (s Keeper) FoundHost(ctx context.Context, id string) error {
 	if _, err := s.Pool.Exec(ctx, foundHostSQL, id, string(message.NoHostMeans(nil).Code()),
 		string(message.WaitsForCode("").Code())); err != nil {

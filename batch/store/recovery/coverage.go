@@ -29,7 +29,7 @@ type Coverage struct {
 	Untaken []string
 }
 
-// Coverage returns what [Service.Recover] would take into account now.
+// Coverage returns what [Recoverer.Recover] would take into account now.
 func (s Recoverer) Coverage(ctx context.Context) (coverage Coverage, err error) {
 	handlers, err := s.handlersInDoubt(ctx)
 	if err != nil {

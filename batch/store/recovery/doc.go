@@ -13,6 +13,6 @@
 // # An example
 //
 // At noon a team restores its backup of 10:00, when the live consumer had read the events up to 09:55.
-// [Service.Recover] takes the events since 09:55, and makes those of their effects uncertain that the ledger lacks. A
+// [Recoverer.Recover] takes the events since 09:55, and makes those of their effects uncertain that the ledger lacks. A
 // look-up or a person then settles each, so that none is sent a second time unasked.
 package recovery

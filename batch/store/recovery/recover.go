@@ -34,7 +34,7 @@ func (s Recoverer) Continuity(ctx context.Context) (known bool, seen time.Time, 
 }
 
 // Interrupt records that an earlier snapshot of the same disk came back, which the database cannot detect. Nothing is
-// sent until [Service.Recover].
+// sent until [Recoverer.Recover].
 func (s Recoverer) Interrupt(ctx context.Context) error {
 	if _, err := s.Pool.Exec(ctx, `select efeito_interrompe()`); err != nil {
 		return fmt.Errorf("interrupt the ledger: %w", err)

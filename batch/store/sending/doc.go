@@ -9,6 +9,6 @@
 //
 // # An example
 //
-// A payout is uncertain, and the reviewer learns that the bank never got it. [Service.Decide] records the decision to
+// A payout is uncertain, and the reviewer learns that the bank never got it. [Reviewer.Decide] records the decision to
 // resend, and inserts a job in the same transaction. A runner, which has the bank's secret, then makes the call.
 package sending

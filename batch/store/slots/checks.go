@@ -40,7 +40,8 @@ func (s Scheduler) CheckAgain(ctx context.Context, checks timetable.Checks, requ
 	return did, err
 }
 
-// CheckDay returns the [DayCheck] of a schedule. Its ids always have a number, since the day's slot may still come.
+// CheckDay returns the [timetable.DayCheck] of a schedule. Its ids always have a number, since the day's slot may still
+// come.
 func (s Scheduler) CheckDay(checks timetable.Checks, requests func(schedule.Day) []record.Request) timetable.DayCheck {
 	return func(ctx context.Context, tx pgx.Tx, handler string, day schedule.Day) error {
 		for _, request := range requests(day) {

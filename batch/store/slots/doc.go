@@ -12,6 +12,6 @@
 //
 // # An example
 //
-// All runners were down for three nights, and a person asks for the nightly check. [Service.RunNow] records the first
+// All runners were down for three nights, and a person asks for the nightly check. [Scheduler.RunNow] records the first
 // two slots as missed, claims the third, and queues the check of its day, all in one transaction.
 package slots

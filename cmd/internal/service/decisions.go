@@ -185,8 +185,8 @@ func (d Service) LiftStop(ctx context.Context, kind, note string) (lifted bool, 
 	return lifted, err
 }
 
-// NeedsReceipt implements [review.Receipts]. Without its repair file, nothing says that no later step reads a step's
-// receipt. The kind of a step has a dot.
+// NeedsReceipt reports whether a later effect reads a kind's receipt. Without its repair file, nothing says that no
+// later step reads a step's receipt. The kind of a step has a dot.
 func (d Service) NeedsReceipt(kind string) bool {
 	_, isConfigured := d.App.Config.Rules()[d.App.Config.StoredName("effects", kind)]
 	return d.App.Config.NeedsReceipt(kind) || (!isConfigured && strings.Contains(kind, "."))

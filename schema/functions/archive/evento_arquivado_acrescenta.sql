@@ -1,5 +1,5 @@
 -- Appends one event, unless the archive has it. It runs with the caller's rights, and takes the lock that
--- batch/internal/events/archive takes.
+-- batch/events/archive takes.
 create or replace function ESQUEMA.evento_arquivado_acrescenta(p_id text, p_tipo text, p_pedido_id text, p_payload jsonb,
         p_ocorrido_em timestamptz default null, p_versao bigint default null, p_posicao bigint default null,
         p_metadados jsonb default null, p_historico boolean default false,

@@ -67,7 +67,7 @@ type Model struct {
 	wide   [4]int // widths of before, after, delta and percentage so far
 	totals *feed.Feed[record.DiffTotals]
 	of     *feed.Feed[record.Progress]
-	when   *feed.Feed[change.Timeline] // nil: the source is not [Dated]
+	when   *feed.Feed[change.Timeline]
 	show   what
 	chosen bool // a person has chosen what to show
 	prefix string

@@ -6,12 +6,11 @@ import (
 	"context"
 	"slices"
 
-	"reprise.dev/reprise/batch/record/change"
-
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"

@@ -7,10 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"reprise.dev/reprise/batch/exports/match"
-
 	tea "charm.land/bubbletea/v2"
 
+	"reprise.dev/reprise/batch/exports/match"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/text"
