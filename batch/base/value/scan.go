@@ -184,8 +184,8 @@ func InvalidUTF8(line []byte) *Fault {
 		i += n
 	}
 	return &Fault{Code: CodeUTF8, Column: i + 1, Reason: bilingual.Errorf(
-		"byte 0x%02x is not UTF-8; if the file is in a code page, name it (--encoding windows-1252)",
-		"o byte 0x%02x não é UTF-8; se o arquivo usa uma página de código, indique-a (--encoding windows-1252)",
+		"byte 0x%02x is not UTF-8: correct the line, and read the file again",
+		"o byte 0x%02x não é UTF-8: corrija a linha, e leia o arquivo de novo",
 		line[i])}
 }
 

@@ -44,3 +44,27 @@ func TestEncode_RoundsAsTheDatabase(t *testing.T) {
 		})
 	}
 }
+
+// The contract lets a handler in Go return a bare integer for a table with one value, whatever that column's type is.
+func TestEncode_BareInteger(t *testing.T) {
+	t.Parallel()
+	pool := pgtest.New(t)
+	for i, columnType := range []string{"bigint not null", "bigint", "integer not null", "numeric(12,2)"} {
+		name := fmt.Sprint("points", i)
+		exec(t, pool, `create table `+name+` (id text primary key, v bigint not null, n `+columnType+`)`)
+		table, err := state.Read(t.Context(), pool, "h", replay.Table{
+			Name: name, Key: "id", Version: "v", Columns: []replay.Column{{Name: "n"}},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		integer, values, err := table.EncodeFor("P-1", int64(159))
+		wantInteger, wantValues, _ := table.EncodeFor("P-1", map[string]any{"n": 159})
+		if err != nil || integer != wantInteger || values != wantValues {
+			t.Errorf("%s: got %d %q, %v; want %d %q", columnType, integer, values, err, wantInteger, wantValues)
+		}
+		if _, _, err := table.Encode(int64(1) << 60); (err == nil) != (i < 2) {
+			t.Errorf("%s: a large number gives %v", columnType, err)
+		}
+	}
+}

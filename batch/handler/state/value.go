@@ -17,6 +17,10 @@ import (
 func (t *Table) Encode(state any) (integer int64, values string, err error) {
 	if n, ok := state.(int64); ok && t.Integer() {
 		return n, "", nil
+	} else if ok && len(t.Columns) == 1 { // The handler cannot know whether its column is a bigint without nulls.
+		only := &t.Columns[0]
+		text, err := only.encodeField(only.Name, gjson.Parse(strconv.FormatInt(n, 10)), false)
+		return 0, "[" + text + "]", err
 	}
 	object, err := objectOf(state)
 	if err != nil {
