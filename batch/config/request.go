@@ -16,7 +16,7 @@ import (
 )
 
 // usesRecipient does not match .recipient, which is null and would send a request without its address. The word
-// is enough, even in a comment, because the syntax tree would refuse configurations that releases have accepted.
+// is enough, even in a comment, because the syntax tree would refuse configurations that work.
 var usesRecipient = regexp.MustCompile(`(^|[^.\w])recipient\b`)
 
 // dottedName finds the same slip for the values of earlier effects, or returns "".

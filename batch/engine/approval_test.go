@@ -32,7 +32,7 @@ func TestP14_FourEyes_EveryCommand(t *testing.T) {
 		},
 		"approve one's own": func() error {
 			sim := b.Replay(record.Simulate, 3)
-			_, err := s.Approve(ctx, sim.ID, "own")
+			_, err := batchtest.Approve(ctx, s, sim.ID, "own")
 			return err
 		},
 		"resume without limits": func() error {

@@ -57,7 +57,7 @@ func inOne(b *batchtest.Bench, mode record.Mode) record.Replay {
 
 func applyOf(b *batchtest.Bench, sim record.Replay) record.Replay {
 	b.T.Helper()
-	return b.Run(must(b.Store().Approve(b.T.Context(), sim.ID, "")).ID)
+	return b.Run(must(batchtest.Approve(b.T.Context(), b.Store(), sim.ID, "")).ID)
 }
 
 func wantHeld(b *batchtest.Bench, id string, positions ...int64) {
@@ -129,7 +129,7 @@ func TestP17_Approval_BindsTheSweep(t *testing.T) {
 	b := batchtest.New(t)
 	b.Archive(1, 2)
 	tell(b, "1", "1")
-	r := must(b.Store().Approve(t.Context(), inOne(b, record.Simulate).ID, ""))
+	r := must(batchtest.Approve(t.Context(), b.Store(), inOne(b, record.Simulate).ID, ""))
 	b.Exec(`insert into efeito_aplicado
 			(chave, evento_id, tipo_efeito, estado, execucao_id, ao_falhar, livre, pode_ter_saido)
 		select id || ':' || $1, id, $1, 'reservado', $2, 'manter', true, false from evento_arquivado`,

@@ -146,7 +146,7 @@ func wantCosts(b *batchtest.Bench) {
 		return 1, err
 	})
 	wantCost(b, "evento_arquivado", "an order's history", 2, func() (int, error) {
-		list, err := st.OrderHistory(ctx, "P-77")
+		list, err := batchtest.History(ctx, st, "P-77")
 		return len(list), err
 	})
 	for what, scope := range map[string]record.Scope{

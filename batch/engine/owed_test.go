@@ -140,7 +140,7 @@ func TestP17_ListGone_HoldsEverything(t *testing.T) {
 	b.Archive(1, 2)
 	tell(b, "1", "1", "1")
 	sim := inOne(b, record.Simulate)
-	apply := must(b.Store().Approve(t.Context(), sim.ID, "")).ID
+	apply := must(batchtest.Approve(t.Context(), b.Store(), sim.ID, "")).ID
 	if spared := batchtest.Scan[string](b, `select expurgo_poupa()::text`); !strings.Contains(spared, sim.ID) {
 		t.Errorf("a purge spares %s, and not the list of the approval", spared)
 	}

@@ -63,7 +63,7 @@ func TestPlan_ApplyIsCutLikeItsSimulation(t *testing.T) {
 			t.Fatal(err)
 		}
 		b.Run(simulation.ID)
-		apply, err := b.Store().Approve(t.Context(), simulation.ID, "apply")
+		apply, err := batchtest.Approve(t.Context(), b.Store(), simulation.ID, "apply")
 		if err != nil {
 			t.Fatal(err)
 		}

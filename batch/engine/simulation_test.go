@@ -84,7 +84,7 @@ func TestApprove_AppliesTheSimulation(t *testing.T) {
 		t.Errorf("the apply would be called %s, not %s", p.NewID, want)
 	}
 	b.Exec(`update comissao set valor_centavos = 50 where pedido_id = 'P-1'`) // The apply would leave an edited row.
-	r, err := store.Approve(ctx, sim.ID, "fix")
+	r, err := batchtest.Approve(ctx, store, sim.ID, "fix")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -119,7 +119,7 @@ func TestFourEyes(t *testing.T) {
 	b.FourEyes = true
 	b.Archive(1)
 	sim := b.Replay(record.Simulate, 1)
-	if _, err := b.Store().Approve(context.Background(), sim.ID, ""); !errors.Is(err, record.ErrNotAllowed) {
+	if _, err := batchtest.Approve(context.Background(), b.Store(), sim.ID, ""); !errors.Is(err, record.ErrNotAllowed) {
 		t.Errorf("the requester approved: %v", err)
 	}
 }

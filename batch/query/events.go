@@ -26,27 +26,14 @@ func (s *Reader) Event(ctx context.Context, id string) (replay.Event, error) {
 	return ev, err
 }
 
-// OrderHistory returns all archived events of an order, oldest version first.
-func (s *Reader) OrderHistory(ctx context.Context, order string) ([]replay.Event, error) {
-	events := []replay.Event{}
-	err := s.OrderHistoryPages(ctx, order, func(page []replay.Event) error {
-		events = append(events, page...)
-		return nil
-	})
-	if err != nil {
-		return nil, err
-	}
-	return events, nil
-}
-
 const (
 	historyPage = 1000 // events
 	historySQL  = `select ` + eventColumns + `
 	from evento_arquivado where pedido_id = $1 and ($2::bigint is null or versao > $2) order by versao limit $3`
 )
 
-// OrderHistoryPages is [Reader.OrderHistory] a page at a time, and no page is empty. No statement is open while visit
-// runs, so visit may wait for a person.
+// OrderHistoryPages gives all archived events of an order, oldest version first, and no page is empty. No statement is
+// open while visit runs, so visit may wait for a person.
 func (s *Reader) OrderHistoryPages(ctx context.Context, order string, visit func([]replay.Event) error) error {
 	for after := (*int64)(nil); ; {
 		page, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[replay.Event], historySQL, order, after, historyPage)

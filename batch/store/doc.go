@@ -21,6 +21,6 @@
 // # An example
 //
 // A person queues a simulation of yesterday with Store.Queue, and a runner computes it. Store.ApprovalPreview shows
-// what an apply would write and send, and Store.Approve queues that apply. If it proves wrong, Store.Pause stops
+// what an apply would write and send, and Store.ApproveAs queues that apply. If it proves wrong, Store.Pause stops
 // it, and Store.Revert restores its rows.
 package store

@@ -24,7 +24,7 @@ func TestP13_Approve_PolicyOfAnotherVersion(t *testing.T) {
 	if p, err := b.Store().ApprovalPreview(t.Context(), id, ""); err != nil || len(p.Drift) > 0 {
 		t.Errorf("drift %v, error %v", p.Drift, err)
 	}
-	if _, err := b.Store().Approve(t.Context(), id, "fix"); err != nil {
+	if _, err := batchtest.Approve(t.Context(), b.Store(), id, "fix"); err != nil {
 		t.Fatal(err)
 	}
 	b.Run("fix")

@@ -320,3 +320,17 @@ func CheckTask(commands *store.Store, checks timetable.Checks, request func(slot
 ) timetable.Task {
 	return commands.CheckEach(checks, func(slot time.Time) []record.Request { return []record.Request{request(slot)} })
 }
+
+// Approve approves a whole simulation. An empty newID stands for the default name of its apply.
+func Approve(ctx context.Context, commands *store.Store, id, newID string, accepted ...string) (record.Replay, error) {
+	return commands.ApproveAs(ctx, record.Approval{Simulation: id, NewID: newID, Accepted: accepted})
+}
+
+// History returns all archived events of a key, oldest version first.
+func History(ctx context.Context, commands *store.Store, key string) (events []replay.Event, err error) {
+	err = commands.OrderHistoryPages(ctx, key, func(page []replay.Event) error {
+		events = append(events, page...)
+		return nil
+	})
+	return events, err
+}

@@ -165,7 +165,7 @@ func (b *remembering) measure() map[string]int64 {
 		return err
 	})
 	b.repeat("an order's history", times, func(i int) error {
-		return enough[replay.Event](1)(st.OrderHistory(ctx, fmt.Sprintf("P-%d", 1+i*b.past.events/2/times)))
+		return enough[replay.Event](1)(batchtest.History(ctx, st, fmt.Sprintf("P-%d", 1+i*b.past.events/2/times)))
 	})
 	for what, scope := range map[string]record.Scope{
 		"positions": batchtest.Positions(501, 504),

@@ -87,12 +87,12 @@ func TestP13_Approve_KeysThatMoved(t *testing.T) {
 		t.Fatalf("%+v %v", p.Moved, err)
 	}
 	for _, accepted := range [][]string{nil, {"commission.arithmetic"}} {
-		if _, err := moved.Approve(ctx, sim.ID, "fix", accepted...); !errors.Is(err, record.ErrNotAllowed) ||
+		if _, err := batchtest.Approve(ctx, moved, sim.ID, "fix", accepted...); !errors.Is(err, record.ErrNotAllowed) ||
 			!strings.Contains(err.Error(), "commission.divisor") {
 			t.Fatalf("accepted %v: %v", accepted, err)
 		}
 	}
-	if _, err := moved.Approve(ctx, sim.ID, "fix", "commission.divisor"); err != nil {
+	if _, err := batchtest.Approve(ctx, moved, sim.ID, "fix", "commission.divisor"); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := thousand.Runner().Replay(ctx, "fix", nil); !errors.Is(err, record.ErrNotAllowed) {

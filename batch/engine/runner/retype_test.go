@@ -169,7 +169,7 @@ func TestTypesChange_DashboardReadsOn(t *testing.T) {
 		"totals":    func() (any, error) { return st.DiffTotals(ctx, id) },
 		"failures":  func() (any, error) { return st.Failures(ctx, id, nil, 10) },
 		"event":     func() (any, error) { return st.Event(ctx, "ev-1") },
-		"history":   func() (any, error) { return st.OrderHistory(ctx, "P-1") },
+		"history":   func() (any, error) { return batchtest.History(ctx, st, "P-1") },
 		"hosts":     func() (any, error) { return st.Hosts(ctx) },
 		"firings":   func() (any, error) { return st.Firings(ctx, 10, nil) },
 		"uncertain": func() (any, error) { return books.Uncertain(ctx, ledger.UncertainQuery{}) },

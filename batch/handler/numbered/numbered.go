@@ -1,8 +1,8 @@
 // Package numbered lets a statement be written with named parameters, and be called with numbered ones.
 //
-// Most statements use pgx.StrictNamedArgs instead. Those of a team's table cannot: their numbered parameters are part
-// of a release, and they hold the team's own identifiers and defaults, which nothing may rewrite. So the names are
-// replaced once, when the program starts, and before any text of the team is filled in.
+// Most statements use pgx.StrictNamedArgs instead. Those of a team's table cannot: they hold the team's own identifiers
+// and defaults, which nothing may rewrite. So the names are replaced once, when the program starts, and before any text
+// of the team is filled in.
 package numbered
 
 import (

@@ -98,7 +98,7 @@ func TestDelete_InBatchesAndInterrupted(t *testing.T) {
 	if !errors.Is(err, context.Canceled) || first > 10100 {
 		t.Fatalf("%d rows, %v", first, err)
 	}
-	if _, err := s.Store().Approve(t.Context(), id, ""); !errors.Is(err, record.ErrNotFound) {
+	if _, err := batchtest.Approve(t.Context(), s.Store(), id, ""); !errors.Is(err, record.ErrNotFound) {
 		t.Errorf("approve half a simulation: %v", err)
 	}
 	again := record.Request{ID: id, Scope: batchtest.Positions(1, 1)}

@@ -92,7 +92,7 @@ func (s *shop) night(on int) string { return s.Run(s.fire(fmt.Sprint("n", on), d
 
 func (s *shop) repair(id string) string {
 	s.T.Helper()
-	r, err := s.Store().Approve(s.T.Context(), id, "")
+	r, err := batchtest.Approve(s.T.Context(), s.Store(), id, "")
 	s.must(err)
 	return s.Run(r.ID).ID
 }

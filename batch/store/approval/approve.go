@@ -16,7 +16,8 @@ import (
 )
 
 // ApproveAs queues an apply of the scope and policy of a finished simulation, with the approver's limits, and without
-// the part that the approver leaves out.
+// the part that the approver leaves out. With four-eyes on, the database role that requested the simulation cannot
+// approve it. If a key of the configuration has changed that the approver has not accepted, it refuses.
 func (s Approver) ApproveAs(ctx context.Context, a record.Approval) (record.Replay, error) {
 	preview, err := s.outlineApproval(ctx, a)
 	if err != nil {
@@ -136,11 +137,4 @@ func (s Approver) MaySend(ctx context.Context, id string) (may bool, err error) 
 		return false, fmt.Errorf("approval of %s: %w", id, err)
 	}
 	return may, nil
-}
-
-// Approve queues an apply of exactly the scope and policy of a finished simulation. With four-eyes on, the database
-// role that requested the simulation cannot approve it. accepted are the changed configuration keys that the approver
-// saw: if another key has changed, Approve refuses.
-func (s Approver) Approve(ctx context.Context, id, newID string, accepted ...string) (record.Replay, error) {
-	return s.ApproveAs(ctx, record.Approval{Simulation: id, NewID: newID, Accepted: accepted})
 }

@@ -132,8 +132,7 @@ func isOfGroup(step *Step) bool { return step.Per != "" }
 
 // spelledMembers returns the members of the object at a place that a program spells out, as in ".content.cents". A
 // member that the object lacks is null in jq, so a misspelt column would be sent as null without a warning. Other
-// spellings are left to the examination of the plan, because a released file may use them for a column that is
-// optional.
+// spellings are left to the examination of the plan, because a file may use them for an optional column.
 func spelledMembers(program, holder string) (names []string) {
 	outline := jq.OutlineOf(program)
 	for _, path := range outline.Paths {
