@@ -8,6 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/record"
+	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -49,30 +50,29 @@ func ParseTypeMap(values []string) (map[string]string, error) {
 // RefuseLists refuses a value of --type or --order that has a comma and names nothing. Such a value is meant as a list,
 // and the replay would silently lack its items.
 func RefuseLists(ctx context.Context, q db.Querier, scope record.Scope, handlers record.Handlers) error {
-	refusal := func(flag, value string) error {
-		return bilingual.Errorf("%s %q names nothing: for several values, repeat the flag",
-			"%s %q não nomeia nada: para vários valores, repita a opção", flag, value).Because(record.ErrUsage)
-	}
-	var taken []string
+	types := slices.Clone(scope.Types)
 	for _, handler := range handlers {
-		taken = append(taken, handler.Types()...)
+		types = slices.DeleteFunc(types, func(name string) bool { return slices.Contains(handler.Types(), name) })
 	}
-	for _, name := range scope.Types {
-		if strings.Contains(name, ",") && !slices.Contains(taken, name) {
-			return refusal("--type", name)
-		}
+	if err := refuseUnarchivedLists(ctx, q, "--type", "tipo", types); err != nil {
+		return err
 	}
-	for _, key := range scope.Orders {
-		if !strings.Contains(key, ",") {
+	return refuseUnarchivedLists(ctx, q, "--order", "pedido_id", scope.Orders)
+}
+
+func refuseUnarchivedLists(ctx context.Context, q db.Querier, flag, column string, values []string) error {
+	isArchivedSQL := `select exists (select from` + logrange.View + ` where ` + column + ` = $1)`
+	for _, value := range values {
+		if !strings.Contains(value, ",") {
 			continue
 		}
-		const isArchivedSQL = `select exists (select from evento_arquivado where pedido_id = $1)`
 		var isArchived bool
-		if err := q.QueryRow(ctx, isArchivedSQL, key).Scan(&isArchived); err != nil {
+		if err := q.QueryRow(ctx, isArchivedSQL, value).Scan(&isArchived); err != nil {
 			return err
 		}
 		if !isArchived {
-			return refusal("--order", key)
+			return bilingual.Errorf("%s %q names nothing: for several values, repeat the flag",
+				"%s %q não nomeia nada: para vários valores, repita a opção", flag, value).Because(record.ErrUsage)
 		}
 	}
 	return nil
