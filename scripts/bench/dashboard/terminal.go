@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"regexp"
 	"strconv"
 	"strings"
 	"sync"
@@ -16,8 +17,8 @@ import (
 	"github.com/creack/pty"
 )
 
-// cursor marks the selected row: the frame after a key contains it.
-const cursor = "▌"
+// selectedRow matches the cursor and the key of its row.
+var selectedRow = regexp.MustCompile(`▌\W*ev-\d+`)
 
 // terminal is a pseudo-terminal that runs the dashboard.
 type terminal struct {
@@ -67,13 +68,28 @@ func (t *terminal) read() {
 
 // press sends a key and waits for a frame that has a text.
 func (t *terminal) press(key, want string) error {
+	return t.pressUntil(key, want, func(shown string) bool { return strings.Contains(shown, want) })
+}
+
+// move sends a key and waits until another row is selected, because a frame may also come from a change of the data.
+func (t *terminal) move(key string) error {
+	t.mu.Lock()
+	before := selectedRow.FindString(t.screen.String())
+	t.mu.Unlock()
+	return t.pressUntil(key, "another row", func(shown string) bool {
+		now := selectedRow.FindString(shown)
+		return now != "" && now != before
+	})
+}
+
+func (t *terminal) pressUntil(key, want string, isShown func(screen string) bool) error {
 	t.mu.Lock()
 	t.hasDrawn = false
 	t.mu.Unlock()
 	if _, err := t.master.WriteString(key); err != nil {
 		return err
 	}
-	if err := t.await(want); err != nil {
+	if err := t.awaitFrame(want, isShown); err != nil {
 		return fmt.Errorf("after key %q: %w", key, err)
 	}
 	return nil
@@ -81,11 +97,15 @@ func (t *terminal) press(key, want string) error {
 
 // await waits until the screen has changed since the last key, and has a text.
 func (t *terminal) await(want string) error {
+	return t.awaitFrame(want, func(shown string) bool { return strings.Contains(shown, want) })
+}
+
+func (t *terminal) awaitFrame(want string, isShown func(screen string) bool) error {
 	patience := time.After(20 * time.Second)
 	for {
 		t.mu.Lock()
 		shown := t.screen.String()
-		seen := t.hasDrawn && strings.Contains(shown, want)
+		seen := t.hasDrawn && isShown(shown)
 		t.mu.Unlock()
 		if seen {
 			return nil
@@ -115,7 +135,7 @@ func (t *terminal) walk(ctx context.Context, keys int) ([]time.Duration, error) 
 			key = "k"
 		}
 		began := time.Now()
-		if err := t.press(key, cursor); err != nil {
+		if err := t.move(key); err != nil {
 			return nil, err
 		}
 		times = append(times, time.Since(began))
