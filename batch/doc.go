@@ -23,7 +23,7 @@
 //	            account compare explain
 //	provider  makes one call, by HTTP, SMTP, SQL or a team's transport, and judges its answer
 //	            statement recipient sentkey mailer faultprovider
-//	rows      writes results into a team's tables, gives way to its locks, and decides which rows must be left alone
+//	rows      writes results into a team's tables, yields to the team's locks, and decides which rows to leave alone
 //	            write teamrows doubtful repaired recheck giveway throttle
 //	handler   turns events into results, by jq, SQL or a process, and knows the columns of a handler's table
 //	            projection state accepted process commission numbered
@@ -35,7 +35,7 @@
 //	            change facts slips debt lag trust kinds kept addresses timetable undonedays scopesql logrange
 //	            jobqueue passes replayid retention
 //	replay    is the contract that a handler in Go implements, and nothing else
-//	base      has helpers that know nothing of replays: database, times and calendars, money, secrets, safe output
+//	base      has helpers that know nothing of replays: database, times, money, secrets, escaping of output
 //	            db roundtrip clock when schedule money value heading nesting secret export shellword process
 //	            notary trace
 //	message   has the sentences that are stored in the database, each under a code

@@ -45,7 +45,8 @@ func TestImport_EveryRowOfThePage(t *testing.T) {
 			}
 			continue
 		}
-		first := s.text(`select coalesce((select concat_ws(' ', posicao, id, tipo, pedido_id, versao) from evento_arquivado order by posicao limit 1), 'none')`)
+		first := s.text(`select coalesce((select concat_ws(' ', posicao, id, tipo, pedido_id, versao)
+			from evento_arquivado order by posicao limit 1), 'none')`)
 		if r.code != exitDone || first != row[2] || s.int(`select count(*) from evento_arquivado`) != 2 {
 			t.Errorf("%s: exit %d, the first event is %s\n%s%s", row[1], r.code, first, r.out, r.errout)
 		}

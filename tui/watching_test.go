@@ -27,9 +27,9 @@ func TestReadOnly(t *testing.T) {
 }
 
 // reads are the methods of [Data] that change nothing.
-var reads = strings.Fields(`Now Identity Status Effects Events Replays ReplayCount FiringCount FailureCount Progress Failures
-	Handlers Preview PreviewOf Diff DiffTotals ExportDiff ExportDivergences Divergences Compare Explain
-	Event About Uncertain UncertainCounts UncertainByKey Occurrences Decisions Thread DecisionLog Firings
+var reads = strings.Fields(`Now Identity Status Effects Events Replays ReplayCount FiringCount FailureCount
+	Progress Failures Handlers Preview PreviewOf Diff DiffTotals ExportDiff ExportDivergences Divergences Compare
+	Explain Event About Uncertain UncertainCounts UncertainByKey Occurrences Decisions Thread DecisionLog Firings
 	NextFirings Hosts Kinds Timeline RowHolders Repairs Repair RepairRows NeedsReceipt Verdicts`)
 
 // TestReadOnly_EveryCommand: all that does more than read is refused.

@@ -162,10 +162,7 @@ func (r *Runner) fire(ctx context.Context, s timetable.Schedule, slot, now time.
 		if late := now.Sub(slot).Round(time.Second); late > time.Minute {
 			did.Detail = message.Late(did.Detail, late)
 		}
-		text, coded := did.Detail.Columns()
-		_, err = tx.Exec(ctx, slots.TakeOutcomeSQL, pgx.StrictNamedArgs{
-			"task": s.Name, "slot": slot, "state": did.State, "text": text, "coded": coded,
-		})
+		err = slots.RecordOutcome(ctx, tx, s.Name, slot, did)
 		if err != nil || failure == nil {
 			return err
 		}

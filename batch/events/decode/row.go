@@ -21,7 +21,7 @@ type Row struct {
 	Original []byte // source of a converted payload; nil if unchanged
 	Metadata []byte // an object: headers, tenant; nil if there is none
 	Receipt  []byte // of an effect that was sent: the provider's id, as JSON; nil if there is none
-	Delivery any    // how a line of an export has ended, also an ignored one; its format knows the type
+	Delivery any    // whether a line of a provider's export was delivered; exportfile.DeliveryOf reads it
 	At       value.Instant
 	OtherAt  int64   // with [Decoder.Ordered]: the other instant that a local time may mean; else 0
 	Former   *Former // set with [Decoder.Former]

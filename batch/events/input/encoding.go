@@ -96,15 +96,16 @@ func (s *Source) checkLine(l Line) error {
 	}
 	if !isValid {
 		return bilingual.Errorf(
-			"%w of %s: line %d is not UTF-8. Name the file's encoding: --encoding windows-1252 is what Excel on Windows "+
-				"writes in the Americas and Western Europe, windows-1250 in Central Europe, and windows-1251 for Cyrillic; "+
-				"others are macintosh, cp850, utf-16le and utf-16be. If the file is UTF-8 with damaged lines, correct them. "+
-				"To do without them, or for binary Kafka keys, give --encoding utf-8, which rejects only the damaged lines",
-			"%w de %s: a linha %d não é UTF-8. Indique a codificação do arquivo: --encoding windows-1252 é o que o Excel "+
-				"no Windows grava nas Américas e na Europa Ocidental, windows-1250 na Europa Central, e windows-1251 em "+
-				"cirílico; outras são macintosh, cp850, utf-16le e utf-16be. Se o arquivo é UTF-8 com linhas danificadas, "+
-				"corrija-as. Para passar sem elas, ou com chaves binárias do Kafka, use --encoding utf-8, que rejeita só as "+
-				"linhas danificadas",
+			"%w of %s: line %d is not UTF-8. Name the file's encoding: --encoding windows-1252 is what Excel on "+
+				"Windows writes in the Americas and Western Europe, windows-1250 in Central Europe, and windows-1251 "+
+				"for Cyrillic; others are macintosh, cp850, utf-16le and utf-16be. If the file is UTF-8 with "+
+				"damaged lines, correct them. To do without them, or for binary Kafka keys, give --encoding utf-8, "+
+				"which rejects only the damaged lines",
+			"%w de %s: a linha %d não é UTF-8. Indique a codificação do arquivo: --encoding windows-1252 é o que "+
+				"o Excel no Windows grava nas Américas e na Europa Ocidental, windows-1250 na Europa Central, e "+
+				"windows-1251 em cirílico; outras são macintosh, cp850, utf-16le e utf-16be. Se o arquivo é UTF-8 "+
+				"com linhas danificadas, corrija-as. Para passar sem elas, ou com chaves binárias do Kafka, use "+
+				"--encoding utf-8, que rejeita só as linhas danificadas",
 			ErrEncoding, s.Name, lineAt(value.InvalidUTF8(l.Text).Column-1))
 	}
 	if !s.encoding.isCodePage() {

@@ -15,11 +15,14 @@ import (
 // Encode converts a handler's state for its table: to an integer if the table has a single bigint, else to a JSON array
 // of the values. An error fails the event.
 func (t *Table) Encode(state any) (integer int64, values string, err error) {
-	if n, ok := state.(int64); ok && t.Integer() {
-		return n, "", nil
-	} else if ok && len(t.Columns) == 1 { // The handler cannot know whether its column is a bigint without nulls.
+	integer, isBare := state.(int64)
+	if isBare && t.Integer() {
+		return integer, "", nil
+	}
+	// A handler may give a bare integer for any table with one value, because it does not know the column's type.
+	if isBare && len(t.Columns) == 1 {
 		only := &t.Columns[0]
-		text, err := only.encodeField(only.Name, gjson.Parse(strconv.FormatInt(n, 10)), false)
+		text, err := only.encodeField(only.Name, gjson.Parse(strconv.FormatInt(integer, 10)), false)
 		return 0, "[" + text + "]", err
 	}
 	object, err := objectOf(state)

@@ -15,7 +15,7 @@ type Sum money.Sum
 // Sums has the totals of the numbers in some contents, sorted by member and currency.
 type Sums []Sum
 
-// SumsOf takes the sums of an [money.Adder], or those on an approval's sheet.
+// SumsOf takes the sums of a [money.Adder], or those on an approval's sheet.
 func SumsOf(totals money.Sums) (sums Sums) {
 	for _, total := range totals {
 		sums = append(sums, Sum(total))

@@ -127,11 +127,7 @@ func (s Scheduler) RunNow(ctx context.Context, entry timetable.Schedule, by stri
 		if firing.State == schedule.Running {
 			return nil
 		}
-		text, coded := firing.Detail.Columns()
-		_, err = tx.Exec(ctx, TakeOutcomeSQL, pgx.StrictNamedArgs{
-			"task": firing.Task, "slot": firing.Slot, "state": firing.State, "text": text, "coded": coded,
-		})
-		return err
+		return RecordOutcome(ctx, tx, firing.Task, firing.Slot, did)
 	})
 	if err != nil {
 		return record.Firing{}, message.Wrap(message.RunningNow(entry.Name), err)
@@ -145,9 +141,17 @@ const ClaimSlotSQL = `
 	values ($1, $2, $3, $4::text, $5::text, $6::jsonb, case when $4 <> 'executando' then clock_timestamp() end)
 	on conflict (tarefa, previsto_para) do nothing`
 
-// TakeOutcomeSQL stores a task's result in the transaction that claims its slot.
-const TakeOutcomeSQL = `
+const recordOutcomeSQL = `
 	update agenda_disparo
 	set estado = @state::text, detalhe = @text::text, detalhe_msg = @coded::jsonb,
 		terminado_em = case when @state::text <> 'executando' then clock_timestamp() end
 	where tarefa = @task and previsto_para = @slot`
+
+// RecordOutcome stores a task's result in the transaction that claims its slot.
+func RecordOutcome(ctx context.Context, tx pgx.Tx, task string, slot time.Time, did schedule.Outcome) error {
+	text, coded := did.Detail.Columns()
+	_, err := tx.Exec(ctx, recordOutcomeSQL, pgx.StrictNamedArgs{
+		"task": task, "slot": slot, "state": did.State, "text": text, "coded": coded,
+	})
+	return err
+}
