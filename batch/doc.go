@@ -33,7 +33,7 @@
 //	            jq teamsql child
 //	record    defines what is stored of a replay: its scope, states, counters and verdict, and the doubts of a plan
 //	            change facts slips debt lag trust kinds kept addresses timetable undonedays scopesql logrange
-//	            jobqueue passes replayid retention
+//	            jobqueue passes replayid retention sifted
 //	replay    is the contract that a handler in Go implements, and nothing else
 //	base      has helpers that know nothing of replays: database, times, money, secrets, escaping of output
 //	            db roundtrip clock when schedule money value heading nesting secret export shellword process

@@ -145,3 +145,33 @@ func TestP30_RepairedRows_ThatHaveLostAChildAreNamed(t *testing.T) {
 		`statement = "delete from lines where line = @id"`)
 	m.wantObjection(2, "rows that repair promise may have written: 1 (")
 }
+
+func TestP30_RepairedRows_ThatCannotBeToldOutlastAnyApply(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ step, meanwhile, want string }{
+		"updated since": {lowerFee, `update fees set text = text where id <= 'P-2'`, "450 450 500 500"},
+		"deleted without their keys": {
+			`statement = "delete from fees where id = 'P-' || @number::text"`, `select`, "500 500",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newTeam(t, "")
+			m.trade(2, 4)
+			m.withoutHandlers(func() {
+				m.repairWith("promise", `select 'x' || id as id, substr(id, 3)::int as number from fees where id <= 'P-2' and fee = 500`,
+					strings.ReplaceAll(c.step, "id = @id", "id = 'P-' || @number::text"))
+			})
+			m.exec(c.meanwhile)
+			m.want(exitDone, "replay", "queue", "--id", "unapproved", "--positions", "1:4", "--handler", "fees", "--apply")
+			m.want(exitPartial, "replay", "run", "unapproved")
+			m.answers("replay show unapproved", exitDone, "repair promise may have written its row")
+			m.wantAllFees(c.want)
+			m.want(exitDone, "replay", "cancel", "unapproved")
+
+			m.replay("all", "1:4")
+			m.want(exitDone, "replay", "approve", "all", "--accept", "repair")
+			m.want(exitDone, "replay", "run", "apply-all")
+			m.wantAllFees("500 500 500 500")
+		})
+	}
+}

@@ -148,6 +148,8 @@ func TestP30_RepairedRows_OutlastAnApplyThatIsUnderWay(t *testing.T) {
 	m.trade(2, 4)
 	m.repairWith("first", `select id from fees where id = 'P-4'`, `statement = "update fees set fee = 500 where id = @id"`,
 		"--accept", "doubt:no-change")
+	m.exec(`update fees set fee = 7 where id = 'P-3'`)
+	m.exec(`update reparo_transacao set lida_por = '{fees}'`) // The apply is to wait in its batch, and not before.
 	m.want(exitDone, "replay", "queue", "--id", "unapproved", "--positions", "1:4", "--handler", "fees", "--apply")
 	hold, err := m.pool.Begin(t.Context())
 	m.must(err)
@@ -156,7 +158,7 @@ func TestP30_RepairedRows_OutlastAnApplyThatIsUnderWay(t *testing.T) {
 	m.must(err)
 	apply := m.background("replay", "run", "unapproved")
 	m.until(`exists (select from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'
-		and starts_with(query, 'select chave, true from reparo_escrita'))`)
+		and query like '%reparo_autor%')`)
 	m.must(os.WriteFile(m.config, nil, 0o600)) // Without the handler, the repair does not need the locked table.
 	m.repairWith("promise", `select id from fees where id <= 'P-2' and fee = 500`, lowerFee)
 	m.must(hold.Rollback(t.Context()))

@@ -183,7 +183,8 @@ func TestP21_Change_NotItsDoing(t *testing.T) {
 	m.exec(`update fees set fee = 1 where id = 'P-3'`)
 	m.pass()
 	m.deploy(feeRule + feeResult + " # a comment")
-	m.pass(status.Check)
+	m.pass(status.Check, status.Check)
+	m.want(exitDone, "replay", "acknowledge", "nightly-rows-"+m.date(0), "--note", "that history has no rows")
 	m.wantChange(change.Harmless, 0)
 	if v := m.verdict("nightly-" + m.date(5) + ".2"); v.Left.Wrong != 1 || v.Left.Count() != 1 {
 		t.Fatalf("the fault must become the finding of its day: %+v", v)

@@ -83,12 +83,12 @@ func TestP23_DeletedRowStaysDeleted(t *testing.T) {
 		m.replay("fix", "1:3", "--apply")
 		m.answers("replay revert fix", exitDone, "your consumer may have skipped meanwhile (P-2")
 	})
-	t.Run("replays alone build a table step by step", func(t *testing.T) {
+	t.Run("a replay into an empty table does not create it", func(t *testing.T) {
 		m := newDeletingTeam(t, 500)
 		m.consumeDeletion()
 		m.exec(`delete from fees`)
 		m.replay("first", "1:2", "--apply")
-		m.wantRows(2)
+		m.wantRows(1)
 		m.replay("second", "3:4", "--apply")
 		m.wantRows(1)
 	})

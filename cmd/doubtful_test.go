@@ -50,13 +50,13 @@ func TestP33_UnlistedType_KeepsRightBalances(t *testing.T) {
 	m.exec(`update fees set fee = 7 where id = 'A-8'`)
 	check := m.check(2)
 	found := m.pass(status.Check)[0]
-	const held = "an apply leaves alone: 3 (A-1, A-2, A-3). Their keys have events of type bonus"
+	const held = "an apply leaves alone: 3 (A-1, A-2, A-3). Their keys have events that the handler may not understand: \"bonus\""
 	m.answers("replay show "+check, exitDone, held)
 	m.answers("replay show "+check, exitDone, "new type of event, which the handler does not list: bonus")
-	if first := found.Ways[0]; first.Command != "" || !strings.Contains(first.What.String(), "bonus in its events") {
+	if first := found.Ways[0]; first.Command != "" || !strings.Contains(first.What.String(), `takes "bonus" into account`) {
 		t.Errorf("the first answer is %+v", first)
 	}
-	m.answers("replay approve "+check, exitDone, held)
+	m.answers("replay approve "+check, exitPartial, held)
 	found = m.pass(status.Check)[0]
 	if found.Ways.Offer(remedy.Approve) {
 		t.Errorf("an approval is offered that would do nothing: %+v", found.Ways)
@@ -65,7 +65,7 @@ func TestP33_UnlistedType_KeepsRightBalances(t *testing.T) {
 
 	m.want(exitDone, "replay", "queue", "--id", "unapproved", "--positions", "1:19", "--handler", "fees", "--apply")
 	m.want(exitPartial, "replay", "run", "unapproved")
-	m.answers("replay show unapproved", exitDone, "its row may be right, because its key has events of type bonus")
+	m.answers("replay show unapproved", exitDone, "its row may be right, because its key has events that the handler may not understand: bonus")
 	m.want(exitDone, "replay", "cancel", "unapproved")
 	m.wantAllFees(withBonuses)
 	m.wantCorrected()
@@ -85,13 +85,13 @@ func TestP33_UnlistedType_EachAnswerEndsTheDoubt(t *testing.T) {
 		want   string
 	}{
 		"the type is ignored": {func(m *team, check string) {
-			m.want(exitDone, "replay", "approve", check)
+			m.want(exitPartial, "replay", "approve", check)
 			m.pass(status.Check)
 			m.configure(`events = ["paid"]`, "events = [\"paid\"]\nignores = [\"bonus\"]")
 			m.answer(m.pass(status.Check)[0], remedy.Repair)
 		}, withoutBonuses},
 		"the history is accepted": {func(m *team, check string) {
-			m.answers("replay approve "+check+" --accept history", exitDone, "rebuilt without their events of type bonus")
+			m.answers("replay approve "+check+" --accept history", exitDone, `may not understand ("bonus"): 3`)
 		}, withoutBonuses},
 		"a repair of the day accepts it": {func(m *team, check string) {
 			m.run("repair", check, "--yes")
@@ -123,7 +123,7 @@ func TestP33_UnlistedType_KeptRowsExcuseNoOther(t *testing.T) {
 	m.exec(`update fees set fee = 7 where id = 'A-1'`)
 	check = m.check(1)
 	m.pass(status.Check)
-	m.answers("replay approve "+check, exitDone, "leaves alone: 1 (A-4)")
+	m.answers("replay approve "+check, exitPartial, "leaves alone: 1 (A-4)")
 	m.pass(status.Check)
 	m.wantAllFees("350 350 350 350 300 300 300 300")
 }
@@ -137,7 +137,7 @@ func TestP33_UnlistedType_TwoDoNotExcuseEachOther(t *testing.T) {
 	m.book("paid", 1, 8, 100, 2)
 	check := m.check(2)
 	m.pass(status.Check)
-	m.answers("replay approve "+check, exitDone, "events of type bonus, cashback, which")
+	m.answers("replay approve "+check, exitPartial, `may not understand: "bonus", "cashback", "viewed". If`)
 	m.pass(status.Check)
 	m.wantAllFees("250 250 250 250 205 205 205 200")
 }
@@ -149,10 +149,9 @@ func TestP33_UnlistedType_OfEveryKeyNeedsAnAnswer(t *testing.T) {
 	m.book("paid", 1, 4, 100, 2)
 	check := m.check(2)
 	m.pass(status.Check)
-	const warning = "rebuilt without their events of type bonus, which the handler does not list: 4"
-	m.answers("replay show "+check, exitDone, warning)
+	m.answers("replay show "+check, exitDone, "an apply leaves alone: 4 (")
 	m.answers("replay approve "+check+" --dry-run", exitDone, "4 rows stay until a warning is answered")
-	m.answers("replay approve "+check+" --accept history", exitDone, warning)
+	m.answers("replay approve "+check+" --accept history", exitDone, `may not understand ("bonus"): 4`)
 	m.pass()
 	m.wantAllFees("200 200 200 200")
 }
@@ -183,15 +182,19 @@ func TestP33_HarmlessHistories_StopNothing(t *testing.T) {
 			bookTenTypes(m)
 			m.exec(`update fees set fee = 7 where id in ('A-2', 'A-11', 'A-12', 'A-25')`)
 		},
-		"every row is wrong": func(m *team) {
-			bookTenTypes(m)
-			m.exec(`update fees set fee = 7`)
-		},
-		"every row of the day with a new type is wrong": func(m *team) {
+		"every row is wrong, and the types are ignored": func(m *team) {
+			m.configure(`events = ["paid"]`, "events = [\"paid\"]\nignores = [\"viewed\"]")
 			m.book("paid", 1, 30, 100, 5)
 			m.book("viewed", 1, 3, 0, 2)
-			m.book("paid", 1, 8, 100, 2)
-			m.exec(`update fees set fee = 7 where version > 1`)
+			m.book("paid", 1, 30, 100, 2)
+			m.exec(`update fees set fee = 7`)
+		},
+		"a member is optional": func(m *team) {
+			m.book("paid", 1, 30, 100, 5)
+			m.book("paid", 1, 30, 100, 2)
+			m.exec(`update evento_arquivado set payload = payload || jsonb_build_object('coupon', 'x',
+					'items', jsonb_build_object('sku-' || posicao, 1)) where posicao % 3 = 0;
+				update fees set fee = 7 where id in ('A-2', 'A-11', 'A-12', 'A-25')`)
 		},
 		"versions are global serial numbers": func(m *team) {
 			m.configure(`fold = true`, `fold = true, versions = "sparse"`)
@@ -202,7 +205,7 @@ func TestP33_HarmlessHistories_StopNothing(t *testing.T) {
 		},
 		"a row is missing": func(m *team) {
 			m.book("paid", 1, 8, 100, 2)
-			m.book("viewed", 1, 1, 0, 2)
+			m.book("viewed", 1, 3, 0, 2)
 			m.exec(`delete from fees where id = 'A-1'`)
 		},
 	} {
@@ -216,14 +219,69 @@ func TestP33_HarmlessHistories_StopNothing(t *testing.T) {
 
 func TestP33_RowsThatAnApplyHasMended_AccuseNoType(t *testing.T) {
 	m := newFoldTeam(t)
-	m.book("paid", 1, 8, 100, 5)
-	m.book("viewed", 8, 8, 0, 5)
-	m.book("paid", 1, 8, 100, 2)
-	m.exec(`update fees set fee = 7`)
-	m.want(exitDone, "replay", "queue", "--id", "slow", "--positions", "1:17", "--handler", "fees", "--apply",
-		"--rows-per-second", "4")
+	m.book("paid", 1, 50, 100, 5)
+	m.book("viewed", 31, 50, 0, 5)
+	m.book("paid", 1, 50, 100, 2)
+	m.exec(`update fees set fee = 7 where substr(id, 3)::int not between 9 and 42`)
+	m.want(exitDone, "replay", "queue", "--id", "slow", "--positions", "1:120", "--handler", "fees", "--apply",
+		"--rows-per-second", "20")
 	m.want(exitDone, "replay", "run", "slow")
-	m.wantAllFees(withoutBonuses)
+	m.wantText(`select string_agg(distinct fee::text, ' ') from fees`, "200")
+}
+
+// A bug that has hit every row says nothing in favour of a type, so one question names all of them.
+func TestP33_UnlistedType_IsHeldOnADayWhenAllRowsDiffer(t *testing.T) {
+	m := newTeamWithBonuses(t)
+	m.book("viewed", 4, 4, 0, 2)
+	m.exec(`update fees set fee = fee - 90`)
+	check := m.check(2)
+	m.pass(status.Check)
+	printed := m.want(exitPartial, "replay", "approve", check).out
+	wantPhrases(t, printed, "leaves alone: 4 (A-1, A-2, A-3, A-4)", `may not understand: "bonus", "viewed". If`)
+	if questions := strings.Count(printed, "--accept"); questions != 1 {
+		t.Errorf("%d questions, want one:\n%s", questions, printed)
+	}
+	m.pass(status.Check)
+	m.wantAllFees("160 160 160 110 200 200 200 200")
+	m.wantCorrected()
+}
+
+// The first events of three keys have their amount under a former name, which the handler takes for nothing.
+func TestP33_RenamedMember_KeepsRightBalances(t *testing.T) {
+	m := newFoldTeam(t)
+	m.deploy(`(.payload.price.cents // 0) as $fee | "fee" as $text` + feeFold)
+	m.book("paid", 1, 3, 100, 5)
+	m.book("paid", 1, 9, 100, 2)
+	m.exec(`update evento_arquivado set payload = case when posicao <= 3 then '{"price": {"usd": 100}}'
+		else '{"price": {"cents": 100}}' end::jsonb; update fees set fee = 7 where id = 'A-8'`)
+	check := m.check(2)
+	m.pass(status.Check)
+	m.answers("replay approve "+check, exitPartial, `3 (A-1, A-2, A-3). Their keys have events that the handler may not `+
+		`understand: "paid without price.cents". If`)
+	m.pass(status.Check)
+	m.wantAllFees("200 200 200 100 100 100 100 100 100")
+
+	m.configure(`events = ["paid"]`, "events = [\"paid\"]\nignores = [\"paid without price.cents\"]")
+	m.answer(m.pass(status.Check)[0], remedy.Repair)
+	m.pass()
+	m.wantAllFees("100 100 100 100 100 100 100 100 100")
+}
+
+func TestP33_LostBeginning_HoldsAMissingRow(t *testing.T) {
+	m := newTeamWithLostBeginnings(t, 1)
+	m.exec(`delete from fees where id in ('A-1', 'A-2')`)
+	m.want(exitDone, "replay", "queue", "--id", "unapproved", "--positions", "1:45", "--handler", "fees", "--apply")
+	m.want(exitPartial, "replay", "run", "unapproved")
+	const feesSQL = `select string_agg(id || '=' || fee, ' ' order by id) from fees where id in ('A-1', 'A-2')`
+	m.wantText(feesSQL, "A-2=400")
+	m.want(exitDone, "replay", "cancel", "unapproved")
+
+	check := m.check(2)
+	m.pass(status.Check)
+	m.answers("replay approve "+check+" --dry-run", exitDone, "leaves alone: 1 (A-1)")
+	m.want(exitDone, "replay", "approve", check, "--accept", "history")
+	m.pass()
+	m.wantText(feesSQL, "A-1=100 A-2=400")
 }
 
 // newTeamWithLostBeginnings has twelve right balances. A clean-up has deleted the first three events of some.
@@ -245,7 +303,7 @@ func TestP33_LostBeginning_KeepsTheRow(t *testing.T) {
 	m := newTeamWithLostBeginnings(t, 1)
 	check := m.check(2)
 	m.pass(status.Check)
-	m.answers("replay approve "+check, exitDone, "1 (A-1). The archive lacks their first events: other keys begin at version 1")
+	m.answers("replay approve "+check, exitPartial, "1 (A-1). The archive lacks their first events: other keys begin at version 1")
 	m.want(exitDone, "replay", "queue", "--id", "unapproved", "--order", "A-1", "--handler", "fees", "--apply")
 	m.run("run", "--once")
 	m.answers("replay show unapproved", exitDone, "begin at version 4, and those of other keys at 1")
@@ -265,7 +323,7 @@ func TestP33_LostBeginning_OfMostKeysDoesNotHideItself(t *testing.T) {
 	m := newTeamWithLostBeginnings(t, 8)
 	check := m.check(2)
 	m.pass(status.Check)
-	m.answers("replay approve "+check, exitDone, "leaves alone: 8 (")
+	m.answers("replay approve "+check, exitPartial, "leaves alone: 8 (")
 	m.pass(status.Check)
 	m.wantText(`select min(fee)::text from fees`, "400")
 }
@@ -281,7 +339,7 @@ func TestP33_LostBeginning_HoldsOnADayWhenAllRowsDiffer(t *testing.T) {
 	m.exec(`update fees set fee = fee + 1`)
 	check := m.check(2)
 	m.pass(status.Check)
-	m.answers("replay approve "+check, exitDone, "leaves alone: 1 (A-1)")
+	m.answers("replay approve "+check, exitPartial, "leaves alone: 1 (A-1)")
 }
 
 func TestP33_UnlistedType_HoldsTheCorrectionsOfARowThatAgrees(t *testing.T) {
@@ -290,20 +348,20 @@ func TestP33_UnlistedType_HoldsTheCorrectionsOfARowThatAgrees(t *testing.T) {
 	m.book("paid", 3, 3, 100, 2)
 	check := m.check(2)
 	m.pass(status.Check)
-	m.answers("replay approve "+check, exitDone, "leaves alone: 3 (A-1, A-2, A-3)")
+	m.answers("replay approve "+check, exitPartial, "leaves alone: 3 (A-1, A-2, A-3)")
 	m.pass(status.Check)
 	m.want(exitDone, "replay", "queue", "--id", "unapproved", "--order", "A-3", "--handler", "fees", "--apply")
 	m.want(exitPartial, "replay", "run", "unapproved")
 	m.wantCorrected()
 }
 
-func TestP33_UnlistedType_ThatChangesOnlySomeRowsWarns(t *testing.T) {
+func TestP33_UnlistedType_ThatChangesOnlySomeRowsAsks(t *testing.T) {
 	m := newFoldTeam(t)
 	m.book("paid", 1, 50, 100, 5)
 	m.book("bonus", 1, 8, 50, 2)
 	m.book("bonus", 9, 20, 0, 2)
 	m.book("paid", 1, 50, 100, 2)
-	m.wantObjection(2, "rebuilt without their events of type bonus, which the handler does not list: 8")
+	m.wantObjection(2, "an apply leaves alone: 8 (")
 }
 
 func TestP33_UnlistedType_OfEveryKeyStopsASchedule(t *testing.T) {
@@ -328,8 +386,11 @@ func TestP33_IgnoredType_HidesNoWrongRow(t *testing.T) {
 	m.book("bonus", 2, 2, 50, 2)
 	m.book("viewed", 2, 3, 0, 1)
 	m.exec(`update fees set fee = 7 where id in ('A-1', 'A-3')`)
-	m.answers("verify --fail-on-difference", exitPartial, "2 orders differ")
-	m.wantPlainRepair(2)
+	m.answers("verify --fail-on-difference", exitPartial, "3 orders differ")
+	check := m.check(2)
+	m.pass(status.Check)
+	m.answers("replay approve "+check, exitPartial, "leaves alone: 1 (A-2)")
+	m.pass(status.Check)
 	m.wantText(`select string_agg(fee || '@' || version, ' ' order by id) from fees`, "100@2 150@4 100@2 100@1")
 }
 
@@ -368,14 +429,15 @@ func TestConfig_ATypeIsListedOrIgnored(t *testing.T) {
 	m.answers("config check", exitUsage, `"paid" is in both events and ignores`)
 }
 
-func TestP33_MissingRow_IsWrittenBesideRowsInDoubt(t *testing.T) {
+func TestP33_UnlistedType_HoldsAMissingRow(t *testing.T) {
 	m := newTeamWithBonuses(t)
 	m.exec(`delete from fees where id = 'A-3'`)
 	check := m.check(2)
 	m.pass(status.Check)
-	m.want(exitDone, "replay", "approve", check)
+	m.want(exitPartial, "replay", "approve", check)
 	m.pass(status.Check)
-	m.wantAllFees("250 250 200 200 200 200 200 200")
+	m.wantAllFees("250 250 200 200 200 200 200")
+	m.wantCorrected()
 }
 
 func TestP33_UnlistedType_AsTheNewestEventHoldsTheCorrections(t *testing.T) {
@@ -383,7 +445,7 @@ func TestP33_UnlistedType_AsTheNewestEventHoldsTheCorrections(t *testing.T) {
 	m.book("bonus", 1, 3, 50, 2)
 	check := m.check(2)
 	m.pass(status.Check)
-	m.answers("replay approve "+check, exitDone, "leaves alone: 3 (A-1, A-2, A-3)")
+	m.answers("replay approve "+check, exitPartial, "leaves alone: 3 (A-1, A-2, A-3)")
 	m.pass(status.Check)
 	m.wantCorrected()
 }
@@ -433,4 +495,30 @@ func TestP33_AcceptedHistory_CoversNoLaterDoubt(t *testing.T) {
 	m.book("paid", 8, 8, 100, 1)
 	m.run("replay", "run", "apply-all")
 	m.wantAllFees("200 200 200 200 200 200 200 350")
+}
+
+func TestP33_UnlistedType_ThatDeletesRowsHoldsThem(t *testing.T) {
+	t.Parallel()
+	for name, newSite := range map[string]func(*testing.T) *team{
+		"fold":  newFoldTeam,
+		"plain": func(t *testing.T) *team { return newTeam(t, "") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newSite(t)
+			m.book("paid", 1, 9, 100, 2)
+			m.book("viewed", 1, 9, 0, 2)
+			m.book("closed", 1, 2, 0, 2)
+			m.exec(`delete from fees where id in ('A-1', 'A-2', 'A-9')`)
+			check := m.check(2)
+			m.pass(status.Check)
+			m.answers("replay approve "+check, exitPartial,
+				`2 (A-1, A-2). Their keys have events that the handler may not understand: "closed". If`)
+			m.pass(status.Check)
+			m.wantText(`select string_agg(id, ' ' order by id) from fees`, "A-3 A-4 A-5 A-6 A-7 A-8 A-9")
+
+			m.want(exitDone, "replay", "approve", check, "--accept", "history")
+			m.pass()
+			m.wantFee("A-1", 100)
+		})
+	}
 }

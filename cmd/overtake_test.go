@@ -110,7 +110,8 @@ func TestP23_RejectedMessageLeavesItsRow(t *testing.T) {
 	m.exec(`insert into outbox values (default, 'P-1', 'paid', '{"cents": -60}', null); update fees set fee = 48`)
 	m.want(exitPartial, "source", "pull")
 	m.replay("sim", "1:1")
-	m.applyFix(exitPartial)
+	m.answers("replay approve sim --id fix", exitPartial, "has rejected a message")
+	m.run("replay", "run", "fix")
 	m.wantFee("P-1", 48)
 }
 

@@ -51,14 +51,15 @@ func (m *team) wantPlantedIn(want string) {
 // TestErase: the address goes from all tables of Reprise, and nothing brings it back or complains of it.
 func TestErase(t *testing.T) {
 	m := newMailTeam(t, feeResult)
+	m.want(exitDone, "source", "pull")
+	m.provider.Script(effectKey(1), faultprovider.ActThenDrop)
+	m.want(exitDone, "replay", "queue", "--id", "live", "--positions", "1:2", "--apply", "--handler", "fees")
+	m.run("run", "--once")
 	m.order("ev-3", "P-1", planted)
 	m.order("ev-4", "P-1", planted)
 	m.order("ev-5", "P-1", planted)
 	m.exec(`update outbox set payload = payload || '{"broken": true}' where id = 'ev-3'; update outbox set type = null where id = 'ev-4'`)
 	m.want(exitPartial, "source", "pull")
-	m.provider.Script(effectKey(1), faultprovider.ActThenDrop)
-	m.want(exitDone, "replay", "queue", "--id", "live", "--positions", "1:2", "--apply", "--handler", "fees")
-	m.run("run", "--once")
 
 	r := decode[purge.Erased](t, m.want(exitPartial, "purge", "--key", "P-1", "--apply", "--json").out)
 	if len(r.Left) == 0 || r.Left[0] != (purge.Left{Event: "ev-1", Need: purge.ByEffect, By: effectKey(1)}) {

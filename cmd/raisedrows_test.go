@@ -8,6 +8,7 @@ import (
 	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/status/remedy"
 )
 
 // These tests are about a consumer that raises a row's version for every event, also for one that gives no state.
@@ -88,12 +89,10 @@ func TestP16_Check_RaisedRowStaysBehindAFailure(t *testing.T) {
 	m := newRaisingTeam(t)
 	day := m.findWrongFee()
 	m.raiseRow("P-1", 0, `{"cents": "none"}`)
-	m.check(3)
 	m.pass(status.Check)
-	m.want(exitDone, "replay", "approve", day+".2", "--id", "repair")
-	m.pass(status.Check, status.Replay)
+	m.want(exitDone, "replay", "approve", day, "--id", "repair")
+	m.pass(status.Check)
 	m.wantFee("P-1", 99)
-	m.want(exitDone, "replay", "cancel", "repair")
 
 	m.deploy(`if .payload.cents == "none" then {skip: "none"} else ` + rowsOnly(feeRule+feeResult) + ` end`)
 	m.run("run", "--once")
@@ -132,10 +131,9 @@ func TestP16_Check_RaisedRowStaysWhenATypeIsLost(t *testing.T) {
 	m.configure(`"noted"`, `"notde"`)
 	m.check(3)
 	m.pass(status.Check)
-	m.want(exitDone, "replay", "approve", day+".2", "--id", "early")
-	m.pass(status.Check, status.Replay)
+	m.want(exitPartial, "replay", "approve", day+".2", "--id", "early")
+	m.pass(status.Check)
 	m.wantFee("P-1", 99)
-	m.want(exitDone, "replay", "cancel", "early")
 
 	m.configure(`"notde"`, `"noted"`)
 	m.check(3)
@@ -163,20 +161,75 @@ func TestP16_Check_RaisedIntegerRow(t *testing.T) {
 	m.pass(status.Check)
 }
 
-// The application may have changed the row for the event, so nothing shows that its value is wrong. That holds for a
-// type that never gives a state; [TestP16_SkippedEvents_AreFindings] has the other case.
-func TestP16_OneAnswer_RowOfAnEventWithoutAState(t *testing.T) {
+// The row's state is from an earlier day, which was right then. The consumer has spoiled it for the note.
+func TestP16_Check_MendsTheRowOfAnEventWithoutAState(t *testing.T) {
 	m := newRaisingTeam(t)
-	m.configure(`events = ["paid"]`, `events = ["paid", "noted"]`)
-	m.raiseRow("P-1", 3, idlePayload)
-	m.exec(`update evento_arquivado set tipo = 'noted' where posicao = 3`)
+	m.check(3)
+	m.pass()
+	m.raiseRow("P-1", 2, idlePayload)
+	m.raiseRow("P-2", 2, idlePayload)
 	m.exec(`update fees set fee = 0 where id = 'P-1'`)
-	day := m.wantFaultyRows(0)
-	const named = "1 order whose last event gives no state"
-	m.answers("replay show "+day, exitDone, named)
-	m.answers("verify --fail-on-difference", exitDone, named)
-	m.replay("mend", "1:3", "--apply")
-	m.wantFee("P-1", 0)
+	m.wantVerified(1)
+	day := m.check(2)
+	m.pass(status.Check)
+	m.answers("replay show "+day, exitDone, "compared 2 rows and 0 effects")
+	m.want(exitDone, "replay", "approve", day)
+	m.pass()
+	m.wantFee("P-1", 500)
+	m.wantVersion("P-1", 2)
+}
+
+// ship raises a row's version by an event of a type that the handler does not list.
+func (m *team) ship(key string) {
+	m.t.Helper()
+	m.archiveNextWith(key, 2, `{}`)
+	m.exec(`update evento_arquivado set tipo = 'shipped' where posicao = (select max(posicao) from evento_arquivado)`)
+	m.exec(`update fees set version = version + 1 where id = $1`, key)
+}
+
+func TestP33_LaterType_HoldsTheRowAndItsCorrection(t *testing.T) {
+	m := newTeam(t, "")
+	m.deploy(feeRule + feeResult)
+	m.trade(3, 3)
+	m.exec(`update evento_arquivado set payload = jsonb_set(payload, '{cents}', '9000') where pedido_id <> 'P-3'`)
+	m.ship("P-1")
+	m.ship("P-3")
+	m.answers("verify", exitPartial, "P-1")
+	day := m.check(3)
+	m.pass(status.Check)
+	const held = `leaves alone: 1 (P-1). They hold later events of type "shipped"`
+	m.answers("status", exitPartial, held)
+	m.answers("replay approve "+day+" --accept history", exitPartial, held)
+	m.pass(status.Check)
+	m.wantAllFees("500 900 500")
+	const correctedSQL = `
+		select string_agg(evento_id, ' ' order by evento_id) from efeito_aplicado where tipo_efeito = 'corrigir'`
+	m.wantText(correctedSQL, "ev-2")
+
+	m.want(exitDone, "replay", "queue", "--id", "unapproved", "--positions", "1:3", "--handler", "fees", "--apply")
+	m.want(exitPartial, "replay", "run", "unapproved")
+	m.answers("replay show unapproved", exitDone, "it holds later events of type shipped")
+	m.want(exitDone, "replay", "cancel", "unapproved")
+	m.wantText(correctedSQL, "ev-2")
+
+	m.configure(`events = ["paid"]`, "events = [\"paid\"]\nignores = [\"shipped\"]")
+	m.answer(m.pass(status.Check)[0], remedy.Repair)
+	m.pass()
+	m.wantAllFees("900 900 500")
+	m.wantVersion("P-1", 2)
+	m.wantText(correctedSQL, "ev-1 ev-2")
+	m.want(exitDone, "verify", "--fail-on-difference")
+}
+
+func TestP33_LaterType_ARowThatItHasChangedCanBeKept(t *testing.T) {
+	m := newRaisingTeam(t)
+	m.ship("P-1")
+	day := m.findWrongFee()
+	m.want(exitDone, "replay", "acknowledge", day, "--keep-rows", "--note", "amended")
+	m.ship("P-1")
+	m.pass()
+	m.want(exitDone, "verify", "--fail-on-difference")
+	m.wantFee("P-1", 99)
 }
 
 func TestP16_OneAnswer_RaisedRowIsCompared(t *testing.T) {
@@ -220,28 +273,16 @@ func TestP23_Approval_LeavesARaisedRowAheadOfTheArchive(t *testing.T) {
 	m.wantFee("P-1", 99)
 }
 
-// The application may have changed the text for the event, so neither check has a reason to take that back.
-func TestP23_Approval_KeepsOtherColumnsOfARaisedRow(t *testing.T) {
-	t.Parallel()
-	for name, suffix := range map[string]string{"the first check": "", "a later check": ".2"} {
-		t.Run(name, func(t *testing.T) {
-			m := newRaisingTeam(t)
-			day := m.findWrongFee()
-			m.raiseRow("P-1", 2, idlePayload)
-			m.exec(`update fees set text = 'noted' where id = 'P-1'`)
-			if suffix != "" {
-				m.check(3)
-			}
-			m.pass(status.Check)
-			if first := m.verdict(day + suffix).Left.First; first.Format(time.DateOnly) != m.date(3) {
-				t.Errorf("the verdict dates the fault %s, want the day of the row's state", first)
-			}
-			m.want(exitDone, "replay", "approve", day+suffix)
-			m.pass()
-			if kept := m.int(`select count(*) from fees where (id, fee, text) = ('P-1', 500, 'noted')`); kept != 1 {
-				t.Error("want the right fee beside the application's text")
-			}
-		})
+// The approver has seen nothing of the text, so only a new check can take it back.
+func TestP23_Approval_LeavesARaisedRowThatHasChanged(t *testing.T) {
+	m := newRaisingTeam(t)
+	m.want(exitDone, "replay", "approve", m.findWrongFee())
+	m.raiseRow("P-1", 2, idlePayload)
+	m.exec(`update fees set text = 'noted' where id = 'P-1'`)
+	m.want(exitPartial, "run", "--once")
+	m.wantText(`select fee || ' ' || text from fees where id = 'P-1'`, "99 noted")
+	if first := m.verdict("nightly-" + m.date(3) + ".2").Left.First; first.Format(time.DateOnly) != m.date(3) {
+		t.Errorf("the verdict dates the fault %s, want the day of the row's state", first)
 	}
 }
 
@@ -249,7 +290,7 @@ func TestP23_Approval_KeepsOtherColumnsOfARaisedRow(t *testing.T) {
 func TestP23_Approval_KeepsALateEditOfARaisedRow(t *testing.T) {
 	t.Parallel()
 	const shareTableSQL = `select pg_advisory_xact_lock_shared(1919250546, 'fees'::regclass::oid::int)`
-	for edit, want := range map[string]string{`text = 'noted'`: "500 noted", `fee = 0, text = 'waived'`: "0 waived"} {
+	for edit, want := range map[string]string{`text = 'noted'`: "99 noted", `fee = 0, text = 'waived'`: "0 waived"} {
 		t.Run(edit, func(t *testing.T) {
 			m := newRaisingTeam(t)
 			day := m.findWrongFee()
@@ -268,7 +309,7 @@ func TestP23_Approval_KeepsALateEditOfARaisedRow(t *testing.T) {
 			})
 			m.exec(`update fees set ` + edit + ` where id = 'P-1'`)
 			m.must(writer.Commit(t.Context()))
-			if code := apply.wait(time.Minute); code != exitDone {
+			if code := apply.wait(time.Minute); code != exitPartial {
 				t.Errorf("the apply exits with %d: %s", code, apply.errout)
 			}
 			if got := m.text(`select fee || ' ' || text from fees where id = 'P-1'`); got != want {
@@ -278,27 +319,14 @@ func TestP23_Approval_KeepsALateEditOfARaisedRow(t *testing.T) {
 	}
 }
 
-func TestP16_Check_NamesARaisedRowThatHasChanged(t *testing.T) {
-	t.Parallel()
-	for name, c := range map[string]struct {
-		eventType string
-		fee       int
-	}{
-		"to another value": {"paid", 0},
-		"or may have, for an event that the handler does not take": {"refunded", 99},
-	} {
-		t.Run(name, func(t *testing.T) {
-			m := newRaisingTeam(t)
-			day := m.findWrongFee()
-			m.want(exitDone, "replay", "approve", day)
-			m.exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
-				values (3, 'ev-3', $1, 'P-1', 2, $2::jsonb, now())`, c.eventType, idlePayload)
-			m.exec(`update fees set version = 2, fee = $1 where id = 'P-1'`, c.fee)
-			m.pass()
-			m.wantFee("P-1", c.fee)
-			m.answers("replay show "+day, exitDone, "1 wrong order that an event without a state may have changed")
-		})
-	}
+func TestP33_LaterType_AfterTheApprovalHoldsTheRow(t *testing.T) {
+	m := newRaisingTeam(t)
+	day := m.findWrongFee()
+	m.want(exitDone, "replay", "approve", day)
+	m.ship("P-1")
+	m.pass(status.Check, status.Replay)
+	m.wantFee("P-1", 99)
+	m.answers("replay show "+day, exitDone, `later events of type "shipped"`)
 }
 
 func TestP16_Check_RaisedRowComesBack(t *testing.T) {
@@ -366,4 +394,23 @@ func TestP21_Change_RaisedRowStaysInTheFinding(t *testing.T) {
 			m.wantVersion("P-1", 2)
 		})
 	}
+}
+
+func TestP33_LaterType_ThatIsIgnoredLetsASecondApprovalWrite(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 3)
+	m.exec(`update fees set fee = 7`)
+	day := m.check(3)
+	m.pass(status.Check)
+	m.ship("P-1")
+	m.ship("P-2")
+	m.answers("replay approve "+day, exitPartial, "leaves alone: 2 (P-1, P-2)")
+	m.pass(status.Check)
+	m.wantAllFees("7 7 500")
+
+	m.configure(`events = ["paid"]`, "events = [\"paid\"]\nignores = [\"shipped\"]")
+	m.answers("replay approve "+day, exitDone, "from 14 to 1,000")
+	m.pass()
+	m.wantAllFees("500 500 500")
+	wantPhrases(t, m.want(exitDone, "status").out, "All is well")
 }

@@ -32,28 +32,28 @@ when = "if-written"`, program, isFold))
 func TestP16_SkippedEvents_AreDifferences(t *testing.T) {
 	t.Parallel()
 	const skipsWrongOnes = `if .payload.n == 999 then {skip: "cancelled"} else {state: {n: .payload.n}} end`
-	for isFold, want := range map[bool]int64{false: 2, true: 1} {
+	for _, isFold := range []bool{false, true} {
 		t.Run(fmt.Sprint("fold ", isFold), func(t *testing.T) {
 			s := newCounting(t, skipsWrongOnes, isFold,
 				`('A', 1, 'set', 5), ('B', 1, 'set', 10), ('B', 2, 'set', 999), ('C', 1, 'set', 999)`)
 			s.exec(`insert into numbers values ('A', 1, 5), ('B', 2, 999), ('C', 1, 999)`)
 			s.repairs(exitPartial, "skipped-rows", sends...)
 			found := decode[past.Report](t, s.want(exitPartial, "verify", "--fail-on-difference", "--json").out)
-			if found.SkippedN != want {
-				t.Errorf("skipped rows: %+v", found.Skipped)
+			if found.SkippedN != 1 || found.WrongN != 0 {
+				t.Errorf("want B repaired, and C skipped: %+v, %+v", found.Wrong, found.Skipped)
 			}
-			s.exec(`update numbers set n = 10 where id = 'B'; delete from numbers where id = 'C'`)
+			s.exec(`delete from numbers where id = 'C'`)
 			s.repairs(exitDone, "", sends...)
 		})
 	}
 }
 
-// TestP16_StatelessType_IsNoDifference: the application may change a row for an event that the handler does not know.
+// The application may create its rows itself, for an event whose type never gives a state.
 func TestP16_StatelessType_IsNoDifference(t *testing.T) {
 	s := newCounting(t, `if .type == "note" then {skip: "a note"} else {state: {n: .payload.n}} end`, false,
-		`('A', 1, 'set', 5), ('A', 2, 'note', 0)`)
-	s.exec(`insert into numbers values ('A', 2, 7)`)
-	s.want(exitDone, "verify", "--fail-on-difference")
+		`('A', 1, 'set', 5), ('A', 2, 'note', 0), ('B', 1, 'note', 0)`)
+	s.exec(`insert into numbers values ('A', 2, 5), ('B', 1, 7)`)
+	wantPhrases(t, s.want(exitDone, "verify", "--fail-on-difference").out, "1 compared", "1 row for which no event gives a state")
 }
 
 func TestP20_IfWritten_NotForADeletedRow(t *testing.T) {

@@ -197,7 +197,7 @@ func reportQueued(a *app.App, apply record.Replay, shown record.ApprovalPreview)
 	} else if err := console.PrintJSON(a.Stdout, apply); err != nil {
 		return err
 	}
-	if shown.HasOpenQuestion() {
+	if shown.HasOpenQuestion() || shown.AsSheet().Holds(record.HoldDoubtful) {
 		return exit.Silent(exit.Partial)
 	}
 	return nil

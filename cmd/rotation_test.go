@@ -53,6 +53,8 @@ func TestP28_Rotation_FindsRowsWithoutEvents(t *testing.T) {
 	m.consumeFrom(1, false)
 	m.exec(`update fees set fee = 7 where id = 'P-4'; insert into fees values ('no event', 0, 1, '')`)
 	m.pass()
+	// The row has differed since before its first turn, which ends the first lap.
+	m.answer(m.quietNight(status.Check)[0], remedy.Later)
 	m.quietNight()
 	m.wantCoverage(1, 1)
 
@@ -82,6 +84,25 @@ func TestP28_Rotation_FindsRowsWithoutEvents(t *testing.T) {
 	m.quietNight(status.Check)
 	m.want(exitDone, "override", "add", "P-4", "--note", "meant")
 	m.pass()
+}
+
+func TestP28_Rotation_ReportsOldDifferencesWhenItsLapEnds(t *testing.T) {
+	m := newTeam(t, "rotate_events = 3")
+	m.trade(90, 6)
+	m.ship("P-2")
+	m.exec(`update fees set fee = 7 where id in ('P-1', 'P-2', 'P-6');
+		update evento_arquivado set payload = '{"cents": "none"}' where pedido_id = 'P-4'`)
+	for range 2 {
+		m.quietNight()
+	}
+	found := m.quietNight(status.Check)[0]
+	if left := m.verdict(found.Subject).Left; left.Wrong != 3 || left.Failures != 1 || left.Count() != 4 {
+		t.Fatalf("%+v", left)
+	}
+	m.answer(found, remedy.Later)
+	for range 4 {
+		m.quietNight()
+	}
 }
 
 func TestP28_Rotation_KeepsItsBudget(t *testing.T) {

@@ -14,7 +14,7 @@ func TestRowsAhead_AreNamedWithTheirVersions(t *testing.T) {
 	m.exec(`update fees set fee = 5000, version = 2 where id in ('P-1', 'P-3')`)
 	m.check(2)
 	m.pass()
-	m.answers("verify --fail-on-difference", exitDone, "2 rows have a version that no archived event has")
+	m.answers("verify --fail-on-difference", exitPartial, "2 rows have a version that no archived event has")
 	m.answers("verify", exitDone, "P-3 has version 2, and its events end at version 1")
 	if ahead := decode[past.Report](t, m.want(exitDone, "verify", "--json").out).Ahead; ahead == nil || len(ahead.Rows) != 2 {
 		t.Errorf("the report has %+v", ahead)
@@ -32,7 +32,7 @@ func TestRowsAhead_AreNamedWithTheirVersions(t *testing.T) {
 	}
 }
 
-// TestP16_Verify_ScanHidesNoRowWithoutAnEvent has enough events for the comparison to read the table in one pass.
+// TestP16_Verify_ScanHidesNoRowWithoutAnEvent has enough events for several workers, whose rows add up.
 func TestP16_Verify_ScanHidesNoRowWithoutAnEvent(t *testing.T) {
 	m := newTeam(t, "")
 	m.deploy(feeRule + feeResult + ` | del(.effects)`)
@@ -42,6 +42,6 @@ func TestP16_Verify_ScanHidesNoRowWithoutAnEvent(t *testing.T) {
 		t.Errorf("each row has an event:\n%s", printed)
 	}
 	m.exec(`insert into fees values ('by hand', 1, 5, ''); update fees set version = 2 where id = 'P-7'`)
-	m.answers("verify", exitDone, "1 row has no archived event, so nothing compares it: by hand")
+	m.answers("verify", exitDone, "1 row has no archived event that the handler takes, so nothing compares it: by hand")
 	m.answers("verify", exitDone, "1 row has a version that no archived event has")
 }

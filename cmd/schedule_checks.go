@@ -48,7 +48,7 @@ func newScheduleChecks(a *app.App) *cobra.Command {
 					found = append(found, message.NotReached(v.Left.Lag))
 				}
 				said := out.For(v.Handler).Message(message.Join(found))
-				rows[i] = []any{v.Replay, message.Word(v.State), v.Events, said}
+				rows[i] = []any{v.Replay, v.Word(), v.Events, said}
 			}
 			return out.Table([]bilingual.Text{
 				{"SIMULATION", "SIMULAÇÃO"}, {"VERDICT", "VEREDITO"}, {"EVENTS", "EVENTOS"}, {"FOUND", "ACHADOS"},

@@ -11,7 +11,7 @@ func TestP28_SilentConsumer(t *testing.T) {
 	t.Parallel()
 	for name, sends := range map[string]bool{"by the ledger": true, "by the rows": false} {
 		t.Run(name, func(t *testing.T) {
-			m := newTeam(t, "")
+			m := newTeam(t, "rotate_events = -1")
 			const hoursPass = `update ao_vivo_rastro set ativo_ate = ativo_ate - interval '2 hours'`
 			m.sell(6, 2)
 			m.consumeFrom(1, sends)

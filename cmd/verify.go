@@ -101,7 +101,8 @@ func newVerify(a *app.App) *cobra.Command {
 	f.StringVar(&to, "to", "", "`end` of the window, exclusive")
 	flags.DurationVar(f, &last, "last", 0, "only the events of this `time` up to now, such as 7d")
 	f.BoolVar(&strict, "fail-on-difference", false,
-		"also exit with 3 for an effect that is missing, unwanted or sent with another value, an event that fails, or a row of a skipped event")
+		"also exit with 3 for an effect that is missing, unwanted or sent with another value, an event that fails, "+
+			"a row of a skipped event, or a row that could not be compared")
 	f.StringVar(&zone, "zone", "", "time `zone` of --from and --to")
 	f.StringVar(&positions, "positions", "", "positions from A to B, both inclusive: `A:B`")
 	f.StringVar(&asked, "provider", "", "compare the ledger with what this `provider` says that it did")

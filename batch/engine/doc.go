@@ -6,7 +6,8 @@
 //
 // # The stages of a replay
 //
-//  1. [Engine.Plan] counts the scope and cuts it into partitions. The replay changes from queued to running.
+//  1. [Engine.Plan] counts the scope and cuts it into partitions. The replay changes from queued to running. A check
+//     first compares its day, and the later stages take only the keys that differ or lag (sift.go).
 //  2. In the projection stage, [Engine.Slice] computes the new states of each partition and stores them, without
 //     writing the team's table yet.
 //  3. In the state stage, [Engine.WriteState] writes them into the team's table, shard by shard.

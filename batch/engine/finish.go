@@ -117,7 +117,7 @@ func (e *Engine) completeDiff(ctx context.Context, tx pgx.Tx, r record.Replay) e
 	if err := rows.NoteWrongBehind(ctx, tx, r); err != nil {
 		return err
 	}
-	if err := rows.AddRaised(ctx, tx, r); err != nil {
+	if err := rows.AddRaised(ctx, tx, r.ID); err != nil {
 		return err
 	}
 	return rows.DropDeleted(ctx, tx, r.ID)

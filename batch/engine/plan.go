@@ -10,6 +10,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/judge/check"
+	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/write"
@@ -25,8 +27,12 @@ var ErrOverlap = errors.New("another apply works some of these positions")
 // Plan fixes the scope of a replay, cuts it into partitions and inserts their jobs, in one transaction. It returns
 // [ErrOverlap] if another apply is working on some of the positions.
 func (e *Engine) Plan(ctx context.Context, a job.PlanArgs) error {
+	day, err := e.sift(ctx, a)
+	if err != nil {
+		return fmt.Errorf("plan %s: %w", a.Execution, err)
+	}
 	needsPlan := false
-	err := db.LongTx(ctx, e.pool, func(tx pgx.Tx) error {
+	err = db.LongTx(ctx, e.pool, func(tx pgx.Tx) error {
 		locked, err := lifecycle.LockReplay(ctx, tx, a.Execution)
 		if err != nil {
 			return err
@@ -36,7 +42,7 @@ func (e *Engine) Plan(ctx context.Context, a job.PlanArgs) error {
 		if !needsPlan {
 			return nil
 		}
-		return e.planReplay(ctx, tx, locked)
+		return e.planReplay(ctx, tx, locked, day)
 	})
 	failpoint.Hit(failpoint.AfterPlan)
 	if errors.Is(err, errImpure) {
@@ -58,7 +64,7 @@ const markPlannedSQL = `
 	update reprocessamento set estado = 'executando', eventos = @events, faixa = int8range(@first, @beyond, '[)'),
 		versao_codigo = @version, em_etapas = @staged,
 		planejado_em = clock_timestamp(), iniciado_em = coalesce(iniciado_em, clock_timestamp()),
-		espera = null, atualizado_em = clock_timestamp()
+		espera = null, espera_msg = null, atualizado_em = clock_timestamp()
 	where id = @execution`
 
 // beginCheckpointSQL creates the replay's checkpoint, or resets one that another program has stored under the same id.
@@ -66,8 +72,15 @@ const beginCheckpointSQL = `
 	insert into reprocessamento_checkpoint (execucao_id, ultima_posicao) values ($1, $2)
 	on conflict (execucao_id) do update set ultima_posicao = excluded.ultima_posicao, atualizado_em = now()`
 
-func (e *Engine) planReplay(ctx context.Context, tx pgx.Tx, r record.Replay) error {
-	layout, err := e.cutIntoPartitions(ctx, tx, r)
+// planReplay takes the comparison of a check's day, or nil.
+func (e *Engine) planReplay(ctx context.Context, tx pgx.Tx, r record.Replay, day *past.Sifted) (err error) {
+	var layout partitionLayout
+	if day == nil {
+		layout, err = e.cutIntoPartitions(ctx, tx, r)
+	} else {
+		layout = layoutOfSifted(day)
+		err = check.NoteSifted(ctx, tx, r, day)
+	}
 	if err != nil {
 		return err
 	}
@@ -111,15 +124,25 @@ func (e *Engine) planReplay(ctx context.Context, tx pgx.Tx, r record.Replay) err
 
 func insertPartitions(ctx context.Context, tx pgx.Tx, id string, partitions []record.Partition, hasState bool) error {
 	_, err := tx.CopyFrom(ctx, pgx.Identifier{"reprocessamento_particao"},
-		[]string{"execucao_id", "particao", "posicao_de", "posicao_ate", "ultima_posicao", "eventos", "projetada_ate"},
+		[]string{
+			"execucao_id", "particao", "posicao_de", "posicao_ate", "ultima_posicao", "eventos", "projetada_ate",
+			"concluida", "contadores", "projecao",
+		},
 		pgx.CopyFromSlice(len(partitions), func(i int) ([]any, error) {
 			part := partitions[i]
 			// A handler without a state has nothing to project, so that stage counts as finished.
 			var projectedUpTo *int64
-			if !hasState {
+			if !hasState || part.Done {
 				projectedUpTo = &part.Last
 			}
-			return []any{id, i, part.First, part.Last, part.First - 1, part.Events, projectedUpTo}, nil
+			checkpoint := part.First - 1
+			if part.Done {
+				checkpoint = part.Last
+			}
+			return []any{
+				id, i, part.First, part.Last, checkpoint, part.Events, projectedUpTo, part.Done,
+				part.Counters, part.Projection,
+			}, nil
 		}))
 	return err
 }

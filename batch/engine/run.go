@@ -10,6 +10,7 @@ import (
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
+	"reprise.dev/reprise/batch/record/sifted"
 	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/send"
 )
@@ -97,6 +98,12 @@ func (e *Engine) newReplayRun(ctx context.Context, stored record.Replay) (*slice
 	run.steps = e.replaySteps(run)
 	if stored.Mode == record.Simulate {
 		err = e.pool.QueryRow(ctx, isCheckSQL, stored.ID).Scan(&run.Checks)
+	}
+	if err == nil && run.Checks {
+		var day *sifted.Check
+		day, err = sifted.Read(ctx, e.pool, stored.ID)
+		// Without any key the partition is done from the start, so nothing reads this scope.
+		run.Scope, _ = day.Narrow(run.Scope)
 	}
 	return run, err
 }

@@ -86,8 +86,7 @@ func (e *Engine) projectPartition(ctx context.Context, run *sliceRun, lease *par
 	chunkSize := e.opts.Chunk
 	for !run.Halted() {
 		began := time.Now()
-		chunk, bytes, hasMore, err := run.Events.ReadChunk(ctx, e.pool, run.Scope, lease.Checkpoint, lease.LastPosition,
-			chunkSize)
+		chunk, bytes, hasMore, err := e.readStates(ctx, run, lease.Checkpoint, lease.LastPosition, chunkSize)
 		if err != nil {
 			return SliceWait, err
 		}

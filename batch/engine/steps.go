@@ -7,6 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/record"
+	"reprise.dev/reprise/batch/rows/teamrows"
 	"reprise.dev/reprise/batch/rows/write"
 	"reprise.dev/reprise/batch/send"
 	"reprise.dev/reprise/batch/store/lifecycle"
@@ -104,7 +105,10 @@ func (e *Engine) replaySteps(run *sliceRun) chunkSteps {
 	} else {
 		steps.afterProjection = append(steps.afterProjection, recordPoison)
 		steps.readChunk = func(ctx context.Context, after, last int64, n int) ([]projection.Event, int, bool, error) {
-			return run.Events.ReadChunk(ctx, e.pool, run.Scope, after, last, n)
+			if isApply {
+				return run.Events.ReadChunk(ctx, e.pool, run.Scope, after, last, n)
+			}
+			return e.readStates(ctx, run, after, last, n)
 		}
 	}
 	if isApply || isFold {
@@ -114,6 +118,18 @@ func (e *Engine) replaySteps(run *sliceRun) chunkSteps {
 	}
 	steps.beforeEffects = append(steps.beforeEffects, e.markOvertaken(run))
 	return steps
+}
+
+// readStates reads a chunk whose states are to be stored.
+func (e *Engine) readStates(ctx context.Context, run *sliceRun, after, last int64, limit int) (
+	chunk []projection.Event, bytes int, hasMore bool, err error,
+) {
+	chunk, bytes, hasMore, err = run.Events.ReadChunk(ctx, e.pool, run.Scope, after, last, limit)
+	if err == nil && run.Table != nil {
+		rows := teamrows.Rows{Events: run.Events}
+		err = rows.CarryStates(ctx, e.pool, run.Scope, chunk)
+	}
+	return chunk, bytes, hasMore, err
 }
 
 // skipFailedEvents skips the effects of each event whose state could not be computed or written in an earlier stage of

@@ -33,15 +33,18 @@ func (s sentence) asStored(text string) sentence {
 	return s
 }
 
+// topics are the parts of the catalogue.
+var topics = []catalogue{
+	consumers, stateRows, sources, orders, stops, throttles,
+	composed, holds, waits, lacks, poisons, results, requests, tables, asks, drifts, slots, refusals, repairFiles,
+	approvedRows, leftRows, approvals, ages, remedies, rowKeys, rotation, comparedParts,
+	effects, needs, silences, seeds, explains, verdicts, changes, decisions, teamSQL, debts, resends,
+}
+
 // all is the catalogue.
 var all = func() catalogue {
 	whole := catalogue{}
-	for _, topic := range []catalogue{
-		consumers, stateRows, sources, orders, stops, throttles,
-		composed, holds, waits, lacks, poisons, results, requests, tables, asks, drifts, slots, refusals, repairFiles,
-		approvedRows, leftRows, approvals, ages, remedies, rowKeys, rotation,
-		effects, needs, silences, seeds, explains, verdicts, changes, decisions, teamSQL, debts, resends,
-	} {
+	for _, topic := range topics {
 		maps.Copy(whole, topic)
 	}
 	return whole

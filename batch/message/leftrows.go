@@ -15,6 +15,8 @@ const (
 	wouldOvertake     Code = "ultrapassaria"
 	rowOutran         Code = "linha-adiantada"
 	hasUnlistedType   Code = "tipo-nao-listado"
+	hasLaterType      Code = "tipo-posterior"
+	mayBeOfRepair     Code = "talvez-de-reparo"
 	lacksBeginning    Code = "historico-sem-inicio"
 )
 
@@ -56,10 +58,22 @@ var leftRows = catalogue{
 			"versão da linha, ou corrija uma versão errada",
 	),
 	hasUnlistedType: says(
-		"its row may be right, because its key has events of type {tipos}, which the handler does not list; add that "+
-			"type to the handler's events or ignores, or else simulate, and approve with --accept history",
-		"a linha dele pode estar certa, porque a chave tem eventos do tipo {tipos}, que o manipulador não lista; ponha "+
-			"esse tipo em events ou ignores do manipulador, ou então simule, e aprove com --accept history",
+		"its row may be right, because its key has events that the handler may not understand: {tipos}; handle them or "+
+			"name them in the handler's ignores, or else simulate, and approve with --accept history",
+		"a linha dele pode estar certa, porque a chave tem eventos que o manipulador pode não entender: {tipos}; trate-os "+
+			"ou ponha-os em ignores do manipulador, ou então simule, e aprove com --accept history",
+	),
+	hasLaterType: says(
+		"its row may be right, because it holds later events of type {tipos}, which the handler does not list; add that "+
+			"type to the handler's events or ignores",
+		"a linha dele pode estar certa, porque contém eventos posteriores do tipo {tipos}, que o manipulador não lista; "+
+			"ponha esse tipo em events ou ignores do manipulador",
+	),
+	mayBeOfRepair: says(
+		"repair {reparo} may have written its row; keep the row with an override, or else simulate, and approve with "+
+			"--accept repair",
+		"o reparo {reparo} pode ter gravado a linha dele; mantenha-a com uma exceção, ou então simule, e aprove com "+
+			"--accept repair",
 	),
 	lacksBeginning: says(
 		"its row may be right, because its key's events begin at version {primeira}, and those of other keys at "+
@@ -96,6 +110,14 @@ func HasUnlistedType(types []string) Message {
 	return say(hasUnlistedType, Args{"tipos": strings.Join(types, ", ")})
 }
 
+// HasLaterType says that a row which is no fold holds events that may have changed it.
+func HasLaterType(types []string) Message {
+	return say(hasLaterType, Args{"tipos": strings.Join(types, ", ")})
+}
+
+// MayBeOfRepair says that nothing shows any more whether a repair file has written a row.
+func MayBeOfRepair(repair string) Message { return say(mayBeOfRepair, Args{"reparo": repair}) }
+
 // LacksBeginning says that a fold would begin later than those of most keys.
 func LacksBeginning(first, usual int64) Message {
 	return say(lacksBeginning, Args{"primeira": strconv.FormatInt(first, 10), "usual": strconv.FormatInt(usual, 10)})
@@ -105,6 +127,6 @@ func LacksBeginning(first, usual int64) Message {
 func (m Message) LeavesRow() bool {
 	return slices.Contains([]Code{
 		rowEdited, sourceUnread, sourceRejectedKey, sourceRejectedAny, rowOfRepair, wouldOvertake, rowOutran,
-		hasUnlistedType, lacksBeginning,
+		hasUnlistedType, hasLaterType, mayBeOfRepair, lacksBeginning,
 	}, m.code)
 }

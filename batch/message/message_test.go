@@ -71,7 +71,7 @@ func TestCodes_Unique(t *testing.T) {
 	for _, topic := range []catalogue{
 		consumers, stateRows, sources, orders, stops, throttles,
 		composed, holds, waits, lacks, poisons, results, requests, tables, asks, drifts, slots, refusals, repairFiles,
-		approvedRows, leftRows, approvals, ages, remedies, rowKeys, rotation,
+		approvedRows, leftRows, approvals, ages, remedies, rowKeys, rotation, comparedParts,
 		effects, needs, silences, seeds, explains, verdicts, changes, decisions, teamSQL, debts, resends,
 	} {
 		sum += len(topic)

@@ -23,6 +23,7 @@ var vocabulary = map[Word]bilingual.Text{
 
 	// Verdicts of checks.
 	"em-ordem":    {"clean", "em ordem"},
+	"nao-julgada": {"not judged", "sem veredito"},
 	"aberta":      {"open", "em aberto"},
 	"reparada":    {"repaired", "reparada"},
 	"reconhecida": {"acknowledged", "reconhecida"},

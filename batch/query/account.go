@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/debt"
+	"reprise.dev/reprise/batch/record/sifted"
 )
 
 // account sums up a replay. An apply may end before all events are settled: then every event counts by the result of
@@ -86,6 +87,13 @@ func Summarize(ctx context.Context, tx pgx.Tx, r record.Replay, whole bool) (rec
 		Scan(&sum.Orders, &sum.Changed)
 	if err != nil {
 		return sum, fmt.Errorf("summary of %s: %w", r.ID, err)
+	}
+	if r.Mode == record.Simulate {
+		agreed, err := sifted.ReadAgreed(ctx, tx, r.ID)
+		if err != nil {
+			return sum, err
+		}
+		sum.Orders += agreed.Orders
 	}
 	if r.Events != nil {
 		sum.Late = max(0, sum.Read-*r.Events)

@@ -1,6 +1,8 @@
 package query
 
 import (
+	"cmp"
+
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/record"
@@ -36,6 +38,25 @@ func (s *Reader) WithSources(compare record.SourceComparer) *Reader {
 func (s *Reader) WithRules(rules map[string]record.Rule) *Reader {
 	s.rules = rules
 	return s
+}
+
+// RulesSince completes the stored rules of a replay by what this host's configuration says: which kinds lack a mode, and
+// which have got a correction or a retraction since.
+func (s *Reader) RulesSince(stored map[string]record.Rule) map[string]record.Rule {
+	rules := make(map[string]record.Rule, len(stored))
+	for kind, rule := range stored {
+		now := s.rules[kind]
+		rule.LacksMode = now.LacksMode
+		rule.Correction = cmp.Or(rule.Correction, now.Correction)
+		rule.Retraction = cmp.Or(rule.Retraction, now.Retraction)
+		rules[kind] = rule
+		for _, later := range []string{rule.Correction, rule.Retraction} {
+			if _, isStored := stored[later]; later != "" && !isStored {
+				rules[later] = s.rules[later]
+			}
+		}
+	}
+	return rules
 }
 
 // LacksMode reports whether this host's configuration has a kind, and does not say whether it is sent.

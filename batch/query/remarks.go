@@ -19,7 +19,8 @@ import (
 
 const (
 	remarksSQL = `
-		select verdict.execucao_id as replay, verdict.omitido as omits, simulation.manipulador as handler
+		select verdict.execucao_id as replay, verdict.omitido as omits, verdict.comparado as compared,
+			simulation.manipulador as handler
 		from unnest(@checks::text[]) asked(id),
 			lateral (select * from reprocessamento where id = asked.id limit 1) simulation,
 			lateral (select * from verificacao where execucao_id = asked.id and removida_em is null limit 1) verdict`
@@ -131,12 +132,14 @@ func completeVerdicts(ctx context.Context, q db.Querier, verdicts []*record.Verd
 	type verdictRemark struct {
 		Replay, Handler string
 		Omits           *record.Omissions
+		Compared        *record.Compared
 	}
 	remarks, err := db.Collect(ctx, q, pgx.RowToStructByName[verdictRemark], remarksSQL,
 		pgx.StrictNamedArgs{"checks": slices.Collect(maps.Keys(byID))})
 	handlersOfOpen := map[string]string{}
 	for _, remark := range remarks {
 		byID[remark.Replay].Omits = remark.Omits
+		byID[remark.Replay].Compared = remark.Compared
 		if byID[remark.Replay].Open() {
 			handlersOfOpen[remark.Replay] = remark.Handler
 		}

@@ -36,7 +36,12 @@ var rowGroupsSQL = state.ParseSQL(`
 				{{- else}} else {{.ImageStored "stored"}} = diff.depois_estado end{{end}} then 'right'
 			-- An apply of a fold goes on to the row's newest event, so it may well write a newer row.
 			{{- if not .Folds}}
-			when coalesce(stored.{{.Version}}, {{.Tombstone "diff.pedido_id"}}) > diff.depois_versao then 'newer'
+			when coalesce(stored.{{.Version}}, {{.Tombstone "diff.pedido_id"}}) > diff.depois_versao
+				-- An event that has left the wrong values as they were has only raised the row, and the apply mends it.
+				and ({{if .Integer}}{{.Stored "stored"}} = diff.antes{{else}}{{.ImageStored "stored"}} = diff.antes_estado{{end}}
+					and exists (select from evento_arquivado
+						where pedido_id = diff.pedido_id and versao = stored.{{.Version}} offset 0)) is not true
+				then 'newer'
 			{{- end}}
 			when diff.pedido_id in (select chave from overridden) and exists (
 				select from overridden kept

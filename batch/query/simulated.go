@@ -6,6 +6,7 @@ import (
 
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/record"
+	"reprise.dev/reprise/batch/record/sifted"
 )
 
 const listedSQL = `select coalesce(sum(cardinality(posicoes)), 0) from reprocessamento_efeito where execucao_id = $1`
@@ -17,9 +18,8 @@ func Binds(ctx context.Context, q db.Querier, simulation record.Replay) (bool, e
 		return false, fmt.Errorf("effects of %s: %w", simulation.ID, err)
 	}
 	if simulation.Summary != nil {
-		for _, c := range simulation.Summary.Effects {
-			listed -= c.Kept()
-		}
+		listed -= simulation.Summary.AllEffects().Kept()
 	}
-	return listed >= 0, nil
+	agreed, err := sifted.ReadAgreed(ctx, q, simulation.ID)
+	return listed+agreed.Counters.AllEffects().Kept() >= 0, err
 }

@@ -60,7 +60,7 @@ func (r Replay) Conclusion() Conclusion {
 
 // Conclusion sums up a verdict.
 func (v *Verdict) Conclusion() Conclusion {
-	if v.Left.Unfinished {
+	if v.Left.Unfinished || v.IsIdle() {
 		return Conclusion{Kind: ConclusionUnjudged}
 	}
 	switch v.State {

@@ -27,8 +27,6 @@ type Objections struct {
 	Placeholders SomeKeys `json:",omitzero"`
 	// MaybeRepaired has the rows of which nobody can tell any more whether a repair file has written them.
 	MaybeRepaired *OfRepairs `json:",omitempty"`
-	// Histories has the rows whose histories are in doubt, on weak evidence.
-	Histories *DoubtfulRows `json:",omitempty"`
 }
 
 // UnrecordedKind counts the missing effects of a kind that may have left without the ledger.
@@ -139,9 +137,6 @@ func (o *Objections) againstWriting() (said []message.Message) {
 			"linhas que o reparo %s pode ter gravado: %d (%s). Elas foram alteradas ou regravadas desde então, o Reprise já "+
 				`não sabe dizer. Para manter uma, execute "reprise override add CHAVE"`,
 			strings.Join(rows.Repairs, ", "), rows.Count, SomeKeys{rows.Count, rows.Keys}.String()))
-	}
-	if o.Histories != nil {
-		said = append(said, o.Histories.AsOverwritten()...)
 	}
 	return said
 }

@@ -47,6 +47,8 @@ type Verdict struct {
 	Doubted string     `json:",omitempty"`
 	Omits   *Omissions `json:",omitempty"`
 
+	// Compared is nil for a check that has not been judged in full, or that an earlier release has judged.
+	Compared *Compared `json:",omitempty"`
 	// Under names the undecided deploy that explains an open verdict, such as "change-4".
 	Under string `json:",omitempty"`
 	// Outdated says that an open verdict has the figures of replaced code, and that the present code gives others.
@@ -90,6 +92,7 @@ type Omissions struct {
 	Kinds    []string       `json:",omitempty"` // of effect, which are suppressed
 	Days     []time.Weekday `json:",omitempty"` // whose events no slot checks
 
+	// Only the verdicts of earlier releases have these two.
 	Stateless int64 `json:",omitempty"` // rows with the version of an event that gives no state
 	Changed   int64 `json:",omitempty"` // rows that were wrong, and that such an event may have changed since
 
@@ -125,6 +128,30 @@ func (o *Omissions) Messages() (said []message.Message) {
 
 // Open reports whether there is a verdict that needs a person.
 func (v *Verdict) Open() bool { return v != nil && v.State == VerdictOpen }
+
+// IsIdle reports whether a verdict is clean only because its handler gives nothing to compare.
+func (v *Verdict) IsIdle() bool {
+	return v.State == VerdictClean && v.Compared != nil && v.Compared.IsIdle
+}
+
+// Word names the verdict's state. Missing evidence is no agreement, so an idle one is not called clean.
+func (v *Verdict) Word() message.Word {
+	if v.IsIdle() {
+		return "nao-julgada"
+	}
+	return message.Word(v.State)
+}
+
+// NotCompared describes all that the check has left out.
+func (v *Verdict) NotCompared() []message.Message {
+	if v.Compared == nil {
+		return v.Omits.Messages()
+	}
+	// Rows that are ahead or have failed are among the findings for as long as that lasts.
+	rows := v.Compared.Rows
+	rows.Ahead, rows.Failed = 0, 0
+	return append(v.Omits.Messages(), rows.Omissions()...)
+}
 
 // Noon is the middle of its day, whose date also holds for a reader in another zone.
 func (v *Verdict) Noon() time.Time { return v.Day.Add(12 * time.Hour) }

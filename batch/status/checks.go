@@ -53,6 +53,9 @@ func (r *reader) checks(ctx context.Context) (err error) {
 			}
 			f.Count = v.Left.Ahead
 			r.note(f)
+		case v.IsIdle() && !v.JudgedAt.Before(r.Since):
+			f.What, f.Details = message.About(message.Text(v.Replay), v.Compared.Message()), nil
+			r.note(f)
 		case v.State == record.VerdictClean && v.Left.Count() > 0 && !v.JudgedAt.Before(r.Since):
 			f.What = message.Tolerated(f.What)
 			r.note(f)

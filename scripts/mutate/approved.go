@@ -86,7 +86,6 @@ var approving = []mutant{
 	{"deleted: it is in no diff", approvedDiff, "err == nil && len(deleted) > 0", "false"},
 	{"deleted: only by a deletion", approvedDeleted, "e.Leads() && e.Delete", "e.Leads()"},
 	{"deleted: a fold passes the deletion", approvedFolds, "e.Delete && !facts[e.Position].HasRow", "false"},
-	{"deleted: only beside a consumer", approvedDeleted, "return r.HasConsumer(ctx, q)", "return true, nil"},
 	{"left out: a key is passed", approvedReader, " || r.LeftOut[event.OrderID]", ""},
 	{"age: an old effect waits", approvedAges, "(maxAge > 0 || mayBeBacklog)", "mayBeBacklog"},
 	{"age: an abandoned refusal is not retried", silenceRefuser, "policy.OnFailure = ledger.Keep", ""},

@@ -23,7 +23,7 @@ var besideChecks = []mutant{
 	{"beside: a fold goes on from a kept value", besideAuthors, "x.vigente_em > escrita.escrita_em", "false"},
 	{"beside: a fold builds on the row", besideAuthors, "p_dobra and p_antes_versao > versao", "false"},
 	{"beside: a subtransaction writes", besideNotes, "primeira + distancia", "primeira"},
-	{"beside: an apply leaves the row", besideWrites, `repair != ""`, `repair == "none"`},
+	{"beside: an apply leaves the row", besideWrites, `authors[key] != "" {`, `authors[key] == "none" {`},
 	{"beside: an apply gives way to a step", besideWrites, "steps != batch.repairSteps", "steps < 0"},
 	{"beside: a later step hides a row", besideCollects, "repair in (select repair from step where may_write_checked)", "false"},
 	{"beside: a later repair hides a row", besideCollects, "where may_write_checked and is_unread", "where false"},

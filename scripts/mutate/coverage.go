@@ -7,7 +7,7 @@ const (
 	silenceTraces   = "../batch/judge/internal/silence/silence.go"
 	undoneWork      = "../batch/status/undone.go"
 	unversionedRows = "../batch/handler/accepted/unversioned.go"
-	rowsAhead       = "../batch/judge/check/ahead.go"
+	rowsAhead       = "../batch/judge/check/otherkeys.go"
 	verdictRemarks  = "../batch/query/remarks.go"
 )
 
@@ -22,7 +22,10 @@ var covering = []mutant{
 	{"unproven: an edit is no undone work", undoneWork, ", (antes_esperado->'Version')::bigint)", ")"},
 	{"unproven: an event may be overtaken", unversionedRows, "least(now()", "greatest(now()"},
 	{"unproven: no version is guessed", unversionedRows, "if version == 0 {", "if version < 0 {"},
-	{"unproven: a restored version mends no value", rowsAhead, `"of_rotation": isOfRotation`, `"of_rotation": false`},
+	{
+		"unproven: a restored version mends no value", rowsAhead,
+		"keys := slices.AppendSeq(slices.Collect(maps.Keys(c.aheadRows)),", "keys := slices.AppendSeq([]string{},",
+	},
 	{
 		"covers: a row that was right is a finding", rotationHistory,
 		"case known.WasChecked, known.WasInLap &&", "case false &&",

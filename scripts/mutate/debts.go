@@ -6,7 +6,6 @@ const (
 	debtsListed   = functionFolder + "debt/efeito_dividas.sql"
 	permissions   = "../batch/send/permission.go"
 	statementsRun = "../batch/send/binding/statements.go"
-	skippedRows   = "../batch/rows/teamrows/skipped.go"
 	repairCopy    = "../cmd/internal/repair/copy.go"
 	repairOwed    = "../cmd/internal/repair/owed.go"
 	repairShown   = "../cmd/internal/repair/shown.go"
@@ -14,7 +13,7 @@ const (
 
 // debtFiles are tested through the commands.
 var debtFiles = []string{
-	debtRecords, debtIsOpen, debtsListed, permissions, statementsRun, skippedRows, repairCopy, repairOwed, repairShown,
+	debtRecords, debtIsOpen, debtsListed, permissions, statementsRun, repairCopy, repairOwed, repairShown,
 }
 
 var debts = []mutant{
@@ -34,7 +33,6 @@ var debts = []mutant{
 	{"debt: a resend has its configuration", permissions, "isSame := len(differences) == 0", "isSame := true"},
 	{"debt: a host without the handler waits", permissions, "lacksHandler := !f.hasHandler(run.apply.Handler)", "lacksHandler := false"},
 	{"debt: a resend has its own statement", statementsRun, "where chave = entry.chave and execucao_id = entry.execucao_id", "where false"},
-	{"debt: a skipped type is no difference", skippedRows, "(written.by_reprise or event.tipo in", "(true or event.tipo in"},
 	{"debt: a refused effect may be outdated", repairCopy, "case standings[key] == refusedOrGivenBack && isPlanned && isOutdated:", "case false:"},
 	{"debt: the same query drops nothing", repairOwed, `apply.Meaning[key] == "" ||`, "true ||"},
 	{"debt: a removed plan departs", repairShown, "return true, nil // A plan that was removed", "return false, nil //"},

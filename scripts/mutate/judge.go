@@ -1,31 +1,35 @@
 package main
 
 const (
-	judgeStates     = "../batch/judge/past/state.go"
-	judgeEffects    = "../batch/judge/past/effects.go"
-	judgeWaivers    = "../batch/judge/past/waiver.go"
-	judgeCauses     = "../batch/judge/past/differences.go"
-	judgeBehind     = "../batch/rows/teamrows/behind.go"
-	judgeLag        = "../batch/record/lag/lag.go"
-	judgeAsAccepted = "../batch/judge/past/asaccepted.go"
-	judgeVerdicts   = "../batch/judge/check/judge.go"
-	judgeOutdates   = "../batch/judge/check/replace.go"
-	judgeRechecks   = "../batch/judge/check/recheck.go"
-	judgeRevisits   = "../batch/judge/check/revisit.go"
-	judgeDays       = "../batch/judge/check/day.go"
-	judgeDayResults = "../batch/judge/deploy/days.go"
-	judgeCompares   = "../batch/judge/check/compare.sql"
-	judgeCarries    = "../batch/judge/check/carried.sql"
-	judgeTypes      = "../batch/judge/check/types.go"
-	judgeEarlier    = "../batch/judge/deploy/earlier/earlier.go"
-	judgeRecords    = "../batch/judge/deploy/conclude.go"
-	judgeBacking    = "../batch/record/change/change.go"
-	judgeExpects    = "../batch/handler/projection/expected.go"
-	judgeCovers     = "../batch/handler/projection/expectedeffects.go"
-	judgeContents   = "../batch/handler/accepted/content.go"
-	judgeSweeps     = "../batch/send/doubtedcode.go"
-	judgeNotices    = "../batch/judge/deploy/notice.go"
-	judgeResets     = "../batch/store/lifecycle/delete.go"
+	judgeStates       = "../batch/judge/past/state.go"
+	judgeOutcomes     = "../batch/judge/past/outcome.go"
+	judgeEnds         = "../batch/judge/past/expected.go"
+	judgeSifts        = "../batch/judge/past/sift.go"
+	judgeShownEffects = "../batch/judge/check/effects.go"
+	judgeEffects      = "../batch/judge/past/effects.go"
+	judgeWaivers      = "../batch/judge/past/waiver.go"
+	judgeCauses       = "../batch/judge/past/differences.go"
+	judgeBehind       = "../batch/rows/teamrows/behind.go"
+	judgeLag          = "../batch/record/lag/lag.go"
+	judgeAsAccepted   = "../batch/judge/past/asaccepted.go"
+	judgeVerdicts     = "../batch/judge/check/judge.go"
+	judgeOutdates     = "../batch/judge/check/replace.go"
+	judgeRechecks     = "../batch/judge/check/recheck.go"
+	judgeRevisits     = "../batch/judge/check/revisit.go"
+	judgeDays         = "../batch/judge/check/day.go"
+	judgeDayResults   = "../batch/judge/deploy/days.go"
+	judgeCompares     = "../batch/judge/check/rows.go"
+	judgeCarries      = "../batch/judge/check/carried.sql"
+	judgeTypes        = "../batch/judge/check/types.go"
+	judgeEarlier      = "../batch/judge/deploy/earlier/earlier.go"
+	judgeRecords      = "../batch/judge/deploy/conclude.go"
+	judgeBacking      = "../batch/record/change/change.go"
+	judgeExpects      = "../batch/handler/projection/expected.go"
+	judgeCovers       = "../batch/handler/projection/expectedeffects.go"
+	judgeContents     = "../batch/handler/accepted/content.go"
+	judgeSweeps       = "../batch/send/doubtedcode.go"
+	judgeNotices      = "../batch/judge/deploy/notice.go"
+	judgeResets       = "../batch/store/lifecycle/delete.go"
 )
 
 var (
@@ -38,12 +42,15 @@ var judgeFiles = []string{
 	judgeStates, judgeEffects, judgeLag, judgeAsAccepted, judgeVerdicts, judgeOutdates, judgeRevisits, judgeEarlier,
 	judgeBacking, judgeExpects, judgeSweeps, judgeResets, judgeOverrides, judgeRewrites, judgeCauses, judgeCovers,
 	judgeRecords, judgeRechecks, judgeWaivers, judgeDays, judgeDayResults, judgeCompares, judgeCarries, judgeBehind,
-	judgeNotices,
+	judgeNotices, judgeOutcomes, judgeEnds, judgeSifts, judgeShownEffects,
 }
 
 // Every comparison has the same rules, and what a person decided stays true.
 var judging = []mutant{
-	{"judge: lag is no fault of a row", judgeStates, "if !hasVersion && lags {", "if !hasVersion && lags && false {"},
+	{
+		"judge: lag is no fault of a row", judgeOutcomes,
+		"case lacksEvent && expected.Waits:", "case lacksEvent && false:",
+	},
 	{
 		"judge: lag is no missing effect", judgeEffects,
 		"case p.isLag(effect.event):", "case p.isLag(effect.event) && false:",
@@ -91,23 +98,39 @@ var judging = []mutant{
 	{"judge: a changed column is accepted", changeConcludes, "v.addChangedColumns(&finding.Differences)", ""},
 	{"judge: an older day is checked again", judgeRecords, "if len(finding.begins) > 0 {", "if false {"},
 	{"judge: a gap is left to its check", changeConcludes, "earlier.Add(r.UndigestedMissing)", "_ = r.UndigestedMissing"},
-	{"judge: own version, in one chunk", judgeStates, "if lags(event) {", "if false {"},
-	{"judge: own version, across chunks", judgeStates, "p.isLag(later)", "false"},
-	{"judge: own version, in a check", judgeCompares, "fault from wrong_behind", "fault from wrong_behind where false"},
-	{"judge: own version, carried part way", judgeCompares, "else stored.{{.Version}} <", "else false and stored.{{.Version}} <"},
+	{
+		"judge: own version, in one chunk", judgeOutcomes,
+		"row := &rows[i]; row.Waits {", "row := &rows[i]; row.Waits && false {",
+	},
+	{
+		"judge: own version, across chunks", judgeEnds,
+		"ExpectedRow{State: event, Waits: p.isLag(event)}", "ExpectedRow{State: event}",
+	},
+	{"judge: own version, in a check", judgeCompares, "err == nil && at != nil {", "false {"},
+	{"judge: a key that differs is simulated", judgeSifts, "p.found.keys[key] = true", "_ = key"},
+	{"judge: own version, carried part way", judgeCompares, "|| isCarriedInPart:", "|| (isCarriedInPart && false):"},
 	{"judge: own version, before an acceptance", earlierVerdicts, " or diff.antes_esperado is not null)", ")"},
 	{"judge: a decision about a deleted row", judgeOutdates, "older.linhas_ausentes", "'{}'::bigint[]"},
 	{"judge: a decision to accept during a check", judgeRechecks, "simulation.planejado_em < @accepted", "false"},
 	{"judge: a decision to override during a check", judgeRechecks, "simulation.planejado_em is not null", "false"},
 	{"judge: a decision is more than an edit", doubtDecides, "neverDiffered || v.isUnvouched()", "neverDiffered"},
-	{"judge: own version, only if written", judgeBehind, "(writesVersions ||", "(true || writesVersions ||"},
+	{
+		"judge: own version, only if written", judgeBehind,
+		"return !writesVersions &&", "return false && !writesVersions &&",
+	},
 	{"judge: due version, after a skipped event", judgeBehind, "and versao < lagging.waiting", "and false"},
 	{"judge: due version, before a deletion", judgeBehind, "!deleted[row.OrderID]", "len(deleted) >= 0"},
-	{"judge: due version, of a missing row", judgeCompares, `then not due."Deleted"`, "then false"},
-	{"judge: due version, of a deletion", judgeCompares, `then due."Deleted" or`, `then not due."Deleted" and`},
+	{
+		"judge: due version, of a missing row", judgeBehind,
+		"!writesVersions && row.BeforeVersion != nil })", "!writesVersions || row.BeforeVersion == nil })",
+	},
+	{"judge: due version, of a deletion", judgeCompares, "Delete: deletes,", "Delete: false,"},
 	{"judge: due version, outlasts a later check", judgeOutdates, "older.linhas_contadas is not null", "false"},
 	{"judge: due version, of a counted row", earlierVerdicts, "or diff.pedido_id in (", "or false and diff.pedido_id in ("},
-	{"judge: due version, without a state", judgeStates, "if !lags(event) {", "if false {"},
+	{
+		"judge: due version, without a state", judgeBehind,
+		"return !event.Leads() || !scopesql.Has", "return event.Version < due[event.Order] || !event.Leads() || !scopesql.Has",
+	},
 	{"judge: due version, on a day without states", judgeCauses, "case key.isOfAnyDay:", "case false:"},
 	{"judge: due version, overridden", judgeOutdates, "and decision.mudanca is null", "and false"},
 	{"judge: backing needs evidence", changeLikeness, "return later.Settled &&", "return false &&"},
@@ -118,7 +141,10 @@ var judging = []mutant{
 	{"judge: a usual type is gone", judgeTypes, "found.Usual >= minUsualEvents", "found.Usual < 0"},
 	{"judge: a type that is lost later has vanished", changeLikeness, "v.SeenAt.After(since)", "false"},
 	{"judge: a type that is lost earlier has not", changeLikeness, "v.SeenAt.After(since)", "true"},
-	{"judge: a held correction counts once", judgeCompares, "'correcao-retida'", "''"},
+	{
+		"judge: a held correction counts once", judgeShownEffects,
+		"and list.tipo_efeito <> all(@corrections::text[])", "and (true or list.tipo_efeito <> all(@corrections::text[]))",
+	},
 	{"judge: a reset keeps the digests before it", judgeResets, "then eventos else 0 end", "then 0 else 0 end"},
 
 	{
@@ -154,14 +180,17 @@ var judging = []mutant{
 	{"judge: a waiver excuses no other row", judgeWaivers, "if !w.listsAllRows() {", "if true {"},
 	{"judge: a verdict excuses no other row", judgeDays, "reported == len(rows)", "reported <= len(rows)"},
 	{"judge: a verdict excuses no other value", judgeDays, "(diff.antes_versao is null or", "(true or"},
-	{"judge: a fold carries a fault", judgeCompares, "where fault is not null", "where false"},
+	{"judge: a fold carries a fault", judgeCompares, "case fault != nil:", "case fault != nil && false:"},
 	{"judge: a fold carries no mended fault", judgeCarries, "@counts_all_rows::boolean and", "true and"},
 	{"judge: a fold carries a restored fault", judgeCarries, "was_counted or was_restored", "was_counted"},
-	{"judge: a fold carries a gap", judgeCompares, "where fault is null)", "where false)"},
+	{"judge: a fold carries a gap", judgeCompares, "c.now.hasUnknownRows = true", ""},
 	{"judge: a fold carries a gap past a deploy", judgeCarries, "then 'Absent'", "then null"},
 	{"judge: a fold carries a fault past a check", judgeOutdates, "(older.linhas_contadas)", "('{}'::bigint[])"},
 	{"judge: a fold carries a gap past the archive", judgeCarries, " and versao = moved_on.stored_version", ""},
-	{"judge: a fold carries a fault in a late row", judgeCompares, "(behind.still_counts and", "(false and"},
+	{
+		"judge: a fold carries a fault in a late row", judgeCompares,
+		"if hasCaughtUp && c.wasCounted(shown)", "if false && c.wasCounted(shown)",
+	},
 	{"judge: a fold carries nothing for ever", judgeRechecks, "interval '1 day'", "interval '1 year'"},
 	{"judge: an override keeps what was put off", judgeEffects, "p.listReservedOtherwise(event, effect, entry)", ""},
 	{"judge: an accepted text is no earlier fault", earlierVerdicts, "&& !isReworded", "&& (!isReworded || true)"},

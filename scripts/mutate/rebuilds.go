@@ -3,7 +3,8 @@ package main
 // The sources by which a night leaves alone what it cannot rebuild, and says what speaks against an approval.
 const (
 	rebuildExaminer  = "../batch/rows/doubtful/examiner.go"
-	rebuildTypes     = "../batch/rows/doubtful/types.go"
+	rebuildGroups    = "../batch/rows/doubtful/groups.go"
+	rebuildHistories = "../batch/rows/doubtful/history.go"
 	rebuildSample    = "../batch/rows/doubtful/sample.go"
 	rebuildBeginning = "../batch/rows/doubtful/beginning.go"
 	rebuildWriter    = "../batch/rows/write/doubtful.go"
@@ -15,19 +16,29 @@ const (
 
 // rebuildFiles are tested through the commands.
 var rebuildFiles = []string{
-	rebuildExaminer, rebuildTypes, rebuildSample, rebuildBeginning, rebuildWriter, rebuildSending, rebuildSources,
-	rebuildInStep, rebuildUntold,
+	rebuildExaminer, rebuildGroups, rebuildSample, rebuildBeginning, rebuildWriter, rebuildSending, rebuildSources,
+	rebuildInStep, rebuildUntold, rebuildHistories,
 }
 
 var rebuilds = []mutant{
-	{"rebuild: an apply leaves the row", rebuildWriter, "return !isDoubted\n", "return true || !isDoubted\n"},
-	{"rebuild: the effects are in doubt too", rebuildExaminer, "doubt.IsWeak || len(doubt.Types) == 0 {", "doubt.IsWeak || true {"},
-	{"rebuild: a missing row is written", rebuildExaminer, "return !hasRow[key] })", "return !hasRow[key] && false })"},
-	{"rebuild: a kept row is no witness", rebuildExaminer, "own.NewestVersion <= decidedVersion", "own.NewestVersion < 0*decidedVersion"},
-	{"rebuild: a snapshot ends the doubt", rebuildExaminer, "delete(histories, snapshot.Key)", "_ = snapshot"},
-	{"rebuild: rows that agree clear a type", rebuildTypes, "if !mostDiffer(accused) {", "if false {"},
-	{"rebuild: a bad day clears a type", rebuildTypes, " && !dayHadOtherFault:", " && (true || dayHadOtherFault):"},
-	{"rebuild: two types excuse each other", rebuildTypes, "countAgreeing(s.keysWith(other)) == 0", "false"},
+	{"rebuild: an apply leaves the row", rebuildWriter, "finals[key].Fate = projection.Poison", ""},
+	{"rebuild: the effects are in doubt too", rebuildExaminer, "case matter:", "case matter && false:"},
+	{
+		"rebuild: a rejected message holds its row", rebuildExaminer,
+		"doubts[key] = Doubt{RejectedBy: source}", "_, _ = key, source",
+	},
+	{"rebuild: a missing row is held", rebuildExaminer, "row == nil || !row.agrees", "row != nil && !row.agrees"},
+	{"rebuild: a kept row is no witness", rebuildHistories, "upTo <= h.decidedVersion", "upTo < 0"},
+	{"rebuild: a snapshot ends the doubt", rebuildHistories, "delete(histories, snapshot.Key)", "_ = snapshot"},
+	{"rebuild: rows that agree clear a type", rebuildGroups, "case !mostAgree(accused):", "case true:"},
+	{
+		"rebuild: a lacking member makes a group", rebuildExaminer,
+		"subject.Changes && history != nil", "false && history != nil",
+	},
+	{
+		"rebuild: a type may delete rows", rebuildExaminer,
+		"err = e.addDeletions(ctx, q, subjects, doubts)", "_ = e.addDeletions",
+	},
 	{"rebuild: mended rows accuse a type", rebuildSample, `if e.apply == "" {`, "if true {"},
 	{"rebuild: nine in ten are enough", rebuildBeginning, "case beginsAfter(sampled.usual):", "case false:"},
 	{"rebuild: later rows that agree clear a beginning", rebuildBeginning, "mostDiffer(ofLater) && ", "len(ofLater) > 0 && "},

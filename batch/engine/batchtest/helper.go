@@ -18,6 +18,7 @@ import (
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/provider/faultprovider"
 	"reprise.dev/reprise/batch/record"
+	"reprise.dev/reprise/batch/record/sifted"
 	"reprise.dev/reprise/batch/record/timetable"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send"
@@ -233,16 +234,18 @@ func (b *Bench) Run(id string) record.Replay {
 	}
 	if r.Summary != nil {
 		kept := Scan[int64](b, `select coalesce(sum(cardinality(posicoes)), 0) from reprocessamento_efeito where execucao_id = $1`, id)
-		for _, c := range r.Summary.Effects {
-			kept -= c.Kept()
+		agreed, err := sifted.ReadAgreed(ctx, b.Pool, id)
+		if err != nil {
+			b.T.Fatal(err)
 		}
+		kept += agreed.Counters.AllEffects().Kept() - r.Summary.AllEffects().Kept()
 		if kept != 0 {
 			b.T.Errorf("%s: it keeps %d effects more than it counts: %+v", id, kept, r.Summary)
 		}
 		for _, o := range record.Outcomes {
 			kept := Scan[int64](b, `select count(distinct p) from reprocessamento_evento, unnest(posicoes) p
 				where execucao_id = $1 and destino = $2`, id, o)
-			if kept != o.Of(r.Summary.Counters) {
+			if kept+o.Of(agreed.Counters) != o.Of(r.Summary.Counters) {
 				b.T.Errorf("%s: it keeps %d events as %s: %+v", id, kept, o, r.Summary)
 			}
 		}

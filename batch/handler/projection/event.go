@@ -12,6 +12,7 @@ import (
 type Event struct {
 	Position int64
 	ID       string
+	Type     string
 	Order    string
 	Version  int64
 	// At is when the event occurred. It is known only if the event was read from the archive.
@@ -45,7 +46,7 @@ type Event struct {
 	// inputs is the digest that [Event.Inputs] returns.
 	inputs uint64
 
-	// statelessVersions says how far events without a state have raised the version of a fold since its state was set.
+	// statelessVersions says how far events without a state have raised the version since the state was set.
 	statelessVersions int64
 }
 
@@ -72,6 +73,21 @@ const (
 // Leads reports whether the event sets the state of its key.
 func (e *Event) Leads() bool { return e.Fate != Passed && e.Fate != Poison && e.Fate != Stateless }
 
+// Decides reports whether the event sets the state of its key, or may do so although that state is unknown.
+func (e *Event) Decides() bool { return e.Leads() || e.Fate == Poison || e.Purged() }
+
+// StateVersion returns the version of the event that has given the state.
+func (e *Event) StateVersion() int64 { return e.Version - e.statelessVersions }
+
+// Carry lets an event without a state stand for an earlier state of its key.
+func (e *Event) Carry(state *Event) {
+	e.Fate = state.Fate
+	e.Value = state.Value
+	e.Values = state.Values
+	e.Delete = state.Delete
+	e.statelessVersions = e.Version - state.Version
+}
+
 // Purged reports whether the event has no result because of a purge: of its payload, or of an earlier one in its fold.
 func (e *Event) Purged() bool { return e.Reason.OfPurge() }
 
@@ -82,7 +98,7 @@ func (e *Event) Inputs() uint64 { return e.inputs }
 // VersionFor returns the version at which a stored row is compared with this state. A consumer need not raise a row's
 // version for events that give no state. A row that lacks only such events is compared at the version that it has.
 func (e *Event) VersionFor(stored *int64) *int64 {
-	if stored != nil && *stored != 0 && e.Version-e.statelessVersions <= *stored && *stored < e.Version {
+	if stored != nil && *stored != 0 && e.StateVersion() <= *stored && *stored < e.Version {
 		return stored
 	}
 	return new(e.Version)

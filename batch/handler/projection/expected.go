@@ -93,8 +93,8 @@ func (r *Reader) expectStates(ctx context.Context, q db.Querier, chunk []Event) 
 	return nil
 }
 
-// Raise gives states of a handler that does not fold a later version each, with the values that people have decided up
-// to that version. The events in between must give no state.
+// Raise gives states a later version each, with the values that people have decided up to that version. The events in
+// between must give no state.
 func (r *Reader) Raise(ctx context.Context, q db.Querier, versions map[*Event]int64) error {
 	if len(versions) == 0 {
 		return nil
@@ -107,6 +107,7 @@ func (r *Reader) Raise(ctx context.Context, q db.Querier, versions map[*Event]in
 	})
 	for event, version := range versions {
 		firstUndecided := event.Version + 1
+		event.statelessVersions += version - event.Version
 		event.Version = version
 		event.applyOverrides(r.Table, decisions.Overrides[event.Order], firstUndecided)
 	}

@@ -109,9 +109,6 @@ func (f *Folder) Fold(ctx context.Context, q db.Querier, threads []*Thread) erro
 		if err := f.foldGroup(ctx, q, group); err != nil {
 			return err
 		}
-		if err := f.followIgnored(ctx, q, group); err != nil {
-			return err
-		}
 	}
 	return nil
 }
@@ -322,6 +319,7 @@ func (f *Folder) keepIfScoped(step foldStep, event Event) {
 	if step.scoped {
 		event.Position = step.Position
 		event.ID = step.ID
+		event.Type = step.Type
 		event.Order = step.OrderID
 		event.Version = step.Version
 		event.At = step.OccurredAt

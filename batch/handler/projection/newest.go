@@ -15,7 +15,7 @@ const NewestSQL = `
 	from unnest(@keys::text[]) u(pedido_id)
 	cross join lateral (
 		select event.versao from evento_arquivado event
-		where event.pedido_id = u.pedido_id and event.tipo = any(@types::text[]) and` + scopesql.HasEvent + `
+		where event.pedido_id = u.pedido_id and event.tipo = any(@types::text[]) and` + scopesql.HasEventOfKey + `
 		order by event.versao desc limit 1) n`
 
 // GivenBy returns the arguments of a statement that takes keys and their new states.

@@ -245,7 +245,7 @@ func (r *Reader) takeEvent(ctx context.Context, chunk []Event) ([]Event, error) 
 	event := r.event
 	result := Event{
 		Position: event.Position, ID: event.ID, Order: event.OrderID, Version: event.Version, At: r.at.Time,
-		History: r.history,
+		Type: event.Type, History: r.history,
 	}
 	if !slices.Contains(r.Types, event.Type) || r.LeftOut[event.OrderID] {
 		result.Fate = Passed

@@ -76,6 +76,15 @@ func NewThread(order string) *Thread {
 	}
 }
 
+// NewThreads returns a [NewThread] for each key.
+func NewThreads(keys []string) []*Thread {
+	threads := make([]*Thread, len(keys))
+	for i, key := range keys {
+		threads[i] = NewThread(key)
+	}
+	return threads
+}
+
 // Resume continues after an event's version, with the state at that version.
 func (t *Thread) Resume(version, integer int64, values string) {
 	t.read = version

@@ -8,7 +8,7 @@ import "text/template"
 //
 // Any change of a mapped value counts as an edit, also a deletion, or values that a revert has restored. It is no edit
 // if another apply wrote the row, if the row already has the simulated values, or if it has moved on to the version of
-// an archived event.
+// an archived event that gives it a state.
 
 // Approved returns the table with the statements of an approved apply. WriteSome is then not sure if it has met an
 // edited row, and Put and Remove leave such a row alone and return its key with "edited".
@@ -111,6 +111,14 @@ removed the row. Values that a revert has restored count as an edit, because the
 				select from evento_arquivado event
 				where event.pedido_id = {{.Event}} and event.versao = coalesce({{.At}}, {{.Tombstone .Event}})
 					and (event.versao <= diff.antes_versao) is not true
+					{{- if not .Folds}}
+					-- An event beyond the simulated one may only have raised the row, unless an apply takes it too.
+					and (event.versao <= diff.depois_versao or exists (
+						select from reprocessamento simulation
+				join reprocessamento apply on apply.simulacao_id = simulation.id
+						where simulation.id = {{.Simulation}} and apply.faixa @> event.posicao
+							and not simulation.faixa @> event.posicao))
+					{{- end}}
 				offset 0)
 			else {{template "written already" .}} and not {{template "ends so" .}} end
 		offset 0)

@@ -49,27 +49,36 @@ not much faster. */ -}}
 		select * from {{relation .Schema .Name}} stored where {{.MatchEvent "stored" "listed.chave"}} offset 0) stored
 {{- end}}
 
-{{define "Wrong"}}
-	select wanted.pedido as order_id, {{.MeasureStored "stored"}} as before, {{template "after" .}} as after,
-		stored.{{.Version}} as before_version, wanted.versao as after_version,
-		{{if .Integer}}null::jsonb{{else}}{{.ImageStored "stored"}}{{end}} as before_state,
-		{{template "image" .}} as after_state
+{{define "diff row"}}
+	wanted.pedido as order_id, {{.MeasureStored "stored"}} as before, {{template "after" .}} as after,
+	stored.{{.Version}} as before_version, wanted.versao as after_version,
+	{{if .Integer}}null::jsonb{{else}}{{.ImageStored "stored"}}{{end}} as before_state,
+	{{template "image" .}} as after_state
+{{- end}}
+
+{{define "given beside stored"}}
 	from (
 		{{- template "given" .}}
 	) wanted
 	left join lateral (
 		select * from {{relation .Schema .Name}} stored where {{.Match "stored" "wanted.chave"}} offset 0) stored on true
+{{- end}}
+
+{{define "other values"}}(wanted.apaga or ({{.Stored "stored"}}) {{.IsNot}} ({{.Values "wanted"}})){{end}}
+
+{{define "Wrong"}}
+	select {{template "diff row" .}} {{template "given beside stored" .}}
 	where stored.{{.Version}} is null and not wanted.apaga
 		and ({{.Tombstone "wanted.pedido"}} > wanted.versao) is not true
-		or stored.{{.Version}} <= wanted.versao
-		and (wanted.apaga or ({{.Stored "stored"}}) {{.IsNot}} ({{.Values "wanted"}}))
+		or stored.{{.Version}} <= wanted.versao and {{template "other values" .}}
 {{- end}}
 
 {{define "Compare"}}
-	{{- template "Wrong" .}}
-		or stored.{{.Version}} > wanted.versao and not exists (
-			select from evento_arquivado event
-			where event.pedido_id = wanted.pedido and event.versao = stored.{{.Version}} offset 0)
+	select {{template "diff row" .}}, stored.{{.Version}} is null or {{template "other values" .}} as differs,
+		case when stored.{{.Version}} is null then {{.Tombstone "wanted.pedido"}} end as deleted_at
+	{{- template "given beside stored" .}}
+	where case when stored.{{.Version}} is null then not wanted.apaga
+		else stored.{{.Version}} <> wanted.versao or {{template "other values" .}} end
 {{- end}}
 
 {{define "Unlike"}}

@@ -81,7 +81,8 @@ type Table struct {
 	// Wrong ($1 keys, $2 values, $3 versions) returns, as rows of a diff, the keys whose state is missing or different,
 	// unless it is newer.
 	Wrong string
-	// Compare is Wrong, and also returns the rows with a newer version that no archived event has.
+	// Compare takes the same, and returns each row that lacks the given version or values, with the further columns
+	// "differs" and "deleted_at".
 	Compare string
 	// Unlike ($1 keys, $2 values, $3 versions, $4 execution id) returns the keys that have other values in a diff.
 	Unlike string

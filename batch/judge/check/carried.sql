@@ -1,6 +1,7 @@
--- A fold builds on its row, so a later event carries a fault forward. This part of compare.sql returns the rows that
--- were faulty and have a later version now. Their fault is null if a new check can tell whether they are right.
-with counted as materialized (
+-- A fold builds on its row, so a later event carries a fault forward. This statement takes the keys whose rows have
+-- moved beyond the simulated events, and returns those that were faulty. Their fault is null if a new check can tell
+-- whether they are right.
+{{template "with applies"}}, counted as materialized (
     select event.pedido_id from unnest(@counted_rows::bigint[]) listed(posicao)
     cross join lateral (select * from evento_arquivado where posicao = listed.posicao limit 1) event
 ), suspected as materialized (
@@ -8,12 +9,12 @@ with counted as materialized (
         -- A row that an earlier comparison found mended must not count again when it moves on.
         select *, pedido_id in (select pedido_id from counted)
             or (@counts_all_rows::boolean and antes_versao = depois_versao) as was_counted
-        from reprocessamento_diff
-        where execucao_id = @id and (antes, antes_estado) is distinct from (depois, depois_estado)) diff
+        from unnest(@keys::text[]) moved(key), lateral (
+            select * from reprocessamento_diff where execucao_id = @id and pedido_id = moved.key offset 0) diff
+        where (antes, antes_estado) is distinct from (depois, depois_estado)) diff
     where was_counted or exists (select from applies where revertido_em is not null)
 ), moved_on as materialized (
-    select event.posicao, event.ocorrido_em, diff.depois::numeric - coalesce(diff.antes, 0) as amount, diff.was_counted,
-        diff.pedido_id, stored.{{.Version}} as stored_version,
+    select diff.was_counted, diff.pedido_id, stored.{{.Version}} as stored_version,
         not {{lackedDueEvent}} as had_wrong_values,
         -- A revert has put back the wrong values that an apply had repaired.
         exists (
@@ -27,18 +28,15 @@ with counted as materialized (
                     {{- else}}{{.ImageStored "stored"}} = repaired.antes_estado{{end}}) as was_restored
     from suspected diff
     cross join lateral (select * from {{.Name}} stored where {{.MatchEvent "stored" "diff.pedido_id"}} offset 0) stored
-    cross join lateral (
-        select * from evento_arquivado where pedido_id = diff.pedido_id and versao = diff.depois_versao limit 1) event
-    where stored.{{.Version}} > diff.depois_versao and not {{.IsMarked "diff.pedido_id"}}
-        -- No apply has folded the key again since. Such an apply has written the row, or has found it right.
-        and not exists (
+    -- No apply has folded the key again since. Such an apply has written the row, or has found it right.
+    where not exists (
             select from applies apply
             where apply.revertido_em is null and (exists (
                     select from reprocessamento_diff where execucao_id = apply.id and pedido_id = diff.pedido_id offset 0)
                 or (apply.simulacao_id = @id and apply.estado = 'concluido' and apply.pedidos = '{}'
                     and (diff.pedido_id = any(apply.pedidos_excluidos)) is not true)))
 )
-select posicao, ocorrido_em, amount,
+select pedido_id,
     case when had_wrong_values or was_restored then 'Wrong'
         -- A row that was behind may have caught up, or its consumer may have skipped an event. It goes on counting
         -- while a new check could not tell which: a deploy is undecided, or the archive lacks the row's last event.

@@ -2,7 +2,9 @@
 // ledger and state as they are now. So one and the same comparison finds a fault, notices that lag has lasted too long,
 // and proves a repair. The faults are those of [record.Fault], and package lag says what is lag.
 //
-// Start reading at judge.go. The comparison itself is compare.sql.
+// Start reading at judge.go. The comparison itself is in package past. Before a check is planned, sift.go has it
+// compare the whole day, so that the simulation needs only the keys that differ or lag. Afterwards compare.go passes it
+// the stored results of that simulation.
 //
 // # The states of a verdict
 //
@@ -34,9 +36,7 @@
 // verdict follows up to 10,000 rows in this way.
 //
 // A check finds a fee of 99 that should be 500, and a note without a state then raises the row's version. The row
-// counts for as long as the fee is 99 and that check's simulation is kept. Only an approved apply repairs it. The row
-// is no longer compared if the fee changes again, or after an event of a type that the handler has never taken, because
-// the application may have set the fee on purpose. If the handler fails on the note, the row goes on counting, and no
+// counts until its fee is 500. If the handler fails on the note, the row counts for as long as the fee is 99, and no
 // approval repairs it.
 //
 // If somebody sets a balance from 20 to 99 while its next event waits, the 99 is a finding. So is a row that somebody

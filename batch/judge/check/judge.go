@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
+	"reprise.dev/reprise/batch/record/sifted"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -37,9 +38,10 @@ const (
 	lockSimulationSQL = `select from reprocessamento where id = $1 for key share`
 
 	lockVerdictSQL = `
-		select tolerancia, linhas_contadas, agenda, exists (select from reparo), ` + archive.RejectingSourceSQL + `
+		select tolerancia, linhas_contadas, adiante, linhas_ignoradas, agenda,
+			 exists (select from reparo), ` + archive.RejectingSourceSQL + `
 		from verificacao
-		where execucao_id = $1 and removida_em is null and estado <> 'substituida' for update`
+		where execucao_id = @check and removida_em is null and estado <> 'substituida' for update`
 
 	storeVerdictSQL = `
 		update verificacao
@@ -56,6 +58,7 @@ const (
 				-- The rejects are settled, and may have become events.
 				or (omitido ? 'Rejecting' and not @omitted::jsonb ? 'Rejecting') is true,
 			linhas_contadas = @counted_rows, linhas_ausentes = @absent_rows, linhas_ignoradas = @skipped_rows,
+			adiante = @ahead_rows, comparado = coalesce(@compared, comparado),
 			sem_lista_em = case when @state = 'aberta' and @unlisted then coalesce(sem_lista_em, clock_timestamp()) end,
 			estado = @state::text, eventos = @events, medida = @measure, achado = @found, restante = @remaining,
 			omitido = nullif((coalesce(omitido, '{}') - 'Changed' - 'Rejecting') || @omitted::jsonb, '{}'),
@@ -87,8 +90,14 @@ type endedCheck struct {
 	record.Replay
 	verdict record.Verdict
 	// countedRows has the rows of a fold that the last comparison counted as faults.
-	countedRows    []int64
-	hasRepairFiles bool
+	countedRows []int64
+	// aheadRows and skippedRows are those of the last comparison too.
+	aheadRows, skippedRows map[string]int64
+	hasRepairFiles         bool
+	// day is nil if the simulation has gone through all keys.
+	day *sifted.Check
+	// rules are those of the simulation, with what the configuration has added since.
+	rules map[string]record.Rule
 	// rejectingSource has rejected messages of unknown key. It is empty if there is none.
 	rejectingSource string
 	// modelessKinds were suppressed only because this host's configuration gives them no mode. Their effects count.
@@ -116,9 +125,9 @@ func lockEndedCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id str
 		return nil, err
 	}
 	var check endedCheck
-	err := tx.QueryRow(ctx, lockVerdictSQL, id).
-		Scan(&check.verdict.Tolerance, &check.countedRows, &check.verdict.Schedule, &check.hasRepairFiles,
-			&check.rejectingSource)
+	err := tx.QueryRow(ctx, lockVerdictSQL, pgx.StrictNamedArgs{"check": id}).
+		Scan(&check.verdict.Tolerance, &check.countedRows, &check.aheadRows, &check.skippedRows,
+			&check.verdict.Schedule, &check.hasRepairFiles, &check.rejectingSource)
 	if db.IsNoRows(err) {
 		return nil, nil
 	}
@@ -138,6 +147,11 @@ func lockEndedCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id str
 	check.verdict.Events = check.Summary.Events
 	check.modelessKinds = slices.DeleteFunc(check.suppressedKinds(),
 		func(kind string) bool { return !reader.LacksMode(kind) })
+	check.rules = reader.RulesSince(check.Rules)
+	check.day, err = sifted.Read(ctx, tx, id)
+	if err != nil {
+		return nil, err
+	}
 	check.handler, err = reader.Handlers().Get(check.Handler)
 	if err != nil {
 		return nil, err
@@ -174,19 +188,13 @@ func judgeCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string)
 			return err
 		}
 	}
-	if err := check.noteStatelessRows(ctx, tx); err != nil {
-		return err
-	}
 	if err := check.nameRepairs(ctx, tx, &now); err != nil {
-		return err
-	}
-	if err := check.addSkippedRows(ctx, tx, &now); err != nil {
 		return err
 	}
 	if err := check.addObjections(ctx, tx, reader, &now); err != nil {
 		return err
 	}
-	omitted := record.Omissions{Kinds: check.suppressedKinds(), Changed: now.changedRows}
+	omitted := record.Omissions{Kinds: check.suppressedKinds()}
 	if check.table != nil && check.table.Folds() {
 		omitted.Rejecting = check.rejectingSource
 	}
@@ -194,11 +202,15 @@ func judgeCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string)
 		// The simulation may have folded a part of each history, so it shows neither that a row is right nor wrong.
 		now = checkComparison{Findings: record.Findings{Unfinished: true}}
 	}
+	var compared *record.Compared
+	if check.isComplete() && check.isFirstJudgement() && omitted.Rejecting == "" {
+		compared = new(check.compared(now.rows))
+	}
 	verdict := nextVerdict(check.verdict, now.Findings)
 	_, err = tx.Exec(ctx, storeVerdictSQL, pgx.StrictNamedArgs{
 		"check": id, "state": verdict.State, "events": verdict.Events, "measure": db.JSON(verdict.Measure),
 		"found": db.JSON(verdict.Found), "remaining": db.JSON(verdict.Left),
-		"omitted": db.JSON(omitted), "skipped_rows": now.skippedRows,
+		"omitted": db.JSON(omitted), "skipped_rows": now.skippedRows, "ahead_rows": now.aheadRows, "compared": compared,
 		"unlisted":     now.hasUnlistedFaults,
 		"counted_rows": now.countedRows, "absent_rows": now.absentRows, "unknown": now.hasUnknownRows,
 	})

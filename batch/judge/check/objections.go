@@ -32,7 +32,7 @@ func (c *endedCheck) addObjections(ctx context.Context, tx pgx.Tx, reader *query
 	var found objection.Result
 	if c.isFirstJudgement() || !hasSameFaults || last.Objections != nil || c.hasRepairFiles {
 		found, err = objection.Search{
-			Simulation: c.Replay, Table: c.table, Rules: c.Rules, Without: doubts.HeldKeys(),
+			Simulation: c.Replay, Table: c.table, Rules: c.Rules, Without: doubts.Keys(),
 			CompareSources: reader.SourceComparer(), SourceLimit: sourceLimit,
 		}.Find(ctx, tx)
 		if err == nil && now.Missing > 0 {
@@ -42,7 +42,6 @@ func (c *endedCheck) addObjections(ctx context.Context, tx pgx.Tx, reader *query
 	if now.Missing > 0 {
 		found.Modeless = c.modelessKinds
 	}
-	found.Histories = doubts.Weak()
 	if len(found.Messages()) > 0 {
 		now.Objections = &found.Objections
 	}
@@ -72,7 +71,7 @@ func (c *endedCheck) readDoubts(ctx context.Context, tx pgx.Tx, now *checkCompar
 		now.Doubtful = c.verdict.Left.Doubtful
 		return nil, ctx.Err()
 	}
-	now.Doubtful = doubts.Held()
+	now.Doubtful = doubts.SumUp()
 	// The first events of some keys may have been imported, and only a new simulation can fold them.
 	if countWithoutBeginning(now.Doubtful) < countWithoutBeginning(c.verdict.Left.Doubtful) {
 		now.hasUnknownRows = true

@@ -33,9 +33,6 @@ func recountPutOff(ctx context.Context, tx pgx.Tx, reader *query.Reader, id stri
 		return err
 	}
 	now, err := check.compareWithRecord(ctx, tx)
-	if err == nil {
-		err = check.addSkippedRows(ctx, tx, &now)
-	}
 	if err != nil {
 		return fmt.Errorf("count what is left of %s: %w", id, err)
 	}

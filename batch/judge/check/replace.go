@@ -57,6 +57,8 @@ const replaceByLaterCheckSQL = `
 						or (version.substituida_em > older_run.planejado_em and version.duvidosa)))
 				-- A check also leaves out a key that rightly has no row, after an override or an event that deletes it.
 				and (counted.posicao = any(older.linhas_ausentes)) is not true
+				-- The newer check has found a key right that it has not simulated.
+				and (event.pedido_id = any(newer_run.pedidos_simulados)) is not false
 				and not exists (select from reprocessamento_diff
 					where execucao_id = newer.execucao_id and pedido_id = event.pedido_id offset 0))
 		-- A fold may have built on a row that lacked an event. While the code of both checks is undecided, the newer

@@ -24,6 +24,9 @@ import (
 // be absent for a day by chance.
 const minUsualEvents = 10
 
+// mostCountedTypes limits the types whose counts a verdict stores.
+const mostCountedTypes = 200
+
 const (
 	// countTypesSQL stores in a verdict how many events of each type its day had. It counts them in the archive, unless
 	// the caller passes the counts.
@@ -32,7 +35,7 @@ const (
 			select coalesce(jsonb_object_agg(tipo, events), '{}') from (
 				select tipo, count(*) as events from` + logrange.View + `
 				where ocorrido_em >= simulation.janela_de and ocorrido_em < simulation.janela_ate
-				group by tipo order by events desc limit 200) counted))
+				group by tipo order by events desc limit @most) counted))
 		from reprocessamento simulation
 		where simulation.id = @check and verdict.execucao_id = @check and verdict.removida_em is null
 			and verdict.tipos is null
@@ -72,11 +75,8 @@ type typesOfDay struct {
 func vanishedType(ctx context.Context, tx pgx.Tx, r record.Replay, types []string, all record.Handlers) (
 	*record.VanishedType, error,
 ) {
-	var counted any
-	if hasOneType := len(types) == 1 && len(r.Scope.Types) == 0 && r.Summary.Passed == 0; hasOneType {
-		counted = db.JSON(map[string]int64{types[0]: r.Summary.Events})
-	}
-	if _, err := tx.Exec(ctx, countTypesSQL, pgx.StrictNamedArgs{"check": r.ID, "known": counted}); err != nil {
+	args := pgx.StrictNamedArgs{"check": r.ID, "known": nil, "most": mostCountedTypes}
+	if _, err := tx.Exec(ctx, countTypesSQL, args); err != nil {
 		return nil, fmt.Errorf("count the types of event: %w", err)
 	}
 	days, err := db.Collect(ctx, tx, pgx.RowToStructByName[typesOfDay], typesOfDaysSQL, pgx.StrictNamedArgs{"check": r.ID})

@@ -3,7 +3,6 @@ package check_test
 import (
 	"context"
 	"errors"
-	"fmt"
 	"testing"
 	"time"
 
@@ -311,29 +310,7 @@ func TestVerdict_NewerVersionSupersedes(t *testing.T) {
 	id := s.night(14)
 	s.Exec(`insert into comissao values ('P-1', 7, 2)`)
 	s.revisit()
-	s.want(id, open, found{Missing: 1, Absent: 1})
-}
-
-// The comparison builds keys in SQL, and they have to be the ledger's.
-func TestVerdict_KeysOfParts(t *testing.T) {
-	s := newShop(t)
-	parts := []string{"", "loja São João/😀"}
-	for c := 1; c < 128; c++ {
-		parts = append(parts, fmt.Sprintf("%c", c))
-	}
-	s.sell(14, 1, 1)
-	id := s.night(14)
-	s.Exec(`update reprocessamento_efeito
-		set partes = $1, posicoes = array_fill(1, array[cardinality($1::text[])])`, parts)
-	s.revisit()
-	s.want(id, open, found{Missing: int64(len(parts)), Absent: 1})
-	for i, part := range parts {
-		parts[i] = ledger.PartKey("ev-1", batchtest.Notify, part)
-	}
-	s.Exec(`insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id)
-		select unnest($1::text[]), 'ev-1', $2, 'concluido', 'ao-vivo'`, parts, batchtest.Notify)
-	s.revisit()
-	s.want(id, open, found{Absent: 1})
+	s.want(id, open, found{Missing: 1, Absent: 1, Ahead: 1})
 }
 
 // From a few hundred nights on, an index has one more level; nothing else grows.

@@ -2,7 +2,6 @@ package objection
 
 import (
 	"context"
-	"math"
 
 	"github.com/jackc/pgx/v5"
 
@@ -47,7 +46,7 @@ func (s Search) objectToWriting(ctx context.Context, tx pgx.Tx, found *Result) e
 	for _, key := range found.SourceKeys {
 		found.Placeholders.Add(key)
 	}
-	untold, err := repaired.UntoldInSimulation(ctx, tx, s.Simulation, s.Table, s.Without, math.MaxInt32)
+	untold, err := repaired.UntoldInSimulation(ctx, tx, s.Simulation, s.Table, s.Without)
 	if err != nil {
 		return err
 	}

@@ -16,14 +16,15 @@ const eventVersionsSQL = `
 		(select max(versao) from evento_arquivado where pedido_id = "Key" and versao < "Version"), 0) as event_version
 	from jsonb_to_recordset($1::jsonb) ahead("Key" text, "Version" bigint) order by 1`
 
-// nameRowsAhead returns nil if no row is ahead of its events.
-func (v *Verifier) nameRowsAhead(ctx context.Context, found Result) (*record.RowsAhead, error) {
-	if found.AheadN == 0 {
+// NameRowsAhead gives the first of so many rows the versions at which their events end. It returns nil if there are
+// none.
+func NameRowsAhead(ctx context.Context, q db.Querier, count int64, first []record.RowAhead) (*record.RowsAhead, error) {
+	if count == 0 {
 		return nil, nil
 	}
-	rows, err := db.Collect(ctx, v.Pool, pgx.RowToStructByName[record.RowAhead], eventVersionsSQL, db.JSON(found.Ahead))
+	rows, err := db.Collect(ctx, q, pgx.RowToStructByName[record.RowAhead], eventVersionsSQL, db.JSON(first))
 	if err != nil {
 		return nil, fmt.Errorf("rows ahead of their events: %w", err)
 	}
-	return &record.RowsAhead{Count: found.AheadN, Rows: rows}, nil
+	return &record.RowsAhead{Count: count, Rows: rows}, nil
 }

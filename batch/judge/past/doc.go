@@ -1,7 +1,8 @@
-// Package past compares the expected results of a handler with what ledger and state record. It serves "reprise
-// verify", the comparison after a deploy, and overrides. It only reads.
+// Package past compares the expected results of a handler with what ledger and state record. It serves checks and
+// their rotation, "reprise verify", the comparison after a deploy, and overrides. It only reads.
 //
-// Start reading at [Comparer.Run], and then at range.go.
+// Start reading at [Comparer.Run], and then at range.go. expected.go finds the state that a row should have, and
+// outcome.go judges the row. A check begins with [Comparer.Sift], and judges its stored results in a [Session].
 //
 // # The answers for a result
 //

@@ -21,16 +21,19 @@ import (
 	"reprise.dev/reprise/ledger/canonical"
 )
 
-// compareEffects compares the wanted effects of a chunk with the ledger. It also finds orphans: effects in the ledger
-// that the handler no longer returns.
-func (p *rangeWork) compareEffects(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
-	if err := p.events.ExpectEffects(ctx, tx, p.Ledger, p.Rules, chunk); err != nil {
-		return err
-	}
-	var owned []string
+// ownedKinds returns all names of the kinds whose effects are unwanted unless the handler returns them.
+func (p *rangeWork) ownedKinds() (owned []string) {
 	for _, kind := range kinds.Owned(p.Handler, p.Handlers, p.Rules) {
-		owned = append(owned, record.KindNames(p.Rules, kind)...)
+		if !p.OnlySentKinds || p.Rules[kind].Mode == record.ModeApply {
+			owned = append(owned, record.KindNames(p.Rules, kind)...)
+		}
 	}
+	return owned
+}
+
+// compareEffects compares the wanted effects of a chunk with the ledger. It also finds orphans: effects of the owned
+// kinds that are in the ledger, and that the handler no longer returns.
+func (p *rangeWork) compareEffects(ctx context.Context, tx pgx.Tx, chunk []projection.Event, owned []string) error {
 	recorded, err := p.readLedger(ctx, tx, chunk, owned)
 	if err != nil {
 		return err
@@ -62,12 +65,19 @@ func (p *rangeWork) compareEffects(ctx context.Context, tx pgx.Tx, chunk []proje
 				count.Done++
 				continue
 			}
+			if !p.compares(effect.Kind) {
+				continue
+			}
 			key := ledger.PartKey(event.ID, effect.Kind, effect.Part)
 			entry, found := recorded.entries[key]
 			delete(recorded.entries, key)
 			if right {
 				entry = ledger.Entry{State: ledger.Done, Result: ledger.Applied, Content: effect.Content}
 				found = true
+			}
+			stored := ledger.PartKey(event.ID, record.StoredKind(p.Rules, effect.Kind), effect.Part)
+			if !entry.WasSent() || len(recorded.corrections[stored]) > 0 {
+				p.noteKey(event.Order)
 			}
 			if found && entry.State != ledger.Reserved {
 				p.judgeFinished(wantedEffect{event, effect, found}, entry, recorded)
@@ -84,6 +94,7 @@ func (p *rangeWork) compareEffects(ctx context.Context, tx pgx.Tx, chunk []proje
 	var unwanted []string
 	for key, entry := range recorded.entries {
 		if at[entry.EventID] != nil && slices.Contains(owned, entry.Kind) && kinds.WasWanted(entry) {
+			p.noteKey(at[entry.EventID].Order)
 			unwanted = append(unwanted, key)
 		}
 	}
@@ -97,6 +108,21 @@ func (p *rangeWork) compareEffects(ctx context.Context, tx pgx.Tx, chunk []proje
 		}
 	}
 	return p.judgeUnsent(ctx, tx, unsent)
+}
+
+// compares reports whether the comparison looks at a kind of effect.
+func (p *rangeWork) compares(kind string) bool {
+	rule, _ := record.RuleOf(p.Rules, kind)
+	return !p.OnlySentKinds || rule.Mode == record.ModeApply || rule.LacksMode
+}
+
+// handOver gives a fault to a [Session], and reports whether there is one. Otherwise the caller describes the fault.
+func (p *rangeWork) handOver(fault EffectFault) bool {
+	p.noteKey(fault.Event.Order)
+	if p.effectFaults != nil {
+		*p.effectFaults = append(*p.effectFaults, fault)
+	}
+	return p.effectFaults != nil
 }
 
 // followsAny reports whether an effect has a direct or indirect prerequisite whose effect key is in keys.
@@ -174,6 +200,9 @@ func (p *rangeWork) judgeFinished(effect wantedEffect, entry ledger.Entry, recor
 		return slices.Contains(expectation.Reworded, d.Member)
 	})
 	key := ledger.PartKey(effect.event.ID, effect.Kind, effect.Part)
+	if p.handOver(EffectFault{Fault: record.FaultOtherValue, Event: effect.event, Key: key}) {
+		return
+	}
 	found := p.describeDifference(record.FaultOtherValue, effect.event, key, kind, differences, nil)
 	noteCurrencies(found.members, told, truth)
 	p.addDifference(found)
@@ -250,6 +279,9 @@ func (p *rangeWork) judgeUnwanted(event *projection.Event, entry ledger.Entry, r
 	if differences == nil || last == correctionDiscarded || event.Expectation(kind, entry.Part).Stays {
 		return
 	}
+	if p.handOver(EffectFault{Fault: record.FaultUnwanted, Event: event, Key: entry.Key}) {
+		return
+	}
 	if last == correctionUnsettled {
 		p.countsOf(event).Unsettled++
 	}
@@ -294,20 +326,19 @@ func (p *rangeWork) judgeMissing(effect wantedEffect, overtaken bool) {
 		p.found.effectCounts(effect.Kind).Missing++
 	}
 	counts := p.countsOf(effect.event)
+	key := ledger.PartKey(effect.event.ID, effect.Kind, effect.Part)
 	switch rule, _ := record.RuleOf(p.Rules, effect.Kind); {
 	case rule.Mode != record.ModeApply && !rule.LacksMode:
 		counts.Omitted.Suppressed++
 	case rule.When == record.WhenWritten && overtaken && !effect.reserved:
 		// The effect is superseded, so it was right to leave it unsent.
 		p.found.effectCounts(effect.Kind).Superseded++
+	case p.handOver(EffectFault{record.FaultMissing, effect.event, key, p.isLag(effect.event)}):
 	case p.isLag(effect.event):
 		counts.Omitted.Lag++
 	default:
 		kind := record.StoredKind(p.Rules, effect.Kind)
-		example := change.Example{
-			At: effect.event.At, Key: ledger.PartKey(effect.event.ID, effect.Kind, effect.Part),
-			Computed: excerpt(string(effect.Content)),
-		}
+		example := change.Example{At: effect.event.At, Key: key, Computed: excerpt(string(effect.Content))}
 		// The effect may be missing because this deploy has added its kind. That question is decided only after all
 		// days have been compared. For now the difference is counted under change.New, a placeholder for a member's
 		// name.
@@ -320,7 +351,7 @@ func (p *rangeWork) judgeMissing(effect wantedEffect, overtaken bool) {
 
 // countReserved counts each reserved effect as in flight, or as missing if its reservation was given back.
 func (p *rangeWork) countReserved(ctx context.Context, reserved []ledger.Effect) error {
-	if len(reserved) == 0 {
+	if len(reserved) == 0 || p.effectFaults != nil {
 		return nil
 	}
 	statuses, err := p.Ledger.Look(ctx, reserved)

@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"runtime"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -19,7 +21,6 @@ import (
 	"reprise.dev/reprise/batch/record/lag"
 	"reprise.dev/reprise/batch/record/scopesql"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/rows/teamrows"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -59,11 +60,12 @@ type Query struct {
 	// ListsKeys makes the result list every key that differs. These lists have no size limit, so the scope must be
 	// small.
 	ListsKeys bool
-	// FindsSkipped asks for [Result.Skipped]. No replay can repair those rows, so they are no [record.Fault].
-	FindsSkipped bool
-
 	// LostTypes are types of event that the handler no longer takes. Their events count as having no results.
 	LostTypes []string
+	// OnlySentKinds leaves out the kinds of effect that are suppressed on purpose, as a check does.
+	OnlySentKinds bool
+	// mostKeys, unless it is 0, asks for [Result.keys]. The comparison fails if there are more.
+	mostKeys int
 	// Lag is how long an event may wait for the live consumer before its results count as missing. Zero selects the
 	// default.
 	Lag time.Duration
@@ -104,8 +106,11 @@ func (c *Comparer) compareScope(ctx context.Context, tx pgx.Tx, q Query) (r Resu
 	if err != nil {
 		return r, err
 	}
-	common := rangeWork{Comparer: c, Query: q, within: *cmp.Or(q.Within, &q.Scope), eventsRead: new(atomic.Int64)}
-	if err := cmp.Or(common.scanRecord(ctx, tx, all.Events), db.DisableSeqScan(ctx, tx)); err != nil {
+	common := rangeWork{
+		Comparer: c, Query: q, within: *cmp.Or(q.Within, &q.Scope), eventsRead: new(atomic.Int64),
+		ends: &keyEnds{byKey: map[string]keyEnd{}},
+	}
+	if err := cmp.Or(common.scanLedger(ctx, tx, all.Events), db.DisableSeqScan(ctx, tx)); err != nil {
 		return r, err
 	}
 	common.excuse, err = lag.Read(ctx, tx, c.Handler.Name(), q.Lag, "")
@@ -115,17 +120,21 @@ func (c *Comparer) compareScope(ctx context.Context, tx pgx.Tx, q Query) (r Resu
 	if err := tx.QueryRow(ctx, hasPartsSQL).Scan(&common.ledgerHasParts); err != nil {
 		return r, err
 	}
-	if c.Table != nil && !c.Table.Folds() && !q.DigestsOnly {
-		common.unrepaired, err = teamrows.ReadUnrepaired(ctx, tx, c.Handler.Name(), common.within, all.First, all.Last)
-		if err != nil {
-			return r, err
-		}
+	workers := 1
+	if all.Events > readAtOnce {
+		workers = c.mostWorkers()
 	}
-	ranges := common.splitInto(all, c.chooseWorkers(all))
-	if err := c.compareInParallel(ctx, tx, ranges); err != nil {
+	ranges := common.splitInto(all, workers)
+	if err := c.inParallel(ctx, tx, len(ranges), func(ctx context.Context, tx pgx.Tx, at int) error {
+		return ranges[at].compareRange(ctx, tx)
+	}); err != nil {
 		return r, err
 	}
-	if err := ranges[0].judgeSpared(ctx, tx); err != nil {
+	keys := slices.Sorted(maps.Keys(common.ends.byKey))
+	err = c.inParallel(ctx, tx, len(ranges), func(ctx context.Context, tx pgx.Tx, at int) error {
+		return ranges[at].compareEnds(ctx, tx, common.ends.byKey, shareOf(keys, at, len(ranges)), common.ends.wasSplit)
+	})
+	if err != nil {
 		return r, err
 	}
 	r = c.newResult(q)
@@ -138,14 +147,16 @@ func (c *Comparer) compareScope(ctx context.Context, tx pgx.Tx, q Query) (r Resu
 	return r, nil
 }
 
-// chooseWorkers returns how many workers compare in parallel, at most four. It aims at one worker more than there are
+// mostWorkers returns how many workers compare in parallel, at most four. It aims at one worker more than there are
 // CPU cores, so that the cores stay busy while a worker waits for the database. The pool's size also limits the number,
 // because each worker may need two connections.
-func (c *Comparer) chooseWorkers(all scopeExtent) int {
-	if all.Events <= readAtOnce {
-		return 1
-	}
+func (c *Comparer) mostWorkers() int {
 	return max(1, min(runtime.GOMAXPROCS(0)+1, 4, int(c.Pool.Config().MaxConns)/3))
+}
+
+// shareOf returns one of so many equal parts of some keys.
+func shareOf(keys []string, part, parts int) []string {
+	return keys[part*len(keys)/parts : (part+1)*len(keys)/parts]
 }
 
 // splitInto divides the scope's positions into n ranges of equal length.
@@ -156,27 +167,30 @@ func (p rangeWork) splitInto(all scopeExtent, n int) []*rangeWork {
 		one := p
 		one.after = all.First - 1 + int64(i)*step
 		one.last = all.First - 1 + int64(i+1)*step
-		one.found = p.newResult(p.Query)
+		one.begin()
+		if i > 0 { // Only the first range reports progress, so that Watch is never called concurrently.
+			one.Watch = nil
+		}
 		ranges[i] = &one
 	}
 	ranges[n-1].last = all.Last
 	return ranges
 }
 
-// compareInParallel compares the first range in tx, and each other one in a transaction that shares its snapshot.
-func (c *Comparer) compareInParallel(ctx context.Context, tx pgx.Tx, ranges []*rangeWork) error {
-	if len(ranges) == 1 {
-		return ranges[0].compareRange(ctx, tx)
+// inParallel does the first piece of some work in tx, and each other one in a transaction that shares its snapshot.
+func (c *Comparer) inParallel(ctx context.Context, tx pgx.Tx, pieces int,
+	work func(ctx context.Context, tx pgx.Tx, piece int) error,
+) error {
+	if pieces == 1 {
+		return work(ctx, tx, 0)
 	}
 	var snapshot string
 	if err := tx.QueryRow(ctx, `select pg_export_snapshot()`).Scan(&snapshot); err != nil {
 		return err
 	}
 	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return ranges[0].compareRange(ctx, tx) })
-	for _, p := range ranges[1:] {
-		// Only the first range reports progress, so that Watch is never called concurrently.
-		p.Watch = nil
+	group.Go(func() error { return work(ctx, tx, 0) })
+	for piece := 1; piece < pieces; piece++ {
 		group.Go(func() error {
 			return db.Snapshot(ctx, c.Pool, func(tx pgx.Tx) error {
 				if _, err := tx.Exec(ctx, "set transaction snapshot '"+snapshot+"'"); err != nil {
@@ -185,7 +199,7 @@ func (c *Comparer) compareInParallel(ctx context.Context, tx pgx.Tx, ranges []*r
 				if err := errors.Join(db.RaiseLimits(ctx, tx), db.DisableSeqScan(ctx, tx)); err != nil {
 					return err
 				}
-				return p.compareRange(ctx, tx)
+				return work(ctx, tx, piece)
 			})
 		})
 	}

@@ -1,6 +1,7 @@
 package past
 
 import (
+	"maps"
 	"time"
 
 	"reprise.dev/reprise/batch/message"
@@ -17,11 +18,12 @@ type Result struct {
 	// FirstPosition and LastPosition are the lowest and highest positions of the events in the scope.
 	FirstPosition, LastPosition int64
 	Poison                      int64
-	// States counts the keys whose rows were looked up.
-	States int64
-	// HasMetAllRows says that each row of the table is known to have an archived event.
-	HasMetAllRows bool
-
+	// Counters has the events as a simulation counts them, without their effects. Types has them by type.
+	Counters record.Counters
+	Types    map[string]int64
+	// RowCounts has each row in scope once, and RowsMet counts those that the table is known to have.
+	RowCounts record.RowCounts
+	RowsMet   int64
 	// Days has the counts of each of the query's days. A query without days has one entry, for all of its scope.
 	Days []Counts
 
@@ -33,20 +35,21 @@ type Result struct {
 	WrongN      int64
 	Incomplete  []Incomplete
 	IncompleteN int64
-	// Skipped lists rows that keep the values of an event that the handler skips, if [Query.FindsSkipped] is set.
+	// Skipped lists rows that keep the values of an event that the handler skips. No replay can repair them, so they
+	// are no [record.Fault].
 	Skipped  []record.DiffRow
 	SkippedN int64
-	// Ahead lists the rows whose version no archived event has, and AheadN counts them.
-	Ahead  []record.RowAhead
-	AheadN int64
+	// Ahead lists the rows whose version no archived event has.
+	Ahead []record.RowAhead
 
 	// These lists are filled only if [Query.ListsKeys] is set. Rows has every row that differs. Lagging has every key
 	// for which the live consumer is behind. Told has every effect that was sent with another value.
 	Rows    []record.DiffRow
-	ahead   []record.DiffRow
 	Lagging []string
 	Told    []ToldOtherwise
 
+	// keys has each key for which a simulation would show more than that all is done.
+	keys    map[string]bool
 	digests digestBuilder
 	// lacksTypes says that the compared code no longer takes a type of event that earlier code took.
 	lacksTypes bool
@@ -64,6 +67,7 @@ type ToldOtherwise struct {
 func (c *Comparer) newResult(q Query) Result {
 	r := Result{
 		Days: make([]Counts, max(len(q.Days), 1)), digests: c.newDigestBuilder(q), lacksTypes: len(q.LostTypes) > 0,
+		Types: map[string]int64{}, keys: map[string]bool{},
 	}
 	for i, day := range q.Days {
 		r.Days[i].digestedUpTo = day.DigestedUpTo
@@ -97,8 +101,13 @@ func (r *Result) effectCounts(kind string) *Effects {
 
 func (r *Result) add(more *Result) {
 	r.Poison += more.Poison
-	r.States += more.States
-	r.HasMetAllRows = r.HasMetAllRows || more.HasMetAllRows
+	r.Counters.Add(more.Counters)
+	r.RowCounts.Add(more.RowCounts)
+	r.RowsMet += more.RowsMet
+	maps.Copy(r.keys, more.keys)
+	for name, events := range more.Types {
+		r.Types[name] += events
+	}
 	for i := range more.Days {
 		r.Days[i].add(&more.Days[i])
 	}
@@ -117,7 +126,6 @@ func (r *Result) add(more *Result) {
 	r.Skipped = appendLimited(r.Skipped, more.Skipped...)
 	r.SkippedN += more.SkippedN
 	r.Ahead = appendLimited(r.Ahead, more.Ahead...)
-	r.AheadN += more.AheadN
 	r.Rows = append(r.Rows, more.Rows...)
 	r.Lagging = append(r.Lagging, more.Lagging...)
 	r.Told = append(r.Told, more.Told...)

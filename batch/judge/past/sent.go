@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"reprise.dev/reprise/batch/handler/projection"
+	"reprise.dev/reprise/batch/record/logrange"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger/canonical"
 )
@@ -65,4 +66,26 @@ func (s sentEffects) find(event *projection.Event, kind string) (sent sentEffect
 	}
 	wanted := sha256.Sum256(event.Effects[at].Content)
 	return sent, true, hashOfSent(key, wanted[:]) == sent.hash
+}
+
+// isMostOfArchiveSQL goes by positions, which needs no count.
+const isMostOfArchiveSQL = `
+	select 2 * $1::numeric > max(posicao)::numeric - min(posicao) from` + logrange.View
+
+// scanLedger reads the ledger in one pass if the scope is most of the archive, because a look-up in an index costs
+// several times as much for each effect.
+func (p *rangeWork) scanLedger(ctx context.Context, tx pgx.Tx, events int64) error {
+	const mostEffects = 2_500_000 // These take about 100 MB. A larger ledger is asked by its index.
+	if p.DigestsOnly || len(p.Scope.Orders) > 0 || events <= readAtOnce || events > mostEffects {
+		return nil
+	}
+	var isMostOfArchive bool
+	if err := tx.QueryRow(ctx, isMostOfArchiveSQL, events).Scan(&isMostOfArchive); err != nil || !isMostOfArchive {
+		return err
+	}
+	sent, read, err := readSent(ctx, tx, int(events), ` from efeito_aplicado limit $1`, mostEffects+1)
+	if read <= mostEffects {
+		p.scannedLedger = sent
+	}
+	return err
 }

@@ -61,8 +61,10 @@ type Report struct {
 	SkippedN int64            `json:",omitempty"`
 	// Restated lists the effects that ran under another statement than their kind has now.
 	Restated []record.Restated `json:",omitempty"`
-	// Eventless has the keys of rows for which no event is archived; the first hundred. Nothing can say whether they
-	// are right, so they count as no difference. Only a comparison of the whole archive looks for them.
+	// Rows has each row in scope in one count, apart from those of Eventless.
+	Rows record.RowCounts
+	// Eventless has the keys of rows without a handled event in the archive; the first hundred. Nothing can say whether
+	// they are right, so they count as no difference. Only a comparison of the whole archive looks for them.
 	Eventless  []string `json:",omitempty"`
 	EventlessN int64    `json:",omitempty"`
 	// Rejecting names a source with rejected messages of unknown key, if the state is a fold. No row is proven then.
@@ -70,9 +72,8 @@ type Report struct {
 	// Ahead has the rows whose version no archived event has; the first hundred. Their values are not compared.
 	Ahead *record.RowsAhead `json:",omitempty"`
 
-	blind bool
-	// awaitsEventless says that the search for such rows is put off, and hasMetAllRows that it is needless.
-	awaitsEventless, hasMetAllRows bool
+	// rowsMet counts the rows of the table that the comparison is known to have met.
+	rowsMet int64
 }
 
 // IncompleteReplay is a key with missing history.
@@ -103,10 +104,10 @@ func (r Report) OK() bool {
 		!r.Deletion.hasRestartedKey()
 }
 
-// Differs reports whether the handler would give any result otherwise than it is recorded. It also does if rows have
-// versions that the archive does not know, and no other row could be compared.
+// Differs reports whether the handler would give any result otherwise than it is recorded. It also does if a row that
+// should have been compared could not be.
 func (r Report) Differs() bool {
-	return r.Comparison.Differences.Count() > 0 || r.SkippedN > 0 || r.blind || r.Rejecting != ""
+	return r.Comparison.Differences.Count() > 0 || r.SkippedN > 0 || r.Rows.Unproven() > 0 || r.Rejecting != ""
 }
 
 // Run passes the whole archive, or a part of it, through a handler and compares everything in one snapshot. It only
@@ -119,7 +120,7 @@ func (v *Verifier) Run(ctx context.Context, h replay.Handler, s record.Scope, he
 	const roomyPool = 8
 	var ofLedger Report
 	checkLedger := sync.OnceValue(func() error {
-		return cmp.Or(v.checkLedger(ctx, s, head, &ofLedger), v.checkTable(ctx, h, s, &ofLedger))
+		return cmp.Or(v.checkLedger(ctx, s, head, &ofLedger), v.findRejecting(ctx, h, &ofLedger))
 	})
 	var beside sync.WaitGroup
 	defer beside.Wait()
@@ -140,12 +141,12 @@ func (v *Verifier) Run(ctx context.Context, h replay.Handler, s record.Scope, he
 		return report, fmt.Errorf("verify: %w", err)
 	}
 	err = checkLedger()
-	if err == nil && ofLedger.awaitsEventless && !report.hasMetAllRows {
-		err = v.findEventless(ctx, h, &ofLedger)
+	if err == nil {
+		err = v.findEventless(ctx, h, s, &report)
 	}
 	report.Runs, report.Chain = ofLedger.Runs, ofLedger.Chain
 	report.Settled, report.SettledN = ofLedger.Settled, ofLedger.SettledN
-	report.Eventless, report.EventlessN, report.Rejecting = ofLedger.Eventless, ofLedger.EventlessN, ofLedger.Rejecting
+	report.Rejecting = ofLedger.Rejecting
 	return report, err
 }
 
@@ -189,7 +190,7 @@ func (v *Verifier) compare(ctx context.Context, h replay.Handler, s record.Scope
 	}
 	found, err := c.Run(ctx, Query{
 		Scope: s, Probes: ProbesOf(known), ByMember: versions.NeedsMembers(),
-		LostTypes: versions.LostTypes(c.Handlers), Lag: v.Lag, Watch: watch, FindsSkipped: true,
+		LostTypes: versions.LostTypes(c.Handlers), Lag: v.Lag, Watch: watch,
 	})
 	if err != nil {
 		return Report{}, err
@@ -199,7 +200,7 @@ func (v *Verifier) compare(ctx context.Context, h replay.Handler, s record.Scope
 		against[i] = map[int64]Likeness{k.Version: found.Towards(k, versions, known)}
 	}
 	report := reportOf(found)
-	if report.Ahead, err = v.nameRowsAhead(ctx, found); err != nil {
+	if report.Ahead, err = NameRowsAhead(ctx, v.Pool, found.RowCounts.Ahead, found.Ahead); err != nil {
 		return Report{}, err
 	}
 	report.Comparison.Versions = versions.Stances(against)
@@ -236,7 +237,7 @@ func reportOf(found Result) Report {
 		Wrong: append([]record.DiffRow{}, found.Wrong...), WrongN: found.WrongN, IncompleteN: found.IncompleteN,
 		Comparison: change.Comparison{Events: all.Compared, Differences: all.Differences(), Omitted: all.Omitted},
 		Skipped:    found.Skipped, SkippedN: found.SkippedN,
-		blind: found.States > 0 && all.Omitted.Unexplained == found.States, hasMetAllRows: found.HasMetAllRows,
+		Rows: found.RowCounts, rowsMet: found.RowsMet,
 	}
 	for kind, e := range found.Effects {
 		r.Effects[kind] = EffectCheck(*e)

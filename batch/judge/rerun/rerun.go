@@ -16,7 +16,9 @@ import (
 	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/scopesql"
+	"reprise.dev/reprise/batch/record/sifted"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/rows/teamrows"
 	"reprise.dev/reprise/ledger/canonical"
 )
 
@@ -42,8 +44,9 @@ const (
 			and effect.posicao in (select unnest(@positions::bigint[]))`
 	failedEventsSQL = `select posicao, true from reprocessamento_falha where execucao_id = $1 and posicao = any($2::bigint[])`
 	diffRowsSQL     = `
-		select pedido_id as order_id, depois as after, depois_versao as after_version, depois_estado as after_state
-		from reprocessamento_diff where execucao_id = $1 and pedido_id = any($2::text[])`
+		select pedido_id as order_id, depois as after, ` + teamrows.ComparedVersionSQL + ` as after_version,
+			depois_estado as after_state
+		from reprocessamento_diff diff where execucao_id = $1 and pedido_id = any($2::text[])`
 )
 
 // mismatchError stops a [simulationRerun] at the first result that differs from the simulation. It names the event or
@@ -57,6 +60,7 @@ type simulationRerun struct {
 	*past.Comparer
 	scope      record.Scope
 	events     *projection.Reader
+	rows       teamrows.Rows
 	watch      func(events int64)
 	simulation record.Replay
 	// matchedRows counts the rows of the simulation's diff for which the rerun has produced a state with the same key
@@ -76,6 +80,7 @@ func Unlike(ctx context.Context, c *past.Comparer, simulation record.Replay, wat
 			Comparer: c, simulation: simulation, scope: simulation.Scope, watch: watch,
 			events: projection.NewReader(c.Handler, c.Table),
 		}
+		a.rows.Events = a.events
 		a.events.Accepted, err = accepted.OfReplay(ctx, tx, simulation.ID)
 		if err != nil {
 			return err
@@ -94,10 +99,21 @@ func (a *simulationRerun) compareAll(ctx context.Context, tx pgx.Tx) error {
 	if err := tx.QueryRow(ctx, lastSimulatedSQL, a.simulation.ID).Scan(&last); err != nil || last == nil {
 		return err
 	}
+	// An apply neither writes nor sends for the keys that a check has left out, whatever the code gives for them.
+	day, err := sifted.Read(ctx, tx, a.simulation.ID)
+	var hasKeys bool
+	a.scope, hasKeys = day.Narrow(a.scope)
+	if err != nil || !hasKeys {
+		return err
+	}
+	var read int64
+	if day != nil {
+		read = day.Agreed.Counters.Read
+		a.matchedRows = day.Agreed.Orders
+	}
 	first, _ := scopesql.Bounds(a.scope)
 	a.scope.FirstPos = &first
 	a.scope.LastPos = last
-	var read int64
 	for after := first - 1; after < *last; {
 		chunk, _, _, err := a.events.Read(ctx, tx, a.scope, after, *last, readAtOnce, func(int) bool { return false })
 		if err != nil {
@@ -126,9 +142,15 @@ func (a *simulationRerun) compareChunk(ctx context.Context, tx pgx.Tx, chunk []p
 		if err := a.requireSameEffects(ctx, tx, chunk); err != nil || a.Table == nil {
 			return err
 		}
+		if err := a.rows.CarryStates(ctx, tx, a.scope, chunk); err != nil {
+			return err
+		}
+		for i := range chunk {
+			chunk[i].Version = chunk[i].StateVersion()
+		}
 		return a.requireSameStates(ctx, tx, chunk)
 	}
-	threads, err := past.KeysToFold(ctx, tx, a.events, a.scope, chunk)
+	threads, err := a.keysToFold(ctx, tx, chunk)
 	if err != nil {
 		return err
 	}
@@ -269,4 +291,20 @@ func (a *simulationRerun) requireSameStates(ctx context.Context, tx pgx.Tx, chun
 		return mismatchError(wrong[0].OrderID)
 	}
 	return err
+}
+
+// keysToFold returns a thread for each key whose newest event in scope is in the chunk, so that it is folded once.
+func (a *simulationRerun) keysToFold(ctx context.Context, tx pgx.Tx, chunk []projection.Event) (
+	[]*projection.Thread, error,
+) {
+	here := map[string]int64{}
+	for i := range chunk {
+		if event := &chunk[i]; event.Fate != projection.Passed {
+			here[event.Order] = max(here[event.Order], event.Version)
+		}
+	}
+	newest, err := db.Pairs[string, int64](ctx, tx, projection.NewestSQL,
+		scopesql.Args(a.scope, pgx.StrictNamedArgs{"keys": slices.Collect(maps.Keys(here)), "types": a.events.Types}))
+	maps.DeleteFunc(newest, func(key string, version int64) bool { return version != here[key] })
+	return projection.NewThreads(slices.Sorted(maps.Keys(newest))), err
 }

@@ -3,6 +3,8 @@ package scopesql
 
 import (
 	"maps"
+	"slices"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -18,6 +20,18 @@ const HasEvent = `
 	and event.posicao between @scope_first and @scope_last
 	and (cardinality(@scope_types::text[]) = 0 or event.tipo = any(@scope_types))
 	and (cardinality(@scope_orders::text[]) = 0 or event.pedido_id = any(@scope_orders))`
+
+// HasEventOfKey is [HasEvent] for a statement that looks up the events of one key after another. No index can serve it.
+// While the archive has no statistics, the planner would otherwise read the whole scope again for each key.
+const HasEventOfKey = ` (` + HasEvent + `) is true`
+
+// Has is [HasEvent] for an event of one of the scope's keys.
+func Has(scope record.Scope, position int64, at time.Time, eventType string) bool {
+	first, last := Bounds(scope)
+	isInWindow := (scope.From == nil || !at.Before(*scope.From)) && (scope.To == nil || at.Before(*scope.To))
+	return isInWindow && first <= position && position <= last &&
+		(len(scope.Types) == 0 || slices.Contains(scope.Types, eventType))
+}
 
 // FromScope is the "from" of a statement that asks for the first or last event of a scope. Without the offset, the
 // planner answers min and max by walking an index from the archive's end until it meets the scope.

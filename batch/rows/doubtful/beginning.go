@@ -84,12 +84,12 @@ func (e *Examiner) lackedVersion(ctx context.Context, q db.Querier, history *key
 // would otherwise hide itself.
 func (e *Examiner) compareBeginnings(ctx context.Context, q db.Querier) error {
 	sampled := e.beginnings
-	var later, others []neighbour
+	var later, others []string
 	for _, key := range slices.Sorted(maps.Keys(sampled.firstVersions)) {
 		if sampled.firstVersions[key] > *sampled.common {
-			later = append(later, neighbour{Key: key})
+			later = append(later, key)
 		} else {
-			others = append(others, neighbour{Key: key})
+			others = append(others, key)
 		}
 	}
 	ofLater, err := e.compareSample(ctx, q, later[:min(len(later), keysOfEachSide)])

@@ -1,21 +1,25 @@
-// Package doubtful finds the keys of a fold whose rows must not be rebuilt from the archive, because the handler sees
-// only a part of their history. A difference is then no proof that the row is wrong. The package stores nothing.
+// Package doubtful finds the keys whose rows must not be overwritten from the archive, because the handler sees or
+// understands only a part of their history. A difference is then no proof that the row is wrong. The package stores
+// nothing. Findings, approvals and writers all ask it.
 //
 // Start reading at examiner.go.
 //
-// # The two doubts
+// # The doubts
 //
-//   - The key has an event of a type that the handler does not list, and a sample shows that this type matters: most
-//     rows with it differ, and most rows without it agree (types.go).
-//   - The archive lacks the beginning of the key's history: nine in ten other keys begin at one lower version. If
-//     fewer do, the rows decide, as they do about a type (beginning.go).
+//   - A source has rejected a message of the key.
+//   - The row is no fold, and holds an event after its last state whose type the handler neither lists nor ignores.
+//   - The row is a fold, and its key has events of a group that is not shown to be harmless (groups.go). A group is a
+//     type that the handler does not list, or the events of a type that lack a usual member (members.go).
+//   - The row is missing, as are most whose keys have one of its unlisted types (deletions.go).
+//   - The archive lacks the beginning of a fold's history: nine in ten other keys begin at one lower version. If fewer
+//     do, the rows decide (beginning.go).
 //
-// Weaker evidence against a type is a question. A key with a snapshot is never in doubt. Neither is the part of a
-// history that lies before an override, because the fold goes on from the values that a person has decided.
+// An approver may overrule the last three. The doubts about a fold's values never concern a key with a snapshot, or the part of a history that lies
+// before an override, because the fold goes on from the values that a person has decided.
 //
 // # An example
 //
 // A release adds the event BonusGranted, which the consumer books and the handler does not list. Three of eight
-// accounts have one. All three differ from their events, and the other five agree. So no apply writes the three, until
-// the handler takes that type or ignores it, or until an approver accepts "history".
+// accounts have one, and all three differ from their events. So no apply writes the three, until the handler takes that
+// type or ignores it, or until an approver accepts "history". The other five are repaired if they differ.
 package doubtful

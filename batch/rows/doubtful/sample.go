@@ -2,22 +2,21 @@ package doubtful
 
 import (
 	"context"
-	"maps"
 	"math"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgtype"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/record/lag"
 	"reprise.dev/reprise/batch/record/logrange"
+	"reprise.dev/reprise/batch/rows/teamrows"
 )
 
 const (
-	// A sample has at most keysOfEachSide keys with the type, and as many without it. It grows by keysAtOnce, and ends
+	// A sample has at most keysOfEachSide keys with the group, and as many without it. It grows by keysAtOnce, and ends
 	// early once its keys have mostSampledEvents.
 	keysOfEachSide    = 60
 	keysAtOnce        = 20
@@ -25,105 +24,126 @@ const (
 	foldedAtOnce      = 4096
 )
 
-// neighboursSQL draws keys from the events around a position, by turns with and without a type, and the nearest first.
-// The differing rows themselves would be no sample: they would accuse each type that they have.
+// neighboursSQL reads the events around a position, the nearest first. The differing rows themselves would be no
+// sample: they would accuse each group that they have. Earlier events of the group's type follow, in case that is rare.
 const neighboursSQL = `
 	with near as materialized (
-		(select posicao, pedido_id, tipo, ocorrido_em, historico from` + logrange.View + `
-			where posicao <= @anchor order by posicao desc limit 5000)
-		union all
-		(select posicao, pedido_id, tipo, ocorrido_em, historico from` + logrange.View + `
-			where posicao > @anchor order by posicao limit 5000)
-	), neighbour as (
-		select pedido_id as key, bool_or(tipo = @type) as has_type,
-			min(abs(posicao::numeric - @anchor::bigint)) as distance,
-			bool_or(tipo = any(@listed::text[])) as has_listed_type,
-			bool_or((ocorrido_em at time zone 'UTC')::date
-				= (select (ocorrido_em at time zone 'UTC')::date from near where posicao = @anchor)) is true as is_of_same_day,
-			bool_and(` + lag.CoversSQL + `) filter (where tipo = @type) is true as may_lag
-		from near group by pedido_id)
-	select key, is_of_same_day, may_lag, (
-		select min(ocorrido_em) filter (where tipo = @type) > min(ocorrido_em) + interval '1 day' from near) is true
-			as is_new_type
-	from (select *, row_number() over (partition by has_type order by distance) as place
-		from neighbour where has_type or has_listed_type) ranked
-	where place <= @most order by place, has_type`
+		(select posicao, pedido_id, tipo from` + logrange.View + `where posicao <= @anchor order by posicao desc limit 5000)
+		union (select posicao, pedido_id, tipo from` + logrange.View + `where posicao > @anchor order by posicao limit 5000)
+		union (select * from (
+			select posicao, pedido_id, tipo from` + logrange.View + `where posicao <= @anchor order by posicao desc limit 200000
+		) earlier where tipo = @type limit @most))
+	select pedido_id, tipo = @type, case when tipo = @type and @with_payloads and place <= 1000 then (
+		select nullif(payload, expurgo_marca())::text from evento_arquivado where posicao = ranked.posicao limit 1) end
+	from (
+		select *, abs(posicao::numeric - @anchor::bigint) as distance,
+			row_number() over (partition by tipo order by abs(posicao::numeric - @anchor::bigint), posicao) as place
+		from near where tipo = @type or tipo = any(@listed::text[])) ranked
+	order by distance, posicao`
 
-type neighbour struct {
-	Key         string
-	IsOfSameDay bool
-	// MayLag says that the consumer may not have reached the key's events of the type.
-	MayLag    bool
-	IsNewType bool
+// neighbours returns the keys that had events around one of a group, with and without it. The nearest come first.
+func (e *Examiner) neighbours(ctx context.Context, q db.Querier, group eventGroup, anchor int64,
+) (with, without []string, err error) {
+	var nearest []string
+	hasGroup := map[string]bool{}
+	var key string
+	var isOfType bool
+	var payload pgtype.DriverBytes
+	rows, _ := q.Query(ctx, neighboursSQL, pgx.StrictNamedArgs{ // The loop returns the error.
+		"anchor": anchor, "type": group.eventType, "listed": e.events.Types, "most": keysOfEachSide,
+		"with_payloads": group.lackedMember != "",
+	})
+	_, err = pgx.ForEachRow(rows, []any{&key, &isOfType, &payload}, func() error {
+		had, isKnown := hasGroup[key]
+		if !isKnown {
+			nearest = append(nearest, key)
+		}
+		lacksMember := payload != nil &&
+			slices.Contains(membersOf(payload).lacked(e.usualMembers[group.eventType]), group.lackedMember)
+		hasGroup[key] = had || (isOfType && (group.lackedMember == "" || lacksMember))
+		return nil
+	})
+	with = slices.DeleteFunc(slices.Clone(nearest), func(key string) bool { return !hasGroup[key] })
+	without = slices.DeleteFunc(nearest, func(key string) bool { return hasGroup[key] })
+	return with[:min(len(with), keysOfEachSide)], without[:min(len(without), keysOfEachSide)], err
 }
 
-// drawSample compares the rows of keys that had events around one of a type.
-func (e *Examiner) drawSample(ctx context.Context, q db.Querier, name string, anchor int64) (typeSample, error) {
-	var drawn typeSample
-	excuse, err := lag.Read(ctx, q, e.events.Handler.Name(), 0, "")
+// drawSample compares the rows of a group's neighbours, by turns with and without it.
+func (e *Examiner) drawSample(ctx context.Context, q db.Querier, group eventGroup, anchor int64) ([]sampledKey, error) {
+	with, without, err := e.neighbours(ctx, q, group, anchor)
 	if err != nil {
-		return drawn, err
+		return nil, err
 	}
-	args := excuse.Args()
-	maps.Copy(args, pgx.NamedArgs{"anchor": anchor, "type": name, "listed": e.events.Types, "most": keysOfEachSide})
-	neighbours, err := db.Collect(ctx, q, pgx.RowToStructByName[neighbour], neighboursSQL, args)
-	if err != nil || len(neighbours) == 0 {
-		return drawn, err
+	var keys []string
+	for i := range keysOfEachSide {
+		for _, side := range [][]string{without, with} {
+			if i < len(side) {
+				keys = append(keys, side[i])
+			}
+		}
 	}
-	drawn.isNewType = neighbours[0].IsNewType
-	drawn.keys, err = e.compareSample(ctx, q, neighbours)
-	return drawn, err
+	return e.compareSample(ctx, q, keys)
+}
+
+// sampledRow is a row that was compared at its own version.
+type sampledRow struct {
+	version int64
+	agrees  bool
 }
 
 // compareSample returns those of some keys whose rows can be compared.
-func (e *Examiner) compareSample(ctx context.Context, q db.Querier, neighbours []neighbour) ([]sampledKey, error) {
-	var sampled []sampledKey
+func (e *Examiner) compareSample(ctx context.Context, q db.Querier, keys []string) (sample []sampledKey, err error) {
 	var events int64
-	for some := range slices.Chunk(neighbours, keysAtOnce) {
-		histories, err := e.compareNeighbours(ctx, q, some)
+	for some := range slices.Chunk(keys, keysAtOnce) {
+		histories, err := e.readHistories(ctx, q, some)
+		if err == nil {
+			err = e.addMemberGroups(ctx, q, histories)
+		}
+		if err == nil {
+			err = e.compareRows(ctx, q, some, histories)
+		}
 		if err != nil {
 			return nil, err
 		}
-		for _, one := range some {
-			history := histories[one.Key]
-			agrees := e.agreements[one.Key]
-			// A row that agrees says nothing of an event that the consumer has yet to book.
-			if history == nil || agrees == nil || (one.MayLag && *agrees) {
-				continue
+		for _, key := range some {
+			history := histories[key]
+			if row := e.sampledRows[key]; history != nil && row != nil {
+				events += history.events
+				sample = append(sample, sampledKey{history.groupsIn(row), row.agrees, history.isDecided})
 			}
-			events += history.events
-			sampled = append(sampled, sampledKey{
-				unlistedTypes: slices.Collect(maps.Keys(history.unlisted)), agrees: *agrees,
-				isDecided: history.isDecided, isOfSameDay: one.IsOfSameDay,
-			})
 		}
 		if events >= mostSampledEvents {
 			break
 		}
 	}
-	return sampled, nil
+	return sample, nil
 }
 
-// compareNeighbours fills in the agreements of some keys, and returns their histories. Each row is compared at its own
-// version, so that a lagging consumer makes none differ.
-func (e *Examiner) compareNeighbours(ctx context.Context, q db.Querier, neighbours []neighbour) (
-	map[string]*keyHistory, error,
-) {
-	keys := make([]string, len(neighbours))
-	for i, one := range neighbours {
-		keys[i] = one.Key
+// groupsIn returns the groups of which a row says something. One that agrees says nothing of events that the consumer
+// has yet to book.
+func (h *keyHistory) groupsIn(row *sampledRow) (groups []eventGroup) {
+	for group, own := range h.groups {
+		if isWaiting := own.MayLag && row.version < own.FirstVersion; !isWaiting || !row.agrees {
+			groups = append(groups, group)
+		}
 	}
-	histories, err := e.readHistories(ctx, q, keys)
-	if err != nil {
-		return nil, err
-	}
-	keys = slices.DeleteFunc(keys, func(key string) bool {
-		_, wasCompared := e.agreements[key]
+	return groups
+}
+
+// compareRows fills in the sampled rows of some keys. Each is compared at its own version, so that a lagging consumer
+// makes none differ.
+func (e *Examiner) compareRows(ctx context.Context, q db.Querier, keys []string, histories map[string]*keyHistory,
+) error {
+	keys = slices.DeleteFunc(slices.Clone(keys), func(key string) bool {
+		_, wasCompared := e.sampledRows[key]
 		return wasCompared || histories[key] == nil
 	})
+	if len(keys) == 0 {
+		return nil
+	}
 	rows, err := db.Collect(ctx, q, pgx.RowToStructByName[state.Stored], e.events.Table.States, keys)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	versions := map[string]int64{}
 	for _, row := range rows {
@@ -135,27 +155,27 @@ func (e *Examiner) compareNeighbours(ctx context.Context, q db.Querier, neighbou
 		}
 	}
 	for _, key := range keys {
-		e.agreements[key] = nil
+		e.sampledRows[key] = nil
 	}
 	if err := e.compareAt(ctx, q, versions); err != nil {
-		return nil, err
+		return err
 	}
-	return histories, e.discountOwnWrites(ctx, q, keys)
+	return e.discountOwnWrites(ctx, q, keys)
 }
 
 func (e *Examiner) compareAt(ctx context.Context, q db.Querier, versions map[string]int64) error {
 	states, err := e.events.NewFolder(record.Scope{}, foldedAtOnce, nil).StatesAt(ctx, q, versions)
-	if err != nil || len(states) == 0 {
+	if err != nil {
 		return err
 	}
 	for key, folded := range states {
 		folded.Version = math.MaxInt64 // No stored version is newer than this one, so the values alone are compared.
-		e.agreements[key] = new(true)
+		e.sampledRows[key] = &sampledRow{version: versions[key], agrees: true}
 	}
-	_, given := projection.GivenBy(e.events.Table, states)
-	wrong, err := db.Collect(ctx, q, pgx.RowToStructByName[record.DiffRow], e.events.Table.Wrong, given...)
+	rows := teamrows.Rows{Events: e.events}
+	wrong, err := rows.Differing(ctx, q, states)
 	for _, row := range wrong {
-		e.agreements[row.OrderID] = new(false)
+		e.sampledRows[row.OrderID].agrees = false
 	}
 	return err
 }
@@ -175,9 +195,9 @@ func (e *Examiner) discountOwnWrites(ctx context.Context, q db.Querier, keys []s
 	}
 	written, err := db.Pairs[string, bool](ctx, q, ownWritesSQL, pgx.StrictNamedArgs{"apply": e.apply, "keys": keys})
 	for key, differed := range written {
-		e.agreements[key] = nil
+		e.sampledRows[key] = nil
 		if differed {
-			e.agreements[key] = new(false)
+			e.sampledRows[key] = &sampledRow{}
 		}
 	}
 	return err

@@ -11,24 +11,29 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/record"
+	"reprise.dev/reprise/batch/rows/teamrows"
 )
 
 // keysOfOneExamination bounds the memory of an examination.
 const keysOfOneExamination = 10_000
 
 // touchedKeysSQL finds the keys for which an apply of a simulation would write or send something, and first those whose
-// rows would change. The diff lacks a row that is newer than its folded events, but its key may still get messages.
+// rows would change. Only the messages of a fold depend on its history, also where the diff lacks its row.
 const touchedKeysSQL = `
-	select pedido_id from (
-		select pedido_id, true as changes from reprocessamento_diff
-		where execucao_id = @simulation and antes_versao is not null
-			and (antes, antes_estado) is distinct from (depois, depois_estado)
+	select pedido_id as key, bool_or(changes) as changes, max(state_version) as state_version,
+		bool_or(is_raised) as is_raised
+	from (
+		select pedido_id, true as changes, ` + teamrows.ComparedVersionSQL + ` as state_version,
+			` + teamrows.ComparedVersionSQL + ` < depois_versao as is_raised
+		from reprocessamento_diff diff
+		where execucao_id = @simulation and (antes, antes_estado) is distinct from (depois, depois_estado)
 		union all
-		select pedido_id, false from reprocessamento_divergencia where execucao_id = @simulation
+		select pedido_id, false, 0, false from reprocessamento_divergencia where execucao_id = @simulation and @is_fold
 		union all
-		select event.pedido_id, false from reprocessamento_efeito listed, unnest(listed.posicoes) missing(posicao),
+		select event.pedido_id, false, 0, false
+		from reprocessamento_efeito listed, unnest(listed.posicoes) missing(posicao),
 			lateral (select pedido_id from evento_arquivado where posicao = missing.posicao offset 0) event
-		where listed.execucao_id = @simulation and listed.destino = 'applied') touched
+		where listed.execucao_id = @simulation and listed.destino = 'applied' and @is_fold) touched
 	where (pedido_id = any(@without::text[])) is not true
 	group by pedido_id order by bool_or(changes) desc, pedido_id limit @most`
 
@@ -52,16 +57,17 @@ func AtFirstSight(ctx context.Context, q db.Querier, events *projection.Reader, 
 func examineTouched(ctx context.Context, q db.Querier, events *projection.Reader, which pgx.StrictNamedArgs) (
 	Doubts, error,
 ) {
-	if events.Table == nil || !events.Table.Folds() {
+	if events.Table == nil {
 		return nil, nil
 	}
-	keys, err := db.Collect(ctx, q, pgx.RowTo[string], touchedKeysSQL, which)
+	which["is_fold"] = events.Table.Folds()
+	subjects, err := db.Collect(ctx, q, pgx.RowToStructByName[Subject], touchedKeysSQL, which)
 	if err != nil {
 		return nil, fmt.Errorf("rows that %s would overwrite: %w", which["simulation"], err)
 	}
 	examiner := NewExaminer(events, "")
 	doubts := Doubts{}
-	for some := range slices.Chunk(keys, keysOfOneExamination) {
+	for some := range slices.Chunk(subjects, keysOfOneExamination) {
 		found, err := examiner.Examine(ctx, q, some)
 		if err != nil {
 			return nil, err
@@ -71,38 +77,41 @@ func examineTouched(ctx context.Context, q db.Querier, events *projection.Reader
 	return doubts, nil
 }
 
-// HeldKeys returns the keys against whose histories the evidence is strong, sorted.
-func (d Doubts) HeldKeys() []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(d)), func(key string) bool { return d[key].IsWeak })
+// Keys returns the keys in doubt, sorted.
+func (d Doubts) Keys() []string { return slices.Sorted(maps.Keys(d)) }
+
+// Split returns the doubts that an approver may overrule, and the others.
+func (d Doubts) Split() (acceptable, firm Doubts) {
+	acceptable = maps.Clone(d)
+	firm = maps.Clone(d)
+	maps.DeleteFunc(acceptable, func(_ string, doubt Doubt) bool { return !doubt.MayBeAccepted() })
+	maps.DeleteFunc(firm, func(_ string, doubt Doubt) bool { return doubt.MayBeAccepted() })
+	return acceptable, firm
 }
 
-// WeakKeys returns the other keys, sorted.
-func (d Doubts) WeakKeys() []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(d)), func(key string) bool { return !d[key].IsWeak })
-}
-
-// Held sums up the rows of [Doubts.HeldKeys]. It returns nil if there are none.
-func (d Doubts) Held() *record.DoubtfulRows { return d.sumUp(false) }
-
-// Weak sums up the other rows. It returns nil if there are none.
-func (d Doubts) Weak() *record.DoubtfulRows { return d.sumUp(true) }
-
-func (d Doubts) sumUp(wantsWeak bool) *record.DoubtfulRows {
+// SumUp returns nil if there are no doubts.
+func (d Doubts) SumUp() *record.DoubtfulRows {
+	if len(d) == 0 {
+		return nil
+	}
 	var rows record.DoubtfulRows
-	for _, key := range slices.Sorted(maps.Keys(d)) {
+	for _, key := range d.Keys() {
 		switch doubt := d[key]; {
-		case doubt.IsWeak != wantsWeak:
-		case len(doubt.Types) > 0:
+		case doubt.RejectedBy != "":
+			rows.WithRejects.Add(key)
+			rows.RejectedBy = doubt.RejectedBy
+		case len(doubt.LaterTypes) > 0:
+			rows.WithLaterTypes.Add(key)
+			rows.LaterTypes = append(rows.LaterTypes, doubt.LaterTypes...)
+		case len(doubt.Groups) > 0:
 			rows.WithTypes.Add(key)
-			rows.Types = append(rows.Types, doubt.Types...)
+			rows.Types = append(rows.Types, doubt.Groups...)
 		default:
 			rows.WithoutBeginning.Add(key)
 			rows.UsualVersion = doubt.UsualVersion
 		}
 	}
-	if rows.Count() == 0 {
-		return nil
-	}
 	rows.Types = slices.Compact(slices.Sorted(slices.Values(rows.Types)))
+	rows.LaterTypes = slices.Compact(slices.Sorted(slices.Values(rows.LaterTypes)))
 	return &rows
 }

@@ -4,13 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
-	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/teamrows"
@@ -89,11 +87,18 @@ func ForgetKeys(ctx context.Context, tx pgx.Tx, handler string, keys []string, s
 
 const (
 	knownKeysSQL = `select chave, true from reparo_escrita where manipulador = $1 and chave = any($2::text[])`
-	// authorsSQL is a format for [state.Table.Wrong], whose arguments come first.
-	authorsSQL = `
-		select order_id, author from (%s) diff,
-			reparo_autor($4, order_id, $5, before, before_state, before_version, after_state, after_version) author
+	authorsSQL   = `
+		select pedido_id, author from ` + givenRowsSQL + `,
+			reparo_autor(@handler, pedido_id, @is_fold, antes, antes_estado, antes_versao,
+				depois_estado, depois_versao) author
 		where author is not null`
+	// givenRowsSQL is the relation "diff" for some rows that are passed with [givenRows].
+	givenRowsSQL = `(
+		select pedido_id, antes, antes_versao, depois_versao, nullif(antes_estado, '')::jsonb as antes_estado,
+			nullif(depois_estado, '')::jsonb as depois_estado, null::jsonb as antes_esperado
+		from jsonb_to_recordset(@rows::jsonb) given(
+			pedido_id text, antes bigint, antes_versao bigint, depois_versao bigint,
+			antes_estado text, depois_estado text)) diff`
 )
 
 // Among returns those of some keys whose rows a repair has written.
@@ -101,27 +106,37 @@ func Among(ctx context.Context, q db.Querier, handler string, keys []string) (ma
 	return db.Pairs[string, bool](ctx, q, knownKeysSQL, handler, keys)
 }
 
-// Authors returns, by key, the repairs whose rows some states would rewrite.
-func Authors(ctx context.Context, tx pgx.Tx, handler string, table *state.Table, states []*projection.Event) (
-	map[string]string, error,
+func givenRows(rows []record.DiffRow) any {
+	given := make([]map[string]any, len(rows))
+	for i, row := range rows {
+		given[i] = map[string]any{
+			"pedido_id": row.OrderID, "antes": row.Before, "antes_versao": row.BeforeVersion, "depois_versao": row.AfterVersion,
+			"antes_estado": string(row.BeforeState), "depois_estado": string(row.AfterState),
+		}
+	}
+	return db.JSON(given)
+}
+
+// Authors takes rows that differ, each with the version of the event that gives its state. It returns, by key, the
+// repairs that have written them, and those that may have.
+func Authors(ctx context.Context, tx pgx.Tx, handler string, table *state.Table, rows []record.DiffRow) (
+	authors, suspects map[string]string, err error,
 ) {
-	keys := make([]string, len(states))
-	for i, wanted := range states {
-		keys[i] = wanted.Order
+	keys := make([]string, len(rows))
+	for i, row := range rows {
+		keys[i] = row.OrderID
 	}
 	if err := Collect(ctx, tx, handler, table, keys); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	isKnown, err := Among(ctx, tx, handler, keys)
-	if err != nil || len(isKnown) == 0 {
-		return nil, err
+	given := givenRows(rows)
+	authors, err = db.Pairs[string, string](ctx, tx, authorsSQL,
+		pgx.StrictNamedArgs{"rows": given, "handler": handler, "is_fold": table.Folds()})
+	if err != nil {
+		return nil, nil, err
 	}
-	known := slices.DeleteFunc(slices.Clone(states), func(wanted *projection.Event) bool {
-		return !isKnown[wanted.Order]
-	})
-	_, given := projection.Given(table, known)
-	return db.Pairs[string, string](ctx, tx, fmt.Sprintf(authorsSQL, table.Wrong), append(given, handler,
-		table.Folds())...)
+	suspects, err = db.Pairs[string, string](ctx, tx, untoldGivenSQL(table), untoldArgs(handler, table, pgx.StrictNamedArgs{"rows": given}))
+	return authors, suspects, err
 }
 
 const (

@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/lag"
+	"reprise.dev/reprise/batch/record/scopesql"
 )
 
 // Lag excuses a row for the events that wait for the consumer, and for nothing else. So a lagging row is compared at
@@ -56,29 +57,38 @@ func (r *Rows) WrongAtDueVersion(ctx context.Context, q db.Querier, scope record
 	}
 	// A row of version 0 is from before its consumer wrote versions, so nothing says which events it holds.
 	maps.DeleteFunc(expected, func(_ string, state *projection.Event) bool { return state.Version == 0 })
-	differing, err := r.compareWith(ctx, q, expected)
-	if err != nil || len(differing) == 0 {
+	wrong, err = r.WrongAt(ctx, q, expected)
+	if err != nil || len(wrong) == 0 {
 		return nil, err
 	}
 	// Beside a consumer that writes no versions, a row may rightly hold later events than its version says.
 	writesVersions, err := r.HasConsumer(ctx, q)
-	if err != nil {
+	return slices.DeleteFunc(wrong, func(row WrongRow) bool { return !writesVersions && row.BeforeVersion != nil }), err
+}
+
+// WrongAt returns the rows that differ from the states of their due versions.
+func (r *Rows) WrongAt(ctx context.Context, q db.Querier, due map[string]*projection.Event,
+) (wrong []WrongRow, err error) {
+	differing, err := r.Differing(ctx, q, due)
+	if err != nil || len(differing) == 0 {
 		return nil, err
 	}
 	deleted, err := r.deletedAfterDueVersion(ctx, q, differing)
 	for _, row := range differing {
-		row.AfterVersion = expected[row.OrderID].VersionFor(row.BeforeVersion)
-		isMissing := row.BeforeVersion == nil
-		if (writesVersions || isMissing) && !deleted[row.OrderID] {
-			wrong = append(wrong, WrongRow{row, expected[row.OrderID]})
+		row.AfterVersion = due[row.OrderID].VersionFor(row.BeforeVersion)
+		if !deleted[row.OrderID] {
+			wrong = append(wrong, WrongRow{row, due[row.OrderID]})
 		}
 	}
 	return wrong, err
 }
 
-// compareWith returns the rows that are missing or differ from the given states, sorted by key.
-func (r *Rows) compareWith(ctx context.Context, q db.Querier, states map[string]*projection.Event,
+// Differing returns the rows that a write of some states would change or create, sorted by key.
+func (r *Rows) Differing(ctx context.Context, q db.Querier, states map[string]*projection.Event,
 ) ([]record.DiffRow, error) {
+	if len(states) == 0 {
+		return nil, nil
+	}
 	_, given := projection.GivenBy(r.Events.Table, states)
 	return db.Collect(ctx, q, pgx.RowToStructByName[record.DiffRow], r.Events.Table.Wrong+" order by order_id", given...)
 }
@@ -120,14 +130,29 @@ func (r *Rows) dueStates(ctx context.Context, q db.Querier, scope record.Scope, 
 	if r.Events.Table.Folds() {
 		return r.newFolder().StatesAt(ctx, q, due)
 	}
-	// The event of the due version may set no state. An earlier one decides then, down to the row's own.
+	// The event of the due version may set no state. An earlier one decides then.
 	spans := map[string]versionSpan{}
+	for key, version := range due {
+		spans[key] = versionSpan{above: math.MinInt64, below: version + 1}
+	}
+	states, err := r.findNewest(ctx, q, record.Scope{}, spans, (*projection.Event).Decides)
+	if err != nil {
+		return nil, err
+	}
+	maps.DeleteFunc(states, func(_ string, event *projection.Event) bool {
+		return !event.Leads() || !scopesql.Has(scope, event.Position, event.At, event.Type)
+	})
+	var passed []*projection.Event
 	for _, row := range lagging {
-		if version, isDue := due[row.Key]; isDue {
-			spans[row.Key] = versionSpan{above: row.Stored - 1, below: version + 1}
+		if state := states[row.Key]; state != nil && state.Version < row.Stored {
+			passed = append(passed, state)
 		}
 	}
-	return r.findNewest(ctx, q, scope, spans, math.MaxInt, (*projection.Event).Leads)
+	raised, err := r.WrongRaised(ctx, q, passed)
+	for _, row := range raised {
+		states[row.OrderID] = row.State
+	}
+	return states, err
 }
 
 // deletedAfterDueVersion returns the keys of the missing rows that a later event deletes. A consumer may be ahead of
@@ -143,10 +168,7 @@ func (r *Rows) deletedAfterDueVersion(ctx context.Context, q db.Querier, differi
 	if !r.Events.Table.Folds() || len(missing) == 0 {
 		return r.Deleted(ctx, q, missing)
 	}
-	var threads []*projection.Thread
-	for _, key := range slices.Sorted(maps.Keys(missing)) {
-		threads = append(threads, projection.NewThread(key))
-	}
+	threads := projection.NewThreads(slices.Sorted(maps.Keys(missing)))
 	deleted := map[string]bool{}
 	err := r.newFolder().Retrace(func(state projection.Event) {
 		if state.Delete && state.Version > missing[state.Order] {

@@ -8,54 +8,31 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/handler/projection"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/lag"
-	"reprise.dev/reprise/batch/record/scopesql"
 )
 
 // This file amends the diff of a simulation with what is known of the team's consumer.
 
-// forEachPage reads the result of a query through a cursor, so that a diff of any size is read once.
-func forEachPage[Row any](ctx context.Context, tx pgx.Tx, query string, args pgx.StrictNamedArgs,
-	visit func([]Row) error,
-) error {
-	if _, err := tx.Exec(ctx, `declare diff_rows no scroll cursor for `+query, args); err != nil {
-		return err
-	}
-	for {
-		// The cursor has other columns for each query, so the statement must not be prepared.
-		page, err := db.Collect(ctx, tx, pgx.RowToStructByName[Row], `fetch 5000 from diff_rows`,
-			pgx.QueryExecModeSimpleProtocol)
-		if err != nil {
-			return err
-		}
-		if len(page) == 0 {
-			_, err = tx.Exec(ctx, `close diff_rows`)
-			return err
-		}
-		if err := visit(page); err != nil {
-			return err
-		}
-	}
-}
-
 const (
 	newRowsSQL = `
-		select pedido_id as key, depois_versao as version from reprocessamento_diff
-		where execucao_id = @simulation and antes_versao is null`
+		select pedido_id as key, depois_versao as version from reprocessamento_diff diff
+		where execucao_id = @simulation and antes_versao is null and exists (
+			select from evento_arquivado where pedido_id = diff.pedido_id and versao > diff.depois_versao offset 0)`
 	dropRowsSQL = `delete from reprocessamento_diff where execucao_id = $1 and pedido_id = any($2::text[])`
 )
 
 // DropDeleted removes the keys of [Rows.Deleted] from the diff of a simulation, as if their rows were newer.
 func (r *Rows) DropDeleted(ctx context.Context, tx pgx.Tx, simulation string) error {
-	if may, err := r.MayBeDeleted(ctx, tx); err != nil || !may {
-		return err
+	if r.Events.Table.Folds() {
+		return nil
 	}
 	type newRow struct {
 		Key     string
 		Version int64
 	}
-	return forEachPage(ctx, tx, newRowsSQL, pgx.StrictNamedArgs{"simulation": simulation}, func(page []newRow) error {
+	return db.ForEachPage(ctx, tx, newRowsSQL, pgx.StrictNamedArgs{"simulation": simulation}, func(page []newRow) error {
 		missing := map[string]int64{}
 		for _, row := range page {
 			missing[row.Key] = row.Version
@@ -113,7 +90,7 @@ func (r *Rows) NoteWrongBehind(ctx context.Context, tx pgx.Tx, simulation record
 		"simulation": simulation.ID, "no_version": int64(NoVersion), "is_fold": r.Events.Table.Folds(),
 	}
 	maps.Copy(args, excuse.Args())
-	return forEachPage(ctx, tx, laggingRowsSQL, args, func(page []LaggingRow) error {
+	return db.ForEachPage(ctx, tx, laggingRowsSQL, args, func(page []LaggingRow) error {
 		wrong, err := r.WrongAtDueVersion(ctx, tx, simulation.Scope, excuse, page)
 		if err != nil || len(wrong) == 0 {
 			return err
@@ -140,55 +117,67 @@ func expectationOf(row record.DiffRow, version int64, lagged bool) map[string]an
 	}
 }
 
-const positionsSQL = `
-	select coalesce(lower(faixa), 0), coalesce(upper(faixa), 0) - 1 from reprocessamento where id = $1`
+// ComparedVersionSQL is the version of the state with which a simulation has compared the row "diff". It is below the
+// row's own version if the simulation shows a raised row.
+const ComparedVersionSQL = `
+	(case when (diff.antes_esperado->'Version')::bigint < diff.antes_versao
+		then (diff.antes_esperado->'Version')::bigint else diff.depois_versao end)`
 
-var addRaisedSQL = `
-	insert into reprocessamento_diff (execucao_id, pedido_id, antes, depois, antes_versao, depois_versao, antes_estado,
-		depois_estado, antes_esperado, instante)
-	select @simulation, event.pedido_id, raised."Before", raised."After", raised."Version", raised."Version",
-		nullif(raised."BeforeState", '')::jsonb, nullif(raised."AfterState", '')::jsonb, raised."Expected",
-		raised."Instant"
-	from jsonb_to_recordset(@rows::jsonb) raised("Position" bigint, "Before" bigint, "After" bigint, "Version" bigint,
-		"BeforeState" text, "AfterState" text, "Expected" jsonb, "Instant" bigint)
-	cross join lateral (select * from evento_arquivado where posicao = raised."Position" limit 1) event
-	where` + scopesql.HasEvent + `
-	-- The diff has the key already if a later event of the simulation gives it a state.
-	on conflict do nothing`
+const (
+	// omittedStatesSQL returns the newest stored result of each key that the diff lacks.
+	omittedStatesSQL = `
+		select distinct on (key) key, version, instant, coalesce(value, 0) as value, coalesce(list, '') as list,
+			value is null and list is null as deletes
+		from (
+			select unnest(pedidos), unnest(versoes), unnest(instantes), unnest(depois), unnest(valores)
+			from reprocessamento_projetado where execucao_id = @simulation) result(key, version, instant, value, list)
+		where key in (
+			select unnest(pedidos) from reprocessamento_projetado where execucao_id = @simulation
+			except select pedido_id from reprocessamento_diff where execucao_id = @simulation)
+		order by key, version desc`
+	addRaisedSQL = `
+		insert into reprocessamento_diff (
+			execucao_id, pedido_id, antes, depois, antes_versao, depois_versao, antes_estado,
+			depois_estado, antes_esperado, instante)
+		select @simulation, "Key", "Before", "After", "Version", "Version", nullif("BeforeState", '')::jsonb,
+			nullif("AfterState", '')::jsonb, "Expected", "Instant"
+		from jsonb_to_recordset(@rows::jsonb) raised("Key" text, "Before" bigint, "After" bigint, "Version" bigint,
+			"BeforeState" text, "AfterState" text, "Expected" jsonb, "Instant" bigint)`
+)
 
-// AddRaised adds the raised rows to the diff of a simulation, which has left them out as newer. So a new check of the
-// day reports them too, and an approval repairs them.
-func (r *Rows) AddRaised(ctx context.Context, tx pgx.Tx, simulation record.Replay) error {
-	if r.Events.Table.Folds() {
-		return nil
+// AddRaised adds the wrong raised rows to the diff of a simulation, which has left them out as newer.
+func (r *Rows) AddRaised(ctx context.Context, tx pgx.Tx, simulation string) error {
+	type omittedState struct {
+		Key, List      string
+		Version, Value int64
+		Instant        *int64
+		Deletes        bool
 	}
-	var first, last int64
-	if err := tx.QueryRow(ctx, positionsSQL, simulation.ID).Scan(&first, &last); err != nil {
+	args := pgx.StrictNamedArgs{"simulation": simulation}
+	return db.ForEachPage(ctx, tx, omittedStatesSQL, args, func(page []omittedState) error {
+		states := make([]*projection.Event, len(page))
+		instants := map[string]*int64{}
+		for i, stored := range page {
+			instants[stored.Key] = stored.Instant
+			states[i] = &projection.Event{
+				Order: stored.Key, Version: stored.Version, Value: stored.Value, Values: stored.List,
+				Delete: stored.Deletes,
+			}
+		}
+		wrong, err := r.WrongRaised(ctx, tx, states)
+		if err != nil || len(wrong) == 0 {
+			return err
+		}
+		rows := make([]map[string]any, len(wrong))
+		for i, row := range wrong {
+			rows[i] = map[string]any{
+				"Key": row.OrderID, "Instant": instants[row.OrderID], "Version": row.AfterVersion,
+				"Before": row.Before, "After": row.After,
+				"BeforeState": string(row.BeforeState), "AfterState": string(row.AfterState),
+				"Expected": expectationOf(row.DiffRow, row.State.StateVersion(), false),
+			}
+		}
+		_, err = tx.Exec(ctx, addRaisedSQL, pgx.StrictNamedArgs{"simulation": simulation, "rows": db.JSON(rows)})
 		return err
-	}
-	unrepaired, err := ReadUnrepaired(ctx, tx, simulation.Handler, simulation.Scope, first, last)
-	if err != nil {
-		return err
-	}
-	raised, err := r.Raised(ctx, tx, unrepaired.Between(first, last), nil)
-	if err != nil {
-		return err
-	}
-	wrong, err := r.CompareRaised(ctx, tx, raised)
-	if err != nil || len(wrong) == 0 {
-		return err
-	}
-	var rows []map[string]any
-	for _, row := range wrong {
-		state := raised[row.OrderID].State
-		rows = append(rows, map[string]any{
-			"Position": state.Position, "Instant": state.At.UnixMicro(), "Version": state.Version,
-			"Before": row.Before, "After": row.After,
-			"BeforeState": string(row.BeforeState), "AfterState": string(row.AfterState),
-			"Expected": expectationOf(row, raised[row.OrderID].StateVersion, false),
-		})
-	}
-	_, err = tx.Exec(ctx, addRaisedSQL,
-		scopesql.Args(simulation.Scope, pgx.StrictNamedArgs{"simulation": simulation.ID, "rows": db.JSON(rows)}))
-	return err
+	})
 }

@@ -8,8 +8,9 @@
 //     out (followed.go).
 //   - A missing row is right if a later event deletes it (deleted.go).
 //   - Lag excuses a row for the events that wait for the consumer, and for nothing else (behind.go).
-//   - A wrong value stays wrong when events without a state raise its row's version (raised.go).
-//   - A row that was last written for an event which the handler now skips is compared with the state before that event
+//   - A row is compared with the last state that its events give, whichever events have raised its version since. Such
+//     a row is *raised* (compare.go).
+//   - A row that was written for an event which the handler now skips should be gone, if no other gives it a state
 //     (skipped.go).
 //
 // # An example

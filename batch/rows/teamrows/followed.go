@@ -20,6 +20,8 @@ type Rows struct {
 
 	// hasConsumer is nil until [Rows.HasConsumer] has found out.
 	hasConsumer *bool
+	// typesWithStates has the answers of [Rows.givesStates].
+	typesWithStates map[string]bool
 }
 
 // followedParameters continues the parameters of a table's statement, which takes the keys as $1.

@@ -27,9 +27,6 @@ type sourceGaps struct {
 	rejected map[string]string
 }
 
-// mayHideEventsOf reports whether a source may have events of a key that the archive lacks.
-func (g sourceGaps) mayHideEventsOf(key string) bool { return g.unread != "" || g.rejected[key] != "" }
-
 const rejectedKeysSQL = `
 	select coalesce(pedido_id, ''), min(fonte) from fonte_mensagem where documento is not null group by 1`
 
@@ -45,20 +42,11 @@ func readSourceGaps(ctx context.Context, q db.Querier, apply string) (gaps sourc
 	return gaps, err
 }
 
-// leaveFoldsWithGaps fails the keys of a fold whose history may lack a rejected message. Their states would be computed
-// from a part of their events.
+// leaveFoldsWithGaps fails all keys of a fold while a source has rejected a message of an unknown key. Their states may
+// be computed from a part of their events.
 func (t *writerTurn) leaveFoldsWithGaps(batch *keyBatch) {
-	if len(t.gaps.rejected) == 0 || !t.target.Table.Folds() {
-		return
-	}
-	for _, final := range batch.states {
-		if final == nil || final.Fate == projection.Poison {
-			continue
-		}
-		if source := t.gaps.rejected[final.Order]; source != "" {
-			final.Fate = projection.Poison
-			final.Reason = message.SourceRejectedKey(source)
-		} else if source := t.gaps.rejected[""]; source != "" {
+	if source := t.gaps.rejected[""]; source != "" && t.target.Table.Folds() {
+		for _, final := range batch.pendingStates() {
 			final.Fate = projection.Poison
 			final.Reason = message.SourceRejectedAnyKey(source)
 		}
@@ -72,11 +60,12 @@ const unarchivedSQL = `
 
 // leaveUnaccounted fails the keys of a batch whose rows may hold events that are still in a source.
 func (t *writerTurn) leaveUnaccounted(ctx context.Context, tx pgx.Tx, batch *keyBatch) error {
+	if t.gaps.unread == "" {
+		return nil
+	}
 	var suspects []string
-	for _, p := range batch.states {
-		if p != nil && t.gaps.mayHideEventsOf(p.Order) {
-			suspects = append(suspects, p.Order)
-		}
+	for _, final := range batch.pendingStates() {
+		suspects = append(suspects, final.Order)
 	}
 	rowVersions, err := readVersions(ctx, tx, t.target.Table, suspects)
 	if err != nil || len(rowVersions) == 0 {
@@ -86,8 +75,8 @@ func (t *writerTurn) leaveUnaccounted(ctx context.Context, tx pgx.Tx, batch *key
 	if err != nil {
 		return fmt.Errorf("rows that may hold more than the archive: %w", err)
 	}
-	for _, event := range batch.states {
-		if event == nil || !unarchived[event.Order] {
+	for _, event := range batch.pendingStates() {
+		if !unarchived[event.Order] {
 			continue
 		}
 		if version, hasRow := rowVersions[event.Order]; !hasRow || version > event.Version {
@@ -95,9 +84,6 @@ func (t *writerTurn) leaveUnaccounted(ctx context.Context, tx pgx.Tx, batch *key
 		}
 		event.Fate = projection.Poison
 		event.Reason = message.SourceUnread(t.gaps.unread)
-		if source := t.gaps.rejected[event.Order]; source != "" {
-			event.Reason = message.SourceRejectedKey(source)
-		}
 	}
 	return nil
 }

@@ -24,6 +24,8 @@ type keyBatch struct {
 	way  giveway.Way
 	// together says that no key may be left out.
 	together bool
+	// isStepwise says that the batch is written with several statements.
+	isStepwise bool
 
 	// states has the final state of each of the keys, whose fate the write sets. It is nil for a key that is left out,
 	// whose fold has no state, or whose row the consumer has deleted.
@@ -145,14 +147,33 @@ func (t *writerTurn) prepareStates(ctx context.Context, tx pgx.Tx, batch *keyBat
 	} else if err := t.foldBatch(ctx, tx, batch); err != nil {
 		return err
 	}
+	for _, final := range batch.pendingStates() {
+		// A check has found the row right. If it differs by now, its approver has not seen that.
+		if t.checked.HasFoundRight(final.Order, final.Position) {
+			final.Fate = projection.Unchanged
+		}
+	}
 	t.leaveFoldsWithGaps(batch)
-	if err := t.leaveRepaired(ctx, tx, batch); err != nil {
-		return err
+	steps := []func(context.Context, pgx.Tx, *keyBatch) error{t.leaveRepaired, t.leaveDoubtful, t.leaveUnaccounted}
+	if batch.isStepwise {
+		steps = slices.Insert(steps, 0, t.skipDeleted)
 	}
-	if err := t.leaveDoubtful(ctx, tx, batch); err != nil {
-		return err
+	if batch.isStepwise || t.meetsNewerRows {
+		steps = slices.Insert(steps, 0, t.raiseStates)
 	}
-	return t.leaveUnaccounted(ctx, tx, batch)
+	for _, step := range steps {
+		if err := step(ctx, tx, batch); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// pendingStates returns the final states that are still to be written.
+func (b *keyBatch) pendingStates() []*projection.Event {
+	return slices.DeleteFunc(slices.Clone(b.states), func(final *projection.Event) bool {
+		return final == nil || final.Fate == projection.Poison || final.Fate == projection.Unchanged
+	})
 }
 
 // takeNewest makes the newest result of each key its final state.
@@ -185,9 +206,7 @@ func (b *keyBatch) eventsOf(keys map[string]bool) (events []projection.Event) {
 // freeStates returns the final states of the keys that the guard does not leave out. From here on the transaction holds
 // rows of the team.
 func (b *keyBatch) freeStates(table *state.Table) (free []*projection.Event, err error) {
-	free = slices.DeleteFunc(slices.Clone(b.states), func(p *projection.Event) bool {
-		return p == nil || p.Fate == projection.Poison
-	})
+	free = b.pendingStates()
 	keys := make([]string, len(free))
 	for i, p := range free {
 		keys[i] = p.Order
@@ -249,7 +268,7 @@ func (t *writerTurn) writeAtOnce(ctx context.Context, tx pgx.Tx, _ *heldShard, b
 	for _, number := range did.SameAt {
 		states[number-1].Fate = projection.Unchanged
 	}
-	return t.requireNoRaised(ctx, tx, states)
+	return t.requireNoRaised(states)
 }
 
 // countEvents counts the events of the keys that a batch has settled. Those that changed no state are kept, so that

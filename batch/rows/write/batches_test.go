@@ -32,9 +32,9 @@ func TestP7_Batches_TradeValues(t *testing.T) {
 		s := newSite(t, `n int unique deferrable`)
 		s.table.Fold = fold
 		s.exec(`insert into conta values ('A', 0, 1), ('Z', 0, 2)`)
-		s.event("A", 1, set(2))
+		s.event("A", 1, `{"set": 2, "more": {}}`)
 		s.fill()
-		s.event("Z", 1, set(1))
+		s.event("Z", 1, `{"set": 1, "more": {}}`)
 		s.wantFailed(s.apply(1))
 		if got := s.text(outerRowsSQL); got != "(A,1,2) (Z,1,1)" {
 			t.Errorf("after the apply: %s", got)

@@ -21,11 +21,8 @@ const hasLaterEventSQL = `
 // doubtCreated returns [stepwise.ErrNeeded] if the consumer may have deleted one of the rows that a write has created.
 // numbers are those of their states, from 1.
 func (t *writerTurn) doubtCreated(ctx context.Context, tx pgx.Tx, states []*projection.Event, numbers []int64) error {
-	if len(numbers) == 0 {
+	if len(numbers) == 0 || t.target.Table.Folds() {
 		return nil
-	}
-	if may, err := t.rows.MayBeDeleted(ctx, tx); err != nil || !may {
-		return err
 	}
 	keys := make([]string, len(numbers))
 	versions := make([]int64, len(numbers))
@@ -44,8 +41,8 @@ func (t *writerTurn) doubtCreated(ctx context.Context, tx pgx.Tx, states []*proj
 // skipDeleted takes the state from each key of a batch whose row the consumer has deleted. Its events then count as
 // superseded.
 func (t *writerTurn) skipDeleted(ctx context.Context, tx pgx.Tx, batch *keyBatch) error {
-	if may, err := t.rows.MayBeDeleted(ctx, tx); err != nil || !may {
-		return err
+	if t.target.Table.Folds() {
+		return nil
 	}
 	// A tombstone is no row: the consumer may have created and deleted the key since.
 	hasRow, err := db.Pairs[string, bool](ctx, tx, `select key, true from (`+t.target.Table.States+`) stored`,
@@ -54,7 +51,7 @@ func (t *writerTurn) skipDeleted(ctx context.Context, tx pgx.Tx, batch *keyBatch
 		return err
 	}
 	missing := map[string]int64{}
-	for _, p := range batch.states {
+	for _, p := range batch.pendingStates() {
 		if !hasRow[p.Order] && !p.Delete {
 			missing[p.Order] = p.Version
 		}

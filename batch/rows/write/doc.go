@@ -18,12 +18,13 @@
 //   - A batch is written with one statement if possible, and otherwise *stepwise*, with several. A key whose row
 //     depends on other rows then moves to a last shard (stepwise.go).
 //   - An apply leaves a row that may hold more than the archive (ahead.go).
-//   - It leaves a row that is as a repair file has written it. If a repair writes the table during a batch, that batch
-//     is tried again (repaired.go).
-//   - It leaves a row of a fold that would be rebuilt from a history in doubt (doubtful.go).
+//   - It leaves a row that a repair file has written, or may have. If a repair writes the table during a batch, that
+//     batch is tried again (repaired.go).
+//   - It leaves a row that would be rebuilt from a history in doubt (doubtful.go).
 //   - It moves no row of a fold past an event that a team's consumer has yet to process (unreached.go).
 //   - It does not bring back a row that this consumer has deleted (deleted.go).
-//   - An approved apply does repair a wrong row whose version only events without a state have raised (raised.go).
+//   - It does repair a wrong row whose version only events without a state have raised (raised.go).
+//   - The apply of a check writes no row that the check has found right.
 //
 // For example, a fold's row stays if it is at version 3, the scope has version 5, and the mail of version 4 is unsent.
 // The same holds for an event that came after the simulation and owes a kind that the approval leaves out. An apply

@@ -44,7 +44,11 @@ func keepInShards(ctx context.Context, tx pgx.Tx, target *Target, partition int,
 			}
 			arrays := &kept[shard]
 			arrays.orders = append(arrays.orders, event.Order)
-			arrays.versions = append(arrays.versions, event.Version)
+			version := event.Version
+			if !target.Table.Folds() { // An event may carry an earlier state.
+				version = event.StateVersion()
+			}
+			arrays.versions = append(arrays.versions, version)
 			switch {
 			case event.Delete:
 			case event.Values == "":

@@ -43,13 +43,8 @@ func (t *writerTurn) writeSteps(ctx context.Context, tx pgx.Tx, shard *heldShard
 	if err := tx.QueryRow(ctx, sizeSQL, target.Execution, lastPart).Scan(&merged); err != nil {
 		return err
 	}
+	batch.isStepwise = true
 	if err := t.prepareStates(ctx, tx, batch); err != nil {
-		return err
-	}
-	if err := t.skipDeleted(ctx, tx, batch); err != nil {
-		return err
-	}
-	if err := t.raiseStates(ctx, tx, batch); err != nil {
 		return err
 	}
 	if err := Begin(ctx, tx, target.Table); err != nil {

@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
+	"reprise.dev/reprise/batch/record/sifted"
 	"reprise.dev/reprise/batch/rows/doubtful"
 	"reprise.dev/reprise/batch/rows/giveway"
 	"reprise.dev/reprise/batch/rows/teamrows"
@@ -63,8 +64,11 @@ type writerTurn struct {
 
 	// simulation is the one from which the apply was approved, or "".
 	simulation string
-	// histories is nil unless the table is a fold.
-	histories *doubtful.Examiner
+	// checked is nil unless that simulation is a check which has left keys out.
+	checked *sifted.Check
+	// meetsNewerRows says that a batch has met a row with a later version than its state.
+	meetsNewerRows bool
+	histories      *doubtful.Examiner
 }
 
 // validNamePrefix returns the beginning of the names of all valid jobs.
@@ -80,7 +84,8 @@ var (
 )
 
 // approvalSQL returns one row also for a writer without a replay.
-const approvalSQL = `select coalesce(simulacao_id, '') from (select) always left join reprocessamento on id = $1`
+const approvalSQL = `
+	select coalesce(simulacao_id, ''), exists (select from reparo) from (select) always left join reprocessamento on id = $1`
 
 // WriteShards writes the states of an apply in short batches, or folds the keys of a simulation.
 func (w *Writer) WriteShards(ctx context.Context, target *Target, job Turn) (TurnEnd, error) {
@@ -88,16 +93,8 @@ func (w *Writer) WriteShards(ctx context.Context, target *Target, job Turn) (Tur
 	turn.rows.Events = target.Events
 	next := turn.foldShard
 	if target.Mode != record.Simulate {
-		var err error
-		turn.gaps, err = readSourceGaps(ctx, w.pool, target.Execution)
-		if err == nil {
-			err = w.pool.QueryRow(ctx, approvalSQL, target.Execution).Scan(&turn.simulation)
-		}
-		if err != nil {
+		if err := turn.prepareWriting(ctx); err != nil {
 			return Held, fmt.Errorf("write the state of %s: %w", target.Execution, err)
-		}
-		if target.Table.Folds() {
-			turn.histories = doubtful.NewExaminer(target.Events, target.Execution)
 		}
 		next = turn.writeShard
 	}
@@ -116,6 +113,23 @@ func (w *Writer) WriteShards(ctx context.Context, target *Target, job Turn) (Tur
 		}
 	}
 	return TimeUp, nil
+}
+
+// prepareWriting reads what decides which rows an apply has to leave alone.
+func (t *writerTurn) prepareWriting(ctx context.Context) (err error) {
+	t.histories = doubtful.NewExaminer(t.target.Events, t.target.Execution)
+	t.gaps, err = readSourceGaps(ctx, t.pool, t.target.Execution)
+	var hasRepairFiles bool
+	if err == nil {
+		err = t.pool.QueryRow(ctx, approvalSQL, t.target.Execution).Scan(&t.simulation, &hasRepairFiles)
+	}
+	if err == nil && t.simulation != "" {
+		t.checked, err = sifted.Read(ctx, t.pool, t.simulation)
+	}
+	if err == nil && hasRepairFiles {
+		err = t.collectRepaired(ctx)
+	}
+	return err
 }
 
 // writeShard passes over the keys of one shard, and then tries those once more that were busy.

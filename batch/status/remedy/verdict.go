@@ -2,6 +2,7 @@ package remedy
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"reprise.dev/reprise/batch/base/shellword"
@@ -27,11 +28,17 @@ func ForVerdict(v record.Verdict) Ways {
 // settleDoubtfulRows offers the approval only while it has something else to mend, because it leaves those rows alone.
 func settleDoubtfulRows(v record.Verdict, approval Way) (ways Ways) {
 	rows := v.Left.Doubtful
-	if rows.WithTypes.Count > 0 {
+	if names := slices.Concat(rows.LaterTypes, rows.Types); len(names) > 0 {
 		ways = append(ways, Way{Answer: Repair, What: say(
-			"deploy a handler that has %s in its events; or, if that type changes no row, add it to the handler's ignores",
-			"implante um manipulador com %s em events; ou, se esse tipo não altera linha alguma, ponha-o em ignores",
-			strings.Join(rows.Types, ", "))})
+			"deploy a handler that takes %s into account; or, if the handler is right as it is, add that to its ignores",
+			"implante um manipulador que leve em conta %s; ou, se ele está certo como está, ponha isso em ignores",
+			record.QuotedNames(names))})
+	}
+	if rows.WithRejects.Count > 0 {
+		ways = append(ways, Way{
+			Answer: Repair, Command: "reprise source rejects " + shellword.Quote(rows.RejectedBy),
+			What: say("settle the rejected messages of these keys", "resolva as mensagens rejeitadas dessas chaves"),
+		})
 	}
 	if rows.WithoutBeginning.Count > 0 {
 		command := approval.Command + " --accept " + record.AcceptHistory

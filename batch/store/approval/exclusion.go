@@ -17,7 +17,7 @@ import (
 // outsideScopeSQL returns those of the keys that have no event in a scope.
 const outsideScopeSQL = `
 	select key from unnest(@keys::text[]) key
-	where not exists (select from evento_arquivado event where event.pedido_id = key and` + scopesql.HasEvent + ` offset 0)`
+	where not exists (select from evento_arquivado event where event.pedido_id = key and` + scopesql.HasEventOfKey + ` offset 0)`
 
 // checkExclusion returns what an approval leaves out in its stored form: sorted, and each kind with its corrections.
 // It refuses a name that the simulation lacks, because the apply would then change what the approver meant to spare.

@@ -20,13 +20,13 @@ import (
 // sourceLimit is how long an approver waits for the sources to be read again.
 const sourceLimit = 10 * time.Second
 
-// askAboutHistories leaves out the rows whose histories are in doubt. Where the evidence is strong, that needs no
-// answer, because the remedy is another handler or more events.
+// askAboutHistories leaves out the rows whose histories are in doubt. One question covers all doubts about folds. The
+// others take no answer, because their remedy is in the configuration or at the source.
 func (s Approver) askAboutHistories(ctx context.Context, q *questioner) error {
 	preview := q.ApprovalPreview
 	simulation := preview.Simulation
 	handler, err := s.Handlers.Get(simulation.Handler)
-	if err != nil || handler.State() == nil || !handler.State().Fold {
+	if err != nil || handler.State() == nil {
 		return nil //nolint:nilerr // A host without the handler cannot tell. The apply examines each row again.
 	}
 	table, err := s.Table(ctx, handler)
@@ -39,17 +39,18 @@ func (s Approver) askAboutHistories(ctx context.Context, q *questioner) error {
 			preview.LeftOut.Orders)
 		return err
 	})
-	switch held := doubts.Held(); {
-	case held == nil:
-	case slices.Contains(q.accepted, record.AcceptHistory):
-		q.ask(record.AcceptHistory, doubts.HeldKeys(), held.AsOverwritten()...)
-	default:
+	acceptable, firm := doubts.Split()
+	if held := firm.SumUp(); held != nil {
 		preview.Warnings = append(preview.Warnings, held.AsHeld()...)
 		preview.Sheet.Hold(record.HeldBack{Reason: record.HoldDoubtful, Count: held.Count()})
-		preview.LeftOut.Orders = slices.Sorted(slices.Values(append(doubts.HeldKeys(), preview.LeftOut.Orders...)))
+		preview.LeftOut.Orders = slices.Sorted(slices.Values(append(firm.Keys(), preview.LeftOut.Orders...)))
 	}
-	if weak := doubts.Weak(); weak != nil {
-		q.askAboutKeys(record.AcceptHistory, doubts.WeakKeys(), weak.AsOverwritten()...)
+	switch asked := acceptable.SumUp(); {
+	case asked == nil:
+	case slices.Contains(q.accepted, record.AcceptHistory):
+		q.askAboutKeys(record.AcceptHistory, acceptable.Keys(), asked.AsOverwritten()...)
+	default:
+		q.askAboutKeys(record.AcceptHistory, acceptable.Keys(), asked.AsHeld()...)
 	}
 	return err
 }

@@ -152,15 +152,18 @@ func (s Approver) askAboutEffects(ctx context.Context, q *questioner, coveredKin
 	return err
 }
 
-// answeredAppliesSQL says of each apply of a simulation whether it has all of some answers.
+// answeredAppliesSQL says of each apply of a simulation whether it has all of some answers, and leaves out no keys but
+// some.
 const answeredAppliesSQL = `
 	select id, not exists (
 		select * from unnest(@names::text[], @keys::text[])
 		except select nome, pedido_id from reprocessamento_aceite where execucao_id = apply.id and aceito)
+		and not exists (select unnest(pedidos_excluidos) except select unnest(@left_out::text[]))
 	from reprocessamento apply where simulacao_id = @simulation`
 
 // nameForAnswers returns the name of the apply. An approval that is repeated returns the earlier apply, but that one
-// holds what its own approver has not accepted. So a new answer needs a new apply.
+// holds what its own approver has not accepted. So a new answer needs a new apply, and so does a key that is no longer
+// left out.
 func (s Approver) nameForAnswers(ctx context.Context, preview record.ApprovalPreview, asked string) (string, error) {
 	var names, keys []string
 	for _, question := range preview.Questions {
@@ -169,11 +172,9 @@ func (s Approver) nameForAnswers(ctx context.Context, preview record.ApprovalPre
 			keys = append(keys, question.AllKeys...)
 		}
 	}
-	if len(keys) == 0 {
-		return preview.NewID, nil
-	}
-	hasAnswers, err := db.Pairs[string, bool](ctx, s.Pool, answeredAppliesSQL,
-		pgx.StrictNamedArgs{"simulation": preview.Simulation.ID, "names": names, "keys": keys})
+	hasAnswers, err := db.Pairs[string, bool](ctx, s.Pool, answeredAppliesSQL, pgx.StrictNamedArgs{
+		"simulation": preview.Simulation.ID, "names": names, "keys": keys, "left_out": preview.LeftOut.Orders,
+	})
 	if isAnswered, exists := hasAnswers[preview.NewID]; err != nil || !exists || isAnswered {
 		return preview.NewID, err
 	}
@@ -193,6 +194,8 @@ func (s Approver) storeAnswers(ctx context.Context, tx pgx.Tx, apply record.Repl
 		switch {
 		case question.IsAccepted:
 			err = hold.Accept(ctx, tx, apply.ID, question.Name, question.AllKeys)
+		// The verdict of a check stays open for such rows, and closes whichever way they are answered.
+		case question.Name == record.AcceptHistory && preview.Simulation.Verdict != nil:
 		// The gate lists the effects of those two by itself.
 		case question.Name != record.AcceptUnrecorded && question.Name != record.AcceptOvertaken:
 			err = hold.NoteUnanswered(ctx, tx, apply, question.Name, question.AllKeys)

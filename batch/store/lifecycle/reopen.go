@@ -9,6 +9,7 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/debt"
+	"reprise.dev/reprise/batch/record/sifted"
 )
 
 const reopenPartitionSQL = `
@@ -36,6 +37,12 @@ const (
 // ReopenPartition makes a finished partition workable again, up to p.Last: from its checkpoint, or with restart from
 // p.First. A slice that still works it is fenced off.
 func ReopenPartition(ctx context.Context, tx pgx.Tx, id string, partition record.Partition, restart bool) error {
+	// What a check has found right is outdated too, so its simulation begins again with all keys.
+	wasSifted, err := sifted.Forget(ctx, tx, id)
+	if err != nil {
+		return fmt.Errorf("reopen partition %d of %s: %w", partition.Index, id, err)
+	}
+	restart = restart || wasSifted
 	if _, err := tx.Exec(ctx, reopenPartitionSQL, pgx.StrictNamedArgs{
 		"replay": id, "partition": partition.Index, "first": partition.First, "last": partition.Last,
 		"restart": restart,

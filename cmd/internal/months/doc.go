@@ -29,5 +29,5 @@
 //     (acknowledgeVerdictOfBug).
 //   - An apply may still need a person although all is right, if it has left out an event that no later apply has
 //     covered (stillOwesEvents). A repair of a fold with an erased key may end partial.
-//   - No check has to find a row whose version an edit has raised, but verify has to name it.
+//   - A check may wait a day for the event of a row whose version an edit has raised, but verify has to fail at once.
 package months

@@ -21,7 +21,7 @@ func (m *month) tryToRepair(cause string) {
 	finding := m.lastStatus.Needs[0]
 	details := m.ask(doneOrPartial, strings.Fields(finding.Command)[1:]...).stdout
 	if m.oneIn(2) {
-		m.approve([]int{exitDone}, "replay", "approve", finding.Subject)
+		m.runExpecting([]int{exitPartial}, "replay", "approve", finding.Subject)
 	} else {
 		m.fireApply()
 	}
@@ -69,7 +69,7 @@ func (m *month) releaseAddsType() {
 	sale.meant[mailText] = sale.told[mailText]
 	m.undeclaredGoodwill = append(m.undeclaredGoodwill, key)
 	m.ordinaryDayWithout(key)
-	m.tryToRepair("events of type bonus")
+	m.tryToRepair(`may not understand: "bonus"`)
 	m.declareGoodwill()
 	m.pass()
 }
@@ -150,12 +150,12 @@ func (m *month) seedMails(events []*event) {
 	m.run("ledger", "seed", path, "--kind", "mail", "--apply", "--note", "before the ledger")
 }
 
-// editRaisesVersion edits a row as an optimistic lock does. Nothing compares such a row, so verify must name it.
+// editRaisesVersion edits a row as an optimistic lock does. No event has that version, so verify must fail for it.
 func (m *month) editRaisesVersion() {
 	key := drawFrom(m, m.flawlessKeys())
 	m.say("  somebody edits %s, and raises its version", key)
 	m.exec(`update accounts set total = total + 1000000, version = version + 100 where id = $1`, key)
-	printed := m.runExpecting(doneOrPartial, "verify").stdout
+	printed := m.runExpecting([]int{exitPartial}, "verify", "--fail-on-difference").stdout
 	if !strings.Contains(printed, fmt.Sprintf("%s has version %d", key, m.rows[key].version+100)) {
 		m.fail("false all-clear of verify", "it does not name %s", key)
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// note is an event for which the handler gives neither a state nor a message.
+// note is an event that gives neither a state nor a message. The handler skips it, or ignores its type.
 type note struct {
 	key     string
 	version int
@@ -18,14 +18,15 @@ func (m *month) writeNote(key string, daysAgo int, raisesVersion bool) {
 	m.eventCount++
 	written := note{key: key, daysAgo: daysAgo}
 	occurredAt := m.today.AddDate(0, 0, -daysAgo).Add(time.Duration(m.eventCount) * time.Minute)
+	eventType := drawFrom(m, []string{"note", "shipment"})
 	var position int64
 	must(m.t, m.database.QueryRow(m.t.Context(),
-		`select posicao, versao from evento_arquivado_acrescenta('e' || $1::int, 'note', $2, '{}', $3)`,
-		m.eventCount, key, occurredAt).Scan(&position, &written.version))
+		`select posicao, versao from evento_arquivado_acrescenta('e' || $1::int, $4, $2, '{}', $3)`,
+		m.eventCount, key, occurredAt, eventType).Scan(&position, &written.version))
 	m.notes = append(m.notes, written)
 	m.moveCheckpoint(position)
-	m.say("  a note for %s, version %d, on %s; the row gets that version: %t",
-		key, written.version, m.date(daysAgo), raisesVersion)
+	m.say("  a %s for %s, version %d, on %s; the row gets that version: %t",
+		eventType, key, written.version, m.date(daysAgo), raisesVersion)
 	if stored, hasRow := m.rows[key]; hasRow && raisesVersion {
 		m.store(key, row{written.version, stored.columns})
 	}
@@ -56,22 +57,25 @@ func (m *month) canRaiseWrongRow() bool {
 	return !m.isFold() && m.codeIsRight() && !m.hasFinding() && !m.lagging() && len(m.flawlessKeys()) > 0
 }
 
-// noteOnWrongRow raises the version of a row that a check has found wrong, which must not close the finding. Without a
-// finding such a row is not compared, so the step ends with an event that gives the key a state again.
+// noteOnWrongRow raises the version of a wrong row. That must neither close its finding, nor keep a check from finding
+// it.
 func (m *month) noteOnWrongRow() {
 	key := drawFrom(m, m.flawlessKeys())
 	m.addByHand(key, drawFrom(m, columns), 1_000_000)
+	isRaisedFirst := m.oneIn(2)
+	if isRaisedFirst {
+		m.writeNote(key, m.daysAgo, true)
+	}
 	m.queueCheck(m.newestReached(key).daysAgo)
 	m.pass()
 
 	day := m.archiveDayWithout(key)
-	m.writeNote(key, day, true)
+	if !isRaisedFirst {
+		m.writeNote(key, day, true)
+	}
 	m.night(day)
 	drawFrom(m, []func(){m.requireVerifyAgrees, m.deployHarmless, m.checkAgain})()
 	m.followRemedies()
-
-	m.archive(key, m.daysAgo, false)
-	m.ordinaryDay()
 }
 
 func (m *month) archiveDayWithout(key string) (daysAgo int) {

@@ -91,6 +91,7 @@ correction = "correction"
 [handlers.%s]
 formerly = %s
 events = %s
+ignores = ["shipment"]
 program = '''%s'''
 state = { table = "accounts", key = "id", version = "version", columns = { total = "", points = "" }, fold = %t%s }
 [[schedule]]

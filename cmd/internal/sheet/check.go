@@ -47,7 +47,7 @@ func (s Sheet) Verdict(v *record.Verdict) {
 }
 
 func (s Sheet) findings(v *record.Verdict) {
-	s.Fact(bilingual.Text{"verdict", "veredito"}, AsIs, message.Word(v.State))
+	s.Fact(bilingual.Text{"verdict", "veredito"}, AsIs, v.Word())
 	if v.Outdated {
 		s.Under(AsIs, status.OfVerdict(*v).What)
 	} else if v.State == record.VerdictReplaced && !s.IsVerbose {
@@ -65,7 +65,10 @@ func (s Sheet) findings(v *record.Verdict) {
 	if v.State == record.VerdictAcknowledged {
 		s.Under(bilingual.Text{"by %s at %s: %s", "por %s em %s: %s"}, v.AcknowledgedBy, v.ClosedAt, v.Note)
 	}
-	if omitted := v.Omits.Messages(); len(omitted) > 0 {
+	if v.Compared != nil {
+		s.Under(AsIs, v.Compared.Message())
+	}
+	if omitted := v.NotCompared(); len(omitted) > 0 {
 		s.Under(AsIs, message.NotCompared(omitted))
 	}
 	if v.Doubted != "" {

@@ -68,15 +68,18 @@ func (s Sheet) checkInBrief(r record.Replay) string {
 	v := r.Verdict
 	s.Printer = s.For(r.Handler)
 	said := []string{s.Say(bilingual.Text{"%s: %s, %s", "%s: %s, %s"},
-		r.ID, message.Word(v.State), s.checkedEvents(r.Summary))}
+		r.ID, v.Word(), s.checkedEvents(r.Summary))}
 	if v.State != record.VerdictClean {
 		return said[0]
 	}
-	// No finding will say what a clean verdict tolerates or leaves out.
+	// No finding will say what a clean verdict has compared, tolerates or leaves out.
+	if v.Compared != nil && r.Summary.Events > 0 {
+		said = append(said, s.Message(v.Compared.Message()))
+	}
 	for _, remark := range slices.Concat(v.Left.Counts(), v.Left.Details(v.Measure)) {
 		said = append(said, s.Message(remark))
 	}
-	if omitted := v.Omits.Messages(); len(omitted) > 0 {
+	if omitted := v.NotCompared(); len(omitted) > 0 {
 		said = append(said, s.Message(message.NotCompared(omitted)))
 	}
 	if _, _, erased := facts.OfEnd(r); erased > 0 {

@@ -122,7 +122,11 @@ func (s Sheet) Proof(r past.Report, h replay.Handler) error {
 			message.SourceRejectedAnyKey(r.Rejecting))
 	}
 	if h.State() != nil && !s.Shows(r.WrongN) && r.Rejecting == "" {
-		s.Fact(labelState, bilingual.Text{"no order differs from what its events give", "nenhum pedido difere do que seus eventos dão"})
+		agreement := bilingual.Text{"no order differs from what its events give", "nenhum pedido difere do que seus eventos dão"}
+		if r.Rows.Unproven() > 0 {
+			agreement = bilingual.Text{"no compared order differs, but some are not proven", "nenhum pedido comparado difere, mas alguns não estão provados"}
+		}
+		s.Fact(labelState, agreement)
 	} else if h.State() != nil && s.Shows(r.WrongN) {
 		s.Fact(bilingual.Text{"state", "estado"}, bilingual.Text{
 			"%s {order differs from what its|orders differ from what their} newest event says", "%s {pedido difere|pedidos diferem} do que diz seu evento mais novo",
@@ -132,6 +136,12 @@ func (s Sheet) Proof(r past.Report, h replay.Handler) error {
 		if err := s.Diff(r.Shape, r.Wrong); err != nil {
 			return err
 		}
+	}
+	if h.State() != nil {
+		s.Fact(bilingual.Text{"rows", "linhas"}, bilingual.Text{"%s compared", "%s {comparada|comparadas}"}, r.Rows.Compared())
+	}
+	if omitted := r.Rows.Omissions(); len(omitted) > 0 {
+		s.Under(AsIs, message.NotCompared(omitted))
 	}
 	if r.SkippedN > 0 {
 		s.Fact(bilingual.Text{"skipped", "ignorados"}, bilingual.Text{
@@ -151,8 +161,8 @@ func (s Sheet) Proof(r past.Report, h replay.Handler) error {
 	}
 	if r.EventlessN > 0 {
 		s.Fact(bilingual.Text{"no event", "sem evento"}, bilingual.Text{
-			"%s {row has|rows have} no archived event, so nothing compares {it|them}: %s",
-			"%s {linha não tem|linhas não têm} evento arquivado, e nada {a|as} compara: %s",
+			"%s {row has|rows have} no archived event that the handler takes, so nothing compares {it|them}: %s",
+			"%s {linha não tem|linhas não têm} evento arquivado que o manipulador trate, e nada {a|as} compara: %s",
 		}, r.EventlessN, SomeKeys(r.Eventless, r.EventlessN))
 	}
 	if r.IncompleteN > 0 {

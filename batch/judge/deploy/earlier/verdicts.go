@@ -20,6 +20,17 @@ import (
 // This file finds the members in which the open verdicts from before a deploy still have wrong values. A verdict stays
 // open for its last fault, so each value that its simulation lists is looked at by itself.
 
+// isCorrectedSQL is true if a correction of the effect "sent.chave" with the content "sent.expected" has left. One of
+// the replays in the relation "applies" has listed it, or the relation "simulation" has. The latter counts because a
+// reviewer may have resent a correction of an earlier apply.
+const isCorrectedSQL = `exists (
+	select from (select id from applies union all select id from simulation) apply
+	cross join lateral (
+		select * from reprocessamento_divergencia where execucao_id = apply.id and chave = sent.chave limit 1) corrected
+	cross join lateral (select * from efeito_aplicado where chave = corrected.correcao limit 1) entry
+	where corrected.enviaria is not distinct from sent.expected and entry.desfecho in ('aplicado', 'confirmado')
+		and (apply.id not in (select id from simulation) or entry.conteudo = sent.expected))`
+
 const (
 	openVerdictsSQL = `
 		select simulation.id, simulation.politica as rules, verdict.restante as remaining,
@@ -56,7 +67,7 @@ const (
 		left join lateral (
 			select pedido_id, ` + check.IsErasedSQL + ` as is_erased
 			from evento_arquivado where id = substring(sent.chave from '^(.*):') limit 1) event on true
-		where event.is_erased is not true and not ` + check.IsCorrectedSQL + `
+		where event.is_erased is not true and not ` + isCorrectedSQL + `
 		limit 100000`
 )
 

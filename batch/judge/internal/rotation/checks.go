@@ -45,7 +45,8 @@ func (t *nightTurn) renewChecks(ctx context.Context) error {
 		if !isSettled {
 			*t.PostponedAt = time.Now()
 		}
-		hasShrunk := int64(len(stillWrong)) < checked.Verdict.Left.Count()
+		// A row with failed events counts once for each of them.
+		hasShrunk := int64(len(stillWrong)) < min(checked.Verdict.Left.Count(), int64(len(checked.Scope.Orders)))
 		if !isSettled || (!hasShrunk && !isOutdated && len(t.spoiled) == 0) {
 			continue
 		}

@@ -5,7 +5,8 @@
 // A lap is the series of turns from the first key to the last. Start reading at turn.go.
 //
 // The rotation has no findings of its own. It queues a check of the rows that have gone wrong, and package check judges
-// that like any other. Such a check suppresses all effects, because its events may be older than the ledger.
+// that like any other. Such a check suppresses all effects, because its events may be older than the ledger. Rows
+// that differ at their first turn join that check together, when the lap ends.
 //
 // # An example
 //

@@ -3,6 +3,7 @@ package rotation
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"time"
 
 	"github.com/cespare/xxhash/v2"
@@ -22,6 +23,8 @@ type rowHistory struct {
 	WasPutOff bool
 	// WasChecked says that the check of a day has seen the key's newest event, and WasInLap that a whole lap has.
 	WasChecked, WasInLap bool
+	// HasNoCheck says that the schedule has gone past the day of that event without checking it.
+	HasNoCheck bool
 	// UnchangedFor is for how long the rotation has seen the row differ as it does now. It is nil if it has not.
 	UnchangedFor *time.Duration
 }
@@ -32,15 +35,17 @@ type rowFate int
 const (
 	// The row is the business of the live consumer, of a coming check or of an open finding.
 	leftToOthers rowFate = iota
-	// The row differs, but nothing shows that it has gone wrong since a person last saw it. The status counts it.
+	// A person has put the row off, or the check of its day is still to come. The status counts it.
 	onlyCounted
+	// The row has differed since before its first turn. It joins the finding at the end of the lap.
+	awaitsEndOfLap
 	hasGoneWrong
 )
 
 // fateOf decides about a row that differs.
 //
 // A table may have rows that were never right, because they are from before the present rules or their events were
-// never meant to be processed. They are no news, so they become a finding only when they change.
+// never meant to be processed. They make one finding when their lap ends, and not one in each night.
 func fateOf(row past.DifferingRow, known rowHistory) rowFate {
 	isUnchanged := known.UnchangedFor != nil
 	mayGetItsEvent := row.IsAhead && (!isUnchanged || *known.UnchangedFor < lag.DefaultOfArchive)
@@ -51,6 +56,8 @@ func fateOf(row past.DifferingRow, known rowHistory) rowFate {
 		return onlyCounted
 	case known.WasChecked, known.WasInLap && (!isUnchanged || row.IsAhead):
 		return hasGoneWrong
+	case known.HasNoCheck:
+		return awaitsEndOfLap
 	}
 	return onlyCounted
 }
@@ -59,7 +66,7 @@ const (
 	differingRowsSQL = `
 		rows from (jsonb_to_recordset(@rows::jsonb) as (
 			key text, position bigint, day timestamptz, measure bigint, state jsonb, version bigint, digest bigint,
-			is_ahead boolean)
+			is_ahead boolean, has_failed boolean)
 		) with ordinality differing`
 	historySQL = `
 		with findings as materialized (
@@ -68,7 +75,8 @@ const (
 			from verificacao verdict join reprocessamento simulation on simulation.id = verdict.execucao_id
 			where simulation.manipulador = @handler and simulation.id <> @except and verdict.removida_em is null
 				and verdict.estado in ('aberta', 'reconhecida', 'em-ordem')
-				and jsonb_path_exists(verdict.restante, '$ ? (@.Wrong > 0 || @.Absent > 0 || @.Unexplained > 0 || @.Ahead > 0)')
+				and jsonb_path_exists(verdict.restante, '$ ? (@.Wrong > 0 || @.Absent > 0 || @.Unexplained > 0 || @.Ahead > 0
+					|| @.Failures > 0)')
 			order by is_open desc, verdict.numero desc limit 200)
 			union all
 			select simulation.id, false, simulation.criado_em, null
@@ -87,6 +95,8 @@ const (
 					-- The handler and the positions of a simulation that was removed are unknown.
 					and (simulation.id is null or (simulation.manipulador = @handler and simulation.tipos = '{}'
 						and simulation.faixa @> differing.position))) as was_checked,
+			(select min(dia) from verificacao where agenda = any(@schedules) and dia >= differing.day)
+				> differing.day is true as has_no_check,
 			(differing.position <= @covered::bigint) is true as was_in_lap,
 			(select clock_timestamp() - desde from rodizio_linha
 				where manipulador = @handler and chave = differing.key and resumo = differing.digest) as unchanged_for
@@ -106,6 +116,9 @@ const (
 					and (@is_fold::boolean or (depois_versao < differing.version) is not true
 						or (antes, antes_estado) is not distinct from (differing.measure, differing.state))
 				union all
+				select true from reprocessamento_falha
+				where differing.has_failed and execucao_id = finding.id and pedido_id = differing.key
+				union all
 				select true where (finding.versions->>differing.key)::bigint = differing.version
 				offset 0) listed) reported
 		order by differing.ordinality`
@@ -120,8 +133,8 @@ const (
 
 // lacksEvent reports whether a row is missing, or has not reached its key's newest event.
 func lacksEvent(row past.DifferingRow) bool {
-	return row.IsLagging || row.BeforeVersion == nil ||
-		(*row.BeforeVersion != 0 && *row.BeforeVersion < *row.AfterVersion)
+	isBehind := row.BeforeVersion == nil || (*row.BeforeVersion != 0 && *row.BeforeVersion < *row.AfterVersion)
+	return row.IsLagging || (isBehind && !row.HasFailed)
 }
 
 // digestOf is the same for all rows that lack an event. Such a row has not gone wrong by waiting longer, or by catching
@@ -141,7 +154,7 @@ func (t *nightTurn) encodeRows(rows []past.DifferingRow) any {
 		encoded[i] = map[string]any{
 			"key": row.OrderID, "position": row.Position, "day": schedule.DayOf(row.At, t.Zone).Start(),
 			"measure": row.Before, "state": row.BeforeState, "version": row.BeforeVersion,
-			"digest": digestOf(row), "is_ahead": row.IsAhead,
+			"digest": digestOf(row), "is_ahead": row.IsAhead, "has_failed": row.HasFailed,
 		}
 	}
 	return db.JSON(encoded)
@@ -174,7 +187,7 @@ func (t *nightTurn) sortOut(ctx context.Context, rows []past.DifferingRow) (coun
 			t.spoiled[row.OrderID] = row.Position
 			continue
 		}
-		if fate == onlyCounted {
+		if fate == onlyCounted || fate == awaitsEndOfLap {
 			counted++
 		}
 		if row.IsAhead || (!histories[i].IsInOpenFinding && !histories[i].WasPutOff) {
@@ -186,4 +199,36 @@ func (t *nightTurn) sortOut(ctx context.Context, rows []past.DifferingRow) (coun
 			pgx.StrictNamedArgs{"rows": t.encodeRows(remembered), "handler": t.Handler, "lap": t.Lap})
 	}
 	return counted, err
+}
+
+// awaitingKeysSQL returns the keys of the rows that this lap has remembered.
+const awaitingKeysSQL = `
+	select chave from rodizio_linha where manipulador = @handler and volta = @lap order by chave limit @most`
+
+// takeAwaiting notes the rows that have awaited the end of the lap for the turn's check, and returns how many they are.
+// Beyond the size of one check, the others wait for another lap.
+func (t *nightTurn) takeAwaiting(ctx context.Context) (taken int64, err error) {
+	const mostTaken = 100_000
+	keys, err := db.Collect(ctx, t.tx, pgx.RowTo[string], awaitingKeysSQL,
+		pgx.StrictNamedArgs{"handler": t.Handler, "lap": t.Lap, "most": mostTaken})
+	if err != nil {
+		return 0, err
+	}
+	for page := range slices.Chunk(keys, eventsAtOnce) {
+		rows, _, err := t.comparer.CompareRows(ctx, page, t.Lag)
+		if err != nil {
+			return 0, err
+		}
+		histories, err := t.readHistories(ctx, rows, "")
+		if err != nil {
+			return 0, err
+		}
+		for i, row := range rows {
+			if _, isNoted := t.spoiled[row.OrderID]; !isNoted && fateOf(row, histories[i]) >= awaitsEndOfLap {
+				t.spoiled[row.OrderID] = row.Position
+				taken++
+			}
+		}
+	}
+	return taken, nil
 }

@@ -30,7 +30,7 @@ const (
 	// leastBudget is the default budget of a night whose day had few events.
 	leastBudget = 10_000
 	// eventsAtOnce is how many events the keys of one comparison have.
-	eventsAtOnce = 5_000
+	eventsAtOnce = 20_000
 	// mostCountedRows is the size of a table beyond which its rows are estimated, so that a lap begins at a fixed cost.
 	mostCountedRows = 100_000
 )
@@ -128,8 +128,10 @@ const (
 			(iniciada_em, posicao, linhas, estimada)
 				= (excluded.iniciada_em, excluded.posicao, excluded.linhas, excluded.estimada)`
 	nextKeysSQL = `
-		select coalesce(array_agg(distinct pedido_id order by pedido_id), '{}'), count(*)
-		from (select pedido_id from` + logrange.View + `where pedido_id > $1 order by pedido_id limit $2) page`
+		select coalesce(array_agg(pedido_id), '{}'), coalesce(sum(events), 0)::bigint from (
+			select pedido_id, count(*) as events
+			from (select pedido_id from` + logrange.View + `where pedido_id > @after order by pedido_id limit @most) page
+			group by 1 order by 1) keys`
 	storeTurnSQL = `
 		update rodizio set chave = @key, gasto = @spent, vez_em = @now, comparadas = comparadas + @compared,
 			diferentes = diferentes + @unreported
@@ -137,7 +139,7 @@ const (
 	endLapSQL = `
 		with mended as (delete from rodizio_linha where manipulador = @handler and volta < @lap)
 		update rodizio set volta = volta + 1, chave = null, coberta = posicao, coberta_em = iniciada_em,
-			sem_vez = greatest(linhas - comparadas, 0), sem_achado = diferentes
+			sem_vez = greatest(linhas - comparadas, 0), sem_achado = greatest(diferentes - @reported, 0)
 		where manipulador = @handler`
 	endRotationSQL = `
 		with remembered as (delete from rodizio_linha where manipulador = $1) delete from rodizio where manipulador = $1`
@@ -229,7 +231,10 @@ func (t *nightTurn) compareNextKeys(ctx context.Context) error {
 			return err
 		}
 		if endsLap {
-			_, err := t.tx.Exec(ctx, endLapSQL, pgx.StrictNamedArgs{"handler": t.Handler, "lap": t.Lap})
+			reported, err := t.takeAwaiting(ctx)
+			if err == nil {
+				_, err = t.tx.Exec(ctx, endLapSQL, pgx.StrictNamedArgs{"handler": t.Handler, "lap": t.Lap, "reported": reported})
+			}
 			return err
 		}
 	}
@@ -239,7 +244,8 @@ func (t *nightTurn) compareNextKeys(ctx context.Context) error {
 func (t *nightTurn) comparePage(ctx context.Context, mostEvents int64) (endsLap bool, err error) {
 	var keys []string
 	var events int64
-	if err := t.tx.QueryRow(ctx, nextKeysSQL, t.AfterKey, mostEvents).Scan(&keys, &events); err != nil {
+	page := pgx.StrictNamedArgs{"after": t.AfterKey, "most": mostEvents}
+	if err := t.tx.QueryRow(ctx, nextKeysSQL, page).Scan(&keys, &events); err != nil {
 		return false, err
 	}
 	if len(keys) == 0 {
@@ -258,7 +264,8 @@ func (t *nightTurn) comparePage(ctx context.Context, mostEvents int64) (endsLap 
 	}
 	t.AfterKey = &keys[len(keys)-1]
 	t.SpentEvents += events
-	if err := t.tx.QueryRow(ctx, nextKeysSQL, t.AfterKey, 1).Scan(nil, &events); err != nil {
+	next := pgx.StrictNamedArgs{"after": t.AfterKey, "most": 1}
+	if err := t.tx.QueryRow(ctx, nextKeysSQL, next).Scan(nil, &events); err != nil {
 		return false, err
 	}
 	return events == 0, t.storeTurn(ctx, compared, unreported)

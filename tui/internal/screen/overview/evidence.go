@@ -93,7 +93,7 @@ func (s *sheet) addVerdict(v record.Verdict, details []message.Message) {
 	s.add(text.EvidenceAmount, s.listed(amount, t.Text))
 	s.add(text.EvidenceWhen, s.listed(times, t.Text))
 	s.add(text.EvidenceRemarks, s.listed(without(details, slices.Concat(amount, times)), t.Warn))
-	s.add(text.EvidenceOmitted, s.packed(v.Omits.Messages(), t.Text))
+	s.add(text.EvidenceOmitted, s.packed(v.NotCompared(), t.Text))
 }
 
 // without returns the details of a finding that have no label of their own, so that none is lost or shown twice.
