@@ -86,6 +86,8 @@ func newInit(a *app.App) *cobra.Command {
 	f.StringVar(&n.state.Table, "state", "", "`table` with a row for each key, which the handler is to check and repair")
 	f.StringVar(&n.state.Key, "state-key", "",
 		"`column` of --state that has the events' key, or several with commas (default: the unique one that finds most rows)")
+	f.StringVar(&n.state.Prefix, "state-prefix", "",
+		"`text` with which the keys of --state's events begin, such as order- (default: the one whose versions fit the rows)")
 	f.StringArrayVar(&n.state.Children, "child", nil,
 		"`table` whose rows belong to one of --state; may be repeated (default: those called lines or items)")
 	f.StringVar(&n.plan.Source, "source-url", "",
@@ -94,7 +96,8 @@ func newInit(a *app.App) *cobra.Command {
 	f.StringVar(&n.plan.SourceZone, "source-zone", "",
 		"time `zone` of the table's times, if they have none (default: the one that another of its times shows)")
 	f.StringArrayVar(&n.accepted, "accept", nil,
-		"keep the guess with this `name`, although the rows speak against it: key, time, order or state-key; may be repeated")
+		"keep the guess with this `name`, although the rows speak against it: key, time, order, state-key or state-prefix; "+
+			"may be repeated")
 	return c
 }
 
@@ -136,7 +139,8 @@ func (n *initializer) readFlags() (err error) {
 	if err := n.readColumns(); err != nil {
 		return err
 	}
-	if err := flags.CheckAccepted(n.accepted, setup.OfKey, setup.OfTime, setup.OfOrder, setup.OfStateKey); err != nil {
+	if err := flags.CheckAccepted(n.accepted, setup.OfKey, setup.OfTime, setup.OfOrder, setup.OfStateKey,
+		setup.OfStatePrefix); err != nil {
 		return err
 	}
 	for _, topic := range n.accepted {
@@ -147,6 +151,9 @@ func (n *initializer) readFlags() (err error) {
 	}
 	if n.state.Table == "" && n.state.Key != "" {
 		return bilingual.New("--state-key goes with --state", "--state-key acompanha --state")
+	}
+	if n.state.Table == "" && n.state.Prefix != "" {
+		return bilingual.New("--state-prefix goes with --state", "--state-prefix acompanha --state")
 	}
 	if n.choice.Mapping != "" {
 		if n.choice.Mapping, err = filepath.Abs(n.choice.Mapping); err != nil {

@@ -91,6 +91,8 @@ func (n *initializer) take(r setup.Remedy) error {
 		n.choice.Cursor = r.Value
 	case "--state-key":
 		n.state.Key = r.Value
+	case "--state-prefix":
+		n.state.Prefix = r.Value
 	default:
 		return n.readColumn(r.Value)
 	}

@@ -126,3 +126,34 @@ func TestInit_TwoColumnsFindTheRows(t *testing.T) {
 	s.converse([]string{"init", "--zone", "UTC", "--state", "commissions"},
 		[][2]string{{"choice: ", "1"}, {"[production]: ", ""}, {"whose id is X", ""}})
 }
+
+// An event store has carts and orders with the same numbers.
+func TestInit_StatePrefixGoesByVersions(t *testing.T) {
+	t.Parallel()
+	const streamsSQL = `
+		create table events (id bigserial primary key, stream_id text, version int, event_type text, payload jsonb,
+			created_at timestamptz default '2026-10-14 12:00Z');
+		insert into events (stream_id, version, event_type, payload)
+		select kind || '-' || n, v, kind || v, jsonb_build_object('cents', n)
+		from generate_series(1000, 1019) n, (values ('cart', 1), ('order', 1), ('order', 2)) event(kind, v) order by n, kind, v;
+		create table commissions (id int primary key, cents int not null, version int not null);
+		insert into commissions select n, n, 2 from generate_series(1000, 1019) n`
+	s := initSite(t, pgtest.NewEmptyURL(t))
+	s.exec(streamsSQL)
+	prefixOf := func(flags ...string) string {
+		args := append([]string{"init", "--state", "commissions", "--json"}, flags...)
+		return decode[struct{ State setup.State }](t, s.unconfigured().want(exitDone, args...).out).State.KeyPrefix
+	}
+	if prefix := prefixOf(); prefix != "order-" {
+		t.Errorf("the prefix is %q, although only the orders' versions fit", prefix)
+	}
+	s.exec(`insert into events (stream_id, version, event_type, payload)
+		select stream_id, 2, 'cart2', payload from events where event_type = 'cart1'`)
+	wantPhrases(t, s.unconfigured().want(exitUsage, "init", "--state", "commissions").errout,
+		"other keys fit its rows as well", "--state-prefix", "--accept state-prefix")
+	if prefix := prefixOf("--state-prefix", "cart-"); prefix != "cart-" {
+		t.Errorf("the prefix is %q, although cart- was chosen", prefix)
+	}
+	wantPhrases(t, s.unconfigured().want(exitUsage, "init", "--state", "commissions", "--state-prefix", "Order-").errout,
+		"no key of the newest events begins with that")
+}

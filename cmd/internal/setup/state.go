@@ -1,7 +1,6 @@
 package setup
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -55,6 +54,7 @@ var (
 type StateChoice struct {
 	Table    string
 	Key      string   // its columns, with commas between them; "" finds them
+	Prefix   string   // of the events' keys; "" finds it
 	Children []string // tables
 }
 
@@ -65,7 +65,7 @@ func (t *Table) DescribeState(ctx context.Context, q db.Querier, c StateChoice) 
 		return nil, err
 	}
 	s := &State{Table: found.Name, found: found}
-	if err := s.findKey(ctx, q, t, c.Key); err != nil {
+	if err := s.findKey(ctx, q, t, c); err != nil {
 		return nil, err
 	}
 	t.keepTypes(s.KeyPrefix)
@@ -75,9 +75,7 @@ func (t *Table) DescribeState(ctx context.Context, q db.Querier, c StateChoice) 
 	if err := s.findDeleted(ctx, q, t); err != nil {
 		return nil, err
 	}
-	versions := s.columns(func(c state.FoundColumn) bool {
-		return !s.inKey(c) && versionName.MatchString(c.Name) && slices.Contains(wholeKinds, c.Kind)
-	})
+	versions := s.versionColumns()
 	if len(versions) > 0 {
 		s.Version = versions[0].Name
 	}
@@ -90,6 +88,13 @@ func (t *Table) DescribeState(ctx context.Context, q db.Querier, c StateChoice) 
 	}
 	s.decideFold(t)
 	return s, s.findChildren(ctx, q, name(t.Bare), c.Children)
+}
+
+// versionColumns returns the columns that may hold the version of a row's event.
+func (s *State) versionColumns() []state.FoundColumn {
+	return s.columns(func(c state.FoundColumn) bool {
+		return !s.inKey(c) && versionName.MatchString(c.Name) && slices.Contains(wholeKinds, c.Kind)
+	})
 }
 
 // findColumns chooses the columns that the handler writes. The others stay the application's.
@@ -294,12 +299,7 @@ func (s *State) Ahead(ctx context.Context, q db.Querier, t *Table) (rows int, er
 	if s.Alter != "" || t.Counted() && t.Sampled >= sampleRows {
 		return 0, nil
 	}
-	newest := map[string]int64{}
-	for _, e := range t.rows[max(len(t.rows)-sampleRows, 0):] {
-		if key, ok := strings.CutPrefix(e.key, s.KeyPrefix); ok {
-			newest[key] = max(newest[key], cmp.Or(e.version, newest[key]+1))
-		}
-	}
+	newest := t.newestVersions(s.KeyPrefix)
 	stored, err := s.way.look(ctx, q, slices.Collect(maps.Keys(newest)), "s."+s.quoted(s.Version))
 	for _, row := range stored {
 		if version, _ := strconv.ParseInt(row.Value, 10, 64); version > newest[row.Key] { // the column is an integer

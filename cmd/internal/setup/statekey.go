@@ -12,15 +12,19 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// findKey chooses the columns and the prefix under which the most keys of events have a row. chosen has the columns
-// that a person has named, with commas between them.
-func (s *State) findKey(ctx context.Context, q db.Querier, t *Table, chosen string) error {
+// findKey chooses the columns and the prefix under which the most keys of events have a row, as far as a person
+// has not named them.
+func (s *State) findKey(ctx context.Context, q db.Querier, t *Table, choice StateChoice) error {
+	chosen := choice.Key
 	keys, err := s.possibleKeys(ctx, q, chosen)
 	if err != nil {
 		return err
 	}
 	var ways []way
-	byPrefix := rowKeys(t.rows)
+	byPrefix, err := t.keysByPrefix(choice.Prefix)
+	if err != nil {
+		return err
+	}
 	for _, key := range keys {
 		for _, w := range key.variants(slices.Sorted(maps.Keys(byPrefix)), chosen == "") {
 			if w, err = w.tried(ctx, q, byPrefix[w.prefix]); err != nil {
@@ -35,6 +39,9 @@ func (s *State) findKey(ctx context.Context, q db.Querier, t *Table, chosen stri
 		return t.unlessHyphenJoins(keys, s.noWay(t, keys))
 	}
 	best := slices.MaxFunc(ways, func(a, b way) int { return slices.Compare(a.score(), b.score()) })
+	if best, err = s.settlePrefix(ctx, q, t, best, ways); err != nil {
+		return err
+	}
 	if chosen == "" {
 		if best, err = s.settleTie(ctx, q, t, best, ways); err != nil {
 			return err
@@ -50,7 +57,6 @@ func (s *State) findKey(ctx context.Context, q db.Querier, t *Table, chosen stri
 			"no key of the sample has a row in %s, so key and key_prefix are guesses: check them in the configuration",
 			"nenhuma chave da amostra tem linha em %s, e key e key_prefix são palpites: confira-os na configuração", s.Table))
 	}
-	s.noteOtherPrefixes(ways)
 	if chosen != "" || (best.found > 0 && !s.numbersOtherThings(t, best)) {
 		return nil
 	}
@@ -180,19 +186,6 @@ func (s *State) noteBetterColumns(ctx context.Context, q db.Querier, t *Table, k
 			s.Table, s.way, c.Name, w.found, len(w.asked), remedy)})
 	}
 	return nil
-}
-
-// noteOtherPrefixes says so if the prefix may be only one tenant's, since the handler would fail for all others.
-func (s *State) noteOtherPrefixes(ways []way) {
-	i := slices.IndexFunc(ways, func(w way) bool {
-		return w.found > 0 && w.prefix != s.KeyPrefix && slices.Equal(w.names(), s.way.names())
-	})
-	if i >= 0 && s.KeyPrefix != "" && !s.way.soundsLikeTable() {
-		s.Notes = append(s.Notes, bilingual.Errorf(
-			"keys that begin with %q find rows in %s too, and the state takes only those with %q: check key_prefix",
-			"chaves que começam com %q também acham linhas em %s, e o estado só aceita as com %q: confira key_prefix",
-			ways[i].prefix, s.Table, s.KeyPrefix))
-	}
 }
 
 // noWay is the error for a table in which no key of the events can have a row.

@@ -10,10 +10,11 @@ import (
 
 // Topics of a concern, as --accept names them. Those of the events' key and time are their parts.
 const (
-	OfKey      = "key"
-	OfTime     = "time"
-	OfOrder    = "order"
-	OfStateKey = "state-key"
+	OfKey         = "key"
+	OfTime        = "time"
+	OfOrder       = "order"
+	OfStateKey    = "state-key"
+	OfStatePrefix = "state-prefix"
 )
 
 // Concern is a guess that the rows speak against. A person takes a remedy, or accepts the guess.
