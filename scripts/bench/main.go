@@ -42,7 +42,8 @@ var suites = map[string]func(*bench, context.Context) error{
 	"effects": (*bench).send, "slow": (*bench).sendSlowly, "peers": (*bench).peers, "kills": (*bench).killed,
 	"simulate": (*bench).simulate, "state": (*bench).writeState, "scale": (*bench).scale, "compare": (*bench).compare,
 	"rotation": (*bench).rotation, "loop": (*bench).repairBesideLoop, "readings": (*bench).lastReadings,
-	"repair": (*bench).repair, "verify": (*bench).verify, "lines": (*bench).writeLines, "node": (*bench).withNode,
+	"repair": (*bench).repair, "verify": (*bench).verify, "night": (*bench).night,
+	"lines": (*bench).writeLines, "node": (*bench).withNode,
 	"query": (*bench).simulateQuery, "statements": (*bench).bookByStatements, headlineSuite: (*bench).headline,
 }
 

@@ -43,8 +43,8 @@ serve(({ key, payload }) => {
 	withoutHashSQL = `update efeito_aplicado set conteudo_hash = null`
 )
 
-// verify compares events that are all right with the record: by "verify", by the pass after a harmless deploy, and
-// by a check. It also measures an acceptance.
+// verify compares events that are all right with the record: by "verify", and by the pass after a harmless
+// deploy. It also measures an acceptance.
 func (b *bench) verify(ctx context.Context) error {
 	folder, err := nodeFolder(b.serveFile)
 	if err != nil {
@@ -65,10 +65,6 @@ func (b *bench) verify(ctx context.Context) error {
 		if err := b.hold(ctx, contest{"verify, " + c.name, b.events, c.fixture, sides}); err != nil {
 			return err
 		}
-	}
-	nightly := append(b.setBased(compareSQL), b.checks(builtIn)...)
-	if err := b.hold(ctx, contest{"check, built-in", b.events, right, nightly}); err != nil {
-		return err
 	}
 	return b.hold(ctx, contest{"accept, jq", b.events, right, b.accepts()})
 }
