@@ -11,7 +11,7 @@ import (
 )
 
 // A consumer may delete a row for a type that the handler does not list, such as AccountClosed. Such a type leaves no
-// row that could differ. It shows in that most keys with it lack their rows, while most others have theirs.
+// row that could differ. It shows in that the keys with it lack their rows, while the others have theirs.
 
 const (
 	unlistedTypesSQL = `
@@ -82,20 +82,25 @@ func (e *Examiner) seemsToDelete(ctx context.Context, q db.Querier, eventType st
 		return false, err
 	}
 	stored, err := e.readVersions(ctx, q, keys)
-	// The lead is positive if most keys have a row. One that the apply has just created bears no witness.
-	leadOfRows := func(keys []string) (lead int) {
+	// A key agrees here if it has its row. One that the apply has just created bears no witness.
+	sample := func(keys []string) (sampled []sampledKey) {
 		for _, key := range keys {
 			_, hasRow := stored[key]
-			if isNew, isHandled := wasCreated[key]; isHandled && hasRow && !isNew {
-				lead++
-			} else if isHandled {
-				lead--
+			if isNew, isHandled := wasCreated[key]; isHandled {
+				sampled = append(sampled, sampledKey{agrees: hasRow && !isNew})
 			}
 		}
-		return lead
+		return sampled
 	}
-	e.deletingTypes[eventType] = leadOfRows(with) < 0 && leadOfRows(without) > 0
+	e.deletingTypes[eventType] = lackTheirRows(sample(with), sample(without))
 	return e.deletingTypes[eventType], err
+}
+
+// lackTheirRows reports whether the accused keys lack their rows where others do not. Too few rows may be missing for
+// the usual proof, so it takes a weaker one.
+func lackTheirRows(accused, witnesses []sampledKey) bool {
+	const chance = 0.01
+	return (mostDiffer(accused) && mostAgree(witnesses)) || haveAllDifferences(accused, witnesses, chance)
 }
 
 func (e *Examiner) readVersions(ctx context.Context, q db.Querier, keys []string) (map[string]int64, error) {

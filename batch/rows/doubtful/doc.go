@@ -10,7 +10,7 @@
 //   - The row is no fold, and holds an event after its last state whose type the handler neither lists nor ignores.
 //   - The row is a fold, and its key has events of a group that is not shown to be harmless (groups.go). A group is a
 //     type that the handler does not list, or the events of a type that lack a usual member (members.go).
-//   - The row is missing, as are most whose keys have one of its unlisted types (deletions.go).
+//   - The row is missing, and its key has an unlisted type that seems to delete rows (deletions.go).
 //   - The archive lacks the beginning of a fold's history: nine in ten other keys begin at one lower version. If fewer
 //     do, the rows decide (beginning.go).
 //

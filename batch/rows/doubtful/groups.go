@@ -74,12 +74,13 @@ type sampledKey struct {
 
 // standingOf judges a group by a sample. Without any row that holds the group, there is none to protect.
 func standingOf(group eventGroup, sample []sampledKey) standing {
+	const chance = 0.001
 	switch accused := keysWith(group, sample); {
 	case len(accused) == 0:
 		return harmless
 	case !mostAgree(accused):
 		return matters
-	case haveAllDifferences(accused, witnessesAgainst(group, sample)):
+	case haveAllDifferences(accused, witnessesAgainst(group, sample), chance):
 		return mayMatter
 	}
 	return harmless
@@ -99,8 +100,7 @@ func witnessesAgainst(group eventGroup, sample []sampledKey) []sampledKey {
 }
 
 // haveAllDifferences reports whether only the accused keys differ, and too many of them for chance.
-func haveAllDifferences(accused, witnesses []sampledKey) bool {
-	const chance = 0.001
+func haveAllDifferences(accused, witnesses []sampledKey, chance float64) bool {
 	differing := len(accused) - countAgreeing(accused)
 	share := float64(len(accused)) / float64(len(accused)+len(witnesses))
 	return countAgreeing(witnesses) == len(witnesses) && math.Pow(share, float64(differing)) < chance

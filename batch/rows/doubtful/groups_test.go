@@ -67,3 +67,24 @@ func TestUsualAmong_TakesANewNameEarly(t *testing.T) {
 		t.Errorf("only two old events have cents, and the usual members are %v", usual)
 	}
 }
+
+func TestLackTheirRows(t *testing.T) {
+	keys := func(present, missing int) []sampledKey {
+		return slices.Concat(slices.Repeat([]sampledKey{{agrees: true}}, present), make([]sampledKey, missing))
+	}
+	for name, c := range map[string]struct {
+		accused, witnesses []sampledKey
+		want               bool
+	}{
+		"the type always deletes":     {keys(0, 2), keys(59, 1), true},
+		"it sometimes deletes":        {keys(25, 5), keys(60, 0), true},
+		"one row is lost by chance":   {keys(29, 1), keys(60, 0), false},
+		"other keys lack rows too":    {keys(25, 5), keys(55, 5), false},
+		"the table is empty":          {keys(0, 30), keys(0, 60), false},
+		"every key has the same type": {keys(55, 5), nil, false},
+	} {
+		if got := lackTheirRows(c.accused, c.witnesses); got != c.want {
+			t.Errorf("%s: %t", name, got)
+		}
+	}
+}
