@@ -26,7 +26,8 @@ func TestClock_Differs(t *testing.T) {
 			var log bytes.Buffer
 			r := b.RunnerLogging(b.Host(), slog.New(slog.NewTextHandler(&log, nil)))
 			asked := r.ShiftClock(by)
-			ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+			// With the host's clock, each slice would wait for the whole difference.
+			ctx, cancel := context.WithTimeout(t.Context(), by.Abs()/2)
 			defer cancel()
 			began := time.Now()
 			done, err := r.Replay(ctx, b.Queue(record.Apply, 60), nil)
