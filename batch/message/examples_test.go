@@ -104,6 +104,7 @@ func examples() []Message {
 		NotDeployed([]Message{OtherValue("run.x", "1", "2")}),
 		OtherValue("run.x", "1", "2"), valueOf(""),
 		NoHostMeans([]Message{OtherValue("run.x", "1", "2")}), OtherMeaning([]Message{OtherValue("run.x", "1", "2")}),
+		say(comparedRows, Args{"n": 2}), say(comparedEffects, Args{"n": 2}),
 		LeftToOthers(), Compared(1, 2), Compared(2, 1), NothingToJudge(), ComparingDay(1), ComparingDay(2),
 		RowsAheadOfArchive(1), RowsAheadOfArchive(2), RowsWithFailure(1), RowsWithFailure(2), RowsOfOtherEvents(1),
 		RowsOfOtherEvents(2), RowsPurged(1), RowsPurged(2), RowsMarked(1), RowsMarked(2), RowsStateless(1),

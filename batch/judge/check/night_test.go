@@ -121,7 +121,9 @@ func (s *shop) want(id string, state record.VerdictState, counts record.Findings
 	}
 	got := r.Verdict.Left
 	got.Amount, got.Absolute, got.First, got.Last = "", "", nil, nil
-	got.Objections = nil // They are no count.
+	// These two are no counts.
+	got.Objections = nil
+	got.RowsAhead = nil
 	if r.Verdict.State != state || got != counts {
 		s.T.Fatalf("%s is %s with %+v, want %s with %+v", id, r.Verdict.State, got, state, counts)
 	}
