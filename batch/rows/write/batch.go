@@ -268,7 +268,7 @@ func (t *writerTurn) writeAtOnce(ctx context.Context, tx pgx.Tx, _ *heldShard, b
 	for _, number := range did.SameAt {
 		states[number-1].Fate = projection.Unchanged
 	}
-	return t.requireNoRaised(states)
+	return t.requireNoRaised(ctx, tx, states)
 }
 
 // countEvents counts the events of the keys that a batch has settled. Those that changed no state are kept, so that

@@ -22,11 +22,32 @@ const shownWrongSQL = `
 		select from reprocessamento_diff where execucao_id = @simulation and pedido_id = key
 			and (antes, antes_estado) is distinct from (depois, depois_estado) offset 0)`
 
+const hasUnhandledEventSQL = `
+	select exists (select from unnest(@keys::text[], @versions::bigint[]) folded(key, version) where exists (
+		select from evento_arquivado
+		where pedido_id = folded.key and versao > folded.version and tipo <> all(@types::text[]) offset 0))`
+
 // requireNoRaised returns [errStepsNeeded] if a write may have passed over a raised row.
-func (t *writerTurn) requireNoRaised(states []*projection.Event) error {
-	isNewer := func(final *projection.Event) bool { return final.Fate == projection.Newer }
-	if t.meetsNewerRows || !slices.ContainsFunc(states, isNewer) {
+func (t *writerTurn) requireNoRaised(ctx context.Context, tx pgx.Tx, states []*projection.Event) error {
+	var keys []string
+	var versions []int64
+	for _, final := range states {
+		if final.Fate == projection.Newer {
+			keys = append(keys, final.Order)
+			versions = append(versions, final.Version)
+		}
+	}
+	if t.meetsNewerRows || len(keys) == 0 {
 		return nil
+	}
+	// Only an unhandled event raises a fold. One that has merely outrun the write is left to [writerTurn.failOutrun].
+	if t.target.Table.Folds() {
+		var mayBeRaised bool
+		err := tx.QueryRow(ctx, hasUnhandledEventSQL,
+			pgx.StrictNamedArgs{"keys": keys, "versions": versions, "types": t.target.Events.Types}).Scan(&mayBeRaised)
+		if err != nil || !mayBeRaised {
+			return err
+		}
 	}
 	t.meetsNewerRows = true
 	return errStepsNeeded
