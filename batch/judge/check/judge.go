@@ -57,8 +57,9 @@ const (
 						and decision.vigente_em between simulation.planejado_em and clock_timestamp()))
 				-- The rejects are settled, and may have become events.
 				or (omitido ? 'Rejecting' and not @omitted::jsonb ? 'Rejecting') is true,
-			linhas_contadas = @counted_rows, linhas_ausentes = @absent_rows, linhas_ignoradas = @skipped_rows,
-			adiante = @ahead_rows, comparado = coalesce(@compared, comparado),
+			linhas_contadas = @counted_rows, linhas_ausentes = @absent_rows,
+			linhas_ignoradas = nullif(@skipped_rows::jsonb, 'null'), adiante = nullif(@ahead_rows::jsonb, 'null'),
+			comparado = coalesce(nullif(@compared::jsonb, 'null'), comparado),
 			sem_lista_em = case when @state = 'aberta' and @unlisted then coalesce(sem_lista_em, clock_timestamp()) end,
 			estado = @state::text, eventos = @events, medida = @measure, achado = @found, restante = @remaining,
 			omitido = nullif((coalesce(omitido, '{}') - 'Changed' - 'Rejecting') || @omitted::jsonb, '{}'),
@@ -210,7 +211,8 @@ func judgeCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string)
 	_, err = tx.Exec(ctx, storeVerdictSQL, pgx.StrictNamedArgs{
 		"check": id, "state": verdict.State, "events": verdict.Events, "measure": db.JSON(verdict.Measure),
 		"found": db.JSON(verdict.Found), "remaining": db.JSON(verdict.Left),
-		"omitted": db.JSON(omitted), "skipped_rows": now.skippedRows, "ahead_rows": now.aheadRows, "compared": compared,
+		"omitted": db.JSON(omitted), "skipped_rows": db.JSON(now.skippedRows), "ahead_rows": db.JSON(now.aheadRows),
+		"compared":     db.JSON(compared),
 		"unlisted":     now.hasUnlistedFaults,
 		"counted_rows": now.countedRows, "absent_rows": now.absentRows, "unknown": now.hasUnknownRows,
 	})
