@@ -33,7 +33,9 @@ func (c *Comparer) CompareRows(ctx context.Context, keys []string, lagLimit time
 	for _, row := range rows {
 		// Nothing tells which events a lagging row of version 0 should hold.
 		isUnjudged := row.Outcome == Ahead || (row.IsLag && row.BeforeVersion != nil && *row.BeforeVersion == 0)
-		if (row.HasRow() && !isUnjudged) || row.Outcome == Marked || row.Outcome == Stateless {
+		isJudged := row.HasRow() && !isUnjudged
+		isOnlyCounted := row.Outcome == Marked || row.Outcome == Stateless
+		if isJudged || isOnlyCounted {
 			compared++
 		}
 		if slices.Contains([]RowOutcome{Wrong, Lacks, Skipped, Lags, Ahead, Failed}, row.Outcome) {

@@ -100,7 +100,8 @@ func (e *Examiner) seemsToDelete(ctx context.Context, q db.Querier, eventType st
 // the usual proof, so it takes a weaker one.
 func lackTheirRows(accused, witnesses []sampledKey) bool {
 	const chance = 0.01
-	return (mostDiffer(accused) && mostAgree(witnesses)) || haveAllDifferences(accused, witnesses, chance)
+	deletesMostRows := mostDiffer(accused) && mostAgree(witnesses)
+	return deletesMostRows || haveAllDifferences(accused, witnesses, chance)
 }
 
 func (e *Examiner) readVersions(ctx context.Context, q db.Querier, keys []string) (map[string]int64, error) {
