@@ -18,6 +18,7 @@ type LookUpVerdict string
 const (
 	Found       LookUpVerdict = "encontrado"     // the provider acted on the key
 	NotFound    LookUpVerdict = "nao-encontrado" // the provider answered, and does not know the key
+	Unclear     LookUpVerdict = "duvidoso"       // the provider has something that may be the effect
 	Unreachable LookUpVerdict = "inacessivel"    // no usable answer
 )
 
@@ -58,7 +59,8 @@ with visto as materialized (
         desfecho = case when $3 = 'encontrado' then 'aplicado' end,
         resultado = case when $3 = 'encontrado' then $4::jsonb else e.resultado end,
         motivo = case $3
-            when 'encontrado' then null when 'nao-encontrado' then 'consulta-nao-encontrado' else e.motivo end,
+            when 'encontrado' then null when 'nao-encontrado' then 'consulta-nao-encontrado'
+            when 'duvidoso' then 'consulta-duvidosa' else e.motivo end,
         atualizado_em = case when $3 = 'inacessivel' then e.atualizado_em else clock_timestamp() end,
         consultas = e.consultas + 1,
         consultar_em = case when $3 = 'inacessivel' and e.consultar_em is not null then
@@ -88,6 +90,25 @@ func (l *Ledger) RequestLookUps(ctx context.Context, keys, kinds []string) (requ
 	return requested, wrap(l.explained(err), "ask the provider")
 }
 
+// ReasonUnclear is that of an effect for which a look-up has found something that may or may not be it.
+const ReasonUnclear = "consulta-duvidosa"
+
+// beginLookUpsSQL leaves out the effects whose look-ups have ended.
+const beginLookUpsSQL = `
+update efeito_aplicado set consultar_em = clock_timestamp()
+where estado = 'incerto' and tipo_efeito = any(@kinds::text[]) and consultar_em is null and tentativa_em is not null
+    and not starts_with(motivo, 'consulta-') and motivo <> all(@answered::text[])
+    and efeito_falhou_depois(chave, motivo) is not true`
+
+// BeginLookUps makes the look-ups of some kinds due, whatever policy their effects have. answered has the reasons about
+// which no look-up can tell more.
+func (l *Ledger) BeginLookUps(ctx context.Context, kinds, answered []string) error {
+	ctx, cancel := l.bounded(ctx)
+	defer cancel()
+	_, err := l.pool.Exec(ctx, beginLookUpsSQL, pgx.StrictNamedArgs{"kinds": kinds, "answered": answered})
+	return wrap(err, "begin look-ups")
+}
+
 // DueLookUps hands out uncertain effects whose look-up is due. Each effect goes to one host, at most once in five
 // minutes.
 func (l *Ledger) DueLookUps(ctx context.Context, limit int) ([]UncertainEffect, error) {
@@ -97,13 +118,13 @@ func (l *Ledger) DueLookUps(ctx context.Context, limit int) ([]UncertainEffect, 
 	return due, wrap(err, "hand out look-ups")
 }
 
-// RecordLookUp records an answer about the row whose version was seen. Found settles the effect. NotFound ends the
-// look-ups and leaves it for a person. Unreachable retries after one, five and thirty minutes, two, twelve and
+// RecordLookUp records an answer about the row whose version was seen. Found settles the effect. NotFound and Unclear end the
+// look-ups and leave it for a person. Unreachable retries after one, five and thirty minutes, two, twelve and
 // twenty-four hours, then daily, and never escalates. An answer about a row that changed meanwhile is logged and
 // changes nothing. While a call may still act, NotFound leaves one more look-up for the end of the quarantine.
 func (l *Ledger) RecordLookUp(ctx context.Context, key string, seen time.Time, a LookUpAnswer) error {
 	switch a.Verdict {
-	case Found, NotFound, Unreachable:
+	case Found, NotFound, Unclear, Unreachable:
 	default:
 		return fmt.Errorf("record look-up of %s: %w: verdict %q", key, ErrInvalid, a.Verdict)
 	}

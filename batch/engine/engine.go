@@ -8,6 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"reprise.dev/reprise/batch/exports/lookup"
+
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/base/clock"
@@ -110,6 +112,7 @@ func New(pool *pgxpool.Pool, store *store.Store, l *ledger.Ledger, providers map
 	e.sender = &send.Sender{
 		Pool: pool, Reader: store.Reader, Ledger: l, Handlers: o.Handlers, Rules: o.Rules, Providers: providers,
 		Chunk: o.Chunk, Grace: e.grace, Stopping: e.stopping, Log: log, MayTrust: store.MayTrust,
+		Search: lookup.Asker{Pool: pool, Ledger: l}.Ask,
 	}
 	return e
 }

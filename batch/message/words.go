@@ -158,6 +158,8 @@ var vocabulary = map[Word]bilingual.Text{
 	"anterior-em-curso":       {"still in progress", "ainda em curso"},
 	"aguarda-tentativa":       {"waits for a retry", "aguarda tentativa"},
 	"encontrado":              {"found", "encontrado"},
+	"consulta-duvidosa":       {"unclear at provider", "duvidoso no provedor"},
+	"duvidoso":                {"unclear", "duvidoso"},
 	"nao-encontrado":          {"not found", "não encontrado"},
 	"inacessivel":             {"inconclusive", "inconclusivo"},
 }
@@ -440,9 +442,14 @@ var explanations = map[Word]bilingual.Text{
 		"pode ter ido a outro provedor que não o configurado, que nada sabe dele",
 	},
 	"consulta-nao-encontrado": {
-		"the provider was asked and does not know the key",
-		"o provedor foi consultado e não conhece a chave",
+		"the provider was asked, and does not have it",
+		"o provedor foi consultado, e não o tem",
 	},
+	"consulta-duvidosa": {
+		"the provider was asked, and has something that may or may not be this effect",
+		"o provedor foi consultado, e tem algo que pode ou não ser este efeito",
+	},
+	"duvidoso": {"the provider has something that may be this effect", "o provedor tem algo que pode ser este efeito"},
 	"recusa-apos-duvida": {
 		"the provider refused a repeated request, but an earlier one may have been delivered",
 		"o provedor recusou uma chamada repetida, mas uma anterior pode ter sido entregue",

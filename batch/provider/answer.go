@@ -31,9 +31,10 @@ type reply struct {
 	body   json.RawMessage
 	kept   json.RawMessage // the part that is stored
 	mask   secret.Mask
-	whole  bool  // body is complete
-	err    error // why it is incomplete
-	waits  bool  // it asks for a pause
+	whole  bool   // body is complete
+	err    error  // why it is incomplete
+	asked  []byte // the body of the request
+	waits  bool   // it asks for a pause
 }
 
 // judge classifies an answer by the contract. Its "maybe" comes before all else. Then follow a rejected token and the
@@ -44,13 +45,12 @@ func (w *web) judge(ctx context.Context, r reply) (json.RawMessage, error) {
 	}
 	reason := "resposta-" + strconv.Itoa(r.status)
 	status, body := w.meaningOfStatus(r), w.meaningOfBody(r)
-	isKeyConflict := anySign(signsOf(w.like.KeyConflicts), r)
 	// One status may stand for a faulty request and for a blocked account.
 	isForLaterByContract := w.Like != "" && body == meansNotSent && r.status < http.StatusInternalServerError
 	switch {
-	case isKeyConflict && r.status != http.StatusConflict: // A retry would only meet the same answer.
+	case anySign(signsOf(w.like.KeyConflicts), r) && !w.isKeyInUse(r): // A retry would only meet the same answer.
 		return nil, &ledger.AmbiguousError{Reason: ledger.ReasonRefusedRetry, Answer: r.kept}
-	case body == meansMaybe, isKeyConflict:
+	case body == meansMaybe, w.isKeyInUse(r):
 		return nil, r.inDoubt(ReasonPending)
 	case status == meansNotSent, w.tokenRejected(r), isForLaterByContract:
 		return nil, w.notSent(ctx, r)
@@ -84,12 +84,12 @@ func (w *web) judge(ctx context.Context, r reply) (json.RawMessage, error) {
 		return nil, r.inDoubt(ReasonNoReceipt)
 	case w.like.ReceiptHeader != "" && r.header.Get(w.like.ReceiptHeader) == "":
 		return nil, r.inDoubt(ReasonNoReceipt)
+	case !w.judgesBodies() && saysNo(r), reportsFailure(r):
+		return nil, r.inDoubt(ReasonSaidNo)
 	case w.like.ReceiptHeader != "":
 		return withValue(r, "recibo", r.header.Get(w.like.ReceiptHeader)), nil
-	case w.Step != nil && !w.judgesBodies() && saysNo(r):
-		return nil, r.inDoubt(ReasonSaidNo)
 	case w.needsKnownSuccess() && !isKnownSuccess(r):
-		return nil, r.inDoubt(reasonUnknownStatus)
+		return nil, r.inDoubt(ReasonUnknownStatus)
 	default:
 		return w.withReceipt(r), nil
 	}
@@ -145,12 +145,14 @@ func unproven(a ledger.Attempt, r reply) error {
 	return nil
 }
 
+func (c *Config) isKeyInUse(r reply) bool { return anySign(signsOf(c.like.KeysInUse), r) }
+
 // putOffKeyInUse makes a retry wait while the provider still works on an earlier request with the same key. The pauses
 // triple, so that the usual five attempts outlast a request that hangs for minutes.
 func (w *web) putOffKeyInUse(attempt ledger.Attempt, got reply, judged error) {
 	const mostTriplings = 3
 	conflict, isAmbiguous := errors.AsType[*ledger.AmbiguousError](judged)
-	if !isAmbiguous || got.status != http.StatusConflict || !anySign(signsOf(w.like.KeyConflicts), got) {
+	if !isAmbiguous || !w.isKeyInUse(got) {
 		return
 	}
 	conflict.RetryAfter = w.Timeout

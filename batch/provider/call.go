@@ -23,7 +23,7 @@ const (
 	ReasonBadKey      = "chave-invalida"      // no header can hold the key; only its digest can be sent
 
 	ReasonNotUnderstood = "nao-entendida"          // the program that reads answers fails on this one
-	reasonUnknownStatus = "sem-sucesso"            // a 2xx to an unlisted request of "like" that shows no success
+	ReasonUnknownStatus = "sem-sucesso"            // a 2xx to an unlisted request of "like" that shows no success
 	reasonInternational = "endereco-internacional" // a mail server without SMTPUTF8 cannot take the address
 )
 

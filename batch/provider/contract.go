@@ -118,6 +118,9 @@ type Config struct {
 	LookUpProof  Sign `toml:"look_up_proof"`
 	LookUpDenial Sign `toml:"look_up_denial"` // content that means "key unknown"; "": no content does
 
+	// Search asks about an uncertain effect by its values. It may be added after an outage, so no replay stores it.
+	Search Search `toml:"look_up" local:"true" json:"-"`
+
 	Hours string `toml:"hours"` // daily time for calls: "08:00-20:00"; "": always
 	Zone  string `toml:"zone"`  // of Hours; "": UTC
 
@@ -284,7 +287,7 @@ func (c Config) Problems(where string) (problems []error) {
 	if _, _, err := c.programs(where); err != nil {
 		problems = append(problems, err)
 	}
-	return append(problems, c.statusProblems(where)...)
+	return slices.Concat(problems, c.statusProblems(where), c.searchProblems(where+".look_up"))
 }
 
 // programs compiles the contract's programs; nil for an absent one. Errors name the file or the key.

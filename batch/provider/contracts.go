@@ -63,7 +63,9 @@ type Terms struct {
 	SecretUser   string `toml:"secret_user"`
 	// ReceiptHeader has the provider's id, if the body has none.
 	ReceiptHeader string `toml:"receipt_header"`
-	// KeyConflicts are the signs of an answer about another request with the same key, which may have acted.
+	// KeysInUse are the signs of an answer that an earlier request with the same key still runs. A retry gets its result.
+	KeysInUse []string `toml:"keys_in_use"`
+	// KeyConflicts are those of an answer about a request with the same key and other parameters, which may have acted.
 	KeyConflicts []string `toml:"key_conflicts"`
 	// StoresRefusals says that a refused key is refused again, whatever the request then has.
 	StoresRefusals bool `toml:"stores_refusals"`

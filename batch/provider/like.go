@@ -178,7 +178,7 @@ func (c Config) Contract() Contract {
 		Route: string(c.like.route), Retries: c.Deduplicates && c.like.DedupWindow > 0,
 		StoresRefusals: c.like.StoresRefusals, HasReceipt: c.like.ReceiptHeader != "" || c.Receipt != "",
 	}
-	contract.AnswersKeysInUse = contract.Retries && len(c.like.KeyConflicts) > 0
+	contract.AnswersKeysInUse = contract.Retries && len(c.like.KeysInUse) > 0
 	for _, fact := range c.like.facts {
 		for field, value := range reflect.ValueOf(fact.Terms).Fields() {
 			written, _ := json.Marshal(value.Interface()) // A term is a number, a text, or a list of those.

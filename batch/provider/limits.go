@@ -23,6 +23,7 @@ type limits struct {
 	*turnstile
 	breaker *breaker
 	holds   holds
+	outage  outage
 }
 
 func newLimits(c *Config) *limits {
@@ -46,20 +47,23 @@ func (l *limits) acquire(ctx context.Context, holder string) (release func(), er
 	if err != nil {
 		return nil, err
 	}
-	if err := l.waitForRate(ctx); err != nil {
-		giveBack()
-		return nil, err
-	}
-	if err := l.openNow(); err != nil { // may have closed meanwhile
-		giveBack()
-		return nil, err
-	}
-	endProbe, err := l.breaker.admit()
+	// The rate comes second, or the calls that an outage has held would all leave at once. An outage may begin meanwhile.
+	endTest, err := l.outage.admit(ctx)
 	if err != nil {
 		giveBack()
 		return nil, err
 	}
-	return func() { endProbe(); giveBack() }, nil
+	leave := func() { endTest(); giveBack() }
+	if err := cmp.Or(l.waitForRate(ctx), l.outage.awaitAnswers(ctx), l.openNow()); err != nil { // It may have closed meanwhile.
+		leave()
+		return nil, err
+	}
+	endProbe, err := l.breaker.admit()
+	if err != nil {
+		leave()
+		return nil, err
+	}
+	return func() { endProbe(); leave() }, nil
 }
 
 func (l *limits) openNow() error {

@@ -20,6 +20,8 @@ type Provider struct {
 	transport transport
 	streaks   statusStreaks
 	reads     readPace
+	// searcher is nil without a table look_up.
+	searcher *searcher
 }
 
 // New returns a client; it does not connect yet. The error lists everything that is wrong with the contract.
@@ -45,7 +47,7 @@ func New(c Config) (*Provider, error) {
 	}
 	asked, _, _ := c.programs("")
 	p.shaper = p.newShaper(asked)
-	return p, nil
+	return p, p.openSearcher()
 }
 
 // Acquire waits for one of the holder's places and for the rate limit. It returns a [*record.ClosedError] outside
@@ -58,7 +60,12 @@ func (p *Provider) Acquire(ctx context.Context, holder string) (release func(), 
 func (p *Provider) Trouble() *record.ClosedError { return p.limits.breaker.trouble() }
 
 // Close ends the connections and processes that no call is using.
-func (p *Provider) Close() { p.transport.close() }
+func (p *Provider) Close() {
+	p.transport.close()
+	if p.searcher != nil {
+		p.searcher.Close()
+	}
+}
 
 // Try starts the provider's command, if it has one, and reports a failure. It sends nothing.
 func (p *Provider) Try(ctx context.Context) error {

@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -37,6 +38,8 @@ type Reading struct {
 	Body json.RawMessage
 	// Digest is the same for equal requests.
 	Digest string
+	// Limit is the number of items for which the request has asked, or 0.
+	Limit int
 }
 
 const (
@@ -67,7 +70,7 @@ func (p *Provider) Read(ctx context.Context, content json.RawMessage) (Reading, 
 	if !isOpen {
 		return Reading{}, cmp.Or(p.LackingSecret(), errors.ErrUnsupported)
 	}
-	asked, err := p.shaper.buildRead(ctx, content)
+	asked, err := p.shaper.buildRead(ctx, "read", ledger.Attempt{Content: content})
 	if err != nil {
 		return Reading{}, err
 	}
@@ -124,11 +127,11 @@ func (p *Provider) awaitTurnToRead(ctx context.Context) error {
 var lostSegment = regexp.MustCompile(`^/$|//|/null(/|$)`)
 
 // buildRead refuses a request that has lost a value, because its answer would be about all rows, or about none.
-func (s *shaper) buildRead(ctx context.Context, content json.RawMessage) (request, error) {
+func (s *shaper) buildRead(ctx context.Context, kind string, about ledger.Attempt) (request, error) {
 	if s.program == nil {
 		return request{method: http.MethodGet, url: s.to}, nil
 	}
-	result, err := s.ask(ctx, "read", ledger.Attempt{Content: content})
+	result, err := s.ask(ctx, kind, about)
 	if err != nil {
 		return request{}, err
 	}
@@ -138,7 +141,7 @@ func (s *shaper) buildRead(ctx context.Context, content json.RawMessage) (reques
 	}
 	members := map[string]any{"method": http.MethodGet}
 	maps.Copy(members, given)
-	asked, err := s.http(members, content)
+	asked, err := s.http(members, about.Content)
 	if err != nil {
 		return asked, err
 	}
@@ -160,10 +163,10 @@ func (s *shaper) buildRead(ctx context.Context, content json.RawMessage) (reques
 	return asked, nil
 }
 
-func (w *web) readOnce(ctx context.Context, asked request) (Reading, *readError) {
+func (w *web) readOnce(ctx context.Context, asked request, credentials ...string) (Reading, *readError) {
 	ctx, cancel := context.WithTimeout(ctx, w.Timeout)
 	defer cancel()
-	header, mask, err := w.access.header(ctx)
+	header, mask, err := w.access.header(ctx, credentials...)
 	if err != nil {
 		return Reading{}, &readError{err, readPatience}
 	}
@@ -201,7 +204,18 @@ func (w *web) readOnce(ctx context.Context, asked request) (Reading, *readError)
 		w.access.tokens.forget(header.Get(authorization))
 	}
 	sum := sha256.Sum256(fmt.Appendf(nil, "%s %s %v %s", asked.method, asked.url, asked.header, asked.body))
-	return Reading{got.status, plainHeaders(got.header), got.body, fmt.Sprintf("%x", sum[:8])}, w.judgeRead(got)
+	return Reading{got.status, plainHeaders(got.header), got.body, fmt.Sprintf("%x", sum[:8]), limitOf(asked)}, w.judgeRead(got)
+}
+
+var limitName = regexp.MustCompile(`(?i)^(limit|per_?page|page_?size|max_?results)$`)
+
+func limitOf(asked request) (limit int) {
+	for name, values := range asked.url.Query() {
+		if limitName.MatchString(name) {
+			limit, _ = strconv.Atoi(values[0]) // Any other text is no limit.
+		}
+	}
+	return limit
 }
 
 // judgeRead lets only a real answer pass. A wrong account answers 404 for every row, which is not "nothing to do".

@@ -19,7 +19,11 @@ import (
 //
 // or null, which leaves the answer to the contract's statuses and signs. The values of the last three are the reason,
 // or true.
-type reader struct{ program *jq.Program }
+type reader struct {
+	program *jq.Program
+	// seesRequest gives the program of a contract the body of the request too.
+	seesRequest bool
+}
 
 // The members of a reading.
 const (
@@ -44,9 +48,11 @@ func (p *reader) read(ctx context.Context, r reply) (said reading, ok bool) {
 	if err != nil {
 		return reading{}, false
 	}
-	values, err := p.program.Once(context.WithoutCancel(ctx), map[string]any{
-		"status": r.status, "headers": plainHeaders(r.header), "body": body,
-	})
+	input := map[string]any{"status": r.status, "headers": plainHeaders(r.header), "body": body}
+	if p.seesRequest {
+		input["request"], _ = jq.Decode(r.asked) // A body that is no JSON is null.
+	}
+	values, err := p.program.Once(context.WithoutCancel(ctx), input)
 	if err != nil || len(values) != 1 {
 		return reading{}, false
 	}

@@ -1,7 +1,11 @@
 package provider
 
 import (
+	"encoding/json"
+	"encoding/xml"
+	"io"
 	"net/http"
+	"net/url"
 	"regexp"
 	"slices"
 	"strings"
@@ -19,9 +23,9 @@ var knownSuccesses = strings.Fields(`ok success successful succeeded done comple
 
 var statusName = regexp.MustCompile(`(?i)^(state|result|result_?code|outcome)$|status$`)
 
-// needsKnownSuccess reports whether neither the contract nor a step's receipt says what a success looks like.
+// needsKnownSuccess reports whether neither the contract nor a receipt says what a success looks like.
 func (c *Config) needsKnownSuccess() bool {
-	return c.Step != nil && c.Like != "" && c.like.route == "" && c.Receipt == ""
+	return c.Like != "" && c.like.route == "" && c.Receipt == ""
 }
 
 // isKnownSuccess reports whether a 2xx answer shows by itself that the provider has acted. Each status at its top level
@@ -42,4 +46,60 @@ func isKnownSuccess(r reply) bool {
 		hasStatus = true
 	}
 	return hasStatus || r.status == http.StatusNoContent || anySign([]Sign{"id", "sid", "ok=true"}, r)
+}
+
+var (
+	outcomeName = regexp.MustCompile(`^(?i:status|result|ack)$`)
+	failureWord = regexp.MustCompile(`^(?i:fail(ed|ure)?(withwarning)?|error|declined|rejected|refused)$`)
+)
+
+// reportsFailure reports whether the top-level status of an answer says that nothing has happened. A request that sets a
+// status, as that of an order to "rejected", gets its own word back.
+func reportsFailure(r reply) bool {
+	for name, word := range outcomesIn(r.body) {
+		if failureWord.MatchString(strings.TrimSpace(word)) && !strings.EqualFold(outcomesIn(storable(r.asked))[name], word) {
+			return true
+		}
+	}
+	return false
+}
+
+// outcomesIn returns the top-level statuses of a body in JSON, in a form or in XML, by their names in small letters.
+func outcomesIn(stored json.RawMessage) (words map[string]string) {
+	take := func(name, word string) {
+		if word != "" && len(name) <= len("result") && outcomeName.MatchString(name) {
+			if words == nil {
+				words = map[string]string{}
+			}
+			words[strings.ToLower(name)] = word
+		}
+	}
+	body := gjson.ParseBytes(stored)
+	var document struct {
+		Attributes []xml.Attr `xml:",any,attr"`
+		Elements   []struct {
+			XMLName xml.Name
+			Text    string `xml:",chardata"`
+		} `xml:",any"`
+	}
+	switch text := strings.TrimSpace(body.Str); {
+	case body.IsObject():
+		body.ForEach(func(name, value gjson.Result) bool { take(name.Str, value.Str); return true })
+	case strings.HasPrefix(text, "<"):
+		decoder := xml.NewDecoder(strings.NewReader(text))
+		decoder.CharsetReader = func(_ string, input io.Reader) (io.Reader, error) { return input, nil } // The words are ASCII.
+		_ = decoder.Decode(&document)                                                                    // What was read before a fault still counts.
+		for _, attribute := range document.Attributes {
+			take(attribute.Name.Local, attribute.Value)
+		}
+		for _, element := range document.Elements {
+			take(element.XMLName.Local, element.Text)
+		}
+	default:
+		form, _ := url.ParseQuery(text) // It has the fields that can be read.
+		for name := range form {
+			take(name, form.Get(name))
+		}
+	}
+	return words
 }

@@ -50,7 +50,7 @@ func (c Config) ExplainUnlisted(reason string, answer json.RawMessage) error {
 	status, _ := strconv.Atoi(strings.TrimPrefix(reason, "resposta-")) // Any other reason gives 0.
 	got := reply{status: status, body: answer, whole: true}
 	hasMeaning := c.meaningOfStatus(got) != meansNothing || c.meaningOfBody(got) == meansMaybe ||
-		anySign(signsOf(c.like.KeyConflicts), got)
+		anySign(signsOf(c.like.KeyConflicts), got) || c.isKeyInUse(got)
 	if status < http.StatusMultipleChoices || hasMeaning || c.way() != byHTTP {
 		return nil
 	}

@@ -33,14 +33,14 @@ func newWeb(l *limits) (*web, []error) {
 	dialer := l.newDialer()
 	w := &web{Config: l.Config, limits: l, client: newTransport(l.Concurrency, dialer)}
 	if _, answered, _ := w.programs(""); answered != nil { // [Config.Problems] reports errors
-		w.reader = &reader{answered}
+		w.reader = &reader{program: answered}
 	}
 	var err error
 	w.access, err = w.newAccess(w.client)
 	problems := []error{err, dialer.check()}
 	if w.like.Answer != "" {
 		program, err := jq.Compile("like", w.like.Answer)
-		w.readerOfParts = &reader{program}
+		w.readerOfParts = &reader{program: program, seesRequest: true}
 		problems = append(problems, err)
 	}
 	return w, problems
@@ -91,7 +91,7 @@ func (w *web) send(ctx context.Context, a ledger.Attempt, r request) (json.RawMe
 	answer, whole, err := readAtMost(w.longestAnswer(), response.Body)
 	got := reply{
 		status: response.StatusCode, header: response.Header, body: answer, mask: mask,
-		whole: whole, err: err,
+		whole: whole, err: err, asked: r.body,
 	}
 	got.kept = w.evidenceOf(withoutTokens(withoutTokens(got, w.access.ofFailures), secret.NewMask(ofFailures...)))
 	again := everybody

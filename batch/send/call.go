@@ -39,6 +39,10 @@ type effectCall struct {
 	// hasTurn is closed by noteTurn, once the reads for that row wait for no rate any more.
 	hasTurn  chan struct{}
 	noteTurn func()
+	// resumeCalls is nil unless the provider's other calls wait for the look-up of this effect.
+	resumeCalls func(wasDown bool)
+	// hasMetOutage says that this look-up has found the provider down, and isExplainedByOutage that it is back since.
+	hasMetOutage, isExplainedByOutage bool
 }
 
 // triesWithoutQueue limits the tries in one [effectCall] when the provider keeps putting the effect off. The limit
@@ -97,7 +101,9 @@ func (s *Sender) reserveAndCall(ctx context.Context, call *effectCall, release f
 		if err != nil {
 			return nil, err
 		}
-		return s.callUnlessRepeated(ctx, call, attempt)
+		answer, err := s.callUnlessRepeated(ctx, call, attempt)
+		s.holdCallsAfter(call, err)
+		return answer, err
 	}, release)
 }
 

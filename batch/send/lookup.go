@@ -3,6 +3,8 @@ package send
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -30,6 +32,12 @@ func (s *Sender) lookUpPage(ctx context.Context, report *SweepReport) (mayHaveMo
 		pageSize     = 500
 		mostFailures = 16
 	)
+	searched := slices.DeleteFunc(slices.Collect(maps.Keys(s.Rules)), func(kind string) bool { return s.searcherOf(s.Rules[kind]) == nil })
+	if len(searched) > 0 {
+		if err := s.Ledger.BeginLookUps(ctx, searched, AnsweredReasons); err != nil {
+			return false, err
+		}
+	}
 	due, err := s.Ledger.DueLookUps(ctx, pageSize)
 	if err != nil {
 		return false, fmt.Errorf("due look-ups: %w", err)
@@ -44,11 +52,7 @@ func (s *Sender) lookUpPage(ctx context.Context, report *SweepReport) (mayHaveMo
 			continue
 		}
 		group.Go(func() error {
-			answer, err := sentkey.LookUp(ctx, s.Pool, effect.Key, provider.LookUp)
-			if err != nil {
-				return fmt.Errorf("look up %s: %w", effect.Key, err)
-			}
-			err = s.Ledger.RecordLookUp(ctx, effect.Key, effect.Version, answer)
+			verdict, err := s.lookUp(ctx, provider, effect)
 			mu.Lock()
 			defer mu.Unlock()
 			switch {
@@ -59,7 +63,8 @@ func (s *Sender) lookUpPage(ctx context.Context, report *SweepReport) (mayHaveMo
 				}
 				report.Stuck[effect.Key] = err.Error()
 				return nil
-			case answer.Verdict == ledger.Unreachable:
+			case err != nil:
+			case verdict == ledger.Unreachable:
 				consecutiveFailures.Add(1)
 			default:
 				consecutiveFailures.Store(0)
@@ -69,4 +74,21 @@ func (s *Sender) lookUpPage(ctx context.Context, report *SweepReport) (mayHaveMo
 		})
 	}
 	return len(due) == pageSize, group.Wait()
+}
+
+// lookUp asks about one effect, by its values or by its key, and records the answer.
+func (s *Sender) lookUp(ctx context.Context, provider Provider, effect ledger.UncertainEffect) (ledger.LookUpVerdict, error) {
+	rule := s.Rules[effect.Kind]
+	if searcher := s.searcherOf(rule); searcher != nil {
+		verdict, trouble, err := s.Search(ctx, searcher, rule, effect.Key)
+		if trouble != nil {
+			s.Log.Warn("the look-up shows nothing", "effect", effect.Key, "why", trouble)
+		}
+		return verdict, err
+	}
+	answer, err := sentkey.LookUp(ctx, s.Pool, effect.Key, provider.LookUp)
+	if err != nil {
+		return "", fmt.Errorf("look up %s: %w", effect.Key, err)
+	}
+	return answer.Verdict, s.Ledger.RecordLookUp(ctx, effect.Key, effect.Version, answer)
 }

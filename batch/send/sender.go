@@ -47,6 +47,8 @@ type Sender struct {
 	Grace    time.Duration
 	Stopping <-chan struct{}
 	Log      *slog.Logger
+	// Search may be nil.
+	Search Search
 	// MayTrust reports whether the version of a handler that this process runs is trusted. A sweep asks before it
 	// computes a live consumer's effects with that version. If the function is nil, all code is trusted.
 	MayTrust func(ctx context.Context, handler string) (bool, error)

@@ -1,6 +1,7 @@
 package text
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -59,7 +60,7 @@ func (p *Printer) Match(preview match.Preview) (lines []LabelledLine) {
 		add(bilingual.Text{"warning", "atenção"}, p.Message(warning))
 	}
 	var columns []string
-	for _, link := range preview.Links {
+	for _, link := range slices.Concat(preview.Links, preview.Compared) {
 		columns = append(columns, p.S(bilingual.Text{"%q has %s", "%q tem %s"}, link.Column, CleanLine(link.Member)))
 	}
 	columns = append(columns, p.S(bilingual.Text{"%q has the time", "%q tem o horário"}, preview.TimeColumn))
@@ -70,6 +71,9 @@ func (p *Printer) Match(preview match.Preview) (lines []LabelledLine) {
 	}
 	add(bilingual.Text{"kind", "tipo"}, CleanLine(preview.Kind))
 	add(bilingual.Text{"columns", "colunas"}, strings.Join(columns, "; "))
-	add(bilingual.Text{"lines", "linhas"}, p.S(bilingual.Text{"from %s to %s", "de %s a %s"}, p.Time(preview.First), p.Time(preview.Last)))
+	counts := preview.Lines
+	add(bilingual.Text{"lines", "linhas"}, p.S(bilingual.Text{
+		"from %s to %s: %s matched, %s failed, %s unclear, %s of no effect", "de %s a %s: %s de efeitos, %s com falha, %s em dúvida, %s sem efeito",
+	}, p.Time(preview.First), p.Time(preview.Last), p.Int(counts.Matched), p.Int(counts.Failed), p.Int(counts.Unclear), p.Int(counts.OfNoEffect)))
 	return lines
 }

@@ -89,14 +89,15 @@ func (c *CSV) cell(text string) {
 // starters are the characters that begin a formula or a new field in some spreadsheet, with their full-width forms.
 const starters = "=+-@;|%\t\r\n＝＋－＠；"
 
-// inert prevents a text from being read as a formula, and removes hidden characters.
+// inert prevents a text from being read as a formula, and replaces the controls that could mislead its reader. Spaces,
+// joiners and line breaks are part of names and addresses.
 func inert(text string) string {
 	first := strings.TrimLeftFunc(text, func(r rune) bool {
 		return r != '\t' && r != '\r' && r != '\n' && (unicode.IsSpace(r) || Hidden(r))
 	})
 	risky := first != "" && strings.ContainsRune(starters, firstRune(first))
 	text = strings.Map(func(r rune) rune {
-		if Hidden(r) {
+		if (unicode.IsControl(r) && !strings.ContainsRune("\t\r\n", r)) || overridesDirection(r) {
 			return utf8.RuneError
 		}
 		return r
@@ -110,4 +111,9 @@ func inert(text string) string {
 func firstRune(s string) rune {
 	r, _ := utf8.DecodeRuneInString(s)
 	return r
+}
+
+// overridesDirection is false for the marks of direction, which Arabic and Hebrew texts need.
+func overridesDirection(r rune) bool {
+	return (r >= '\u202a' && r <= '\u202e') || (r >= '\u2066' && r <= '\u2069')
 }

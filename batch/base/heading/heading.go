@@ -22,7 +22,14 @@ func Snake(name string) string {
 }
 
 // Fold returns what all spellings of a name have in common.
-func Fold(name string) string { return strings.ReplaceAll(Snake(name), "_", "") }
+func Fold(name string) string {
+	return strings.Map(func(r rune) rune {
+		if !unicode.IsLetter(r) && !unicode.IsDigit(r) {
+			return -1
+		}
+		return unicode.ToLower(r)
+	}, norm.NFD.String(name))
+}
 
 // Stem folds a name without its remark in brackets, as in "Created (UTC)".
 func Stem(name string) string {

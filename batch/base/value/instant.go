@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"time"
 
+	"reprise.dev/reprise/schema/bilingual"
+
 	"reprise.dev/reprise/batch/base/when"
 )
 
@@ -56,11 +58,11 @@ func (d Dates) Instant(text []byte, zone *time.Location) (Instant, *Fault) {
 	case err == nil:
 		return checked(text, Instant{t.At.UnixMicro(), t.Cut || t.At.Nanosecond()%1000 != 0})
 	case errors.Is(err, when.ErrOrder):
-		return Instant{}, Faultf(CodeTime,
+		return Instant{}, &Fault{Code: CodeTime, Reason: bilingual.Errorf(
 			"%q begins with the day or with the month; say which (--dates day-first or month-first)",
 			"%q começa com o dia ou com o mês; diga qual (--dates day-first ou month-first)",
 			Excerpt(text),
-		)
+		).Because(when.ErrOrder)}
 	case bareNumber.Match(text):
 		return Instant{}, NumberForTime(text)
 	case errors.Is(err, when.ErrNoZone):

@@ -49,10 +49,10 @@ func (s *Source) Assumed() (list []error) {
 			"the header of %s is line %d; what is above it was skipped",
 			"o cabeçalho de %s é a linha %d; o que vem acima foi pulado", s.Name, s.Table.titled))
 	}
-	if s.Table != nil && s.Table.totals.line > 0 {
+	for i := 0; s.Table != nil && i < len(s.Table.totals.skipped); i++ {
 		list = append(list, bilingual.Errorf(
-			"line %d of %s was skipped as a row of totals",
-			"a linha %d de %s foi pulada, por ser uma linha de totais", s.Table.totals.line, s.Name))
+			"line %d of %s was skipped as a row of totals, or a footer",
+			"a linha %d de %s foi pulada, por ser uma linha de totais, ou um rodapé", s.Table.totals.skipped[i], s.Name))
 	}
 	return list
 }

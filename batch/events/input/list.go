@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"regexp"
+	"slices"
 
 	"reprise.dev/reprise/batch/base/value"
 )
@@ -12,30 +13,26 @@ import (
 // A provider's list has often been through a spreadsheet. This file undoes what people add to it there. An archive of
 // events is read as it is written, because its ids must never change.
 
-// nextOfList returns the next record, unless that is the last one and has the totals.
+// nextOfList returns the next record, unless it and all that follow are totals or remarks.
 func (t *Table) nextOfList() ([][]byte, Line, *value.Fault, error) {
-	if ahead := t.afterTotals; ahead != nil {
-		t.afterTotals = nil
-		return t.unlessTotals(*ahead)
-	}
-	fields, line, fault, err := t.nextFilled()
-	if err != nil {
-		return nil, line, nil, err
-	}
-	return t.unlessTotals(tableRecord{fields, line, fault})
-}
-
-func (t *Table) unlessTotals(read tableRecord) ([][]byte, Line, *value.Fault, error) {
-	if read.fault == nil && t.totals.areIn(read, t.Names) {
+	for isFooter := len(t.ahead) == 0; isFooter; {
 		fields, line, fault, err := t.nextFilled()
-		if errors.Is(err, io.EOF) {
-			t.totals.line = read.line.Number
+		for i := 0; errors.Is(err, io.EOF) && i < len(t.ahead); i++ {
+			t.totals.skipped = append(t.totals.skipped, t.ahead[i].line.Number)
 		}
 		if err != nil {
+			t.ahead = nil
 			return nil, line, nil, err
 		}
-		t.afterTotals = &tableRecord{fields, line, fault}
+		read := tableRecord{fields, line, fault}
+		isFooter = fault == nil && t.totals.areIn(read, t.Names, len(t.ahead) > 0)
+		if isFooter {
+			read.fields = slices.Clone(fields)
+		}
+		t.ahead = append(t.ahead, read)
 	}
+	read := t.ahead[0]
+	t.ahead = slices.Delete(t.ahead, 0, 1)
 	t.totals.add(read.fields)
 	return read.fields, read.line, read.fault, nil
 }

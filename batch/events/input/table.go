@@ -27,8 +27,8 @@ type Table struct {
 	isRow func([][]byte) []string
 
 	totals totals
-	// afterTotals is the record that has shown a row of totals not to be the last one.
-	afterTotals *tableRecord
+	// ahead has the records that looked like a footer, and the one that has shown them not to be the last.
+	ahead []tableRecord
 }
 
 type tableRecord struct {

@@ -5,6 +5,9 @@ import (
 	"math"
 	"regexp"
 	"strconv"
+	"strings"
+
+	"reprise.dev/reprise/batch/base/money"
 
 	"reprise.dev/reprise/ledger"
 )
@@ -14,8 +17,8 @@ import (
 type totals struct {
 	columns []columnSum
 	lines   int
-	// line is the number of the row that was skipped, or 0.
-	line int64
+	// skipped has the numbers of the last lines that were left out.
+	skipped []int64
 }
 
 type columnSum struct {
@@ -30,44 +33,15 @@ var (
 	// totalsLabel may quote a number, as "Total (35 refunds)" does.
 	totalsLabel = regexp.MustCompile(`^(?i:grand |sub-?|valor )?(?i:totals?|totais|totale|sum|soma|summe|gesamt\pL*)` +
 		`(?:[ :(][\pL\p{Sc} :(]*(\d[\d.,]*)?[\pL\p{Sc} ):]*)?$`)
-	currencyCode = regexp.MustCompile(`^[A-Z]{3}$`)
-	writtenSum   = regexp.MustCompile(`^[-(]?(?:[A-Z]{3}|[A-Z]{0,2}\p{Sc})?[\pZ-]*(\d[\d.,'\pZ]*?)\pZ?(?:[A-Z]{3}|\p{Sc})?\)?$`)
-	fraction     = regexp.MustCompile(`[.,](\d\d?)$`)
-	amountName   = regexp.MustCompile(`(?i)` + ledger.AmountName)
+	currencyCode = regexp.MustCompile(`^([A-Z]{3}|[a-z]{3})$`)
+	// remark matches a line such as "(12 rows)" or "Report generated on 8 January". The first cell of a line that was cut
+	// off has fewer words.
+	remark     = regexp.MustCompile(`^\(\d+ \pL+\)$|^\W*\pL+:? \pL+:? \S+`)
+	amountName = regexp.MustCompile(`(?i)` + ledger.AmountName)
 )
 
 // longestTotal is the length in bytes beyond which a cell is neither a label nor a sum.
 const longestTotal = 48
-
-// writtenNumber is a cell that may be a sum.
-type writtenNumber struct {
-	value    float64
-	decimals int
-}
-
-func numberIn(cell []byte) (number writtenNumber, isNumber bool) {
-	// Words, ids and times fail this quick test, which spares most cells the patterns.
-	if len(cell) > longestTotal || bytes.ContainsAny(cell, "_:@/") || !bytes.ContainsAny(cell, "0123456789") {
-		return number, false
-	}
-	found := writtenSum.FindSubmatch(cell)
-	if found == nil {
-		return number, false
-	}
-	if decimals := fraction.FindSubmatch(found[1]); decimals != nil {
-		number.decimals = len(decimals[1])
-	}
-	for _, digit := range found[1] {
-		if digit >= '0' && digit <= '9' {
-			number.value = 10*number.value + float64(digit-'0')
-		}
-	}
-	number.value /= math.Pow10(number.decimals)
-	if bytes.ContainsAny(cell, "-(") {
-		number.value = -number.value
-	}
-	return number, true
-}
 
 func (t *totals) add(fields [][]byte) {
 	t.lines++
@@ -75,37 +49,47 @@ func (t *totals) add(fields [][]byte) {
 	for i, field := range fields {
 		column := &t.columns[i]
 		field = bytes.TrimSpace(field)
-		if number, isNumber := numberIn(field); isNumber && number.value != 0 {
-			column.sum += number.value
+		if written, _ := money.Read(string(field)); written.Digits != 0 {
+			column.sum += written.Value()
 			column.summands++
-		} else if len(field) <= longestTotal && totalsLabel.Match(field) {
+		} else if mayBeLabel(field) && totalsLabel.Match(field) {
 			column.hasLabel = true
 		}
 	}
 }
 
-// areIn reports whether a record has nothing but totals.
-func (t *totals) areIn(read tableRecord, names []string) bool {
+// mayBeLabel spares most cells the pattern.
+func mayBeLabel(cell []byte) bool {
+	return len(cell) > 0 && len(cell) <= longestTotal && strings.IndexByte("gstv", cell[0]|0x20) >= 0 && !bytes.Contains(cell, []byte("_"))
+}
+
+// areIn reports whether a record has nothing but totals, or a remark. A list may have a total for each currency, so
+// after a row that calls itself one, amounts beside a currency are enough.
+func (t *totals) areIn(read tableRecord, names []string, followsFooter bool) bool {
+	if filled := trimmed(read.fields, 0); len(names) > 1 && len(filled) == 1 && remark.Match(bytes.TrimSpace(filled[0])) {
+		return true
+	}
 	isCutOff := read.line.Unfinished && len(read.fields) < len(names)
 	if isCutOff || len(read.fields) > min(len(names), len(t.columns)) {
 		return false
 	}
-	var hasLabel, hasSum, needsLabel bool
+	var hasSum, needsLabel bool
+	hasLabel := followsFooter
 	for i, field := range read.fields {
 		field = bytes.TrimSpace(field)
-		number, isNumber := numberIn(field)
+		number, isNumber := money.Read(string(field))
 		switch column := t.columns[i]; {
 		case len(field) == 0, currencyCode.Match(field):
 		case isNumber:
-			isAmount := number.decimals == 2 || amountName.MatchString(names[i])
-			isSum := column.summands > 1 && math.Abs(column.sum-number.value) < 0.005
-			if !isAmount && !isSum && number.value != float64(t.lines) {
+			isAmount := number.Decimals == 2 || amountName.MatchString(names[i])
+			isSum := column.summands > 1 && math.Abs(column.sum-number.Value()) < 0.005
+			if !isAmount && !isSum && number.Value() != float64(t.lines) {
 				return false // It may be an id.
 			}
 			// The ids 1 and 2 add up to the id 3, so only an amount proves anything.
 			hasSum = hasSum || (isAmount && isSum)
 			needsLabel = needsLabel || !isAmount || !isSum
-		case !column.hasLabel && t.isLabel(field):
+		case !column.hasLabel && mayBeLabel(field) && t.isLabel(field):
 			hasLabel = true
 		default:
 			return false
@@ -120,5 +104,5 @@ func (t *totals) isLabel(cell []byte) bool {
 		return false
 	}
 	quoted := found[1]
-	return len(quoted) == 0 || fraction.Match(quoted) || string(quoted) == strconv.Itoa(t.lines)
+	return len(quoted) == 0 || bytes.ContainsAny(quoted, ".,") || string(quoted) == strconv.Itoa(t.lines)
 }

@@ -17,12 +17,12 @@ type Values struct {
 	List   string // member of the outermost objects that holds the events; "" if these are the events
 	More   bool   // the last of these objects says that there are more events (has_more)
 	Last   bool   // it says that there are no more
-	// Some lists do not mark their last page. They give the number of all their entries, or always link to a next page.
-	Total   int64
-	HasLink bool
+	// Total is the number of all entries, where a list gives that in place of a link.
+	Total int64
 
-	inArray bool // inside an array of events, at the outermost level or under List
-	inList  bool
+	envelope map[string]any
+	inArray  bool // inside an array of events, at the outermost level or under List
+	inList   bool
 }
 
 // Read returns the next event as one line, which may contain line ends. It returns invalid JSON unchanged.
@@ -52,11 +52,11 @@ func (v *Values) Read() (Line, error) {
 				if _, err := v.enter(""); err != nil { // skip the rest of the object
 					return Line{}, err
 				}
+				v.endPage()
 			}
 			continue
 		case c == '{' && v.List != "" && !v.inArray:
 			at := v.Source.next.Number
-			v.More, v.Last = false, v.More // some last pages just lack the token
 			if found, err := v.enter(v.List); err != nil {
 				return Line{}, err
 			} else if !found {
@@ -124,7 +124,7 @@ func (v *Values) enter(list string) (found bool, err error) {
 		if err != nil {
 			return false, v.truncated(err)
 		}
-		v.turn(gjson.ParseBytes(key.Text).Str, gjson.ParseBytes(other.Text))
+		v.noteMember(gjson.ParseBytes(key.Text).Str, other.Text)
 	}
 }
 

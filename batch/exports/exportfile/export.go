@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 
+	"reprise.dev/reprise/batch/exports/internal/outcome"
+
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/base/heading"
@@ -25,14 +27,16 @@ type export struct {
 	root, made member              // hold the members of a line, and of what the program makes of it
 	met        []*member           // all members
 	absent     map[*saying]*member // stand for the named members in lines that lack them
-	cells      []cell              // of the present line
-	isTooWide  bool                // some members are not remembered
+	freeCells  []outcome.Token
+	cells      []cell // of the present line
+	isTooWide  bool   // some members are not remembered
 	lines      int64
 	unproven   int64  // lines that count as sent without a sign of success
 	timeColumn string // the column with the time of sending, if a line had one
 	untimed    int64  // lines without one, or any other sign of success
 
-	hasFoundTime, hasAssumedZone bool     // of a log that names no column for its times
+	hasFoundTime, hasAssumedZone bool // of a log that names no column for its times
+	timeColumns                  map[string]*timeColumn
 	timeParts                    []string // further columns with a part of the time
 
 	log      *Log              // the one that the file is; nil if it has event ids or keys

@@ -23,7 +23,8 @@ type Log struct {
 	Time        string // "": the first line shows it
 	Receipt     string // "": none
 	Meanings
-	// IgnoresKeys makes a file this log even if it has event ids or keys.
+	// IgnoresKeys makes a file this log even if it has event ids or keys. Its lines then have all their times, because
+	// only the attempts show which is that of the sending.
 	IgnoresKeys bool
 }
 
@@ -60,7 +61,7 @@ func EffectsOrLog(m *mapping.Mapping, kind string, outcomes *Outcomes, logs []Lo
 		if !decided {
 			_ = decide(slices.Sorted(maps.Keys(c.Map())), false) // the end of the file reports it
 		}
-		if refusal == nil && x.log != nil && x.log.Time == "" {
+		if refusal == nil && x.log != nil && x.log.Time == "" && !x.log.IgnoresKeys {
 			refusal = x.adoptTime(f, c)
 		}
 		switch {
@@ -201,6 +202,10 @@ func (x *export) adoptTime(f *decode.Format, c *decode.Document) (err error) {
 // line reads a line of a log. One that does not count as sent is read too, because it may end a message.
 func (x *export) line(c *decode.Document, r *decode.Row) {
 	x.survey(c, r)
+	if x.log.IgnoresKeys {
+		x.readAllTimes(c, DeliveryOf(r))
+		return
+	}
 	var cells []string
 	for i, path := range slices.Concat(x.log.Match, x.log.Told) {
 		v := c.Get(path)
@@ -219,5 +224,5 @@ func (x *export) line(c *decode.Document, r *decode.Row) {
 			"%s está vazio, e uma linha sem horário não pode ser associada", x.log.Time)
 		return
 	}
-	r.At = x.timeOfLine(c, DeliveryOf(r))
+	r.At = x.timeOfLine(c, x.Columns[mapping.EffectSentAt], DeliveryOf(r))
 }

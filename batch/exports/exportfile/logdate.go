@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 
+	"reprise.dev/reprise/batch/base/value"
+
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/base/heading"
@@ -76,4 +78,17 @@ func (x *export) useAsTimePart(name string) {
 		x.read[gjson.Escape(name)] = true
 		x.timeParts = append(x.timeParts, name)
 	}
+}
+
+// FittingOrder is for a list of one day, whose dates do not show whether the day or the month comes first. It returns
+// the only order under which the list fits the effects, or "".
+func FittingOrder(fits func(value.Dates) bool) value.Dates {
+	isDayFirst := fits(value.DayFirst)
+	switch {
+	case isDayFirst == fits(value.MonthFirst):
+		return ""
+	case isDayFirst:
+		return value.DayFirst
+	}
+	return value.MonthFirst
 }

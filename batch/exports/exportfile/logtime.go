@@ -71,10 +71,79 @@ func isEpoch(text string) bool {
 	return (count >= 1e9 && count < 4e9) || (count >= 1e12 && count < 4e12)
 }
 
+// timeColumn says whether a column has times, as far as its first cells show.
+type timeColumn struct {
+	tried    int
+	hasTimes bool
+	// zone is that of its times, which another column need not share.
+	zone           *time.Location
+	hasAssumedZone bool
+}
+
+// readAllTimes gives a line the time of each column that has times. One that cannot be read is no fault of the line.
+func (x *export) readAllTimes(c *decode.Document, line *outcome.Line) {
+	const sampledCells = 50
+	if x.timeColumns == nil {
+		x.timeColumns = map[string]*timeColumn{}
+		x.hasFoundTime = true
+	}
+	cells := line.Cells
+	if c.D.IsLookingAhead() { // The survey has passed over the line, but the order of day and month needs its dates.
+		names, texts := cellsWhere(c.Result, func(_, text string) bool { return outcome.IsTime(text) })
+		for i, name := range names {
+			cells = append(cells, outcome.Token{Column: name, Value: texts[i]})
+		}
+	}
+	named := c.D.Zone
+	faults := c.Forgive()
+	for _, found := range cells {
+		column := x.timeColumns[found.Column]
+		if column == nil && len(x.timeColumns) < mostMembers {
+			column = &timeColumn{zone: named}
+			x.timeColumns[strings.Clone(found.Column)] = column
+		}
+		if column != nil && !column.hasTimes && column.tried < sampledCells {
+			column.tried++
+			_, isTime := instantInAnyOrder(found.Value)
+			column.hasTimes = isEpoch(found.Value) || (isTime && (strings.Contains(found.Value, ":") || isBareDate(found.Value)))
+		}
+		if column == nil || !column.hasTimes {
+			continue
+		}
+		var read outcome.Line
+		c.D.Zone, x.hasAssumedZone = column.zone, column.hasAssumedZone
+		at := x.timeOfLine(c, mapping.Column{From: x.pathOf(c, found.Column)}, &read)
+		column.zone, column.hasAssumedZone = c.D.Zone, x.hasAssumedZone
+		result := outcome.Time{Column: found.Column, Micros: at.Micros, Fault: c.Fault(), HasAssumedZone: read.HasAssumedZone}
+		if c.Forgive(); read.IsWholeDay {
+			result.Fault = value.Faultf(value.CodeTime, "a line has a date, and no time of day", "uma linha tem data, mas não tem horário")
+		}
+		if result.Fault != nil {
+			result.Micros = 0
+		}
+		line.Times = append(line.Times, result)
+	}
+	c.D.Zone = named
+	for _, fault := range faults {
+		c.Note(fault)
+	}
+}
+
+// pathOf returns the name under which a document finds a cell. A dot may part two members, or be in the name of one.
+func (x *export) pathOf(c *decode.Document, column string) string {
+	if _, isKnown := c.D.Format.Paths[column]; !isKnown {
+		path := mapping.LiteralPath(column)
+		if c.Result.Get(gjson.Escape(column)).Exists() {
+			path = gjson.Escape(column)
+		}
+		c.D.Format.Paths[strings.Clone(column)] = path
+	}
+	return column
+}
+
 // timeOfLine reads the time of a log's line. A column that nobody has named may lack its zone, as SendGrid's does. It
 // is then read as UTC, which the matches have to bear out.
-func (x *export) timeOfLine(c *decode.Document, line *outcome.Line) value.Instant {
-	column := x.Columns[mapping.EffectSentAt]
+func (x *export) timeOfLine(c *decode.Document, column mapping.Column, line *outcome.Line) value.Instant {
 	text := filledText(decode.Written(c.Get(column.From)))
 	if column.Unit == "" && isEpoch(text) {
 		return c.Epoch(gjson.Result{Type: gjson.Number, Raw: text}, epochUnits...)
@@ -109,4 +178,17 @@ func (x *export) timeOfLine(c *decode.Document, line *outcome.Line) value.Instan
 		return column.Instant(c)
 	}
 	return c.Moment(gjson.Result{Type: gjson.String, Str: text})
+}
+
+// InstantOf reads a time that has a zone, or the seconds or milliseconds since 1970.
+func InstantOf(text string) (micros int64, isTime bool) {
+	if !isEpoch(text) {
+		at, fault := value.Dates("").Instant([]byte(text), nil)
+		return at.Micros, fault == nil
+	}
+	count, _ := strconv.ParseFloat(text, 64)
+	if count >= 1e12 {
+		return int64(count * 1e3), true
+	}
+	return int64(count * 1e6), true
 }

@@ -148,13 +148,9 @@ func (x *export) survey(c *decode.Document, r *decode.Row) bool {
 	}
 	cells := x.cellsOf(c, original(c, r))
 	if x.log != nil {
-		if x.log.Receipt == "" {
-			delivery.Tokens = tokensOf(cells)
-		}
-		if !x.log.IgnoresKeys {
-			delivery.Amounts = amountsOf(cells)
-		}
-		readTogether(cells, x.log.Receipt != "" || len(delivery.Tokens) > 0)
+		delivery.Cells = x.freeCellsOf(cells)
+		isToken := func(found outcome.Token) bool { return outcome.IsToken(found.Value) && !outcome.IsTime(found.Value) }
+		readTogether(cells, x.log.Receipt != "" || slices.ContainsFunc(delivery.Cells, isToken))
 	}
 	isSent := x.judgeLine(c, cells)
 	describe(delivery, cells, isSent)

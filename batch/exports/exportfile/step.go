@@ -6,11 +6,10 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/base/heading"
-	"reprise.dev/reprise/batch/exports/internal/amounts"
 	"reprise.dev/reprise/batch/exports/internal/outcome"
 )
 
-// A provider's export often has a line for each step of a delivery. This file says which step a line is. Package seed
+// A provider's export often has a line for each step of a delivery. This file says which step a line is. Package matcher
 // makes messages of the lines.
 
 // eventName matches further names of statuses. A team's own log has the types of its events under such names, so the
@@ -20,30 +19,16 @@ var eventName = regexp.MustCompile(`^(event|record|notification)type$|deliveryev
 // reversal matches the words of a line that takes an earlier one back.
 var reversal = regexp.MustCompile(`(?i)revers|revert|fail|return|cancel|void|chargeback|storn|devol|falh`)
 
-// mostTokens limits the cells of a line that are kept as possible receipts.
-const mostTokens = 12
-
-// tokensOf returns the cells of a line that could be its receipt.
-func tokensOf(cells []cell) (tokens []outcome.Token) {
+// freeCellsOf leaves out the statuses, and the cells that a setting names.
+func (x *export) freeCellsOf(cells []cell) []outcome.Token {
+	x.freeCells = x.freeCells[:0]
 	for _, found := range cells {
-		if found.role == unusedRole && outcome.IsToken(found.text) {
-			tokens = append(tokens, outcome.Token{Column: found.path, Value: found.text})
+		isFree := found.role == unusedRole || (found.role == timeRole && x.log.IgnoresKeys)
+		if isFree && found.text != "" && !found.isObject {
+			x.freeCells = append(x.freeCells, outcome.Token{Column: found.path, Value: found.text})
 		}
 	}
-	if len(tokens) > mostTokens {
-		slices.SortStableFunc(tokens, func(a, b outcome.Token) int { return len(b.Value) - len(a.Value) })
-	}
-	return tokens[:min(len(tokens), mostTokens)]
-}
-
-// amountsOf leaves out the matched and the told cells, which are compared in their own way.
-func amountsOf(cells []cell) (line amounts.Line) {
-	for _, found := range cells {
-		if found.role == unusedRole {
-			line = line.With(found.path, found.text)
-		}
-	}
-	return line
+	return x.freeCells
 }
 
 // readTogether gives their meaning to the statuses of a log's line that depend on its other cells. hasID says that the

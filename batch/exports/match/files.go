@@ -13,11 +13,12 @@ import (
 	"strings"
 	"time"
 
+	"reprise.dev/reprise/batch/exports/matcher"
+
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/events/decode"
 	"reprise.dev/reprise/batch/events/input"
 	"reprise.dev/reprise/batch/exports/internal/listfile"
-	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -26,9 +27,8 @@ import (
 type file struct {
 	path string
 	// name is what notes and messages call it. It is empty for the only file of a list.
-	name string
-	// lines has one item for each line of the file. One that an earlier file has too is that file's.
-	lines []*line
+	name  string
+	lines []*matcher.Line
 	// piped has a file that cannot be read twice.
 	piped []byte
 }
@@ -54,32 +54,23 @@ func (l *list) paths() string {
 }
 
 // place names a line in a message, after the word "line".
-func (l *line) place() error {
-	number := strconv.FormatInt(l.number, 10)
-	if l.file.name == "" {
+func (l *list) place(line *matcher.Line) error {
+	number := strconv.FormatInt(line.Number, 10)
+	if l.files[line.File].name == "" {
 		return bilingual.New(number, number)
 	}
-	return bilingual.Errorf("%s of %s", "%s de %s", number, l.file.name)
+	return bilingual.Errorf("%s of %s", "%s de %s", number, l.files[line.File].name)
 }
 
-// cite makes a line the one that is, or may be, an effect's.
-func (v *verdict) cite(one *line) {
-	v.Line = one.number
-	v.File = one.file.name
-}
-
-// nameFiles gives each effect without a line all files as its source, since its absence follows from all of them.
-func (l *list) nameFiles(verdicts []*verdict) {
+// names returns those of all files, from which the absence of an effect follows.
+func (l *list) names() string {
 	var names []string
 	for _, one := range l.files {
 		if !slices.Contains(names, one.name) {
 			names = append(names, one.name)
 		}
 	}
-	all := strings.Join(names, ", ")
-	for _, v := range verdicts {
-		v.allFiles = all
-	}
+	return strings.Join(names, ", ")
 }
 
 func (f *file) holdPipe(stdin io.Reader) (err error) {
@@ -94,7 +85,7 @@ func (f *file) holdPipe(stdin io.Reader) (err error) {
 
 // read takes the whole file through a format, with the readers of a seed. It returns the closed file, which knows what
 // it has said of its pages.
-func (f *file) read(ctx context.Context, o *Options, format *decode.Format, zone *time.Location,
+func (f *file) read(ctx context.Context, o *Options, format *decode.Format,
 	take func(decode.Row, *value.Fault) error,
 ) (*listfile.File, error) {
 	name := f.path
@@ -111,7 +102,7 @@ func (f *file) read(ctx context.Context, o *Options, format *decode.Format, zone
 		return opened, nil
 	}
 	decoder := &decode.Decoder{
-		Format: format, File: filepath.Base(f.path), Zone: zone, Dates: o.Dates,
+		Format: format, File: filepath.Base(f.path), Zone: o.Zone, Dates: o.Dates,
 		Shared: &decode.Shared{Memory: map[string]string{}, Notes: map[string]int64{}, Said: map[string]error{}},
 	}
 	next, err := decoder.Events(opened.Source)
@@ -134,52 +125,44 @@ func (f *file) read(ctx context.Context, o *Options, format *decode.Format, zone
 }
 
 // checkFiles refuses a file that is not of the same list. Its times would make the others seem to cover more.
-func (j *judge) checkFiles() error {
-	column := j.links[0].column
-	for _, one := range j.list.files {
-		if len(one.lines) > 0 && !one.hasColumn(column) {
-			return cmp.Or(j.list.errRounded(column), refuse(
+func (l *list) checkFiles(found *fit) error {
+	column := found.links[0].column
+	for _, one := range l.files {
+		if len(one.lines) > 0 && !slices.ContainsFunc(one.lines, func(line *matcher.Line) bool { return line.Text(column) != "" }) {
+			return refuse(
 				"%s has nothing in column %q, by which the list is searched; give files of one list, with the same columns",
 				"%s não tem nada na coluna %q, pela qual a lista é pesquisada; informe arquivos de uma só lista, com as mesmas colunas",
-				one.path, j.list.columns[column]))
+				one.path, l.Columns[column])
 		}
 	}
-	return j.list.checkTimes(j.timing)
+	return l.checkTimes(found.timing)
 }
 
-func (f *file) hasColumn(column int) bool {
-	return slices.ContainsFunc(f.lines, func(one *line) bool { return one.text(column) != "" })
+// checkCompleteUntil refuses a time at which the list did not exist yet. After an outage nothing more may be sent for
+// hours, so only a person knows that a list which ends early is whole. Among several files, the one with the newest line
+// has to reach that time.
+func (l *list) checkCompleteUntil() error {
+	var newest string
+	var savedAt time.Time
+	end := l.Span().Until
+	for i, span := range l.SpansOfFiles(len(l.files)) {
+		if saved := l.files[i].savedAt(); span.Until == end && saved.After(savedAt) {
+			newest = l.files[i].path
+			savedAt = saved
+		}
+	}
+	if !l.options.CompleteUntil.After(savedAt) {
+		return nil
+	}
+	return refuse("%s was saved at %s, so it cannot be complete until %s; export it again",
+		"%s foi salvo em %s, por isso não pode estar completo até %s; exporte de novo",
+		newest, inUTC(savedAt), inUTC(l.options.CompleteUntil))
 }
 
-// spanOf returns a timing that has only the first and the last time of a file.
-func (t *timing) spanOf(one *file) (span timing) {
-	for _, read := range one.lines {
-		if at := t.of(read); !at.IsZero() {
-			span.widen(at)
-		}
+func (f *file) savedAt() time.Time {
+	now := time.Now()
+	if info, err := os.Stat(f.path); err == nil && f.path != "-" && info.Mode().IsRegular() && info.ModTime().Before(now) {
+		return info.ModTime()
 	}
-	return span
-}
-
-// doubtBetweenFiles leaves an absent effect to a person if its line would be of a time that no file covers.
-func (j *judge) doubtBetweenFiles(verdicts []*verdict) {
-	var spans []timing
-	for _, one := range j.list.files {
-		if span := j.timing.spanOf(one); !span.first.IsZero() {
-			spans = append(spans, span)
-		}
-	}
-	slices.SortFunc(spans, func(a, b timing) int { return a.first.Compare(b.first) })
-	covered := spans[0].last
-	for _, next := range spans[1:] {
-		for _, v := range verdicts {
-			mayBeBetween := v.of.firstAttempt.Add(-skew).Before(next.first) && j.neededUntil(v.of).After(covered)
-			if v.Verdict == ledger.Resend && mayBeBetween && next.first.Sub(covered) >= shortestGap {
-				v.doubt(BetweenFiles, nil)
-			}
-		}
-		if next.last.After(covered) {
-			covered = next.last
-		}
-	}
+	return now
 }

@@ -22,16 +22,16 @@ func errSeveralKinds(kinds ...string) error {
 }
 
 // warnOfUnprovenKind returns a warning if nothing but a person's word tells the list from that of another kind.
-func (j *judge) warnOfUnprovenKind() error {
-	if j.options.Kind == "" {
+func (r *reading) warnOfUnprovenKind() error {
+	if r.options.Kind == "" {
 		return nil
 	}
-	for _, one := range j.list.lines {
-		if rival := j.rivalKind(one); rival != "" {
+	for _, message := range r.Messages {
+		if rival := r.RivalKind(message); rival != "" {
 			return bilingual.Errorf(
 				"only --kind says that this list has %s; its lines fit %s as well. With the wrong kind, effects that never arrived are confirmed",
 				"só --kind diz que esta lista tem %s; as linhas também servem a %s. Com o tipo errado, efeitos que nunca chegaram são confirmados",
-				j.kind, rival)
+				r.kind, rival)
 		}
 	}
 	return nil

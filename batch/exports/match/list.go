@@ -1,74 +1,86 @@
 package match
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/tidwall/gjson"
-
 	"reprise.dev/reprise/batch/base/value"
+	"reprise.dev/reprise/batch/base/when"
 	"reprise.dev/reprise/batch/events/decode"
-	"reprise.dev/reprise/batch/exports/internal/cell"
+	"reprise.dev/reprise/batch/events/mapping"
+	"reprise.dev/reprise/batch/exports/exportfile"
 	"reprise.dev/reprise/batch/exports/internal/listfile"
 	"reprise.dev/reprise/batch/exports/internal/outcome"
 	"reprise.dev/reprise/batch/exports/internal/receipt"
+	"reprise.dev/reprise/batch/exports/matcher"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
-// mostLines bounds the memory, because a list is held whole.
-const mostLines = 500_000
+const (
+	// mostLines bounds the memory, because a list is held whole.
+	mostLines = 500_000
+	// mostTimeColumns bounds the readings of a list.
+	mostTimeColumns = 6
+)
 
 // list is a provider's export.
 type list struct {
-	// columns has the path of each column, or of each member of a list in JSON.
-	columns []string
-	lines   []*line
-	// filled has for each column the lines with a cell in it. A list may have as many columns as lines, so a loop over
-	// the columns must not go through all lines.
-	filled  [][]*line
-	rounded map[int]*roundedColumn
-	// timings has one reading of the lines for each column that may hold the time of sending.
-	timings []*timing
-	// lacksPage says that the files themselves tell of more lines.
-	lacksPage bool
-	// remarks say what was assumed or left out, for a person to check.
-	remarks []error
-
+	matcher.List
 	options *Options
 	files   []*file
+	// timings has one reading of the lines for each column that may hold the time of sending.
+	timings  []*timing
+	outcomes exportfile.Outcomes
+	// faults say why some lines, or their times, cannot be read.
+	faults map[*matcher.Line]error
+	pages  listfile.Pages
+	// remarks say what was assumed or left out, for a person to check.
+	remarks []error
 }
 
-// listReader has what is needed only while the files are read for the first time.
-type listReader struct {
-	*list
-	columnOf map[string]int
-	// earlier has the lines of the files before the present one, by their texts.
-	earlier map[string][]*line
-	pages   listfile.Pages
-	cells   []filledCell
+// timing is the reading of a list by one of its columns with times. A refund's line may also have the time of its
+// charge, so only the attempts show which column is the time of sending.
+type timing struct {
+	column int
+	// times has one item for each line up to the last one with a time.
+	times []matcher.Instant
+	span  matcher.Span
+	// lacksZone says that the times were read as UTC for want of a zone.
+	lacksZone bool
 }
 
-// maskedValue matches what a provider has masked.
-var maskedValue = regexp.MustCompile(`\*\*|•|^[+\d ()-]*[Xx]{3,}\d*$`)
+func (t *timing) of(line *matcher.Line) matcher.Instant {
+	if line.Place() >= len(t.times) {
+		return 0
+	}
+	return t.times[line.Place()]
+}
 
-func readList(ctx context.Context, o *Options) (*list, error) {
-	sheet := &list{options: o, files: filesOf(o), rounded: map[int]*roundedColumn{}}
-	reader := listReader{list: sheet, columnOf: map[string]int{}}
-	for _, one := range sheet.files {
-		if err := reader.readFile(ctx, one); err != nil {
+func readList(ctx context.Context, o *Options, files []*file) (*list, error) {
+	l := &list{options: o, files: files, faults: map[*matcher.Line]error{}, outcomes: exportfile.Outcomes{Meanings: o.Meanings}}
+	for number := range files {
+		if err := l.readFile(ctx, number); err != nil {
 			return nil, err
 		}
 	}
-	if len(sheet.lines) == 0 {
-		return nil, errWithoutLines(sheet.files[0])
+	if len(l.Lines) == 0 {
+		return nil, refuse("%s has no lines", "%s não tem linhas", o.File)
 	}
-	sheet.lacksPage = len(reader.pages.Incomplete()) > 0 || reader.pages.Unended() != ""
-	if reader.pages.Unproven() > 0 {
-		sheet.remark(listfile.ErrUnprovenSequence)
+	if l.pages.Unproven() > 0 {
+		l.remark(listfile.ErrUnprovenSequence)
 	}
-	return sheet, sheet.readTimings(ctx)
+	if l.timings == nil {
+		return nil, refuse("no column of %s has times, and a line counts only for the time of an attempt",
+			"nenhuma coluna de %s tem horários, e uma linha só vale para o horário de uma tentativa", l.paths())
+	}
+	// A message leaves before anything else happens to it, so the earliest column wins a tie.
+	slices.SortStableFunc(l.timings, func(a, b *timing) int { return cmp.Compare(a.span.Until, b.span.Until) })
+	return l, l.checkTimes(l.timings...)
 }
 
 func (l *list) remark(what error) {
@@ -77,117 +89,136 @@ func (l *list) remark(what error) {
 	}
 }
 
-func (r *listReader) readFile(ctx context.Context, from *file) error {
-	if err := from.holdPipe(r.options.Stdin); err != nil {
-		return err
-	}
-	before := len(r.lines)
-	r.earlier = make(map[string][]*line, before)
-	for _, one := range r.lines {
-		r.earlier[one.texts] = append(r.earlier[one.texts], one)
-	}
-	format := &decode.Format{Name: "effects", Closed: true, Decode: func(c *decode.Document, row *decode.Row) {
-		row.Payload = []byte(c.Raw)
-	}}
-	opened, err := from.read(ctx, r.options, format, nil, func(row decode.Row, fault *value.Fault) error {
-		from.lines = append(from.lines, r.addLine(from, row, fault))
-		if len(r.lines) > mostLines {
+func (l *list) readFile(ctx context.Context, number int) error {
+	from := l.files[number]
+	before := len(l.Lines)
+	format, _ := exportfile.EffectsOrLog(new(mapping.Mapping), "", &l.outcomes, []exportfile.Log{{IgnoresKeys: true}})
+	opened, err := from.read(ctx, l.options, format, func(row decode.Row, fault *value.Fault) error {
+		l.addLine(number, &row, fault)
+		if len(l.Lines) > mostLines {
 			return refuse("%s has more than %d lines; export only the days around the attempts",
-				"%s tem mais de %d linhas; exporte só os dias em torno das tentativas", r.paths(), mostLines)
+				"%s tem mais de %d linhas; exporte só os dias em torno das tentativas", l.paths(), mostLines)
 		}
 		return nil
 	})
+	from.lines = l.Lines[before:]
 	switch {
 	case err != nil:
 		return err
 	case opened.IsEmptyPage:
-		r.pages.AddEmpty()
+		l.pages.AddEmpty()
 		return nil
-	case !slices.ContainsFunc(from.lines, func(one *line) bool { return one.fault == nil }):
-		return errWithoutLines(from)
+	case len(from.lines) == 0:
+		return refuse("%s has no lines", "%s não tem linhas", from.path)
+	case !slices.ContainsFunc(from.lines, func(line *matcher.Line) bool { return line.Identity() != "" }):
+		return refuse("no line of %s can be read: %w", "nenhuma linha de %s pode ser lida: %w", from.path, l.faultOf(from.lines[0]))
 	}
 	// Only its new lines count towards a total, so each file has an identity of its own.
-	r.pages.Add(from.path, fmt.Sprint(before, len(r.lines)), opened.Values, int64(len(r.lines)-before))
+	isEarlier := map[string]bool{}
+	for i := 0; opened.Values.Total > 0 && i < before; i++ {
+		isEarlier[l.Lines[i].Identity()] = true
+	}
+	var added int64
+	for _, line := range from.lines {
+		if !isEarlier[line.Identity()] {
+			added++
+		}
+	}
+	l.pages.Add(from.path, fmt.Sprint(number), opened.Values, added)
 	for _, assumed := range opened.Assumed() {
-		r.remark(assumed)
+		l.remark(assumed)
 	}
 	return nil
 }
 
-func errWithoutLines(empty *file) error {
-	if len(empty.lines) > 0 {
-		return refuse("no line of %s can be read: %w", "nenhuma linha de %s pode ser lida: %w", empty.path, empty.lines[0].fault)
+func (l *list) addLine(file int, row *decode.Row, fault *value.Fault) {
+	read := cmp.Or(exportfile.DeliveryOf(row), &outcome.Line{Delivery: outcome.Delivery{Step: outcome.Unfinished}})
+	for i, found := range read.Cells {
+		if saysNothing(found.Value) {
+			read.Cells[i].Value = ""
+		} else {
+			read.Cells[i].Value = receipt.AsAnswered(found.Column, found.Value)
+		}
 	}
-	return refuse("%s has no lines", "%s não tem linhas", empty.path)
+	line := l.Add(matcher.Line{Number: row.Line.Number, File: int32(file)}, read.Delivery, read.Cells)
+	if fault != nil && fault.Code != value.CodeIgnored {
+		l.faults[line] = fault.Reason
+	}
+	for _, at := range read.Times {
+		reading := l.timingOf(l.Column(at.Column))
+		switch {
+		case reading == nil:
+		case at.Fault != nil:
+			l.faults[line] = cmp.Or(l.faults[line], at.Fault.Reason)
+		default:
+			reading.times = append(reading.times, make([]matcher.Instant, line.Place()+1-len(reading.times))...)
+			reading.times[line.Place()] = matcher.Instant(at.Micros)
+			reading.span = reading.span.With(matcher.Instant(at.Micros))
+			reading.lacksZone = reading.lacksZone || at.HasAssumedZone
+		}
+	}
 }
 
-// addLine returns the line of a row, which is an earlier file's if that has the same cells.
-func (r *listReader) addLine(from *file, row decode.Row, fault *value.Fault) *line {
-	read := &line{index: len(r.lines), number: row.Line.Number, file: from}
-	if fault != nil {
-		read.fault = fault.Reason
-		r.lines = append(r.lines, read)
-		return read
+// timingOf returns nil if the list has too many columns with times.
+func (l *list) timingOf(column int) *timing {
+	if at := slices.IndexFunc(l.timings, func(t *timing) bool { return t.column == column }); at >= 0 {
+		return l.timings[at]
 	}
-	r.cells = r.cells[:0]
-	var rounded []filledCell
-	eachMember(gjson.ParseBytes(row.Payload), "", func(path string, member gjson.Result) {
-		found := filledCell{column: r.columnAt(path), text: receipt.AsAnswered(path, cell.Text(member))}
-		if roundedNumber.MatchString(found.text) {
-			rounded = append(rounded, found)
-		} else if !saysNothing(found.text) {
-			r.cells = append(r.cells, found)
-		}
-	})
-	read.fill(r.cells)
-	// Each earlier line stands for one only, so that two equal lines of a file stay two.
-	if twins := r.earlier[read.texts]; len(twins) > 0 && slices.Equal(twins[0].ends, read.ends) {
-		r.earlier[read.texts] = twins[1:]
-		return twins[0]
+	if len(l.timings) == mostTimeColumns {
+		return nil
 	}
-	r.lines = append(r.lines, read)
-	for column := range read.cells {
-		r.filled[column] = append(r.filled[column], read)
-	}
-	for _, found := range rounded {
-		if r.rounded[found.column] == nil {
-			r.rounded[found.column] = &roundedColumn{example: strings.Clone(found.text)}
-		}
-		r.rounded[found.column].lines = append(r.rounded[found.column].lines, read)
-	}
-	return read
+	l.timings = append(l.timings, &timing{column: column})
+	return l.timings[len(l.timings)-1]
 }
 
-func (r *listReader) columnAt(path string) int {
-	column, isKnown := r.columnOf[path]
-	if !isKnown {
-		column = len(r.columns)
-		path = strings.Clone(path)
-		r.columnOf[path] = column
-		r.columns = append(r.columns, path)
-		r.filled = append(r.filled, nil)
-	}
-	return column
-}
+// maskedNumber matches a number that a provider has masked.
+var maskedNumber = regexp.MustCompile(`^[+\d ()-]*[Xx]{3,}\d*$`)
 
 func saysNothing(text string) bool {
-	isNull := text == "" || strings.EqualFold(text, "null") || text == `\N`
-	return isNull || outcome.IsPlaceholder(text) || maskedValue.MatchString(text)
+	hasCrosses := strings.Contains(text, "xxx") || strings.Contains(text, "XXX")
+	return outcome.IsPlaceholder(text) || strings.Contains(text, "**") || strings.Contains(text, "•") ||
+		(hasCrosses && maskedNumber.MatchString(text))
 }
 
-// eachMember visits the plain values of an object. Of a list it takes only the first items, since a group's rows may
-// be thousands.
-func eachMember(object gjson.Result, path string, visit func(path string, member gjson.Result)) {
-	const mostItems = 3
-	var items int
-	object.ForEach(func(name, member gjson.Result) bool {
-		inner := path + strings.ReplaceAll(name.String(), ".", `\.`)
-		if member.IsObject() || member.IsArray() {
-			eachMember(member, inner+".", visit)
-		} else {
-			visit(inner, member)
+func (l *list) faultOf(line *matcher.Line) error {
+	return cmp.Or(l.faults[line], error(bilingual.New("it has no time", "ela não tem horário")))
+}
+
+// orderError says that the dates of a list may be read in two ways.
+type orderError struct{ error }
+
+func (e orderError) Unwrap() error { return e.error }
+
+// checkTimes refuses a file that has no time by any of some readings.
+func (l *list) checkTimes(readings ...*timing) error {
+	for _, one := range l.files {
+		hasTime := func(line *matcher.Line) bool {
+			return slices.ContainsFunc(readings, func(read *timing) bool { return read.of(line) != 0 })
 		}
-		items++
-		return object.IsObject() || items < mostItems
-	})
+		if len(one.lines) == 0 || slices.ContainsFunc(one.lines, hasTime) {
+			continue
+		}
+		why := cmp.Or(l.faults[one.lines[0]], error(bilingual.Errorf("it has none in column %q", "ele não tem nenhum na coluna %q",
+			l.Columns[readings[0].column])))
+		refusal := refuse("the times of %s cannot be read: %w", "os horários de %s não podem ser lidos: %w", one.path, why)
+		if errors.Is(why, when.ErrOrder) {
+			return orderError{refusal}
+		}
+		return refusal
+	}
+	return nil
+}
+
+// goBy gives each line its time of sending. One without it may be of any time.
+func (l *list) goBy(chosen *timing) {
+	for _, line := range l.Lines {
+		line.At = chosen.of(line)
+		line.Latest = matcher.Forever
+		if line.At != 0 {
+			line.Latest = 0
+		}
+		for _, read := range l.timings {
+			line.Latest = max(line.Latest, read.of(line))
+		}
+	}
 }

@@ -3,17 +3,19 @@ package match
 import (
 	"cmp"
 	"context"
+	"errors"
 	"io"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"time"
 
+	"reprise.dev/reprise/batch/exports/matcher"
+
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/exports/exportfile"
-	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
@@ -45,10 +47,16 @@ type Options struct {
 	ContractOf func(key string) provider.Config
 	// NeedsReceipt reports whether a later effect reads the receipt of a kind.
 	NeedsReceipt func(kind string) bool
-	// NumbersSent returns the numbers that the request of a step has carried. If it is nil, the content's are compared.
-	NumbersSent func(context.Context, Attempt) (facts.Sums, error)
+	// RequestSent returns the request that an effect had, or nil if its content stands for that. It may be nil.
+	RequestSent func(context.Context, Attempt) ([]byte, error)
 	// Progress gets the number of lines that were read. It may be nil.
 	Progress func(lines int64)
+}
+
+// Attempt is what the ledger has of an effect's request. Execution names the apply that has made it.
+type Attempt struct {
+	Key, Execution   string
+	Content, Context []byte
 }
 
 // Link is a column that holds a member of the effects' contents, or their keys.
@@ -72,7 +80,7 @@ type Effect struct {
 	Receipt string `json:",omitempty"`
 	// Verdict is empty for an unclear effect, which has a Cause.
 	Verdict ledger.Verdict `json:",omitempty"`
-	Cause   Cause          `json:",omitempty"`
+	Cause   matcher.Cause  `json:",omitempty"`
 	// QuarantineLeft is how long a call may still act. Until then the effect can only be confirmed.
 	QuarantineLeft time.Duration `json:",omitempty"`
 	Version        time.Time
@@ -116,54 +124,66 @@ func (p Preview) Decidable() (ready []Effect, waiting int64, wait time.Duration)
 // Run reads a list, and compares it with the ledger. It changes nothing. A list that fits no uncertain effect, or fits
 // in two ways, is a [record.ErrUsage].
 func Run(ctx context.Context, pool *pgxpool.Pool, effects *store.Store, o Options) (Preview, error) {
-	sheet, err := readList(ctx, &o)
+	files := filesOf(&o)
+	for _, one := range files {
+		if err := one.holdPipe(o.Stdin); err != nil {
+			return Preview{}, err
+		}
+	}
+	r, err := read(ctx, pool, o, files)
+	if errors.As(err, new(orderError)) {
+		o.Dates = exportfile.FittingOrder(func(order value.Dates) bool {
+			trial := o
+			trial.Dates = order
+			_, err := read(ctx, pool, trial, files)
+			return err == nil
+		})
+		r, err = read(ctx, pool, o, files)
+	}
 	if err != nil {
 		return Preview{}, err
+	}
+	uncertain := slices.DeleteFunc(slices.Clone(r.verdicts), func(v *verdict) bool { return v.of.Standing != matcher.Uncertain })
+	r.takeReceipts(uncertain)
+	if err := doubtResends(ctx, effects, uncertain); err != nil {
+		return Preview{}, err
+	}
+	return r.preview(uncertain), nil
+}
+
+func read(ctx context.Context, pool *pgxpool.Pool, o Options, files []*file) (*reading, error) {
+	sheet, err := readList(ctx, &o, files)
+	if err != nil {
+		return nil, err
 	}
 	known, err := readEffects(ctx, pool, &o, sheet)
 	if err != nil {
-		return Preview{}, err
+		return nil, err
 	}
-	fits, err := findFits(sheet, known, &o)
+	ev := gatherEvidence(sheet, known)
+	fits, err := findFits(sheet, ev, &o)
 	if err != nil {
-		return Preview{}, err
+		return nil, err
 	}
-	j, err := chooseJudge(sheet, known, fits, &o)
+	found, err := chooseFit(fits, ev)
 	if err != nil {
-		return Preview{}, err
+		return nil, err
 	}
-	if err := cmp.Or(j.checkFiles(), j.checkCompleteUntil()); err != nil {
-		return Preview{}, err
-	}
-	verdicts, err := j.judgeAll()
+	r, err := sheet.readAs(ctx, found, known, ev)
 	if err != nil {
-		return Preview{}, err
+		return nil, err
 	}
-	j.doubtCutIDs(verdicts)
-	j.dropCutReceipts(verdicts)
-	j.doubtBetweenFiles(verdicts)
-	sheet.nameFiles(verdicts)
-	if err := doubtResends(ctx, effects, verdicts); err != nil {
-		return Preview{}, err
-	}
-	preview := j.preview(verdicts)
-	for _, remark := range sheet.remarks {
-		preview.Warnings = append(preview.Warnings, message.Of(remark))
-	}
-	return preview, nil
+	return r, cmp.Or(sheet.checkFiles(found), r.checkKind(), r.checkOutcomes(), sheet.checkCompleteUntil())
 }
 
-// chooseJudge takes the only fit, or the only one whose done effects have their receipts in the list.
-func chooseJudge(sheet *list, known []*effect, fits []*fit, o *Options) (*judge, error) {
-	if len(fits) == 1 {
-		return newJudge(sheet, known, fits[0], o)
-	}
-	var proven []*judge
+// chooseFit takes the only fit, or the only one whose done effects have their receipts in the list.
+func chooseFit(fits []*fit, ev *evidence) (*fit, error) {
 	var kinds []string
+	var proven []*fit
 	for _, found := range fits {
 		kinds = append(kinds, found.kind)
-		if j, err := newJudge(sheet, known, found, o); err == nil && j.provenKinds[j.kind] {
-			proven = append(proven, j)
+		if len(fits) == 1 || len(ev.provenColumns(found.links[0], found.has)) > 0 {
+			proven = append(proven, found)
 		}
 	}
 	if len(proven) != 1 {
@@ -174,25 +194,25 @@ func chooseJudge(sheet *list, known []*effect, fits []*fit, o *Options) (*judge,
 
 // doubtResends leaves each resend to a person whom "review decide" would have warned of it.
 func doubtResends(ctx context.Context, effects *store.Store, verdicts []*verdict) error {
-	absent := slices.DeleteFunc(slices.Clone(verdicts), func(v *verdict) bool { return v.Verdict != ledger.Resend })
+	absent := slices.DeleteFunc(slices.Clone(verdicts), func(v *verdict) bool { return v.judged.Verdict != matcher.Absent })
 	for page := range slices.Chunk(absent, 500) {
 		keys := make([]string, len(page))
 		for i, v := range page {
-			keys[i] = v.Key
+			keys[i] = v.of.Key
 		}
 		about, err := effects.About(ctx, keys)
 		if err != nil {
 			return err
 		}
 		for i, v := range page {
-			standing, err := effects.Standing(ctx, v.Key)
+			standing, err := effects.Standing(ctx, v.of.Key)
 			switch {
 			case err != nil:
 				return err
 			case standing.MayBeUnwanted():
-				v.doubt(Unwanted, nil)
+				v.judged.Doubt(Unwanted, nil)
 			case about[i].ResendsOutdated():
-				v.doubt(Outdated, nil)
+				v.judged.Doubt(Outdated, nil)
 			}
 		}
 	}

@@ -111,7 +111,8 @@ func TestP1_Match_Rules(t *testing.T) {
 		"the zone is another":                {layout: time.DateTime, options: match.Options{Zone: time.FixedZone("", 7200)}, want: "no line is of the time"},
 		"the year comes first, with slashes": {layout: "2006/01/02 15:04:05 -0700", want: arrived + "absent"},
 		"the lines have only dates":          {layout: time.DateOnly, options: match.Options{Zone: time.UTC}, want: "no time of day"},
-		"no line fits":                       {edits: []string{"ch_a", "ch_q"}, want: "no line has a key"},
+		"no line fits":                       {edits: []string{"ch_a", "ch_q", "ch_d", "ch_p"}, want: "no line has a key"},
+		"receipts alone prove the list":      {edits: []string{"ch_a", "ch_q"}, want: "a absent; b absent"},
 		"a status is unknown":                {edits: []string{"{11s},succeeded", "{11s},booked"}, want: "--sent COLUMN=VALUE"},
 		"no effect of the kind is there":     {options: match.Options{Kind: "mail"}, want: "the review queue has refund"},
 		"an export has shown its failure": {
@@ -155,7 +156,7 @@ func TestP1_Match_Rules(t *testing.T) {
 		"support has refunded another sum just then": {
 			attempts: []attempt{doneRefund, refundOfA, refundOfB, sibling("e"), sibling("f")},
 			more:     "re_e,ch_e,1.00,{11s},succeeded\nre_f,ch_f,1.00,{11s},succeeded\nre_hand,ch_b,9.99,{21s},succeeded",
-			want:     arrived + "similar-line; e arrived re_e; f arrived re_f",
+			want:     arrived + "other-amount; e arrived re_e; f arrived re_f",
 		},
 		"a whole column is respelled": {
 			attempts: []attempt{with(refundOfA, func(a *attempt) { a.content = `{"to": "+14155551049"}` })},

@@ -6,12 +6,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cespare/xxhash/v2"
+	"reprise.dev/reprise/batch/exports/internal/cell"
+	"reprise.dev/reprise/batch/exports/matcher"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 
 	"reprise.dev/reprise/batch/base/heading"
 	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/exports/internal/outcome"
-	"reprise.dev/reprise/batch/exports/internal/receipt"
 )
 
 // A wrong receipt would be written into the team's tables, and quoted to the provider. So a column has to be borne out.
@@ -20,137 +22,94 @@ import (
 var otherObject = regexp.MustCompile(`customer|client|user|account|merchant|seller|charge|order|pedido|payment|invoice|` +
 	`subscription|original|parent|source|campaign|template|batch|request|idempot|phone|zip|card|last4`)
 
-// findOwners gives each line that has the receipt of a done effect, and its value, to that effect. It returns how many
-// lines of the list's own kind each column has shown so.
-func (j *judge) findOwners() (proofs map[int]int) {
-	byReceipt := map[string][]*effect{}
-	for _, e := range j.known {
-		// An earlier release has stored the long ids of SendGrid's lists.
-		e.receipt = receipt.AsAnswered(receipt.SendGridColumn, e.receipt)
-		if e.receipt != "" && len(byReceipt[e.receipt]) <= mostHolders {
-			byReceipt[e.receipt] = append(byReceipt[e.receipt], e)
-		}
+// sampledLines is how many lines show what sort of values a column has.
+const sampledLines = 2000
+
+func commonest(lines map[int]int) int {
+	if len(lines) == 0 {
+		return matcher.NoColumn
 	}
-	proofs = map[int]int{}
-	for column := range j.list.columns {
-		if len(byReceipt) == 0 || j.isLinked(column) {
-			continue
-		}
-		for _, one := range j.list.filled[column] {
-			// A provider that gives each request the same answer gives no receipts.
-			if holders := byReceipt[one.value(column)]; len(holders) == 1 && j.mayOwn(holders[0], one) {
-				j.prove(one, holders[0])
-				if holders[0].kind == j.kind {
-					proofs[column]++
-				}
-			}
-		}
-	}
-	if len(proofs) == 0 {
-		j.findQuotedOwners(byReceipt)
-	}
-	return proofs
+	return slices.MaxFunc(slices.Sorted(maps.Keys(lines)), func(a, b int) int { return lines[a] - lines[b] })
 }
 
-func (j *judge) prove(one *line, owner *effect) {
-	j.owners[one] = owner
-	j.provenLines[one] = true
-	j.provenEffects[owner] = true
-	j.provenKinds[owner.kind] = true
+// chooseReceiptColumn sets that of a layout, which stays [matcher.NoColumn] if the list shows none.
+func (f *fit) chooseReceiptColumn(sheet *list, ev *evidence, layout *matcher.Layout) error {
+	proven := commonest(ev.provenColumns(f.links[0], f.has))
+	if proven == matcher.NoColumn && f.quotesReceipts(sheet, ev) {
+		return errOfOtherEffects(f.kind)
+	}
+	if sheet.options.ReceiptColumn != "" {
+		return f.takeNamedColumn(sheet, proven, layout)
+	}
+	layout.Receipt = proven
+	if proven == matcher.NoColumn { // The list may mix kinds, or be that of another one.
+		layout.Receipt = commonest(ev.provenColumns(f.links[0], func(*sampled) bool { return true }))
+	}
+	if layout.Receipt != matcher.NoColumn {
+		return nil
+	}
+	candidates := f.columnsOfIDs(sheet)
+	// The ledger may have an effect's receipt, which its line has in no column.
+	hasOwnReceipt := func(held holder) bool { return held.IsDone() && held.Receipts != nil }
+	if slices.ContainsFunc(ev.hits, func(here hit) bool { return slices.ContainsFunc(f.holdersInTime(ev, f.links[0], here), hasOwnReceipt) }) {
+		layout.HasForeignIDs = len(candidates) > 0
+		return nil
+	}
+	layout.Receipt = sheet.FindReceipts(layout.Values, func(column int) bool { return slices.Contains(candidates, column) })
+	if layout.Receipt == matcher.NoColumn {
+		layout.Receipt = f.soleColumnOfOwnIDs(sheet, candidates)
+	}
+	return nil
 }
 
-// findQuotedOwners is for a list that no receipt has shown to be of its kind. A mail or an undo quotes the receipt of
-// its refund, so the list of refunds has its values too. A line with that receipt, of the refund's time, is the refund's.
-func (j *judge) findQuotedOwners(byReceipt map[string][]*effect) {
-	for _, l := range j.links {
-		for _, one := range j.list.lines {
-			for _, holder := range byReceipt[one.value(l.column)] {
-				isOfItsTime := func(read *timing) bool { return holder.isInTime(read.of(one)) }
-				if holder.kind != j.kind && slices.ContainsFunc(j.list.timings, isOfItsTime) {
-					j.prove(one, holder)
-				}
-			}
-		}
-	}
+// quotesReceipts is for a list that no receipt has shown to be of its kind. A mail or an undo quotes the receipt of its
+// refund, so the list of refunds has its values too. A line with that receipt, of the refund's time, is the refund's.
+func (f *fit) quotesReceipts(sheet *list, ev *evidence) bool {
+	return slices.ContainsFunc(ev.proofs, func(quoted proof) bool {
+		isOfItsTime := func(read *timing) bool { return quoted.of.Attempts().Has(read.of(quoted.line)) }
+		return f.isLinked(quoted.column) && !f.has(quoted.of) && slices.ContainsFunc(sheet.timings, isOfItsTime)
+	})
 }
 
-// chooseReceiptColumn returns -1 if the list shows none.
-func (j *judge) chooseReceiptColumn(proofs map[int]int) (int, error) {
-	proven := -1
-	if len(proofs) > 0 {
-		proven = slices.MaxFunc(slices.Sorted(maps.Keys(proofs)), func(a, b int) int { return proofs[a] - proofs[b] })
-	}
-	if j.options.ReceiptColumn != "" {
-		return j.namedReceiptColumn(proven)
-	}
-	if proven >= 0 {
-		return proven, nil
-	}
-	candidates := j.columnsOfIDs()
-	for _, e := range j.known {
-		// The ledger has this effect's receipt, and its line has it in no column.
-		if e.kind == j.kind && e.receipt != "" && slices.ContainsFunc(j.linesOf(e), j.isInTimeOf(e)) {
-			j.hasForeignIDs = len(candidates) > 0
-			return -1, nil
-		}
-	}
-	var finder receipt.Finder
-	for _, one := range j.list.lines {
-		read := j.timing.stamps[one.index]
-		read.delivery.Tokens = nil
-		for _, column := range candidates {
-			read.delivery.Tokens = append(read.delivery.Tokens, outcome.Token{
-				Column: j.list.columns[column],
-				Value:  one.text(column),
-			})
-		}
-		finder.Add(int64(xxhash.Sum64String(j.valueOf(one))), read.at.UnixMicro(), &read.delivery)
-	}
-	if found := finder.Column(); found != "" {
-		return slices.Index(j.list.columns, found), nil
-	}
-	return j.soleColumnOfOwnIDs(candidates), nil
+func errOfOtherEffects(kind string) error {
+	return refuse("the lines with the values of the uncertain effects of %s have the receipts of other effects; is it the right list?",
+		"as linhas com os valores dos efeitos incertos de %s têm os recibos de outros efeitos; é a lista certa?", kind)
 }
 
-// namedReceiptColumn refuses a person's choice that the lines contradict.
-func (j *judge) namedReceiptColumn(proven int) (int, error) {
-	named := j.options.ReceiptColumn
-	found := heading.Find(j.list.columns, named)
+// takeNamedColumn refuses a person's choice that the lines contradict.
+func (f *fit) takeNamedColumn(sheet *list, proven int, layout *matcher.Layout) error {
+	named := sheet.options.ReceiptColumn
+	found := heading.Find(sheet.Columns, named)
 	if len(found) != 1 {
-		return -1, refuse("--receipt %q names none of the columns %s", "--receipt %q não indica nenhuma das colunas %s",
-			named, strings.Join(j.list.columns, ", "))
+		return refuse("--receipt %q names none of the columns %s", "--receipt %q não indica nenhuma das colunas %s",
+			named, strings.Join(sheet.Columns, ", "))
 	}
-	column := slices.Index(j.list.columns, found[0])
-	if proven >= 0 && proven != column {
-		return -1, refuse("the receipts of the done effects are in column %q, and not in %q",
-			"os recibos dos efeitos concluídos estão na coluna %q, e não em %q", j.list.columns[proven], named)
+	layout.Receipt = sheet.Column(found[0])
+	if proven != matcher.NoColumn && proven != layout.Receipt {
+		return refuse("the receipts of the done effects are in column %q, and not in %q",
+			"os recibos dos efeitos concluídos estão na coluna %q, e não em %q", sheet.Columns[proven], named)
 	}
-	if j.isLinked(column) || j.amounts.Has(found[0]) {
-		return -1, refuse("column %q has the effects' own values, so it has no receipts",
+	if f.isLinked(layout.Receipt) || matcher.NamesAmount(found[0]) {
+		return refuse("column %q has the effects' own values, so it has no receipts",
 			"a coluna %q tem valores dos próprios efeitos, e portanto não tem recibos", named)
 	}
-	return column, nil
+	return nil
 }
 
 // columnsOfIDs returns the unused columns in which most lines have something like an id.
-func (j *judge) columnsOfIDs() (columns []int) {
-	for column, name := range j.list.columns {
-		if 2*len(j.list.filled[column]) <= len(j.list.lines) {
-			continue
-		}
-		isAmount := amountName.MatchString(name) && !money.NamesIdentifier(name)
-		if j.isLinked(column) || isAmount || !j.list.canIdentify(column) {
-			continue
-		}
-		var ids int
-		for _, one := range j.list.lines {
-			text := one.text(column)
-			isID := outcome.IsToken(text) || (strings.Contains(text, "_") && !strings.Contains(text, " "))
-			if isID && !outcome.IsTime(text) && !writtenAmount.MatchString(text) && !strings.Contains(text, "@") {
-				ids++
+func (f *fit) columnsOfIDs(sheet *list) (columns []int) {
+	lines := sheet.Lines[:min(len(sheet.Lines), sampledLines)]
+	ids := map[int]int{}
+	for _, line := range lines {
+		for column, text := range line.Cells() {
+			isID := outcome.IsToken(text) || outcome.IsNamedID(text)
+			if isID && !outcome.IsTime(text) && !hasFraction(text) && !strings.Contains(text, "@") {
+				ids[column]++
 			}
 		}
-		if 2*ids > len(j.list.lines) {
+	}
+	for _, column := range slices.Sorted(maps.Keys(ids)) {
+		if 2*ids[column] > len(lines) && !f.isLinked(column) && !matcher.NamesAmount(sheet.Columns[column]) && sheet.canIdentify(column) {
 			columns = append(columns, column)
 		}
 	}
@@ -159,25 +118,64 @@ func (j *judge) columnsOfIDs() (columns []int) {
 
 // soleColumnOfOwnIDs returns the one column that has another id for each line, unless its name says that they are the
 // ids of something else. Among several, only the one that is called "id" and nothing more can be meant.
-func (j *judge) soleColumnOfOwnIDs(candidates []int) int {
+func (f *fit) soleColumnOfOwnIDs(sheet *list, candidates []int) int {
 	candidates = slices.DeleteFunc(candidates, func(column int) bool {
-		linesOfID := map[string]*line{}
-		for _, one := range j.list.lines {
-			id := one.text(column)
-			if earlier := linesOfID[id]; id != "" && earlier != nil && j.valueOf(earlier) != j.valueOf(one) {
+		valueOfID := map[string]string{}
+		for _, line := range sheet.Lines[:min(len(sheet.Lines), sampledLines)] {
+			id := line.Text(column)
+			value := line.Text(f.links[0].column)
+			if earlier, isKnown := valueOfID[id]; id != "" && isKnown && earlier != value {
 				return true
 			}
-			linesOfID[id] = one
+			valueOfID[id] = value
 		}
-		name := j.list.columns[column]
-		isMereNumber := !money.NamesIdentifier(name) && isBareNumber(j.list.lines[0].text(column))
+		name := sheet.Columns[column]
+		isMereNumber := !money.NamesIdentifier(name) && cell.IsBareNumber(sheet.Lines[0].Text(column))
 		return isMereNumber || otherObject.MatchString(heading.Fold(name))
 	})
 	if len(candidates) > 1 {
-		candidates = slices.DeleteFunc(candidates, func(column int) bool { return heading.Stem(j.list.columns[column]) != "id" })
+		candidates = slices.DeleteFunc(candidates, func(column int) bool { return heading.Stem(sheet.Columns[column]) != "id" })
 	}
 	if len(candidates) != 1 {
-		return -1
+		return matcher.NoColumn
 	}
 	return candidates[0]
 }
+
+// takeReceipts gives the arrived effects their receipts. One for several of them is that of a batch, or no receipt, and
+// a later step must not quote one that a spreadsheet has cut.
+func (r *reading) takeReceipts(verdicts []*verdict) {
+	holders := map[string]int{}
+	for _, v := range verdicts {
+		if v.judged.Verdict == matcher.Sent {
+			holders[r.ReceiptOf(v.judged.Message)]++
+		}
+	}
+	uncut := r.UncutFiles(r.Receipt)
+	isNeeded := r.options.NeedsReceipt(r.kind)
+	for _, v := range verdicts {
+		if v.judged.Verdict != matcher.Sent {
+			continue
+		}
+		line := v.judged.Message.Line()
+		id := line.Text(r.Receipt)
+		_, unusable := ledger.ParseReceipt(id)
+		switch isCut := cell.IsRounded(id) || (cell.MayBeCut(id) && !uncut[line.File]); {
+		case isCut && isNeeded:
+			v.judged.Doubt(matcher.CutID, v.judged.Message)
+		case isCut:
+			r.remark(errCutReceipts)
+		case unusable != nil && isNeeded:
+			v.judged.Doubt(NoReceipt, v.judged.Message)
+		case unusable != nil:
+		case holders[r.ReceiptOf(v.judged.Message)] > 1:
+			v.judged.Doubt(matcher.SharedLine, nil)
+		default:
+			v.receipt = id
+		}
+	}
+}
+
+var errCutReceipts = bilingual.New(
+	"some receipts are not stored, because a spreadsheet seems to have cut them to 15 digits",
+	"alguns recibos não são guardados, porque uma planilha parece tê-los cortado em 15 dígitos")

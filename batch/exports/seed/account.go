@@ -1,16 +1,16 @@
 package seed
 
 import (
-	"context"
+	"cmp"
+	"slices"
 	"time"
 
-	"github.com/jackc/pgx/v5"
+	"reprise.dev/reprise/batch/exports/matcher"
 
-	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/exports/internal/coverage"
 )
 
-// Account says how far a provider's log can be trusted where it has no message. It counts messages, not lines.
+// Account says how far a provider's log can be trusted where it has no message. It counts each message once.
 type Account struct {
 	First time.Time `json:"first"`
 	Last  time.Time `json:"last"`
@@ -19,6 +19,7 @@ type Account struct {
 
 	Matched       int64 `json:"matched"`
 	Failed        int64 `json:"failed"`
+	Unclear       int64 `json:"unclear"`
 	WithoutEffect int64 `json:"messages_without_effect"`
 	// OfSkipped counts the messages for rows that a read has skipped.
 	OfSkipped int64 `json:"of_skipped_rows,omitempty"`
@@ -35,101 +36,103 @@ type Account struct {
 
 	// ToldOtherwise is a match of a log in which no message says what is wanted.
 	ToldOtherwise *Pair `json:"told_otherwise,omitempty"`
-	// OtherUnit is a match whose told amount may be the wanted one in another unit.
-	OtherUnit *Pair `json:"other_unit,omitempty"`
 }
 
-const (
-	// dropAccountedSQL leaves the effects for which only the log's silence says that they have not left. A failed
-	// message accounts for an effect if it can be of no other, and no stray one to its recipient follows.
-	dropAccountedSQL = `
-		delete from semeadura_falta wanted
-		where not is_in_scope or not is_due or not` + unjudged + `
-			or not @has_scope::boolean and ocorrido_em not between @began::timestamptz - @span::interval and @ended
-			or ocorrido_em >= @unknown_from and ocorrido_em < @unknown_to
-			or exists (select from semeadura where chave = wanted.chave offset 0)
-			or exists (select from efeito_aplicado where chave = wanted.chave
-				and (estado <> 'reservado' or pode_ter_saido or reenvio) offset 0)`
-	dropFailedSQL = `
-		delete from semeadura_falta lacking
-		where not exists (select from semeadura_pista where clue = any(lacking.near_clues) and standing = ` + ownerless + `
-			and saida >= lacking.ocorrido_em offset 0) and n in (
-			select owners.n from semeadura_mensagem message, lateral (
-				select min(n) as n from (
-					select wanted.n from semeadura_querido wanted where` + equal + `and` + inSpan + `limit 2) two
-				having count(*) = 1) owners
-			where message.outcome = 'failed')`
+// Difference is a line that has an effect's values and time, and another amount.
+type Difference struct {
+	Key  string `json:"key"`
+	File string `json:"file"`
+	Line int64  `json:"line"`
+	// Amounts has the line's and the effect's, such as "Amount 1.25 ≠ cents 500".
+	Amounts string `json:"amounts"`
+}
 
-	accountSQL = `
-		select count(*) + (select count(*) from semeadura_propria own join semeadura_mensagem using (n)
-				where outcome <> 'failed' and not exists (select from semeadura_posse where n = own.n)),
-			(select count(*) from semeadura_mensagem where outcome = 'failed'), (select count(*) from semeadura_aberta),
-			greatest(0, max(delay)), greatest(0, -min(delay))
-		from semeadura_juizo judged join semeadura_querido wanted on wanted.n = judged.querido
-			join semeadura_posse message on message.n = judged.linha,
-			lateral (select (extract(epoch from message.saida - wanted.ocorrido_em) * 1000000)::bigint as delay) times
-		where judged.causa is null`
-
-	// releasedSQL spares what a reviewer has released in view of an export. A unique match settles what was only given
-	// back.
-	releasedSQL = `
-		select count(*) + (
-			-- Any stray message since a failure may be what support has sent in its place.
-			select count(*) from semeadura_feito done,
-				lateral (select * from efeito_aplicado where chave = done.chave offset 0) entry
-			where done.awaits_resend and entry.estado = 'reservado'
-				and (select max(saida) from semeadura_aberta) >` + knownFailureSQL + `)
-		from efeito_aplicado entry join semeadura_querido wanted using (chave)
-			join semeadura_juizo judged on judged.querido = wanted.n
-		where entry.estado = 'reservado' and entry.livre and (entry.reenvio or judged.causa is not null)
-			and not exists (select from efeito_revisao where chave = entry.chave and motivo_antes = 'sem-registro')
-			and not exists (select from efeito_ocorrencia where chave = entry.chave and tipo = 'falhou-depois')`
-
-	// Openings and bounces come long after their messages. So they do not show that the messages of their own time are
-	// in the export, and neither does a message that is only known by its failure in a log of steps.
-	messageTimesSQL = `
-		select (extract(epoch from saida) * 1000000)::bigint from semeadura_mensagem
-		where outcome in ('sent', 'open') or outcome = 'failed' and (sent_lines > 0 or not @has_steps::boolean)
-		order by saida`
-	lackingTimesSQL = `select (extract(epoch from ocorrido_em) * 1000000)::bigint from semeadura_falta order by ocorrido_em`
-)
+// Repeat is a done effect for which a log has two messages that stand.
+type Repeat struct {
+	Key   string  `json:"key"`
+	Lines [2]Line `json:"lines"`
+}
 
 // giveAccount compares what is left on both sides with the times of the log.
-func (m *matcher) giveAccount(ctx context.Context) error {
-	if err := m.execute(ctx, dropAccountedSQL, dropFailedSQL); err != nil {
-		return err
+func (m *logSeed) giveAccount() {
+	result := m.result
+	counts := m.judgment.Counts()
+	result.Matched = counts[matcher.Matched].SentLines
+	result.Stray = counts[matcher.Stray].SentLines
+	result.Unclear = counts[matcher.InDoubt].SentLines + counts[matcher.NotSent].SentLines
+	account := &result.Account
+	account.Matched = counts[matcher.Matched].Messages
+	account.Failed = counts[matcher.NotSent].Messages
+	account.Unclear = counts[matcher.InDoubt].Messages
+	account.WithoutEffect = counts[matcher.Stray].Messages
+	account.OfSkipped = counts[matcher.OfSkippedRow].Messages
+
+	strays := m.strays()
+	slices.SortFunc(strays, matcher.ByPlace)
+	for _, stray := range strays[:min(len(strays), mostKeys)] {
+		result.Strays = append(result.Strays, m.shown(stray.Line()))
 	}
-	account := &m.result.Account
-	export := coverage.Export{Within: m.log.within().Microseconds()}
-	err := m.stage.tx.QueryRow(ctx, accountSQL).
-		Scan(&account.Matched, &account.Failed, &account.WithoutEffect, &export.Delay, &export.Lead)
-	if err != nil {
-		return err
+	slices.SortFunc(strays, matcher.ByTime)
+	for _, repeat := range m.judgment.Repeats {
+		if result.SentTwice++; result.SentTwice <= mostKeys {
+			lines := [2]Line{m.shown(repeat.First.Line()), m.shown(repeat.Second.Line())}
+			result.FirstSentTwice = append(result.FirstSentTwice, Repeat{repeat.Effect.Key, lines})
+		}
 	}
-	if err := m.stage.tx.QueryRow(ctx, releasedSQL).Scan(&account.Released); err != nil {
-		return err
+
+	export := m.judgment.Coverage()
+	times := m.lines.Span()
+	var lacking []*candidate
+	for _, c := range m.effects {
+		if c.Verdict == matcher.Sent && c.Event != 0 && m.timing.SpanOf(c.Event).Has(c.Message.At) {
+			export.Delay = max(export.Delay, int64(c.Message.At-c.Event))
+			export.Lead = max(export.Lead, int64(c.Event-c.Message.At))
+		}
+		if m.wouldLeaveUnheard(c, times) {
+			lacking = append(lacking, c)
+		}
+		if c.isReleasedBeside(strays) {
+			account.Released++
+		}
 	}
-	export.Messages, err = db.Collect(ctx, m.stage.tx, pgx.RowTo[int64], messageTimesSQL, m.args())
-	if err != nil {
-		return err
-	}
-	lacking, err := db.Collect(ctx, m.stage.tx, pgx.RowTo[int64], lackingTimesSQL)
-	if err != nil {
-		return err
-	}
-	if len(export.Messages) == 0 {
-		export.Messages = []int64{m.first.UnixMicro()}
-	}
+	slices.SortStableFunc(lacking, func(a, b *candidate) int { return cmp.Compare(a.Event, b.Event) })
 	account.cover(export, lacking)
-	if account.WithoutEffect > 0 && account.WithoutMessage > 0 {
-		account.Closest, err = m.closestPairs(ctx)
-	}
-	return err
+	account.Closest = m.closestPairs(lacking, strays)
 }
 
-func (a *Account) cover(export coverage.Export, lacking []int64) {
+func (m *logSeed) strays() []*matcher.Message {
+	return slices.DeleteFunc(slices.Clone(m.judgment.Messages), func(one *matcher.Message) bool { return one.Fate != matcher.Stray })
+}
+
+// wouldLeaveUnheard is true for an effect that a replay would send only because the log is silent about it. Without a
+// scope, only the events of the lines' own time count.
+func (m *logSeed) wouldLeaveUnheard(c *candidate, lines matcher.Span) bool {
+	isOfItsTime := m.Scope != nil || (m.timing.SpanOf(c.Event).Until >= lines.From && c.Event <= lines.Until)
+	isUnknown := m.Unknown != nil && matcher.Span{From: matcher.At(m.Unknown.From), Until: matcher.At(m.Unknown.To) - 1}.Has(c.Event)
+	wouldLeave := c.IsInScope && c.isDue && !c.isKeyed && (c.row == nil || c.row.IsUnsent)
+	return c.Verdict == matcher.Absent && wouldLeave && isOfItsTime && !isUnknown
+}
+
+// isReleasedBeside reports whether an effect waits to be sent again, although a message may be its own. It spares what
+// a reviewer has released in view of an export, and a unique match settles what was only given back.
+func (c *candidate) isReleasedBeside(strays []*matcher.Message) bool {
+	switch {
+	case c.row == nil || (c.row.Standing != matcher.Resent && c.row.Standing != matcher.GivenBack):
+		return false
+	case c.row.WasReopened(): // Any stray message since a failure may be what support has sent in its place.
+		return c.row.AwaitsResend() && len(strays) > 0 && strays[len(strays)-1].At > c.row.KnownUntil()
+	}
+	hasMessage := c.Verdict == matcher.Unclear || (c.Verdict == matcher.Sent && c.row.Standing == matcher.Resent)
+	return hasMessage && c.Event != 0 && !c.row.WasReleasedForExport
+}
+
+func (a *Account) cover(export coverage.Export, lacking []*candidate) {
 	instant := func(micros int64) time.Time { return time.UnixMicro(micros).UTC() }
-	uncovered := export.Judge(lacking)
+	events := make([]int64, len(lacking))
+	for i, c := range lacking {
+		events[i] = int64(c.Event)
+	}
+	uncovered := export.Judge(events)
 	a.First = instant(export.Messages[0])
 	a.Last = instant(export.Messages[len(export.Messages)-1])
 	a.WithoutMessage = int64(len(lacking))

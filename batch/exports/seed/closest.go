@@ -2,15 +2,14 @@ package seed
 
 import (
 	"cmp"
-	"context"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/agnivade/levenshtein"
-	"github.com/jackc/pgx/v5"
+	"reprise.dev/reprise/batch/exports/matcher"
 
-	"reprise.dev/reprise/batch/base/db"
+	"github.com/agnivade/levenshtein"
+
 	"reprise.dev/reprise/batch/exports/internal/cell"
 )
 
@@ -23,41 +22,31 @@ type Pair struct {
 	Line   Line              `json:"line"`
 }
 
-// neighboursSQL takes some effects without a message, each with the stray messages that follow its event, the last one
-// before it, and the next one to its recipient. Effects that have the latter come first.
-const neighboursSQL = `
-	select wanted.n, wanted.chave, wanted.evento_id, wanted.ocorrido_em, wanted.conteudo,
-		message.arquivo, message.linha, message.saida, message.celulas, message.recibo
-	from (
-		select wanted.*, (
-			select found.n from unnest(near_clues) own(clue), lateral (
-				select n from semeadura_pista where clue = own.clue and standing = ` + ownerless + `
-					and saida >= wanted.ocorrido_em order by saida, n limit 1) found
-			limit 1) as to_recipient
-		from semeadura_falta wanted order by to_recipient, ocorrido_em, chave limit 500) wanted,
-		lateral (
-			select wanted.to_recipient as n
-			union (select n from semeadura_aberta where saida >= wanted.ocorrido_em order by saida, n limit 10)
-			union (select n from semeadura_aberta where saida < wanted.ocorrido_em
-				order by saida desc, n desc limit 1)) near,
-		lateral (select * from semeadura_mensagem where n = near.n offset 0) message
-	order by wanted.chave, message.n`
-
-// closestPairs returns the most similar leftovers, with each effect and each message once.
-func (m *matcher) closestPairs(ctx context.Context) (closest []Pair, err error) {
+// closestPairs returns the most similar leftovers, with each effect and each message once. It compares some effects
+// without a message with the stray messages around their events, and with the next one to their recipients.
+func (m *logSeed) closestPairs(lacking []*candidate, strays []*matcher.Message) (closest []Pair) {
 	const mostPairs = 3
+	const mostEffects = 500
+	const mostFollowing = 10
 	type scoredPair struct {
 		Pair
 		distance float64
 	}
-	neighbours, err := db.Collect(ctx, m.stage.tx, func(row pgx.CollectableRow) (scoredPair, error) {
-		found, err := pgx.RowToStructByName[pair](row)
-		if err != nil {
-			return scoredPair{}, err
+	lacksMessage := func(c *candidate) bool { return c.Message == nil }
+	lacking = slices.Concat(slices.DeleteFunc(slices.Clone(lacking), lacksMessage),
+		slices.DeleteFunc(slices.Clone(lacking), func(c *candidate) bool { return !lacksMessage(c) }))
+	var neighbours []scoredPair
+	for _, c := range lacking[:min(len(lacking), mostEffects)] {
+		next, _ := slices.BinarySearchFunc(strays, c.Event, func(stray *matcher.Message, at matcher.Instant) int {
+			return cmp.Compare(stray.At, at)
+		})
+		for _, stray := range append([]*matcher.Message{c.Message}, strays[max(0, next-1):min(len(strays), next+mostFollowing)]...) {
+			if stray != nil && stray.Fate == matcher.Stray {
+				shown := m.sideBySide(c, stray)
+				neighbours = append(neighbours, scoredPair{*shown, m.distance(shown)})
+			}
 		}
-		shown := m.sideBySide(found)
-		return scoredPair{*shown, m.distance(shown)}, nil
-	}, neighboursSQL)
+	}
 	slices.SortStableFunc(neighbours, func(a, b scoredPair) int { return cmp.Compare(a.distance, b.distance) })
 	for _, next := range neighbours {
 		overlaps := func(taken Pair) bool {
@@ -67,24 +56,22 @@ func (m *matcher) closestPairs(ctx context.Context) (closest []Pair, err error) 
 			closest = append(closest, next.Pair)
 		}
 	}
-	return closest, err
+	return closest
 }
 
-func (m *matcher) sideBySide(found pair) *Pair {
-	shown := &Pair{
-		Key: found.Key, At: found.Occurred.UTC(), Values: map[string]string{}, Line: m.shown(found.stagedLine),
-	}
-	for _, columns := range []map[string]string{m.log.Match, m.log.Told} {
-		for member, column := range columns {
-			shown.Values[column] = cell.Text(cell.Member([]byte(found.Content), member))
-		}
+func (m *logSeed) sideBySide(c *candidate, message *matcher.Message) *Pair {
+	shown := &Pair{Key: c.Key, At: c.Event.Time(), Values: map[string]string{}, Line: m.shown(message.Line())}
+	columns := m.log.columns(m.kind)
+	wanted := slices.Concat(c.Values, c.Told)
+	for i, column := range slices.Concat(columns.Match, columns.Told) {
+		shown.Values[column] = cell.Text(wanted[i])
 	}
 	return shown
 }
 
 // distance is the share of characters that differ, times a measure of the time between the two. So it is small for a
 // message to the same recipient at any time, and for one to another address in the second of the event.
-func (m *matcher) distance(compared *Pair) float64 {
+func (m *logSeed) distance(compared *Pair) float64 {
 	const longestCompared = 200
 	beginning := func(text string) string { return strings.ToLower(text[:min(len(text), longestCompared)]) }
 	var differing, all int
@@ -94,6 +81,6 @@ func (m *matcher) distance(compared *Pair) float64 {
 		differing += levenshtein.ComputeDistance(ours, theirs)
 		all += max(len(ours), len(theirs), 1)
 	}
-	apart := min(compared.Line.At.Sub(compared.At).Abs(), m.log.within()) + skew
+	apart := min(compared.Line.At.Sub(compared.At).Abs(), m.timing.Within) + matcher.Skew
 	return float64(differing) / float64(all) * apart.Seconds()
 }

@@ -1,13 +1,6 @@
 // Package seed records effects in the ledger that were sent before it existed, from a provider's export or a log. A
 // replay then sends only the missing ones. A period without a source can be marked as uncertain, so that a person
-// decides.
-//
-// # Messages that nearly match
-//
-// A reviewer decides about a message that lies outside an effect's span but within twice the log's "within". If no
-// other effect explains the message, it may lie up to a day outside the span, or up to "within" if that is longer. It
-// may come at any later time if it has the told values, or if the log matches more than a recipient, such as a charge's
-// id.
+// decides. Package matcher judges the lines of a log without event ids.
 //
 // # Values that no flag names
 //

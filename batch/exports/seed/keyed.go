@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 
+	"reprise.dev/reprise/batch/exports/matcher"
+
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/send/doubt"
@@ -14,6 +16,22 @@ import (
 
 const (
 	copyFailuresSQL = `copy semeadura_falha from stdin with (format binary)`
+
+	// countsAsSentSQL holds for an entry of the ledger whose effect could be sent again if it has failed.
+	countsAsSentSQL = ` entry.estado = 'concluido' and coalesce(entry.desfecho, 'aplicado') in ('aplicado', 'confirmado')
+		and entry.conteudo is distinct from expurgo_marca() `
+	// wasAttemptedSQL is false for what only a seed or a reviewer has called sent.
+	wasAttemptedSQL = ` (entry.tentativa_em is not null or entry.estado = 'concluido' and entry.desfecho is null) `
+	// awaitsResendSQL holds for an effect that has failed for sure, or that a reviewer has released after a failure.
+	awaitsResendSQL = ` (entry.estado = 'incerto' and entry.motivo = 'falhou-depois'
+		or entry.estado = 'reservado' and entry.livre and entry.reenvio
+			and exists (select from efeito_ocorrencia where chave = entry.chave and tipo = 'falhou-depois')) `
+	// knownFailureSQL is the time of the newest message about which a reviewer was asked before.
+	knownFailureSQL = ` coalesce((select max((resposta ->> 'saida')::timestamptz) from efeito_ocorrencia
+		where chave = entry.chave and tipo = 'falhou-depois'), '-infinity') `
+	// receiptsOfEntrySQL takes every value of the stored answer, because not every provider names its receipt.
+	receiptsOfEntrySQL = ` array(select btrim(value #>> '{}', '<>') from jsonb_path_query(entry.resultado, 'strict $.**') value
+		where jsonb_typeof(value) in ('string', 'number')) `
 
 	// takeBackSQL drops each sent line that a failure follows, unless their receipts differ. If they have none, the two
 	// may be two attempts of which one has arrived, so a reviewer decides.
@@ -84,7 +102,7 @@ func (s *stage) applyKeyedFailures(ctx context.Context, report *Report) error {
 		return s.script(ctx, keyedMadeUpForSQL)
 	}
 	for _, sql := range []string{`analyze semeadura_falha`, takeBackSQL, keyedFailuresSQL, keyedMadeUpForSQL, settledDoubtsSQL} {
-		if _, err := s.tx.Exec(ctx, sql, pgx.NamedArgs{"open": doubt.OpenOutcome, "skew": exact(skew)}); err != nil {
+		if _, err := s.tx.Exec(ctx, sql, pgx.NamedArgs{"open": doubt.OpenOutcome, "skew": matcher.Skew}); err != nil {
 			return fmt.Errorf("compare the failed lines with the sent ones: %w", err)
 		}
 	}

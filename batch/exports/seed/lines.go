@@ -1,32 +1,20 @@
 package seed
 
 import (
-	"cmp"
-	"crypto/sha256"
-	"encoding/binary"
-	"encoding/json"
 	"maps"
 	"slices"
-	"time"
+	"strconv"
+	"strings"
 
-	"github.com/cespare/xxhash/v2"
-	"github.com/jackc/pgx/v5/pgtype"
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/base/value"
-	"reprise.dev/reprise/batch/events/copyin"
 	"reprise.dev/reprise/batch/events/decode"
 	"reprise.dev/reprise/batch/exports/exportfile"
 	"reprise.dev/reprise/batch/exports/internal/cell"
 	"reprise.dev/reprise/batch/exports/internal/outcome"
+	"reprise.dev/reprise/batch/exports/matcher"
+	"reprise.dev/reprise/schema/bilingual"
 )
-
-// The lines of logs wait in semeadura_linha until all files are read, since any line may make a match unclear.
-const copyLinesSQL = `
-	copy semeadura_linha (tipo_efeito, arquivo, linha, saida, semelhanca, leituras, celulas, recibo, step, is_sent,
-		is_final,
-		is_whole, tokens, clues, wording, reverses_until, amounts)
-	from stdin with (format binary)`
 
 // members returns the matched and the told members, in the order of a line's cells.
 func (l Log) members() (matched, told []string) {
@@ -55,125 +43,132 @@ func (o *Options) logColumns() (logs []exportfile.Log) {
 	return logs
 }
 
-// valuesIn returns the matched and the told members of a content.
-func (l Log) valuesIn(content []byte) (matched, told []gjson.Result) {
-	var values []gjson.Result
-	for _, member := range slices.Concat(l.members()) {
-		values = append(values, cell.Member(content, member))
-	}
-	return values[:len(l.Match)], values[len(l.Match):]
+// logLines has the lines of one kind until all files are read, since any line may make a match unclear.
+type logLines struct {
+	matcher.List
+	// layout has the columns that the log names. They come first in the list, under names that no file has.
+	layout matcher.Layout
+	named  int
+	cells  []outcome.Token
 }
 
-// addLine stages a line of a log; file counts from 0.
-func (s *stage) addLine(log *exportfile.Log, file int, row *decode.Row) {
-	cells := gjson.ParseBytes(row.Payload).Array()
-	matched, told := cells[:len(log.Match)], cells[len(log.Match):]
-	likeness := alike(matched)
-	isWhole := !slices.ContainsFunc(matched, func(c gjson.Result) bool { return c.Type == gjson.Null })
-	if s.logs[log.Kind] == nil {
-		s.logs[log.Kind] = new(logLines)
-	}
-	seen := s.logs[log.Kind]
-	delivery := exportfile.DeliveryOf(row)
-	seen.count(delivery)
-	seen.hasPartialLines = seen.hasPartialLines || !isWhole
-	if isWhole {
-		seen.finder.Add(likeness, row.At.Micros, delivery)
-	}
-	if outcome.IsPlaceholder(gjson.ParseBytes(row.Receipt).String()) {
-		row.Receipt = nil
-	}
-	if row.Receipt == nil && delivery.Step.CountsAsSent() && delivery.Status == "" {
-		seen.withoutProof++
-	}
-	b := s.lines.row(17)
-	b.Text(row.Kind)
-	b.Bigint(int64(file))
-	b.Bigint(row.Line.Number)
-	optionalTime(b, row.At.Micros)
-	b.Bigint(likeness)
-	b.JSONB(list(append(cell.Readings(matched), cell.CaselessReadings(matched)...)))
-	b.Text(row.Payload)
-	optional(b, row.Receipt)
-	b.Text([]byte(delivery.Step))
-	b.Bool(delivery.Step.CountsAsSent())
-	b.Bool(delivery.IsFinal)
-	b.Bool(isWhole)
-	b.JSONB(tokenObject(delivery.Tokens))
-	b.Text(bigintArray(cell.MessageClues(matched, told)))
-	if wording := cell.Wording(told); wording != "" {
-		b.Bigint(int64(xxhash.Sum64String(wording)))
-	} else {
-		b.Null()
-	}
-	optionalTime(b, reversesUntil(row, matched))
-	b.Text(tokenObject(delivery.Amounts))
-	seen.hasReversals = seen.hasReversals || delivery.IsReversal
-	seen.hasAmounts = seen.hasAmounts || len(delivery.Amounts) > 0
-}
-
-// reversesUntil returns the time of the latest message that a line may take back, or 0. A recipient also gets messages
-// of other kinds, and a fee has the time of its refund, so in those cases the line has to say that it is a reversal.
-func reversesUntil(row *decode.Row, matched []gjson.Result) int64 {
-	switch line := exportfile.DeliveryOf(row); {
-	case line.IsReversal:
-		return cmp.Or(row.At.Micros, value.EndMicro)
-	case line.Step == outcome.Withheld && row.At.Micros != 0 && cell.HasReference(matched):
-		return row.At.Micros - 1
-	}
-	return 0
-}
-
-// tokenObject has each token by its column.
-func tokenObject(tokens []outcome.Token) []byte {
-	object := []byte{'{'}
-	for i, token := range tokens {
-		if i > 0 {
-			object = append(object, ',')
+func newLogLines(log *exportfile.Log) *logLines {
+	lines := &logLines{named: len(log.Match) + len(log.Told) + 1}
+	for i := range lines.named {
+		switch column := lines.Column("\x00" + strconv.Itoa(i)); {
+		case i < len(log.Match):
+			lines.layout.Values = append(lines.layout.Values, column)
+		case i < lines.named-1:
+			lines.layout.Told = append(lines.layout.Told, column)
+		default:
+			lines.layout.Receipt = column
 		}
-		object = append(gjson.AppendJSONString(object, token.Column), ':')
-		object = gjson.AppendJSONString(object, token.Value)
 	}
-	return append(object, '}')
+	return lines
 }
 
-// bigintArray returns an array in the binary form of COPY: dimensions, flags, type, length, lower bound, elements.
-func bigintArray(numbers []int64) []byte {
-	var array copyin.Buffer
-	for _, field := range []uint32{1, 0, pgtype.Int8OID, uint32(len(numbers)), 1} {
-		array = binary.BigEndian.AppendUint32(array, field)
+// addLine keeps a line of a log. Files count from 0.
+func (s *stage) addLine(log *exportfile.Log, file int, row *decode.Row) {
+	if s.logs[log.Kind] == nil {
+		s.logs[log.Kind] = newLogLines(log)
 	}
-	for _, number := range numbers {
-		array.Bigint(number)
+	lines := s.logs[log.Kind]
+	cells := lines.cells[:0]
+	gjson.ParseBytes(row.Payload).ForEach(func(_, value gjson.Result) bool {
+		text := value.Raw
+		if len(cells) < len(log.Match) {
+			text = cell.Text(value)
+		}
+		cells = append(cells, outcome.Token{Column: lines.Columns[len(cells)], Value: text})
+		return true
+	})
+	if !outcome.IsPlaceholder(gjson.ParseBytes(row.Receipt).String()) {
+		cells = append(cells, outcome.Token{Column: lines.Columns[lines.named-1], Value: string(row.Receipt)})
 	}
-	return array
+	read := exportfile.DeliveryOf(row)
+	lines.cells = append(cells, read.Cells...)
+	lines.Add(matcher.Line{At: matcher.Instant(row.At.Micros), Number: row.Line.Number, File: int32(file)}, read.Delivery, lines.cells)
 }
 
-// alike returns a number that equal and similar values share. A collision could only send an effect to review.
-func alike(values []gjson.Result) int64 {
-	sum := sha256.Sum256([]byte(cell.Likeness(values)))
-	return int64(binary.BigEndian.Uint64(sum[:]))
+// namedReceipt returns the receipt of a line as JSON, if the log names that column.
+func (l *logLines) namedReceipt(line *matcher.Line) string { return line.Text(l.named - 1) }
+
+// countSent counts those of the lines that count as sent for which something holds.
+func (l *logLines) countSent(holds func(*matcher.Line) bool) (some, all int64) {
+	for _, line := range l.Lines {
+		if !line.Step.CountsAsSent() {
+			continue
+		}
+		all++
+		if holds(line) {
+			some++
+		}
+	}
+	return some, all
 }
 
-func list(texts []string) []byte {
-	encoded, _ := json.Marshal(texts) // texts always have a form in JSON
-	return encoded
+func (l *logLines) areAllSent(holds func(*matcher.Line) bool) bool {
+	some, all := l.countSent(holds)
+	return some > 0 && some == all
 }
 
-// stagedLine is a line as the stage returns it.
-type stagedLine struct {
-	File  int       `db:"arquivo"`
-	Line  int64     `db:"linha"`
-	At    time.Time `db:"saida"`
-	Cells string    `db:"celulas"`
+// findReceipts names the column of each log's receipts.
+func (r *reader) findReceipts() {
+	for kind, lines := range r.stage.logs {
+		if named := r.Logs[kind].Receipt; named != "" {
+			// A list of all orders has no receipt for those that are still owed.
+			unproven, all := lines.countSent(func(line *matcher.Line) bool { return line.Status == "" && lines.namedReceipt(line) == "" })
+			if unproven > 0 {
+				values := []exportfile.UnclearValue{{Lines: unproven}, {Value: outcome.Others, Lines: all - unproven}}
+				r.report.Splitting = append(r.report.Splitting, exportfile.UnclearColumn{Column: named, Values: values})
+			}
+			continue
+		}
+		lines.layout.Receipt = lines.FindReceipts(lines.layout.Values, func(column int) bool { return column >= lines.named })
+		if lines.layout.Receipt != matcher.NoColumn {
+			r.report.note(bilingual.Errorf("column %s has the receipts: lines that share one are one message",
+				"a coluna %s tem os recibos: linhas com o mesmo recibo são uma só mensagem", lines.Columns[lines.layout.Receipt]))
+		}
+	}
+}
+
+// excuseColumns asks nothing about the other columns of an export in which the provider itself tells the outcome of
+// each message. Many of them are filled only for some steps.
+func (r *reader) excuseColumns() {
+	if r.stage.rows > 0 {
+		return
+	}
+	for _, lines := range r.stage.logs {
+		final, _ := lines.countSent(func(line *matcher.Line) bool { return line.IsFinal })
+		hasStatus := func(line *matcher.Line) bool { return line.Status != "" }
+		if lines.layout.Receipt == matcher.NoColumn || final == 0 || !lines.areAllSent(hasStatus) {
+			return
+		}
+	}
+	var excused []string
+	r.report.Unclear = slices.DeleteFunc(r.report.Unclear, func(column exportfile.UnclearColumn) bool {
+		isFailure := func(cell exportfile.UnclearValue) bool { return outcome.StepOf(cell.Value) == outcome.Failed }
+		if slices.ContainsFunc(column.Values, isFailure) {
+			return false
+		}
+		excused = append(excused, column.Column)
+		return true
+	})
+	if excused != nil {
+		r.report.note(bilingual.Errorf("the status alone says what was sent, although these columns vary: %s",
+			"só o status diz o que foi enviado, embora estas colunas variem: %s", strings.Join(excused, ", ")))
+	}
 }
 
 // shown returns a line for the report.
-func (m *matcher) shown(l stagedLine) Line {
-	line := Line{File: m.Files[l.File], Line: l.Line, At: l.At.UTC(), Values: map[string]string{}}
-	columns, cells := m.log.columns(m.kind), gjson.Parse(l.Cells).Array()
-	for i, column := range slices.Concat(columns.Match, columns.Told) {
-		line.Values[column] = cell.Text(cells[i])
+func (m *logSeed) shown(line *matcher.Line) Line {
+	shown := Line{File: m.Files[line.File], Line: line.Number, At: line.At.Time(), Values: map[string]string{}}
+	columns := m.log.columns(m.kind)
+	for i, column := range columns.Match {
+		shown.Values[column] = line.Text(m.lines.layout.Values[i])
 	}
-	return line
+	for i, told := range m.lines.layout.ToldIn(line) {
+		shown.Values[columns.Told[i]] = cell.Text(told)
+	}
+	return shown
 }

@@ -76,8 +76,11 @@ type LogReport struct {
 	Reserved int64 `json:"reserved,omitempty"`
 	// OtherAmounts counts the effects that the ledger does not have as done, and whose lines have other amounts.
 	// FirstOtherAmounts has some of them.
-	OtherAmounts      int64         `json:"other_amounts,omitempty"`
-	FirstOtherAmounts []OtherAmount `json:"first_other_amounts,omitempty"`
+	OtherAmounts      int64        `json:"other_amounts,omitempty"`
+	FirstOtherAmounts []Difference `json:"first_other_amounts,omitempty"`
+	// SentTwice counts the done effects with two messages that stand. FirstSentTwice has some of them.
+	SentTwice      int64    `json:"sent_twice,omitempty"`
+	FirstSentTwice []Repeat `json:"first_sent_twice,omitempty"`
 
 	Account Account `json:"account,omitzero"`
 	// LastLine is the time of the latest line, whatever that line means. The export was made no earlier.

@@ -54,7 +54,7 @@ func playExports(t *testing.T, cases []exportCase) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			r, err := seed.Run(t.Context(), x.pool, x.begin(c))
-			said := fmt.Sprintln(err, r.Rejects, r.Notes, r.Unclear, "incomplete", len(r.Incomplete), "unended", r.Unended != "")
+			said := fmt.Sprintln(err, r.Rejects, r.Notes, r.Unclear, "incomplete", len(r.Incomplete))
 			if log := r.Logs["sms"]; log != nil {
 				a := log.Account
 				said += fmt.Sprintln("account", a.Matched, a.WithoutEffect, a.WithoutMessage, "uncovered", a.Before, a.InGaps, a.After)
@@ -187,8 +187,8 @@ func TestP27_Seed_Providers(t *testing.T) {
 		},
 		{name: "a page of Postmark", events: mails, match: "Recipient", files: firstPage + "\f" + firstPage, ledger: "a=", says: "incomplete 1"},
 		{name: "all pages of Postmark", events: mails, match: "Recipient", files: firstPage + "\f" + fmt.Sprintf(postmarkPage, "b"), ledger: "a= b=", says: "incomplete 0"},
-		{name: "a page of Mailgun", events: mails, match: "recipient", files: mailgunPage, ledger: "a=", says: "unended true"},
-		{name: "all pages of Mailgun", events: mails, match: "recipient", files: mailgunPage + "\f" + `{"items":[],"paging":{"next":"/3"}}`, ledger: "a=", says: "unended false"},
+		{name: "a page of Mailgun", events: mails, match: "recipient", files: mailgunPage, ledger: "a=", says: "incomplete 1"},
+		{name: "all pages of Mailgun", events: mails, match: "recipient", files: mailgunPage + "\f" + `{"items":[],"paging":{"next":"/3"}}`, ledger: "a=", says: "incomplete 0"},
 		{name: "a bare date", events: mails, files: "To,Day\na@x.org,DAY", ledger: "a="},
 		{name: "no time", events: mails, files: "To,Day,Due\na@x.org,DAY,DAY", says: "has no time of day"},
 	})

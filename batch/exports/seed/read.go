@@ -83,8 +83,7 @@ func (r *reader) file(ctx context.Context, name string) error {
 	}
 	file, kinds := File{Name: name}, r.kinds()
 	pages, before, offset := cmp.Or(s.Values, new(input.Values)), r.report.Lines, int64(-1)
-	var entries int64
-	var receipts longReceipts
+	var entries, shown int64
 	take := func(row decode.Row, fault *value.Fault) {
 		entries++
 		if s.Table == nil && pages.List == "" && row.Line.Offset != offset {
@@ -93,9 +92,6 @@ func (r *reader) file(ctx context.Context, name string) error {
 		}
 		var e effect
 		log := chosen()
-		if log != nil {
-			receipts.add(row.Receipt)
-		}
 		if fault == nil && log == nil {
 			e, fault = effectOf(&row, kinds)
 		}
@@ -114,7 +110,8 @@ func (r *reader) file(ctx context.Context, name string) error {
 		if errors.Is(err, io.EOF) {
 			break
 		}
-		if err == nil && r.stage.waiting() >= atOnce {
+		if err == nil && entries >= shown+atOnce {
+			shown = entries
 			err = r.stage.flush(ctx)
 			r.Progress(Progress{
 				BytesRead: r.read + s.Stored.N.Load(), BytesTotal: r.total,
@@ -137,10 +134,7 @@ func (r *reader) file(ctx context.Context, name string) error {
 	}
 	r.read += s.Stored.N.Load()
 	r.report.Files = append(r.report.Files, file)
-	if err := r.stage.flush(ctx); err != nil {
-		return err
-	}
-	return r.dropCutReceipts(ctx, receipts)
+	return r.stage.flush(ctx)
 }
 
 // isOfLine reports whether a member is one that a line is read by, so that its object is no page. A mapping may read
@@ -192,8 +186,8 @@ func (r *reader) files(ctx context.Context) (err error) {
 		r.report.note(listfile.ErrUnprovenSequence)
 	}
 	r.report.Incomplete = r.pages.Incomplete()
-	r.report.Unended = r.pages.Unended()
-	r.findSplitting()
+	r.report.Splitting = r.outcomes.Splitting()
+	r.report.Failing = r.outcomes.Failing()
 	r.findReceipts()
 	r.excuseColumns()
 	return nil

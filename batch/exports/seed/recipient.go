@@ -16,14 +16,13 @@ import (
 // withRecipient returns a content for matching. A team may keep addresses out of its contents, so a matched member that
 // the content lacks is taken from the recipient's row, as "email" or as "recipient.email". sentTo is the row to which
 // the effect has left, or nil for today's.
-func (m *matcher) withRecipient(ctx context.Context, event string, content, sentTo []byte) ([]byte, error) {
+func (m *logSeed) withRecipient(ctx context.Context, event string, content, sentTo []byte) ([]byte, error) {
 	rule, _ := record.RuleOf(m.Rules, m.stored)
 	if rule.Recipient == "" {
 		return content, nil
 	}
-	matched, _ := m.log.members()
 	isLacking := func(member string) bool { return !cell.Member(content, member).Exists() }
-	if !slices.ContainsFunc(matched, isLacking) {
+	if !slices.ContainsFunc(m.matched, isLacking) {
 		return content, nil
 	}
 	// The ledger has only the digest of a value that went into a header or the URL, so today's row has to give that.

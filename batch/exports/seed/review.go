@@ -1,10 +1,15 @@
 package seed
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
+
+	"reprise.dev/reprise/batch/exports/matcher"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -15,59 +20,70 @@ import (
 )
 
 const (
-	judgedSQL = `
-		from semeadura_juizo j join semeadura_querido w on w.n = j.querido join semeadura_mensagem l on l.n = j.linha`
-	reviewColumns = `select w.chave, j.causa, l.arquivo, l.linha, l.saida, l.celulas`
-
-	// An effect needs no person if a file names its key, or if the ledger knows what became of it.
-	unsettled = ` j.causa is not null and not exists (select from semeadura s where s.chave = w.chave) `
-	stateSQL  = `coalesce((
-		select case when exists (select from efeito_ocorrencia o where o.chave = e.chave and o.tipo = 'falhou-depois')
-			then 'failed' else e.estado end
-		from efeito_aplicado e where e.chave = w.chave), 'incerto')`
-
 	stageReviewsSQL = `
-		insert into semeadura_incerta
-		select w.chave, w.evento_id, @stored, j.causa, l.arquivo, l.linha` + judgedSQL + `
-		where` + unsettled + `and ` + stateSQL + ` = 'incerto' on conflict do nothing`
-	reservedSQL = `select count(*)` + judgedSQL + ` where` + unsettled + `and ` + stateSQL + ` = 'reservado'`
-	reviewsSQL  = reviewColumns + judgedSQL + `
-		where j.causa is not null and w.chave in (select chave from semeadura_incerta)
-		order by l.n, w.chave collate "C" limit @most`
-	nearMissSQL = reviewColumns + judgedSQL + `
-		where j.causa in (@outside, @spelling, '` + doubt.CutID + `') order by l.n, w.n limit 1`
-
+		insert into semeadura_incerta select * from jsonb_populate_recordset(null::semeadura_incerta, $1::jsonb)
+		on conflict do nothing`
 	doubtsSQL = `
 		select array_agg(chave), array_agg(evento_id), array_agg(tipo_efeito), max(chave)
 		from (select * from semeadura_incerta where chave > $1 order by chave limit $2) page having count(*) > 0`
 	groundsSQL = `select chave, causa, arquivo, linha from semeadura_incerta order by chave limit $1`
 )
 
-// stageReviews stages the effects that a person has to decide, and lists the first ones.
-func (m *matcher) stageReviews(ctx context.Context) error {
-	staged, err := m.stage.tx.Exec(ctx, stageReviewsSQL, m.args())
-	if err != nil {
-		return err
+// inDoubt returns some of the wanted effects that are unclear, as the files have their lines.
+func (m *logSeed) inDoubt(holds func(*candidate) bool) (found []*candidate) {
+	for _, c := range m.effects {
+		if c.Verdict == matcher.Unclear && c.Event != 0 && holds(c) {
+			found = append(found, c)
+		}
 	}
-	m.result.Review = staged.RowsAffected()
-	if err := m.stage.tx.QueryRow(ctx, reservedSQL).Scan(&m.result.Reserved); err != nil {
-		return err
-	}
-	m.result.Reviews, err = m.reviews(ctx, reviewsSQL)
-	return err
+	slices.SortFunc(found, func(a, b *candidate) int {
+		return cmp.Or(matcher.ByPlace(a.Message, b.Message), strings.Compare(a.Key, b.Key))
+	})
+	return found
 }
 
-func (m *matcher) reviews(ctx context.Context, sql string) (list []Review, err error) {
-	type judged struct {
-		stagedLine
-		Key   string `db:"chave"`
-		Cause string `db:"causa"`
+// stageReviews stages the effects that a person has to decide, and lists the first ones. An effect needs no person if a
+// file names its key, or if the ledger knows what became of it.
+func (m *logSeed) stageReviews(ctx context.Context) error {
+	result := m.result
+	var rows []map[string]any
+	for _, c := range m.inDoubt(func(c *candidate) bool { return !c.isKeyed && !c.Entry.WasReopened() && !c.Entry.IsDone() }) {
+		review := m.reviewOf(c)
+		if c.Cause == matcher.OtherAmount {
+			if result.OtherAmounts++; result.OtherAmounts <= mostKeys {
+				result.FirstOtherAmounts = append(result.FirstOtherAmounts,
+					Difference{c.Key, review.Line.File, review.Line.Line, c.Difference})
+			}
+		}
+		switch {
+		case c.row == nil || c.row.Standing == matcher.Uncertain:
+			rows = append(rows, map[string]any{
+				"chave": c.Key, "evento_id": c.eventID, "tipo_efeito": m.stored, "causa": review.Cause,
+				"arquivo": c.Message.Line().File, "linha": review.Line.Line,
+			})
+			if len(result.Reviews) < mostKeys {
+				result.Reviews = append(result.Reviews, review)
+			}
+		case c.row.Standing != matcher.Closed:
+			result.Reserved++
+		}
 	}
-	rows, err := db.Collect(ctx, m.stage.tx, pgx.RowToStructByName[judged], sql, m.args())
-	for _, j := range rows {
-		list = append(list, reviewOf(j.Key, doubt.Ground{Cause: j.Cause, Line: j.Line}, m.shown(j.stagedLine)))
+	for page := range slices.Chunk(rows, atOnce) {
+		staged, err := m.stage.tx.Exec(ctx, stageReviewsSQL, db.JSON(page))
+		if err != nil {
+			return err
+		}
+		result.Review += staged.RowsAffected()
 	}
-	return list, err
+	return nil
+}
+
+// causesInLogs has the causes that the record of a seed knows by other names.
+var causesInLogs = map[matcher.Cause]string{matcher.OtherTime: doubt.OutsideSpan, matcher.SimilarLine: doubt.Respelled}
+
+func (m *logSeed) reviewOf(c *candidate) Review {
+	line := m.shown(c.Message.Line())
+	return reviewOf(c.Key, doubt.Ground{Cause: cmp.Or(causesInLogs[c.Cause], string(c.Cause)), Line: line.Line}, line)
 }
 
 // mostGrounds limits the size of a seed's record.

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"time"
 
+	"reprise.dev/reprise/batch/base/when"
+
 	"github.com/jackc/pgerrcode"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -19,7 +21,6 @@ import (
 	"reprise.dev/reprise/batch/exports/exportfile"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/record/kinds"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -60,8 +61,8 @@ type Options struct {
 	// EachSkipped may be nil. It visits the values of the rows in the scope that need no effect, because a provider has
 	// said so. A line of such a row is no stray one.
 	EachSkipped func(ctx context.Context, visit func(values []byte)) error
-	// NumbersToSend is nil except for a repair file. It returns the numbers that a step's request would carry.
-	NumbersToSend func(ctx context.Context, key string, content []byte) facts.Sums
+	// RequestToSend may be nil. It returns the request that an effect would have with a content, or nil.
+	RequestToSend func(ctx context.Context, key string, content []byte) []byte
 
 	Apply        bool   // write the result; else only count
 	Note, Origin string // reason and host, for the record
@@ -108,8 +109,6 @@ type Report struct {
 	Mismatches []Mismatch       `json:"mismatches,omitempty"` // the first ones of each cause
 	Withheld   int64            `json:"withheld,omitempty"`   // near misses that are left out
 
-	// Unended is a file with a link to a next page, if no file is the empty page that ends such a list.
-	Unended string `json:"unended,omitempty"`
 	// FailedLater and MayHaveFailed count the effects that were done, and that a failure in the files puts in review.
 	FailedLater   int64 `json:"failed_later,omitempty"`
 	MayHaveFailed int64 `json:"may_have_failed,omitempty"`
@@ -130,6 +129,8 @@ type Report struct {
 	// Unconfirmed has what an earlier export of a repair file has recorded, and these files lack.
 	Unconfirmed []Unconfirmed `json:"unconfirmed,omitempty"`
 
+	// Uncovered has the kinds for which files with keys end before the scope does, or begin after it.
+	Uncovered []Uncovered `json:"uncovered,omitempty"`
 	// Kinds are the kinds of effect that the files are about, sorted. A log is about its kind even if no line matches.
 	Kinds []string `json:"kinds,omitempty"`
 	// Logs has the result of the files without event ids, by kind.
@@ -220,6 +221,22 @@ func Run(ctx context.Context, pool *pgxpool.Pool, o Options) (report Report, err
 	if err := o.check(); err != nil {
 		return report, err
 	}
+	// Nothing is written while the dates of a file may be read in two ways.
+	report, err = o.run(ctx, pool, o.Dates == "" && size(o.Files) > 0)
+	if err != when.ErrOrder { //nolint:errorlint // Another error may only quote it.
+		return report, err
+	}
+	o.Dates = exportfile.FittingOrder(func(order value.Dates) bool {
+		trial := o
+		trial.Dates = order
+		trial.Apply = false
+		counted, err := trial.run(ctx, pool, false)
+		return err == nil && len(counted.Logs) > 0
+	})
+	return o.run(ctx, pool, false)
+}
+
+func (o Options) run(ctx context.Context, pool *pgxpool.Pool, stopsForOrder bool) (report Report, err error) {
 	report.Rejected, report.Ignored = map[string]int64{}, map[string]int64{}
 	report.Notes, report.Unmatched, report.Said = map[string]int64{}, map[string]int64{}, map[string]error{}
 	report.Logs = map[string]*LogReport{}
@@ -229,7 +246,11 @@ func Run(ctx context.Context, pool *pgxpool.Pool, o Options) (report Report, err
 	}
 	err = staged(ctx, pool, func(s *stage) error {
 		r := reader{Options: o, stage: s, report: &report, total: size(o.Files), past: past}
-		if err := r.files(ctx); err != nil {
+		err := r.files(ctx)
+		lacksOrder := func(line Reject) bool { return errors.Is(line.Why, when.ErrOrder) }
+		if stopsForOrder && slices.ContainsFunc(report.Rejects, lacksOrder) {
+			return when.ErrOrder
+		} else if err != nil {
 			return err
 		}
 		if err := o.refuseRejects(&report); err != nil {
@@ -322,6 +343,9 @@ func (o *Options) compare(ctx context.Context, pool *pgxpool.Pool, s *stage, rep
 	}
 	if !archived && !o.Unarchived && s.rows > 0 {
 		return message.Refuse(message.SeedUnarchived(), record.ErrUsage)
+	}
+	if err := o.findUncovered(ctx, pool, s, report); err != nil {
+		return err
 	}
 	if err := o.matchLogs(ctx, pool, s, report); err != nil {
 		return err

@@ -2,79 +2,44 @@ package seed
 
 import (
 	"context"
+	"slices"
 
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/exports/internal/cell"
+	"reprise.dev/reprise/batch/exports/matcher"
 )
 
-// A repair file may ask its provider about each row, and skip those that support has refunded already. The export then
-// has lines for which there is no effect, although nothing is wrong with it.
-
-const (
-	skippedTableSQL = `create temporary table semeadura_pulada (valores jsonb) on commit drop`
-	copySkippedSQL  = `copy semeadura_pulada from stdin with (format binary)`
-
-	// dropExplainedSQL joins by the first value, so that it does not compare each message with each row.
-	dropExplainedSQL = `
-		with explained as (
-			delete from semeadura_aberta where n in (
-				select message.n
-				from semeadura_mensagem message, jsonb_array_elements_text(message.leituras) reading,
-					semeadura_pulada skipped
-				where skipped.valores ->> 0 = reading and message.leituras @> skipped.valores)
-			returning n)
-		select count(*), coalesce(sum(sent_lines), 0)::bigint from semeadura_mensagem join explained using (n)`
-)
-
-// explainSkipped takes the messages of skipped rows out of the stray ones.
-func (m *matcher) explainSkipped(ctx context.Context) error {
-	if m.EachSkipped == nil {
+// explainSkipped takes the messages of skipped rows out of the stray ones. A repair file may ask its provider about each
+// row, and skip those that support has refunded already. The export then has lines for which there is no effect,
+// although nothing is wrong with it.
+func (m *logSeed) explainSkipped(ctx context.Context) error {
+	strays := m.strays()
+	if m.EachSkipped == nil || len(strays) == 0 {
 		return nil
 	}
-	var hasStrays bool
-	err := m.stage.tx.QueryRow(ctx, `select exists (select from semeadura_aberta)`).Scan(&hasStrays)
-	if err != nil || !hasStrays {
-		return err
+	byValue := map[string][]*matcher.Message{}
+	for _, stray := range strays {
+		for _, column := range m.judgment.Values {
+			value := cell.Loose(stray.Line().Text(column))
+			byValue[value] = append(byValue[value], stray)
+		}
 	}
-	if err := m.stage.script(ctx, skippedTableSQL); err != nil {
-		return err
-	}
-	staged := &copier{sql: copySkippedSQL}
-	err = m.EachSkipped(ctx, func(row []byte) {
-		if values := m.log.knownValuesIn(row); values != nil {
-			staged.row(1).JSONB(list(values))
+	return m.EachSkipped(ctx, func(row []byte) {
+		// A row lacks the members that only a read would have given it. An amount alone would explain other people's lines.
+		values := membersAt(row, m.matched)
+		isLacking := func(value gjson.Result) bool { return cell.Text(value) == "" }
+		naming := slices.IndexFunc(values, func(value gjson.Result) bool { return value.Type == gjson.String && !isLacking(value) })
+		if naming < 0 && slices.ContainsFunc(values, isLacking) {
+			return
+		}
+		for _, stray := range byValue[cell.Loose(cell.Text(values[max(0, naming)]))] {
+			hasValue := func(value gjson.Result, column int) bool {
+				return isLacking(value) || cell.EqualInAnyCase(value, cell.Of(stray.Line().Text(column)))
+			}
+			if slices.EqualFunc(values, m.judgment.Values, hasValue) {
+				stray.Fate = matcher.OfSkippedRow
+			}
 		}
 	})
-	if err != nil {
-		return err
-	}
-	if err := staged.flush(ctx, m.stage.tx); err != nil {
-		return err
-	}
-	if err := m.stage.script(ctx, `analyze semeadura_pulada`); err != nil {
-		return err
-	}
-	err = m.stage.tx.QueryRow(ctx, dropExplainedSQL).Scan(&m.result.Account.OfSkipped, &m.linesOfSkipped)
-	if err != nil {
-		return err
-	}
-	return m.stage.script(ctx, `drop table semeadura_pulada`)
-}
-
-// knownValuesIn leaves out the matched members that only a read would have given the row. It returns nil unless the
-// others name a recipient or a reference, because an amount alone would explain other people's lines too.
-func (l Log) knownValuesIn(row []byte) (known []string) {
-	matched, _ := l.valuesIn(row)
-	identifies := false
-	for place, value := range cell.CaselessValues(matched) {
-		if cell.Text(matched[place]) != "" {
-			known = append(known, value)
-			identifies = identifies || matched[place].Type == gjson.String
-		}
-	}
-	if !identifies && len(known) < len(matched) {
-		return nil
-	}
-	return known
 }

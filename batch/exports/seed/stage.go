@@ -23,12 +23,6 @@ const (
 			chave text not null, evento_id text not null, tipo_efeito text not null, conteudo text, saida timestamptz,
 			recibo text
 		) on commit drop;
-		create temporary table semeadura_linha (
-			n bigint generated always as identity, tipo_efeito text not null, arquivo bigint not null,
-			linha bigint not null, saida timestamptz, semelhanca bigint not null, leituras jsonb not null,
-			celulas text not null, recibo text, step text not null, is_sent boolean, is_final boolean, is_whole boolean,
-			tokens jsonb, clues bigint[], wording bigint, reverses_until timestamptz, amounts text
-		) on commit drop;
 		create temporary table semeadura_falha (
 			chave text, evento_id text, tipo_efeito text, saida timestamptz, recibo text, arquivo bigint, linha bigint
 		) on commit drop;
@@ -62,13 +56,12 @@ const (
 	receiptsSQL = `select semeadura_recibos($1, $2, $3)`
 )
 
-// stage holds the effects in a temporary table, so that memory does not grow with the files, and each effect is written
-// once, in the order of the ledger's index.
+// stage holds the effects in a temporary table, so that each is written once, in the order of the ledger's index.
 type stage struct {
-	tx                       pgx.Tx
-	effects, lines, failures copier
-	rows                     int64                // number of effects so far
-	logs                     map[string]*logLines // by kind
+	tx                pgx.Tx
+	effects, failures copier
+	rows              int64                // number of effects so far
+	logs              map[string]*logLines // by kind
 
 	hasKeyedFailures bool
 	// tellsOfLedger says that a failed line may be of an effect that the ledger has, as in a list of bounces.
@@ -87,7 +80,7 @@ func staged(ctx context.Context, pool *pgxpool.Pool, f func(*stage) error) error
 		_ = tx.Rollback(ctx)
 	}()
 	s := &stage{
-		tx: tx, effects: copier{sql: copySQL}, lines: copier{sql: copyLinesSQL}, failures: copier{sql: copyFailuresSQL},
+		tx: tx, effects: copier{sql: copySQL}, failures: copier{sql: copyFailuresSQL},
 		logs: map[string]*logLines{},
 	}
 	if err := s.script(ctx, stageSQL); err != nil {
@@ -107,10 +100,10 @@ func (s *stage) add(e effect) {
 	optional(b, e.receipt)
 }
 
-func (s *stage) waiting() int { return s.effects.held + s.lines.held + s.failures.held }
+func (s *stage) waiting() int { return s.effects.held + s.failures.held }
 
 func (s *stage) flush(ctx context.Context) error {
-	for _, table := range []*copier{&s.effects, &s.lines, &s.failures} {
+	for _, table := range []*copier{&s.effects, &s.failures} {
 		if err := table.flush(ctx, s.tx); err != nil {
 			return err
 		}

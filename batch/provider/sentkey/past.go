@@ -22,6 +22,8 @@ const (
 	refusal         happeningKind = "refusal"
 	replayedRefusal happeningKind = "replayed"
 	laterFailure    happeningKind = "failure"
+	// failedReceipt is a refusal with the receipt of what has failed. Every provider keeps that as the result of its key.
+	failedReceipt happeningKind = "failed receipt"
 	// listedFailure is a failed line that may be of a request whose answer was lost.
 	listedFailure happeningKind = "listed"
 	// serverError is a status of 500 or more, even if the file calls it a refusal.
@@ -45,6 +47,8 @@ const historySQL = `
 			union all
 			select criado_em, case
 					when resposta ->> 'motivo' like 'resposta-5%' or detalhe like 'resposta-5%' then 'error'
+					when tipo = 'recusado' and resposta ->> 'motivo' = 'disse-nao' and own.receipt <> ''
+						and not resposta ? 'repetida' then 'failed receipt'
 					when tipo = 'recusado' and resposta ? 'repetida' then 'replayed'
 					when tipo = 'recusado' then 'refusal'
 					when tipo = 'falhou-depois' or detalhe like 'recibo-falhou%' then 'failure'
@@ -92,6 +96,9 @@ func (h *History) take(past []happening) (hasStoredAnswer bool) {
 			h.Refusals++
 			h.MayHaveActed = false
 			hasStoredAnswer = false
+		case one.Kind == failedReceipt && !h.MayHaveActed:
+			h.Failures++
+			hasStoredAnswer = false
 		case one.Kind == listedFailure:
 			hasStoredAnswer = hasStoredAnswer || h.MayHaveActed
 		case one.Kind == laterFailure && slices.Contains(failedReceipts, one.Receipt):
@@ -103,7 +110,7 @@ func (h *History) take(past []happening) (hasStoredAnswer bool) {
 		default:
 			h.MayHaveActed = true
 			isStoredFailure := h.RenewsKeys && (one.Kind == refusal || one.Kind == serverError)
-			hasStoredAnswer = hasStoredAnswer || isStoredFailure || one.Kind == laterFailure
+			hasStoredAnswer = hasStoredAnswer || isStoredFailure || one.Kind == laterFailure || one.Kind == failedReceipt
 		}
 	}
 	return hasStoredAnswer

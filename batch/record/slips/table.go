@@ -169,8 +169,13 @@ var table = []slip{
 	},
 	{
 		"doubt:export-amount",
-		"lines of the export have other amounts than their rows, and would count as sent; if they are of something else, such as payments or other refunds, take them out of the export",
-		"linhas da exportação têm valores diferentes dos das linhas do reparo, e contariam como enviadas; se são de outra coisa, como pagamentos ou outros reembolsos, tire-as da exportação",
+		"lines of the export have other amounts than their rows, which a reviewer would have to decide; if they are of something else, such as payments or other refunds, take them out of the export",
+		"linhas da exportação têm valores diferentes dos das linhas do reparo, que um revisor teria de decidir; se são de outra coisa, como pagamentos ou outros reembolsos, tire-as da exportação",
+	},
+	{
+		"doubt:sent-twice",
+		"steps that are done have a second line in the export, and both stand, so somebody may have done them again; look at those lines, and take back what was done twice",
+		"passos concluídos têm uma segunda linha na exportação, e as duas valem, então alguém pode tê-los feito de novo; confira essas linhas, e desfaça o que foi feito duas vezes",
 	},
 	{
 		"doubt:other-export",

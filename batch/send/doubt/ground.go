@@ -13,6 +13,8 @@ const (
 	Unchecked    = "unchecked"
 	OpenOutcome  = "open-outcome"
 	OnlyOpened   = "only-opened"
+	OtherAmount  = "other-amount"
+	OtherValue   = "other-value"
 )
 
 // Ground is the line of a log that leaves an effect in doubt. The record of a seed keeps it for the reviewer. It has
@@ -47,6 +49,13 @@ var causes = map[string]bilingual.Text{
 	OnlyOpened: {
 		"is an opening or a click, of this effect's message or of another",
 		"é uma abertura ou um clique, da mensagem deste efeito ou de outra",
+	},
+	OtherAmount: {
+		"has the members of this effect, but another amount", "tem os membros deste efeito, mas outra quantia",
+	},
+	OtherValue: {
+		"has the members of this effect, but differs in a column that agrees in the other lines",
+		"tem os membros deste efeito, mas difere em uma coluna que confere nas outras linhas",
 	},
 	Unreadable: {
 		"is of this effect, but does not show what was told", "é deste efeito, mas não mostra o que foi dito",

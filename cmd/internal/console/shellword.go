@@ -2,7 +2,8 @@ package console
 
 import (
 	"regexp"
-	"strings"
+
+	"reprise.dev/reprise/batch/base/shellword"
 )
 
 var plainWord = regexp.MustCompile(`^[\w./:@+,-]+$`)
@@ -12,5 +13,5 @@ func ShellWord(s string) string {
 	if plainWord.MatchString(s) {
 		return s
 	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+	return shellword.Quote(s)
 }

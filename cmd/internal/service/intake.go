@@ -5,6 +5,8 @@ import (
 	"errors"
 	"sync"
 
+	"reprise.dev/reprise/cmd/internal/repair/sent"
+
 	"reprise.dev/reprise/batch/events/source"
 	"reprise.dev/reprise/batch/exports/seed"
 	"reprise.dev/reprise/batch/record"
@@ -17,6 +19,10 @@ import (
 func RunSeed(ctx context.Context, a *app.App, out sheet.Sheet, o seed.Options) (report seed.Report, err error) {
 	line := a.StatusLine()
 	defer line.Done()
+	if len(o.Logs) > 0 {
+		defer app.LiftMemoryLimit()() // The lines of a log are held whole.
+	}
+	o.RequestToSend = sent.RequestToSend(a.ContractOf)
 	o.Progress = func(p seed.Progress) { line.Show(out.SeedLine(p)) }
 	if !o.Apply {
 		return seed.Run(ctx, a.Pool, o)

@@ -23,8 +23,8 @@ const (
 		from jsonb_to_recordset($1) line("Key" text, "Receipt" text)`
 
 	// reopenSQL asks once about each failed receipt. An earlier release has not noted the receipt, so its question
-	// stands for all failures that were known by then. No failure is sure here, because only a seed looks for other
-	// messages.
+	// stands for all failures that were known by then. No failure is sure here, because nobody has named the columns by
+	// which it was matched.
 	reopenSQL = `
 		select semeadura_reabre(semeadura_registra(@note, '', @origin), json_agg(json_build_object(
 			'chave', "Key", 'vista', "Version", 'certa', false, 'saida', "Time", 'linha', "Place", 'recibo', "Receipt")),

@@ -29,7 +29,7 @@ func (d Service) Match(ctx context.Context, o match.Options) (match.Preview, err
 	}
 	o.ContractOf = d.App.ContractOf
 	o.NeedsReceipt = needsReceipt
-	o.NumbersSent = sent.NumbersSent(d.App.Pool)
+	o.RequestSent = sent.RequestSent(d.App.Pool, d.App.ContractOf)
 	defer app.LiftMemoryLimit()() // A list is held whole.
 	return match.Run(ctx, d.App.Pool, d.Store, o)
 }

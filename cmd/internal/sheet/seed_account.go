@@ -27,6 +27,9 @@ func (s Sheet) printAccount(kind string, account seed.Account) {
 	if account.Failed > 0 {
 		s.seedRow(s.Int(account.Failed), bilingual.Text{"failed, and count as not sent", "falharam, e contam como não enviadas"})
 	}
+	if account.Unclear > 0 {
+		s.seedRow(s.Int(account.Unclear), bilingual.Text{"may be of an effect, but prove nothing", "podem ser de um efeito, mas nada provam"})
+	}
 	if account.OfSkipped > 0 {
 		s.seedRow(s.Int(account.OfSkipped), bilingual.Text{"of rows that a read has skipped", "de linhas que uma leitura pulou"})
 	}
@@ -40,10 +43,7 @@ func (s Sheet) printAccount(kind string, account seed.Account) {
 		s.seedRow("", bilingual.Text{"the closest of those, effect beside message:", "os mais próximos, efeito ao lado da mensagem:"})
 		s.printPairs(account.Closest...)
 	}
-	if pair := account.OtherUnit; pair != nil {
-		s.seedRow("", bilingual.Text{"an amount, as wanted and as told:", "um valor, como é desejado e como foi dito:"})
-		s.printPairs(*pair)
-	} else if pair := account.ToldOtherwise; pair != nil {
+	if pair := account.ToldOtherwise; pair != nil {
 		s.seedRow("", bilingual.Text{"no message says what is wanted, for example:", "nenhuma mensagem diz o desejado, por exemplo:"})
 		s.printPairs(*pair)
 	}
@@ -97,20 +97,22 @@ func (s Sheet) ExportDoubts(report seed.Report) (doubts []string) {
 			doubts = append(doubts, s.Say(what, args...))
 		}
 	}
-	add(report.Unended != "", bilingual.Text{
-		"%s has a next page, and no file is the empty page with which such a list ends",
-		"%s tem uma próxima página, e nenhum arquivo é a página vazia com que uma lista dessas termina",
-	}, report.Unended)
-	for _, kind := range slices.Sorted(maps.Keys(report.Logs)) {
-		account := report.Logs[kind].Account
-		add(account.Before > 0, bilingual.Text{
+	addOutside := func(outside seed.Uncovered) {
+		add(outside.Before > 0, bilingual.Text{
 			"%s {effect|effects} without a message may have left before %s, where the log of %s begins",
 			"%s {efeito sem mensagem pode|efeitos sem mensagem podem} ter saído antes de %s, onde o log de %s começa",
-		}, account.Before, account.First, kind)
-		add(account.After > 0, bilingual.Text{
+		}, outside.Before, outside.First, outside.Kind)
+		add(outside.After > 0, bilingual.Text{
 			"%s {effect|effects} without a message may have left after %s, where the log of %s ends",
 			"%s {efeito sem mensagem pode|efeitos sem mensagem podem} ter saído depois de %s, onde o log de %s termina",
-		}, account.After, account.Last, kind)
+		}, outside.After, outside.Last, outside.Kind)
+	}
+	for _, outside := range report.Uncovered {
+		addOutside(outside)
+	}
+	for _, kind := range slices.Sorted(maps.Keys(report.Logs)) {
+		account := report.Logs[kind].Account
+		addOutside(seed.Uncovered{Kind: kind, First: account.First, Last: account.Last, Before: account.Before, After: account.After})
 		add(account.InGaps > 0, bilingual.Text{
 			"%s {effect|effects} without a message {falls|fall} into gaps of the log of %s: an outage, or a missing page",
 			"%s {efeito sem mensagem cai|efeitos sem mensagem caem} em lacunas do log de %s: uma pane, ou uma página que falta",
@@ -142,15 +144,7 @@ func (s Sheet) ResendDoubts(report seed.Report) (doubts []string) {
 // ToldWarnings returns why the corrections that follow from some logs may be needless.
 func (s Sheet) ToldWarnings(report seed.Report) (warnings []string) {
 	for _, kind := range slices.Sorted(maps.Keys(report.Logs)) {
-		switch account := report.Logs[kind].Account; {
-		case account.OtherUnit != nil:
-			warnings = append(warnings, s.Say(bilingual.Text{
-				"the log of %s may have its amounts in another unit, so that a correction would pay them again; if so, " +
-					"convert them with a mapping's program, or take them out of told",
-				"o log de %s pode ter os valores em outra unidade, e uma correção os pagaria de novo; nesse caso, " +
-					"converta-os com o programa de um mapeamento, ou tire-os de told",
-			}, kind))
-		case account.ToldOtherwise != nil:
+		if report.Logs[kind].Account.ToldOtherwise != nil {
 			warnings = append(warnings, s.Say(bilingual.Text{
 				"every matched message of %s counts as wrong; if only the export has changed the texts, take them out of told",
 				"toda mensagem correspondente de %s conta como errada; se só a exportação mudou os textos, tire-os de told",
@@ -171,6 +165,17 @@ func (s Sheet) OtherAmounts(log *seed.LogReport) string {
 	return SomeKeys(lines, log.OtherAmounts)
 }
 
+// Repeats names the first effects of a log that have two lines.
+func (s Sheet) Repeats(log *seed.LogReport) string {
+	const mostEffects = 5
+	var effects []string
+	for _, found := range log.FirstSentTwice[:min(len(log.FirstSentTwice), mostEffects)] {
+		place := func(line seed.Line) string { return fmt.Sprintf("%s:%d", filepath.Base(line.File), line.Line) }
+		effects = append(effects, fmt.Sprintf("%s (%s, %s)", text.CleanLine(found.Key), place(found.Lines[0]), place(found.Lines[1])))
+	}
+	return SomeKeys(effects, log.SentTwice)
+}
+
 // LineWarnings returns why some lines that count as sent may not be. A repair has its doubts for that.
 func (s Sheet) LineWarnings(report seed.Report) (warnings []string) {
 	for _, column := range report.Failing {
@@ -182,9 +187,15 @@ func (s Sheet) LineWarnings(report seed.Report) (warnings []string) {
 	for _, kind := range slices.Sorted(maps.Keys(report.Logs)) {
 		if log := report.Logs[kind]; log.OtherAmounts > 0 {
 			warnings = append(warnings, s.Say(bilingual.Text{
-				"some lines have other amounts than their effects of %s, and count as sent: %s",
-				"algumas linhas têm valores diferentes dos de seus efeitos de %s, e contam como enviadas: %s",
+				"some lines have other amounts than their effects of %s, which are left to a reviewer: %s",
+				"algumas linhas têm valores diferentes dos de seus efeitos de %s, que ficam para um revisor: %s",
 			}, kind, s.OtherAmounts(log)))
+		}
+		if log := report.Logs[kind]; log.SentTwice > 0 {
+			warnings = append(warnings, s.Say(bilingual.Text{
+				"some effects are done, and have two lines that stand, so they may have happened twice: %s",
+				"alguns efeitos estão concluídos, e têm duas linhas válidas, e podem ter acontecido duas vezes: %s",
+			}, s.Repeats(log)))
 		}
 	}
 	return warnings

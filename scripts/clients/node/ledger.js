@@ -151,9 +151,12 @@ export class Ledger {
     });
     const running = (async () => {
       if (age() >= row.inicio_ms) throw new NotSent('reservation too old for a call');
-      return call({
+      const answer = await call({
         key, signal: abort.signal, number: row.tentativa, overlaps: row.anterior_viva, refusedBefore: row.reaberto,
       });
+      // fetch does not throw at a status such as 500.
+      if (answer instanceof Response && !answer.ok) throw new Ambiguous(`resposta-${answer.status}`);
+      return answer;
     })().then((answer) => ({ answer }), (error) => ({ error }));
     const ended = await Promise.race([running, deadline]);
     clearTimeout(timer);
@@ -176,9 +179,11 @@ export class Ledger {
    */
   async append({ id, type, key, payload, occurredAt, version, position, metadata, history = false, ...unknown }) {
     refuseUnknown(unknown);
-    if (occurredAt !== undefined && !(occurredAt instanceof Date)) throw new TypeError('occurredAt must be a Date');
+    if (occurredAt !== undefined && !(occurredAt instanceof Date || occurredAt instanceof Temporal.Instant)) {
+      throw new TypeError('occurredAt must be a Date or a Temporal.Instant');
+    }
     return this.#query(APPEND, [
-      text('id', id), text('type', type), text('key', key), exactJSON(payload), occurredAt?.toISOString(), version,
+      text('id', id), text('type', type), text('key', key), exactJSON(payload), occurredAt?.toJSON(), version,
       position, exactJSON(metadata), history, this.#environment,
     ], STATEMENT_MS);
   }

@@ -64,7 +64,7 @@ export type Event = {
   key: string;
   payload: unknown;
   /** Now. */
-  occurredAt?: Date | undefined;
+  occurredAt?: Date | Temporal.Instant | undefined;
   /** The key's last one and 1. */
   version?: number | bigint | string | undefined;
   /** The archive's last one and 1. */

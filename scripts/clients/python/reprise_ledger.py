@@ -227,6 +227,9 @@ class Ledger:
                 answer = call(attempt)
                 if inspect.isawaitable(answer) or inspect.isgenerator(answer):
                     raise TypeError("the call returned before it ended: it must not be asynchronous")
+                status = getattr(answer, "status_code", 200)  # requests and httpx do not raise at a status such as 500.
+                if isinstance(status, int) and not 200 <= status < 300:
+                    raise Ambiguous(f"resposta-{status}")
                 running.set_result((answer, None))
             except BaseException as error:
                 running.set_result((None, error))

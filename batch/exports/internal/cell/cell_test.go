@@ -1,7 +1,6 @@
 package cell_test
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/tidwall/gjson"
@@ -34,7 +33,7 @@ func TestCompare(t *testing.T) {
 	} {
 		member, cells, got := []gjson.Result{gjson.Parse(c[0])}, []gjson.Result{gjson.Parse(c[1])}, other
 		if cell.Likeness(member) == cell.Likeness(cells) {
-			if got = similar; slices.Contains(cell.Readings(cells), cell.Values(member)[0]) {
+			if got = similar; cell.Equal(member[0], cells[0]) {
 				got = equal
 			}
 		}

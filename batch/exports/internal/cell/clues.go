@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 
+	"reprise.dev/reprise/batch/base/money"
+
 	"github.com/cespare/xxhash/v2"
 	"github.com/nyaruka/phonenumbers/v2"
 	"github.com/tidwall/gjson"
@@ -37,7 +39,6 @@ const (
 var (
 	addressForm = lazily(`[^\s<>,;:|"'()\[\]]+@[\pL\pN.-]+`)
 	prefixForm  = lazily(`^(?:\pL+ ?[:_#-]+ ?(\S+|[+(\d][\d ().-]+)|\pL+ ?(\d{3,}))$`)
-	moneyForm   = lazily(`^[^\d]{0,5}\d[\d., ]*[^\d]{0,5}$`)
 )
 
 func formsOf(value gjson.Result) forms {
@@ -125,20 +126,10 @@ func (f *forms) addPhone(number string) {
 	}
 }
 
-// amountsIn returns what a cell may be as a sum of money. Its last separator may begin a fraction, or part thousands.
-func amountsIn(text string) (amounts []float64) {
-	if !moneyForm().MatchString(text) {
-		return nil
-	}
-	digits, _ := strconv.ParseFloat(onlyDigits(text), 64) // An overflow gives a number that nothing equals.
-	fraction := 0
-	if separator := strings.LastIndexAny(text, ".,"); separator >= 0 {
-		fraction = len(onlyDigits(text[separator:]))
-	}
-	if fraction == 3 {
-		amounts = append(amounts, digits)
-	}
-	return append(amounts, digits/math.Pow10(fraction))
+// amountsIn returns what a cell may be as a sum of money.
+func amountsIn(text string) []float64 {
+	written, _ := money.Read(text)
+	return written.Readings()
 }
 
 // inOtherUnits returns a member's amount in the major unit of a currency with two or three decimals, and in cents.
@@ -156,13 +147,6 @@ func amountForms(amounts []float64) (spelled []string) {
 		spelled = append(spelled, "amount "+strconv.FormatFloat(amount, 'g', exactDigits, 64))
 	}
 	return spelled
-}
-
-// HasOtherUnit reports whether a cell is a member's amount in another unit, as 11 is for 1100 cents.
-func HasOtherUnit(member, cell gjson.Result) bool {
-	others := amountForms(inOtherUnits(member))
-	isOther := func(form string) bool { return slices.Contains(others, form) }
-	return member.Float() != 0 && slices.ContainsFunc(amountForms(amountsIn(Text(cell))), isOther)
 }
 
 // The side of a comparison whose values are taken whole.
@@ -189,7 +173,6 @@ func cluesOf(values []forms, ownSide int64) (clues []int64) {
 }
 
 func extended(clues []int64, choices ...string) (longer []int64) {
-	const oddMultiplier = 1099511628211
 	for _, choice := range choices {
 		for _, clue := range clues[:min(len(clues), mostClues-len(longer))] {
 			longer = append(longer, clue*oddMultiplier+int64(xxhash.Sum64String(choice)))
@@ -215,6 +198,9 @@ func MessageClues(matched, told []gjson.Result) []int64 {
 	values := make([]forms, len(matched))
 	for i, cell := range matched {
 		values[i] = formsOf(cell)
+		if IsRounded(Text(cell)) {
+			values[i].whole = append(values[i].whole, roundedForm)
+		}
 		if len(matched) > 1 && !isRecipient(cell) {
 			values[i].whole = append(values[i].whole, amountForms(amountsIn(Text(cell)))...)
 		}
@@ -255,11 +241,17 @@ func EffectClues(matched, told []gjson.Result) (near, lasting []int64) {
 	return near, lasting
 }
 
+// roundedForm is what a long id shares with any number that a spreadsheet has rounded.
+const roundedForm = "a rounded number"
+
 // withCutForms adds to the forms of some members what a spreadsheet makes of the long ids among them.
 func withCutForms(values []forms, matched []gjson.Result) (cut []forms, hasLongID bool) {
 	cut = slices.Clone(values)
 	for i, member := range matched {
 		ids := CutForms(Text(member))
+		if MayBeRounded(Text(member)) {
+			ids = append(ids, roundedForm)
+		}
 		cut[i].whole = slices.Concat(cut[i].whole, ids)
 		hasLongID = hasLongID || ids != nil
 	}

@@ -65,7 +65,7 @@ func TestP27_Spellings(t *testing.T) {
 				if near, _ := cell.EffectClues(member, nil); shareClue(near, cell.MessageClues(cells, nil)) {
 					got = "could be"
 					if cell.Likeness(member) == cell.Likeness(cells) &&
-						slices.Contains(cell.Readings(cells), cell.Values(member)[0]) {
+						cell.Equal(member[0], cells[0]) {
 						got = "same"
 					}
 				}

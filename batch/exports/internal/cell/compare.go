@@ -5,8 +5,11 @@ package cell
 import (
 	"cmp"
 	"regexp"
-	"strconv"
 	"strings"
+
+	"github.com/cespare/xxhash/v2"
+
+	"reprise.dev/reprise/batch/base/money"
 
 	"github.com/tidwall/gjson"
 	"golang.org/x/text/unicode/norm"
@@ -16,8 +19,6 @@ import (
 
 var (
 	decimal = regexp.MustCompile(`^-?(0|[1-9]\d*)(\.\d+)?$`)
-	// amount is a number with a fraction as people write it, such as $1,234.50 or 1.234,50.
-	amount = regexp.MustCompile(`^\D*\d[\d., ]*[.,]\d\d?\D*$`)
 )
 
 // Member returns the member of a content at a path of keys joined by dots.
@@ -37,6 +38,9 @@ func Text(v gjson.Result) string {
 	return norm.NFC.String(strings.ReplaceAll(strings.TrimSpace(v.String()), "\r\n", "\n"))
 }
 
+// Of returns the cell with a text.
+func Of(text string) gjson.Result { return gjson.Result{Type: gjson.String, Str: text} }
+
 // number returns the shortest spelling of a decimal number; "" for any other text.
 func number(text string) string {
 	switch {
@@ -48,60 +52,78 @@ func number(text string) string {
 	return text
 }
 
-// Standard returns one spelling for all texts and numbers that are provably the same.
-func Standard(text string) string {
-	if !strings.ContainsAny(text, "@+. \t\n[") { // Most cells are ids, which have no other spelling.
-		return text
+// Loose spells a value without what providers and spreadsheets change in a whole column: the case of an address, the channel and the
+// plus sign of a phone number, and leading zeros.
+func Loose(text string) string {
+	if channel, number, hasChannel := strings.Cut(text, ":+"); hasChannel && !strings.Contains(channel, " ") {
+		text = "+" + number
 	}
-	return cmp.Or(number(text), standardSpelling(text))
+	if strings.Contains(text, ".") {
+		text = cmp.Or(number(text), text)
+	}
+	text = standardSpelling(text)
+	if digits := strings.TrimPrefix(text, "+"); IsBareNumber(digits) {
+		return cmp.Or(strings.TrimLeft(digits, "0"), "0")
+	}
+	if strings.Contains(text, "@") {
+		return strings.ToLower(text)
+	}
+	return text
 }
 
-// Readings returns all that some cells may stand for. The cells equal some members if these readings include all
-// [Values] of the members. An empty cell has none, because it proves nothing.
-func Readings(cells []gjson.Result) []string {
-	readings := []string{}
-	for i, c := range cells {
-		place, text := strconv.Itoa(i), Text(c)
-		if text != "" {
-			readings = append(readings, place+" text "+standardSpelling(text))
-		}
-		if n := number(text); n != "" {
-			readings = append(readings, place+" number "+n)
-		}
-		if truth := strings.ToLower(text); truth == "true" || truth == "false" {
-			readings = append(readings, place+" boolean "+truth)
-		}
-	}
-	return readings
+// IsBareNumber reports whether a text has digits, and nothing else.
+func IsBareNumber(text string) bool {
+	return text != "" && !strings.ContainsFunc(text, func(letter rune) bool { return letter < '0' || letter > '9' })
 }
 
-// Values returns the one reading of each member.
-func Values(members []gjson.Result) (values []string) {
-	for i, m := range members {
-		switch place := strconv.Itoa(i); {
-		case m.Type == gjson.Number:
-			values = append(values, place+" number "+number(m.Raw))
-		case m.IsBool():
-			values = append(values, place+" boolean "+m.Raw)
-		default:
-			values = append(values, place+" text "+standardSpelling(Text(m)))
-		}
+// IsShortNumber reports whether a value would meet others by chance far more often than an id does.
+func IsShortNumber(text string) bool { return len(text) < shortestPhone && IsBareNumber(text) }
+
+// Equal reports whether a cell is provably a member. An empty cell is none, because it proves nothing.
+func Equal(member, cell gjson.Result) bool {
+	own := Text(member)
+	written := Text(cell)
+	switch {
+	case written == "" || own == written:
+		return written != ""
+	case member.Type == gjson.Number:
+		return number(own) != "" && number(own) == number(written)
+	case member.IsBool():
+		return strings.EqualFold(own, written)
 	}
-	return values
+	return standardSpelling(own) == standardSpelling(written)
 }
 
-// Likeness returns what remains of values without case, accents, signs and leading zeros. Equal values have the same
-// likeness. So have those that a provider or a spreadsheet has respelled, which may or may not be the same.
-func Likeness(values []gjson.Result) string {
-	var all strings.Builder
+// EqualInAnyCase is [Equal] without regard to the case of an address. A mail server may heed it, but hardly any does, and
+// many providers write it in lower case.
+func EqualInAnyCase(member, cell gjson.Result) bool {
+	isAddress := strings.Contains(member.Str, "@")
+	return Equal(member, cell) || (isAddress && strings.EqualFold(standardSpelling(Text(member)), standardSpelling(Text(cell))))
+}
+
+// SaysTheSame reports whether a cell has the letters and digits of a text. Providers change quotes, spaces and case.
+func SaysTheSame(text, written string) bool {
+	if text == written {
+		return true
+	}
+	folded := heading.Fold(Loose(text))
+	return folded != "" && folded == heading.Fold(Loose(written))
+}
+
+// Likeness returns a number for what remains of values without case, accents, signs and leading zeros. Equal values have
+// the same likeness. So have those that a provider or a spreadsheet has respelled, which may or may not be the same.
+func Likeness(values []gjson.Result) (likeness uint64) {
 	for _, v := range values {
-		all.WriteString(likenessOf(standardSpelling(Text(v))) + " ")
+		likeness = likeness*oddMultiplier + xxhash.Sum64String(likenessOf(standardSpelling(Text(v))))
 	}
-	return all.String()
+	return likeness
 }
+
+// oddMultiplier mixes the hashes of several values.
+const oddMultiplier = 1099511628211
 
 func likenessOf(text string) string {
-	if strings.ContainsAny(text, ".,") && (decimal.MatchString(text) || amount.MatchString(text)) {
+	if written, _ := money.Read(text); written.Decimals > 0 {
 		return strings.TrimLeft(digits(text), "0")
 	}
 	return strings.TrimLeft(heading.Fold(text), "0")

@@ -10,9 +10,10 @@ import (
 const keptDigits = 15
 
 // longNumber returns an id that a spreadsheet cannot hold as a number, without its leading zeros, or else "".
+// The id may be JSON.
 func longNumber(id string) string {
-	digits := strings.TrimLeft(id, "0")
-	if len(digits) <= keptDigits || strings.Trim(digits, "0123456789") != "" {
+	digits := strings.TrimLeft(strings.Trim(id, `"`), "0")
+	if len(digits) <= keptDigits || !IsBareNumber(digits) {
 		return ""
 	}
 	return digits
@@ -42,5 +43,20 @@ func CutForms(id string) []string {
 	return forms
 }
 
+var roundedNumber = lazily(`^\d([.,]\d+)?[Ee]\+\d+$`)
+
+// IsRounded recognises a number as a spreadsheet shows a long one, such as 8.81618E+15.
+func IsRounded(written string) bool {
+	return strings.IndexByte(written, '+') > 0 && roundedNumber().MatchString(written)
+}
+
+// MayBeRounded reports whether a spreadsheet would show an id so.
+func MayBeRounded(id string) bool {
+	const shortestRounded = 12
+	return len(id) >= shortestRounded && IsBareNumber(id)
+}
+
 // IsCutFrom reports whether a cell is what a spreadsheet makes of another id.
-func IsCutFrom(written, id string) bool { return slices.Contains(CutForms(id), longNumber(written)) }
+func IsCutFrom(written, id string) bool {
+	return slices.Contains(CutForms(id), longNumber(written)) || (IsRounded(written) && MayBeRounded(id))
+}

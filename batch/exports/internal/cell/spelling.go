@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"strings"
 	"sync"
+	"unicode"
 
 	"github.com/nyaruka/phonenumbers/v2"
 	"github.com/tidwall/gjson"
@@ -24,6 +25,9 @@ const unknownRegion = "ZZ"
 // standardSpelling returns one spelling for all texts that are provably the same: an address without the name around
 // it, or an international number in E.164. The part of an address before the @ keeps its case, which a server may heed.
 func standardSpelling(text string) string {
+	if !strings.ContainsFunc(text, mayBeRespelled) { // Most cells are ids, which have no other spelling.
+		return text
+	}
 	if strings.HasPrefix(text, `["`) && gjson.Valid(text) && gjson.Get(text, "#").Int() == 1 { // It is a list of one.
 		text = gjson.Get(text, "0").Str
 	}
@@ -46,6 +50,10 @@ func standardSpelling(text string) string {
 		return text
 	}
 	return phonenumbers.Format(parsed, phonenumbers.E164)
+}
+
+func mayBeRespelled(letter rune) bool {
+	return letter == '@' || letter == '+' || letter == '[' || unicode.IsSpace(letter)
 }
 
 // addressIn returns the address of a text that is one mailbox, or "".

@@ -22,7 +22,7 @@ func Tell(content []byte, path string, c gjson.Result, whole bool) ([]byte, erro
 	// The member keeps its own spelling, or a replay would correct a message that was right.
 	bothEmpty := Text(member) == "" && Text(c) == ""
 	isSameText := member.Type == gjson.String && withoutSpaces(Text(member)) == withoutSpaces(Text(c))
-	if bothEmpty || isSameText || slices.Contains(Readings([]gjson.Result{c}), Values([]gjson.Result{member})[0]) {
+	if bothEmpty || isSameText || Equal(member, c) {
 		return content, nil
 	}
 	told, err := typed(member, c, whole)

@@ -10,9 +10,10 @@ type Unit float64
 
 // UnitsOf returns the units in which a cell is an amount, with either sign.
 func UnitsOf(text string, amount float64) (units []Unit) {
-	written := amountForms(amountsIn(text))
+	written := amountsIn(text)
 	for _, unit := range []Unit{1, 0.01, 0.001, 100} {
-		if slices.Contains(written, amountForms([]float64{math.Abs(amount) * float64(unit)})[0]) {
+		scaled := math.Abs(amount) * float64(unit)
+		if slices.ContainsFunc(written, func(reading float64) bool { return math.Abs(reading-scaled) <= scaled*1e-14 }) {
 			units = append(units, unit)
 		}
 	}

@@ -15,9 +15,9 @@ type Pages struct {
 	total     int64
 	// entries counts those of the files that give a total, by their identities, so that a page counts once.
 	entries map[string]int64
-	// counted and linked name the last file with a total, and the last one with only a link to a next page.
-	counted, linked           string
-	hasLastPage, hasEmptyPage bool
+	// counted names the last file with a total.
+	counted     string
+	hasLastPage bool
 }
 
 // ErrUnprovenSequence is the remark on the files that [Pages.Unproven] counts.
@@ -36,14 +36,14 @@ func isEmptyPage(file []byte) bool {
 }
 
 // AddEmpty takes a file that [File.IsEmptyPage].
-func (p *Pages) AddEmpty() { p.hasEmptyPage = true }
+func (p *Pages) AddEmpty() { p.hasLastPage = true }
 
 // Add takes a file that was read to its end. Files with the same identity have the same entries.
 func (p *Pages) Add(name, identity string, page *input.Values, entries int64) {
-	if page.More {
+	if page.More && page.Total == 0 {
 		p.continued = append(p.continued, name)
 	}
-	p.hasLastPage = p.hasLastPage || page.Last
+	p.hasLastPage = p.hasLastPage || (page.Last && page.Total == 0)
 	if page.Total > 0 {
 		if p.entries == nil {
 			p.entries = map[string]int64{}
@@ -51,8 +51,6 @@ func (p *Pages) Add(name, identity string, page *input.Values, entries int64) {
 		p.entries[identity] = entries
 		p.total = max(p.total, page.Total)
 		p.counted = name
-	} else if page.HasLink {
-		p.linked = name
 	}
 }
 
@@ -69,14 +67,6 @@ func (p *Pages) Incomplete() (names []string) {
 		names = append(names, p.counted)
 	}
 	return names
-}
-
-// Unended names a file with a link to a next page, if no file is the empty page that ends such a list.
-func (p *Pages) Unended() string {
-	if p.hasEmptyPage {
-		return ""
-	}
-	return p.linked
 }
 
 // Unproven counts the files whose next page may or may not be among the others.

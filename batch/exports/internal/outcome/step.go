@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/base/heading"
+	"reprise.dev/reprise/batch/base/value"
 )
 
 // Step is what one line of an export says of its message.
@@ -49,15 +50,28 @@ func StepOf(status string) Step {
 
 // Line is what a line of an export tells beside its effect.
 type Line struct {
+	Delivery
+	// Cells has those cells of a log's line that no setting names, and that are no status. It lasts until the next line.
+	Cells []Token
+	// Times has each time of a line whose time of sending is not known yet.
+	Times []Time
+}
+
+// Time is the time in a column. It is 0 if Fault says why it cannot be read.
+type Time struct {
+	Column         string
+	Micros         int64
+	Fault          *value.Fault
+	HasAssumedZone bool
+}
+
+// Delivery is how the delivery of a line's message stands. Many lines have the same.
+type Delivery struct {
 	Step Step
 	// Status has the words by which the step was judged, or none.
 	Status string
 	// IsFinal says that the status is a provider's own word for the end of a delivery.
 	IsFinal bool
-	// Tokens are the cells that could be the provider's id of the message.
-	Tokens []Token
-	// Amounts are the cells that could be amounts of money, or their currencies.
-	Amounts []Token
 	// HasAssumedZone says that nothing has stated the zone of the line's time.
 	HasAssumedZone bool
 	// IsWholeDay says that the line has a date, and no time of day.
@@ -66,7 +80,7 @@ type Line struct {
 	IsReversal bool
 }
 
-// Token is a cell that looks like an id.
+// Token is a cell.
 type Token struct{ Column, Value string }
 
 // IsToken reports whether a value could be an id.
@@ -75,8 +89,28 @@ func IsToken(value string) bool {
 	return len(value) <= longestToken && strings.ContainsAny(value, "123456789") && !strings.Contains(value, " ")
 }
 
+// IsNamedID reports whether a value is like "re_abc", which is an id even without a digit.
+func IsNamedID(value string) bool {
+	return strings.Contains(value, "_") && !strings.Contains(value, " ")
+}
+
 // IsPlaceholder reports whether a value is what some programs write for nothing.
-func IsPlaceholder(value string) bool { return value == "0" || placeholderForm.MatchString(value) }
+func IsPlaceholder(value string) bool {
+	mayBeOne := len(value) <= len("never") || value[0] == '-' || value[4] == '-' // This spares most cells the pattern.
+	return value == "0" || (mayBeOne && placeholderForm.MatchString(value))
+}
 
 // IsTime reports whether a value looks like a date, a time of day, or the seconds since 1970.
 func IsTime(value string) bool { return timeForm.MatchString(value) }
+
+// StepOfItem is [StepOf] for an item that a look-up has found. One in the provider's queue is as far as a request gets that
+// is answered, but a word that nobody knows shows nothing.
+func StepOfItem(status string) Step {
+	switch step := StepOf(status); {
+	case step == Failed, Failure.MatchString(heading.Fold(status)):
+		return Failed
+	case step != "", Success.MatchString(heading.Fold(status)):
+		return Accepted
+	}
+	return Unfinished
+}

@@ -9,7 +9,6 @@ import (
 	"maps"
 	"regexp"
 	"slices"
-	"strings"
 
 	"reprise.dev/reprise/batch/base/heading"
 	"reprise.dev/reprise/batch/exports/internal/outcome"
@@ -23,7 +22,7 @@ const (
 
 // Finder looks at the lines of one log in bounded memory. Its zero value is ready.
 type Finder struct {
-	byRecipient map[int64][]sampledLine
+	byRecipient map[uint64][]sampledLine
 }
 
 type sampledLine struct {
@@ -33,21 +32,18 @@ type sampledLine struct {
 	tokens map[string]string
 }
 
-// Add takes a line. recipient is a number that lines with similar matched cells share.
-func (f *Finder) Add(recipient, at int64, line *outcome.Line) {
+// Takes reports whether the sample has room for a line. recipient is a number that lines with similar values share.
+func (f *Finder) Takes(recipient uint64) bool {
 	earlier, isSampled := f.byRecipient[recipient]
-	isFull := len(earlier) == linesOfRecipient || (!isSampled && len(f.byRecipient) == mostRecipients)
-	if isFull {
-		return
-	}
-	sampled := sampledLine{at: at, step: line.Step, status: strings.Clone(line.Status), tokens: map[string]string{}}
-	for _, token := range line.Tokens {
-		sampled.tokens[token.Column] = strings.Clone(token.Value)
-	}
+	return len(earlier) < linesOfRecipient && (isSampled || len(f.byRecipient) < mostRecipients)
+}
+
+// Add takes a line, with the cells that look like ids by their columns.
+func (f *Finder) Add(recipient uint64, at int64, delivery outcome.Delivery, tokens map[string]string) {
 	if f.byRecipient == nil {
-		f.byRecipient = map[int64][]sampledLine{}
+		f.byRecipient = map[uint64][]sampledLine{}
 	}
-	f.byRecipient[recipient] = append(earlier, sampled)
+	f.byRecipient[recipient] = append(f.byRecipient[recipient], sampledLine{at, delivery.Step, delivery.Status, tokens})
 }
 
 // evidence describes the messages that one column would make of the sample.

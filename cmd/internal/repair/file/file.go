@@ -22,6 +22,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"reprise.dev/reprise/batch/base/heading"
+
 	"github.com/BurntSushi/toml"
 
 	"reprise.dev/reprise/batch/base/secret"
@@ -118,6 +120,13 @@ func (f *File) readHead() error {
 		}
 	}
 	f.Name = strings.TrimSuffix(filepath.Base(f.Path), Suffix)
+	if !repairName.MatchString(f.Name) { // INC-4711.toml is the repair inc-4711.
+		words := strings.Split(f.Name, "-")
+		for i, word := range words {
+			words[i] = heading.Snake(word)
+		}
+		f.Name = strings.Join(words, "-")
+	}
 	if given, isGiven := f.tree["name"]; isGiven {
 		f.Name, _ = given.(string)
 	}

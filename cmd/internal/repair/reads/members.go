@@ -54,8 +54,7 @@ type answerMembers struct {
 	lock       sync.Mutex
 	unseen     map[string]bodyMember
 	hasSuccess bool
-	// words are the names and texts that the program spells.
-	words []string
+	program    string
 	// paths are all the paths by which the program reads the body.
 	paths []jq.Path
 	// underStrictLength is the program after [strictLength], or nil.
@@ -88,7 +87,7 @@ func membersOf(program string) *answerMembers {
 	m := &answerMembers{
 		unseen: map[string]bodyMember{}, otherStatuses: map[int]int{},
 		readsRow: slices.Contains(outline.Names, "content"),
-		words:    slices.Concat(outline.Names, outline.Texts),
+		program:  program,
 	}
 	var untraced []jq.Path
 	accounted := slices.Clone(outline.Keys)

@@ -55,10 +55,22 @@ func TestP25_Ask_AnAnswerThatAnnouncesAnotherPage(t *testing.T) {
 		{`{cents: .body.cents}`, `{"cents": 1, "refunds": {"data": [1], "has_more": true}}`, "", ""},
 		{counting, `{"data": [1], "sources": {"data": [1], "has_more": true}}`, "", ""},
 		{`{cents: .body.cents}`, `{"cents": 1, "next": "renewal"}`, "", ""},
-		// The program knows of the pages.
-		{`.body.total as $all | ` + counting, `{"data": [1], "total": 2}`, "", ""},
-		{`.body.has_more as $more | ` + counting, `{"data": [1], "has_more": true, "next_page": "a"}`, "", ""},
-		{`.headers.link as $more | {cents: (.body | length)}`, `[1]`, `</2>; rel="next"`, ""},
+		// A program that mentions a sign still reads only this page.
+		{`.body.total as $all | ` + counting, `{"data": [1], "total": 2}`, "", ".body.total"},
+		{`.headers.link as $more | {cents: (.body | length)}`, `[1]`, `</2>; rel="next"`, ".headers.link"},
+		{
+			`{cents: ([.body.data[].lines.data[]] | length)}`,
+			`{"has_more": false, "data": [{"id": "in_1", "lines": {"data": [1], "has_more": true}}]}`, "", ".body.data[].lines.has_more",
+		},
+		{
+			`{cents: (.body.data[0].to | length)}`, `{"data": [{"to": [1], "paging": {"next": {"after": "7"}}}]}`, "",
+			".body.data[].paging.next",
+		},
+		{counting, `{"data": [1], "response_metadata": {"warnings": ["w"], "next_cursor": "a"}}`, "", ".body.response_metadata.next_cursor"},
+		// A single page, a total and a link to the page itself outweigh the hints.
+		{counting, `{"data": [1, 2], "paging": {"count": 20, "total": 2, "page": 1, "pages": 1}}`, "", ""},
+		{counting, `{"data": [1, 2], "count": 2, "next": "/2"}`, "", ".body.next"},
+		{`{cents: (.body | length)}`, `[1]`, `</1>; rel="next"; title="1", </1>; rel="first"`, ""},
 	} {
 		asker := askerWith(t, test.columns, func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Link", test.link)

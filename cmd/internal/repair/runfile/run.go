@@ -48,6 +48,8 @@ type fileRun struct {
 	matchedAt   time.Time
 
 	ofStatements statementFindings
+	// hasToldOfLookUp has the steps about whose look-up this run has warned.
+	hasToldOfLookUp map[*file.Step]bool
 }
 
 // round is what a run knows from one plan to its proof. At a terminal, the run takes a further round after a person's
@@ -78,7 +80,7 @@ func Run(ctx context.Context, a *app.App, shared session.Options, options Option
 	r := &fileRun{
 		session: &session.Session{App: a, Options: shared, IsOfFile: true}, options: options,
 		round:    round{choice: planner.Choice{IDs: shared.Request.Scope.Orders, Condition: options.Condition}},
-		agreedAt: map[rowstore.List]time.Time{},
+		agreedAt: map[rowstore.List]time.Time{}, hasToldOfLookUp: map[*file.Step]bool{},
 	}
 	r.ignoreExport()
 	r.show = &show.Printer{Session: r.session}
@@ -133,6 +135,9 @@ func (r *fileRun) carryOn(ctx context.Context) error {
 
 // send does the work of a round, up to its proof.
 func (r *fileRun) send(ctx context.Context) (err error) {
+	if _, err := r.lookUp(ctx); err != nil {
+		return err
+	}
 	if len(r.options.RightRows) == 0 {
 		err = r.sendLists(ctx)
 	} else {
@@ -140,6 +145,12 @@ func (r *fileRun) send(ctx context.Context) (err error) {
 	}
 	for errors.Is(err, errDoubtAccepted) {
 		err = r.sendLists(ctx)
+	}
+	// The later steps of what has arrived meanwhile can follow. Another round of a redo would pay again.
+	for isOpen := r.hasSent && r.options.jobs() == 0; isOpen && err == nil; {
+		if isOpen, err = r.lookUp(ctx); isOpen {
+			err = r.sendLists(ctx)
+		}
 	}
 	r.showStatementFindings()
 	return err

@@ -10,7 +10,6 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
-	"reprise.dev/reprise/cmd/internal/repair/sent"
 )
 
 // checkExport checks the flags and files of --sent before any step happens. An export for groups is read only after the
@@ -63,7 +62,6 @@ func (r *fileRun) matchExport(ctx context.Context, list rowstore.List) error {
 		// person could avoid the question by leaving out --sent.
 		session.NoteUnreadExport = r.planner.NoteUnreadExport
 		session.EndsOfUnreadExports = r.planner.EndsOfUnreadExports()
-		session.NumbersToSend = sent.NumbersToSend(r.file)
 		if r.planner.HasReads() {
 			session.EachSkipped = r.planner.EachSkipped
 		}

@@ -4,40 +4,54 @@ import (
 	"context"
 	"strings"
 
+	"reprise.dev/reprise/batch/provider"
+
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/exports/match"
-	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/cmd/internal/repair/edits"
-	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/ledger"
 )
 
-// A provider's export has the amounts that the provider has got. So this file gives the numbers of the requests to
-// compare them with, which may differ from those of the rows.
+// A provider's export has what the provider has got. So this file gives the requests to compare it with, whose amounts
+// and texts may differ from those of the contents.
 
-// NumbersToSend returns a function that gives the numbers which a step of today's file would send for a content.
-func NumbersToSend(today *file.File) func(ctx context.Context, key string, content []byte) facts.Sums {
-	requests := NewRequests(nil)
-	return func(ctx context.Context, key string, content []byte) facts.Sums {
-		_, kind, _ := ledger.SplitKey(key)
-		var sums Sums
-		for _, step := range today.Steps {
-			if step.Kind == kind {
-				sums.Add(requests.ToSend(ctx, step, key, content), content)
-			}
-		}
-		return sums.All()
+// RequestToSend returns a function that gives the request which a configuration would make of a content, or nil if it
+// has no program for that.
+func RequestToSend(contractOf func(key string) provider.Config) func(ctx context.Context, key string, content []byte) []byte {
+	ofAttempt := requestsByContract(contractOf)
+	return func(ctx context.Context, key string, content []byte) []byte {
+		return ofAttempt(ctx, match.Attempt{Key: key, Content: content})
 	}
 }
 
-// NumbersSent returns a function that gives the numbers which a step has sent, under the file of its time.
-func NumbersSent(pool *pgxpool.Pool) func(context.Context, match.Attempt) (facts.Sums, error) {
-	requestsOf := map[string]*Requests{}
-	return func(ctx context.Context, attempt match.Attempt) (facts.Sums, error) {
+func requestsByContract(contractOf func(key string) provider.Config) func(context.Context, match.Attempt) []byte {
+	requests := NewRequests(nil)
+	programs := map[string]calculatorKey{}
+	return func(ctx context.Context, attempt match.Attempt) []byte {
 		_, kind, _ := ledger.SplitKey(attempt.Key)
-		repair, _, _ := strings.Cut(kind, ".")
+		if _, isKnown := programs[kind]; !isKnown {
+			contract := contractOf(attempt.Key)
+			programs[kind] = calculatorKey{kind, contract.URL, contract.Request}
+		}
+		if programs[kind].program == "" {
+			return nil
+		}
+		return requests.compute(ctx, programs[kind], attempt.Key, attempt.Content, attempt.Context)
+	}
+}
+
+// RequestSent is [RequestToSend] for an attempt. A step has sent its request under the file of its time.
+func RequestSent(pool *pgxpool.Pool, contractOf func(key string) provider.Config) func(context.Context, match.Attempt) ([]byte, error) {
+	byContract := requestsByContract(contractOf)
+	requestsOf := map[string]*Requests{}
+	return func(ctx context.Context, attempt match.Attempt) ([]byte, error) {
+		_, kind, _ := ledger.SplitKey(attempt.Key)
+		repair, _, isStep := strings.Cut(kind, ".")
+		if !isStep {
+			return byContract(ctx, attempt), nil
+		}
 		if requestsOf[repair] == nil {
 			history, err := edits.ReadPast(ctx, pool, repair)
 			if err != nil {
@@ -47,8 +61,6 @@ func NumbersSent(pool *pgxpool.Pool) func(context.Context, match.Attempt) (facts
 		}
 		found := rowstore.Entry{Execution: attempt.Execution, Content: attempt.Content, Context: attempt.Context}
 		request, _ := requestsOf[repair].Sent(ctx, attempt.Key, found, nil)
-		var sums Sums
-		sums.Add(request, attempt.Content)
-		return sums.All(), nil
+		return request, nil
 	}
 }

@@ -137,6 +137,9 @@ func (s *Session) settleExportColumns(ctx context.Context, export seed.Report) e
 		if log := export.Logs[kind]; log.OtherAmounts > 0 {
 			findings = append(findings, slips.Finding{Name: exportAmount, Kind: kind, Example: s.Out.OtherAmounts(log)})
 		}
+		if log := export.Logs[kind]; log.SentTwice > 0 {
+			findings = append(findings, slips.Finding{Name: sentTwice, Kind: kind, Example: s.Out.Repeats(log)})
+		}
 	}
 	for _, found := range findings {
 		s.ShowFinding(found)
@@ -148,6 +151,7 @@ func (s *Session) settleExportColumns(ctx context.Context, export seed.Report) e
 const (
 	exportOutcome slips.Name = "doubt:export-outcome"
 	exportAmount  slips.Name = "doubt:export-amount"
+	sentTwice     slips.Name = "doubt:sent-twice"
 )
 
 // settleOtherExports raises a doubt if an earlier export has recorded lines that this one lacks. It comes before

@@ -61,7 +61,6 @@ func (s *Session) recordExport(ctx context.Context, scope record.Scope) error {
 	}
 	o.Scope = &scope
 	o.EachSkipped = s.EachSkipped
-	o.NumbersToSend = s.NumbersToSend
 	found := new(seed.Report)
 	s.Report.Seed = found
 	run := func() (seed.Report, error) { return service.RunSeed(ctx, s.App, s.Out, o) }

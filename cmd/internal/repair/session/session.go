@@ -16,7 +16,6 @@ import (
 	"reprise.dev/reprise/batch/judge/past"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
@@ -72,8 +71,6 @@ type Session struct {
 	EndsOfUnreadExports map[string]time.Time
 	// EachSkipped visits the values of the rows that a read has skipped. It is nil unless the file has reads.
 	EachSkipped func(ctx context.Context, visit func(values []byte)) error
-	// NumbersToSend returns the numbers that a step would send for a content. It is nil except for a repair file.
-	NumbersToSend func(ctx context.Context, key string, content []byte) facts.Sums
 	// ApprovedExports has the digests of the exports about which a person has answered all questions, for these rows.
 	ApprovedExports []string
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"reprise.dev/reprise/ledger/sleep"
+
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
@@ -28,6 +30,10 @@ var (
 	giveUp  = &choice{bilingual.Text{"give up", "desistir"}, bilingual.Text{
 		"never send this step, nor the later ones of the row", "nunca enviar este passo, nem os seguintes da linha",
 	}}
+	askAgain = &choice{bilingual.Text{"wait", "esperar"}, bilingual.Text{
+		"until no request can still arrive, and then ask the provider again", "até que nenhuma requisição possa mais chegar, e então consultar o provedor de novo",
+	}}
+
 	verdicts = map[*choice]ledger.Verdict{
 		resendRefused: ledger.Resend, resendLost: ledger.Resend, resendOwn: ledger.Resend,
 		confirm: ledger.Confirm, giveUp: ledger.Discard,
@@ -79,6 +85,8 @@ func (a *Asker) askAboutSteps(ctx context.Context, need needs.Need, group *count
 			}
 			a.leftAlone[identityOfSteps(&open)] = true
 			return nil
+		case chosen == askAgain:
+			return a.awaitQuarantine(ctx, &open)
 		case chosen == leaveRest:
 			a.hasLeftRest = true
 			a.leftAlone[identityOfSteps(&open)] = true
@@ -95,6 +103,21 @@ func (a *Asker) askAboutSteps(ctx context.Context, need needs.Need, group *count
 	}
 }
 
+// awaitQuarantine ends with a further round, whose look-ups can then show that a step is absent.
+func (a *Asker) awaitQuarantine(ctx context.Context, group *counts.Leftover) error {
+	line := a.session.StatusLine()
+	defer line.Done()
+	for left := time.Until(group.QuarantineEnd); left > -time.Second; left = time.Until(group.QuarantineEnd) {
+		line.Show(a.session.Out.Say(bilingual.Text{"asking the provider again in %s", "nova consulta ao provedor em %s"},
+			max(0, left).Round(time.Second)))
+		if !sleep.For(ctx, time.Second) {
+			return ctx.Err()
+		}
+	}
+	a.answers.HasDecisions = true
+	return nil
+}
+
 // explain prints what a person has to know before an answer. A plain refusal needs nothing beside its line.
 func (a *Asker) explain(need needs.Need, group *counts.Leftover) {
 	isStatement := group.Step != nil && group.Step.IsStatement()
@@ -108,6 +131,12 @@ func (a *Asker) explain(need needs.Need, group *counts.Leftover) {
 			"A linha sumiu ou mudou, ou não pede mais este passo, por isso um reenvio não sairia.",
 		})
 	}
+	if group.Reason == ledger.ReasonNotFound {
+		a.session.Out.Line(bilingual.Text{
+			"The provider was asked after the last request could arrive, and has none of these.",
+			"O provedor foi consultado depois que a última requisição podia chegar, e não tem nenhum destes.",
+		})
+	}
 	for _, remark := range a.show.RemarksOn(group) {
 		a.session.Out.Line(bilingual.Text{"%s", "%s"}, remark)
 	}
@@ -119,6 +148,9 @@ func choicesFor(group *counts.Leftover, redo *choice) (choices []*choice, otherw
 	if group.Outcome == rowstore.Uncertain {
 		resend = resendLost
 		choices = []*choice{confirm}
+		if group.Step != nil && group.Step.Provider.HasSearch() && time.Now().Before(group.QuarantineEnd) {
+			choices = []*choice{askAgain}
+		}
 		if group.Step == nil || !group.Step.IsStatement() {
 			otherwise = bilingual.Text{
 				"the path of the provider's list, which settles each by itself", "o caminho da lista do provedor, que resolve um a um",

@@ -1,4 +1,4 @@
-package match
+package matcher
 
 import "testing"
 
@@ -9,9 +9,9 @@ func TestP1_Match_ShortenedValues(t *testing.T) {
 		"ch_e4d": {false, true}, "ch_e4da3b7fbc": {false, true}, "pi_9": {false, true},
 		"ch_c51ce410c1": {false, false}, "ch_c51c...": {false, false},
 	} {
-		const value = "ch_e4da3b7fbb"
-		if mayStandFor(written, value, 0, false) != want.alone ||
-			mayStandFor(written, value, 0, true) != want.besideAmount {
+		value, found := referenceOf("ch_e4da3b7fbb"), referenceOf(written)
+		if found.mayStandFor(&value, 0, false) != want.alone ||
+			found.mayStandFor(&value, 0, true) != want.besideAmount {
 			t.Errorf("%s: want %+v", written, want)
 		}
 	}
