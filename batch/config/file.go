@@ -132,7 +132,7 @@ func (c *Config) inClear() (keys []string) {
 		}
 	}
 	for name, p := range c.Providers {
-		for key, address := range map[string]string{"url": p.URL, "look_up_url": p.LookUpURL} {
+		for key, address := range map[string]string{"url": p.URL, "look_up_url": p.LookUpURL, "look_up.url": p.Search.URL} {
 			u, err := url.Parse(address)
 			if err == nil && telling.MatchString(u.RawQuery) {
 				keys = append(keys, "providers."+name+"."+key)

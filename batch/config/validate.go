@@ -157,7 +157,7 @@ func (c *Config) validateEffect(problems *problems, kind string) {
 		"%s.on_failure = \"liberar\" e providers.%s.deduplicates = false se contradizem: uma nova tentativa seria uma segunda entrega; use manter ou consultar",
 		where, e.Provider,
 	)
-	problems.say(onFailure == ledger.LookUp && p.LookUpURL == "",
+	problems.say(onFailure == ledger.LookUp && p.LookUpURL == "" && !p.HasSearch(),
 		"%s.on_failure = \"consultar\" (look-up) and no providers.%s.look_up_url contradict: there is nothing to ask",
 		"%s.on_failure = \"consultar\" sem providers.%s.look_up_url: não há onde consultar",
 		where, e.Provider,

@@ -63,7 +63,7 @@ func openTransport(l *limits) (transport, []error) {
 }
 
 // requestKeys are the keys of every transport whose requests leave the database.
-const requestKeys = "acts_within key_digest key_max_length request request_file "
+const requestKeys = "acts_within key_digest key_max_length look_up request request_file "
 
 // commonKeys are the keys of every transport, and ownKeys those that only some have.
 var (
