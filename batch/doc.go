@@ -12,7 +12,7 @@
 //	status    says what needs a person, and how it can end: the status, metrics, reports and their delivery
 //	            remedy report
 //	exports   reads a provider's list of what it has sent: to seed the ledger, or to settle uncertain effects
-//	            exportfile seed match
+//	            exportfile matcher seed match lookup
 //	store     carries out what people decide: queue, approve, pause, revert, review, recover, purge
 //	            lifecycle approval finding slots revert recovery sending job purge
 //	judge     decides whether rows and ledger agree with the handler: nightly checks, deploys, and verify
@@ -30,7 +30,7 @@
 //	events    fills the archive from files, tables and Kafka: encodings, formats and mappings
 //	            importer input decode formats mapping number source feed archive gapsearch copyin sample
 //	teamcode  runs a team's jq, SQL and child processes safely, whatever they are for
-//	            jq teamsql child
+//	            jq pages teamsql child
 //	record    defines what is stored of a replay: its scope, states, counters and verdict, and the doubts of a plan
 //	            change facts slips debt lag trust kinds kept addresses timetable undonedays scopesql logrange
 //	            jobqueue passes replayid retention sifted

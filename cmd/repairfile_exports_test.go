@@ -59,7 +59,8 @@ func TestP27_RepairFile_ExportCountsLinesOnce(t *testing.T) {
 func TestP27_RepairFile_ExportLacksSomeReceipts(t *testing.T) {
 	s := newShopWithLog(t)
 	const at = ",2026-10-14T12:10:00Z,"
-	s.repairs(exitPartial, "doubt:export-column", s.withExport("Order,Date,Refund", "1"+at+"1.00", "2"+at+"0.00")...)
+	s.repairs(exitPartial, "doubt:export-column doubt:export-amount",
+		s.withExport("Order,Date,Refund", "1"+at+"1.00", "2"+at+"0.00")...)
 	s.edit(`"Order" }`, `"Order" }, receipt = "Refund"`)
 	flags := s.withExport("Order,Date,Refund", "1"+at+"re_1", "2"+at, "3"+at+"re_3", "4"+at)
 	s.repairs(exitPartial, "doubt:export-column", flags...)

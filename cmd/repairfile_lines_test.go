@@ -39,6 +39,9 @@ var judgedLayouts = []struct {
 		return []string{r.line(r.bookedAt, "-"+r.amount(), "-"+strings.Replace(r.amount(), "5.03", "4.73", 1))}
 	}}},
 	{name: "another amount", layout: withLine(stripeLayout, "5.03", "1.25"), doubt: "amount"},
+	{name: "another amount under another heading", doubt: "amount", layout: exportLayout{
+		strings.Replace(stripeLayout.head, "Amount", "Refunded", 1), withLine(stripeLayout, "5.03", "1.25").linesOf,
+	}},
 	{name: "a hundred times", layout: withLine(stripeLayout, "5.03", "503.00"), doubt: "amount"},
 	{name: "payments", layout: paymentsLayout, doubt: "amount"},
 	{name: "all a hundred times", layout: exportLayout{stripeLayout.head, func(r *bookedRefund) []string {
@@ -197,6 +200,24 @@ func TestP1_Lines_AToldAmountMayDiffer(t *testing.T) {
 		t.Errorf("a told amount is doubted:\n%s", said)
 	}
 	s.wantText(`select conteudo ->> 'cents' from efeito_aplicado where chave = '`+keyOfStep(3, "refund")+`'`, "125")
+}
+
+func TestP27_Lines_AToldAmountMayHaveWholeUnits(t *testing.T) {
+	s := newBookedShop(t, `within = "7d"`, `told = { cents = "Amount" }, within = "7d"`)
+	s.books.byHand(1, 501)
+	s.books.byHand(3, 125)
+	s.want(exitDone, s.sentArgs(s.export(stripeLayout))...)
+	s.wantText(`select conteudo ->> 'cents' from efeito_aplicado where chave = '`+keyOfStep(3, "refund")+`'`, "125")
+}
+
+func TestP27_Lines_ASecondRefundNeedsAPerson(t *testing.T) {
+	s := newBookedShop(t)
+	s.books.suffers(3, "lost")
+	s.sends(exitPartial)
+	s.books.byHand(2, 502)
+	wantPhrases(t, s.want(exitPartial, "review", "match", s.export(stripeLayout), "--apply", "--note", "listed").errout, keyOfStep(2, "refund"))
+	wantPhrases(t, s.want(exitPartial, s.sentArgs(s.export(stripeLayout))...).out, "doubt:sent-twice")
+	s.want(exitDone, s.sentArgs(s.export(stripeLayout), "--accept", "doubt:sent-twice")...)
 }
 
 func byAddress(address func(order int) string) exportLayout {

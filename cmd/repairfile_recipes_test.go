@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 )
 
 const recipeTablesSQL = `
@@ -19,11 +20,12 @@ const recipeTablesSQL = `
 		add is_synced boolean default false, add site int default 1;
 	delete from orders where id > 2;
 	update orders set charge = 'ch' || id, discount = cents, email = 'k' || id;
+	create table parcels as select id, '+1202555010' || id as phone, false as is_told from orders;
 	create table sites as select 1 as id, 'token-of-site' as token;
 	create table listed as select ' ch2' as charge from generate_series(1, 2)`
 
 // recipeAnswer has the members of every provider in the recipes.
-const recipeAnswer = `{"id": "re_1", "MessageID": "m1", "amount_refunded": %d, "currency": "eur",
+const recipeAnswer = `{"id": "re_1", "MessageID": "m1", "sid": "SM1", "amount_refunded": %d, "currency": "eur",
 	"amount": 100, "amount_captured": 100,
 	"data": {"refundCreate": {"refund": {"id": "r1"}, "userErrors": []}}}`
 
@@ -36,6 +38,7 @@ func TestRepairFile_Recipes(t *testing.T) {
 		"A refund at Stripe, and a mail at Postmark": {
 			"amount=10&charge=ch1", "amount=20&charge=ch2", `"order":1,"refund":"re_1"`, `"order":2,"refund":"re_1"`,
 		},
+		"A text at Twilio":                         {"To=%2B12025550101", "To=%2B12025550102"},
 		"GraphQL":                                  {`{"id":"ch1"}`, `{"id":"ch2"}`},
 		"A file that cron runs each night":         {"ch1", "ch1", "ch2", "ch2"},
 		"A credential for each row":                {`"k1"} Bearer token-of-site`, `"k2"} Bearer token-of-site`},
@@ -85,7 +88,7 @@ func playRecipe(t *testing.T, recipe string) (got []string) {
 	}))
 	defer server.Close()
 	s.exec(recipeTablesSQL + "; create table today as select date '2026-10-14' as day")
-	s.env = append(s.env, "STRIPE=sk_made_up", "POSTMARK=made-up", "SENDGRID=made-up", "SHOP=made-up")
+	s.env = append(s.env, "STRIPE=sk_made_up", "POSTMARK=made-up", "SENDGRID=made-up", "SHOP=made-up", "TWILIO=AC1:made-up")
 	file := strings.ReplaceAll(blocksOf(recipe, "toml")[0], "current_date", "(table today)")
 	s.write(regexp.MustCompile(`https://[\w.]+`).ReplaceAllString(file, server.URL))
 	for _, program := range blocksOf(recipe, "jq") {
@@ -101,4 +104,38 @@ func playRecipe(t *testing.T, recipe string) (got []string) {
 	lock.Lock()
 	defer lock.Unlock()
 	return slices.Sorted(slices.Values(got))
+}
+
+// The answers have the forms that the providers document for their lists.
+func TestP27_RepairFile_TheRecipesFindALostAnswer(t *testing.T) {
+	t.Parallel()
+	lists := map[string]string{
+		"/v1/refunds":        `{"object": "list", "has_more": false, "data": [{"id": "re_ID", "amount": ID0, "created": UNIX, "status": "succeeded"}]}`,
+		"/messages/outbound": `{"TotalCount": 1, "Messages": [{"MessageID": "m-ID", "ReceivedAt": "ISO", "Status": "Sent"}]}`,
+		"/2010-04-01/Accounts/ACCOUNT/Messages.json": `{"next_page_uri": null, "messages": [
+			{"sid": "SMID", "body": "Your parcel is ready.", "date_created": "RFC", "status": "queued"}]}`,
+	}
+	for recipe, steps := range map[string]string{"A refund at Stripe": "4", "A text at Twilio": "2"} {
+		t.Run(recipe, func(t *testing.T) {
+			s := newCouponShop(t)
+			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				if r.Method != http.MethodGet {
+					w.Header().Set("Stripe-Should-Retry", "false")
+					w.WriteHeader(http.StatusInternalServerError)
+					return
+				}
+				subject := r.FormValue("charge") + r.FormValue("metadata_refund_of") + r.FormValue("To")
+				now := time.Now()
+				fmt.Fprint(w, strings.NewReplacer("MessageID", "MessageID", "ID", subject[len(subject)-1:], "UNIX", fmt.Sprint(now.Unix()),
+					"ISO", now.Format(time.RFC3339Nano), "RFC", now.Format(time.RFC1123Z)).Replace(lists[r.URL.Path]))
+			}))
+			defer server.Close()
+			s.exec(recipeTablesSQL)
+			s.env = append(s.env, "STRIPE=sk_made_up", "POSTMARK=made-up", "TWILIO=AC1:made-up")
+			_, section, _ := strings.Cut(textOfFile(t, "manual/recipes.md"), "## "+recipe)
+			s.write(regexp.MustCompile(`https://[\w.]+`).ReplaceAllString(blocksOf(section, "toml")[0], server.URL))
+			s.want(exitDone, s.args("--yes")...)
+			s.wantText(`select count(*)::text from efeito_aplicado where resultado ? 'recibo_informado'`, steps)
+		})
+	}
 }

@@ -153,7 +153,7 @@ func TestP1_Match_SettlesAnOutage(t *testing.T) {
 	s.answers("repair --list", exitDone, "coupon needs you 12")
 	s.answers("repair --list coupon.toml", exitDone, "refund 3 done, 7 uncertain, 2 refused cents 333 note 3 done, 9 not sent yet mail")
 
-	s.answers("review match "+list, exitDone, `"Charge ID" has charge; "Created" has the time; "id" has the receipt`)
+	s.answers("review match "+list, exitDone, `"Charge ID" has charge; "Amount" has cents; "Created" has the time; "id" has the receipt`)
 	s.answers("review match "+list+" --apply", exitUsage, "--note")
 	s.answers("review match "+seedFile(t, "other.csv", "id,at", "re_1,2026-10-14T12:00:00Z")+" --apply --note n", exitUsage, "nothing is decided")
 	if decisions := s.int(`select count(*) from efeito_revisao where chave like 'coupon/%'`); decisions != 0 {

@@ -46,7 +46,7 @@ func TestExampleIsValid(t *testing.T) {
 	}
 }
 
-var commented = regexp.MustCompile(`(?m)^# (\[(?:handlers|sources|effects).*\]|[a-z_]+ = .*)$`)
+var commented = regexp.MustCompile(`(?m)^# (\[(?:handlers|sources|effects|providers).*\]|[a-z_]+ = .*)$`)
 
 // TestExample_EveryKeyWithItsDefault uncomments every default of the example: the configuration must not change, and
 // the example must list every key.

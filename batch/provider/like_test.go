@@ -228,7 +228,12 @@ func TestP25_ASuccessThatSaysNo(t *testing.T) {
 		{step, "done", []string{`{"errors": []}`, `{"errors": {}, "error": 0}`, `{"a": {"ok": false}}`, "fine", ""}},
 		{Config{Step: step.Step, Like: "slack", URL: "/api/other"}, "uncertain", []string{`{"ok": false}`}},
 		{Config{Step: step.Step, Receipt: "id"}, "done 1", []string{`{"id": 1, "error": "of another day"}`}},
-		{Config{}, "done", []string{`{"ok": false}`}},
+		{Config{}, "uncertain", []string{`{"ok": false}`, `{"status": "failed"}`, `{"Result": "DECLINED"}`, "TOKEN=1&ACK=Failure"}},
+		{Config{}, "uncertain", []string{`<?xml version="1.0"?><reply><Status>Error</Status></reply>`, `<reply result="rejected"/>`}},
+		{Config{}, "done", []string{`{"status": "queued"}`, `{"order": {"status": "failed"}}`, "ACK=Success", "no error"}},
+		{Config{Receipt: "id"}, "uncertain", []string{`{"id": 1, "status": "refused"}`}},
+		{Config{Request: `{body: {status: "rejected"}}`}, "done", []string{`{"status": "rejected"}`}},
+		{Config{Answer: `{receipt: 1}`}, "done 1", []string{`{"status": "failed"}`}},
 		{withList, "done", []string{`{"userErrors": []}`, `{"userErrors": {}}`}},
 		{withList, "refused", []string{`{"userErrors": [1]}`, `{"error": {}}`}},
 	} {

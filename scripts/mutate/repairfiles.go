@@ -184,7 +184,7 @@ var repairTables = []mutant{
 		" || (wasPlanned && !earlier.IsStatement)", " || (wasPlanned && earlier.IsStatement)",
 	},
 	{"yes: a left-out plan is made anew", shownPlan, "return !isEmpty, err", "return !isEmpty || true, err"},
-	{"read: a first page is no evidence", readPages, `body); sign != "" {`, `body); sign == "-" {`},
+	{"read: a first page is no evidence", readPages, `sign != "" {`, `sign == "-" {`},
 	{"read: a later request is doubted", readDoubts, "late >= 0 {", "late >= 99 {"},
 	{"read: several columns in its request are doubted", readSubjects, "len(asked) < 2 {", "len(asked) < 99 {"},
 	{"like: the keys of a copy are doubted", likeCopies, "if mark != todaysMark {", "if todaysMark == \"\" {"},

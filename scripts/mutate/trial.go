@@ -55,6 +55,9 @@ func knownToCatch(m mutant) []string {
 
 // commandTestsFor returns a pattern for the tests of the commands that may catch a mutant, or "" if none is known.
 func commandTestsFor(m mutant) string {
+	if strings.HasPrefix(m.file, matcherFolder) {
+		return "TestP1_Lines|TestP27_Lines|TestP1_LaterFailure|TestP1_StoredAnswer"
+	}
 	return strings.Trim(likely[m.file]+"|"+strings.Join(knownToCatch(m), "|"), "|")
 }
 
@@ -66,6 +69,9 @@ func packagesToTry(m mutant) []string {
 	}
 	if m.file == gateDoubts { // The commands test some of its conditions, and the engine tests the others.
 		packages = append(packages, "./batch/engine")
+	}
+	if strings.HasPrefix(m.file, matcherFolder) { // Each of its users tests some of its conditions.
+		packages = []string{"./batch/exports/match", "./batch/exports/seed", commands}
 	}
 	if m.file == judgeRevisits { // Only a test inside the program can make two transactions overlap.
 		packages = append(packages, "./batch/judge/check")

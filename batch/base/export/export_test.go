@@ -118,6 +118,14 @@ func TestP11_CSV_NoCellIsComputed(t *testing.T) {
 	})
 }
 
+func TestP27_CSV_KeepsPeoplesText(t *testing.T) {
+	for _, text := range []string{"Ana\u00a0Lima", "می\u200cخواهم", "👩\u200d💻", "Main Street 1\nSpringfield", "山田\u3000太郎", "a\u200fb"} {
+		if got := inert(text); got != text {
+			t.Errorf("%q is written as %q", text, got)
+		}
+	}
+}
+
 func TestCSV_ExcelBR(t *testing.T) {
 	var out strings.Builder
 	c := NewCSVAs(&out, ExcelBR)

@@ -41,6 +41,8 @@ type outage struct {
 	isPaid   map[string]bool
 	// earlierStep has the bookings of another kind, which each row had just before its refund.
 	earlierStep []booking
+	// hasOtherSums says that support has refunded something else of some charges.
+	hasOtherSums bool
 	// flaws lists what may keep an effect unclear.
 	flaws   []string
 	options match.Options
@@ -70,6 +72,7 @@ func (o *outage) drawRefunds() {
 	hasEarlierStep := o.flaw("earlier step", 25)
 	hasHandwork := o.flaw("by hand", 30)
 	hasFailures := o.flaw("failures", 20)
+	o.hasOtherSums = o.flaw("other sums", 20)
 	answersHaveIDs := o.chance(70)
 	answerTo := func(b booking) string { return map[bool]string{true: b.id, false: "none"}[answersHaveIDs] }
 	doneShare := pick(o, 0, 30, 70)
@@ -103,6 +106,9 @@ func (o *outage) drawRefunds() {
 			o.bookings = append(o.bookings, booked)
 		case hasFailures && o.chance(40):
 			booked.status = "failed"
+			o.bookings = append(o.bookings, booked)
+		case o.hasOtherSums && o.style != "key" && o.chance(40): // It has the attempt's time, and is not what is owed.
+			booked.cents += 100
 			o.bookings = append(o.bookings, booked)
 		case hasHandwork && o.chance(40):
 			// Support knows the charge, the order and the customer, but it has no key.
@@ -192,8 +198,8 @@ func (o *outage) drawFile() (text string) {
 	if o.style == "customer" || o.chance(40) {
 		columns["Customer"] = func(_ int, b booking) string { return b.customer }
 	}
-	if o.chance(60) {
-		columns["Amount"] = func(_ int, b booking) string { return strconv.Itoa(b.cents) }
+	if o.chance(60) || o.hasOtherSums {
+		columns[pick(o, "Amount", "Refunded", "Betrag")] = func(_ int, b booking) string { return strconv.Itoa(b.cents) }
 	}
 	if o.chance(30) {
 		columns["Campaign"] = func(int, booking) string { return "COUPON10" }

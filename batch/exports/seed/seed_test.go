@@ -62,6 +62,8 @@ func TestP1_Seed_Files(t *testing.T) {
 	manual := string(must(os.ReadFile("../../../cmd/manual/seeding.md")))
 	_, providers, _ := strings.Cut(manual, "## Mappings for providers")
 	recipes := regexp.MustCompile("(?s)```toml\n(.*?)```").FindAllStringSubmatch(providers, -1)
+	skippingMails := plain
+	skippingMails.SkipRejected = true
 	logged := plain
 	logged.Handlers = program(`{effects: [{kind: "mail", content: {text: "ref \(.id)"}}]}`, nil)
 	logged.Logs = map[string]seed.Log{"mail": {
@@ -158,8 +160,13 @@ func TestP1_Seed_Files(t *testing.T) {
 		{twilio, referring, plain, done, "", "@:mail"},
 		{strings.Replace(twilio, `"status"`, `"sid":"SM1","status"`, 1), recipes[1][1], logged, done, "", "@:mail"},
 		{strings.Replace(twilio, "null", `"/2"`, 1), referring, plain, partial, "incomplete 1", "@:mail"},
-		{`[{"event":"delivered","event_id":"@","timestamp":1791981005},{"event":"dropped","event_id":"@0"}]`, recipes[2][1], plain, done, "", "@:mail"},
+		{`[{"event":"delivered","event_id":"@","timestamp":1791981005},{"event":"deferred","event_id":"@0","timestamp":1791981005},
+			{"event":"bounce","event_id":"@0","timestamp":1791984005}]`, recipes[2][1], skippingMails, partial, "", "@:mail"},
 		{`{"items":[{"event":"delivered","timestamp":1791981005.160809,"user-variables":{"event_id":"@"}}]}`, recipes[3][1], plain, done, "", "@:mail"},
+		{`{"items":[{"event":"delivered","timestamp":1791981005,"user-variables":{"event_id":"@"}},
+			{"event":"failed","severity":"temporary","timestamp":1791981005,"user-variables":{"event_id":"@0"}},
+			{"event":"failed","severity":"permanent","timestamp":1791984005,"user-variables":{"event_id":"@0"}}]}`,
+			recipes[3][1], skippingMails, partial, "", "@:mail"},
 	} {
 		id := fmt.Sprintf("e%02d", i)
 		must(pool.Exec(ctx, `insert into evento_arquivado values

@@ -44,6 +44,12 @@ test('a consumer needs only English words', async () => {
   }
 });
 
+test('a Response that is not ok is ambiguous', async () => {
+  const stateAfter = async (status) =>
+    (await ledger.once(effect({ onFailure: 'review' }), () => new Response('', { status }))).state;
+  assert.deepEqual([await stateAfter(500), await stateAfter(201)], ['uncertain', 'applied']);
+});
+
 test('the deadline aborts the call, and a late answer is logged', async () => {
   const e = effect({ timeoutMs: 1 });
   let signal, answer;

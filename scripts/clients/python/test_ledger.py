@@ -42,6 +42,11 @@ class TestLedger(unittest.TestCase):
             outcome = shared.once(e, lambda _: rows("efeito_aplicado", e)[0]["estado"])
             self.assertEqual((outcome.answer, rows("efeito_aplicado", e)[0]["estado"]), ("reservado", "concluido"))
 
+    def test_a_response_with_a_failing_status_is_ambiguous(self) -> None:
+        e = effect()
+        ledger.once(e, lambda _: Mock(status_code=500))
+        self.assertEqual(rows("efeito_aplicado", e)[0]["estado"], "incerto")
+
     def test_schema_finds_a_ledger_that_the_search_path_does_not_lead_to(self) -> None:
         schema = database.execute("select current_schema() as name").fetchall()[0]["name"]
         with psycopg.connect(URL, autocommit=True) as connection:
