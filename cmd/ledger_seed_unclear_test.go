@@ -9,9 +9,9 @@ import (
 	"reprise.dev/reprise/cmd/internal/sheet"
 )
 
-// dispatchLog has the first effect as sent, and the second one as not sent.
+// dispatchLog has the first effect as sent, and the last one as not sent.
 func dispatchLog(t *testing.T) string {
-	return seedFile(t, "log.csv", "key,left the house", effectKey(1)+",true", effectKey(2)+",false")
+	return seedFile(t, "log.csv", "key,left the house", effectKey(1)+",true", effectKey(owedEffects)+",false")
 }
 
 func (s *site) wantRecorded(want int) {
@@ -55,6 +55,15 @@ func TestP1_Seed_SecondThoughts(t *testing.T) {
 	s.repairs(exitPartial, "recorded-as-sent", append([]string{"--sent", log, "--yes"}, unsent...)...)
 }
 
+func TestP27_Repair_AFileWithKeysHasASpan(t *testing.T) {
+	s := newOwing(t, "")
+	early := seedFile(t, "log.csv", "key", effectKey(1), effectKey(2))
+	s.repairs(exitPartial, "export-doubt", "--sent", early, "--yes")
+	s.wantRecorded(0)
+	s.repairs(exitDone, "", "--sent", early, "--yes", isComplete)
+	s.wantRecorded(owedEffects)
+}
+
 func TestSeed_AdviceForErrorOrReceipt(t *testing.T) {
 	column := exportfile.UnclearColumn{
 		Column: "ref", Values: []exportfile.UnclearValue{{Value: "*", Lines: 6}, {Lines: 2}}, Suspects: []string{"*"},
@@ -78,7 +87,7 @@ func TestP1_Repair_UnclearColumn(t *testing.T) {
 	s.repairsAtTerminal(exitRefused, "nnyn", repairArgs("--sent", log)...) // the last answer declines the plan
 	s.wantRecorded(1)
 	s.repairs(exitDone, "", "--sent", log, "--yes", "--not-sent", "left the house=false")
-	first, second := s.provider.Delivered(effectKey(1)), s.provider.Delivered(effectKey(2))
+	first, second := s.provider.Delivered(effectKey(1)), s.provider.Delivered(effectKey(owedEffects))
 	if first != 0 || second != 1 {
 		t.Errorf("the sent effect was delivered %d times and the unsent one %d, want 0 and 1", first, second)
 	}

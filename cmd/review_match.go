@@ -191,7 +191,8 @@ func (m *matching) report(a *app.App) error {
 			"Nothing was decided. To do so, add --apply --note TEXT.", "Nada foi decidido. Para isso, acrescente --apply --note TEXTO.",
 		})
 	}
-	if len(m.Unclear.Effects)+len(m.Failed)+len(m.Overtaken)+len(m.SentTwice) > 0 || waiting+m.Requested+m.Reopened > 0 {
+	if len(m.Unclear.Effects)+len(m.Failed)+len(m.Overtaken)+len(m.SentTwice) > 0 ||
+		waiting+m.Requested+m.Reopened > 0 {
 		return exit.Silent(exit.Partial)
 	}
 	return nil

@@ -118,8 +118,8 @@ func (l *Ledger) DueLookUps(ctx context.Context, limit int) ([]UncertainEffect, 
 	return due, wrap(err, "hand out look-ups")
 }
 
-// RecordLookUp records an answer about the row whose version was seen. Found settles the effect. NotFound and Unclear end the
-// look-ups and leave it for a person. Unreachable retries after one, five and thirty minutes, two, twelve and
+// RecordLookUp records an answer about the row whose version was seen. Found settles the effect. NotFound and Unclear
+// end the look-ups and leave it for a person. Unreachable retries after one, five and thirty minutes, two, twelve and
 // twenty-four hours, then daily, and never escalates. An answer about a row that changed meanwhile is logged and
 // changes nothing. While a call may still act, NotFound leaves one more look-up for the end of the quarantine.
 func (l *Ledger) RecordLookUp(ctx context.Context, key string, seen time.Time, a LookUpAnswer) error {

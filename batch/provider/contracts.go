@@ -63,7 +63,8 @@ type Terms struct {
 	SecretUser   string `toml:"secret_user"`
 	// ReceiptHeader has the provider's id, if the body has none.
 	ReceiptHeader string `toml:"receipt_header"`
-	// KeysInUse are the signs of an answer that an earlier request with the same key still runs. A retry gets its result.
+	// KeysInUse are the signs of an answer that an earlier request with the same key still runs. A retry gets its
+	// result.
 	KeysInUse []string `toml:"keys_in_use"`
 	// KeyConflicts are those of an answer about a request with the same key and other parameters, which may have acted.
 	KeyConflicts []string `toml:"key_conflicts"`

@@ -47,14 +47,16 @@ func (l *limits) acquire(ctx context.Context, holder string) (release func(), er
 	if err != nil {
 		return nil, err
 	}
-	// The rate comes second, or the calls that an outage has held would all leave at once. An outage may begin meanwhile.
+	// The rate comes second, or the calls that an outage has held would all leave at once. An outage may begin
+	// meanwhile.
 	endTest, err := l.outage.admit(ctx)
 	if err != nil {
 		giveBack()
 		return nil, err
 	}
 	leave := func() { endTest(); giveBack() }
-	if err := cmp.Or(l.waitForRate(ctx), l.outage.awaitAnswers(ctx), l.openNow()); err != nil { // It may have closed meanwhile.
+	// It may have closed meanwhile.
+	if err := cmp.Or(l.waitForRate(ctx), l.outage.awaitAnswers(ctx), l.openNow()); err != nil {
 		leave()
 		return nil, err
 	}

@@ -47,18 +47,32 @@ func (c Config) ofSearch() Config {
 	own.Request = c.Search.Request
 	own.Like = cmp.Or(c.Search.Like, c.Like)
 	own.OwnKeys = []string{"uncertain_answers", "rate"} // A part of a list can still show that an effect has arrived.
-	own.Timeout, own.Rate, own.Burst, own.AllowHTTP = c.Timeout, c.Rate, c.Burst, c.AllowHTTP
-	own.CA, own.Proxy, own.roots = c.CA, c.Proxy, c.roots
-	own.Step, own.Kinds, own.OfEarlierSteps = c.Step, c.Kinds, c.OfEarlierSteps
-	own.Log, own.Clock, own.MayLackSecrets = c.Log, c.Clock, true
+	own.MayLackSecrets = true
+	own.Timeout = c.Timeout
+	own.Rate = c.Rate
+	own.Burst = c.Burst
+	own.AllowHTTP = c.AllowHTTP
+	own.CA = c.CA
+	own.Proxy = c.Proxy
+	own.roots = c.roots
+	own.Step = c.Step
+	own.Kinds = c.Kinds
+	own.OfEarlierSteps = c.OfEarlierSteps
+	own.Log = c.Log
+	own.Clock = c.Clock
 	if c.way() == byHTTP {
 		own.URL = cmp.Or(own.URL, c.URL)
-		own.Secret, own.Headers = c.Secret, c.Headers
-		own.ClientCertificate, own.ClientKey = c.ClientCertificate, c.ClientKey
+		own.Secret = c.Secret
+		own.Headers = c.Headers
+		own.ClientCertificate = c.ClientCertificate
+		own.ClientKey = c.ClientKey
 	}
 	if c.way() == byHTTP && c.Search.Secret == "" {
-		own.TokenURL, own.ClientID, own.ClientSecret = c.TokenURL, c.ClientID, c.ClientSecret
-		own.Scopes, own.TokenParams = c.Scopes, c.TokenParams
+		own.TokenURL = c.TokenURL
+		own.ClientID = c.ClientID
+		own.ClientSecret = c.ClientSecret
+		own.Scopes = c.Scopes
+		own.TokenParams = c.TokenParams
 	}
 	own.Secret = cmp.Or(c.Search.Secret, own.Secret)
 	if c.Search.Headers != nil {
@@ -144,12 +158,15 @@ func (p *Provider) List(ctx context.Context, kind string, about ledger.Attempt) 
 		return nil, bilingual.Errorf("%w", "%w", err).Because(ErrDown)
 	}
 	_, credentials := credentialsOf(about)
-	reading, failure := w.readOnce(ctx, listing.asked, append(credentials, listing.asked.header.Values(w.secretHeader())...)...)
-	isDown := reading.Status == 0 || reading.Status == http.StatusTooManyRequests || reading.Status >= http.StatusInternalServerError
+	reading, failure := w.readOnce(ctx, listing.asked,
+		append(credentials, listing.asked.header.Values(w.secretHeader())...)...)
+	isDown := reading.Status == 0 || reading.Status == http.StatusTooManyRequests ||
+		reading.Status >= http.StatusInternalServerError
 	switch {
 	case failure != nil && isDown:
 		return nil, bilingual.Errorf("%w", "%w", failure.error).Because(ErrDown)
-	case failure != nil && reading.Status == http.StatusNotFound: // The advice for a read names a key that this table lacks.
+	case failure != nil && reading.Status == http.StatusNotFound:
+		// The advice for a read names a key that this table lacks.
 		return nil, bilingual.New("status 404: check the path of the request", "status 404: confira o path do request")
 	case failure != nil:
 		return nil, failure.error

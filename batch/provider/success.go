@@ -53,11 +53,12 @@ var (
 	failureWord = regexp.MustCompile(`^(?i:fail(ed|ure)?(withwarning)?|error|declined|rejected|refused)$`)
 )
 
-// reportsFailure reports whether the top-level status of an answer says that nothing has happened. A request that sets a
-// status, as that of an order to "rejected", gets its own word back.
+// reportsFailure reports whether the top-level status of an answer says that nothing has happened. A request that sets
+// a status, as that of an order to "rejected", gets its own word back.
 func reportsFailure(r reply) bool {
 	for name, word := range outcomesIn(r.body) {
-		if failureWord.MatchString(strings.TrimSpace(word)) && !strings.EqualFold(outcomesIn(storable(r.asked))[name], word) {
+		if failureWord.MatchString(strings.TrimSpace(word)) &&
+			!strings.EqualFold(outcomesIn(storable(r.asked))[name], word) {
 			return true
 		}
 	}
@@ -87,8 +88,10 @@ func outcomesIn(stored json.RawMessage) (words map[string]string) {
 		body.ForEach(func(name, value gjson.Result) bool { take(name.Str, value.Str); return true })
 	case strings.HasPrefix(text, "<"):
 		decoder := xml.NewDecoder(strings.NewReader(text))
-		decoder.CharsetReader = func(_ string, input io.Reader) (io.Reader, error) { return input, nil } // The words are ASCII.
-		_ = decoder.Decode(&document)                                                                    // What was read before a fault still counts.
+		// The words are ASCII.
+		decoder.CharsetReader = func(_ string, input io.Reader) (io.Reader, error) { return input, nil }
+		// What was read before a fault still counts.
+		_ = decoder.Decode(&document)
 		for _, attribute := range document.Attributes {
 			take(attribute.Name.Local, attribute.Value)
 		}

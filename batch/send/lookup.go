@@ -32,7 +32,9 @@ func (s *Sender) lookUpPage(ctx context.Context, report *SweepReport) (mayHaveMo
 		pageSize     = 500
 		mostFailures = 16
 	)
-	searched := slices.DeleteFunc(slices.Collect(maps.Keys(s.Rules)), func(kind string) bool { return s.searcherOf(s.Rules[kind]) == nil })
+	searched := slices.DeleteFunc(slices.Collect(maps.Keys(s.Rules)), func(kind string) bool {
+		return s.searcherOf(s.Rules[kind]) == nil
+	})
 	if len(searched) > 0 {
 		if err := s.Ledger.BeginLookUps(ctx, searched, AnsweredReasons); err != nil {
 			return false, err
@@ -77,7 +79,9 @@ func (s *Sender) lookUpPage(ctx context.Context, report *SweepReport) (mayHaveMo
 }
 
 // lookUp asks about one effect, by its values or by its key, and records the answer.
-func (s *Sender) lookUp(ctx context.Context, provider Provider, effect ledger.UncertainEffect) (ledger.LookUpVerdict, error) {
+func (s *Sender) lookUp(ctx context.Context, provider Provider, effect ledger.UncertainEffect) (
+	ledger.LookUpVerdict, error,
+) {
 	rule := s.Rules[effect.Kind]
 	if searcher := s.searcherOf(rule); searcher != nil {
 		verdict, trouble, err := s.Search(ctx, searcher, rule, effect.Key)

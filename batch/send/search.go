@@ -33,8 +33,8 @@ func (s *Sender) searcherOf(rule record.Rule) *provider.Provider {
 	return nil
 }
 
-// holdCallsAfter keeps the next call from starting once this one has had no answer. It comes before the call gives up its
-// place. A provider that deduplicates gets a retry instead.
+// holdCallsAfter keeps the next call from starting once this one has had no answer. It comes before the call gives up
+// its place. A provider that deduplicates gets a retry instead.
 func (s *Sender) holdCallsAfter(call *effectCall, failure error) {
 	p := s.searcherOf(*call.task.rule)
 	if p != nil && !p.Deduplicates && call.resumeCalls == nil && errors.As(failure, new(*ledger.AmbiguousError)) {
@@ -47,7 +47,9 @@ const longestProbePause = 5 * time.Second
 
 // searchAfter looks up the effect of a call that has ended uncertain, and returns the outcome that holds then. It waits
 // for a provider that is down as long as a request may still act there.
-func (s *Sender) searchAfter(ctx context.Context, run *Run, call *effectCall, result ledger.Outcome) (ledger.Outcome, error) {
+func (s *Sender) searchAfter(ctx context.Context, run *Run, call *effectCall, result ledger.Outcome) (
+	ledger.Outcome, error,
+) {
 	p := s.searcherOf(*call.task.rule)
 	if p == nil || result.Did != ledger.DidUncertain {
 		return result, nil

@@ -74,6 +74,7 @@ func (p *Printer) Match(preview match.Preview) (lines []LabelledLine) {
 	counts := preview.Lines
 	add(bilingual.Text{"lines", "linhas"}, p.S(bilingual.Text{
 		"from %s to %s: %s matched, %s failed, %s unclear, %s of no effect", "de %s a %s: %s de efeitos, %s com falha, %s em dúvida, %s sem efeito",
-	}, p.Time(preview.First), p.Time(preview.Last), p.Int(counts.Matched), p.Int(counts.Failed), p.Int(counts.Unclear), p.Int(counts.OfNoEffect)))
+	}, p.Time(preview.First), p.Time(preview.Last), p.Int(counts.Matched), p.Int(counts.Failed),
+		p.Int(counts.Unclear), p.Int(counts.OfNoEffect)))
 	return lines
 }

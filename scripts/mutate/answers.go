@@ -26,7 +26,7 @@ var providersAnswers = []mutant{
 	{"answer: an amount has its currency", matchColumns, "if !hasOtherCurrency &&", "if (true || hasOtherCurrency) &&"},
 	{"answer: a price is no amount", matchColumns, "if name.isPrice || ", "if "},
 	{"answer: a failure has the amount", matchFailures, ` && j.differenceOf(e, failure).cause == ""`, ""},
-	{"answer: support may have made up for it", matchFailures, "k.newest()), !j.hasLaterSuccess(e, k) && !j.hasOtherSuccess(e, k)}", "k.newest()), true}"},
+	{"answer: support may have made up for it", matchFailures, "isSure := !j.hasLaterSuccess(e, k) && !j.hasOtherSuccess(e, k)", "isSure := true"},
 	{"answer: a new failure is asked about", matchFailures, "== Confirmed && j.wasAskedAbout(e, m))", "== Confirmed)"},
 	{"answer: a substitute may fail too", matchFailures, "|| hasOwnSuccess ||", "|| hasOwnSuccess || true ||"},
 	{"answer: a seed doubts an older list", matchClaims, "(!e.Entry.IsDone() && e.Entry.knowsFailureOf(j.ReceiptOf(m)))", "false"},

@@ -191,7 +191,7 @@ var likely = map[string]string{
 	answerKeys: "TestP1_StoredAnswer|TestP1_RepairFile_NoNewKey", answerReceipts: "TestP1_StoredAnswer",
 	matchColumns: "TestP1_Lines", answerDoubts: "TestP1_Lines", answerCompounds: "TestP1_Lines",
 	answerPayments: "TestP1_Lines",
-	eraseTargets: "TestErase", eraseTraces: "TestErase", eraseCovers: "TestErase", eraseNeeds: "TestErase",
+	eraseTargets:   "TestErase", eraseTraces: "TestErase", eraseCovers: "TestErase", eraseNeeds: "TestErase",
 	besideForestalls: "TestP30_RepairsRequest", besideHolds: "TestP30_RepairsRequest",
 	besideAuthors: "TestP30_RepairedRows", besideNotes: "TestP30_RepairedRows", besideWrites: "TestP30_RepairedRows",
 	besideCollects: "TestP30_RepairedRows",

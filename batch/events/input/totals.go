@@ -66,7 +66,8 @@ func mayBeLabel(cell []byte) bool {
 // areIn reports whether a record has nothing but totals, or a remark. A list may have a total for each currency, so
 // after a row that calls itself one, amounts beside a currency are enough.
 func (t *totals) areIn(read tableRecord, names []string, followsFooter bool) bool {
-	if filled := trimmed(read.fields, 0); len(names) > 1 && len(filled) == 1 && remark.Match(bytes.TrimSpace(filled[0])) {
+	if filled := trimmed(read.fields, 0); len(names) > 1 && len(filled) == 1 &&
+		remark.Match(bytes.TrimSpace(filled[0])) {
 		return true
 	}
 	isCutOff := read.line.Unfinished && len(read.fields) < len(names)

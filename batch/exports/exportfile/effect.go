@@ -54,8 +54,9 @@ func original(c *decode.Document, r *decode.Row) gjson.Result {
 }
 
 func (x *export) effect(c *decode.Document, r *decode.Row, kind string) {
-	// A failure is read too, because it may take back an earlier line, or an effect that is done.
-	if !x.survey(c, r) && DeliveryOf(r).Step != outcome.Failed {
+	// A failure is read too, because it may take back an earlier line, or an effect that is done. A line that a person
+	// calls not sent shows how far the file reaches.
+	if !x.survey(c, r) && DeliveryOf(r).Step != outcome.Failed && DeliveryOf(r).Step != outcome.Withheld {
 		return
 	}
 	if column, found := x.find(c, mapping.EffectKey); found {

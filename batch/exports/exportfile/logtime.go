@@ -111,11 +111,15 @@ func (x *export) readAllTimes(c *decode.Document, line *outcome.Line) {
 			continue
 		}
 		var read outcome.Line
-		c.D.Zone, x.hasAssumedZone = column.zone, column.hasAssumedZone
+		c.D.Zone = column.zone
+		x.hasAssumedZone = column.hasAssumedZone
 		at := x.timeOfLine(c, mapping.Column{From: x.pathOf(c, found.Column)}, &read)
-		column.zone, column.hasAssumedZone = c.D.Zone, x.hasAssumedZone
-		result := outcome.Time{Column: found.Column, Micros: at.Micros, Fault: c.Fault(), HasAssumedZone: read.HasAssumedZone}
-		if c.Forgive(); read.IsWholeDay {
+		column.zone = c.D.Zone
+		column.hasAssumedZone = x.hasAssumedZone
+		result := outcome.Time{Column: found.Column, Micros: at.Micros, Fault: c.Fault(),
+			HasAssumedZone: read.HasAssumedZone}
+		c.Forgive()
+		if read.IsWholeDay {
 			result.Fault = value.Faultf(value.CodeTime, "a line has a date, and no time of day", "uma linha tem data, mas não tem horário")
 		}
 		if result.Fault != nil {

@@ -149,7 +149,9 @@ func (x *export) survey(c *decode.Document, r *decode.Row) bool {
 	cells := x.cellsOf(c, original(c, r))
 	if x.log != nil {
 		delivery.Cells = x.freeCellsOf(cells)
-		isToken := func(found outcome.Token) bool { return outcome.IsToken(found.Value) && !outcome.IsTime(found.Value) }
+		isToken := func(found outcome.Token) bool {
+			return outcome.IsToken(found.Value) && !outcome.IsTime(found.Value)
+		}
 		readTogether(cells, x.log.Receipt != "" || slices.ContainsFunc(delivery.Cells, isToken))
 	}
 	isSent := x.judgeLine(c, cells)

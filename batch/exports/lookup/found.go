@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/tidwall/gjson"
 
@@ -41,13 +40,14 @@ const (
 
 func (q inquiry) fetch(ctx context.Context, row *entries.Row) (*found, error) {
 	f := new(found)
-	if sql := cmp.Or(q.provider.Search.Recipient, q.rule.Recipient); q.provider.Search.Recipient != "" || recipient.Credentials(row.Context) != nil {
-		query, err := recipient.Parse(sql)
+	if q.provider.Search.Recipient != "" || recipient.Credentials(row.Context) != nil {
+		query, err := recipient.Parse(cmp.Or(q.provider.Search.Recipient, q.rule.Recipient))
 		if err != nil {
 			return nil, err
 		}
 		query.IsOfStep = q.rule.IsStep
-		if f.recipient, _, err = query.Row(ctx, q.Pool, row.EventID, row.Content); err != nil {
+		f.recipient, _, err = query.Row(ctx, q.Pool, row.EventID, row.Content)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -57,7 +57,8 @@ func (q inquiry) fetch(ctx context.Context, row *entries.Row) (*found, error) {
 			"o destinatário dele sumiu, ou tem outra credencial, que pode ser de outra conta")
 	}
 	var err error
-	if f.listing, err = q.provider.List(ctx, row.Kind, about); err != nil {
+	f.listing, err = q.provider.List(ctx, row.Kind, about)
+	if err != nil {
 		return nil, err
 	}
 	items, err := f.listing.Found(ctx, row.Content)
@@ -120,7 +121,8 @@ func (q inquiry) judge(ctx context.Context, row *entries.Row, f *found) (*matche
 		effects = append(effects, rival)
 	}
 	layout := matcher.Layout{
-		Values: []int{f.Column(chosenColumn)}, Receipt: f.Column(receiptColumn), Timing: matcher.Timing{Within: matcher.Nearby},
+		Values: []int{f.Column(chosenColumn)}, Receipt: f.Column(receiptColumn),
+		Timing:  matcher.Timing{Within: matcher.Nearby},
 		Vouched: matcher.Span{From: 1, Until: matcher.Forever},
 		RequestOf: func(*matcher.Effect) []byte {
 			about, _ := q.attemptOf(row, f)
@@ -152,18 +154,24 @@ func (q inquiry) rivalsOf(ctx context.Context, row *entries.Row, f *found) (riva
 	take := func(other *entries.Row) error {
 		hasReceipt := func(line *matcher.Line) bool {
 			receipt := line.Text(f.Column(receiptColumn))
-			return bytes.Contains(other.Answer, []byte(receipt)) && slices.Contains(entries.IDsIn(other.Answer), receipt)
+			return bytes.Contains(other.Answer, []byte(receipt)) &&
+				slices.Contains(entries.IDsIn(other.Answer), receipt)
 		}
-		if !seen[other.Key] && (slices.ContainsFunc(f.Lines, hasReceipt) || (other.Kind == row.Kind && q.findsTheSame(ctx, other, f))) {
+		if seen[other.Key] {
+			return nil
+		}
+		if slices.ContainsFunc(f.Lines, hasReceipt) || (other.Kind == row.Kind && q.findsTheSame(ctx, other, f)) {
 			seen[other.Key] = true
 			other.Receipts = entries.IDsIn(other.Answer)
 			rivals = append(rivals, other)
 		}
 		return nil
 	}
-	// A call in flight may become uncertain, and an uncertain effect done, while this reads. So the open ones come twice.
+	// A call in flight may become uncertain, and an uncertain effect done, while this reads. So the open ones come
+	// twice.
 	reader := entries.Reader{Querier: q.Pool}
-	around := matcher.Span{From: times.From.Add(-q.provider.ActsWithin - q.provider.Timeout - 2*time.Minute), Until: times.Until.Add(matcher.Skew)}
+	longestDelay := q.provider.ActsWithin + q.provider.Timeout + 2*matcher.Skew
+	around := matcher.Span{From: times.From.Add(-longestDelay), Until: times.Until.Add(matcher.Skew)}
 	ofKind := entries.Reader{Querier: q.Pool, Kinds: []string{row.Kind}}
 	err = cmp.Or(ofKind.Open(ctx, take), reader.Tried(ctx, around, take), ofKind.Open(ctx, take))
 	return rivals, err

@@ -4,7 +4,8 @@
 // # An example
 //
 // A text to Ann got a 504 at 14:02. The table look_up asks for Ann's texts, and "found" keeps those with that wording.
-// One is of last week, and shows nothing. One is of 14:02, and no other effect has its receipt, so it confirms the text.
+// One is of last week, and shows nothing. One is of 14:02, and no other effect has its receipt, so it confirms the
+// text.
 package lookup
 
 import (
@@ -64,7 +65,10 @@ func (a Asker) Ask(ctx context.Context, p *provider.Provider, rule record.Rule, 
 	verdict ledger.LookUpVerdict, trouble, err error,
 ) {
 	var row *entries.Row
-	err = entries.Reader{Querier: a.Pool}.ByKeys(ctx, []string{key}, func(read *entries.Row) error { row = read; return nil })
+	err = entries.Reader{Querier: a.Pool}.ByKeys(ctx, []string{key}, func(read *entries.Row) error {
+		row = read
+		return nil
+	})
 	if err != nil || row == nil || !mayBeAsked(row) {
 		return ledger.Unreachable, nil, err
 	}
@@ -73,7 +77,8 @@ func (a Asker) Ask(ctx context.Context, p *provider.Provider, rule record.Rule, 
 		answer = ledger.LookUpAnswer{Verdict: ledger.Unreachable, Detail: trouble.Error()}
 	}
 	// A new version would void the request of the first of two reviewers.
-	isKnown := map[string]ledger.LookUpVerdict{ledger.ReasonNotFound: ledger.NotFound, ledger.ReasonUnclear: ledger.Unclear}[row.Reason] == answer.Verdict
+	isKnown := (answer.Verdict == ledger.NotFound && row.Reason == ledger.ReasonNotFound) ||
+		(answer.Verdict == ledger.Unclear && row.Reason == ledger.ReasonUnclear)
 	if isKnown || errors.Is(trouble, provider.ErrDown) || ctx.Err() != nil {
 		return answer.Verdict, trouble, ctx.Err()
 	}
@@ -123,12 +128,16 @@ func (q inquiry) answerFor(ctx context.Context, row *entries.Row) (answer ledger
 func (q inquiry) checkByDone(ctx context.Context, absent *entries.Row) error {
 	var done *entries.Row
 	reader := entries.Reader{Querier: q.Pool, Kinds: []string{absent.Kind}}
-	err := reader.OneDone(ctx, absent.FirstAttempt.Add(-24*time.Hour), func(row *entries.Row) error { done = row; return nil })
+	err := reader.OneDone(ctx, absent.FirstAttempt.Add(-24*time.Hour), func(row *entries.Row) error {
+		done = row
+		return nil
+	})
 	if err != nil || done == nil {
 		return err
 	}
 	found, err := q.fetch(ctx, done)
-	if err != nil || slices.ContainsFunc(found.Lines, func(line *matcher.Line) bool { return done.Attempts().Has(line.At) }) {
+	isOfItsTime := func(line *matcher.Line) bool { return done.Attempts().Has(line.At) }
+	if err != nil || slices.ContainsFunc(found.Lines, isOfItsTime) {
 		return err
 	}
 	return bilingual.Errorf("it does not find %s either, which is done; check its request and found",

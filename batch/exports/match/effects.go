@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/base/db"
@@ -47,39 +46,97 @@ type kind struct {
 
 func (e *effect) wasReviewed() bool { return e.IsOpen() || e.Standing == matcher.Confirmed }
 
-const stepsSQL = `select kind, step::text from reparo, jsonb_each(passos) recorded(kind, step)`
+const (
+	stepsSQL      = `select kind, step::text from reparo, jsonb_each(passos) recorded(kind, step)`
+	otherKindsSQL = `select distinct tipo_efeito from efeito_grupos() where tipo_efeito <> $1`
+)
 
-// readEffects returns all uncertain and resent effects, and the others that were attempted around those of the list's
-// time.
-func readEffects(ctx context.Context, pool *pgxpool.Pool, o *Options, sheet *list) (all []*effect, err error) {
-	err = db.Snapshot(ctx, pool, func(tx pgx.Tx) error {
-		all = nil
-		steps, err := db.Pairs[string, string](ctx, tx, stepsSQL)
-		kinds := map[string]*kind{}
-		take := func(row *entries.Row) error {
-			if kinds[row.Kind] == nil {
-				step := gjson.Parse(steps[row.Kind])
-				contract := o.ContractOf(row.Key)
-				contract.Receipt = cmp.Or(contract.Receipt, provider.Sign(step.Get("Receipt").Str))
-				kinds[row.Kind] = &kind{contract, step.Exists(), step.Get("IsStatement").Bool()}
-			}
-			e := &effect{row, kinds[row.Kind]}
-			if found := receiptIn(e.kind.contract, row.Answer); found != "" {
-				row.Receipts = []string{found}
-			}
-			row.Answer = nil
-			if !e.kind.isStatement {
-				all = append(all, e)
-			}
-			return nil
+// known has the effects that a list may tell of.
+type known struct {
+	reader  entries.Reader
+	options *Options
+	steps   map[string]string
+	kinds   map[string]*kind
+	period  matcher.Span
+	effects []*effect
+}
+
+// readEffects takes all uncertain and resent effects, and the others that were attempted around those of the list's
+// time. Of those that were simply sent, a long list gets a sample at first.
+func readEffects(ctx context.Context, tx pgx.Tx, sheet *list) (k *known, err error) {
+	k = &known{reader: entries.Reader{Querier: tx}, options: sheet.options, kinds: map[string]*kind{}}
+	k.steps, err = db.Pairs[string, string](ctx, tx, stepsSQL)
+	if err := cmp.Or(err, db.RaiseLimits(ctx, tx), k.reader.Open(ctx, k.take)); err != nil {
+		return nil, err
+	}
+	k.period = sheet.periodAround(k.effects)
+	k.reader.Step = sheet.linesIn(k.period)/sampledEffects + 1
+	return k, k.reader.Tried(ctx, k.period, k.take)
+}
+
+func (k *known) effectOf(row *entries.Row) effect {
+	if k.kinds[row.Kind] == nil {
+		step := gjson.Parse(k.steps[row.Kind])
+		contract := k.options.ContractOf(row.Key)
+		contract.Receipt = cmp.Or(contract.Receipt, provider.Sign(step.Get("Receipt").Str))
+		k.kinds[row.Kind] = &kind{contract, step.Exists(), step.Get("IsStatement").Bool()}
+	}
+	return effect{row, k.kinds[row.Kind]}
+}
+
+func (k *known) take(row *entries.Row) error {
+	e := k.effectOf(row)
+	if found := receiptIn(&e.kind.contract, row.Answer); found != "" {
+		row.Receipts = []string{found}
+	}
+	row.Answer = nil
+	if !e.kind.isStatement {
+		k.effects = append(k.effects, &e)
+	}
+	return nil
+}
+
+// complete adds the effects that the sample lacks, unless they bear on nothing: those of the list's kind whose messages
+// it settles, and those of other kinds that could own no further line.
+func (k *known) complete(ctx context.Context, found *fit, settled *matcher.Settled) error {
+	var keys []string
+	own := k.reader
+	own.Kinds = []string{found.kind}
+	err := own.Others(ctx, k.period, func(row *entries.Row) {
+		e := k.effectOf(row)
+		if !settled.Take([]gjson.Result{cell.Of(e.value(found.links[0].member))},
+			receiptIn(&e.kind.contract, row.Answer)) {
+			keys = append(keys, row.Key)
 		}
-		reader := entries.Reader{Querier: tx}
-		if err := cmp.Or(err, db.RaiseLimits(ctx, tx), reader.Open(ctx, take)); err != nil {
-			return err
-		}
-		return reader.Tried(ctx, sheet.periodAround(all), take)
 	})
-	return all, err
+	if err != nil {
+		return err
+	}
+	others := k.reader
+	others.Kinds, err = db.Collect(ctx, k.reader.Querier, pgx.RowTo[string], otherKindsSQL, found.kind)
+	others.Kinds = slices.DeleteFunc(others.Kinds, func(kind string) bool { return gjson.Get(k.steps[kind], "IsStatement").Bool() })
+	if err == nil && len(others.Kinds) > 0 {
+		err = others.Others(ctx, k.period, func(row *entries.Row) {
+			e := k.effectOf(row)
+			for _, value := range e.values() {
+				if settled.Leaves([]gjson.Result{cell.Of(value)}) {
+					keys = append(keys, row.Key)
+					break
+				}
+			}
+		})
+	}
+	return cmp.Or(err, k.reader.ByKeys(ctx, keys, k.take))
+}
+
+// linesIn counts the lines with any time in a period.
+func (l *list) linesIn(period matcher.Span) (lines int) {
+	for _, line := range l.Lines {
+		if slices.ContainsFunc(l.timings, func(read *timing) bool { return period.Has(read.of(line)) }) {
+			lines++
+		}
+	}
+	return lines
 }
 
 // periodAround is empty if the list has nothing of the time of any attempt.
@@ -130,7 +187,8 @@ func (e *effect) value(member string) string {
 		}
 		return ""
 	}
-	return cell.Loose(cmp.Or(cell.Text(gjson.GetBytes(e.Content, member)), cell.Text(gjson.GetBytes(e.Context, member))))
+	return cell.Loose(cmp.Or(cell.Text(gjson.GetBytes(e.Content, member)),
+		cell.Text(gjson.GetBytes(e.Context, member))))
 }
 
 // eachMember visits the plain values of an object. Of a list it takes only the first items, since a group's rows may
@@ -171,7 +229,7 @@ func hasFraction(text string) bool {
 }
 
 // receiptIn takes an answer's id where the contract names no receipt.
-func receiptIn(contract provider.Config, stored []byte) string {
+func receiptIn(contract *provider.Config, stored []byte) string {
 	if stored == nil {
 		return ""
 	}

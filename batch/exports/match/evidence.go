@@ -86,14 +86,16 @@ func gatherEvidence(sheet *list, known []*effect) *evidence {
 	for _, e := range found.sample {
 		for member, value := range e.values {
 			count := counts[ofKind{e.kind, member, value}]
-			if isOfMost := count >= fewestForMajority && 2*count > counts[ofKind{kind: e.kind}]; !isOfMost && count <= mostHolders {
+			if isOfMost := count >= fewestForMajority && 2*count > counts[ofKind{kind: e.kind}]; !isOfMost &&
+				count <= mostHolders {
 				found.holders[value] = append(found.holders[value], holder{e, member, count})
 			}
 		}
 	}
 	for _, line := range sheet.Lines {
 		for column, text := range line.Cells() {
-			if slices.ContainsFunc(sheet.timings, func(read *timing) bool { return read.column == column && read.of(line) != 0 }) &&
+			if slices.ContainsFunc(sheet.timings,
+				func(read *timing) bool { return read.column == column && read.of(line) != 0 }) &&
 				!cell.IsBareNumber(text) {
 				continue
 			}

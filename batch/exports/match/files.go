@@ -139,8 +139,8 @@ func (l *list) checkFiles(found *fit) error {
 }
 
 // checkCompleteUntil refuses a time at which the list did not exist yet. After an outage nothing more may be sent for
-// hours, so only a person knows that a list which ends early is whole. Among several files, the one with the newest line
-// has to reach that time.
+// hours, so only a person knows that a list which ends early is whole. Among several files, the one with the newest
+// line has to reach that time.
 func (l *list) checkCompleteUntil() error {
 	var newest string
 	var savedAt time.Time

@@ -182,7 +182,8 @@ func (ev *evidence) findLinks(sheet *list, kind string, read *timing) (links []l
 				one.values[here.value] = true
 				one.hasReviewed = one.hasReviewed || held.wasReviewed()
 				one.isNumeric = one.isNumeric && cell.IsShortNumber(here.value)
-			case missed == nil && at != 0 && held.Standing == matcher.Uncertain && held.WasTried() && !cell.IsShortNumber(here.value):
+			case missed == nil && at != 0 && held.Standing == matcher.Uncertain && held.WasTried() &&
+				!cell.IsShortNumber(here.value):
 				missed = &missedTime{here.line, read, held.effect}
 			}
 		}
@@ -231,7 +232,8 @@ func (l *list) canIdentify(column int) bool {
 		previous = number
 	}
 	isCounter := counterName.MatchString(heading.Stem(l.Columns[column])) && consecutive >= len(l.Lines)-1
-	return (varies || filled < fewestForMajority) && (!areNumbers || (!isCounter && !matcher.NamesAmount(l.Columns[column])))
+	return (varies || filled < fewestForMajority) &&
+		(!areNumbers || (!isCounter && !matcher.NamesAmount(l.Columns[column])))
 }
 
 // newFit sorts the links into strong and weak ones. It returns nil unless an uncertain effect has a line, or the

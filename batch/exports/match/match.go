@@ -12,8 +12,10 @@ import (
 
 	"reprise.dev/reprise/batch/exports/matcher"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/base/value"
 	"reprise.dev/reprise/batch/exports/exportfile"
 	"reprise.dev/reprise/batch/provider"
@@ -143,7 +145,9 @@ func Run(ctx context.Context, pool *pgxpool.Pool, effects *store.Store, o Option
 	if err != nil {
 		return Preview{}, err
 	}
-	uncertain := slices.DeleteFunc(slices.Clone(r.verdicts), func(v *verdict) bool { return v.of.Standing != matcher.Uncertain })
+	uncertain := slices.DeleteFunc(slices.Clone(r.verdicts), func(v *verdict) bool {
+		return v.of.Standing != matcher.Uncertain
+	})
 	r.takeReceipts(uncertain)
 	if err := doubtResends(ctx, effects, uncertain); err != nil {
 		return Preview{}, err
@@ -156,12 +160,26 @@ func read(ctx context.Context, pool *pgxpool.Pool, o Options, files []*file) (*r
 	if err != nil {
 		return nil, err
 	}
-	known, err := readEffects(ctx, pool, &o, sheet)
+	var r *reading
+	err = db.Snapshot(ctx, pool, func(tx pgx.Tx) (err error) {
+		r, err = sheet.compare(ctx, tx)
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
-	ev := gatherEvidence(sheet, known)
-	fits, err := findFits(sheet, ev, &o)
+	r.Judgment = matcher.Judge(&sheet.List, r.layout, r.effects)
+	return r, cmp.Or(r.failure, sheet.checkFiles(r.fit), r.checkKind(), r.checkOutcomes(), sheet.checkCompleteUntil())
+}
+
+// compare finds out which effects a list tells of, and by which columns.
+func (l *list) compare(ctx context.Context, tx pgx.Tx) (*reading, error) {
+	known, err := readEffects(ctx, tx, l)
+	if err != nil {
+		return nil, err
+	}
+	ev := gatherEvidence(l, known.effects)
+	fits, err := findFits(l, ev, l.options)
 	if err != nil {
 		return nil, err
 	}
@@ -169,11 +187,7 @@ func read(ctx context.Context, pool *pgxpool.Pool, o Options, files []*file) (*r
 	if err != nil {
 		return nil, err
 	}
-	r, err := sheet.readAs(ctx, found, known, ev)
-	if err != nil {
-		return nil, err
-	}
-	return r, cmp.Or(sheet.checkFiles(found), r.checkKind(), r.checkOutcomes(), sheet.checkCompleteUntil())
+	return l.readAs(ctx, found, known, ev)
 }
 
 // chooseFit takes the only fit, or the only one whose done effects have their receipts in the list.
@@ -194,7 +208,9 @@ func chooseFit(fits []*fit, ev *evidence) (*fit, error) {
 
 // doubtResends leaves each resend to a person whom "review decide" would have warned of it.
 func doubtResends(ctx context.Context, effects *store.Store, verdicts []*verdict) error {
-	absent := slices.DeleteFunc(slices.Clone(verdicts), func(v *verdict) bool { return v.judged.Verdict != matcher.Absent })
+	absent := slices.DeleteFunc(slices.Clone(verdicts), func(v *verdict) bool {
+		return v.judged.Verdict != matcher.Absent
+	})
 	for page := range slices.Chunk(absent, 500) {
 		keys := make([]string, len(page))
 		for i, v := range page {

@@ -26,7 +26,10 @@ func (r *reading) checkOutcomes() error {
 			return refuse("%w", "%w", explainColumn(column))
 		}
 	}
-	if !slices.ContainsFunc(r.verdicts, func(v *verdict) bool { return v.of.IsOpen() && v.judged.Verdict == matcher.Sent }) {
+	if !slices.ContainsFunc(r.verdicts, func(v *verdict) bool {
+		return v.of.IsOpen() &&
+			v.judged.Verdict == matcher.Sent
+	}) {
 		return nil
 	}
 	for _, column := range slices.Concat(r.outcomes.Failing(), r.outcomes.Splitting()) {

@@ -52,7 +52,8 @@ func (r *reading) preview(uncertain []*verdict) Preview {
 		Arrived: Group{Effects: []Effect{}}, Absent: Group{Effects: []Effect{}}, Unclear: Group{Effects: []Effect{}},
 		Failures: r.findFailures(), Overtaken: r.findOvertaken(),
 		Lines: LineCounts{
-			counts[matcher.Matched].Lines, counts[matcher.NotSent].Lines, counts[matcher.InDoubt].Lines, counts[matcher.Stray].Lines,
+			counts[matcher.Matched].Lines, counts[matcher.NotSent].Lines, counts[matcher.InDoubt].Lines,
+			counts[matcher.Stray].Lines,
 		},
 	}
 	for _, link := range r.links {
@@ -103,7 +104,8 @@ func (r *reading) addVerdicts(p *Preview, uncertain []*verdict) {
 		}
 	}
 	for _, cause := range slices.Sorted(maps.Keys(unclear)) {
-		p.Doubts = append(p.Doubts, Doubt{Cause: cause, Effects: unclear[cause], Why: message.Of(r.explain(cause, p.NeededUntil))})
+		p.Doubts = append(p.Doubts, Doubt{Cause: cause, Effects: unclear[cause],
+			Why: message.Of(r.explain(cause, p.NeededUntil))})
 	}
 }
 

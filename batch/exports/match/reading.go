@@ -17,7 +17,11 @@ import (
 type reading struct {
 	*list
 	*fit
+	layout  matcher.Layout
+	effects []*matcher.Effect
 	*matcher.Judgment
+	// failure is that of the first request which could not be read.
+	failure error
 	// verdicts has one for each effect of the kind that is or was in review.
 	verdicts []*verdict
 	// damage is the fault of a line that has neither a value nor a time, so that it may be anybody's.
@@ -34,8 +38,8 @@ type verdict struct {
 // arrayItem matches the path of a member inside an array.
 var arrayItem = regexp.MustCompile(`\.\d+\.`)
 
-// readAs gives a list and the effects to the matcher.
-func (l *list) readAs(ctx context.Context, found *fit, known []*effect, ev *evidence) (*reading, error) {
+// readAs prepares a list and the effects for the matcher.
+func (l *list) readAs(ctx context.Context, found *fit, known *known, ev *evidence) (*reading, error) {
 	r := &reading{list: l, fit: found}
 	if arrayItem.MatchString(l.Columns[found.timing.column]) {
 		return nil, refuse("each line holds a list of its own, as a page does; give the lines of those lists, one after the other",
@@ -59,22 +63,27 @@ func (l *list) readAs(ctx context.Context, found *fit, known []*effect, ev *evid
 	if err := found.chooseReceiptColumn(l, ev, &layout); err != nil {
 		return nil, err
 	}
-	effects := r.forMatcher(known, layout.AliasNames)
-	var failure error
+	if known.reader.Step > 1 {
+		layout.Settled = matcher.NewSettled(&l.List, layout)
+		if err := known.complete(ctx, found, layout.Settled); err != nil {
+			return nil, err
+		}
+	}
+	r.effects = r.forMatcher(known.effects, layout.AliasNames)
 	if l.options.RequestSent != nil {
-		byKey := make(map[string]*effect, len(known))
-		for _, e := range known {
+		byKey := make(map[string]*effect, len(known.effects))
+		for _, e := range known.effects {
 			byKey[e.Key] = e
 		}
 		layout.RequestOf = func(e *matcher.Effect) []byte {
 			of := byKey[e.Key]
 			request, err := l.options.RequestSent(ctx, Attempt{of.Key, of.Execution, of.Content, of.Context})
-			failure = cmp.Or(failure, err)
+			r.failure = cmp.Or(r.failure, err)
 			return request
 		}
 	}
-	r.Judgment = matcher.Judge(&l.List, layout, effects)
-	return r, failure
+	r.layout = layout
+	return r, nil
 }
 
 func (r *reading) forMatcher(known []*effect, aliases []string) (effects []*matcher.Effect) {
@@ -102,7 +111,8 @@ func (r *reading) forMatcher(known []*effect, aliases []string) (effects []*matc
 		for _, member := range aliases {
 			judged.Aliases = append(judged.Aliases, e.value(member))
 		}
-		if !e.IsSeeded { // The content of a step that an export has recorded would only blur the columns of the requests.
+		// The content of a step that an export has recorded would only blur the columns of the requests.
+		if !e.IsSeeded {
 			judged.Content = e.Content
 		}
 		if e.wasReviewed() {

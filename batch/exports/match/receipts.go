@@ -51,11 +51,16 @@ func (f *fit) chooseReceiptColumn(sheet *list, ev *evidence, layout *matcher.Lay
 	candidates := f.columnsOfIDs(sheet)
 	// The ledger may have an effect's receipt, which its line has in no column.
 	hasOwnReceipt := func(held holder) bool { return held.IsDone() && held.Receipts != nil }
-	if slices.ContainsFunc(ev.hits, func(here hit) bool { return slices.ContainsFunc(f.holdersInTime(ev, f.links[0], here), hasOwnReceipt) }) {
+	isOfOwner := func(here hit) bool {
+		return slices.ContainsFunc(f.holdersInTime(ev, f.links[0], here), hasOwnReceipt)
+	}
+	if slices.ContainsFunc(ev.hits, isOfOwner) {
 		layout.HasForeignIDs = len(candidates) > 0
 		return nil
 	}
-	layout.Receipt = sheet.FindReceipts(layout.Values, func(column int) bool { return slices.Contains(candidates, column) })
+	layout.Receipt = sheet.FindReceipts(layout.Values, func(column int) bool {
+		return slices.Contains(candidates, column)
+	})
 	if layout.Receipt == matcher.NoColumn {
 		layout.Receipt = f.soleColumnOfOwnIDs(sheet, candidates)
 	}
@@ -109,7 +114,8 @@ func (f *fit) columnsOfIDs(sheet *list) (columns []int) {
 		}
 	}
 	for _, column := range slices.Sorted(maps.Keys(ids)) {
-		if 2*ids[column] > len(lines) && !f.isLinked(column) && !matcher.NamesAmount(sheet.Columns[column]) && sheet.canIdentify(column) {
+		if 2*ids[column] > len(lines) && !f.isLinked(column) && !matcher.NamesAmount(sheet.Columns[column]) &&
+			sheet.canIdentify(column) {
 			columns = append(columns, column)
 		}
 	}

@@ -106,7 +106,8 @@ func (j *Judgment) file(c *claim) {
 
 func differOnlyInCase(claims []*claim) bool {
 	return slices.ContainsFunc(claims[1:], func(other *claim) bool {
-		return other.Effect != claims[0].Effect && slices.EqualFunc(other.values, claims[0].values, cell.EqualInAnyCase) &&
+		return other.Effect != claims[0].Effect &&
+			slices.EqualFunc(other.values, claims[0].values, cell.EqualInAnyCase) &&
 			!slices.EqualFunc(other.values, claims[0].values, cell.Equal)
 	})
 }
@@ -287,7 +288,8 @@ func (j *Judgment) mayNotStand(e *Effect, m *Message) bool {
 	attempt := e.claims[0]
 	mayBeItsOwn := func(other *Message) bool {
 		isInDoubt := !other.stands() || other.At == 0
-		return isInDoubt && other.outcome != opening && other.latest >= attempt.From && !other.isOwn && j.mayOwn(attempt, other)
+		return isInDoubt && other.outcome != opening && other.latest >= attempt.From && !other.isOwn &&
+			j.mayOwn(attempt, other)
 	}
 	return e.asksForAttempt() && (m.isOnlyOpened || slices.ContainsFunc(attempt.group.messages, mayBeItsOwn))
 }

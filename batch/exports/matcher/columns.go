@@ -73,7 +73,9 @@ func (j *Judgment) learnColumns() {
 			j.columns.hasMoney = j.columns.hasMoney || agreed.isMoney
 		}
 	}
-	slices.SortFunc(j.columns.compared, func(a, b pairing) int { return cmp.Or(a.column-b.column, strings.Compare(a.path, b.path)) })
+	slices.SortFunc(j.columns.compared, func(a, b pairing) int {
+		return cmp.Or(a.column-b.column, strings.Compare(a.path, b.path))
+	})
 }
 
 // isBorneOut needs a single line for an amount, or a guard would see the less, the more lines are wrong.
@@ -118,7 +120,8 @@ func (j *Judgment) learnFrom(m *Message, owners []*Effect, found map[pairing]*ag
 				if units == nil {
 					continue
 				}
-				agreeing[paired] = agreement{isMoney: sent.all[i].isMoney, isTelling: len(text) > 2 || !cell.IsBareNumber(text)}
+				agreeing[paired] = agreement{isMoney: sent.all[i].isMoney, isTelling: len(text) > 2 ||
+					!cell.IsBareNumber(text)}
 				if j.columns.units[inCurrency] == nil {
 					j.columns.units[inCurrency] = map[cell.Unit]int{}
 				}
@@ -145,8 +148,8 @@ func (j *Judgment) mayHaveMember(column int) bool {
 		!slices.Contains(j.Ignored, column)
 }
 
-// isComparable is false for a message that tells something else than the effect does today. It is known to be wrong, and
-// its other cells may follow from that.
+// isComparable is false for a message that tells something else than the effect does today. It is known to be wrong,
+// and its other cells may follow from that.
 func (j *Judgment) isComparable(e *Effect, m *Message) bool {
 	return e.OtherKind == "" && e.Content != nil && (len(j.Told) == 0 || j.wordingOf(m.Line()) == cell.Wording(e.Told))
 }
@@ -229,7 +232,8 @@ func (j *Judgment) differenceIn(e *Effect, m *Message, paired pairing, sent memb
 		inCurrency := scale{paired, j.currencyOf(line, paired.column)}
 		own := j.membersOf(e).currency
 		hasOtherCurrency := sent.isMoney && len(own) == len(inCurrency.currency) && own != inCurrency.currency
-		isUsual := func(unit cell.Unit) bool { // It keeps 500.00 from passing for 500 cents, where other lines have 5.00.
+		// It keeps 500.00 from passing for 500 cents, where other lines have 5.00.
+		isUsual := func(unit cell.Unit) bool {
 			lines := j.columns.units[inCurrency]
 			return len(lines) == 0 || lines[unit] == slices.Max(slices.Collect(maps.Values(lines)))
 		}

@@ -50,11 +50,13 @@ func (j *Judgment) LateFailures() (found []LateFailure, resembles bool) {
 		switch {
 		case e.Entry.AwaitsResend():
 			failure = k.madeUpFor(e)
-		case e.Entry.IsSeeded && e.Verdict == Sent: // The list still has the message that a seed has recorded, or another.
+		case e.Entry.IsSeeded && e.Verdict == Sent:
+			// The list still has the message that a seed has recorded, or another.
 		default:
 			failure = cmp.Or(j.failedByReceipt(e, k), j.substituteFailed(e, k), j.failedByTime(e, k, began))
 		}
-		if failure = cmp.Or(failure, j.reversed(e, k)); failure != nil {
+		failure = cmp.Or(failure, j.reversed(e, k))
+		if failure != nil {
 			found = append(found, *failure)
 		}
 	}
@@ -185,7 +187,8 @@ func (j *Judgment) failedByReceipt(e *Effect, k *kin) *LateFailure {
 	if m == nil || !m.HasFailed() || (e.Entry.Standing == Confirmed && j.wasAskedAbout(e, m)) {
 		return nil
 	}
-	return &LateFailure{e, m.Line(), j.ReceiptOf(m), max(m.At, k.newest()), !j.hasLaterSuccess(e, k) && !j.hasOtherSuccess(e, k)}
+	isSure := !j.hasLaterSuccess(e, k) && !j.hasOtherSuccess(e, k)
+	return &LateFailure{e, m.Line(), j.ReceiptOf(m), max(m.At, k.newest()), isSure}
 }
 
 // substituteFailed takes an effect that a reviewer has confirmed after its failure, without naming the message that has
@@ -223,7 +226,8 @@ func (j *Judgment) failedByTime(e *Effect, k *kin, began Instant) *LateFailure {
 	own := e.claims[len(e.claims)-1]
 	hasRival := j.hasRival(e, k, failure)
 	for c := range own.group.claims.covering(failure.At) {
-		if hasRival = hasRival || (c.Effect != e && !c.isAttempt); hasRival {
+		if c.Effect != e && !c.isAttempt {
+			hasRival = true
 			break
 		}
 	}

@@ -23,7 +23,8 @@ func (j *Judgment) dropForeignKinds() {
 		}
 		covered[e.OtherKind]++
 		c := e.claims[0]
-		if !slices.ContainsFunc(within(c.group.messages, c.Span), func(m *Message) bool { return !m.isOwn && j.hasValues(c, m) }) {
+		if !slices.ContainsFunc(within(c.group.messages, c.Span),
+			func(m *Message) bool { return !m.isOwn && j.hasValues(c, m) }) {
 			lacking[e.OtherKind]++
 		}
 	}

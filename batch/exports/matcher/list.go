@@ -28,7 +28,8 @@ type Line struct {
 	*outcome.Delivery
 	// At is zero if the line has no time of sending.
 	At Instant
-	// Latest is the last of all its times, if nobody has said which of them is that of the sending. Otherwise it is zero.
+	// Latest is the last of all its times, if nobody has said which of them is that of the sending. Otherwise it is
+	// zero.
 	Latest Instant
 	// Number is its place in its file, and files count from 0.
 	Number int64

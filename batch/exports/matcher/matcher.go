@@ -31,6 +31,9 @@ type Layout struct {
 	// HasForeignIDs says that the lines have ids, and that those are not the receipts of the kind's done effects.
 	HasForeignIDs bool
 
+	// Settled may be nil.
+	Settled *Settled
+
 	// Flaw is why no attempt can be absent, if the files themselves show that.
 	Flaw Cause
 	// Vouched is a time for which the list is known to lack no line. Either end may be zero.
@@ -49,10 +52,11 @@ type Judgment struct {
 	// IsProven says that some line has the receipt of an effect of the list's kind.
 	IsProven bool
 
-	list    *List
-	effects []*Effect
-	groups  map[uint64]*group
-	columns columns
+	list         *List
+	effects      []*Effect
+	groups       map[uint64]*group
+	columns      columns
+	settledLines int64
 	// hasSteps says that the list seems to have a line for each step of a delivery.
 	hasSteps    bool
 	provenKinds map[string]bool
@@ -153,6 +157,7 @@ type Count struct{ Messages, Lines, SentLines int64 }
 
 // Counts returns the count of each fate.
 func (j *Judgment) Counts() (counts [fates]Count) {
+	counts[Matched] = Count{int64(len(j.Settled.times())), j.settledLines, j.settledLines}
 	for _, m := range j.Messages {
 		count := &counts[m.Fate]
 		count.Messages++

@@ -92,7 +92,8 @@ func (m *members) add(path, name string, value gjson.Result) {
 	case numberText.MatchString(text) && !facts.isIdentifier:
 		if at < 0 {
 			at = len(m.all)
-			m.all = append(m.all, member{path: path, isNumber: true, isMoney: facts.isAmount, isInCents: facts.isInCents})
+			m.all = append(m.all, member{path: path, isNumber: true, isMoney: facts.isAmount,
+				isInCents: facts.isInCents})
 		}
 		m.all[at].number += value.Float()
 		m.all[at].text = strconv.FormatFloat(m.all[at].number, 'f', -1, 64)
@@ -127,7 +128,8 @@ func nameOf(name string) nameFacts {
 	snake := heading.Snake(name)
 	facts := nameFacts{
 		snake: snake, isCurrency: money.CurrencyOf("", []string{snake}) != "", isPrice: priceName.MatchString(snake),
-		isIdentifier: money.NamesIdentifier(snake) || money.NamesIdentifier(name), isInCents: centsName.MatchString(snake),
+		isIdentifier: money.NamesIdentifier(snake) ||
+			money.NamesIdentifier(name), isInCents: centsName.MatchString(snake),
 	}
 	facts.isAmount = amountName.MatchString(snake) && !facts.isIdentifier
 	knownNames.Store(strings.Clone(name), facts)

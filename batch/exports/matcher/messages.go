@@ -85,12 +85,29 @@ type filedLine struct {
 	*Line
 }
 
+// likenesses returns that of each line.
+func (j *Judgment) likenesses() []uint64 {
+	if j.Settled != nil {
+		return j.Settled.likenesses
+	}
+	likenesses := make([]uint64, len(j.list.Lines))
+	for i, line := range j.list.Lines {
+		likenesses[i] = j.likenessOf(j.valuesOf(line))
+	}
+	return likenesses
+}
+
 // joinLines makes the messages. Those with one likeness follow each other, by their time.
 func (j *Judgment) joinLines() {
-	filed := make([]filedLine, len(j.list.Lines))
+	var filed []filedLine
 	var accepted, delivered int
-	for i, line := range j.list.Lines {
-		filed[i] = filedLine{j.likenessOf(j.valuesOf(line)), j.variantOf(line), line}
+	for i, likeness := range j.likenesses() {
+		line := j.list.Lines[i]
+		if j.Settled.has(likeness) {
+			j.settledLines++
+		} else {
+			filed = append(filed, filedLine{likeness, j.variantOf(line), line})
+		}
 		switch line.Step {
 		case outcome.Accepted:
 			accepted++
@@ -110,7 +127,8 @@ func (j *Judgment) joinLines() {
 	lines := make([]*Line, len(filed))
 	for first := 0; first < len(filed); {
 		end := first
-		for end < len(filed) && filed[end].likeness == filed[first].likeness && filed[end].variant == filed[first].variant {
+		for end < len(filed) && filed[end].likeness == filed[first].likeness &&
+			filed[end].variant == filed[first].variant {
 			lines[end] = filed[end].Line
 			end++
 		}
@@ -240,7 +258,8 @@ func (j *Judgment) endingOf(m *Message) ending {
 		return j.endingWithoutFailure(m, succeeded != 0)
 	}
 	isKnownFailure := func(line *Line) bool { return line.Step == outcome.Failed && line.IsFinal }
-	isTie := succeeded == failure && (m.lastOf(0, outcome.Delivered) == failure || !slices.ContainsFunc(m.Lines, isKnownFailure))
+	isTie := succeeded == failure && (m.lastOf(0, outcome.Delivered) == failure ||
+		!slices.ContainsFunc(m.Lines, isKnownFailure))
 	switch {
 	case m.hasStep(outcome.Reaction), isTie, succeeded != 0 && failure == Forever:
 		return open
@@ -323,7 +342,8 @@ func (j *Judgment) reversesUntil(line *Line) Instant {
 }
 
 // doubtBeforeFailures takes a failure without a receipt for the possible end of any earlier message to its recipient.
-// It is not, if it fits an effect that came after that message, unless a list of steps lacks the end of the earlier one.
+// It is not, if it fits an effect that came after that message, unless a list of steps lacks the end of the earlier
+// one.
 func (j *Judgment) doubtBeforeFailures() {
 	for _, g := range j.groups {
 		failures := keep(g.messages, func(m *Message) bool { return m.outcome == failed && j.ReceiptOf(m) == "" })
@@ -359,7 +379,9 @@ func keep[T any](items []T, holds func(T) bool) (kept []T) {
 // within takes messages that are in the order of their times.
 func within(messages []*Message, span Span) []*Message {
 	firstFrom := func(at Instant) int {
-		place, _ := slices.BinarySearchFunc(messages, at, func(m *Message, at Instant) int { return cmp.Compare(m.At, at) })
+		place, _ := slices.BinarySearchFunc(messages, at, func(m *Message, at Instant) int {
+			return cmp.Compare(m.At, at)
+		})
 		return place
 	}
 	first := firstFrom(max(span.From, 1))

@@ -60,7 +60,9 @@ func (j *Judgment) collectHints(isWanted map[int64]bool) hints {
 		}
 	}
 	for _, messages := range found {
-		slices.SortFunc(messages, func(a, b *Message) int { return cmp.Or(cmp.Compare(a.latest, b.latest), ByPlace(a, b)) })
+		slices.SortFunc(messages, func(a, b *Message) int {
+			return cmp.Or(cmp.Compare(a.latest, b.latest), ByPlace(a, b))
+		})
 	}
 	return found
 }
@@ -93,7 +95,9 @@ type way struct {
 func (h hints) first(w way, counts func(*Message) bool) *Message {
 	for _, clue := range w.clues {
 		messages := h[hint{clue, w.footing}]
-		from, _ := slices.BinarySearchFunc(messages, w.From, func(m *Message, at Instant) int { return cmp.Compare(m.latest, at) })
+		from, _ := slices.BinarySearchFunc(messages, w.From, func(m *Message, at Instant) int {
+			return cmp.Compare(m.latest, at)
+		})
 		for i, m := range messages[from:] {
 			if m.latest > w.Until {
 				break
@@ -160,7 +164,8 @@ func (j *Judgment) judgeNearMiss(e *Effect, found hints, near, lasting []int64) 
 			return
 		}
 	}
-	if m := found.first(way{lasting, explainedIfUncut, ever}, func(m *Message) bool { return j.hasCutID(e, m) }); m != nil {
+	if m := found.first(way{lasting, explainedIfUncut, ever},
+		func(m *Message) bool { return j.hasCutID(e, m) }); m != nil {
 		e.Doubt(CutID, m)
 		return
 	}

@@ -25,7 +25,8 @@ func (l *List) FindReceipts(values []int, mayHaveThem func(column int) bool) int
 		}
 		tokens := map[string]string{}
 		for column, text := range line.Cells() {
-			if !slices.Contains(values, column) && mayHaveThem(column) && (outcome.IsToken(text) || outcome.IsNamedID(text)) {
+			if !slices.Contains(values, column) && mayHaveThem(column) &&
+				(outcome.IsToken(text) || outcome.IsNamedID(text)) {
 				tokens[l.Columns[column]] = text
 			}
 		}

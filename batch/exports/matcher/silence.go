@@ -21,6 +21,7 @@ const ShortestGap = 2 * time.Second
 // by its clock or by rounding.
 func (j *Judgment) measureCoverage() {
 	rounding := time.Minute
+	j.coverage.Messages = j.Settled.times()
 	for _, m := range j.Messages {
 		// Openings and bounces come long after their messages, so they do not show that those of their time are there.
 		hasLeftThen := m.stands() || (m.HasFailed() && (m.sentLines() > 0 || !j.hasSteps))

@@ -9,7 +9,8 @@ func TestP1_Match_ShortenedValues(t *testing.T) {
 		"ch_e4d": {false, true}, "ch_e4da3b7fbc": {false, true}, "pi_9": {false, true},
 		"ch_c51ce410c1": {false, false}, "ch_c51c...": {false, false},
 	} {
-		value, found := referenceOf("ch_e4da3b7fbb"), referenceOf(written)
+		value := referenceOf("ch_e4da3b7fbb")
+		found := referenceOf(written)
 		if found.mayStandFor(&value, 0, false) != want.alone ||
 			found.mayStandFor(&value, 0, true) != want.besideAmount {
 			t.Errorf("%s: want %+v", written, want)

@@ -74,7 +74,8 @@ func (m *logSeed) giveAccount() {
 	}
 	slices.SortFunc(strays, matcher.ByTime)
 	for _, repeat := range m.judgment.Repeats {
-		if result.SentTwice++; result.SentTwice <= mostKeys {
+		result.SentTwice++
+		if result.SentTwice <= mostKeys {
 			lines := [2]Line{m.shown(repeat.First.Line()), m.shown(repeat.Second.Line())}
 			result.FirstSentTwice = append(result.FirstSentTwice, Repeat{repeat.Effect.Key, lines})
 		}
@@ -101,14 +102,17 @@ func (m *logSeed) giveAccount() {
 }
 
 func (m *logSeed) strays() []*matcher.Message {
-	return slices.DeleteFunc(slices.Clone(m.judgment.Messages), func(one *matcher.Message) bool { return one.Fate != matcher.Stray })
+	return slices.DeleteFunc(slices.Clone(m.judgment.Messages), func(one *matcher.Message) bool {
+		return one.Fate != matcher.Stray
+	})
 }
 
 // wouldLeaveUnheard is true for an effect that a replay would send only because the log is silent about it. Without a
 // scope, only the events of the lines' own time count.
 func (m *logSeed) wouldLeaveUnheard(c *candidate, lines matcher.Span) bool {
 	isOfItsTime := m.Scope != nil || (m.timing.SpanOf(c.Event).Until >= lines.From && c.Event <= lines.Until)
-	isUnknown := m.Unknown != nil && matcher.Span{From: matcher.At(m.Unknown.From), Until: matcher.At(m.Unknown.To) - 1}.Has(c.Event)
+	isUnknown := m.Unknown != nil && matcher.Span{From: matcher.At(m.Unknown.From),
+		Until: matcher.At(m.Unknown.To) - 1}.Has(c.Event)
 	wouldLeave := c.IsInScope && c.isDue && !c.isKeyed && (c.row == nil || c.row.IsUnsent)
 	return c.Verdict == matcher.Absent && wouldLeave && isOfItsTime && !isUnknown
 }

@@ -40,7 +40,8 @@ func (m *logSeed) closestPairs(lacking []*candidate, strays []*matcher.Message) 
 		next, _ := slices.BinarySearchFunc(strays, c.Event, func(stray *matcher.Message, at matcher.Instant) int {
 			return cmp.Compare(stray.At, at)
 		})
-		for _, stray := range append([]*matcher.Message{c.Message}, strays[max(0, next-1):min(len(strays), next+mostFollowing)]...) {
+		for _, stray := range append([]*matcher.Message{c.Message},
+			strays[max(0, next-1):min(len(strays), next+mostFollowing)]...) {
 			if stray != nil && stray.Fate == matcher.Stray {
 				shown := m.sideBySide(c, stray)
 				neighbours = append(neighbours, scoredPair{*shown, m.distance(shown)})

@@ -87,7 +87,8 @@ func (s *stage) addLine(log *exportfile.Log, file int, row *decode.Row) {
 	}
 	read := exportfile.DeliveryOf(row)
 	lines.cells = append(cells, read.Cells...)
-	lines.Add(matcher.Line{At: matcher.Instant(row.At.Micros), Number: row.Line.Number, File: int32(file)}, read.Delivery, lines.cells)
+	lines.Add(matcher.Line{At: matcher.Instant(row.At.Micros), Number: row.Line.Number, File: int32(file)},
+		read.Delivery, lines.cells)
 }
 
 // namedReceipt returns the receipt of a line as JSON, if the log names that column.
@@ -124,7 +125,9 @@ func (r *reader) findReceipts() {
 			}
 			continue
 		}
-		lines.layout.Receipt = lines.FindReceipts(lines.layout.Values, func(column int) bool { return column >= lines.named })
+		lines.layout.Receipt = lines.FindReceipts(lines.layout.Values, func(column int) bool {
+			return column >= lines.named
+		})
 		if lines.layout.Receipt != matcher.NoColumn {
 			r.report.note(bilingual.Errorf("column %s has the receipts: lines that share one are one message",
 				"a coluna %s tem os recibos: linhas com o mesmo recibo são uma só mensagem", lines.Columns[lines.layout.Receipt]))

@@ -73,7 +73,8 @@ func (m *logSeed) judge(ctx context.Context) error {
 	layout.TakesUnfinished = len(m.report.Unclear) > 0 &&
 		m.lines.areAllSent(func(line *matcher.Line) bool { return line.Step == outcome.Unfinished })
 	columns := m.log.columns(m.kind)
-	layout.HasNoAmounts = slices.ContainsFunc(slices.Concat(m.matched, m.told, columns.Match, columns.Told), matcher.NamesAmount)
+	layout.HasNoAmounts = slices.ContainsFunc(slices.Concat(m.matched, m.told, columns.Match, columns.Told),
+		matcher.NamesAmount)
 	if m.RequestToSend != nil {
 		layout.RequestOf = func(e *matcher.Effect) []byte { return m.RequestToSend(ctx, e.Key, e.Content) }
 	}

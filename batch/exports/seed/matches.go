@@ -124,7 +124,8 @@ func (m *logSeed) readingsOfTold(matches []*candidate) ([]toldReading, error) {
 				"a linha %d tem %s %s onde %s tem %s %s. Se as unidades diferem, uma correção pagaria de novo, por isso nada é "+
 					"registrado. Exporte os valores com decimais, ou converta-os com o programa de um mapeamento. Se esses valores "+
 					"foram mesmo enviados, acrescente %s '%[2]s=*'",
-				example.Message.Line().Number, column, m.shown(example.Message.Line()).Values[column], example.Key, member,
+				example.Message.Line().Number, column, m.shown(example.Message.Line()).Values[column], example.Key,
+				member,
 				example.Told[i].Raw, cmp.Or(m.SentFlag, "--sent")).Because(record.ErrUsage)
 		}
 	}
@@ -139,10 +140,12 @@ func (m *logSeed) asSent(c *candidate, readings []toldReading) (e effect, err er
 		e.receipt = []byte(receipt)
 	}
 	for i, told := range m.judgment.ToldIn(line) {
-		if written, isAmount := money.Read(cell.Text(told)); isAmount && readings[i].hasWholeUnits && written.Decimals <= 2 {
+		if written, isAmount := money.Read(cell.Text(told)); isAmount && readings[i].hasWholeUnits &&
+			written.Decimals <= 2 {
 			told = gjson.Parse(strconv.FormatFloat(math.Round(100*written.Value()), 'f', 0, 64))
 		}
-		if e.content, err = cell.Tell(e.content, m.told[i], told, readings[i].isWhole); err != nil {
+		e.content, err = cell.Tell(e.content, m.told[i], told, readings[i].isWhole)
+		if err != nil {
 			return e, fmt.Errorf("%s: %w", m.log.Told[m.told[i]], err)
 		}
 	}

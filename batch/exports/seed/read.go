@@ -166,8 +166,12 @@ func (r *reader) addUnsent(log *exportfile.Log, row *decode.Row, fault *value.Fa
 		return
 	}
 	row.Payload = nil
-	if failed, fault := effectOf(row, kinds); fault == nil {
-		r.stage.addFailure(failed, file, row.Line.Number)
+	switch unsent, fault := effectOf(row, kinds); {
+	case fault != nil:
+	case delivery.Step == outcome.Failed:
+		r.stage.addFailure(unsent, file, row.Line.Number)
+	default:
+		r.stage.addWithheld(unsent)
 	}
 }
 

@@ -47,7 +47,10 @@ func (m *logSeed) inDoubt(holds func(*candidate) bool) (found []*candidate) {
 func (m *logSeed) stageReviews(ctx context.Context) error {
 	result := m.result
 	var rows []map[string]any
-	for _, c := range m.inDoubt(func(c *candidate) bool { return !c.isKeyed && !c.Entry.WasReopened() && !c.Entry.IsDone() }) {
+	for _, c := range m.inDoubt(func(c *candidate) bool {
+		return !c.isKeyed && !c.Entry.WasReopened() &&
+			!c.Entry.IsDone()
+	}) {
 		review := m.reviewOf(c)
 		if c.Cause == matcher.OtherAmount {
 			if result.OtherAmounts++; result.OtherAmounts <= mostKeys {

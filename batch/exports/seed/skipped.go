@@ -10,8 +10,8 @@ import (
 	"reprise.dev/reprise/batch/exports/matcher"
 )
 
-// explainSkipped takes the messages of skipped rows out of the stray ones. A repair file may ask its provider about each
-// row, and skip those that support has refunded already. The export then has lines for which there is no effect,
+// explainSkipped takes the messages of skipped rows out of the stray ones. A repair file may ask its provider about
+// each row, and skip those that support has refunded already. The export then has lines for which there is no effect,
 // although nothing is wrong with it.
 func (m *logSeed) explainSkipped(ctx context.Context) error {
 	strays := m.strays()
@@ -29,7 +29,9 @@ func (m *logSeed) explainSkipped(ctx context.Context) error {
 		// A row lacks the members that only a read would have given it. An amount alone would explain other people's lines.
 		values := membersAt(row, m.matched)
 		isLacking := func(value gjson.Result) bool { return cell.Text(value) == "" }
-		naming := slices.IndexFunc(values, func(value gjson.Result) bool { return value.Type == gjson.String && !isLacking(value) })
+		naming := slices.IndexFunc(values, func(value gjson.Result) bool {
+			return value.Type == gjson.String && !isLacking(value)
+		})
 		if naming < 0 && slices.ContainsFunc(values, isLacking) {
 			return
 		}

@@ -30,6 +30,7 @@ const (
 			chave text primary key, version timestamptz, is_sure boolean, saida timestamptz, arquivo bigint,
 			linha bigint, recibo text
 		) on commit drop;
+		create temporary table semeadura_retida (evento_id text, tipo_efeito text) on commit drop;
 		create temporary table semeadura_listada (chave text, recibo text, primary key (chave, recibo)) on commit drop;
 		create temporary table semeadura_incerta (
 			chave text primary key, evento_id text not null, tipo_efeito text not null, causa text not null,
@@ -58,10 +59,10 @@ const (
 
 // stage holds the effects in a temporary table, so that each is written once, in the order of the ledger's index.
 type stage struct {
-	tx                pgx.Tx
-	effects, failures copier
-	rows              int64                // number of effects so far
-	logs              map[string]*logLines // by kind
+	tx                          pgx.Tx
+	effects, failures, withheld copier
+	rows                        int64                // number of effects so far
+	logs                        map[string]*logLines // by kind
 
 	hasKeyedFailures bool
 	// tellsOfLedger says that a failed line may be of an effect that the ledger has, as in a list of bounces.
@@ -81,7 +82,8 @@ func staged(ctx context.Context, pool *pgxpool.Pool, f func(*stage) error) error
 	}()
 	s := &stage{
 		tx: tx, effects: copier{sql: copySQL}, failures: copier{sql: copyFailuresSQL},
-		logs: map[string]*logLines{},
+		withheld: copier{sql: copyWithheldSQL},
+		logs:     map[string]*logLines{},
 	}
 	if err := s.script(ctx, stageSQL); err != nil {
 		return err
@@ -100,10 +102,10 @@ func (s *stage) add(e effect) {
 	optional(b, e.receipt)
 }
 
-func (s *stage) waiting() int { return s.effects.held + s.failures.held }
+func (s *stage) waiting() int { return s.effects.held + s.failures.held + s.withheld.held }
 
 func (s *stage) flush(ctx context.Context) error {
-	for _, table := range []*copier{&s.effects, &s.failures} {
+	for _, table := range []*copier{&s.effects, &s.failures, &s.withheld} {
 		if err := table.flush(ctx, s.tx); err != nil {
 			return err
 		}

@@ -26,10 +26,13 @@ type Uncovered struct {
 }
 
 const (
-	keyedSpansSQL = `
-		select tipo_efeito, least(min(event.ocorrido_em), min(saida)), greatest(max(event.ocorrido_em), max(saida)), 0, 0
+	copyWithheldSQL = `copy semeadura_retida from stdin with (format binary)`
+	keyedSpansSQL   = `
+		select tipo_efeito, least(min(event.ocorrido_em), min(saida)), greatest(max(event.ocorrido_em), max(saida)),
+			0, 0
 		from (select evento_id, tipo_efeito, saida from semeadura
-				union all select evento_id, tipo_efeito, saida from semeadura_falha) line
+				union all select evento_id, tipo_efeito, saida from semeadura_falha
+				union all select evento_id, tipo_efeito, null from semeadura_retida) line
 			join evento_arquivado event on event.id = line.evento_id
 		group by 1 order by 1`
 	unheardSQL = `
@@ -38,6 +41,13 @@ const (
 		where not (event.ocorrido_em >= @unknown_from and event.ocorrido_em < @unknown_to)
 			and not exists (select from efeito_aplicado where chave = wanted.chave offset 0)`
 )
+
+// addWithheld stages a line that a person calls not sent.
+func (s *stage) addWithheld(unsent effect) {
+	row := s.withheld.row(2)
+	row.Text([]byte(unsent.event))
+	row.Text([]byte(unsent.kind))
+}
 
 // findUncovered is for a repair, which would send all that the files lack.
 func (o *Options) findUncovered(ctx context.Context, pool *pgxpool.Pool, s *stage, report *Report) error {

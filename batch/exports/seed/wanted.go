@@ -163,7 +163,8 @@ func membersAt(content []byte, paths []string) (members []gjson.Result) {
 // noteUnchecked names an effect whose content is unknown, so that any line of its time may be its own.
 func (m *logSeed) noteUnchecked(c *candidate, why error) {
 	if m.report.Unmatched[doubt.Unchecked]++; m.report.Unmatched[doubt.Unchecked] <= mostKeys {
-		m.report.Mismatches = append(m.report.Mismatches, Mismatch{Key: c.Key, Cause: doubt.Unchecked, Reason: why.Error(), Why: why})
+		m.report.Mismatches = append(m.report.Mismatches,
+			Mismatch{Key: c.Key, Cause: doubt.Unchecked, Reason: why.Error(), Why: why})
 	}
 }
 
@@ -172,7 +173,8 @@ func (m *logSeed) noteUnchecked(c *candidate, why error) {
 func (m *logSeed) readEntries(ctx context.Context) error {
 	rule, _ := record.RuleOf(m.Rules, m.stored)
 	reader := entries.Reader{
-		Querier: m.stage.tx, Kinds: record.KindNames(m.Rules, m.stored, rule.Correction, rule.Retraction), Original: m.stored,
+		Querier: m.stage.tx, Kinds: record.KindNames(m.Rules, m.stored, rule.Correction, rule.Retraction),
+		Original: m.stored,
 	}
 	take := func(row *entries.Row) error { return m.addEntry(ctx, row) }
 	if err := reader.Open(ctx, take); err != nil {

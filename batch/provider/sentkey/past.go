@@ -22,7 +22,8 @@ const (
 	refusal         happeningKind = "refusal"
 	replayedRefusal happeningKind = "replayed"
 	laterFailure    happeningKind = "failure"
-	// failedReceipt is a refusal with the receipt of what has failed. Every provider keeps that as the result of its key.
+	// failedReceipt is a refusal with the receipt of what has failed. Every provider keeps that as the result of its
+	// key.
 	failedReceipt happeningKind = "failed receipt"
 	// listedFailure is a failed line that may be of a request whose answer was lost.
 	listedFailure happeningKind = "listed"
@@ -110,7 +111,8 @@ func (h *History) take(past []happening) (hasStoredAnswer bool) {
 		default:
 			h.MayHaveActed = true
 			isStoredFailure := h.RenewsKeys && (one.Kind == refusal || one.Kind == serverError)
-			hasStoredAnswer = hasStoredAnswer || isStoredFailure || one.Kind == laterFailure || one.Kind == failedReceipt
+			hasStoredAnswer = hasStoredAnswer || isStoredFailure || one.Kind == laterFailure ||
+				one.Kind == failedReceipt
 		}
 	}
 	return hasStoredAnswer

@@ -36,8 +36,8 @@ type holder struct {
 	object map[string]any
 }
 
-// follow goes along a path to its end, and judges each list on the way by the objects since the list before. A path that
-// ends at an object counts as coming to the longest list in it.
+// follow goes along a path to its end, and judges each list on the way by the objects since the list before. A path
+// that ends at an object counts as coming to the longest list in it.
 func (a Answer) follow(steps []jq.Step, place string, value any, holders []holder, isOutermost bool) string {
 	switch value := value.(type) {
 	case map[string]any:

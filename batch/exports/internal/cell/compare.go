@@ -52,8 +52,8 @@ func number(text string) string {
 	return text
 }
 
-// Loose spells a value without what providers and spreadsheets change in a whole column: the case of an address, the channel and the
-// plus sign of a phone number, and leading zeros.
+// Loose spells a value without what providers and spreadsheets change in a whole column: the case of an address, the
+// channel and the plus sign of a phone number, and leading zeros.
 func Loose(text string) string {
 	if channel, number, hasChannel := strings.Cut(text, ":+"); hasChannel && !strings.Contains(channel, " ") {
 		text = "+" + number
@@ -94,11 +94,12 @@ func Equal(member, cell gjson.Result) bool {
 	return standardSpelling(own) == standardSpelling(written)
 }
 
-// EqualInAnyCase is [Equal] without regard to the case of an address. A mail server may heed it, but hardly any does, and
-// many providers write it in lower case.
+// EqualInAnyCase is [Equal] without regard to the case of an address. A mail server may heed it, but hardly any does,
+// and many providers write it in lower case.
 func EqualInAnyCase(member, cell gjson.Result) bool {
 	isAddress := strings.Contains(member.Str, "@")
-	return Equal(member, cell) || (isAddress && strings.EqualFold(standardSpelling(Text(member)), standardSpelling(Text(cell))))
+	return Equal(member, cell) || (isAddress && strings.EqualFold(standardSpelling(Text(member)),
+		standardSpelling(Text(cell))))
 }
 
 // SaysTheSame reports whether a cell has the letters and digits of a text. Providers change quotes, spaces and case.
@@ -110,8 +111,9 @@ func SaysTheSame(text, written string) bool {
 	return folded != "" && folded == heading.Fold(Loose(written))
 }
 
-// Likeness returns a number for what remains of values without case, accents, signs and leading zeros. Equal values have
-// the same likeness. So have those that a provider or a spreadsheet has respelled, which may or may not be the same.
+// Likeness returns a number for what remains of values without case, accents, signs and leading zeros. Equal values
+// have the same likeness. So have those that a provider or a spreadsheet has respelled, which may or may not be the
+// same.
 func Likeness(values []gjson.Result) (likeness uint64) {
 	for _, v := range values {
 		likeness = likeness*oddMultiplier + xxhash.Sum64String(likenessOf(standardSpelling(Text(v))))

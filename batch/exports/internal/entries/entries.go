@@ -68,22 +68,28 @@ const (
 			select * from efeito_aplicado where estado = 'reservado' and livre and reenvio and` + ofKindsSQL + `)` + rowsSQL + `
 		order by atualizado_em, chave`
 	// A decision renews an effect's time long after its attempt, so the index can bound only the beginning.
-	triedSQL = `
+	concludedSQL = `
+		from efeito_aplicado
+		where starts_with(estado, 'concluido') and (tipo_efeito, expurgo) = (grupo.tipo_efeito, grupo.expurgo)
+			and atualizado_em >= @from`
+	// isPlainSQL holds for an effect that was sent in a time, and that no reviewer has seen.
+	isPlainSQL = ` (desfecho = 'aplicado' and tentativa_em between @from and @to and conteudo <> expurgo_marca()) `
+	triedSQL   = `
 		with chosen as (
 			select found.* from (select * from efeito_grupos() where` + ofKindsSQL + `) grupo, lateral (
-				select * from efeito_aplicado
-				where starts_with(estado, 'concluido') and (tipo_efeito, expurgo) = (grupo.tipo_efeito, grupo.expurgo)
-					and atualizado_em >= @from offset 0) found
+				select *` + concludedSQL + ` and (` + isPlainSQL + ` is not true or hashtext(chave) % @step::int = 0)
+				offset 0) found
 			union all
 			select * from efeito_aplicado where estado = 'reservado' and not (livre and reenvio) and` + ofKindsSQL + `)` + rowsSQL + `
 		where known.first_attempt <= @to and coalesce(tentativa_em, known.first_attempt) >= @from`
+	othersSQL = `
+		select chave, evento_id, found.tipo_efeito, conteudo::text, contexto::text, resultado::text
+		from (select * from efeito_grupos() where` + ofKindsSQL + `) grupo, lateral (
+			select *` + concludedSQL + ` and` + isPlainSQL + `and hashtext(chave) % @step::int <> 0 offset 0) found`
 	firstDoneSQL = `
 		with chosen as (
 			select found.* from (select * from efeito_grupos() where` + ofKindsSQL + `) grupo, lateral (
-				select * from efeito_aplicado
-				where starts_with(estado, 'concluido') and (tipo_efeito, expurgo) = (grupo.tipo_efeito, grupo.expurgo)
-					and atualizado_em >= @from and desfecho = 'aplicado' and tentativa_em >= @from and conteudo <> expurgo_marca()
-				limit 1) found
+				select *` + concludedSQL + ` and` + isPlainSQL + `limit 1) found
 			limit 1)` + rowsSQL
 	byKeysSQL = `
 		with chosen as (
@@ -97,6 +103,8 @@ type Reader struct {
 	Kinds   []string
 	// Original is the kind whose content stands for that of a correction without one. It may be empty.
 	Original string
+	// Step makes [Reader.Tried] take only one in so many of the effects that were simply sent. 0 takes all.
+	Step int
 }
 
 // Open visits the effects that are uncertain, or wait for their resend.
@@ -106,13 +114,37 @@ func (r Reader) Open(ctx context.Context, visit func(*Row) error) error {
 
 // Tried visits the other effects that were attempted in a time.
 func (r Reader) Tried(ctx context.Context, span matcher.Span, visit func(*Row) error) error {
-	return r.each(ctx, visit, triedSQL,
-		pgx.StrictNamedArgs{"kinds": append([]string{}, r.Kinds...), "from": span.From.Time(), "to": span.Until.Time()})
+	return r.each(ctx, visit, triedSQL, r.argumentsFor(span))
+}
+
+func (r Reader) argumentsFor(span matcher.Span) pgx.StrictNamedArgs {
+	return pgx.StrictNamedArgs{
+		"kinds": append([]string{}, r.Kinds...), "from": span.From.Time(), "to": span.Until.Time(), "step": max(1, r.Step),
+	}
+}
+
+// Others visits the effects that [Reader.Tried] leaves out. A row has only its names, its content, its context and its
+// answer, and lasts until the next one.
+func (r Reader) Others(ctx context.Context, span matcher.Span, visit func(*Row)) error {
+	rows, _ := r.Querier.Query(ctx, othersSQL, r.argumentsFor(span)) // The rows have its error too.
+	defer rows.Close()
+	var row Row
+	for rows.Next() {
+		cells := rows.RawValues() // Each is a text.
+		row = Row{
+			Key: string(cells[0]), EventID: string(cells[1]), Kind: string(cells[2]), Content: cells[3],
+			Context: cells[4],
+			Answer:  cells[5],
+		}
+		visit(&row)
+	}
+	return rows.Err()
 }
 
 // OneDone visits an effect that was sent since a time, if there is any.
 func (r Reader) OneDone(ctx context.Context, since matcher.Instant, visit func(*Row) error) error {
-	return r.each(ctx, visit, firstDoneSQL, pgx.StrictNamedArgs{"kinds": append([]string{}, r.Kinds...), "from": since.Time()})
+	return r.each(ctx, visit, firstDoneSQL,
+		pgx.StrictNamedArgs{"kinds": append([]string{}, r.Kinds...), "from": since.Time(), "to": time.Now().AddDate(1, 0, 0)})
 }
 
 // ByKeys visits those of some effects that the ledger has.

@@ -11,8 +11,8 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// lookUp asks the providers about the uncertain steps that have a table look_up, and reports whether any has arrived. The
-// sender has asked about most of them already, but a request may arrive late, and a crash leaves others.
+// lookUp asks the providers about the uncertain steps that have a table look_up, and reports whether any has arrived.
+// The sender has asked about most of them already, but a request may arrive late, and a crash leaves others.
 func (r *fileRun) lookUp(ctx context.Context) (hasConfirmed bool, err error) {
 	for _, step := range r.file.AllSteps() {
 		if !step.Provider.HasSearch() || !r.session.Role.Sends || r.session.Role.AwaitsRecovery {
@@ -35,7 +35,8 @@ func (r *fileRun) lookUp(ctx context.Context) (hasConfirmed bool, err error) {
 
 func (r *fileRun) lookUpStep(ctx context.Context, step *file.Step) (confirmed int64, err error) {
 	asker := lookup.Asker{Pool: r.session.Pool}
-	if asker.Ledger, err = r.session.Ledger(ctx); err != nil {
+	asker.Ledger, err = r.session.Ledger(ctx)
+	if err != nil {
 		return 0, err
 	}
 	keys, err := asker.Uncertain(ctx, step.Kind)

@@ -148,7 +148,8 @@ func (r *fileRun) send(ctx context.Context) (err error) {
 	}
 	// The later steps of what has arrived meanwhile can follow. Another round of a redo would pay again.
 	for isOpen := r.hasSent && r.options.jobs() == 0; isOpen && err == nil; {
-		if isOpen, err = r.lookUp(ctx); isOpen {
+		isOpen, err = r.lookUp(ctx)
+		if isOpen {
 			err = r.sendLists(ctx)
 		}
 	}

@@ -19,7 +19,8 @@ import (
 
 // RequestToSend returns a function that gives the request which a configuration would make of a content, or nil if it
 // has no program for that.
-func RequestToSend(contractOf func(key string) provider.Config) func(ctx context.Context, key string, content []byte) []byte {
+func RequestToSend(contractOf func(key string) provider.Config) func(ctx context.Context, key string,
+	content []byte) []byte {
 	ofAttempt := requestsByContract(contractOf)
 	return func(ctx context.Context, key string, content []byte) []byte {
 		return ofAttempt(ctx, match.Attempt{Key: key, Content: content})
@@ -43,7 +44,9 @@ func requestsByContract(contractOf func(key string) provider.Config) func(contex
 }
 
 // RequestSent is [RequestToSend] for an attempt. A step has sent its request under the file of its time.
-func RequestSent(pool *pgxpool.Pool, contractOf func(key string) provider.Config) func(context.Context, match.Attempt) ([]byte, error) {
+func RequestSent(pool *pgxpool.Pool, contractOf func(key string) provider.Config) func(context.Context, match.Attempt) (
+	[]byte, error,
+) {
 	byContract := requestsByContract(contractOf)
 	requestsOf := map[string]*Requests{}
 	return func(ctx context.Context, attempt match.Attempt) ([]byte, error) {
