@@ -118,8 +118,7 @@ func newTextShop(t *testing.T, faults map[int]string, edits ...string) *textShop
 
 func (s *textShop) write(edits ...string) {
 	s.t.Helper()
-	edits = append(edits, "https://sms.example.com", s.url, `is null"`, `is null order by id"`,
-		`receipt = "id"`, `receipt = "id"`+"\nconcurrency = 1")
+	edits = append(edits, "https://sms.example.com", s.url, `receipt = "id"`, `receipt = "id"`+"\nconcurrency = 1")
 	example := blocksOf(textOfFile(s.t, "manual/look-up.md"), "toml")[0]
 	s.must(os.WriteFile(s.path, []byte(strings.NewReplacer(edits...).Replace(example)+noteOfText), 0o600))
 }
@@ -187,7 +186,7 @@ func TestP27_LookUp_ATwinsTextConfirmsNothing(t *testing.T) {
 	s := newTextShop(t, map[int]string{2: "dropped", 3: "lost"})
 	s.exec(`update parcels set phone = $1 where id = 2`, phoneOf(1))
 	s.exec(`update parcels set phone = $1 where id = 4`, phoneOf(3))
-	s.repair(exitPartial)
+	s.want(exitPartial, "repair", s.path, "--nothing-sent", "--canary", "0", "--yes", "--accept", "doubt:equal-requests")
 	s.wantNoted(7, 7)
 	s.wantText(`select id::text from parcels where text_id is null`, "2")
 }
@@ -211,6 +210,15 @@ func TestP27_LookUp_ThatFindsNothingProvesNoAbsence(t *testing.T) {
 	s.write()
 	s.repair(exitDone)
 	s.wantNoted(8, 8)
+}
+
+func TestP27_LookUp_ThatIsUntestedProvesNoAbsence(t *testing.T) {
+	s := newTextShop(t, map[int]string{1: "lost"}, ".text == $text", ".txt == $text")
+	s.exec(`delete from parcels where id > 1`)
+	s.repair(exitPartial)
+	s.endQuarantines()
+	wantPhrases(t, s.repair(exitPartial), "no step of this kind is done")
+	s.wantReasons("resposta-504")
 }
 
 func TestP27_LookUp_OfAProviderOfTheConfiguration(t *testing.T) {

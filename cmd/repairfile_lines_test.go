@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -42,6 +43,9 @@ var judgedLayouts = []struct {
 	{name: "another amount under another heading", doubt: "amount", layout: exportLayout{
 		strings.Replace(stripeLayout.head, "Amount", "Refunded", 1), withLine(stripeLayout, "5.03", "1.25").linesOf,
 	}},
+	{name: "a part of a charge", doubt: "amount", layout: exportLayout{"Refund ID,Charge ID,Created,Charge amount,Refunded", func(r *bookedRefund) []string {
+		return []string{r.line(r.bookedAt, r.amount(), strings.Replace(r.amount(), "5.03", "1.25", 1))}
+	}}},
 	{name: "a hundred times", layout: withLine(stripeLayout, "5.03", "503.00"), doubt: "amount"},
 	{name: "payments", layout: paymentsLayout, doubt: "amount"},
 	{name: "all a hundred times", layout: exportLayout{stripeLayout.head, func(r *bookedRefund) []string {
@@ -218,6 +222,35 @@ func TestP27_Lines_ASecondRefundNeedsAPerson(t *testing.T) {
 	wantPhrases(t, s.want(exitPartial, "review", "match", s.export(stripeLayout), "--apply", "--note", "listed").errout, keyOfStep(2, "refund"))
 	wantPhrases(t, s.want(exitPartial, s.sentArgs(s.export(stripeLayout))...).out, "doubt:sent-twice")
 	s.want(exitDone, s.sentArgs(s.export(stripeLayout), "--accept", "doubt:sent-twice")...)
+}
+
+func TestP27_Lines_AnotherTextIsNotTheOwedOne(t *testing.T) {
+	for name, test := range map[string]struct{ first, inReview string }{
+		"one line agrees":      {"Your refund is on its way", "2"},
+		"a bug has changed it": {"Your refund is on its wy", "2"},
+		"none agrees":          {"Hello from our support", "3"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newBookedShop(t, "select id,", "select id, 'Your refund is on its way' as text,", ".content.cents", ".content.cents, text: .content.text")
+			for order := 1; order <= 3; order++ {
+				s.books.byHand(order, 500+order)
+			}
+			s.want(exitPartial, s.sentArgs(s.export(exportLayout{"Refund ID,Charge ID,Created,Body", func(r *bookedRefund) []string {
+				return []string{r.line(r.bookedAt, cmp.Or(map[int]string{501: test.first}[r.cents], "Your code for the login was 12"))}
+			}}))...)
+			s.wantText(`select count(*)::text from efeito_aplicado where estado = 'incerto'`, test.inReview)
+		})
+	}
+}
+
+func TestP27_Lines_DayFirstDatesFitAgain(t *testing.T) {
+	s := newShopWithLog(t)
+	s.edit(`"Order" }`, `"Order" }, receipt = "Refund"`)
+	s.exec(`update orders set placed_at = '2026-10-02T12:00:00Z'`)
+	flags := s.withExport("Order,Date,Refund", "1,02/10/2026 12:10,re_1", "3,02/10/2026 12:10,re_3")
+	s.repairs(exitDone, "", flags[1:]...)
+	s.repairs(exitDone, "", flags...)
+	s.wantGot("/refund", "2:20 4:40")
 }
 
 func byAddress(address func(order int) string) exportLayout {

@@ -120,8 +120,8 @@ func TestP27_RepairFile_TheRecipesFindALostAnswer(t *testing.T) {
 			s := newCouponShop(t)
 			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				if r.Method != http.MethodGet {
-					w.Header().Set("Stripe-Should-Retry", "false")
-					w.WriteHeader(http.StatusInternalServerError)
+					w.WriteHeader(http.StatusInternalServerError) // No retry follows this answer, not even at Stripe.
+					fmt.Fprint(w, `{"error": {"type": "idempotency_error"}}`)
 					return
 				}
 				subject := r.FormValue("charge") + r.FormValue("metadata_refund_of") + r.FormValue("To")

@@ -231,6 +231,8 @@ func TestP25_ASuccessThatSaysNo(t *testing.T) {
 		{Config{}, "uncertain", []string{`{"ok": false}`, `{"status": "failed"}`, `{"Result": "DECLINED"}`, "TOKEN=1&ACK=Failure"}},
 		{Config{}, "uncertain", []string{`<?xml version="1.0"?><reply><Status>Error</Status></reply>`, `<reply result="rejected"/>`}},
 		{Config{}, "done", []string{`{"status": "queued"}`, `{"order": {"status": "failed"}}`, "ACK=Success", "no error"}},
+		{Config{}, "uncertain", []string{`{"Success": false}`, "error=invalid_number", `<error><code>5</code></error>`}},
+		{Config{}, "done", []string{"error=&id=1", `<reply><errors/><error>0</error></reply>`, `{"error": null}`}},
 		{Config{Receipt: "id"}, "uncertain", []string{`{"id": 1, "status": "refused"}`}},
 		{Config{Request: `{body: {status: "rejected"}}`}, "done", []string{`{"status": "rejected"}`}},
 		{Config{Answer: `{receipt: 1}`}, "done 1", []string{`{"status": "failed"}`}},

@@ -45,8 +45,12 @@ func (c Config) whyAbsent(name string, given map[string]any) message.Message {
 // ReadStored returns the provider's answer and its receipt from what the ledger stores; nil for one that is missing. A
 // person's receipt counts only where the provider gave none.
 func (c Config) ReadStored(stored json.RawMessage) (answer, receipt json.RawMessage) {
-	var members map[string]json.RawMessage
-	_ = json.Unmarshal(stored, &members) // an answer need not be an object
+	members := map[string]json.RawMessage{}
+	if object := gjson.ParseBytes(stored); object.IsObject() {
+		for name, member := range object.ForEach {
+			members[name.Str] = json.RawMessage(member.Raw)
+		}
+	}
 	inner := members["resposta"]
 	switch person, own := members["recibo_informado"], members["recibo"]; {
 	case person != nil:

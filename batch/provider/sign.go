@@ -54,22 +54,6 @@ func (s Sign) listsNoErrors(r reply) bool {
 	return strings.HasSuffix(strings.ToLower(string(s)), "errors") && found.IsObject() && len(found.Map()) == 0
 }
 
-// saysNo reports whether a successful answer has one of the usual forms of a failure. Many providers put an error
-// without content beside each success, such as one with the code 0, or a table of empty lists.
-func saysNo(r reply) bool {
-	switch {
-	case anySign([]Sign{"ok=false", "success=false"}, r):
-		return true
-	case Sign("ok=true").in(r):
-		return false
-	}
-	reportsError := func(name Sign) bool {
-		found := at(r.body, string(name))
-		return name.in(r) && !isEmptyError(found) && !(name + ".code=0").in(r)
-	}
-	return reportsError("errors") || reportsError("error")
-}
-
 func isEmptyError(found gjson.Result) bool {
 	for _, member := range found.Map() {
 		if !member.IsArray() || len(member.Array()) > 0 {

@@ -1,6 +1,7 @@
 package provider
 
 import (
+	"cmp"
 	"encoding/json"
 	"encoding/xml"
 	"io"
@@ -48,61 +49,84 @@ func isKnownSuccess(r reply) bool {
 	return hasStatus || r.status == http.StatusNoContent || anySign([]Sign{"id", "sid", "ok=true"}, r)
 }
 
-var (
-	outcomeName = regexp.MustCompile(`^(?i:status|result|ack)$`)
-	failureWord = regexp.MustCompile(`^(?i:fail(ed|ure)?(withwarning)?|error|declined|rejected|refused)$`)
-)
+var failureWord = regexp.MustCompile(`^(?i:fail(ed|ure)?(withwarning)?|error|declined|rejected|refused)$`)
 
 // reportsFailure reports whether the top-level status of an answer says that nothing has happened. A request that sets
 // a status, as that of an order to "rejected", gets its own word back.
 func reportsFailure(r reply) bool {
-	for name, word := range outcomesIn(r.body) {
-		if failureWord.MatchString(strings.TrimSpace(word)) &&
-			!strings.EqualFold(outcomesIn(storable(r.asked))[name], word) {
-			return true
-		}
-	}
-	return false
+	answered := topLevelOf(r.body)
+	return slices.ContainsFunc([]string{"status", "result", "ack"}, func(name string) bool {
+		word := strings.TrimSpace(answered[name].Str)
+		return word != "" && failureWord.MatchString(word) && !strings.EqualFold(topLevelOf(storable(r.asked))[name].Str, word)
+	})
 }
 
-// outcomesIn returns the top-level statuses of a body in JSON, in a form or in XML, by their names in small letters.
-func outcomesIn(stored json.RawMessage) (words map[string]string) {
-	take := func(name, word string) {
-		if word != "" && len(name) <= len("result") && outcomeName.MatchString(name) {
-			if words == nil {
-				words = map[string]string{}
+// saysNo reports whether a successful answer has one of the usual forms of a failure. Many providers put an error
+// without content beside each success, such as one with the code 0, or a table of empty lists.
+func saysNo(r reply) bool {
+	answered := topLevelOf(r.body)
+	says := func(name, word string) bool {
+		return strings.EqualFold(strings.TrimSpace(answered[name].String()), word)
+	}
+	switch {
+	case says("ok", "false"), says("success", "false"):
+		return true
+	case says("ok", "true"):
+		return false
+	}
+	return slices.ContainsFunc([]string{"errors", "error"}, func(name string) bool {
+		found := answered[name]
+		isEmpty := says(name, "") || says(name, "false") || says(name, "0") || (found.IsArray() && len(found.Array()) == 0)
+		return !isEmpty && !isEmptyError(found) && found.Get("code").String() != "0"
+	})
+}
+
+var outcomeNames = []string{"status", "result", "ack", "ok", "success", "error", "errors"}
+
+// topLevelOf returns those members of a body in JSON, in a form or in XML that tell its outcome, by their names in
+// small letters.
+func topLevelOf(stored json.RawMessage) (members map[string]gjson.Result) {
+	take := func(name, value gjson.Result) bool {
+		if at := slices.IndexFunc(outcomeNames,
+			func(known string) bool { return strings.EqualFold(known, name.Str) }); at >= 0 {
+			if members == nil {
+				members = map[string]gjson.Result{}
 			}
-			words[strings.ToLower(name)] = word
+			members[outcomeNames[at]] = value
 		}
+		return true
 	}
+	takeText := func(name, text string) { take(gjson.Result{Str: name}, gjson.Result{Type: gjson.String, Str: text}) }
 	body := gjson.ParseBytes(stored)
-	var document struct {
-		Attributes []xml.Attr `xml:",any,attr"`
-		Elements   []struct {
-			XMLName xml.Name
-			Text    string `xml:",chardata"`
-		} `xml:",any"`
-	}
 	switch text := strings.TrimSpace(body.Str); {
 	case body.IsObject():
-		body.ForEach(func(name, value gjson.Result) bool { take(name.Str, value.Str); return true })
+		body.ForEach(take)
 	case strings.HasPrefix(text, "<"):
+		var root element
 		decoder := xml.NewDecoder(strings.NewReader(text))
-		// The words are ASCII.
+		// The words are ASCII, and what was read before a fault still counts.
 		decoder.CharsetReader = func(_ string, input io.Reader) (io.Reader, error) { return input, nil }
-		// What was read before a fault still counts.
-		_ = decoder.Decode(&document)
-		for _, attribute := range document.Attributes {
-			take(attribute.Name.Local, attribute.Value)
+		_ = decoder.Decode(&root)
+		takeText(root.XMLName.Local, root.Inner)
+		for _, attribute := range root.Attributes {
+			takeText(attribute.Name.Local, attribute.Value)
 		}
-		for _, element := range document.Elements {
-			take(element.XMLName.Local, element.Text)
+		for _, inner := range root.Elements {
+			takeText(inner.XMLName.Local, cmp.Or(strings.TrimSpace(inner.Text), inner.Inner))
 		}
 	default:
 		form, _ := url.ParseQuery(text) // It has the fields that can be read.
 		for name := range form {
-			take(name, form.Get(name))
+			takeText(name, form.Get(name))
 		}
 	}
-	return words
+	return members
+}
+
+type element struct {
+	XMLName    xml.Name
+	Text       string     `xml:",chardata"`
+	Inner      string     `xml:",innerxml"`
+	Attributes []xml.Attr `xml:",any,attr"`
+	Elements   []element  `xml:",any"`
 }

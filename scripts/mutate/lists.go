@@ -41,6 +41,6 @@ var listMutants = []mutant{
 	{"look-up: a part of a list", lookUpFound, "if f.listing.HasNextPage() {", "if false {"},
 	{"look-up: a twin's line", lookUpFound, "effects = append(effects, rival)", ""},
 	{"look-up: absent only after the quarantine", lookUpAsker, "case row.QuarantineLeft > 0, ", "case "},
-	{"look-up: it has to find a done effect", lookUpAsker, "err = q.checkByDone(ctx, row)", ""},
+	{"look-up: it has to find a done effect", lookUpAsker, "err = q.checkByDone(ctx, row)", "err = nil"},
 	{"look-up: calls wait for it", lookUpSender, "call.resumeCalls = p.HoldCalls()", ""},
 }

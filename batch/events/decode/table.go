@@ -14,7 +14,7 @@ func Record(names []string, fields [][]byte) gjson.Result {
 
 // objectOfFields does the same. With texts, a field that is empty but not nil is an empty text.
 func objectOfFields(names []string, fields [][]byte, texts bool) gjson.Result {
-	doc := []byte{'{'}
+	doc := append(make([]byte, 0, 48*len(names)), '{')
 	for i, name := range names {
 		if i >= len(fields) {
 			break

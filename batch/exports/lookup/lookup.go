@@ -114,7 +114,9 @@ func (q inquiry) answerFor(ctx context.Context, row *entries.Row) (answer ledger
 		answer.Verdict = ledger.Unreachable
 	case judged.Verdict == matcher.Absent:
 		answer.Verdict = ledger.NotFound
-		err = q.checkByDone(ctx, row)
+		if len(found.Lines) == 0 {
+			err = q.checkByDone(ctx, row)
+		}
 	case judged.Cause == matcher.LacksPage:
 		err = bilingual.New("the answer has only a part of its list, which proves no absence; ask for more in one page",
 			"a resposta tem só uma parte da lista, o que não prova ausência; peça mais em uma página")
@@ -132,8 +134,12 @@ func (q inquiry) checkByDone(ctx context.Context, absent *entries.Row) error {
 		done = row
 		return nil
 	})
-	if err != nil || done == nil {
+	switch {
+	case err != nil:
 		return err
+	case done == nil:
+		return bilingual.New("no step of this kind is done, so nothing shows that the look-up would find one; check one at the provider",
+			"nenhum passo deste tipo está concluído, então nada mostra que a consulta acharia um; confira um no provedor")
 	}
 	found, err := q.fetch(ctx, done)
 	isOfItsTime := func(line *matcher.Line) bool { return done.Attempts().Has(line.At) }

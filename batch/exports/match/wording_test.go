@@ -11,7 +11,7 @@ import (
 
 func TestP27_Match_GoesByTheWording(t *testing.T) {
 	t.Parallel()
-	const known = `Sid,To,Body,Sent,Status
+	const known = `Sid,To,Body,SentDate,Status
 SM0,+12025550199,Hello there,{-2h},delivered
 SM1,+12025550101,Your appointment has moved,{1s},delivered
 SM2,+12025550102,Your appointment has moved,{2s},delivered

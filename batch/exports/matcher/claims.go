@@ -301,8 +301,14 @@ func (j *Judgment) findRepeats() {
 		if !e.Entry.IsDone() || e.OtherKind != "" || e.Message == nil || (e.Verdict != Sent && e.Cause != SeveralLines) {
 			continue
 		}
+		if e.own == nil && e.Entry.WasTried() && !e.Entry.IsSeeded {
+			continue // No line is of its attempt, as when a reviewer has resent it in view of these lines.
+		}
 		c := e.claims[0]
 		span := c.Span
+		if c.isAttempt {
+			span.From = span.From.Add(-Nearby)
+		}
 		if cell.HasReference(c.values) {
 			span.Until = Forever
 		} else if c.isAttempt {

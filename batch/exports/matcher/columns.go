@@ -32,6 +32,8 @@ type agreement struct {
 	isMoney            bool
 	// isTelling says that some of those cells was no small number, which would also agree by chance.
 	isTelling bool
+	// isSentence says that some of them had several words, which never agree by chance.
+	isSentence bool
 }
 
 type columns struct {
@@ -68,7 +70,11 @@ func (j *Judgment) learnColumns() {
 	// A net amount may often equal the gross one, so of several columns for a member the best counts.
 	for paired, agreed := range found {
 		isBest := agreed.lines == bestOfMember[paired.path] && agreed.lines == bestOfColumn[paired.column]
-		if isBest && agreed.isBorneOut(known, proven, nameOf(j.list.Columns[paired.column])) {
+		// The amount of a charge is that of each full refund, also where the line's own is a part of it.
+		name := nameOf(j.list.Columns[paired.column])
+		isRefunded := agreed.isMoney && name.isRefunded && 2*agreed.lines >= known &&
+			agreed.lines == bestOfColumn[paired.column]
+		if (isBest || isRefunded) && agreed.isBorneOut(known, proven, name) {
 			j.columns.compared = append(j.columns.compared, paired)
 			j.columns.hasMoney = j.columns.hasMoney || agreed.isMoney
 		}
@@ -78,10 +84,10 @@ func (j *Judgment) learnColumns() {
 	})
 }
 
-// isBorneOut needs a single line for an amount, or a guard would see the less, the more lines are wrong.
+// isBorneOut needs a single line for an amount or a sentence, or a guard would see the less, the more lines are wrong.
 func (a agreement) isBorneOut(known, proven int, column nameFacts) bool {
 	switch {
-	case a.isMoney && !column.isPrice && (a.isTelling || column.isAmount):
+	case a.isSentence, a.isMoney && !column.isPrice && (a.isTelling || column.isAmount):
 		return true
 	case a.isTelling:
 		return 2*a.lines >= known || (proven > 0 && a.provenLines == proven)
@@ -120,8 +126,9 @@ func (j *Judgment) learnFrom(m *Message, owners []*Effect, found map[pairing]*ag
 				if units == nil {
 					continue
 				}
-				agreeing[paired] = agreement{isMoney: sent.all[i].isMoney, isTelling: len(text) > 2 ||
-					!cell.IsBareNumber(text)}
+				agreeing[paired] = agreement{
+					isMoney: sent.all[i].isMoney, isTelling: len(text) > 2 || !cell.IsBareNumber(text), isSentence: isSentence(text),
+				}
 				if j.columns.units[inCurrency] == nil {
 					j.columns.units[inCurrency] = map[cell.Unit]int{}
 				}
@@ -136,6 +143,7 @@ func (j *Judgment) learnFrom(m *Message, owners []*Effect, found map[pairing]*ag
 		found[paired] = agreed
 		agreed.lines++
 		agreed.isTelling = agreed.isTelling || here.isTelling
+		agreed.isSentence = agreed.isSentence || here.isSentence
 		if m.isProven {
 			agreed.provenLines++
 		}
@@ -221,7 +229,7 @@ func (j *Judgment) differenceOf(e *Effect, m *Message) difference {
 	if j.columns.hasMoney || j.HasNoAmounts {
 		return difference{}
 	}
-	return j.otherMoney(e, m)
+	return cmp.Or(j.otherMoney(e, m), j.otherSubject(e, m))
 }
 
 // differenceIn needs all lines of a message to differ. An empty cell differs only from Reprise's own request, because

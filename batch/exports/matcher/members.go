@@ -111,12 +111,16 @@ type nameFacts struct {
 	isAmount, isInCents, isCurrency, isIdentifier bool
 	// isPrice says that the amount may be what the provider charges for a message.
 	isPrice bool
+	// isRefunded says that it is what has gone back, and isText that it is the wording of a message.
+	isRefunded, isText bool
 }
 
 var (
 	amountName = regexp.MustCompile(ledger.AmountName + `|betrag|(^|_)(gross|net|debit|credit|sum|bruto)$`)
 	priceName  = regexp.MustCompile(`price|preco|cost|fee|percent|center|recent`)
 	centsName  = regexp.MustCompile(`(^|_)(cents|centavos|minor)(_|$)|[a-z](cents|centavos)$`)
+	refundName = regexp.MustCompile(`^(amount_|valor_)?(refunded|refund_amount|refunded_amount|estornado|reembolsado|erstattet)$`)
+	textName   = regexp.MustCompile(`(^|_)(text|body|message|content|texto|mensagem|corpo)$`)
 	// knownNames spares each line the patterns.
 	knownNames sync.Map
 )
@@ -128,10 +132,11 @@ func nameOf(name string) nameFacts {
 	snake := heading.Snake(name)
 	facts := nameFacts{
 		snake: snake, isCurrency: money.CurrencyOf("", []string{snake}) != "", isPrice: priceName.MatchString(snake),
-		isIdentifier: money.NamesIdentifier(snake) ||
-			money.NamesIdentifier(name), isInCents: centsName.MatchString(snake),
+		isIdentifier: money.NamesIdentifier(snake) || money.NamesIdentifier(name),
+		isInCents:    centsName.MatchString(snake), isRefunded: refundName.MatchString(snake),
+		isText: textName.MatchString(snake),
 	}
-	facts.isAmount = amountName.MatchString(snake) && !facts.isIdentifier
+	facts.isAmount = (amountName.MatchString(snake) || facts.isRefunded) && !facts.isIdentifier
 	knownNames.Store(strings.Clone(name), facts)
 	return facts
 }

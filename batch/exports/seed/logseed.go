@@ -94,6 +94,9 @@ func (m *logSeed) conclude(ctx context.Context) error {
 	var wasReopened bool
 	for _, c := range m.effects {
 		wasReopened = wasReopened || c.Entry.WasReopened()
+		if c.Message != nil && m.timing.SpanOf(c.Event).Has(c.Message.At) {
+			m.report.hasLineInTime = true
+		}
 		if c.Cause == matcher.OtherTime {
 			shifted++
 		}

@@ -131,6 +131,8 @@ type Report struct {
 
 	// Uncovered has the kinds for which files with keys end before the scope does, or begin after it.
 	Uncovered []Uncovered `json:"uncovered,omitempty"`
+	// hasLineInTime says that a line of a log lies in the span of its effect. A receipt would match at any time.
+	hasLineInTime bool
 	// Kinds are the kinds of effect that the files are about, sorted. A log is about its kind even if no line matches.
 	Kinds []string `json:"kinds,omitempty"`
 	// Logs has the result of the files without event ids, by kind.
@@ -231,7 +233,7 @@ func Run(ctx context.Context, pool *pgxpool.Pool, o Options) (report Report, err
 		trial.Dates = order
 		trial.Apply = false
 		counted, err := trial.run(ctx, pool, false)
-		return err == nil && len(counted.Logs) > 0
+		return err == nil && counted.hasLineInTime
 	})
 	return o.run(ctx, pool, false)
 }

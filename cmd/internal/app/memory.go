@@ -21,7 +21,7 @@ func LiftMemoryLimit() (restore func()) {
 	if isTunedByUser() {
 		return func() {}
 	}
-	percent := debug.SetGCPercent(100)
+	percent := debug.SetGCPercent(50)
 	limit := debug.SetMemoryLimit(math.MaxInt64)
 	return func() {
 		debug.SetGCPercent(percent)

@@ -13,7 +13,8 @@ func UnitsOf(text string, amount float64) (units []Unit) {
 	written := amountsIn(text)
 	for _, unit := range []Unit{1, 0.01, 0.001, 100} {
 		scaled := math.Abs(amount) * float64(unit)
-		if slices.ContainsFunc(written, func(reading float64) bool { return math.Abs(reading-scaled) <= scaled*1e-14 }) {
+		isEqual := func(reading float64) bool { return math.Abs(reading-scaled) <= scaled*1e-14 }
+		if slices.ContainsFunc(written, isEqual) {
 			units = append(units, unit)
 		}
 	}

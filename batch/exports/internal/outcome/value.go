@@ -5,6 +5,8 @@ package outcome
 import (
 	"regexp"
 	"strings"
+	"time"
+	"unicode"
 
 	"reprise.dev/reprise/batch/base/heading"
 )
@@ -67,6 +69,20 @@ func whole(value string) string {
 	return value
 }
 
+func isCode(value string) bool {
+	return len(value) >= 3 && (len(value) == 3 || value[3] == ' ' || value[3] == ':') && codeForm.MatchString(value)
+}
+
+// beginsWithDay spares the commonest times their pattern.
+func beginsWithDay(value string) bool {
+	const layout = "2006-01-02 1"
+	if len(value) < len(layout) || value[4] != '-' || (value[10] != 'T' && value[10] != ' ') {
+		return false
+	}
+	_, err := time.Parse(time.DateOnly, value[:len(time.DateOnly)])
+	return err == nil && unicode.IsDigit(rune(value[11]))
+}
+
 func classOf(value string) class {
 	value = whole(value)
 	// Most cells are ids and texts, which these two keep away from the slower patterns.
@@ -78,15 +94,15 @@ func classOf(value string) class {
 		return zero
 	case value == "1":
 		return one
-	case (isNumeric || len(value) <= len("never")) && placeholderForm.MatchString(value):
+	case IsPlaceholder(value):
 		return placeholder
-	case codeForm.MatchString(value) && value[0] == '2':
+	case isCode(value) && value[0] == '2':
 		return goodCode
-	case codeForm.MatchString(value):
+	case isCode(value):
 		return badCode
-	case (isNumeric || hasColon) && timeForm.MatchString(value):
+	case (isNumeric || hasColon) && len(value) >= len("1:00") && (beginsWithDay(value) || timeForm.MatchString(value)):
 		return instant
-	case numberForm.MatchString(value):
+	case isNumeric && numberForm.MatchString(value):
 		return number
 	case (isNumeric || hasColon || strings.Contains(value, "@")) && neutralForm.MatchString(value):
 		return neutral

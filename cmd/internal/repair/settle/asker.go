@@ -37,6 +37,8 @@ type Asker struct {
 	isDecided map[string]bool
 	// hasLeftRest says that a person wants no further question about the present group of changed rows.
 	hasLeftRest bool
+	// hasWaited says that a quarantine has ended, so that the look-ups come before any further question.
+	hasWaited bool
 }
 
 // Answers is what the next round has to do.
@@ -66,6 +68,7 @@ func NewAsker(printer *show.Printer) *Asker {
 func (a *Asker) Ask(ctx context.Context, isUndo bool) (Answers, error) {
 	a.answers = Answers{}
 	a.hasHeading = false
+	a.hasWaited = false
 	a.isDecided = map[string]bool{}
 	for _, need := range a.session.Report.Needs {
 		for _, group := range need.Leftovers {
@@ -76,7 +79,7 @@ func (a *Asker) Ask(ctx context.Context, isUndo bool) (Answers, error) {
 			if group.IsOfChangedRows() {
 				ask = a.askAboutChangedRows
 			}
-			if err := ask(ctx, need, group); err != nil {
+			if err := ask(ctx, need, group); err != nil || a.hasWaited {
 				return a.answers, err
 			}
 		}

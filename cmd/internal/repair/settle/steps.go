@@ -115,6 +115,7 @@ func (a *Asker) awaitQuarantine(ctx context.Context, group *counts.Leftover) err
 		}
 	}
 	a.answers.HasDecisions = true
+	a.hasWaited = true
 	return nil
 }
 
