@@ -174,7 +174,10 @@ func TestP27_LookUp_OneAnswerResendsWhatIsAbsent(t *testing.T) {
 }
 
 func TestP27_LookUp_IsTheProbeOfAnOutage(t *testing.T) {
-	s := newTextShop(t, map[int]string{3: "outage"})
+	const withToken = `'{headers: {Authorization: recipient.token}, `
+	s := newTextShop(t, map[int]string{3: "outage"}, `secret = "env:SMS"`, `recipient = "select token from accounts"`,
+		`request = '{`, "request = "+withToken, `is null"`, `is null order by id"`)
+	s.exec(`create table accounts as select 'Bearer made-up' as token`)
 	s.repair(exitDone)
 	s.wantNoted(8, 8)
 	if s.callsInOutage != 0 {
@@ -183,7 +186,7 @@ func TestP27_LookUp_IsTheProbeOfAnOutage(t *testing.T) {
 }
 
 func TestP27_LookUp_ATwinsTextConfirmsNothing(t *testing.T) {
-	s := newTextShop(t, map[int]string{2: "dropped", 3: "lost"})
+	s := newTextShop(t, map[int]string{2: "dropped", 3: "lost"}, `is null"`, `is null order by id"`)
 	s.exec(`update parcels set phone = $1 where id = 2`, phoneOf(1))
 	s.exec(`update parcels set phone = $1 where id = 4`, phoneOf(3))
 	s.want(exitPartial, "repair", s.path, "--nothing-sent", "--canary", "0", "--yes", "--accept", "doubt:equal-requests")

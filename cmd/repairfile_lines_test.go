@@ -219,7 +219,7 @@ func TestP27_Lines_ASecondRefundNeedsAPerson(t *testing.T) {
 	s.books.suffers(3, "lost")
 	s.sends(exitPartial)
 	s.books.byHand(2, 502)
-	wantPhrases(t, s.want(exitPartial, "review", "match", s.export(stripeLayout), "--apply", "--note", "listed").errout, keyOfStep(2, "refund"))
+	wantPhrases(t, s.want(exitPartial, "review", "match", s.export(stripeLayout), "--apply", "--note", "listed").out, keyOfStep(2, "refund"))
 	wantPhrases(t, s.want(exitPartial, s.sentArgs(s.export(stripeLayout))...).out, "doubt:sent-twice")
 	s.want(exitDone, s.sentArgs(s.export(stripeLayout), "--accept", "doubt:sent-twice")...)
 }

@@ -99,6 +99,10 @@ func New(pool *pgxpool.Pool, store *store.Store, l *ledger.Ledger, providers map
 	longestCall := 10 * time.Second
 	for _, rule := range o.Rules {
 		longestCall = max(longestCall, rule.CallTimeout)
+		if searched, isReal := providers[rule.Provider].(interface{ HasSearch() bool }); isReal &&
+			searched.HasSearch() {
+			longestCall = max(longestCall, 2*rule.CallTimeout) // Its look-up follows a call that has had no answer.
+		}
 	}
 	var longestRecheck time.Duration
 	for _, handler := range o.Handlers {

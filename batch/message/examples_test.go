@@ -136,7 +136,7 @@ func examples() []Message {
 		SeveralFit([]string{"a", "b"}), NoneFits([]string{"a", "b"}),
 		NoHandler("x", []string{"comissao"}), BadMode("x"), BadPartitions(0), BadPriority(9), BadLimit(-1), NoScope(),
 		HalfWindow(), HalfPositions(), EmptyWindow(at, at), NoPositions(9, 3),
-		Refusing(20), ShutOut(), PutOff("ev-1:mail"), LastSaid(PutOff("ev-1:mail"), Text("450 4.1.2 Domain not found")),
+		Refusing(20), ShutOut(), LookUpIsDown(), PutOff("ev-1:mail"), LastSaid(PutOff("ev-1:mail"), Text("450 4.1.2 Domain not found")),
 		Answered(503), CallAbandoned(), Reasoned("sem-resposta", Text("deadline")), Reasoned("abandonada", Message{}),
 		Of(ledger.NotSent(errors.New("dial"))), Of(ledger.ErrTooOld), Interrupted(), Of(ledger.ErrStale),
 		Of(ledger.ErrQuarantined),

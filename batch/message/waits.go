@@ -25,6 +25,7 @@ const (
 	probing     Code = "falhou-sondando"
 	closedHours Code = "fora-do-horario"
 	rateUsedUp  Code = "ritmo-esgotado"
+	lookUpDown  Code = "consulta-sem-resposta"
 	askedToWait Code = "pediu-espera"
 	otherMeant  Code = "configurado-de-outro-modo"
 	leftToOther Code = "para-outra-maquina"
@@ -110,6 +111,8 @@ var waits = catalogue{
 	closedHours: says("is outside its sending hours ({horario}, {fuso})", "está fora do horário de envio ({horario}, {fuso})"),
 	askedToWait: says("answered {status} and asks to wait until {ate}",
 		"respondeu {status} e pede que não haja chamadas até {ate}"),
+	lookUpDown: says(
+		"is down, so calls wait until its look-up is answered", "está fora do ar, e as chamadas esperam que a consulta seja respondida"),
 	rateUsedUp: counts(
 		bilingual.Text{"is at its limit of {n} call a second", "está no limite de {n} chamada por segundo"},
 		bilingual.Text{"is at its limit of {n} calls a second", "está no limite de {n} chamadas por segundo"},
@@ -196,6 +199,9 @@ func ClosedHours(hours string, zone *time.Location) Message {
 
 // RateUsedUp: the rate limit of n calls a second is reached.
 func RateUsedUp(calls float64) Message { return say(rateUsedUp, Args{"n": calls}) }
+
+// LookUpIsDown: a look-up after an unanswered call has met an outage.
+func LookUpIsDown() Message { return say(lookUpDown, nil) }
 
 // AskedToWait: the provider answered with a status and the time of the next allowed call.
 func AskedToWait(status int, until time.Time) Message {

@@ -40,9 +40,9 @@ type effectCall struct {
 	hasTurn  chan struct{}
 	noteTurn func()
 	// resumeCalls is nil unless the provider's other calls wait for the look-up of this effect.
-	resumeCalls func(wasDown bool)
-	// hasMetOutage says that this look-up has found the provider down, and isExplainedByOutage that it is back since.
-	hasMetOutage, isExplainedByOutage bool
+	resumeCalls func(provider.Probe) (isAwaited bool)
+	// isExplainedByOutage says that this look-up has found the provider down, and that the calls wait for its end.
+	isExplainedByOutage bool
 }
 
 // triesWithoutQueue limits the tries in one [effectCall] when the provider keeps putting the effect off. The limit

@@ -144,17 +144,14 @@ func (s *Sender) makeCall(ctx context.Context, run *Run, call *effectCall, relea
 	}
 	defer func() {
 		if call.resumeCalls != nil {
-			call.resumeCalls(call.hasMetOutage)
+			call.resumeCalls(nil)
 		}
 	}()
 	result, err := guards.reserving(s, ctx, call, release)
 	if err != nil {
 		return s.handleLedgerError(ctx, run, call, result, err)
 	}
-	result, err = s.searchAfter(ctx, run, call, result)
-	if err != nil { // The effect is uncertain in the ledger, and a later run or sweep asks again.
-		s.Log.Warn("the look-up has failed", "effect", call.task.effect.Key(), "error", err)
-	}
+	result = s.searchAfter(ctx, call, result)
 	if counter, counts := s.statusCounterOf(run, call); counts && !call.isExplainedByOutage {
 		counter.NoteOutcome(run.Execution, result)
 	}

@@ -3,7 +3,6 @@ package send
 import (
 	"context"
 	"errors"
-	"time"
 
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/record"
@@ -42,45 +41,34 @@ func (s *Sender) holdCallsAfter(call *effectCall, failure error) {
 	}
 }
 
-// longestProbePause bounds the time by which a run outlasts an outage.
-const longestProbePause = 5 * time.Second
-
-// searchAfter looks up the effect of a call that has ended uncertain, and returns the outcome that holds then. It waits
-// for a provider that is down as long as a request may still act there.
-func (s *Sender) searchAfter(ctx context.Context, run *Run, call *effectCall, result ledger.Outcome) (
-	ledger.Outcome, error,
-) {
+// searchAfter looks up the effect of a call that has ended uncertain, and returns the outcome that holds then.
+func (s *Sender) searchAfter(ctx context.Context, call *effectCall, result ledger.Outcome) ledger.Outcome {
 	p := s.searcherOf(*call.task.rule)
 	if p == nil || result.Did != ledger.DidUncertain {
-		return result, nil
+		return result
 	}
 	key := call.task.effect.Key()
-	giveUpAt := time.Now().Add(p.ActsWithin)
-	for pause := longestProbePause / 16; ; pause = min(2*pause, longestProbePause) {
-		verdict, trouble, err := s.Search(ctx, p, *call.task.rule, key)
-		isDown := errors.Is(trouble, provider.ErrDown)
-		switch {
-		case verdict == ledger.Found:
-			result.Did = ledger.DidApply
-			result.Status = ledger.Status{Standing: ledger.Mine}
-			result.Err = nil
-			return result, err
-		case err != nil || !isDown:
-			call.isExplainedByOutage = call.hasMetOutage
-			return result, err
-		case !call.hasMetOutage && run.Queue != nil:
-			s.Log.Warn("provider is down; calls wait until its look-up answers", "provider", p.Name, "why", trouble)
+	rule := s.Rules[call.task.effect.Kind] // The rule that a replay has stored lacks the query for the recipient.
+	ask := func(ctx context.Context) (isFound, isDown bool) {
+		verdict, trouble, err := s.Search(ctx, p, rule, key)
+		// The effect is uncertain in the ledger, and a later run or sweep asks again.
+		if err != nil && ctx.Err() == nil {
+			s.Log.Warn("the look-up has failed", "effect", key, "error", err)
 		}
-		call.hasMetOutage = true
-		if run.Queue == nil || run.isStopped() || time.Now().After(giveUpAt) {
-			return result, nil
-		}
-		select {
-		case <-time.After(pause):
-		case <-s.Stopping:
-			return result, nil
-		case <-ctx.Done():
-			return result, nil
-		}
+		return verdict == ledger.Found, errors.Is(trouble, provider.ErrDown)
 	}
+	isFound, isDown := ask(ctx)
+	if isDown && call.resumeCalls != nil {
+		call.isExplainedByOutage = call.resumeCalls(func(ctx context.Context) bool {
+			_, isDown := ask(ctx)
+			return isDown
+		})
+		call.resumeCalls = nil
+	}
+	if isFound {
+		result.Did = ledger.DidApply
+		result.Status = ledger.Status{Standing: ledger.Mine}
+		result.Err = nil
+	}
+	return result
 }

@@ -127,7 +127,8 @@ func (j *Judgment) learnFrom(m *Message, owners []*Effect, found map[pairing]*ag
 					continue
 				}
 				agreeing[paired] = agreement{
-					isMoney: sent.all[i].isMoney, isTelling: len(text) > 2 || !cell.IsBareNumber(text), isSentence: isSentence(text),
+					isMoney: sent.all[i].isMoney, isTelling: len(text) > 2 ||
+						!cell.IsBareNumber(text), isSentence: isSentence(text),
 				}
 				if j.columns.units[inCurrency] == nil {
 					j.columns.units[inCurrency] = map[cell.Unit]int{}

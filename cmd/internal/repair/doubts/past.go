@@ -2,11 +2,13 @@ package doubts
 
 import (
 	"context"
+	"slices"
 
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/proof"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/show"
@@ -82,7 +84,11 @@ func (p *Detector) doubtPlannedValues(context.Context) error {
 		}, change.Row, change.Column, show.AsCell(gjson.ParseBytes(change.Found)),
 			show.AsCell(gjson.ParseBytes(change.Planned)))
 	}
-	isOverdue := p.KeepsSequence() && p.Tally.Overdue.Count > 0
+	// Once a look-up has confirmed a text, the statement that notes its receipt overtakes nothing.
+	isInSequence := func(count *counts.StepCount) bool {
+		return count.Work() > 0 && (count.Step.Provider.Concurrency == 1 || !count.Step.IsStatement())
+	}
+	isOverdue := p.KeepsSequence() && p.Tally.Overdue.Count > 0 && slices.ContainsFunc(p.Tally.Steps, isInSequence)
 	if isOverdue {
 		p.doubt(slips.LateRow, bilingual.Text{
 			"%s {row|rows} would leave after later ones that have gone already: %s",

@@ -22,8 +22,8 @@ func (r *fileRun) lookUp(ctx context.Context) (hasConfirmed bool, err error) {
 		if err != nil {
 			return false, err
 		}
+		hasConfirmed = r.session.Callees[step.Kind].TakeProbed() || hasConfirmed || confirmed > 0
 		if confirmed > 0 {
-			hasConfirmed = true
 			r.session.Out.Line(bilingual.Text{
 				"%s: the provider has %s uncertain {step|steps}, which {is|are} now confirmed.",
 				"%s: o provedor tem %s {passo incerto, agora confirmado|passos incertos, agora confirmados}.",

@@ -146,6 +146,9 @@ func (r *fileRun) send(ctx context.Context) (err error) {
 	for errors.Is(err, errDoubtAccepted) {
 		err = r.sendLists(ctx)
 	}
+	if err != nil && r.hasSent && ctx.Err() == nil { // A fault of a look-up may be why the run has stopped.
+		_, _ = r.lookUp(ctx) // The first error says more.
+	}
 	// The later steps of what has arrived meanwhile can follow. Another round of a redo would pay again.
 	for isOpen := r.hasSent && r.options.jobs() == 0; isOpen && err == nil; {
 		isOpen, err = r.lookUp(ctx)
