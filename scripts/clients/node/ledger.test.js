@@ -44,9 +44,10 @@ test('a consumer needs only English words', async () => {
   }
 });
 
+const stateAfter = async (status) =>
+  (await ledger.once(effect({ onFailure: 'review' }), () => new Response('', { status }))).state;
+
 test('a Response that is not ok is ambiguous', async () => {
-  const stateAfter = async (status) =>
-    (await ledger.once(effect({ onFailure: 'review' }), () => new Response('', { status }))).state;
   assert.deepEqual([await stateAfter(500), await stateAfter(201)], ['uncertain', 'applied']);
 });
 
