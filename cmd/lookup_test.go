@@ -185,6 +185,23 @@ func TestP27_LookUp_IsTheProbeOfAnOutage(t *testing.T) {
 	}
 }
 
+func TestP27_LookUp_HoldsTheCallsOfALaterRun(t *testing.T) {
+	s := newTextShop(t, map[int]string{1: "lost"}, ".text == $text", ".txt == $text")
+	s.exec(`delete from parcels where id > 1`)
+	s.repair(exitPartial)
+	s.exec(`insert into parcels values (2, $1)`, phoneOf(2))
+	s.write()
+	s.lock.Lock()
+	s.downFor = 4
+	s.lock.Unlock()
+	s.run("repair", s.path, "--nothing-sent", "--canary", "0") // It shows the new plan.
+	s.repair(exitDone)
+	s.wantNoted(2, 2)
+	if s.callsInOutage != 0 {
+		t.Errorf("%d calls have met the outage", s.callsInOutage)
+	}
+}
+
 func TestP27_LookUp_ATwinsTextConfirmsNothing(t *testing.T) {
 	s := newTextShop(t, map[int]string{2: "dropped", 3: "lost"}, `is null"`, `is null order by id"`)
 	s.exec(`update parcels set phone = $1 where id = 2`, phoneOf(1))
@@ -249,6 +266,7 @@ request = '{body: {to: .content.phone, text: .content.text}}'
 	s.cover("sms")
 	s.want(exitDone, "replay", "queue", "--id", "a", "--positions", "1:3", "--apply")
 	s.run("replay", "run", "a")
+	s.run("sweep")
 	s.wantReasons("resposta-503")
 	s.endQuarantines()
 	s.run("sweep")

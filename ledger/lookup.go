@@ -93,10 +93,15 @@ func (l *Ledger) RequestLookUps(ctx context.Context, keys, kinds []string) (requ
 // ReasonUnclear is that of an effect for which a look-up has found something that may or may not be it.
 const ReasonUnclear = "consulta-duvidosa"
 
-// beginLookUpsSQL leaves out the effects whose look-ups have ended.
+// beginLookUpsSQL leaves out the effects whose look-ups have ended. The end of a quarantine cuts a pause short, because
+// only a look-up from after it can show an absence.
 const beginLookUpsSQL = `
 update efeito_aplicado set consultar_em = clock_timestamp()
-where estado = 'incerto' and tipo_efeito = any(@kinds::text[]) and consultar_em is null and tentativa_em is not null
+where estado = 'incerto' and tipo_efeito = any(@kinds::text[]) and tentativa_em is not null
+    and (consultar_em is null or consultar_em > clock_timestamp() and quarentena_ate <= clock_timestamp() and not
+	exists (
+        select from efeito_ocorrencia past
+        where past.chave = efeito_aplicado.chave and past.tipo = 'consulta' and past.criado_em >= quarentena_ate))
     and not starts_with(motivo, 'consulta-') and motivo <> all(@answered::text[])
     and efeito_falhou_depois(chave, motivo) is not true`
 

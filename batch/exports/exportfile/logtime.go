@@ -116,8 +116,10 @@ func (x *export) readAllTimes(c *decode.Document, line *outcome.Line) {
 		at := x.timeOfLine(c, mapping.Column{From: x.pathOf(c, found.Column)}, &read)
 		column.zone = c.D.Zone
 		column.hasAssumedZone = x.hasAssumedZone
-		result := outcome.Time{Column: found.Column, Micros: at.Micros, Fault: c.Fault(),
-			HasAssumedZone: read.HasAssumedZone}
+		result := outcome.Time{
+			Column: found.Column, Micros: at.Micros, Fault: c.Fault(),
+			HasAssumedZone: read.HasAssumedZone,
+		}
 		c.Forgive()
 		if read.IsWholeDay {
 			result.Fault = value.Faultf(value.CodeTime, "a line has a date, and no time of day", "uma linha tem data, mas não tem horário")

@@ -179,7 +179,7 @@ func (q inquiry) rivalsOf(ctx context.Context, row *entries.Row, f *found) (riva
 
 func (q inquiry) findsTheSame(ctx context.Context, other *entries.Row, f *found) bool {
 	about, _ := q.attemptOf(other, f)
-	if other.IsUnsent || !f.listing.MayAnswer(ctx, about) {
+	if other.IsUnsent || (other.Content == nil && !other.WasTried()) || !f.listing.MayAnswer(ctx, about) {
 		return false
 	}
 	items, err := f.listing.Found(ctx, other.Content)

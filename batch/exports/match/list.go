@@ -62,8 +62,10 @@ func (t *timing) of(line *matcher.Line) matcher.Instant {
 }
 
 func readList(ctx context.Context, o *Options, files []*file) (*list, error) {
-	l := &list{options: o, files: files, faults: map[*matcher.Line]error{},
-		outcomes: exportfile.Outcomes{Meanings: o.Meanings}}
+	l := &list{
+		options: o, files: files, faults: map[*matcher.Line]error{},
+		outcomes: exportfile.Outcomes{Meanings: o.Meanings},
+	}
 	for number := range files {
 		if err := l.readFile(ctx, number); err != nil {
 			return nil, err

@@ -104,8 +104,10 @@ func (r *reading) addVerdicts(p *Preview, uncertain []*verdict) {
 		}
 	}
 	for _, cause := range slices.Sorted(maps.Keys(unclear)) {
-		p.Doubts = append(p.Doubts, Doubt{Cause: cause, Effects: unclear[cause],
-			Why: message.Of(r.explain(cause, p.NeededUntil))})
+		p.Doubts = append(p.Doubts, Doubt{
+			Cause: cause, Effects: unclear[cause],
+			Why: message.Of(r.explain(cause, p.NeededUntil)),
+		})
 	}
 }
 

@@ -20,8 +20,10 @@ SM9,+12025550198,Hello there,{2h},delivered
 	w := newWorld(t)
 	for i, receipt := range []string{"SM1", "SM2", ""} {
 		content := fmt.Sprintf(`{"to": "+1202555010%d", "text": "Your appointment has moved"}`, i+1)
-		w.tried(attempt{event: fmt.Sprint(i + 1), content: content, receipt: receipt,
-			after: time.Duration(i) * time.Second})
+		w.tried(attempt{
+			event: fmt.Sprint(i + 1), content: content, receipt: receipt,
+			after: time.Duration(i) * time.Second,
+		})
 	}
 	for line, want := range map[string]string{
 		"": "3 absent",

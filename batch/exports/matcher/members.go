@@ -92,8 +92,10 @@ func (m *members) add(path, name string, value gjson.Result) {
 	case numberText.MatchString(text) && !facts.isIdentifier:
 		if at < 0 {
 			at = len(m.all)
-			m.all = append(m.all, member{path: path, isNumber: true, isMoney: facts.isAmount,
-				isInCents: facts.isInCents})
+			m.all = append(m.all, member{
+				path: path, isNumber: true, isMoney: facts.isAmount,
+				isInCents: facts.isInCents,
+			})
 		}
 		m.all[at].number += value.Float()
 		m.all[at].text = strconv.FormatFloat(m.all[at].number, 'f', -1, 64)

@@ -28,8 +28,10 @@ type lone struct {
 // NewSettled has settled nothing yet.
 func NewSettled(list *List, layout Layout) *Settled {
 	j := &Judgment{Layout: layout, list: list}
-	s := &Settled{likenessOf: j.likenessOf, likenesses: j.likenesses(),
-		byLikeness: make(map[uint64]lone, len(list.Lines))}
+	s := &Settled{
+		likenessOf: j.likenessOf, likenesses: j.likenesses(),
+		byLikeness: make(map[uint64]lone, len(list.Lines)),
+	}
 	firstOfReceipt := make(map[uint64]uint64, len(list.Lines))
 	for i, likeness := range s.likenesses {
 		line := list.Lines[i]

@@ -111,8 +111,10 @@ func (m *logSeed) strays() []*matcher.Message {
 // scope, only the events of the lines' own time count.
 func (m *logSeed) wouldLeaveUnheard(c *candidate, lines matcher.Span) bool {
 	isOfItsTime := m.Scope != nil || (m.timing.SpanOf(c.Event).Until >= lines.From && c.Event <= lines.Until)
-	isUnknown := m.Unknown != nil && matcher.Span{From: matcher.At(m.Unknown.From),
-		Until: matcher.At(m.Unknown.To) - 1}.Has(c.Event)
+	isUnknown := m.Unknown != nil && matcher.Span{
+		From:  matcher.At(m.Unknown.From),
+		Until: matcher.At(m.Unknown.To) - 1,
+	}.Has(c.Event)
 	wouldLeave := c.IsInScope && c.isDue && !c.isKeyed && (c.row == nil || c.row.IsUnsent)
 	return c.Verdict == matcher.Absent && wouldLeave && isOfItsTime && !isUnknown
 }

@@ -163,10 +163,12 @@ func TestP1_Seed_Files(t *testing.T) {
 		{`[{"event":"delivered","event_id":"@","timestamp":1791981005},{"event":"deferred","event_id":"@0","timestamp":1791981005},
 			{"event":"bounce","event_id":"@0","timestamp":1791984005}]`, recipes[2][1], skippingMails, partial, "", "@:mail"},
 		{`{"items":[{"event":"delivered","timestamp":1791981005.160809,"user-variables":{"event_id":"@"}}]}`, recipes[3][1], plain, done, "", "@:mail"},
-		{`{"items":[{"event":"delivered","timestamp":1791981005,"user-variables":{"event_id":"@"}},
+		{
+			`{"items":[{"event":"delivered","timestamp":1791981005,"user-variables":{"event_id":"@"}},
 			{"event":"failed","severity":"temporary","timestamp":1791981005,"user-variables":{"event_id":"@0"}},
 			{"event":"failed","severity":"permanent","timestamp":1791984005,"user-variables":{"event_id":"@0"}}]}`,
-			recipes[3][1], skippingMails, partial, "", "@:mail"},
+			recipes[3][1], skippingMails, partial, "", "@:mail",
+		},
 	} {
 		id := fmt.Sprintf("e%02d", i)
 		must(pool.Exec(ctx, `insert into evento_arquivado values

@@ -112,8 +112,10 @@ func (s Sheet) ExportDoubts(report seed.Report) (doubts []string) {
 	}
 	for _, kind := range slices.Sorted(maps.Keys(report.Logs)) {
 		account := report.Logs[kind].Account
-		addOutside(seed.Uncovered{Kind: kind, First: account.First, Last: account.Last, Before: account.Before,
-			After: account.After})
+		addOutside(seed.Uncovered{
+			Kind: kind, First: account.First, Last: account.Last, Before: account.Before,
+			After: account.After,
+		})
 		add(account.InGaps > 0, bilingual.Text{
 			"%s {effect|effects} without a message {falls|fall} into gaps of the log of %s: an outage, or a missing page",
 			"%s {efeito sem mensagem cai|efeitos sem mensagem caem} em lacunas do log de %s: uma pane, ou uma página que falta",

@@ -17,9 +17,7 @@ import (
 	"reprise.dev/reprise/batch/base/heading"
 )
 
-var (
-	decimal = regexp.MustCompile(`^-?(0|[1-9]\d*)(\.\d+)?$`)
-)
+var decimal = regexp.MustCompile(`^-?(0|[1-9]\d*)(\.\d+)?$`)
 
 // Member returns the member of a content at a path of keys joined by dots.
 func Member(content []byte, path string) gjson.Result {

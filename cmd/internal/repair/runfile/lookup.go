@@ -45,9 +45,11 @@ func (r *fileRun) lookUpStep(ctx context.Context, step *file.Step) (confirmed in
 	}
 	line := r.session.StatusLine()
 	defer line.Done()
+	callee := r.session.Callees[step.Kind]
+	rule := r.session.Config.Rules()[step.Kind]
 	for i, key := range keys {
 		line.Show(r.session.Out.Say(bilingual.Text{"asking the provider: %s of %s", "consultando o provedor: %s de %s"}, i, len(keys)))
-		verdict, trouble, err := asker.Ask(ctx, r.session.Callees[step.Kind], r.session.Config.Rules()[step.Kind], key)
+		verdict, trouble, err := asker.Ask(ctx, callee, rule, key)
 		if err != nil {
 			return confirmed, err
 		}
@@ -56,10 +58,15 @@ func (r *fileRun) lookUpStep(ctx context.Context, step *file.Step) (confirmed in
 		}
 		if trouble != nil && !r.hasToldOfLookUp[step] {
 			r.hasToldOfLookUp[step] = true
-			r.session.Warn(bilingual.Text{"the look_up of %s shows nothing for %s: %s", "o look_up de %s nada mostra sobre %s: %s"},
+			r.session.Warn(bilingual.Text{"the look_up of %s cannot tell about %s: %s", "o look_up de %s não sabe dizer sobre %s: %s"},
 				step.Name, key, trouble)
 		}
-		if errors.Is(trouble, provider.ErrDown) {
+		if errors.Is(trouble, provider.ErrDown) { // The rows that are left must not be sent into the outage.
+			callee.HoldCalls()(func(ctx context.Context) bool {
+				// The next look-up meets a fault of the database too.
+				_, trouble, _ := asker.Ask(ctx, callee, rule, key)
+				return errors.Is(trouble, provider.ErrDown)
+			})
 			break
 		}
 	}
