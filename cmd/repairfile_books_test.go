@@ -63,6 +63,8 @@ func (b *refundBooks) answerNewRequest(key, charge string, cents int) (answer pa
 		panic(http.ErrAbortHandler)
 	case "short":
 		answer = paymentAnswer{status: http.StatusBadRequest, body: `{"error": {"code": "balance_insufficient"}}`}
+	case "failed":
+		answer = paymentAnswer{status: http.StatusOK, body: `{"id": "re_failed", "status": "failed"}`}
 	case "broken":
 		answer = paymentAnswer{status: http.StatusInternalServerError, body: `{"error": {"type": "api_error"}}`}
 	default:

@@ -109,6 +109,16 @@ func TestP1_StoredAnswer_AReplayedRefusalRenewsTheKey(t *testing.T) {
 	s.wantEachRefundedOnce()
 }
 
+func TestP27_StoredAnswer_ARefundThatFailsAtOnceSpendsItsKey(t *testing.T) {
+	s := newBookedShop(t)
+	s.books.suffers(3, "failed")
+	s.sends(exitPartial)
+	s.review("resend", keyOfStep(3, "refund"))
+	s.sends(exitDone)
+	s.wantKeys(3, 2)
+	s.wantEachRefundedOnce()
+}
+
 func TestP1_StoredAnswer_AbsenceKeepsTheKey(t *testing.T) {
 	s := newBookedShop(t)
 	key := keyOfStep(3, "refund")

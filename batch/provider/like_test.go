@@ -3,6 +3,7 @@ package provider
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -288,6 +289,25 @@ func TestP25_Read_PassesOnlyARealAnswer(t *testing.T) {
 		_, err := p.Read(t.Context(), []byte(`{"id": 1}`))
 		if (err == nil) != (tried.failure == "") || !strings.Contains(fmt.Sprint(err), tried.failure) {
 			t.Errorf("%.40s %s: got %v, want %q", tried.answer, tried.Request, err, tried.failure)
+		}
+	}
+}
+
+func TestP27_AKeyInUseIsTriedAgain(t *testing.T) {
+	for _, status := range []string{"409", "422"} {
+		p := openAgainst(t, Config{Like: "adyen", URL: "/checkout/v71/payments/p/refunds"}, status+` {"errorCode": "704"}`)
+		_, err := p.Call(t.Context(), "kind", ledger.Attempt{Key: "key", Number: 1, Content: []byte(`{}`)})
+		if doubt, isInDoubt := errors.AsType[*ledger.AmbiguousError](err); !isInDoubt || doubt.Reason != "resposta-"+status {
+			t.Errorf("status %s ends with %v, after which no retry follows", status, err)
+		}
+	}
+}
+
+func TestP27_ABatchNeedsAnItemForEachMail(t *testing.T) {
+	for request, want := range map[string]string{`{body: [{}]}`: "accepted", `{body: [{}, {}]}`: "uncertain"} {
+		p := openAgainst(t, Config{Like: "postmark", URL: "/email/batch", Request: request}, `200 [{"ErrorCode": 0, "MessageID": "m"}]`)
+		if _, got := callOnce(t, p); !strings.HasPrefix(got, want) {
+			t.Errorf("one item for %s is %s, want %s", request, got, want)
 		}
 	}
 }

@@ -64,6 +64,8 @@ func TestP1_Seed_Files(t *testing.T) {
 	recipes := regexp.MustCompile("(?s)```toml\n(.*?)```").FindAllStringSubmatch(providers, -1)
 	skippingMails := plain
 	skippingMails.SkipRejected = true
+	deferring := plain
+	deferring.Meanings = saying("event=deferred", "event=bounce").Meanings
 	logged := plain
 	logged.Handlers = program(`{effects: [{kind: "mail", content: {text: "ref \(.id)"}}]}`, nil)
 	logged.Logs = map[string]seed.Log{"mail": {
@@ -161,7 +163,7 @@ func TestP1_Seed_Files(t *testing.T) {
 		{strings.Replace(twilio, `"status"`, `"sid":"SM1","status"`, 1), recipes[1][1], logged, done, "", "@:mail"},
 		{strings.Replace(twilio, "null", `"/2"`, 1), referring, plain, partial, "incomplete 1", "@:mail"},
 		{`[{"event":"delivered","event_id":"@","timestamp":1791981005},{"event":"deferred","event_id":"@0","timestamp":1791981005},
-			{"event":"bounce","event_id":"@0","timestamp":1791984005}]`, recipes[2][1], skippingMails, partial, "", "@:mail"},
+			{"event":"bounce","event_id":"@0","timestamp":1791984005}]`, recipes[2][1], deferring, partial, "", "@0:mail @:mail"}, // The bounced one is in review.
 		{`{"items":[{"event":"delivered","timestamp":1791981005.160809,"user-variables":{"event_id":"@"}}]}`, recipes[3][1], plain, done, "", "@:mail"},
 		{
 			`{"items":[{"event":"delivered","timestamp":1791981005,"user-variables":{"event_id":"@"}},
