@@ -158,6 +158,7 @@ func TestHost_EveryLocalKey(t *testing.T) {
 		"token_params", "tls", "user", "password", "auth", "helo", "folder", "env",
 		"client_certificate", "client_key", "proxy", // the provider here wants none
 		"request_file", "answer_file", // names of files
+		"look_up",  // the provider here can be asked only by key
 		"formerly", // part of the provider's name
 	}
 	s := &site{gateway: &proxy{url: "http://127.0.0.1:1"}, plan: plan{Policy: "manter"}}
