@@ -23,13 +23,13 @@ type limits struct {
 	*turnstile
 	breaker *breaker
 	holds   holds
-	outage  outage
+	outage  *outage
 }
 
 func newLimits(c *Config) *limits {
 	l := &limits{
 		Config: c, places: newPlaces(c.Concurrency, c.Sharers, c.Timeout),
-		turnstile: cmp.Or(c.sharedRate, newTurnstile(c)),
+		turnstile: cmp.Or(c.sharedRate, newTurnstile(c)), outage: new(outage),
 	}
 	l.breaker = newBreaker(c)
 	l.hours, _ = parseHours(c.Hours, c.Zone) // [Config.Problems] reports it

@@ -35,7 +35,7 @@ const longestProbePause = 5 * time.Second
 // HoldCalls keeps further calls from starting until resume is called. That takes nil, unless the look-up has met an
 // outage. It reports whether calls go on waiting for that probe, which they do as long as a request may still act.
 func (p *Provider) HoldCalls() (resume func(Probe) (isAwaited bool)) {
-	o := &p.limits.outage
+	o := p.limits.outage
 	o.change(func() { o.asking++ })
 	return func(probe Probe) (isAwaited bool) {
 		o.change(func() {
@@ -55,9 +55,16 @@ func (p *Provider) HoldCalls() (resume func(Probe) (isAwaited bool)) {
 	}
 }
 
+// KeepOutageOf is for a provider that was opened anew, and has made no call yet. earlier may be nil.
+func (p *Provider) KeepOutageOf(earlier *Provider) {
+	if earlier != nil && p.HasSearch() {
+		p.limits.outage = earlier.limits.outage
+	}
+}
+
 // TakeProbed reports once that a repeated look-up has been answered, after which the later steps of its row may follow.
 func (p *Provider) TakeProbed() (hasProbed bool) {
-	o := &p.limits.outage
+	o := p.limits.outage
 	o.change(func() {
 		hasProbed = o.hasProbed
 		o.hasProbed = false

@@ -211,6 +211,9 @@ func (a *App) Engine(ctx context.Context) (*engine.Engine, error) {
 	if err != nil {
 		return nil, exit.AsUsage(err)
 	}
+	for name, callee := range providers {
+		callee.KeepOutageOf(a.Callees[name])
+	}
 	a.Callees = providers
 	console.OutliveReaders()
 	store, err := a.Store(ctx)
