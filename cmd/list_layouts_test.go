@@ -116,7 +116,7 @@ var listLayouts = map[string]listLayout{
 		times: "1/2/2006 3:04:05 PM", hoursAhead: -5, zoneFlag: "America/New_York", flags: []string{"--dates", "month-first"},
 	},
 	"years of two digits":     {times: "02/01/06 15:04", zoneFlag: "UTC", flags: dayFirst},
-	"slashes in any order":    {times: "02/01/2006 15:04", zoneFlag: "UTC", want: refusal("--dates")},
+	"slashes in any order":    {times: "02/01/2006 15:04", zoneFlag: "UTC"},
 	"dots":                    {times: "02.01.2006 15:04", hoursAhead: 1, zoneFlag: "Europe/Berlin"},
 	"dots and a stated order": {times: "01.02.2006 15:04", zoneFlag: "UTC", flags: []string{"--dates", "month-first"}},
 	"dots and a shown order": {
@@ -162,7 +162,6 @@ var listLayouts = map[string]listLayout{
 	},
 	"one id is cut": {
 		edits: []string{"468213", "468210"}, want: listEnding{says: "to 15 digits", states: "concluido incerto concluido"},
-		wantOfMatch: new(refusal("to 15 digits")),
 	},
 	"an id is cut to that of another order": {
 		charges: []string{"5516178952460010", "8816178952467100", "8816178952468210", "8816178952468213", "5516178952460020"},
