@@ -40,7 +40,7 @@ type bulk struct {
 	note, since        string
 	all, waiting, owed bool
 	filter             query.Effects
-	// cause is that of the provider's answers, as [repair.CauseOf] gives it.
+	// cause is that of the provider's answers, as [repair.CauseOfRefusal] gives it.
 	cause string
 	// settings are new values for one step of a repair file, and settingsRow the row of its group that gets them.
 	settings    []string
@@ -74,6 +74,7 @@ func (b *bulk) command(c *cobra.Command) *cobra.Command {
 	f.StringVar(&q.Execution, "replay", "", "only effects of this `replay`; live is the live consumer")
 	f.StringVar(&q.Reason, "reason", "", "only this `reason`, as the list says it or as it is stored")
 	f.StringVar(&q.Text, "text", "", "only effects with this `text`, as in reprise effects")
+	f.StringArrayVar(&q.Tenants, "tenant", nil, tenantUsage)
 	f.StringVar(&b.cause, "answer", "", "only refusals with these `words` of the provider, as the end of a repair has them")
 	f.StringVar(&b.since, "since", "", "only what changed since this `time`: a duration such as 8h, a date, or a time")
 	return c
@@ -81,7 +82,7 @@ func (b *bulk) command(c *cobra.Command) *cobra.Command {
 
 func (b *bulk) run(cmd *cobra.Command, keys []string) (err error) {
 	ctx, a, q := cmd.Context(), b.data.App, b.filter
-	hasFiltersWithoutAll := !b.all && q.Kind+q.Execution+q.Reason+q.Text+b.since+b.cause != ""
+	hasFiltersWithoutAll := !b.all && (q.Kind+q.Execution+q.Reason+q.Text+b.since+b.cause != "" || q.Tenants != nil)
 	if b.all == (len(keys) > 0) || hasFiltersWithoutAll {
 		return exit.AsUsage(bilingual.Errorf("name effects, or use --all with any filters",
 			"indique os efeitos, ou use --all, com ou sem filtros"))
@@ -163,7 +164,7 @@ func (b *bulk) matching(ctx context.Context, q query.Effects) error {
 			return err
 		}
 		for _, e := range page {
-			if b.cause != "" && repair.CauseOf(e.Answer) != b.cause {
+			if b.cause != "" && !repair.CauseOfRefusal(e.Answer).Matches(b.cause) {
 				continue
 			}
 			standing, err := b.data.Standing(ctx, e.Key)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -17,6 +18,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
@@ -29,17 +31,20 @@ type queueFilters struct {
 	search string
 }
 
+const tenantUsage = "only effects of this `tenant`; may be repeated"
+
 func (q *queueFilters) define(f *pflag.FlagSet) {
 	f.StringVar(&q.query.Kind, "kind", "", "only this `kind` of effect")
 	f.StringVar(&q.query.Reason, "reason", "", "only this `reason`, as the list says it or as it is stored")
 	f.StringVar(&q.query.Execution, "replay", "", "only effects of this `replay`")
 	f.StringVar(&q.query.Text, "text", "", "only effects with this `text` in key, order, replay or reason; !text: without it")
+	f.StringArrayVar(&q.query.Tenants, "tenant", nil, tenantUsage)
 	f.StringVar(&q.search, "search", "",
 		"only effects with all these `terms`, also in the content, the answer or the error; a|b: either; !term: without it")
 }
 
 func (q *queueFilters) areGiven() bool {
-	return q.query.Kind+q.query.Reason+q.query.Execution+q.query.Text+q.search != ""
+	return q.query.Kind+q.query.Reason+q.query.Execution+q.query.Text+q.search != "" || q.query.Tenants != nil
 }
 
 // resolve returns the query with the stored names of what a person has written.
@@ -87,6 +92,8 @@ func (q *queueFilters) tellOfNone(ctx context.Context, a *app.App, l *ledger.Led
 type manyDecisions struct {
 	queueFilters
 	all bool
+	// cause is that of the provider's answers, as [repair.CauseOf] gives it.
+	cause string
 	// Decided counts the selected effects in a dry run.
 	Decided int64
 	bulkResult
@@ -94,16 +101,17 @@ type manyDecisions struct {
 
 func (m *manyDecisions) define(f *pflag.FlagSet) {
 	m.queueFilters.define(f)
+	f.StringVar(&m.cause, "answer", "", "with filters: only answers with these `words`, as the end of a repair has them")
 	f.BoolVar(&m.all, "all", false, "all uncertain effects that match the filters, in place of one")
 	f.BoolVar(&m.DryRun, "dry-run", false, "with filters: only list them")
 }
 
-func (m *manyDecisions) areMeant() bool { return m.all || m.DryRun || m.areGiven() }
+func (m *manyDecisions) areMeant() bool { return m.all || m.DryRun || m.cause != "" || m.areGiven() }
 
 // check refuses an empty filter, because an empty variable in a script must not choose the whole queue.
 func (m *manyDecisions) check(cmd *cobra.Command, args []string, decision ledger.Decision) error {
 	var refusal error
-	for _, name := range []string{"kind", "reason", "replay", "text", "search"} {
+	for _, name := range []string{"kind", "reason", "replay", "text", "search", "answer"} {
 		if given := cmd.Flag(name); given.Changed && strings.Trim(given.Value.String(), " !|") == "" {
 			refusal = bilingual.Errorf("--%s is empty", "--%s está vazio", name)
 		}
@@ -137,7 +145,26 @@ func (m *manyDecisions) selection(ctx context.Context, data service.Service) (al
 		}
 		q.After = &ledger.Cursor{Version: all[len(all)-1].Version, Key: all[len(all)-1].Key}
 	}
-	return all, err
+	if err != nil || m.cause == "" {
+		return all, err
+	}
+	return m.withCause(ctx, data.Ledger, all)
+}
+
+func (m *manyDecisions) withCause(ctx context.Context, l *ledger.Ledger, effects []ledger.UncertainEffect) (
+	chosen []ledger.UncertainEffect, err error,
+) {
+	for _, effect := range effects {
+		log, err := l.Occurrences(ctx, effect.Key)
+		if err != nil {
+			return nil, err
+		}
+		log = slices.DeleteFunc(log, func(line ledger.Occurrence) bool { return line.Kind != ledger.LogAmbiguous })
+		if len(log) > 0 && repair.CauseOf(log[len(log)-1].Answer).Matches(m.cause) {
+			chosen = append(chosen, effect)
+		}
+	}
+	return chosen, nil
 }
 
 func (m *manyDecisions) run(ctx context.Context, a *app.App, decision ledger.Decision) error {

@@ -34,11 +34,12 @@ const (
 	idOrTime = `[[:alnum:]_.@-]*[0-9@][[:alnum:]_.@-]*`
 )
 
-// gist returns what the failures with one cause have in common: the code of the answer, or else its text or the stored
+// gist returns what the failures with one cause have in common: the reason that the team's program has
+// given, the code of the answer, or else its text or the stored
 // error without ids and times. The last replacement takes the ellipsis off a status, which alone still has digits.
 func (s queueSet) gist() string {
 	return `coalesce((
-    select left(coalesce(said #>> '{error,code}', said #>> '{errors,0,code}', said ->> 'code',
+    select left(coalesce(said ->> 'motivo', said #>> '{error,code}', said #>> '{errors,0,code}', said ->> 'code',
         regexp_replace(regexp_replace(regexp_replace(
             left(coalesce(said #>> '{error,message}', said ->> 'error', said ->> 'message', nullif(said #>> '{}', ''),
                 ` + s.storedError + `), 400),

@@ -53,11 +53,14 @@ var (
 	}
 )
 
+const tenantSQL = `coalesce(contexto ->> 'tenant', '')`
+
 // queueFilter is the filter of the review queue. An empty parameter matches all, and a "!" before the text selects what
 // does not match. The reasons are those that match the text too.
 const queueFilter = `
     (@kind::text = '' or tipo_efeito = @kind) and (@execution::text = '' or execucao_id = @execution)
     and (@reason::text = '' or motivo = @reason)
+    and (@tenants::text[] is null or ` + tenantSQL + ` = any(@tenants))
     and (@text::text in ('', '!') or (
         position(ltrim(@text, '!') in concat_ws(E'\n', chave, execucao_id, motivo, pedido)) > 0
         or coalesce(motivo, '') = any(@reasons::text[]) is true
@@ -142,17 +145,17 @@ order by ` + merged + direction + `, ` + second + direction + ` limit @most`
 func (q *UncertainQuery) countSQL() string {
 	var counts []string
 	for _, set := range q.sets() {
-		gist := `''::text`
+		gist := `''::text, ''::text`
 		if q.CountsAnswers {
-			gist = set.gist()
+			gist = set.gist() + `, ` + tenantSQL
 		}
 		counts = append(counts, `
 select tipo_efeito, coalesce(motivo, ''), is_refused, `+gist+`, count(*), min(atualizado_em)
 from (`+set.rows+` order by atualizado_em, chave limit @counted) e
 where`+set.filter()+`
-group by 1, 2, 3, 4`)
+group by 1, 2, 3, 4, 5`)
 	}
-	return strings.Join(counts, ` union all `) + ` order by 1, 2, 3, 4`
+	return strings.Join(counts, ` union all `) + ` order by 1, 2, 3, 4, 5`
 }
 
 func (q *UncertainQuery) sets() []queueSet {
@@ -186,7 +189,7 @@ func (q *UncertainQuery) arguments(others pgx.StrictNamedArgs) pgx.StrictNamedAr
 	maps.Copy(others, pgx.StrictNamedArgs{
 		"kind": q.Kind, "execution": q.Execution, "reason": q.Reason, "text": q.Text, "reasons": q.Reasons,
 		"patterns": patterns, "error_patterns": errorPatterns, "negations": negations, "answer": q.Answer,
-		"has_digest": hasDigest,
+		"has_digest": hasDigest, "tenants": q.Tenants,
 	})
 	return others
 }

@@ -99,7 +99,9 @@ type UncertainQuery struct {
 	// Search has the terms that must all hold. They are looked for in Text's places, and in the content, the request's
 	// context, the provider's answer and the stored error. Case does not matter.
 	Search []SearchTerm
-	// CountsAnswers parts the counts by [UncertainCount.Answer]. Answer selects the effects with one, unless it is nil.
+	// Tenants selects the effects of some tenants, unless it is nil. "" stands for those without one.
+	Tenants []string
+	// CountsAnswers parts the counts by their answers and tenants. Answer selects the effects with one, unless it is nil.
 	CountsAnswers bool
 	Answer        *string
 }
@@ -130,6 +132,8 @@ type UncertainCount struct {
 	// Answer is the code of the provider's answer, or else its text or the stored error, without ids. It is set only on
 	// request.
 	Answer string `json:",omitempty"`
+	// Tenant is set on the same request.
+	Tenant string `json:",omitempty"`
 }
 
 // Cursor is a position in the review queue.

@@ -131,7 +131,7 @@ func scanAll(rows pgx.CollectableRow, more ...any) (UncertainEffect, error) {
 // of more than 100,000 it counts the oldest 100,000.
 func (l *Ledger) UncertainCounts(ctx context.Context, q UncertainQuery) ([]UncertainCount, error) {
 	counts, err := collect(ctx, l, q.countSQL(), func(rows pgx.CollectableRow) (c UncertainCount, err error) {
-		return c, rows.Scan(&c.Kind, &c.Reason, &c.IsRefused, &c.Answer, &c.Effects, &c.Oldest)
+		return c, rows.Scan(&c.Kind, &c.Reason, &c.IsRefused, &c.Answer, &c.Tenant, &c.Effects, &c.Oldest)
 	}, q.arguments(pgx.StrictNamedArgs{"counted": countLimit}))
 	return counts, wrap(err, "count the review queue")
 }

@@ -126,6 +126,8 @@ type Effect struct {
 	Formerly *[]string `toml:"formerly" local:"true"`
 	// Log describes the provider's log for a seed, if its lines have no event ids.
 	Log *seed.Log `toml:"log" local:"true"`
+	// Tenant is [record.Rule.Tenant].
+	Tenant string `toml:"tenant" local:"true" json:",omitempty"`
 	// IsNotice is [record.Rule.IsNotice].
 	IsNotice bool `toml:"notice" local:"true" json:",omitempty"`
 	// IsStep is [record.Rule.IsStep].

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/base/secret"
+	"reprise.dev/reprise/batch/provider/recipient"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -126,7 +127,8 @@ var telling = regexp.MustCompile(`(?i)auth|token|key|secret|passw|cookie|signatu
 func (c *Config) inClear() (keys []string) {
 	for key, ref := range c.references() {
 		database := key == "database" || strings.HasPrefix(key, "sources.") && strings.HasSuffix(key, ".url")
-		if !ref.IsReference() && (database && schema.HasPassword(string(ref)) || !database &&
+		isLookedUp := recipient.ColumnOf(string(ref)) != ""
+		if !ref.IsReference() && !isLookedUp && (database && schema.HasPassword(string(ref)) || !database &&
 			telling.MatchString(key)) {
 			keys = append(keys, key)
 		}

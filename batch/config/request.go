@@ -34,13 +34,16 @@ func dottedName(program string) string {
 func (c *Config) validateRecipients(p *problems) {
 	for _, kind := range slices.Sorted(maps.Keys(c.Effects)) {
 		e, where := c.Effects[kind], "effects."+kind+".recipient"
+		contract, known := c.Providers[e.Provider]
+		looksUp := contract.LookedUpColumns() != nil
 		if e.Recipient == "" {
+			p.say(looksUp, `%s: a query must find the row with the URL or the key, as in "select url, secret from endpoints where id = @endpoint"`,
+				`%s: uma consulta deve encontrar a linha com a URL ou a chave, como em "select url, secret from endpoints where id = @endpoint"`, where)
 			continue
 		}
 		_, err := recipient.Parse(e.Recipient)
 		p.at(where, err)
-		contract, known := c.Providers[e.Provider]
-		p.say(known && !usesRecipient.MatchString(contract.Request),
+		p.say(known && !looksUp && !usesRecipient.MatchString(contract.Request),
 			"%s: providers.%s.request does not use the row, as in {to: recipient.email}",
 			"%s: providers.%s.request não usa a linha, como em {to: recipient.email}", where, e.Provider)
 	}

@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/batch/base/schedule"
 	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/provider"
+	"reprise.dev/reprise/batch/provider/recipient"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
@@ -282,7 +283,8 @@ func validateProvider(problems *problems, name string, p provider.Config) {
 		"signing_keys": p.SigningKeys,
 	} {
 		for _, ref := range refs {
-			problems.say(ref != "" && !ref.IsReference(),
+			isLookedUp := recipient.ColumnOf(string(ref)) != "" && (key == "signing_keys" || key == "secret")
+			problems.say(ref != "" && !ref.IsReference() && !isLookedUp,
 				"%s.%s: write env:NAME, file:PATH or credential:NAME, never the secret itself",
 				"%s.%s: escreva env:NOME, file:CAMINHO ou credential:NOME, nunca o próprio segredo",
 				where, key,

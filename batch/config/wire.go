@@ -70,6 +70,7 @@ func (c *Config) rule(kind string) record.Rule {
 		LacksMode: c.lacksKey(kind, "mode"), LacksWhen: c.lacksKey(kind, "when"),
 		ProvidersMemory: memory,
 		Recipient:       e.Recipient,
+		Tenant:          e.Tenant,
 		Mode:            e.Mode, When: e.When, Provider: e.Provider, Policy: policy, Correction: e.Correction,
 		Retraction: e.Retraction, After: e.After, MaxAge: e.MaxAge, IsStep: e.IsStep, IsNotice: e.IsNotice,
 	}

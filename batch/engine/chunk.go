@@ -19,6 +19,9 @@ import (
 // little reading if the slice ends early.
 const smallestChunk = 256
 
+// smallestChunkOfTenants is larger, because the end of each chunk waits until its slow tenants are known.
+const smallestChunkOfTenants = 2048
+
 // nextChunkSize returns the number of events for the next chunk, based on the size and duration of the previous one. A
 // chunk should take about a second and fit into memory.
 func (e *Engine) nextChunkSize(events, bytes int, took time.Duration) int {

@@ -122,6 +122,9 @@ func (e *Engine) drainQueue(ctx context.Context, run *sliceRun, lease *partition
 		}
 		if settled.Cut && run.Queue.Unread(ctx) {
 			// This partition waits for a slow provider, while another one has unread events and may need the worker.
+			if e.sender.HasTenants(&run.Run) {
+				return SliceWait, nil // A slow tenant is given up at once, so the next slice would follow without a pause.
+			}
 			break
 		}
 		if lease.Counters.Waiting > 0 && (settled.Moved || settled.Cut) {
@@ -143,7 +146,11 @@ func (e *Engine) drainQueue(ctx context.Context, run *sliceRun, lease *partition
 			// happen while other partitions have unread events, because those events may have effects for other
 			// providers. Follows is set in that case, so that this partition only waits.
 			blocked.Follows = run.Queue.Unread(ctx)
-			return e.endBlockedSlice(ctx, run, blocked, nil)
+			leaves, err := e.sender.LeavesRetries(ctx, &run.Run, blocked)
+			if leaves {
+				return sliceStopped, e.endAsPartial(ctx, run, blocked.Why)
+			}
+			return e.endBlockedSlice(ctx, run, blocked, err)
 		case !madeProgress || idlePolls >= extraPolls || blocked.Rest > extraPolls*extraPollPause:
 			return e.endBlockedSlice(ctx, run, blocked, nil)
 		}

@@ -136,6 +136,9 @@ func (e *Engine) sendPartition(ctx context.Context, run *sliceRun, lease *partit
 		if wide, isKnown := e.wideChunks.Load(run.Execution); isKnown && run.hasSlowQuery() {
 			chunkSize = wide.(int)
 		}
+		if e.sender.HasTenants(&run.Run) {
+			chunkSize = max(chunkSize, min(smallestChunkOfTenants, e.opts.Chunk))
+		}
 		if run.Mode == record.Apply {
 			chunkSize = recheck.AtOnce(run.Handler, chunkSize)
 		}

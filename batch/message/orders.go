@@ -31,6 +31,7 @@ const (
 	AwaitsRetry    Word = "aguarda-tentativa"
 	AwaitsDelivery Word = "nao-enviado"
 	AwaitsData     Word = "aguarda-dados"
+	AwaitsTenant   Word = "aguarda-inquilino"
 	AwaitsEarlier  Word = "aguarda-anterior"
 	AwaitsPerson   Word = "aguarda-decisao"
 )

@@ -56,6 +56,7 @@ var vocabulary = map[Word]bilingual.Text{
 	AwaitsEarlier:  {"waits its turn", "aguarda a vez"},
 	AwaitsPerson:   {"blocked", "bloqueado"},
 	AwaitsData:     {"waits for data", "aguarda dados"},
+	AwaitsTenant:   {"tenant is failing", "inquilino com falhas"},
 
 	// Executions other than replays.
 	"ao-vivo": {"live", "ao vivo"},
@@ -121,6 +122,10 @@ var vocabulary = map[Word]bilingual.Text{
 	"resposta-incompleta":     {"incomplete answer", "resposta incompleta"},
 	"resposta-longa":          {"answer over 1 MiB", "resposta > 1 MiB"},
 	"chave-invalida":          {"invalid key", "chave inválida"},
+	"url-invalida":            {"no valid URL", "URL inválida"},
+	"url-sem-https":           {"URL without https", "URL sem https"},
+	"url-nao-publica":         {"URL is not public", "URL não pública"},
+	"segredo-invalido":        {"no signing key", "sem chave de assinatura"},
 	"endereco-internacional":  {"international address", "endereço internacional"},
 	"conexao-caiu":            {"connection lost", "conexão caiu"},
 	TooOld:                    {"too old", "antigo demais"},
@@ -283,6 +288,9 @@ var explanations = map[Word]bilingual.Text{
 	AwaitsAnswer:   {"an attempt is under way", "uma tentativa está em curso"},
 	AwaitsEarlier:  {"an earlier effect is on its way", "um efeito anterior está a caminho"},
 	AwaitsData:     {"its recipient's row or a receipt is missing", "falta a linha do destinatário ou um recibo"},
+	AwaitsTenant: {
+		"its tenant keeps failing, or has asked for a long pause", "o inquilino dele continua falhando, ou pediu uma pausa longa",
+	},
 	AwaitsPerson: {
 		"an earlier effect is uncertain, refused or failed, or its run does not move",
 		"um efeito anterior está incerto, foi recusado ou falhou, ou a execução dele não anda",
@@ -368,6 +376,22 @@ var explanations = map[Word]bilingual.Text{
 	"chave-invalida": {
 		"no header can carry this key: nothing was sent; it needs key_digest",
 		"nenhum cabeçalho comporta esta chave: nada foi enviado; é preciso key_digest",
+	},
+	"url-invalida": {
+		"the looked-up URL is empty, or no http or https URL: nothing was sent",
+		"a URL consultada está vazia, ou não é http nem https: nada foi enviado",
+	},
+	"url-sem-https": {
+		"a looked-up URL needs https, unless allow_hosts names its host: nothing was sent",
+		"uma URL consultada precisa de https, salvo se allow_hosts indicar o host: nada foi enviado",
+	},
+	"url-nao-publica": {
+		"a looked-up URL needs a public address, unless allow_hosts names its host: nothing was sent",
+		"uma URL consultada precisa de um endereço público, salvo se allow_hosts indicar o host: nada foi enviado",
+	},
+	"segredo-invalido": {
+		"the looked-up key is empty or not base64: nothing was sent; other schemes than Standard Webhooks use hmac_sha256",
+		"a chave consultada está vazia ou não é base64: nada foi enviado; outros esquemas que não o Standard Webhooks usam hmac_sha256",
 	},
 	"conexao-caiu": {"the connection broke before an answer came", "a conexão caiu antes de vir uma resposta"},
 	"resposta-longa": {

@@ -2,17 +2,20 @@ package provider
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 
 	webhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
 	"reprise.dev/reprise/batch/base/secret"
+	"reprise.dev/reprise/batch/provider/recipient"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -44,10 +47,11 @@ func (c Config) newAccess(transport *http.Transport) (*access, error) {
 		urlKeys: keys, ofFailures: secret.NewMask(slices.Concat(keys, suspects)...),
 	}
 	for _, ref := range c.SigningKeys {
-		a.signing = append(a.signing, secret.NewValue(ref))
+		if recipient.ColumnOf(string(ref)) == "" {
+			a.signing = append(a.signing, secret.NewValue(ref))
+		}
 	}
-	_, err = a.sign(http.Header{}, "", nil)
-	return a, err
+	return a, a.sign(http.Header{}, "", request{})
 }
 
 // header returns the headers of a new request, and a mask that removes their secrets from the answer. ofRow are
@@ -84,36 +88,37 @@ func (a *access) maskOf(secrets []string) secret.Mask {
 }
 
 // sign signs a request by the Standard Webhooks specification, once with each key, so that a key can be replaced while
-// the provider still accepts the old one. The message id is the key as it is sent.
-func (a *access) sign(header http.Header, key string, content []byte) (http.Header, error) {
-	if len(a.signing) == 0 {
-		return header, nil
-	}
-	now, signatures := time.Now(), ""
-	for i, value := range a.signing {
+// the provider still accepts the old one. The message id is the request's own, or else the key as it is sent.
+func (a *access) sign(header http.Header, key string, r request) error {
+	var texts, signatures []string
+	for _, value := range a.signing {
 		text, err := value.Text()
 		if err != nil {
-			return nil, fmt.Errorf("signing_keys: %w", err)
+			return fmt.Errorf("signing_keys: %w", err)
 		}
+		texts = append(texts, text)
+	}
+	id := cmp.Or(header.Get(webhooks.HeaderWebhookID), key)
+	now := time.Now()
+	for i, text := range append(texts, r.signingKeys...) {
 		signer, err := webhooks.NewWebhook(text)
 		if err != nil {
-			return nil, bilingual.Errorf(
+			return bilingual.Errorf(
 				"signing_keys: key %d is not base64, with or without whsec_ before it",
 				"signing_keys: a chave %d não é base64, com ou sem whsec_ antes",
 				i+1,
 			)
 		}
-		signature, err := signer.Sign(key, now, content)
+		signature, err := signer.Sign(id, now, r.body)
 		if err != nil {
-			return nil, fmt.Errorf("signing_keys: %w", err)
+			return fmt.Errorf("signing_keys: %w", err)
 		}
-		if i > 0 {
-			signatures += " "
-		}
-		signatures += signature
+		signatures = append(signatures, signature)
 	}
-	header.Set(webhooks.HeaderWebhookID, key)
-	header.Set(webhooks.HeaderWebhookTimestamp, strconv.FormatInt(now.Unix(), 10))
-	header.Set(webhooks.HeaderWebhookSignature, signatures)
-	return header, nil
+	if signatures != nil {
+		header.Set(webhooks.HeaderWebhookID, id)
+		header.Set(webhooks.HeaderWebhookTimestamp, strconv.FormatInt(now.Unix(), 10))
+		header.Set(webhooks.HeaderWebhookSignature, strings.Join(signatures, " "))
+	}
+	return nil
 }

@@ -6,7 +6,6 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"io"
 	"net/http"
 	"strconv"
@@ -146,20 +145,6 @@ func unproven(a ledger.Attempt, r reply) error {
 }
 
 func (c *Config) isKeyInUse(r reply) bool { return anySign(signsOf(c.like.KeysInUse), r) }
-
-// putOffKeyInUse makes a retry wait while the provider still works on an earlier request with the same key. The pauses
-// triple, so that the usual five attempts outlast a request that hangs for minutes.
-func (w *web) putOffKeyInUse(attempt ledger.Attempt, got reply, judged error) {
-	const mostTriplings = 3
-	conflict, isAmbiguous := errors.AsType[*ledger.AmbiguousError](judged)
-	if !isAmbiguous || !w.isKeyInUse(got) {
-		return
-	}
-	conflict.RetryAfter = w.Timeout
-	for range min(attempt.Number-2, mostTriplings) {
-		conflict.RetryAfter *= 3
-	}
-}
 
 // notSent returns the error of a request that the provider did not accept.
 func (w *web) notSent(ctx context.Context, r reply) error {

@@ -1,7 +1,9 @@
 package provider
 
 import (
+	"context"
 	"errors"
+	"log/slog"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -17,6 +19,11 @@ import (
 // so that it can neither open the breaker nor keep it open.
 type breaker struct {
 	*Config
+	// tenant names the tenant or the host whose calls it stops, and is empty if it stops all.
+	tenant string
+	// mostFailures is the number that opens it, unless the provider has only put those effects off.
+	mostFailures int
+
 	circuit *gobreaker.TwoStepCircuitBreaker[struct{}]
 	opensAt atomic.Pointer[time.Time] // when the open breaker lets the next call through
 	probing atomic.Bool               // that call is running
@@ -39,8 +46,11 @@ var (
 // Refusals are answers, and some in a row are usual. So it takes this many times more of them than of failures.
 const refusalsPerFailure = 2
 
-func newBreaker(c *Config) *breaker {
-	b := &breaker{Config: c, counted: map[string]bool{}}
+func newBreaker(c *Config, tenant string, mostFailures int) *breaker {
+	b := &breaker{Config: c, tenant: tenant, mostFailures: mostFailures, counted: map[string]bool{}}
+	if c.BreakerAfter != Default().BreakerAfter {
+		b.mostFailures = c.BreakerAfter
+	}
 	b.circuit = gobreaker.NewTwoStepCircuitBreaker[struct{}](gobreaker.Settings{
 		Name: c.Name, MaxRequests: 1, Timeout: c.BreakerWait,
 		ReadyToTrip:   func(gobreaker.Counts) bool { return true },
@@ -51,13 +61,22 @@ func newBreaker(c *Config) *breaker {
 }
 
 func (b *breaker) changed(to gobreaker.State) {
+	log := b.Log
+	level := slog.LevelWarn
+	if b.tenant != "" && b.Step != nil {
+		level = slog.LevelInfo // The end of a repair names each such tenant.
+	}
+	if b.tenant != "" {
+		log = log.With("tenant", ShortWords(message.Text(b.tenant)))
+	}
 	switch to {
 	case gobreaker.StateOpen:
 		at := time.Now().Add(b.BreakerWait)
 		b.opensAt.Store(&at)
-		b.Log.Warn("provider fails; calls stop", "provider", b.Name, "until", at, "why", b.closed(at, false).Why)
+		log.Log(context.Background(), level, "provider fails; calls stop",
+			"provider", b.Name, "until", at, "why", b.closed(at, false).Why)
 	case gobreaker.StateClosed:
-		b.Log.Info("provider answers again", "provider", b.Name)
+		log.Info("provider answers again", "provider", b.Name)
 	case gobreaker.StateHalfOpen:
 	}
 }
@@ -83,6 +102,8 @@ func (b *breaker) weigh(key string, again, probe bool, err error) error {
 	}
 	blame := blameOf(err)
 	switch {
+	case blame == ofNobody:
+		return errNoWeight
 	case errors.As(err, new(*ledger.RefusedError)) && !mayHaveLeft(err):
 		b.failures = 0
 		b.refusals++
@@ -90,7 +111,7 @@ func (b *breaker) weigh(key string, again, probe bool, err error) error {
 			return nil
 		}
 		b.why = message.Refusing(b.refusals)
-	case blame == ofNobody, blame == ofEffect, blame == ofEither && (b.counted[key] || again && !mayHaveLeft(err)):
+	case blame == ofEffect, blame == ofEither && (b.counted[key] || again && !mayHaveLeft(err)):
 		return errNoWeight
 	case blame == ofAccount:
 		b.why = message.ShutOut()
@@ -113,7 +134,16 @@ func (b *breaker) enough(probe, putOff bool) bool {
 		b.probes++
 		return b.probes >= b.BreakerAfter
 	}
-	return probe || b.failures >= b.BreakerAfter
+	if putOff {
+		return b.failures >= b.BreakerAfter
+	}
+	return probe || b.failures >= b.mostFailures
+}
+
+func (b *breaker) isUntroubled() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.failures+b.refusals == 0
 }
 
 // closed returns the reason why no call may start.

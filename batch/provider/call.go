@@ -40,10 +40,13 @@ func (p *Provider) Call(ctx context.Context, kind string, a ledger.Attempt) (ans
 	if err != nil { // [Provider.Check] reports this earlier
 		return nil, &ledger.NotSentError{Err: err, Wait: true}
 	}
-	if err := p.limits.holds.on(a.Key); err != nil { // since this call got its place
+	if r.refusal != "" {
+		return nil, ledger.RefusedBy(r.refusal, nil)
+	}
+	if err := p.limits.holdsOf(ctx).on(a.Key); err != nil { // since this call got its place
 		return nil, &ledger.NotSentError{Err: err, Wait: true}
 	}
-	done, err := p.limits.breaker.allow(a.Key, tryOf(ctx).Again)
+	done, err := p.limits.allow(tryOf(ctx), a.Key, r.lookedUpHost)
 	if err != nil {
 		return nil, &ledger.NotSentError{Err: err, Wait: true}
 	}

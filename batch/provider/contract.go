@@ -31,7 +31,7 @@ import (
 // must agree on them. Keys with the tag local:"true" may differ between hosts.
 type Config struct {
 	Name      string        `toml:"-"`
-	URL       string        `toml:"url"` // https; http to this machine, or with AllowHTTP; smtp
+	URL       string        `toml:"url"` // https; http to this machine, or with AllowHTTP; smtp; recipient:COLUMN
 	AllowHTTP bool          `toml:"allow_http" local:"true"`
 	Timeout   time.Duration `toml:"timeout"` // of one call
 	// ActsWithin is how long a request may still take effect after its timeout.
@@ -70,6 +70,9 @@ type Config struct {
 	KeyDigest    bool `toml:"key_digest"`     // the provider gets a digest of the key: see [Config.SentKey]
 	KeyMaxLength int  `toml:"key_max_length"` // in bytes; 0: any
 
+	// AllowHosts are the hosts to which a looked-up URL may lead although they are not public, and which get the
+	// provider's credentials.
+	AllowHosts []string `toml:"allow_hosts" local:"true"`
 	// SigningKeys sign each request by the Standard Webhooks specification; two while one is replaced.
 	SigningKeys []secret.Ref `toml:"signing_keys" local:"true"`
 
@@ -201,6 +204,9 @@ func (c Config) withDefaults() Config {
 	}
 	if c.LookUpNotFound == nil {
 		c.LookUpNotFound = d.LookUpNotFound
+	}
+	if c.LooksUpURL() {
+		c.like.fallback = ofCustomers
 	}
 	c.Sharers = cmp.Or(c.Sharers, 2)
 	c.Clock = cmp.Or(c.Clock, new(clock.Clock))
@@ -343,15 +349,11 @@ func (c Config) statusProblems(where string) (problems []error) {
 }
 
 // variableHost matches a URL whose author expects a row to supply the host.
-var variableHost = regexp.MustCompile(`^(https?://)?([@${]|\\\(|\.content)`)
+var variableHost = regexp.MustCompile(`^(https?://)?([@${]|\\\(|\.content|recipient\b)`)
 
 var errVariableHost = bilingual.New(
-	"not an http or https URL, and no row can choose the host, because the secret would go wherever a row says. A "+
-		"request can set the path and the query. For a few hosts, write a step for each, with when. For many, send with "+
-		`a command, which gets the row: see "An SDK or a queue" in cmd/manual/providers.md`,
-	"não é uma URL http ou https, e nenhuma linha pode escolher o host, pois o segredo iria para onde a linha mandasse. "+
-		"Um request pode definir path e query. Para poucos hosts, escreva um passo para cada, com when. Para muitos, "+
-		`envie com um command, que recebe a linha: veja "An SDK or a queue" em cmd/manual/providers.md`)
+	`not an http or https URL. For a URL of each row, select it in the query recipient, and write url = "recipient:COLUMN"`,
+	`não é uma URL http ou https. Para uma URL de cada linha, selecione-a na consulta recipient, e escreva url = "recipient:COLUNA"`)
 
 func (c Config) checkURL(text string) error {
 	u, err := url.Parse(text)

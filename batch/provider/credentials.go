@@ -3,9 +3,12 @@ package provider
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"maps"
+	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/tidwall/gjson"
 
@@ -21,13 +24,24 @@ var envelopeMembers = []string{"headers", "path", "query"}
 // FindCredentials returns the columns of the recipient's row that reach the headers or the URL of an effect's request.
 // It alters each column in turn, and looks whether those change, so it does not matter how the program is spelled. A
 // column with which the program fails counts too.
+// The URL and the signing keys are always among them.
 func (p *Provider) FindCredentials(ctx context.Context, e ledger.Effect) []string {
-	attempt := p.attemptAt(e)
+	columns := append(p.shaper.columnsReaching(ctx, e, envelopeMembers), p.LookedUpColumns()...)
+	slices.Sort(columns)
+	return slices.Compact(columns)
+}
+
+// columnsReaching returns the columns of the recipient's row on which some members of a program's result depend.
+func (s *shaper) columnsReaching(ctx context.Context, e ledger.Effect, reached []string) []string {
+	if s.program == nil {
+		return []string{}
+	}
+	attempt := s.attemptAt(e)
 	envelopeOf := func(altered ...string) (envelope string, err error) {
 		attempt.Context = recipient.Replace(e.Context, altered, recipient.Alter)
-		result, err := p.shaper.ask(ctx, cmp.Or(p.Kinds[e.Kind], e.Kind), attempt)
+		result, err := s.ask(ctx, cmp.Or(s.Kinds[e.Kind], e.Kind), attempt)
 		members, _ := result.(map[string]any)
-		for _, name := range envelopeMembers {
+		for _, name := range reached {
 			if members[name] != nil {
 				text, _ := jq.Encode(members[name]) // Building the request reports what cannot be encoded.
 				envelope += string(text)
@@ -36,7 +50,7 @@ func (p *Provider) FindCredentials(ctx context.Context, e ledger.Effect) []strin
 		return envelope, err
 	}
 	usual, failure := envelopeOf()
-	mayHaveEnvelope := failure != nil && slices.ContainsFunc(envelopeMembers, jq.OutlineOf(p.Request).HasWord)
+	mayHaveEnvelope := failure != nil && slices.ContainsFunc(reached, jq.OutlineOf(s.Request).HasWord)
 	if usual == "" && !mayHaveEnvelope {
 		return []string{}
 	}
@@ -74,4 +88,55 @@ func credentialsOf(a ledger.Attempt) (ofAll, ofFailures []string) {
 		}
 	}
 	return ofAll, ofFailures
+}
+
+// AskedWithRow is [Config.Asked] for an effect whose context has the recipient's row. It computes the request twice with
+// made-up credentials, and hides the values that differ. So the real ones reach no result and no error.
+func (c Config) AskedWithRow(ctx context.Context, e ledger.Effect) (json.RawMessage, error) {
+	program, _, err := c.programs("")
+	if err != nil {
+		return nil, err
+	}
+	hidden := append(c.newShaper(program).columnsReaching(ctx, e, envelopeMembers), c.LookedUpColumns()...)
+	for column := range gjson.GetBytes(e.Context, recipient.Member).Map() {
+		if secretName.MatchString(column) {
+			hidden = append(hidden, column)
+		}
+	}
+	hidden = slices.Compact(slices.Sorted(slices.Values(hidden)))
+	var results [2]any
+	for i, madeUp := range []func(string, gjson.Result) json.RawMessage{recipient.Blank, recipient.Alter} {
+		e.Context = recipient.Replace(e.Context, hidden, madeUp)
+		asked, err := c.Asked(ctx, e)
+		if asked == nil {
+			return nil, err
+		}
+		results[i], _ = jq.Decode(asked) // It was encoded just now.
+	}
+	return jq.Encode(withoutDifferences(results[0], results[1]))
+}
+
+// withoutDifferences keeps of a text that differs only the words before the difference, such as "Bearer".
+func withoutDifferences(one, other any) any {
+	switch one := one.(type) {
+	case map[string]any:
+		members, _ := other.(map[string]any)
+		for name := range one {
+			one[name] = withoutDifferences(one[name], members[name])
+		}
+		return one
+	case string:
+		text, _ := other.(string)
+		if one == text {
+			return one
+		}
+		for one != "" && !strings.HasPrefix(text, one) {
+			one = one[:strings.LastIndexAny(one[:len(one)-1], " /=")+1]
+		}
+		return one + "…"
+	}
+	if reflect.DeepEqual(one, other) {
+		return one
+	}
+	return "…"
 }

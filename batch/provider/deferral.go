@@ -13,6 +13,8 @@ import (
 type Try struct {
 	Again bool // the effect's last try was not sent; its queue remembers that across processes
 	Last  bool // if this one is not sent either, no other follows under the same reservation
+	// Tenant is empty if the effect has none.
+	Tenant string
 }
 
 type tryKey struct{}

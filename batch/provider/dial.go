@@ -24,6 +24,8 @@ type dialer struct {
 	roots                  *x509.CertPool // nil: the system's
 	authority, certificate *secret.Value  // nil: none
 	key, proxy             *secret.Value
+	// isForCustomers says that only public addresses may be reached. The proxy itself may have any.
+	isForCustomers bool
 }
 
 func (c Config) newDialer() *dialer {
@@ -40,6 +42,16 @@ func (c Config) newDialer() *dialer {
 	}
 }
 
+// forCustomers returns a dialer for the hosts that nobody has named. It has neither the provider's authority nor this
+// host's certificate.
+func (d *dialer) forCustomers() *dialer {
+	wary := &dialer{Dialer: d.Dialer, roots: d.roots, proxy: d.proxy, isForCustomers: true}
+	if d.proxy == nil {
+		wary.ControlContext = onlyPublic
+	}
+	return wary
+}
+
 // connect returns a connection on which the provider reads next.
 func (d *dialer) connect(ctx context.Context, network, address string) (net.Conn, error) {
 	if d.proxy == nil {
@@ -52,6 +64,12 @@ func (d *dialer) connect(ctx context.Context, network, address string) (net.Conn
 	proxy, err := parseProxy(text)
 	if err != nil {
 		return nil, err
+	}
+	if d.isForCustomers {
+		address, err = resolvePublic(ctx, address)
+		if err != nil {
+			return nil, err
+		}
 	}
 	c, err := d.DialContext(ctx, network, proxy.Host)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/provider/internal/examine"
+	"reprise.dev/reprise/batch/provider/recipient"
 	"reprise.dev/reprise/batch/record/slips"
 )
 
@@ -22,11 +23,18 @@ type Examiner interface {
 }
 
 // NewExaminer returns an examiner for a kind. columns are those of the repair's query, and amounts the numbers among them.
-func (c Config) NewExaminer(pool *pgxpool.Pool, kind string, columns, amounts []string) (Examiner, error) {
+// recipientSQL is the step's query of that name.
+func (c Config) NewExaminer(pool *pgxpool.Pool, kind, recipientSQL string, columns, amounts []string) (
+	Examiner, error,
+) {
+	var addressee func(string, json.RawMessage) string
+	if query, err := recipient.Parse(recipientSQL); err == nil && c.LooksUpURL() {
+		addressee = query.Arguments
+	}
 	examiner, err := examine.New(examine.Step{
 		Kind: kind, URL: c.URL, Program: c.Request, Statement: c.newShaper(nil).statement,
 		Given: slices.Concat(givenNames, c.OfEarlierSteps), Columns: columns, Numbers: amounts,
-		HasOnlyGroups: c.Step != nil && c.Step.HasOnlyGroups,
+		Addressee: addressee, HasOnlyGroups: c.Step != nil && c.Step.HasOnlyGroups,
 	}, pool)
 	return examiner, err
 }

@@ -1,6 +1,7 @@
 package provider
 
 import (
+	"context"
 	"maps"
 	"net/http"
 	"strconv"
@@ -33,7 +34,7 @@ const everybody = ""
 // holdOff respects the Retry-After of an error answer, and reports whether there is one. again is the key of an effect
 // that has failed before, else [everybody]. Such an effect waits alone, or it would pause the provider whenever its
 // turn comes. Once as many wait alone as open the breaker, the provider means all.
-func (w *web) holdOff(r reply, again string) bool {
+func (w *web) holdOff(ctx context.Context, r reply, again string) bool {
 	if r.status < http.StatusBadRequest {
 		return false
 	}
@@ -42,7 +43,7 @@ func (w *web) holdOff(r reply, again string) bool {
 		return false
 	}
 	asked := hold{until: time.Now().Add(min(wait, longestHoldOff)), status: r.status}
-	if w.limits.holds.add(again, asked, w.BreakerAfter) {
+	if w.limits.holdsOf(ctx).add(again, asked, w.BreakerAfter) {
 		w.Log.Warn("provider asks to wait", "provider", w.Name, "status", r.status, "until", asked.until)
 	}
 	return true

@@ -24,14 +24,15 @@ type limits struct {
 	breaker *breaker
 	holds   holds
 	outage  *outage
+	tenants *tenants
 }
 
 func newLimits(c *Config) *limits {
 	l := &limits{
 		Config: c, places: newPlaces(c.Concurrency, c.Sharers, c.Timeout),
-		turnstile: cmp.Or(c.sharedRate, newTurnstile(c)), outage: new(outage),
+		turnstile: cmp.Or(c.sharedRate, newTurnstile(c)), outage: new(outage), tenants: newTenants(),
 	}
-	l.breaker = newBreaker(c)
+	l.breaker = newBreaker(c, "", c.BreakerAfter)
 	l.hours, _ = parseHours(c.Hours, c.Zone) // [Config.Problems] reports it
 	return l
 }

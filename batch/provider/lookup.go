@@ -56,7 +56,7 @@ func (w *web) lookUp(ctx context.Context, key string, renew bool) (ledger.LookUp
 		return unreachable(ctx, err)
 	}
 	r := reply{status: response.StatusCode, header: response.Header, body: answer, whole: whole}
-	wait := w.holdOff(r, everybody)
+	wait := w.holdOff(ctx, r, everybody)
 	if w.tokenRejected(r) {
 		w.access.tokens.forget(request.Header.Get(authorization))
 		if renew && !wait {

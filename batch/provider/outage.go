@@ -55,9 +55,14 @@ func (p *Provider) HoldCalls() (resume func(Probe) (isAwaited bool)) {
 	}
 }
 
-// KeepOutageOf is for a provider that was opened anew, and has made no call yet. earlier may be nil.
-func (p *Provider) KeepOutageOf(earlier *Provider) {
-	if earlier != nil && p.HasSearch() {
+// KeepTroublesOf takes over an outage, and what is known of the tenants. It is for a provider that was opened anew, and
+// has made no call yet. earlier may be nil.
+func (p *Provider) KeepTroublesOf(earlier *Provider) {
+	if earlier == nil {
+		return
+	}
+	p.limits.tenants = earlier.limits.tenants
+	if p.HasSearch() {
 		p.limits.outage = earlier.limits.outage
 	}
 }

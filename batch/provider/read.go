@@ -141,7 +141,7 @@ func (s *shaper) buildRead(ctx context.Context, kind string, about ledger.Attemp
 	}
 	members := map[string]any{"method": http.MethodGet}
 	maps.Copy(members, given)
-	asked, err := s.http(members, about.Content)
+	asked, err := s.http(members, about)
 	if err != nil {
 		return asked, err
 	}
@@ -199,7 +199,7 @@ func (w *web) readOnce(ctx context.Context, asked request, credentials ...string
 		return Reading{}, unanswered(err)
 	}
 	got := reply{status: response.StatusCode, header: response.Header, body: storable(mask.In(body)), whole: isWhole}
-	got.waits = w.holdOff(got, everybody)
+	got.waits = w.holdOff(ctx, got, everybody)
 	if w.tokenRejected(got) {
 		w.access.tokens.forget(header.Get(authorization))
 	}

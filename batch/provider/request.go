@@ -29,31 +29,40 @@ type request struct {
 	url    *url.URL
 	header http.Header // in addition to the contract's
 
+	// These come from the recipient's row. refusal is the reason for which the request must not leave, or empty.
+	lookedUpHost, refusal string
+	signingKeys           []string
+
 	mail *mailer.Mail
 }
 
-// shaper builds requests for effects, with a program in jq or from their content alone. The contract alone sets the
-// host, the key and the credentials.
+// shaper builds requests for effects, with a program in jq or from their content alone. No program sets the host, the
+// key or the contract's credentials.
 type shaper struct {
 	*Config
 	way     way
 	program *jq.Program // nil: none
 	to      *url.URL
 	own     []string // canonical names of the contract's headers
+	// looksUp says that the URL or a signing key is a column of the recipient's row.
+	looksUp bool
 
 	statement *statement.Statement // nil: none
 }
 
 func (c *Config) newShaper(program *jq.Program) *shaper {
 	own := append(slices.Clone(ownHeaders), http.CanonicalHeaderKey(c.KeyHeader))
-	// A step without a secret of its own may take that of each row from its recipient. The word is enough, even in a
+	// A provider without a secret of its own may take that of each row from its recipient. The word is enough, even in a
 	// comment, so that no working file is refused.
 	namesRecipient := strings.Contains(c.Request, "recipient")
-	if hasSecret := c.Secret != "" || c.TokenURL != ""; hasSecret || c.Step == nil || !namesRecipient {
+	if hasSecret := c.Secret != "" || c.TokenURL != ""; hasSecret || !namesRecipient {
 		own = append(own, authorization, c.secretHeader())
 	}
-	for _, name := range append(slices.Collect(maps.Keys(c.Headers)),
-		webhooks.HeaderWebhookID, webhooks.HeaderWebhookTimestamp, webhooks.HeaderWebhookSignature) {
+	names := slices.Collect(maps.Keys(c.Headers))
+	if len(c.SigningKeys) > 0 {
+		names = append(names, webhooks.HeaderWebhookTimestamp, webhooks.HeaderWebhookSignature)
+	}
+	for _, name := range names {
 		own = append(own, http.CanonicalHeaderKey(name))
 	}
 	to, _ := url.Parse(c.URL) // checked
@@ -62,7 +71,7 @@ func (c *Config) newShaper(program *jq.Program) *shaper {
 		sql.ShowChanges = c.ShowChanges
 		sql.Step = c.Step
 	}
-	return &shaper{c, c.way(), program, to, own, sql}
+	return &shaper{c, c.way(), program, to, own, c.LookedUpColumns() != nil, sql}
 }
 
 // Check returns an error if no request can be built for an effect. It does not contact the provider, and depends on the
@@ -110,7 +119,9 @@ func (p *Provider) requestOf(ctx context.Context, kind string, a ledger.Attempt)
 }
 
 // verbatim reports whether any content is sent as it is.
-func (s *shaper) verbatim() bool { return s.program == nil && s.way != bySMTP && s.statement == nil }
+func (s *shaper) verbatim() bool {
+	return s.program == nil && s.way != bySMTP && s.statement == nil && !s.looksUp
+}
 
 // build returns the program's result for an effect, and the request made from it.
 func (s *shaper) build(ctx context.Context, kind string, a ledger.Attempt) (result any, r request, err error) {
@@ -129,7 +140,7 @@ func (s *shaper) build(ctx context.Context, kind string, a ledger.Attempt) (resu
 	}
 	switch s.way {
 	case byHTTP:
-		if r, err = s.http(result, a.Content); err == nil {
+		if r, err = s.http(result, a); err == nil {
 			err = s.checkRoute(r)
 		}
 	case bySMTP:

@@ -70,7 +70,7 @@ var (
 	commonKeys = strings.Fields(`- timeout concurrency rate burst hours zone breaker_after breaker_wait formerly`)
 	ownKeys    = map[way][]string{
 		byHTTP: strings.Fields(requestKeys + `
-			url like allow_http key_header headers secret signing_keys token_url client_id client_secret
+			url like allow_http allow_hosts key_header headers secret signing_keys token_url client_id client_secret
 			scopes token_params ca client_certificate client_key proxy deduplicates dedup_window refused_statuses
 			not_sent_statuses done_statuses refused_answers not_sent_answers uncertain_answers receipt answer
 			answer_file look_up_url look_up_found look_up_not_found look_up_proof look_up_denial`),
@@ -99,18 +99,15 @@ func (c Config) transportProblems(where string) (problems []error) {
 	switch {
 	case way == bySMTP:
 		problems = append(problems, c.mailProblems(where)...)
-	case way == byCommand && c.Folder == "":
-		problems = append(problems, bilingual.Errorf(
-			`%s.folder: name the folder with the command's files; folder = "." is that of this file`,
-			`%s.folder: indique a pasta com os arquivos do comando; folder = "." é a deste arquivo`, where))
 	case way == byStatement:
 		if _, err := statement.Parse(c.Statement); err != nil {
 			problems = append(problems, fmt.Errorf("%s.statement: %w", where, err))
 		}
 	case way == byHTTP:
-		if err := c.checkURL(c.URL); err != nil {
+		if err := c.checkURL(c.URL); err != nil && !c.LooksUpURL() {
 			problems = append(problems, fmt.Errorf("%s.url: %w", where, err))
 		}
+		problems = append(problems, c.addressProblems(where)...)
 	}
 	return problems
 }

@@ -2,13 +2,16 @@ package provider
 
 import (
 	"bytes"
+	"cmp"
 	"context"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"io"
 	"maps"
 	"net/http"
 	"net/http/httptrace"
+	"slices"
 	"sync/atomic"
 	"syscall"
 
@@ -22,9 +25,10 @@ import (
 type web struct {
 	*Config
 	limits *limits
-	client *http.Transport
-	access *access
-	reader *reader // nil: the contract's signs decide
+	// client calls the hosts that the configuration names, and ofCustomers any other.
+	client, ofCustomers *http.Transport
+	access              *access
+	reader              *reader // nil: the contract's signs decide
 	// readerOfParts is nil unless "like" gives a program that finds a partial success.
 	readerOfParts *reader
 }
@@ -32,6 +36,7 @@ type web struct {
 func newWeb(l *limits) (*web, []error) {
 	dialer := l.newDialer()
 	w := &web{Config: l.Config, limits: l, client: newTransport(l.Concurrency, dialer)}
+	w.ofCustomers = newTransport(l.Concurrency, dialer.forCustomers())
 	if _, answered, _ := w.programs(""); answered != nil { // [Config.Problems] reports errors
 		w.reader = &reader{program: answered}
 	}
@@ -46,19 +51,44 @@ func newWeb(l *limits) (*web, []error) {
 	return w, problems
 }
 
-func (w *web) close() { w.client.CloseIdleConnections() }
+func (w *web) close() {
+	w.client.CloseIdleConnections()
+	w.ofCustomers.CloseIdleConnections()
+}
+
+// headerOf returns all headers of a request, and a mask for their secrets. ofRow are those that it has looked up.
+func (w *web) headerOf(ctx context.Context, r request, key string, ofRow []string) (
+	header http.Header, mask secret.Mask, err error,
+) {
+	ofRow = slices.Concat(ofRow, r.signingKeys, r.header.Values(w.secretHeader()))
+	if password, hasPassword := r.url.User.Password(); hasPassword {
+		login := base64.StdEncoding.EncodeToString([]byte(r.url.User.Username() + ":" + password))
+		r.header.Set(authorization, cmp.Or(r.header.Get(authorization), "Basic "+login))
+		ofRow = append(ofRow, password, login)
+	}
+	if w.isOfCustomer(r) {
+		header, mask = w.access.headers.fixed.Clone(), secret.NewMask(ofRow...)
+	} else if header, mask, err = w.access.header(ctx, ofRow...); err != nil {
+		return nil, mask, err
+	}
+	maps.Copy(header, r.header)
+	header.Set(w.KeyHeader, key)
+	return header, mask, w.access.sign(header, key, r)
+}
+
+func (w *web) isOfCustomer(r request) bool { return r.lookedUpHost != "" && !w.isNamed(r.url) }
 
 func (w *web) send(ctx context.Context, a ledger.Attempt, r request) (json.RawMessage, error) {
 	ofAll, ofFailures := credentialsOf(a)
-	header, mask, err := w.access.header(ctx, append(ofAll, r.header.Values(w.secretHeader())...)...)
+	if r.lookedUpHost != "" {
+		keys, suspects := secretsInURLs(r.url.String())
+		ofAll = append(ofAll, keys...)
+		ofFailures = append(ofFailures, suspects...)
+	}
+	header, mask, err := w.headerOf(ctx, r, a.Key, ofAll)
 	if err != nil {
 		return nil, ledger.NotSent(err)
 	}
-	if header, err = w.access.sign(header, a.Key, r.body); err != nil {
-		return nil, ledger.NotSent(err)
-	}
-	maps.Copy(header, r.header)
-	header.Set(w.KeyHeader, a.Key)
 	deadline, _ := ctx.Deadline()
 	var used atomic.Pointer[conn]
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(info httptrace.GotConnInfo) {
@@ -83,7 +113,14 @@ func (w *web) send(ctx context.Context, a ledger.Attempt, r request) (json.RawMe
 		header.Del(contentType)
 	}
 
-	response, err := w.client.RoundTrip(request)
+	client := w.client
+	if w.isOfCustomer(r) {
+		client = w.ofCustomers
+	}
+	response, err := client.RoundTrip(request)
+	if errors.Is(err, errNotPublic) {
+		return nil, blamedError{error: ledger.RefusedBy(ReasonNotPublic, nil), blame: ofNobody}
+	}
 	if err != nil {
 		return nil, failure(ctx, used.Load(), w.access.ofFailures.Error(mask.Error(err)))
 	}
@@ -98,7 +135,7 @@ func (w *web) send(ctx context.Context, a ledger.Attempt, r request) (json.RawMe
 	if tryOf(ctx).Again || a.Number > 1 {
 		again = a.Key
 	}
-	got.waits = w.holdOff(got, again)
+	got.waits = w.holdOff(ctx, got, again)
 	// The token goes first, because the judgment may wait for the next turn while other calls start.
 	firstForToken := w.tokenRejected(got) && w.access.tokens.forget(header.Get(authorization))
 	answer, err = w.judge(ctx, got)
@@ -108,7 +145,6 @@ func (w *web) send(ctx context.Context, a ledger.Attempt, r request) (json.RawMe
 	if err == nil {
 		err = unproven(a, got)
 	}
-	w.putOffKeyInUse(a, got, err)
 	if refusal, isRefused := errors.AsType[*ledger.RefusedError](err); isRefused {
 		refusal.IsReplayed = got.header.Get(w.like.ReplayHeader) == "true"
 	}

@@ -1,7 +1,6 @@
 package provider
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
 	"net/http"
@@ -11,17 +10,25 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/teamcode/jq"
+	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
 // http builds an HTTP request from the program's result.
-func (s *shaper) http(result any, content json.RawMessage) (request, error) {
+func (s *shaper) http(result any, a ledger.Attempt) (request, error) {
 	members, ok := result.(map[string]any)
-	if !ok {
+	if s.program == nil {
+		members = nil
+	} else if !ok {
 		return request{}, unexpected("result", result, message.Object())
 	}
-	var err error
-	r := request{method: http.MethodPost, url: s.to, header: http.Header{}, body: content}
+	r, err := s.lookedUp(a.Context)
+	if err != nil {
+		return request{}, err
+	}
+	r.method = http.MethodPost
+	r.header = http.Header{}
+	r.body = a.Content
 	bodies := 0
 	for _, name := range slices.Sorted(maps.Keys(members)) {
 		v := members[name]

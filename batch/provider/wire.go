@@ -20,6 +20,9 @@ import (
 // the server closes an idle connection becomes ambiguous.
 const idleTimeout = time.Second
 
+// mostIdle keeps thousands of looked-up hosts from using up the process's files.
+const mostIdle = 256
+
 // newTransport returns a transport whose connections record whether anything was written. It uses HTTP/1.1, where a
 // request does not share its connection, and only the configured proxy.
 func newTransport(concurrency int, d *dialer) *http.Transport {
@@ -54,7 +57,7 @@ func newTransport(concurrency int, d *dialer) *http.Transport {
 	protocols.SetHTTP1(true)
 	return &http.Transport{
 		DialContext: plain, DialTLSContext: encrypted, Protocols: &protocols,
-		MaxIdleConnsPerHost: concurrency, IdleConnTimeout: idleTimeout,
+		MaxIdleConns: max(concurrency, mostIdle), MaxIdleConnsPerHost: concurrency, IdleConnTimeout: idleTimeout,
 		DisableCompression: true, MaxResponseHeaderBytes: 64 << 10,
 	}
 }

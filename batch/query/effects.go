@@ -44,6 +44,7 @@ type Effects struct {
 	// before it selects what does not match.
 	Text    string
 	Reasons []string  // match in addition, because their translated names contain Text
+	Tenants []string  // nil: all
 	Since   time.Time // time of the last change
 	After   *Effect   // the last one of the page before; nil: start with the newest
 	Limit   int       // 0: 100
@@ -65,7 +66,8 @@ func (q Effects) holds(e Effect) bool {
 }
 
 // Each outcome has its own index, so a page costs only the rows that it shows. $1: kind; $2: execution; $3: reason; $4
-// and $5: the text, and the reasons that match too; $6: since; $7 and $8: the last row of the page before; $9: limit.
+// and $5: the text, and the reasons that match too; $6: since; $7 and $8: the last row of the page before; $9: limit;
+// $10: the tenants.
 const (
 	effectsSQL = `
 	select e.chave as key, coalesce(a.pedido_id, '') as order, e.execucao_id as execution,
@@ -85,6 +87,7 @@ const (
 				or coalesce(motivo, resultado->>'motivo', '') = any($5::text[]) is true or exists (
 					select from evento_arquivado a where a.id = evento_id and starts_with(a.pedido_id, ltrim($4, '!')))
 				) <> starts_with($4, '!'))
+			and ($10::text[] is null or contexto ->> 'tenant' = any($10))
 			and atualizado_em >= $6 and ($7::timestamptz is null or (atualizado_em, chave) < ($7, $8))
 		order by atualizado_em desc, chave desc limit $9) e
 	left join evento_arquivado a on a.id = e.evento_id
@@ -102,6 +105,10 @@ var effectsByOutcome = map[string]string{
 func (s *Reader) Effects(ctx context.Context, q Effects) ([]Effect, error) {
 	if q.Outcome == "waiting" {
 		return s.waiting(ctx, q)
+	}
+	if q.Tenants != nil && (q.InArchiveOrder() || effectsByOutcome[q.Outcome] == "") {
+		return nil, bilingual.Errorf("only refused, uncertain, reserved and waiting effects of all replays can be selected by tenant: %w",
+			"só efeitos recusados, incertos, reservados e em espera de todos os replays podem ser escolhidos por inquilino: %w", record.ErrUsage)
 	}
 	if q.Outcome == owedOutcome {
 		return s.owed(ctx, q)
@@ -135,7 +142,7 @@ func (s *Reader) Effects(ctx context.Context, q Effects) ([]Effect, error) {
 		after, key = &q.After.At, q.After.Key
 	}
 	list, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[Effect], sql, q.Kind, q.Execution, q.Reason,
-		q.Text, q.Reasons, q.Since, after, key, cmp.Or(q.Limit, 100))
+		q.Text, q.Reasons, q.Since, after, key, cmp.Or(q.Limit, 100), q.Tenants)
 	if err != nil {
 		return nil, fmt.Errorf("effects: %w", err)
 	}

@@ -27,7 +27,7 @@ func (w *Wait) For() message.Message {
 }
 
 // waitingSQL pages through the queues by run and position. A cancelled replay is listed only by its name. $1 to $6 as
-// in effectsSQL; $7 to $9: the last row of the page before; $10: limit.
+// in effectsSQL; $7 to $9: the last row of the page before; $10: limit; $11: the tenants.
 const waitingSQL = `
 	select w.* from (
 		select id from efeito_espera_execucoes() id where $2 in ('', split_part(id, '/', 1)) union select $2) x,
@@ -39,6 +39,7 @@ const waitingSQL = `
 		where execucao_id = x.id and x.id >= $7 and (posicao, chave) > (
 				case when x.id = $7 then $8::bigint else -9223372036854775807 end, $9::text)
 			and $1 in ('', tipo_efeito) and $3 in ('', motivo) and desde >= $6
+			and ($11::text[] is null or inquilino in (select sha256(convert_to(name, 'UTF8')) from unnest($11) name))
 			-- A queue keeps an effect that a sweep or another run has finished, until its own run looks again.
 			and not exists (select from efeito_aplicado where chave = w.chave and estado = 'concluido' offset 0)
 			and ($4 in ('', '!') or (
@@ -60,7 +61,7 @@ func (s *Reader) waiting(ctx context.Context, q Effects) ([]Effect, error) {
 		return e, err
 	}
 	list, err := db.Collect(ctx, s.pool, scan, waitingSQL, q.Kind, q.Execution, q.Reason, q.Text, q.Reasons, q.Since,
-		after.Execution, after.Wait.Position, after.Key, cmp.Or(q.Limit, 100))
+		after.Execution, after.Wait.Position, after.Key, cmp.Or(q.Limit, 100), q.Tenants)
 	if err != nil {
 		return nil, fmt.Errorf("effects that wait: %w", err)
 	}

@@ -35,6 +35,8 @@ type Rule struct {
 	// Recipient is the query for the recipient's row; "": none. It is not stored with a replay: a runner must not
 	// execute SQL from whoever may queue one.
 	Recipient string `json:"-"`
+	// Tenant is the member of a content that names its tenant, or empty. It changes no result, so no replay stores it.
+	Tenant string `json:"-"`
 	// IsNotice says that the row which the statement of a correction inserts is a message, and books nothing. It is not
 	// stored with a replay, so that setting it lets a partial apply go on.
 	IsNotice bool `json:"-"`

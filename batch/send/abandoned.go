@@ -281,6 +281,8 @@ func (s *Sender) reportReservation(work *chunkWork, key string, task *effectTask
 		report.Retried++
 	case task.plan.blocker != nil:
 		report.countUnfinished(message.Behind(key, task.plan.blocker.effectKey, task.plan.blocker.position, false))
+	case task.tenantClosure != nil:
+		report.countUnfinished(task.tenantClosure.Why)
 	case task.stage == stageProviderClosed:
 		closure, _ := s.closureOfKind(work.Run, task.effect.Kind)
 		report.countUnfinished(closure.Why)

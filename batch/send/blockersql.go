@@ -168,7 +168,8 @@ const unblockedEventsSQL = withActiveRunsSQL + `, page as materialized (
 				and (select true from efeito_espera
 					where execucao_id = @own and posicao = blocked.atras_posicao and chave = blocked.atras_chave
 					limit 1) is null
-			when not @is_ordered::boolean then not ` + stillDelaysSQL + `
+			when not @is_ordered::boolean then not (` + stillDelaysSQL + ` or (
+				@reason = 'aguarda-decisao' and ` + stillNeedsPersonSQL + `))
 			-- The effect waits for an earlier event. Return the effect's position if the earlier event no longer
 			-- blocks, or has become stuck. In the second case, the caller has to note in the queue that the effect now
 			-- waits for a person.

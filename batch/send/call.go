@@ -111,7 +111,7 @@ func (s *Sender) reserveAndCall(ctx context.Context, call *effectCall, release f
 // ledger to give the reservation back.
 func (c *effectCall) tryOnce(ctx context.Context, attempt ledger.Attempt) (json.RawMessage, error) {
 	c.remainingTries--
-	try := provider.Try{Again: c.wasPutOff, Last: c.remainingTries <= 0}
+	try := provider.Try{Again: c.wasPutOff, Last: c.remainingTries <= 0, Tenant: c.task.tenant}
 	answer, err := c.provider.Call(provider.WithTry(ctx, try), c.task.effect.Kind, attempt)
 	if notSent, ok := errors.AsType[*ledger.NotSentError](err); ok && try.Last {
 		return answer, giveBackError{signal: &ledger.NotSentError{Err: notSent.Err, Wait: true}, cause: err}

@@ -1,7 +1,6 @@
 package send
 
 import (
-	"container/heap"
 	"context"
 
 	"reprise.dev/reprise/batch/message"
@@ -62,6 +61,9 @@ type callStart struct {
 	lane      *providerLane
 	provider  Provider
 	admission throttle.Admission
+	// tasks are those of the tenant whose turn it is, and leaveTenant gives that tenant's place back.
+	tasks       *tenantTasks
+	leaveTenant func()
 	// release gives the provider's place back. It is valid unless closure says why the provider has given none.
 	release func()
 	closure error
@@ -107,7 +109,7 @@ func (d *callDispatcher) obeyEndOfRun(start *callStart) bool {
 // obeyCanaryLimit takes the lane's first task, unless a canary has sent as many effects as its limit.
 func (d *callDispatcher) obeyCanaryLimit(start *callStart) bool {
 	work := d.work
-	next := heap.Pop(start.lane).(readyTask)
+	next := start.lane.take(start.tasks)
 	start.task = next.task
 	start.call = newEffectCall(work, next, start.provider)
 	start.call.admission = start.admission
@@ -123,9 +125,10 @@ func (d *callDispatcher) obeyCanaryLimit(start *callStart) bool {
 }
 
 // statusCounterOf returns the provider that counts a step's unlisted statuses. Only an apply counts them.
+// A tenant has a breaker in their place, so that its answers stop no other.
 func (s *Sender) statusCounterOf(run *Run, call *effectCall) (counter stepProvider, counts bool) {
 	counter, isOfStep := s.providerOfStep(&call.task)
-	return counter, isOfStep && run.Queue != nil
+	return counter, isOfStep && run.Queue != nil && call.task.tenant == ""
 }
 
 // stopAtUnlistedStatuses ends a step's apply once unlisted statuses have left several effects in a row to a person.

@@ -32,8 +32,13 @@ type chunkWork struct {
 	// unretractable has the sent effects that no event wants, and whose kind has no retraction.
 	unretractable []sentEffect
 	// sequences has one sequence for each provider, or a single one for an ordered handler.
-	sequences   []keySequence
-	withdrawals withdrawalLog
+	sequences []keySequence
+	// placesOfRows is read once, if the chunk has rows of a repair file that keep a sequence.
+	placesOfRows []rowPlace
+	withdrawals  withdrawalLog
+
+	// waitsForSlowTenants says that a yield has left the effects of the other tenants to the next chunk.
+	waitsForSlowTenants bool
 
 	dispatchState dispatchState
 	lastCallAt    time.Time

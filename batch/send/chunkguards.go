@@ -148,9 +148,3 @@ func (s *Sender) keepWhatNothingBlocks(ctx context.Context, plan *roundPlan) err
 		}
 	}
 }
-
-// keepNextRows lets the rows of a repair file that keeps a sequence go one after the other.
-func (s *Sender) keepNextRows(_ context.Context, plan *roundPlan) error {
-	plan.ready = s.keepSequenceOfRows(plan.work, plan.ready)
-	return nil
-}

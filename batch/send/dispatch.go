@@ -20,6 +20,9 @@ const (
 	fastCalls    = 32
 )
 
+// looksAtTenants is how often in each paceInterval a dispatch looks whether it waits only for slow tenants.
+const looksAtTenants = 10
+
 // callDispatcher makes the calls for the ready tasks of a chunk. Each provider has a lane of its own, so that a slow
 // provider does not delay the others.
 type callDispatcher struct {
@@ -33,7 +36,8 @@ type callDispatcher struct {
 	stoppedKinds        map[string]string
 	refusals            refusalReasons
 	refusalPlaces       chan struct{}
-	beganAt             time.Time
+	// askedAt is when the dispatch has last asked for unread events.
+	beganAt, askedAt time.Time
 
 	// mu guards the fields below it, and also the work and its tasks.
 	mu    sync.Mutex
@@ -80,7 +84,7 @@ func (s *Sender) dispatch(ctx context.Context, work *chunkWork, ready []*effectT
 		lanes: map[string]*providerLane{}, beganAt: time.Now(),
 	}
 	for _, name := range work.providerNames() {
-		d.lanes[name] = &providerLane{name: name}
+		d.lanes[name] = newLane(name)
 	}
 	d.mu.Lock()
 	d.assignLanes(ready)
@@ -94,15 +98,23 @@ func (s *Sender) dispatch(ctx context.Context, work *chunkWork, ready []*effectT
 	}()
 	ticker := time.NewTicker(paceInterval)
 	defer ticker.Stop()
+	var ticksOfTenants <-chan time.Time
+	if s.HasTenants(work.Run) {
+		ticksOfTenants = time.Tick(paceInterval / looksAtTenants)
+	}
 	for {
+		var hasYielded bool
 		select {
 		case <-callsEnded:
 			d.stopAtUnlistedStatus()
 			d.blockIfAllClosed()
 			return d.err
 		case <-ticker.C:
+			hasYielded = d.yieldIfSlow(ctx)
+		case <-ticksOfTenants:
+			hasYielded = d.yieldToQuickTenants(ctx)
 		}
-		if d.yieldIfSlow(ctx) {
+		if hasYielded {
 			stopAcquiring()
 			d.laneFeeders.Wait()
 			s.awaitInBackground(callsEnded, abortCalls, work.Queue.Landed)
@@ -143,11 +155,8 @@ func (d *callDispatcher) yieldIfSlow(ctx context.Context) bool {
 		lane.endedAtLastTick = lane.ended
 	}
 	d.mu.Unlock()
-	if anyIsFast || !anyIsIdle || work.Queue == nil || work.isStopped() || work.keepsSequenceOfRows() {
+	if anyIsFast || !anyIsIdle || !d.mayYield() || work.sequenceOfRows().IsKept {
 		return false
-	}
-	if recheck.AsksProvider(work.Handler) || recheck.IsSlow(work.Handler) {
-		return false // Each row in the queue would have to be asked for again.
 	}
 	queueMayHaveMore := work.isResumed() && anyHasFinished
 	if !queueMayHaveMore && !work.Queue.Unread(ctx) {
@@ -155,11 +164,23 @@ func (d *callDispatcher) yieldIfSlow(ctx context.Context) bool {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	work.endCalls()
-	if d.err == nil && work.blocked == nil {
-		work.dispatchState = dispatchYielded
+	return d.yield()
+}
+
+// mayYield is false where each row in the queue would have to be asked for again.
+func (d *callDispatcher) mayYield() bool {
+	asksAgain := recheck.AsksProvider(d.work.Handler) || recheck.IsSlow(d.work.Handler)
+	return d.work.Queue != nil && !d.work.isStopped() && !asksAgain
+}
+
+// yield starts no further call, and reports whether the work may go on without those in flight. The caller holds the
+// lock.
+func (d *callDispatcher) yield() bool {
+	d.work.endCalls()
+	if d.err == nil && d.work.blocked == nil {
+		d.work.dispatchState = dispatchYielded
 	}
-	return work.hasYielded()
+	return d.work.hasYielded()
 }
 
 // stopAtUnlistedStatus ends an apply that its next call would end, so that it does not first sit out the pause of a
@@ -203,7 +224,9 @@ func (d *callDispatcher) endDispatch(reason *Blocked, err error) {
 func (d *callDispatcher) callInBackground(lane *providerLane, task *effectTask, call *effectCall, release func()) {
 	task.outcome = outcomePending
 	task.status = ledger.Status{Standing: ledger.InFlight}
+	tenant := task.tenant
 	lane.inFlight++
+	lane.inFlightOf[tenant]++
 	releasePlace := func() (anotherWaits bool) {
 		defer release()
 		d.mu.Lock()
@@ -215,6 +238,10 @@ func (d *callDispatcher) callInBackground(lane *providerLane, task *effectTask, 
 		d.mu.Lock()
 		defer d.mu.Unlock()
 		lane.inFlight--
+		lane.inFlightOf[tenant]--
+		if lane.inFlightOf[tenant] == 0 {
+			delete(lane.inFlightOf, tenant)
+		}
 		lane.ended++
 		d.takeCallResult(task, call, err)
 	})
@@ -244,8 +271,11 @@ func (d *callDispatcher) takeCallResult(task *effectTask, call *effectCall, err 
 		d.work.Stopped.Store(true)
 	case err != nil:
 		d.endDispatch(nil, err)
-	case task.plan.node != nil && task.isSentForGood():
-		d.assignLanes(task.plan.node.markSent())
+	default:
+		if task.plan.node != nil && task.isSentForGood() {
+			d.assignLanes(task.plan.node.markSent())
+		}
+		d.assignLanes(d.work.passTurn(task))
 	}
 }
 

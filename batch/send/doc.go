@@ -25,6 +25,7 @@
 //	AwaitsEarlier   An earlier effect of its chain, or of its key, is not sent yet.
 //	AwaitsPerson    That earlier effect is stuck: for example, it is uncertain or refused.
 //	AwaitsProvider  Its provider is closed or busy, or its kind is under an emergency stop.
+//	AwaitsTenant    Its tenant keeps failing, while the provider takes the calls of others.
 //	AwaitsData      The live consumer has not found the recipient's row or a receipt yet.
 //	AwaitsDelivery  The provider has put it off, so it is tried again after a pause.
 //	AwaitsRetry     Its reservation was given back, or the ledger's backoff has not passed.

@@ -24,7 +24,7 @@ var blockedSections = []string{string(message.AwaitsEarlier), string(message.Awa
 func (q *Queue) timedSections(skipKind func(kind string) bool) []string {
 	sections := []string{
 		string(message.AwaitsAnswer), string(message.AwaitsRetry), string(message.AwaitsDelivery),
-		string(message.AwaitsData),
+		string(message.AwaitsData), string(message.AwaitsTenant),
 	}
 	for _, kind := range slices.Sorted(maps.Keys(q.Counted.Effects)) {
 		if q.Counted.Effects[kind].Waiting > 0 && !skipKind(kind) {
@@ -130,8 +130,13 @@ func (s *Sender) scanForUnblocked(ctx context.Context, run *Run, section string,
 		Last      *int64
 		Positions []int64
 	}
+	page := min(largestPage, s.Chunk)
+	if run.sequenceOfRows().IsKept {
+		// Few of those rows can go at a time, and the pauses between fruitless pages would come before each of them.
+		page = math.MaxInt32
+	}
 	pages, err := collectByIndex[scannedPage](ctx, s.Pool, unblockedEventsSQL, run.blockerArgs(pgx.NamedArgs{
-		"partition": queue.Partition, "reason": section, "after": scan.afterPosition, "page": min(largestPage, s.Chunk),
+		"partition": queue.Partition, "reason": section, "after": scan.afterPosition, "page": page,
 	}))
 	if err != nil {
 		return nil, err

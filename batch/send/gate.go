@@ -108,7 +108,12 @@ func (d *callDispatcher) assignLanes(ready []*effectTask) {
 // nil if it has started none.
 func (d *callDispatcher) startNextCall(lane *providerLane, provider Provider) (started *effectCall) {
 	d.awaitOtherProviders(lane)
-	start := callStart{lane: lane, provider: provider}
+	start := callStart{lane: lane, provider: provider, leaveTenant: func() {}}
+	defer func() {
+		if started == nil {
+			start.leaveTenant()
+		}
+	}()
 	isStopped := func(guard startGuard) bool { return !guard(d, &start) }
 	if slices.ContainsFunc(guards.waiting, isStopped) {
 		return nil
@@ -118,7 +123,10 @@ func (d *callDispatcher) startNextCall(lane *providerLane, provider Provider) (s
 	if slices.ContainsFunc(guards.starting, isStopped) {
 		return nil
 	}
-	d.callInBackground(lane, start.task, start.call, start.release)
+	d.callInBackground(lane, start.task, start.call, func() {
+		start.release()
+		start.leaveTenant()
+	})
 	return start.call
 }
 

@@ -52,6 +52,7 @@ func init() {
 			(*Sender).findEarlierVersions,
 			(*Sender).keepWhatNothingBlocks,
 			(*Sender).keepNextRows,
+			(*Sender).findTenants,
 		},
 		routing: []routeGuard{
 			(*callDispatcher).obeyEmergencyStop,
@@ -59,6 +60,7 @@ func init() {
 			(*callDispatcher).requireProvider,
 		},
 		waiting: []startGuard{
+			(*callDispatcher).awaitTenant,
 			(*callDispatcher).obeyThrottle,
 			(*callDispatcher).awaitProvider,
 		},

@@ -17,35 +17,99 @@ type readyTask struct {
 	wasPutOff bool
 }
 
-// providerLane has the ready tasks of one provider, as a heap.
+// providerLane has the ready tasks of one provider.
 type providerLane struct {
-	name  string
-	ready []readyTask
-	// hasFeeder says that a goroutine is starting the lane's calls.
+	name string
+	// byTenant has the tasks of each tenant, and turns has the same in the sequence in which they get calls. The effects
+	// without a tenant stand under "".
+	byTenant map[string]*tenantTasks
+	turns    []*tenantTasks
+	// hasFeeder says that a goroutine is starting the lane's calls. wakes tells it that a tenant may have room.
 	hasFeeder bool
+	wakes     chan struct{}
 	// closed is set once the provider has declined to take calls.
 	closed *Blocked
 
-	inFlight, ended, endedAtLastTick int
+	ready, inFlight, ended, endedAtLastTick int
+	inFlightOf                              map[string]int
 }
 
-func (l *providerLane) Len() int      { return len(l.ready) }
-func (l *providerLane) Swap(i, j int) { l.ready[i], l.ready[j] = l.ready[j], l.ready[i] }
-func (l *providerLane) Push(task any) { l.ready = append(l.ready, task.(readyTask)) }
+func newLane(name string) *providerLane {
+	return &providerLane{
+		name: name, byTenant: map[string]*tenantTasks{}, wakes: make(chan struct{}, 1), inFlightOf: map[string]int{},
+	}
+}
+
+func (l *providerLane) wake() {
+	select {
+	case l.wakes <- struct{}{}:
+	default:
+	}
+}
+
+func (l *providerLane) add(ready readyTask) {
+	tenant := ready.task.tenant
+	if l.byTenant[tenant] == nil {
+		l.byTenant[tenant] = &tenantTasks{tenant: tenant}
+		l.turns = append(l.turns, l.byTenant[tenant])
+	}
+	heap.Push(l.byTenant[tenant], ready)
+	l.ready++
+	l.wake()
+}
+
+// nextTurn moves the first tenant to the end. If that has no tasks left, it removes it and returns nil.
+func (l *providerLane) nextTurn() *tenantTasks {
+	first := l.turns[0]
+	switch {
+	case first.Len() == 0:
+		l.turns = l.turns[1:]
+		delete(l.byTenant, first.tenant)
+		return nil
+	case len(l.turns) > 1:
+		l.turns = append(l.turns[1:], first)
+	}
+	return first
+}
+
+func (l *providerLane) take(tasks *tenantTasks) readyTask {
+	l.ready--
+	return heap.Pop(tasks).(readyTask)
+}
+
+// putAside leaves some tasks untried during the work on this chunk. ofTenant is nil if the whole provider is closed.
+func (l *providerLane) putAside(tasks *tenantTasks, ofTenant *record.ClosedError) {
+	for _, ready := range tasks.ready {
+		ready.task.stage = stageProviderClosed
+		ready.task.tenantClosure = ofTenant
+	}
+	l.ready -= tasks.Len()
+	tasks.ready = nil
+}
+
+// tenantTasks has the ready tasks of one tenant, as a heap.
+type tenantTasks struct {
+	tenant string
+	ready  []readyTask
+}
+
+func (t *tenantTasks) Len() int      { return len(t.ready) }
+func (t *tenantTasks) Swap(i, j int) { t.ready[i], t.ready[j] = t.ready[j], t.ready[i] }
+func (t *tenantTasks) Push(task any) { t.ready = append(t.ready, task.(readyTask)) }
 
 // Less sorts effects by position, so that the checkpoint can advance as the calls finish. Effects that the provider has
 // put off come last. If the provider has been failing, those very effects may be the cause, so other effects are a
 // better test of whether the provider has recovered.
-func (l *providerLane) Less(i, j int) bool {
-	if l.ready[i].wasPutOff != l.ready[j].wasPutOff {
-		return l.ready[j].wasPutOff
+func (t *tenantTasks) Less(i, j int) bool {
+	if t.ready[i].wasPutOff != t.ready[j].wasPutOff {
+		return t.ready[j].wasPutOff
 	}
-	return l.ready[i].task.plan.rank < l.ready[j].task.plan.rank
+	return t.ready[i].task.plan.rank < t.ready[j].task.plan.rank
 }
 
-func (l *providerLane) Pop() any {
-	last := l.ready[len(l.ready)-1]
-	l.ready = l.ready[:len(l.ready)-1]
+func (t *tenantTasks) Pop() any {
+	last := t.ready[len(t.ready)-1]
+	t.ready = t.ready[:len(t.ready)-1]
 	return last
 }
 
@@ -56,7 +120,7 @@ func (d *callDispatcher) addToLane(name string, provider Provider, task *effectT
 	if lane == nil {
 		// The providers of the handler's declared kinds get their lanes in advance. Other lanes are created here, on
 		// first use. That happens when an effect is too old, or when its kind is undeclared.
-		lane = &providerLane{name: name}
+		lane = newLane(name)
 		d.lanes[name] = lane
 	}
 	if lane.closed != nil {
@@ -64,7 +128,7 @@ func (d *callDispatcher) addToLane(name string, provider Provider, task *effectT
 		return
 	}
 	task.stage = stagePlanned
-	heap.Push(lane, readyTask{task: task, wasPutOff: d.work.wasPutOff(task)})
+	lane.add(readyTask{task: task, wasPutOff: d.work.wasPutOff(task)})
 	if lane.hasFeeder {
 		return
 	}
@@ -85,10 +149,12 @@ func (d *callDispatcher) addToLane(name string, provider Provider, task *effectT
 func (d *callDispatcher) keepFeeding(lane *providerLane) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.work.isTimeUp() {
+	// If reading a chunk uses up each slice, the run would never end without this first call.
+	isFirstCall := lane.inFlight+lane.ended == 0
+	if d.work.isTimeUp() && (!isFirstCall || d.work.isTooLateForGrantedCall(true)) {
 		d.work.endCalls()
 	}
-	lane.hasFeeder = !d.work.hasEnded() && len(lane.ready) > 0
+	lane.hasFeeder = !d.work.hasEnded() && lane.ready > 0
 	return lane.hasFeeder
 }
 
@@ -104,10 +170,9 @@ func (d *callDispatcher) closeLane(lane *providerLane, err error) {
 	}
 	lane.closed = &Blocked{Why: message.Provider(lane.name, closed.Why), Closed: closed}
 	d.closures.Store(lane.name, providerClosure{*lane.closed, time.Now()})
-	for _, ready := range lane.ready {
-		ready.task.stage = stageProviderClosed
+	for _, tasks := range lane.turns {
+		lane.putAside(tasks, nil)
 	}
-	lane.ready = nil
 }
 
 // providerClosure records that a provider has declined to take calls, or that a kind is under an emergency stop.

@@ -74,6 +74,9 @@ func (s *Sender) chooseWaitReason(ctx context.Context, run *Run, heads []section
 		case head.Reason == message.AwaitsEarlier || head.Reason == message.AwaitsPerson:
 			isStuck := head.Reason == message.AwaitsPerson
 			behindOthers = cmp.Or(behindOthers, &Blocked{Why: head.describeWait(1), Follows: true, Stuck: isStuck})
+		case head.Reason == message.AwaitsTenant:
+			why := message.Reasoned(string(head.Reason), message.Text(head.Key))
+			putOff = cmp.Or(putOff, &Blocked{Why: why, Closed: &record.ClosedError{Why: why, Failing: true}})
 		case isClosed && head.Reason != message.AwaitsAnswer:
 			closed = cmp.Or(closed, &closure.Blocked)
 		case head.Reason == message.AwaitsProvider:
@@ -136,4 +139,26 @@ func (s *Sender) describePutOff(ctx context.Context, name, key string) (*Blocked
 	quote := provider.ShortWords(message.Text(strings.TrimPrefix(answer, "not sent: ")))
 	why := message.LastSaid(message.PutOff(key), quote)
 	return &Blocked{Why: message.Provider(name, why), Closed: &record.ClosedError{Why: why, Failing: true}}, nil
+}
+
+// hasOnlyRetriesSQL is true if each effect in a replay's queues has been put off, has a failing tenant, needs a person,
+// or waits behind another one in those queues.
+const hasOnlyRetriesSQL = `
+	select not exists (select from efeito_espera waiting where execucao_id = @checkpoint and not case motivo
+		when 'nao-enviado' then voltas >= @retries
+		when 'aguarda-provedor' then voltas > 0
+		when 'aguarda-anterior' then (select true from efeito_espera
+			where (execucao_id, posicao, chave) = (@checkpoint, waiting.atras_posicao, waiting.atras_chave)) is not null
+		else motivo in ('aguarda-inquilino', 'aguarda-decisao') end)`
+
+// LeavesRetries reports whether a replay that has read all its events is to end now. That is so if somebody attends it
+// who decides about retries, and only those are left.
+func (s *Sender) LeavesRetries(ctx context.Context, r *Run, blocked *Blocked) (leaves bool, err error) {
+	attended, isOfFile := r.Handler.(interface{ LeavesRetries() bool })
+	if !isOfFile || !attended.LeavesRetries() || !blocked.Closed.Failing || blocked.Follows {
+		return false, nil
+	}
+	err = s.Pool.QueryRow(ctx, hasOnlyRetriesSQL,
+		pgx.StrictNamedArgs{"checkpoint": r.Queue.Checkpoint, "retries": retriesUntilReported}).Scan(&leaves)
+	return leaves, err
 }

@@ -21,11 +21,18 @@ const (
 	longestReplayPause = 30 * time.Second
 )
 
+// longestTenantPause is the longest pause that a tenant may ask for without counting as failing.
+const longestTenantPause = time.Minute
+
 // wasPutOff reports whether the provider put off the effect's last try. Such an effect normally has the reason
-// AwaitsDelivery. If the provider has closed since, the reason is AwaitsProvider, and a nonzero Retries shows that the
-// effect was put off.
+// AwaitsDelivery. If the provider has closed since, the reason is AwaitsProvider or AwaitsTenant, and a nonzero
+// Retries shows that the effect was put off.
 func (e waitingEffect) wasPutOff() bool {
-	return e.Reason == message.AwaitsDelivery || (e.Reason == message.AwaitsProvider && e.Retries > 0)
+	return e.Reason == message.AwaitsDelivery || (e.meetsClosure() && e.Retries > 0)
+}
+
+func (e waitingEffect) meetsClosure() bool {
+	return e.Reason == message.AwaitsProvider || e.Reason == message.AwaitsTenant
 }
 
 func (e waitingEffect) hasSameCause(other waitingEffect) bool {
@@ -39,9 +46,15 @@ func (r *Run) scheduleRetry(effect *waitingEffect, former waitingEffect) {
 		effect.Retries = former.Retries + 1
 	}
 	effect.PauseSeconds = min(100*time.Millisecond<<min(effect.Retries, 10), longestPollPause[effect.Reason]).Seconds()
+	if closure := effect.tenantClosure; closure != nil {
+		// Even a pause that is over puts the effect behind those of the other tenants.
+		effect.PauseSeconds = min(max(time.Until(closure.Until), time.Millisecond), longestLivePause).Seconds()
+	}
 	switch {
-	case effect.Reason == message.AwaitsProvider && former.wasPutOff():
+	case effect.meetsClosure() && former.wasPutOff():
 		effect.Retries = max(former.Retries, 1)
+	case effect.meetsClosure():
+		effect.Retries = 0
 	case effect.Reason == message.AwaitsDelivery:
 		longest := longestReplayPause
 		if r.Live {

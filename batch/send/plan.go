@@ -15,6 +15,8 @@ type taskPlan struct {
 	node *dependencyNode
 	// blocker is nil if the task waits for no other effect.
 	blocker *blockingEffect
+	// turn is nil unless later rows of a repair file may wait for the task's row.
+	turn *rowTurn
 }
 
 // blockingEffect is an earlier effect that keeps later ones from being sent.
@@ -131,7 +133,10 @@ func planChunk(rules map[string]record.Rule, chunk []projection.Event, tasks []e
 	for _, sequence := range sequences {
 		planSequence(chunk, tasks, sequence)
 	}
-	var ready []*effectTask
+	return readyAmong(tasks)
+}
+
+func readyAmong(tasks []effectTask) (ready []*effectTask) {
 	for i := range tasks {
 		if tasks[i].isReady() {
 			ready = append(ready, &tasks[i])

@@ -49,6 +49,10 @@ type waitingEffect struct {
 	// BlockingKinds are the kinds whose effects can block this one.
 	BlockingKinds []string `json:"segue,omitempty"`
 	PauseSeconds  float64  `json:"pausa,omitempty"`
+	// Tenant is stored only as a digest, and is not read back.
+	Tenant string `json:"inquilino,omitempty"`
+	// tenantClosure says until when that tenant takes no call.
+	tenantClosure *record.ClosedError
 }
 
 // waitReason returns the reason to store in the queue for an effect that is still unsent or pending at the end of its
@@ -59,6 +63,8 @@ func (t *effectTask) waitReason() message.Word {
 		return message.AwaitsPerson
 	case t.plan.blocker != nil:
 		return message.AwaitsEarlier
+	case t.tenantClosure != nil && (t.tenantClosure.Failing || time.Until(t.tenantClosure.Until) > longestTenantPause):
+		return message.AwaitsTenant
 	case t.outcome == outcomeUnsent:
 		return message.AwaitsProvider
 	case t.status.Reason == string(message.AwaitsData):
@@ -74,7 +80,8 @@ func (t *effectTask) waitReason() message.Word {
 // belongsInQueue reports whether an unsent or pending effect goes into the queue. If the effect is not queued, the
 // checkpoint stops before its event, and the next chunk starts with that event.
 func (w *chunkWork) belongsInQueue(task *effectTask, runGoesOn bool) bool {
-	if w.isResumed() || w.hasYielded() || task.plan.blocker != nil {
+	hasYieldedWhole := w.hasYielded() && !w.waitsForSlowTenants
+	if w.isResumed() || hasYieldedWhole || task.plan.blocker != nil {
 		return true
 	}
 	// An effect that failed just before its provider closed may have caused the closure. If the effect stayed out of
@@ -105,7 +112,7 @@ func (w *chunkWork) moveToQueue() []waitingEffect {
 		}
 		effect := waitingEffect{
 			Position: w.eventOf(task).Position, Key: task.effect.Key(), Kind: task.effect.Kind,
-			Reason: task.waitReason(),
+			Reason: task.waitReason(), Tenant: task.tenant, tenantClosure: task.tenantClosure,
 		}
 		if cause := task.plan.blocker; cause != nil {
 			effect.BlockerPosition = cause.position

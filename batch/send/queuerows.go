@@ -81,10 +81,11 @@ const (
 
 	enqueueSQL = `
 		insert into efeito_espera (execucao_id, particao, posicao, chave, tipo_efeito, motivo, voltas, atras_posicao,
-			atras_chave, segue, vez, desde)
+			atras_chave, segue, inquilino, vez, desde)
 		select @checkpoint, @partition, posicao, chave, tipo_efeito, motivo, voltas,
 			case when segue is not null then atras_posicao end,
-			atras_chave, segue, coalesce(clock_timestamp() + pausa * interval '1 second', '-infinity'),
+			atras_chave, segue, sha256(convert_to(inquilino, 'UTF8')),
+			coalesce(clock_timestamp() + pausa * interval '1 second', '-infinity'),
 			-- This is when the effect began to wait. For a replay, that is now. For a live consumer, the time that the
 			-- event spent unread counts too. The wait then starts when the event occurred or when the consumer was last
 			-- caught up, whichever is later.
@@ -92,7 +93,7 @@ const (
 				select greatest(em_dia_em, (select ocorrido_em from evento_arquivado where posicao = effect.posicao))
 				from ao_vivo where execucao_id = @checkpoint))
 		from json_to_recordset(@effects::json) effect(posicao bigint, chave text, tipo_efeito text, motivo text,
-			voltas int, atras_posicao bigint, atras_chave text, segue text[], pausa float8)
+			voltas int, atras_posicao bigint, atras_chave text, segue text[], pausa float8, inquilino text)
 		on conflict (execucao_id, posicao, chave) do update
 		set motivo = excluded.motivo, voltas = excluded.voltas, atras_posicao = excluded.atras_posicao,
 			atras_chave = excluded.atras_chave, segue = excluded.segue, vez = excluded.vez`

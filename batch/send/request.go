@@ -11,6 +11,7 @@ import (
 	"github.com/tidwall/gjson"
 	"golang.org/x/sync/errgroup"
 
+	"reprise.dev/reprise/batch/provider/recipient"
 	"reprise.dev/reprise/batch/provider/sentkey"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/slips"
@@ -45,14 +46,14 @@ const (
 
 // contextNeeds says which data a request needs besides the effect's content.
 type contextNeeds struct {
-	original, prerequisite, steps, sentKey bool
-	recipientQuery                         string
+	original, prerequisite, steps, sentKey, tenant bool
+	recipientQuery                                 string
 }
 
 func (n contextNeeds) isEmpty() bool { return n == contextNeeds{} }
 
 func (s *Sender) contextNeedsOf(task *effectTask) contextNeeds {
-	needs := contextNeeds{recipientQuery: s.Rules[task.effect.Kind].Recipient}
+	needs := contextNeeds{recipientQuery: s.Rules[task.effect.Kind].Recipient, tenant: task.tenant != ""}
 	if provider, isOfStep := s.providerOfStep(task); isOfStep {
 		needs.sentKey = provider.StoresKeys()
 	}
@@ -131,6 +132,9 @@ func (s *Sender) loadRequestContext(ctx context.Context, task *effectTask, mode 
 	}
 
 	values := map[string]any{}
+	if needs.tenant {
+		values[recipient.TenantMember] = task.tenant
+	}
 	if needs.sentKey {
 		histories, err := sentkey.Read(ctx, s.Pool, ownKey)
 		if err != nil {

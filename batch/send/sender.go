@@ -67,6 +67,8 @@ type Sender struct {
 	blockerScans sync.Map
 	// canaryShares maps each [canaryShare] to a lane, or to [shareTaken].
 	canaryShares sync.Map
+	// tenantFinders has one for each kind.
+	tenantFinders sync.Map
 	// pacers has a pacer for each [pacedWork].
 	pacers sync.Map
 	// statements has the parsed statement of each provider that has sent a correction.

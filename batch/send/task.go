@@ -55,6 +55,9 @@ type effectTask struct {
 	effect     ledger.Effect
 	rule       *record.Rule
 	correction *wantedCorrection // The correction is nil for an effect that the handler returned.
+	// tenant is empty if the effect has none. tenantClosure is set once that tenant has taken no call for it.
+	tenant        string
+	tenantClosure *record.ClosedError
 	// recipient is today's row of the recipient, with the credentials that the effect's context has only as digests.
 	recipient json.RawMessage
 

@@ -21,6 +21,8 @@ const (
 	Member = "recipient"
 	// CredentialsMember lists the columns of that row that are credentials.
 	CredentialsMember = "kept as digests"
+	// TenantMember names the effect's tenant, by which the review queue groups.
+	TenantMember = "tenant"
 )
 
 // Credentials returns the columns that a context lists as credentials.

@@ -115,6 +115,34 @@ func (q Query) Row(ctx context.Context, pool *pgxpool.Pool, event string, conten
 	}
 }
 
+// GoesByEvent reports whether a parameter names the event, or the row of a repair.
+func (q Query) GoesByEvent() bool {
+	return slices.ContainsFunc(q.names, func(name string) bool {
+		return name == teamsql.EventID || name == teamsql.EventKey || (q.IsOfStep && name == "id")
+	})
+}
+
+// Arguments returns a text that is the same for two effects only if they find the same row.
+func (q Query) Arguments(event string, content json.RawMessage) string {
+	var values []string
+	for _, name := range q.names {
+		value := gjson.GetBytes(content, name).String()
+		if name == teamsql.EventID || name == teamsql.EventKey {
+			value = event
+		}
+		values = append(values, strings.ReplaceAll(value, ",", ",,"))
+	}
+	return strings.Join(values, ", ")
+}
+
+// ColumnOf returns the column that a setting such as "recipient:url" names, or "" for any other text.
+func ColumnOf(setting string) string {
+	if column, isLookedUp := strings.CutPrefix(setting, Member+":"); isLookedUp {
+		return strings.TrimSpace(column)
+	}
+	return ""
+}
+
 const eventKeySQL = `select pedido_id from evento_arquivado where id = $1`
 
 // member returns a value from the first content that has it; null if none does.

@@ -174,3 +174,12 @@ type NotedStep struct {
 	// Values has the JSON objects that the statement has got and returned.
 	Values [][]byte
 }
+
+// Sequence says how the rows of a repair file follow each other. A row that waits for a retry always holds the later
+// rows of its sequence.
+type Sequence struct {
+	IsKept bool
+	// Path leads to the value that names a row's sequence in the payload of its event. It is nil if there is only one.
+	Path                         []string
+	HoldsAtDoubt, HoldsAtRefusal bool
+}

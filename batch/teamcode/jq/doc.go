@@ -3,7 +3,7 @@
 // stopped after a fixed number of steps.
 //
 // In addition to jq's own functions there is round_half_up, which rounds halves towards plus infinity like JavaScript's
-// Math.round; jq's round rounds them away from zero.
+// Math.round; jq's round rounds them away from zero. There is also hmac_sha256, which signs a text.
 //
 // # Outlines
 //

@@ -84,6 +84,7 @@ func compile(text string, around frame, isTraced bool) (*gojq.Code, error) {
 	}
 	options = append(options, gojq.WithVariables([]string{traceVariable}),
 		gojq.WithFunction("round_half_up", 0, 0, roundHalfUp),
+		gojq.WithFunction("hmac_sha256", 1, 2, hmacSHA256),
 		gojq.WithFunction("_order", 2, 2, storedOrder),
 		gojq.WithFunction("_known_zone", 1, 1, knownZone),
 		guard("_fits", fits), guard("_fits_split", fitsSplit), guard("_fits_index", fitsIndex),

@@ -212,7 +212,7 @@ func (a *App) Engine(ctx context.Context) (*engine.Engine, error) {
 		return nil, exit.AsUsage(err)
 	}
 	for name, callee := range providers {
-		callee.KeepOutageOf(a.Callees[name])
+		callee.KeepTroublesOf(a.Callees[name])
 	}
 	a.Callees = providers
 	console.OutliveReaders()

@@ -19,28 +19,68 @@ var (
 	}
 	// particularWord is a number, an id or an address, by which the answers to two rows differ.
 	particularWord = regexp.MustCompile(`[^\s"]*[\d@][^\s"]*`)
+	mailAddress    = regexp.MustCompile(`[^\s"]*@[^\s"]*`)
+	dialled        = regexp.MustCompile(`^dial tcp( \S+)?: (connect: |lookup [^ ]+( on \S+)?: )?`)
+	statusEnd      = regexp.MustCompile(`^[^:]* [1-5]\d\d(: |$)`)
 	// markup is a tag of a gateway's error page, or the status with which such a page begins.
 	markup = regexp.MustCompile(`(?:</?[a-zA-Z!][^<>@]*>)+\s*(?:[45]\d\d\b)?`)
 )
 
 const widestCause = 60
 
-// CauseOf returns the few words of a provider's answer that are the same for all rows which have failed alike, such
-// as charge_disputed. It takes the answer as the ledger stores it, and returns "" if that says nothing.
-func CauseOf(stored []byte) string {
+// Cause has the few words of a provider's answer by which the rows that have failed alike are grouped, such as
+// charge_disputed. Both forms are empty if the answer says nothing.
+type Cause struct {
+	// Exact lacks only mail addresses. Blanked also lacks the numbers and ids by which the answers to two rows may differ.
+	Exact, Blanked string
+}
+
+// Matches reports whether a person has named the cause in either form.
+func (c Cause) Matches(words string) bool { return words == c.Exact || words == c.Blanked }
+
+// CauseOfRefusal takes the result of a refused effect, as the ledger stores it.
+func CauseOfRefusal(result []byte) Cause {
+	return CauseOf([]byte(gjson.GetBytes(result, "resposta").Raw))
+}
+
+// CauseOf takes an answer as it is stored.
+func CauseOf(stored []byte) Cause {
 	answer := gjson.ParseBytes(stored)
-	if answer.Get("motivo").Exists() {
-		answer = answer.Get("resposta")
-	}
 	code := firstText(answer, placesOfCode)
-	if strings.Trim(code, "0123456789") != "" {
-		return text.Truncate(text.CleanLine(code), widestCause)
+	words := markup.ReplaceAllString(firstText(answer, placesOfWords), " ")
+	switch ofProgram := answer.Get("motivo"); {
+	case ofProgram.Type == gjson.String:
+		return causeOfWords("", ofProgram.Str)
+	case strings.Trim(code, "0123456789") != "":
+		return causeOfWords(code, "")
+	case words+code == "" && len(answer.Map()) > 0:
+		words = answer.Get("@ugly").Raw
 	}
-	words := particularWord.ReplaceAllString(markup.ReplaceAllString(firstText(answer, placesOfWords), " "), "…")
-	if words == "" && answer.IsObject() && len(answer.Map()) > 0 && code == "" {
-		words = particularWord.ReplaceAllString(answer.Get("@ugly").Raw, "…")
+	return causeOfWords(code, words)
+}
+
+// CauseOfError takes the stored error of a request that did not leave. Its address would part tenants that fail alike.
+func CauseOfError(stored string) Cause {
+	words := dialled.ReplaceAllString(strings.TrimPrefix(stored, "not sent: "), "")
+	// An error says "answered 401" before it quotes the answer.
+	end := statusEnd.FindStringIndex(words)
+	if end == nil {
+		return causeOfWords("", words)
 	}
-	return text.Truncate(text.CleanLine(strings.Join(strings.Fields(code+" "+words), " ")), widestCause)
+	said := words[end[1]:]
+	if !gjson.Valid(said) {
+		return causeOfWords(words[:end[1]], said)
+	}
+	ofAnswer := CauseOf([]byte(said))
+	return Cause{Exact: words[:end[1]] + ofAnswer.Exact, Blanked: words[:end[1]] + ofAnswer.Blanked}
+}
+
+func causeOfWords(code, words string) Cause {
+	without := func(hidden *regexp.Regexp) string {
+		said := strings.Fields(code + " " + hidden.ReplaceAllString(words, "…"))
+		return text.Truncate(text.CleanLine(strings.Join(said, " ")), widestCause)
+	}
+	return Cause{Exact: without(mailAddress), Blanked: without(particularWord)}
 }
 
 func firstText(answer gjson.Result, places []string) string {

@@ -36,7 +36,11 @@ func (s Sheet) ProgressLine(p record.Progress) string {
 	if p.Stage == record.Writing && p.StateEvents == 0 {
 		unit = bilingual.Text{"%s of %s parts", "%s de %s partes"}
 	}
-	line += " " + s.Percent(d.Part, d.Whole) + "  " + s.Say(unit, d.Part, d.Whole)
+	line += " " + s.Percent(d.Part, d.Whole)
+	// A plan of a few rows still passes the events of all the others.
+	if !s.IsOfRepairFile {
+		line += "  " + s.Say(unit, d.Part, d.Whole)
+	}
 	if rate := s.Rate(d, p.Speed); rate != "" {
 		line += "  " + rate
 	}
@@ -46,11 +50,12 @@ func (s Sheet) ProgressLine(p record.Progress) string {
 	if s.IsVerbose {
 		line += s.Say(bilingual.Text{"  partitions %s/%s", "  partições %s/%s"}, done, len(p.Partitions))
 	}
-	for _, kind := range Kinds(p.Total) {
-		line += "  " + text.CleanLine(kind) + ": " + cmp.Or(s.effectOutcomes(p.Replay, p.Total.Effects[kind]), text.None)
-	}
+	// A terminal cuts the end of the line, and the reason for a wait matters more than the counts.
 	if !p.Replay.Waiting.IsZero() {
 		line += s.Say(bilingual.Text{"  waits: %s", "  espera: %s"}, p.Replay.Waiting)
+	}
+	for _, kind := range Kinds(p.Total) {
+		line += "  " + text.CleanLine(kind) + ": " + cmp.Or(s.effectOutcomes(p.Replay, p.Total.Effects[kind]), text.None)
 	}
 	return line
 }

@@ -25,6 +25,8 @@ type Sheet struct {
 	Indent string // before each fact
 	// Width is that to which longer lines are broken. With 0 they stay whole, as in a log.
 	Width int
+	// IsOfRepairFile says that a replay is shown as the work of a repair file, whose reader knows no events.
+	IsOfRepairFile bool
 }
 
 // Line prints a line.

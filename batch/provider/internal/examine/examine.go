@@ -14,6 +14,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/provider/recipient"
 	"reprise.dev/reprise/batch/provider/statement"
 	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/batch/teamcode/jq"
@@ -28,8 +29,14 @@ type Step struct {
 	Given []string
 	// Columns has the names of the query's columns, and Numbers those of them that are amounts.
 	Columns, Numbers []string
+	// Addressee is nil unless the URL is looked up. It tells apart the contents that go to different URLs.
+	Addressee func(row string, content json.RawMessage) string
 	// HasOnlyGroups says that no step for rows would show a join that fans out.
 	HasOnlyGroups bool
+}
+
+func (s Step) isWeb() bool {
+	return strings.HasPrefix(s.URL, "http") || recipient.ColumnOf(s.URL) != ""
 }
 
 // Examiner collects the evidence about one step.
@@ -81,7 +88,11 @@ func (x *Examiner) Add(ctx context.Context, row string, content json.RawMessage,
 	if !isKnown { // The simulation names such a row.
 		return ctx.Err()
 	}
-	x.compareWithOthers(row, request.text, isToSend)
+	compared := request.text
+	if x.step.Addressee != nil {
+		compared = x.step.Addressee(row, content) + " ← " + compared
+	}
+	x.compareWithOthers(row, compared, isToSend)
 	x.examineNulls(ctx, request, isToSend)
 	if isToSend {
 		x.examineTexts(ctx, request)

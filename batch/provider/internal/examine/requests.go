@@ -94,7 +94,7 @@ func (r *requests) withBody(result, content any) any {
 	members, isObject := result.(map[string]any)
 	hasBody := members["body"] != nil || members["form"] != nil || members["text"] != nil
 	needsNoBody := members["method"] == "GET" || members["method"] == "DELETE"
-	if !isObject || hasBody || needsNoBody || !strings.HasPrefix(r.step.URL, "http") {
+	if !isObject || hasBody || needsNoBody || !r.step.isWeb() {
 		return result
 	}
 	whole := map[string]any{"body": content}

@@ -72,7 +72,7 @@ func (x *Examiner) hasOtherRoute(ctx context.Context, sent request) bool {
 	segmentsOf := func(of request) []string {
 		return strings.FieldsFunc(pathOf(of), func(letter rune) bool { return letter == '/' })
 	}
-	if !strings.HasPrefix(x.step.URL, "http") {
+	if !x.step.isWeb() {
 		return false
 	}
 	if slices.Contains(segmentsOf(sent), "null") {

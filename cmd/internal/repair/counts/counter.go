@@ -1,6 +1,7 @@
 package counts
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -67,6 +68,8 @@ func newCounter(r *planner.Repair, list rowstore.List, o Counting) *counter {
 		Repair: r, Counting: o, list: list, tally: new(Tally), byKind: map[string]*StepCount{},
 		foreseenGroups: map[*file.Step]map[string]*rowstore.Payload{}, followsRedone: map[string]bool{},
 		foreseen: map[string]bool{}, foreseesGroups: list == rowstore.Rows && o.Survey == nil && o.Only == nil,
+		keepsSequence: list == rowstore.Rows && r.File.KeepsSequence(), sequences: map[string]*sequence{},
+		tenants: map[tenantOfKind]*TenantCount{},
 	}
 	steps := r.File.Steps
 	if o.Survey != nil {
@@ -95,6 +98,9 @@ func (c *counter) count(ctx context.Context, events rowstore.Reader,
 	if err == nil && c.IsOfPlan {
 		err = c.openExaminers()
 	}
+	if err == nil && !c.IsOfPlan {
+		err = c.readQueued(ctx, events)
+	}
 	if err == nil && c.IsOfPlan && !c.list.IsUndo() {
 		c.others, err = sent.ReadOthers(ctx, c.Pool, c.File)
 	}
@@ -112,6 +118,7 @@ func (c *counter) count(ctx context.Context, events rowstore.Reader,
 		for _, e := range page {
 			states := e.States(c.File)
 			hasWork := rowstore.HasOutcome(states, rowstore.Outcome.IsWork)
+			place := c.placeInSequence(e, states)
 			// An undo that has nothing left to do is counted even if it is not among the chosen rows, because programs
 			// that read the plan of an undo rely on that.
 			isEarlierUndo := c.list.IsUndo() && !hasWork
@@ -119,9 +126,15 @@ func (c *counter) count(ctx context.Context, events rowstore.Reader,
 				c.hasOtherWork = c.hasOtherWork || hasWork
 				continue
 			}
-			c.add(ctx, e, states)
-			if err := c.examine(ctx, e, states); err != nil {
+			work := c.add(ctx, e, states)
+			tenant, err := c.noteTenants(ctx, e, states)
+			if err := cmp.Or(err, c.examine(ctx, e, states)); err != nil {
 				return err
+			}
+			if len(work) > 0 {
+				c.addWork(e, candidate{kinds: work, tenant: tenant, isFirstOfSequence: place.noteWork(e)})
+			} else if !e.IsUntouched() {
+				place.noteOvertaken(&c.tally.Overdue)
 			}
 			switch {
 			case c.Survey == nil:
@@ -154,7 +167,8 @@ func (c *counter) count(ctx context.Context, events rowstore.Reader,
 		return c.Survey.StoreLines(ctx, events, surveyed, surveyedStates)
 	})
 	if err == nil {
-		err = c.noteStoredAnswers(ctx, events)
+		c.completeLeftovers()
+		err = cmp.Or(c.noteStoredAnswers(ctx, events), c.completeTenants(ctx))
 	}
 	if err != nil || !c.IsOfPlan {
 		return err
@@ -182,6 +196,11 @@ type counter struct {
 	exampleGroup map[string]*rowstore.Payload
 	examiners    map[string]provider.Examiner
 
+	keepsSequence bool
+	sequences     map[string]*sequence
+	tenants       map[tenantOfKind]*TenantCount
+	isQueued      map[string]bool
+
 	requests *sent.Requests
 	// others is nil unless the count is that of a plan.
 	others *sent.Others
@@ -206,8 +225,9 @@ func (c *counter) newCount(step *file.Step) *StepCount {
 	return count
 }
 
-// add counts an event. It gives its states the outcomes that only the survey and the approvals know.
-func (c *counter) add(ctx context.Context, e *rowstore.Event, states []rowstore.StepState) {
+// add counts an event, and returns the kinds of its steps that have work. It gives its states the outcomes that only the
+// survey, the approvals and the earlier rows know.
+func (c *counter) add(ctx context.Context, e *rowstore.Event, states []rowstore.StepState) (work []string) {
 	survey := c.Survey
 	isHidden := e.IsHidden() && (survey == nil || !survey.WasReleased(e))
 	isLeft := e.List == rowstore.Rows && survey != nil && survey.IsLeft(e)
@@ -219,7 +239,6 @@ func (c *counter) add(ctx context.Context, e *rowstore.Event, states []rowstore.
 	if e.Marks.IsRedone {
 		c.followsRedone[e.Key] = true
 	}
-	var work []string
 	var wasLeft, wasLeftOut bool
 	for i := range states {
 		state := &states[i]
@@ -234,6 +253,8 @@ func (c *counter) add(ctx context.Context, e *rowstore.Event, states []rowstore.
 		case state.Outcome == rowstore.Unsent && isLeftOut:
 			state.Outcome = rowstore.Waiting
 			wasLeftOut = true
+		case state.Outcome == rowstore.Unsent && e.IsHeld:
+			state.Outcome = rowstore.Waiting
 		case state.Outcome.IsWork():
 			work = append(work, state.Step.Kind)
 			addContent(count.ToDo, *state)
@@ -268,16 +289,15 @@ func (c *counter) add(ctx context.Context, e *rowstore.Event, states []rowstore.
 			found.keys.Add(e.Label())
 		}
 	}
-	if len(work) > 0 {
-		c.addWork(e, work)
-	} else if !e.IsUntouched() {
-		c.tally.Overdue = c.tally.Unsent
-	}
+	return work
 }
 
-func (c *counter) addWork(e *rowstore.Event, kinds []string) {
+func (c *counter) addWork(e *rowstore.Event, offered candidate) {
 	c.tally.Work++
-	c.tally.offer(candidate{e.Key, e.Position, e.HasBegun(), kinds}, c.Canary)
+	offered.key = e.Key
+	offered.position = e.Position
+	offered.hasBegun = e.HasBegun()
+	c.tally.offer(offered, c.Canary)
 	if c.Only != nil {
 		c.tally.KeysWithWork = append(c.tally.KeysWithWork, e.Key)
 	}
@@ -295,8 +315,11 @@ func (c *counter) addDone(ctx context.Context, e *rowstore.Event, state rowstore
 	c.addSentRequest(ctx, e, state, isEarlier)
 	if !isEarlier {
 		addContent(count.Done, state)
-		if state.Step.Provider.IsOnlyAccepted(e.Entries[state.Step.Kind].Answer) {
+		switch found := e.Entries[state.Step.Kind]; {
+		case state.Step.Provider.IsOnlyAccepted(found.Answer):
 			count.Accepted++
+		case found.IsConfirmed:
+			count.confirmed++
 		}
 		return
 	}
@@ -359,6 +382,12 @@ func (c *counter) isNotGivenByReads(e *rowstore.Event, column string) bool {
 func (c *counter) complete() {
 	if !c.hasOtherWork {
 		c.tally.KeysWithWork = nil
+	}
+	// A confirmation has no answer of the provider. Beside accepted steps it says no more than those do.
+	for _, count := range c.tally.Steps {
+		if count.Accepted > 0 {
+			count.Accepted += count.confirmed
+		}
 	}
 	for kind, example := range c.exampleGroup {
 		count := c.byKind[kind]

@@ -8,8 +8,8 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 )
@@ -24,8 +24,8 @@ const (
 	IsWithdrawn     Prospect = "is-withdrawn"
 )
 
-// Leftover is a group of refused or uncertain effects that a person can settle with one answer: those of one step,
-// with the same answer of the provider.
+// Leftover is a group of refused, uncertain or put-off effects that a person can settle with one answer: those of one
+// step, with the same answer of the provider.
 type Leftover struct {
 	Kind    string
 	Outcome rowstore.Outcome
@@ -45,12 +45,22 @@ type Leftover struct {
 	// RepeatsUntil is the time until which the provider may give a resend its stored answer, and do nothing.
 	RepeatsUntil time.Time `json:",omitzero"`
 
+	// Tenants has those of its effects, the one with the most first. HeldCount counts their untried effects that wait.
+	Tenants   []string `json:",omitempty"`
+	HeldCount int64    `json:",omitempty"`
+
+	Held []LeftoverEffect `json:"-"`
+	// Blanked is the cause without any number, which might be personal data.
+	Blanked string `json:"-"`
 	// Step is nil if the file no longer has it.
 	Step    *file.Step       `json:"-"`
 	IsUndo  bool             `json:"-"`
 	Effects []LeftoverEffect `json:"-"`
 	// IsOfSomeRows says that only a part of the list was counted, so that other rows may have failed alike.
 	IsOfSomeRows bool `json:"-"`
+
+	parts    []*Leftover
+	byTenant map[string]int64
 }
 
 // LeftoverRow names a row, or a group by its value.
@@ -72,32 +82,79 @@ const (
 	mostCauses = 6
 )
 
+// CountOf returns how many of the group's effects are those of some tenants.
+func (l *Leftover) CountOf(tenants []string) (effects int64) {
+	for _, tenant := range tenants {
+		effects += l.byTenant[tenant]
+	}
+	return effects
+}
+
 // SharesReasonWith reports whether the filters for a step and a reason would select both groups.
 func (l *Leftover) SharesReasonWith(other *Leftover) bool {
 	return l.Kind == other.Kind && l.Outcome == other.Outcome && l.Reason == other.Reason
 }
 
+// addLeftover adds an effect to the group of its blanked cause, and to that group's part for its exact cause.
 func (c *counter) addLeftover(e *rowstore.Event, kind string, states []rowstore.StepState, resend Prospect) {
 	found := e.Entries[kind]
-	wanted := &Leftover{
-		Kind: kind, Outcome: found.Outcome, Reason: found.Reason, Cause: repair.CauseOf(found.Answer), Resend: resend,
+	reason, cause := found.Failure()
+	group := c.groupFor(&Leftover{
+		Kind: kind, Outcome: found.Outcome, Reason: reason, Cause: cause.Blanked, Blanked: cause.Blanked, Resend: resend,
 		IsUndo: found.IsUndo, IsOfSomeRows: c.Only != nil,
+	})
+	for _, one := range append(c.partFor(group, cause.Exact), group) {
+		one.Count++
+		one.Effects = append(one.Effects, LeftoverEffect{e.KeyOf(kind), e.Label(), found.Version})
+		if found.QuarantineEnd.After(one.QuarantineEnd) {
+			one.QuarantineEnd = found.QuarantineEnd
+		}
+		if len(one.Rows) < rowsOfLeftover {
+			one.Rows = append(one.Rows, LeftoverRow{e.Label(), recipientOf(e)})
+		}
+		if at := slices.IndexFunc(states, func(state rowstore.StepState) bool { return state.Step.Kind == kind }); at >= 0 {
+			addContent(one.Sums, states[at])
+		}
+		if found.Tenant != "" {
+			one.byTenant[found.Tenant]++
+		}
 	}
-	if found.Outcome == rowstore.Refused {
-		wanted.Reason = gjson.GetBytes(found.Answer, "motivo").Str
+}
+
+// partFor returns the part of a group for an exact cause, or none once the group has too many.
+func (c *counter) partFor(group *Leftover, cause string) []*Leftover {
+	if at := slices.IndexFunc(group.parts, func(part *Leftover) bool { return part.Cause == cause }); at >= 0 {
+		return []*Leftover{group.parts[at]}
 	}
-	group := c.groupFor(wanted)
-	group.Count++
-	group.Effects = append(group.Effects, LeftoverEffect{e.KeyOf(kind), e.Label(), found.Version})
-	if found.QuarantineEnd.After(group.QuarantineEnd) {
-		group.QuarantineEnd = found.QuarantineEnd
+	if len(group.parts) > mostCauses {
+		return nil
 	}
-	if len(group.Rows) < rowsOfLeftover {
-		group.Rows = append(group.Rows, LeftoverRow{e.Label(), recipientOf(e)})
+	part := c.opened(&Leftover{
+		Kind: group.Kind, Outcome: group.Outcome, Reason: group.Reason, Cause: cause, Blanked: group.Blanked,
+		Resend: group.Resend, IsUndo: group.IsUndo, IsOfSomeRows: group.IsOfSomeRows,
+	})
+	group.parts = append(group.parts, part)
+	return []*Leftover{part}
+}
+
+func (c *counter) opened(group *Leftover) *Leftover {
+	group.byTenant = map[string]int64{}
+	if count := c.byKind[group.Kind]; count != nil {
+		group.Step = count.Step
+		group.Sums = c.sumsOf(count.Step)
 	}
-	if at := slices.IndexFunc(states, func(state rowstore.StepState) bool { return state.Step.Kind == kind }); at >= 0 {
-		addContent(group.Sums, states[at])
+	return group
+}
+
+// byExactCauses returns the parts of a group in its place, unless those are too many, or each has a single row. The
+// words beside an uncertain answer count only if the team's own program has chosen them.
+func (l *Leftover) byExactCauses() []*Leftover {
+	isOfProvider := l.Outcome == rowstore.Uncertain && l.Reason != provider.ReasonPending
+	isScattered := len(l.parts) > mostCauses || int64(len(l.parts)) == l.Count
+	if l.HasSeveralCauses || (len(l.parts) > 1 && (isOfProvider || isScattered)) {
+		return []*Leftover{l}
 	}
+	return l.parts
 }
 
 // noteStoredAnswers sets RepeatsUntil in each leftover. It looks only at the last effects of each, because the provider
@@ -117,25 +174,22 @@ func (c *counter) noteStoredAnswers(ctx context.Context, events rowstore.Reader)
 	return nil
 }
 
-// groupFor returns the leftover to which an effect belongs, and adds it if it is new. Refusals are told apart by their
-// causes. Uncertain effects are not, because each is in doubt whatever its answer says.
+// groupFor returns the leftover to which an effect belongs, and adds it if it is new. Effects are told apart by their
+// causes, except for uncertain ones, which are in doubt whatever the provider's words are.
 func (c *counter) groupFor(wanted *Leftover) *Leftover {
 	var causes int
 	for _, group := range c.tally.Leftovers {
 		if !group.SharesReasonWith(wanted) || group.Resend != wanted.Resend {
 			continue
 		}
-		if group.Cause == wanted.Cause || group.HasSeveralCauses || group.Outcome == rowstore.Uncertain {
+		isInDoubtAnyway := group.Outcome == rowstore.Uncertain && group.Reason != provider.ReasonPending
+		if group.Cause == wanted.Cause || group.HasSeveralCauses || isInDoubtAnyway {
 			return group
 		}
 		causes++
 	}
 	wanted.HasSeveralCauses = causes >= mostCauses
-	if count := c.byKind[wanted.Kind]; count != nil {
-		wanted.Step = count.Step
-		wanted.Sums = c.sumsOf(count.Step)
-	}
-	c.tally.Leftovers = append(c.tally.Leftovers, wanted)
+	c.tally.Leftovers = append(c.tally.Leftovers, c.opened(wanted))
 	return wanted
 }
 

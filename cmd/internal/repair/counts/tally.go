@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"encoding/json"
 
+	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/cmd/internal/repair"
@@ -30,6 +31,10 @@ type StepCount struct {
 	Accepted int64 `json:",omitempty"`
 	// DoneErased counts the done steps that no sum has, because their values are erased.
 	DoneErased int64 `json:",omitempty"`
+	// Hosts is a plan's count of the requests for each looked-up host.
+	Hosts      []HostCount `json:",omitempty"`
+	rowsByHost map[provider.Address]int64
+	confirmed  int64
 	// RequestsToDo, RequestsDone and RequestsEarlier sum up the numbers in the requests themselves. They have only the
 	// sums that differ from those of the columns.
 	RequestsToDo, RequestsDone, RequestsEarlier facts.Sums `json:",omitempty"`
@@ -59,8 +64,10 @@ type Tally struct {
 	// Work counts the rows or groups for which an apply would send something.
 	Work               int64
 	Refused, Uncertain Undecided
-	// Leftovers has the same effects in groups.
+	// Leftovers has the same effects in groups, and those that wait for a retry.
 	Leftovers []*Leftover
+	// Tenants is empty for a plan. The one with the most open steps comes first.
+	Tenants []*TenantCount
 	// Unsent names the rows with work, Left those that were no longer as planned, and LeftOut those that an approval
 	// has left out. The following fields name rows too.
 	Unsent, Left, LeftOut repair.Keys
@@ -83,7 +90,7 @@ type Tally struct {
 	WithoutGroup map[string]*repair.Keys
 	// Examples has the values of the first rows with work.
 	Examples []json.RawMessage `json:"-"`
-	// Overdue are the rows with work that stand in the list before a row which has had its steps already.
+	// Overdue are the rows with work that stand in their sequence before a row which has had its steps already.
 	Overdue repair.Keys
 	// KeysWithWork is set only if the selection leaves out other work, which a replay of the whole list would do.
 	KeysWithWork []string

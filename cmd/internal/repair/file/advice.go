@@ -38,7 +38,7 @@ func configuredKeys() []string {
 }
 
 var (
-	ownStepKeys = []string{"name", "when", "per", "undo", "provider"}
+	ownStepKeys = []string{"name", "when", "per", "sequence", "undo", "provider"}
 	// meantKeys has the key for each word that other programs use in its place.
 	meantKeys = map[string]string{
 		"sql": "statement", "query": "statement", "body": "request", "form": "request", "method": "request",

@@ -72,6 +72,8 @@ func (f *File) checkOwnKeys(step *Step, columns map[string]rowquery.Column) erro
 			"a coluna %s não é verdadeiro ou falso; selecione uma condição, como em: cents > 0 as is_owed", step.When))
 	case step.Per != "" && !slices.Contains(names, step.Per):
 		return f.errorAt(step.path+".per", unknownName(step.Per, names))
+	case step.Sequence != "" && !slices.Contains(names, step.Sequence):
+		return f.errorAt(step.path+".sequence", unknownName(step.Sequence, names))
 	case step.NeedsTime() && !columns["time"].IsTime:
 		return f.errorAt(step.path+".log", bilingual.New(
 			`log and max_age go by the time of each row: select a timestamp as "time"`,
@@ -113,6 +115,7 @@ func (f *File) checkReadNames(step *Step, columns map[string]rowquery.Column) er
 	}{
 		{"statement", rowquery.Parameters(step.Provider.Statement), ofParameters},
 		{"recipient", rowquery.Parameters(step.Effect.Recipient), slices.Concat(ofContent, generalParameters)},
+		{"tenant", slices.DeleteFunc([]string{step.Effect.Tenant}, func(name string) bool { return name == "" }), ofContent},
 		{"request", spelledMembers(step.Provider.Request, ".content"), ofContent},
 		{"request", spelledMembers(step.Provider.Request, ".content.rows[]"), ofRow},
 		{"request", misplaced, ofContent},
@@ -162,7 +165,7 @@ func returnsRow(statement string) bool {
 func (f *File) checkReceipts(reader *Step) error {
 	for _, step := range f.Steps {
 		contract := step.Provider
-		isPlainRequest := strings.HasPrefix(contract.URL, "http") && !contract.Contract().HasReceipt &&
+		isPlainRequest := contract.IsWeb() && !contract.Contract().HasReceipt &&
 			contract.Answer == ""
 		isPlainStatement := step.IsStatement() && !returnsRow(contract.Statement)
 		if (isPlainRequest || isPlainStatement) && reader.Mentions(step.Name+Receipt) {

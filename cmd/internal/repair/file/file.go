@@ -203,12 +203,6 @@ func (f *File) UndoesGroups() bool {
 	return slices.ContainsFunc(f.Steps, func(step *Step) bool { return step.Per != "" && step.Undo != nil })
 }
 
-// KeepsSequence reports whether the rows go one after the other, in the sequence of the query's "order by".
-func (f *File) KeepsSequence() bool {
-	sendsOneAtATime := func(step *Step) bool { return step.Per == "" && step.Provider.Concurrency == 1 }
-	return slices.ContainsFunc(f.Steps, sendsOneAtATime) && f.Rows.OrderBy() != ""
-}
-
 // Config returns the configuration under which the repair runs. It lacks the main one's handlers, sources and
 // schedules, so that a repair needs none of their secrets, and does none of their work.
 func (f *File) Config() *config.Config {

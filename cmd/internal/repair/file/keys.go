@@ -27,7 +27,7 @@ const placeholder = "step"
 
 var (
 	// effectKeys are those keys of a kind of effect that a step takes. Any other key is its provider's.
-	effectKeys    = []string{"on_failure", "max_attempts", "max_age", "recipient", "log"}
+	effectKeys    = []string{"on_failure", "max_attempts", "max_age", "recipient", "tenant", "log"}
 	transportKeys = []string{"url", "statement", "command", "transport", "provider"}
 
 	configuredKey = regexp.MustCompile(`(?:providers|effects)\.` + placeholder + `\.(\w*)`)
@@ -137,7 +137,7 @@ func (f *File) namedProvider(named any, own provider.Config, table map[string]an
 	contract.RequestFile = ""
 	contract.AnswerFile = ""
 	contract.Formerly = nil
-	if contract.Folder != "" && !filepath.IsAbs(contract.Folder) {
+	if len(contract.Command) > 0 && !filepath.IsAbs(contract.Folder) {
 		folder, err := filepath.Abs(filepath.Join(filepath.Dir(f.main.Path), contract.Folder))
 		if err != nil {
 			return contract, err

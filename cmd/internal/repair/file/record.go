@@ -12,6 +12,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/base/secret"
+	"reprise.dev/reprise/batch/provider/recipient"
 )
 
 // Signature is a digest of what a step does, whatever its name, its spaces and its secrets are.
@@ -50,8 +51,11 @@ var plainSegment = regexp.MustCompile(`^([{:@]?[A-Z]?[a-z]{0,15}([_.-][a-z]{1,15
 // HTTP.
 func (s *Step) Route(request []byte) string {
 	address, err := url.Parse(s.Provider.URL)
-	if err != nil || !strings.HasPrefix(address.Scheme, "http") {
+	if err != nil || !s.Provider.IsWeb() {
 		return ""
+	}
+	if s.Provider.LooksUpURL() {
+		address.Path = "/" + hidden
 	}
 	segments := strings.Split(strings.TrimSuffix(address.Path, "/"), "/")
 	for i, segment := range segments {
@@ -67,6 +71,9 @@ func (s *Step) Route(request []byte) string {
 }
 
 func hostOf(address string) string {
+	if recipient.ColumnOf(address) != "" {
+		return address
+	}
 	parsed, err := url.Parse(address)
 	if err != nil {
 		return hidden

@@ -18,11 +18,11 @@ type Step struct {
 	Name string
 	// Kind names the step in the ledger, such as "coupon.refund" or "coupon.refund.undo".
 	Kind string
-	// When and Per name columns, or are empty.
-	When, Per string
-	Undo      *Step
-	Effect    config.Effect
-	Provider  provider.Config
+	// When, Per and Sequence name columns, or are empty.
+	When, Per, Sequence string
+	Undo                *Step
+	Effect              config.Effect
+	Provider            provider.Config
 
 	// path is such as "step 2". The paths of the step's keys in [File.lines] begin with it.
 	path string
@@ -95,6 +95,8 @@ func (f *File) readStep(path string, table map[string]any) (*Step, error) {
 	step.Name = takeText("name")
 	step.When = takeText("when")
 	step.Per = takeText("per")
+	step.Sequence = takeText("sequence")
+	problems = append(problems, f.checkSequence(step))
 	step.Kind = f.Name + "." + step.Name
 	switch {
 	case slices.Contains(reservedNames, step.Name):

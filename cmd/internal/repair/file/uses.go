@@ -31,7 +31,7 @@ func (s *Step) Uses(column string) bool {
 			return strings.Trim(token, `"`) == column
 		})
 		return goesByID || (s.Per != "" && passesRowsOn(tokens))
-	case strings.HasPrefix(s.Provider.URL, "http") && sendsContent(request, http.MethodPost):
+	case s.Provider.IsWeb() && sendsContent(request, http.MethodPost):
 		return true
 	}
 	return s.isReadByProgram(column)

@@ -29,8 +29,10 @@ type Handler struct {
 	// Accepted returns the doubts that a person has accepted in this process, beside those of the approval.
 	Accepted func() []string
 
-	IsSequential bool
-	sharedReads  sharedReads
+	// IsAttended says that a run of the file works the applies, and decides about the retries that they leave.
+	IsAttended atomic.Bool
+
+	sharedReads sharedReads
 	// retriesReadAt has, by key, when this process last began to read a row for the retry of its first step.
 	retriesReadAt sync.Map
 	// wasCalm says that the last look at a chunk has found all rows as planned. hasMetChange says that a statement has
@@ -40,7 +42,7 @@ type Handler struct {
 
 // NewHandler returns the handler of a file.
 func NewHandler(file *file.File, connect func(context.Context) (*pgxpool.Pool, error)) *Handler {
-	h := &Handler{File: file, Connect: connect, Asker: reads.NewAsker(file), IsSequential: file.KeepsSequence()}
+	h := &Handler{File: file, Connect: connect, Asker: reads.NewAsker(file)}
 	h.Accepted = func() []string { return nil }
 	for _, step := range file.AllSteps() {
 		step.Provider.Step.Peers = h.findPeers
@@ -109,11 +111,21 @@ func (h *Handler) Relations(ctx context.Context, pool *pgxpool.Pool) ([]uint32, 
 	return h.File.Rows.Relations(ctx, pool)
 }
 
-// KeepsSequence reports whether the engine has to take the events of a type one after the other.
-func (h *Handler) KeepsSequence(eventType string) bool {
-	keepsSequence := h.IsSequential || h.File.OwnWrites().NeedsSequence
-	return keepsSequence && eventType == h.File.Name+"."+string(rowstore.Rows)
+// SequenceOf says how the engine has to take the events of a type.
+func (h *Handler) SequenceOf(eventType string) slips.Sequence {
+	f := h.File
+	sequence := slips.Sequence{HoldsAtDoubt: f.KeepsSequence(), HoldsAtRefusal: f.HoldsAtRefusal()}
+	// Rows that may change each other go one at a time, whatever their values are.
+	mayChangeOthers := f.OwnWrites().NeedsSequence
+	sequence.IsKept = (sequence.HoldsAtDoubt || mayChangeOthers) && eventType == f.Name+"."+string(rowstore.Rows)
+	if column := f.SequenceColumn(); column != "" && !mayChangeOthers {
+		sequence.Path = []string{"values", column}
+	}
+	return sequence
 }
+
+// LeavesRetries reports whether an apply is to end once only retries are left.
+func (h *Handler) LeavesRetries() bool { return h.IsAttended.Load() }
 
 // Project returns the steps of each event as its effects.
 func (h *Handler) Project(_ context.Context, events []replay.Event) ([]replay.Result, error) {

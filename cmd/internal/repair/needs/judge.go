@@ -59,7 +59,9 @@ func Judge(f Facts) Verdict {
 	for _, list := range f.Lists {
 		open = append(open, OfUndecided(list.Tally)...)
 		open.add(LeftRows, list.Tally.Left)
-		open.add(Unfinished, list.Tally.Unsent)
+		if !hasRetries(list.Tally) {
+			open.add(Unfinished, list.Tally.Unsent)
+		}
 		open.add(LeftOut, list.Tally.LeftOut)
 		open.add(Owed, list.Owed)
 	}
@@ -138,7 +140,7 @@ func (l List) storedIn(stored account.Account) account.Account {
 	return stored
 }
 
-// OfUndecided returns the refused and the uncertain steps, apart by the commands that can work for them.
+// OfUndecided returns the refused, the uncertain and the put-off steps, apart by the commands that can work for them.
 func OfUndecided(tally *counts.Tally) (open List) {
 	var uncertainStatements []string
 	for _, count := range tally.Steps {
@@ -152,6 +154,9 @@ func OfUndecided(tally *counts.Tally) (open List) {
 	open.add(Uncertain, tally.Uncertain.All, uncertainStatements...)
 	open.add(RedoBeforeResend, tally.Uncertain.HiddenRows, tally.Uncertain.HiddenRows.First...)
 	open.add(OvertakenRows, tally.Overtaken)
+	if hasRetries(tally) {
+		open.add(Unfinished, tally.Unsent)
+	}
 	for i := range open {
 		for _, group := range tally.Leftovers {
 			if kindOf(group) == open[i].Kind {
@@ -162,8 +167,14 @@ func OfUndecided(tally *counts.Tally) (open List) {
 	return open
 }
 
+func hasRetries(tally *counts.Tally) bool {
+	return slices.ContainsFunc(tally.Leftovers, func(group *counts.Leftover) bool { return kindOf(group) == Unfinished })
+}
+
 func kindOf(group *counts.Leftover) Kind {
 	switch {
+	case group.Outcome == rowstore.Unsent:
+		return Unfinished
 	case group.Outcome == rowstore.Uncertain:
 		return Uncertain
 	case group.Resend == counts.LeavesAfterRedo:

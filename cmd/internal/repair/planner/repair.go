@@ -16,6 +16,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/edits"
@@ -65,6 +66,20 @@ type Repair struct {
 	Record         rowstore.Record
 	// BegunKinds has the kinds of which the ledger has any effect.
 	BegunKinds []string
+
+	tenantFinders map[string]*provider.TenantFinder
+}
+
+// TenantFinder returns nil for a step without tenants.
+func (r *Repair) TenantFinder(step *file.Step) *provider.TenantFinder {
+	if r.tenantFinders == nil {
+		r.tenantFinders = map[string]*provider.TenantFinder{}
+	}
+	if _, isKnown := r.tenantFinders[step.Kind]; !isKnown {
+		rule := record.Rule{Recipient: step.Effect.Recipient, Tenant: step.Effect.Tenant, IsStep: true}
+		r.tenantFinders[step.Kind] = step.Provider.NewTenantFinder(r.Pool, rule)
+	}
+	return r.tenantFinders[step.Kind]
 }
 
 const begunKindsSQL = `

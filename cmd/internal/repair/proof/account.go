@@ -139,12 +139,12 @@ func (s *Survey) lineOf(row *rowstore.Event, states []rowstore.StepState) *accou
 	return line
 }
 
-// isLeftOut reports whether an approval has left the row out. Nothing else makes a step wait, unless the row is hidden,
-// or one of its steps needs a person.
+// isLeftOut reports whether an approval has left the row out. Nothing else makes a step wait, unless the row is hidden
+// or held, or one of its steps needs a person.
 func isLeftOut(row *rowstore.Event, states []rowstore.StepState) bool {
 	isWaiting := func(outcome rowstore.Outcome) bool { return outcome == rowstore.Waiting }
 	return rowstore.HasOutcome(states, isWaiting) && !rowstore.HasOutcome(states, rowstore.Outcome.NeedsPerson) &&
-		!row.IsHidden()
+		!row.IsHidden() && !row.IsHeld
 }
 
 // storeLinesSQL writes only the lines that have changed, because most runs change few.

@@ -119,6 +119,7 @@ func (x *exporter) writeHead(ctx context.Context) error {
 	x.writeSentTitles()
 	x.writeStatusTitles()
 	x.writeKeyTitles(x.isOtherRequest)
+	x.writeFailureTitles()
 	return x.out.End()
 }
 
@@ -272,6 +273,7 @@ func (x *exporter) writeRow(ctx context.Context, row *rowstore.Event, subjects [
 	x.writeSentNumbers(ctx, row, subjects)
 	x.writeStatuses(row, subjects)
 	x.writeKeys(x.isOtherRequest, subjects)
+	x.writeFailures(subjects)
 	return x.out.End()
 }
 

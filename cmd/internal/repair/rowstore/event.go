@@ -29,6 +29,8 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/ledger/canonical"
 )
 
@@ -69,6 +71,8 @@ type Event struct {
 	Entries map[string]Entry
 	// Marks is what earlier runs have noted of a row.
 	Marks rowMarks
+	// IsHeld is set by a count, if an earlier row of this one's sequence needs a person.
+	IsHeld bool
 }
 
 func (e *Event) ID() string { return IDOfEvent(e.Key, e.Version) }
@@ -83,7 +87,7 @@ type Outcome string
 const (
 	Skipped   Outcome = "skipped"
 	Unsent    Outcome = "unsent"
-	Waiting   Outcome = "waiting" // An earlier step needs a person.
+	Waiting   Outcome = "waiting" // An earlier step, or an earlier row of its sequence, needs a person.
 	InFlight  Outcome = "in-flight"
 	Uncertain Outcome = "uncertain"
 	Refused   Outcome = "refused"
@@ -129,6 +133,9 @@ type Entry struct {
 	// QuarantineEnd its call may still act.
 	Version, QuarantineEnd time.Time
 
+	// WhyNotSent is the error of the last try, if that did not leave. Tenant is that of the last try.
+	WhyNotSent, Tenant string
+
 	// SentKey is the idempotency key that the provider got. It is empty if that is the one which the provider's
 	// configuration makes of the effect's key.
 	SentKey string
@@ -138,6 +145,20 @@ type Entry struct {
 	RetriedSince *time.Time
 	// Content and Context are what its request was made of. They are read only once the file has been edited.
 	Content, Context json.RawMessage
+}
+
+// Failure returns the ledger's word and the provider's for an effect that is refused, uncertain or put off. Both are
+// empty for any other.
+func (found Entry) Failure() (reason string, cause repair.Cause) {
+	switch {
+	case found.Outcome == Refused:
+		return gjson.GetBytes(found.Answer, "motivo").Str, repair.CauseOfRefusal(found.Answer)
+	case found.Outcome == Uncertain:
+		return found.Reason, repair.CauseOf(found.Answer)
+	case found.WhyNotSent != "":
+		return string(message.AwaitsDelivery), repair.CauseOfError(found.WhyNotSent)
+	}
+	return "", cause
 }
 
 func (e *Event) HasEntry(matches func(Entry) bool) bool {

@@ -79,7 +79,11 @@ const (
 			(entry.desfecho = 'recusado' or (entry.livre and entry.reaberto and not entry.pode_ter_saido)) is true,
 			case when entry.estado = 'incerto' or entry.desfecho = 'recusado' then entry.atualizado_em end,
 			case when entry.estado = 'incerto'
-				then coalesce(entry.quarentena_ate, entry.atualizado_em + interval '5 minutes') end
+				then coalesce(entry.quarentena_ate, entry.atualizado_em + interval '5 minutes') end,
+			coalesce(case when entry.estado = 'reservado' and entry.livre then (
+				select case when tipo = 'nao-enviado' then detalhe end from efeito_ocorrencia
+				where chave = entry.chave order by id desc limit 1) end, ''),
+			coalesce(entry.contexto ->> 'tenant', '')
 		from unnest(@keys::text[]) with ordinality wanted(key, place), lateral (
 			select found.*, reparo_iniciou(execucao_id, estado, desfecho, livre, pode_ter_saido) as has_begun
 			from efeito_aplicado found where chave = wanted.key offset 0) entry`
@@ -166,6 +170,7 @@ func (r Reader) addEntries(ctx context.Context, events []*Event) error {
 		&number, &found.Outcome, &found.HasBegun, &found.Reason, &found.IsResent, &found.TakesNewValues,
 		&answer, &found.At, &found.Execution, &found.RetriedSince, &content, &requestContext, &found.SentKey,
 		&found.IsConfirmed, &found.OverrulesReading, &found.IsKeyKnown, &found.WasRefused, &version, &quarantineEnd,
+		&found.WhyNotSent, &found.Tenant,
 	}
 	_, err = pgx.ForEachRow(rows, cells, func() error {
 		at := places[number-1]

@@ -44,6 +44,7 @@ func (r *fileRun) conclude(ctx context.Context) error {
 	tallies := facts.Undos
 	for _, list := range facts.Lists {
 		r.show.Report.Steps = append(r.show.Report.Steps, list.Tally.Steps...)
+		r.show.Report.Tenants = append(r.show.Report.Tenants, list.Tally.Tenants...)
 		tallies = append(tallies, list.Tally)
 	}
 	r.show.Advise(verdict.Needs[len(facts.Earlier):])

@@ -38,6 +38,7 @@ type listPass struct {
 	// hasSaidYes says that this pass has had its first yes, and hasPassedCanary that an earlier canary of the same file
 	// has gone well.
 	hasSaidYes, hasPassedCanary bool
+	needsNoCanary               bool
 	// isStillOpen says that some step of an undo of groups has not ended with this run.
 	isStillOpen bool
 }
@@ -122,6 +123,7 @@ func (p *listPass) storeAndCount(ctx context.Context) (err error) {
 	facts.lacksColumn = p.Tally.Outdated.Count > 0
 	facts.lacksExport = slices.ContainsFunc(p.unseenSteps(), p.lacksExport)
 	facts.exceedsCanary = p.Tally.Work > p.Session.Canary
+	facts.wantsCanary = facts.wantsCanary && !p.needsNoCanary
 	if facts.hasWork {
 		facts.mayLackSeed, err = p.Session.MayLackSeed(ctx)
 	}
@@ -145,6 +147,8 @@ func (p *listPass) readPast(ctx context.Context) (err error) {
 	isGood := canary.IsGood && p.run.hasSameFile(p.past.canaries, *last)
 	if p.past.openCanary() == nil {
 		p.hasPassedCanary = isGood && !p.Session.HasFourEyes()
+		// What is left may all be of failing tenants, which a further canary would hold against the mended ones.
+		p.needsNoCanary = p.hasPassedCanary && canary.HasTenants
 		return err
 	}
 	p.canary = canary

@@ -79,6 +79,10 @@ func (r *fileRun) forgetYes() {
 
 // takeNextRound carries out some answers, and then goes on with the command's own job.
 func (r *fileRun) takeNextRound(ctx context.Context, own job, answers settle.Answers) error {
+	r.handler.IsAttended.Store(!answers.WaitsForRetries)
+	for _, callee := range r.session.Callees {
+		callee.ForgetTenants()
+	}
 	if len(answers.RightRows) > 0 {
 		if err := r.callRight(ctx, answers.RightRows); err != nil {
 			return err

@@ -194,7 +194,6 @@ func (p *listPass) stopForOtherRole() error {
 }
 
 func (p *listPass) stopAtBadCanary(ctx context.Context) error {
-	p.showEarlierCanary()
 	if err := p.nameUndecided(ctx, p.canary.Rows); err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/slips"
+	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/session"
@@ -55,8 +56,10 @@ func (r *fileRun) workApply(ctx context.Context, list rowstore.List, apply recor
 	if err != nil {
 		return err
 	}
+	// The tally by tenant says more than the one reason that an apply has.
+	hasTenants := slices.ContainsFunc(r.file.Steps, func(step *file.Step) bool { return r.planner.TenantFinder(step) != nil })
 	for _, reason := range w.apply.Summary.Missing {
-		if reason.EndsRun() {
+		if reason.EndsRun() && !hasTenants {
 			r.session.Out.Fact(session.LabelWarning, sheet.AsIs, reason)
 		}
 	}

@@ -56,10 +56,12 @@ func (s *Session) Work(ctx context.Context, one record.Replay) (record.Replay, e
 // ProgressLine returns the line that shows a replay's progress. For a repair file it has the repair's name, because the
 // replay's id means nothing to a reader.
 func (s *Session) ProgressLine(progress record.Progress) string {
+	out := s.Out
 	if s.IsOfFile && !s.Verbose {
 		progress.Replay.ID = progress.Replay.Handler
+		out.IsOfRepairFile = true
 	}
-	return s.Out.ProgressLine(progress)
+	return out.ProgressLine(progress)
 }
 
 func (s *Session) Cancel(ctx context.Context, id string) error {

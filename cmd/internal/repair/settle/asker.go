@@ -16,6 +16,7 @@ import (
 
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
+	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/cmd/internal/repair/session"
 	"reprise.dev/reprise/cmd/internal/repair/show"
 	"reprise.dev/reprise/cmd/internal/sheet"
@@ -46,13 +47,15 @@ type Answers struct {
 	// HasDecisions says that the ledger has a new decision.
 	HasDecisions                      bool
 	RightRows, RowsToUndo, RowsToRedo []string
+	// WaitsForRetries lets the next round retry until the usual time for giving up.
+	WaitsForRetries bool
 	// TakesTodaysValues lets the next plan take the rows that the repair's own writes have changed.
 	TakesTodaysValues bool
 }
 
 // IsEmpty reports whether everything was left as it is.
 func (a Answers) IsEmpty() bool {
-	return !a.HasDecisions && !a.TakesTodaysValues && len(a.RightRows) == 0 && !a.beginsJob()
+	return !a.HasDecisions && !a.WaitsForRetries && !a.TakesTodaysValues && len(a.RightRows) == 0 && !a.beginsJob()
 }
 
 func (a Answers) beginsJob() bool { return len(a.RowsToUndo)+len(a.RowsToRedo) > 0 }
@@ -78,6 +81,8 @@ func (a *Asker) Ask(ctx context.Context, isUndo bool) (Answers, error) {
 			ask := a.askAboutSteps
 			if group.IsOfChangedRows() {
 				ask = a.askAboutChangedRows
+			} else if group.Outcome == rowstore.Unsent {
+				ask = a.askAboutRetries
 			}
 			if err := ask(ctx, need, group); err != nil || a.hasWaited {
 				return a.answers, err

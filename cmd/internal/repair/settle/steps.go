@@ -71,8 +71,10 @@ func (a *Asker) askAboutSteps(ctx context.Context, need needs.Need, group *count
 				return err
 			}
 		}
+		open.Held = slices.DeleteFunc(slices.Clone(group.Held), func(held counts.LeftoverEffect) bool { return a.isDecided[held.Key] })
 		if len(open.Effects) < len(group.Effects) {
-			out.Line(bilingual.Text{"Still open: %s.", "Ainda em aberto: %s."}, len(open.Effects))
+			out.Line(bilingual.Text{"Still open: %s, of %s", "Ainda em aberto: %s, de %s"},
+				len(open.Effects), a.show.DescribeLeftover(group))
 		}
 		redo := a.redoOf(len(open.Effects))
 		choices, otherwise := choicesFor(&open, redo)
@@ -90,8 +92,10 @@ func (a *Asker) askAboutSteps(ctx context.Context, need needs.Need, group *count
 		case chosen == leaveRest:
 			a.hasLeftRest = true
 			a.leftAlone[identityOfSteps(&open)] = true
+		case chosen == giveUpAll:
+			err = a.giveUpWithHeld(ctx, &open)
 		case chosen != nil:
-			err = a.decideAll(ctx, &open, verdicts[chosen])
+			err = a.decideAll(ctx, &open, verdicts[chosen], "")
 		case typed != "":
 			err = a.matchList(ctx, &open, typed)
 		default:
@@ -159,6 +163,9 @@ func choicesFor(group *counts.Leftover, redo *choice) (choices []*choice, otherw
 		}
 	}
 	last := []*choice{giveUp}
+	if len(group.Held) > 0 {
+		last = append(last, giveUpAll)
+	}
 	if group.IsOfChangedRows() {
 		resend = resendOwn
 		last = append(last, leaveRest)
@@ -183,8 +190,8 @@ func (a *Asker) askForNote(ctx context.Context, proposal string) (string, error)
 	return a.session.Out.Ask(ctx, bilingual.Text{"Note for the record", "Nota para o registro"}, proposal)
 }
 
-// decideAll records the same decision for each effect of a group.
-func (a *Asker) decideAll(ctx context.Context, group *counts.Leftover, verdict ledger.Verdict) error {
+// decideAll records the same decision for each effect of a group. It asks for the note if that is empty.
+func (a *Asker) decideAll(ctx context.Context, group *counts.Leftover, verdict ledger.Verdict, note string) error {
 	out := a.session.Out
 	data, err := a.openReview(ctx)
 	if err != nil {
@@ -199,7 +206,7 @@ func (a *Asker) decideAll(ctx context.Context, group *counts.Leftover, verdict l
 	if err != nil {
 		return err
 	}
-	decision := ledger.Decision{Verdict: verdict, Origin: app.Origin(a.session.Version)}
+	decision := ledger.Decision{Verdict: verdict, Note: note, Origin: app.Origin(a.session.Version)}
 	if verdict == ledger.Confirm && needsReceipt(group.Kind) {
 		if len(group.Effects) > 1 {
 			out.Line(bilingual.Text{
@@ -218,7 +225,9 @@ func (a *Asker) decideAll(ctx context.Context, group *counts.Leftover, verdict l
 			return err
 		}
 	}
-	decision.Note, err = a.askForNote(ctx, a.show.AnswerOf(group))
+	if note == "" {
+		decision.Note, err = a.askForNote(ctx, a.show.NoteFor(group))
+	}
 	if err != nil {
 		return err
 	}

@@ -21,7 +21,7 @@ func (r *Printer) Advise(open needs.List) {
 		if need.Count > 0 {
 			keys = []any{need.Count, r.someNames(need.Keys, need.Count)}
 		}
-		if need.Leftovers != nil {
+		if need.Leftovers != nil && need.Kind != needs.Unfinished {
 			keys = nil // The line of each group has them.
 		}
 		need.Said = r.Session.Out.Say(r.adviceFor(need), keys...)

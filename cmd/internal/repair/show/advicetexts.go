@@ -56,7 +56,7 @@ var adviceTexts = map[needs.Kind]bilingual.Text{
 			"O próximo plano terá o que a consulta encontrar.",
 	},
 	needs.Unfinished: {
-		"Steps are still to be sent for %s: %s.", "Ainda há passos a enviar para %s: %s.",
+		"Steps are still to be sent for %s {row|rows}: %s.", "Ainda há passos a enviar para %s {linha|linhas}: %s.",
 	},
 	needs.LeftOut: {
 		`An approval has left out steps of %s: %s. If they need nothing, say so. To send them, write "resend" for "discard".`,

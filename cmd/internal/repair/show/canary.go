@@ -41,6 +41,9 @@ func (p *Plan) PrintCanary(results []counts.Result, isAgreed bool) {
 		}
 		shownSteps[result.Step] = true
 		said := result.Row + " " + result.Step + ": "
+		if result.Tenant != "" {
+			said = p.Session.Out.Say(bilingual.Text{"%s %s, tenant %s", "%s %s, inquilino %s"}, result.Row, result.Step, result.Tenant) + ": "
+		}
 		outcome := result.Outcome
 		if result.IsOnlyAccepted {
 			outcome = accepted
@@ -60,6 +63,8 @@ func (p *Plan) PrintCanary(results []counts.Result, isAgreed bool) {
 				"; rule %s runs in its place, and its rows may not count: write the rule's own statement",
 				"; a regra %s roda no lugar dele, e as linhas dela podem não contar: escreva o comando da própria regra",
 			}, rule)
+		case result.WhyNotSent != "":
+			said += ", " + result.WhyNotSent
 		case result.Receipt != nil && result.Outcome == rowstore.Done:
 			said += p.Session.Out.Say(bilingual.Text{", receipt %s", ", recibo %s"}, string(result.Receipt))
 		case len(result.Answer) > 0 && (!isStatement || result.Outcome != rowstore.Done):

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
@@ -15,6 +16,9 @@ import (
 
 const noteFlag = " --note TEXT"
 
+// mostKeys is the number of effects, or of tenants, that a command names at most.
+const mostKeys = 20
+
 // reasonOfRestore is the stored reason of an effect that a restore has put in doubt.
 const reasonOfRestore = "restaurado"
 
@@ -23,6 +27,13 @@ func (r *Printer) commandsFor(need needs.Need, group *counts.Leftover, open need
 	commands []string, selected int64,
 ) {
 	rivals := rivalsOf(group, open)
+	if group.Outcome == rowstore.Unsent {
+		selection, selected := selectRetries(group, rivals)
+		return []string{"reprise review discard " + selection + noteFlag}, selected
+	}
+	if group.HeldCount > 0 {
+		defer func() { commands = append(commands, "reprise review discard "+selectWaitingOfTenants(group)+noteFlag) }()
+	}
 	if group.Outcome == rowstore.Uncertain {
 		return commandsForUncertain(group, rivals)
 	}
@@ -36,6 +47,41 @@ func (r *Printer) commandsFor(need needs.Need, group *counts.Leftover, open need
 	default:
 		return []string{giveUp}, selected
 	}
+}
+
+func selectRetries(group *counts.Leftover, rivals []*counts.Leftover) (selection string, selected int64) {
+	switch {
+	case len(group.Tenants) > 0:
+		return selectWaitingOfTenants(group), group.CountOf(firstTenantsOf(group))
+	case len(rivals) == 0 && group.Count > mostKeys:
+		return "--all --waiting " + filtersFor(group), group.Count
+	}
+	words := shellWords(firstKeysOf(group))
+	return strings.Join(words, " "), int64(len(words))
+}
+
+func selectWaitingOfTenants(group *counts.Leftover) string {
+	return "--all --waiting --kind " + group.Kind + " --tenant " + strings.Join(shellWords(firstTenantsOf(group)), " --tenant ")
+}
+
+func firstTenantsOf(group *counts.Leftover) []string {
+	return group.Tenants[:min(len(group.Tenants), mostKeys)]
+}
+
+func shellWords(texts []string) (words []string) {
+	for _, text := range texts {
+		words = append(words, console.ShellWord(text))
+	}
+	return words
+}
+
+// hasOwnCause reports whether --answer tells a group from its rivals.
+func hasOwnCause(group *counts.Leftover, rivals []*counts.Leftover) bool {
+	mayHaveSameCause := func(other *counts.Leftover) bool {
+		isAlike := other.Cause == group.Cause || other.Blanked == group.Cause || other.Cause == group.Blanked
+		return isAlike || (other.HasSeveralCauses && other.Resend != group.Resend)
+	}
+	return group.Cause != "" && !group.HasSeveralCauses && !slices.ContainsFunc(rivals, mayHaveSameCause)
 }
 
 // rivalsOf returns the other groups that the filters for a group's step and reason would select too.
@@ -55,23 +101,16 @@ func filtersFor(group *counts.Leftover) string {
 }
 
 func selectRefusals(group *counts.Leftover, rivals []*counts.Leftover) (selection string, selected int64) {
-	mayHaveSameCause := func(other *counts.Leftover) bool {
-		return other.Cause == group.Cause || (other.HasSeveralCauses && other.Resend != group.Resend)
-	}
-	hasOwnCause := group.Cause != "" && !group.HasSeveralCauses && !slices.ContainsFunc(rivals, mayHaveSameCause)
 	// The filters of "reprise review" leave out a refusal that is no longer owed. So a group whose resend would not
 	// leave is selected by its keys.
 	takesFilters := group.Count > 1 && group.Resend == counts.Leaves && group.Reason != "" && !group.IsOfSomeRows
 	switch {
 	case takesFilters && len(rivals) == 0:
 		return "--all " + filtersFor(group), group.Count
-	case takesFilters && hasOwnCause:
+	case takesFilters && hasOwnCause(group, rivals):
 		return "--all " + filtersFor(group) + " --answer " + console.ShellWord(group.Cause), group.Count
 	}
-	var words []string
-	for _, key := range firstKeysOf(group) {
-		words = append(words, console.ShellWord(key))
-	}
+	words := shellWords(firstKeysOf(group))
 	return strings.Join(words, " "), int64(len(words))
 }
 
@@ -121,6 +160,8 @@ func selectUncertain(group *counts.Leftover, rivals []*counts.Leftover) (filters
 	case group.Count == 1 || group.Reason == "":
 	case len(rivals) == 0 && !group.IsOfSomeRows:
 		return filtersFor(group), group.Count
+	case group.Reason == provider.ReasonPending && hasOwnCause(group, rivals) && !group.IsOfSomeRows:
+		return filtersFor(group) + " --answer " + console.ShellWord(group.Cause), group.Count
 	case int64(len(excluded)) == rivalEffects && canBeSearched(excluded) && !group.IsOfSomeRows:
 		return filtersFor(group) + " --search " + console.ShellWord("!"+strings.Join(excluded, "|")), group.Count
 	case canBeSearched(own):
@@ -135,7 +176,6 @@ func canBeSearched(keys []string) bool {
 }
 
 func firstKeysOf(group *counts.Leftover) (keys []string) {
-	const mostKeys = 20
 	for _, effect := range group.Effects[:min(len(group.Effects), mostKeys)] {
 		keys = append(keys, effect.Key)
 	}

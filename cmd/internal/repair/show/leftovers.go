@@ -1,10 +1,12 @@
 package show
 
 import (
+	"slices"
 	"strings"
 	"time"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
 	"reprise.dev/reprise/cmd/internal/repair/needs"
@@ -17,11 +19,21 @@ import (
 // DescribeLeftover returns the line of a group, such as "refund: 1 refused, 400 charge_disputed (row 90); cents 500".
 func (r *Printer) DescribeLeftover(group *counts.Leftover) string {
 	said := r.nameOfKind(group.Kind) + ": " + r.outcomes(map[rowstore.Outcome]int64{group.Outcome: group.Count})
-	said += ", " + r.AnswerOf(group) + " (" + r.rowsOf(group) + ")"
+	said += ", " + r.AnswerOf(group) + " (" + r.tenantsOf(group) + r.rowsOf(group) + ")"
 	if sums := r.sums(group.Sums); sums != "" {
 		said += "; " + sums
 	}
+	if group.HeldCount > 0 {
+		said += r.Session.Out.Say(bilingual.Text{"; %s more {waits|wait} behind", "; mais %s {espera|esperam} atrás"}, group.HeldCount)
+	}
 	return said
+}
+
+// NoteFor proposes the note of a decision. No erasure reaches a note, so it has no number from the provider's words.
+func (r *Printer) NoteFor(group *counts.Leftover) string {
+	blanked := *group
+	blanked.Cause = group.Blanked
+	return r.AnswerOf(&blanked)
 }
 
 // AnswerOf returns the status and the provider's words, or else the ledger's reason.
@@ -30,6 +42,9 @@ func (r *Printer) AnswerOf(group *counts.Leftover) string {
 	cause := group.Cause
 	if group.HasSeveralCauses {
 		cause = out.S(bilingual.Text{"and various words", "e palavras diversas"})
+	}
+	if group.Outcome == rowstore.Unsent {
+		return cause
 	}
 	if status, isStatus := strings.CutPrefix(group.Reason, "resposta-"); isStatus && strings.Trim(status, "0123456789") == "" {
 		return strings.TrimSpace(status + " " + cause)
@@ -126,6 +141,9 @@ func (r *Printer) RemarksOn(group *counts.Leftover) (remarks []string) {
 			"The command has failed without a result. Where nothing can have left, as at a refused connection, let it return not_sent.",
 			"O comando falhou sem um resultado. Onde nada pode ter saído, como em uma conexão recusada, faça-o devolver not_sent.",
 		}))
+	}
+	if slices.Contains(provider.ReasonsOfAddress, group.Reason) {
+		remarks = append(remarks, out.Say(bilingual.Text{"Here %s.", "Aqui %s."}, message.Word(group.Reason).Explain(out.Language)))
 	}
 	if group.Reason == sheet.FailedReceipt {
 		remarks = append(remarks, out.S(bilingual.Text{

@@ -1,6 +1,7 @@
 package show
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"strings"
@@ -73,7 +74,7 @@ func (p *Plan) PrintWork(ctx context.Context) error {
 	if isFirstPlan {
 		session.BeginPart()
 	}
-	if err := p.showStepsToDo(); err != nil {
+	if err := cmp.Or(p.showStepsToDo(), p.showHosts()); err != nil {
 		return err
 	}
 	if err := p.showExamples(ctx); err != nil {

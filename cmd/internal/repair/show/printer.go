@@ -39,6 +39,8 @@ type FileReport struct {
 	Steps   []*counts.StepCount `json:",omitempty"` // This and the next two are the proof.
 	Survey  *proof.Survey       `json:",omitempty"`
 	Account *account.Account    `json:",omitempty"`
+	// Tenants is the proof's count for each step and tenant, the worst first.
+	Tenants []*counts.TenantCount `json:",omitempty"`
 	// Reads is the plan's count of the reads. Readings has what the reads say today of the rows with uncertain steps.
 	Reads    *counts.ReadCount       `json:",omitempty"`
 	Readings []handler.TodaysReading `json:",omitempty"`

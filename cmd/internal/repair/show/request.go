@@ -11,6 +11,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/provider/recipient"
 	"reprise.dev/reprise/batch/teamcode/jq"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
@@ -24,7 +25,7 @@ import (
 // showRequest prints one effect of a step as it would leave. A receipt that is still to come is shown as its name in
 // brackets.
 func (p *Plan) showRequest(ctx context.Context, step *file.Step, example counts.Example) {
-	future := map[string]string{}
+	future := map[string]any{}
 	if step.Provider.StoresKeys() {
 		future["sent as"] = "(key)"
 	}
@@ -33,9 +34,18 @@ func (p *Plan) showRequest(ctx context.Context, step *file.Step, example counts.
 			future[name] = "(" + name + ")"
 		}
 	}
-	given, _ := json.Marshal(future) // Strings always have a JSON form.
+	ask := step.Provider.Asked
+	// Without a row, the plan shows what the request still lacks. The simulation names that row.
+	if query, err := recipient.Parse(step.Effect.Recipient); err == nil && !step.IsStatement() {
+		query.IsOfStep = true
+		if row, _, _ := query.Row(ctx, p.Session.Pool, example.EventID, example.Content); row != nil {
+			future[recipient.Member] = row
+			ask = step.Provider.AskedWithRow
+		}
+	}
+	given, _ := json.Marshal(future) // Strings always have a JSON form, and the database has written the row.
 	effect := ledger.Effect{EventID: example.EventID, Kind: step.Kind, Content: example.Content, Context: given}
-	request, err := step.Provider.Asked(ctx, effect)
+	request, err := ask(ctx, effect)
 	if request == nil {
 		request = example.Content
 	}
@@ -89,7 +99,7 @@ func (p *Plan) warnOfShownSecret(step *file.Step, request []byte) {
 		return
 	}
 	for _, one := range membersOf("", gjson.ParseBytes(request)) {
-		if secretPath.MatchString(one.path) && gjson.Parse(one.value).Str != "" {
+		if secretPath.MatchString(one.path) && strings.Trim(gjson.Parse(one.value).Str, "…") != "" {
 			p.Session.Warn(bilingual.Text{
 				"the request of step %s has %s, and plans and reviewers see its value. If that is a credential, give it " +
 					`as secret = "env:NAME", or in the step's headers`,

@@ -50,6 +50,7 @@ func (r *Printer) PrintResult() error {
 		})
 	}
 	err := out.Table([]bilingual.Text{labelStep, {"outcome", "resultado"}, {"sums of what is done", "somas do que foi feito"}}, rows)
+	err = cmp.Or(err, r.showTenants())
 	for _, count := range r.Report.Steps {
 		if count.DoneErased > 0 && len(count.Done) > 0 {
 			r.Session.Warn(bilingual.Text{
@@ -121,11 +122,11 @@ func (r *Printer) warnOfGivenUp(lists []needs.ListFacts) {
 	for _, list := range lists {
 		if givenUp := list.Tally.GivenUp; givenUp.Count > 0 && r.IsUndo {
 			r.Session.Warn(bilingual.Text{
-				"a person has given up the undo of %s, so {its|their} steps stand in part or in whole: %s",
-				"uma pessoa desistiu do undo de %s, e os passos permanecem, em parte ou no todo: %s",
+				"a person has given up the undo of %s {row|rows}, so {its|their} steps stand in part or in whole: %s",
+				"uma pessoa desistiu do undo de %s {linha|linhas}, e os passos permanecem, em parte ou no todo: %s",
 			}, givenUp.Count, SomeKeys(givenUp))
 		} else if givenUp.Count > 0 {
-			r.Session.Warn(bilingual.Text{"a person has given up steps of %s: %s", "uma pessoa desistiu de passos de %s: %s"},
+			r.Session.Warn(bilingual.Text{"a person has given up steps of %s {row|rows}: %s", "uma pessoa desistiu de passos de %s {linha|linhas}: %s"},
 				givenUp.Count, SomeKeys(givenUp))
 		}
 	}

@@ -82,13 +82,13 @@ func (p *Plan) PrintReadingCosts() {
 	switch guarded := file.OwnWrites(); {
 	case took > 0 && guarded.ReachesOthers:
 		out.Fact(label, bilingual.Text{
-			"rows takes %s even for a few ids. It runs again for each row, because the statements may change other rows",
-			"rows leva %s mesmo para poucos ids. Ela é repetida para cada linha, pois os comandos podem mudar outras linhas",
+			"rows takes %s even for a few ids. It runs again for each row, because the statements may change other rows. An index that finds a row by its id makes that quick",
+			"rows leva %s mesmo para poucos ids. Ela é repetida para cada linha, pois os comandos podem mudar outras linhas. Um índice que ache a linha pelo id torna isso rápido",
 		}, took.String())
 	case took > 0:
 		out.Fact(label, bilingual.Text{
-			"rows takes %s even for a few ids, so a row's reading may be %s old at its first step",
-			"rows leva %s mesmo para poucos ids, por isso a leitura de uma linha pode ter %s no primeiro passo",
+			"rows takes %s even for a few ids, so a row's reading may be %s old at its first step. If nobody changes these rows now, that does no harm; otherwise add an index that finds a row by its id",
+			"rows leva %s mesmo para poucos ids, por isso a leitura de uma linha pode ter %s no primeiro passo. Se ninguém altera essas linhas agora, isso não faz mal; senão, crie um índice que ache a linha pelo id",
 		}, took.String(), file.FreshFor().Round(10*time.Millisecond).String())
 	}
 	if file.OwnWrites().NeedsSequence {
@@ -99,8 +99,8 @@ func (p *Plan) PrintReadingCosts() {
 	}
 	if took := p.Printer.Planner.Asker.UsualTime(); took > file.FreshFor() {
 		out.Fact(label, bilingual.Text{
-			"the reads take %s for a row, so their answer may be that old at its first step",
-			"as leituras levam %s por linha, por isso a resposta pode ter essa idade no primeiro passo",
+			"the reads take %s for a row, so their answer may be that old at its first step. That matters only if others work on these rows now",
+			"as leituras levam %s por linha, por isso a resposta pode ter essa idade no primeiro passo. Isso só importa se outros mexem nessas linhas agora",
 		}, took.Round(10*time.Millisecond).String())
 	}
 }

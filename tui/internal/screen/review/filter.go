@@ -24,9 +24,9 @@ type filters struct {
 
 // groupOfAnswer is what a group has in common beside its kind and its reason.
 type groupOfAnswer struct {
-	set    ledger.QueueSet
-	answer string
-	isOpen bool
+	set            ledger.QueueSet
+	answer, tenant string
+	isOpen         bool
 }
 
 func (f filters) none() bool { return f == filters{} }
@@ -36,7 +36,8 @@ func (f filters) words(e *screen.Env) string {
 	out := ""
 	reason, _ := e.Reason(f.reason)
 	for _, s := range []string{
-		text.Clean(f.kind), reason, describeCause(e, f.group.answer), text.Clean(e.Run(f.run)),
+		text.Clean(f.kind), reason, describeCause(e, f.group.answer), text.Clean(f.group.tenant),
+		text.Clean(e.Run(f.run)),
 		text.Clean(f.text),
 	} {
 		if s != "" {
@@ -53,6 +54,7 @@ func (m *Model) query() ledger.UncertainQuery {
 	}
 	if group := m.by.group; group.isOpen {
 		q.Set, q.Answer = group.set, &group.answer
+		q.Tenants = []string{group.tenant}
 	}
 	return q
 }

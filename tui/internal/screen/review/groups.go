@@ -1,8 +1,10 @@
 package review
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"charm.land/bubbles/v2/key"
@@ -17,7 +19,7 @@ import (
 	"reprise.dev/reprise/tui/internal/screen"
 )
 
-// groups is the queue grouped by kind, reason and the provider's answer. Opening a group filters the queue.
+// groups is the queue grouped by kind, reason, the provider's answer and the tenant. Opening a group filters the queue.
 type groups struct {
 	*Model
 	table table.Table
@@ -43,6 +45,8 @@ func (g *groups) sorted() []ledger.UncertainCount {
 	all := slices.Clone(g.counts.Value)
 	if compare := groupOrders.In(g.table.Order); compare != nil {
 		slices.SortStableFunc(all, compare)
+	} else if slices.ContainsFunc(all, func(c ledger.UncertainCount) bool { return c.Tenant != "" }) {
+		slices.SortStableFunc(all, func(a, b ledger.UncertainCount) int { return cmp.Compare(b.Effects, a.Effects) })
 	}
 	return all
 }
@@ -56,7 +60,7 @@ var groupOrders = screen.Orders[ledger.UncertainCount]{
 
 func (g *groups) ID(i int) string {
 	c := g.sorted()[i]
-	return fmt.Sprintln(c.Kind, c.Reason, c.IsRefused, c.Answer)
+	return fmt.Sprintln(c.Kind, c.Reason, c.IsRefused, c.Answer, c.Tenant)
 }
 
 // show opens or closes the groups. Their counts are others than the list's, so those of the list must not stand in.
@@ -71,10 +75,14 @@ func (g *groups) show(isShown bool) {
 func (g *groups) Row(i int) table.Row {
 	e, c := g.env, g.sorted()[i]
 	t := e.Theme
+	answer := describeCause(e, c.Answer)
+	if c.Tenant != "" {
+		answer = strings.TrimSuffix(e.S(bilingual.Text{"tenant", "inquilino"})+" "+text.Clean(c.Tenant)+": "+answer, ": ")
+	}
 	return table.Row{Cells: []table.Cell{
 		{Text: g.shortReason(c.Reason, c.IsRefused), Style: t.Warn},
 		{Text: c.Kind, Style: t.Text},
-		{Text: describeCause(e, c.Answer), Style: t.Text},
+		{Text: answer, Style: t.Text},
 		{Text: e.Int(c.Effects), Style: t.Bold},
 		{Text: e.Ago(c.Oldest), Style: t.Muted},
 	}}
@@ -93,7 +101,7 @@ func (g *groups) key(msg tea.KeyPressMsg) tea.Cmd {
 func (g *groups) unfold(c ledger.UncertainCount) {
 	by := g.by
 	by.kind, by.reason = c.Kind, c.Reason
-	by.group = groupOfAnswer{set: ledger.OnlyUncertain, answer: c.Answer, isOpen: true}
+	by.group = groupOfAnswer{set: ledger.OnlyUncertain, answer: c.Answer, tenant: c.Tenant, isOpen: true}
 	if c.IsRefused {
 		by.group.set = ledger.OnlyRefused
 	}
