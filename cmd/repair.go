@@ -34,7 +34,9 @@ func newRepairCommand(a *app.App) *cobra.Command {
 			"The run ends with a proof. A terminal asks once about each group of refused or uncertain steps, and of " +
 			"rows that the proof names. The same run then sends what was decided. Elsewhere each group comes with its " +
 			"command.\n\n" +
-			"With a table [step.look_up], the run asks the provider about an uncertain step.\n\n" +
+			"With a table [step.look_up], the run asks the provider about an uncertain step. With tenant = \"COLUMN\", " +
+			"a customer who is down or slow holds up no other, and url = \"recipient:COLUMN\" sends each row to its own URL: " +
+			"see cmd/manual/tenants.md.\n\n" +
 			"Without a file, the command replays archived events: those of a window, of some orders, or of a finding, " +
 			"which is a change or the simulation of a check. It pulls the sources, simulates, and shows the plan. After " +
 			"a yes it writes the state and sends a canary. After a second yes it sends the rest, and ends with the proof " +

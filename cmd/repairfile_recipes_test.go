@@ -22,6 +22,8 @@ const recipeTablesSQL = `
 	update orders set charge = 'ch' || id, discount = cents, email = 'k' || id;
 	create table parcels as select id, '+1202555010' || id as phone, false as is_told from orders;
 	create table sites as select 1 as id, 'token-of-site' as token;
+	create table deliveries as select id, 1 as endpoint, json_build_object('n', id) as payload, 'lost' as status,
+		id as created_at from orders;
 	create table listed as select ' ch2' as charge from generate_series(1, 2)`
 
 // recipeAnswer has the members of every provider in the recipes.
@@ -41,6 +43,7 @@ func TestRepairFile_Recipes(t *testing.T) {
 		"A text at Twilio":                         {"To=%2B12025550101", "To=%2B12025550102"},
 		"GraphQL":                                  {`{"id":"ch1"}`, `{"id":"ch2"}`},
 		"A file that cron runs each night":         {"ch1", "ch1", "ch2", "ch2"},
+		"Customers' webhooks":                      {`{"n":1}`, `{"n":2}`},
 		"A credential for each row":                {`"k1"} Bearer token-of-site`, `"k2"} Bearer token-of-site`},
 		"A list from support or from the provider": {"amount=20&charge=ch2"},
 	}
@@ -90,6 +93,8 @@ func playRecipe(t *testing.T, recipe string) (got []string) {
 	s.exec(recipeTablesSQL + "; create table today as select date '2026-10-14' as day")
 	s.env = append(s.env, "STRIPE=sk_made_up", "POSTMARK=made-up", "SENDGRID=made-up", "SHOP=made-up", "TWILIO=AC1:made-up")
 	file := strings.ReplaceAll(blocksOf(recipe, "toml")[0], "current_date", "(table today)")
+	s.exec(`create table endpoints as select 1 as id, '` + server.URL + `' as url, 'c2VjcmV0' as secret`)
+	file = strings.ReplaceAll(file, `"recipient:url"`, "'recipient:url'\nallow_hosts = ['127.0.0.1']")
 	s.write(regexp.MustCompile(`https://[\w.]+`).ReplaceAllString(file, server.URL))
 	for _, program := range blocksOf(recipe, "jq") {
 		s.must(os.WriteFile(filepath.Join(filepath.Dir(s.path), "mail.jq"), []byte(program), 0o600))

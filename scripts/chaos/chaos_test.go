@@ -158,7 +158,8 @@ func TestHost_EveryLocalKey(t *testing.T) {
 		"token_params", "tls", "user", "password", "auth", "helo", "folder", "env",
 		"client_certificate", "client_key", "proxy", // the provider here wants none
 		"request_file", "answer_file", // names of files
-		"look_up",  // the provider here can be asked only by key
+		"look_up",               // the provider here can be asked only by key
+		"allow_hosts", "tenant", // the provider here has one URL and one account
 		"formerly", // part of the provider's name
 	}
 	s := &site{gateway: &proxy{url: "http://127.0.0.1:1"}, plan: plan{Policy: "manter"}}
