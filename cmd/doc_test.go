@@ -27,6 +27,7 @@ package cmd
 // with the provider's exports. Each order must end with one refund that stands.
 //
 //	go test ./cmd -run TestP1_Lines_Drawn -books.cases 1000 -books.from 1000
+//	go test ./cmd -run TestP1_Tenants_Drawn -hooks.cases 100 -hooks.from 1000
 //
 // [TestP26_RespeltPrograms] writes the jq programs of repair files in other ways, and demands the same plans, doubts,
 // requests and accounts. So a guard asks jq.OutlineOf what a program reads, and never searches the program's text.

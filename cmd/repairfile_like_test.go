@@ -108,7 +108,7 @@ func TestRepairFile_ARefusedStepCanBeConfirmed(t *testing.T) {
 }
 
 func TestRepairFile_StopsAtAnUnlistedStatus(t *testing.T) {
-	s := newCouponShop(t, "refused_statuses = [422]", "refused_statuses = [400]\nconcurrency = 1")
+	s := newCouponShop(t, " order by id", "", "refused_statuses = [422]", "refused_statuses = [400]\nconcurrency = 1")
 	for _, body := range []string{"1:10", "3:30", "4:40", "5:50", "6:60", "7:70"} {
 		s.answer(body, http.StatusUnprocessableEntity)
 	}

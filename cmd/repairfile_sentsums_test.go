@@ -21,11 +21,11 @@ func TestP32_RepairFile_SumsAndListHaveWhatIsSent(t *testing.T) {
 	var ends []string
 	for line := range strings.Lines(s.exportedRows()) {
 		cells := strings.Split(strings.ReplaceAll(strings.TrimSpace(line), `"`, ""), ",")
-		ends = append(ends, strings.Join(cells[len(cells)-6:len(cells)-4], "|"))
+		ends = append(ends, strings.Join(cells[len(cells)-8:len(cells)-6], "|"))
 	}
 	const want = "refund sent amount|mail sent total 1000|3 2000| 30|7 40|"
 	if got := strings.Join(ends, " "); got != want {
-		t.Errorf("before its statuses and keys the export has %q, want %q", got, want)
+		t.Errorf("before its statuses, keys and reasons the export has %q, want %q", got, want)
 	}
 	s.wantText(`select passos #>> '{coupon.refund,RequestsDone,0,Total}' from reparo`, "3070")
 	shown := s.want(exitDone, "review", "show", keyOfStep(1, "refund")).out

@@ -41,6 +41,9 @@ func TestP29_RepairFile_SequenceOutlastsAKill(t *testing.T) {
 	s.env = nil
 	s.age()
 	s.want(exitPartial, s.args("--yes")...)
+	s.wantSequence("/refund", "1:10 2:20 3:30")
+	s.decideByProvider()
+	s.repairs(exitDone, "", "--yes")
 	s.wantSequence("/refund", allRefunds)
 }
 

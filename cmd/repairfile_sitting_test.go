@@ -76,7 +76,7 @@ func TestP34_RepairFile_CommandTakesOneUncertainGroup(t *testing.T) {
 	for row := 1; row <= 7; row += 2 {
 		s.answer(fmt.Sprint(row, ":", 10*row), http.StatusInternalServerError)
 	}
-	s.edit("refused_statuses", "concurrency = 1\nrefused_statuses")
+	s.edit(" order by id", "", "refused_statuses", "concurrency = 1\nrefused_statuses")
 	s.want(exitPartial, s.args("--yes", "--canary", "0")...)
 	s.endQuarantines()
 	s.exec(`update orders set refund_id = 'hand' where id = 1`)

@@ -36,7 +36,7 @@ func TestP34_RepairFile_CrashElsewhereKeepsItsLease(t *testing.T) {
 }
 
 func TestP34_RepairFile_UnlistedStatusSitsOutNoPause(t *testing.T) {
-	s := newCouponShop(t, "refused_statuses = [422]", "concurrency = 1\nbreaker_after = 3\nbreaker_wait = '1h'")
+	s := newCouponShop(t, " order by id", "", "refused_statuses = [422]", "concurrency = 1\nbreaker_after = 3\nbreaker_wait = '1h'")
 	for row := 1; row <= 8; row++ {
 		s.answer(fmt.Sprint(row, ":", 10*row), http.StatusServiceUnavailable)
 	}

@@ -68,6 +68,10 @@ refund_exports() {
     -books.cases "$1" -books.from "$(new_seed)"
 }
 
+tenants() {
+  repeatable go test -count=1 -timeout 2h ./cmd -run '^TestP1_Tenants_Drawn$' -hooks.cases "$1" -hooks.from "$(new_seed)"
+}
+
 sessions() {
   repeatable go test -count=1 -timeout 5h ./cmd -run '^TestP26_AsInPsql$' -psql.cases "$1" -psql.from "$(new_seed)"
 }
@@ -112,10 +116,11 @@ long_steps() {
   ! $runs_everything || step "every test, with all its volume and cases" repeatable all_tests
   step "histories on new seeds" drawn histories 10 100 5000
   step "months on new seeds" drawn months 11 10 200
-  step "incidents on new seeds" drawn incidents 21 9 1000
+  step "incidents on new seeds" drawn incidents 19 9 1000
   step "property tests on new seeds" drawn property_tests 7 500 2000
   step "lists of an outage on new seeds" drawn outage_lists 1 100 1000
   step "exports of refunds on new seeds" drawn refund_exports 4 50 1000
+  step "tenants on new seeds" drawn tenants 2 12 300
   step "sessions on new seeds" drawn sessions 2 40 300
   step "approvals on new seeds" drawn sheets 3 30 300
   step "spellings on new seeds" drawn spellings 2 5 300

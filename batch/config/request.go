@@ -19,10 +19,10 @@ import (
 // is enough, even in a comment, because the syntax tree would refuse configurations that work.
 var usesRecipient = regexp.MustCompile(`(^|[^.\w])recipient\b`)
 
-// dottedName finds the same slip for the values of earlier effects, or returns "".
+// dottedName finds the same slip for any looked-up value, or returns "".
 func dottedName(program string) string {
 	for _, path := range jq.OutlineOf(program).Paths {
-		for _, name := range strings.Fields("original_key original_answer original_receipt after_key after_answer after_receipt") {
+		for _, name := range strings.Fields("recipient original_key original_answer original_receipt after_key after_answer after_receipt") {
 			if path.IsOfInput(name) {
 				return name
 			}
@@ -43,6 +43,9 @@ func (c *Config) validateRecipients(p *problems) {
 		}
 		_, err := recipient.Parse(e.Recipient)
 		p.at(where, err)
+		p.say(dottedName(contract.Request) == recipient.Member,
+			"providers.%s.request: write recipient without a dot before it, as in recipient.email",
+			"providers.%s.request: escreva recipient sem ponto antes, como em recipient.email", e.Provider)
 		p.say(known && !looksUp && !usesRecipient.MatchString(contract.Request),
 			"%s: providers.%s.request does not use the row, as in {to: recipient.email}",
 			"%s: providers.%s.request não usa a linha, como em {to: recipient.email}", where, e.Provider)
@@ -81,4 +84,10 @@ func (c *Config) NeedsReceipt(kind string) bool {
 		}
 	}
 	return false
+}
+
+// GoesBy reports whether a member of a content says whom the effect is for. Such a number is no amount.
+func (e Effect) GoesBy(member string) bool {
+	query, _ := recipient.Parse(e.Recipient) // Without a query it has no parameters.
+	return member == e.Tenant || query.HasParameter(member)
 }

@@ -284,6 +284,11 @@ func validateProvider(problems *problems, name string, p provider.Config) {
 	} {
 		for _, ref := range refs {
 			isLookedUp := recipient.ColumnOf(string(ref)) != "" && (key == "signing_keys" || key == "secret")
+			if key == "signing_keys" && !ref.IsReference() && !isLookedUp {
+				problems.say(true, "%s.%s: write recipient:COLUMN, env:NAME, file:PATH or credential:NAME, never the secret itself",
+					"%s.%s: escreva recipient:COLUNA, env:NOME, file:CAMINHO ou credential:NOME, nunca o próprio segredo", where, key)
+				continue
+			}
 			problems.say(ref != "" && !ref.IsReference() && !isLookedUp,
 				"%s.%s: write env:NAME, file:PATH or credential:NAME, never the secret itself",
 				"%s.%s: escreva env:NOME, file:CAMINHO ou credential:NOME, nunca o próprio segredo",

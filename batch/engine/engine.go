@@ -56,6 +56,8 @@ type Options struct {
 	GapWait time.Duration
 	// GiveUpAfter is how long a failing provider may delay a replay before the replay ends as partial.
 	GiveUpAfter time.Duration
+	// IsAttended is [send.Sender.IsAttended].
+	IsAttended bool
 	// PollEvery is the interval at which the engine looks for changes that it is not notified of.
 	PollEvery time.Duration
 
@@ -116,7 +118,7 @@ func New(pool *pgxpool.Pool, store *store.Store, l *ledger.Ledger, providers map
 	e.sender = &send.Sender{
 		Pool: pool, Reader: store.Reader, Ledger: l, Handlers: o.Handlers, Rules: o.Rules, Providers: providers,
 		Chunk: o.Chunk, Grace: e.grace, Stopping: e.stopping, Log: log, MayTrust: store.MayTrust,
-		Search: lookup.Asker{Pool: pool, Ledger: l}.Ask,
+		Search: lookup.Asker{Pool: pool, Ledger: l}.Ask, IsAttended: o.IsAttended,
 	}
 	return e
 }

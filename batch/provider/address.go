@@ -97,7 +97,8 @@ func (s *shaper) lookedUp(requestContext json.RawMessage) (r request, err error)
 	columns := s.LookedUpColumns()
 	for _, column := range columns {
 		if !cells[column].Exists() {
-			return r, bilingual.Errorf("the query recipient selects no column %q", "a consulta recipient não seleciona a coluna %q", column)
+			return r, bilingual.Errorf("the query recipient selects no column %q, only: %s",
+				"a consulta recipient não seleciona a coluna %q, só: %s", column, strings.Join(slices.Sorted(maps.Keys(cells)), ", "))
 		}
 	}
 	if s.LooksUpURL() {

@@ -34,6 +34,8 @@ type reply struct {
 	err    error  // why it is incomplete
 	asked  []byte // the body of the request
 	waits  bool   // it asks for a pause
+	// hasRowsLogin says that the request has had a looked-up credential.
+	hasRowsLogin bool
 }
 
 // judge classifies an answer by the contract. Its "maybe" comes before all else. Then follow a rejected token and the
@@ -68,7 +70,8 @@ func (w *web) judge(ctx context.Context, r reply) (json.RawMessage, error) {
 		return nil, w.notSent(ctx, r)
 	case fallback == meansRefused && r.succeeded():
 		return nil, ledger.RefusedBy(ReasonSaidNo, r.kept)
-	case fallback == meansRefused:
+	// One revoked token among many is usual, and a server that rejects it has done nothing.
+	case fallback == meansRefused, r.hasRowsLogin && r.status == http.StatusUnauthorized:
 		return nil, ledger.RefusedBy(reason, r.kept)
 	}
 	mayHideNo := !r.whole && len(w.NotSentAnswers)+len(w.RefusedAnswers) > 0

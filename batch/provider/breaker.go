@@ -64,7 +64,7 @@ func (b *breaker) changed(to gobreaker.State) {
 	log := b.Log
 	level := slog.LevelWarn
 	if b.tenant != "" && b.Step != nil {
-		level = slog.LevelInfo // The end of a repair names each such tenant.
+		level = slog.LevelDebug // The end of a repair names each such tenant.
 	}
 	if b.tenant != "" {
 		log = log.With("tenant", ShortWords(message.Text(b.tenant)))
@@ -76,7 +76,7 @@ func (b *breaker) changed(to gobreaker.State) {
 		log.Log(context.Background(), level, "provider fails; calls stop",
 			"provider", b.Name, "until", at, "why", b.closed(at, false).Why)
 	case gobreaker.StateClosed:
-		log.Info("provider answers again", "provider", b.Name)
+		log.Log(context.Background(), min(level, slog.LevelInfo), "provider answers again", "provider", b.Name)
 	case gobreaker.StateHalfOpen:
 	}
 }

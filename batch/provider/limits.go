@@ -50,7 +50,7 @@ func (l *limits) acquire(ctx context.Context, holder string) (release func(), er
 	}
 	// The rate comes second, or the calls that an outage has held would all leave at once. An outage may begin
 	// meanwhile.
-	endTest, err := l.outage.admit(ctx, l.ActsWithin)
+	endTest, err := l.outage.admit(ctx, l.ActsWithin, l.tenants.forget)
 	if err != nil {
 		giveBack()
 		return nil, err

@@ -82,8 +82,8 @@ func (o *outage) putOffProbes() {
 	o.nextProbe = time.Now().Add(min(max(time.Since(o.began), longestProbePause/16), longestProbePause))
 }
 
-// probe repeats the look-ups that are due, until one finds the provider down.
-func (o *outage) probe(ctx context.Context, patience time.Duration) error {
+// probe repeats the look-ups that are due, until one finds the provider down. If none does, it calls isOver.
+func (o *outage) probe(ctx context.Context, patience time.Duration, isOver func()) error {
 	if err := o.lockWhen(ctx, func() bool { return o.asking == 0 }); err != nil {
 		return err
 	}
@@ -98,6 +98,9 @@ func (o *outage) probe(ctx context.Context, patience time.Duration) error {
 	answered := 0
 	for answered < len(due) && !due[answered](ctx) {
 		answered++
+	}
+	if answered == len(due) {
+		isOver()
 	}
 	o.change(func() {
 		o.asking--
@@ -119,6 +122,12 @@ func (o *outage) closure() error {
 		return nil
 	}
 	return &record.ClosedError{Why: message.LookUpIsDown(), Until: o.nextProbe}
+}
+
+func (o *outage) isUnderWay() bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.asking > 0 || len(o.probes) > 0
 }
 
 func (o *outage) change(how func()) {
@@ -160,8 +169,8 @@ func (o *outage) awaitAnswers(ctx context.Context) error {
 }
 
 // admit also waits for the call that tests the provider, or makes this one that call. endCall has to follow it.
-func (o *outage) admit(ctx context.Context, patience time.Duration) (endCall func(), err error) {
-	if err := o.probe(ctx, patience); err != nil {
+func (o *outage) admit(ctx context.Context, patience time.Duration, isOver func()) (endCall func(), err error) {
+	if err := o.probe(ctx, patience, isOver); err != nil {
 		return nil, err
 	}
 	if err := o.lockWhen(ctx, func() bool { return o.asking == 0 && !o.isTesting }); err != nil {

@@ -22,7 +22,11 @@ type places struct {
 	queue   []*applicant
 }
 
+// TenantsHolder is the holder of the calls that have a tenant. It has no share, because each tenant has its own.
+const TenantsHolder = "tenants"
+
 type holder struct {
+	hasShare   bool
 	has, wants int
 	ended      int       // ended calls, halved by each hanging one
 	last       time.Time // when one ended
@@ -60,7 +64,7 @@ func (p *places) take(ctx context.Context, name string) (giveBack func(), err er
 	p.mu.Lock()
 	h := p.holders[name]
 	if h == nil {
-		h = &holder{}
+		h = &holder{hasShare: name != TenantsHolder}
 		p.holders[name] = h
 	}
 	a := &applicant{h, make(chan struct{})}
@@ -122,7 +126,7 @@ func (p *places) grant() {
 // give grants free places, up to a maximum for each holder.
 func (p *places) give(most func(*holder) int) {
 	p.queue = slices.DeleteFunc(p.queue, func(a *applicant) bool {
-		if p.taken >= p.all || a.has >= most(a.holder) {
+		if p.taken >= p.all || (a.hasShare && a.has >= most(a.holder)) {
 			return false
 		}
 		a.has++

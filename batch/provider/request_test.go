@@ -69,7 +69,6 @@ func TestRequest_WhatAProgramCannot(t *testing.T) {
 		`{headers: {authorization: "x"}}`:            "only the configuration may set headers.authorization",
 		`{headers: {"x-key": "other"}}`:              "only the configuration may set headers.x-key",
 		`{headers: {"x-client": null}}`:              "only the configuration may set headers.x-client",
-		`{headers: {"webhook-id": "x"}}`:             "only the configuration may set headers.webhook-id",
 		`{headers: {"X-A": "a\r\nX-Key: other"}}`:    `headers.X-A is "a\r\nX-Key: other", not a text that a header can carry`,
 		`{headers: {"X-A: b\r\nX": "a"}}`:            "headers.X-A: b\r\nX is \"a\", not a text that a header can carry",
 		`{query: {token: "mine"}}`:                   "only the configuration may set query.token",

@@ -101,11 +101,13 @@ func (all *tenants) isSlow(t *tenant) bool {
 
 // AdmitTenant takes one of a tenant's places without waiting. Its error is [ErrTenantBusy] or a [*record.ClosedError].
 func (p *Provider) AdmitTenant(name string) (leave func(), err error) {
+	// An outage of the whole provider explains the failures of its tenants, and [Provider.Acquire] waits it out.
+	isInOutage := p.limits.outage.isUnderWay()
 	all := p.limits.tenants
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	t := all.of(name, &p.Config)
-	if err := t.closure(); err != nil {
+	if err := t.closure(); err != nil && !isInOutage {
 		return nil, err
 	}
 	slowPlaces := 0
@@ -134,8 +136,15 @@ func (p *Provider) IsSlowTenant(name string) bool {
 	return all.byName[name] != nil && all.isSlow(all.byName[name])
 }
 
-// ForgetTenants gives each tenant a fresh start, as after a person has mended something. No call may be in flight.
-func (p *Provider) ForgetTenants() { p.limits.tenants = newTenants() }
+// ForgetTenants gives each tenant a fresh start, as after a person has mended something.
+func (p *Provider) ForgetTenants() { p.limits.tenants.forget() }
+
+func (all *tenants) forget() {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	clear(all.byName)
+	clear(all.hosts)
+}
 
 // holdsOf returns the pauses that concern a call.
 func (l *limits) holdsOf(ctx context.Context) *holds {

@@ -244,18 +244,22 @@ func TestP1_Command_Misbehaves(t *testing.T) {
 func TestTransports_BadContracts(t *testing.T) {
 	const server, from = "smtp://127.0.0.1:1", "shop@example.com"
 	for want, c := range map[string]Config{
-		"deduplicates does not go with": {URL: server, From: from, Deduplicates: true},
-		"from does not go with":         {URL: nobody, From: from},
-		"url does not go with command":  {URL: nobody, Command: []string{"x"}, Folder: "."},
-		"look_up_url does not go with":  {Transport: "x", LookUpURL: nobody + "/{key}"},
-		"write smtp://host:port":        {URL: "smtp://ana:hunter2@127.0.0.1:1", From: from},
-		"not an address":                {URL: server},
-		"readable on the way":           {URL: server, From: from, TLS: "none", User: "ana", Password: "env:PATH"},
-		"never the password":            {URL: server, From: from, User: "ana", Password: "hunter2"},
-		"it needs user":                 {URL: server, From: from, Password: "env:PATH"},
-		"name the folder":               {Command: []string{"x"}},
-		"REPRISE_UNSET":                 {Command: []string{"x"}, Folder: ".", Env: []string{"REPRISE_UNSET"}},
-		"none of that name":             {Transport: "x"},
+		"deduplicates does not go with":       {URL: server, From: from, Deduplicates: true},
+		"from does not go with":               {URL: nobody, From: from},
+		"url does not go with command":        {URL: nobody, Command: []string{"x"}, Folder: "."},
+		"look_up_url does not go with":        {Transport: "x", LookUpURL: nobody + "/{key}"},
+		"write smtp://host:port":              {URL: "smtp://ana:hunter2@127.0.0.1:1", From: from},
+		"not an address":                      {URL: server},
+		"readable on the way":                 {URL: server, From: from, TLS: "none", User: "ana", Password: "env:PATH"},
+		"never the password":                  {URL: server, From: from, User: "ana", Password: "hunter2"},
+		"it needs user":                       {URL: server, From: from, Password: "env:PATH"},
+		"go only to the hosts in allow_hosts": {URL: "recipient:url", Secret: "env:PATH"},
+		"write whole names":                   {URL: "recipient:url", AllowHosts: []string{"https://a.example/"}},
+		`it needs url = "recipient:COLUMN"`:   {URL: nobody, AllowHosts: []string{"a.example"}},
+		"only url and signing_keys take":      {URL: nobody, Secret: "recipient:token"},
+		"not for a looked-up URL":             {URL: "recipient:url", Like: "stripe"},
+		"REPRISE_UNSET":                       {Command: []string{"x"}, Folder: ".", Env: []string{"REPRISE_UNSET"}},
+		"none of that name":                   {Transport: "x"},
 	} {
 		if _, err := New(c); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "hunter2") {
 			t.Errorf("%v, want %q", err, want)

@@ -81,9 +81,10 @@ func (w *web) isOfCustomer(r request) bool { return r.lookedUpHost != "" && !w.i
 func (w *web) send(ctx context.Context, a ledger.Attempt, r request) (json.RawMessage, error) {
 	ofAll, ofFailures := credentialsOf(a)
 	if r.lookedUpHost != "" {
+		// Any part of a customer's URL may be its secret, and many servers quote the request.
 		keys, suspects := secretsInURLs(r.url.String())
-		ofAll = append(ofAll, keys...)
-		ofFailures = append(ofFailures, suspects...)
+		ofAll = slices.Concat(ofAll, keys, suspects, []string{r.url.RawQuery, r.url.EscapedPath(), r.url.Path})
+		ofFailures = slices.Concat(ofFailures, slices.Concat(slices.Collect(maps.Values(r.url.Query()))...))
 	}
 	header, mask, err := w.headerOf(ctx, r, a.Key, ofAll)
 	if err != nil {
@@ -128,7 +129,7 @@ func (w *web) send(ctx context.Context, a ledger.Attempt, r request) (json.RawMe
 	answer, whole, err := readAtMost(w.longestAnswer(), response.Body)
 	got := reply{
 		status: response.StatusCode, header: response.Header, body: answer, mask: mask,
-		whole: whole, err: err, asked: r.body,
+		whole: whole, err: err, asked: r.body, hasRowsLogin: r.header.Get(w.secretHeader()) != "",
 	}
 	got.kept = w.evidenceOf(withoutTokens(withoutTokens(got, w.access.ofFailures), secret.NewMask(ofFailures...)))
 	again := everybody

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/rows/throttle"
 	"reprise.dev/reprise/ledger"
@@ -81,7 +82,11 @@ func (d *callDispatcher) obeyThrottle(start *callStart) (mayStart bool) {
 
 // awaitProvider waits until the provider's concurrency and rate allow a call.
 func (d *callDispatcher) awaitProvider(start *callStart) bool {
-	start.release, start.closure = start.provider.Acquire(d.acquireCtx, d.work.Holder)
+	holder := d.work.Holder
+	if start.tasks.tenant != "" {
+		holder = provider.TenantsHolder
+	}
+	start.release, start.closure = start.provider.Acquire(d.acquireCtx, holder)
 	return true
 }
 

@@ -99,7 +99,7 @@ func (s *Sender) dispatch(ctx context.Context, work *chunkWork, ready []*effectT
 	ticker := time.NewTicker(paceInterval)
 	defer ticker.Stop()
 	var ticksOfTenants <-chan time.Time
-	if s.HasTenants(work.Run) {
+	if work.Queue != nil && s.HasTenants(work.Run) {
 		ticksOfTenants = time.Tick(paceInterval / looksAtTenants)
 	}
 	for {
@@ -155,8 +155,11 @@ func (d *callDispatcher) yieldIfSlow(ctx context.Context) bool {
 		lane.endedAtLastTick = lane.ended
 	}
 	d.mu.Unlock()
-	if anyIsFast || !anyIsIdle || !d.mayYield() || work.sequenceOfRows().IsKept {
+	if anyIsFast || !anyIsIdle || work.Queue == nil || work.isStopped() || work.sequenceOfRows().IsKept {
 		return false
+	}
+	if recheck.AsksProvider(work.Handler) || recheck.IsSlow(work.Handler) {
+		return false // Each row in the queue would have to be asked for again.
 	}
 	queueMayHaveMore := work.isResumed() && anyHasFinished
 	if !queueMayHaveMore && !work.Queue.Unread(ctx) {
@@ -165,12 +168,6 @@ func (d *callDispatcher) yieldIfSlow(ctx context.Context) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.yield()
-}
-
-// mayYield is false where each row in the queue would have to be asked for again.
-func (d *callDispatcher) mayYield() bool {
-	asksAgain := recheck.AsksProvider(d.work.Handler) || recheck.IsSlow(d.work.Handler)
-	return d.work.Queue != nil && !d.work.isStopped() && !asksAgain
 }
 
 // yield starts no further call, and reports whether the work may go on without those in flight. The caller holds the

@@ -151,11 +151,12 @@ const hasOnlyRetriesSQL = `
 			where (execucao_id, posicao, chave) = (@checkpoint, waiting.atras_posicao, waiting.atras_chave)) is not null
 		else motivo in ('aguarda-inquilino', 'aguarda-decisao') end)`
 
-// LeavesRetries reports whether a replay that has read all its events is to end now. That is so if somebody attends it
-// who decides about retries, and only those are left.
+// LeavesRetries reports whether a replay that has read all its events is to end now. That is so if a repair attends
+// it, and only retries are left. A replay of events without tenants waits, because it has no question about those.
 func (s *Sender) LeavesRetries(ctx context.Context, r *Run, blocked *Blocked) (leaves bool, err error) {
-	attended, isOfFile := r.Handler.(interface{ LeavesRetries() bool })
-	if !isOfFile || !attended.LeavesRetries() || !blocked.Closed.Failing || blocked.Follows {
+	_, isOfFile := r.Handler.(sequenceKeeper)
+	mayLeave := s.IsAttended && (isOfFile || s.HasTenants(r))
+	if !mayLeave || !blocked.Closed.Failing || blocked.Follows {
 		return false, nil
 	}
 	err = s.Pool.QueryRow(ctx, hasOnlyRetriesSQL,

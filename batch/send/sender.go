@@ -47,6 +47,8 @@ type Sender struct {
 	Grace    time.Duration
 	Stopping <-chan struct{}
 	Log      *slog.Logger
+	// IsAttended says that a repair works the replays, and decides about the retries that they leave.
+	IsAttended bool
 	// Search may be nil.
 	Search Search
 	// MayTrust reports whether the version of a handler that this process runs is trusted. A sweep asks before it

@@ -142,7 +142,7 @@ func (d *callDispatcher) yieldToQuickTenants(ctx context.Context) bool {
 	isHeld, hasCalled := isHeldUp()
 	mayHaveMore := work.isTimeUp() || (work.isResumed() && hasCalled)
 	d.mu.Unlock()
-	if !isHeld || !d.mayYield() || (!mayHaveMore && !d.hasUnread(ctx)) {
+	if !isHeld || work.isStopped() || (!mayHaveMore && !d.hasUnread(ctx)) {
 		return false
 	}
 	d.mu.Lock()

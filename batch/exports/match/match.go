@@ -49,6 +49,8 @@ type Options struct {
 	ContractOf func(key string) provider.Config
 	// NeedsReceipt reports whether a later effect reads the receipt of a kind.
 	NeedsReceipt func(kind string) bool
+	// GoesBy reports whether a member of an effect's content says whom it is for, so that no sum has it. It may be nil.
+	GoesBy func(key, member string) bool
 	// RequestSent returns the request that an effect had, or nil if its content stands for that. It may be nil.
 	RequestSent func(context.Context, Attempt) ([]byte, error)
 	// Progress gets the number of lines that were read. It may be nil.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/exports/matcher"
+	"reprise.dev/reprise/batch/record/facts"
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/ledger"
@@ -96,6 +97,9 @@ func (r *reading) addVerdicts(p *Preview, uncertain []*verdict) {
 		group := groups[effect.Verdict]
 		group.Effects = append(group.Effects, effect)
 		group.Sums.Add(v.of.Content)
+		if goesBy := r.options.GoesBy; goesBy != nil {
+			group.Sums = slices.DeleteFunc(group.Sums, func(sum facts.Sum) bool { return goesBy(v.of.Key, sum.Member) })
+		}
 		if effect.Cause != "" {
 			unclear[effect.Cause]++
 		}

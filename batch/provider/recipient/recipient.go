@@ -115,6 +115,9 @@ func (q Query) Row(ctx context.Context, pool *pgxpool.Pool, event string, conten
 	}
 }
 
+// HasParameter reports whether the query reads a member of the content.
+func (q Query) HasParameter(name string) bool { return slices.Contains(q.names, name) }
+
 // GoesByEvent reports whether a parameter names the event, or the row of a repair.
 func (q Query) GoesByEvent() bool {
 	return slices.ContainsFunc(q.names, func(name string) bool {

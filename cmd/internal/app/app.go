@@ -42,17 +42,19 @@ type App struct {
 	Stdout       io.Writer
 	Tell         func(error) // reports notes beside the result
 
-	Config   *config.Config
-	Clock    clock.Clock // the database's time, once a runner has read it
-	Untrace  func()      // sends the last spans; nil: tracing is off
-	Database Database
-	Pool     *pgxpool.Pool
-	queries  queryPool
-	Effects  *ledger.Ledger
-	Opened   *store.Store
-	Callees  map[string]*provider.Provider // of the engine
-	words    *text.Printer
-	Misuse   error // a wrong use of a command group
+	Config *config.Config
+	Clock  clock.Clock // the database's time, once a runner has read it
+	// IsAttended is the option of that name for the next engine.
+	IsAttended bool
+	Untrace    func() // sends the last spans; nil: tracing is off
+	Database   Database
+	Pool       *pgxpool.Pool
+	queries    queryPool
+	Effects    *ledger.Ledger
+	Opened     *store.Store
+	Callees    map[string]*provider.Provider // of the engine
+	words      *text.Printer
+	Misuse     error // a wrong use of a command group
 }
 
 func (a *App) Settings() (*config.Config, error) {
@@ -237,7 +239,7 @@ func (a *App) Engine(ctx context.Context) (*engine.Engine, error) {
 	return engine.New(a.Pool, store, a.Effects, callable(providers), engine.Options{
 		Slice: run.Slice, Chunk: run.Chunk, Workers: run.Workers, GapWait: run.GapWait, GiveUpAfter: run.GiveUpAfter,
 		Handlers: a.Config.Handlers(), Experiment: config.OpenExperiment, Rules: a.Config.Rules(), Version: a.Version,
-		Clock: &a.Clock,
+		Clock: &a.Clock, IsAttended: a.IsAttended,
 	}, a.Log), nil
 }
 

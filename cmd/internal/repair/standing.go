@@ -18,13 +18,14 @@ const Applied = "applied"
 type Answer struct {
 	Key     string
 	Outcome string          // [Applied], "refused", "uncertain", "reserved" or "discarded"
+	Tenant  string          `json:",omitempty"`
 	Reason  message.Word    `json:",omitempty"`
 	Answer  json.RawMessage `json:",omitempty"` // the provider's; of a reserved one, why its last try failed
 }
 
 const answersSQL = `
 	select chave as key, outcome, coalesce(motivo, resultado->>'motivo', '') as reason,
-		coalesce(resultado, case when outcome = 'reserved' then (
+		coalesce(contexto ->> 'tenant', '') as tenant, coalesce(resultado, case when outcome = 'reserved' then (
 			select to_jsonb(detalhe) from efeito_ocorrencia where chave = f.chave
 			order by id desc limit 1) end) as answer
 	from efeito_aplicado f, lateral (select case
@@ -34,7 +35,7 @@ const answersSQL = `
 	where execucao_id = $1 order by outcome = 'discarded', outcome = 'applied', chave limit $2`
 
 // Answers lists the calls of an apply as the ledger has them now, without the effects that it only found there. The
-// unsettled ones come first and the discarded ones last, so all is well if the first is [Applied].
+// unsettled ones come first and the discarded ones last.
 func Answers(ctx context.Context, q db.Querier, apply string, most int) ([]Answer, error) {
 	return db.Collect(ctx, q, pgx.RowToStructByName[Answer], answersSQL, apply, most)
 }

@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/repair/sent"
+	"reprise.dev/reprise/ledger"
 )
 
 // Match compares the review queue with a provider's list.
@@ -29,6 +30,10 @@ func (d Service) Match(ctx context.Context, o match.Options) (match.Preview, err
 	}
 	o.ContractOf = d.App.ContractOf
 	o.NeedsReceipt = needsReceipt
+	o.GoesBy = func(key, member string) bool {
+		_, kind, _ := ledger.SplitKey(key)
+		return d.App.Config.Effects[kind].GoesBy(member)
+	}
 	o.RequestSent = sent.RequestSent(d.App.Pool, d.App.ContractOf)
 	defer app.LiftMemoryLimit()() // A list is held whole.
 	return match.Run(ctx, d.App.Pool, d.Store, o)

@@ -69,7 +69,7 @@ func newCounter(r *planner.Repair, list rowstore.List, o Counting) *counter {
 		foreseenGroups: map[*file.Step]map[string]*rowstore.Payload{}, followsRedone: map[string]bool{},
 		foreseen: map[string]bool{}, foreseesGroups: list == rowstore.Rows && o.Survey == nil && o.Only == nil,
 		keepsSequence: list == rowstore.Rows && r.File.KeepsSequence(), sequences: map[string]*sequence{},
-		tenants: map[tenantOfKind]*TenantCount{},
+		tenants: map[tenantOfKind]*TenantCount{}, heldBehind: map[string][]heldEffect{},
 	}
 	steps := r.File.Steps
 	if o.Survey != nil {
@@ -127,13 +127,14 @@ func (c *counter) count(ctx context.Context, events rowstore.Reader,
 				continue
 			}
 			work := c.add(ctx, e, states)
-			tenant, err := c.noteTenants(ctx, e, states)
+			tenant, err := c.noteTenants(ctx, e, states, c.blockerOf(e, place))
 			if err := cmp.Or(err, c.examine(ctx, e, states)); err != nil {
 				return err
 			}
 			if len(work) > 0 {
-				c.addWork(e, candidate{kinds: work, tenant: tenant, isFirstOfSequence: place.noteWork(e)})
-			} else if !e.IsUntouched() {
+				isFirst := place.noteWork(e) || !c.keepsSequence
+				c.addWork(e, candidate{kinds: work, tenant: tenant, isFirstOfSequence: isFirst})
+			} else if e.HasEntryWith(rowstore.Done) {
 				place.noteOvertaken(&c.tally.Overdue)
 			}
 			switch {
@@ -200,6 +201,8 @@ type counter struct {
 	sequences     map[string]*sequence
 	tenants       map[tenantOfKind]*TenantCount
 	isQueued      map[string]bool
+	// heldBehind has the first steps of the rows that wait in a sequence, by the key of the step that holds them.
+	heldBehind map[string][]heldEffect
 
 	requests *sent.Requests
 	// others is nil unless the count is that of a plan.

@@ -45,11 +45,14 @@ type Leftover struct {
 	// RepeatsUntil is the time until which the provider may give a resend its stored answer, and do nothing.
 	RepeatsUntil time.Time `json:",omitzero"`
 
-	// Tenants has those of its effects, the one with the most first. HeldCount counts their untried effects that wait.
+	// Tenants has those of its effects, the one with the most first. HeldCount counts the untried rows that wait
+	// behind them, in a sequence or because the tenant fails.
 	Tenants   []string `json:",omitempty"`
 	HeldCount int64    `json:",omitempty"`
 
 	Held []LeftoverEffect `json:"-"`
+	// HasAllWaitingOfTenants says that a filter for its tenants selects just its waiting effects.
+	HasAllWaitingOfTenants bool `json:"-"`
 	// Blanked is the cause without any number, which might be personal data.
 	Blanked string `json:"-"`
 	// Step is nil if the file no longer has it.

@@ -1,7 +1,8 @@
 package counts
 
 import (
-	"slices"
+	"cmp"
+	"strings"
 
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
@@ -11,37 +12,51 @@ import (
 type sequence struct {
 	// isHeld says that a row needs a person before any later one may go.
 	isHeld bool
+	// blocker is the key of the first step that holds later rows, whether it needs a person or waits for a retry.
+	blocker string
 	// hasWork says that a row has work. Those since the last row that has had its steps are in unsent.
 	hasWork bool
 	unsent  repair.Keys
 }
 
-// placeInSequence sets IsHeld in a row, and returns its sequence. That is nil if the list keeps none.
+// placeInSequence sets IsHeld in a row, and returns its sequence. A list that keeps none still counts as one, because
+// the statements of later rows may have changed what an earlier one has planned.
 func (c *counter) placeInSequence(e *rowstore.Event, states []rowstore.StepState) *sequence {
-	if !c.keepsSequence {
-		return nil
-	}
 	var value string
-	if column := c.File.SequenceColumn(); column != "" && !c.File.OwnWrites().NeedsSequence {
+	if column := c.File.SequenceColumn(); c.keepsSequence && column != "" && !c.File.OwnWrites().NeedsSequence {
 		value = rowstore.Cell(e.Values, column).String()
 	}
 	if c.sequences[value] == nil {
 		c.sequences[value] = new(sequence)
 	}
 	own := c.sequences[value]
+	if !c.keepsSequence {
+		return own
+	}
 	e.IsHeld = own.isHeld
-	own.isHeld = own.isHeld || slices.ContainsFunc(states, func(state rowstore.StepState) bool {
-		isRefused := state.Outcome == rowstore.Refused && !e.Entries[state.Step.Kind].IsWithdrawn
-		return state.Outcome == rowstore.Uncertain || (isRefused && c.File.HoldsAtRefusal())
-	})
+	for _, state := range states {
+		found := e.Entries[state.Step.Kind]
+		isRefused := state.Outcome == rowstore.Refused && !found.IsWithdrawn
+		holds := state.Outcome == rowstore.Uncertain || (isRefused && c.File.HoldsAtRefusal())
+		own.isHeld = own.isHeld || holds
+		if holds || (state.Outcome == rowstore.Unsent && found.WhyNotSent != "") {
+			own.blocker = cmp.Or(own.blocker, e.KeyOf(state.Step.Kind))
+		}
+	}
 	return own
+}
+
+// blockerOf returns the key of the step that a row waits behind, or "". Without a column, that would be all later rows
+// of the file, which no answer about one row should give up.
+func (c *counter) blockerOf(e *rowstore.Event, place *sequence) string {
+	if c.File.SequenceColumn() == "" || strings.HasPrefix(place.blocker, e.ID()+":") {
+		return ""
+	}
+	return place.blocker
 }
 
 // noteWork reports whether a row is the first of its sequence that has work.
 func (s *sequence) noteWork(e *rowstore.Event) (isFirst bool) {
-	if s == nil {
-		return true
-	}
 	isFirst = !s.hasWork
 	s.hasWork = true
 	s.unsent.Add(e.Label())
@@ -50,9 +65,6 @@ func (s *sequence) noteWork(e *rowstore.Event) (isFirst bool) {
 
 // noteOvertaken takes a row that has had its steps, and adds the unsent rows before it to the overdue ones.
 func (s *sequence) noteOvertaken(overdue *repair.Keys) {
-	if s == nil {
-		return
-	}
 	for _, label := range s.unsent.First {
 		overdue.Add(label)
 	}

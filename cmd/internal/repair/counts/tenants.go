@@ -25,7 +25,15 @@ type TenantCount struct {
 	Failures []TenantFailure `json:"-"`
 
 	example ledger.Effect
-	held    []LeftoverEffect
+	// queued counts its effects in a queue, and held has those that wait only because it fails.
+	queued int64
+	held   []heldEffect
+}
+
+// heldEffect has not been tried.
+type heldEffect struct {
+	LeftoverEffect
+	of *TenantCount
 }
 
 // TenantFailure is one tenant's part of a group.
@@ -38,6 +46,13 @@ type TenantFailure struct {
 type HostCount struct {
 	provider.Address
 	Rows int64
+}
+
+// RefusesAll reports whether a step has had no success, and its plan has no request that could leave. That is more
+// likely a slip in the file than a fault of each customer.
+func (c *StepCount) RefusesAll() bool {
+	mayLeave := func(host HostCount) bool { return host.Refusal == "" }
+	return len(c.Hosts) > 0 && c.Outcomes[rowstore.Done] == 0 && !slices.ContainsFunc(c.Hosts, mayLeave)
 }
 
 type tenantOfKind struct{ kind, tenant string }
@@ -56,19 +71,17 @@ func (c *counter) readQueued(ctx context.Context, events rowstore.Reader) error 
 	return err
 }
 
-// noteTenants counts the steps of an event by their tenants, and finds those that wait for a retry. It returns the
-// tenant of the first step that has one, and has work.
-func (c *counter) noteTenants(ctx context.Context, e *rowstore.Event, states []rowstore.StepState) (first string, err error) {
+// noteTenants counts the steps of an event by their tenants, and finds those that wait. blocker is the step of an
+// earlier row that holds this one, or empty. For a plan it returns the first tenant that would get a request.
+func (c *counter) noteTenants(ctx context.Context, e *rowstore.Event, states []rowstore.StepState, blocker string) (
+	first string, err error,
+) {
+	isHeld := false
 	for _, state := range states {
 		kind := state.Step.Kind
 		found := e.Entries[kind]
-		isQueued := len(c.isQueued) > 0 && c.isQueued[e.KeyOf(kind)]
-		isPutOff := isQueued && state.Outcome == rowstore.Unsent && found.WhyNotSent != ""
-		if isPutOff {
-			c.addLeftover(e, kind, states, Leaves)
-		}
 		finder := c.TenantFinder(state.Step)
-		if finder == nil || (c.IsOfPlan && !state.Outcome.IsWork()) {
+		if (finder == nil && len(c.isQueued) == 0) || (c.IsOfPlan && !state.Outcome.IsWork()) {
 			continue
 		}
 		effect := ledger.Effect{EventID: e.ID(), Kind: kind, Content: state.Content}
@@ -76,38 +89,60 @@ func (c *counter) noteTenants(ctx context.Context, e *rowstore.Event, states []r
 		if tenant == "" {
 			tenant, err = finder.Of(ctx, effect)
 		}
-		if err == nil && c.IsOfPlan {
-			first = cmp.Or(first, tenant)
-			err = c.countHost(ctx, state.Step, effect)
-		}
 		if err != nil {
 			return "", err
 		}
-		if tenant == "" || c.IsOfPlan {
+		if c.IsOfPlan {
+			isRefused, err := c.countHost(ctx, state.Step, effect)
+			if err != nil {
+				return "", err
+			}
+			if !isRefused {
+				first = cmp.Or(first, tenant)
+			}
 			continue
 		}
-		count := c.tenants[tenantOfKind{kind, tenant}]
-		if count == nil {
-			count = &TenantCount{Kind: kind, Tenant: tenant}
-			c.tenants[tenantOfKind{kind, tenant}] = count
+		count := c.countTenant(tenant, state, effect)
+		held := heldEffect{LeftoverEffect{Key: e.KeyOf(kind), Row: e.Label()}, count}
+		if !c.isQueued[held.Key] {
+			continue
 		}
-		if state.Outcome.HasHappened() {
-			count.Done++
-		} else if state.Outcome.IsOpen() {
-			count.Open++
-			count.example = effect
-		}
-		isUntried := state.Outcome == rowstore.Unsent || (state.Outcome == rowstore.Waiting && e.IsHeld)
-		if isQueued && isUntried && !isPutOff {
-			count.held = append(count.held, LeftoverEffect{Key: e.KeyOf(kind), Row: e.Label()})
+		count.queued++
+		switch isUnsent := state.Outcome == rowstore.Unsent; {
+		case isHeld: // The later steps of a row are given up with the first.
+		case isUnsent && found.WhyNotSent != "":
+			c.addLeftover(e, kind, states, Leaves)
+			isHeld = true
+		case blocker != "":
+			c.heldBehind[blocker] = append(c.heldBehind[blocker], held)
+			isHeld = true
+		case isUnsent && tenant != "":
+			count.held = append(count.held, held)
+			isHeld = true
 		}
 	}
 	return first, nil
 }
 
-func (c *counter) countHost(ctx context.Context, step *file.Step, effect ledger.Effect) error {
+// countTenant returns a count that no tally has if the step has no tenant.
+func (c *counter) countTenant(tenant string, state rowstore.StepState, effect ledger.Effect) *TenantCount {
+	name := tenantOfKind{effect.Kind, tenant}
+	count := cmp.Or(c.tenants[name], &TenantCount{Kind: effect.Kind, Tenant: tenant})
+	if tenant != "" {
+		c.tenants[name] = count
+	}
+	if state.Outcome.HasHappened() {
+		count.Done++
+	} else if state.Outcome.IsOpen() {
+		count.Open++
+		count.example = effect
+	}
+	return count
+}
+
+func (c *counter) countHost(ctx context.Context, step *file.Step, effect ledger.Effect) (isRefused bool, err error) {
 	if !step.Provider.LooksUpURL() {
-		return nil
+		return false, nil
 	}
 	address, err := c.TenantFinder(step).AddressOf(ctx, effect)
 	count := c.byKind[step.Kind]
@@ -115,11 +150,11 @@ func (c *counter) countHost(ctx context.Context, step *file.Step, effect ledger.
 		count.rowsByHost = map[provider.Address]int64{}
 	}
 	count.rowsByHost[address]++
-	return err
+	return address.Refusal != "", err
 }
 
-// completeLeftovers parts the groups by their exact causes, and gives each tenant's untried effects to the first group
-// that has a failure of that tenant. Tenants, and groups that have some, come worst first.
+// completeLeftovers parts the groups by their exact causes, and gives each the effects that it holds. Those of a failing
+// tenant go to the first group that has a failure of it. Tenants, and groups that have some, come worst first.
 func (c *counter) completeLeftovers() {
 	var groups []*Leftover
 	for _, group := range c.tally.Leftovers {
@@ -129,19 +164,40 @@ func (c *counter) completeLeftovers() {
 		group.Tenants = slices.SortedFunc(maps.Keys(group.byTenant), func(a, b string) int {
 			return cmp.Or(cmp.Compare(group.byTenant[b], group.byTenant[a]), cmp.Compare(a, b))
 		})
-		for _, tenant := range group.Tenants {
-			if count := c.tenants[tenantOfKind{group.Kind, tenant}]; count != nil {
-				count.Failures = append(count.Failures, TenantFailure{group, group.byTenant[tenant]})
-				group.Held = append(group.Held, count.held...)
-				count.held = nil
-			}
-		}
-		group.HeldCount = int64(len(group.Held))
+		c.addHeld(group)
 	}
 	if len(c.tenants) > 0 {
 		slices.SortStableFunc(groups, func(a, b *Leftover) int { return cmp.Compare(b.Count+b.HeldCount, a.Count+a.HeldCount) })
 	}
 	c.tally.Leftovers = groups
+}
+
+func (c *counter) addHeld(group *Leftover) {
+	var held []heldEffect
+	for _, effect := range group.Effects {
+		held = append(held, c.heldBehind[effect.Key]...)
+	}
+	var queuedOfTenants int64
+	for _, tenant := range group.Tenants {
+		if count := c.tenants[tenantOfKind{group.Kind, tenant}]; count != nil {
+			count.Failures = append(count.Failures, TenantFailure{group, group.byTenant[tenant]})
+			held = append(held, count.held...)
+			count.held = nil
+			queuedOfTenants += count.queued
+		}
+	}
+	var queued int64
+	if group.Outcome == rowstore.Unsent {
+		queued = group.Count
+	}
+	group.HasAllWaitingOfTenants = len(group.Tenants) > 0
+	for _, effect := range held {
+		group.Held = append(group.Held, effect.LeftoverEffect)
+		isOfItsTenants := effect.of.Kind == group.Kind && group.byTenant[effect.of.Tenant] > 0
+		group.HasAllWaitingOfTenants = group.HasAllWaitingOfTenants && isOfItsTenants
+	}
+	group.HeldCount = int64(len(held))
+	group.HasAllWaitingOfTenants = group.HasAllWaitingOfTenants && queued+group.HeldCount == queuedOfTenants
 }
 
 // ShownTenants is the number of tenants, or of hosts, that a table has at most.

@@ -29,9 +29,6 @@ type Handler struct {
 	// Accepted returns the doubts that a person has accepted in this process, beside those of the approval.
 	Accepted func() []string
 
-	// IsAttended says that a run of the file works the applies, and decides about the retries that they leave.
-	IsAttended atomic.Bool
-
 	sharedReads sharedReads
 	// retriesReadAt has, by key, when this process last began to read a row for the retry of its first step.
 	retriesReadAt sync.Map
@@ -123,9 +120,6 @@ func (h *Handler) SequenceOf(eventType string) slips.Sequence {
 	}
 	return sequence
 }
-
-// LeavesRetries reports whether an apply is to end once only retries are left.
-func (h *Handler) LeavesRetries() bool { return h.IsAttended.Load() }
 
 // Project returns the steps of each event as its effects.
 func (h *Handler) Project(_ context.Context, events []replay.Event) ([]replay.Result, error) {

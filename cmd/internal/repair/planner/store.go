@@ -108,7 +108,8 @@ func (r *Repair) unsummedColumns(step *file.Step) (names []string) {
 
 // IsSummed reports whether a column is an amount that a step uses.
 func IsSummed(column rowquery.Column, step *file.Step) bool {
-	return IsAmount(column) && column.Name != step.Per && step.Uses(column.Name)
+	isName := column.Name == step.Per || column.Name == step.Sequence || step.Effect.GoesBy(column.Name)
+	return IsAmount(column) && !isName && step.Uses(column.Name)
 }
 
 // IsAmount reports whether a column is a number that is worth summing. Keys are numbers too, but their sums say

@@ -179,7 +179,8 @@ func (r *repairing) showCanary(ctx context.Context, apply record.Replay) (isGood
 			r.Out.Line(bilingual.Text{"    the canary has no %s", "    o canário não tem nenhum %s"}, kind)
 		}
 	}
-	hasArrived := len(r.Report.Answers) > 0 && r.Report.Answers[0].Outcome == repair.Applied
+	isApplied := func(answer repair.Answer) bool { return answer.Outcome == repair.Applied }
+	hasArrived := slices.ContainsFunc(r.Report.Answers, isApplied) && !slices.ContainsFunc(r.Report.Answers, r.spoilsCanary)
 	// A row that stays as somebody has edited it says nothing of the provider or the handler.
 	var edited int64
 	code := string(message.RowEdited().Code())
@@ -191,6 +192,15 @@ func (r *repairing) showCanary(ctx context.Context, apply record.Replay) (isGood
 		return false, service.NameFailures(ctx, r.App, apply)
 	}
 	return true, nil
+}
+
+// spoilsCanary is false for the failure of a tenant, once another has passed.
+func (r *repairing) spoilsCanary(answer repair.Answer) bool {
+	isOfOther := func(other repair.Answer) bool {
+		return other.Outcome == repair.Applied && other.Tenant != answer.Tenant
+	}
+	isOfTenant := answer.Tenant != "" && slices.ContainsFunc(r.Report.Answers, isOfOther)
+	return answer.Outcome != repair.Applied && answer.Outcome != "discarded" && !isOfTenant
 }
 
 func (r *repairing) hasAnswerOf(kind string) bool {

@@ -1,6 +1,7 @@
 package runevents
 
 import (
+	"cmp"
 	"context"
 
 	"reprise.dev/reprise/batch/record"
@@ -143,7 +144,7 @@ func (r *repairing) showResult(ctx context.Context) error {
 	if err := r.printApply(ctx, apply); err != nil {
 		return err
 	}
-	if err := service.NameFailures(ctx, r.App, apply); err != nil {
+	if err := cmp.Or(r.showTenants(ctx, apply), service.NameFailures(ctx, r.App, apply)); err != nil {
 		return err
 	}
 	r.Report.Outcome = "done"

@@ -143,6 +143,7 @@ const (
 	stopAtRepeats          action = "stop: it may repeat steps under other names"
 	stopAtSequence         action = "stop: its rows are out of sequence"
 	stopAtFailedRows       action = "stop: some steps cannot be sent"
+	stopAtRefusedHosts     action = "stop: every row would be refused for its URL or its key"
 	stopAtNewPlan          action = "stop: it is not the plan that was shown"
 	stopForApprover        action = "stop: a second person has to agree"
 	endAtPlan              action = "end: nobody can agree"
@@ -180,8 +181,8 @@ type listFacts struct {
 	isCounted, hasWork, lacksColumn, lacksExport, awaitsUndo, mayLackSeed bool
 
 	// These are known once the plan is shown.
-	isShown, mayRepeat, isOutOfSequence, hasUnseenSteps bool
-	isIncomplete, departs, needsSecondPerson            bool
+	isShown, mayRepeat, isOutOfSequence, hasUnseenSteps  bool
+	isIncomplete, departs, needsSecondPerson, refusesAll bool
 	// hasColleaguesCanary says that another role has asked for a canary of this plan, and for no more rows than this
 	// run would send first.
 	hasColleaguesCanary bool
@@ -230,6 +231,8 @@ func actionForList(f listFacts) action {
 		return stopAtRepeats
 	case f.hasFaults:
 		return stopAtFaults
+	case f.refusesAll:
+		return stopAtRefusedHosts
 	case f.isOutOfSequence:
 		return stopAtSequence
 	case f.hasUnseenSteps:

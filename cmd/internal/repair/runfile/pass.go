@@ -69,6 +69,7 @@ func (p *listPass) carryOut(ctx context.Context) error {
 		stopAtRepeats:          func(context.Context) error { return p.Session.Exit() },
 		stopAtSequence:         p.stopAtSequence,
 		stopAtFailedRows:       p.stopAtFailedRows,
+		stopAtRefusedHosts:     p.stopAtRefusedHosts,
 		stopAtNewPlan:          p.stopAtNewPlan,
 		stopForApprover:        p.stopForApprover,
 		endAtPlan:              func(context.Context) error { return errOnlyShown },
@@ -302,6 +303,7 @@ func (p *listPass) showAndJudge(ctx context.Context) (err error) {
 		return err
 	}
 	facts.isShown = true
+	facts.refusesAll = slices.ContainsFunc(p.Tally.Steps, (*counts.StepCount).RefusesAll)
 	facts.isIncomplete = p.simulation.State != record.Done
 	facts.hasUnseenSteps = len(p.unseenSteps()) > 0
 	facts.needsSecondPerson = p.Session.NeedsSecondPerson(p.simulation)

@@ -126,7 +126,6 @@ func (r *fileRun) carryOn(ctx context.Context) error {
 	if err := r.open(ctx); err != nil {
 		return err
 	}
-	r.handler.IsAttended.Store(true)
 	if r.options.ForgetsExports {
 		return r.forgetExports(ctx)
 	}

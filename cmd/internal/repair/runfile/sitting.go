@@ -79,7 +79,7 @@ func (r *fileRun) forgetYes() {
 
 // takeNextRound carries out some answers, and then goes on with the command's own job.
 func (r *fileRun) takeNextRound(ctx context.Context, own job, answers settle.Answers) error {
-	r.handler.IsAttended.Store(!answers.WaitsForRetries)
+	r.session.WaitsForRetries = answers.WaitsForRetries
 	for _, callee := range r.session.Callees {
 		callee.ForgetTenants()
 	}

@@ -144,6 +144,13 @@ func (p *listPass) stopAtFailedRows(ctx context.Context) error {
 	})
 }
 
+func (p *listPass) stopAtRefusedHosts(context.Context) error {
+	return p.Session.Stop(needs.Simulation, 0, "", bilingual.Text{
+		"Every row would be refused for its URL or its key, so nothing was sent. Mend the file, or those values.",
+		"Todas as linhas seriam recusadas pela URL ou pela chave, por isso nada foi enviado. Corrija o arquivo, ou esses valores.",
+	})
+}
+
 func (p *listPass) stopAtReplacedSteps() error {
 	approval := p.ApprovalWithout(p.Tally.KeysOfReplaced, " --accept "+record.AcceptRepeat)
 	return p.Session.Stop(needs.Simulation, 0, approval, bilingual.Text{

@@ -58,7 +58,9 @@ type Session struct {
 	Name string
 	// IsOfFile says that the repair is that of a file. No runner goes on with its interrupted apply, because runners do
 	// not have the file.
-	IsOfFile bool
+	// WaitsForRetries says that a person wants the next replays to go on retrying.
+	WaitsForRetries bool
+	IsOfFile        bool
 
 	// raised has the names of all faults and doubts of this run, whereas the report has those of its last round.
 	raised []slips.Name

@@ -20,6 +20,7 @@ func (s *Session) Work(ctx context.Context, one record.Replay) (record.Replay, e
 	if one.State == record.Done {
 		return one, nil
 	}
+	s.IsAttended = !s.WaitsForRetries
 	// An engine stops with its replay, so each replay gets a new one.
 	runner, _, err := s.Runner(ctx)
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
@@ -71,6 +72,7 @@ func (a *Asker) giveUpWaiting(ctx context.Context, effects []counts.LeftoverEffe
 }
 
 // giveUpWithHeld gives up the held effects first, so that none of them leaves once the group no longer holds them.
+// It need not wait for a call that may still arrive, because nothing is sent after that call.
 func (a *Asker) giveUpWithHeld(ctx context.Context, group *counts.Leftover) error {
 	note, err := a.askForNote(ctx, a.show.NoteFor(group))
 	if err == nil {
@@ -79,5 +81,6 @@ func (a *Asker) giveUpWithHeld(ctx context.Context, group *counts.Leftover) erro
 	if err != nil {
 		return err
 	}
-	return a.decideAll(ctx, group, ledger.Discard, note)
+	isEarly := time.Now().Before(group.QuarantineEnd)
+	return a.decideAll(ctx, group, ledger.Decision{Verdict: ledger.Discard, Note: note, Force: isEarly})
 }

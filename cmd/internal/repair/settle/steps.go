@@ -95,7 +95,7 @@ func (a *Asker) askAboutSteps(ctx context.Context, need needs.Need, group *count
 		case chosen == giveUpAll:
 			err = a.giveUpWithHeld(ctx, &open)
 		case chosen != nil:
-			err = a.decideAll(ctx, &open, verdicts[chosen], "")
+			err = a.decideAll(ctx, &open, ledger.Decision{Verdict: verdicts[chosen]})
 		case typed != "":
 			err = a.matchList(ctx, &open, typed)
 		default:
@@ -190,14 +190,14 @@ func (a *Asker) askForNote(ctx context.Context, proposal string) (string, error)
 	return a.session.Out.Ask(ctx, bilingual.Text{"Note for the record", "Nota para o registro"}, proposal)
 }
 
-// decideAll records the same decision for each effect of a group. It asks for the note if that is empty.
-func (a *Asker) decideAll(ctx context.Context, group *counts.Leftover, verdict ledger.Verdict, note string) error {
+// decideAll records the same decision for each effect of a group. It asks for the note if that has none.
+func (a *Asker) decideAll(ctx context.Context, group *counts.Leftover, decision ledger.Decision) error {
 	out := a.session.Out
 	data, err := a.openReview(ctx)
 	if err != nil {
 		return err
 	}
-	if time.Now().Before(group.QuarantineEnd) {
+	if time.Now().Before(group.QuarantineEnd) && !decision.Force {
 		out.Line(bilingual.Text{"That is too early. Answer again after %s.", "É cedo demais. Responda de novo depois de %s."},
 			group.QuarantineEnd.Add(time.Second))
 		return nil
@@ -206,8 +206,8 @@ func (a *Asker) decideAll(ctx context.Context, group *counts.Leftover, verdict l
 	if err != nil {
 		return err
 	}
-	decision := ledger.Decision{Verdict: verdict, Note: note, Origin: app.Origin(a.session.Version)}
-	if verdict == ledger.Confirm && needsReceipt(group.Kind) {
+	decision.Origin = app.Origin(a.session.Version)
+	if decision.Verdict == ledger.Confirm && needsReceipt(group.Kind) {
 		if len(group.Effects) > 1 {
 			out.Line(bilingual.Text{
 				"A later step needs the receipt of each, so give the provider's list.",
@@ -225,7 +225,7 @@ func (a *Asker) decideAll(ctx context.Context, group *counts.Leftover, verdict l
 			return err
 		}
 	}
-	if note == "" {
+	if decision.Note == "" {
 		decision.Note, err = a.askForNote(ctx, a.show.NoteFor(group))
 	}
 	if err != nil {

@@ -27,16 +27,25 @@ func (r *Printer) commandsFor(need needs.Need, group *counts.Leftover, open need
 	commands []string, selected int64,
 ) {
 	rivals := rivalsOf(group, open)
-	if group.Outcome == rowstore.Unsent {
-		selection, selected := selectRetries(group, rivals)
-		return []string{"reprise review discard " + selection + noteFlag}, selected
+	ofWaiting, waiting := selectWaiting(group, rivals)
+	giveUpWaiting := "reprise review discard " + ofWaiting + noteFlag
+	switch group.Outcome {
+	case rowstore.Unsent:
+		return []string{giveUpWaiting}, waiting
+	case rowstore.Uncertain:
+		needsReceipt := r.Planner.NeedsReceipt != nil && r.Planner.NeedsReceipt(group.Kind)
+		commands, selected = commandsForUncertain(group, rivals, needsReceipt)
+	default:
+		commands, selected = commandsForRefusals(need, group, rivals)
 	}
-	if group.HeldCount > 0 {
-		defer func() { commands = append(commands, "reprise review discard "+selectWaitingOfTenants(group)+noteFlag) }()
+	// Rows behind a decided one go on by themselves, so a list of their keys would only distract.
+	if group.HeldCount > 0 && group.HasAllWaitingOfTenants {
+		commands = append(commands, giveUpWaiting)
 	}
-	if group.Outcome == rowstore.Uncertain {
-		return commandsForUncertain(group, rivals)
-	}
+	return commands, selected
+}
+
+func commandsForRefusals(need needs.Need, group *counts.Leftover, rivals []*counts.Leftover) ([]string, int64) {
 	selection, selected := selectRefusals(group, rivals)
 	giveUp := "reprise review discard " + selection + noteFlag
 	switch group.Resend {
@@ -49,19 +58,22 @@ func (r *Printer) commandsFor(need needs.Need, group *counts.Leftover, open need
 	}
 }
 
-func selectRetries(group *counts.Leftover, rivals []*counts.Leftover) (selection string, selected int64) {
+// selectWaiting selects the held effects of a group, and its own if those wait for a retry.
+func selectWaiting(group *counts.Leftover, rivals []*counts.Leftover) (selection string, selected int64) {
+	waiting := group.Held
+	if group.Outcome == rowstore.Unsent {
+		waiting = slices.Concat(group.Held, group.Effects)
+	}
 	switch {
-	case len(group.Tenants) > 0:
-		return selectWaitingOfTenants(group), group.CountOf(firstTenantsOf(group))
-	case len(rivals) == 0 && group.Count > mostKeys:
+	case group.HasAllWaitingOfTenants:
+		tenants := firstTenantsOf(group)
+		return "--all --waiting --kind " + group.Kind + " --tenant " + strings.Join(shellWords(tenants), " --tenant "),
+			group.CountOf(tenants) + group.HeldCount
+	case len(rivals) == 0 && group.HeldCount == 0 && group.Count > mostKeys:
 		return "--all --waiting " + filtersFor(group), group.Count
 	}
-	words := shellWords(firstKeysOf(group))
-	return strings.Join(words, " "), int64(len(words))
-}
-
-func selectWaitingOfTenants(group *counts.Leftover) string {
-	return "--all --waiting --kind " + group.Kind + " --tenant " + strings.Join(shellWords(firstTenantsOf(group)), " --tenant ")
+	words := shellWords(firstKeysOf(&counts.Leftover{Effects: waiting}))
+	return "--waiting " + strings.Join(words, " "), int64(len(words))
 }
 
 func firstTenantsOf(group *counts.Leftover) []string {
@@ -114,7 +126,9 @@ func selectRefusals(group *counts.Leftover, rivals []*counts.Leftover) (selectio
 	return strings.Join(words, " "), int64(len(words))
 }
 
-func commandsForUncertain(group *counts.Leftover, rivals []*counts.Leftover) (commands []string, selected int64) {
+func commandsForUncertain(group *counts.Leftover, rivals []*counts.Leftover, needsReceipt bool) (
+	commands []string, selected int64,
+) {
 	// Matching with the provider's list is not offered for an effect that has failed later. The list would show the
 	// failed message, which settles nothing.
 	hasFailedLater := sheet.IsLateFailure(group.Reason) || group.Reason == sheet.FailedReceipt
@@ -138,8 +152,11 @@ func commandsForUncertain(group *counts.Leftover, rivals []*counts.Leftover) (co
 	filters, selected := selectUncertain(group, rivals)
 	for _, verdict := range []string{"confirm", second} {
 		selection := verdict + " " + filters
-		if filters == "" {
-			selection = console.ShellWord(group.Effects[0].Key) + " " + verdict
+		byKey := console.ShellWord(group.Effects[0].Key) + " " + verdict
+		if verdict == "confirm" && needsReceipt {
+			selection = byKey + " --receipt ID"
+		} else if filters == "" {
+			selection = byKey
 		}
 		commands = append(commands, "reprise review decide "+selection+noteFlag)
 	}

@@ -119,7 +119,7 @@ func (r *Printer) linesOfLeftovers(need needs.Need, open needs.List) (lines []ne
 			lines = append(lines, needs.Way{What: "  " + remark})
 		}
 		commands, selected := r.commandsFor(need, group, open)
-		if selected < group.Count {
+		if selected < group.Count || (group.Outcome == rowstore.Unsent && selected < group.Count+group.HeldCount) {
 			lines = append(lines, needs.Way{What: "  " + r.Session.Out.Say(bilingual.Text{
 				"These commands name only the first %s. The next run names the others.",
 				"Estes comandos indicam só %s. A próxima execução indica os outros.",
