@@ -202,6 +202,14 @@ func TestP27_LookUp_HoldsTheCallsOfALaterRun(t *testing.T) {
 	}
 }
 
+// The provider drops the second text, and somebody sends that number another one. The third text arrives.
+func TestP27_LookUp_AnotherTextConfirmsNothingWithoutSelect(t *testing.T) {
+	s := newTextShop(t, map[int]string{2: "dropped", 3: "lost"}, ".content.text as $text | ", "", " | select(.text == $text)", "")
+	s.repair(exitPartial)
+	s.wantNoted(7, 7)
+	s.wantText(`select count(text_id)::text from parcels`, "7")
+}
+
 func TestP27_LookUp_ATwinsTextConfirmsNothing(t *testing.T) {
 	s := newTextShop(t, map[int]string{2: "dropped", 3: "lost"}, `is null"`, `is null order by id"`)
 	s.exec(`update parcels set phone = $1 where id = 2`, phoneOf(1))

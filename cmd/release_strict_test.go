@@ -64,7 +64,7 @@ statement = "update orders set refund_id = @refund_receipt where id = @id and bu
 var strictFiles = map[string]string{
 	"keyed":   strictRows + strictRead + strictContractRefund + strictRefundEnd,
 	"redone":  strictRows + strictPlainRefund + strictRefundEnd,
-	"matched": strictRows + strictPlainRefund + strictRefundEnd,
+	"matched": strings.Replace(strictRows, " order by id", "", 1) + strictPlainRefund + strictRefundEnd,
 	"doubted": strictRows + strictPlainRefund + strictRefundEnd,
 }
 
@@ -179,6 +179,11 @@ func inheritStrictFiles(t *testing.T, folder string) (s *story, sentKey func(ord
 	sentKey = s.contractKeys()
 	s.migrateWhole(filesStoredSQL)
 	for name, text := range strictFiles {
+		// These releases let later rows pass an uncertain one, so their file could keep a sequence and lose four answers.
+		if name == "matched" && slices.Contains([]string{"da3e009", "d44948e"}, filepath.Base(filepath.Dir(folder))) {
+			text = strictRows + strictPlainRefund + strictRefundEnd
+			s.writeRepairFile(name, text, s.provider.URL)
+		}
 		then := s.meaningOfFile(name, text, s.providerOf(folder))
 		s.moveMeaning(then, s.meaningOfFile(name, text, s.provider.URL))
 	}
@@ -225,7 +230,7 @@ func TestRelease_StrictFiles(t *testing.T) {
 		s.expect(exitPartial, redoneFile+" --redo --yes", keyOfSecondRefund(12))
 		s.expect(exitDone, "review decide "+keyOfSecondRefund(12)+" confirm --receipt re_seen --note seen --force")
 		rest := redoneFile + " --redo --yes"
-		// An uncertain row holds up no other. Where the release's canary has gone on to order 13, order 12 is late.
+		// Where the release's canary has gone on to order 13, order 12 is late.
 		if s.provider.Delivered(keyOfSecondRefund(13)) > 0 {
 			s.expect(exitPartial, rest, "doubt:late-row")
 			rest += " --accept doubt:late-row"

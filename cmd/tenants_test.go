@@ -233,8 +233,8 @@ func TestP34_Tenants_ARowWaitsBehindItsOwnSequence(t *testing.T) {
 	if strings.Contains(printed, "--tenant") {
 		t.Errorf("a command selects all sequences:\n%s", printed)
 	}
-	s.atTerminal(0, s.args()...).answers("410", "drop all", "Note", "", "500", "drop all", "Note", "", "404", "resend", "Note", "",
-		"Carry this out", "y").ends(exitDone)
+	s.atTerminal(0, s.args()...).answers("410", "drop all", "Note", "", "404", "resend", "Note", "",
+		"500", "drop all", "Note", "", "Carry this out", "y").ends(exitDone)
 	s.wantHooks("1", "1 2 3", allHooks, allHooks)
 }
 
@@ -243,7 +243,7 @@ func TestTenants_ARevokedTokenRefusesOnlyItsRows(t *testing.T) {
 		request = '{headers: {Authorization: recipient.token}, body: "\(.content.id)`)
 	s.answer("1:10", http.StatusUnauthorized)
 	s.answer("2:20", http.StatusUnauthorized)
-	wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "2 refused, 401", "tenant k1", `headers.Authorization = "…"`)
+	wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "2 refused, 401", "tenant k1", `"Authorization":"…"`)
 	s.wantGot("/mail", "k2:70 k3:110 k4:150")
 }
 

@@ -10,6 +10,8 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/tidwall/gjson"
+
 	"reprise.dev/reprise/batch/base/secret"
 	"reprise.dev/reprise/batch/provider/recipient"
 	"reprise.dev/reprise/batch/teamcode/jq"
@@ -201,6 +203,29 @@ func (l *Listing) Found(ctx context.Context, content json.RawMessage) (items []j
 		}
 	}
 	return items, err
+}
+
+// ItemOf returns the object in the answer that has a receipt, as JSON. It is nil if "found" reads the content, because
+// the team has then said itself what tells an effect from others.
+func (l *Listing) ItemOf(receipt string) json.RawMessage {
+	if jq.OutlineOf(l.searcher.text).HasWord("content") {
+		return nil
+	}
+	body, _ := jq.Encode(l.answer.Body) // It was decoded just now.
+	for open := []gjson.Result{gjson.ParseBytes(body)}; len(open) > 0; open = open[1:] {
+		hasReceipt := false
+		open[0].ForEach(func(_, member gjson.Result) bool {
+			if member.Type == gjson.JSON {
+				open = append(open, member)
+			}
+			hasReceipt = hasReceipt || (member.Type != gjson.JSON && member.String() == receipt)
+			return true
+		})
+		if hasReceipt && open[0].IsObject() {
+			return json.RawMessage(open[0].Raw)
+		}
+	}
+	return nil
 }
 
 // MayAnswer reports whether another attempt's look-up would get the same answer. Headers do not count, because the

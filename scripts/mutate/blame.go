@@ -14,8 +14,11 @@ const (
 )
 
 var (
-	providerFiles = []string{blameBreaker, blameHolds, blameMail, blameLists, blameSender, likeRequest}
-	queueFiles    = []string{blameQueue, blameCall, blameDue, blameParks, blameOutlook}
+	providerFiles = []string{
+		blameBreaker, blameHolds, blameMail, blameLists, blameSender, likeRequest,
+		tenantLimits, tenantAddress, tenantDialer, tenantWeb,
+	}
+	queueFiles = []string{blameQueue, blameCall, blameDue, blameParks, blameOutlook}
 )
 
 // One effect's failures close no provider, and a provider's failures use up no effects.

@@ -140,7 +140,7 @@ const commands = "./cmd"
 func home(file string) string {
 	ofCommands := slices.Concat(changeFiles, judgeFiles, doubtFiles, earlierFiles, raisedFiles, approvedFiles,
 		eraseFiles, tableFiles, psqlFiles, debtFiles, repairFileSources, coverageFiles, besideFiles, lostWorkFiles,
-		lastReadingFiles, sittingFiles, rebuildFiles, answerFiles, overwritingFiles, silenceFiles)
+		lastReadingFiles, sittingFiles, rebuildFiles, answerFiles, overwritingFiles, silenceFiles, tenantFiles)
 	if slices.Contains(ofCommands, file) {
 		return commands
 	}
@@ -181,6 +181,7 @@ func home(file string) string {
 
 // likely returns prefixes of the tests that catch most mutants of a file, for a first try.
 var likely = map[string]string{
+	tenantDispatch: "TestP20_Tenants", tenantSequences: "TestP29_Tenants",
 	sittingCovers: "TestP34", sittingReleases: "TestP34", sittingForgets: "TestP34", sittingUnapproved: "TestP34",
 	sittingAgreements: "TestP34", sittingAnswers: "TestP34", sittingLeases: "TestP34", sittingOpenUndo: "TestP34",
 	sittingAsker: "TestP34", sittingSteps: "TestP34", sittingMarks: "TestP34",

@@ -48,7 +48,7 @@ var order = []mutant{
 		"in order: nothing after a discarded effect", gateChain,
 		"== ledger.Discarded:", "== ledger.Discarded:\n\t\tcase false:",
 	},
-	{"in order: only success lets the next one pass", orderDispatch, " && task.isSentForGood():", ":"},
-	{"in order: a slow provider makes way", orderDispatch, "if d.yieldIfSlow(ctx) {", "if false {"},
+	{"in order: only success lets the next one pass", orderDispatch, " && task.isSentForGood() {", " {"},
+	{"in order: a slow provider makes way", orderDispatch, "hasYielded = d.yieldIfSlow(ctx)", ""},
 	{"in order: what did not wait counts once", orderResume, "if !needsTask[original] {", "if false {"},
 }

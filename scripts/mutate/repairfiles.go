@@ -91,7 +91,7 @@ var repairFiles = []mutant{
 	{"account: a former file sends nothing", fileResends, "if refusal != nil {", "if refusal != nil && work.swept == nil {"},
 	{"account: a resend without the file waits", fileResends, "reservation.Resend && reservation.WasRefused", "false"},
 	{"account: a resend looks for repeats", fileResends, "case reservation.Resend && slices", "case false && slices"},
-	{"account: a waiting row holds the later ones", fileSequence, "work.blocked = cmp.Or(work.blocked, &reason)", "_ = cmp.Or(work.blocked, &reason)"},
+	{"account: a waiting row holds the later ones", fileSequence, "if earlier != nil && step.outcome", "if false && step.outcome"},
 	{"account: an earlier round stands", fileReader, "if round.HasBegun() && !round.IsWhollyUndone() {", "if false {"},
 	{"lost evidence: an erasure answers nothing", fileSurvey, "(isOpen && !isReplacedByRedo)", "(isOpen && isReplacedByRedo)"},
 	{"lost evidence: an undo names erased steps", fileUndo, "if e.IsErased && only.Has(e.Key) {", "if false {"},

@@ -41,5 +41,5 @@ var sittings = []mutant{
 	{"look: an open undo is spared", sittingOpenUndo, "if r.options.jobs() > 0 || session.Yes {", "if true {"},
 	{"sitting: an edited file decides nothing", sittingAsker, "if a.show.File.WasWrittenSince() {", "if false {"},
 	{"sitting: only a reviewer is asked", sittingAsker, " || !a.session.Role.Decides", ""},
-	{"sitting: no plain answer in the quarantine", sittingSteps, "if time.Now().Before(group.QuarantineEnd) {", "if false {"},
+	{"sitting: no plain answer in the quarantine", sittingSteps, "time.Now().Before(group.QuarantineEnd) && !decision.Force", "false"},
 }

@@ -6,7 +6,9 @@ import (
 	"context"
 	"encoding/json"
 	"maps"
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/tidwall/gjson"
 
@@ -62,8 +64,12 @@ func (q inquiry) fetch(ctx context.Context, row *entries.Row) (*found, error) {
 		return nil, err
 	}
 	items, err := f.listing.Found(ctx, row.Content)
+	request := q.requestOf(ctx, row, f)
+	if request == nil {
+		request = row.Content
+	}
 	for _, item := range items {
-		err = cmp.Or(err, f.add(gjson.ParseBytes(item)))
+		err = cmp.Or(err, f.add(gjson.ParseBytes(item), request))
 	}
 	return f, err
 }
@@ -83,8 +89,8 @@ func (q inquiry) attemptOf(row *entries.Row, f *found) (about ledger.Attempt, is
 	return about, f.recipient != nil
 }
 
-// add takes an item for one that the provider has, unless its status says something else than that.
-func (f *found) add(item gjson.Result) error {
+// add takes an item for one that the provider has, unless its status or its values say something else than that.
+func (f *found) add(item gjson.Result, request []byte) error {
 	receipt := item.Get(receiptColumn)
 	at, isTime := exportfile.InstantOf(item.Get("time").String())
 	if _, unusable := ledger.ParseReceipt(receipt.String()); unusable != nil || receipt.Type == gjson.JSON || !isTime {
@@ -103,9 +109,39 @@ func (f *found) add(item gjson.Result) error {
 		}
 		return true
 	})
+	if contradicts(gjson.ParseBytes(f.listing.ItemOf(receipt.String())), gjson.ParseBytes(request)) {
+		delivery.Step = outcome.Unfinished
+	}
 	f.Add(matcher.Line{At: matcher.Instant(at)}, delivery, cells)
 	f.receipts = append(f.receipts, json.RawMessage(receipt.Raw))
 	return nil
+}
+
+// contradicts reports whether an item has a member of the request's body, in any case of its name, with other letters
+// or digits. Such an item may be another message to the same person.
+func contradicts(item, request gjson.Result) bool {
+	plain := func(text string) string { return strings.ToLower(nonWord.ReplaceAllString(text, "")) }
+	for _, body := range []gjson.Result{request.Get("body"), request.Get("form"), request} {
+		for name, sent := range body.Map() {
+			for otherName, listed := range item.Map() {
+				isComparable := plain(name) == plain(otherName) && sent.Type != gjson.JSON && listed.Type != gjson.JSON
+				if isComparable && listed.Type != gjson.Null && plain(sent.String()) != plain(listed.String()) {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}
+
+var nonWord = regexp.MustCompile(`[^\pL\pN]`)
+
+// requestOf is nil if the provider has no program, or that fails. The content is then compared.
+func (q inquiry) requestOf(ctx context.Context, row *entries.Row, f *found) []byte {
+	about, _ := q.attemptOf(row, f)
+	effect := ledger.Effect{EventID: row.EventID, Kind: row.Kind, Content: row.Content, Context: about.Context}
+	request, _ := q.provider.Asked(ctx, effect)
+	return request
 }
 
 func (q inquiry) judge(ctx context.Context, row *entries.Row, f *found) (*matcher.Effect, error) {
@@ -122,14 +158,9 @@ func (q inquiry) judge(ctx context.Context, row *entries.Row, f *found) (*matche
 	}
 	layout := matcher.Layout{
 		Values: []int{f.Column(chosenColumn)}, Receipt: f.Column(receiptColumn),
-		Timing:  matcher.Timing{Within: matcher.Nearby},
-		Vouched: matcher.Span{From: 1, Until: matcher.Forever},
-		RequestOf: func(*matcher.Effect) []byte {
-			about, _ := q.attemptOf(row, f)
-			effect := ledger.Effect{EventID: row.EventID, Kind: row.Kind, Content: row.Content, Context: about.Context}
-			request, _ := q.provider.Asked(ctx, effect) // Without it the content is compared.
-			return request
-		},
+		Timing:    matcher.Timing{Within: matcher.Nearby},
+		Vouched:   matcher.Span{From: 1, Until: matcher.Forever},
+		RequestOf: func(*matcher.Effect) []byte { return q.requestOf(ctx, row, f) },
 	}
 	if f.listing.HasNextPage() {
 		layout.Flaw = matcher.LacksPage
