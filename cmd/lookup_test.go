@@ -211,7 +211,8 @@ func TestP27_LookUp_AnotherTextConfirmsNothingWithoutSelect(t *testing.T) {
 }
 
 func TestP27_LookUp_ATwinsTextConfirmsNothing(t *testing.T) {
-	s := newTextShop(t, map[int]string{2: "dropped", 3: "lost"}, `is null"`, `is null order by id"`)
+	s := newTextShop(t, map[int]string{2: "dropped", 3: "lost"}, `is null"`, `is null order by id"`,
+		`name = "sms"`, "name = 'sms'\nsequence = 'id'")
 	s.exec(`update parcels set phone = $1 where id = 2`, phoneOf(1))
 	s.exec(`update parcels set phone = $1 where id = 4`, phoneOf(3))
 	s.want(exitPartial, "repair", s.path, "--nothing-sent", "--canary", "0", "--yes", "--accept", "doubt:equal-requests")

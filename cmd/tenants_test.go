@@ -25,7 +25,7 @@ import (
 
 // hooksSQL gives each of four customers six webhooks. The ids of the rows are not in the sequence of their times.
 const hooksSQL = `
-	create table endpoints as select g as id, 'URL/' || g || '?t=url-token' || g as url,
+	create table endpoints as select g as id, 'URL/' || g || '?t=tok3n' || g as url,
 		'whsec_' || encode(convert_to('key-of-customer-' || g, 'UTF8'), 'base64') as secret from generate_series(1, 4) g;
 	create table deliveries as select (7 - n) * 10 + id as id, id as endpoint, json_build_object('n', n) as payload,
 		'lost' as status, n * 10 + id as created_at from endpoints, generate_series(1, 6) n;
@@ -72,7 +72,7 @@ func (r *receivers) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 	}
 	w.WriteHeader(status)
 	if status != http.StatusOK {
-		fmt.Fprintf(w, `{"message": "no hook at %s"}`, request.URL)
+		fmt.Fprintf(w, `{"message": "no hook at %s", "token": %q}`, request.URL, request.FormValue("t"))
 	}
 }
 
@@ -141,7 +141,7 @@ func TestP1_Tenants_AScriptSendsAllThatCanLeave(t *testing.T) {
 	wantPhrases(t, printed, `"deliver tenant","deliver reason"`, `"2","answer 410: no hook at`, `"1","not sent: connection refused"`)
 	printed += strings.Join(column(t, s.pool, `select e::text from efeito_aplicado e union all
 		select o::text from efeito_ocorrencia o union all select r::text from reparo r`), "\n")
-	if strings.Contains(printed, "url-token") || strings.Contains(printed, "a2V5LW9m") {
+	if strings.Contains(printed, "tok3n") || strings.Contains(printed, "a2V5LW9m") {
 		t.Errorf("a credential is printed or stored:\n%s", printed)
 	}
 
@@ -194,6 +194,15 @@ func TestP29_Tenants_WhatHoldsASequence(t *testing.T) {
 			s.wantHooks(allHooks, allHooks, "1 3 4 5 6", allHooks)
 		})
 	}
+}
+
+func TestP29_Tenants_AnEditLiftsNoSequenceUnasked(t *testing.T) {
+	s := newHookShop(t)
+	s.receivers.answer("2:2", http.StatusInternalServerError)
+	s.prints("sequence  one for each endpoint", exitPartial, s.args("--yes")...)
+	s.edit(`tenant = "endpoint"`, "")
+	wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "doubt:late-row", `none; "order by" keeps one only`)
+	s.wantHooks(allHooks, "1 2")
 }
 
 // A customer answers its first webhook only when the others have got all theirs, which stand in later chunks.
@@ -355,7 +364,7 @@ func TestP1_Tenants_OfAHandler(t *testing.T) {
 		allow_hosts = ["127.0.0.1"]`), 0o600))
 	s.takesDown(1)
 	printed := s.want(exitPartial, "repair", "--handler", "hooks", "--from", "2026-10-13", "--to", "2026-10-15", "--nothing-sent", "--yes").out
-	wantPhrases(t, strings.Join(strings.Fields(printed), " "), "hook 2 6 answer 410", "hook 1 1 not sent")
+	wantPhrases(t, strings.Join(strings.Fields(printed), " "), "hook 2 6 answer 410", "hook 1 1 not sent 5")
 	s.wantHooks("", "", allHooks, allHooks)
 	s.prints("refused effects selected: 6", exitDone, "review", "resend", "--all", "--tenant", "2", "--dry-run")
 }

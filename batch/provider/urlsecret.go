@@ -1,8 +1,10 @@
 package provider
 
 import (
+	"maps"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -53,4 +55,13 @@ func secretsInURLs(addresses ...string) (keys, suspects []string) {
 		}
 	}
 	return keys, suspects
+}
+
+// secretsOfCustomer returns the parts of a looked-up URL that are no plain words, and its whole path and query. Any of
+// them may be the customer's secret, and many servers quote the request.
+func secretsOfCustomer(to *url.URL) []string {
+	keys, suspects := secretsInURLs(to.String())
+	parts := slices.Concat(strings.Split(to.Path, "/"), slices.Concat(slices.Collect(maps.Values(to.Query()))...))
+	return slices.Concat(keys, suspects, slices.DeleteFunc(parts, plainWords.MatchString),
+		[]string{to.RawQuery, to.EscapedPath(), to.Path})
 }

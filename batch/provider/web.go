@@ -81,10 +81,7 @@ func (w *web) isOfCustomer(r request) bool { return r.lookedUpHost != "" && !w.i
 func (w *web) send(ctx context.Context, a ledger.Attempt, r request) (json.RawMessage, error) {
 	ofAll, ofFailures := credentialsOf(a)
 	if r.lookedUpHost != "" {
-		// Any part of a customer's URL may be its secret, and many servers quote the request.
-		keys, suspects := secretsInURLs(r.url.String())
-		ofAll = slices.Concat(ofAll, keys, suspects, []string{r.url.RawQuery, r.url.EscapedPath(), r.url.Path})
-		ofFailures = slices.Concat(ofFailures, slices.Concat(slices.Collect(maps.Values(r.url.Query()))...))
+		ofAll = append(ofAll, secretsOfCustomer(r.url)...)
 	}
 	header, mask, err := w.headerOf(ctx, r, a.Key, ofAll)
 	if err != nil {

@@ -98,7 +98,9 @@ func (c *counter) count(ctx context.Context, events rowstore.Reader,
 	if err == nil && c.IsOfPlan {
 		err = c.openExaminers()
 	}
-	if err == nil && !c.IsOfPlan {
+	if err == nil && c.IsOfPlan {
+		err = c.readHeldByApproval(ctx, events)
+	} else if err == nil {
 		err = c.readQueued(ctx, events)
 	}
 	if err == nil && c.IsOfPlan && !c.list.IsUndo() {
@@ -132,6 +134,7 @@ func (c *counter) count(ctx context.Context, events rowstore.Reader,
 				return err
 			}
 			if len(work) > 0 {
+				c.noteOvertaking(e, work)
 				isFirst := place.noteWork(e) || !c.keepsSequence
 				c.addWork(e, candidate{kinds: work, tenant: tenant, isFirstOfSequence: isFirst})
 			} else if e.HasEntryWith(rowstore.Done) {
@@ -200,7 +203,8 @@ type counter struct {
 	keepsSequence bool
 	sequences     map[string]*sequence
 	tenants       map[tenantOfKind]*TenantCount
-	isQueued      map[string]bool
+	// These have the keys of effects.
+	isQueued, isHeldByApproval map[string]bool
 	// heldBehind has the first steps of the rows that wait in a sequence, by the key of the step that holds them.
 	heldBehind map[string][]heldEffect
 

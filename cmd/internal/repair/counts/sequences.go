@@ -2,6 +2,8 @@ package counts
 
 import (
 	"cmp"
+	"context"
+	"slices"
 	"strings"
 
 	"reprise.dev/reprise/cmd/internal/repair"
@@ -70,4 +72,23 @@ func (s *sequence) noteOvertaken(overdue *repair.Keys) {
 	}
 	overdue.Count += s.unsent.Count - int64(len(s.unsent.First))
 	s.unsent = repair.Keys{}
+}
+
+const heldByApprovalSQL = `
+	select chave from efeito_espera_execucoes() run(id), lateral (
+		select * from efeito_espera where execucao_id = run.id and tipo_efeito = any($1) offset 0) waiting
+	where atras_posicao <> posicao and (select estado = 'incerto' from efeito_aplicado where chave = waiting.atras_chave)`
+
+// readHeldByApproval notes the steps that an approved apply keeps behind an uncertain row.
+func (c *counter) readHeldByApproval(ctx context.Context, events rowstore.Reader) (err error) {
+	c.isHeldByApproval, err = c.readKeys(ctx, events, heldByApprovalSQL)
+	return err
+}
+
+// noteOvertaking names a row with work that an earlier form of the file has held.
+func (c *counter) noteOvertaking(e *rowstore.Event, work []string) {
+	wasHeld := func(kind string) bool { return c.isHeldByApproval[e.KeyOf(kind)] }
+	if len(c.isHeldByApproval) > 0 && slices.ContainsFunc(work, wasHeld) {
+		c.tally.Overtaking.Add(e.Label())
+	}
 }

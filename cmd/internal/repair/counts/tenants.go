@@ -62,13 +62,19 @@ const queuedKeysSQL = `
 		select chave from efeito_espera where execucao_id = run.id and tipo_efeito = any($1) offset 0) waiting`
 
 // readQueued notes the effects that an apply has left in its queue. Only those can be given up before they are tried.
-func (c *counter) readQueued(ctx context.Context, events rowstore.Reader) error {
-	keys, err := db.Collect(ctx, events.Tx, pgx.RowTo[string], queuedKeysSQL, slices.Collect(maps.Keys(c.byKind)))
-	c.isQueued = make(map[string]bool, len(keys))
-	for _, key := range keys {
-		c.isQueued[key] = true
-	}
+func (c *counter) readQueued(ctx context.Context, events rowstore.Reader) (err error) {
+	c.isQueued, err = c.readKeys(ctx, events, queuedKeysSQL)
 	return err
+}
+
+// readKeys runs a query that takes the kinds of the counted steps.
+func (c *counter) readKeys(ctx context.Context, events rowstore.Reader, sql string) (map[string]bool, error) {
+	keys, err := db.Collect(ctx, events.Tx, pgx.RowTo[string], sql, slices.Collect(maps.Keys(c.byKind)))
+	isFound := make(map[string]bool, len(keys))
+	for _, key := range keys {
+		isFound[key] = true
+	}
+	return isFound, err
 }
 
 // noteTenants counts the steps of an event by their tenants, and finds those that wait. blocker is the step of an
@@ -104,7 +110,8 @@ func (c *counter) noteTenants(ctx context.Context, e *rowstore.Event, states []r
 		}
 		count := c.countTenant(tenant, state, effect)
 		held := heldEffect{LeftoverEffect{Key: e.KeyOf(kind), Row: e.Label()}, count}
-		if !c.isQueued[held.Key] {
+		// A queue keeps a settled effect until its apply looks again.
+		if !c.isQueued[held.Key] || (state.Outcome != rowstore.Unsent && state.Outcome != rowstore.Waiting) {
 			continue
 		}
 		count.queued++

@@ -95,6 +95,12 @@ func (p *Detector) doubtPlannedValues(context.Context) error {
 			"%s {linha sairia|linhas sairiam} depois de outras posteriores que já saíram: %s",
 		}, p.Tally.Overdue.Count, show.SomeKeys(p.Tally.Overdue))
 	}
+	if overtaking := p.Tally.Overtaking; overtaking.Count > 0 {
+		p.doubt(slips.LateRow, bilingual.Text{
+			"the file no longer keeps its approved sequence, so rows would leave before an uncertain one: %s",
+			"o arquivo não mantém mais a sequência aprovada, e linhas sairiam antes de uma incerta: %s",
+		}, show.SomeKeys(overtaking))
+	}
 	if p.List == rowstore.Groups && p.Tally.Replaced.Count > 0 {
 		p.doubt(slips.ReplacedStep, bilingual.Text{
 			"%s {row|rows} of these groups {has|have} had a step that the file no longer gives {it|them}: %s. If the " +

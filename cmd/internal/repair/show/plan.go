@@ -66,6 +66,7 @@ func (p *Plan) PrintWork(ctx context.Context) error {
 	if isFirstPlan {
 		session.Out.Fact(bilingual.Text{"database", "banco"}, sheet.AsIs, session.Database.Name())
 		p.showRowCounts()
+		p.showSequence()
 		p.PrintGone()
 		if err := p.showReads(ctx); err != nil {
 			return err

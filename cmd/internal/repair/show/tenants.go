@@ -2,15 +2,34 @@ package show
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/cmd/internal/repair/counts"
+	"reprise.dev/reprise/cmd/internal/repair/file"
 	"reprise.dev/reprise/cmd/internal/repair/rowstore"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
 var labelHost = bilingual.Text{"host", "host"}
+
+// showSequence says whether the rows of a tenant keep the query's sequence, which a reader may take for granted.
+func (p *Plan) showSequence() {
+	f := p.Printer.File
+	label := bilingual.Text{"sequence", "sequência"}
+	hasTenants := func(step *file.Step) bool { return p.Printer.Planner.TenantFinder(step) != nil }
+	switch {
+	case p.List != rowstore.Rows || f.Rows.OrderBy() == "":
+	case f.SequenceColumn() != "":
+		p.Session.Out.Fact(label, bilingual.Text{"one for each %s", "uma para cada %s"}, text.CleanLine(f.SequenceColumn()))
+	case !f.KeepsSequence() && slices.ContainsFunc(f.Steps, hasTenants):
+		p.Session.Out.Fact(label, bilingual.Text{
+			`none; "order by" keeps one only if a step has tenant or sequence`,
+			`nenhuma; "order by" só mantém uma se um passo tiver tenant ou sequence`,
+		})
+	}
+}
 
 // showHosts prints where the looked-up URLs of a plan lead.
 func (p *Plan) showHosts() error {
