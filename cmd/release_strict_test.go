@@ -179,7 +179,7 @@ func inheritStrictFiles(t *testing.T, folder string) (s *story, sentKey func(ord
 	sentKey = s.contractKeys()
 	s.migrateWhole(filesStoredSQL)
 	for name, text := range strictFiles {
-		// These releases let later rows pass an uncertain one, so their file could keep a sequence and lose four answers.
+		// These releases let later rows pass an uncertain one, so their file could have a sequence.
 		if name == "matched" && slices.Contains([]string{"da3e009", "d44948e"}, filepath.Base(filepath.Dir(folder))) {
 			text = strictRows + strictPlainRefund + strictRefundEnd
 			s.writeRepairFile(name, text, s.provider.URL)

@@ -95,7 +95,9 @@ func newHookShop(t *testing.T, edits ...string) hookShop {
 }
 
 func hookShopOn(on *site, edits ...string) hookShop {
-	s := hookShop{couponShopOn(on), &receivers{got: map[string][]string{}, statuses: map[string][]int{}, before: func(string) {}}}
+	s := hookShop{
+		couponShopOn(on), &receivers{got: map[string][]string{}, statuses: map[string][]int{}, before: func(string) {}},
+	}
 	server := httptest.NewServer(s.receivers)
 	s.t.Cleanup(server.Close)
 	s.exec(strings.ReplaceAll(hooksSQL, "URL", server.URL))

@@ -101,7 +101,7 @@ type UncertainQuery struct {
 	Search []SearchTerm
 	// Tenants selects the effects of some tenants, unless it is nil. "" stands for those without one.
 	Tenants []string
-	// CountsAnswers parts the counts by their answers and tenants. Answer selects the effects with one, unless it is nil.
+	// CountsAnswers parts the counts by their answers and tenants. Answer, if set, selects the effects with one.
 	CountsAnswers bool
 	Answer        *string
 }

@@ -123,7 +123,8 @@ func (e *Engine) drainQueue(ctx context.Context, run *sliceRun, lease *partition
 		if settled.Cut && run.Queue.Unread(ctx) {
 			// This partition waits for a slow provider, while another one has unread events and may need the worker.
 			if e.sender.HasTenants(&run.Run) {
-				return SliceWait, nil // A slow tenant is given up at once, so the next slice would follow without a pause.
+				// A slow tenant is given up at once, so the next slice would follow without a pause.
+				return SliceWait, nil
 			}
 			break
 		}

@@ -35,7 +35,8 @@ var ReasonsOfAddress = []string{ReasonNoURL, ReasonNoHTTPS, ReasonNotPublic, Rea
 // ofCustomers judges the answers that no list has. A server gives these before the customer's code acts.
 var ofCustomers = Terms{
 	RefusedStatuses: []int{
-		http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound, http.StatusMethodNotAllowed, http.StatusGone,
+		http.StatusUnauthorized, http.StatusForbidden,
+		http.StatusNotFound, http.StatusMethodNotAllowed, http.StatusGone,
 	},
 	NotSentStatuses: []int{http.StatusTooManyRequests},
 }

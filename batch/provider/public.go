@@ -36,7 +36,7 @@ func isPublic(address netip.Addr) bool {
 		bytes := address.As16()
 		address = netip.AddrFrom4([4]byte(bytes[12:]))
 	}
-	isSpecial := slices.ContainsFunc(specialRanges, func(special netip.Prefix) bool { return special.Contains(address) })
+	isSpecial := slices.ContainsFunc(specialRanges, func(one netip.Prefix) bool { return one.Contains(address) })
 	isInGlobalRange := address.Is4() || globalIPv6.Contains(address)
 	return isInGlobalRange && address.IsGlobalUnicast() && !address.IsPrivate() && !isSpecial
 }

@@ -52,8 +52,8 @@ type shaper struct {
 
 func (c *Config) newShaper(program *jq.Program) *shaper {
 	own := append(slices.Clone(ownHeaders), http.CanonicalHeaderKey(c.KeyHeader))
-	// A provider without a secret of its own may take that of each row from its recipient. The word is enough, even in a
-	// comment, so that no working file is refused.
+	// A provider without a secret of its own may take that of each row from its recipient. The word is enough, even in
+	// a comment, so that no working file is refused.
 	namesRecipient := strings.Contains(c.Request, "recipient")
 	if hasSecret := c.Secret != "" || c.TokenURL != ""; hasSecret || !namesRecipient {
 		own = append(own, authorization, c.secretHeader())

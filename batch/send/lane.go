@@ -20,8 +20,8 @@ type readyTask struct {
 // providerLane has the ready tasks of one provider.
 type providerLane struct {
 	name string
-	// byTenant has the tasks of each tenant, and turns has the same in the sequence in which they get calls. The effects
-	// without a tenant stand under "".
+	// byTenant has the tasks of each tenant, and turns has the same in the sequence in which they get calls. The
+	// effects without a tenant stand under "".
 	byTenant map[string]*tenantTasks
 	turns    []*tenantTasks
 	// hasFeeder says that a goroutine is starting the lane's calls. wakes tells it that a tenant may have room.

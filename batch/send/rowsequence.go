@@ -59,9 +59,11 @@ const placesOfRowsSQL = `
 				union all
 				select evento_id, chave, tipo_efeito from efeito_aplicado
 				where desfecho = 'recusado' and motivo is distinct from 'retirado' and @holds_at_refusal::boolean) failed,
-				lateral (select posicao from evento_arquivado where id = failed.evento_id and tipo = @type offset 0) event
+				lateral (select posicao from evento_arquivado
+					where id = failed.evento_id and tipo = @type offset 0) event
 			where failed.tipo_efeito = any(@kinds::text[])) found
-		where posicao not in (select unnest(@positions::bigint[])) and posicao < (select max(unnest) from unnest(@positions))
+		where posicao not in (select unnest(@positions::bigint[]))
+			and posicao < (select max(unnest) from unnest(@positions))
 		order by posicao, is_stuck desc
 	), valued as (
 		select *, coalesce(case when @path::text[] is not null
@@ -100,8 +102,8 @@ func (s *Sender) keepNextRows(ctx context.Context, plan *roundPlan) (err error) 
 		return nil
 	}
 	if work.placesOfRows == nil {
-		work.placesOfRows, err = db.Collect(ctx, roundtrip.Unprepared(s.Pool), pgx.RowToStructByName[rowPlace], placesOfRowsSQL,
-			pgx.StrictNamedArgs{
+		work.placesOfRows, err = db.Collect(ctx, roundtrip.Unprepared(s.Pool), pgx.RowToStructByName[rowPlace],
+			placesOfRowsSQL, pgx.StrictNamedArgs{
 				"checkpoint": work.Queue.Checkpoint, "positions": positionsOf(work.chunk), "type": work.Scope.Types[0],
 				"kinds": work.allKindNames(), "path": sequence.Path,
 				"holds_at_doubt": sequence.HoldsAtDoubt, "holds_at_refusal": sequence.HoldsAtRefusal,

@@ -153,7 +153,8 @@ func (d *callDispatcher) yieldToQuickTenants(ctx context.Context) bool {
 	work.waitsForSlowTenants = true
 	for name, lane := range d.lanes {
 		for _, tasks := range lane.turns {
-			if keeper, keepsTenants := d.Providers[name].(tenantProvider); keepsTenants && keeper.IsSlowTenant(tasks.tenant) {
+			keeper, keepsTenants := d.Providers[name].(tenantProvider)
+			if keepsTenants && keeper.IsSlowTenant(tasks.tenant) {
 				lane.putAside(tasks, &record.ClosedError{Until: time.Now()})
 			}
 		}

@@ -31,7 +31,7 @@ const widestCause = 60
 // Cause has the few words of a provider's answer by which the rows that have failed alike are grouped, such as
 // charge_disputed. Both forms are empty if the answer says nothing.
 type Cause struct {
-	// Exact lacks only mail addresses. Blanked also lacks the numbers and ids by which the answers to two rows may differ.
+	// Exact lacks only mail addresses. Blanked also lacks the numbers and ids by which two rows' answers differ.
 	Exact, Blanked string
 }
 

@@ -168,7 +168,8 @@ func (b *bench) repair(ctx context.Context, w work) (row, error) {
 	ctx, end := context.WithCancel(ctx)
 	defer end()
 	rows := b.rows / w.tenants * w.tenants
-	counter := &receiver{hasFaults: w.hasFaults, wanted: rows - rows/w.tenants*firstHealthy, hasAll: make(chan struct{})}
+	wanted := rows - rows/w.tenants*firstHealthy
+	counter := &receiver{hasFaults: w.hasFaults, wanted: wanted, hasAll: make(chan struct{})}
 	server := httptest.NewServer(counter)
 	defer server.Close()
 	b.repairs++

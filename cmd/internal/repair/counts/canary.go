@@ -49,8 +49,8 @@ func (t *Tally) Candidates() (keys []string) {
 }
 
 // ChooseCanary returns the keys of at most the given number of rows, which are still as planned. Rows of different
-// tenants come first, then those that have begun, and then those that add a step which the canary lacks. It returns none
-// if all candidates have changed. A sequence gives only its first rows.
+// tenants come first, then those that have begun, and then those that add a step which the canary lacks. It returns
+// none if all candidates have changed. A sequence gives only its first rows.
 func (t *Tally) ChooseCanary(ctx context.Context, h *handler.Handler, rows int) ([]string, error) {
 	var positions []int64
 	for _, offered := range t.candidates {
@@ -69,7 +69,8 @@ func (t *Tally) ChooseCanary(ctx context.Context, h *handler.Handler, rows int) 
 	}
 	// The last place is kept for a row with the first step, or rows that only lack a statement would test no request.
 	hasBegun := func(offered candidate) bool {
-		return offered.hasBegun && (len(keys) < rows-1 || slices.Contains(slices.Concat(kinds, offered.kinds), h.File.Steps[0].Kind))
+		hasFirstStep := slices.Contains(slices.Concat(kinds, offered.kinds), h.File.Steps[0].Kind)
+		return offered.hasBegun && (len(keys) < rows-1 || hasFirstStep)
 	}
 	preferences := []func(candidate) bool{addsTenant, hasBegun, addsStep}
 	if h.File.KeepsSequence() {

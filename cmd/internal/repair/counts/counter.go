@@ -232,8 +232,8 @@ func (c *counter) newCount(step *file.Step) *StepCount {
 	return count
 }
 
-// add counts an event, and returns the kinds of its steps that have work. It gives its states the outcomes that only the
-// survey, the approvals and the earlier rows know.
+// add counts an event, and returns the kinds of its steps that have work. It gives its states the outcomes that only
+// the survey, the approvals and the earlier rows know.
 func (c *counter) add(ctx context.Context, e *rowstore.Event, states []rowstore.StepState) (work []string) {
 	survey := c.Survey
 	isHidden := e.IsHidden() && (survey == nil || !survey.WasReleased(e))

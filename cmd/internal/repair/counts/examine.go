@@ -23,8 +23,8 @@ func (c *counter) openExaminers() (err error) {
 	}
 	c.examiners = map[string]provider.Examiner{}
 	for _, count := range c.tally.Steps {
-		c.examiners[count.Kind], err = count.Step.Provider.NewExaminer(c.Tables, count.Kind, count.Step.Effect.Recipient,
-			columns, amounts)
+		c.examiners[count.Kind], err = count.Step.Provider.NewExaminer(c.Tables, count.Kind,
+			count.Step.Effect.Recipient, columns, amounts)
 		if err != nil {
 			return err
 		}

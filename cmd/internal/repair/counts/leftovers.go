@@ -103,8 +103,8 @@ func (c *counter) addLeftover(e *rowstore.Event, kind string, states []rowstore.
 	found := e.Entries[kind]
 	reason, cause := found.Failure()
 	group := c.groupFor(&Leftover{
-		Kind: kind, Outcome: found.Outcome, Reason: reason, Cause: cause.Blanked, Blanked: cause.Blanked, Resend: resend,
-		IsUndo: found.IsUndo, IsOfSomeRows: c.Only != nil,
+		Kind: kind, Outcome: found.Outcome, Reason: reason, Cause: cause.Blanked, Blanked: cause.Blanked,
+		Resend: resend, IsUndo: found.IsUndo, IsOfSomeRows: c.Only != nil,
 	})
 	for _, one := range append(c.partFor(group, cause.Exact), group) {
 		one.Count++
@@ -115,7 +115,8 @@ func (c *counter) addLeftover(e *rowstore.Event, kind string, states []rowstore.
 		if len(one.Rows) < rowsOfLeftover {
 			one.Rows = append(one.Rows, LeftoverRow{e.Label(), recipientOf(e)})
 		}
-		if at := slices.IndexFunc(states, func(state rowstore.StepState) bool { return state.Step.Kind == kind }); at >= 0 {
+		at := slices.IndexFunc(states, func(state rowstore.StepState) bool { return state.Step.Kind == kind })
+		if at >= 0 {
 			addContent(one.Sums, states[at])
 		}
 		if found.Tenant != "" {

@@ -160,8 +160,8 @@ func (c *counter) countHost(ctx context.Context, step *file.Step, effect ledger.
 	return address.Refusal != "", err
 }
 
-// completeLeftovers parts the groups by their exact causes, and gives each the effects that it holds. Those of a failing
-// tenant go to the first group that has a failure of it. Tenants, and groups that have some, come worst first.
+// completeLeftovers parts the groups by their exact causes, and gives each the effects that it holds. Those of a
+// failing tenant go to the first group that has a failure of it. Tenants, and groups that have some, come worst first.
 func (c *counter) completeLeftovers() {
 	var groups []*Leftover
 	for _, group := range c.tally.Leftovers {
@@ -174,7 +174,9 @@ func (c *counter) completeLeftovers() {
 		c.addHeld(group)
 	}
 	if len(c.tenants) > 0 {
-		slices.SortStableFunc(groups, func(a, b *Leftover) int { return cmp.Compare(b.Count+b.HeldCount, a.Count+a.HeldCount) })
+		slices.SortStableFunc(groups, func(a, b *Leftover) int {
+			return cmp.Compare(b.Count+b.HeldCount, a.Count+a.HeldCount)
+		})
 	}
 	c.tally.Leftovers = groups
 }

@@ -168,7 +168,7 @@ func OfUndecided(tally *counts.Tally) (open List) {
 }
 
 func hasRetries(tally *counts.Tally) bool {
-	return slices.ContainsFunc(tally.Leftovers, func(group *counts.Leftover) bool { return kindOf(group) == Unfinished })
+	return slices.ContainsFunc(tally.Leftovers, func(one *counts.Leftover) bool { return kindOf(one) == Unfinished })
 }
 
 func kindOf(group *counts.Leftover) Kind {

@@ -180,7 +180,8 @@ func (r *repairing) showCanary(ctx context.Context, apply record.Replay) (isGood
 		}
 	}
 	isApplied := func(answer repair.Answer) bool { return answer.Outcome == repair.Applied }
-	hasArrived := slices.ContainsFunc(r.Report.Answers, isApplied) && !slices.ContainsFunc(r.Report.Answers, r.spoilsCanary)
+	hasArrived := slices.ContainsFunc(r.Report.Answers, isApplied) &&
+		!slices.ContainsFunc(r.Report.Answers, r.spoilsCanary)
 	// A row that stays as somebody has edited it says nothing of the provider or the handler.
 	var edited int64
 	code := string(message.RowEdited().Code())

@@ -57,7 +57,9 @@ func (r *fileRun) workApply(ctx context.Context, list rowstore.List, apply recor
 		return err
 	}
 	// The tally by tenant says more than the one reason that an apply has.
-	hasTenants := slices.ContainsFunc(r.file.Steps, func(step *file.Step) bool { return r.planner.TenantFinder(step) != nil })
+	hasTenants := slices.ContainsFunc(r.file.Steps, func(step *file.Step) bool {
+		return r.planner.TenantFinder(step) != nil
+	})
 	for _, reason := range w.apply.Summary.Missing {
 		if reason.EndsRun() && !hasTenants {
 			r.session.Out.Fact(session.LabelWarning, sheet.AsIs, reason)

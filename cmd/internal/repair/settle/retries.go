@@ -64,7 +64,8 @@ func (a *Asker) giveUpWaiting(ctx context.Context, effects []counts.LeftoverEffe
 		}
 		if standing.Waits() { // A runner may have sent it meanwhile.
 			decisions = append(decisions, ledger.Decision{
-				Key: effect.Key, Verdict: ledger.Discard, Seen: standing.Seen(), Note: note, Origin: app.Origin(a.session.Version),
+				Key: effect.Key, Verdict: ledger.Discard, Seen: standing.Seen(), Note: note,
+				Origin: app.Origin(a.session.Version),
 			})
 		}
 	}

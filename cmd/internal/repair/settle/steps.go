@@ -71,7 +71,9 @@ func (a *Asker) askAboutSteps(ctx context.Context, need needs.Need, group *count
 				return err
 			}
 		}
-		open.Held = slices.DeleteFunc(slices.Clone(group.Held), func(held counts.LeftoverEffect) bool { return a.isDecided[held.Key] })
+		open.Held = slices.DeleteFunc(slices.Clone(group.Held), func(held counts.LeftoverEffect) bool {
+			return a.isDecided[held.Key]
+		})
 		if len(open.Effects) < len(group.Effects) {
 			out.Line(bilingual.Text{"Still open: %s, of %s", "Ainda em aberto: %s, de %s"},
 				len(open.Effects), a.show.DescribeLeftover(group))

@@ -42,7 +42,8 @@ func (p *Plan) showHosts() error {
 			if host.Refusal != "" {
 				refusal = out.Say(bilingual.Text{"will be refused: %s", "será recusado: %s"}, out.Word(host.Refusal))
 			}
-			rows = append(rows, []any{p.Printer.titleOf(count.Step), cmp.Or(text.CleanLine(host.Host), text.None), host.Rows, refusal})
+			name := cmp.Or(text.CleanLine(host.Host), text.None)
+			rows = append(rows, []any{p.Printer.titleOf(count.Step), name, host.Rows, refusal})
 		}
 		if rows == nil {
 			continue
