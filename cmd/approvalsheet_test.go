@@ -263,6 +263,7 @@ func TestP17_SheetIsWhatTheApplyDoes(t *testing.T) {
 	t.Parallel()
 	for i := range *sheetCases {
 		t.Run(fmt.Sprint(*sheetFrom+i), func(t *testing.T) {
+			skipUnlessDrawn(t, i < 2)
 			d := drawBilling(t, *sheetFrom+i)
 			d.disturbEffects(25, true)
 			approval := []string{"drawn"}

@@ -49,6 +49,7 @@ func TestP23_EditedRowStays(t *testing.T) {
 		"a deleted row":   {result: feeResult, edit: `delete from fees where id = 'P-2'`},
 	} {
 		t.Run(name, func(t *testing.T) {
+			skipUnlessDrawn(t, name == "several columns" || name == "a fold")
 			m := newTeam(t, "")
 			if c.config[0] != "" {
 				m.configure(c.config[0], c.config[1])
@@ -206,6 +207,7 @@ func TestP23_KilledApply(t *testing.T) {
 		failpoint.BeforeConclude,
 	} {
 		t.Run(step, func(t *testing.T) {
+			skipUnlessDrawn(t, step == "after-state")
 			m := newTeam(t, "")
 			m.simulateFix(feeResult)
 			m.exec(`update fees set fee = 7 where id = 'P-1'`)

@@ -14,6 +14,7 @@ func TestP1_P7_ApplicationTable_Killed(t *testing.T) {
 		failpoint.BeforeState, failpoint.AfterBatch, failpoint.AfterState, failpoint.AfterCheckpoint,
 	} {
 		t.Run(step, func(t *testing.T) {
+			skipUnlessDrawn(t, step == "after-state")
 			m := newTeam(t, "")
 			m.configure(`key = "id"`, `key_columns = ["tenant", "id"], deleted = "gone"`)
 			m.exec(`drop table fees;

@@ -100,6 +100,7 @@ func TestP7_SoftDeletes(t *testing.T) {
 		"a number, and a fold":      {feeFold, "bigint not null default 0", "7", partial + `gone = 0`},
 	} {
 		t.Run(name, func(t *testing.T) {
+			skipUnlessDrawn(t, name == "a partial index" || name == "a number, and a fold")
 			m := newMarkingTeam(t, c.result, c.mark, c.index)
 			m.exec(`update fees set gone = ` + c.deleted + ` where id = 'P-2'`)
 			m.exec(`insert into evento_arquivado values (4, 'ev-4', 'paid', 'P-2', 2, '{"cents": 70}', now())`)

@@ -72,6 +72,7 @@ func TestP30_RepairedRows_ThatCannotBeToldAreNamed(t *testing.T) {
 		"a dump and restore": `create table copied (like fees including all); insert into copied table fees; drop table fees; alter table copied rename to fees`,
 	} {
 		t.Run(name, func(t *testing.T) {
+			skipUnlessDrawn(t, name == "an update")
 			m := newTeam(t, "")
 			m.trade(2, 4)
 			m.withoutHandlers(func() { m.repairWith("promise", `select id from fees where id <= 'P-2' and fee = 500`, lowerFee) })

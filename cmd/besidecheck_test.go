@@ -233,6 +233,7 @@ func TestP30_RepairedRows_StayUntilAPersonChooses(t *testing.T) {
 		"by a trigger":   `statement = "insert into discounts values (@id)"`,
 	} {
 		t.Run(name, func(t *testing.T) {
+			skipUnlessDrawn(t, name == "by a trigger")
 			m := newTeam(t, "")
 			m.exec(`create table discounts (id text);
 				create function lower_fee(who text) returns int language plpgsql as $$

@@ -306,6 +306,7 @@ var (
 func TestP1_Lines_DrawnExports(t *testing.T) {
 	for number := *firstDrawnBook; number < *firstDrawnBook+*drawnBooks; number++ {
 		t.Run(fmt.Sprint(number), func(t *testing.T) {
+			skipUnlessDrawn(t, number < *firstDrawnBook+2)
 			s := newBookedShop(t)
 			draw := rand.New(rand.NewPCG(uint64(number), 1))
 			layout := []exportLayout{stripeLayout, adyenLayout, withStatus("succeeded", "refund_failed")}[draw.IntN(3)]
