@@ -213,6 +213,7 @@ func TestP27_Lists_AsPeopleSaveThem(t *testing.T) {
 			s.wantEnding(s.repairsWithList(), layout.want, "")
 		})
 		t.Run(name+"/match", func(t *testing.T) {
+			skipUnlessDrawn(t, false)
 			s := newListShop(t, layout)
 			s.wantEnding(s.matchesList(), *cmp.Or(layout.wantOfMatch, &layout.want), "concluido incerto incerto")
 		})

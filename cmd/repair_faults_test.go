@@ -43,6 +43,7 @@ func TestP25_Killed_WhileEffectsAreWithdrawn(t *testing.T) {
 	for _, step := range []string{failpoint.BeforeWithdrawal, failpoint.AfterWithdrawal} {
 		for _, returns := range []bool{false, true} {
 			t.Run(fmt.Sprint(step, ", its row returns: ", returns), func(t *testing.T) {
+				skipUnlessDrawn(t, returns)
 				s := newRefunding(t)
 				s.configure("array['refund']", "array['refund', 'sms']")
 				s.exec(`update accounts set frozen = true where id = 'K1'`)

@@ -2,6 +2,8 @@ package cmd
 
 import (
 	"net/http"
+	"os"
+	"path/filepath"
 	"testing"
 )
 
@@ -24,9 +26,8 @@ func TestRepairFile_ErrorsGiveTheWholeCure(t *testing.T) {
 			[]string{"select id,", "select refund_id as old, id,", "= @refund_receipt", "= coalesce(@refund_receipt, @old)"},
 			exitPartial, "write coalesce(@old)",
 		},
-		"host of a row":  {[]string{"URL/refund", "@url"}, exitUsage, "For many, send with a command"},
-		"host in an URL": {[]string{"URL/refund", "https://@host/hook"}, exitUsage, "write a step for each, with when"},
-		"command":        {[]string{`url = "URL/mail"`, `command = ["true"]`}, exitUsage, `folder = "."`},
+		"host of a row":  {[]string{"URL/refund", "@url"}, exitUsage, `write url = "recipient:COLUMN"`},
+		"host in an URL": {[]string{"URL/refund", "https://@host/hook"}, exitUsage, `write url = "recipient:COLUMN"`},
 		"NUL": {
 			[]string{
 				`"select id,`, `'''select case id when 5 then '["\u0000"]' else '["\\u0000"]' end::json as extra, id,`,
@@ -39,6 +40,14 @@ func TestRepairFile_ErrorsGiveTheWholeCure(t *testing.T) {
 			s := newCouponShop(t, stumble.edits...)
 			s.prints(stumble.cure, stumble.code, s.args()...)
 		})
+	}
+}
+
+func TestRepairFile_RunsACommandInTheFolderOfTheFile(t *testing.T) {
+	s := newCouponShop(t, `url = "URL/mail"`, `command = ["touch", "here"]`)
+	s.prints("does not answer an empty batch", exitUsage, s.args()...)
+	if _, err := os.Stat(filepath.Join(filepath.Dir(s.path), "here")); err != nil {
+		t.Error(err)
 	}
 }
 

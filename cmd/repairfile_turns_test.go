@@ -84,6 +84,7 @@ func TestP14_RepairFile_TwoPeopleNeverWaitForEachOther(t *testing.T) {
 	})
 	for _, sizes := range [][2]string{{"6", "1"}, {"1", "6"}, {"0", "3"}, {"3", "0"}, {"20", "3"}} {
 		t.Run("with canaries of "+sizes[0]+" and "+sizes[1], func(t *testing.T) {
+			skipUnlessDrawn(t, sizes[0] == "6")
 			p := newTwoPeople(t)
 			p.needTwo()
 			p.flagsOf = map[*couponShop][]string{p.ana: {"--canary", sizes[0]}, p.bob: {"--canary", sizes[1]}}

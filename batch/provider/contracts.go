@@ -151,14 +151,14 @@ func (c contractFile) FactsOf(request Route, isRead bool) []contractFact {
 	})
 }
 
-// termsOfAll returns what all contracts say together.
-func termsOfAll() Terms {
+// termsOfAll returns what all contracts say together. Each request asks for it, so it is made once.
+var termsOfAll = sync.OnceValue(func() Terms {
 	var facts []contractFact
 	for _, name := range contractNames() {
 		facts = append(facts, byName()[name].Facts...)
 	}
 	return joinTerms(facts)
-}
+})
 
 // joinTerms returns what some facts say together.
 func joinTerms(facts []contractFact) (joined Terms) {

@@ -185,7 +185,9 @@ func (b *bench) repair(ctx context.Context, w work) (row, error) {
 		case <-ctx.Done():
 		}
 	}()
-	program := b.Command(ctx, "repair", path, "--nothing-sent", "--yes", "--canary", "0")
+	// The earlier repairs have an equal step, and were cut short.
+	program := b.Command(ctx, "repair", path, "--nothing-sent", "--yes", "--canary", "0",
+		"--accept", "doubt:other-repair")
 	printed, err := program.CombinedOutput()
 	counter.mu.Lock()
 	defer counter.mu.Unlock()
