@@ -238,7 +238,6 @@ func TestP21_Change_AcknowledgedRows(t *testing.T) {
 	for finding, acknowledge := range findings {
 		for name, edit := range edits {
 			t.Run(finding+", "+name, func(t *testing.T) {
-				skipUnlessDrawn(t, finding == "check")
 				m := newTeam(t, "")
 				acknowledge(m)
 				m.deploy(feeRule + feeResult + " # a comment")

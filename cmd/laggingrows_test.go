@@ -216,7 +216,6 @@ func TestP16_OneAnswer_LagExcusesOnlyWaitingEvents(t *testing.T) {
 	} {
 		for shape, result := range map[string]string{"fold": feeFold, "plain": feeResult} {
 			t.Run(name+"/"+shape, func(t *testing.T) {
-				skipUnlessDrawn(t, shape == "fold")
 				m := newTeam(t, "")
 				if result == feeFold {
 					m.configure(`measure = "fee"`, `measure = "fee", fold = true`)

@@ -60,10 +60,7 @@ func TestP22_Accept_FaultsLeftInRows(t *testing.T) {
 			m.wantFeeAcceptance(isAccepted)
 		}
 		t.Run(name, func(t *testing.T) { play(newTeam(t, ""), feeResult, c.isPlainAccepted) })
-		t.Run(name+" in a fold", func(t *testing.T) {
-			skipUnlessDrawn(t, c.isFoldAccepted != c.isPlainAccepted)
-			play(newFoldTeam(t), feeFold, c.isFoldAccepted)
-		})
+		t.Run(name+" in a fold", func(t *testing.T) { play(newFoldTeam(t), feeFold, c.isFoldAccepted) })
 	}
 }
 
