@@ -223,7 +223,8 @@ func (b *Bench) QueueWith(q record.Request) string {
 // Run works a replay on a new host and returns it when it has ended.
 func (b *Bench) Run(id string) record.Replay {
 	b.T.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	// The limit only ends a replay that hangs. On a busy machine, effects that leave one after the other take minutes.
+	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
 	defer cancel()
 	r, err := b.Runner().Replay(ctx, id, nil)
 	if err != nil {
