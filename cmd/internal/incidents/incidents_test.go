@@ -40,10 +40,8 @@ func playIncidents(t *testing.T, createTables string, play func(*site) []string)
 	if os.Getenv("REPRISE_PGTEST_MODE") != "" {
 		t.Skip("the usual run plays the incidents")
 	}
-	if testing.Short() {
+	if pgtest.IsSampled() {
 		*incidentCount = 3
-	} else if pgtest.IsSampled() {
-		*incidentCount = 6
 	}
 	program := storydb.NewProgram(t, *otherBinary, createTables, "-tags", "failpoint")
 	began := time.Now()
