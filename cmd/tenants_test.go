@@ -291,15 +291,10 @@ var (
 // TestP1_Tenants_Drawn draws the customers' answers, the size of a chunk and a kill. A person decides by what has arrived.
 func TestP1_Tenants_Drawn(t *testing.T) {
 	t.Parallel()
-	type history struct {
-		Statuses map[string]int
-		Chunk    int
-		Kill     string
-	}
-	histories := rapid.Custom(func(t *rapid.T) history {
+	histories := rapid.Custom(func(t *rapid.T) hookHistory {
 		webhook := rapid.StringMatching(`[1-4]:[1-6]`)
 		points := []string{failpoint.AfterReserve, failpoint.AfterCall, failpoint.BeforeCheckpoint}
-		return history{
+		return hookHistory{
 			Statuses: rapid.MapOfN(webhook, rapid.SampledFrom([]int{410, 429, 500, 503}), 2, 6).Draw(t, "statuses"),
 			Chunk:    rapid.IntRange(2, 30).Draw(t, "chunk"),
 			Kill:     fmt.Sprint(rapid.SampledFrom(points).Draw(t, "point"), ":", rapid.IntRange(1, 20).Draw(t, "time")),
@@ -307,25 +302,40 @@ func TestP1_Tenants_Drawn(t *testing.T) {
 	})
 	for seed := *firstDrawnHooks; seed < *firstDrawnHooks+*drawnHooks; seed++ {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
-			drawn := histories.Example(seed)
-			t.Logf("%+v", drawn)
-			s := newHookShop(t, "tenant =", "sequence = 'endpoint'\ntenant =")
-			for webhook, status := range drawn.Statuses {
-				s.receivers.answer(webhook, status, http.StatusOK)
-			}
-			s.spreadsRows(drawn.Chunk)
-			s.env = append(s.env, "REPRISE_FAILPOINT="+drawn.Kill)
-			for round := 0; s.run(s.args("--yes")...).code != exitDone; round++ {
-				if round > 2*len(drawn.Statuses)+3 {
-					t.Fatalf("the repair does not end:\n%+v", s.run(s.args("--yes")...))
-				}
-				s.env = slices.DeleteFunc(s.env, func(pair string) bool { return strings.HasPrefix(pair, "REPRISE_FAILPOINT") })
-				s.age()
-				s.decideByReceivers()
-			}
-			s.wantHooks(allHooks, allHooks, allHooks, allHooks)
+			playHooks(t, histories.Example(seed))
 		})
 	}
+}
+
+// The killed apply has passed the uncertain row, and goes on after a person has asked for its resend.
+func TestP29_Tenants_AResendLeavesBeforeTheRestOfAKilledApply(t *testing.T) {
+	playHooks(t, hookHistory{Statuses: map[string]int{"3:4": 500, "4:1": 503}, Chunk: 6, Kill: failpoint.AfterCall + ":15"})
+}
+
+// hookHistory has the first answers to some webhooks, the number of webhooks in a chunk, and a failpoint.
+type hookHistory struct {
+	Statuses map[string]int
+	Chunk    int
+	Kill     string
+}
+
+func playHooks(t *testing.T, drawn hookHistory) {
+	t.Logf("%+v", drawn)
+	s := newHookShop(t, "tenant =", "sequence = 'endpoint'\ntenant =")
+	for webhook, status := range drawn.Statuses {
+		s.receivers.answer(webhook, status, http.StatusOK)
+	}
+	s.spreadsRows(drawn.Chunk)
+	s.env = append(s.env, "REPRISE_FAILPOINT="+drawn.Kill)
+	for round := 0; s.run(s.args("--yes")...).code != exitDone; round++ {
+		if round > 2*len(drawn.Statuses)+3 {
+			t.Fatalf("the repair does not end:\n%+v", s.run(s.args("--yes")...))
+		}
+		s.env = slices.DeleteFunc(s.env, func(pair string) bool { return strings.HasPrefix(pair, "REPRISE_FAILPOINT") })
+		s.age()
+		s.decideByReceivers()
+	}
+	s.wantHooks(allHooks, allHooks, allHooks, allHooks)
 }
 
 func (s hookShop) decideByReceivers() {

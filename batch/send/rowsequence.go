@@ -18,7 +18,8 @@ import (
 
 // The rows of a repair file may keep a sequence: one for the whole file, or one for each value of a column. A row then
 // begins when the one before it has ended. Such a replay has one partition, so each earlier row that is still open is
-// in the chunk or in the queue, or the ledger has it as uncertain or refused.
+// in the chunk or in the queue, or the ledger has it as uncertain or refused. Or it is reserved for another sender,
+// as when a person has asked for a resend after the run has passed the row.
 
 // sequenceKeeper is the handler of a repair file.
 type sequenceKeeper interface {
@@ -48,23 +49,27 @@ type rowPlace struct {
 const placesOfRowsSQL = `
 	with open_row as materialized (
 		select distinct on (posicao) * from (
-			select posicao, chave, motivo = 'aguarda-decisao' as is_stuck from efeito_espera waiting
+			select posicao, chave, motivo = 'aguarda-decisao' as is_stuck, false as is_reserved from efeito_espera waiting
 			where execucao_id = @checkpoint
 				-- A step behind a failed one of its own row holds later rows only if that one does.
 				and (atras_posicao is distinct from posicao or (select estado = 'incerto' or desfecho = 'recusado'
 					from efeito_aplicado where chave = waiting.atras_chave) is not true)
 			union all
-			select event.posicao, failed.chave, true from (
-				select evento_id, chave, tipo_efeito from efeito_aplicado where estado = 'incerto' and @holds_at_doubt::boolean
+			select event.posicao, failed.chave, true, failed.estado = 'reservado' from (
+				select evento_id, chave, tipo_efeito, estado from efeito_aplicado
+				where estado = 'incerto' and @holds_at_doubt::boolean
 				union all
-				select evento_id, chave, tipo_efeito from efeito_aplicado
+				select evento_id, chave, tipo_efeito, estado from efeito_aplicado where estado = 'reservado'
+				union all
+				select evento_id, chave, tipo_efeito, estado from efeito_aplicado
 				where desfecho = 'recusado' and motivo is distinct from 'retirado' and @holds_at_refusal::boolean) failed,
 				lateral (select posicao from evento_arquivado
 					where id = failed.evento_id and tipo = @type offset 0) event
 			where failed.tipo_efeito = any(@kinds::text[])) found
 		where posicao not in (select unnest(@positions::bigint[]))
 			and posicao < (select max(unnest) from unnest(@positions))
-		order by posicao, is_stuck desc
+		-- A reservation that the queue has too is the run's own, so the queue speaks for it.
+		order by posicao, is_reserved, is_stuck desc
 	), valued as (
 		select *, coalesce(case when @path::text[] is not null
 			then (select payload #>> @path from evento_arquivado where posicao = one.posicao) end, '') as value
@@ -77,10 +82,10 @@ const placesOfRowsSQL = `
 	select value, nearest as position, coalesce(open_row.chave, '') as key, open_row.is_stuck is true as is_stuck
 	from placed left join open_row on open_row.posicao = nearest where ordinal is not null order by ordinal`
 
-// stillNeedsPersonSQL is true if the blocker of the row "blocked" of a queue is uncertain or refused, or waits behind
-// one that is.
+// stillNeedsPersonSQL is true if the blocker of the row "blocked" of a queue is uncertain, refused or left to
+// another sender, or waits behind one that is.
 const stillNeedsPersonSQL = `exists (
-	select from efeito_aplicado where chave = blocked.atras_chave and (estado = 'incerto' or desfecho = 'recusado')
+	select from efeito_aplicado where chave = blocked.atras_chave and (estado in ('incerto', 'reservado') or desfecho = 'recusado')
 	union all
 	select from efeito_espera
 	where execucao_id = @own and posicao = blocked.atras_posicao and chave = blocked.atras_chave and motivo = 'aguarda-decisao')`
@@ -149,7 +154,9 @@ func planRow(sequence slips.Sequence, event *projection.Event, steps []effectTas
 
 func holdsLaterRows(sequence slips.Sequence, step *effectTask) bool {
 	isRefused := step.outcome == outcomeRefused && step.status.Reason != string(message.Withdrawn)
-	return (step.outcome == outcomeUncertain && sequence.HoldsAtDoubt) || (isRefused && sequence.HoldsAtRefusal)
+	isLeftToAnother := step.outcome == outcomeElsewhere && step.wasBegun()
+	return isLeftToAnother ||
+		(step.outcome == outcomeUncertain && sequence.HoldsAtDoubt) || (isRefused && sequence.HoldsAtRefusal)
 }
 
 // passTurn returns the steps of the next row, if a call has ended the row of its task. The caller holds the dispatcher's

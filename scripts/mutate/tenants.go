@@ -25,5 +25,6 @@ var ofTenants = []mutant{
 	{"tenants: a slow one makes way", tenantDispatch, "!isHeld || !d.yield()", "!isHeld || true"},
 	{"tenants: a plan lacks held rows", tenantSequences, "e.IsHeld = own.isHeld", ""},
 	{"tenants: a doubt holds its sequence", fileSequence, "&& sequence.HoldsAtDoubt", "&& false"},
+	{"tenants: a resend holds its sequence", fileSequence, "where estado = 'reservado'", "where false"},
 	{"tenants: a row waits behind other chunks", fileSequence, "if place.Position != nil && (", "if false && ("},
 }
