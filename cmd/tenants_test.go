@@ -185,10 +185,12 @@ func TestP29_Tenants_WhatHoldsASequence(t *testing.T) {
 			s.receivers.answer("1:2", http.StatusTooManyRequests, http.StatusOK)
 			s.receivers.answer("2:2", http.StatusInternalServerError)
 			s.receivers.answer("3:2", http.StatusGone, http.StatusOK)
-			for range 2 {
-				s.want(exitPartial, s.args("--yes")...)
-				s.wantHooks(want...)
+			s.want(exitPartial, s.args("--yes")...)
+			s.wantHooks(want...)
+			if again := s.want(exitPartial, s.args("--yes")...).out; strings.Contains(again, "to go") {
+				t.Errorf("held rows are planned as work:\n%s", again)
 			}
+			s.wantHooks(want...)
 			s.review("decide", keyOfStep(52, "deliver"), "confirm", "--force")
 			s.want(exitPartial, s.args("--yes")...)
 			s.review("discard", keyOfStep(53, "deliver"))

@@ -104,6 +104,12 @@ func TestTenants_AHostClosesWhenSeveralFailInARow(t *testing.T) {
 		time.Sleep(p.BreakerWait + time.Second)
 		endsCall(t, p, "0", "shared", 0, errDropped)
 		endsCall(t, p, "neighbour", "shared", 0, nil)
+		for tenant := range p.BreakerAfter {
+			endsCall(t, p, fmt.Sprint(tenant+1), "shared", 0, errDropped)
+		}
+		if placesOf(p, "neighbour") < 0 {
+			t.Error("tenants that were known to fail have closed the host again")
+		}
 	})
 }
 
