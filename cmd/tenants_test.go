@@ -311,7 +311,12 @@ func TestP1_Tenants_Drawn(t *testing.T) {
 
 // The killed apply has passed the uncertain row, and goes on after a person has asked for its resend.
 func TestP29_Tenants_AResendLeavesBeforeTheRestOfAKilledApply(t *testing.T) {
-	playHooks(t, hookHistory{Statuses: map[string]int{"3:4": 500, "4:1": 503}, Chunk: 6, Kill: failpoint.AfterCall + ":15"})
+	t.Parallel()
+	for name, call := range map[string]string{"later rows are unread": ":5", "later rows are in the queue": ":15"} {
+		t.Run(name, func(t *testing.T) {
+			playHooks(t, hookHistory{Statuses: map[string]int{"4:1": 503}, Chunk: 4, Kill: failpoint.AfterCall + call})
+		})
+	}
 }
 
 // hookHistory has the first answers to some webhooks, the number of webhooks in a chunk, and a failpoint.
