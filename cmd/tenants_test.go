@@ -312,9 +312,9 @@ func TestP1_Tenants_Drawn(t *testing.T) {
 // The killed apply has passed the uncertain row, and goes on after a person has asked for its resend.
 func TestP29_Tenants_AResendLeavesBeforeTheRestOfAKilledApply(t *testing.T) {
 	t.Parallel()
-	for name, call := range map[string]string{"later rows are unread": ":5", "later rows are in the queue": ":15"} {
+	for name, webhook := range map[string]string{"later rows are unread": "4:2", "later rows are in the queue": "4:1"} {
 		t.Run(name, func(t *testing.T) {
-			playHooks(t, hookHistory{Statuses: map[string]int{"4:1": 503}, Chunk: 4, Kill: failpoint.AfterCall + call})
+			playHooks(t, hookHistory{Statuses: map[string]int{webhook: 503}, Chunk: 4, Kill: failpoint.AfterCall + ":13"})
 		})
 	}
 }

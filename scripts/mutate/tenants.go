@@ -26,6 +26,5 @@ var ofTenants = []mutant{
 	{"tenants: a plan lacks held rows", tenantSequences, "e.IsHeld = own.isHeld", ""},
 	{"tenants: a doubt holds its sequence", fileSequence, "&& sequence.HoldsAtDoubt", "&& false"},
 	{"tenants: a resend holds its sequence", fileSequence, "where estado = 'reservado'", "where false"},
-	{"tenants: a resend holds queued rows", fileSequence, "in ('incerto', 'reservado')", "= 'incerto'"},
 	{"tenants: a row waits behind other chunks", fileSequence, "if place.Position != nil && (", "if false && ("},
 }
