@@ -48,7 +48,8 @@ func TestRepair_SaysOnlyWhatApplies(t *testing.T) {
 }
 
 var progressLine = regexp.MustCompile(
-	`(?m)^(\S+ .* of [\d,]+ (events?|parts)\b.*|\S+ [a-z, ]+ ([\d.]+%|—)(  .*)?|\S+: [\d,]+ (rows? read|events?)|\S+: the provider was asked about .*)\n`)
+	`(?m)^(\S+ .* of [\d,]+ (events?|parts)\b.*|\S+ [a-z, ]+ ([\d.]+%|—)(  .*)?|` +
+		`\S+: [\d,]+ (rows? read|events?)|\S+: the provider was asked about .*)\n`)
 
 // withoutProgress leaves what stays on a terminal. A pipe gets a line of progress every few seconds, so their number
 // depends on the load.

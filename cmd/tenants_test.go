@@ -314,7 +314,8 @@ func TestP29_Tenants_AResendLeavesBeforeTheRestOfAKilledApply(t *testing.T) {
 	t.Parallel()
 	for name, webhook := range map[string]string{"later rows are unread": "4:2", "later rows are in the queue": "4:1"} {
 		t.Run(name, func(t *testing.T) {
-			playHooks(t, hookHistory{Statuses: map[string]int{webhook: 503}, Chunk: 4, Kill: failpoint.AfterCall + ":13"})
+			statuses := map[string]int{webhook: http.StatusServiceUnavailable}
+			playHooks(t, hookHistory{Statuses: statuses, Chunk: 4, Kill: failpoint.AfterCall + ":13"})
 		})
 	}
 }

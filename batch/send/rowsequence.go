@@ -49,8 +49,8 @@ type rowPlace struct {
 const placesOfRowsSQL = `
 	with open_row as materialized (
 		select distinct on (posicao) * from (
-			select posicao, chave, motivo = 'aguarda-decisao' as is_stuck, false as is_reserved from efeito_espera waiting
-			where execucao_id = @checkpoint
+			select posicao, chave, motivo = 'aguarda-decisao' as is_stuck, false as is_reserved
+			from efeito_espera waiting where execucao_id = @checkpoint
 				-- A step behind a failed one of its own row holds later rows only if that one does.
 				and (atras_posicao is distinct from posicao or (select estado = 'incerto' or desfecho = 'recusado'
 					from efeito_aplicado where chave = waiting.atras_chave) is not true)
@@ -85,7 +85,8 @@ const placesOfRowsSQL = `
 // stillNeedsPersonSQL is true if the blocker of the row "blocked" of a queue is uncertain, refused or left to
 // another sender, or waits behind one that is.
 const stillNeedsPersonSQL = `exists (
-	select from efeito_aplicado where chave = blocked.atras_chave and (estado in ('incerto', 'reservado') or desfecho = 'recusado')
+	select from efeito_aplicado
+	where chave = blocked.atras_chave and (estado in ('incerto', 'reservado') or desfecho = 'recusado')
 	union all
 	select from efeito_espera
 	where execucao_id = @own and posicao = blocked.atras_posicao and chave = blocked.atras_chave and motivo = 'aguarda-decisao')`
@@ -155,8 +156,8 @@ func planRow(sequence slips.Sequence, event *projection.Event, steps []effectTas
 func holdsLaterRows(sequence slips.Sequence, step *effectTask) bool {
 	isRefused := step.outcome == outcomeRefused && step.status.Reason != string(message.Withdrawn)
 	isLeftToAnother := step.outcome == outcomeElsewhere && step.wasBegun()
-	return isLeftToAnother ||
-		(step.outcome == outcomeUncertain && sequence.HoldsAtDoubt) || (isRefused && sequence.HoldsAtRefusal)
+	holdsByDoubt := step.outcome == outcomeUncertain && sequence.HoldsAtDoubt
+	return isLeftToAnother || holdsByDoubt || (isRefused && sequence.HoldsAtRefusal)
 }
 
 // passTurn returns the steps of the next row, if a call has ended the row of its task. The caller holds the dispatcher's

@@ -70,7 +70,8 @@ func (t *Tally) ChooseCanary(ctx context.Context, h *handler.Handler, rows int) 
 	// The last place is kept for a row with the first step, or rows that only lack a statement would test no request.
 	hasBegun := func(offered candidate) bool {
 		hasFirstStep := slices.Contains(slices.Concat(kinds, offered.kinds), h.File.Steps[0].Kind)
-		return offered.hasBegun && (len(keys) < rows-1 || hasFirstStep)
+		mayTakePlace := len(keys) < rows-1 || hasFirstStep
+		return offered.hasBegun && mayTakePlace
 	}
 	preferences := []func(candidate) bool{addsTenant, hasBegun, addsStep}
 	if h.File.KeepsSequence() {

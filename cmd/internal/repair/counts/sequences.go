@@ -77,7 +77,8 @@ func (s *sequence) noteOvertaken(overdue *repair.Keys) {
 const heldByApprovalSQL = `
 	select chave from efeito_espera_execucoes() run(id), lateral (
 		select * from efeito_espera where execucao_id = run.id and tipo_efeito = any($1) offset 0) waiting
-	where atras_posicao <> posicao and (select estado = 'incerto' from efeito_aplicado where chave = waiting.atras_chave)`
+	where atras_posicao <> posicao
+		and (select estado = 'incerto' from efeito_aplicado where chave = waiting.atras_chave)`
 
 // readHeldByApproval notes the steps that an approved apply keeps behind an uncertain row.
 func (c *counter) readHeldByApproval(ctx context.Context, events rowstore.Reader) (err error) {

@@ -23,7 +23,8 @@ const failuresOfTenantsSQL = `
 	), tried as (
 		select tipo_efeito as kind, contexto ->> 'tenant' as tenant, reason, count(*) as effects from (
 			select *, motivo as reason from efeito_aplicado where estado = 'incerto'
-			union all select *, resultado ->> 'motivo' from efeito_aplicado where desfecho = 'recusado' and motivo is null
+			union all select *, resultado ->> 'motivo' from efeito_aplicado
+				where desfecho = 'recusado' and motivo is null
 			union all select *, 'nao-enviado' from efeito_aplicado where estado = 'reservado' and livre) failed
 		where execucao_id = @apply and contexto ? 'tenant' and reason is not null
 		group by 1, 2, 3)

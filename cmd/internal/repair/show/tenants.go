@@ -22,7 +22,8 @@ func (p *Plan) showSequence() {
 	switch {
 	case p.List != rowstore.Rows || f.Rows.OrderBy() == "":
 	case f.SequenceColumn() != "":
-		p.Session.Out.Fact(label, bilingual.Text{"one for each %s", "uma para cada %s"}, text.CleanLine(f.SequenceColumn()))
+		column := text.CleanLine(f.SequenceColumn())
+		p.Session.Out.Fact(label, bilingual.Text{"one for each %s", "uma para cada %s"}, column)
 	case !f.KeepsSequence() && slices.ContainsFunc(f.Steps, hasTenants):
 		p.Session.Out.Fact(label, bilingual.Text{
 			`none; "order by" keeps one only if a step has tenant or sequence`,
