@@ -209,6 +209,15 @@ func TestP29_Tenants_AnEditLiftsNoSequenceUnasked(t *testing.T) {
 	s.wantHooks(allHooks, "1 2")
 }
 
+func TestP29_Tenants_AnEditPassesNoRefusedRowUnasked(t *testing.T) {
+	s := newHookShop(t, "tenant =", "sequence = 'endpoint'\ntenant =")
+	s.receivers.answer("2:2", http.StatusGone)
+	s.want(exitPartial, s.args("--yes")...)
+	s.edit("sequence = 'endpoint'", "")
+	wantPhrases(t, s.want(exitPartial, s.args("--yes")...).out, "doubt:late-row")
+	s.wantHooks(allHooks, "1")
+}
+
 // A customer answers its first webhook only when the others have got all theirs, which stand in later chunks.
 func TestP20_Tenants_OneThatHangsHoldsUpNoOther(t *testing.T) {
 	t.Parallel()

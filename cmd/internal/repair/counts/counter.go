@@ -204,7 +204,7 @@ type counter struct {
 	sequences     map[string]*sequence
 	tenants       map[tenantOfKind]*TenantCount
 	// isQueued has the keys of the effects in an apply's queue, and isHeldByApproval those that wait there behind an
-	// uncertain row.
+	// uncertain or refused row.
 	isQueued, isHeldByApproval map[string]bool
 	// heldBehind has the first steps of the rows that wait in a sequence, by the key of the step that holds them.
 	heldBehind map[string][]heldEffect

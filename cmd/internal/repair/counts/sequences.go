@@ -78,9 +78,10 @@ const heldByApprovalSQL = `
 	select chave from efeito_espera_execucoes() run(id), lateral (
 		select * from efeito_espera where execucao_id = run.id and tipo_efeito = any($1) offset 0) waiting
 	where atras_posicao <> posicao
-		and (select estado = 'incerto' from efeito_aplicado where chave = waiting.atras_chave)`
+		and (select estado = 'incerto' or (desfecho = 'recusado' and motivo is distinct from 'retirado')
+			from efeito_aplicado where chave = waiting.atras_chave)`
 
-// readHeldByApproval notes the steps that an approved apply keeps behind an uncertain row.
+// readHeldByApproval notes the steps that an approved apply keeps behind an uncertain or refused row.
 func (c *counter) readHeldByApproval(ctx context.Context, events rowstore.Reader) (err error) {
 	c.isHeldByApproval, err = c.readKeys(ctx, events, heldByApprovalSQL)
 	return err

@@ -92,7 +92,7 @@ type Tally struct {
 	Examples []json.RawMessage `json:"-"`
 	// Overdue are the rows with work that stand in their sequence before a row which has had its steps already.
 	Overdue repair.Keys
-	// Overtaking are rows with work that an approved sequence has kept behind a row which is still uncertain.
+	// Overtaking are rows with work that an approved sequence has kept behind a row that is uncertain or refused.
 	Overtaking repair.Keys
 	// KeysWithWork is set only if the selection leaves out other work, which a replay of the whole list would do.
 	KeysWithWork []string

@@ -97,8 +97,8 @@ func (p *Detector) doubtPlannedValues(context.Context) error {
 	}
 	if overtaking := p.Tally.Overtaking; overtaking.Count > 0 {
 		p.doubt(slips.LateRow, bilingual.Text{
-			"the file no longer keeps its approved sequence, so rows would leave before an uncertain one: %s",
-			"o arquivo não mantém mais a sequência aprovada, e linhas sairiam antes de uma incerta: %s",
+			"the file no longer keeps its approved sequence, so rows would leave before an uncertain or refused one: %s",
+			"o arquivo não mantém mais a sequência aprovada, e linhas sairiam antes de uma incerta ou recusada: %s",
 		}, show.SomeKeys(overtaking))
 	}
 	if p.List == rowstore.Groups && p.Tally.Replaced.Count > 0 {
