@@ -76,7 +76,7 @@ func (s *sequence) noteOvertaken(overdue *repair.Keys) {
 
 const heldByApprovalSQL = `
 	select chave from efeito_espera_execucoes() run(id), lateral (
-		select * from efeito_espera where execucao_id = run.id and tipo_efeito = any($1) offset 0) waiting
+		select * from efeito_espera where execucao_id = run.id and tipo_efeito = any(@kinds) offset 0) waiting
 	where atras_posicao <> posicao
 		and (select estado = 'incerto' or (desfecho = 'recusado' and motivo is distinct from 'retirado')
 			from efeito_aplicado where chave = waiting.atras_chave)`

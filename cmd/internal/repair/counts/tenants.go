@@ -59,7 +59,7 @@ type tenantOfKind struct{ kind, tenant string }
 
 const queuedKeysSQL = `
 	select chave from efeito_espera_execucoes() run(id), lateral (
-		select chave from efeito_espera where execucao_id = run.id and tipo_efeito = any($1) offset 0) waiting`
+		select chave from efeito_espera where execucao_id = run.id and tipo_efeito = any(@kinds) offset 0) waiting`
 
 // readQueued notes the effects that an apply has left in its queue. Only those can be given up before they are tried.
 func (c *counter) readQueued(ctx context.Context, events rowstore.Reader) (err error) {
@@ -69,7 +69,8 @@ func (c *counter) readQueued(ctx context.Context, events rowstore.Reader) (err e
 
 // readKeys runs a query that takes the kinds of the counted steps.
 func (c *counter) readKeys(ctx context.Context, events rowstore.Reader, sql string) (map[string]bool, error) {
-	keys, err := db.Collect(ctx, events.Tx, pgx.RowTo[string], sql, slices.Collect(maps.Keys(c.byKind)))
+	keys, err := db.Collect(ctx, events.Tx, pgx.RowTo[string], sql,
+		pgx.StrictNamedArgs{"kinds": slices.Collect(maps.Keys(c.byKind))})
 	isFound := make(map[string]bool, len(keys))
 	for _, key := range keys {
 		isFound[key] = true
