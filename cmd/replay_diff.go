@@ -90,7 +90,7 @@ func newReplayDiff(a *app.App) *cobra.Command {
 			out := a.Sheet()
 			changed, fresh := out.ChangedRows(t), out.Value(t.New)
 			if m := t.Shape.Measure; m.Column != "" {
-				changed += ", " + out.MeasureShifts(m, t.ChangedSums(), bilingual.Text{"from %s to %s", "de %s para %s"})
+				changed += ", " + out.MeasureShifts(m, t.ChangedSums())
 				fresh += ", " + out.MeasureSums(m, t.NewSums())
 			}
 			told := out.Value(t.Told)
@@ -152,6 +152,10 @@ func printDivergences(a *app.App, cmd *cobra.Command, store *store.Store, id str
 		return err
 	}
 	sums, err := store.ToldSums(cmd.Context(), id)
-	out.ToldSums(sums)
+	if err != nil {
+		return err
+	}
+	shape, err := store.ShapeOf(cmd.Context(), id)
+	out.ToldSums(shape.Measure, sums)
 	return err
 }

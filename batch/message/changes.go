@@ -2,7 +2,6 @@ package message
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"reprise.dev/reprise/schema/bilingual"
@@ -246,28 +245,14 @@ func MemberDiffers(name string, n int64) Message {
 	return say(memberDiffers, Args{"nome": name, "n": n})
 }
 
-// MemberSums names the sums of a member, which are decimal numbers.
-func MemberSums(name string, n int64, recorded, computed, unit string) Message {
-	return say(memberSums, Args{
-		"nome": name, "n": n, "gravado": amountWithUnit(recorded, unit), "novo": amountWithUnit(computed, unit),
-	})
+// MemberSums names the recorded and the computed sum of a member.
+func MemberSums(name string, n int64, recorded, computed Message) Message {
+	return say(memberSums, Args{"nome": name, "n": n, "gravado": recorded, "novo": computed})
 }
 
 // CurrencySums names the recorded and the computed sum of a member in one currency.
-func CurrencySums(recorded, computed, unit string) Message {
-	return say(currencySums, Args{"gravado": amountWithUnit(recorded, unit), "novo": amountWithUnit(computed, unit)})
-}
-
-func amountWithUnit(number, unit string) Message {
-	if unit != "" {
-		unit += " "
-	}
-	digits, negative := strings.CutPrefix(number, "-")
-	if negative {
-		unit = "-" + unit
-	}
-	whole, fraction, _ := strings.Cut(digits, ".")
-	return amount(unit, whole+fraction, len(fraction))
+func CurrencySums(recorded, computed Message) Message {
+	return say(currencySums, Args{"gravado": recorded, "novo": computed})
 }
 
 // Example names the recorded and the computed value of something; "" is none.

@@ -8,7 +8,7 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// Commands, the dashboard and reports write all times, durations and amounts with the functions of this file.
+// Commands, the dashboard and reports write all times and durations with the functions of this file.
 
 // Layout says which parts of an instant are written.
 type Layout int
@@ -79,20 +79,6 @@ func inHours(d time.Duration) string {
 		text = strings.TrimSuffix(text, "0m")
 	}
 	return text
-}
-
-// Amount writes a whole number of smallest units, which may exceed 64 bits, with so many decimal places.
-func Amount(units string, places int, l Language) string {
-	if digits, negative := strings.CutPrefix(units, "-"); negative {
-		return "-" + Amount(digits, places, l)
-	}
-	if places <= 0 {
-		return Group(units, l)
-	}
-	units = strings.Repeat("0", max(places+1-len(units), 0)) + units
-	_, point := Separators(l)
-	cut := len(units) - places
-	return Group(units[:cut], l) + point + units[cut:]
 }
 
 // Separators returns the separators of thousands and of decimals.

@@ -24,9 +24,9 @@ func TestFormats(t *testing.T) {
 		{message.Took(90_400 * time.Millisecond), "1m30s"},
 		{message.Of(bilingual.Errorf("for %s", "por %s", 5*time.Minute)).In(pt, nil), "por 5m"},
 		{late.In(en, nil), strings.Replace(late.String(), "72h", "3 days", 1)},
-		{message.Amount("-5", 2, en), "-0.05"},
-		{message.Amount("123456789012345678901", 2, pt), "1.234.567.890.123.456.789,01"},
-		{message.Amount("1000", 0, en), "1,000"},
+		{message.Decimal("-0.05", en), "-0.05"},
+		{message.Decimal("1234567890123456789.01", pt), "1.234.567.890.123.456.789,01"},
+		{message.Decimal("1000", en), "1,000"},
 		{message.Label("Needs a person")[pt], "Exige ação"},
 	} {
 		if c[0] != c[1] {

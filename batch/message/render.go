@@ -76,6 +76,9 @@ func (m Message) written(r reader, depth int) (string, bool) {
 	if m.code == "" {
 		return m.plain(r, depth), true
 	}
+	if m.code == amount {
+		return m.writtenAmount(r)
+	}
 	s, ok := all[m.code]
 	if !ok || depth == 0 {
 		return "", false
@@ -95,9 +98,6 @@ func (m Message) written(r reader, depth int) (string, bool) {
 	for {
 		before, rest, found := strings.Cut(template, "{")
 		b.WriteString(before)
-		if isAmount := m.code == wholeAmount || m.code == decimalAmount; !found && isAmount && !r.stored {
-			return placeUnit(b.String()), true
-		}
 		if !found {
 			return b.String(), true
 		}

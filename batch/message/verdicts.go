@@ -1,7 +1,6 @@
 package message
 
 import (
-	"strconv"
 	"strings"
 	"time"
 
@@ -30,8 +29,7 @@ const (
 	affected          Code = "afetados"
 	offBy             Code = "soma-difere"
 	offBothWays       Code = "soma-difere-nos-dois-sentidos"
-	wholeAmount       Code = "quantia-inteira"
-	decimalAmount     Code = "quantia"
+	amount            Code = "dinheiro"
 	tolerated         Code = "tolerado"
 	moreFindings      Code = "outras-verificacoes"
 )
@@ -115,9 +113,8 @@ var verdicts = catalogue{
 		"a repair changes the sum by {soma} ({absoluta} without signs)",
 		"o reparo muda a soma em {soma} ({absoluta} sem os sinais)",
 	),
-	wholeAmount:   says("{antes}{inteiro}", "{antes}{inteiro}"),
-	decimalAmount: says("{antes}{inteiro}.{fracao}", "{antes}{inteiro},{fracao}"),
-	tolerated:     says("{que}; that is tolerated", "{que}; isso é tolerado"),
+	amount:    says("{nome} {unidade} {numero} {moeda}", "{nome} {unidade} {numero} {moeda}"),
+	tolerated: says("{que}; that is tolerated", "{que}; isso é tolerado"),
 	moreFindings: counts(
 		bilingual.Text{"{n} earlier check has an open finding", "{n} verificação anterior tem um achado em aberto"},
 		bilingual.Text{"{n} earlier checks have open findings", "{n} verificações anteriores têm achados em aberto"},
@@ -181,43 +178,12 @@ func NotReached(n int64) Message { return say(notReached, Args{"n": n}) }
 // Affected names the times of the first and the last event with a fault.
 func Affected(first, last time.Time) Message { return say(affected, Args{"de": first, "ate": last}) }
 
-// OffByEach names the sum of differences in each unit, and their sum without signs if some cancel out. Both are whole
-// numbers of the last decimal place.
-func OffByEach(sums, absolutes, units []string, places int) Message {
-	var nets, unsigned []Message
-	cancelOut := false
-	for i, unit := range units {
-		if unit != "" {
-			unit += " "
-		}
-		sign := "+"
-		digits, negative := strings.CutPrefix(sums[i], "-")
-		if negative {
-			sign = "-"
-		}
-		nets = append(nets, amount(sign+unit, digits, places))
-		unsigned = append(unsigned, amount(unit, absolutes[i], places))
-		cancelOut = cancelOut || digits != absolutes[i]
-	}
-	if !cancelOut {
-		return say(offBy, Args{"soma": Join(nets)})
-	}
-	return say(offBothWays, Args{"soma": Join(nets), "absoluta": Join(unsigned)})
-}
+// OffBy names the sum of differences in each currency.
+func OffBy(sums []Message) Message { return say(offBy, Args{"soma": Join(sums)}) }
 
-func amount(prefix, digits string, places int) Message {
-	places = max(places, 0)
-	digits = strings.Repeat("0", max(0, places+1-len(digits))) + digits
-	cut := len(digits) - places
-	args := Args{"antes": prefix, "inteiro": digits[:cut]}
-	if whole, err := strconv.ParseInt(digits[:cut], 10, 64); err == nil {
-		args["inteiro"] = whole
-	}
-	if places == 0 {
-		return say(wholeAmount, args)
-	}
-	args["fracao"] = digits[cut:]
-	return say(decimalAmount, args)
+// OffBothWays is [OffBy] for differences of which some cancel out, with the sums of their sizes.
+func OffBothWays(sums, sizes []Message) Message {
+	return say(offBothWays, Args{"soma": Join(sums), "absoluta": Join(sizes)})
 }
 
 // Tolerated marks findings inside the tolerance of their schedule.

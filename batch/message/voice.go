@@ -4,10 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"time"
-	"unicode"
 
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -86,25 +84,4 @@ func durationInWords(d time.Duration, l Language) string {
 		return Duration(d)
 	}
 	return Group(strconv.FormatInt(int64(d/day), 10), l) + bilingual.Text{" days", " dias"}[l]
-}
-
-// WithUnit puts a unit where readers expect it: "-R$ 5.00" and "USD 5.00", but "-500 cents".
-func WithUnit(sign, unit, number string) string {
-	switch {
-	case unit == "":
-		return sign + number
-	case unicode.IsLower([]rune(unit)[0]):
-		return sign + number + " " + unit
-	}
-	return sign + unit + " " + number
-}
-
-// placeUnit moves the unit of an amount, which is stored before its number.
-func placeUnit(amount string) string {
-	unsigned := strings.TrimLeft(amount, "+-")
-	space := strings.LastIndexByte(unsigned, ' ')
-	if space < 0 {
-		return amount
-	}
-	return WithUnit(strings.TrimSuffix(amount, unsigned), unsigned[:space], unsigned[space+1:])
 }

@@ -110,15 +110,18 @@ func readRowGroups(ctx context.Context, q db.Querier, table *state.Table, id str
 }
 
 // sumUpRows adds up the groups that nothing hinders.
-func sumUpRows(groups []rowGroup) (rows record.RowsToWrite) {
+func sumUpRows(groups []rowGroup) record.RowsToWrite {
+	rows := record.RowsToWrite{ChangedIn: map[string]int64{}, NewIn: map[string]int64{}}
 	for _, group := range groups {
 		switch {
 		case group.Hindrance != "":
 		case group.IsNew:
 			rows.New += group.Rows
+			rows.NewIn[group.CurrencyAfter] += group.Rows
 			rows.NewSums = rows.NewSums.Plus(money.Shifts{{Currency: group.CurrencyAfter, Before: "0", After: group.After}})
 		default:
 			rows.Changed += group.Rows
+			rows.ChangedIn[group.CurrencyAfter] += group.Rows
 			rows.ChangedSums = rows.ChangedSums.Plus(
 				money.ShiftOf(group.Before, group.CurrencyBefore, group.After, group.CurrencyAfter))
 			if group.IsDeleted {

@@ -4,10 +4,12 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/handler/state"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query/internal/forecast"
@@ -90,7 +92,7 @@ func (s *Reader) describeWriting(ctx context.Context, p *record.ApprovalPreview,
 // countSending brings the preview's counts of effects up to date, and adds the warnings.
 func countSending(p *record.ApprovalPreview, kinds []forecast.Kind) {
 	var erased int64
-	p.Sums = map[string]map[string]json.Number{}
+	p.Sums = map[string]map[string]*json.Number{}
 	for _, kind := range kinds {
 		name := kind.ToSend.Kind
 		rule := p.Rules[name]
@@ -109,8 +111,8 @@ func countSending(p *record.ApprovalPreview, kinds []forecast.Kind) {
 				record.KindToSend{Kind: name, Effects: counted.Applied, Oldest: kind.Oldest, Age: kind.Age})
 		}
 		// A correction's content has the whole right amount, and not what it moves.
-		if len(kind.PlainSums) > 0 && !kind.ToSend.IsCorrection {
-			p.Sums[name] = kind.PlainSums
+		if totals := plainTotals(kind.ToSend.Sums); len(totals) > 0 && !kind.ToSend.IsCorrection {
+			p.Sums[name] = totals
 		}
 		if tooOld := kind.HeldFor(record.HoldTooOld); tooOld > 0 {
 			p.Warnings = append(p.Warnings, message.WouldBeTooOld(name, tooOld, rule.MaxAge))
@@ -119,4 +121,17 @@ func countSending(p *record.ApprovalPreview, kinds []forecast.Kind) {
 	if erased > 0 {
 		p.Drift = append(p.Drift, message.EffectsErased(erased))
 	}
+}
+
+// plainTotals returns the total of each member at the top of the contents. It is nil for one of several currencies.
+func plainTotals(sums money.Sums) map[string]*json.Number {
+	totals := map[string]*json.Number{}
+	for _, sum := range sums {
+		if _, hasOtherCurrency := totals[sum.Member]; hasOtherCurrency || sum.IsUnclear {
+			totals[sum.Member] = nil
+		} else if !strings.Contains(sum.Member, ".") {
+			totals[sum.Member] = &sum.Total
+		}
+	}
+	return totals
 }

@@ -54,19 +54,6 @@ type Shape struct {
 	Currency string `json:",omitempty"`
 }
 
-// Measure describes the numbers of a diff. They are integers in units of the last decimal place.
-type Measure struct {
-	Column string // "": no measure
-	Unit   string // such as "R$"
-	Places int    // decimal places
-}
-
-// In returns the measure for the amounts of one currency, which may be empty.
-func (m Measure) In(currency string) Measure {
-	m.Unit = money.UnitIn(m.Unit, currency)
-	return m
-}
-
 // Change is the old and the new value of a column, as JSON; "" where there is no row.
 type Change struct{ Column, Before, After string }
 

@@ -74,8 +74,8 @@ type ApprovalPreview struct {
 	HasNewWork bool `json:",omitempty"`
 
 	// Sums has the exact sum of each number at the top of the contents that would be sent, by kind and member.
-	// It does not keep currencies apart, as the sums of the sheet do.
-	Sums map[string]map[string]json.Number `json:",omitempty"`
+	// It is null for a member of several currencies, whose sums the sheet has.
+	Sums map[string]map[string]*json.Number `json:",omitempty"`
 
 	// Sheet is read with [ApprovalPreview.AsSheet].
 	Sheet *ApprovalSheet `json:",omitempty"`

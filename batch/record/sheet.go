@@ -1,10 +1,12 @@
 package record
 
 import (
+	"encoding/json"
 	"maps"
 	"slices"
 
 	"reprise.dev/reprise/batch/base/money"
+	"reprise.dev/reprise/batch/message"
 )
 
 // ApprovalSheet says what an apply will do if it starts now. The command line and the dashboard both print it.
@@ -27,6 +29,8 @@ type RowsToWrite struct {
 	// Deleted is a part of Changed.
 	Changed, New, Deleted int64
 	ChangedSums, NewSums  money.Shifts `json:",omitempty"`
+	// ChangedIn and NewIn count the rows by the currency that they will have.
+	ChangedIn, NewIn map[string]int64 `json:",omitempty"`
 }
 
 // EffectsToSend describes the effects of one kind that an apply will send.
@@ -41,6 +45,22 @@ type EffectsToSend struct {
 	IsCorrection   bool       `json:",omitempty"`
 	// IsStopped says that they wait until an emergency stop is lifted.
 	IsStopped bool `json:",omitempty"`
+	// Example is the first of them.
+	Example ExampleRequest `json:",omitzero"`
+}
+
+// ExampleRequest is one effect as it would leave.
+type ExampleRequest struct {
+	Effect string // its key
+	// Key is that of its event's row.
+	Key     string
+	Content json.RawMessage
+	// Request is what the provider's program makes of the content. It is nil if the content leaves as it is, or if the
+	// program cannot run before the effect is sent.
+	Request json.RawMessage `json:",omitempty"`
+	// Needs names the value that the program gets only then, and Error says why it builds no request.
+	Needs string          `json:",omitempty"`
+	Error message.Message `json:",omitzero"`
 }
 
 // HeldBack counts the rows, or the effects of one kind, that an apply does not write or send for one reason.

@@ -1,7 +1,6 @@
 package record
 
 import (
-	"cmp"
 	"math/big"
 	"slices"
 	"strings"
@@ -186,7 +185,7 @@ type Findings struct {
 	RowsAhead  *RowsAhead  `json:",omitempty"`
 
 	// Amount is the sum of right minus stored measure, over wrong and absent orders, in the smallest unit. Absolute is
-	// the same sum without signs. Both may exceed 64 bits.
+	// the same sum without signs. Both may exceed 64 bits, and are null in JSON if they would add currencies.
 	Amount, Absolute string     `json:",omitempty"`
 	First, Last      *time.Time `json:",omitempty"` // when the affected events occurred
 
@@ -197,27 +196,46 @@ type Findings struct {
 // AmountOff is by how much the faulty rows of one currency are off. Its sums are like those of [Findings].
 type AmountOff struct{ Currency, Amount, Absolute string }
 
-// Amounts says by how much a repair changes the sum of each currency.
-func (f Findings) Amounts(m Measure) []message.Message {
-	if m.Column == "" || f.Absolute == "" {
+// AmountsOff returns by how much the faulty rows of each currency are off.
+func (f Findings) AmountsOff() []AmountOff {
+	switch {
+	case f.ByCurrency != nil:
+		return *f.ByCurrency
+	case f.Absolute == "":
 		return nil
 	}
-	var sums, absolutes, units []string
-	var unsummed []message.Message
-	for _, off := range *cmp.Or(f.ByCurrency, &[]AmountOff{{Amount: f.Amount, Absolute: f.Absolute}}) {
+	return []AmountOff{{Amount: f.Amount, Absolute: f.Absolute}}
+}
+
+func (f Findings) hasMixedCurrencies() bool {
+	amounts := f.AmountsOff()
+	return len(amounts) > 1 || len(amounts) == 1 && amounts[0].Currency == money.UnknownCurrency
+}
+
+// Amounts says by how much a repair changes the sum of each currency.
+func (f Findings) Amounts(m Measure) []message.Message {
+	if m.Column == "" {
+		return nil
+	}
+	var sums, sizes, unsummed []message.Message
+	cancelOut := false
+	for _, off := range f.AmountsOff() {
 		if off.Currency == money.UnknownCurrency {
 			unsummed = append(unsummed, inBothLanguages("missing rows are in no sum, because their currencies are not known",
 				"linhas ausentes não entram em soma alguma, porque suas moedas não são conhecidas"))
 			continue
 		}
-		sums = append(sums, off.Amount)
-		absolutes = append(absolutes, off.Absolute)
-		units = append(units, m.In(off.Currency).Unit)
+		sums = append(sums, message.Amount(m.In(off.Currency), message.Signed(off.Amount)))
+		sizes = append(sizes, message.Amount(m.In(off.Currency), off.Absolute))
+		cancelOut = cancelOut || strings.TrimPrefix(off.Amount, "-") != off.Absolute
 	}
-	if sums == nil {
+	switch {
+	case sums == nil:
 		return unsummed
+	case cancelOut:
+		return append([]message.Message{message.OffBothWays(sums, sizes)}, unsummed...)
 	}
-	return append([]message.Message{message.OffByEach(sums, absolutes, units, m.Places)}, unsummed...)
+	return append([]message.Message{message.OffBy(sums)}, unsummed...)
 }
 
 // Count is the number of faults.
@@ -318,7 +336,7 @@ type Tolerance struct {
 	OtherValue int64 `json:",omitempty"`
 	Failures   int64 `json:",omitempty"`
 	State      int64 `json:",omitempty"` // wrong and absent orders together
-	Amount     int64 `json:",omitempty"` // limits Findings.Absolute of the tolerated orders; 0: no limit
+	Amount     int64 `json:",omitempty"` // limits what the tolerated orders of each currency are off by; 0: no limit
 	EmptyDay   bool  `json:",omitempty"`
 	// Lag is how long an unprocessed event counts as lag. 0 means 12 hours if the live consumer has a checkpoint, and
 	// else an hour.
@@ -327,7 +345,7 @@ type Tolerance struct {
 
 // Allows reports whether the findings need no person.
 func (t Tolerance) Allows(f Findings) bool {
-	if off, ok := new(big.Int).SetString(f.Absolute, 10); ok && t.Amount > 0 && off.Cmp(big.NewInt(t.Amount)) > 0 {
+	if t.Amount > 0 && slices.ContainsFunc(f.AmountsOff(), t.isExceededBy) {
 		return false
 	}
 	left := [...]int64{ofMissing: t.Missing, ofValues: t.OtherValue, ofState: t.State, ofFailures: t.Failures}
@@ -337,6 +355,12 @@ func (t Tolerance) Allows(f Findings) bool {
 	lacksEvents := f.Usual > 0 || f.Vanished != nil
 	isReplaced := f.Vanished != nil && f.Vanished.Successor != ""
 	return slices.Min(left[:]) >= 0 && (!lacksEvents || t.EmptyDay) && !isReplaced && !f.Unfinished
+}
+
+// isExceededBy is also true for an amount in an unknown currency, because nothing shows that it is small.
+func (t Tolerance) isExceededBy(off AmountOff) bool {
+	size, isNumber := new(big.Int).SetString(off.Absolute, 10)
+	return !isNumber || off.Currency == money.UnknownCurrency || size.Cmp(big.NewInt(t.Amount)) > 0
 }
 
 // Lacks returns the reasons why a replay is partial, except those that its verdict judges.

@@ -1,9 +1,9 @@
 package status
 
 import (
-	"math"
 	"strconv"
 
+	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/record"
 )
 
@@ -29,6 +29,28 @@ func ofSchedules(name, help string, values func(Status) map[string]float64) metr
 	})
 }
 
+// openAmounts returns what the open verdicts are off by, for each schedule and currency. A schedule without any amount
+// has 0 without a currency.
+func openAmounts(s Status) map[[2]string]float64 {
+	sums := map[[2]string]float64{}
+	hasAmount := map[string]bool{}
+	for _, v := range s.Verdicts {
+		for _, off := range v.Left.AmountsOff() {
+			if v.Open() && !v.Removed && off.Currency != money.UnknownCurrency {
+				size, _ := strconv.ParseFloat(v.Measure.In(off.Currency).Scaled(off.Absolute), 64)
+				sums[[2]string{v.Schedule, off.Currency}] += size
+				hasAmount[v.Schedule] = true
+			}
+		}
+	}
+	for _, v := range s.Verdicts {
+		if !hasAmount[v.Schedule] {
+			sums[[2]string{v.Schedule, ""}] = 0
+		}
+	}
+	return sums
+}
+
 // faults are the values of the label "what".
 var faults = map[string]func(record.Verdict) float64{
 	"missing":           func(v record.Verdict) float64 { return float64(v.Left.Missing) },
@@ -52,12 +74,11 @@ var checkMetrics = []metric{
 				}
 			}
 		}),
-	ofSchedules("check_amount", "Sum of the open checks' differences, without signs, in whole units.",
-		func(s Status) map[string]float64 {
-			return ofOpen(s, func(v record.Verdict) float64 {
-				units, _ := strconv.ParseFloat(v.Left.Absolute, 64) // 0 without an amount
-				return units / math.Pow10(v.Measure.Places)
-			})
+	newMetric("check_amount", "Sum of the open checks' differences in each currency, without signs, in whole units.",
+		[]string{"schedule", "currency"}, func(s Status, set func(float64, ...string)) {
+			for labels, sum := range openAmounts(s) {
+				set(sum, labels[:]...)
+			}
 		}),
 	newMetric("check_affected_timestamp_seconds", "Time of the first and last event of open checks.",
 		[]string{"schedule", "event"}, func(s Status, set func(float64, ...string)) {

@@ -9,45 +9,63 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// SheetPart is one of the parts with which an approval begins. Its lines are clean, and not yet wrapped.
+// SheetPart is a part of an approval below its table. Its lines are clean, and not yet wrapped.
 type SheetPart struct {
 	Label bilingual.Text
 	Lines []string
-	// BriefLines has the same figures in fewer words, for a small screen. It may be nil.
-	BriefLines []string
 	// IsHeld marks the part about what the apply will not do.
 	IsHeld bool
+	// IsExample marks the requests, of which a small screen shows only the beginning.
+	IsExample bool
 }
 
-// ApprovalSheet words what an apply will write, what it will send, and what it holds back. limits are those that the
-// approver has chosen.
-func (p *Printer) ApprovalSheet(preview record.ApprovalPreview, limits record.Limits) (parts []SheetPart) {
+// ApprovalSheet words what an apply will write and send as a table, and below it what it holds back and one request of
+// each kind. limits are those that the approver has chosen.
+func (p *Printer) ApprovalSheet(preview record.ApprovalPreview, limits record.Limits) (SumTable, []SheetPart) {
 	sheet := preview.AsSheet()
-	if !preview.Simulation.EffectsOnly() {
-		written := p.rowsToWrite(sheet.Rows, preview.Totals.Shape.Measure)
-		parts = append(parts, SheetPart{Label: labelWrites, Lines: written})
+	measure := preview.Totals.Shape.Measure
+	table := p.rowLines(sheet.Rows, measure)
+	writes, sends := SheetPart{Label: labelWrites}, SheetPart{Label: labelSends}
+	if len(table) == 0 && !preview.Simulation.EffectsOnly() {
+		writes.Lines = []string{p.S(sheetNoRow)}
 	}
-	parts = append(parts, SheetPart{
-		Label: labelSends, Lines: p.effectsToSend(sheet, limits, p.kindInFull),
-		BriefLines: p.effectsToSend(sheet, limits, p.kindInBrief),
-	})
-	var besides []string
+	if all := sheet.CountEffects(record.Limits{}); all == 0 {
+		sends.Lines = []string{p.S(sheetNoEffect)}
+	} else if sheet.CountEffects(limits) < all {
+		sends.Lines = []string{p.S(sheetLimited, p.Int(limits.Effects), p.Int(all))}
+	}
+	besides := SheetPart{Label: labelBesides, Lines: p.doubtsOfFigures(sheet)}
+	examples := SheetPart{Label: labelRequest, IsExample: true}
+	otherSums := SheetPart{Label: labelOtherSums}
+	for _, effects := range sheet.Effects {
+		kind := CleanLine(effects.Kind)
+		amounts, others := amountLines(effects, measure)
+		table = append(table, p.LinesOfKind(p.S(sheetSend, kind), effects.Count, amounts)...)
+		examples.Lines = append(examples.Lines, p.exampleOf(effects))
+		if said := p.SumsByCurrency(others); said != "" {
+			otherSums.Lines = append(otherSums.Lines, kind+": "+said)
+		}
+		if effects.IsStopped {
+			sends.Lines = append(sends.Lines, p.S(sheetStopped, kind))
+		}
+	}
+	holds := SheetPart{Label: labelHolds, Lines: p.allHeldBack(sheet.Held), IsHeld: true}
+	parts := []SheetPart{writes, sends, besides, holds, examples, otherSums}
+	return table, slices.DeleteFunc(parts, func(part SheetPart) bool { return len(part.Lines) == 0 })
+}
+
+// doubtsOfFigures says in which ways the apply may do something else than the table says.
+func (p *Printer) doubtsOfFigures(sheet record.ApprovalSheet) (said []string) {
 	if sheet.LaterEvents > 0 {
-		besides = append(besides, p.S(sheetLaterEvents, p.Int(sheet.LaterEvents)))
+		said = append(said, p.S(sheetLaterEvents, p.Int(sheet.LaterEvents)))
 	}
 	if sheet.RowsOnNewBasis > 0 {
-		besides = append(besides, p.S(sheetNewBasis, p.Int(sheet.RowsOnNewBasis)))
+		said = append(said, p.S(sheetNewBasis, p.Int(sheet.RowsOnNewBasis)))
 	}
 	if sheet.IsUpperBound {
-		besides = append(besides, p.S(sheetUpperBound))
+		said = append(said, p.S(sheetUpperBound))
 	}
-	if besides != nil {
-		parts = append(parts, SheetPart{Label: labelBesides, Lines: besides})
-	}
-	if len(sheet.Held) > 0 {
-		parts = append(parts, SheetPart{Label: labelHolds, Lines: p.allHeldBack(sheet.Held), IsHeld: true})
-	}
-	return parts
+	return said
 }
 
 // allHeldBack gives each entry a line. In a longer list the kinds that are held for one reason share a line, so that it
@@ -74,77 +92,26 @@ func (p *Printer) allHeldBack(entries []record.HeldBack) (lines []string) {
 	return lines
 }
 
-func (p *Printer) rowsToWrite(rows record.RowsToWrite, measure record.Measure) (lines []string) {
-	// Without a unit, only its column says what a sum counts.
-	name := ""
-	if measure.Unit == "" {
-		name = CleanLine(measure.Column) + " "
+// exampleOf says where the effects of a kind go, and shows the first of them.
+func (p *Printer) exampleOf(effects record.EffectsToSend) string {
+	const widestRequest = 600
+	said := p.S(sheetEffects, CleanLine(effects.Kind), CleanLine(effects.Provider)) + p.recipientsOf(effects)
+	example := effects.Example
+	shown := example.Request
+	if shown == nil {
+		shown = example.Content
 	}
-	if rows.Changed > 0 {
-		line := p.S(sheetChanged, p.ChangedRows(record.DiffTotals{Changed: rows.Changed, Deleted: rows.Deleted}))
-		if measure.Column != "" {
-			line += "; " + name + p.MeasureShifts(measure, rows.ChangedSums, bilingual.Text{"from %s to %s", "de %s para %s"})
-		}
-		lines = append(lines, line)
+	switch {
+	case !example.Error.IsZero():
+		return said + ": " + p.Message(example.Error)
+	case len(shown) == 0:
+		return said
 	}
-	if rows.New > 0 {
-		line := p.S(sheetNew, p.Int(rows.New))
-		if measure.Column != "" {
-			line += "; " + name + p.MeasureSums(measure, rows.NewSums)
-		}
-		lines = append(lines, line)
-	}
-	if lines == nil {
-		return []string{p.S(sheetNoRow)}
-	}
-	return lines
-}
-
-func (p *Printer) effectsToSend(sheet record.ApprovalSheet, limits record.Limits,
-	wordKind func(record.EffectsToSend) string,
-) (lines []string) {
-	if len(sheet.Effects) == 0 {
-		return []string{p.S(sheetNoEffect)}
-	}
-	if all := sheet.CountEffects(record.Limits{}); sheet.CountEffects(limits) < all {
-		lines = append(lines, p.S(sheetLimited, p.Int(limits.Effects), p.Int(all)))
-	}
-	for _, effects := range sheet.Effects {
-		line := wordKind(effects)
-		if effects.IsStopped {
-			line += p.S(sheetStopped)
-		}
-		lines = append(lines, line)
-	}
-	return lines
-}
-
-func (p *Printer) kindInFull(effects record.EffectsToSend) string {
-	return p.S(sheetEffects, CleanLine(effects.Kind), p.Int(effects.Count), CleanLine(effects.Provider)) +
-		p.recipientsOf(effects) + p.amountsOf(effects, p.SumsByCurrency)
-}
-
-func (p *Printer) kindInBrief(effects record.EffectsToSend) string {
-	said := CleanLine(effects.Kind) + ": " + p.Int(effects.Count) + p.recipientsOf(effects)
-	if effects.IsCorrection {
-		return said + p.amountsOf(effects, p.briefSums)
-	}
-	if sums := p.briefSums(facts.SumsOf(effects.Sums)); sums != "" {
-		said += " (" + sums + ")"
+	said += ": " + Truncate(CleanLine(string(shown)), widestRequest)
+	if example.Needs != "" {
+		said += p.S(sheetNeeds, CleanLine(example.Needs))
 	}
 	return said
-}
-
-// briefSums does not name the member if all sums are amounts of one.
-func (p *Printer) briefSums(sums facts.Sums) string {
-	said := make([]string, len(sums))
-	for i, sum := range sums {
-		if sum.IsUnclear || sum.Currency == "" || sum.Member != sums[0].Member {
-			return p.SumsByCurrency(sums)
-		}
-		said[i] = p.InCurrency(sum.Total.String(), sum.Currency)
-	}
-	return strings.Join(said, "; ")
 }
 
 // recipientsOf names one or two recipients, and counts more.
@@ -170,31 +137,6 @@ func (p *Printer) recipientsOf(effects record.EffectsToSend) string {
 	return p.S(sheetFor, strings.Join(names, ", "))
 }
 
-func (p *Printer) amountsOf(effects record.EffectsToSend, wordSums func(facts.Sums) string) string {
-	sums := facts.SumsOf(effects.Sums)
-	toldSums := facts.SumsOf(effects.ToldSums)
-	if !effects.IsCorrection {
-		return p.inParentheses(sheetSum, sums)
-	}
-	// The members that a correction repeats as they were told would only hide the others.
-	told := slices.DeleteFunc(slices.Clone(toldSums), func(sum facts.Sum) bool { return slices.Contains(sums, sum) })
-	right := slices.DeleteFunc(sums, func(sum facts.Sum) bool { return slices.Contains(toldSums, sum) })
-	switch {
-	case len(told) > 0 && len(right) > 0:
-		return p.S(sheetCorrectedSum, wordSums(right), wordSums(told))
-	case len(told) > 0:
-		return p.inParentheses(sheetRetractedSum, told)
-	}
-	return p.inParentheses(sheetRightSum, right)
-}
-
-func (p *Printer) inParentheses(format bilingual.Text, sums facts.Sums) string {
-	if said := p.SumsByCurrency(sums); said != "" {
-		return p.S(format, said)
-	}
-	return ""
-}
-
 func (p *Printer) heldBack(held record.HeldBack) string {
 	reasons := heldEffects
 	subject := CleanLine(held.Kind) + ": "
@@ -206,5 +148,8 @@ func (p *Printer) heldBack(held record.HeldBack) string {
 	if len(held.Repairs) > 0 {
 		said += " (" + CleanLine(strings.Join(held.Repairs, ", ")) + ")"
 	}
-	return said + p.inParentheses(sheetSum, facts.SumsOf(held.Sums))
+	if sums := p.SumsByCurrency(facts.SumsOf(held.Sums)); sums != "" {
+		said += p.S(sheetSum, sums)
+	}
+	return said
 }

@@ -7,27 +7,28 @@ import (
 
 // These are the words of an approval's sheet.
 var (
-	labelWrites  = bilingual.Text{"writes", "grava"}
-	labelSends   = bilingual.Text{"sends", "envia"}
-	labelBesides = bilingual.Text{"besides", "além"}
-	labelHolds   = bilingual.Text{"holds", "retém"}
+	labelWrites    = bilingual.Text{"writes", "grava"}
+	labelSends     = bilingual.Text{"sends", "envia"}
+	labelBesides   = bilingual.Text{"besides", "além"}
+	labelHolds     = bilingual.Text{"holds", "retém"}
+	labelRequest   = bilingual.Text{"request", "chamada"}
+	labelOtherSums = bilingual.Text{"also sums", "e soma"}
 
-	sheetChanged  = bilingual.Text{"orders that change: %s", "pedidos que mudam: %s"}
-	sheetNew      = bilingual.Text{"new orders: %s", "pedidos novos: %s"}
+	sheetChanged  = bilingual.Text{"change orders", "mudar pedidos"}
+	sheetNew      = bilingual.Text{"create orders", "criar pedidos"}
+	sheetSend     = bilingual.Text{"send %s", "enviar %s"}
 	sheetNoRow    = bilingual.Text{"no row will be written", "nenhuma linha será gravada"}
 	sheetNoEffect = bilingual.Text{"none will be sent", "nenhum será enviado"}
-	sheetLimited  = bilingual.Text{"at first only %s of these %s:", "por ora só %s destes %s:"}
+	sheetLimited  = bilingual.Text{"at first only %s of these %s", "por ora só %s destes %s"}
 
-	sheetEffects   = bilingual.Text{"%s: %s will go to provider %s", "%s: %s {irá|irão} para o provedor %s"}
+	sheetEffects   = bilingual.Text{"%s to %s", "%s a %s"}
+	sheetNeeds     = bilingual.Text{"; it also takes %s, when it is sent", "; também recebe %s, na hora do envio"}
 	sheetFor       = bilingual.Text{", for %s", ", para %s"}
 	sheetAddresses = bilingual.Text{", for %s addresses", ", para %s endereços"}
 	sheetKeys      = bilingual.Text{", for %s orders", ", para %s pedidos"}
-	sheetStopped   = bilingual.Text{", once the emergency stop is lifted", ", quando a parada de emergência for suspensa"}
+	sheetStopped   = bilingual.Text{"%s only once the emergency stop is lifted", "%s só quando a parada de emergência for suspensa"}
 
-	sheetSum          = bilingual.Text{" (sum to send: %s)", " (soma a enviar: %s)"}
-	sheetRightSum     = bilingual.Text{" (right values: %s)", " (valores certos: %s)"}
-	sheetCorrectedSum = bilingual.Text{" (%s, in place of %s)", " (%s, no lugar de %s)"}
-	sheetRetractedSum = bilingual.Text{" (taking back %s)", " (retirando %s)"}
+	sheetSum = bilingual.Text{" (sum to send: %s)", " (soma a enviar: %s)"}
 
 	sheetLaterEvents = bilingual.Text{
 		"the rows of %s {event|events} that arrived after the simulation, in no figure; their effects are held",

@@ -2,10 +2,9 @@ package text
 
 import (
 	"encoding/json"
-	"math/big"
-	"strconv"
 	"strings"
 
+	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query/compare"
 	"reprise.dev/reprise/batch/record"
@@ -28,10 +27,9 @@ func (p *Printer) Comparison(r compare.Report) []Line {
 	}
 	a.head(p.S(head, a.run(r.A), a.run(r.B)))
 	a.counts(CompareOrders, r.Orders.Counts)
-	// The report has one sum for each replay, which says nothing if the rows have currencies of their own.
-	if m := r.Shape.Measure; m.Column != "" && r.Shape.Currency == "" && !r.Orders.Alike() {
-		a.say(2, CompareSums, p.Measured(m, r.Orders.SumA), p.Measured(m, r.Orders.SumB),
-			p.Gained(m, exactDifference(r.Orders.SumB, r.Orders.SumA)))
+	if m := r.Shape.Measure; m.Column != "" && r.Orders.SumA != nil && !r.Orders.Alike() {
+		a.say(2, CompareSums, p.Amount(m.In(""), *r.Orders.SumA), p.Amount(Unnamed(m.In("")), *r.Orders.SumB),
+			p.Gained(Unnamed(m.In("")), money.Minus(*r.Orders.SumB, *r.Orders.SumA)))
 	}
 	for _, e := range r.Effects {
 		a.effects(e)
@@ -98,7 +96,8 @@ func (a *comparison) row(r compare.Row) {
 		both := record.DiffRow{Before: r.A, BeforeState: r.StateA, AfterState: r.StateB}.WithCurrencies(a.r.Shape)
 		said = a.MeasuredBefore(m, both) + " → " + a.MeasuredOr(m.In(both.AfterCurrency), r.B)
 		if r.A != nil && r.B != nil && !both.ChangesCurrency() {
-			said += "  " + a.Gained(m.In(both.AfterCurrency), exactDifference(strconv.FormatInt(*r.B, 10), strconv.FormatInt(*r.A, 10)))
+			both.After = *r.B
+			said += "  " + a.GainOf(m, both)
 		}
 	}
 	for _, c := range (record.DiffRow{BeforeState: r.StateA, AfterState: r.StateB}).Changes(a.r.Shape) {
@@ -133,14 +132,4 @@ func valueOrNone(raw string) string {
 		return None
 	}
 	return raw
-}
-
-// exactDifference returns a minus b, exactly.
-func exactDifference(a, b string) string {
-	x, _ := new(big.Int).SetString(a, 10)
-	y, _ := new(big.Int).SetString(b, 10)
-	if x == nil || y == nil {
-		return ""
-	}
-	return x.Sub(x, y).String()
 }

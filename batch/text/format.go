@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/record"
 )
 
 // None is shown for missing values.
@@ -56,43 +55,6 @@ func (p *Printer) Decimal(f float64, places int) string {
 		out += point + frac
 	}
 	return out
-}
-
-// Measured writes a number in a measure's smallest units, which may exceed 64 bits; other text is returned clean.
-func (p *Printer) Measured(m record.Measure, units string) string {
-	sign, digits := "", units
-	if strings.HasPrefix(units, "-") {
-		sign, digits = "-", units[1:]
-	}
-	if digits == "" || strings.Trim(digits, "0123456789") != "" {
-		if units == "" {
-			return None
-		}
-		return Clean(units)
-	}
-	return message.WithUnit(sign, Clean(m.Unit), message.Amount(digits, m.Places, p.Language))
-}
-
-// Gained is Measured with "+" for positive numbers.
-func (p *Printer) Gained(m record.Measure, units string) string {
-	if units != "" && units[0] >= '1' && units[0] <= '9' {
-		return "+" + p.Measured(m, units)
-	}
-	return p.Measured(m, units)
-}
-
-// Amount is Gained without the unit.
-func (p *Printer) Amount(m record.Measure, units int64) string {
-	m.Unit = ""
-	return p.Gained(m, strconv.FormatInt(units, 10))
-}
-
-// MeasuredOr is Measured, or None.
-func (p *Printer) MeasuredOr(m record.Measure, units *int64) string {
-	if units == nil {
-		return None
-	}
-	return p.Measured(m, strconv.FormatInt(*units, 10))
 }
 
 // Percent writes a share between 0 and 100 %, or None if the whole is 0.

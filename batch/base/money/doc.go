@@ -7,5 +7,6 @@
 // # An example
 //
 // Three charges have the contents {"cents": 700, "currency": "EUR"}, {"cents": 5000, "currency": "JPY"} and
-// {"cents": 50, "currency": "EUR"}. Their [Sums] are cents 750 EUR and cents 5000 JPY.
+// {"cents": 50, "currency": "EUR"}. Their [Sums] are 750 in EUR and 5000 in JPY. Their name says that they count minor
+// units, so their [Notation] shows them as EUR 7.50 and JPY 5,000.
 package money

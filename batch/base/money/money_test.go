@@ -31,21 +31,10 @@ func TestAdder_KeepsCurrenciesApartAndNamesOut(t *testing.T) {
 	adder.Add([]byte(`{"account": 8, "price": 2e-1, "ccy": "EUR"}`), "8")
 	adder.Add([]byte(`{"account": 9, "price": 9007199254740993, "ccy": "JPY"}`), "9")
 	want := Sums{
-		{Member: "price", Currency: "EUR", Total: "0.30"}, {Member: "price", Currency: "JPY", Total: "9007199254740993"},
+		{Member: "price", Currency: "EUR", Total: "0.30", Count: 2},
+		{Member: "price", Currency: "JPY", Total: "9007199254740993", Count: 1},
 	}
 	if got := adder.Sums(); !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
-	}
-}
-
-func TestUnitIn(t *testing.T) {
-	t.Parallel()
-	for unit, want := range map[string]string{"": "EUR", "R$": "EUR", "cents": "cents EUR"} {
-		if got := UnitIn(unit, "EUR"); got != want || !MayBeUnitOfMoney(unit) {
-			t.Errorf("%q in euros is %q, want %q", unit, got, want)
-		}
-	}
-	if MayBeUnitOfMoney("kWh") {
-		t.Error("energy has no currency")
 	}
 }

@@ -87,19 +87,6 @@ func MayBeUnitOfMoney(unit string) bool {
 // UnknownCurrency stands for the currency of a missing row, if only the row could name it. Such amounts have no sum.
 const UnknownCurrency = "?"
 
-// UnitIn returns the unit of an amount in a currency, which takes the place of a configured symbol.
-func UnitIn(unit, currency string) string {
-	switch {
-	case currency == "":
-		return unit
-	case currency == UnknownCurrency:
-		return ""
-	case smallUnitName.MatchString(unit):
-		return unit + " " + currency
-	}
-	return currency
-}
-
 // CurrenciesSQL returns the SQL for those members of a JSON object that may name a currency, as an object or null. A
 // statement groups its sums by that, and leaves it to [CurrencyIn] to say which of them does.
 func CurrenciesSQL(object string) string {

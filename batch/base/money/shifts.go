@@ -54,3 +54,11 @@ func (s *Shifts) OrPlain(before, after string) Shifts {
 	}
 	return Shifts{{Before: before, After: after}}
 }
+
+// UnlessMixed returns a plain sum, or nil if it adds currencies that differ or are not known. s may be nil.
+func (s *Shifts) UnlessMixed(sum string) *string {
+	if s != nil && (len(*s) != 1 || (*s)[0].Currency == UnknownCurrency) {
+		return nil
+	}
+	return &sum
+}

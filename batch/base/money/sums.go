@@ -19,6 +19,8 @@ type Sum struct {
 	Total            json.Number
 	// IsUnclear says that the total lacks a text such as "1,200", which may be a thousand times another.
 	IsUnclear bool `json:",omitempty"`
+	// Count is the number of contents that have the member in this currency. Only an [Adder] counts them.
+	Count int64 `json:",omitempty"`
 }
 
 // CompareSums sorts by member and currency.
@@ -96,6 +98,9 @@ type memberInCurrency struct{ member, currency string }
 type runningTotal struct {
 	Total
 	isUnclear bool
+	count     int64
+	// lastContent numbers the content that was counted last, because its lists may have the member many times.
+	lastContent int
 }
 
 // mostTotals bounds the memory, because a content may use data as the names of its members.
@@ -122,6 +127,10 @@ func (a *Adder) Add(content []byte, names ...string) {
 			a.totals[place] = total
 		}
 		total.isUnclear = !total.Add(amount.Total.String()) || total.isUnclear
+		if total.lastContent != a.contents {
+			total.lastContent = a.contents
+			total.count++
+		}
 		repeatsName := slices.Contains(names, amount.Total.String())
 		a.amountMembers[amount.Member] = a.amountMembers[amount.Member] || !repeatsName
 	}
@@ -133,7 +142,7 @@ func (a *Adder) Sums() (sums Sums) {
 		if a.amountMembers[place.member] || a.contents == 1 {
 			sums = append(sums, Sum{
 				Member: place.member, Currency: place.currency, Total: json.Number(total.String()),
-				IsUnclear: total.isUnclear,
+				IsUnclear: total.isUnclear, Count: total.count,
 			})
 		}
 	}

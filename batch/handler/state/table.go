@@ -3,6 +3,7 @@ package state
 import (
 	"slices"
 
+	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/replay"
@@ -180,14 +181,16 @@ func (t *Table) Folds() bool { return t.described.Fold }
 // Shape describes the columns of a diff.
 func (t *Table) Shape() record.Shape {
 	shape := record.Shape{Word: t.described.Word}
+	shape.Currency = t.CurrencyColumn()
 	if t.measure >= 0 {
 		m := t.Columns[t.measure]
-		shape.Measure = record.Measure{
-			Column: m.Name, Unit: t.described.Unit,
-			Places: t.described.Places + m.kind.measurePlaces(),
+		shape.Measure = record.Measure{Column: m.Name, Unit: t.described.Unit, ColumnPlaces: m.kind.measurePlaces()}
+		// One number of places cannot be right for both euros and yen, so each row's currency goes before the setting.
+		if shape.Currency == "" || !money.NamesMinorUnits(m.Name) {
+			shape.Measure.Places = t.described.Places
 		}
+		shape.Measure.Places += shape.Measure.ColumnPlaces
 	}
-	shape.Currency = t.CurrencyColumn()
 	if !t.Integer() {
 		shape.Columns = columnNames(t.described)
 	}

@@ -3,9 +3,9 @@ package past
 import (
 	"cmp"
 	"fmt"
-	"math/big"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"reprise.dev/reprise/batch/handler/accepted"
@@ -141,8 +141,8 @@ func (p *rangeWork) describeDifference(fault record.Fault, event *projection.Eve
 		}
 		if row != nil && row.Before != nil {
 			if measure := p.Table.Shape().Measure; measure.Column == d.Member {
-				m.Recorded = formatScaled(*row.Before, measure.Places)
-				m.Computed = formatScaled(row.After, measure.Places)
+				m.Recorded = measure.Decimal(strconv.FormatInt(*row.Before, 10))
+				m.Computed = measure.Decimal(strconv.FormatInt(row.After, 10))
 				m.Unit = measure.Unit
 			}
 		}
@@ -167,11 +167,4 @@ func (p *rangeWork) firstDifferingChild(row *record.DiffRow, member string) (fir
 		}
 	}
 	return first, false
-}
-
-// formatScaled turns a count of the smallest unit into a decimal number, such as 1234 with two places into "12.34".
-func formatScaled(units int64, places int) string {
-	places = max(places, 0)
-	ten := new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(places)), nil)
-	return new(big.Rat).SetFrac(big.NewInt(units), ten).FloatString(places)
 }

@@ -59,8 +59,9 @@ func (c Counts) Alike() bool { return c.Other+c.OnlyA+c.OnlyB == 0 }
 // Orders counts the orders, with the sums of those that differ; the sums are exact, and may exceed 64 bits.
 type Orders struct {
 	Counts
-	SumA string `json:"sum_a"`
-	SumB string `json:"sum_b"`
+	// SumA and SumB are nil if the rows have currencies of their own.
+	SumA *string `json:"sum_a"`
+	SumB *string `json:"sum_b"`
 }
 
 // Row is a differing order; nil is a replay without it.
@@ -150,6 +151,9 @@ func Read(ctx context.Context, pool *pgxpool.Pool, from *query.Reader, a, b stri
 		if err := tx.QueryRow(ctx, ordersSQL, a, b).
 			Scan(&o.Same, &o.Other, &o.OnlyA, &o.OnlyB, &o.SumA, &o.SumB); err != nil {
 			return err
+		}
+		if r.Shape.Currency != "" {
+			o.SumA, o.SumB = nil, nil
 		}
 		if err := tx.QueryRow(ctx, toldSQL, a, b).Scan(&t.Same, &t.Other, &t.OnlyA, &t.OnlyB); err != nil {
 			return err

@@ -2,6 +2,7 @@ package change
 
 import (
 	"cmp"
+	"encoding/json"
 	"slices"
 	"time"
 
@@ -61,10 +62,29 @@ type Member struct {
 
 // Sums returns the recorded and the computed sum of each currency. A member without numbers has none.
 func (m Member) Sums() money.Shifts {
-	if m.Recorded == "" {
+	if m.Recorded == "" && m.ByCurrency == nil {
 		return nil
 	}
 	return m.ByCurrency.OrPlain(m.Recorded, m.Computed)
+}
+
+// Notation returns that of one of its sums. It has no name, because the member's stands beside it.
+func (m Member) Notation(sum money.Shift) money.Notation {
+	notation := money.NotationOf(m.Name, m.Unit, sum.Currency, sum.Before, sum.After)
+	notation.Name = ""
+	return notation
+}
+
+// MarshalJSON gives null for sums that would add currencies.
+func (m Member) MarshalJSON() ([]byte, error) {
+	type plain Member
+	if m.ByCurrency.UnlessMixed(m.Recorded) != nil {
+		return json.Marshal(plain(m))
+	}
+	return json.Marshal(struct {
+		plain
+		Recorded, Computed *string
+	}{plain: plain(m)})
 }
 
 // NeedsNaming reports whether an acceptance leaves the member out unless a person names it.

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record/trust"
 	"reprise.dev/reprise/schema/bilingual"
@@ -137,12 +136,14 @@ func (m Member) Message() message.Message {
 	if m.Name == New {
 		return message.KindIsNew(name, m.Count)
 	}
-	if m.ByCurrency == nil && m.Recorded != "" {
-		return message.MemberSums(name, m.Count, m.Recorded, m.Computed, m.Unit)
-	}
 	said := []message.Message{message.MemberDiffers(name, m.Count)}
 	for _, sum := range m.Sums() {
-		said = append(said, message.CurrencySums(sum.Before, sum.After, money.UnitIn(m.Unit, sum.Currency)))
+		notation := m.Notation(sum)
+		recorded, computed := message.Amount(notation, sum.Before), message.Amount(notation, sum.After)
+		if m.ByCurrency == nil {
+			return message.MemberSums(name, m.Count, recorded, computed)
+		}
+		said = append(said, message.CurrencySums(recorded, computed))
 	}
 	if len(said) == 1 {
 		return said[0]

@@ -181,9 +181,6 @@ func (w writer) changes(r Replay) section {
 	if !r.Abilities().WritesState {
 		s.Title = w.say(bilingual.Text{"Some rows of the plan", "Algumas linhas do plano"})
 	}
-	if m.Unit != "" && shape.Currency == "" {
-		s.Title += ", " + clean(m.Unit)
-	}
 	if len(shape.Columns) > 0 {
 		s.Left, s.Head = 2, append(s.Head, w.say(values))
 	}
@@ -191,10 +188,7 @@ func (w writer) changes(r Replay) section {
 		s.Head = append(s.Head, w.say(before), w.say(after), w.say(delta))
 	}
 	inCurrency := func(units, currency string) string {
-		if shape.Currency == "" {
-			return w.amount(units, m.Places)
-		}
-		return strings.TrimSpace(w.amount(units, m.Places) + " " + clean(m.In(currency).Unit))
+		return clean(message.WriteAmount(m.In(currency), units, w.language))
 	}
 	for _, row := range r.Changes {
 		cells := []string{clean(row.OrderID)}

@@ -46,11 +46,6 @@ func (w writer) some(n int64) string {
 	return w.number(n)
 }
 
-// amount inserts the decimal point into a number, which may exceed 64 bits.
-func (w writer) amount(text string, places int) string {
-	return message.Amount(text, places, w.language)
-}
-
 func (w writer) time(t time.Time) string { return message.DateMinute.Format(t, w.language, w.zone) }
 
 func (w writer) clock(t time.Time, seconds bool) string {

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/slips"
@@ -50,19 +51,25 @@ func (s Approver) warnOfSlips(ctx context.Context, preview *record.ApprovalPrevi
 }
 
 const requestSumsSQL = `
-	select string_agg(concat_ws(' ', sum ->> 'Member', sum ->> 'Total', nullif(sum ->> 'Currency', '')), ', ')
+	select jsonb_agg(sum)
 	from reparo, jsonb_path_query(passos -> @kind::text, '$.RequestsToDo[*] ? (exists(@.Total))') sum where nome = @repair`
 
 // warnOfRequestSums is for a step whose requests compute their own numbers. A preview has only the sums of the columns.
 func (s Approver) warnOfRequestSums(ctx context.Context, preview *record.ApprovalPreview, kind string) error {
-	var sums *string
+	var sums money.Sums
 	names := pgx.StrictNamedArgs{"repair": preview.Simulation.Handler, "kind": kind}
 	if err := s.Pool.QueryRow(ctx, requestSumsSQL, names).Scan(&sums); err != nil || sums == nil {
 		return err
 	}
+	var amounts []message.Message
+	for _, sum := range sums {
+		total := sum.Total.String()
+		amounts = append(amounts, message.Amount(money.NotationOf(sum.Member, "", sum.Currency, total), total))
+	}
 	preview.Warnings = withMessage(preview.Warnings, bilingual.Errorf(
 		"the requests of %s carry other numbers than its columns; all that are still to be sent add up to %s",
-		"as chamadas de %s levam números diferentes das colunas; todas as que faltam enviar somam %s", kind, *sums))
+		"as chamadas de %s levam números diferentes das colunas; todas as que faltam enviar somam %s", kind,
+		message.Join(amounts)))
 	return nil
 }
 

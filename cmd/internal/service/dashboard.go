@@ -171,15 +171,16 @@ func (d Service) RunNow(ctx context.Context, task string) (record.Firing, error)
 
 func (d Service) Handlers() []string { return slices.Sorted(maps.Keys(d.App.Config.Handlers())) }
 
-// ApprovalPreview describes the apply that an approval would start, and its sending hours.
+// ApprovalPreview describes the apply that an approval would start, with its sending hours and its first requests.
 func ApprovalPreview(ctx context.Context, a *app.App, store *store.Store, approval record.Approval) (
 	record.ApprovalPreview, error,
 ) {
 	p, err := store.PreviewOf(ctx, approval)
-	if err == nil {
-		p.Hours = sendingHours(a, p.Rules)
+	if err != nil {
+		return p, err
 	}
-	return p, err
+	p.Hours = sendingHours(a, p.Rules)
+	return p, buildExamples(ctx, a, &p)
 }
 
 // sendingHours lists the providers with sending hours, and those hours; "" if there are none.

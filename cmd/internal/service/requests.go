@@ -75,3 +75,27 @@ func RequestsOf(ctx context.Context, a *app.App, event string, said json.RawMess
 	}
 	return all
 }
+
+// buildExamples turns the first effect of each kind on an approval's sheet into the request that would leave.
+func buildExamples(ctx context.Context, a *app.App, preview *record.ApprovalPreview) error {
+	effects, err := a.Ledger(ctx)
+	if err != nil {
+		return err
+	}
+	for i, kind := range preview.Sheet.Effects {
+		example := &preview.Sheet.Effects[i].Example
+		if example.Content, err = Body(ctx, effects, preview.Rules, example.Effect, example.Content); err != nil {
+			return err
+		}
+		event, _, _ := ledger.SplitKey(example.Effect)
+		example.Request, err = a.Config.Providers[kind.Provider].Asked(ctx, ledger.Effect{
+			EventID: event, Kind: kind.Kind, Part: ledger.PartOf(example.Effect), Content: example.Content,
+		})
+		if absent, isAbsent := errors.AsType[*jq.AbsentError](err); isAbsent {
+			example.Needs = absent.Name
+		} else if err != nil {
+			example.Error = message.Of(err)
+		}
+	}
+	return nil
+}

@@ -60,12 +60,9 @@ func changes(r record.DiffRow, s record.Shape, deleted string) string {
 }
 
 // ToldSums prints the total error of the effects that were sent with another value.
-func (s Sheet) ToldSums(sums []record.ToldSum) {
+func (s Sheet) ToldSums(measure record.Measure, sums []record.ToldSum) {
 	for _, sum := range sums {
-		for _, shift := range sum.Sums() {
-			s.Fact(text.LabelTold, text.ToldSum, sum.Path(), s.InCurrency(shift.Before, shift.Currency),
-				s.InCurrency(shift.After, shift.Currency))
-		}
+		s.Fact(text.LabelTold, AsIs, s.ToldSum(measure, sum))
 	}
 }
 

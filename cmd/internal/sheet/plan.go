@@ -59,7 +59,9 @@ func (s Sheet) QueuedElsewhere(r record.Replay, with string) {
 
 // Planned prints the sheet of an approval, and then its details. limit is the label of its limit.
 func (s Sheet) Planned(p record.ApprovalPreview, limit bilingual.Text) {
-	for _, part := range s.ApprovalSheet(p, p.Limits) {
+	table, parts := s.ApprovalSheet(p, p.Limits)
+	s.PrintSumTable(table)
+	for _, part := range parts {
 		label := part.Label
 		for _, line := range part.Lines {
 			s.Fact(label, AsIs, line)
@@ -95,7 +97,7 @@ func (s Sheet) Planned(p record.ApprovalPreview, limit bilingual.Text) {
 	}
 	if p.Totals.Told > 0 {
 		s.Fact(text.LabelTold, text.ApproveTold, p.Totals.Told, p.Totals.Corrected)
-		s.ToldSums(p.Told)
+		s.ToldSums(p.Totals.Shape.Measure, p.Told)
 	}
 	if p.Hours != "" {
 		s.Fact(bilingual.Text{"sending", "envio"}, bilingual.Text{

@@ -3,6 +3,7 @@ package sheet
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
+	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -31,5 +33,12 @@ func (s Sheet) PrintSums(sums EffectSums, rules map[string]record.Rule) {
 		if totals := s.SumsByCurrency(facts.SumsOf(sums[kind].Sums())); totals != "" && record.Corrections(rules)[kind] == "" {
 			s.Line(bilingual.Text{"sum of the listed %s: %s", "soma dos %s listados: %s"}, kind, totals)
 		}
+	}
+}
+
+// PrintSumTable prints what a person approves.
+func (s Sheet) PrintSumTable(table text.SumTable) {
+	for _, line := range s.SumTable(table, max(s.Width-len(s.Indent), 0)) {
+		fmt.Fprintln(s.Writer, s.Indent+line)
 	}
 }

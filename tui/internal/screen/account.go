@@ -1,7 +1,6 @@
 package screen
 
 import (
-	"math/big"
 	"strings"
 
 	"reprise.dev/reprise/batch/record"
@@ -143,14 +142,4 @@ func (e *Env) Gaps(s *record.Summary) string {
 		return said
 	}
 	return said + ": " + strings.Join(parts, ", ")
-}
-
-// Difference returns b - a of whole numbers that may exceed 64 bits, or "" if one is not a number.
-func Difference(a, b string) string {
-	x, ok1 := new(big.Int).SetString(a, 10)
-	y, ok2 := new(big.Int).SetString(b, 10)
-	if !ok1 || !ok2 {
-		return ""
-	}
-	return y.Sub(y, x).String()
 }

@@ -62,7 +62,7 @@ func (s *Store) Compare(ctx context.Context, a, b string, most int) (compare.Rep
 	r := compare.Report{
 		A:            compare.Run{ID: s.text(a), Mode: record.Simulate, State: record.Partial, Events: 12_031},
 		B:            compare.Run{ID: s.text(b), Mode: record.Simulate, State: record.Done, Events: 12_031},
-		Orders:       compare.Orders{Counts: compare.Counts{Same: 254, Other: 4556, OnlyB: 2}, SumA: "9907374", SumB: "44602720"},
+		Orders:       compare.Orders{Counts: compare.Counts{Same: 254, Other: 4556, OnlyB: 2}, SumA: new("9907374"), SumB: new("44602720")},
 		Effects:      []compare.Effects{{Kind: "notificar-vendedor", A: record.EffectCounters{Applied: 145}, B: record.EffectCounters{Applied: 147}}},
 		EffectCounts: compare.Counts{Same: 12, Other: 133, OnlyB: 2},
 		EffectRows: []compare.Effect{

@@ -2,7 +2,6 @@ package forecast
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -38,8 +37,6 @@ type Kind struct {
 	// Oldest is when the oldest event of those that leave or wait has occurred, and Age is by the database's clock.
 	Oldest time.Time
 	Age    time.Duration
-	// PlainSums has the sums of the numbers at the top of those contents, whatever their currencies are.
-	PlainSums map[string]json.Number
 	// FatesOfUnsent counts the effects that the simulation would have sent, and that are settled or uncertain now.
 	FatesOfUnsent struct{ Settled, Uncertain int64 }
 }

@@ -1,12 +1,9 @@
 package forecast
 
 import (
-	"encoding/json"
 	"hash/maphash"
 	"maps"
 	"slices"
-
-	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/record"
@@ -18,19 +15,10 @@ import (
 type kindTally struct {
 	Kind
 	sums, toldSums, waitingSums money.Adder
-	plainTotals                 map[string]*plainTotal
 	// seenAddresses has hashes, which take less memory than a million addresses.
 	seenAddresses map[uint64]bool
 	lastRowKey    string
 	held          map[record.HoldReason]*record.HeldBack
-}
-
-// plainTotal is the sum of a member at the top of the contents.
-type plainTotal struct {
-	money.Total
-	values int64
-	// isAmount is false while the member has only repeated the key or the id of its event.
-	isAmount bool
 }
 
 var addressSeed = maphash.MakeSeed()
@@ -60,7 +48,9 @@ func (t *kindTally) add(effect listedEffect, fate effectFate, told string) {
 func (t *kindTally) addLeaving(effect listedEffect, told string) {
 	if t.ToSend.Count == 0 {
 		t.seenAddresses = map[uint64]bool{}
-		t.plainTotals = map[string]*plainTotal{}
+		t.ToSend.Example = record.ExampleRequest{
+			Effect: effect.key, Key: effect.rowKey, Content: slices.Clone(effect.content),
+		}
 	}
 	if t.ToSend.Count == 0 || effect.rowKey != t.lastRowKey {
 		t.ToSend.Keys.Add(effect.rowKey)
@@ -77,27 +67,6 @@ func (t *kindTally) addLeaving(effect listedEffect, told string) {
 	if told != "" {
 		t.toldSums.Add([]byte(told), effect.rowKey, effect.eventID)
 	}
-	t.addPlainNumbers(effect)
-}
-
-func (t *kindTally) addPlainNumbers(effect listedEffect) {
-	content := gjson.ParseBytes(effect.content)
-	if !content.IsObject() {
-		return
-	}
-	content.ForEach(func(name, value gjson.Result) bool {
-		if value.Type != gjson.Number {
-			return true
-		}
-		if t.plainTotals[name.Str] == nil {
-			t.plainTotals[name.Str] = &plainTotal{}
-		}
-		total := t.plainTotals[name.Str]
-		total.Add(value.Raw)
-		total.values++
-		total.isAmount = total.isAmount || (value.Raw != effect.rowKey && value.Raw != effect.eventID)
-		return true
-	})
 }
 
 func (t *kindTally) addHeld(effect listedEffect, reason record.HoldReason) {
@@ -123,12 +92,6 @@ func (t *kindTally) result(name string, isCorrection bool) Kind {
 	kind.ToSend.IsCorrection = isCorrection
 	kind.ToSend.Sums = t.sums.Sums()
 	kind.ToSend.ToldSums = t.toldSums.Sums()
-	kind.PlainSums = map[string]json.Number{}
-	for member, total := range t.plainTotals {
-		if total.isAmount || total.values == 1 {
-			kind.PlainSums[member] = json.Number(total.String())
-		}
-	}
 	for _, reason := range slices.Sorted(maps.Keys(t.held)) {
 		held := *t.held[reason]
 		if reason == record.HoldBehind && !isCorrection {

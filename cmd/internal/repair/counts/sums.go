@@ -3,6 +3,8 @@ package counts
 import (
 	"cmp"
 	"encoding/json"
+	"iter"
+	"maps"
 	"slices"
 
 	"github.com/tidwall/gjson"
@@ -19,6 +21,8 @@ type Sum struct {
 	total  money.Total
 	// Nulls counts the rows without a value.
 	Nulls int64
+	// Count counts the others.
+	Count int64
 
 	least, greatest gjson.Result
 	// ByCurrency has the sum for each value of currencyColumn, if the query has such a column.
@@ -35,6 +39,7 @@ func (s *Sum) add(value gjson.Result) {
 	if !s.total.Add(value.Raw) {
 		return
 	}
+	s.Count++
 	if s.least.Raw == "" || value.Num < s.least.Num {
 		s.least = value
 	}
@@ -46,15 +51,33 @@ func (s *Sum) add(value gjson.Result) {
 // Total returns the sum, with as many decimal places as the longest value had.
 func (s *Sum) Total() string { return s.total.String() }
 
-// MarshalJSON writes the total as a number.
+// Parts returns the sum of each currency in their sequence, or the sum itself if the rows name none.
+func (s *Sum) Parts() iter.Seq2[string, *Sum] {
+	return func(yield func(string, *Sum) bool) {
+		if len(s.ByCurrency) == 0 {
+			yield("", s)
+		}
+		for _, currency := range slices.Sorted(maps.Keys(s.ByCurrency)) {
+			if !yield(currency, s.ByCurrency[currency]) {
+				return
+			}
+		}
+	}
+}
+
+// MarshalJSON writes the total as a number, or as null if it would add currencies.
 func (s *Sum) MarshalJSON() ([]byte, error) {
-	least, greatest := s.Range()
-	return json.Marshal(struct {
+	written := struct {
 		Column          string
-		Total           json.Number
+		Total           *json.Number
 		Least, Greatest json.Number     `json:",omitempty"`
 		ByCurrency      map[string]*Sum `json:",omitempty"`
-	}{s.Column, json.Number(s.Total()), least, greatest, s.ByCurrency})
+	}{Column: s.Column, ByCurrency: s.ByCurrency}
+	if len(s.ByCurrency) <= 1 {
+		written.Total = new(json.Number(s.Total()))
+		written.Least, written.Greatest = s.Range()
+	}
+	return json.Marshal(written)
 }
 
 // sumsOf returns empty sums for the amounts that a step uses. It returns none for a step that the file no longer has,

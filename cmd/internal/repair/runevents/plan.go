@@ -262,10 +262,11 @@ func (r *repairing) showRecord() {
 	}
 }
 
-// showRequests prints the first requests of each kind, as they would leave.
+// showRequests reports the first requests of each kind, as they would leave. The sheet has printed one of each, so only
+// those that cannot be built are printed here.
 func (r *repairing) showRequests(ctx context.Context, plan record.ApprovalPreview) error {
 	if len(plan.Sends) > 0 {
-		r.Out.Line(bilingual.Text{"Requests, of all in %s:", "Chamadas, de todas em %s:"},
+		r.Out.Hint(r.Out.S(bilingual.Text{"All requests:", "Todas as chamadas:"}),
 			"reprise effects --outcome applied --replay "+plan.Simulation.ID)
 	}
 	for _, k := range plan.Sends {
@@ -275,13 +276,12 @@ func (r *repairing) showRequests(ctx context.Context, plan record.ApprovalPrevie
 		if err != nil {
 			return err
 		}
-		isKindShown := false
 		for _, e := range effects {
 			if slices.Contains(plan.LeftOut.Orders, e.Order) {
 				continue
 			}
 			event, _, _ := ledger.SplitKey(e.Key)
-			if e.Content, err = repair.Body(ctx, r.Effects, plan.Rules, e.Key, e.Content); err != nil {
+			if e.Content, err = service.Body(ctx, r.Effects, plan.Rules, e.Key, e.Content); err != nil {
 				return err
 			}
 			result, err := json.Marshal(map[string]any{"effects": []any{
@@ -296,10 +296,9 @@ func (r *repairing) showRequests(ctx context.Context, plan record.ApprovalPrevie
 				request = built[0]
 			}
 			r.Report.Requests = append(r.Report.Requests, request)
-			if isKindShown && !r.Verbose && request.Error.IsZero() {
+			if !r.Verbose && request.Error.IsZero() {
 				continue
 			}
-			isKindShown = true
 			if request.Needs == "" {
 				request.Print(r.Out)
 				continue

@@ -1,9 +1,7 @@
 package show
 
 import (
-	"cmp"
 	"context"
-	"maps"
 	"strings"
 
 	"github.com/tidwall/gjson"
@@ -75,7 +73,8 @@ func (p *Plan) PrintWork(ctx context.Context) error {
 	if isFirstPlan {
 		session.BeginPart()
 	}
-	if err := cmp.Or(p.showStepsToDo(), p.showHosts()); err != nil {
+	p.showStepsToDo()
+	if err := p.showHosts(); err != nil {
 		return err
 	}
 	if err := p.showExamples(ctx); err != nil {
@@ -169,29 +168,6 @@ func (p *Plan) PrintGone() {
 			"%s {linha do último plano não é mais encontrada, e fica|linhas do último plano não são mais encontradas, e ficam} de fora: %s",
 		}, gone.Count, sheet.SomeKeys(gone.First, gone.Count))
 	}
-}
-
-func (p *Plan) showStepsToDo() error {
-	var rows [][]any
-	for _, count := range p.Tally.Steps {
-		way := p.Session.Out.Say(bilingual.Text{"statement", "comando"})
-		if !count.Step.IsStatement() {
-			way = count.Step.Destination()
-		}
-		if count.Step.Per != "" {
-			way += p.Session.Out.Say(bilingual.Text{", once per %s", ", uma vez por %s"}, count.Step.Per)
-		}
-		before := maps.Clone(count.Outcomes)
-		delete(before, rowstore.Unsent)
-		sums := p.Printer.withRequests(p.Printer.sumsWithRanges(count.ToDo), count.RequestsToDo)
-		row := []any{p.Printer.titleOf(count.Step), count.Work(), sums, way, p.Printer.outcomes(before)}
-		if !p.Session.Out.Shows(count.Work()) {
-			row[1] = text.None
-			row[2] = ""
-		}
-		rows = append(rows, row)
-	}
-	return p.Session.Out.Table([]bilingual.Text{labelStep, {"to do", "a fazer"}, {"sums", "somas"}, {"by", "por"}, {"so far", "até agora"}}, rows)
 }
 
 func (r *Printer) titleOf(step *file.Step) string {

@@ -5,13 +5,10 @@ import (
 	"context"
 	"encoding/json"
 	"maps"
-	"slices"
 	"strings"
 
 	"github.com/tidwall/gjson"
 
-	"reprise.dev/reprise/batch/base/money"
-	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/batch/record/slips"
 	"reprise.dev/reprise/batch/text"
@@ -160,7 +157,13 @@ func (r *Printer) PrintComplete(ctx context.Context, lists []needs.ListFacts, st
 
 // sums writes the totals, apart for each currency.
 func (r *Printer) sums(sums []*counts.Sum) string {
-	return r.describeSums(sums, func(*counts.Sum) string { return "" })
+	var totals facts.Sums
+	for _, sum := range sums {
+		for currency, part := range sum.Parts() {
+			totals = append(totals, facts.Sum{Member: sum.Column, Currency: currency, Total: json.Number(part.Total())})
+		}
+	}
+	return r.Session.Out.SumsByCurrency(totals)
 }
 
 // withRequests adds the sums of the requests' own numbers to those of the columns.
@@ -168,53 +171,7 @@ func (r *Printer) withRequests(ofColumns string, sums facts.Sums) string {
 	if len(sums) == 0 {
 		return ofColumns
 	}
-	var said []string
-	for i, sum := range sums {
-		amount := strings.TrimSpace(r.amount(sum.Total) + " " + text.CleanLine(sum.Currency))
-		if i == 0 || sum.Member != sums[i-1].Member {
-			amount = text.CleanLine(sum.Member) + " " + amount
-		}
-		said = append(said, amount)
-	}
-	ofRequests := r.Session.Out.Say(bilingual.Text{"in the requests: %s", "nas chamadas: %s"}, strings.Join(said, ", "))
+	out := r.Session.Out
+	ofRequests := out.Say(bilingual.Text{"in the requests: %s", "nas chamadas: %s"}, out.SumsByCurrency(sums))
 	return strings.TrimPrefix(ofColumns+"; "+ofRequests, "; ")
-}
-
-// sumsWithRanges writes the totals, each with its least and greatest value, because a single wrong row shows in those.
-func (r *Printer) sumsWithRanges(sums []*counts.Sum) string {
-	return r.describeSums(sums, func(sum *counts.Sum) string {
-		switch least, greatest := sum.Range(); least {
-		case "":
-			return ""
-		case greatest:
-			return r.Session.Out.Say(bilingual.Text{" (each %s)", " (cada %s)"}, r.amount(least))
-		default:
-			return r.Session.Out.Say(bilingual.Text{" (%s to %s)", " (%s a %s)"}, r.amount(least), r.amount(greatest))
-		}
-	})
-}
-
-func (r *Printer) describeSums(sums []*counts.Sum, remark func(*counts.Sum) string) string {
-	var said []string
-	for _, sum := range sums {
-		if money.NamesIdentifier(sum.Column) {
-			continue
-		}
-		parts := sum.ByCurrency
-		if len(parts) == 0 {
-			parts = map[string]*counts.Sum{"": sum}
-		}
-		var totals []string
-		for _, currency := range slices.Sorted(maps.Keys(parts)) {
-			total := r.amount(json.Number(parts[currency].Total())) + " " + text.CleanLine(currency)
-			totals = append(totals, strings.TrimSpace(total)+remark(parts[currency]))
-		}
-		said = append(said, text.CleanLine(sum.Column)+" "+strings.Join(totals, ", "))
-	}
-	return strings.Join(said, "; ")
-}
-
-func (r *Printer) amount(number json.Number) string {
-	whole, fraction, _ := strings.Cut(number.String(), ".")
-	return message.Amount(whole+fraction, len(fraction), r.Session.Out.Language)
 }

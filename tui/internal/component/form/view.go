@@ -22,6 +22,9 @@ func (f *Form) View(w, h int) layout.Block {
 		from := max(0, min(focus-most/2, len(foot)-most))
 		foot = foot[from : from+most]
 	}
+	if isCut := len(body) > h-2-len(foot); isCut && foot[0] == "" { // The line that says so parts body and fields.
+		foot = foot[1:]
+	}
 	body = f.scrolled(body, inner, max(h-2-len(foot), 0))
 	return modal.Box(f.theme, f.spec.Title, append(body, foot...), w)
 }

@@ -21,35 +21,44 @@ func (d approvalDialog) body(values form.Values, w int) layout.Block {
 			"Estas escolhas mudam o que a aplicação faz. Continue para ver o novo resumo; nada entra na fila ainda.",
 		}), e.Theme.Text, w)
 	}
-	// A dialog of 80 by 24 has about this much room above its fields.
-	const smallWidth = 76
-	const smallHeight = 11
-	sheet := d.sheetBlock(values, w, false)
-	if w <= smallWidth && len(sheet) > smallHeight {
-		sheet = d.sheetBlock(values, w, true)
-	}
-	return slices.Concat(sheet, d.warnings(w), d.details(values, w))
+	return slices.Concat(d.sheetBlock(values, w), d.warnings(w), d.details(values, w))
 }
 
-func (d approvalDialog) sheetBlock(values form.Values, w int, isBrief bool) layout.Block {
+// sheetBlock has the table, what is held, and the requests. A request has one line here, and is whole in the details.
+func (d approvalDialog) sheetBlock(values form.Values, w int) (lines layout.Block) {
 	e := d.env
-	sheet := e.Facts()
-	for _, part := range e.ApprovalSheet(d.preview, d.limitsOf(values)) {
-		label := part.Label
-		style := e.Theme.Bold
+	table, parts := e.ApprovalSheet(d.preview, d.limitsOf(values))
+	for i, line := range e.SumTable(table, w) {
+		style := e.Theme.Text
+		if i == 0 {
+			style = e.Theme.Muted
+		}
+		// The dialog would cut a wider line, and with it a number.
+		if text.Width(line) > w {
+			lines = append(lines, e.Paragraph(strings.Join(strings.Fields(line), " "), style, w)...)
+		} else {
+			lines = append(lines, style.Render(line))
+		}
+	}
+	var labelWidth int
+	for _, part := range parts {
+		labelWidth = max(labelWidth, text.Width(e.S(part.Label))+2)
+	}
+	below := e.Facts()
+	for _, part := range parts {
+		label, style := part.Label, e.Theme.Text
 		if part.IsHeld {
 			style = e.Theme.Warn
 		}
-		lines := part.Lines
-		if isBrief && part.BriefLines != nil {
-			lines = part.BriefLines
-		}
-		for _, line := range lines {
-			sheet.Add(label, line, style)
+		for _, line := range part.Lines {
+			if part.IsExample {
+				line = text.Truncate(line, w-labelWidth)
+			}
+			below.Add(label, line, style)
 			label = bilingual.Text{}
 		}
 	}
-	return sheet.Block(w)
+	return append(lines, below.Block(w)...)
 }
 
 // reminder counts what the sums of many kinds and currencies may have pushed off a small screen.
@@ -120,6 +129,14 @@ func (d approvalDialog) details(values form.Values, w int) layout.Block {
 	facts := e.Facts()
 	if simulation.Abilities().StandsAlone {
 		facts.Add(bilingual.Text{"apply", "aplicação"}, text.Clean(p.NewID))
+	}
+	_, parts := e.ApprovalSheet(p, d.limitsOf(values))
+	for _, part := range parts {
+		for _, line := range part.Lines {
+			if part.IsExample {
+				facts.Add(part.Label, line)
+			}
+		}
 	}
 	if limits := d.limitsOf(values); limits.Effects > 0 || simulation.Limits.Effects > 0 {
 		facts.Add(text.LabelLimit, e.Limit(limits, simulation))

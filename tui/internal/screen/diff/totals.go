@@ -1,10 +1,11 @@
 package diff
 
 import (
+	"cmp"
+	"strconv"
 	"strings"
 
 	"reprise.dev/reprise/batch/base/money"
-	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/internal/component/chart"
@@ -64,9 +65,9 @@ func (m *Model) changedSums(lead string, w int) (lines layout.Block) {
 			more := e.S(bilingual.Text{"and %s more currencies", "e mais %s moedas"}, e.Int(int64(len(sums)-i)))
 			return append(lines, lead+e.Theme.Muted.Render(more))
 		}
-		measure := totals.Shape.Measure.In(sum.Currency)
-		delta, style := difference(e, measure, sum.Before, sum.After)
-		shift := e.Measured(measure, sum.Before) + " " + e.Theme.Right + " " + e.Measured(measure, sum.After)
+		notation := totals.Shape.Measure.In(sum.Currency)
+		delta, style := difference(e, text.Unnamed(notation), sum.Before, sum.After)
+		shift := e.Amount(notation, sum.Before) + " " + e.Theme.Right + " " + e.Amount(text.Unnamed(notation), sum.After)
 		if sum.Currency == money.UnknownCurrency {
 			shift = e.S(text.InUnknownCurrencies)
 			delta = ""
@@ -78,20 +79,20 @@ func (m *Model) changedSums(lead string, w int) (lines layout.Block) {
 }
 
 // difference returns by how much a sum changes.
-func difference(e *screen.Env, measure record.Measure, before, after string) (string, theme.Style) {
-	d := screen.Difference(before, after)
+func difference(e *screen.Env, notation money.Notation, before, after string) (string, theme.Style) {
+	d := money.Minus(after, before)
 	switch {
 	case d == "" || d == "0":
 		return "=", e.Theme.Muted
 	case d[0] == '-':
-		return e.Theme.Down + " " + e.Measured(measure, d), e.Theme.Warn
+		return e.Theme.Down + " " + e.Amount(notation, d), e.Theme.Warn
 	}
-	return e.Theme.Up + " " + e.Gained(measure, d), e.Theme.Good
+	return e.Theme.Up + " " + e.Gained(notation, d), e.Theme.Good
 }
 
 // histogramMeasure returns the measure of the histogram. There is none for rows of several currencies, whose changes
 // have no common scale.
-func (m *Model) histogramMeasure() (measure record.Measure, hasHistogram bool) {
+func (m *Model) histogramMeasure() (notation money.Notation, hasHistogram bool) {
 	totals := m.totals.Value
 	sums := totals.ChangedSums()
 	hasOneCurrency := len(sums) == 1 && sums[0].Currency != money.UnknownCurrency
@@ -99,18 +100,20 @@ func (m *Model) histogramMeasure() (measure record.Measure, hasHistogram bool) {
 }
 
 // deltas is the title of a histogram, whose numbers have no unit of their own.
-func deltas(e *screen.Env, m record.Measure) string {
-	if m.Unit == "" {
-		return e.S(text.DiffDeltas)
-	}
-	return e.S(text.DiffDeltas) + ", " + text.Clean(m.Unit)
+func deltas(e *screen.Env, n money.Notation) string {
+	return e.S(text.DiffDeltas) + ", " + text.Clean(cmp.Or(n.Unit, n.Name))
+}
+
+// bound writes a number of a histogram.
+func bound(e *screen.Env, n money.Notation, units int64) string {
+	return e.Gained(money.Notation{Places: n.Places}, strconv.FormatInt(units, 10))
 }
 
 // sparkLine draws the histogram in one line, for small screens.
 func (m *Model) sparkLine(w int) string {
 	e := m.env
 	buckets := m.totals.Value.Histogram
-	measure, hasHistogram := m.histogramMeasure()
+	notation, hasHistogram := m.histogramMeasure()
 	if !hasHistogram {
 		return ""
 	}
@@ -118,8 +121,8 @@ func (m *Model) sparkLine(w int) string {
 	for i, b := range buckets {
 		values[i] = float64(b.Orders)
 	}
-	left := deltas(e, measure) + "  " + e.Amount(measure, buckets[0].Least) + " "
-	right := " " + e.Amount(measure, buckets[len(buckets)-1].Greatest)
+	left := deltas(e, notation) + "  " + bound(e, notation, buckets[0].Least) + " "
+	right := " " + bound(e, notation, buckets[len(buckets)-1].Greatest)
 	if text.Width(left)+text.Width(right)+len(values) > w {
 		return ""
 	}
@@ -152,8 +155,8 @@ func (m *Model) panel(w, h int) layout.Block {
 			}
 			own := measure.In(sum.Currency)
 			delta, style := difference(e, own, sum.Before, sum.After)
-			facts.Add(text.ColBefore, e.Measured(own, sum.Before)).
-				Add(text.ColAfter, e.Measured(own, sum.After)).
+			facts.Add(text.ColBefore, e.Amount(own, sum.Before)).
+				Add(text.ColAfter, e.Amount(own, sum.After)).
 				Add(text.ColDelta, delta, style)
 		}
 	}
@@ -170,11 +173,11 @@ func (m *Model) panel(w, h int) layout.Block {
 		facts.Add(text.EffectDiffers, e.Int(s.Told), told)
 	}
 	out = append(out, facts.Block(w)...)
-	measure, hasHistogram := m.histogramMeasure()
+	notation, hasHistogram := m.histogramMeasure()
 	if !hasHistogram {
 		return out
 	}
-	out = append(out, "", e.Section(deltas(e, measure), e.S(text.DiffOrders), w))
+	out = append(out, "", e.Section(deltas(e, notation), e.S(text.DiffOrders), w))
 	buckets := make([]chart.Bucket, len(s.Histogram))
 	for i, b := range s.Histogram {
 		style := t.Good
@@ -182,7 +185,7 @@ func (m *Model) panel(w, h int) layout.Block {
 			style = t.Warn
 		}
 		buckets[i] = chart.Bucket{
-			Label: e.Amount(measure, b.Least) + " " + t.Right + " " + e.Amount(measure, b.Greatest),
+			Label: bound(e, notation, b.Least) + " " + t.Right + " " + bound(e, notation, b.Greatest),
 			Value: b.Orders, Style: style,
 		}
 	}

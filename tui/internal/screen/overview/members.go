@@ -1,10 +1,7 @@
 package overview
 
 import (
-	"regexp"
-	"strings"
-
-	"reprise.dev/reprise/batch/record"
+	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/internal/layout"
@@ -60,13 +57,14 @@ func byCurrency(members []change.Member) (split []change.Member) {
 		if len(sums) == 0 {
 			member.Recorded = ""
 			member.Computed = ""
+			member.ByCurrency = nil
 			split = append(split, member)
 		}
 		for i, sum := range sums {
 			part := member
 			part.Recorded = sum.Before
 			part.Computed = sum.After
-			part.Unit = record.Measure{Unit: member.Unit}.In(sum.Currency).Unit
+			part.ByCurrency = money.Shifts{sum}.IfNamed()
 			if i > 0 {
 				part.Count = countedAbove
 			}
@@ -88,22 +86,19 @@ func memberSentences(e *screen.Env, members []change.Member, w int) layout.Block
 	return lines
 }
 
-// memberRows returns the titles of the columns, and a row for each member. All sums get the same number of decimal
-// places, so that their digits stand below one another.
+// memberRows returns the titles of the columns, and a row for each member, which has at most one sum.
 func memberRows(e *screen.Env, members []change.Member) []memberRow {
-	places := 0
-	for _, member := range members {
-		places = max(places, decimalPlaces(member.Recorded), decimalPlaces(member.Computed))
-	}
 	rows := []memberRow{{
 		name: e.S(text.MemberName), count: e.S(text.MemberCount),
 		recorded: e.S(text.MemberRecorded), computed: e.S(text.MemberComputed),
 	}}
 	for _, member := range members {
-		format := record.Measure{Unit: member.Unit, Places: places}
 		row := memberRow{
-			name: text.Clean(member.Path()), count: e.Int(member.Count),
-			recorded: formatSum(e, format, member.Recorded), computed: formatSum(e, format, member.Computed),
+			name: text.Clean(member.Path()), count: e.Int(member.Count), recorded: text.None, computed: text.None,
+		}
+		for _, sum := range member.Sums() {
+			row.recorded = e.Amount(member.Notation(sum), sum.Before)
+			row.computed = e.Amount(member.Notation(sum), sum.After)
 		}
 		if member.Count == countedAbove {
 			row.name = ""
@@ -119,20 +114,4 @@ func memberRows(e *screen.Env, members []change.Member) []memberRow {
 		rows = append(rows, row)
 	}
 	return rows
-}
-
-var decimalNumber = regexp.MustCompile(`^-?[0-9]+(\.[0-9]+)?$`)
-
-func decimalPlaces(number string) int {
-	_, fraction, _ := strings.Cut(number, ".")
-	return len(fraction)
-}
-
-// formatSum writes a decimal number that has at most the places of the format. A member without numbers has no sum.
-func formatSum(e *screen.Env, format record.Measure, number string) string {
-	if !decimalNumber.MatchString(number) {
-		return text.None
-	}
-	smallestUnits := strings.Replace(number, ".", "", 1) + strings.Repeat("0", format.Places-decimalPlaces(number))
-	return e.Measured(format, smallestUnits)
 }

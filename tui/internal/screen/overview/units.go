@@ -2,11 +2,11 @@ package overview
 
 import (
 	"math"
-	"math/big"
 	"slices"
 	"strconv"
 	"strings"
 
+	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/record/change"
 )
 
@@ -22,8 +22,8 @@ func inUnitsOfColumns(members []change.Member) []change.Member {
 		}
 		places := decimalPlaces(members[found].Computed)
 		converted[i].Unit = members[found].Unit
-		converted[i].Recorded = shifted(member.Recorded, places)
-		converted[i].Computed = shifted(member.Computed, places)
+		converted[i].Recorded = money.ShiftLeft(member.Recorded, places)
+		converted[i].Computed = money.ShiftLeft(member.Computed, places)
 	}
 	return converted
 }
@@ -31,8 +31,7 @@ func inUnitsOfColumns(members []change.Member) []change.Member {
 // tellsSmallestUnits reports whether a member of an effect has the amount of a column, in its smallest units. As in
 // the diff, the names must be the same but for how their words are joined: valorCentavos and valor_centavos.
 func tellsSmallestUnits(member, column change.Member) bool {
-	plainName := func(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", "")) }
-	sameAmount := member.Kind != "" && column.Kind == "" && plainName(member.Name) == plainName(column.Name)
+	sameAmount := member.Kind != "" && column.Kind == "" && money.IsSameName(member.Name, column.Name)
 	places := decimalPlaces(column.Computed)
 	hasCurrencies := member.ByCurrency != nil || column.ByCurrency != nil
 	if !sameAmount || hasCurrencies || places == 0 || !isWhole(member.Recorded) || !isWhole(member.Computed) {
@@ -43,7 +42,7 @@ func tellsSmallestUnits(member, column change.Member) bool {
 }
 
 func isWhole(number string) bool {
-	return decimalNumber.MatchString(number) && decimalPlaces(number) == 0
+	return money.IsDecimal(number) && decimalPlaces(number) == 0
 }
 
 // meanSize is roughly how large one value of a member is.
@@ -53,8 +52,7 @@ func meanSize(member change.Member) float64 {
 	return max(math.Abs(recorded), math.Abs(computed)) / float64(member.Count)
 }
 
-// shifted moves the decimal point of a whole number to the left, exactly.
-func shifted(whole string, places int) string {
-	number, _ := new(big.Rat).SetString(whole + "e-" + strconv.Itoa(places))
-	return number.FloatString(places)
+func decimalPlaces(number string) int {
+	_, fraction, _ := strings.Cut(number, ".")
+	return len(fraction)
 }

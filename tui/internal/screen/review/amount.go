@@ -8,9 +8,9 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/tui/internal/screen"
 )
 
 // Each row shows the effect's order, its content, and the current content if it differs.
@@ -67,8 +67,15 @@ func (m *Model) amount(it item) (said string, differs bool) {
 
 // amountIn returns the member of a content that has the measure's name, or else all of its numbers.
 func (m *Model) amountIn(measure record.Measure, content []byte) string {
-	if amount := screen.AmountIn(measure, content); amount != "" {
-		return m.env.Measured(measure.In(screen.CurrencyIn(measure, content)), amount)
+	var said []string
+	for _, amount := range stakeOf(content).numbers {
+		number := amount.Total.String()
+		name := amount.Member[strings.LastIndex(amount.Member, ".")+1:]
+		written := m.env.Amount(measure.OfMember(name, amount.Currency, number), number)
+		if money.IsSameName(amount.Member, measure.Column) {
+			return written
+		}
+		said = append(said, written)
 	}
-	return strings.Join(stakeOf(content).numbers, ", ")
+	return strings.Join(said, ", ")
 }

@@ -15,17 +15,17 @@ const largestRead = 16 << 10
 
 // contentStake has the addresses in a content, and its numbers with their currencies and names. It leaves out those
 // that are called ids, and does not guess which of the others is the amount.
-type contentStake struct{ addresses, numbers []string }
+type contentStake struct {
+	addresses []string
+	numbers   facts.Sums
+}
 
 func stakeOf(content []byte) (stake contentStake) {
 	if len(content) > largestRead {
 		return stake
 	}
 	stake.addresses = addresses.In(content)
-	for _, amount := range facts.AmountsIn(content) {
-		name := amount.Member[strings.LastIndex(amount.Member, ".")+1:]
-		stake.numbers = append(stake.numbers, strings.Join(strings.Fields(amount.Total.String()+" "+name+" "+amount.Currency), " "))
-	}
+	stake.numbers = facts.AmountsIn(content)
 	return stake
 }
 
