@@ -23,21 +23,21 @@ var rotation = catalogue{
 	rowsAllCompared: says(
 		"every row of {h} has been compared since {desde}", "toda linha de {h} foi comparada desde {desde}"),
 	rowsNeverCompared: says(
-		"rows of {h} not compared in rotation: {n} of {total}; the others were compared since {desde}",
-		"linhas de {h} não comparadas no rodízio: {n} de {total}; as outras foram comparadas desde {desde}",
+		"rows of {h} not compared yet: {n} of {total}; the others were compared since {desde}",
+		"linhas de {h} ainda não comparadas: {n} de {total}; as outras foram comparadas desde {desde}",
 	),
 	rowsAboutCompared: says(
-		"rows of {h} not compared in rotation: about {n} of {total}; the others were compared since {desde}",
-		"linhas de {h} não comparadas no rodízio: cerca de {n} de {total}; as outras foram comparadas desde {desde}",
+		"rows of {h} not compared yet: about {n} of {total}; the others were compared since {desde}",
+		"linhas de {h} ainda não comparadas: cerca de {n} de {total}; as outras foram comparadas desde {desde}",
 	),
 	rowsKnownToDiffer: counts(
 		bilingual.Text{
-			"{n} row differs without a finding: it was put off, or no check ever saw it right",
-			"{n} linha difere sem um achado: ficou para depois, ou nenhuma verificação a viu certa",
+			"at its last comparison {n} row differed without a finding: it was put off, or no check ever saw it right",
+			"na última comparação {n} linha diferia sem um achado: ficou para depois, ou nenhuma verificação a viu certa",
 		},
 		bilingual.Text{
-			"{n} rows differ without a finding: they were put off, or no check ever saw them right",
-			"{n} linhas diferem sem um achado: ficaram para depois, ou nenhuma verificação as viu certas",
+			"at their last comparison {n} rows differed without a finding: they were put off, or no check ever saw them right",
+			"na última comparação {n} linhas diferiam sem um achado: ficaram para depois, ou nenhuma verificação as viu certas",
 		},
 	),
 }

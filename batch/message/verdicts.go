@@ -110,8 +110,8 @@ var verdicts = catalogue{
 	affected: says("events from {de} to {ate}", "eventos de {de} a {ate}"),
 	offBy:    says("a repair changes the sum by {soma}", "o reparo muda a soma em {soma}"),
 	offBothWays: says(
-		"a repair changes the sum by {soma} ({absoluta} without signs)",
-		"o reparo muda a soma em {soma} ({absoluta} sem os sinais)",
+		"a repair changes the sum by {soma} (ups and downs together: {absoluta})",
+		"o reparo muda a soma em {soma} (altas e baixas juntas: {absoluta})",
 	),
 	amount:    says("{nome} {unidade} {numero} {moeda}", "{nome} {unidade} {numero} {moeda}"),
 	tolerated: says("{que}; that is tolerated", "{que}; isso é tolerado"),

@@ -73,7 +73,7 @@ func lacksOnlyDecisions(r record.Replay) bool {
 func markSettled(ctx context.Context, q db.Querier, list []record.Replay) error {
 	var applies []string
 	for _, r := range list {
-		if lacksOnlyDecisions(r) {
+		if lacksOnlyDecisions(r) || r.Verdict != nil && r.Undecided() > 0 {
 			applies = append(applies, r.ID)
 		}
 	}
@@ -81,8 +81,12 @@ func markSettled(ctx context.Context, q db.Querier, list []record.Replay) error 
 		return nil
 	}
 	settled, err := db.Collect(ctx, q, pgx.RowTo[string], settledSQL, pgx.StrictNamedArgs{"applies": applies})
-	for i := range list {
-		list[i].Settled = slices.Contains(settled, list[i].ID)
+	for i, r := range list {
+		if r.Verdict != nil {
+			r.Verdict.HasUndecided = r.Undecided() > 0 && !slices.Contains(settled, r.ID)
+		} else {
+			list[i].Settled = slices.Contains(settled, r.ID)
+		}
 	}
 	return err
 }

@@ -41,7 +41,11 @@ func (s *Reader) ReplayCount(ctx context.Context, q Replays) (Count, error) {
 	q.Before = time.Time{}
 	switch {
 	case q.folds():
-		return s.scanCount(ctx, "replays", foldedCountSQL, q.foldingArgs(CountLimit+1))
+		args, _, err := q.readFoldingArgs(ctx, s.pool, CountLimit+1)
+		if err != nil {
+			return Count{}, err
+		}
+		return s.scanCount(ctx, "replays", foldedCountSQL, args)
 	case q.Text == "":
 		return s.count(ctx, "replays", replayCountSQL)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/query/internal/incident"
 	"reprise.dev/reprise/batch/record"
 )
 
@@ -52,11 +53,18 @@ func ReadNights(ctx context.Context, q db.Querier, firstDay, lastDay time.Time) 
 	if err != nil {
 		return nil, fmt.Errorf("nights: %w", err)
 	}
+	if len(all) == 0 {
+		return nil, nil
+	}
 	var ids []string
 	for _, one := range all {
 		ids = append(append(ids, one.Checks...), one.Applies...)
 	}
 	byID, err := readByID(ctx, q, ids)
+	if err != nil {
+		return nil, err
+	}
+	incidents, err := readIncidentsOfDays(ctx, q, firstDay)
 	if err != nil {
 		return nil, err
 	}
@@ -74,7 +82,55 @@ func ReadNights(ctx context.Context, q db.Querier, firstDay, lastDay time.Time) 
 			nights = append(nights, Night{Schedule: one.Schedule, Day: one.Day})
 			last++
 		}
-		nights[last].Conclusion = nights[last].Conclusion.Join(conclusionOfNight(members))
+		nights[last].Conclusion = nights[last].Conclusion.Join(incidents.conclude(one.Day, members))
 	}
 	return nights, nil
+}
+
+// incidentsOfDays has the incidents that may have a say about some days, each beside its fault.
+type incidentsOfDays struct {
+	faults    []incident.Fault
+	incidents []record.Incident
+}
+
+func readIncidentsOfDays(ctx context.Context, q db.Querier, firstDay time.Time) (found incidentsOfDays, err error) {
+	if found.faults, err = readFaults(ctx, q, recentFindings); err != nil {
+		return found, err
+	}
+	found.faults = slices.DeleteFunc(found.faults, func(fault incident.Fault) bool {
+		return fault.EndedAt() != nil && fault.EndedAt().Before(firstDay)
+	})
+	found.incidents, err = readIncidentsOf(ctx, q, found.faults, false)
+	return found, err
+}
+
+// conclude lets the incident of a day say how it has ended, where the day's own checks do not know. A check agrees with
+// a bug that the handler has too, so the fix's comparison may be the first to find the faults of a day.
+func (d incidentsOfDays) conclude(day time.Time, members []record.Replay) record.Conclusion {
+	night := conclusionOfNight(members)
+	knowsItsEnd := night.IsWorseThan(record.Conclusion{Kind: record.ConclusionRepaired}) &&
+		night.Kind != record.ConclusionReplaced
+	if knowsItsEnd {
+		return night
+	}
+	for i, one := range d.incidents {
+		isOwn := slices.ContainsFunc(members, func(r record.Replay) bool { return one.Has(r.ID) })
+		// Until a person approves a repair, the new code may be the wrong one.
+		wasApproved := slices.ContainsFunc(one.Steps, func(step record.IncidentStep) bool {
+			return step.Stage == record.StageApproved
+		})
+		isOfHandler := slices.ContainsFunc(members, func(r record.Replay) bool { return r.Handler == one.Handler })
+		var byDeploys int64
+		if wasApproved && isOfHandler {
+			byDeploys = d.faults[i].FoundByDeploys(day)
+		}
+		if !isOwn && byDeploys == 0 {
+			continue
+		}
+		night.Kind, night.Found = one.Conclusion.Kind, max(night.Found, byDeploys)
+		if night.Kind == record.ConclusionOpen {
+			night.Faults = night.Found
+		}
+	}
+	return night
 }

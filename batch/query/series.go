@@ -4,17 +4,19 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/base/db"
+	"reprise.dev/reprise/batch/query/internal/incident"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/record/logrange"
 )
 
-// This file folds the list of replays, so that a repair file, a night and a deploy are one line each.
+// This file folds the list of replays, so that a repair file, a night, a deploy and an incident are one line each.
 
 // withoutNumberSQL ends a call of regexp_replace. A repeat has the id of the first simulation, and a number.
 const withoutNumberSQL = `, '\.[0-9]+$', '')`
@@ -39,16 +41,20 @@ const linesSQL = `
 			else '' end as kind
 		from recent),
 	line as (
-		select kind, case kind when 'repair' then manipulador when '' then id else stem end collate "C" as name,
+		select case when joined.name is null then kind else 'incident' end as kind,
+			coalesce(joined.name, case kind when 'repair' then manipulador when '' then id else stem end) collate "C" as name,
 			max(criado_em) as newest_at, array_agg(id order by criado_em desc, id) as ids, bool_or(has_text) as has_text
-		from member group by 1, 2, manipulador)`
+		from member
+		left join unnest(@series::text[], @incidents::text[]) joined(series, name)
+			on kind in ('night', 'deploy') and joined.series = stem
+		group by 1, 2, manipulador)`
 
 const (
 	lineMatchesSQL = `(@text in ('', '!') or has_text <> starts_with(@text, '!'))`
 	foldedListSQL  = linesSQL + `
 		select kind, name, case when kind = 'repair' then ids[:1] else ids end as ids,
-			deploy.estado as deploy_state, deploy.restante as differences,
-			deploy.substituida_em is not null as is_replaced
+			case when deploy.numero is not null then jsonb_build_object(
+				'State', deploy.estado, 'Differences', deploy.restante, 'ReplacedAt', deploy.substituida_em) end as deploy
 		from (select * from line where newest_at < @before and ` + lineMatchesSQL + `
 			order by newest_at desc, ids[1] limit @most) line
 		left join mudanca deploy on kind = 'deploy' and 'change-' || deploy.numero = name
@@ -59,29 +65,43 @@ const (
 
 func (q Replays) folds() bool { return q.FoldsRepairs || q.FoldsSeries }
 
-func (q Replays) foldingArgs(examined int) pgx.StrictNamedArgs {
-	args := q.matchingArgs(examined)
+// readFoldingArgs returns the arguments of [linesSQL], and the faults by which it joins lines.
+func (q Replays) readFoldingArgs(ctx context.Context, from db.Querier, examined int) (
+	args pgx.StrictNamedArgs, faults []incident.Fault, err error,
+) {
+	if q.FoldsSeries {
+		faults, err = readFaults(ctx, from, listedFindings)
+	}
+	var series, incidents []string
+	for _, fault := range faults {
+		for _, name := range fault.Series() {
+			series, incidents = append(series, name), append(incidents, fault.Name())
+		}
+	}
+	args = q.matchingArgs(examined)
 	args["folds_repairs"] = q.FoldsRepairs
 	args["folds_series"] = q.FoldsSeries
 	args["first_position"] = int64(logrange.First)
-	return args
+	args["series"], args["incidents"] = series, incidents
+	return args, faults, err
 }
 
 // foldedLine is a row of [foldedListSQL].
 type foldedLine struct {
 	Kind, Name string
 	IDs        []string
-	// These are set for a deploy.
-	DeployState *change.State
-	Differences *change.Tally
-	IsReplaced  bool
+	// Deploy is set for a deploy that is in no incident.
+	Deploy *change.Change
 }
 
 // foldedReplays returns the newest replay of each line.
 func (s *Reader) foldedReplays(ctx context.Context, q Replays) (list []record.Replay, err error) {
-	args := q.foldingArgs(CountLimit)
-	args["most"] = q.Limit
 	err = db.Snapshot(ctx, s.pool, func(tx pgx.Tx) error {
+		args, faults, err := q.readFoldingArgs(ctx, tx, CountLimit)
+		if err != nil {
+			return err
+		}
+		args["most"] = q.Limit
 		lines, err := db.Collect(ctx, tx, pgx.RowToStructByName[foldedLine], foldedListSQL, args)
 		if err != nil {
 			return err
@@ -94,10 +114,17 @@ func (s *Reader) foldedReplays(ctx context.Context, q Replays) (list []record.Re
 		if err != nil {
 			return err
 		}
+		faults = slices.DeleteFunc(faults, func(fault incident.Fault) bool {
+			return !slices.ContainsFunc(lines, func(l foldedLine) bool { return l.Kind == "incident" && l.Name == fault.Name() })
+		})
+		incidents, err := readIncidentsOf(ctx, tx, faults, true)
+		if err != nil {
+			return err
+		}
 		list = make([]record.Replay, len(lines))
 		for i, line := range lines {
 			list[i] = byID[line.IDs[0]]
-			list[i].Series = line.series(byID)
+			list[i].Series = line.series(byID, incidents)
 		}
 		return nil
 	})
@@ -117,17 +144,24 @@ func readByID(ctx context.Context, q db.Querier, ids []string) (map[string]recor
 }
 
 // series returns nil for a repair file and for a replay that stands alone.
-func (l foldedLine) series(byID map[string]record.Replay) *record.Series {
-	if l.Kind != "night" && l.Kind != "deploy" {
+func (l foldedLine) series(byID map[string]record.Replay, incidents []record.Incident) *record.Series {
+	if l.Kind == "" || l.Kind == "repair" {
 		return nil
 	}
-	series := &record.Series{Name: l.Name, IsDeploy: l.DeployState != nil}
+	series := &record.Series{Name: l.Name, IsDeploy: l.Deploy != nil}
 	for _, id := range l.IDs {
 		series.Replays = append(series.Replays, byID[id])
 	}
-	if series.IsDeploy {
-		series.Conclusion = l.conclusionOfDeploy(series.Replays)
-	} else {
+	switch {
+	case l.Kind == "incident":
+		series.Incident = &incidents[slices.IndexFunc(incidents, func(i record.Incident) bool { return i.Name == l.Name })]
+		series.Conclusion = series.Incident.Conclusion
+		series.IsDeploy = slices.ContainsFunc(series.Replays, func(r record.Replay) bool {
+			return r.Mode == record.Simulate && r.Verdict == nil && strings.HasPrefix(r.ID, "change-")
+		})
+	case series.IsDeploy:
+		series.Conclusion = conclusionOfDeploy(*l.Deploy, series.Replays)
+	default:
 		series.Conclusion = conclusionOfNight(series.Replays)
 	}
 	return series
@@ -149,9 +183,32 @@ func revertStands(apply record.Replay, answeredAt time.Time) bool {
 	return isReverted && !answeredAt.After(*apply.RevertedAt)
 }
 
-// conclusionOfNight lets an open verdict speak before a newer one, because it stays open only if the newer check cannot
-// show that its faults are gone.
+// conclusionOfNight keeps the worst verdict of a night, and says how it has ended.
 func conclusionOfNight(members []record.Replay) record.Conclusion {
+	conclusion := endOfNight(members)
+	hasUndecided := false
+	for _, check := range members {
+		if check.Verdict == nil {
+			continue
+		}
+		if check.Verdict.OpenedAt != nil {
+			conclusion.Found = max(conclusion.Found, check.Verdict.Found.Count())
+		}
+		conclusion.Undecided = max(conclusion.Undecided, check.Undecided())
+		hasUndecided = hasUndecided || check.Verdict.HasUndecided
+	}
+	if conclusion.Kind == record.ConclusionClean && conclusion.Undecided > 0 {
+		conclusion.Kind = record.ConclusionSettled
+	}
+	if hasUndecided && (record.Conclusion{Kind: record.ConclusionUndecided}).IsWorseThan(conclusion) {
+		conclusion.Kind = record.ConclusionUndecided
+	}
+	return conclusion
+}
+
+// endOfNight lets an open verdict speak before a newer one, because it stays open only if the newer check cannot show
+// that its faults are gone.
+func endOfNight(members []record.Replay) record.Conclusion {
 	var verdicts []*record.Verdict
 	for _, r := range members {
 		if r.Verdict != nil {
@@ -193,8 +250,8 @@ func conclusionOfNight(members []record.Replay) record.Conclusion {
 	return conclusion
 }
 
-func (l foldedLine) conclusionOfDeploy(members []record.Replay) record.Conclusion {
-	state := *l.DeployState
+func conclusionOfDeploy(deploy change.Change, members []record.Replay) record.Conclusion {
+	state := deploy.State
 	apply, wasApplied := newestApply(members)
 	switch {
 	case state == change.Accepted:
@@ -207,10 +264,10 @@ func (l foldedLine) conclusionOfDeploy(members []record.Replay) record.Conclusio
 		return record.Conclusion{Kind: record.ConclusionPutOff}
 	case state == change.Harmless:
 		return record.Conclusion{Kind: record.ConclusionClean}
-	case l.IsReplaced:
+	case deploy.ReplacedAt != nil:
 		return record.Conclusion{Kind: record.ConclusionReplaced}
-	case state == change.Open:
-		return record.Conclusion{Kind: record.ConclusionOpen, Faults: l.Differences.Count()}
+	case state == change.Open, state == change.Broken:
+		return record.Conclusion{Kind: record.ConclusionOpen, Faults: deploy.Differences.Count()}
 	}
 	return record.Conclusion{Kind: record.ConclusionUnjudged}
 }

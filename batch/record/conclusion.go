@@ -9,12 +9,14 @@ type ConclusionKind string
 // The kinds of conclusion. The empty kind says that the stored state is all there is to say.
 const (
 	ConclusionClean     ConclusionKind = "clean"     // A check has found nothing beyond its tolerance.
-	ConclusionSettled   ConclusionKind = "settled"   // An apply ended with leftovers, and none is left.
-	ConclusionRepaired  ConclusionKind = "repaired"  // The faults are gone.
+	ConclusionSettled   ConclusionKind = "settled"   // An apply or a check has met undecided effects, and none is left.
+	ConclusionGone      ConclusionKind = "gone"      // The faults have vanished without an apply, as those of a late consumer do.
+	ConclusionRepaired  ConclusionKind = "repaired"  // An apply has mended the faults.
 	ConclusionAccepted  ConclusionKind = "accepted"  // A person has said that what was found is right.
 	ConclusionReplaced  ConclusionKind = "replaced"  // A later check or a deploy has taken over the finding.
 	ConclusionPutOff    ConclusionKind = "put-off"   // A person has closed the finding, and faults remain.
 	ConclusionLagging   ConclusionKind = "lagging"   // No fault so far, but not everything is compared yet.
+	ConclusionUndecided ConclusionKind = "undecided" // No fault, but effects of the day wait for a reviewer.
 	ConclusionUnjudged  ConclusionKind = "unjudged"  // No comparison has gone through the day.
 	ConclusionReverted  ConclusionKind = "reverted"  // The apply was reverted.
 	ConclusionReverting ConclusionKind = "reverting" // Its revert is running, or was interrupted.
@@ -23,8 +25,9 @@ const (
 
 // conclusionsByConcern begins with the conclusion that says the least against a day.
 var conclusionsByConcern = []ConclusionKind{
-	ConclusionClean, ConclusionSettled, ConclusionRepaired, ConclusionAccepted, ConclusionReplaced, ConclusionPutOff,
-	ConclusionLagging, ConclusionUnjudged, ConclusionReverted, ConclusionReverting, ConclusionOpen,
+	ConclusionClean, ConclusionSettled, ConclusionGone, ConclusionRepaired, ConclusionAccepted, ConclusionReplaced,
+	ConclusionPutOff, ConclusionLagging, ConclusionUndecided, ConclusionUnjudged, ConclusionReverted, ConclusionReverting,
+	ConclusionOpen,
 }
 
 // Conclusion is what has come of a replay or a series. It is derived when it is read, and never stored.
@@ -32,12 +35,22 @@ type Conclusion struct {
 	Kind ConclusionKind
 	// Faults counts those of an open finding. It is 0 for one about an empty day or a vanished type of event.
 	Faults int64 `json:",omitempty"`
+	// Found counts the faults of the worst verdict that a night or a deploy has had, and Undecided the effects that were
+	// uncertain or refused when a night was checked. Both stay, however it has ended.
+	Found, Undecided int64 `json:",omitempty"`
+}
+
+// IsWorseThan reports whether a conclusion says more against a day than another.
+func (r Conclusion) IsWorseThan(other Conclusion) bool {
+	return slices.Index(conclusionsByConcern, r.Kind) > slices.Index(conclusionsByConcern, other.Kind)
 }
 
 // Join returns the conclusion of two checks of one day, which is the worse one with the faults of both.
 func (r Conclusion) Join(other Conclusion) Conclusion {
 	r.Faults += other.Faults
-	if slices.Index(conclusionsByConcern, other.Kind) > slices.Index(conclusionsByConcern, r.Kind) {
+	r.Found += other.Found
+	r.Undecided += other.Undecided
+	if other.IsWorseThan(r) {
 		r.Kind = other.Kind
 	}
 	return r
@@ -56,6 +69,15 @@ func (r Replay) Conclusion() Conclusion {
 		return r.Verdict.Conclusion()
 	}
 	return Conclusion{}
+}
+
+// Undecided counts the effects that a replay has met or left as uncertain or refused.
+func (r Replay) Undecided() int64 {
+	if r.Summary == nil {
+		return 0
+	}
+	effects := r.Summary.AllEffects()
+	return effects.Uncertain + effects.Refused
 }
 
 // Conclusion sums up a verdict.
@@ -95,7 +117,8 @@ func (v *Verdict) closedAs() ConclusionKind {
 	return ConclusionRepaired
 }
 
-// Series is a night or a deploy: a simulation, its repeats, and the applies that were approved from them.
+// Series is a night or a deploy: a simulation, its repeats, and the applies that were approved from them. The nights
+// and deploys of one incident are one series.
 type Series struct {
 	// Name is the id of its first simulation, without a number.
 	Name       string
@@ -103,4 +126,6 @@ type Series struct {
 	Conclusion Conclusion
 	// Replays are its members, newest first.
 	Replays []Replay
+	// Incident is nil if it has found no fault.
+	Incident *Incident `json:",omitempty"`
 }

@@ -55,6 +55,8 @@ type Verdict struct {
 	// KeptRows and KeptEffects count the faults of a closed verdict that a person has declared right. Only lists of
 	// replays and the progress have them.
 	KeptRows, KeptEffects int64 `json:",omitempty"`
+	// HasUndecided says that effects which the check has met as uncertain or refused are so still. The same readers have it.
+	HasUndecided bool `json:",omitempty"`
 	// Repair has the facts on which the advice to repair depends.
 	Repair RepairOutlook `json:"-" db:"-"`
 }

@@ -48,8 +48,9 @@ const rowCoverageSQL = `
 				select from evento_arquivado where pedido_id = known.chave and versao = versao_adiante offset 0)
 			having count(*) > 0) as ahead
 	from rodizio join mudanca version using (manipulador)
-	-- A handler that no runner has had for a month has left the configuration.
-	where version.substituida_em is null and version.ultima_em > clock_timestamp() - interval '31 days'
+	-- A handler has left the configuration if runners have had only others for a day, or none at all for a month.
+	where version.substituida_em is null and version.ultima_em > greatest(clock_timestamp() - interval '31 days',
+			(select max(ultima_em) from mudanca where substituida_em is null) - interval '25 hours')
 		and (linhas > 0 or diferentes > 0)
 	order by manipulador`
 

@@ -40,6 +40,10 @@ type Status struct {
 
 	Changes []change.Change `json:",omitempty"` // of code: those that are being compared, or need a person
 
+	// Incidents are those that are open or have ended in the period. They are read if a check or a deploy needs a person,
+	// or if nights are asked for.
+	Incidents []record.Incident `json:",omitempty"`
+
 	Passes      *Passes    `json:",omitempty"` // nil: none are expected, or a daemon is up
 	Live        []Consumer `json:",omitempty"`
 	NewestEvent *time.Time `json:",omitempty"` // of the archive
@@ -58,9 +62,14 @@ type Status struct {
 // Well reports whether nothing needs a person.
 func (s Status) Well() bool { return len(s.Needs) == 0 }
 
-// Causes counts what needs a person, without the findings that only follow from another.
-func (s Status) Causes() int64 {
-	return int64(len(slices.DeleteFunc(slices.Clone(s.Needs), func(f Finding) bool { return f.Follows })))
+// Causes counts what needs a person. An incident is one thing, and so is a finding with those that only follow from it.
+func (s Status) Causes() (count int64) {
+	for at, f := range s.Needs {
+		if !f.Follows && !IsFurtherOfIncident(s.Needs, at) {
+			count++
+		}
+	}
+	return count
 }
 
 // Still reports whether no runner is up, or passes have stopped: nothing fires.
@@ -82,8 +91,12 @@ type Finding struct {
 	Repair  string            `json:",omitempty"` // the repair file, if Subject is one of its inner replays
 	Command string            // shows the details, or settles it
 	// Follows says that the finding lists what the live consumer of the finding before it has left undone.
-	Follows bool        `json:",omitempty"`
-	Ways    remedy.Ways `json:",omitempty"` // the three answers to a check, a deploy or a silent consumer
+	Follows bool `json:",omitempty"`
+	// Incident names the incident of the finding. Those of one incident stand together.
+	Incident string `json:",omitempty"`
+	// Apply is set in the note on a finding whose repair is approved and on its way.
+	Apply string      `json:",omitempty"`
+	Ways  remedy.Ways `json:",omitempty"` // the three answers to a check, a deploy or a silent consumer
 	// Decisions are the commands that the dashboard offers for any other finding that a person has to decide.
 	Decisions []remedy.Decision `json:"-"`
 }
@@ -247,7 +260,7 @@ func (r *reader) looks() []func(context.Context) error {
 		r.continuity, r.stops, r.active, r.processes, r.sources, r.archive, r.live, r.silentConsumers,
 		r.uncertain, r.refused, r.debts, r.restated, r.unanswered, r.leftAlone, r.abandoned, r.changes, r.ended,
 		r.reverts, r.checks, r.unprovenRepairs, r.livePoison, r.slots, r.reports, r.putOff, r.rotations,
-		r.unstoredValues, r.resends, r.nights, r.coverage, r.nameRepairs,
+		r.unstoredValues, r.resends, r.nights, r.coverage, r.incidents, r.nameRepairs,
 	}
 }
 

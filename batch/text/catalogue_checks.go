@@ -6,15 +6,25 @@ import "reprise.dev/reprise/schema/bilingual"
 var (
 	ShortCheck = bilingual.Text{"finding", "achado"}
 
-	AcknowledgeTitle = bilingual.Text{"Acknowledge the finding of %s", "Reconhecer o achado de %s"}
-	AcknowledgeWhat  = bilingual.Text{
-		"This closes the finding and repairs nothing. Your role and note are recorded.",
-		"Isto fecha o achado e não repara nada. Seu usuário e a nota ficam registrados.",
+	KeyRepair     = bilingual.Text{"repair", "reparar"}
+	KeyKeep       = bilingual.Text{"keep", "manter"}
+	KeyKeepRepair = bilingual.Text{"keep the repair", "manter o reparo"}
+	KeyTrust      = bilingual.Text{"trust", "confiar"}
+	KeyLater      = bilingual.Text{"later", "depois"}
+	KeyDecide     = bilingual.Text{"decide", "decidir"}
+
+	LaterTitle = bilingual.Text{"Later: put off the finding of %s", "Depois: adiar o achado de %s"}
+	LaterWhat  = bilingual.Text{
+		"This closes the finding, and neither repairs nor keeps anything. Your role and note are recorded.",
+		"Isto fecha o achado, e nada repara nem mantém. Seu usuário e a nota ficam registrados.",
 	}
-	AcknowledgeNote   = bilingual.Text{"Note", "Nota"}
-	AcknowledgeWhy    = bilingual.Text{"say why it needs no repair", "diga por que não precisa de reparo"}
-	AcknowledgeButton = bilingual.Text{"Acknowledge", "Reconhecer"}
-	AcknowledgeDone   = bilingual.Text{"The finding of %s is acknowledged.", "O achado de %s foi reconhecido."}
+	LaterWhy    = bilingual.Text{"say why it can wait", "diga por que pode esperar"}
+	LaterButton = bilingual.Text{"Put off", "Adiar"}
+	LaterDone   = bilingual.Text{"The finding of %s is put off.", "O achado de %s foi adiado."}
+	KeepTitle   = bilingual.Text{"Keep what %s has found", "Manter o que %s achou"}
+	KeepButton  = bilingual.Text{"Keep", "Manter"}
+
+	AcknowledgeNote = bilingual.Text{"Note", "Nota"}
 
 	HostsByPasses = bilingual.Text{"served by passes; the last at %s", "atendido por passadas; a última em %s"}
 

@@ -8,6 +8,7 @@ var (
 	EvidenceCompared = bilingual.Text{"%s {event|events} compared", "%s {evento comparado|eventos comparados}"}
 	EvidenceScroll   = bilingual.Text{"%s shows more", "%s mostra mais"}
 
+	EvidenceAlso     = bilingual.Text{"With it", "Junto"}
 	EvidenceFound    = bilingual.Text{"Found", "Achados"}
 	EvidenceAmount   = bilingual.Text{"Amount", "Valor"}
 	EvidenceWhen     = bilingual.Text{"When", "Quando"}
@@ -16,7 +17,7 @@ var (
 	EvidenceVersions = bilingual.Text{"Versions", "Versões"}
 	EvidenceExamples = bilingual.Text{"Examples", "Exemplos"}
 	EvidenceOmitted  = bilingual.Text{"Left out", "De fora"}
-	EvidenceWays     = bilingual.Text{"Ways out", "Saídas"}
+	EvidenceWays     = bilingual.Text{"Answers", "Respostas"}
 
 	MemberName     = bilingual.Text{"NAME", "NOME"}
 	MemberCount    = bilingual.Text{"RESULTS", "RESULTADOS"}
@@ -25,5 +26,3 @@ var (
 	MemberNew      = bilingual.Text{"a new kind of effect", "um novo tipo de efeito"}
 	MemberUnwanted = bilingual.Text{"sent, but not wanted", "enviado sem ser pedido"}
 )
-
-// The ways out of a finding: what a person may conclude, and what to do then.

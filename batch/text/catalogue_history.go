@@ -4,10 +4,12 @@ import "reprise.dev/reprise/schema/bilingual"
 
 // What has come of nights, deploys and applies.
 var (
-	HistoryCheck  = bilingual.Text{"check", "verif."}
-	HistoryDeploy = bilingual.Text{"deploy", "implant."}
-	HistoryUnfold = bilingual.Text{"its replays", "os replays"}
-	HistoryFold   = bilingual.Text{"fold", "recolher"}
+	HistoryCheck    = bilingual.Text{"check", "verif."}
+	IncidentTitle   = bilingual.Text{"Incident %s", "Incidente %s"}
+	HistoryIncident = bilingual.Text{"incident", "incidente"}
+	HistoryDeploy   = bilingual.Text{"deploy", "implant."}
+	HistoryUnfold   = bilingual.Text{"its replays", "os replays"}
+	HistoryFold     = bilingual.Text{"fold", "recolher"}
 
 	HistoryFound   = bilingual.Text{"%s; it had found: %s", "%s; tinha achado: %s"}
 	HistorySettled = bilingual.Text{

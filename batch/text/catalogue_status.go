@@ -17,29 +17,25 @@ var (
 	StatusIn     = bilingual.Text{"in %s", "em %s"}
 	StatusLeft   = bilingual.Text{"%s left", "faltam %s"}
 
-	OverviewNeeds       = label("Needs a person")
 	OverviewDay         = bilingual.Text{"Last 24 hours", "Últimas 24 horas"}
 	OverviewNext        = bilingual.Text{"next: %s in %s", "a seguir: %s em %s"}
 	OverviewStill       = bilingual.Text{"next: nothing without a runner", "a seguir: nada sem um executor"}
 	OverviewPlanned     = bilingual.Text{"waiting for a runner; planned:", "à espera de um executor; previsto:"}
 	OverviewNothingNext = bilingual.Text{"nothing is scheduled", "nada agendado"}
 	OverviewMore        = bilingual.Text{"%s more below", "%s há mais"}
-	OverviewFires       = bilingual.Text{"%s in %s (%s)", "%s em %s (%s)"}
-	OverviewNow         = bilingual.Text{"Now and next", "Agora e a seguir"}
-	OverviewSweep       = bilingual.Text{", settles abandoned calls", ", fecha chamadas abandonadas"}
 	OverviewResult      = bilingual.Text{"%s: %s", "%s: %s"}
 	OverviewOthers      = bilingual.Text{"%s more", "mais %s"}
 	OverviewNotRun      = bilingual.Text{"did not run", "não rodou"}
+	OverviewWithIt      = bilingual.Text{"with it", "junto"}
 	OverviewFor         = bilingual.Text{"for %s", "há %s"}
 	OverviewAgo         = bilingual.Text{"%s ago", "há %s"}
-	OverviewUp          = bilingual.Text{"processes up: %s", "processos no ar: %s"}
 
 	// What the command of a finding does.
 	DoesRecover = bilingual.Text{"recover", "recuperar"}
 	DoesStart   = bilingual.Text{"start a runner", "iniciar um executor"}
-	DoesPass    = bilingual.Text{"run a pass now", "fazer uma passada agora"}
+	DoesPass    = bilingual.Text{"run it once now", "executar uma vez agora"}
 	DoesLive    = bilingual.Text{"start it again", "iniciar de novo"}
-	DoesSweep   = bilingual.Text{"sweep now", "varrer agora"}
+	DoesSweep   = bilingual.Text{"settle them now", "resolvê-los agora"}
 	DoesResume  = bilingual.Text{"resume it", "retomar"}
 	DoesRun     = bilingual.Text{"run it now", "rodar agora"}
 	DoesSend    = bilingual.Text{"send again", "reenviar"}
@@ -47,7 +43,7 @@ var (
 	// Short names of findings.
 	ShortInterrupted = bilingual.Text{"recover", "recuperar"}
 	ShortNoRunner    = bilingual.Text{"no runner", "sem executor"}
-	ShortPass        = bilingual.Text{"no pass", "sem passada"}
+	ShortPass        = bilingual.Text{"cron is late", "cron atrasado"}
 	ShortArchive     = bilingual.Text{"old archive", "arquivo parado"}
 	ShortSource      = bilingual.Text{"source", "fonte"}
 	ShortLiveLag     = bilingual.Text{"live lag", "atraso ao vivo"}

@@ -34,7 +34,7 @@ func (s Sheet) Check(r record.Replay, wrongRows string) {
 // checkedEvents counts the events that a check has looked at apart from those that its handler has passed over.
 func (s Sheet) checkedEvents(sum *record.Summary) string {
 	said := s.Counted(CountOf(sum.Events-sum.Passed, "%s {event|events}", "%s {evento|eventos}"),
-		CountOf(sum.Passed, "%s erased or of other types", "%s {apagado|apagados} ou de outros tipos"))
+		CountOf(sum.Passed, "%s not for this handler, or erased", "%s de outro manipulador, ou {apagado|apagados}"))
 	return cmp.Or(said, s.S(bilingual.Text{"no events", "nenhum evento"}))
 }
 

@@ -72,8 +72,12 @@ func (s Sheet) PrintStatus(night status.Status) {
 
 // PrintFindings prints each finding with its age, and below it the command for details.
 func (s Sheet) PrintFindings(night status.Status, list []status.Finding) {
-	for _, f := range list[:min(len(list), mostLines)] {
-		s.printWrapped(text.PadLeft(s.FindingAge(f, night.At), ageWidth), s.For(f.Handler).Message(f.What))
+	for at, f := range list[:min(len(list), mostLines)] {
+		age := s.FindingAge(f, night.At)
+		if status.IsFurtherOfIncident(list, at) {
+			age = s.S(text.OverviewWithIt)
+		}
+		s.printWrapped(text.PadLeft(age, ageWidth), s.For(f.Handler).Message(f.What))
 		for _, details := range joinPhrases(f.Details) {
 			s.printWrapped("", s.For(f.Handler).Message(details))
 		}

@@ -11,11 +11,11 @@ import (
 // their symbols too, so that no colour is needed.
 func Mark(t *theme.Theme, kind record.ConclusionKind) (string, theme.Style) {
 	switch kind {
-	case record.ConclusionClean, record.ConclusionSettled:
+	case record.ConclusionClean:
 		return t.Done, t.Good
-	case record.ConclusionOpen:
+	case record.ConclusionOpen, record.ConclusionUndecided:
 		return t.Warning, t.Warn
-	case record.ConclusionRepaired:
+	case record.ConclusionRepaired, record.ConclusionSettled, record.ConclusionGone:
 		return t.Mark, t.Info
 	case record.ConclusionAccepted:
 		return "=", t.Info

@@ -24,6 +24,8 @@ type Map struct {
 	Sort key.Binding
 	// Diff
 	Show, History, Differs, Export, Override key.Binding
+	// Overview
+	Trust, Accept key.Binding
 	// Schedule
 	RunNow key.Binding
 	// Effects
@@ -88,6 +90,9 @@ func New(p *text.Printer) *Map {
 		Export:  b("e", text.KeyExport, "e"),
 
 		Override: b("r", text.KeyOverride, "r"),
+
+		Trust:  b("t", text.KeyTrust, "t"),
+		Accept: b("c", text.KeyKeep, "c"),
 
 		RunNow: b("n", text.KeyRunNow, "n"),
 

@@ -34,7 +34,7 @@ func (m *Map) together() map[string][]*key.Binding {
 			&m.Open, &m.Focus, &m.Confirm, &m.Resend, &m.Discard, &m.Undo, &m.Ask, &m.Mark, &m.MarkAll, &m.Unmark,
 			&m.Kind, &m.Reason, &m.OnlyRun, &m.Log, &m.Item, &m.Pager, &m.View, &m.MarkRange,
 		},
-		"overview": {&m.Open, &m.Focus, &m.New, &m.Approve, &m.Cancel},
+		"overview": {&m.Open, &m.Focus, &m.New, &m.Approve, &m.Cancel, &m.Override, &m.Trust, &m.Accept},
 		"explain":  {&m.ToPayload, &m.ToRun},
 		"schedule": {&m.RunNow},
 		"effects":  {&m.Outcome, &m.Open, &m.Focus, &m.ToRun, &m.Kind, &m.Reason, &m.OnlyRun, &m.Pager, &m.Resend},
@@ -105,7 +105,7 @@ func (m *Map) Rebind(by map[string][]string) error {
 		b.SetKeys(bound...)
 		b.SetHelp(strings.Join(by[name], " "), b.Help().Desc)
 	}
-	for _, name := range []string{"override", "throttle", "mark_range"} {
+	for _, name := range []string{"override", "throttle", "mark_range", "trust", "accept"} {
 		if by[name] == nil {
 			m.yield(actions[name])
 		}

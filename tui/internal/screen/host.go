@@ -10,7 +10,10 @@ import (
 )
 
 // HostName returns the name of a process in lists.
-func HostName(h record.Host) string { return text.Clean(h.Machine) + " " + text.Clean(h.Role) }
+func HostName(h record.Host) string {
+	// The role of a pass is stored as "once", which means nothing beside the name of a machine.
+	return text.Clean(h.Machine) + " " + text.Clean(strings.Replace(h.Role, "once", "run --once", 1))
+}
 
 // HostLine returns a line about a process, with its full identity if there is room.
 func (e *Env) HostLine(line string, h record.Host, w int) string {

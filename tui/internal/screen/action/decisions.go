@@ -9,6 +9,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
@@ -36,12 +37,19 @@ var flagQuestions = map[string][2]bilingual.Text{
 	"--accept":   {{"doubt", "dúvida"}, {"such as doubt:equal-requests", "como doubt:equal-requests"}},
 }
 
+var noAnswerYet = bilingual.Text{"none yet", "nenhuma ainda"}
+
 // Decide asks for one of a finding's decisions, and runs its command on the terminal. about is the finding, as a clean
 // text.
 func Decide(e *screen.Env, commander Commander, about string, decisions []remedy.Decision) tea.Cmd {
 	chosen := func(values form.Values) remedy.Decision {
-		index, _ := strconv.Atoi(values[decisionField])
-		return decisions[index]
+		if len(decisions) == 1 {
+			return decisions[0]
+		}
+		if index, err := strconv.Atoi(values[decisionField]); err == nil {
+			return decisions[index]
+		}
+		return remedy.Decision{What: message.Text(e.S(noAnswerYet))}
 	}
 	fields := decisionFields(e, decisions, chosen)
 	return e.Form(form.Spec{
@@ -57,6 +65,13 @@ func Decide(e *screen.Env, commander Commander, about string, decisions []remedy
 		Fields: fields,
 		Submit: e.S(bilingual.Text{"Run", "Executar"}),
 		Danger: true,
+		Check: func(values form.Values) (field, problem string) {
+			if len(decisions) > 1 && values[decisionField] == "" {
+				return decisionField, e.S(bilingual.Text{"Choose an answer, with %s.", "Escolha uma resposta, com %s."},
+					e.Keys.Choose.Help().Key)
+			}
+			return "", ""
+		},
 		Do: func(values form.Values) (func() (tea.Msg, error), string) {
 			return func() (tea.Msg, error) {
 				command, err := commander.Command(argumentsOf(chosen(values), values))
@@ -72,6 +87,8 @@ func decisionFields(e *screen.Env, decisions []remedy.Decision, chosen func(form
 ) {
 	if len(decisions) > 1 {
 		choice := form.Field{Name: decisionField, Label: e.S(bilingual.Text{"answer", "resposta"})}
+		// No answer is chosen at first, so that a hurried enter decides nothing.
+		choice.Options = []form.Option{{Label: text.None}}
 		for i, decision := range decisions {
 			choice.Options = append(choice.Options,
 				form.Option{Value: strconv.Itoa(i), Label: e.Message(decision.What)})

@@ -2,6 +2,7 @@ package overview
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"charm.land/bubbles/v2/key"
@@ -17,59 +18,98 @@ import (
 	"reprise.dev/reprise/tui/internal/screen/action"
 )
 
-// closingKeys returns the keys that answer the finding of an entry. Deciding takes the key of "cancel", so it clashes
-// with no configured key.
-func (m *Model) closingKeys(e entry) []key.Binding {
-	switch {
-	case m.env.IsReadOnly:
-	case e.change != nil:
-		return m.keysOf(remedy.ForChange(*e.change))
-	case e.verdict.Open():
-		return m.keysOf(remedy.ForVerdict(*e.verdict))
-	case len(e.decisions) > 0:
-		return m.keysOf(nil)
-	}
-	return nil
+// answerKind names a dialog that answers a finding. Each has its own key, and none offers another answer.
+type answerKind int
+
+const (
+	noAnswer answerKind = iota
+	repairIt
+	keepIt
+	keepRepair
+	acceptIt
+	trustIt
+	putItOff
+	// decideIt offers the commands of a finding that is neither a check's nor a deploy's.
+	decideIt
+)
+
+var verbs = map[answerKind]bilingual.Text{
+	repairIt: text.KeyRepair, keepIt: text.KeyKeep, keepRepair: text.KeyKeepRepair, acceptIt: text.KeyKeep,
+	trustIt: text.KeyTrust, putItOff: text.KeyLater, decideIt: text.KeyDecide,
 }
 
-// keysOf returns the key for a repair if that is advised, the key that keeps a repair file's rows if there are some,
-// and the key for the other answers.
-func (m *Model) keysOf(ways remedy.Ways) (keys []key.Binding) {
-	e := m.env
-	if ways.Offer(remedy.Approve) || ways.LeadTo(remedy.InApproval) {
-		keys = append(keys, e.Keys.Approve)
+// kindOf returns the dialog in which a way is taken.
+func kindOf(way remedy.Way) answerKind {
+	switch {
+	case way.Place == remedy.InApproval:
+		return repairIt
+	case way.Place == remedy.InRepairedRows:
+		return keepRepair
+	case way.Place == remedy.InDecisions:
+		return decideIt
 	}
-	if ways.LeadTo(remedy.InRepairedRows) {
-		keep := e.Keys.Override
-		keep.SetHelp(keep.Help().Key, e.S(bilingual.Text{"keep the repair", "manter o reparo"}))
-		keys = append(keys, keep)
-	}
-	decide := e.Keys.Cancel
-	decide.SetHelp(decide.Help().Key, e.S(bilingual.Text{"decide", "decidir"}))
-	return append(keys, decide)
+	return map[remedy.Action]answerKind{
+		remedy.Approve: repairIt, remedy.Keep: keepIt, remedy.Accept: acceptIt, remedy.Trust: trustIt,
+		remedy.Acknowledge: putItOff,
+	}[way.Action]
 }
 
-// closeFinding opens the dialog that a key asks for on the selected entry.
-func (m *Model) closeFinding(pressed tea.KeyPressMsg) tea.Cmd {
-	e, _ := m.current()
-	k := m.env.Keys
-	switch {
-	case !key.Matches(pressed, m.closingKeys(e)...):
+// answer is a key that works on an entry.
+type answer struct {
+	kind answerKind
+	key  key.Binding
+}
+
+// answersTo returns the keys that answer the finding of an entry, each with its verb.
+func (m *Model) answersTo(e entry) (answers []answer) {
+	if m.env.IsReadOnly {
 		return nil
-	case e.change != nil && key.Matches(pressed, k.Approve):
+	}
+	k := m.env.Keys
+	keys := map[answerKind]key.Binding{
+		repairIt: k.Approve, keepIt: k.Override, keepRepair: k.Override, acceptIt: k.Override, trustIt: k.Trust,
+		putItOff: k.Cancel, decideIt: k.Cancel,
+	}
+	if e.ways.LeadTo(remedy.InRepairedRows) {
+		keys[acceptIt] = k.Accept
+	}
+	var kinds []answerKind
+	if e.change != nil || e.verdict.Open() {
+		for _, way := range e.ways {
+			kinds = append(kinds, kindOf(way))
+		}
+	} else if len(e.decisions) > 0 {
+		kinds = append(kinds, decideIt)
+	}
+	slices.Sort(kinds)
+	for _, kind := range slices.Compact(kinds) {
+		if binding, hasKey := keys[kind]; hasKey && binding.Enabled() {
+			binding.SetHelp(binding.Help().Key, m.env.S(verbs[kind]))
+			answers = append(answers, answer{kind, binding})
+		}
+	}
+	return answers
+}
+
+// openDialog opens the dialog of an answer that [Model.answersTo] has offered.
+func (m *Model) openDialog(e entry, kind answerKind) tea.Cmd {
+	switch {
+	case kind == decideIt:
+		return action.Decide(m.env, m.source, e.about, e.decisions)
+	case e.change != nil && kind == repairIt:
 		return action.Approve(m.env, m.source, record.Replay{ID: e.change.Simulation}, "")
-	case e.change != nil && key.Matches(pressed, k.Override):
+	case e.change != nil && kind == keepRepair:
 		return m.keepRepairedRows(e.change.Simulation, *e.change.Repair.Repaired)
 	case e.change != nil:
-		return changeDialog{env: m.env, closer: m.source, change: *e.change}.open()
-	case !e.verdict.Open():
-		return action.Decide(m.env, m.source, e.about, e.decisions)
-	case key.Matches(pressed, k.Approve):
+		return changeDialog{env: m.env, closer: m.source, change: *e.change, answer: kind}.open()
+	case kind == repairIt:
 		return action.Approve(m.env, m.source, record.Replay{ID: e.verdict.Replay}, e.verdict.Repair.ApplyID)
-	case key.Matches(pressed, k.Override):
+	case kind == keepRepair:
 		return m.keepRepairedRows(e.verdict.Replay, *e.verdict.Left.Repaired)
+	case kind == keepIt:
+		return keepFaults(m.env, m.source, *e.verdict)
 	}
-	return acknowledge(m.env, m.source, *e.verdict)
+	return putOff(m.env, m.source, *e.verdict)
 }
 
 // keepRepairedRows asks for a note, and overrides the rows of a simulation that repair files have written.

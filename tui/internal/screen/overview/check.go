@@ -2,6 +2,7 @@ package overview
 
 import (
 	"context"
+	"slices"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -52,48 +53,51 @@ func faultsScreen(v record.Verdict) screen.Go {
 	return screen.Go{Screen: screen.Progress, Replay: v.Replay}
 }
 
-func acknowledge(e *screen.Env, closer Closer, v record.Verdict) tea.Cmd {
-	var fields []form.Field
-	if remedy.ForVerdict(v).Offer(remedy.Keep) {
-		fields = append(fields, answerField(e, keepField))
-	}
-	fields = append(fields, action.NoteField(e, text.AcknowledgeWhy))
+// putOff closes the finding of a check, and neither repairs nor keeps its faults.
+func putOff(e *screen.Env, closer Closer, v record.Verdict) tea.Cmd {
 	return e.Form(form.Spec{
-		Title: e.S(text.AcknowledgeTitle, text.Clean(v.Replay)),
-		Body: func(values form.Values, w int) layout.Block {
-			body := e.Paragraph(e.For(v.Handler).Message(message.Join(v.Left.Counts())), e.Theme.Bold, w)
-			for _, way := range remedy.ForVerdict(v) {
-				if way.Action == remedy.Keep && values[keepField] == yes {
-					return append(body, e.Paragraph(e.S(keepsWhat, e.Message(way.What)), e.Theme.Text, w)...)
-				}
-			}
-			return append(body, e.Paragraph(e.S(text.AcknowledgeWhat), e.Theme.Text, w)...)
-		},
-		Fields: fields,
-		Focus:  len(fields) - 1,
-		Submit: e.S(text.AcknowledgeButton),
+		Title:  e.S(text.LaterTitle, text.Clean(v.Replay)),
+		Body:   verdictBody(e, v, e.S(text.LaterWhat)),
+		Fields: []form.Field{action.NoteField(e, text.LaterWhy)},
+		Submit: e.S(text.LaterButton),
 		Do: func(values form.Values) (func() (tea.Msg, error), string) {
-			return func() (tea.Msg, error) { return recordAcknowledgement(e, closer, v, values) }, ""
+			return func() (tea.Msg, error) {
+				ctx, cancel := context.WithTimeout(e.Ctx, screen.Long)
+				defer cancel()
+				done := screen.Toast{Kind: toast.Good, Text: e.S(text.LaterDone, text.Clean(v.Replay))}
+				return screen.Changed{Toast: done}, closer.Acknowledge(ctx, v.Replay, values["note"], &v.Left)
+			}, ""
 		},
 	})
 }
 
-func recordAcknowledgement(e *screen.Env, closer Closer, v record.Verdict, values form.Values) (tea.Msg, error) {
-	ctx, cancel := context.WithTimeout(e.Ctx, screen.Long)
-	defer cancel()
-	acknowledged := e.S(text.AcknowledgeDone, text.Clean(v.Replay))
-	if values[keepField] != yes {
-		err := closer.Acknowledge(ctx, v.Replay, values["note"], &v.Left)
-		return screen.Changed{Toast: screen.Toast{Kind: toast.Good, Text: acknowledged}}, err
+// keepFaults closes the finding of a check, and declares its rows or messages right.
+func keepFaults(e *screen.Env, closer Closer, v record.Verdict) tea.Cmd {
+	ways := remedy.ForVerdict(v)
+	way := ways[slices.IndexFunc(ways, func(way remedy.Way) bool { return way.Action == remedy.Keep })]
+	return e.Form(form.Spec{
+		Title:  e.S(text.KeepTitle, text.Clean(v.Replay)),
+		Body:   verdictBody(e, v, e.S(keepsWhat, e.Message(way.What))),
+		Fields: []form.Field{action.NoteField(e, text.OverrideWhy)},
+		Submit: e.S(text.KeepButton),
+		Do: func(values form.Values) (func() (tea.Msg, error), string) {
+			return func() (tea.Msg, error) {
+				ctx, cancel := context.WithTimeout(e.Ctx, screen.Long)
+				defer cancel()
+				rows, messages := remedy.Keepable(v)
+				override, err := closer.AcknowledgeKeeping(ctx, v.Replay, values["note"], &v.Left, rows, messages)
+				return screen.Changed{Toast: action.OverrideToast(e, override)}, err
+			}, ""
+		},
+	})
+}
+
+// verdictBody repeats what a check has found, and says what the answer does.
+func verdictBody(e *screen.Env, v record.Verdict, consequence string) func(form.Values, int) layout.Block {
+	return func(_ form.Values, w int) layout.Block {
+		found := e.Paragraph(e.For(v.Handler).Message(message.Join(v.Left.Counts())), e.Theme.Bold, w)
+		return append(found, e.Paragraph(consequence, e.Theme.Text, w)...)
 	}
-	rows, messages := remedy.Keepable(v)
-	override, err := closer.AcknowledgeKeeping(ctx, v.Replay, values["note"], &v.Left, rows, messages)
-	if err != nil {
-		return nil, err
-	}
-	outcome := action.OverrideToast(e, override)
-	outcome.Text = acknowledged + " " + outcome.Text
-	return screen.Changed{Toast: outcome}, nil
 }
 
 var keepsWhat = bilingual.Text{

@@ -8,7 +8,6 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/internal/component/form"
@@ -18,12 +17,9 @@ import (
 	"reprise.dev/reprise/tui/internal/screen/action"
 )
 
-// The names of the choices in the dialogs that close a finding. Each is answered with yes or no.
+// The names of the choices that limit an acceptance. Each is answered with yes or no.
 const (
-	acceptField  = "accept"
 	limitField   = "limit"
-	trustField   = "trust"
-	keepField    = "keep"
 	memberPrefix = "member " // followed by the member's path
 
 	yes = "yes"
@@ -35,38 +31,36 @@ func noOrYes(e *screen.Env, noLabel, yesLabel bilingual.Text) []form.Option {
 	return []form.Option{{Value: no, Label: e.S(noLabel)}, {Value: yes, Label: e.S(yesLabel)}}
 }
 
-// answerField returns the choice between "later" and "this is right". It is "later" at first, which decides nothing.
-func answerField(e *screen.Env, name string) form.Field {
-	return form.Field{Name: name, Label: e.S(bilingual.Text{"Your answer", "Sua resposta"}), Options: []form.Option{
-		{Value: no, Label: e.Message(remedy.Later.Message())}, {Value: yes, Label: e.Message(remedy.Right.Message())},
-	}}
-}
-
-// changeDialog accepts or acknowledges a change. It is short, because the overview has shown the evidence.
+// changeDialog accepts a change, trusts it, or puts it off. It is short, because the overview has shown the evidence.
 type changeDialog struct {
 	env    *screen.Env
 	closer ChangeCloser
 	change change.Change
+	answer answerKind
 }
 
-func accepts(values form.Values) bool { return values[acceptField] == yes }
+func acceptsSome(values form.Values) bool { return values[limitField] == yes }
 
-func acceptsSome(values form.Values) bool { return accepts(values) && values[limitField] == yes }
-
-func trusts(values form.Values) bool { return !accepts(values) && values[trustField] == yes }
-
-// isFinal reports whether the choices make a decision that cannot be taken back.
-func isFinal(values form.Values) bool { return accepts(values) || trusts(values) }
+// changeWords has the title and the button of each answer's dialog.
+var changeWords = map[answerKind][2]bilingual.Text{
+	acceptIt: {text.ChangeAcceptTitle, text.KeepButton}, trustIt: {text.ChangeTrustTitle, text.ChangeTrustButton},
+	putItOff: {text.ChangeLaterTitle, text.LaterButton},
+}
 
 func (d changeDialog) open() tea.Cmd {
 	e := d.env
-	fields := slices.Concat(d.acceptFields(), d.trustFields(), []form.Field{action.NoteField(e, text.AcknowledgeWhy)})
+	fields := []form.Field{action.NoteField(e, text.LaterWhy)}
+	focus := 0
+	if d.answer != putItOff {
+		fields = append(d.acceptFields(), action.NoteField(e, text.OverrideWhy), d.signatureField())
+		focus = len(fields) - 2
+	}
 	return e.Form(form.Spec{
-		Title:  e.S(text.ChangeTitle, text.Clean(d.change.Handler)),
+		Title:  e.S(changeWords[d.answer][0], text.Clean(d.change.Handler)),
 		Body:   d.body,
-		Fields: append(fields, d.signatureField()),
-		Focus:  len(fields) - 1,
-		Submit: e.S(text.ChangeSubmit),
+		Fields: fields,
+		Focus:  focus,
+		Submit: e.S(changeWords[d.answer][1]),
 		Check: func(values form.Values) (field, problem string) {
 			// The source would take an empty list for all members.
 			if acceptsSome(values) && len(d.chosenPaths(values)) == 0 {
@@ -93,7 +87,6 @@ func (d changeDialog) signatureField() form.Field {
 	name := d.change.Name()
 	return form.Field{
 		Name: "signature", Label: d.env.S(text.ApproveType, name),
-		Hidden: func(values form.Values) bool { return !isFinal(values) },
 		Check: func(typed string) string {
 			if typed != name {
 				return d.env.S(text.ApproveMismatch, name)
@@ -103,38 +96,34 @@ func (d changeDialog) signatureField() form.Field {
 	}
 }
 
-// body says what the present choices will do.
-func (d changeDialog) body(values form.Values, w int) layout.Block {
+// body says what the answer will do.
+func (d changeDialog) body(_ form.Values, w int) layout.Block {
 	e := d.env
 	body := e.Paragraph(e.Message(d.change.Headline()), e.Theme.Bold, w)
-	if d.change.Doubted && isFinal(values) {
+	if d.change.Doubted && d.answer != putItOff {
 		doubt := e.S(bilingual.Text{"In doubt: %s.", "Em dúvida: %s."}, e.Message(d.change.Doubt()))
 		body = append(body, e.Paragraph(doubt, e.Theme.Warn, w)...)
 	}
-	if accepts(values) {
-		return append(body, e.Paragraph(e.S(text.ChangeAcceptWhat), e.Theme.Text, w)...)
-	}
-	body = append(body, e.Paragraph(e.S(text.AcknowledgeWhat), e.Theme.Text, w)...)
 	switch {
-	case trusts(values):
-		body = append(body, e.Paragraph(e.S(text.ChangeEndsDoubt), e.Theme.Warn, w)...)
-	case d.change.Doubted:
+	case d.answer == acceptIt:
+		return append(body, e.Paragraph(e.S(text.ChangeAcceptWhat), e.Theme.Text, w)...)
+	case d.answer == trustIt:
+		return append(body, e.Paragraph(e.S(text.ChangeEndsDoubt), e.Theme.Warn, w)...)
+	}
+	body = append(body, e.Paragraph(e.S(text.LaterWhat), e.Theme.Text, w)...)
+	if d.change.Doubted {
 		body = append(body, e.Paragraph(e.S(text.ChangeStaysDoubted), e.Theme.Warn, w)...)
 	}
 	return body
 }
 
-// acceptFields returns the choice between accepting and acknowledging, and those that limit an acceptance.
-func (d changeDialog) acceptFields() []form.Field {
+// acceptFields returns the choices that limit an acceptance.
+func (d changeDialog) acceptFields() (fields []form.Field) {
 	const widestLabel = 28 // A longer label would cut the options in a window of 80 columns.
 	e := d.env
-	if !remedy.ForChange(d.change).Offer(remedy.Accept) {
-		return nil
-	}
-	fields := []form.Field{answerField(e, acceptField)}
 	paths := d.paths()
-	if len(paths) < 2 {
-		return fields
+	if d.answer != acceptIt || len(paths) < 2 {
+		return nil
 	}
 	byDefault := text.ChangeMembersAll
 	if slices.ContainsFunc(d.change.Differences.Members, change.Member.NeedsNaming) {
@@ -143,7 +132,6 @@ func (d changeDialog) acceptFields() []form.Field {
 	fields = append(fields, form.Field{
 		Name: limitField, Label: e.S(text.ChangeMembers),
 		Options: noOrYes(e, byDefault, text.ChangeMembersSome),
-		Hidden:  func(values form.Values) bool { return !accepts(values) },
 	})
 	for _, path := range paths {
 		fields = append(fields, form.Field{
@@ -153,17 +141,6 @@ func (d changeDialog) acceptFields() []form.Field {
 		})
 	}
 	return fields
-}
-
-// trustFields returns the choice that ends the doubt about the code, if there is a doubt.
-func (d changeDialog) trustFields() []form.Field {
-	if !d.change.Doubted {
-		return nil
-	}
-	return []form.Field{{
-		Name: trustField, Label: d.env.S(text.ChangeDoubtField),
-		Options: noOrYes(d.env, text.ChangeTrustNo, text.ChangeTrustYes), Hidden: accepts,
-	}}
 }
 
 // paths returns the path of each member once. The members that stand for a whole effect share theirs.
@@ -189,10 +166,10 @@ func (d changeDialog) record(ctx context.Context, values form.Values) (string, e
 		paths := d.chosenPaths(values)
 		outcome := e.S(text.ChangeAcceptedIn, name, text.Clean(strings.Join(paths, ", ")))
 		return outcome, d.closer.AcceptMembers(ctx, d.change, paths, note)
-	case accepts(values):
+	case d.answer == acceptIt:
 		return e.S(text.ChangeAccepted, name), d.closer.AcceptChange(ctx, d.change, note)
-	case trusts(values):
+	case d.answer == trustIt:
 		return e.S(text.ChangeTrusted, name), d.closer.TrustChange(ctx, d.change, note)
 	}
-	return e.S(text.AcknowledgeDone, name), d.closer.AcknowledgeChange(ctx, d.change, note)
+	return e.S(text.LaterDone, name), d.closer.AcknowledgeChange(ctx, d.change, note)
 }

@@ -6,42 +6,62 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
-	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/internal/component/chart"
+	"reprise.dev/reprise/tui/internal/history"
 	"reprise.dev/reprise/tui/internal/layout"
 )
 
 // evidence is what a person needs to decide about the selected finding. It stands below the list.
 type evidence struct {
-	subject string // the name of the change, or the replay of the check
-	events  int64  // how many were compared
-	facts   layout.Block
-	ways    layout.Block // They stay visible while the facts scroll.
+	title  string
+	events int64 // how many were compared
+	facts  layout.Block
+	ways   layout.Block // They stay visible while the facts scroll.
 }
 
 // height is the number of lines that show all of the evidence, with its title.
 func (v evidence) height() int { return 1 + len(v.facts) + len(v.ways) }
 
-func (e entry) hasEvidence() bool { return e.change != nil || e.verdict != nil }
+func (e entry) hasEvidence() bool {
+	return e.change != nil || e.verdict != nil || e.incident != nil || len(e.details)+len(e.ways) > 0
+}
 
 // evidenceOf lays out the evidence of an entry that has some, in w columns.
 func (m *Model) evidenceOf(selected entry, w int, airy bool) evidence {
 	const scrollBar = 1
 	facts := sheet{env: m.env, width: max(w-labelWidth-scrollBar, 1), airy: airy}
 	ways := facts
-	var shown evidence
-	if selected.change != nil {
-		c := *selected.change
-		shown.subject, shown.events = c.Name(), c.Events
-		facts.addChange(c, selected.details)
-		ways.add(text.EvidenceWays, m.wayLines(remedy.ForChange(c), m.closingKeys(selected), ways.width))
-	} else {
-		v := *selected.verdict
-		shown.subject, shown.events = v.Replay, v.Events
-		facts.addVerdict(v, selected.details)
-		ways.add(text.EvidenceWays, m.wayLines(remedy.ForVerdict(v), m.closingKeys(selected), ways.width))
+	e := m.env
+	shown := evidence{title: e.S(bilingual.Text{"Details", "Detalhes"})}
+	// A finding that nothing has happened to yet says more by its facts than by a timeline of one step.
+	hasStory := selected.incident != nil &&
+		(len(selected.incident.Steps) > 1 || len(selected.further) > 0 || selected.change == nil && selected.verdict == nil)
+	if hasStory {
+		for _, line := range history.Timeline(e.Theme, e.Printer, *selected.incident, w-1-scrollBar) {
+			facts.lines = append(facts.lines, " "+line)
+		}
 	}
+	var further []message.Message
+	for _, f := range selected.further {
+		further = append(further, f.What)
+	}
+	facts.add(text.EvidenceAlso, facts.listed(further, e.Theme.Warn))
+	switch {
+	case selected.change != nil:
+		shown.title, shown.events = e.S(text.EvidenceTitle, selected.change.Name()), selected.change.Events
+		facts.addChange(*selected.change, selected.details)
+	case selected.verdict != nil:
+		shown.title, shown.events = e.S(text.EvidenceTitle, text.Clean(selected.verdict.Replay)), selected.verdict.Events
+		facts.addVerdict(*selected.verdict, selected.details)
+	default:
+		facts.add(text.EvidenceRemarks, facts.packed(selected.details, e.Theme.Text))
+	}
+	if hasStory {
+		shown.title = e.S(text.IncidentTitle, text.Clean(selected.incident.Name))
+	}
+	ways.add(text.EvidenceWays, m.wayLines(selected, ways.width))
 	shown.facts, shown.ways = facts.lines, ways.lines
 	if airy {
 		shown.facts = append(shown.facts, "")
@@ -118,6 +138,6 @@ func (m *Model) viewEvidence(shown evidence, w, h int) layout.Block {
 	case shown.events > 0:
 		remark = e.S(text.EvidenceCompared, e.Int(shown.events))
 	}
-	title := e.FocusedSection(e.S(text.EvidenceTitle, text.Clean(shown.subject)), remark, w, m.pane.Open)
-	return append(m.pane.View(e, layout.Block{title}, shown.subject, shown.facts, w, 1+roomForFacts), shown.ways...)
+	title := e.FocusedSection(shown.title, remark, w, m.pane.Open)
+	return append(m.pane.View(e, layout.Block{title}, m.selected, shown.facts, w, 1+roomForFacts), shown.ways...)
 }

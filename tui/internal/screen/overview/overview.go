@@ -1,5 +1,5 @@
-// Package overview is the first screen: the outcome of the night, the items that need a person, running replays and the
-// next firings. It has the same data as "reprise status".
+// Package overview is the first screen: a table of what needs a person, each line with its next step, and below it the
+// running replays and the last nights. It has the same data as "reprise status".
 package overview
 
 import (
@@ -44,11 +44,13 @@ type Model struct {
 	index    int          // its index among the selectable ones
 	offset   int          // first visible line
 	pane     *detail.Pane // the evidence of the selected entry
+	// unfolded has the incidents whose findings have a line each, by name.
+	unfolded map[string]bool
 }
 
 // New returns the screen. The dashboard's frame shows the same status, and owns the feed.
 func New(env *screen.Env, source Source, night *feed.Feed[status.Status]) *Model {
-	return &Model{env: env, source: source, night: night, width: 80, pane: new(detail.Pane)}
+	return &Model{env: env, source: source, night: night, width: 80, pane: new(detail.Pane), unfolded: map[string]bool{}}
 }
 
 func (m *Model) ID() screen.ID { return screen.Overview }
@@ -76,7 +78,15 @@ func (m *Model) Keys() []key.Binding {
 	if selected.leads {
 		keys = append(keys, k.Open)
 	}
-	keys = append(keys, m.closingKeys(selected)...)
+	for _, offered := range m.answersTo(selected) {
+		keys = append(keys, offered.key)
+	}
+	if _, hasStoppedApply := selected.stoppedApply(); hasStoppedApply {
+		keys = append(keys, k.ToProgress)
+	}
+	if folding, canFold := m.foldingKey(selected); canFold {
+		keys = append(keys, folding)
+	}
 	if selected.hasEvidence() {
 		keys = append(keys, k.Focus)
 	}
@@ -95,7 +105,18 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 	if !key.Matches(pressed, k.Open) && m.pane.Key(k, pressed, selected.hasEvidence()) {
 		return nil
 	}
+	for _, offered := range m.answersTo(selected) {
+		if key.Matches(pressed, offered.key) {
+			return m.openDialog(selected, offered.kind)
+		}
+	}
+	apply, hasStoppedApply := selected.stoppedApply()
+	folding, canFold := m.foldingKey(selected)
 	switch {
+	case hasStoppedApply && key.Matches(pressed, k.ToProgress):
+		return screen.Send(screen.Go{Screen: screen.Progress, Replay: apply})
+	case canFold && key.Matches(pressed, folding):
+		m.unfolded[selected.further[0].Incident] = !m.unfolded[selected.further[0].Incident]
 	case key.Matches(pressed, k.Up):
 		m.move(-1)
 	case key.Matches(pressed, k.Down):
@@ -108,14 +129,25 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 		m.move(-m.index)
 	case key.Matches(pressed, k.Bottom):
 		m.move(len(m.entries(m.width)))
-	case key.Matches(pressed, k.Approve, k.Cancel, k.Override):
-		return m.closeFinding(pressed)
 	case key.Matches(pressed, k.New):
 		return action.Queue(m.env, m.source)
 	case key.Matches(pressed, k.Open) && selected.leads:
 		return screen.Send(selected.to)
 	}
 	return nil
+}
+
+// foldingKey returns the key that shows or hides the further findings of an entry's incident.
+func (m *Model) foldingKey(selected entry) (folding key.Binding, canFold bool) {
+	if len(selected.further) == 0 {
+		return folding, false
+	}
+	folding, help := m.env.Keys.Right, text.HistoryUnfold
+	if m.unfolded[selected.further[0].Incident] {
+		folding, help = m.env.Keys.Left, text.HistoryFold
+	}
+	folding.SetHelp(folding.Help().Key, m.env.S(help))
+	return folding, true
 }
 
 // Copy returns the command for the details of the selected entry.

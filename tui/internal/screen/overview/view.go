@@ -6,36 +6,14 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/base/shellword"
-	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
-	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/tui/internal/component/chart"
 	"reprise.dev/reprise/tui/internal/history"
 	"reprise.dev/reprise/tui/internal/layout"
 	"reprise.dev/reprise/tui/internal/screen"
-	"reprise.dev/reprise/tui/internal/theme"
 )
-
-// entry is a block of the screen: a title or a selectable item.
-type entry struct {
-	// decisions settle a finding that has no dialog of its own, and about is its headline.
-	decisions []remedy.Decision
-	about     string
-
-	id      string // "": a title
-	lines   layout.Block
-	to      screen.Go // opened by enter
-	leads   bool      // enter opens something
-	command string    // shows the same, or settles it
-	remedy  string    // what the command does, if it settles it
-
-	verdict *record.Verdict // of a check
-	change  *change.Change  // of code, if it needs a person
-	details []message.Message
-}
 
 // View draws the verdict, the entries that fit, and the evidence and remedy of the selected one. Items that need a
 // person come first, and are scrolled rather than cut.
@@ -98,7 +76,7 @@ func (m *Model) evidenceBelow(list entryList, selected entry, w, room int) layou
 	}
 	shown := m.evidenceOf(selected, w, false)
 	listHeight := list.to - list.from
-	needs := len(m.night.Value.Needs)
+	needs := int(m.night.Value.Causes())
 	for i, end := range list.ends {
 		staysVisible := end <= room-shown.height() || (i < needs && end <= room/3)
 		if staysVisible {
@@ -147,132 +125,6 @@ func (m *Model) remedy(selected entry, w int) string {
 		command = t.Muted.Render(text.Truncate(said, room))
 	}
 	return text.Spread(" "+opens, command+" ", w)
-}
-
-// entries returns all entries, most important first.
-func (m *Model) entries(w int) []entry {
-	e, s := m.env, m.night.Value
-	var out []entry
-	title := func(said string) { out = append(out, entry{lines: layout.Block{e.Section(said, "", w)}}) }
-	if len(s.Needs) > 0 {
-		title(e.S(text.OverviewNeeds))
-	}
-	for _, f := range s.Needs {
-		symbol := e.Theme.Warning
-		if f.Follows {
-			symbol = e.Theme.Dot
-		}
-		out = append(out, m.finding(f, symbol, e.Theme.Warn, w))
-	}
-	if len(s.Active) > 0 {
-		title(e.S(text.StatusActive))
-	}
-	for _, a := range s.Active {
-		out = append(out, m.activity(a, w))
-	}
-	next := upcoming(s)
-	notes := slices.DeleteFunc(slices.Clone(s.Notes), isOfResends)
-	resendsAt := slices.IndexFunc(s.Notes, isOfResends)
-	if len(next)+len(s.Hosts) > 0 || resendsAt >= 0 {
-		title(e.S(text.OverviewNow))
-	}
-	if resendsAt >= 0 {
-		out = append(out, m.finding(s.Notes[resendsAt], e.Theme.Queued, e.Theme.Info, w))
-	}
-	if len(next) > 0 {
-		out = append(out, m.firings(next, w))
-	}
-	if len(s.Hosts) > 0 {
-		names := make([]string, len(s.Hosts))
-		for i, h := range s.Hosts {
-			names[i] = screen.HostName(h)
-		}
-		out = append(out, m.fact("hosts", e.S(text.OverviewUp, strings.Join(names, ", ")), screen.Schedule, showSchedules, w))
-	}
-	if s.Well() && len(s.Nights) > 0 {
-		out = append(out, m.nights(w)...)
-	}
-	if len(notes)+len(s.Fired)+len(s.Newest) > 0 {
-		title(e.S(text.OverviewDay))
-	}
-	if len(s.Fired) > 0 {
-		out = append(out, m.fact("fired", e.FiredSlots(s, w-margin), screen.Schedule, showSchedules, w))
-	}
-	if len(s.Newest) > 0 {
-		out = append(out, m.fact("ended", e.EndedReplays(s, w-margin), screen.Replays, "reprise replay list", w))
-	}
-	for _, f := range notes {
-		out = append(out, m.finding(f, e.Theme.Dot, e.Theme.Text, w))
-	}
-	return out
-}
-
-func isOfResends(f status.Finding) bool { return f.Kind == status.Resend }
-
-// margin is the width of cursor, symbol and space.
-const margin = 3
-
-// lay places an entry's text beside its cursor and symbol.
-func (m *Model) lay(id, symbol string, style theme.Style, body layout.Block) layout.Block {
-	t := m.env.Theme
-	cursor := " "
-	if id == m.selected {
-		cursor = t.Accent.Render(t.Cursor)
-	}
-	out := make(layout.Block, len(body))
-	for i, line := range body {
-		out[i] = cursor + style.Render(symbol) + " " + line
-		symbol = " "
-	}
-	return out
-}
-
-func (m *Model) finding(f status.Finding, symbol string, style theme.Style, w int) entry {
-	e := m.env
-	ages := max(12, text.Width(e.FindingAge(f, e.Now()))+2)
-	id := symbol + string(f.Kind) + " " + f.Subject // a kind may appear both as a task and as a note
-	said := e.Theme.Text
-	if id == m.selected {
-		said = e.Theme.Bold
-	}
-	what := e.For(f.Handler).Message(f.What)
-	if f.Repair != "" {
-		what = strings.ReplaceAll(what, f.Subject, e.S(text.HistoryRepair, text.Clean(f.Repair)))
-	}
-	body := e.Paragraph(what, said, w-margin-ages)
-	body[0] = text.Spread(body[0], e.Theme.Muted.Render(e.FindingAge(f, e.Now())+" "), w-margin)
-	out := entry{
-		id: id, command: f.Command, details: f.Details,
-		verdict: verdictOf(m.night.Value, f), change: changeOf(m.night.Value, f),
-		decisions: f.Decisions, about: e.For(f.Handler).Message(f.What),
-	}
-	detailsStandBelow := id == m.selected && out.hasEvidence()
-	if len(f.Details) > 0 && !detailsStandBelow {
-		details := make([]string, len(f.Details))
-		for i, d := range f.Details {
-			details[i] = e.Message(d)
-		}
-		body = append(body, e.Paragraph(strings.Join(details, " "+e.Theme.Dot+" "), e.Theme.Muted, w-margin)...)
-	}
-	if f.Kind == status.LiveLag { // It has no evidence that could show them.
-		body = append(body, m.wayLines(f.Ways, m.closingKeys(out), w-margin)...)
-	}
-	out.lines = m.lay(id, symbol, style, body)
-	out.to, out.leads = behind(f)
-	if out.verdict != nil {
-		out.to = faultsScreen(*out.verdict)
-	}
-	if out.change != nil && out.change.Simulation != "" {
-		out.to, out.leads = screen.Go{Screen: screen.Diff, Replay: out.change.Simulation}, true
-	}
-	if f.Command != showSchedules {
-		out.remedy = e.S(remedies[f.Kind])
-	}
-	if f.Repair != "" && strings.Contains(f.Command, f.Subject) {
-		out.command = showRepair(f.Repair)
-		out.remedy = ""
-	}
-	return out
 }
 
 // activity describes an unfinished replay: progress, speed and time left, or the reason for waiting.
@@ -331,46 +183,6 @@ func showRepair(name string) string { return "reprise repair --list " + shellwor
 // upcoming returns the next firings, soonest first.
 func upcoming(s status.Status) []record.NextFiring {
 	return slices.SortedFunc(slices.Values(s.Next), func(a, b record.NextFiring) int { return a.Next.Compare(b.Next) })
-}
-
-// unbroken is a space at which no line is broken.
-const unbroken = "\u00a0"
-
-// firings describes the next firings in as few lines as possible, each in one line.
-func (m *Model) firings(next []record.NextFiring, w int) entry {
-	e := m.env
-	const id = "next"
-	parts, explained := make([]string, len(next)), false
-	for i, n := range next {
-		parts[i] = e.S(text.OverviewFires, text.Clean(n.Task), e.Until(n.Next, e.Now()), e.TimeOfDay(n.Next))
-		if n.Sweeps && !explained {
-			parts[i] += e.S(text.OverviewSweep)
-			explained = true
-		}
-		parts[i] = strings.ReplaceAll(parts[i], " ", unbroken)
-	}
-	said := strings.Join(parts, " "+e.Theme.Dot+" ")
-	if m.night.Value.Still() {
-		said = e.S(text.OverviewPlanned) + " " + said
-	}
-	body := e.Paragraph(said, e.Theme.Text, w-margin)
-	for i := range body {
-		body[i] = strings.ReplaceAll(body[i], unbroken, " ")
-	}
-	return entry{
-		id: id, lines: m.lay(id, e.Theme.Queued, e.Theme.Info, body), leads: true,
-		to: screen.Go{Screen: screen.Schedule}, command: showSchedules,
-	}
-}
-
-// fact is an entry without a finding.
-func (m *Model) fact(id, said string, to screen.ID, command string, w int) entry {
-	e := m.env
-	body := e.Paragraph(said, e.Theme.Muted, w-margin)
-	return entry{
-		id: id, lines: m.lay(id, e.Theme.Dot, e.Theme.Muted, body), leads: true,
-		to: screen.Go{Screen: to}, command: command,
-	}
 }
 
 // Still removes the times that change constantly, so that nothing is drawn while nothing happens.

@@ -38,7 +38,9 @@ func (m *Model) query() query.Replays {
 var searchedConclusions = []record.Conclusion{
 	{Kind: record.ConclusionClean},
 	{Kind: record.ConclusionSettled},
+	{Kind: record.ConclusionGone},
 	{Kind: record.ConclusionRepaired},
+	{Kind: record.ConclusionUndecided},
 	{Kind: record.ConclusionAccepted},
 	{Kind: record.ConclusionReplaced},
 	{Kind: record.ConclusionPutOff},

@@ -106,7 +106,7 @@ func (m *Model) columns() {
 	m.table.Columns = []table.Column{
 		{Title: env.S(text.ColState), Width: state, By: "state"},
 		{Title: env.S(text.ColReplay), Width: id, Grow: 1, Max: 44, Both: true, By: "id"},
-		{Title: env.S(text.ColMode), Width: 8, By: "mode"},
+		{Title: env.S(text.ColMode), Width: max(8, text.Width(env.S(text.HistoryIncident))), By: "mode"},
 		{Title: env.S(text.ColScope), Width: 20, Keep: 4, Grow: 4, Max: 64, By: "scope"},
 		{Title: env.S(text.ColEvents), Width: events, Right: true, Keep: 1, By: "events"},
 		{Title: env.S(text.ColProgress), Width: 8, Right: true}, // 2/3 100%

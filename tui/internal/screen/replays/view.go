@@ -8,6 +8,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/internal/component/table"
 	"reprise.dev/reprise/tui/internal/history"
 	"reprise.dev/reprise/tui/internal/layout"
@@ -51,6 +52,8 @@ func (m *Model) Row(i int) table.Row {
 	}
 	mode := table.Cell{Text: e.Mode(r.Mode), Style: t.Muted}
 	switch {
+	case shown.isHead() && shown.series.Incident != nil && !isUnderWay(r):
+		mode.Text = e.S(text.HistoryIncident)
 	case shown.isHead() && shown.series.IsDeploy && !isUnderWay(r):
 		mode.Text = e.S(text.HistoryDeploy)
 	case shown.isHead() && !isUnderWay(r):
@@ -122,6 +125,8 @@ func (m *Model) detailBlock(r record.Replay, ok bool, w, h int) layout.Block {
 	name := r.ID
 	if of, isRepair := m.repairOf(r); isRepair {
 		name = of.Name
+	} else if selected, _ := m.selectedLine(); selected.isHead() && selected.series.Incident != nil {
+		name = e.S(text.IncidentTitle, selected.series.Name)
 	}
 	out := layout.Block{e.FocusedSection(text.Clean(name), remark, w, m.pane.Open)}
 	return m.pane.View(e, out, name, lines, w, h)
@@ -150,7 +155,12 @@ func (m *Model) detail(r record.Replay, w int) layout.Block {
 	if of, isRepair := m.repairOf(r); isRepair {
 		return repair.Account(e, of, w)
 	}
-	out := append(m.verdictLines(r, w), screen.Attention(e, r, w)...)
+	out := slices.Concat(m.storyLines(r, w), screen.Attention(e, r, w))
+	// What a replay has found and done says more than how it was cut.
+	if r.Summary != nil {
+		out = append(out, screen.Account(e, r, w)...)
+		out = append(out, e.Section(e.S(bilingual.Text{"Details", "Detalhes"}), "", w))
+	}
 	f := e.Facts()
 	if !r.Waiting.IsZero() && (r.State == record.Running || r.State == record.Queued || r.State == record.Paused) {
 		f.Add(text.LabelWaiting, e.Message(r.Waiting), t.Info)
@@ -197,17 +207,19 @@ func (m *Model) detail(r record.Replay, w int) layout.Block {
 		f.Add(text.LabelVersion, text.Clean(r.CodeVersion), t.Muted)
 	}
 	out = append(out, f.Block(w)...)
-	if r.Summary != nil {
-		out = append(out, screen.Account(e, r, w)...)
-	}
 	for _, warning := range e.Warnings(r.ID) {
 		out = append(out, t.Warn.Render(text.Truncate(t.Warning+" "+warning, w)))
 	}
 	return out
 }
 
-// verdictLines says what a check has found, and who has closed its finding.
-func (m *Model) verdictLines(r record.Replay, w int) layout.Block {
+// storyLines has the timeline of the selected incident. For a single check it says what that has found, and who has
+// closed its finding.
+func (m *Model) storyLines(r record.Replay, w int) layout.Block {
+	if selected, _ := m.selectedLine(); selected.isHead() && selected.series.Incident != nil {
+		timeline := history.Timeline(m.env.Theme, m.env.Printer, *selected.series.Incident, w)
+		return append(timeline, m.env.Section(text.Clean(r.ID), "", w))
+	}
 	v := r.Verdict
 	if v == nil || v.OpenedAt == nil || r.Conclusion().Kind == "" {
 		return nil

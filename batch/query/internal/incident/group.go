@@ -1,0 +1,151 @@
+package incident
+
+import (
+	"regexp"
+	"slices"
+	"time"
+
+	"reprise.dev/reprise/batch/record"
+	"reprise.dev/reprise/batch/record/change"
+)
+
+// Sighting is a check or a deploy whose finding has opened.
+type Sighting struct {
+	Name, Handler string
+	// Simulation is the one whose approval repairs it. It is empty if a deploy has none.
+	Simulation string
+	// Verdict is set for a check, and Deploy for a deploy.
+	Verdict *record.Verdict
+	Deploy  *change.Change
+	// EndedAt is nil while the finding is open.
+	EndedAt *time.Time
+}
+
+var repeatNumber = regexp.MustCompile(`\.[0-9]+$`)
+
+// SeriesOf returns the name of the night or deploy to which a simulation belongs. A repeat has that name, and a number.
+func SeriesOf(simulation string) string { return repeatNumber.ReplaceAllString(simulation, "") }
+
+// OpenedAt returns when the finding has opened.
+func (s Sighting) OpenedAt() time.Time {
+	if s.Deploy != nil {
+		return *s.Deploy.OpenedAt
+	}
+	return *s.Verdict.OpenedAt
+}
+
+// IsOverruled reports whether it is a deploy that the next one has replaced while its finding was open. Its differences
+// were then those of its own bug, or are counted again by that deploy.
+func (s Sighting) IsOverruled() bool {
+	return s.Deploy != nil && s.Deploy.ReplacedAt != nil && !s.Deploy.State.Settled()
+}
+
+// Faults counts the most that it has found.
+func (s Sighting) Faults() int64 {
+	if s.Deploy != nil {
+		return s.Deploy.Found.Count()
+	}
+	return s.Verdict.Found.Count()
+}
+
+// span returns when the first and the last event with a fault occurred. Both are nil if that is not known.
+func (s Sighting) span() (first, last *time.Time) {
+	if s.Deploy != nil {
+		return s.Deploy.Found.First, s.Deploy.Found.Last
+	}
+	return s.Verdict.Found.First, s.Verdict.Found.Last
+}
+
+// wasOpenAfter counts a deploy from the moment at which it was seen, because its comparison takes time.
+func (s Sighting) wasOpenAfter(other Sighting) bool {
+	began := other.OpenedAt()
+	if other.Deploy != nil {
+		began = other.Deploy.SeenAt
+	}
+	return s.EndedAt == nil || s.EndedAt.After(began)
+}
+
+// isSameFault joins the repeats of a check, a deploy with the one that has replaced it undecided, and a deploy with each
+// check that was open at the same time for the same events.
+func isSameFault(earlier, later Sighting) bool {
+	switch {
+	case earlier.Handler != later.Handler:
+		return false
+	case earlier.Deploy == nil && later.Deploy == nil:
+		return SeriesOf(earlier.Name) == SeriesOf(later.Name)
+	case earlier.Deploy != nil && later.Deploy != nil:
+		// The runner ends the one and begins the other in one transaction, but reads the clock twice.
+		return earlier.IsOverruled() && later.Deploy.SeenAt.Sub(*earlier.Deploy.ReplacedAt).Abs() < time.Second
+	}
+	first, last := earlier.span()
+	laterFirst, laterLast := later.span()
+	if first == nil || last == nil || laterFirst == nil || laterLast == nil {
+		return false
+	}
+	haveSameEvents := !first.After(*laterLast) && !laterFirst.After(*last)
+	return haveSameEvents && earlier.wasOpenAfter(later) && later.wasOpenAfter(earlier)
+}
+
+// Fault has the sightings of one fault, the earliest first.
+type Fault []Sighting
+
+// Group sorts sightings into faults.
+func Group(sightings []Sighting) (faults []Fault) {
+	byOpening := func(a, b Sighting) int { return a.OpenedAt().Compare(b.OpenedAt()) }
+	for _, later := range slices.SortedStableFunc(slices.Values(sightings), byOpening) {
+		joined := Fault{later}
+		faults = slices.DeleteFunc(faults, func(fault Fault) bool {
+			isSame := slices.ContainsFunc(fault, func(earlier Sighting) bool { return isSameFault(earlier, later) })
+			if isSame {
+				joined = append(joined, fault...)
+			}
+			return isSame
+		})
+		slices.SortStableFunc(joined, byOpening)
+		faults = append(faults, joined)
+	}
+	return faults
+}
+
+// Name is that of the night or deploy that has found it first.
+func (f Fault) Name() string { return SeriesOf(f[0].Name) }
+
+// Series names its nights and deploys.
+func (f Fault) Series() (names []string) {
+	for _, sighting := range f {
+		if name := SeriesOf(sighting.Name); !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// EndedAt returns when its last finding has closed, or nil while one is open.
+func (f Fault) EndedAt() (last *time.Time) {
+	for _, sighting := range f {
+		if sighting.EndedAt == nil {
+			return nil
+		}
+		if last == nil || sighting.EndedAt.After(*last) {
+			last = sighting.EndedAt
+		}
+	}
+	return last
+}
+
+// FoundByDeploys counts the faults that its deploys have found among the events of one day.
+func (f Fault) FoundByDeploys(day time.Time) (most int64) {
+	for _, sighting := range f {
+		if sighting.Deploy == nil || sighting.IsOverruled() {
+			continue
+		}
+		var count int64
+		for _, hour := range sighting.Deploy.Found.Hours {
+			if !hour.From.Before(day) && hour.From.Before(day.Add(24*time.Hour)) {
+				count += hour.Count
+			}
+		}
+		most = max(most, count)
+	}
+	return most
+}

@@ -1,0 +1,62 @@
+package record
+
+import (
+	"slices"
+	"time"
+
+	"reprise.dev/reprise/batch/message"
+)
+
+// Incident is one fault with all that has dealt with it. It is derived when it is read, and never stored.
+type Incident struct {
+	// Name is that of the night or deploy that has found the fault first.
+	Name, Handler string
+	Conclusion    Conclusion
+	// Steps are its timeline, the earliest first.
+	Steps []IncidentStep
+	// Members names its checks, deploys, simulations and applies.
+	Members []string
+	// Uncertain and Refused count its effects that wait for a reviewer.
+	Uncertain, Refused int64 `json:",omitempty"`
+}
+
+// Has reports whether a check, a deploy or a replay belongs to the incident.
+func (i Incident) Has(name string) bool { return slices.Contains(i.Members, name) }
+
+// IncidentStage names a kind of step.
+type IncidentStage string
+
+// These are the stages, in their usual sequence.
+const (
+	StageFound    IncidentStage = "found"
+	StageDecided  IncidentStage = "decided"
+	StageApproved IncidentStage = "approved"
+	StageSent     IncidentStage = "sent"
+	StageReverted IncidentStage = "reverted"
+	StageProved   IncidentStage = "proved"
+)
+
+// IncidentStep is a line of an incident's timeline.
+type IncidentStep struct {
+	Stage IncidentStage
+	At    time.Time
+	// Who is the database role of a person, or the name of the check or deploy that Reprise has made by itself.
+	Who  string
+	What message.Message
+}
+
+// StagesAhead returns the stages of a repair that an open incident has not reached yet.
+func (i Incident) StagesAhead() []IncidentStage {
+	if i.Conclusion.Kind != ConclusionOpen {
+		return nil
+	}
+	ahead := []IncidentStage{StageApproved, StageSent, StageProved}
+	for _, step := range i.Steps {
+		if step.Stage == StageApproved {
+			ahead = []IncidentStage{StageSent, StageProved}
+		} else if step.Stage == StageSent {
+			ahead = []IncidentStage{StageProved}
+		}
+	}
+	return ahead
+}

@@ -1,0 +1,103 @@
+package status
+
+import (
+	"context"
+	"slices"
+
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/record"
+)
+
+// incidents makes the findings of one fault one thing. It follows all looks that find some.
+func (r *reader) incidents(ctx context.Context) (err error) {
+	r.setAsideApproved()
+	mayHaveIncident := slices.ContainsFunc(r.Needs, func(f Finding) bool { return f.Kind == Check || f.Kind == Change })
+	if !mayHaveIncident && r.nightsAsked == 0 {
+		return nil
+	}
+	r.Incidents, err = query.ReadIncidents(ctx, r.from, r.Since)
+	r.Needs = gather(r.Needs, r.Incidents)
+	return err
+}
+
+// setAsideApproved turns a finding into a note while the apply that repairs it is on its way. If that apply stops, or
+// leaves a fault, a person is needed again.
+func (r *reader) setAsideApproved() {
+	r.Needs = slices.DeleteFunc(r.Needs, func(f Finding) bool {
+		simulation := f.Subject
+		for _, c := range r.Changes {
+			if f.Kind == Change && c.Name() == f.Subject {
+				simulation = c.Simulation
+			}
+		}
+		at := slices.IndexFunc(r.Active, func(a Activity) bool {
+			return a.Replay.Simulation == simulation && a.Replay.State != record.Paused
+		})
+		isApproved := (f.Kind == Check || f.Kind == Change) && simulation != "" && at >= 0
+		if isApproved {
+			apply := r.Active[at].Replay
+			r.note(Finding{
+				Kind: f.Kind, Subject: f.Subject, Handler: f.Handler, Count: f.Count, Since: f.Since, Apply: apply.ID,
+				What:    message.About(inBothLanguages("approved by %s", "aprovado por %s", apply.ApprovedBy), f.What),
+				Command: "reprise replay show " + apply.ID,
+			})
+		}
+		return isApproved
+	})
+}
+
+// gather moves the findings of each incident together, to the place of its most urgent one. The finding of its deploy
+// or check comes first, because that says what has happened.
+func gather(needs []Finding, incidents []record.Incident) []Finding {
+	// The newest incident goes first, because an older one may have met the same uncertain effects.
+	for _, incident := range slices.Backward(incidents) {
+		var own, others []Finding
+		place := -1
+		for _, f := range needs {
+			if f.Incident != "" || f.Follows || !belongsTo(incident, f, needs) {
+				others = append(others, f)
+				continue
+			}
+			if place < 0 {
+				place = len(others)
+			}
+			f.Incident = incident.Name
+			own = append(own, f)
+		}
+		lead := slices.IndexFunc(own, func(f Finding) bool { return f.Subject != "" && incident.Has(f.Subject) })
+		for _, kind := range []Kind{Check, Change} {
+			if at := slices.IndexFunc(own, func(f Finding) bool { return f.Kind == kind }); at >= 0 {
+				lead = at
+			}
+		}
+		if lead >= 0 {
+			needs = slices.Concat(others[:place], own[lead:lead+1], own[:lead], own[lead+1:], others[place:])
+		}
+	}
+	return needs
+}
+
+// belongsTo gives an incident the finding of uncertain or refused effects only if all of them are its own.
+func belongsTo(incident record.Incident, f Finding, needs []Finding) bool {
+	var ofKind int64
+	for _, other := range needs {
+		if other.Kind == f.Kind {
+			ofKind += other.Count
+		}
+	}
+	switch f.Kind { //nolint:exhaustive // No other kind is about the fault of a check or a deploy.
+	case Uncertain:
+		return ofKind <= incident.Uncertain
+	case Refused:
+		return ofKind <= incident.Refused
+	case Check, Change, Replay, Paused, Waits, Stalled, Owed:
+		return incident.Has(f.Subject)
+	}
+	return false
+}
+
+// IsFurtherOfIncident reports whether a finding of a list belongs to the same incident as the one before it.
+func IsFurtherOfIncident(list []Finding, at int) bool {
+	return at > 0 && list[at].Incident != "" && list[at].Incident == list[at-1].Incident
+}

@@ -1,0 +1,75 @@
+package overview
+
+import (
+	"slices"
+	"strconv"
+
+	"charm.land/bubbles/v2/key"
+
+	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/status/remedy"
+	"reprise.dev/reprise/batch/text"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/internal/screen"
+)
+
+// nextStep is the one thing that a person does next about an entry. Its zero value is none.
+type nextStep struct{ key, verb string }
+
+func (s nextStep) width() int { return text.Width(s.key + " " + s.verb) }
+
+// openingVerbs say why a person opens the screen behind a finding.
+var openingVerbs = map[screen.ID]bilingual.Text{
+	screen.Review: {"review them", "revisá-los"}, screen.Effects: {"list them", "listá-los"},
+	screen.Failures: {"see why", "ver por quê"}, screen.Diff: {"see the diff", "ver diferenças"},
+	screen.Progress: {"see the replay", "ver o replay"},
+}
+
+// nextStepOf advises to decide the effects of an incident before its repair, because one approval then mends all.
+func (m *Model) nextStepOf(shown entry, f status.Finding) nextStep {
+	e, k := m.env, m.env.Keys
+	by := func(binding key.Binding, verb bilingual.Text) nextStep {
+		return nextStep{binding.Help().Key, e.S(verb)}
+	}
+	var toReview int64
+	for _, further := range shown.further {
+		if further.Kind == status.Uncertain || further.Kind == status.Refused {
+			toReview += further.Count
+		}
+	}
+	answers := m.answersTo(shown)
+	_, hasStoppedApply := shown.stoppedApply()
+	// While the new code is in doubt, nobody knows whether it or the past is wrong.
+	isRepairAdvised := (shown.change == nil || !shown.change.Doubted) && shown.ways.Offer(remedy.Approve) &&
+		!shown.ways.LeadTo(remedy.InRepairedRows)
+	switch {
+	case toReview > 0:
+		verb := e.S(bilingual.Text{"review %s first", "revisar %s antes"}, e.Int(toReview))
+		return nextStep{strconv.Itoa(int(screen.Review)), verb}
+	case hasStoppedApply:
+		return by(k.ToProgress, bilingual.Text{"see the apply", "ver a aplicação"})
+	case isRepairAdvised && slices.ContainsFunc(answers, func(a answer) bool { return a.kind == repairIt }):
+		return by(k.Approve, verbs[repairIt])
+	case slices.ContainsFunc(answers, func(a answer) bool { return a.kind == decideIt }) && f.Kind != status.LiveLag:
+		return by(k.Cancel, verbs[decideIt])
+	case shown.leads && openingVerbs[shown.to.Screen] != bilingual.Text{}:
+		return by(k.Open, openingVerbs[shown.to.Screen])
+	case shown.remedy != "":
+		return nextStep{"$", shown.remedy}
+	case f.Kind == status.LiveLag:
+		return nextStep{"", e.S(bilingual.Text{"check the consumer", "ver o consumidor"})}
+	case shown.leads:
+		return by(k.Open, bilingual.Text{"look", "ver"})
+	}
+	return by(k.Copy, bilingual.Text{"copy the command", "copiar o comando"})
+}
+
+// stoppedApply returns the apply of the entry's incident that needs a person.
+func (e entry) stoppedApply() (id string, isFound bool) {
+	for _, f := range e.further {
+		if to, _ := behind(f); to.Screen == screen.Progress || to.Screen == screen.Failures {
+			return f.Subject, true
+		}
+	}
+	return "", false
+}
