@@ -29,8 +29,8 @@ func TestApproval_LeavesAKeyOut(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			m := newFixed(t)
 			m.answers("replay approve sim --without-order P-9", exitUsage, "no event of order P-9")
-			wantPhrases(t, m.want(exitDone, "replay", "approve", "sim", "--id", "fix", "--without-order", "P-2").out,
-				"orders that change: 2", "corrigir: 2 will go", "orders: P-2", "100 was sent in all")
+			wantCells(t, m.want(exitDone, "replay", "approve", "sim", "--id", "fix", "--without-order", "P-2").out,
+				"change orders 2", "send corrigir 2", "orders: P-2", "100 was sent in all")
 			m.answers("replay approve sim --id fix", exitRefused, "fix")
 			wantPhrases(t, m.want(exitDone, "replay", "run", "fix").out, "left out", "P-2")
 			m.wantFee("P-1", 500)
@@ -93,8 +93,8 @@ func TestApproval_Warns(t *testing.T) {
 	m.replay("sim", "1:4")
 	m.exec(`update fees set fee = 7 where id = 'P-1'; update fees set fee = 500, text = 'fee' where id = 'P-3'`)
 	m.want(exitDone, "purge", "--key", "P-4", "--apply")
-	wantPhrases(t, m.want(exitDone, "replay", "approve", "sim", "--dry-run", "--accept", "unversioned").out,
-		"effects of kind "+notify+" that may have left already: 2", notify+": 1 will go",
+	wantCells(t, m.want(exitDone, "replay", "approve", "sim", "--dry-run", "--accept", "unversioned").out,
+		"effects of kind "+notify+" that may have left already: 2", "send "+notify+" 1 ",
 		"somebody has edited 1 row since the simulation (P-1)", "1 row has version 0 (P-2)",
 		"for an event of "+m.date(3)+" 00:02", "1 effect of the simulation was erased")
 

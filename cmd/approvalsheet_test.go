@@ -319,18 +319,19 @@ func TestApproval_CountsOnlyWhatWillGo(t *testing.T) {
 	m.pass(status.Check)
 	lines := strings.Split(m.want(exitDone, "replay", "approve", check).out, "\n")
 	if want := []string{
+		"                         count  amount    sum",
+		"send notificar-vendedor      3  fee     1,500",
 		"writes    no row will be written",
-		"sends     notificar-vendedor: 3 will go to provider p, for 3 addresses (sum to send: fee 1,500)",
 		"holds     notificar-vendedor: 2 go to review, because a repair may have sent them (lost)",
-	}; !slices.Equal(lines[:3], want) {
-		t.Errorf("the approval begins with %q, want %q", lines[:3], want)
+	}; !slices.Equal(lines[:4], want) || !strings.HasPrefix(lines[4], "request   notificar-vendedor to p, for 3 addresses: {") {
+		t.Errorf("the approval begins with %q, want %q and a request", lines[:5], want)
 	}
 	m.run("run", "--once")
 	m.wantHandlerSent("ev-4 ev-5 ev-6")
 }
 
 func TestApproval_SumsAPartlyOverriddenRowAsItWillBe(t *testing.T) {
-	for member, want := range map[string]string{"fee": "CHF 0 to CHF 90,000", "currency": "JPY 90,000 to JPY 600"} {
+	for member, want := range map[string]string{"fee": "fee (CHF) 0 90,000", "currency": "fee (JPY) 90,000 600"} {
 		t.Run(member, func(t *testing.T) {
 			m := newChargingTeam(t, "")
 			m.cover(notify, "receipt")
@@ -339,7 +340,7 @@ func TestApproval_SumsAPartlyOverriddenRowAsItWillBe(t *testing.T) {
 			m.replay("all", "1:1")
 			m.want(exitDone, "override", "add", "K-1", "--handler", "fees", "--member", member, "--note", "meant")
 			said := figuresOfSheet(m.sheetOf("all", "--accept", "edit"))
-			m.answers("replay approve all --accept edit", exitDone, want)
+			wantCells(t, m.want(exitDone, "replay", "approve", "all", "--accept", "edit").out, want)
 			rows := m.billedRows()
 			m.run("replay", "run", "apply-all")
 			if done := m.figuresSince(rows, nil); !maps.Equal(said, done) {

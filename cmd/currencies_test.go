@@ -5,7 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/record"
+	"github.com/tidwall/gjson"
+
 	"reprise.dev/reprise/batch/status"
 )
 
@@ -38,28 +39,29 @@ func TestCurrencies_AreNeverAdded(t *testing.T) {
 			check := m.check(2)
 			m.pass(status.Check)
 			for command, phrases := range map[string][]string{
-				"replay show " + check: {"by -EUR 30, -JPY 400"},
+				"replay show " + check: {"by fee -30 EUR, fee -400 JPY"},
 				"replay approve --dry-run " + check: {
-					"fee from EUR 730 to EUR 700; from JPY 5,400 to JPY 5,000", "total.cents 700 EUR; total.cents 5,000 JPY",
-					"(cents 700 EUR; cents 5,000 JPY, in place of cents 730 EUR; cents 5,400 JPY)",
+					"change orders 1 fee (EUR) 730 700 -30", "1 fee (JPY) 5,400 5,000 -400", "send receipt 1 total EUR — 7.00",
+					"1 total JPY — 5,000", "send corrigir 1 EUR 7.30 7.00 -0.30", "1 JPY 5,400 5,000 -400",
+					`{"told":{"cents":730,"currency":"EUR"},"true":{"cents":700,"currency":"EUR"}}`,
 				},
-				"replay diff " + check:                        {"from EUR 730 to EUR 700; from JPY 5,400 to JPY 5,000", "-JPY 400"},
-				"replay diff --mismatched " + check:           {"730 EUR", "5,000 JPY"},
-				"effects --outcome applied --replay " + check: {"total.cents 700 EUR; total.cents 5,000 JPY"},
-				"report " + check:                             {"-400 JPY"},
-				"verify":                                      {"EUR 730 recorded, EUR 700 by this code"},
+				"replay diff " + check:                        {"from fee 730 EUR to 700 EUR; from fee 5,400 JPY to 5,000 JPY", "fee -400 JPY"},
+				"replay diff --mismatched " + check:           {"EUR 7.30", "JPY 5,000"},
+				"effects --outcome applied --replay " + check: {"total EUR 7.00; total JPY 5,000"},
+				"report " + check:                             {"fee -400 JPY"},
+				"verify":                                      {"EUR 7.30 recorded, EUR 7.00 by this code"},
+				"status --metrics":                            {`reprise_check_amount{currency="EUR",schedule="nightly"} 30`},
 			} {
 				shown := m.run(strings.Fields(command)...).out
-				wantPhrases(t, shown, phrases...)
+				wantCells(t, shown, phrases...)
 				wantNoMixedSum(t, shown, "5,700", "6,130", "430")
 			}
-			if found := m.verdict(check).Left; found.Amount != "-430" || found.Absolute != "430" {
-				t.Errorf("the released fields must keep their values: %+v", found)
-			}
+			wantNoMixedSum(t, m.want(exitDone, "replay", "show", check, "--json").out, `"-?430`)
 			shown := m.want(exitDone, "replay", "approve", check, "--dry-run", "--json").out
-			if preview := decode[record.ApprovalPreview](t, shown); preview.Totals.ChangedBefore != "6130" ||
-				preview.Told[0].Told != "6130" {
-				t.Errorf("the released fields must keep their values: %+v", preview)
+			for _, total := range []string{"Totals.ChangedBefore", "Told.0.Told", "Simulation.Verdict.Left.Amount"} {
+				if got := gjson.Get(shown, total).Raw; got != "null" {
+					t.Errorf("%s is %s, want null", total, got)
+				}
 			}
 		})
 	}
@@ -71,8 +73,8 @@ func TestCurrencies_OfARowThatHasTheWrongOne(t *testing.T) {
 	m.exec(`insert into fees values ('K-1', 1, 650, '', 'CHF')`)
 	check := m.check(2)
 	m.pass(status.Check)
-	wantPhrases(t, m.run("status").out, "-CHF 650", "+EUR 700")
-	m.answers("replay approve --dry-run "+check, exitDone, "from CHF 650 to CHF 0; from EUR 0 to EUR 700")
+	wantPhrases(t, m.run("status").out, "fee -650 CHF", "fee +700 EUR")
+	wantCells(t, m.want(exitDone, "replay", "approve", "--dry-run", check).out, "1 fee (EUR) 0 700", "fee (CHF) 650 0")
 }
 
 func TestCurrencies_InAPartOfTheKey(t *testing.T) {
@@ -82,7 +84,7 @@ func TestCurrencies_InAPartOfTheKey(t *testing.T) {
 	m.bill("ann/EUR", 7000, "", 2)
 	m.bill("ann/JPY", 50000, "", 2)
 	m.replay("all", "1:2")
-	m.answers("replay approve all --dry-run", exitDone, "new orders: 2; fee EUR 700; JPY 5,000")
+	wantCells(t, m.want(exitDone, "replay", "approve", "all", "--dry-run").out, "1 fee (EUR) 700", "1 fee (JPY) 5,000")
 }
 
 func TestCurrencies_OfMissingRowsHaveNoSumIfOnlyARowNamesThem(t *testing.T) {
@@ -96,13 +98,28 @@ func TestCurrencies_OfMissingRowsHaveNoSumIfOnlyARowNamesThem(t *testing.T) {
 	check := m.check(2)
 	m.pass(status.Check)
 	for command, phrases := range map[string][]string{
-		"replay show " + check:              {"by -CHF 8", "missing rows are in no sum"},
-		"replay approve --dry-run " + check: {"new orders: 2; fee in unknown currencies"},
+		"replay show " + check:              {"by fee -8 CHF", "missing rows are in no sum"},
+		"replay approve --dry-run " + check: {"create orders 2 in unknown currencies"},
 		"replay diff " + check:              {"in unknown currencies"},
-		"verify":                            {"CHF 98"},
+		"verify":                            {"98 CHF"},
 	} {
 		shown := m.run(strings.Fields(command)...).out
-		wantPhrases(t, shown, phrases...)
+		wantCells(t, shown, phrases...)
 		wantNoMixedSum(t, shown, "5,700", "5,692")
 	}
+}
+
+func TestCurrencies_ScaleAColumnOfCents(t *testing.T) {
+	m := newChargingTeam(t, "")
+	m.configure(`columns = { fee = ""`, `places = 2, columns = { cents = ""`, `measure = "fee"`, `measure = "cents"`)
+	m.exec(`alter table fees rename fee to cents`)
+	m.deploy(strings.Replace(billingProgram, "fee:", "cents:", 1))
+	m.bill("K-1", 2555, "EUR", 2)
+	m.bill("K-2", 5000, "JPY", 2)
+	m.exec(`insert into fees values ('K-1', 1, 255, '', 'EUR'), ('K-2', 1, 500, '', 'JPY')`)
+	check := m.check(2)
+	m.pass(status.Check)
+	wantCells(t, m.run("status").out, "+EUR 23.00, +JPY 4,500")
+	wantCells(t, m.run("replay", "diff", check).out, "K-1 EUR 2.55 EUR 25.55 +EUR 23.00", "K-2 JPY 500 JPY 5,000")
+	wantCells(t, m.run("replay", "diff", check, "--export", "csv").out, "255,2555,2300")
 }

@@ -19,6 +19,12 @@ func wantPhrases(t *testing.T, text string, phrases ...string) {
 	}
 }
 
+// wantCells is [wantPhrases] for the lines of a table, whatever the width of its columns.
+func wantCells(t *testing.T, text string, lines ...string) {
+	t.Helper()
+	wantPhrases(t, regexp.MustCompile(` +`).ReplaceAllString(text, " "), lines...)
+}
+
 // demoSite has settings with which the demo would fail, and checks that it leaves no files.
 func demoSite(t *testing.T) *site {
 	t.Helper()

@@ -127,7 +127,7 @@ func TestP1_Recover_DeskMissesADeploy(t *testing.T) {
 			statement := m.restored() + " --replayed 2:2"
 			m.atDesk(func() { m.answers(statement, exitPartial, "every other type") })
 			m.replay("sim", positions)
-			m.answers("replay approve sim --id fix", exitDone, "1 will go")
+			m.answers("replay approve sim --id fix", exitDone, "send "+notify+" 1 ")
 			m.answers("replay run fix", exitPartial, "1 uncertain")
 			if sent := m.provider.Keys(); len(sent) != 2 || !strings.HasPrefix(sent[1], "ev-3:") {
 				t.Errorf("sent %v, want the effects of ev-1 and ev-3", sent)
@@ -143,8 +143,8 @@ func TestP1_Recover_ApprovedCorrections(t *testing.T) {
 	m.want(exitDone, "replay", "approve", "sim", "--id", "fix", "--without-order", "P-2")
 	m.deploy(feeBug + feeResult)
 	m.answers(m.restored(), exitPartial, "in doubt now: 2 effects")
-	wantPhrases(t, m.want(exitDone, "replay", "approve", "sim", "--dry-run").out,
-		"corrigir: 1 will go", "2 are left to review")
+	wantCells(t, m.want(exitDone, "replay", "approve", "sim", "--dry-run").out,
+		"send corrigir 1 ", "2 are left to review")
 	for _, key := range []string{"ev-1:corrigir~1", "ev-3:corrigir~1"} {
 		m.want(exitDone, "review", "decide", key, "confirm", "--note", "in the provider's log")
 	}

@@ -15,9 +15,9 @@ func TestHistory_DashboardFoldsANight(t *testing.T) {
 	m.want(exitDone, "replay", "approve", night, "--id", "mend")
 	m.pass()
 	r := m.openDashboard()
-	r.sees("Last 14 nights", "● repaired")
+	r.sees("Last 14 nights", "● 2 faults, repaired")
 	r.presses("1")
-	r.sees("● repaired", night+" (2)")
+	r.sees("● 2 faults, repaired", night+" (2)")
 	r.presses("l")
 	r.sees("· mend", "· "+night)
 }

@@ -29,8 +29,8 @@ func (m *team) settleOld() {
 func TestP20_MaxAge_Apply(t *testing.T) {
 	m := newAgedTeam(t)
 	m.replay("sim", "1:4")
-	wantPhrases(t, m.want(exitDone, "replay", "approve", "sim", "--id", "fix").out,
-		notify+": 1 will go", "3 effects of kind "+notify+" are older than")
+	wantCells(t, m.want(exitDone, "replay", "approve", "sim", "--id", "fix").out,
+		"send "+notify+" 1 ", "3 effects of kind "+notify+" are older than")
 	m.answers("replay run fix", exitPartial, "1 applied, 3 too old")
 	m.settleOld()
 	m.pass()

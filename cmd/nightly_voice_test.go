@@ -29,7 +29,7 @@ func TestNightly_SpeaksTheTeamsWords(t *testing.T) {
 	m.reads("effects --outcome applied --replay live-6", exitDone, 6, "CUSTOMER", "sum of the listed "+notify+": fee 2,000")
 	m.reads("purge --key P-1 --apply", exitDone, 10, "1 payloads of events")
 	erased := m.check(3)
-	m.reads("run --once", exitDone, 5, erased+": clean, 1 event, 1 erased or of other types", "Nothing needs a person.")
+	m.reads("run --once", exitDone, 5, erased+": clean, 1 event, 1 not for this handler, or erased", "Nothing needs a person.")
 
 	m.exec(`update fees set fee = fee + 70 where id = 'P-3'`)
 	day := m.check(2)

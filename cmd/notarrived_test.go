@@ -117,7 +117,7 @@ func TestP25_DidNotArrive_IsShownByTheNextPlan(t *testing.T) {
 		from efeito_reserva('ev-1', 'notificar-vendedor', '{"fee": 50, "text": "fee"}')`)
 	m.want(exitDone, "review", "decide", effectKey(1), "resend", "--note", "absent", "--force")
 	m.replay("sim", "1:1")
-	m.answers("replay approve sim --id fix", exitDone, "1 will go to provider p, for P-1 (sum to send: fee 500)")
+	wantCells(t, m.want(exitDone, "replay", "approve", "sim", "--id", "fix").out, notify+" 1 fee", "500", "to p, for P-1")
 	m.want(exitDone, "replay", "run", "fix")
 	m.wantHandlerSent("ev-1")
 	m.wantCorrected()

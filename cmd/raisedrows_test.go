@@ -409,7 +409,7 @@ func TestP33_LaterType_ThatIsIgnoredLetsASecondApprovalWrite(t *testing.T) {
 	m.wantAllFees("7 7 500")
 
 	m.configure(`events = ["paid"]`, "events = [\"paid\"]\nignores = [\"shipped\"]")
-	m.answers("replay approve "+day, exitDone, "from 14 to 1,000")
+	wantCells(t, m.want(exitDone, "replay", "approve", day).out, "change orders 2 fee 14 1,000")
 	m.pass()
 	m.wantAllFees("500 500 500")
 	wantPhrases(t, m.want(exitDone, "status").out, "All is well")

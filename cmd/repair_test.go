@@ -128,13 +128,7 @@ func TestP1_Repair_FirstUse(t *testing.T) {
 	s.configure("[run]", "schema = \"reprise\"\n[run]")
 	args := repairArgs(isComplete, "--sent", log)
 	plan := s.want(exitDone, args...).out
-	for _, said := range []string{
-		"sms: 4 will go", "sms-again: 4 will go", `billed-5:sms is sent as {"text":"You owe 60"`, "only the plan",
-	} {
-		if !strings.Contains(plan, said) {
-			t.Errorf("the plan lacks %q", said)
-		}
-	}
+	wantCells(t, plan, "send sms 4", "send sms-again 4", `: {"text":"You owe 60"`, "only the plan")
 	s.wantDeliveries(0)
 	s.prints("The repair is complete", exitDone, append(args, "--yes")...)
 	s.wantBillsRepaired()

@@ -31,11 +31,11 @@ func TestRepair_SaysOnlyWhatApplies(t *testing.T) {
 	// The sum has neither what was sent before nor what an approval leaves out.
 	s.want(exitDone, "replay", "queue", "--id", "sim", "--positions", "1:7")
 	s.want(exitDone, "replay", "run", "sim")
-	s.prints("(sum to send: cents 3,480; rate 0.4)", exitDone,
-		"replay", "approve", "sim", "--dry-run", "--without-order", "P-7")
+	wantCells(t, s.want(exitDone, "replay", "approve", "sim", "--dry-run", "--without-order", "P-7").out,
+		"cents 3,480 (also: rate 0.4)")
 
 	printed := s.want(exitDone, repairArgs(sends...)...).out
-	wantPhrases(t, printed, "(sum to send: cents 4,350; rate 0.5)", "2 are already done",
+	wantCells(t, printed, "cents 4,350 (also: rate 0.5)", "2 are already done",
 		"was sent: 1 row\n", "7 wanted = 7 done\n")
 	noise := regexp.MustCompile(`linhas|poison|orders|partitions|[0-9a-f]{64}| 0 `).FindString(printed)
 	if noise != "" || strings.Count(printed, "\n") > 25 {

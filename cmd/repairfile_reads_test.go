@@ -12,7 +12,7 @@ func TestP1_RepairFile_ReadsWhatIsOwed(t *testing.T) {
 	s := newReadingShop(t, " where refund_id is null", " where refund_id is null or id < 5")
 	s.byHand("2", 20)
 	s.byHand("7", 30)
-	wantPhrases(t, s.want(exitDone, s.args()...).out, "7 found", "cents 310 (10 to 80)", "1 row: refunded already",
+	wantCells(t, s.want(exitDone, s.args()...).out, "7 found", "cents 310 (10 to 80)", "1 row: refunded already",
 		"about 7 more requests before the rows leave, and up to 8 for the proof")
 	s.byHand("5", 50)
 	s.byHand("8", 5)

@@ -10,9 +10,9 @@ func TestP32_RepairFile_SumsAndListHaveWhatIsSent(t *testing.T) {
 		`{headers: {"X-Token": "hush"}, body: {order_id: .content.id, amount: (.content.cents * 100 | tostring)}}`,
 		`{body: "\(.content.email):\([.content.rows[].cents] | add)"}`, `{body: {total: ([.content.rows[].cents] | add / 10)}}`,
 		"refund_id is null", "refund_id is null and id < 3", "= @refund_receipt", "= 'noted'", "receipt = \"id\"\n", "")
-	wantPhrases(t, s.want(exitDone, s.args()...).out, "in the requests: amount 3,000", "in the requests: total 3")
+	wantCells(t, s.want(exitDone, s.args()...).out, "amount 3,000 (in the requests)", "total 3 (in the requests)")
 	preview := s.withFile().want(exitDone, "replay", "approve", "coupon.rows-1", "--dry-run")
-	wantPhrases(t, preview.out+preview.errout, "add up to amount 3000")
+	wantPhrases(t, preview.out+preview.errout, "add up to amount 3,000")
 	wantPhrases(t, s.want(exitDone, s.args("--yes")...).out, "cents 30; in the requests: amount 3,000")
 
 	s.edit("* 100", "* 1", "id < 3", "id < 5")

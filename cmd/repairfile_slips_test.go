@@ -241,7 +241,7 @@ func TestRepairFile_PlanShowsWhatToCheck(t *testing.T) {
 		"{body:", "{method: \"PUT\", path: \"/\\(.content.shop_id)\", body:", "URL/mail", "URL/mail/withTemplate/T0k3nOfAHook",
 		"@refund_receipt where", `@refund_receipt -- of the bank\n  where`)
 	plan := s.want(exitDone, s.args()...).out
-	wantPhrases(t, plan, "cents 80 jpy (each 80), 280 usd (10 to 70)", "PUT /refund/7", "POST /mail/withTemplate/…")
+	wantCells(t, plan, "1 JPY 80 (each 80)", "7 USD 2.80 (0.10 to 0.70)", "PUT /refund/7", "POST /mail/withTemplate/…")
 	if strings.Contains(plan, "shop_id 252") || !strings.Contains(plan, "bank\n      where id = @id\n") {
 		t.Errorf("the plan sums up ids, or has lost the statement's lines:\n%s", plan)
 	}

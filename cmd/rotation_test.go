@@ -114,7 +114,7 @@ func TestP28_Rotation_KeepsItsBudget(t *testing.T) {
 	m.exec(`update fees set fee = 99 where id = 'P-5'`)
 	m.check(1)
 	m.pass()
-	wantPhrases(t, m.want(exitDone, "status").out, "not compared in rotation: 3 of 5")
+	wantPhrases(t, m.want(exitDone, "status").out, "not compared yet: 3 of 5")
 	m.exec(`update rodizio set vez_em = vez_em - interval '1 day'`)
 	m.pass()
 	m.wantCoverage(1, 0)

@@ -93,8 +93,9 @@ func TestApprove_NeedsIDTyped(t *testing.T) {
 	r := newRig(t, rigOptions{w: 120, h: 40})
 	r.open(screen.Diff, "simular-2026-10-14")
 	r.press("a")
-	r.sees("type 70,585 to send them", "the state of 31 orders changed since", "08:00–20:00", "sent to avisos",
-		"23,736 will go to provider avisos")
+	r.sees("type 70,585 to send them", "the state of 31 orders changed since", "23,736", "notificar-vendedor to avisos")
+	r.press("pgdown")
+	r.sees("08:00–20:00")
 	r.press(`"aplicar-2026-10"`, "enter", "enter")
 	r.sees("Does not match 70,585.")
 	if len(r.store.Commanded()) != 0 {

@@ -113,7 +113,7 @@ func changeRig(t *testing.T, o Options) (*rig, *deployed) {
 
 func TestP21_Overview_ShowsChange(t *testing.T) {
 	r, _ := changeRig(t, Options{})
-	r.sees("the code of shop changed, and 36 earlier results differ", "a approve", "x accept")
+	r.sees("the code of shop changed, and 36 earlier results differ", "[a] repair", "r keep", "x later")
 	t.Log("\n" + r.frame())
 	r.press("enter")
 	r.advance(time.Second)
@@ -126,11 +126,10 @@ func TestP21_Overview_ShowsChange(t *testing.T) {
 
 func TestP21_Overview_DecidesChange(t *testing.T) {
 	for want, keys := range map[change.State][]string{
-		change.Open: {"ctrl+s", "o", "k", "up", "right", "ctrl+s"}, change.Acknowledged: {"o", "k", "ctrl+s"},
-		change.Accepted: {"o", "k", "up", "right", "down", "down", `"change-9"`, "ctrl+s"},
+		change.Open: {"r", "ctrl+s", "o", "k", "ctrl+s"}, change.Acknowledged: {"x", "o", "k", "ctrl+s"},
+		change.Accepted: {"r", "o", "k", "down", `"change-9"`, "ctrl+s"},
 	} {
 		r, d := changeRig(t, Options{})
-		r.press("x")
 		r.press(keys...)
 		if r.advance(2 * time.Second); d.State != want {
 			t.Errorf("%v: %s\n%s", keys, d.State, r.frame())
@@ -138,8 +137,8 @@ func TestP21_Overview_DecidesChange(t *testing.T) {
 	}
 	r, _ := changeRig(t, Options{ReadOnly: true})
 	r.press("x")
-	r.sees("Ways out")
-	r.seesNot("x accept", "a approve", "Your answer")
+	r.sees("Answers")
+	r.seesNot("r keep", "a repair", "[a]", "Put off")
 }
 
 func TestP21_Approve_InDoubt(t *testing.T) {

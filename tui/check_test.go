@@ -75,7 +75,7 @@ func checkRig(t *testing.T, o Options) (*rig, *checked) {
 
 func TestP16_Overview_ClosesFinding(t *testing.T) {
 	r, c := checkRig(t, Options{})
-	r.sees("793 effects are missing", "a approve", "x     acknowledge")
+	r.sees("793 effects are missing", "[a] repair", "x later")
 	r.press("enter")
 	if r.app.current != screen.Diff || r.app.replay != c.last.Replay {
 		t.Fatalf("enter leads to:\n%s", r.frame())
@@ -97,7 +97,7 @@ func TestP16_Overview_ClosesFinding(t *testing.T) {
 func TestChecks_ReadOnly(t *testing.T) {
 	r, _ := checkRig(t, Options{ReadOnly: true})
 	r.press("x")
-	r.seesNot("x acknowledge", "Acknowledge")
+	r.seesNot("x later", "Put off")
 	r.press("5")
 	r.sees(strings.Repeat("✓", 29)+"▲", "up to 1,228", "served by passes")
 }

@@ -57,15 +57,15 @@ func TestGoldenEvidence(t *testing.T) {
 			}
 			r, d := doubtedRig(t, Options{Language: language})
 			compare("change", r)
-			compare("change-members", r, "x", "up", "up", "right", "down", "right", "down", "right")
-			compare("change-trust", r, "up", "up", "right")
+			compare("change-members", r, "r", "up", "right", "down", "right")
+			compare("change-trust", r, "esc", "t")
 			r.press("esc")
 			d.busyNight = true
 			r.reread()
 			compare("change-among-others", r)
 			r, _ = wrongRowsRig(t, Options{Language: language})
 			compare("verdict", r)
-			compare("verdict-keep", r, "x")
+			compare("verdict-keep", r, "r")
 		}
 	}
 }
@@ -74,24 +74,24 @@ func TestP21_Evidence_Scrolls(t *testing.T) {
 	r, d := doubtedRig(t, Options{})
 	d.busyNight = true
 	r.reread()
-	r.sees("tab shows more", "x accept the change", "is paused")
+	r.sees("tab shows more", "r keep    accept the change", "is paused")
 	r.seesNot("12 purged events")
 	r.press("tab", "G")
-	r.sees("12 purged events", "x accept the change")
+	r.sees("12 purged events", "r keep    accept the change")
 	r.press("esc", "down")
 	r.seesNot("Evidence")
 	r.press("up", "tab", "x", `"ok"`, "ctrl+s")
 	r.advance(2 * time.Second)
 	r.press("down", "enter") // The keys move the list again, once the finding has closed.
 	r.sees("Review")
-	r.seesNot("Needs a person")
+	r.seesNot("NEXT STEP")
 }
 
 func TestP21_Evidence_BrokenCode(t *testing.T) {
 	r, d := changeRig(t, Options{})
 	d.Change = change.Change{Number: 9, Handler: "shop", State: change.Broken, Error: "no such\x1b[2J file"}
 	r.reread()
-	r.sees("Error", "no such", "deploy a fix", "x acknowledge it")
+	r.sees("Error", "no such", "deploy a fix", "x later")
 	r.seesNot("approve")
 }
 
@@ -105,7 +105,7 @@ func TestEvidence_AnyDataAndSize(t *testing.T) {
 	for i := range 120 {
 		d.Differences.Sum(change.Member{Name: fmt.Sprint("column", i), Count: 1, Recorded: "0.001", Computed: "2"})
 	}
-	for _, keys := range [][]string{{"tab", "G"}, {"x", "up", "right", "up", "up", "up"}} {
+	for _, keys := range [][]string{{"tab", "G"}, {"r", "up", "right", "up", "up", "up"}} {
 		r.reread()
 		r.press(keys...)
 		for _, w := range []int{60, 80, 200} {
@@ -121,7 +121,7 @@ func TestEvidence_LongSumsAreNotCut(t *testing.T) {
 	r, d := changeRig(t, Options{})
 	d.Differences.Members[0].Recorded = "1234567890123456789012345678901234567890.25"
 	r.reread()
-	r.sees("1234567890123456789012345678901234567890.25", "180.00")
+	r.sees("1,234,567,890,123,456,789,012,345,678,901,234,567,890.25", "180.00")
 }
 
 func TestEvidence_OneAmountInOneUnit(t *testing.T) {
@@ -129,5 +129,5 @@ func TestEvidence_OneAmountInOneUnit(t *testing.T) {
 	d.Differences.Sum(change.Member{Kind: "cents", Name: "Fee", Count: 70, Recorded: "-3507", Computed: "35070"})
 	d.Differences.Sum(change.Member{Kind: "round", Name: "fee", Count: 70, Recorded: "70", Computed: "350"})
 	r.reread()
-	r.sees("-R$ 35.07    R$ 350.70", " 70.00       350.00")
+	r.sees("-R$ 35.07    R$ 350.70", " 70          350")
 }

@@ -151,7 +151,7 @@ func TestReplays_SeriesUnfolds(t *testing.T) {
 	r.press("down")
 	wantSelected("canary")
 	r.press("down", "right")
-	r.sees("✓ settled", "has been settled")
+	r.sees("● settled", "has been settled")
 	r.seesNot("wait for review")
 }
 
@@ -226,7 +226,7 @@ func TestOverview_RepairHasNoInnerName(t *testing.T) {
 	for _, key := range []string{"g", "down"} {
 		r.press(key)
 		r.advance(time.Second)
-		r.sees("repair coupon has run", "$ reprise repair --list coupon")
+		r.sees("repair coupon", "$ reprise repair --list coupon")
 		r.seesNot(".rows", "new code", "other")
 	}
 	if title := r.app.title(); title != "repair coupon — Reprise" {
@@ -238,5 +238,5 @@ func TestOverview_RepairHasNoInnerName(t *testing.T) {
 
 	r.open(screen.Progress, inner)
 	r.advance(2 * time.Second)
-	r.sees("done, as planned: cents 2,349 CHF · 2,349 EUR · 2,349 JPY", "  was 2,349 CHF · 2,349 EUR · 2,349 JPY")
+	r.sees("done, as planned: CHF 23.49 · EUR 23.49 · JPY 2,349", "  was 2,349 CHF · 2,349 EUR · 2,349 JPY")
 }

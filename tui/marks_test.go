@@ -58,7 +58,7 @@ func TestP11_Marks_DialogSaysWhatIsAtStake(t *testing.T) {
 	r.store.SetContent("ev-1044:notificar-vendedor", []byte(`{"cents": 1, "text": "`+strings.Repeat("x", 3000)+`"}`))
 	r.advance(time.Minute)
 	r.press(" ", " ", " ", "r")
-	r.sees("In all: cents 90,500, without 1 long content", "ev-1042:notificar-vendedor  ann@example.com  500 cents",
+	r.sees("In all: cents 90,500, without 1 long content", "ev-1042:notificar-vendedor  ann@example.com  cents 500",
 		"ev-1043:notificar-vendedor  bob@example.com", "ev-1044:notificar-vendedor  P-1044")
 }
 

@@ -29,8 +29,8 @@ func TestMouse(t *testing.T) {
 	click(45, 1)
 	r.sees("─ Uncertain and refused effects")
 	click(4, 1)
-	r.sees("Needs a person")
-	click(10, 8) // the third entry is below the second, which has two lines
+	r.sees("NEXT STEP")
+	click(10, 9) // Two of the entries above it have two lines.
 	r.sees("▌▲ aplicar-2026-10-14-v1 ended")
 	r.press("?")
 	click(20, 6) // a dialog has the screen

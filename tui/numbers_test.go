@@ -316,13 +316,13 @@ func TestAttention_FirstAt80x24(t *testing.T) {
 			{"23 eventos não puderam ser processados", "42 efeitos estão incertos", "3 efeitos foram recusados"},
 		}[map[string]int{"en": 0, "pt": 1}[language]]
 		r.sees(want...)
-		r.seesNot("46,806", "46.806")
-		r.press("tab", "G")
-		r.seesNot("…\n")
 		frame := r.frame()
 		if !strings.Contains(frame, "46,806") && !strings.Contains(frame, "46.806") {
-			t.Fatalf("the account is never reached:\n%s", frame)
+			t.Fatalf("the counts are below the fold:\n%s", frame)
 		}
+		r.press("tab", "G")
+		r.seesNot("…\n")
+		r.seesNot(want...)
 		r.press("esc", "down", "up")
 		r.sees(want...)
 	}

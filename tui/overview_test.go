@@ -26,8 +26,8 @@ func TestOverview_OneSelection(t *testing.T) {
 		}
 		r.press("down")
 	}
-	if len(seen) < 9 {
-		t.Errorf("only %d entries can be selected", len(seen))
+	if len(seen) != 8 {
+		t.Errorf("%d entries can be selected, want 4 needs, 3 replays and a note", len(seen))
 	}
 	for _, want := range []screen.ID{screen.Progress, screen.Review, screen.Effects, screen.Progress} {
 		r.press("g")
@@ -66,7 +66,7 @@ func TestOverview_TabsFit(t *testing.T) {
 func TestOverview_Poison(t *testing.T) {
 	r := newRig(t, rigOptions{night: true})
 	r.press("down", "down", "down")
-	r.sees("▌▲ aplicar-2026-10-14-v1 ended, but 23 of 48,190 events could not be")
+	r.sees("▌▲ aplicar-2026-10-14-v1 ended, but 23 of")
 	r.press("enter")
 	r.advance(time.Second)
 	r.sees("could not be processed by aplicar-2026-10-14-v1", "ev-1300")
@@ -80,7 +80,7 @@ func TestScreens_NewestReplay(t *testing.T) {
 	r.sees("simular-2026-10-15-1140")
 	r.seesNot("No replay chosen")
 	r.press("esc")
-	r.sees("Needs a person")
+	r.sees("NEXT STEP")
 }
 
 // TestHeader_NamesWhatIsUrgent: every other screen names the most urgent item, also at 80x24.

@@ -32,5 +32,5 @@ func TestP28_Overview_CountsAStoppedConsumerOnce(t *testing.T) {
 	r := newRig(t, rigOptions{night: true, data: func(s *tuitest.Store) Data { return stoppedConsumer{s} }})
 	r.resize(80, 24)
 	r.advance(time.Second)
-	r.sees("1 thing needs a person", "has done nothing since", "32 effects are missing", "therefore")
+	r.sees("1 thing needs a person", "has done nothing", "32 effects are missing", "therefore")
 }

@@ -35,22 +35,21 @@ func (p *Printer) ApprovalSheet(preview record.ApprovalPreview, limits record.Li
 		sends.Lines = []string{p.S(sheetLimited, p.Int(limits.Effects), p.Int(all))}
 	}
 	besides := SheetPart{Label: labelBesides, Lines: p.doubtsOfFigures(sheet)}
-	examples := SheetPart{Label: labelRequest, IsExample: true}
-	otherSums := SheetPart{Label: labelOtherSums}
+	examples := SheetPart{Label: LabelRequest, IsExample: true}
 	for _, effects := range sheet.Effects {
 		kind := CleanLine(effects.Kind)
 		amounts, others := amountLines(effects, measure)
 		table = append(table, p.LinesOfKind(p.S(sheetSend, kind), effects.Count, amounts)...)
 		examples.Lines = append(examples.Lines, p.exampleOf(effects))
 		if said := p.SumsByCurrency(others); said != "" {
-			otherSums.Lines = append(otherSums.Lines, kind+": "+said)
+			table[len(table)-1].Remark = p.S(sheetOtherSums, said)
 		}
 		if effects.IsStopped {
 			sends.Lines = append(sends.Lines, p.S(sheetStopped, kind))
 		}
 	}
 	holds := SheetPart{Label: labelHolds, Lines: p.allHeldBack(sheet.Held), IsHeld: true}
-	parts := []SheetPart{writes, sends, besides, holds, examples, otherSums}
+	parts := []SheetPart{writes, sends, besides, holds, examples}
 	return table, slices.DeleteFunc(parts, func(part SheetPart) bool { return len(part.Lines) == 0 })
 }
 

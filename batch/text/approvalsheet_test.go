@@ -53,10 +53,10 @@ func TestApprovalSheet_HasALineForEachKindAndCurrency(t *testing.T) {
 		"                   2  JPY           1,236       123      -1,113",
 		"send charge        6  amount (CHF)      —     1,600      +1,600",
 		"                   1  amount (EUR)      —       -27.5       -27.5",
+		"  (also: seats 9 CHF)",
 		"send fix           2  EUR               0.30      3.00       +2.70",
 		`charge to pay, for 7 orders: {"body":{"value":1}}`,
 		`fix to post: {"told":1}`,
-		"charge: seats 9 CHF",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got\n%s", strings.Join(got, "\n"))

@@ -7,12 +7,11 @@ import (
 
 // These are the words of an approval's sheet.
 var (
-	labelWrites    = bilingual.Text{"writes", "grava"}
-	labelSends     = bilingual.Text{"sends", "envia"}
-	labelBesides   = bilingual.Text{"besides", "além"}
-	labelHolds     = bilingual.Text{"holds", "retém"}
-	labelRequest   = bilingual.Text{"request", "chamada"}
-	labelOtherSums = bilingual.Text{"also sums", "e soma"}
+	labelWrites  = bilingual.Text{"writes", "grava"}
+	labelSends   = bilingual.Text{"sends", "envia"}
+	labelBesides = bilingual.Text{"besides", "além"}
+	labelHolds   = bilingual.Text{"holds", "retém"}
+	LabelRequest = bilingual.Text{"request", "chamada"}
 
 	sheetChanged  = bilingual.Text{"change orders", "mudar pedidos"}
 	sheetNew      = bilingual.Text{"create orders", "criar pedidos"}
@@ -28,7 +27,8 @@ var (
 	sheetKeys      = bilingual.Text{", for %s orders", ", para %s pedidos"}
 	sheetStopped   = bilingual.Text{"%s only once the emergency stop is lifted", "%s só quando a parada de emergência for suspensa"}
 
-	sheetSum = bilingual.Text{" (sum to send: %s)", " (soma a enviar: %s)"}
+	sheetOtherSums = bilingual.Text{"(also: %s)", "(também: %s)"}
+	sheetSum       = bilingual.Text{" (sum to send: %s)", " (soma a enviar: %s)"}
 
 	sheetLaterEvents = bilingual.Text{
 		"the rows of %s {event|events} that arrived after the simulation, in no figure; their effects are held",

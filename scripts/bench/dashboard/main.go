@@ -77,7 +77,7 @@ func (o *options) measure(ctx context.Context, bench *rig.Rig) (r result, err er
 		return r, err
 	}
 	defer term.close()
-	for _, step := range [][2]string{{"", "Needs a person"}, {"4", "ev-"}} {
+	for _, step := range [][2]string{{"", "NEXT STEP"}, {"4", "ev-"}} {
 		if err := term.press(step[0], step[1]); err != nil {
 			return r, err
 		}

@@ -265,7 +265,7 @@ func (r *repairing) showRecord() {
 // showRequests reports the first requests of each kind, as they would leave. The sheet has printed one of each, so only
 // those that cannot be built are printed here.
 func (r *repairing) showRequests(ctx context.Context, plan record.ApprovalPreview) error {
-	if len(plan.Sends) > 0 {
+	if len(plan.Sends) > 0 && r.Verbose {
 		r.Out.Hint(r.Out.S(bilingual.Text{"All requests:", "Todas as chamadas:"}),
 			"reprise effects --outcome applied --replay "+plan.Simulation.ID)
 	}

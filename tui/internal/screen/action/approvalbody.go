@@ -21,11 +21,13 @@ func (d approvalDialog) body(values form.Values, w int) layout.Block {
 			"Estas escolhas mudam o que a aplicação faz. Continue para ver o novo resumo; nada entra na fila ainda.",
 		}), e.Theme.Text, w)
 	}
-	return slices.Concat(d.sheetBlock(values, w), d.warnings(w), d.details(values, w))
+	sheet, cutRequests := d.sheetBlock(values, w)
+	return slices.Concat(sheet, d.warnings(w), d.details(values, w, cutRequests))
 }
 
-// sheetBlock has the table, what is held, and the requests. A request has one line here, and is whole in the details.
-func (d approvalDialog) sheetBlock(values form.Values, w int) (lines layout.Block) {
+// sheetBlock has the table, what is held, and the requests. A request has one line here, so those that are longer are
+// also returned whole.
+func (d approvalDialog) sheetBlock(values form.Values, w int) (lines layout.Block, cutRequests []string) {
 	e := d.env
 	table, parts := e.ApprovalSheet(d.preview, d.limitsOf(values))
 	for i, line := range e.SumTable(table, w) {
@@ -51,14 +53,15 @@ func (d approvalDialog) sheetBlock(values form.Values, w int) (lines layout.Bloc
 			style = e.Theme.Warn
 		}
 		for _, line := range part.Lines {
-			if part.IsExample {
+			if part.IsExample && text.Width(line) > w-labelWidth {
+				cutRequests = append(cutRequests, line)
 				line = text.Truncate(line, w-labelWidth)
 			}
 			below.Add(label, line, style)
 			label = bilingual.Text{}
 		}
 	}
-	return append(lines, below.Block(w)...)
+	return append(lines, below.Block(w)...), cutRequests
 }
 
 // reminder counts what the sums of many kinds and currencies may have pushed off a small screen.
@@ -122,7 +125,7 @@ func (d approvalDialog) listWarnings(w int) (lines layout.Block, counted string)
 	return lines, e.S(bilingual.Text{"%s {warning|warnings}", "%s {aviso|avisos}"}, e.Int(int64(count)))
 }
 
-func (d approvalDialog) details(values form.Values, w int) layout.Block {
+func (d approvalDialog) details(values form.Values, w int, requests []string) layout.Block {
 	e := d.env
 	p := d.preview
 	simulation := p.Simulation
@@ -130,20 +133,15 @@ func (d approvalDialog) details(values form.Values, w int) layout.Block {
 	if simulation.Abilities().StandsAlone {
 		facts.Add(bilingual.Text{"apply", "aplicação"}, text.Clean(p.NewID))
 	}
-	_, parts := e.ApprovalSheet(p, d.limitsOf(values))
-	for _, part := range parts {
-		for _, line := range part.Lines {
-			if part.IsExample {
-				facts.Add(part.Label, line)
-			}
-		}
-	}
 	if limits := d.limitsOf(values); limits.Effects > 0 || simulation.Limits.Effects > 0 {
 		facts.Add(text.LabelLimit, e.Limit(limits, simulation))
 	}
 	if keys := p.LeftOut.Orders; len(keys) > 0 {
 		named := strings.Join(keys[:min(len(keys), 100)], ", ")
 		facts.Add(text.LabelLeftOut, e.S(text.LeftOutOrders, text.Truncate(text.Clean(named), 300)))
+	}
+	for _, request := range requests {
+		facts.Add(text.LabelRequest, request)
 	}
 	if p.Totals.Told > 0 {
 		facts.Add(text.LabelTold, e.S(text.ApproveTold, e.Int(p.Totals.Told), e.Int(p.Totals.Corrected)), e.Theme.Warn)

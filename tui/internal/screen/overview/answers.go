@@ -9,6 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"reprise.dev/reprise/batch/record"
+	"reprise.dev/reprise/batch/record/change"
 	"reprise.dev/reprise/batch/status/remedy"
 	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
@@ -80,6 +81,10 @@ func (m *Model) answersTo(e entry) (answers []answer) {
 		}
 	} else if len(e.decisions) > 0 {
 		kinds = append(kinds, decideIt)
+	}
+	// Trust is no advised way where an acceptance ends the doubt too, but a person may still want only that.
+	if e.change != nil && e.change.Doubted && e.change.State != change.Broken {
+		kinds = append(kinds, trustIt)
 	}
 	slices.Sort(kinds)
 	for _, kind := range slices.Compact(kinds) {

@@ -163,7 +163,7 @@ func (m *Model) tabulate(rows []entry, w int) []entry {
 			ageWidth = max(ageWidth, text.Width(row.age)+gap)
 		}
 		if row.next.verb != "" {
-			nextWidth = max(nextWidth, row.next.width()+gap)
+			nextWidth = max(nextWidth, text.Width(row.next.shownKey()+row.next.verb)+gap)
 		}
 	}
 	aboutWidth := max(w-margin-ageWidth-nextWidth, 1)
@@ -182,10 +182,7 @@ func (m *Model) tabulate(rows []entry, w int) []entry {
 		for at, line := range about {
 			body[at] = style.Render(line)
 		}
-		next := verbStyle.Render(row.next.verb)
-		if row.next.key != "" {
-			next = t.Key.Render(row.next.key) + " " + next
-		}
+		next := t.Key.Render(row.next.shownKey()) + verbStyle.Render(row.next.verb)
 		body[0] = text.Pad(body[0], aboutWidth) + t.Muted.Render(text.PadLeft(row.age, ageWidth)) +
 			text.Pad(strings.Repeat(" ", gap)+next, nextWidth)
 		rows[i].lines = m.lay(row.id, row.symbol, row.style, body)

@@ -63,7 +63,7 @@ func (m *Model) evidenceOf(selected entry, w int, airy bool) evidence {
 	}
 	ways.add(text.EvidenceWays, m.wayLines(selected, ways.width))
 	shown.facts, shown.ways = facts.lines, ways.lines
-	if airy {
+	if airy && len(shown.facts) > 0 {
 		shown.facts = append(shown.facts, "")
 	}
 	return shown

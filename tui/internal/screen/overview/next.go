@@ -8,7 +8,6 @@ import (
 
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/status/remedy"
-	"reprise.dev/reprise/batch/text"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/internal/screen"
 )
@@ -16,13 +15,19 @@ import (
 // nextStep is the one thing that a person does next about an entry. Its zero value is none.
 type nextStep struct{ key, verb string }
 
-func (s nextStep) width() int { return text.Width(s.key + " " + s.verb) }
+// shownKey has brackets, because "a repair" would be read as an article and a noun.
+func (s nextStep) shownKey() string {
+	if s.key == "" {
+		return ""
+	}
+	return "[" + s.key + "] "
+}
 
 // openingVerbs say why a person opens the screen behind a finding.
 var openingVerbs = map[screen.ID]bilingual.Text{
-	screen.Review: {"review them", "revisá-los"}, screen.Effects: {"list them", "listá-los"},
-	screen.Failures: {"see why", "ver por quê"}, screen.Diff: {"see the diff", "ver diferenças"},
-	screen.Progress: {"see the replay", "ver o replay"},
+	screen.Review: {"review", "revisar"}, screen.Effects: {"list", "listar"},
+	screen.Failures: {"see why", "ver por quê"}, screen.Diff: {"see diff", "diferenças"},
+	screen.Progress: {"see replay", "ver replay"},
 }
 
 // nextStepOf advises to decide the effects of an incident before its repair, because one approval then mends all.
@@ -52,12 +57,14 @@ func (m *Model) nextStepOf(shown entry, f status.Finding) nextStep {
 		return by(k.Approve, verbs[repairIt])
 	case slices.ContainsFunc(answers, func(a answer) bool { return a.kind == decideIt }) && f.Kind != status.LiveLag:
 		return by(k.Cancel, verbs[decideIt])
+	case f.Follows:
+		return nextStep{}
 	case shown.leads && openingVerbs[shown.to.Screen] != bilingual.Text{}:
 		return by(k.Open, openingVerbs[shown.to.Screen])
 	case shown.remedy != "":
-		return nextStep{"$", shown.remedy}
+		return nextStep{verb: shown.remedy}
 	case f.Kind == status.LiveLag:
-		return nextStep{"", e.S(bilingual.Text{"check the consumer", "ver o consumidor"})}
+		return nextStep{verb: e.S(bilingual.Text{"check the consumer", "ver o consumidor"})}
 	case shown.leads:
 		return by(k.Open, bilingual.Text{"look", "ver"})
 	}
