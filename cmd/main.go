@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
-	"time"
 	_ "time/tzdata"
 
 	"reprise.dev/reprise/batch/replay"
@@ -58,16 +57,9 @@ func run(handlers []replay.Handler) int {
 	return code
 }
 
-// awaitCancels gives the requests that cancel statements a moment to be answered. PgBouncer 1.18 crashes if the sender
-// of one is gone before that.
+// awaitCancels gives the requests that cancel statements a moment to be answered, where a pooler needs that.
 func awaitCancels(a *app.App) {
-	if a.Pool == nil || !schema.BehindPooler(a.Pool) {
-		return
-	}
-	closed := make(chan struct{})
-	go func() { a.Pool.Close(); close(closed) }()
-	select {
-	case <-closed:
-	case <-time.After(2 * time.Second):
+	if a.Pool != nil && schema.BehindPooler(a.Pool) {
+		a.Leave()
 	}
 }

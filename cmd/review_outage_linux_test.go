@@ -15,26 +15,33 @@ import (
 type reviewer struct {
 	*site
 	terminal   *os.File
+	ended      chan struct{} // closed when the program has ended
+	exitCode   int
 	shown      output
 	seenUpTo   int
 	keystrokes int
 	screens    strings.Builder // all that were looked at
 }
 
-func (s *site) openDashboard() *reviewer {
+func (s *site) openDashboard(flags ...string) *reviewer {
 	s.t.Helper()
-	process := s.command("tui")
+	process := s.command(append([]string{"tui"}, flags...)...)
 	process.Env = append(process.Environ(), "TERM=tmux-256color", "LC_ALL=C.UTF-8", "HOME="+s.t.TempDir())
 	terminal, err := pty.StartWithSize(process, &pty.Winsize{Rows: 24, Cols: 80})
 	s.must(err)
-	r := &reviewer{site: s, terminal: terminal}
+	r := &reviewer{site: s, terminal: terminal, ended: make(chan struct{})}
+	go func() {
+		_ = process.Wait() // The exit code says the same.
+		r.exitCode = process.ProcessState.ExitCode()
+		close(r.ended)
+	}()
 	go func() { _, _ = io.Copy(&r.shown, terminal) }() // It ends with an error when the program does.
 	s.t.Cleanup(func() {
 		if s.t.Failed() {
 			s.t.Logf("the screen:\n%s", r.drawn())
 		}
 		_ = process.Process.Kill()
-		_ = process.Wait()
+		<-r.ended
 		_ = terminal.Close()
 	})
 	r.sees("Review")

@@ -55,6 +55,7 @@ type App struct {
 	Callees    map[string]*provider.Provider // of the engine
 	words      *text.Printer
 	Misuse     error // a wrong use of a command group
+	hasLeft    bool  // see [App.Leave]
 }
 
 func (a *App) Settings() (*config.Config, error) {
@@ -289,6 +290,12 @@ func (a *App) Handler(name string) (replay.Handler, error) {
 }
 
 func (a *App) Close() {
+	if !a.hasLeft {
+		a.closeConnections()
+	}
+}
+
+func (a *App) closeConnections() {
 	if a.Effects != nil {
 		a.Effects.Close()
 	}
