@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/daemon"
@@ -54,6 +55,7 @@ func newStatus(a *app.App) *cobra.Command {
 			if a.JSON {
 				err = console.PrintJSON(cmd.OutOrStdout(), s)
 			} else {
+				new(status.RepairCache).TellRepairStates(ctx, a.Pool, &s)
 				a.Sheet().PrintStatus(s)
 			}
 			if err == nil && !s.Well() {

@@ -218,7 +218,9 @@ func TestOverview_RepairHasNoInnerName(t *testing.T) {
 		Ended: []status.Count{{Replays: 2}},
 	}
 	for i := range 2 {
-		night.Newest = append(night.Newest, status.Outcome{Name: fmt.Sprint("coupon.rows-", i), Repair: "coupon"})
+		night.Newest = append(night.Newest, status.Outcome{
+			Name: fmt.Sprint("coupon.rows-", i), Repair: "coupon", State: message.Word(status.RepairPlanned),
+		})
 	}
 	r := newRig(t, rigOptions{night: true, data: func(store *tuitest.Store) Data {
 		return atRepair{repairSource{store, new([]string)}, night}
@@ -226,7 +228,7 @@ func TestOverview_RepairHasNoInnerName(t *testing.T) {
 	for _, key := range []string{"g", "down"} {
 		r.press(key)
 		r.advance(time.Second)
-		r.sees("repair coupon has run", "$ reprise repair --list coupon")
+		r.sees("repair coupon: planned", "$ reprise repair --list coupon")
 		r.seesNot(".rows", "new code", "other")
 	}
 	if title := r.app.title(); title != "repair coupon — Reprise" {

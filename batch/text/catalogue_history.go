@@ -20,5 +20,4 @@ var (
 
 	HistoryRepair     = bilingual.Text{"repair %s", "reparo %s"}
 	HistoryRepairPart = bilingual.Text{"a part is done", "uma parte terminou"}
-	HistoryRepairRan  = bilingual.Text{"has run", "executou"}
 )

@@ -72,8 +72,12 @@ func (p *Printer) EndedReplays(s status.Status, w int) string {
 	var said []string
 	for _, o := range s.Newest {
 		item := p.S(OverviewResult, Clean(o.Name), p.outcomeOf(o))
-		if o.Repair != "" { // How an inner replay has ended says nothing about its repair.
-			item = p.S(HistoryRepair, Clean(o.Repair)) + " " + p.S(HistoryRepairRan)
+		if o.Repair != "" {
+			item = p.S(HistoryRepair, Clean(o.Repair))
+			// The state of an inner replay says nothing about its repair, and has no word here.
+			if state := p.RepairState(status.RepairState(o.State)); state != "" {
+				item = p.S(OverviewResult, item, state)
+			}
 		}
 		if slices.Contains(said, item) {
 			all--
