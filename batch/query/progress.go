@@ -56,6 +56,11 @@ func ReadProgress(ctx context.Context, tx pgx.Tx, id string) (p record.Progress,
 	if err := findStage(ctx, tx, &p); err != nil {
 		return p, err
 	}
+	if p.Replay.Simulation != "" && p.Replay.IsSendingAt(p.Stage) {
+		if p.Approved, err = readApproved(ctx, tx, p.Replay); err != nil {
+			return p, err
+		}
+	}
 	if err := tx.QueryRow(ctx, `select clock_timestamp()`).Scan(&p.At); err != nil || p.Replay.State != record.Running {
 		return p, err
 	}

@@ -6,11 +6,34 @@ type Completion struct {
 	Known       bool  // false before the scope was planned
 	Stage       Stage // the stage that is counted; an apply has three
 	Early       bool  // an apply before its last stage: the fraction is of the stage, not of the whole
+	// Sending is set while an apply is in its last stage. If it has a goal, the fraction counts effects.
+	Sending Sending `json:",omitzero"`
+
+	eventsLeft int64 // is set only while the fraction counts effects
 }
 
 // CompletionOf computes the completion from one snapshot: a replay, and its progress if it was read (At is ignored). It
 // ignores progress from before the replay was resumed: an ended replay is described by its state and summary.
 func CompletionOf(r Replay, p *Progress) Completion {
+	d := completionOfEvents(r, p)
+	if p == nil || !r.IsSendingAt(d.Stage) || !d.Known {
+		return d
+	}
+	d.Sending = sendingOf(r, p, d)
+	if goal := d.Sending.Goal(); goal > 0 {
+		d.Part, d.Whole, d.eventsLeft = goal-d.Sending.Open, goal, d.Whole-d.Part
+	}
+	return d
+}
+
+// IsSendingAt reports whether a replay at this stage is an apply that has come to its effects and has not ended.
+func (r Replay) IsSendingAt(stage Stage) bool {
+	isUnderWay := r.Summary == nil && (r.State == Running || r.State == Paused)
+	return r.Mode == Apply && isUnderWay && stage == Working
+}
+
+// completionOfEvents counts the events of the present stage, or its shards.
+func completionOfEvents(r Replay, p *Progress) Completion {
 	d := Completion{Stage: Working}
 	switch {
 	case r.Summary != nil:
@@ -42,5 +65,8 @@ func CompletionOf(r Replay, p *Progress) Completion {
 	return d
 }
 
-// Left is the remaining amount.
-func (d Completion) Left() int64 { return d.Whole - d.Part }
+// CountsEffects reports whether the fraction is of effects, and not of events or shards.
+func (d Completion) CountsEffects() bool { return d.Sending.Goal() > 0 }
+
+// IsAtEnd reports whether nothing of the stage is left. After its last effect an apply may still have events to pass.
+func (d Completion) IsAtEnd() bool { return d.Part == d.Whole && d.eventsLeft == 0 }

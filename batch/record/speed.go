@@ -12,13 +12,11 @@ type Sample struct {
 	Moved      time.Time `json:"-" db:"-"` // when an event was last settled; zero if unknown
 }
 
-// SampleOf returns a sample of a replay's progress.
+// SampleOf returns a sample of a replay's progress. It has events and calls side by side, whichever its completion counts.
 func SampleOf(p Progress) Sample {
-	d := CompletionOf(p.Replay, &p)
+	d := completionOfEvents(p.Replay, &p)
 	s := Sample{At: p.At, Generation: p.Replay.Generation, Stage: d.Stage, Done: d.Part, All: d.Whole}
-	for _, c := range p.Total.Effects {
-		s.Effects += c.Applied + c.Refused - c.RefusedBefore + c.Uncertain
-	}
+	s.Effects = p.Total.AllEffects().Calls()
 	for _, part := range p.Partitions {
 		if s.Stage != Writing && part.MovedAt.After(s.Moved) {
 			s.Moved = part.MovedAt
@@ -43,19 +41,33 @@ const (
 )
 
 // Moves reports whether the replay makes progress.
-func (v Speed) Moves() bool { return v.PerSecond > 0 }
+func (v Speed) Moves() bool { return v.PerSecond > 0 || v.Effects > 0 }
 
-// trickle is the rate, in events per second, below which a replay that waits for a failing provider does not move:
+// trickle is the rate, in events or calls per second, below which a replay that waits for a failing provider does not move:
 // events without effects, and attempts whether the provider answers again, still pass.
 const trickle = 1
 
 // SpeedOf computes the speed of a running replay from its progress and samples.
 func SpeedOf(p Progress) Speed {
 	v := SpeedAt(SampleOf(p), p.Samples)
-	if p.Replay.Waiting.Troubled() && v.PerSecond < trickle {
+	rate := v.PerSecond
+	// Most events may have nothing to send, so their rate says nothing about the effects that are open.
+	if open := CompletionOf(p.Replay, &p).Sending.Open; open > 0 {
+		rate = v.Effects
+		v.Left = timeFor(open, rate)
+	}
+	if p.Replay.Waiting.Troubled() && rate < trickle {
 		return Speed{Still: v.Still}
 	}
 	return v
+}
+
+// timeFor returns how long an amount takes at a rate, or 0 if it has no end in sight.
+func timeFor(amount int64, perSecond float64) time.Duration {
+	if seconds := float64(amount) / perSecond; perSecond > 0 && seconds < never.Seconds() {
+		return time.Duration(seconds * float64(time.Second))
+	}
+	return 0
 }
 
 // SpeedAt computes the speed from earlier samples, oldest first. It ignores other stages and generations, so a pause
@@ -95,14 +107,13 @@ func SpeedAt(now Sample, before []Sample) Speed {
 		PerSecond: float64(now.Done-from.Done) / seconds,
 		Effects:   float64(max(0, now.Effects-from.Effects)) / seconds,
 	}
-	if left := float64(now.All-now.Done) / v.PerSecond; v.PerSecond > 0 && left < never.Seconds() {
-		v.Left = time.Duration(left * float64(time.Second))
-	}
+	v.Left = timeFor(now.All-now.Done, v.PerSecond)
 	return v
 }
 
-// Rates returns the events per second between samples since the last pause or change of stage, at most n.
-func Rates(samples []Sample, n int) []float64 {
+// Rates returns the rates between samples since the last pause or change of stage, at most n. They are of calls if the
+// completion counts effects, and else of events.
+func Rates(d Completion, samples []Sample, n int) []float64 {
 	var out []float64
 	for i := max(1, len(samples)-n); i < len(samples); i++ {
 		from, to := samples[i-1], samples[i]
@@ -111,7 +122,11 @@ func Rates(samples []Sample, n int) []float64 {
 			out = nil
 			continue
 		}
-		out = append(out, float64(to.Done-from.Done)/seconds)
+		done := to.Done - from.Done
+		if d.CountsEffects() {
+			done = max(to.Effects-from.Effects, 0)
+		}
+		out = append(out, float64(done)/seconds)
 	}
 	return out
 }

@@ -111,10 +111,10 @@ func TestRates(t *testing.T) {
 		return record.Sample{At: time.Unix(int64(second), 0), Generation: generation, Stage: record.Working, Done: done}
 	}
 	samples := []record.Sample{at(0, 1, 0), at(5, 1, 50), at(600, 2, 60), at(605, 2, 160), at(610, 2, 160)}
-	if got := record.Rates(samples, 9); !slices.Equal(got, []float64{20, 0}) {
+	if got := record.Rates(record.Completion{}, samples, 9); !slices.Equal(got, []float64{20, 0}) {
 		t.Error(got)
 	}
-	if got := record.Rates(samples, 1); !slices.Equal(got, []float64{0}) {
+	if got := record.Rates(record.Completion{}, samples, 1); !slices.Equal(got, []float64{0}) {
 		t.Error(got)
 	}
 }

@@ -48,7 +48,7 @@ func (r *reader) active(ctx context.Context) error {
 			f.Kind, f.What, f.Command = Paused, message.Paused(one.ID), "reprise replay resume "+one.ID
 		case one.Waiting.WaitsForPerson():
 			f.Kind, f.What = Waits, message.About(message.Text(one.ID), one.Waiting)
-		case one.State != record.Running || a.Speed.Still < stalled || a.Completion.Left() == 0:
+		case one.State != record.Running || a.Speed.Still < stalled || a.Completion.IsAtEnd():
 			continue
 		case one.Waiting.IsZero():
 			f.Kind, f.What = Stalled, message.StandsStill(one.ID)

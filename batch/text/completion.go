@@ -18,10 +18,14 @@ func (p *Printer) Activity(does record.Activity) string {
 	return p.Word(string(does))
 }
 
-// Rate returns the events per second; "" if it is unknown, nothing moves, or the stage does not count events.
+// Rate returns the effects or the events per second, whichever the completion counts; "" if it is unknown, nothing
+// moves, or the stage counts neither.
 func (p *Printer) Rate(d record.Completion, v record.Speed) string {
 	if !v.Moves() || d.Stage == record.Writing {
 		return ""
+	}
+	if d.CountsEffects() {
+		return p.S(EffectsPerSecond, p.PerSecond(v.Effects))
 	}
 	return p.S(PerSecond, p.PerSecond(v.PerSecond))
 }

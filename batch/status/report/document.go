@@ -312,10 +312,12 @@ func (w writer) night(d *document, n Night) {
 		Head:  []string{w.say(titleReplay), w.say(mode), w.say(state), w.say(events)},
 	}
 	for _, a := range s.Active[:min(len(s.Active), rows)] {
+		var inScope int64
+		if a.Replay.Events != nil {
+			inScope = *a.Replay.Events
+		}
 		open.Rows = append(open.Rows, []string{
-			clean(
-				a.Replay.ID,
-			), w.word(string(a.Replay.Mode)), w.word(string(a.Replay.State)), w.some(a.Completion.Whole),
+			clean(a.Replay.ID), w.word(string(a.Replay.Mode)), w.word(string(a.Replay.State)), w.some(inScope),
 		})
 	}
 	soonest := slices.SortedFunc(slices.Values(s.Next), func(a, b record.NextFiring) int {

@@ -37,8 +37,10 @@ func (s Sheet) ProgressLine(p record.Progress) string {
 		unit = bilingual.Text{"%s of %s parts", "%s de %s partes"}
 	}
 	line += " " + s.Percent(d.Part, d.Whole)
-	// A plan of a few rows still passes the events of all the others.
-	if !s.IsOfRepairFile {
+	switch {
+	case d.CountsEffects():
+		line += "  " + s.Sent(d)
+	case !s.IsOfRepairFile: // A plan of a few rows still passes the events of all the others.
 		line += "  " + s.Say(unit, d.Part, d.Whole)
 	}
 	if rate := s.Rate(d, p.Speed); rate != "" {

@@ -123,6 +123,9 @@ func (s Sheet) printActive(night status.Status) {
 			pace,
 		)
 		fmt.Fprintln(s.Writer, strings.TrimRight(line, " "))
+		if sending := s.Sending(one.Completion); sending != "" {
+			s.printWrapped("", sending)
+		}
 		if !r.Waiting.IsZero() && !text.ExplainsWait(night.Needs[:min(len(night.Needs), mostLines)], r.ID) {
 			s.printWrapped("", s.Message(r.Waiting))
 		}

@@ -204,11 +204,16 @@ func (s *Store) progress(id string) (record.Progress, error) {
 		p.Total = r.Summary.Counters
 	}
 	p.Stage, p.Settled, p.StageDone, p.StageAll = record.Working, p.Total.Read, p.Total.Read, *r.Events
+	if r.Simulation != "" && r.IsSendingAt(p.Stage) {
+		p.Approved = r.SentEffects(record.Counters{Effects: simulated()})
+	}
 	if r.State == record.Running {
-		p.Speed = record.Speed{PerSecond: 80, Effects: 78, Left: time.Duration(*r.Events-p.Settled) * time.Second / 80}
+		done := record.CompletionOf(*r, &p)
+		p.Speed = record.Speed{PerSecond: 80, Effects: 78, Left: time.Duration(done.Whole-done.Part) * time.Second / 78}
 		for i := range int64(40) {
 			at := p.At.Add(time.Duration(i-40) * 5 * time.Second)
-			p.Samples = append(p.Samples, record.Sample{At: at, Stage: p.Stage, Done: i*400 + i%7*i%5*30})
+			events := i*400 + i%7*i%5*30
+			p.Samples = append(p.Samples, record.Sample{At: at, Stage: p.Stage, Done: events, Effects: events})
 		}
 	}
 	return p, nil

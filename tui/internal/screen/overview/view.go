@@ -284,11 +284,17 @@ func (m *Model) activity(a status.Activity, w int) entry {
 		symbol = t.Queued
 	}
 	pace := []string{}
+	if sent := e.Sent(a.Completion); sent != "" {
+		pace = append(pace, sent)
+	}
 	if left := e.Left(a.Completion, a.Speed); left != "" {
 		pace = append(pace, left)
 	}
 	if rate := e.Rate(a.Completion, a.Speed); rate != "" {
 		pace = append(pace, rate)
+	}
+	if beside := e.BesideSent(a.Completion); beside != "" && a.Completion.CountsEffects() {
+		pace = append(pace, beside)
 	}
 	id := "replay " + r.ID
 	name := t.Text

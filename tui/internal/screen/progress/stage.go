@@ -17,9 +17,14 @@ var stages = []struct {
 }{{record.Projecting, text.StageProjecting}, {record.Writing, text.StageWriting}, {record.Working, text.StageWorking}}
 
 // stageBars has a bar for each stage, so that none goes back when the next stage begins. A simulation with one stage
-// has only one, and so has any replay before its start and after its end.
+// has only one, and so has any replay before its start and after its end. Once an apply counts its effects, their bar
+// takes the place of all three, because it is all that is left to wait for.
 func (m *Model) stageBars(w int, style theme.Style) (out layout.Block) {
 	e, r := m.env, m.feed.Value.Replay
+	if m.done().CountsEffects() {
+		name := e.S(bilingual.Text{"sending", "enviando"}) + " "
+		return layout.Block{text.Truncate(e.Theme.Accent.Render(name)+m.bar(w-text.Width(name), style), w)}
+	}
 	present := -1
 	names := make([]string, len(stages))
 	var widest int

@@ -36,8 +36,8 @@ func (m *Model) View(w, h int) layout.Block {
 		// Of a replay that has ended, a reader wants the result. Its partitions are a key away.
 		return layout.Fit(append(out, m.account(w)...), w, h)
 	}
-	effects := m.effects(w)
-	room := h - len(out) - len(effects)
+	out = append(out, m.effects(w)...)
+	room := h - len(out)
 	s := m.feed.Value.Replay.State
 	moves := active(s) || s == record.Paused // an ended replay needs no hosts
 	if w >= 130 && moves {
@@ -46,7 +46,6 @@ func (m *Model) View(w, h int) layout.Block {
 		left := m.partitions(w-side-2, max(min(room, max(len(hosts), 8)), 4))
 		n := max(len(left), min(len(hosts), room))
 		out = append(out, layout.Beside("  ", layout.Fit(left, w-side-2, n), layout.Fit(hosts, side, n))...)
-		out = append(out, effects...)
 		return m.fill(append(out, m.account(w)...), w, h)
 	}
 	var hosts layout.Block
@@ -54,7 +53,6 @@ func (m *Model) View(w, h int) layout.Block {
 		hosts = m.hosts(w)
 	}
 	out = append(out, m.partitions(w, max(min(room-len(hosts), 8), 5))...)
-	out = append(out, effects...)
 	out = append(out, hosts...)
 	return m.fill(append(out, m.account(w)...), w, h)
 }
@@ -89,9 +87,12 @@ func (m *Model) summary(w int) layout.Block {
 	if utc := e.ScopeUTC(r.Scope); utc != "" && text.Width(head)+text.Width(utc)+6 <= w {
 		out[0] = text.Spread(head, t.Muted.Render("UTC "+utc), w)
 	}
-	out = append(out, m.delays(w)...)
 	out = append(out, m.stageBars(w, style)...)
+	if beside := e.BesideSent(m.done()); beside != "" {
+		out = append(out, e.Paragraph(beside, t.Text, w)...)
+	}
 	out = append(out, m.paceLine(w))
+	out = append(out, m.delays(w)...)
 	if line := m.limit(w); line != "" {
 		out = append(out, line)
 	}
@@ -145,6 +146,9 @@ func (m *Model) bar(w int, style theme.Style) string {
 
 func (m *Model) barLabel() string {
 	e, d := m.env, m.done()
+	if d.CountsEffects() {
+		return "  " + e.Percent(d.Part, d.Whole) + "  " + e.Sent(d)
+	}
 	unit := text.OfEvents
 	if d.Early && d.Stage == record.Writing && m.feed.Value.StateEvents == 0 {
 		unit = text.StageParts
@@ -162,14 +166,14 @@ func (m *Model) paceLine(w int) string {
 		return t.Muted.Render(e.S(label)+" ") + t.Text.Render(value)
 	}
 	parts := []string{fact(text.LabelElapsed, m.elapsed())}
-	rates := record.Rates(p.Samples, mostRates)
+	rates := record.Rates(m.done(), p.Samples, mostRates)
 	if r.State == record.Running {
 		d, left := m.done(), text.None
 		rate := e.Rate(d, p.Speed)
 		switch {
 		case rate == "":
 			rate = text.None
-		case r.Mode == record.Apply && !d.Early:
+		case r.Mode == record.Apply && !d.Early && !d.CountsEffects():
 			rate += " " + t.Dot + " " + e.S(text.EffectsPerSecond, e.PerSecond(p.Speed.Effects))
 		}
 		if p.Speed.Left > 0 {
@@ -203,18 +207,14 @@ func (m *Model) elapsed() string {
 	return e.Duration(end.Sub(*r.StartedAt))
 }
 
-// limit shows how many effects are left up to the limit.
+// limit shows how many effects are left up to the limit, unless the main bar counts effects.
 func (m *Model) limit(w int) string {
 	e, p := m.env, m.feed.Value
 	most := p.Replay.Limits.Effects
-	if most <= 0 || p.Replay.Mode == record.Simulate {
+	if most <= 0 || p.Replay.Mode == record.Simulate || m.done().CountsEffects() {
 		return ""
 	}
-	var sent int64
-	for _, c := range p.Total.Effects {
-		sent += c.Applied + c.Refused - c.RefusedBefore + c.Uncertain
-	}
-	sent = min(sent, most)
+	sent := min(p.Total.AllEffects().Calls(), most)
 	style := e.Theme.Info
 	if sent*10 >= most*9 {
 		style = e.Theme.Warn
