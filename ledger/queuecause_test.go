@@ -61,6 +61,15 @@ func TestReviewQueue_GroupsByTheStoredError(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("the groups (-want +got):\n%s", diff)
 	}
+	page, err := l.Uncertain(t.Context(), ledger.UncertainQuery{Set: ledger.UncertainAndRefused, ReadsAnswers: true})
+	if err != nil || len(page) != 10 {
+		t.Fatalf("got %d effects and %v, want 10", len(page), err)
+	}
+	for _, effect := range page {
+		if !strings.Contains(want[effect.Answer], effect.EventID) {
+			t.Errorf("the row of %s has the answer %q, which is not that of its group", effect.EventID, effect.Answer)
+		}
+	}
 }
 
 func TestReviewQueue_SearchesTheStoredError(t *testing.T) {

@@ -127,8 +127,13 @@ func (q *UncertainQuery) pageSQL() string {
 	}
 	var pages []string
 	for _, set := range q.sets() {
+		gist := `''::text`
+		if q.ReadsAnswers {
+			gist = set.gist()
+		}
 		pages = append(pages, `(
-select `+uncertainColumns+`, coalesce(pedido, '') as sort_order, `+amount+`::text as sort_amount, is_refused
+select `+uncertainColumns+`, coalesce(pedido, '') as sort_order, `+amount+`::text as sort_amount, is_refused,
+    `+gist+` as gist
 from (`+set.rows+`) e
 where`+set.filter()+`
   and (`+first+`, `+second+`)`+beyond+`(`+start+`, @after_key::text)

@@ -47,6 +47,8 @@ type UncertainEffect struct {
 
 	// IsRefused is only ever set for a query with another [QueueSet]. Reason is then that of the refusal.
 	IsRefused bool `json:",omitempty"`
+	// Answer is the gist of the provider's answer or of the stored error, if the query has asked for it.
+	Answer string `json:"-"`
 }
 
 // Occurrence is a log line about an effect, written for everything but plain success.
@@ -104,6 +106,8 @@ type UncertainQuery struct {
 	// CountsAnswers parts the counts by their answers and tenants. Answer, if set, selects the effects with one.
 	CountsAnswers bool
 	Answer        *string
+	// ReadsAnswers sets [UncertainEffect.Answer] in a page.
+	ReadsAnswers bool
 }
 
 // QueueSet says which effects a query of the review queue is about.

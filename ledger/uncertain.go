@@ -102,10 +102,10 @@ func (l *Ledger) RefusedByKey(ctx context.Context, key string) (e UncertainEffec
 func scanUncertain(rows pgx.CollectableRow) (UncertainEffect, error) { return scanAll(rows) }
 
 func scanQueued(rows pgx.CollectableRow) (UncertainEffect, error) {
-	var order, amount string
+	var order, amount, answer string
 	var isRefused bool
-	e, err := scanAll(rows, &order, &amount, &isRefused)
-	e.Order, e.Amount, e.IsRefused = order, amount, isRefused
+	e, err := scanAll(rows, &order, &amount, &isRefused, &answer)
+	e.Order, e.Amount, e.IsRefused, e.Answer = order, amount, isRefused, answer
 	return e, err
 }
 

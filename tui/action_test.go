@@ -163,8 +163,14 @@ func TestProgress_Stage(t *testing.T) {
 	r.sees("stage 2 of 3: writing the state", "75.0%  3 of 4 parts", "rate —")
 	stage = record.Working
 	r.advance(2 * time.Second)
-	r.sees("stage 3 of 3: sending effects", "of 48,213 events", "written")
-	r.seesNot("would be")
+	r.sees("sending ━", " sent of at most 60,000", "5 uncertain, 70,585 approved in all", "78 effects/s", "written")
+	r.seesNot("would be", "of 48,213 events", "events/s")
+	if frame := r.frame(); strings.Index(frame, "─ Effects") > strings.Index(frame, "─ Partitions") {
+		t.Errorf("the partitions stand above the effects:\n%s", frame)
+	}
+	r.open(screen.Overview, "")
+	r.advance(5 * time.Second)
+	r.sees(" sent of at most 60,000")
 	r.open(screen.Progress, "simular-2026-10-14")
 	r.seesNot("stage ")
 }

@@ -15,7 +15,7 @@ func TestBulk_MarkedRows(t *testing.T) {
 	r := newRig(t, rigOptions{})
 	r.open(screen.Review, "")
 	r.press(" ", " ", "down", " ")
-	r.sees("3 marked", "●ev-1042", "●ev-1043", "●ev-1045")
+	r.sees("3 marked", "●P-1042", "●P-1043", "●P-1045")
 	r.press("d")
 	r.sees("Discard 3 effects: never send them?", "2  notificar-vendedor", "1  publicar-extrato")
 	r.press(`"ticket 7"`, "enter", "enter")

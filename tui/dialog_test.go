@@ -177,7 +177,7 @@ func TestDialog_BurstsOnATerminal(t *testing.T) {
 	c := start(t, "decisions")
 	c.waitFor("aplicar-2026-10-14-v2")
 	c.types("4")
-	c.waitFor("ev-1042")
+	c.waitFor("P-1042")
 	c.types("cprovider log\r\r")
 	c.waitFor("dropped")
 	time.Sleep(10 * seen)

@@ -48,7 +48,7 @@ func TestP11_Marks_OpenDetailDecidesItsOwnRow(t *testing.T) {
 		t.Fatalf("decided %+v, want only the open row", *decisions)
 	}
 	r.press("esc")
-	r.sees("1 marked", "●ev-1042")
+	r.sees("1 marked", "●P-1042")
 }
 
 func TestP11_Marks_DialogSaysWhatIsAtStake(t *testing.T) {
@@ -178,7 +178,7 @@ func TestP11_Marks_SurviveAFilterAndTheDialogSaysSo(t *testing.T) {
 	r, decisions := openNotedQueue(t, 80, 30, false)
 	r.press(" ", " ", "/", `"1050|1051 !1051"`, "enter")
 	r.advance(time.Minute)
-	r.seesNot("ev-1042", "ev-1051")
+	r.seesNot("P-1042", "P-1051")
 	r.press(" ", "r")
 	r.sees("Marked under another filter, and decided too: 2.", "ev-1042", "ev-1043", "ev-1050")
 	r.press(`"searched"`, "ctrl+s")

@@ -30,7 +30,7 @@ func TestOutage_AtStart(t *testing.T) {
 	r.sees("Database unreachable: ", "loading…")
 	r.store.Fail(nil)
 	r.advance(25 * time.Second)
-	r.sees("ev-1042", "reprise@localhost:5432", "role revisor_a")
+	r.sees("P-1042", "reprise@localhost:5432", "role revisor_a")
 	r.seesNot("Database unreachable")
 	r.press("1")
 	r.advance(time.Second)
@@ -88,9 +88,9 @@ func TestOutage_ComesBack(t *testing.T) {
 	r.open(screen.Review, "")
 	r.store.Fail(errors.New("connection refused"))
 	r.advance(15 * time.Second)
-	r.sees("Database unreachable: ", "last read ", "retrying", "ev-1042")
+	r.sees("Database unreachable: ", "last read ", "retrying", "P-1042")
 	r.press("down", "down") // keys apply to the visible rows
-	r.sees("▌ ev-1044")
+	r.sees("▌ P-1044")
 	r.advance(10 * time.Minute)
 	r.sees("last read 10m")
 	tries := r.store.Reads()
@@ -104,7 +104,7 @@ func TestOutage_ComesBack(t *testing.T) {
 	r.press("enter") // the note was kept
 	r.sees("ev-1044:notificar-vendedor confirmed.")
 	r.advance(25 * time.Second)
-	r.seesNot("Database unreachable", "  ev-1044")
+	r.seesNot("Database unreachable", "  P-1044")
 	if len(r.decisions("ev-1044:notificar-vendedor")) != 1 {
 		t.Fatal("the decision got lost")
 	}

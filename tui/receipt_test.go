@@ -35,7 +35,7 @@ func (refunding) Thread(_ context.Context, key string) (query.Thread, error) {
 
 func TestDecide_Receipt(t *testing.T) {
 	var receipt string
-	r := newRig(t, rigOptions{w: 140, h: 50, data: func(s *tuitest.Store) Data { return refunding{s, &receipt} }})
+	r := newRig(t, rigOptions{w: 200, h: 50, data: func(s *tuitest.Store) Data { return refunding{s, &receipt} }})
 	r.open(screen.Review, "")
 	r.advance(time.Second)
 	r.sees("Sent with", "ana@example.com", `answer: "ch_1"`)

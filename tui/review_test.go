@@ -45,15 +45,15 @@ func TestDecide_SelectsNextRow(t *testing.T) {
 	r.press("enter", "enter") // without a note
 	r.sees("Say why")
 	r.press(`"provider log"`, "enter", "enter")
-	r.sees("ev-1043:notificar-vendedor confirmed.", "▌ ev-1044")
-	r.seesNot("  ev-1043  ")
+	r.sees("ev-1043:notificar-vendedor confirmed.", "▌ P-1044")
+	r.seesNot("  P-1043  ")
 	got := r.decisions("ev-1043:notificar-vendedor")
 	if len(got) != 1 || got[0].Verdict != ledger.Confirm || got[0].Note != "provider log" ||
 		got[0].Origin != "bastion-1" {
 		t.Fatalf("recorded: %+v", got)
 	}
 	r.advance(10 * time.Second)
-	r.sees("▌ ev-1044", "/41")
+	r.sees("▌ P-1044", "/41")
 }
 
 func TestDecide_DialogShowsContent(t *testing.T) {
@@ -83,18 +83,18 @@ func TestReview_OtherDecisionShownInPlace(t *testing.T) {
 	r.advance(time.Second)
 	r.other("ev-1043:notificar-vendedor", ledger.Discard)
 	r.advance(10 * time.Second)
-	r.sees("▌✓ev-1043", "discarded by revisor_b at 14:02")
+	r.sees("▌✓P-1043", "discarded by revisor_b at 14:02")
 	r.press("c")
 	if len(r.app.modals) != 0 {
 		t.Fatal("a row that somebody else settled can still be decided")
 	}
 	r.press("down")
 	r.advance(time.Minute)
-	r.seesNot("ev-1043 ")
+	r.seesNot("P-1043 ")
 }
 
 func TestReview_SettledRowHidesContent(t *testing.T) {
-	r := newRig(t, rigOptions{w: 140, h: 40})
+	r := newRig(t, rigOptions{w: 200, h: 40})
 	r.open(screen.Review, "")
 	r.advance(time.Second)
 	r.sees("Content to send")
@@ -142,11 +142,11 @@ func TestReview_SelectionFollowsRow(t *testing.T) {
 	r := newRig(t, rigOptions{})
 	r.open(screen.Review, "")
 	r.press("down", "down", "down", "down")
-	r.sees("▌ ev-1046")
+	r.sees("▌ P-1046")
 	r.other("ev-1042:notificar-vendedor", ledger.Confirm)
 	r.other("ev-1044:notificar-vendedor", ledger.Confirm)
 	r.advance(time.Minute)
-	r.sees("▌ ev-1046")
+	r.sees("▌ P-1046")
 }
 
 // lossy records decisions but loses the answer.
@@ -298,22 +298,22 @@ func TestReview_HundredThousandRows(t *testing.T) {
 			r.frame()
 		}
 	}
-	r.sees("▌ ev-" + strconv.Itoa(1042+presses))
+	r.sees("▌ P-" + strconv.Itoa(1042+presses))
 	t.Logf("key to frame: mean %v, worst %v", sum/presses, worst)
 	if most := r.store.MostRows(); most > 181 {
 		t.Fatalf("read %d rows at once", most)
 	}
 	r.press("G")
 	r.advance(time.Second)
-	r.sees("▌ ev-" + strconv.Itoa(1042+99_999))
+	r.sees("▌ P-" + strconv.Itoa(1042+99_999))
 	for range 400 {
 		r.press("up")
 	}
 	r.advance(time.Second)
-	r.sees("▌ ev-" + strconv.Itoa(1042+99_599))
+	r.sees("▌ P-" + strconv.Itoa(1042+99_599))
 	r.press("g")
 	r.advance(time.Second)
-	r.sees("▌ ev-1042:")
+	r.sees("▌ P-1042 ")
 }
 
 // meddling is a world in which something happens between a decision and its answer.
@@ -384,5 +384,5 @@ func TestReview_EvidenceBelowTheList(t *testing.T) {
 	r.open(screen.Review, "")
 	r.press("down")
 	r.advance(time.Second)
-	r.sees("ev-1042", `"ev-1043:notificar-vendedor"`, "uncertain since", "Content to send")
+	r.sees("P-1042", `"ev-1043:notificar-vendedor"`, "uncertain since", "Content to send")
 }

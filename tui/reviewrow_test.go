@@ -21,11 +21,11 @@ func queue(t *testing.T, uncertain int) (*rig, func(keys ...string)) {
 	return r, press
 }
 
-// TestReview_RowSaysWhatWouldBeSentNow: at 80 columns the row has the key, the order, the amount, and the current
+// TestReview_RowSaysWhatWouldBeSentNow: at 80 columns the row has the order, the answer, the amount, and the current
 // amount if it differs, all untruncated.
 func TestReview_RowSaysWhatWouldBeSentNow(t *testing.T) {
 	r, _ := queue(t, 0)
-	r.sees("ev-1042:notificar-vendedor  P-1042  R$ 47.13 → R$ 471.30 ", "P-1043  R$ 47.13 ")
+	r.sees("P-1042  no answer    R$ 47.13 → R$ 471.30 ", "P-1043  no answer    R$ 47.13 ")
 }
 
 // TestReview_Sort: the whole queue is sorted, not only the part in memory, and marks stay.
@@ -36,14 +36,14 @@ func TestReview_Sort(t *testing.T) {
 	press("s")
 	r.sees("ORDER↑")
 	press("G")
-	r.sees("▌ ev-1941")
+	r.sees("▌ P-1941")
 	press("g", " ", "s")
-	r.sees("AMOUNT↓", "▌ ev-1940", "1 marked")
+	r.sees("AMOUNT↓", "▌ P-1940", "1 marked")
 	press("G")
-	r.sees("▌ ev-1045", "1 marked") // the smallest
+	r.sees("▌ P-1045", "1 marked") // the smallest
 	press("s")
 	press("g")
-	r.sees("AGE↓", "▌●ev-1042", "1 marked")
+	r.sees("AGE↓", "▌●P-1042", "1 marked")
 	press("w", "s") // of one reason
 	r.sees("ORDER↑")
 }
@@ -73,5 +73,5 @@ func TestReview_DecisionLog(t *testing.T) {
 	press("c") // nothing is decided here
 	r.seesNot("Confirm that")
 	press("esc")
-	r.sees("▌ ev-1043")
+	r.sees("▌ P-1043")
 }

@@ -274,7 +274,7 @@ func TestQuit_RestoresTerminal(t *testing.T) {
 		c := start(t, "plain")
 		c.waitFor("aplicar-2026-10-14-v2")
 		c.types("4")
-		c.waitFor("ev-1042")
+		c.waitFor("P-1042")
 		c.types(key)
 		if code := c.ends(); code != 0 {
 			t.Fatalf("%q: exit code %d", key, code)
@@ -402,7 +402,7 @@ func TestTerminal_KeysOfOneReadActAndPastedOnesDoNot(t *testing.T) {
 	c := start(t, "plain")
 	c.waitFor("aplicar-2026-10-14-v2")
 	c.types("\x1b[200~q\x03\x1b[201~4jjj")
-	c.waitFor("ev-1042")
+	c.waitFor("P-1042")
 	c.types("jjj c")
 	c.waitFor("Confirm that 1 effect arrived?")
 }
@@ -431,7 +431,7 @@ func TestLatency_KeyToFrame(t *testing.T) {
 	c := start(t, "large")
 	c.waitFor("aplicar-2026-10-14-v2")
 	c.types("4")
-	c.waitFor("ev-1042")
+	c.waitFor("P-1042")
 	var times []time.Duration
 	for i := range 60 {
 		time.Sleep(time.Duration(20+i%7) * time.Millisecond)

@@ -17,7 +17,7 @@ func (e *Env) Occurrences(list []ledger.Occurrence, w int) layout.Block {
 			t.Muted.Render("  "+text.Clean(e.Run(o.Execution))), w))
 		out = append(out, e.Indented(text.CleanLine(Excerpt(e.happened(o))), t.Text, w)...)
 		if len(o.Answer) > 0 {
-			for _, line := range e.JSON(o.Answer, w-2) {
+			for _, line := range e.Answer(o.Answer, w-2) {
 				out = append(out, "  "+line)
 			}
 		}

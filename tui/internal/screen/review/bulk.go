@@ -142,7 +142,7 @@ func (m *Model) breakdown(all []mark, w int) layout.Block {
 	type group struct{ kind, reason string }
 	counts := map[group]int64{}
 	for _, mk := range all {
-		counts[group{mk.Kind, m.shortReason(mk.Reason, mk.IsRefused)}]++
+		counts[group{mk.Kind, shortReason(m.env, knownReason(mk.Reason, mk.Answer), mk.IsRefused)}]++
 	}
 	groups := make([]group, 0, len(counts))
 	for g := range counts {

@@ -107,7 +107,7 @@ func (m *Model) decision(v ledger.Verdict, mk mark) form.Spec {
 		Title: e.S(w.title),
 		Body: func(_ form.Values, width int) layout.Block {
 			facts, now := e.Facts().Add(text.LabelEffect, screen.Quote(mk.Key), e.Theme.Bold).
-				Add(text.ColReason, m.longReason(mk.Reason, mk.IsRefused)), m.instead(mk.Key)
+				Add(text.ColReason, m.longReason(knownReason(mk.Reason, mk.Answer), mk.IsRefused)), m.instead(mk.Key)
 			if now == nil {
 				facts.Add(text.LabelContent, m.content(mk.Key))
 			}

@@ -80,7 +80,7 @@ func (g *groups) Row(i int) table.Row {
 		answer = strings.TrimSuffix(e.S(bilingual.Text{"tenant", "inquilino"})+" "+text.Clean(c.Tenant)+": "+answer, ": ")
 	}
 	return table.Row{Cells: []table.Cell{
-		{Text: g.shortReason(c.Reason, c.IsRefused), Style: t.Warn},
+		{Text: shortReason(e, knownReason(c.Reason, c.Answer), c.IsRefused), Style: t.Warn},
 		{Text: c.Kind, Style: t.Text},
 		{Text: answer, Style: t.Text},
 		{Text: e.Int(c.Effects), Style: t.Bold},

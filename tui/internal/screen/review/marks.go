@@ -21,6 +21,7 @@ const maxMarks = 10_000
 type mark struct {
 	Key, Kind, Reason string
 	Order, Amount     string
+	Answer            string
 	Version, Until    time.Time
 	IsRefused         bool
 	// Under has the filters under which it was marked.
@@ -32,7 +33,7 @@ func (m *Model) markOf(it item) mark { return markUnder(m.by, it) }
 
 func markUnder(by filters, it item) mark {
 	return mark{
-		Key: it.Key, Kind: it.Kind, Reason: it.Reason, Order: it.Order, Amount: it.Amount,
+		Key: it.Key, Kind: it.Kind, Reason: it.Reason, Order: it.Order, Amount: it.Amount, Answer: it.Answer,
 		Version: it.Version, Until: it.Until, Told: it.Told, IsRefused: it.IsRefused, Under: by,
 	}
 }

@@ -93,7 +93,8 @@ type Model struct {
 	by            filters
 	pane          detail.Pane
 	width, height int
-	listWidth     int // for which the columns were fitted
+	listWidth     int  // for which the columns were fitted
+	hasRecipients bool // the columns have one for them
 }
 
 // New returns the screen. origin is recorded with decisions: host, user and program version.
@@ -118,7 +119,7 @@ func (m *Model) fetch() paged.Fetch[item] {
 	sort, reversed := m.order()
 	return func(ctx context.Context, after *item, back bool, limit int) ([]item, error) {
 		q := query
-		q.Sort, q.Limit, q.Backwards = sort, limit, back != reversed
+		q.Sort, q.Limit, q.Backwards, q.ReadsAnswers = sort, limit, back != reversed, true
 		if after != nil {
 			q.After = &ledger.Cursor{Version: after.Version, Order: after.Order, Amount: after.Amount, Key: after.Key}
 		}
@@ -174,7 +175,7 @@ func (m *Model) Live() bool {
 	return ok && it.Until.After(now)
 }
 
-func (m *Model) wide() bool { return m.width >= 132 }
+func (m *Model) wide() bool { return m.width >= 200 }
 
 // high reports whether there is room for the detail below the list.
 func (m *Model) high() bool { return m.height >= 24 }
@@ -246,7 +247,9 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 		return m.bulkStep(msg)
 	}
 	if m.list.Accept(msg) {
-		return tea.Batch(m.refresh(), m.ask(), m.askAbout())
+		refreshed := m.refresh()
+		m.columns()
+		return tea.Batch(refreshed, m.ask(), m.askAbout())
 	}
 	if m.about.Accept(msg) {
 		m.compose()

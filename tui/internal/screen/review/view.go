@@ -24,7 +24,7 @@ func (r rows) Row(i int) table.Row {
 	t := e.Theme
 	if it.Gone != "" {
 		return table.Row{
-			Mark: t.Done, Cells: []table.Cell{{Text: r.sentKey(it), Style: t.Muted}, {}, {}},
+			Mark: t.Done, Cells: []table.Cell{{Text: r.orderOf(it), Style: t.Muted}, {}, {}},
 			Note: &table.Cell{Text: it.Gone, Style: t.Warn},
 		}
 	}
@@ -32,7 +32,6 @@ func (r rows) Row(i int) table.Row {
 	if r.marks.has(it.Key) {
 		mark = t.Mark
 	}
-	reason := r.shortReason(it.Reason, it.IsRefused)
 	// A tick would look like "arrived".
 	ready, style := e.S(bilingual.Text{"now", "já"}), t.Muted
 	if left := it.Until.Sub(e.Now()); left > 0 {
@@ -43,17 +42,20 @@ func (r rows) Row(i int) table.Row {
 	if differs {
 		amountStyle = t.Warn
 	}
-	return table.Row{Mark: mark, Cells: []table.Cell{
-		{Text: r.sentKey(it), Style: t.Text},
-		{Text: it.Kind, Style: t.Text},
-		{Text: r.recipient(it), Style: t.Text},
+	whose := []table.Cell{{Text: r.orderOf(it), Style: t.Text}}
+	if r.hasRecipients {
+		whose = append(whose, table.Cell{Text: r.addressesOf(it), Style: t.Text})
+	}
+	return table.Row{Mark: mark, Cells: append(whose, []table.Cell{
+		{Text: answerOf(e, it.UncertainEffect), Style: t.Text},
 		{Text: amount, Style: amountStyle},
-		{Text: reason, Style: t.Muted},
+		{Text: it.Kind, Style: t.Muted},
 		{Text: ready, Style: style},
 		{Text: e.Ago(it.Since), Style: t.Muted},
+		{Text: r.sentKey(it), Style: t.Muted},
 		{Text: e.Run(it.Execution), Style: t.Muted},
 		{Text: strconv.Itoa(it.Attempts), Style: t.Muted},
-	}}
+	}...)}
 }
 
 // View draws the queue, and the detail beside it, below it or in its place.
@@ -66,7 +68,7 @@ func (m *Model) View(w, h int) layout.Block {
 		return m.groups.view(w, h)
 	}
 	if m.wide() {
-		list := min(max(w*9/20, 80), 96)
+		list := w * 5 / 8
 		return layout.Beside("  ", m.queueBlock(list, h, !m.pane.Open), m.detailBlock(w-list-2, h, m.pane.Open))
 	}
 	if m.pane.Open {
@@ -132,11 +134,13 @@ func (m *Model) narrowed() tally {
 		if !c.IsRefused {
 			n.uncertain += c.Effects
 		}
-		reason := m.shortReason(c.Reason, c.IsRefused)
-		if n.byReason[reason] == 0 {
-			n.reasons = append(n.reasons, reason)
+		for _, part := range m.withKnownReasons(c) {
+			reason := shortReason(m.env, part.Reason, part.IsRefused)
+			if n.byReason[reason] == 0 {
+				n.reasons = append(n.reasons, reason)
+			}
+			n.byReason[reason] += part.Effects
 		}
-		n.byReason[reason] += c.Effects
 		if n.oldest.IsZero() || c.Oldest.Before(n.oldest) {
 			n.oldest = c.Oldest
 		}
@@ -201,7 +205,7 @@ func (m *Model) detail(it item, w int) layout.Block {
 		since = bilingual.Text{"refused at", "recusado em"}
 	}
 	f := e.Facts().
-		Add(text.ColReason, m.longReason(row.Reason, row.IsRefused), t.Warn).
+		Add(text.ColReason, m.longReason(knownReason(row.Reason, it.Answer), row.IsRefused), t.Warn).
 		Add(since, e.Time(row.Since)+" ("+e.Ago(row.Since)+")").
 		Add(text.LabelAttempts, strconv.Itoa(row.Attempts)).
 		Add(text.ColRun, text.Clean(e.Run(row.Execution))).
@@ -243,7 +247,7 @@ func (m *Model) proof(v evidence, w int) layout.Block {
 		out = append(append(out, ""), m.contents(v, w)...)
 	}
 	if answer := v.Thread.Exchanges[v.Effect.Key].Answer; v.Effect.IsRefused && answer != nil {
-		out = append(append(out, "", e.Section(e.S(bilingual.Text{"Answer", "Resposta"}), "", w)), e.JSON(answer, w)...)
+		out = append(append(out, "", e.Section(e.S(bilingual.Text{"Answer", "Resposta"}), "", w)), e.Answer(answer, w)...)
 	}
 	if with := v.Thread.Exchanges[v.Effect.Key].Context; with != nil {
 		out = append(append(out, "", e.Section(e.S(text.SectionSentWith), "", w)), e.JSON(with, w)...)

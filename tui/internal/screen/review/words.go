@@ -32,10 +32,10 @@ func (m *Model) reason(code string) string {
 }
 
 // shortReason names a reason. A status may be that of a refusal or of a doubt, so a refusal says so.
-func (m *Model) shortReason(code string, isRefused bool) string {
-	name, _ := m.env.Reason(code)
+func shortReason(e *screen.Env, code string, isRefused bool) string {
+	name, _ := e.Reason(code)
 	if isRefused {
-		return m.env.S(bilingual.Text{"refused: %s", "recusado: %s"}, strings.TrimPrefix(strings.TrimPrefix(name, "answer "), "resposta "))
+		return e.S(bilingual.Text{"refused: %s", "recusado: %s"}, strings.TrimPrefix(strings.TrimPrefix(name, "answer "), "resposta "))
 	}
 	return name
 }
@@ -57,7 +57,7 @@ func describeCause(e *screen.Env, answer string) string {
 // longReason is [Model.reason] for an effect that may be refused.
 func (m *Model) longReason(code string, isRefused bool) string {
 	if isRefused {
-		return m.shortReason(code, true) + "; " + m.env.S(bilingual.Text{"it has not happened", "ele não aconteceu"})
+		return shortReason(m.env, code, true) + "; " + m.env.S(bilingual.Text{"it has not happened", "ele não aconteceu"})
 	}
 	return m.reason(code)
 }
