@@ -15,15 +15,21 @@ import (
 // failedMails is a queue with an error of a team's own consumer, and with a refusal.
 type failedMails struct{ *tuitest.Store }
 
-const uncertainMail, refusedMail = "ev-1042:notificar-vendedor", "ev-1043:notificar-vendedor"
+const (
+	uncertainMail = "ev-1042:notificar-vendedor"
+	refusedMail   = "ev-1043:notificar-vendedor"
+)
 
 func (s failedMails) Uncertain(ctx context.Context, q ledger.UncertainQuery) ([]ledger.UncertainEffect, error) {
 	page, err := s.Store.Uncertain(ctx, q)
 	for i := range page {
 		answer := "Error: status 503"
-		page[i].Reason, page[i].Content = ledger.ReasonUnknown, []byte(`{"to":"ann@example.com","cents":500}`)
+		page[i].Reason = ledger.ReasonUnknown
+		page[i].Content = []byte(`{"to":"ann@example.com","cents":500}`)
 		if page[i].Key == refusedMail {
-			page[i].Reason, page[i].IsRefused, answer = "resposta-422", true, "mailbox full"
+			page[i].Reason = "resposta-422"
+			page[i].IsRefused = true
+			answer = "mailbox full"
 		}
 		if q.ReadsAnswers {
 			page[i].Answer = answer

@@ -100,7 +100,7 @@ func TestSaved_EveryList(t *testing.T) {
 // TestHide_Column: a hidden column leaves its space to the others, on every screen with a list.
 func TestHide_Column(t *testing.T) {
 	for id, title := range map[screen.ID]string{
-		screen.Replays: "SCOPE", screen.Diff: "AFTER", screen.Review: "ORDER", screen.Effects: "KIND",
+		screen.Replays: "SCOPE", screen.Diff: "AFTER", screen.Review: "AMOUNT", screen.Effects: "KIND",
 		screen.Schedule: "TASK", screen.Failures: "REASON",
 	} {
 		r := newRig(t, rigOptions{w: 120, h: 40})

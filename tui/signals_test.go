@@ -48,7 +48,7 @@ func TestCopy_IDOfSelection(t *testing.T) {
 
 func TestTerminal_TitleAndBell(t *testing.T) {
 	r, out := told(t)
-	if !strings.Contains(out.String(), "\x1b]2;▲45 aplicar-2026-10-14-v2 6") {
+	if !strings.Contains(out.String(), "\x1b]2;▲45 aplicar-2026-10-14-v2 76.4%") {
 		t.Fatalf("the title does not say what waits and what runs: %q", out.String())
 	}
 	if strings.Contains(out.String(), "\x1b]9;") {

@@ -24,8 +24,10 @@ func TestSort_EveryList(t *testing.T) {
 		"schedule":   {screen.Schedule, "", "", "T", []string{"TASK↑"}, []string{"TASK↓"}, "S slot"},
 		"partitions": {screen.Progress, apply, "v", "#", []string{"#↓"}, []string{"#↑"}, "sort by #, "},
 		"told":       {screen.Diff, "simular-2026-10-14", "t", "O", []string{"ORDER↑"}, []string{"ORDER↓"}, "E effect"},
-		"review":     {screen.Review, "", "", "M", []string{"AMOUNT↓", "▌ P-1083"}, []string{"AMOUNT↑", "▌ P-1045"}, "O order"},
-		"groups":     {screen.Review, "", "v", "E", []string{"EFFECTS↓"}, []string{"EFFECTS↑"}, "R reason"},
+		"review": {
+			screen.Review, "", "", "M", []string{"AMOUNT↓", "▌ P-1083"}, []string{"AMOUNT↑", "▌ P-1045"}, "O order",
+		},
+		"groups": {screen.Review, "", "v", "E", []string{"EFFECTS↓"}, []string{"EFFECTS↑"}, "R reason"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRig(t, rigOptions{h: 50, w: 100})

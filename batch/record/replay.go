@@ -252,8 +252,8 @@ type Progress struct {
 	// While an apply writes its state: the events that lead to one, and those of them that it has counted.
 	StateEvents, StateEventsDone int64 `json:",omitempty"`
 
-	// Approved is what its simulation has counted of the kinds that an apply sends. Applied lacks the effects of the keys
-	// that the approval has left out. It is only read while the apply sends.
+	// Approved is what its simulation has counted of the kinds that an apply sends. Applied lacks the effects of the
+	// keys that the approval has left out. It is only read while the apply sends.
 	Approved EffectCounters `json:"-"`
 
 	Partitions []Partition

@@ -41,13 +41,16 @@ func (r Replay) SentEffects(c Counters) (sum EffectCounters) {
 // sendingOf describes an apply in its last stage. events is its completion by events.
 func sendingOf(r Replay, p *Progress, events Completion) Sending {
 	met := r.SentEffects(p.Total)
-	s := Sending{Sent: met.Applied, Uncertain: met.Uncertain, Refused: met.Refused, Held: met.Barred, Waiting: met.Waiting}
+	s := Sending{
+		Sent: met.Applied, Uncertain: met.Uncertain, Refused: met.Refused, Held: met.Barred, Waiting: met.Waiting,
+	}
 	limit := r.Limits.Effects
 	if p.Approved.Applied <= 0 {
 		// The apply ends with its events or at its limit, so the one that is nearer counts.
 		isLimitNearer := float64(met.Calls())*float64(events.Whole) > float64(events.Part)*float64(limit)
 		if limit > 0 && isLimitNearer {
-			s.Limit, s.Open = limit, max(limit-met.Calls(), 0)
+			s.Limit = limit
+			s.Open = max(limit-met.Calls(), 0)
 		}
 		return s
 	}
@@ -64,7 +67,8 @@ func sendingOf(r Replay, p *Progress, events Completion) Sending {
 	s.Open = max(min(s.Approved-called-held, unmet+met.Pending-met.Barred), 0)
 	s.Unneeded = max(s.Approved-s.Open-met.Calls()-met.Barred, 0)
 	if limit > 0 && limit < s.Approved {
-		s.Limit, s.Open = limit, min(s.Open, max(limit-called, 0))
+		s.Limit = limit
+		s.Open = min(s.Open, max(limit-called, 0))
 	}
 	return s
 }

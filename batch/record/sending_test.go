@@ -14,8 +14,9 @@ func sendingApply(approved, met effects, limit int64) record.Progress {
 	return record.Progress{
 		At: time.Unix(1000, 0), Stage: record.Working, Settled: 85_000, Approved: approved,
 		Replay: record.Replay{
-			Mode: record.Apply, State: record.Running, Events: new(int64(100_000)), Limits: record.Limits{Effects: limit},
-			Rules: map[string]record.Rule{"notice": {Mode: record.ModeApply}, "push": {Mode: record.ModeSuppress}},
+			Mode: record.Apply, State: record.Running, Events: new(int64(100_000)),
+			Limits: record.Limits{Effects: limit},
+			Rules:  map[string]record.Rule{"notice": {Mode: record.ModeApply}, "push": {Mode: record.ModeSuppress}},
 		},
 		Total: record.Counters{Read: 85_000, Effects: map[string]effects{"notice": met, "push": {Suppressed: 85_000}}},
 	}

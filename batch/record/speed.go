@@ -12,7 +12,7 @@ type Sample struct {
 	Moved      time.Time `json:"-" db:"-"` // when an event was last settled; zero if unknown
 }
 
-// SampleOf returns a sample of a replay's progress. It has events and calls side by side, whichever its completion counts.
+// SampleOf returns a sample of a replay's progress. It has both events and calls, whichever its completion counts.
 func SampleOf(p Progress) Sample {
 	d := completionOfEvents(p.Replay, &p)
 	s := Sample{At: p.At, Generation: p.Replay.Generation, Stage: d.Stage, Done: d.Part, All: d.Whole}
@@ -43,8 +43,8 @@ const (
 // Moves reports whether the replay makes progress.
 func (v Speed) Moves() bool { return v.PerSecond > 0 || v.Effects > 0 }
 
-// trickle is the rate, in events or calls per second, below which a replay that waits for a failing provider does not move:
-// events without effects, and attempts whether the provider answers again, still pass.
+// trickle is the rate, in events or calls per second, below which a replay that waits for a failing provider does not
+// move: events without effects, and attempts whether the provider answers again, still pass.
 const trickle = 1
 
 // SpeedOf computes the speed of a running replay from its progress and samples.

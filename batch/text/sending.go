@@ -11,7 +11,8 @@ import (
 func (p *Printer) Sent(d record.Completion) string {
 	switch s := d.Sending; {
 	case s.Limit > 0:
-		return p.S(bilingual.Text{"%s sent of at most %s", "enviados: %s de no máximo %s"}, p.Int(s.Sent), p.Int(s.Limit))
+		return p.S(bilingual.Text{"%s sent of at most %s", "enviados: %s de no máximo %s"},
+			p.Int(s.Sent), p.Int(s.Limit))
 	case s.Approved > 0:
 		return p.S(bilingual.Text{"%s sent of %s approved", "enviados: %s de %s {aprovado|aprovados}"},
 			p.Int(s.Sent), p.Int(s.Approved))

@@ -12,7 +12,9 @@ import (
 // Portuguese. They become words, and only what the provider has sent is shown as JSON.
 func (e *Env) Answer(stored []byte, w int) layout.Block {
 	members := gjson.ParseBytes(stored).Map()
-	reason, answer, isRepeated := members["motivo"], members["resposta"], members["repetida"].Bool()
+	reason := members["motivo"]
+	answer := members["resposta"]
+	isRepeated := members["repetida"].Bool()
 	for _, own := range []string{"motivo", "resposta", "repetida"} {
 		delete(members, own)
 	}
@@ -21,7 +23,9 @@ func (e *Env) Answer(stored []byte, w int) layout.Block {
 	}
 	said, _ := e.Reason(Excerpt(reason.String()))
 	if isRepeated {
-		said += e.S(bilingual.Text{"; the provider has repeated an earlier answer", "; o provedor repetiu uma resposta anterior"})
+		said += e.S(bilingual.Text{
+			"; the provider has repeated an earlier answer", "; o provedor repetiu uma resposta anterior",
+		})
 	}
 	out := e.Paragraph(text.CleanLine(said), e.Theme.Text, w)
 	if answer.Exists() {

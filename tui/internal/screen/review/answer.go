@@ -28,7 +28,8 @@ func knownReason(reason, gist string) string {
 // answerOf says in one line why an effect is in the queue. The reason comes first, because a narrow list cuts the end.
 func answerOf(e *screen.Env, effect ledger.UncertainEffect) string {
 	reason := knownReason(effect.Reason, effect.Answer)
-	name, detail := shortReason(e, reason, effect.IsRefused), describeCause(e, effect.Answer)
+	name := shortReason(e, reason, effect.IsRefused)
+	detail := describeCause(e, effect.Answer)
 	repeatsStatus := strings.HasPrefix(reason, "resposta-") && onlyStatus.MatchString(detail)
 	switch {
 	case detail == "", repeatsStatus, strings.HasSuffix(name, detail):
@@ -50,7 +51,8 @@ func (m *Model) withKnownReasons(count ledger.UncertainCount) []ledger.Uncertain
 	for _, it := range m.list.Rows() {
 		if it.Reason == count.Reason && it.Kind == count.Kind && it.IsRefused == count.IsRefused {
 			one := count
-			one.Reason, one.Effects = knownReason(it.Reason, it.Answer), 1
+			one.Reason = knownReason(it.Reason, it.Answer)
+			one.Effects = 1
 			each = append(each, one)
 		}
 	}

@@ -247,7 +247,8 @@ func (m *Model) proof(v evidence, w int) layout.Block {
 		out = append(append(out, ""), m.contents(v, w)...)
 	}
 	if answer := v.Thread.Exchanges[v.Effect.Key].Answer; v.Effect.IsRefused && answer != nil {
-		out = append(append(out, "", e.Section(e.S(bilingual.Text{"Answer", "Resposta"}), "", w)), e.Answer(answer, w)...)
+		out = append(out, "", e.Section(e.S(bilingual.Text{"Answer", "Resposta"}), "", w))
+		out = append(out, e.Answer(answer, w)...)
 	}
 	if with := v.Thread.Exchanges[v.Effect.Key].Context; with != nil {
 		out = append(append(out, "", e.Section(e.S(text.SectionSentWith), "", w)), e.JSON(with, w)...)

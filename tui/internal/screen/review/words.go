@@ -35,7 +35,8 @@ func (m *Model) reason(code string) string {
 func shortReason(e *screen.Env, code string, isRefused bool) string {
 	name, _ := e.Reason(code)
 	if isRefused {
-		return e.S(bilingual.Text{"refused: %s", "recusado: %s"}, strings.TrimPrefix(strings.TrimPrefix(name, "answer "), "resposta "))
+		status := strings.TrimPrefix(strings.TrimPrefix(name, "answer "), "resposta ")
+		return e.S(bilingual.Text{"refused: %s", "recusado: %s"}, status)
 	}
 	return name
 }
@@ -57,7 +58,8 @@ func describeCause(e *screen.Env, answer string) string {
 // longReason is [Model.reason] for an effect that may be refused.
 func (m *Model) longReason(code string, isRefused bool) string {
 	if isRefused {
-		return shortReason(m.env, code, true) + "; " + m.env.S(bilingual.Text{"it has not happened", "ele não aconteceu"})
+		return shortReason(m.env, code, true) + "; " +
+			m.env.S(bilingual.Text{"it has not happened", "ele não aconteceu"})
 	}
 	return m.reason(code)
 }
