@@ -40,7 +40,7 @@ func TestIncident_BadDeployOutageAndFixAreOneLineAndOneApproval(t *testing.T) {
 	m.exec(`insert into fees values ('P-7', 1, 50, 'fee'), ('P-8', 1, 50, 'fee');
 		select efeito_falha(chave, dono, 'falha-ambigua') from unnest('{ev-7,ev-8}'::text[]) event,
 			efeito_reserva(event, 'notificar-vendedor', '{"fee": 50, "text": "fee"}')`)
-	night := m.check(2)
+	m.check(2)
 	m.pass(status.Change, status.Uncertain)
 	m.wantGlance(2, "undecided")
 	m.deploy(feeRule + feeResult)
@@ -54,7 +54,7 @@ func TestIncident_BadDeployOutageAndFixAreOneLineAndOneApproval(t *testing.T) {
 	r := m.openDashboard()
 	r.sees("1 thing needs a person", "[4] review 2 first", "Incident change-2")
 	for _, key := range []string{"ev-7", "ev-8"} {
-		m.want(exitDone, "review", "decide", key+":"+notify, "confirm", "--note", "arrived")
+		m.want(exitDone, "review", "decide", key+":"+notify, "confirm", "--note", "arrived", "--force")
 	}
 	m.pass(status.Change)
 	r.sees("[a] repair", "effects confirmed: 2")
@@ -70,11 +70,10 @@ func TestIncident_BadDeployOutageAndFixAreOneLineAndOneApproval(t *testing.T) {
 	m.pass()
 	m.wantCorrected(4, 5, 6, 7, 8)
 	m.wantTimeline("found decided approved sent proved")
-	m.wantGlance(2, "repaired")
+	m.wantNight(2, "repaired")
 	m.wantSeries("change-2", "repaired")
 	r.presses("0")
-	r.sees("change-2: 8 faults, repaired", "proved")
-	t.Log(night, r.drawn())
+	r.sees("change-2: 10 faults, repaired", "proved")
 }
 
 func TestIncident_FaultsOfALateConsumerAreGoneAndNotRepaired(t *testing.T) {

@@ -23,12 +23,13 @@ func describeKey(e *screen.Env, on screen.ID, hint string) string {
 
 var keySentencesByScreen = map[screen.ID]map[bilingual.Text]bilingual.Text{
 	screen.Overview: {
-		text.KeyRepair:     {"approve the repair of the selected finding", "aprovar o reparo do achado selecionado"},
-		text.KeyKeep:       {"keep what was found, because it is right", "manter o que foi achado, porque está certo"},
-		text.KeyKeepRepair: {"keep the rows that a repair file has written", "manter as linhas que um arquivo de reparo gravou"},
-		text.KeyTrust:      {"trust the new code, so that scheduled applies go on", "confiar no código novo, para que as aplicações sigam"},
-		text.KeyLater:      {"put the finding off; this repairs and keeps nothing", "adiar o achado; isso nada repara nem mantém"},
-		text.KeyDecide:     {"choose an answer to the selected finding", "escolher uma resposta ao achado selecionado"},
+		text.KeyRepair:      {"approve the repair of the selected finding", "aprovar o reparo do achado selecionado"},
+		text.KeyKeep:        {"keep what was found, because it is right", "manter o que foi achado, porque está certo"},
+		text.KeyKeepRepair:  {"keep the rows that a repair file has written", "manter as linhas que um arquivo de reparo gravou"},
+		text.KeyTrust:       {"trust the new code, so that scheduled applies go on", "confiar no código novo, para que as aplicações sigam"},
+		text.KeyLater:       {"put the finding off; this repairs and keeps nothing", "adiar o achado; isso nada repara nem mantém"},
+		text.KeyItsFindings: {"give each finding of the incident a line", "dar uma linha a cada achado do incidente"},
+		text.KeyDecide:      {"choose an answer to the selected finding", "escolher uma resposta ao achado selecionado"},
 	},
 	screen.Progress: {
 		text.KeyView: {"show the partitions as a map or as a table", "mostrar as partições como mapa ou como tabela"},

@@ -114,17 +114,16 @@ func (s *Reader) foldedReplays(ctx context.Context, q Replays) (list []record.Re
 		if err != nil {
 			return err
 		}
-		faults = slices.DeleteFunc(faults, func(fault incident.Fault) bool {
-			return !slices.ContainsFunc(lines, func(l foldedLine) bool { return l.Kind == "incident" && l.Name == fault.Name() })
-		})
-		incidents, err := readIncidentsOf(ctx, tx, faults, true)
-		if err != nil {
+		known := incidentsOfDays{faults: slices.DeleteFunc(faults, func(fault incident.Fault) bool {
+			return !slices.ContainsFunc(lines, func(l foldedLine) bool { return l.isConcernedBy(fault, byID) })
+		})}
+		if known.incidents, err = readIncidentsOf(ctx, tx, known.faults, true); err != nil {
 			return err
 		}
 		list = make([]record.Replay, len(lines))
 		for i, line := range lines {
 			list[i] = byID[line.IDs[0]]
-			list[i].Series = line.series(byID, incidents)
+			list[i].Series = line.series(byID, known)
 		}
 		return nil
 	})
@@ -143,8 +142,23 @@ func readByID(ctx context.Context, q db.Querier, ids []string) (map[string]recor
 	return byID, err
 }
 
+// checkedDay returns the start of the day of a night. It is zero for any other line, and until the night is judged.
+func (l foldedLine) checkedDay(byID map[string]record.Replay) time.Time {
+	for _, id := range l.IDs {
+		if verdict := byID[id].Verdict; verdict != nil && l.Kind == "night" {
+			return verdict.Day
+		}
+	}
+	return time.Time{}
+}
+
+// isConcernedBy reports whether the line is that of a fault, or a night in whose day a deploy has found it.
+func (l foldedLine) isConcernedBy(fault incident.Fault, byID map[string]record.Replay) bool {
+	return l.Kind == "incident" && l.Name == fault.Name() || fault.FoundByDeploys(l.checkedDay(byID)) > 0
+}
+
 // series returns nil for a repair file and for a replay that stands alone.
-func (l foldedLine) series(byID map[string]record.Replay, incidents []record.Incident) *record.Series {
+func (l foldedLine) series(byID map[string]record.Replay, known incidentsOfDays) *record.Series {
 	if l.Kind == "" || l.Kind == "repair" {
 		return nil
 	}
@@ -154,7 +168,8 @@ func (l foldedLine) series(byID map[string]record.Replay, incidents []record.Inc
 	}
 	switch {
 	case l.Kind == "incident":
-		series.Incident = &incidents[slices.IndexFunc(incidents, func(i record.Incident) bool { return i.Name == l.Name })]
+		at := slices.IndexFunc(known.incidents, func(i record.Incident) bool { return i.Name == l.Name })
+		series.Incident = &known.incidents[at]
 		series.Conclusion = series.Incident.Conclusion
 		series.IsDeploy = slices.ContainsFunc(series.Replays, func(r record.Replay) bool {
 			return r.Mode == record.Simulate && r.Verdict == nil && strings.HasPrefix(r.ID, "change-")
@@ -162,7 +177,7 @@ func (l foldedLine) series(byID map[string]record.Replay, incidents []record.Inc
 	case series.IsDeploy:
 		series.Conclusion = conclusionOfDeploy(*l.Deploy, series.Replays)
 	default:
-		series.Conclusion = conclusionOfNight(series.Replays)
+		series.Conclusion = known.conclude(l.checkedDay(byID), series.Replays)
 	}
 	return series
 }

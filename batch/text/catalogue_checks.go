@@ -6,12 +6,13 @@ import "reprise.dev/reprise/schema/bilingual"
 var (
 	ShortCheck = bilingual.Text{"finding", "achado"}
 
-	KeyRepair     = bilingual.Text{"repair", "reparar"}
-	KeyKeep       = bilingual.Text{"keep", "manter"}
-	KeyKeepRepair = bilingual.Text{"keep the repair", "manter o reparo"}
-	KeyTrust      = bilingual.Text{"trust", "confiar"}
-	KeyLater      = bilingual.Text{"later", "depois"}
-	KeyDecide     = bilingual.Text{"decide", "decidir"}
+	KeyRepair      = bilingual.Text{"repair", "reparar"}
+	KeyKeep        = bilingual.Text{"keep", "manter"}
+	KeyKeepRepair  = bilingual.Text{"keep the repair", "manter o reparo"}
+	KeyTrust       = bilingual.Text{"trust", "confiar"}
+	KeyLater       = bilingual.Text{"later", "depois"}
+	KeyItsFindings = bilingual.Text{"its findings", "seus achados"}
+	KeyDecide      = bilingual.Text{"decide", "decidir"}
 
 	LaterTitle = bilingual.Text{"Later: put off the finding of %s", "Depois: adiar o achado de %s"}
 	LaterWhat  = bilingual.Text{

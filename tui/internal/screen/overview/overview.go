@@ -142,7 +142,7 @@ func (m *Model) foldingKey(selected entry) (folding key.Binding, canFold bool) {
 	if len(selected.further) == 0 {
 		return folding, false
 	}
-	folding, help := m.env.Keys.Right, text.HistoryUnfold
+	folding, help := m.env.Keys.Right, text.KeyItsFindings
 	if m.unfolded[selected.further[0].Incident] {
 		folding, help = m.env.Keys.Left, text.HistoryFold
 	}
