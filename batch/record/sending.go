@@ -11,7 +11,7 @@ type Sending struct {
 	// Open counts the effects that are still to go, up to the limit. It is 0 if their number is unknown.
 	Open int64 `json:",omitempty"`
 
-	// Uncertain, Refused and Held count what the apply has met and cannot finish by itself. Waiting ones are still open.
+	// Uncertain, Refused and Held count what the apply has met and cannot finish by itself. Waiting ones stay open.
 	Uncertain, Refused, Held, Waiting int64 `json:",omitempty"`
 	// Unneeded counts the approved effects that turned out to be done already, or not to be wanted any more.
 	Unneeded int64 `json:",omitempty"`
