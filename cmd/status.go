@@ -55,7 +55,7 @@ func newStatus(a *app.App) *cobra.Command {
 			if a.JSON {
 				err = console.PrintJSON(cmd.OutOrStdout(), s)
 			} else {
-				new(status.RepairCache).TellRepairStates(ctx, a.Pool, &s)
+				status.TellRepairStates(ctx, a.Pool, &s)
 				a.Sheet().PrintStatus(s)
 			}
 			if err == nil && !s.Well() {

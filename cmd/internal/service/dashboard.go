@@ -58,11 +58,7 @@ func (d Service) Identity(ctx context.Context) (record.Identity, error) {
 func (d Service) Status(ctx context.Context) (status.Status, error) {
 	asked := d.App.Config.StatusQuery(time.Time{})
 	asked.Nights = text.NightsAtAGlance
-	overview, err := status.Read(ctx, d.App.Pool, asked)
-	if err == nil {
-		d.RepairCache.TellRepairStates(ctx, d.App.Pool, &overview)
-	}
-	return overview, err
+	return status.Read(ctx, d.App.Pool, asked)
 }
 
 func (d Service) Pause(ctx context.Context, id string) error {

@@ -17,22 +17,27 @@ import (
 )
 
 type result struct {
-	Rows     int           `json:"uncertain_rows"`
-	Updates  float64       `json:"updates_per_second"` // updates that the database executed
-	Keys     int           `json:"keys"`
-	Median   time.Duration `json:"key_to_frame_median_ns"`
-	P95      time.Duration `json:"key_to_frame_p95_ns"`
-	Worst    time.Duration `json:"key_to_frame_worst_ns"`
-	PeakRSS  int64         `json:"peak_rss_bytes"`
-	WorkCPU  float64       `json:"cpu_at_work"` // of one processor
-	RestCPU  float64       `json:"cpu_at_rest"`
-	RestTime time.Duration `json:"rest_ns"`
+	Rows    int           `json:"uncertain_rows"`
+	Nights  int           `json:"nights"`
+	Updates float64       `json:"updates_per_second"` // updates that the database executed
+	Keys    int           `json:"keys"`
+	Median  time.Duration `json:"key_to_frame_median_ns"`
+	P95     time.Duration `json:"key_to_frame_p95_ns"`
+	Worst   time.Duration `json:"key_to_frame_worst_ns"`
+	// OverviewP95 and ReplaysP95 are P95 for the screens that show the nights.
+	OverviewP95 time.Duration `json:"overview_key_to_frame_p95_ns"`
+	ReplaysP95  time.Duration `json:"replays_key_to_frame_p95_ns"`
+	PeakRSS     int64         `json:"peak_rss_bytes"`
+	WorkCPU     float64       `json:"cpu_at_work"` // of one processor
+	RestCPU     float64       `json:"cpu_at_rest"`
+	RestTime    time.Duration `json:"rest_ns"`
 
 	Repair *repairResult `json:"repair,omitempty"`
 }
 
 type options struct {
 	rows, updates, keys int
+	nights              int
 	repairRows          int
 	rest                time.Duration
 }
@@ -40,6 +45,7 @@ type options struct {
 func main() {
 	var o options
 	flag.IntVar(&o.rows, "rows", 100_000, "uncertain effects")
+	flag.IntVar(&o.nights, "nights", 400, "checked nights")
 	flag.IntVar(&o.updates, "updates", 50, "changes of the queue per second")
 	flag.IntVar(&o.keys, "keys", 400, "keys to press")
 	flag.IntVar(&o.repairRows, "repair", 0, "measure a complete repair of so many rows, and no queue")
@@ -51,12 +57,14 @@ func print(w io.Writer, r result) error {
 	if r.Repair != nil {
 		return r.Repair.print(w)
 	}
-	_, err := fmt.Fprintf(w, `%d uncertain effects, %.0f changes a second, %d keys
+	_, err := fmt.Fprintf(w, `%d uncertain effects, %d nights, %.0f changes a second, %d keys
 key to frame   median %s, p95 %s, worst %s
+               p95 %s on the overview, %s in the list of replays
 memory         %.1f MB at most
 processor      %.1f %% of one at work, %.2f %% at rest (over %s)
-`, r.Rows, r.Updates, r.Keys, r.Median.Round(100*time.Microsecond), r.P95.Round(100*time.Microsecond),
-		r.Worst.Round(100*time.Microsecond),
+`, r.Rows, r.Nights, r.Updates, r.Keys, r.Median.Round(100*time.Microsecond), r.P95.Round(100*time.Microsecond),
+		r.Worst.Round(100*time.Microsecond), r.OverviewP95.Round(100*time.Microsecond),
+		r.ReplaysP95.Round(100*time.Microsecond),
 		float64(r.PeakRSS)/1e6, 100*r.WorkCPU, 100*r.RestCPU, r.RestTime.Round(time.Second))
 	return err
 }
@@ -72,18 +80,25 @@ func (o *options) measure(ctx context.Context, bench *rig.Rig) (r result, err er
 	if err := fill(ctx, bench.Pool, o.rows); err != nil {
 		return r, err
 	}
+	if err := fillNights(ctx, bench.Pool, o.nights, o.rows); err != nil {
+		return r, err
+	}
 	term, err := open(bench.Command(ctx, "tui"))
 	if err != nil {
 		return r, err
 	}
 	defer term.close()
-	for _, step := range [][2]string{{"", "NEXT STEP"}, {"4", "ev-"}} {
-		if err := term.press(step[0], step[1]); err != nil {
-			return r, err
-		}
+	if r.OverviewP95, err = term.p95On(ctx, "", "NEXT STEP", o.keys/4); err != nil {
+		return r, err
+	}
+	if r.ReplaysP95, err = term.p95On(ctx, "1", "repaired", o.keys/4); err != nil {
+		return r, err
+	}
+	if err := term.press("4", "ev-"); err != nil {
+		return r, err
 	}
 
-	r.Rows, r.Keys = o.rows, o.keys
+	r.Rows, r.Nights, r.Keys = o.rows, o.nights, o.keys
 	churning, calm := context.WithCancel(ctx)
 	var group errgroup.Group
 	var changes int
@@ -92,7 +107,7 @@ func (o *options) measure(ctx context.Context, bench *rig.Rig) (r result, err er
 		changes, err = churn(churning, bench.Pool, o.updates)
 		return err
 	})
-	times, err := term.walk(ctx, o.keys)
+	times, err := term.walk(ctx, o.keys, downTheList)
 	worked := time.Since(began)
 	r.WorkCPU = (term.cpu() - used).Seconds() / worked.Seconds()
 	calm()

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -17,8 +18,8 @@ import (
 	"github.com/creack/pty"
 )
 
-// selectedRow matches the cursor and the key of its row.
-var selectedRow = regexp.MustCompile(`▌\W*ev-\d+`)
+// selectedRow matches the cursor and the beginning of its row, which tells it from the others.
+var selectedRow = regexp.MustCompile(`▌\W*P-\d+|▌.{60}`)
 
 // terminal is a pseudo-terminal that runs the dashboard.
 type terminal struct {
@@ -120,20 +121,33 @@ func (t *terminal) awaitFrame(want string, isShown func(screen string) bool) err
 	}
 }
 
-// walk presses keys like a person who sometimes holds one down, and measures the time to the frame of each.
-func (t *terminal) walk(ctx context.Context, keys int) ([]time.Duration, error) {
+const pageDown = "\x1b[6~"
+
+// downTheList has the keys of a person who reads a long list.
+var downTheList = slices.Concat(slices.Repeat([]string{"j"}, 9), []string{pageDown}, slices.Repeat([]string{"j"}, 9),
+	[]string{"k"})
+
+// p95On opens a screen with a key, waits for a text, and moves between its first lines.
+func (t *terminal) p95On(ctx context.Context, key, want string, keys int) (time.Duration, error) {
+	if err := t.press(key, want); err != nil {
+		return 0, err
+	}
+	times, err := t.walk(ctx, keys, []string{"j", "k"})
+	if err != nil {
+		return 0, err
+	}
+	slices.Sort(times)
+	return times[len(times)*95/100], nil
+}
+
+// walk repeats some keys, and measures the time to the frame of each.
+func (t *terminal) walk(ctx context.Context, keys int, pattern []string) ([]time.Duration, error) {
 	var times []time.Duration
 	for i := range keys {
 		if err := wait(ctx, time.Duration(40+i*7%60)*time.Millisecond); err != nil { // not in step with the frames
 			return nil, err
 		}
-		key := "j"
-		switch i % 20 {
-		case 9:
-			key = "\x1b[6~" // page down
-		case 19:
-			key = "k"
-		}
+		key := pattern[i%len(pattern)]
 		began := time.Now()
 		if err := t.move(key); err != nil {
 			return nil, err
