@@ -32,6 +32,7 @@ func TestWriteAmount_ScalesOnlyWhatIsKnownToBeMinorUnits(t *testing.T) {
 		{"cents", "", "", "2555", "cents 2,555"},
 		{"cents", "", "BTC", "2555", "cents 2,555 BTC"},
 		{"cents", "", "EUR", "25.50", "cents 25.50 EUR"},
+		{"cents", "", "EUR", "25,50", "cents 25,50 EUR"},
 		{"cents", "R$", "", "2555", "cents 2,555 R$"},
 		{"cents", "", money.UnknownCurrency, "2555", "cents 2,555"},
 		{"percent", "", "EUR", "15", "percent 15 EUR"},

@@ -27,7 +27,8 @@ func (m Measure) In(currency string) money.Notation {
 
 // OfMember returns the notation for some numbers of a content's member. One with the measure's name has its unit.
 func (m Measure) OfMember(member, currency string, numbers ...string) money.Notation {
-	if m.Column == "" || !money.IsSameName(member, m.Column) {
+	isScaledByItsCurrency := currency != "" && money.NamesMinorUnits(member)
+	if m.Column == "" || !money.IsSameName(member, m.Column) || isScaledByItsCurrency {
 		return money.NotationOf(member, "", currency, numbers...)
 	}
 	notation := m.In(currency)

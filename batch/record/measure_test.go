@@ -21,7 +21,7 @@ func TestMeasure_WritesRowsAndContentsAlike(t *testing.T) {
 		{Measure{Column: "cents", Places: 2, ColumnPlaces: 2}, "EUR", "2500", "25.00", "cents 25.00 EUR"},
 	} {
 		ofRow := message.WriteAmount(c.measure.In(c.currency), c.units, message.English)
-		ofContent := message.WriteAmount(c.measure.OfMember(c.measure.Column, c.currency), c.content, message.English)
+		ofContent := message.WriteAmount(c.measure.OfMember(c.measure.Column, c.currency, c.content), c.content, message.English)
 		if ofRow != c.want || ofContent != c.want {
 			t.Errorf("%+v: the row has %q, and the content %q", c, ofRow, ofContent)
 		}

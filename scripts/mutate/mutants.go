@@ -31,5 +31,5 @@ var mutants = slices.Concat(
 	functions, holds, order, rows, sending, relaying, outcomes, review, guards, decisions, approvals, upgrades, gate,
 	changes, judging, doubting, earlierFaults, raising, approving, tables, intake, blame, teamSQL, asInPsql, debts,
 	repairFiles, repairTables, exports, covering, listMutants, besideChecks, lostWork, lastReadings, sittings, rebuilds,
-	providersAnswers, overwriting, silence, ofTenants,
+	providersAnswers, overwriting, silence, ofTenants, ofIncidents,
 )
