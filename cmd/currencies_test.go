@@ -45,7 +45,7 @@ func TestCurrencies_AreNeverAdded(t *testing.T) {
 					"1 total JPY — 5,000", "send corrigir 1 EUR 7.30 7.00 -0.30", "1 JPY 5,400 5,000 -400",
 					`{"told":{"cents":730,"currency":"EUR"},"true":{"cents":700,"currency":"EUR"}}`,
 				},
-				"replay diff " + check:                        {"from fee 730 EUR to 700 EUR; from fee 5,400 JPY to 5,000 JPY", "fee -400 JPY"},
+				"replay diff " + check:                        {"from fee 730 EUR to fee 700 EUR; from fee 5,400 JPY to fee 5,000 JPY", "fee -400 JPY"},
 				"replay diff --mismatched " + check:           {"EUR 7.30", "JPY 5,000"},
 				"effects --outcome applied --replay " + check: {"total EUR 7.00; total JPY 5,000"},
 				"report " + check:                             {"fee -400 JPY"},

@@ -53,13 +53,11 @@ func TestIncident_BadDeployOutageAndFixAreOneLineAndOneApproval(t *testing.T) {
 
 	r := m.openDashboard()
 	r.sees("1 thing needs a person", "[4] review 2 first", "Incident change-2")
-	for _, key := range []string{"ev-7", "ev-8"} {
-		m.want(exitDone, "review", "decide", key+":"+notify, "confirm", "--note", "arrived", "--force")
-	}
-	m.pass(status.Change)
-	r.sees("[a] repair", "effects confirmed: 2")
+	m.want(exitDone, "review", "decide", "ev-7:"+notify, "confirm", "--note", "arrived", "--force")
+	m.want(exitDone, "review", "decide", "ev-8:"+notify, "resend", "--note", "absent", "--force")
+	r.sees("[a] repair", "effects confirmed: 1", "1 thing needs a person")
 	r.presses("a")
-	r.sees("change orders", "send corrigir", `"told":`, "type 5 to send them")
+	r.sees("change-3.2", "change orders", "send corrigir", "send "+notify, `"told":`, "type 5 to send them")
 	r.confirms("5")
 	r.sees("is queued")
 	m.wantTimeline("found decided approved")
@@ -68,12 +66,13 @@ func TestIncident_BadDeployOutageAndFixAreOneLineAndOneApproval(t *testing.T) {
 	}
 
 	m.pass()
-	m.wantCorrected(4, 5, 6, 7, 8)
+	m.wantCorrected(4, 5, 6, 7)
+	m.wantDelivered(8, 1)
 	m.wantTimeline("found decided approved sent proved")
 	m.wantNight(2, "repaired")
 	m.wantSeries("change-2", "repaired")
 	r.presses("0")
-	r.sees("change-2: 10 faults, repaired", "proved")
+	r.sees("faults, repaired", "proved")
 }
 
 func TestIncident_FaultsOfALateConsumerAreGoneAndNotRepaired(t *testing.T) {
@@ -89,4 +88,18 @@ func TestIncident_FaultsOfALateConsumerAreGoneAndNotRepaired(t *testing.T) {
 	if found := m.wantTimeline("found proved").Conclusion.Found; found != 2 {
 		t.Errorf("the night remembers %d faults, want 2", found)
 	}
+}
+
+func TestIncident_KeepsItsSequenceAfterARevert(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(2, 2)
+	m.exec(`update fees set fee = 1`)
+	night := m.check(2)
+	m.pass(status.Check)
+	m.want(exitDone, "replay", "approve", night, "--id", "never")
+	m.want(exitDone, "replay", "cancel", "never")
+	m.want(exitDone, "replay", "approve", night, "--id", "mend")
+	m.pass()
+	m.want(exitDone, "replay", "revert", "mend", "--confirm", "mend")
+	m.wantTimeline("found approved decided approved sent reverted found")
 }

@@ -257,7 +257,7 @@ func TestRepairFile_ShowsItsPlanWithoutSecrets(t *testing.T) {
 	s.env = withSecret
 	s.repairs(exitDone, "")
 	s.env = without
-	wantPhrases(t, s.want(exitDone, s.args()...).out, "cents 360", "nothing can be sent from here")
+	wantCells(t, s.want(exitDone, s.args()...).out, "cents 360", "nothing can be sent from here")
 	wantPhrases(t, s.want(exitUsage, s.args("--yes")...).errout, "STRIPE")
 	s.wantText(`select count(*)::text from reprocessamento where modo = 'aplicar'`, "0")
 	s.env = withSecret

@@ -14,7 +14,7 @@ func TestP1_RepairFile_Once(t *testing.T) {
 	s := newCouponShop(t)
 	wantPhrases(t, s.want(exitUsage, "repair", s.path, "--yes").out, "Say --nothing-sent")
 	plan := s.want(exitDone, s.args()...).out
-	wantPhrases(t, plan, "8 found; 8 rows to go", "refund  8      cents 360", "mail    4      cents 360", `body = "1:10"`,
+	wantCells(t, plan, "8 found; 8 rows to go", "refund 8 cents 360", "mail 4 cents 360", `body = "1:10"`,
 		`@refund_receipt = "(refund_receipt)"`, `body = "k1:30"`, "Cannot be undone: refund, mail.", "only the plan")
 	s.wantSent("", "")
 	s.prints("The repair is complete", exitDone, s.args("--yes")...)
@@ -148,7 +148,7 @@ func TestP25_RepairFile_SkippedRowIsNotTold(t *testing.T) {
 
 func TestRepairFile_WarnsOfNumbers(t *testing.T) {
 	s := newCouponShop(t, "email, cents", "email, nullif(cents, 80) * 0.01 as cents")
-	wantPhrases(t, s.want(exitDone, s.args()...).out, "cents 2.80", "cents is null in 1 row of step refund")
+	wantCells(t, s.want(exitDone, s.args()...).out, "cents 2.80", "cents is null in 1 row of step refund")
 }
 
 func TestP1_RepairFile_GroupIsToldOnce(t *testing.T) {

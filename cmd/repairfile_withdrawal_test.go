@@ -31,7 +31,7 @@ func TestP34_RepairFile_WithdrawnRedoIsNeverSent(t *testing.T) {
 func TestP34_RepairFile_RedoShowsWhatAnEarlierOneHasLeft(t *testing.T) {
 	s := newHalfRedoneShop(t)
 	shown := s.sits("--redo").answers("Redo 3 rows", "n").ends(exitRefused)
-	wantPhrases(t, shown, "cents 130", "an earlier --redo has put 2 of these rows")
+	wantCells(t, shown, "cents 130", "an earlier --redo has put 2 of these rows")
 	s.wantGot("/refund", "1:10 "+allRefunds)
 }
 

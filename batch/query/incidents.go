@@ -40,7 +40,7 @@ const sightingsSQL = `
 	select 'change-' || numero, manipulador, coalesce(execucao_id, ''), null, jsonb_build_object(
 			'Number', numero, 'State', estado, 'SeenAt', vista_em, 'ReplacedAt', substituida_em, 'OpenedAt', aberta_em,
 			'Found', achado - 'Members', 'Differences', restante - 'Members' - 'Hours' - 'Examples', 'Trusted', confiada,
-			'DecidedBy', decidida_por, 'DecidedAt', decidida_em, 'Note', nota),
+			'Doubted', duvidosa, 'DecidedBy', decidida_por, 'DecidedAt', decidida_em, 'Note', nota),
 		case when estado in ('aberta', 'falhou', 'comparando') then substituida_em
 			when estado in ('aceita', 'reconhecida') then coalesce(decidida_em, concluida_em, aberta_em)
 			else coalesce(concluida_em, aberta_em) end
@@ -96,6 +96,7 @@ const effectsOfFaultsSQL = `
 			(select chave from efeito_aplicado where estado = 'incerto' and execucao_id = asked.id limit @most)) listed)
 	select fault, count(*) filter (where estado = 'incerto') as uncertain,
 		count(*) filter (where desfecho = 'recusado' and motivo is distinct from 'retirado') as refused,
+		count(*) filter (where estado = 'reservado' and motivo = 'desatualizado') as outdated,
 		(select coalesce(jsonb_agg(counted order by "At"), '[]') from (
 			select decisao as "Verdict", revisor as "Reviewer", count(*) as "Effects", max(criado_em) as "At"
 			from effect own, lateral (select * from efeito_revisao
@@ -107,9 +108,9 @@ const effectsOfFaultsSQL = `
 
 // effectsOfFault is a row of [effectsOfFaultsSQL].
 type effectsOfFault struct {
-	Fault              int
-	Uncertain, Refused int64
-	Reviews            []incident.Review
+	Fault                        int
+	Uncertain, Refused, Outdated int64
+	Reviews                      []incident.Review
 }
 
 // ReadIncidents returns the incidents that are open, or that have ended since a time. The oldest is first.
@@ -160,7 +161,7 @@ func readIncidentsOf(ctx context.Context, q db.Querier, faults []incident.Fault,
 		incidents[i] = record.Incident{
 			Name: fault.Name(), Handler: fault[0].Handler, Members: slices.Compact(members),
 			Conclusion: conclusionOfFault(fault, replays[i]), Steps: fault.Timeline(replays[i], effects[i].Reviews),
-			Uncertain: effects[i].Uncertain, Refused: effects[i].Refused,
+			Uncertain: effects[i].Uncertain, Refused: effects[i].Refused, Outdated: effects[i].Outdated,
 		}
 	}
 	return incidents, nil
@@ -239,9 +240,10 @@ func conclusionOfFault(fault incident.Fault, replays []record.Replay) (worst rec
 		if sighting.Deploy != nil {
 			own = conclusionOfDeploy(*sighting.Deploy, members)
 		}
-		if !sighting.IsOverruled() {
-			found = max(found, sighting.Faults())
+		if sighting.IsOverruled() {
+			continue
 		}
+		found = max(found, sighting.Faults())
 		if own.Kind != record.ConclusionReplaced && (own.IsWorseThan(worst) || own.Faults > worst.Faults) {
 			worst = own
 		}

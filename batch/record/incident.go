@@ -18,6 +18,8 @@ type Incident struct {
 	Members []string
 	// Uncertain and Refused count its effects that wait for a reviewer.
 	Uncertain, Refused int64 `json:",omitempty"`
+	// Outdated counts those that did not arrive, and that its repair sends with today's content.
+	Outdated int64 `json:",omitempty"`
 }
 
 // Has reports whether a check, a deploy or a replay belongs to the incident.
@@ -51,12 +53,9 @@ func (i Incident) StagesAhead() []IncidentStage {
 		return nil
 	}
 	ahead := []IncidentStage{StageApproved, StageSent, StageProved}
-	for _, step := range i.Steps {
-		if step.Stage == StageApproved {
-			ahead = []IncidentStage{StageSent, StageProved}
-		} else if step.Stage == StageSent {
-			ahead = []IncidentStage{StageProved}
-		}
+	// An open incident whose apply has ended needs another approval, so only an approval that is on its way counts.
+	if last := len(i.Steps) - 1; last >= 0 && i.Steps[last].Stage == StageApproved {
+		return ahead[1:]
 	}
 	return ahead
 }

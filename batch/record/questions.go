@@ -81,7 +81,9 @@ func (p ApprovalPreview) WithRepeats() ApprovalPreview {
 // ErrNewWork refuses the approval of a simulation that lacks what reviewers' decisions have since made due.
 var ErrNewWork error = bilingual.New(
 	`effects were settled since this simulation, and only a new one shows what they need; "reprise status" names that `+
-		"of a finding after the next pass, and any other has to be simulated again",
+		`of an open finding, "reprise schedule run NAME --day DAY" checks a day anew that was put off, and any other has `+
+		"to be simulated again",
 	`efeitos foram resolvidos depois desta simulação, e só uma nova mostra do que eles precisam; "reprise status" indica `+
-		"a de um achado após a próxima passada, e qualquer outra precisa ser simulada de novo",
+		`a de um achado aberto, "reprise schedule run NOME --day DIA" verifica de novo um dia adiado, e qualquer outra `+
+		"precisa ser simulada de novo",
 ).Because(ErrNotAllowed)

@@ -74,7 +74,8 @@ var checkMetrics = []metric{
 				}
 			}
 		}),
-	newMetric("check_amount", "Sum of the open checks' differences in each currency, without signs, in whole units.",
+	newMetric("check_amount",
+		"Sum of the open checks' differences in each currency, without signs; in whole units if their scale is known.",
 		[]string{"schedule", "currency"}, func(s Status, set func(float64, ...string)) {
 			for labels, sum := range openAmounts(s) {
 				set(sum, labels[:]...)

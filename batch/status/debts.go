@@ -25,6 +25,11 @@ const debtsSQL = `
 		where reprocessamento_situacao(apply) = 'aberto' and exists (select from reprocessamento_falha where execucao_id = id))
 	group by 1, 2 order by 4, 1 limit @most`
 
+const listOutdated = "reprise effects --outcome owed --reason outdated"
+
+// isOfOutdated reports whether a finding counts effects that only a new approval sends, with today's content.
+func isOfOutdated(f Finding) bool { return f.Command == listOutdated }
+
 type effectsOfApply struct {
 	Apply   string
 	Effects int64
@@ -46,7 +51,7 @@ func (r *reader) debts(ctx context.Context) error {
 		if debtor.IsOutdated {
 			r.need(Finding{
 				Kind: Owed, Subject: debtor.Apply, Count: debtor.Effects, Since: &debtor.Since,
-				Command: "reprise effects --outcome owed --reason outdated",
+				Command: listOutdated,
 				What: inBothLanguages("effects that did not arrive, and whose contents are outdated: %d",
 					"efeitos que não chegaram, e cujo conteúdo está desatualizado: %d", debtor.Effects),
 				Details: []message.Message{inBothLanguages("the next approval over their events sends today's contents",

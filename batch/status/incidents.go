@@ -11,20 +11,25 @@ import (
 
 // incidents makes the findings of one fault one thing. It follows all looks that find some.
 func (r *reader) incidents(ctx context.Context) (err error) {
-	r.setAsideApproved()
 	mayHaveIncident := slices.ContainsFunc(r.Needs, func(f Finding) bool { return f.Kind == Check || f.Kind == Change })
 	if !mayHaveIncident && r.nightsAsked == 0 {
 		return nil
 	}
 	r.Incidents, err = query.ReadIncidents(ctx, r.from, r.Since)
 	r.Needs = gather(r.Needs, r.Incidents)
+	r.setAsideApproved()
 	return err
 }
 
 // setAsideApproved turns a finding into a note while the apply that repairs it is on its way. If that apply stops, or
 // leaves a fault, a person is needed again.
 func (r *reader) setAsideApproved() {
+	isOnItsWay := map[string]bool{}
 	r.Needs = slices.DeleteFunc(r.Needs, func(f Finding) bool {
+		// The finding of the check or deploy stands before the others of its incident.
+		if isOfOutdated(f) {
+			return f.Incident != "" && isOnItsWay[f.Incident]
+		}
 		simulation := f.Subject
 		for _, c := range r.Changes {
 			if f.Kind == Change && c.Name() == f.Subject {
@@ -36,6 +41,7 @@ func (r *reader) setAsideApproved() {
 		})
 		isApproved := (f.Kind == Check || f.Kind == Change) && simulation != "" && at >= 0
 		if isApproved {
+			isOnItsWay[f.Incident] = true
 			apply := r.Active[at].Replay
 			r.note(Finding{
 				Kind: f.Kind, Subject: f.Subject, Handler: f.Handler, Count: f.Count, Since: f.Since, Apply: apply.ID,
@@ -78,13 +84,16 @@ func gather(needs []Finding, incidents []record.Incident) []Finding {
 	return needs
 }
 
-// belongsTo gives an incident the finding of uncertain or refused effects only if all of them are its own.
+// belongsTo gives an incident the finding of uncertain, refused or outdated effects only if all of them are its own.
 func belongsTo(incident record.Incident, f Finding, needs []Finding) bool {
 	var ofKind int64
 	for _, other := range needs {
-		if other.Kind == f.Kind {
+		if other.Kind == f.Kind && isOfOutdated(other) == isOfOutdated(f) {
 			ofKind += other.Count
 		}
+	}
+	if isOfOutdated(f) {
+		return ofKind <= incident.Outdated
 	}
 	switch f.Kind { //nolint:exhaustive // No other kind is about the fault of a check or a deploy.
 	case Uncertain:

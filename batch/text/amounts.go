@@ -30,21 +30,12 @@ func (p *Printer) Gained(n money.Notation, number string) string {
 	return p.Amount(n, message.Signed(number))
 }
 
-// InCell returns the notation for the cells of a table. A number without a currency claims nothing, so the table's
-// other columns may name it.
-func InCell(n money.Notation) money.Notation {
-	if n.Currency == "" {
-		n.Name = ""
-	}
-	return n
-}
-
 // MeasuredOr writes the measure of a row for a cell, or [None].
 func (p *Printer) MeasuredOr(n money.Notation, units *int64) string {
 	if units == nil {
 		return None
 	}
-	return p.Amount(InCell(n), strconv.FormatInt(*units, 10))
+	return p.Amount(n.Brief(), strconv.FormatInt(*units, 10))
 }
 
 // SumsByCurrency writes exact sums, as in "EUR 43.50; tax EUR 1.20; points 900".
@@ -69,7 +60,7 @@ func (p *Printer) MeasureShifts(m record.Measure, shifts money.Shifts) string {
 	return p.eachCurrency(shifts, func(shift money.Shift) string {
 		notation := m.In(shift.Currency)
 		return p.S(bilingual.Text{"from %s to %s", "de %s para %s"},
-			p.Amount(notation, shift.Before), p.Amount(Unnamed(notation), shift.After))
+			p.Amount(notation, shift.Before), p.Amount(notation.Brief(), shift.After))
 	})
 }
 
@@ -89,17 +80,11 @@ func (p *Printer) eachCurrency(shifts money.Shifts, write func(money.Shift) stri
 	return strings.Join(said, "; ")
 }
 
-// Unnamed returns the notation for a number that follows one with the same name.
-func Unnamed(n money.Notation) money.Notation {
-	n.Name = ""
-	return n
-}
-
 // ToldSum says what was told in all, and what is true in its place.
 func (p *Printer) ToldSum(m record.Measure, s record.ToldSum) string {
 	var told, truth []string
 	for _, sum := range s.Sums() {
-		notation := Unnamed(m.OfMember(s.Name, sum.Currency, sum.Before, sum.After))
+		notation := m.OfMember(s.Name, sum.Currency, sum.Before, sum.After).Brief()
 		told = append(told, p.Amount(notation, sum.Before))
 		truth = append(truth, p.Amount(notation, sum.After))
 	}

@@ -11,6 +11,7 @@ var (
 	ChangeAcceptTitle = bilingual.Text{"Keep the new code of %s, and the past", "Manter o código novo de %s, e o passado"}
 	ChangeTrustTitle  = bilingual.Text{"Trust the new code of %s", "Confiar no código novo de %s"}
 	ChangeLaterTitle  = bilingual.Text{"Later: put off the new code of %s", "Depois: adiar o código novo de %s"}
+	ChangeWhy         = bilingual.Text{"say why the new code is right", "diga por que o código novo está certo"}
 	ChangeTrustButton = bilingual.Text{"Trust", "Confiar"}
 	ChangeAccepted    = bilingual.Text{"%s is accepted: earlier results stay.", "%s foi aceita: os resultados anteriores ficam."}
 	ChangeDoubtField  = bilingual.Text{"The new code", "O código novo"}

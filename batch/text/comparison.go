@@ -28,8 +28,8 @@ func (p *Printer) Comparison(r compare.Report) []Line {
 	a.head(p.S(head, a.run(r.A), a.run(r.B)))
 	a.counts(CompareOrders, r.Orders.Counts)
 	if m := r.Shape.Measure; m.Column != "" && r.Orders.SumA != nil && !r.Orders.Alike() {
-		a.say(2, CompareSums, p.Amount(m.In(""), *r.Orders.SumA), p.Amount(Unnamed(m.In("")), *r.Orders.SumB),
-			p.Gained(Unnamed(m.In("")), money.Minus(*r.Orders.SumB, *r.Orders.SumA)))
+		a.say(2, CompareSums, p.Amount(m.In(""), *r.Orders.SumA), p.Amount(m.In("").Brief(), *r.Orders.SumB),
+			p.Gained(m.In("").Brief(), money.Minus(*r.Orders.SumB, *r.Orders.SumA)))
 	}
 	for _, e := range r.Effects {
 		a.effects(e)

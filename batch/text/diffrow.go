@@ -31,7 +31,7 @@ func (p *Printer) GainOf(m record.Measure, r record.DiffRow) string {
 	if r.ChangesCurrency() {
 		return None
 	}
-	return p.Gained(InCell(m.In(r.AfterCurrency)), r.Delta())
+	return p.Gained(m.In(r.AfterCurrency).Brief(), r.Delta())
 }
 
 // ChangedRows returns the number of changed rows, and how many of them are deleted, if any.

@@ -52,6 +52,15 @@ func NotationOf(name, unit, currency string, numbers ...string) Notation {
 	return Notation{Name: name, Currency: currency}
 }
 
+// Brief returns the notation for a place whose surroundings name the number. It keeps the name only beside a currency
+// of unknown scale, because the number alone would pass for whole units.
+func (n Notation) Brief() Notation {
+	if n.Currency == "" {
+		n.Name = ""
+	}
+	return n
+}
+
 // Scaled returns a decimal number in the unit in which it is shown, exactly. Any other text stays as it is.
 func (n Notation) Scaled(number string) string { return ShiftLeft(number, n.Places) }
 

@@ -68,11 +68,9 @@ func (m Member) Sums() money.Shifts {
 	return m.ByCurrency.OrPlain(m.Recorded, m.Computed)
 }
 
-// Notation returns that of one of its sums. It has no name, because the member's stands beside it.
+// Notation returns that of one of its sums, for a place that names the member.
 func (m Member) Notation(sum money.Shift) money.Notation {
-	notation := money.NotationOf(m.Name, m.Unit, sum.Currency, sum.Before, sum.After)
-	notation.Name = ""
-	return notation
+	return money.NotationOf(m.Name, m.Unit, sum.Currency, sum.Before, sum.After).Brief()
 }
 
 // MarshalJSON gives null for sums that would add currencies.

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/query/compare"
 	"reprise.dev/reprise/batch/query/explain"
@@ -78,7 +80,19 @@ func (d Service) Cancel(ctx context.Context, id string) error {
 	return err
 }
 
+// PreviewOf describes an approval. If reviewers have since outdated the simulation of a finding, it first makes a new
+// one, and describes the approval of that.
 func (d Service) PreviewOf(ctx context.Context, a record.Approval) (record.ApprovalPreview, error) {
+	preview, err := ApprovalPreview(ctx, d.App, d.Store, a)
+	if err != nil || !preview.HasNewWork || d.Recounter == nil {
+		return preview, err
+	}
+	d.Recounter.recount(ctx)
+	repeat, err := endedRepeatOf(ctx, d.App, a.Simulation)
+	if err != nil || repeat == "" {
+		return preview, cmp.Or(err, message.Wrap(message.Approving(a.Simulation), record.ErrNewWork))
+	}
+	a.Simulation, a.NewID = repeat, ""
 	return ApprovalPreview(ctx, d.App, d.Store, a)
 }
 

@@ -128,19 +128,21 @@ func (r *Recounter) after(failure error) error {
 	if r == nil || failure != nil {
 		return failure
 	}
-	r.running.Go(func() {
-		r.oneTurn.Lock()
-		defer r.oneTurn.Unlock()
-		// The dashboard goes on using its own app, whose parts are not made for two users.
-		own := &app.App{
-			ConfigPath: r.app.ConfigPath, DatabaseFlag: r.app.DatabaseFlag, Schema: r.app.Schema,
-			Version: r.app.Version, Handlers: r.app.Handlers, Log: r.app.Log, Stdout: io.Discard,
-			Tell: func(error) {},
-		}
-		defer own.CloseAll()
-		_, _ = recount(r.ctx, own, nil) // The overview lists what is left for the next pass.
-	})
+	r.running.Go(func() { r.recount(r.ctx) })
 	return nil
+}
+
+func (r *Recounter) recount(ctx context.Context) {
+	r.oneTurn.Lock()
+	defer r.oneTurn.Unlock()
+	// The dashboard goes on using its own app, whose parts are not made for two users.
+	own := &app.App{
+		ConfigPath: r.app.ConfigPath, DatabaseFlag: r.app.DatabaseFlag, Schema: r.app.Schema,
+		Version: r.app.Version, Handlers: r.app.Handlers, Log: r.app.Log, Stdout: io.Discard,
+		Tell: func(error) {},
+	}
+	defer own.CloseAll()
+	_, _ = recount(ctx, own, nil) // The overview lists what is left for the next pass.
 }
 
 // Close leaves the rest to the next pass.

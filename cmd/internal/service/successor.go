@@ -59,3 +59,18 @@ func WasClosedByRecount(ctx context.Context, a *app.App, c change.Change) (wasCl
 		Scan(&wasClosed)
 	return wasClosed, err
 }
+
+const endedRepeatSQL = `
+	select coalesce((
+		select repeat.id from reprocessamento own, reprocessamento repeat
+		where own.id = @simulation and repeat.criado_em > own.criado_em and repeat.manipulador = own.manipulador
+			and repeat.modo = 'simular' and repeat.estado in ('concluido', 'parcial')
+			and regexp_replace(repeat.id, '[.][0-9]+$', '') = regexp_replace(own.id, '[.][0-9]+$', '')
+			and (repeat.agenda is not null or exists (select from mudanca where execucao_id = repeat.id))
+		order by repeat.criado_em desc limit 1), '')`
+
+// endedRepeatOf returns the newest simulation that has counted the finding of another anew, or "" if none has ended.
+func endedRepeatOf(ctx context.Context, a *app.App, simulation string) (repeat string, err error) {
+	err = a.Pool.QueryRow(ctx, endedRepeatSQL, pgx.StrictNamedArgs{"simulation": simulation}).Scan(&repeat)
+	return repeat, err
+}

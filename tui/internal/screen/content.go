@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/batch/text"
 )
 
@@ -29,8 +30,21 @@ func (e *Env) Changes(sent, would string) string {
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(names)) {
 		if x, y := a[name], b[name]; !bytes.Equal(x, y) {
-			parts = append(parts, name+" "+cmp.Or(string(x), text.None)+arrow+cmp.Or(string(y), text.None))
+			told, isToldMoney := e.asMoney(sent, name, x)
+			right, isRightMoney := e.asMoney(would, name, y)
+			if isToldMoney && isRightMoney {
+				parts = append(parts, told+arrow+right)
+			} else {
+				parts = append(parts, name+" "+cmp.Or(string(x), text.None)+arrow+cmp.Or(string(y), text.None))
+			}
 		}
 	}
 	return strings.Join(parts, ", ")
+}
+
+// asMoney writes the value of a member, and reports whether that is an amount whose scale the content tells.
+func (e *Env) asMoney(content, name string, value json.RawMessage) (said string, isMoney bool) {
+	number := string(value)
+	notation := money.NotationOf(name, "", money.CurrencyIn([]byte(content), name), number)
+	return e.Amount(notation, number), notation.Unit != "" && money.IsDecimal(number)
 }

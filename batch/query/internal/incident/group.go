@@ -34,10 +34,29 @@ func (s Sighting) OpenedAt() time.Time {
 	return *s.Verdict.OpenedAt
 }
 
-// IsOverruled reports whether it is a deploy that the next one has replaced while its finding was open. Its differences
-// were then those of its own bug, or are counted again by that deploy.
+// FirstFoundAt returns when it has first found its faults. A finding that a revert has opened again has lost that time,
+// so the first comparison stands for it.
+func (s Sighting) FirstFoundAt(replays []record.Replay) (at time.Time, wasReopened bool) {
+	wasReopened = slices.ContainsFunc(replays, func(r record.Replay) bool {
+		return SeriesOf(r.Simulation) == SeriesOf(s.Name) && r.CreatedAt.Before(s.OpenedAt()) && r.CreatedAt.After(s.began())
+	})
+	if wasReopened {
+		return s.began(), true
+	}
+	return s.OpenedAt(), false
+}
+
+func (s Sighting) began() time.Time {
+	if s.Deploy != nil {
+		return s.Deploy.SeenAt
+	}
+	return s.Verdict.JudgedAt
+}
+
+// IsOverruled reports whether it is a deploy that the next one has replaced while its finding was open, or put off
+// with its code in doubt. Its differences were then those of its own bug, or are counted again by that deploy.
 func (s Sighting) IsOverruled() bool {
-	return s.Deploy != nil && s.Deploy.ReplacedAt != nil && !s.Deploy.State.Settled()
+	return s.Deploy != nil && s.Deploy.ReplacedAt != nil && (!s.Deploy.State.Settled() || s.Deploy.Doubted)
 }
 
 // Faults counts the most that it has found.

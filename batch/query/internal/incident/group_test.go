@@ -34,6 +34,8 @@ func TestGroup(t *testing.T) {
 	t.Parallel()
 	ofOtherHandler := check("night", 1, 2, 12, 0)
 	ofOtherHandler.Handler = "other"
+	putOff := deploy("bug", change.Acknowledged, 1, 2, 10, 14)
+	putOff.Deploy.Doubted = true
 	for name, c := range map[string]struct {
 		sightings []Sighting
 		want      string
@@ -46,6 +48,7 @@ func TestGroup(t *testing.T) {
 		"a deploy after a repaired one": {[]Sighting{
 			deploy("one", change.Repaired, 1, 2, 10, 14), deploy("two", change.Open, 1, 2, 14, 0),
 		}, "[[one] [two]]"},
+		"a bug that was put off, and its fix": {[]Sighting{putOff, deploy("fix", change.Open, 3, 4, 14, 0)}, "[[bug fix]]"},
 		"a check of other events": {[]Sighting{
 			deploy("fix", change.Open, 1, 2, 10, 0), check("night", 3, 4, 12, 0),
 		}, "[[fix] [night]]"},

@@ -28,9 +28,13 @@ func (f Fault) Timeline(replays []record.Replay, reviews []Review) (steps []reco
 	var lastFound string
 	for _, sighting := range f {
 		// A repeat that finds the same again is no news.
+		foundAt, wasReopened := sighting.FirstFoundAt(replays)
 		if found := sighting.found(); found.String() != lastFound {
-			add(record.StageFound, sighting.OpenedAt(), sighting.Name, found)
+			add(record.StageFound, foundAt, sighting.Name, found)
 			lastFound = found.String()
+		}
+		if wasReopened {
+			add(record.StageFound, sighting.OpenedAt(), sighting.Name, say("faults are back", "as falhas voltaram"))
 		}
 		if who, at, what := sighting.decision(); at != nil {
 			add(record.StageDecided, *at, who, what)
@@ -49,7 +53,9 @@ func (f Fault) Timeline(replays []record.Replay, reviews []Review) (steps []reco
 			add(record.StageApproved, apply.CreatedAt, apply.RequestedBy,
 				say("%s, without a simulation", "%s, sem simulação", apply.ID))
 		}
-		if apply.FinishedAt != nil {
+		if apply.FinishedAt != nil && apply.StartedAt == nil {
+			add(record.StageDecided, *apply.FinishedAt, apply.ID, say("ended before it began", "encerrada antes de começar"))
+		} else if apply.FinishedAt != nil {
 			add(record.StageSent, *apply.FinishedAt, apply.ID, doneBy(apply))
 		}
 		if apply.RevertedAt != nil {
@@ -58,7 +64,7 @@ func (f Fault) Timeline(replays []record.Replay, reviews []Review) (steps []reco
 		}
 	}
 	if who, at := f.proof(replays); at != nil {
-		add(record.StageProved, *at, who, say("no fault is left", "não resta falha"))
+		add(record.StageProved, *at, who, proved(reviews))
 	}
 	slices.SortStableFunc(steps, func(a, b record.IncidentStep) int { return a.At.Compare(b.At) })
 	return steps
@@ -105,6 +111,15 @@ func reviewed(review Review) message.Message {
 	return say("effects discarded: %d", "efeitos descartados: %d", review.Effects)
 }
 
+// proved does not hide the effects that a reviewer has given up, although they count as no fault.
+func proved(reviews []Review) message.Message {
+	if slices.ContainsFunc(reviews, func(review Review) bool { return review.Verdict == ledger.Discard }) {
+		return say("no fault is left, but the discarded effects were never sent",
+			"não resta falha, mas os efeitos descartados nunca saíram")
+	}
+	return say("no fault is left", "não resta falha")
+}
+
 // doneBy counts what an apply has done, and names its end unless that was the usual one.
 func doneBy(apply record.Replay) message.Message {
 	var said []message.Message
@@ -116,7 +131,7 @@ func doneBy(apply record.Replay) message.Message {
 		}
 	}
 	if apply.State != record.Done && apply.Conclusion().Kind != record.ConclusionSettled {
-		said = append(said, message.Of(bilingual.Errorf("it has not done all", "não fez tudo")))
+		said = append(said, say("it has not done all", "não fez tudo"))
 	}
 	return message.Join(said)
 }

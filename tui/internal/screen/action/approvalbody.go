@@ -25,8 +25,7 @@ func (d approvalDialog) body(values form.Values, w int) layout.Block {
 	return slices.Concat(sheet, d.warnings(w), d.details(values, w, cutRequests))
 }
 
-// sheetBlock has the table, what is held, and the requests. A request has one line here, so those that are longer are
-// also returned whole.
+// sheetBlock has the table, what is held, and the requests. It also returns whole those requests that it has cut.
 func (d approvalDialog) sheetBlock(values form.Values, w int) (lines layout.Block, cutRequests []string) {
 	e := d.env
 	table, parts := e.ApprovalSheet(d.preview, d.limitsOf(values))
@@ -46,6 +45,12 @@ func (d approvalDialog) sheetBlock(values form.Values, w int) (lines layout.Bloc
 	for _, part := range parts {
 		labelWidth = max(labelWidth, text.Width(e.S(part.Label))+2)
 	}
+	// A dialog of 80 by 24 has fourteen lines above its fields, which a long table and its requests have to share.
+	const smallWidth, longTable = 76, 7
+	requestWidth := 2*(w-labelWidth) - 1
+	if w <= smallWidth && len(table) > longTable {
+		requestWidth = w - labelWidth
+	}
 	below := e.Facts()
 	for _, part := range parts {
 		label, style := part.Label, e.Theme.Text
@@ -53,9 +58,9 @@ func (d approvalDialog) sheetBlock(values form.Values, w int) (lines layout.Bloc
 			style = e.Theme.Warn
 		}
 		for _, line := range part.Lines {
-			if part.IsExample && text.Width(line) > w-labelWidth {
+			if part.IsExample && text.Width(line) > requestWidth {
 				cutRequests = append(cutRequests, line)
-				line = text.Truncate(line, w-labelWidth)
+				line = text.Truncate(line, requestWidth)
 			}
 			below.Add(label, line, style)
 			label = bilingual.Text{}

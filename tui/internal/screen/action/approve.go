@@ -61,6 +61,10 @@ func showSheet(ctx context.Context, e *screen.Env, a Approver, asked record.Appr
 	if err != nil {
 		return nil, err
 	}
+	// The source describes a newer simulation of the finding if reviewers have outdated this one.
+	if shown := dialog.preview.Simulation.ID; shown != asked.Simulation {
+		dialog.asked.Simulation, dialog.asked.NewID = shown, ""
+	}
 	own := *e
 	own.Printer = e.For(dialog.preview.Simulation.Handler)
 	dialog.env = &own

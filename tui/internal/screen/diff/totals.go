@@ -66,8 +66,8 @@ func (m *Model) changedSums(lead string, w int) (lines layout.Block) {
 			return append(lines, lead+e.Theme.Muted.Render(more))
 		}
 		notation := totals.Shape.Measure.In(sum.Currency)
-		delta, style := difference(e, text.Unnamed(notation), sum.Before, sum.After)
-		shift := e.Amount(notation, sum.Before) + " " + e.Theme.Right + " " + e.Amount(text.Unnamed(notation), sum.After)
+		delta, style := difference(e, notation.Brief(), sum.Before, sum.After)
+		shift := e.Amount(notation, sum.Before) + " " + e.Theme.Right + " " + e.Amount(notation.Brief(), sum.After)
 		if sum.Currency == money.UnknownCurrency {
 			shift = e.S(text.InUnknownCurrencies)
 			delta = ""

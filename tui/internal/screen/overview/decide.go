@@ -52,7 +52,7 @@ func (d changeDialog) open() tea.Cmd {
 	fields := []form.Field{action.NoteField(e, text.LaterWhy)}
 	focus := 0
 	if d.answer != putItOff {
-		fields = append(d.acceptFields(), action.NoteField(e, text.OverrideWhy), d.signatureField())
+		fields = append(d.acceptFields(), action.NoteField(e, text.ChangeWhy), d.signatureField())
 		focus = len(fields) - 2
 	}
 	return e.Form(form.Spec{

@@ -123,11 +123,13 @@ func (m *Model) lastDay(w int) (rows []entry) {
 			continue
 		}
 		symbol, style := history.Mark(e.Theme, incident.Conclusion.Kind)
+		// The simulation of a deploy that was rolled back is gone, and with it its line in the list of replays.
+		isListed := incident.Conclusion.Kind != record.ConclusionReplaced
 		rows = append(rows, entry{
 			id: "incident " + incident.Name, incident: &incident, symbol: symbol, style: style,
 			about: e.S(text.OverviewResult, text.Clean(incident.Name), e.Conclusion(incident.Conclusion)),
 			age:   e.S(text.OverviewAgo, e.Ago(incident.Steps[len(incident.Steps)-1].At)),
-			leads: true, to: screen.Go{Screen: screen.Replays}, command: "reprise replay list",
+			leads: isListed, to: screen.Go{Screen: screen.Replays},
 		})
 	}
 	if len(rows) == 0 && s.Well() && len(s.Fired) > 0 {

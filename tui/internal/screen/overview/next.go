@@ -44,6 +44,7 @@ func (m *Model) nextStepOf(shown entry, f status.Finding) nextStep {
 	}
 	answers := m.answersTo(shown)
 	_, hasStoppedApply := shown.stoppedApply()
+	isPaused := slices.ContainsFunc(shown.further, func(further status.Finding) bool { return further.Kind == status.Paused })
 	// While the new code is in doubt, nobody knows whether it or the past is wrong.
 	isRepairAdvised := (shown.change == nil || !shown.change.Doubted) && shown.ways.Offer(remedy.Approve) &&
 		!shown.ways.LeadTo(remedy.InRepairedRows)
@@ -51,6 +52,8 @@ func (m *Model) nextStepOf(shown entry, f status.Finding) nextStep {
 	case toReview > 0:
 		verb := e.S(bilingual.Text{"review %s first", "revisar %s antes"}, e.Int(toReview))
 		return nextStep{strconv.Itoa(int(screen.Review)), verb}
+	case isPaused:
+		return by(k.ToProgress, bilingual.Text{"resume the apply", "retomar a aplicação"})
 	case hasStoppedApply:
 		return by(k.ToProgress, bilingual.Text{"see the apply", "ver a aplicação"})
 	case isRepairAdvised && slices.ContainsFunc(answers, func(a answer) bool { return a.kind == repairIt }):

@@ -76,7 +76,7 @@ func (m *Model) evidenceBelow(list entryList, selected entry, w, room int) layou
 	}
 	shown := m.evidenceOf(selected, w, false)
 	listHeight := list.to - list.from
-	needs := int(m.night.Value.Causes())
+	needs := len(m.needs(w)) - 1 // The first entry has the titles.
 	for i, end := range list.ends {
 		staysVisible := end <= room-shown.height() || (i < needs && end <= room/3)
 		if staysVisible {

@@ -77,11 +77,17 @@ func (m *Model) columns() {
 	)
 }
 
-// shareWidth widens some columns in turn, each up to its longest text, until they fill the room.
+// shareWidth widens some columns in turn, each up to its longest text, until they fill the room. The first gets a usual
+// id whole before that, because a cut one tells no row from another.
 func shareWidth(room int, columns ...*table.Column) {
 	for _, column := range columns {
 		column.Width = text.Width(column.Title) + 1
 		room -= column.Width
+	}
+	const usualID = 16
+	if lacking := min(columns[0].Max, usualID) - columns[0].Width; lacking > 0 && lacking <= room {
+		columns[0].Width += lacking
+		room -= lacking
 	}
 	for range widestText {
 		for _, column := range columns {
