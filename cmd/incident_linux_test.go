@@ -60,7 +60,7 @@ func TestIncident_BadDeployOutageAndFixAreOneLineAndOneApproval(t *testing.T) {
 	r.sees("change-3.2", "change orders", "send corrigir", "send "+notify, `"told":`, "type 5 to send them")
 	r.confirms("5")
 	r.sees("is queued")
-	m.wantTimeline("found decided approved")
+	m.wantTimeline("found decided found approved") // The decisions have had the night checked again.
 	if now, err := status.Read(t.Context(), m.pool, status.Query{}); err != nil || len(now.RunnerNeeds()) > 0 {
 		t.Errorf("an approved finding needs a person: %+v, %v", now.Needs, err)
 	}
@@ -68,8 +68,8 @@ func TestIncident_BadDeployOutageAndFixAreOneLineAndOneApproval(t *testing.T) {
 	m.pass()
 	m.wantCorrected(4, 5, 6, 7)
 	m.wantDelivered(8, 1)
-	m.wantTimeline("found decided approved sent proved")
-	m.wantNight(2, "repaired")
+	m.wantTimeline("found decided found approved sent proved")
+	m.wantGlance(2, "repaired")
 	m.wantSeries("change-2", "repaired")
 	r.presses("0")
 	r.sees("faults, repaired", "proved")

@@ -21,28 +21,18 @@ func (r *reader) incidents(ctx context.Context) (err error) {
 	return err
 }
 
-// setAsideApproved turns a finding into a note while the apply that repairs it is on its way. If that apply stops, or
-// leaves a fault, a person is needed again.
+// setAsideApproved turns a finding into a note while the apply that repairs it is on its way. The same faults in the
+// further checks of its incident need nobody either. If that apply stops, or leaves a fault, a person is needed again.
 func (r *reader) setAsideApproved() {
 	isOnItsWay := map[string]bool{}
 	r.Needs = slices.DeleteFunc(r.Needs, func(f Finding) bool {
-		// The finding of the check or deploy stands before the others of its incident.
-		if isOfOutdated(f) {
-			return f.Incident != "" && isOnItsWay[f.Incident]
+		// The finding that leads an incident stands before its others.
+		if isOnItsWay[f.Incident] {
+			return f.Kind == Check || isOfOutdated(f)
 		}
-		simulation := f.Subject
-		for _, c := range r.Changes {
-			if f.Kind == Change && c.Name() == f.Subject {
-				simulation = c.Simulation
-			}
-		}
-		at := slices.IndexFunc(r.Active, func(a Activity) bool {
-			return a.Replay.Simulation == simulation && a.Replay.State != record.Paused
-		})
-		isApproved := (f.Kind == Check || f.Kind == Change) && simulation != "" && at >= 0
+		apply, isApproved := r.applyUnderWay(f)
 		if isApproved {
-			isOnItsWay[f.Incident] = true
-			apply := r.Active[at].Replay
+			isOnItsWay[f.Incident] = f.Incident != ""
 			r.note(Finding{
 				Kind: f.Kind, Subject: f.Subject, Handler: f.Handler, Count: f.Count, Since: f.Since, Apply: apply.ID,
 				What:    message.About(inBothLanguages("approved by %s", "aprovado por %s", apply.ApprovedBy), f.What),
@@ -51,6 +41,25 @@ func (r *reader) setAsideApproved() {
 		}
 		return isApproved
 	})
+}
+
+// applyUnderWay returns the queued or running apply that was approved from the simulation of a check or a deploy.
+func (r *reader) applyUnderWay(f Finding) (apply record.Replay, isFound bool) {
+	var simulation string
+	if f.Kind == Check {
+		simulation = f.Subject
+	}
+	for _, c := range r.Changes {
+		if f.Kind == Change && c.Name() == f.Subject {
+			simulation = c.Simulation
+		}
+	}
+	for _, a := range r.Active {
+		if simulation != "" && a.Replay.Simulation == simulation && a.Replay.State != record.Paused {
+			return a.Replay, true
+		}
+	}
+	return apply, false
 }
 
 // gather moves the findings of each incident together, to the place of its most urgent one. The finding of its deploy
