@@ -88,5 +88,5 @@ func (p *Printer) ToldSum(m record.Measure, s record.ToldSum) string {
 		told = append(told, p.Amount(notation, sum.Before))
 		truth = append(truth, p.Amount(notation, sum.After))
 	}
-	return p.S(ToldSum, Clean(s.Path()), strings.Join(told, " + "), strings.Join(truth, " + "))
+	return p.S(ToldSum, Clean(s.Path()), strings.Join(told, ", "), strings.Join(truth, ", "))
 }

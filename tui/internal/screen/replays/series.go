@@ -98,6 +98,8 @@ func (m *Model) name(l line) string {
 		return m.env.Theme.Dot + " " + l.replay.ID
 	case l.isHead() && len(l.series.Replays) > 1:
 		return l.series.Name + " (" + m.env.Int(int64(len(l.series.Replays))) + ")"
+	case l.isHead() && l.series.Incident != nil:
+		return l.series.Name
 	case l.isHead():
 		return l.replay.ID
 	}
