@@ -52,7 +52,7 @@ func TestIncident_BadDeployOutageAndFixAreOneLineAndOneApproval(t *testing.T) {
 	}
 
 	r := m.openDashboard()
-	r.sees("1 thing needs a person", "[4] review 2 first", "Incident change-2")
+	r.sees("1 thing needs a person", "[4] review 2 effects", "Incident change-2")
 	m.want(exitDone, "review", "decide", "ev-7:"+notify, "confirm", "--note", "arrived", "--force")
 	m.want(exitDone, "review", "decide", "ev-8:"+notify, "resend", "--note", "absent", "--force")
 	r.sees("[a] repair", "effects confirmed: 1", "1 thing needs a person")

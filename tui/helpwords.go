@@ -27,7 +27,7 @@ var keySentencesByScreen = map[screen.ID]map[bilingual.Text]bilingual.Text{
 		text.KeyKeep:        {"keep what was found, because it is right", "manter o que foi achado, porque está certo"},
 		text.KeyKeepRepair:  {"keep the rows that a repair file has written", "manter as linhas que um arquivo de reparo gravou"},
 		text.KeyTrust:       {"trust the new code, so that scheduled applies go on", "confiar no código novo, para que as aplicações sigam"},
-		text.KeyLater:       {"put the finding off; this repairs and keeps nothing", "adiar o achado; isso nada repara nem mantém"},
+		text.KeyLater:       {"put the finding off; nothing is repaired or kept", "adiar o achado; isso nada repara nem mantém"},
 		text.KeyItsFindings: {"give each finding of the incident a line", "dar uma linha a cada achado do incidente"},
 		text.KeyDecide:      {"choose an answer to the selected finding", "escolher uma resposta ao achado selecionado"},
 	},

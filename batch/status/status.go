@@ -258,7 +258,7 @@ type reader struct {
 func (r *reader) looks() []func(context.Context) error {
 	return []func(context.Context) error{
 		r.continuity, r.stops, r.active, r.processes, r.sources, r.archive, r.live, r.silentConsumers,
-		r.uncertain, r.refused, r.debts, r.restated, r.unanswered, r.leftAlone, r.abandoned, r.changes, r.ended,
+		r.changes, r.uncertain, r.refused, r.debts, r.restated, r.unanswered, r.leftAlone, r.abandoned, r.ended,
 		r.reverts, r.checks, r.unprovenRepairs, r.livePoison, r.slots, r.reports, r.putOff, r.rotations,
 		r.unstoredValues, r.resends, r.nights, r.coverage, r.incidents, r.nameRepairs,
 	}

@@ -160,5 +160,5 @@ func acknowledgeChange(c change.Change) Way {
 }
 
 func closesFinding() message.Message {
-	return say("acknowledge it; this repairs and keeps nothing", "reconheça-o; isso nada repara nem mantém")
+	return say("acknowledge it; nothing is repaired or kept", "reconheça-o; isso nada repara nem mantém")
 }

@@ -134,7 +134,7 @@ func (m *Model) lastDay(w int) (rows []entry) {
 	}
 	if len(rows) == 0 && s.Well() && len(s.Fired) > 0 {
 		rows = append(rows, entry{
-			id: "fired", symbol: e.Theme.Dot, style: e.Theme.Muted, about: e.FiredSlots(s, w-margin),
+			id: "fired", symbol: " ", style: e.Theme.Muted, about: e.FiredSlots(s, w-margin),
 			leads: true, to: screen.Go{Screen: screen.Schedule}, command: showSchedules,
 		})
 	}

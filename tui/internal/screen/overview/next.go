@@ -50,7 +50,7 @@ func (m *Model) nextStepOf(shown entry, f status.Finding) nextStep {
 		!shown.ways.LeadTo(remedy.InRepairedRows)
 	switch {
 	case toReview > 0:
-		verb := e.S(bilingual.Text{"review %s first", "revisar %s antes"}, e.Int(toReview))
+		verb := e.S(bilingual.Text{"review %s {effect|effects}", "revisar %s {efeito|efeitos}"}, e.Int(toReview))
 		return nextStep{strconv.Itoa(int(screen.Review)), verb}
 	case isPaused:
 		return by(k.ToProgress, bilingual.Text{"resume the apply", "retomar a aplicação"})

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/internal/screen"
 )
 
@@ -36,6 +37,8 @@ func answerOf(e *screen.Env, effect ledger.UncertainEffect) string {
 		return name
 	case reason == ledger.ReasonUnknown && !effect.IsRefused:
 		return detail
+	case reason == ledger.ReasonUnknown:
+		return e.S(bilingual.Text{"refused: %s", "recusado: %s"}, detail)
 	}
 	return name + ": " + detail
 }
