@@ -103,3 +103,32 @@ func TestIncident_KeepsItsSequenceAfterARevert(t *testing.T) {
 	m.want(exitDone, "replay", "revert", "mend", "--confirm", "mend")
 	m.wantTimeline("found approved decided approved sent reverted found")
 }
+
+func TestIncident_AnApprovedDeployHidesNoOtherFault(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(5, 2)
+	m.pass()
+	m.deploy(feeBug + feeResult)
+	m.trade(2, 2)
+	m.pass(status.Change)
+	m.deploy(feeRule + feeResult)
+	m.pass(status.Change)
+	m.want(exitDone, "replay", "approve", "change-3")
+	m.exec(`update fees set fee = 1 where id = 'P-1'`)
+	other := m.check(5)
+	m.run("replay", "run", other)
+	needs := func() []status.Finding {
+		now, err := status.Read(t.Context(), m.pool, status.Query{})
+		m.must(err)
+		return now.RunnerNeeds()
+	}
+	if left := needs(); len(left) != 1 || left[0].Kind != status.Check {
+		t.Fatalf("got %+v, want only the check of the other day", left)
+	}
+
+	m.want(exitDone, "replay", "cancel", "apply-change-3")
+	approval := needs()[0].Ways[1].Command
+	m.want(exitDone, strings.Fields(approval)[1:]...)
+	m.pass(status.Check)
+	m.wantCorrected(3, 4)
+}

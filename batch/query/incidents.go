@@ -93,7 +93,12 @@ const effectsOfFaultsSQL = `
 				from reprocessamento_efeito list, unnest(list.posicoes, list.partes) shown(posicao, parte)
 				where list.execucao_id = asked.id and list.destino in ('uncertain', 'refused') limit @most)
 			union all
-			(select chave from efeito_aplicado where estado = 'incerto' and execucao_id = asked.id limit @most)) listed)
+			(select chave from efeito_aplicado where estado = 'incerto' and execucao_id = asked.id limit @most)
+			union all
+			-- An effect that did not arrive is simply missing for a new simulation, and the earlier one may be gone.
+			(select chave from efeito_aplicado, lateral (select * from reprocessamento where id = asked.id offset 0) own
+				where efeito_aplicado.estado = 'reservado' and motivo = 'desatualizado' and own.politica ? tipo_efeito
+					and own.faixa @> (select posicao from evento_arquivado where id = evento_id) limit @most)) listed)
 	select fault, count(*) filter (where estado = 'incerto') as uncertain,
 		count(*) filter (where desfecho = 'recusado' and motivo is distinct from 'retirado') as refused,
 		count(*) filter (where estado = 'reservado' and motivo = 'desatualizado') as outdated,
@@ -138,7 +143,7 @@ func readIncidentsOf(ctx context.Context, q db.Querier, faults []incident.Fault,
 	}
 	effects := make([]effectsOfFault, len(faults))
 	if withEffects {
-		if err := countEffectsOf(ctx, q, replays, effects); err != nil {
+		if err := countEffectsOf(ctx, q, faults, replays, effects); err != nil {
 			return nil, fmt.Errorf("effects of incidents: %w", err)
 		}
 	}
@@ -207,12 +212,14 @@ func readReplaysOf(ctx context.Context, q db.Querier, faults []incident.Fault) (
 }
 
 // countEffectsOf fills in the effects of each fault.
-func countEffectsOf(ctx context.Context, q db.Querier, replays [][]record.Replay, effects []effectsOfFault) error {
+func countEffectsOf(ctx context.Context, q db.Querier, faults []incident.Fault, replays [][]record.Replay,
+	effects []effectsOfFault,
+) error {
 	var numbers []int
 	var ids []string
 	for number, own := range replays {
 		for _, one := range own {
-			if one.Summary == nil || one.Undecided() > 0 {
+			if faults[number].EndedAt() == nil || one.Undecided() > 0 {
 				numbers, ids = append(numbers, number), append(ids, one.ID)
 			}
 		}

@@ -210,6 +210,9 @@ func completeChange(ctx context.Context, q db.Querier, c *change.Change) error {
 	if err != nil {
 		return err
 	}
+	if c.Repair.ApplyID, err = replayid.OfNextApply(ctx, q, c.Simulation); err != nil {
+		return err
+	}
 	rows, err := db.One[record.OfRepairs](ctx, q, repairedRowsSQL, pgx.StrictNamedArgs{"simulation": c.Simulation})
 	c.Repair.Repaired = rows.OrNil()
 	return err

@@ -20,7 +20,9 @@ import (
 func (r *reader) changes(ctx context.Context) error {
 	current, err := query.CurrentChanges(ctx, r.from)
 	for _, c := range current {
-		switch {
+		switch apply := r.applyUnderWay(c.Simulation); {
+		case c.NeedsPerson() && apply != nil:
+			r.noteApproved(OfChange(c), *apply)
 		case c.NeedsPerson():
 			r.need(OfChange(c))
 		case c.State == change.Comparing:

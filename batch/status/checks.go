@@ -33,8 +33,10 @@ func (r *reader) checks(ctx context.Context) (err error) {
 	for _, v := range newest {
 		f := OfVerdict(v)
 		r.noteNewTypes(v)
-		switch {
+		switch apply := r.applyThatMends(v); {
 		case v.Removed:
+		case v.Open() && apply != nil:
+			r.noteApproved(f, *apply)
 		case v.Open() && v.Left.Unfinished && r.needsFor(v.Replay): // that finding has the reason
 		case v.Open() && r.isUnderRejects(v):
 		case v.Under != "" && deploys.take(v, r.Needs), carried.take(v, r.Needs):

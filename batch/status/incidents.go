@@ -4,62 +4,26 @@ import (
 	"context"
 	"slices"
 
-	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/record"
 )
 
 // incidents makes the findings of one fault one thing. It follows all looks that find some.
 func (r *reader) incidents(ctx context.Context) (err error) {
-	mayHaveIncident := slices.ContainsFunc(r.Needs, func(f Finding) bool { return f.Kind == Check || f.Kind == Change })
-	if !mayHaveIncident && r.nightsAsked == 0 {
+	mayBeOfIncident := func(f Finding) bool { return f.Kind == Check || f.Kind == Change || isOfOutdated(f) }
+	if !slices.ContainsFunc(r.Needs, mayBeOfIncident) && r.nightsAsked == 0 {
 		return nil
 	}
 	r.Incidents, err = query.ReadIncidents(ctx, r.from, r.Since)
+	for _, incident := range r.Incidents {
+		// The approved apply of an incident sends its outdated effects with today's content.
+		if slices.ContainsFunc(r.Notes, func(note Finding) bool { return note.Apply != "" && incident.Has(note.Apply) }) {
+			needs := slices.Clone(r.Needs)
+			r.Needs = slices.DeleteFunc(r.Needs, func(f Finding) bool { return isOfOutdated(f) && belongsTo(incident, f, needs) })
+		}
+	}
 	r.Needs = gather(r.Needs, r.Incidents)
-	r.setAsideApproved()
 	return err
-}
-
-// setAsideApproved turns a finding into a note while the apply that repairs it is on its way. The same faults in the
-// further checks of its incident need nobody either. If that apply stops, or leaves a fault, a person is needed again.
-func (r *reader) setAsideApproved() {
-	isOnItsWay := map[string]bool{}
-	r.Needs = slices.DeleteFunc(r.Needs, func(f Finding) bool {
-		// The finding that leads an incident stands before its others.
-		if isOnItsWay[f.Incident] {
-			return f.Kind == Check || isOfOutdated(f)
-		}
-		apply, isApproved := r.applyUnderWay(f)
-		if isApproved {
-			isOnItsWay[f.Incident] = f.Incident != ""
-			r.note(Finding{
-				Kind: f.Kind, Subject: f.Subject, Handler: f.Handler, Count: f.Count, Since: f.Since, Apply: apply.ID,
-				What:    message.About(inBothLanguages("approved by %s", "aprovado por %s", apply.ApprovedBy), f.What),
-				Command: "reprise replay show " + apply.ID,
-			})
-		}
-		return isApproved
-	})
-}
-
-// applyUnderWay returns the queued or running apply that was approved from the simulation of a check or a deploy.
-func (r *reader) applyUnderWay(f Finding) (apply record.Replay, isFound bool) {
-	var simulation string
-	if f.Kind == Check {
-		simulation = f.Subject
-	}
-	for _, c := range r.Changes {
-		if f.Kind == Change && c.Name() == f.Subject {
-			simulation = c.Simulation
-		}
-	}
-	for _, a := range r.Active {
-		if simulation != "" && a.Replay.Simulation == simulation && a.Replay.State != record.Paused {
-			return a.Replay, true
-		}
-	}
-	return apply, false
 }
 
 // gather moves the findings of each incident together, to the place of its most urgent one. The finding of its deploy

@@ -58,6 +58,9 @@ func repairPast(c change.Change) Ways {
 		if c.Doubted {
 			command += " --accept " + change.Key
 		}
+		if c.Repair.ApplyID != "" {
+			command += " --id " + c.Repair.ApplyID
+		}
 		return Ways{{Answer: Repair, Action: Approve, Command: command, What: say(
 			"if the past is wrong, approve the repair", "se o passado está errado, aprove o reparo")}}
 	case c.Differences.OtherValue+c.Differences.Unwanted > 0:

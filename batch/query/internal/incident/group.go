@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"time"
@@ -95,6 +96,10 @@ func isSameFault(earlier, later Sighting) bool {
 	case earlier.Deploy != nil && later.Deploy != nil:
 		// The runner ends the one and begins the other in one transaction, but reads the clock twice.
 		return earlier.IsOverruled() && later.Deploy.SeenAt.Sub(*earlier.Deploy.ReplacedAt).Abs() < time.Second
+	}
+	// Code that may have a new bug differs in all of the past, and so would take in any fault that a check has found.
+	if deploy := cmp.Or(earlier.Deploy, later.Deploy); deploy.Doubted || earlier.IsOverruled() || later.IsOverruled() {
+		return false
 	}
 	first, last := earlier.span()
 	laterFirst, laterLast := later.span()

@@ -49,6 +49,7 @@ func TestGroup(t *testing.T) {
 			deploy("one", change.Repaired, 1, 2, 10, 14), deploy("two", change.Open, 1, 2, 14, 0),
 		}, "[[one] [two]]"},
 		"a bug that was put off, and its fix": {[]Sighting{putOff, deploy("fix", change.Open, 3, 4, 14, 0)}, "[[bug fix]]"},
+		"a bug, and a check of its past":      {[]Sighting{check("night", 1, 2, 9, 0), putOff}, "[[night] [bug]]"},
 		"a check of other events": {[]Sighting{
 			deploy("fix", change.Open, 1, 2, 10, 0), check("night", 3, 4, 12, 0),
 		}, "[[fix] [night]]"},

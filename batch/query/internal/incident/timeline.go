@@ -64,6 +64,12 @@ func (f Fault) Timeline(replays []record.Replay, reviews []Review) (steps []reco
 		}
 	}
 	if who, at := f.proof(replays); at != nil {
+		// A comparison may see the last effect before its apply has recorded its own end.
+		for _, step := range steps {
+			if step.Stage == record.StageSent && step.At.After(*at) {
+				at = &step.At
+			}
+		}
 		add(record.StageProved, *at, who, proved(reviews))
 	}
 	slices.SortStableFunc(steps, func(a, b record.IncidentStep) int { return a.At.Compare(b.At) })

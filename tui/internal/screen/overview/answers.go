@@ -102,7 +102,7 @@ func (m *Model) openDialog(e entry, kind answerKind) tea.Cmd {
 	case kind == decideIt:
 		return action.Decide(m.env, m.source, e.about, e.decisions)
 	case e.change != nil && kind == repairIt:
-		return action.Approve(m.env, m.source, record.Replay{ID: e.change.Simulation}, "")
+		return action.Approve(m.env, m.source, record.Replay{ID: e.change.Simulation}, e.change.Repair.ApplyID)
 	case e.change != nil && kind == keepRepair:
 		return m.keepRepairedRows(e.change.Simulation, *e.change.Repair.Repaired)
 	case e.change != nil:

@@ -45,10 +45,13 @@ func (m *Model) nextStepOf(shown entry, f status.Finding) nextStep {
 	answers := m.answersTo(shown)
 	_, hasStoppedApply := shown.stoppedApply()
 	isPaused := slices.ContainsFunc(shown.further, func(further status.Finding) bool { return further.Kind == status.Paused })
-	// While the new code is in doubt, nobody knows whether it or the past is wrong.
-	isRepairAdvised := (shown.change == nil || !shown.change.Doubted) && shown.ways.Offer(remedy.Approve) &&
-		!shown.ways.LeadTo(remedy.InRepairedRows)
+	isRepairAdvised := shown.ways.Offer(remedy.Approve) && !shown.ways.LeadTo(remedy.InRepairedRows)
 	switch {
+	case shown.change != nil && shown.change.Doubted: // Nobody knows yet whether the code or the past is wrong.
+		if !shown.leads {
+			return by(k.Focus, bilingual.Text{"see why", "ver por quê"})
+		}
+		return by(k.Open, openingVerbs[screen.Diff])
 	case toReview > 0:
 		verb := e.S(bilingual.Text{"review %s {effect|effects}", "revisar %s {efeito|efeitos}"}, e.Int(toReview))
 		return nextStep{strconv.Itoa(int(screen.Review)), verb}
