@@ -38,7 +38,7 @@ func TestNightly_SpeaksTheTeamsWords(t *testing.T) {
 	m.reads("report "+day, exitDone, 45, "1 customer has a wrong state")
 	m.reads("repair --order P-4 --yes", exitDone, 25, "customer P-4", "Findings are still open")
 	wantPhrases(t, m.want(exitPartial, "status", "--json").out, "1 order has a wrong state")
-	m.reads("replay approve "+day+" --id fix", exitDone, 15, "customers that change: 1; from 570 cents to 500 cents")
+	m.reads("replay approve "+day+" --id fix", exitDone, 15, "change customers 1 cents 570 500 -70")
 	m.reads("replay show fix", exitDone, 5, "fix: apply, waiting", "Queued for the next pass.")
 	m.pass()
 

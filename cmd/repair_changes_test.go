@@ -99,7 +99,7 @@ func TestRepair_EventsSinceThePlan(t *testing.T) {
 		from evento_arquivado where posicao = 1`)
 	s.repairs(exitPartial, "new-plan", "--nothing-sent", "--yes")
 	s.wantDeliveries(0)
-	wantCells(t, s.want(exitDone, repairArgs("--nothing-sent", "--yes")...).out, "send sms 13")
+	wantCells(t, s.want(exitDone, repairArgs("--nothing-sent", "--yes")...).out, "send "+notify+" 13")
 	s.wantDeliveries(13)
 }
 

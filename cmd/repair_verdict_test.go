@@ -105,7 +105,7 @@ func TestRepair_InTheDatabasesZone(t *testing.T) {
 func TestRepair_TakesNothingBackUnseen(t *testing.T) {
 	t.Parallel()
 	for mend, shown := range map[string]string{
-		`update bills set total = net + tax`:              `{"told":{"account":2,"cents":-200},"true":null}; its request also takes`,
+		`update bills set total = net + tax`:              `{"told":{"account":2,"cents":-200},"true":null}; it also takes`,
 		`update bills set total = total - 1 where id = 2`: `{"told":{"account":2,"cents":-200},"true":{"account":2,"cents":-199}}`,
 	} {
 		s := billingSite(t, "Append a compensating entry")

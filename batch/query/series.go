@@ -43,7 +43,9 @@ const linesSQL = `
 	line as (
 		select case when joined.name is null then kind else 'incident' end as kind,
 			coalesce(joined.name, case kind when 'repair' then manipulador when '' then id else stem end) collate "C" as name,
-			max(criado_em) as newest_at, array_agg(id order by criado_em desc, id) as ids, bool_or(has_text) as has_text
+			max(criado_em) as newest_at, array_agg(id order by criado_em desc, id) as ids,
+			-- An incident may have the name of a deploy whose simulation is gone.
+			bool_or(has_text or position(ltrim(@text, '!') in lower(joined.name)) > 0) is true as has_text
 		from member
 		left join unnest(@series::text[], @incidents::text[]) joined(series, name)
 			on kind in ('night', 'deploy') and joined.series = stem
