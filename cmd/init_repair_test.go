@@ -93,7 +93,7 @@ func TestInitRepair_ChangesNoTableOfTheTeam(t *testing.T) {
 	as("runner").wantHealthy()
 	as("operator").want(exitDone, "replay", "queue", "--id", "first-look", "--positions", "1:4", "--handler", "bills")
 	as("runner").want(exitDone, "replay", "run", "first-look")
-	as("viewer").converse(nil, [][2]string{{"first-look", "q"}})
+	as("viewer").converse(nil, [][2]string{{"All is well", "1"}, {"first-look", "q"}})
 }
 
 // The application's trigger names its tables as the application does, and Reprise has one of that name too.

@@ -73,7 +73,7 @@ func lacksOnlyDecisions(r record.Replay) bool {
 func markSettled(ctx context.Context, q db.Querier, list []record.Replay) error {
 	var applies []string
 	for _, r := range list {
-		if lacksOnlyDecisions(r) || r.Verdict != nil && r.Undecided() > 0 {
+		if lacksOnlyDecisions(r) || (r.Verdict != nil && r.Undecided() > 0) {
 			applies = append(applies, r.ID)
 		}
 	}

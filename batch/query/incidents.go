@@ -28,14 +28,14 @@ const (
 
 // sightingsSQL reads the checks and deploys whose findings have opened.
 const sightingsSQL = `
-	select v.execucao_id as name, simulation.manipulador as handler, v.execucao_id as simulation,` + verdictObject + `
-		as verdict, null::jsonb as deploy, v.fechada_em as ended_at
+	select verdict.execucao_id as name, simulation.manipulador as handler, verdict.execucao_id as simulation,
+		` + objectOfVerdictSQL + ` as verdict, null::jsonb as deploy, verdict.fechada_em as ended_at
 	from (
 		select numero from verificacao where vigiada
 		union (select numero from verificacao order by numero desc limit @most)) chosen,
-		lateral (select * from verificacao where numero = chosen.numero offset 0) v,
-		lateral (select * from reprocessamento where id = v.execucao_id offset 0) simulation
-	where v.aberta_em is not null and v.removida_em is null
+		lateral (select * from verificacao where numero = chosen.numero offset 0) verdict,
+		lateral (select * from reprocessamento where id = verdict.execucao_id offset 0) simulation
+	where verdict.aberta_em is not null and verdict.removida_em is null
 	union all
 	select 'change-' || numero, manipulador, coalesce(execucao_id, ''), null, jsonb_build_object(
 			'Number', numero, 'State', estado, 'SeenAt', vista_em, 'ReplacedAt', substituida_em, 'OpenedAt', aberta_em,
@@ -182,7 +182,8 @@ func readReplaysOf(ctx context.Context, q db.Querier, faults []incident.Fault) (
 		for _, sighting := range fault {
 			numbers = append(numbers, number)
 			simulations = append(simulations, cmp.Or(sighting.Simulation, sighting.Name))
-			opened, ended = append(opened, sighting.OpenedAt()), append(ended, sighting.EndedAt)
+			opened = append(opened, sighting.OpenedAt())
+			ended = append(ended, sighting.EndedAt)
 		}
 	}
 	type replayOfFault struct {
@@ -220,7 +221,8 @@ func countEffectsOf(ctx context.Context, q db.Querier, faults []incident.Fault, 
 	for number, own := range replays {
 		for _, one := range own {
 			if faults[number].EndedAt() == nil || one.Undecided() > 0 {
-				numbers, ids = append(numbers, number), append(ids, one.ID)
+				numbers = append(numbers, number)
+				ids = append(ids, one.ID)
 			}
 		}
 	}

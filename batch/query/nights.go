@@ -94,7 +94,8 @@ type incidentsOfDays struct {
 }
 
 func readIncidentsOfDays(ctx context.Context, q db.Querier, firstDay time.Time) (found incidentsOfDays, err error) {
-	if found.faults, err = readFaults(ctx, q, recentFindings); err != nil {
+	found.faults, err = readFaults(ctx, q, recentFindings)
+	if err != nil {
 		return found, err
 	}
 	found.faults = slices.DeleteFunc(found.faults, func(fault incident.Fault) bool {
@@ -127,7 +128,8 @@ func (d incidentsOfDays) conclude(day time.Time, members []record.Replay) record
 		if !isOwn && byDeploys == 0 {
 			continue
 		}
-		night.Kind, night.Found = one.Conclusion.Kind, max(night.Found, byDeploys)
+		night.Kind = one.Conclusion.Kind
+		night.Found = max(night.Found, byDeploys)
 		if night.Kind == record.ConclusionOpen {
 			night.Faults = night.Found
 		}

@@ -210,7 +210,8 @@ func completeChange(ctx context.Context, q db.Querier, c *change.Change) error {
 	if err != nil {
 		return err
 	}
-	if c.Repair.ApplyID, err = replayid.OfNextApply(ctx, q, c.Simulation); err != nil {
+	c.Repair.ApplyID, err = replayid.OfNextApply(ctx, q, c.Simulation)
+	if err != nil {
 		return err
 	}
 	rows, err := db.One[record.OfRepairs](ctx, q, repairedRowsSQL, pgx.StrictNamedArgs{"simulation": c.Simulation})

@@ -77,14 +77,16 @@ func (q Replays) readFoldingArgs(ctx context.Context, from db.Querier, examined 
 	var series, incidents []string
 	for _, fault := range faults {
 		for _, name := range fault.Series() {
-			series, incidents = append(series, name), append(incidents, fault.Name())
+			series = append(series, name)
+			incidents = append(incidents, fault.Name())
 		}
 	}
 	args = q.matchingArgs(examined)
 	args["folds_repairs"] = q.FoldsRepairs
 	args["folds_series"] = q.FoldsSeries
 	args["first_position"] = int64(logrange.First)
-	args["series"], args["incidents"] = series, incidents
+	args["series"] = series
+	args["incidents"] = incidents
 	return args, faults, err
 }
 
@@ -119,7 +121,8 @@ func (s *Reader) foldedReplays(ctx context.Context, q Replays) (list []record.Re
 		known := incidentsOfDays{faults: slices.DeleteFunc(faults, func(fault incident.Fault) bool {
 			return !slices.ContainsFunc(lines, func(l foldedLine) bool { return l.isConcernedBy(fault, byID) })
 		})}
-		if known.incidents, err = readIncidentsOf(ctx, tx, known.faults, true); err != nil {
+		known.incidents, err = readIncidentsOf(ctx, tx, known.faults, true)
+		if err != nil {
 			return err
 		}
 		list = make([]record.Replay, len(lines))
@@ -156,7 +159,7 @@ func (l foldedLine) checkedDay(byID map[string]record.Replay) time.Time {
 
 // isConcernedBy reports whether the line is that of a fault, or a night in whose day a deploy has found it.
 func (l foldedLine) isConcernedBy(fault incident.Fault, byID map[string]record.Replay) bool {
-	return l.Kind == "incident" && l.Name == fault.Name() || fault.FoundByDeploys(l.checkedDay(byID)) > 0
+	return (l.Kind == "incident" && l.Name == fault.Name()) || fault.FoundByDeploys(l.checkedDay(byID)) > 0
 }
 
 // series returns nil for a repair file and for a replay that stands alone.

@@ -25,7 +25,8 @@ func (p *Printer) ApprovalSheet(preview record.ApprovalPreview, limits record.Li
 	sheet := preview.AsSheet()
 	measure := preview.Totals.Shape.Measure
 	table := p.rowLines(sheet.Rows, measure)
-	writes, sends := SheetPart{Label: labelWrites}, SheetPart{Label: labelSends}
+	writes := SheetPart{Label: labelWrites}
+	sends := SheetPart{Label: labelSends}
 	if len(table) == 0 && !preview.Simulation.EffectsOnly() {
 		writes.Lines = []string{p.S(sheetNoRow)}
 	}

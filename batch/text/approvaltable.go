@@ -27,7 +27,8 @@ func (p *Printer) rowLines(rows record.RowsToWrite, measure record.Measure) (tab
 		for _, sum := range sums {
 			line := SumLine{Count: counts[sum.Currency], Notation: measure.In(sum.Currency), After: sum.After}
 			if sum.Currency == money.UnknownCurrency {
-				line.After, line.Remark = "", p.S(InUnknownCurrencies)
+				line.After = ""
+				line.Remark = p.S(InUnknownCurrencies)
 			} else if hasBefore {
 				line.Before = sum.Before
 			}
@@ -62,7 +63,7 @@ func amountLines(effects record.EffectsToSend, measure record.Measure) (lines Su
 	members := map[string]bool{}
 	for _, shift := range shifts {
 		hasRoom := members[shift.Member] || len(members) < mostSums
-		if !hasRoom || !showsAll && !isAmount(shift) {
+		if !hasRoom || (!showsAll && !isAmount(shift)) {
 			others = append(others, facts.Sum(shift.Sum))
 			continue
 		}

@@ -33,7 +33,8 @@ func (p *Printer) LinesOfKind(what string, total int64, lines SumTable) SumTable
 	if len(lines) == 0 {
 		lines = SumTable{{}}
 	}
-	lines[0].What, lines[0].count = what, None
+	lines[0].What = what
+	lines[0].count = None
 	if total > 0 {
 		lines[0].count = p.Int(total)
 	}
@@ -127,7 +128,9 @@ func (p *Printer) sumCells(table SumTable) [][]string {
 	cells := [][]string{make([]string, len(sumTitles))}
 	for _, line := range table {
 		row := make([]string, len(sumTitles))
-		row[whatColumn], row[countColumn], row[remarkColumn] = line.What, line.count, line.Remark
+		row[whatColumn] = line.What
+		row[countColumn] = line.count
+		row[remarkColumn] = line.Remark
 		if line.After != "" {
 			bare := money.Notation{Places: line.Notation.Places}
 			row[unitColumn] = unitOfLine(line.Notation)

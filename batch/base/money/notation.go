@@ -39,7 +39,7 @@ func NotationOf(name, unit, currency string, numbers ...string) Notation {
 	}
 	// Cents with a fraction may have been scaled before, so their name no longer proves anything.
 	areWhole := !slices.ContainsFunc(numbers, func(number string) bool { return strings.ContainsAny(number, ".,eE") })
-	countsMinorUnits := hasMinorUnit || isMinor && areWhole
+	countsMinorUnits := hasMinorUnit || (isMinor && areWhole)
 	digits, fault := value.CurrencyDigits(currency)
 	switch {
 	case countsMinorUnits && fault == nil:

@@ -92,7 +92,8 @@ func (d Service) PreviewOf(ctx context.Context, a record.Approval) (record.Appro
 	if err != nil || repeat == "" {
 		return preview, cmp.Or(err, message.Wrap(message.Approving(a.Simulation), record.ErrNewWork))
 	}
-	a.Simulation, a.NewID = repeat, ""
+	a.Simulation = repeat
+	a.NewID = ""
 	return ApprovalPreview(ctx, d.App, d.Store, a)
 }
 

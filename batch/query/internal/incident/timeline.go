@@ -95,10 +95,14 @@ func (s Sighting) decision() (who string, at *time.Time, what message.Message) {
 	isKept := false
 	switch {
 	case s.Verdict != nil && s.Verdict.State == record.VerdictAcknowledged:
-		who, at, note = s.Verdict.AcknowledgedBy, s.Verdict.ClosedAt, s.Verdict.Note
+		who = s.Verdict.AcknowledgedBy
+		at = s.Verdict.ClosedAt
+		note = s.Verdict.Note
 		isKept = s.Verdict.Conclusion().Kind == record.ConclusionAccepted
 	case s.Deploy != nil:
-		who, at, note = s.Deploy.DecidedBy, s.Deploy.DecidedAt, s.Deploy.Note
+		who = s.Deploy.DecidedBy
+		at = s.Deploy.DecidedAt
+		note = s.Deploy.Note
 		isKept = s.Deploy.State == change.Accepted || s.Deploy.Trusted
 	}
 	if isKept {
@@ -146,7 +150,8 @@ func doneBy(apply record.Replay) message.Message {
 func (f Fault) proof(replays []record.Replay) (who string, at *time.Time) {
 	prove := func(name string, when *time.Time) {
 		if when != nil && (at == nil || when.After(*at)) {
-			who, at = name, when
+			who = name
+			at = when
 		}
 	}
 	for _, sighting := range f {

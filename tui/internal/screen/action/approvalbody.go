@@ -46,14 +46,16 @@ func (d approvalDialog) sheetBlock(values form.Values, w int) (lines layout.Bloc
 		labelWidth = max(labelWidth, text.Width(e.S(part.Label))+2)
 	}
 	// A dialog of 80 by 24 has fourteen lines above its fields, which a long table and its requests have to share.
-	const smallWidth, longTable = 76, 7
+	const smallWidth = 76
+	const longTable = 7
 	requestWidth := 2*(w-labelWidth) - 1
 	if w <= smallWidth && len(table) > longTable {
 		requestWidth = w - labelWidth
 	}
 	below := e.Facts()
 	for _, part := range parts {
-		label, style := part.Label, e.Theme.Text
+		label := part.Label
+		style := e.Theme.Text
 		if part.IsHeld {
 			style = e.Theme.Warn
 		}

@@ -47,7 +47,8 @@ type entry struct {
 
 // entries returns all entries, most important first.
 func (m *Model) entries(w int) []entry {
-	e, s := m.env, m.night.Value
+	e := m.env
+	s := m.night.Value
 	out := m.needs(w)
 	add := func(title bilingual.Text, entries []entry) {
 		if len(entries) > 0 {
@@ -77,12 +78,13 @@ func (m *Model) entries(w int) []entry {
 
 // isBookkeeping is true for a note that only "reprise status" prints, or that the line of its apply stands for.
 func isBookkeeping(note status.Finding) bool {
-	return note.Kind == status.Rotation && note.Count == 0 || note.Apply != ""
+	return (note.Kind == status.Rotation && note.Count == 0) || note.Apply != ""
 }
 
 // needs returns the table of what needs a person. An incident has one line until it is unfolded.
 func (m *Model) needs(w int) (rows []entry) {
-	e, needs := m.env, m.night.Value.Needs
+	e := m.env
+	needs := m.night.Value.Needs
 	for at, f := range needs {
 		isFurther := status.IsFurtherOfIncident(needs, at)
 		if isFurther && !m.unfolded[f.Incident] {
@@ -114,7 +116,8 @@ func (m *Model) needs(w int) (rows []entry) {
 
 // lastDay returns the incidents that have ended. Without any, and while all is well, it says what the checks have found.
 func (m *Model) lastDay(w int) (rows []entry) {
-	e, s := m.env, m.night.Value
+	e := m.env
+	s := m.night.Value
 	for _, incident := range slices.Backward(s.Incidents) {
 		isOwn := func(a status.Activity) bool { return incident.Has(a.Replay.ID) }
 		isNeeded := func(f status.Finding) bool { return f.Incident == incident.Name }
@@ -170,11 +173,14 @@ func (m *Model) tabulate(rows []entry, w int) []entry {
 	}
 	aboutWidth := max(w-margin-ageWidth-nextWidth, 1)
 	for i, row := range rows {
-		style, verbStyle := t.Text, t.Text
+		style := t.Text
+		verbStyle := t.Text
 		if row.id == "" {
-			style, verbStyle = t.Muted, t.Muted
+			style = t.Muted
+			verbStyle = t.Muted
 		} else if row.id == m.selected {
-			style, verbStyle = t.Bold, t.Bold
+			style = t.Bold
+			verbStyle = t.Bold
 		}
 		about := text.WrapWords(row.about, aboutWidth)
 		if row.id != m.selected && len(about) > mostLines {
@@ -220,12 +226,14 @@ func (m *Model) finding(f status.Finding, symbol string, style theme.Style) entr
 	}
 	out.to, out.leads = behind(f)
 	if out.verdict != nil {
-		out.to, out.ways = faultsScreen(*out.verdict), remedy.ForVerdict(*out.verdict)
+		out.to = faultsScreen(*out.verdict)
+		out.ways = remedy.ForVerdict(*out.verdict)
 	}
 	if out.change != nil {
 		out.ways = remedy.ForChange(*out.change)
 		if out.change.Simulation != "" {
-			out.to, out.leads = screen.Go{Screen: screen.Diff, Replay: out.change.Simulation}, true
+			out.to = screen.Go{Screen: screen.Diff, Replay: out.change.Simulation}
+			out.leads = true
 		}
 	}
 	if f.Command != showSchedules {

@@ -32,7 +32,8 @@ var openingVerbs = map[screen.ID]bilingual.Text{
 
 // nextStepOf advises to decide the effects of an incident before its repair, because one approval then mends all.
 func (m *Model) nextStepOf(shown entry, f status.Finding) nextStep {
-	e, k := m.env, m.env.Keys
+	e := m.env
+	k := m.env.Keys
 	by := func(binding key.Binding, verb bilingual.Text) nextStep {
 		return nextStep{binding.Help().Key, e.S(verb)}
 	}
