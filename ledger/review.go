@@ -26,8 +26,8 @@ type Decision struct {
 	Seen    time.Time // UncertainEffect.Version of the row that was shown
 	Force   bool      // decide although a call could still be in flight; recorded
 	Origin  string    // host, operating-system user and program version; free text
-	// Receipt goes with Confirm: the provider's id for the effect, or its answer as a JSON object. With a zero Seen it is
-	// added to an effect that is already known to have been sent.
+	// Receipt goes with Confirm: the provider's id for the effect, or its answer as a JSON object. With a zero Seen it
+	// is added to an effect that is already known to have been sent.
 	Receipt string
 }
 

@@ -3,39 +3,42 @@ package message
 import (
 	"strings"
 	"unicode"
-
-	"reprise.dev/reprise/batch/base/money"
 )
 
-// Commands, the dashboard and reports write every amount with [WriteAmount].
-
-// WriteAmount writes a decimal number of any size in a notation: "EUR 25.55", "-500 kWh" or "fee 2,555 EUR". The number
-// may begin with a plus.
-func WriteAmount(n money.Notation, number string, l Language) string {
-	return placeAmount(n, number, func(digits string) string { return Decimal(digits, l) })
+// Amount is a decimal number of any size with the words beside it. Package money decides on these, and commands, the
+// dashboard and reports write every amount through here.
+type Amount struct {
+	// Number may begin with a plus.
+	Number               string
+	Name, Unit, Currency string
 }
 
-func placeAmount(n money.Notation, number string, writeDigits func(string) string) string {
-	unsigned := strings.TrimLeft(number, "+-")
-	sign := strings.TrimSuffix(number, unsigned)
-	digits := writeDigits(n.Scaled(unsigned))
+// In writes an amount for a reader: "EUR 25.55", "-500 kWh" or "fee 2,555 EUR".
+func (a Amount) In(l Language) string {
+	return a.placed(func(digits string) string { return Decimal(digits, l) })
+}
+
+func (a Amount) placed(writeDigits func(string) string) string {
+	unsigned := strings.TrimLeft(a.Number, "+-")
+	sign := strings.TrimSuffix(a.Number, unsigned)
+	digits := writeDigits(unsigned)
 	switch {
-	case n.Unit == "":
+	case a.Unit == "":
 		digits = sign + digits
-	case unicode.IsLower([]rune(n.Unit)[0]):
-		digits = sign + digits + " " + n.Unit
+	case unicode.IsLower([]rune(a.Unit)[0]):
+		digits = sign + digits + " " + a.Unit
 	default:
-		digits = sign + n.Unit + " " + digits
+		digits = sign + a.Unit + " " + digits
 	}
-	return strings.TrimSpace(n.Name + " " + digits + " " + n.Currency)
+	return strings.TrimSpace(a.Name + " " + digits + " " + a.Currency)
 }
 
 // Decimal writes a decimal number of any size with the reader's separators. Any other text stays as it is.
 func Decimal(number string, l Language) string {
-	if !money.IsDecimal(number) {
+	whole, fraction, hasFraction := strings.Cut(number, ".")
+	if strings.Trim(strings.TrimPrefix(whole, "-")+fraction, "0123456789") != "" {
 		return number
 	}
-	whole, fraction, hasFraction := strings.Cut(number, ".")
 	if !hasFraction {
 		return Group(whole, l)
 	}
@@ -43,33 +46,20 @@ func Decimal(number string, l Language) string {
 	return Group(whole, l) + point + fraction
 }
 
-// Signed puts a plus before a number above zero.
-func Signed(number string) string {
-	if money.IsDecimal(number) && !strings.HasPrefix(number, "-") && strings.Trim(number, "0.") != "" {
-		return "+" + number
-	}
-	return number
+// Message returns the amount as a part of a message.
+func (a Amount) Message() Message {
+	return say(amount, Args{"nome": a.Name, "unidade": a.Unit, "numero": a.Number, "moeda": a.Currency})
 }
 
-// Amount is [WriteAmount] for a part of a message.
-func Amount(n money.Notation, number string) Message {
-	unsigned := strings.TrimLeft(number, "+-")
-	return say(amount, Args{
-		"nome": n.Name, "unidade": n.Unit, "moeda": n.Currency,
-		"numero": strings.TrimSuffix(number, unsigned) + n.Scaled(unsigned),
-	})
-}
-
-// writtenAmount renders an [Amount].
+// writtenAmount renders the result of [Amount.Message].
 func (m Message) writtenAmount(r reader) (said string, isValid bool) {
 	part := func(name string) string {
 		text, _ := m.args[name].(string)
 		return r.foreign(text)
 	}
-	n := money.Notation{Name: part("nome"), Unit: part("unidade"), Currency: part("moeda")}
-	number := part("numero")
+	a := Amount{Number: part("numero"), Name: part("nome"), Unit: part("unidade"), Currency: part("moeda")}
 	if r.stored {
-		return placeAmount(n, number, func(digits string) string { return digits }), number != ""
+		return a.placed(func(digits string) string { return digits }), a.Number != ""
 	}
-	return WriteAmount(n, number, r.language), number != ""
+	return a.In(r.language), a.Number != ""
 }

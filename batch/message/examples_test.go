@@ -38,7 +38,7 @@ func examples() []Message {
 		WouldBeTooOld("mail", 2, time.Hour), RaiseLimit(), SimulateAgain(), OnlyCancel(),
 		WillPassConsumer(1, []string{"7"}), HasPassedConsumer(1, []string{"7"}), LeftToReview(2),
 		EffectsMissing(2), EffectsDiffer(2), StatesWrong(2), StatesAbsent(2), EmptyDay(9), NotChecked(), NotReached(2),
-		Affected(at, at), offByOne("-5", "R$", 2), OffBothWays([]Message{inEuros("0")}, []Message{inEuros("10")}), inEuros("5"),
+		Affected(at, at), offByOne("-0.05", "R$"), OffBothWays([]Message{inEuros("0")}, []Message{inEuros("10")}), inEuros("5"),
 		Tolerated(StatesWrong(1)), MoreFindings(2),
 		OlderProcess("run", "bastion", 7, "v1"), OlderProcess("live", "bastion", 7, "v1"),
 		PassOverdue(at), PassDied(at), PassFailed(Text("timeout")), NotFired("nightly", at),

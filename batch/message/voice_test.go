@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/base/money"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -56,8 +55,8 @@ func TestVoice_LeavesDataAndJSONAlone(t *testing.T) {
 		{Text("order pedido"), "order pedido", "order pedido"},
 		{ConfigMoved("h.files", hash, "1"), "h.files has changed since the simulation", hash},
 		{OtherValue("divisor", "100", "1000"), "divisor is 1000 instead of 100", "1000 instead of 100"},
-		{offByOne("-1500", "cents", 0), "by -1,500 cents", "by -1500 cents"},
-		{offByOne("+1500", "R$", 2), "by +R$ 15.00", "by +R$ 15.00"},
+		{offByOne("-1500", "cents"), "by -1,500 cents", "by -1500 cents"},
+		{offByOne("+15.00", "R$"), "by +R$ 15.00", "by +R$ 15.00"},
 		{Join([]Message{Unfinished(), Limit(3), Text("x")}), "^the limit of 3 effects is reached, x", "partition"},
 		{ClocksDiffer(age), "17 days", "419h0m38s"},
 		{ClocksDiffer(76 * time.Hour), "3d4h", "76h"},
@@ -74,8 +73,8 @@ func TestVoice_LeavesDataAndJSONAlone(t *testing.T) {
 	}
 }
 
-func offByOne(sum, unit string, places int) Message {
-	return OffBy([]Message{Amount(money.Notation{Unit: unit, Places: places}, sum)})
+func offByOne(sum, unit string) Message {
+	return OffBy([]Message{Amount{Number: sum, Unit: unit}.Message()})
 }
 
-func inEuros(number string) Message { return Amount(money.Notation{Unit: "EUR"}, number) }
+func inEuros(number string) Message { return Amount{Number: number, Unit: "EUR"}.Message() }

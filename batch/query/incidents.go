@@ -60,8 +60,8 @@ func readFaults(ctx context.Context, q db.Querier, mostFindings int) ([]incident
 	return incident.Group(sightings), nil
 }
 
-// replaysOfFaultsSQL finds the simulations of some sightings with their repeats, and the applies that were approved from
-// them. An apply of the same handler and events also counts if somebody has queued it while the finding was open.
+// replaysOfFaultsSQL finds the simulations of some sightings with their repeats, and the applies that were approved
+// from them. An apply of the same handler and events also counts if somebody has queued it while the finding was open.
 const replaysOfFaultsSQL = `
 	with asked as (
 		select * from unnest(@faults::int[], @simulations::text[], @opened::timestamptz[], @ended::timestamptz[])

@@ -26,8 +26,8 @@ const (
 // conclusionsByConcern begins with the conclusion that says the least against a day.
 var conclusionsByConcern = []ConclusionKind{
 	ConclusionClean, ConclusionSettled, ConclusionGone, ConclusionRepaired, ConclusionAccepted, ConclusionReplaced,
-	ConclusionPutOff, ConclusionLagging, ConclusionUndecided, ConclusionUnjudged, ConclusionReverted, ConclusionReverting,
-	ConclusionOpen,
+	ConclusionPutOff, ConclusionLagging, ConclusionUndecided, ConclusionUnjudged, ConclusionReverted,
+	ConclusionReverting, ConclusionOpen,
 }
 
 // Conclusion is what has come of a replay or a series. It is derived when it is read, and never stored.
@@ -35,8 +35,8 @@ type Conclusion struct {
 	Kind ConclusionKind
 	// Faults counts those of an open finding. It is 0 for one about an empty day or a vanished type of event.
 	Faults int64 `json:",omitempty"`
-	// Found counts the faults of the worst verdict that a night or a deploy has had, and Undecided the effects that were
-	// uncertain or refused when a night was checked. Both stay, however it has ended.
+	// Found counts the faults of the worst verdict that a night or a deploy has had, and Undecided the effects that
+	// were uncertain or refused when a night was checked. Both stay, however it has ended.
 	Found, Undecided int64 `json:",omitempty"`
 }
 

@@ -20,8 +20,9 @@ func TestMeasure_WritesRowsAndContentsAlike(t *testing.T) {
 		{Measure{Column: "fee", Unit: "R$", Places: 2, ColumnPlaces: 2}, "", "2500", "25.00", "R$ 25.00"},
 		{Measure{Column: "cents", Places: 2, ColumnPlaces: 2}, "EUR", "2500", "25.00", "cents 25.00 EUR"},
 	} {
-		ofRow := message.WriteAmount(c.measure.In(c.currency), c.units, message.English)
-		ofContent := message.WriteAmount(c.measure.OfMember(c.measure.Column, c.currency, c.content), c.content, message.English)
+		ofRow := c.measure.In(c.currency).Amount(c.units).In(message.English)
+		notation := c.measure.OfMember(c.measure.Column, c.currency, c.content)
+		ofContent := notation.Amount(c.content).In(message.English)
 		if ofRow != c.want || ofContent != c.want {
 			t.Errorf("%+v: the row has %q, and the content %q", c, ofRow, ofContent)
 		}

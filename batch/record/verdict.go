@@ -55,7 +55,8 @@ type Verdict struct {
 	// KeptRows and KeptEffects count the faults of a closed verdict that a person has declared right. Only lists of
 	// replays and the progress have them.
 	KeptRows, KeptEffects int64 `json:",omitempty"`
-	// HasUndecided says that effects which the check has met as uncertain or refused are so still. The same readers have it.
+	// HasUndecided says that effects which the check has met as uncertain or refused are so still. The same readers
+	// have it.
 	HasUndecided bool `json:",omitempty"`
 	// Repair has the facts on which the advice to repair depends.
 	Repair RepairOutlook `json:"-" db:"-"`
@@ -227,8 +228,8 @@ func (f Findings) Amounts(m Measure) []message.Message {
 				"linhas ausentes não entram em soma alguma, porque suas moedas não são conhecidas"))
 			continue
 		}
-		sums = append(sums, message.Amount(m.In(off.Currency), message.Signed(off.Amount)))
-		sizes = append(sizes, message.Amount(m.In(off.Currency), off.Absolute))
+		sums = append(sums, m.In(off.Currency).Amount(money.Signed(off.Amount)).Message())
+		sizes = append(sizes, m.In(off.Currency).Amount(off.Absolute).Message())
 		cancelOut = cancelOut || strings.TrimPrefix(off.Amount, "-") != off.Absolute
 	}
 	switch {

@@ -19,7 +19,9 @@ func (r *reader) incidents(ctx context.Context) (err error) {
 		// The approved apply of an incident sends its outdated effects with today's content.
 		if slices.ContainsFunc(r.Notes, func(note Finding) bool { return note.Apply != "" && incident.Has(note.Apply) }) {
 			needs := slices.Clone(r.Needs)
-			r.Needs = slices.DeleteFunc(r.Needs, func(f Finding) bool { return isOfOutdated(f) && belongsTo(incident, f, needs) })
+			r.Needs = slices.DeleteFunc(r.Needs, func(f Finding) bool {
+				return isOfOutdated(f) && belongsTo(incident, f, needs)
+			})
 		}
 	}
 	r.Needs = gather(r.Needs, r.Incidents)

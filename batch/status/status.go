@@ -40,8 +40,8 @@ type Status struct {
 
 	Changes []change.Change `json:",omitempty"` // of code: those that are being compared, or need a person
 
-	// Incidents are those that are open or have ended in the period. They are read if a check or a deploy needs a person,
-	// or if nights are asked for.
+	// Incidents are those that are open or have ended in the period. They are read if a check or a deploy needs a
+	// person, or if nights are asked for.
 	Incidents []record.Incident `json:",omitempty"`
 
 	Passes      *Passes    `json:",omitempty"` // nil: none are expected, or a daemon is up

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/base/money"
-	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/facts"
 	"reprise.dev/reprise/schema/bilingual"
@@ -22,12 +21,12 @@ func (p *Printer) Amount(n money.Notation, number string) string {
 	if number == "" {
 		return None
 	}
-	return CleanLine(message.WriteAmount(n, number, p.Language))
+	return CleanLine(n.Amount(number).In(p.Language))
 }
 
 // Gained is [Printer.Amount] with a plus before a number above zero.
 func (p *Printer) Gained(n money.Notation, number string) string {
-	return p.Amount(n, message.Signed(number))
+	return p.Amount(n, money.Signed(number))
 }
 
 // MeasuredOr writes the measure of a row for a cell, or [None].

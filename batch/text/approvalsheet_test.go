@@ -17,7 +17,8 @@ func TestApprovalSheet_JoinsKindsInALongListOfHolds(t *testing.T) {
 		{Kind: "charge", Reason: record.HoldErased, Count: 5},
 		{Kind: "mail", Reason: record.HoldLeftOut, Count: 4},
 	}}
-	_, parts := (&Printer{Language: message.English}).ApprovalSheet(record.ApprovalPreview{Sheet: &sheet}, record.Limits{})
+	printer := &Printer{Language: message.English}
+	_, parts := printer.ApprovalSheet(record.ApprovalPreview{Sheet: &sheet}, record.Limits{})
 	want := []string{"1 row is left out", "charge + mail: 6 are left out", "charge: 5 belong to erased events"}
 	if got := parts[len(parts)-1].Lines; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)

@@ -107,5 +107,7 @@ func shiftsOf(effects record.EffectsToSend) (shifts []memberShift) {
 	for _, shift := range shifts {
 		isChanged[shift.Member] = isChanged[shift.Member] || shift.before != shift.Total.String()
 	}
-	return slices.DeleteFunc(shifts, func(shift memberShift) bool { return shift.IsUnclear || !isChanged[shift.Member] })
+	return slices.DeleteFunc(shifts, func(shift memberShift) bool {
+		return shift.IsUnclear || !isChanged[shift.Member]
+	})
 }

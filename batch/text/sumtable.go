@@ -137,7 +137,7 @@ func (p *Printer) sumCells(table SumTable) [][]string {
 			row[afterColumn] = p.Amount(bare, line.After)
 			if hasBefore {
 				row[beforeColumn] = p.Amount(bare, line.Before)
-				row[differenceColumn] = p.Amount(bare, message.Signed(money.Minus(line.After, line.Before)))
+				row[differenceColumn] = p.Amount(bare, money.Signed(money.Minus(line.After, line.Before)))
 			}
 		}
 		for column, cell := range row {

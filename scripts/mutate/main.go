@@ -146,7 +146,8 @@ func home(file string) string {
 	}
 	if slices.Contains([]string{judgeTypes, judgeContents, changeEvidence, statedVersions, likeSentKey}, file) ||
 		slices.Contains(teamSQLFiles, file) ||
-		slices.Contains([]string{fileActions, fileShown, fileNeeds, fileCompletion, incidentGroups, incidentFindings}, file) {
+		slices.Contains([]string{fileActions, fileShown, fileNeeds, fileCompletion}, file) ||
+		slices.Contains([]string{moneyNotation, incidentGroups, incidentFindings}, file) {
 		return "./" + path.Dir(strings.TrimPrefix(file, "../"))
 	}
 	if slices.Contains(matchFiles, file) {
@@ -169,9 +170,6 @@ func home(file string) string {
 	}
 	if slices.Contains(slices.Concat(holdFiles, orderFiles, gateFiles, queueFiles), file) {
 		return "./batch/engine"
-	}
-	if file == moneyNotation {
-		return "./batch/message"
 	}
 	if file == thread || file == moneyTolerance {
 		return "./batch/record"

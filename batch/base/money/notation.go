@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"reprise.dev/reprise/batch/base/value"
+	"reprise.dev/reprise/batch/message"
 )
 
 // Notation says how the numbers of one column or member are shown to a person. A number looks like a price only if its
@@ -59,6 +60,21 @@ func (n Notation) Brief() Notation {
 		n.Name = ""
 	}
 	return n
+}
+
+// Amount returns a stored number as it is shown. The number may begin with a plus.
+func (n Notation) Amount(number string) message.Amount {
+	unsigned := strings.TrimPrefix(number, "+")
+	shown := strings.TrimSuffix(number, unsigned) + n.Scaled(unsigned)
+	return message.Amount{Number: shown, Name: n.Name, Unit: n.Unit, Currency: n.Currency}
+}
+
+// Signed puts a plus before a number above zero.
+func Signed(number string) string {
+	if IsDecimal(number) && !strings.HasPrefix(number, "-") && strings.Trim(number, "0.") != "" {
+		return "+" + number
+	}
+	return number
 }
 
 // Scaled returns a decimal number in the unit in which it is shown, exactly. Any other text stays as it is.

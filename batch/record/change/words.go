@@ -139,7 +139,7 @@ func (m Member) Message() message.Message {
 	said := []message.Message{message.MemberDiffers(name, m.Count)}
 	for _, sum := range m.Sums() {
 		notation := m.Notation(sum)
-		recorded, computed := message.Amount(notation, sum.Before), message.Amount(notation, sum.After)
+		recorded, computed := notation.Amount(sum.Before).Message(), notation.Amount(sum.After).Message()
 		if m.ByCurrency == nil {
 			return message.MemberSums(name, m.Count, recorded, computed)
 		}

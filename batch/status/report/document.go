@@ -188,7 +188,7 @@ func (w writer) changes(r Replay) section {
 		s.Head = append(s.Head, w.say(before), w.say(after), w.say(delta))
 	}
 	inCurrency := func(units, currency string) string {
-		return clean(message.WriteAmount(m.In(currency), units, w.language))
+		return clean(m.In(currency).Amount(units).In(w.language))
 	}
 	for _, row := range r.Changes {
 		cells := []string{clean(row.OrderID)}

@@ -64,7 +64,7 @@ func (s Approver) warnOfRequestSums(ctx context.Context, preview *record.Approva
 	var amounts []message.Message
 	for _, sum := range sums {
 		total := sum.Total.String()
-		amounts = append(amounts, message.Amount(money.NotationOf(sum.Member, "", sum.Currency, total), total))
+		amounts = append(amounts, money.NotationOf(sum.Member, "", sum.Currency, total).Amount(total).Message())
 	}
 	preview.Warnings = withMessage(preview.Warnings, bilingual.Errorf(
 		"the requests of %s carry other numbers than its columns; all that are still to be sent add up to %s",

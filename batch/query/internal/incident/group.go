@@ -39,7 +39,8 @@ func (s Sighting) OpenedAt() time.Time {
 // so the first comparison stands for it.
 func (s Sighting) FirstFoundAt(replays []record.Replay) (at time.Time, wasReopened bool) {
 	wasReopened = slices.ContainsFunc(replays, func(r record.Replay) bool {
-		return SeriesOf(r.Simulation) == SeriesOf(s.Name) && r.CreatedAt.Before(s.OpenedAt()) && r.CreatedAt.After(s.began())
+		isOwn := SeriesOf(r.Simulation) == SeriesOf(s.Name)
+		return isOwn && r.CreatedAt.Before(s.OpenedAt()) && r.CreatedAt.After(s.began())
 	})
 	if wasReopened {
 		return s.began(), true
@@ -85,8 +86,8 @@ func (s Sighting) wasOpenAfter(other Sighting) bool {
 	return s.EndedAt == nil || s.EndedAt.After(began)
 }
 
-// isSameFault joins the repeats of a check, a deploy with the one that has replaced it undecided, and a deploy with each
-// check that was open at the same time for the same events.
+// isSameFault joins the repeats of a check, a deploy with the one that has replaced it undecided, and a deploy with
+// each check that was open at the same time for the same events.
 func isSameFault(earlier, later Sighting) bool {
 	switch {
 	case earlier.Handler != later.Handler:

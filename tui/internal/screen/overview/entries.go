@@ -114,7 +114,8 @@ func (m *Model) needs(w int) (rows []entry) {
 	return m.tabulate(slices.Insert(rows, 0, titles), w)
 }
 
-// lastDay returns the incidents that have ended. Without any, and while all is well, it says what the checks have found.
+// lastDay returns the incidents that have ended. Without any, and while all is well, it says what the checks have
+// found.
 func (m *Model) lastDay(w int) (rows []entry) {
 	e := m.env
 	s := m.night.Value

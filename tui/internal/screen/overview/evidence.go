@@ -36,8 +36,8 @@ func (m *Model) evidenceOf(selected entry, w int, airy bool) evidence {
 	e := m.env
 	shown := evidence{title: e.S(bilingual.Text{"Details", "Detalhes"})}
 	// A finding that nothing has happened to yet says more by its facts than by a timeline of one step.
-	hasStory := selected.incident != nil &&
-		(len(selected.incident.Steps) > 1 || len(selected.further) > 0 || selected.change == nil && selected.verdict == nil)
+	hasFacts := selected.change != nil || selected.verdict != nil
+	hasStory := selected.incident != nil && (len(selected.incident.Steps) > 1 || len(selected.further) > 0 || !hasFacts)
 	if hasStory {
 		for _, line := range history.Timeline(e.Theme, e.Printer, *selected.incident, w-1-scrollBar) {
 			facts.lines = append(facts.lines, " "+line)
@@ -53,7 +53,8 @@ func (m *Model) evidenceOf(selected entry, w int, airy bool) evidence {
 		shown.title, shown.events = e.S(text.EvidenceTitle, selected.change.Name()), selected.change.Events
 		facts.addChange(*selected.change, selected.details)
 	case selected.verdict != nil:
-		shown.title, shown.events = e.S(text.EvidenceTitle, text.Clean(selected.verdict.Replay)), selected.verdict.Events
+		shown.title = e.S(text.EvidenceTitle, text.Clean(selected.verdict.Replay))
+		shown.events = selected.verdict.Events
 		facts.addVerdict(*selected.verdict, selected.details)
 	default:
 		facts.add(text.EvidenceRemarks, facts.packed(selected.details, e.Theme.Text))

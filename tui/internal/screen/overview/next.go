@@ -45,7 +45,7 @@ func (m *Model) nextStepOf(shown entry, f status.Finding) nextStep {
 	}
 	answers := m.answersTo(shown)
 	_, hasStoppedApply := shown.stoppedApply()
-	isPaused := slices.ContainsFunc(shown.further, func(further status.Finding) bool { return further.Kind == status.Paused })
+	isPaused := slices.ContainsFunc(shown.further, func(own status.Finding) bool { return own.Kind == status.Paused })
 	isRepairAdvised := shown.ways.Offer(remedy.Approve) && !shown.ways.LeadTo(remedy.InRepairedRows)
 	switch {
 	case shown.change != nil && shown.change.Doubted: // Nobody knows yet whether the code or the past is wrong.

@@ -50,7 +50,9 @@ type Model struct {
 
 // New returns the screen. The dashboard's frame shows the same status, and owns the feed.
 func New(env *screen.Env, source Source, night *feed.Feed[status.Status]) *Model {
-	return &Model{env: env, source: source, night: night, width: 80, pane: new(detail.Pane), unfolded: map[string]bool{}}
+	return &Model{
+		env: env, source: source, night: night, width: 80, pane: new(detail.Pane), unfolded: map[string]bool{},
+	}
 }
 
 func (m *Model) ID() screen.ID { return screen.Overview }

@@ -38,7 +38,8 @@ func (m *Model) wayLines(shown entry, w int) (lines layout.Block) {
 		case keys[i] == "" && way.Action == "" && way.Command != "" && way.Place != remedy.InOtherFinding:
 			what += ": " + text.Clean(way.Command)
 		}
-		margin := e.Theme.Key.Render(text.Pad(keys[i], keyWidth)) + e.Theme.Bold.Render(text.Pad(headings[i], headingWidth))
+		margin := e.Theme.Key.Render(text.Pad(keys[i], keyWidth)) +
+			e.Theme.Bold.Render(text.Pad(headings[i], headingWidth))
 		for _, line := range e.Paragraph(what, e.Theme.Text, max(w-headingWidth-keyWidth, 1)) {
 			lines = append(lines, margin+line)
 			margin = text.Pad("", headingWidth+keyWidth)

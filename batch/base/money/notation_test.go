@@ -1,4 +1,4 @@
-package message_test
+package money_test
 
 import (
 	"testing"
@@ -7,7 +7,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 )
 
-func TestWriteAmount_ScalesOnlyWhatIsKnownToBeMinorUnits(t *testing.T) {
+func TestNotation_ScalesOnlyWhatIsKnownToBeMinorUnits(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, unit, currency, number, want string }{
 		{"cents", "", "EUR", "2555", "EUR 25.55"},
@@ -47,15 +47,15 @@ func TestWriteAmount_ScalesOnlyWhatIsKnownToBeMinorUnits(t *testing.T) {
 		{"used", "kWh", "EUR", "7", "used 7 kWh"},
 	} {
 		notation := money.NotationOf(c.name, c.unit, c.currency, c.number)
-		if got := message.WriteAmount(notation, c.number, message.English); got != c.want {
+		if got := notation.Amount(c.number).In(message.English); got != c.want {
 			t.Errorf("%+v is written as %q", c, got)
 		}
-		if got := message.Amount(notation, c.number).In(message.English, nil); got != c.want {
+		if got := notation.Amount(c.number).Message().In(message.English, nil); got != c.want {
 			t.Errorf("%+v is %q in a message", c, got)
 		}
 	}
 	euros := money.NotationOf("cents", "", "EUR")
-	if got := message.WriteAmount(euros, "123456", message.Portuguese); got != "EUR 1.234,56" {
+	if got := euros.Amount("123456").In(message.Portuguese); got != "EUR 1.234,56" {
 		t.Errorf("got %q in Portuguese", got)
 	}
 }
