@@ -104,12 +104,12 @@ func TestP16_Verdict_InMetrics(t *testing.T) {
 	}
 	expect(map[string]int64{
 		"needs_person check": 4, "checks_open nightly": 1, "check_findings nightly missing": 2,
-		"check_findings nightly wrong-state": 0, "check_amount nightly": 10, "check_lag_events nightly": 1,
+		"check_findings nightly wrong-state": 0, "check_amount  nightly": 10, "check_lag_events nightly": 1,
 		"check_affected_timestamp_seconds first nightly": at(1).Unix(),
 		"check_affected_timestamp_seconds last nightly":  at(2).Unix(),
 	})
 	s.must(s.Store().Acknowledge(t.Context(), "n14", "test orders", nil))
-	expect(map[string]int64{"needs_person check": 0, "checks_open nightly": 0, "check_amount nightly": 0})
+	expect(map[string]int64{"needs_person check": 0, "checks_open nightly": 0, "check_amount  nightly": 0})
 }
 
 // A daemon judges the cancelled checks, and the status does not list them all.

@@ -35,7 +35,7 @@ func TestP16_Verdict_OpenUntilRepaired(t *testing.T) {
 	s.consume(`{"valorCentavos":10000,"percentual":6}`, 3)
 	id := s.night(14)
 	s.want(id, open, found{Missing: 2, Wrong: 2, Absent: 2})
-	want := "o reparo muda a soma em +R$ 13,50 (R$ 15,50 sem os sinais), " +
+	want := "o reparo muda a soma em +R$ 13,50 (altas e baixas juntas: R$ 15,50), " +
 		"eventos de 14/03/2020 00:00:02 UTC a 14/03/2020 00:00:05 UTC"
 	if got := message.Join(s.needs()[0].Details).In(message.Portuguese, time.UTC); got != want {
 		t.Errorf("details: %s", got)

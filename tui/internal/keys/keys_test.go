@@ -40,7 +40,7 @@ func TestRebind(t *testing.T) {
 		"on another screen":        {map[string][]string{"run_now": {"x"}}, ""},
 		"taken":                    {map[string][]string{"pause": {"x"}}, `"x" does two things: pause, cancel`},
 		"taken everywhere":         {map[string][]string{"run_now": {"?"}}, `"?" does two things: run now, help`},
-		"no such action":           {map[string][]string{"pausa": {"P"}}, "keys.pausa: no such action; there are approve, ask,"},
+		"no such action":           {map[string][]string{"pausa": {"P"}}, "keys.pausa: no such action; there are accept, approve, ask,"},
 		"part of a set":            {map[string][]string{"screen": {"P"}}, "keys.screen: no such action"},
 		"no such key":              {map[string][]string{"pause": {"crtl+p"}}, `keys.pause: "crtl+p" is not a key`},
 		"what always ends it":      {map[string][]string{"pause": {"ctrl+c"}}, `keys.pause: "ctrl+c" is not a key`},
