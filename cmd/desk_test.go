@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"os"
 	"strings"
 	"testing"
@@ -127,7 +128,8 @@ func TestP1_Recover_DeskMissesADeploy(t *testing.T) {
 			statement := m.restored() + " --replayed 2:2"
 			m.atDesk(func() { m.answers(statement, exitPartial, "every other type") })
 			m.replay("sim", positions)
-			m.answers("replay approve sim --id fix", exitDone, "send "+notify+" 1 ")
+			kind := cmp.Or(map[string]string{"a kind": "sms"}[name], notify)
+			m.answers("replay approve sim --id fix", exitDone, "send "+kind+" 1 ")
 			m.answers("replay run fix", exitPartial, "1 uncertain")
 			if sent := m.provider.Keys(); len(sent) != 2 || !strings.HasPrefix(sent[1], "ev-3:") {
 				t.Errorf("sent %v, want the effects of ev-1 and ev-3", sent)
