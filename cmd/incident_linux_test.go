@@ -56,6 +56,15 @@ func TestIncident_BadDeployOutageAndFixAreOneLineAndOneApproval(t *testing.T) {
 	m.want(exitDone, "review", "decide", "ev-7:"+notify, "confirm", "--note", "arrived", "--force")
 	m.want(exitDone, "review", "decide", "ev-8:"+notify, "resend", "--note", "absent", "--force")
 	r.sees("[a] repair", "effects confirmed: 1", "1 thing needs a person")
+	viewer := m.openDashboard("--read-only")
+	viewer.sees("see diff")
+	viewer.presses("\r")
+	viewer.sees("orders of change-3")
+	viewer.presses("a")
+	viewer.sees("Approve simulation")
+	if n := m.int(`select count(*) from reprocessamento where id = 'change-3.2'`); n > 0 {
+		t.Error("a read-only dashboard has queued a simulation")
+	}
 	r.presses("a")
 	r.sees("change-3.2", "change orders", "send corrigir", "send "+notify, `"told":`, "type 5 to send them")
 	r.confirms("5")

@@ -63,7 +63,9 @@ func openDashboard(a *app.App, cmd *cobra.Command, replay string, readOnly bool)
 	}
 	a.Effects = a.NewLedger(pool)
 	d := service.Service{Store: store, Ledger: a.Effects, App: a, RepairCache: new(status.RepairCache)}
-	d.Recounter = service.NewRecounter(ctx, a)
+	if !readOnly { // Counting anew queues simulations, and a look at a sheet may ask for it.
+		d.Recounter = service.NewRecounter(ctx, a)
+	}
 	defer a.Leave(d.Recounter.Close)
 	o := tui.Options{
 		Data: d, Language: c.Language, Theme: c.Theme, Mouse: c.Mouse, Zone: c.Location(), Version: a.Version,

@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/base/db"
 	"reprise.dev/reprise/batch/query/internal/incident"
 	"reprise.dev/reprise/batch/record"
+	"reprise.dev/reprise/batch/record/replayid"
 )
 
 // This file reads what belongs to an incident.
@@ -243,7 +244,7 @@ func conclusionOfFault(fault incident.Fault, replays []record.Replay) (worst rec
 	var found int64
 	for _, sighting := range fault {
 		members := slices.DeleteFunc(slices.Clone(replays), func(r record.Replay) bool {
-			return incident.SeriesOf(cmp.Or(r.Simulation, r.ID)) != incident.SeriesOf(sighting.Name)
+			return replayid.SeriesOf(cmp.Or(r.Simulation, r.ID)) != replayid.SeriesOf(sighting.Name)
 		})
 		own := conclusionOfNight(members)
 		if sighting.Deploy != nil {

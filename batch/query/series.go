@@ -56,7 +56,8 @@ const (
 	foldedListSQL  = linesSQL + `
 		select kind, name, case when kind = 'repair' then ids[:1] else ids end as ids,
 			case when deploy.numero is not null then jsonb_build_object(
-				'State', deploy.estado, 'Differences', deploy.restante, 'ReplacedAt', deploy.substituida_em) end as deploy
+				'State', deploy.estado, 'Differences', deploy.restante, 'ReplacedAt', deploy.substituida_em)
+			end as deploy
 		from (select * from line where newest_at < @before and ` + lineMatchesSQL + `
 			order by newest_at desc, ids[1] limit @most) line
 		left join mudanca deploy on kind = 'deploy' and 'change-' || deploy.numero = name

@@ -212,7 +212,8 @@ func (f Findings) AmountsOff() []AmountOff {
 
 func (f Findings) hasMixedCurrencies() bool {
 	amounts := f.AmountsOff()
-	return len(amounts) > 1 || len(amounts) == 1 && amounts[0].Currency == money.UnknownCurrency
+	isUnknown := len(amounts) == 1 && amounts[0].Currency == money.UnknownCurrency
+	return len(amounts) > 1 || isUnknown
 }
 
 // Amounts says by how much a repair changes the sum of each currency.

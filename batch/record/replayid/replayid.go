@@ -23,6 +23,9 @@ const (
 		select exists (select from reprocessamento where id = $1 and (estado = 'cancelado' or revertido_em is not null))`
 )
 
+// SeriesOf returns the name of the night or deploy to which a simulation belongs. A repeat has that name, and a number.
+func SeriesOf(simulation string) string { return numbered.ReplaceAllString(simulation, "") }
+
 // Free returns an id that no replay has: the given one, or one of those that follow it.
 func Free(ctx context.Context, q db.Querier, id string) (string, error) {
 	for ; ; id = After(id) {

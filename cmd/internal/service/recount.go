@@ -145,8 +145,11 @@ func (r *Recounter) recount(ctx context.Context) {
 	_, _ = recount(ctx, own, nil) // The overview lists what is left for the next pass.
 }
 
-// Close leaves the rest to the next pass.
+// Close leaves the rest to the next pass. r may be nil.
 func (r *Recounter) Close() {
+	if r == nil {
+		return
+	}
 	r.stop()
 	r.running.Wait()
 }

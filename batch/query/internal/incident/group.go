@@ -2,12 +2,12 @@ package incident
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"time"
 
 	"reprise.dev/reprise/batch/record"
 	"reprise.dev/reprise/batch/record/change"
+	"reprise.dev/reprise/batch/record/replayid"
 )
 
 // Sighting is a check or a deploy whose finding has opened.
@@ -22,11 +22,6 @@ type Sighting struct {
 	EndedAt *time.Time
 }
 
-var repeatNumber = regexp.MustCompile(`\.[0-9]+$`)
-
-// SeriesOf returns the name of the night or deploy to which a simulation belongs. A repeat has that name, and a number.
-func SeriesOf(simulation string) string { return repeatNumber.ReplaceAllString(simulation, "") }
-
 // OpenedAt returns when the finding has opened.
 func (s Sighting) OpenedAt() time.Time {
 	if s.Deploy != nil {
@@ -39,7 +34,7 @@ func (s Sighting) OpenedAt() time.Time {
 // so the first comparison stands for it.
 func (s Sighting) FirstFoundAt(replays []record.Replay) (at time.Time, wasReopened bool) {
 	wasReopened = slices.ContainsFunc(replays, func(r record.Replay) bool {
-		isOwn := SeriesOf(r.Simulation) == SeriesOf(s.Name)
+		isOwn := replayid.SeriesOf(r.Simulation) == replayid.SeriesOf(s.Name)
 		return isOwn && r.CreatedAt.Before(s.OpenedAt()) && r.CreatedAt.After(s.began())
 	})
 	if wasReopened {
@@ -93,7 +88,7 @@ func isSameFault(earlier, later Sighting) bool {
 	case earlier.Handler != later.Handler:
 		return false
 	case earlier.Deploy == nil && later.Deploy == nil:
-		return SeriesOf(earlier.Name) == SeriesOf(later.Name)
+		return replayid.SeriesOf(earlier.Name) == replayid.SeriesOf(later.Name)
 	case earlier.Deploy != nil && later.Deploy != nil:
 		// The runner ends the one and begins the other in one transaction, but reads the clock twice.
 		return earlier.IsOverruled() && later.Deploy.SeenAt.Sub(*earlier.Deploy.ReplacedAt).Abs() < time.Second
@@ -133,12 +128,12 @@ func Group(sightings []Sighting) (faults []Fault) {
 }
 
 // Name is that of the night or deploy that has found it first.
-func (f Fault) Name() string { return SeriesOf(f[0].Name) }
+func (f Fault) Name() string { return replayid.SeriesOf(f[0].Name) }
 
 // Series names its nights and deploys.
 func (f Fault) Series() (names []string) {
 	for _, sighting := range f {
-		if name := SeriesOf(sighting.Name); !slices.Contains(names, name) {
+		if name := replayid.SeriesOf(sighting.Name); !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
