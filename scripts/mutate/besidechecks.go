@@ -1,7 +1,7 @@
 package main
 
 const (
-	besideForestalls = functionFolder + "repair/reparo_parecido.sql"
+	besideForestalls = functionFolder + "repair/reparo_parecidos.sql"
 	besideHolds      = functionFolder + "repair/reparo_retem.sql"
 	besideAuthors    = functionFolder + "repair/reparo_autor.sql"
 	besideNotes      = functionFolder + "repair/reparo_anota_transacao.sql"
@@ -13,8 +13,8 @@ var besideFiles = []string{besideForestalls, besideHolds, besideAuthors, besideN
 
 // besideChecks take away the guards by which a repair file and a check know of each other.
 var besideChecks = []mutant{
-	{"beside: a later event is sent", besideForestalls, " and v.planejado_em >= alvo.ocorrido_em", ""},
-	{"beside: the id of the key's row", besideForestalls, "any(valores || finais)", "any(valores)"},
+	{"beside: a later event is sent", besideForestalls, " and planejado_em >= e.ocorrido_em", ""},
+	{"beside: the id of the key's row", besideForestalls, "unnest(valores || finais)", "unnest(valores)"},
 	{"beside: a resend leaves", besideHolds, "starts_with(r.motivo_antes, 'reparo/')", "false"},
 	{"beside: a retry is held", besideHolds, "f.estado = 'reservado' and (f.livre", "false and (f.livre"},
 	{"beside: a person takes a repair back", besideAuthors, "r.id = escrita.reescrita_por", "false"},

@@ -39,7 +39,7 @@ const (
 
 	lockVerdictSQL = `
 		select tolerancia, linhas_contadas, adiante, linhas_ignoradas, agenda,
-			 exists (select from reparo), ` + archive.RejectingSourceSQL + `
+			exists (select from reparo), ` + hasRepairNewsSQL + `, ` + archive.RejectingSourceSQL + `
 		from verificacao
 		where execucao_id = @check and removida_em is null and estado <> 'substituida' for update`
 
@@ -94,7 +94,8 @@ type endedCheck struct {
 	countedRows []int64
 	// aheadRows and skippedRows are those of the last comparison too.
 	aheadRows, skippedRows map[string]int64
-	hasRepairFiles         bool
+	// hasRepairNews says that a repair file may have done something since the last comparison.
+	hasRepairFiles, hasRepairNews bool
 	// day is nil if the simulation has gone through all keys.
 	day *sifted.Check
 	// rules are those of the simulation, with what the configuration has added since.
@@ -128,7 +129,7 @@ func lockEndedCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id str
 	var check endedCheck
 	err := tx.QueryRow(ctx, lockVerdictSQL, pgx.StrictNamedArgs{"check": id}).
 		Scan(&check.verdict.Tolerance, &check.countedRows, &check.aheadRows, &check.skippedRows,
-			&check.verdict.Schedule, &check.hasRepairFiles, &check.rejectingSource)
+			&check.verdict.Schedule, &check.hasRepairFiles, &check.hasRepairNews, &check.rejectingSource)
 	if db.IsNoRows(err) {
 		return nil, nil
 	}

@@ -27,10 +27,8 @@ func (c *endedCheck) addObjections(ctx context.Context, tx pgx.Tx, reader *query
 		return err
 	}
 	// The search reads the whole day and its sources, so one that has found nothing is repeated only after a change.
-	last := c.verdict.Left
-	hasSameFaults := last.Missing == now.Missing && last.Wrong == now.Wrong && last.Absent == now.Absent
 	var found objection.Result
-	if c.isFirstJudgement() || !hasSameFaults || last.Objections != nil || c.hasRepairFiles {
+	if c.mayFindMore(now) || c.verdict.Left.Objections != nil {
 		found, err = objection.Search{
 			Simulation: c.Replay, Table: c.table, Rules: c.Rules, Without: doubts.Keys(),
 			CompareSources: reader.SourceComparer(), SourceLimit: sourceLimit,

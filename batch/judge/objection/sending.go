@@ -65,13 +65,16 @@ var twinsSQL = `
 		sent_id as sent_event, array(select distinct pedido_id from twin where id <> sent_id) as keys
 	from twin where id <> sent_id order by id, sent_id limit 1`
 
-// byOtherPathSQL leaves out the effects that the ledger itself puts into review.
+// byOtherPathSQL leaves out the effects that the ledger itself puts into review. It hands the effects over in pages,
+// because an array has a limit of size.
 const byOtherPathSQL = `
-	with ` + missingSQL + `
-	select count(*), coalesce(array_agg(distinct split_part(substring(step from '[^:]*$'), '.', 1)), '{}'),
-		array_agg(distinct missing.pedido_id)
-	from missing, reparo_parecido(missing.id, @stored_kind, missing.conteudo::jsonb, true) step
-	where step is not null and reparo_antecipou(missing.id, @stored_kind, missing.conteudo::jsonb) is null`
+	with ` + missingSQL + `, page as (
+		select array_agg(id) as events, array_agg(conteudo::jsonb) as contents, array_agg(pedido_id) as keys
+		from (select *, row_number() over () / 1000 as number from missing) numbered group by number)
+	select count(*), coalesce(array_agg(distinct split_part(substring(step.passo from '[^:]*$'), '.', 1)), '{}'),
+		array_agg(distinct keys[step.lugar])
+	from page, reparo_parecidos(@stored_kind, events, contents, true) step
+	where reparo_antecipou(events[step.lugar], @stored_kind, contents[step.lugar]) is null`
 
 // ofKeptRowsSQL finds the keys of missing effects whose events have made a row that was then overridden. The handler
 // computes such an effect from the values that the override has rejected.
@@ -90,8 +93,7 @@ const sharesHostSQL = `
 	select exists (
 		select from efeito_destino kind join destino_maquina own using (destino)
 		join destino_maquina other using (maquina)
-		where kind.tipo_efeito = @stored_kind and other.destino <> own.destino
-			and exists (select from reparo_valor where destino = other.destino offset 0))`
+		where kind.tipo_efeito = @stored_kind and other.destino <> own.destino and reparo_usou(other.destino))`
 
 func (s Search) objectToSending(ctx context.Context, tx pgx.Tx, found *Result) error {
 	corrections := record.Corrections(s.Rules)

@@ -84,19 +84,21 @@ func NoteRequests(ctx context.Context, pool *pgxpool.Pool, destination string, p
 	return nil
 }
 
-// mayExistSQL is false on a site where no repair has shared a destination with a handler.
-const mayExistSQL = `exists (
-	select from efeito_destino kind where exists (select from reparo_valor where destino = kind.destino offset 0))`
-
+// inSimulationSQL reads no effect of a kind whose destination no repair has used.
 const inSimulationSQL = `
-	select count(*) as count, coalesce(array_agg(distinct split_part(substring(step from '[^:]*$'), '.', 1)), '{}') as repairs
-	from reprocessamento_efeito list
-	cross join unnest(list.posicoes, list.conteudos) effect(posicao, conteudo)
-	cross join lateral (select * from evento_arquivado where posicao = effect.posicao offset 0) event
-	cross join reparo_antecipou(event.id, list.tipo_efeito, nullif(effect.conteudo, '')::jsonb) step
-	where list.execucao_id = @simulation and list.destino = 'applied' and step is not null and ` + mayExistSQL + `
-		and not exists (select from efeito_aplicado
-			where chave = event.id || ':' || list.tipo_efeito and estado <> 'reservado' offset 0)`
+	with open as (
+		select list.tipo_efeito, array_agg(event.id) as events, array_agg(nullif(effect.conteudo, '')::jsonb) as contents
+		from reprocessamento_efeito list
+		cross join unnest(list.posicoes, list.conteudos) effect(posicao, conteudo)
+		cross join lateral (select * from evento_arquivado where posicao = effect.posicao offset 0) event
+		where list.execucao_id = @simulation and list.destino = 'applied'
+			and list.tipo_efeito = any(array(select tipo_efeito from efeito_destino where reparo_usou(destino)))
+			and not exists (select from efeito_aplicado
+				where chave = event.id || ':' || list.tipo_efeito and estado <> 'reservado' offset 0)
+		group by list.tipo_efeito, list.ctid)
+	select count(*) as count,
+		coalesce(array_agg(distinct split_part(substring(passo from '[^:]*$'), '.', 1)), '{}') as repairs
+	from open, reparo_parecidos(tipo_efeito, events, contents, false)`
 
 // InSimulation counts the effects that a simulation would send, and that its apply puts into review instead.
 func InSimulation(ctx context.Context, q db.Querier, simulation string) (record.OfRepairs, error) {

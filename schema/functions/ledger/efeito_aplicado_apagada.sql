@@ -3,7 +3,8 @@
 -- consumer to retake it at once, as it could a deleted one. Only a withdrawal deletes such a row, if it never left and no
 -- person has released it.
 create or replace function ESQUEMA.efeito_aplicado_apagada() returns trigger language plpgsql
-    set search_path = pg_catalog, pg_temp as $$
+    set search_path = pg_catalog, pg_temp
+    set enable_seqscan = off set jit = off as $$
 begin
     -- The trigger efeito_aplicado_lembrado judges the row of a seed that is taken back.
     if old.estado <> 'reservado' and starts_with(old.execucao_id, 'semeadura/') and current_user = (

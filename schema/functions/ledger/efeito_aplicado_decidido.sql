@@ -1,7 +1,8 @@
 -- A row is settled by a person, or sent once more, only as a decision about its very version says, and only by the
 -- function that makes decisions: its owner has no other way, and others cannot act in its owner's name.
 create or replace function ESQUEMA.efeito_aplicado_decidido() returns trigger language plpgsql
-    set search_path = pg_catalog, pg_temp as $$
+    set search_path = pg_catalog, pg_temp
+    set enable_seqscan = off set jit = off as $$
 declare
     verbo text := case new.desfecho when 'confirmado' then 'confirmar' when 'descartado' then 'descartar' else 'reenviar' end;
 begin

@@ -1,7 +1,8 @@
 -- What is done stays done, whatever a former owner says, unless a person takes back what a person said, or vouches
 -- for an export that shows its failure.
 create or replace function ESQUEMA.efeito_aplicado_desfeito() returns trigger language plpgsql
-    set search_path = pg_catalog, pg_temp as $$
+    set search_path = pg_catalog, pg_temp
+    set enable_seqscan = off set jit = off as $$
 begin
     if old.estado = 'concluido' and old.desfecho = 'aplicado' and new.motivo = 'exportacao-retirada' then
         if current_user = (select pg_get_userbyid(proowner) from pg_proc

@@ -2,7 +2,8 @@
 -- or for an apply that is stopped (RP013). A new effect that may have left without a record becomes uncertain instead,
 -- and so does one that a repair file may have sent under another key.
 create or replace function ESQUEMA.efeito_aplicado_portao() returns trigger language plpgsql
-    security definer set search_path = pg_catalog, pg_temp as $$
+    security definer set search_path = pg_catalog, pg_temp
+    set enable_seqscan = off set jit = off set plan_cache_mode = force_generic_plan as $$
 declare
     paradas boolean;
     parada boolean;
@@ -18,8 +19,7 @@ begin
         exists (select from ESQUEMA.efeito_duvida),
         exists (select from ESQUEMA.reprocessamento r
             where r.id = new.execucao_id and (r.estado in ('pausado', 'cancelado') or r.revertido_em is not null)),
-        exists (select from ESQUEMA.efeito_destino d
-            where exists (select from ESQUEMA.reparo_valor v where v.destino = d.destino offset 0))
+        exists (select from ESQUEMA.efeito_destino d where ESQUEMA.reparo_usou(d.destino))
     into paradas, duvida, detido, reparos;
     if not (paradas or duvida or detido or reparos) then
         -- The trigger's condition reads this, and spares the other rows of the statement a third of their cost.
@@ -41,8 +41,9 @@ begin
                 using errcode = 'RP013';
         end if;
     end if;
-    if reparos then
-        passo := ESQUEMA.reparo_antecipou(new.evento_id, new.tipo_efeito, new.conteudo);
+    if reparos and exists (select from ESQUEMA.efeito_destino where tipo_efeito = new.tipo_efeito) then
+        passo := (select parecido.passo
+            from ESQUEMA.reparo_parecidos(new.tipo_efeito, array[new.evento_id], array[new.conteudo], false) parecido);
     end if;
     if passo is not null and ESQUEMA.reparo_retem(new, passo) then
         return null;

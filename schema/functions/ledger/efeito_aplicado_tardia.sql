@@ -2,7 +2,8 @@
 -- has finished the effect. A late success is welcome, because it says what went out. The consumer needs no right to the
 -- log. A refused effect may be resent by a reviewer, or put in doubt after a restore.
 create or replace function ESQUEMA.efeito_aplicado_tardia() returns trigger language plpgsql
-    security definer set search_path = pg_catalog, pg_temp as $$
+    security definer set search_path = pg_catalog, pg_temp
+    set enable_seqscan = off set jit = off as $$
 begin
     if coalesce(pg_partition_root(tg_relid), tg_relid) is distinct from to_regclass('ESQUEMA.efeito_aplicado') then
         raise exception 'this function serves % alone', 'ESQUEMA.efeito_aplicado' using errcode = 'insufficient_privilege';

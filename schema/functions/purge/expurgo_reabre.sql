@@ -3,7 +3,8 @@
 -- deleted and may come back with it.
 create or replace function ESQUEMA.expurgo_reabre() returns trigger language plpgsql
     security definer set search_path = pg_catalog, pg_temp
-    set plan_cache_mode = force_generic_plan set enable_seqscan = off as $$
+    set plan_cache_mode = force_generic_plan
+    set enable_seqscan = off set jit = off as $$
 begin
     if tg_relid = 'ESQUEMA.efeito_ocorrencia'::regclass then
         update ESQUEMA.efeito_aplicado set expurgo = '' where chave = new.chave and expurgo <> '';

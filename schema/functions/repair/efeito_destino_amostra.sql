@@ -2,7 +2,8 @@
 -- It goes by the newest effects in the ledger, and by some wanted ones with the keys of their events. It counts keys,
 -- because one key may well have all its effects sent to one address.
 create or replace function ESQUEMA.efeito_destino_amostra(p_tipo text, p_pedidos text[], p_conteudos text[]) returns void
-    language sql security definer set search_path = pg_catalog, pg_temp set jit = off as $$
+    language sql security definer set search_path = pg_catalog, pg_temp
+    set enable_seqscan = off set jit = off as $$
     with amostra(pedido, conteudo) as (
         select pedido, conteudo::jsonb from unnest(p_pedidos, p_conteudos) desejado(pedido, conteudo)
         union all

@@ -2,7 +2,8 @@
 -- queued: a later event is not one that the repair makes up for.
 create or replace function ESQUEMA.reparo_anota_chamadas(p_destino text, p_planejado timestamptz, p_chaves text[],
         p_conteudos text[]) returns void
-    language plpgsql security definer set search_path = pg_catalog, pg_temp set jit = off as $$
+    language plpgsql security definer set search_path = pg_catalog, pg_temp
+    set enable_seqscan = off set jit = off as $$
 begin
     perform ESQUEMA.efeito_destino_amostra(tipo_efeito, '{}', '{}')
     from ESQUEMA.efeito_destino where destino = p_destino and comuns is null;

@@ -2,5 +2,5 @@
 -- into review.
 create or replace function ESQUEMA.reparo_antecipou(p_evento text, p_tipo text, p_conteudo jsonb) returns text
     language sql stable set search_path = pg_catalog, pg_temp as $$
-    select ESQUEMA.reparo_parecido(p_evento, p_tipo, p_conteudo, false)
+    select passo from ESQUEMA.reparo_parecidos(p_tipo, array[p_evento], array[p_conteudo], false)
 $$;

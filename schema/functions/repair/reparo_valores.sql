@@ -1,8 +1,11 @@
 -- Returns the values of a content that may be an address or an id, each once and as a digest. Any value may be one,
 -- unless its member's name says that it measures something or describes the message. palavra is true for a word or a
 -- phrase in a member whose name does not say that it names somebody. That is more often a choice among a few.
+--
+-- It has no settings of its own, so that the planner can inline it. It would otherwise be planned anew for each call.
 create or replace function ESQUEMA.reparo_valores(p_conteudo jsonb) returns table (valor bigint, palavra boolean)
-    language sql immutable set search_path = pg_catalog, pg_temp as $$
+    language sql immutable
+begin atomic
     with recursive membro(nome, dado) as (
         select '', p_conteudo
         union all
@@ -27,5 +30,5 @@ create or replace function ESQUEMA.reparo_valores(p_conteudo jsonb) returns tabl
         and not (texto ~ '^-?[0-9]+$' and nome !~ '_ids?_' and nome ~ ('_(amount|balance|cents|centavos|comissao|'
             'commission|count|days|dias|discount|fee|percent|points|pontos|preco|price|qty|quantidade|quantity|rate|'
             'saldo|sum|tax|total|valor|versao|version)_'))
-    group by 1
-$$;
+    group by 1;
+end;

@@ -34,7 +34,7 @@ const openFunctions = `
 	efeito_servidor, efeito_travado, efeito_valor, evento_arquivado_acrescenta, evento_arquivado_anunciado,
 	evento_arquivado_avisa, expurgo_abrange, expurgo_chaves, expurgo_cita, expurgo_marca, expurgo_metadados,
 	expurgo_poupa, importacao_atribui, reparo_desfeito, reparo_iniciou, reparo_repetidos,
-	reparo_anota_transacao, reparo_antecipou, reparo_autor, reparo_parecido, reparo_valores,
+	reparo_anota_transacao, reparo_antecipou, reparo_autor, reparo_parecidos, reparo_usou, reparo_valores,
 	reprise_atual, reprise_cliente_minimo, reprise_condutor_mantido,
 	reprise_disparo_tomado, reprise_json, reprise_tarefa_tomada, reprocessamento_atribui, reprocessamento_deve,
 	reprocessamento_duvidoso, reprocessamento_liberado, reprocessamento_livre, reprocessamento_prepara,

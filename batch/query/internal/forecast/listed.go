@@ -51,8 +51,7 @@ var listedSQL = state.ParseSQL(`
 			{{.Tombstone "listed.pedido_id"}}, listed.versao)),
 		{{else}} false and @if_written::text[] is null, {{end}}
 		coalesce(case when (entry.estado <> 'reservado') is not true and not listed.is_erased and exists (
-				select from efeito_destino kind
-				where exists (select from reparo_valor where destino = kind.destino offset 0))
+				select from efeito_destino where reparo_usou(destino))
 			-- A reviewer may have decided that the repair has sent something else.
 			then case when not exists (
 				select from efeito_revisao
